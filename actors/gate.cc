@@ -73,8 +73,8 @@ Task<void> Gate::ask() {
   CallOptions options;
   options.deadline = kAskDeadline;
   const Instant asked = bus_.now();
-  auto asking = calls_.ask<GetTicketKeys>("lock", GetTicketKeys{}, std::move(options));
-  Result<Answer<GetTicketKeys>> answer = co_await asking;
+  Result<Answer<GetTicketKeys>> answer =
+      DFS_AWAIT(calls_.ask<GetTicketKeys>("lock", GetTicketKeys{}, std::move(options)));
   asking_ = false;
   if (answer) learn(std::move(answer->message), asked);
 }

@@ -241,9 +241,8 @@ Task<Result<Envelope>> Calls::ask_envelope(Envelope envelope, Duration deadline)
     std::optional<Instant> again_at;  // set when this broker has said, or shown, that it cannot
     Instant silent_at = bus_.now() + patience.silence + delay(broker);
     while (true) {
-      Task<std::optional<Attempts::Outcome>> waiting =
-          attempts.next(again_at.value_or(std::min(silent_at, patience.end)));
-      std::optional<Attempts::Outcome> outcome = co_await waiting;
+      std::optional<Attempts::Outcome> outcome =
+          DFS_AWAIT(attempts.next(again_at.value_or(std::min(silent_at, patience.end))));
       if (!outcome) {
         if (again_at || is_silent(broker, moved, patience)) break;
         attempts.go_on_until(patience.end);

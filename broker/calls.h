@@ -76,8 +76,7 @@ class Calls {
     envelope.header.ticket = options.ticket.empty() ? ticket_ : std::move(options.ticket);
     envelope.header.trace = options.trace;
     envelope.header.request = options.request != 0 ? options.request : fresh_request();
-    Task<Result<Envelope>> asking = ask_envelope(std::move(envelope), options.deadline);
-    Result<Envelope> reply = co_await asking;
+    Result<Envelope> reply = DFS_AWAIT(ask_envelope(std::move(envelope), options.deadline));
     co_return answer_of<R>(std::move(reply));
   }
 

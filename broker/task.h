@@ -1,12 +1,14 @@
 // Coroutines for flows of several steps (put, get, …). One thread; no locks.
 //
-//   Task<Result<int>> flow(Bus& bus) {
-//     const Result<void> ran = co_await run(bus, [] { …blocking… });
-//     …
+//   Task<Result<uint64_t>> size_of(Client& client, std::string path) {
+//     DFS_AWAIT(sleep(client.bus(), 10ms));
+//     DFS_AWAIT_VALUE(const InodeInfo info, client.stat(path));  // returns the error, if any
+//     co_return info.size;
 //   }
 //
-// House rules (g++ 12): bind each co_await to a named local; none inside conditions, ?: or argument
-// lists; parameters by value (or references that outlive the flow); no capturing lambda coroutines.
+// Rules that g++ 12 needs: wait for a call with DFS_AWAIT, never with a bare co_await; do not wait
+// inside a condition, ?: or an argument list; take parameters by value, or by references that
+// outlive the flow; write no lambda coroutine that captures.
 #pragma once
 
 #include <coroutine>
@@ -18,6 +20,28 @@
 #include <vector>
 
 #include "broker/bus.h"
+
+// Waits for a flow and gives its result. The lambda keeps the arguments out of the co_await
+// expression: there, g++ 12.2 destroys the members of a temporary aggregate twice.
+#define DFS_AWAIT(...) (co_await [&] { return __VA_ARGS__; }())
+
+// Waits for a flow that gives a Result. Returns its error from the calling flow, or goes on.
+#define DFS_AWAIT_OK(...)                                     \
+  do {                                                        \
+    auto dfs_result = DFS_AWAIT(__VA_ARGS__);                 \
+    if (!dfs_result) co_return std::move(dfs_result.error()); \
+  } while (false)
+
+// The same, and moves the value into `target`: a declaration or a variable. These are several
+// statements, so an `if` or a loop around them needs braces.
+#define DFS_AWAIT_VALUE(target, ...) \
+  DFS_AWAIT_VALUE_IN(DFS_NUMBERED(dfs_result_, __COUNTER__), target, __VA_ARGS__)
+#define DFS_AWAIT_VALUE_IN(result, target, ...)     \
+  auto result = DFS_AWAIT(__VA_ARGS__);             \
+  if (!result) co_return std::move(result.error()); \
+  target = std::move(*result)
+#define DFS_NUMBERED(name, number) DFS_JOINED(name, number)
+#define DFS_JOINED(name, number) name##number
 
 namespace dfs {
 
@@ -186,7 +210,7 @@ class [[nodiscard]] Completion {
   std::shared_ptr<State> state_;
 };
 
-// Flows wait for a change of some state: `while (!condition) co_await signal.wait();`
+// Flows wait for a change of some state: `while (!condition) DFS_AWAIT(signal.wait());`
 class Signal {
  public:
   Signal() = default;
@@ -238,7 +262,7 @@ class Signal {
   size_t notifying_ = 0;
 };
 
-// co_await sleep(bus, 10ms);
+// DFS_AWAIT(sleep(bus, 10ms));
 inline Task<void> sleep(Bus& bus, Duration delay) {
   Completion<bool> completion;
   const Bus::TimerId timer = bus.after(delay, [fire = completion.fire()] { fire(true); });

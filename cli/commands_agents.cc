@@ -170,14 +170,10 @@ struct Added {
 
 Task<Result<Added>> bring_up(agent::Tools tools, std::string program, std::string folder,
                              std::string token, Duration deadline) {
-  Task<Result<agent::NodeProcess>> starting =
-      agent::start_node(tools, std::move(program), folder, std::move(token));
-  const Result<agent::NodeProcess> process = co_await starting;
-  if (!process) co_return process.error();
-  Task<Result<agent::NodeUp>> waiting = agent::await_joined(tools, folder, *process, deadline);
-  const Result<agent::NodeUp> up = co_await waiting;
-  if (!up) co_return up.error();
-  co_return Added{*up, *process};
+  DFS_AWAIT_VALUE(const agent::NodeProcess process,
+                  agent::start_node(tools, std::move(program), folder, std::move(token)));
+  DFS_AWAIT_VALUE(const agent::NodeUp up, agent::await_joined(tools, folder, process, deadline));
+  co_return Added{up, process};
 }
 
 Result<std::string> token_for(Context& context, const Addition& wanted) {

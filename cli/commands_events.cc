@@ -83,9 +83,8 @@ class Listener {
 template <Request Query>
 Task<void> drive(Client* client, Query query, Listener* listener,
                  std::function<void(Result<void>)> done) {
-  Task<Result<void>> following = client->follow(
-      std::move(query), [listener](const ReadEventsReply& page) { return listener->read(page); });
-  Result<void> followed = co_await following;
+  Result<void> followed = DFS_AWAIT(client->follow(
+      std::move(query), [listener](const ReadEventsReply& page) { return listener->read(page); }));
   done(std::move(followed));
 }
 
@@ -108,8 +107,7 @@ Task<Result<int>> listen(Client* client, Query query, Duration limit,
   const Result<void> outcome = co_await completion;
   client->bus().cancel(timer);
   // Not on the stack of the flow that is about to be destroyed.
-  Task<void> stepping_aside = sleep(client->bus(), Duration::zero());
-  co_await stepping_aside;
+  DFS_AWAIT(sleep(client->bus(), Duration::zero()));
   if (!outcome) co_return outcome.error();
   co_return 0;
 }

@@ -102,24 +102,16 @@ class Holding {
 
  private:
   static Task<Result<LockReply>> loss_of(std::shared_ptr<LockOwner> owner) {
-    while (!owner->lost()) {
-      Signal::Waiter change = owner->changed.wait();
-      co_await change;
-    }
+    while (!owner->lost()) DFS_AWAIT(owner->changed.wait());
     co_return *owner->lost();
   }
   static Task<void> tell_loss(std::shared_ptr<LockOwner> owner,
                               std::function<void(const Error&)> lost) {
-    while (!owner->lost()) {
-      Signal::Waiter change = owner->changed.wait();
-      co_await change;
-    }
+    while (!owner->lost()) DFS_AWAIT(owner->changed.wait());
     lost(*owner->lost());
   }
   static Task<Result<LockReply>> release_of(std::shared_ptr<LockOwner> owner, LockId lock) {
-    Task<Result<void>> releasing = owner->release(lock);
-    const Result<void> released = co_await releasing;
-    if (!released) co_return released.error();
+    DFS_AWAIT_OK(owner->release(lock));
     co_return LockReply{};
   }
 

@@ -26,18 +26,14 @@ constexpr size_t kAllNodes = SIZE_MAX;
 
 Task<Result<Look>> look(Client* client, Duration deadline) {
   Look seen;
-  Task<Result<ClusterStatus>> asking = client->status(false, deadline);
-  Result<ClusterStatus> status = co_await asking;
-  if (!status) co_return std::move(status).error();
+  DFS_AWAIT_VALUE(ClusterStatus status, client->status(false, deadline));
   seen.taken = client->bus().now();
-  seen.status = std::move(*status);
+  seen.status = std::move(status);
   CallOptions options;
   options.deadline = deadline;
-  Task<Result<Answer<ListTasks>>> listing =
-      client->calls().ask<ListTasks>("monitor", ListTasks(), std::move(options));
-  Result<Answer<ListTasks>> answer = co_await listing;
-  if (!answer) co_return std::move(answer).error();
-  const std::vector<TaskView>& tasks = answer->message.tasks;
+  DFS_AWAIT_VALUE(Answer<ListTasks> answer,
+                  client->calls().ask<ListTasks>("monitor", ListTasks(), std::move(options)));
+  const std::vector<TaskView>& tasks = answer.message.tasks;
   std::copy_if(tasks.begin(), tasks.end(), std::back_inserter(seen.tasks),
                [](const TaskView& task) { return !rests(task); });
   co_return std::move(seen);

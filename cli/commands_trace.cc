@@ -26,9 +26,8 @@ Task<Result<std::vector<Span>>> notes_of_others(Client* client, uint64_t trace,
     if (!span.asked || !reached.emplace(span.link, span.to).second) continue;
     CallOptions options;
     options.deadline = kNotesMax;
-    Task<Result<Answer<ReadTrace>>> asking =
-        client->calls().call<ReadTrace>(span.link, span.to, ReadTrace{trace}, std::move(options));
-    Result<Answer<ReadTrace>> answer = co_await asking;
+    Result<Answer<ReadTrace>> answer = DFS_AWAIT(
+        client->calls().call<ReadTrace>(span.link, span.to, ReadTrace{trace}, std::move(options)));
     if (!answer) continue;  // what is not known is left out
     for (Span& noted : answer->message.spans) {
       known.push_back(noted);

@@ -44,9 +44,7 @@ Task<Result<Batch>> next_batch(Client* client, ReadChanges query, bool each) {
     batch.next = page.next;
     return batch.changes.empty() || (page.more && !each);
   };
-  Task<Result<void>> following = client->follow(std::move(query), take);
-  const Result<void> followed = co_await following;
-  if (!followed) co_return followed.error();
+  DFS_AWAIT_OK(client->follow(std::move(query), take));
   co_return std::move(batch);
 }
 

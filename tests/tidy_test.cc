@@ -230,6 +230,21 @@ Complaints check_form(const Files& files) {
   return complaints;
 }
 
+// g++ 12 compiles a call inside a co_await expression wrongly: see broker/task.h.
+Complaints check_awaits(const Files& files) {
+  Complaints complaints;
+  for (const SourceFile& file : files) {
+    const bool exempt = file.path.starts_with("tests/") || file.path == "broker/task.h";
+    if (!is_cxx(file.path) || exempt) continue;
+    each_line(file, complaints, [](const std::string& line) -> std::string {
+      const std::string_view code = code_of(line);
+      const bool awaits_call = code.find('(', code.find("co_await ")) != code.npos;
+      return awaits_call ? "wait for a call with DFS_AWAIT" : "";
+    });
+  }
+  return complaints;
+}
+
 // Written in two halves, so that this file does not complain of itself.
 const Words kUnfinished = {
     "TO"
@@ -426,6 +441,11 @@ TEST_SUITE("tidy") {
   }
   TEST_CASE("the tree: lines, files and headers have their form") {
     expect_none(check_form(tree()));
+  }
+  TEST_CASE("the tree: flows wait for calls with DFS_AWAIT") {
+    CHECK(complaint(check_awaits, "cli/a.cc", "x = co_await ask(Stat{path});\n") != "");
+    CHECK(complaint(check_awaits, "cli/a.cc", "(void)co_await completion;\n") == "");
+    expect_none(check_awaits(tree()));
   }
   TEST_CASE("the tree: nothing is unfinished") {
     expect_none(check_finished(tree()));

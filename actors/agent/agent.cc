@@ -60,7 +60,7 @@ struct Agent::State {
 
   Task<void> open(std::function<void(Result<void>)> ready) {
     using Found = std::map<std::string, NodeRecord>;
-    Task<Result<Found>> looking = agent::on_pool<Found>(
+    Result<Found> found = DFS_AWAIT(agent::on_pool<Found>(
         bus, [disk = tools.disk, directory = settings.directory]() -> Result<Found> {
           auto names = disk->list(directory);
           if (!names) return names.error();
@@ -72,8 +72,7 @@ struct Agent::State {
             found.emplace(name, record ? std::move(*record) : NodeRecord());
           }
           return found;
-        });
-    Result<Found> found = co_await looking;
+        }));
     if (!found) {
       ready(found.error());
       co_return;
@@ -127,13 +126,10 @@ struct Agent::State {
 
   Task<void> measure() {
     while (true) {
-      Task<Result<DiskSpace>> measuring = measured();
-      const Result<DiskSpace> now = co_await measuring;
+      const Result<DiskSpace> now = DFS_AWAIT(measured());
       if (now) space = *now;
-      Task<void> forgetting = forget_removed();
-      co_await forgetting;
-      Task<void> pausing = sleep(bus, kMeasurePeriod);
-      co_await pausing;
+      DFS_AWAIT(forget_removed());
+      DFS_AWAIT(sleep(bus, kMeasurePeriod));
     }
   }
   Task<Result<DiskSpace>> measured() {
@@ -156,7 +152,7 @@ struct Agent::State {
       if (is_given_up(name)) names.push_back(name);
     }
     if (names.empty()) co_return;
-    Task<Result<Names>> looking = agent::on_pool<Names>(
+    const Result<Names> gone = DFS_AWAIT(agent::on_pool<Names>(
         bus, [disk = tools.disk, directory = settings.directory, names]() -> Result<Names> {
           Names gone;
           for (const std::string& name : names) {
@@ -164,8 +160,7 @@ struct Agent::State {
             if (there && !*there) gone.push_back(name);
           }
           return gone;
-        });
-    const Result<Names> gone = co_await looking;
+        }));
     if (!gone) co_return;
     for (const std::string& name : *gone) {
       if (is_given_up(name)) keepers.erase(name);
@@ -188,10 +183,7 @@ struct Agent::State {
     CallOptions options;
     options.deadline = deadline;
     options.ticket = std::move(ticket);
-    Task<Result<Answer<GetNodePass>>> asking =
-        calls.ask<GetNodePass>("monitor", GetNodePass{}, std::move(options));
-    const Result<Answer<GetNodePass>> answer = co_await asking;
-    if (!answer) co_return answer.error();
+    DFS_AWAIT_OK(calls.ask<GetNodePass>("monitor", GetNodePass{}, std::move(options)));
     co_return true;
   }
 
@@ -213,20 +205,17 @@ struct Agent::State {
   }
 
   Task<void> serve(Asked asked, CreateNode request, std::string ticket, Instant until) {
-    Task<Result<bool>> authorising = authorise(std::move(ticket), until - bus.now());
-    const Result<bool> authorised = co_await authorising;
+    const Result<bool> authorised = DFS_AWAIT(authorise(std::move(ticket), until - bus.now()));
     Result<Keeper*> made = nullptr;
     if (authorised) {
-      Task<Result<Keeper*>> making = make(asked, std::move(request));
-      Result<Keeper*> making_done = co_await making;
+      Result<Keeper*> making_done = DFS_AWAIT(make(asked, std::move(request)));
       made = std::move(making_done);
     } else {
       made = authorised.error();
     }
     Result<CreateNodeReply> outcome = Error();
     if (made) {
-      Task<Result<CreateNodeReply>> waiting = await(**made, until);
-      Result<CreateNodeReply> waited = co_await waiting;
+      Result<CreateNodeReply> waited = DFS_AWAIT(await(**made, until));
       outcome = std::move(waited);
     } else {
       outcome = made.error();
@@ -256,9 +245,8 @@ struct Agent::State {
     const Result<std::string> name = choose_name(request);
     if (!name) co_return name.error();
     taken.insert(*name);
-    Task<Result<bool>> preparing =
-        prepare(*name, std::move(request), NodeRecord{asked.first, asked.second, 0});
-    const Result<bool> prepared = co_await preparing;
+    const Result<bool> prepared =
+        DFS_AWAIT(prepare(*name, std::move(request), NodeRecord{asked.first, asked.second, 0}));
     taken.erase(*name);
     if (!prepared) co_return prepared.error();
     co_return keepers.at(*name).get();
@@ -336,9 +324,7 @@ struct Agent::State {
       DFS_CHECK(agent::prepare_folder(*disk, folder, node, record));
       return true;
     };
-    Task<Result<bool>> working = agent::on_pool<bool>(bus, work);
-    const Result<bool> done = co_await working;
-    if (!done) co_return done;
+    DFS_AWAIT_OK(agent::on_pool<bool>(bus, work));
     if (is_new) {
       keeper(name, record);
     } else {
@@ -374,8 +360,7 @@ struct Agent::State {
       }
       if (view.state == AgentNodeState::failed && keeper.failure()) co_return *keeper.failure();
       if (bus.now() >= until) break;
-      Signal::Waiter change = keeper.changed().wait();
-      co_await change;
+      DFS_AWAIT(keeper.changed().wait());
     }
     co_return Error{Code::timeout,
                     "the node in " + keeper.view().folder + " was started on host " +

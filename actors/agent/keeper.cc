@@ -57,14 +57,12 @@ Task<void> Keeper::keep() {
   uint32_t tries = 0;
   while (true) {
     const Instant begun = tools_.bus.now();
-    Task<Result<NodeProcess>> starting =
-        start_node(tools_, settings_.program, view_.folder, token_);
-    const Result<NodeProcess> process = co_await starting;
+    const Result<NodeProcess> process =
+        DFS_AWAIT(start_node(tools_, settings_.program, view_.folder, token_));
     Error error;
     bool final = false;
     if (process) {
-      Task<NodeSight> watching = watch(*process);
-      const NodeSight sight = co_await watching;
+      const NodeSight sight = DFS_AWAIT(watch(*process));
       error = not_started(view_.folder, sight);
       if (record_.node != 0) error.text = ended_text(sight);
       final = sight.process.status && is_final(*sight.process.status);
@@ -86,8 +84,7 @@ Task<void> Keeper::keep() {
       tell_("node-failing", {{"name", view_.name}, {"why", error.text}});
     }
     enter(AgentNodeState::waiting, error.text + "; it is started again in " + seconds_text(pause));
-    Task<void> pausing = sleep(tools_.bus, pause);
-    co_await pausing;
+    DFS_AWAIT(sleep(tools_.bus, pause));
     ++view_.restarts;
     enter(AgentNodeState::starting);
   }
@@ -100,21 +97,17 @@ Task<NodeSight> Keeper::watch(NodeProcess process) {
                  {{"node", view_.name}, {"pid", view_.pid}});
   bool joined = false;
   while (true) {
-    Task<Result<NodeSight>> looking = look_at_node(tools_, view_.folder, process);
-    const Result<NodeSight> sight = co_await looking;
+    const Result<NodeSight> sight = DFS_AWAIT(look_at_node(tools_, view_.folder, process));
     if (sight && !sight->process.running) co_return *sight;
     if (sight && !joined && !sight->endpoint.empty()) {
-      Task<NodeId> asking = ask_number(tools_, sight->endpoint);
-      const NodeId node = co_await asking;
+      const NodeId node = DFS_AWAIT(ask_number(tools_, sight->endpoint));
       if (node != 0) {
         joined = true;
         view_.endpoint = sight->endpoint;
-        Task<void> noting = note_joined(node);
-        co_await noting;
+        DFS_AWAIT(note_joined(node));
       }
     }
-    Task<void> pausing = sleep(tools_.bus, joined ? settings_.check_period : kLookWhileStarting);
-    co_await pausing;
+    DFS_AWAIT(sleep(tools_.bus, joined ? settings_.check_period : kLookWhileStarting));
   }
 }
 
@@ -123,13 +116,12 @@ Task<void> Keeper::note_joined(NodeId node) {
   token_.clear();  // it is spent, and would hide one that node.conf names
   if (record_.node != node) {
     record_.node = node;
-    Task<Result<bool>> saving = on_pool<bool>(
+    const Result<bool> saved = DFS_AWAIT(on_pool<bool>(
         tools_.bus,
         [disk = tools_.disk, folder = view_.folder, record = record_]() -> Result<bool> {
           DFS_CHECK(save_record(*disk, folder, record));
           return true;
-        });
-    const Result<bool> saved = co_await saving;
+        }));
     // The node will tell its number again to the next agent; only an unused folder is told by it.
     if (!saved) {
       tools_.bus.log(Level::warn, "record not written", {{"why", saved.error().describe()}});

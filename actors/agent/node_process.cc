@@ -52,9 +52,7 @@ Task<Result<NodeProcess>> start_node(Tools tools, std::string program, std::stri
     if (!started) return started.error();
     return NodeProcess{*started, false, since};
   };
-  Task<Result<NodeProcess>> working = on_pool<NodeProcess>(tools.bus, work);
-  Result<NodeProcess> process = co_await working;
-  co_return process;
+  co_return DFS_AWAIT(on_pool<NodeProcess>(tools.bus, work));
 }
 
 Task<Result<NodeSight>> look_at_node(Tools tools, std::string folder, NodeProcess process) {
@@ -68,18 +66,15 @@ Task<Result<NodeSight>> look_at_node(Tools tools, std::string folder, NodeProces
     }
     return sight;
   };
-  Task<Result<NodeSight>> working = on_pool<NodeSight>(tools.bus, work);
-  Result<NodeSight> sight = co_await working;
-  co_return sight;
+  co_return DFS_AWAIT(on_pool<NodeSight>(tools.bus, work));
 }
 
 Task<NodeId> ask_number(Tools tools, std::string endpoint) {
   CallOptions options;
   options.deadline = kAskDeadline;
   const Ping ping{tools.bus.random()};
-  Task<Result<Answer<Ping>>> asking =
-      tools.calls.call<Ping>(endpoint, "storage", ping, std::move(options));
-  const Result<Answer<Ping>> answer = co_await asking;
+  const Result<Answer<Ping>> answer =
+      DFS_AWAIT(tools.calls.call<Ping>(endpoint, "storage", ping, std::move(options)));
   if (!answer) co_return 0;
   const std::string& actor = answer->message.actor;
   if (!actor.starts_with(kStorageAddress)) co_return 0;
@@ -92,18 +87,14 @@ Task<Result<NodeUp>> await_joined(Tools tools, std::string folder, NodeProcess p
                                   Duration deadline) {
   const Instant until = tools.bus.now() + deadline;
   while (true) {
-    Task<Result<NodeSight>> looking = look_at_node(tools, folder, process);
-    const Result<NodeSight> sight = co_await looking;
-    if (!sight) co_return sight.error();
-    if (!sight->process.running) co_return not_started(folder, *sight);
-    if (!sight->endpoint.empty()) {
-      Task<NodeId> asking = ask_number(tools, sight->endpoint);
-      const NodeId node = co_await asking;
-      if (node != 0) co_return NodeUp{node, sight->endpoint};
+    DFS_AWAIT_VALUE(const NodeSight sight, look_at_node(tools, folder, process));
+    if (!sight.process.running) co_return not_started(folder, sight);
+    if (!sight.endpoint.empty()) {
+      const NodeId node = DFS_AWAIT(ask_number(tools, sight.endpoint));
+      if (node != 0) co_return NodeUp{node, sight.endpoint};
     }
     if (tools.bus.now() >= until) break;
-    Task<void> pausing = sleep(tools.bus, kLookAgain);
-    co_await pausing;
+    DFS_AWAIT(sleep(tools.bus, kLookAgain));
   }
   co_return Error{Code::timeout,
                   "the node in " + folder +

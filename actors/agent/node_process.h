@@ -37,9 +37,7 @@ struct NodeSight {
 template <class T>
 Task<Result<T>> on_pool(Bus& bus, std::function<Result<T>()> work) {
   auto outcome = std::make_shared<Result<T>>(Code::stopping, "it was not done");
-  Task<Result<void>> running = run(bus, [outcome, work] { *outcome = work(); });
-  const Result<void> ran = co_await running;
-  if (!ran) co_return ran.error();
+  DFS_AWAIT_OK(run(bus, [outcome, work] { *outcome = work(); }));
   co_return std::move(*outcome);
 }
 

@@ -75,11 +75,10 @@ Task<Result<CreateNodeReply>> Client::create_node(std::string host, CreateNode r
   CallOptions options;
   options.deadline = state_->settings.deadline;
   options.trace = state_->bus.random();
-  Task<Result<Answer<CreateNode>>> asking =
-      state_->calls.ask<CreateNode>(kAgentService + host, std::move(request), std::move(options));
-  Result<Answer<CreateNode>> answer = co_await asking;
-  if (!answer) co_return std::move(answer).error();
-  co_return std::move(answer->message);
+  DFS_AWAIT_VALUE(
+      Answer<CreateNode> answer,
+      state_->calls.ask<CreateNode>(kAgentService + host, std::move(request), std::move(options)));
+  co_return std::move(answer.message);
 }
 
 Task<Result<AddJoinTokenReply>> Client::add_join_token(AddJoinToken request) {
@@ -95,16 +94,13 @@ Task<Result<JoinTokenList>> Client::join_tokens() {
 }
 
 Task<Result<ScrubStatus>> Client::control_scrub(NodeView node, ScrubAction action) {
-  Task<Result<void>> passing = state_->take_pass();
-  const Result<void> passed = co_await passing;
-  if (!passed) co_return passed.error();
+  DFS_AWAIT_OK(state_->take_pass());
   CallOptions options;
   options.deadline = state_->settings.deadline;
-  Task<Result<Answer<ControlScrub>>> calling = state_->calls.call<ControlScrub>(
-      node.endpoint, storage_address(node.node), ControlScrub{action}, std::move(options));
-  Result<Answer<ControlScrub>> answer = co_await calling;
-  if (!answer) co_return std::move(answer).error();
-  co_return std::move(answer->message);
+  DFS_AWAIT_VALUE(Answer<ControlScrub> answer,
+                  state_->calls.call<ControlScrub>(node.endpoint, storage_address(node.node),
+                                                   ControlScrub{action}, std::move(options)));
+  co_return std::move(answer.message);
 }
 
 }  // namespace dfs

@@ -66,8 +66,7 @@ void BlockReader::use_cache(std::shared_ptr<CachedObject> cached, CacheFill* fil
 
 Task<Result<Part>> BlockReader::fetch(BlockRange range, std::shared_ptr<Sink> sink) {
   if (cached_ != nullptr && cached_->has(part_of(range))) {
-    Task<Result<Part>> taking = from_cache(range, sink);
-    Result<Part> part = co_await taking;
+    Result<Part> part = DFS_AWAIT(from_cache(range, sink));
     if (part || part.code() >= Code::local_io) co_return part;
   }
   const auto race = std::make_shared<Race>();
@@ -82,20 +81,16 @@ Task<Result<Part>> BlockReader::fetch(BlockRange range, std::shared_ptr<Sink> si
   uint32_t renewals = 0;
   while (true) {
     const uint32_t opens = opens_;
-    Task<Result<Part>> trying = round(range, race, sink);
-    Result<Part> part = co_await trying;
+    Result<Part> part = DFS_AWAIT(round(range, race, sink));
     if (part || part.code() >= Code::local_io) co_return part;
-    Task<Result<bool>> renewing = renew_grant(race, opens, &renewals);
-    const Result<bool> renewed = co_await renewing;
-    if (!renewed) co_return renewed.error();
-    if (*renewed) continue;
+    DFS_AWAIT_VALUE(const bool renewed, renew_grant(race, opens, &renewals));
+    if (renewed) continue;
     const bool definite =
         !race->failures.empty() &&
         std::all_of(race->failures.begin(), race->failures.end(),
                     [](const auto& f) { return has_no_good_copy(f.second.code); });
     if (opens_ == 1 || reopening_) {
-      Task<Result<void>> reopening = reopen();
-      const Result<void> fresh = co_await reopening;
+      const Result<void> fresh = DFS_AWAIT(reopen());
       if (!fresh && !is_retryable(fresh.code())) co_return fresh.error();
       if (fresh) continue;
     } else if (definite && opens == opens_) {
@@ -103,8 +98,7 @@ Task<Result<Part>> BlockReader::fetch(BlockRange range, std::shared_ptr<Sink> si
     }
     if (transfer_.out_of_time()) co_return no_good_replica(range, *race);
     if (transfer_.failed()) co_return transfer_.error();
-    Task<void> pausing = sleep(transfer_.bench.bus, pause);
-    co_await pausing;
+    DFS_AWAIT(sleep(transfer_.bench.bus, pause));
     pause = std::min(pause * 2, kPauseMax);
   }
 }
@@ -120,8 +114,7 @@ Task<Result<Part>> BlockReader::round(BlockRange range, RacePointer race,
       Arrival arrival = std::move(race->arrivals.front());
       race->arrivals.pop_front();
       const NodeId node = arrival.node;
-      Task<Result<Part>> accepting = accept(range, std::move(arrival), sink);
-      Result<Part> part = co_await accepting;
+      Result<Part> part = DFS_AWAIT(accept(range, std::move(arrival), sink));
       if (part && node != race->entries.front().node) ++failed_over_;
       if (part || part.code() >= Code::local_io) co_return part;
       race->failures[node] = part.error();
@@ -138,8 +131,7 @@ Task<Result<Part>> BlockReader::round(BlockRange range, RacePointer race,
       continue;
     }
     if (!waiting) co_return Error{Code::unavailable, "no replica answered", {}, 0};
-    Task<void> pausing = wait_a_little(race);
-    co_await pausing;
+    DFS_AWAIT(wait_a_little(race));
   }
 }
 
@@ -197,9 +189,8 @@ Task<void> BlockReader::ask(BlockRange range, RacePointer race, size_t entry, Gr
     transfer_.health.heard(asked.entries[entry].node);
   };
   ++asked_[member.node];
-  Task<Result<Answer<ReadBlock>>> calling = transfer_.bench.calls.call<ReadBlock>(
-      member.endpoint, storage_address(member.node), request, std::move(call));
-  Result<Answer<ReadBlock>> answer = co_await calling;
+  Result<Answer<ReadBlock>> answer = DFS_AWAIT(transfer_.bench.calls.call<ReadBlock>(
+      member.endpoint, storage_address(member.node), request, std::move(call)));
   --asked_[member.node];
   race->entries[entry].open = false;
   if (answer) {
@@ -291,8 +282,7 @@ Task<Result<Part>> BlockReader::from_cache(BlockRange range, std::shared_ptr<Sin
   if (cached_->bytes_of(job->cached_part) != range.length) {
     co_return Error{Code::corrupt, "the cache has a part of another length", {}, 0};
   }
-  Task<Result<void>> working = transfer_.on_pool([job] { job->run(); });
-  const Result<void> ran = co_await working;
+  const Result<void> ran = DFS_AWAIT(transfer_.on_pool([job] { job->run(); }));
   if (!ran) co_return Error{Code::local_io, ran.error().text, {}, 0};
   if (!job->outcome) co_return job->outcome.error();
   bytes_cached_ += range.length;
@@ -316,13 +306,11 @@ Task<Result<Part>> BlockReader::accept(BlockRange range, Arrival arrival,
   job->sink = std::move(sink);
   job->cipher = cipher_;
   if (cipher_ != nullptr) job->content = transfer_.bench.buffers.take();
-  Task<Result<void>> working = transfer_.on_pool([job] { job->run(); });
-  const Result<void> ran = co_await working;
+  const Result<void> ran = DFS_AWAIT(transfer_.on_pool([job] { job->run(); }));
   if (!ran) co_return Error{Code::local_io, ran.error().text, {}, 0};
   if (!job->outcome) co_return job->outcome.error();
   if (fill_ != nullptr) {
-    Task<void> keeping = fill_->add(part_of(range), std::move(arrival.payload), arrival.crc);
-    co_await keeping;
+    DFS_AWAIT(fill_->add(part_of(range), std::move(arrival.payload), arrival.crc));
   }
   co_return Part{std::move(job->payload), job->crc};
 }
@@ -334,8 +322,7 @@ Task<void> BlockReader::wait_a_little(RacePointer race) {
     Bus::TimerId id;
     ~Timer() { bus.cancel(id); }
   } timer{bus, bus.after(transfer_.options.hedge_after / 4, [race] { race->changed.notify(); })};
-  Signal::Waiter step = race->changed.wait();
-  co_await step;
+  DFS_AWAIT(race->changed.wait());
 }
 
 // Slow is not dead: a replica counts as silent only when nothing at all came from it meanwhile.
@@ -362,10 +349,8 @@ void BlockReader::judge_silence(Race& race) {
 Task<void> BlockReader::confirm_silence(NodeId node, Link link) {
   const Duration deadline = transfer_.options.part_deadline + transfer_.patience(link);
   const Instant heard = transfer_.health.last_heard(node);
-  Task<void> pausing =
-      sleep(transfer_.bench.bus,
-            std::max<Duration>(deadline - transfer_.options.hedge_after, milliseconds(1)));
-  co_await pausing;
+  DFS_AWAIT(sleep(transfer_.bench.bus,
+                  std::max<Duration>(deadline - transfer_.options.hedge_after, milliseconds(1))));
   if (transfer_.health.last_heard(node) != heard) co_return;
   const auto ms = std::chrono::duration_cast<milliseconds>(deadline).count();
   const Error error{Code::timeout, "no answer for " + std::to_string(ms) + " ms", {}, 0};
@@ -419,8 +404,7 @@ Task<Result<bool>> BlockReader::renew_grant(RacePointer race, uint32_t opens, ui
   if (!denied) co_return false;
   if (++*renewals > kRenewalsMax) co_return std::move(*denied);
   if (opens == opens_ || reopening_) {
-    Task<Result<void>> reopening = reopen();
-    const Result<void> fresh = co_await reopening;
+    const Result<void> fresh = DFS_AWAIT(reopen());
     if (!fresh && !is_retryable(fresh.code())) co_return fresh.error();
     if (!fresh) co_return false;
   }
@@ -429,17 +413,13 @@ Task<Result<bool>> BlockReader::renew_grant(RacePointer race, uint32_t opens, ui
 
 Task<Result<void>> BlockReader::reopen() {
   if (reopening_) {
-    while (reopening_) {
-      Signal::Waiter done = reopened_.wait();
-      co_await done;
-    }
+    while (reopening_) DFS_AWAIT(reopened_.wait());
     co_return Result<void>();  // the caller looks again
   }
   reopening_ = true;
   ++opens_;
-  Task<Result<Answer<OpenFile>>> asking =
-      transfer_.ask_monitor(OpenFile{path_, transfer_.options.stale, transfer_.options.at});
-  const Result<Answer<OpenFile>> answer = co_await asking;
+  const Result<Answer<OpenFile>> answer = DFS_AWAIT(
+      transfer_.ask_monitor(OpenFile{path_, transfer_.options.stale, transfer_.options.at}));
   reopening_ = false;
   if (answer && answer->message.layout.object == layout_.object) begin(answer->message);
   reopened_.notify();

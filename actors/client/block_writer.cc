@@ -84,11 +84,9 @@ Task<Result<WriteBlockReply>> BlockWriter::write(std::shared_ptr<Block> block, B
   uint32_t crc = 0;
   for (uint64_t offset = 0; offset < block->length; offset += kPartBytes) {
     const bool last = offset + kPartBytes >= block->length;
-    Task<bool> entering = enter_window(attempt, last);
-    const bool open = co_await entering;
+    const bool open = DFS_AWAIT(enter_window(attempt, last));
     if (!open) break;
-    Task<Result<Part>> reading = read_part_(block, offset);
-    Result<Part> part = co_await reading;
+    Result<Part> part = DFS_AWAIT(read_part_(block, offset));
     if (!part) fail(*attempt, std::move(part).error());
     if (attempt->error) break;
     crc = crc32c_combine(crc, part->crc, part->payload.size());
@@ -99,10 +97,7 @@ Task<Result<WriteBlockReply>> BlockWriter::write(std::shared_ptr<Block> block, B
     transfer_.scope.spawn(send_part(attempt, std::move(message), std::move(part->payload)));
   }
   if (!attempt->error && block->on_all_sent) std::exchange(block->on_all_sent, nullptr)();
-  while (!attempt->closed()) {
-    Signal::Waiter step = attempt->changed.wait();
-    co_await step;
-  }
+  while (!attempt->closed()) DFS_AWAIT(attempt->changed.wait());
   if (!attempt->error) attempt->error = what_is_wrong(*attempt->receipt, block->length, crc);
   if (!attempt->error) co_return std::move(*attempt->receipt);
   blame(*attempt, *attempt->error);
@@ -114,14 +109,12 @@ Task<Result<WriteBlockReply>> BlockWriter::write(std::shared_ptr<Block> block, B
 Task<bool> BlockWriter::enter_window(AttemptPointer attempt, bool last) {
   const std::shared_ptr<SendWindow> window = attempt->block->window;
   while (!last && !attempt->error && window->used >= transfer_.options.window_parts) {
-    Signal::Waiter step = window->changed.wait();
-    co_await step;
+    DFS_AWAIT(window->changed.wait());
   }
   if (attempt->error) co_return false;
   attempt->in_window += last ? 0 : 1;
   window->used += last ? 0 : 1;
-  Task<void> taking = transfer_.take_slot(attempt->block->index);
-  co_await taking;
+  DFS_AWAIT(transfer_.take_slot(attempt->block->index));
   if (attempt->error) {
     transfer_.give_slots(1);
     co_return false;
@@ -157,9 +150,8 @@ Task<void> BlockWriter::send_part(AttemptPointer attempt, WriteBlock part, Paylo
     for (const GroupMember& member : sent.target.chain) transfer_.health.heard(member.node);
     moved(sent, on_way, bytes);
   };
-  Task<Result<Answer<WriteBlock>>> calling = transfer_.bench.calls.call<WriteBlock>(
-      first.endpoint, storage_address(first.node), part, std::move(call));
-  Result<Answer<WriteBlock>> answer = co_await calling;
+  Result<Answer<WriteBlock>> answer = DFS_AWAIT(transfer_.bench.calls.call<WriteBlock>(
+      first.endpoint, storage_address(first.node), part, std::move(call)));
   if (attempt->closed()) co_return;
   if (answer) {
     on_way.arrived();
@@ -271,8 +263,7 @@ void BlockWriter::abort_all(const Error& error) {
 Task<void> BlockWriter::watch() {
   const Duration deadline = transfer_.options.part_deadline;
   while (true) {
-    Task<void> pausing = sleep(transfer_.bench.bus, deadline / 15);
-    co_await pausing;
+    DFS_AWAIT(sleep(transfer_.bench.bus, deadline / 15));
     const std::vector<AttemptPointer> attempts = running_;
     for (const AttemptPointer& attempt : attempts) {
       if (attempt->closed() || attempt->unacknowledged == 0) continue;
@@ -305,9 +296,8 @@ Task<void> BlockWriter::probe(GroupMember member) {
   CallOptions call;
   call.deadline = transfer_.options.part_deadline * 2 / 3 + transfer_.patience(member.endpoint);
   call.trace = transfer_.options.trace;
-  Task<Result<Answer<Ping>>> calling = transfer_.bench.calls.call<Ping>(
-      member.endpoint, storage_address(member.node), Ping{transfer_.bench.bus.random()}, call);
-  const Result<Answer<Ping>> answer = co_await calling;
+  const Result<Answer<Ping>> answer = DFS_AWAIT(transfer_.bench.calls.call<Ping>(
+      member.endpoint, storage_address(member.node), Ping{transfer_.bench.bus.random()}, call));
   probing_.erase(member.node);
   const bool silent = answer.code() == Code::timeout || answer.code() == Code::unavailable;
   if (!silent) {

@@ -49,17 +49,13 @@ Task<void> CacheFill::await_room() {
   const Instant begun = bus.now();
   const Alarm alarm(bus, patience_, [this] { changed_.notify(); });
   while (is_full() && !refusal_ && (!pinned_.empty() || bus.now() - begun < patience_)) {
-    Signal::Waiter step = changed_.wait();
-    co_await step;
+    DFS_AWAIT(changed_.wait());
   }
   patience_ -= std::min<Duration>(patience_, bus.now() - begun);
 }
 
 Task<void> CacheFill::add(uint32_t part, Payload bytes, uint32_t crc) {
-  if (is_full() && !refusal_) {
-    Task<void> waiting = await_room();
-    co_await waiting;
-  }
+  if (is_full() && !refusal_) DFS_AWAIT(await_room());
   if (refusal_ || is_full()) co_return;
   waiting_.push_back({part, std::move(bytes), crc});
   begin();
@@ -68,12 +64,10 @@ Task<void> CacheFill::add(uint32_t part, Payload bytes, uint32_t crc) {
 Task<void> CacheFill::work() {
   Result<void> outcome;
   if (object_ == nullptr) {
-    Task<Result<void>> admitting = admit();
-    outcome = co_await admitting;
+    outcome = DFS_AWAIT(admit());
   }
   while (outcome && !waiting_.empty()) {
-    Task<Result<void>> writing = write();
-    outcome = co_await writing;
+    outcome = DFS_AWAIT(write());
     changed_.notify();
   }
   if (!outcome) {
@@ -90,19 +84,16 @@ Task<Result<void>> CacheFill::admit() {
   using Admission = Result<std::shared_ptr<CachedObject>>;
   for (uint32_t tries = 1;; ++tries) {
     const auto admission = std::make_shared<std::optional<Admission>>();
-    Task<Result<void>> working = transfer_.on_pool(
+    DFS_AWAIT_OK(transfer_.on_pool(
         [admission, cache = transfer_.bench.cache, key = key_, first = first_, count = count_,
-         pinned = pinned_] { *admission = cache->admit(key, first, count, pinned); });
-    const Result<void> ran = co_await working;
-    if (!ran) co_return ran.error();
+         pinned = pinned_] { *admission = cache->admit(key, first, count, pinned); }));
     const Admission& admitted = **admission;
     if (admitted) {
       object_ = *admitted;
       co_return Result<void>();
     }
     if (admitted.code() != Code::busy || tries == kBusyTriesMax) co_return admitted.error();
-    Task<void> pausing = sleep(transfer_.bench.bus, kBusyPause);
-    co_await pausing;
+    DFS_AWAIT(sleep(transfer_.bench.bus, kBusyPause));
   }
 }
 
@@ -112,13 +103,12 @@ Task<Result<void>> CacheFill::write() {
   const auto outcome = std::make_shared<Result<void>>();
   waiting_.clear();
   writing_ = batch->size();
-  Task<Result<void>> working = transfer_.on_pool([batch, outcome, object = object_] {
+  const Result<void> ran = DFS_AWAIT(transfer_.on_pool([batch, outcome, object = object_] {
     for (Waiting& waiting : *batch) {
       if (*outcome) *outcome = object->keep(waiting.part, waiting.bytes.view(), waiting.crc);
       waiting.bytes = Payload();
     }
-  });
-  const Result<void> ran = co_await working;
+  }));
   writing_ = 0;
   if (!ran) co_return ran.error();
   co_return *outcome;
@@ -130,13 +120,9 @@ Task<void> CacheFill::finish() {
     late_ = true;
     changed_.notify();
   });
-  while (busy_ && !(late_ && pinned_.empty())) {
-    Signal::Waiter step = changed_.wait();
-    co_await step;
-  }
+  while (busy_ && !(late_ && pinned_.empty())) DFS_AWAIT(changed_.wait());
   // Whoever notified is still on the stack below us, and our owner may destroy us next.
-  Task<void> stepping_aside = sleep(bus, Duration::zero());
-  co_await stepping_aside;
+  DFS_AWAIT(sleep(bus, Duration::zero()));
 }
 
 }  // namespace dfs

@@ -55,13 +55,11 @@ Task<Result<TransferReport>> Client::State::put(std::shared_ptr<Source> source, 
   while (options.trace == 0) options.trace = bus.random();
   const uint64_t trace = options.trace;
   Upload upload(workbench(), source, path, options);
-  Task<Result<TransferReport>> running = upload.run();
-  Result<TransferReport> report = co_await running;
+  Result<TransferReport> report = DFS_AWAIT(upload.run());
   if (!report) co_return traced(std::move(report).error(), trace);
   if (!options.verify) co_return report;
-  Task<Result<void>> verifying =
-      verify_put(workbench(), std::move(source), std::move(path), std::move(options), *report);
-  const Result<void> verified = co_await verifying;
+  const Result<void> verified = DFS_AWAIT(
+      verify_put(workbench(), std::move(source), std::move(path), std::move(options), *report));
   if (!verified) co_return traced(verified.error(), trace);
   co_return report;
 }
@@ -71,8 +69,7 @@ Task<Result<TransferReport>> Client::State::get(std::string path, std::shared_pt
   while (options.trace == 0) options.trace = bus.random();
   const uint64_t trace = options.trace;
   Download download(workbench(), std::move(path), std::move(sink), std::move(options));
-  Task<Result<TransferReport>> running = download.run();
-  Result<TransferReport> report = co_await running;
+  Result<TransferReport> report = DFS_AWAIT(download.run());
   if (!report) co_return traced(std::move(report).error(), trace);
   co_return report;
 }
@@ -81,27 +78,21 @@ Task<Result<TransferReport>> Client::put(std::shared_ptr<Source> source, std::st
                                          TransferOptions options) {
   if (!source->seekable() || source->size() == Source::kUnknownSize) {
     // It can be read once, so where it goes must be known before.
-    Task<Result<std::string>> resolving = resolve(ResolvePath{path});
-    Result<std::string> real = co_await resolving;
-    if (!real) co_return real.error();
-    path = std::move(*real);
+    DFS_AWAIT_VALUE(std::string real, resolve(ResolvePath{path}));
+    path = std::move(real);
   }
   std::vector<State::Way> ways(1);
   ways[0].path = &path;
-  Task<Result<TransferReport>> putting = state_->through_links<TransferReport>(
-      std::move(ways), [&] { return state_->put(source, path, options); });
-  Result<TransferReport> report = co_await putting;
-  co_return report;
+  co_return DFS_AWAIT(state_->through_links<TransferReport>(
+      std::move(ways), [&] { return state_->put(source, path, options); }));
 }
 
 Task<Result<TransferReport>> Client::get(std::string path, std::shared_ptr<Sink> sink,
                                          TransferOptions options) {
   std::vector<State::Way> ways(1);
   ways[0] = {&path, options.stale, options.at};
-  Task<Result<TransferReport>> getting = state_->through_links<TransferReport>(
-      std::move(ways), [&] { return state_->get(path, sink, options); });
-  Result<TransferReport> report = co_await getting;
-  co_return report;
+  co_return DFS_AWAIT(state_->through_links<TransferReport>(
+      std::move(ways), [&] { return state_->get(path, sink, options); }));
 }
 
 Locks& Client::locks() {

@@ -58,8 +58,8 @@ struct Client::State {
     CallOptions options;
     options.deadline = deadline != Duration::zero() ? deadline : settings.deadline;
     const uint64_t trace = options.trace = bus.random();
-    Task<Result<Answer<R>>> asking = calls.ask<R>(service, std::move(request), std::move(options));
-    Result<Answer<R>> answer = co_await asking;
+    Result<Answer<R>> answer =
+        DFS_AWAIT(calls.ask<R>(service, std::move(request), std::move(options)));
     if (!answer) co_return traced(std::move(answer).error(), trace);
     note_change(opened.get(), service, answer->message);
     co_return std::move(answer->message);
@@ -71,38 +71,28 @@ struct Client::State {
   Task<Result<typename R::Reply>> ask_heeding(R request, std::vector<LockWish> wishes,
                                               LockOptions lock) {
     if (lock.take) request.under = {true, lock.owner, {}};
-    Task<Result<typename R::Reply>> asking = ask(request);
-    Result<typename R::Reply> reply = co_await asking;
+    Result<typename R::Reply> reply = DFS_AWAIT(ask(request));
     if (reply.code() != Code::locked || lock.wait == Duration::zero()) co_return reply;
     LockOwner owner(locks, lock.owner);
     request.under.owner = owner.name();
     for (const LockWish& wish : wishes) {
-      Task<Result<LockReply>> locking = owner.acquire(wish);
-      const Result<LockReply> locked = co_await locking;
-      if (!locked) co_return locked.error();
-      request.under.locks.push_back(locked->lock);
+      DFS_AWAIT_VALUE(const LockReply locked, owner.acquire(wish));
+      request.under.locks.push_back(locked.lock);
     }
-    Task<Result<typename R::Reply>> asking_again = ask(std::move(request));
-    reply = co_await asking_again;
+    reply = DFS_AWAIT(ask(std::move(request)));
     co_return reply;
   }
 
   // The same of a request about what is at its path, wherever symbolic links lead (links.h).
   template <Request R>
   Task<Result<typename R::Reply>> ask_there(R request, Links links = Links::followed) {
-    if (links == Links::refused) {
-      Task<Result<typename R::Reply>> asking = ask(std::move(request));
-      Result<typename R::Reply> reply = co_await asking;
-      co_return reply;
-    }
+    if (links == Links::refused) co_return DFS_AWAIT(ask(std::move(request)));
     Way way{&request.path};
     if constexpr (requires { request.stale; }) way.stale = request.stale;
     if constexpr (requires { request.at; }) way.at = request.at;
     std::vector<Way> ways(1, way);
-    Task<Result<typename R::Reply>> asking = through_links<typename R::Reply>(
-        std::move(ways), [this, &request] { return ask(request); });
-    Result<typename R::Reply> reply = co_await asking;
-    co_return reply;
+    co_return DFS_AWAIT(through_links<typename R::Reply>(
+        std::move(ways), [this, &request] { return ask(request); }));
   }
 
   // A path that an operation is about, and the state in which it is looked for.
@@ -117,13 +107,10 @@ struct Client::State {
   Task<Result<T>> through_links(std::vector<Way> ways, std::function<Task<Result<T>>()> operate) {
     const size_t most = kLinksMax * std::max<size_t>(1, ways.size() / 2);
     for (uint32_t links = 0;;) {
-      Task<Result<T>> operating = operate();
-      Result<T> result = co_await operating;
+      Result<T> result = DFS_AWAIT(operate());
       if (result.code() != Code::is_link) co_return result;
-      Task<Result<uint32_t>> following = follow(result.error(), ways);
-      const Result<uint32_t> followed = co_await following;
-      if (!followed) co_return followed.error();
-      links += *followed;
+      DFS_AWAIT_VALUE(const uint32_t followed, follow(result.error(), ways));
+      links += followed;
       if (links > most) co_return too_many_links(result.error());
     }
   }

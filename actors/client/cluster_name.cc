@@ -22,9 +22,8 @@ Task<void> ClusterName::ask() {
   CallOptions options;
   options.deadline = kDeadline;
   options.trace = bus_.random();
-  Task<Result<Answer<GetStatus>>> asking =
-      calls_.ask<GetStatus>("monitor-replica", GetStatus{true}, std::move(options));
-  const Result<Answer<GetStatus>> answer = co_await asking;
+  const Result<Answer<GetStatus>> answer =
+      DFS_AWAIT(calls_.ask<GetStatus>("monitor-replica", GetStatus{true}, std::move(options)));
   if (answer) told_ = answer->message.cluster;
   asking_ = false;
   answered_.notify();
@@ -36,10 +35,7 @@ Task<std::string> ClusterName::get(bool by_ticket) {
     asking_ = true;
     scope_.spawn(ask());
   }
-  while (asking_) {
-    Signal::Waiter answer = answered_.wait();
-    co_await answer;
-  }
+  while (asking_) DFS_AWAIT(answered_.wait());
   co_return told_;
 }
 

@@ -29,23 +29,17 @@ Task<Result<void>> Download::take_lock() {
   wish.wait = transfer_.options.lock.wait;
   wish.label = "get";
   wish.waiting = transfer_.options.lock.waiting;
-  Task<Result<LockReply>> acquiring = owner_.acquire(std::move(wish));
-  const Result<LockReply> reply = co_await acquiring;
-  if (!reply) co_return reply.error();
+  DFS_AWAIT_OK(owner_.acquire(std::move(wish)));
   co_return Result<void>();
 }
 
 Task<Result<TransferReport>> Download::run() {
-  Task<Result<TransferReport>> fetching = fetch();
-  Result<TransferReport> report = co_await fetching;
+  Result<TransferReport> report = DFS_AWAIT(fetch());
   if (!may_go_on(report.code())) sink_->keep(false);
-  Task<void> closing = notes_.end(report.code());
-  co_await closing;
+  DFS_AWAIT(notes_.end(report.code()));
   const bool pins = transfer_.options.cache == CacheUse::pin;
   if (cached_ == nullptr && fill_ == nullptr && !pins) co_return report;
-  Task<Result<TransferReport>> settling = settle_cache(std::move(report));
-  Result<TransferReport> settled = co_await settling;
-  co_return settled;
+  co_return DFS_AWAIT(settle_cache(std::move(report)));
 }
 
 // Asks what is there; what is known already is good enough unless another time is wanted, or a lock
@@ -58,25 +52,19 @@ Task<Result<OpenFileReply>> Download::open() {
   const OpenFileReply* const before = known != nullptr ? known->find(path_) : nullptr;
   if (before != nullptr) co_return *before;
   const uint64_t question = known != nullptr ? known->asks(path_) : 0;
-  Task<Result<Answer<OpenFile>>> asking =
-      transfer_.ask_monitor(OpenFile{path_, options.stale, options.at});
-  Result<Answer<OpenFile>> answer = co_await asking;
-  if (!answer) co_return answer.error();
-  if (known != nullptr) known->keep(path_, question, answer->message);
-  co_return std::move(answer->message);
+  DFS_AWAIT_VALUE(Answer<OpenFile> answer,
+                  transfer_.ask_monitor(OpenFile{path_, options.stale, options.at}));
+  if (known != nullptr) known->keep(path_, question, answer.message);
+  co_return std::move(answer.message);
 }
 
 Task<Result<TransferReport>> Download::fetch() {
-  Task<Result<void>> locking = take_lock();
-  const Result<void> locked = co_await locking;
-  if (!locked) co_return locked.error();
+  DFS_AWAIT_OK(take_lock());
   transfer_.not_stalled();
   if (uses_cache()) transfer_.bench.cluster_name.ask_ahead();
-  Task<Result<OpenFileReply>> opening = open();
-  Result<OpenFileReply> opened = co_await opening;
-  if (!opened) co_return opened.error();
-  info_ = opened->info;
-  freshness_ = opened->freshness;
+  DFS_AWAIT_VALUE(OpenFileReply opened, open());
+  info_ = opened.info;
+  freshness_ = opened.freshness;
   if (info_.type == FileType::directory) {
     co_return Error{Code::is_directory, path_ + " is a directory", {}, 0};
   }
@@ -88,67 +76,55 @@ Task<Result<TransferReport>> Download::fetch() {
                     {},
                     0};
   }
-  encrypted_ = opened->seal.cipher != Cipher::none;
+  encrypted_ = opened.seal.cipher != Cipher::none;
   stored_ = encrypted_ && info_.object != 0 ? sealed_bytes(info_.size) : info_.size;
   choose_range();
   transfer_.total_bytes = wanted_stored_;
   if (info_.object == 0) {
-    Task<Result<TransferReport>> taking =
-        take_content(Payload::of(std::move(opened->content.bytes)));
-    Result<TransferReport> report = co_await taking;
-    co_return report;
+    co_return DFS_AWAIT(take_content(Payload::of(std::move(opened.content.bytes))));
   }
-  Task<std::shared_ptr<CacheLook>> choosing = choose_cache(!opened->grant.bytes.empty());
-  const std::shared_ptr<CacheLook> look = co_await choosing;
+  const std::shared_ptr<CacheLook> look = DFS_AWAIT(choose_cache(!opened.grant.bytes.empty()));
   // The cache is looked at in the same job, for one more would cost small files time.
-  Task<Result<void>> preparing = call_sink(
+  DFS_AWAIT_OK(call_sink(
       [size = wanted_bytes(), info = info_, look, cache = transfer_.bench.cache](Sink& sink) {
         if (look != nullptr) look->found = cache->find(look->key);
         sink.describe(info);
         return sink.prepare(size);
-      });
-  const Result<void> prepared = co_await preparing;
-  if (!prepared) co_return prepared.error();
+      }));
   transfer_.not_stalled();
 
-  const Layout& layout = opened->layout;
+  const Layout& layout = opened.layout;
   if (layout.groups.empty() || layout.block_bytes < kBlockBytesMin ||
       layout.block_bytes % kPartBytes != 0) {
     co_return Error{Code::malformed, "the layout of " + path_ + " makes no sense", {}, 0};
   }
   info_.block_bytes = layout.block_bytes;
-  reader_.begin(*opened);
+  reader_.begin(opened);
   if (look != nullptr) use_cache(*look);
   blocks_ = static_cast<uint32_t>((stored_ + info_.block_bytes - 1) / info_.block_bytes);
   block_crcs_.resize(blocks_);
   if (sink_->seekable() && wanted_bytes() == info_.size) {
-    Task<void> taking_up = take_up();
-    co_await taking_up;
-    Task<void> reading = read_parallel();
-    co_await reading;
+    DFS_AWAIT(take_up());
+    DFS_AWAIT(read_parallel());
   } else {
     transfer_.scope.spawn(read_in_order());
-    Task<void> waiting = transfer_.until([this] { return arrived_ == wanted_stored_; });
-    co_await waiting;
+    DFS_AWAIT(transfer_.until([this] { return arrived_ == wanted_stored_; }));
   }
   if (transfer_.failed()) co_return transfer_.error();
-  Task<Result<TransferReport>> finishing = finish();
-  Result<TransferReport> report = co_await finishing;
-  co_return report;
+  co_return DFS_AWAIT(finish());
 }
 
 // What came with the answer goes into the sink in one step.
 Task<Result<TransferReport>> Download::take_content(Payload content) {
   block_crcs_ = {crc32c(content.view())};
   arrived_ = content.size() == stored_ ? wanted_stored_ : 0;
-  Task<Result<TransferReport>> finishing =
-      finish([size = wanted_bytes(), info = info_,
-              write = writing(std::move(content), 0)](Sink& sink) -> Result<void> {
+  Result<TransferReport> report =
+      DFS_AWAIT(finish([size = wanted_bytes(), info = info_,
+                        write = writing(std::move(content), 0)](Sink& sink) -> Result<void> {
         sink.describe(info);
         DFS_CHECK(sink.prepare(size));
         return write(sink);
-      });
-  Result<TransferReport> report = co_await finishing;
+      }));
   if (report) transfer_.progressed(arrived_);
   co_return report;
 }
@@ -177,34 +153,25 @@ Task<void> Download::read_parallel() {
   for (uint32_t i = 0; i < blocks_; ++i) all[i] = i;
   queue_ = BlockQueue(std::move(all), streams_);
   for (uint32_t i = 0; i < streams_; ++i) transfer_.scope.spawn(stream(i));
-  Task<void> waiting = transfer_.until([this] { return arrived_ == stored_; });
-  co_await waiting;
+  DFS_AWAIT(transfer_.until([this] { return arrived_ == stored_; }));
 }
 
 // A file of fewer blocks than jobs gets as many parts in flight as a larger one. A slow line is
 // left to the first stream.
 Task<void> Download::stream(uint32_t number) {
-  if (number > 0) {
-    Task<void> waiting = transfer_.until_fast();
-    co_await waiting;
-  }
+  if (number > 0) DFS_AWAIT(transfer_.until_fast());
   const auto lane = std::make_shared<Lane>();
   const uint32_t window = transfer_.options.window_parts * transfer_.options.jobs / streams_;
   while (!transfer_.failed()) {
     const std::optional<uint32_t> block = queue_.take(number);
     if (!block) break;
-    Task<bool> looking = is_there(*block);
-    const bool there = co_await looking;
+    const bool there = DFS_AWAIT(is_there(*block));
     if (there) continue;
     const uint64_t begin = *block * info_.block_bytes;
     const uint64_t end = begin + block_length(*block);
     for (uint64_t offset = begin; offset < end && !transfer_.failed(); offset += kPartBytes) {
-      while (lane->in_flight >= window && !transfer_.failed()) {
-        Signal::Waiter step = transfer_.changed.wait();
-        co_await step;
-      }
-      Task<void> taking = transfer_.take_slot(*block);
-      co_await taking;
+      while (lane->in_flight >= window && !transfer_.failed()) DFS_AWAIT(transfer_.changed.wait());
+      DFS_AWAIT(transfer_.take_slot(*block));
       ++lane->in_flight;
       transfer_.scope.spawn(fetch_to_sink(lane, range_at(offset)));
     }
@@ -212,10 +179,8 @@ Task<void> Download::stream(uint32_t number) {
 }
 
 Task<void> Download::fetch_to_sink(std::shared_ptr<Lane> lane, BlockRange range) {
-  Task<void> pacing = transfer_.pace(range.length);
-  co_await pacing;
-  Task<Result<Part>> fetching = reader_.fetch(range, sink_);
-  const Result<Part> part = co_await fetching;
+  DFS_AWAIT(transfer_.pace(range.length));
+  const Result<Part> part = DFS_AWAIT(reader_.fetch(range, sink_));
   --lane->in_flight;
   transfer_.give_slots(1);
   if (!part) {
@@ -244,14 +209,12 @@ Task<void> Download::read_in_order() {
     }
     const std::shared_ptr<Ahead> first = window.front();
     if (!first->part) {
-      Signal::Waiter step = transfer_.changed.wait();
-      co_await step;
+      DFS_AWAIT(transfer_.changed.wait());
       continue;
     }
     window.pop_front();
-    Task<Result<void>> putting =
-        call_sink(writing(std::move(first->part->payload), first->range.file_offset));
-    const Result<void> put = co_await putting;
+    const Result<void> put =
+        DFS_AWAIT(call_sink(writing(std::move(first->part->payload), first->range.file_offset)));
     if (!put) {
       transfer_.fail(put.error());
       co_return;
@@ -264,10 +227,8 @@ Task<void> Download::read_in_order() {
 }
 
 Task<void> Download::fetch_ahead(std::shared_ptr<Ahead> ahead) {
-  Task<void> pacing = transfer_.pace(ahead->range.length);
-  co_await pacing;
-  Task<Result<Part>> fetching = reader_.fetch(ahead->range, nullptr);
-  Result<Part> part = co_await fetching;
+  DFS_AWAIT(transfer_.pace(ahead->range.length));
+  Result<Part> part = DFS_AWAIT(reader_.fetch(ahead->range, nullptr));
   if (!part) {
     transfer_.fail(part.error());
     co_return;
@@ -287,10 +248,8 @@ Download::SinkCall Download::writing(Payload part, uint64_t file_offset) const {
 
 Task<Result<void>> Download::call_sink(SinkCall call) {
   auto outcome = std::make_shared<Result<void>>();
-  Task<Result<void>> working = transfer_.on_pool(
-      [outcome, sink = sink_, call = std::move(call)] { *outcome = call(*sink); });
-  const Result<void> ran = co_await working;
-  if (!ran) co_return ran.error();
+  DFS_AWAIT_OK(transfer_.on_pool(
+      [outcome, sink = sink_, call = std::move(call)] { *outcome = call(*sink); }));
   co_return *outcome;
 }
 
@@ -312,16 +271,12 @@ Task<Result<TransferReport>> Download::finish(SinkCall rest) {
                     0};
   }
   if (transfer_.options.verify && sink_->seekable() && reads_all()) {
-    Task<Result<void>> verifying = verify(std::exchange(rest, nullptr), crc);
-    const Result<void> verified = co_await verifying;
-    if (!verified) co_return verified.error();
+    DFS_AWAIT_OK(verify(std::exchange(rest, nullptr), crc));
   }
-  Task<Result<void>> finishing = call_sink([rest = std::move(rest)](Sink& sink) -> Result<void> {
+  DFS_AWAIT_OK(call_sink([rest = std::move(rest)](Sink& sink) -> Result<void> {
     if (rest) DFS_CHECK(rest(sink));
     return sink.finish();
-  });
-  const Result<void> finished = co_await finishing;
-  if (!finished) co_return finished.error();
+  }));
   TransferReport report = transfer_.report();
   report.info = info_;
   report.freshness = freshness_;

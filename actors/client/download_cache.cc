@@ -13,8 +13,7 @@ bool Download::uses_cache() const {
 // Null when the cache is not to be looked at. Content that came with the file's record needs none.
 Task<std::shared_ptr<Download::CacheLook>> Download::choose_cache(bool by_ticket) {
   if (!uses_cache() || info_.object == 0) co_return nullptr;
-  Task<std::string> naming = transfer_.bench.cluster_name.get(by_ticket);
-  std::string cluster = co_await naming;
+  std::string cluster = DFS_AWAIT(transfer_.bench.cluster_name.get(by_ticket));
   if (cluster.empty()) co_return nullptr;
   auto look = std::make_shared<CacheLook>();
   look->key = {std::move(cluster), info_.object, stored_, info_.crc32c};
@@ -36,15 +35,11 @@ void Download::use_cache(const CacheLook& look) {
 
 // Also after a get that failed: `head` has enough before the end, and comes back.
 Task<Result<TransferReport>> Download::settle_cache(Result<TransferReport> report) {
-  if (fill_ != nullptr) {
-    Task<void> finishing = fill_->finish();
-    co_await finishing;
-  }
+  if (fill_ != nullptr) DFS_AWAIT(fill_->finish());
   const uint64_t bytes = reader_.bytes_cached();
   if (bytes > 0) {
-    Task<Result<void>> noting =
-        transfer_.on_pool([cached = cached_, bytes] { cached->note_use(bytes); });
-    [[maybe_unused]] const Result<void> noted = co_await noting;
+    [[maybe_unused]] const Result<void> noted =
+        DFS_AWAIT(transfer_.on_pool([cached = cached_, bytes] { cached->note_use(bytes); }));
   }
   if (!report) co_return report;
   report->bytes_cached = bytes;

@@ -23,7 +23,7 @@ std::string content_id(const InodeInfo& info) {
 // The checksum of content that is in the sink, or fails where it is shorter.
 Task<Result<uint32_t>> Download::read_back(uint64_t offset, uint64_t length) {
   auto crc = std::make_shared<uint32_t>(0);
-  Task<Result<void>> reading = call_sink([crc, offset, length](Sink& sink) -> Result<void> {
+  DFS_AWAIT_OK(call_sink([crc, offset, length](Sink& sink) -> Result<void> {
     std::string bytes(std::min<uint64_t>(length, kPartBytes), '\0');
     for (uint64_t done = 0; done < length;) {
       const size_t wanted = std::min<uint64_t>(bytes.size(), length - done);
@@ -35,9 +35,7 @@ Task<Result<uint32_t>> Download::read_back(uint64_t offset, uint64_t length) {
       done += wanted;
     }
     return {};
-  });
-  const Result<void> read = co_await reading;
-  if (!read) co_return read.error();
+  }));
   co_return *crc;
 }
 
@@ -45,16 +43,14 @@ Task<Result<uint32_t>> Download::read_back(uint64_t offset, uint64_t length) {
 Task<void> Download::take_up() {
   if (!notes_.worth_it(info_.size)) co_return;
   TransferBegun begun{path_, content_id(info_), info_.size};
-  Task<std::optional<Unfinished>> taking = notes_.take_up(begun);
-  std::optional<Unfinished> unfinished = co_await taking;
+  std::optional<Unfinished> unfinished = DFS_AWAIT(notes_.take_up(begun));
   if (unfinished && !unfinished->blocks.empty()) {
     notes_.resumed(unfinished->done_bytes());
     for (BlockDone& block : unfinished->blocks) kept_[block.index] = std::move(block);
     sink_->keep(true);
     co_return;
   }
-  Task<void> beginning = notes_.begin(std::move(begun), {});
-  co_await beginning;
+  DFS_AWAIT(notes_.begin(std::move(begun), {}));
 }
 
 // Whether the block was moved by an interrupted download and is still what it was.
@@ -62,8 +58,8 @@ Task<bool> Download::is_there(uint32_t block) {
   const auto noted = kept_.find(block);
   if (noted == kept_.end()) co_return false;
   const uint64_t length = content_length(block_length(block));
-  Task<Result<uint32_t>> reading = read_back(content_length(block * info_.block_bytes), length);
-  const Result<uint32_t> crc = co_await reading;
+  const Result<uint32_t> crc =
+      DFS_AWAIT(read_back(content_length(block * info_.block_bytes), length));
   if (!crc || *crc != noted->second.crc32c) co_return false;
   block_crcs_[block] = *crc;
   bytes_resumed_ += length;
@@ -75,18 +71,14 @@ Task<bool> Download::is_there(uint32_t block) {
 
 // All of it, from the disk: what was written there is not believed.
 Task<Result<void>> Download::verify(SinkCall rest, uint32_t crc) {
-  Task<Result<void>> settling = call_sink([rest = std::move(rest)](Sink& sink) -> Result<void> {
+  DFS_AWAIT_OK(call_sink([rest = std::move(rest)](Sink& sink) -> Result<void> {
     if (rest) DFS_CHECK(rest(sink));
     return sink.settle();
-  });
-  const Result<void> settled = co_await settling;
-  if (!settled) co_return settled.error();
-  Task<Result<uint32_t>> reading = read_back(0, wanted_bytes());
-  const Result<uint32_t> read = co_await reading;
-  if (!read) co_return read.error();
-  if (*read == crc) co_return Result<void>();
+  }));
+  DFS_AWAIT_VALUE(const uint32_t read, read_back(0, wanted_bytes()));
+  if (read == crc) co_return Result<void>();
   char sums[64];
-  std::snprintf(sums, sizeof sums, "%08x instead of %08x", *read, crc);
+  std::snprintf(sums, sizeof sums, "%08x instead of %08x", read, crc);
   co_return Error{Code::corrupt,
                   "what was written here of " + path_ + " reads back with the checksum " + sums +
                       "; nothing was kept. The local disk or memory is at fault",

@@ -24,8 +24,7 @@ void Client::State::hear(const Event& event) {
 
 Task<void> Client::State::await_event(LogIndex since) {
   if (event_published > since) {
-    Task<void> pausing = sleep(bus, kBehindPause);
-    co_await pausing;
+    DFS_AWAIT(sleep(bus, kBehindPause));
     co_return;
   }
   const Instant until = bus.now() + kLookAgain;
@@ -35,10 +34,7 @@ Task<void> Client::State::await_event(LogIndex since) {
     Bus::TimerId timer;
     ~Guard() { bus.cancel(timer); }
   } guard{bus, timer};
-  while (event_published <= since && bus.now() < until) {
-    Signal::Waiter news = event_news.wait();
-    co_await news;
-  }
+  while (event_published <= since && bus.now() < until) DFS_AWAIT(event_news.wait());
 }
 
 template <Request Query>
@@ -47,8 +43,7 @@ Task<Result<void>> Client::State::follow(Query query,
   bool answered = false;
   bool waiting = false;
   while (true) {
-    Task<Result<ReadEventsReply>> reading = ask(query);
-    const Result<ReadEventsReply> page = co_await reading;
+    const Result<ReadEventsReply> page = DFS_AWAIT(ask(query));
     if (!page) {
       if (!answered || !is_retryable(page.code())) co_return page.error();
       if (!waiting) {
@@ -56,8 +51,7 @@ Task<Result<void>> Client::State::follow(Query query,
                 {{"since", query.since}, {"why", page.error().describe()}});
       }
       waiting = true;
-      Task<void> pausing = sleep(bus, kLookAgain);
-      co_await pausing;
+      DFS_AWAIT(sleep(bus, kLookAgain));
       continue;
     }
     const bool again = !page->events.empty() && page->events.front().index <= query.since;
@@ -72,28 +66,24 @@ Task<Result<void>> Client::State::follow(Query query,
     const bool go_on = heard(*page);
     if (!go_on) co_return Result<void>();
     if (page->more) continue;
-    Task<void> waiting_for_news = await_event(query.since);
-    co_await waiting_for_news;
+    DFS_AWAIT(await_event(query.since));
   }
 }
 
 Task<void> Client::State::hear_changes() {
   bus.subscribe(kEventTopic);
   while (true) {
-    Task<Result<FindEntryReply>> looking = ask(FindEntry{});
-    const Result<FindEntryReply> now = co_await looking;
+    const Result<FindEntryReply> now = DFS_AWAIT(ask(FindEntry{}));
     if (now) {
       opened->forget_all();  // nobody heard of the changes until now
       ReadChanges query;
       query.since = now->index;
-      Task<Result<void>> following = follow(query, [this](const ReadEventsReply& page) {
+      (void)DFS_AWAIT(follow(query, [this](const ReadEventsReply& page) {
         opened->hear(page);
         return true;
-      });
-      (void)co_await following;
+      }));
     }
-    Task<void> pausing = sleep(bus, kLookAgain);
-    co_await pausing;
+    DFS_AWAIT(sleep(bus, kLookAgain));
   }
 }
 

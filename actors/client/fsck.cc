@@ -44,33 +44,25 @@ class Fsck {
   }
 
   Task<Result<FsckSummary>> run() {
-    Task<Result<ClusterMap>> mapping = ask(GetMap{});
-    Result<ClusterMap> map = co_await mapping;
-    if (!map) co_return std::move(map).error();
-    map_ = std::move(*map);
-    Task<Result<StatReply>> looking = ask(Stat{options_.path, false});
-    const Result<StatReply> top = co_await looking;
-    if (!top) co_return top.error();
-    if (top->info.type == FileType::file) {
-      begin_check(options_.path, top->info);
+    DFS_AWAIT_VALUE(ClusterMap map, ask(GetMap{}));
+    map_ = std::move(map);
+    DFS_AWAIT_VALUE(const StatReply top, ask(Stat{options_.path, false}));
+    if (top.info.type == FileType::file) {
+      begin_check(options_.path, top.info);
     } else {
-      Task<void> walking = walk(options_.path);
-      co_await walking;
+      DFS_AWAIT(walk(options_.path));
     }
-    Task<void> draining = until_fewer_than(1);
-    co_await draining;
+    DFS_AWAIT(until_fewer_than(1));
     if (!error_ && options_.path == "/" && !options_.files_only) {
       judge_groups();
       for (const NodeView& node : map_.nodes) {
         ++open_;
         scope_.spawn(check_node(node));
       }
-      Task<void> rest = until_fewer_than(1);
-      co_await rest;
+      DFS_AWAIT(until_fewer_than(1));
     }
     // Not on the stack of the flow that is about to be destroyed.
-    Task<void> stepping_aside = sleep(bus_, Duration::zero());
-    co_await stepping_aside;
+    DFS_AWAIT(sleep(bus_, Duration::zero()));
     if (error_) co_return *error_;
     co_return summary_;
   }
@@ -87,11 +79,9 @@ class Fsck {
   Task<Result<typename R::Reply>> ask(R request) {
     CallOptions options;
     options.deadline = deadline_;
-    Task<Result<Answer<R>>> asking =
-        calls_.ask<R>("monitor", std::move(request), std::move(options));
-    Result<Answer<R>> answer = co_await asking;
-    if (!answer) co_return std::move(answer).error();
-    co_return std::move(answer->message);
+    DFS_AWAIT_VALUE(Answer<R> answer,
+                    calls_.ask<R>("monitor", std::move(request), std::move(options)));
+    co_return std::move(answer.message);
   }
 
   Task<Result<ListReply>> list(std::string path, std::string after) {
@@ -104,8 +94,7 @@ class Fsck {
   // Depth first, so that no more than one page of each directory on the way is in memory.
   Task<void> walk(std::string top) {
     std::vector<Frame> frames;
-    Task<bool> entering = enter(top, &frames);
-    const bool entered = co_await entering;
+    const bool entered = DFS_AWAIT(enter(top, &frames));
     if (!entered) co_return;
     while (!frames.empty() && !error_) {
       Frame& frame = frames.back();
@@ -114,27 +103,23 @@ class Fsck {
           frames.pop_back();
           continue;
         }
-        Task<Result<ListReply>> listing = list(frame.path, frame.page.entries.back().name);
-        Result<ListReply> page = co_await listing;
+        Result<ListReply> page = DFS_AWAIT(list(frame.path, frame.page.entries.back().name));
         if (!take_page(frames.back(), page)) frames.pop_back();
         continue;
       }
       const ListEntry entry = frame.page.entries[frame.next++];
       const std::string path = (frame.path == "/" ? "" : frame.path) + "/" + entry.name;
       if (entry.info.type == FileType::directory) {
-        Task<bool> going_down = enter(path, &frames);
-        co_await going_down;
+        DFS_AWAIT(enter(path, &frames));
         continue;
       }
-      Task<void> waiting = until_fewer_than(options_.jobs);
-      co_await waiting;
+      DFS_AWAIT(until_fewer_than(options_.jobs));
       begin_check(path, entry.info);
     }
   }
 
   Task<bool> enter(std::string path, std::vector<Frame>* frames) {
-    Task<Result<ListReply>> listing = list(path, "");
-    Result<ListReply> page = co_await listing;
+    Result<ListReply> page = DFS_AWAIT(list(path, ""));
     Frame frame{path, {}, 0};
     if (!take_page(frame, page)) co_return false;
     ++summary_.directories;
@@ -174,13 +159,10 @@ class Fsck {
   }
 
   Task<void> check_file(std::string path) {
-    Task<std::optional<FileSurvey>> first_look = look_at(path);
-    std::optional<FileSurvey> file = co_await first_look;
+    std::optional<FileSurvey> file = DFS_AWAIT(look_at(path));
     if (file && !(file->complete() && file->checksum_right && sound(*file))) {
-      Task<void> pausing = sleep(bus_, kAskAgain);
-      co_await pausing;
-      Task<std::optional<FileSurvey>> second_look = look_at(path);
-      file = co_await second_look;
+      DFS_AWAIT(sleep(bus_, kAskAgain));
+      file = DFS_AWAIT(look_at(path));
     }
     if (file) tell(path, *file);
     --open_;
@@ -189,14 +171,12 @@ class Fsck {
 
   // Nothing when the file is gone.
   Task<std::optional<FileSurvey>> look_at(std::string path) {
-    Task<Result<OpenFileReply>> opening = ask(OpenFile{path, false});
-    Result<OpenFileReply> opened = co_await opening;
+    Result<OpenFileReply> opened = DFS_AWAIT(ask(OpenFile{path, false}));
     if (!opened) {
       if (!is_gone(opened.code())) error_ = opened.error();
       co_return std::nullopt;
     }
-    Task<Result<FileSurvey>> surveying = survey(&bus_, &calls_, &map_, std::move(*opened));
-    Result<FileSurvey> file = co_await surveying;
+    Result<FileSurvey> file = DFS_AWAIT(survey(&bus_, &calls_, &map_, std::move(*opened)));
     if (!file) {
       error_ = file.error();
       co_return std::nullopt;
@@ -284,9 +264,8 @@ class Fsck {
     while (told && !error_) {
       CallOptions options;
       options.deadline = kNodeDeadline;
-      Task<Result<Answer<ListBlocks>>> calling = calls_.call<ListBlocks>(
-          node.endpoint, storage_address(node.node), request, std::move(options));
-      const Result<Answer<ListBlocks>> page = co_await calling;
+      const Result<Answer<ListBlocks>> page = DFS_AWAIT(calls_.call<ListBlocks>(
+          node.endpoint, storage_address(node.node), request, std::move(options)));
       told = page.ok();
       if (!page) break;
       const ListBlocksReply& blocks = page->message;
@@ -295,8 +274,7 @@ class Fsck {
         judge.blocks.push_back({block.object, block.index, block.group});
       }
       if (judge.blocks.empty()) break;
-      Task<Result<JudgeBlocksReply>> judging = ask(std::move(judge));
-      const Result<JudgeBlocksReply> verdicts = co_await judging;
+      const Result<JudgeBlocksReply> verdicts = DFS_AWAIT(ask(std::move(judge)));
       if (!verdicts) {
         error_ = verdicts.error();
         break;
@@ -355,10 +333,7 @@ class Fsck {
   }
 
   Task<void> until_fewer_than(size_t most) {
-    while (open_ >= most) {
-      Signal::Waiter step = step_.wait();
-      co_await step;
-    }
+    while (open_ >= most) DFS_AWAIT(step_.wait());
   }
 
   Bus& bus_;
@@ -397,25 +372,17 @@ const char* name_of(FsckFault fault) {
 
 Task<Result<FsckSummary>> fsck(Bus* bus, Calls* calls, FsckOptions options, Duration deadline) {
   Fsck fsck(*bus, *calls, std::move(options), deadline);
-  Task<Result<FsckSummary>> running = fsck.run();
-  Result<FsckSummary> summary = co_await running;
-  co_return summary;
+  co_return DFS_AWAIT(fsck.run());
 }
 
 Task<Result<FsckSummary>> Client::fsck(FsckOptions options) {
-  Task<Result<void>> passing = state_->take_pass();
-  const Result<void> passed = co_await passing;
-  if (!passed) co_return passed.error();
+  DFS_AWAIT_OK(state_->take_pass());
   if (options.path != "/") {
-    Task<Result<std::string>> resolving = resolve(ResolvePath{options.path});
-    Result<std::string> real = co_await resolving;
-    if (!real) co_return real.error();
-    options.path = std::move(*real);
+    DFS_AWAIT_VALUE(std::string real, resolve(ResolvePath{options.path}));
+    options.path = std::move(real);
   }
-  Task<Result<FsckSummary>> checking =
-      dfs::fsck(&state_->bus, &state_->calls, std::move(options), state_->settings.deadline);
-  Result<FsckSummary> summary = co_await checking;
-  co_return summary;
+  co_return DFS_AWAIT(
+      dfs::fsck(&state_->bus, &state_->calls, std::move(options), state_->settings.deadline));
 }
 
 }  // namespace dfs

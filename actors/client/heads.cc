@@ -21,9 +21,8 @@ Task<void> ask_head(Calls* calls, HeadStatus head, Duration deadline, Survey* su
   options.deadline = deadline;
   options.shows_ticket = true;
   // Through its own broker: the port for the other heads is for them alone.
-  Task<Result<Answer<ListHeads>>> calling = calls->call<ListHeads>(
-      head.broker, "monitor/" + std::to_string(head.head), ListHeads{true}, std::move(options));
-  Result<Answer<ListHeads>> answer = co_await calling;
+  Result<Answer<ListHeads>> answer = DFS_AWAIT(calls->call<ListHeads>(
+      head.broker, "monitor/" + std::to_string(head.head), ListHeads{true}, std::move(options)));
   // Another head may have taken over the address of one that is gone.
   if (answer && answer->message.from == head.head) {
     survey->answers.push_back(std::move(answer->message));
@@ -47,13 +46,9 @@ Task<Result<std::vector<HeadList>>> Client::ask_heads(std::vector<HeadStatus> he
       ++survey.asked;
       scope.spawn(ask_head(&state_->calls, head, deadline, &survey));
     }
-    while (survey.over < survey.asked) {
-      Signal::Waiter step = survey.step.wait();
-      co_await step;
-    }
+    while (survey.over < survey.asked) DFS_AWAIT(survey.step.wait());
     // Not on the stack of the flow that is about to be destroyed.
-    Task<void> stepping_aside = sleep(state_->bus, Duration::zero());
-    co_await stepping_aside;
+    DFS_AWAIT(sleep(state_->bus, Duration::zero()));
   }
   std::sort(survey.answers.begin(), survey.answers.end(),
             [](const HeadList& a, const HeadList& b) { return a.from < b.from; });
@@ -74,11 +69,10 @@ Task<Result<RemoveHeadReply>> Client::remove_head(MemberId head) {
 Task<Result<TransferLeadReply>> Client::transfer_lead(MemberId to) {
   TransferLead request{to};
   if (to == 0) {
-    auto now = co_await heads();
-    if (!now) co_return now.error();
-    request.from = now->leader;
+    DFS_AWAIT_VALUE(auto now, heads());
+    request.from = now.leader;
   }
-  co_return co_await state_->ask(std::move(request));
+  co_return DFS_AWAIT(state_->ask(std::move(request)));
 }
 
 }  // namespace dfs

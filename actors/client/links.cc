@@ -20,10 +20,8 @@ Task<Result<uint32_t>> Client::State::follow(Error error, std::vector<Way> ways)
     const bool through = way.path->starts_with(at + '/');
     if (at.empty() || !path.starts_with(at) || (*way.path != path && !through)) continue;
     if (resolved == nullptr || way.stale != resolved->stale || way.at != resolved->at) {
-      Task<Result<ResolvePathReply>> asking = ask(ResolvePath{at, way.stale, way.at});
-      const Result<ResolvePathReply> reply = co_await asking;
-      if (!reply) co_return reply.error();
-      real = *reply;
+      DFS_AWAIT_VALUE(const ResolvePathReply reply, ask(ResolvePath{at, way.stale, way.at}));
+      real = reply;
       resolved = &way;
       // What was a link just now may be none any more; that counts too, so that this ends.
       links += std::max(real->links, 1u);
@@ -36,10 +34,8 @@ Task<Result<uint32_t>> Client::State::follow(Error error, std::vector<Way> ways)
 }
 
 Task<Result<std::string>> Client::resolve(ResolvePath request) {
-  Task<Result<ResolvePathReply>> asking = state_->ask(std::move(request));
-  Result<ResolvePathReply> reply = co_await asking;
-  if (!reply) co_return reply.error();
-  co_return std::move(reply->path);
+  DFS_AWAIT_VALUE(ResolvePathReply reply, state_->ask(std::move(request)));
+  co_return std::move(reply.path);
 }
 
 Task<Result<MakeLinkReply>> Client::make_link(std::string path, std::string target) {

@@ -38,9 +38,8 @@ Task<void> Locks::ask(AcquireLock request, std::shared_ptr<Asked> asked) {
   const std::string owner = request.owner;
   CallOptions options;
   options.deadline = deadline_;
-  Task<Result<Answer<AcquireLock>>> asking =
-      calls_.ask<AcquireLock>("lock", std::move(request), std::move(options));
-  Result<Answer<AcquireLock>> answer = co_await asking;
+  Result<Answer<AcquireLock>> answer =
+      DFS_AWAIT(calls_.ask<AcquireLock>("lock", std::move(request), std::move(options)));
   if (!asked->given_up) {
     asked->answer = std::move(answer);
     asked->changed.notify();
@@ -59,9 +58,8 @@ void Locks::release_later(LockId lock, std::string owner) {
 Task<void> Locks::release(LockId lock, std::string owner) {
   CallOptions options;
   options.deadline = deadline_;
-  Task<Result<Answer<ReleaseLock>>> asking =
-      calls_.ask<ReleaseLock>("lock", ReleaseLock{lock, std::move(owner)}, std::move(options));
-  const Result<Answer<ReleaseLock>> answer = co_await asking;
+  const Result<Answer<ReleaseLock>> answer = DFS_AWAIT(
+      calls_.ask<ReleaseLock>("lock", ReleaseLock{lock, std::move(owner)}, std::move(options)));
   if (!answer) {
     bus_.log(Level::debug, "a lock was not released and ends with its lease",
              {{"lock", lock}, {"error", answer.error().describe()}});
@@ -113,10 +111,7 @@ template <Request R>
 Task<Result<Answer<R>>> LockOwner::ask_service(const char* service, R request) {
   CallOptions options;
   options.deadline = locks_.deadline_;
-  Task<Result<Answer<R>>> asking =
-      locks_.calls_.ask<R>(service, std::move(request), std::move(options));
-  Result<Answer<R>> answer = co_await asking;
-  co_return answer;
+  co_return DFS_AWAIT(locks_.calls_.ask<R>(service, std::move(request), std::move(options)));
 }
 
 // The lease goes on from when the answer was asked for, at the least.
@@ -134,20 +129,15 @@ void LockOwner::lose(const char* why) {
 Task<Result<LockReply>> LockOwner::ask(LockWish wish) {
   AcquireLock request = request_for(wish);
   request.ask_only = true;
-  Task<Result<Answer<AcquireLock>>> asking = ask_service("lock", std::move(request));
-  const Result<Answer<AcquireLock>> answer = co_await asking;
-  if (!answer) co_return answer.error();
-  co_return answer->message;
+  DFS_AWAIT_VALUE(const Answer<AcquireLock> answer, ask_service("lock", std::move(request)));
+  co_return answer.message;
 }
 
 Task<Result<LockReply>> LockOwner::acquire(LockWish wish) {
   Instant asked = locks_.bus_.now();
   const Locks::Asking asking{locks_};
   locks_.scope_.spawn(locks_.ask(request_for(wish), asking.asked));
-  while (!asking.asked->answer) {
-    Signal::Waiter step = asking.asked->changed.wait();
-    co_await step;
-  }
+  while (!asking.asked->answer) DFS_AWAIT(asking.asked->changed.wait());
   const Result<Answer<AcquireLock>>& first = *asking.asked->answer;
   if (!first) co_return first.error();
   LockReply reply = first->message;
@@ -165,8 +155,7 @@ Task<Result<LockReply>> LockOwner::acquire(LockWish wish) {
     told = first_blocker(reply);
     const LockId lock = reply.lock;
     asked = locks_.bus_.now();
-    Task<Result<Answer<AwaitLock>>> waiting = ask_service("lock", AwaitLock{lock, name_});
-    const Result<Answer<AwaitLock>> answer = co_await waiting;
+    const Result<Answer<AwaitLock>> answer = DFS_AWAIT(ask_service("lock", AwaitLock{lock, name_}));
     if (answer) {
       reply = answer->message;
       hear();
@@ -176,8 +165,7 @@ Task<Result<LockReply>> LockOwner::acquire(LockWish wish) {
     co_return answer.error();
   }
   if (!wish.show) co_return reply;
-  Task<Result<ShowFenceReply>> showing = show(wish, reply);
-  const Result<ShowFenceReply> shown = co_await showing;
+  const Result<ShowFenceReply> shown = DFS_AWAIT(show(wish, reply));
   if (shown) co_return reply;
   held_.erase(reply.lock);
   locks_.release_later(reply.lock, name_);
@@ -186,10 +174,8 @@ Task<Result<LockReply>> LockOwner::acquire(LockWish wish) {
 
 Task<Result<ShowFenceReply>> LockOwner::show(LockWish wish, LockReply held) {
   ShowFence request{wish.target.path, wish.target.subtree, held.fence, held.fence_proof};
-  Task<Result<Answer<ShowFence>>> asking = ask_service("monitor", std::move(request));
-  Result<Answer<ShowFence>> answer = co_await asking;
-  if (!answer) co_return answer.error();
-  if (wish.mode == LockMode::exclusive && answer->message.seen > held.fence) {
+  DFS_AWAIT_VALUE(Answer<ShowFence> answer, ask_service("monitor", std::move(request)));
+  if (wish.mode == LockMode::exclusive && answer.message.seen > held.fence) {
     co_return Error{Code::fenced,
                     "the lock on " + wish.target.path +
                         " ended before it could be used, and somebody else has had it since; "
@@ -197,14 +183,12 @@ Task<Result<ShowFenceReply>> LockOwner::show(LockWish wish, LockReply held) {
                     {{"owner", name_}, {"fence", std::to_string(held.fence)}},
                     0};
   }
-  co_return answer->message;
+  co_return answer.message;
 }
 
 Task<Result<void>> LockOwner::release(LockId lock) {
   held_.erase(lock);
-  Task<Result<Answer<ReleaseLock>>> asking = ask_service("lock", ReleaseLock{lock, name_});
-  const Result<Answer<ReleaseLock>> answer = co_await asking;
-  if (!answer) co_return answer.error();
+  DFS_AWAIT_OK(ask_service("lock", ReleaseLock{lock, name_}));
   co_return Result<void>();
 }
 
@@ -213,8 +197,7 @@ Task<void> LockOwner::keep_alive() {
   Bus& bus = locks_.bus_;
   Duration pause = lease_ / 3;
   while (true) {
-    Task<void> pausing = sleep(bus, pause);
-    co_await pausing;
+    DFS_AWAIT(sleep(bus, pause));
     pause = lease_ / 3;
     if (held_.empty()) continue;
     RenewLocks request;
@@ -223,9 +206,8 @@ Task<void> LockOwner::keep_alive() {
     CallOptions options;
     const Instant asked = bus.now();
     options.deadline = std::min(pause, std::max<Duration>(sure_until_ - asked, kPauseMin));
-    Task<Result<Answer<RenewLocks>>> asking =
-        locks_.calls_.ask<RenewLocks>("lock", std::move(request), std::move(options));
-    const Result<Answer<RenewLocks>> answer = co_await asking;
+    const Result<Answer<RenewLocks>> answer =
+        DFS_AWAIT(locks_.calls_.ask<RenewLocks>("lock", std::move(request), std::move(options)));
     if (!answer) {
       if (bus.now() >= sure_until_) {
         lose("the lock service was not reached for a lease, so the lock may have ended");

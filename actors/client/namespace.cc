@@ -4,10 +4,8 @@
 namespace dfs {
 
 Task<Result<InodeInfo>> Client::stat(std::string path) {
-  Task<Result<StatReply>> asking = stat(Stat{std::move(path)});
-  Result<StatReply> reply = co_await asking;
-  if (!reply) co_return std::move(reply).error();
-  co_return std::move(reply->info);
+  DFS_AWAIT_VALUE(StatReply reply, stat(Stat{std::move(path)}));
+  co_return std::move(reply.info);
 }
 
 Task<Result<ListReply>> Client::list(std::string path, std::string after, uint32_t limit) {
@@ -79,19 +77,15 @@ Task<Result<RenameReply>> Client::rename(Rename request, LockOptions lock) {
   std::vector<State::Way> ways(2);
   ways[0].path = &request.from;
   ways[1].path = &request.to;
-  Task<Result<RenameReply>> renaming = state_->through_links<RenameReply>(
-      std::move(ways), [&] { return state_->rename(request, lock); });
-  Result<RenameReply> reply = co_await renaming;
-  co_return reply;
+  co_return DFS_AWAIT(state_->through_links<RenameReply>(
+      std::move(ways), [&] { return state_->rename(request, lock); }));
 }
 
 Task<Result<RemoveReply>> Client::remove(Remove request, LockOptions lock) {
   std::vector<State::Way> ways(1);
   ways[0].path = &request.path;
-  Task<Result<RemoveReply>> removing = state_->through_links<RemoveReply>(
-      std::move(ways), [&] { return state_->remove(request, lock); });
-  Result<RemoveReply> reply = co_await removing;
-  co_return reply;
+  co_return DFS_AWAIT(state_->through_links<RemoveReply>(
+      std::move(ways), [&] { return state_->remove(request, lock); }));
 }
 
 Task<Result<CopyFileReply>> Client::copy(CopyFile request, LockOptions lock) {
@@ -99,10 +93,8 @@ Task<Result<CopyFileReply>> Client::copy(CopyFile request, LockOptions lock) {
   ways[0].path = &request.from;
   ways[0].at = request.at;
   ways[1].path = &request.to;
-  Task<Result<CopyFileReply>> copying = state_->through_links<CopyFileReply>(
-      std::move(ways), [&] { return state_->copy(request, lock); });
-  Result<CopyFileReply> reply = co_await copying;
-  co_return reply;
+  co_return DFS_AWAIT(state_->through_links<CopyFileReply>(
+      std::move(ways), [&] { return state_->copy(request, lock); }));
 }
 
 Task<Result<HistoryList>> Client::history(GetHistory request) {

@@ -8,8 +8,7 @@ namespace dfs {
 Task<Result<std::string>> NextContent::fetch(uint64_t offset, size_t size) {
   if (offset >= next_.kept || size == 0) co_return std::string();
   const uint64_t length = std::min<uint64_t>(size, next_.kept - offset);
-  Task<Result<std::string>> getting = old_(ByteRange{offset, length});
-  Result<std::string> bytes = co_await getting;
+  Result<std::string> bytes = DFS_AWAIT(old_(ByteRange{offset, length}));
   if (!bytes || bytes->size() == length) co_return bytes;
   co_return Error{Code::conflict, "the file became shorter while it was read", {}, 0};
 }

@@ -26,9 +26,8 @@ void Notes::tell(uint64_t bytes, const std::string& why) {
 Task<std::optional<Unfinished>> Notes::take_up(TransferBegun begun) {
   if (!transfer_.options.resume.wanted) co_return std::nullopt;
   auto found = std::make_shared<std::optional<Unfinished>>();
-  Task<Result<void>> reading =
-      transfer_.on_pool([found, journal = journal_] { *found = journal->read(); });
-  const Result<void> ran = co_await reading;
+  const Result<void> ran =
+      DFS_AWAIT(transfer_.on_pool([found, journal = journal_] { *found = journal->read(); }));
   if (!ran || !*found) co_return std::nullopt;
   if ((*found)->begun != begun) {
     why_not_ = "it has changed since it was interrupted";
@@ -41,10 +40,9 @@ Task<std::optional<Unfinished>> Notes::take_up(TransferBegun begun) {
 Task<void> Notes::begin(TransferBegun begun, Blob plan, std::string why) {
   tell(0, why.empty() ? why_not_ : why);
   auto noted = std::make_shared<bool>(false);
-  Task<Result<void>> writing =
+  const Result<void> ran = DFS_AWAIT(
       transfer_.on_pool([noted, journal = journal_, begun = std::move(begun),
-                         plan = std::move(plan)] { *noted = journal->begin(begun, plan); });
-  const Result<void> ran = co_await writing;
+                         plan = std::move(plan)] { *noted = journal->begin(begun, plan); }));
   open_ = ran && *noted;
 }
 
@@ -60,16 +58,15 @@ void Notes::add(BlockDone block) {
 }
 
 Task<void> Notes::write(BlockDone block) {
-  Task<Result<void>> writing =
-      transfer_.on_pool([journal = journal_, block = std::move(block)] { journal->add(block); });
-  const Result<void> ran = co_await writing;
+  const Result<void> ran = DFS_AWAIT(
+      transfer_.on_pool([journal = journal_, block = std::move(block)] { journal->add(block); }));
   (void)ran;  // the block is moved again then
 }
 
 Task<void> Notes::end(Code outcome) {
   if (!open_ || (any_ && may_go_on(outcome))) co_return;
-  Task<Result<void>> removing = transfer_.on_pool([journal = journal_] { journal->remove(); });
-  const Result<void> ran = co_await removing;
+  const Result<void> ran =
+      DFS_AWAIT(transfer_.on_pool([journal = journal_] { journal->remove(); }));
   (void)ran;  // what it says of this transfer is true of no other
 }
 

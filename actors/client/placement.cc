@@ -68,10 +68,8 @@ Task<Result<void>> Placement::begin(uint64_t size, uint64_t block_bytes) {
     fresh = std::move(*plan);
     fresh.locked = false;  // it was made for another path
   } else {
-    Task<Result<Answer<PlanFile>>> asking = ask_for_plan(request);
-    Result<Answer<PlanFile>> answer = co_await asking;
-    if (!answer) co_return answer.error();
-    fresh = std::move(answer->message);
+    DFS_AWAIT_VALUE(Answer<PlanFile> answer, ask_for_plan(request));
+    fresh = std::move(answer.message);
   }
   key_ = request.key;
   spare.used(request, fresh, transfer_.bench.ask_deadline);
@@ -82,24 +80,19 @@ Task<Result<void>> Placement::begin(uint64_t size, uint64_t block_bytes) {
 // Where there is no room and the cluster makes some, the transfer waits for it.
 Task<Result<Answer<PlanFile>>> Placement::ask_for_plan(PlanFile request) {
   while (true) {
-    Task<Result<Answer<PlanFile>>> asking = transfer_.ask_monitor(request);
-    Result<Answer<PlanFile>> answer = co_await asking;
+    Result<Answer<PlanFile>> answer = DFS_AWAIT(transfer_.ask_monitor(request));
     if (answer || !makes_room(answer.error())) co_return answer;
     if (transfer_.failed() || transfer_.out_of_time()) co_return answer;
     tell_of_wait(answer.error());
     const uint32_t pause_ms = std::clamp(answer.error().retry_after_ms, 100u, 2000u);
-    Task<void> pausing = sleep(transfer_.bench.bus, milliseconds(pause_ms));
-    co_await pausing;
+    DFS_AWAIT(sleep(transfer_.bench.bus, milliseconds(pause_ms)));
   }
 }
 
 Task<Result<void>> Placement::wait_for_room(Error why) {
   tell_of_wait(why);
-  Task<void> pausing = sleep(transfer_.bench.bus, kHeartbeats);
-  co_await pausing;
-  Task<Result<void>> planning = plan_again();
-  Result<void> planned = co_await planning;
-  co_return planned;
+  DFS_AWAIT(sleep(transfer_.bench.bus, kHeartbeats));
+  co_return DFS_AWAIT(plan_again());
 }
 
 void Placement::tell_of_wait(const Error& why) {
@@ -130,8 +123,7 @@ Task<Result<BlockTarget>> Placement::choose(uint32_t index, std::set<GroupId> sh
     if (auto target = pick_whole(index, shunned)) co_return std::move(*target);
     Result<void> asked;
     if (planned_at_ != std::pair(transfer_.health.changes(), changes_)) {
-      Task<Result<void>> planning = plan_again();
-      asked = co_await planning;
+      asked = DFS_AWAIT(plan_again());
       if (asked) continue;
       if (!may_pass(asked.code())) co_return asked.error();
     }
@@ -145,8 +137,7 @@ Task<Result<BlockTarget>> Placement::choose(uint32_t index, std::set<GroupId> sh
       if (!asked) text += "; the monitor says: " + asked.error().text;
       co_return Error{Code::unavailable, text + "; see `cluster status`", {}, 0};
     }
-    Task<void> pausing = sleep(transfer_.bench.bus, pause);
-    co_await pausing;
+    DFS_AWAIT(sleep(transfer_.bench.bus, pause));
     pause = std::min(pause * 2, kPauseMax);
     // They may be back; whoever is not fails again quickly. A fresh plan tells about epochs too.
     transfer_.health.forgive_all();
@@ -238,10 +229,7 @@ std::optional<BlockTarget> Placement::pick_what_is_left(uint32_t index) {
 
 Task<Result<void>> Placement::plan_again() {
   if (planning_) {
-    while (planning_) {
-      Signal::Waiter done = planned_.wait();
-      co_await done;
-    }
+    while (planning_) DFS_AWAIT(planned_.wait());
     co_return Result<void>();  // the caller looks again
   }
   planning_ = true;
@@ -255,8 +243,7 @@ Task<Result<void>> Placement::plan_again() {
   request.avoid = transfer_.health.failed_nodes();
   request.copies = copies_asked();
   request.grant = plan_.grant;
-  Task<Result<Answer<PlanFile>>> asking = ask_for_plan(std::move(request));
-  Result<Answer<PlanFile>> answer = co_await asking;
+  Result<Answer<PlanFile>> answer = DFS_AWAIT(ask_for_plan(std::move(request)));
   planning_ = false;
   if (answer) {
     plan_.grant = std::move(answer->message.grant);

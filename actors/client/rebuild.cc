@@ -30,24 +30,16 @@ class Rebuild {
       : bus_(bus), calls_(calls), options_(std::move(options)), deadline_(deadline) {}
 
   Task<Result<RebuildSummary>> run() {
-    Task<Result<void>> checking = check_state();
-    const Result<void> right = co_await checking;
-    if (!right) co_return right.error();
-    Task<Result<void>> waiting = wait_for_nodes();
-    const Result<void> there = co_await waiting;
-    if (!there) co_return there.error();
-    Task<Result<void>> surveying = survey_nodes();
-    const Result<void> surveyed = co_await surveying;
-    if (!surveyed) co_return surveyed.error();
+    DFS_AWAIT_OK(check_state());
+    DFS_AWAIT_OK(wait_for_nodes());
+    DFS_AWAIT_OK(survey_nodes());
     const Assembled assembled = assembly_.assemble();
     count(assembled);
     if (options_.dry_run) {
       tell_all(assembled);
       co_return summary_;
     }
-    Task<Result<void>> importing = import(assembled);
-    const Result<void> imported = co_await importing;
-    if (!imported) co_return imported.error();
+    DFS_AWAIT_OK(import(assembled));
     phase("done");
     co_return summary_;
   }
@@ -57,11 +49,9 @@ class Rebuild {
   Task<Result<typename R::Reply>> ask(R request) {
     CallOptions options;
     options.deadline = deadline_;
-    Task<Result<Answer<R>>> asking =
-        calls_.ask<R>("monitor", std::move(request), std::move(options));
-    Result<Answer<R>> answer = co_await asking;
-    if (!answer) co_return std::move(answer).error();
-    co_return std::move(answer->message);
+    DFS_AWAIT_VALUE(Answer<R> answer,
+                    calls_.ask<R>("monitor", std::move(request), std::move(options)));
+    co_return std::move(answer.message);
   }
 
   template <Request R>
@@ -70,9 +60,8 @@ class Rebuild {
     for (uint32_t attempt = 1;; ++attempt) {
       CallOptions options;
       options.deadline = kNodeDeadline;
-      Task<Result<Answer<R>>> calling =
-          calls_.call<R>(node.endpoint, address, request, std::move(options));
-      Result<Answer<R>> answer = co_await calling;
+      Result<Answer<R>> answer =
+          DFS_AWAIT(calls_.call<R>(node.endpoint, address, request, std::move(options)));
       if (answer) co_return std::move(answer->message);
       if (!is_retryable(answer.code()) || attempt == kAttempts) {
         Error error = std::move(answer).error();
@@ -81,8 +70,7 @@ class Rebuild {
                      "; nothing was imported. Run this again when it is up";
         co_return error;
       }
-      Task<void> pausing = sleep(bus_, kLookAgain);
-      co_await pausing;
+      DFS_AWAIT(sleep(bus_, kLookAgain));
     }
   }
 
@@ -92,12 +80,10 @@ class Rebuild {
   }
 
   Task<Result<void>> check_state() {
-    Task<Result<RebuildStatus>> asking = ask(GetRebuild{});
-    const Result<RebuildStatus> status = co_await asking;
-    if (!status) co_return status.error();
-    if (status->active || options_.dry_run) co_return Result<void>();
+    DFS_AWAIT_VALUE(const RebuildStatus status, ask(GetRebuild{}));
+    if (status.active || options_.dry_run) co_return Result<void>();
     co_return Error{Code::invalid,
-                    "cluster " + status->cluster +
+                    "cluster " + status.cluster +
                         " is not being rebuilt: it has its files. Only after all heads are lost, "
                         "and one was founded with dfsd head --rebuild, is there something to do "
                         "here; --dry-run shows what there would be",
@@ -109,11 +95,9 @@ class Rebuild {
     phase("waiting for nodes");
     const Instant began = bus_.now();
     while (true) {
-      Task<Result<ClusterMap>> mapping = ask(GetMap{});
-      Result<ClusterMap> map = co_await mapping;
-      if (!map) co_return map.error();
+      DFS_AWAIT_VALUE(ClusterMap map, ask(GetMap{}));
       nodes_.clear();
-      for (const NodeView& node : map->nodes) {
+      for (const NodeView& node : map.nodes) {
         if (node.state == NodeState::up) nodes_.push_back(node);
       }
       summary_.nodes = nodes_.size();
@@ -129,8 +113,7 @@ class Rebuild {
                         {},
                         0};
       }
-      Task<void> pausing = sleep(bus_, kLookAgain);
-      co_await pausing;
+      DFS_AWAIT(sleep(bus_, kLookAgain));
     }
   }
 
@@ -138,16 +121,12 @@ class Rebuild {
 
   Task<Result<void>> survey_nodes() {
     phase("listing");
-    Task<Result<void>> listing = on_nodes([this](const NodeView& node) { return list(node); });
-    const Result<void> listed = co_await listing;
-    if (!listed) co_return listed.error();
+    DFS_AWAIT_OK(on_nodes([this](const NodeView& node) { return list(node); }));
     phase("reading names");
     while (true) {
       wanted_ = assembly_.hints_wanted();
       if (wanted_.empty()) break;
-      Task<Result<void>> reading = on_nodes([this](const NodeView& node) { return read(node); });
-      const Result<void> read_all = co_await reading;
-      if (!read_all) co_return read_all.error();
+      DFS_AWAIT_OK(on_nodes([this](const NodeView& node) { return read(node); }));
     }
     co_return Result<void>();
   }
@@ -159,13 +138,9 @@ class Rebuild {
       TaskScope scope;
       open_ = nodes_.size();
       for (const NodeView& node : nodes_) scope.spawn(flow(node));
-      while (open_ > 0) {
-        Signal::Waiter step = step_.wait();
-        co_await step;
-      }
+      while (open_ > 0) DFS_AWAIT(step_.wait());
       // Not on the stack of the flow that is about to be destroyed.
-      Task<void> stepping_aside = sleep(bus_, Duration::zero());
-      co_await stepping_aside;
+      DFS_AWAIT(sleep(bus_, Duration::zero()));
     }
     if (error_) co_return *error_;
     co_return Result<void>();
@@ -180,8 +155,7 @@ class Rebuild {
   Task<void> list(NodeView node) {
     ListBlocks request;
     while (!error_) {
-      Task<Result<ListBlocksReply>> asking = ask_node(node, request);
-      const Result<ListBlocksReply> page = co_await asking;
+      const Result<ListBlocksReply> page = DFS_AWAIT(ask_node(node, request));
       if (!page) co_return over(page.error());
       for (const BlockView& block : page->blocks) assembly_.add(node.node, block);
       summary_.copies += page->blocks.size();
@@ -202,8 +176,7 @@ class Rebuild {
       const size_t end = std::min(blocks.size(), begin + kHintsMax);
       request.blocks.assign(blocks.begin() + static_cast<ptrdiff_t>(begin),
                             blocks.begin() + static_cast<ptrdiff_t>(end));
-      Task<Result<HintList>> asking = ask_node(node, std::move(request));
-      const Result<HintList> list = co_await asking;
+      const Result<HintList> list = DFS_AWAIT(ask_node(node, std::move(request)));
       if (!list) co_return over(list.error());
       for (const HintView& hint : list->hints) assembly_.add(node.node, with_path(hint));
     }
@@ -261,26 +234,18 @@ class Rebuild {
       const size_t end = std::min(assembled.groups.size(), begin + kImportGroupsMax);
       request.groups.assign(assembled.groups.begin() + static_cast<ptrdiff_t>(begin),
                             assembled.groups.begin() + static_cast<ptrdiff_t>(end));
-      Task<Result<ImportGroupsReply>> asking = ask(std::move(request));
-      const Result<ImportGroupsReply> reply = co_await asking;
-      if (!reply) co_return reply.error();
+      DFS_AWAIT_OK(ask(std::move(request)));
     }
     if (!options_.keys.empty()) {
       ImportPoolKeys request;
       request.keys = options_.keys;
-      Task<Result<ImportPoolKeysReply>> asking = ask(std::move(request));
-      const Result<ImportPoolKeysReply> reply = co_await asking;
-      if (!reply) co_return reply.error();
+      DFS_AWAIT_OK(ask(std::move(request)));
     }
     // What has a path first: nothing that is lost is to take a place that a path needs.
     for (const bool lost : {false, true}) {
-      Task<Result<void>> importing = import_files(assembled, lost);
-      const Result<void> imported = co_await importing;
-      if (!imported) co_return imported.error();
+      DFS_AWAIT_OK(import_files(assembled, lost));
     }
-    Task<Result<EndRebuildReply>> ending = ask(EndRebuild{assembled.highest});
-    const Result<EndRebuildReply> ended = co_await ending;
-    if (!ended) co_return ended.error();
+    DFS_AWAIT_OK(ask(EndRebuild{assembled.highest}));
     co_return Result<void>();
   }
 
@@ -295,14 +260,12 @@ class Rebuild {
       const size_t size = end ? 0 : encode(assembled.files[i].found).size();
       const bool full = files.size() == kImportFilesMax || bytes + size > kBatchBytesMax;
       if (!files.empty() && (end || full)) {
-        Task<Result<ImportFilesReply>> asking = ask(std::exchange(request, {}));
-        const Result<ImportFilesReply> reply = co_await asking;
-        if (!reply) co_return reply.error();
-        if (reply->paths.size() != files.size()) {
+        DFS_AWAIT_VALUE(const ImportFilesReply reply, ask(std::exchange(request, {})));
+        if (reply.paths.size() != files.size()) {
           co_return Error{Code::malformed, "the monitor told of another number of files", {}, 0};
         }
-        summary_.imported += reply->imported;
-        for (size_t k = 0; k < files.size(); ++k) tell(*files[k], reply->paths[k]);
+        summary_.imported += reply.imported;
+        for (size_t k = 0; k < files.size(); ++k) tell(*files[k], reply.paths[k]);
         if (options_.progress) options_.progress(summary_);
         files.clear();
         bytes = 0;
@@ -333,19 +296,13 @@ class Rebuild {
 Task<Result<RebuildSummary>> rebuild(Bus* bus, Calls* calls, RebuildOptions options,
                                      Duration deadline) {
   Rebuild rebuild(*bus, *calls, std::move(options), deadline);
-  Task<Result<RebuildSummary>> running = rebuild.run();
-  Result<RebuildSummary> summary = co_await running;
-  co_return summary;
+  co_return DFS_AWAIT(rebuild.run());
 }
 
 Task<Result<RebuildSummary>> Client::rebuild(RebuildOptions options) {
-  Task<Result<void>> passing = state_->take_pass();
-  const Result<void> passed = co_await passing;
-  if (!passed) co_return passed.error();
-  Task<Result<RebuildSummary>> rebuilding =
-      dfs::rebuild(&state_->bus, &state_->calls, std::move(options), state_->settings.deadline);
-  Result<RebuildSummary> summary = co_await rebuilding;
-  co_return summary;
+  DFS_AWAIT_OK(state_->take_pass());
+  co_return DFS_AWAIT(
+      dfs::rebuild(&state_->bus, &state_->calls, std::move(options), state_->settings.deadline));
 }
 
 }  // namespace dfs

@@ -54,14 +54,11 @@ Task<Result<TransferReport>> Client::State::rewrite(std::string path,
     wish.wait = options.lock.wait;
     wish.label = "rewrite";
     wish.waiting = options.lock.waiting;
-    Task<Result<LockReply>> locking = owner.acquire(std::move(wish));
-    const Result<LockReply> locked = co_await locking;
-    if (!locked) co_return locked.error();
+    DFS_AWAIT_OK(owner.acquire(std::move(wish)));
     options.lock.owner = owner.name();
   }
   for (uint32_t attempt = 1;; ++attempt) {
-    Task<Result<StatReply>> looking = ask(Stat{path});
-    const Result<StatReply> there = co_await looking;
+    const Result<StatReply> there = DFS_AWAIT(ask(Stat{path}));
     if (!there && there.code() != Code::not_found) co_return there.error();
     const InodeInfo old = there ? there->info : InodeInfo();
     Result<Next> wanted = next(old.size);
@@ -76,11 +73,9 @@ Task<Result<TransferReport>> Client::State::rewrite(std::string path,
         std::move(*wanted), [this, path, version = old.version](ByteRange range) {
           return read_version(path, version, range);
         });
-    Task<Result<TransferReport>> putting = put(content, path, options);
-    Result<TransferReport> report = co_await putting;
+    Result<TransferReport> report = DFS_AWAIT(put(content, path, options));
     if (!was_beaten(report, there.ok()) || attempt == kRewritesMax) co_return report;
-    Task<void> pausing = sleep(bus, pause_after(attempt, bus.random()));
-    co_await pausing;
+    DFS_AWAIT(sleep(bus, pause_after(attempt, bus.random())));
   }
 }
 
@@ -90,8 +85,7 @@ Task<Result<std::string>> Client::State::read_version(std::string path, uint64_t
   options.range = range;
   options.expected_version = version;
   const auto sink = std::make_shared<MemorySink>(true);
-  Task<Result<TransferReport>> getting = get(std::move(path), sink, std::move(options));
-  const Result<TransferReport> got = co_await getting;
+  const Result<TransferReport> got = DFS_AWAIT(get(std::move(path), sink, std::move(options)));
   if (got) co_return sink->bytes();
   // Removed, or replaced by something else: that is a change too.
   const bool gone = got.code() == Code::not_found || got.code() == Code::is_directory;
@@ -111,35 +105,27 @@ Task<Result<TransferReport>> Client::append(std::vector<std::shared_ptr<Source>>
     if (size > kSizeMax - more) co_return too_large();
     more += size;
   }
-  Task<Result<std::string>> resolving = resolve(ResolvePath{std::move(path)});
-  const Result<std::string> real = co_await resolving;
-  if (!real) co_return real.error();
-  Task<Result<TransferReport>> rewriting = state_->rewrite(
-      *real,
+  DFS_AWAIT_VALUE(const std::string real, resolve(ResolvePath{std::move(path)}));
+  co_return DFS_AWAIT(state_->rewrite(
+      real,
       [sources = std::move(sources), more](uint64_t size) -> Result<Next> {
         if (size > kSizeMax - more) return too_large();
         return Next{size, sources, size + more};
       },
-      std::move(options));
-  Result<TransferReport> report = co_await rewriting;
-  co_return report;
+      std::move(options)));
 }
 
 Task<Result<TransferReport>> Client::truncate(std::string path, Resize resize,
                                               TransferOptions options) {
-  Task<Result<std::string>> resolving = resolve(ResolvePath{std::move(path)});
-  const Result<std::string> real = co_await resolving;
-  if (!real) co_return real.error();
-  Task<Result<TransferReport>> rewriting = state_->rewrite(
-      *real,
+  DFS_AWAIT_VALUE(const std::string real, resolve(ResolvePath{std::move(path)}));
+  co_return DFS_AWAIT(state_->rewrite(
+      real,
       [resize](uint64_t size) -> Result<Next> {
         const Result<uint64_t> wanted = resized(size, resize);
         if (!wanted) return wanted.error();
         return Next{std::min(size, *wanted), {}, *wanted};
       },
-      std::move(options));
-  Result<TransferReport> report = co_await rewriting;
-  co_return report;
+      std::move(options)));
 }
 
 }  // namespace dfs

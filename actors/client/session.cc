@@ -59,8 +59,7 @@ struct Waiting {
 };
 
 Task<void> run_flow(Client* client, Waiting* waiting) {
-  Task<void> running = waiting->flow(*client);
-  co_await running;
+  DFS_AWAIT(waiting->flow(*client));
   waiting->over = true;
   waiting->changed.notify();
 }
@@ -71,14 +70,10 @@ Task<void> run_flow(Client* client, Waiting* waiting) {
 Task<void> drive(Client* client, std::shared_ptr<Waiting> waiting) {
   TaskScope inner;
   inner.spawn(run_flow(client, waiting.get()));
-  while (!waiting->over && !waiting->cancelled) {
-    Signal::Waiter step = waiting->changed.wait();
-    co_await step;
-  }
+  while (!waiting->over && !waiting->cancelled) DFS_AWAIT(waiting->changed.wait());
   if (inner.size() > 0) {
     // Not on the stack of the flow that is about to be destroyed.
-    Task<void> stepping_aside = sleep(client->bus(), Duration::zero());
-    co_await stepping_aside;
+    DFS_AWAIT(sleep(client->bus(), Duration::zero()));
   }
 }
 

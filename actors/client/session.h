@@ -84,8 +84,7 @@ class Session {
   static Task<void> keep_outcome(const std::function<Task<Result<T>>(Client&)>* flow,
                                  Client* client,
                                  std::shared_ptr<std::optional<Result<T>>> outcome) {
-    Task<Result<T>> running = (*flow)(*client);
-    Result<T> result = co_await running;
+    Result<T> result = DFS_AWAIT((*flow)(*client));
     outcome->emplace(std::move(result));
   }
 

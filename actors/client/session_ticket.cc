@@ -32,8 +32,7 @@ void Client::State::take_ticket(std::string ticket) {
 // A ticket of a program cannot be renewed, nor one of a session that ended: that is for whoever
 // uses it to notice.
 Task<void> Client::State::renew_ticket(Duration lasts) {
-  Task<Result<TicketReply>> asking = ask_service(kLockService, RenewTicket{});
-  const Result<TicketReply> renewed = co_await asking;
+  const Result<TicketReply> renewed = DFS_AWAIT(ask_service(kLockService, RenewTicket{}));
   if (renewed) {
     take_ticket(renewed->ticket.bytes);
     // It was issued just now, whatever the clocks say.
@@ -54,12 +53,10 @@ Task<void> Client::State::renew_ticket(Duration lasts) {
 Task<Result<void>> Client::State::take_pass() {
   if (!calls.has_ticket() || pass_timer != 0) co_return Result<void>();
   // Any head will do: nodes are to be looked at while none leads, too.
-  Task<Result<NodePass>> asking = ask_service("monitor-replica", GetNodePass{});
-  Result<NodePass> given = co_await asking;
-  if (!given) co_return std::move(given).error();
-  pass = std::move(given->pass.bytes);
+  DFS_AWAIT_VALUE(NodePass given, ask_service("monitor-replica", GetNodePass{}));
+  pass = std::move(given.pass.bytes);
   if (pass.empty()) co_return Result<void>();
-  const Duration lasts = milliseconds(given->lasts_ms);
+  const Duration lasts = milliseconds(given.lasts_ms);
   bus.cancel(pass_timer);
   pass_timer = bus.after(lasts / 2, [this, lasts] { scope.spawn(renew_pass(lasts)); });
   co_return Result<void>();
@@ -68,8 +65,7 @@ Task<Result<void>> Client::State::take_pass() {
 // One that is out of date is refused by the nodes, which tells why.
 Task<void> Client::State::renew_pass(Duration lasts) {
   pass_timer = 0;
-  Task<Result<void>> taking = take_pass();
-  const Result<void> taken = co_await taking;
+  const Result<void> taken = DFS_AWAIT(take_pass());
   if (taken || !is_retryable(taken.code()) || pass_timer != 0) co_return;
   const Duration wait = std::max<Duration>(lasts / 16, kRenewAgainMin);
   pass_timer = bus.after(wait, [this, lasts] { scope.spawn(renew_pass(lasts)); });

@@ -27,18 +27,16 @@ Task<Result<std::vector<TransferReport>>> Client::put_small(std::vector<SmallFil
     reports.push_back(report_of(file));
   }
   request.files = std::move(files);
-  Task<Result<CommitFilesReply>> committing = state_->ask(std::move(request));
-  const Result<CommitFilesReply> reply = co_await committing;
-  if (!reply) co_return reply.error();
-  if (reply->files.size() != reports.size()) {
+  DFS_AWAIT_VALUE(const CommitFilesReply reply, state_->ask(std::move(request)));
+  if (reply.files.size() != reports.size()) {
     co_return Error{Code::malformed, "a head committed another number of files", {}, 0};
   }
   for (size_t i = 0; i < reports.size(); ++i) {
-    reports[i].info.ino = reply->files[i].ino;
-    reports[i].info.version = reply->files[i].version;
-    reports[i].receipt = reply->receipt;
-    reports[i].left_out = reply->files[i].left_out;
-    reports[i].copies_min = reports[i].copies_wanted = reply->receipt.replicas;
+    reports[i].info.ino = reply.files[i].ino;
+    reports[i].info.version = reply.files[i].version;
+    reports[i].receipt = reply.receipt;
+    reports[i].left_out = reply.files[i].left_out;
+    reports[i].copies_min = reports[i].copies_wanted = reply.receipt.replicas;
     reports[i].elapsed = state_->bus.now() - begun;
   }
   co_return reports;
@@ -47,8 +45,7 @@ Task<Result<std::vector<TransferReport>>> Client::put_small(std::vector<SmallFil
 Task<Result<CopyFilesReply>> Client::State::copy_files(CopyFiles request, LockOptions lock) {
   request.under = {lock.take, lock.owner, {}};
   const size_t wanted = request.copies.size();
-  Task<Result<CopyFilesReply>> copying = ask(std::move(request));
-  Result<CopyFilesReply> reply = co_await copying;
+  Result<CopyFilesReply> reply = DFS_AWAIT(ask(std::move(request)));
   if (reply && reply->files.size() != wanted) {
     co_return Error{Code::malformed, "a head copied another number of files", {}, 0};
   }
@@ -60,10 +57,8 @@ Task<Result<CopyFilesReply>> Client::copy_files(CopyFiles request, LockOptions l
   std::vector<State::Way> ways;
   for (FileCopy& copy : request.copies) ways.push_back({&copy.from, false, request.at});
   for (FileCopy& copy : request.copies) ways.push_back({&copy.to, false, {}});
-  Task<Result<CopyFilesReply>> copying = state_->through_links<CopyFilesReply>(
-      std::move(ways), [&] { return state_->copy_files(request, lock); });
-  Result<CopyFilesReply> reply = co_await copying;
-  co_return reply;
+  co_return DFS_AWAIT(state_->through_links<CopyFilesReply>(
+      std::move(ways), [&] { return state_->copy_files(request, lock); }));
 }
 
 }  // namespace dfs

@@ -11,11 +11,9 @@ Task<Result<typename R::Reply>> ask(Client& client, R request) {
   CallOptions options;
   options.deadline = kDeadline;
   options.trace = client.bus().random();
-  Task<Result<Answer<R>>> asking =
-      client.calls().ask<R>("monitor", std::move(request), std::move(options));
-  Result<Answer<R>> answer = co_await asking;
-  if (!answer) co_return std::move(answer).error();
-  co_return std::move(answer->message);
+  DFS_AWAIT_VALUE(Answer<R> answer,
+                  client.calls().ask<R>("monitor", std::move(request), std::move(options)));
+  co_return std::move(answer.message);
 }
 
 }  // namespace
@@ -25,17 +23,13 @@ Task<Result<SpaceReport>> ask_space(Client& client) {
 }
 
 Task<Result<ForgetHistoryReply>> forget_history(Client& client, ForgetHistory request) {
-  Task<Result<ForgetHistoryReply>> asking = ask(client, request);
-  Result<ForgetHistoryReply> reply = co_await asking;
+  Result<ForgetHistoryReply> reply = DFS_AWAIT(ask(client, request));
   const size_t slash = request.path.rfind('/');
   if (reply.code() != Code::is_link || slash == 0 || slash == std::string::npos) co_return reply;
-  Task<Result<std::string>> resolving =
-      client.resolve(ResolvePath{request.path.substr(0, slash), false, request.at});
-  const Result<std::string> above = co_await resolving;
-  if (!above) co_return above.error();
-  request.path = (*above == "/" ? "" : *above) + request.path.substr(slash);
-  Task<Result<ForgetHistoryReply>> again = ask(client, std::move(request));
-  reply = co_await again;
+  DFS_AWAIT_VALUE(const std::string above,
+                  client.resolve(ResolvePath{request.path.substr(0, slash), false, request.at}));
+  request.path = (above == "/" ? "" : above) + request.path.substr(slash);
+  reply = DFS_AWAIT(ask(client, std::move(request)));
   co_return reply;
 }
 

@@ -56,9 +56,8 @@ Task<void> SparePlan::ask(PlanFile next, Duration deadline, uint64_t round) {
   const Instant asked = bus_.now();
   next.key.bytes = random_(kKeyBytes);
   Blob key = next.key;
-  Task<Result<Answer<PlanFile>>> asking =
-      calls_.ask<PlanFile>("monitor", std::move(next), std::move(options));
-  Result<Answer<PlanFile>> answer = co_await asking;
+  Result<Answer<PlanFile>> answer =
+      DFS_AWAIT(calls_.ask<PlanFile>("monitor", std::move(next), std::move(options)));
   asking_ = false;
   if (!answer || round != round_) co_return;
   plan_ = std::move(answer->message);

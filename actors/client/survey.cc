@@ -38,10 +38,9 @@ Task<void> inquire(Calls* calls, ObjectId object, Inquiry* inquiry, Inquiries* a
     while (inquiry->answered) {
       CallOptions options;
       options.deadline = kNodeDeadline;
-      Task<Result<Answer<ListBlocks>>> calling =
+      const Result<Answer<ListBlocks>> answer = DFS_AWAIT(
           calls->call<ListBlocks>(inquiry->member.endpoint, storage_address(inquiry->member.node),
-                                  request, std::move(options));
-      const Result<Answer<ListBlocks>> answer = co_await calling;
+                                  request, std::move(options)));
       inquiry->answered = answer.ok();
       if (!answer) break;
       for (const BlockView& block : answer->message.blocks) {
@@ -233,13 +232,9 @@ Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map,
     for (auto& [node, inquiry] : inquiries.nodes) {
       scope.spawn(inquire(calls, opened.layout.object, &inquiry, &inquiries));
     }
-    while (inquiries.open > 0) {
-      Signal::Waiter step = inquiries.step.wait();
-      co_await step;
-    }
+    while (inquiries.open > 0) DFS_AWAIT(inquiries.step.wait());
     // Not on the stack of the flow that is about to be destroyed.
-    Task<void> stepping_aside = sleep(*bus, Duration::zero());
-    co_await stepping_aside;
+    DFS_AWAIT(sleep(*bus, Duration::zero()));
   }
   survey_blocks(*map, opened, inquiries, file);
   co_return std::move(file);

@@ -32,10 +32,7 @@ Task<void> Transfer::take_slot(uint64_t turn) {
   };
   if (slots_used_ >= slots_max_) {
     const Turn waiting{turns_, turns_.insert(turn)};
-    while (slots_used_ >= slots_max_ || *turns_.begin() < turn) {
-      Signal::Waiter freed = slot_free_.wait();
-      co_await freed;
-    }
+    while (slots_used_ >= slots_max_ || *turns_.begin() < turn) DFS_AWAIT(slot_free_.wait());
   }
   ++slots_used_;
   // Who was woken before its turn waits again, and there may be room for both.
@@ -61,8 +58,7 @@ Task<void> Transfer::until_fast() {
     const Duration left = kLineIsIdle + bench.calls.delay(Link()) - idle;
     if (left <= Duration::zero()) co_return;
     const Timer timer{bench.bus, bench.bus.after(left, [this] { changed.notify(); })};
-    Signal::Waiter step = changed.wait();
-    co_await step;
+    DFS_AWAIT(changed.wait());
   }
 }
 
@@ -95,8 +91,7 @@ Task<void> Transfer::pace(uint64_t bytes) {
   if (options.rate == nullptr) co_return;
   const Duration wait = options.rate->reserve(bench.bus.now(), bytes);
   if (wait == Duration::zero()) co_return;
-  Task<void> pausing = sleep(bench.bus, wait);
-  co_await pausing;
+  DFS_AWAIT(sleep(bench.bus, wait));
   not_stalled();
 }
 
@@ -123,22 +118,16 @@ void Transfer::fail(Error error) {
 }
 
 Task<void> Transfer::until(std::function<bool()> done) {
-  while (!failed() && !done()) {
-    Signal::Waiter step = changed.wait();
-    co_await step;
-  }
+  while (!failed() && !done()) DFS_AWAIT(changed.wait());
   // Whoever notified is still on the stack below us; go on from the bus's loop.
-  Task<void> stepping_aside = sleep(bench.bus, Duration::zero());
-  co_await stepping_aside;
+  DFS_AWAIT(sleep(bench.bus, Duration::zero()));
 }
 
 Task<Result<void>> Transfer::on_pool(std::function<void()> work) {
   while (true) {
-    Task<Result<void>> running = run(bench.bus, work);
-    const Result<void> ran = co_await running;
+    const Result<void> ran = DFS_AWAIT(run(bench.bus, work));
     if (ran.code() != Code::busy) co_return ran;
-    Task<void> pausing = sleep(bench.bus, std::chrono::milliseconds(1));
-    co_await pausing;
+    DFS_AWAIT(sleep(bench.bus, std::chrono::milliseconds(1)));
   }
 }
 

@@ -129,9 +129,8 @@ class Transfer {
     call.deadline = bench.ask_deadline;
     call.trace = options.trace;
     const std::string service = service_of(request);
-    Task<Result<Answer<R>>> asking =
-        bench.calls.ask<R>(service, std::move(request), std::move(call));
-    Result<Answer<R>> answer = co_await asking;
+    Result<Answer<R>> answer =
+        DFS_AWAIT(bench.calls.ask<R>(service, std::move(request), std::move(call)));
     if (answer) note_change(bench.opened, service, answer->message);
     co_return answer;
   }

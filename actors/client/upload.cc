@@ -69,38 +69,23 @@ Task<Result<TransferReport>> Upload::run() {
   transfer_.total_bytes = size;
   seekable_ = source_->seekable() && size != Source::kUnknownSize;
   content_size_ = seekable_ ? size : 0;
-  if (!seekable_) {
-    Task<Result<TransferReport>> putting = put_stream();
-    Result<TransferReport> report = co_await putting;
-    co_return report;
-  }
+  if (!seekable_) co_return DFS_AWAIT(put_stream());
   if (size > kInlineBytesMax) {
-    Task<Result<TransferReport>> putting = put_seekable(size);
-    Result<TransferReport> report = co_await putting;
-    Task<void> closing = notes_.end(report.code());
-    co_await closing;
+    Result<TransferReport> report = DFS_AWAIT(put_seekable(size));
+    DFS_AWAIT(notes_.end(report.code()));
     co_return report;
   }
-  Task<Result<std::string>> reading = read_all();
-  Result<std::string> content = co_await reading;
-  if (!content) co_return content.error();
-  Task<void> pacing = transfer_.pace(size);
-  co_await pacing;
-  Task<Result<TransferReport>> putting = put_inline(std::move(*content));
-  Result<TransferReport> report = co_await putting;
-  co_return report;
+  DFS_AWAIT_VALUE(std::string content, read_all());
+  DFS_AWAIT(transfer_.pace(size));
+  co_return DFS_AWAIT(put_inline(std::move(content)));
 }
 
 // Of a small file.
 Task<Result<std::string>> Upload::read_all() {
   if (const std::string* const known = source_->content()) co_return *known;
-  Task<Result<Part>> reading = read_source(0, content_size_);
-  const Result<Part> part = co_await reading;
-  if (!part) co_return part.error();
-  Task<Result<void>> checking = check_source();
-  const Result<void> unchanged = co_await checking;
-  if (!unchanged) co_return unchanged.error();
-  co_return std::string(part->payload.view());
+  DFS_AWAIT_VALUE(const Part part, read_source(0, content_size_));
+  DFS_AWAIT_OK(check_source());
+  co_return std::string(part.payload.view());
 }
 
 Task<Result<TransferReport>> Upload::put_inline(std::string content) {
@@ -116,17 +101,13 @@ Task<Result<TransferReport>> Upload::put_inline(std::string content) {
   InodeInfo info;
   info.size = request.size;
   info.crc32c = request.crc32c;
-  Task<Result<Answer<CommitFile>>> committing = commit(std::move(request));
-  const Result<Answer<CommitFile>> answer = co_await committing;
-  if (!answer) co_return answer.error();
+  DFS_AWAIT_VALUE(const Answer<CommitFile> answer, commit(std::move(request)));
   transfer_.progressed(info.size);
-  co_return report_of(answer->message, info);
+  co_return report_of(answer.message, info);
 }
 
 Task<Result<TransferReport>> Upload::put_seekable(uint64_t size) {
-  Task<Result<void>> beginning = begin(size);
-  const Result<void> begun = co_await beginning;
-  if (!begun) co_return begun.error();
+  DFS_AWAIT_OK(begin(size));
   size_ = sealed_ ? sealed_bytes(size) : size;
   transfer_.total_bytes = size_;
   const uint64_t blocks = (size_ + placement_.block_bytes() - 1) / placement_.block_bytes();
@@ -142,12 +123,8 @@ Task<Result<TransferReport>> Upload::put_seekable(uint64_t size) {
     const CommitFileReply reply{committed_->ino, committed_->version, false, {}};
     co_return report_of(reply, *committed_);
   }
-  Task<Result<void>> sending = send_blocks(std::move(missing));
-  const Result<void> sent = co_await sending;
-  if (!sent) co_return sent.error();
-  Task<Result<TransferReport>> finishing = finish();
-  Result<TransferReport> report = co_await finishing;
-  co_return report;
+  DFS_AWAIT_OK(send_blocks(std::move(missing)));
+  co_return DFS_AWAIT(finish());
 }
 
 // The plan says whether the content is to be encrypted.
@@ -167,8 +144,7 @@ Task<Result<void>> Upload::send_blocks(std::vector<uint32_t> indices) {
   lanes_.clear();
   for (uint32_t i = 0; i < streams; ++i) lanes_.push_back(std::make_shared<Lane>());
   for (uint32_t i = 0; i < streams; ++i) transfer_.scope.spawn(stream(i));
-  Task<void> waiting = transfer_.until([this] { return left_ == 0; });
-  co_await waiting;
+  DFS_AWAIT(transfer_.until([this] { return left_ == 0; }));
   if (!transfer_.failed()) co_return Result<void>();
   writer_.abort_all(transfer_.error());
   co_return transfer_.error();
@@ -178,17 +154,13 @@ Task<Result<void>> Upload::send_blocks(std::vector<uint32_t> indices) {
 // for the disks, is awaited while the next is under way. Small blocks want more of that. A slow
 // line is left to the first stream.
 Task<void> Upload::stream(uint32_t number) {
-  if (number > 0) {
-    Task<void> waiting = transfer_.until_fast();
-    co_await waiting;
-  }
+  if (number > 0) DFS_AWAIT(transfer_.until_fast());
   const auto lane = lanes_[number];
   const uint64_t window_bytes = transfer_.options.window_parts * uint64_t{kPartBytes};
   const uint64_t ahead = 1 + std::max<uint64_t>(1, window_bytes / placement_.block_bytes());
   while (!transfer_.failed()) {
     if (lane->sending || lane->under_way >= ahead) {
-      Signal::Waiter step = transfer_.changed.wait();
-      co_await step;
+      DFS_AWAIT(transfer_.changed.wait());
       continue;
     }
     const std::optional<uint32_t> index = queue_.take(number);
@@ -214,8 +186,7 @@ Task<void> Upload::store_for(std::shared_ptr<Lane> lane, std::shared_ptr<Block> 
     lane->sending = false;
     transfer_.changed.notify();
   };
-  Task<Result<void>> storing = store(block);
-  const Result<void> stored = co_await storing;
+  const Result<void> stored = DFS_AWAIT(store(block));
   --lane->under_way;
   if (block->on_all_sent) lane->sending = false;  // given up before all was sent
   if (!stored) {
@@ -234,17 +205,11 @@ Task<Result<void>> Upload::store(std::shared_ptr<Block> block) {
     if (attempt > 1 && transfer_.out_of_time()) break;
     Duration pause = pause_before(attempt, transfer_.bench.bus.random());
     pause = std::max<Duration>(pause, milliseconds(std::min(last.retry_after_ms, 2000u)));
-    if (pause > Duration::zero()) {
-      Task<void> pausing = sleep(transfer_.bench.bus, pause);
-      co_await pausing;
-    }
-    Task<Result<BlockTarget>> choosing = placement_.choose(block->index, block->shunned);
-    Result<BlockTarget> target = co_await choosing;
-    if (!target) co_return target.error();
-    Stored stored{target->group, target->epoch, 0, block->length, {}};
-    Task<Result<WriteBlockReply>> writing = writer_.write(
-        block, std::move(*target), {placement_.object(), placement_.grant()}, name_for(*block));
-    Result<WriteBlockReply> receipt = co_await writing;
+    if (pause > Duration::zero()) DFS_AWAIT(sleep(transfer_.bench.bus, pause));
+    DFS_AWAIT_VALUE(BlockTarget target, placement_.choose(block->index, block->shunned));
+    Stored stored{target.group, target.epoch, 0, block->length, {}};
+    Result<WriteBlockReply> receipt = DFS_AWAIT(writer_.write(
+        block, std::move(target), {placement_.object(), placement_.grant()}, name_for(*block)));
     if (receipt && receipt->nodes.size() >= placement_.min_copies()) {
       stored.crc = receipt->crc32c;
       stored.nodes = std::move(receipt->nodes);
@@ -306,13 +271,10 @@ Task<Result<Part>> Upload::read_part(std::shared_ptr<Block> block, uint64_t offs
   if (!block->kept.empty()) co_return block->kept[offset / kPartBytes];
   const auto size = static_cast<size_t>(std::min<uint64_t>(kPartBytes, block->length - offset));
   const uint64_t part_number = (block->offset + offset) / kPartBytes;
-  Task<void> pacing = transfer_.pace(size);
-  co_await pacing;
-  Task<Result<Part>> reading =
+  DFS_AWAIT(transfer_.pace(size));
+  co_return DFS_AWAIT(
       sealed_ ? read_source(part_number * kSealedPartBytes, size - kTagBytes, part_number)
-              : read_source(block->offset + offset, size);
-  Result<Part> part = co_await reading;
-  co_return part;
+              : read_source(block->offset + offset, size));
 }
 
 // One look at the source, on the pool.
@@ -351,21 +313,17 @@ struct Upload::Reading {
 // error.
 Task<Result<Part>> Upload::read_source(uint64_t offset, size_t size, std::optional<uint64_t> part) {
   std::string ahead = std::exchange(ahead_, {});
-  Task<Result<std::string>> fetching = source_->fetch(offset + ahead.size(), size - ahead.size());
-  Result<std::string> fetched = co_await fetching;
-  if (!fetched) co_return fetched.error();
+  DFS_AWAIT_VALUE(std::string fetched, source_->fetch(offset + ahead.size(), size - ahead.size()));
   auto job = std::make_shared<Reading>();
   job->source = source_;
   job->buffer = transfer_.bench.buffers.take();
-  job->ahead = ahead.empty() ? std::move(*fetched) : ahead + *fetched;
+  job->ahead = ahead.empty() ? std::move(fetched) : ahead + fetched;
   job->all = offset == 0 && seekable_ && size == content_size_;
   if (part) {
     job->cipher = sealed_->cipher();
     job->place = sealed_->place(*part);
   }
-  Task<Result<void>> reading = transfer_.on_pool([job, offset, size] { job->run(offset, size); });
-  const Result<void> ran = co_await reading;
-  if (!ran) co_return ran.error();
+  DFS_AWAIT_OK(transfer_.on_pool([job, offset, size] { job->run(offset, size); }));
   checked_ = std::move(job->unchanged);
   if (!job->got) co_return job->got.error();
   const uint8_t* data = job->buffer->data();
@@ -385,10 +343,7 @@ Task<Result<Part>> Upload::read_source(uint64_t offset, size_t size, std::option
 Task<Result<void>> Upload::check_source() {
   if (checked_) co_return *checked_;
   auto outcome = std::make_shared<Result<void>>();
-  Task<Result<void>> checking =
-      transfer_.on_pool([outcome, source = source_] { *outcome = source->unchanged(); });
-  const Result<void> ran = co_await checking;
-  if (!ran) co_return ran.error();
+  DFS_AWAIT_OK(transfer_.on_pool([outcome, source = source_] { *outcome = source->unchanged(); }));
   co_return *outcome;
 }
 

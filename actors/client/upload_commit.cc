@@ -21,9 +21,7 @@ bool heads_are_full(const Error& error) {
 }  // namespace
 
 Task<Result<TransferReport>> Upload::finish() {
-  Task<Result<void>> checking = check_source();
-  const Result<void> unchanged = co_await checking;
-  if (!unchanged) co_return unchanged.error();
+  DFS_AWAIT_OK(check_source());
   Error last;
   for (uint32_t round = 0; round < kCommitRoundsMax; ++round) {
     std::set<GroupId> again = thin_groups();
@@ -35,13 +33,11 @@ Task<Result<TransferReport>> Upload::finish() {
       info.crc32c = request.crc32c;
       info.object = layout.object;
       info.block_bytes = layout.block_bytes;
-      Task<Result<Answer<CommitFile>>> committing = commit(std::move(request));
-      const Result<Answer<CommitFile>> answer = co_await committing;
+      const Result<Answer<CommitFile>> answer = DFS_AWAIT(commit(std::move(request)));
       if (answer) co_return report_of(answer->message, info);
       // What was sent is worth a wait, unless it is little.
       if (heads_are_full(answer.error()) && size_ > kPartBytes && round + 1 < kCommitRoundsMax) {
-        Task<Result<void>> waiting = placement_.wait_for_room(answer.error());
-        const Result<void> room = co_await waiting;
+        const Result<void> room = DFS_AWAIT(placement_.wait_for_room(answer.error()));
         if (room) continue;
       }
       if (answer.code() != Code::stale_map) co_return answer.error();
@@ -54,9 +50,7 @@ Task<Result<TransferReport>> Upload::finish() {
     for (const GroupId group : again) placement_.mark_stale(group);
     std::vector<uint32_t> blocks = blocks_in(again);
     blocks_resent_ += static_cast<uint32_t>(blocks.size());
-    Task<Result<void>> sending = send_blocks(std::move(blocks));
-    const Result<void> sent = co_await sending;
-    if (!sent) co_return sent.error();
+    DFS_AWAIT_OK(send_blocks(std::move(blocks)));
   }
   last.text = path_ + " was not changed: the cluster's groups changed during the upload (" +
               last.text + "); put it again";
@@ -68,10 +62,9 @@ Task<Result<TransferReport>> Upload::finish() {
 Task<void> Upload::keep_lease() {
   Duration pause = placement_.lease() / 3;
   while (pause > Duration::zero()) {
-    Task<void> pausing = sleep(transfer_.bench.bus, pause);
-    co_await pausing;
-    Task<Result<RenewUploadsReply>> renewing = renew(placement_.object(), placement_.grant());
-    const Result<RenewUploadsReply> answer = co_await renewing;
+    DFS_AWAIT(sleep(transfer_.bench.bus, pause));
+    const Result<RenewUploadsReply> answer =
+        DFS_AWAIT(renew(placement_.object(), placement_.grant()));
     if (!answer) {
       pause = placement_.lease() / 12;  // the rest of the lease may suffice
       continue;
@@ -101,8 +94,7 @@ LockWish Upload::lock_wish() const {
 }
 
 Task<void> Upload::take_lock() {
-  Task<Result<LockReply>> acquiring = owner_.acquire(lock_wish());
-  const Result<LockReply> reply = co_await acquiring;
+  const Result<LockReply> reply = DFS_AWAIT(owner_.acquire(lock_wish()));
   if (!reply) {
     transfer_.fail(reply.error());
     co_return;
@@ -118,8 +110,7 @@ void Upload::begin_locking() {
 // Nothing waits for a lock that nobody else wants.
 Task<Result<void>> Upload::pass_lock() {
   if (!locking_) co_return Result<void>();
-  Task<void> waiting = transfer_.until([this] { return held_.has_value(); });
-  co_await waiting;
+  DFS_AWAIT(transfer_.until([this] { return held_.has_value(); }));
   co_return held_ ? Result<void>() : transfer_.error();
 }
 
@@ -127,13 +118,10 @@ Task<Result<void>> Upload::pass_lock() {
 Task<Result<Answer<CommitFile>>> Upload::commit(CommitFile request) {
   const LockOptions& options = transfer_.options.lock;
   while (true) {
-    Task<Result<void>> passing = pass_lock();
-    const Result<void> passed = co_await passing;
-    if (!passed) co_return passed.error();
+    DFS_AWAIT_OK(pass_lock());
     if (options.take) request.under = {true, owner_.name(), {}};
     if (held_) request.under.locks = {held_->lock};
-    Task<Result<Answer<CommitFile>>> asking = transfer_.ask_monitor(request);
-    Result<Answer<CommitFile>> answer = co_await asking;
+    Result<Answer<CommitFile>> answer = DFS_AWAIT(transfer_.ask_monitor(request));
     const bool in_turn = answer.code() == Code::locked && options.wait > Duration::zero();
     if (!in_turn || locking_) co_return answer;
     begin_locking();

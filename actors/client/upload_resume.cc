@@ -6,20 +6,16 @@
 namespace dfs {
 
 Task<Result<InodeInfo>> Upload::ask_about(std::string path) {
-  Task<Result<Answer<Stat>>> asking = transfer_.ask_monitor(Stat{std::move(path)});
-  const Result<Answer<Stat>> answer = co_await asking;
-  if (!answer) co_return answer.error();
-  co_return answer->message.info;
+  DFS_AWAIT_VALUE(const Answer<Stat> answer, transfer_.ask_monitor(Stat{std::move(path)}));
+  co_return answer.message.info;
 }
 
 Task<Result<RenewUploadsReply>> Upload::renew(ObjectId object, Blob grant) {
   RenewUploads request;
   request.objects = {object};
   if (!grant.bytes.empty()) request.grants = {std::move(grant)};
-  Task<Result<Answer<RenewUploads>>> asking = transfer_.ask_monitor(std::move(request));
-  Result<Answer<RenewUploads>> answer = co_await asking;
-  if (!answer) co_return answer.error();
-  co_return std::move(answer->message);
+  DFS_AWAIT_VALUE(Answer<RenewUploads> answer, transfer_.ask_monitor(std::move(request)));
+  co_return std::move(answer.message);
 }
 
 // Plans the upload, or takes the plan and the blocks of one that was interrupted.
@@ -29,23 +25,16 @@ Task<Result<void>> Upload::begin(uint64_t size) {
   TransferBegun begun{path_, source_->identity(), size};
   if (noting) {
     // Numbers of objects mean something in one cluster alone.
-    Task<Result<InodeInfo>> asking = ask_about("/");
-    const Result<InodeInfo> root = co_await asking;
-    if (!root) co_return root.error();
-    begun.content += std::to_string(root->created_ms);
-    Task<std::optional<Unfinished>> taking = notes_.take_up(begun);
-    std::optional<Unfinished> unfinished = co_await taking;
+    DFS_AWAIT_VALUE(const InodeInfo root, ask_about("/"));
+    begun.content += std::to_string(root.created_ms);
+    std::optional<Unfinished> unfinished = DFS_AWAIT(notes_.take_up(begun));
     if (unfinished) {
-      Task<Result<std::string>> reviving = revive(std::move(*unfinished));
-      Result<std::string> revived = co_await reviving;
-      if (!revived) co_return revived.error();
-      if (revived->empty()) co_return Result<void>();
-      why = std::move(*revived);
+      DFS_AWAIT_VALUE(std::string revived, revive(std::move(*unfinished)));
+      if (revived.empty()) co_return Result<void>();
+      why = std::move(revived);
     }
   }
-  Task<Result<void>> planning = placement_.begin(size, transfer_.options.block_bytes);
-  const Result<void> planned = co_await planning;
-  if (!planned) co_return planned.error();
+  DFS_AWAIT_OK(placement_.begin(size, transfer_.options.block_bytes));
   if (placement_.plan().locked) begin_locking();
   begin_sealing();
   if (!noting) co_return Result<void>();
@@ -54,9 +43,7 @@ Task<Result<void>> Upload::begin(uint64_t size) {
     notes_.refuse("files of an encrypted pool are put as a whole");
     co_return Result<void>();
   }
-  Task<void> beginning =
-      notes_.begin(std::move(begun), Blob{encode(placement_.plan())}, std::move(why));
-  co_await beginning;
+  DFS_AWAIT(notes_.begin(std::move(begun), Blob{encode(placement_.plan())}, std::move(why)));
   co_return Result<void>();
 }
 
@@ -64,16 +51,14 @@ Task<Result<void>> Upload::begin(uint64_t size) {
 Task<Result<std::string>> Upload::revive(Unfinished unfinished) {
   Result<PlanFileReply> plan = decode<PlanFileReply>(unfinished.plan.bytes);
   if (!plan) co_return std::string("what is noted of it is damaged");
-  Task<Result<RenewUploadsReply>> renewing = renew(plan->object, plan->grant);
-  const Result<RenewUploadsReply> renewed = co_await renewing;
+  const Result<RenewUploadsReply> renewed = DFS_AWAIT(renew(plan->object, plan->grant));
   if (renewed.code() == Code::denied) co_return std::string("somebody else had begun it");
   if (!renewed) co_return renewed.error();
   if (!renewed->lost.empty()) {
     co_return std::string("the cluster gave it up after ") + std::to_string(plan->lease_ms / 1000) +
         " s without a word";
   }
-  Task<Result<InodeInfo>> asking = ask_about(path_);
-  const Result<InodeInfo> there = co_await asking;
+  const Result<InodeInfo> there = DFS_AWAIT(ask_about(path_));
   if (!there && there.code() != Code::not_found) co_return there.error();
   if (there && there->object == plan->object) committed_ = *there;
   plan->lease_ms = renewed->lease_ms;

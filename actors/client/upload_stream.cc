@@ -13,20 +13,12 @@ Task<Result<TransferReport>> Upload::put_stream() {
   if (block_bytes == 0) block_bytes = kBlockBytesDefault;
   kept_block_bytes_ = std::min(block_bytes, kStreamBlockBytesMax);
   // Whether the content travels inline is known before the plan, which says how to store it.
-  Task<Result<Part>> reading = read_source(0, kInlineBytesMax + 1);
-  const Result<Part> beginning = co_await reading;
-  if (!beginning) co_return beginning.error();
-  std::string bytes(beginning->payload.view());
-  if (bytes.size() <= kInlineBytesMax) {
-    Task<Result<TransferReport>> putting = put_inline(std::move(bytes));
-    Result<TransferReport> report = co_await putting;
-    co_return report;
-  }
+  DFS_AWAIT_VALUE(const Part beginning, read_source(0, kInlineBytesMax + 1));
+  std::string bytes(beginning.payload.view());
+  if (bytes.size() <= kInlineBytesMax) co_return DFS_AWAIT(put_inline(std::move(bytes)));
   ahead_ = std::move(bytes);
   transfer_.not_stalled();
-  Task<Result<void>> planning = placement_.begin(Source::kUnknownSize, kept_block_bytes_);
-  const Result<void> planned = co_await planning;
-  if (!planned) co_return planned.error();
+  DFS_AWAIT_OK(placement_.begin(Source::kUnknownSize, kept_block_bytes_));
   if (placement_.block_bytes() != kept_block_bytes_) {
     co_return Error{Code::malformed, "the plan has another block size than was asked for", {}, 0};
   }
@@ -34,24 +26,19 @@ Task<Result<TransferReport>> Upload::put_stream() {
   begin_sealing();
   transfer_.scope.spawn(writer_.watch());
   transfer_.scope.spawn(keep_lease());
-  Task<void> sending = send_stream();
-  co_await sending;
-  Task<void> waiting = transfer_.until([this] { return left_ == 0; });
-  co_await waiting;
+  DFS_AWAIT(send_stream());
+  DFS_AWAIT(transfer_.until([this] { return left_ == 0; }));
   if (transfer_.failed()) {
     writer_.abort_all(transfer_.error());
     co_return transfer_.error();
   }
-  Task<Result<TransferReport>> finishing = finish();
-  Result<TransferReport> report = co_await finishing;
-  co_return report;
+  co_return DFS_AWAIT(finish());
 }
 
 Task<void> Upload::send_stream() {
   for (bool last = false; !last && !transfer_.failed();) {
-    Task<Result<std::shared_ptr<Block>>> reading =
-        read_block(static_cast<uint32_t>(stored_.size()));
-    Result<std::shared_ptr<Block>> block = co_await reading;
+    Result<std::shared_ptr<Block>> block =
+        DFS_AWAIT(read_block(static_cast<uint32_t>(stored_.size())));
     if (!block) transfer_.fail(block.error());
     if (transfer_.failed()) break;
     if (left_ == 0) transfer_.not_stalled();  // we waited for the source alone
@@ -62,8 +49,7 @@ Task<void> Upload::send_stream() {
     ++left_;
     transfer_.scope.spawn(store_kept(std::move(*block)));
     if (last) break;
-    Task<void> waiting = transfer_.until([this] { return left_ < kKeptBlocksMax; });
-    co_await waiting;
+    DFS_AWAIT(transfer_.until([this] { return left_ < kKeptBlocksMax; }));
   }
 }
 
@@ -76,24 +62,20 @@ Task<Result<std::shared_ptr<Block>>> Upload::read_block(uint32_t index) {
   while (block->length < kept_block_bytes_) {
     std::optional<uint64_t> number;
     if (sealed_) number = (block->offset + block->length) / kPartBytes;
-    Task<void> pacing = transfer_.pace(kPartBytes);
-    co_await pacing;
-    Task<Result<Part>> reading = read_source(content_size_, kPartBytes - tag, number);
-    Result<Part> part = co_await reading;
-    if (!part) co_return part.error();
-    const size_t stored = part->payload.size();
+    DFS_AWAIT(transfer_.pace(kPartBytes));
+    DFS_AWAIT_VALUE(Part part, read_source(content_size_, kPartBytes - tag, number));
+    const size_t stored = part.payload.size();
     if (stored == 0) break;
     block->length += stored;
     content_size_ += stored - tag;
-    block->kept.push_back(std::move(*part));
+    block->kept.push_back(std::move(part));
     if (stored < kPartBytes) break;
   }
   co_return block;
 }
 
 Task<void> Upload::store_kept(std::shared_ptr<Block> block) {
-  Task<Result<void>> storing = store(block);
-  const Result<void> stored = co_await storing;
+  const Result<void> stored = DFS_AWAIT(store(block));
   if (!stored) {
     transfer_.fail(stored.error());
     co_return;

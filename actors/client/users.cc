@@ -22,12 +22,10 @@ Task<Result<std::string>> Client::make_home(std::string user) {
   MakeDir request;
   request.path = std::string(kHomes) + "/" + user;
   request.mode = 0700;
-  Task<Result<MakeDirReply>> making = state_->ask(request);
-  Result<MakeDirReply> made = co_await making;
+  Result<MakeDirReply> made = DFS_AWAIT(state_->ask(request));
   if (made.code() == Code::not_found) {
     request.parents = true;  // the first home of the cluster
-    Task<Result<MakeDirReply>> making_both = state_->ask(request);
-    made = co_await making_both;
+    made = DFS_AWAIT(state_->ask(request));
   }
   if (!made) co_return made.error();
   co_return std::move(request.path);
@@ -80,11 +78,9 @@ Task<Result<UserNames>> Client::user_names(GetUserNames request, Duration deadli
   return state_->ask_service(kLockService, std::move(request), deadline);
 }
 Task<Result<SetSignUpReply>> Client::set_sign_up(bool open) {
-  Task<Result<SetSignUpReply>> setting = state_->ask_service(kLockService, SetSignUp{open});
-  Result<SetSignUpReply> reply = co_await setting;
+  Result<SetSignUpReply> reply = DFS_AWAIT(state_->ask_service(kLockService, SetSignUp{open}));
   if (!reply || !open) co_return reply;
-  Task<Result<MakeDirReply>> making = state_->ask(MakeDir{kHomes, false, 0755});
-  const Result<MakeDirReply> made = co_await making;
+  const Result<MakeDirReply> made = DFS_AWAIT(state_->ask(MakeDir{kHomes, false, 0755}));
   if (!made && made.code() != Code::exists) co_return made.error();
   co_return reply;
 }

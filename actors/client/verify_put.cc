@@ -69,8 +69,7 @@ Task<Result<void>> verify_put(Workbench bench, std::shared_ptr<Source> source, s
   for (uint32_t copy = 1; copy <= copies; ++copy) {
     options.copy = copy;
     Download reading(bench, path, std::make_shared<ComparingSink>(source), options);
-    Task<Result<TransferReport>> running = reading.run();
-    const Result<TransferReport> read = co_await running;
+    const Result<TransferReport> read = DFS_AWAIT(reading.run());
     if (read) continue;
     const std::string name = "copy " + std::to_string(copy) + " of " + std::to_string(copies);
     co_return explained(read.error(), path, name);

@@ -29,49 +29,42 @@ Result<NodeId> node_of(const std::string& text) {
 Task<HttpResponse> change_node(Call call, NodeAction action) {
   const Result<NodeId> node = node_of(call.path);
   if (!node) co_return error_response(node.error());
-  Task<Result<ChangeNodeReply>> asking = call.client().change_node(*node, action);
-  const Result<ChangeNodeReply> reply = co_await asking;
+  const Result<ChangeNodeReply> reply = DFS_AWAIT(call.client().change_node(*node, action));
   co_return answer_of(reply);
 }
 
 }  // namespace
 
 Task<HttpResponse> show_cluster(Call call) {
-  Task<Result<ClusterStatus>> asking = call.client().status();
-  const Result<ClusterStatus> status = co_await asking;
+  const Result<ClusterStatus> status = DFS_AWAIT(call.client().status());
   co_return answer_of(status);
 }
 
 Task<HttpResponse> list_nodes(Call call) {
-  Task<Result<ClusterStatus>> asking = call.client().status();
-  const Result<ClusterStatus> status = co_await asking;
+  const Result<ClusterStatus> status = DFS_AWAIT(call.client().status());
   if (!status) co_return error_response(status.error());
   co_return json_response(NodesView{status->nodes});
 }
 
 Task<HttpResponse> list_heads(Call call) {
-  Task<Result<HeadList>> asking = call.client().heads();
-  const Result<HeadList> heads = co_await asking;
+  const Result<HeadList> heads = DFS_AWAIT(call.client().heads());
   co_return answer_of(heads);
 }
 
 Task<HttpResponse> list_tasks(Call call) {
-  Task<Result<TaskList>> asking = call.client().tasks();
-  const Result<TaskList> tasks = co_await asking;
+  const Result<TaskList> tasks = DFS_AWAIT(call.client().tasks());
   co_return answer_of(tasks);
 }
 
 Task<HttpResponse> list_agents(Call call) {
-  Task<Result<AgentList>> asking = call.client().agents();
-  const Result<AgentList> agents = co_await asking;
+  const Result<AgentList> agents = DFS_AWAIT(call.client().agents());
   co_return answer_of(agents);
 }
 
 Task<HttpResponse> list_users(Call call) {
   ListUsers request;
   request.after = call.request->parameter("after");
-  Task<Result<UserList>> asking = call.client().users(request);
-  const Result<UserList> users = co_await asking;
+  const Result<UserList> users = DFS_AWAIT(call.client().users(request));
   co_return answer_of(users);
 }
 
@@ -80,8 +73,7 @@ Task<HttpResponse> list_locks(Call call) {
   if (!after) co_return error_response(after.error());
   ListLocks request;
   request.after = *after;
-  Task<Result<LockList>> asking = call.client().list_locks(request);
-  const Result<LockList> locks = co_await asking;
+  const Result<LockList> locks = DFS_AWAIT(call.client().list_locks(request));
   co_return answer_of(locks);
 }
 
@@ -96,8 +88,7 @@ Task<HttpResponse> remove_node(Call call) {
 }
 
 Task<HttpResponse> create_node(Call call) {
-  Task<Result<NodeOrder>> reading = body_as<NodeOrder>(call);
-  const Result<NodeOrder> order = co_await reading;
+  const Result<NodeOrder> order = DFS_AWAIT(body_as<NodeOrder>(call));
   if (!order) co_return error_response(order.error());
   CreateNode request{order->name, order->rack, order->capacity_bytes, 0, make_join_token()};
   if (const char* why = request.invalid()) {
@@ -105,8 +96,7 @@ Task<HttpResponse> create_node(Call call) {
   }
   std::string host = order->host;
   if (host.empty()) {
-    Task<Result<AgentList>> asking = call.client().agents();
-    const Result<AgentList> agents = co_await asking;
+    const Result<AgentList> agents = DFS_AWAIT(call.client().agents());
     if (!agents) co_return error_response(agents.error());
     const AgentStatus* const best = roomiest(agents->agents);
     if (best == nullptr) {
@@ -118,18 +108,16 @@ Task<HttpResponse> create_node(Call call) {
     }
     host = best->beat.host;
   }
-  Task<Result<AddJoinTokenReply>> admitting =
-      call.client().add_join_token(AddJoinToken{hash_of_token(request.token), kTokenLastsMs, 1});
-  const Result<AddJoinTokenReply> admitted = co_await admitting;
+  const Result<AddJoinTokenReply> admitted = DFS_AWAIT(
+      call.client().add_join_token(AddJoinToken{hash_of_token(request.token), kTokenLastsMs, 1}));
   if (!admitted) co_return error_response(admitted.error());
-  Task<Result<CreateNodeReply>> creating = call.client().create_node(host, std::move(request));
-  const Result<CreateNodeReply> created = co_await creating;
+  const Result<CreateNodeReply> created =
+      DFS_AWAIT(call.client().create_node(host, std::move(request)));
   co_return answer_of(created);
 }
 
 Task<HttpResponse> control_task(Call call) {
-  Task<Result<TaskOrder>> reading = body_as<TaskOrder>(call);
-  const Result<TaskOrder> order = co_await reading;
+  const Result<TaskOrder> order = DFS_AWAIT(body_as<TaskOrder>(call));
   if (!order) co_return error_response(order.error());
   constexpr std::array kActions = {
       std::pair("start", TaskAction::start), std::pair("pause", TaskAction::pause),
@@ -138,9 +126,8 @@ Task<HttpResponse> control_task(Call call) {
   for (const auto& [name, action] : kActions) {
     if (order->action != name) continue;
     // "/drain/7" is the task drain/7.
-    Task<Result<ControlTaskReply>> asking =
-        call.client().control_task(ControlTask{call.path.substr(1), action, order->limit});
-    const Result<ControlTaskReply> reply = co_await asking;
+    const Result<ControlTaskReply> reply = DFS_AWAIT(
+        call.client().control_task(ControlTask{call.path.substr(1), action, order->limit}));
     co_return answer_of(reply);
   }
   co_return error_response(

@@ -44,10 +44,7 @@ class EventContent : public Content {
   template <Request Query>
   Task<Result<void>> begin(Query query) {
     scope_.spawn(read(std::move(query)));
-    while (!begun_ && !over_) {
-      Signal::Waiter waiting = changed_.wait();
-      co_await waiting;
-    }
+    while (!begun_ && !over_) DFS_AWAIT(changed_.wait());
     if (!begun_ && failure_) co_return *failure_;
     co_return Result<void>();
   }
@@ -57,10 +54,7 @@ class EventContent : public Content {
       text_ += ":\n\n";
       changed_.notify();
     });
-    while (text_.empty() && !over_) {
-      Signal::Waiter waiting = changed_.wait();
-      co_await waiting;
-    }
+    while (text_.empty() && !over_) DFS_AWAIT(changed_.wait());
     session_->bus.cancel(timer_);
     Pieces pieces;
     if (!text_.empty()) pieces.push_back(Payload::of(std::exchange(text_, {})));
@@ -70,9 +64,8 @@ class EventContent : public Content {
  private:
   template <Request Query>
   Task<void> read(Query query) {
-    Task<Result<void>> following = session_->client.follow(
-        std::move(query), [this](const ReadEventsReply& page) { return take(page); });
-    const Result<void> followed = co_await following;
+    const Result<void> followed = DFS_AWAIT(session_->client.follow(
+        std::move(query), [this](const ReadEventsReply& page) { return take(page); }));
     if (!followed) failure_ = followed.error();
     over_ = true;
     changed_.notify();
@@ -116,10 +109,8 @@ Task<Result<LogIndex>> start_of(Call call) {
     }
     time_ms = call.session->bus.wall_ms() - static_cast<int64_t>(number) * kSeconds[unit] * 1000;
   }
-  Task<Result<FindEntryReply>> asking = call.client().find_entry(FindEntry{time_ms});
-  const Result<FindEntryReply> found = co_await asking;
-  if (!found) co_return found.error();
-  co_return found->index;
+  DFS_AWAIT_VALUE(const FindEntryReply found, call.client().find_entry(FindEntry{time_ms}));
+  co_return found.index;
 }
 
 }  // namespace
@@ -127,8 +118,7 @@ Task<Result<LogIndex>> start_of(Call call) {
 // Everybody is told of what they may read; administrators also of nodes, heads and tasks, unless
 // they ask for a path.
 Task<HttpResponse> follow_events(Call call) {
-  Task<Result<LogIndex>> starting = start_of(call);
-  const Result<LogIndex> since = co_await starting;
+  const Result<LogIndex> since = DFS_AWAIT(start_of(call));
   if (!since) co_return error_response(since.error());
   const Result<std::string> asked = path_of_text(call.request->parameter("path"));
   if (!asked) co_return error_response(asked.error());
@@ -144,8 +134,7 @@ Task<HttpResponse> follow_events(Call call) {
   ReadChanges below;
   below.since = *since;
   if (!path.empty()) below.path = path;
-  Task<Result<void>> beginning = all ? content->begin(everything) : content->begin(below);
-  const Result<void> begun = co_await beginning;
+  const Result<void> begun = DFS_AWAIT(all ? content->begin(everything) : content->begin(below));
   if (!begun) co_return error_response(begun.error());
   HttpResponse response;
   response.headers = {{"Content-Type", "text/event-stream"}, {"Cache-Control", "no-store"}};

@@ -67,19 +67,16 @@ Task<Result<Pieces>> FileContent::next() {
   // Nodes send whole parts. What waits here does so for others that come from the nodes, and never
   // for a client.
   const auto bytes = static_cast<int64_t>(std::max<uint64_t>(length, kPartBytes));
-  Task<std::shared_ptr<TransferMemory::Share>> taking =
-      downloads_.fetching.take(session_->bus, bytes, bytes);
-  const std::shared_ptr<TransferMemory::Share> share = co_await taking;
+  const std::shared_ptr<TransferMemory::Share> share =
+      DFS_AWAIT(downloads_.fetching.take(session_->bus, bytes, bytes));
   auto sink = std::make_shared<WindowSink>();
   TransferOptions options;
   options.at = at_;
   options.range = {offset_, length};
   options.window_parts = 1;
   options.cache = CacheUse::none;
-  Task<Result<TransferReport>> getting = session_->client.get(path_, sink, options);
-  const Result<TransferReport> report = co_await getting;
-  if (!report) co_return report.error();
-  if (report->bytes != length) {
+  DFS_AWAIT_VALUE(const TransferReport report, session_->client.get(path_, sink, options));
+  if (report.bytes != length) {
     co_return Error{Code::corrupt, path_ + " is shorter than it was said to be", {}, 0};
   }
   offset_ += length;

@@ -10,8 +10,7 @@ namespace dfs::gateway {
 namespace {
 
 Task<Result<MoveOrder>> move_order(Call call) {
-  Task<Result<MoveOrder>> reading = body_as<MoveOrder>(call);
-  Result<MoveOrder> order = co_await reading;
+  Result<MoveOrder> order = DFS_AWAIT(body_as<MoveOrder>(call));
   if (!order) co_return order;
   for (std::string* const field : {&order->from, &order->to}) {
     Result<std::string> path = path_of_text(*field);
@@ -24,8 +23,7 @@ Task<Result<MoveOrder>> move_order(Call call) {
 
 // The answer to a change: what is at `path` now.
 Task<HttpResponse> changed(Call call, std::string path, Receipt receipt, int status) {
-  Task<Result<InodeInfo>> asking = call.client().stat(path);
-  const Result<InodeInfo> info = co_await asking;
+  const Result<InodeInfo> info = DFS_AWAIT(call.client().stat(path));
   if (!info) co_return error_response(info.error());
   co_return json_response(ChangeView{view_of(path, *info), receipt, 0}, status);
 }
@@ -35,8 +33,7 @@ Task<HttpResponse> changed(Call call, std::string path, Receipt receipt, int sta
 Task<HttpResponse> stat_entry(Call call) {
   const Result<Moment> at = moment_of(*call.request);
   if (!at) co_return error_response(at.error());
-  Task<Result<StatReply>> asking = call.client().stat(Stat{call.path, false, *at});
-  const Result<StatReply> reply = co_await asking;
+  const Result<StatReply> reply = DFS_AWAIT(call.client().stat(Stat{call.path, false, *at}));
   if (!reply) co_return error_response(reply.error());
   co_return json_response(view_of(call.path, reply->info));
 }
@@ -53,8 +50,7 @@ Task<HttpResponse> list_directory(Call call) {
   if (const char* why = request.invalid()) {
     co_return error_response(Error{Code::invalid, why, {}, 0});
   }
-  Task<Result<ListReply>> asking = call.client().list(request);
-  const Result<ListReply> reply = co_await asking;
+  const Result<ListReply> reply = DFS_AWAIT(call.client().list(request));
   if (!reply) co_return error_response(reply.error());
   ListView view;
   for (const ListEntry& entry : reply->entries) {
@@ -68,52 +64,39 @@ Task<HttpResponse> make_directory(Call call) {
   const Result<GivenByHeaders> given = given_by_headers(*call.request, 0755);
   if (!given) co_return error_response(given.error());
   const MakeDir request{call.path, call.request->flag("parents"), given->mode, given->attributes};
-  Task<Result<MakeDirReply>> asking = call.client().make_dir(request);
-  const Result<MakeDirReply> reply = co_await asking;
+  const Result<MakeDirReply> reply = DFS_AWAIT(call.client().make_dir(request));
   if (!reply) co_return error_response(reply.error());
-  Task<HttpResponse> telling = changed(call, call.path, reply->receipt, 201);
-  HttpResponse response = co_await telling;
-  co_return response;
+  co_return DFS_AWAIT(changed(call, call.path, reply->receipt, 201));
 }
 
 Task<HttpResponse> move_entry(Call call) {
-  Task<Result<MoveOrder>> reading = move_order(call);
-  const Result<MoveOrder> order = co_await reading;
+  const Result<MoveOrder> order = DFS_AWAIT(move_order(call));
   if (!order) co_return error_response(order.error());
-  Task<Result<RenameReply>> asking =
-      call.client().rename(Rename{order->from, order->to, order->replace}, lock_options());
-  const Result<RenameReply> reply = co_await asking;
+  const Result<RenameReply> reply = DFS_AWAIT(
+      call.client().rename(Rename{order->from, order->to, order->replace}, lock_options()));
   if (!reply) co_return error_response(reply.error());
-  Task<HttpResponse> telling = changed(call, order->to, reply->receipt, 200);
-  HttpResponse response = co_await telling;
-  co_return response;
+  co_return DFS_AWAIT(changed(call, order->to, reply->receipt, 200));
 }
 
 Task<HttpResponse> copy_entry(Call call) {
   const Result<Moment> at = moment_of(*call.request);
   if (!at) co_return error_response(at.error());
-  Task<Result<MoveOrder>> reading = move_order(call);
-  const Result<MoveOrder> order = co_await reading;
+  const Result<MoveOrder> order = DFS_AWAIT(move_order(call));
   if (!order) co_return error_response(order.error());
   const uint64_t version = order->replace ? UINT64_MAX : 0;
-  Task<Result<CopyFileReply>> asking =
-      call.client().copy(CopyFile{order->from, order->to, *at, version}, lock_options());
-  const Result<CopyFileReply> reply = co_await asking;
+  const Result<CopyFileReply> reply =
+      DFS_AWAIT(call.client().copy(CopyFile{order->from, order->to, *at, version}, lock_options()));
   if (!reply) co_return error_response(reply.error());
-  Task<HttpResponse> telling = changed(call, order->to, reply->receipt, reply->created ? 201 : 200);
-  HttpResponse response = co_await telling;
-  co_return response;
+  co_return DFS_AWAIT(changed(call, order->to, reply->receipt, reply->created ? 201 : 200));
 }
 
 Task<HttpResponse> remove_entry(Call call) {
-  Task<Result<Pin>> judging = pin_target(call);
-  const Result<Pin> pin = co_await judging;
+  const Result<Pin> pin = DFS_AWAIT(pin_target(call));
   if (!pin) co_return refusal(pin.error());
   Remove request{call.path, call.request->flag("recursive")};
   request.expected_version = pin->version;
   request.expected_ino = pin->ino;
-  Task<Result<RemoveReply>> asking = call.client().remove(request, lock_options());
-  const Result<RemoveReply> reply = co_await asking;
+  const Result<RemoveReply> reply = DFS_AWAIT(call.client().remove(request, lock_options()));
   if (reply.code() == Code::not_found) co_return error_response(reply.error());
   if (!reply) co_return refusal(reply.error(), *pin);
   co_return json_response(RemovedView{reply->receipt});

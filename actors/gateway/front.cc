@@ -139,9 +139,7 @@ Task<HttpResponse> Front::serve(Match match, std::shared_ptr<HttpRequest> reques
   call.downloads = &downloads_;
   call.traffic = &traffic_;
   call.secure = secure_;
-  Task<HttpResponse> answering = match.route->answer(std::move(call));
-  HttpResponse response = co_await answering;
-  co_return response;
+  co_return DFS_AWAIT(match.route->answer(std::move(call)));
 }
 
 Task<HttpResponse> Front::answer(std::shared_ptr<HttpRequest> request) {
@@ -149,8 +147,7 @@ Task<HttpResponse> Front::answer(std::shared_ptr<HttpRequest> request) {
   Match match = find_route(request->method, request->path);
   const std::string operation =
       match.route == nullptr ? "other" : std::string(match.route->method) + " " + match.route->path;
-  Task<HttpResponse> serving = serve(std::move(match), std::move(request));
-  HttpResponse response = co_await serving;
+  HttpResponse response = DFS_AWAIT(serve(std::move(match), std::move(request)));
   traffic_.note(operation, response.status, bus_.now() - begun);
   response.headers.emplace_back("X-Content-Type-Options", "nosniff");
   response.headers.emplace_back("Referrer-Policy", "no-referrer");

@@ -66,8 +66,7 @@ Task<Result<std::string>> json_body(Call call) {
   const Error too_large{Code::too_large, "the body is longer than 64 KiB", {}, 0};
   RequestBody& body = *call.request->body;
   if (body.size() != RequestBody::kUnknownSize && body.size() > kJsonBytesMax) co_return too_large;
-  Task<std::string> reading = body.read(kJsonBytesMax + 1);
-  std::string text = co_await reading;
+  std::string text = DFS_AWAIT(body.read(kJsonBytesMax + 1));
   if (text.size() > kJsonBytesMax) co_return too_large;
   co_return text;
 }

@@ -45,10 +45,8 @@ int status_of(Code code);
 Task<Result<std::string>> json_body(Call call);
 template <Fielded T>
 Task<Result<T>> body_as(Call call) {
-  Task<Result<std::string>> reading = json_body(std::move(call));
-  const Result<std::string> text = co_await reading;
-  if (!text) co_return text.error();
-  co_return from_json<T>(*text);
+  DFS_AWAIT_VALUE(const std::string text, json_body(std::move(call)));
+  co_return from_json<T>(text);
 }
 
 // Locks that others hold are waited for as long as a person would.

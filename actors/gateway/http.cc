@@ -47,8 +47,7 @@ Task<std::string> RequestBody::read(size_t size) {
   wanted_ = size;
   while (bytes_.size() < size && !ended_) {
     if (room) room();
-    Signal::Waiter more = changed_.wait();
-    co_await more;
+    DFS_AWAIT(changed_.wait());
   }
   std::string taken;
   if (bytes_.size() <= size) {

@@ -121,8 +121,7 @@ void HttpExchange::refuse(int status, const std::string& text) {
 }
 
 Task<void> HttpExchange::run(std::shared_ptr<HttpRequest> request) {
-  Task<HttpResponse> answering = host_.answer(std::move(request));
-  HttpResponse response = co_await answering;
+  HttpResponse response = DFS_AWAIT(host_.answer(std::move(request)));
   response_ = std::move(response);
   wake();
 }
@@ -202,12 +201,8 @@ bool HttpExchange::queue() {
 Task<void> HttpExchange::pump() {
   const std::shared_ptr<Content> content = response_->content;
   while (!all_read_ && !broken_) {
-    while (chunks_.size() > (content->ahead() ? 1 : 0)) {
-      Signal::Waiter taken = taken_.wait();
-      co_await taken;
-    }
-    Task<Result<Pieces>> reading = content->next();
-    Result<Pieces> chunk = co_await reading;
+    while (chunks_.size() > (content->ahead() ? 1 : 0)) DFS_AWAIT(taken_.wait());
+    Result<Pieces> chunk = DFS_AWAIT(content->next());
     if (!chunk) {
       broken_ = true;
       host_.bus.log(Level::warn, "an answer ended before its end",

@@ -88,8 +88,7 @@ Task<HttpResponse> shared_directory(Call call, std::string address) {
   std::string rows;
   std::string after;
   while (true) {
-    Task<Result<ListReply>> listing = call.client().list(List{call.path, after});
-    const Result<ListReply> page = co_await listing;
+    const Result<ListReply> page = DFS_AWAIT(call.client().list(List{call.path, after}));
     if (!page) co_return error_response(page.error());
     for (const ListEntry& entry : page->entries) {
       std::string name;
@@ -111,8 +110,7 @@ Task<HttpResponse> shared_directory(Call call, std::string address) {
 }  // namespace
 
 Task<HttpResponse> show_blocks(Call call) {
-  Task<Result<FileSurvey>> asking = call.client().survey(call.path);
-  const Result<FileSurvey> file = co_await asking;
+  const Result<FileSurvey> file = DFS_AWAIT(call.client().survey(call.path));
   if (!file) co_return error_response(file.error());
   HttpResponse response;
   response.headers = {{"Content-Type", "application/json"}, {"Cache-Control", "no-store"}};
@@ -132,8 +130,7 @@ Task<HttpResponse> find_entries(Call call) {
     const std::string directory = search.directories[i];
     std::string after;
     for (bool more = true; more && !search.view.more;) {
-      Task<Result<ListReply>> listing = call.client().list(List{directory, after});
-      const Result<ListReply> page = co_await listing;
+      const Result<ListReply> page = DFS_AWAIT(call.client().list(List{directory, after}));
       // Others may be closed to who asks, or gone meanwhile.
       if (!page && i == 0) co_return error_response(page.error());
       if (!page) break;
@@ -148,19 +145,16 @@ Task<HttpResponse> find_entries(Call call) {
 // The link holds a ticket for this one thing, so that it works wherever a gateway is, until it ends
 // or `dfsctl token remove` ends it.
 Task<HttpResponse> share_entry(Call call) {
-  Task<Result<ShareOrder>> reading = body_as<ShareOrder>(call);
-  const Result<ShareOrder> order = co_await reading;
+  const Result<ShareOrder> order = DFS_AWAIT(body_as<ShareOrder>(call));
   if (!order) co_return error_response(order.error());
   const int64_t lasts_ms = order->expires_ms - call.session->bus.wall_ms();
   const AddServiceToken request{"", "link to " + name_in(call.path), call.path, true, lasts_ms};
   if (const char* why = request.invalid()) {
     co_return error_response(Error{Code::invalid, why, {}, 0});
   }
-  Task<Result<InodeInfo>> looking = call.client().stat(call.path);
-  const Result<InodeInfo> info = co_await looking;
+  const Result<InodeInfo> info = DFS_AWAIT(call.client().stat(call.path));
   if (!info) co_return error_response(info.error());
-  Task<Result<TicketReply>> asking = call.client().add_service_token(request);
-  const Result<TicketReply> token = co_await asking;
+  const Result<TicketReply> token = DFS_AWAIT(call.client().add_service_token(request));
   if (!token) co_return error_response(token.error());
   const std::string name = call.path == "/" ? "files" : encoded(name_in(call.path));
   co_return json_response(
@@ -181,14 +175,11 @@ Task<HttpResponse> get_shared(Call call) {
   call.session = *session;
   const std::string below = inside == link.npos ? "" : link.substr(inside);
   call.path = known->below == "/" && !below.empty() ? below : known->below + below;
-  Task<Result<InodeInfo>> looking = call.client().stat(call.path);
-  const Result<InodeInfo> info = co_await looking;
+  const Result<InodeInfo> info = DFS_AWAIT(call.client().stat(call.path));
   if (!info) co_return error_response(info.error());
-  Task<HttpResponse> answering = info->type == FileType::directory
-                                     ? shared_directory(call, "/share/" + encoded_path(link))
-                                     : get_file(call);
-  HttpResponse response = co_await answering;
-  co_return response;
+  co_return DFS_AWAIT(info->type == FileType::directory
+                          ? shared_directory(call, "/share/" + encoded_path(link))
+                          : get_file(call));
 }
 
 }  // namespace dfs::gateway

@@ -39,16 +39,12 @@ class Restoring {
       : session_(std::move(session)), at_(std::move(at)) {}
 
   Task<Result<RestoredView>> run(std::string path) {
-    Task<Result<StatReply>> asking = session_->client.stat(Stat{path, false, at_});
-    const Result<StatReply> was = co_await asking;
-    if (!was) co_return was.error();
-    Task<Result<void>> restoring = restore(path, was->info);
-    Result<void> restored = co_await restoring;
+    DFS_AWAIT_VALUE(const StatReply was, session_->client.stat(Stat{path, false, at_}));
+    Result<void> restored = DFS_AWAIT(restore(path, was.info));
     while (restored && !directories_.empty()) {
       std::string directory = std::move(directories_.back());
       directories_.pop_back();
-      Task<Result<void>> filling = fill(std::move(directory));
-      restored = co_await filling;
+      restored = DFS_AWAIT(fill(std::move(directory)));
     }
     if (!restored) co_return restored.error();
     co_return done_;
@@ -58,9 +54,7 @@ class Restoring {
   Task<Result<void>> restore(std::string path, InodeInfo info) {
     if (info.type == FileType::directory) {
       const MakeDir request{path, true, info.plain_mode(), owner_of(info)};
-      Task<Result<MakeDirReply>> making = session_->client.make_dir(request);
-      const Result<MakeDirReply> made = co_await making;
-      if (!made) co_return made.error();
+      DFS_AWAIT_OK(session_->client.make_dir(request));
       ++done_.directories;
       directories_.push_back(std::move(path));
       co_return Result<void>();
@@ -68,32 +62,25 @@ class Restoring {
     ++done_.files;
     if (info.type == FileType::link) {
       const MakeLink request{path, info.target, owner_of(info)};
-      Task<Result<MakeLinkReply>> linking = session_->client.make_link(request);
-      const Result<MakeLinkReply> linked = co_await linking;
+      const Result<MakeLinkReply> linked = DFS_AWAIT(session_->client.make_link(request));
       if (!linked && linked.code() != Code::exists) co_return linked.error();
       co_return Result<void>();
     }
     const CopyFiles request{{{path, path}}, at_, true};
-    Task<Result<CopyFilesReply>> copying = session_->client.copy_files(request, lock_options());
-    const Result<CopyFilesReply> copied = co_await copying;
-    if (!copied) co_return copied.error();
+    DFS_AWAIT_OK(session_->client.copy_files(request, lock_options()));
     co_return Result<void>();
   }
 
   Task<Result<void>> fill(std::string directory) {
     std::string after;
     while (true) {
-      Task<Result<ListReply>> listing =
-          session_->client.list(List{directory, after, kListEntriesMax, false, at_});
-      const Result<ListReply> page = co_await listing;
-      if (!page) co_return page.error();
-      for (const ListEntry& entry : page->entries) {
-        Task<Result<void>> restoring = restore(directory + "/" + entry.name, entry.info);
-        const Result<void> restored = co_await restoring;
-        if (!restored) co_return restored.error();
+      DFS_AWAIT_VALUE(const ListReply page,
+                      session_->client.list(List{directory, after, kListEntriesMax, false, at_}));
+      for (const ListEntry& entry : page.entries) {
+        DFS_AWAIT_OK(restore(directory + "/" + entry.name, entry.info));
         after = entry.name;
       }
-      if (!page->more || page->entries.empty()) co_return Result<void>();
+      if (!page.more || page.entries.empty()) co_return Result<void>();
     }
   }
 
@@ -109,8 +96,7 @@ Task<HttpResponse> show_history(Call call) {
   HistoryView view;
   GetHistory request{call.path};
   while (true) {
-    Task<Result<HistoryList>> asking = call.client().history(request);
-    const Result<HistoryList> page = co_await asking;
+    const Result<HistoryList> page = DFS_AWAIT(call.client().history(request));
     if (!page) co_return error_response(page.error());
     for (const PastVersion& version : page->versions) view.versions.push_back(past_view(version));
     view.kept_since = page->kept_since;
@@ -129,8 +115,7 @@ Task<HttpResponse> restore_entry(Call call) {
         Code::invalid, "?at= is missing: the moment to go back to; and / stays as it is", {}, 0});
   }
   Restoring restoring(call.session, *at);
-  Task<Result<RestoredView>> running = restoring.run(call.path);
-  const Result<RestoredView> restored = co_await running;
+  const Result<RestoredView> restored = DFS_AWAIT(restoring.run(call.path));
   if (!restored) co_return error_response(restored.error());
   co_return json_response(*restored);
 }

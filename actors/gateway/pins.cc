@@ -14,15 +14,10 @@ Selected selected(const InodeInfo& info) {
 }  // namespace
 
 Task<Result<InodeInfo>> look_at(Call call) {
-  Task<Result<InodeInfo>> asking = call.client().stat(call.path);
-  Result<InodeInfo> info = co_await asking;
+  Result<InodeInfo> info = DFS_AWAIT(call.client().stat(call.path));
   if (!info || info->type != FileType::link) co_return info;
-  Task<Result<std::string>> resolving = call.client().resolve(ResolvePath{call.path});
-  const Result<std::string> path = co_await resolving;
-  if (!path) co_return path.error();
-  Task<Result<InodeInfo>> following = call.client().stat(*path);
-  Result<InodeInfo> target = co_await following;
-  co_return target;
+  DFS_AWAIT_VALUE(const std::string path, call.client().resolve(ResolvePath{call.path}));
+  co_return DFS_AWAIT(call.client().stat(path));
 }
 
 Error unmet(const std::string& path, const std::string& etag) {
@@ -35,13 +30,11 @@ Error unmet(const std::string& path, const std::string& etag) {
 
 Task<Result<Pin>> pin_target(Call call) {
   if (!is_conditional(*call.request)) co_return Pin();
-  Task<Result<InodeInfo>> looking = look_at(call);
-  const Result<InodeInfo> target = co_await looking;
+  const Result<InodeInfo> target = DFS_AWAIT(look_at(call));
   if (!target && target.code() != Code::not_found) co_return target.error();
   Result<InodeInfo> entry = target;  // the link, where there is one
   if (call.request->method == "DELETE") {
-    Task<Result<InodeInfo>> asking = call.client().stat(call.path);
-    entry = co_await asking;
+    entry = DFS_AWAIT(call.client().stat(call.path));
     // Conditions are for requests that could succeed (RFC 9110, 13.2.1).
     if (!entry) co_return entry.error();
   }

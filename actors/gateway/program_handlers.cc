@@ -86,8 +86,7 @@ Task<std::vector<ActorCounts>> counts_of_all(Client& client) {
   std::vector<ActorCounts> all;
   GetCounts request{"", true};
   do {
-    Task<Result<CountsList>> asking = client.counts(request, kReadyMax);
-    Result<CountsList> page = co_await asking;
+    Result<CountsList> page = DFS_AWAIT(client.counts(request, kReadyMax));
     if (!page) break;
     request.after = page->next;
     std::move(page->actors.begin(), page->actors.end(), std::back_inserter(all));
@@ -128,17 +127,14 @@ Task<HttpResponse> show_metrics(Call call) {
            "People and programs that are logged in", static_cast<double>(call.sessions->size()));
   text.add("zdfs_gateway_downloads", MetricText::Kind::gauge, "Files that are being sent",
            static_cast<double>(call.downloads->under_way));
-  Task<Result<ClusterStatus>> asking = call.client().status(true, kReadyMax);
-  const Result<ClusterStatus> status = co_await asking;
+  const Result<ClusterStatus> status = DFS_AWAIT(call.client().status(true, kReadyMax));
   text.add("zdfs_cluster_visible", MetricText::Kind::gauge,
            "1 when a head answered and the request showed that it may see this", status ? 1 : 0);
   if (status) {
     add_cluster(text, *status);
-    Task<Result<TaskList>> listing = call.client().tasks();
-    const Result<TaskList> tasks = co_await listing;
+    const Result<TaskList> tasks = DFS_AWAIT(call.client().tasks());
     if (tasks) add_tasks(text, *tasks);
-    Task<std::vector<ActorCounts>> counting = counts_of_all(call.client());
-    const std::vector<ActorCounts> counts = co_await counting;
+    const std::vector<ActorCounts> counts = DFS_AWAIT(counts_of_all(call.client()));
     add_counts(text, counts);
   }
   HttpResponse response;
@@ -156,8 +152,7 @@ Task<HttpResponse> show_alive(Call) {
 
 // Ready is who reaches some head.
 Task<HttpResponse> show_ready(Call call) {
-  Task<Result<Pong>> asking = call.client().ping(kReadyMax);
-  const Result<Pong> answer = co_await asking;
+  const Result<Pong> answer = DFS_AWAIT(call.client().ping(kReadyMax));
   if (!answer) co_return error_response(answer.error());
   HttpResponse response;
   response.headers = {{"Content-Type", "text/plain; charset=utf-8"}};

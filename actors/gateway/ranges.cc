@@ -99,8 +99,7 @@ uint64_t ByteRanges::size() const {
 
 Task<Result<Pieces>> ByteRanges::next() {
   if (part_ != nullptr) {
-    Task<Result<Pieces>> reading = part_->next();
-    Result<Pieces> pieces = co_await reading;
+    Result<Pieces> pieces = DFS_AWAIT(part_->next());
     if (!pieces || !pieces->empty()) co_return pieces;
     part_ = nullptr;
   }

@@ -37,52 +37,42 @@ HttpResponse welcome(Call& call, const Result<TicketReply>& ticket) {
 Task<void> make_home(const Call& call, const TicketReply& ticket) {
   const auto session = call.sessions->of_ticket(ticket_text(ticket.ticket.bytes));
   if (!session) co_return;
-  Task<Result<std::string>> making = (*session)->client.make_home(ticket.user);
-  (void)co_await making;
+  (void)DFS_AWAIT((*session)->client.make_home(ticket.user));
   call.sessions->end(*session);
 }
 
 }  // namespace
 
 Task<HttpResponse> log_in(Call call) {
-  Task<Result<Credentials>> reading = body_as<Credentials>(call);
-  Result<Credentials> who = co_await reading;
+  Result<Credentials> who = DFS_AWAIT(body_as<Credentials>(call));
   if (!who) co_return error_response(who.error());
-  Task<Result<TicketReply>> asking =
-      call.sessions->guest()->client.log_in(LogIn{who->user, Blob{who->password}});
-  const Result<TicketReply> ticket = co_await asking;
+  const Result<TicketReply> ticket =
+      DFS_AWAIT(call.sessions->guest()->client.log_in(LogIn{who->user, Blob{who->password}}));
   co_return welcome(call, ticket);
 }
 
 // All other sessions of the user end with it; here a new one begins.
 Task<HttpResponse> change_password(Call call) {
-  Task<Result<NewPassword>> reading = body_as<NewPassword>(call);
-  const Result<NewPassword> wanted = co_await reading;
+  const Result<NewPassword> wanted = DFS_AWAIT(body_as<NewPassword>(call));
   if (!wanted) co_return error_response(wanted.error());
   const ChangePassword request{Blob{wanted->old_password}, Blob{wanted->new_password}};
   if (const char* why = request.invalid()) {
     co_return error_response(Error{Code::invalid, why, {}, 0});
   }
-  Task<Result<TicketReply>> asking = call.client().change_password(request);
-  const Result<TicketReply> ticket = co_await asking;
+  const Result<TicketReply> ticket = DFS_AWAIT(call.client().change_password(request));
   if (ticket) call.sessions->end(call.session);
   co_return welcome(call, ticket);
 }
 
 Task<HttpResponse> sign_up(Call call) {
-  Task<Result<Credentials>> reading = body_as<Credentials>(call);
-  Result<Credentials> who = co_await reading;
+  Result<Credentials> who = DFS_AWAIT(body_as<Credentials>(call));
   if (!who) co_return error_response(who.error());
   const SignUp request{who->user, Blob{who->password}};
   if (const char* why = request.invalid()) {
     co_return error_response(Error{Code::invalid, why, {}, 0});
   }
-  Task<Result<TicketReply>> asking = call.sessions->guest()->client.sign_up(request);
-  const Result<TicketReply> ticket = co_await asking;
-  if (ticket) {
-    Task<void> making = make_home(call, *ticket);
-    co_await making;
-  }
+  const Result<TicketReply> ticket = DFS_AWAIT(call.sessions->guest()->client.sign_up(request));
+  if (ticket) DFS_AWAIT(make_home(call, *ticket));
   co_return welcome(call, ticket);
 }
 
@@ -93,15 +83,13 @@ Task<HttpResponse> show_session(Call call) {
     // Asked until that is known, for each refusal is an entry in the audit.
     std::optional<Error>& refusal = call.sessions->refusal_of_guests;
     if (refusal) co_return error_response(*refusal);
-    Task<Result<ClusterStatus>> asking = call.client().status();
-    const Result<ClusterStatus> status = co_await asking;
+    const Result<ClusterStatus> status = DFS_AWAIT(call.client().status());
     if (status.code() == Code::login_needed) refusal = status.error();
     if (!status) co_return error_response(status.error());
     view.insecure = !status->authentication;
     view.admin = view.insecure;
   } else {
-    Task<Result<UserList>> asking = call.client().users(ListUsers{"", 1});
-    const Result<UserList> self = co_await asking;
+    const Result<UserList> self = DFS_AWAIT(call.client().users(ListUsers{"", 1}));
     if (!self) co_return error_response(self.error());
   }
   co_return json_response(view);
@@ -109,8 +97,7 @@ Task<HttpResponse> show_session(Call call) {
 
 Task<HttpResponse> log_out(Call call) {
   if (call.session != call.sessions->guest()) {
-    Task<Result<LogOutReply>> asking = call.client().log_out(false);
-    const Result<LogOutReply> reply = co_await asking;
+    const Result<LogOutReply> reply = DFS_AWAIT(call.client().log_out(false));
     call.sessions->end(call.session);
     if (!reply && reply.code() != Code::login_needed) co_return error_response(reply.error());
   }

@@ -34,9 +34,7 @@ class BodySource : public Source {
   bool seekable() const override { return false; }
   Result<size_t> read(uint64_t, void*, size_t) override { return size_t{0}; }
   Task<Result<std::string>> fetch(uint64_t, size_t size) override {
-    Task<std::string> reading = request_->body->read(size);
-    std::string bytes = co_await reading;
-    co_return bytes;
+    co_return DFS_AWAIT(request_->body->read(size));
   }
 
  private:
@@ -46,37 +44,28 @@ class BodySource : public Source {
 Task<Result<void>> make_parents(Call call) {
   const std::string parent = call.path.substr(0, call.path.rfind('/'));
   if (parent.empty() || !call.request->flag("parents")) co_return Result<void>();
-  Task<Result<MakeDirReply>> making = call.client().make_dir(parent, true);
-  const Result<MakeDirReply> made = co_await making;
-  if (!made) co_return made.error();
+  DFS_AWAIT_OK(call.client().make_dir(parent, true));
   co_return Result<void>();
 }
 
 Task<Result<TransferReport>> store(Call call, TransferOptions options) {
   const uint64_t size = call.request->body->size();
   if (size <= kWholeBytesMax) {
-    Task<std::string> reading = call.request->body->read(size);
-    std::string bytes = co_await reading;
+    std::string bytes = DFS_AWAIT(call.request->body->read(size));
     auto source = std::make_shared<MemorySource>(std::move(bytes));
-    Task<Result<TransferReport>> putting = call.client().put(source, call.path, options);
-    Result<TransferReport> report = co_await putting;
-    co_return report;
+    co_return DFS_AWAIT(call.client().put(source, call.path, options));
   }
-  Task<std::shared_ptr<TransferMemory::Share>> taking =
-      call.uploads->take(call.session->bus, kShareMin, kShareMax);
-  const std::shared_ptr<TransferMemory::Share> share = co_await taking;
+  const std::shared_ptr<TransferMemory::Share> share =
+      DFS_AWAIT(call.uploads->take(call.session->bus, kShareMin, kShareMax));
   options.block_bytes = (share->bytes() - kBodyBytes) / kBlocksHeld / kPartBytes * kPartBytes;
   auto source = std::make_shared<BodySource>(call.request);
-  Task<Result<TransferReport>> putting = call.client().put(source, call.path, options);
-  Result<TransferReport> report = co_await putting;
-  co_return report;
+  co_return DFS_AWAIT(call.client().put(source, call.path, options));
 }
 
 // A date has seconds, and a file may change twice in one, or be given any time. So it tells this
 // content from all others only when the history of the name shows no other with that date.
 Task<bool> date_tells(Call call, InodeInfo info) {
-  Task<Result<HistoryList>> asking = call.client().history(GetHistory{call.path});
-  const Result<HistoryList> past = co_await asking;
+  const Result<HistoryList> past = DFS_AWAIT(call.client().history(GetHistory{call.path}));
   const int64_t date = seconds_of(info.modified_ms);
   if (!past || past->more || seconds_of(past->kept_since_ms) >= date) co_return false;
   bool known = false;
@@ -96,8 +85,7 @@ Task<Selection> ranges_of(Call call, Moment at, InodeInfo info) {
   const std::string begun = call.request->header("if-range");
   bool same = begun.empty() || begun == etag_of(info);
   if (!same && begun == http_date(info.modified_ms)) {
-    Task<bool> telling = date_tells(call, info);
-    same = !at.is_now() || co_await telling;
+    same = !at.is_now() || DFS_AWAIT(date_tells(call, info));
   }
   co_return same ? selection_of(wanted, info.size) : Selection();
 }
@@ -169,8 +157,7 @@ class SmallContent : public Content {
 Task<HttpResponse> get_file(Call call) {
   Result<Moment> at = moment_of(*call.request);
   if (!at) co_return error_response(at.error());
-  Task<Result<OpenFileReply>> opening = call.client().open(OpenFile{call.path, false, *at});
-  Result<OpenFileReply> file = co_await opening;
+  Result<OpenFileReply> file = DFS_AWAIT(call.client().open(OpenFile{call.path, false, *at}));
   if (!file) co_return error_response(file.error());
   const InodeInfo& info = file->info;
   const int64_t now_ms = call.session->bus.wall_ms();
@@ -187,8 +174,7 @@ Task<HttpResponse> get_file(Call call) {
     response.content_size = info.size;
     co_return response;
   }
-  Task<Selection> selecting = ranges_of(call, *at, info);
-  const Selection selection = co_await selecting;
+  const Selection selection = DFS_AWAIT(ranges_of(call, *at, info));
   if (selection.kind == RangeKind::unsatisfied) co_return out_of_range(call.path, info.size);
   Open open;
   if (info.object == 0) {
@@ -217,11 +203,9 @@ Task<HttpResponse> put_file(Call call) {
   }
   const Result<GivenByHeaders> given = given_by_headers(*call.request, 0644);
   if (!given) co_return error_response(given.error());
-  Task<Result<Pin>> judging = pin_target(call);
-  const Result<Pin> pin = co_await judging;
+  const Result<Pin> pin = DFS_AWAIT(pin_target(call));
   if (!pin) co_return refusal(pin.error());
-  Task<Result<void>> preparing = make_parents(call);
-  const Result<void> prepared = co_await preparing;
+  const Result<void> prepared = DFS_AWAIT(make_parents(call));
   if (!prepared) co_return error_response(prepared.error());
   TransferOptions options;
   options.mode = given->mode;
@@ -229,11 +213,9 @@ Task<HttpResponse> put_file(Call call) {
   options.expected_version = pin->version;
   options.expected_ino = pin->ino;
   options.lock = lock_options();
-  Task<Result<TransferReport>> storing = store(call, options);
-  const Result<TransferReport> report = co_await storing;
+  const Result<TransferReport> report = DFS_AWAIT(store(call, options));
   if (!report) co_return refusal(report.error(), *pin);
-  Task<Result<InodeInfo>> asking = look_at(call);
-  const Result<InodeInfo> info = co_await asking;
+  const Result<InodeInfo> info = DFS_AWAIT(look_at(call));
   // Of what was stored, also when another client has replaced it already.
   const bool same = info && info->ino == report->info.ino && info->version == report->info.version;
   const InodeInfo& made = same ? *info : report->info;

@@ -48,8 +48,7 @@ class TransferMemory {
     while (free_ < least && bus.now() < end) {
       bus.cancel(alarm.timer);
       alarm.timer = bus.after(end - bus.now(), [this] { changed_.notify(); });
-      Signal::Waiter waiting = changed_.wait();
-      co_await waiting;
+      DFS_AWAIT(changed_.wait());
       if (std::exchange(seen, ended_) != ended_) end = bus.now() + kPatience;
     }
     co_return std::make_shared<Share>(*this, std::clamp(free_ / 4, least, most));

@@ -97,12 +97,11 @@ Task<Result<void>> FormerLock::State::look() {
   };
   while (true) {
     const auto found = std::make_shared<Found>();
-    Task<Result<void>> reading = dfs::run(bus, [found, &disk = disk, settings = settings] {
+    const Result<void> ran = DFS_AWAIT(dfs::run(bus, [found, &disk = disk, settings = settings] {
       found->head = settings.identity();
       found->own = load_identity(disk, settings.directory);
       found->was_founded = settings.was_founded();
-    });
-    const Result<void> ran = co_await reading;
+    }));
     if (ran && !found->head) co_return found->head.error();
     if (ran && !found->own) co_return found->own.error();
     if (ran && *found->head) {
@@ -111,14 +110,12 @@ Task<Result<void>> FormerLock::State::look() {
       was_founded = found->was_founded && *found->was_founded;
       co_return Result<void>();
     }
-    Task<void> pausing = sleep(bus, kAgain);
-    co_await pausing;
+    DFS_AWAIT(sleep(bus, kAgain));
   }
 }
 
 Task<void> FormerLock::State::run() {
-  Task<Result<void>> looking = look();
-  const Result<void> looked = co_await looking;
+  const Result<void> looked = DFS_AWAIT(look());
   if (!looked) {
     bus.log(Level::error, "the users and locks of the earlier version cannot be read",
             {{"why", looked.error().describe()}});
@@ -127,23 +124,16 @@ Task<void> FormerLock::State::run() {
   bus.set_address(std::string(lock::kActor) + "/" + std::to_string(identity.member));
   if (own) open();
   while (true) {
-    Task<bool> asking = is_served();
-    const bool served = co_await asking;
+    const bool served = DFS_AWAIT(is_served());
     if (served) break;
     if (replica.leading()) {
-      Task<void> handing = hand_over();
-      co_await handing;
+      DFS_AWAIT(hand_over());
     } else if (is_first()) {
-      Task<void> handing = hand_over_nothing();
-      co_await handing;
+      DFS_AWAIT(hand_over_nothing());
     }
-    Task<void> pausing = sleep(bus, kAgain);
-    co_await pausing;
+    DFS_AWAIT(sleep(bus, kAgain));
   }
-  if (settings.founding && is_first()) {
-    Task<void> renewing = renew_first_password();
-    co_await renewing;
-  }
+  if (settings.founding && is_first()) DFS_AWAIT(renew_first_password());
   bus.log(
       Level::info,
       "the monitors keep users and locks now: `dfsd lock` is no longer needed, and its data may be "
@@ -166,16 +156,16 @@ void FormerLock::State::open() {
 Task<bool> FormerLock::State::is_served() {
   CallOptions options;
   options.deadline = kLookDeadline;
-  auto asking = calls.ask<GetTicketKeys>(kLockService, GetTicketKeys{}, std::move(options));
-  const Result<Answer<GetTicketKeys>> answer = co_await asking;
+  const Result<Answer<GetTicketKeys>> answer =
+      DFS_AWAIT(calls.ask<GetTicketKeys>(kLockService, GetTicketKeys{}, std::move(options)));
   co_return answer.ok();
 }
 
 Task<Result<HandOverReply>> FormerLock::State::send(HandOver part) {
   CallOptions options;
   options.deadline = kDeadline;
-  auto asking = calls.ask<HandOver>("monitor", std::move(part), std::move(options));
-  const Result<Answer<HandOver>> answer = co_await asking;
+  const Result<Answer<HandOver>> answer =
+      DFS_AWAIT(calls.ask<HandOver>("monitor", std::move(part), std::move(options)));
   if (!answer) {
     if (!is_retryable(answer.code())) {
       bus.log(Level::warn, "the monitor takes no users and locks of the earlier version",
@@ -214,8 +204,7 @@ Task<void> FormerLock::State::hand_over() {
     if (!part) co_return;
     from = part->until.bytes;
     rows += part->rows.size();
-    Task<Result<HandOverReply>> sending = send(std::move(*part));
-    const Result<HandOverReply> sent = co_await sending;
+    const Result<HandOverReply> sent = DFS_AWAIT(send(std::move(*part)));
     if (!sent) co_return;
     if (!sent->over) continue;
     bus.log(Level::info, "users and locks are handed over to the monitors", {{"rows", rows}});
@@ -227,33 +216,27 @@ Task<void> FormerLock::State::hand_over_nothing() {
   HandOver nothing;
   nothing.from.bytes = kFirstKey;
   nothing.last = true;
-  Task<Result<HandOverReply>> sending = send(std::move(nothing));
-  (void)co_await sending;
+  (void)DFS_AWAIT(send(std::move(nothing)));
 }
 
 // Whoever starts this actor expects the password from it.
 Task<void> FormerLock::State::renew_first_password() {
   HandOver question;
   question.from.bytes = kFirstKey;
-  Task<Result<HandOverReply>> asking = send(question);
-  const Result<HandOverReply> answer = co_await asking;
+  const Result<HandOverReply> answer = DFS_AWAIT(send(question));
   if (!answer || !answer->unused) co_return;
   const std::string password = lock::new_first_password(settings.random_bytes);
   const auto hash = std::make_shared<Result<PasswordHash>>(PasswordHash());
-  Task<Result<void>> hashing = dfs::run(
+  const Result<void> ran = DFS_AWAIT(dfs::run(
       bus, [hash, password, salt = settings.random_bytes(kSaltBytes),
-            cost = settings.password_cost] { *hash = hash_password(password, salt, cost); });
-  const Result<void> ran = co_await hashing;
+            cost = settings.password_cost] { *hash = hash_password(password, salt, cost); }));
   if (!ran || !*hash) co_return;
   settings.founding(password);
   question.first_password = **hash;
-  Task<Result<HandOverReply>> sending = send(std::move(question));
-  const Result<HandOverReply> sent = co_await sending;
+  const Result<HandOverReply> sent = DFS_AWAIT(send(std::move(question)));
   if (!sent) co_return;
   const auto noted = std::make_shared<Result<void>>();
-  Task<Result<void>> noting =
-      dfs::run(bus, [noted, note = settings.note_founded] { *noted = note(); });
-  (void)co_await noting;
+  (void)DFS_AWAIT(dfs::run(bus, [noted, note = settings.note_founded] { *noted = note(); }));
 }
 
 void FormerLock::State::close(std::function<void()> closed) {

@@ -94,8 +94,7 @@ Task<void> Lock::State::found() {
     // Told before it is of any use: should this head die in between, it founds again with another.
     if (settings.founding) settings.founding(first_password);
   }
-  Task<Result<PasswordHash>> hashing = hash_of(first_password);
-  Result<PasswordHash> hash = co_await hashing;
+  Result<PasswordHash> hash = DFS_AWAIT(hash_of(first_password));
   if (in != reigns) co_return;
   if (!hash) {
     command_failed("FoundUsers", hash.error());

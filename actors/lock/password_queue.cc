@@ -22,15 +22,11 @@ Task<Result<T>> PasswordQueue::in_turn(std::function<Result<T>()> work) {
       co_return Error{Code::busy, "many log in at this moment; ask again", {}, 500};
     }
     const Counted waiting(waiting_);
-    while (running_ >= running_max_) {
-      Signal::Waiter step = turn_over_.wait();
-      co_await step;
-    }
+    while (running_ >= running_max_) DFS_AWAIT(turn_over_.wait());
   }
   const auto outcome = std::make_shared<Result<T>>(Code::unavailable, "it was not done");
   auto turn = std::make_unique<Counted>(running_);
-  Task<Result<void>> working = run(bus_, [outcome, work] { *outcome = work(); });
-  const Result<void> ran = co_await working;
+  const Result<void> ran = DFS_AWAIT(run(bus_, [outcome, work] { *outcome = work(); }));
   turn.reset();
   // Not from here: what whoever is next does may end this flow.
   bus_.cancel(wake_timer_);

@@ -49,9 +49,8 @@ void Lock::State::on(const Envelope& envelope, const LogIn& request) {
 }
 
 Task<void> Lock::State::log_in(Envelope origin, LogIn request) {
-  Task<Result<LogIndex>> checking =
-      check_password(request.user, std::move(request.password.bytes), origin);
-  const Result<LogIndex> password = co_await checking;
+  const Result<LogIndex> password =
+      DFS_AWAIT(check_password(request.user, std::move(request.password.bytes), origin));
   if (!password) {
     refuse(origin, password.error());
     co_return;
@@ -86,10 +85,8 @@ Task<Result<LogIndex>> Lock::State::check_password(std::string user, std::string
     known = {Blob{std::string(kSaltBytes, 's')}, Blob{std::string(kPasswordHashBytes, '\0')},
              settings.password_cost.passes, settings.password_cost.memory_bytes};
   }
-  Task<Result<bool>> comparing = passwords.fits(std::move(password), std::move(known));
-  const Result<bool> right = co_await comparing;
-  if (!right) co_return right.error();
-  if (!*right || !*row || (*row)->locked) {
+  DFS_AWAIT_VALUE(const bool right, passwords.fits(std::move(password), std::move(known)));
+  if (!right || !*row || (*row)->locked) {
     reign.denials.add("login-failed", user, source, "log-in");
     note_denials();
     co_return wrong_password();
@@ -174,15 +171,13 @@ void Lock::State::on(const Envelope& envelope, const ChangePassword& request) {
 }
 
 Task<void> Lock::State::change_password(Envelope origin, ChangePassword request, Ticket asker) {
-  Task<Result<LogIndex>> checking =
-      check_password(asker.user, std::move(request.old_password.bytes), origin);
-  const Result<LogIndex> password = co_await checking;
+  const Result<LogIndex> password =
+      DFS_AWAIT(check_password(asker.user, std::move(request.old_password.bytes), origin));
   if (!password) {
     refuse(origin, password.error());
     co_return;
   }
-  Task<Result<PasswordHash>> hashing = hash_of(std::move(request.new_password.bytes));
-  Result<PasswordHash> hash = co_await hashing;
+  Result<PasswordHash> hash = DFS_AWAIT(hash_of(std::move(request.new_password.bytes)));
   if (!hash) {
     refuse(origin, hash.error());
     co_return;

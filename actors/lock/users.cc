@@ -16,8 +16,7 @@ void Lock::State::on(const Envelope& envelope, const AddUser& request) {
 }
 
 Task<void> Lock::State::add_user(Envelope origin, AddUser request, std::string by) {
-  Task<Result<PasswordHash>> hashing = hash_of(request.password.bytes);
-  Result<PasswordHash> hash = co_await hashing;
+  Result<PasswordHash> hash = DFS_AWAIT(hash_of(request.password.bytes));
   if (!hash) {
     refuse(origin, hash.error());
     co_return;
@@ -42,8 +41,7 @@ void Lock::State::on(const Envelope& envelope, const ChangeUser& request) {
 Task<void> Lock::State::change_user(Envelope origin, ChangeUser request, std::string by) {
   lock::EditUser command;
   if (!request.password.bytes.empty()) {
-    Task<Result<PasswordHash>> hashing = hash_of(request.password.bytes);
-    Result<PasswordHash> hash = co_await hashing;
+    Result<PasswordHash> hash = DFS_AWAIT(hash_of(request.password.bytes));
     if (!hash) {
       refuse(origin, hash.error());
       co_return;
@@ -103,8 +101,7 @@ void Lock::State::on(const Envelope& envelope, const SignUp& request) {
 }
 
 Task<void> Lock::State::sign_up(Envelope origin, SignUp request) {
-  Task<Result<PasswordHash>> hashing = hash_of(request.password.bytes);
-  Result<PasswordHash> hash = co_await hashing;
+  Result<PasswordHash> hash = DFS_AWAIT(hash_of(request.password.bytes));
   if (!hash) {
     refuse(origin, hash.error());
     co_return;

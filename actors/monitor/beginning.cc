@@ -56,9 +56,8 @@ struct Neighbours {
 Task<void> ask_neighbour(Calls* calls, Link broker, Neighbours* neighbours) {
   CallOptions options;
   options.deadline = kNeighbourDeadline;
-  Task<Result<Answer<GetStatus>>> calling =
-      calls->call<GetStatus>(broker, "monitor-replica", GetStatus{true}, std::move(options));
-  const Result<Answer<GetStatus>> answer = co_await calling;
+  const Result<Answer<GetStatus>> answer = DFS_AWAIT(
+      calls->call<GetStatus>(broker, "monitor-replica", GetStatus{true}, std::move(options)));
   if (answer) neighbours->clusters.emplace(broker, answer->message.cluster);
   ++neighbours->over;
   neighbours->step.notify();
@@ -69,13 +68,9 @@ Task<void> ask_neighbours(Bus* bus, Calls* calls, Neighbours* neighbours) {
   TaskScope asking;
   const std::vector<Link> brokers = bus->brokers();
   for (const Link& broker : brokers) asking.spawn(ask_neighbour(calls, broker, neighbours));
-  while (neighbours->over < brokers.size()) {
-    Signal::Waiter step = neighbours->step.wait();
-    co_await step;
-  }
+  while (neighbours->over < brokers.size()) DFS_AWAIT(neighbours->step.wait());
   // Not on the stack of the flow that is about to be destroyed.
-  Task<void> stepping_aside = sleep(*bus, Duration::zero());
-  co_await stepping_aside;
+  DFS_AWAIT(sleep(*bus, Duration::zero()));
 }
 
 Error is_not_gone(const Link& broker, const std::string& cluster) {
@@ -112,8 +107,7 @@ Error wants_to_know(const std::string& directory) {
 }  // namespace
 
 Task<void> Monitor::State::begin() {
-  Task<Result<bool>> taking = take_identity();
-  const Result<bool> taken = co_await taking;
+  const Result<bool> taken = DFS_AWAIT(take_identity());
   if (!taken) {
     report_ready(taken.error());
   } else {
@@ -129,12 +123,10 @@ Task<Result<bool>> Monitor::State::take_identity() {
     Result<Beginning> beginning{Beginning()};
   };
   const auto there = std::make_shared<There>();
-  Task<Result<void>> reading = run(bus, [there, &disk = disk, directory = settings.directory] {
+  DFS_AWAIT_OK(run(bus, [there, &disk = disk, directory = settings.directory] {
     there->identity = load_identity(disk, directory);
     there->beginning = load_beginning(disk, directory);
-  });
-  const Result<void> ran = co_await reading;
-  if (!ran) co_return ran.error();
+  }));
   if (!there->identity) co_return there->identity.error();
   if (!there->beginning) co_return there->beginning.error();
   const Beginning unfinished = *there->beginning;
@@ -143,15 +135,11 @@ Task<Result<bool>> Monitor::State::take_identity() {
     const bool founds = unfinished.founds && unfinished.uuid == identity.uuid;
     rebuilds = unfinished.rebuilds;
     if (settings.found && !founds) co_return founds_again(settings.directory, identity);
-    Task<Result<void>> looking = look_around();
-    const Result<void> looked = co_await looking;
-    if (!looked) co_return looked.error();
+    DFS_AWAIT_OK(look_around());
     co_return founds;
   }
   if (settings.found == settings.join) co_return wants_to_know(settings.directory);
-  Task<Result<bool>> beginning = settings.found ? found(unfinished) : join(unfinished);
-  const Result<bool> begun = co_await beginning;
-  co_return begun;
+  co_return DFS_AWAIT(settings.found ? found(unfinished) : join(unfinished));
 }
 
 // A head that announced itself to the brokers of another cluster would be taken for one of its
@@ -159,8 +147,7 @@ Task<Result<bool>> Monitor::State::take_identity() {
 Task<Result<void>> Monitor::State::look_around() {
   bus.set_address("head/" + identity.uuid.substr(0, 16));
   Neighbours neighbours;
-  Task<void> asking = ask_neighbours(&bus, &calls, &neighbours);
-  co_await asking;
+  DFS_AWAIT(ask_neighbours(&bus, &calls, &neighbours));
   for (const auto& [broker, cluster] : neighbours.clusters) {
     if (cluster.empty() || cluster == identity.cluster) continue;
     co_return is_foreign(settings.directory, identity, broker, cluster);
@@ -172,8 +159,7 @@ Task<Result<void>> Monitor::State::look_around() {
 Task<Result<void>> Monitor::State::check_cluster_is_gone() {
   bus.set_address("head/" + random_uuid(bus).substr(0, 16));
   Neighbours neighbours;
-  Task<void> asking = ask_neighbours(&bus, &calls, &neighbours);
-  co_await asking;
+  DFS_AWAIT(ask_neighbours(&bus, &calls, &neighbours));
   for (const auto& [broker, cluster] : neighbours.clusters) {
     if (cluster == settings.rebuild) co_return is_not_gone(broker, cluster);
   }
@@ -189,15 +175,9 @@ Task<Result<bool>> Monitor::State::found(Beginning unfinished) {
     begun.cluster = begun.rebuilds ? settings.rebuild : random_uuid(bus);
     begun.uuid = random_uuid(bus);
   }
-  if (begun.rebuilds) {
-    Task<Result<void>> checking = check_cluster_is_gone();
-    const Result<void> gone = co_await checking;
-    if (!gone) co_return gone.error();
-  }
+  if (begun.rebuilds) DFS_AWAIT_OK(check_cluster_is_gone());
   rebuilds = begun.rebuilds;
-  Task<Result<void>> settling = settle(begun, Identity{begun.cluster, 1, begun.uuid});
-  const Result<void> settled = co_await settling;
-  if (!settled) co_return settled.error();
+  DFS_AWAIT_OK(settle(begun, Identity{begun.cluster, 1, begun.uuid}));
   co_return true;
 }
 
@@ -209,14 +189,12 @@ Task<Result<bool>> Monitor::State::join(Beginning unfinished) {
     co_return Error{Code::invalid, std::string("this head cannot join: its ") + why, {}, 0};
   }
   // The others will know this uuid before this head knows its number.
-  Task<Result<void>> noting = settle(begun, std::nullopt);
-  const Result<void> noted = co_await noting;
-  if (!noted) co_return noted.error();
+  DFS_AWAIT_OK(settle(begun, std::nullopt));
   bus.set_address("head/" + begun.uuid.substr(0, 16));
   CallOptions options;
   options.deadline = settings.join_deadline;
-  auto asking = calls.ask<AddHead>("monitor", request, std::move(options));
-  const Result<Answer<AddHead>> answer = co_await asking;
+  const Result<Answer<AddHead>> answer =
+      DFS_AWAIT(calls.ask<AddHead>("monitor", request, std::move(options)));
   if (!answer) {
     Error error = answer.error();
     error.text = "this head could not join: " + error.text;
@@ -225,10 +203,7 @@ Task<Result<bool>> Monitor::State::join(Beginning unfinished) {
   }
   const AddHeadReply& reply = answer->message;
   bus.log(Level::info, "joining", {{"cluster", reply.cluster}, {"head", reply.head}});
-  Task<Result<void>> settling =
-      settle(Beginning(), Identity{reply.cluster, reply.head, begun.uuid});
-  const Result<void> settled = co_await settling;
-  if (!settled) co_return settled.error();
+  DFS_AWAIT_OK(settle(Beginning(), Identity{reply.cluster, reply.head, begun.uuid}));
   co_return false;
 }
 
@@ -245,9 +220,7 @@ Task<Result<void>> Monitor::State::settle(Beginning beginning, std::optional<Ide
     if (who && beginning.uuid.empty()) DFS_CHECK(disk.remove(beginning_path(directory)));
     return {};
   };
-  Task<Result<void>> working = run(bus, [outcome, work] { *outcome = work(); });
-  const Result<void> ran = co_await working;
-  if (!ran) co_return ran;
+  DFS_AWAIT_OK(run(bus, [outcome, work] { *outcome = work(); }));
   if (*outcome && who) identity = *who;
   co_return *outcome;
 }
@@ -260,8 +233,7 @@ Task<void> Monitor::State::forget_beginning() {
     *outcome = disk.remove(beginning_path(directory));
     if (*outcome) *outcome = disk.sync_directory(directory);
   };
-  Task<Result<void>> working = run(bus, work);
-  const Result<void> ran = co_await working;
+  const Result<void> ran = DFS_AWAIT(run(bus, work));
   if (ran && *outcome) co_return;
   // The next start sees the file and the cluster, and tries again.
   bus.log(Level::warn, "beginning not forgotten",

@@ -106,9 +106,8 @@ Task<void> Freeing::tell(NodeId id) {
     request.objects.assign(queue.begin(), queue.begin() + static_cast<long>(count));
     CallOptions options;
     options.deadline = kAnswer;
-    Task<Result<Answer<FreeBlocks>>> asking = calls_.call(
-        node->endpoint, "storage/" + std::to_string(id), std::move(request), std::move(options));
-    const Result<Answer<FreeBlocks>> answer = co_await asking;
+    const Result<Answer<FreeBlocks>> answer = DFS_AWAIT(calls_.call(
+        node->endpoint, "storage/" + std::to_string(id), std::move(request), std::move(options)));
     if (answer) {
       if (answer->message.blocks > 0) freed_ = bus_.now();
       auto& done = queues_[id];
@@ -117,9 +116,7 @@ Task<void> Freeing::tell(NodeId id) {
       continue;
     }
     ++tries;
-    Completion<bool> waited;
-    bus_.after(kPause, [fire = waited.fire()] { fire(true); });
-    (void)co_await waited;
+    DFS_AWAIT(sleep(bus_, kPause));
   }
   queues_.erase(id);
   told_.erase(id);

@@ -27,9 +27,8 @@ Task<void> Repairs::measure() {
     if (node == nullptr) continue;
     CallOptions options;
     options.deadline = kMeasureAnswer;
-    Task<Result<Answer<GetDigests>>> asking = world_.calls.call(
-        node->endpoint, "storage/" + std::to_string(id), GetDigests(), std::move(options));
-    const Result<Answer<GetDigests>> answer = co_await asking;
+    const Result<Answer<GetDigests>> answer = DFS_AWAIT(world_.calls.call(
+        node->endpoint, "storage/" + std::to_string(id), GetDigests(), std::move(options)));
     if (!answer) continue;
     Held held;
     for (const Digest& digest : answer->message.digests) {

@@ -12,12 +12,6 @@ constexpr Duration kDigestAnswer = std::chrono::seconds(5);
 // a loss that nobody noticed.
 constexpr Duration kSecondLook = std::chrono::seconds(10);
 
-Task<void> pause(Bus& bus, Duration time) {
-  Completion<bool> completion;
-  bus.after(time, [fire = completion.fire()] { fire(true); });
-  (void)co_await completion;
-}
-
 bool agree(const std::map<NodeId, Digest>& digests) {
   return std::all_of(digests.begin(), digests.end(),
                      [&](const auto& entry) { return entry.second == digests.begin()->second; });
@@ -53,9 +47,8 @@ Task<Repairs::Digests> Repairs::look(std::vector<GroupId> groups) {
     CallOptions options;
     options.deadline = kDigestAnswer;
     const std::vector<GroupId> asked = request.groups;
-    Task<Result<Answer<GetDigests>>> asking = world_.calls.call(
-        node->endpoint, "storage/" + std::to_string(id), std::move(request), std::move(options));
-    const Result<Answer<GetDigests>> answer = co_await asking;
+    const Result<Answer<GetDigests>> answer = DFS_AWAIT(world_.calls.call(
+        node->endpoint, "storage/" + std::to_string(id), std::move(request), std::move(options)));
     if (!answer || answer->message.digests.size() != asked.size()) continue;
     for (size_t i = 0; i < asked.size(); ++i) digests[asked[i]][id] = answer->message.digests[i];
   }
@@ -64,17 +57,14 @@ Task<Repairs::Digests> Repairs::look(std::vector<GroupId> groups) {
 
 Task<void> Repairs::compare_digests() {
   comparing_ = true;
-  Task<Digests> first_look = look(comparable());
-  const Digests first = co_await first_look;
+  const Digests first = DFS_AWAIT(look(comparable()));
   std::vector<GroupId> suspects;
   for (const auto& [group, digests] : first) {
     if (!agree(digests)) suspects.push_back(group);
   }
   if (!suspects.empty()) {
-    Task<void> pausing = pause(world_.bus, kSecondLook);
-    co_await pausing;
-    Task<Digests> second_look = look(std::move(suspects));
-    const Digests second = co_await second_look;
+    DFS_AWAIT(sleep(world_.bus, kSecondLook));
+    const Digests second = DFS_AWAIT(look(std::move(suspects)));
     judge(first, second);
   }
   comparing_ = false;

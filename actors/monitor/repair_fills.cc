@@ -179,9 +179,9 @@ Task<void> Repairs::ask(Key key) {
     asked.request.wait_ms = static_cast<uint32_t>(kPoll / milliseconds(1));
     CallOptions options;
     options.deadline = kFillAnswer;
-    Task<Result<Answer<FillGroup>>> asking = world_.calls.call(
-        node->endpoint, "storage/" + std::to_string(key.second), asked.request, std::move(options));
-    const Result<Answer<FillGroup>> answer = co_await asking;
+    const Result<Answer<FillGroup>> answer =
+        DFS_AWAIT(world_.calls.call(node->endpoint, "storage/" + std::to_string(key.second),
+                                    asked.request, std::move(options)));
     auto found = fills_.find(key);
     if (found == fills_.end() || found->second.number != number) co_return;
     found->second.asking = false;

@@ -68,9 +68,9 @@ Result<void> SnapshotFetch::check() const {
 }
 
 Task<void> SnapshotFetch::flow() {
-  Task<Result<void>> making = work([&disk = disk_, directory = settings_.directory,
-                                    offer = offer_] { return make_files(disk, directory, offer); });
-  outcome_ = co_await making;
+  outcome_ = DFS_AWAIT(work([&disk = disk_, directory = settings_.directory, offer = offer_] {
+    return make_files(disk, directory, offer);
+  }));
   if (!outcome_) {
     finish();
     co_return;
@@ -83,17 +83,14 @@ Task<void> SnapshotFetch::fetch_parts() {
   while (outcome_) {
     const std::optional<Part> part = next_part();
     if (!part) break;
-    Task<Result<void>> fetching = fetch(*part);
-    const Result<void> fetched = co_await fetching;
+    const Result<void> fetched = DFS_AWAIT(fetch(*part));
     if (!fetched && outcome_) outcome_ = fetched;
   }
   if (--fetching_ > 0) co_return;
   if (outcome_) {
-    Task<Result<void>> syncing =
-        work([&disk = disk_, directory = settings_.directory, offer = offer_] {
-          return sync_files(disk, directory, offer);
-        });
-    outcome_ = co_await syncing;
+    outcome_ = DFS_AWAIT(work([&disk = disk_, directory = settings_.directory, offer = offer_] {
+      return sync_files(disk, directory, offer);
+    }));
   }
   finish();
 }
@@ -123,14 +120,12 @@ Task<Result<void>> SnapshotFetch::fetch(Part part) {
   for (;;) {
     CallOptions options;
     options.deadline = kPartDeadline;
-    Task<Result<Answer<ReadSnapshot>>> asking =
-        calls_.call(settings_.link(), settings_.to, read, std::move(options));
-    Result<Answer<ReadSnapshot>> answer = co_await asking;
+    Result<Answer<ReadSnapshot>> answer =
+        DFS_AWAIT(calls_.call(settings_.link(), settings_.to, read, std::move(options)));
     const bool sound = answer && answer->payload.size() == part.length &&
                        crc32c(answer->payload.view()) == answer->message.crc32c;
     if (sound) {
-      Task<Result<void>> storing = store(part, std::move(answer->payload));
-      Result<void> stored = co_await storing;
+      Result<void> stored = DFS_AWAIT(store(part, std::move(answer->payload)));
       progress_at_ = bus_.now();
       if (stored) ++parts_;
       co_return stored;
@@ -142,22 +137,18 @@ Task<Result<void>> SnapshotFetch::fetch(Part part) {
       co_return Error{Code::unavailable, "nothing of the snapshot arrived for a while", {}, 0};
     }
     ++repeats_;
-    Task<void> pause = sleep(bus_, kRetry);
-    co_await pause;
+    DFS_AWAIT(sleep(bus_, kRetry));
     if (!outcome_) co_return outcome_;
   }
 }
 
 Task<Result<void>> SnapshotFetch::store(Part part, Payload payload) {
   const std::string path = settings_.directory + "/" + offer_.files[part.file].name;
-  Task<Result<void>> writing =
-      work([&disk = disk_, path, offset = part.offset, payload]() -> Result<void> {
-        auto file = disk.open(path, OpenOptions{});
-        if (!file) return file.error();
-        return (*file)->write_at(offset, payload.data(), payload.size());
-      });
-  Result<void> written = co_await writing;
-  co_return written;
+  co_return DFS_AWAIT(work([&disk = disk_, path, offset = part.offset, payload]() -> Result<void> {
+    auto file = disk.open(path, OpenOptions{});
+    if (!file) return file.error();
+    return (*file)->write_at(offset, payload.data(), payload.size());
+  }));
 }
 
 Task<Result<void>> SnapshotFetch::work(std::function<Result<void>()> job) {

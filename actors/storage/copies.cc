@@ -107,8 +107,7 @@ Task<void> Copies::vouch(Envelope asker, CheckCopies check) {
   reply.epoch = membership_.epoch();
   for (const CopyCheck& copy : check.copies) {
     const BlockKey key{copy.object, copy.index, check.group};
-    Task<bool> verifying = verifier_.verify(key, copy.length, copy.crc32c, until);
-    const bool right = co_await verifying;
+    const bool right = DFS_AWAIT(verifier_.verify(key, copy.length, copy.crc32c, until));
     if (bus_.now() >= until) co_return;  // nobody waits for the answer any more
     reply.good.push_back(right ? 1 : 0);
   }

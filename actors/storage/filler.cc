@@ -159,8 +159,7 @@ void Filler::watch() {
 }
 
 Task<void> Filler::run(Fill& fill) {
-  Task<Result<void>> filling = fill_group(fill);
-  const Result<void> filled = co_await filling;
+  const Result<void> filled = DFS_AWAIT(fill_group(fill));
   fill.progress.state = filled ? FillState::done : FillState::failed;
   if (!filled) fill.progress.why = filled.error().describe();
   bus_.log(filled ? Level::debug : Level::warn, filled ? "group filled" : "fill failed",
@@ -174,17 +173,13 @@ Task<void> Filler::run(Fill& fill) {
 
 Task<Result<void>> Filler::fill_group(Fill& fill) {
   using R = Result<void>;
-  Task<Result<void>> waiting = wait_for_map(fill);
-  const Result<void> known = co_await waiting;
-  if (!known) co_return known;
+  DFS_AWAIT_OK(wait_for_map(fill));
   for (int round = 1; round <= kRoundsMax; ++round) {
     uint64_t missing = 0;
     fill.vanished = 0;
     for (size_t i = 0; i < fill.request.sources.size(); ++i) {
-      Task<Result<uint64_t>> comparing = compare(fill, i);
-      const Result<uint64_t> found = co_await comparing;
-      if (!found) co_return found.error();
-      missing += *found;
+      DFS_AWAIT_VALUE(const uint64_t found, compare(fill, i));
+      missing += found;
     }
     if (fill.unsettled) co_return *fill.unsettled;
     if (missing == 0 || (round == kRoundsMax && fill.vanished == 0)) co_return R();
@@ -209,8 +204,7 @@ Task<Result<void>> Filler::wait_for_map(Fill& fill) {
                   "the map of epoch " + std::to_string(fill.request.epoch) + " does not come");
     }
     if (behind) membership_.want_map();
-    Task<void> pausing = sleep(bus_, kMapPause);
-    co_await pausing;
+    DFS_AWAIT(sleep(bus_, kMapPause));
   }
   const Result<void> same = check_epoch(fill);
   if (!same) co_return same;
@@ -247,9 +241,8 @@ Task<Result<Digest>> Filler::digest_of(Fill& fill, FillSource source) {
     options.deadline = settings_.source_deadline;
     GetDigests request;
     request.groups = {fill.request.group};
-    auto asking = calls_.call<GetDigests>(source.endpoint, name_of(source), std::move(request),
-                                          std::move(options));
-    Result<Answer<GetDigests>> answer = co_await asking;
+    Result<Answer<GetDigests>> answer = DFS_AWAIT(calls_.call<GetDigests>(
+        source.endpoint, name_of(source), std::move(request), std::move(options)));
     if (!answer) {
       Error error = answer.error();
       error.text = "source " + name_of(source) + " does not tell its digest: " + error.text;
@@ -264,25 +257,21 @@ Task<Result<Digest>> Filler::digest_of(Fill& fill, FillSource source) {
       co_return R(Code::timeout, "source " + name_of(source) + " knows no newer map than that of " +
                                      "epoch " + std::to_string(list.epoch));
     }
-    Task<void> pausing = sleep(bus_, kMapPause);
-    co_await pausing;
+    DFS_AWAIT(sleep(bus_, kMapPause));
   }
 }
 
 // How many blocks of a source were missing here. Those that could be had are here afterwards.
 Task<Result<uint64_t>> Filler::compare(Fill& fill, size_t source) {
-  Task<Result<Digest>> asking = digest_of(fill, fill.request.sources[source]);
-  const Result<Digest> theirs = co_await asking;
-  if (!theirs) co_return theirs.error();
+  DFS_AWAIT_VALUE(const Digest theirs, digest_of(fill, fill.request.sources[source]));
   const Result<void> same = check_epoch(fill);
   if (!same) co_return same.error();
-  if (store_.digest(fill.request.group) == *theirs) {
-    if (fill.progress.blocks_total == 0) fill.progress.blocks_same = theirs->blocks;
+  if (store_.digest(fill.request.group) == theirs) {
+    if (fill.progress.blocks_total == 0) fill.progress.blocks_same = theirs.blocks;
     co_return uint64_t{0};
   }
-  Task<Result<uint64_t>> comparing = compare_lists(fill, source);
-  Result<uint64_t> missing = co_await comparing;
-  while (fill.pulling > 0) co_await landed_.wait();
+  Result<uint64_t> missing = DFS_AWAIT(compare_lists(fill, source));
+  while (fill.pulling > 0) DFS_AWAIT(landed_.wait());
   if (fill.failure) co_return *fill.failure;
   co_return missing;
 }
@@ -293,10 +282,8 @@ Task<Result<uint64_t>> Filler::compare_lists(Fill& fill, size_t source) {
   ListBlocks request;
   request.group = fill.request.group;
   while (true) {
-    Task<Result<ListBlocksReply>> listing = list(fill, fill.request.sources[source], request);
-    const Result<ListBlocksReply> page = co_await listing;
-    if (!page) co_return page.error();
-    for (const BlockView& block : page->blocks) {
+    DFS_AWAIT_VALUE(const ListBlocksReply page, list(fill, fill.request.sources[source], request));
+    for (const BlockView& block : page.blocks) {
       const Result<void> unchanged = check_epoch(fill);
       if (!unchanged) co_return unchanged.error();
       const BlockKey key{block.object, block.index, block.group};
@@ -308,15 +295,15 @@ Task<Result<uint64_t>> Filler::compare_lists(Fill& fill, size_t source) {
       ++missing;
       const uint64_t cost = Flight::cost(block.length);
       while (memory_bytes_ > 0 && memory_bytes_ + cost > memory_bytes_max()) {
-        co_await landed_.wait();
+        DFS_AWAIT(landed_.wait());
       }
       if (fill.failure) co_return *fill.failure;
       ++fill.progress.blocks_total;
       fill.progress.bytes_total += block.length;
       fill.scope.spawn(pull(fill, block, source));
     }
-    if (!page->more || page->blocks.empty()) break;
-    const BlockView& last = page->blocks.back();
+    if (!page.more || page.blocks.empty()) break;
+    const BlockView& last = page.blocks.back();
     request.after_group = last.group;
     request.after_object = last.object;
     request.after_index = last.index;
@@ -331,9 +318,8 @@ Task<Result<ListBlocksReply>> Filler::list(Fill& fill, FillSource source, ListBl
   options.deadline = settings_.source_deadline;
   const BlockKey after{request.after_object, request.after_index, request.after_group};
   const bool first = request.after_index == UINT32_MAX;
-  auto asking = calls_.call<ListBlocks>(source.endpoint, name_of(source), std::move(request),
-                                        std::move(options));
-  Result<Answer<ListBlocks>> answer = co_await asking;
+  Result<Answer<ListBlocks>> answer = DFS_AWAIT(calls_.call<ListBlocks>(
+      source.endpoint, name_of(source), std::move(request), std::move(options)));
   if (!answer) {
     Error error = answer.error();
     error.text = "source " + name_of(source) + " does not list its blocks: " + error.text;

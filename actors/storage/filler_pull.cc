@@ -23,8 +23,7 @@ Task<void> Filler::pull(Fill& fill, BlockView block, size_t lister) {
   std::vector<Error> errors;
   for (const size_t i : order_of_sources(fill, lister)) {
     if (fill.failure) co_return;
-    Task<Copied> copying = copy(fill.request.epoch, block, fill.request.sources[i]);
-    Copied copied = co_await copying;
+    Copied copied = DFS_AWAIT(copy(fill.request.epoch, block, fill.request.sources[i]));
     if (copied.trouble == Trouble::none) {
       ++fill.progress.blocks_done;
       fill.progress.bytes_done += block.length;
@@ -56,8 +55,7 @@ void Filler::offered(const std::string& by, const BlockView& block) {
 
 Task<void> Filler::take_offered(BlockView block, FillSource source) {
   const GroupView* const group = membership_.group(block.group);
-  Task<Copied> copying = copy(group->epoch, block, source);
-  const Copied copied = co_await copying;
+  const Copied copied = DFS_AWAIT(copy(group->epoch, block, source));
   const BlockKey key{block.object, block.index, block.group};
   if (copied.trouble == Trouble::none) {
     bus_.log(Level::info, "a block came back from a node that was about to drop it",
@@ -74,8 +72,7 @@ Task<Filler::Copied> Filler::copy(Epoch epoch, BlockView block, FillSource sourc
   const BlockKey key{block.object, block.index, block.group};
   HintView hint;
   if (key.index == 0) {
-    Task<Result<HintView>> asking = hint_of(key, source);
-    Result<HintView> told = co_await asking;
+    Result<HintView> told = DFS_AWAIT(hint_of(key, source));
     if (!told) co_return Copied{Trouble::source, std::move(told).error()};
     hint = std::move(*told);
   }
@@ -92,8 +89,7 @@ Task<Filler::Copied> Filler::copy(Epoch epoch, BlockView block, FillSource sourc
     const uint64_t size = std::min<uint64_t>(kPartBytes, block.length - offset);
     Part part;
     if (size > 0) {
-      Task<void> pacing = pacer_.take(size);
-      co_await pacing;
+      DFS_AWAIT(pacer_.take(size));
       ReadBlock request{key.object,
                         key.index,
                         key.group,
@@ -101,8 +97,7 @@ Task<Filler::Copied> Filler::copy(Epoch epoch, BlockView block, FillSource sourc
                         static_cast<uint32_t>(size),
                         true,
                         membership_.grant_to_read(key.object)};
-      Task<Result<Answer<ReadBlock>>> reading = ask(source, std::move(request));
-      Result<Answer<ReadBlock>> answer = co_await reading;
+      Result<Answer<ReadBlock>> answer = DFS_AWAIT(ask(source, std::move(request)));
       if (!answer) {
         co_return Copied{Trouble::source,
                          error_of(answer.code(), source, key, answer.error().text)};
@@ -157,8 +152,7 @@ Filler::Copied Filler::own_trouble(const Error& error, const FillSource& source,
 Task<Result<HintView>> Filler::hint_of(BlockKey key, FillSource source) {
   ReadHints request;
   request.blocks.push_back({key.object, key.index, key.group});
-  Task<Result<Answer<ReadHints>>> asking = ask(source, std::move(request));
-  Result<Answer<ReadHints>> answer = co_await asking;
+  Result<Answer<ReadHints>> answer = DFS_AWAIT(ask(source, std::move(request)));
   if (answer.code() == Code::unsupported) co_return HintView();
   if (!answer) co_return error_of(answer.code(), source, key, answer.error().text);
   std::vector<HintView>& hints = answer->message.hints;
@@ -178,12 +172,11 @@ Task<Result<Answer<R>>> Filler::ask(FillSource source, R request) {
       options.reply_bytes = request.length;
       options.moving = [](uint64_t) {};
     }
-    auto calling = calls_.call<R>(source.endpoint, to, request, std::move(options));
-    Result<Answer<R>> answer = co_await calling;
+    Result<Answer<R>> answer =
+        DFS_AWAIT(calls_.call<R>(source.endpoint, to, request, std::move(options)));
     if (answer || answer.code() != Code::busy || attempt == kBusyRetries) co_return answer;
     const Duration told = std::chrono::milliseconds(answer.error().retry_after_ms);
-    Task<void> pausing = sleep(bus_, std::max(told, kBusyPause));
-    co_await pausing;
+    DFS_AWAIT(sleep(bus_, std::max(told, kBusyPause)));
   }
 }
 

@@ -45,10 +45,9 @@ Task<Result<Guard::Judged>> Guard::judge(std::vector<BlockView> blocks) {
   }
   CallOptions options;
   options.deadline = kMonitorDeadline;
-  auto asking = calls_.ask<JudgeBlocks>("monitor", std::move(request), std::move(options));
-  Result<Answer<JudgeBlocks>> answer = co_await asking;
-  if (!answer) co_return answer.error();
-  const std::vector<BlockVerdict>& verdicts = answer->message.verdicts;
+  DFS_AWAIT_VALUE(Answer<JudgeBlocks> answer,
+                  calls_.ask<JudgeBlocks>("monitor", std::move(request), std::move(options)));
+  const std::vector<BlockVerdict>& verdicts = answer.message.verdicts;
   if (verdicts.size() != blocks.size()) {
     co_return R(Code::malformed, "the monitor judged " + std::to_string(verdicts.size()) +
                                      " blocks and was asked about " +
@@ -81,24 +80,17 @@ Task<Result<Guard::Proven>> Guard::surplus(GroupId group, std::vector<BlockView>
   if (membership_.holds(group)) {
     co_return R(Code::invalid, "this node is a part of group " + std::to_string(group));
   }
-  Task<Result<Witnesses>> asking = complete_members(group);
-  Result<Witnesses> witnesses = co_await asking;
-  if (!witnesses) co_return std::move(witnesses).error();
-  Task<Result<Proven>> proving = prove("surplus", group, std::move(*witnesses), std::move(blocks));
-  Result<Proven> proven = co_await proving;
-  co_return proven;
+  DFS_AWAIT_VALUE(Witnesses witnesses, complete_members(group));
+  co_return DFS_AWAIT(prove("surplus", group, std::move(witnesses), std::move(blocks)));
 }
 
 Task<Result<Guard::Proven>> Guard::stray(GroupId home, std::vector<BlockView> blocks) {
   Result<Witnesses> witnesses = fellow_members(home);
   if (!membership_.holds(home)) {
-    Task<Result<Witnesses>> asking = complete_members(home);
-    witnesses = co_await asking;
+    witnesses = DFS_AWAIT(complete_members(home));
   }
   if (!witnesses) co_return std::move(witnesses).error();
-  Task<Result<Proven>> proving = prove("stray", home, std::move(*witnesses), std::move(blocks));
-  Result<Proven> proven = co_await proving;
-  co_return proven;
+  co_return DFS_AWAIT(prove("stray", home, std::move(*witnesses), std::move(blocks)));
 }
 
 Task<Result<Guard::Witnesses>> Guard::complete_members(GroupId group) {
@@ -106,10 +98,9 @@ Task<Result<Guard::Witnesses>> Guard::complete_members(GroupId group) {
   ConfirmSurplus request{membership_.identity().node, group};
   CallOptions options;
   options.deadline = kMonitorDeadline;
-  auto asking = calls_.ask<ConfirmSurplus>("monitor", std::move(request), std::move(options));
-  Result<Answer<ConfirmSurplus>> answer = co_await asking;
-  if (!answer) co_return answer.error();
-  const ConfirmSurplusReply& reply = answer->message;
+  DFS_AWAIT_VALUE(Answer<ConfirmSurplus> answer,
+                  calls_.ask<ConfirmSurplus>("monitor", std::move(request), std::move(options)));
+  const ConfirmSurplusReply& reply = answer.message;
   const Result<void> same = check_epoch(group, reply.epoch);
   if (!same) {
     membership_.want_map();
@@ -161,16 +152,14 @@ Task<Result<Guard::Proven>> Guard::prove(const char* why, GroupId group, Witness
   }
   std::vector<uint32_t> copies(blocks.size(), 0);
   for (const FillSource& member : witnesses.members) {
-    Task<std::vector<uint8_t>> asking = ask(member, witnesses.epoch, check);
-    const std::vector<uint8_t> good = co_await asking;
+    const std::vector<uint8_t> good = DFS_AWAIT(ask(member, witnesses.epoch, check));
     for (size_t i = 0; i < good.size(); ++i) copies[i] += good[i] == 1 ? 1 : 0;
   }
   const Instant until = bus_.now() + time_to_read(check);
   for (size_t i = 0; witnesses.self && i < blocks.size(); ++i) {
     if (copies[i] + 1 != witnesses.replicas) continue;  // the own one makes no difference
     const BlockKey own{blocks[i].object, blocks[i].index, group};
-    Task<bool> verifying = verifier_.verify(own, blocks[i].length, blocks[i].crc32c, until);
-    const bool right = co_await verifying;
+    const bool right = DFS_AWAIT(verifier_.verify(own, blocks[i].length, blocks[i].crc32c, until));
     copies[i] += right ? 1 : 0;
   }
   // Copies that others count on must not be counted twice: who has become a member meanwhile keeps
@@ -192,9 +181,9 @@ Task<std::vector<uint8_t>> Guard::ask(FillSource member, Epoch epoch, CheckCopie
   const size_t count = check.copies.size();
   CallOptions options;
   options.deadline = time_to_read(check);
-  auto asking = calls_.call<CheckCopies>(member.endpoint, "storage/" + std::to_string(member.node),
-                                         std::move(check), std::move(options));
-  Result<Answer<CheckCopies>> answer = co_await asking;
+  Result<Answer<CheckCopies>> answer =
+      DFS_AWAIT(calls_.call<CheckCopies>(member.endpoint, "storage/" + std::to_string(member.node),
+                                         std::move(check), std::move(options)));
   std::vector<uint8_t> good;
   if (!answer) {
     bus_.log(Level::debug, "a member does not vouch for its copies",

@@ -60,10 +60,10 @@ Task<void> Membership::open_directories(std::function<void(Result<void>)> done) 
   }
   using Outcome = Result<OpenDirectories>;
   auto outcome = std::make_shared<Outcome>(OpenDirectories());
-  Task<Result<void>> working = run(bus_, [outcome, given, uuid = std::string(uuid), &disk = disk_] {
-    *outcome = storage::open_directories(disk, given, uuid);
-  });
-  const Result<void> ran = co_await working;
+  const Result<void> ran =
+      DFS_AWAIT(run(bus_, [outcome, given, uuid = std::string(uuid), &disk = disk_] {
+        *outcome = storage::open_directories(disk, given, uuid);
+      }));
   if (*outcome) directories_ = std::move(**outcome);
   done(!ran ? ran : *outcome ? Result<void>() : Result<void>(outcome->error()));
 }
@@ -94,12 +94,11 @@ Task<void> Membership::keep_joining() {
               .verify_key = {signer_.verify_keys()}};
     CallOptions options;
     options.deadline = kAskDeadline;
-    auto asking = calls_.ask<Join>("monitor", std::move(join), std::move(options));
-    Result<Answer<Join>> answer = co_await asking;
+    Result<Answer<Join>> answer =
+        DFS_AWAIT(calls_.ask<Join>("monitor", std::move(join), std::move(options)));
     Result<void> accepted;
     if (answer) {
-      Task<Result<void>> accepting = accept(std::move(answer->message));
-      accepted = co_await accepting;
+      accepted = DFS_AWAIT(accept(std::move(answer->message)));
     } else {
       accepted = answer.error();
     }
@@ -123,11 +122,9 @@ Task<void> Membership::keep_joining() {
       co_return;
     }
     const bool soon = is_retryable(error.code);
-    Task<void> pausing = sleep(bus_, soon ? kJoinPause : kRefusedPause);
-    co_await pausing;
+    DFS_AWAIT(sleep(bus_, soon ? kJoinPause : kRefusedPause));
     if (!forgotten) continue;
-    Task<void> looking = look_for_token();
-    co_await looking;
+    DFS_AWAIT(look_for_token());
     shows_token = true;
   }
   joining_ = false;
@@ -156,8 +153,8 @@ void Membership::say_not_joined(const Error& error, bool forgotten) {
 Task<void> Membership::look_for_token() {
   if (!settings_.read_token) co_return;
   const auto found = std::make_shared<std::string>();
-  Task<Result<void>> reading = run(bus_, [found, read = settings_.read_token] { *found = read(); });
-  const Result<void> ran = co_await reading;
+  const Result<void> ran =
+      DFS_AWAIT(run(bus_, [found, read = settings_.read_token] { *found = read(); }));
   if (ran && !found->empty()) token_ = *found;
 }
 
@@ -184,10 +181,8 @@ Task<Result<void>> Membership::accept(JoinReply reply) {
     joined->identity.needs_grants = needs_grants;
     joined->directories = directories_.directories;
     auto outcome = std::make_shared<Result<void>>();
-    Task<Result<void>> writing =
-        run(bus_, [outcome, joined, &disk = disk_] { *outcome = save_identity(disk, *joined); });
-    const Result<void> ran = co_await writing;
-    if (!ran) co_return ran;
+    DFS_AWAIT_OK(
+        run(bus_, [outcome, joined, &disk = disk_] { *outcome = save_identity(disk, *joined); }));
     if (!*outcome) co_return *outcome;
     directories_.identity = joined->identity;
   }
@@ -239,14 +234,13 @@ std::string Membership::own_grant(ObjectId object, BlockRight right) {
 // that one that fails does no harm.
 Task<void> Membership::keep_grant_keys() {
   while (true) {
-    Task<void> pausing = sleep(bus_, kKeyPause);
-    co_await pausing;
+    DFS_AWAIT(sleep(bus_, kKeyPause));
     if (!identity().needs_grants) continue;
     CallOptions options;
     options.deadline = kAskDeadline;
     GetGrantKeys request{{signer_.verify_keys()}};
-    auto asking = calls_.ask<GetGrantKeys>("monitor", std::move(request), std::move(options));
-    Result<Answer<GetGrantKeys>> answer = co_await asking;
+    Result<Answer<GetGrantKeys>> answer =
+        DFS_AWAIT(calls_.ask<GetGrantKeys>("monitor", std::move(request), std::move(options)));
     if (!answer || !are_grant_keys(answer->message.keys.bytes)) continue;
     take_keys(std::move(answer->message.keys.bytes), std::move(answer->message.warrant));
   }
@@ -356,12 +350,11 @@ void Membership::want_map() {
 Task<void> Membership::fetch_map() {
   CallOptions options;
   options.deadline = kAskDeadline;
-  auto asking = calls_.ask<GetMap>("monitor", GetMap{}, std::move(options));
-  Result<Answer<GetMap>> answer = co_await asking;
+  Result<Answer<GetMap>> answer =
+      DFS_AWAIT(calls_.ask<GetMap>("monitor", GetMap{}, std::move(options)));
   if (answer) adopt(std::move(answer->message));
   // A writer with an epoch from the future must not make us ask all the time.
-  Task<void> pausing = sleep(bus_, kJoinPause);
-  co_await pausing;
+  DFS_AWAIT(sleep(bus_, kJoinPause));
   fetching_ = false;
 }
 

@@ -31,10 +31,7 @@ Task<void> Pacer::take(uint64_t bytes) {
     const Instant turn = std::max(next_, now);
     const double nanos = static_cast<double>(bytes) * kNanosPerSecond / static_cast<double>(rate);
     next_ = turn + Duration(static_cast<int64_t>(nanos));
-    if (turn > now) {
-      Task<void> waiting = sleep(bus_, turn - now);
-      co_await waiting;
-    }
+    if (turn > now) DFS_AWAIT(sleep(bus_, turn - now));
   }
   measure(bytes);
 }

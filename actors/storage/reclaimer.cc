@@ -74,8 +74,7 @@ Task<void> Reclaimer::pass(Scope scope) {
   bytes_seen_ = 0;
   bytes_total_ = 0;
   for (const GroupId group : store_.groups()) bytes_total_ += store_.digest(group).bytes;
-  Task<Result<void>> going = go_through(scope);
-  const Result<void> gone = co_await going;
+  const Result<void> gone = DFS_AWAIT(go_through(scope));
   const Duration retry = std::min(settings_.period, kRetry);
   if (!gone) {
     bus_.log(Level::info, "reclaim was interrupted", {{"error", gone.error().describe()}});
@@ -122,14 +121,12 @@ Task<void> Reclaimer::free(Envelope asked, std::vector<DeadObject> objects) {
         }
         blocks.insert(blocks.end(), page->blocks.begin(), page->blocks.end());
         if (blocks.size() < kBatch) continue;
-        Task<Result<void>> freeing = free_dead(std::exchange(blocks, {}));
-        freed = co_await freeing;
+        freed = DFS_AWAIT(free_dead(std::exchange(blocks, {})));
       }
     }
   }
   if (freed && !blocks.empty()) {
-    Task<Result<void>> freeing = free_dead(std::move(blocks));
-    freed = co_await freeing;
+    freed = DFS_AWAIT(free_dead(std::move(blocks)));
   }
   if (freed) {
     (void)bus_.reply(reply_to(asked, FreeBlocksReply{removed_ - before}));
@@ -143,12 +140,8 @@ Task<Result<void>> Reclaimer::free_dead(std::vector<BlockView> blocks) {
     const size_t count = std::min<size_t>(blocks.size(), kBatch);
     std::vector<BlockView> some(blocks.end() - static_cast<long>(count), blocks.end());
     blocks.resize(blocks.size() - count);
-    Task<Result<Guard::Judged>> judging = guard_.judge(std::move(some));
-    Result<Guard::Judged> judged = co_await judging;
-    if (!judged) co_return judged.error();
-    Task<Result<void>> removing = remove(std::move(judged->dead));
-    const Result<void> removed = co_await removing;
-    if (!removed) co_return removed;
+    DFS_AWAIT_VALUE(Guard::Judged judged, guard_.judge(std::move(some)));
+    DFS_AWAIT_OK(remove(std::move(judged.dead)));
   }
   co_return Result<void>();
 }
@@ -177,14 +170,9 @@ Task<Result<void>> Reclaimer::go_through(Scope scope) {
     }
     const bool more = page->more;
     const bool asked = !old.empty();
-    if (asked) {
-      Task<Result<void>> looking = look_at(std::move(old));
-      const Result<void> looked = co_await looking;
-      if (!looked) co_return looked;
-    }
+    if (asked) DFS_AWAIT_OK(look_at(std::move(old)));
     if (!more) co_return Result<void>();
-    Task<void> pausing = sleep(bus_, asked && pacer_.busy() ? kBusyPause : kPause);
-    co_await pausing;
+    DFS_AWAIT(sleep(bus_, asked && pacer_.busy() ? kBusyPause : kPause));
   }
 }
 
@@ -196,37 +184,29 @@ bool Reclaimer::is_old(const BlockView& block) const {
 
 Task<Result<void>> Reclaimer::look_at(std::vector<BlockView> blocks) {
   const size_t count = blocks.size();
-  Task<Result<Guard::Judged>> judging = guard_.judge(std::move(blocks));
-  Result<Guard::Judged> judged = co_await judging;
-  if (!judged) co_return judged.error();
-  size_t certain = judged->dead.keys.size() + judged->live.size();
-  for (const auto& [home, strays] : judged->strays) certain += strays.size();
+  DFS_AWAIT_VALUE(Guard::Judged judged, guard_.judge(std::move(blocks)));
+  size_t certain = judged.dead.keys.size() + judged.live.size();
+  for (const auto& [home, strays] : judged.strays) certain += strays.size();
   if (certain < count) left_over_ = true;
-  Task<Result<void>> removing = remove(std::move(judged->dead));
-  const Result<void> removed = co_await removing;
-  if (!removed) co_return removed;
-  for (auto& [home, strays] : judged->strays) {
+  DFS_AWAIT_OK(remove(std::move(judged.dead)));
+  for (auto& [home, strays] : judged.strays) {
     for (std::vector<BlockView>& piece : Guard::pieces(std::move(strays))) {
-      Task<Result<Guard::Proven>> proving = guard_.stray(home, std::move(piece));
-      Result<Guard::Proven> proven = co_await proving;
-      Task<void> trying = try_remove(std::move(proven));
-      co_await trying;
+      Result<Guard::Proven> proven = DFS_AWAIT(guard_.stray(home, std::move(piece)));
+      DFS_AWAIT(try_remove(std::move(proven)));
     }
   }
   std::map<GroupId, std::vector<BlockView>> moved;
-  for (const BlockView& block : judged->live) {
+  for (const BlockView& block : judged.live) {
     const bool known = membership_.group(block.group) != nullptr;
     if (known && !membership_.holds(block.group)) moved[block.group].push_back(block);
   }
   for (auto& [group, copies] : moved) {
     for (std::vector<BlockView>& piece : Guard::pieces(std::move(copies))) {
       const size_t asked = piece.size();
-      Task<Result<Guard::Proven>> proving = guard_.surplus(group, std::move(piece));
-      Result<Guard::Proven> proven = co_await proving;
+      Result<Guard::Proven> proven = DFS_AWAIT(guard_.surplus(group, std::move(piece)));
       if (!proven || proven->keys.size() < asked) left_over_ = true;
       const bool refused = !proven;
-      Task<void> trying = try_remove(std::move(proven));
-      co_await trying;
+      DFS_AWAIT(try_remove(std::move(proven)));
       if (refused) break;  // what was wrong with the group is wrong for the rest too
     }
   }
@@ -239,8 +219,7 @@ Task<void> Reclaimer::try_remove(Result<Guard::Proven> proven) {
     bus_.log(Level::debug, "copies are kept", {{"why", proven.error().describe()}});
     co_return;
   }
-  Task<Result<void>> removing = remove(std::move(*proven));
-  const Result<void> removed = co_await removing;
+  const Result<void> removed = DFS_AWAIT(remove(std::move(*proven)));
   if (!removed) {
     bus_.log(Level::warn, "copies not removed", {{"error", removed.error().describe()}});
   }

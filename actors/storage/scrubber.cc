@@ -52,28 +52,24 @@ Task<void> Scrubber::wait_until_due(size_t number) {
       co_return;
     }
     last_[number] = nullptr;
-    Task<void> waiting = sleep(bus_, kLook);
-    co_await waiting;
+    DFS_AWAIT(sleep(bus_, kLook));
   }
 }
 
 Task<void> Scrubber::scrub(size_t number) {
   while (true) {
-    Task<void> waiting = wait_until_due(number);
-    co_await waiting;
+    DFS_AWAIT(wait_until_due(number));
     BlockStore* store = volumes_.store(number);
     if (store == nullptr) co_return;  // the directory failed
     const ScrubRow& row = store->scrub();
     const auto after = row.moved ? std::optional(row.position()) : std::nullopt;
     const auto found = store->next_block(after);
     if (!found) {
-      Task<void> pausing = sleep(bus_, kLook);
-      co_await pausing;
+      DFS_AWAIT(sleep(bus_, kLook));
     } else if (!found->has_value()) {
       end_pass(*store);
     } else {
-      Task<void> verifying = verify(number, (*found)->first, (*found)->second);
-      co_await verifying;
+      DFS_AWAIT(verify(number, (*found)->first, (*found)->second));
     }
   }
 }
@@ -86,8 +82,7 @@ Task<void> Scrubber::verify(size_t number, BlockKey key, BlockRow row) {
     last_[number] = job;
     Result<void> outcome;
     do {
-      Task<void> paying = take(std::min<uint64_t>(kPartBytes, row.bytes()));
-      co_await paying;
+      DFS_AWAIT(take(std::min<uint64_t>(kPartBytes, row.bytes())));
       store = volumes_.store(number);
       if (store == nullptr) co_return;
       Completion<Result<void>> checked;
@@ -104,8 +99,7 @@ Task<void> Scrubber::verify(size_t number, BlockKey key, BlockRow row) {
       co_return;
     }
     job->file = nullptr;
-    Task<void> pausing = sleep(bus_, kLook);
-    co_await pausing;
+    DFS_AWAIT(sleep(bus_, kLook));
   }
 }
 
@@ -119,8 +113,7 @@ Task<void> Scrubber::take(uint64_t bytes) {
   const Instant turn = std::max(now, next_);
   next_ = turn + std::chrono::duration_cast<Duration>(std::chrono::duration<double>(seconds));
   if (turn == now) co_return;
-  Task<void> waiting = sleep(bus_, turn - now);
-  co_await waiting;
+  DFS_AWAIT(sleep(bus_, turn - now));
 }
 
 void Scrubber::begin_pass(ScrubRow& row) const {

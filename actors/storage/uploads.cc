@@ -175,9 +175,8 @@ Task<void> Uploads::forward(AttemptPtr attempt, WriteBlock part, Payload payload
   options.trace = trace;
   options.moving = [this, attempt, offset](uint64_t) { moves_on(attempt, offset); };
   options.moving_on = options.moving;
-  auto call = calls_.call<WriteBlock>(next.endpoint, "storage/" + std::to_string(next.node),
-                                      std::move(part), std::move(options));
-  Result<Answer<WriteBlock>> answer = co_await call;
+  Result<Answer<WriteBlock>> answer = DFS_AWAIT(calls_.call<WriteBlock>(
+      next.endpoint, "storage/" + std::to_string(next.node), std::move(part), std::move(options)));
   // Bytes from a node show that it lives, whichever block they are about.
   if (answer || answer.code() != Code::unavailable) last_heard_[next.endpoint] = bus_.now();
   next_answered(attempt, offset, std::move(answer));

@@ -26,10 +26,9 @@ class Turn {
 
 Task<bool> Verifier::verify(BlockKey key, uint64_t length, uint32_t crc32c, Instant until) {
   if (!store_.has_good(key, length, crc32c)) co_return false;
-  while (verifying_ >= kAtOnce) co_await over_.wait();
+  while (verifying_ >= kAtOnce) DFS_AWAIT(over_.wait());
   const Turn turn(verifying_, over_);
-  Task<bool> reading = read_all(key, until);
-  const bool right = co_await reading;
+  const bool right = DFS_AWAIT(read_all(key, until));
   // It may have been removed or replaced meanwhile.
   co_return right&& store_.has_good(key, length, crc32c);
 }
@@ -42,8 +41,7 @@ Task<bool> Verifier::read_all(BlockKey key, Instant until) {
   const uint64_t length = (*row)->length;
   const std::shared_ptr<ReadJob> job = store->check_of(key, **row, nullptr);
   do {
-    Task<void> pacing = pacer_.take(std::min<uint64_t>(kPartBytes, (*row)->bytes()));
-    co_await pacing;
+    DFS_AWAIT(pacer_.take(std::min<uint64_t>(kPartBytes, (*row)->bytes())));
     // Its directory may have failed meanwhile; and who asked does not wait for ever.
     store = store_.holder_of(key);
     if (store == nullptr || bus_.now() >= until) co_return false;

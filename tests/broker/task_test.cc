@@ -52,6 +52,31 @@ Task<void> await_value(Completion<int>& completion, int& value) {
   value = got;
 }
 
+// An aggregate with a member that counts its copies.
+struct Parcel {
+  std::shared_ptr<int> content;
+  bool fails = false;
+};
+
+Task<Result<std::unique_ptr<int>>> unpack(Bus& bus, Parcel parcel) {
+  DFS_AWAIT(sleep(bus, milliseconds(1)));
+  if (parcel.fails) co_return Error{Code::not_found, "the parcel is empty", {}, 0};
+  co_return std::make_unique<int>(*parcel.content);
+}
+
+Task<Result<int>> unpack_twice(Bus& bus, std::shared_ptr<int> content, int failing_step) {
+  DFS_AWAIT_OK(unpack(bus, Parcel{content, failing_step == 1}));
+  ++*content;
+  DFS_AWAIT_VALUE(const auto number, unpack(bus, Parcel{content, failing_step == 2}));
+  ++*content;
+  co_return *number;
+}
+
+Task<void> keep_result(Task<Result<int>> flow, std::optional<Result<int>>& result) {
+  Result<int> got = co_await flow;
+  result.emplace(std::move(got));
+}
+
 Task<void> drain(const int& items, int& taken, Signal& signal) {
   while (true) {
     while (taken == items) {
@@ -87,6 +112,26 @@ Task<void> run_work(Bus& bus, bool& worked, Result<void>& outcome) {
 }
 
 TEST_SUITE_BEGIN("broker");
+
+TEST_CASE("the short forms give the value or return the error, and destroy each argument once") {
+  for (const int failing_step : {0, 1, 2}) {
+    CAPTURE(failing_step);
+    FakeBus bus;
+    TaskScope scope;
+    const auto content = std::make_shared<int>(10);
+    std::optional<Result<int>> result;
+    scope.spawn(keep_result(unpack_twice(bus, content, failing_step), result));
+    bus.advance(milliseconds(5));
+    REQUIRE(result);
+    CHECK(content.use_count() == 1);
+    if (failing_step == 0) {
+      CHECK(result->value() == 11);
+    } else {
+      CHECK(result->error().text == "the parcel is empty");
+      CHECK(*content == 9 + failing_step);
+    }
+  }
+}
 
 TEST_CASE("a long loop of flows that are ready at once needs no stack") {
   TaskScope scope;
