@@ -25,24 +25,23 @@ Error error_of(int number, const char* action, const std::string& path) {
   switch (number) {
     case ENOENT:
     case ENOTDIR:
-      return {Code::not_found, what + "; check that the path is right", {}, 0};
+      return {Code::not_found, what + "; check that the path is right"};
     case ENOSPC:
     case EDQUOT:
     case EFBIG:
-      return {Code::no_space, what + "; free space there or give it a larger disk", {}, 0};
+      return {Code::no_space, what + "; free space there or give it a larger disk"};
     case EACCES:
     case EPERM:
-      return {Code::io_error, what + "; give the user of this process the right to do so", {}, 0};
+      return {Code::io_error, what + "; give the user of this process the right to do so"};
     case EROFS:
       return {Code::io_error,
               what + "; look for disk errors in the kernel's log, then remount it",
-              {{"read_only", "1"}},
-              0};
+              {{"read_only", "1"}}};
     case EMFILE:
     case ENFILE:
-      return {Code::io_error, what + "; raise the limit on open files (ulimit -n)", {}, 0};
+      return {Code::io_error, what + "; raise the limit on open files (ulimit -n)"};
     default:
-      return {Code::io_error, what + "; look for disk errors in the kernel's log (dmesg)", {}, 0};
+      return {Code::io_error, what + "; look for disk errors in the kernel's log (dmesg)"};
   }
 }
 

@@ -133,11 +133,9 @@ class PosixLauncher : public Launcher {
         ::posix_spawn(&pid, plan.program.c_str(), settings.actions(), settings.attributes(),
                       pointers_to(words).data(), pointers_to(environment).data());
     if (failure != 0) {
-      return Error{Code::io_error,
-                   "cannot start " + plan.program + " with its output in " + plan.output + ": " +
-                       std::strerror(failure) + "; check that both are there and permitted",
-                   {},
-                   0};
+      return Error{Code::io_error, "cannot start " + plan.program + " with its output in " +
+                                       plan.output + ": " + std::strerror(failure) +
+                                       "; check that both are there and permitted"};
     }
     // It is a child that nobody has waited for, so that its pid is its own, even if it has ended.
     return ProcessId{pid, started_at(pid).value_or(0)};
@@ -146,8 +144,7 @@ class PosixLauncher : public Launcher {
   Result<std::optional<ProcessId>> find(const std::vector<std::string>& arguments) override {
     DIR* const all = ::opendir("/proc");
     if (all == nullptr) {
-      return Error{
-          Code::io_error, std::string("cannot list /proc: ") + std::strerror(errno), {}, 0};
+      return Error{Code::io_error, std::string("cannot list /proc: ") + std::strerror(errno)};
     }
     std::optional<ProcessId> found;
     while (const dirent* const entry = ::readdir(all)) {
@@ -191,8 +188,8 @@ Result<std::string> own_program() {
   std::array<char, 4096> path{};
   const ssize_t size = ::readlink("/proc/self/exe", path.data(), path.size());
   if (size <= 0 || static_cast<size_t>(size) == path.size()) {
-    return Error{
-        Code::io_error, std::string("cannot read /proc/self/exe: ") + std::strerror(errno), {}, 0};
+    return Error{Code::io_error,
+                 std::string("cannot read /proc/self/exe: ") + std::strerror(errno)};
   }
   return std::string(path.data(), static_cast<size_t>(size));
 }

@@ -78,9 +78,7 @@ class Patience {
     if (failure_) return;
     const bool full = number == ENOSPC || number == EDQUOT;
     failure_ = Error{full ? Code::no_space : Code::io_error,
-                     "cannot write " + path + ": " + std::strerror(number),
-                     {},
-                     0};
+                     "cannot write " + path + ": " + std::strerror(number)};
   }
   std::optional<Error> failure() const {
     const std::scoped_lock lock(mutex_);

@@ -38,17 +38,17 @@ std::string rows_name(uint64_t number) {
 }
 
 Error damaged(const std::string& path, const std::string& why) {
-  return {Code::corrupt, path + " " + why + "; restore the table from a good copy", {}, 0};
+  return {Code::corrupt, path + " " + why + "; restore the table from a good copy"};
 }
 
 Error error_of(const rocksdb::Status& status, const char* action, const std::string& directory) {
   const std::string what =
       std::string("cannot ") + action + " the table in " + directory + ": " + status.ToString();
   if (status.IsCorruption()) {
-    return {Code::corrupt, what + "; restore the directory from a good copy", {}, 0};
+    return {Code::corrupt, what + "; restore the directory from a good copy"};
   }
-  if (status.IsNoSpace()) return {Code::no_space, what + "; free space there", {}, 0};
-  return {Code::io_error, what + "; check the disk and its free space, then start again", {}, 0};
+  if (status.IsNoSpace()) return {Code::no_space, what + "; free space there"};
+  return {Code::io_error, what + "; check the disk and its free space, then start again"};
 }
 
 // Of keys: what kind of row it is, and a little more.
@@ -347,11 +347,8 @@ class RocksTable : public Table {
       if (const auto status = db_->Flush({}); !status.ok()) return error("flush", status);
     }
     if (files.waits() && ++full > kFullMoments) {
-      return Error{
-          Code::no_space,
-          "there is no space for the table in " + settings_.directory + "; free some there",
-          {},
-          0};
+      return Error{Code::no_space, "there is no space for the table in " + settings_.directory +
+                                       "; free some there"};
     }
     files.pause();
     return {};
@@ -458,8 +455,7 @@ Result<std::unique_ptr<Table>> open_rocks_table(RocksTableSettings settings) {
                  "only " + std::to_string(space->free_bytes >> 10) +
                      " KiB are free on the disk of " + settings.directory + ", and a start needs " +
                      std::to_string(kOpenBytes >> 20) + " MiB; free space there, then start again",
-                 {{"path", settings.directory}},
-                 0};
+                 {{"path", settings.directory}}};
   }
   const auto status = open_database(settings, options, settings.directory + "/" + name, database);
   if (!status.ok()) return error_of(status, "open", settings.directory);

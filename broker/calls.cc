@@ -87,7 +87,7 @@ void Calls::link_down(const Link& link) {
     if (pending.link == link) broken.push_back(id);
   }
   for (const uint64_t id : broken) {
-    finish(id, Error{Code::unavailable, "no connection to " + link, {}, 0});
+    finish(id, Error{Code::unavailable, "no connection to " + link});
   }
 }
 
@@ -171,7 +171,7 @@ struct Calls::Patience {
   size_t silences = 0;
   std::set<size_t> absent = {};    // brokers to which there was no connection
   std::set<size_t> hopeless = {};  // of those, the ones to which there will never be one
-  Error last{Code::unavailable, "no attempt was made", {}, 0};
+  Error last{Code::unavailable, "no attempt was made"};
 };
 
 // The reply that ends the asking, or nothing, when asking again may help: why is in patience.last.
@@ -227,8 +227,7 @@ Task<Result<Envelope>> Calls::ask_envelope(Envelope envelope, Duration deadline)
   const std::vector<Link>& brokers = bus_.brokers();
   const std::string service = envelope.header.to;
   if (brokers.empty()) {
-    co_return Error{
-        Code::usage, "no broker is configured; set `broker` to one or more addresses", {}, 0};
+    co_return Error{Code::usage, "no broker is configured; set `broker` to one or more addresses"};
   }
   const Instant start = bus_.now();
   Patience patience{start, start + deadline, start + kRenewalsMax * deadline};
@@ -255,7 +254,7 @@ Task<Result<Envelope>> Calls::ask_envelope(Envelope envelope, Duration deadline)
       if (!again_at && !given_up) again_at = pause_after(patience);
     }
     if (!again_at) {
-      patience.last = Error{Code::timeout, "no answer in time from " + broker, {}, 0};
+      patience.last = Error{Code::timeout, "no answer in time from " + broker};
       leave_broker(index);
       const bool all = ++patience.silences % brokers.size() == 0;
       if (all) patience.silence = std::min(patience.silence * 2, kAttemptMax);
@@ -272,8 +271,7 @@ Task<Result<Envelope>> Calls::ask_envelope(Envelope envelope, Duration deadline)
                   "`" + service + "` did not answer within " + std::to_string(waited) +
                       " ms through broker " + tried + " (last: " + last.describe() +
                       "); is the cluster running?",
-                  {{"service", service}, {"brokers", tried}},
-                  0};
+                  {{"service", service}, {"brokers", tried}}};
 }
 
 }  // namespace dfs

@@ -33,7 +33,7 @@ void Calls::time_out(uint64_t id) {
     pending.timer = bus_.after(left, [this, id] { time_out(id); });
     return;
   }
-  finish(id, Error{Code::timeout, "no answer in time from " + pending.link, {}, 0});
+  finish(id, Error{Code::timeout, "no answer in time from " + pending.link});
 }
 
 // After its deadline; nothing when the call is over.

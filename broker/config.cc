@@ -266,8 +266,7 @@ struct Settings::State {
         near.empty() ? "; --help lists the known ones" : "; did you mean `" + near + "`?";
     return {Code::usage,
             file + ": unknown key `" + key + "`" + hint,
-            {{"file", file}, {"key", key}, {"nearest", near}},
-            0};
+            {{"file", file}, {"key", key}, {"nearest", near}}};
   }
 };
 

@@ -70,8 +70,8 @@ int send_one(zmq::socket_t& socket, zmq::message_t& frame, bool more) {
 
 Error refusal(int error) {
   if (error == EAGAIN) return {Code::busy, "the link's queue is full; try again later", {}, 10};
-  if (error == EHOSTUNREACH) return {Code::unavailable, "the peer has left", {}, 0};
-  return {Code::unavailable, std::string("the link cannot send: ") + zmq_strerror(error), {}, 0};
+  if (error == EHOSTUNREACH) return {Code::unavailable, "the peer has left"};
+  return {Code::unavailable, std::string("the link cannot send: ") + zmq_strerror(error)};
 }
 
 Result<void> check_limits(size_t header_bytes, size_t body_bytes, size_t payload_bytes) {

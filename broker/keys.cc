@@ -30,7 +30,7 @@ constexpr mode_t kOwnerOnly = 0600;
 constexpr mode_t kEverybody = 0644;
 
 Error file_error(Code code, const std::string& path, const std::string& what) {
-  return Error{code, path + ": " + what, {}, 0};
+  return Error{code, path + ": " + what};
 }
 Error system_error(const std::string& path, const char* doing) {
   const int error = errno;
@@ -195,7 +195,7 @@ Result<KeyPair> load_or_make_key_pair(const std::vector<std::string>& paths) {
     if (keys || (keys.code() != Code::not_found && keys.code() != Code::local_io)) return keys;
   }
   const KeyPair made = make_key_pair();
-  Error last{Code::usage, "there is no place to keep a key in", {}, 0};
+  Error last{Code::usage, "there is no place to keep a key in"};
   for (const std::string& path : paths) {
     auto saved = save_key_pair(path, made);
     if (saved) return made;

@@ -136,7 +136,7 @@ uint64_t duration_factor(std::string_view unit) {
 }
 
 Error no_duration(std::string_view text, const std::string& why) {
-  return Error{Code::usage, "`" + std::string(text) + "` " + why, {}, 0};
+  return Error{Code::usage, "`" + std::string(text) + "` " + why};
 }
 
 Error minutes_or_months(std::string_view text) {

@@ -47,9 +47,7 @@ Result<Addresses> look_up(const HostPort& place, int flags) {
   const int error = ::getaddrinfo(place.host.c_str(), place.port.c_str(), &hints, &found);
   if (error == 0) return Addresses(found, &::freeaddrinfo);
   return Error{Code::unavailable,
-               "the name of the host `" + place.host + "` is not found: " + ::gai_strerror(error),
-               {},
-               0};
+               "the name of the host `" + place.host + "` is not found: " + ::gai_strerror(error)};
 }
 
 // Begins a connection; of a number none is needed when that failed at once.
@@ -121,7 +119,7 @@ Result<std::vector<std::string>> numbers_of(const std::string& endpoint) {
     }
   }
   if (!numbers.empty()) return numbers;
-  return Error{Code::unavailable, "the host `" + place.host + "` has no address", {}, 0};
+  return Error{Code::unavailable, "the host `" + place.host + "` has no address"};
 }
 
 std::string first_that_answers(const std::vector<std::string>& endpoints) {

@@ -55,7 +55,7 @@ void Router::receive(Envelope envelope) {
 }
 
 std::optional<Error> Router::objection(const Envelope& envelope) const {
-  const auto denied = [](std::string text) { return Error{Code::denied, std::move(text), {}, 0}; };
+  const auto denied = [](std::string text) { return Error{Code::denied, std::move(text)}; };
   const std::string& peer = envelope.peer;
   const std::string& from = envelope.header.from;
   if (is_among_members(envelope.header.type)) {
@@ -65,7 +65,7 @@ std::optional<Error> Router::objection(const Envelope& envelope) const {
   if (!may_speak_as(peer, from)) {
     // A node that just joined may be known here only in a moment.
     const Code code = peer == kUnknownPeer ? Code::unavailable : Code::denied;
-    return Error{code, "this connection is not known to be that of `" + from + "`", {}, 0};
+    return Error{code, "this connection is not known to be that of `" + from + "`"};
   }
   const auto place = places_.find(from);
   if (peer == kUnknownPeer && place != places_.end() && !place->second.key.empty() &&
@@ -168,7 +168,7 @@ void Router::on(const Envelope& envelope, const Announce& announce) {
   auto found = services_.find(announce.service);
   if (found == services_.end()) {
     if (services_.size() >= settings_.services_max) {
-      return refuse(envelope, Error{Code::busy, "this broker knows too many services", {}, 0});
+      return refuse(envelope, Error{Code::busy, "this broker knows too many services"});
     }
     found = services_.emplace(announce.service, Providers()).first;
     bus_.log(Level::info, "service appeared",
@@ -210,9 +210,8 @@ void Router::forward(Envelope envelope) {
   }
   const auto place = places_.find(to);
   if (place == places_.end()) {
-    return refuse(
-        envelope,
-        {Code::unavailable, "nobody serves `" + to + "` at the moment; try again", {}, 0});
+    return refuse(envelope,
+                  {Code::unavailable, "nobody serves `" + to + "` at the moment; try again"});
   }
   const Link link = place->second.link;
   const Result<void> sent = bus_.send(link, envelope);
@@ -311,8 +310,7 @@ void Router::give_up(const Link& provider, const std::string& service) {
     const Error error{
         Code::unavailable,
         "whoever served `" + to + "` is lost, and may or may not have done this; ask again",
-        {{"service", to}},
-        0};
+        {{"service", to}}};
     (void)bus_.reply(reply_to(request, error));
   }
 }

@@ -62,7 +62,7 @@ bool is_curly_quote(std::string_view character) {
 }
 
 Error no_text(const std::string& why) {
-  return Error{Code::usage, why, {}, 0};
+  return Error{Code::usage, why};
 }
 
 Error at_place(size_t line, size_t column, const std::string& what) {
@@ -231,7 +231,7 @@ Result<std::string> only_word(std::string_view text) {
 
 Result<std::string> read_text_file(const std::string& path, TextReader then) {
   const auto about = [&path](Code code, const std::string& why) {
-    return Error{code, path + ": " + why, {{"file", path}}, 0};
+    return Error{code, path + ": " + why, {{"file", path}}};
   };
   std::string bytes(kTextFileBytesMax + 1, '\0');
   errno = 0;

@@ -122,16 +122,14 @@ Result<std::string> ZmqBus::key_for(const Link& link, const LinkParts& parts) {
     return Error{Code::denied,
                  link +
                      " is encrypted, and this side was told to be insecure; give it the "
-                     "cluster's key instead",
-                 {},
-                 0};
+                     "cluster's key instead"};
   }
   if (!parts.suffix.empty()) {
     DFS_CHECK(check_public_key(parts.suffix));
     return parts.suffix;
   }
   const std::vector<std::string>& keys = security->cluster_keys;
-  if (keys.empty()) return Error{Code::usage, "no key of the cluster is known", {}, 0};
+  if (keys.empty()) return Error{Code::usage, "no key of the cluster is known"};
   return keys[troubles_.key(link) % keys.size()];
 }
 

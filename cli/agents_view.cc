@@ -35,21 +35,15 @@ Result<std::string> named_agent(const std::vector<AgentStatus>& agents, const st
     hosts.push_back(agent.beat.host);
     if (agent.beat.host != host) continue;
     if (is_heard(agent)) return host;
-    return Error{Code::unavailable,
-                 "the agent of host " + printable(host) + " was last heard " + silence_text(agent) +
-                     "; start its dfsd agent again",
-                 {},
-                 0};
+    return Error{Code::unavailable, "the agent of host " + printable(host) + " was last heard " +
+                                        silence_text(agent) + "; start its dfsd agent again"};
   }
   const std::string near = nearest(host, hosts);
   std::string known;
   for (const std::string& each : hosts) known += (known.empty() ? "" : ", ") + printable(each);
-  return Error{Code::not_found,
-               "no agent runs on host " + printable(host) +
-                   (near.empty() ? "; the hosts with one are " + known
-                                 : "; did you mean " + printable(near) + "?"),
-               {},
-               0};
+  return Error{Code::not_found, "no agent runs on host " + printable(host) +
+                                    (near.empty() ? "; the hosts with one are " + known
+                                                  : "; did you mean " + printable(near) + "?")};
 }
 
 }  // namespace
@@ -60,21 +54,18 @@ std::string no_agent_text() {
 }
 
 Result<std::string> choose_agent(const std::vector<AgentStatus>& agents, const std::string& host) {
-  if (agents.empty()) return Error{Code::not_found, no_agent_text(), {}, 0};
+  if (agents.empty()) return Error{Code::not_found, no_agent_text()};
   if (!host.empty()) return named_agent(agents, host);
   if (const AgentStatus* const best = roomiest(agents)) return best->beat.host;
   if (std::none_of(agents.begin(), agents.end(), is_heard)) {
     return Error{Code::unavailable,
                  "no agent is heard; the last was " + printable(agents.front().beat.host) + ", " +
-                     silence_text(agents.front()) + "; start a dfsd agent again",
-                 {},
-                 0};
+                     silence_text(agents.front()) + "; start a dfsd agent again"};
   }
   return Error{Code::no_space,
                "every agent has as many nodes as it may; raise --nodes-max of one, or start an "
                "agent on another machine",
-               {{"reason", "nodes"}},
-               0};
+               {{"reason", "nodes"}}};
 }
 
 std::string agent_table(const std::vector<AgentStatus>& agents) {

@@ -27,7 +27,7 @@ constexpr Duration kOwnTokenLasts = std::chrono::minutes(10);
 Result<AddJoinTokenReply> register_token(Context& context, const std::string& token, Duration lasts,
                                          uint32_t uses) {
   const AddJoinToken request{hash_of_token(token), lasts / milliseconds(1), uses};
-  if (const char* why = request.invalid()) return Error{Code::usage, why, {}, 0};
+  if (const char* why = request.invalid()) return Error{Code::usage, why};
   return context.session().run<AddJoinTokenReply>(
       [&](Client& client) { return client.add_join_token(request); });
 }
@@ -78,7 +78,7 @@ int create(Context& context, const Creation& wanted) {
   }
   request.token = make_join_token();
   if (const char* why = request.invalid()) {
-    return context.fail("", Error{Code::usage, why, {}, 0});
+    return context.fail("", Error{Code::usage, why});
   }
   auto list = ask_agents(context);
   if (!list) return context.fail("", list.error());
@@ -121,7 +121,7 @@ Result<std::string> program_of_nodes() {
   if (!own) return own;
   std::string program = std::filesystem::path(*own).parent_path() / "dfsd";
   if (::access(program.c_str(), X_OK) == 0) return program;
-  return Error{Code::local_io, "there is no " + program + "; install dfsd beside dfsctl", {}, 0};
+  return Error{Code::local_io, "there is no " + program + "; install dfsd beside dfsctl"};
 }
 
 Result<agent::NodeSettings> settings_of(const Context& context, const Addition& wanted) {
@@ -155,7 +155,7 @@ Result<agent::NodeRecord> make_folder(const Context& context, Disk& disk, const 
   auto foreign = disk.exists(folder + "/data");
   if (!foreign) return foreign.error();
   if (*foreign) {
-    return Error{Code::exists, folder + "/data is there already; choose another --dir", {}, 0};
+    return Error{Code::exists, folder + "/data is there already; choose another --dir"};
   }
   auto settings = settings_of(context, wanted);
   if (!settings) return settings.error();

@@ -112,9 +112,8 @@ int unpin(Context& context, const std::vector<std::string>& paths) {
     if (!removed) {
       context.fail(*path, removed.error());
     } else if (!*removed) {
-      context.fail(
-          *path,
-          Error{Code::not_found, "it is not pinned; dfsctl cache status shows what is", {}, 0});
+      context.fail(*path,
+                   Error{Code::not_found, "it is not pinned; dfsctl cache status shows what is"});
     }
   }
   return context.status();

@@ -60,7 +60,7 @@ int show_page(Context& context, const CLI::App& app, const std::string& name) {
   std::erase_if(pages, [&](const ManPage& page) { return page.name != file; });
   std::string folder = (fs::temp_directory_path() / "dfsctl-man-XXXXXX").string();
   if (::mkdtemp(folder.data()) == nullptr) {
-    return context.fail("", Error{Code::local_io, "cannot make " + folder, {}, 0});
+    return context.fail("", Error{Code::local_io, "cannot make " + folder});
   }
   const auto written = write_pages(pages, folder);
   const auto child = written ? start_program({"man", folder + "/" + file})

@@ -43,14 +43,14 @@ void copy_source(Context& context, const CopyOptions& options, const std::string
   if (!info) return (void)context.fail(*from, info.error());
   const bool tree = info->type == FileType::directory;
   if (tree && !options.takes_trees()) {
-    return (void)context.fail(*from, Error{Code::is_directory, "it was left out; try -r", {}, 0});
+    return (void)context.fail(*from, Error{Code::is_directory, "it was left out; try -r"});
   }
   const bool as_directory =
       names_directory(options.paths.back()) && !(tree && kind == TargetKind::missing);
   auto to = target_path(target, kind, as_directory, options.paths.size() - 1, base_name(*from));
   if (!to) return (void)context.fail(target, to.error());
   if (*to == *from && context.at.is_now()) {
-    return (void)context.fail(*from, Error{Code::usage, "it would be copied to itself", {}, 0});
+    return (void)context.fail(*from, Error{Code::usage, "it would be copied to itself"});
   }
   if (const auto allowed = taken.check(*to, *from); !tree && !allowed) {
     return (void)context.fail(*to, allowed.error());

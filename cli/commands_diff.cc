@@ -59,7 +59,7 @@ class Differ {
       if (info) (after ? sides.after : sides.before) = std::move(*info);
     }
     if (!sides.before && !sides.after) {
-      return context_.fail(options_.path, Error{Code::not_found, "it is in neither", {}, 0});
+      return context_.fail(options_.path, Error{Code::not_found, "it is in neither"});
     }
     if (is_directory(sides.before) && is_directory(sides.after)) {
       compare_trees();

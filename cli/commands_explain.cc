@@ -72,8 +72,8 @@ int explain_storage(Context& context, const ClusterMap& map, NodeId number) {
                                  [&](const NodeView& view) { return view.node == number; });
   const std::string name = "storage/" + std::to_string(number);
   if (node == map.nodes.end()) {
-    return context.fail(
-        name, Error{Code::not_found, "there is no such node; see dfsctl node list", {}, 0});
+    return context.fail(name,
+                        Error{Code::not_found, "there is no such node; see dfsctl node list"});
   }
   if (!context.json()) {
     if (node->state == NodeState::down) {
@@ -203,9 +203,7 @@ int explain(Context& context, const std::string& subject) {
     if (failure) return explain_failure(context, *failure);
     return context.fail(subject, Error{Code::usage,
                                        "it is neither an absolute path, a node, a task nor the id "
-                                       "of one of the last failures on this machine",
-                                       {},
-                                       0});
+                                       "of one of the last failures on this machine"});
   }
   auto map = context.session().run<ClusterMap>([](Client& client) { return client.map(); });
   if (!map) return context.fail("", map.error());

@@ -133,7 +133,7 @@ const char* misread(const std::vector<std::string>& paths) {
 Result<FindFilter> wanted_by(const FindOptions& options) {
   FindFilter wanted = options.wanted;
   const auto complain = [](const std::string& option, const Error& error) {
-    return Error{Code::usage, option + ": " + error.text, {}, 0};
+    return Error{Code::usage, option + ": " + error.text};
   };
   for (const std::string& text : options.sizes) {
     auto test = parse_size_test(text);
@@ -174,7 +174,7 @@ bool is_empty(Context& context, const Found& found) {
 
 int find(Context& context, const FindOptions& options) {
   if (const char* why = misread(options.paths)) {
-    return context.fail("", Error{Code::usage, why, {}, 0});
+    return context.fail("", Error{Code::usage, why});
   }
   const auto wanted = wanted_by(options);
   if (!wanted) return context.fail("", wanted.error());

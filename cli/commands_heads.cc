@@ -44,9 +44,7 @@ bool has(const HeadList& list, MemberId head) {
 
 Error no_such_head(const HeadList& list, MemberId head) {
   return Error{Code::not_found,
-               "there is no head " + std::to_string(head) + "; the heads are " + numbers_of(list),
-               {},
-               0};
+               "there is no head " + std::to_string(head) + "; the heads are " + numbers_of(list)};
 }
 
 int list(Context& context) {
@@ -73,7 +71,7 @@ int add(Context& context, const AddOptions& options) {
   for (const std::string& endpoint : {options.broker, raft}) {
     if (parse_endpoint(endpoint).port > 0) continue;
     const std::string named = endpoint.empty() ? options.broker : endpoint;
-    return context.fail("", Error{Code::usage, named + " is not tcp://HOST:PORT", {}, 0});
+    return context.fail("", Error{Code::usage, named + " is not tcp://HOST:PORT"});
   }
   auto added = context.session().run<AddHeadReply>(
       [&](Client& client) { return client.add_head(raft, options.broker); });

@@ -154,7 +154,7 @@ void bring_back(Context& context, const RestoreOptions& options, const std::stri
 int restore(Context& context, RestoreOptions options) {
   if (!options.to.empty()) {
     if (options.paths.size() > 1) {
-      return context.fail("--to", Error{Code::usage, "it needs a single path", {}, 0});
+      return context.fail("--to", Error{Code::usage, "it needs a single path"});
     }
     auto to = normal_path(options.to);
     if (!to) return context.fail(options.to, to.error());
@@ -220,9 +220,7 @@ int undelete(Context& context, const RestoreOptions& options) {
     } else if (moment->is_now()) {
       context.fail(*path, Error{Code::exists,
                                 "it is there; dfsctl history tells what it was before, dfsctl "
-                                "restore --at brings that back",
-                                {},
-                                0});
+                                "restore --at brings that back"});
     } else {
       bring_back(context, options, *path, *moment);
     }

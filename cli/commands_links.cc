@@ -25,8 +25,7 @@ struct LinkOptions {
 
 int link(Context& context, LinkOptions options) {
   if (!options.symbolic) {
-    return context.fail(
-        "", Error{Code::usage, "there are symbolic links only; use dfsctl ln -s", {}, 0});
+    return context.fail("", Error{Code::usage, "there are symbolic links only; use dfsctl ln -s"});
   }
   auto path = normal_path(options.path);
   if (!path) return context.fail(options.path, path.error());
@@ -84,15 +83,13 @@ int set_xattr(Context& context, const XattrOptions& options, bool remove) {
     const bool bare = !options.name.starts_with(kXattrPrefix) && !options.name.empty();
     return context.fail(
         *path,
-        Error{Code::usage,
-              std::string(why) + (bare ? "; try " + std::string(kXattrPrefix) + options.name : ""),
-              {},
-              0});
+        Error{Code::usage, std::string(why) +
+                               (bare ? "; try " + std::string(kXattrPrefix) + options.name : "")});
   }
   auto value = options.file.empty() ? Result<std::string>(options.value) : read_value(options.file);
   if (!value) return context.fail(options.file, value.error());
   if (value->size() > kXattrBytesMax) {
-    return context.fail(*path, Error{Code::too_large, "a value has at most 64 KiB", {}, 0});
+    return context.fail(*path, Error{Code::too_large, "a value has at most 64 KiB"});
   }
   auto reply = context.session().run<SetXattrReply>([&](Client& client) {
     return client.set_xattr(SetXattr{*path, options.name, {*value}, remove});

@@ -164,11 +164,8 @@ int release(Context& context, const LockArguments& arguments) {
     });
     if (!found) return context.fail("", found.error());
     if (found->locks.empty() || found->locks[0].lock != lock) {
-      context.fail("", Error{Code::not_found,
-                             "there is no lock " + std::to_string(lock) +
-                                 " (any more); see: dfsctl lock list",
-                             {},
-                             0});
+      context.fail("", Error{Code::not_found, "there is no lock " + std::to_string(lock) +
+                                                  " (any more); see: dfsctl lock list"});
       continue;
     }
     const auto released = context.session().run<ReleaseLockReply>(
@@ -255,7 +252,7 @@ void add_wish(CLI::App& command, LockArguments& arguments) {
 Result<Duration> lock_wait(const std::string& text) {
   auto wait = parse_duration(text);
   if (wait && *wait <= std::chrono::milliseconds(kLockWaitMsMax)) return wait;
-  return Error{Code::usage, "--wait: not a time up to 24h, such as 90s", {}, 0};
+  return Error{Code::usage, "--wait: not a time up to 24h, such as 90s"};
 }
 
 std::function<void(const LockReply&)> tell_waiting(Context& context) {

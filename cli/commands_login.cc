@@ -74,7 +74,7 @@ int log_in(Context& context, const LoginOptions& options, bool sign_up) {
   const Blob secret{*password};
   const char* const why =
       sign_up ? SignUp{options.user, secret}.invalid() : LogIn{options.user, secret}.invalid();
-  if (why != nullptr) return context.fail("", Error{Code::usage, why, {}, 0});
+  if (why != nullptr) return context.fail("", Error{Code::usage, why});
   auto session = context.session().run<TicketReply>([&](Client& client) {
     return sign_up ? client.sign_up({options.user, secret}) : client.log_in({options.user, secret});
   });
@@ -106,7 +106,7 @@ int change_password(Context& context, const LoginOptions& options) {
   if (!new_password) return context.fail("", new_password.error());
   const ChangePassword request{Blob{*old_password}, Blob{*new_password}};
   if (const char* why = request.invalid()) {
-    return context.fail("", Error{Code::usage, why, {}, 0});
+    return context.fail("", Error{Code::usage, why});
   }
   auto session = context.session().run<TicketReply>(
       [&](Client& client) { return client.change_password(request); });
@@ -118,8 +118,7 @@ int who_am_i(Context& context) {
   const std::string bytes = context.ticket();
   if (bytes.empty()) {
     return context.fail(
-        "",
-        Error{Code::login_needed, "nobody is logged in; log in with: dfsctl login USER", {}, 0});
+        "", Error{Code::login_needed, "nobody is logged in; log in with: dfsctl login USER"});
   }
   auto ticket = unverified_ticket(bytes);
   if (!ticket) return context.fail("", ticket.error());

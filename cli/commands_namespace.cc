@@ -80,7 +80,7 @@ Result<void> remove_dir(Context& context, const std::string& path) {
   const auto info = context.stat(path);
   if (!info) return info.error();
   if (info->type != FileType::directory) {
-    return Error{Code::not_directory, "dfsctl rm removes it", {}, 0};
+    return Error{Code::not_directory, "dfsctl rm removes it"};
   }
   const auto removed = context.session().run<RemoveReply>(
       [&](Client& client) { return client.remove(path, false); });
@@ -131,7 +131,7 @@ void pretend_move(Context& context, const MoveOptions& options, const std::strin
   if (!there) return (void)context.fail(to, there.error());
   const bool replaces = *there != TargetKind::missing;
   if (replaces && options.keep) {
-    return (void)context.fail(to, Error{Code::exists, "--no-replace keeps it", {}, 0});
+    return (void)context.fail(to, Error{Code::exists, "--no-replace keeps it"});
   }
   if (context.json()) {
     JsonLine line;
@@ -231,9 +231,7 @@ Result<int64_t> time_to_set(Context& context, const TouchOptions& options) {
   constexpr int64_t kMsMax = INT64_MAX / kNsOfMs - 1;
   if (time->first_ms > kMsMax || time->first_ms < -kMsMax) {
     return Error{Code::usage,
-                 "'" + options.time + "' cannot be kept: times are those from 1678 to 2262",
-                 {},
-                 0};
+                 "'" + options.time + "' cannot be kept: times are those from 1678 to 2262"};
   }
   return time->first_ms * kNsOfMs + time->first_ns;
 }

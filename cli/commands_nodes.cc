@@ -21,7 +21,7 @@ Error no_such_node(const ClusterStatus& status, NodeId node) {
   for (const NodeStatus& known : status.nodes) numbers.push_back(std::to_string(known.view.node));
   const std::string there =
       numbers.empty() ? "no node has joined" : "the nodes are " + joined(numbers, ", ");
-  return {Code::not_found, "there is no node " + std::to_string(node) + "; " + there, {}, 0};
+  return {Code::not_found, "there is no node " + std::to_string(node) + "; " + there};
 }
 
 Result<NodeStatus> find_node(Context& context, NodeId node) {
@@ -156,7 +156,7 @@ int scrub(Context& context, NodeId number, ScrubAction action) {
     found = true;
     const std::string name = "storage/" + std::to_string(node.view.node);
     if (node.view.state != NodeState::up) {
-      context.fail(name, Error{Code::unavailable, "it is down", {}, 0});
+      context.fail(name, Error{Code::unavailable, "it is down"});
       continue;
     }
     auto scrubbed = context.session().run<ScrubStatus>(

@@ -96,7 +96,7 @@ Result<InodeInfo> tail_one(Context& context, const PeekOptions& options, const s
     auto info = context.stat_followed(path);
     if (!info) return info.error();
     if (info->type == FileType::directory) {
-      return Error{Code::is_directory, "it has no lines; name files", {}, 0};
+      return Error{Code::is_directory, "it has no lines; name files"};
     }
     auto begin = begin_of_tail(context, options, path, *info);
     Result<void> shown;
@@ -221,7 +221,7 @@ int head(Context& context, PeekOptions& options) {
 int tail(Context& context, PeekOptions& options) {
   if (auto read = read_size(options); !read) return context.fail("-c", read.error());
   if (options.follow && options.paths.size() > 1) {
-    return context.fail("", Error{Code::usage, "-f follows one file; name one", {}, 0});
+    return context.fail("", Error{Code::usage, "-f follows one file; name one"});
   }
   return each_of(context, options, [&](const std::string& path) -> Result<void> {
     auto shown = tail_one(context, options, path);

@@ -152,7 +152,7 @@ int set_attributes(Context& context, const Attributes& wanted) {
     const auto retention = parse_duration(wanted.retention);
     if (!retention) return context.fail("--retention", retention.error());
     if (*retention < std::chrono::seconds(1)) {
-      return context.fail("--retention", Error{Code::usage, "it is a second at least", {}, 0});
+      return context.fail("--retention", Error{Code::usage, "it is a second at least"});
     }
     request.retention_ms = static_cast<uint64_t>(*retention / std::chrono::milliseconds(1));
   }

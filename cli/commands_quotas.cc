@@ -88,7 +88,7 @@ int set(Context& context, const QuotaOptions& options) {
   const auto files = read_limit(options.files, request.set_files, request.files);
   if (!files) return context.fail("--files", files.error());
   if (!request.set_bytes && !request.set_files) {
-    return context.fail("", Error{Code::usage, "give --bytes, --files or both", {}, 0});
+    return context.fail("", Error{Code::usage, "give --bytes, --files or both"});
   }
   return send(context, request, *subject);
 }

@@ -106,9 +106,7 @@ int tell_nodes(Context& context) {
       "", {Code::usage,
            "these storage nodes are up: " + (up.empty() ? "none" : up) +
                "; what others have would be left out. Say how many there must be with --nodes N "
-               "(it waits for them), or --yes to take these",
-           {},
-           0});
+               "(it waits for them), or --yes to take these"});
 }
 
 // What was on a directory that cannot be read is not in any list.

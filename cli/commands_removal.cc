@@ -126,11 +126,8 @@ int remove_with_loss(Context& context, const Removal& removal) {
     return context.status();
   }
   if (removal.confirmation != loss_confirmation(removal.node, refusal->losing)) {
-    const Error other{
-        Code::conflict,
-        "that is not what would be lost now; look again with: " + removal.text() + " --accept-loss",
-        {},
-        0};
+    const Error other{Code::conflict, "that is not what would be lost now; look again with: " +
+                                          removal.text() + " --accept-loss"};
     return context.fail("", other);
   }
   return remove(context, removal, std::move(refusal->losing));

@@ -68,7 +68,7 @@ void pretend(Context& context, const RemoveOptions& options, const std::string& 
     auto page = list_page(context, path, "");
     if (!page) return (void)context.fail(path, page.error());
     if (!page->entries.empty()) {
-      return (void)context.fail(path, Error{Code::not_empty, "the directory is not empty", {}, 0});
+      return (void)context.fail(path, Error{Code::not_empty, "the directory is not empty"});
     }
   }
   Lines lines(context);

@@ -30,8 +30,7 @@ struct AppendOptions {
 Error no_room(const std::string& where) {
   return Error{Code::local_io,
                "cannot keep what comes in a stream in " + where + ": " + std::strerror(errno),
-               {{"file", where}},
-               0};
+               {{"file", where}}};
 }
 
 // What can be read only once is kept on this machine until it is stored, in a file without a name.

@@ -198,10 +198,9 @@ int remove_from_acl(Context& context, const RightsOptions& options) {
                    if (lists.set_access || lists.set_default || options.recursive) {
                      return request_of(lists, info);
                    }
-                   return Error{Code::not_found,
-                                "there is no such entry; dfsctl acl get shows those that there are",
-                                {},
-                                0};
+                   return Error{
+                       Code::not_found,
+                       "there is no such entry; dfsctl acl get shows those that there are"};
                  });
 }
 

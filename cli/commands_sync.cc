@@ -119,13 +119,11 @@ Result<bool> Sync::look_at_ends() {
   const TargetKind target = up_ ? *there : here;
   const std::string which = up_ ? local_.path_of("") : remote_.path_of("");
   if (source == TargetKind::missing) {
-    return Error{Code::not_found, "there is no source " + which + "; nothing was done", {}, 0};
+    return Error{Code::not_found, "there is no source " + which + "; nothing was done"};
   }
   if (source == TargetKind::file || target == TargetKind::file) {
     return Error{Code::not_directory,
-                 "sync wants two directories; for one file there are put and get",
-                 {},
-                 0};
+                 "sync wants two directories; for one file there are put and get"};
   }
   return target == TargetKind::directory;
 }
@@ -360,9 +358,7 @@ int sync(Context& context, const SyncOptions& options) {
   if (up == options.ends[0].starts_with(kRemoteMark)) {
     return context.fail("", Error{Code::usage,
                                   "one of SOURCE and TARGET must be here and the other in the "
-                                  "cluster, written as zdfs:/PATH",
-                                  {},
-                                  0});
+                                  "cluster, written as zdfs:/PATH"});
   }
   const std::string& local = options.ends[up ? 0 : 1];
   if (local.empty()) return context.fail("", no_local_path());

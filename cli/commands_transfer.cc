@@ -58,7 +58,7 @@ Result<CopyLevel> copy_level(const std::string& name) {
 Result<TransferOptions> put_options(Context& context, const PutOptions& options) {
   TransferOptions transfer = transfer_options(context);
   const auto complain = [](const std::string& option, const std::string& text) {
-    return Error{Code::usage, option + ": " + text, {}, 0};
+    return Error{Code::usage, option + ": " + text};
   };
   if (!options.block_size.empty()) {
     auto size = parse_size(options.block_size);
@@ -150,7 +150,7 @@ void Put::run(const std::string& local, const std::string& target, TargetKind ki
   auto remote = target_path(target, kind, as_directory, options_.paths.size() - 1, name);
   if (!remote) return (void)context_.fail(target, remote.error());
   if (tree && !options_.takes_trees()) {
-    return (void)context_.fail(local, Error{Code::is_directory, "it was left out; try -r", {}, 0});
+    return (void)context_.fail(local, Error{Code::is_directory, "it was left out; try -r"});
   }
   if (tree) {
     // What is below goes to where the name leads now, and through no link from there on.
@@ -278,7 +278,7 @@ void Get::run(const std::string& text, const std::string& target, TargetKind kin
   if (!info) return (void)context_.fail(*remote, info.error());
   const bool tree = info->type == FileType::directory;
   if (tree && (!(options_.recursive || archive) || target == "-")) {
-    return (void)context_.fail(*remote, Error{Code::is_directory, left_out(target), {}, 0});
+    return (void)context_.fail(*remote, Error{Code::is_directory, left_out(target)});
   }
   const bool as_directory = names_directory(target) && !(tree && kind == TargetKind::missing);
   // The root has no name: its content goes right into the target.

@@ -122,7 +122,7 @@ int add_user(Context& context, const UserOptions& options) {
   request.password.bytes = password->text;
   request.role = options.admin ? UserRole::admin : UserRole::user;
   request.uid = options.uid;
-  if (const char* why = request.invalid()) return context.fail("", Error{Code::usage, why, {}, 0});
+  if (const char* why = request.invalid()) return context.fail("", Error{Code::usage, why});
   const auto reply =
       context.session().run<UserReply>([&](Client& client) { return client.add_user(request); });
   if (!reply) return context.fail("", reply.error());
@@ -140,7 +140,7 @@ int remove_user(Context& context, const UserOptions& options) {
 
 int change(Context& context, ChangeUser request, const std::string& what,
            const FirstPassword& password = {}) {
-  if (const char* why = request.invalid()) return context.fail("", Error{Code::usage, why, {}, 0});
+  if (const char* why = request.invalid()) return context.fail("", Error{Code::usage, why});
   const auto reply =
       context.session().run<UserReply>([&](Client& client) { return client.change_user(request); });
   return tell(context, reply, what + "; their sessions ended", password);
@@ -205,7 +205,7 @@ int make_token(Context& context, const TokenOptions& options) {
   auto lasts = parse_duration(options.lasts);
   if (!lasts) return context.fail("", lasts.error());
   request.lasts_ms = *lasts / std::chrono::milliseconds(1);
-  if (const char* why = request.invalid()) return context.fail("", Error{Code::usage, why, {}, 0});
+  if (const char* why = request.invalid()) return context.fail("", Error{Code::usage, why});
   if (!request.below.empty()) {
     // It opens what is there by this path, so no link may be on the way.
     auto real = real_path(context, request.below);

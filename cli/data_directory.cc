@@ -90,7 +90,7 @@ Result<DataDirectory> take_directory(const std::string& path, const std::string&
   if (role == "monitor" || role == "lock") write_in_place(path);
   auto lock = lock_directory(*data.disk, path);
   if (lock.code() == Code::busy) {
-    return about(path, Error{Code::busy, "another process uses it", {}, 0},
+    return about(path, Error{Code::busy, "another process uses it"},
                  "; stop that one, or use another directory");
   }
   if (!lock) return about(path, lock.error(), "");

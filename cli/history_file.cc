@@ -14,7 +14,7 @@ namespace dfs::cli {
 namespace {
 
 Error io_error(const std::string& path) {
-  return {Code::local_io, path + ": " + std::strerror(errno), {}, 0};
+  return {Code::local_io, path + ": " + std::strerror(errno)};
 }
 
 Result<void> write_lines(const std::string& path, int flags, const std::string& text) {

@@ -17,7 +17,7 @@ namespace dfs::cli {
 namespace {
 
 Error about(Code code, const std::string& path, const std::string& why) {
-  return Error{code, path + ": " + why, {{"file", path}}, 0};
+  return Error{code, path + ": " + why, {{"file", path}}};
 }
 
 std::string text_of(const PoolKeyList& list) {

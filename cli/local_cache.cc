@@ -20,24 +20,21 @@ std::string default_cache_directory() {
 
 Result<std::shared_ptr<DiskCache>> open_cache(const std::string& directory, uint64_t bytes_max) {
   if (bytes_max == 0) {
-    return Error{Code::usage, "the cache is turned off; give --cache-size, such as 4G", {}, 0};
+    return Error{Code::usage, "the cache is turned off; give --cache-size, such as 4G"};
   }
   if (directory.empty()) {
-    return Error{Code::usage, "there is no place for the cache; set HOME or --cache-dir", {}, 0};
+    return Error{Code::usage, "there is no place for the cache; set HOME or --cache-dir"};
   }
   struct stat about {};
   if (::stat(directory.c_str(), &about) == 0) {
     if (about.st_uid != ::geteuid()) {
       return Error{Code::local_io,
-                   directory + " belongs to another user; give a --cache-dir of your own",
-                   {},
-                   0};
+                   directory + " belongs to another user; give a --cache-dir of your own"};
     }
     if ((about.st_mode & 077) != 0) {
-      return Error{Code::local_io,
-                   directory + " is open to other users; chmod 700 it, or give another --cache-dir",
-                   {},
-                   0};
+      return Error{
+          Code::local_io,
+          directory + " is open to other users; chmod 700 it, or give another --cache-dir"};
     }
   }
   return std::make_shared<DiskCache>(make_private_disk(), directory, bytes_max);

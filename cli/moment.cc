@@ -23,9 +23,7 @@ Error not_a_moment(std::string_view text) {
       "'" + std::string(text) +
           "' is no moment; give a log entry (4711), an age (90m, 2h, 3 days ago), a time "
           "(10:15, yesterday, 2026-01-31, \"2026-01-31 10:15:30\", or with a Z behind it in "
-          "UTC) or snapshot:NAME",
-      {},
-      0};
+          "UTC) or snapshot:NAME"};
 }
 
 bool is_number(std::string_view text) {
@@ -54,7 +52,7 @@ Result<Moment> parse_moment(std::string_view text, int64_t now_ms) {
   if (!time) return time.error().cause.contains("reason") ? time.error() : not_a_moment(text);
   if (time->last_ms <= 0) return not_a_moment(text);
   if (time->first_ms > now_ms) {
-    return Error{Code::usage, "'" + std::string(text) + "' is still to come", {}, 0};
+    return Error{Code::usage, "'" + std::string(text) + "' is still to come"};
   }
   Moment moment;
   moment.time_ms = time->last_ms;

@@ -380,9 +380,7 @@ Result<std::shared_ptr<RateLimit>> rate_of(const MoveChoice& choice) {
   auto rate = parse_size(text);
   if (rate && *rate > 0) return std::make_shared<RateLimit>(*rate);
   return Error{Code::usage,
-               "`" + choice.rate + "` is no rate; write bytes per second, like 500K or 10M",
-               {},
-               0};
+               "`" + choice.rate + "` is no rate; write bytes per second, like 500K or 10M"};
 }
 
 std::string pretended(const Context& context, const Move& move) {

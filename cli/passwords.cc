@@ -44,11 +44,11 @@ class QuietTerminal {
     while (true) {
       const ssize_t got = ::read(file_, &byte, 1);
       if (got < 0 && errno == EINTR) continue;
-      if (got <= 0) return Error{Code::local_io, "the terminal gave no password", {}, 0};
+      if (got <= 0) return Error{Code::local_io, "the terminal gave no password"};
       if (byte == '\n') return line;
       if (byte == kCancel) {
         (void)!::write(file_, "\n", 1);
-        return Error{Code::cancelled, "no password was given", {}, 0};
+        return Error{Code::cancelled, "no password was given"};
       }
       line.push_back(byte);
     }
@@ -71,7 +71,7 @@ Result<std::string> PasswordSource::next_line() {
     rest_ = std::move(*text);
   }
   if (rest_.empty()) {
-    return Error{Code::usage, "--password-file " + file_ + " has no more lines", {}, 0};
+    return Error{Code::usage, "--password-file " + file_ + " has no more lines"};
   }
   const size_t end = rest_.find('\n');
   std::string line = rest_.substr(0, end);
@@ -88,9 +88,7 @@ Result<std::string> PasswordSource::next(const std::string& prompt) {
   if (!terminal.good()) {
     return Error{Code::usage,
                  "there is no terminal to ask for the password on; give --password-file FILE, or - "
-                 "for stdin",
-                 {},
-                 0};
+                 "for stdin"};
   }
   return terminal.ask(prompt + ": ");
 }
@@ -100,7 +98,7 @@ Result<std::string> PasswordSource::next_new(const std::string& prompt) {
   if (!first || !file_.empty()) return first;
   auto second = next(prompt + ", once more");
   if (!second) return second;
-  if (*first != *second) return Error{Code::usage, "the two are not the same", {}, 0};
+  if (*first != *second) return Error{Code::usage, "the two are not the same"};
   return first;
 }
 

@@ -32,7 +32,7 @@ Result<std::string> plain_path(std::string_view typed) {
 }
 
 Error no_local_path() {
-  return Error{Code::usage, "an empty local path; name a file, or . for this directory", {}, 0};
+  return Error{Code::usage, "an empty local path; name a file, or . for this directory"};
 }
 
 Result<std::string> normal_path(std::string_view typed) {

@@ -60,7 +60,7 @@ Result<pid_t> start_program(const std::vector<std::string>& command,
                                   pointers_to(words).data(), pointers_to(settings).data());
   posix_spawnattr_destroy(&attributes);
   if (failed == 0) return child;
-  return Error{Code::local_io, command[0] + " cannot be run: " + std::strerror(failed), {}, 0};
+  return Error{Code::local_io, command[0] + " cannot be run: " + std::strerror(failed)};
 }
 
 int wait_for_program(pid_t child, const std::function<bool()>& interrupted) {

@@ -8,7 +8,7 @@ namespace dfs::cli {
 namespace {
 
 Error misused(std::string text) {
-  return Error{Code::usage, std::move(text), {}, 0};
+  return Error{Code::usage, std::move(text)};
 }
 
 // Takes the bytes up to `end` off the front, and `end` itself.

@@ -10,7 +10,7 @@ constexpr const char* kInsecureHelp =
     "run without keys, tickets and grants: nothing is encrypted, and everybody is believed";
 
 Error misuse(std::string text) {
-  return Error{Code::usage, std::move(text), {}, 0};
+  return Error{Code::usage, std::move(text)};
 }
 
 Result<void> check_cluster_keys(const SecurityOptions& options) {

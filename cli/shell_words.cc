@@ -22,10 +22,10 @@ int Shell::change_directory(const std::string& typed) {
   auto kind = context_.kind_of(*path);
   if (!kind) return context_.fail(*path, kind.error());
   if (*kind == TargetKind::missing) {
-    return context_.fail(*path, Error{Code::not_found, "there is no such directory", {}, 0});
+    return context_.fail(*path, Error{Code::not_found, "there is no such directory"});
   }
   if (*kind == TargetKind::file) {
-    return context_.fail(*path, Error{Code::not_directory, "cd wants a directory", {}, 0});
+    return context_.fail(*path, Error{Code::not_directory, "cd wants a directory"});
   }
   before_ = working_directory();
   set_working_directory(std::move(*path));
@@ -36,7 +36,7 @@ int Shell::change_local_directory(const std::string& typed) {
   const char* const home = std::getenv("HOME");
   const std::string path = !typed.empty() ? typed : home != nullptr ? home : "/";
   if (::chdir(path.c_str()) == 0) return kExitOk;
-  return context_.fail(path, Error{Code::local_io, path + ": " + std::strerror(errno), {}, 0});
+  return context_.fail(path, Error{Code::local_io, path + ": " + std::strerror(errno)});
 }
 
 // By the program that everybody knows, with its options.

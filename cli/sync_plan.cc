@@ -186,9 +186,7 @@ class Planner {
         below(directory, entry.name),
         Error{entry.directory() ? Code::not_directory : Code::is_directory,
               has + (rules_.remove ? "what is there holds files that are left out, and stays"
-                                   : "remove it there first, or use --delete"),
-              {},
-              0});
+                                   : "remove it there first, or use --delete")});
   }
 
   // True when nothing of it stays.

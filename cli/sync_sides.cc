@@ -197,7 +197,7 @@ Result<std::vector<SyncEntry>> RemoteSide::list(const std::string& directory) {
 }
 
 Result<uint32_t> RemoteSide::crc32c(const std::string& file) {
-  return Error{Code::unsupported, "the checksum of " + path_of(file) + " is not known", {}, 0};
+  return Error{Code::unsupported, "the checksum of " + path_of(file) + " is not known"};
 }
 
 Result<Told> RemoteSide::told(const std::string& path) {

@@ -22,7 +22,7 @@ namespace fs = std::filesystem;
 constexpr const char* kSuffix = ".ticket";
 
 Error failed(const std::string& what, const std::string& path, int why) {
-  return Error{Code::local_io, "cannot " + what + " " + path + ": " + std::strerror(why), {}, 0};
+  return Error{Code::local_io, "cannot " + what + " " + path + ": " + std::strerror(why)};
 }
 
 Result<StoredTicket> read_private(const std::string& path) {
@@ -31,15 +31,13 @@ Result<StoredTicket> read_private(const std::string& path) {
   if ((about.st_mode & 077) != 0 || about.st_uid != ::geteuid()) {
     return Error{
         Code::local_io,
-        path + " holds a ticket and can be used by others; remove it, or: chmod 600 " + path,
-        {},
-        0};
+        path + " holds a ticket and can be used by others; remove it, or: chmod 600 " + path};
   }
   std::ifstream in(path, std::ios::binary);
   const std::string bytes{std::istreambuf_iterator<char>(in), {}};
   auto ticket = decode<StoredTicket>(bytes);
   if (!ticket) {
-    return Error{Code::local_io, path + " is damaged; remove it and log in again", {}, 0};
+    return Error{Code::local_io, path + " is damaged; remove it and log in again"};
   }
   return ticket;
 }

@@ -29,9 +29,7 @@ Error no_time(std::string_view text) {
   return Error{Code::usage,
                "'" + std::string(text) +
                    "' is no time; give an age (90m, 2h, 3 days ago) or a time (10:15, yesterday, "
-                   "2026-01-31, \"2026-01-31 10:15:30\", or with a Z behind it in UTC)",
-               {},
-               0};
+                   "2026-01-31, \"2026-01-31 10:15:30\", or with a Z behind it in UTC)"};
 }
 
 bool all_digits(std::string_view text) {
@@ -274,8 +272,7 @@ class TimeReader {
     return Error{Code::usage,
                  "'" + std::string(text_) + "' may be " + reading(day_first) + " or " +
                      reading(month_first) + "; write one of these",
-                 {{"reason", "ambiguous"}},
-                 0};
+                 {{"reason", "ambiguous"}}};
   }
 
   Date day_from_now(int days) const {

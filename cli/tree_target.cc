@@ -21,8 +21,7 @@ constexpr uint32_t kOwnerAll = 0700;
 Error in_the_way(Code code, const std::string& path, const std::string& what) {
   return Error{code,
                path + " is " + what + ", and a directory is to be there; remove it first",
-               {{"at", path}},
-               0};
+               {{"at", path}}};
 }
 
 // Beside the link, so that a rename puts it in its place.

@@ -36,8 +36,7 @@ Result<UserName> UserDirectory::find(const std::string& name) {
   for (UserName& found : answer->names) {
     if (found.user == name) return std::move(found);
   }
-  return Error{
-      Code::not_found, "there is no user " + name + "; dfsctl user list shows them", {}, 0};
+  return Error{Code::not_found, "there is no user " + name + "; dfsctl user list shows them"};
 }
 
 }  // namespace dfs::cli

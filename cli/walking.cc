@@ -138,7 +138,7 @@ Result<std::vector<std::string>> paths_of(Context& context, const std::string& t
   DFS_CHECK(expand_pattern(lister, names_directory(text) ? *path + "/" : *path,
                            [&](std::string match) { paths.push_back(std::move(match)); }));
   if (!paths.empty()) return paths;
-  return Error{Code::not_found, "nothing matches this pattern; dfsctl find looks deeper", {}, 0};
+  return Error{Code::not_found, "nothing matches this pattern; dfsctl find looks deeper"};
 }
 
 }  // namespace

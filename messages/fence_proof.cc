@@ -62,8 +62,7 @@ Result<void> check_fence_proof(std::string_view key, const FenceClaim& claim, co
                "nothing shows that the lock actor gave you the fence " +
                    std::to_string(claim.fence) + " for " + claim.path +
                    "; take the lock again, or change it without one",
-               {{"reason", "fence"}, {"path", claim.path}},
-               0};
+               {{"reason", "fence"}, {"path", claim.path}}};
 }
 
 }  // namespace dfs

@@ -18,7 +18,7 @@ constexpr std::string_view kGrantContext = "zdfs grant 2:";
 constexpr std::string_view kWarrantContext = "zdfs warrant 1:";
 
 Error refusal(const char* reason, std::string text) {
-  return Error{Code::denied, std::move(text), {{"reason", reason}}, 0};
+  return Error{Code::denied, std::move(text), {{"reason", reason}}};
 }
 
 Error malformed() {

@@ -63,9 +63,7 @@ Result<std::string> unwrap(const WrappingKey& key, std::string_view purpose,
                            std::string_view wrapped) {
   DFS_ASSERT(sodium_init() >= 0 && key.bytes.size() == kKeyBytes);
   const Error wrong{Code::corrupt,
-                    "the key is another one than this was encrypted with, or it was changed since",
-                    {},
-                    0};
+                    "the key is another one than this was encrypted with, or it was changed since"};
   if (wrapped.size() < kWrapBytes || wrapped_with(wrapped) != key.id) return wrong;
   const std::string context = context_of(key.id, purpose);
   const std::string_view nonce = wrapped.substr(kIdBytes, kNonce);

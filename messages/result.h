@@ -69,10 +69,11 @@ const char* name_of(Code code);
 // True when the same request, sent again (to another broker, replica or later), may succeed.
 bool is_retryable(Code code);
 
+// Most errors need the first two fields only: Error{Code::not_found, "no such file: " + path}.
 struct Error {
   Code code = Code::ok;
-  std::string text;                          // for a person: what, why, what to do next
-  std::map<std::string, std::string> cause;  // for a program
+  std::string text;                               // for a person: what, why, what to do next
+  std::map<std::string, std::string> cause = {};  // for a program
   uint32_t retry_after_ms = 0;
 
   std::string describe() const;  // "not_found: no such file: /a/b"
@@ -107,7 +108,7 @@ class [[nodiscard]] Result {
  public:
   Result(T value) : value_(std::move(value)) {}
   Result(Error error) : failure_(std::move(error)) {}
-  Result(Code code, std::string text) : failure_(Error{code, std::move(text), {}, 0}) {}
+  Result(Code code, std::string text) : failure_(Error{code, std::move(text)}) {}
 
   explicit operator bool() const { return ok(); }
   bool ok() const { return value_.has_value(); }
@@ -132,7 +133,7 @@ class [[nodiscard]] Result<void> {
  public:
   Result() = default;
   Result(Error error) : failure_(std::move(error)) {}
-  Result(Code code, std::string text) : failure_(Error{code, std::move(text), {}, 0}) {}
+  Result(Code code, std::string text) : failure_(Error{code, std::move(text)}) {}
 
   explicit operator bool() const { return !failure_; }
   bool ok() const { return !failure_; }

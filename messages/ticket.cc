@@ -12,7 +12,7 @@ namespace {
 constexpr std::string_view kTicketContext = "zdfs ticket 1:";
 
 Error not_good(const char* reason, const std::string& what) {
-  return Error{Code::login_needed, what + "; log in with: dfsctl login", {{"reason", reason}}, 0};
+  return Error{Code::login_needed, what + "; log in with: dfsctl login", {{"reason", reason}}};
 }
 
 bool ends(const Revocation& revocation, const Ticket& ticket) {
@@ -47,7 +47,7 @@ std::string sign_ticket(const Ticket& ticket, std::string_view secret) {
 
 Result<Ticket> unverified_ticket(std::string_view bytes) {
   if (bytes.size() <= kSignatureBytes || bytes.size() > kTicketBytesMax) {
-    return Error{Code::malformed, "this is no ticket", {}, 0};
+    return Error{Code::malformed, "this is no ticket"};
   }
   return decode<Ticket>(bytes.substr(0, bytes.size() - kSignatureBytes));
 }
@@ -105,8 +105,7 @@ Result<void> TicketJudge::check(const Ticket& ticket, int64_t now_ms, bool may_b
                 "the ticket was issued " + span_text(ticket.issued_ms - now_ms) +
                     " later than it is by the clocks of the heads; set those that are wrong "
                     "(dfsctl cluster status), or log in again",
-                {{"reason", "early"}, {"now_ms", std::to_string(now_ms)}},
-                0};
+                {{"reason", "early"}, {"now_ms", std::to_string(now_ms)}}};
     return early;
   }
   if (ticket.expires_ms + kClockSkewMs < now_ms) {
@@ -124,8 +123,7 @@ Result<void> TicketJudge::check(const Ticket& ticket, int64_t now_ms, bool may_b
   if (!ticket.must_change || may_be_first) return {};
   return Error{Code::denied,
                "the password is a first one; choose your own with: dfsctl passwd",
-               {{"reason", "must-change"}},
-               0};
+               {{"reason", "must-change"}}};
 }
 
 }  // namespace dfs

@@ -33,7 +33,7 @@ Result<std::string> ticket_of_text(std::string_view text) {
   for (const char digit : text) {
     const size_t value = kDigits.find(digit);
     if (value == kDigits.npos) {
-      return Error{Code::usage, "the ticket is no ticket: it has other characters", {}, 0};
+      return Error{Code::usage, "the ticket is no ticket: it has other characters"};
     }
     bits = bits << 6 | static_cast<uint32_t>(value);
     count += 6;
@@ -42,7 +42,7 @@ Result<std::string> ticket_of_text(std::string_view text) {
     ticket.push_back(static_cast<char>(bits >> count & 255));
   }
   if (ticket.empty() || ticket.size() > kTicketBytesMax) {
-    return Error{Code::usage, "the ticket is empty or too long", {}, 0};
+    return Error{Code::usage, "the ticket is empty or too long"};
   }
   return ticket;
 }

@@ -39,7 +39,7 @@ uint32_t number_in(const std::string& name) {
 }
 
 Error no_place(std::string text, const char* reason) {
-  return Error{Code::no_space, std::move(text), {{"reason", reason}}, 0};
+  return Error{Code::no_space, std::move(text), {{"reason", reason}}};
 }
 
 }  // namespace
@@ -261,11 +261,8 @@ struct Agent::State {
       const auto there = keepers.find(request.name);
       const bool exists = there != keepers.end() && !is_unused(request.name, *there->second);
       if (exists || taken.contains(request.name)) {
-        return Error{Code::exists,
-                     "host " + settings.host + " has a node " + request.name +
-                         " already; choose another name, or leave it to the agent",
-                     {},
-                     0};
+        return Error{Code::exists, "host " + settings.host + " has a node " + request.name +
+                                       " already; choose another name, or leave it to the agent"};
       }
       if (there != keepers.end()) return request.name;
     } else {
@@ -317,9 +314,7 @@ struct Agent::State {
         return Error{Code::exists,
                      folder +
                          "/data is there and is not the agent's; move it away, or choose "
-                         "another name with --name",
-                     {},
-                     0};
+                         "another name with --name"};
       }
       DFS_CHECK(agent::prepare_folder(*disk, folder, node, record));
       return true;
@@ -367,8 +362,7 @@ struct Agent::State {
                         settings.host +
                         " and has not joined yet; it goes on trying: see dfsctl node agents, and "
                         "node.log in that folder",
-                    {{"folder", keeper.view().folder}},
-                    0};
+                    {{"folder", keeper.view().folder}}};
   }
 
   void on(const Envelope& envelope, const Ping& ping) {
@@ -388,7 +382,7 @@ struct Agent::State {
     bus.cancel(std::exchange(beat_timer, 0));
     scope.clear();
     keepers.clear();
-    const Error error{Code::stopping, "the agent of host " + settings.host + " stops", {}, 0};
+    const Error error{Code::stopping, "the agent of host " + settings.host + " stops"};
     for (const auto& [asked, origins] : std::exchange(pending, {})) {
       for (const Envelope& origin : origins) answer(origin, error);
     }

@@ -33,9 +33,7 @@ Result<std::string> quoted(const std::string& text) {
     return Error{Code::invalid,
                  "\"" + text +
                      "\" cannot be a setting; use no quotes, backslashes and control "
-                     "characters",
-                 {},
-                 0};
+                     "characters"};
   }
   return "\"" + text + "\"";
 }
@@ -86,7 +84,7 @@ Result<NodeRecord> load_record(Disk& disk, const std::string& folder) {
   if (!bytes) return bytes.error();
   auto record = decode<NodeRecord>(*bytes);
   if (record) return record;
-  return Error{Code::corrupt, record_path(folder) + " cannot be read", {}, 0};
+  return Error{Code::corrupt, record_path(folder) + " cannot be read"};
 }
 
 Result<void> save_record(Disk& disk, const std::string& folder, const NodeRecord& record) {

@@ -34,8 +34,7 @@ Error not_started(const std::string& folder, const NodeSight& sight) {
   return Error{denied ? Code::denied : Code::io_error,
                "the node in " + folder + " did not start: " + ended_text(sight) +
                    "; more is in node.log there",
-               {{"folder", folder}},
-               0};
+               {{"folder", folder}}};
 }
 
 Task<Result<NodeProcess>> start_node(Tools tools, std::string program, std::string folder,
@@ -99,8 +98,7 @@ Task<Result<NodeUp>> await_joined(Tools tools, std::string folder, NodeProcess p
   co_return Error{Code::timeout,
                   "the node in " + folder +
                       " runs but has not joined yet, and goes on trying; see node.log there",
-                  {{"folder", folder}},
-                  0};
+                  {{"folder", folder}}};
 }
 
 }  // namespace dfs::agent

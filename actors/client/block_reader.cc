@@ -130,7 +130,7 @@ Task<Result<Part>> BlockReader::round(BlockRange range, RacePointer race,
       ++next;
       continue;
     }
-    if (!waiting) co_return Error{Code::unavailable, "no replica answered", {}, 0};
+    if (!waiting) co_return Error{Code::unavailable, "no replica answered"};
     DFS_AWAIT(wait_a_little(race));
   }
 }
@@ -280,10 +280,10 @@ Task<Result<Part>> BlockReader::from_cache(BlockRange range, std::shared_ptr<Sin
   job->cipher = cipher_;
   if (cipher_ != nullptr) job->content = transfer_.bench.buffers.take();
   if (cached_->bytes_of(job->cached_part) != range.length) {
-    co_return Error{Code::corrupt, "the cache has a part of another length", {}, 0};
+    co_return Error{Code::corrupt, "the cache has a part of another length"};
   }
   const Result<void> ran = DFS_AWAIT(transfer_.on_pool([job] { job->run(); }));
-  if (!ran) co_return Error{Code::local_io, ran.error().text, {}, 0};
+  if (!ran) co_return Error{Code::local_io, ran.error().text};
   if (!job->outcome) co_return job->outcome.error();
   bytes_cached_ += range.length;
   co_return Part{std::move(job->payload), job->crc};
@@ -293,11 +293,8 @@ Task<Result<Part>> BlockReader::from_cache(BlockRange range, std::shared_ptr<Sin
 Task<Result<Part>> BlockReader::accept(BlockRange range, Arrival arrival,
                                        std::shared_ptr<Sink> sink) {
   if (arrival.payload.size() != range.length) {
-    co_return Error{Code::corrupt,
-                    "sent " + std::to_string(arrival.payload.size()) + " bytes instead of " +
-                        std::to_string(range.length),
-                    {},
-                    0};
+    co_return Error{Code::corrupt, "sent " + std::to_string(arrival.payload.size()) +
+                                       " bytes instead of " + std::to_string(range.length)};
   }
   auto job = std::make_shared<Acceptance>();
   job->range = range;
@@ -307,7 +304,7 @@ Task<Result<Part>> BlockReader::accept(BlockRange range, Arrival arrival,
   job->cipher = cipher_;
   if (cipher_ != nullptr) job->content = transfer_.bench.buffers.take();
   const Result<void> ran = DFS_AWAIT(transfer_.on_pool([job] { job->run(); }));
-  if (!ran) co_return Error{Code::local_io, ran.error().text, {}, 0};
+  if (!ran) co_return Error{Code::local_io, ran.error().text};
   if (!job->outcome) co_return job->outcome.error();
   if (fill_ != nullptr) {
     DFS_AWAIT(fill_->add(part_of(range), std::move(arrival.payload), arrival.crc));
@@ -334,7 +331,7 @@ void BlockReader::judge_silence(Race& race) {
                              transfer_.patience(entry.link);
     if (silence < transfer_.options.hedge_after) continue;
     const auto ms = std::chrono::duration_cast<milliseconds>(silence).count();
-    const Error error{Code::timeout, "no answer for " + std::to_string(ms) + " ms", {}, 0};
+    const Error error{Code::timeout, "no answer for " + std::to_string(ms) + " ms"};
     if (transfer_.health.slow(entry.node, error.describe())) {
       transfer_.scope.spawn(confirm_silence(entry.node, entry.link));
     }
@@ -353,7 +350,7 @@ Task<void> BlockReader::confirm_silence(NodeId node, Link link) {
                   std::max<Duration>(deadline - transfer_.options.hedge_after, milliseconds(1))));
   if (transfer_.health.last_heard(node) != heard) co_return;
   const auto ms = std::chrono::duration_cast<milliseconds>(deadline).count();
-  const Error error{Code::timeout, "no answer for " + std::to_string(ms) + " ms", {}, 0};
+  const Error error{Code::timeout, "no answer for " + std::to_string(ms) + " ms"};
   transfer_.health.fail(node, error.describe());
 }
 
@@ -425,13 +422,13 @@ Task<Result<void>> BlockReader::reopen() {
   reopened_.notify();
   if (!answer) co_return answer.error();
   if (answer->message.layout.object != layout_.object) {
-    co_return Error{Code::conflict, path_ + " was replaced while it was read; get it again", {}, 0};
+    co_return Error{Code::conflict, path_ + " was replaced while it was read; get it again"};
   }
   co_return Result<void>();
 }
 
 Error BlockReader::no_good_replica(const BlockRange& range, const Race& race) const {
-  Error error{Code::unavailable, "", {}, 0};
+  Error error{Code::unavailable, ""};
   bool all_bad = !race.failures.empty();
   std::string nodes;
   for (const auto& [node, failure] : race.failures) {

@@ -41,11 +41,9 @@ NodeId node_in(const Error& error) {
 
 std::optional<Error> what_is_wrong(const WriteBlockReply& receipt, uint64_t length, uint32_t crc) {
   if (receipt.length == length && receipt.crc32c == crc && !receipt.nodes.empty()) return {};
-  return Error{Code::corrupt,
-               "the storage nodes acknowledged block " + std::to_string(receipt.index) +
-                   " with another length or checksum than was sent",
-               {},
-               0};
+  return Error{Code::corrupt, "the storage nodes acknowledged block " +
+                                  std::to_string(receipt.index) +
+                                  " with another length or checksum than was sent"};
 }
 
 }  // namespace
@@ -185,7 +183,7 @@ void BlockWriter::acknowledged(Attempt& attempt, const WriteBlock& part, uint64_
   block.counted += fresh;
   transfer_.progressed(fresh);
   if (part.last && !reply.durable) {
-    fail(attempt, {Code::malformed, "the last part was acknowledged without a receipt", {}, 0});
+    fail(attempt, {Code::malformed, "the last part was acknowledged without a receipt"});
     return;
   }
   if (part.last) attempt.receipt = reply;
@@ -279,11 +277,9 @@ Task<void> BlockWriter::watch() {
       const bool stuck = silence >= 4 * deadline && transfer_.since_progress() >= 4 * deadline;
       if (stuck || silence >= 20 * deadline) {
         const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(silence).count();
-        fail(*attempt, {Code::timeout,
-                        "group " + std::to_string(attempt->target.group) +
-                            " did not acknowledge anything for " + std::to_string(ms) + " ms",
-                        {},
-                        0});
+        fail(*attempt, {Code::timeout, "group " + std::to_string(attempt->target.group) +
+                                           " did not acknowledge anything for " +
+                                           std::to_string(ms) + " ms"});
       }
     }
   }

@@ -49,8 +49,8 @@ void Client::stop(std::function<void()> stopped) {
 Task<Result<TransferReport>> Client::State::put(std::shared_ptr<Source> source, std::string path,
                                                 TransferOptions options) {
   if (options.verify && !source->seekable()) {
-    co_return Error{
-        Code::usage, "a stream cannot be read again, so there is nothing to verify with", {}, 0};
+    co_return Error{Code::usage,
+                    "a stream cannot be read again, so there is nothing to verify with"};
   }
   while (options.trace == 0) options.trace = bus.random();
   const uint64_t trace = options.trace;

@@ -13,8 +13,7 @@ namespace dfs {
 Error local_error(const std::string& what, const std::string& name, int number) {
   return Error{Code::local_io,
                what + " " + name + ": " + std::strerror(number),
-               {{"file", name}, {"errno", std::to_string(number)}},
-               0};
+               {{"file", name}, {"errno", std::to_string(number)}}};
 }
 
 Descriptor::~Descriptor() {

@@ -66,15 +66,12 @@ Task<Result<TransferReport>> Download::fetch() {
   info_ = opened.info;
   freshness_ = opened.freshness;
   if (info_.type == FileType::directory) {
-    co_return Error{Code::is_directory, path_ + " is a directory", {}, 0};
+    co_return Error{Code::is_directory, path_ + " is a directory"};
   }
   const uint64_t expected = transfer_.options.expected_version;
   if (expected != UINT64_MAX && expected != info_.version) {
-    co_return Error{Code::conflict,
-                    path_ + " is at version " + std::to_string(info_.version) + " and not at " +
-                        std::to_string(expected) + " any more",
-                    {},
-                    0};
+    co_return Error{Code::conflict, path_ + " is at version " + std::to_string(info_.version) +
+                                        " and not at " + std::to_string(expected) + " any more"};
   }
   encrypted_ = opened.seal.cipher != Cipher::none;
   stored_ = encrypted_ && info_.object != 0 ? sealed_bytes(info_.size) : info_.size;
@@ -96,7 +93,7 @@ Task<Result<TransferReport>> Download::fetch() {
   const Layout& layout = opened.layout;
   if (layout.groups.empty() || layout.block_bytes < kBlockBytesMin ||
       layout.block_bytes % kPartBytes != 0) {
-    co_return Error{Code::malformed, "the layout of " + path_ + " makes no sense", {}, 0};
+    co_return Error{Code::malformed, "the layout of " + path_ + " makes no sense"};
   }
   info_.block_bytes = layout.block_bytes;
   reader_.begin(opened);
@@ -267,8 +264,7 @@ Task<Result<TransferReport>> Download::finish(SinkCall rest) {
                     "the content of " + path_ + " has the checksum " + sums +
                         "; nothing was kept. Its blocks are each intact, so the file's record and "
                         "its blocks disagree",
-                    {{"path", path_}},
-                    0};
+                    {{"path", path_}}};
   }
   if (transfer_.options.verify && sink_->seekable() && reads_all()) {
     DFS_AWAIT_OK(verify(std::exchange(rest, nullptr), crc));

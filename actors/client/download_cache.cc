@@ -48,7 +48,7 @@ Task<Result<TransferReport>> Download::settle_cache(Result<TransferReport> repor
   if (is_as_asked) co_return report;
   const std::string why =
       fill_ != nullptr ? fill_->refusal()->text : "no head says which cluster this is";
-  co_return Error{Code::local_io, path_ + " cannot be kept in the cache: " + why, {}, 0};
+  co_return Error{Code::local_io, path_ + " cannot be kept in the cache: " + why};
 }
 
 }  // namespace dfs

@@ -82,8 +82,7 @@ Task<Result<void>> Download::verify(SinkCall rest, uint32_t crc) {
   co_return Error{Code::corrupt,
                   "what was written here of " + path_ + " reads back with the checksum " + sums +
                       "; nothing was kept. The local disk or memory is at fault",
-                  {{"path", path_}},
-                  0};
+                  {{"path", path_}}};
 }
 
 }  // namespace dfs

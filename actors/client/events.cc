@@ -56,8 +56,7 @@ Task<Result<void>> Client::State::follow(Query query,
     }
     const bool again = !page->events.empty() && page->events.front().index <= query.since;
     if (again || (page->more && page->next <= query.since)) {
-      co_return Error{
-          Code::malformed, "a head tells of events again that were read already", {}, 0};
+      co_return Error{Code::malformed, "a head tells of events again that were read already"};
     }
     answered = true;
     waiting = false;

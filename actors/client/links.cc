@@ -6,7 +6,7 @@
 namespace dfs {
 
 Error Client::State::too_many_links(const Error& error) {
-  return Error{Code::loop, "more than 40 symbolic links on the way", error.cause, 0};
+  return Error{Code::loop, "more than 40 symbolic links on the way", error.cause};
 }
 
 Task<Result<uint32_t>> Client::State::follow(Error error, std::vector<Way> ways) {

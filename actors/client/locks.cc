@@ -122,7 +122,7 @@ void LockOwner::heard(Instant asked, uint32_t lease_ms) {
 
 void LockOwner::lose(const char* why) {
   if (lost_) return;
-  lost_ = Error{Code::fenced, why, {{"owner", name_}}, 0};
+  lost_ = Error{Code::fenced, why, {{"owner", name_}}};
   changed.notify();
 }
 
@@ -180,8 +180,7 @@ Task<Result<ShowFenceReply>> LockOwner::show(LockWish wish, LockReply held) {
                     "the lock on " + wish.target.path +
                         " ended before it could be used, and somebody else has had it since; "
                         "take it again",
-                    {{"owner", name_}, {"fence", std::to_string(held.fence)}},
-                    0};
+                    {{"owner", name_}, {"fence", std::to_string(held.fence)}}};
   }
   co_return answer.message;
 }

@@ -10,7 +10,7 @@ Task<Result<std::string>> NextContent::fetch(uint64_t offset, size_t size) {
   const uint64_t length = std::min<uint64_t>(size, next_.kept - offset);
   Result<std::string> bytes = DFS_AWAIT(old_(ByteRange{offset, length}));
   if (!bytes || bytes->size() == length) co_return bytes;
-  co_return Error{Code::conflict, "the file became shorter while it was read", {}, 0};
+  co_return Error{Code::conflict, "the file became shorter while it was read"};
 }
 
 Result<size_t> NextContent::read(uint64_t offset, void* out, size_t size) {

@@ -135,7 +135,7 @@ Task<Result<BlockTarget>> Placement::choose(uint32_t index, std::set<GroupId> sh
       const std::string failed = transfer_.health.describe();
       if (!failed.empty()) text += "; failed nodes: " + failed;
       if (!asked) text += "; the monitor says: " + asked.error().text;
-      co_return Error{Code::unavailable, text + "; see `cluster status`", {}, 0};
+      co_return Error{Code::unavailable, text + "; see `cluster status`"};
     }
     DFS_AWAIT(sleep(transfer_.bench.bus, pause));
     pause = std::min(pause * 2, kPauseMax);

@@ -86,9 +86,7 @@ class Rebuild {
                     "cluster " + status.cluster +
                         " is not being rebuilt: it has its files. Only after all heads are lost, "
                         "and one was founded with dfsd head --rebuild, is there something to do "
-                        "here; --dry-run shows what there would be",
-                    {},
-                    0};
+                        "here; --dry-run shows what there would be"};
   }
 
   Task<Result<void>> wait_for_nodes() {
@@ -106,12 +104,10 @@ class Rebuild {
       const Duration waited = bus_.now() - began;
       if (options_.nodes == 0 ||
           (options_.patience > Duration::zero() && waited >= options_.patience)) {
-        co_return Error{Code::too_few_nodes,
-                        std::to_string(nodes_.size()) + " storage nodes are up, and " +
-                            std::to_string(std::max(options_.nodes, 1u)) +
-                            " are wanted; start the others",
-                        {},
-                        0};
+        co_return Error{Code::too_few_nodes, std::to_string(nodes_.size()) +
+                                                 " storage nodes are up, and " +
+                                                 std::to_string(std::max(options_.nodes, 1u)) +
+                                                 " are wanted; start the others"};
       }
       DFS_AWAIT(sleep(bus_, kLookAgain));
     }
@@ -262,7 +258,7 @@ class Rebuild {
       if (!files.empty() && (end || full)) {
         DFS_AWAIT_VALUE(const ImportFilesReply reply, ask(std::exchange(request, {})));
         if (reply.paths.size() != files.size()) {
-          co_return Error{Code::malformed, "the monitor told of another number of files", {}, 0};
+          co_return Error{Code::malformed, "the monitor told of another number of files"};
         }
         summary_.imported += reply.imported;
         for (size_t k = 0; k < files.size(); ++k) tell(*files[k], reply.paths[k]);

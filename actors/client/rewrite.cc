@@ -14,7 +14,7 @@ constexpr uint32_t kPauseDoublingsMax = 6;
 constexpr uint64_t kSizeMax = INT64_MAX;  // as of off_t
 
 Error too_large() {
-  return Error{Code::too_large, "no file can be that large", {}, 0};
+  return Error{Code::too_large, "no file can be that large"};
 }
 
 Result<uint64_t> resized(uint64_t size, const Resize& resize) {
@@ -89,7 +89,7 @@ Task<Result<std::string>> Client::State::read_version(std::string path, uint64_t
   if (got) co_return sink->bytes();
   // Removed, or replaced by something else: that is a change too.
   const bool gone = got.code() == Code::not_found || got.code() == Code::is_directory;
-  if (gone) co_return Error{Code::conflict, got.error().text, got.error().cause, 0};
+  if (gone) co_return Error{Code::conflict, got.error().text, got.error().cause};
   co_return got.error();
 }
 
@@ -99,8 +99,7 @@ Task<Result<TransferReport>> Client::append(std::vector<std::shared_ptr<Source>>
   for (const auto& source : sources) {
     const uint64_t size = source->size();
     if (!source->seekable() || size == Source::kUnknownSize) {
-      co_return Error{
-          Code::invalid, "what is appended must have a size and be readable again", {}, 0};
+      co_return Error{Code::invalid, "what is appended must have a size and be readable again"};
     }
     if (size > kSizeMax - more) co_return too_large();
     more += size;

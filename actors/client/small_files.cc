@@ -29,7 +29,7 @@ Task<Result<std::vector<TransferReport>>> Client::put_small(std::vector<SmallFil
   request.files = std::move(files);
   DFS_AWAIT_VALUE(const CommitFilesReply reply, state_->ask(std::move(request)));
   if (reply.files.size() != reports.size()) {
-    co_return Error{Code::malformed, "a head committed another number of files", {}, 0};
+    co_return Error{Code::malformed, "a head committed another number of files"};
   }
   for (size_t i = 0; i < reports.size(); ++i) {
     reports[i].info.ino = reply.files[i].ino;
@@ -47,13 +47,13 @@ Task<Result<CopyFilesReply>> Client::State::copy_files(CopyFiles request, LockOp
   const size_t wanted = request.copies.size();
   Result<CopyFilesReply> reply = DFS_AWAIT(ask(std::move(request)));
   if (reply && reply->files.size() != wanted) {
-    co_return Error{Code::malformed, "a head copied another number of files", {}, 0};
+    co_return Error{Code::malformed, "a head copied another number of files"};
   }
   co_return reply;
 }
 
 Task<Result<CopyFilesReply>> Client::copy_files(CopyFiles request, LockOptions lock) {
-  if (const char* why = request.invalid()) co_return Error{Code::invalid, why, {}, 0};
+  if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
   std::vector<State::Way> ways;
   for (FileCopy& copy : request.copies) ways.push_back({&copy.from, false, request.at});
   for (FileCopy& copy : request.copies) ways.push_back({&copy.to, false, {}});

@@ -217,7 +217,7 @@ Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map,
   file.freshness = opened.freshness;
   if (opened.info.object == 0) co_return std::move(file);
   if (opened.layout.groups.empty() || opened.layout.block_bytes == 0) {
-    co_return Error{Code::malformed, "the file's layout makes no sense", {}, 0};
+    co_return Error{Code::malformed, "the file's layout makes no sense"};
   }
   Inquiries inquiries;
   for (const GroupRoute& route : opened.routes) {

@@ -36,7 +36,7 @@ bool is_expired_grant(const Error& error) {
 }
 
 Error local_change(const std::string& what) {
-  return Error{Code::local_changed, "the local file " + what + "; nothing was stored", {}, 0};
+  return Error{Code::local_changed, "the local file " + what + "; nothing was stored"};
 }
 
 Duration pause_before(uint32_t attempt, uint64_t random) {
@@ -112,8 +112,7 @@ Task<Result<TransferReport>> Upload::put_seekable(uint64_t size) {
   transfer_.total_bytes = size_;
   const uint64_t blocks = (size_ + placement_.block_bytes() - 1) / placement_.block_bytes();
   if (blocks > UINT32_MAX) {
-    co_return Error{
-        Code::too_large, "the file has too many blocks; use a larger block size", {}, 0};
+    co_return Error{Code::too_large, "the file has too many blocks; use a larger block size"};
   }
   stored_.resize(blocks);
   transfer_.scope.spawn(writer_.watch());
@@ -219,7 +218,7 @@ Task<Result<void>> Upload::store(std::shared_ptr<Block> block) {
       stored_[block->index] = std::move(stored);
       co_return Result<void>();
     }
-    last = receipt ? Error{Code::too_few_nodes, "fewer nodes than wanted kept the block", {}, 0}
+    last = receipt ? Error{Code::too_few_nodes, "fewer nodes than wanted kept the block"}
                    : std::move(receipt).error();
     if (is_final(last.code) && !is_expired_grant(last)) co_return last;
     learn_from(last, *block, stored.group);
@@ -264,7 +263,7 @@ Error Upload::given_up(const Block& block, const Error& last) const {
                    " could not be stored on any group; last: " + last.describe() +
                    (nodes.empty() ? "" : "; nodes that failed: " + nodes) +
                    ". The file was not changed; see `cluster status`",
-               last.cause, 0};
+               last.cause};
 }
 
 Task<Result<Part>> Upload::read_part(std::shared_ptr<Block> block, uint64_t offset) {

@@ -44,7 +44,7 @@ Task<Result<TransferReport>> Upload::finish() {
       last = answer.error();
       again = groups_refused(last);
     } else {
-      last = {Code::stale_map, "too few nodes hold all blocks of a group", {}, 0};
+      last = {Code::stale_map, "too few nodes hold all blocks of a group"};
     }
     if (!seekable_) break;
     for (const GroupId group : again) placement_.mark_stale(group);
@@ -78,8 +78,7 @@ Task<void> Upload::keep_lease() {
                          "the cluster gave the upload of " + path_ +
                              " up, for it did not hear of it in time; what is there at " + path_ +
                              " was not changed: put it again",
-                         {{"path", path_}},
-                         0});
+                         {{"path", path_}}});
     co_return;
   }
 }

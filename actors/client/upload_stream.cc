@@ -20,7 +20,7 @@ Task<Result<TransferReport>> Upload::put_stream() {
   transfer_.not_stalled();
   DFS_AWAIT_OK(placement_.begin(Source::kUnknownSize, kept_block_bytes_));
   if (placement_.block_bytes() != kept_block_bytes_) {
-    co_return Error{Code::malformed, "the plan has another block size than was asked for", {}, 0};
+    co_return Error{Code::malformed, "the plan has another block size than was asked for"};
   }
   if (placement_.plan().locked) begin_locking();
   begin_sealing();

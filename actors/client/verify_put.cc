@@ -33,7 +33,7 @@ class ComparingSink : public Sink {
   // Of this side, so that it does not count as the fault of a node, whose checksum was right.
   Result<void> differs(uint64_t place) {
     DFS_CHECK(source_->unchanged());
-    return Error{Code::local_io, "", {{"differs_at", std::to_string(place)}}, 0};
+    return Error{Code::local_io, "", {{"differs_at", std::to_string(place)}}};
   }
 
   std::shared_ptr<Source> source_;
@@ -46,8 +46,7 @@ Error explained(const Error& error, const std::string& path, const std::string& 
     return Error{Code::corrupt,
                  where + " differs from the local file at byte " + place->second +
                      "; put it again, and look for bad memory on this machine",
-                 {{"path", path}, {"byte", place->second}},
-                 0};
+                 {{"path", path}, {"byte", place->second}}};
   }
   Error whole = error;
   if (error.code != Code::local_changed) {

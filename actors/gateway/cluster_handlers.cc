@@ -92,7 +92,7 @@ Task<HttpResponse> create_node(Call call) {
   if (!order) co_return error_response(order.error());
   CreateNode request{order->name, order->rack, order->capacity_bytes, 0, make_join_token()};
   if (const char* why = request.invalid()) {
-    co_return error_response(Error{Code::invalid, why, {}, 0});
+    co_return error_response(Error{Code::invalid, why});
   }
   std::string host = order->host;
   if (host.empty()) {
@@ -102,9 +102,7 @@ Task<HttpResponse> create_node(Call call) {
     if (best == nullptr) {
       co_return error_response(Error{
           Code::unavailable,
-          "no agent is there that could start a node; start dfsd agent on a machine with disks",
-          {},
-          0});
+          "no agent is there that could start a node; start dfsd agent on a machine with disks"});
     }
     host = best->beat.host;
   }
@@ -131,7 +129,7 @@ Task<HttpResponse> control_task(Call call) {
     co_return answer_of(reply);
   }
   co_return error_response(
-      Error{Code::invalid, "action is none of start, pause, resume, abort, limit", {}, 0});
+      Error{Code::invalid, "action is none of start, pause, resume, abort, limit"});
 }
 
 }  // namespace dfs::gateway

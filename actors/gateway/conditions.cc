@@ -79,9 +79,7 @@ Result<Verdict> judge_conditions(const HttpRequest& request, const std::optional
     if (good) continue;
     return Error{Code::invalid,
                  std::string(name) + ": " + request.header(name) +
-                     " is neither * nor a list of entity tags, which have quotes: \"7-1\"",
-                 {},
-                 0};
+                     " is neither * nor a list of entity tags, which have quotes: \"7-1\""};
   }
   const auto modified_since = [&](const char* name) -> std::optional<bool> {
     const auto date = seconds_of_date(request.header(name), now_ms);

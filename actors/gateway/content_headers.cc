@@ -73,7 +73,7 @@ Result<GivenByHeaders> given_by_headers(const HttpRequest& request, uint32_t mod
     const char* const end = text.data() + text.size();
     const auto [stop, error] = std::from_chars(text.data(), end, given.mode, 8);
     if (error != std::errc() || stop != end || given.mode > 07777) {
-      return Error{Code::invalid, "X-ZDFS-Mode: " + text + " is no mode as 0644", {}, 0};
+      return Error{Code::invalid, "X-ZDFS-Mode: " + text + " is no mode as 0644"};
     }
     given.attributes.set_mode = true;
   }
@@ -81,7 +81,7 @@ Result<GivenByHeaders> given_by_headers(const HttpRequest& request, uint32_t mod
   for (const char* const name : {"x-zdfs-mtime", "x-oc-mtime"}) {
     if (!request.headers.contains(name)) continue;
     const Result<int64_t> time = ns_of_unix_time(request.header(name));
-    if (!time) return Error{Code::invalid, std::string(name) + ": " + time.error().text, {}, 0};
+    if (!time) return Error{Code::invalid, std::string(name) + ": " + time.error().text};
     given.attributes.set_modified = true;
     given.attributes.modified_ns = *time;
     break;

@@ -104,8 +104,7 @@ Task<Result<LogIndex>> start_of(Call call) {
     constexpr int64_t kSeconds[] = {1, 60, 3600, 86400};
     const size_t unit = stop + 1 == end ? kUnits.find(*stop) : kUnits.npos;
     if (error != std::errc() || unit == kUnits.npos || number > 100'000) {
-      co_return Error{
-          Code::invalid, "since=" + text + " is neither a log entry nor an age as 2h", {}, 0};
+      co_return Error{Code::invalid, "since=" + text + " is neither a log entry nor an age as 2h"};
     }
     time_ms = call.session->bus.wall_ms() - static_cast<int64_t>(number) * kSeconds[unit] * 1000;
   }
@@ -124,7 +123,7 @@ Task<HttpResponse> follow_events(Call call) {
   if (!asked) co_return error_response(asked.error());
   const std::string& path = *asked;
   if (const char* why = path.empty() ? nullptr : bad_path(path)) {
-    co_return error_response(Error{Code::bad_name, path + ": " + why, {}, 0});
+    co_return error_response(Error{Code::bad_name, path + ": " + why});
   }
   const bool follow = call.request->parameter("follow") != "0";
   auto content = std::make_shared<EventContent>(call.session, follow);

@@ -77,7 +77,7 @@ Task<Result<Pieces>> FileContent::next() {
   options.cache = CacheUse::none;
   DFS_AWAIT_VALUE(const TransferReport report, session_->client.get(path_, sink, options));
   if (report.bytes != length) {
-    co_return Error{Code::corrupt, path_ + " is shorter than it was said to be", {}, 0};
+    co_return Error{Code::corrupt, path_ + " is shorter than it was said to be"};
   }
   offset_ += length;
   co_return std::move(sink->pieces);

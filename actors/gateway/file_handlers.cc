@@ -15,7 +15,7 @@ Task<Result<MoveOrder>> move_order(Call call) {
   for (std::string* const field : {&order->from, &order->to}) {
     Result<std::string> path = path_of_text(*field);
     if (!path) co_return path.error();
-    if (const char* why = bad_path(*path)) co_return Error{Code::invalid, why, {}, 0};
+    if (const char* why = bad_path(*path)) co_return Error{Code::invalid, why};
     *field = std::move(*path);
   }
   co_return order;
@@ -48,7 +48,7 @@ Task<HttpResponse> list_directory(Call call) {
   if (!after) co_return error_response(after.error());
   const List request{call.path, *after, static_cast<uint32_t>(*limit), false, *at};
   if (const char* why = request.invalid()) {
-    co_return error_response(Error{Code::invalid, why, {}, 0});
+    co_return error_response(Error{Code::invalid, why});
   }
   const Result<ListReply> reply = DFS_AWAIT(call.client().list(request));
   if (!reply) co_return error_response(reply.error());

@@ -63,19 +63,17 @@ Result<std::shared_ptr<Session>> Front::session_of(const HttpRequest& request) {
   constexpr std::string_view kBearer = "Bearer ";
   if (shown.starts_with(kBearer)) return sessions_.of_ticket(shown.substr(kBearer.size()));
   if (!shown.empty()) {
-    return Error{Code::login_needed, "of Authorization only Bearer TICKET is understood", {}, 0};
+    return Error{Code::login_needed, "of Authorization only Bearer TICKET is understood"};
   }
   const std::string cookie = cookie_of(request);
   if (cookie.empty()) return sessions_.guest();
   std::shared_ptr<Session> session = sessions_.of_cookie(cookie);
   if (session == nullptr) {
-    return Error{Code::login_needed, "you are no longer logged in; log in again", {}, 0};
+    return Error{Code::login_needed, "you are no longer logged in; log in again"};
   }
   if (changes(request) && request.header("x-csrf") != session->csrf) {
     return Error{Code::denied,
-                 "the header X-CSRF is not that of the session, which GET /api/v1/session tells",
-                 {},
-                 0};
+                 "the header X-CSRF is not that of the session, which GET /api/v1/session tells"};
   }
   return session;
 }
@@ -90,7 +88,7 @@ HttpResponse Front::console(const HttpRequest& request) const {
   } else {
     const ConsoleFile* const file = find_console_file(path);
     if (file == nullptr) {
-      return error_response(Error{Code::not_found, "there is nothing at " + path, {}, 0});
+      return error_response(Error{Code::not_found, "there is nothing at " + path});
     }
     response.body = file->bytes;
   }
@@ -111,7 +109,7 @@ Task<HttpResponse> Front::serve(Match match, std::shared_ptr<HttpRequest> reques
   if (match.route == nullptr) {
     if (match.allowed.empty() && !changes(*request)) co_return console(*request);
     HttpResponse response = error_response(
-        Error{Code::not_found, "there is no " + request->method + " " + request->path, {}, 0});
+        Error{Code::not_found, "there is no " + request->method + " " + request->path});
     if (match.allowed.empty()) co_return response;
     response.status = 405;
     response.headers.emplace_back("Allow", match.allowed);
@@ -121,10 +119,10 @@ Task<HttpResponse> Front::serve(Match match, std::shared_ptr<HttpRequest> reques
   if (!path) co_return error_response(path.error());
   match.path = std::move(*path);
   if (const char* why = match.path.starts_with('/') ? bad_path(match.path) : nullptr) {
-    co_return error_response(Error{Code::bad_name, match.path + ": " + why, {}, 0});
+    co_return error_response(Error{Code::bad_name, match.path + ": " + why});
   }
   if (changes(*request) && is_foreign(*request)) {
-    co_return error_response(Error{Code::denied, "a page of another site asks for this", {}, 0});
+    co_return error_response(Error{Code::denied, "a page of another site asks for this"});
   }
   Result<std::shared_ptr<Session>> session = session_of(*request);
   // Whoever logs in shows what was good once.

@@ -63,7 +63,7 @@ HttpResponse error_response(const Error& error) {
 }
 
 Task<Result<std::string>> json_body(Call call) {
-  const Error too_large{Code::too_large, "the body is longer than 64 KiB", {}, 0};
+  const Error too_large{Code::too_large, "the body is longer than 64 KiB"};
   RequestBody& body = *call.request->body;
   if (body.size() != RequestBody::kUnknownSize && body.size() > kJsonBytesMax) co_return too_large;
   std::string text = DFS_AWAIT(body.read(kJsonBytesMax + 1));

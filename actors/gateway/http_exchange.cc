@@ -59,7 +59,7 @@ void HttpExchange::read_headers() {
         const auto [known, fresh] = request_->headers.emplace(key, value);
         if (fresh) return;
         known->second += ", " + std::string(value);  // as one list: RFC 9110, 5.3
-        if (single) fault_ = Error{Code::invalid, "the header " + key + " is there twice", {}, 0};
+        if (single) fault_ = Error{Code::invalid, "the header " + key + " is there twice"};
       });
   for_each_value(connection_, MHD_GET_ARGUMENT_KIND,
                  [this](std::string_view name, std::string_view value) {
@@ -80,7 +80,7 @@ bool HttpExchange::begin(const char* url, const char* method) {
   const std::string length = request_->header("content-length");
   const bool chunked = request_->headers.contains("transfer-encoding");
   if (chunked && !length.empty()) {
-    fault_ = Error{Code::invalid, "there are both Content-Length and Transfer-Encoding", {}, 0};
+    fault_ = Error{Code::invalid, "there are both Content-Length and Transfer-Encoding"};
   }
   // libmicrohttpd has refused what is no number.
   request_->body = std::make_shared<RequestBody>(

@@ -75,9 +75,7 @@ Result<int64_t> ns_of_unix_time(std::string_view text) {
   const Error bad{Code::invalid,
                   "`" + std::string(text) +
                       "` is no time: it is to be seconds since 1970, as 1700000000 or "
-                      "1700000000.123456789",
-                  {},
-                  0};
+                      "1700000000.123456789"};
   const size_t point = std::min(text.find('.'), text.size());
   const std::string_view whole = text.substr(0, point);
   const std::string_view fraction = text.substr(std::min(point + 1, text.size()));

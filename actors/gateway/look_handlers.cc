@@ -123,7 +123,7 @@ Task<HttpResponse> find_entries(Call call) {
   const Result<uint64_t> limit = number_of(*call.request, "limit", 100, kFoundMax);
   if (!limit) co_return error_response(limit.error());
   if (pattern.empty()) {
-    co_return error_response(Error{Code::invalid, "?name= is missing: a pattern as *.txt", {}, 0});
+    co_return error_response(Error{Code::invalid, "?name= is missing: a pattern as *.txt"});
   }
   Search search{pattern, *limit, {}, {call.path}};
   for (size_t i = 0; i < search.directories.size() && !search.view.more; ++i) {
@@ -150,7 +150,7 @@ Task<HttpResponse> share_entry(Call call) {
   const int64_t lasts_ms = order->expires_ms - call.session->bus.wall_ms();
   const AddServiceToken request{"", "link to " + name_in(call.path), call.path, true, lasts_ms};
   if (const char* why = request.invalid()) {
-    co_return error_response(Error{Code::invalid, why, {}, 0});
+    co_return error_response(Error{Code::invalid, why});
   }
   const Result<InodeInfo> info = DFS_AWAIT(call.client().stat(call.path));
   if (!info) co_return error_response(info.error());
@@ -169,7 +169,7 @@ Task<HttpResponse> get_shared(Call call) {
   const Result<std::string> ticket = ticket_of_text(token);
   const Result<Ticket> known = ticket ? unverified_ticket(*ticket) : Result<Ticket>(ticket.error());
   if (!session || !known || known->below.empty()) {
-    co_return error_response(Error{Code::not_found, "this link has ended, or never was", {}, 0});
+    co_return error_response(Error{Code::not_found, "this link has ended, or never was"});
   }
   const size_t inside = link.find('/', std::min(token.size() + 1, link.size()));
   call.session = *session;

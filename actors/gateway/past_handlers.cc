@@ -111,8 +111,8 @@ Task<HttpResponse> restore_entry(Call call) {
   const Result<Moment> at = moment_of(*call.request);
   if (!at) co_return error_response(at.error());
   if (at->is_now() || call.path == "/") {
-    co_return error_response(Error{
-        Code::invalid, "?at= is missing: the moment to go back to; and / stays as it is", {}, 0});
+    co_return error_response(
+        Error{Code::invalid, "?at= is missing: the moment to go back to; and / stays as it is"});
   }
   Restoring restoring(call.session, *at);
   const Result<RestoredView> restored = DFS_AWAIT(restoring.run(call.path));

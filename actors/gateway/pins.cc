@@ -21,7 +21,7 @@ Task<Result<InodeInfo>> look_at(Call call) {
 }
 
 Error unmet(const std::string& path, const std::string& etag) {
-  Error error{Code::conflict, path + " is not what the request wants it to be", {}, 0};
+  Error error{Code::conflict, path + " is not what the request wants it to be"};
   if (etag.empty()) return error;
   error.text += "; its entity tag is " + etag + " now";
   error.cause["etag"] = etag;

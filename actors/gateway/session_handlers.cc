@@ -57,7 +57,7 @@ Task<HttpResponse> change_password(Call call) {
   if (!wanted) co_return error_response(wanted.error());
   const ChangePassword request{Blob{wanted->old_password}, Blob{wanted->new_password}};
   if (const char* why = request.invalid()) {
-    co_return error_response(Error{Code::invalid, why, {}, 0});
+    co_return error_response(Error{Code::invalid, why});
   }
   const Result<TicketReply> ticket = DFS_AWAIT(call.client().change_password(request));
   if (ticket) call.sessions->end(call.session);
@@ -69,7 +69,7 @@ Task<HttpResponse> sign_up(Call call) {
   if (!who) co_return error_response(who.error());
   const SignUp request{who->user, Blob{who->password}};
   if (const char* why = request.invalid()) {
-    co_return error_response(Error{Code::invalid, why, {}, 0});
+    co_return error_response(Error{Code::invalid, why});
   }
   const Result<TicketReply> ticket = DFS_AWAIT(call.sessions->guest()->client.sign_up(request));
   if (ticket) DFS_AWAIT(make_home(call, *ticket));

@@ -84,7 +84,7 @@ Result<std::shared_ptr<Session>> Sessions::of_ticket(const std::string& text) {
   if (session == nullptr) {
     const Result<std::string> ticket = ticket_of_text(text);
     if (!ticket || !unverified_ticket(*ticket)) {
-      return Error{Code::login_needed, "what the request shows is no ticket; log in", {}, 0};
+      return Error{Code::login_needed, "what the request shows is no ticket; log in"};
     }
     if (sessions_.size() >= kSessionsMax) {
       return Error{Code::busy, "too many people are logged in here; try again later", {}, 10'000};
@@ -93,7 +93,7 @@ Result<std::shared_ptr<Session>> Sessions::of_ticket(const std::string& text) {
   }
   if (session->expires_ms <= bus_.wall_ms()) {
     end(session);
-    return Error{Code::login_needed, "the ticket has expired; log in again", {}, 0};
+    return Error{Code::login_needed, "the ticket has expired; log in again"};
   }
   return session;
 }

@@ -91,11 +91,9 @@ Task<Selection> ranges_of(Call call, Moment at, InodeInfo info) {
 }
 
 HttpResponse out_of_range(const std::string& path, uint64_t size) {
-  HttpResponse response = error_response(
-      Error{Code::invalid,
-            path + " has only " + std::to_string(size) + " bytes, and the range begins after them",
-            {},
-            0});
+  HttpResponse response =
+      error_response(Error{Code::invalid, path + " has only " + std::to_string(size) +
+                                              " bytes, and the range begins after them"});
   response.status = 416;
   response.headers.emplace_back("Content-Range", "bytes */" + std::to_string(size));
   response.headers.emplace_back("Accept-Ranges", "bytes");
@@ -197,9 +195,7 @@ Task<HttpResponse> put_file(Call call) {
     co_return error_response(
         Error{Code::invalid,
               "Content-Range: a part of a file cannot be replaced; send the whole file, without "
-              "this header (curl: without -C)",
-              {},
-              0});
+              "this header (curl: without -C)"});
   }
   const Result<GivenByHeaders> given = given_by_headers(*call.request, 0644);
   if (!given) co_return error_response(given.error());

@@ -58,8 +58,7 @@ Result<void> LockTable::check_deadlock(const LockRow& row) const {
                "the lock on " + json_quote(row.target.path) +
                    " was not taken, for to wait for it would never end: " + cycle +
                    "; release what you hold and begin again",
-               {{"path", row.target.path}, {"cycle", cycle}},
-               0};
+               {{"path", row.target.path}, {"cycle", cycle}}};
 }
 
 }  // namespace dfs::lock

@@ -74,15 +74,13 @@ class Applying {
       if (request.end == LockEnd::released) return ReleaseLockReply{receipt()};
       return Error{Code::not_found,
                    "there is no lock " + std::to_string(request.lock) + " (any more)",
-                   {{"lock", std::to_string(request.lock)}},
-                   0};
+                   {{"lock", std::to_string(request.lock)}}};
     }
     if (request.end == LockEnd::released && row->owner != request.owner) {
       return Error{Code::denied,
                    "lock " + std::to_string(request.lock) + " is that of " + row->owner +
                        ", not of " + request.owner + "; to end it use: dfsctl lock break",
-                   {{"lock", std::to_string(request.lock)}, {"owner", row->owner}},
-                   0};
+                   {{"lock", std::to_string(request.lock)}, {"owner", row->owner}}};
     }
     if (request.end == LockEnd::broken) {
       LockEvent event = event_of("lock-broken", request.lock, *row);
@@ -145,11 +143,8 @@ Result<void> load_locks(Table& table, LockTable& locks) {
     return true;
   }));
   if (bad) {
-    return Error{Code::corrupt,
-                 "a lock's row cannot be read: " + bad->text +
-                     "; restore the lock actor's data directory from another head",
-                 {},
-                 0};
+    return Error{Code::corrupt, "a lock's row cannot be read: " + bad->text +
+                                    "; restore the lock actor's data directory from another head"};
   }
   locks.loaded();
   return {};

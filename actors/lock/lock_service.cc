@@ -83,7 +83,7 @@ bool LockService::refused_owner(const Envelope& envelope, const std::string& own
   denied_(envelope, asker, "locks of " + *user);
   service_.refuse(
       envelope,
-      Error{Code::denied, "the owner " + owner + " is another user's", {{"owner", owner}}, 0});
+      Error{Code::denied, "the owner " + owner + " is another user's", {{"owner", owner}}});
   return true;
 }
 
@@ -178,14 +178,12 @@ Error LockService::ended(LockId lock) const {
   if (known != ends_.end() && known->second == LockEnd::wait_over) {
     return Error{Code::locked,
                  "lock " + number + " was not granted in time: others still hold it",
-                 {{"lock", number}, {"reason", reason}},
-                 0};
+                 {{"lock", number}, {"reason", reason}}};
   }
   return Error{Code::not_found,
                "there is no lock " + number +
                    (known == ends_.end() ? " (any more)" : ": it ended, " + reason),
-               {{"lock", number}, {"reason", reason}},
-               0};
+               {{"lock", number}, {"reason", reason}}};
 }
 
 void LockService::on(const Envelope& envelope, const AwaitLock& request, const Asker& asker) {
@@ -267,8 +265,7 @@ bool LockService::refused_end(const Envelope& envelope, LockId lock, const Asker
                                         : "; ask them, or an administrator";
   service_.refuse(envelope, Error{Code::denied,
                                   "lock " + number + " is that of user " + row->user + way,
-                                  {{"lock", number}},
-                                  0});
+                                  {{"lock", number}}});
   return true;
 }
 

@@ -183,8 +183,7 @@ Error LockTable::locked(const LockRow& row, LockId blocker) const {
               {{"path", row.target.path},
                {"holder", other.owner},
                {"lock", std::to_string(blocker)},
-               {"since_ms", std::to_string(other.since_ms)}},
-              0};
+               {"since_ms", std::to_string(other.since_ms)}}};
   return error;
 }
 

@@ -16,8 +16,7 @@ Result<lock::LockService::Asker> Lock::State::locker_of(const Envelope& envelope
     deny(envelope, ticket->user, "a lock");
     return Error{Code::denied,
                  outside ? "this token is not for that path" : "this token is for reading only",
-                 {{"reason", "token"}},
-                 0};
+                 {{"reason", "token"}}};
   }
   return Asker{ticket->user, ticket->role == Role::admin && ticket->below.empty()};
 }
@@ -38,8 +37,7 @@ void Lock::State::on(const Envelope& envelope, const AcquireLock& request) {
     deny(envelope, asker->user, "a lock on everything");
     return refuse(
         envelope,
-        Error{
-            Code::denied, "only administrators lock everything there is", {{"reason", "role"}}, 0});
+        Error{Code::denied, "only administrators lock everything there is", {{"reason", "role"}}});
   }
   locks.on(envelope, request, *asker);
 }

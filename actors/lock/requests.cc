@@ -40,8 +40,7 @@ void Lock::State::receive(Envelope& envelope) {
   // An error is somebody's answer; answering it could go on for ever.
   if (type == Type::Error) return;
   if (stopping) {
-    return refuse(envelope,
-                  Error{Code::stopping, "the lock actor is shutting down; ask again", {}, 0});
+    return refuse(envelope, Error{Code::stopping, "the lock actor is shutting down; ask again"});
   }
   if (!serving() && !is_for_any_head(type)) return refuse(envelope, not_serving());
   const Result<void> understood =

@@ -12,15 +12,13 @@ namespace {
 Error wrong_password() {
   return Error{Code::denied,
                "the user and the password do not fit, or the user is locked",
-               {{"reason", "password"}},
-               0};
+               {{"reason", "password"}}};
 }
 
 Error must_log_in_for(const char* what) {
   return Error{Code::denied,
                std::string("with a service token nobody can ") + what + "; log in",
-               {{"reason", "token"}},
-               0};
+               {{"reason", "token"}}};
 }
 
 bool is_narrow(const Ticket& ticket) {
@@ -165,7 +163,7 @@ void Lock::State::on(const Envelope& envelope, const ChangePassword& request) {
   if (!asker) return refuse(envelope, asker.error());
   if (is_narrow(*asker)) return refuse(envelope, must_log_in_for("change the password"));
   if (request.old_password == request.new_password) {
-    return refuse(envelope, Error{Code::invalid, "the new password is the old one", {}, 0});
+    return refuse(envelope, Error{Code::invalid, "the new password is the old one"});
   }
   scope.spawn(change_password(origin_of(envelope), request, *asker));
 }
@@ -200,8 +198,7 @@ void Lock::State::on(const Envelope& envelope, const AddServiceToken& request) {
     deny(envelope, asker->user, "a token for somebody else");
     return refuse(envelope, Error{Code::denied,
                                   "only administrators make service tokens for others",
-                                  {{"reason", "role"}},
-                                  0});
+                                  {{"reason", "role"}}});
   }
   lock::IssueToken command;
   command.user = request.user.empty() ? asker->user : request.user;

@@ -20,15 +20,13 @@ constexpr uint32_t kRevocationsKept = 1024;
 Error wrong_password() {
   return Error{Code::denied,
                "the user and the password do not fit, or the user is locked",
-               {{"reason", "password"}},
-               0};
+               {{"reason", "password"}}};
 }
 
 Error no_session() {
   return Error{Code::login_needed,
                "the session has ended; log in with: dfsctl login",
-               {{"reason", "revoked"}},
-               0};
+               {{"reason", "revoked"}}};
 }
 
 struct Mark {
@@ -172,11 +170,8 @@ void erase_session(PendingRows& rows, uint64_t number, const SessionRow& session
 Result<Granted> begin(PendingRows& rows, const std::string& name, UserRow& user,
                       const SessionStart& start, SessionRow session) {
   if (user.sessions >= kSessionsOfUserMax) {
-    return Error{Code::no_space,
-                 name + " has " + std::to_string(user.sessions) +
-                     " sessions; end them with: dfsctl logout --everywhere",
-                 {},
-                 0};
+    return Error{Code::no_space, name + " has " + std::to_string(user.sessions) +
+                                     " sessions; end them with: dfsctl logout --everywhere"};
   }
   auto taken = rows.get<SessionRow>(keys::session(start.session));
   if (!taken) return taken.error();
@@ -240,16 +235,14 @@ Result<Granted> extend_session(PendingRows& rows, const ExtendSession& command) 
     return Error{
         Code::login_needed,
         "the log-in was 30 days ago, and goes on no longer; log in again with: dfsctl login",
-        {{"reason", "expired"}},
-        0};
+        {{"reason", "expired"}}};
   }
   if ((*session)->expires_ms <= now_ms) return no_session();
   if ((*session)->token) {
     return Error{Code::denied,
                  "a service token ends when it was said that it would; make another with: dfsctl "
                  "token create",
-                 {{"reason", "token"}},
-                 0};
+                 {{"reason", "token"}}};
   }
   const auto row = rows.get<UserRow>(keys::user((*session)->user));
   if (!row) return row.error();
@@ -272,9 +265,7 @@ Result<LogOutReply> finish_sessions(PendingRows& rows, const FinishSessions& com
     one = std::move(*session);
     if (!one || (one->user != name && !command.admin)) {
       return Error{Code::not_found,
-                   "there is no session " + std::to_string(command.session) + " (any more)",
-                   {},
-                   0};
+                   "there is no session " + std::to_string(command.session) + " (any more)"};
     }
     name = one->user;
   }
@@ -322,13 +313,13 @@ Result<Granted> issue_token(PendingRows& rows, const IssueToken& command) {
   if (!by) return by.error();
   if (!*by) return no_session();
   if ((*by)->token) {
-    return Error{Code::denied, "a service token makes no others; log in", {{"reason", "token"}}, 0};
+    return Error{Code::denied, "a service token makes no others; log in", {{"reason", "token"}}};
   }
   const auto row = rows.get<UserRow>(keys::user(command.user));
   if (!row) return row.error();
   auto user = user_who_may(row);
   if (!user) {
-    return Error{Code::not_found, "there is no user " + command.user + ", or it is locked", {}, 0};
+    return Error{Code::not_found, "there is no user " + command.user + ", or it is locked"};
   }
   SessionRow session;
   session.token = true;
@@ -351,7 +342,7 @@ Result<Granted> issue_token(PendingRows& rows, const IssueToken& command) {
 Result<SessionList> list_sessions(Rows& rows, const ListSessions& request, const Ticket& asker) {
   const std::string wanted = request.user.empty() ? asker.user : request.user;
   if (wanted != asker.user && !sees_everybody(asker)) {
-    return Error{Code::denied, "only administrators see the sessions of others", {}, 0};
+    return Error{Code::denied, "only administrators see the sessions of others"};
   }
   SessionList list;
   std::optional<Error> failed;

@@ -28,7 +28,7 @@ Result<Ticket> Lock::State::admin_of(const Envelope& envelope) {
   const bool whole = asker->below.empty() && !asker->read_only;
   if (asker->role == Role::admin && whole) return asker;
   deny(envelope, asker->user, "an administrator's request");
-  return Error{Code::denied, "only administrators may do that", {{"reason", "role"}}, 0};
+  return Error{Code::denied, "only administrators may do that", {{"reason", "role"}}};
 }
 
 void Lock::State::deny(const Envelope& envelope, const std::string& user, const std::string& what) {

@@ -13,7 +13,7 @@ bool is_live_admin(const UserRow& user) {
 }
 
 Error no_such_user(const std::string& name) {
-  return Error{Code::not_found, "there is no user " + name, {}, 0};
+  return Error{Code::not_found, "there is no user " + name};
 }
 
 Result<UserRow> existing_user(PendingRows& rows, const std::string& name) {
@@ -40,10 +40,9 @@ Result<UserRow> add(PendingRows& rows, const std::string& name, UserRow user) {
   if (!all) return all.error();
   auto there = rows.get<UserRow>(keys::user(name));
   if (!there) return there.error();
-  if (*there) return Error{Code::exists, "there is a user " + name + " already", {}, 0};
+  if (*there) return Error{Code::exists, "there is a user " + name + " already"};
   if (all->users >= kUsersMax) {
-    return Error{
-        Code::no_space, "there are " + std::to_string(kUsersMax) + " users already", {}, 0};
+    return Error{Code::no_space, "there are " + std::to_string(kUsersMax) + " users already"};
   }
   if (user.uid == kNobodyUid) {
     auto uid = free_uid(rows, *all);
@@ -53,11 +52,8 @@ Result<UserRow> add(PendingRows& rows, const std::string& name, UserRow user) {
     auto taken = rows.get<UidRow>(keys::uid(user.uid));
     if (!taken) return taken.error();
     if (*taken) {
-      return Error{Code::exists,
-                   "uid " + std::to_string(user.uid) + " belongs, or belonged, to " +
-                       (*taken)->user + "; choose another, or none",
-                   {},
-                   0};
+      return Error{Code::exists, "uid " + std::to_string(user.uid) + " belongs, or belonged, to " +
+                                     (*taken)->user + "; choose another, or none"};
     }
   }
   user.gid = user.uid;
@@ -123,7 +119,7 @@ std::map<std::string, std::string> told(const std::string& user, const Origin& o
 Result<Noted> found_users(PendingRows& rows, const FoundUsers& command) {
   auto there = rows.get<UsersRow>(keys::users());
   if (!there) return there.error();
-  if (*there) return Error{Code::exists, "the users were founded already", {}, 0};
+  if (*there) return Error{Code::exists, "the users were founded already"};
   auto numbers = rows.get<NumbersRow>(keys::numbers());
   if (!numbers) return numbers.error();
   if (!*numbers) rows.put(keys::numbers(), NumbersRow());
@@ -167,8 +163,7 @@ Result<Granted> enroll_user(PendingRows& rows, const EnrollUser& command) {
   if (!all->sign_up) {
     return Error{Code::denied,
                  "signing up is closed here; an administrator adds users with: dfsctl user add",
-                 {{"reason", "closed"}},
-                 0};
+                 {{"reason", "closed"}}};
   }
   UserRow user;
   user.password = command.password;

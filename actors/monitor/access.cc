@@ -32,15 +32,13 @@ Result<void> check_administrator(const Requester& who, Type type) {
                  name_of(who) +
                      " is no administrator; only administrators see and change what the "
                      "cluster is made of",
-                 {{"reason", "role"}},
-                 0};
+                 {{"reason", "role"}}};
   }
   if (who.below.empty() && (!who.read_only || rule_of(type)->question)) return {};
   return Error{Code::denied,
                "the ticket of " + name_of(who) + " is for " +
                    (who.below.empty() ? "reading alone" : "files below " + who.below + " alone"),
-               {{"reason", "ticket"}},
-               0};
+               {{"reason", "ticket"}}};
 }
 
 }  // namespace dfs

@@ -65,8 +65,7 @@ Result<void> Monitor::State::check_others_undamaged(NodeId node) const {
             " is not known to be empty: it may have the last good copy. Let it run until it "
             "has no blocks, or see what would be lost with: dfsctl node remove " +
             std::to_string(node) + " --accept-loss",
-        {{"node", std::to_string(node)}, {"damaged", std::to_string(other.node)}},
-        0};
+        {{"node", std::to_string(node)}, {"damaged", std::to_string(other.node)}}};
   }
   return {};
 }
@@ -95,13 +94,10 @@ void Monitor::State::on(const Envelope& envelope, const ChangeNode& request) {
 Result<ConfirmSurplusReply> Monitor::State::confirm_surplus(const ConfirmSurplus& request) const {
   const std::string name = "group " + std::to_string(request.group);
   const GroupView* const group = cluster().group(request.group);
-  if (group == nullptr) return Error{Code::not_found, "there is no " + name, {}, 0};
+  if (group == nullptr) return Error{Code::not_found, "there is no " + name};
   if (group->holds(request.node)) {
-    return Error{Code::invalid,
-                 "storage/" + std::to_string(request.node) + " is needed in " + name +
-                     "; it must keep what it holds",
-                 {},
-                 0};
+    return Error{Code::invalid, "storage/" + std::to_string(request.node) + " is needed in " +
+                                    name + "; it must keep what it holds"};
   }
   const PoolView& pool = cluster().pool_of(*group);
   if (cluster().rebuilding()) {

@@ -40,8 +40,7 @@ Error not_yours(ObjectId object, const std::string& why) {
   return Error{
       Code::denied,
       "nothing shows that the upload of object " + std::to_string(object) + " is yours: " + why,
-      {{"reason", "grant"}, {"object", std::to_string(object)}},
-      0};
+      {{"reason", "grant"}, {"object", std::to_string(object)}}};
 }
 
 }  // namespace
@@ -66,10 +65,8 @@ Result<void> Monitor::State::judge_asker(const Envelope& envelope) {
   if (rule->access == Access::everybody) return {};
   if (envelope.header.ticket.empty() && is_entitled(rule->access, envelope)) return {};
   if (rule->access == Access::cluster || rule->access == Access::nodes) {
-    return Error{Code::denied,
-                 "only storage nodes and heads ask this of each other",
-                 {{"reason", "role"}},
-                 0};
+    return Error{
+        Code::denied, "only storage nodes and heads ask this of each other", {{"reason", "role"}}};
   }
   auto who = gate.judge(envelope);
   if (!who) return who.error();

@@ -21,9 +21,7 @@ Result<Beginning> load_beginning(Disk& disk, const std::string& directory) {
   if (!beginning) {
     return Error{Code::corrupt,
                  beginning_path(directory) +
-                     " cannot be read; this head never began, so its directory may be emptied",
-                 {},
-                 0};
+                     " cannot be read; this head never began, so its directory may be emptied"};
   }
   return std::move(*beginning);
 }
@@ -40,8 +38,7 @@ Error founds_again(const std::string& directory, const Identity& identity) {
                directory + " is that of head " + std::to_string(identity.member) + " of cluster " +
                    identity.cluster +
                    "; start it without --bootstrap, or found the new cluster in an empty directory",
-               {{"cluster", identity.cluster}, {"head", std::to_string(identity.member)}},
-               0};
+               {{"cluster", identity.cluster}, {"head", std::to_string(identity.member)}}};
 }
 
 constexpr Duration kNeighbourDeadline = std::chrono::milliseconds(500);
@@ -78,8 +75,7 @@ Error is_not_gone(const Link& broker, const std::string& cluster) {
                "the broker " + broker + " answers for cluster " + cluster +
                    ", so some of its heads live: a cluster is rebuilt only when all of them are "
                    "lost. A new head becomes part of it with --join",
-               {{"cluster", cluster}, {"broker", broker}},
-               0};
+               {{"cluster", cluster}, {"broker", broker}}};
 }
 
 Error is_foreign(const std::string& directory, const Identity& identity, const Link& broker,
@@ -90,8 +86,7 @@ Error is_foreign(const std::string& directory, const Identity& identity, const L
                    cluster +
                    "; start it with brokers of its own cluster, or give it an empty directory to "
                    "join the other",
-               {{"cluster", identity.cluster}, {"foreign", cluster}},
-               0};
+               {{"cluster", identity.cluster}, {"foreign", cluster}}};
 }
 
 Error wants_to_know(const std::string& directory) {
@@ -99,9 +94,7 @@ Error wants_to_know(const std::string& directory) {
                directory +
                    " is empty: start its head with --bootstrap to found a new cluster, with --join "
                    "and the address of a broker to become part of one, or with --rebuild and the "
-                   "id of a cluster that has lost all its heads",
-               {},
-               0};
+                   "id of a cluster that has lost all its heads"};
 }
 
 }  // namespace
@@ -186,7 +179,7 @@ Task<Result<bool>> Monitor::State::join(Beginning unfinished) {
   const Beginning begun = again ? unfinished : Beginning{false, {}, random_uuid(bus), false};
   const AddHead request{begun.uuid, bus.endpoint(), settings.broker, settings.replica.level};
   if (const char* why = request.invalid()) {
-    co_return Error{Code::invalid, std::string("this head cannot join: its ") + why, {}, 0};
+    co_return Error{Code::invalid, std::string("this head cannot join: its ") + why};
   }
   // The others will know this uuid before this head knows its number.
   DFS_AWAIT_OK(settle(begun, std::nullopt));

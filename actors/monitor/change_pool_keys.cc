@@ -16,10 +16,10 @@ Result<RotatePoolKeyReply> rotate_pool_key(VersionedRows& rows, const RotatePool
   auto pool = rows.get<PoolRow>(keys::pool(request.pool));
   if (!pool) return pool.error();
   const std::string name = "pool " + shown(request.pool);
-  if (!*pool) return Error{Code::not_found, name + " does not exist", {}, 0};
+  if (!*pool) return Error{Code::not_found, name + " does not exist"};
   if ((*pool)->key == 0) {
-    return Error{
-        Code::invalid, name + " is not encrypted; dfsctl pool set --encrypted makes it so", {}, 0};
+    return Error{Code::invalid,
+                 name + " is not encrypted; dfsctl pool set --encrypted makes it so"};
   }
   add_pool_key(rows, request.kept, (*pool)->id);
   (*pool)->key = request.kept.id;

@@ -14,8 +14,7 @@ namespace {
 Error invalid_layout(const CommitFile& request, const std::string& why) {
   return Error{Code::invalid,
                "the layout of " + shown(request.path) + " makes no sense: " + why,
-               {{"path", request.path}},
-               0};
+               {{"path", request.path}}};
 }
 
 uint64_t stored_bytes(const CommitFile& request) {
@@ -51,8 +50,7 @@ Error stale(const CommitFile& request, GroupId id, const GroupRow& group, const 
                    " was written: " + why + "; its blocks must be written again",
                {{"path", request.path},
                 {"groups", std::to_string(id)},
-                {"epoch", std::to_string(group.epoch)}},
-               0};
+                {"epoch", std::to_string(group.epoch)}}};
 }
 
 // One answer names all groups whose blocks must be written again: after an outage they are many.
@@ -73,8 +71,7 @@ Error must_be_sealed(const CommitFile& request) {
                shown(request.path) +
                    " is not encrypted, and goes where files are: its pool was changed meanwhile; "
                    "put it again",
-               {{"path", request.path}},
-               0};
+               {{"path", request.path}}};
 }
 
 // Content that comes bare stays out of encrypted pools: that of the path, and those of its blocks
@@ -188,8 +185,7 @@ Result<void> check_object(VersionedRows& rows, const CommitFile& request) {
     return Error{Code::expired,
                  "the upload of " + shown(request.path) +
                      " took too long and its blocks were given up; upload it again",
-                 {{"path", request.path}, {"object", std::to_string(id)}},
-                 0};
+                 {{"path", request.path}, {"object", std::to_string(id)}}};
   }
   return invalid_layout(request,
                         "object " + std::to_string(id) + " is the content of a file already");

@@ -84,8 +84,7 @@ Result<void> check_pool(TargetPools& pools, const CopyFile& request, const Inode
                shown(request.from) + " is not encrypted, and " + shown(request.to) +
                    " goes to an encrypted pool: read it and put it there (dfsctl cat FROM | dfsctl "
                    "put - TO)",
-               {{"path", request.to}},
-               0};
+               {{"path", request.to}}};
 }
 
 bool names(const std::optional<InodeRow>& inode, ObjectId object) {

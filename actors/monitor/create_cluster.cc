@@ -5,7 +5,7 @@ namespace dfs {
 Result<Done> create_cluster(VersionedRows& rows, const CreateCluster& request) {
   auto there = rows.get<ClusterRow>(keys::cluster());
   if (!there) return there.error();
-  if (*there) return Error{Code::exists, "the cluster exists already", {}, 0};
+  if (*there) return Error{Code::exists, "the cluster exists already"};
 
   ClusterRow cluster;
   cluster.cluster = request.cluster;

@@ -10,9 +10,7 @@ Result<RebuildRow> active_rebuild(Rows& rows) {
   if (*row && (*row)->active) return **row;
   return Error{Code::invalid,
                "this cluster is not being rebuilt; only a head that was founded with --rebuild "
-               "begins so",
-               {},
-               0};
+               "begins so"};
 }
 
 // A node that nobody remembered may still come with objects of the old cluster. Their numbers are
@@ -25,9 +23,7 @@ Result<EndRebuildReply> end_rebuild(VersionedRows& rows, const EndRebuild& reque
   if (!active) return active.error();
   if (request.highest >> kShardShift != kShard) {
     return Error{Code::invalid,
-                 "object " + std::to_string(request.highest) + " is none of this namespace",
-                 {},
-                 0};
+                 "object " + std::to_string(request.highest) + " is none of this namespace"};
   }
   active->active = false;
   rows.put(keys::rebuild(), *active);

@@ -28,7 +28,7 @@ Result<NodeId> node_of(const std::string& address) {
   const size_t slash = address.find('/') + 1;
   const auto [last, wrong] = std::from_chars(address.data() + slash, end, node);
   if (wrong == std::errc() && last == end && node != 0) return node;
-  return Error{Code::denied, "only storage nodes ask this", {{"reason", "role"}}, 0};
+  return Error{Code::denied, "only storage nodes ask this", {{"reason", "role"}}};
 }
 
 }  // namespace
@@ -85,14 +85,11 @@ Result<RotateGrantKeyReply> add_grant_key(VersionedRows& rows, const AddGrantKey
   auto cluster = rows.require<ClusterRow>(keys::cluster());
   if (!cluster) return cluster.error();
   if (cluster->grant_key.bytes.empty()) {
-    return Error{
-        Code::invalid, "this cluster demands no authentication, and makes no grants", {}, 0};
+    return Error{Code::invalid, "this cluster demands no authentication, and makes no grants"};
   }
   if (cluster->grant_key.bytes.size() != kGrantKeyBytes) {
     return Error{Code::exists,
-                 "the key of grants is being changed already; ask again when that is done",
-                 {},
-                 0};
+                 "the key of grants is being changed already; ask again when that is done"};
   }
   cluster->grant_key.bytes += request.key.bytes;
   cluster->grant_turn_ms = request.from_ms;

@@ -50,8 +50,7 @@ size_t complete_ones(const GroupRow& group, const std::vector<NodeId>& among) {
 Error refused(GroupId id, const std::string& why) {
   return Error{Code::conflict,
                "group " + std::to_string(id) + " cannot spare a node: " + why,
-               {{"groups", std::to_string(id)}},
-               0};
+               {{"groups", std::to_string(id)}}};
 }
 
 }  // namespace

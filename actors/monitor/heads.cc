@@ -22,9 +22,7 @@ void Monitor::State::on(const Envelope& envelope, const AddHead& request) {
   if (!request.uuid.empty() && request.level < replica.level()) {
     return refuse(envelope, Error{Code::unsupported,
                                   "the cluster runs a newer version than this head; install the "
-                                  "newer version there",
-                                  {},
-                                  0});
+                                  "newer version there"});
   }
   Member wanted;
   wanted.endpoint = request.endpoint;

@@ -87,11 +87,8 @@ Result<void> check_groups(VersionedRows& rows, const Layout& layout) {
     auto row = rows.get<GroupRow>(keys::group(group));
     if (!row) return row.error();
     if (*row) continue;
-    return Error{Code::invalid,
-                 "object " + std::to_string(layout.object) + " names group " +
-                     std::to_string(group) + ", which was not imported",
-                 {},
-                 0};
+    return Error{Code::invalid, "object " + std::to_string(layout.object) + " names group " +
+                                    std::to_string(group) + ", which was not imported"};
   }
   return {};
 }

@@ -8,7 +8,7 @@ namespace dfs {
 namespace {
 
 Error refused(const std::string& why) {
-  return Error{Code::invalid, "groups cannot be imported: " + why, {}, 0};
+  return Error{Code::invalid, "groups cannot be imported: " + why};
 }
 
 // Blocks name their groups, and a group's number says how many there must have been. Which of them

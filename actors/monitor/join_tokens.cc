@@ -42,8 +42,7 @@ Error not_let_in(const char* reason, const std::string& what) {
                "this cluster takes new storage nodes only with a token, and " + what +
                    "; have an administrator make one with: dfsctl node token, and start the node "
                    "with --join-token",
-               {{"reason", reason}},
-               0};
+               {{"reason", reason}}};
 }
 
 }  // namespace
@@ -52,7 +51,7 @@ Result<AddJoinTokenReply> add_join_token(VersionedRows& rows, const AddJoinToken
   const std::string key = keys::join_token(request.hash);
   auto there = rows.get<JoinTokenRow>(key);
   if (!there) return there.error();
-  if (*there) return Error{Code::exists, "this token was made before; make another", {}, 0};
+  if (*there) return Error{Code::exists, "this token was made before; make another"};
   auto tokens = all_tokens(rows);
   if (!tokens) return tokens.error();
   // When there are many, those that are of no use any more are forgotten sooner.
@@ -67,11 +66,8 @@ Result<AddJoinTokenReply> add_join_token(VersionedRows& rows, const AddJoinToken
     }
   }
   if (kept >= kJoinTokensMax) {
-    return Error{Code::busy,
-                 "there are " + std::to_string(kept) +
-                     " tokens already that nobody has used; wait until some expire",
-                 {},
-                 0};
+    return Error{Code::busy, "there are " + std::to_string(kept) +
+                                 " tokens already that nobody has used; wait until some expire"};
   }
   auto cluster = rows.require<ClusterRow>(keys::cluster());
   if (!cluster) return cluster.error();

@@ -20,8 +20,7 @@ Error foreign_cluster(const Join& request, const std::string& cluster) {
                    cluster +
                    "; start the node with the brokers of its own cluster, or with an empty data "
                    "directory to join this one",
-               {{"cluster", cluster}},
-               0};
+               {{"cluster", cluster}}};
 }
 
 }  // namespace

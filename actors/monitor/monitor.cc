@@ -230,7 +230,7 @@ void Monitor::State::stop(std::function<void()> stopped) {
   reign.freeing.reset();
   cancel_timers();
   scope.clear();
-  const Error error{Code::stopping, "the monitor is shutting down", {}, 0};
+  const Error error{Code::stopping, "the monitor is shutting down"};
   refuse_waiting_plans(error);
   refuse_waiting_for_space(error);
   report_ready(error);

@@ -38,8 +38,7 @@ Error no_longer_kept(const KeptRow& kept) {
                "what was then is no longer all kept; all is since log entry " +
                    std::to_string(kept.history_index),
                {{"kept_since", std::to_string(kept.history_index)},
-                {"kept_since_ms", std::to_string(kept.history_ms)}},
-               0};
+                {"kept_since_ms", std::to_string(kept.history_ms)}}};
 }
 
 Result<void> PastRows::check_known(const std::string& path) {
@@ -48,8 +47,7 @@ Result<void> PastRows::check_known(const std::string& path) {
     return Error{Code::invalid,
                  "log entry " + std::to_string(at_.index) + " is still to come; the last one is " +
                      std::to_string(last_),
-                 {{"last", std::to_string(last_)}},
-                 0};
+                 {{"last", std::to_string(last_)}}};
   }
   auto kept = get<KeptRow>(keys::kept());
   if (!kept) return kept.error();
@@ -63,7 +61,7 @@ Result<void> PastRows::check_known(const std::string& path) {
   }
   auto root = get<InodeRow>(keys::inode(kRootIno));
   if (!root) return root.error();
-  if (!*root) return Error{Code::expired, "that was before the cluster was founded", {}, 0};
+  if (!*root) return Error{Code::expired, "that was before the cluster was founded"};
   all_known_ = known;
   return {};
 }

@@ -17,7 +17,7 @@ std::string hex(KeyId id) {
 }
 
 Error only_heads(const char* what) {
-  return Error{Code::invalid, std::string(what) + " is filled in by the head", {}, 0};
+  return Error{Code::invalid, std::string(what) + " is filled in by the head"};
 }
 
 }  // namespace
@@ -43,21 +43,18 @@ Result<WrappingKey> Monitor::State::pool_key(Rows& rows, KeyId id) const {
                  name +
                      " is not known to this cluster; if it was exported, dfsctl pool "
                      "import-key makes it known again",
-                 {{"key", hex(id)}},
-                 0};
+                 {{"key", hex(id)}}};
   }
   if (!(*row)->wrapped) return WrappingKey{id, std::move((*row)->key.bytes)};
   const std::string how = "give every head the same sealing.key in its --keys directory";
   if (settings.key_of_keys.empty()) {
     return Error{Code::io_error,
                  name + " is wrapped, and this head has no key for it; " + how,
-                 {{"key", hex(id)}},
-                 0};
+                 {{"key", hex(id)}}};
   }
   auto bare = unwrap(key_of_keys(settings.key_of_keys), pool_key_purpose(id), (*row)->key.bytes);
   if (bare) return WrappingKey{id, std::move(*bare)};
-  return Error{
-      Code::io_error, name + " cannot be opened by this head; " + how, {{"key", hex(id)}}, 0};
+  return Error{Code::io_error, name + " cannot be opened by this head; " + how, {{"key", hex(id)}}};
 }
 
 Result<WrappingKey> Monitor::State::key_of(Rows& rows, const PoolView& pool) const {
@@ -73,8 +70,7 @@ Result<Blob> Monitor::State::wrap_key(const PlanFile& request, const PoolView& p
     return Error{Code::unsupported,
                  "pool " + shown(pool.name) +
                      " is encrypted, which this client knows nothing of; use a newer one",
-                 {{"pool", pool.name}},
-                 0};
+                 {{"pool", pool.name}}};
   }
   Rows rows(table);
   const auto key = key_of(rows, pool);
@@ -122,8 +118,7 @@ Result<void> Monitor::State::check_seal(const CommitFile& request) const {
   if (bare) return {};
   return Error{Code::invalid,
                "the key of " + shown(request.path) + " is not the one that was planned for it",
-               {{"path", request.path}},
-               0};
+               {{"path", request.path}}};
 }
 
 Result<void> Monitor::State::unwrap_content(Rows& rows, const std::string& path,
@@ -139,8 +134,7 @@ Result<void> Monitor::State::unwrap_content(Rows& rows, const std::string& path,
   if (!bare) {
     return Error{Code::corrupt,
                  "what the heads keep of " + shown(path) + " does not open: " + bare.error().text,
-                 {{"path", path}},
-                 0};
+                 {{"path", path}}};
   }
   wrapped = std::move(*bare);
   return {};
@@ -152,7 +146,7 @@ Result<PoolKeyList> Monitor::State::export_pool_keys(Rows& rows,
   list.cluster = identity.cluster;
   const PoolView* const wanted = cluster().pool_named(request.pool);
   if (!request.pool.empty() && wanted == nullptr) {
-    return Error{Code::not_found, "pool " + shown(request.pool) + " does not exist", {}, 0};
+    return Error{Code::not_found, "pool " + shown(request.pool) + " does not exist"};
   }
   std::vector<KeyId> ids;
   const std::string prefix(1, keys::kPoolKey);
@@ -172,7 +166,7 @@ Result<PoolKeyList> Monitor::State::export_pool_keys(Rows& rows,
     list.keys.push_back({id, pool.name, Blob{key->bytes}, its->key == id, row->created_ms});
   }
   if (wanted != nullptr && list.keys.empty()) {
-    return Error{Code::invalid, "pool " + shown(request.pool) + " is not encrypted", {}, 0};
+    return Error{Code::invalid, "pool " + shown(request.pool) + " is not encrypted"};
   }
   return list;
 }
@@ -217,8 +211,7 @@ void Monitor::State::on(const Envelope& envelope, const ImportPoolKeys& request)
       return refuse(envelope, Error{Code::conflict,
                                     "the pool key " + hex(key.id) +
                                         " is another one here; nothing was imported",
-                                    {{"key", hex(key.id)}},
-                                    0});
+                                    {{"key", hex(key.id)}}});
     }
     kept.kept.push_back(keep({key.id, key.key.bytes}));
   }

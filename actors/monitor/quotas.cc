@@ -26,8 +26,7 @@ Error over_quota(const std::string& key, const QuotaRow& row, bool of_bytes) {
                {{"quota", what},
                 {"limit", std::to_string(limit)},
                 {"used", std::to_string(used)},
-                {"at", at}},
-               0};
+                {"at", at}}};
 }
 
 Result<void> check_limits(const std::string& key, const QuotaRow& row, Usage more) {
@@ -119,8 +118,7 @@ class Bill {
     return Error{Code::invalid,
                  "a directory that is not empty does not move into or out of a directory with a "
                  "quota; copy it (dfsctl cp -r moves no bytes) and remove the old one",
-                 {{"reason", "quota"}},
-                 0};
+                 {{"reason", "quota"}}};
   }
 
   Result<void> drop_quota(Ino directory) {

@@ -9,9 +9,7 @@ bool Monitor::State::is_refused_for_rebuild(const Envelope& envelope) {
   if (!cluster().rebuilding() || rule == nullptr || rule->while_rebuilding) return false;
   refuse(envelope, {Code::denied,
                     "the cluster is being rebuilt from its storage nodes and cannot be changed "
-                    "yet; run dfsctl rebuild",
-                    {},
-                    0});
+                    "yet; run dfsctl rebuild"});
   return true;
 }
 

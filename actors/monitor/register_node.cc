@@ -12,8 +12,7 @@ Error removed_for_good(NodeId node) {
                "this was storage/" + std::to_string(node) +
                    ", which was removed from the cluster for good; to use the machine again, start "
                    "it with an empty data directory",
-               {{"node", std::to_string(node)}, {"reason", kNodeRemoved}},
-               0};
+               {{"node", std::to_string(node)}, {"reason", kNodeRemoved}}};
 }
 
 // Whoever knows a node's uuid, which everybody does, must not become that node: another key than it
@@ -33,8 +32,7 @@ Result<void> check_key(VersionedRows& rows, const RegisterNode& request, const N
                "storage/" + std::to_string(node) + " had another key, and only a token lets it " +
                    "have a new one; if it lost its file node.key, make a token with: dfsctl node "
                    "token, and start it with --join-token",
-               {{"reason", kOtherKey}},
-               0};
+               {{"reason", kOtherKey}}};
 }
 
 // Keys tell nodes apart, so no two have the same.
@@ -49,9 +47,7 @@ Result<void> check_unique(VersionedRows& rows, const std::string& key, const std
     } else if (row->key == key && row->uuid != uuid) {
       failed = Error{Code::denied,
                      "its key is that of another node; remove the file node.key that was copied "
-                     "from there, and start it again",
-                     {},
-                     0};
+                     "from there, and start it again"};
     }
     return !failed;
   }));

@@ -74,8 +74,7 @@ Error still_needed(NodeId node, const Removal& removal, const std::string& block
               "storage/" + name + " cannot be removed: " + std::to_string(groups.size()) +
                   (groups.size() == 1 ? " group counts" : " groups count") +
                   " on its copies (group " + enumerated(groups) + ")",
-              {{"node", name}, {"groups", enumerated(groups)}},
-              0};
+              {{"node", name}, {"groups", enumerated(groups)}}};
   if (!blocks.empty()) {
     error.cause["blocks"] = blocks;
     error.text += ", among them the blocks (object:index) " + blocks;
@@ -93,7 +92,7 @@ Result<NodeRow> row_of(Rows& rows, NodeId node) {
   auto row = rows.get<NodeRow>(keys::node(node));
   if (!row) return row.error();
   if (*row) return std::move(**row);
-  return Error{Code::not_found, "there is no node " + std::to_string(node), {}, 0};
+  return Error{Code::not_found, "there is no node " + std::to_string(node)};
 }
 
 Error is_up(NodeId node) {
@@ -101,8 +100,7 @@ Error is_up(NodeId node) {
   return Error{Code::conflict,
                "storage/" + name + " is up, so what it has need not be lost; drain it with: " +
                    "dfsctl node drain " + name + ", or stop it for ever first",
-               {{"node", name}},
-               0};
+               {{"node", name}}};
 }
 
 }  // namespace

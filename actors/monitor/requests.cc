@@ -36,8 +36,7 @@ void Monitor::State::receive(Envelope& envelope) {
   }
   if (lock && Lock::is_addressed(envelope)) return lock->receive(std::move(envelope));
   if (stopping) {
-    return refuse(envelope,
-                  Error{Code::stopping, "the monitor is shutting down; ask again", {}, 0});
+    return refuse(envelope, Error{Code::stopping, "the monitor is shutting down; ask again"});
   }
   if (!serving() && !is_for_any_head(type)) return refuse(envelope, not_serving());
   if (!is_let_in(envelope)) return;

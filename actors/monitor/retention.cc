@@ -52,8 +52,7 @@ Result<void> note_retention(VersionedRows& rows, Ino directory, uint64_t retenti
     return Error{Code::too_large,
                  "there are " + std::to_string(kRetentionsMax) +
                      " directories with a retention, which is the most that there may be",
-                 {{"limit", std::to_string(kRetentionsMax)}},
-                 0};
+                 {{"limit", std::to_string(kRetentionsMax)}}};
   }
   rows.put(key, RetentionTimeRow{static_cast<int64_t>(retention_ms)});
   return {};

@@ -24,8 +24,7 @@ Result<void> set_pool_of(VersionedRows& rows, const SetAttributes& request, Inod
       return Error{
           Code::not_found,
           "there is no pool " + shown(request.pool) + "; dfsctl pool list tells which there are",
-          {{"pool", request.pool}},
-          0};
+          {{"pool", request.pool}}};
     }
   }
   inode.pool = request.pool;

@@ -7,7 +7,7 @@ Result<Done> set_node_state(VersionedRows& rows, const SetNodeState& request) {
   auto row = rows.get<NodeRow>(key);
   if (!row) return row.error();
   if (!*row) {
-    return Error{Code::not_found, "there is no node " + std::to_string(request.node), {}, 0};
+    return Error{Code::not_found, "there is no node " + std::to_string(request.node)};
   }
   if ((*row)->state == request.state) return Done{};
   (*row)->state = request.state;

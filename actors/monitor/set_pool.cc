@@ -10,7 +10,7 @@ constexpr uint32_t kReplicasDefault = 2;
 constexpr uint32_t kGroupsDefault = 64;
 
 Error refused(const SetPool& request, Code code, const std::string& why) {
-  return Error{code, "pool " + shown(request.name) + " " + why, {{"pool", request.name}}, 0};
+  return Error{code, "pool " + shown(request.name) + " " + why, {{"pool", request.name}}};
 }
 
 Result<uint32_t> count_rows(VersionedRows& rows, char kind) {

@@ -38,8 +38,7 @@ Result<void> change_number(VersionedRows& rows, int64_t by) {
     return Error{Code::too_large,
                  "there are " + std::to_string(kQuotasMax) +
                      " quotas, which is the most that there may be; remove one that is not needed",
-                 {{"limit", std::to_string(kQuotasMax)}},
-                 0};
+                 {{"limit", std::to_string(kQuotasMax)}}};
   }
   tree->quotas += static_cast<uint64_t>(by);
   rows.put(keys::tree(), *tree);
@@ -51,8 +50,7 @@ Result<SetQuotaReply> remove_quota(VersionedRows& rows, const Subject& subject, 
     return Error{
         Code::not_found,
         "there is no quota of " + shown(subject.name) + "; dfsctl quota show tells which there are",
-        {{"at", subject.name}},
-        0};
+        {{"at", subject.name}}};
   }
   DFS_CHECK(change_number(rows, -1));
   rows.erase<QuotaRow>(subject.key);

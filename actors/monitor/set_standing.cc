@@ -64,7 +64,7 @@ Result<ChangeNodeReply> set_standing(VersionedRows& rows, const SetStanding& req
   auto row = rows.get<NodeRow>(key);
   if (!row) return row.error();
   if (!*row) {
-    return Error{Code::not_found, "there is no node " + std::to_string(request.node), {}, 0};
+    return Error{Code::not_found, "there is no node " + std::to_string(request.node)};
   }
   if (request.remove) return remove_node(rows, request);
   uint64_t groups = 0;

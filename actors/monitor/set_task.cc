@@ -38,15 +38,13 @@ Result<bool> holds_any(VersionedRows& rows, NodeId node) {
 Error no_such_task(const std::string& id) {
   return Error{Code::not_found,
                "there is no task " + id + " at the moment; dfsctl tasks lists those that are",
-               {{"task", id}},
-               0};
+               {{"task", id}}};
 }
 
 Error no_such_action(const std::string& id, const std::string& can) {
   return Error{Code::invalid,
                "that cannot be done to the task " + id + "; what can be: " + can,
-               {{"task", id}},
-               0};
+               {{"task", id}}};
 }
 
 // It did not in releases before, whose entries are judged as they were then.
@@ -106,8 +104,7 @@ Result<void> check(VersionedRows& rows, const ControlTask& request, bool active)
                  "no task " + request.id +
                      " is controlled here; those that are: repair, "
                      "rebalance, drain/N",
-                 {{"task", request.id}},
-                 0};
+                 {{"task", request.id}}};
   }
   auto row = rows.get<NodeRow>(keys::node(node));
   if (!row) return row.error();

@@ -13,8 +13,7 @@ Error no_such_snapshot(const std::string& name) {
   return Error{
       Code::not_found,
       "there is no snapshot " + shown(name) + "; dfsctl snapshot list tells which there are",
-      {{"snapshot", name}},
-      0};
+      {{"snapshot", name}}};
 }
 
 Result<Snapshot> find_snapshot(Rows& rows, const std::string& name) {
@@ -42,8 +41,7 @@ Result<void> check_name(Rows& rows, const std::string& name) {
   if (*named) {
     return Error{Code::exists,
                  "there is a snapshot " + shown(name) + " already; take another name, or delete it",
-                 {{"snapshot", name}},
-                 0};
+                 {{"snapshot", name}}};
   }
   const auto count = count_snapshots(rows);
   if (!count) return count.error();
@@ -51,8 +49,7 @@ Result<void> check_name(Rows& rows, const std::string& name) {
   return Error{Code::too_large,
                "there are " + std::to_string(kSnapshotsMax) +
                    " snapshots, which is the most that there may be; delete one that is not needed",
-               {{"limit", std::to_string(kSnapshotsMax)}},
-               0};
+               {{"limit", std::to_string(kSnapshotsMax)}}};
 }
 
 }  // namespace
@@ -98,8 +95,7 @@ Result<DeleteSnapshotReply> delete_snapshot(VersionedRows& rows, const DeleteSna
     return Error{Code::denied,
                  "the snapshot " + shown(row.name) + " is of uid " + std::to_string(row.uid) +
                      "; ask them or an administrator to delete it",
-                 {{"reason", "rights"}, {"right", "owner"}, {"owner", std::to_string(row.uid)}},
-                 0};
+                 {{"reason", "rights"}, {"right", "owner"}, {"owner", std::to_string(row.uid)}}};
   }
   row.deleted = true;
   rows.note("snapshot-deleted", {{"snapshot", row.name}, {"path", row.path}});
@@ -151,8 +147,7 @@ Result<Moment> moment_in_log(Rows& rows, const Moment& at, const std::string& pa
   return Error{Code::invalid,
                "the snapshot " + shown(at.snapshot) + " is of " + shown(top) + ", and " +
                    shown(path) + " is not in it",
-               {{"snapshot", at.snapshot}, {"path", path}, {"at", top}},
-               0};
+               {{"snapshot", at.snapshot}, {"path", path}, {"at", top}}};
 }
 
 Result<bool> is_in_snapshot(Rows& rows, LogIndex index, const std::string& path) {

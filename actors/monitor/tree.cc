@@ -14,7 +14,7 @@ std::string shown(const std::string& path) {
 }
 
 Error error_at(Code code, const std::string& what, const std::string& path) {
-  return Error{code, what + ": " + shown(path), {{"path", path}}, 0};
+  return Error{code, what + ": " + shown(path), {{"path", path}}};
 }
 
 Error no_such_path(const std::string& path) {
@@ -25,7 +25,7 @@ namespace {
 
 Error blocked(Code code, const std::string& what, const std::string& path, size_t end) {
   const std::string at = path.substr(0, end);
-  Error error{code, what + ": " + shown(at), {{"path", path}, {"at", at}}, 0};
+  Error error{code, what + ": " + shown(at), {{"path", path}, {"at", at}}};
   error.text += ", on the way to " + shown(path);
   return error;
 }
@@ -57,8 +57,7 @@ std::string owner_of(const InodeRow& inode) {
 Error outside_ticket(const Requester& who, const std::string& why, const std::string& path) {
   return Error{Code::denied,
                "the ticket of " + name_of(who) + " " + why + ": " + shown(path),
-               {{"reason", "ticket"}, {"path", path}},
-               0};
+               {{"reason", "ticket"}, {"path", path}}};
 }
 
 // Of a directory on the way to `path`, which is its first `end` bytes.
@@ -100,8 +99,7 @@ Error not_their_home(const Requester& who, const std::string& user, const std::s
   return Error{Code::denied,
                name_of(who) + " may not make " + path + ": only " + user +
                    " and administrators make the home of " + user,
-               {{"reason", "rights"}, {"path", path}, {"at", path}, {"right", "owner"}},
-               0};
+               {{"reason", "rights"}, {"path", path}, {"at", path}, {"right", "owner"}}};
 }
 
 }  // namespace
@@ -115,8 +113,7 @@ Error not_allowed(const Requester& who, const InodeRow& inode, const std::string
                 {"path", path},
                 {"at", path},
                 {"right", right},
-                {"owner", std::to_string(inode.uid)}},
-               0};
+                {"owner", std::to_string(inode.uid)}}};
 }
 
 Result<void> check_rights(const Requester& who, const InodeRow& inode, uint32_t rights,

@@ -21,8 +21,7 @@ Result<void> check_free(const lock::LockTable& locks, const UnderLocks& under,
   if (owner != nullptr && *owner != user) {
     return Error{Code::denied,
                  "the owner " + under.owner + " is another user's",
-                 {{"reason", "lock"}, {"owner", under.owner}},
-                 0};
+                 {{"reason", "lock"}, {"owner", under.owner}}};
   }
   if (!under.heeded) return {};
   for (const LockTarget& target : targets) {

@@ -119,8 +119,7 @@ Result<void> Monitor::State::check_retention(const SetAttributes& request) const
                "the heads keep what was for " + seconds +
                    " s, and a directory cannot have it kept for longer; raise their setting "
                    "history-retention first",
-               {{"path", request.path}, {"limit_ms", std::to_string(most)}},
-               0};
+               {{"path", request.path}, {"limit_ms", std::to_string(most)}}};
 }
 
 // One batch after the other until all quotas are counted.

@@ -195,7 +195,7 @@ GroupRoute Monitor::State::route_for(GroupId group, const PlanFile& request,
 Error Monitor::State::nowhere_to_write(const PoolView& pool, uint32_t copies) const {
   const ClusterMap& map = cluster().map();
   const std::string needed = std::to_string(copies);
-  Error error{Code::too_few_nodes, "", {{"min_copies", needed}}, 0};
+  Error error{Code::too_few_nodes, "", {{"min_copies", needed}}};
   if (map.nodes.empty()) {
     error.text = "no storage node has joined this cluster yet; start one with: dfsd storage";
     return error;

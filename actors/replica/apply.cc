@@ -137,9 +137,7 @@ Result<Outcome> Replica::State::change_table(const LogEntry& entry, bool& repeat
     return Error{Code::unsupported,
                  "a newer version of dfsd wrote log entry " + std::to_string(entry.index) +
                      " (type " + std::to_string(static_cast<int>(entry.type)) +
-                     "), and this version cannot apply it; install the newer version here, too",
-                 {},
-                 0};
+                     "), and this version cannot apply it; install the newer version here, too"};
   }
   // A request can be in the log twice: proposed again before its first entry was applied.
   auto remembered = replies.find(table, entry);

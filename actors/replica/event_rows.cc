@@ -61,8 +61,7 @@ Error forgotten(LogIndex first_kept, const std::string& since) {
   return Error{Code::expired,
                "events are kept from log entry " + std::to_string(first_kept) + " on; some after " +
                    since + " are forgotten: look at the present state, then go on from 0",
-               {{"first_kept", std::to_string(first_kept)}},
-               0};
+               {{"first_kept", std::to_string(first_kept)}}};
 }
 
 // The first event of the entries in [from, until).

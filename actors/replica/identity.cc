@@ -34,9 +34,7 @@ Result<std::optional<Identity>> load_identity(Disk& disk, const std::string& dir
     return Error{Code::corrupt,
                  path + " does not say which head this is (" + why +
                      "); restore it, or remove this head from its cluster and let an empty "
-                     "directory join as a new one",
-                 {},
-                 0};
+                     "directory join as a new one"};
   };
   const auto bytes = read_file(disk, path);
   if (bytes.code() == Code::not_found) return std::optional<Identity>();

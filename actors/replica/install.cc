@@ -67,7 +67,7 @@ void Replica::State::install() {
   if (!fetch_ended || installing || !running()) return;
   const InstallSnapshot& snapshot = fetch->offer();
   if (core->commit() >= snapshot.index) {
-    return give_up_install({Code::conflict, "the log brought what the snapshot has", {}, 0});
+    return give_up_install({Code::conflict, "the log brought what the snapshot has"});
   }
   if (saving || flushing || reading_log || source.making() || !log.idle()) return;
   installing = true;
@@ -119,7 +119,7 @@ void Replica::State::installed(Result<void> outcome) {
   fetch_ended = false;
   if (auto loaded = load_rows(); !loaded) return fail(loaded.error());
   if (applied.index != snapshot.index || applied.term != snapshot.index_term) {
-    return fail({Code::corrupt, "the snapshot is not of the entry that was said", {}, 0});
+    return fail({Code::corrupt, "the snapshot is not of the entry that was said"});
   }
   if (auto loaded = machine.loaded(table); !loaded) return fail(loaded.error());
   installing = false;

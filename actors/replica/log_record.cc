@@ -169,9 +169,7 @@ std::string encode_entries(const LogEntries& entries) {
 Result<LogEntries> decode_entries(std::string_view payload) {
   const auto malformed = [](size_t at, const char* why) {
     return Error{Code::malformed,
-                 "the entries of a log are damaged at byte " + std::to_string(at) + ": " + why,
-                 {},
-                 0};
+                 "the entries of a log are damaged at byte " + std::to_string(at) + ": " + why};
   };
   LogEntries entries;
   for (size_t at = 0; at < payload.size();) {

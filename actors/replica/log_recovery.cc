@@ -37,8 +37,7 @@ Error log_damaged(const std::string& path, uint64_t offset, const std::string& w
           "the log is damaged at byte " + std::to_string(offset) + " of " + path + ": " + why +
               ". Nothing was changed; restore the file from a good copy, or, in a group of "
               "several, remove this member and let it join again with an empty directory",
-          {{"path", path}, {"offset", std::to_string(offset)}},
-          0};
+          {{"path", path}, {"offset", std::to_string(offset)}}};
 }
 
 Result<std::unique_ptr<LogStore>> LogStore::open(Disk& disk, LogStoreSettings settings) {

@@ -25,11 +25,8 @@ std::string hex16(uint64_t value) {
 }
 
 Error not_a_change(const LogEntry& entry, const Error& why) {
-  return {Code::malformed,
-          "entry " + std::to_string(entry.index) +
-              " should change the members of the group and does not: " + why.text,
-          {},
-          0};
+  return {Code::malformed, "entry " + std::to_string(entry.index) +
+                               " should change the members of the group and does not: " + why.text};
 }
 
 }  // namespace

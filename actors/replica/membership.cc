@@ -55,11 +55,9 @@ void Replica::State::add_member(Member wanted, std::function<void(Result<MemberI
   MemberId id = 0;
   if (Member* known = known_as(all, wanted)) {
     if (!known->uuid.empty() && !wanted.uuid.empty() && known->uuid != wanted.uuid) {
-      return done(Error{Code::exists,
-                        "head " + std::to_string(known->id) + " is at " + wanted.endpoint +
-                            " already, with other data; remove it first",
-                        {},
-                        0});
+      return done(Error{Code::exists, "head " + std::to_string(known->id) + " is at " +
+                                          wanted.endpoint +
+                                          " already, with other data; remove it first"});
     }
     id = known->id;
     if (wanted.uuid.empty()) wanted.uuid = known->uuid;
@@ -76,10 +74,10 @@ void Replica::State::add_member(Member wanted, std::function<void(Result<MemberI
     known->uuid = wanted.uuid;
   } else {
     if (all.size() >= kMembersMax) {
-      return done(Error{Code::invalid, "a group has at most 15 members", {}, 0});
+      return done(Error{Code::invalid, "a group has at most 15 members"});
     }
     if (wanted.id != 0 && wanted.id <= core->members().last_id && !settings.numbers_given) {
-      return done(Error{Code::exists, "the number was given to another head before", {}, 0});
+      return done(Error{Code::exists, "the number was given to another head before"});
     }
     id = wanted.id != 0 ? wanted.id : core->members().last_id + 1;
     wanted.id = id;
@@ -102,7 +100,7 @@ void Replica::State::remove_member(MemberId id, Go done) {
   if (const auto refused = leader_refusal(); !refused) return done(refused);
   const ChangeMembers& current = core->members();
   if (id == 0 || id > current.last_id) {
-    return done(Error{Code::not_found, "there is no head " + std::to_string(id), {}, 0});
+    return done(Error{Code::not_found, "there is no head " + std::to_string(id)});
   }
   auto gone = [id](const ChangeMembers& now) { return !joint(now) && find(now, id) == nullptr; };
   if (find(current, id) == nullptr) return await_members(std::move(gone), std::move(done));
@@ -217,7 +215,7 @@ void Replica::State::transfer(const TransferLead& request,
   // It may have worked although its successor is not heard of.
   jobs.after(3 * settings.election_max, guarded([number = ++transfer_number](State& state) {
                if (!state.transfer_done || state.transfer_number != number) return;
-               state.end_transfer(Error{Code::timeout, "no other head took over", {}, 0});
+               state.end_transfer(Error{Code::timeout, "no other head took over"});
              }));
   pump();
 }
@@ -226,7 +224,7 @@ void Replica::State::notice_transfer() {
   if (!transfer_done) return;
   if (core->role() == raft::Role::leader) {
     if (!core->transferring()) {
-      end_transfer(Error{Code::timeout, "no other head took over; this one still leads", {}, 0});
+      end_transfer(Error{Code::timeout, "no other head took over; this one still leads"});
     }
   } else if (core->leader() != 0) {
     end_transfer(core->leader());

@@ -18,11 +18,9 @@ inline Outcome refusal_of(const Error& error) {
 
 // Of an entry that no operation applies.
 inline Outcome not_understood(const Command& command) {
-  return refusal_of({Code::unsupported,
-                     "log entry of type " + std::to_string(static_cast<int>(command.type)) +
-                         " is not understood by this version",
-                     {},
-                     0});
+  return refusal_of({Code::unsupported, "log entry of type " +
+                                            std::to_string(static_cast<int>(command.type)) +
+                                            " is not understood by this version"});
 }
 
 template <Fielded Reply>

@@ -39,8 +39,8 @@ bool Replica::State::receive(const Envelope& envelope) {
       if (running()) {
         source.serve(envelope, *read);
       } else {
-        (void)bus.reply(reply_to(
-            envelope, Error{Code::stopping, "this replica is not open; ask again", {}, 0}));
+        (void)bus.reply(
+            reply_to(envelope, Error{Code::stopping, "this replica is not open; ask again"}));
       }
       return true;
     }

@@ -43,7 +43,7 @@ void Replica::State::fail(const Error& error) {
   answer_all({Code::io_error,
               what + error.text +
                   "); whether this change took effect shows only later: look before repeating it",
-              error.cause, 0});
+              error.cause});
   if (phase != Phase::gone && transfer_done) end_transfer(error);
   if (phase != Phase::gone && led && watcher.following) watcher.following();
   if (phase != Phase::gone) close_when_idle();
@@ -66,9 +66,7 @@ void Replica::State::hand_over_and_close() {
                  state.handing_over = false;
                  state.answer_all({Code::stopping,
                                    "this head is shutting down, and does not know whether this "
-                                   "change took effect; ask another head again",
-                                   {},
-                                   0});
+                                   "change took effect; ask another head again"});
                  if (state.phase != Phase::gone) state.close_when_idle();
                }));
     pump();

@@ -7,7 +7,7 @@
 namespace dfs {
 
 Error Replica::State::not_leader() const {
-  Error error{Code::not_leader, "this head does not lead", {{"group", group}}, 0};
+  Error error{Code::not_leader, "this head does not lead", {{"group", group}}};
   const MemberId leader = core ? core->leader() : 0;
   if (leader != 0 && leader != self.member) {
     error.cause["leader"] = peers.address(leader);
@@ -53,7 +53,7 @@ void Replica::State::propose(Command command, Done done) {
   }
   if (command.client.size() > kAddressBytesMax || command.body.size() > kBodyBytesMax ||
       command.requester.size() > kRequesterBytesMax) {
-    return done(Error{Code::too_large, "a change of over 1 MiB does not fit into the log", {}, 0});
+    return done(Error{Code::too_large, "a change of over 1 MiB does not fit into the log"});
   }
   if (machine.level_of(command.type) > core->level()) {
     return done(Error{Code::unavailable,

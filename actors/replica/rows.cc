@@ -17,11 +17,9 @@ Result<std::optional<std::string>> Rows::read(std::string_view key) {
 }
 
 Error Rows::unreadable(std::string_view key, const Error& why) {
-  broken_ = Error{Code::corrupt,
-                  "row " + json_quote(key) + " of the table cannot be read: " + why.text +
-                      "; restore this head's data directory from another head or a copy",
-                  {},
-                  0};
+  broken_ =
+      Error{Code::corrupt, "row " + json_quote(key) + " of the table cannot be read: " + why.text +
+                               "; restore this head's data directory from another head or a copy"};
   return *broken_;
 }
 

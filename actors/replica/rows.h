@@ -81,7 +81,7 @@ class Rows {
   Result<R> require(std::string_view key) {
     auto row = get<R>(key);
     if (!row) return std::move(row).error();
-    if (!*row) return unreadable(key, Error{Code::corrupt, "it is missing", {}, 0});
+    if (!*row) return unreadable(key, Error{Code::corrupt, "it is missing"});
     return std::move(**row);
   }
   // Of the table as it was before this command.

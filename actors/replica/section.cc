@@ -27,11 +27,11 @@ void Section::add(const Batch& changes, Batch& whole) const {
 
 Result<std::optional<std::string>> Section::checkpoint(Disk&, const std::string&,
                                                        std::string_view) {
-  return Error{Code::unsupported, "a section is copied with its whole table alone", {}, 0};
+  return Error{Code::unsupported, "a section is copied with its whole table alone"};
 }
 
 Result<void> Section::restore(Disk&, const std::string&) {
-  return Error{Code::unsupported, "a section is replaced with its whole table alone", {}, 0};
+  return Error{Code::unsupported, "a section is replaced with its whole table alone"};
 }
 
 }  // namespace dfs

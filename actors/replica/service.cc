@@ -38,8 +38,7 @@ Error Service::not_serving() const {
   }
   return {Code::not_leader,
           service_bus_.address() + " does not lead, " + leader + " does",
-          {{"leader", leader}},
-          0};
+          {{"leader", leader}}};
 }
 
 // Of what this member's rows say now.

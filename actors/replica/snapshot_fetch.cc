@@ -134,7 +134,7 @@ Task<Result<void>> SnapshotFetch::fetch(Part part) {
       co_return answer.error();
     }
     if (bus_.now() - progress_at_ >= kGiveUp) {
-      co_return Error{Code::unavailable, "nothing of the snapshot arrived for a while", {}, 0};
+      co_return Error{Code::unavailable, "nothing of the snapshot arrived for a while"};
     }
     ++repeats_;
     DFS_AWAIT(sleep(bus_, kRetry));

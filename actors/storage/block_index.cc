@@ -56,7 +56,7 @@ std::optional<BlockRow> parse_row(std::string_view value) {
 }
 
 Error bad_row() {
-  return {Code::corrupt, "the block index holds a row that makes no sense", {}, 0};
+  return {Code::corrupt, "the block index holds a row that makes no sense"};
 }
 
 }  // namespace

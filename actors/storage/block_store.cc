@@ -119,7 +119,7 @@ Result<void> BlockStore::accept(Write& write, const Part& part) const {
 void BlockStore::write(WriteId id, Part part, Done done) {
   const auto found = writes_.find(id);
   if (found == writes_.end()) {
-    return done(Error{Code::invalid, "this write is over; start the block again", {}, 0});
+    return done(Error{Code::invalid, "this write is over; start the block again"});
   }
   const WritePtr write = found->second;
   if (auto accepted = accept(*write, part); !accepted) {
@@ -255,8 +255,7 @@ void BlockStore::compared(const WritePtr& write) {
                         50});
   }
   if (write->length != write->existing.length) {
-    return fail(write,
-                {Code::invalid, "block " + to_string(key) + " is here already, longer", {}, 0});
+    return fail(write, {Code::invalid, "block " + to_string(key) + " is here already, longer"});
   }
   write->crc32c = write->existing.crc32c;
   end(write);
@@ -355,10 +354,8 @@ void BlockStore::trouble(const Error& error) {
 // Above all when the index takes no rows: what it does not know, no later start will know.
 void BlockStore::give_up(const Error& error) {
   if (failure_) return;
-  failure_ = Error{Code::io_error,
-                   "the data directory " + settings_.directory + " has failed (" + error.text + ")",
-                   {},
-                   0};
+  failure_ = Error{Code::io_error, "the data directory " + settings_.directory + " has failed (" +
+                                       error.text + ")"};
   bus_.after(Duration::zero(), [this, alive = std::weak_ptr<bool>(alive_)] {
     if (alive.expired()) return;
     const auto writes = writes_;

@@ -58,7 +58,7 @@ void BlockStore::start_reads() {
 void BlockStore::start_read(WaitingRead read) {
   const BlockKey key = read.key;
   const auto no_such_block = [key] {
-    return Error{Code::no_such_block, "no block " + to_string(key) + " on this node", {}, 0};
+    return Error{Code::no_such_block, "no block " + to_string(key) + " on this node"};
   };
   const auto row = find_block(index_, key);
   if (!row) return read.done(row.error());
@@ -198,7 +198,7 @@ void BlockStore::check(std::shared_ptr<ReadJob> job, std::function<void(Result<v
       [this, job, outcome, done] {
         if (job->damaged && !job->row.bad && !quarantine(job->key, job->row, outcome->error())) {
           job->damaged = false;
-          *outcome = Error{Code::no_such_block, "the block has gone meanwhile", {}, 0};
+          *outcome = Error{Code::no_such_block, "the block has gone meanwhile"};
         }
         done(*outcome);
       });

@@ -20,8 +20,7 @@ Error no_space(uint64_t bytes, uint64_t available) {
   return {Code::no_space,
           "a block of " + std::to_string(bytes) + " bytes does not fit: this node has " +
               std::to_string(available) + " left; add nodes or remove files",
-          {{"available_bytes", std::to_string(available)}},
-          0};
+          {{"available_bytes", std::to_string(available)}}};
 }
 
 uint64_t minus(uint64_t a, uint64_t b) {
@@ -209,9 +208,7 @@ void BlockStore::fence(Segment& segment, const Error& error) {
   notify_("segment-fenced",
           {{"segment", std::to_string(segment.number)}, {"error", error.describe()}});
   const Error told{Code::io_error,
-                   "the disk failed a write (" + error.text + "); write the block elsewhere",
-                   {},
-                   0};
+                   "the disk failed a write (" + error.text + "); write the block elsewhere"};
   std::vector<WritePtr> affected;
   for (const auto& [id, write] : writes_) {
     if (write->extent != nullptr && write->extent->place.segment == segment.number) {

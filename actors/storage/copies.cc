@@ -71,11 +71,9 @@ void Copies::on(const Envelope& request, const ListBlocks& list) {
 void Copies::on(const Envelope& request, const GetDigests& wanted) {
   const std::vector<GroupId> groups = wanted.groups.empty() ? store_.groups() : wanted.groups;
   if (groups.size() > kBatchMax) {
-    const Error error{Code::too_large,
-                      "this node holds blocks of " + std::to_string(groups.size()) +
-                          " groups; ask for some of them by their numbers",
-                      {},
-                      0};
+    const Error error{Code::too_large, "this node holds blocks of " +
+                                           std::to_string(groups.size()) +
+                                           " groups; ask for some of them by their numbers"};
     (void)bus_.reply(reply_to(request, error));
     return;
   }

@@ -31,7 +31,7 @@ class Opening {
   Result<OpenDirectories> run(const std::string& uuid) {
     for (const GivenDirectory& one : given_) {
       if (!one.usable) {
-        fail(one.path, {Code::io_error, "it cannot be opened", {}, 0});
+        fail(one.path, {Code::io_error, "it cannot be opened"});
       } else if (auto taken = take(one.path); is_refusal(taken.code())) {
         return std::move(taken).error();
       } else if (!taken) {
@@ -128,9 +128,7 @@ class Opening {
       if (lost) {
         fail(one.path, {Code::not_found,
                         "it is empty, but this node kept blocks there; mount its disk, or give "
-                        "the new disk under another path",
-                        {},
-                        0});
+                        "the new disk under another path"});
         continue;
       }
       if (name.empty()) name = one.fresh;

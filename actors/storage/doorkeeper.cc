@@ -50,16 +50,14 @@ Result<void> Doorkeeper::check_inside(const Envelope& request) {
     return counted(Error{Code::denied,
                          "only administrators see and control the inside of a storage node, with a "
                          "pass that the monitor gives them",
-                         {{"reason", "missing"}},
-                         0});
+                         {{"reason", "missing"}}});
   }
   const auto checked = check(pass, 0, BlockRight::inside);
   if (!checked) return checked.error();
   if (checked->warrant.bytes.empty() || is_between_nodes(request.header.type)) return {};
   return counted(Error{Code::denied,
                        "storage nodes do not control each other; heads and administrators do",
-                       {{"reason", "role"}},
-                       0});
+                       {{"reason", "role"}}});
 }
 
 Result<Grant> Doorkeeper::check(std::string_view shown, ObjectId object, BlockRight right) {
@@ -75,8 +73,7 @@ Result<Grant> Doorkeeper::check(std::string_view shown, ObjectId object, BlockRi
   if (!has_ended(*grant)) return grant;
   return counted(Error{Code::denied,
                        "the log-in that this was granted for has ended; log in again",
-                       {{"reason", "revoked"}},
-                       0});
+                       {{"reason", "revoked"}}});
 }
 
 bool Doorkeeper::has_ended(const Grant& grant) const {

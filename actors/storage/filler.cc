@@ -39,7 +39,7 @@ void Filler::stop() {
   // A fill that ends lets others go on; none is there any more then.
   const auto fills = std::exchange(fills_, {});
   for (const auto& [group, fill] : fills) {
-    fill->failure = Error{Code::stopping, "this node is shutting down", {}, 0};
+    fill->failure = Error{Code::stopping, "this node is shutting down"};
   }
 }
 
@@ -73,8 +73,7 @@ void Filler::on(const Envelope& request, const FillGroup& wanted) {
     const Error stale{Code::stale_map,
                       "group " + std::to_string(wanted.group) + " is being filled under epoch " +
                           std::to_string(found->second->request.epoch),
-                      {{"epoch", std::to_string(found->second->request.epoch)}},
-                      0};
+                      {{"epoch", std::to_string(found->second->request.epoch)}}};
     (void)bus_.reply(reply_to(request, stale));
     return;
   }
@@ -380,7 +379,7 @@ void Filler::conclude(Fill& fill, const BlockView& block, const std::vector<Erro
     });
     if (other != errors.end()) fill.unsettled = *other;
     if (fill.unreadable.size() >= kUnreadableMax) {
-      fill.failure = Error{Code::corrupt, "too many blocks have no good copy", {}, 0};
+      fill.failure = Error{Code::corrupt, "too many blocks have no good copy"};
     }
   }
 }

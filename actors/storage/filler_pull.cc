@@ -12,8 +12,7 @@ constexpr Duration kBusyPause = std::chrono::milliseconds(50);
 Error error_of(Code code, const FillSource& source, const BlockKey& key, std::string what) {
   return {code,
           name_of(source) + ", block " + to_string(key) + ": " + what,
-          {{"node", std::to_string(source.node)}},
-          0};
+          {{"node", std::to_string(source.node)}}};
 }
 
 }  // namespace

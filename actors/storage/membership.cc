@@ -164,12 +164,11 @@ Task<Result<void>> Membership::accept(JoinReply reply) {
                     "this directory belongs to cluster " + identity().cluster +
                         ", but the monitor serves " + reply.cluster +
                         "; check the broker addresses, or start on an empty directory",
-                    {{"cluster", identity().cluster}, {"monitor_cluster", reply.cluster}},
-                    0};
+                    {{"cluster", identity().cluster}, {"monitor_cluster", reply.cluster}}};
   }
   const bool needs_grants = !reply.grant_keys.bytes.empty();
   if (needs_grants && !are_grant_keys(reply.grant_keys.bytes)) {
-    co_return Error{Code::malformed, "the keys of grants have another length", {}, 0};
+    co_return Error{Code::malformed, "the keys of grants have another length"};
   }
   take_keys(std::move(reply.grant_keys.bytes), std::move(reply.warrant));
   if (reply.cluster != identity().cluster || reply.node != identity().node ||
@@ -308,8 +307,7 @@ Result<void> Membership::check_place(NodeId number, const std::string& endpoint)
                    std::to_string(number) +
                    (view == nullptr ? " does not exist" : " is not at the endpoint given") +
                    "; ask for a new plan",
-               {{"epoch", std::to_string(epoch())}},
-               0};
+               {{"epoch", std::to_string(epoch())}}};
 }
 
 bool Membership::holds(GroupId number) const {
@@ -328,8 +326,7 @@ Result<void> Membership::admit(GroupId number, Epoch epoch) {
   const auto stale = [&](std::string why) {
     return Error{Code::stale_map,
                  std::move(why) + "; ask for a new plan",
-                 {{"epoch", std::to_string(newest)}, {"group", std::to_string(number)}},
-                 0};
+                 {{"epoch", std::to_string(newest)}, {"group", std::to_string(number)}}};
   };
   if (epoch < newest) {
     return stale("group " + std::to_string(number) + " is at epoch " + std::to_string(newest) +

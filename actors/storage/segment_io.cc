@@ -61,9 +61,7 @@ Result<void> write_data(File& file, uint64_t offset, const uint8_t* data, uint64
 Error wrong_payload(const BlockKey& key, uint64_t offset) {
   return {Code::corrupt,
           "the part at " + std::to_string(offset) + " of block " + to_string(key) +
-              " does not match its checksum; it was damaged on the way, send it again",
-          {},
-          0};
+              " does not match its checksum; it was damaged on the way, send it again"};
 }
 
 ExtentHeader header_of(const Extent& extent, uint64_t length, uint32_t crc) {
@@ -241,7 +239,7 @@ std::map<uint32_t, Result<void>> write_together(std::vector<WholeBlock>& blocks,
 namespace {
 
 Error ends_inside(const BlockKey& key) {
-  return {Code::corrupt, "the segment ends inside block " + to_string(key), {}, 0};
+  return {Code::corrupt, "the segment ends inside block " + to_string(key)};
 }
 
 // A range that cannot be read twice running is lost; once may have been a cable.
@@ -279,11 +277,8 @@ Result<ExtentHeader> open_header(ReadJob& job, uint8_t* buffer) {
 
 Error damaged_near(ReadJob& job, uint64_t at) {
   job.damaged = true;
-  return {Code::corrupt,
-          "block " + to_string(job.key) + " is damaged on this disk near byte " +
-              std::to_string(at) + "; another replica may have it",
-          {},
-          0};
+  return {Code::corrupt, "block " + to_string(job.key) + " is damaged on this disk near byte " +
+                             std::to_string(at) + "; another replica may have it"};
 }
 
 }  // namespace

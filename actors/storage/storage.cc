@@ -244,7 +244,7 @@ struct Storage::State {
   void on(const Envelope& request, const ReadHints& wanted) { copies.on(request, wanted); }
 
   void on(const Envelope& request, const FillGroup& wanted) {
-    if (is_stopping) return refuse(request, {Code::stopping, "this node is shutting down", {}, 0});
+    if (is_stopping) return refuse(request, {Code::stopping, "this node is shutting down"});
     filler.on(request, wanted);
   }
 

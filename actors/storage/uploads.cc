@@ -115,7 +115,7 @@ Result<Uploads::AttemptPtr> Uploads::new_attempt(const Envelope& request, const 
     if (it->second->from == request.header.from) replaced.push_back(it->second);
   }
   for (const AttemptPtr& old : replaced) {
-    fail(old, {Code::cancelled, "the sender has started this block again", {}, 0});
+    fail(old, {Code::cancelled, "the sender has started this block again"});
   }
   if (auto room = check_room(uid); !room) return room.error();
   auto attempt = std::make_shared<Attempt>();
@@ -159,7 +159,7 @@ bool Uploads::answer_again(Attempt& attempt, const Envelope& request, const Writ
     waiting->second.request.link = request.link;
   } else {
     (void)bus_.reply(
-        reply_to(request, Error{Code::invalid, "this part came before with other content", {}, 0}));
+        reply_to(request, Error{Code::invalid, "this part came before with other content"}));
   }
   return true;
 }
@@ -245,8 +245,7 @@ void Uploads::answer_if_complete(const AttemptPtr& attempt, uint64_t offset) {
       if (!next.durable || next.crc32c != reply.crc32c || next.length != reply.length) {
         return fail(attempt, {Code::corrupt,
                               "the next node of the chain wrote other bytes",
-                              {{"node", std::to_string(attempt->chain.front().node)}},
-                              0});
+                              {{"node", std::to_string(attempt->chain.front().node)}}});
       }
       reply.nodes.insert(reply.nodes.end(), next.nodes.begin(), next.nodes.end());
     }
@@ -289,7 +288,7 @@ void Uploads::tell_next_to_abort(const Attempt& attempt) {
 void Uploads::on(const Envelope& request, const AbortBlock& abort) {
   const auto found = attempts_.find({{abort.object, abort.index, abort.group}, abort.upload});
   if (found != attempts_.end()) {
-    fail(AttemptPtr(found->second), {Code::cancelled, "the block was given up", {}, 0});
+    fail(AttemptPtr(found->second), {Code::cancelled, "the block was given up"});
   }
   if (request.header.request != 0) (void)bus_.reply(reply_to(request, AbortBlockReply{}));
 }
@@ -311,7 +310,7 @@ void Uploads::link_down(const Link& link) {
     if (attempt->link == link) orphans.push_back(attempt);
   }
   for (const AttemptPtr& attempt : orphans) {
-    fail(attempt, {Code::cancelled, "the sender is gone", {}, 0});
+    fail(attempt, {Code::cancelled, "the sender is gone"});
   }
 }
 
@@ -327,7 +326,7 @@ void Uploads::watch() {
   std::vector<std::pair<AttemptPtr, Error>> over;
   for (const auto& [key, attempt] : attempts_) {
     if (is_idle(*attempt)) {
-      over.emplace_back(attempt, Error{Code::cancelled, "the block was idle too long", {}, 0});
+      over.emplace_back(attempt, Error{Code::cancelled, "the block was idle too long"});
       continue;
     }
     const auto oldest =
@@ -365,8 +364,7 @@ Error Uploads::silent(const Attempt& attempt) const {
   return {Code::unavailable,
           "storage/" + std::to_string(next.node) + " at " + next.endpoint +
               " does not answer; write the block to another group",
-          {{"node", std::to_string(next.node)}},
-          0};
+          {{"node", std::to_string(next.node)}}};
 }
 
 }  // namespace dfs::storage

@@ -116,8 +116,7 @@ Volumes::Volumes(Bus& bus, Disk& disk, std::vector<Directory> directories,
     Volume& volume = volumes_[i];
     volume.path = directories[i].path;
     if (directories[i].failure || directories[i].index == nullptr) {
-      volume.failure =
-          directories[i].failure.value_or(Error{Code::io_error, "it has no index", {}, 0});
+      volume.failure = directories[i].failure.value_or(Error{Code::io_error, "it has no index"});
       continue;
     }
     settings.directory = volume.path;
@@ -289,7 +288,7 @@ Volumes::WriteId Volumes::begin(BlockSpec spec) {
 void Volumes::write(WriteId id, Part part, std::function<void(Result<Written>)> done) {
   Volume& volume = volumes_[id % kDirectoriesMax];
   if (id == kUnplaced || volume.store == nullptr) {
-    return done(Error{Code::io_error, "no data directory of this node can be written to", {}, 0});
+    return done(Error{Code::io_error, "no data directory of this node can be written to"});
   }
   volume.store->write(id / kDirectoriesMax, std::move(part), std::move(done));
 }
@@ -307,17 +306,15 @@ void Volumes::read(BlockKey key, uint64_t offset, uint64_t length,
   if (failed > 0) {
     done = [key, failed, done = std::move(done)](Result<ReadOutcome> outcome) {
       if (outcome.code() != Code::no_such_block) return done(std::move(outcome));
-      done(Error{Code::io_error,
-                 "block " + to_string(key) + " cannot be found: " + std::to_string(failed) +
-                     " of this node's data directories failed",
-                 {},
-                 0});
+      done(Error{Code::io_error, "block " + to_string(key) +
+                                     " cannot be found: " + std::to_string(failed) +
+                                     " of this node's data directories failed"});
     };
   }
   if (Volume* volume = volume_of(key)) {
     return volume->store->read(key, offset, length, std::move(done));
   }
-  done(Error{Code::no_such_block, "no block " + to_string(key) + " on this node", {}, 0});
+  done(Error{Code::no_such_block, "no block " + to_string(key) + " on this node"});
 }
 
 void Volumes::remove(std::vector<BlockKey> keys, const DeletionProof& proof,

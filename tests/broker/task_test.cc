@@ -60,7 +60,7 @@ struct Parcel {
 
 Task<Result<std::unique_ptr<int>>> unpack(Bus& bus, Parcel parcel) {
   DFS_AWAIT(sleep(bus, milliseconds(1)));
-  if (parcel.fails) co_return Error{Code::not_found, "the parcel is empty", {}, 0};
+  if (parcel.fails) co_return Error{Code::not_found, "the parcel is empty"};
   co_return std::make_unique<int>(*parcel.content);
 }
 
