@@ -5,6 +5,8 @@
 #include <optional>
 #include <set>
 
+#include "broker/backoff.h"
+
 namespace dfs {
 
 using std::chrono::duration_cast;
@@ -166,7 +168,7 @@ struct Calls::Patience {
   Instant start;
   Instant end;
   Instant limit;  // of what `end` is put off to, while large messages move
-  Duration pause = milliseconds(10);
+  Backoff backoff{milliseconds(10), kElectionPause};
   Duration silence = kAttempt;  // that a broker is allowed
   size_t silences = 0;
   std::set<size_t> absent = {};    // brokers to which there was no connection
@@ -215,12 +217,10 @@ bool Calls::is_silent(const Link& broker, uint64_t& moved, Patience& patience) {
 // When to ask again after patience.last.
 Instant Calls::pause_after(Patience& patience) {
   const bool electing = patience.last.code != Code::busy && bus_.now() - patience.start < kElection;
-  const Duration pause = std::min(patience.pause, electing ? kElectionPause : kPauseMax);
-  patience.pause = pause * 2;
-  // Jitter keeps a crowd of clients from coming back in step.
-  const auto jitter = Duration(bus_.random() % static_cast<uint64_t>(pause.count() + 1));
+  patience.backoff.set_longest(electing ? kElectionPause : kPauseMax);
+  const Duration pause = patience.backoff.next_with_jitter(bus_.random());
   const auto told = milliseconds(std::min(patience.last.retry_after_ms, 2000u));
-  return std::min(bus_.now() + std::max<Duration>(pause / 2 + jitter, told), patience.end);
+  return std::min(bus_.now() + std::max<Duration>(pause, told), patience.end);
 }
 
 Task<Result<Envelope>> Calls::ask_envelope(Envelope envelope, Duration deadline) {

@@ -11,15 +11,16 @@
 #include <thread>
 #include <utility>
 
+#include "broker/backoff.h"
+
 extern char** environ;
 
 namespace dfs::cli {
 
 namespace {
 
-// Between looks whether it has ended; they grow to the second.
-constexpr auto kFirstLook = std::chrono::milliseconds(1);
-constexpr auto kLook = std::chrono::milliseconds(20);
+// Between two checks whether a program has ended.
+constexpr Backoff kProgramPauses(std::chrono::milliseconds(1), std::chrono::milliseconds(20));
 
 std::vector<std::string> environment_with(const std::map<std::string, std::string>& variables) {
   std::vector<std::string> all;
@@ -66,10 +67,10 @@ Result<pid_t> start_program(const std::vector<std::string>& command,
 int wait_for_program(pid_t child, const std::function<bool()>& interrupted) {
   int status = 0;
   bool told = false;
-  for (auto pause = kFirstLook; waitpid(child, &status, WNOHANG) == 0;
-       pause = std::min(2 * pause, kLook)) {
+  Backoff backoff = kProgramPauses;
+  while (waitpid(child, &status, WNOHANG) == 0) {
     if (interrupted() && !std::exchange(told, true)) (void)::kill(child, SIGTERM);
-    std::this_thread::sleep_for(pause);
+    std::this_thread::sleep_for(backoff.next());
   }
   return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }

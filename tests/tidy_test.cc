@@ -39,8 +39,8 @@ std::string_view included(std::string_view line) {
 // --- who may include whom ---------------------------------------------------------------------
 
 // What an actor may know of the broker: its seams, which have no zmq in them.
-const Words kSeams = {"broker/bus.h", "broker/actor.h", "broker/task.h", "broker/calls.h",
-                      "broker/announcer.h"};
+const Words kSeams = {"broker/bus.h",   "broker/actor.h",     "broker/task.h",
+                      "broker/calls.h", "broker/announcer.h", "broker/backoff.h"};
 const Words kGate = {"actors/gate.h", "actors/hearing.h"};
 const Words kShared = {"actors/disk.h", "actors/leases.h", "actors/table.h"};
 

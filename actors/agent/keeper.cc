@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "broker/backoff.h"
+
 namespace dfs::agent {
 
 namespace {
@@ -55,6 +57,7 @@ void Keeper::give_up(Error error) {
 
 Task<void> Keeper::keep() {
   uint32_t tries = 0;
+  Backoff backoff(settings_.pause_min, settings_.pause_max);
   while (true) {
     const Instant begun = tools_.bus.now();
     const Result<NodeProcess> process =
@@ -75,9 +78,11 @@ Task<void> Keeper::keep() {
       give_up(std::move(error));
       co_return;
     }
-    if (tools_.bus.now() - begun >= settings_.calm_after) tries = 0;
-    const Duration pause =
-        std::min(settings_.pause_max, settings_.pause_min * (int64_t{1} << std::min(tries, 20u)));
+    if (tools_.bus.now() - begun >= settings_.calm_after) {
+      tries = 0;
+      backoff.reset();
+    }
+    const Duration pause = backoff.next();
     ++tries;
     tools_.bus.log(Level::warn, "node ended", {{"node", view_.name}, {"why", error.text}});
     if (tries == kTriesToTell) {

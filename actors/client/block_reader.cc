@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "broker/backoff.h"
 #include "messages/crc32c.h"
 
 namespace dfs {
@@ -37,8 +38,7 @@ struct BlockReader::Race {
 
 namespace {
 
-constexpr Duration kPauseMin = milliseconds(50);
-constexpr Duration kPauseMax = milliseconds(1000);
+constexpr Backoff kReadPauses(milliseconds(50), milliseconds(1000));
 constexpr uint32_t kRenewalsMax = 3;                            // of a grant, for one range
 constexpr Duration kAnswerDeadline = std::chrono::seconds(10);  // then a late answer is dropped
 
@@ -77,7 +77,7 @@ Task<Result<Part>> BlockReader::fetch(BlockRange range, std::shared_ptr<Sink> si
       race->arrivals.clear();
     }
   } over{race};
-  Duration pause = kPauseMin;
+  Backoff backoff = kReadPauses;
   uint32_t renewals = 0;
   while (true) {
     const uint32_t opens = opens_;
@@ -98,8 +98,7 @@ Task<Result<Part>> BlockReader::fetch(BlockRange range, std::shared_ptr<Sink> si
     }
     if (transfer_.out_of_time()) co_return no_good_replica(range, *race);
     if (transfer_.failed()) co_return transfer_.error();
-    DFS_AWAIT(sleep(transfer_.bench.bus, pause));
-    pause = std::min(pause * 2, kPauseMax);
+    DFS_AWAIT(sleep(transfer_.bench.bus, backoff.next()));
   }
 }
 

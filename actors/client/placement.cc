@@ -2,14 +2,15 @@
 
 #include <algorithm>
 
+#include "broker/backoff.h"
+
 namespace dfs {
 
 using std::chrono::milliseconds;
 
 namespace {
 
-constexpr Duration kPauseMin = milliseconds(50);
-constexpr Duration kPauseMax = milliseconds(1000);
+constexpr Backoff kPlacementPauses(milliseconds(50), milliseconds(1000));
 constexpr Duration kHeartbeats = milliseconds(1500);  // until nodes have told of their space
 
 // Errors that may pass while nodes restart and the monitor notices.
@@ -118,7 +119,7 @@ bool Placement::take_up(PlanFileReply plan, uint64_t size, const std::vector<Blo
 }
 
 Task<Result<BlockTarget>> Placement::choose(uint32_t index, std::set<GroupId> shunned) {
-  Duration pause = kPauseMin;
+  Backoff backoff = kPlacementPauses;
   while (true) {
     if (auto target = pick_whole(index, shunned)) co_return std::move(*target);
     Result<void> asked;
@@ -137,8 +138,7 @@ Task<Result<BlockTarget>> Placement::choose(uint32_t index, std::set<GroupId> sh
       if (!asked) text += "; the monitor says: " + asked.error().text;
       co_return Error{Code::unavailable, text + "; see `cluster status`"};
     }
-    DFS_AWAIT(sleep(transfer_.bench.bus, pause));
-    pause = std::min(pause * 2, kPauseMax);
+    DFS_AWAIT(sleep(transfer_.bench.bus, backoff.next()));
     // They may be back; whoever is not fails again quickly. A fresh plan tells about epochs too.
     transfer_.health.forgive_all();
     shunned.clear();

@@ -3,13 +3,13 @@
 
 #include "actors/client/client_state.h"
 #include "actors/client/memory_files.h"
+#include "broker/backoff.h"
 
 namespace dfs {
 
 namespace {
 
-constexpr Duration kFirstPause = std::chrono::milliseconds(10);
-constexpr uint32_t kPauseDoublingsMax = 6;
+constexpr Backoff kRewritePauses(std::chrono::milliseconds(10), std::chrono::milliseconds(320));
 
 constexpr uint64_t kSizeMax = INT64_MAX;  // as of off_t
 
@@ -28,12 +28,6 @@ Result<uint64_t> resized(uint64_t size, const Resize& resize) {
       if (resize.bytes > kSizeMax) return too_large();
       return resize.bytes;
   }
-}
-
-// Several who were beaten by the same one do not come back at the same time.
-Duration pause_after(uint32_t attempt, uint64_t random) {
-  const Duration most = kFirstPause * (1u << std::min(attempt, kPauseDoublingsMax));
-  return Duration(random % static_cast<uint64_t>(most.count()));
 }
 
 // Somebody else made, changed or removed the file since it was looked at.
@@ -57,6 +51,7 @@ Task<Result<TransferReport>> Client::State::rewrite(std::string path,
     DFS_AWAIT_OK(owner.acquire(std::move(wish)));
     options.lock.owner = owner.name();
   }
+  Backoff backoff = kRewritePauses;
   for (uint32_t attempt = 1;; ++attempt) {
     const Result<StatReply> there = DFS_AWAIT(ask(Stat{path}));
     if (!there && there.code() != Code::not_found) co_return there.error();
@@ -75,7 +70,7 @@ Task<Result<TransferReport>> Client::State::rewrite(std::string path,
         });
     Result<TransferReport> report = DFS_AWAIT(put(content, path, options));
     if (!was_beaten(report, there.ok()) || attempt == kRewritesMax) co_return report;
-    DFS_AWAIT(sleep(bus, pause_after(attempt, bus.random())));
+    DFS_AWAIT(sleep(bus, backoff.next_with_jitter(bus.random())));
   }
 }
 

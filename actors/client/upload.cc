@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "broker/backoff.h"
 #include "messages/crc32c.h"
 
 namespace dfs {
@@ -11,8 +12,7 @@ using std::chrono::milliseconds;
 namespace {
 
 constexpr uint32_t kAttemptsMax = 32;  // of one block; those after the second are paced
-constexpr Duration kRetryPauseMin = milliseconds(50);
-constexpr Duration kRetryPauseMax = milliseconds(2000);
+constexpr Backoff kBlockPauses(milliseconds(40), milliseconds(1500));
 
 // Another group or a later time will not help.
 bool is_final(Code code) {
@@ -37,13 +37,6 @@ bool is_expired_grant(const Error& error) {
 
 Error local_change(const std::string& what) {
   return Error{Code::local_changed, "the local file " + what + "; nothing was stored"};
-}
-
-Duration pause_before(uint32_t attempt, uint64_t random) {
-  if (attempt <= 2) return Duration::zero();
-  const Duration pause =
-      std::min(kRetryPauseMin * (1u << std::min(attempt - 3, 6u)), Duration(kRetryPauseMax));
-  return pause / 2 + Duration(random % static_cast<uint64_t>(pause.count() / 2 + 1));
 }
 
 }  // namespace
@@ -199,11 +192,13 @@ Task<void> Upload::store_for(std::shared_ptr<Lane> lane, std::shared_ptr<Block> 
 // Sends the block to its group, and to others as long as that fails.
 Task<Result<void>> Upload::store(std::shared_ptr<Block> block) {
   Error last;
+  Backoff backoff = kBlockPauses;
   for (uint32_t attempt = 1; attempt <= kAttemptsMax; ++attempt) {
     if (transfer_.failed()) co_return transfer_.error();
     if (attempt > 1 && transfer_.out_of_time()) break;
-    Duration pause = pause_before(attempt, transfer_.bench.bus.random());
-    pause = std::max<Duration>(pause, milliseconds(std::min(last.retry_after_ms, 2000u)));
+    Duration pause = milliseconds(std::min(last.retry_after_ms, 2000u));
+    const uint64_t random = transfer_.bench.bus.random();
+    if (attempt > 2) pause = std::max(pause, backoff.next_with_jitter(random));
     if (pause > Duration::zero()) DFS_AWAIT(sleep(transfer_.bench.bus, pause));
     DFS_AWAIT_VALUE(BlockTarget target, placement_.choose(block->index, block->shunned));
     Stored stored{target.group, target.epoch, 0, block->length, {}};
