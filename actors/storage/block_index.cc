@@ -7,10 +7,8 @@ namespace {
 constexpr const char* kFormatKey = "format";
 constexpr const char* kScrubKey = "s";
 constexpr size_t kBlockKeyBytes = 1 + 8 + 4 + 4;
-constexpr size_t kFirstRowBytes = 4 + 8 + 4 + 8 + 4 + 8;   // as format 1 had it
-constexpr size_t kBlockRowBytes = kFirstRowBytes + 8 + 1;  // with created_ms and flags
+constexpr size_t kBlockRowBytes = 4 + 8 + 4 + 8 + 4 + 8 + 8 + 1;
 constexpr uint8_t kBadFlag = 1;
-constexpr size_t kUpgradeRows = 10'000;  // in one batch
 
 std::string block_key(const BlockKey& key) {
   std::string out = "k";
@@ -39,7 +37,7 @@ std::string free_key(const FreeRange& range) {
 
 std::optional<BlockRow> parse_row(std::string_view value) {
   // A longer row is one with fields a later version has added.
-  if (value.size() < kFirstRowBytes) return std::nullopt;
+  if (value.size() < kBlockRowBytes) return std::nullopt;
   BlockRow row;
   row.segment = read_u32(value, 0);
   row.offset = read_u64(value, 4);
@@ -47,10 +45,8 @@ std::optional<BlockRow> parse_row(std::string_view value) {
   row.length = read_u64(value, 16);
   row.crc32c = read_u32(value, 24);
   row.epoch = read_u64(value, 28);
-  if (value.size() >= kBlockRowBytes) {
-    row.created_ms = static_cast<int64_t>(read_u64(value, 36));
-    row.bad = (static_cast<uint8_t>(value[44]) & kBadFlag) != 0;
-  }
+  row.created_ms = static_cast<int64_t>(read_u64(value, 36));
+  row.bad = (static_cast<uint8_t>(value[44]) & kBadFlag) != 0;
   if (row.length > kBlockBytesMax || row.header % kAlignment != 0) return std::nullopt;
   return row;
 }
@@ -151,54 +147,24 @@ Result<void> scan_free(Table& table, const std::function<void(const FreeRange&)>
   });
 }
 
-namespace {
-
-void put_format(Batch& batch) {
-  std::string format;
-  append_u32(format, kIndexFormat);
-  batch.put(kFormatKey, format);
-}
-
-// Rows of format 1 lie under "b", by object, index and group.
-Result<void> upgrade_from_1(Table& table) {
-  while (true) {
-    Batch batch;
-    size_t rows = 0;
-    bool good = true;
-    DFS_CHECK(table.scan("b", after_prefix("b"), [&](std::string_view key, std::string_view value) {
-      const auto row = parse_row(value);
-      good = row.has_value() && key.size() == kBlockKeyBytes;
-      if (!good) return false;
-      put_block(batch, {read_u64(key, 1), read_u32(key, 9), read_u32(key, 13)}, *row);
-      batch.erase(std::string(key));
-      return ++rows < kUpgradeRows;
-    }));
-    if (!good) return bad_row();
-    if (rows == 0) break;
-    DFS_CHECK(table.write(batch, Durability::synced));
-  }
-  Batch batch;
-  put_format(batch);
-  return table.write(batch, Durability::synced);
-}
-
-}  // namespace
-
 Result<void> check_index_format(Table& table) {
   auto value = table.get(kFormatKey);
   if (!value) return std::move(value).error();
   if (!value->has_value()) {
+    std::string format;
+    append_u32(format, kIndexFormat);
     Batch batch;
-    put_format(batch);
+    batch.put(kFormatKey, format);
     return table.write(batch);
   }
   const uint32_t format = (*value)->size() == 4 ? read_u32(**value, 0) : UINT32_MAX;
-  if (format == 1) return upgrade_from_1(table);
-  if (format <= kIndexFormat) return {};
+  if (format == kIndexFormat) return {};
+  const char* advice = format > kIndexFormat
+                           ? "start the newer program on this directory"
+                           : "start version 25df456 once on this directory: it converts the index";
   return {Code::unsupported, "the block index has format " + std::to_string(format) +
-                                 ", but this program knows formats up to " +
-                                 std::to_string(kIndexFormat) +
-                                 "; start the newer program on this directory"};
+                                 ", but this program reads format " + std::to_string(kIndexFormat) +
+                                 "; " + advice};
 }
 
 }  // namespace dfs::storage

@@ -6,8 +6,6 @@
 //                               that is indexed, or given up with its space freed or about to be
 //   "f" segment offset        → bytes: space that is dead but perhaps not punched yet
 //   "s"                       → how far the scrub is
-//
-// Format 1 had its blocks under "b" object index group.
 #pragma once
 
 #include <functional>
@@ -69,8 +67,7 @@ Result<ScrubRow> find_scrub(Table& table);
 Result<void> scan_marks(Table& table, const std::function<void(uint32_t, const Mark&)>& visit);
 Result<void> scan_free(Table& table, const std::function<void(const FreeRange&)>& visit);
 
-// Writes the format row of a new table and brings the rows of an older one up to date; may be
-// interrupted and run again. `unsupported` when the table's format is newer than known.
+// Writes the format row of a new table. `unsupported` when the table has another format.
 Result<void> check_index_format(Table& table);
 
 }  // namespace dfs::storage

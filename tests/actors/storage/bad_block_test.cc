@@ -236,37 +236,6 @@ TEST_SUITE("storage") {
     CHECK_FALSE(f.store->digest(1) == one);
     CHECK(f.store->digest(77).blocks == 0);
   }
-
-  TEST_CASE("an index of the first format is brought up to date") {
-    StoreFixture f;
-    REQUIRE(f.start());
-    for (uint32_t i = 0; i < 5; ++i) REQUIRE(f.put({7, i, 1 + i % 2}, content(i, 5000)));
-    // As the first format had it: other keys, and rows without their last two fields.
-    Batch batch;
-    REQUIRE(f.table.scan("k", after_prefix("k"), [&](std::string_view key, std::string_view row) {
-      std::string old = "b";
-      append_u64(old, read_u64(key, 5));
-      append_u32(old, read_u32(key, 13));
-      append_u32(old, read_u32(key, 1));
-      batch.put(old, std::string(row.substr(0, 36)));
-      batch.erase(std::string(key));
-      return true;
-    }));
-    std::string one;
-    append_u32(one, 1);
-    batch.put("format", one);
-    REQUIRE(f.table.write(batch, Durability::synced));
-    f.disk.restart();
-    const auto report = f.start();
-    REQUIRE(report);
-    CHECK(report->blocks == 5);
-    CHECK(report->found == 0);
-    for (uint32_t i = 0; i < 5; ++i) CHECK(*f.get({7, i, 1 + i % 2}) == content(i, 5000));
-    CHECK(f.store->list({})->blocks[0].created_ms == 0);
-    f.disk.restart();
-    REQUIRE(f.start());
-    CHECK(f.store->stats().blocks == 5);
-  }
 }
 
 }  // namespace dfs::storage

@@ -117,16 +117,18 @@ TEST_SUITE("storage") {
     CHECK(seen == std::vector<BlockKey>{{256, 0, 0}, {2, 0, 1}, {1, 2, 7}, {1, 2, 8}, {1, 300, 9}});
   }
 
-  TEST_CASE("an index of a newer format is refused with the reason") {
-    MemTable table;
-    Batch batch;
-    std::string format;
-    append_u32(format, kIndexFormat + 1);
-    batch.put("format", format);
-    REQUIRE(table.write(batch, Durability::later));
-    const auto checked = check_index_format(table);
-    CHECK(checked.code() == Code::unsupported);
-    CHECK(checked.error().text.find("newer") != std::string::npos);
+  TEST_CASE("an index of another format is refused with the reason") {
+    for (const bool newer : {true, false}) {
+      MemTable table;
+      Batch batch;
+      std::string format;
+      append_u32(format, newer ? kIndexFormat + 1 : kIndexFormat - 1);
+      batch.put("format", format);
+      REQUIRE(table.write(batch, Durability::later));
+      const auto checked = check_index_format(table);
+      CHECK(checked.code() == Code::unsupported);
+      CHECK(checked.error().text.find(newer ? "newer" : "converts") != std::string::npos);
+    }
   }
 }
 
