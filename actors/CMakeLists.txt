@@ -17,9 +17,9 @@ dfs_library(dfs_disk
   rocks_table.cc)
 target_link_libraries(dfs_disk PUBLIC dfs_posix PRIVATE RocksDB::rocksdb-shared)
 
-dfs_library(dfs_gate
-  gate.cc)
-target_link_libraries(dfs_gate PUBLIC dfs_bus dfs_ticket)
+dfs_library(dfs_ticket_checker
+  ticket_checker.cc)
+target_link_libraries(dfs_ticket_checker PUBLIC dfs_bus dfs_ticket)
 
 add_subdirectory(raft)
 add_subdirectory(replica)

@@ -36,9 +36,9 @@ dfs_library(dfs_cli
   security_options.cc
   sync_plan.cc
   ticket_store.cc
+  time_text.cc
   top_view.cc
   trace_view.cc
-  time_text.cc
   tree_view.cc
   tree_walk.cc
   user_directory.cc
@@ -84,15 +84,15 @@ dfs_library(dfs_commands
   commands_locks.cc
   commands_login.cc
   commands_namespace.cc
+  commands_node_remove.cc
   commands_nodes.cc
   commands_peek.cc
   commands_pools.cc
   commands_quotas.cc
   commands_rebuild.cc
-  commands_removal.cc
-  commands_remove.cc
   commands_rewrite.cc
   commands_rights.cc
+  commands_rm.cc
   commands_shell.cc
   commands_snapshots.cc
   commands_sync.cc

@@ -129,7 +129,7 @@ int change(Context& context, NodeId number, NodeAction action) {
       context.print(name + " keeps what it has and takes new data again");
       break;
     case NodeAction::remove:
-      break;  // commands_removal.cc
+      break;  // commands_node_remove.cc
   }
   return context.status();
 }

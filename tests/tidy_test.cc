@@ -41,7 +41,7 @@ std::string_view included(std::string_view line) {
 // What an actor may know of the broker: its seams, which have no zmq in them.
 const Words kSeams = {"broker/bus.h",   "broker/actor.h",     "broker/task.h",
                       "broker/calls.h", "broker/announcer.h", "broker/backoff.h"};
-const Words kGate = {"actors/gate.h", "actors/hearing.h"};
+const Words kTicketChecker = {"actors/ticket_checker.h", "actors/hearing.h"};
 const Words kShared = {"actors/disk.h", "actors/leases.h", "actors/table.h"};
 
 struct IncludeRule {
@@ -80,14 +80,16 @@ const std::vector<IncludeRule> kIncludeRules = {
     {"actors/replica/",
      Words{"messages/", "actors/raft/", "actors/replica/"} + kSeams + kShared,
      {}},
-    {"actors/gate.", Words{"messages/"} + kGate + kSeams, {}},
+    {"actors/ticket_checker.", Words{"messages/"} + kTicketChecker + kSeams, {}},
     {"actors/hearing.", Words{"messages/"} + kSeams, {}},
     {"actors/monitor/",
-     Words{"messages/", "actors/replica/", "actors/lock/", "actors/monitor/"} + kGate + kSeams +
-         kShared,
+     Words{"messages/", "actors/replica/", "actors/lock/", "actors/monitor/"} + kTicketChecker +
+         kSeams + kShared,
      {}},
     {"actors/lock/", Words{"messages/", "actors/replica/", "actors/lock/"} + kSeams + kShared, {}},
-    {"actors/storage/", Words{"messages/", "actors/storage/"} + kGate + kSeams + kShared, {}},
+    {"actors/storage/",
+     Words{"messages/", "actors/storage/"} + kTicketChecker + kSeams + kShared,
+     {}},
     {"actors/client/", Words{"messages/", "actors/client/"} + kSeams + kShared, {}},
     {"actors/gateway/",
      Words{"messages/", "actors/gateway/", "actors/client/", "broker/watching.h"} + kSeams +

@@ -24,10 +24,10 @@ dfs_library(dfs_monitor
   freeing.cc
   given.cc
   grant_keys.cc
-  guard.cc
   heads.cc
   heard_counts.cc
   history.cc
+  holders.cc
   import_files.cc
   import_groups.cc
   join_tokens.cc
@@ -94,5 +94,6 @@ dfs_library(dfs_monitor
   xattrs.cc
   yield_history.cc)
 target_link_libraries(dfs_monitor
-  PUBLIC dfs_messages dfs_bus dfs_cipher dfs_fence_proof dfs_gate dfs_grant dfs_lock dfs_replica
+  PUBLIC dfs_messages dfs_bus dfs_cipher dfs_fence_proof dfs_grant dfs_lock dfs_replica
+    dfs_ticket_checker
   PRIVATE dfs_join_token)

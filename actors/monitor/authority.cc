@@ -68,7 +68,7 @@ Result<void> Monitor::State::judge_asker(const Envelope& envelope) {
     return Error{
         Code::denied, "only storage nodes and heads ask this of each other", {{"reason", "role"}}};
   }
-  auto who = gate.judge(envelope);
+  auto who = ticket_checker.judge(envelope);
   if (!who) return who.error();
   asker = std::move(*who);
   asker_is_cluster = false;
@@ -157,7 +157,7 @@ void Monitor::State::refused(const Envelope& request, const Error& error) {
   if (!authenticates() || !is_denial(error.code)) return;
   ++denied;
   if (!serving() || stopping) return;
-  const auto who = gate.judge(request);
+  const auto who = ticket_checker.judge(request);
   Denial denial;
   if (who) denial.user = who->user;
   denial.from = request.header.from;

@@ -151,7 +151,7 @@ struct SetLacking {
   DFS_MESSAGE(SetLacking, node, groups, reason, boot, losses)
 };
 
-// `remove`: the node's rows go too; refused unless the guard agrees, or unless an administrator
+// `remove`: the node's rows go too; refused unless may_replace() agrees, or unless an administrator
 // accepts that what only this node has of the groups `accepted` is lost.
 struct SetStanding {
   NodeId node = 0;

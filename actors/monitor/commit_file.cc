@@ -3,7 +3,7 @@
 #include <set>
 
 #include "actors/monitor/file_target.h"
-#include "actors/monitor/guard.h"
+#include "actors/monitor/holders.h"
 #include "actors/monitor/operations.h"
 #include "actors/monitor/under_locks.h"
 

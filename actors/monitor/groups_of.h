@@ -1,7 +1,7 @@
 // The groups that a node takes part in.
 #pragma once
 
-#include "actors/monitor/guard.h"
+#include "actors/monitor/holders.h"
 
 namespace dfs {
 

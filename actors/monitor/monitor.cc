@@ -85,9 +85,9 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
       machine(table_),
       replica(bus_, disk_, table_, machine, replica_settings(settings)),
       calls(bus_),
-      gate(bus_, calls, settings.ticket_trust) {
+      ticket_checker(bus_, calls, settings.ticket_trust) {
   calls.set_pass([this] { return own_pass(); });
-  gate.use_clock([this] { return replica.time_ms(); });
+  ticket_checker.use_clock([this] { return replica.time_ms(); });
   machine.listen([this](const MonitorMachine::Change& change) { applied(change); });
   if (settings.lock) {
     MonitorFacts facts;
@@ -146,7 +146,7 @@ void Monitor::State::open() {
     bus.subscribe(std::string(kHeartbeatTopic) + "storage/");
     bus.subscribe(std::string(kHeartbeatTopic) + kAgentService);
     bus.subscribe(kCountsTopic);
-    gate.begin(identity.cluster);
+    ticket_checker.begin(identity.cluster);
     announcer.emplace(bus, settings.heartbeat_period);
     announcer->begin("monitor-replica");
     if (lock) lock->start([](const Result<void>&) {});
@@ -263,7 +263,7 @@ void Monitor::observe(const std::string& topic, Envelope envelope) {
   if (topic.starts_with(of_agents)) return state_->agents.heard(envelope, state_->bus.now());
   if (topic.starts_with(kHeartbeatTopic)) state_->heartbeat(envelope);
   if (topic.starts_with(kCountsTopic)) state_->counts.heard(envelope, state_->bus.now());
-  if (topic == kTicketsTopic) state_->gate.observe(envelope);
+  if (topic == kTicketsTopic) state_->ticket_checker.observe(envelope);
 }
 
 // Requests carry their link; what cannot be answered any more is answered to a retry.

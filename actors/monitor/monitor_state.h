@@ -12,7 +12,6 @@
 #include <set>
 #include <string>
 
-#include "actors/gate.h"
 #include "actors/leases.h"
 #include "actors/monitor/agents.h"
 #include "actors/monitor/ailing_heads.h"
@@ -27,6 +26,7 @@
 #include "actors/monitor/space_count.h"
 #include "actors/replica/identity.h"
 #include "actors/replica/service.h"
+#include "actors/ticket_checker.h"
 #include "broker/announcer.h"
 #include "broker/calls.h"
 #include "broker/task.h"
@@ -303,7 +303,7 @@ struct Monitor::State : Service {
   MonitorMachine machine;
   Replica replica;
   Calls calls;
-  Gate gate;
+  TicketChecker ticket_checker;
   std::unique_ptr<Lock> lock;     // on the same log; null without settings.lock
   Requester asker = superuser();  // of the request that is being received
   bool asker_is_cluster = true;   // one of its nodes or heads

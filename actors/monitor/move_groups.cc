@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <set>
 
-#include "actors/monitor/guard.h"
+#include "actors/monitor/holders.h"
 #include "actors/monitor/moves.h"
 #include "actors/monitor/operations.h"
 

@@ -16,7 +16,7 @@ constexpr size_t kGroupsNamed = 64;  // in an event
 struct Removal {
   std::vector<std::pair<GroupId, GroupRow>> changed;
   std::vector<GroupId> given_up;  // of those changed: by the accepted loss alone
-  std::vector<GroupId> needing;   // the guard refuses
+  std::vector<GroupId> needing;   // may_replace() refuses
   std::vector<GroupId> losing;    // of those: nobody else is known to have everything
 };
 

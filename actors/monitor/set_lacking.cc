@@ -1,4 +1,4 @@
-#include "actors/monitor/guard.h"
+#include "actors/monitor/holders.h"
 #include "actors/monitor/operations.h"
 
 namespace dfs {

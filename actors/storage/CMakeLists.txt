@@ -6,11 +6,11 @@ dfs_library(dfs_storage
   block_store_small.cc
   block_store_space.cc
   copies.cc
+  deletion_prover.cc
   directories.cc
-  doorkeeper.cc
   filler.cc
   filler_pull.cc
-  guard.cc
+  grant_checker.cc
   membership.cc
   pacer.cc
   reclaimer.cc

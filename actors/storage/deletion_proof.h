@@ -1,5 +1,5 @@
-// Why blocks may be deleted. Nobody but the guard (guard.h), which has looked into it, can say so,
-// and nothing is deleted without.
+// Why blocks may be deleted. Nobody but the prover (deletion_prover.h), which has looked into it,
+// can say so, and nothing is deleted without.
 #pragma once
 
 namespace dfs::storage {
@@ -9,7 +9,7 @@ class DeletionProof {
   const char* why() const { return why_; }  // for the log: "dead", "surplus", "stray"
 
  private:
-  friend class Guard;
+  friend class DeletionProver;
   friend class Volumes;         // of a block that is in two directories of a node
   friend struct ProofForTests;  // defined by tests alone
   explicit DeletionProof(const char* why) : why_(why) {}

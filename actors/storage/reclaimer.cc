@@ -10,12 +10,12 @@ constexpr Duration kSoonMost = std::chrono::seconds(4);  // after a change of th
 
 }  // namespace
 
-Reclaimer::Reclaimer(Bus& bus, Volumes& store, Membership& membership, Guard& guard, Pacer& pacer,
-                     ReclaimSettings settings, Notify notify)
+Reclaimer::Reclaimer(Bus& bus, Volumes& store, Membership& membership, DeletionProver& prover,
+                     Pacer& pacer, ReclaimSettings settings, Notify notify)
     : bus_(bus),
       store_(store),
       membership_(membership),
-      guard_(guard),
+      prover_(prover),
       pacer_(pacer),
       settings_(settings),
       notify_(std::move(notify)),
@@ -140,7 +140,7 @@ Task<Result<void>> Reclaimer::free_dead(std::vector<BlockView> blocks) {
     const size_t count = std::min<size_t>(blocks.size(), kBatch);
     std::vector<BlockView> some(blocks.end() - static_cast<long>(count), blocks.end());
     blocks.resize(blocks.size() - count);
-    DFS_AWAIT_VALUE(Guard::Judged judged, guard_.judge(std::move(some)));
+    DFS_AWAIT_VALUE(DeletionProver::Judged judged, prover_.judge(std::move(some)));
     DFS_AWAIT_OK(remove(std::move(judged.dead)));
   }
   co_return Result<void>();
@@ -184,14 +184,14 @@ bool Reclaimer::is_old(const BlockView& block) const {
 
 Task<Result<void>> Reclaimer::look_at(std::vector<BlockView> blocks) {
   const size_t count = blocks.size();
-  DFS_AWAIT_VALUE(Guard::Judged judged, guard_.judge(std::move(blocks)));
+  DFS_AWAIT_VALUE(DeletionProver::Judged judged, prover_.judge(std::move(blocks)));
   size_t certain = judged.dead.keys.size() + judged.live.size();
   for (const auto& [home, strays] : judged.strays) certain += strays.size();
   if (certain < count) left_over_ = true;
   DFS_AWAIT_OK(remove(std::move(judged.dead)));
   for (auto& [home, strays] : judged.strays) {
-    for (std::vector<BlockView>& piece : Guard::pieces(std::move(strays))) {
-      Result<Guard::Proven> proven = DFS_AWAIT(guard_.stray(home, std::move(piece)));
+    for (std::vector<BlockView>& piece : DeletionProver::pieces(std::move(strays))) {
+      Result<DeletionProver::Proven> proven = DFS_AWAIT(prover_.stray(home, std::move(piece)));
       DFS_AWAIT(try_remove(std::move(proven)));
     }
   }
@@ -201,9 +201,9 @@ Task<Result<void>> Reclaimer::look_at(std::vector<BlockView> blocks) {
     if (known && !membership_.holds(block.group)) moved[block.group].push_back(block);
   }
   for (auto& [group, copies] : moved) {
-    for (std::vector<BlockView>& piece : Guard::pieces(std::move(copies))) {
+    for (std::vector<BlockView>& piece : DeletionProver::pieces(std::move(copies))) {
       const size_t asked = piece.size();
-      Result<Guard::Proven> proven = DFS_AWAIT(guard_.surplus(group, std::move(piece)));
+      Result<DeletionProver::Proven> proven = DFS_AWAIT(prover_.surplus(group, std::move(piece)));
       if (!proven || proven->keys.size() < asked) left_over_ = true;
       const bool refused = !proven;
       DFS_AWAIT(try_remove(std::move(proven)));
@@ -214,7 +214,7 @@ Task<Result<void>> Reclaimer::look_at(std::vector<BlockView> blocks) {
 }
 
 // What could not be proven stays; a later pass asks again.
-Task<void> Reclaimer::try_remove(Result<Guard::Proven> proven) {
+Task<void> Reclaimer::try_remove(Result<DeletionProver::Proven> proven) {
   if (!proven) {
     bus_.log(Level::debug, "copies are kept", {{"why", proven.error().describe()}});
     co_return;
@@ -226,7 +226,7 @@ Task<void> Reclaimer::try_remove(Result<Guard::Proven> proven) {
 }
 
 // Comes without a pause after the proof was given.
-Task<Result<void>> Reclaimer::remove(Guard::Proven proven) {
+Task<Result<void>> Reclaimer::remove(DeletionProver::Proven proven) {
   if (proven.keys.empty()) co_return Result<void>();
   for (const BlockKey& key : proven.keys) removing_.insert(key.group);
   Completion<Result<void>> completion;

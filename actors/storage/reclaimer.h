@@ -1,4 +1,4 @@
-// Goes through the blocks of this node and removes those that the guard has proven to be needless:
+// Goes through the blocks of this node and removes those that the prover has proven to be needless:
 // of dead objects, strays, and surplus copies of groups that moved away.
 #pragma once
 
@@ -6,7 +6,7 @@
 #include <optional>
 #include <set>
 
-#include "actors/storage/guard.h"
+#include "actors/storage/deletion_prover.h"
 #include "actors/storage/pacer.h"
 #include "messages/space.h"
 
@@ -24,7 +24,7 @@ class Reclaimer {
   static constexpr Duration kBusyPause = std::chrono::seconds(1);    // while clients are served
   static constexpr Duration kRetry = std::chrono::seconds(30);  // after something was not provable
 
-  Reclaimer(Bus& bus, Volumes& store, Membership& membership, Guard& guard, Pacer& pacer,
+  Reclaimer(Bus& bus, Volumes& store, Membership& membership, DeletionProver& prover, Pacer& pacer,
             ReclaimSettings settings, Notify notify);
   ~Reclaimer();
   Reclaimer(const Reclaimer&) = delete;
@@ -51,8 +51,8 @@ class Reclaimer {
   Task<void> pass(Scope scope);
   Task<Result<void>> go_through(Scope scope);
   Task<Result<void>> look_at(std::vector<BlockView> blocks);
-  Task<Result<void>> remove(Guard::Proven proven);
-  Task<void> try_remove(Result<Guard::Proven> proven);
+  Task<Result<void>> remove(DeletionProver::Proven proven);
+  Task<void> try_remove(Result<DeletionProver::Proven> proven);
   Task<void> free(Envelope asked, std::vector<DeadObject> objects);
   Task<Result<void>> free_dead(std::vector<BlockView> blocks);
   bool is_old(const BlockView& block) const;
@@ -60,7 +60,7 @@ class Reclaimer {
   Bus& bus_;
   Volumes& store_;
   Membership& membership_;
-  Guard& guard_;
+  DeletionProver& prover_;
   Pacer& pacer_;
   const ReclaimSettings settings_;
   const Notify notify_;

@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "actors/storage/copies.h"
-#include "actors/storage/doorkeeper.h"
+#include "actors/storage/deletion_prover.h"
 #include "actors/storage/filler.h"
-#include "actors/storage/guard.h"
+#include "actors/storage/grant_checker.h"
 #include "actors/storage/membership.h"
 #include "actors/storage/pacer.h"
 #include "actors/storage/reclaimer.h"
@@ -98,7 +98,7 @@ struct Storage::State {
         membership(
             b, calls, disk, membership_settings(directories, s),
             [this](Heartbeat& heartbeat) { vitals(heartbeat); }, [this] { joined(); }),
-        doorkeeper(b, membership, s.ticket_trust),
+        grant_checker(b, membership, s.ticket_trust),
         uploads(
             b, calls, store,
             {.writes_max = s.writes_max,
@@ -117,8 +117,8 @@ struct Storage::State {
         filler(b, calls, store, membership, pacer,
                {.fills_max = s.fills_max, .memory_bytes_max = s.fill_memory_bytes_max},
                [this](GroupId group) { return reclaimer.removing(group); }),
-        guard(b, calls, membership, verifier),
-        reclaimer(b, store, membership, guard, pacer,
+        prover(b, calls, membership, verifier),
+        reclaimer(b, store, membership, prover, pacer,
                   {.period = s.reclaim_period, .grace = s.reclaim_grace},
                   [this](std::string topic, std::map<std::string, std::string> fields) {
                     publish(std::move(topic), std::move(fields));
@@ -150,7 +150,7 @@ struct Storage::State {
         // It serves at once where no grants are needed. Where they are it does when it has joined,
         // for only a head that leads tells their key.
         uploads.set_node(membership.identity().node);
-        if (!membership.identity().cluster.empty()) doorkeeper.begin();
+        if (!membership.identity().cluster.empty()) grant_checker.begin();
         is_open = true;
         scrubber.begin();
         ready({});
@@ -184,7 +184,7 @@ struct Storage::State {
   void joined() {
     store.set_cluster(membership.identity().cluster);
     uploads.set_node(membership.identity().node);
-    doorkeeper.begin();
+    grant_checker.begin();
     if (!is_stopping) reclaimer.begin();
   }
 
@@ -203,7 +203,7 @@ struct Storage::State {
     heartbeat.bytes_written = stats.bytes_written;
     heartbeat.bytes_read = stats.bytes_read;
     heartbeat.accepts_writes = stats.accepts_writes && !is_stopping;
-    heartbeat.denied = doorkeeper.denied();
+    heartbeat.denied = grant_checker.denied();
     heartbeat.jobs = {scrubber.job(), reclaimer.job()};
   }
 
@@ -221,7 +221,7 @@ struct Storage::State {
   template <Request R>
   bool is_granted(const Envelope& request, const R& wanted, BlockRight right,
                   std::optional<uint32_t>* uid = nullptr) {
-    const auto granted = doorkeeper.check_block(wanted.object, right, wanted.grant);
+    const auto granted = grant_checker.check_block(wanted.object, right, wanted.grant);
     if (!granted) refuse(request, granted.error());
     if (granted && uid != nullptr) *uid = *granted;
     return granted.ok();
@@ -264,7 +264,7 @@ struct Storage::State {
     if (calls.receive(envelope)) return;
     if (!is_open) return refuse(envelope, {Code::unavailable, "this node is starting", {}, 100});
     if (!is_for_anybody(envelope.header.type)) {
-      const Result<void> allowed = doorkeeper.check_inside(envelope);
+      const Result<void> allowed = grant_checker.check_inside(envelope);
       if (!allowed) return refuse(envelope, allowed.error());
     }
     const auto handled =
@@ -301,13 +301,13 @@ struct Storage::State {
   Calls calls;
   storage::Volumes store;
   storage::Membership membership;
-  storage::Doorkeeper doorkeeper;
+  storage::GrantChecker grant_checker;
   storage::Uploads uploads;
   storage::Pacer pacer;
   storage::Verifier verifier;
   storage::Copies copies;
   storage::Filler filler;
-  storage::Guard guard;
+  storage::DeletionProver prover;
   storage::Reclaimer reclaimer;
   storage::Scrubber scrubber;
   bool is_open = false;
@@ -333,7 +333,7 @@ void Storage::receive(Envelope envelope) {
 }
 
 void Storage::observe(const std::string& topic, Envelope envelope) {
-  if (topic == kTicketsTopic) return state_->doorkeeper.observe(envelope);
+  if (topic == kTicketsTopic) return state_->grant_checker.observe(envelope);
   state_->membership.observe(topic, envelope);
 }
 

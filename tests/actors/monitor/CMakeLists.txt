@@ -10,13 +10,12 @@ dfs_test_suite(monitor
   events_test.cc
   fences_test.cc
   forget_test.cc
-  gate_test.cc
   given_test.cc
   grants_test.cc
-  guard_test.cc
   heads_test.cc
   heard_counts_test.cc
   history_test.cc
+  holders_test.cc
   join_tokens_test.cc
   layout_test.cc
   levels_test.cc
@@ -43,6 +42,7 @@ dfs_test_suite(monitor
   snapshots_test.cc
   space_test.cc
   standing_test.cc
+  ticket_checker_test.cc
   under_locks_test.cc
   uploads_test.cc
   ways_test.cc

@@ -6,8 +6,8 @@
 #include <set>
 #include <tuple>
 
-#include "actors/gate.h"
 #include "actors/monitor/operation_table.h"
+#include "actors/ticket_checker.h"
 #include "messages/grant.h"
 #include "messages/join_token.h"
 #include "messages/names.h"

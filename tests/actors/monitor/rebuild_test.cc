@@ -1,7 +1,7 @@
 // A cluster that lost its heads: what a new head does and leaves alone, and how it gets files.
 #include "messages/rebuild.h"
 
-#include "actors/monitor/guard.h"
+#include "actors/monitor/holders.h"
 #include "tests/actors/monitor/machine.h"
 #include "tests/actors/monitor/test_monitor.h"
 

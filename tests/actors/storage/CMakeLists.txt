@@ -5,9 +5,10 @@ dfs_test_suite(storage
   crash_test.cc
   directories_test.cc
   disk_trouble_test.cc
-  doorkeeper_test.cc
   filler_test.cc
   filler_turns_test.cc
+  grant_checker_test.cc
+  holes_test.cc
   membership_test.cc
   pacer_test.cc
   reclaimer_test.cc
@@ -17,5 +18,4 @@ dfs_test_suite(storage
   storage_test.cc
   uploads_test.cc
   volumes_test.cc
-  holes_test.cc
   LIBS dfs_grant dfs_storage dfs_router dfs_sim_world)

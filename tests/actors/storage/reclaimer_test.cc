@@ -1,7 +1,7 @@
 // What nodes remove, and above all what they keep.
 #include <doctest/doctest.h>
 
-#include "actors/storage/guard.h"
+#include "actors/storage/deletion_prover.h"
 #include "messages/space.h"
 #include "tests/actors/storage/nodes_fixture.h"
 
@@ -246,10 +246,10 @@ TEST_SUITE("storage") {
     CHECK(nodes.kept() == 0);
     CHECK(nodes.monitor->confirmations == 3);
     CHECK(removals(*nodes.monitor, "surplus") == 5);
-    CHECK(storage::Guard::pieces({}).empty());
+    CHECK(storage::DeletionProver::pieces({}).empty());
     BlockView block;
-    block.length = storage::Guard::kPieceBytes + 1;
-    CHECK(storage::Guard::pieces({block, block}).size() == 2);
+    block.length = storage::DeletionProver::kPieceBytes + 1;
+    CHECK(storage::DeletionProver::pieces({block, block}).size() == 2);
   }
 
   TEST_CASE("a member that answers late proves nothing until it answers in time") {

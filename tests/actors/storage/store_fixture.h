@@ -13,7 +13,7 @@
 
 namespace dfs::storage {
 
-// What the guard would have found out.
+// What the prover would have found out.
 struct ProofForTests {
   static DeletionProof make() { return DeletionProof("test"); }
 };

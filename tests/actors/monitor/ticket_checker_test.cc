@@ -1,5 +1,5 @@
 // Whose ticket is believed, and for how long without word of log-ins that ended.
-#include "actors/gate.h"
+#include "actors/ticket_checker.h"
 
 #include <doctest/doctest.h>
 
@@ -15,9 +15,9 @@ using namespace std::chrono_literals;
 constexpr Duration kTrust = 60s;
 constexpr int64_t kLong = 12 * 3'600'000;
 
-struct TestGate {
-  explicit TestGate(Duration trust = kTrust) : gate(bus, calls, trust) {
-    gate.begin(std::string(32, 'c'));
+struct TestTicketChecker {
+  explicit TestTicketChecker(Duration trust = kTrust) : checker(bus, calls, trust) {
+    checker.begin(std::string(32, 'c'));
     Ticket ada;
     ada.cluster = std::string(32, 'c');
     ada.key = 1;
@@ -36,13 +36,13 @@ struct TestGate {
     told.keys = {{1, {keys.verify_key}}};
     return told;
   }
-  void publish(uint64_t version = 7) { gate.observe(envelope_of(known(version))); }
+  void publish(uint64_t version = 7) { checker.observe(envelope_of(known(version))); }
   // "" when the ticket is believed.
   std::string judge(const std::string& shown) {
     Envelope envelope;
     envelope.header.from = "client/1";
     envelope.header.ticket = shown;
-    const auto who = gate.judge(envelope);
+    const auto who = checker.judge(envelope);
     if (who) return who->user == "ada" ? "" : "somebody else";
     const auto reason = who.error().cause.find("reason");
     last = who.error();
@@ -66,7 +66,7 @@ struct TestGate {
   FakeBus bus{"monitor/3"};
   Calls calls{bus};
   SignKeys keys = make_sign_keys(std::string(kSeedBytes, 's'));
-  Gate gate;
+  TicketChecker checker;
   std::string ticket;
   Error last;
 };
@@ -75,7 +75,7 @@ struct TestGate {
 
 TEST_SUITE("monitor") {
   TEST_CASE("tickets are believed while it is heard which log-ins ended, and not much longer") {
-    TestGate test;
+    TestTicketChecker test;
     CHECK(test.judge() == "unavailable");
     test.publish();
     for (int i = 0; i < 1000; ++i) {
@@ -102,7 +102,7 @@ TEST_SUITE("monitor") {
   }
 
   TEST_CASE("whoever hears no news asks, before it is too late and afterwards") {
-    TestGate test;
+    TestTicketChecker test;
     test.publish();
     test.bus.advance(kTrust / 2 + 1s);
     CHECK(test.judge() == "");
@@ -123,7 +123,7 @@ TEST_SUITE("monitor") {
   }
 
   TEST_CASE("an answer is as old as the question") {
-    TestGate test;
+    TestTicketChecker test;
     test.publish();
     test.bus.advance(kTrust - 1s);
     CHECK(test.judge() == "");
@@ -137,20 +137,20 @@ TEST_SUITE("monitor") {
   }
 
   TEST_CASE("who led before, and those of another cluster, are no news") {
-    TestGate test;
+    TestTicketChecker test;
     test.publish(7);
     test.bus.advance(kTrust + 1s);
     test.publish(6);
     TicketKeys foreign = test.known(8);
     foreign.cluster = std::string(32, 'f');
-    test.gate.observe(envelope_of(foreign));
+    test.checker.observe(envelope_of(foreign));
     CHECK(test.judge() == "unheard");
     test.publish(8);
     CHECK(test.judge() == "");
   }
 
   TEST_CASE("a process that stood still believes nobody before it has heard something") {
-    TestGate test;
+    TestTicketChecker test;
     test.publish();
     test.bus.stand_still(10min);
     CHECK(test.judge() == "unheard");
@@ -159,7 +159,7 @@ TEST_SUITE("monitor") {
   }
 
   TEST_CASE("with a trust of zero tickets are believed as long as they last") {
-    TestGate test(0s);
+    TestTicketChecker test(0s);
     test.publish();
     test.bus.advance(11h);
     CHECK(test.judge() == "");

@@ -1,5 +1,5 @@
 // Who may leave a group, and when: moves, fills, losses and degraded writes.
-#include "actors/monitor/guard.h"
+#include "actors/monitor/holders.h"
 
 #include "messages/tasks.h"
 #include "tests/actors/monitor/machine.h"
@@ -46,7 +46,7 @@ GroupRow group_of(Nodes members, Nodes leaving, Nodes lacking, bool used = true)
 
 TEST_SUITE_BEGIN("monitor");
 
-TEST_CASE("the guard lets a holder leave only when no block has fewer copies for it") {
+TEST_CASE("a holder may leave only when no block has fewer copies for it") {
   const auto may = [](const GroupRow& before, const GroupRow& after, uint32_t replicas) {
     return may_replace(7, before, after, replicas).code();
   };

@@ -1,4 +1,4 @@
-#include "actors/storage/guard.h"
+#include "actors/storage/deletion_prover.h"
 
 #include <set>
 
@@ -22,7 +22,7 @@ Duration time_to_read(const CheckCopies& check) {
 
 }  // namespace
 
-std::vector<std::vector<BlockView>> Guard::pieces(std::vector<BlockView> blocks) {
+std::vector<std::vector<BlockView>> DeletionProver::pieces(std::vector<BlockView> blocks) {
   std::vector<std::vector<BlockView>> pieces;
   uint64_t bytes = 0;
   for (BlockView& block : blocks) {
@@ -36,7 +36,7 @@ std::vector<std::vector<BlockView>> Guard::pieces(std::vector<BlockView> blocks)
   return pieces;
 }
 
-Task<Result<Guard::Judged>> Guard::judge(std::vector<BlockView> blocks) {
+Task<Result<DeletionProver::Judged>> DeletionProver::judge(std::vector<BlockView> blocks) {
   using R = Result<Judged>;
   JudgeBlocks request;
   request.node = membership_.identity().node;
@@ -75,7 +75,8 @@ Task<Result<Guard::Judged>> Guard::judge(std::vector<BlockView> blocks) {
   co_return judged;
 }
 
-Task<Result<Guard::Proven>> Guard::surplus(GroupId group, std::vector<BlockView> blocks) {
+Task<Result<DeletionProver::Proven>> DeletionProver::surplus(GroupId group,
+                                                             std::vector<BlockView> blocks) {
   using R = Result<Proven>;
   if (membership_.holds(group)) {
     co_return R(Code::invalid, "this node is a part of group " + std::to_string(group));
@@ -84,7 +85,8 @@ Task<Result<Guard::Proven>> Guard::surplus(GroupId group, std::vector<BlockView>
   co_return DFS_AWAIT(prove("surplus", group, std::move(witnesses), std::move(blocks)));
 }
 
-Task<Result<Guard::Proven>> Guard::stray(GroupId home, std::vector<BlockView> blocks) {
+Task<Result<DeletionProver::Proven>> DeletionProver::stray(GroupId home,
+                                                           std::vector<BlockView> blocks) {
   Result<Witnesses> witnesses = fellow_members(home);
   if (!membership_.holds(home)) {
     witnesses = DFS_AWAIT(complete_members(home));
@@ -93,7 +95,7 @@ Task<Result<Guard::Proven>> Guard::stray(GroupId home, std::vector<BlockView> bl
   co_return DFS_AWAIT(prove("stray", home, std::move(*witnesses), std::move(blocks)));
 }
 
-Task<Result<Guard::Witnesses>> Guard::complete_members(GroupId group) {
+Task<Result<DeletionProver::Witnesses>> DeletionProver::complete_members(GroupId group) {
   using R = Result<Witnesses>;
   ConfirmSurplus request{membership_.identity().node, group};
   CallOptions options;
@@ -118,7 +120,7 @@ Task<Result<Guard::Witnesses>> Guard::complete_members(GroupId group) {
 }
 
 // Of a group that this node is itself a part of: its own copy there is one of those that count.
-Result<Guard::Witnesses> Guard::fellow_members(GroupId number) const {
+Result<DeletionProver::Witnesses> DeletionProver::fellow_members(GroupId number) const {
   using R = Result<Witnesses>;
   const GroupView* const group = membership_.group(number);
   if (group == nullptr || !group->holds(membership_.identity().node)) {
@@ -143,8 +145,9 @@ Result<Guard::Witnesses> Guard::fellow_members(GroupId number) const {
 }
 
 // Counts the copies of each block in `group`; those that have as many as there must be are proven.
-Task<Result<Guard::Proven>> Guard::prove(const char* why, GroupId group, Witnesses witnesses,
-                                         std::vector<BlockView> blocks) {
+Task<Result<DeletionProver::Proven>> DeletionProver::prove(const char* why, GroupId group,
+                                                           Witnesses witnesses,
+                                                           std::vector<BlockView> blocks) {
   CheckCopies check;
   check.group = group;
   for (const BlockView& block : blocks) {
@@ -177,7 +180,7 @@ Task<Result<Guard::Proven>> Guard::prove(const char* why, GroupId group, Witness
 }
 
 // One element per copy asked about, or none when the member cannot be counted on.
-Task<std::vector<uint8_t>> Guard::ask(FillSource member, Epoch epoch, CheckCopies check) {
+Task<std::vector<uint8_t>> DeletionProver::ask(FillSource member, Epoch epoch, CheckCopies check) {
   const size_t count = check.copies.size();
   CallOptions options;
   options.deadline = time_to_read(check);
@@ -194,7 +197,7 @@ Task<std::vector<uint8_t>> Guard::ask(FillSource member, Epoch epoch, CheckCopie
   co_return good;
 }
 
-Result<void> Guard::check_epoch(GroupId number, Epoch epoch) const {
+Result<void> DeletionProver::check_epoch(GroupId number, Epoch epoch) const {
   const GroupView* const group = membership_.group(number);
   const Epoch known = group == nullptr ? 0 : group->epoch;
   if (known == epoch) return {};

@@ -24,7 +24,7 @@
 
 namespace dfs::storage {
 
-class Guard {
+class DeletionProver {
  public:
   // A proof holds for these blocks, and at the moment in which the flow that asked for it goes on:
   // it is used there and then, before anything else is waited for.
@@ -44,10 +44,10 @@ class Guard {
   // proof was read a moment before the proof is used.
   static constexpr uint64_t kPieceBytes = 16ull << 20;
 
-  Guard(Bus& bus, Calls& calls, Membership& membership, Verifier& verifier)
+  DeletionProver(Bus& bus, Calls& calls, Membership& membership, Verifier& verifier)
       : bus_(bus), calls_(calls), membership_(membership), verifier_(verifier) {}
-  Guard(const Guard&) = delete;
-  Guard& operator=(const Guard&) = delete;
+  DeletionProver(const DeletionProver&) = delete;
+  DeletionProver& operator=(const DeletionProver&) = delete;
 
   // Blocks as surplus() and stray() want them: at most kPieceBytes together, or a single one.
   static std::vector<std::vector<BlockView>> pieces(std::vector<BlockView> blocks);

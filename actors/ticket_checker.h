@@ -1,5 +1,5 @@
-// Who asks: judges the tickets that come with requests, and keeps what that takes up to date. Any
-// actor that serves users has one.
+// Checks the ticket of a request and says who asks. It keeps the keys and the list of ended
+// sessions up to date. Each actor that serves users has one.
 #pragma once
 
 #include <functional>
@@ -22,11 +22,12 @@ namespace dfs {
 bool is_of_cluster(const Envelope& envelope);
 bool is_of_head(const Envelope& envelope);
 
-class Gate {
+class TicketChecker {
  public:
-  Gate(Bus& bus, Calls& calls, Duration trust) : bus_(bus), calls_(calls), hearing_(trust) {}
-  Gate(const Gate&) = delete;
-  Gate& operator=(const Gate&) = delete;
+  TicketChecker(Bus& bus, Calls& calls, Duration trust)
+      : bus_(bus), calls_(calls), hearing_(trust) {}
+  TicketChecker(const TicketChecker&) = delete;
+  TicketChecker& operator=(const TicketChecker&) = delete;
 
   // Hears of keys and revocations of this cluster from now on. May be called again.
   void begin(std::string cluster);

@@ -1,7 +1,6 @@
-// Who may do what at this node, where the cluster demands that they show it: a grant for blocks
-// (messages/grant.h), a pass for all else (messages/passes.h). Nobody is taken at their word: other
-// storage nodes and heads show a pass too. That of a node, which it made itself, is good for what
-// nodes ask of each other.
+// Checks the rights of a request to this node, in a cluster with authentication. A request for a
+// block needs a grant (messages/grant.h). All other requests need a pass (messages/passes.h), also
+// those of heads and storage nodes. A node signs its own pass, which covers requests between nodes.
 #pragma once
 
 #include <optional>
@@ -16,10 +15,10 @@
 
 namespace dfs::storage {
 
-class Doorkeeper {
+class GrantChecker {
  public:
   // `trust`: StorageSettings::ticket_trust.
-  Doorkeeper(Bus& bus, const Membership& membership, Duration trust)
+  GrantChecker(Bus& bus, const Membership& membership, Duration trust)
       : bus_(bus), membership_(membership), hearing_(trust) {}
 
   // Who this node belongs to is known: hears of tickets that ended. May be called again.

@@ -1,4 +1,4 @@
-#include "actors/storage/doorkeeper.h"
+#include "actors/storage/grant_checker.h"
 
 #include <algorithm>
 #include <utility>
@@ -16,13 +16,13 @@ bool is_between_nodes(Type type) {
 
 }  // namespace
 
-void Doorkeeper::begin() {
+void GrantChecker::begin() {
   if (membership_.identity().cluster.empty() || std::exchange(hears_, true)) return;
   hearing_.heard(bus_.now());  // it will be in a moment, unless this node is cut off
   bus_.subscribe(kTicketsTopic);
 }
 
-void Doorkeeper::observe(const Envelope& envelope) {
+void GrantChecker::observe(const Envelope& envelope) {
   auto keys = reply_as<TicketKeys>(envelope);
   if (!keys || keys->cluster != membership_.identity().cluster || keys->version < version_) return;
   hearing_.heard(bus_.now());
@@ -34,8 +34,8 @@ void Doorkeeper::observe(const Envelope& envelope) {
   }
 }
 
-Result<std::optional<uint32_t>> Doorkeeper::check_block(ObjectId object, BlockRight right,
-                                                        const Blob& grant) {
+Result<std::optional<uint32_t>> GrantChecker::check_block(ObjectId object, BlockRight right,
+                                                          const Blob& grant) {
   using Uid = std::optional<uint32_t>;
   if (!membership_.identity().needs_grants) return Uid();
   const auto checked = check(grant.bytes, object, right);
@@ -43,7 +43,7 @@ Result<std::optional<uint32_t>> Doorkeeper::check_block(ObjectId object, BlockRi
   return Uid(checked->uid);
 }
 
-Result<void> Doorkeeper::check_inside(const Envelope& request) {
+Result<void> GrantChecker::check_inside(const Envelope& request) {
   if (!membership_.identity().needs_grants) return {};
   const std::string& pass = request.header.ticket;
   if (pass.empty()) {
@@ -60,7 +60,7 @@ Result<void> Doorkeeper::check_inside(const Envelope& request) {
                        {{"reason", "role"}}});
 }
 
-Result<Grant> Doorkeeper::check(std::string_view shown, ObjectId object, BlockRight right) {
+Result<Grant> GrantChecker::check(std::string_view shown, ObjectId object, BlockRight right) {
   if (membership_.grant_keys().empty()) {
     return Error{Code::unavailable, "this node joins its cluster; ask again in a moment", {}, 100};
   }
@@ -76,7 +76,7 @@ Result<Grant> Doorkeeper::check(std::string_view shown, ObjectId object, BlockRi
                        {{"reason", "revoked"}}});
 }
 
-bool Doorkeeper::has_ended(const Grant& grant) const {
+bool GrantChecker::has_ended(const Grant& grant) const {
   const auto found = ended_.find(grant.holder);
   if (grant.holder == 0 || found == ended_.end()) return false;
   return std::any_of(found->second.begin(), found->second.end(), [&](const Revocation& end) {
@@ -84,7 +84,7 @@ bool Doorkeeper::has_ended(const Grant& grant) const {
   });
 }
 
-Error Doorkeeper::counted(Error error) {
+Error GrantChecker::counted(Error error) {
   ++denied_;
   return error;
 }

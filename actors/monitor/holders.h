@@ -1,6 +1,6 @@
-// The guard of the group table. Members and leaving members of a group are its holders; one that is
-// not lacking is complete: it has every block that was acknowledged. Whoever takes a holder out of
-// a group asks may_replace() first, or, where an administrator accepts a loss, may_give_up();
+// Which nodes may leave a group. Members and leaving members of a group are its holders; one that
+// is not lacking is complete: it has every block that was acknowledged. Whoever takes a holder out
+// of a group asks may_replace() first, or, where an administrator accepts a loss, may_give_up();
 // nothing else decides it.
 #pragma once
 
@@ -34,7 +34,7 @@ bool is_last_complete(const GroupRow& group, NodeId node);
 Result<void> may_give_up(GroupId id, const GroupRow& before, const GroupRow& after, NodeId node,
                          const LossRow& accepted);
 
-// Drops the leaving holders when all members are complete and the guard agrees. Says whether it
+// Drops the leaving holders when all members are complete and may_replace() agrees. Says whether it
 // did; then `map_epoch` is the epoch of the map that this made (0 before: it is grown here).
 Result<bool> finish_move(VersionedRows& rows, GroupId id, GroupRow& group, Epoch& map_epoch);
 

@@ -1,5 +1,5 @@
 // Grants at a storage node: who shows none, or not the right one, gets nothing done.
-#include "actors/storage/doorkeeper.h"
+#include "actors/storage/grant_checker.h"
 
 #include "messages/grant.h"
 #include "messages/users.h"

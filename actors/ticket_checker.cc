@@ -1,4 +1,4 @@
-#include "actors/gate.h"
+#include "actors/ticket_checker.h"
 
 #include <algorithm>
 #include <span>
@@ -29,26 +29,26 @@ bool is_of_cluster(const Envelope& envelope) {
   return is_of_head(envelope) || is_one_of(envelope.header.from, kOfOthers);
 }
 
-void Gate::begin(std::string cluster) {
+void TicketChecker::begin(std::string cluster) {
   if (cluster == cluster_) return;
   cluster_ = std::move(cluster);
   bus_.subscribe(kTicketsTopic);
 }
 
-void Gate::observe(const Envelope& envelope) {
+void TicketChecker::observe(const Envelope& envelope) {
   auto keys = reply_as<TicketKeys>(envelope);
   if (keys) learn(std::move(*keys), bus_.now());
 }
 
 // One who led before and does not know better tells less than is known.
-void Gate::learn(TicketKeys keys, Instant at) {
+void TicketChecker::learn(TicketKeys keys, Instant at) {
   if (cluster_.empty() || keys.cluster != cluster_ || keys.version < judge_.version()) return;
   hearing_.heard(at);
   judge_.learn(std::move(keys.cluster), keys.version, std::move(keys.keys),
                std::move(keys.revoked));
 }
 
-Result<Requester> Gate::judge(const Envelope& envelope) {
+Result<Requester> TicketChecker::judge(const Envelope& envelope) {
   const Instant now = bus_.now();
   const bool knows = judge_.knows_keys() && !hearing_.is_stale(now);
   // Who shows none is nobody, whatever the keys are.
@@ -69,7 +69,7 @@ Result<Requester> Gate::judge(const Envelope& envelope) {
                kAskAgainMs};
 }
 
-Task<void> Gate::ask() {
+Task<void> TicketChecker::ask() {
   CallOptions options;
   options.deadline = kAskDeadline;
   const Instant asked = bus_.now();

@@ -1,4 +1,4 @@
-#include "actors/monitor/guard.h"
+#include "actors/monitor/holders.h"
 
 #include <algorithm>
 
