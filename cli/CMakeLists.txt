@@ -11,7 +11,6 @@ dfs_library(dfs_cli
   endpoints.cc
   entry_order.cc
   event_selection.cc
-  examples.cc
   exit_codes.cc
   explain.cc
   explain_task.cc
@@ -61,6 +60,7 @@ target_link_libraries(dfsd PRIVATE
 
 # The client's commands, for its program and for what looks at all of them.
 dfs_library(dfs_commands
+  command.cc
   command_line.cc
   command_table.cc
   commands_agents.cc
@@ -129,5 +129,9 @@ target_link_libraries(dfs_commands
   PUBLIC dfs_cli dfs_session
   PRIVATE dfs_agent dfs_join_token dfs_posix dfs_ticket CLI11::CLI11 PkgConfig::EDIT)
 
+# Commands register themselves, and no symbol leads the linker to their files.
+add_library(dfs_all_commands INTERFACE)
+target_link_libraries(dfs_all_commands INTERFACE $<LINK_LIBRARY:WHOLE_ARCHIVE,dfs_commands>)
+
 add_executable(dfsctl dfsctl.cc)
-target_link_libraries(dfsctl PRIVATE dfs_allocator dfs_commands)
+target_link_libraries(dfsctl PRIVATE dfs_allocator dfs_all_commands)

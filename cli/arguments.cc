@@ -10,12 +10,9 @@ constexpr char kMark = '\x01';
 constexpr std::string_view kSpecial = "[{+%\x01";
 }  // namespace
 
-std::vector<std::string> shielded_arguments(int argc, const char* const* argv) {
-  std::vector<std::string> arguments;
-  for (int i = 1; i < argc; ++i) {
-    std::string argument = argv[i];
-    const bool special = !argument.empty() && kSpecial.find(argument[0]) != std::string_view::npos;
-    arguments.push_back(special ? kMark + argument : argument);
+std::vector<std::string> shielded_arguments(std::vector<std::string> arguments) {
+  for (std::string& argument : arguments) {
+    if (argument.find_first_of(kSpecial) == 0) argument = kMark + argument;
   }
   return arguments;
 }

@@ -9,7 +9,7 @@
 namespace dfs::cli {
 
 // The arguments after the program's name, those that need it with a mark in front.
-std::vector<std::string> shielded_arguments(int argc, const char* const* argv);
+std::vector<std::string> shielded_arguments(std::vector<std::string> arguments);
 // One that the parser is not to take for an option.
 std::string shielded(const std::string& argument);
 // What was typed.

@@ -3,15 +3,12 @@
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
-#include <algorithm>
-#include <array>
 #include <iostream>
 #include <utility>
 
 #include "cli/arguments.h"
 #include "cli/colours.h"
 #include "cli/command_table.h"
-#include "cli/examples.h"
 #include "cli/habits.h"
 #include "cli/help_form.h"
 
@@ -65,8 +62,9 @@ void add_settings(Settings& settings, GlobalOptions& options) {
 
 }  // namespace
 
-CommandLine::CommandLine(Context& context)
+CommandLine::CommandLine(Context& context, std::function<void(Command)> declare_more)
     : context_(context),
+      declare_more_(std::move(declare_more)),
       app_(std::make_unique<CLI::App>("Works with the files and the nodes of a ZDFS cluster.",
                                       "dfsctl")) {
   app_->fallthrough();
@@ -76,28 +74,27 @@ CommandLine::CommandLine(Context& context)
   app_->set_version_flag("--version", version_text("dfsctl"));
   settings_ = std::make_unique<Settings>(*app_);
   add_settings(*settings_, context.options);
+  for (CLI::Option* setting : app_->get_options()) setting->transform(unshielded);
 }
 
 CommandLine::~CommandLine() = default;
 
 CLI::App& CommandLine::app() {
-  if (!std::exchange(declared_, true)) {
-    add_commands(*app_, context_);
-    for (const auto& add : more_) add(*app_);
-    add_examples(*app_);
-  }
+  declare("");
   return *app_;
 }
 
 void CommandLine::declare(const std::string& name) {
-  if (declared_ || !add_family_of(name, *app_, context_)) return (void)app();
-  declared_ = true;
-  add_examples(*app_);
+  if (std::exchange(declared_, true)) return;
+  const Command dfsctl(*app_, context_);
+  if (declare_family_of(name, dfsctl)) return;
+  declare_all_families(dfsctl);
+  if (declare_more_) declare_more_(dfsctl);
 }
 
 std::optional<int> CommandLine::read(const std::vector<std::string>& typed) {
   declare(command_in(*app_, typed));
-  const std::vector<std::string> words = with_habits(*app_, typed);
+  const std::vector<std::string> words = with_habits(*app_, shielded_arguments(typed));
   try {
     app_->parse(std::vector<std::string>(words.rbegin(), words.rend()));
   } catch (const CLI::ParseError& error) {
@@ -120,12 +117,6 @@ int misuse(const Context& context, const std::string& text) {
               << where << " --help" << std::endl;
   }
   return kExitUsage;
-}
-
-bool is_local(const std::string& command) {
-  constexpr std::array kLocal = {"version", "help",        "completion",   "complete",
-                                 "man",     "cache clear", "cache status", "cache unpin"};
-  return std::find(kLocal.begin(), kLocal.end(), command) != kLocal.end();
 }
 
 std::string bad_jobs(const GlobalOptions& options) {

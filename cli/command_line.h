@@ -5,7 +5,6 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "broker/config.h"
@@ -17,7 +16,8 @@ namespace dfs::cli {
 // must live longer.
 class CommandLine {
  public:
-  explicit CommandLine(Context& context);
+  // `declare_more` adds commands besides the registered ones.
+  explicit CommandLine(Context& context, std::function<void(Command)> declare_more = {});
   ~CommandLine();
   CommandLine(const CommandLine&) = delete;
   CommandLine& operator=(const CommandLine&) = delete;
@@ -25,8 +25,6 @@ class CommandLine {
   // With all commands.
   CLI::App& app();
   Settings& settings() { return *settings_; }
-  // Commands besides those that there are everywhere.
-  void add_more(std::function<void(CLI::App&)> add) { more_.push_back(std::move(add)); }
 
   // Leaves what is to be done in Context::run. Returns an exit status when that is all: help was
   // asked for and printed, or the words make no sense, which is told.
@@ -37,7 +35,7 @@ class CommandLine {
   void declare(const std::string& name);
 
   Context& context_;
-  std::vector<std::function<void(CLI::App&)>> more_;
+  std::function<void(Command)> declare_more_;
   bool declared_ = false;
   std::unique_ptr<CLI::App> app_;
   std::unique_ptr<Settings> settings_;
@@ -45,9 +43,6 @@ class CommandLine {
 
 // Tells of a wrong usage of the command that was read; returns the exit status.
 int misuse(const Context& context, const std::string& text);
-
-// Whether that command of dfsctl can do without any cluster, and without keys.
-bool is_local(const std::string& command);
 
 // Why --jobs cannot be that, or empty.
 std::string bad_jobs(const GlobalOptions& options);

@@ -1,59 +1,82 @@
 #include "cli/command_table.h"
 
+#include <CLI/CLI.hpp>
 #include <algorithm>
+#include <map>
+#include <tuple>
 
 namespace dfs::cli {
 
-const std::vector<CommandFamily>& command_families() {
-  static const std::vector<CommandFamily> families = {
-      {{add_transfer_commands}, {"put", "get", "cat"}},
-      {{add_sync_command}, {"sync"}},
-      {{add_cache_commands}, {"cache"}},
-      {{add_list_command}, {"ls"}},
-      {{add_namespace_commands}, {"mkdir", "rmdir", "mv", "touch", "create"}},
-      {{add_remove_command}, {"rm"}},
-      {{add_find_commands}, {"tree", "find", "du"}},
-      {{add_inspect_commands}, {"stat", "checksum"}},
-      {{add_copy_command}, {"cp"}},
-      {{add_link_commands}, {"ln", "xattr"}},
-      {{add_rewrite_commands}, {"append", "truncate"}},
-      {{add_history_commands}, {"history", "restore", "undelete"}},
-      {{add_diff_command}, {"diff"}},
-      {{add_snapshot_commands}, {"snapshot"}},
-      {{add_quota_commands}, {"quota"}},
-      {{add_check_commands}, {"df", "fsck"}},
-      {{add_cluster_commands, add_key_commands}, {"cluster", "version"}},
-      {{add_head_commands, add_peek_commands}, {"head", "tail"}},
-      {{add_event_commands}, {"events"}},
-      {{add_watch_command}, {"watch"}},
-      {{add_top_command}, {"top"}},
-      {{add_trace_command}, {"trace"}},
-      {{add_node_commands}, {"node", "scrub"}},
-      {{add_pool_commands}, {"pool", "setattr"}},
-      {{add_rights_commands}, {"chmod", "chown", "chgrp", "acl"}},
-      {{add_task_commands}, {"tasks", "rebalance"}},
-      {{add_rebuild_command}, {"rebuild"}},
-      {{add_explain_command}, {"explain"}},
-      {{add_lock_commands}, {"lock"}},
-      {{add_login_commands}, {"signup", "login", "logout", "passwd", "whoami"}},
-      {{add_user_commands}, {"user"}},
-      {{add_token_commands}, {"token"}},
-      {{add_audit_command}, {"audit"}},
-      {{add_help_command, add_completion_command, add_man_command}, {}},
-  };
-  return families;
+namespace {
+
+struct Registry {
+  std::vector<CommandFamily> families;
+  std::multimap<std::string_view, Registration::Declare> extensions;  // by the parent's name
+};
+
+Registry& registry() {
+  static Registry all;
+  return all;
 }
 
-void add_commands(CLI::App& app, Context& context) {
-  for (const CommandFamily& family : command_families()) {
-    for (const auto add : family.add) add(app, context);
+const char* heading_of(Section section) {
+  switch (section) {
+    case Section::content:
+      return "Content of files";
+    case Section::names:
+      return "Names and directories";
+    case Section::history:
+      return "History";
+    case Section::access:
+      return "Users, rights and locks";
+    case Section::events:
+      return "Events and diagnosis";
+    case Section::cluster:
+      return "Cluster";
+    case Section::program:
+      return "This program";
+  }
+  return "";
+}
+
+void declare_family(Command dfsctl, const CommandFamily& family) {
+  family.declare(dfsctl);
+  for (CLI::App* command : dfsctl.parser().get_subcommands({})) {
+    if (std::count(family.names.begin(), family.names.end(), command->get_name()) == 0) continue;
+    const auto [first, last] = registry().extensions.equal_range(command->get_name());
+    for (auto each = first; each != last; ++each) each->second({*command, dfsctl.context()});
+    const bool hidden = command->get_group().empty();
+    if (!hidden) command->group(heading_of(family.section));
   }
 }
 
-bool add_family_of(std::string_view name, CLI::App& app, Context& context) {
+}  // namespace
+
+Registration::Registration(Section section, std::vector<std::string_view> names, Declare declare) {
+  std::vector<CommandFamily>& families = registry().families;
+  const auto later = std::find_if(families.begin(), families.end(), [&](const auto& other) {
+    return std::tie(section, names) < std::tie(other.section, other.names);
+  });
+  families.insert(later, {section, std::move(names), declare});
+}
+
+Registration::Registration(std::string_view parent, Declare declare) {
+  registry().extensions.emplace(parent, declare);
+}
+
+const std::vector<CommandFamily>& command_families() {
+  return registry().families;
+}
+
+void declare_all_families(Command dfsctl) {
+  for (const CommandFamily& family : command_families()) declare_family(dfsctl, family);
+}
+
+bool declare_family_of(std::string_view name, Command dfsctl) {
   for (const CommandFamily& family : command_families()) {
-    if (std::find(family.names.begin(), family.names.end(), name) == family.names.end()) continue;
-    for (const auto add : family.add) add(app, context);
+    const bool named = std::count(family.names.begin(), family.names.end(), name) > 0;
+    if (!named || family.section == Section::program) continue;
+    declare_family(dfsctl, family);
     return true;
   }
   return false;

@@ -1,27 +1,27 @@
-// Which commands dfsctl has, and what declares them.
+// The commands that the files of dfsctl have registered (command.h).
 #pragma once
 
 #include <string_view>
 #include <vector>
 
-#include "cli/commands.h"
+#include "cli/command.h"
 
 namespace dfs::cli {
 
-// Commands that are declared together. To declare all of them takes as long as a short command
-// itself, so that of one line declares what it needs.
+// Commands that one function declares. Declaring all families takes as long as a short command, so
+// a command line declares only the family that it names.
 struct CommandFamily {
-  std::vector<void (*)(CLI::App&, Context&)> add;
-  // Its commands; empty where they look at all others, too.
+  Section section;
   std::vector<std::string_view> names;
+  Registration::Declare declare;
 };
 
 // In the order in which help lists them.
 const std::vector<CommandFamily>& command_families();
 
-// Every command that can be given to dfsctl and, all but `shell`, to its shell.
-void add_commands(CLI::App& app, Context& context);
-// Those of the family that has this command; false if none has.
-bool add_family_of(std::string_view name, CLI::App& app, Context& context);
+void declare_all_families(Command dfsctl);
+// Declares the family that has the command `name`. False if none has it, or if the command needs
+// all the others, as `help` does.
+bool declare_family_of(std::string_view name, Command dfsctl);
 
 }  // namespace dfs::cli

@@ -1,5 +1,5 @@
-// The commands of dfsctl. Each add_… declares some of them; parsing the command line then leaves
-// the chosen one in Context::run.
+// What the commands of dfsctl share. Parsing a command line leaves the chosen command in
+// Context::run. command.h shows how to declare one.
 #pragma once
 
 #include <atomic>
@@ -13,6 +13,7 @@
 
 #include "actors/client/client.h"
 #include "actors/client/session.h"
+#include "cli/command.h"
 #include "cli/exit_codes.h"
 #include "cli/heads_view.h"
 #include "cli/local_cache.h"
@@ -22,11 +23,6 @@
 #include "cli/ticket_store.h"
 #include "cli/user_directory.h"
 #include "messages/users.h"
-
-namespace CLI {
-class App;
-class Option;
-}  // namespace CLI
 
 namespace dfs::cli {
 
@@ -61,6 +57,7 @@ class Context {
   ~Context();
   GlobalOptions options;
   std::string command;             // "put", "cluster status"
+  bool local = false;              // the command needs no cluster and no keys
   bool stale = false;              // let any head answer
   bool verbose = false;            // print each thing that is done
   bool waits_for_brokers = false;  // for as long as --timeout says, also while none is there at all
@@ -153,63 +150,21 @@ class Context {
   std::optional<Result<std::shared_ptr<DiskCache>>> cache_;
 };
 
-void add_transfer_commands(CLI::App& app, Context& context);   // put get cat
-void add_namespace_commands(CLI::App& app, Context& context);  // mkdir rmdir mv touch
-void add_remove_command(CLI::App& app, Context& context);      // rm
-void add_list_command(CLI::App& app, Context& context);        // ls
-void add_find_commands(CLI::App& app, Context& context);       // tree find du
-void add_peek_commands(CLI::App& app, Context& context);       // head tail
-void add_sync_command(CLI::App& app, Context& context);        // sync
-void add_cache_commands(CLI::App& app, Context& context);      // cache
-void add_inspect_commands(CLI::App& app, Context& context);    // stat checksum
-void add_check_commands(CLI::App& app, Context& context);      // df fsck
-void add_cluster_commands(CLI::App& app, Context& context);    // cluster version
-void add_key_commands(CLI::App& app, Context& context);        // cluster rotate-keys; after those
-void add_head_commands(CLI::App& app, Context& context);       // head
-void add_event_commands(CLI::App& app, Context& context);      // events
-void add_watch_command(CLI::App& app, Context& context);       // watch
-void add_top_command(CLI::App& app, Context& context);         // top
-void add_trace_command(CLI::App& app, Context& context);       // trace
-void add_node_commands(CLI::App& app, Context& context);       // node scrub
-void add_agent_commands(CLI::App& node, Context& context);     // node create, add, agents, token
-void add_removal_command(CLI::App& node, Context& context);    // node remove
-void add_pool_commands(CLI::App& app, Context& context);       // pool setattr
-void add_rights_commands(CLI::App& app, Context& context);     // chmod chown chgrp acl
-void add_task_commands(CLI::App& app, Context& context);       // tasks rebalance
-void add_rebuild_command(CLI::App& app, Context& context);     // rebuild
-void add_explain_command(CLI::App& app, Context& context);     // explain
-void add_lock_commands(CLI::App& app, Context& context);       // lock
-void add_copy_command(CLI::App& app, Context& context);        // cp
-void add_link_commands(CLI::App& app, Context& context);       // ln xattr
-void add_rewrite_commands(CLI::App& app, Context& context);    // append truncate
-void add_history_commands(CLI::App& app, Context& context);    // history restore undelete
-void add_snapshot_commands(CLI::App& app, Context& context);   // snapshot
-void add_quota_commands(CLI::App& app, Context& context);      // quota
-void add_diff_command(CLI::App& app, Context& context);        // diff
-void add_login_commands(CLI::App& app, Context& context);      // signup login logout passwd whoami
-void add_user_commands(CLI::App& app, Context& context);       // user
-void add_token_commands(CLI::App& app, Context& context);      // token
-void add_audit_command(CLI::App& app, Context& context);       // audit
-void add_shell_command(CLI::App& app, Context& context);       // shell
-void add_help_command(CLI::App& app, Context& context);        // help
-void add_completion_command(CLI::App& app, Context& context);  // completion, complete
-void add_man_command(CLI::App& app, Context& context);         // man
-
 // The heads as any of them knows them, and what each says when it is asked directly; either takes
 // at most `deadline`.
 Result<HeadsView> look_at_heads(Context& context, Duration deadline);
 
 // Declares --stale for a command that reads.
-void add_stale_flag(CLI::App& command, Context& context);
+void add_stale_flag(Command command);
 // Declares -v for a command that changes things, one by one.
-void add_verbose_flag(CLI::App& command, Context& context);
+void add_verbose_flag(Command command);
 // Declares --no-cache for one that reads files.
-void add_cache_flag(CLI::App& command, Context& context);
+void add_cache_flag(Command command);
 // Declares --at for one that can read the past; it is then in Context::at.
-CLI::Option* add_at_option(CLI::App& command, Context& context);
-// A moment as a parameter named `name`; throws CLI::ValidationError when it makes no sense.
-CLI::Option* add_moment_option(CLI::App& command, Context& context, const std::string& name,
-                               Moment& moment, const std::string& description);
+Option add_at_option(Command command);
+// A moment as a parameter named `name`.
+Option add_moment_option(Command command, const std::string& name, Moment& moment,
+                         const std::string& description);
 // Asks the cluster whether there are snapshots of the names in Context::doubtful_moments, which are
 // meant then, and says so.
 Result<void> settle_moments(Context& context);

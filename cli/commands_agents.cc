@@ -1,7 +1,6 @@
 // node create|add|agents|token|tokens: how storage nodes come to be
 #include <unistd.h>
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <filesystem>
 #include <memory>
@@ -66,7 +65,7 @@ struct Creation {
   uint32_t port = 0;
 };
 
-int create(Context& context, const Creation& wanted) {
+int create_node(Context& context, const Creation& wanted) {
   CreateNode request;
   request.name = wanted.name;
   request.rack = wanted.rack;
@@ -201,7 +200,7 @@ void tell_added(Context& context, const std::string& folder, const Added& added)
                 "/pid); start it again with: dfsctl node add --dir " + printable(folder));
 }
 
-int add(Context& context, const Addition& wanted) {
+int add_node(Context& context, const Addition& wanted) {
   std::error_code unknown;
   std::filesystem::path path = std::filesystem::absolute(wanted.directory, unknown);
   path = (path / "").lexically_normal().parent_path();
@@ -257,7 +256,7 @@ int set_rule(Context& context, const std::string& require) {
   return context.status();
 }
 
-int make_token(Context& context, const TokenWish& wish) {
+int issue_join_token(Context& context, const TokenWish& wish) {
   if (!wish.require.empty()) return set_rule(context, wish.require);
   auto lasts = parse_duration(wish.expires);
   if (!lasts) return context.fail("--expires", lasts.error());
@@ -283,7 +282,7 @@ int make_token(Context& context, const TokenWish& wish) {
   return context.status();
 }
 
-int list_tokens(Context& context) {
+int list_join_tokens(Context& context) {
   auto list =
       context.session().run<JoinTokenList>([](Client& client) { return client.join_tokens(); });
   if (!list) return context.fail("", list.error());
@@ -296,46 +295,42 @@ int list_tokens(Context& context) {
   return context.status();
 }
 
-}  // namespace
+void declare_agent_commands(Command node) {
+  node.add("agents", "the agents, which start nodes on their machines", {"dfsctl node agents"})
+      .runs(list_agents);
 
-void add_agent_commands(CLI::App& node, Context& context) {
-  auto* agents = node.add_subcommand("agents", "the agents, which start nodes on their machines");
-  agents->callback([&context] { context.run = [&context] { return list_agents(context); }; });
+  Command creating =
+      node.add("create", "have an agent start another node", {"dfsctl node create --host alpha"});
+  Creation& creation = creating.runs(create_node);
+  creating.option("--host", creation.host, "whose; else where there is most room");
+  creating.option("--name", creation.name, "of its folder there; else storage-N");
+  creating.option("--rack", creation.rack, "that it is in; else the agent's");
+  creating.option("--capacity", creation.capacity, "most it may use, such as 500G");
+  creating.option("--port", creation.port, "for blocks; else the agent's choice");
 
-  auto* creating = node.add_subcommand("create", "have an agent start another node");
-  auto creation = std::make_shared<Creation>();
-  creating->add_option("--host", creation->host, "whose; else where there is most room");
-  creating->add_option("--name", creation->name, "of its folder there; else storage-N");
-  creating->add_option("--rack", creation->rack, "that it is in; else the agent's");
-  creating->add_option("--capacity", creation->capacity, "most it may use, such as 500G");
-  creating->add_option("--port", creation->port, "for blocks; else the agent's choice");
-  creating->callback([&context, creation] {
-    context.run = [&context, creation] { return create(context, *creation); };
-  });
+  Command adding = node.add("add", "start a node on this machine, without an agent",
+                            {"dfsctl node add --dir /srv/zdfs"});
+  Addition& addition = adding.runs(add_node);
+  adding.option("--dir", addition.directory, "where it keeps everything").required();
+  adding.option("--host", addition.host, "the machine's name; else its own");
+  adding.option("--rack", addition.rack, "that it is in");
+  adding.option("--listen", addition.listen, "tcp://HOST:PORT for blocks; this machine's");
+  adding.option("--capacity", addition.capacity, "most it may use, such as 500G");
+  adding.option("--join-token", addition.token, "TOKEN or @FILE; else one is made");
+  adding.option("--settings", addition.settings, "file of further settings of dfsd storage");
 
-  auto* adding = node.add_subcommand("add", "start a node on this machine, without an agent");
-  auto addition = std::make_shared<Addition>();
-  adding->add_option("--dir", addition->directory, "where it keeps everything")->required();
-  adding->add_option("--host", addition->host, "the machine's name; else its own");
-  adding->add_option("--rack", addition->rack, "that it is in");
-  adding->add_option("--listen", addition->listen, "tcp://HOST:PORT for blocks; this machine's");
-  adding->add_option("--capacity", addition->capacity, "most it may use, such as 500G");
-  adding->add_option("--join-token", addition->token, "TOKEN or @FILE; else one is made");
-  adding->add_option("--settings", addition->settings, "file of further settings of dfsd storage");
-  adding->callback([&context, addition] {
-    context.run = [&context, addition] { return add(context, *addition); };
-  });
-
-  auto* token = node.add_subcommand("token", "make what a new node shows to be let in");
-  auto wish = std::make_shared<TokenWish>();
-  token->add_option("--expires", wish->expires, "how long it lasts");
-  token->add_option("--uses", wish->uses, "how many nodes it lets in");
-  token->add_option("--require", wish->require, "on or off: whether new nodes need one")
-      ->check(CLI::IsMember({"on", "off"}));
-  token->callback(
-      [&context, wish] { context.run = [&context, wish] { return make_token(context, *wish); }; });
-  auto* tokens = node.add_subcommand("tokens", "who may join, and the tokens that let somebody in");
-  tokens->callback([&context] { context.run = [&context] { return list_tokens(context); }; });
+  Command token = node.add("token", "make what a new node shows to be let in",
+                           {"dfsctl node token --expires 1h --uses 2"});
+  TokenWish& wish = token.runs(issue_join_token);
+  token.option("--expires", wish.expires, "how long it lasts");
+  token.option("--uses", wish.uses, "how many nodes it lets in");
+  token.option("--require", wish.require, "on or off: whether new nodes need one")
+      .one_of({"on", "off"});
+  node.add("tokens", "who may join, and the tokens that let nodes in", {"dfsctl node tokens"})
+      .runs(list_join_tokens);
 }
+const Registration kAgentCommands("node", declare_agent_commands);
+
+}  // namespace
 
 }  // namespace dfs::cli

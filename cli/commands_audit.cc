@@ -1,7 +1,5 @@
 // audit
-#include <CLI/CLI.hpp>
 #include <algorithm>
-#include <memory>
 #include <set>
 
 #include "cli/commands.h"
@@ -83,17 +81,16 @@ int audit(Context& context, const AuditOptions& options) {
   return context.status();
 }
 
-}  // namespace
-
-void add_audit_command(CLI::App& app, Context& context) {
-  auto* command = app.add_subcommand("audit", "who logged in, was refused, and changed what");
-  auto options = std::make_shared<AuditOptions>();
-  command->add_option("--since", options->since,
-                      "only what happened from then on: an age like 2h, or a time");
-  command->add_option("--user", options->user, "only what this one did, or was done to them");
-  command->callback([&context, options] {
-    context.run = [&context, options] { return audit(context, *options); };
-  });
+void declare_audit_command(Command dfsctl) {
+  Command command = dfsctl.add("audit", "who logged in, was refused, and changed what",
+                               {"dfsctl audit --since 2h --user ada"});
+  AuditOptions& options = command.runs(audit);
+  command.option("--since", options.since,
+                 "only what happened from then on: an age like 2h, or a time");
+  command.option("--user", options.user, "only what this one did, or was done to them");
 }
+const Registration kAuditCommand(Section::events, {"audit"}, declare_audit_command);
+
+}  // namespace
 
 }  // namespace dfs::cli

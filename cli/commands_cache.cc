@@ -1,10 +1,8 @@
 // cache
-#include <CLI/CLI.hpp>
 #include <memory>
 #include <thread>
 
 #include "actors/client/disk_cache.h"
-#include "cli/arguments.h"
 #include "cli/commands.h"
 #include "cli/line_sinks.h"
 #include "cli/mover.h"
@@ -67,7 +65,7 @@ int show_status(Context& context) {
   return context.status();
 }
 
-int clear(Context& context) {
+int clear_cache(Context& context) {
   if (!context.cache()) return context.fail("", context.cache().error());
   DiskCache& cache = **context.cache();
   const auto bytes = patiently<uint64_t>([&] { return cache.clear(); });
@@ -119,37 +117,36 @@ int unpin(Context& context, const std::vector<std::string>& paths) {
   return context.status();
 }
 
+void declare_cache_commands(Command dfsctl) {
+  Command cache = dfsctl.add_group("cache", "content of files that is kept on this machine",
+                                   {"dfsctl cache status"});
+  cache.notes(
+      "The cache keeps what cat, head, tail and get to stdout read. Each read asks the cluster\n"
+      "whether the file still has that content.");
+  cache
+      .add("status", "how much there is, how much it was used, what is pinned",
+           {"dfsctl cache status"})
+      .local()
+      .runs(show_status);
+  cache.add("clear", "remove all of it, also what is pinned", {"dfsctl cache clear"})
+      .local()
+      .runs(clear_cache);
+  Command pinning = cache.add("pin", "fetch files and keep them; once more for their new versions",
+                              {"dfsctl cache pin /films/video.mkv"});
+  pinning.option("PATH", pinning.runs(pin), "remote files; may be patterns").required();
+  Command unpinning = cache
+                          .add("unpin", "let the cache drop pinned files again",
+                               {"dfsctl cache unpin /films/video.mkv"})
+                          .local();
+  unpinning.option("PATH", unpinning.runs(unpin), "the files, as they were pinned").required();
+}
+const Registration kCacheCommands(Section::content, {"cache"}, declare_cache_commands);
+
 }  // namespace
 
-void add_cache_flag(CLI::App& command, Context& context) {
-  command.add_flag("--no-cache", context.no_cache,
-                   "read all from the cluster, and keep nothing here");
-}
-
-void add_cache_commands(CLI::App& app, Context& context) {
-  auto* cache = app.add_subcommand("cache", "content of files that is kept on this machine");
-  cache->require_subcommand(1);
-  cache->fallthrough();
-  cache->footer(
-      "What cat, head, tail and get to stdout read is kept here, and need not be fetched again as\n"
-      "long as the file has the same content, which the cluster is asked each time.");
-  cache->add_subcommand("status", "how much there is, how much it was used, what is pinned")
-      ->callback([&context] { context.run = [&context] { return show_status(context); }; });
-  cache->add_subcommand("clear", "remove all of it, also what is pinned")->callback([&context] {
-    context.run = [&context] { return clear(context); };
-  });
-  const auto add = [&](const char* name, const char* help, const char* what, auto run) {
-    auto* command = cache->add_subcommand(name, help);
-    auto paths = std::make_shared<std::vector<std::string>>();
-    command->add_option("PATH", *paths, what)->required();
-    command->callback([&context, paths, run] {
-      unshield(*paths);
-      context.run = [&context, paths, run] { return run(context, *paths); };
-    });
-  };
-  add("pin", "fetch files and keep them; once more for their new versions",
-      "remote files; may be patterns", pin);
-  add("unpin", "let go of them like of any others", "the files, as they were pinned", unpin);
+void add_cache_flag(Command command) {
+  command.flag("--no-cache", command.context().no_cache,
+               "read all from the cluster, and keep nothing here");
 }
 
 }  // namespace dfs::cli

@@ -1,9 +1,6 @@
 // df fsck
-#include <CLI/CLI.hpp>
-#include <memory>
 
 #include "actors/client/space.h"
-#include "cli/arguments.h"
 #include "cli/check_view.h"
 #include "cli/commands.h"
 
@@ -57,25 +54,21 @@ int fsck(Context& context, const FsckCommand& command) {
   return summary->findings == 0 ? kExitOk : kExitFailed;
 }
 
-}  // namespace
+void declare_check_commands(Command dfsctl) {
+  Command space = dfsctl.add("df", "space on the nodes, and what takes it", {"dfsctl df"});
+  space.runs(df);
+  add_stale_flag(space);
+  space.long_help_only();
+  space.ignored_flag("-h,--human", "as always: sizes like 1.5 GiB");
 
-void add_check_commands(CLI::App& app, Context& context) {
-  auto* space = app.add_subcommand("df", "space on the nodes, and what takes it");
-  add_stale_flag(*space, context);
-  space->set_help_flag("--help", "Print this help message and exit");
-  space->add_flag("-h,--human")->description("as always: sizes like 1.5 GiB");
-  space->callback([&context] { context.run = [&context] { return df(context); }; });
-
-  auto* check = app.add_subcommand(
-      "fsck", "compare files with the copies on the nodes; changes nothing; 1 when it finds fault");
-  auto checking = std::make_shared<FsckCommand>();
-  check->add_option("PATH", checking->path, "what to check; with / also the nodes themselves");
-  check->callback([&context, checking] {
-    std::vector<std::string> paths{checking->path};
-    unshield(paths);
-    checking->path = paths.front();
-    context.run = [&context, checking] { return fsck(context, *checking); };
-  });
+  Command check = dfsctl.add(
+      "fsck", "compare files with the copies on the nodes; changes nothing; 1 when it finds fault",
+      {"dfsctl fsck", "dfsctl fsck /films"});
+  FsckCommand& checking = check.runs(fsck);
+  check.option("PATH", checking.path, "what to check; with / also the nodes themselves");
 }
+const Registration kCheckCommands(Section::cluster, {"df", "fsck"}, declare_check_commands);
+
+}  // namespace
 
 }  // namespace dfs::cli

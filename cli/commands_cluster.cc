@@ -1,7 +1,6 @@
 // cluster version
 #include <unistd.h>
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cstdlib>
 
@@ -230,19 +229,23 @@ int version(Context& context) {
   return context.status();
 }
 
-}  // namespace
+void declare_cluster_commands(Command dfsctl) {
+  Command cluster = dfsctl.add_group("cluster", "what the cluster is made of and how it is",
+                                     {"dfsctl cluster status"});
+  cluster
+      .add("status", "health, space and load of every node",
+           {"dfsctl cluster status", "dfsctl cluster status --json"})
+      .runs(cluster_status);
+  cluster.add("map", "nodes and groups, as clients know them", {"dfsctl cluster map"})
+      .runs(cluster_map);
 
-void add_cluster_commands(CLI::App& app, Context& context) {
-  auto* cluster = app.add_subcommand("cluster", "what the cluster is made of and how it is");
-  cluster->require_subcommand(1);
-  cluster->fallthrough();
-  auto* status = cluster->add_subcommand("status", "health, space and load of every node");
-  status->callback([&context] { context.run = [&context] { return cluster_status(context); }; });
-  auto* map = cluster->add_subcommand("map", "nodes and groups, as clients know them");
-  map->callback([&context] { context.run = [&context] { return cluster_map(context); }; });
-
-  auto* about = app.add_subcommand("version", "of this program and its protocol");
-  about->callback([&context] { context.run = [&context] { return version(context); }; });
+  Command about = dfsctl.add("version", "of this program and its protocol", {"dfsctl version"});
+  about.runs(version);
+  about.local();
 }
+const Registration kClusterCommands(Section::cluster, {"cluster", "version"},
+                                    declare_cluster_commands);
+
+}  // namespace
 
 }  // namespace dfs::cli

@@ -4,7 +4,6 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "cli/arguments.h"
 #include "cli/command_line.h"
 #include "cli/commands.h"
 #include "cli/completion.h"
@@ -25,7 +24,8 @@ struct CompleteOptions {
 };
 
 // Says nothing of failures: whoever presses Tab without a cluster just gets nothing.
-int complete(Context& context, const CLI::App& app, const CompleteOptions& options) {
+int complete(Context& context, const CompleteOptions& options, Command dfsctl) {
+  const CLI::App& app = dfsctl.parser();
   auto security = client_security(context.options.security_options);
   if (security) context.options.security = *security;
   context.options.quiet = true;
@@ -85,50 +85,48 @@ int write_all_pages(Context& context, const CLI::App& app, const std::string& ta
   return context.status();
 }
 
+int print_script(Context& context, const std::string& shell) {
+  std::string script = completion_script(shell);
+  script.pop_back();
+  context.print(script);
+  return context.status();
+}
+
+int manual(Context& context, const std::vector<std::string>& words, Command dfsctl) {
+  const CLI::App& app = dfsctl.parser();
+  const std::string first = words.empty() ? std::string() : words.front();
+  if (first.empty() || has_command(app, meant_command(first))) {
+    return show_page(context, app, first.empty() ? first : meant_command(first));
+  }
+  if (words.size() > 1) return misuse(context, "there is no command " + first);
+  return write_all_pages(context, app, first);
+}
+
+void declare_completion_commands(Command dfsctl) {
+  Command script = dfsctl
+                       .add("completion", "the script that completes dfsctl in a shell",
+                            {"eval \"$(dfsctl completion bash)\""})
+                       .local();
+  script.option("SHELL", script.runs(print_script), "bash, zsh or fish")
+      .required()
+      .one_of({"bash", "zsh", "fish"});
+
+  Command asked =
+      dfsctl.add("complete", "what may come next, for those scripts", {}).hidden().local();
+  CompleteOptions& options = asked.runs(complete, dfsctl);
+  asked.option("WORD", options.words, "of the command line, the last one unfinished");
+  asked.flag("--line", options.as_line, "the one word is the whole line, quotes and all");
+
+  Command man = dfsctl
+                    .add("man", "show the manual page of a command, or write them all",
+                         {"dfsctl man ls", "dfsctl man ~/.local/share/man/man1"})
+                    .local();
+  man.option("COMMAND", man.runs(manual, dfsctl),
+             "the command; dfsctl itself unless given; a DIRECTORY gets all pages");
+}
+const Registration kCompletionCommands(Section::program, {"completion", "complete", "man"},
+                                       declare_completion_commands);
+
 }  // namespace
-
-void add_completion_command(CLI::App& app, Context& context) {
-  auto* command = app.add_subcommand("completion", "the script that completes dfsctl in a shell");
-  auto shell = std::make_shared<std::string>();
-  command->add_option("SHELL", *shell, "bash, zsh or fish")
-      ->required()
-      ->check(CLI::IsMember({"bash", "zsh", "fish"}));
-  command->callback([&context, shell] {
-    context.run = [&context, shell] {
-      std::string script = completion_script(*shell);
-      script.pop_back();
-      context.print(script);
-      return context.status();
-    };
-  });
-
-  auto* asked = app.add_subcommand("complete", "what may come next, for those scripts");
-  asked->group("");
-  auto options = std::make_shared<CompleteOptions>();
-  asked->add_option("WORD", options->words, "of the command line, the last one unfinished");
-  asked->add_flag("--line", options->as_line, "the one word is the whole line, quotes and all");
-  asked->callback([&context, &app, options] {
-    unshield(options->words);
-    context.run = [&context, &app, options] { return complete(context, app, *options); };
-  });
-}
-
-void add_man_command(CLI::App& app, Context& context) {
-  auto* command = app.add_subcommand("man", "show the manual page of a command, or write them all");
-  auto words = std::make_shared<std::vector<std::string>>();
-  command->add_option("COMMAND", *words,
-                      "the command; dfsctl itself unless given; a DIRECTORY gets all pages");
-  command->callback([&context, &app, words] {
-    unshield(*words);
-    context.run = [&context, &app, words] {
-      const std::string first = words->empty() ? std::string() : words->front();
-      if (first.empty() || has_command(app, meant_command(first))) {
-        return show_page(context, app, first.empty() ? first : meant_command(first));
-      }
-      if (words->size() > 1) return misuse(context, "there is no command " + first);
-      return write_all_pages(context, app, first);
-    };
-  });
-}
 
 }  // namespace dfs::cli

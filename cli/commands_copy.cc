@@ -1,8 +1,6 @@
 // cp
-#include <CLI/CLI.hpp>
 #include <memory>
 
-#include "cli/arguments.h"
 #include "cli/links.h"
 #include "cli/lock_choice.h"
 #include "cli/taken_names.h"
@@ -90,32 +88,26 @@ int copy(Context& context, const CopyOptions& options) {
   return context.status();
 }
 
-}  // namespace
-
-void add_copy_command(CLI::App& app, Context& context) {
-  auto* command = app.add_subcommand("cp", "copy inside the cluster; no content is moved");
-  auto options = std::make_shared<CopyOptions>();
-  command->add_option("PATH", options->paths, "what to copy, then the new name or directory")
-      ->required()
-      ->expected(2, CLI::detail::expected_max_vector_size);
-  command->add_flag("-r,-R,--recursive", options->recursive, "directories with all below");
-  command->add_flag("-p,--preserve", options->whole, "times, owners, access lists as they are");
-  command->add_flag("-a,--archive", options->archive, "as -r -p");
-  command->add_flag("-n,--no-clobber", options->keep_there, "leave alone what is there already");
-  add_verbose_flag(*command, context);
-  command->add_flag("-f,--force")->description("as without it; for those who type it by habit");
-  command->add_flag("--dry-run", options->dry_run, "only say what would be copied");
-  add_at_option(*command, context);
-  options->lock = add_lock_options(*command, true);
-  command->footer(
-      "A copy names the same stored bytes, which are kept for as long as anything names them.\n\n"
-      "Examples:\n"
-      "  dfsctl cp /films/a.mkv /films/b.mkv\n"
-      "  dfsctl cp -r --at 2h /project /project-two-hours-ago");
-  command->callback([&context, options] {
-    unshield(options->paths);
-    context.run = [&context, options] { return copy(context, *options); };
-  });
+void declare_copy_command(Command dfsctl) {
+  Command command = dfsctl.add("cp", "copy inside the cluster; no content is moved",
+                               {"dfsctl cp /films/a.mkv /films/b.mkv",
+                                "dfsctl cp -r --at 2h /project /project-two-hours-ago"});
+  CopyOptions& options = command.runs(copy);
+  command.option("PATH", options.paths, "what to copy, then the new name or directory").at_least(2);
+  command.flag("-r,-R,--recursive", options.recursive, "directories with all below");
+  command.flag("-p,--preserve", options.whole, "times, owners, access lists as they are");
+  command.flag("-a,--archive", options.archive, "as -r -p");
+  command.flag("-n,--no-clobber", options.keep_there, "leave alone what is there already");
+  add_verbose_flag(command);
+  command.ignored_flag("-f,--force", "as without it; for those who type it by habit");
+  command.flag("--dry-run", options.dry_run, "only say what would be copied");
+  add_at_option(command);
+  options.lock = add_lock_options(command, true);
+  command.notes(
+      "A copy names the same stored bytes, which are kept for as long as anything names them.");
 }
+const Registration kCopyCommand(Section::names, {"cp"}, declare_copy_command);
+
+}  // namespace
 
 }  // namespace dfs::cli

@@ -1,13 +1,10 @@
 // diff
-#include <CLI/CLI.hpp>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <map>
-#include <memory>
 
 #include "actors/client/local_files.h"
-#include "cli/arguments.h"
 #include "cli/commands.h"
 #include "cli/moment.h"
 #include "cli/programs.h"
@@ -175,26 +172,22 @@ int diff(Context& context, DiffOptions options) {
   return Differ(context, options).run();
 }
 
-}  // namespace
-
-void add_diff_command(CLI::App& app, Context& context) {
-  auto* command = app.add_subcommand("diff", "what changed at a path between two moments");
-  auto options = std::make_shared<DiffOptions>();
-  command->add_option("PATH", options->path, "a file, or a directory with all below")->required();
-  add_moment_option(*command, context, "--from", options->from,
+void declare_diff_command(Command dfsctl) {
+  Command command = dfsctl.add(
+      "diff", "what changed at a path between two moments",
+      {"dfsctl diff --from 2h /project", "dfsctl diff --from 4711 --to 4800 /notes.txt"});
+  DiffOptions& options = command.runs(diff);
+  command.option("PATH", options.path, "a file, or a directory with all below").required();
+  add_moment_option(command, "--from", options.from,
                     "the first moment: a log entry, an age (2h, 3d) or a time")
-      ->required();
-  add_moment_option(*command, context, "--to", options->to, "the second one; now unless given");
-  command->add_flag("-q,--brief", options->brief, "of a file, only whether its content changed");
-  command->footer(
-      "+ added, - removed, ~ changed content. Ends with 0 when all is the same, else with 1.\n\n"
-      "Examples:\n"
-      "  dfsctl diff --from 2h /project\n"
-      "  dfsctl diff --from 4711 --to 4800 /notes.txt");
-  command->callback([&context, options] {
-    options->path = unshielded(options->path);
-    context.run = [&context, options] { return diff(context, *options); };
-  });
+      .required();
+  add_moment_option(command, "--to", options.to, "the second one; now unless given");
+  command.flag("-q,--brief", options.brief, "of a file, only whether its content changed");
+  command.notes(
+      "+ added, - removed, ~ changed content. Ends with 0 when all is the same, else with 1.");
 }
+const Registration kDiffCommand(Section::history, {"diff"}, declare_diff_command);
+
+}  // namespace
 
 }  // namespace dfs::cli

@@ -1,15 +1,12 @@
 // events
-#include <poll.h>
 #include <unistd.h>
 
-#include <CLI/CLI.hpp>
 #include <atomic>
 #include <memory>
 #include <type_traits>
 #include <utility>
 
 #include "broker/config.h"
-#include "cli/arguments.h"
 #include "cli/commands.h"
 #include "cli/event_selection.h"
 #include "cli/event_start.h"
@@ -28,12 +25,6 @@ std::string event_line(const EventOptions& options, const Event& event) {
     line += "  " + printable(key) + "=" + printable(value);
   }
   return line;
-}
-
-// `dfsctl events | head` ends when head does, and not with the next event.
-bool reader_left() {
-  pollfd out{STDOUT_FILENO, 0, 0};
-  return poll(&out, 1, 0) == 1 && (out.revents & POLLERR) != 0;
 }
 
 // Prints what it hears, on the client's thread. Shared with that thread, which may still hear
@@ -59,7 +50,7 @@ class Listener {
       context_.warn("the log ends at " + std::to_string(last) +
                     ", before what was asked for; waiting for later events");
     }
-    return !selection_.done() && context_.status() == kExitOk && !reader_left();
+    return !selection_.done() && context_.status() == kExitOk && !stdout_closed();
   }
 
   void stop() { over_ = true; }
@@ -159,30 +150,27 @@ int events(Context& context, const Tap& tap) {
   return follow(context, options, std::move(query), limit);
 }
 
-}  // namespace
-
-void add_event_commands(CLI::App& app, Context& context) {
-  const auto number = [](const std::string& text) { return not_a_number(text); };
-  auto* tap = app.add_subcommand("events", "what happens, as it happens, and what has happened");
-  auto tapping = std::make_shared<Tap>();
-  EventOptions& options = tapping->options;
-  tap->add_option("TOPIC", options.topics, "only those whose topic begins so, such as node-");
-  tapping->start = add_since_option(*tap);
-  tap->add_option("--path", tapping->path, "only what happens at this path and below it");
-  tap->add_option("--until", options.until, "end after this log entry")->check(number);
-  tap->add_option("-n,--count,--limit", options.count,
-                  "end after so many, and the others of the same log entry")
-      ->check(number);
-  tap->add_option("--for", tapping->for_text, "end after this time, such as 10s");
-  auto* follow = tap->add_flag_callback(
-      "-f,--follow", [] {}, "go on until interrupted (the default)");
-  tap->add_flag("--no-follow", options.to_the_end, "end when all that there is was printed")
-      ->excludes(follow);
-  add_stale_flag(*tap, context);
-  tap->callback([&context, tapping] {
-    tapping->path = unshielded(tapping->path);
-    context.run = [&context, tapping] { return events(context, *tapping); };
-  });
+void declare_event_commands(Command dfsctl) {
+  Command tap =
+      dfsctl.add("events", "what happens, as it happens, and what has happened",
+                 {"dfsctl events node- --since 0", "dfsctl events --path /films --since 2h"});
+  Tap& tapping = tap.runs(events);
+  EventOptions& options = tapping.options;
+  tap.option("TOPIC", options.topics, "only those whose topic begins so, such as node-");
+  tapping.start = add_since_option(tap);
+  tap.option("--path", tapping.path, "only what happens at this path and below it");
+  tap.option("--until", options.until, "end after this log entry").whole_number();
+  tap.option("-n,--count,--limit", options.count,
+             "end after so many, and the others of the same log entry")
+      .whole_number();
+  tap.option("--for", tapping.for_text, "end after this time, such as 10s");
+  Option follow = tap.ignored_flag("-f,--follow", "go on until interrupted (the default)");
+  tap.flag("--no-follow", options.to_the_end, "end when all that there is was printed")
+      .excludes(follow);
+  add_stale_flag(tap);
 }
+const Registration kEventCommands(Section::events, {"events"}, declare_event_commands);
+
+}  // namespace
 
 }  // namespace dfs::cli

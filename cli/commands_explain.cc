@@ -1,9 +1,7 @@
 // explain
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cstdlib>
 #include <iterator>
-#include <memory>
 
 #include "cli/arguments.h"
 #include "cli/commands.h"
@@ -190,7 +188,7 @@ int explain_last(Context& context) {
   return context.status();
 }
 
-int explain(Context& context, const std::string& subject) {
+int explain_subject(Context& context, const std::string& subject) {
   if (subject.empty()) return explain_last(context);
   if (is_task(subject)) return show_task(context, subject);
   const std::string number =
@@ -211,19 +209,16 @@ int explain(Context& context, const std::string& subject) {
   return explain_storage(context, *map, static_cast<NodeId>(std::stoul(number)));
 }
 
-}  // namespace
-
-void add_explain_command(CLI::App& app, Context& context) {
-  auto* command =
-      app.add_subcommand("explain", "why something is as it is, or what became of what failed");
-  auto subject = std::make_shared<std::string>();
-  command->add_option("SUBJECT", *subject,
-                      "a path, a node (3, storage/3), a task (repair, drain/3) or the id that came "
-                      "with an error; the last failure unless given");
-  command->callback([&context, subject] {
-    *subject = unshielded(*subject);
-    context.run = [&context, subject] { return explain(context, *subject); };
-  });
+void declare_explain_command(Command dfsctl) {
+  Command command =
+      dfsctl.add("explain", "why something is as it is, or what became of what failed",
+                 {"dfsctl explain /films/video.mkv", "dfsctl explain drain/3", "dfsctl explain"});
+  command.option("SUBJECT", command.runs(explain_subject),
+                 "a path, a node (3, storage/3), a task (repair, drain/3) or the id that came "
+                 "with an error; the last failure unless given");
 }
+const Registration kExplainCommand(Section::events, {"explain"}, declare_explain_command);
+
+}  // namespace
 
 }  // namespace dfs::cli

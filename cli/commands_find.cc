@@ -1,11 +1,8 @@
 // tree find du
-#include <CLI/CLI.hpp>
 #include <algorithm>
-#include <memory>
 #include <optional>
 #include <tuple>
 
-#include "cli/arguments.h"
 #include "cli/commands.h"
 #include "cli/find_filter.h"
 #include "cli/time_text.h"
@@ -52,24 +49,18 @@ struct WalkOptions {
   GlobFilter filter;
 };
 
-void add_walk_options(CLI::App& command, Context& context, WalkOptions& options) {
-  command.add_option("PATH", options.paths, "where it begins; / unless given");
+void add_walk_options(Command command, WalkOptions& options) {
+  command.option("PATH", options.paths, "where it begins; / unless given");
   add_filter_options(command, options.filter);
-  add_stale_flag(command, context);
-  add_at_option(command, context);
+  add_stale_flag(command);
+  add_at_option(command);
 }
 
-// The command does `one` for each of its paths.
-template <class Options>
-void runs_on_each_path(CLI::App& command, Context& context, std::shared_ptr<Options> options,
-                       bool (*one)(Context&, const Options&, const std::string&)) {
-  command.callback([&context, options, one] {
-    unshield(options->paths, options->filter);
-    context.run = [&context, options, one] {
-      return for_each_path(context, options->paths,
-                           [&](const std::string& root) { return one(context, *options, root); });
-    };
-  });
+// Does `one` for each path of a command.
+template <class Options, auto one>
+int on_each_path(Context& context, const Options& options) {
+  return for_each_path(context, options.paths,
+                       [&](const std::string& root) { return one(context, options, root); });
 }
 
 struct TreeOptions : WalkOptions {
@@ -249,96 +240,76 @@ bool usage_of(Context& context, const UsageOptions& options, const std::string& 
   return walk_remote(context, root, {UINT32_MAX, kept_by(options.filter, root)}, visit, leave);
 }
 
-void add_tree(CLI::App& app, Context& context) {
-  auto* tree = app.add_subcommand("tree", "draw what is below directories");
-  auto options = std::make_shared<TreeOptions>();
-  tree->add_flag("-d", options->directories, "directories only");
-  tree->add_flag("-a")->description("as always: all names");
-  tree->add_option("-L,--depth", options->depth, "so many levels")
-      ->check(CLI::Range(1u, UINT32_MAX, "levels"));
-  add_walk_options(*tree, context, *options);
-  tree->footer("Examples:\n  dfsctl tree -L 2 --exclude cache /projects");
-  runs_on_each_path(*tree, context, options, tree_one);
+void add_tree(Command dfsctl) {
+  Command tree = dfsctl.add("tree", "draw what is below directories",
+                            {"dfsctl tree -L 2 --exclude cache /projects"});
+  TreeOptions& options = tree.runs(on_each_path<TreeOptions, tree_one>);
+  tree.flag("-d", options.directories, "directories only");
+  tree.ignored_flag("-a", "as always: all names");
+  tree.option("-L,--depth", options.depth, "so many levels").whole_number(1);
+  add_walk_options(tree, options);
 }
 
-void add_find(CLI::App& app, Context& context) {
-  auto* command = app.add_subcommand("find", "print the paths below directories that match");
-  auto options = std::make_shared<FindOptions>();
-  const auto take_all = CLI::MultiOptionPolicy::TakeAll;
-  command->add_option("--name", options->wanted.names, "the name matches, such as '*.jpg'")
-      ->type_name("GLOB")
-      ->expected(1)
-      ->allow_extra_args(false)
-      ->multi_option_policy(take_all);
-  command->add_option("--iname", options->wanted.names_any_case, "likewise, in any case")
-      ->type_name("GLOB")
-      ->expected(1)
-      ->allow_extra_args(false)
-      ->multi_option_policy(take_all);
-  command->add_option("--size", options->sizes, "files over +10M, under -1k, or of N bytes")
-      ->expected(1)
-      ->allow_extra_args(false)
-      ->multi_option_policy(take_all);
-  command->add_option("--newer", options->newer, "changed since TIME: an age like 2d, or a date")
-      ->type_name("TIME")
-      ->check(not_empty);
-  command->add_option("--older", options->older, "changed before TIME")
-      ->type_name("TIME")
-      ->check(not_empty);
-  command->add_option("--type", options->type, "f: files, d: directories, l: symbolic links")
-      ->check(CLI::IsMember({"f", "d", "l"}));
-  command->add_option("--maxdepth", options->depth, "so many levels; 0: only PATH itself");
-  command->add_option("--mindepth", options->depth_least, "nothing above so many levels");
-  for (const auto& [name, texts, unit] : {std::tuple("--mtime", &options->days, "days"),
-                                          std::tuple("--mmin", &options->minutes, "minutes")}) {
-    command->add_option(name, *texts, std::string("changed +N, -N or N whole ") + unit + " ago")
-        ->type_name("N")
-        ->expected(1)
-        ->allow_extra_args(false)
-        ->multi_option_policy(take_all);
+void add_find(Command dfsctl) {
+  Command command =
+      dfsctl.add("find", "print the paths below directories that match",
+                 {"dfsctl find /photos --iname '*.jpg' --size +10M --newer 2026-01-31",
+                  "dfsctl find /logs --older 90d --type f -0 | xargs -0 dfsctl rm"});
+  FindOptions& options = command.runs(find);
+  command.option("--name", options.wanted.names, "the name matches, such as '*.jpg'")
+      .type_name("GLOB")
+      .repeatable();
+  command.option("--iname", options.wanted.names_any_case, "likewise, in any case")
+      .type_name("GLOB")
+      .repeatable();
+  command.option("--size", options.sizes, "files over +10M, under -1k, or of N bytes").repeatable();
+  command.option("--newer", options.newer, "changed since TIME: an age like 2d, or a date")
+      .type_name("TIME")
+      .check(not_empty);
+  command.option("--older", options.older, "changed before TIME")
+      .type_name("TIME")
+      .check(not_empty);
+  command.option("--type", options.type, "f: files, d: directories, l: symbolic links")
+      .one_of({"f", "d", "l"});
+  command.option("--maxdepth", options.depth, "so many levels; 0: only PATH itself");
+  command.option("--mindepth", options.depth_least, "nothing above so many levels");
+  for (const auto& [name, texts, unit] : {std::tuple("--mtime", &options.days, "days"),
+                                          std::tuple("--mmin", &options.minutes, "minutes")}) {
+    command.option(name, *texts, std::string("changed +N, -N or N whole ") + unit + " ago")
+        .type_name("N")
+        .repeatable();
   }
-  command->add_flag("--empty", options->empty, "files without content, directories without names");
-  command->add_flag("--print")->description("as always");
-  command->add_flag("-0,--print0", options->zero, "end each path with NUL, for xargs -0");
-  add_walk_options(*command, context, *options);
-  command->footer(
-      "Several tests must all hold. Examples:\n"
-      "  dfsctl find /photos --iname '*.jpg' --size +10M --newer 2026-01-31\n"
-      "  dfsctl find /logs --older 90d --type f -0 | xargs -0 dfsctl rm");
-  command->callback([&context, options] {
-    unshield(options->paths, options->filter);
-    for (auto* texts : {&options->wanted.names, &options->wanted.names_any_case, &options->sizes,
-                        &options->days, &options->minutes}) {
-      unshield(*texts);
-    }
-    context.run = [&context, options] { return find(context, *options); };
-  });
+  command.flag("--empty", options.empty, "files without content, directories without names");
+  command.ignored_flag("--print", "as always");
+  command.flag("-0,--print0", options.zero, "end each path with NUL, for xargs -0");
+  add_walk_options(command, options);
+  command.notes("Several tests must all hold.");
 }
 
-void add_usage(CLI::App& app, Context& context) {
-  auto* command = app.add_subcommand("du", "how much the files below directories hold");
-  auto options = std::make_shared<UsageOptions>();
-  command->set_help_flag("--help", "Print this help message and exit");
-  auto* summarize = command->add_flag("-s,--summarize", options->summarize, "only PATH itself");
-  command->add_option("-d,--max-depth", options->depth, "print so many levels below PATH")
-      ->excludes(summarize);
-  auto* human = command->add_flag("-h,--human", options->human, "sizes like 1.5 GiB (the default)");
-  command->add_flag("-b,--bytes", options->bytes, "sizes in bytes")->excludes(human);
-  command->add_flag("-a,--all", options->files, "files, too")->excludes(summarize);
-  add_walk_options(*command, context, *options);
-  command->footer(
+void add_usage(Command dfsctl) {
+  Command command =
+      dfsctl.add("du", "how much the files below directories hold", {"dfsctl du -d 1 /home"});
+  UsageOptions& options = command.runs(on_each_path<UsageOptions, usage_of>);
+  command.long_help_only();
+  Option summarize = command.flag("-s,--summarize", options.summarize, "only PATH itself");
+  command.option("-d,--max-depth", options.depth, "print so many levels below PATH")
+      .excludes(summarize);
+  Option human = command.flag("-h,--human", options.human, "sizes like 1.5 GiB (the default)");
+  command.flag("-b,--bytes", options.bytes, "sizes in bytes").excludes(human);
+  command.flag("-a,--all", options.files, "files, too").excludes(summarize);
+  add_walk_options(command, options);
+  command.notes(
       "Counted are the bytes of the files, each once: the disks hold them as often as their pool\n"
-      "wants copies (dfsctl df). Examples:\n"
-      "  dfsctl du -d 1 /home");
-  runs_on_each_path(*command, context, options, usage_of);
+      "wants copies (dfsctl df).");
 }
+
+void declare_find_commands(Command dfsctl) {
+  add_tree(dfsctl);
+  add_find(dfsctl);
+  add_usage(dfsctl);
+}
+const Registration kFindCommands(Section::names, {"tree", "find", "du"}, declare_find_commands);
 
 }  // namespace
-
-void add_find_commands(CLI::App& app, Context& context) {
-  add_tree(app, context);
-  add_find(app, context);
-  add_usage(app, context);
-}
 
 }  // namespace dfs::cli

@@ -1,9 +1,6 @@
 // head list|add|remove|transfer
-#include <CLI/CLI.hpp>
 #include <algorithm>
-#include <memory>
 
-#include "cli/arguments.h"
 #include "cli/commands.h"
 #include "cli/endpoints.h"
 
@@ -47,7 +44,7 @@ Error no_such_head(const HeadList& list, MemberId head) {
                "there is no head " + std::to_string(head) + "; the heads are " + numbers_of(list)};
 }
 
-int list(Context& context) {
+int list_heads(Context& context) {
   auto heads = ask_list(context);
   if (!heads) return context.fail("", heads.error());
   if (context.json()) {
@@ -66,7 +63,7 @@ struct AddOptions {
   std::string raft;
 };
 
-int add(Context& context, const AddOptions& options) {
+int add_head(Context& context, const AddOptions& options) {
   const std::string raft = options.raft.empty() ? raft_endpoint_of(options.broker) : options.raft;
   for (const std::string& endpoint : {options.broker, raft}) {
     if (parse_endpoint(endpoint).port > 0) continue;
@@ -88,7 +85,7 @@ int add(Context& context, const AddOptions& options) {
   return context.status();
 }
 
-int remove(Context& context, MemberId head) {
+int remove_head(Context& context, MemberId head) {
   auto before = ask_list(context);
   if (!before) return context.fail("", before.error());
   if (!has(*before, head)) return context.fail("", no_such_head(*before, head));
@@ -106,7 +103,7 @@ int remove(Context& context, MemberId head) {
   return context.status();
 }
 
-int transfer(Context& context, MemberId to) {
+int transfer_lead(Context& context, MemberId to) {
   if (to != 0) {
     auto before = ask_list(context);
     if (!before) return context.fail("", before.error());
@@ -124,40 +121,31 @@ int transfer(Context& context, MemberId to) {
   return context.status();
 }
 
-}  // namespace
+void declare_head_commands(Command head) {
+  head.add("list", "the heads, who leads, and how far each is", {"dfsctl head list"})
+      .runs(list_heads);
 
-void add_head_commands(CLI::App& app, Context& context) {
-  const auto number = [](const std::string& text) { return not_a_number(text, 1); };
-  auto* head = app.add_subcommand("head", "the heads, which keep the namespace");
-  head->require_subcommand(1);
-  head->fallthrough();
+  Command adding =
+      head.add("add", "announce a head that is to come; dfsd head --join does it by itself",
+               {"dfsctl head add tcp://10.0.0.4:7000"});
+  AddOptions& added = adding.runs(add_head);
+  adding.option("BROKER", added.broker, "tcp://HOST:PORT of its broker").required();
+  adding.option("--raft", added.raft, "its --raft-listen; PORT+3 of its broker unless given");
 
-  auto* listing = head->add_subcommand("list", "the heads, who leads, and how far each is");
-  listing->callback([&context] { context.run = [&context] { return list(context); }; });
+  Command removing =
+      head.add("remove", "take a head out of the cluster, dead or alive", {"dfsctl head remove 3"});
+  removing.option("HEAD", removing.runs(remove_head), "its number, as head list shows it")
+      .required()
+      .whole_number(1);
 
-  auto* adding = head->add_subcommand(
-      "add", "announce a head that is to come; dfsd head --join does it by itself");
-  auto added = std::make_shared<AddOptions>();
-  adding->add_option("BROKER", added->broker, "tcp://HOST:PORT of its broker")->required();
-  adding->add_option("--raft", added->raft, "its --raft-listen; PORT+3 of its broker unless given");
-  adding->callback(
-      [&context, added] { context.run = [&context, added] { return add(context, *added); }; });
-
-  auto* removing = head->add_subcommand("remove", "take a head out of the cluster, dead or alive");
-  auto removed = std::make_shared<MemberId>(0);
-  removing->add_option("HEAD", *removed, "its number, as head list shows it")
-      ->required()
-      ->check(number);
-  removing->callback([&context, removed] {
-    context.run = [&context, removed] { return remove(context, *removed); };
-  });
-
-  auto* moving = head->add_subcommand("transfer", "let another head lead");
-  auto to = std::make_shared<MemberId>(0);
-  moving->add_option("HEAD", *to, "its number; the one that is furthest unless given")
-      ->check(number);
-  moving->callback(
-      [&context, to] { context.run = [&context, to] { return transfer(context, *to); }; });
+  Command moving = head.add("transfer", "let another head lead", {"dfsctl head transfer 2"});
+  moving
+      .option("HEAD", moving.runs(transfer_lead),
+              "its number; the one that is furthest unless given")
+      .whole_number(1);
 }
+const Registration kHeadCommands("head", declare_head_commands);
+
+}  // namespace
 
 }  // namespace dfs::cli

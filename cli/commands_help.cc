@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "broker/config.h"
-#include "cli/arguments.h"
 #include "cli/command_line.h"
 #include "cli/completion.h"
 #include "cli/help_topics.h"
@@ -57,7 +56,8 @@ int unknown(const Context& context, const CLI::App& app, const std::string& word
                              (near.empty() ? "" : "; did you mean " + near + "?"));
 }
 
-int help(Context& context, const CLI::App& app, const std::vector<std::string>& words) {
+int help(Context& context, const std::vector<std::string>& words, Command dfsctl) {
+  const CLI::App& app = dfsctl.parser();
   if (words.empty()) {
     print_overview(context, app);
     return context.status();
@@ -84,16 +84,15 @@ int help(Context& context, const CLI::App& app, const std::vector<std::string>& 
   return context.status();
 }
 
-}  // namespace
-
-void add_help_command(CLI::App& app, Context& context) {
-  auto* command = app.add_subcommand("help", "explain a command or a topic");
-  auto words = std::make_shared<std::vector<std::string>>();
-  command->add_option("TOPIC", *words, "words of a command, or a topic; without: all of them");
-  command->callback([&context, &app, words] {
-    unshield(*words);
-    context.run = [&context, &app, words] { return help(context, app, *words); };
-  });
+void declare_help_command(Command dfsctl) {
+  Command command =
+      dfsctl.add("help", "explain a command or a topic", {"dfsctl help put", "dfsctl help paths"});
+  command.option("TOPIC", command.runs(help, dfsctl),
+                 "words of a command, or a topic; without: all of them");
+  command.local();
 }
+const Registration kHelpCommand(Section::program, {"help"}, declare_help_command);
+
+}  // namespace
 
 }  // namespace dfs::cli

@@ -1,9 +1,8 @@
 // history restore undelete
-#include <CLI/CLI.hpp>
 #include <memory>
 
 #include "actors/client/space.h"
-#include "cli/arguments.h"
+#include "cli/command_line.h"
 #include "cli/links.h"
 #include "cli/lock_choice.h"
 #include "cli/moment.h"
@@ -89,6 +88,7 @@ class HistoryTable {
 };
 
 int show_history(Context& context, const std::vector<std::string>& paths) {
+  if (paths.empty()) return misuse(context, "PATH is required");
   for (const std::string& text : paths) {
     auto path = normal_path(text);
     if (!path) {
@@ -277,80 +277,55 @@ int forget(Context& context, const std::vector<std::string>& paths) {
   return context.status();
 }
 
-void add_forget_command(CLI::App& history, Context& context) {
-  auto* command = history.add_subcommand(
-      "forget", "free the space of former versions and removed files at once, for good");
-  auto paths = std::make_shared<std::vector<std::string>>();
-  command->add_option("PATH", *paths, "files, or directories with all below; there or removed")
-      ->required();
-  command->footer(
+void add_forget_command(Command history) {
+  Command command =
+      history.add("forget", "free the space of former versions and removed files at once, for good",
+                  {"dfsctl history forget /films/old.mkv", "dfsctl history forget /"});
+  command
+      .option("PATH", command.runs(forget),
+              "files, or directories with all below; there or removed")
+      .required();
+  command.notes(
       "Forgets the content of all former versions up to now: they cannot be read, restored or\n"
       "undeleted any more. What is there stays, and so does what a snapshot needs. Names, sizes "
       "and\n"
       "times stay in the history. Quotas count files as they are, so they do not change.\n"
-      "For the owner of PATH, of whose files former versions are forgotten, and administrators.\n\n"
-      "Examples:\n"
-      "  dfsctl history forget /films/old.mkv\n"
-      "  dfsctl history forget /");
-  command->callback([&context, paths] {
-    unshield(*paths);
-    context.run = [&context, paths] { return forget(context, *paths); };
-  });
+      "For the owner of PATH, of whose files former versions are forgotten, and administrators.");
 }
+
+void declare_history_commands(Command dfsctl) {
+  Command history = dfsctl.add("history", "what was at a path, and since which log entry",
+                               {"dfsctl history /notes.txt", "dfsctl cat --at 4711 /notes.txt"});
+  history.option("PATH", history.runs(show_history), "files or directories, there or removed");
+  add_at_option(history).description(
+      "in the directories as they were then: a log entry, an age or a time");
+  history.notes("Each line is a log entry, for --at of ls, stat, cat, get, cp, diff and restore.");
+  add_forget_command(history);
+
+  Command restore_app =
+      dfsctl.add("restore", "bring back what was at a path at a moment",
+                 {"dfsctl restore --at 2h /notes.txt",
+                  "dfsctl restore --at \"2026-01-31 10:15\" /project --to /project-then"});
+  RestoreOptions& restoring = restore_app.runs(restore);
+  restore_app.option("PATH", restoring.paths, "files or directories with all below").required();
+  add_at_option(restore_app).required();
+  restore_app.option("--to", restoring.to, "bring it back under this name");
+  restore_app.flag("--dry-run", restoring.dry_run, "only say what would be brought back");
+  restoring.lock = add_lock_options(restore_app, true);
+  restore_app.notes("What is there becomes a former version; what was made since stays.");
+
+  Command undelete_app = dfsctl.add("undelete", "bring back what was removed, as it was at last",
+                                    {"dfsctl undelete /project/notes.txt"});
+  RestoreOptions& undeleting = undelete_app.runs(undelete);
+  undelete_app.option("PATH", undeleting.paths, "removed files or directories").required();
+  undelete_app.flag("--dry-run", undeleting.dry_run, "only say what would be brought back");
+  undeleting.lock = add_lock_options(undelete_app, true);
+  undelete_app.notes(
+      "Works for as long as history is kept (setting history-retention of the heads).");
+}
+const Registration kHistoryCommands(Section::history, {"history", "restore", "undelete"},
+                                    declare_history_commands);
 
 }  // namespace
-
-void add_history_commands(CLI::App& app, Context& context) {
-  auto* history = app.add_subcommand("history", "what was at a path, and since which log entry");
-  auto paths = std::make_shared<std::vector<std::string>>();
-  history->add_option("PATH", *paths, "files or directories, there or removed");
-  add_at_option(*history, context)
-      ->description("in the directories as they were then: a log entry, an age or a time");
-  history->footer(
-      "Each line is a log entry, for --at of ls, stat, cat, get, cp, diff and restore.\n\n"
-      "Examples:\n"
-      "  dfsctl history /notes.txt\n"
-      "  dfsctl cat --at 4711 /notes.txt");
-  add_forget_command(*history, context);
-  history->callback([&context, paths, history] {
-    if (!history->get_subcommands().empty()) return;
-    if (paths->empty()) throw CLI::RequiredError("PATH");
-    unshield(*paths);
-    context.run = [&context, paths] { return show_history(context, *paths); };
-  });
-
-  auto* restore_app = app.add_subcommand("restore", "bring back what was at a path at a moment");
-  auto restoring = std::make_shared<RestoreOptions>();
-  restore_app->add_option("PATH", restoring->paths, "files or directories with all below")
-      ->required();
-  add_at_option(*restore_app, context)->required();
-  restore_app->add_option("--to", restoring->to, "bring it back under this name");
-  restore_app->add_flag("--dry-run", restoring->dry_run, "only say what would be brought back");
-  restoring->lock = add_lock_options(*restore_app, true);
-  restore_app->footer(
-      "What is there becomes a former version; what was made since stays.\n\n"
-      "Examples:\n"
-      "  dfsctl restore --at 2h /notes.txt\n"
-      "  dfsctl restore --at \"2026-01-31 10:15\" /project --to /project-then");
-  restore_app->callback([&context, restoring] {
-    unshield(restoring->paths);
-    context.run = [&context, restoring] { return restore(context, *restoring); };
-  });
-
-  auto* undelete_app =
-      app.add_subcommand("undelete", "bring back what was removed, as it was at last");
-  auto undeleting = std::make_shared<RestoreOptions>();
-  undelete_app->add_option("PATH", undeleting->paths, "removed files or directories")->required();
-  undelete_app->add_flag("--dry-run", undeleting->dry_run, "only say what would be brought back");
-  undeleting->lock = add_lock_options(*undelete_app, true);
-  undelete_app->footer(
-      "Works for as long as history is kept (setting history-retention of the heads).\n\n"
-      "Examples:\n"
-      "  dfsctl undelete /project/notes.txt");
-  undelete_app->callback([&context, undeleting] {
-    unshield(undeleting->paths);
-    context.run = [&context, undeleting] { return undelete(context, *undeleting); };
-  });
-}
 
 }  // namespace dfs::cli

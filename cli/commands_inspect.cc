@@ -1,11 +1,9 @@
 // stat checksum
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <map>
 #include <memory>
 #include <optional>
 
-#include "cli/arguments.h"
 #include "cli/check_view.h"
 #include "cli/commands.h"
 #include "cli/digest.h"
@@ -270,43 +268,38 @@ int checksum(Context& context, const ChecksumOptions& options) {
   return context.status();
 }
 
-}  // namespace
-
-void add_inspect_commands(CLI::App& app, Context& context) {
-  auto* stat = app.add_subcommand("stat", "all that is known about files and directories");
-  auto stating = std::make_shared<StatOptions>();
-  stat->add_option("PATH", stating->paths, "what to look at; may be a pattern")->required();
-  auto* blocks = stat->add_flag("--blocks", stating->blocks,
-                                "ask the storage nodes what they really hold of it");
-  auto* durability =
-      stat->add_flag("--durability", stating->durability,
-                     "ask the storage nodes for every copy, and tell what is promised");
-  stat->add_flag("-n,--numeric", stating->numeric, "owner and group as numbers");
-  add_stale_flag(*stat, context);
-  add_at_option(*stat, context)->excludes(blocks)->excludes(durability);
-  stat->callback([&context, stating] {
-    unshield(stating->paths);
-    context.run = [&context, stating] {
-      for (const auto& path : expanded(context, stating->paths)) {
-        stat_one(context, *stating, path);
-      }
-      return context.status();
-    };
-  });
-
-  auto* sum = app.add_subcommand("checksum", "of the content, in the form of md5sum");
-  auto summing = std::make_shared<ChecksumOptions>();
-  sum->add_option("PATH", summing->paths, "the files; may be a pattern")->required();
-  auto* md5 = sum->add_flag("--md5", summing->md5, "read the content and hash it");
-  auto* sha256 = sum->add_flag("--sha256", summing->sha256, "read the content and hash it");
-  auto* crc = sum->add_flag("--crc32c", summing->crc, "as recorded with the file (the default)");
-  md5->excludes(sha256)->excludes(crc);
-  sha256->excludes(crc);
-  sum->add_flag("--read", summing->read, "with --crc32c: compute it from the content");
-  sum->callback([&context, summing] {
-    unshield(summing->paths);
-    context.run = [&context, summing] { return checksum(context, *summing); };
-  });
+int stat_paths(Context& context, const StatOptions& options) {
+  for (const auto& path : expanded(context, options.paths)) stat_one(context, options, path);
+  return context.status();
 }
+
+void declare_inspect_commands(Command dfsctl) {
+  Command stat =
+      dfsctl.add("stat", "all that is known about files and directories",
+                 {"dfsctl stat /films/video.mkv", "dfsctl stat --blocks /films/video.mkv"});
+  StatOptions& stating = stat.runs(stat_paths);
+  stat.option("PATH", stating.paths, "what to look at; may be a pattern").required();
+  Option blocks =
+      stat.flag("--blocks", stating.blocks, "ask the storage nodes what they really hold of it");
+  Option durability = stat.flag("--durability", stating.durability,
+                                "ask the storage nodes for every copy, and tell what is promised");
+  stat.flag("-n,--numeric", stating.numeric, "owner and group as numbers");
+  add_stale_flag(stat);
+  add_at_option(stat).excludes(blocks).excludes(durability);
+
+  Command sum = dfsctl.add("checksum", "of the content, in the form of md5sum",
+                           {"dfsctl checksum --md5 /films/video.mkv"});
+  ChecksumOptions& summing = sum.runs(checksum);
+  sum.option("PATH", summing.paths, "the files; may be a pattern").required();
+  Option md5 = sum.flag("--md5", summing.md5, "read the content and hash it");
+  Option sha256 = sum.flag("--sha256", summing.sha256, "read the content and hash it");
+  Option crc = sum.flag("--crc32c", summing.crc, "as recorded with the file (the default)");
+  md5.excludes(sha256).excludes(crc);
+  sha256.excludes(crc);
+  sum.flag("--read", summing.read, "with --crc32c: compute it from the content");
+}
+const Registration kInspectCommands(Section::names, {"stat", "checksum"}, declare_inspect_commands);
+
+}  // namespace
 
 }  // namespace dfs::cli

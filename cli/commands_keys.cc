@@ -1,6 +1,4 @@
 // cluster rotate-keys
-#include <CLI/CLI.hpp>
-#include <memory>
 
 #include "cli/commands.h"
 
@@ -35,19 +33,17 @@ int rotate_keys(Context& context, const RotateOptions& options) {
   return context.status();
 }
 
-}  // namespace
-
-void add_key_commands(CLI::App& app, Context& context) {
-  auto* cluster = app.get_subcommand("cluster");
-  auto* rotate = cluster->add_subcommand(
-      "rotate-keys", "sign tickets, and grants of blocks, with new keys; nobody is interrupted");
-  auto options = std::make_shared<RotateOptions>();
-  rotate->add_flag("--at-once", options->at_once,
-                   "tickets of the old key are void at once: everybody logs in anew, and service "
-                   "tokens have to be made again");
-  rotate->callback([&context, options] {
-    context.run = [&context, options] { return rotate_keys(context, *options); };
-  });
+void declare_key_commands(Command cluster) {
+  Command rotate = cluster.add(
+      "rotate-keys", "sign tickets, and grants of blocks, with new keys; nobody is interrupted",
+      {"dfsctl cluster rotate-keys"});
+  RotateOptions& options = rotate.runs(rotate_keys);
+  rotate.flag("--at-once", options.at_once,
+              "tickets of the old key are void at once: everybody logs in anew, and service "
+              "tokens have to be made again");
 }
+const Registration kKeyCommands("cluster", declare_key_commands);
+
+}  // namespace
 
 }  // namespace dfs::cli

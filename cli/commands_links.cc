@@ -1,13 +1,11 @@
 // ln xattr
 #include <unistd.h>
 
-#include <CLI/CLI.hpp>
 #include <iostream>
 #include <iterator>
 #include <memory>
 
 #include "actors/client/local_files.h"
-#include "cli/arguments.h"
 #include "cli/links.h"
 #include "messages/path_text.h"
 
@@ -134,69 +132,65 @@ int get_xattrs(Context& context, const XattrOptions& options, bool names_only) {
   return context.status();
 }
 
-void add_xattr_commands(CLI::App& app, Context& context) {
-  auto* xattr = app.add_subcommand("xattr", "extended attributes, as in xattr(7)");
-  xattr->require_subcommand(1);
-  xattr->footer("Names begin with user. and values have up to 64 KiB together. cp keeps them.");
-  auto options = std::make_shared<XattrOptions>();
-  const auto add = [&](const char* name, const char* help, std::function<int()> run) {
-    auto* command = xattr->add_subcommand(name, help);
-    command->add_option("PATH", options->path, "a file or directory")->required();
-    command->callback([&context, options, run = std::move(run)] {
-      options->path = unshielded(options->path);
-      options->name = unshielded(options->name);
-      if (auto name = path_of_text(options->name)) options->name = std::move(*name);
-      options->value = unshielded(options->value);
-      context.run = run;
-    });
-    return command;
+// The name may have the form that --json gives to names that are not UTF-8.
+Option add_xattr_name(Command command, XattrOptions& options, const char* help) {
+  const auto read = [&options](const std::string& text) {
+    const auto name = path_of_text(text);
+    options.name = name ? *name : text;
+    return Result<void>();
   };
-  auto* get = add("get", "print one value, or all with their names",
-                  [&context, options] { return get_xattrs(context, *options, false); });
-  get->add_option("NAME", options->name, "such as user.colour; all unless given");
-  auto* list = add("list", "print the names",
-                   [&context, options] { return get_xattrs(context, *options, true); });
-  for (auto* reading : {get, list}) {
-    add_stale_flag(*reading, context);
-    add_at_option(*reading, context);
-  }
-  auto* set =
-      add("set", "set one", [&context, options] { return set_xattr(context, *options, false); });
-  set->add_option("NAME", options->name, "such as user.colour")->required();
-  auto* value = set->add_option("VALUE", options->value, "any text");
-  set->add_option("--from", options->file, "read the value from FILE; - is stdin")
-      ->type_name("FILE")
-      ->excludes(value);
-  auto* remove = add("remove", "remove one",
-                     [&context, options] { return set_xattr(context, *options, true); });
-  remove->add_option("NAME", options->name, "such as user.colour")->required();
+  return command.option("NAME", read, help);
 }
+
+void add_xattr_commands(Command dfsctl) {
+  Command xattr = dfsctl.add_group("xattr", "extended attributes, as in xattr(7)",
+                                   {"dfsctl xattr get /photos"});
+  xattr.notes("Names begin with user. and values have up to 64 KiB together. cp keeps them.");
+  const auto on_path = [](Command command, auto run, bool variant) -> XattrOptions& {
+    XattrOptions& options = command.runs(run, variant);
+    command.option("PATH", options.path, "a file or directory").required();
+    return options;
+  };
+  Command get = xattr.add("get", "print one value, or all with their names",
+                          {"dfsctl xattr get /photos user.colour"});
+  add_xattr_name(get, on_path(get, get_xattrs, false), "such as user.colour; all unless given");
+  Command list = xattr.add("list", "print the names", {"dfsctl xattr list /photos"});
+  on_path(list, get_xattrs, true);
+  for (const Command reading : {get, list}) {
+    add_stale_flag(reading);
+    add_at_option(reading);
+  }
+  Command set = xattr.add("set", "set one", {"dfsctl xattr set /photos user.colour blue"});
+  XattrOptions& options = on_path(set, set_xattr, false);
+  add_xattr_name(set, options, "such as user.colour").required();
+  const Option value = set.option("VALUE", options.value, "any text");
+  set.option("--from", options.file, "read the value from FILE; - is stdin")
+      .type_name("FILE")
+      .excludes(value);
+  Command remove = xattr.add("remove", "remove one", {"dfsctl xattr remove /photos user.colour"});
+  add_xattr_name(remove, on_path(remove, set_xattr, true), "such as user.colour").required();
+}
+
+void declare_link_commands(Command dfsctl) {
+  Command ln = dfsctl.add(
+      "ln", "make symbolic links",
+      {"dfsctl ln -s 2026/summer /photos/latest", "dfsctl ln -sfn 2026/autumn /photos/latest"});
+  LinkOptions& options = ln.runs(link);
+  ln.option("TARGET", options.target, "where it leads; seen from the link unless it has a /")
+      .required();
+  ln.option("PATH", options.path, "the link, or the directory that it is to be in").required();
+  ln.flag("-s,--symbolic", options.symbolic, "needed: there are no others");
+  ln.flag("-f,--force", options.force, "at once in the place of a link or file");
+  ln.flag("-n,--no-dereference", options.no_dereference,
+          "PATH is the link, even when one to a directory is there");
+  add_verbose_flag(ln);
+  ln.notes(
+      "The target is kept as it is written and need not exist. put, get, cat and cd follow links;\n"
+      "ls -l, stat, rm, mv, find and tree are about the link itself.");
+  add_xattr_commands(dfsctl);
+}
+const Registration kLinkCommands(Section::names, {"ln", "xattr"}, declare_link_commands);
 
 }  // namespace
-
-void add_link_commands(CLI::App& app, Context& context) {
-  auto* ln = app.add_subcommand("ln", "make symbolic links");
-  auto options = std::make_shared<LinkOptions>();
-  ln->add_option("TARGET", options->target, "where it leads; seen from the link unless it has a /")
-      ->required();
-  ln->add_option("PATH", options->path, "the link, or the directory that it is to be in")
-      ->required();
-  ln->add_flag("-s,--symbolic", options->symbolic, "needed: there are no others");
-  ln->add_flag("-f,--force", options->force, "at once in the place of a link or file");
-  ln->add_flag("-n,--no-dereference", options->no_dereference,
-               "PATH is the link, even when one to a directory is there");
-  add_verbose_flag(*ln, context);
-  ln->footer(
-      "The target is kept as it is written and need not exist. put, get, cat and cd follow links;\n"
-      "ls -l, stat, rm, mv, find and tree are about the link itself. Examples:\n"
-      "  dfsctl ln -s 2026/summer /photos/latest\n"
-      "  dfsctl ln -sfn 2026/autumn /photos/latest");
-  ln->callback([&context, options] {
-    options->target = unshielded(options->target);
-    options->path = unshielded(options->path);
-    context.run = [&context, options] { return link(context, *options); };
-  });
-  add_xattr_commands(app, context);
-}
 
 }  // namespace dfs::cli

@@ -1,12 +1,9 @@
 // ls
 #include <unistd.h>
 
-#include <CLI/CLI.hpp>
-#include <memory>
 #include <optional>
 #include <vector>
 
-#include "cli/arguments.h"
 #include "cli/colours.h"
 #include "cli/commands.h"
 #include "cli/entry_order.h"
@@ -190,41 +187,39 @@ void Listing::run() {
   }
 }
 
-}  // namespace
-
-void add_list_command(CLI::App& app, Context& context) {
-  auto* ls = app.add_subcommand("ls", "list directories");
-  auto options = std::make_shared<ListOptions>();
-  ls->set_help_flag("--help", "Print this help message and exit");
-  ls->add_option("PATH", options->paths,
-                 "what to list, or patterns; the root unless given, in the shell where one is");
-  ls->add_flag("-l", options->details, "with mode, owner, group, size and time of last change");
-  ls->add_flag("-n,--numeric", options->numeric, "the same with owner and group as numbers");
-  ls->add_flag("-h,--human", options->human, "with -l: sizes like 1.5 GiB, and not in bytes");
-  auto* by_time = ls->add_flag("-t", options->by_time, "newest first");
-  ls->add_flag("-S", options->by_size, "largest first")->excludes(by_time);
-  ls->add_flag("-r,--reverse", options->reverse, "in the opposite order");
-  ls->add_flag("-R,--recursive", options->recursive, "all directories below, too");
-  ls->add_flag("-d,--directory", options->itself, "directories themselves, not what is in them");
-  ls->add_flag("-F,-p,--classify", options->classify,
-               "a slash behind directories, as on a terminal");
-  ls->add_flag("-i,--inode", options->inode, "with the number of the inode");
-  ls->add_flag("--full-time", options->full_time, "as -l, with times to the nanosecond");
-  ls->add_flag("-a,-A,-1,--all")->description("as always: all names, one on each line");
-  add_stale_flag(*ls, context);
-  add_at_option(*ls, context);
-  ls->footer(
-      "In the order of names entries are printed as they come; other orders need all of them\n"
-      "first. Examples:\n"
-      "  dfsctl ls -lht /photos               dfsctl ls '/logs/2026-*/*.gz'");
-  ls->callback([&context, options] {
-    unshield(options->paths);
-    options->details |= options->numeric || options->full_time;
-    context.run = [&context, options] {
-      Listing(context, *options).run();
-      return context.status();
-    };
-  });
+int list_paths(Context& context, ListOptions options) {
+  options.details |= options.numeric || options.full_time;
+  Listing(context, options).run();
+  return context.status();
 }
+
+void declare_list_command(Command dfsctl) {
+  Command ls = dfsctl.add("ls", "list directories",
+                          {"dfsctl ls -lht /photos", "dfsctl ls '/logs/2026-*/*.gz'"});
+  ListOptions& options = ls.runs(list_paths);
+  ls.long_help_only();
+  ls.option("PATH", options.paths,
+            "what to list, or patterns; the root unless given, in the shell where one is");
+  ls.flag("-l", options.details, "with mode, owner, group, size and time of last change");
+  ls.flag("-n,--numeric", options.numeric, "the same with owner and group as numbers");
+  ls.flag("-h,--human", options.human, "with -l: sizes like 1.5 GiB, and not in bytes");
+  Option by_time = ls.flag("-t", options.by_time, "newest first");
+  ls.flag("-S", options.by_size, "largest first").excludes(by_time);
+  ls.flag("-r,--reverse", options.reverse, "in the opposite order");
+  ls.flag("-R,--recursive", options.recursive, "all directories below, too");
+  ls.flag("-d,--directory", options.itself, "directories themselves, not what is in them");
+  ls.flag("-F,-p,--classify", options.classify, "a slash behind directories, as on a terminal");
+  ls.flag("-i,--inode", options.inode, "with the number of the inode");
+  ls.flag("--full-time", options.full_time, "as -l, with times to the nanosecond");
+  ls.ignored_flag("-a,-A,-1,--all", "as always: all names, one on each line");
+  add_stale_flag(ls);
+  add_at_option(ls);
+  ls.notes(
+      "In the order of names entries are printed as they come; other orders need all of them\n"
+      "first.");
+}
+const Registration kListCommand(Section::names, {"ls"}, declare_list_command);
+
+}  // namespace
 
 }  // namespace dfs::cli

@@ -1,11 +1,9 @@
 // lock acquire release list break run
-#include <CLI/CLI.hpp>
 #include <cstdlib>
 #include <future>
 
 #include "actors/client/locks.h"
 #include "broker/config.h"
-#include "cli/arguments.h"
 #include "cli/links.h"
 #include "cli/lock_choice.h"
 #include "cli/output.h"
@@ -30,7 +28,7 @@ std::string who(const LockView& lock) {
   return text;
 }
 
-std::string name_of(LockMode mode) {
+std::string mode_text(LockMode mode) {
   return mode == LockMode::shared ? "shared" : "exclusive";
 }
 
@@ -137,7 +135,7 @@ int acquire(Context& context, const LockArguments& arguments) {
   return context.fail(arguments.path, over);
 }
 
-int run(Context& context, const LockArguments& arguments) {
+int run_locked(Context& context, const LockArguments& arguments) {
   Holding holding(context);
   const auto held = holding.acquire(arguments, "lock run " + arguments.command[0]);
   if (!held) return context.fail(arguments.path, held.error());
@@ -199,7 +197,7 @@ std::string heard(const LockView& lock) {
   return human_duration(std::chrono::milliseconds(lock.silent_ms)) + " ago";
 }
 
-int list(Context& context, const LockArguments& arguments) {
+int list_locks(Context& context, const LockArguments& arguments) {
   ListLocks request;
   if (!arguments.path.empty()) {
     auto path = normal_path(arguments.path);
@@ -224,7 +222,7 @@ int list(Context& context, const LockArguments& arguments) {
         context.print(to_json(lock));
         continue;
       }
-      table.add({std::to_string(lock.lock), name_of(lock.mode),
+      table.add({std::to_string(lock.lock), mode_text(lock.mode),
                  lock.state == LockState::granted ? "held" : "waits", human_time(lock.since_ms),
                  lock.user.empty() ? "-" : printable(lock.user), printable(lock.owner), heard(lock),
                  lock.label.empty() ? "-" : printable(lock.label), shown(lock.target)});
@@ -239,13 +237,41 @@ int list(Context& context, const LockArguments& arguments) {
   return context.status();
 }
 
-void add_wish(CLI::App& command, LockArguments& arguments) {
-  command.add_flag("-s,--shared", arguments.shared, "with others that are shared");
-  command.add_flag_callback(
+void add_wish(Command command, LockArguments& arguments) {
+  command.option("PATH", arguments.path, "what to lock; it need not exist").required();
+  command.flag("-s,--shared", arguments.shared, "with others that are shared");
+  command.flag(
       "-x,--exclusive", [&arguments] { arguments.shared = false; }, "alone; the default");
-  command.add_flag("-r,--recursive", arguments.subtree, "the path and all below it");
-  command.add_option("--wait", arguments.wait, "longest wait for those who have it; 0s: none");
+  command.flag("-r,--recursive", arguments.subtree, "the path and all below it");
+  command.option("--wait", arguments.wait, "longest wait for those who have it; 0s: none");
 }
+
+void declare_lock_commands(Command dfsctl) {
+  Command lock = dfsctl.add_group("lock", "who holds what: take, show and end locks",
+                                  {"dfsctl lock run /films -- ./import.sh"});
+
+  Command acquiring =
+      lock.add("acquire", "hold a lock until Ctrl-C", {"dfsctl lock acquire /films"});
+  add_wish(acquiring, acquiring.runs(acquire));
+
+  Command running = lock.add("run", "run a command while a lock is held, as flock(1)",
+                             {"dfsctl lock run /films -- ./import.sh"});
+  LockArguments& arguments = running.runs(run_locked);
+  add_wish(running, arguments);
+  running.option("COMMAND", arguments.command, "the command, after --").at_least(1);
+
+  Command listing =
+      lock.add("list", "locks that are held or waited for", {"dfsctl lock list /films"});
+  listing.option("PATH", listing.runs(list_locks).path, "only those at or below it");
+
+  Command releasing = lock.add("release", "give own locks back", {"dfsctl lock release 17"});
+  releasing.option("LOCK", releasing.runs(release).locks, "their numbers").required();
+
+  Command breaking =
+      lock.add("break", "end locks of others; they are told", {"dfsctl lock break 17"});
+  breaking.option("LOCK", breaking.runs(break_locks).locks, "their numbers").required();
+}
+const Registration kLockCommands(Section::access, {"lock"}, declare_lock_commands);
 
 }  // namespace
 
@@ -267,16 +293,16 @@ std::function<void(const LockReply&)> tell_waiting(Context& context) {
   };
 }
 
-std::shared_ptr<LockChoice> add_lock_options(CLI::App& command, bool by_default) {
+std::shared_ptr<LockChoice> add_lock_options(Command command, bool by_default) {
   auto choice = std::make_shared<LockChoice>();
   choice->take = by_default;
   if (by_default) {
-    command.add_flag_callback(
-        "--no-lock", [choice] { choice->take = false; }, "whoever holds a lock on it");
+    command.flag(
+        "--no-lock", [choice] { choice->take = false; }, "ignore the locks of other clients");
   } else {
-    command.add_flag("--lock", choice->take, "under a shared lock, so that nobody changes it");
+    command.flag("--lock", choice->take, "under a shared lock, so that nobody changes it");
   }
-  command.add_option("--wait", choice->wait, "longest wait for those who have a lock; 0s: none");
+  command.option("--wait", choice->wait, "longest wait for those who have a lock; 0s: none");
   return choice;
 }
 
@@ -289,51 +315,6 @@ Result<LockOptions> lock_options(Context& context, const LockChoice& choice) {
   if (!wait) return wait.error();
   options.wait = *wait;
   return options;
-}
-
-void add_lock_commands(CLI::App& app, Context& context) {
-  auto* lock = app.add_subcommand("lock", "who holds what: take, show and end locks");
-  lock->require_subcommand(1);
-  auto arguments = std::make_shared<LockArguments>();
-
-  auto* acquire_app = lock->add_subcommand("acquire", "hold a lock until Ctrl-C");
-  acquire_app->add_option("PATH", arguments->path, "what to lock; it need not exist")->required();
-  add_wish(*acquire_app, *arguments);
-  acquire_app->callback([&context, arguments] {
-    arguments->path = unshielded(arguments->path);
-    context.run = [&context, arguments] { return acquire(context, *arguments); };
-  });
-
-  auto* run_app = lock->add_subcommand("run", "run a command while a lock is held, as flock(1)");
-  run_app->add_option("PATH", arguments->path, "what to lock; it need not exist")->required();
-  run_app->add_option("COMMAND", arguments->command, "the command, after --")
-      ->required()
-      ->expected(1, CLI::detail::expected_max_vector_size);
-  add_wish(*run_app, *arguments);
-  run_app->callback([&context, arguments] {
-    arguments->path = unshielded(arguments->path);
-    unshield(arguments->command);
-    context.run = [&context, arguments] { return run(context, *arguments); };
-  });
-
-  auto* list_app = lock->add_subcommand("list", "locks that are held or waited for");
-  list_app->add_option("PATH", arguments->path, "only those at or below it");
-  list_app->callback([&context, arguments] {
-    arguments->path = unshielded(arguments->path);
-    context.run = [&context, arguments] { return list(context, *arguments); };
-  });
-
-  auto* release_app = lock->add_subcommand("release", "give own locks back");
-  release_app->add_option("LOCK", arguments->locks, "their numbers")->required();
-  release_app->callback([&context, arguments] {
-    context.run = [&context, arguments] { return release(context, *arguments); };
-  });
-
-  auto* break_app = lock->add_subcommand("break", "end locks of others; they are told");
-  break_app->add_option("LOCK", arguments->locks, "their numbers")->required();
-  break_app->callback([&context, arguments] {
-    context.run = [&context, arguments] { return break_locks(context, *arguments); };
-  });
 }
 
 }  // namespace dfs::cli

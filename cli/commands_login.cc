@@ -1,6 +1,4 @@
 // signup login logout passwd whoami
-#include <CLI/CLI.hpp>
-#include <memory>
 
 #include "cli/commands.h"
 #include "cli/homes.h"
@@ -134,40 +132,32 @@ int who_am_i(Context& context) {
   return context.status();
 }
 
-void add_password_file(CLI::App& command, LoginOptions& options) {
-  command.add_option("--password-file", options.password_file,
-                     "file with the password, - for stdin; else it is asked for");
+void add_login_options(Command command, bool sign_up) {
+  LoginOptions& options = command.runs(log_in, sign_up);
+  command.option("user", options.user, "the name").required();
+  command.option("--password-file", options.password_file,
+                 "file with the password, - for stdin; else it is asked for");
+  command.flag("--print-ticket", options.print_ticket,
+               "print the ticket, for DFS_TICKET, and keep it nowhere");
 }
+
+void declare_login_commands(Command dfsctl) {
+  add_login_options(
+      dfsctl.add("signup", "become a user, if sign-up is open", {"dfsctl signup ada"}), true);
+  add_login_options(dfsctl.add("login", "say who you are, for the commands after it",
+                               {"dfsctl login ada", "dfsctl login ada --password-file - < secret"}),
+                    false);
+  Command logout = dfsctl.add("logout", "end the session", {"dfsctl logout"});
+  logout.flag("--everywhere", logout.runs(log_out).everywhere, "end all sessions of this user");
+  Command passwd = dfsctl.add("passwd", "choose another password", {"dfsctl passwd"});
+  passwd.option("--password-file", passwd.runs(change_password).password_file,
+                "file with two lines, the present and the new one; - for stdin");
+  dfsctl.add("whoami", "who is logged in, by the ticket here", {"dfsctl whoami"}).runs(who_am_i);
+}
+const Registration kLoginCommands(Section::access,
+                                  {"signup", "login", "logout", "passwd", "whoami"},
+                                  declare_login_commands);
 
 }  // namespace
-
-void add_login_commands(CLI::App& app, Context& context) {
-  auto options = std::make_shared<LoginOptions>();
-  for (const bool sign_up : {true, false}) {
-    auto* command = app.add_subcommand(sign_up ? "signup" : "login",
-                                       sign_up ? "become a user, where anybody may"
-                                               : "say who you are, for the commands after it");
-    command->add_option("user", options->user, "the name")->required();
-    add_password_file(*command, *options);
-    command->add_flag("--print-ticket", options->print_ticket,
-                      "print the ticket, for DFS_TICKET, and keep it nowhere");
-    command->callback([&context, options, sign_up] {
-      context.run = [&context, options, sign_up] { return log_in(context, *options, sign_up); };
-    });
-  }
-  auto* logout = app.add_subcommand("logout", "end the session");
-  logout->add_flag("--everywhere", options->everywhere, "end all sessions of this user");
-  logout->callback([&context, options] {
-    context.run = [&context, options] { return log_out(context, *options); };
-  });
-  auto* passwd = app.add_subcommand("passwd", "choose another password");
-  passwd->add_option("--password-file", options->password_file,
-                     "file with two lines, the present and the new one; - for stdin");
-  passwd->callback([&context, options] {
-    context.run = [&context, options] { return change_password(context, *options); };
-  });
-  auto* whoami = app.add_subcommand("whoami", "who is logged in, by the ticket here");
-  whoami->callback([&context] { context.run = [&context] { return who_am_i(context); }; });
-}
 
 }  // namespace dfs::cli

@@ -1,11 +1,9 @@
 // mkdir rmdir mv touch
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <memory>
 
 #include "actors/client/local_attributes.h"
 #include "actors/client/memory_files.h"
-#include "cli/arguments.h"
 #include "cli/colours.h"
 #include "cli/commands.h"
 #include "cli/file_attributes.h"
@@ -279,71 +277,54 @@ int touch(Context& context, const TouchOptions& options) {
   return context.status();
 }
 
-}  // namespace
+void declare_namespace_commands(Command dfsctl) {
+  Command mkdir =
+      dfsctl.add("mkdir", "make directories", {"dfsctl mkdir -p /projects/2026/spring"});
+  MakeDirOptions& making = mkdir.runs(make_dirs);
+  mkdir.option("PATH", making.paths, "the directories").required();
+  mkdir.flag("-p,--parents", making.parents,
+             "make those above too; no error when it is there already");
+  mkdir.option("-m,--mode", making.mode, "just this mode, such as 750, whatever the umask");
+  add_verbose_flag(mkdir);
 
-void add_namespace_commands(CLI::App& app, Context& context) {
-  auto* mkdir = app.add_subcommand("mkdir", "make directories");
-  auto making = std::make_shared<MakeDirOptions>();
-  mkdir->add_option("PATH", making->paths, "the directories")->required();
-  mkdir->add_flag("-p,--parents", making->parents,
-                  "make those above too; no error when it is there already");
-  mkdir->add_option("-m,--mode", making->mode, "just this mode, such as 750, whatever the umask");
-  add_verbose_flag(*mkdir, context);
-  mkdir->footer("Examples:\n  dfsctl mkdir -p /projects/2026/spring");
-  mkdir->callback([&context, making] {
-    unshield(making->paths);
-    context.run = [&context, making] { return make_dirs(context, *making); };
-  });
+  Command rmdir = dfsctl.add("rmdir", "remove empty directories", {"dfsctl rmdir /films/empty"});
+  RemoveDirOptions& removing = rmdir.runs(remove_dirs);
+  rmdir.option("PATH", removing.paths, "the directories").required();
+  rmdir.flag("-p,--parents", removing.parents, "then those above, as far as they are empty");
+  rmdir.flag("--ignore-fail-on-non-empty", removing.ignores_full,
+             "leave alone what is not empty, and say nothing");
+  add_verbose_flag(rmdir);
 
-  auto* rmdir = app.add_subcommand("rmdir", "remove empty directories");
-  auto removing = std::make_shared<RemoveDirOptions>();
-  rmdir->add_option("PATH", removing->paths, "the directories")->required();
-  rmdir->add_flag("-p,--parents", removing->parents, "then those above, as far as they are empty");
-  rmdir->add_flag("--ignore-fail-on-non-empty", removing->ignores_full,
-                  "leave alone what is not empty, and say nothing");
-  add_verbose_flag(*rmdir, context);
-  rmdir->callback([&context, removing] {
-    unshield(removing->paths);
-    context.run = [&context, removing] { return remove_dirs(context, *removing); };
-  });
+  Command mv =
+      dfsctl.add("mv", "rename, or move into a directory", {"dfsctl mv '/inbox/*.pdf' /archive/"});
+  MoveOptions& moving = mv.runs(move);
+  mv.option("PATH", moving.paths, "what to move, then the new name or directory").at_least(2);
+  mv.flag("-n,--no-replace,--no-clobber", moving.keep,
+          "refuse when there is something under the new name");
+  mv.ignored_flag("-f,--force", "as always: asks no question");
+  add_verbose_flag(mv);
+  mv.flag("--dry-run", moving.dry_run, "only print what would be moved");
+  moving.lock = add_lock_options(mv, true);
+  mv.notes("Sources may be patterns.");
 
-  auto* mv = app.add_subcommand("mv", "rename, or move into a directory");
-  auto moving = std::make_shared<MoveOptions>();
-  mv->add_option("PATH", moving->paths, "what to move, then the new name or directory")
-      ->required()
-      ->expected(2, CLI::detail::expected_max_vector_size);
-  mv->add_flag("-n,--no-replace,--no-clobber", moving->keep,
-               "refuse when there is something under the new name");
-  mv->add_flag("-f,--force")->description("as always: nobody is asked");
-  add_verbose_flag(*mv, context);
-  mv->add_flag("--dry-run", moving->dry_run, "only print what would be moved");
-  moving->lock = add_lock_options(*mv, true);
-  mv->footer("Sources may be patterns. Examples:\n  dfsctl mv '/inbox/*.pdf' /archive/");
-  mv->callback([&context, moving] {
-    unshield(moving->paths);
-    context.run = [&context, moving] { return move(context, *moving); };
-  });
-
-  auto* touch_app =
-      app.add_subcommand("touch", "make empty files where there is nothing, or set times");
-  touch_app->alias("create");
-  auto touching = std::make_shared<TouchOptions>();
-  touch_app->add_option("PATH", touching->paths, "the files")->required();
-  auto* date = touch_app->add_option("-d,--date", touching->time, "set this time of change");
-  date->type_name("TIME");
-  touch_app->add_option("-r,--reference", touching->reference, "a remote file that has the time")
-      ->type_name("PATH")
-      ->excludes(date);
-  touch_app->add_flag("-c,--no-create", touching->keep, "set times alone, and make nothing");
-  touch_app->add_flag("-m,-a", touching->now, "set the time of change to now");
-  touch_app->footer(
-      "What is there stays as it is, unless a time is to be set. Examples:\n"
-      "  dfsctl touch /projects/.keep\n"
-      "  dfsctl touch -d \"yesterday 10:15\" /notes.txt");
-  touch_app->callback([&context, touching] {
-    unshield(touching->paths);
-    context.run = [&context, touching] { return touch(context, *touching); };
-  });
+  Command touch_app = dfsctl.add(
+      "touch", "make empty files where there is nothing, or set times",
+      {"dfsctl touch /projects/.keep", "dfsctl touch -d \"yesterday 10:15\" /notes.txt"});
+  touch_app.alias("create");
+  TouchOptions& touching = touch_app.runs(touch);
+  touch_app.option("PATH", touching.paths, "the files").required();
+  Option date = touch_app.option("-d,--date", touching.time, "set this time of change");
+  date.type_name("TIME");
+  touch_app.option("-r,--reference", touching.reference, "a remote file that has the time")
+      .type_name("PATH")
+      .excludes(date);
+  touch_app.flag("-c,--no-create", touching.keep, "set times alone, and make nothing");
+  touch_app.flag("-m,-a", touching.now, "set the time of change to now");
+  touch_app.notes("What is there stays as it is, unless a time is to be set.");
 }
+const Registration kNamespaceCommands(Section::names, {"mkdir", "rmdir", "mv", "touch", "create"},
+                                      declare_namespace_commands);
+
+}  // namespace
 
 }  // namespace dfs::cli

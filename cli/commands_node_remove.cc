@@ -1,9 +1,6 @@
 // node remove
-#include <CLI/CLI.hpp>
 #include <algorithm>
-#include <memory>
 
-#include "cli/arguments.h"
 #include "cli/check_view.h"
 #include "cli/commands.h"
 #include "cli/nodes_view.h"
@@ -35,7 +32,7 @@ Result<ChangeNodeReply> ask(Context& context, const Removal& removal, bool dry_r
       [&](Client& client) { return client.change_node(request); });
 }
 
-int remove(Context& context, const Removal& removal, std::vector<GroupId> accepted) {
+int remove_node(Context& context, const Removal& removal, std::vector<GroupId> accepted) {
   auto removed = ask(context, removal, false, std::move(accepted));
   if (!removed) return context.fail("", removed.error());
   if (context.json()) {
@@ -130,29 +127,30 @@ int remove_with_loss(Context& context, const Removal& removal) {
                                           removal.text() + " --accept-loss"};
     return context.fail("", other);
   }
-  return remove(context, removal, std::move(refusal->losing));
+  return remove_node(context, removal, std::move(refusal->losing));
 }
+
+int remove_as_asked(Context& context, const Removal& removal) {
+  return removal.accept_loss ? remove_with_loss(context, removal)
+                             : remove_node(context, removal, {});
+}
+
+void declare_node_remove_command(Command node) {
+  Command command = node.add("remove", "take a node out for good; refused while any block needs it",
+                             {"dfsctl node drain 3", "dfsctl node remove 3"});
+  Removal& removal = command.runs(remove_as_asked);
+  command.option("NODE", removal.node, "its number, as node list shows it")
+      .required()
+      .whole_number(1);
+  Option accept = command.flag(
+      "--accept-loss", removal.accept_loss,
+      "of a node that is down and never comes back: say what would be lost without it");
+  command.option("--confirm", removal.confirmation, "lose just that")
+      .type_name("WORD")
+      .needs(accept);
+}
+const Registration kNodeRemoveCommand("node", declare_node_remove_command);
 
 }  // namespace
-
-void add_removal_command(CLI::App& node, Context& context) {
-  auto* command =
-      node.add_subcommand("remove", "take a node out for good; refused while any block needs it");
-  auto removal = std::make_shared<Removal>();
-  auto* option = command->add_option("NODE", removal->node, "its number, as node list shows it");
-  option->required()->check([](const std::string& text) { return not_a_number(text, 1); });
-  auto* accept = command->add_flag(
-      "--accept-loss", removal->accept_loss,
-      "of a node that is down and never comes back: say what would be lost without it");
-  command->add_option("--confirm", removal->confirmation, "lose just that")
-      ->option_text("WORD")
-      ->needs(accept);
-  command->callback([&context, removal] {
-    context.run = [&context, removal] {
-      return removal->accept_loss ? remove_with_loss(context, *removal)
-                                  : remove(context, *removal, {});
-    };
-  });
-}
 
 }  // namespace dfs::cli

@@ -1,10 +1,7 @@
 // node list|info|drain|undrain, scrub
-#include <CLI/CLI.hpp>
 #include <algorithm>
-#include <memory>
 
 #include "cli/agents_view.h"
-#include "cli/arguments.h"
 #include "cli/commands.h"
 #include "cli/nodes_view.h"
 
@@ -12,7 +9,7 @@ namespace dfs::cli {
 
 namespace {
 
-Result<ClusterStatus> ask_status(Context& context) {
+Result<ClusterStatus> ask_for_nodes(Context& context) {
   return context.session().run<ClusterStatus>([](Client& client) { return client.status(); });
 }
 
@@ -25,7 +22,7 @@ Error no_such_node(const ClusterStatus& status, NodeId node) {
 }
 
 Result<NodeStatus> find_node(Context& context, NodeId node) {
-  auto status = ask_status(context);
+  auto status = ask_for_nodes(context);
   if (!status) return std::move(status).error();
   for (NodeStatus& known : status->nodes) {
     if (known.view.node == node) return std::move(known);
@@ -33,8 +30,8 @@ Result<NodeStatus> find_node(Context& context, NodeId node) {
   return no_such_node(*status, node);
 }
 
-int list(Context& context) {
-  auto status = ask_status(context);
+int list_nodes(Context& context) {
+  auto status = ask_for_nodes(context);
   if (!status) return context.fail("", status.error());
   if (context.json()) {
     for (const NodeStatus& node : status->nodes) context.print(to_json(node));
@@ -63,7 +60,7 @@ Duties duties_of(const ClusterMap& map, NodeId node) {
   return duties;
 }
 
-int info(Context& context, NodeId number) {
+int show_node(Context& context, NodeId number) {
   auto node = find_node(context, number);
   if (!node) return context.fail("", node.error());
   auto map = context.session().run<ClusterMap>([](Client& client) { return client.map(); });
@@ -106,7 +103,7 @@ int info(Context& context, NodeId number) {
   return context.status();
 }
 
-int change(Context& context, NodeId number, NodeAction action) {
+int change_node(Context& context, NodeId number, NodeAction action) {
   auto node = find_node(context, number);
   if (!node) return context.fail("", node.error());
   auto changed = context.session().run<ChangeNodeReply>(
@@ -148,7 +145,7 @@ std::string scrub_text(const ScrubStatus& status) {
 
 // Of all nodes that are up, or of one.
 int scrub(Context& context, NodeId number, ScrubAction action) {
-  auto status = ask_status(context);
+  auto status = ask_for_nodes(context);
   if (!status) return context.fail("", status.error());
   bool found = false;
   for (const NodeStatus& node : status->nodes) {
@@ -171,48 +168,36 @@ int scrub(Context& context, NodeId number, ScrubAction action) {
   return context.status();
 }
 
-using WithNode = std::function<int(NodeId)>;
-
-void add_with_node(CLI::App& parent, Context& context, const char* name, const char* help,
-                   bool required, WithNode run) {
-  auto* command = parent.add_subcommand(name, help);
-  auto node = std::make_shared<NodeId>(0);
-  auto* option = command->add_option("NODE", *node, "its number, as node list shows it");
-  option->check([](const std::string& text) { return not_a_number(text, 1); });
-  if (required) option->required();
-  command->callback(
-      [&context, node, run = std::move(run)] { context.run = [node, run] { return run(*node); }; });
+// Lets the command call `run` with the number of a node; returns that argument.
+Option on_node(Command command, auto run, auto... action) {
+  return command.option("NODE", command.runs(run, action...), "its number, as node list shows it")
+      .whole_number(1);
 }
+
+void declare_node_commands(Command dfsctl) {
+  Command node =
+      dfsctl.add_group("node", "the storage nodes, which keep the blocks", {"dfsctl node list"});
+  node.add("list", "state, space and load of every node", {"dfsctl node list"}).runs(list_nodes);
+  Command info = node.add("info", "all that is known of a node", {"dfsctl node info 3"});
+  on_node(info, show_node).required();
+  Command drain =
+      node.add("drain", "have others take over all that a node holds", {"dfsctl node drain 3"});
+  on_node(drain, change_node, NodeAction::drain).required();
+  Command undrain = node.add("undrain", "let a node keep what it has, and take new data",
+                             {"dfsctl node undrain 3"});
+  on_node(undrain, change_node, NodeAction::undrain).required();
+
+  Command check =
+      dfsctl.add_group("scrub", "the check of all stored bytes", {"dfsctl scrub status"});
+  on_node(check.add("status", "how far it is, on one node or on all", {"dfsctl scrub status"}),
+          scrub, ScrubAction::status);
+  on_node(check.add("start", "begin a pass, or go on with a paused one", {"dfsctl scrub start"}),
+          scrub, ScrubAction::start);
+  on_node(check.add("pause", "stop until it is started again", {"dfsctl scrub pause 3"}), scrub,
+          ScrubAction::pause);
+}
+const Registration kNodeCommands(Section::cluster, {"node", "scrub"}, declare_node_commands);
 
 }  // namespace
-
-void add_node_commands(CLI::App& app, Context& context) {
-  auto* node = app.add_subcommand("node", "the storage nodes, which keep the blocks");
-  node->require_subcommand(1);
-  node->fallthrough();
-  auto* listing = node->add_subcommand("list", "state, space and load of every node");
-  listing->callback([&context] { context.run = [&context] { return list(context); }; });
-  add_with_node(*node, context, "info", "all that is known of a node", true,
-                [&context](NodeId number) { return info(context, number); });
-  const auto changing = [&](const char* name, const char* help, NodeAction action) {
-    add_with_node(*node, context, name, help, true,
-                  [&context, action](NodeId number) { return change(context, number, action); });
-  };
-  add_agent_commands(*node, context);
-  changing("drain", "have others take over all that a node holds", NodeAction::drain);
-  changing("undrain", "let a node keep what it has, and take new data", NodeAction::undrain);
-  add_removal_command(*node, context);
-
-  auto* scrubbing = app.add_subcommand("scrub", "the check of all stored bytes");
-  scrubbing->require_subcommand(1);
-  scrubbing->fallthrough();
-  const auto controlling = [&](const char* name, const char* help, ScrubAction action) {
-    add_with_node(*scrubbing, context, name, help, false,
-                  [&context, action](NodeId number) { return scrub(context, number, action); });
-  };
-  controlling("status", "how far it is, on one node or on all", ScrubAction::status);
-  controlling("start", "begin a pass, or go on with a paused one", ScrubAction::start);
-  controlling("pause", "stop until it is started again", ScrubAction::pause);
-}
 
 }  // namespace dfs::cli

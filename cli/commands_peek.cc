@@ -1,8 +1,6 @@
 // head tail
-#include <poll.h>
 #include <unistd.h>
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <memory>
 #include <optional>
@@ -10,7 +8,7 @@
 
 #include "actors/client/local_files.h"
 #include "broker/config.h"
-#include "cli/arguments.h"
+#include "cli/command_line.h"
 #include "cli/commands.h"
 #include "cli/line_sinks.h"
 #include "cli/mover.h"
@@ -32,12 +30,6 @@ struct PeekOptions {
   std::optional<uint64_t> bytes;
   bool follow = false;
 };
-
-// `dfsctl tail -f FILE | head` ends when head does.
-bool reader_left() {
-  pollfd out{STDOUT_FILENO, 0, 0};
-  return poll(&out, 1, 0) == 1 && (out.revents & POLLERR) != 0;
-}
 
 bool was_closed(const Error& error) {
   const auto number = error.cause.find("errno");
@@ -124,7 +116,7 @@ class Follower {
  private:
   bool wait() const {
     for (Duration waited{0}; waited < kFollowPeriod; waited += kStep) {
-      if (context_.interrupted() || reader_left()) return false;
+      if (context_.interrupted() || stdout_closed()) return false;
       std::this_thread::sleep_for(kStep);
     }
     return context_.status() == kExitOk;
@@ -213,6 +205,9 @@ Result<void> read_size(PeekOptions& options) {
 }
 
 int head(Context& context, PeekOptions& options) {
+  if (options.paths.empty()) {
+    return misuse(context, "PATH, list, add, remove or transfer is required");
+  }
   if (auto read = read_size(options); !read) return context.fail("-c", read.error());
   return each_of(context, options,
                  [&](const std::string& path) { return head_one(context, options, path); });
@@ -231,54 +226,37 @@ int tail(Context& context, PeekOptions& options) {
   });
 }
 
-std::shared_ptr<PeekOptions> add_peek_options(CLI::App& command, const std::string& which) {
-  auto options = std::make_shared<PeekOptions>();
-  command.add_option("PATH", options->paths, "remote files; may be patterns");
-  auto* lines = command.add_option("-n,--lines", options->lines, "so many lines; 10 unless given");
-  lines->check([](const std::string& text) { return not_a_number(text); });
-  command.add_option("-c,--bytes", options->bytes_text, which + " so many bytes, such as 4K")
-      ->excludes(lines);
-  return options;
+// Returns the argument PATH.
+Option add_peek_options(Command command, PeekOptions& options, const std::string& which) {
+  const Option lines =
+      command.option("-n,--lines", options.lines, "so many lines; 10 unless given").whole_number();
+  command.option("-c,--bytes", options.bytes_text, which + " so many bytes, such as 4K")
+      .excludes(lines);
+  add_stale_flag(command);
+  add_cache_flag(command);
+  return command.option("PATH", options.paths, "remote files; may be patterns");
 }
 
-// `head` has commands for the heads of the cluster too: "head list" is one, "head /list" a file.
-void add_head(CLI::App& app, Context& context) {
-  auto* command = app.get_subcommand("head");
-  command->description("the first lines of files; or the heads, which keep the namespace");
-  command->require_subcommand(0, 1);
-  auto options = add_peek_options(*command, "the first");
-  add_stale_flag(*command, context);
-  add_cache_flag(*command, context);
-  command->footer("Only what is shown is read. Examples:\n  dfsctl head -n 3 '/logs/*.csv'");
-  command->callback([command, &context, options] {
-    unshield(options->paths);
-    const bool of_heads = !command->get_subcommands().empty();
-    if (of_heads && !options->paths.empty()) throw CLI::ExtrasError(options->paths);
-    if (of_heads) return;
-    if (options->paths.empty()) throw CLI::RequiredError("PATH, list, add, remove or transfer");
-    context.run = [&context, options] { return head(context, *options); };
-  });
+void declare_peek_commands(Command dfsctl) {
+  Command first =
+      dfsctl.add("head", "the first lines of files; or the heads, which keep the namespace",
+                 {"dfsctl head -n 3 '/logs/*.csv'", "dfsctl head list"});
+  first.notes("It reads only the part of a file that it shows.");
+  add_peek_options(first, first.runs(head), "the first");
+
+  Command last = dfsctl.add("tail", "write the last lines of files to stdout",
+                            {"dfsctl tail -n 100 -f /logs/today.log"});
+  PeekOptions& options = last.runs(tail);
+  add_peek_options(last, options, "the last").required();
+  last.flag("-f,-F,--follow", options.follow,
+            "then what is added by later versions, until interrupted");
+  last.notes(
+      "With -f, tail checks the file every second. If a new version continues the old one, it "
+      "prints\n"
+      "what was added. Otherwise it prints the last lines of the new version.");
 }
+const Registration kPeekCommands(Section::content, {"head", "tail"}, declare_peek_commands);
 
 }  // namespace
-
-void add_peek_commands(CLI::App& app, Context& context) {
-  add_head(app, context);
-  auto* tail_app = app.add_subcommand("tail", "write the last lines of files to stdout");
-  auto tailing = add_peek_options(*tail_app, "the last");
-  tail_app->get_option("PATH")->required();
-  tail_app->add_flag("-f,-F,--follow", tailing->follow,
-                     "then what is added by later versions, until interrupted");
-  add_stale_flag(*tail_app, context);
-  add_cache_flag(*tail_app, context);
-  tail_app->footer(
-      "With -f the file is looked at every second. A version that begins as the one before did\n"
-      "shows what was added; of any other one the last lines are shown. Examples:\n"
-      "  dfsctl tail -n 100 -f /logs/today.log");
-  tail_app->callback([&context, tailing] {
-    unshield(tailing->paths);
-    context.run = [&context, tailing] { return tail(context, *tailing); };
-  });
-}
 
 }  // namespace dfs::cli

@@ -1,9 +1,6 @@
 // pool list|create|set|rotate-key|export-key|import-key, setattr
-#include <CLI/CLI.hpp>
-#include <memory>
 
 #include "broker/config.h"
-#include "cli/arguments.h"
 #include "cli/commands.h"
 #include "cli/key_file.h"
 
@@ -11,7 +8,7 @@ namespace dfs::cli {
 
 namespace {
 
-int list(Context& context) {
+int list_pools(Context& context) {
   auto map = context.session().run<ClusterMap>([](Client& client) { return client.map(); });
   if (!map) return context.fail("", map.error());
   if (context.json()) {
@@ -34,7 +31,7 @@ int list(Context& context) {
   return context.status();
 }
 
-int set(Context& context, const SetPool& request) {
+int set_pool(Context& context, const SetPool& request) {
   auto reply =
       context.session().run<SetPoolReply>([&](Client& client) { return client.set_pool(request); });
   if (!reply) return context.fail(request.name, reply.error());
@@ -164,82 +161,59 @@ int set_attributes(Context& context, const Attributes& wanted) {
   return show_attributes(context, *path);
 }
 
-void add_numbers(CLI::App& command, SetPool& pool) {
-  const auto number = [](const std::string& text) { return not_a_number(text, 1); };
-  command.add_option("--replicas", pool.replicas, "copies of each block, 1 to 3")->check(number);
-  command.add_option("--min-copies", pool.min_copies, "fewer live nodes take no new blocks")
-      ->check(number);
-  command.add_option("--groups", pool.groups, "placement groups, a power of two; may be doubled")
-      ->check(number);
+void add_pool_options(Command command, bool create) {
+  SetPool& pool = command.runs(set_pool);
+  pool.create = create;
+  command.option("NAME", pool.name, "of the pool").required();
+  command.option("--replicas", pool.replicas, "copies of each block, 1 to 3").whole_number(1);
+  command.option("--min-copies", pool.min_copies, "fewer live nodes take no new blocks")
+      .whole_number(1);
+  command.option("--groups", pool.groups, "placement groups, a power of two; may be doubled")
+      .whole_number(1);
+  command.flag("--encrypted", pool.encrypted,
+               "clients encrypt what they put from now on; nothing takes that back");
 }
 
 }  // namespace
 
 namespace {
 
-void add_pool_key_commands(CLI::App& pool, Context& context) {
-  auto* rotate = pool.add_subcommand("rotate-key", "give an encrypted pool a new key");
-  auto name = std::make_shared<std::string>();
-  rotate->add_option("NAME", *name, "of the pool")->required();
-  rotate->callback([&context, name] {
-    *name = unshielded(*name);
-    context.run = [&context, name] { return rotate_key(context, *name); };
-  });
-  auto* exporting = pool.add_subcommand("export-key", "all keys of an encrypted pool, to a file");
-  auto wanted = std::make_shared<KeyFile>();
-  exporting->add_option("NAME", wanted->pool, "of the pool")->required();
-  exporting->add_option("--output", wanted->file, "a new file, readable by you alone")->required();
-  exporting->callback([&context, wanted] {
-    wanted->pool = unshielded(wanted->pool);
-    wanted->file = unshielded(wanted->file);
-    context.run = [&context, wanted] { return export_keys(context, *wanted); };
-  });
-  auto* importing = pool.add_subcommand("import-key", "keys that the heads have lost");
-  auto file = std::make_shared<std::string>();
-  importing->add_option("FILE", *file, "that export-key wrote")->required();
-  importing->callback([&context, file] {
-    *file = unshielded(*file);
-    context.run = [&context, file] { return import_keys(context, *file); };
-  });
+void add_pool_key_commands(Command pool) {
+  Command rotate =
+      pool.add("rotate-key", "give an encrypted pool a new key", {"dfsctl pool rotate-key secret"});
+  rotate.option("NAME", rotate.runs(rotate_key), "of the pool").required();
+  Command exporting = pool.add("export-key", "all keys of an encrypted pool, to a file",
+                               {"dfsctl pool export-key secret --output secret.keys"});
+  KeyFile& wanted = exporting.runs(export_keys);
+  exporting.option("NAME", wanted.pool, "of the pool").required();
+  exporting.option("--output", wanted.file, "a new file, readable by you alone").required();
+  Command importing = pool.add("import-key", "keys that the heads have lost",
+                               {"dfsctl pool import-key secret.keys"});
+  importing.option("FILE", importing.runs(import_keys), "that export-key wrote").required();
 }
+
+void declare_pool_commands(Command dfsctl) {
+  Command pool =
+      dfsctl.add_group("pool", "how many copies there are, and of what", {"dfsctl pool list"});
+  pool.add("list", "every pool", {"dfsctl pool list"}).runs(list_pools);
+  add_pool_options(
+      pool.add("create", "make a new pool", {"dfsctl pool create scratch --replicas 2"}), true);
+  add_pool_options(pool.add("set", "change a pool; raised copies are made in the background",
+                            {"dfsctl pool set default --replicas 3"}),
+                   false);
+  add_pool_key_commands(pool);
+
+  Command attributes =
+      dfsctl.add("setattr", "change, or show, what holds for a directory",
+                 {"dfsctl setattr --pool scratch /tmp", "dfsctl setattr --retention 1h /tmp"});
+  Attributes& wanted = attributes.runs(set_attributes);
+  attributes.option("--pool", wanted.pool, "where new files below it go, or inherit");
+  attributes.option("--retention", wanted.retention,
+                    "how long content of former versions is kept, such as 7d, or inherit");
+  attributes.option("PATH", wanted.path, "the directory").required();
+}
+const Registration kPoolCommands(Section::cluster, {"pool", "setattr"}, declare_pool_commands);
 
 }  // namespace
-
-void add_pool_commands(CLI::App& app, Context& context) {
-  auto* pool = app.add_subcommand("pool", "how many copies there are, and of what");
-  pool->require_subcommand(1);
-  pool->fallthrough();
-  auto* listing = pool->add_subcommand("list", "every pool");
-  listing->callback([&context] { context.run = [&context] { return list(context); }; });
-  const auto add = [&](const char* name, const char* help, bool create) {
-    auto* command = pool->add_subcommand(name, help);
-    auto request = std::make_shared<SetPool>();
-    request->create = create;
-    command->add_option("NAME", request->name, "of the pool")->required();
-    add_numbers(*command, *request);
-    command->add_flag("--encrypted", request->encrypted,
-                      "clients encrypt what they put from now on; nothing takes that back");
-    command->callback([&context, request] {
-      request->name = unshielded(request->name);
-      context.run = [&context, request] { return set(context, *request); };
-    });
-  };
-  add("create", "make a new pool", true);
-  add_pool_key_commands(*pool, context);
-  add("set", "change a pool; raised copies are made in the background", false);
-
-  auto* attributes = app.add_subcommand("setattr", "change, or show, what holds for a directory");
-  auto wanted = std::make_shared<Attributes>();
-  attributes->add_option("--pool", wanted->pool, "where new files below it go, or inherit");
-  attributes->add_option("--retention", wanted->retention,
-                         "how long content of former versions is kept, such as 7d, or inherit");
-  attributes->add_option("PATH", wanted->path, "the directory")->required();
-  attributes->callback([&context, wanted] {
-    wanted->path = unshielded(wanted->path);
-    wanted->pool = unshielded(wanted->pool);
-    wanted->retention = unshielded(wanted->retention);
-    context.run = [&context, wanted] { return set_attributes(context, *wanted); };
-  });
-}
 
 }  // namespace dfs::cli

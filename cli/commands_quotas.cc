@@ -1,9 +1,6 @@
 // quota set|show|remove
-#include <CLI/CLI.hpp>
-#include <memory>
 
 #include "broker/config.h"
-#include "cli/arguments.h"
 #include "cli/commands.h"
 #include "cli/nodes_view.h"
 #include "cli/rights_text.h"
@@ -79,7 +76,7 @@ int send(Context& context, const SetQuota& request, const std::string& subject) 
   return context.status();
 }
 
-int set(Context& context, const QuotaOptions& options) {
+int set_quota(Context& context, const QuotaOptions& options) {
   SetQuota request;
   const auto subject = choose_subject(context, options, request);
   if (!subject) return context.fail(options.path, subject.error());
@@ -93,7 +90,7 @@ int set(Context& context, const QuotaOptions& options) {
   return send(context, request, *subject);
 }
 
-int remove(Context& context, const QuotaOptions& options) {
+int remove_quota(Context& context, const QuotaOptions& options) {
   SetQuota request;
   request.remove = true;
   const auto subject = choose_subject(context, options, request);
@@ -134,7 +131,7 @@ class QuotaTable {
                     {""}}};
 };
 
-int show(Context& context, const QuotaOptions& options) {
+int show_quotas(Context& context, const QuotaOptions& options) {
   ListQuotas request;
   if (!options.path.empty()) {
     const auto path = normal_path(options.path);
@@ -158,36 +155,30 @@ int show(Context& context, const QuotaOptions& options) {
   return context.status();
 }
 
-using QuotaCommand = int (*)(Context&, const QuotaOptions&);
+void declare_quota_commands(Command dfsctl) {
+  Command quota = dfsctl.add_group("quota", "how much there may be below a directory, or of a user",
+                                   {"dfsctl quota show /films"});
 
-CLI::App* add(CLI::App& quota, Context& context, const char* name, const char* help,
-              const std::shared_ptr<QuotaOptions>& options, QuotaCommand command) {
-  auto* app = quota.add_subcommand(name, help);
-  app->add_option("PATH", options->path, "the directory");
-  app->callback([&context, options, command] {
-    options->path = unshielded(options->path);
-    context.run = [&context, options, command] { return command(context, *options); };
-  });
-  return app;
+  Command set = quota.add("set", "limit bytes, files or both",
+                          {"dfsctl quota set --bytes 10G --files 100000 /films"});
+  QuotaOptions& setting = set.runs(set_quota);
+  set.option("PATH", setting.path, "the directory");
+  set.option("--bytes", setting.bytes, "of all files together, such as 10G; none: no limit");
+  set.option("--files", setting.files, "and directories, such as 100000; none: no limit");
+  set.option("--user", setting.user, "of all that is this user's; instead of PATH");
+
+  Command remove = quota.add("remove", "limit and count no longer",
+                             {"dfsctl quota remove /films", "dfsctl quota remove --user ada"});
+  QuotaOptions& removing = remove.runs(remove_quota);
+  remove.option("PATH", removing.path, "the directory");
+  remove.option("--user", removing.user, "the quota of this user; instead of PATH");
+
+  Command show = quota.add("show", "what is used, and the limits: of all quotas, or those for PATH",
+                           {"dfsctl quota show /films", "dfsctl quota show"});
+  show.option("PATH", show.runs(show_quotas).path, "the directory");
 }
+const Registration kQuotaCommands(Section::access, {"quota"}, declare_quota_commands);
 
 }  // namespace
-
-void add_quota_commands(CLI::App& app, Context& context) {
-  auto* quota =
-      app.add_subcommand("quota", "how much there may be below a directory, or of a user");
-  quota->require_subcommand(1);
-  auto setting = std::make_shared<QuotaOptions>();
-  auto* set_app = add(*quota, context, "set", "limit bytes, files or both", setting, set);
-  set_app->add_option("--bytes", setting->bytes,
-                      "of all files together, such as 10G; none: no limit");
-  set_app->add_option("--files", setting->files, "and directories, such as 100000; none: no limit");
-  set_app->add_option("--user", setting->user, "of all that is this user's; instead of PATH");
-  auto removing = std::make_shared<QuotaOptions>();
-  auto* remove_app = add(*quota, context, "remove", "limit and count no longer", removing, remove);
-  remove_app->add_option("--user", removing->user, "the quota of this user; instead of PATH");
-  add(*quota, context, "show", "what is used, and the limits: of all quotas, or those for PATH",
-      std::make_shared<QuotaOptions>(), show);
-}
 
 }  // namespace dfs::cli

@@ -1,6 +1,4 @@
 // rebuild
-#include <CLI/CLI.hpp>
-#include <memory>
 
 #include "cli/check_view.h"
 #include "cli/commands.h"
@@ -17,7 +15,7 @@ struct RebuildCommand {
   std::string keys;  // a file
 };
 
-constexpr const char* kFooter =
+constexpr const char* kRebuildNotes =
     "When all heads of a cluster are lost and its storage nodes are not:\n"
     "  1. find the cluster's id: the file identity in any storage node's directory has it, as\n"
     "     cluster=…\n"
@@ -153,19 +151,19 @@ int rebuild(Context& context, const RebuildCommand& command) {
   return summary->guessed + summary->unplaceable + displaced == 0 ? kExitOk : kExitGuessed;
 }
 
-}  // namespace
-
-void add_rebuild_command(CLI::App& app, Context& context) {
-  auto* command =
-      app.add_subcommand("rebuild", "files from the storage nodes alone, when all heads were lost");
-  auto given = std::make_shared<RebuildCommand>();
-  command->add_option("--nodes", given->nodes, "wait until so many storage nodes are up");
-  command->add_flag("--yes", given->yes, "those that are up are all there are");
-  command->add_flag("--dry-run", given->dry_run, "only tell what would come back");
-  command->add_option("--keys", given->keys, "of encrypted pools, as pool export-key wrote them");
-  command->footer(kFooter);
-  command->callback(
-      [&context, given] { context.run = [&context, given] { return rebuild(context, *given); }; });
+void declare_rebuild_command(Command dfsctl) {
+  Command command =
+      dfsctl.add("rebuild", "files from the storage nodes alone, when all heads were lost",
+                 {"dfsctl rebuild --nodes 4 --dry-run"});
+  RebuildCommand& given = command.runs(rebuild);
+  command.option("--nodes", given.nodes, "wait until so many storage nodes are up");
+  command.flag("--yes", given.yes, "those that are up are all there are");
+  command.flag("--dry-run", given.dry_run, "only tell what would come back");
+  command.option("--keys", given.keys, "of encrypted pools, as pool export-key wrote them");
+  command.notes(kRebuildNotes);
 }
+const Registration kRebuildCommand(Section::cluster, {"rebuild"}, declare_rebuild_command);
+
+}  // namespace
 
 }  // namespace dfs::cli

@@ -1,7 +1,6 @@
 // append truncate
 #include <unistd.h>
 
-#include <CLI/CLI.hpp>
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
@@ -10,7 +9,6 @@
 #include "actors/client/local_attributes.h"
 #include "actors/client/local_files.h"
 #include "broker/config.h"
-#include "cli/arguments.h"
 #include "cli/commands.h"
 #include "cli/lock_choice.h"
 
@@ -149,7 +147,7 @@ Result<Resize> parse_resize(std::string text) {
 }
 
 int truncate(Context& context, const TruncateOptions& options) {
-  const auto resize = parse_resize(unshielded(options.size));
+  const auto resize = parse_resize(options.size);
   if (!resize) return context.fail("", resize.error());
   for (const std::string& text : options.paths) {
     if (context.interrupted()) break;
@@ -170,42 +168,33 @@ int truncate(Context& context, const TruncateOptions& options) {
   return context.status();
 }
 
-}  // namespace
+void declare_rewrite_commands(Command dfsctl) {
+  Command append_app =
+      dfsctl.add("append", "add to the end of a file, or begin one",
+                 {"dfsctl append today.log /logs/all.log", "date | dfsctl append - /logs/all.log"});
+  AppendOptions& appending = append_app.runs(append);
+  append_app.option("PATH", appending.paths, "local files (- for stdin), then the remote file")
+      .at_least(2);
+  appending.lock = add_lock_options(append_app, true);
+  append_app.notes(std::string(kCost) +
+                   "an append takes as long as getting and\n"
+                   "putting all of it. Several at once all arrive, each whole.");
 
-void add_rewrite_commands(CLI::App& app, Context& context) {
-  auto* append_app = app.add_subcommand("append", "add to the end of a file, or begin one");
-  auto appending = std::make_shared<AppendOptions>();
-  append_app
-      ->add_option("PATH", appending->paths, "local files (- for stdin), then the remote file")
-      ->required()
-      ->expected(2, CLI::detail::expected_max_vector_size);
-  appending->lock = add_lock_options(*append_app, true);
-  append_app->footer(std::string(kCost) +
-                     "an append takes as long as getting and\n"
-                     "putting all of it. Several at once all arrive, each whole. Examples:\n"
-                     "  dfsctl append today.log /logs/all.log\n"
-                     "  date | dfsctl append - /logs/all.log");
-  append_app->callback([&context, appending] {
-    unshield(appending->paths);
-    context.run = [&context, appending] { return append(context, *appending); };
-  });
-
-  auto* truncate_app = app.add_subcommand("truncate", "make files shorter, or longer by zeros");
-  auto resizing = std::make_shared<TruncateOptions>();
-  truncate_app
-      ->add_option("-s,--size", resizing->size, "4096, 10M; +1K and -1K: that much more or less")
-      ->required();
-  truncate_app->add_option("PATH", resizing->paths, "remote files")->required();
-  truncate_app->add_flag("-c,--no-create", resizing->no_create, "leave out what is not there");
-  resizing->lock = add_lock_options(*truncate_app, true);
-  truncate_app->footer(std::string(kCost) +
-                       "that takes as long as getting and putting\n"
-                       "what is kept. Examples:\n"
-                       "  dfsctl truncate -s 0 /logs/all.log");
-  truncate_app->callback([&context, resizing] {
-    unshield(resizing->paths);
-    context.run = [&context, resizing] { return truncate(context, *resizing); };
-  });
+  Command truncate_app = dfsctl.add("truncate", "make files shorter, or longer by zeros",
+                                    {"dfsctl truncate -s 0 /logs/all.log"});
+  TruncateOptions& resizing = truncate_app.runs(truncate);
+  truncate_app.option("-s,--size", resizing.size, "4096, 10M; +1K and -1K: that much more or less")
+      .required();
+  truncate_app.option("PATH", resizing.paths, "remote files").required();
+  truncate_app.flag("-c,--no-create", resizing.no_create, "leave out what is not there");
+  resizing.lock = add_lock_options(truncate_app, true);
+  truncate_app.notes(std::string(kCost) +
+                     "that takes as long as getting and putting\n"
+                     "what is kept.");
 }
+const Registration kRewriteCommands(Section::content, {"append", "truncate"},
+                                    declare_rewrite_commands);
+
+}  // namespace
 
 }  // namespace dfs::cli

@@ -1,9 +1,6 @@
 // chmod chown chgrp acl
-#include <CLI/CLI.hpp>
-#include <memory>
 
 #include "actors/client/local_attributes.h"
-#include "cli/arguments.h"
 #include "cli/commands.h"
 #include "cli/links.h"
 #include "cli/rights_text.h"
@@ -246,55 +243,47 @@ int get_acl(Context& context, const RightsOptions& options) {
   return context.status();
 }
 
-using RightsCommand = int (*)(Context&, const RightsOptions&);
-
-void add_change(CLI::App& app, Context& context, const char* name, const char* help,
-                const char* what, const char* what_help, RightsCommand command) {
-  auto* change = app.add_subcommand(name, help);
-  auto options = std::make_shared<RightsOptions>();
-  change->add_option(what, options->what, what_help)->required();
-  change->add_option("PATH", options->paths, "files and directories")->required();
-  change->add_flag("-R,--recursive", options->recursive, "and all below");
-  add_verbose_flag(*change, context);
-  change->callback([&context, options, command] {
-    std::vector<std::string> words = {options->what};
-    unshield(words);
-    options->what = words.front();
-    unshield(options->paths);
-    context.run = [&context, options, command] { return command(context, *options); };
-  });
+int change_owner(Context& context, const RightsOptions& options) {
+  return change_owners(context, options, parse_owners(options.what, finder(context)));
 }
+
+void add_change(Command command, int (*run)(Context&, const RightsOptions&), const char* what,
+                const char* what_help) {
+  RightsOptions& options = command.runs(run);
+  command.option(what, options.what, what_help).required();
+  command.option("PATH", options.paths, "files and directories").required();
+  command.flag("-R,--recursive", options.recursive, "and all below");
+  add_verbose_flag(command);
+}
+
+void declare_rights_commands(Command dfsctl) {
+  add_change(dfsctl.add("chmod", "change what owner, group and others may",
+                        {"dfsctl chmod 750 /films", "dfsctl chmod -R go-w /films"}),
+             change_modes, "MODE", "640, or u+rw,go-w");
+  add_change(dfsctl.add("chown", "give to another owner", {"dfsctl chown ada /films"}),
+             change_owner, "OWNER", "USER, USER:GROUP, USER: or :GROUP; names or numbers");
+  add_change(dfsctl.add("chgrp", "give to another group", {"dfsctl chgrp ada /films"}),
+             change_group, "GROUP", "of a user, or a number");
+  Command acl = dfsctl.add_group("acl", "access control lists", {"dfsctl acl get /films"});
+  add_change(acl.add("add", "add or change entries of users and groups",
+                     {"dfsctl acl add -R u:ada:r-x /films"}),
+             add_to_acl, "ENTRIES",
+             "u:ada:r-x,g:team:rwx; d: before those of the default list, for what will be made");
+  add_change(acl.add("set", "replace the access list, or the default one",
+                     {"dfsctl acl set u::rwx,u:ada:r-x,g::r-x,o::--- /films"}),
+             set_acl, "ENTRIES",
+             "u::rwx,u:ada:r-x,g::r-x,o::---; d: before those of the default list; or none");
+  add_change(acl.add("remove", "take users and groups out of the list",
+                     {"dfsctl acl remove u:ada /films"}),
+             remove_from_acl, "ENTRIES", "u:ada,g:team; d: before those of the default list");
+  Command get = acl.add("get", "show who may do what", {"dfsctl acl get /films"});
+  RightsOptions& options = get.runs(get_acl);
+  get.option("PATH", options.paths, "files and directories").required();
+  add_stale_flag(get);
+}
+const Registration kRightsCommands(Section::access, {"chmod", "chown", "chgrp", "acl"},
+                                   declare_rights_commands);
 
 }  // namespace
-
-void add_rights_commands(CLI::App& app, Context& context) {
-  add_change(app, context, "chmod", "change what owner, group and others may", "MODE",
-             "640, or u+rw,go-w", change_modes);
-  add_change(app, context, "chown", "give to another owner", "OWNER",
-             "USER, USER:GROUP, USER: or :GROUP; names or numbers",
-             [](Context& its, const RightsOptions& options) {
-               return change_owners(its, options, parse_owners(options.what, finder(its)));
-             });
-  add_change(app, context, "chgrp", "give to another group", "GROUP", "of a user, or a number",
-             change_group);
-  auto* acl = app.add_subcommand("acl", "access control lists");
-  acl->require_subcommand(1);
-  add_change(*acl, context, "add", "let somebody do more, or less", "ENTRIES",
-             "u:ada:r-x,g:team:rwx; d: before those of the default list, for what will be made",
-             add_to_acl);
-  add_change(*acl, context, "set", "replace the access list, or the default one", "ENTRIES",
-             "u::rwx,u:ada:r-x,g::r-x,o::---; d: before those of the default list; or none",
-             set_acl);
-  add_change(*acl, context, "remove", "take users and groups out of the list", "ENTRIES",
-             "u:ada,g:team; d: before those of the default list", remove_from_acl);
-  auto* get = acl->add_subcommand("get", "show who may do what");
-  auto options = std::make_shared<RightsOptions>();
-  get->add_option("PATH", options->paths, "files and directories")->required();
-  add_stale_flag(*get, context);
-  get->callback([&context, options] {
-    unshield(options->paths);
-    context.run = [&context, options] { return get_acl(context, *options); };
-  });
-}
 
 }  // namespace dfs::cli

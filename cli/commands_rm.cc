@@ -1,12 +1,10 @@
 // rm
 #include <unistd.h>
 
-#include <CLI/CLI.hpp>
 #include <iostream>
 #include <memory>
 #include <string>
 
-#include "cli/arguments.h"
 #include "cli/commands.h"
 #include "cli/lock_choice.h"
 #include "cli/many_steps.h"
@@ -113,7 +111,7 @@ void remove_one(Context& context, const RemoveOptions& options, const std::strin
   context.print(line.raw("receipt", to_json(removed->receipt)).str());
 }
 
-int remove(Context& context, const RemoveOptions& options) {
+int remove_paths(Context& context, const RemoveOptions& options) {
   Outage outage(context);
   for (const std::string& text : expanded(context, options.paths)) {
     if (outage.over()) break;
@@ -127,26 +125,22 @@ int remove(Context& context, const RemoveOptions& options) {
   return context.status();
 }
 
-}  // namespace
-
-void add_remove_command(CLI::App& app, Context& context) {
-  auto* rm = app.add_subcommand("rm", "remove files and directories");
-  auto options = std::make_shared<RemoveOptions>();
-  rm->add_option("PATH", options->paths, "what to remove; may be a pattern")->required();
-  rm->add_flag("-r,-R,--recursive", options->recursive,
-               "directories with all below, at once; on a terminal it asks first");
-  auto* force =
-      rm->add_flag("-f,--force", options->force, "no error when it is not there, no question");
-  rm->add_flag("-i,--interactive", options->ask, "ask before each")->excludes(force);
-  add_verbose_flag(*rm, context);
-  rm->add_flag("-d,--dir")->description("as without it: empty directories go too");
-  rm->add_flag("--dry-run", options->dry_run, "only print what would be removed");
-  options->lock = add_lock_options(*rm, true);
-  rm->footer("Examples:\n  dfsctl rm --dry-run '/tmp/*.part'\n  dfsctl rm -r /photos/2019");
-  rm->callback([&context, options] {
-    unshield(options->paths);
-    context.run = [&context, options] { return remove(context, *options); };
-  });
+void declare_rm_command(Command dfsctl) {
+  Command rm = dfsctl.add("rm", "remove files and directories",
+                          {"dfsctl rm --dry-run '/tmp/*.part'", "dfsctl rm -r /photos/2019"});
+  RemoveOptions& options = rm.runs(remove_paths);
+  rm.option("PATH", options.paths, "what to remove; may be a pattern").required();
+  rm.flag("-r,-R,--recursive", options.recursive,
+          "directories with all below, at once; on a terminal it asks first");
+  Option force = rm.flag("-f,--force", options.force, "no error when it is not there, no question");
+  rm.flag("-i,--interactive", options.ask, "ask before each").excludes(force);
+  add_verbose_flag(rm);
+  rm.ignored_flag("-d,--dir", "as without it: empty directories go too");
+  rm.flag("--dry-run", options.dry_run, "only print what would be removed");
+  options.lock = add_lock_options(rm, true);
 }
+const Registration kRmCommand(Section::names, {"rm"}, declare_rm_command);
+
+}  // namespace
 
 }  // namespace dfs::cli

@@ -1,8 +1,5 @@
 // snapshot create|list|delete
-#include <CLI/CLI.hpp>
-#include <memory>
 
-#include "cli/arguments.h"
 #include "cli/commands.h"
 #include "cli/moment.h"
 
@@ -10,12 +7,12 @@ namespace dfs::cli {
 
 namespace {
 
-struct Wanted {
+struct SnapshotOptions {
   std::string name;
   std::string path;
 };
 
-int create(Context& context, const Wanted& wanted) {
+int create_snapshot(Context& context, const SnapshotOptions& wanted) {
   const auto path = normal_path(wanted.path);
   if (!path) return context.fail(wanted.path, path.error());
   const auto reply = context.session().run<CreateSnapshotReply>(
@@ -47,7 +44,7 @@ Result<DeleteSnapshotReply> delete_one(Context& context, std::string& name) {
   return ask();
 }
 
-int remove(Context& context, const std::vector<std::string>& names) {
+int delete_snapshots(Context& context, const std::vector<std::string>& names) {
   for (std::string name : names) {
     const auto reply = delete_one(context, name);
     if (!reply) {
@@ -64,7 +61,7 @@ int remove(Context& context, const std::vector<std::string>& names) {
   return context.status();
 }
 
-int list(Context& context) {
+int list_snapshots(Context& context) {
   using Align = TextTable::Align;
   TextTable table({{"SNAPSHOT"}, {"ENTRY", Align::right}, {"WHEN"}, {"BY"}, {"PATH"}});
   LogIndex after = 0;
@@ -89,34 +86,26 @@ int list(Context& context) {
   return context.status();
 }
 
-}  // namespace
+void declare_snapshot_commands(Command dfsctl) {
+  Command snapshot =
+      dfsctl.add_group("snapshot", "keep a directory as it is, for as long as wanted",
+                       {"dfsctl snapshot create monday /project"});
 
-void add_snapshot_commands(CLI::App& app, Context& context) {
-  auto* snapshot =
-      app.add_subcommand("snapshot", "keep a directory as it is, for as long as wanted");
-  snapshot->require_subcommand(1);
+  Command creating = snapshot.add("create", "keep a directory with all below as it is now",
+                                  {"dfsctl snapshot create monday /project"});
+  SnapshotOptions& wanted = creating.runs(create_snapshot);
+  creating.option("NAME", wanted.name, "of the snapshot, for --at").required();
+  creating.option("PATH", wanted.path, "the directory").required();
 
-  auto* creating =
-      snapshot->add_subcommand("create", "keep a directory with all below as it is now");
-  auto wanted = std::make_shared<Wanted>();
-  creating->add_option("NAME", wanted->name, "of the snapshot, for --at")->required();
-  creating->add_option("PATH", wanted->path, "the directory")->required();
-  creating->callback([&context, wanted] {
-    wanted->name = unshielded(wanted->name);
-    wanted->path = unshielded(wanted->path);
-    context.run = [&context, wanted] { return create(context, *wanted); };
-  });
+  snapshot.add("list", "show the snapshots, the oldest first", {"dfsctl snapshot list"})
+      .runs(list_snapshots);
 
-  auto* listing = snapshot->add_subcommand("list", "show the snapshots, the oldest first");
-  listing->callback([&context] { context.run = [&context] { return list(context); }; });
-
-  auto* deleting = snapshot->add_subcommand("delete", "keep no longer what only a snapshot keeps");
-  auto names = std::make_shared<std::vector<std::string>>();
-  deleting->add_option("NAME", *names, "of the snapshots")->required();
-  deleting->callback([&context, names] {
-    unshield(*names);
-    context.run = [&context, names] { return remove(context, *names); };
-  });
+  Command deleting = snapshot.add("delete", "keep no longer what only a snapshot keeps",
+                                  {"dfsctl snapshot delete monday"});
+  deleting.option("NAME", deleting.runs(delete_snapshots), "of the snapshots").required();
 }
+const Registration kSnapshotCommands(Section::history, {"snapshot"}, declare_snapshot_commands);
+
+}  // namespace
 
 }  // namespace dfs::cli

@@ -2,14 +2,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <atomic>
 #include <filesystem>
 #include <memory>
 
 #include "actors/client/descriptor.h"
-#include "cli/arguments.h"
 #include "cli/commands.h"
 #include "cli/links.h"
 #include "cli/lock_choice.h"
@@ -378,33 +376,29 @@ int sync(Context& context, const SyncOptions& options) {
   return Sync(context, options, transfer, local, *remote, up).run();
 }
 
-}  // namespace
-
-void add_sync_command(CLI::App& app, Context& context) {
-  auto* command = app.add_subcommand("sync", "make TARGET hold what SOURCE holds, either way");
-  auto options = std::make_shared<SyncOptions>();
+void declare_sync_command(Command dfsctl) {
+  Command command = dfsctl.add(
+      "sync", "make TARGET hold what SOURCE holds, either way",
+      {"dfsctl sync photos zdfs:/photos", "dfsctl sync --delete --dry-run zdfs:/photos photos"});
+  SyncOptions& options = command.runs(sync);
   command
-      ->add_option("SOURCE TARGET", options->ends,
-                   "two directories, one of them in the cluster: zdfs:/PATH")
-      ->required()
-      ->expected(2);
-  command->add_flag("-r,-t,--recursive,--times")->description("as always");
-  command->add_flag("-c,--checksum", options->by_checksum,
-                    "compare contents, also where size and time are the same");
-  command->add_flag("--delete", options->remove,
-                    "at the end, if all went well, remove what SOURCE does not have");
-  add_move_options(*command, context, options->choice);
-  options->lock = add_lock_options(*command, true);
-  command->footer(
+      .option("SOURCE TARGET", options.ends,
+              "two directories, one of them in the cluster: zdfs:/PATH")
+      .exactly(2);
+  command.ignored_flag("-r,-t,--recursive,--times", "as always");
+  command.flag("-c,--checksum", options.by_checksum,
+               "compare contents, also where size and time are the same");
+  command.flag("--delete", options.remove,
+               "at the end, if all went well, remove what SOURCE does not have");
+  add_move_options(command, options.choice);
+  options.lock = add_lock_options(command, true);
+  command.notes(
       "What is below SOURCE comes to be below TARGET, with modes and times. A file is copied when\n"
       "size or content differ; the content is compared when the time does. What --exclude leaves\n"
-      "out stays as it is on both sides. Examples:\n"
-      "  dfsctl sync photos zdfs:/photos\n"
-      "  dfsctl sync --delete --dry-run zdfs:/photos photos");
-  command->callback([&context, options] {
-    unshield(options->ends, options->choice.filter);
-    context.run = [&context, options] { return sync(context, *options); };
-  });
+      "out stays as it is on both sides.");
 }
+const Registration kSyncCommand(Section::content, {"sync"}, declare_sync_command);
+
+}  // namespace
 
 }  // namespace dfs::cli

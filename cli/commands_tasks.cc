@@ -1,6 +1,4 @@
 // tasks, rebalance
-#include <CLI/CLI.hpp>
-#include <memory>
 
 #include "broker/config.h"
 #include "cli/commands.h"
@@ -10,7 +8,7 @@ namespace dfs::cli {
 
 namespace {
 
-int list(Context& context, bool all) {
+int list_tasks(Context& context, bool all) {
   auto tasks = context.session().run<TaskList>([](Client& client) { return client.tasks(); });
   if (!tasks) return context.fail("", tasks.error());
   if (!all) std::erase_if(tasks->tasks, rests);
@@ -93,50 +91,52 @@ int rebalance(Context& context, const RebalanceOptions& options) {
   return context.status();
 }
 
-}  // namespace
+struct TaskOptions {
+  std::string id;
+  std::string rate;
+};
 
-void add_task_commands(CLI::App& app, Context& context) {
-  auto* tasks = app.add_subcommand("tasks", "what runs in the background, and how far it is");
-  tasks->require_subcommand(0, 1);
-  tasks->fallthrough();
-  auto everything = std::make_shared<bool>(false);
-  tasks->add_flag("--all", *everything, "also what waits for its next turn");
-  tasks->callback([&context, tasks, everything] {
-    if (!tasks->get_subcommands().empty()) return;
-    context.run = [&context, everything] { return list(context, *everything); };
-  });
-  const auto add = [&](const char* name, const char* help, TaskAction action) {
-    auto* command = tasks->add_subcommand(name, help);
-    auto id = std::make_shared<std::string>();
-    auto rate = std::make_shared<std::string>();
-    command->add_option("TASK", *id, "its name: repair, rebalance, drain/7")->required();
-    if (action == TaskAction::limit) {
-      command->add_option("RATE", *rate, "bytes per second and node, such as 50M; none: no limit")
-          ->required();
-    }
-    command->callback([&context, id, rate, action] {
-      context.run = [&context, id, rate, action] {
-        auto bytes = parse_rate(*rate);
-        if (!bytes) return context.fail("RATE", bytes.error());
-        return control(context, {*id, action, *bytes, false});
-      };
-    });
-  };
-  add("pause", "begin nothing more", TaskAction::pause);
-  add("resume", "go on", TaskAction::resume);
-  add("abort",
-      "give it up: a drained node stays, a rebalance ends what it began, and rests until it is "
-      "resumed",
-      TaskAction::abort);
-  add("limit", "set how much it may move", TaskAction::limit);
-
-  auto* balancing = app.add_subcommand("rebalance", "make all nodes equally full now");
-  auto options = std::make_shared<RebalanceOptions>();
-  balancing->add_flag("--dry-run", options->dry_run, "only show what would be moved");
-  balancing->add_option("--max-rate", options->rate, "bytes per second and node, such as 50M");
-  balancing->callback([&context, options] {
-    context.run = [&context, options] { return rebalance(context, *options); };
-  });
+int control_task(Context& context, const TaskOptions& options, TaskAction action) {
+  auto bytes = parse_rate(options.rate);
+  if (!bytes) return context.fail("RATE", bytes.error());
+  return control(context, {options.id, action, *bytes, false});
 }
+
+void add_task_options(Command command, TaskAction action) {
+  TaskOptions& options = command.runs(control_task, action);
+  command.option("TASK", options.id, "its name: repair, rebalance, drain/7").required();
+  if (action != TaskAction::limit) return;
+  command.option("RATE", options.rate, "bytes per second and node, such as 50M; none: no limit")
+      .required();
+}
+
+void declare_task_commands(Command dfsctl) {
+  Command tasks =
+      dfsctl.add("tasks", "what runs in the background, and how far it is", {"dfsctl tasks"});
+  tasks.flag("--all", tasks.runs(list_tasks), "also what waits for its next turn");
+  add_task_options(tasks.add("pause", "begin nothing more", {"dfsctl tasks pause rebalance"}),
+                   TaskAction::pause);
+  add_task_options(tasks.add("resume", "go on", {"dfsctl tasks resume rebalance"}),
+                   TaskAction::resume);
+  add_task_options(
+      tasks.add(
+          "abort",
+          "give it up: a drained node stays, a rebalance ends what it began, and rests until it is "
+          "resumed",
+          {"dfsctl tasks abort drain/7"}),
+      TaskAction::abort);
+  add_task_options(
+      tasks.add("limit", "set how much it may move", {"dfsctl tasks limit repair 50M"}),
+      TaskAction::limit);
+
+  Command balancing =
+      dfsctl.add("rebalance", "make all nodes equally full now", {"dfsctl rebalance --dry-run"});
+  RebalanceOptions& options = balancing.runs(rebalance);
+  balancing.flag("--dry-run", options.dry_run, "only show what would be moved");
+  balancing.option("--max-rate", options.rate, "bytes per second and node, such as 50M");
+}
+const Registration kTaskCommands(Section::cluster, {"tasks", "rebalance"}, declare_task_commands);
+
+}  // namespace
 
 }  // namespace dfs::cli

@@ -1,10 +1,8 @@
 // top
 #include <unistd.h>
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <iterator>
-#include <memory>
 #include <optional>
 #include <thread>
 #include <utility>
@@ -142,30 +140,35 @@ class Top {
   std::optional<Error> trouble_;  // why what is shown is old
 };
 
-}  // namespace
+struct TopOptions {
+  bool once = false;
+  TopOrder order = TopOrder::node;
+};
 
-void add_top_command(CLI::App& app, Context& context) {
-  auto* command = app.add_subcommand("top", "nodes, heads and tasks at work, anew each second");
-  auto once = std::make_shared<bool>(false);
-  auto order = std::make_shared<TopOrder>(TopOrder::node);
-  command->add_flag("--once", *once, "print what one second shows, and end");
-  const auto choose = [order](const std::string& text) {
-    const auto named = [&](TopOrder each) { return text == name_of(each); };
-    const auto* const found = std::find_if(std::begin(kTopOrders), std::end(kTopOrders), named);
-    if (found == std::end(kTopOrders)) {
-      throw CLI::ValidationError("--sort: '" + text + "' is not node, full, written, read or jobs");
-    }
-    *order = *found;
-  };
-  command->add_option_function<std::string>(
-      "--sort", choose, "the order of nodes: node, full, written, read or jobs");
-  command->callback([&context, once, order] {
-    context.run = [&context, once, order] {
-      const bool live =
-          !*once && !context.json() && isatty(STDIN_FILENO) != 0 && isatty(STDOUT_FILENO) != 0;
-      return live ? Top(context, *order).run() : print_frames(context, *order, *once);
-    };
-  });
+int show_top(Context& context, const TopOptions& options) {
+  const bool live =
+      !options.once && !context.json() && isatty(STDIN_FILENO) != 0 && isatty(STDOUT_FILENO) != 0;
+  return live ? Top(context, options.order).run()
+              : print_frames(context, options.order, options.once);
 }
+
+void declare_top_command(Command dfsctl) {
+  Command command = dfsctl.add("top", "nodes, heads and tasks at work, anew each second",
+                               {"dfsctl top", "dfsctl top --once"});
+  TopOptions& options = command.runs(show_top);
+  command.flag("--once", options.once, "print what one second shows, and end");
+  const auto choose = [&options](const std::string& text) -> Result<void> {
+    for (const TopOrder order : kTopOrders) {
+      if (text != name_of(order)) continue;
+      options.order = order;
+      return {};
+    }
+    return {Code::usage, "--sort: '" + text + "' is not node, full, written, read or jobs"};
+  };
+  command.option("--sort", choose, "the order of nodes: node, full, written, read or jobs");
+}
+const Registration kTopCommand(Section::events, {"top"}, declare_top_command);
+
+}  // namespace
 
 }  // namespace dfs::cli

@@ -1,6 +1,4 @@
 // trace
-#include <CLI/CLI.hpp>
-#include <memory>
 #include <set>
 
 #include "broker/trace_notes.h"
@@ -72,21 +70,18 @@ int trace(Context& context, const std::vector<std::string> words) {
   return status;
 }
 
-}  // namespace
-
-void add_trace_command(CLI::App& app, Context& context) {
-  auto* command =
-      app.add_subcommand("trace", "run a command of dfsctl and show where its time went");
-  auto words = std::make_shared<std::vector<std::string>>();
-  command->add_option("COMMAND", *words, "the command; after -- when it has options")
-      ->required()
-      ->expected(1, CLI::detail::expected_max_vector_size);
-  command->footer(
+void declare_trace_command(Command dfsctl) {
+  Command command = dfsctl.add("trace", "run a command of dfsctl and show where its time went",
+                               {"dfsctl trace cat /notes", "dfsctl trace -- ls -l /films"});
+  command.option("COMMAND", command.runs(trace), "the command; after -- when it has options")
+      .at_least(1);
+  command.notes(
       "Its messages are printed on stderr when it has ended: when each was sent, how long the "
       "answer\n"
       "took, and what of that was the way, waiting for a disk, and the disk.");
-  command->callback(
-      [&context, words] { context.run = [&context, words] { return trace(context, *words); }; });
 }
+const Registration kTraceCommand(Section::events, {"trace"}, declare_trace_command);
+
+}  // namespace
 
 }  // namespace dfs::cli

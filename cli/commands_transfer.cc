@@ -1,7 +1,6 @@
 // put get cat
 #include <sys/stat.h>
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
@@ -9,7 +8,6 @@
 
 #include "actors/client/descriptor.h"
 #include "broker/config.h"
-#include "cli/arguments.h"
 #include "cli/commands.h"
 #include "cli/links.h"
 #include "cli/lock_choice.h"
@@ -366,71 +364,56 @@ int cat(Context& context, const CatOptions& options) {
   return context.status();
 }
 
-}  // namespace
-
-void add_transfer_commands(CLI::App& app, Context& context) {
-  constexpr int kMany = CLI::detail::expected_max_vector_size;
-  auto* put_app = app.add_subcommand("put", "store files; a file that is there gets a new version");
-  auto putting = std::make_shared<PutOptions>();
-  put_app->add_option("PATH", putting->paths, "local files (- for stdin), then the remote target")
-      ->required()
-      ->expected(2, kMany);
-  put_app->add_flag("-r,-R,--recursive", putting->recursive, "directories with all below");
-  put_app->add_flag("-p,--preserve", putting->modes, "modes also for what is there already");
-  put_app->add_flag("--allow-changing", putting->may_change,
-                    "put a file that is being written as far as it went at the beginning");
-  put_app->add_option("--block-size", putting->block_size,
-                      "1M to 128M; the cluster's choice unless given");
-  put_app->add_option(
-      "--durability", putting->durability,
-      "succeed with copies on stable storage: one (as few as the pool permits, the "
-      "default), quorum (more than half) or all; all live nodes get one in any case");
-  add_move_options(*put_app, context, putting->choice);
-  add_resume_options(*put_app, putting->resume,
+void declare_transfer_commands(Command dfsctl) {
+  Command put_app =
+      dfsctl.add("put", "store files; a file that is there gets a new version",
+                 {"dfsctl put -r --exclude '*.tmp' photos /", "tar c dir | dfsctl put - /dir.tar"});
+  PutOptions& putting = put_app.runs(put);
+  put_app.option("PATH", putting.paths, "local files (- for stdin), then the remote target")
+      .at_least(2);
+  put_app.flag("-r,-R,--recursive", putting.recursive, "directories with all below");
+  put_app.flag("-p,--preserve", putting.modes, "modes also for what is there already");
+  put_app.flag("--allow-changing", putting.may_change,
+               "put a file that is being written as far as it went at the beginning");
+  put_app.option("--block-size", putting.block_size,
+                 "1M to 128M; the cluster's choice unless given");
+  put_app.option("--durability", putting.durability,
+                 "succeed with copies on stable storage: one (as few as the pool permits, the "
+                 "default), quorum (more than half) or all; all live nodes get one in any case");
+  add_move_options(put_app, putting.choice);
+  add_resume_options(put_app, putting.resume,
                      "read every copy back and compare it with the local file");
-  putting->lock = add_lock_options(*put_app, true);
-  put_app->footer(
-      "Examples:\n"
-      "  dfsctl put -r --exclude '*.tmp' photos /     tar c dir | dfsctl put - /dir.tar");
-  put_app->callback([&context, putting] {
-    unshield(putting->paths, putting->choice.filter);
-    context.run = [&context, putting] { return put(context, *putting); };
-  });
+  putting.lock = add_lock_options(put_app, true);
 
-  auto* get_app = app.add_subcommand("get", "fetch files; each appears whole or not at all");
-  auto getting = std::make_shared<GetOptions>();
-  get_app->add_option("PATH", getting->paths, "remote files, then the local target (- for stdout)")
-      ->required()
-      ->expected(1, kMany);
-  get_app->add_flag("-r,-R,--recursive", getting->recursive, "directories with all below");
-  get_app->add_flag("-p,--preserve", getting->modes, "modes also for what is there already");
-  get_app->add_option("--from", getting->from, "the storage node to read from where it has a copy");
-  add_move_options(*get_app, context, getting->choice);
-  add_resume_options(*get_app, getting->resume,
+  Command get_app =
+      dfsctl.add("get", "fetch files; each appears whole or not at all",
+                 {"dfsctl get '/films/*.mkv' .", "dfsctl get -r --include '*.pdf' /docs ."});
+  GetOptions& getting = get_app.runs(get);
+  get_app.option("PATH", getting.paths, "remote files, then the local target (- for stdout)")
+      .at_least(1);
+  get_app.flag("-r,-R,--recursive", getting.recursive, "directories with all below");
+  get_app.flag("-p,--preserve", getting.modes, "modes also for what is there already");
+  get_app.option("--from", getting.from, "the storage node to read from where it has a copy");
+  add_move_options(get_app, getting.choice);
+  add_resume_options(get_app, getting.resume,
                      "read what was written back from the disk and compare its checksum");
-  getting->lock = add_lock_options(*get_app, false);
-  add_stale_flag(*get_app, context);
-  add_cache_flag(*get_app, context);
-  add_at_option(*get_app, context);
-  get_app->footer(
-      "Sources may be patterns. Examples:\n"
-      "  dfsctl get '/films/*.mkv' .                  dfsctl get -r --include '*.pdf' /docs .");
-  get_app->callback([&context, getting] {
-    unshield(getting->paths, getting->choice.filter);
-    context.run = [&context, getting] { return get(context, *getting); };
-  });
+  getting.lock = add_lock_options(get_app, false);
+  add_stale_flag(get_app);
+  add_cache_flag(get_app);
+  add_at_option(get_app);
+  get_app.notes("Sources may be patterns.");
 
-  auto* cat_app = app.add_subcommand("cat", "write files to stdout");
-  auto showing = std::make_shared<CatOptions>();
-  cat_app->add_option("PATH", showing->paths, "remote files; may be patterns")->required();
-  add_stale_flag(*cat_app, context);
-  add_cache_flag(*cat_app, context);
-  add_at_option(*cat_app, context);
-  cat_app->footer("Examples:\n  dfsctl cat '/logs/2026-01-*.log' | grep error");
-  cat_app->callback([&context, showing] {
-    unshield(showing->paths);
-    context.run = [&context, showing] { return cat(context, *showing); };
-  });
+  Command cat_app =
+      dfsctl.add("cat", "write files to stdout", {"dfsctl cat '/logs/2026-01-*.log' | grep error"});
+  CatOptions& showing = cat_app.runs(cat);
+  cat_app.option("PATH", showing.paths, "remote files; may be patterns").required();
+  add_stale_flag(cat_app);
+  add_cache_flag(cat_app);
+  add_at_option(cat_app);
 }
+const Registration kTransferCommands(Section::content, {"put", "get", "cat"},
+                                     declare_transfer_commands);
+
+}  // namespace
 
 }  // namespace dfs::cli

@@ -1,6 +1,4 @@
 // user list|add|remove|role|groups|lock|unlock|password|sign-up, token create|list|remove
-#include <CLI/CLI.hpp>
-#include <memory>
 
 #include "broker/config.h"
 #include "cli/commands.h"
@@ -276,82 +274,71 @@ int end_token(Context& context, const TokenOptions& options) {
   return context.status();
 }
 
-// A command below `parent` that names a user.
-template <class Run>
-CLI::App* user_command(CLI::App& parent, Context& context, std::shared_ptr<UserOptions> options,
-                       const char* name, const char* help, Run run) {
-  auto* command = parent.add_subcommand(name, help);
-  command->add_option("user", options->user, "the name")->required();
-  command->callback([&context, options, run] {
-    context.run = [&context, options, run] { return run(context, *options); };
-  });
-  return command;
+// Lets the command call `run` with the name of a user.
+UserOptions& on_user(Command command, auto run, auto... more) {
+  UserOptions& options = command.runs(run, more...);
+  command.option("user", options.user, "the name").required();
+  return options;
 }
+
+void add_first_password(Command command, UserOptions& options) {
+  command.option("--password-file", options.password_file,
+                 "file with the first password, - for stdin; else one is made up");
+}
+
+void declare_user_commands(Command dfsctl) {
+  Command user = dfsctl.add_group("user", "the users, for administrators", {"dfsctl user list"});
+  user.add("list", "all users; an ordinary user sees only their own row", {"dfsctl user list"})
+      .runs(list_users);
+  Command add = user.add("add", "add a user", {"dfsctl user add ada"});
+  UserOptions& options = on_user(add, add_user);
+  add.flag("--admin", options.admin, "an administrator");
+  add.flag("--home", options.home, "make the user's directory in /home, too");
+  add.option("--uid", options.uid, "the number; else the next one");
+  add_first_password(add, options);
+  Command reset =
+      user.add("password", "give a user another first password", {"dfsctl user password ada"});
+  add_first_password(reset, on_user(reset, reset_password));
+  on_user(user.add("remove", "remove a user", {"dfsctl user remove ada"}), remove_user);
+  Command role =
+      user.add("role", "say whether a user is an administrator", {"dfsctl user role ada admin"});
+  role.option("role", on_user(role, set_role).role, "user or admin")
+      .required()
+      .one_of({"user", "admin"});
+  Command groups =
+      user.add("groups", "say which groups a user is in", {"dfsctl user groups ada 1001,1002"});
+  groups.option("group", on_user(groups, set_groups).groups, "numbers; none: only the user's own")
+      .delimiter(',');
+  on_user(user.add("lock", "let a user log in no more", {"dfsctl user lock ada"}), set_locked,
+          true);
+  on_user(user.add("unlock", "let a user log in again", {"dfsctl user unlock ada"}), set_locked,
+          false);
+  Command sign_up =
+      user.add("sign-up", "say whether anybody may become a user", {"dfsctl user sign-up open"});
+  sign_up.option("state", sign_up.runs(set_sign_up).open, "open or closed")
+      .required()
+      .one_of({"open", "closed"});
+}
+const Registration kUserCommands(Section::access, {"user"}, declare_user_commands);
+
+void declare_token_commands(Command dfsctl) {
+  Command token =
+      dfsctl.add_group("token", "tickets for programs, and all sessions", {"dfsctl token list"});
+  Command create = token.add("create", "make a ticket for a program, and print it once",
+                             {"dfsctl token create --label backup --below /photos --read-only"});
+  TokenOptions& options = create.runs(make_token);
+  create.option("--label", options.request.label, "what it is for");
+  create.option("--below", options.request.below, "only this directory and what is below");
+  create.flag("--read-only", options.request.read_only, "nothing may be changed with it");
+  create.option("--lasts", options.lasts, "how long, such as 30d; at most a year");
+  create.option("--user", options.request.user, "for another user, as an administrator");
+  Command list = token.add("list", "sessions and service tokens that go on", {"dfsctl token list"});
+  list.flag("--all", list.runs(list_tokens).all, "of all users, for administrators");
+  Command remove = token.add("remove", "end one of them", {"dfsctl token remove 5"});
+  remove.option("session", remove.runs(end_token).session, "its number").required();
+}
+const Registration kTokenCommands(Section::access, {"token"}, declare_token_commands);
 
 }  // namespace
-
-void add_user_commands(CLI::App& app, Context& context) {
-  auto* user = app.add_subcommand("user", "the users, for administrators");
-  user->require_subcommand(1);
-  auto options = std::make_shared<UserOptions>();
-  auto* list =
-      user->add_subcommand("list", "all users; those who are no administrators see themselves");
-  list->callback([&context] { context.run = [&context] { return list_users(context); }; });
-  auto* add = user_command(*user, context, options, "add", "add a user", add_user);
-  add->add_flag("--admin", options->admin, "an administrator");
-  add->add_flag("--home", options->home, "make the user's directory in /home, too");
-  add->add_option("--uid", options->uid, "the number; else the next one");
-  auto* reset = user_command(*user, context, options, "password",
-                             "give a user another first password", reset_password);
-  for (CLI::App* command : {add, reset}) {
-    command->add_option("--password-file", options->password_file,
-                        "file with the first password, - for stdin; else one is made up");
-  }
-  user_command(*user, context, options, "remove", "remove a user", remove_user);
-  user_command(*user, context, options, "role", "make somebody a user or an administrator",
-               set_role)
-      ->add_option("role", options->role, "user or admin")
-      ->required()
-      ->check(CLI::IsMember({"user", "admin"}));
-  user_command(*user, context, options, "groups", "say which groups a user is in", set_groups)
-      ->add_option("group", options->groups, "numbers; none: only the user's own")
-      ->delimiter(',');
-  user_command(*user, context, options, "lock", "let a user log in no more",
-               [](Context& c, const UserOptions& o) { return set_locked(c, o, true); });
-  user_command(*user, context, options, "unlock", "let a user log in again",
-               [](Context& c, const UserOptions& o) { return set_locked(c, o, false); });
-  auto* sign_up = user->add_subcommand("sign-up", "say whether anybody may become a user");
-  sign_up->add_option("state", options->open, "open or closed")
-      ->required()
-      ->check(CLI::IsMember({"open", "closed"}));
-  sign_up->callback([&context, options] {
-    context.run = [&context, options] { return set_sign_up(context, *options); };
-  });
-}
-
-void add_token_commands(CLI::App& app, Context& context) {
-  auto* token = app.add_subcommand("token", "tickets for programs, and all sessions");
-  token->require_subcommand(1);
-  auto options = std::make_shared<TokenOptions>();
-  auto* create = token->add_subcommand("create", "make a ticket for a program, and print it once");
-  create->add_option("--label", options->request.label, "what it is for");
-  create->add_option("--below", options->request.below, "only this directory and what is below");
-  create->add_flag("--read-only", options->request.read_only, "nothing may be changed with it");
-  create->add_option("--lasts", options->lasts, "how long, such as 30d; at most a year");
-  create->add_option("--user", options->request.user, "for somebody else, as an administrator");
-  create->callback([&context, options] {
-    context.run = [&context, options] { return make_token(context, *options); };
-  });
-  auto* list = token->add_subcommand("list", "sessions and service tokens that go on");
-  list->add_flag("--all", options->all, "of everybody, for administrators");
-  list->callback([&context, options] {
-    context.run = [&context, options] { return list_tokens(context, *options); };
-  });
-  auto* remove = token->add_subcommand("remove", "end one of them");
-  remove->add_option("session", options->session, "its number")->required();
-  remove->callback([&context, options] {
-    context.run = [&context, options] { return end_token(context, *options); };
-  });
-}
 
 }  // namespace dfs::cli

@@ -1,10 +1,8 @@
 // watch
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <deque>
 #include <memory>
 
-#include "cli/arguments.h"
 #include "cli/commands.h"
 #include "cli/event_start.h"
 #include "cli/programs.h"
@@ -132,30 +130,25 @@ int watch(Context& context, const WatchOptions& options) {
   return Watcher(context, options, std::move(*path)).run();
 }
 
-}  // namespace
-
-void add_watch_command(CLI::App& app, Context& context) {
-  auto* command = app.add_subcommand("watch", "run a command whenever something changes at a path");
-  auto options = std::make_shared<WatchOptions>();
-  command->add_option("PATH", options->path, "a file or directory, which need not exist yet")
-      ->required();
-  command->add_option("COMMAND", options->command, "the command, after --; {} is the changed path")
-      ->required()
-      ->expected(1, CLI::detail::expected_max_vector_size);
-  command->add_flag("--each", options->each,
-                    "run it for every change; else once for all that came during the last run");
-  options->start = add_since_option(*command);
-  command->add_option("-n,--count", options->runs, "end after so many runs")
-      ->check([](const std::string& text) { return not_a_number(text); });
-  command->add_flag("-e,--errexit", options->ends_on_failure, "end when the command fails");
-  command->footer(
+void declare_watch_command(Command dfsctl) {
+  Command command = dfsctl.add(
+      "watch", "run a command whenever something changes at a path",
+      {"dfsctl watch /inbox -- ./import.sh {}", "dfsctl watch --each /films -- echo {}"});
+  WatchOptions& options = command.runs(watch);
+  command.option("PATH", options.path, "a file or directory, which need not exist yet").required();
+  command.option("COMMAND", options.command, "the command, after --; {} is the changed path")
+      .at_least(1);
+  command.flag("--each", options.each,
+               "run it for every change; else once for all that came during the last run");
+  options.start = add_since_option(command);
+  command.option("-n,--count", options.runs, "end after so many runs").whole_number();
+  command.flag("-e,--errexit", options.ends_on_failure, "end when the command fails");
+  command.notes(
       "The command finds in its environment DFS_EVENT_TOPIC (file-committed, removed, …), _PATH,\n"
       "_FROM (the former name), _INDEX (of the log) and _COUNT (changes since the last run).");
-  command->callback([&context, options] {
-    options->path = unshielded(options->path);
-    unshield(options->command);
-    context.run = [&context, options] { return watch(context, *options); };
-  });
 }
+const Registration kWatchCommand(Section::events, {"watch"}, declare_watch_command);
+
+}  // namespace
 
 }  // namespace dfs::cli

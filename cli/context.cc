@@ -1,6 +1,5 @@
 #include <unistd.h>
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
@@ -410,13 +409,13 @@ Result<TargetKind> Context::kind_of(const std::string& path) {
   return std::move(info).error();
 }
 
-void add_stale_flag(CLI::App& command, Context& context) {
-  command.add_flag("--stale", context.stale,
-                   "let any head answer, even while none leads; says how old that may be");
+void add_stale_flag(Command command) {
+  command.flag("--stale", command.context().stale,
+               "let any head answer, even while none leads; says how old that may be");
 }
 
-void add_verbose_flag(CLI::App& command, Context& context) {
-  command.add_flag("-v,--verbose", context.verbose, "print each thing that is done");
+void add_verbose_flag(Command command) {
+  command.flag("-v,--verbose", command.context().verbose, "print each thing that is done");
 }
 
 }  // namespace dfs::cli

@@ -7,7 +7,6 @@
 #include "broker/config.h"
 #include "broker/log.h"
 #include "broker/process.h"
-#include "cli/arguments.h"
 #include "cli/command_line.h"
 #include "cli/line_editor.h"
 
@@ -51,9 +50,8 @@ int run(int argc, char** argv) {
   static Context context;
   watch_signals(context);
   dfs::cli::CommandLine line(context);
-  line.add_more([](CLI::App& app) { dfs::cli::add_shell_command(app, context); });
   dfs::Settings& settings = line.settings();
-  if (const auto over = line.read(dfs::cli::shielded_arguments(argc, argv))) return *over;
+  if (const auto over = line.read({argv + 1, argv + argc})) return *over;
   if (auto complete = settings.complete(); !complete) return misuse(context, complete.error().text);
   if (settings.print_requested()) {
     std::cout << settings.print();
@@ -63,7 +61,7 @@ int run(int argc, char** argv) {
     return misuse(context,
                   "a command is missing; those that most begin with are put, get, ls and rm");
   }
-  if (context.options.brokers.empty() && !dfs::cli::is_local(context.command)) {
+  if (context.options.brokers.empty() && !context.local) {
     return misuse(context, "no broker is known; give --broker tcp://HOST:PORT or --config FILE");
   }
   context.waits_for_brokers = settings.source_of("timeout") != "default";
@@ -75,7 +73,7 @@ int run(int argc, char** argv) {
   if (const std::string why = dfs::cli::bad_jobs(context.options); !why.empty()) {
     return misuse(context, why);
   }
-  if (!dfs::cli::is_local(context.command)) {
+  if (!context.local) {
     auto security = dfs::cli::client_security(context.options.security_options);
     if (!security) return misuse(context, security.error().text);
     context.options.security = *security;

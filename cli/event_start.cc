@@ -1,6 +1,5 @@
 #include "cli/event_start.h"
 
-#include <CLI/CLI.hpp>
 #include <cstdlib>
 
 #include "cli/arguments.h"
@@ -18,14 +17,15 @@ Result<EventStart> parse_event_start(const std::string& text, int64_t now_ms) {
   return EventStart{{}, span->first_ms};
 }
 
-std::shared_ptr<EventStart> add_since_option(CLI::App& command) {
+std::shared_ptr<EventStart> add_since_option(Command command) {
   auto start = std::make_shared<EventStart>();
-  const auto read = [start](const std::string& text) {
+  const auto read = [start](const std::string& text) -> Result<void> {
     const auto parsed = parse_event_start(text, wall_ms());
-    if (!parsed) throw CLI::ValidationError(parsed.error().text);
+    if (!parsed) return parsed.error();
     *start = *parsed;
+    return {};
   };
-  command.add_option_function<std::string>(
+  command.option(
       "--since", read,
       "begin after this log entry, or with an age (2h) or a time; 0: with the oldest that is kept");
   return start;

@@ -20,7 +20,7 @@ struct EventStart {
 // which the beginning counts. `usage`.
 Result<EventStart> parse_event_start(const std::string& text, int64_t now_ms);
 // Declares --since.
-std::shared_ptr<EventStart> add_since_option(CLI::App& command);
+std::shared_ptr<EventStart> add_since_option(Command command);
 // The entry behind which to begin. `expired` when what follows is no longer all kept.
 Result<LogIndex> find_start(Context& context, const EventStart& start);
 

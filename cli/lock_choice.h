@@ -14,7 +14,7 @@ struct LockChoice {
 };
 
 // Declares --no-lock, or --lock where no lock is taken by default, and --wait.
-std::shared_ptr<LockChoice> add_lock_options(CLI::App& command, bool by_default);
+std::shared_ptr<LockChoice> add_lock_options(Command command, bool by_default);
 // What was chosen. Waiting is told on stderr, with who holds what since when.
 Result<LockOptions> lock_options(Context& context, const LockChoice& choice);
 // The same, for who needs the time alone; `usage` when it cannot be read.

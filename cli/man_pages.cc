@@ -8,7 +8,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "cli/examples.h"
+#include "cli/command.h"
 #include "cli/exit_codes.h"
 #include "cli/help_topics.h"
 

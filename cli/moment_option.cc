@@ -65,21 +65,22 @@ Result<void> settle_moments(Context& context) {
   return {};
 }
 
-CLI::Option* add_moment_option(CLI::App& command, Context& context, const std::string& name,
-                               Moment& moment, const std::string& description) {
-  const auto read = [&command, &context, &moment, name](const std::string& text) {
+Option add_moment_option(Command command, const std::string& name, Moment& moment,
+                         const std::string& description) {
+  const auto read = [command, &moment, name](const std::string& text) -> Result<void> {
     const auto parsed = parse_moment_or_snapshot(text, wall_ms());
-    if (!parsed) throw CLI::ValidationError(parsed.error().text);
+    if (!parsed) return parsed.error();
     moment = *parsed;
     if (may_be_snapshot(text, moment)) {
-      context.doubtful_moments.push_back({name, text, &moment, &command});
+      command.context().doubtful_moments.push_back({name, text, &moment, &command.parser()});
     }
+    return {};
   };
-  return command.add_option_function<std::string>(name, read, description);
+  return command.option(name, read, description);
 }
 
-CLI::Option* add_at_option(CLI::App& command, Context& context) {
-  return add_moment_option(command, context, "--at", context.at,
+Option add_at_option(Command command) {
+  return add_moment_option(command, "--at", command.context().at,
                            "what was then: a log entry, an age (2h, 3d), a time or a snapshot");
 }
 

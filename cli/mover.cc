@@ -2,7 +2,6 @@
 
 #include <unistd.h>
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cerrno>
 #include <thread>
@@ -358,19 +357,19 @@ Result<TransferReport> get_one(Context& context, FileAttributes& attributes, con
   return report;
 }
 
-void add_move_options(CLI::App& command, Context& context, MoveChoice& choice) {
+void add_move_options(Command command, MoveChoice& choice) {
   add_filter_options(command, choice.filter);
-  command.add_flag("-a,--archive", choice.archive,
-                   "owners, access lists and extended attributes too; all below directories");
-  command.add_flag("-u,--update", choice.newer, "only files that are newer than what is there");
-  command.add_flag("-n,--dry-run", choice.dry_run, "only print what would be done");
-  add_verbose_flag(command, context);
-  command.add_flag("-q", context.options.quiet, "as --quiet");
-  command.add_flag("-f,--force")->description("as always: nobody is asked");
-  command.add_flag("-P,--progress")->description("as always, on a terminal");
-  command.add_flag("-z,--compress")->description("as without it: nothing is compressed");
-  command.add_option("--bwlimit", choice.rate, "bytes per second at most, such as 10M")
-      ->type_name("RATE");
+  command.flag("-a,--archive", choice.archive,
+               "owners, access lists and extended attributes too; all below directories");
+  command.flag("-u,--update", choice.newer, "only files that are newer than what is there");
+  command.flag("-n,--dry-run", choice.dry_run, "only print what would be done");
+  add_verbose_flag(command);
+  command.flag("-q", command.context().options.quiet, "as --quiet");
+  command.ignored_flag("-f,--force", "as always: asks no question");
+  command.ignored_flag("-P,--progress", "as always, on a terminal");
+  command.ignored_flag("-z,--compress", "as without it: nothing is compressed");
+  command.option("--bwlimit", choice.rate, "bytes per second at most, such as 10M")
+      .type_name("RATE");
 }
 
 Result<std::shared_ptr<RateLimit>> rate_of(const MoveChoice& choice) {

@@ -109,7 +109,7 @@ struct MoveChoice {
 };
 // Declares --include, --exclude, --dry-run, --bwlimit, -a, -u, -v and -q, and what cp(1) and
 // rsync(1) have besides and people type by habit.
-void add_move_options(CLI::App& command, Context& context, MoveChoice& choice);
+void add_move_options(Command command, MoveChoice& choice);
 // The limit that --bwlimit says, none if it is not given; `usage` when it cannot be read.
 Result<std::shared_ptr<RateLimit>> rate_of(const MoveChoice& choice);
 

@@ -1,5 +1,6 @@
 #include "cli/output.h"
 
+#include <poll.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
 
@@ -356,6 +357,11 @@ void ProgressLine::show(uint64_t done_bytes, uint64_t total_bytes) {
   const std::string line = progress_text(view_, sized ? size.ws_col - 1u : 79u);
   std::fprintf(stderr, "\r\x1b[K%s", line.c_str());
   std::fflush(stderr);
+}
+
+bool stdout_closed() {
+  pollfd out{STDOUT_FILENO, 0, 0};
+  return poll(&out, 1, 0) == 1 && (out.revents & POLLERR) != 0;
 }
 
 }  // namespace dfs::cli

@@ -98,4 +98,7 @@ class ProgressLine {
   uint64_t shown_bytes_ = 0;
 };
 
+// Whether the reader of stdout has left. `dfsctl events | head` then ends at once.
+bool stdout_closed();
+
 }  // namespace dfs::cli

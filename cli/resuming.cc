@@ -2,7 +2,6 @@
 
 #include <sys/stat.h>
 
-#include <CLI/CLI.hpp>
 #include <filesystem>
 
 #include "cli/words.h"
@@ -53,10 +52,10 @@ std::string time_left(const Unfinished& unfinished) {
 
 }  // namespace
 
-void add_resume_options(CLI::App& command, ResumeChoice& choice, const std::string& verifies) {
-  command.add_flag("--resume", choice.resume,
-                   "go on where a transfer of the same file was interrupted");
-  command.add_flag("--verify", choice.verify, verifies);
+void add_resume_options(Command command, ResumeChoice& choice, const std::string& verifies) {
+  command.flag("--resume", choice.resume,
+               "go on where a transfer of the same file was interrupted");
+  command.flag("--verify", choice.verify, verifies);
 }
 
 TransferOptions with_journal(Context& context, const Move& move, Direction direction,

@@ -11,7 +11,7 @@ struct ResumeChoice {
   bool verify = false;
 };
 // Declares --resume and --verify; `verifies` says what the latter does.
-void add_resume_options(CLI::App& command, ResumeChoice& choice, const std::string& verifies);
+void add_resume_options(Command command, ResumeChoice& choice, const std::string& verifies);
 
 enum class Direction { put, get };
 

@@ -9,7 +9,6 @@
 #include <array>
 #include <iostream>
 
-#include "cli/arguments.h"
 #include "cli/command_line.h"
 #include "cli/completion.h"
 #include "cli/words.h"
@@ -160,12 +159,8 @@ std::optional<int> Shell::ask_for_name(Words& words) {
 
 int Shell::run_command(const Words& words) {
   context_.options = options_;
-  CommandLine line(context_);
-  line.add_more([this](CLI::App& app) { add_words(app); });
-  std::vector<const char*> arguments = {"dfsctl"};
-  for (const std::string& word : words) arguments.push_back(word.c_str());
-  const auto shielded = shielded_arguments(static_cast<int>(arguments.size()), arguments.data());
-  std::optional<int> status = line.read(shielded);
+  CommandLine line(context_, [this](Command dfsctl) { add_words(dfsctl); });
+  std::optional<int> status = line.read(words);
   for (const char* setting : kSessionSettings) {
     const bool given = line.settings().source_of(setting).starts_with("flag");
     if (!status && given) {
@@ -209,8 +204,7 @@ Completion Shell::complete(const std::string& before) {
   }
   const size_t typed_bytes = before.size() - open.last_begins;
   context_.begin_command();
-  CommandLine line(context_);
-  add_words(line.app());
+  CommandLine line(context_, [this](Command dfsctl) { add_words(dfsctl); });
   std::vector<Suggestion> choices = suggestions(line.app(), context_, open.words);
   if (open.words.size() == 1) {
     for (const Alias& alias : aliases()) {

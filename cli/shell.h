@@ -40,7 +40,7 @@ class Shell {
   void end_last_line();
 
   // The commands that only a shell has.
-  void add_words(CLI::App& app);
+  void add_words(Command dfsctl);
   int change_directory(const std::string& path);
   int change_local_directory(const std::string& path);
   int list_local(const Words& words);

@@ -1,14 +1,11 @@
 // cd pwd lcd lpwd lls exit quit: what only the shell has.
 #include <unistd.h>
 
-#include <CLI/CLI.hpp>
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
 
-#include "cli/arguments.h"
-#include "cli/examples.h"
 #include "cli/programs.h"
 #include "cli/shell.h"
 
@@ -48,47 +45,37 @@ int Shell::list_local(const Words& words) {
   return wait_for_program(*child, [this] { return context_.interrupted(); });
 }
 
-void Shell::add_words(CLI::App& app) {
-  auto* cd = app.add_subcommand("cd", "change the remote directory; - goes back");
+void Shell::add_words(Command dfsctl) {
+  Command cd = dfsctl.add("cd", "change the remote directory; - goes back", {"cd /films"});
   auto path = std::make_shared<std::string>("/");
-  cd->add_option("PATH", *path, "the directory; the root unless given");
-  cd->callback([this, path] {
-    context_.run = [this, path] { return change_directory(unshielded(*path)); };
-  });
-  app.add_subcommand("pwd", "print the remote directory")->callback([this] {
-    context_.run = [this] {
-      context_.print(printable(working_directory()));
-      return context_.status();
-    };
+  cd.option("PATH", *path, "the directory; the root unless given");
+  cd.runs([this, path](Context&) { return change_directory(*path); });
+  dfsctl.add("pwd", "print the remote directory", {"pwd"}).runs([](Context& context) {
+    context.print(printable(working_directory()));
+    return context.status();
   });
 
-  auto* lcd = app.add_subcommand("lcd", "change the local directory");
+  Command lcd = dfsctl.add("lcd", "change the local directory", {"lcd ~/films"});
   auto local = std::make_shared<std::string>();
-  lcd->add_option("DIRECTORY", *local, "the directory; your home unless given");
-  lcd->callback([this, local] {
-    context_.run = [this, local] { return change_local_directory(unshielded(*local)); };
+  lcd.option("DIRECTORY", *local, "the directory; your home unless given");
+  lcd.runs([this, local](Context&) { return change_local_directory(*local); });
+  dfsctl.add("lpwd", "print the local directory", {"lpwd"}).runs([](Context& context) {
+    std::error_code error;
+    context.print(printable(fs::current_path(error).string()));
+    return context.status();
   });
-  app.add_subcommand("lpwd", "print the local directory")->callback([this] {
-    context_.run = [this] {
-      std::error_code error;
-      context_.print(printable(fs::current_path(error).string()));
-      return context_.status();
-    };
-  });
-  // What follows lls is for the program of that name; see run_words().
-  auto* lls = app.add_subcommand("lls", "list local directories, with the options of ls");
+  // run_words() passes the options of ls around this parser.
+  Command lls = dfsctl.add("lls", "list local directories, with the options of ls", {"lls -l"});
   auto words = std::make_shared<Words>();
-  lls->add_option("FILE", *words, "what to list");
+  lls.option("FILE", *words, "what to list");
+  lls.runs([this, words](Context&) { return list_local(*words); });
 
   for (const char* name : {"exit", "quit"}) {
-    app.add_subcommand(name, "end the shell")->callback([this] {
-      context_.run = [this] {
-        over_ = true;
-        return kExitOk;
-      };
+    dfsctl.add(name, "end the shell", {name}).runs([this](Context&) {
+      over_ = true;
+      return kExitOk;
     });
   }
-  add_examples(app);
 }
 
 }  // namespace dfs::cli

@@ -2,9 +2,6 @@
 
 #include <unistd.h>
 
-#include <CLI/CLI.hpp>
-
-#include "cli/arguments.h"
 #include "cli/remote_glob.h"
 
 namespace dfs::cli {
@@ -17,44 +14,29 @@ constexpr Duration kLinesAge = std::chrono::milliseconds(200);
 namespace {
 
 // The same patterns from a file.
-void add_file_of_globs(CLI::App& command, const std::string& name, std::vector<std::string>& globs,
+void add_file_of_globs(Command command, const std::string& name, std::vector<std::string>& globs,
                        const std::string& about) {
   // After --include and --exclude, which are declared before.
-  const auto read = [&globs](const std::vector<std::string>& paths) {
-    for (const std::string& path : paths) {
-      const auto more = read_globs(unshielded(path));
-      if (!more) throw CLI::ValidationError(more.error().text);
-      globs.insert(globs.end(), more->begin(), more->end());
-    }
+  const auto read = [&globs](const std::string& path) -> Result<void> {
+    const auto more = read_globs(path);
+    if (!more) return more.error();
+    globs.insert(globs.end(), more->begin(), more->end());
+    return {};
   };
-  command.add_option_function<std::vector<std::string>>(name, read, about)
-      ->type_name("FILE")
-      ->expected(1)
-      ->allow_extra_args(false)
-      ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
+  command.option(name, read, about).type_name("FILE").repeatable();
 }
 
 }  // namespace
 
-void add_filter_options(CLI::App& command, GlobFilter& filter) {
-  command.add_option("--include", filter.include, "only files that match GLOB; may be repeated")
-      ->type_name("GLOB")
-      ->expected(1)
-      ->allow_extra_args(false)
-      ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
-  command.add_option("--exclude", filter.exclude, "leave out what matches GLOB, and all below it")
-      ->type_name("GLOB")
-      ->expected(1)
-      ->allow_extra_args(false)
-      ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
+void add_filter_options(Command command, GlobFilter& filter) {
+  command.option("--include", filter.include, "only files that match GLOB; may be repeated")
+      .type_name("GLOB")
+      .repeatable();
+  command.option("--exclude", filter.exclude, "leave out what matches GLOB, and all below it")
+      .type_name("GLOB")
+      .repeatable();
   add_file_of_globs(command, "--include-from", filter.include, "the same, one GLOB a line");
   add_file_of_globs(command, "--exclude-from", filter.exclude, "the same, one GLOB a line");
-}
-
-void unshield(std::vector<std::string>& paths, GlobFilter& filter) {
-  unshield(paths);
-  unshield(filter.include);
-  unshield(filter.exclude);
 }
 
 Result<ListReply> list_page(Context& context, const std::string& directory,

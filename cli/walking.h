@@ -12,8 +12,7 @@
 namespace dfs::cli {
 
 // Declares --include and --exclude.
-void add_filter_options(CLI::App& command, GlobFilter& filter);
-void unshield(std::vector<std::string>& paths, GlobFilter& filter);  // see arguments.h
+void add_filter_options(Command command, GlobFilter& filter);
 
 // A page of a directory, from the cluster; for TreeWalk and for patterns.
 Result<ListReply> list_page(Context& context, const std::string& directory,

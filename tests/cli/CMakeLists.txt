@@ -38,4 +38,4 @@ dfs_test_suite(cli
   user_directory_test.cc
   watch_test.cc
   words_test.cc
-  LIBS dfs_commands CLI11::CLI11)
+  LIBS dfs_all_commands CLI11::CLI11)

@@ -10,7 +10,7 @@ using namespace dfs::cli;
 TEST_SUITE("cli") {
   TEST_CASE("names that are syntax to the parser come through as they were typed") {
     const char* argv[] = {"dfsctl", "put", "[a,b]", "{}", "++", "%%", "\x01x", "plain", "-r", ""};
-    std::vector<std::string> arguments = shielded_arguments(10, argv);
+    std::vector<std::string> arguments = shielded_arguments({argv + 1, argv + 10});
     REQUIRE(arguments.size() == 9);
     for (const std::string& argument : arguments) {
       const char first = argument.empty() ? 'x' : argument[0];

@@ -10,7 +10,6 @@
 #include "cli/command_line.h"
 #include "cli/command_table.h"
 #include "cli/completion_scripts.h"
-#include "cli/examples.h"
 #include "cli/help_form.h"
 #include "cli/help_topics.h"
 #include "cli/man_pages.h"
@@ -52,7 +51,6 @@ void each_below(const CLI::App& app, const std::string& name, const Visit& visit
 void each_command(const Visit& visit) {
   Context context;
   CommandLine line(context);
-  add_shell_command(line.app(), context);
   each_below(line.app(), "dfsctl", visit);
 }
 
@@ -78,10 +76,9 @@ TEST_SUITE("cli") {
 
   TEST_CASE("each family of commands is listed with all of its names") {
     for (const CommandFamily& family : command_families()) {
-      if (family.names.empty()) continue;
       Context context;
       CLI::App app;
-      for (const auto add : family.add) add(app, context);
+      family.declare({app, context});
       using Names = std::set<std::string_view>;
       Names declared;
       for (const CLI::App* command : app.get_subcommands({})) {
@@ -110,6 +107,31 @@ TEST_SUITE("cli") {
     });
   }
 
+  TEST_CASE("options and settings get texts that are syntax to the parser as they were typed") {
+    for (const std::string typed : {"[a,b]", "{}", "++", "%%", "+x", "\x01y"}) {
+      CAPTURE(typed);
+      Context context;
+      std::string label;
+      std::vector<std::string> paths;
+      CommandLine line(context, [&](Command dfsctl) {
+        Command command = dfsctl.add("sample", "a sample", {});
+        command.option("--label", label, "a text");
+        command.option("PATH", paths, "texts");
+      });
+      CHECK_FALSE(line.read({"--cache-dir", typed, "sample", "--label", typed, typed}));
+      REQUIRE(line.settings().complete());
+      CHECK(label == typed);
+      CHECK(paths == std::vector{typed});
+      CHECK(context.options.cache_directory == typed);
+    }
+  }
+
+  TEST_CASE("a command below another one refuses arguments of the upper one") {
+    Context context;
+    CommandLine line(context);
+    CHECK(line.read({"history", "/a", "forget", "/b"}) == kExitUsage);
+  }
+
   TEST_CASE("every topic of help fits a screen") {
     for (const HelpTopic& topic : help_topics()) {
       CAPTURE(std::string(topic.name));
@@ -129,7 +151,6 @@ TEST_SUITE("cli") {
   TEST_CASE("every command has a manual page, and pages hold no accidental requests") {
     Context context;
     CommandLine line(context);
-    add_shell_command(line.app(), context);
     const auto pages = man_pages(line.app());
     const auto has = [&](const std::string& name) {
       return std::any_of(pages.begin(), pages.end(),
