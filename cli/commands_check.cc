@@ -1,8 +1,9 @@
 // df fsck
 
-#include "actors/client/space.h"
+#include "actors/client/ask.h"
 #include "cli/check_view.h"
 #include "cli/commands.h"
+#include "messages/space.h"
 
 namespace dfs::cli {
 
@@ -16,7 +17,8 @@ int df(Context& context) {
   std::optional<SpaceReport> report;
   if (!context.stale) {
     // Heads of an earlier version do not know it.
-    auto counted = context.session().run<SpaceReport>(ask_space);
+    auto counted = context.session().run<SpaceReport>(
+        [](Client& client) { return ask_monitor(client, GetSpace()); });
     if (counted) report = std::move(*counted);
   }
   if (context.json()) {

@@ -1,12 +1,13 @@
 // history restore undelete
 #include <memory>
 
-#include "actors/client/space.h"
+#include "actors/client/ask.h"
 #include "cli/command_line.h"
 #include "cli/links.h"
 #include "cli/lock_choice.h"
 #include "cli/moment.h"
 #include "cli/tree_copy.h"
+#include "messages/space.h"
 
 namespace dfs::cli {
 
@@ -230,7 +231,7 @@ int undelete(Context& context, const RestoreOptions& options) {
 
 Result<ForgetHistoryReply> forget_at(Context& context, const std::string& path, Moment at) {
   return context.session().run<ForgetHistoryReply>([&](Client& client) {
-    return forget_history(client, ForgetHistory{path, at});
+    return ask_monitor(client, ForgetHistory{path, at});
   });
 }
 

@@ -11,8 +11,15 @@ dfs_library(dfs_messages
   rebuild.cc
   result.cc
   users.cc)
-target_include_directories(dfs_messages PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(dfs_messages PRIVATE isal)
+
+# messages/type_list.inc has a line DFS_TYPE(Name) for each number of types.h from 100 on.
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS types.h)
+file(STRINGS types.h types ENCODING UTF-8 REGEX "^  [A-Z][A-Za-z0-9]* = [0-9][0-9][0-9]+,")
+list(TRANSFORM types REPLACE "^  ([A-Za-z0-9]+) .*" "DFS_TYPE(\\1)\n")
+list(JOIN types "" types)
+file(CONFIGURE OUTPUT generated/messages/type_list.inc CONTENT "${types}")
+target_include_directories(dfs_messages PUBLIC ${CMAKE_CURRENT_BINARY_DIR}/generated)
 
 # Apart from the rest, which needs no OpenSSL.
 if(NOT DFS_FUZZ)

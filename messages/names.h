@@ -7,7 +7,7 @@
 
 namespace dfs {
 
-// "ReadBlock"; "message 4711" for what is no request.
+// "ReadBlock"; "message 4711" for an unknown number.
 std::string name_of(Type type);
 
 }  // namespace dfs

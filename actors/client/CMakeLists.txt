@@ -35,7 +35,6 @@ dfs_library(dfs_client
   sealed_parts.cc
   session_ticket.cc
   small_files.cc
-  space.cc
   spare_plan.cc
   survey.cc
   transfer.cc

@@ -361,6 +361,9 @@ class Client : public Actor {
   Calls& calls();
 
  private:
+  template <Request R>
+  friend Task<Result<typename R::Reply>> ask_monitor(Client& client, R request);
+
   struct State;
   std::unique_ptr<State> state_;
 };

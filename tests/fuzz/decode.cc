@@ -3,7 +3,7 @@
 #include <cstdint>
 
 #include "messages/dispatch.h"
-#include "tests/messages/samples.h"
+#include "tests/messages/all_messages.h"
 
 namespace {
 

@@ -40,7 +40,8 @@ TEST_SUITE("messages") {
     samples::for_each_message([]<class T>() {
       if constexpr (Request<T>) CHECK(name_of(T::kType) == T::kName);
     });
-    CHECK(name_of(Type::Pong) == "message 109");
+    CHECK(name_of(Type::Pong) == "Pong");
+    CHECK(name_of(static_cast<Type>(99)) == "message 99");
   }
 
   TEST_CASE("dispatch answers unsupported for a type that is not listed, known or not") {

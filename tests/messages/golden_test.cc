@@ -44,6 +44,24 @@ void check_vector(const std::string& name, const T& value) {
   CHECK(same(*decoded, value));
 }
 
+// Each enumerator of a header as a line "Enum::name=number".
+std::string enumerators_in(const std::string& header) {
+  std::string code;
+  std::ifstream in(header);
+  for (std::string line; std::getline(in, line);) code += line.substr(0, line.find("//"));
+  std::erase(code, ' ');
+  constexpr std::string_view kKeyword = "enumclass";
+  std::string lines;
+  for (size_t at = code.find(kKeyword); at != code.npos; at = code.find(kKeyword, at)) {
+    at += kKeyword.size();
+    const std::string name = code.substr(at, code.find_first_of(":{", at) - at);
+    const size_t begin = code.find('{', at) + 1;
+    std::istringstream body(code.substr(begin, code.find('}', begin) - begin));
+    for (std::string each; std::getline(body, each, ',');) lines += name + "::" + each + "\n";
+  }
+  return lines;
+}
+
 }  // namespace
 
 TEST_SUITE("messages") {
@@ -52,6 +70,27 @@ TEST_SUITE("messages") {
     samples::for_each_message(check);
     samples::for_each_command(check);
     check_vector("CommitFile.inline", samples::inline_file());
+  }
+
+  TEST_CASE("enumerators and flags keep their numbers") {
+    std::set<std::string> headers;
+    for (const auto& file : std::filesystem::directory_iterator(DFS_MESSAGES_DIR)) {
+      if (file.path().extension() == ".h") headers.insert(file.path());
+    }
+    std::string all = enumerators_in(DFS_MESSAGES_DIR "/../actors/lock/lock_commands.h");
+    for (const std::string& header : headers) all += enumerators_in(header);
+    all += "left_out: owner, group, mode, time =";
+    for (const uint32_t flag : {kOwnerLeftOut, kGroupLeftOut, kModeLeftOut, kTimeLeftOut}) {
+      all += " " + std::to_string(flag);
+    }
+    check_golden("enumerators.txt", all + "\n");
+  }
+
+  TEST_CASE("a message without a vector gets a valid sample from its fields") {
+    CreateSnapshot request;
+    samples::make_up("", request);
+    CHECK(to_json(request) == R"({"name":"name","path":"/path"})");
+    CHECK(request.invalid() == nullptr);
   }
 
   TEST_CASE("the header encodes to its golden vector and decodes from it") {
@@ -106,7 +145,7 @@ TEST_SUITE("messages") {
   }
 
   TEST_CASE("the folder of vectors holds nothing else") {
-    std::set<std::string> expected = {"Header", "CommitFile.inline"};
+    std::set<std::string> expected = {"Header", "CommitFile.inline", "enumerators"};
     const auto expect = [&]<class T>() { expected.insert(T::kName); };
     samples::for_each_message(expect);
     samples::for_each_command(expect);

@@ -171,7 +171,7 @@ TEST_SUITE("messages") {
   }
 
   TEST_CASE("unknown values of an enum are kept") {
-    NodeView node = samples::node();
+    NodeView node = samples::sample<ClusterMap>().nodes.at(0);
     node.state = static_cast<NodeState>(250);
     const auto back = decode<NodeView>(encode(node));
     REQUIRE(back);

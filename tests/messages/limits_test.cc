@@ -279,7 +279,7 @@ TEST_SUITE("messages") {
     CHECK(check([&](auto& m) { resize(m, kInlineBytesMax + 1); }) ==
           "inline content is over 4 KiB");
     CHECK(check([](auto& m) { m.size += 1; }) == "size is not that of the inline content");
-    CHECK(check([](auto& m) { m.layout = samples::layout(); }) ==
+    CHECK(check([](auto& m) { m.layout = samples::sample<CommitFile>().layout; }) ==
           "both a layout and inline content");
   }
 
@@ -460,13 +460,14 @@ TEST_SUITE("messages") {
   TEST_CASE("a full page of the longest names fits into a body") {
     ListReply page;
     for (size_t i = 0; i < kListEntriesMax; ++i) {
-      page.entries.push_back({.name = std::string(kNameBytesMax, 'n'), .info = samples::inode()});
+      page.entries.push_back(
+          {.name = std::string(kNameBytesMax, 'n'), .info = samples::sample<StatReply>().info});
     }
     CHECK(decode<ListReply>(encode(page)).ok());
   }
 
   TEST_CASE("the layout tells the group of each block, overrides first") {
-    const Layout layout = samples::layout();
+    const Layout layout = samples::sample<CommitFile>().layout;
     CHECK(layout.group_of(0) == 1);
     CHECK(layout.group_of(1) == 5);
     CHECK(layout.group_of(3) == 1);

@@ -1,10 +1,12 @@
 """The pages of the manual: links lead somewhere, and settings are those of the programs. No cluster
 is needed."""
 import difflib
+import glob
 import json
 import os
 import re
 import subprocess
+from typing import Callable
 
 from support import ROOT, Context, check_equal, read_bytes, test, write_bytes
 
@@ -82,17 +84,19 @@ def page_of_settings(context: Context, page: str) -> str:
     return page.rstrip("\n") + "\n"
 
 
-@test
-def the_page_of_settings_is_what_the_programs_print(t: Context) -> None:
-    """With DFS_WRITE_PAGES in the environment it writes the page."""
-    path = os.path.join(ROOT, "deploy", "settings.md")
-    page = read_bytes(path).decode()
-    made = page_of_settings(t, page)
+def check_generated(name: str, generate: Callable[[str], str]) -> None:
+    """The page is what `generate` makes of it. DFS_WRITE_PAGES in the environment writes that."""
+    path = os.path.join(ROOT, name)
+    made = generate(read_bytes(path).decode())
     if "DFS_WRITE_PAGES" in os.environ:
         write_bytes(path, made.encode())
-    differences = [line for line in difflib.unified_diff(page.splitlines(), made.splitlines(), n=0)
-                   if line[0] in "+-"]
-    check_equal(differences, [], "differences")
+    lines = difflib.unified_diff(read_bytes(path).decode().splitlines(), made.splitlines(), n=0)
+    check_equal([line for line in lines if line[0] in "+-"], [], f"differences in {name}")
+
+
+@test
+def the_page_of_settings_is_what_the_programs_print(t: Context) -> None:
+    check_generated("deploy/settings.md", lambda page: page_of_settings(t, page))
 
 
 def commands(context: Context) -> set[str]:
@@ -122,17 +126,50 @@ def is_sent(number: int) -> bool:
     return number < 680 or 700 <= number < 900
 
 
+ROW = re.compile(r"^\| (\d+) \| \[`(\w+)`\].*?\| (.*?) \| (.*?) \| .*? \| (.*) \|\n", re.M)
+ASKERS = {"admins": "administrators", "cluster": "the cluster", "nodes": "storage nodes"}
+
+
+def source(pattern: str) -> str:
+    return "".join(read_bytes(path).decode() for path in glob.glob(os.path.join(ROOT, pattern)))
+
+
+def described(name: str) -> tuple[str, str, str]:
+    """Receiver, sender and meaning of a message, as far as the source tells them."""
+    headers = source("messages/*.h")
+    comment = re.search(rf"((?:^//.*\n)+)struct {name} ", headers, re.M)
+    meaning = " ".join(comment[1].replace("//", "").split()) if comment else ""
+    row = re.search(rf"<{name}\b.*Access::(\w+)", source("actors/monitor/operation_table.h"))
+    if row:
+        return "monitor", ", ".join(ASKERS.get(who, who) for who in row[1].split("_or_")), meaning
+    return "reply" if f"Reply = {name};" in headers else "", "", meaning
+
+
+def page_of_messages(page: str) -> str:
+    """The page with a row for each message. A row that is there keeps its wording."""
+    numbers = {name: int(number) for name, number in
+               re.findall(r"^  (\w+) = ([1-9]\d*),", source("messages/types.h"), re.M)
+               if is_sent(int(number))}
+
+    def row(name: str, to: str, sender: str, meaning: str) -> str:
+        sample = f"tests/messages/golden/{name}.json"
+        fields = ", ".join(f"`{field}`" for field in json.loads(source(sample))) or "none"
+        cells = (str(numbers[name]), f"[`{name}`](../{sample})", to, sender, fields, meaning)
+        return f"| {' | '.join(cells)} |\n"
+
+    page = ROW.sub(lambda found: row(*found.groups()[1:]) if found[2] in numbers else "", page)
+    for name, number in numbers.items():
+        if f"[`{name}`]" not in page:
+            lower = [found for found in ROW.finditer(page) if int(found[1]) < number]
+            at = max(lower, key=lambda found: int(found[1])).end()
+            page = page[:at] + row(name, *described(name)) + page[at:]
+    return page
+
+
 @test
 def the_reference_of_the_protocol_has_each_message_with_its_fields(_t: Context) -> None:
-    numbers = re.findall(r"^  (\w+) = (\d+),", read_bytes(
-        os.path.join(ROOT, "messages", "types.h")).decode(), re.M)
-    wanted = {}
-    for name, number in numbers:
-        sample = os.path.join(ROOT, "tests", "messages", "golden", name + ".json")
-        if is_sent(int(number)) and os.path.exists(sample):
-            wanted[name] = (number, list(json.loads(read_bytes(sample))))
-    rows = re.findall(r"^\| (\d+) \| \[`(\w+)`\].*?\|.*?\|.*?\| (.*?) \|",
-                      pages()["messages/reference.md"], re.M)
-    written = {name: (number, re.findall(r"`(\w+)`", fields)) for number, name, fields in rows}
-    wrong = sorted(name for name in wanted | written if wanted.get(name) != written.get(name))
-    check_equal(wrong, [], "messages whose row is missing, or not as they are")
+    check_generated("messages/reference.md", page_of_messages)
+    without = re.sub(r".*\[`DeleteSnapshot`\].*\n", "", source("messages/reference.md"))
+    added = [found.group(3, 4) for found in ROW.finditer(page_of_messages(without))
+             if found[2] == "DeleteSnapshot"]
+    check_equal(added, [("monitor", "users")], "the row of a new message")

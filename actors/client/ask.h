@@ -1,0 +1,19 @@
+// Sends any request to the monitor. So a new operation needs no method of Client.
+#pragma once
+
+#include "actors/client/client_state.h"
+
+namespace dfs {
+
+// Uses the ticket and the deadline of the client. For a request with a `path`, it follows the
+// symbolic links that the monitor finds in the way.
+template <Request R>
+Task<Result<typename R::Reply>> ask_monitor(Client& client, R request) {
+  if constexpr (requires { request.path; }) {
+    return client.state_->ask_there(std::move(request));
+  } else {
+    return client.state_->ask(std::move(request));
+  }
+}
+
+}  // namespace dfs

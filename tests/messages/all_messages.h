@@ -1,0 +1,64 @@
+// Visits every message that has a number in messages/types.h. Include the header of a new
+// conversation here; the compiler names its messages until then.
+#pragma once
+
+#include "actors/lock/commands.h"
+#include "actors/lock/lock_commands.h"
+#include "actors/monitor/commands.h"
+#include "messages/agents.h"
+#include "messages/blocks.h"
+#include "messages/cluster.h"
+#include "messages/counts.h"
+#include "messages/events.h"
+#include "messages/grant_keys.h"
+#include "messages/hand_over.h"
+#include "messages/heads.h"
+#include "messages/links.h"
+#include "messages/locks.h"
+#include "messages/namespace.h"
+#include "messages/passes.h"
+#include "messages/pool_keys.h"
+#include "messages/quotas.h"
+#include "messages/raft.h"
+#include "messages/rebuild.h"
+#include "messages/reclaim.h"
+#include "messages/repair.h"
+#include "messages/small_files.h"
+#include "messages/snapshots.h"
+#include "messages/space.h"
+#include "messages/tasks.h"
+#include "messages/traces.h"
+#include "messages/user_names.h"
+#include "messages/users.h"
+#include "messages/xattrs.h"
+
+namespace dfs::samples {
+
+// Whether the message travels on sockets. The others are entries of the log.
+constexpr bool is_sent(Type type) {
+  return type < Type::BecomeLeader || (type >= Type::SignUp && type < Type::CreateCluster);
+}
+
+template <bool sent, class Visitor>
+void for_each_type(Visitor& visit) {
+  using namespace lock;
+#define DFS_TYPE(name) \
+  if constexpr (is_sent(Type::name) == sent) visit.template operator()<name>();
+#include "messages/type_list.inc"
+#undef DFS_TYPE
+}
+
+// Calls visit.operator()<T>() for every message that may appear on a socket.
+template <class Visitor>
+void for_each_message(Visitor&& visit) {
+  visit.template operator()<ErrorReply>();
+  for_each_type<true>(visit);
+}
+
+// The same for the entries of the log, which must stay readable as long as logs do.
+template <class Visitor>
+void for_each_command(Visitor&& visit) {
+  for_each_type<false>(visit);
+}
+
+}  // namespace dfs::samples
