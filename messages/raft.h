@@ -119,8 +119,10 @@ struct AppendEntries {
   LogIndex commit = 0;
   uint64_t round = 0;  // echoed: proves that the member followed this leader after the round began
   LogEntries entries;
-  int64_t time_ms = 0;  // of the group: what the clocks of a majority have reached; 0: not told
-  DFS_MESSAGE(AppendEntries, group, from, to, term, prev_index, prev_term, commit, round, time_ms)
+  int64_t time_ms = 0;   // of the group: what the clocks of a majority have reached; 0: not told
+  uint64_t sent_us = 0;  // by the receiver's steady clock, at the earliest; 0: unknown
+  DFS_MESSAGE(AppendEntries, group, from, to, term, prev_index, prev_term, commit, round, time_ms,
+              sent_us)
 };
 
 struct AppendEntriesReply {
@@ -139,9 +141,10 @@ struct AppendEntriesReply {
   uint64_t disk_bytes = 0;  // these three as in HeadStatus (heads.h)
   uint64_t disk_free_bytes = 0;
   std::string full;
-  uint32_t level = 1;  // as in RequestVote
+  uint32_t level = 1;    // as in RequestVote
+  uint64_t sent_us = 0;  // by the sender's steady clock; 0: not told
   DFS_MESSAGE(AppendEntriesReply, group, from, to, term, accepted, prev_index, index, hint_term,
-              applied, round, clock_ms, disk_bytes, disk_free_bytes, full, level)
+              applied, round, clock_ms, disk_bytes, disk_free_bytes, full, level, sent_us)
 };
 
 struct SnapshotFile {

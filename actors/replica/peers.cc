@@ -6,6 +6,7 @@ namespace dfs {
 
 namespace {
 
+constexpr Duration kMicrosecond = std::chrono::microseconds(1);
 constexpr size_t kHeardMax = 64;  // links remembered; anyone may claim to be a member
 
 template <Message M>
@@ -36,18 +37,43 @@ Link Peers::link(MemberId member, const ChangeMembers& members) const {
     if (known.id == member && !known.endpoint.empty()) return known.endpoint;
   }
   const auto heard = heard_.find(member);
-  return heard == heard_.end() ? Link() : heard->second;
+  return heard == heard_.end() ? Link() : heard->second.link;
 }
 
-void Peers::heard(MemberId member, const Link& link) {
+void Peers::heard(const raft::Message& message, const Link& link) {
+  const MemberId member = sender_of(message);
   if (heard_.size() >= kHeardMax && !heard_.contains(member)) heard_.erase(heard_.begin());
-  heard_[member] = link;
+  heard_[member].link = link;
+  if (const auto* reply = std::get_if<AppendEntriesReply>(&message)) {
+    heard_[member] = {link, reply->sent_us, bus_.now()};
+  }
 }
 
-void Peers::send(const raft::Message& message, const ChangeMembers& members) {
+uint64_t Peers::clock_us() const {
+  return static_cast<uint64_t>(bus_.now().time_since_epoch() / kMicrosecond);
+}
+
+// What the member's clock shows by now, at least. It may run 10 % slow, and ours 10 % fast.
+uint64_t Peers::clock_us_of(MemberId member) const {
+  const auto heard = heard_.find(member);
+  if (heard == heard_.end() || heard->second.clock_us == 0) return 0;
+  const Duration passed = (bus_.now() - heard->second.clock_at) / 5 * 4;
+  return heard->second.clock_us + static_cast<uint64_t>(passed / kMicrosecond);
+}
+
+// A time in the future stems from before this machine started again.
+std::optional<Duration> Peers::age_of(const AppendEntries& message) const {
+  const uint64_t now_us = clock_us();
+  if (message.sent_us == 0 || message.sent_us > now_us) return std::nullopt;
+  return static_cast<int64_t>(now_us - message.sent_us) * kMicrosecond;
+}
+
+void Peers::send(raft::Message message, const ChangeMembers& members) {
   const MemberId to = std::visit([](const auto& m) { return m.to; }, message);
   const Link link = this->link(to, members);
   if (link.empty()) return;
+  if (auto* append = std::get_if<AppendEntries>(&message)) append->sent_us = clock_us_of(to);
+  if (auto* reply = std::get_if<AppendEntriesReply>(&message)) reply->sent_us = clock_us();
   Envelope envelope = std::visit([](const auto& m) { return pack(m); }, message);
   envelope.header.to = address(to);
   (void)bus_.send(link, std::move(envelope));

@@ -19,15 +19,25 @@ class Peers {
   // The endpoint that `members` names, or else the link on which the member was heard last; empty
   // when there is neither.
   Link link(MemberId member, const ChangeMembers& members) const;
-  void heard(MemberId member, const Link& link);
+  void heard(const raft::Message& message, const Link& link);
 
-  // May be lost: the core makes up for it.
-  void send(const raft::Message& message, const ChangeMembers& members);
+  // May be lost: the core makes up for it. Fills in `sent_us`.
+  void send(raft::Message message, const ChangeMembers& members);
+  // How long a message that just arrived was on its way, at most. Nothing when that is unknown.
+  std::optional<Duration> age_of(const AppendEntries& message) const;
 
  private:
+  struct Heard {
+    Link link;
+    uint64_t clock_us = 0;  // the member's steady clock in its last reply
+    Instant clock_at;       // when that reply arrived
+  };
+  uint64_t clock_us() const;
+  uint64_t clock_us_of(MemberId member) const;
+
   Bus& bus_;
   const std::string name_;
-  std::map<MemberId, Link> heard_;
+  std::map<MemberId, Heard> heard_;
 };
 
 // What the group of a message of the core is, and the message. Nothing for other types; `malformed`

@@ -65,16 +65,16 @@ bool Replica::State::listens() const {
 }
 
 void Replica::State::step(const Envelope& envelope, raft::Message message) {
-  peers.heard(sender_of(message), envelope.link);
-  std::optional<LogIndex> promised;
+  peers.heard(message, envelope.link);
+  // Each change that was acknowledged before the leader sent this is in the log up to `commit`.
+  std::optional<std::pair<LogIndex, raft::Time>> promised;
   if (const auto* append = std::get_if<AppendEntries>(&message)) {
-    if (append->term >= core->term()) promised = append->commit;
+    const auto age = peers.age_of(*append);
+    if (age && append->term >= core->term()) promised = {append->commit, now() - *age};
   }
   core->tell_clock(now(), bus.wall_ms());
   core->step(now(), std::move(message));
-  // Whatever anyone was told of before it was sent is in the log up to there.
-  if (promised && core->role() != raft::Role::leader && !fresh_after)
-    fresh_after = {*promised, now()};
+  if (promised && core->role() != raft::Role::leader && !fresh_after) fresh_after = promised;
   pump();
 }
 
@@ -187,7 +187,9 @@ void Replica::State::out_of_space(const Error& why, SaveJob& save) {
 }
 
 void Replica::State::send_messages() {
-  for (const raft::Message& message : core->take_messages()) peers.send(message, core->members());
+  for (raft::Message& message : core->take_messages()) {
+    peers.send(std::move(message), core->members());
+  }
 }
 
 // For members so far behind that memory does not hold what they lack.
@@ -236,8 +238,7 @@ void Replica::State::lose_leadership() {
   if (phase != Phase::gone && watcher.following) watcher.following();
 }
 
-// The member is up to date as of the moment when it was told of an entry that it has applied by
-// now.
+// The member is up to date as of the moment when the leader sent a commit that is applied by now.
 void Replica::State::notice_contact() {
   if (leading_term != 0) {
     fresh_after.reset();

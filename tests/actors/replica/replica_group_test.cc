@@ -161,6 +161,23 @@ TEST_SUITE("replica") {
     CHECK(members.leader()->journal.led_ms >= later);
   }
 
+  TEST_CASE("a heartbeat that was long on its way does not make a member fresh") {
+    ReplicaGroup members(3);
+    members.gather();
+    members.run(1s);
+    std::optional<Envelope> delayed;
+    members.pass = [&](MemberId from, MemberId to, Envelope& envelope) {
+      if (to == 2 && !delayed && envelope.header.type == Type::AppendEntries) delayed = envelope;
+      return from != 2 && to != 2;
+    };
+    members.run(3s);
+    members.ask("a change that member 2 misses");
+    REQUIRE(delayed);
+    CHECK(members.at(2).replica->receive(*delayed));
+    members.run(10ms);
+    CHECK(*members.at(2).replica->staleness() >= 2900ms);
+  }
+
   TEST_CASE("reads wait until they are linearizable, and stale ones say how stale they are") {
     ReplicaGroup members(3);
     members.gather();

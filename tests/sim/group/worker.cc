@@ -153,8 +153,8 @@ Task<void> GroupWorker::read(Caller* caller, std::string name) {
 }
 
 // From any member, which may apply what is committed before the leader does, and says how old its
-// answer is. It counts from when it heard its leader: what it heard may have been long on its way,
-// and the leader may have been none any more, unless all is well.
+// answer is. It counts from when its leader sent the last commit. That leader may have been
+// deposed by then, unless all is well.
 Task<void> GroupWorker::read_stale(Caller* caller, std::string name) {
   bool surely_not = false;
   Asker::Options options;
