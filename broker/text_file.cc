@@ -233,14 +233,16 @@ Result<std::string> read_text_file(const std::string& path, TextReader then) {
   const auto about = [&path](Code code, const std::string& why) {
     return Error{code, path + ": " + why, {{"file", path}}};
   };
-  std::string bytes(kTextFileBytesMax + 1, '\0');
   errno = 0;
   std::ifstream in(path, std::ios::binary);
-  if (in) in.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
+  std::string bytes;
+  for (char piece[4096]; in && bytes.size() <= kTextFileBytesMax;) {
+    in.read(piece, sizeof piece);
+    bytes.append(piece, static_cast<size_t>(in.gcount()));
+  }
   if (!in.is_open() || in.bad() || (in.fail() && !in.eof())) {
     return about(Code::local_io, std::string("cannot read it: ") + std::strerror(errno));
   }
-  bytes.resize(static_cast<size_t>(in.gcount()));
   if (bytes.size() > kTextFileBytesMax) {
     return about(Code::local_io, "it has more than 1 MiB, so it is no file of this kind");
   }
