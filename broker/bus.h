@@ -43,10 +43,17 @@ struct Line {
   uint64_t leaving = 0;    // bytes that wait to be taken, as far as the kernel has them
   uint64_t arriving = 0;   // bytes that came of a message that is not complete, about
   Duration round_trip{0};  // to the other machine and back, with the queues on the way
+  // The line is not local, and it loses packets or its queues are full. TCP then pauses for
+  // seconds, so silence says little about the peer.
+  bool congested = false;
 
   // Whether a large message is on its way, so that others wait behind it.
   static constexpr uint64_t kLarge = 4096;
   bool is_busy() const { return leaving >= kLarge || arriving >= kLarge; }
+
+  // TCP doubles its pause after each loss. This covers five losses in a row on a full line.
+  static constexpr Duration kStallMax = std::chrono::seconds(25);
+  Duration stall() const { return congested ? kStallMax : Duration::zero(); }
 
   // How much longer than nearby a first answer may take: the round trips to connect, to agree on
   // the encryption and to ask, and the repetition of what was lost. Nothing on a fast line.

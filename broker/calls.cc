@@ -171,8 +171,9 @@ struct Calls::Patience {
   Backoff backoff{milliseconds(10), kElectionPause};
   Duration silence = kAttempt;  // that a broker is allowed
   size_t silences = 0;
-  std::set<size_t> absent = {};    // brokers to which there was no connection
-  std::set<size_t> hopeless = {};  // of those, the ones to which there will never be one
+  std::map<size_t, Instant> asked = {};  // brokers, and since when without a failure
+  std::set<size_t> absent = {};          // brokers whose connection failed soon
+  std::set<size_t> hopeless = {};        // brokers that will never take a connection
   Error last{Code::unavailable, "no attempt was made"};
 };
 
@@ -182,7 +183,8 @@ std::optional<Result<Envelope>> Calls::judge(Result<Envelope> reply, size_t inde
   if (!reply) {
     leave_broker(index);
     const size_t place = index % bus_.brokers().size();
-    patience.absent.insert(place);
+    const auto asked = patience.asked.extract(place);
+    if (asked && bus_.now() - asked.mapped() < kFailsSoon) patience.absent.insert(place);
     patience.last = std::move(reply).error();
     const bool never = patience.last.code == Code::denied || patience.last.code == Code::usage;
     if (never) patience.hopeless.insert(place);
@@ -235,6 +237,7 @@ Task<Result<Envelope>> Calls::ask_envelope(Envelope envelope, Duration deadline)
   while (bus_.now() < patience.end) {
     const size_t index = broker_;
     attempts.begin(index);
+    patience.asked.try_emplace(index % brokers.size(), bus_.now());
     const Link broker = brokers[index % brokers.size()];
     uint64_t moved = 0;
     std::optional<Instant> again_at;  // set when this broker has said, or shown, that it cannot

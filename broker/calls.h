@@ -69,7 +69,7 @@ class Calls {
   // request id. An election is waited out with short pauses. When a broker stays silent for
   // kAttempt the next one is asked too, and whichever answers first counts; when all have been
   // silent each is given twice the time. When no broker was ever reached, gives up after
-  // kNobodyThere already, once each was tried. The error's text names the brokers.
+  // kNobodyThere already, once each has refused the connection. The error's text names the brokers.
   template <Request R>
   Task<Result<Answer<R>>> ask(std::string service, R request, CallOptions options = {}) {
     Envelope envelope = envelope_of(request, std::move(service), std::move(options.payload));
@@ -99,6 +99,9 @@ class Calls {
   size_t pending() const { return pending_.size(); }
 
   static constexpr Duration kNobodyThere = std::chrono::milliseconds(1500);
+  // A closed port fails a connection at once, a missing neighbour after 3 s. A later failure may be
+  // packet loss on a full line, and the next attempt may work.
+  static constexpr Duration kFailsSoon = std::chrono::seconds(4);
   static constexpr Duration kAttempt = std::chrono::milliseconds(600);  // of ask(), the first
   static constexpr Duration kAttemptMax = std::chrono::seconds(3);
   // Pauses grow to the first while somebody may be about to lead, then to the second.

@@ -35,6 +35,11 @@ const Line& LineGauge::look(Instant now) {
   line_.received = info.tcpi_bytes_received;
   line_.leaving = static_cast<uint64_t>(std::max(leaving, 0));
   line_.round_trip = std::chrono::microseconds(info.tcpi_rtt);
+  // Before the first sample, the kernel reports the largest number as the fastest round trip.
+  remote_ = std::chrono::microseconds(std::min(info.tcpi_min_rtt, info.tcpi_rtt)) >= kRemote;
+  const Duration long_trip = line_.round_trip + std::chrono::microseconds(info.tcpi_rttvar);
+  // The kernel of a frozen process acknowledges what it gets, so it causes no retransmissions.
+  line_.congested = remote_ && (long_trip >= kQueued || info.tcpi_retransmits > 0);
   const auto milliseconds = static_cast<uint64_t>(since / std::chrono::milliseconds(1));
   complete_ = std::min(line_.received, complete_ + kBesidesPerSecond * milliseconds / 1000);
   if (completed_) complete_ = line_.received;
@@ -55,7 +60,7 @@ bool LineGauge::is_silent(Instant now) {
   heard_ = line.received;
   taken_ = line.sent;
   silence_ = moved ? Duration::zero() : silence_ + passed;
-  return silence_ >= kSilenceMax + line.delay();
+  return silence_ >= kSilenceMax + line.delay() + line.stall();
 }
 
 }  // namespace dfs

@@ -144,6 +144,7 @@ class ZmqBus : public Bus, public Watching {
   zmq::socket_t subscriber_;
   std::unordered_map<Link, std::unique_ptr<Connection>> connections_;  // by key
   Duration round_trip_{0};  // of the connection that was looked at last
+  bool remote_ = false;     // likewise
   Instant judged_{};
   std::unordered_map<Link, LineGauge> senders_;  // peers that sent large messages
   std::unordered_map<std::string, News> news_;   // by endpoint, as it was configured

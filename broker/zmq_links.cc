@@ -51,10 +51,12 @@ Line ZmqBus::line(const Link& link) {
   if (found == connections_.end() || found->second->gauge.descriptor() < 0) {
     Line line;
     line.round_trip = round_trip_;
+    line.congested = remote_;  // the packets that open the connection may be lost
     return line;
   }
   const Line& line = found->second->gauge.look(now());
   round_trip_ = line.round_trip;
+  remote_ = found->second->gauge.is_remote();
   return line;
 }
 
@@ -91,6 +93,10 @@ Result<ZmqBus::Connection*> ZmqBus::connect(const Link& link, const Link& key) {
   try {
     connection->dealer = make_socket(context_, zmq::socket_type::dealer,
                                      static_cast<int>(settings_.link_messages_max));
+    if (remote_) {
+      const auto stall_ms = static_cast<int>(Line::kStallMax / std::chrono::milliseconds(1));
+      connection->dealer.set(zmq::sockopt::connect_timeout, stall_ms);
+    }
     if (!server_key->empty()) {
       connect_encrypted(connection->dealer, settings_.security->own, *server_key);
     }

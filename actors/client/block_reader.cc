@@ -177,7 +177,7 @@ Task<void> BlockReader::ask(BlockRange range, RacePointer race, size_t entry, Gr
   request.length = range.length;
   request.grant = grant_;
   CallOptions call;
-  call.deadline = kAnswerDeadline;
+  call.deadline = kAnswerDeadline + transfer_.bench.bus.line(member.endpoint).stall();
   call.trace = transfer_.options.trace;
   call.reply_bytes = range.length;
   Transfer::OnWay on_way(transfer_);
@@ -212,7 +212,8 @@ Task<void> BlockReader::ask(BlockRange range, RacePointer race, size_t entry, Gr
       }
     } else if (error.code == Code::unavailable || error.code == Code::stopping ||
                error.code == Code::timeout) {
-      transfer_.health.fail(member.node, error.describe());
+      const bool excused = transfer_.excuses_break(member, race->entries[entry].sent);
+      if (!excused) transfer_.health.fail(member.node, error.describe());
     }
   }
   race->changed.notify();
@@ -326,8 +327,9 @@ void BlockReader::judge_silence(Race& race) {
   const Instant now = transfer_.bench.bus.now();
   for (Race::Entry& entry : race.entries) {
     if (!entry.open || entry.given_up) continue;
-    const Duration silence = now - std::max(entry.sent, transfer_.health.last_heard(entry.node)) -
-                             transfer_.patience(entry.link);
+    const Instant since = std::max(entry.sent, transfer_.health.last_heard(entry.node));
+    if (transfer_.line_may_stall(entry.link, since)) continue;
+    const Duration silence = now - since - transfer_.patience(entry.link);
     if (silence < transfer_.options.hedge_after) continue;
     const auto ms = std::chrono::duration_cast<milliseconds>(silence).count();
     const Error error{Code::timeout, "no answer for " + std::to_string(ms) + " ms"};

@@ -208,6 +208,11 @@ void BlockWriter::blame(const Attempt& attempt, const Error& error) {
   const NodeId node = named != 0 ? named : attempt.target.chain.front().node;
   switch (error.code) {
     case Code::unavailable:
+      if (named == 0 &&
+          transfer_.excuses_break(attempt.target.chain.front(), attempt.last_activity)) {
+        break;
+      }
+      [[fallthrough]];
     case Code::stopping:
       node_silent(node, error);
       break;
@@ -265,14 +270,16 @@ Task<void> BlockWriter::watch() {
     const std::vector<AttemptPointer> attempts = running_;
     for (const AttemptPointer& attempt : attempts) {
       if (attempt->closed() || attempt->unacknowledged == 0) continue;
-      const Duration silence = transfer_.bench.bus.now() - attempt->last_activity -
-                               transfer_.patience(attempt->target.chain.front().endpoint);
+      const Link link = attempt->target.chain.front().endpoint;
+      const Duration silence =
+          transfer_.bench.bus.now() - attempt->last_activity - transfer_.patience(link);
       if (silence >= deadline / 3 && !attempt->probed) {
         attempt->probed = true;
         for (const GroupMember& member : attempt->target.chain) {
-          transfer_.scope.spawn(probe(member));
+          transfer_.scope.spawn(probe(member, attempt->last_activity));
         }
       }
+      if (transfer_.line_may_stall(link, attempt->last_activity)) continue;
       // All its nodes live, yet the block does not move. That is no hurry while others do.
       const bool stuck = silence >= 4 * deadline && transfer_.since_progress() >= 4 * deadline;
       if (stuck || silence >= 20 * deadline) {
@@ -286,15 +293,27 @@ Task<void> BlockWriter::watch() {
 }
 
 // A node that is slow answers this between two parts; a frozen one does not.
-Task<void> BlockWriter::probe(GroupMember member) {
+Task<void> BlockWriter::probe(GroupMember member, Instant silent_since) {
   if (!probing_.insert(member.node).second) co_return;
   const Instant asked = transfer_.bench.bus.now();
   CallOptions call;
   call.deadline = transfer_.options.part_deadline * 2 / 3 + transfer_.patience(member.endpoint);
   call.trace = transfer_.options.trace;
-  const Result<Answer<Ping>> answer = DFS_AWAIT(transfer_.bench.calls.call<Ping>(
-      member.endpoint, storage_address(member.node), Ping{transfer_.bench.bus.random()}, call));
+  call.request = transfer_.bench.calls.fresh_request();  // a late answer to any of the pings counts
+  const auto ping = [&] {
+    return transfer_.bench.calls.call<Ping>(member.endpoint, storage_address(member.node),
+                                            Ping{call.request}, call);
+  };
+  Result<Answer<Ping>> answer = DFS_AWAIT(ping());
+  while (answer.code() == Code::timeout && transfer_.health.last_heard(member.node) <= asked &&
+         transfer_.line_may_stall(member.endpoint, silent_since)) {
+    call.deadline = transfer_.options.part_deadline;
+    answer = DFS_AWAIT(ping());
+  }
   probing_.erase(member.node);
+  if (answer.code() == Code::unavailable && transfer_.excuses_break(member, silent_since)) {
+    co_return;
+  }
   const bool silent = answer.code() == Code::timeout || answer.code() == Code::unavailable;
   if (!silent) {
     transfer_.health.heard(member.node);

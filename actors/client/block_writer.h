@@ -82,7 +82,7 @@ class BlockWriter {
   void blame(const Attempt& attempt, const Error& error);
   void node_silent(NodeId node, const Error& error);
   void call_off(Attempt& attempt);
-  Task<void> probe(GroupMember member);
+  Task<void> probe(GroupMember member, Instant silent_since);
 
   Transfer& transfer_;
   ReadPart read_part_;

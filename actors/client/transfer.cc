@@ -62,6 +62,16 @@ Task<void> Transfer::until_fast() {
   }
 }
 
+bool Transfer::excuses_break(const GroupMember& member, Instant silent_since) {
+  const Instant now = bench.bus.now();
+  if (now - silent_since >= Calls::kFailsSoon && line_may_stall(member.endpoint, silent_since)) {
+    excused_.try_emplace(member.node, now);
+  }
+  // All calls on the connection fail together.
+  const auto excused = excused_.find(member.node);
+  return excused != excused_.end() && now - excused->second < kLineIsIdle;
+}
+
 void Transfer::OnWay::moved(uint64_t bytes) {
   const Instant now = transfer_.bench.bus.now();
   seen_moving_ = true;

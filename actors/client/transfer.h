@@ -78,6 +78,17 @@ class Transfer {
     return bench.calls.delay(link) + (slow_ ? kSlowLineStalls : Duration::zero());
   }
 
+  // Whether a congested line explains that a node is silent since then. A third of the deadline
+  // stays for another node.
+  bool line_may_stall(const Link& link, Instant since) {
+    const Duration longest = std::min(bench.bus.line(link).stall(), options.deadline / 3 * 2);
+    return bench.bus.now() - since < longest;
+  }
+
+  // Whether a congested line explains that the connection to a node broke after a long silence: its
+  // handshake took too long. Each node has one such excuse.
+  bool excuses_break(const GroupMember& member, Instant silent_since);
+
   // Until several blocks at once are worth it: a part has arrived soon, or the line is not what the
   // first block waits for.
   Task<void> until_fast();
@@ -151,10 +162,11 @@ class Transfer {
   Signal slot_free_;
   size_t slots_used_ = 0;
   size_t slots_max_ = kPartsInFlightMax;
-  std::multiset<uint64_t> turns_;  // of those who wait for a slot
-  bool fast_ = false;              // a part arrived soon
-  bool slow_ = false;              // the bytes of a part take long
-  Instant line_moved_;             // when bytes of a part moved that was under way for long
+  std::multiset<uint64_t> turns_;      // of those who wait for a slot
+  bool fast_ = false;                  // a part arrived soon
+  bool slow_ = false;                  // the bytes of a part take long
+  std::map<NodeId, Instant> excused_;  // when
+  Instant line_moved_;                 // when bytes of a part moved that was under way for long
   uint64_t done_bytes_ = 0;
   uint64_t on_way_bytes_ = 0;
   uint64_t shown_bytes_ = 0;

@@ -221,6 +221,24 @@ TEST_CASE("when no broker was ever reached, asking gives up early and names them
   CHECK(text.find("tcp://y") != std::string::npos);
 }
 
+TEST_CASE("a first connection that fails slowly is tried again, for the line may be full") {
+  Caller caller;
+  caller.bus.broker_links = {"tcp://x"};
+  caller.ask({.deadline = seconds(30)});
+  caller.bus.advance(seconds(12));
+  caller.calls.link_down("tcp://x");
+  caller.bus.advance(seconds(1));
+  REQUIRE_FALSE(caller.outcome.has_value());
+  SUBCASE("the second one works") {
+    CHECK(caller.answer(caller.bus.sent.back(), Pong{}));
+    CHECK(caller.outcome->ok());
+  }
+  SUBCASE("the second one is refused") {
+    caller.calls.link_down("tcp://x");
+    CHECK(caller.until_over() < seconds(1));
+  }
+}
+
 TEST_CASE("that one broker never takes a connection does not end the waiting for another") {
   Caller caller;
   caller.reach();

@@ -114,6 +114,46 @@ TEST_SUITE("client") {
     CHECK(cluster.parts_in_flight_max <= 2 * TransferOptions().window_parts);
   }
 
+  TEST_CASE("no node is blamed while a congested line stands still") {
+    FakeCluster cluster(2, 2, 4 * kMiB);
+    for (auto& [id, node] : cluster.nodes) {
+      node.latency = seconds(12);
+      cluster.bus.lines[cluster.link_of(id)].congested = true;
+    }
+    const std::string bytes = pattern(kMiB);
+    const auto put = cluster.put(bytes);
+    REQUIRE_MESSAGE(put.ok(), put.error().text);
+    CHECK(put->blocks_resent == 0);
+    CHECK(cluster.get() == bytes);
+    CHECK(cluster.logged("storage node failed, using others") == 0);
+  }
+
+  TEST_CASE("a handshake that takes too long on a congested line costs no copy") {
+    FakeCluster cluster(2, 2, 4 * kMiB);
+    for (const NodeId id : {1, 2}) {
+      cluster.nodes[id].latency = seconds(100);
+      cluster.bus.lines[cluster.link_of(id)].congested = true;
+    }
+    cluster.bus.after(seconds(10), [&] {
+      for (const NodeId id : {1, 2}) cluster.nodes[id].latency = milliseconds(2);
+      for (const NodeId id : {1, 2}) cluster.client.link_down(cluster.link_of(id));
+    });
+    const auto put = cluster.put(pattern(kMiB));
+    REQUIRE_MESSAGE(put.ok(), put.error().text);
+    CHECK(put->copies_min == 2);
+    CHECK(cluster.logged("storage node failed, using others") == 0);
+  }
+
+  TEST_CASE("a frozen node behind a congested line leaves time for another node") {
+    FakeCluster cluster(2, 2, 4 * kMiB);
+    for (const NodeId id : {1, 2}) cluster.bus.lines[cluster.link_of(id)].congested = true;
+    cluster.freeze(1);
+    TransferOptions options;
+    options.deadline = seconds(15);
+    CHECK(cluster.put(pattern(kMiB), options).ok());
+    CHECK(cluster.logged("storage node failed, using others") == 1);
+  }
+
   TEST_CASE("a node that freezes behind a slow line is given up when nothing moves any more") {
     SlowCluster cluster;
     bool frozen = false;
