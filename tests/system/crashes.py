@@ -74,6 +74,9 @@ class Driver(threading.Thread):
 
     def look(self):
         """Reads the directory; fails unless it is what one of the possible outcomes says."""
+        # A request that timed out may still be on its way through the log. This change follows it.
+        if len(self.possible) > 1 and not self.request("chmod", "755", self.folder):
+            return
         listing = self.cluster.begin("--timeout", "2s", "--json", "ls", self.folder)
         if listing.wait() == 4:
             return
