@@ -3,7 +3,9 @@ import hashlib
 import os
 import re
 import subprocess
+import time
 
+from clocks import Clock
 from locks import holding, interrupt
 from network import HostCluster
 from support import ROOT, check, check_equal, read_bytes, test, wait_until, write_bytes
@@ -16,6 +18,13 @@ def extract(cluster, archive, *options):
     os.makedirs(cluster.directory)
     subprocess.run(["tar", "-C", cluster.directory, "--zstd", *options, "-xf",
                     os.path.join(KEPT, archive + ".tar.zst")], check=True)
+    # Tickets, events and history expire. So each run takes place a minute after the last write.
+    written = max(os.path.getmtime(os.path.join(folder, name))
+                  for folder, _, names in os.walk(cluster.directory) for name in names)
+    clock = Clock(cluster.context, "then")
+    clock.set(int((written + 60 - time.time()) * 1000))
+    cluster.of_processes.update(clock.environment())
+    cluster.environment.update(clock.environment())
 
 
 def unpack(cluster, version):
