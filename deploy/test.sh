@@ -149,7 +149,8 @@ if build tsan dfsd dfsctl dfs_load test_broker; then
   # Whole processes, in the tests without limits of time that a slower program would break. A test
   # with a report in the output of any process has failed.
   lines system-tsan python3 tests/system/run.py --jobs 3 --bin "$root/build/tsan/bin" \
-    S1_1_ S3_2_directories F7_a_server F8_ A5_large events_show F11_blocks_are_encrypted
+    blocks_are_split directories_rename a_server_restarted the_monitor_restarts large_puts_cut \
+    events_show blocks_are_encrypted
 fi
 if build fuzz all; then
   for target in "$root"/build/fuzz/bin/fuzz_*; do

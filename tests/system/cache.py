@@ -31,7 +31,7 @@ def said(text):
 
 
 @test
-def A3_second_cat_moves_no_block_and_sees_a_new_version(t):
+def second_cat_moves_no_block_and_sees_a_new_version(t):
     cluster = caching_cluster(t, 2048 * MIB, storages=2)
     source = t.source(256 * MIB)
     cluster.ctl("put", source, "/film")
@@ -56,7 +56,7 @@ def A3_second_cat_moves_no_block_and_sees_a_new_version(t):
 
 
 @test
-def A3_a_client_killed_while_it_fills_the_cache_leaves_no_wrong_byte(t):
+def a_client_killed_while_it_fills_the_cache_leaves_no_wrong_byte(t):
     cluster = caching_cluster(t, 512 * MIB, storages=2)
     source = t.source(48 * MIB)
     wanted = md5_of(source)
@@ -84,7 +84,7 @@ def A3_a_client_killed_while_it_fills_the_cache_leaves_no_wrong_byte(t):
 
 
 @test
-def S2_3_the_cache_has_a_limit_and_lets_go_of_old_content(t):
+def the_cache_has_a_limit_and_lets_go_of_old_content(t):
     cluster = caching_cluster(t, 32 * MIB, storages=2)
     files = {f"/f{number}": make_bytes(3 * MIB, seed=number) for number in range(14)}
     for name, content in files.items():
@@ -137,7 +137,7 @@ def S2_3_the_cache_has_a_limit_and_lets_go_of_old_content(t):
 
 
 @test
-def S3_3_cached_content_is_used_as_long_as_it_is_the_newest(t):
+def cached_content_is_used_as_long_as_it_is_the_newest(t):
     cluster = caching_cluster(t, 256 * MIB, storages=2, secure=True)
     lines = b"".join(b"line %d\n" % number for number in range(300_000))  # 3.6 MB
     cluster.put_bytes(lines, "/log")
@@ -164,7 +164,7 @@ def S3_3_cached_content_is_used_as_long_as_it_is_the_newest(t):
 
 
 @test
-def A3_a_shell_that_trusts_events_sees_what_others_change(t):
+def a_shell_that_trusts_events_sees_what_others_change(t):
     """How often it asks is counted by the unit tests."""
     cluster = t.cluster(storages=1, replicas=1)
     cluster.put_bytes(b"one", "/news")

@@ -117,7 +117,7 @@ def listen(t, cluster, of_heads=True, of_nodes=True):
 
 
 @test
-def F11_control_traffic_shows_no_name_no_password_and_no_content(t):
+def control_traffic_shows_no_name_no_password_and_no_content(t):
     cluster = t.cluster(heads=3, storages=2, secure=True)
     heads, nodes = listen(t, cluster)
     check(not heads, f"on the ports of the heads somebody reads {heads}")
@@ -128,7 +128,7 @@ def F11_control_traffic_shows_no_name_no_password_and_no_content(t):
 
 
 @test
-def F11_with_data_encryption_nothing_is_to_be_read_anywhere(t):
+def with_data_encryption_nothing_is_to_be_read_anywhere(t):
     cluster = t.cluster(heads=1, storages=2, secure=True,
                         settings="[storage]\ndata-encryption = true\n")
     heads, nodes = listen(t, cluster)
@@ -136,7 +136,7 @@ def F11_with_data_encryption_nothing_is_to_be_read_anywhere(t):
 
 
 @test
-def F11_an_insecure_cluster_shows_all_of_it(t):
+def an_insecure_cluster_shows_all_of_it(t):
     cluster = t.cluster(heads=1, storages=2)
     heads, nodes = listen(t, cluster)
     missed = [secret for secret in SECRETS if secret != LARGE and secret not in heads]

@@ -60,7 +60,7 @@ def now_ms():
 
 
 @test
-def line_12_a_leader_whose_clock_is_a_year_ahead_for_5_s_leaves_nothing_behind(t):
+def a_leader_whose_clock_is_a_year_ahead_for_5_s_leaves_nothing_behind(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1)
     clocks = with_clocks(t, cluster)
     cluster.put_bytes(b"kept", "/kept")
@@ -86,7 +86,7 @@ def line_12_a_leader_whose_clock_is_a_year_ahead_for_5_s_leaves_nothing_behind(t
 
 
 @test
-def line_12_a_clock_that_is_a_year_behind_matters_as_little(t):
+def a_clock_that_is_a_year_behind_matters_as_little(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1)
     clocks = with_clocks(t, cluster)
     wrong = cluster.leader()
@@ -97,7 +97,7 @@ def line_12_a_clock_that_is_a_year_behind_matters_as_little(t):
 
 
 @test
-def line_12_the_only_head_is_not_misled_for_a_moment_either(t):
+def the_only_head_is_not_misled_for_a_moment_either(t):
     cluster = t.cluster(heads=1, storages=1, replicas=1)
     clock = with_clocks(t, cluster)["head-1"]
     cluster.put_bytes(b"kept", "/kept")
@@ -112,7 +112,7 @@ def line_12_the_only_head_is_not_misled_for_a_moment_either(t):
 
 
 @test
-def line_19_a_client_whose_clock_is_wrong_need_not_log_in_again(t):
+def a_client_whose_clock_is_wrong_need_not_log_in_again(t):
     """Its ticket is judged by the time of the heads."""
     cluster = t.cluster(heads=1, storages=1, replicas=1, secure=True)
     clock = Clock(t, "client")
@@ -125,7 +125,7 @@ def line_19_a_client_whose_clock_is_wrong_need_not_log_in_again(t):
 
 
 @test
-def line_13_a_leader_that_was_suspended_answers_nothing_old(t):
+def a_leader_that_was_suspended_answers_nothing_old(t):
     cluster = HostCluster(t)
     clocks = {name: Clock(t, name) for name in cluster.names}
     for name, clock in clocks.items():

@@ -7,7 +7,7 @@ from support import MIB, Run, check, check_equal, md5_of, read_bytes, test, wait
 
 
 @test
-def S2_1_the_commands_of_the_interactive_client(t):
+def the_commands_of_the_interactive_client(t):
     cluster = t.cluster(storages=2)
     source = t.source(2 * MIB + 1)
     cluster.ctl("put", source, "/file")                       # upload
@@ -47,7 +47,7 @@ def exit_codes_and_clear_errors(t):
 
 
 @test
-def S2_8_without_a_cluster_a_clear_message_soon(t):
+def without_a_cluster_a_clear_message_soon(t):
     run = Run([os.path.join(t.bin, "dfsctl"), "--insecure", "--broker", "tcp://127.0.0.1:9", "ls",
                "/"], t.directory)
     begun = time.monotonic()

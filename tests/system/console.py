@@ -14,7 +14,7 @@ SCRIPT = os.path.join(ROOT, "tests", "console", "run.sh")
 
 @test
 @alone
-def S3_8_people_do_their_work_in_a_browser(t):
+def people_do_their_work_in_a_browser(t):
     """The journeys of tests/console, of which one compares the feed with that of dfsctl while
     another head takes over."""
     installed = os.path.isdir(os.path.join(ROOT, "build", "console", "node_modules", "axe-core"))

@@ -150,7 +150,7 @@ def check_alive(drivers):
 
 
 @test
-def A4_the_head_is_killed_at_random_moments(t):
+def the_head_is_killed_at_random_moments(t):
     cluster = t.cluster(storages=3, replicas=2)
     moments = random.Random(4)
     kills = 50 if t.full else 15
@@ -172,7 +172,7 @@ def A4_the_head_is_killed_at_random_moments(t):
 
 
 @test
-def A5_all_storages_are_killed_during_puts(t):
+def all_storages_are_killed_during_puts(t):
     cluster = t.cluster(storages=3, replicas=2)
     storages = [name for name in cluster.names if name.startswith("storage")]
     moments = random.Random(5)
@@ -194,7 +194,7 @@ def A5_all_storages_are_killed_during_puts(t):
 
 
 @test
-def A5_large_puts_cut_by_the_death_of_all_storages(t):
+def large_puts_cut_by_the_death_of_all_storages(t):
     cluster = t.cluster(storages=3, replicas=2)
     storages = [name for name in cluster.names if name.startswith("storage")]
     size = 300 * MIB
@@ -216,7 +216,7 @@ def A5_large_puts_cut_by_the_death_of_all_storages(t):
 
 
 @test
-def F15_success_means_that_it_is_kept(t):
+def success_means_that_it_is_kept(t):
     cluster = t.cluster(storages=3, replicas=2)
     for round_number in range(5):
         data = make_bytes(3 * MIB + round_number, round_number)
@@ -233,7 +233,7 @@ def F15_success_means_that_it_is_kept(t):
 
 
 @test
-def F15_no_success_without_the_servers(t):
+def no_success_without_the_servers(t):
     cluster = t.cluster(storages=2, replicas=2)
     source = t.source(5 * MIB)
     for name in ("storage-1", "storage-2"):

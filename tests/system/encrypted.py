@@ -55,7 +55,7 @@ def put_all(cluster, directory):
 
 
 @test
-def S5_an_encrypted_pool_says_nothing_on_disks(t):
+def an_encrypted_pool_says_nothing_on_disks(t):
     cluster = encrypted_cluster(t, storages=3)
     files = put_all(cluster, "/safe")
     for path, data in files.items():
@@ -79,7 +79,7 @@ def S5_an_encrypted_pool_says_nothing_on_disks(t):
 
 
 @test
-def S5_streams_checksums_and_copies_of_an_encrypted_pool(t):
+def streams_checksums_and_copies_of_an_encrypted_pool(t):
     cluster = encrypted_cluster(t, storages=3)
     data = secret_bytes(33 * MIB + 17)
     local = t.path("local")
@@ -95,7 +95,7 @@ def S5_streams_checksums_and_copies_of_an_encrypted_pool(t):
 
 
 @test
-def S5_damage_and_dead_nodes_need_no_keys(t):
+def damage_and_dead_nodes_need_no_keys(t):
     cluster = encrypted_cluster(t, storages=4)
     data = secret_bytes(24 * MIB, 3)
     cluster.put_bytes(data, "/safe/file", "--block-size", "1M")
@@ -116,7 +116,7 @@ def drained(cluster, number):
 
 
 @test
-def S5_keys_of_pools_are_rotated_and_exported(t):
+def keys_of_pools_are_rotated_and_exported(t):
     cluster = encrypted_cluster(t, heads=3, storages=3, secure=True,
                                 settings='[head]\nauthentication = "off"\n')
     first = secret_bytes(2 * MIB)
@@ -140,7 +140,7 @@ def S5_keys_of_pools_are_rotated_and_exported(t):
 
 
 @test
-def S5_exported_keys_bring_an_encrypted_pool_back(t):
+def exported_keys_bring_an_encrypted_pool_back(t):
     cluster = encrypted_cluster(t, storages=3)
     data = secret_bytes(3 * MIB + 5)
     cluster.put_bytes(data, f"/safe/{NAME}", "--block-size", "1M")

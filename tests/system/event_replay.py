@@ -87,7 +87,7 @@ def churn(number, count):
 
 
 @test
-def A4_a_replay_of_the_events_equals_the_namespace(t):
+def a_replay_of_the_events_equals_the_namespace(t):
     changes, lines = (100_000, 500) if t.full else (3000, 400)
     cluster = t.cluster(heads=3, storages=1, replicas=1)
     follower = Follower(cluster, 500)

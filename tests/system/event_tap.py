@@ -29,7 +29,7 @@ def told(cluster, *arguments):
 
 
 @test
-def S3_9_events_are_chosen_by_time_and_by_path(t):
+def events_are_chosen_by_time_and_by_path(t):
     cluster = t.cluster(storages=1, replicas=1)
     cluster.ctl("mkdir", "-p", "/a/sub")
     cluster.put_bytes(b"1", "/a/one")
@@ -58,7 +58,7 @@ def S3_9_events_are_chosen_by_time_and_by_path(t):
 
 
 @test
-def U6_people_hear_of_what_they_may_see(t):
+def people_hear_of_what_they_may_see(t):
     cluster = t.cluster(storages=1, replicas=1, secure=True)
     ada = add_user(administrator(cluster), "ada")
     cluster.ctl("chmod", "1777", "/")
@@ -85,7 +85,7 @@ def lines_of(path):
 
 
 @test
-def A_watch_runs_a_command_for_changes(t):
+def watch_runs_a_command_for_changes(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1)
     cluster.ctl("mkdir", "/in")
     since = str(cluster.status()["applied"])
@@ -133,7 +133,7 @@ def A_watch_runs_a_command_for_changes(t):
 
 
 @test
-def U9_top_shows_the_cluster_at_work(t):
+def top_shows_the_cluster_at_work(t):
     cluster = t.cluster(storages=2)
     once = cluster.ctl("top", "--once").out
     for word in ("NODE", "WRITTEN", "HEAD", "storage-1", "head 1 leads"):
@@ -161,7 +161,7 @@ def U9_top_shows_the_cluster_at_work(t):
 
 
 @test
-def U5_explain_tells_of_tasks_and_what_became_of_a_failure(t):
+def explain_tells_of_tasks_and_what_became_of_a_failure(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1)
     check("nothing to repair" in cluster.ctl("explain", "repair").out, "of a task")
     check("node drain" in cluster.ctl("explain", "drain/1").out, "of a task that there is not")
@@ -188,7 +188,7 @@ def U5_explain_tells_of_tasks_and_what_became_of_a_failure(t):
 
 
 @test
-def U8_the_example_of_a_tap_in_python_works_as_it_is_documented(t):
+def the_example_of_a_tap_in_python_works_as_it_is_documented(t):
     cluster = t.cluster(storages=1, replicas=1, secure=False)  # it has no keys
     page = read_bytes(os.path.join(ROOT, "messages", "README.md")).decode()
     example = re.search(r"```python\n(.*?)```", page, re.S).group(1)
@@ -207,7 +207,7 @@ def U8_the_example_of_a_tap_in_python_works_as_it_is_documented(t):
 
 
 @test
-def U7_a_command_shows_where_its_time_went(t):
+def a_command_shows_where_its_time_went(t):
     cluster = t.cluster(heads=3, storages=3, replicas=2)
     run = cluster.ctl("trace", "--", "put", "-v", "--block-size", "1M", t.source(4 * MIB), "/film")
     check("/film" in run.out, f"what the command itself says: {run.out}")

@@ -62,7 +62,7 @@ def get_with_fault(t, fault, storages=4):
 
 @test
 @alone
-def S1_9_get_with_one_server_dead(t):
+def get_with_one_server_dead(t):
     cluster = t.cluster(storages=4, replicas=2)
     source = t.source(64 * MIB + 3)
     cluster.ctl("put", "--block-size", "4M", source, "/file")
@@ -77,7 +77,7 @@ def S1_9_get_with_one_server_dead(t):
 
 
 @test
-def S2_7_the_client_chooses_the_server_to_read_from(t):
+def the_client_chooses_the_server_to_read_from(t):
     cluster = t.cluster(storages=2, replicas=2)
     data = make_bytes(20 * MIB)
     cluster.put_bytes(data, "/file", "--block-size", "1M")
@@ -99,12 +99,12 @@ def node_bytes(cluster):
 
 @test
 @alone
-def F5_a_server_killed_in_mid_upload_is_not_noticed(t):
+def a_server_killed_in_mid_upload_is_not_noticed(t):
     put_with_fault(t, "kill")
 
 
 @test
-def F5_without_another_server_an_upload_fails_loudly(t):
+def without_another_server_an_upload_fails_loudly(t):
     cluster = t.cluster(storages=1, replicas=1)
     old = make_bytes(2 * MIB)
     cluster.put_bytes(old, "/file", "--block-size", "1M")
@@ -124,7 +124,7 @@ def F5_without_another_server_an_upload_fails_loudly(t):
 
 
 @test
-def F6_a_download_just_after_a_death_is_whole_or_an_error(t):
+def a_download_just_after_a_death_is_whole_or_an_error(t):
     cluster = t.cluster(storages=2, replicas=1)
     source = t.source(64 * MIB)
     cluster.ctl("put", "--block-size", "1M", source, "/file")
@@ -143,25 +143,25 @@ def F6_a_download_just_after_a_death_is_whole_or_an_error(t):
 
 @test
 @alone
-def A2_a_server_killed_in_mid_get_is_not_noticed(t):
+def a_server_killed_in_mid_get_is_not_noticed(t):
     get_with_fault(t, "kill")
 
 
 @test
 @alone
-def A2_a_server_frozen_in_mid_put_is_not_noticed(t):
+def a_server_frozen_in_mid_put_is_not_noticed(t):
     put_with_fault(t, "freeze")
 
 
 @test
 @alone
-def A2_a_server_frozen_in_mid_get_is_not_noticed(t):
+def a_server_frozen_in_mid_get_is_not_noticed(t):
     get_with_fault(t, "freeze")
 
 
 @test
 @alone
-def A2_three_servers_one_killed_in_mid_put(t):
+def three_servers_one_killed_in_mid_put(t):
     put_with_fault(t, "kill", storages=3)
 
 

@@ -25,7 +25,7 @@ def lines(run):
 
 
 @test
-def S2_find_tree_and_du_walk_the_tree(t):
+def find_tree_and_du_walk_the_tree(t):
     cluster = t.cluster(storages=2)
     plant(cluster, TREE)
     ctl = cluster.ctl
@@ -78,7 +78,7 @@ def S2_find_tree_and_du_walk_the_tree(t):
 
 
 @test
-def S2_find_goes_through_many_entries_without_holding_them(t):
+def find_goes_through_many_entries_without_holding_them(t):
     cluster = t.cluster(storages=1, heads=1, replicas=1)
     folder = t.path("many")
     for outer in range(40):
@@ -100,7 +100,7 @@ def S2_find_goes_through_many_entries_without_holding_them(t):
 
 
 @test
-def S2_ls_sorts_and_lists_below(t):
+def ls_sorts_and_lists_below(t):
     cluster = t.cluster(storages=2)
     plant(cluster, {"/d/b": b"1" * 5000, "/d/a": b"2" * 10})
     time.sleep(0.01)
@@ -121,7 +121,7 @@ def S2_ls_sorts_and_lists_below(t):
 
 
 @test
-def S2_head_and_tail_read_only_what_they_show(t):
+def head_and_tail_read_only_what_they_show(t):
     cluster = t.cluster(storages=2)
     ctl = cluster.ctl
     text = b"".join(b"line %d\n" % number for number in range(400_000))  # 5 MB
@@ -149,7 +149,7 @@ def S2_head_and_tail_read_only_what_they_show(t):
 
 
 @test
-def S2_tail_follows_new_versions(t):
+def tail_follows_new_versions(t):
     cluster = t.cluster(storages=2)
     cluster.put_bytes(b"one\ntwo\n", "/log")
     run = cluster.begin("tail", "-n", "1", "-f", "/log")
@@ -168,7 +168,7 @@ def S2_tail_follows_new_versions(t):
 
 
 @test
-def S2_touch_makes_empty_files_and_leaves_others(t):
+def touch_makes_empty_files_and_leaves_others(t):
     cluster = t.cluster(storages=2)
     cluster.put_bytes(b"full", "/full")
     before = cluster.ctl("--json", "stat", "/full").json[0]
@@ -208,7 +208,7 @@ def answer(cluster, t, arguments, reply, seconds=20):
 
 
 @test
-def S2_rm_asks_on_a_terminal_and_shows_what_it_would_do(t):
+def rm_asks_on_a_terminal_and_shows_what_it_would_do(t):
     cluster = t.cluster(storages=2)
     plant(cluster, TREE)
     pretended = cluster.ctl("rm", "-r", "--dry-run", "/t/docs")
@@ -234,7 +234,7 @@ def S2_rm_asks_on_a_terminal_and_shows_what_it_would_do(t):
 
 
 @test
-def S2_remote_patterns(t):
+def remote_patterns(t):
     cluster = t.cluster(storages=2)
     plant(cluster, TREE)
     cluster.put_bytes(b"literal", "/t/*.txt")
@@ -263,7 +263,7 @@ def S2_remote_patterns(t):
 
 
 @test
-def S2_filters_dry_runs_and_limits_of_put_and_get(t):
+def filters_dry_runs_and_limits_of_put_and_get(t):
     cluster = t.cluster(storages=2)
     here = t.path("here")
     for name in ("a.txt", "b.tmp", "docs/c.txt", "cache/d.txt", "empty/e.bin"):
@@ -316,7 +316,7 @@ def stored_below(cluster, t, root):
 
 
 @test
-def S2_sync_makes_the_target_like_the_source(t):
+def sync_makes_the_target_like_the_source(t):
     cluster = t.cluster(storages=2)
     here = t.path("here")
     contents = {"a": b"1", "d/b": make_bytes(2 * MIB), "d/c": b"3", "keep.tmp": b"4"}
@@ -368,7 +368,7 @@ def S2_sync_makes_the_target_like_the_source(t):
 
 
 @test
-def S2_sync_from_the_cluster(t):
+def sync_from_the_cluster(t):
     cluster = t.cluster(storages=2)
     plant(cluster, TREE)
     here = t.path("here")
@@ -402,7 +402,7 @@ def S2_sync_from_the_cluster(t):
 
 
 @test
-def S2_help_of_the_file_commands_fits_a_screen(t):
+def help_of_the_file_commands_fits_a_screen(t):
     for command in ("tree", "find", "du", "ls", "head", "tail", "touch", "mkdir", "rm", "mv", "get",
                     "put", "cat", "sync"):
         run = Run([os.path.join(t.bin, "dfsctl"), command, "--help"], t.directory).finish()

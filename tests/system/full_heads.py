@@ -84,32 +84,32 @@ def check_full_and_back(t, heads, kind, full):
 
 
 @test
-def line_9_all_heads_are_full_and_have_room_again_on_ext4(t):
+def all_heads_are_full_and_have_room_again_on_ext4(t):
     check_full_and_back(t, 3, "ext4", ["head-1", "head-2", "head-3"])
 
 
 @test
-def line_9_the_only_head_is_full_and_has_room_again_on_tmpfs(t):
+def the_only_head_is_full_and_has_room_again_on_tmpfs(t):
     check_full_and_back(t, 1, "tmpfs", ["head-1"])
 
 
 @test
-def line_9_the_only_head_is_full_and_has_room_again_on_xfs(t):
+def the_only_head_is_full_and_has_room_again_on_xfs(t):
     check_full_and_back(t, 1, "xfs", ["head-1"])
 
 
 @test
-def line_9_the_only_head_is_full_and_has_room_again_on_btrfs(t):
+def the_only_head_is_full_and_has_room_again_on_btrfs(t):
     check_full_and_back(t, 1, "btrfs", ["head-1"])
 
 
 @test
-def line_9_two_of_three_heads_are_full(t):
+def two_of_three_heads_are_full(t):
     check_full_and_back(t, 3, "ext4", ["head-1", "head-2"])
 
 
 @test
-def line_9_one_full_head_stops_nothing_and_leads_no_more(t):
+def one_full_head_stops_nothing_and_leads_no_more(t):
     disks, prepare = small_disks(t, 3)
     cluster = t.cluster(prepare=prepare, heads=3, storages=1, replicas=1, settings=SETTINGS)
     folder = many_small_files(t)
@@ -127,7 +127,7 @@ def line_9_one_full_head_stops_nothing_and_leads_no_more(t):
 
 
 @test
-def line_9_a_start_on_a_full_disk_says_why_it_cannot(t):
+def a_start_on_a_full_disk_says_why_it_cannot(t):
     disks, prepare = small_disks(t, 1)
     cluster = t.cluster(prepare=prepare, heads=1, storages=1, replicas=1)
     cluster.put_bytes(b"read me", "/kept")

@@ -15,7 +15,7 @@ from support import (MIB, ROOT, Run, Skipped, check, check_equal, make_bytes, re
 
 
 @test
-def S3_8_files_come_and_go_over_http(t):
+def files_come_and_go_over_http(t):
     cluster = t.cluster(storages=2, gateways=1, secure=True)
     admin = log_in_administrator(cluster)
     content = make_bytes(9 * MIB + 17)
@@ -73,7 +73,7 @@ def S3_8_files_come_and_go_over_http(t):
 
 
 @test
-def S3_8_users_see_and_change_what_is_theirs(t):
+def users_see_and_change_what_is_theirs(t):
     cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True)
     stranger = Browser(cluster)
     stranger.api("GET", "list", "/", wanted=401)

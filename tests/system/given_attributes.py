@@ -18,7 +18,7 @@ def small_file(path: str, mode: int, **given: Any) -> dict[str, Any]:
 
 
 @test
-def N2_heads_keep_modes_and_times_to_the_nanosecond(t):
+def heads_keep_modes_and_times_to_the_nanosecond(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1, secure=False)
     zdfs = module()
     client = zdfs.Client(brokers_of(cluster), timeout=20)
@@ -48,7 +48,7 @@ def N2_heads_keep_modes_and_times_to_the_nanosecond(t):
 
 
 @test
-def N8_a_default_access_list_replaces_the_umask(t):
+def a_default_access_list_replaces_the_umask(t):
     cluster = t.cluster(storages=1, replicas=1, secure=False)
     zdfs = module()
     client = zdfs.Client(brokers_of(cluster), timeout=20)
@@ -67,7 +67,7 @@ def N8_a_default_access_list_replaces_the_umask(t):
 
 
 @test
-def N6_a_removal_expects_a_version_and_an_inode(t):
+def a_removal_expects_a_version_and_an_inode(t):
     cluster = t.cluster(storages=1, replicas=1, secure=False)
     zdfs = module()
     client = zdfs.Client(brokers_of(cluster), timeout=20)

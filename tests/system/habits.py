@@ -13,7 +13,7 @@ USAGE = 2
 
 
 @test
-def N19_20_flags_of_ls_find_and_chmod(t: Context) -> None:
+def flags_of_ls_find_and_chmod(t: Context) -> None:
     cluster = t.cluster(storages=1)
     cluster.ctl("mkdir", "-pv", "/a/empty")
     cluster.put_bytes(b"one\ntwo\nthree\n", "/a/.hidden.txt")
@@ -55,7 +55,7 @@ def N19_20_flags_of_ls_find_and_chmod(t: Context) -> None:
 
 
 @test
-def N19_20_one_entry_leaves_an_access_list(t: Context) -> None:
+def one_entry_leaves_an_access_list(t: Context) -> None:
     cluster = t.cluster(storages=1)
     cluster.ctl("mkdir", "/d")
     cluster.put_bytes(b"", "/d/file")
@@ -77,7 +77,7 @@ def N19_20_one_entry_leaves_an_access_list(t: Context) -> None:
 
 
 @test
-def N19_20_cron_sends_no_mail_and_a_pipe_that_closes_is_no_failure(t: Context) -> None:
+def cron_sends_no_mail_and_a_pipe_that_closes_is_no_failure(t: Context) -> None:
     cluster = t.cluster(storages=1)
     cluster.put_bytes(b"content\n", "/f")
     for arguments in (["cat", "/f"], ["get", "/f", "-"]):
@@ -111,7 +111,7 @@ def N19_20_cron_sends_no_mail_and_a_pipe_that_closes_is_no_failure(t: Context) -
 
 
 @test
-def N19_19_ctrl_c_at_an_empty_prompt_keeps_the_shell(t: Context) -> None:
+def ctrl_c_at_an_empty_prompt_keeps_the_shell(t: Context) -> None:
     cluster = t.cluster(storages=1)
     terminal = shell(cluster)
     for _ in range(3):
@@ -123,7 +123,7 @@ def N19_19_ctrl_c_at_an_empty_prompt_keeps_the_shell(t: Context) -> None:
 
 
 @test
-def N19_19_man_shows_a_page_and_zdfs_marks_a_path(t: Context) -> None:
+def man_shows_a_page_and_zdfs_marks_a_path(t: Context) -> None:
     cluster = t.cluster(storages=1)
     for words in (["ls"], ["cluster", "status"], []):
         page = cluster.ctl("man", *words).out

@@ -79,7 +79,7 @@ def change_leader(cluster, load, number):
 
 
 @test
-def A7_events_come_once_and_in_order_across_ten_leaders(t):
+def events_come_once_and_in_order_across_ten_leaders(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1)
     resuming = Follower(cluster, 500)
     resuming.begin()
@@ -120,7 +120,7 @@ def check_stream(load, events):
 
 
 @test
-def A7_events_that_are_gone_are_not_passed_over_in_silence(t):
+def events_that_are_gone_are_not_passed_over_in_silence(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1, settings="[head]\nevents-kept = 100\n")
     Load(cluster, clients=4, count=3000).finish(stop=False)
     run = None

@@ -33,7 +33,7 @@ def words_of(cluster, name, run):
 
 
 @test
-def A5_a_head_is_replaced_under_load(t):
+def a_head_is_replaced_under_load(t):
     """The new one begins with nothing and gets a snapshot, for the log is cut by then."""
     cluster = three_heads(t, settings=SNAPSHOTS_SOON)
     load = Load(cluster, clients=16, readers=3, names=64, bytes=4096)
@@ -148,7 +148,7 @@ def heads_join_leave_and_hand_over_by_command(t):
 
 
 @test
-def A7_status_tells_of_each_head(t):
+def status_tells_of_each_head(t):
     cluster = three_heads(t)
     cluster.put_bytes(b"content", "/file")
     leader = cluster.leader()

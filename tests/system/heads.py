@@ -37,7 +37,7 @@ def note_pauses(t, pauses):
 
 @test
 @alone
-def S3_1_A1_the_leader_is_killed_under_load(t):
+def the_leader_is_killed_under_load(t):
     cluster = three_heads(t)
     load = Load(cluster, clients=CLIENTS, readers=6)
     moments = []
@@ -57,7 +57,7 @@ def S3_1_A1_the_leader_is_killed_under_load(t):
 
 @test
 @alone
-def A1_the_leader_is_frozen_under_load(t):
+def the_leader_is_frozen_under_load(t):
     """Thawed it must not go on as if it had led all the time. Each broker has its readers, those of
     the frozen one among them: what they ask meanwhile is the first that it finds."""
     cluster = three_heads(t)
@@ -106,7 +106,7 @@ def a_leader_that_is_stopped_hands_over_first(t):
 
 
 @test
-def A3_of_five_heads_any_two_may_be_dead(t):
+def of_five_heads_any_two_may_be_dead(t):
     cluster = three_heads(t, heads=5)
     load = Load(cluster, clients=CLIENTS, readers=5)
     for others in ((0, ), (1, ), (0, 3), (2, 3)):
@@ -126,7 +126,7 @@ def A3_of_five_heads_any_two_may_be_dead(t):
 
 
 @test
-def A3_without_a_majority_only_stale_reads_are_answered(t):
+def without_a_majority_only_stale_reads_are_answered(t):
     cluster = three_heads(t, heads=5)
     cluster.ctl("mkdir", "/folder")
     cluster.put_bytes(b"content", "/folder/file")
@@ -190,7 +190,7 @@ def any_broker_in_the_clients_settings_may_be_dead(t):
 
 
 @test
-def A5_a_head_is_back_soon_after_many_operations(t):
+def a_head_is_back_soon_after_many_operations(t):
     cluster = three_heads(t)
     count = 200_000 if t.full else 20_000
     load = Load(cluster, clients=32, sessions=4, names=62, reads=0, count=count)
@@ -212,7 +212,7 @@ def A5_a_head_is_back_soon_after_many_operations(t):
 
 
 @test
-def A6_a_million_operations_leave_heads_small(t):
+def a_million_operations_leave_heads_small(t):
     if not t.full:
         raise Skipped("only with --full")
     cluster = three_heads(t)

@@ -20,7 +20,7 @@ def history(cluster, *arguments):
 
 
 @test
-def U4_files_are_seen_as_they_were(t):
+def files_are_seen_as_they_were(t):
     cluster = t.cluster(storages=2)
     large = [t.source(3 * MIB + number, number, f"large-{number}") for number in (1, 2)]
     cluster.ctl("mkdir", "-p", "/d/sub")
@@ -53,7 +53,7 @@ def U4_files_are_seen_as_they_were(t):
 
 
 @test
-def U4_moments_that_make_no_sense_are_refused(t):
+def moments_that_make_no_sense_are_refused(t):
     cluster = t.cluster(storages=1, replicas=1)
     cluster.put_bytes(b"x", "/f")
     for moment in ("25:00", "2026-13-01", "-3h", "0", "2999-01-01"):
@@ -69,7 +69,7 @@ def U4_moments_that_make_no_sense_are_refused(t):
 
 
 @test
-def U4_history_restore_and_undelete(t):
+def history_restore_and_undelete(t):
     cluster = t.cluster(storages=2)
     for text in (b"one\n", b"two\n", b"three\n"):
         cluster.put_bytes(text, "/notes")
@@ -100,7 +100,7 @@ def U4_history_restore_and_undelete(t):
 
 
 @test
-def U4_a_removed_tree_comes_back_with_all_below(t):
+def a_removed_tree_comes_back_with_all_below(t):
     cluster = t.cluster(storages=2)
     source = t.source(2 * MIB + 5)
     cluster.ctl("mkdir", "-p", "/project/a/b")
@@ -130,7 +130,7 @@ def U4_a_removed_tree_comes_back_with_all_below(t):
 
 
 @test
-def U4_diff_tells_what_changed_in_between(t):
+def diff_tells_what_changed_in_between(t):
     cluster = t.cluster(storages=2)
     cluster.ctl("mkdir", "-p", "/d/kept")
     cluster.put_bytes(b"a\nb\nc\n", "/d/text")
@@ -156,7 +156,7 @@ def U4_diff_tells_what_changed_in_between(t):
 
 
 @test
-def B_copies_move_no_bytes_and_outlive_their_source(t):
+def copies_move_no_bytes_and_outlive_their_source(t):
     cluster = t.cluster(storages=2, settings=SETTINGS_OF_A_SHORT_PAST)
     source = t.source(8 * MIB)
     cluster.ctl("put", "--block-size", "1M", source, "/film")
@@ -186,7 +186,7 @@ def B_copies_move_no_bytes_and_outlive_their_source(t):
 
 
 @test
-def U4_what_is_no_longer_kept_is_said_to_be_so(t):
+def what_is_no_longer_kept_is_said_to_be_so(t):
     cluster = t.cluster(storages=1, replicas=1, settings=SETTINGS_OF_A_SHORT_PAST)
     cluster.put_bytes(b"one", "/f")
     then = str(applied(cluster))

@@ -5,7 +5,7 @@ from support import Context, check, check_equal, test
 
 
 @test
-def I19_7_nobody_makes_the_home_of_another(t: Context) -> None:
+def nobody_makes_the_home_of_another(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True)
     admin = administrator(cluster)
     admin.ctl("user", "sign-up", "open")
@@ -33,7 +33,7 @@ def I19_7_nobody_makes_the_home_of_another(t: Context) -> None:
 
 
 @test
-def I19_7_users_are_added_with_or_without_a_home(t: Context) -> None:
+def users_are_added_with_or_without_a_home(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, secure=True)
     admin = administrator(cluster)
     add_user(admin, "ben").ctl("ls", "/home/ben", wanted=3)

@@ -130,7 +130,7 @@ def finish(t, fort, table, pids, name):
 
 
 @test
-def A2_a_hostile_client_is_refused_counted_and_audited(t):
+def a_hostile_client_is_refused_counted_and_audited(t):
     fort, table, pids = attack(t, GROUPS)
     names = [name for _, name, _, _ in table.rows]
     table.expect(len(set(names)) == len(names), "two attacks have the same name")
@@ -149,14 +149,14 @@ def A2_a_hostile_client_is_refused_counted_and_audited(t):
 
 
 @test
-def F16_whatever_bytes_come_they_are_refused_and_end_nothing(t):
+def whatever_bytes_come_they_are_refused_and_end_nothing(t):
     fort, table, pids = attack(t, GROUPS_OF_BYTES)
     finish(t, fort, table, pids, "hostile-bytes.txt")
 
 
 @test
 @alone
-def A2_a_flood_of_hostile_clients_is_outlived(t):
+def a_flood_of_hostile_clients_is_outlived(t):
     fort, table, pids = attack(t, (("floods", attack_with_floods),))
     table.expect(fort.status()["refused"]["floods"] > 0, "the status counts no ended connections")
     finish(t, fort, table, pids, "hostile-floods.txt")

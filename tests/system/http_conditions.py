@@ -20,7 +20,7 @@ def url_of(cluster, path: str) -> str:
 
 
 @test
-def I19_6_a_part_of_a_file_does_not_replace_it(t: Context) -> None:
+def a_part_of_a_file_does_not_replace_it(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1)
     url = url_of(cluster, "/film")
     content = make_bytes(2 * MIB)
@@ -34,7 +34,7 @@ def I19_6_a_part_of_a_file_does_not_replace_it(t: Context) -> None:
 
 
 @test
-def I19_6_a_download_that_goes_on_never_mixes_versions(t: Context) -> None:
+def a_download_that_goes_on_never_mixes_versions(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1)
     user = Browser(cluster)
     old, new = make_bytes(MIB + 100), make_bytes(MIB + 100, seed=1)
@@ -64,7 +64,7 @@ def I19_6_a_download_that_goes_on_never_mixes_versions(t: Context) -> None:
 
 
 @test
-def I19_6_conditions_hold_for_all_methods(t: Context) -> None:
+def conditions_hold_for_all_methods(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1)
     user = Browser(cluster)
     early, late = "Sat, 01 Jan 2000 00:00:00 GMT", "Friday, 01-Jan-60 00:00:00 GMT"
@@ -109,7 +109,7 @@ def I19_6_conditions_hold_for_all_methods(t: Context) -> None:
 
 
 @test
-def I19_6_of_many_who_change_the_same_version_one_does(t: Context) -> None:
+def of_many_who_change_the_same_version_one_does(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1)
     etag = Browser(cluster).api("PUT", "files", "/x", b"0", wanted=201).headers["etag"]
     for method in ("PUT", "DELETE"):
@@ -134,7 +134,7 @@ def I19_6_of_many_who_change_the_same_version_one_does(t: Context) -> None:
 
 
 @test
-def I19_6_answers_have_the_headers_that_http_demands(t: Context) -> None:
+def answers_have_the_headers_that_http_demands(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True)
     admin = log_in_administrator(cluster)
     content = make_bytes(3 * MIB)
@@ -171,7 +171,7 @@ def I19_6_answers_have_the_headers_that_http_demands(t: Context) -> None:
 
 
 @test
-def I19_2_modes_and_times_travel_over_http(t: Context) -> None:
+def modes_and_times_travel_over_http(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1)
     user = Browser(cluster)
     for path, content in (("/small", b"x"), ("/large", make_bytes(2 * MIB))):
@@ -201,7 +201,7 @@ def I19_2_modes_and_times_travel_over_http(t: Context) -> None:
 
 
 @test
-def I19_4_names_that_are_not_utf8_lead_back_over_http(t: Context) -> None:
+def names_that_are_not_utf8_lead_back_over_http(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1)
     user = Browser(cluster)
     for name, content in (("caf%E9", b"latin"), ("caf%C3%A9", b"utf-8"), ("caf%25E9", b"percent")):

@@ -6,7 +6,7 @@ from support import MIB, check, check_equal, make_bytes, read_bytes, test, write
 
 
 @test
-def S2_symbolic_links_lead_there_and_stand_for_themselves(t):
+def symbolic_links_lead_there_and_stand_for_themselves(t):
     cluster = t.cluster(storages=2)
     ctl = cluster.ctl
     ctl("mkdir", "-p", "/photos/2026/summer")
@@ -56,7 +56,7 @@ def S2_symbolic_links_lead_there_and_stand_for_themselves(t):
 
 
 @test
-def S2_links_are_kept_in_trees_and_lead_nobody_out_of_them(t):
+def links_are_kept_in_trees_and_lead_nobody_out_of_them(t):
     cluster = t.cluster(storages=2)
     ctl = cluster.ctl
     folder = t.path("tree")
@@ -101,7 +101,7 @@ def S2_links_are_kept_in_trees_and_lead_nobody_out_of_them(t):
 
 
 @test
-def S2_links_lock_what_they_lead_to_and_belong_to_the_past(t):
+def links_lock_what_they_lead_to_and_belong_to_the_past(t):
     cluster = t.cluster(storages=2)
     ctl = cluster.ctl
     cluster.put_bytes(b"one", "/file")
@@ -126,7 +126,7 @@ def S2_links_lock_what_they_lead_to_and_belong_to_the_past(t):
 
 
 @test
-def S2_extended_attributes(t):
+def extended_attributes(t):
     cluster = t.cluster(storages=2)
     ctl = cluster.ctl
     cluster.put_bytes(b"x", "/f")
@@ -160,7 +160,7 @@ def S2_extended_attributes(t):
 
 
 @test
-def S2_appends_at_the_same_time_all_arrive_whole(t):
+def appends_at_the_same_time_all_arrive_whole(t):
     cluster = t.cluster(storages=2)
     ctl = cluster.ctl
     begun = b"begun\n" * 1000  # more than travels with the name
@@ -213,7 +213,7 @@ def trees_are_copied_and_brought_back_through_links(t):
 
 
 @test
-def S2_truncate_cuts_and_fills_with_zeros(t):
+def truncate_cuts_and_fills_with_zeros(t):
     cluster = t.cluster(storages=2)
     ctl = cluster.ctl
     data = make_bytes(3 * MIB + 5)

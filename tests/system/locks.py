@@ -29,7 +29,7 @@ def listed(cluster):
 
 
 @test
-def S2_5_a_second_client_waits_sees_who_holds_and_proceeds(t):
+def a_second_client_waits_sees_who_holds_and_proceeds(t):
     cluster = t.cluster(storages=1, replicas=1)
     source = t.source(3 << 20)
     cluster.ctl("put", source, "/file")
@@ -48,7 +48,7 @@ def S2_5_a_second_client_waits_sees_who_holds_and_proceeds(t):
 
 
 @test
-def S2_5_small_files_respect_locks_too(t):
+def small_files_respect_locks_too(t):
     cluster = t.cluster(storages=1, replicas=1)
     first, _ = holding(cluster, "/dir", "-r")
     cluster.ctl("mkdir", "/dir")
@@ -74,7 +74,7 @@ def S2_5_small_files_respect_locks_too(t):
 
 
 @test
-def S3_4_shared_locks_go_together_and_exclusive_ones_alone(t):
+def shared_locks_go_together_and_exclusive_ones_alone(t):
     cluster = t.cluster(storages=1, replicas=1)
     cluster.ctl("put", t.source(10), "/file")
     reader, _ = holding(cluster, "-s", "/file")
@@ -111,7 +111,7 @@ def locks_run_commands_as_flock_does(t):
 
 
 @test
-def F12_the_lock_of_a_dead_client_ends_with_its_lease(t):
+def the_lock_of_a_dead_client_ends_with_its_lease(t):
     cluster = t.cluster(storages=1, replicas=1)
     source = t.source(100)
     first, _ = holding(cluster, "/x")
@@ -132,7 +132,7 @@ def lock_leader(cluster, tap):
 
 
 @test
-def S2_5_a_lock_outlives_the_leader_that_granted_it(t):
+def a_lock_outlives_the_leader_that_granted_it(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1)
     tap = cluster.begin("--json", "events", "lock-granted")
 
@@ -155,7 +155,7 @@ def S2_5_a_lock_outlives_the_leader_that_granted_it(t):
 
 @test
 @alone
-def A6_counters_guarded_by_a_lock_are_exact_when_its_leader_is_killed(t):
+def counters_guarded_by_a_lock_are_exact_when_its_leader_is_killed(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1)
     kills = 20 if t.full else 4
     counter = t.path("counter")

@@ -5,7 +5,7 @@ from support import (MIB, brokers_of, check, check_equal, make_bytes, md5_of, te
 
 
 @test
-def S1_2_the_monitor_knows_the_nodes_and_where_blocks_are(t):
+def the_monitor_knows_the_nodes_and_where_blocks_are(t):
     cluster = t.cluster()
     status = cluster.status()
     check_equal(status["health"], "ok", "health")
@@ -24,7 +24,7 @@ def S1_2_the_monitor_knows_the_nodes_and_where_blocks_are(t):
 
 
 @test
-def S1_4_F7_any_number_of_servers_each_block_on_distinct_ones(t):
+def any_number_of_servers_each_block_on_distinct_ones(t):
     for storages, replicas in ((1, 1), (2, 2), (3, 2), (4, 2), (5, 2), (3, 3)):
         cluster = t.cluster(storages=storages, replicas=replicas)
         data = make_bytes(24 * MIB, storages)
@@ -38,7 +38,7 @@ def S1_4_F7_any_number_of_servers_each_block_on_distinct_ones(t):
 
 
 @test
-def S3_6_several_groups_each_on_its_nodes_behind_one_address(t):
+def several_groups_each_on_its_nodes_behind_one_address(t):
     cluster = t.cluster(storages=4, replicas=2)
     data = make_bytes(32 * MIB)
     cluster.put_bytes(data, "/file", "--block-size", "1M")
@@ -51,7 +51,7 @@ def S3_6_several_groups_each_on_its_nodes_behind_one_address(t):
 
 
 @test
-def S1_4_the_plan_follows_the_servers_alive(t):
+def the_plan_follows_the_servers_alive(t):
     cluster = t.cluster(storages=4, replicas=2, settings="[head]\ndown-after = 1s\n")
     dead = cluster.node_of("storage-2")
     cluster.kill("storage-2")
@@ -68,7 +68,7 @@ def S1_4_the_plan_follows_the_servers_alive(t):
 
 
 @test
-def S1_5_hi_alive_and_dead_with_the_seed_timings(t):
+def nodes_join_live_and_die_with_slow_heartbeats(t):
     settings = "[head]\ncheck-interval = 2500ms\ndown-after = 3s\n"
     cluster = t.cluster(storages=3, settings=settings)
     before = {n["view"]["host"]: n["view"]["node"] for n in cluster.status()["nodes"]}
@@ -91,7 +91,7 @@ def status_answers(cluster):
 
 
 @test
-def F7_a_server_restarted_at_once_is_the_same_server(t):
+def a_server_restarted_at_once_is_the_same_server(t):
     cluster = t.cluster(storages=3, replicas=2)
     before = {n["view"]["host"]: n["view"]["node"] for n in cluster.status()["nodes"]}
     data = make_bytes(5 * MIB)
@@ -107,7 +107,7 @@ def F7_a_server_restarted_at_once_is_the_same_server(t):
 
 
 @test
-def F8_the_monitor_restarts_at_once_and_has_lost_nothing(t):
+def the_monitor_restarts_at_once_and_has_lost_nothing(t):
     cluster = t.cluster(storages=2)
     wanted = {}
     for number in range(20):
@@ -124,7 +124,7 @@ def F8_the_monitor_restarts_at_once_and_has_lost_nothing(t):
 
 
 @test
-def S2_9_everything_survives_a_restart_of_all(t):
+def everything_survives_a_restart_of_all(t):
     cluster = t.cluster(storages=3, replicas=2)
     source = t.source(40 * MIB + 17)
     cluster.ctl("mkdir", "-p", "/deep/er")
@@ -144,7 +144,7 @@ def S2_9_everything_survives_a_restart_of_all(t):
 
 
 @test
-def S2_10_a_cluster_on_one_machine_by_script(t):
+def a_cluster_on_one_machine_by_script(t):
     cluster = t.cluster(storages=2)
     pids = {name: cluster.pid(name) for name in cluster.names}
     cluster.script("up", "--storages", "2", "--heads", "1")
@@ -161,7 +161,7 @@ def S2_10_a_cluster_on_one_machine_by_script(t):
 
 
 @test
-def S2_10_two_clusters_side_by_side(t):
+def two_clusters_side_by_side(t):
     one, two = t.cluster(storages=2), t.cluster(storages=2)
     check(one.status()["cluster"] != two.status()["cluster"], "they are the same cluster")
     one.put_bytes(b"one", "/file")

@@ -20,7 +20,7 @@ def two_versions(t: Context) -> tuple[Cluster, str]:
 
 
 @test
-def N19_5_a_snapshot_named_like_a_day_is_what_at_means(t: Context) -> None:
+def a_snapshot_named_like_a_day_is_what_at_means(t: Context) -> None:
     cluster, day = two_versions(t)
     read = cluster.ctl("cat", "--at", day, "/s/f")
     check_equal(read.out, "old", f"--at {day}")
@@ -41,7 +41,7 @@ def N19_5_a_snapshot_named_like_a_day_is_what_at_means(t: Context) -> None:
 
 
 @test
-def N19_5_what_snapshot_create_advises_works_as_it_is_typed(t: Context) -> None:
+def what_snapshot_create_advises_works_as_it_is_typed(t: Context) -> None:
     cluster = t.cluster(storages=1)
     cluster.ctl("mkdir", "/s")
     for name in ["monday", "2026-12-22", "4711", "2h", "yesterday", "two words", "it's", "-x",
@@ -59,7 +59,7 @@ def N19_5_what_snapshot_create_advises_works_as_it_is_typed(t: Context) -> None:
 
 
 @test
-def N19_19_one_parser_reads_moments_sizes_and_durations(t: Context) -> None:
+def one_parser_reads_moments_sizes_and_durations(t: Context) -> None:
     cluster = t.cluster(storages=1)
     cluster.put_bytes(b"x" * 2000, "/f")
     for text in ["now", "0s", "today", time.strftime("%b %d %Y"), "1 ms ago",

@@ -41,7 +41,7 @@ def is_ready(run: Run) -> bool:
 
 
 @test
-def I19_16_a_disk_that_is_not_mounted_is_no_new_node(t: Context) -> None:
+def a_disk_that_is_not_mounted_is_no_new_node(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1)
     environment = dict(os.environ, STATE_DIRECTORY=t.path("state"))
     dfsd = os.path.join(t.bin, "dfsd")
@@ -80,7 +80,7 @@ def I19_16_a_disk_that_is_not_mounted_is_no_new_node(t: Context) -> None:
 
 
 @test
-def I19_16_what_a_start_without_the_disk_left_is_not_its_data(t: Context) -> None:
+def what_a_start_without_the_disk_left_is_not_its_data(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1)
     environment = dict(os.environ, STATE_DIRECTORY=t.path("state"))
     disk = Disk(t, "disk")
@@ -109,7 +109,7 @@ def I19_16_what_a_start_without_the_disk_left_is_not_its_data(t: Context) -> Non
 
 
 @test
-def I19_16_services_wait_for_mounts_and_for_what_passes_by_itself(t: Context) -> None:
+def services_wait_for_mounts_and_for_what_passes_by_itself(t: Context) -> None:
     units = sorted(glob.glob(os.path.join(ROOT, "deploy", "systemd", "*.service")))
     check_equal(len(units), 4, "units")
     for path in units:

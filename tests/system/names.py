@@ -28,7 +28,7 @@ def text_of(name: str) -> str:
 
 
 @test
-def F3_any_name_of_1_to_255_bytes(t):
+def any_name_of_1_to_255_bytes(t):
     cluster = t.cluster(storages=2)
     for number, name in enumerate(NAMES):
         cluster.put_bytes(f"content {number}".encode(), f"/{name}")
@@ -49,7 +49,7 @@ def F3_any_name_of_1_to_255_bytes(t):
 
 
 @test
-def F3_names_do_not_collide_or_escape(t):
+def names_do_not_collide_or_escape(t):
     cluster = t.cluster(storages=2)
     pairs = [("a/b", "a_b"), ("x.1", "x-1"), ("A", "a"), ("caf\u00e9", "cafe\u0301")]
     cluster.ctl("mkdir", "/a")
@@ -70,7 +70,7 @@ def F3_names_do_not_collide_or_escape(t):
 
 
 @test
-def F4_the_same_name_again_is_a_new_version(t):
+def the_same_name_again_is_a_new_version(t):
     cluster = t.cluster()
     contents = [make_bytes(size, size) for size in (5, 3 * MIB, 0, MIB + 1, 4096, 5)]
     for version, data in enumerate(contents, 1):
@@ -81,7 +81,7 @@ def F4_the_same_name_again_is_a_new_version(t):
 
 
 @test
-def F4_a_reader_sees_one_version_whole_while_it_is_replaced(t):
+def a_reader_sees_one_version_whole_while_it_is_replaced(t):
     cluster = t.cluster()
     versions = [make_bytes(4 * MIB, seed) for seed in range(4)]
     paths = []
@@ -104,7 +104,7 @@ def F4_a_reader_sees_one_version_whole_while_it_is_replaced(t):
 
 
 @test
-def S2_1_S3_2_directories_rename_and_remove(t):
+def directories_rename_and_remove(t):
     cluster = t.cluster(storages=2)
     cluster.ctl("mkdir", "-p", "/a/b/c")
     cluster.ctl("mkdir", "-p", "/a/b/c")
@@ -129,7 +129,7 @@ def S2_1_S3_2_directories_rename_and_remove(t):
 
 
 @test
-def S2_1_a_list_of_2500_names_comes_in_pages(t):
+def a_list_of_2500_names_comes_in_pages(t):
     cluster = t.cluster(storages=1)
     folder = os.path.join(t.memory, "many")
     os.mkdir(folder)

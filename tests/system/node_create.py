@@ -48,7 +48,7 @@ def wait_running(cluster, count):
 
 
 @test
-def S3_7_node_is_created_from_the_client(t):
+def node_is_created_from_the_client(t):
     """create → blocks → agent killed → restarted, nothing doubled → drain → remove."""
     cluster = t.cluster(storages=2, agents=1, settings=SETTINGS)
     below = os.path.join(cluster.directory, "data", "agent-1")
@@ -99,7 +99,7 @@ def S3_7_node_is_created_from_the_client(t):
 
 
 @test
-def S3_7_nothing_is_left_when_a_cluster_is_stopped(t):
+def nothing_is_left_when_a_cluster_is_stopped(t):
     """down ends the nodes of agents too, also those of an agent that was killed."""
     cluster = t.cluster(storages=1, agents=2)
     below = os.path.join(cluster.directory, "data")
@@ -117,7 +117,7 @@ def S3_7_nothing_is_left_when_a_cluster_is_stopped(t):
 
 
 @test
-def S3_7_what_keeps_a_node_from_being_created_is_told(t):
+def what_keeps_a_node_from_being_created_is_told(t):
     cluster = t.cluster(storages=1, agents=0)
     none = cluster.ctl("node", "create", wanted=3)
     check("dfsd agent" in none.err, f"no advice: {none.err}")
@@ -171,7 +171,7 @@ def start_storage(t, cluster, name, *arguments):
 
 
 @test
-def S3_7_join_tokens(t):
+def join_tokens(t):
     cluster = t.cluster(storages=1, agents=1, settings=SETTINGS)
     cluster.ctl("node", "token", "--require", "on")
     code, words = start_storage(t, cluster, "none")
@@ -209,7 +209,7 @@ def S3_7_join_tokens(t):
 
 
 @test
-def S3_7_node_is_added_on_its_machine(t):
+def node_is_added_on_its_machine(t):
     cluster = t.cluster(storages=1, settings=SETTINGS)
     folder = t.path("added")
     t.at_end(lambda: end_all(None, folder))

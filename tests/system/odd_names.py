@@ -28,7 +28,7 @@ def paths(cluster: Cluster, *arguments: str) -> list[str]:
 
 
 @test
-def N19_4_json_leads_back_to_names_that_are_not_utf8(t: Context) -> None:
+def json_leads_back_to_names_that_are_not_utf8(t: Context) -> None:
     cluster = two_names(t)
     for arguments in (["ls", "/enc"], ["find", "/enc", "--type", "f"], ["stat", "/enc/*"],
                       ["checksum", "/enc/*"], ["history", LATIN_TEXT, "/enc/caf\u00e9.txt"]):
@@ -41,7 +41,7 @@ def N19_4_json_leads_back_to_names_that_are_not_utf8(t: Context) -> None:
 
 
 @test
-def N19_4_every_command_takes_the_path_that_json_gives(t: Context) -> None:
+def every_command_takes_the_path_that_json_gives(t: Context) -> None:
     cluster = two_names(t)
     path = LATIN_TEXT
 
@@ -89,7 +89,7 @@ def N19_4_every_command_takes_the_path_that_json_gives(t: Context) -> None:
 
 
 @test
-def N19_4_a_name_may_begin_like_the_form_of_json(t: Context) -> None:
+def a_name_may_begin_like_the_form_of_json(t: Context) -> None:
     cluster = t.cluster(storages=1)
     cluster.put_bytes(b"odd", "/bytes:caf%E9")
     cluster.put_bytes(b"latin", "bytes:/caf%E9")
@@ -103,7 +103,7 @@ def N19_4_a_name_may_begin_like_the_form_of_json(t: Context) -> None:
 
 
 @test
-def N19_4_md5sum_reads_every_line_of_checksum(t: Context) -> None:
+def md5sum_reads_every_line_of_checksum(t: Context) -> None:
     cluster = t.cluster(storages=1)
     names = [b"plain", b"two words", b"new\nline", b"back\\slash", b"cr\rhere", b"latin\xe9",
              b"*star"]

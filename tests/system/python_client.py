@@ -38,7 +38,7 @@ def refusal(kind, function, *arguments, **options):
 
 
 @test
-def S1_6_U8_a_python_client_over_the_open_protocol(t):
+def a_python_client_over_the_open_protocol(t):
     cluster = t.cluster(storages=3, replicas=2, secure=False)
 
     def begin(*arguments, **options):
@@ -87,7 +87,7 @@ def S1_6_U8_a_python_client_over_the_open_protocol(t):
 
 
 @test
-def U8_the_python_client_logs_in_and_encrypts(t):
+def the_python_client_logs_in_and_encrypts(t):
     cluster = t.cluster(storages=2, secure=True, settings='[head]\ngrant-lasts = "2s"\n')
     zdfs, ada = module(), Person(cluster, "ada")
     cluster.ctl("user", "sign-up", "open")
@@ -124,7 +124,7 @@ def U8_the_python_client_logs_in_and_encrypts(t):
 
 
 @test
-def I19_2_the_python_client_keeps_modes_and_times(t):
+def the_python_client_keeps_modes_and_times(t):
     cluster = t.cluster(storages=1, replicas=1, secure=False)
     moment = 1_234_567_890_123_456_789
     for name, size in (("small", 10), ("large", MIB)):

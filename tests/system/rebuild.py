@@ -168,7 +168,7 @@ def rebuild_lets_nodes_in_with_a_token_alone(t):
 
 
 @test
-def A4_7_rebuild_brings_the_files_back(t):
+def rebuild_brings_the_files_back(t):
     count = 10_000 if t.full else 300
     cluster = t.cluster(storages=4, heads=1, replicas=2, settings=SETTINGS)
     identity = cluster.status()["cluster"]

@@ -113,7 +113,7 @@ class Listener:
 
 
 @test
-def S2_6_repair_a_dead_node_is_replaced_and_may_come_back(t):
+def repair_a_dead_node_is_replaced_and_may_come_back(t):
     size, count = (512 * MIB, 16) if t.full else (32 * MIB, 8)
     cluster = t.cluster(storages=5, replicas=2, settings=SETTINGS_WITHOUT_BALANCE)
     files = Files(t, cluster, count, size, block="16M" if t.full else "1M")

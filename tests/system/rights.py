@@ -26,7 +26,7 @@ def nodes_of(wire, ticket):
 
 
 @test
-def F11_every_call_without_a_ticket_is_refused(t):
+def every_call_without_a_ticket_is_refused(t):
     cluster = t.cluster(storages=2, secure=True)
     admin = administrator(cluster)
     ada = add_user(admin, "ada")
@@ -54,7 +54,7 @@ def F11_every_call_without_a_ticket_is_refused(t):
 
 
 @test
-def F11_paths_stay_in_the_namespace(t):
+def paths_stay_in_the_namespace(t):
     cluster = t.cluster(storages=1, replicas=1, secure=True)
     cluster.ctl("mkdir", "/in")
     robot = ticket_of(cluster.ctl("--json", "token", "create", "--label", "robot", "--below", "/in",
@@ -73,7 +73,7 @@ def F11_paths_stay_in_the_namespace(t):
 
 
 @test
-def F11_whoever_is_removed_is_out_within_a_second(t):
+def whoever_is_removed_is_out_within_a_second(t):
     cluster = t.cluster(heads=3, storages=3, replicas=2, secure=True)
     admin = administrator(cluster)
     ada, ben = add_user(admin, "ada"), add_user(admin, "ben")
@@ -108,7 +108,7 @@ def F11_whoever_is_removed_is_out_within_a_second(t):
 
 
 @test
-def F11_transfers_outlive_tickets_and_grants(t):
+def transfers_outlive_tickets_and_grants(t):
     cluster = t.cluster(storages=3, replicas=2, secure=True, agents=0,
                         settings='[head]\nticket-lasts = "8s"\ngrant-lasts = "2s"\n')
     admin = administrator(cluster)
@@ -134,7 +134,7 @@ def F11_transfers_outlive_tickets_and_grants(t):
 
 
 @test
-def S3_5_only_administrators_see_the_cluster_and_change_it(t):
+def only_administrators_see_the_cluster_and_change_it(t):
     cluster = t.cluster(storages=3, replicas=2, agents=1, secure=True)
     admin = administrator(cluster)
     ada = add_user(admin, "ada")
@@ -164,7 +164,7 @@ def S3_5_only_administrators_see_the_cluster_and_change_it(t):
 
 
 @test
-def S3_5_the_inside_of_nodes_is_asked_with_a_pass(t):
+def the_inside_of_nodes_is_asked_with_a_pass(t):
     cluster = t.cluster(storages=2, agents=1, secure=True)
     admin = administrator(cluster)
     ada = add_user(admin, "ada").ticket()
@@ -189,7 +189,7 @@ def S3_5_the_inside_of_nodes_is_asked_with_a_pass(t):
 
 
 @test
-def S3_5_files_are_their_owners(t):
+def files_are_their_owners(t):
     cluster = t.cluster(storages=2, secure=True)
     admin = administrator(cluster)
     ada, ben = add_user(admin, "ada"), add_user(admin, "ben")
@@ -221,7 +221,7 @@ def S3_5_files_are_their_owners(t):
 
 
 @test
-def S3_5_blocks_are_for_those_with_a_grant(t):
+def blocks_are_for_those_with_a_grant(t):
     cluster = t.cluster(storages=2, secure=True)
     people = administrator(cluster)
     ada, ben = add_user(people, "ada").ticket(), add_user(people, "ben").ticket()

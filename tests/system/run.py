@@ -1,8 +1,7 @@
 #!/usr/bin/env python3
 """System tests: real processes on loopback, driven through local_cluster.sh and dfsctl.
 
-Each test has folders and clusters of its own, all gone when it ends. Names begin with the rows of
-the feature list they show (S1_9, F5) or with the acceptance they belong to (A4).
+Each test has folders and clusters of its own, all gone when it ends. Its name says what it shows.
 """
 import argparse
 import concurrent.futures
@@ -84,8 +83,9 @@ COUNTS = re.compile(r"\d+ passed, \d+ failed")  # the last line of a run
 LINES_REPEATED = 25  # of what a failed test had printed
 
 
-def wanted(name, patterns):
-    return not patterns or any(
+def wanted(function, patterns):
+    name = function.__name__
+    return not patterns or function.__module__ in patterns or any(
         fnmatch.fnmatchcase(name, pattern if "*" in pattern else f"*{pattern}*")
         for pattern in patterns)
 
@@ -185,7 +185,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", default="build/release/bin", help="folder of dfsd and dfsctl")
     parser.add_argument("patterns", nargs="*", metavar="PATTERN",
-                        help="only tests whose name holds this, or matches it when it has a *")
+                        help="a file of tests, a part of a name, or a pattern with *")
     parser.add_argument("--only", action="append", default=[], metavar="PATTERN", help="the same")
     parser.add_argument("--exact", action="store_true", help="patterns are whole names")
     parser.add_argument("--jobs", type=int, default=1, metavar="N",
@@ -200,7 +200,7 @@ def main():
     patterns = options.patterns + options.only
     tests = [function for function in support.TESTS
              if (function.__name__ in patterns if options.exact
-                 else wanted(function.__name__, patterns))]
+                 else wanted(function, patterns))]
     if options.list:
         signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # its reader may have seen enough
         for function in tests:

@@ -18,7 +18,7 @@ def as_editors_save(text: str) -> dict[str, bytes]:
 
 
 @test
-def N19_21_settings_are_read_as_editors_save_them(t: Context) -> None:
+def settings_are_read_as_editors_save_them(t: Context) -> None:
     cluster = t.cluster(storages=1)
     cluster.put_bytes(b"", "/here")
     settings = read_bytes(cluster.environment["DFS_CONFIG"]).decode() + 'timeout = "7s"  # "x"\n'
@@ -47,7 +47,7 @@ def N19_21_settings_are_read_as_editors_save_them(t: Context) -> None:
 
 
 @test
-def N19_21_password_and_token_files_are_read_as_editors_save_them(t: Context) -> None:
+def password_and_token_files_are_read_as_editors_save_them(t: Context) -> None:
     cluster = t.cluster(storages=1, secure=True)
     admin = administrator(cluster)
     admin.ctl("user", "sign-up", "open")
@@ -73,7 +73,7 @@ def N19_21_password_and_token_files_are_read_as_editors_save_them(t: Context) ->
 
 
 @test
-def N19_21_lists_of_patterns_are_read_as_editors_save_them(t: Context) -> None:
+def lists_of_patterns_are_read_as_editors_save_them(t: Context) -> None:
     cluster = t.cluster(storages=1)
     for name in ("a.o", "b.c", "c.tmp"):
         cluster.put_bytes(b"", f"/{name}")

@@ -30,7 +30,7 @@ def closed_endpoints(count):
 
 
 @test
-def S2_8_without_a_cluster_there_is_an_answer_soon_that_names_the_addresses(t):
+def without_a_cluster_there_is_an_answer_soon_that_names_the_addresses(t):
     sockets, endpoints = closed_endpoints(3)
     brokers = ",".join(endpoints)
     for command in (["ls"], ["cluster", "status"], ["put", __file__, "/"], ["events"]):
@@ -53,7 +53,7 @@ def S2_8_without_a_cluster_there_is_an_answer_soon_that_names_the_addresses(t):
 
 
 @test
-def S2_8_a_broker_that_comes_back_is_waited_for_and_so_is_a_leader(t):
+def a_broker_that_comes_back_is_waited_for_and_so_is_a_leader(t):
     cluster = t.cluster(heads=1, storages=1, replicas=1)
     cluster.ctl("mkdir", "/a")
     cluster.kill("head-1")
@@ -69,7 +69,7 @@ def S2_8_a_broker_that_comes_back_is_waited_for_and_so_is_a_leader(t):
 
 
 @test
-def S2_1_help_explains_commands_and_topics(t):
+def help_explains_commands_and_topics(t):
     check("--durability" in bare(t, "help", "put").stdout, "help of a command")
     check("Usage: dfsctl node create" in bare(t, "help", "node", "create").stdout, "help below")
     for topic, part in (("paths", "Targets"), ("settings", "DFS_TIMEOUT"),
@@ -87,7 +87,7 @@ def S2_1_help_explains_commands_and_topics(t):
 
 
 @test
-def S2_1_every_command_has_a_manual_page_that_man_can_show(t):
+def every_command_has_a_manual_page_that_man_can_show(t):
     folder = t.path("man")
     check_equal(bare(t, "man", folder).returncode, 0, "the exit status of man")
     pages = sorted(os.listdir(folder))
@@ -116,7 +116,7 @@ def bash_of(cluster, directory):
 
 
 @test
-def S2_1_bash_completes_commands_options_and_paths(t):
+def bash_completes_commands_options_and_paths(t):
     cluster = t.cluster(storages=1, replicas=1)
     for path in ("/films/one", "/films/other", "/a b", "/x'y", "/k=v:w"):
         cluster.ctl("mkdir", "-p", path)
@@ -162,7 +162,7 @@ def S2_1_bash_completes_commands_options_and_paths(t):
 
 
 @test
-def S2_1_the_scripts_for_other_shells_are_sound(t):
+def the_scripts_for_other_shells_are_sound(t):
     for shell in ("bash", "zsh", "fish"):
         done = bare(t, "completion", shell)
         check_equal(done.returncode, 0, f"the exit status for {shell}")
@@ -187,7 +187,7 @@ def S2_1_the_scripts_for_other_shells_are_sound(t):
 
 
 @test
-def S2_1_colours_are_for_terminals_alone(t):
+def colours_are_for_terminals_alone(t):
     cluster = t.cluster(storages=1, replicas=1)
     cluster.ctl("mkdir", "/films")
     directory, error = "\x1b[1;34mfilms/\x1b[0m", "\x1b[31mdfsctl cat:\x1b[0m"

@@ -32,7 +32,7 @@ def has(text, *parts):
 
 
 @test
-def S1_10_upload_and_download_by_their_words_and_then_the_name(t):
+def upload_and_download_by_their_words_and_then_the_name(t):
     cluster = t.cluster(storages=3, replicas=2)
     ours, theirs = folder(t, "client-1"), folder(t, "client-2")
     name = make_file(os.path.join(ours, "office.iso"), 40 * MIB)
@@ -66,7 +66,7 @@ def S1_10_upload_and_download_by_their_words_and_then_the_name(t):
 
 
 @test
-def S2_1_the_session_of_a_user_from_sign_up_to_exit(t):
+def the_session_of_a_user_from_sign_up_to_exit(t):
     cluster = t.cluster(storages=2, replicas=2)
     admin = administrator(cluster)
     admin.ctl("user", "sign-up", "open")
@@ -123,7 +123,7 @@ def S2_1_the_session_of_a_user_from_sign_up_to_exit(t):
 
 
 @test
-def S3_7_an_administrator_creates_a_node_at_the_prompt(t):
+def an_administrator_creates_a_node_at_the_prompt(t):
     cluster = t.cluster(storages=2, replicas=2, agents=1, secure=True)
     admin = administrator(cluster)
     admin.ctl("user", "sign-up", "open")
@@ -148,7 +148,7 @@ def S3_7_an_administrator_creates_a_node_at_the_prompt(t):
 
 
 @test
-def S2_1_paths_are_relative_to_the_directories_of_both_sides(t):
+def paths_are_relative_to_the_directories_of_both_sides(t):
     cluster = t.cluster(storages=1, replicas=1)
     ours = folder(t, "ours")
     os.mkdir(os.path.join(ours, "sub"))
@@ -181,7 +181,7 @@ def S2_1_paths_are_relative_to_the_directories_of_both_sides(t):
 
 
 @test
-def S2_8_no_error_ends_the_shell(t):
+def no_error_ends_the_shell(t):
     cluster = t.cluster(storages=1, replicas=1)
     terminal = shell(cluster)
     has(terminal.command("mkdri /x"), "unknown command mkdri", "did you mean mkdir")
@@ -203,7 +203,7 @@ def S2_8_no_error_ends_the_shell(t):
 
 
 @test
-def S2_8_ctrl_c_ends_the_command_and_not_the_shell(t):
+def ctrl_c_ends_the_command_and_not_the_shell(t):
     cluster = t.cluster(storages=2, replicas=1)
     here = folder(t, "here")
     name = make_file(os.path.join(here, "large"), 64 * MIB)
@@ -258,7 +258,7 @@ def S2_8_ctrl_c_ends_the_command_and_not_the_shell(t):
 
 
 @test
-def S2_8_ctrl_c_counts_while_the_terminal_changes_hands(t):
+def ctrl_c_counts_while_the_terminal_changes_hands(t):
     """Between the editor of lines and a command: that takes long here, as on a busy machine."""
     library = os.path.join(t.bin, "libdfs_slow_terminal.so")
     if not os.path.exists(library):
@@ -286,7 +286,7 @@ def S2_8_ctrl_c_counts_while_the_terminal_changes_hands(t):
 
 
 @test
-def S2_8_a_signal_ends_the_shell_and_gives_the_terminal_back(t):
+def a_signal_ends_the_shell_and_gives_the_terminal_back(t):
     cluster = t.cluster(storages=1, replicas=1)
     terminal = shell(cluster)
     check(not terminal.local_modes(), "the shell edits lines itself")
@@ -295,7 +295,7 @@ def S2_8_a_signal_ends_the_shell_and_gives_the_terminal_back(t):
 
 
 @test
-def S2_8_a_cluster_that_goes_away_and_comes_back_leaves_the_shell_working(t):
+def a_cluster_that_goes_away_and_comes_back_leaves_the_shell_working(t):
     cluster = t.cluster(storages=1, replicas=1)
     here = folder(t, "here")
     write_bytes(os.path.join(here, "a"), b"1")
@@ -316,7 +316,7 @@ def S2_8_a_cluster_that_goes_away_and_comes_back_leaves_the_shell_working(t):
 
 
 @test
-def S2_1_what_was_typed_is_kept_for_the_next_session(t):
+def what_was_typed_is_kept_for_the_next_session(t):
     cluster = t.cluster(storages=1, replicas=1)
     terminal = shell(cluster)
     terminal.command("mkdir '/a b'")
@@ -340,7 +340,7 @@ def S2_1_what_was_typed_is_kept_for_the_next_session(t):
 
 
 @test
-def S2_1_tab_completes_commands_options_and_paths_of_both_sides(t):
+def tab_completes_commands_options_and_paths_of_both_sides(t):
     cluster = t.cluster(storages=1, replicas=1)
     here = folder(t, "here")
     write_bytes(os.path.join(here, "local file"), b"l")
@@ -394,7 +394,7 @@ def run_script(cluster, text, *arguments):
 
 
 @test
-def S2_1_a_script_is_read_from_stdin_and_ends_with_its_first_failure(t):
+def a_script_is_read_from_stdin_and_ends_with_its_first_failure(t):
     cluster = t.cluster(storages=1, replicas=1)
     path = write_bytes(t.path("it's here"), b"content")
     quoted = path.replace("'", "'\\''")

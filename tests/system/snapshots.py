@@ -27,7 +27,7 @@ def quota(cluster, *arguments):
 
 
 @test
-def U4_a_snapshot_keeps_a_tree_until_it_is_deleted(t):
+def a_snapshot_keeps_a_tree_until_it_is_deleted(t):
     cluster = t.cluster(storages=2, settings=SETTINGS_OF_A_SHORT_PAST)
     source = t.source(3 * MIB)
     cluster.ctl("mkdir", "-p", "/project/sub")
@@ -66,7 +66,7 @@ def U4_a_snapshot_keeps_a_tree_until_it_is_deleted(t):
 
 
 @test
-def U4_a_directory_says_how_long_former_content_is_kept(t):
+def a_directory_says_how_long_former_content_is_kept(t):
     cluster = t.cluster(storages=2, settings=SETTINGS)
     cluster.ctl("mkdir", "/scratch")
     shown = cluster.ctl("setattr", "--retention", "1s", "/scratch").out
@@ -92,7 +92,7 @@ def U4_a_directory_says_how_long_former_content_is_kept(t):
 
 
 @test
-def U4_a_quota_refuses_what_is_too_much_and_counts_exactly(t):
+def a_quota_refuses_what_is_too_much_and_counts_exactly(t):
     cluster = t.cluster(storages=2, heads=3)
     cluster.ctl("mkdir", "-p", "/q/sub")
     cluster.ctl("put", "--block-size", "1M", t.source(3 * MIB), "/q/film")

@@ -190,12 +190,12 @@ def the_further_features_are_as_the_tour_shows_them(t):
 
 
 @test
-def A2_the_ten_tasks_of_a_newcomer_are_done_as_the_tour_shows_them(t):
+def the_ten_tasks_of_a_newcomer_are_done_as_the_tour_shows_them(t):
     compare(t, "cli/tour.md", "tasks")
 
 
 @test
-def A7_the_transcripts_of_the_commands_are_what_they_print(t):
+def the_transcripts_of_the_commands_are_what_they_print(t):
     compare(t, "cli/output.md", "transcripts")
 
 

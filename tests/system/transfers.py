@@ -11,7 +11,7 @@ MEMORY_MAX_KIB = 256 * 1024
 
 
 @test
-def S1_1_blocks_are_split_on_upload_and_joined_on_download(t):
+def blocks_are_split_on_upload_and_joined_on_download(t):
     cluster = t.cluster()
     source = t.source(10 * MIB + 1)
     cluster.ctl("put", "--block-size", "1M", source, "/file")
@@ -22,7 +22,7 @@ def S1_1_blocks_are_split_on_upload_and_joined_on_download(t):
 
 
 @test
-def S1_3_eighteen_blocks_over_four_jobs(t):
+def eighteen_blocks_over_four_jobs(t):
     cluster = t.cluster()
     source = t.source(18 * MIB)
     put = cluster.ctl("--json", "--jobs", "4", "put", "--block-size", "1M", source, "/file").report
@@ -33,7 +33,7 @@ def S1_3_eighteen_blocks_over_four_jobs(t):
 
 
 @test
-def S1_7_many_files_uploaded_many_times(t):
+def many_files_uploaded_many_times(t):
     cluster = t.cluster()
     folder = t.path("many")
     for directory in range(10):
@@ -54,7 +54,7 @@ def S1_7_many_files_uploaded_many_times(t):
 
 
 def round_trip(t, cluster, size):
-    """Puts and gets a file as seed 000 did; every process stays within its memory."""
+    """Puts and gets a file; every process stays within its memory."""
     source = t.source(size)
     digest = md5_of(source)
     options = ("--json", "--jobs", "10")
@@ -74,7 +74,7 @@ def round_trip(t, cluster, size):
 
 @test
 @alone
-def S1_8_936_mib_with_four_and_three_storages(t):
+def a_film_moves_with_four_and_three_storages(t):
     for storages in (4, 3):
         cluster = t.cluster(storages=storages, replicas=2)
         round_trip(t, cluster, 936 * MIB)
@@ -83,7 +83,7 @@ def S1_8_936_mib_with_four_and_three_storages(t):
 
 @test
 @alone
-def S1_8_F13_A2_3745_mib_with_four_storages_in_constant_memory(t):
+def a_large_file_moves_with_four_storages_in_constant_memory(t):
     stat = round_trip(t, t.cluster(storages=4, replicas=2), LARGE)
     check_equal(len(stat["blocks"]), 30, "blocks of 128 MiB")
     check_equal(stat["copies_min"], 2, "copies of every block")
@@ -91,7 +91,7 @@ def S1_8_F13_A2_3745_mib_with_four_storages_in_constant_memory(t):
 
 @test
 @alone
-def S1_8_F13_A2_3745_mib_with_three_storages_in_constant_memory(t):
+def a_large_file_moves_with_three_storages_in_constant_memory(t):
     if t.full:
         round_trip(t, t.cluster(storages=3, replicas=2), LARGE)
     else:
@@ -99,7 +99,7 @@ def S1_8_F13_A2_3745_mib_with_three_storages_in_constant_memory(t):
 
 
 @test
-def S2_2_A3_every_block_on_distinct_nodes_spread_evenly(t):
+def every_block_on_distinct_nodes_spread_evenly(t):
     for storages, replicas in ((4, 2), (5, 3)):
         cluster = t.cluster(storages=storages, replicas=replicas)
         source = t.source(240 * MIB)
@@ -117,7 +117,7 @@ def S2_2_A3_every_block_on_distinct_nodes_spread_evenly(t):
 
 
 @test
-def S1_10_time_and_speed_are_printed(t):
+def time_and_speed_are_printed(t):
     cluster = t.cluster()
     source = t.source(20 * MIB)
     number = r"\d+(\.\d+)? "
@@ -128,7 +128,7 @@ def S1_10_time_and_speed_are_printed(t):
 
 
 @test
-def F2_every_size_around_the_limits(t):
+def every_size_around_the_limits(t):
     cluster = t.cluster()
     block = MIB
     sizes = {0, 1, 2, 511, 512, 4095, 4096, 4097, 65535, 65536, 65537}
@@ -144,7 +144,7 @@ def F2_every_size_around_the_limits(t):
 
 
 @test
-def F9_bytes_are_bytes(t):
+def bytes_are_bytes(t):
     cluster = t.cluster()
     contents = {
         "crlf": b"one\r\ntwo\rthree\n\r\n" * 3000,
@@ -159,7 +159,7 @@ def F9_bytes_are_bytes(t):
 
 
 @test
-def F1_lost_or_swapped_bytes_never_pass(t):
+def lost_or_swapped_bytes_never_pass(t):
     cluster = t.cluster(storages=2, replicas=2)
     data = make_bytes(3 * MIB, 5)
     cluster.put_bytes(data, "/file", "--block-size", "1M")
@@ -177,7 +177,7 @@ def F1_lost_or_swapped_bytes_never_pass(t):
 
 
 @test
-def F13_streams_of_any_size_in_constant_memory(t):
+def streams_of_any_size_in_constant_memory(t):
     cluster = t.cluster(storages=2, replicas=2)
     size = 700 * MIB
     source = t.source(size)

@@ -10,7 +10,7 @@ def user_names(person):
 
 
 @test
-def S2_4_people_sign_up_and_log_in_and_the_list_of_users_is_kept_by_the_cluster(t):
+def people_sign_up_and_log_in_and_the_list_of_users_is_kept_by_the_cluster(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1)
     admin = administrator(cluster)
     ada = Person(cluster, "ada")
@@ -50,7 +50,7 @@ def S2_4_people_sign_up_and_log_in_and_the_list_of_users_is_kept_by_the_cluster(
 
 
 @test
-def S2_8_no_client_fails_when_the_leader_of_the_users_is_lost(t):
+def no_client_fails_when_the_leader_of_the_users_is_lost(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1)
     admin = administrator(cluster)
     admin.ctl("user", "add", "ada", lines=[GOOD_PASSWORD])
@@ -73,7 +73,7 @@ def S2_8_no_client_fails_when_the_leader_of_the_users_is_lost(t):
 
 
 @test
-def F11_programs_get_tickets_that_end_and_the_audit_tells_of_all(t):
+def programs_get_tickets_that_end_and_the_audit_tells_of_all(t):
     cluster = t.cluster(storages=1, replicas=1)
     admin = administrator(cluster)
     program = Person(cluster, "program")
