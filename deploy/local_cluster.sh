@@ -358,7 +358,7 @@ status() {
     state=stopped pid=-
     if pid=$(pid_of "$each"); then
       state=running
-      [[ $(state_of_pid "$pid") != T ]] || state=frozen
+      if has_state "$pid" T; then state=frozen; fi
     else
       pid=-
     fi

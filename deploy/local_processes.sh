@@ -5,16 +5,19 @@
 
 # The recorded pid of $1, if that process still is what we started: pids are reused.
 pid_of() {
-  local pid
-  pid=$(cat "$dir/run/$1.pid" 2>/dev/null) || return 1
+  local pid words IFS=$'\n'
+  read -r pid 2>/dev/null <"$dir/run/$1.pid" || return 1
   [[ $pid =~ ^[0-9]+$ ]] || return 1
-  cat "/proc/$pid/cmdline" 2>/dev/null | tr '\0' '\n' |
-    grep -xF -- "$dir/conf/$1.conf" >/dev/null || return 1
-  # A zombie has ended.
-  [[ $(state_of_pid "$pid") != Z ]] || return 1
+  # A zombie has ended, and has no command line.
+  mapfile -d '' words 2>/dev/null <"/proc/$pid/cmdline" || return 1
+  [[ $IFS${words[*]}$IFS == *"$IFS$dir/conf/$1.conf$IFS"* ]] || return 1
   echo "$pid"
 }
-state_of_pid() { sed -n 's/^State:[[:space:]]*\(.\).*/\1/p' "/proc/$1/status" 2>/dev/null || true; }
+# Whether process $1 is in the state $2 of ps(1).
+has_state() {
+  local stat
+  read -r stat 2>/dev/null <"/proc/$1/stat" && [[ ${stat##*) } == "$2 "* ]]
+}
 
 # Lines "PID FOLDER" of the storage nodes that our agents started; they outlive their agents.
 agent_nodes() {
@@ -25,7 +28,7 @@ agent_nodes() {
       pid=${file//[!0-9]/}
       # Other programs may have been told of the file.
       [[ $(sed -nz 2p "$file" 2>/dev/null | tr -d '\0') == storage ]] || continue
-      [[ $(state_of_pid "$pid") == Z ]] || echo "$pid ${conf%/node.conf}"
+      has_state "$pid" Z || echo "$pid ${conf%/node.conf}"
     done
   done
 }
@@ -45,9 +48,8 @@ end_agent_nodes() {
 # Also when the first thread of $1 is gone others may be on their way out, and hold its files.
 is_gone() {
   [[ -d /proc/$1 ]] || return 0
-  local threads
-  threads=$(find "/proc/$1/task" -mindepth 1 -maxdepth 1 2>/dev/null | wc -l)
-  [[ $(state_of_pid "$1") == Z && $threads -le 1 ]]
+  local threads=("/proc/$1/task"/*)
+  has_state "$1" Z && ((${#threads[@]} <= 1))
 }
 wait_gone() {
   local pid=$1 tries=$2

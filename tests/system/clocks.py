@@ -4,6 +4,7 @@ import signal
 import struct
 import time
 
+from marks import mostly_waits
 from network import HostCluster
 from support import Skipped, check, check_equal, test, wait_until
 
@@ -125,6 +126,7 @@ def a_client_whose_clock_is_wrong_need_not_log_in_again(t):
 
 
 @test
+@mostly_waits
 def a_leader_that_was_suspended_answers_nothing_old(t):
     cluster = HostCluster(t)
     clocks = {name: Clock(t, name) for name in cluster.names}

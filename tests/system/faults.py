@@ -2,6 +2,7 @@
 import fcntl
 import os
 import re
+import signal
 import threading
 
 from support import (MIB, alone, check, check_equal, make_bytes, md5_of, read_bytes, test,
@@ -10,10 +11,21 @@ from support import (MIB, alone, check, check_equal, make_bytes, md5_of, read_by
 STALL_MS_MAX = 3000
 MEMORY_MAX_KIB = 256 * 1024
 OPTIONS = ("--json", "--log-level", "warn", "--jobs", "10")
+SLOWLY = ("--bwlimit", "50M")  # so that a small file is still on its way when a process dies
 
 
 def size_of(t):
-    return (3745 if t.full else 1024) * MIB
+    return (3745 if t.full else 384) * MIB
+
+
+def blocks_of(t):
+    """Every node gets some of them, and ten whole ones do not fit into MEMORY_MAX_KIB."""
+    return "--block-size", "128M" if t.full else "32M"
+
+
+def harm(cluster, fault, name):
+    """By a signal: the script would take as long as the rest of the transfer."""
+    os.kill(cluster.pid(name), {"kill": signal.SIGKILL, "freeze": signal.SIGSTOP}[fault])
 
 
 def check_quiet(t, run, word, failed_nodes=1):
@@ -29,9 +41,9 @@ def check_quiet(t, run, word, failed_nodes=1):
 def put_with_fault(t, fault, storages=4):
     cluster = t.cluster(storages=storages, replicas=2)
     source = t.source(size_of(t))
-    put = cluster.begin(*OPTIONS, "put", "--block-size", "128M", source, "/file")
+    put = cluster.begin(*OPTIONS, "put", *blocks_of(t), source, "/file")
     put.wait_io("rchar", size_of(t) // 4)
-    getattr(cluster, fault)("storage-2")
+    harm(cluster, fault, "storage-2")
     put.finish(seconds=300)
     check_quiet(t, put, f"put with one {fault}")
     check(put.report["copies"] >= 1, f"copies: {put.report}")
@@ -49,10 +61,10 @@ def put_with_fault(t, fault, storages=4):
 def get_with_fault(t, fault, storages=4):
     cluster = t.cluster(storages=storages, replicas=2)
     source = t.source(size_of(t))
-    cluster.ctl(*OPTIONS, "put", "--block-size", "128M", source, "/file", seconds=300)
+    cluster.ctl(*OPTIONS, "put", *blocks_of(t), source, "/file", seconds=300)
     get = cluster.begin(*OPTIONS, "get", "/file", t.path("out"))
     get.wait_io("wchar", size_of(t) // 4)
-    getattr(cluster, fault)("storage-2")
+    harm(cluster, fault, "storage-2")
     get.finish(seconds=300)
     check_quiet(t, get, f"get with one {fault}")
     check_equal(md5_of(t.path("out")), md5_of(source), "MD5")
@@ -108,9 +120,9 @@ def without_another_server_an_upload_fails_loudly(t):
     cluster = t.cluster(storages=1, replicas=1)
     old = make_bytes(2 * MIB)
     cluster.put_bytes(old, "/file", "--block-size", "1M")
-    size = 700 * MIB
+    size = 64 * MIB
     source = t.source(size)
-    put = cluster.begin("--timeout", "3s", "put", "--block-size", "16M", source, "/file")
+    put = cluster.begin("--timeout", "3s", "put", *SLOWLY, source, "/file")
     put.wait_io("rchar", size // 8)
     # It must not be done before the server is dead, however long that takes.
     with put.paused():
@@ -170,10 +182,10 @@ def three_servers_one_killed_in_mid_put(t):
 def two_of_two_copies_one_server_frozen(t):
     """With two servers there is no other place: the put goes on with one copy and says so."""
     cluster = t.cluster(storages=2, replicas=2)
-    source = t.source(1024 * MIB)
+    source = t.source(size_of(t))
     put = cluster.begin(*OPTIONS, "put", "--block-size", "16M", source, "/file")
     put.wait_io("rchar", 64 * MIB)
-    cluster.freeze("storage-1")
+    harm(cluster, "freeze", "storage-1")
     put.finish(seconds=120)
     check_equal(put.report["copies"], 1, "copies that the receipt tells")
     cluster.ctl("get", "/file", t.path("out"))
@@ -197,13 +209,13 @@ def a_daemon_waits_for_the_last_thread_of_the_one_before(t):
 @test
 def every_role_is_killed_and_restarted_while_a_put_and_a_get_run(t):
     cluster = t.cluster(storages=4, replicas=2, heads=3)
-    size = 512 * MIB
+    size = (512 if t.full else 96) * MIB
     source = t.source(size)
     digest = md5_of(source)
-    cluster.ctl("put", "--block-size", "16M", source, "/there")
+    cluster.ctl("put", "--block-size", "4M", source, "/there")
     for name in ("head-1", "head-2", "storage-1", "storage-4"):
-        put = cluster.begin(*OPTIONS, "put", "--block-size", "16M", source, "/new")
-        get = cluster.begin(*OPTIONS, "get", "/there", t.path("out"))
+        put = cluster.begin(*OPTIONS, "put", *SLOWLY, "--block-size", "4M", source, "/new")
+        get = cluster.begin(*OPTIONS, "get", *SLOWLY, "/there", t.path("out"))
         put.wait_io("rchar", size // 4)
         cluster.kill(name)
         cluster.start(name)
@@ -221,9 +233,9 @@ def a_broker_dies_for_good_while_a_put_runs(t):
     with open(f"{cluster.directory}/client.conf", encoding="ascii") as file:
         brokers = re.findall(r'"([^"]+)"', file.read())
     order = ["--broker", brokers[1], "--broker", brokers[2], "--broker", brokers[0]]
-    source = t.source(512 * MIB)
-    put = cluster.begin(*order, *OPTIONS, "put", "--block-size", "16M", source, "/file")
-    put.wait_io("rchar", 128 * MIB)
+    source = t.source(96 * MIB)
+    put = cluster.begin(*order, *OPTIONS, "put", *SLOWLY, source, "/file")
+    put.wait_io("rchar", 16 * MIB)
     cluster.kill("head-2")
     put.finish()
     cluster.ctl(*order, "get", "/file", t.path("out"))

@@ -4,6 +4,7 @@ import signal
 import time
 
 from load import Load, now, summary_of
+from marks import mostly_waits
 from support import (Skipped, alone, check, check_equal, read_bytes, status_field, test,
                      wait_until)
 
@@ -126,6 +127,7 @@ def of_five_heads_any_two_may_be_dead(t):
 
 
 @test
+@mostly_waits
 def without_a_majority_only_stale_reads_are_answered(t):
     cluster = three_heads(t, heads=5)
     cluster.ctl("mkdir", "/folder")

@@ -5,6 +5,7 @@ import re
 import signal
 import time
 
+from marks import mostly_waits
 from support import alone, check, check_equal, read_bytes, test, wait_until, write_bytes
 
 LEASE_S = 10
@@ -111,6 +112,7 @@ def locks_run_commands_as_flock_does(t):
 
 
 @test
+@mostly_waits
 def the_lock_of_a_dead_client_ends_with_its_lease(t):
     cluster = t.cluster(storages=1, replicas=1)
     source = t.source(100)
@@ -132,6 +134,7 @@ def lock_leader(cluster, tap):
 
 
 @test
+@mostly_waits
 def a_lock_outlives_the_leader_that_granted_it(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1)
     tap = cluster.begin("--json", "events", "lock-granted")

@@ -5,6 +5,7 @@ import shlex
 import signal
 
 from durability import fsck
+from marks import mostly_waits
 from support import MIB, check, check_equal, md5_of, read_bytes, test, wait_until, write_bytes
 
 SIZE = 48 * MIB
@@ -88,6 +89,7 @@ def a_get_that_was_interrupted_or_killed_goes_on(t):
 
 
 @test
+@mostly_waits
 def transfers_go_on_when_the_cluster_comes_back(t):
     cluster = t.cluster(storages=2, replicas=1)
     source = t.source(SIZE)

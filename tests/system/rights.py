@@ -3,6 +3,7 @@ nothing but the protocol."""
 import os
 import time
 
+from marks import mostly_waits
 from people import DENIED as EXIT_DENIED
 from people import Person, add_user, administrator, ticket_of
 from support import (MIB, check, check_equal, make_bytes, read_bytes, test, wait_until,
@@ -108,6 +109,7 @@ def whoever_is_removed_is_out_within_a_second(t):
 
 
 @test
+@mostly_waits
 def transfers_outlive_tickets_and_grants(t):
     cluster = t.cluster(storages=3, replicas=2, secure=True, agents=0,
                         settings='[head]\nticket-lasts = "8s"\ngrant-lasts = "2s"\n')

@@ -15,6 +15,7 @@ import sys
 import time
 import traceback
 
+import marks
 import support
 import transfers  # noqa: F401  the imports register the tests
 import names  # noqa: F401
@@ -80,6 +81,7 @@ import pages  # noqa: F401
 
 SYSTEM_PYTHON = "/usr/bin/python3"
 COUNTS = re.compile(r"\d+ passed, \d+ failed")  # the last line of a run
+WAITING_JOBS = 3
 LINES_REPEATED = 25  # of what a failed test had printed
 
 
@@ -132,6 +134,11 @@ def place_of(failure):
     return f"at {os.path.basename(frame.filename)}:{frame.lineno}: {frame.line}"
 
 
+def lane_of(function):
+    name = function.__name__
+    return "alone" if name in marks.ALONE else "waiting" if name in marks.WAITING else "usual"
+
+
 def run_in_processes(tests, options):
     """Each test in a process of its own, options.jobs of them at a time; then those that must be
     alone. Every test has folders and ports of its own, so they are in nobody's way."""
@@ -156,18 +163,19 @@ def run_in_processes(tests, options):
             return "FAIL"
         return "SKIP" if lines[0].startswith("SKIP") else "PASS"
 
-    together = [function for function in tests if function.__name__ not in support.ALONE]
-    others = [function for function in tests if function.__name__ in support.ALONE]
+    lanes = {"usual": options.jobs, "waiting": WAITING_JOBS, "alone": 1}
+    pools = {lane: concurrent.futures.ThreadPoolExecutor(jobs) for lane, jobs in lanes.items()}
     outcomes = []
-    for group, jobs in ((together, options.jobs), (others, 1)):
-        with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
-            try:
-                outcomes += pool.map(run, group)
-            except KeyboardInterrupt:
-                pool.shutdown(wait=False, cancel_futures=True)
-                for child in list(children):
-                    child.terminate()  # it cleans up after itself
-                raise
+    try:
+        for together in (("usual", "waiting"), ("alone",)):
+            runs = [pools[lane_of(function)].submit(run, function) for function in tests
+                    if lane_of(function) in together]
+            outcomes += [each.result() for each in runs]
+    finally:
+        for pool in pools.values():
+            pool.shutdown(wait=False, cancel_futures=True)
+        for child in list(children):
+            child.terminate()  # it cleans up after itself
     if failures:  # once more, for whoever sees only the end
         print("\nfailed:", *("\n".join(lines) for lines in failures), sep="\n")
     return outcomes
@@ -193,12 +201,12 @@ def main():
     parser.add_argument("--list", action="store_true", help="print the names and end")
     parser.add_argument("--keep", action="store_true", help="leave the folders for inspection")
     parser.add_argument("--full", action="store_true",
-                        help="fault tests with 3745 MiB too, where 1 GiB is the default")
+                        help="large files, more rounds, and long histories")
     parser.add_argument("--secure", action="store_true",
                         help="clusters have keys and demand tickets, where a test allows it")
     options = parser.parse_args()
     patterns = options.patterns + options.only
-    tests = [function for function in support.TESTS
+    tests = [function for function in marks.TESTS
              if (function.__name__ in patterns if options.exact
                  else wanted(function, patterns))]
     if options.list:

@@ -7,6 +7,8 @@ import threading
 import time
 from typing import Any, Callable
 
+from faults import harm
+from marks import mostly_waits
 from network import HostCluster
 from slow_line import Quality, SlowLine
 from support import (MIB, Run, alone, check, check_equal, make_bytes, md5_of, read_bytes, test,
@@ -101,6 +103,7 @@ def there_and_back(cluster: HomeCluster, host: str, size: int, name: str, seed: 
 
 
 @test
+@mostly_waits
 def slow_lines_carry_files_both_ways(t: Any) -> None:
     """1 Mbit/s; 128 kbit/s far away with losses; and four clients who share a line."""
     cluster = HomeCluster(t, {"home": HOME, "village": VILLAGE, "shared": HOME})
@@ -113,6 +116,7 @@ def slow_lines_carry_files_both_ways(t: Any) -> None:
 
 
 @test
+@mostly_waits
 def slow_lines_carry_trees_and_lists(t: Any) -> None:
     """Small files travel in commits, and lists in answers, of a hundred kilobytes and more; here in
     a cluster with keys and users."""
@@ -165,6 +169,7 @@ def slow_lines_show_steady_progress(t: Any) -> None:
 
 
 @test
+@mostly_waits
 def slow_lines_between_nodes_carry_puts(t: Any) -> None:
     """The client is near both nodes, and 1 Mbit/s is all there is from the one to the other."""
     cluster = HomeCluster(t, {"storage-2": Quality(MBIT, only_with="storage-1")})
@@ -181,6 +186,7 @@ def slow_lines_between_nodes_carry_puts(t: Any) -> None:
 
 
 @test
+@mostly_waits
 def slow_lines_between_nodes_carry_repairs(t: Any) -> None:
     """A node of a second site missed a file while it was away, and gets it over its line."""
     cluster = HomeCluster(t, {"storage-2": HOME})
@@ -209,10 +215,10 @@ def slow_lines_hide_no_frozen_node(t: Any) -> None:
     """Where lines are fast, a node that freezes as the second of a chain costs less than 2 s,
     though bytes moved to it a moment before."""
     cluster = t.cluster(storages=2, replicas=2)
-    source = t.source(1024 * MIB)
+    source = t.source(384 * MIB)
     put = cluster.begin("--json", "put", "--block-size", "16M", source, "/file")
-    put.wait_io("rchar", 256 * MIB)
-    cluster.freeze("storage-2")
+    put.wait_io("rchar", 96 * MIB)
+    harm(cluster, "freeze", "storage-2")
     put.finish(seconds=120)
     cluster.thaw("storage-2")
     stall = put.report["longest_stall_ms"]

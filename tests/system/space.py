@@ -3,6 +3,7 @@ import os
 import time
 
 from loop_disk import LoopDisk
+from marks import mostly_waits
 from support import MIB, check, check_equal, md5_of, test, wait_until
 
 SETTINGS = """
@@ -37,6 +38,7 @@ def fill(cluster, source, most=40):
 
 
 @test
+@mostly_waits
 def a_full_cluster_grows_by_new_nodes(t):
     """They take new data at once, and what is there follows until all are about equally full."""
     cluster = t.cluster(storages=2, agents=2, replicas=2, settings=SETTINGS)
@@ -109,6 +111,7 @@ def a_head_and_nodes_share_a_small_disk(t):
 
 
 @test
+@mostly_waits
 def the_oldest_former_versions_go_first_when_space_is_short(t):
     cluster = t.cluster(storages=2, replicas=2, settings=SETTINGS)
     source = t.source(16 * MIB, 1, "version")

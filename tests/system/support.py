@@ -15,26 +15,13 @@ import time
 
 from checks import (Failed, Skipped, check, check_equal, shorten,  # noqa: F401  for the tests
                     wait_until)
+from marks import alone, test  # noqa: F401
 
 MIB = 1 << 20
 ROLE_FOLLOWER = 2  # messages/heads.h
 LAG_SMALL = 5000  # entries, under load
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 CLUSTER_SCRIPT = os.path.join(ROOT, "deploy", "local_cluster.sh")
-
-TESTS = []  # every function marked @test, in the order of their files
-ALONE = set()  # names of those that no other test runs beside
-
-
-def test(function):
-    TESTS.append(function)
-    return function
-
-
-def alone(function):
-    """For a test whose figures another one would be part of, or that fills the machine."""
-    ALONE.add(function.__name__)
-    return function
 
 
 def make_file(path, size, seed=0):

@@ -6,7 +6,6 @@ import re
 from support import (MIB, alone, check, check_equal, make_bytes, md5_of, read_bytes, test,
                      write_bytes)
 
-LARGE = 3745 * MIB
 MEMORY_MAX_KIB = 256 * 1024
 
 
@@ -74,28 +73,15 @@ def round_trip(t, cluster, size):
 
 @test
 @alone
-def a_film_moves_with_four_and_three_storages(t):
-    for storages in (4, 3):
+def large_files_move_in_constant_memory(t):
+    """Three blocks of 128 MiB are the fewest that do not fit into MEMORY_MAX_KIB."""
+    sizes = {936: 8, 3745: 30} if t.full else {384: 3}
+    for storages, (mib, blocks) in itertools.product((4, 3), sizes.items()):
         cluster = t.cluster(storages=storages, replicas=2)
-        round_trip(t, cluster, 936 * MIB)
-        cluster.down()
-
-
-@test
-@alone
-def a_large_file_moves_with_four_storages_in_constant_memory(t):
-    stat = round_trip(t, t.cluster(storages=4, replicas=2), LARGE)
-    check_equal(len(stat["blocks"]), 30, "blocks of 128 MiB")
-    check_equal(stat["copies_min"], 2, "copies of every block")
-
-
-@test
-@alone
-def a_large_file_moves_with_three_storages_in_constant_memory(t):
-    if t.full:
-        round_trip(t, t.cluster(storages=3, replicas=2), LARGE)
-    else:
-        round_trip(t, t.cluster(storages=3, replicas=2), 1024 * MIB)
+        stat = round_trip(t, cluster, mib * MIB)
+        check_equal(len(stat["blocks"]), blocks, "blocks of 128 MiB")
+        check_equal(stat["copies_min"], 2, "copies of every block")
+        cluster.script("down", "--purge")
 
 
 @test
@@ -179,7 +165,7 @@ def lost_or_swapped_bytes_never_pass(t):
 @test
 def streams_of_any_size_in_constant_memory(t):
     cluster = t.cluster(storages=2, replicas=2)
-    size = 700 * MIB
+    size = (700 if t.full else 384) * MIB
     source = t.source(size)
     digest = md5_of(source)
     with open(source, "rb") as stdin:

@@ -5,6 +5,7 @@ import subprocess
 import time
 
 from modes import modes_in
+from marks import mostly_waits
 from people import add_user, administrator
 from support import (MIB, Run, Skipped, check, check_equal, make_bytes, read_bytes, test,
                      wait_until, write_bytes)
@@ -343,6 +344,7 @@ def flags_of_cp_and_rsync_mean_what_they_mean_there(t):
 
 
 @test
+@mostly_waits
 def a_cluster_that_is_away_is_waited_for_once(t):
     cluster = t.cluster(storages=1, replicas=1)
     os.makedirs(t.path("many"))
