@@ -104,7 +104,7 @@ class Command {
 };
 
 // The headings in `dfsctl --help`, in their order.
-enum class Section { content, names, history, access, events, cluster, program };
+enum class Section { transfer, content, names, history, access, events, cluster, program };
 
 // A constant of this type adds commands to dfsctl (command_table.h).
 struct Registration {

@@ -21,6 +21,8 @@ Registry& registry() {
 
 const char* heading_of(Section section) {
   switch (section) {
+    case Section::transfer:
+      return "Files in and out";
     case Section::content:
       return "Content of files";
     case Section::names:

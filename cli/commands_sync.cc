@@ -397,7 +397,7 @@ void declare_sync_command(Command dfsctl) {
       "size or content differ; the content is compared when the time does. What --exclude leaves\n"
       "out stays as it is on both sides.");
 }
-const Registration kSyncCommand(Section::content, {"sync"}, declare_sync_command);
+const Registration kSyncCommand(Section::transfer, {"sync"}, declare_sync_command);
 
 }  // namespace
 

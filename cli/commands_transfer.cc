@@ -411,7 +411,7 @@ void declare_transfer_commands(Command dfsctl) {
   add_cache_flag(cat_app);
   add_at_option(cat_app);
 }
-const Registration kTransferCommands(Section::content, {"put", "get", "cat"},
+const Registration kTransferCommands(Section::transfer, {"put", "get", "cat"},
                                      declare_transfer_commands);
 
 }  // namespace
