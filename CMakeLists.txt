@@ -50,7 +50,7 @@ function(dfs_library name)
 endfunction()
 
 if(NOT DFS_FUZZ)
-  find_package(OpenSSL REQUIRED COMPONENTS Crypto)
+  find_package(OpenSSL 3 REQUIRED COMPONENTS Crypto)
   find_package(PkgConfig REQUIRED)
   pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET libsodium)
 endif()
@@ -74,8 +74,8 @@ pkg_check_modules(EDIT REQUIRED IMPORTED_TARGET libedit)
 find_package(doctest REQUIRED)
 find_package(RocksDB REQUIRED)
 
-# The allocator of the programs: they allocate for every message, and free on another thread.
-# Sanitizers bring their own.
+# The allocator of the daemons: they allocate for every message, and free on another thread.
+# Sanitizers bring their own. dfsctl does without it, which saves a tenth of a short command.
 add_library(dfs_allocator INTERFACE)
 if(NOT DFS_SANITIZE)
   find_library(JEMALLOC jemalloc)

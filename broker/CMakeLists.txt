@@ -35,7 +35,9 @@ dfs_library(dfs_broker
   zmq_links.cc)
 target_link_libraries(dfs_broker
   PUBLIC dfs_router dfs_random
-  PRIVATE cppzmq spdlog::spdlog CLI11::CLI11 Threads::Threads)
+  PRIVATE cppzmq spdlog::spdlog_header_only CLI11::CLI11 Threads::Threads)
+# Each shared library delays the start of dfsctl.
+target_compile_definitions(dfs_broker PRIVATE FMT_HEADER_ONLY)
 if(DFS_SANITIZE STREQUAL "thread")
   target_compile_definitions(dfs_broker PRIVATE DFS_SANITIZE_THREAD)
 endif()

@@ -45,7 +45,7 @@ dfs_library(dfs_cli
   words.cc)
 target_link_libraries(dfs_cli
   PUBLIC dfs_broker dfs_client
-  PRIVATE dfs_grant dfs_random dfs_ticket CLI11::CLI11 OpenSSL::Crypto)
+  PRIVATE dfs_grant dfs_random dfs_ticket CLI11::CLI11)
 target_compile_definitions(dfs_cli PRIVATE DFS_VERSION="${PROJECT_VERSION}")
 
 add_executable(dfsd
@@ -134,4 +134,4 @@ add_library(dfs_all_commands INTERFACE)
 target_link_libraries(dfs_all_commands INTERFACE $<LINK_LIBRARY:WHOLE_ARCHIVE,dfs_commands>)
 
 add_executable(dfsctl dfsctl.cc)
-target_link_libraries(dfsctl PRIVATE dfs_allocator dfs_all_commands)
+target_link_libraries(dfsctl PRIVATE dfs_all_commands)

@@ -6,6 +6,7 @@
 
 #include "cli/output.h"
 #include "messages/crc32c.h"
+#include "messages/libcrypto.h"
 
 namespace dfs::cli {
 
@@ -28,21 +29,21 @@ struct Digest::State {
 
 Digest::Digest(DigestKind kind) : state_(std::make_unique<State>()) {
   if (kind == DigestKind::crc32c) return;
-  state_->context = EVP_MD_CTX_new();
+  state_->context = DFS_CRYPTO(EVP_MD_CTX_new)();
   DFS_ASSERT(state_->context != nullptr);
-  const EVP_MD* method = kind == DigestKind::md5 ? EVP_md5() : EVP_sha256();
-  DFS_ASSERT(EVP_DigestInit_ex(state_->context, method, nullptr) == 1);
+  const EVP_MD* method = kind == DigestKind::md5 ? DFS_CRYPTO(EVP_md5)() : DFS_CRYPTO(EVP_sha256)();
+  DFS_ASSERT(DFS_CRYPTO(EVP_DigestInit_ex)(state_->context, method, nullptr) == 1);
 }
 
 Digest::~Digest() {
-  EVP_MD_CTX_free(state_->context);
+  if (state_->context != nullptr) DFS_CRYPTO(EVP_MD_CTX_free)(state_->context);
 }
 
 void Digest::update(const void* data, size_t size) {
   if (state_->context == nullptr) {
     state_->crc = crc32c(data, size, state_->crc);
   } else {
-    DFS_ASSERT(EVP_DigestUpdate(state_->context, data, size) == 1);
+    DFS_ASSERT(DFS_CRYPTO(EVP_DigestUpdate)(state_->context, data, size) == 1);
   }
 }
 
@@ -50,7 +51,7 @@ std::string Digest::hex() {
   if (state_->context == nullptr) return hex32(state_->crc);
   std::array<unsigned char, EVP_MAX_MD_SIZE> bytes{};
   unsigned int size = 0;
-  DFS_ASSERT(EVP_DigestFinal_ex(state_->context, bytes.data(), &size) == 1);
+  DFS_ASSERT(DFS_CRYPTO(EVP_DigestFinal_ex)(state_->context, bytes.data(), &size) == 1);
   std::string out;
   for (unsigned int i = 0; i < size; ++i) {
     out += "0123456789abcdef"[bytes[i] >> 4];

@@ -21,13 +21,11 @@ list(JOIN types "" types)
 file(CONFIGURE OUTPUT generated/messages/type_list.inc CONTENT "${types}")
 target_include_directories(dfs_messages PUBLIC ${CMAKE_CURRENT_BINARY_DIR}/generated)
 
-# Apart from the rest, which needs no OpenSSL.
+# Apart from the rest, which needs neither libsodium nor OpenSSL.
 if(NOT DFS_FUZZ)
   dfs_library(dfs_join_token
     join_token.cc)
-  target_link_libraries(dfs_join_token PUBLIC dfs_messages PRIVATE OpenSSL::Crypto)
-
-  # Likewise, and libsodium.
+  target_link_libraries(dfs_join_token PUBLIC dfs_messages PRIVATE PkgConfig::SODIUM)
   dfs_library(dfs_random
     secure_random.cc)
   target_link_libraries(dfs_random PUBLIC dfs_messages PRIVATE PkgConfig::SODIUM)
@@ -50,7 +48,9 @@ if(NOT DFS_FUZZ)
   # What encrypts, and what keeps keys.
   dfs_library(dfs_cipher
     cipher.cc
-    key_wrap.cc)
+    key_wrap.cc
+    libcrypto.cc)
+  target_include_directories(dfs_cipher PUBLIC ${OPENSSL_INCLUDE_DIR})
   target_link_libraries(dfs_cipher PUBLIC dfs_messages dfs_random
-    PRIVATE OpenSSL::Crypto PkgConfig::SODIUM)
+    PRIVATE ${CMAKE_DL_LIBS} PkgConfig::SODIUM)
 endif()

@@ -9,6 +9,7 @@
 
 #include <memory>
 
+#include "messages/libcrypto.h"
 #include "messages/raw_bytes.h"
 
 namespace dfs {
@@ -19,12 +20,13 @@ namespace {
 constexpr std::string_view kPartContext = "zdfs part 1:";
 
 struct FreeContext {
-  void operator()(EVP_CIPHER_CTX* context) const { EVP_CIPHER_CTX_free(context); }
+  void operator()(EVP_CIPHER_CTX* context) const { DFS_CRYPTO(EVP_CIPHER_CTX_free)(context); }
 };
 using Context = std::unique_ptr<EVP_CIPHER_CTX, FreeContext>;
 
 const EVP_CIPHER* algorithm_of(Cipher cipher) {
-  return cipher == Cipher::aes_256_gcm ? EVP_aes_256_gcm() : EVP_chacha20_poly1305();
+  return cipher == Cipher::aes_256_gcm ? DFS_CRYPTO(EVP_aes_256_gcm)()
+                                       : DFS_CRYPTO(EVP_chacha20_poly1305)();
 }
 
 void append_number(std::string& out, uint64_t number, int bytes) {
@@ -37,14 +39,14 @@ void append_number(std::string& out, uint64_t number, int bytes) {
 Context begin(Cipher cipher, std::string_view key, std::string_view nonce, std::string_view context,
               bool encrypts) {
   DFS_ASSERT(cipher != Cipher::none && key.size() == kKeyBytes && nonce.size() == kNonceBytes);
-  Context made(EVP_CIPHER_CTX_new());
+  Context made(DFS_CRYPTO(EVP_CIPHER_CTX_new)());
   DFS_ASSERT(made != nullptr);
-  const int began = EVP_CipherInit_ex(made.get(), algorithm_of(cipher), nullptr, bytes_of(key),
-                                      bytes_of(nonce), encrypts ? 1 : 0);
+  const int began = DFS_CRYPTO(EVP_CipherInit_ex)(made.get(), algorithm_of(cipher), nullptr,
+                                                  bytes_of(key), bytes_of(nonce), encrypts ? 1 : 0);
   DFS_ASSERT(began == 1);
   int length = 0;
-  const int named = EVP_CipherUpdate(made.get(), nullptr, &length, bytes_of(context),
-                                     static_cast<int>(context.size()));
+  const int named = DFS_CRYPTO(EVP_CipherUpdate)(made.get(), nullptr, &length, bytes_of(context),
+                                                 static_cast<int>(context.size()));
   DFS_ASSERT(named == 1);
   return made;
 }
@@ -74,9 +76,10 @@ void encrypt(Cipher cipher, std::string_view key, std::string_view nonce, std::s
              const uint8_t* data, size_t size, uint8_t* out, uint8_t* tag) {
   const Context run = begin(cipher, key, nonce, context, true);
   int length = 0;
-  const bool done = EVP_EncryptUpdate(run.get(), out, &length, data, static_cast<int>(size)) == 1 &&
-                    EVP_EncryptFinal_ex(run.get(), out + length, &length) == 1 &&
-                    EVP_CIPHER_CTX_ctrl(run.get(), EVP_CTRL_AEAD_GET_TAG, kTagBytes, tag) == 1;
+  const bool done =
+      DFS_CRYPTO(EVP_EncryptUpdate)(run.get(), out, &length, data, static_cast<int>(size)) == 1 &&
+      DFS_CRYPTO(EVP_EncryptFinal_ex)(run.get(), out + length, &length) == 1 &&
+      DFS_CRYPTO(EVP_CIPHER_CTX_ctrl)(run.get(), EVP_CTRL_AEAD_GET_TAG, kTagBytes, tag) == 1;
   DFS_ASSERT(done);
 }
 
@@ -85,18 +88,18 @@ bool decrypt(Cipher cipher, std::string_view key, std::string_view nonce, std::s
   const Context run = begin(cipher, key, nonce, context, false);
   int length = 0;
   const bool decrypted =
-      EVP_DecryptUpdate(run.get(), out, &length, data, static_cast<int>(size)) == 1 &&
-      EVP_CIPHER_CTX_ctrl(run.get(), EVP_CTRL_AEAD_SET_TAG, kTagBytes, const_cast<uint8_t*>(tag)) ==
-          1;
+      DFS_CRYPTO(EVP_DecryptUpdate)(run.get(), out, &length, data, static_cast<int>(size)) == 1 &&
+      DFS_CRYPTO(EVP_CIPHER_CTX_ctrl)(run.get(), EVP_CTRL_AEAD_SET_TAG, kTagBytes,
+                                      const_cast<uint8_t*>(tag)) == 1;
   DFS_ASSERT(decrypted);
-  return EVP_DecryptFinal_ex(run.get(), out + length, &length) == 1;
+  return DFS_CRYPTO(EVP_DecryptFinal_ex)(run.get(), out + length, &length) == 1;
 }
 
 PartCipher::PartCipher(Cipher cipher, std::string key, ObjectId object)
     : cipher_(cipher), key_(std::move(key)), object_(object) {}
 
 PartCipher::~PartCipher() {
-  OPENSSL_cleanse(key_.data(), key_.size());
+  DFS_CRYPTO(OPENSSL_cleanse)(key_.data(), key_.size());
 }
 
 Cipher PartCipher::choice() {

@@ -1,10 +1,10 @@
 #include "messages/join_token.h"
 
-#include <openssl/evp.h>
-#include <openssl/rand.h>
+#include <sodium.h>
 
 #include <array>
 
+#include "messages/raw_bytes.h"
 #include "messages/result.h"
 
 namespace dfs {
@@ -25,16 +25,15 @@ std::string hex(const unsigned char* bytes, size_t size) {
 
 std::string make_join_token() {
   std::array<unsigned char, 16> bytes{};
-  DFS_ASSERT(RAND_bytes(bytes.data(), bytes.size()) == 1);
+  DFS_ASSERT(sodium_init() >= 0);
+  randombytes_buf(bytes.data(), bytes.size());
   return hex(bytes.data(), bytes.size());
 }
 
 std::string hash_of_token(std::string_view token) {
-  std::array<unsigned char, EVP_MAX_MD_SIZE> bytes{};
-  unsigned size = 0;
-  DFS_ASSERT(EVP_Digest(token.data(), token.size(), bytes.data(), &size, EVP_sha256(), nullptr) ==
-             1);
-  return hex(bytes.data(), size);
+  std::array<unsigned char, crypto_hash_sha256_BYTES> bytes{};
+  crypto_hash_sha256(bytes.data(), bytes_of(token), token.size());
+  return hex(bytes.data(), bytes.size());
 }
 
 }  // namespace dfs

@@ -15,7 +15,7 @@ set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 set(CPACK_DEBIAN_SERVER_PACKAGE_NAME zdfs-server)
 set(CPACK_DEBIAN_SERVER_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_SERVER_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_SERVER_PACKAGE_DEPENDS adduser)
+set(CPACK_DEBIAN_SERVER_PACKAGE_DEPENDS "adduser, libssl3")  # messages/libcrypto.h loads it
 set(CPACK_DEBIAN_SERVER_PACKAGE_RECOMMENDS zdfs-client)
 set(CPACK_DEBIAN_SERVER_DESCRIPTION "daemons of the ZDFS distributed file system
 dfsd runs the heads, storage nodes and agents of a cluster. Installing it
@@ -27,7 +27,7 @@ list(TRANSFORM CPACK_DEBIAN_SERVER_PACKAGE_CONTROL_EXTRA
 set(CPACK_DEBIAN_CLIENT_PACKAGE_NAME zdfs-client)
 set(CPACK_DEBIAN_CLIENT_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_CLIENT_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_CLIENT_PACKAGE_DEPENDS python3)
+set(CPACK_DEBIAN_CLIENT_PACKAGE_DEPENDS "python3, libssl3")
 set(CPACK_DEBIAN_CLIENT_PACKAGE_RECOMMENDS "python3-zmq, python3-msgpack, python3-crc32c")
 set(CPACK_DEBIAN_CLIENT_DESCRIPTION "client of the ZDFS distributed file system
 dfsctl with its manual pages and completions, and zdfs, a client for Python.")
