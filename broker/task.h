@@ -22,7 +22,8 @@
 #include "broker/bus.h"
 
 // Waits for a flow and gives its result. The lambda keeps the arguments out of the co_await
-// expression: there, g++ 12.2 destroys the members of a temporary aggregate twice.
+// expression: there, g++ 12.2 destroys the members of a temporary aggregate twice. With
+// clang 14 a lambda cannot name a structured binding; give such a value a name of its own.
 #define DFS_AWAIT(...) (co_await [&] { return __VA_ARGS__; }())
 
 // Waits for a flow that gives a Result. Returns its error from the calling flow, or goes on.

@@ -124,8 +124,8 @@ Task<HttpResponse> control_task(Call call) {
   for (const auto& [name, action] : kActions) {
     if (order->action != name) continue;
     // "/drain/7" is the task drain/7.
-    const Result<ControlTaskReply> reply = DFS_AWAIT(
-        call.client().control_task(ControlTask{call.path.substr(1), action, order->limit}));
+    const ControlTask request{call.path.substr(1), action, order->limit};
+    const Result<ControlTaskReply> reply = DFS_AWAIT(call.client().control_task(request));
     co_return answer_of(reply);
   }
   co_return error_response(

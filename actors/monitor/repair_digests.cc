@@ -46,9 +46,11 @@ Task<Repairs::Digests> Repairs::look(std::vector<GroupId> groups) {
     if (node == nullptr) continue;
     CallOptions options;
     options.deadline = kDigestAnswer;
-    const std::vector<GroupId> asked = request.groups;
-    const Result<Answer<GetDigests>> answer = DFS_AWAIT(world_.calls.call(
-        node->endpoint, "storage/" + std::to_string(id), std::move(request), std::move(options)));
+    const GetDigests& question = request;
+    const std::vector<GroupId>& asked = question.groups;
+    const std::string address = "storage/" + std::to_string(id);
+    const Result<Answer<GetDigests>> answer =
+        DFS_AWAIT(world_.calls.call(node->endpoint, address, question, std::move(options)));
     if (!answer || answer->message.digests.size() != asked.size()) continue;
     for (size_t i = 0; i < asked.size(); ++i) digests[asked[i]][id] = answer->message.digests[i];
   }

@@ -189,8 +189,9 @@ Task<Result<void>> Reclaimer::look_at(std::vector<BlockView> blocks) {
   for (const auto& [home, strays] : judged.strays) certain += strays.size();
   if (certain < count) left_over_ = true;
   DFS_AWAIT_OK(remove(std::move(judged.dead)));
-  for (auto& [home, strays] : judged.strays) {
-    for (std::vector<BlockView>& piece : DeletionProver::pieces(std::move(strays))) {
+  for (auto& strays : judged.strays) {
+    const GroupId home = strays.first;
+    for (std::vector<BlockView>& piece : DeletionProver::pieces(std::move(strays.second))) {
       Result<DeletionProver::Proven> proven = DFS_AWAIT(prover_.stray(home, std::move(piece)));
       DFS_AWAIT(try_remove(std::move(proven)));
     }
@@ -200,8 +201,9 @@ Task<Result<void>> Reclaimer::look_at(std::vector<BlockView> blocks) {
     const bool known = membership_.group(block.group) != nullptr;
     if (known && !membership_.holds(block.group)) moved[block.group].push_back(block);
   }
-  for (auto& [group, copies] : moved) {
-    for (std::vector<BlockView>& piece : DeletionProver::pieces(std::move(copies))) {
+  for (auto& copies : moved) {
+    const GroupId group = copies.first;
+    for (std::vector<BlockView>& piece : DeletionProver::pieces(std::move(copies.second))) {
       const size_t asked = piece.size();
       Result<DeletionProver::Proven> proven = DFS_AWAIT(prover_.surplus(group, std::move(piece)));
       if (!proven || proven->keys.size() < asked) left_over_ = true;

@@ -9,6 +9,7 @@
 #include "messages/blocks.h"
 #include "messages/cluster.h"
 #include "messages/counts.h"
+#include "messages/envelope.h"
 #include "messages/events.h"
 #include "messages/grant_keys.h"
 #include "messages/hand_over.h"

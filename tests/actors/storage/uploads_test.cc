@@ -10,7 +10,7 @@ namespace {
 using std::chrono::milliseconds;
 using storage::content;
 
-const std::vector<ChainNode> kChain{{2, kNext}};
+const std::vector<ChainNode> kUploadChain{{2, kNext}};
 
 }  // namespace
 
@@ -66,8 +66,8 @@ TEST_SUITE("storage") {
   TEST_CASE("an ack waits for the next node, and durable waits for both") {
     Node node;
     const std::string bytes = content(3, kPartBytes + 5);
-    const auto first = node.write(bytes, 0, kChain);
-    const auto last = node.write(bytes, kPartBytes, kChain);
+    const auto first = node.write(bytes, 0, kUploadChain);
+    const auto last = node.write(bytes, kPartBytes, kUploadChain);
     node.step();
     CHECK_FALSE(node.answered(first));
     CHECK_FALSE(node.answered(last));
@@ -87,7 +87,7 @@ TEST_SUITE("storage") {
     Node node;
     const std::string bytes = content(4, 5000);
     node.bus.run_mode = FakeBus::RunMode::queued;
-    const auto last = node.write(bytes, 0, kChain);
+    const auto last = node.write(bytes, 0, kUploadChain);
     node.next_answers(node.sent_to_next().at(0), crc32c(bytes), bytes.size());
     node.step();
     CHECK_FALSE(node.answered(last));
@@ -102,14 +102,14 @@ TEST_SUITE("storage") {
   TEST_CASE("a refusal of the next node is handed back with its name and ends the attempt") {
     Node node;
     const std::string bytes = content(5, 2 * kPartBytes);
-    const auto first = node.write(bytes, 0, kChain);
+    const auto first = node.write(bytes, 0, kUploadChain);
     node.step();
     node.actor->receive(
         FakeBus::answer(node.sent_to_next().at(0), Error{Code::no_space, "full", {}, 0}));
     const auto reply = node.written(first);
     CHECK(reply.code() == Code::no_space);
     CHECK(reply.error().cause.at("node") == "2");
-    const auto second = node.write(bytes, kPartBytes, kChain);
+    const auto second = node.write(bytes, kPartBytes, kUploadChain);
     CHECK(node.written(second).code() == Code::invalid);
     node.step();
     CHECK_FALSE(node.has_block());
@@ -128,7 +128,7 @@ TEST_SUITE("storage") {
   TEST_CASE("a silent next node is given up after forward_deadline and named") {
     Node node;
     const std::string bytes = content(7, 2 * kPartBytes);
-    const auto first = node.write(bytes, 0, kChain);
+    const auto first = node.write(bytes, 0, kUploadChain);
     node.step(milliseconds(1300));
     CHECK_FALSE(node.answered(first));
     node.step(milliseconds(400));
@@ -144,7 +144,8 @@ TEST_SUITE("storage") {
     Node node;
     const std::string bytes = content(8, 6 * kPartBytes);
     std::vector<uint64_t> requests;
-    for (uint64_t i = 0; i < 5; ++i) requests.push_back(node.write(bytes, i * kPartBytes, kChain));
+    for (uint64_t i = 0; i < 5; ++i)
+      requests.push_back(node.write(bytes, i * kPartBytes, kUploadChain));
     for (size_t i = 0; i < 4; ++i) {
       node.step(milliseconds(1200));
       node.next_answers(node.sent_to_next().at(i));
@@ -155,7 +156,7 @@ TEST_SUITE("storage") {
 
   TEST_CASE("a broken link to the next node fails its blocks at once") {
     Node node;
-    const auto request = node.write(content(9, 2 * kPartBytes), 0, kChain);
+    const auto request = node.write(content(9, 2 * kPartBytes), 0, kUploadChain);
     node.step();
     node.actor->link_down(kNext);
     node.step();
@@ -167,7 +168,7 @@ TEST_SUITE("storage") {
   TEST_CASE("a next node that wrote other bytes makes the block corrupt") {
     Node node;
     const std::string bytes = content(10, 5000);
-    const auto request = node.write(bytes, 0, kChain);
+    const auto request = node.write(bytes, 0, kUploadChain);
     node.step();
     node.next_answers(node.sent_to_next().at(0), crc32c(bytes) ^ 1, bytes.size());
     CHECK(node.written(request).code() == Code::corrupt);
@@ -178,7 +179,7 @@ TEST_SUITE("storage") {
     const std::string bytes = content(11, 2 * kPartBytes);
     WriteBlock part = node.part(bytes, 0);
     part.crc32c ^= 1;
-    part.chain = kChain;
+    part.chain = kUploadChain;
     const auto request = node.ask(part, node.payload(bytes, 0));
     node.step();
     CHECK(node.written(request).code() == Code::corrupt);
@@ -190,7 +191,7 @@ TEST_SUITE("storage") {
     Node node;
     const std::string bytes = content(12, 5000);
     WriteBlock part = node.part(bytes, 0);
-    part.chain = kChain;
+    part.chain = kUploadChain;
     const auto told = [&](uint64_t request, Type type = Type::PartUnderWay) {
       return std::count_if(node.bus.sent.begin(), node.bus.sent.end(), [&](const auto& sent) {
         return sent.envelope.header.request == request && sent.link == kPeer &&
@@ -230,7 +231,7 @@ TEST_SUITE("storage") {
       CHECK(told(request, Type::WriteBlockReply) == 1);
     }
     SUBCASE("and one that knows nothing of it does not") {
-      const uint64_t request = node.write(bytes, 0, kChain);
+      const uint64_t request = node.write(bytes, 0, kUploadChain);
       pass(std::chrono::seconds(2), true);
       CHECK_FALSE(node.answered(request));
     }
