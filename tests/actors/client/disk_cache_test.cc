@@ -7,6 +7,7 @@
 #include <random>
 
 #include "messages/crc32c.h"
+#include "tests/noise.h"
 #include "tests/sim/sim_disk.h"
 
 namespace dfs {
@@ -20,10 +21,7 @@ CacheKey key_of(ObjectId object, uint64_t bytes) {
 
 // What a part of an object holds.
 std::string content(ObjectId object, uint32_t part, size_t size) {
-  std::string bytes(size, '\0');
-  std::mt19937_64 random(object * 1000 + part);
-  for (char& byte : bytes) byte = static_cast<char>(random());
-  return bytes;
+  return noise(object * 1000 + part, size);
 }
 
 struct Kept {

@@ -20,6 +20,7 @@
 #include "messages/rebuild.h"
 #include "messages/reclaim.h"
 #include "messages/repair.h"
+#include "tests/noise.h"
 #include "tests/sim/network.h"
 #include "tests/sim/sim_bus.h"
 #include "tests/sim/world.h"
@@ -110,19 +111,6 @@ class FakeMonitor : public Actor {
   std::map<NodeId, Heartbeat> heartbeats;
   TaskScope scope;
 };
-
-// Bytes that differ between seeds and between places.
-inline std::string noise(uint64_t seed, size_t size) {
-  std::string bytes(size, '\0');
-  uint64_t state = seed * 0x9e3779b97f4a7c15ull + 1;
-  for (char& byte : bytes) {
-    state ^= state << 13;
-    state ^= state >> 7;
-    state ^= state << 17;
-    byte = static_cast<char>(state);
-  }
-  return bytes;
-}
 
 struct Nodes {
   static constexpr GroupId kGroup = 5;

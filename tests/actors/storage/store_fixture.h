@@ -9,6 +9,7 @@
 #include "actors/storage/block_store.h"
 #include "messages/crc32c.h"
 #include "tests/broker/fake_bus.h"
+#include "tests/noise.h"
 #include "tests/sim/sim_disk.h"
 
 namespace dfs::storage {
@@ -20,15 +21,7 @@ struct ProofForTests {
 
 // Bytes that differ between seeds and between places.
 inline std::string content(uint64_t seed, size_t size) {
-  std::string bytes(size, '\0');
-  uint64_t state = seed * 0x9e3779b97f4a7c15ull + 1;
-  for (char& byte : bytes) {
-    state ^= state << 13;
-    state ^= state >> 7;
-    state ^= state << 17;
-    byte = static_cast<char>(state);
-  }
-  return bytes;
+  return noise(seed, size);
 }
 
 struct StoreFixture {
