@@ -3,13 +3,14 @@ import re
 
 from support import MIB, check, check_equal, test
 
-REQUEST = re.compile(r"(\w+) to (?:monitor|lock)/\d+:")
+REQUEST = re.compile(r"(\w+) to (?:monitor|lock)/\d+(?:, (\d+) times)?:")
 REPEATED = 20
 
 
 def requests_of(cluster, *arguments):
     """The names of the requests to heads that the command makes."""
-    return REQUEST.findall(cluster.ctl("trace", "--", *arguments).err)
+    lines = REQUEST.findall(cluster.ctl("trace", "--", *arguments).err)
+    return [name for name, times in lines for _ in range(int(times or 1))]
 
 
 def entries(cluster):
@@ -40,7 +41,8 @@ def commands_make_few_requests_and_log_entries(t):
         cluster.ctl("put", small, "/d/small")
         cluster.ctl("mv", "/d/small", "/d/moved")
         cluster.ctl("rm", "/d/moved")
-    changes = 3 * REPEATED
+        cluster.ctl("put", large, "/d/large")
+    changes = 4 * REPEATED
     made = entries(cluster) - before
     # The cluster itself makes some, too.
     check(changes <= made < changes + REPEATED, f"{changes} changes made {made} log entries")
