@@ -25,7 +25,7 @@ import time
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.dirname(os.path.dirname(HERE))
-COPIED = ["CMakeLists.txt", "actors", "broker", "cli", "messages", "tests"]
+COPIED = ["CMakeLists.txt", "actors", "broker", "cli", "deploy", "messages", "tests"]
 SUITE_SECONDS_MAX = 240  # a mutant may well make a test wait for ever
 
 # Name, build target, command after the program. The cheapest come first.
@@ -106,7 +106,8 @@ class Workshop:
         with open(lists, "w", encoding="utf-8") as file:
             file.write(text.replace(" -Werror", ""))
         self.must("configuring", ["cmake", "-S", self.source, "-B", self.build, "-G", "Ninja",
-                                  "-DCMAKE_BUILD_TYPE=None", "-DCMAKE_CXX_FLAGS=-O1 -w"])
+                                  "-DCMAKE_BUILD_TYPE=None", "-DCMAKE_CXX_FLAGS=-O1 -w",
+                                  "-DCMAKE_CXX_COMPILER=clang++", "-DCMAKE_UNITY_BUILD=ON"])
 
     def ninja(self, suite):
         return ["ninja", "-C", self.build, "-j", str(self.jobs), suite[1]]
