@@ -55,13 +55,13 @@ whole() {
   return "$status"
 }
 
-# A doctest program, in slices of its cases, as many at once as there are processors. Each slice
-# ends with "[doctest] test cases: N | N passed | N failed"; one that does not has died.
+# A doctest program, in slices of its cases. Some cases wait, so one slice more runs than there are
+# processors. A slice that does not end with "[doctest] test cases: N | …" has died.
 units() {
-  local step=$1 begun=$SECONDS status=0 slices=16 cases bad
+  local step=$1 begun=$SECONDS status=0 slices=48 cases bad
   shift
   cases=$("$@" --count | grep -oE '[0-9]+$' | tail -n 1)
-  seq 0 $((slices - 1)) | xargs -P "$(nproc)" -I{} bash -c '
+  seq 0 $((slices - 1)) | xargs -P $(($(nproc) + 1)) -I{} bash -c '
     first=$(({} * $2 / $1 + 1)) last=$((({} + 1) * $2 / $1)) log=$3-{}.log
     "${@:4}" --duration=true --first="$first" --last="$last" >"$log" 2>&1 </dev/null' \
     slice "$slices" "${cases:-0}" "$logs/$step" "$@" || status=$?
@@ -104,6 +104,8 @@ finish() {
 
 "$here/packages.sh" --tests || { echo "test.sh: packages are missing" >&2; exit 1; }
 
+browser=yes
+timeout 300 tests/console/run.sh --install >"$logs/browser.log" 2>&1 </dev/null || browser=no
 if tests/lint.sh --possible; then lines lint tests/lint.sh; fi
 
 # With sanitizers the unit tests run once, in their build, which is the slower one and sees more.
@@ -121,7 +123,7 @@ done
 
 # The console in a browser: its other journeys are a system test. Without a network to get one from,
 # both are left out.
-if timeout 300 tests/console/run.sh --install >"$logs/browser.log" 2>&1 </dev/null; then
+if [[ $browser == yes ]]; then
   lines console tests/console/run.sh troubles
 else
   echo "the console is not tested: there is no browser, see $logs/browser.log"
@@ -131,7 +133,8 @@ system=(--jobs 4)
 lines system python3 tests/system/run.py --bin "$bin" "${system[@]}"
 [[ $mode != quick ]] || finish
 
-if build asan dfs_tests dfs_sim; then
+if build asan dfs_tests dfs_sim dfsd dfs_clock dfs_slow_terminal; then
+  if tests/lint.sh --possible; then lines lint-code tests/lint.sh --code; fi
   export ASAN_OPTIONS=detect_stack_use_after_return=1
   export UBSAN_OPTIONS=halt_on_error=1:print_stacktrace=1
   asan=$root/build/asan/bin
@@ -142,7 +145,6 @@ if build asan dfs_tests dfs_sim; then
 fi
 [[ $mode == nightly ]] || finish
 
-if tests/lint.sh --possible; then lines lint-code tests/lint.sh --code; fi
 if build tsan dfsd dfsctl dfs_load test_broker; then
   export TSAN_OPTIONS=suppressions=$root/tests/tsan.supp
   units broker-tsan "$root/build/tsan/bin/test_broker"

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Checks files that are newer than the first release: scripts with shellcheck, Python with flake8,
-# and with mypy unless it is a test. Older files stay as they are.
+# and with mypy unless it is a test, JavaScript with eslint. Older files stay as they are.
 #
 #   lint.sh             ends with "N passed, N failed", of files
-#   lint.sh --code      also C++ with clang-tidy, after a build with the preset asan; takes minutes
+#   lint.sh --code      C++ with clang-tidy instead, after a build with the preset asan
 #   lint.sh --possible  only says whether the history tells which files are new
 set -uo pipefail
 
@@ -19,7 +19,9 @@ mapfile -t files < <(
     git diff --name-only --diff-filter=A "$released"
     git ls-files --others --exclude-standard
   } | sort -u)
+[[ ${1:-} != --code ]] || exec python3 tests/clang_tidy.py build/asan "${files[@]}"
 
+eslint=build/console/node_modules/.bin/eslint
 passed=0 failed=0
 check() { # FILE COMMAND…
   local file=$1 told
@@ -39,6 +41,13 @@ for file in "${files[@]}"; do
       check "$file" flake8 --max-line-length 100 "$file"
       [[ $file == tests/* ]] || check "$file" mypy --strict --cache-dir=/dev/null "$file"
       ;;
+    *.js | *.mjs)
+      if [[ -x $eslint ]]; then
+        check "$file" "$eslint" --config tests/console/eslint.config.mjs "$file"
+      else
+        echo "$file is not checked: tests/console/run.sh --install brings eslint"
+      fi
+      ;;
     *)
       if [[ $(head -c 20 "$file" | tr -d '\0' | head -n 1) == '#!'*sh ]]; then
         check "$file" shellcheck --severity=warning "$file"
@@ -46,20 +55,6 @@ for file in "${files[@]}"; do
       ;;
   esac
 done
-
-if [[ ${1:-} == --code ]]; then
-  # The build joins files: each of those is read once, and only what is said of new files counts.
-  lines=$(printf '%s\n' "${files[@]}" | grep -E '\.(cc|h)$' | sed 's/.*/{"name":"&"}/' | paste -sd,)
-  while read -r joined; do
-    grep -qF "$(printf '%s\n' "${files[@]}" | grep '\.cc$')" "$joined" || continue
-    check "$joined" clang-tidy --quiet -p build/asan --line-filter="[$lines]" \
-      --warnings-as-errors='*' --checks='-*,bugprone-use-after-move,bugprone-dangling-handle,
-        bugprone-infinite-loop,bugprone-sizeof-expression,bugprone-string-constructor,
-        bugprone-suspicious-memset-usage,bugprone-undefined-memory-manipulation,
-        bugprone-unused-raii,bugprone-unused-return-value,bugprone-unhandled-self-assignment' \
-      "$joined"
-  done < <(find build/asan -name 'unity_*_cxx.cxx' | sort)
-fi
 
 echo "$passed passed, $failed failed"
 [[ $failed == 0 ]]

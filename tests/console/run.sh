@@ -7,7 +7,7 @@
 #   tests/console/run.sh --install          none: only installs what is missing
 #   ZDFS_URL=http://127.0.0.1:8080 … run.sh  with a gateway that runs; README.md says more
 #
-# Installs what is missing: Debian's chromium (as root) and, in build/console, two packages of npm
+# Installs what is missing: Debian's chromium (as root) and, in build/console, packages of npm
 # (the pictures go there, too).
 set -euo pipefail
 
@@ -18,8 +18,9 @@ mkdir -p "$out"
 if ! command -v chromium > /dev/null; then
   apt-get install -y --no-install-recommends chromium fonts-wqy-microhei
 fi
-if [ ! -d "$out/node_modules/axe-core" ]; then
-  npm install --prefix "$out" --no-audit --no-fund --silent playwright-core@1.66.0 axe-core@4.14.1
+if [ ! -d "$out/node_modules/eslint" ]; then
+  npm install --prefix "$out" --no-audit --no-fund --silent playwright-core@1.66.0 axe-core@4.14.1 \
+    eslint@9.9.1 globals@17.15.1
 fi
 
 [ "${1:-}" != --install ] || exit 0
