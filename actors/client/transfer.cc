@@ -101,8 +101,12 @@ Task<void> Transfer::pace(uint64_t bytes) {
   if (options.rate == nullptr) co_return;
   const Duration wait = options.rate->reserve(bench.bus.now(), bytes);
   if (wait == Duration::zero()) co_return;
+  const Instant begun = bench.bus.now();
   DFS_AWAIT(sleep(bench.bus, wait));
-  not_stalled();
+  // The wait is no stall. It is no progress either: else retries would renew the deadline for ever.
+  const Instant now = bench.bus.now();
+  last_progress_ += now - std::max({begun, paced_until_, last_progress_});
+  paced_until_ = now;
 }
 
 void Transfer::measure_stall() {

@@ -165,6 +165,7 @@ class Transfer {
   std::multiset<uint64_t> turns_;      // of those who wait for a slot
   bool fast_ = false;                  // a part arrived soon
   bool slow_ = false;                  // the bytes of a part take long
+  Instant paced_until_;                // end of the last wait for the rate limit
   std::map<NodeId, Instant> excused_;  // when
   Instant line_moved_;                 // when bytes of a part moved that was under way for long
   uint64_t done_bytes_ = 0;

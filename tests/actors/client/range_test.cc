@@ -92,6 +92,17 @@ TEST_SUITE("client") {
     CHECK(rate->reserve(start + seconds(60), kMiB) == seconds(1));
   }
 
+  TEST_CASE("a put with a limit gives up in time when no node is left") {
+    FakeCluster cluster(1, 1, 16 * kMiB);
+    TransferOptions options;
+    options.rate = std::make_shared<RateLimit>(50 * kMiB);
+    options.deadline = seconds(3);
+    cluster.bus.after(milliseconds(100), [&] { cluster.kill(1); });
+    const Instant begun = cluster.bus.now();
+    CHECK_FALSE(cluster.put(pattern(64 * kMiB), options).ok());
+    CHECK(cluster.bus.now() - begun < seconds(10));
+  }
+
   TEST_CASE("a put and a get take as long as their limit says") {
     for (const bool as_stream : {false, true}) {
       CAPTURE(as_stream);
