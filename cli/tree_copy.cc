@@ -22,12 +22,12 @@ namespace {
 constexpr size_t kPage = 2048;  // entries that wait to be copied while the next ones are looked for
 // Files in one request, and requests under way: a head is at work on each request for a few
 // milliseconds, and on all of them for no longer than others can wait.
-constexpr size_t kFilesAtOnce = 128;
-constexpr size_t kCopiesUnderWay = 8;
+constexpr size_t kFilesAtOnce = 250;
+constexpr size_t kCopiesUnderWay = 4;
 static_assert(kFilesAtOnce <= kCopiesPerCommitMax);
 // Entries that are worth a round of requests: fewer than one page of a listing brings, so that they
 // are copied while the head looks for the next one.
-constexpr size_t kWorthCopying = 7 * kFilesAtOnce;
+constexpr size_t kWorthCopying = 3 * kFilesAtOnce;
 static_assert(kWorthCopying < kListEntriesMax);
 
 // The same content, so that a copy would only make another version.

@@ -92,7 +92,8 @@ dfs_library(dfs_monitor
   versioned_rows.cc
   ways.cc
   xattrs.cc
-  yield_history.cc)
+  yield_history.cc
+  read_ahead.cc)
 target_link_libraries(dfs_monitor
   PUBLIC dfs_messages dfs_bus dfs_cipher dfs_fence_proof dfs_grant dfs_lock dfs_replica
     dfs_ticket_checker

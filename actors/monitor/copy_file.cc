@@ -1,8 +1,10 @@
 #include <algorithm>
+#include <span>
 
 #include "actors/monitor/file_target.h"
 #include "actors/monitor/given.h"
 #include "actors/monitor/operations.h"
+#include "actors/monitor/read_ahead.h"
 #include "actors/monitor/reads.h"
 #include "actors/monitor/under_locks.h"
 
@@ -35,14 +37,19 @@ class Originals {
  public:
   Originals(VersionedRows& rows, const Moment& at) : rows_(rows), at_(at) {}
 
-  Result<Original> find(const CopyFile& request) {
-    const Requester& who = rows_.requester();
-    if (at_.is_now()) return find_source(rows_, request, who);
-    const auto moment = moment_in_log(rows_, at_, request.from);
+  Result<Rows*> rows_with(const std::string& path) {
+    if (at_.is_now()) return &rows_;
+    const auto moment = moment_in_log(rows_, at_, path);
     if (!moment) return moment.error();
     if (!then_) then_.emplace(rows_.table(), *moment, rows_.index() - 1);
-    DFS_CHECK(then_->check_known(request.from));
-    return find_source(*then_, request, who);
+    DFS_CHECK(then_->check_known(path));
+    return &*then_;
+  }
+
+  Result<Original> find(const CopyFile& request) {
+    const auto rows = rows_with(request.from);
+    if (!rows) return rows.error();
+    return find_source(**rows, request, rows_.requester());
   }
 
  private:
@@ -121,6 +128,46 @@ struct CopyContext {
   TargetPools pools;
 };
 
+std::string_view directory_part(std::string_view path) {
+  return path.substr(0, path.rfind('/') + 1);
+}
+std::string_view name_part(std::string_view path) {
+  return path.substr(path.rfind('/') + 1);
+}
+
+// The first of these copies, and those after it that come from the same directory.
+std::span<const FileCopy> first_run(std::span<const FileCopy> copies) {
+  const std::string_view directory = directory_part(copies.front().from);
+  size_t count = 1;
+  while (count < copies.size() && directory_part(copies[count].from) == directory) ++count;
+  return copies.first(count);
+}
+
+// Reads the rows that such a run needs, if its names are in order.
+Result<void> read_run_ahead(VersionedRows& rows, Originals& originals,
+                            std::span<const FileCopy> run) {
+  const FileCopy& first = run.front();
+  const FileCopy& last = run.back();
+  const auto target = find_place(rows, first.to, rows.requester());
+  if (!target) return target.error();
+  DFS_CHECK(read_entries_ahead(rows, target->parent, target->name, name_part(last.to), run.size()));
+  DFS_CHECK(rows.read_ahead(keys::fence(first.to), keys::fence(last.to), run.size()));
+
+  const auto found = originals.rows_with(first.from);
+  if (!found) return found.error();
+  Rows& then = **found;
+  const auto source = find_place(then, first.from, rows.requester());
+  if (!source) return source.error();
+  DFS_CHECK(
+      read_entries_ahead(then, source->parent, source->name, name_part(last.from), run.size()));
+  std::vector<Ino> inos;
+  for (const FileCopy& each : run) {
+    const auto entry = then.get<EntryRow>(keys::entry(source->parent, name_part(each.from)));
+    if (entry && *entry) inos.push_back((*entry)->ino);
+  }
+  return read_inodes_ahead(then, inos);
+}
+
 struct Copied {
   FileVersion made;
   uint64_t size = 0;
@@ -155,7 +202,9 @@ Result<Copied> copy(VersionedRows& rows, CopyContext& context, const CopyFile& r
   if (!made) return made.error();
   copied.made = *made;
   const bool got_mode = copied.created || (whole && (made->left_out & kModeLeftOut) == 0);
-  if (got_mode) DFS_CHECK(set_mode_known(rows, made->ino, source->mode_known));
+  // Where the mode was given, give() has marked it as known.
+  const bool marked = whole && source->mode_known && (made->left_out & kModeLeftOut) == 0;
+  if (got_mode && !marked) DFS_CHECK(set_mode_known(rows, made->ino, source->mode_known));
   const bool has_xattrs = !copied.created || !original->xattrs.empty();
   if (has_xattrs) replace_xattrs(rows, made->ino, std::move(original->xattrs));
   rows.note("file-committed", {{"path", request.to},
@@ -179,7 +228,14 @@ Result<CopyFileReply> copy_file(VersionedRows& rows, const CopyFile& request) {
 Result<CopyFilesReply> copy_files(VersionedRows& rows, const CopyFiles& request) {
   CopyFilesReply reply;
   CopyContext context(rows, request.at);
+  size_t run_end = 0;
   for (const FileCopy& each : request.copies) {
+    if (reply.files.size() == run_end) {
+      const auto run = first_run(std::span(request.copies).subspan(run_end));
+      run_end += run.size();
+      // The copy itself reports what is wrong with a path.
+      if (run.size() >= kWorthReadingAhead) (void)read_run_ahead(rows, context.originals, run);
+    }
     CopyFile one;
     one.from = each.from;
     one.to = each.to;

@@ -38,6 +38,7 @@ Result<Ino> add_inode(VersionedRows& rows, const Place& place, uint32_t mode, In
   auto directory = rows.require<InodeRow>(keys::inode(place.parent));
   if (!directory) return directory.error();
   inherit(inode, rows.requester(), *directory, mode);
+  inode.parent = place.parent;
   inode.created_ms = rows.time_ms();
   rows.put(keys::entry(place.parent, place.name), EntryRow{*ino, inode.type, 0, 0});
   DFS_CHECK(touch_directory(rows, place.parent, 1, 0));

@@ -1,3 +1,4 @@
+#include "actors/monitor/read_ahead.h"
 #include "actors/monitor/reads.h"
 
 namespace dfs {
@@ -54,6 +55,7 @@ Result<ListReply> list(Rows& rows, const List& request, const Requester& who) {
   if (failed) return *failed;
   const auto any_xattrs = any_has_xattrs(rows);
   if (!any_xattrs) return any_xattrs.error();
+  if (*whole) DFS_CHECK(read_inodes_ahead(rows, inos));
   size_t targets = 0;
   for (size_t i = 0; *whole && i < inos.size(); ++i) {
     auto inode = rows.require<InodeRow>(keys::inode(inos[i]));

@@ -139,6 +139,19 @@ Result<std::optional<std::string>> PastRows::read(std::string_view key) {
   return ahead.take(key);
 }
 
+Result<void> PastRows::read_ahead(std::string from, std::string until, size_t rows_max) {
+  DFS_ASSERT(has_history(from));
+  Stretch all{{}, from};
+  for (size_t rows = 0; rows < rows_max && all.until < until; rows += kStretch) {
+    auto next = next_stretch(all.until, until, std::min(rows_max - rows, kStretch));
+    if (!next) return next.error();
+    std::move(next->found.begin(), next->found.end(), std::back_inserter(all.found));
+    all.until = std::move(next->until);
+  }
+  ahead_[from[0]] = Ahead{from, std::move(all)};
+  return {};
+}
+
 std::optional<std::string> PastRows::Ahead::take(std::string_view key) {
   ++used;
   const auto row = std::lower_bound(rows.found.begin(), rows.found.end(), key,

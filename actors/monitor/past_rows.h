@@ -29,6 +29,7 @@ class PastRows : public Rows {
   // Of entries and inodes: those of then, in the order of their keys.
   Result<void> scan(std::string_view from, std::string_view until,
                     const Table::Visit& visit) override;
+  Result<void> read_ahead(std::string from, std::string until, size_t rows_max) override;
 
  protected:
   Result<std::optional<std::string>> read(std::string_view key) override;

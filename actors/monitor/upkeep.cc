@@ -11,6 +11,7 @@ namespace {
 
 // Between two batches, so that clients' requests come first.
 constexpr Duration kPause = std::chrono::milliseconds(10);
+constexpr Duration kBusyPause = std::chrono::milliseconds(50);  // more, if others wrote meanwhile
 constexpr Duration kPeriod = std::chrono::seconds(10);
 constexpr Duration kSoon = std::chrono::seconds(1);
 constexpr uint32_t kEventsTrimmed = 256;  // by one command
@@ -51,7 +52,11 @@ void Monitor::State::prune_orphans() {
   propose(PruneOrphans(), [this](const Result<Outcome>& outcome) {
     reign.pruning = false;
     if (!outcome) command_failed("PruneOrphans", outcome.error());
-    reign.prune_timer = bus.after(outcome ? kPause : kPeriod, [this] { prune_orphans(); });
+    const auto go_on = [this, entries = replica.status().log_entries] {
+      if (replica.status().log_entries == entries) return prune_orphans();
+      reign.prune_timer = bus.after(kBusyPause, [this] { prune_orphans(); });
+    };
+    reign.prune_timer = bus.after(outcome ? kPause : kPeriod, go_on);
   });
 }
 

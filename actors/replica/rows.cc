@@ -1,5 +1,7 @@
 #include "actors/replica/rows.h"
 
+#include <algorithm>
+
 #include "actors/replica/event_rows.h"
 
 namespace dfs {
@@ -10,7 +12,28 @@ Result<void> Rows::scan(std::string_view from, std::string_view until, const Tab
   return scanned;
 }
 
+Result<void> Rows::read_ahead(std::string from, std::string until, size_t rows_max) {
+  if (from >= until) return {};
+  Range range{from, until};
+  DFS_CHECK(Rows::scan(from, until, [&](std::string_view key, std::string_view value) {
+    if (range.rows.size() == rows_max) {
+      range.until = key;
+      return false;
+    }
+    range.rows.emplace_back(key, value);
+    return true;
+  }));
+  ranges_.push_back(std::move(range));
+  return {};
+}
+
 Result<std::optional<std::string>> Rows::read(std::string_view key) {
+  for (const Range& range : ranges_) {
+    if (key < range.from || key >= range.until) continue;
+    const auto row = std::partition_point(range.rows.begin(), range.rows.end(),
+                                          [&](const auto& each) { return each.first < key; });
+    return row != range.rows.end() && row->first == key ? std::optional(row->second) : std::nullopt;
+  }
   auto value = table_.get(key);
   if (!value) broken_ = value.error();
   return value;

@@ -87,6 +87,9 @@ class Rows {
   // Of the table as it was before this command.
   virtual Result<void> scan(std::string_view from, std::string_view until,
                             const Table::Visit& visit);
+  // A hint that many keys of this range will be read. One scan then fetches its first `rows_max`
+  // rows, which costs much less than a look-up for each. The table must not change afterwards.
+  virtual Result<void> read_ahead(std::string from, std::string until, size_t rows_max);
   Table& table() { return table_; }
 
  protected:
@@ -95,6 +98,14 @@ class Rows {
 
   Table& table_;
   std::optional<Error> broken_;
+
+ private:
+  struct Range {
+    std::string from;
+    std::string until;
+    std::vector<std::pair<std::string, std::string>> rows = {};  // all of it, in order
+  };
+  std::vector<Range> ranges_;  // that were read ahead
 };
 
 // One command's view of the rows: it reads its own changes, which reach the table together or, when

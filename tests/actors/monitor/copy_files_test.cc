@@ -67,6 +67,48 @@ TEST_SUITE("monitor") {
     CHECK(machine.live() == 0);
   }
 
+  TEST_CASE("rows that are read ahead are those that single copies find") {
+    Copier machine;
+    REQUIRE(machine.make_dir("/from").ok());
+    std::vector<std::string> names;
+    for (int i = 100; i < 200; ++i) {
+      names.push_back(std::to_string(i));
+      REQUIRE(machine.put("/from/" + names.back(), names.back()).ok());
+      SetXattr label;
+      label.path = "/from/" + names.back();
+      label.name = "user.label";
+      if (i % 10 == 9) REQUIRE(machine.ask(label).ok());
+    }
+    Moment at;
+    SUBCASE("of now") {}
+    SUBCASE("of files that were removed or replaced since") {
+      at.index = machine.index;
+      for (const std::string& name : names) {
+        REQUIRE(machine.put("/from/" + name, "later").ok());
+        if (name.back() != '5') REQUIRE(machine.remove("/from/" + name) == Code::ok);
+      }
+    }
+    // With every fifth name, the scans reach their limit before the last one.
+    for (const size_t step : {1, 5}) {
+      const std::string to = "/to-" + std::to_string(step);
+      REQUIRE(machine.make_dir(to).ok());
+      REQUIRE(machine.put(to + "/199", "old").ok());
+      std::vector<FileCopy> copies;
+      for (size_t i = step - 1; i < names.size(); i += step) {
+        copies.push_back({"/from/" + names[i], to + "/" + names[i]});
+      }
+      const auto made = machine.copy_all(copies, true, at);
+      REQUIRE_MESSAGE(made.ok(), made.error().text);
+      CHECK_FALSE(made->files.back().created);
+      const auto listed = machine.list_at({}, to, "", kListEntriesMax);
+      REQUIRE(listed->entries.size() == copies.size());
+      for (const ListEntry& entry : listed->entries) {
+        CHECK(machine.open(to + "/" + entry.name)->content.bytes == entry.name);
+        CHECK(entry.info.has_xattrs == (entry.name.back() == '9'));
+      }
+    }
+  }
+
   TEST_CASE("a whole copy, of now or of the past, has the time, owner, mode and lists too") {
     Copier machine;
     machine.who = user(1);
