@@ -248,7 +248,8 @@ class Cluster:
         pids = [self.pid(name) for name in names]
         for pid in pids:
             os.kill(pid, signal.SIGKILL)
-        gone = lambda: all(status_field(p, "Tgid") == 0 for p in pids)
+        # A zombie without other threads holds nothing, and init may take seconds to reap it.
+        gone = lambda: all(not is_alive(p) and status_field(p, "Threads") <= 1 for p in pids)
         wait_until(gone, f"the end of {names}")
 
     def peak_kib(self, name):
