@@ -309,7 +309,7 @@ void Router::give_up(const Link& provider, const std::string& service) {
     const std::string& to = request.header.to;
     const Error error{
         Code::unavailable,
-        "whoever served `" + to + "` is lost, and may or may not have done this; ask again",
+        "the actor that served `" + to + "` is lost, and may or may not have done this; ask again",
         {{"service", to}}};
     (void)bus_.reply(reply_to(request, error));
   }

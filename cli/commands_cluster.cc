@@ -79,7 +79,7 @@ std::string status_json(const StatusView& view) {
 // How the answering head is reached, and the nodes' blocks.
 std::string security_text(const ClusterStatus& status) {
   if (!status.secure) {
-    return "INSECURE: nothing is encrypted, and whoever connects is taken at their word";
+    return "INSECURE: nothing is encrypted, and the cluster trusts every client";
   }
   const auto plain = std::count_if(status.nodes.begin(), status.nodes.end(), [](const auto& node) {
     return node.view.endpoint.find('#') == std::string::npos ||

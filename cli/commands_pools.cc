@@ -81,7 +81,7 @@ int export_keys(Context& context, const KeyFile& wanted) {
   } else {
     context.print(counted(list->keys.size(), "key") + " of pool " + printable(wanted.pool) +
                   " in " + printable(wanted.file) +
-                  "; whoever reads that file can read the pool, and without it the pool is lost "
+                  "; that file gives access to the whole pool, and without it the pool is lost "
                   "with the heads");
   }
   return context.status();

@@ -431,7 +431,7 @@ int run_daemon(Role role, DaemonOptions options) {
   Process process(process_settings(role, options));
   if (!options.security) {
     log_event(Level::warn, name_of(role),
-              "INSECURE: nothing is encrypted, and whoever connects is taken at their word");
+              "INSECURE: nothing is encrypted, and the cluster trusts every client");
   }
   if (!options.pid_file.empty()) {
     auto written = pid.write(options.pid_file, std::to_string(getpid()));

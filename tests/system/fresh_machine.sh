@@ -64,8 +64,9 @@ outcome=0
 for step in quickstart test; do
   [ -z "$only" ] || [ "$only" = "$step" ] || continue
   echo "== ./deploy/$step.sh"
+  SECONDS=0
   if inside bash -c "cd /zdfs && ./deploy/$step.sh"; then
-    echo "== ./deploy/$step.sh: ok"
+    echo "== ./deploy/$step.sh: ok after $SECONDS s"
   else
     echo "== ./deploy/$step.sh: exit code $?"
     outcome=1
