@@ -12,6 +12,7 @@ dfs_test_suite(raft
   reads_test.cc
   replication_test.cc
   script_test.cc
+  snapshot_test.cc
   time_test.cc
   LIBS dfs_raft)
 target_compile_definitions(suite_raft PRIVATE

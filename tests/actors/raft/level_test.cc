@@ -29,7 +29,11 @@ TEST_SUITE("raft") {
     Versions group(2);
     group.upgrade(1, 3);
     group.upgrade(2, 3);
+    group.run(2s);
+    // Only a leader of the new version could raise it too early.
+    if (group.leader() == 3) REQUIRE(group.transfer(3, 1));
     group.run(20s);
+    REQUIRE(group.leader() != 3);
     CHECK(group.core(group.leader()).level() == 2);
     group.upgrade(3, 3);
     group.run(1s);

@@ -63,6 +63,18 @@ TEST_SUITE("raft") {
     }
   }
 
+  TEST_CASE("the commit of an earlier entry does not end a joint configuration") {
+    Changing group(3);
+    const auto earlier = group.propose(1, "earlier");
+    group.save(1);
+    group.deliver(1, 2);
+    group.save(2);
+    REQUIRE(group.change(1, voters({1, 2})));
+    group.deliver(2, 1);
+    REQUIRE(group.core(1).known_commit() == *earlier);
+    CHECK(group.core(1).quorum().joint());
+  }
+
   TEST_CASE("in a joint configuration an election needs both majorities as well") {
     // Old: 1 2 3. New: 1 4 5. All have the joint configuration, and nobody leads.
     ChangeMembers joint = joint_members(make_members(3), voters({1, 4, 5}));
