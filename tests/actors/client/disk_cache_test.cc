@@ -7,6 +7,7 @@
 #include <random>
 
 #include "messages/crc32c.h"
+#include "tests/actors/client/pattern.h"
 #include "tests/noise.h"
 #include "tests/sim/sim_disk.h"
 
