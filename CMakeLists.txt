@@ -37,6 +37,8 @@ if(DFS_FUZZ)
 endif()
 
 # Paths below the source tree are hashed as relative ones, so that all clones share one cache.
+# Joined files include their sources by absolute paths, which __FILE__ must not show.
+add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
 find_program(CCACHE ccache)
 if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER
