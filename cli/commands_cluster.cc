@@ -240,8 +240,7 @@ void declare_cluster_commands(Command dfsctl) {
       .runs(cluster_map);
 
   Command about = dfsctl.add("version", "of this program and its protocol", {"dfsctl version"});
-  about.runs(version);
-  about.local();
+  about.local().runs(version);
 }
 const Registration kClusterCommands(Section::cluster, {"cluster", "version"},
                                     declare_cluster_commands);

@@ -18,7 +18,7 @@ void declare_shell_command(Command dfsctl) {
       "first that failed.");
   shell.flag("--trust-events", dfsctl.context().trusts_events,
              "read again without asking until an event says that a file changed");
-  shell.runs([](Context& its) { return Shell(its).run(); });
+  shell.runs([](Context& context) { return Shell(context).run(); });
 }
 const Registration kShellCommand(Section::program, {"shell"}, declare_shell_command);
 

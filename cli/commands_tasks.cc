@@ -119,11 +119,9 @@ void declare_task_commands(Command dfsctl) {
   add_task_options(tasks.add("resume", "go on", {"dfsctl tasks resume rebalance"}),
                    TaskAction::resume);
   add_task_options(
-      tasks.add(
-          "abort",
-          "give it up: a drained node stays, a rebalance ends what it began, and rests until it is "
-          "resumed",
-          {"dfsctl tasks abort drain/7"}),
+      tasks.add("abort",
+                "give it up: a drained node stays; a rebalance ends its moves and waits for resume",
+                {"dfsctl tasks abort drain/7"}),
       TaskAction::abort);
   add_task_options(
       tasks.add("limit", "set how much it may move", {"dfsctl tasks limit repair 50M"}),

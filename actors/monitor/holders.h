@@ -1,7 +1,7 @@
 // Which nodes may leave a group. Members and leaving members of a group are its holders; one that
-// is not lacking is complete: it has every block that was acknowledged. Whoever takes a holder out
-// of a group asks may_replace() first, or, where an administrator accepts a loss, may_give_up();
-// nothing else decides it.
+// is not lacking is complete: it has every block that was acknowledged. An operation must ask
+// may_replace() before it takes a holder out of a group, or may_give_up() if an administrator
+// accepts a loss. Nothing else decides it.
 #pragma once
 
 #include <string>
