@@ -47,7 +47,8 @@ fi
 mount --bind "$root" "$root"
 mount --make-private "$root"
 cp /etc/resolv.conf "$root/etc/resolv.conf" 2>/dev/null || true
-for point in proc dev dev/shm sys; do
+printf '127.0.0.1 localhost\n::1 localhost\n' >"$root/etc/hosts"
+for point in proc dev dev/pts dev/shm sys; do
   mkdir -p "$root/$point"
   case "$point" in
     proc) mount -t proc proc "$root/proc" ;;
@@ -56,8 +57,8 @@ for point in proc dev dev/shm sys; do
   esac
 done
 
-git clone -q "$top" "$root/zdfs"
-git -C "$root/zdfs" log -1 --format='commit %h: %s'
+git clone -q "$top" "$root/srv/clone"
+git -C "$root/srv/clone" log -1 --format='commit %h: %s'
 
 inside() { chroot "$root" env -i HOME=/root PATH=/usr/sbin:/usr/bin:/sbin:/bin LANG=C.UTF-8 "$@"; }
 outcome=0
@@ -65,14 +66,14 @@ for step in quickstart test; do
   [ -z "$only" ] || [ "$only" = "$step" ] || continue
   echo "== ./deploy/$step.sh"
   SECONDS=0
-  if inside bash -c "cd /zdfs && ./deploy/$step.sh"; then
+  if inside bash -c "cd /srv/clone && ./deploy/$step.sh"; then
     echo "== ./deploy/$step.sh: ok after $SECONDS s"
   else
     echo "== ./deploy/$step.sh: exit code $?"
     outcome=1
   fi
   if [ "$step" = quickstart ]; then
-    inside bash -c "cd /zdfs && ./deploy/quickstart.sh --stop" || true
+    inside bash -c "cd /srv/clone && ./deploy/quickstart.sh --stop" || true
   fi
 done
 exit "$outcome"

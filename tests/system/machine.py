@@ -39,7 +39,7 @@ class Machine:
         t.at_end(self.close)
         if self.keeper.stdout.readline() != "ready\n":
             raise Skipped(f"no file system of its own: {self.keeper.stderr.read().strip()}")
-        self.inside = ["nsenter", f"--target={self.keeper.pid}", "--mount", "--net"]
+        self.inside = ["nsenter", "--root", f"--target={self.keeper.pid}", "--mount", "--net"]
 
     def close(self):
         self.keeper.communicate()
