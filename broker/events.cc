@@ -22,7 +22,7 @@ namespace dfs {
 namespace {
 
 constexpr int kQueueMax = 10'000;  // publications per connection; a slower reader loses some
-constexpr size_t kBatch = 256;
+constexpr size_t kEventsBatch = 256;
 
 // What XSUB sends and XPUB receives: one of these bytes, then the prefix of the topics.
 constexpr char kSubscribe = '\x01';
@@ -181,8 +181,8 @@ void EventRelay::State::run() {
     intake.at_work();
     outlet.at_work();
     at_rest = true;
-    for (size_t i = 0; i < kBatch && greet_one(); ++i) at_rest = false;
-    for (size_t i = 0; i < kBatch && relay_one(); ++i) at_rest = false;
+    for (size_t i = 0; i < kEventsBatch && greet_one(); ++i) at_rest = false;
+    for (size_t i = 0; i < kEventsBatch && relay_one(); ++i) at_rest = false;
     if (!at_rest) continue;
     intake.at_rest();
     outlet.at_rest();

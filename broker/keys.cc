@@ -10,9 +10,9 @@
 #include <filesystem>
 #include <zmq.hpp>
 
-#include "broker/hex.h"
 #include "broker/text_file.h"
 #include "messages/cluster.h"
+#include "messages/hex.h"
 
 namespace dfs {
 

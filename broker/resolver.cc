@@ -27,12 +27,12 @@ constexpr std::string_view kTcp = "tcp://";
 constexpr int kNextAddressMs = 250;
 constexpr auto kAnyAnswer = std::chrono::seconds(3);
 
-struct File {
+struct Socket {
   int number = -1;
-  explicit File(int file) : number(file) {}
-  File(File&& other) noexcept : number(std::exchange(other.number, -1)) {}
-  File& operator=(File&&) = delete;
-  ~File() {
+  explicit Socket(int file) : number(file) {}
+  Socket(Socket&& other) noexcept : number(std::exchange(other.number, -1)) {}
+  Socket& operator=(Socket&&) = delete;
+  ~Socket() {
     if (number >= 0) (void)::close(number);
   }
 };
@@ -51,14 +51,14 @@ Result<Addresses> look_up(const HostPort& place, int flags) {
 }
 
 // Begins a connection; of a number none is needed when that failed at once.
-File begin_connection(const std::string& endpoint) {
+Socket begin_connection(const std::string& endpoint) {
   const auto found = look_up(HostPort::of(endpoint), AI_NUMERICHOST | AI_NUMERICSERV);
-  if (!found) return File(-1);
+  if (!found) return Socket(-1);
   const addrinfo& address = **found;
-  File file(::socket(address.ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  Socket file(::socket(address.ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (file.number < 0) return file;
   const int done = ::connect(file.number, address.ai_addr, address.ai_addrlen);
-  if (done != 0 && errno != EINPROGRESS) return File(-1);
+  if (done != 0 && errno != EINPROGRESS) return Socket(-1);
   return file;
 }
 
@@ -124,17 +124,17 @@ Result<std::vector<std::string>> numbers_of(const std::string& endpoint) {
 
 std::string first_that_answers(const std::vector<std::string>& endpoints) {
   if (endpoints.size() == 1) return endpoints.front();
-  std::vector<File> files;
+  std::vector<Socket> files;
   const auto end = std::chrono::steady_clock::now() + kAnyAnswer;
   while (std::chrono::steady_clock::now() < end) {
     if (files.size() < endpoints.size()) {
       files.push_back(begin_connection(endpoints[files.size()]));
     }
     std::vector<pollfd> waiting;
-    for (const File& file : files) waiting.push_back({file.number, POLLOUT, 0});
+    for (const Socket& file : files) waiting.push_back({file.number, POLLOUT, 0});
     const bool all_begun = files.size() == endpoints.size();
-    const bool any =
-        std::any_of(files.begin(), files.end(), [](const File& file) { return file.number >= 0; });
+    const bool any = std::any_of(files.begin(), files.end(),
+                                 [](const Socket& file) { return file.number >= 0; });
     if (!any && all_begun) break;
     if (any && ::poll(waiting.data(), waiting.size(), kNextAddressMs) <= 0) continue;
     for (size_t i = 0; i < files.size(); ++i) {

@@ -5,9 +5,9 @@
 #include <cerrno>
 #include <cstring>
 
-#include "broker/hex.h"
 #include "broker/log.h"
 #include "broker/resolver.h"
+#include "messages/hex.h"
 #include "messages/types.h"
 
 namespace dfs {

@@ -27,22 +27,24 @@
 #define DFS_AWAIT(...) (co_await [&] { return __VA_ARGS__; }())
 
 // Waits for a flow that gives a Result. Returns its error from the calling flow, or goes on.
-#define DFS_AWAIT_OK(...)                                     \
-  do {                                                        \
-    auto dfs_result = DFS_AWAIT(__VA_ARGS__);                 \
-    if (!dfs_result) co_return std::move(dfs_result.error()); \
-  } while (false)
+#define DFS_AWAIT_OK(...) DFS_CO_CHECK(DFS_AWAIT(__VA_ARGS__))
 
 // The same, and moves the value into `target`: a declaration or a variable. These are several
 // statements, so an `if` or a loop around them needs braces.
-#define DFS_AWAIT_VALUE(target, ...) \
-  DFS_AWAIT_VALUE_IN(DFS_NUMBERED(dfs_result_, __COUNTER__), target, __VA_ARGS__)
-#define DFS_AWAIT_VALUE_IN(result, target, ...)     \
-  auto result = DFS_AWAIT(__VA_ARGS__);             \
+#define DFS_AWAIT_VALUE(target, ...) DFS_CO_VALUE(target, DFS_AWAIT(__VA_ARGS__))
+
+// DFS_CHECK and DFS_VALUE for use in a flow.
+#define DFS_CO_CHECK(...)                                     \
+  do {                                                        \
+    auto dfs_result = (__VA_ARGS__);                          \
+    if (!dfs_result) co_return std::move(dfs_result.error()); \
+  } while (false)
+#define DFS_CO_VALUE(target, ...) \
+  DFS_CO_VALUE_IN(DFS_NUMBERED(dfs_result_, __COUNTER__), target, __VA_ARGS__)
+#define DFS_CO_VALUE_IN(result, target, ...)        \
+  auto result = (__VA_ARGS__);                      \
   if (!result) co_return std::move(result.error()); \
   target = std::move(*result)
-#define DFS_NUMBERED(name, number) DFS_JOINED(name, number)
-#define DFS_JOINED(name, number) name##number
 
 namespace dfs {
 

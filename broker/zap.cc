@@ -10,10 +10,10 @@
 #include <vector>
 #include <zmq.hpp>
 
-#include "broker/hex.h"
 #include "broker/log.h"
 #include "broker/refusals.h"
 #include "broker/sockets.h"
+#include "messages/hex.h"
 
 namespace dfs {
 
@@ -21,7 +21,7 @@ namespace {
 
 constexpr const char* kEndpoint = "inproc://zeromq.zap.01";
 constexpr int kQuestionsMax = 1000;
-constexpr size_t kKeyBytes = 32;
+constexpr size_t kCurveKeyBytes = 32;
 
 // The frames of a question.
 enum : size_t { kVersion, kRequest, kDomain, kAddress, kRoutingId, kMechanism, kKey, kFrames };
@@ -71,7 +71,7 @@ bool ZapHandler::State::answer_one() {
 
 void ZapHandler::State::answer(const Question& question) {
   const bool sound = question.size() == kFrames && question[kMechanism] == "CURVE" &&
-                     question[kKey].size() == kKeyBytes;
+                     question[kKey].size() == kCurveKeyBytes;
   const std::string key = sound ? to_hex(question[kKey]) : std::string();
   const std::string peer = known->name_of(key);
   const bool good = sound && admits(question[kDomain], peer);

@@ -26,6 +26,8 @@ dfs_library(dfs_cli
   local_cache.cc
   man_pages.cc
   moment.cc
+  mount_arguments.cc
+  mount_table.cc
   nodes_view.cc
   output.cc
   passwords.cc
@@ -65,6 +67,7 @@ dfs_library(dfs_commands
   command_table.cc
   commands_agents.cc
   commands_audit.cc
+  commands_buckets.cc
   commands_cache.cc
   commands_check.cc
   commands_cluster.cc
@@ -83,6 +86,7 @@ dfs_library(dfs_commands
   commands_list.cc
   commands_locks.cc
   commands_login.cc
+  commands_mount.cc
   commands_namespace.cc
   commands_node_remove.cc
   commands_nodes.cc
@@ -97,6 +101,7 @@ dfs_library(dfs_commands
   commands_snapshots.cc
   commands_sync.cc
   commands_tasks.cc
+  commands_tokens.cc
   commands_top.cc
   commands_trace.cc
   commands_transfer.cc
@@ -108,6 +113,7 @@ dfs_library(dfs_commands
   event_start.cc
   file_attributes.cc
   help_form.cc
+  homes.cc
   line_editor.cc
   links.cc
   local_listing.cc
@@ -123,8 +129,7 @@ dfs_library(dfs_commands
   tree_copy.cc
   tree_moves.cc
   tree_target.cc
-  walking.cc
-  homes.cc)
+  walking.cc)
 target_link_libraries(dfs_commands
   PUBLIC dfs_cli dfs_session
   PRIVATE dfs_agent dfs_join_token dfs_posix dfs_ticket CLI11::CLI11 PkgConfig::EDIT)
@@ -135,3 +140,9 @@ target_link_libraries(dfs_all_commands INTERFACE $<LINK_LIBRARY:WHOLE_ARCHIVE,df
 
 add_executable(dfsctl dfsctl.cc)
 target_link_libraries(dfsctl PRIVATE dfs_all_commands)
+
+add_executable(mount.zdfs
+  mount_watchdog.cc
+  mount_zdfs.cc)
+target_link_libraries(mount.zdfs PRIVATE dfs_commands dfs_fuse CLI11::CLI11)
+add_dependencies(dfsctl mount.zdfs)

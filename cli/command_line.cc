@@ -41,7 +41,9 @@ std::string command_of(const CLI::App& app) {
   return name;
 }
 
-void add_settings(Settings& settings, GlobalOptions& options) {
+}  // namespace
+
+void add_global_settings(Settings& settings, GlobalOptions& options) {
   settings.add("broker", options.brokers, "brokers of the cluster; one that answers is enough");
   settings.add("json", options.json, "print results as JSON, one object per line");
   settings.add("quiet", options.quiet, "print no progress, warnings or closing lines");
@@ -60,8 +62,6 @@ void add_settings(Settings& settings, GlobalOptions& options) {
   add_client_security(settings, options.security_options);
 }
 
-}  // namespace
-
 CommandLine::CommandLine(Context& context, std::function<void(Command)> declare_more)
     : context_(context),
       declare_more_(std::move(declare_more)),
@@ -73,7 +73,7 @@ CommandLine::CommandLine(Context& context, std::function<void(Command)> declare_
   app_->formatter(help_form());
   app_->set_version_flag("--version", version_text("dfsctl"));
   settings_ = std::make_unique<Settings>(*app_);
-  add_settings(*settings_, context.options);
+  add_global_settings(*settings_, context.options);
   for (CLI::Option* setting : app_->get_options()) setting->transform(unshielded);
 }
 

@@ -41,6 +41,9 @@ class CommandLine {
   std::unique_ptr<Settings> settings_;
 };
 
+// The settings that all commands have, and mount.zdfs too.
+void add_global_settings(Settings& settings, GlobalOptions& options);
+
 // Tells of a wrong usage of the command that was read; returns the exit status.
 int misuse(const Context& context, const std::string& text);
 

@@ -40,7 +40,9 @@ bool differ(const InodeInfo& a, const InodeInfo& b) {
   if (a.type == FileType::directory) return false;
   if (a.type == FileType::link) return a.target != b.target;
   const bool same_object = a.object != 0 && a.object == b.object;
-  return !same_object && (a.size != b.size || a.crc32c != b.crc32c);
+  if (same_object || (a.ino == b.ino && a.version == b.version)) return false;
+  const bool known = a.crc32c_known && b.crc32c_known;
+  return !known || a.size != b.size || a.crc32c != b.crc32c || a.device != b.device;
 }
 
 class Differ {

@@ -46,20 +46,27 @@ int show(Context& context, const std::string& subject, const std::vector<Reason>
 int explain_path(Context& context, const ClusterMap& map, const std::string& text) {
   auto path = normal_path(text);
   if (!path) return context.fail(text, path.error());
-  auto opened =
-      context.session().run<OpenFileReply>([&](Client& client) { return client.open(*path); });
+  auto opened = context.session().run<OpenFileReply>([&](Client& client) {
+    return client.open(OpenFile{*path, false, {}, true});
+  });
   if (!opened) return context.fail(*path, opened.error());
   const Layout& layout = opened->layout;
   if (opened->info.encrypted && !context.json()) {
     context.print(Context::shown(*path) +
                   " is encrypted: storage nodes hold what nobody can read without the heads");
   }
-  if (opened->info.object == 0) {
+  if (opened->info.object == 0 && !opened->info.sliced) {
     context.print(Context::shown(*path) + " is small: it is kept with its name, on every head");
     return context.status();
   }
   std::set<GroupId> groups(layout.groups.begin(), layout.groups.end());
   for (const Override& override : layout.overrides) groups.insert(override.group);
+  if (opened->info.sliced) {
+    const auto file =
+        context.session().run<FileSurvey>([&](Client& client) { return client.survey(*path); });
+    if (!file) return context.fail(*path, file.error());
+    for (const BlockSurvey& block : file->blocks) groups.insert(block.group);
+  }
   return show(context, *path, explain_groups(map, groups),
               "all is well: its " + counted(groups.size(), "group") +
                   " have as many complete copies as their pool asks for, on separate hosts");

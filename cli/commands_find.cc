@@ -153,6 +153,10 @@ Result<FindFilter> wanted_by(const FindOptions& options) {
   if (options.type == "f") wanted.type = FileType::file;
   if (options.type == "d") wanted.type = FileType::directory;
   if (options.type == "l") wanted.type = FileType::link;
+  if (options.type == "p") wanted.type = FileType::fifo;
+  if (options.type == "s") wanted.type = FileType::socket;
+  if (options.type == "b") wanted.type = FileType::block_device;
+  if (options.type == "c") wanted.type = FileType::character_device;
   return wanted;
 }
 
@@ -269,8 +273,10 @@ void add_find(Command dfsctl) {
   command.option("--older", options.older, "changed before TIME")
       .type_name("TIME")
       .check(not_empty);
-  command.option("--type", options.type, "f: files, d: directories, l: symbolic links")
-      .one_of({"f", "d", "l"});
+  command
+      .option("--type", options.type,
+              "f: files, d: directories, l: symbolic links; p, s, b, c as find(1)")
+      .one_of({"f", "d", "l", "p", "s", "b", "c"});
   command.option("--maxdepth", options.depth, "so many levels; 0: only PATH itself");
   command.option("--mindepth", options.depth_least, "nothing above so many levels");
   for (const auto& [name, texts, unit] : {std::tuple("--mtime", &options.days, "days"),

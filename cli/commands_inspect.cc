@@ -96,6 +96,9 @@ std::string places_tables(const Places& places) {
 std::string content_of(const InodeInfo& info) {
   if (info.size == 0) return "empty";
   const std::string how = info.encrypted ? ", encrypted" : "";
+  if (info.sliced) {
+    return "in slices" + (info.holes > 0 ? ", " + human_bytes(info.holes) + " in holes" : "") + how;
+  }
   if (info.object == 0) return "kept with the name, on the heads" + how;
   const uint64_t stored = info.encrypted ? sealed_bytes(info.size) : info.size;
   const uint64_t count = (stored + info.block_bytes - 1) / info.block_bytes;
@@ -114,7 +117,6 @@ std::string owner_text(Context& context, const InodeInfo& info, bool numeric) {
 }
 
 void print_info(Context& context, const std::string& path, const InodeInfo& info, bool numeric) {
-  const bool directory = info.type == FileType::directory;
   context.print("path      " + context.shown(path));
   const bool link = info.type == FileType::link;
   context.print(std::string("type      ") + (link ? "symbolic link" : name_of(info.type)) + ", " +
@@ -126,12 +128,14 @@ void print_info(Context& context, const std::string& path, const InodeInfo& info
   context.print("modified  " + human_time(info.modified_ms));
   if (info.changed_ms != 0) context.print("changed   " + human_time(info.changed_ms));
   if (link) context.print("target    " + context.shown(info.target));
-  if (directory || link) return;
+  if (is_device(info.type)) context.print("device    " + device_text(info.device));
+  if (info.type != FileType::file) return;
   context.print("size      " + human_bytes(info.size) +
                 (info.size < 1024 ? "" : " (" + counted(info.size, "byte") + ")"));
   context.print("version   " + std::to_string(info.version));
-  context.print("crc32c    " +
-                (info.crc32c_known ? hex32(info.crc32c) : "unknown since the heads were lost"));
+  context.print("crc32c    " + (info.crc32c_known ? hex32(info.crc32c)
+                                : info.sliced     ? "unknown; dfsctl checksum reads it"
+                                                  : "unknown since the heads were lost"));
   context.print("content   " + content_of(info));
 }
 
@@ -232,7 +236,7 @@ Result<std::string> checksum_of(Context& context, const ChecksumOptions& options
     if (info->type == FileType::directory) {
       return Result<std::string>(Code::is_directory, "only files have a checksum; name one");
     }
-    if (info->crc32c_known) return hex32(info->crc32c);
+    if (info->crc32c_known && !is_special(info->type)) return hex32(info->crc32c);
   }
   auto sink = std::make_shared<DigestSink>(options.kind());
   TransferOptions transfer;

@@ -7,6 +7,7 @@
 
 #include "actors/client/local_files.h"
 #include "cli/links.h"
+#include "cli/tree_target.h"
 #include "messages/path_text.h"
 
 namespace dfs::cli {
@@ -21,10 +22,24 @@ struct LinkOptions {
   bool no_dereference = false;
 };
 
+// The name itself may be a symbolic link. Only those on the way to it are followed.
+Result<std::string> in_real_directory(Context& context, const std::string& text) {
+  DFS_VALUE(const std::string path, normal_path(text));
+  DFS_VALUE(const std::string directory, real_path(context, parent_path(path)));
+  return path == "/" ? path : join_path(directory, base_name(path));
+}
+
+Result<void> make_hard_link(Context& context, const Link& wanted, bool force) {
+  PlacedLink name{{}, {}, {}, FileType::file};
+  DFS_VALUE(name.path, in_real_directory(context, wanted.path));
+  DFS_VALUE(name.target, in_real_directory(context, wanted.target));
+  FileAttributes attributes(context, {});
+  Outage outage(context);
+  const auto cluster = remote_target(context, attributes, outage);
+  return force ? cluster->place(name) : cluster->add(name);
+}
+
 int link(Context& context, LinkOptions options) {
-  if (!options.symbolic) {
-    return context.fail("", Error{Code::usage, "there are symbolic links only; use dfsctl ln -s"});
-  }
   auto path = normal_path(options.path);
   if (!path) return context.fail(options.path, path.error());
   auto target = plain_path(options.target);
@@ -37,7 +52,9 @@ int link(Context& context, LinkOptions options) {
   if (*kind == TargetKind::directory) *path = join_path(*path, base_name(options.target));
   const Link wanted{*path, options.target};
   Result<void> made;
-  if (options.force) {
+  if (!options.symbolic) {
+    made = make_hard_link(context, wanted, options.force);
+  } else if (options.force) {
     made = place_link(context, wanted);
   } else {
     auto reply = context.session().run<MakeLinkReply>(
@@ -172,20 +189,22 @@ void add_xattr_commands(Command dfsctl) {
 }
 
 void declare_link_commands(Command dfsctl) {
-  Command ln = dfsctl.add(
-      "ln", "make symbolic links",
-      {"dfsctl ln -s 2026/summer /photos/latest", "dfsctl ln -sfn 2026/autumn /photos/latest"});
+  Command ln =
+      dfsctl.add("ln", "make hard and symbolic links",
+                 {"dfsctl ln -s 2026/summer /photos/latest",
+                  "dfsctl ln -sfn 2026/autumn /photos/latest", "dfsctl ln /photos/1.jpg /best/"});
   LinkOptions& options = ln.runs(link);
-  ln.option("TARGET", options.target, "where it leads; seen from the link unless it has a /")
+  ln.option("TARGET", options.target,
+            "the file; with -s seen from the link, unless it begins with /")
       .required();
   ln.option("PATH", options.path, "the link, or the directory that it is to be in").required();
-  ln.flag("-s,--symbolic", options.symbolic, "needed: there are no others");
+  ln.flag("-s,--symbolic", options.symbolic, "a symbolic link; else one more name of the file");
   ln.flag("-f,--force", options.force, "at once in the place of a link or file");
   ln.flag("-n,--no-dereference", options.no_dereference,
           "PATH is the link, even when one to a directory is there");
   add_verbose_flag(ln);
   ln.notes(
-      "The target is kept as it is written and need not exist. put, get, cat and cd follow links;\n"
+      "A symbolic link keeps its target as written. put, get, cat and cd follow such links;\n"
       "ls -l, stat, rm, mv, find and tree are about the link itself.");
   add_xattr_commands(dfsctl);
 }

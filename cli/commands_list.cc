@@ -67,9 +67,10 @@ std::string padded(const std::string& text, size_t width) {
 
 std::string Listing::details_of(const InodeInfo& info) const {
   const bool directory = info.type == FileType::directory;
-  const std::string size = directory        ? "-"
-                           : options_.human ? human_bytes(info.size)
-                                            : std::to_string(info.size);
+  const std::string size = directory              ? "-"
+                           : is_device(info.type) ? device_text(info.device)
+                           : options_.human       ? human_bytes(info.size)
+                                                  : std::to_string(info.size);
   UserDirectory& users = context_.users();
   std::string line = human_mode(info.type, info.mode) + (info.has_acl ? "+ " : "  ");
   line += padded(options_.numeric ? std::to_string(info.uid) : users.user(info.uid), 8) + "  ";

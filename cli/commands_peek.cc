@@ -145,7 +145,8 @@ class Follower {
   // make that of the whole then.
   Result<bool> is_appended(const InodeInfo& now) {
     const bool known = now.crc32c_known && shown_.crc32c_known;
-    if (!known || now.ino != shown_.ino || now.size < shown_.size) return false;
+    if (now.ino != shown_.ino || now.size < shown_.size) return false;
+    if (!known) return now.sliced && now.size > shown_.size;  // as tail(1) assumes
     auto rest = std::make_shared<CrcSink>();
     auto report = fetch(context_, path_, {shown_.size, UINT64_MAX}, rest, now.version);
     if (!report) return report.error();

@@ -17,8 +17,7 @@ namespace dfs::cli {
 namespace {
 
 constexpr const char* kCost =
-    "What is stored never changes, so a new version of the file is made of the old one, which\n"
-    "passes through this machine: ";
+    "Above 4 MiB, the bytes that the file keeps do not move. A smaller file is written anew.";
 
 struct AppendOptions {
   std::vector<std::string> paths;  // local files, then the target
@@ -96,6 +95,7 @@ void tell(Context& context, const std::string& path, const TransferReport& repor
     JsonLine line;
     line.add("command", context.command).add("path", path).add("size", report.info.size);
     line.add("version", report.info.version).add("crc32c", hex32(report.info.crc32c));
+    if (!report.info.crc32c_known) line.add("crc32c_known", false);
     line.add("seconds", std::chrono::duration<double>(report.elapsed).count());
     return context.summary(line.raw("receipt", to_json(report.receipt)).str());
   }
@@ -176,9 +176,7 @@ void declare_rewrite_commands(Command dfsctl) {
   append_app.option("PATH", appending.paths, "local files (- for stdin), then the remote file")
       .at_least(2);
   appending.lock = add_lock_options(append_app, true);
-  append_app.notes(std::string(kCost) +
-                   "an append takes as long as getting and\n"
-                   "putting all of it. Several at once all arrive, each whole.");
+  append_app.notes(std::string(kCost) + "\nSeveral at once all arrive, each whole.");
 
   Command truncate_app = dfsctl.add("truncate", "make files shorter, or longer by zeros",
                                     {"dfsctl truncate -s 0 /logs/all.log"});
@@ -188,9 +186,7 @@ void declare_rewrite_commands(Command dfsctl) {
   truncate_app.option("PATH", resizing.paths, "remote files").required();
   truncate_app.flag("-c,--no-create", resizing.no_create, "leave out what is not there");
   resizing.lock = add_lock_options(truncate_app, true);
-  truncate_app.notes(std::string(kCost) +
-                     "that takes as long as getting and putting\n"
-                     "what is kept.");
+  truncate_app.notes(std::string(kCost));
 }
 const Registration kRewriteCommands(Section::content, {"append", "truncate"},
                                     declare_rewrite_commands);

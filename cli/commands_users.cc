@@ -1,9 +1,7 @@
-// user list|add|remove|role|groups|lock|unlock|password|sign-up, token create|list|remove
+// user list|add|remove|role|groups|lock|unlock|password|sign-up
 
-#include "broker/config.h"
 #include "cli/commands.h"
 #include "cli/homes.h"
-#include "cli/links.h"
 #include "cli/passwords.h"
 #include "cli/ticket_store.h"
 #include "messages/secure_random.h"
@@ -191,89 +189,6 @@ int set_sign_up(Context& context, const UserOptions& options) {
   return context.status();
 }
 
-struct TokenOptions {
-  AddServiceToken request;
-  std::string lasts = "30d";
-  bool all = false;
-  uint64_t session = 0;
-};
-
-int make_token(Context& context, const TokenOptions& options) {
-  AddServiceToken request = options.request;
-  auto lasts = parse_duration(options.lasts);
-  if (!lasts) return context.fail("", lasts.error());
-  request.lasts_ms = *lasts / std::chrono::milliseconds(1);
-  if (const char* why = request.invalid()) return context.fail("", Error{Code::usage, why});
-  if (!request.below.empty()) {
-    // It opens what is there by this path, so no link may be on the way.
-    auto real = real_path(context, request.below);
-    if (!real) return context.fail(request.below, real.error());
-    request.below = *real;
-  }
-  auto token = context.session().run<TicketReply>(
-      [&](Client& client) { return client.add_service_token(request); });
-  if (!token) return context.fail("", token.error());
-  const std::string text = ticket_text(token->ticket.bytes);
-  if (context.json()) {
-    JsonLine line;
-    line.add("command", context.command).add("user", token->user);
-    context.print(line.add("expires_ms", token->expires_ms).add("token", text).str());
-    return context.status();
-  }
-  context.print(text);
-  context.say("of " + token->user + ", until " + human_time(token->expires_ms) +
-              "; give it to the program as DFS_TICKET");
-  return context.status();
-}
-
-int list_tokens(Context& context, const TokenOptions& options) {
-  using Align = TextTable::Align;
-  TextTable table({{"SESSION", Align::right},
-                   {"USER"},
-                   {"LABEL"},
-                   {"BELOW"},
-                   {"RIGHT"},
-                   {"SOURCE"},
-                   {"SINCE"},
-                   {"UNTIL"}});
-  ListSessions request;
-  if (options.all) request.user = "*";
-  while (true) {
-    auto page = context.session().run<SessionList>(
-        [&](Client& client) { return client.sessions(request); });
-    if (!page) return context.fail("", page.error());
-    for (const SessionView& one : page->sessions) {
-      if (context.json()) {
-        context.print(to_json(one));
-        continue;
-      }
-      table.add({std::to_string(one.session), one.user, printable(one.label),
-                 printable(one.below.empty() ? "/" : one.below), one.read_only ? "read" : "all",
-                 printable(one.source), human_time(one.began_ms), human_time(one.expires_ms)});
-    }
-    if (!page->more || page->sessions.empty()) break;
-    request.after = page->sessions.back().session;
-  }
-  if (context.json()) return context.status();
-  std::string text = table.str();
-  text.pop_back();
-  context.print(text);
-  return context.status();
-}
-
-int end_token(Context& context, const TokenOptions& options) {
-  auto ended = context.session().run<LogOutReply>(
-      [&](Client& client) { return client.end_session(options.session); });
-  if (!ended) return context.fail("", ended.error());
-  if (context.json()) {
-    JsonLine line;
-    context.print(line.add("command", context.command).add("session", options.session).str());
-  } else {
-    context.print("session " + std::to_string(options.session) + " has ended");
-  }
-  return context.status();
-}
-
 // Lets the command call `run` with the name of a user.
 UserOptions& on_user(Command command, auto run, auto... more) {
   UserOptions& options = command.runs(run, more...);
@@ -320,24 +235,6 @@ void declare_user_commands(Command dfsctl) {
       .one_of({"open", "closed"});
 }
 const Registration kUserCommands(Section::access, {"user"}, declare_user_commands);
-
-void declare_token_commands(Command dfsctl) {
-  Command token =
-      dfsctl.add_group("token", "tickets for programs, and all sessions", {"dfsctl token list"});
-  Command create = token.add("create", "make a ticket for a program, and print it once",
-                             {"dfsctl token create --label backup --below /photos --read-only"});
-  TokenOptions& options = create.runs(make_token);
-  create.option("--label", options.request.label, "what it is for");
-  create.option("--below", options.request.below, "only this directory and what is below");
-  create.flag("--read-only", options.request.read_only, "nothing may be changed with it");
-  create.option("--lasts", options.lasts, "how long, such as 30d; at most a year");
-  create.option("--user", options.request.user, "for another user, as an administrator");
-  Command list = token.add("list", "sessions and service tokens that go on", {"dfsctl token list"});
-  list.flag("--all", list.runs(list_tokens).all, "of all users, for administrators");
-  Command remove = token.add("remove", "end one of them", {"dfsctl token remove 5"});
-  remove.option("session", remove.runs(end_token).session, "its number").required();
-}
-const Registration kTokenCommands(Section::access, {"token"}, declare_token_commands);
 
 }  // namespace
 

@@ -216,6 +216,7 @@ Result<bool> start_monitor(Process& process, const DaemonOptions& options,
   settings.key_of_keys = std::move(*key_of_keys);
   settings.lock = lock_settings(options);
   settings.lock->fence_key = settings.fence_key;
+  settings.lock->key_of_keys = settings.key_of_keys;
   const auto former = data.disk->exists(former_locks(options) + "/log/identity");
   if (!former) return former.error();
   settings.has_former_users = *former;
@@ -329,11 +330,26 @@ Result<std::string> read_file(const std::string& path) {
   return bytes;
 }
 
-// Returns the address for browsers.
+Result<std::string> read_s3_ticket(const std::string& path) {
+  using std::filesystem::perms;
+  DFS_VALUE(const std::string text, read_file(path));
+  std::error_code failed;
+  const perms mode = std::filesystem::status(path, failed).permissions();
+  if ((mode & (perms::group_all | perms::others_all)) != perms::none) {
+    return Error{Code::usage, "other users can read the s3-ticket; run: chmod 600 " + path};
+  }
+  return text.substr(0, text.find_first_of("\r\n", 1));
+}
+
+// Returns its addresses, as the ready line has them.
 Result<std::string> start_gateway(Process& process, const DaemonOptions& options) {
   GatewaySettings settings;
   settings.http = options.http;
   settings.http.listen = options.listen;
+  settings.s3 = options.s3;
+  if (options.s3.ticket.starts_with('@')) {
+    DFS_VALUE(settings.s3.ticket, read_s3_ticket(options.s3.ticket.substr(1)));
+  }
   if (!options.tls_certificate.empty()) {
     auto certificate = read_file(options.tls_certificate);
     if (!certificate) return certificate.error();
@@ -356,8 +372,11 @@ Result<std::string> start_gateway(Process& process, const DaemonOptions& options
   });
   if (!started) return std::move(started).error();
   std::promise<std::string> told;
-  (*started)->post(
-      [&told](Actor& gateway) { told.set_value(static_cast<Gateway&>(gateway).address()); });
+  (*started)->post([&told](Actor& running) {
+    const auto& gateway = static_cast<Gateway&>(running);
+    const std::string s3 = gateway.s3_address();
+    told.set_value(gateway.address() + (s3.empty() ? "" : " s3=" + s3));
+  });
   return told.get_future().get();
 }
 

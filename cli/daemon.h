@@ -67,6 +67,7 @@ struct DaemonOptions {
 
   // gateway
   gateway::HttpSettings http;
+  gateway::s3::Settings s3;
   std::string tls_certificate;
   std::string tls_key;
   std::string console;  // a directory; empty: what is in the program

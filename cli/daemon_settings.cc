@@ -137,6 +137,8 @@ void add_history(Settings& settings, MonitorSettings& monitor) {
                {1});
   settings.add_duration("events-kept-for", monitor.events_kept_for,
                         "events that are older go earlier", {seconds(1)});
+  settings.add_duration("mount-lease", monitor.mount_lease,
+                        "a mount loses its locks when it is silent for this long");
   settings.add_duration("upload-lease", monitor.upload_lease,
                         "an upload ends when its writer is silent for this long; the same on every "
                         "head",
@@ -216,6 +218,14 @@ void add_gateway_settings(Settings& settings, DaemonOptions& options) {
   settings.add("console", options.console,
                "directory with the files of the web console, for its developers; the gateway reads "
                "them again for each request");
+  gateway::s3::Settings& s3 = options.s3;
+  settings.add("s3-listen", s3.listen, "HOST:PORT for S3 clients; without it, S3 is off");
+  settings.add("s3-ticket", s3.ticket,
+               "the output of dfsctl token create --gateway, or @FILE with it");
+  settings.add("s3-root", s3.root, "the directory that holds the buckets");
+  settings.add("s3-domain", s3.domain, "also serve each bucket at the host BUCKET.DOMAIN");
+  settings.add("s3-cors", s3.cors, "origins whose pages may use S3, or * for all (repeatable)");
+  settings.add("s3-access-log", s3.access_log, "log a line for each S3 request");
 }
 
 void add_common_settings(Settings& settings, DaemonOptions& options) {

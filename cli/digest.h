@@ -1,11 +1,12 @@
 // A checksum of bytes that arrive in order, and a sink that keeps nothing else of them.
 #pragma once
 
-#include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "actors/client/client.h"
+#include "messages/hashes.h"
 
 namespace dfs::cli {
 
@@ -15,15 +16,12 @@ const char* name_of(DigestKind kind);
 class Digest {
  public:
   explicit Digest(DigestKind kind);
-  ~Digest();
-  Digest(const Digest&) = delete;
-  Digest& operator=(const Digest&) = delete;
   void update(const void* data, size_t size);
   std::string hex();  // once, at the end
 
  private:
-  struct State;
-  std::unique_ptr<State> state_;
+  uint32_t crc_ = 0;
+  std::optional<Hash> hash_;  // none for crc32c
 };
 
 class DigestSink : public Sink {

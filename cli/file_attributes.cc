@@ -83,9 +83,12 @@ std::string files_with(uint64_t count, const std::string& what) {
 std::string text_of(LeftOut what, uint64_t count) {
   switch (what) {
     case LeftOut::special:
-      return counted(count, "device") + ", named pipes and sockets were left out";
+      return counted(count, "device") +
+             ", named pipes and sockets were left out; put -a and get -a keep them, devices for "
+             "root only";
     case LeftOut::hard_link:
-      return files_with(count, "had several names here (hard links); each name is a file now");
+      return files_with(
+          count, "had several names here (hard links); each name is a file now; put -a keeps them");
     case LeftOut::owner:
       return files_with(count,
                         "did not keep owner or group: only an administrator gives them away");
@@ -206,6 +209,10 @@ Told FileAttributes::told(FileType type, const LocalAttributes& local) {
   if (given.set_default_acl) given.default_acl = list_there(*local.default_acl);
   given.set_xattrs = local.xattrs.has_value();
   if (local.xattrs) given.xattrs = *local.xattrs;
+  const auto refused = [&](const Xattr& xattr) {
+    return !gives && is_privileged_xattr(xattr.name);
+  };
+  if (std::erase_if(given.xattrs, refused) > 0) count(LeftOut::foreign_attribute);
   return told;
 }
 

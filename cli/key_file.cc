@@ -9,8 +9,8 @@
 #include <cstring>
 #include <sstream>
 
-#include "broker/hex.h"
 #include "broker/text_file.h"
+#include "messages/hex.h"
 
 namespace dfs::cli {
 

@@ -4,15 +4,10 @@
 
 namespace dfs::cli {
 
-namespace {
-
-// Beside the link, so that a rename puts it in its place.
 std::string name_for_now(const std::string& path) {
   return join_path(parent_path(path), ".link-" + std::to_string(::getpid()) + "-" +
                                           std::to_string(steady_now().time_since_epoch().count()));
 }
-
-}  // namespace
 
 Result<void> place_link(Context& context, const Link& link) {
   const auto make = [&](const std::string& path) {

@@ -26,4 +26,7 @@ Result<std::string> real_place(Context& context, const std::string& path);
 // What --dry-run prints.
 std::string pretended(const Context& context, const Link& link);
 
+// A temporary name beside a link, so that a rename puts it in its place.
+std::string name_for_now(const std::string& path);
+
 }  // namespace dfs::cli

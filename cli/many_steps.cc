@@ -20,7 +20,7 @@ bool Outage::counts(const Error& error, Instant begun) {
   const Instant now = steady_now();
   const bool standstill = now - moved_.load() >= (now - begun) / 2;
   const bool nodes = ++failures_ >= kFailuresMax && standstill;
-  if (!heads && !nodes) return true;
+  if (!heads && !nodes) return !away_;
   return !away_.exchange(true);
 }
 

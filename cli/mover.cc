@@ -136,7 +136,8 @@ void Mover::move_one(const Move& move, const TransferOptions& options, ProgressL
   TransferOptions own = options;
   auto moved = std::make_shared<uint64_t>(0);
   own.progress = [this, &progress, moved](const Progress& now) {
-    outage_.goes_on();
+    // The socket of a frozen node takes the first bytes of each file too.
+    if (now.done_bytes > kPartBytes) outage_.goes_on();
     const std::scoped_lock lock(mutex_);
     bytes_moving_ += now.done_bytes - *moved;
     *moved = now.done_bytes;

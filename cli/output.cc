@@ -4,6 +4,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include <sys/sysmacros.h>
 #include <algorithm>
 #include <array>
 #include <cmath>
@@ -172,11 +173,12 @@ std::string hex32(uint32_t value) {
 }
 
 const char* name_of(FileType type) {
-  return type == FileType::directory ? "directory" : type == FileType::link ? "link" : "file";
+  return type_word(type);
 }
 
 std::string human_mode(FileType type, uint32_t mode) {
-  std::string text(type == FileType::directory ? "d" : type == FileType::link ? "l" : "-");
+  std::string text(1,
+                   type <= FileType::character_device ? "?-dlpsbc"[static_cast<int>(type)] : '?');
   for (int bit = 8; bit >= 0; --bit) text += (mode >> bit & 1) != 0 ? "xwr"[bit % 3] : '-';
   // As ls(1) shows set-uid, set-gid and the sticky bit: in capitals where there is no x below.
   const auto mark = [&](uint32_t bit, size_t at, char letter) {
@@ -187,6 +189,10 @@ std::string human_mode(FileType type, uint32_t mode) {
   mark(02000, 6, 's');
   mark(01000, 9, 't');
   return text;
+}
+
+std::string device_text(uint64_t device) {
+  return std::to_string(major(device)) + ", " + std::to_string(minor(device));
 }
 
 std::string counted(uint64_t count, std::string_view one) {
@@ -223,8 +229,13 @@ JsonLine& add_info(JsonLine& line, const InodeInfo& info) {
   if (info.changed_ms != 0) {
     line.add("changed", machine_time(info.changed_ms)).add("changed_ms", info.changed_ms);
   }
+  line.add("accessed_ns", info.accessed_ns);
   if (info.type == FileType::directory) return line;
   if (info.type == FileType::link) return line.add("target", info.target);
+  if (is_device(info.type)) line.add("major", major(info.device)).add("minor", minor(info.device));
+  if (is_special(info.type)) return line;
+  if (info.sliced) line.add("sliced", true).add("holes", info.holes);
+  if (!info.crc32c_known) line.add("crc32c_known", false);
   line.add("crc32c", hex32(info.crc32c)).add("object", info.object);
   return line.add("block_bytes", info.block_bytes).add("encrypted", info.encrypted);
 }

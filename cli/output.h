@@ -30,6 +30,7 @@ std::string full_time(int64_t unix_ms, uint32_t ns);
 std::string hex32(uint32_t value);                          // "0a1b2c3d"
 std::string human_mode(FileType type, uint32_t mode);       // "drwxr-xr-x"
 const char* name_of(FileType type);                         // "file", "directory", "link"
+std::string device_text(uint64_t device);                   // "8, 1"
 std::string counted(uint64_t count, std::string_view one);  // "1 copy", "2 copies", "3 files"
 
 // One line of JSON, in the order of the calls. Texts are as path_text() gives them, so that each

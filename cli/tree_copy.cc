@@ -32,7 +32,9 @@ static_assert(kWorthCopying < kListEntriesMax);
 
 // The same content, so that a copy would only make another version.
 bool has_content(const InodeInfo& there, const InodeInfo& wanted) {
+  if (is_special(wanted.type)) return there.type == wanted.type && there.device == wanted.device;
   if (there.type != FileType::file || there.size != wanted.size) return false;
+  if (there.ino == wanted.ino && there.version == wanted.version) return true;
   if (wanted.object != 0 && there.object == wanted.object) return true;
   return there.crc32c_known && wanted.crc32c_known && there.crc32c == wanted.crc32c;
 }

@@ -16,12 +16,6 @@ namespace dfs::cli {
 
 namespace {
 
-FileType type_of(const struct stat& info) {
-  return S_ISDIR(info.st_mode)   ? FileType::directory
-         : S_ISLNK(info.st_mode) ? FileType::link
-                                 : FileType::file;
-}
-
 // Reads a tree of this machine directory by directory, those above first.
 class LocalWalk {
  public:
@@ -63,7 +57,7 @@ class LocalWalk {
     Unkept unkept;
     const LocalAttributes local = read_attributes(path, info, attributes_.all(), unkept);
     attributes_.count(unkept);
-    return attributes_.told(type_of(info), local);
+    return attributes_.told(type_in_mode(info.st_mode), local);
   }
 
   void add_directory(Pair pair, const struct stat& info) {
@@ -76,12 +70,26 @@ class LocalWalk {
     if (entry.link()) {
       tree_.links.push_back({pair.to, entry.target, told(pair.from, entry.info)});
     } else if (entry.file()) {
-      if (entry.info.st_nlink > 1) attributes_.count(LeftOut::hard_link);
+      if (entry.info.st_nlink > 1 && add_hard_link(pair.to, entry.info)) return;
       tree_.moves.push_back({std::move(pair.from), std::move(pair.to),
                              static_cast<uint64_t>(entry.info.st_size), modified_ns(entry.info)});
+    } else if (attributes_.all()) {
+      const FileType type = type_in_mode(entry.info.st_mode);
+      tree_.links.push_back({pair.to, "", told(pair.from, entry.info), type, entry.info.st_rdev});
     } else {
       attributes_.count(LeftOut::special);
     }
+  }
+
+  // False: the content must travel.
+  bool add_hard_link(const std::string& to, const struct stat& info) {
+    if (!attributes_.all()) {
+      attributes_.count(LeftOut::hard_link);
+      return false;
+    }
+    const auto [first, is_first] = first_names_.try_emplace({info.st_dev, info.st_ino}, to);
+    if (!is_first) tree_.links.push_back({to, first->second, {}, FileType::file});
+    return !is_first;
   }
 
   Context& context_;
@@ -89,6 +97,7 @@ class LocalWalk {
   const GlobFilter& filter_;
   Tree tree_;
   std::vector<Pair> left_;
+  std::map<std::pair<dev_t, ino_t>, std::string> first_names_;
 };
 
 // Files that were asked for by --include bring just the directories that they are in.
@@ -106,6 +115,14 @@ void drop_idle_directories(Tree& tree, const GlobFilter& filter, const std::stri
   for (const PlacedLink& link : tree.links) note(link.path);
   std::erase_if(tree.directories,
                 [&](const PlacedDirectory& directory) { return !busy.contains(directory.path); });
+}
+
+void add_special(Tree& tree, FileAttributes& attributes, const Found& found,
+                 const std::string& local, const Moment& at) {
+  const auto more = attributes.more_of(found.path, at);
+  if (!attributes.all() || !more) return attributes.count(LeftOut::special);
+  const InodeInfo& info = found.info;
+  tree.links.push_back({local, "", attributes.told(info, *more), info.type, info.device});
 }
 
 bool is_there(const std::string& path) {
@@ -126,6 +143,7 @@ Tree tree_to_get(Context& context, FileAttributes& attributes, const GlobFilter&
                  const std::string& from, const std::string& to) {
   Tree tree;
   std::vector<Found> directories;
+  std::map<Ino, std::string> first_names;
   WalkRules rules;
   rules.keep = [&](const Found& found) {
     return filter.takes(found.below(from), found.directory());
@@ -138,6 +156,11 @@ Tree tree_to_get(Context& context, FileAttributes& attributes, const GlobFilter&
       tree.directories.push_back({local});
     } else if (found.info.type == FileType::link) {
       tree.links.push_back({local, found.info.target, attributes.told(found.info, {})});
+    } else if (is_special(found.info.type)) {
+      add_special(tree, attributes, found, local, context.at);
+    } else if (found.info.links > 1 && attributes.all() &&
+               !first_names.try_emplace(found.info.ino, local).second) {
+      tree.links.push_back({local, first_names[found.info.ino], {}, FileType::file});
     } else {
       tree.moves.push_back({local, found.path, found.info.size, time_of(found.info), true});
     }
@@ -177,6 +200,11 @@ void drop_older(Context& context, Tree& tree, bool to_cluster) {
   std::erase_if(tree.moves, [&](const Move& move) {
     const auto there = to_cluster ? time_there(move.remote) : time_here(move.local);
     return there && *there >= move.modified_ns;
+  });
+  // A hard link must not replace a file that may be newer.
+  std::erase_if(tree.links, [&](const PlacedLink& link) {
+    return link.type != FileType::link &&
+           (to_cluster ? time_there(link.path) : time_here(link.path));
   });
 }
 

@@ -8,7 +8,9 @@
 #include <filesystem>
 #include <map>
 
+#include "actors/client/ask.h"
 #include "actors/client/descriptor.h"
+#include "cli/links.h"
 
 namespace dfs::cli {
 
@@ -22,12 +24,6 @@ Error in_the_way(Code code, const std::string& path, const std::string& what) {
   return Error{code,
                path + " is " + what + ", and a directory is to be there; remove it first",
                {{"at", path}}};
-}
-
-// Beside the link, so that a rename puts it in its place.
-std::string name_for_now(const std::string& path) {
-  return join_path(parent_path(path), ".link-" + std::to_string(::getpid()) + "-" +
-                                          std::to_string(steady_now().time_since_epoch().count()));
 }
 
 // While it is filled. A group that only an access list keeps out comes in with that list.
@@ -102,10 +98,23 @@ class RemoteTarget : public TreeTarget {
     const std::string beside = name_for_now(link.path);
     made = make(beside);
     if (!made) return made.error();
-    auto renamed = context_.session().rename(beside, link.path);
-    if (renamed) return {};
-    (void)context_.session().remove(beside);
-    return renamed.error();
+    return replace(beside, link.path);
+  }
+
+  Result<void> add(const PlacedLink& node) override {
+    const At at{kRootIno, node.path};
+    const bool special = is_special(node.type);
+    DFS_CHECK(context_.session().run<InodesChanged>([&](Client& client) {
+      if (!special) return ask_monitor(client, AddName{{kRootIno, node.target}, at});
+      return ask_monitor(client, MakeInode{at, {}, node.type, 0, 0, node.device});
+    }));
+    return special ? set(node.path, node.type, node.told) : Result<void>();
+  }
+
+  Result<void> replace(const std::string& from, const std::string& to) override {
+    const auto renamed = context_.session().rename(from, to);
+    (void)context_.session().remove(from);
+    return renamed ? Result<void>() : renamed.error();
   }
 
   Result<void> set(const std::string& path, FileType type, const Told& told) override {
@@ -205,6 +214,22 @@ class LocalTarget : public TreeTarget {
     return done;
   }
 
+  Result<void> add(const PlacedLink& node) override {
+    const char* const path = node.path.c_str();
+    const bool special = is_special(node.type);
+    const int failed = special ? ::mknod(path, mode_of_type(node.type), node.device)
+                               : ::link(node.target.c_str(), path);
+    if (failed == 0) return special ? set(node.path, node.type, node.told) : Result<void>();
+    if (errno == EEXIST) return Error{Code::exists, node.path + " exists already"};
+    return local_error("cannot make", node.path, errno);
+  }
+
+  Result<void> replace(const std::string& from, const std::string& to) override {
+    const int error = ::rename(from.c_str(), to.c_str()) == 0 ? 0 : errno;
+    (void)::unlink(from.c_str());
+    return error == 0 ? Result<void>() : local_error("cannot replace", to, error);
+  }
+
   Result<void> set(const std::string& path, FileType type, const Told& told) override {
     LocalAttributes wanted = attributes_.local(type, told);
     if (wanted.mode_if_new) wanted.mode.reset();
@@ -274,11 +299,22 @@ void TreeTarget::finish(const std::vector<PlacedDirectory>& directories) {
   }
 }
 
+Result<void> TreeTarget::place(const PlacedLink& node) {
+  Result<void> added = add(node);
+  if (added.code() != Code::exists) return added;
+  PlacedLink beside = node;
+  beside.path = name_for_now(node.path);
+  DFS_CHECK(add(beside));
+  return replace(beside.path, node.path);
+}
+
 uint64_t TreeTarget::link(const std::vector<PlacedLink>& links) {
   std::atomic<uint64_t> made = 0;
   do_steps(outage_, links.size(), requests_at_once(context_), [&](size_t i) {
     const Instant begun = steady_now();
-    const auto done = link_one(links[i]);
+    const auto done = links[i].type == FileType::link ? link_one(links[i]) : place(links[i]);
+    const bool refused = !done && is_device(links[i].type) && is_refusal(done.error());
+    if (refused) return attributes_.count(LeftOut::special);
     if (!done) return tell(links[i].path, done.error(), begun);
     outage_.moved();
     ++made;

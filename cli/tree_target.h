@@ -21,10 +21,13 @@ struct PlacedDirectory {
   bool is_new = false;
   std::optional<uint32_t> mode_before = {};  // of an old one that is open until finish()
 };
+// A name without content of its own: a symbolic link, a special file, or a hard link.
 struct PlacedLink {
   std::string path;
   std::string target;
   Told told = {};
+  FileType type = FileType::link;  // `file`: one more name of what is at `target`
+  uint64_t device = 0;
 };
 
 class TreeTarget {
@@ -46,10 +49,16 @@ class TreeTarget {
   // One of each; a directory above is there.
   virtual Result<void> make_one(PlacedDirectory& directory, bool with_those_above) = 0;
   virtual Result<void> link_one(const PlacedLink& link) = 0;
+  // A special file or a hard link; `exists` if the name is taken.
+  virtual Result<void> add(const PlacedLink& node) = 0;
+  // The same at once in the place of what is there.
+  Result<void> place(const PlacedLink& node);
   // Gives what `told` says to what is there, links not followed.
   virtual Result<void> set(const std::string& path, FileType type, const Told& told) = 0;
 
  protected:
+  // Afterwards `from` is gone, also if it failed or if both were names of one file.
+  virtual Result<void> replace(const std::string& from, const std::string& to) = 0;
   void tell(const std::string& path, const Error& error, Instant begun);
 
   Context& context_;

@@ -10,7 +10,7 @@ usage() {
 usage: local_cluster.sh COMMAND [NAME] --dir D [options]
 
   up                 start a cluster, or what is missing of the one in D
-  down               stop it (data stays; --purge removes D's data too)
+  down               end the mounts below D and stop it (data stays; --purge removes it too)
   status             which processes run; exit 1 unless all do
   start NAME         start one process again, with its old port and data
   stop NAME          end one in an orderly way
@@ -24,20 +24,22 @@ Names are head-1 …, storage-1 …, agent-1 … and gateway-1 …
   --storages N       default 4
   --agents N         default 1; each starts further nodes when dfsctl node create asks
   --gateways N       default 1; each serves browsers and REST at an address that is printed
+  --no-s3            the gateways do not serve S3; by default each does, at a second address
   --replicas R       copies of each block, default 2 (1 with a single storage)
   --secure           encrypt control traffic and demand tickets; the keys are in D/keys, and with
                      client.conf dfsctl is logged in as admin, whose password is in
                      D/conf/admin-password. Without it all is plain and nobody is checked
   --port P|auto      first port, default auto; each head takes five, then each storage and each
-                     gateway one
+                     gateway one, then each gateway one for S3
   --preset NAME      which build to run: build/NAME/bin, default release
   --bin DIR          or the directory of dfsd and dfsctl itself
-  --config FILE      further settings for every process, or below [head] and [storage] lines for
-                     these alone; those of [storage] are for the nodes of agents too
+  --config FILE      further settings for every process, or below [head], [storage] and [gateway]
+                     lines for these alone; those of [storage] are for the nodes of agents too
 
 A head without data joins the others, as a new one; only the first start of head-1 founds a cluster.
 D/client.conf is for dfsctl --config, D/node.conf for a dfsd storage of yours; D/log/NAME.log are
 the logs, D/run/NAME.pid the process ids, D/data/NAME/ the data, D/conf/NAME.conf the settings.
+D/aws.conf is for AWS_CONFIG_FILE: it holds the profile zdfs, with --secure with a key of admin.
 TEXT
 }
 
@@ -70,7 +72,7 @@ case $command in
     ;;
 esac
 
-dir= heads= storages= agents= gateways= replicas= port= bin= extras= purge=no secure=
+dir= heads= storages= agents= gateways= replicas= port= bin= extras= purge=no secure= s3=
 while (($# > 0)); do
   option=$1
   case $option in
@@ -81,6 +83,11 @@ while (($# > 0)); do
       ;;
     --secure)
       secure=yes
+      shift
+      continue
+      ;;
+    --no-s3)
+      s3=no
       shift
       continue
       ;;
@@ -128,13 +135,13 @@ fi
 dir=$(cd "$dir" && pwd)
 
 # What `up` decided is remembered, so that later calls need no options.
-saved_names=(heads storages agents gateways replicas base_port bin auto_port secure)
+saved_names=(heads storages agents gateways replicas base_port bin auto_port secure s3)
 base_port= auto_port=no
 load() {
   local key value
   while IFS='=' read -r key value; do
     case $key in
-      heads | storages | agents | gateways | replicas | base_port | auto_port | secure)
+      heads | storages | agents | gateways | replicas | base_port | auto_port | secure | s3)
         printf -v "$key" '%s' "$value"
         ;;
       bin) [[ -n $bin ]] || bin=$value ;;
@@ -166,6 +173,8 @@ port_of() {
     *) echo $((base_port + head_ports * heads + number - 1)) ;;
   esac
 }
+# The address that the ready line of $1 has under the name $2.
+address_of() { sed "s/.* $2=//; s/ .*//" "$dir/run/$1.ready"; }
 # grep -q would end at the first match and pipefail then report the writer's SIGPIPE, so all of a
 # pipe is read here and below.
 known() { all_names | grep -x -- "$1" >/dev/null; }
@@ -173,6 +182,7 @@ known() { all_names | grep -x -- "$1" >/dev/null; }
 source "$here/local_processes.sh"
 source "$here/local_keys.sh"
 source "$here/local_settings.sh"
+source "$here/local_s3.sh"
 
 launch() {
   local each=$1 begin=()
@@ -265,6 +275,7 @@ first_start() {
     if [[ $each == storage-1 ]]; then
       log_in_administrator && await_heads && make_join_token || return 1
     fi
+    [[ $each != gateway-1 ]] || make_s3_ticket || return 1
     start_processes "$each" || return 1
     [[ $each != storage-* ]] || await_nodes "${each#*-}" || return 1
   done
@@ -300,6 +311,7 @@ start_all() {
   else
     first_start && await_groups || return 1
   fi
+  make_aws_profile || return 1
   ((agents == 0)) || await_agents
 }
 
@@ -309,13 +321,16 @@ up() {
   [[ -x $bin/dfsd && -x $bin/dfsctl ]] || fail "no dfsd and dfsctl in $bin; $advice"
   bin=$(cd "$bin" && pwd)
   [[ -z $extras ]] || cp "$extras" "$dir/extra.conf"
+  if [[ -z $s3 ]]; then
+    if can_serve_s3; then s3=yes; else s3=no; fi
+  fi
 
   local attempt
   for attempt in 1 2 3 4 5; do
     if [[ -z $base_port ]]; then
       if [[ -z $port || $port == auto ]]; then
         auto_port=yes
-        base_port=$(free_ports $((head_ports * heads + storages + gateways)))
+        base_port=$(free_ports $((head_ports * heads + storages + 2 * gateways)))
       else
         base_port=$port
       fi
@@ -331,7 +346,8 @@ up() {
     [[ $auto_port == yes && ! -e $dir/established ]] || break
     stop_processes
     # Heads remember the ports they were founded with; nothing of value is there yet.
-    rm -rf "$dir/data" "$dir/tickets" "$dir"/conf/*-password "$dir"/log/*.log "$dir"/log/*.out
+    rm -rf "$dir/data" "$dir/tickets" "$dir"/conf/*-password "$dir"/log/*.log "$dir"/log/*.out \
+      "$dir/conf/s3-ticket" "$dir/aws.conf"
     base_port=
   done
   fail "the cluster in $dir is not complete; stop it with: $0 down --dir $dir"
@@ -346,9 +362,10 @@ cluster in $dir: heads $heads, storage nodes $storages, copies of each block $re
 TEXT
   local each
   for each in $(all_names | grep ^gateway || true); do
-    echo "  $(sed 's/.*listen=//' "$dir/run/$each.ready")  in a browser$(
+    echo "  $(address_of "$each" listen)  in a browser$(
       [[ $secure != yes ]] || echo ", as admin with the password in $dir/conf/admin-password")"
   done
+  report_s3
 }
 
 status() {
@@ -377,13 +394,14 @@ exec 9>"$dir/.lock"
 flock -w 60 9 || fail "another local_cluster.sh works on $dir"
 
 asked_secure=$secure asked_heads=$heads asked_storages=$storages asked_agents=$agents
-asked_gateways=$gateways asked_replicas=$replicas
+asked_gateways=$gateways asked_replicas=$replicas asked_s3=$s3
 if [[ -f $dir/cluster.env ]]; then
-  agents=0 gateways=0
+  agents=0 gateways=0 s3=no
   load
   # What was decided when the cluster began stays.
   if [[ $command == up ]]; then
     [[ -z $asked_secure || $secure == yes ]] || fail "the cluster in $dir is insecure"
+    [[ -z $asked_s3 || $s3 == no ]] || fail "the cluster in $dir serves S3"
     [[ -z $asked_heads || $asked_heads == "$heads" ]] || fail "the cluster in $dir has $heads heads"
     [[ -z $asked_storages || $asked_storages == "$storages" ]] ||
       fail "the cluster in $dir has $storages storages; take another --dir, or down --purge first"
@@ -404,13 +422,14 @@ fi
 case $command in
   up) up ;;
   down)
+    end_mounts
     stop_processes
     rm -rf "$dir/run"
     if [[ $purge == yes ]]; then
       rm -rf "$dir/data" "$dir/log" "$dir/conf" "$dir/keys" "$dir/tickets" \
-        "$dir"/{client,node}.conf "$dir/cluster.env" "$dir/extra.conf" "$dir/established" \
+        "$dir"/{client,node,aws}.conf "$dir/cluster.env" "$dir/extra.conf" "$dir/established" \
         "$dir/.lock"
-      rmdir "$dir" 2>/dev/null || true
+      rmdir "$dir/mount" "$dir" 2>/dev/null || true
     fi
     echo "stopped"
     ;;

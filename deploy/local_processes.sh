@@ -77,6 +77,21 @@ end_process() {
   rm -f "$dir/run/$1.pid" "$dir/run/$1.ready"
 }
 
+# Ends the mounts below $dir. The cluster must still run, so that they can commit their writes.
+end_mounts() {
+  local real point type
+  real=$(cd "$dir" && pwd -P)
+  while read -r _ point type _; do
+    printf -v point '%b' "${point//\\/\\0}" # the kernel writes a space as \040
+    [[ $type == fuse.zdfs && $point == "$real"/* ]] || continue
+    if [[ -x $bin/dfsctl ]]; then
+      "$bin/dfsctl" --config "$dir/client.conf" --quiet umount "$point"
+    else
+      fusermount3 -u "$point"
+    fi || fail "nothing was stopped or removed; leave $point and try again"
+  done <<<"$(tac /proc/self/mounts)"
+}
+
 # A run of free ports, by binding each of them. Below the range the kernel takes for connections.
 free_ports() {
   python3 - "$1" <<'PYTHON'

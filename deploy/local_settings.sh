@@ -41,6 +41,7 @@ write_settings() {
       elif [[ $role == gateway ]]; then
         echo "listen = \"127.0.0.1:$(port_of "$each")\""
         echo "broker = [$(quoted "$(brokers)")]"
+        s3_settings "$each"
       else
         echo "listen = \"tcp://127.0.0.1:$(port_of "$each")\""
         echo "data = \"$dir/data/$each\""

@@ -10,14 +10,15 @@ build=(
   g++ cmake ninja-build ccache pkg-config
   libzmq3-dev cppzmq-dev libmsgpack-cxx-dev libspdlog-dev libcli11-dev doctest-dev
   librocksdb-dev libisal-dev libssl-dev libsodium-dev libjemalloc-dev
-  libedit-dev libmicrohttpd-dev
+  libedit-dev libmicrohttpd-dev libexpat1-dev libfuse3-dev fuse3
   python3
   dpkg-dev file
 )
 tests=(
   python3-zmq python3-msgpack python3-crc32c python3-yaml
   iproute2 man-db patch rsync acl wget curl xfsprogs btrfs-progs tshark clang libclang-rt-14-dev
-  prometheus flake8 mypy shellcheck clang-tidy git zstd openssl
+  prometheus flake8 mypy shellcheck clang-tidy git zstd openssl attr fio
+  awscli s3cmd rclone restic python3-boto3
 )
 
 wanted=("${build[@]}")

@@ -2,8 +2,9 @@
 # From a fresh clone to a running cluster, with users, and a verified file in it.
 #
 #   quickstart.sh [--dir D]    install packages, build, start a cluster with keys, sign up as a
-#                              user, move a file in and out
-#   quickstart.sh --stop       stop that cluster and remove it
+#                              user, move a file in and out, mount the cluster at D/mount,
+#                              make an access key for S3
+#   quickstart.sh --stop       unmount that cluster, stop it and remove it
 #
 # The cluster lives in D, default ~/.zdfs-quickstart. DFS_SIZE_MIB is the size of the file, default
 # 256.
@@ -26,7 +27,7 @@ while (($# > 0)); do
     --dir=*) dir=${1#*=} ;;
     --stop) stop=yes ;;
     -h | --help)
-      sed -n '2,9s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"
+      sed -n '2,10s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"
       exit 0
       ;;
     *)
@@ -37,7 +38,10 @@ while (($# > 0)); do
   shift
 done
 
+[[ $dir == /* ]] || dir=$PWD/$dir
+
 if [[ $stop == yes ]]; then
+  "$cluster" down --dir "$dir" >/dev/null # fails while a program uses the mount
   rm -rf "$dir/users"
   exec "$cluster" down --purge --dir "$dir"
 fi
@@ -50,7 +54,7 @@ step "Packages"
 step "Build (a few minutes the first time)"
 cd "$root"
 cmake --preset release >/dev/null
-cmake --build --preset release --target dfsd dfsctl
+cmake --build --preset release --target dfsd dfsctl mount.zdfs
 
 step "A cluster of three heads and four storage nodes, two copies of each block"
 work=
@@ -104,10 +108,46 @@ if [[ $original != "$returned" || $original != "$stored" ]]; then
 fi
 echo "verified: sha256 $original before, after and in the cluster"
 
+step "A mount, so that every program can use the cluster"
+point=$dir/mount
+# Prints the reason if it fails.
+mount_cluster() {
+  [[ -c /dev/fuse ]] || { echo "this machine has no /dev/fuse"; return 1; }
+  (: <>/dev/fuse) 2>/dev/null || { echo "you may not open /dev/fuse"; return 1; }
+  # The mount of an earlier run may be dead, or have an old ticket.
+  dfsctl umount --lazy "$point" &>/dev/null || true
+  mkdir -p "$point" && dfsctl mount / "$point"
+}
+mount_hint=
+if said=$(mount_cluster 2>&1); then
+  cmp "$work/original" "$point$file"
+  echo "The cluster is mounted at $point, and the file is the same there."
+  mount_hint=$'\n'"  cp SOME_FILE $point/home/$user/       or any other program"
+else
+  echo "The cluster is not mounted: ${said%%$'\n'*}"
+fi
+
+s3_address=$(sed -n 's/.* s3=//p' "$dir/run/gateway-1.ready")
+s3_hint=
+if [[ -n $s3_address ]]; then
+  step "An access key for S3"
+  DFS_TICKET_DIR=$dir/tickets dfsctl --quiet mkdir -p /s3
+  DFS_TICKET_DIR=$dir/tickets dfsctl --quiet chmod 1777 /s3
+  profile=$dir/users/$user/aws.conf
+  if [[ ! -s $profile ]]; then
+    key=$(dfsctl --quiet token create --s3 --label quickstart)
+    (umask 077 && { grep -v '^aws_' "$dir/aws.conf" && echo "$key"; } >"$profile")
+  fi
+  echo "The profile of $user is in $profile, with the secret:"
+  grep -v '^aws_secret' "$profile"
+  s3_hint=$'\n'"  export AWS_CONFIG_FILE=$profile"
+  s3_hint+=$'\n'"  aws --profile zdfs --endpoint-url $s3_address s3 mb s3://backups"
+fi
+
 step "The cluster now, as its administrator sees it"
 DFS_TICKET_DIR=$dir/tickets dfsctl cluster status
 
-address=$(sed 's/.*listen=//' "$dir/run/gateway-1.ready")
+address=$(sed 's/.*listen=//; s/ .*//' "$dir/run/gateway-1.ready")
 step "What next"
 cat <<TEXT
 As administrator, whose password is in $dir/conf/admin-password (in a terminal of its own):
@@ -125,7 +165,7 @@ As the user $user, with the password in $dir/users/$user/password:
   export DFS_CONFIG=$dir/client.conf DFS_TICKET_DIR=$dir/users/$user PATH=$bin:\$PATH
   dfsctl put SOME_FILE /home/$user/       dfsctl ls -l /home/$user
   dfsctl cat $file | sha256sum   still all there, whatever was killed
-  dfsctl node list                    is for administrators
+  dfsctl node list                    is for administrators$mount_hint$s3_hint
 
 As somebody else: DFS_TICKET_DIR=$dir/users/ada dfsctl signup ada
 

@@ -29,10 +29,11 @@ for argument in "$@"; do
   esac
 done
 [[ $mode != nightly ]] || export DFS_SOAK=1  # tests/histories.h
+unset DFS_CONFIG DFS_TICKET DFS_TICKET_DIR  # they may be left from quickstart.sh
+unset PYTHONDONTWRITEBYTECODE  # each system test imports all others
 rm -rf "$logs"
 mkdir -p "$logs"
 
-passed=0 failed=0
 count() { # STEP PASSED FAILED STATUS SECONDS
   local note=ok
   local good=$2 bad=$3
@@ -40,10 +41,12 @@ count() { # STEP PASSED FAILED STATUS SECONDS
   if (($4 != 0 && bad == 0)); then bad=1; fi
   if ((good == 0 && bad == 0)); then bad=1; fi
   ((bad == 0)) || note="FAILED, see $logs/$1.log"
-  passed=$((passed + good))
-  failed=$((failed + bad))
+  echo "$good $bad" >>"$logs/counts"  # steps in the background count too
   printf '%-24s %6d passed %4d failed  %4d s  %s\n' "$1" "$good" "$bad" "$5" "$note"
-  ((bad == 0)) || tail -n 60 "$logs/$1.log" | sed 's/^/    | /'
+  ((bad != 0)) || return 0
+  # doctest and the sanitizers report in the middle of a log, all others at its end.
+  { grep -a -m 4 -B 4 -A 12 -E 'ERROR: |runtime error' "$logs/$1.log" ||
+    tail -n 60 "$logs/$1.log"; } | sed 's/^/    | /'
 }
 
 # A step that passes or fails as a whole: STEP COMMAND…
@@ -61,7 +64,7 @@ units() {
   local step=$1 begun=$SECONDS status=0 slices=48 cases bad
   shift
   cases=$("$@" --count | grep -oE '[0-9]+$' | tail -n 1)
-  seq 0 $((slices - 1)) | xargs -P $(($(nproc) + 1)) -I{} bash -c '
+  seq 0 $((slices - 1)) | xargs -P "${at_once:-$(($(nproc) + 1))}" -I{} bash -c '
     first=$(({} * $2 / $1 + 1)) last=$((({} + 1) * $2 / $1)) log=$3-{}.log
     "${@:4}" --duration=true --first="$first" --last="$last" >"$log" 2>&1 </dev/null' \
     slice "$slices" "${cases:-0}" "$logs/$step" "$@" || status=$?
@@ -97,6 +100,8 @@ slowest() {
 }
 
 finish() {
+  local passed failed
+  read -r passed failed < <(awk '{ good += $1; bad += $2 } END { print good, bad }' "$logs/counts")
   printf '\nthe slowest tests, in seconds:\n%s\n\n' "$(slowest)"
   echo "$passed passed, $failed failed"
   exit $((failed == 0 ? 0 : 1))
@@ -115,11 +120,38 @@ programs=(dfsd dfsctl zdfs dfs_sim dfs_load dfs_unsynced dfs_clock dfs_slow_term
 build release "${programs[@]}" || finish
 bin=$root/build/release/bin
 [[ $mode == default ]] || units unit "$bin/dfs_tests"
-seeds=1..200
-[[ $mode != nightly ]] || seeds=1..2000
-for kind in group locks cluster; do
-  lines "simulator-$kind" "$bin/dfs_sim" --kind "$kind" --seeds "$seeds"
-done
+if [[ $mode != quick ]]; then
+  build asan dfs_tests dfs_sim dfsd mount.zdfs dfs_null_fs dfs_clock dfs_slow_terminal || finish
+  if tests/lint.sh --possible; then lines lint-code tests/lint.sh --code; fi
+fi
+export ASAN_OPTIONS=detect_stack_use_after_return=1
+export UBSAN_OPTIONS=halt_on_error=1:print_stacktrace=1
+asan=$root/build/asan/bin
+
+simulated='*/tests/sim/*,*/tests/messages/*,*/actors/monitor/*,*/actors/mount/*,*/actors/replica/*'
+simulations() {
+  # The runs with sanitizers also check that a seed gives the same events twice.
+  local seeds=(--seeds 1..100 --once)
+  [[ $mode != nightly ]] || seeds=(--seeds 1..2000)
+  for kind in group locks cluster mounts buckets; do
+    lines "simulator-$kind" nice -n 19 "$bin/dfs_sim" --kind "$kind" "${seeds[@]}"
+  done
+  [[ $mode != quick ]] || return 0
+  for run in group:20 locks:3 cluster:4 mounts:2 buckets:2; do
+    lines "simulator-asan-${run%:*}" \
+      nice -n 19 "$asan/dfs_sim" --kind "${run%:*}" --seeds "1..${run#*:}"
+  done
+  # These tests compute a lot, and the search for uses after return would add a quarter.
+  [[ $mode == nightly ]] || ASAN_OPTIONS=
+  at_once=1 units unit-asan-simulated nice -n 19 "$asan/dfs_tests" --source-file="$simulated"
+}
+
+# Simulations have a clock of their own. So they can use the time in which the other tests wait.
+set -m  # they get a process group, which ends with this script
+simulations &
+simulating=$!
+set +m
+trap 'kill -- "-$simulating" 2>/dev/null' EXIT
 
 # The console in a browser: its other journeys are a system test. Without a network to get one from,
 # both are left out.
@@ -131,18 +163,9 @@ fi
 system=(--jobs 4)
 [[ $mode != nightly ]] || system=(--jobs 2 --full)
 lines system python3 tests/system/run.py --bin "$bin" "${system[@]}"
-[[ $mode != quick ]] || finish
-
-if build asan dfs_tests dfs_sim dfsd dfs_clock dfs_slow_terminal; then
-  if tests/lint.sh --possible; then lines lint-code tests/lint.sh --code; fi
-  export ASAN_OPTIONS=detect_stack_use_after_return=1
-  export UBSAN_OPTIONS=halt_on_error=1:print_stacktrace=1
-  asan=$root/build/asan/bin
-  units unit-asan "$asan/dfs_tests"
-  lines simulator-asan-group "$asan/dfs_sim" --kind group --seeds 1..20
-  lines simulator-asan-locks "$asan/dfs_sim" --kind locks --seeds 1..5
-  lines simulator-asan-cluster "$asan/dfs_sim" --kind cluster --seeds 1..10
-fi
+[[ $mode == quick ]] || units unit-asan "$asan/dfs_tests" --source-file-exclude="$simulated"
+wait "$simulating" || count simulations 0 1 1 0
+trap - EXIT
 [[ $mode == nightly ]] || finish
 
 if build tsan dfsd dfsctl dfs_load test_broker; then

@@ -1,17 +1,26 @@
 dfs_library(dfs_messages
+  access_keys.cc
+  buckets.cc
   clocks.cc
   codec.cc
   crc32c.cc
   envelope.cc
+  inodes.cc
   links.cc
   locks.cc
+  mounts.cc
   names.cc
   namespace.cc
   path_text.cc
   rebuild.cc
   result.cc
+  slices.cc
   users.cc)
 target_link_libraries(dfs_messages PRIVATE isal)
+if(DFS_SANITIZE)
+  # Without optimisation, msgpack takes a sixth of the time of the tests.
+  set_source_files_properties(codec.cc PROPERTIES COMPILE_OPTIONS -O2)
+endif()
 
 # messages/type_list.inc has a line DFS_TYPE(Name) for each number of types.h from 100 on.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS types.h)
@@ -48,6 +57,7 @@ if(NOT DFS_FUZZ)
   # What encrypts, and what keeps keys.
   dfs_library(dfs_cipher
     cipher.cc
+    hashes.cc
     key_wrap.cc
     libcrypto.cc)
   target_include_directories(dfs_cipher PUBLIC ${OPENSSL_INCLUDE_DIR})

@@ -38,8 +38,13 @@ struct FileHint {
   int64_t written_ms = 0;  // the writer's wall clock
   Seal seal = {};          // of an encrypted object; its crc32c is not known yet
   Blob sealed_path = {};   // its path, encrypted (key_wrap.h); there is no path_hint then
+  Ino ino = 0;             // of an object that was written into an existing file
+  // Where the object lies in its file, if it is not the whole content.
+  static constexpr uint64_t kWhole = UINT64_MAX;
+  static constexpr uint64_t kScattered = UINT64_MAX - 1;  // in several places
+  uint64_t file_offset = kWhole;
   bool operator==(const FileHint&) const = default;
-  DFS_FIELDS(size, block_bytes, mode, written_ms, seal, sealed_path)
+  DFS_FIELDS(size, block_bytes, mode, written_ms, seal, sealed_path, ino, file_offset)
 };
 
 // The reply to the last part means: the whole block is on stable storage, checksums verified, on

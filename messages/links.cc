@@ -11,12 +11,16 @@ const char* bad_target(const std::string& target) {
   return nullptr;
 }
 
+bool is_privileged_xattr(const std::string& name) {
+  return name.starts_with("security.") || name.starts_with("trusted.");
+}
+
 const char* bad_xattr(const std::string& name) {
-  const std::string prefix = kXattrPrefix;
-  if (!name.starts_with(prefix)) {
-    return "the name of an extended attribute does not begin with 'user.', and there are no others";
+  if (!name.starts_with(kXattrPrefix) && !is_privileged_xattr(name)) {
+    return "the name of an extended attribute does not begin with 'user.', 'security.' or "
+           "'trusted.'";
   }
-  if (name.size() == prefix.size()) return "there is no name behind 'user.'";
+  if (name.find('.') + 1 == name.size()) return "there is no name behind the prefix";
   if (name.size() > kNameBytesMax) {
     return "the name of an extended attribute is longer than 255 bytes";
   }

@@ -8,6 +8,12 @@
 
 namespace dfs {
 
+const char* type_word(FileType type) {
+  constexpr std::array kWords = {"unknown", "file",   "directory",    "link",
+                                 "fifo",    "socket", "block-device", "character-device"};
+  return kWords[type <= FileType::character_device ? static_cast<size_t>(type) : 0];
+}
+
 const char* bad_name(const std::string& name) {
   if (name.empty()) return "a name is empty";
   if (name.size() > kNameBytesMax) return "a name is longer than 255 bytes";

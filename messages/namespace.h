@@ -28,13 +28,30 @@
 #include <vector>
 
 #include "messages/attributes.h"
+#include "messages/caller.h"
 #include "messages/ids.h"
 #include "messages/message.h"
 #include "messages/seal.h"
 
 namespace dfs {
 
-enum class FileType : uint8_t { file = 1, directory = 2, link = 3 };  // symbolic (links.h)
+enum class FileType : uint8_t {
+  file = 1,
+  directory = 2,
+  link = 3,  // symbolic (links.h)
+  fifo = 4,
+  socket = 5,
+  block_device = 6,
+  character_device = 7,
+};
+const char* type_word(FileType type);  // as in JSON: "file", "block-device"
+// These have attributes and no content. They mean something only in a mount.
+constexpr bool is_special(FileType type) {
+  return type >= FileType::fifo;
+}
+constexpr bool is_device(FileType type) {
+  return type == FileType::block_device || type == FileType::character_device;
+}
 
 // Says why `path` is not acceptable, or returns nullptr. "/" is the root; no trailing slash.
 const char* bad_path(const std::string& path);
@@ -81,23 +98,29 @@ struct InodeInfo {
   int64_t modified_ms = 0;  // of the content; its writer may say when (GivenAttributes)
   uint64_t version = 0;     // of the content, from 1; grows with each put
   uint32_t crc32c = 0;      // of the whole content
-  ObjectId object = 0;      // 0: directory, or content inline
+  ObjectId object = 0;      // 0: directory, content inline, or `sliced`
   uint64_t block_bytes = 0;
   std::string pool = {};     // of a directory that says where new files below it go; else empty
   bool has_acl = false;      // an access or a default one; StatReply tells them
   bool encrypted = false;    // of a file: its content is (seal.h)
-  bool crc32c_known = true;  // not of an encrypted file of a cluster that lost its heads
+  bool crc32c_known = true;  // not after writes inside the file, or some rebuilds
   std::string target = {};   // of a symbolic link
   uint32_t modified_ns = 0;  // what modified_ms leaves out: 0 to 999,999
   int64_t changed_ms = 0;    // last change of content or attributes, by the log's clock
   bool mode_known = false;   // else it may have its mode because its writer told none
   bool has_xattrs = false;
-  uint32_t list_bits = 0;  // of the mode: those that only its access list gives (attributes.h)
+  uint32_t list_bits = 0;   // of the mode: those that only its access list gives (attributes.h)
+  int64_t accessed_ns = 0;  // as it was set last, else the time of creation; reads do not set it
+  uint64_t device = 0;      // of a device node
+  uint64_t holes = 0;       // bytes of a file that take no space
+  bool sliced = false;      // ReadSlices tells where the content is (slices.h)
+  bool unfinished = false;  // its writer may still amend this version
   // For a copy without the list.
   uint32_t plain_mode() const { return mode & ~list_bits; }
   DFS_FIELDS(ino, type, mode, uid, gid, size, links, created_ms, modified_ms, version, crc32c,
              object, block_bytes, pool, has_acl, encrypted, crc32c_known, target, modified_ns,
-             changed_ms, mode_known, has_xattrs, list_bits)
+             changed_ms, mode_known, has_xattrs, list_bits, accessed_ns, device, holes, sliced,
+             unfinished)
 };
 
 struct StatReply {
@@ -316,9 +339,10 @@ struct PlanFileReply {
   Blob grant = {};        // to write the object's blocks (grant.h); empty where none is needed
   Blob wrapped_key = {};  // PlanFile's, for CommitFile and the first block; empty: do not encrypt
   bool locked = false;    // somebody else has a lock that the commit will have to wait for
+  std::string path = {};  // with PlanFile::in: where the file is now
   const char* invalid() const;
   DFS_MESSAGE(PlanFileReply, object, block_bytes, replicas, min_copies, groups, lease_ms, grant,
-              wrapped_key, locked)
+              wrapped_key, locked, path)
 };
 // Opens an upload. Nothing is logged; an object that is never committed is never seen.
 // `unsupported` without a key when the file would go to an encrypted pool.
@@ -332,16 +356,21 @@ struct PlanFile {
   Blob grant = {};  // with `object`: the one of its first plan, which shows whose upload it is
   Blob key = {};    // without `object`: made for it, in case its pool is encrypted
   UnderLocks under = {};  // as its CommitFile will have it
+  Ino in = 0;  // not 0: the object is for CommitWrites (slices.h), and `path` begins at this inode
+  Caller as = {};        // with `in`
+  bool parents = false;  // the commit will make missing directories (PutKey)
   using Reply = PlanFileReply;
   const char* invalid() const {
     if (!key.bytes.empty() && key.bytes.size() != kKeyBytes) return "key is not of 32 bytes";
+    if (const char* why = as.invalid()) return why;
     if (block_bytes != 0 && (block_bytes < kBlockBytesMin || block_bytes > kBlockBytesMax ||
                              block_bytes % kPartBytes != 0)) {
       return "block_bytes is not a multiple of 1 MiB between 1 MiB and 128 MiB";
     }
     return bad_path(path);
   }
-  DFS_MESSAGE(PlanFile, path, size, block_bytes, object, avoid, copies, grant, key, under)
+  DFS_MESSAGE(PlanFile, path, size, block_bytes, object, avoid, copies, grant, key, under, in, as,
+              parents)
 };
 
 // Who acknowledged the blocks of one group: the nodes that hold every one of them.
@@ -402,9 +431,10 @@ struct OpenFile {
   std::string path;
   bool stale = false;
   Moment at = {};
+  bool slices = false;  // the asker can read a file that is `sliced`; else that is `unsupported`
   using Reply = OpenFileReply;
   const char* invalid() const { return bad_path(path); }
-  DFS_MESSAGE(OpenFile, path, stale, at)
+  DFS_MESSAGE(OpenFile, path, stale, at, slices)
 };
 
 struct CopyFileReply {

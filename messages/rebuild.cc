@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "messages/slices.h"
+
 namespace dfs {
 
 namespace {
@@ -22,6 +24,7 @@ const char* invalid_file(const FoundFile& found) {
   if (const char* why = found.layout.invalid()) return why;
   if (const char* why = found.seal.invalid()) return why;
   if (found.size == 0) return "a file without blocks";
+  if (found.file_offset > kFileBytesMax) return "an object lies above 1 PiB";
   const uint64_t blocks = (found.size - 1) / found.layout.block_bytes + 1;
   if (blocks > uint64_t{UINT32_MAX} + 1) return "the file has too many blocks";
   const auto past_the_end = [&](const Override& each) { return each.index >= blocks; };

@@ -105,7 +105,9 @@ struct FoundFile {
   int64_t written_ms = 0;
   Layout layout;
   Seal seal = {};  // of an encrypted object; then `size` and `crc32c` are of what is stored
-  DFS_FIELDS(path, name, size, crc32c, mode, written_ms, layout, seal)
+  uint64_t file_offset = 0;  // of the object in its file
+  ObjectId onto = 0;         // not 0: it is written over the file that this object was imported as
+  DFS_FIELDS(path, name, size, crc32c, mode, written_ms, layout, seal, file_offset, onto)
 };
 // Where file i of the request is now: at its path, or, when it had none or something else is there,
 // in /lost+found.

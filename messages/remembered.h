@@ -39,6 +39,10 @@ class Remembered {
     return &entry->second;
   }
 
+  void forget(std::string_view bytes) {
+    if (const auto place = places_.extract(bytes)) entries_.erase(place.mapped());
+  }
+
   void clear() {
     places_.clear();
     entries_.clear();

@@ -33,7 +33,8 @@ struct Digest {
 struct DigestList {
   Epoch epoch = 0;              // of the map the node knows
   std::vector<Digest> digests;  // in the order asked; all groups with blocks when none was named
-  DFS_MESSAGE(DigestList, epoch, digests)
+  uint64_t damaged = 0;         // blocks of any group on this node; the digests leave them out
+  DFS_MESSAGE(DigestList, epoch, digests, damaged)
 };
 struct GetDigests {
   std::vector<GroupId> groups;

@@ -36,8 +36,9 @@ struct Requester {
   uint64_t session = 0;    // of the ticket
   int64_t since_ms = 0;    // when the ticket was issued
   uint32_t rules = 0;
+  ForOthers others = ForOthers::none;
   bool operator==(const Requester&) const = default;
-  DFS_FIELDS(user, uid, gid, groups, admin, below, read_only, session, since_ms, rules)
+  DFS_FIELDS(user, uid, gid, groups, admin, below, read_only, session, since_ms, rules, others)
 };
 
 // The cluster itself, and everybody where there is no authentication.
@@ -48,7 +49,8 @@ inline Requester superuser() {
 inline Requester requester_of(const Ticket& ticket) {
   return {
       ticket.user,  ticket.uid,       ticket.gid,     ticket.groups,    ticket.role == Role::admin,
-      ticket.below, ticket.read_only, ticket.session, ticket.issued_ms, kRulesNow};
+      ticket.below, ticket.read_only, ticket.session, ticket.issued_ms, kRulesNow,
+      ticket.others};
 }
 
 }  // namespace dfs

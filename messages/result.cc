@@ -94,6 +94,11 @@ bool is_retryable(Code code) {
   }
 }
 
+bool Error::has_reason(const char* reason) const {
+  const auto found = cause.find("reason");
+  return found != cause.end() && found->second == reason;
+}
+
 std::string Error::describe() const {
   return std::string(name_of(code)) + ": " + text;
 }

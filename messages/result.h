@@ -76,7 +76,8 @@ struct Error {
   std::map<std::string, std::string> cause = {};  // for a program
   uint32_t retry_after_ms = 0;
 
-  std::string describe() const;  // "not_found: no such file: /a/b"
+  std::string describe() const;               // "not_found: no such file: /a/b"
+  bool has_reason(const char* reason) const;  // in the cause `reason`
 };
 
 namespace detail {
@@ -152,6 +153,17 @@ class [[nodiscard]] Result<void> {
   do {                                                                                     \
     if (auto dfs_result = (expression); !dfs_result) return std::move(dfs_result).error(); \
   } while (false)
+
+// The same, and moves the value into `target`: a declaration or a variable. These are several
+// statements, so an `if` or a loop around them needs braces.
+#define DFS_VALUE(target, ...) \
+  DFS_VALUE_IN(DFS_NUMBERED(dfs_result_, __COUNTER__), target, __VA_ARGS__)
+#define DFS_VALUE_IN(result, target, ...)        \
+  auto result = (__VA_ARGS__);                   \
+  if (!result) return std::move(result.error()); \
+  target = std::move(*result)
+#define DFS_NUMBERED(name, number) DFS_JOINED(name, number)
+#define DFS_JOINED(name, number) name##number
 
 // Always on: a false condition is our own bug, never the world's doing.
 #define DFS_ASSERT(condition)                                                                \

@@ -12,6 +12,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "messages/caller.h"
 #include "messages/clocks.h"
 #include "messages/message.h"
 #include "messages/remembered.h"
@@ -46,9 +47,10 @@ struct Ticket {
   bool read_only = false;  // nothing may be changed
   // The password is a first one: good for nothing but ChangePassword and LogOut.
   bool must_change = false;
+  ForOthers others = ForOthers::none;  // of a token for a mount; by itself it has no rights
   const char* invalid() const;
   DFS_FIELDS(cluster, key, user, uid, gid, groups, role, issued_ms, expires_ms, session, below,
-             read_only, must_change)
+             read_only, must_change, others)
 };
 
 // `secret` has kSignKeyBytes, `ticket` is valid; the result fits into a header (kTicketBytesMax).

@@ -123,6 +123,35 @@ enum class Type : uint16_t {
   ForgetHistory = 252,
   ForgetHistoryReply = 253,
 
+  // inodes
+  LookUp = 260,
+  ReadDirectory = 261,
+  ReadXattrs = 262,
+  GetRoom = 263,
+  RoomReply = 264,
+  InodesChanged = 265,
+  MakeInode = 266,
+  AddName = 267,
+  RemoveName = 268,
+  MoveName = 269,
+  ChangeInode = 270,
+  ChangeXattr = 271,
+
+  // mounts
+  OpenMount = 280,
+  OpenMountReply = 281,
+  RenewMount = 282,
+  RenewMountReply = 283,
+  CloseMount = 284,
+  MountChanged = 285,
+  KeepFile = 286,
+  ReleaseFile = 287,
+  SetFileLock = 288,
+  TestFileLock = 289,
+  FileLockReply = 290,
+  ListMounts = 291,
+  MountList = 292,
+
   // upload and download: the monitor's part
   PlanFile = 300,
   PlanFileReply = 301,
@@ -138,6 +167,31 @@ enum class Type : uint16_t {
   CommitFilesReply = 311,
   CopyFiles = 312,
   CopyFilesReply = 313,
+
+  // slices
+  ReadSlices = 320,
+  SliceList = 321,
+  CommitWrites = 322,
+  CommitWritesReply = 323,
+  FinishVersion = 324,
+
+  // buckets
+  GetBucket = 340,
+  BucketView = 341,
+  ChangeBucket = 342,
+  BucketChanged = 343,
+  OpenKey = 344,
+  KeyView = 345,
+  PutKey = 346,
+  DeleteKey = 347,
+  ChangeKey = 348,
+  KeyChanged = 349,
+  ListKeys = 350,
+  KeyList = 351,
+  BeginUpload = 352,
+  AbortUpload = 353,
+  ListParts = 354,
+  PartList = 355,
 
   // upload and download: the storage node's part
   WriteBlock = 400,
@@ -211,6 +265,10 @@ enum class Type : uint16_t {
   EndSession = 718,
   GetTicketKeys = 719,
   TicketKeys = 720,
+  AddAccessKey = 721,
+  AccessKeyReply = 722,
+  OpenAccessKey = 723,
+  OpenedAccessKey = 724,
 
   // locks
   AcquireLock = 750,
@@ -283,6 +341,10 @@ enum class Type : uint16_t {
   CountQuotas = 945,
   ForgetFormer = 950,
   YieldHistory = 951,
+  IndexNames = 960,
+  ExpireMount = 961,
+  ClearMounts = 962,
+  ReleaseIndexes = 963,
 
   // 1000: commands of the lock actor; never on a socket. Users:
   FoundUsers = 1000,
@@ -299,6 +361,7 @@ enum class Type : uint16_t {
   NoteDenials = 1011,
   TidyUsers = 1012,
   AddTicketKey = 1013,
+  IssueAccessKey = 1014,
   // Locks:
   TakeLock = 1050,
   EndLock = 1051,

@@ -76,6 +76,7 @@ const char* ChangeUser::invalid() const {
 }
 
 const char* AddServiceToken::invalid() const {
+  if (others > ForOthers::not_root) return "others is not known";
   if (!user.empty()) {
     if (const char* why = bad_user(user)) return why;
   }

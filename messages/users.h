@@ -183,9 +183,10 @@ struct AddServiceToken {
   std::string below;  // a directory; empty: everything
   bool read_only = false;
   int64_t lasts_ms = 0;
+  ForOthers others = ForOthers::none;  // for a mount; only administrators make one, for themselves
   using Reply = TicketReply;
   const char* invalid() const;
-  DFS_MESSAGE(AddServiceToken, user, label, below, read_only, lasts_ms)
+  DFS_MESSAGE(AddServiceToken, user, label, below, read_only, lasts_ms, others)
 };
 struct SessionView {
   uint64_t session = 0;
@@ -196,7 +197,11 @@ struct SessionView {
   bool read_only = false;
   int64_t began_ms = 0;
   int64_t expires_ms = 0;
-  DFS_FIELDS(session, user, label, source, below, read_only, began_ms, expires_ms)
+  ForOthers others = ForOthers::none;
+  std::string access_key = {};  // these two as in AddAccessKey
+  bool gateway = false;
+  DFS_FIELDS(session, user, label, source, below, read_only, began_ms, expires_ms, others,
+             access_key, gateway)
 };
 struct SessionList {
   std::vector<SessionView> sessions;  // by number

@@ -9,13 +9,15 @@
 
 namespace dfs {
 
-inline constexpr const char* kXattrPrefix = "user.";  // there are no others
+inline constexpr const char* kXattrPrefix = "user.";  // of those that all users may set
 inline constexpr size_t kXattrsMax = 256;             // of one file or directory
 inline constexpr size_t kXattrBytesMax = 64 * 1024;   // of all its values together
 
 // Says why no attribute has this name, or returns nullptr.
 const char* bad_xattr(const std::string& name);
-// The same of all that something has: by name, each once, within the limits.
+// Only administrators set "security." and "trusted." attributes, and see the latter.
+bool is_privileged_xattr(const std::string& name);
+// Like bad_xattr(), of all that something has: by name, each once, within the limits.
 const char* bad_xattrs(const std::vector<Xattr>& xattrs);
 
 struct SetXattrReply {

@@ -60,6 +60,7 @@ const std::vector<IncludeRule> kIncludeRules = {
     {"messages/cipher.", {"messages/"}, {"openssl"}},
     {"messages/fence_proof.", {"messages/"}, {"sodium"}},
     {"messages/grant.", {"messages/"}, {"sodium"}},
+    {"messages/hashes.", {"messages/"}, {"openssl", "sodium"}},
     {"messages/join_token.", {"messages/"}, {"sodium"}},
     {"messages/libcrypto.", {"messages/"}, {"openssl"}},
     {"messages/key_wrap.", {"messages/"}, {"sodium"}},
@@ -99,6 +100,12 @@ const std::vector<IncludeRule> kIncludeRules = {
     {"actors/gateway/http_",
      Words{"messages/", "actors/gateway/", "broker/watching.h"} + kSeams,
      {"microhttpd"}},
+    {"actors/gateway/s3/checksums.", {"messages/", "actors/gateway/s3/"}, {"isa-l"}},
+    {"actors/gateway/s3/xml.", {"messages/", "actors/gateway/s3/"}, {"expat"}},
+    {"actors/mount/", Words{"messages/", "actors/mount/", "actors/client/"} + kSeams, {}},
+    {"actors/mount/fuse_",
+     {"actors/mount/", "actors/client/", "broker/watching.h"},
+     {"fuse_lowlevel"}},
     {"actors/agent/",
      Words{"messages/", "actors/agent/", "actors/launcher.h"} + kSeams + kShared,
      {}},
@@ -106,12 +113,13 @@ const std::vector<IncludeRule> kIncludeRules = {
     {"actors/client/session.",
      Words{"messages/", "actors/client/", "broker/actor_thread.h"} + kSeams + kShared,
      {"zmq"}},
-    {"cli/", {"messages/", "broker/", "actors/", "cli/"}, {"zmq", "spdlog", "CLI", "openssl"}},
+    {"cli/", {"messages/", "broker/", "actors/", "cli/"}, {"zmq", "spdlog", "CLI"}},
     {"cli/line_editor.", {"cli/"}, {"histedit"}},
     {"tests/", {""}, {""}},
 };
-const Words kLibraries = {"msgpack", "isa-l",   "zmq",    "spdlog",   "CLI",       "rocksdb",
-                          "doctest", "openssl", "sodium", "histedit", "microhttpd"};
+const Words kLibraries = {"msgpack",    "isa-l",         "zmq",     "spdlog", "CLI",
+                          "rocksdb",    "doctest",       "openssl", "sodium", "histedit",
+                          "microhttpd", "fuse_lowlevel", "expat"};
 
 Complaints check_includes(const Files& files) {
   Complaints complaints;

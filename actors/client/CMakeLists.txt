@@ -19,6 +19,7 @@ dfs_library(dfs_client
   heads.cc
   journal.cc
   links.cc
+  list_buckets.cc
   local_attributes.cc
   local_files.cc
   locate.cc
@@ -29,11 +30,17 @@ dfs_library(dfs_client
   notes.cc
   opened_files.cc
   part_buffers.cc
+  part_cache.cc
+  pieces.cc
   placement.cc
   rebuild.cc
+  remote_object.cc
   rewrite.cc
   sealed_parts.cc
   session_ticket.cc
+  slice_reader.cc
+  slice_writer.cc
+  sliced_content.cc
   small_files.cc
   spare_plan.cc
   survey.cc

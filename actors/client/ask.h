@@ -1,4 +1,4 @@
-// Sends any request to the monitor. So a new operation needs no method of Client.
+// Sends any request to the heads. So a new operation needs no method of Client.
 #pragma once
 
 #include "actors/client/client_state.h"

@@ -155,6 +155,8 @@ AssembledFile file_of(ObjectId id, const HintView& hint, const ChosenBlocks& blo
   const bool size_known = hint.file.size != UINT64_MAX;
   AssembledFile file;
   file.path = hint.path;
+  file.ino = hint.file.ino;
+  file.file_offset = hint.file.file_offset;
   file.blocks = blocks.size();
   file.bytes = sum.bytes;
   uint64_t wanted = last + 1;
@@ -233,6 +235,8 @@ const char* name_of(Guess guess) {
       return "newer-incomplete";
     case Guess::older:
       return "older";
+    case Guess::pieces:
+      return "pieces";
   }
   return "unknown";
 }
@@ -375,7 +379,10 @@ Assembled Assembly::assemble() const {
       out.files.push_back(std::move(file));
     }
   }
+  name_pieces(out.files);
+  join_pieces(out.files);
   share_paths(out.files);
+  doubt_pieces(out.files);
   out.groups = found_groups(holdings);
   return out;
 }

@@ -24,6 +24,7 @@ enum class Guess : uint8_t {
   open_end,   // a stream that ends with a full block: more may have followed
   newer,      // complete, and a newer one of the same path is not: one of the two was the file
   older,      // complete, and so is a newer one of the same path
+  pieces,     // written by a mount or appended to: only the heads knew all parts
 };
 const char* name_of(Guess guess);  // "no-path"
 
@@ -35,7 +36,17 @@ struct AssembledFile {
   uint64_t blocks = 0;          // that there are
   uint64_t blocks_missing = 0;  // as far as is known
   uint64_t bytes = 0;           // of the blocks that there are
+  Ino ino = 0;                  // as FileHint has them
+  uint64_t file_offset = FileHint::kWhole;
+  std::vector<FoundFile> pieces = {};  // later objects that are written over it, in order
 };
+
+// Steps of Assembly::assemble() for files that were written in parts, which are in the order of
+// their objects (pieces.cc). All pieces of an inode get its last path; each joins the latest
+// content of that path; and no such file is certain.
+void name_pieces(std::vector<AssembledFile>& files);
+void join_pieces(std::vector<AssembledFile>& files);
+void doubt_pieces(std::vector<AssembledFile>& files);
 
 struct Assembled {
   std::vector<AssembledFile> files;   // by object

@@ -20,6 +20,13 @@ struct BlockReader::Race {
     bool open = true;       // no answer yet
     bool given_up = false;  // silent for too long; not waited for
   };
+  struct Over {
+    RacePointer race;
+    ~Over() {
+      race->over = true;
+      race->arrivals.clear();
+    }
+  };
   std::vector<Entry> entries;
   std::deque<Arrival> arrivals;
   std::map<NodeId, Error> failures;
@@ -70,13 +77,7 @@ Task<Result<Part>> BlockReader::fetch(BlockRange range, std::shared_ptr<Sink> si
     if (part || part.code() >= Code::local_io) co_return part;
   }
   const auto race = std::make_shared<Race>();
-  struct Over {
-    RacePointer race;
-    ~Over() {
-      race->over = true;
-      race->arrivals.clear();
-    }
-  } over{race};
+  const Race::Over over{race};
   Backoff backoff = kReadPauses;
   uint32_t renewals = 0;
   while (true) {
@@ -100,6 +101,19 @@ Task<Result<Part>> BlockReader::fetch(BlockRange range, std::shared_ptr<Sink> si
     if (transfer_.failed()) co_return transfer_.error();
     DFS_AWAIT(sleep(transfer_.bench.bus, backoff.next()));
   }
+}
+
+Task<Result<Part>> BlockReader::fetch_once(BlockRange range) {
+  may_be_dead_ = true;
+  if (cached_ != nullptr && cached_->has(part_of(range))) {
+    Result<Part> part = DFS_AWAIT(from_cache(range, nullptr));
+    if (part) co_return part;
+  }
+  const auto race = std::make_shared<Race>();
+  const Race::Over over{race};
+  Result<Part> part = DFS_AWAIT(round(range, race, nullptr));
+  if (part || part.code() >= Code::local_io) co_return part;
+  co_return no_good_replica(range, *race);
 }
 
 // Asks the replicas one after the other, the next one when those before failed or are silent.
@@ -204,7 +218,7 @@ Task<void> BlockReader::ask(BlockRange range, RacePointer race, size_t entry, Gr
     race->failures[member.node] = error;
     if (has_no_good_copy(error.code)) {
       transfer_.health.heard(member.node);
-      const bool known_to_lack = !member.complete || member.leaving;
+      const bool known_to_lack = !member.complete || member.leaving || may_be_dead_;
       if (error.code == Code::no_such_block && known_to_lack) {
         bad_.emplace(range.block, member.node);
       } else {
@@ -417,7 +431,7 @@ Task<Result<void>> BlockReader::reopen() {
   reopening_ = true;
   ++opens_;
   const Result<Answer<OpenFile>> answer = DFS_AWAIT(
-      transfer_.ask_monitor(OpenFile{path_, transfer_.options.stale, transfer_.options.at}));
+      transfer_.ask_monitor(OpenFile{path_, transfer_.options.stale, transfer_.options.at, true}));
   reopening_ = false;
   if (answer && answer->message.layout.object == layout_.object) begin(answer->message);
   reopened_.notify();

@@ -39,6 +39,9 @@ class BlockReader {
   // transfer's deadline, or at once when every replica answered and none has good bytes.
   Task<Result<Part>> fetch(BlockRange range, std::shared_ptr<Sink> sink);
 
+  // The same with one attempt at each replica, and without a question to the heads.
+  Task<Result<Part>> fetch_once(BlockRange range);
+
   uint64_t bytes_cached() const { return bytes_cached_; }
   uint32_t hedged() const { return hedged_; }
   uint32_t failed_over() const { return failed_over_; }
@@ -83,6 +86,7 @@ class BlockReader {
   uint32_t opens_ = 1;                         // how often the file was opened
   bool reopening_ = false;                     // one flow asks, the others wait
   Signal reopened_;
+  bool may_be_dead_ = false;  // then a missing block is no sign of damage
   uint32_t hedged_ = 0;
   uint32_t failed_over_ = 0;
 };

@@ -11,6 +11,10 @@ Task<Result<std::string>> Source::fetch(uint64_t, size_t) {
   co_return std::string();
 }
 
+Task<Result<Payload>> Source::borrow(size_t) {
+  co_return Payload();
+}
+
 Client::Client(Bus& bus, ClientSettings settings)
     : state_(std::make_unique<State>(bus, settings)) {}
 
@@ -104,6 +108,10 @@ TaskScope& Client::scope() {
 }
 Bus& Client::bus() {
   return state_->bus;
+}
+
+Workbench Client::workbench() {
+  return state_->workbench();
 }
 
 Calls& Client::calls() {

@@ -39,6 +39,7 @@
 namespace dfs {
 
 class DiskCache;
+struct Workbench;
 
 // Bytes to upload. read() is called on the pool, one call at a time per source unless `seekable`.
 class Source {
@@ -52,10 +53,16 @@ class Source {
   // The beginning of those bytes, as far as it is to be had without read(), which is then asked for
   // the rest. On the client's thread, so that bytes may come from the cluster.
   virtual Task<Result<std::string>> fetch(uint64_t offset, size_t size);
+  // Of a stream: its next bytes in memory that never changes, so that nobody has to copy them;
+  // fewer than `size` only at the end. This takes the place of fetch().
+  virtual bool lends_memory() const { return false; }
+  virtual Task<Result<Payload>> borrow(size_t size);
   // Asked when all was read: `local_changed` when what was read may be a mix of old and new.
   virtual Result<void> unchanged() { return {}; }
   // All bytes, where they are in memory and need not be read; nullptr where not.
   virtual const std::string* content() const { return nullptr; }
+  // These bytes, where they lie in one piece of memory that never changes; else empty.
+  virtual Payload shared(uint64_t, size_t) const { return {}; }
   // Tells these bytes from others without reading them; empty where that cannot be told.
   virtual std::string identity() const { return {}; }
 };
@@ -225,10 +232,10 @@ class Client : public Actor {
   Task<Result<TransferReport>> get(std::string path, std::shared_ptr<Sink> sink,
                                    TransferOptions options);
   // Both make a new version, at once and whole, out of the one that is there, or of nothing.
-  // Content never changes once it is stored, so the old one passes through this client: either
-  // costs what a get and a put of the whole file cost. Whoever changes the file meanwhile is not
-  // overwritten: it is begun again, up to kRewritesMax times, and then fails with `conflict`. The
-  // sources, whose sizes must be known, are added in their order.
+  // Up to 4 MiB of old content pass through this client, so that a small file stays one object. A
+  // larger file keeps its objects (messages/slices.h). If another client changes the file
+  // meanwhile, the operation starts again, up to kRewritesMax times, and then fails with
+  // `conflict`. The sources, whose sizes must be known, are added in their order.
   Task<Result<TransferReport>> append(std::vector<std::shared_ptr<Source>> sources,
                                       std::string path, TransferOptions options);
   // What a larger file has more are zeros. A size that it has already makes no new version.
@@ -359,6 +366,7 @@ class Client : public Actor {
   TaskScope& scope();
   Bus& bus();
   Calls& calls();
+  Workbench workbench();  // transfer.h
 
  private:
   template <Request R>

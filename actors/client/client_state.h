@@ -11,6 +11,7 @@
 #include "actors/client/part_buffers.h"
 #include "actors/client/transfer.h"
 #include "messages/links.h"
+#include "messages/slices.h"
 #include "messages/traces.h"
 
 namespace dfs {
@@ -132,6 +133,8 @@ struct Client::State {
   // Of append() and truncate(): with what a file of that size is to have next (next_content.h).
   Task<Result<TransferReport>> rewrite(std::string path, std::function<Result<Next>(uint64_t)> next,
                                        TransferOptions options);
+  Task<Result<TransferReport>> change_end(std::string path, InodeInfo old, Next next,
+                                          UnderLocks under, TransferOptions options);
   Task<Result<std::string>> read_version(std::string path, uint64_t version, ByteRange range);
 
   // The ticket to show from now on, and to renew (session_ticket.cc).

@@ -174,6 +174,7 @@ struct DiskCache::Pins {
     std::string path;
     std::string name;
     DFS_FIELDS(path, name)
+    std::string file() const { return path.substr(0, path.find('\0')); }
   };
   std::vector<Pin> pins;
   DFS_FIELDS(pins)
@@ -383,6 +384,9 @@ Result<void> DiskCache::pin(const std::string& path, const std::string& name) {
   });
   if (old != all.pins.end() && old->name == name) return {};
   if (old != all.pins.end()) all.pins.erase(old);
+  std::erase_if(all.pins, [&](const Pins::Pin& pin) {
+    return pin.file() == path && cluster_of(pin.name) == cluster_of(name);
+  });
   all.pins.push_back({path, name});
   return save(all);
 }
@@ -392,7 +396,7 @@ Result<bool> DiskCache::unpin(const std::string& path) {
   if (!held) return held.error();
   Pins all = load_pins();
   const size_t removed =
-      std::erase_if(all.pins, [&](const Pins::Pin& pin) { return pin.path == path; });
+      std::erase_if(all.pins, [&](const Pins::Pin& pin) { return pin.file() == path; });
   if (removed > 0) DFS_CHECK(save(all));
   return removed > 0;
 }
@@ -407,12 +411,17 @@ Result<CacheStatus> DiskCache::status() const {
     status.served_bytes += entry.served;
   }
   for (const Pins::Pin& pin : load_pins().pins) {
-    CacheStatus::Pin view{pin.path, stored_bytes_of(pin.name).value_or(0), 0};
+    CacheStatus::Pin view{pin.file(), stored_bytes_of(pin.name).value_or(0), 0};
     const std::shared_ptr<CachedObject> object = open(pin.name, view.bytes);
     for (uint32_t part = 0; object != nullptr && part < object->records_.size(); ++part) {
       if (object->has(part)) view.kept_bytes += object->bytes_of(part);
     }
-    status.pins.push_back(std::move(view));
+    if (pin.path != view.path && !status.pins.empty() && status.pins.back().path == view.path) {
+      status.pins.back().bytes += view.bytes;
+      status.pins.back().kept_bytes += view.kept_bytes;
+    } else {
+      status.pins.push_back(std::move(view));
+    }
   }
   return status;
 }

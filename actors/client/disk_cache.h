@@ -97,6 +97,12 @@ class DiskCache {
 
   const std::string& directory() const { return directory_; }
 
+  bool takes(uint64_t file_bytes) const { return file_bytes <= bytes_max_ / kCachedShareMax; }
+  // A sliced file has a pin for each object. unpin() and status() treat them as one.
+  static std::string pin_of_slice(const std::string& path, ObjectId object) {
+    return path + '\0' + std::to_string(object);
+  }
+
   // What there is of the object; null: nothing.
   std::shared_ptr<CachedObject> find(const CacheKey& key) const;
   // Makes room for some parts of the object, `count` from `first` on. With the path of a file

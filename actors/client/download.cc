@@ -37,6 +37,11 @@ Task<Result<TransferReport>> Download::run() {
   Result<TransferReport> report = DFS_AWAIT(fetch());
   if (!may_go_on(report.code())) sink_->keep(false);
   DFS_AWAIT(notes_.end(report.code()));
+  if (sliced_ != nullptr && report) {
+    DFS_AWAIT_OK(sliced_->parts().finish());
+    report->bytes_cached = sliced_->parts().bytes_cached();
+    co_return report;
+  }
   const bool pins = transfer_.options.cache == CacheUse::pin;
   if (cached_ == nullptr && fill_ == nullptr && !pins) co_return report;
   co_return DFS_AWAIT(settle_cache(std::move(report)));
@@ -52,10 +57,10 @@ Task<Result<OpenFileReply>> Download::open() {
   const OpenFileReply* const before = known != nullptr ? known->find(path_) : nullptr;
   if (before != nullptr) co_return *before;
   const uint64_t question = known != nullptr ? known->asks(path_) : 0;
-  DFS_AWAIT_VALUE(Answer<OpenFile> answer,
-                  transfer_.ask_monitor(OpenFile{path_, options.stale, options.at}));
-  if (known != nullptr) known->keep(path_, question, answer.message);
-  co_return std::move(answer.message);
+  DFS_AWAIT_VALUE(OpenFileReply opened,
+                  open_to_read(transfer_, OpenFile{path_, options.stale, options.at}));
+  if (known != nullptr) known->keep(path_, question, opened);
+  co_return opened;
 }
 
 Task<Result<TransferReport>> Download::fetch() {
@@ -77,7 +82,7 @@ Task<Result<TransferReport>> Download::fetch() {
   stored_ = encrypted_ && info_.object != 0 ? sealed_bytes(info_.size) : info_.size;
   choose_range();
   transfer_.total_bytes = wanted_stored_;
-  if (info_.object == 0) {
+  if (info_.object == 0 && !info_.sliced) {
     co_return DFS_AWAIT(take_content(Payload::of(std::move(opened.content.bytes))));
   }
   const std::shared_ptr<CacheLook> look = DFS_AWAIT(choose_cache(!opened.grant.bytes.empty()));
@@ -90,13 +95,7 @@ Task<Result<TransferReport>> Download::fetch() {
       }));
   transfer_.not_stalled();
 
-  const Layout& layout = opened.layout;
-  if (layout.groups.empty() || layout.block_bytes < kBlockBytesMin ||
-      layout.block_bytes % kPartBytes != 0) {
-    co_return Error{Code::malformed, "the layout of " + path_ + " makes no sense"};
-  }
-  info_.block_bytes = layout.block_bytes;
-  reader_.begin(opened);
+  DFS_AWAIT_OK(begin_reading(opened));
   if (look != nullptr) use_cache(*look);
   blocks_ = static_cast<uint32_t>((stored_ + info_.block_bytes - 1) / info_.block_bytes);
   block_crcs_.resize(blocks_);
@@ -109,6 +108,26 @@ Task<Result<TransferReport>> Download::fetch() {
   }
   if (transfer_.failed()) co_return transfer_.error();
   co_return DFS_AWAIT(finish());
+}
+
+Task<Result<void>> Download::begin_reading(const OpenFileReply& opened) {
+  if (info_.sliced) {
+    info_.block_bytes = kBlockBytesDefault;  // the unit of the streams, and of resuming
+    sliced_ = std::make_unique<SlicedContent>(transfer_, path_, opened, uses_cache());
+    co_return DFS_AWAIT(sliced_->begin());
+  }
+  const Layout& layout = opened.layout;
+  if (layout.groups.empty() || layout.block_bytes < kBlockBytesMin ||
+      layout.block_bytes % kPartBytes != 0) {
+    co_return Error{Code::malformed, "the layout of " + path_ + " makes no sense"};
+  }
+  info_.block_bytes = layout.block_bytes;
+  reader_.begin(opened);
+  co_return Result<void>();
+}
+
+Task<Result<Part>> Download::fetch_part(BlockRange range, std::shared_ptr<Sink> sink) {
+  return sliced_ ? sliced_->fetch(range, std::move(sink)) : reader_.fetch(range, std::move(sink));
 }
 
 // What came with the answer goes into the sink in one step.
@@ -177,7 +196,7 @@ Task<void> Download::stream(uint32_t number) {
 
 Task<void> Download::fetch_to_sink(std::shared_ptr<Lane> lane, BlockRange range) {
   DFS_AWAIT(transfer_.pace(range.length));
-  const Result<Part> part = DFS_AWAIT(reader_.fetch(range, sink_));
+  const Result<Part> part = DFS_AWAIT(fetch_part(range, sink_));
   --lane->in_flight;
   transfer_.give_slots(1);
   if (!part) {
@@ -225,7 +244,7 @@ Task<void> Download::read_in_order() {
 
 Task<void> Download::fetch_ahead(std::shared_ptr<Ahead> ahead) {
   DFS_AWAIT(transfer_.pace(ahead->range.length));
-  Result<Part> part = DFS_AWAIT(reader_.fetch(ahead->range, nullptr));
+  Result<Part> part = DFS_AWAIT(fetch_part(ahead->range, nullptr));
   if (!part) {
     transfer_.fail(part.error());
     co_return;
@@ -275,6 +294,7 @@ Task<Result<TransferReport>> Download::finish(SinkCall rest) {
   }));
   TransferReport report = transfer_.report();
   report.info = info_;
+  if (reads_all()) report.info.crc32c = crc;
   report.freshness = freshness_;
   report.bytes = wanted_bytes();
   report.bytes_resumed = bytes_resumed_;

@@ -8,6 +8,7 @@
 #include "actors/client/block_reader.h"
 #include "actors/client/cache_fill.h"
 #include "actors/client/notes.h"
+#include "actors/client/sliced_content.h"
 #include "actors/client/transfer.h"
 
 namespace dfs {
@@ -50,6 +51,8 @@ class Download {
   void use_cache(const CacheLook& look);
   Task<Result<TransferReport>> settle_cache(Result<TransferReport> report);
   bool uses_cache() const;
+  Task<Result<void>> begin_reading(const OpenFileReply& opened);
+  Task<Result<Part>> fetch_part(BlockRange range, std::shared_ptr<Sink> sink);
   Task<void> read_parallel();
   Task<void> stream(uint32_t number);
   Task<void> fetch_to_sink(std::shared_ptr<Lane> lane, BlockRange range);
@@ -85,6 +88,7 @@ class Download {
   std::shared_ptr<CachedObject> cached_;
   std::unique_ptr<CacheFill> fill_;
   BlockReader reader_;
+  std::unique_ptr<SlicedContent> sliced_;  // in its place, for a sliced file
   Notes notes_;
   std::map<uint32_t, BlockDone> kept_;  // that an interrupted download left
   uint64_t bytes_resumed_ = 0;

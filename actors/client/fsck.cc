@@ -47,7 +47,7 @@ class Fsck {
     DFS_AWAIT_VALUE(ClusterMap map, ask(GetMap{}));
     map_ = std::move(map);
     DFS_AWAIT_VALUE(const StatReply top, ask(Stat{options_.path, false}));
-    if (top.info.type == FileType::file) {
+    if (top.info.type != FileType::directory) {
       begin_check(options_.path, top.info);
     } else {
       DFS_AWAIT(walk(options_.path));
@@ -150,7 +150,7 @@ class Fsck {
 
   void begin_check(const std::string& path, const InodeInfo& info) {
     ++summary_.files;
-    if (info.object == 0) {
+    if (info.object == 0 && !info.sliced) {
       ++summary_.files_inline;
       return;
     }
@@ -171,14 +171,15 @@ class Fsck {
 
   // Nothing when the file is gone.
   Task<std::optional<FileSurvey>> look_at(std::string path) {
-    Result<OpenFileReply> opened = DFS_AWAIT(ask(OpenFile{path, false}));
+    const OpenFile request{path, false, {}, true};
+    Result<OpenFileReply> opened = DFS_AWAIT(ask(request));
     if (!opened) {
       if (!is_gone(opened.code())) error_ = opened.error();
       co_return std::nullopt;
     }
-    Result<FileSurvey> file = DFS_AWAIT(survey(&bus_, &calls_, &map_, std::move(*opened)));
+    Result<FileSurvey> file = DFS_AWAIT(survey(&bus_, &calls_, &map_, std::move(*opened), request));
     if (!file) {
-      error_ = file.error();
+      if (!is_gone(file.code())) error_ = file.error();
       co_return std::nullopt;
     }
     co_return std::move(*file);
@@ -196,8 +197,9 @@ class Fsck {
       summary_.bytes += block.length;
       summary_.copies_wanted += block.wanted;
       summary_.copies_good += std::min(block.good(), block.wanted);
-      tell_block(path, file, block);
+      tell_block(path, block);
     }
+    if (file.blocks.empty()) ++summary_.files_inline;
     if (file.checksum_right) return;
     report({FsckFault::wrong_checksum,
             path,
@@ -208,9 +210,9 @@ class Fsck {
             "the checksums of its blocks do not add up to the one that was recorded with it"});
   }
 
-  void tell_block(const std::string& path, const FileSurvey& file, const BlockSurvey& block) {
+  void tell_block(const std::string& path, const BlockSurvey& block) {
     const auto finding = [&](FsckFault fault, std::vector<NodeId> nodes, std::string text) {
-      report({fault, path, file.info.object, block.index, block.group, std::move(nodes),
+      report({fault, path, block.object, block.index, block.group, std::move(nodes),
               of_block(block) + " " + std::move(text)});
     };
     const std::vector<NodeId> bad = block.nodes_with(CopyState::bad);

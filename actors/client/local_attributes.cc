@@ -44,41 +44,14 @@ bool names_one(AclTag tag) {
   return tag == AclTag::user || tag == AclTag::group;
 }
 
-std::optional<std::vector<AclEntry>> decoded_list(std::string_view bytes) {
-  std::vector<AclEntry> list;
-  uint32_t version = 0;
-  if (bytes.size() < sizeof version) return std::nullopt;
-  std::memcpy(&version, bytes.data(), sizeof version);
-  bytes.remove_prefix(sizeof version);
-  if (version != kListVersion || bytes.size() % sizeof(ListedEntry) != 0) return std::nullopt;
-  for (; !bytes.empty(); bytes.remove_prefix(sizeof(ListedEntry))) {
-    ListedEntry entry;
-    std::memcpy(&entry, bytes.data(), sizeof entry);
-    const auto* const tag = std::find_if(
-        kTags.begin(), kTags.end(), [&](const auto& known) { return known.second == entry.tag; });
-    if (tag == kTags.end()) return std::nullopt;
-    list.push_back({tag->first, names_one(tag->first) ? entry.id : 0, entry.rights & 7u});
-  }
-  return list;
-}
-
-std::string encoded_list(const std::vector<AclEntry>& list) {
-  std::string bytes(reinterpret_cast<const char*>(&kListVersion), sizeof kListVersion);
-  std::vector<ListedEntry> entries;
-  for (const AclEntry& entry : list) {
-    const auto* const tag = std::find_if(
-        kTags.begin(), kTags.end(), [&](const auto& known) { return known.first == entry.tag; });
-    entries.push_back({tag->second, static_cast<uint16_t>(entry.rights & 7u),
-                       names_one(entry.tag) ? entry.id : kNoId});
-  }
-  std::sort(entries.begin(), entries.end(), [](const ListedEntry& a, const ListedEntry& b) {
-    return std::pair(a.tag, a.id) < std::pair(b.tag, b.id);
-  });
-  for (const ListedEntry& entry : entries) {
-    bytes.append(reinterpret_cast<const char*>(&entry), sizeof entry);
-  }
-  return bytes;
-}
+constexpr std::array<std::pair<FileType, uint32_t>, 7> kTypeBits = {
+    {{FileType::file, S_IFREG},
+     {FileType::directory, S_IFDIR},
+     {FileType::link, S_IFLNK},
+     {FileType::fifo, S_IFIFO},
+     {FileType::socket, S_IFSOCK},
+     {FileType::block_device, S_IFBLK},
+     {FileType::character_device, S_IFCHR}}};
 
 // A file by its name or by its descriptor; the calls that work on attributes, of both.
 class Place {
@@ -152,8 +125,10 @@ std::vector<std::string> names_in(const std::string& list) {
   return names;
 }
 
-bool is_users(const std::string& name) {
-  return name.starts_with(kXattrPrefix);
+// Root carries capabilities and trusted attributes too. Security labels belong to their machine.
+bool travels(const std::string& name) {
+  const bool roots = name.starts_with("trusted.") || name == "security.capability";
+  return name.starts_with(kXattrPrefix) || (roots && ::geteuid() == 0);
 }
 
 std::optional<std::vector<AclEntry>> read_list(const Place& place, const char* which,
@@ -161,7 +136,7 @@ std::optional<std::vector<AclEntry>> read_list(const Place& place, const char* w
   const auto bytes = place.get(which);
   // A file without one, or on a file system that has none.
   if (!bytes) return std::vector<AclEntry>();
-  auto list = decoded_list(*bytes);
+  auto list = acl_of_kernel(*bytes);
   if (list && bad_acl(*list) == nullptr) return list;
   unkept.acl = true;
   return std::nullopt;
@@ -172,7 +147,7 @@ std::optional<std::vector<Xattr>> read_xattrs(const Place& place, Unkept& unkept
   std::vector<Xattr> found;
   if (!list) return found;
   for (const std::string& name : names_in(*list)) {
-    if (!is_users(name)) {
+    if (!travels(name)) {
       unkept.other_xattrs |= !name.starts_with("system.");
       continue;
     }
@@ -190,7 +165,7 @@ uint32_t mode_without_list(const Place& place, const struct stat& info) {
   if (S_ISLNK(info.st_mode) || (mode & 070) == 0) return mode;
   const auto bytes = place.get(kAccessList);
   if (!bytes) return mode;
-  const auto list = decoded_list(*bytes);
+  const auto list = acl_of_kernel(*bytes);
   return mode & ~(list ? bits_of_list(*list) : 070);
 }
 
@@ -227,7 +202,7 @@ void set_owner(const Place& place, const struct stat& now, const LocalAttributes
 void set_list(const Place& place, const char* which, const std::vector<AclEntry>& list,
               Unkept& unkept) {
   if (!list.empty()) {
-    unkept.acl |= !place.set(which, encoded_list(list));
+    unkept.acl |= !place.set(which, acl_for_kernel(list));
   } else if (!place.remove(which)) {
     unkept.acl |= errno != ENODATA && errno != ENOTSUP;
   }
@@ -235,9 +210,12 @@ void set_list(const Place& place, const char* which, const std::vector<AclEntry>
 
 void set_xattrs(const Place& place, const std::vector<Xattr>& wanted, Unkept& unkept) {
   std::map<std::string, const std::string*> left;
-  for (const Xattr& one : wanted) left[one.name] = &one.value.bytes;
+  for (const Xattr& one : wanted) {
+    if (travels(one.name)) left[one.name] = &one.value.bytes;
+    unkept.other_xattrs |= !travels(one.name);
+  }
   for (const std::string& name : names_in(place.list().value_or(""))) {
-    if (!is_users(name)) continue;
+    if (!travels(name)) continue;
     const auto same = left.find(name);
     if (same == left.end()) {
       unkept.xattrs |= !place.remove(name.c_str());
@@ -303,6 +281,56 @@ Result<Descriptor> open_nameless(const std::string& directory) {
 
 }  // namespace
 
+std::optional<std::vector<AclEntry>> acl_of_kernel(std::string_view bytes) {
+  std::vector<AclEntry> list;
+  uint32_t version = 0;
+  if (bytes.size() < sizeof version) return std::nullopt;
+  std::memcpy(&version, bytes.data(), sizeof version);
+  bytes.remove_prefix(sizeof version);
+  if (version != kListVersion || bytes.size() % sizeof(ListedEntry) != 0) return std::nullopt;
+  for (; !bytes.empty(); bytes.remove_prefix(sizeof(ListedEntry))) {
+    ListedEntry entry;
+    std::memcpy(&entry, bytes.data(), sizeof entry);
+    const auto* const tag = std::find_if(
+        kTags.begin(), kTags.end(), [&](const auto& known) { return known.second == entry.tag; });
+    if (tag == kTags.end()) return std::nullopt;
+    list.push_back({tag->first, names_one(tag->first) ? entry.id : 0, entry.rights & 7u});
+  }
+  return list;
+}
+
+std::string acl_for_kernel(const std::vector<AclEntry>& list) {
+  std::string bytes(reinterpret_cast<const char*>(&kListVersion), sizeof kListVersion);
+  std::vector<ListedEntry> entries;
+  for (const AclEntry& entry : list) {
+    const auto* const tag = std::find_if(
+        kTags.begin(), kTags.end(), [&](const auto& known) { return known.first == entry.tag; });
+    entries.push_back({tag->second, static_cast<uint16_t>(entry.rights & 7u),
+                       names_one(entry.tag) ? entry.id : kNoId});
+  }
+  std::sort(entries.begin(), entries.end(), [](const ListedEntry& a, const ListedEntry& b) {
+    return std::pair(a.tag, a.id) < std::pair(b.tag, b.id);
+  });
+  for (const ListedEntry& entry : entries) {
+    bytes.append(reinterpret_cast<const char*>(&entry), sizeof entry);
+  }
+  return bytes;
+}
+
+FileType type_in_mode(uint32_t mode) {
+  for (const auto& [type, bits] : kTypeBits) {
+    if (bits == (mode & S_IFMT)) return type;
+  }
+  return FileType::file;
+}
+
+uint32_t mode_of_type(FileType type) {
+  for (const auto& [known, bits] : kTypeBits) {
+    if (known == type) return bits;
+  }
+  return S_IFREG;
+}
+
 Unkept& Unkept::operator|=(const Unkept& other) {
   mode |= other.mode;
   time |= other.time;
@@ -352,7 +380,7 @@ uint32_t process_umask() {
 
 uint32_t usual_rights(const std::string& directory) {
   const auto bytes = Place(directory + "/.").get(kDefaultList);
-  const auto list = bytes ? decoded_list(*bytes) : std::nullopt;
+  const auto list = bytes ? acl_of_kernel(*bytes) : std::nullopt;
   if (!list || list->empty()) return 0777 & ~process_umask();
   std::map<AclTag, uint32_t> rights;
   for (const AclEntry& entry : *list) {

@@ -23,7 +23,7 @@ struct LocalAttributes {
   std::optional<uint32_t> gid = {};
   std::optional<std::vector<AclEntry>> acl = {};  // empty: the mode says all
   std::optional<std::vector<AclEntry>> default_acl = {};
-  std::optional<std::vector<Xattr>> xattrs = {};  // named "user.…", by name; these and no others
+  std::optional<std::vector<Xattr>> xattrs = {};  // by name; these and no others
 };
 
 // What could not be read or set, since the user may not or the file system has no such thing.
@@ -33,9 +33,16 @@ struct Unkept {
   bool owner = false;
   bool acl = false;
   bool xattrs = false;        // named "user.…"
-  bool other_xattrs = false;  // named otherwise, such as "security.capability"
+  bool other_xattrs = false;  // named otherwise, such as "security.selinux"
   Unkept& operator|=(const Unkept& other);
 };
+
+// The bits S_IFMT of a mode.
+FileType type_in_mode(uint32_t mode);
+uint32_t mode_of_type(FileType type);
+// An access list as the value of the attributes system.posix_acl_*.
+std::optional<std::vector<AclEntry>> acl_of_kernel(std::string_view bytes);
+std::string acl_for_kernel(const std::vector<AclEntry>& list);
 
 int64_t modified_ns(const struct stat& info);
 // For a copy without the access list: InodeInfo::plain_mode() of something on this machine.

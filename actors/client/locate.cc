@@ -1,26 +1,41 @@
 // Where a file's blocks are, as the nodes themselves say.
 #include <algorithm>
 
-#include "actors/client/client_state.h"
+#include "actors/client/ask.h"
 
 namespace dfs {
+
+namespace {
+
+// Of a sliced file, the request gets the path without links, for the questions that follow.
+Task<Result<OpenFileReply>> open_real(Client& client, OpenFile& request) {
+  DFS_AWAIT_VALUE(OpenFileReply opened, ask_monitor(client, request));
+  if (opened.info.sliced) {
+    DFS_AWAIT_VALUE(request.path, client.resolve(ResolvePath{request.path, request.stale}));
+  }
+  co_return opened;
+}
+
+}  // namespace
 
 Task<Result<FileSurvey>> Client::survey(std::string path, bool stale) {
   DFS_AWAIT_OK(state_->take_pass());
   DFS_AWAIT_VALUE(const ClusterMap cluster, map());
-  DFS_AWAIT_VALUE(OpenFileReply opened, open(OpenFile{std::move(path), stale}));
+  OpenFile request{std::move(path), stale, {}, true};
+  DFS_AWAIT_VALUE(OpenFileReply opened, open_real(*this, request));
   Result<FileSurvey> file =
-      DFS_AWAIT(dfs::survey(&state_->bus, &state_->calls, &cluster, std::move(opened)));
+      DFS_AWAIT(dfs::survey(&state_->bus, &state_->calls, &cluster, std::move(opened), request));
   co_return std::move(file);
 }
 
 // The map tells no more than how many copies are wanted, which nobody asks for here.
 Task<Result<std::vector<BlockLocation>>> Client::locate(std::string path, bool stale) {
   DFS_AWAIT_OK(state_->take_pass());
-  DFS_AWAIT_VALUE(OpenFileReply opened, open(OpenFile{std::move(path), stale}));
+  OpenFile request{std::move(path), stale, {}, true};
+  DFS_AWAIT_VALUE(OpenFileReply opened, open_real(*this, request));
   const ClusterMap nothing;
   DFS_AWAIT_VALUE(const FileSurvey file,
-                  dfs::survey(&state_->bus, &state_->calls, &nothing, std::move(opened)));
+                  dfs::survey(&state_->bus, &state_->calls, &nothing, std::move(opened), request));
   std::vector<BlockLocation> locations;
   for (const BlockSurvey& block : file.blocks) {
     std::vector<NodeId> nodes = block.nodes_with(CopyState::good);

@@ -1,5 +1,6 @@
 // The operations on names that are one request, and what is known of the cluster.
 #include "actors/client/client_state.h"
+#include "actors/client/sliced_content.h"
 
 namespace dfs {
 
@@ -118,7 +119,14 @@ Task<Result<OpenFileReply>> Client::open(std::string path) {
 }
 
 Task<Result<OpenFileReply>> Client::open(OpenFile request) {
-  return state_->ask_there(std::move(request));
+  if (!request.slices) co_return DFS_AWAIT(state_->ask_there(std::move(request)));
+  Transfer transfer(workbench(), {});
+  std::vector<State::Way> ways(1);
+  ways[0] = {&request.path, request.stale, request.at};
+  Result<OpenFileReply> file = DFS_AWAIT(state_->through_links<OpenFileReply>(
+      std::move(ways), [&] { return open_to_read(transfer, request); }));
+  if (!file) co_return traced(std::move(file).error(), transfer.options.trace);
+  co_return file;
 }
 
 Task<Result<ClusterMap>> Client::map() {

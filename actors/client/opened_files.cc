@@ -20,6 +20,8 @@ uint64_t OpenedFiles::asks(const std::string& path) {
 void OpenedFiles::keep(const std::string& path, uint64_t question, const OpenFileReply& answer) {
   const auto file = files_.find(path);
   if (file == files_.end() || file->second.question != question) return;
+  // An event names one path only, and slices need questions anyway.
+  if (answer.info.links > 1 || answer.info.sliced) return;
   file->second.answered = true;
   file->second.answer = answer;
 }
@@ -40,7 +42,7 @@ void OpenedFiles::hear(const Event& event) {
     forget(field->second);
     named = true;
   }
-  if (!named) files_.clear();
+  if (!named || event.topic == "name-added") files_.clear();
 }
 
 void OpenedFiles::hear(const ReadEventsReply& page) {

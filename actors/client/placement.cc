@@ -58,6 +58,9 @@ Task<Result<void>> Placement::begin(uint64_t size, uint64_t block_bytes) {
   asked_size_ = size;
   PlanFile request;
   request.path = path_;
+  request.in = in_;
+  request.as = as_;
+  request.parents = parents_;
   request.size = size;
   request.block_bytes = block_bytes;
   request.key.bytes = transfer_.bench.random_bytes(kKeyBytes);
@@ -237,6 +240,9 @@ Task<Result<void>> Placement::plan_again() {
   planned_at_ = {transfer_.health.changes(), changes_};
   PlanFile request;
   request.path = path_;
+  request.in = in_;
+  request.as = as_;
+  request.parents = parents_;
   request.size = asked_size_;
   request.block_bytes = plan_.block_bytes;
   request.object = plan_.object;

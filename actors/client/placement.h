@@ -20,6 +20,12 @@ class Placement {
  public:
   Placement(Transfer& transfer, std::string path) : transfer_(transfer), path_(std::move(path)) {}
 
+  void allow_missing_parents() { parents_ = true; }
+  void begin_path_at(Ino in, Caller as) {
+    in_ = in;
+    as_ = std::move(as);
+  }
+
   // Asks for an object and its groups. `size` may be Source::kUnknownSize. Fails, after the
   // transfer's deadline, when no group can take as many copies as the transfer's level wants.
   Task<Result<void>> begin(uint64_t size, uint64_t block_bytes);
@@ -74,6 +80,9 @@ class Placement {
 
   Transfer& transfer_;
   std::string path_;
+  Ino in_ = 0;  // as PlanFile has them
+  Caller as_;
+  bool parents_ = false;
   uint64_t asked_size_ = 0;
   Blob key_;
   PlanFileReply plan_;

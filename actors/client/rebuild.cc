@@ -241,6 +241,9 @@ class Rebuild {
     for (const bool lost : {false, true}) {
       DFS_AWAIT_OK(import_files(assembled, lost));
     }
+    for (const AssembledFile& file : assembled.files) {
+      for (const FoundFile& piece : file.pieces) DFS_AWAIT_OK(ask(ImportFiles{{piece}}));
+    }
     DFS_AWAIT_OK(ask(EndRebuild{assembled.highest}));
     co_return Result<void>();
   }

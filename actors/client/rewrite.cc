@@ -3,6 +3,7 @@
 
 #include "actors/client/client_state.h"
 #include "actors/client/memory_files.h"
+#include "actors/client/slice_writer.h"
 #include "broker/backoff.h"
 
 namespace dfs {
@@ -11,7 +12,7 @@ namespace {
 
 constexpr Backoff kRewritePauses(std::chrono::milliseconds(10), std::chrono::milliseconds(320));
 
-constexpr uint64_t kSizeMax = INT64_MAX;  // as of off_t
+constexpr uint64_t kSizeMax = kFileBytesMax;
 
 Error too_large() {
   return Error{Code::too_large, "no file can be that large"};
@@ -35,12 +36,63 @@ bool was_beaten(const Result<TransferReport>& report, bool existed) {
   return report.code() == Code::conflict || (report.code() == Code::exists && !existed);
 }
 
+// Up to so many old bytes and zeros are written anew. The file stays one object with a checksum.
+constexpr uint64_t kRewrittenBytesMax = 4 << 20;
+
+// CommitWrites gives no attributes, and verifies nothing.
+bool keeps_objects(const Next& next, const TransferOptions& options) {
+  const uint64_t rewritten = next.added.empty() ? next.size : next.kept;
+  return rewritten > kRewrittenBytesMax && !options.verify &&
+         same(options.given, GivenAttributes{.umask = options.given.umask});
+}
+
 }  // namespace
+
+// Appends or resizes with one commit.
+Task<Result<TransferReport>> Client::State::change_end(std::string path, InodeInfo old, Next next,
+                                                       UnderLocks under, TransferOptions options) {
+  const Instant begun = bus.now();
+  if (old.version == 0) {
+    DFS_AWAIT_VALUE(const TransferReport made,
+                    put(std::make_shared<MemorySource>(""), path, options));
+    old = made.info;
+  }
+  const SendWrites send = [this](CommitWrites request) { return ask(std::move(request)); };
+  CommitWrites request{{kRootIno, path}, {}, Edit::resize, {{next.size, 0}}};
+  request.version = old.version;
+  request.under = std::move(under);
+  TransferReport report;
+  CommitWritesReply reply;
+  if (next.added.empty()) {
+    DFS_AWAIT_VALUE(reply, send(request));
+  } else {
+    report.bytes = next.size - next.kept;
+    request.edit = Edit::append;
+    request.ranges = {{next.kept, report.bytes}};
+    const auto added = std::make_shared<NextContent>(Next{0, next.added, report.bytes}, nullptr);
+    DFS_AWAIT_VALUE(reply, write_slices(workbench(), added, request, old, options, send));
+  }
+  // Many small appends become one object. If that fails, the next append tries again.
+  for (const uint64_t chunk : reply.urgent) {
+    request.edit = Edit::rewrite;
+    request.version = reply.info.version;
+    const auto bytes = DFS_AWAIT(read_version(path, request.version, {chunk, kChunkBytes}));
+    if (!bytes) break;
+    request.ranges = {{chunk, bytes->size()}};
+    const auto source = std::make_shared<MemorySource>(*bytes);
+    (void)DFS_AWAIT(write_slices(workbench(), source, request, reply.info, {}, send));
+  }
+  report.info = reply.info;
+  report.receipt = reply.receipt;
+  report.elapsed = bus.now() - begun;
+  co_return report;
+}
 
 Task<Result<TransferReport>> Client::State::rewrite(std::string path,
                                                     std::function<Result<Next>(uint64_t)> next,
                                                     TransferOptions options) {
   LockOwner owner(locks, options.lock.owner);
+  UnderLocks under;
   if (options.lock.take) {
     // From before the old content is read, so that whoever does the same waits for its turn.
     LockWish wish;
@@ -48,9 +100,11 @@ Task<Result<TransferReport>> Client::State::rewrite(std::string path,
     wish.wait = options.lock.wait;
     wish.label = "rewrite";
     wish.waiting = options.lock.waiting;
-    DFS_AWAIT_OK(owner.acquire(std::move(wish)));
+    DFS_AWAIT_VALUE(const LockReply held, owner.acquire(std::move(wish)));
+    under = {true, owner.name(), {held.lock}};
     options.lock.owner = owner.name();
   }
+  bool heads_take_slices = true;
   Backoff backoff = kRewritePauses;
   for (uint32_t attempt = 1;; ++attempt) {
     const Result<StatReply> there = DFS_AWAIT(ask(Stat{path}));
@@ -65,11 +119,17 @@ Task<Result<TransferReport>> Client::State::rewrite(std::string path,
     }
     options.expected_version = old.version;
     const auto content = std::make_shared<NextContent>(
-        std::move(*wanted), [this, path, version = old.version](ByteRange range) {
+        *wanted, [this, path, version = old.version](ByteRange range) {
           return read_version(path, version, range);
         });
-    Result<TransferReport> report = DFS_AWAIT(put(content, path, options));
-    if (!was_beaten(report, there.ok()) || attempt == kRewritesMax) co_return report;
+    const bool in_place = heads_take_slices && keeps_objects(*wanted, options);
+    Result<TransferReport> report = DFS_AWAIT(
+        in_place ? change_end(path, old, *wanted, under, options) : put(content, path, options));
+    if (in_place && report.code() == Code::unsupported) {
+      heads_take_slices = false;
+      continue;
+    }
+    if (!was_beaten(report, there.ok()) || attempt >= kRewritesMax) co_return report;
     DFS_AWAIT(sleep(bus, backoff.next_with_jitter(bus.random())));
   }
 }

@@ -20,7 +20,8 @@ bool of_one_block(const PlanFile& file, const PlanFileReply& plan) {
 }  // namespace
 
 bool SparePlan::in_a_row(const PlanFile& file) const {
-  return bus_.now() < last_until_ && file.block_bytes == last_.block_bytes &&
+  return file.in == 0 && last_.in == 0 && bus_.now() < last_until_ &&
+         file.block_bytes == last_.block_bytes &&
          directory_of(file.path) == directory_of(last_.path);
 }
 

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "actors/client/node_health.h"
+#include "actors/client/remote_object.h"
 #include "messages/blocks.h"
 #include "messages/crc32c.h"
 
@@ -13,7 +14,7 @@ namespace dfs {
 
 namespace {
 
-constexpr Duration kNodeDeadline = std::chrono::seconds(5);
+constexpr Duration kSurveyDeadline = std::chrono::seconds(5);
 
 // What one node is asked for, and what came of it.
 struct Inquiry {
@@ -37,7 +38,7 @@ Task<void> inquire(Calls* calls, ObjectId object, Inquiry* inquiry, Inquiries* a
     request.group = group;
     while (inquiry->answered) {
       CallOptions options;
-      options.deadline = kNodeDeadline;
+      options.deadline = kSurveyDeadline;
       const Result<Answer<ListBlocks>> answer = DFS_AWAIT(
           calls->call<ListBlocks>(inquiry->member.endpoint, storage_address(inquiry->member.node),
                                   request, std::move(options)));
@@ -134,6 +135,7 @@ void survey_blocks(const ClusterMap& map, const OpenFileReply& opened, const Inq
   bool known = true;
   for (uint64_t offset = 0; offset < size; offset += block_bytes) {
     BlockSurvey asked;
+    asked.object = opened.layout.object;
     asked.index = static_cast<uint32_t>(offset / block_bytes);
     asked.group = opened.layout.group_of(asked.index);
     asked.length = std::min(block_bytes, size - offset);
@@ -238,6 +240,26 @@ Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map,
   }
   survey_blocks(*map, opened, inquiries, file);
   co_return std::move(file);
+}
+
+Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map, OpenFileReply opened,
+                                OpenFile request) {
+  DFS_AWAIT_VALUE(FileSurvey file, survey(bus, calls, map, std::move(opened)));
+  std::set<ObjectId> seen;
+  for (uint64_t offset = 0; file.info.sliced && offset < file.info.size;) {
+    const ReadSlices page{
+        {kRootIno, request.path}, {}, {offset, file.info.size - offset}, 0, request.stale};
+    DFS_AWAIT_VALUE(const Answer<ReadSlices> answer, calls->ask(service_of(page), page));
+    for (const ObjectView& object : answer.message.objects) {
+      if (!seen.insert(object.layout.object).second) continue;
+      DFS_AWAIT_VALUE(const FileSurvey one,
+                      survey(bus, calls, map, as_whole_file(answer.message, object)));
+      file.blocks.insert(file.blocks.end(), one.blocks.begin(), one.blocks.end());
+      file.checksum_right = file.checksum_right && one.checksum_right;
+    }
+    offset = std::max(answer.message.until, offset + 1);
+  }
+  co_return file;
 }
 
 }  // namespace dfs

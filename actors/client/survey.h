@@ -35,6 +35,7 @@ struct BlockSurvey {
   uint32_t crc32c = 0;           // of the good copies
   uint32_t wanted = 0;           // copies, by the pool
   std::vector<CopyView> copies;  // one for each holder of the group: members, then leaving ones
+  ObjectId object = 0;           // a sliced file has several
 
   uint32_t good() const;
   std::vector<NodeId> nodes_with(CopyState state) const;
@@ -57,5 +58,8 @@ struct FileSurvey {
 // must outlive the flow. `malformed` when the layout makes no sense.
 Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map,
                                 OpenFileReply opened);
+// The same for a file that may be sliced: the blocks of all its objects.
+Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map, OpenFileReply opened,
+                                OpenFile request);
 
 }  // namespace dfs

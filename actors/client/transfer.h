@@ -35,7 +35,7 @@ struct Workbench {
 // Who is asked: the head that leads, or any when the answer may be stale.
 template <Request R>
 std::string service_of(const R& request) {
-  if constexpr (R::kType >= Type::AcquireLock && R::kType <= Type::LockList) return "lock";
+  if constexpr (R::kType >= Type::SignUp && R::kType <= Type::LockList) return "lock";
   if constexpr (requires { request.stale; }) {
     if (request.stale) return "monitor-replica";
   }

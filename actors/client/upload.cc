@@ -4,6 +4,7 @@
 
 #include "broker/backoff.h"
 #include "messages/crc32c.h"
+#include "messages/slices.h"
 
 namespace dfs {
 
@@ -57,13 +58,27 @@ Upload::~Upload() {
   transfer_.scope.clear();
 }
 
+void Upload::make_piece(Piece piece) {
+  placement_.begin_path_at(piece.in, piece.as);
+  commit_ = piece.commit;
+  piece_ = std::move(piece);
+}
+
+void Upload::make_key(std::string hinted_path, Commit commit) {
+  placement_.allow_missing_parents();
+  hinted_path_ = std::move(hinted_path);
+  commit_ = std::move(commit);
+}
+
 Task<Result<TransferReport>> Upload::run() {
   const uint64_t size = source_->size();
   transfer_.total_bytes = size;
   seekable_ = source_->seekable() && size != Source::kUnknownSize;
   content_size_ = seekable_ ? size : 0;
   if (!seekable_) co_return DFS_AWAIT(put_stream());
-  if (size > kInlineBytesMax) {
+  // A rebuild must find each part of a multipart upload, so even a small one gets a block.
+  const bool is_part = hinted_path_ != path_;
+  if (size > (piece_ ? kSmallWriteBytesMax : is_part ? 0 : kInlineBytesMax)) {
     Result<TransferReport> report = DFS_AWAIT(put_seekable(size));
     DFS_AWAIT(notes_.end(report.code()));
     co_return report;
@@ -124,7 +139,7 @@ void Upload::begin_sealing() {
   if (placement_.wrapped_key().bytes.empty()) return;
   sealed_.emplace(placement_.key().bytes, placement_.wrapped_key(), placement_.object(),
                   placement_.block_bytes());
-  sealed_path_ = sealed_->path(path_, transfer_.bench.random_bytes);
+  sealed_path_ = sealed_->path(hinted_path_, transfer_.bench.random_bytes);
 }
 
 // Sends the blocks by parallel streams and returns when all are durable.
@@ -229,7 +244,11 @@ FileName Upload::name_for(const Block& first) const {
   hint.block_bytes = placement_.block_bytes();
   hint.mode = transfer_.options.mode;
   hint.written_ms = transfer_.bench.bus.wall_ms();
-  if (!sealed_) return {path_, std::move(hint)};
+  if (piece_) {
+    hint.ino = piece_->ino;
+    hint.file_offset = piece_->file_offset;
+  }
+  if (!sealed_) return {hinted_path_, std::move(hint)};
   hint.seal = sealed_->seal();
   hint.sealed_path = sealed_path_;
   return {{}, std::move(hint)};
@@ -266,6 +285,8 @@ Task<Result<Part>> Upload::read_part(std::shared_ptr<Block> block, uint64_t offs
   const auto size = static_cast<size_t>(std::min<uint64_t>(kPartBytes, block->length - offset));
   const uint64_t part_number = (block->offset + offset) / kPartBytes;
   DFS_AWAIT(transfer_.pace(size));
+  const Payload shared = sealed_ ? Payload() : source_->shared(block->offset + offset, size);
+  if (!shared.empty()) co_return Part{shared, crc32c(shared.view())};
   co_return DFS_AWAIT(
       sealed_ ? read_source(part_number * kSealedPartBytes, size - kTagBytes, part_number)
               : read_source(block->offset + offset, size));
@@ -307,7 +328,14 @@ struct Upload::Reading {
 // error.
 Task<Result<Part>> Upload::read_source(uint64_t offset, size_t size, std::optional<uint64_t> part) {
   std::string ahead = std::exchange(ahead_, {});
-  DFS_AWAIT_VALUE(std::string fetched, source_->fetch(offset + ahead.size(), size - ahead.size()));
+  std::string fetched;
+  if (source_->lends_memory()) {
+    DFS_AWAIT_VALUE(const Payload lent, source_->borrow(size - ahead.size()));
+    if (ahead.empty() && !part) co_return Part{lent, crc32c(lent.view())};
+    fetched = lent.view();
+  } else {
+    DFS_AWAIT_VALUE(fetched, source_->fetch(offset + ahead.size(), size - ahead.size()));
+  }
   auto job = std::make_shared<Reading>();
   job->source = source_;
   job->buffer = transfer_.bench.buffers.take();

@@ -24,6 +24,20 @@ class Upload {
          TransferOptions options);
   ~Upload();
 
+  using Commit = std::function<Task<Result<void>>(CommitFile)>;
+
+  // The bytes become a part of an existing file (slice_writer.h). The path begins at `in` then.
+  struct Piece {
+    Ino in = 0;
+    Caller as;
+    Ino ino = 0;  // as FileHint has them
+    uint64_t file_offset = 0;
+    Commit commit;
+  };
+  void make_piece(Piece piece);
+  // `commit` sends the content in a PutKey. A rebuild would bring it back as `hinted_path`.
+  void make_key(std::string hinted_path, Commit commit);
+
   Task<Result<TransferReport>> run();
 
  private:
@@ -92,6 +106,9 @@ class Upload {
   std::optional<LockReply> held_;  // it, when it is
   std::shared_ptr<Source> source_;
   std::string path_;
+  std::string hinted_path_ = path_;
+  std::optional<Piece> piece_;
+  Commit commit_;  // empty: the upload sends CommitFile
   Placement placement_;
   BlockWriter writer_;
   Notes notes_;

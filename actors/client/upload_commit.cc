@@ -115,6 +115,10 @@ Task<Result<void>> Upload::pass_lock() {
 
 // The entry of the commit sees whether somebody has a lock. Then the upload takes its turn for one.
 Task<Result<Answer<CommitFile>>> Upload::commit(CommitFile request) {
+  if (commit_) {
+    DFS_AWAIT_OK(commit_(std::move(request)));
+    co_return Answer<CommitFile>();
+  }
   const LockOptions& options = transfer_.options.lock;
   while (true) {
     DFS_AWAIT_OK(pass_lock());

@@ -35,6 +35,7 @@ Task<Result<void>> Upload::begin(uint64_t size) {
     }
   }
   DFS_AWAIT_OK(placement_.begin(size, transfer_.options.block_bytes));
+  if (piece_) hinted_path_ = path_ = placement_.plan().path;
   if (placement_.plan().locked) begin_locking();
   begin_sealing();
   if (!noting) co_return Result<void>();

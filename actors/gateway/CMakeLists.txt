@@ -1,4 +1,5 @@
 pkg_check_modules(MICROHTTPD REQUIRED IMPORTED_TARGET libmicrohttpd)
+pkg_check_modules(EXPAT REQUIRED IMPORTED_TARGET expat)
 
 # The files of the console, as a part of the program.
 set(console ${CMAKE_CURRENT_SOURCE_DIR}/console)
@@ -36,6 +37,28 @@ dfs_library(dfs_gateway
   program_handlers.cc
   ranges.cc
   routes.cc
+  s3/attributes.cc
+  s3/body.cc
+  s3/body_check.cc
+  s3/buckets.cc
+  s3/call.cc
+  s3/checksums.cc
+  s3/chunks.cc
+  s3/deletions.cc
+  s3/errors.cc
+  s3/front.cc
+  s3/headers.cc
+  s3/key_content.cc
+  s3/listings.cc
+  s3/multipart.cc
+  s3/object_lock.cc
+  s3/operations.cc
+  s3/reads.cc
+  s3/signature.cc
+  s3/signers.cc
+  s3/text.cc
+  s3/writes.cc
+  s3/xml.cc
   session_handlers.cc
   sessions.cc
   transfer_handlers.cc
@@ -43,4 +66,4 @@ dfs_library(dfs_gateway
   ${CMAKE_CURRENT_BINARY_DIR}/console_files.cc)
 target_link_libraries(dfs_gateway
   PUBLIC dfs_client
-  PRIVATE dfs_join_token dfs_random dfs_ticket PkgConfig::MICROHTTPD)
+  PRIVATE dfs_join_token dfs_random dfs_ticket isal PkgConfig::EXPAT PkgConfig::MICROHTTPD)

@@ -66,6 +66,11 @@ std::string plain_name(const std::string& name) {
 
 }  // namespace
 
+std::string media_type(const std::string& path) {
+  const char* const type = shown_type(path);
+  return type != nullptr ? type : "application/octet-stream";
+}
+
 Result<GivenByHeaders> given_by_headers(const HttpRequest& request, uint32_t mode) {
   GivenByHeaders given{mode};
   if (request.headers.contains("x-zdfs-mode")) {

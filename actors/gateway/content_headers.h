@@ -22,6 +22,9 @@ struct GivenByHeaders {
 };
 Result<GivenByHeaders> given_by_headers(const HttpRequest& request, uint32_t mode);
 
+// By the ending of the name. A browser runs no script in any of these types.
+std::string media_type(const std::string& path);
+
 // "attachment; filename=…": RFC 6266, with the name for old clients as well.
 std::string disposition(const std::string& kind, const std::string& name);
 

@@ -34,33 +34,31 @@ class WindowSink : public Sink {
 
 }  // namespace
 
-FileContent::FileContent(std::shared_ptr<Session> session, std::string path, Moment at,
-                         ByteRange range, Downloads& downloads)
+WindowedContent::WindowedContent(std::shared_ptr<Session> session, ByteRange range,
+                                 Downloads& downloads)
     : session_(std::move(session)),
-      path_(std::move(path)),
-      at_(std::move(at)),
       offset_(range.offset),
       end_(range.offset + range.length),
       downloads_(downloads) {
   ++downloads_.under_way;
 }
 
-FileContent::~FileContent() {
+WindowedContent::~WindowedContent() {
   --downloads_.under_way;
 }
 
 // A power of two, so that windows begin where parts do.
-uint64_t FileContent::window_bytes() const {
+uint64_t WindowedContent::window_bytes() const {
   uint64_t window = kWindowBytesMax;
   while (window > kWindowBytesMin && window * downloads_.under_way > kWindowsBytes) window /= 2;
   return window;
 }
 
-bool FileContent::ahead() const {
+bool WindowedContent::ahead() const {
   return downloads_.under_way <= kAheadMax;
 }
 
-Task<Result<Pieces>> FileContent::next() {
+Task<Result<Pieces>> WindowedContent::next() {
   if (offset_ == end_) co_return Pieces();
   const uint64_t window = window_bytes();
   const uint64_t length = std::min(window - offset_ % window, end_ - offset_);
@@ -69,17 +67,21 @@ Task<Result<Pieces>> FileContent::next() {
   const auto bytes = static_cast<int64_t>(std::max<uint64_t>(length, kPartBytes));
   const std::shared_ptr<TransferMemory::Share> share =
       DFS_AWAIT(downloads_.fetching.take(session_->bus, bytes, bytes));
+  offset_ += length;
+  co_return DFS_AWAIT(fetch({offset_ - length, length}));
+}
+
+Task<Result<Pieces>> FileContent::fetch(ByteRange window) {
   auto sink = std::make_shared<WindowSink>();
   TransferOptions options;
   options.at = at_;
-  options.range = {offset_, length};
+  options.range = window;
   options.window_parts = 1;
   options.cache = CacheUse::none;
-  DFS_AWAIT_VALUE(const TransferReport report, session_->client.get(path_, sink, options));
-  if (report.bytes != length) {
+  DFS_AWAIT_VALUE(const TransferReport report, session().client.get(path_, sink, options));
+  if (report.bytes != window.length) {
     co_return Error{Code::corrupt, path_ + " is shorter than it was said to be"};
   }
-  offset_ += length;
   co_return std::move(sink->pieces);
 }
 

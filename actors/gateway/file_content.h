@@ -16,26 +16,43 @@ struct Downloads {
   TransferMemory fetching{16ull << 20};  // for windows on their way from the nodes
 };
 
-// Reads the range window by window, each with a get of its own. So a client that reads slowly, or
-// not at all, holds up no flow of the cluster and no more memory than two windows; and since all of
-// them read the state after one log entry, the file may be replaced or removed meanwhile.
-class FileContent : public Content {
+// Reads a range window by window. So a client that reads slowly, or not at all, holds up no flow of
+// the cluster and no more memory than two windows.
+class WindowedContent : public Content {
  public:
-  FileContent(std::shared_ptr<Session> session, std::string path, Moment at, ByteRange range,
-              Downloads& downloads);
-  ~FileContent() override;
+  WindowedContent(std::shared_ptr<Session> session, ByteRange range, Downloads& downloads);
+  ~WindowedContent() override;
   Task<Result<Pieces>> next() override;
   bool ahead() const override;  // unless there are many downloads
 
+ protected:
+  Session& session() const { return *session_; }
+
  private:
+  virtual Task<Result<Pieces>> fetch(ByteRange window) = 0;
   uint64_t window_bytes() const;
 
   std::shared_ptr<Session> session_;
-  const std::string path_;
-  const Moment at_;
   uint64_t offset_;
   const uint64_t end_;
   Downloads& downloads_;
+};
+
+// Each window is a get of its own. All read the state after one log entry, so the file may be
+// replaced or removed meanwhile.
+class FileContent : public WindowedContent {
+ public:
+  FileContent(std::shared_ptr<Session> session, std::string path, Moment at, ByteRange range,
+              Downloads& downloads)
+      : WindowedContent(std::move(session), range, downloads),
+        path_(std::move(path)),
+        at_(std::move(at)) {}
+
+ private:
+  Task<Result<Pieces>> fetch(ByteRange window) override;
+
+  const std::string path_;
+  const Moment at_;
 };
 
 }  // namespace dfs::gateway

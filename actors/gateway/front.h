@@ -23,6 +23,8 @@ class Front {
   // From now on requests are refused as `stopping`.
   void close() { closed_ = true; }
   Sessions& sessions() { return sessions_; }
+  TransferMemory& uploads() { return uploads_; }
+  Downloads& downloads() { return downloads_; }
 
  private:
   Task<HttpResponse> serve(Match match, std::shared_ptr<HttpRequest> request);

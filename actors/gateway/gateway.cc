@@ -1,20 +1,30 @@
 #include "actors/gateway/gateway.h"
 
 #include "actors/gateway/front.h"
+#include "actors/gateway/s3/front.h"
 
 namespace dfs {
 
 struct Gateway::State {
   State(Bus& bus, Watching& watching, GatewaySettings settings)
       : front(bus, traffic, !settings.http.certificate.empty(), std::move(settings.console)),
-        server(bus, watching, traffic, std::move(settings.http),
+        server(bus, watching, traffic, settings.http,
                [this](std::shared_ptr<gateway::HttpRequest> request) {
                  return front.answer(std::move(request));
-               }) {}
+               }),
+        s3(bus, traffic, front.sessions(), front.uploads(), front.downloads(), settings.s3) {
+    if (settings.s3.listen.empty()) return;
+    settings.http.listen = settings.s3.listen;
+    settings.http.verbatim = true;
+    s3_server.emplace(bus, watching, traffic, std::move(settings.http),
+                      std::bind_front(&gateway::s3::Front::answer, &s3));
+  }
 
   gateway::Traffic traffic;
   gateway::Front front;
   gateway::HttpServer server;  // its flows use the above
+  gateway::s3::Front s3;
+  std::optional<gateway::HttpServer> s3_server;
 };
 
 Gateway::Gateway(Bus& bus, Watching& watching, GatewaySettings settings)
@@ -23,7 +33,8 @@ Gateway::Gateway(Bus& bus, Watching& watching, GatewaySettings settings)
 Gateway::~Gateway() = default;
 
 void Gateway::start(std::function<void(Result<void>)> ready) {
-  ready(state_->server.start());
+  const Result<void> started = state_->server.start();
+  ready(started && state_->s3_server ? state_->s3_server->start() : started);
 }
 
 void Gateway::receive(Envelope envelope) {
@@ -40,11 +51,17 @@ void Gateway::link_down(const Link& link) {
 
 void Gateway::stop(std::function<void()> stopped) {
   state_->front.close();
-  state_->server.finish(std::move(stopped));
+  state_->s3.close();
+  if (!state_->s3_server) return state_->server.finish(std::move(stopped));
+  state_->server.finish([this, stopped] { state_->s3_server->finish(stopped); });
 }
 
 const std::string& Gateway::address() const {
   return state_->server.address();
+}
+
+std::string Gateway::s3_address() const {
+  return state_->s3_server ? state_->s3_server->address() : "";
 }
 
 }  // namespace dfs

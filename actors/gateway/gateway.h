@@ -1,4 +1,4 @@
-// The gateway: HTTP in, flows of the client out. REST, the console, metrics; see README.md.
+// The gateway: HTTP in, flows of the client out. REST, S3, the console, metrics; see README.md.
 #pragma once
 
 #include <functional>
@@ -6,6 +6,7 @@
 #include <string>
 
 #include "actors/gateway/http_server.h"
+#include "actors/gateway/s3/settings.h"
 #include "broker/actor.h"
 #include "broker/watching.h"
 
@@ -15,6 +16,7 @@ struct GatewaySettings {
   gateway::HttpSettings http = {};
   // Reads a file of the console; empty: they are in the program.
   std::function<Result<std::string>(const std::string& path)> console = {};
+  gateway::s3::Settings s3 = {};
 };
 
 class Gateway : public Actor {
@@ -31,6 +33,7 @@ class Gateway : public Actor {
 
   // "http://127.0.0.1:8080", once it is started.
   const std::string& address() const;
+  std::string s3_address() const;  // empty without S3
 
  private:
   struct State;

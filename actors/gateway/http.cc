@@ -52,6 +52,9 @@ Task<std::string> RequestBody::read(size_t size) {
   std::string taken;
   if (bytes_.size() <= size) {
     taken.swap(bytes_);
+  } else if (bytes_.size() < 2 * size) {  // the rest is the smaller copy
+    taken = std::exchange(bytes_, bytes_.substr(size));
+    taken.resize(size);
   } else {
     taken = bytes_.substr(0, size);
     bytes_.erase(0, size);
@@ -63,7 +66,8 @@ Task<std::string> RequestBody::read(size_t size) {
 
 bool RequestBody::take(std::string_view bytes) {
   if (bytes_.size() >= std::max(wanted_, kReadAheadBytes)) return false;
-  if (bytes_.capacity() < wanted_ + kReadAheadBytes) bytes_.reserve(wanted_ + kReadAheadBytes);
+  const size_t expected = std::min<uint64_t>(size_, wanted_ + kReadAheadBytes);
+  if (bytes_.capacity() < expected) bytes_.reserve(expected);
   bytes_.append(bytes);
   if (wanted_ > 0 && bytes_.size() >= wanted_) changed_.notify();
   return true;
@@ -97,7 +101,7 @@ bool is_plain_text(std::string_view text) {
   return true;
 }
 
-Result<std::string> decoded(std::string_view text) {
+Result<std::string> unescaped(std::string_view text) {
   std::string out;
   out.reserve(text.size());
   for (size_t i = 0; i < text.size(); ++i) {
@@ -114,6 +118,12 @@ Result<std::string> decoded(std::string_view text) {
     out.push_back(static_cast<char>(high * 16 + low));
     i += 2;
   }
+  if (out.find('\0') == out.npos) return out;
+  return Result<std::string>(Code::invalid, "the address has the control character NUL in it");
+}
+
+Result<std::string> decoded(std::string_view text) {
+  DFS_VALUE(std::string out, unescaped(text));
   const bool plain =
       std::none_of(out.begin(), out.end(), [](unsigned char c) { return c < 0x20 || c == 0x7f; });
   if (plain) return out;

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -44,6 +45,7 @@ struct HttpRequest {
   std::map<std::string, std::string, std::less<>> headers;  // by name in lower case
   std::string source;                                       // "10.0.0.7"
   std::shared_ptr<RequestBody> body;
+  std::optional<Error> fault;  // only with HttpSettings::verbatim: why it must be refused
 
   // Empty when it is not there.
   std::string header(std::string_view name) const;
@@ -78,6 +80,8 @@ struct HttpResponse {
 // `text` with each %XX as the byte that it stands for. `invalid` when it has control characters
 // then, or a % that stands for nothing.
 Result<std::string> decoded(std::string_view text);
+// The same, but only NUL is refused.
+Result<std::string> unescaped(std::string_view text);
 // True of a text that is UTF-8 as in RFC 3629, without control characters.
 bool is_plain_text(std::string_view text);
 // `text` as one segment of a path or a value of a query.

@@ -58,13 +58,14 @@ void HttpExchange::read_headers() {
         const bool single = std::find(kSingle.begin(), kSingle.end(), key) != kSingle.end();
         const auto [known, fresh] = request_->headers.emplace(key, value);
         if (fresh) return;
-        known->second += ", " + std::string(value);  // as one list: RFC 9110, 5.3
+        known->second.append(host_.verbatim ? "," : ", ")
+            .append(value);  // as one list: RFC 9110, 5.3
         if (single) fault_ = Error{Code::invalid, "the header " + key + " is there twice"};
       });
   for_each_value(connection_, MHD_GET_ARGUMENT_KIND,
                  [this](std::string_view name, std::string_view value) {
-                   Result<std::string> key = decoded(name);
-                   Result<std::string> text = decoded(value);
+                   Result<std::string> key = decode(name);
+                   Result<std::string> text = decode(value);
                    if (key && text) {
                      request_->query.insert_or_assign(std::move(*key), std::move(*text));
                    } else {
@@ -89,7 +90,7 @@ bool HttpExchange::begin(const char* url, const char* method) {
     body_wanted_ = true;
     wake();
   };
-  Result<std::string> path = decoded(url);
+  Result<std::string> path = decode(url);
   if (header_bytes_ > kHeaderBytesMax) {
     refuse(MHD_HTTP_REQUEST_HEADER_FIELDS_TOO_LARGE, "the headers are longer than 16 KiB");
   } else if (std::strlen(url) > 3 * kPathBytesMax) {
@@ -107,12 +108,19 @@ bool HttpExchange::begin(const char* url, const char* method) {
 bool HttpExchange::decide() {
   const bool has_body = request_->body->size() > 0;
   decided_ = response_ || body_wanted_ || !has_body;
-  if (response_ && has_body) return queue();
+  // S3 clients that do not ask read no answer before they have sent their body.
+  const bool drains = host_.verbatim && !request_->fault && !request_->headers.contains("expect") &&
+                      request_->body->size() <= kDroppedBytesMax;
+  if (response_ && has_body && !drains) return queue();
   if (!decided_) rest();
   return true;
 }
 
 void HttpExchange::refuse(int status, const std::string& text) {
+  if (host_.verbatim) {
+    request_->fault = Error{Code::invalid, text};
+    return scope_.spawn(run(request_));
+  }
   HttpResponse response;
   response.status = status;
   response.headers = {{"Content-Type", "application/json"}, {"Connection", "close"}};
@@ -129,6 +137,8 @@ Task<void> HttpExchange::run(std::shared_ptr<HttpRequest> request) {
 // Bytes of the body. They are dropped once there is an answer, which the client gets when it has
 // sent everything: many read no answer before that.
 bool HttpExchange::take(const char* data, size_t* size) {
+  if (response_ && host_.verbatim) dropped_bytes_ += *size;
+  if (dropped_bytes_ > kDroppedBytesMax) return false;
   if (response_ || request_->body->take({data, *size})) {
     host_.traffic.bytes_received += *size;
     *size = 0;

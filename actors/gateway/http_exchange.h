@@ -21,6 +21,7 @@ struct HttpHost {
   // Answers a request. Begun when the headers are there, destroyed when the client is gone.
   std::function<Task<HttpResponse>(std::shared_ptr<HttpRequest>)> answer;
   std::function<void()> goes_on;  // called when a connection that rested does no longer
+  bool verbatim = false;          // as in HttpSettings
 };
 
 // The server calls these in their order, and one again that made the connection rest. False: the
@@ -28,6 +29,8 @@ struct HttpHost {
 class HttpExchange {
  public:
   static constexpr size_t kHeaderBytesMax = 16 * 1024;  // all of a request
+  // Of a verbatim request: so much of its body is read in vain before the connection is closed.
+  static constexpr uint64_t kDroppedBytesMax = 128 << 20;
 
   HttpExchange(HttpHost& host, MHD_Connection* connection) : host_(host), connection_(connection) {}
   ~HttpExchange() { scope_.clear(); }
@@ -51,6 +54,9 @@ class HttpExchange {
 
  private:
   void read_headers();
+  Result<std::string> decode(std::string_view text) const {
+    return host_.verbatim ? unescaped(text) : decoded(text);
+  }
   Task<void> run(std::shared_ptr<HttpRequest> request);
   Task<void> pump();
   long write(char* out, size_t size);
@@ -64,6 +70,7 @@ class HttpExchange {
   std::shared_ptr<HttpRequest> request_ = std::make_shared<HttpRequest>();
   std::optional<HttpResponse> response_;
   size_t header_bytes_ = 0;
+  uint64_t dropped_bytes_ = 0;
   std::optional<Error> fault_;  // of the headers or the query
   bool body_wanted_ = false;
   bool decided_ = false;

@@ -45,9 +45,10 @@ std::optional<Endpoint> endpoint_of(const std::string& listen) {
 
 struct HttpServer::State {
   State(Bus& b, Watching& w, Traffic& t, HttpSettings s, Answer a)
-      : bus(b), watching(w), settings(std::move(s)), host{b, t, std::move(a), [this] {
-                                                            serve_soon();
-                                                          }} {}
+      : bus(b),
+        watching(w),
+        settings(std::move(s)),
+        host{b, t, std::move(a), [this] { serve_soon(); }, settings.verbatim} {}
   ~State();
 
   Result<void> start();
@@ -69,7 +70,8 @@ struct HttpServer::State {
   int descriptor = -1;  // of its epoll
   std::string address;
   Bus::TimerId timer = 0;
-  bool due = false;  // a connection goes on
+  bool due = false;        // a connection goes on
+  size_t connections = 0;  // its share of Traffic::connections
   std::set<HttpExchange*> exchanges;
   std::function<void()> idle;
 };
@@ -82,7 +84,7 @@ MHD_Result HttpServer::State::handle(void* state, MHD_Connection* connection, co
     auto* const begun = new HttpExchange(self.host, connection);
     *exchange = begun;
     self.exchanges.insert(begun);
-    self.host.traffic.under_way = self.exchanges.size();
+    ++self.host.traffic.under_way;
     return begun->begin(url, method) ? MHD_YES : MHD_NO;
   }
   auto& known = *static_cast<HttpExchange*>(*exchange);
@@ -98,7 +100,7 @@ void HttpServer::State::completed(void* state, MHD_Connection*, void** exchange,
   if (ended == nullptr) return;
   auto& self = *static_cast<State*>(state);
   self.exchanges.erase(ended);
-  self.host.traffic.under_way = self.exchanges.size();
+  --self.host.traffic.under_way;
   delete ended;
   if (self.exchanges.empty() && self.idle)
     self.bus.after(Duration::zero(), std::exchange(self.idle, {}));
@@ -185,8 +187,9 @@ void HttpServer::State::serve() {
 }
 
 void HttpServer::State::serve_after(Duration wait) {
-  host.traffic.connections =
-      MHD_get_daemon_info(daemon, MHD_DAEMON_INFO_CURRENT_CONNECTIONS)->num_connections;
+  host.traffic.connections -= connections;
+  connections = MHD_get_daemon_info(daemon, MHD_DAEMON_INFO_CURRENT_CONNECTIONS)->num_connections;
+  host.traffic.connections += connections;
   bus.cancel(timer);
   timer = bus.after(wait, [this] { serve(); });
 }

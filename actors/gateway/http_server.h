@@ -18,6 +18,8 @@ struct HttpSettings {
   uint32_t connections_max = 4096;
   // After this time without a byte, or without a request, a connection ends.
   Duration idle_timeout = std::chrono::seconds(60);
+  // For S3: addresses may have control characters, and the flow itself refuses bad requests.
+  bool verbatim = false;
 };
 
 class HttpServer {

@@ -164,6 +164,10 @@ void add_traffic(MetricText& text, const Traffic& traffic) {
                static_cast<double>(count));
     }
   }
+  text.begin("zdfs_gateway_s3_errors_total", Kind::counter, "Failed S3 requests by error code");
+  for (const auto& [code, count] : traffic.s3_errors) {
+    text.add({{"code", code}}, static_cast<double>(count));
+  }
   text.begin("zdfs_gateway_request_seconds", Kind::histogram,
              "Time from the headers of a request to those of its answer");
   for (const auto& [operation, known] : traffic.requests) {

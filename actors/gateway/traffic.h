@@ -23,8 +23,9 @@ struct Traffic {
     ++known.by_status[status];
   }
 
-  std::map<std::string, Requests> requests;  // by operation: "GET /api/v1/files{path}"
-  uint64_t bytes_received = 0;               // of bodies
+  std::map<std::string, Requests> requests;   // by operation: "GET /api/v1/files{path}"
+  std::map<std::string, uint64_t> s3_errors;  // by code: "NoSuchKey"
+  uint64_t bytes_received = 0;                // of bodies
   uint64_t bytes_sent = 0;
   size_t connections = 0;  // open
   size_t under_way = 0;    // requests

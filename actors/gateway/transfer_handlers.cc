@@ -10,20 +10,12 @@
 #include "actors/gateway/http_time.h"
 #include "actors/gateway/pins.h"
 #include "actors/gateway/ranges.h"
+#include "actors/gateway/upload_memory.h"
 #include "actors/gateway/views.h"
 
 namespace dfs::gateway {
 
 namespace {
-
-// Uploads up to this size are read before they begin; larger ones are streams.
-constexpr uint64_t kWholeBytesMax = 1ull << 20;
-// A stream holds so many of its blocks at once, the one that is read included, and what comes in
-// meanwhile.
-constexpr int64_t kBlocksHeld = 4;
-constexpr int64_t kBodyBytes = 2ull << 20;
-constexpr int64_t kShareMin = kBlocksHeld * kBlockBytesMin + kBodyBytes;
-constexpr int64_t kShareMax = kBlocksHeld * kBlockBytesDefault + kBodyBytes;
 
 // The bytes of a request, handed over as they come. They are always there before read() is called,
 // which would have to wait on a thread of the pool.
@@ -56,8 +48,8 @@ Task<Result<TransferReport>> store(Call call, TransferOptions options) {
     co_return DFS_AWAIT(call.client().put(source, call.path, options));
   }
   const std::shared_ptr<TransferMemory::Share> share =
-      DFS_AWAIT(call.uploads->take(call.session->bus, kShareMin, kShareMax));
-  options.block_bytes = (share->bytes() - kBodyBytes) / kBlocksHeld / kPartBytes * kPartBytes;
+      DFS_AWAIT(take_upload_memory(*call.uploads, call.session->bus));
+  options.block_bytes = block_bytes_in(*share);
   auto source = std::make_shared<BodySource>(call.request);
   co_return DFS_AWAIT(call.client().put(source, call.path, options));
 }
@@ -155,7 +147,7 @@ class SmallContent : public Content {
 Task<HttpResponse> get_file(Call call) {
   Result<Moment> at = moment_of(*call.request);
   if (!at) co_return error_response(at.error());
-  Result<OpenFileReply> file = DFS_AWAIT(call.client().open(OpenFile{call.path, false, *at}));
+  Result<OpenFileReply> file = DFS_AWAIT(call.client().open(OpenFile{call.path, false, *at, true}));
   if (!file) co_return error_response(file.error());
   const InodeInfo& info = file->info;
   const int64_t now_ms = call.session->bus.wall_ms();
@@ -175,7 +167,7 @@ Task<HttpResponse> get_file(Call call) {
   const Selection selection = DFS_AWAIT(ranges_of(call, *at, info));
   if (selection.kind == RangeKind::unsatisfied) co_return out_of_range(call.path, info.size);
   Open open;
-  if (info.object == 0) {
+  if (info.object == 0 && !info.sliced) {
     open = [bytes = file->content.bytes](const ByteRange& range) {
       return std::make_shared<SmallContent>(bytes.substr(range.offset, range.length));
     };

@@ -12,18 +12,6 @@ std::string formatted(const char* format, uint32_t value) {
   return text;
 }
 
-const char* name_of(FileType type) {
-  switch (type) {
-    case FileType::file:
-      return "file";
-    case FileType::directory:
-      return "directory";
-    case FileType::link:
-      return "link";
-  }
-  return "unknown";
-}
-
 }  // namespace
 
 // Numbers of files and versions begin anew in a cluster that was rebuilt; the checksum does not.
@@ -44,7 +32,7 @@ EntryView view_of(const std::string& path, const InodeInfo& info) {
   EntryView view;
   view.name = name_in(path);
   view.path = path;
-  view.type = name_of(info.type);
+  view.type = type_word(info.type);
   view.size = info.size;
   view.mode = formatted("%04o", info.mode);
   view.uid = info.uid;

@@ -46,7 +46,7 @@ struct Credentials {
 
 struct EntryView {
   std::string name;
-  std::string type;  // "file", "directory", "link"
+  std::string type;  // as type_word() says
   uint64_t size = 0;
   std::string mode;  // "0644"
   uint32_t uid = 0;

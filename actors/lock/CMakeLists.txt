@@ -19,6 +19,7 @@ target_link_libraries(dfs_lock_machine
   PUBLIC dfs_cipher dfs_locks dfs_messages dfs_replica dfs_ticket)
 
 dfs_library(dfs_lock
+  access_keys.cc
   former_lock.cc
   lock.cc
   lock_service.cc

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "messages/access_keys.h"
 #include "messages/message.h"
 #include "messages/password.h"
 #include "messages/ticket.h"
@@ -144,8 +145,18 @@ struct IssueToken {
   uint64_t by_session = 0;  // of the asker
   Origin origin;
   int64_t now_ms = 0;
+  ForOthers others = ForOthers::none;
   DFS_MESSAGE(IssueToken, user, label, below, read_only, session, lasts_ms, by_session, origin,
-              now_ms)
+              now_ms, others)
+};
+
+// A service token with a name and a secret. Answered by AccessKeyReply.
+struct IssueAccessKey {
+  IssueToken token;
+  std::string access_key;
+  Blob secret;  // wrapped with the key of keys
+  bool gateway = false;
+  DFS_MESSAGE(IssueAccessKey, token, access_key, secret, gateway)
 };
 
 // What was refused in a short time, for whoever reads the events.

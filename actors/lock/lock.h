@@ -39,6 +39,7 @@ struct LockSettings {
   // With which fences are proved to the monitor (fence_proof.h); the same on every head. Empty:
   // they are not.
   std::string fence_key = {};
+  std::string key_of_keys = {};  // wraps the secrets of access keys; the same on every head
 };
 
 // `invalid` when they make no sense.

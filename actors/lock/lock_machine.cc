@@ -44,6 +44,10 @@ bool LockMachine::knows(Type type) const {
   return is_lock_command(type) || find_operation(kCommands, type, [](auto) {});
 }
 
+uint32_t LockMachine::level_of(Type type) const {
+  return std::max(2u, level_in(kCommands, type));
+}
+
 Outcome LockMachine::apply(const Command& command, Table& table, Batch& batch) {
   if (ahead_ == 0) return apply_numbered(command, table, batch);
   Command numbered = command;

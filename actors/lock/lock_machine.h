@@ -18,7 +18,7 @@ inline constexpr const char* kActor = "lock";
 class LockMachine : public StateMachine {
  public:
   bool knows(Type type) const override;
-  uint32_t level_of(Type) const override { return 2; }
+  uint32_t level_of(Type type) const override;
   Outcome apply(const Command& command, Table& table, Batch& batch) override;
   void applied(const Command& command, const Outcome& outcome) override;
   Result<void> loaded(Table& table) override;

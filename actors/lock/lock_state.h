@@ -84,6 +84,10 @@ struct Lock::State : Service {
   // Answers with the ticket that comes of it, which is one of `user`.
   void propose_grant(const Envelope& envelope, std::string user, Type type, std::string body);
 
+  // Access keys (access_keys.cc).
+  void on(const Envelope& envelope, const AddAccessKey& request);
+  void on(const Envelope& envelope, const OpenAccessKey& request);
+
   // Locks (locks.cc; lock_service.h).
   Result<lock::LockService::Asker> locker_of(const Envelope& envelope, const LockTarget* target,
                                              bool changes);

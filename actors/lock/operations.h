@@ -31,6 +31,7 @@ Result<Granted> extend_session(PendingRows& rows, const ExtendSession& command);
 Result<LogOutReply> finish_sessions(PendingRows& rows, const FinishSessions& command);
 Result<Granted> replace_password(PendingRows& rows, const ReplacePassword& command);
 Result<Granted> issue_token(PendingRows& rows, const IssueToken& command);
+Result<AccessKeyReply> issue_access_key(PendingRows& rows, const IssueAccessKey& command);
 
 // What was refused, and what is over (tidy_machine.cc).
 Result<Noted> note_denials(PendingRows& rows, const NoteDenials& command);
@@ -58,6 +59,7 @@ inline constexpr auto kCommands = std::tuple(
     Applied<FinishSessions, finish_sessions>(),
     Applied<ReplacePassword, replace_password>(),
     Applied<IssueToken, issue_token>(),
+    Applied<IssueAccessKey, issue_access_key, 3>(),
     Applied<NoteDenials, note_denials>(),
     Applied<AddTicketKey, add_ticket_key>(),
     Applied<TidyUsers, tidy_users>(),
@@ -69,6 +71,8 @@ Result<UserList> list_users(Rows& rows, const ListUsers& request, const Ticket& 
 Result<UserNames> user_names(Rows& rows, const GetUserNames& request);
 Result<SessionList> list_sessions(Rows& rows, const ListSessions& request, const Ticket& asker);
 Result<TicketKeys> ticket_keys(Rows& rows);
+Ticket session_ticket(const UsersRow& all, const UserRow& user, uint64_t number,
+                      const SessionRow& session, int64_t issued_ms);
 // The ticket as its holder gets it.
 Result<TicketReply> signed_ticket(Rows& rows, const Granted& granted);
 
@@ -80,6 +84,10 @@ Result<bool> any_ticket_key_over(Rows& rows, int64_t before_ms);
 
 // What a command's `now_ms` says, which is never later than the log's time.
 int64_t time_of(const PendingRows& rows, int64_t now_ms);
+// When the last ticket of a session expires. An access key without an end has short tickets.
+inline int64_t end_of_tickets(const PendingRows& rows, int64_t expires_ms) {
+  return expires_ms == kNoEndMs ? rows.time_ms() + 2 * kAccessTicketMs : expires_ms;
+}
 // How long a session is to last, from when, and what it has for a number.
 struct SessionStart {
   uint64_t session = 0;

@@ -47,7 +47,8 @@ void Lock::State::receive(Envelope& envelope) {
       dispatch<ListHeads, TransferLead, Ping, ReadEvents, GetTicketKeys, AddUser, ChangeUser,
                RemoveUser, ListUsers, SetSignUp, SignUp, LogIn, RenewTicket, LogOut, ChangePassword,
                AddServiceToken, ListSessions, EndSession, AcquireLock, AwaitLock, RenewLocks,
-               ReleaseLock, BreakLock, ListLocks, RotateTicketKey, GetUserNames>(*this, envelope);
+               ReleaseLock, BreakLock, ListLocks, RotateTicketKey, GetUserNames, AddAccessKey,
+               OpenAccessKey>(*this, envelope);
   if (!understood) refuse(envelope, understood.error());
 }
 

@@ -55,6 +55,9 @@ std::string revocation(std::string_view user, uint64_t session) {
 std::string ticket_key(uint32_t number) {
   return with_u32(std::string(1, kTicketKey), number);
 }
+std::string access_key(std::string_view name) {
+  return with_text(kAccessKey, name);
+}
 std::string users() {
   return "all-users";
 }

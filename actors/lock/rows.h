@@ -46,7 +46,18 @@ struct SessionRow {
   int64_t began_ms = 0;
   int64_t expires_ms = 0;  // of the ticket that lasts longest
   int64_t issued_ms = 0;   // of the latest ticket; 0: of an earlier version
-  DFS_FIELDS(user, token, label, source, below, read_only, began_ms, expires_ms, issued_ms)
+  ForOthers others = ForOthers::none;
+  std::string access_key = {};  // these three as in IssueAccessKey
+  Blob secret = {};
+  bool gateway = false;
+  DFS_FIELDS(user, token, label, source, below, read_only, began_ms, expires_ms, issued_ms, others,
+             access_key, secret, gateway)
+};
+
+// The session of the access key whose name is in the key.
+struct AccessKeyRow {
+  uint64_t session = 0;
+  DFS_FIELDS(session)
 };
 
 // See Revocation; user and session are in the key.
@@ -99,6 +110,7 @@ inline constexpr char kSessionOfUser = 'o';
 inline constexpr char kExpiry = 'x';
 inline constexpr char kRevocation = 'y';
 inline constexpr char kTicketKey = 'k';
+inline constexpr char kAccessKey = 'c';
 
 std::string user(std::string_view name);
 std::string uid(uint32_t uid);
@@ -109,6 +121,7 @@ std::string expiry(int64_t expires_ms, uint64_t session);
 std::string revocations_of(std::string_view user);  // the prefix
 std::string revocation(std::string_view user, uint64_t session);
 std::string ticket_key(uint32_t number);
+std::string access_key(std::string_view name);
 std::string users();
 std::string numbers();
 

@@ -200,7 +200,16 @@ void Lock::State::on(const Envelope& envelope, const AddServiceToken& request) {
                                   "only administrators make service tokens for others",
                                   {{"reason", "role"}}});
   }
+  const bool own = request.user.empty() || request.user == asker->user;
+  if (request.others != ForOthers::none && (asker->role != Role::admin || !own)) {
+    deny(envelope, asker->user, "a token for a mount");
+    return refuse(envelope, Error{Code::denied,
+                                  "only administrators make a token that acts for the users of a "
+                                  "machine, and only in their own name",
+                                  {{"reason", "role"}}});
+  }
   lock::IssueToken command;
+  command.others = request.others;
   command.user = request.user.empty() ? asker->user : request.user;
   command.label = request.label;
   command.below = request.below;

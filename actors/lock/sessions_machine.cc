@@ -54,6 +54,8 @@ void put_session(PendingRows& rows, uint64_t number, const SessionRow& session) 
   rows.put(keys::session(number), session);
   rows.put(keys::session_of(session.user, number), MarkRow());
   rows.put(keys::expiry(session.expires_ms, number), MarkRow());
+  if (session.access_key.empty()) return;
+  rows.put(keys::access_key(session.access_key), AccessKeyRow{number});
 }
 
 // Tickets of a user that ended: those that were issued up to `before_ms`, of which the last expires
@@ -65,7 +67,7 @@ void add_to(RevocationRow& revoked, const RevocationRow& more) {
 
 RevocationRow tickets_of(const PendingRows& rows, const SessionRow& session) {
   const int64_t issued_ms = session.issued_ms == 0 ? rows.time_ms() : session.issued_ms;
-  return {issued_ms, session.expires_ms};
+  return {issued_ms, end_of_tickets(rows, session.expires_ms)};
 }
 
 // What ended of the user before, in the table as it was before this command.
@@ -129,25 +131,11 @@ Result<Granted> grant(PendingRows& rows, const UserRow& user, uint64_t number, S
   if (!issued_ms) return issued_ms.error();
   session.issued_ms = std::max(session.issued_ms, *issued_ms);
   put_session(rows, number, session);
-  Ticket ticket;
-  ticket.cluster = all->cluster;
-  ticket.key = all->key;
-  ticket.user = session.user;
-  ticket.uid = user.uid;
-  ticket.gid = user.gid;
-  ticket.groups = user.groups;
-  ticket.role = user.role;
-  ticket.issued_ms = *issued_ms;
-  ticket.expires_ms = std::max(session.expires_ms, *issued_ms);
-  ticket.session = number;
-  ticket.below = session.below;
-  ticket.read_only = session.read_only;
-  ticket.must_change = user.must_change && !session.token;
-  return Granted{std::move(ticket), rows.receipt()};
+  return Granted{session_ticket(*all, user, number, session, *issued_ms), rows.receipt()};
 }
 
 int64_t end_of(const SessionRow& session, int64_t expires_ms) {
-  return session.token ? expires_ms : std::min(expires_ms, session.began_ms + kSessionMsMax);
+  return std::min(expires_ms, session.token ? kNoEndMs : session.began_ms + kSessionMsMax);
 }
 
 std::optional<UserRow> user_who_may(const Result<std::optional<UserRow>>& row) {
@@ -155,7 +143,50 @@ std::optional<UserRow> user_who_may(const Result<std::optional<UserRow>>& row) {
   return **row;
 }
 
+// After many revocations, all tickets of a user end instead of one. Their other access keys go on:
+// gateways fetch new tickets for them.
+Result<void> end_all_tickets(PendingRows& rows, const std::string& name, UserRow& user, By by,
+                             uint64_t ended) {
+  DFS_VALUE(const std::vector<Mark> sessions, sessions_of(rows, name));
+  DFS_CHECK(end_all(rows, name, user, by));
+  user.sessions = 0;
+  for (const Mark& mark : sessions) {
+    if (mark.number == ended) erase_session(rows, ended, mark.row);
+    if (mark.row.access_key.empty() || mark.number == ended) continue;
+    ++user.sessions;
+    DFS_CHECK(grant(rows, user, mark.number, mark.row, mark.row.issued_ms));
+  }
+  rows.put(keys::user(name), user);
+  return {};
+}
+
 }  // namespace
+
+Ticket session_ticket(const UsersRow& all, const UserRow& user, uint64_t number,
+                      const SessionRow& session, int64_t issued_ms) {
+  Ticket ticket;
+  ticket.cluster = all.cluster;
+  ticket.key = all.key;
+  ticket.user = session.user;
+  ticket.uid = user.uid;
+  ticket.gid = user.gid;
+  ticket.groups = user.groups;
+  ticket.role = user.role;
+  ticket.issued_ms = issued_ms;
+  ticket.expires_ms = std::max(session.expires_ms, issued_ms);
+  ticket.session = number;
+  ticket.below = session.below;
+  ticket.read_only = session.read_only;
+  ticket.others = session.others;
+  if (session.others != ForOthers::none) {
+    ticket.role = Role::user;
+    ticket.uid = ticket.gid = kNobodyUid;
+    ticket.groups.clear();
+    if (ticket.below.empty()) ticket.below = "/";
+  }
+  ticket.must_change = user.must_change && !session.token;
+  return ticket;
+}
 
 int64_t time_of(const PendingRows& rows, int64_t now_ms) {
   return now_ms == 0 ? rows.time_ms() : std::min(now_ms, rows.time_ms());
@@ -165,6 +196,7 @@ void erase_session(PendingRows& rows, uint64_t number, const SessionRow& session
   rows.erase(keys::session(number));
   rows.erase(keys::session_of(session.user, number));
   rows.erase(keys::expiry(session.expires_ms, number));
+  if (!session.access_key.empty()) rows.erase(keys::access_key(session.access_key));
 }
 
 Result<Granted> begin(PendingRows& rows, const std::string& name, UserRow& user,
@@ -188,9 +220,12 @@ Result<Granted> begin(PendingRows& rows, const std::string& name, UserRow& user,
 Result<void> end_all(PendingRows& rows, const std::string& name, UserRow& user, By by) {
   auto sessions = sessions_of(rows, name);
   if (!sessions) return sessions.error();
+  // The key of a gateway serves all users, so it outlives a log-out and a new password.
+  const size_t kept = std::erase_if(
+      *sessions, [&](const Mark& mark) { return mark.row.gateway && by == By::user; });
   if (sessions->empty()) return {};
   for (const Mark& mark : *sessions) erase_session(rows, mark.number, mark.row);
-  user.sessions = 0;
+  user.sessions = static_cast<uint32_t>(kept);
   rows.put(keys::user(name), user);
   auto before = ended_of(rows, name);
   if (!before) return before.error();
@@ -282,7 +317,8 @@ Result<LogOutReply> finish_sessions(PendingRows& rows, const FinishSessions& com
     rows.put(keys::user(name), *user);
     DFS_CHECK(revoke(rows, name, command.session, tickets_of(rows, *one), by));
   } else {
-    DFS_CHECK(end_all(rows, name, *user, by));
+    DFS_CHECK(one ? end_all_tickets(rows, name, *user, by, command.session)
+                  : end_all(rows, name, *user, by));
     one.reset();
   }
   auto fields = told(name, command.origin);
@@ -327,6 +363,7 @@ Result<Granted> issue_token(PendingRows& rows, const IssueToken& command) {
   session.source = command.origin.source;
   session.below = command.below;
   session.read_only = command.read_only;
+  session.others = command.others;
   const SessionStart start{command.session, command.now_ms, command.lasts_ms};
   auto granted = begin(rows, command.user, *user, start, std::move(session));
   if (!granted) return granted;
@@ -335,8 +372,24 @@ Result<Granted> issue_token(PendingRows& rows, const IssueToken& command) {
   fields["label"] = command.label;
   fields["below"] = command.below;
   fields["right"] = command.read_only ? "read" : "all";
+  if (command.others != ForOthers::none) {
+    fields["for_others"] = command.others == ForOthers::all ? "all" : "not root";
+  }
   rows.note("token-made", std::move(fields));
   return granted;
+}
+
+Result<AccessKeyReply> issue_access_key(PendingRows& rows, const IssueAccessKey& command) {
+  DFS_CHECK(issue_token(rows, command.token));
+  DFS_VALUE(const auto taken, rows.get<AccessKeyRow>(keys::access_key(command.access_key)));
+  if (taken) return Error{Code::exists, "the access key " + command.access_key + " exists already"};
+  const uint64_t number = command.token.session;
+  DFS_VALUE(SessionRow session, rows.require<SessionRow>(keys::session(number)));
+  session.access_key = command.access_key;
+  session.secret = command.secret;
+  session.gateway = command.gateway;
+  put_session(rows, number, session);
+  return AccessKeyReply{session.user, number, session.expires_ms, rows.receipt()};
 }
 
 Result<SessionList> list_sessions(Rows& rows, const ListSessions& request, const Ticket& asker) {
@@ -362,7 +415,8 @@ Result<SessionList> list_sessions(Rows& rows, const ListSessions& request, const
       return false;
     }
     list.sessions.push_back({number, row->user, row->label, row->source, row->below, row->read_only,
-                             row->began_ms, row->expires_ms});
+                             row->began_ms, row->expires_ms, row->others, row->access_key,
+                             row->gateway});
     return true;
   }));
   if (failed) return *failed;

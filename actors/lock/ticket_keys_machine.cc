@@ -30,14 +30,28 @@ Result<std::vector<NumberedKey>> all_keys(Rows& rows) {
 }
 
 // Of the sessions there are, which are marked by the time at which they end.
-Result<int64_t> last_end(Rows& rows) {
+Result<int64_t> last_end(PendingRows& rows) {
   int64_t last_ms = 0;
   const std::string prefix(1, keys::kExpiry);
   DFS_CHECK(rows.scan(prefix, after_prefix(prefix), [&](auto key, auto) {
-    last_ms = std::max(last_ms, static_cast<int64_t>(read_u64(key, 1)));
+    last_ms = std::max(last_ms, end_of_tickets(rows, static_cast<int64_t>(read_u64(key, 1))));
     return true;
   }));
   return last_ms;
+}
+
+// Without this, an access key would get new tickets.
+Result<void> end_access_keys(PendingRows& rows) {
+  DFS_VALUE(const auto names, rows.first_keys(keys::access_key(""), SIZE_MAX));
+  for (const std::string& name : names) {
+    DFS_VALUE(const AccessKeyRow key, rows.require<AccessKeyRow>(name));
+    DFS_VALUE(const SessionRow session, rows.require<SessionRow>(keys::session(key.session)));
+    DFS_VALUE(UserRow user, rows.require<UserRow>(keys::user(session.user)));
+    erase_session(rows, key.session, session);
+    --user.sessions;
+    rows.put(keys::user(session.user), user);
+  }
+  return {};
 }
 
 bool is_over(const KeyRow& row, int64_t before_ms) {
@@ -64,6 +78,7 @@ Result<RotateTicketKeyReply> add_ticket_key(PendingRows& rows, const AddTicketKe
     reply.until_ms = std::max(reply.until_ms, old.row.ends_ms);
     rows.put(old.key, old.row);
   }
+  if (command.at_once) DFS_CHECK(end_access_keys(rows));
   reply.key = ++all->key;
   all->version = rows.index();
   rows.put(keys::ticket_key(all->key), KeyRow{command.secret, command.verify_key, rows.time_ms()});

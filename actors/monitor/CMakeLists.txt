@@ -6,17 +6,23 @@ dfs_library(dfs_monitor
   authority.cc
   balance.cc
   beginning.cc
+  bucket_requests.cc
+  buckets.cc
+  change_key.cc
   change_members.cc
   change_pool_keys.cc
   cluster_view.cc
   commit_file.cc
+  commit_writes.cc
   copy_file.cc
   count_quotas.cc
   create_cluster.cc
   declare_dead.cc
+  delete_key.cc
   end_rebuild.cc
   expire_history.cc
   fences.cc
+  file_locks.cc
   file_target.cc
   forget_history.cc
   forget_objects.cc
@@ -30,28 +36,43 @@ dfs_library(dfs_monitor
   holders.cc
   import_files.cc
   import_groups.cc
+  inode_changes.cc
+  inode_paths.cc
+  inode_reads.cc
   join_tokens.cc
   judge_blocks.cc
+  key_files.cc
+  key_uploads.cc
+  key_versions.cc
   layout.cc
   list.cc
+  list_keys.cc
   make_dir.cc
   make_link.cc
   members.cc
   membership.cc
   monitor.cc
   monitor_machine.cc
+  mount_requests.cc
+  mount_sessions.cc
   move_groups.cc
+  nameless.cc
+  names.cc
   news.cc
   note_denied.cc
   open_file.cc
+  open_key.cc
   past_rows.cc
   pins.cc
   placement.cc
   pool_keys.cc
   prune_orphans.cc
+  put_key.cc
   quotas.cc
   raise_epoch.cc
+  read_ahead.cc
   read_changes.cc
+  read_slices.cc
   rebalance.cc
   rebuild.cc
   register_node.cc
@@ -79,11 +100,13 @@ dfs_library(dfs_monitor
   set_task.cc
   shared_changes.cc
   show_fence.cc
+  slice_tree.cc
   snapshots.cc
   space.cc
   space_count.cc
   stat.cc
   status.cc
+  table_objects.cc
   tree.cc
   trim_events.cc
   under_locks.cc
@@ -92,8 +115,7 @@ dfs_library(dfs_monitor
   versioned_rows.cc
   ways.cc
   xattrs.cc
-  yield_history.cc
-  read_ahead.cc)
+  yield_history.cc)
 target_link_libraries(dfs_monitor
   PUBLIC dfs_messages dfs_bus dfs_cipher dfs_fence_proof dfs_grant dfs_lock dfs_replica
     dfs_ticket_checker

@@ -255,6 +255,30 @@ struct NoteDenied {
   DFS_MESSAGE(NoteDenied, denials, left_out)
 };
 
+// Writes the names of at most `limit` more entries into their inodes (names.h). Answered by Pruned.
+struct IndexNames {
+  uint32_t limit = 1024;
+  DFS_MESSAGE(IndexNames, limit)
+};
+
+// Ends the session of a mount whose lease ran out.
+struct ExpireMount {
+  uint64_t mount = 0;
+  DFS_MESSAGE(ExpireMount, mount)
+};
+
+// Releases at most `limit` files that an ended session held. Answered by Pruned.
+struct ClearMounts {
+  uint32_t limit = 16;
+  DFS_MESSAGE(ClearMounts, limit)
+};
+
+// Releases the objects of at most `limit` dead indexes (table_objects.h). Answered by Pruned.
+struct ReleaseIndexes {
+  uint32_t limit = 32;
+  DFS_MESSAGE(ReleaseIndexes, limit)
+};
+
 // The outcome of a command that has nothing to tell.
 struct Done {
   DFS_FIELDS()

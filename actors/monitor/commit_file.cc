@@ -204,19 +204,13 @@ Result<void> put_object(VersionedRows& rows, const CommitFile& request, Ino ino)
   return add_object(rows, request.layout, std::move(object));
 }
 
-FileContent content_of(const CommitFile& request) {
-  FileContent content;
-  content.size = request.size;
-  content.crc32c = request.crc32c;
-  content.encrypted = request.content_wrapped || request.seal.cipher != Cipher::none;
-  content.bytes = request.content;
-  if (request.layout.object == 0) return content;
-  content.block_bytes = request.layout.block_bytes;
-  content.slices.push_back({0, request.size, request.layout.object, 0});
-  return content;
-}
-
 }  // namespace
+
+Result<void> accept_object(VersionedRows& rows, const CommitFile& upload, Ino ino) {
+  DFS_CHECK(check_object(rows, upload));
+  DFS_CHECK(check_and_use_groups(rows, upload));
+  return put_object(rows, upload, ino);
+}
 
 Result<CommitFileReply> commit_file(VersionedRows& rows, const CommitFile& request) {
   const auto fence = pass_locks(rows, request.under, {{request.path}}, request.fence);
@@ -230,7 +224,7 @@ Result<CommitFileReply> commit_file(VersionedRows& rows, const CommitFile& reque
     DFS_CHECK(check_and_use_groups(rows, request));
   }
   const bool created = target->is_new();
-  auto made = set_content(rows, std::move(*target), content_of(request), request.mode,
+  auto made = set_content(rows, std::move(*target), content_in(request), request.mode,
                           request.given, *fence);
   if (!made) return made.error();
   if (request.layout.object != 0) DFS_CHECK(put_object(rows, request, made->ino));

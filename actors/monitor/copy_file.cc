@@ -6,6 +6,7 @@
 #include "actors/monitor/operations.h"
 #include "actors/monitor/read_ahead.h"
 #include "actors/monitor/reads.h"
+#include "actors/monitor/table_objects.h"
 #include "actors/monitor/under_locks.h"
 
 namespace dfs {
@@ -101,12 +102,12 @@ bool names(const std::optional<InodeRow>& inode, ObjectId object) {
 
 // Versions of another file, or of this one anew, begin to name the objects (expire_history.cc).
 Result<void> count_copies(VersionedRows& rows, const FileTarget& target, const InodeRow& source) {
-  for (const Slice& slice : source.slices) {
-    if (names(target.existing, slice.object)) continue;
-    auto object = rows.require<ObjectRow>(keys::object(slice.object));
+  for (const ObjectId id : objects_in(source.slices)) {
+    if (names(target.existing, id)) continue;
+    auto object = rows.require<ObjectRow>(keys::object(id));
     if (!object) return object.error();
     ++object->copies;
-    rows.put(keys::object(slice.object), std::move(*object));
+    rows.put(keys::object(id), std::move(*object));
   }
   return {};
 }
@@ -185,20 +186,14 @@ Result<Copied> copy(VersionedRows& rows, CopyContext& context, const CopyFile& r
   if (!fence) return fence.error();
   auto target = find_target(rows, request.to, *fence, request.expected_version);
   if (!target) return target.error();
+  if (!target->is_new()) DFS_CHECK(check_regular(source->type, request.from));
   DFS_CHECK(check_pool(context.pools, request, *source));
   DFS_CHECK(count_copies(rows, *target, *source));
   Copied copied{{}, source->size, target->is_new()};
   const GivenAttributes given = whole ? all_of(*source) : GivenAttributes();
   uint32_t mode = source->mode & (whole ? kModeBits : 0777);
   if (request.plain_mode) mode &= ~bits_of_list(source->acl);
-  FileContent content{source->size,
-                      source->crc32c,
-                      source->crc32c_unknown,
-                      source->encrypted,
-                      source->block_bytes,
-                      std::move(source->content),
-                      std::move(source->slices)};
-  auto made = set_content(rows, std::move(*target), std::move(content), mode, given, *fence);
+  auto made = set_content(rows, std::move(*target), content_in(*source), mode, given, *fence);
   if (!made) return made.error();
   copied.made = *made;
   const bool got_mode = copied.created || (whole && (made->left_out & kModeLeftOut) == 0);

@@ -1,5 +1,6 @@
 #include <deque>
 
+#include "actors/monitor/names.h"
 #include "actors/monitor/operations.h"
 #include "actors/monitor/past_rows.h"
 #include "actors/monitor/quotas.h"
@@ -88,7 +89,8 @@ class Count {
       return !failed;
     }));
     if (failed) return *failed;
-    for (const auto& [name, entry] : entries) DFS_CHECK(add(then, entry));
+    for (const auto& [name, entry] : entries)
+      DFS_CHECK(add(then, Place{first.directory, name, entry}));
     if (whole) {
       rows_.erase<UncountedRow>(row_of(first.directory));
       return {};
@@ -99,11 +101,12 @@ class Count {
     return {};
   }
 
-  Result<void> add(PastRows& then, const EntryRow& entry) {
+  Result<void> add(PastRows& then, const Place& place) {
+    const EntryRow& entry = *place.entry;
     const auto inode = then.require<InodeRow>(keys::inode(entry.ino));
     if (!inode) return inode.error();
     const bool counts = !quota_.path.empty() || inode->uid == read_u64(key_, 2);
-    if (counts) {
+    if (counts && is_first_name(*inode, place)) {
       const Usage usage = usage_of(*inode);
       quota_.bytes += usage.bytes;
       quota_.files += usage.files;

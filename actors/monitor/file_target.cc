@@ -4,6 +4,7 @@
 
 #include "actors/monitor/fences.h"
 #include "actors/monitor/given.h"
+#include "actors/monitor/key_files.h"
 #include "actors/monitor/operations.h"
 
 namespace dfs {
@@ -33,6 +34,11 @@ Result<void> check_version(const std::string& path, uint64_t expected,
 }  // namespace
 
 Result<Ino> add_inode(VersionedRows& rows, const Place& place, uint32_t mode, InodeRow& inode) {
+  if (is_device(inode.type) && !rows.requester().admin) {
+    return Error{Code::denied,
+                 "only administrators make device nodes: " + shown(place.name),
+                 {{"reason", "rights"}, {"right", "administrator"}}};
+  }
   auto ino = next_ino(rows);
   if (!ino) return ino.error();
   auto directory = rows.require<InodeRow>(keys::inode(place.parent));
@@ -55,7 +61,7 @@ Result<FileTarget> find_target(VersionedRows& rows, const std::string& path, uin
   if (place->is_directory()) return error_at(Code::is_directory, "a directory has that name", path);
   FileTarget target{path, std::move(*place), {}};
   if (target.place.entry) {
-    DFS_CHECK(check_no_link(target.place.entry->type, path));
+    DFS_CHECK(check_regular(target.place.entry->type, path));
     auto inode = rows.require<InodeRow>(keys::inode(target.place.entry->ino));
     if (!inode) return inode.error();
     target.existing = std::move(*inode);
@@ -71,6 +77,48 @@ Result<FileTarget> find_target(VersionedRows& rows, const std::string& path, uin
   return target;
 }
 
+FileContent content_in(const InodeRow& file) {
+  return {.size = file.size,
+          .crc32c = file.crc32c,
+          .crc32c_unknown = file.crc32c_unknown,
+          .encrypted = file.encrypted,
+          .block_bytes = file.block_bytes,
+          .bytes = file.content,
+          .slices = file.slices,
+          .sliced = file.sliced,
+          .type = is_special(file.type) ? file.type : FileType::file,
+          .device = file.device,
+          .etag = file.etag};
+}
+
+FileContent content_in(const CommitFile& request) {
+  FileContent content;
+  content.size = request.size;
+  content.crc32c = request.crc32c;
+  content.encrypted = request.content_wrapped || request.seal.cipher != Cipher::none;
+  content.bytes = request.content;
+  if (request.layout.object == 0) return content;
+  content.block_bytes = request.layout.block_bytes;
+  content.slices.push_back({0, request.size, request.layout.object, 0});
+  return content;
+}
+
+void take_content(InodeRow& file, FileContent content) {
+  file.size = content.size;
+  file.crc32c = content.crc32c;
+  file.crc32c_unknown = content.crc32c_unknown;
+  file.encrypted = content.encrypted;
+  file.block_bytes = content.block_bytes;
+  file.content = std::move(content.bytes);
+  file.slices = std::move(content.slices);
+  file.sliced = content.sliced;
+  file.etag = std::move(content.etag);
+}
+
+Result<void> drop_etag(VersionedRows& rows, Ino ino, InodeRow& file) {
+  return std::exchange(file.etag, {}).empty() ? Result<void>() : set_metadata(rows, ino, {});
+}
+
 Result<FileVersion> set_content(VersionedRows& rows, FileTarget target, FileContent content,
                                 uint32_t mode, const GivenAttributes& given, uint64_t fence) {
   const bool created = target.is_new();
@@ -79,6 +127,8 @@ Result<FileVersion> set_content(VersionedRows& rows, FileTarget target, FileCont
   if (!asked) return asked.error();
   FileVersion made;
   if (created) {
+    inode.type = content.type;
+    inode.device = content.device;
     auto added = add_inode(rows, target.place, *asked, inode);
     if (!added) return added.error();
     made.ino = *added;
@@ -86,14 +136,11 @@ Result<FileVersion> set_content(VersionedRows& rows, FileTarget target, FileCont
     made.ino = target.place.entry->ino;
     const Requester& who = rows.requester();
     if (who.rules >= 1 && !owns(who, inode)) drop_set_id(inode, who);
+    DFS_CHECK(drop_capabilities(rows, made.ino));
+    DFS_CHECK(drop_etag(rows, made.ino, inode));
   }
-  inode.size = content.size;
-  inode.crc32c = content.crc32c;
-  inode.crc32c_unknown = content.crc32c_unknown;
-  inode.encrypted = content.encrypted;
-  inode.block_bytes = content.block_bytes;
-  inode.content = std::move(content.bytes);
-  inode.slices = std::move(content.slices);
+  take_content(inode, std::move(content));
+  inode.appends = 0;
   inode.touch(rows.time_ms());
   inode.fence = std::max(inode.fence, fence);
   made.left_out = give(rows, given, *asked, created, inode);

@@ -34,7 +34,17 @@ struct FileContent {
   uint64_t block_bytes = 0;
   Blob bytes;
   std::vector<Slice> slices;
+  bool sliced = false;
+  FileType type = FileType::file;  // a copy of a special file is one too
+  uint64_t device = 0;
+  std::string etag = {};
 };
+FileContent content_in(const InodeRow& file);
+FileContent content_in(const CommitFile& request);
+void take_content(InodeRow& file, FileContent content);
+// The entity tag and the metadata of S3 end with the content that they describe.
+Result<void> drop_etag(VersionedRows& rows, Ino ino, InodeRow& file);
+
 struct FileVersion {
   Ino ino = 0;
   uint64_t version = 0;

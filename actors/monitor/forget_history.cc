@@ -261,23 +261,6 @@ class Forgetting {
   uint32_t done_ = 0;
 };
 
-// When the last value of that row ended that is in history; 0: there is none.
-Result<LogIndex> last_end(VersionedRows& rows, const std::string& key) {
-  LogIndex low = 0;
-  LogIndex high = rows.index();
-  while (low < high) {
-    const LogIndex middle = low + (high - low + 1) / 2;
-    LogIndex ended = 0;
-    DFS_CHECK(rows.scan(keys::history(key, middle), after_prefix(keys::history_of(key)),
-                        [&](auto history, auto) {
-                          ended = ended_in(history);
-                          return false;
-                        }));
-    ended == 0 ? high = middle - 1 : low = ended;
-  }
-  return low;
-}
-
 // What is, or was at last, at the entry.
 Result<InodeRow> last_at(VersionedRows& rows, const Place& place, const std::string& path) {
   if (place.is_root()) return rows.require<InodeRow>(keys::inode(kRootIno));

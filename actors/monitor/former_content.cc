@@ -6,15 +6,21 @@
 
 namespace dfs {
 
-namespace {
-
-std::set<ObjectId> objects_of(const InodeRow& version) {
-  std::set<ObjectId> objects;
-  for (const Slice& slice : version.slices) objects.insert(slice.object);
-  return objects;
+Result<LogIndex> last_end(VersionedRows& rows, const std::string& key) {
+  LogIndex low = 0;
+  LogIndex high = rows.index();
+  while (low < high) {
+    const LogIndex middle = low + (high - low + 1) / 2;
+    LogIndex ended = 0;
+    DFS_CHECK(rows.scan(keys::history(key, middle), after_prefix(keys::history_of(key)),
+                        [&](auto history, auto) {
+                          ended = read_u64(history, history.size() - sizeof(LogIndex));
+                          return false;
+                        }));
+    ended == 0 ? high = middle - 1 : low = ended;
+  }
+  return low;
 }
-
-}  // namespace
 
 Result<InodeRow> version_in(const HistoryRow& row) {
   return decode<InodeRow>(row.value.bytes);
@@ -22,18 +28,18 @@ Result<InodeRow> version_in(const HistoryRow& row) {
 
 Result<void> FormerContent::release(const std::string& history, const HistoryRow& row,
                                     const InodeRow& version) {
-  const std::set<ObjectId> objects = objects_of(version);
+  const std::set<ObjectId> objects = objects_in(version.slices);
   if (objects.empty()) return {};
   std::set<ObjectId> named;
   if (!row.holds) {
     const auto next = next_version(history);
     if (!next) return next.error();
-    if (*next) named = objects_of(**next);
+    if (*next) named = objects_in((*next)->slices);
   }
   for (const ObjectId id : objects) {
-    if (!named.contains(id)) DFS_CHECK(drop_reason(id));
+    if (!named.contains(id)) reasons_.drop(id);
   }
-  return {};
+  return reasons_.settle();
 }
 
 Result<uint64_t> FormerContent::forget(const std::string& history, HistoryRow row,
@@ -55,11 +61,11 @@ Result<uint64_t> FormerContent::forget(const std::string& history, HistoryRow ro
 // As if it went, and the version itself were a new reason.
 Result<void> FormerContent::hold(const std::string& history, HistoryRow row,
                                  const InodeRow& version) {
-  const std::set<ObjectId> objects = objects_of(version);
+  const std::set<ObjectId> objects = objects_in(version.slices);
   if (row.holds || objects.empty()) return {};
   const auto next = next_version(history);
   if (!next) return next.error();
-  const std::set<ObjectId> named = *next ? objects_of(**next) : std::set<ObjectId>();
+  const std::set<ObjectId> named = *next ? objects_in((*next)->slices) : std::set<ObjectId>();
   for (const ObjectId id : objects) {
     if (!named.contains(id)) continue;
     auto object = rows_.get<ObjectRow>(keys::object(id));
@@ -70,16 +76,6 @@ Result<void> FormerContent::hold(const std::string& history, HistoryRow row,
   }
   row.holds = true;
   rows_.put(history, std::move(row));
-  return {};
-}
-
-Result<void> FormerContent::drop_reason(ObjectId id) {
-  auto object = rows_.get<ObjectRow>(keys::object(id));
-  if (!object) return object.error();
-  if (!*object || (*object)->state != ObjectState::live) return {};
-  if ((*object)->copies == 0) return end_object(rows_, id, std::move(**object));
-  --(*object)->copies;
-  rows_.put(keys::object(id), std::move(**object));
   return {};
 }
 

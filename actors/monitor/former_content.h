@@ -9,7 +9,7 @@
 
 #include <string>
 
-#include "actors/monitor/versioned_rows.h"
+#include "actors/monitor/table_objects.h"
 
 namespace dfs {
 
@@ -27,11 +27,13 @@ class FormerContent {
 
  private:
   Result<std::optional<InodeRow>> next_version(const std::string& history);
-  Result<void> drop_reason(ObjectId id);
 
   VersionedRows& rows_;
+  Reasons reasons_{rows_};
 };
 
+// When the last value of that row ended that is in history; 0: there is none.
+Result<LogIndex> last_end(VersionedRows& rows, const std::string& key);
 // The version of a file that a history row of an inode holds.
 Result<InodeRow> version_in(const HistoryRow& row);
 

@@ -8,7 +8,7 @@ namespace dfs {
 namespace {
 
 // While a name stood for an inode. `until` 0: it still does.
-struct Tenure {
+struct EntryTenure {
   Ino ino = 0;
   FileType type = FileType::file;
   LogIndex since = 0;
@@ -56,13 +56,13 @@ class Historian {
   Historian(Rows& rows, const GetHistory& request) : rows_(rows), request_(request) {}
 
   Result<HistoryList> of_entry(const std::string& key) {
-    std::vector<Tenure> tenures;
+    std::vector<EntryTenure> tenures;
     DFS_CHECK(visit_values<EntryRow>(rows_, key, request_.after, [&](Ended<EntryRow> entry) {
       tenures.push_back(
           {entry.row.ino, entry.row.type, entry.row.since, entry.until, entry.until_ms});
       return tenures.size() <= request_.limit;
     }));
-    for (const Tenure& tenure : tenures) {
+    for (const EntryTenure& tenure : tenures) {
       DFS_CHECK(add(tenure));
       if (list_.more) break;
     }
@@ -76,7 +76,7 @@ class Historian {
  private:
   // The versions of an inode while it had the name. A directory changes with every entry of it, and
   // is told once, as it was at last.
-  Result<void> add(const Tenure& tenure) {
+  Result<void> add(const EntryTenure& tenure) {
     const bool directory = tenure.type == FileType::directory;
     const LogIndex last = tenure.until == 0 ? UINT64_MAX - 1 : tenure.until - 1;
     const LogIndex after = std::max(tenure.since, request_.after);
@@ -88,7 +88,7 @@ class Historian {
         });
   }
 
-  bool take(const Tenure& tenure, const Ended<InodeRow>& inode) {
+  bool take(const EntryTenure& tenure, const Ended<InodeRow>& inode) {
     const bool directory = inode.row.type == FileType::directory;
     PastVersion version;
     version.info = info_of(tenure.ino, inode.row);

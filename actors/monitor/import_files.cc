@@ -2,6 +2,7 @@
 #include <cstdio>
 
 #include "actors/monitor/operations.h"
+#include "actors/monitor/slice_tree.h"
 
 namespace dfs {
 
@@ -93,6 +94,16 @@ Result<void> check_groups(VersionedRows& rows, const Layout& layout) {
   return {};
 }
 
+Result<void> add_found_object(VersionedRows& rows, const FoundFile& found, Ino ino) {
+  ObjectRow object;
+  object.ino = ino;
+  object.size = found.size;
+  object.crc32c = found.crc32c;
+  if (found.seal.cipher != Cipher::none) object.seal = {found.seal.cipher, found.seal.key, 0};
+  object.created_ms = found.written_ms;
+  return add_object(rows, found.layout, std::move(object));
+}
+
 Result<void> add_file_at(VersionedRows& rows, const FoundFile& found, const Spot& spot) {
   auto ino = next_ino(rows);
   if (!ino) return ino.error();
@@ -108,18 +119,36 @@ Result<void> add_file_at(VersionedRows& rows, const FoundFile& found, const Spot
   inode.modified_ms = found.written_ms;
   inode.version = 1;
   inode.block_bytes = found.layout.block_bytes;
-  inode.slices.push_back({0, inode.size, found.layout.object, 0});
+  inode.slices.push_back({found.file_offset, inode.size, found.layout.object, 0});
+  inode.size += found.file_offset;
+  if (found.file_offset != 0) inode.sliced = inode.crc32c_unknown = true;
   rows.insert(keys::inode(*ino), std::move(inode));
   rows.put(keys::entry(spot.parent, spot.name), EntryRow{*ino, FileType::file, 0, 0});
   DFS_CHECK(touch_directory(rows, spot.parent, 1, 0));
   DFS_CHECK(count(rows, 1, 0));
-  ObjectRow object;
-  object.ino = *ino;
-  object.size = found.size;
-  object.crc32c = found.crc32c;
-  if (encrypted) object.seal = {found.seal.cipher, found.seal.key, 0};
-  object.created_ms = found.written_ms;
-  return add_object(rows, found.layout, std::move(object));
+  return add_found_object(rows, found, *ino);
+}
+
+// Writes the object over a file that was imported before.
+Result<void> add_piece(VersionedRows& rows, const FoundFile& found, Ino ino) {
+  DFS_VALUE(InodeRow inode, rows.require<InodeRow>(keys::inode(ino)));
+  DFS_CHECK(add_found_object(rows, found, ino));
+  const bool encrypted = found.seal.cipher != Cipher::none;
+  const Slice slice{found.file_offset, encrypted ? content_bytes(found.size) : found.size,
+                    found.layout.object, 0};
+  Reasons reasons(rows);
+  reasons.drop(slice.object);
+  reasons.drop(inode.slices);
+  SliceTree tree(rows, reasons, inode.slices);
+  DFS_CHECK(tree.write(slice));
+  DFS_VALUE(inode.slices, tree.store());
+  reasons.add(inode.slices);
+  inode.size = std::max(inode.size, slice.end());
+  inode.sliced = inode.crc32c_unknown = true;
+  inode.encrypted = inode.encrypted && encrypted;
+  inode.modified_ms = found.written_ms;
+  rows.amend(keys::inode(ino), inode);
+  return reasons.settle();
 }
 
 // At its path, if that can be had.
@@ -148,10 +177,16 @@ Result<ImportFilesReply> import_files(VersionedRows& rows, const ImportFiles& re
     reply.paths.emplace_back();
     if (*object) continue;
     DFS_CHECK(check_groups(rows, found.layout));
+    cluster->next_object = std::max(cluster->next_object, id + 1);
+    DFS_VALUE(const auto first, rows.get<ObjectRow>(keys::object(found.onto)));
+    if (first && first->ino != 0) {
+      DFS_CHECK(add_piece(rows, found, first->ino));
+      reply.paths.back() = found.path;
+      continue;
+    }
     auto spot = spot_for(rows, found, *rebuild);
     if (!spot) return spot.error();
     DFS_CHECK(add_file_at(rows, found, *spot));
-    cluster->next_object = std::max(cluster->next_object, id + 1);
     reply.paths.back() = std::move(spot->path);
     ++reply.imported;
   }

@@ -41,6 +41,10 @@ Result<void> check(const MonitorSettings& settings) {
       settings.object_retention < Duration::zero()) {
     return R(Code::invalid, "upload_lease must be at least 8 ms, the retentions not below zero");
   }
+  if (settings.mount_lease < std::chrono::seconds(1) ||
+      settings.mount_lease > std::chrono::minutes(1)) {
+    return R(Code::invalid, "the setting mount_lease is not between a second and a minute");
+  }
   if (settings.grant_lasts < std::chrono::seconds(1)) {
     return R(Code::invalid, "the setting grant_lasts is less than a second");
   }
@@ -121,6 +125,8 @@ void Monitor::State::cancel_timers() {
   bus.cancel(reign.space.patience);
   bus.cancel(reign.space.yield_timer);
   bus.cancel(reign.lease_timer);
+  bus.cancel(reign.mount_timer);
+  bus.cancel(reign.after_mounts.timer);
   bus.cancel(reign.denials_timer);
 }
 
@@ -184,6 +190,7 @@ void Monitor::State::serve() {
   members.begin(bus.now());
   reign.last_check = bus.now();
   tick_leases();
+  tick_mounts();
   prune_orphans();
   trim_events();
   expire_history();

@@ -58,6 +58,8 @@ struct MonitorSettings {
   uint64_t events_entries_max = 500'000;
   // An upload whose client is silent for so long is given up. The same on every head.
   Duration upload_lease = std::chrono::minutes(10);
+  // A mount that is silent for so long loses its locks, and its open files without a name.
+  Duration mount_lease = std::chrono::seconds(10);
   // Former versions of files, and removed ones, are kept so long. The leader's count.
   Duration history_retention = std::chrono::hours(24);
   // Objects that died are remembered one by one for so long.

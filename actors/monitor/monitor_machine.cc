@@ -53,6 +53,9 @@ bool leaves_directories(Type type) {
     case Type::CopyFiles:
     case Type::MakeLink:
     case Type::SetXattr:
+    case Type::MakeInode:
+    case Type::CommitWrites:
+    case Type::SetFileLock:
     case Type::ReserveObjects:
       return true;
     default:

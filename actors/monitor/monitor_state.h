@@ -131,6 +131,34 @@ struct Monitor::State : Service {
   void on(const Envelope& envelope, const FindEntry& request);
   void on(const Envelope& envelope, const Ping& request);
 
+  // Mounts and slices (mount_requests.cc).
+  template <Request R, class Read>
+  void read_as_caller(const Envelope& envelope, const R& request, Read answer);
+  void on(const Envelope& envelope, const LookUp& request);
+  void on(const Envelope& envelope, const ReadDirectory& request);
+  void on(const Envelope& envelope, const ReadXattrs& request);
+  void on(const Envelope& envelope, const GetRoom& request);
+  void on(const Envelope& envelope, const TestFileLock& request);
+  void on(const Envelope& envelope, const RenewMount& request);
+  void on(const Envelope& envelope, const ListMounts& request);
+  void on(const Envelope& envelope, const ReadSlices& request);
+  void on(const Envelope& envelope, const CommitWrites& request);
+  Result<std::string> prepare_writes(const CommitWrites& request);
+  Result<SliceList> slices_for(Rows& rows, const ReadSlices& request, const Requester& who);
+  Result<void> open_sliced(Rows& rows, const OpenFile& request, const Requester& who,
+                           OpenFileReply& reply);
+  Unwrap unwrapper(Rows& rows) const;
+  void grant_reading(SliceList& list, const Requester& who);
+  void tick_mounts();
+
+  // Buckets (bucket_requests.cc).
+  void on(const Envelope& envelope, const GetBucket& request);
+  void on(const Envelope& envelope, const OpenKey& request);
+  void on(const Envelope& envelope, const ListKeys& request);
+  void on(const Envelope& envelope, const ListParts& request);
+  void on(const Envelope& envelope, const PutKey& request);
+  Result<std::string> prepare_put(const PutKey& request);
+
   // Who may ask (authority.cc).
   bool authenticates() const { return cluster().authentication() == Authentication::required; }
   // Finds out who asks; false when that was refused.
@@ -159,6 +187,8 @@ struct Monitor::State : Service {
   Result<std::vector<GroupRoute>> choose_groups(const PlanFile& request, const PoolView& pool,
                                                 uint64_t block_bytes);
   Result<PoolView> pool_of_path(const std::string& path);
+  PoolView pool_or_default(const std::string& name) const;
+  Result<PoolView> pool_of_plan(const PlanFile& request, const Requester& who, std::string& path);
   GroupRoute route_for(GroupId group, const PlanFile& request, uint32_t copies) const;
   Error nowhere_to_write(const PoolView& pool, uint32_t copies) const;
   bool must_wait(const PlanFile& request) const;
@@ -289,6 +319,7 @@ struct Monitor::State : Service {
   void forget_objects();
   void count_quotas();
   void forget_former();
+  void sweep_for_mounts();
   template <Message M>
   void propose_sweep(const char* name, const M& command, Sweep Reign::*sweep,
                      void (State::*again)());
@@ -373,6 +404,9 @@ struct Monitor::State : Service {
     Sweep forgetting;
     Sweep counting;
     Sweep former;
+    Sweep after_mounts;
+    Leases<MountId> mounts;
+    Bus::TimerId mount_timer = 0;
     Space space;
     std::unique_ptr<Freeing> freeing;
     AilmentWatch ailments;

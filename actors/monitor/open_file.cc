@@ -9,17 +9,11 @@ Result<OpenFileReply> open_file(Rows& rows, const ClusterView& cluster, const Op
   DFS_CHECK(check_within(who, request.path));
   auto found = find(rows, request.path, who);
   if (!found) return found.error();
-  DFS_CHECK(check_no_link(found->inode.type, request.path));
-  if (found->inode.type == FileType::directory) {
-    return error_at(Code::is_directory, "a directory has no content to read", request.path);
-  }
+  DFS_CHECK(check_regular(found->inode.type, request.path));
   DFS_CHECK(check_rights(who, found->inode, kMayRead, request.path));
   DFS_CHECK(check_content_kept(found->inode, request.path));
   OpenFileReply reply;
-  reply.info = info_of(found->ino, found->inode);
-  const auto xattrs = has_xattrs(rows, found->ino);
-  if (!xattrs) return xattrs.error();
-  reply.info.has_xattrs = *xattrs;
+  DFS_VALUE(reply.info, full_info_of(rows, found->ino, found->inode));
   if (reply.info.object == 0) {
     reply.content = std::move(found->inode.content);
     return reply;

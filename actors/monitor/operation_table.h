@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "actors/monitor/access.h"
+#include "actors/monitor/buckets.h"
 #include "actors/monitor/forgetting.h"
 #include "actors/monitor/operations.h"
 #include "actors/replica/perform.h"
@@ -70,6 +71,41 @@ inline constexpr auto kRequests = std::tuple(
     change<CopyFiles, copy_files, 2>(Access::users),
     change<ShowFence, show_fence>(Access::users),
     change<ForgetHistory, forget_history, 2>(Access::users),
+
+    // Mounts.
+    question<LookUp>(Access::users),
+    question<ReadDirectory>(Access::users),
+    question<ReadXattrs>(Access::users),
+    question<GetRoom>(Access::users),
+    question<TestFileLock>(Access::users),
+    question<RenewMount>(Access::users),
+    question<ListMounts>(Access::users),
+    question<ReadSlices>(Access::users, AnsweredBy::any_head),
+    change<MakeInode, make_inode, 3>(Access::users),
+    change<AddName, add_name, 3>(Access::users),
+    change<RemoveName, remove_name, 3>(Access::users),
+    change<MoveName, move_name, 3>(Access::users),
+    change<ChangeInode, change_inode, 3>(Access::users),
+    change<ChangeXattr, change_xattr, 3>(Access::users),
+    change<CommitWrites, commit_writes, 3>(Access::users),
+    change<FinishVersion, finish_version, 3>(Access::users),
+    change<OpenMount, open_mount, 3>(Access::users),
+    change<CloseMount, close_mount, 3>(Access::users),
+    change<KeepFile, keep_file, 3>(Access::users),
+    change<ReleaseFile, release_file, 3>(Access::users),
+    change<SetFileLock, set_file_lock, 3>(Access::users),
+
+    // Buckets.
+    question<GetBucket>(Access::users),
+    question<OpenKey>(Access::users),
+    question<ListKeys>(Access::users),
+    question<ListParts>(Access::users),
+    change<ChangeBucket, change_bucket, 3>(Access::users),
+    change<PutKey, put_key, 3>(Access::users),
+    change<DeleteKey, delete_key, 3>(Access::users),
+    change<ChangeKey, change_key, 3>(Access::users),
+    change<BeginUpload, begin_upload, 3>(Access::users),
+    change<AbortUpload, abort_upload, 3>(Access::users),
 
     // Snapshots, quotas, and what changed.
     change<CreateSnapshot, create_snapshot>(Access::users),
@@ -146,6 +182,10 @@ inline constexpr auto kCommands = std::tuple(
     Applied<ForgetFormer, forget_former, 2>(),
     Applied<YieldHistory, yield_history, 2>(),
     Applied<CountQuotas, count_quotas>(),
+    Applied<IndexNames, index_names, 3>(),
+    Applied<ExpireMount, expire_mount, 3>(),
+    Applied<ClearMounts, clear_mounts, 3>(),
+    Applied<ReleaseIndexes, release_indexes, 3>(),
     Applied<RaiseEpoch, raise_epoch>(),
     Applied<AddGrantKey, add_grant_key>(),
     Applied<TurnGrantKey, turn_grant_key>(),

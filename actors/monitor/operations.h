@@ -7,6 +7,7 @@
 #include "actors/monitor/versioned_rows.h"
 #include "messages/grant_keys.h"
 #include "messages/links.h"
+#include "messages/mounts.h"
 #include "messages/namespace.h"
 #include "messages/pool_keys.h"
 #include "messages/quotas.h"
@@ -42,6 +43,21 @@ Result<AddJoinTokenReply> add_join_token(VersionedRows& rows, const AddJoinToken
 Result<SetJoinRuleReply> set_join_rule(VersionedRows& rows, const SetJoinRule& request);
 Result<ControlTaskReply> control_task(VersionedRows& rows, const ControlTask& request);
 
+// Of mounts.
+Result<InodesChanged> make_inode(VersionedRows& rows, const MakeInode& request);
+Result<InodesChanged> add_name(VersionedRows& rows, const AddName& request);
+Result<InodesChanged> remove_name(VersionedRows& rows, const RemoveName& request);
+Result<InodesChanged> move_name(VersionedRows& rows, const MoveName& request);
+Result<InodesChanged> change_inode(VersionedRows& rows, const ChangeInode& request);
+Result<InodesChanged> change_xattr(VersionedRows& rows, const ChangeXattr& request);
+Result<InodesChanged> finish_version(VersionedRows& rows, const FinishVersion& request);
+Result<CommitWritesReply> commit_writes(VersionedRows& rows, const CommitWrites& request);
+Result<OpenMountReply> open_mount(VersionedRows& rows, const OpenMount& request);
+Result<MountChanged> close_mount(VersionedRows& rows, const CloseMount& request);
+Result<MountChanged> keep_file(VersionedRows& rows, const KeepFile& request);
+Result<MountChanged> release_file(VersionedRows& rows, const ReleaseFile& request);
+Result<FileLockReply> set_file_lock(VersionedRows& rows, const SetFileLock& request);
+
 // Of the client that rebuilds.
 Result<ImportGroupsReply> import_groups(VersionedRows& rows, const ImportGroups& request);
 Result<ImportFilesReply> import_files(VersionedRows& rows, const ImportFiles& request);
@@ -64,6 +80,10 @@ Result<Pruned> expire_history(VersionedRows& rows, const ExpireHistory& request)
 // Whether that has anything to do at the time `now_ms`.
 Result<bool> any_history_to_expire(Rows& rows, int64_t before_ms, int64_t now_ms);
 Result<Pruned> count_quotas(VersionedRows& rows, const CountQuotas& request);
+Result<Pruned> index_names(VersionedRows& rows, const IndexNames& request);
+Result<Done> expire_mount(VersionedRows& rows, const ExpireMount& request);
+Result<Pruned> clear_mounts(VersionedRows& rows, const ClearMounts& request);
+Result<Pruned> release_indexes(VersionedRows& rows, const ReleaseIndexes& request);
 Result<Done> declare_dead(VersionedRows& rows, const DeclareDead& request);
 Result<Pruned> forget_objects(VersionedRows& rows, const ForgetObjects& request);
 Result<Done> raise_epoch(VersionedRows& rows, const RaiseEpoch& request);
@@ -87,7 +107,22 @@ Result<Ino> next_ino(VersionedRows& rows);
 // xattr(7): in a directory with the sticky bit, where everybody may write, they are its owner's.
 Result<void> check_may_set_xattrs(const Requester& who, const InodeRow& inode,
                                   const std::string& path);
-// What the inode has besides is forgotten.
+// The parts of SetAttributes and SetXattr that follow when the inode is found.
+Result<void> apply_attributes(VersionedRows& rows, const SetAttributes& request,
+                              const Found& found);
+Result<void> apply_xattr(VersionedRows& rows, Found found, const std::string& path,
+                         const Xattr& xattr, XattrAction action);
+// Swaps two names.
+Result<void> exchange_names(VersionedRows& rows, const std::string& first,
+                            const std::string& second);
+// Keeps commits from amending the present versions, for a snapshot or a new quota.
+Result<void> finish_all_versions(VersionedRows& rows);
+// New content must not run with the capabilities of the old. Administrators keep them.
+Result<void> drop_capabilities(VersionedRows& rows, Ino ino);
+// Checks the upload of a commit as CommitFile does, and makes it an object of that inode.
+Result<void> accept_object(VersionedRows& rows, const CommitFile& upload, Ino ino);
+CommitFile upload_in(const CommitWrites& request, const std::string& path);
+// The inode loses its other attributes. Only an administrator changes the privileged ones.
 void replace_xattrs(VersionedRows& rows, Ino ino, std::vector<Xattr> xattrs);
 // The object is content from now on: its row, with the layout, and the counts.
 Result<void> add_object(VersionedRows& rows, const Layout& layout, ObjectRow object);

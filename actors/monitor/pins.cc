@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "actors/monitor/names.h"
 #include "actors/monitor/past_rows.h"
 #include "actors/monitor/snapshots.h"
 
@@ -32,7 +33,7 @@ Result<Pins::Former> Pins::former(const std::string& history, const HistoryRow& 
   if (key[0] == keys::kInode) {
     auto inode = decode<InodeRow>(row.value.bytes);
     if (!inode) return inode.error();
-    return Former{read_u64(key, 1), inode->parent, inode->since};
+    return Former{read_u64(key, 1), inode->parent, inode->since, has_several_names(*inode)};
   }
   if (key[0] == keys::kXattrs) {
     const auto xattrs = decode<XattrRow>(row.value.bytes);
@@ -60,10 +61,10 @@ Result<std::optional<LogIndex>> Pins::needed_by(const std::string& history, cons
   return std::optional<LogIndex>();
 }
 
-// The directory, the way to it, and what was in it.
+// The directory, the way to it, and what was in it. A file with several names may have been in it.
 Result<bool> Pins::needs(const Snapshot& snapshot, const Former& former) {
   const std::vector<Ino>& way = snapshot.row.way;
-  if (former.ino == snapshot.row.ino) return true;
+  if (former.ino == snapshot.row.ino || former.several_names) return true;
   if (std::find(way.begin(), way.end(), former.ino) != way.end()) return true;
   return is_inside(snapshot, former.parent);
 }
@@ -87,6 +88,7 @@ Result<bool> Pins::is_inside(const Snapshot& snapshot, Ino directory) {
       auto inode = then.get<InodeRow>(keys::inode(at));
       if (!inode) return inode.error();
       if (!*inode) inside = false;
+      if (*inode && has_several_names(**inode)) inside = true;
       if (*inode) at = (*inode)->parent;
     }
   }

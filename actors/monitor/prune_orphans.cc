@@ -1,5 +1,6 @@
 #include <deque>
 
+#include "actors/monitor/names.h"
 #include "actors/monitor/operations.h"
 
 namespace dfs {
@@ -29,6 +30,7 @@ class Pruning {
       orphans_.pop_front();
       DFS_CHECK(prune(orphan));
     }
+    for (const auto& [key, orphan] : counted_here_) rows_.counted_with(orphan, key);
     DFS_CHECK(count(rows_, -static_cast<int64_t>(files_), -static_cast<int64_t>(directories_)));
     return Pruned{pruned_, more_ || !orphans_.empty()};
   }
@@ -59,7 +61,7 @@ class Pruning {
         more_ = true;
         return {};
       }
-      drop(orphan, child);
+      DFS_CHECK(drop(orphan, child));
     }
     drop_inode(orphan, orphan.ino);
     rows_.erase<OrphanRow>(keys::orphan(orphan.ino));
@@ -68,16 +70,26 @@ class Pruning {
     return {};
   }
 
-  void drop(const Orphan& orphan, const Child& child) {
+  Result<void> drop(const Orphan& orphan, const Child& child) {
     rows_.erase_with<EntryRow>(orphan.row, keys::entry(orphan.ino, child.name));
     ++pruned_;
     if (child.entry.type == FileType::directory) {
       rows_.put(keys::orphan(child.entry.ino), orphan.row);
       orphans_.push_back({child.entry.ino, orphan.row});
-      return;
+      return {};
+    }
+    const std::string key = keys::inode(child.entry.ino);
+    DFS_VALUE(const InodeRow inode, rows_.require<InodeRow>(key));
+    // A file with other names lives on, or did so after the tree was removed.
+    if (has_several_names(inode) || inode.since > orphan.row.ended) {
+      const Place place{orphan.ino, child.name, child.entry};
+      DFS_CHECK(drop_name(rows_, place));
+      if (is_first_name(inode, place)) counted_here_.emplace(key, orphan.row);
+      return {};
     }
     drop_inode(orphan, child.entry.ino);
     ++files_;
+    return {};
   }
 
   void drop_inode(const Orphan& orphan, Ino ino) {
@@ -102,6 +114,7 @@ class Pruning {
   VersionedRows& rows_;
   const uint32_t limit_;
   std::deque<Orphan> orphans_;
+  std::map<std::string, OrphanRow> counted_here_;  // inodes with other names, by their keys
   bool more_ = false;
   uint32_t pruned_ = 0;
   uint64_t files_ = 0;

@@ -41,12 +41,27 @@ Result<void> check_limits(const std::string& key, const QuotaRow& row, Usage mor
 // What a command owes to each quota, by its key.
 class Bill {
  public:
-  explicit Bill(VersionedRows& rows) : rows_(rows) {}
+  Bill(VersionedRows& rows, const std::vector<InodeChange>& changes) : rows_(rows) {
+    for (const InodeChange& change : changes) {
+      if (!change.after && !change.is_pruned) former_parents_[change.ino] = change.before->parent;
+    }
+  }
+
+  Result<void> allow(const QuotaCredit& credit) {
+    if (credit.bytes == 0) return {};
+    credits_[keys::quota_of_user(credit.uid)] = credit.bytes;
+    DFS_VALUE(const auto* const quotas, above(credit.directory));
+    for (const Ino each : *quotas) credits_[keys::quota_of_directory(each)] = credit.bytes;
+    return {};
+  }
 
   Result<void> take(const InodeChange& change) {
     const auto& [ino, before, after, ended, counted_in, is_pruned] = change;
-    if (ino == kRootIno) return {};  // is in nothing
+    if (ino == kRootIno) return {};                        // is in nothing
+    if ((before ? before : after)->links == 0) return {};  // nameless.h charges these
     if (before && after) {
+      // A file that loses a name may move to the quota of another name. That must not fail.
+      if (before->type != FileType::directory && after->links < before->links) enforced_ = false;
       const bool same_place = before->parent == after->parent && before->uid == after->uid;
       if (same_place && usage_of(*before) == usage_of(*after)) return {};
       DFS_CHECK(check_move(*before, *after));
@@ -66,7 +81,8 @@ class Bill {
       auto row = rows_.get<QuotaRow>(key);
       if (!row) return row.error();
       if (!*row) continue;
-      DFS_CHECK(check_limits(key, **row, usage));
+      const Usage growth{usage.bytes - credits_[key], usage.files};
+      if (enforced_) DFS_CHECK(check_limits(key, **row, growth));
       (*row)->bytes += usage.bytes;
       (*row)->files += usage.files;
       rows_.put(key, std::move(**row));
@@ -81,6 +97,7 @@ class Bill {
   }
 
   Result<const std::vector<Ino>*> above(Ino directory) {
+    while (former_parents_.contains(directory)) directory = former_parents_[directory];
     const auto known = above_.find(directory);
     if (known != above_.end()) return &known->second;
     auto quotas = quotas_above(rows_, directory);
@@ -135,8 +152,11 @@ class Bill {
   }
 
   VersionedRows& rows_;
+  bool enforced_ = true;
   std::map<std::string, Usage> owed_;
+  std::map<std::string, int64_t> credits_;
   std::map<Ino, std::vector<Ino>> above_;
+  std::map<Ino, Ino> former_parents_;  // of the inodes that the command removes
 };
 
 }  // namespace
@@ -145,10 +165,23 @@ Usage usage_of(const InodeRow& inode) {
   return {inode.type == FileType::directory ? 0 : static_cast<int64_t>(inode.size), 1};
 }
 
-Result<void> charge_quotas(VersionedRows& rows, const std::vector<InodeChange>& changes) {
-  Bill bill(rows);
+Result<void> charge_quotas(VersionedRows& rows, const std::vector<InodeChange>& changes,
+                           const QuotaCredit& credit) {
+  Bill bill(rows, changes);
+  DFS_CHECK(bill.allow(credit));
   for (const InodeChange& change : changes) DFS_CHECK(bill.take(change));
   return bill.pay();
+}
+
+Result<void> charge_quota(VersionedRows& rows, const std::string& key, LogIndex since, Usage more,
+                          bool enforced) {
+  DFS_VALUE(auto row, rows.get<QuotaRow>(key));
+  if (!row || row->since > since) return {};
+  if (enforced) DFS_CHECK(check_limits(key, *row, more));
+  row->bytes += more.bytes;
+  row->files += more.files;
+  rows.put(key, std::move(*row));
+  return {};
 }
 
 Result<bool> any_quota(Rows& rows) {
@@ -164,6 +197,8 @@ Result<std::vector<Ino>> quotas_above(Rows& rows, Ino directory) {
     if (!row) return row.error();
     if (*row) quotas.push_back(at);
     if (at == kRootIno) break;
+    DFS_VALUE(auto removed, rows.get<OrphanRow>(keys::orphan(at)));
+    if (removed) return std::move(removed->quotas);
     const auto inode = rows.get<InodeRow>(keys::inode(at));
     if (!inode) return inode.error();
     at = *inode ? (*inode)->parent : 0;

@@ -29,13 +29,18 @@ struct InodeChange {
   Ino ino = 0;
   std::optional<InodeRow> before;
   std::optional<InodeRow> after;
-  LogIndex ended = 0;           // when `before` really did
+  LogIndex ended = 0;           // of one that was pruned: OrphanRow::ended
   std::vector<Ino> counted_in;  // of one that was pruned: OrphanRow::quotas
   bool is_pruned = false;
 };
 // Counts them. `over_quota` when something grows beyond its limit, `invalid` when a tree would move
 // between quotas.
-Result<void> charge_quotas(VersionedRows& rows, const std::vector<InodeChange>& changes);
+Result<void> charge_quotas(VersionedRows& rows, const std::vector<InodeChange>& changes,
+                           const QuotaCredit& credit);
+
+// Charges one quota, unless it was set after the log entry `since`.
+Result<void> charge_quota(VersionedRows& rows, const std::string& key, LogIndex since, Usage more,
+                          bool enforced);
 
 Result<bool> any_quota(Rows& rows);
 // The directories whose quotas hold for what is in `directory`, the nearest first.

@@ -10,8 +10,9 @@ namespace dfs {
 namespace {
 
 // What those who are no administrators may hear of.
-constexpr std::array<std::string_view, 5> kChanges = {"attributes-set", "directory-made",
-                                                      "file-committed", "file-renamed", "removed"};
+constexpr std::array<std::string_view, 8> kChanges = {
+    "attributes-set", "directory-made", "file-committed", "file-made",
+    "file-renamed",   "link-made",      "name-added",     "removed"};
 // For each of their events directories are looked up, so a page of theirs is short.
 constexpr uint32_t kJudgedMax = 100;
 

@@ -8,6 +8,7 @@
 #include "actors/monitor/tree.h"
 #include "messages/events.h"
 #include "messages/links.h"
+#include "messages/mounts.h"
 #include "messages/namespace.h"
 #include "messages/quotas.h"
 #include "messages/snapshots.h"
@@ -17,6 +18,9 @@
 namespace dfs {
 
 Result<StatReply> stat(Rows& rows, const Stat& request, const Requester& who);
+Result<StatReply> stat_of(Rows& rows, Found found, const Requester& who);
+// Removes the attributes that only administrators see.
+void hide_xattrs(const Requester& who, std::vector<Xattr>& xattrs);
 // Whoever may read the directory and not search it is told names and types alone.
 Result<ListReply> list(Rows& rows, const List& request, const Requester& who);
 Result<ResolvePathReply> resolve_path(Rows& rows, const ResolvePath& request, const Requester& who);
@@ -32,6 +36,26 @@ Result<ReadEventsReply> read_changes(Rows& rows, LogIndex applied, const ReadCha
 Result<SnapshotList> list_snapshots(Rows& rows, const ListSnapshots& request, LogIndex last,
                                     const Requester& who);
 Result<QuotaList> list_quotas(Rows& rows, const ListQuotas& request, const Requester& who);
+
+// Questions of mounts. `who` acts for the caller of the request already.
+Result<StatReply> look_up(Rows& rows, const LookUp& request, const Requester& who);
+Result<ListReply> read_directory(Rows& rows, const ReadDirectory& request, const Requester& who);
+Result<XattrList> read_xattrs(Rows& rows, const ReadXattrs& request, const Requester& who);
+// `raw`: the space of all nodes, before it is divided by the copies.
+Result<RoomReply> get_room(Rows& rows, const GetRoom& request, const Requester& who, RoomReply raw);
+Result<FileLockReply> test_file_lock(Rows& rows, const TestFileLock& request, const Requester& who);
+Result<RenewMountReply> news_for(Rows& rows, const RenewMount& request, const Requester& who);
+Result<MountList> list_mounts(Rows& rows, const ListMounts& request, const Requester& who);
+// Opens a secret that is wrapped with the key of a pool.
+using Unwrap =
+    std::function<Result<std::string>(const std::string& purpose, const std::string& wrapped)>;
+// The objects of the answer have no grants yet.
+Result<SliceList> read_slices(Rows& rows, const ClusterView& cluster, const ReadSlices& request,
+                              const Requester& who, const Unwrap& unwrap);
+// The same for a file that the caller has found and checked.
+Result<SliceList> slices_of(Rows& rows, const ClusterView& cluster, const Found& file,
+                            const FileRange& range, const Unwrap& unwrap);
+
 // What a removal of the node would be refused for, and which groups would lose something with it.
 Result<ChangeNodeReply> try_removal(Rows& rows, NodeId node);
 

@@ -108,10 +108,13 @@ bool Repairs::is_repairing() const {
 
 void Repairs::rebalance() {
   const TaskRow& settings = task("rebalance");
+  if (!settings.active) balanced_ = false;  // an abort must not end the next rebalance
   const bool by_itself = world_.settings.balance_percent != 0;
   if ((!by_itself && !settings.active) || proposed_.contains("moves")) return;
+  if (proposed_.contains("rebalance")) return;
   // Groups without data come first: they may give a node its share, and nothing has to be copied.
   if (world_.regrouping()) return;
+  if (std::exchange(balanced_, false)) return set_active("rebalance", false);
   const Instant now = world_.bus.now();
   if (!measuring_ && now >= measure_again_) {
     measure_again_ = now + (settings.active ? kMeasureSoon : kMeasure);
@@ -134,7 +137,9 @@ void Repairs::rebalance() {
   goal.urgent = waits || is_old || is_repairing();
   std::vector<GroupMove> moves = moves_to_balance(goal, most - moving);
   if (moves.empty()) {
-    if (moving == 0 && !goal.urgent) set_active("rebalance", false);
+    // The moves changed the shares. The task ends when the groups without data have followed.
+    balanced_ = settings.active && moving == 0 && !goal.urgent;
+    if (balanced_) world_.regroup();
     return;
   }
   if (!waits) set_active("rebalance", true);

@@ -1,6 +1,8 @@
 #include <algorithm>
 
+#include "actors/monitor/buckets.h"
 #include "actors/monitor/fences.h"
+#include "actors/monitor/names.h"
 #include "actors/monitor/operations.h"
 #include "actors/monitor/quotas.h"
 #include "actors/monitor/under_locks.h"
@@ -115,6 +117,7 @@ Result<RemoveReply> remove(VersionedRows& rows, const Remove& request) {
                       request.path);
     }
     DFS_CHECK(check_tree(rows, ino, *inode, request.path));
+    DFS_CHECK(move_buckets(rows, request.path, {}));
     const bool newest = *fence != request.fence;  // no later one can have been seen
     if (!newest) DFS_CHECK(check_fences_below(rows, request.path, ino, *fence));
   }
@@ -130,9 +133,7 @@ Result<RemoveReply> remove(VersionedRows& rows, const Remove& request) {
     rows.put(keys::orphan(ino), OrphanRow{rows.index(), rows.time_ms(), std::move(*quotas)});
     return RemoveReply{rows.receipt()};
   }
-  rows.erase<InodeRow>(keys::inode(ino));
-  rows.erase<XattrRow>(keys::xattrs(ino));
-  DFS_CHECK(count(rows, directory ? 0 : -1, directory ? -1 : 0));
+  DFS_CHECK(drop_name(rows, *place));
   return RemoveReply{rows.receipt()};
 }
 

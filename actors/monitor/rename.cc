@@ -1,6 +1,8 @@
 #include <algorithm>
 
+#include "actors/monitor/buckets.h"
 #include "actors/monitor/fences.h"
+#include "actors/monitor/names.h"
 #include "actors/monitor/operations.h"
 #include "actors/monitor/quotas.h"
 #include "actors/monitor/under_locks.h"
@@ -29,12 +31,11 @@ Result<void> replace_target(VersionedRows& rows, const Rename& request, const Pl
     if (target->entries != 0) {
       return error_at(Code::not_empty, "the directory at the new name is not empty", request.to);
     }
+    DFS_CHECK(move_buckets(rows, request.to, {}));
   }
-  rows.erase<InodeRow>(key);
-  rows.erase<XattrRow>(keys::xattrs(to.entry->ino));
   rows.erase<EntryRow>(keys::entry(to.parent, to.name));
   DFS_CHECK(touch_directory(rows, to.parent, -1, to.is_directory() ? -1 : 0));
-  return count(rows, to.is_directory() ? 0 : -1, to.is_directory() ? -1 : 0);
+  return drop_name(rows, to);
 }
 
 // To give a directory another parent is to write to it.
@@ -61,7 +62,48 @@ Result<void> pass_fence(VersionedRows& rows, const std::string& path, uint64_t f
   return keep_fence(rows, path, std::max(fence, written), fence != 0);
 }
 
+// The inode of `from` gets the entry `to`. The caller erases or replaces the old entry.
+Result<void> give_name(VersionedRows& rows, const Rename& paths, const Place& from, const Place& to,
+                       bool exchange = false) {
+  const EntryRow& moved = *from.entry;
+  const int64_t links = from.is_directory() ? 1 : 0;
+  DFS_CHECK(touch_directory(rows, from.parent, -1, -links));
+  rows.put(keys::entry(to.parent, to.name), EntryRow{moved.ino, moved.type, 0, 0});
+  DFS_CHECK(touch_directory(rows, to.parent, 1, links));
+  std::map<std::string, std::string> fields = {{"from", paths.from}, {"to", paths.to}};
+  if (exchange) fields["exchange"] = "1";
+  rows.note("file-renamed", std::move(fields));
+  if (!from.is_directory()) return replace_name(rows, from, to);
+  DFS_CHECK(set_parent(rows, moved.ino, to.parent, paths.from));
+  DFS_CHECK(move_buckets(rows, paths.from, paths.to));
+  return rename_quotas(rows, paths.from, paths.to);
+}
+
+Result<Place> find_to_exchange(VersionedRows& rows, const std::string& path,
+                               const std::string& other) {
+  const Requester& who = rows.requester();
+  DFS_CHECK(check_changes(who, path));
+  DFS_VALUE(Place place, find_place(rows, path, who));
+  if (!place.entry) return no_such_path(path);
+  if (place.is_root() || is_strictly_within(other, path)) {
+    return error_at(Code::loop, "a directory cannot move below itself, to", other);
+  }
+  DFS_CHECK(check_may_take(rows, place, who, path));
+  DFS_CHECK(check_may_add(rows, place.parent, who, path));
+  DFS_CHECK(pass_fence(rows, path, 0, place));
+  return place;
+}
+
 }  // namespace
+
+Result<void> exchange_names(VersionedRows& rows, const std::string& first,
+                            const std::string& second) {
+  DFS_VALUE(const Place a, find_to_exchange(rows, first, second));
+  DFS_VALUE(const Place b, find_to_exchange(rows, second, first));
+  if (a.entry->ino == b.entry->ino) return {};
+  DFS_CHECK(give_name(rows, Rename{first, second}, a, b, true));
+  return give_name(rows, Rename{second, first}, b, a, true);
+}
 
 Result<RenameReply> rename(VersionedRows& rows, const Rename& request) {
   if (request.from == "/" || request.to == "/") {
@@ -99,16 +141,8 @@ Result<RenameReply> rename(VersionedRows& rows, const Rename& request) {
   DFS_CHECK(pass_fence(rows, request.to, newest ? *fence : request.to_fence, *to));
   if (to->entry) DFS_CHECK(replace_target(rows, request, *from, *to));
 
-  const int64_t links = from->is_directory() ? 1 : 0;
   rows.erase<EntryRow>(keys::entry(from->parent, from->name));
-  DFS_CHECK(touch_directory(rows, from->parent, -1, -links));
-  rows.put(keys::entry(to->parent, to->name), EntryRow{moved.ino, moved.type, 0, 0});
-  DFS_CHECK(touch_directory(rows, to->parent, 1, links));
-  if (from->is_directory()) {
-    DFS_CHECK(set_parent(rows, moved.ino, to->parent, request.from));
-    DFS_CHECK(rename_quotas(rows, request.from, request.to));
-  }
-  rows.note("file-renamed", {{"from", request.from}, {"to", request.to}});
+  DFS_CHECK(give_name(rows, request, *from, *to));
   return RenameReply{rows.receipt()};
 }
 

@@ -171,6 +171,7 @@ class Repairs {
   Instant measure_again_;
   Instant measured_;
   Instant balance_again_;
+  bool balanced_ = false;  // the rebalance only waits for the groups without data
   bool measuring_ = false;
   std::map<std::string, TaskRow> tasks_;
   std::map<std::string, Progress> progress_;

@@ -102,9 +102,9 @@ void Monitor::State::on(const Envelope& envelope, const OpenFile& request) {
     auto reply = answer_at(now, asked.at, asked.path, replica.applied(),
                            [&](Rows& then) { return open_file(then, cluster(), asked, who); });
     if (!reply) return reply;
-    if (auto opened = unwrap_content(rows, asked.path, *reply); !opened) {
-      return Result<OpenFileReply>(opened.error());
-    }
+    const Result<void> opened = reply->info.sliced ? open_sliced(rows, asked, who, *reply)
+                                                   : unwrap_content(rows, asked.path, *reply);
+    if (!opened) return Result<OpenFileReply>(opened.error());
     reply->grant = grant_for(reply->info.object, BlockRight::read, who);
     return reply;
   });

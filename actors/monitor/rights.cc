@@ -63,6 +63,30 @@ void impose(std::vector<AclEntry>& acl, uint32_t mode, bool limits) {
 
 }  // namespace
 
+ForOthers others_of(const Requester& who) {
+  return who.admin ? ForOthers::all : who.others;
+}
+
+Result<Requester> acting(Requester who, const Caller& caller) {
+  if (!caller.named) return who;
+  if (others_of(who) == ForOthers::none) {
+    return Error{Code::denied,
+                 "the ticket of " + who.user +
+                     " does not act for other users; an administrator makes such a token with: "
+                     "dfsctl token create --for-others",
+                 {{"reason", "ticket"}}};
+  }
+  who.admin = others_of(who) == ForOthers::all;
+  who.uid = caller.uid;
+  who.gid = caller.gid;
+  who.groups = caller.groups;
+  if (who.admin) return who;
+  if (who.uid == kAdminUid) who.uid = kNobodyUid;
+  if (who.gid == kAdminUid) who.gid = kNobodyUid;
+  std::erase(who.groups, kAdminUid);
+  return who;
+}
+
 bool is_in_group(const Requester& who, uint32_t gid) {
   return who.gid == gid || std::find(who.groups.begin(), who.groups.end(), gid) != who.groups.end();
 }

@@ -23,6 +23,10 @@ inline constexpr uint32_t kSetUid = 04000;
 inline constexpr uint32_t kSetGid = 02000;
 inline constexpr uint32_t kSticky = 01000;
 
+// For whom the requester may ask, and who asks then. `denied` if the ticket is not for others.
+ForOthers others_of(const Requester& who);
+Result<Requester> acting(Requester who, const Caller& caller);
+
 bool is_in_group(const Requester& who, uint32_t gid);
 // Whether all of `rights` are theirs: the access check algorithm of acl(5). An administrator's are.
 bool may(const Requester& who, const InodeRow& inode, uint32_t rights);

@@ -34,12 +34,6 @@ namespace dfs::keys {
 
 namespace {
 
-std::string with_u64(char kind, uint64_t id) {
-  std::string key(1, kind);
-  append_u64(key, id);
-  return key;
-}
-
 std::string with_u32(char kind, uint32_t id) {
   std::string key(1, kind);
   append_u32(key, id);
@@ -53,6 +47,12 @@ std::string with_text(char kind, std::string_view text) {
 }
 
 }  // namespace
+
+std::string with_u64(char kind, uint64_t id) {
+  std::string key(1, kind);
+  append_u64(key, id);
+  return key;
+}
 
 std::string inode(Ino ino) {
   return with_u64(kInode, ino);

@@ -23,12 +23,13 @@ namespace dfs {
 inline constexpr int kShardShift = 48;
 inline constexpr uint64_t kShard = 0;
 
-// A stretch of a file's content.
+// A stretch of a file's content. It may name an index, which has more slices (slice_tree.h).
 struct Slice {
   uint64_t file_offset = 0;
   uint64_t length = 0;
   ObjectId object = 0;
-  uint64_t object_offset = 0;
+  uint64_t object_offset = 0;  // of an index: how many bytes its slices have
+  uint64_t end() const { return file_offset + length; }
   DFS_FIELDS(file_offset, length, object, object_offset)
 };
 
@@ -41,7 +42,7 @@ struct InodeRow {
   uint32_t uid = 0;
   uint32_t gid = 0;
   uint64_t size = 0;
-  uint64_t links = 1;
+  uint64_t links = 1;    // 0: a mount keeps the file open (nameless.h)
   uint64_t entries = 0;  // of a directory
   Ino parent = 0;        // the directory it is in
   int64_t created_ms = 0;
@@ -64,9 +65,18 @@ struct InodeRow {
   bool mode_known = false;         // a writer told it who knows of modes (given.h)
   // What the times have below a millisecond, in 20 bits each; the lowest are of modified_ms.
   uint64_t times_ns = 0;
+  std::string name;                 // in `parent`, once the cluster indexes names (names.h)
+  int64_t accessed_ns = INT64_MIN;  // INT64_MIN: never set
+  int64_t changed_ms = 0;           // of the last change that made no new version; 0: none
+  uint64_t device = 0;
+  bool sliced = false;      // else the content is inline, or one whole object on the nodes
+  bool unfinished = false;  // messages/slices.h
+  uint64_t appends = 0;     // so many of the latest versions only added bytes at the end
+  std::string etag;         // that S3 gave to this content, or to this directory
   DFS_FIELDS(type, mode, uid, gid, size, links, entries, parent, created_ms, modified_ms, version,
              fence, crc32c, block_bytes, content, slices, since, since_ms, pool, acl, default_acl,
-             encrypted, crc32c_unknown, retention_ms, content_forgotten, mode_known, times_ns)
+             encrypted, crc32c_unknown, retention_ms, content_forgotten, mode_known, times_ns, name,
+             accessed_ns, changed_ms, device, sliced, unfinished, appends, etag)
 
   // The modification time as POSIX has it; those that no 64 bits can hold become the nearest.
   int64_t modified_ns() const;
@@ -110,8 +120,9 @@ struct ObjectRow {
   Seal seal;  // of an encrypted one: size and crc32c are of what is stored
   // Whose content it became by copying, besides: so many times versions of a file began to name it.
   uint64_t copies = 0;
+  std::vector<Slice> slices;  // of an index
   DFS_FIELDS(state, ino, size, crc32c, block_bytes, groups, overrides, created_ms, died_ms, seal,
-             copies)
+             copies, slices)
 };
 
 struct NodeRow {
@@ -225,7 +236,11 @@ struct TreeRow {
   uint64_t files = 0;
   uint64_t directories = 0;
   uint64_t quotas = 0;  // so many there are
-  DFS_FIELDS(last_ino, files, directories, quotas)
+  bool names = false;   // inodes know their names, since the first mount (names.h)
+  LogIndex kept_at =
+      0;  // since then: the last snapshot or new quota; versions up to it are finished
+  uint64_t mounts = 0;
+  DFS_FIELDS(last_ino, files, directories, quotas, names, kept_at, mounts)
 };
 
 // A directory that was removed with all below it, and whose rows still await pruning.
@@ -308,7 +323,8 @@ struct ContentRow {
   uint64_t dead_bytes = 0;
   ObjectId settled = 0;
   ObjectId unknown_below = 0;  // of these, none without a row is dead: nobody knows what they are
-  DFS_FIELDS(live, live_bytes, dead, dead_bytes, settled, unknown_below)
+  uint64_t in_table = 0;  // the last number of an object that lives in the table (table_objects.h)
+  DFS_FIELDS(live, live_bytes, dead, dead_bytes, settled, unknown_below, in_table)
 };
 
 // Of a cluster that lost its heads. While it is active nothing is certain but what was imported.
@@ -405,7 +421,20 @@ inline constexpr char kRetention = 'R';
 inline constexpr char kContentDue = 'D';
 inline constexpr char kQuota = 'Q';
 inline constexpr char kUncounted = 'U';
+inline constexpr char kOtherName = 'H';
+inline constexpr char kUnindexed = 'I';
+inline constexpr char kSmallBytes = 'B';
+inline constexpr char kDeadIndex = 'T';
+inline constexpr char kMount = 'M';
+inline constexpr char kEndedMount = 'E';
+inline constexpr char kHeldFile = 'Y';
+inline constexpr char kFileLocks = 'W';
+inline constexpr char kNameless = 'Z';
+inline constexpr char kBucket = 'K';
+inline constexpr char kKeyVersion = 'V';
+inline constexpr char kNullKeyVersion = 'X';
 
+std::string with_u64(char kind, uint64_t id);
 std::string inode(Ino ino);
 std::string entries(Ino parent);  // the prefix of all entries of a directory
 std::string entry(Ino parent, std::string_view name);

@@ -139,28 +139,35 @@ std::map<std::string, std::string> what_changed(const SetAttributes& request,
 
 }  // namespace
 
-Result<SetAttributesReply> set_attributes(VersionedRows& rows, const SetAttributes& request) {
+Result<void> apply_attributes(VersionedRows& rows, const SetAttributes& request,
+                              const Found& found) {
   const Requester& who = rows.requester();
-  DFS_CHECK(check_changes(who, request.path));
-  auto found = find(rows, request.path, who);
-  if (!found) return found.error();
-  DFS_CHECK(check_type(request, found->inode.type));
-  InodeRow inode = found->inode;
+  DFS_CHECK(check_type(request, found.inode.type));
+  InodeRow inode = found.inode;
   const bool owner = owns(who, inode);
   if (request.set_pool && request.pool != inode.pool) {
     DFS_CHECK(set_pool_of(rows, request, inode));
   }
   if (request.set_retention && request.retention_ms != inode.retention_ms) {
-    DFS_CHECK(set_retention(rows, request, found->ino, inode));
+    DFS_CHECK(set_retention(rows, request, found.ino, inode));
   }
   DFS_CHECK(set_owners(who, request, inode));
   DFS_CHECK(set_mode_and_lists(who, request, owner, inode));
   DFS_CHECK(set_time(rows, request, owner, inode));
-  const auto new_xattrs = set_xattrs(rows, request, owner, *found);
+  const auto new_xattrs = set_xattrs(rows, request, owner, found);
   if (!new_xattrs) return new_xattrs.error();
-  if (same(inode, found->inode) && !*new_xattrs) return SetAttributesReply{rows.receipt()};
-  rows.put(keys::inode(found->ino), inode);
+  if (same(inode, found.inode) && !*new_xattrs) return {};
+  rows.put(keys::inode(found.ino), inode);
   rows.note("attributes-set", what_changed(request, inode));
+  return {};
+}
+
+Result<SetAttributesReply> set_attributes(VersionedRows& rows, const SetAttributes& request) {
+  const Requester& who = rows.requester();
+  DFS_CHECK(check_changes(who, request.path));
+  auto found = find(rows, request.path, who);
+  if (!found) return found.error();
+  DFS_CHECK(apply_attributes(rows, request, *found));
   return SetAttributesReply{rows.receipt()};
 }
 

@@ -97,6 +97,7 @@ Result<SetQuotaReply> set_quota(VersionedRows& rows, const SetQuota& request) {
   if (!*existing) {
     DFS_CHECK(change_number(rows, 1));
     row.path = request.path;
+    DFS_CHECK(finish_all_versions(rows));
     row.since = rows.index();
     row.since_ms = rows.time_ms();
     row.counting = !subject->empty;

@@ -21,6 +21,14 @@ Result<void> count(VersionedRows& rows, int64_t files, int64_t directories) {
   return {};
 }
 
+Result<void> finish_all_versions(VersionedRows& rows) {
+  DFS_VALUE(TreeRow tree, rows.require<TreeRow>(keys::tree()));
+  if (!tree.names) return {};  // only mounts leave versions unfinished
+  tree.kept_at = rows.index();
+  rows.put(keys::tree(), tree);
+  return {};
+}
+
 Result<Ino> next_ino(VersionedRows& rows) {
   auto row = rows.require<TreeRow>(keys::tree());
   if (!row) return row.error();

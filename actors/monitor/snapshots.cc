@@ -72,6 +72,7 @@ Result<CreateSnapshotReply> create_snapshot(VersionedRows& rows, const CreateSna
     return not_allowed(who, *inode, "may not make a snapshot of", "owner", request.path);
   }
   DFS_CHECK(check_name(rows, request.name));
+  DFS_CHECK(finish_all_versions(rows));
   row.name = request.name;
   row.path = request.path;
   row.created_ms = rows.time_ms();

@@ -44,6 +44,7 @@ class Pins {
     Ino ino = 0;
     Ino parent = 0;
     LogIndex since = 0;
+    bool several_names = false;
   };
   Result<Former> former(const std::string& history, const HistoryRow& row) const;
   Result<bool> needs(const Snapshot& snapshot, const Former& former);

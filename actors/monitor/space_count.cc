@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/monitor/table_objects.h"
+
 namespace dfs {
 
 namespace {
@@ -15,7 +17,13 @@ struct Content {
   FileType type = FileType::file;
   Ino parent = 0;
   std::vector<Slice> slices;
-  DFS_FIELDS(type, parent, slices)
+  bool sliced = false;
+  DFS_FIELDS(type, parent, slices, sliced)
+};
+
+struct InodeOfVersion {
+  Blob inode;
+  DFS_FIELDS(inode)
 };
 
 void sort_and_cut(std::vector<SpaceHolder>& holders) {
@@ -46,6 +54,12 @@ Result<std::vector<std::pair<std::string, std::string>>> SpaceCount::next_rows(
   return found;
 }
 
+std::string SpaceCount::prefix_of_stage() const {
+  if (stage_ == Stage::files) return {keys::kInode};
+  if (stage_ == Stage::key_versions) return {keys::kKeyVersion};
+  return {keys::kHistory, keys::kInode};
+}
+
 void SpaceCount::next_stage(Stage stage) {
   stage_ = stage;
   after_.clear();
@@ -60,21 +74,27 @@ Result<bool> SpaceCount::go_on(size_t rows) {
 }
 
 Result<bool> SpaceCount::step(size_t rows) {
+  if (!unread_.empty()) {
+    DFS_CHECK(count_unread());
+    return false;
+  }
   if (stage_ == Stage::done) return true;
   if (stage_ == Stage::names) return name_largest(rows);
-  const bool of_now = stage_ == Stage::files;
   if (stage_ == Stage::snapshots) {
     pins_ = std::make_unique<Pins>(rows_);  // anew, for what it remembers grows
     DFS_CHECK(pins_->load());
   }
-  const std::string inodes(1, keys::kInode);
-  const auto found = next_rows(of_now ? inodes : keys::kHistory + inodes, rows);
+  const auto found = next_rows(prefix_of_stage(), rows);
   if (!found) return found.error();
   for (const auto& [key, value] : *found) {
-    DFS_CHECK(of_now ? count_file(key, value) : count_former(key, value));
+    DFS_CHECK(stage_ == Stage::files          ? count_file(key, value)
+              : stage_ == Stage::key_versions ? count_key_version(key, value)
+                                              : count_former(key, value));
   }
-  if (found->size() == rows) return false;
-  if (of_now) {
+  if (found->size() == rows || !unread_.empty()) return false;
+  if (stage_ == Stage::files) {
+    next_stage(Stage::key_versions);
+  } else if (stage_ == Stage::key_versions) {
     Pins pins(rows_);
     DFS_CHECK(pins.load());
     find_largest();
@@ -89,13 +109,52 @@ Result<void> SpaceCount::count_file(const std::string& key, const std::string& v
   const auto inode = decode<Content>(value);
   if (!inode) return inode.error();
   if (inode->type == FileType::directory) parents_[read_u64(key, 1)] = inode->parent;
-  uint64_t bytes = 0;
-  for (const Slice& slice : inode->slices) {
-    if (seen_.insert(slice.object)) bytes += slice.length;
-  }
-  report_.files += bytes;
-  if (bytes > 0) bytes_[inode->parent] += bytes;
+  count_slices(inode->slices, inode->sliced, inode->parent);
   return {};
+}
+
+// Only a user can delete a version of S3. So it counts like a file in its bucket.
+Result<void> SpaceCount::count_key_version(const std::string& key, const std::string& value) {
+  DFS_VALUE(const InodeOfVersion row, decode<InodeOfVersion>(value));
+  if (row.inode.bytes.empty()) return {};
+  DFS_VALUE(const Content content, decode<Content>(row.inode.bytes));
+  count_slices(content.slices, content.sliced, read_u64(key, 1));
+  return {};
+}
+
+// An object takes its whole size, however little of it a sliced file still names.
+void SpaceCount::count_slices(const std::vector<Slice>& slices, bool sliced, uint64_t holder) {
+  for (const Slice& slice : slices) {
+    if (is_small_object(slice.object) || !seen_.insert(slice.object)) continue;
+    if (sliced) {
+      unread_.emplace_back(slice.object, holder);
+    } else {
+      add(slice.length, holder);
+    }
+  }
+}
+
+Result<void> SpaceCount::count_unread() {
+  const auto [id, holder] = unread_.back();
+  unread_.pop_back();
+  DFS_VALUE(const auto object, rows_.get<ObjectRow>(keys::object(id)));
+  if (!object) return {};  // it died meanwhile
+  add(object->size, holder);
+  count_slices(object->slices, true, holder);
+  return {};
+}
+
+void SpaceCount::add(uint64_t bytes, uint64_t holder) {
+  if (bytes == 0) return;
+  if (stage_ <= Stage::key_versions) {
+    report_.files += bytes;
+    bytes_[holder] += bytes;
+  } else if (stage_ == Stage::snapshots) {
+    report_.snapshots += bytes;
+    by_snapshot_[holder] += bytes;
+  } else {
+    report_.former += bytes;
+  }
 }
 
 // What snapshots need is counted first.
@@ -112,11 +171,7 @@ Result<void> SpaceCount::count_former(const std::string& key, const std::string&
     if (!*needed) return {};
     snapshot = *needed;
   }
-  for (const Slice& slice : version->slices) {
-    if (!seen_.insert(slice.object)) continue;
-    (snapshot ? report_.snapshots : report_.former) += slice.length;
-    if (snapshot) by_snapshot_[*snapshot] += slice.length;
-  }
+  count_slices(version->slices, version->sliced, snapshot.value_or(0));
   return {};
 }
 

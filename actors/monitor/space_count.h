@@ -25,7 +25,7 @@ class SpaceCount {
   const SpaceReport& report() const { return report_; }
 
  private:
-  enum class Stage { files, snapshots, former, names, done };
+  enum class Stage { files, key_versions, snapshots, former, names, done };
   // Objects by their numbers, which are handed out one after the other.
   class Objects {
    public:
@@ -45,9 +45,15 @@ class SpaceCount {
   Result<bool> step(size_t rows);
   Result<std::vector<std::pair<std::string, std::string>>> next_rows(const std::string& prefix,
                                                                      size_t limit);
+  std::string prefix_of_stage() const;
   void next_stage(Stage stage);
   Result<void> count_file(const std::string& key, const std::string& value);
+  Result<void> count_key_version(const std::string& key, const std::string& value);
   Result<void> count_former(const std::string& key, const std::string& value);
+  // `holder`: the directory or the snapshot, by the stage.
+  void count_slices(const std::vector<Slice>& slices, bool sliced, uint64_t holder);
+  Result<void> count_unread();
+  void add(uint64_t bytes, uint64_t holder);
   void find_largest();
   Result<bool> name_largest(size_t rows);
 
@@ -57,7 +63,8 @@ class SpaceCount {
   size_t read_ = 0;    // rows, by this step
   std::unique_ptr<Pins> pins_;
   Objects seen_;
-  std::unordered_map<Ino, Ino> parents_;      // of directories
+  std::vector<std::pair<ObjectId, uint64_t>> unread_;  // of sliced files, each with its holder
+  std::unordered_map<Ino, Ino> parents_;               // of directories
   std::unordered_map<Ino, uint64_t> bytes_;   // of files in a directory, then with all below
   std::map<LogIndex, uint64_t> by_snapshot_;  // that it alone needs, or first
   std::vector<Unnamed> unnamed_;

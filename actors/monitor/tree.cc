@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "actors/monitor/slice_tree.h"
 #include "actors/monitor/ways.h"
 #include "messages/users.h"
 
@@ -15,6 +16,11 @@ std::string shown(const std::string& path) {
 
 Error error_at(Code code, const std::string& what, const std::string& path) {
   return Error{code, what + ": " + shown(path), {{"path", path}}};
+}
+
+Error because(const char* reason, Error error) {
+  error.cause["reason"] = reason;
+  return error;
 }
 
 Error no_such_path(const std::string& path) {
@@ -221,6 +227,21 @@ Result<void> check_no_link(FileType type, const std::string& path) {
   return error;
 }
 
+Result<void> check_regular(FileType type, const std::string& path) {
+  if (type == FileType::directory) {
+    return error_at(Code::is_directory, "a directory has no content to read", path);
+  }
+  if (!is_special(type)) return check_no_link(type, path);
+  return error_at(Code::invalid, "a fifo, socket or device node has no content; use it in a mount",
+                  path);
+}
+
+Result<InodeInfo> full_info_of(Rows& rows, Ino ino, const InodeRow& row) {
+  InodeInfo info = info_of(ino, row);
+  DFS_VALUE(info.has_xattrs, has_xattrs(rows, ino));
+  return info;
+}
+
 Result<void> check_content_kept(const InodeRow& inode, const std::string& path) {
   if (!inode.content_forgotten) return {};
   return error_at(
@@ -229,6 +250,11 @@ Result<void> check_content_kept(const InodeRow& inode, const std::string& path) 
       "since the retention of a directory above is over (dfsctl setattr DIRECTORY shows "
       "it); its name and attributes of then are still kept",
       path);
+}
+
+std::string first_missing(Rows& rows, const std::string& path) {
+  const Result<Place> place = find_place(rows, path, superuser());
+  return place.code() == Code::not_found ? place.error().cause.at("at") : path;
 }
 
 Result<std::string> pool_for(Rows& rows, const std::string& path) {
@@ -264,7 +290,7 @@ InodeInfo info_of(Ino ino, const InodeRow& row) {
   info.modified_ms = row.modified_ms;
   info.version = row.version;
   info.crc32c = row.crc32c;
-  info.object = row.slices.empty() ? 0 : row.slices.front().object;
+  info.object = row.slices.empty() || row.sliced ? 0 : row.slices.front().object;
   info.block_bytes = row.block_bytes;
   info.pool = row.pool;
   info.has_acl = !row.acl.empty() || !row.default_acl.empty();
@@ -272,7 +298,14 @@ InodeInfo info_of(Ino ino, const InodeRow& row) {
   info.encrypted = row.encrypted;
   info.crc32c_known = !row.crc32c_unknown;
   info.modified_ns = static_cast<uint32_t>(row.times_ns & ((1u << 20) - 1));
-  info.changed_ms = row.since_ms;
+  info.changed_ms = row.changed_ms != 0 ? row.changed_ms : row.since_ms;
+  constexpr int64_t kNsPerMs = 1'000'000;
+  const int64_t created_ms = std::clamp<int64_t>(row.created_ms, 0, INT64_MAX / kNsPerMs);
+  info.accessed_ns = row.accessed_ns != INT64_MIN ? row.accessed_ns : created_ms * kNsPerMs;
+  info.device = row.device;
+  info.sliced = row.sliced;
+  info.unfinished = row.unfinished;
+  if (row.sliced) info.holes = row.size - data_bytes(row.slices);
   const uint32_t untold = row.type == FileType::directory ? 0755 : 0644;
   info.mode_known = row.mode_known || row.mode != untold;
   if (row.type == FileType::link) info.target = row.content.bytes;

@@ -36,6 +36,9 @@ Result<Found> find(Rows& rows, const std::string& path, const Requester& who);
 // For what works on what a symbolic link leads to: `is_link` when that is what stands at `path`.
 Result<void> check_no_link(FileType type, const std::string& path);
 
+// For what works on content: `is_link`, `is_directory`, or `invalid` for a special file.
+Result<void> check_regular(FileType type, const std::string& path);
+
 // What follows fails with `denied` and says what is missing, where, and whose that is.
 
 // The ticket must be good for what is at `path`, or for changing what is there.
@@ -61,6 +64,9 @@ Error not_allowed(const Requester& who, const InodeRow& inode, const std::string
 // `expired` when only the content of that former version was forgotten (retention.h).
 Result<void> check_content_kept(const InodeRow& inode, const std::string& path);
 
+// The first missing directory on the way to `path`; else `path` itself.
+std::string first_missing(Rows& rows, const std::string& path);
+
 // The pool that the nearest directory above `path` names for new files; empty when none does. Fails
 // like find_place().
 Result<std::string> pool_for(Rows& rows, const std::string& path);
@@ -68,12 +74,14 @@ Result<bool> goes_to_encrypted_pool(Rows& rows, const std::string& path);
 
 // What its row alone tells, which is all but `has_xattrs`.
 InodeInfo info_of(Ino ino, const InodeRow& row);
+Result<InodeInfo> full_info_of(Rows& rows, Ino ino, const InodeRow& row);
 Result<bool> has_xattrs(Rows& rows, Ino ino);
 Result<bool> any_has_xattrs(Rows& rows);  // of all there are; else none need be asked for
 
 // A path in a sentence: as it is when it is plain, else quoted with its control characters escaped.
 std::string shown(const std::string& path);
 Error error_at(Code code, const std::string& what, const std::string& path);
+Error because(const char* reason, Error error);  // adds the cause `reason`
 Error no_such_path(const std::string& path);
 
 }  // namespace dfs

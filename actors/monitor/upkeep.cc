@@ -68,7 +68,8 @@ Result<LogIndex> Monitor::State::events_to_trim() {
                              {settings.events_entries_max, oldest_ms, kEventsTrimmed});
 }
 
-// One batch; the next one soon when there is more to do, else with the period.
+// One batch; the next one soon when there is more to do, else with the period. A batch may outlast
+// the period, so each caller sets its timer again before it looks at `running`.
 template <Message M>
 void Monitor::State::propose_sweep(const char* name, const M& command, Sweep Reign::*sweep,
                                    void (State::*again)()) {
@@ -84,9 +85,10 @@ void Monitor::State::propose_sweep(const char* name, const M& command, Sweep Rei
 }
 
 void Monitor::State::trim_events() {
-  if (stopping || !serving() || reign.trim.running) return;
+  if (stopping || !serving()) return;
   bus.cancel(reign.trim.timer);
   reign.trim.timer = bus.after(kPeriod, [this] { trim_events(); });
+  if (reign.trim.running) return;
   if (replica.doubts_time()) return;
   const Result<LogIndex> before = events_to_trim();
   if (!before || *before == 0) return;
@@ -96,7 +98,7 @@ void Monitor::State::trim_events() {
 
 // By the time of the heads, and not of the last entry: that stands still while nothing changes.
 void Monitor::State::expire_history() {
-  if (stopping || !serving() || reign.expiry.running) return;
+  if (stopping || !serving()) return;
   bus.cancel(reign.expiry.timer);
   Rows rows(table);
   const auto shortest = shortest_retention(rows);
@@ -105,8 +107,14 @@ void Monitor::State::expire_history() {
           ? std::min<Duration>(settings.history_retention, std::chrono::milliseconds(**shortest))
           : settings.history_retention;
   reign.expiry.timer = bus.after(period_for(retention), [this] { expire_history(); });
+  if (reign.expiry.running) return;
   if (replica.doubts_time()) return;
-  const int64_t now_ms = replica.steady_ms(settings.history_retention);
+  // A mount takes an open file from history when it learns that the file was removed.
+  const auto tree = rows.get<TreeRow>(keys::tree());
+  const bool mounted = tree && *tree && (*tree)->mounts > 0;
+  if (mounted && !reign.mounts.complete()) return;
+  const int64_t delay_ms = mounted ? 3 * in_ms(settings.mount_lease) : 0;
+  const int64_t now_ms = replica.steady_ms(settings.history_retention) - delay_ms;
   const int64_t before_ms = now_ms - in_ms(settings.history_retention);
   if (before_ms <= 0) return;
   const auto any = any_history_to_expire(rows, before_ms, now_ms);
@@ -129,9 +137,10 @@ Result<void> Monitor::State::check_retention(const SetAttributes& request) const
 
 // One batch after the other until all quotas are counted.
 void Monitor::State::count_quotas() {
-  if (stopping || !serving() || reign.counting.running) return;
+  if (stopping || !serving()) return;
   bus.cancel(reign.counting.timer);
   reign.counting.timer = bus.after(kPeriod, [this] { count_quotas(); });
+  if (reign.counting.running) return;
   const std::string prefix(1, keys::kUncounted);
   if (!any_row(table, prefix, after_prefix(prefix))) return;
   propose_sweep("CountQuotas", CountQuotas(), &Reign::counting, &State::count_quotas);
@@ -139,19 +148,33 @@ void Monitor::State::count_quotas() {
 
 // One batch after the other until all is forgotten that somebody asked for.
 void Monitor::State::forget_former() {
-  if (stopping || !serving() || reign.former.running) return;
+  if (stopping || !serving()) return;
   bus.cancel(reign.former.timer);
   const std::string prefix(1, keys::kForgetting);
   reign.former.timer = bus.after(kSoon, [this] { forget_former(); });
+  if (reign.former.running) return;
   if (!any_row(table, prefix, after_prefix(prefix))) return;
   propose_sweep("ForgetFormer", ForgetFormer(), &Reign::former, &State::forget_former);
 }
 
+void Monitor::State::sweep_for_mounts() {
+  if (stopping || !serving() || reign.after_mounts.running) return;
+  const auto sweep = [this](char kind, const auto& command) {
+    const std::string prefix(1, kind);
+    if (!any_row(table, prefix, after_prefix(prefix))) return false;
+    propose_sweep(command.kName, command, &Reign::after_mounts, &State::sweep_for_mounts);
+    return true;
+  };
+  if (sweep(keys::kUnindexed, IndexNames()) || sweep(keys::kEndedMount, ClearMounts())) return;
+  sweep(keys::kDeadIndex, ReleaseIndexes());
+}
+
 void Monitor::State::forget_objects() {
-  if (stopping || !serving() || reign.forgetting.running) return;
+  if (stopping || !serving()) return;
   bus.cancel(reign.forgetting.timer);
   reign.forgetting.timer =
       bus.after(period_for(settings.object_retention), [this] { forget_objects(); });
+  if (reign.forgetting.running) return;
   Rows rows(table);
   const auto content = rows.get<ContentRow>(keys::content());
   const auto kept = rows.get<KeptRow>(keys::kept());

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "actors/monitor/inode_paths.h"
 #include "actors/monitor/monitor_state.h"
 #include "actors/monitor/placement.h"
 #include "actors/monitor/quotas.h"
@@ -65,17 +66,14 @@ void Monitor::State::refuse_waiting_plans(const Error& error) {
 }
 
 void Monitor::State::plan(const Envelope& envelope, const PlanFile& request, const Requester& who) {
-  if (const Result<void> good = check_target(request, who); !good) {
-    return refuse(envelope, good.error());
-  }
   const uint64_t block_bytes =
       request.block_bytes != 0 ? request.block_bytes : settings.block_bytes;
-  auto pool = pool_of_path(request.path);
+  PlanFileReply reply;
+  auto pool = pool_of_plan(request, who, reply.path);
   if (!pool) return refuse(envelope, pool.error());
   auto groups = choose_groups(request, *pool, block_bytes);
   if (groups.code() == Code::no_space) return refuse_full(envelope, groups.error(), who);
   if (!groups) return refuse(envelope, groups.error());
-  PlanFileReply reply;
   reply.object = request.object;
   if (reply.object == 0) {
     auto wrapped = wrap_key(request, *pool, reign.ids.first);
@@ -100,12 +98,29 @@ void Monitor::State::plan(const Envelope& envelope, const PlanFile& request, con
 }
 
 // What CommitFile would refuse anyway is refused before gigabytes are sent.
-Result<void> Monitor::State::check_target(const PlanFile& request, const Requester& who) {
+Result<PoolView> Monitor::State::pool_of_plan(const PlanFile& request, const Requester& who,
+                                              std::string& path) {
   Rows rows(table);
   if (request.object != 0) {
     DFS_CHECK(check_upload_of(who, request.object, request.grant));
     DFS_CHECK(check_not_content(rows, request));
   }
+  if (request.in == 0) {
+    PlanFile first = request;
+    if (request.parents) first.path = first_missing(rows, request.path);
+    DFS_CHECK(check_target(first, who));
+    return pool_of_path(request.path);
+  }
+  DFS_VALUE(const Requester caller, acting(who, request.as));
+  DFS_VALUE(const Located file,
+            locate_content(rows, {request.in, request.path}, caller, kMayWrite));
+  DFS_VALUE(const std::string pool, pool_of_file(rows, file));
+  if (file.inode.links > 0 && file.path.size() <= kPathBytesMax) path = file.path;
+  return pool_or_default(pool);
+}
+
+Result<void> Monitor::State::check_target(const PlanFile& request, const Requester& who) {
+  Rows rows(table);
   DFS_CHECK(check_changes(who, request.path));
   auto place = find_place(rows, request.path, who);
   if (!place) return place.error();
@@ -118,7 +133,7 @@ Result<void> Monitor::State::check_target(const PlanFile& request, const Request
     DFS_CHECK(check_may_add(rows, place->parent, who, request.path));
     return check_room(rows, place->parent, who.uid, {size, 1});
   }
-  DFS_CHECK(check_no_link(place->entry->type, request.path));
+  DFS_CHECK(check_regular(place->entry->type, request.path));
   auto inode = rows.require<InodeRow>(keys::inode(place->entry->ino));
   if (!inode) return inode.error();
   DFS_CHECK(check_rights(who, *inode, kMayWrite, request.path));
@@ -127,9 +142,13 @@ Result<void> Monitor::State::check_target(const PlanFile& request, const Request
 
 Result<PoolView> Monitor::State::pool_of_path(const std::string& path) {
   Rows rows(table);
-  auto name = pool_for(rows, path);
+  auto name = pool_for(rows, first_missing(rows, path));
   if (!name) return name.error();
-  const PoolView* const named = name->empty() ? nullptr : cluster().pool_named(*name);
+  return pool_or_default(*name);
+}
+
+PoolView Monitor::State::pool_or_default(const std::string& name) const {
+  const PoolView* const named = name.empty() ? nullptr : cluster().pool_named(name);
   return named != nullptr ? *named : cluster().pool(0);
 }
 

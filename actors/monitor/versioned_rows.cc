@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/monitor/names.h"
 #include "actors/monitor/quotas.h"
 
 namespace dfs {
@@ -37,20 +38,39 @@ Result<void> VersionedRows::settle() {
   return {};
 }
 
-// Whatever operation gave a file its name. Directories get theirs where they are made and moved.
+Result<void> VersionedRows::act_for(const Caller& caller) {
+  DFS_VALUE(requester_, acting(requester_, caller));
+  return {};
+}
+
+void VersionedRows::act_with_all_rights() {
+  requester_.admin = true;
+  requester_.below.clear();
+}
+
+// Inodes learn their directory and name here, whatever operation gave it. names.h looks after files
+// with several names.
 Result<void> VersionedRows::set_parents() {
-  std::vector<std::pair<Ino, Ino>> placed;
+  std::vector<std::pair<Ino, std::string>> placed;
   visit_changes(keys::kEntry, [&](auto& key, auto&, auto& now) {
     const auto entry = now ? decode<EntryRow>(*now) : Result<EntryRow>(EntryRow());
-    if (!entry || entry->ino == 0 || entry->type == FileType::directory) return;
-    placed.emplace_back(entry->ino, read_u64(key, 1));
+    if (entry && entry->ino != 0) placed.emplace_back(entry->ino, key);
   });
-  for (const auto& [ino, parent] : placed) {
-    auto inode = get<InodeRow>(keys::inode(ino));
-    if (!inode) return inode.error();
-    if (!*inode || (*inode)->parent == parent) continue;
-    (*inode)->parent = parent;
-    put(keys::inode(ino), std::move(**inode));
+  if (placed.empty()) return {};
+  DFS_VALUE(const auto tree, get<TreeRow>(keys::tree()));
+  for (const auto& [ino, key] : placed) {
+    DFS_VALUE(auto inode, get<InodeRow>(keys::inode(ino)));
+    if (!inode || has_several_names(*inode)) continue;
+    const Ino parent = read_u64(key, 1);
+    const bool named = (tree && tree->names) || !inode->name.empty();
+    if (named) inode->name = key.substr(1 + sizeof(Ino));
+    if (inode->parent != parent) {
+      inode->parent = parent;
+      put(keys::inode(ino), std::move(*inode));
+    } else if (named) {
+      if (inode->since != index()) inode->changed_ms = time_ms();
+      amend(keys::inode(ino), *inode);
+    }
   }
   return {};
 }
@@ -82,14 +102,14 @@ Result<void> VersionedRows::charge_quotas() {
     InodeChange change{read_u64(key, 1), read(before), read(now), 0, {}, false};
     const auto end = ends_.find(key);
     if (end != ends_.end()) {
-      change.ended = end->second.index;
-      change.is_pruned = change.ended != index();
+      change.ended = end->second.removed;
+      change.is_pruned = change.ended != 0;
       change.counted_in = end->second.quotas;
     }
     changes.push_back(std::move(change));
   });
   if (failed) return *failed;
-  return dfs::charge_quotas(*this, changes);
+  return dfs::charge_quotas(*this, changes, credit_);
 }
 
 // Found again by the time of this command, though what was pruned may have ended earlier. When time
@@ -98,7 +118,8 @@ void VersionedRows::ending(const std::string& key, std::string before, Batch& ba
   const auto end = ends_.find(key);
   if (end == ends_.end()) return;
   const std::string history = keys::history(key, end->second.index);
-  batch.put(history, encode_row(HistoryRow{end->second.time_ms, Blob{std::move(before)}}));
+  batch.put(history, encode_row(HistoryRow{end->second.time_ms, Blob{std::move(before)},
+                                           end->second.holds}));
   const int64_t time_ms = std::max(command_.time_ms, forgotten_ms_);
   batch.put(keys::history_by_time(time_ms, history), encode_row(MarkRow()));
 }

@@ -33,6 +33,11 @@ Result<void> check_limits(const std::vector<Xattr>& xattrs, const std::string& p
   return {};
 }
 
+void store_xattrs(VersionedRows& rows, Ino ino, std::vector<Xattr> xattrs) {
+  if (xattrs.empty()) return rows.erase<XattrRow>(keys::xattrs(ino));
+  rows.put(keys::xattrs(ino), XattrRow{std::move(xattrs), 0, 0});
+}
+
 }  // namespace
 
 Result<bool> has_xattrs(Rows& rows, Ino ino) {
@@ -65,38 +70,70 @@ Result<void> check_may_set_xattrs(const Requester& who, const InodeRow& inode,
   return not_allowed(who, inode, "may not set extended attributes of", "owner", path);
 }
 
+void hide_xattrs(const Requester& who, std::vector<Xattr>& xattrs) {
+  if (who.admin) return;
+  std::erase_if(xattrs, [](const Xattr& xattr) { return xattr.name.starts_with("trusted."); });
+}
+
 void replace_xattrs(VersionedRows& rows, Ino ino, std::vector<Xattr> xattrs) {
-  if (xattrs.empty()) return rows.erase<XattrRow>(keys::xattrs(ino));
-  rows.put(keys::xattrs(ino), XattrRow{std::move(xattrs), 0, 0});
+  if (!rows.requester().admin) {
+    std::erase_if(xattrs, [](const Xattr& xattr) { return is_privileged_xattr(xattr.name); });
+    const auto row = rows.get<XattrRow>(keys::xattrs(ino));  // rows.broken() tells of a failure
+    for (const Xattr& kept : row&&* row ? (*row)->xattrs : std::vector<Xattr>()) {
+      if (is_privileged_xattr(kept.name)) xattrs.insert(place_of(xattrs, kept.name), kept);
+    }
+  }
+  store_xattrs(rows, ino, std::move(xattrs));
+}
+
+Result<void> drop_capabilities(VersionedRows& rows, Ino ino) {
+  if (rows.requester().admin) return {};
+  DFS_VALUE(auto row, rows.get<XattrRow>(keys::xattrs(ino)));
+  const auto grants = [](const Xattr& xattr) { return xattr.name == "security.capability"; };
+  if (row && std::erase_if(row->xattrs, grants) > 0) store_xattrs(rows, ino, row->xattrs);
+  return {};
+}
+
+Result<void> apply_xattr(VersionedRows& rows, Found found, const std::string& path,
+                         const Xattr& xattr, XattrAction action) {
+  const Requester& who = rows.requester();
+  if (is_privileged_xattr(xattr.name) && !who.admin) {
+    return not_allowed(who, found.inode, "may not set " + shown(xattr.name) + " of",
+                       "administrator", path);
+  }
+  if (!is_privileged_xattr(xattr.name)) DFS_CHECK(check_no_link(found.inode.type, path));
+  DFS_CHECK(check_may_set_xattrs(who, found.inode, path));
+  DFS_VALUE(const auto row, rows.get<XattrRow>(keys::xattrs(found.ino)));
+  std::vector<Xattr> xattrs = row.value_or(XattrRow()).xattrs;
+  const auto at = place_of(xattrs, xattr.name);
+  const bool removes = action == XattrAction::remove;
+  if (at == xattrs.end() || at->name != xattr.name) {
+    if (removes || action == XattrAction::replace) return no_such_xattr(xattr.name, path);
+    xattrs.insert(at, xattr);
+  } else if (action == XattrAction::create) {
+    return error_at(Code::exists, "there is an extended attribute " + shown(xattr.name), path);
+  } else if (removes) {
+    xattrs.erase(at);
+  } else {
+    if (at->value == xattr.value) return {};
+    at->value = xattr.value;
+  }
+  DFS_CHECK(check_limits(xattrs, path));
+  store_xattrs(rows, found.ino, std::move(xattrs));
+  // As it is, but of this entry: the history of the path tells that something changed.
+  rows.put(keys::inode(found.ino), std::move(found.inode));
+  rows.note("attributes-set", {{"path", path}, {removes ? "xattr_removed" : "xattr", xattr.name}});
+  return {};
 }
 
 Result<SetXattrReply> set_xattr(VersionedRows& rows, const SetXattr& request) {
   const Requester& who = rows.requester();
   DFS_CHECK(check_changes(who, request.path));
-  auto found = find(rows, request.path, who);
-  if (!found) return found.error();
-  DFS_CHECK(check_no_link(found->inode.type, request.path));
-  DFS_CHECK(check_may_set_xattrs(who, found->inode, request.path));
-  auto row = rows.get<XattrRow>(keys::xattrs(found->ino));
-  if (!row) return row.error();
-  std::vector<Xattr> xattrs = row->value_or(XattrRow()).xattrs;
-  const auto at = place_of(xattrs, request.name);
-  const bool exists = at != xattrs.end() && at->name == request.name;
-  if (request.remove) {
-    if (!exists) return no_such_xattr(request.name, request.path);
-    xattrs.erase(at);
-  } else if (exists) {
-    if (at->value == request.value) return SetXattrReply{rows.receipt()};
-    at->value = request.value;
-  } else {
-    xattrs.insert(at, Xattr{request.name, request.value});
-  }
-  DFS_CHECK(check_limits(xattrs, request.path));
-  replace_xattrs(rows, found->ino, std::move(xattrs));
-  // As it is, but of this entry: the history of the path tells that something changed.
-  rows.put(keys::inode(found->ino), std::move(found->inode));
-  rows.note("attributes-set",
-            {{"path", request.path}, {request.remove ? "xattr_removed" : "xattr", request.name}});
+  DFS_VALUE(Found found, find(rows, request.path, who));
+  DFS_CHECK(check_no_link(found.inode.type, request.path));
+  const XattrAction action = request.remove ? XattrAction::remove : XattrAction::set;
+  DFS_CHECK(
+      apply_xattr(rows, std::move(found), request.path, {request.name, request.value}, action));
   return SetXattrReply{rows.receipt()};
 }
 
@@ -109,6 +146,7 @@ Result<XattrList> get_xattrs(Rows& rows, const GetXattrs& request, const Request
   auto row = rows.get<XattrRow>(keys::xattrs(found->ino));
   if (!row) return row.error();
   XattrList list{row->value_or(XattrRow()).xattrs, {}};
+  hide_xattrs(who, list.xattrs);
   if (request.name.empty()) return list;
   std::erase_if(list.xattrs, [&](const Xattr& xattr) { return xattr.name != request.name; });
   if (list.xattrs.empty()) return no_such_xattr(request.name, request.path);

@@ -9,7 +9,7 @@ namespace dfs {
 namespace {
 
 constexpr Duration kInstallRetry = std::chrono::seconds(1);
-constexpr Duration kSpaceRetry = std::chrono::milliseconds(200);
+constexpr Duration kRoomRetry = std::chrono::milliseconds(200);
 
 }  // namespace
 
@@ -100,7 +100,7 @@ void Replica::State::replace_table() {
         if (job->outcome.code() == Code::no_space) {
           // There is no way back. Nothing else happens to this member until there is room.
           state.bus.log(Level::error, "no space for the log", {{"why", job->outcome.error().text}});
-          state.jobs.after(kSpaceRetry, state.guarded([](State& later) {
+          state.jobs.after(kRoomRetry, state.guarded([](State& later) {
             if (later.running()) return later.replace_table();
             later.installing = false;
             later.close_when_idle();

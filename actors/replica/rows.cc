@@ -12,6 +12,15 @@ Result<void> Rows::scan(std::string_view from, std::string_view until, const Tab
   return scanned;
 }
 
+Result<std::vector<std::string>> Rows::first_keys(const std::string& prefix, size_t limit) {
+  std::vector<std::string> found;
+  DFS_CHECK(scan(prefix, after_prefix(prefix), [&](std::string_view key, std::string_view) {
+    found.emplace_back(key);
+    return found.size() < limit;
+  }));
+  return found;
+}
+
 Result<void> Rows::read_ahead(std::string from, std::string until, size_t rows_max) {
   if (from >= until) return {};
   Range range{from, until};

@@ -35,7 +35,7 @@ bool is_default(const T& value, const T& standard) {
 template <Fielded R>
 std::string encode_row(const R& row) {
   static const R standard;
-  std::array<const void*, 32> standards;
+  std::array<const void*, 48> standards;
   size_t fields = 0;
   R::each_field(standard, [&](const char*, const auto& field) {
     DFS_ASSERT(fields < standards.size());
@@ -87,6 +87,8 @@ class Rows {
   // Of the table as it was before this command.
   virtual Result<void> scan(std::string_view from, std::string_view until,
                             const Table::Visit& visit);
+  // The first `limit` keys that begin with `prefix`; likewise as before this command.
+  Result<std::vector<std::string>> first_keys(const std::string& prefix, size_t limit);
   // A hint that many keys of this range will be read. One scan then fetches its first `rows_max`
   // rows, which costs much less than a look-up for each. The table must not change afterwards.
   virtual Result<void> read_ahead(std::string from, std::string until, size_t rows_max);

@@ -17,7 +17,9 @@ bool goes_on_without_room(const Command& command) {
   constexpr Type kForgetHistory{252};
   return command.client.empty() || command.type >= Type::CreateCluster ||
          command.type == kForgetHistory || command.type == Type::Remove ||
-         command.type == Type::DeleteSnapshot;
+         command.type == Type::DeleteKey || command.type == Type::AbortUpload ||
+         command.type == Type::DeleteSnapshot || command.type == Type::RemoveName ||
+         (command.type >= Type::OpenMount && command.type <= Type::SetFileLock);
 }
 
 std::string mib(uint64_t bytes) {

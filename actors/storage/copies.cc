@@ -79,6 +79,7 @@ void Copies::on(const Envelope& request, const GetDigests& wanted) {
   }
   DigestList list;
   list.epoch = membership_.epoch();
+  list.damaged = store_.stats().sum.bad;
   for (const GroupId group : groups) list.digests.push_back(store_.digest(group));
   (void)bus_.reply(reply_to(request, list));
 }

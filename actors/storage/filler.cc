@@ -8,7 +8,7 @@ namespace dfs::storage {
 
 namespace {
 
-constexpr Duration kWatchPeriod = std::chrono::milliseconds(500);
+constexpr Duration kFillWatchPeriod = std::chrono::milliseconds(500);
 constexpr Duration kMapPause = std::chrono::milliseconds(20);
 // What a client writes meanwhile may be on a source and not here, so that no comparison finds
 // nothing missing. Whatever was acknowledged when the fill began is here after the first round.
@@ -93,7 +93,7 @@ void Filler::on(const Envelope& request, const FillGroup& wanted) {
     fill->progress.as_of = wanted.as_of;
     found = fills_.emplace(wanted.group, std::move(fill)).first;
     begin_waiting();
-    if (watch_timer_ == 0) watch_timer_ = bus_.after(kWatchPeriod, [this] { watch(); });
+    if (watch_timer_ == 0) watch_timer_ = bus_.after(kFillWatchPeriod, [this] { watch(); });
   }
   Fill& fill = *found->second;
   fill.polled = bus_.now();
@@ -154,7 +154,7 @@ void Filler::watch() {
   }
   over.clear();
   begin_waiting();
-  if (!fills_.empty()) watch_timer_ = bus_.after(kWatchPeriod, [this] { watch(); });
+  if (!fills_.empty()) watch_timer_ = bus_.after(kFillWatchPeriod, [this] { watch(); });
 }
 
 Task<void> Filler::run(Fill& fill) {
@@ -232,8 +232,8 @@ Result<void> Filler::check_epoch(const Fill& fill) const {
 }
 
 // What the source holds, once it knows the epoch as well.
-Task<Result<Digest>> Filler::digest_of(Fill& fill, FillSource source) {
-  using R = Result<Digest>;
+Task<Result<DigestList>> Filler::digest_of(Fill& fill, FillSource source) {
+  using R = Result<DigestList>;
   const Instant began = bus_.now();
   while (true) {
     CallOptions options;
@@ -251,7 +251,7 @@ Task<Result<Digest>> Filler::digest_of(Fill& fill, FillSource source) {
     if (list.digests.size() != 1 || list.digests[0].group != fill.request.group) {
       co_return R(Code::malformed, name_of(source) + " told the digest of something else");
     }
-    if (list.epoch >= fill.request.epoch) co_return list.digests[0];
+    if (list.epoch >= fill.request.epoch) co_return list;
     if (bus_.now() - began > settings_.map_deadline) {
       co_return R(Code::timeout, "source " + name_of(source) + " knows no newer map than that of " +
                                      "epoch " + std::to_string(list.epoch));
@@ -262,10 +262,13 @@ Task<Result<Digest>> Filler::digest_of(Fill& fill, FillSource source) {
 
 // How many blocks of a source were missing here. Those that could be had are here afterwards.
 Task<Result<uint64_t>> Filler::compare(Fill& fill, size_t source) {
-  DFS_AWAIT_VALUE(const Digest theirs, digest_of(fill, fill.request.sources[source]));
+  DFS_AWAIT_VALUE(const DigestList told, digest_of(fill, fill.request.sources[source]));
+  const Digest& theirs = told.digests.front();
   const Result<void> same = check_epoch(fill);
   if (!same) co_return same.error();
-  if (store_.digest(fill.request.group) == theirs) {
+  // A digest leaves out damaged blocks. Only the list tells them from those that were deleted.
+  const bool all_came = fill.progress.blocks_done >= fill.progress.blocks_total;
+  if (all_came && told.damaged == 0 && store_.digest(fill.request.group) == theirs) {
     if (fill.progress.blocks_total == 0) fill.progress.blocks_same = theirs.blocks;
     co_return uint64_t{0};
   }
@@ -363,7 +366,7 @@ void Filler::conclude(Fill& fill, const BlockView& block, const std::vector<Erro
   const bool vanished = std::all_of(errors.begin(), errors.end(), [](const Error& error) {
     return error.code == Code::no_such_block;
   });
-  if (vanished) {
+  if (vanished && !block.bad) {  // a source does not find a block whose header is damaged
     ++fill.vanished;
   } else if (gone != errors.end()) {
     fill.failure = *gone;

@@ -92,7 +92,7 @@ class Filler {
   Task<void> run(Fill& fill);
   Task<Result<void>> fill_group(Fill& fill);
   Task<Result<void>> wait_for_map(Fill& fill);
-  Task<Result<Digest>> digest_of(Fill& fill, FillSource source);
+  Task<Result<DigestList>> digest_of(Fill& fill, FillSource source);
   Task<Result<uint64_t>> compare(Fill& fill, size_t source);
   Task<Result<uint64_t>> compare_lists(Fill& fill, size_t source);
   Task<Result<ListBlocksReply>> list(Fill& fill, FillSource source, ListBlocks request);

@@ -7,7 +7,7 @@ COPY deploy/packages.sh deploy/packages.sh
 RUN deploy/packages.sh
 COPY . .
 RUN cmake --preset release && \
-    cmake --build --preset release --target dfsd dfsctl zdfs && \
+    cmake --build --preset release --target dfsd dfsctl mount.zdfs zdfs && \
     cpack --config build/release/CPackConfig.cmake -B /packages
 
 FROM debian:bookworm-slim

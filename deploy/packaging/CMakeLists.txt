@@ -48,6 +48,7 @@ install(FILES ${PROJECT_SOURCE_DIR}/tests/example/CMakeLists.txt
 
 install(TARGETS dfsd DESTINATION bin COMPONENT server)
 install(TARGETS dfsctl DESTINATION bin COMPONENT client)
+install(TARGETS mount.zdfs DESTINATION sbin COMPONENT client)
 install(FILES ../python/zdfs.py DESTINATION lib/python3/dist-packages COMPONENT client)
 install(CODE "set(program \"$<TARGET_FILE:dfsd>\")" COMPONENT server)
 install(SCRIPT install_documents.cmake COMPONENT server)

@@ -27,10 +27,11 @@ list(TRANSFORM CPACK_DEBIAN_SERVER_PACKAGE_CONTROL_EXTRA
 set(CPACK_DEBIAN_CLIENT_PACKAGE_NAME zdfs-client)
 set(CPACK_DEBIAN_CLIENT_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_CLIENT_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_CLIENT_PACKAGE_DEPENDS "python3, libssl3")
+set(CPACK_DEBIAN_CLIENT_PACKAGE_DEPENDS "python3, libssl3, fuse3")
 set(CPACK_DEBIAN_CLIENT_PACKAGE_RECOMMENDS "python3-zmq, python3-msgpack, python3-crc32c")
 set(CPACK_DEBIAN_CLIENT_DESCRIPTION "client of the ZDFS distributed file system
-dfsctl with its manual pages and completions, and zdfs, a client for Python.")
+dfsctl with its manual pages and completions; mount.zdfs, which mounts a
+cluster; and zdfs, a client for Python.")
 
 set(CPACK_DEBIAN_DEV_PACKAGE_NAME zdfs-dev)
 set(CPACK_DEBIAN_DEV_PACKAGE_SECTION libdevel)

@@ -33,6 +33,7 @@ from crc32c import crc32c
 
 PART_BYTES = 1 << 20  # in which blocks travel
 INLINE_BYTES = 4096  # of a file that needs no blocks
+FILE_BYTES_MAX = 1 << 50
 WINDOW = 4  # parts sent ahead of their answers
 ATTEMPTS = 8  # to store one block
 SILENCE = 3.0  # seconds after which somebody else is asked
@@ -41,7 +42,7 @@ UNKNOWN = 2**64 - 1  # size of a stream
 
 ERROR, LOG_IN, RENEW_TICKET = 1, 701, 703
 STAT, LIST, MAKE_DIR, RENAME, REMOVE = 200, 202, 204, 206, 208
-PLAN, COMMIT, OPEN, RENEW = 300, 302, 304, 306
+PLAN, COMMIT, RENEW, READ_SLICES = 300, 302, 306, 320
 WRITE, READ, READ_EVENTS = 400, 402, 501
 
 
@@ -104,8 +105,6 @@ class Client:
         """Ends all connections."""
         self._context.destroy(linger=0)
 
-    # --- names ------------------------------------------------------------------------------------
-
     def login(self, user: str, password: str) -> dict:
         """Asks as this user from now on. The answer has `must_change` when the password is a first
         one: `dfsctl passwd` changes it, and nothing else is allowed before."""
@@ -165,8 +164,6 @@ class Client:
                 while news.poll(0):
                     news.recv_multipart()
 
-    # --- content ----------------------------------------------------------------------------------
-
     def put(self, source: BinaryIO | bytes, path: str, mode: int = 0o644, block_bytes: int = 0,
             expected_version: int = UNKNOWN, modified_ns: int | None = None) -> dict:
         """Makes a file of what `source` has, or gives it that as new content, all at once. On
@@ -184,59 +181,70 @@ class Client:
             size = len(start) + file.seek(0, io.SEEK_END) - here
             file.seek(here)
         upload = _Upload(self, path, mode, size, block_bytes)
-        upload.store(file, start)
-        return self.ask(COMMIT, **commit, **upload.result())
+        return self.ask(COMMIT, **commit, **upload.store(file, start))
 
     def get(self, path: str, sink: BinaryIO) -> dict:
         """Writes the content to `sink` and returns what stat() does. After an error, what `sink`
         got is only the beginning, or not the file's."""
-        opened = self.ask(OPEN, path=path)
-        for part in self._parts(path, opened):
-            sink.write(part)
-        return opened["info"]
+        page, crc, done, failed_at = self._slices(path, 0), 0, 0, None
+        info = page["info"]
+        while done < info["size"]:
+            page = page or self._slices(path, done)
+            if any(page["info"][field] != info[field] for field in ("ino", "version")):
+                raise Conflict(307, f"{path} got new content while it was read")
+            try:
+                for data in self._parts(page, done):
+                    sink.write(data)
+                    crc, done = crc32c(data, crc), done + len(data)
+            except Error:  # groups have moved, or a grant has expired
+                if failed_at == done:
+                    raise
+                failed_at = done
+            page = {}
+        if info["crc32c_known"] and crc != info["crc32c"]:
+            raise Corrupt(401, f"{path}: the content does not match its checksum")
+        return info
 
     def read(self, path: str) -> bytes:
         """The whole content."""
-        sink = io.BytesIO()
-        self.get(path, sink)
+        self.get(path, sink := io.BytesIO())
         return sink.getvalue()
 
-    def _parts(self, path: str, opened: dict) -> Iterator[bytes]:
-        """The content, of which each part was compared with its checksum, and at the end all."""
-        info, layout, crc, done = opened["info"], opened["layout"], 0, 0
-        if info["encrypted"]:
+    def _slices(self, path: str, offset: int) -> dict:
+        """One page of the list that says where the bytes are."""
+        page = self.ask(READ_SLICES, file={"path": path}, rights=os.R_OK,
+                        range={"offset": offset, "length": FILE_BYTES_MAX - offset})
+        if page["info"]["encrypted"]:
             raise Error(102, f"{path} is in an encrypted pool, which dfsctl reads and this cannot")
-        if info["object"] == 0:
-            crc, done = crc32c(opened["content"]), info["size"]
-            yield opened["content"]
-        moved = {override["index"]: override["group"] for override in layout["overrides"]}
-        while done < info["size"]:
-            index, offset = divmod(done, layout["block_bytes"])
-            part = {"object": info["object"], "index": index, "offset": offset,
-                    "group": moved.get(index, layout["groups"][index % len(layout["groups"])]),
-                    "length": min(PART_BYTES, layout["block_bytes"] - offset, info["size"] - done)}
-            try:
-                data = self._read_part(opened, part)
-            except Error:  # groups have moved, or the grant has expired
-                opened = self.ask(OPEN, path=path)
-                if opened["info"]["object"] != info["object"]:
-                    raise Conflict(307, f"{path} got new content while it was read") from None
-                data = self._read_part(opened, part)
-            crc, done = crc32c(data, crc), done + len(data)
-            yield data
-        if crc != info["crc32c"]:
-            raise Corrupt(401, f"{path}: the content does not match its checksum")
+        return page
 
-    def _read_part(self, opened: dict, part: dict) -> bytes:
-        """From whichever copy is first with good bytes."""
-        why: Error = Unavailable(200, f"no node has block {part['index']}")
-        members = next(r["members"] for r in opened["routes"] if r["group"] == part["group"])
+    def _parts(self, page: dict, done: int) -> Iterator[bytes]:
+        """The content from `done` to the end of the page. Bytes in no slice are zeros."""
+        last = {"range": {"offset": min(page["until"], page["info"]["size"]), "length": 0}}
+        for piece in page["slices"] + [last]:
+            begin = piece["range"]["offset"]
+            while done < begin + piece["range"]["length"]:
+                data = (bytes(min(PART_BYTES, begin - done)) if done < begin
+                        else piece["bytes"] or self._read_part(page, piece, done - begin))
+                done += len(data)
+                yield data
+
+    def _read_part(self, page: dict, piece: dict, skip: int) -> bytes:
+        """The next bytes of a slice, from the first copy that has good ones."""
+        view = next(v for v in page["objects"] if v["layout"]["object"] == piece["object"])
+        layout = view["layout"]
+        index, offset = divmod(piece["object_offset"] + skip, layout["block_bytes"])
+        moved = {override["index"]: override["group"] for override in layout["overrides"]}
+        part = {"object": piece["object"], "index": index, "offset": offset, "grant": view["grant"],
+                "group": moved.get(index, layout["groups"][index % len(layout["groups"])]),
+                "length": min(PART_BYTES - offset % PART_BYTES, piece["range"]["length"] - skip)}
+        why: Error = Unavailable(200, f"no node has block {index}")
+        members = next(r["members"] for r in page["routes"] if r["group"] == part["group"])
         for member in sorted(members, key=lambda m: (m["node"] in self._silent, not m["up"],
                                                      not m["complete"])):
             try:
                 endpoint, to = member["endpoint"], f"storage/{member['node']}"
-                request = self._send(endpoint, to, READ, part | {"grant": opened["grant"]})
-                reply, data = self._wait(endpoint, request)
+                reply, data = self._wait(endpoint, self._send(endpoint, to, READ, part))
                 if crc32c(data) == reply["crc32c"] and len(data) == part["length"]:
                     return data
                 why = Corrupt(401, f"node {member['node']} sent damaged bytes")
@@ -245,8 +253,6 @@ class Client:
                 if isinstance(error, Unavailable):
                     self._silent.add(member["node"])
         raise why
-
-    # --- messages ---------------------------------------------------------------------------------
 
     def ask(self, kind: int, service: str = "monitor", **body: Any) -> dict:
         """One request of the protocol, by its number. It is repeated under the same id, through
@@ -321,17 +327,13 @@ class _Upload:
         self.avoided: set[int] = set()  # nodes that failed
         self.renewed = time.monotonic()
 
-    def store(self, file: BinaryIO, start: bytes) -> None:
-        """Stores `start` and what follows it in `file`."""
+    def store(self, file: BinaryIO, start: bytes) -> dict:
+        """Stores `start` and what follows it in `file`. Returns the fields for the commit."""
         block = start + file.read(self.block_bytes - len(start))
-        for index in itertools.count():
-            self._store_block(index, block)
+        while block:
+            self._store_block(self.size // self.block_bytes, block)
             self.size, self.crc = self.size + len(block), crc32c(block, self.crc)
-            if len(block) < self.block_bytes or not (block := file.read(self.block_bytes)):
-                return
-
-    def result(self) -> dict:
-        """What the commit says of them."""
+            block = file.read(self.block_bytes) if len(block) == self.block_bytes else b""
         layout = {"object": self.plan["object"], "block_bytes": self.block_bytes,
                   "groups": [route["group"] for route in self.plan["groups"]],
                   "overrides": self.overrides}
@@ -407,8 +409,7 @@ class _Upload:
 def connect(config: str | None = None, user: str | None = None) -> Client:
     """A client with the settings of dfsctl in `config`, or in the file that DFS_CONFIG names.
     `user` logs in on the terminal; else DFS_TICKET has a ticket of `dfsctl token create`."""
-    path = config or os.environ.get("DFS_CONFIG")
-    if not path:
+    if not (path := config or os.environ.get("DFS_CONFIG")):
         raise Error(602, "no cluster is known; give --config FILE or set DFS_CONFIG, as for dfsctl")
     with open(path, "rb") as file:
         settings = tomllib.load(file)

@@ -8,7 +8,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "broker/hex.h"
+#include "messages/hex.h"
 
 namespace dfs {
 namespace {

@@ -13,7 +13,7 @@ std::string text_of(const std::string& id, const TaskView* task) {
   return text;
 }
 
-bool has(const std::string& text, const std::string& part) {
+bool explains(const std::string& text, const std::string& part) {
   return text.find(part) != std::string::npos;
 }
 
@@ -31,8 +31,8 @@ TEST_SUITE("cli") {
   }
 
   TEST_CASE("a task that there is not is explained by why there is none") {
-    CHECK(has(text_of("repair", nullptr), "nothing to repair"));
-    CHECK(has(text_of("drain/3", nullptr), "dfsctl node drain 3"));
+    CHECK(explains(text_of("repair", nullptr), "nothing to repair"));
+    CHECK(explains(text_of("drain/3", nullptr), "dfsctl node drain 3"));
   }
 
   TEST_CASE("each state says what can be done about it") {
@@ -40,15 +40,15 @@ TEST_SUITE("cli") {
     task.id = "drain/3";
     task.kind = "drain";
     task.state = TaskState::paused;
-    CHECK(has(text_of(task.id, &task), "dfsctl tasks resume drain/3"));
+    CHECK(explains(text_of(task.id, &task), "dfsctl tasks resume drain/3"));
     task.state = TaskState::running;
     task.limit = 50 << 20;
     task.groups_left = 5;
-    CHECK(has(text_of(task.id, &task), "5 groups left"));
-    CHECK(has(text_of(task.id, &task), "dfsctl tasks limit drain/3 none"));
+    CHECK(explains(text_of(task.id, &task), "5 groups left"));
+    CHECK(explains(text_of(task.id, &task), "dfsctl tasks limit drain/3 none"));
     task.state = TaskState::waiting;
     task.text = "waits for nodes that are down";
-    CHECK(has(text_of(task.id, &task), "now: waits for nodes that are down"));
-    CHECK(has(text_of(task.id, &task), "dfsctl node list"));
+    CHECK(explains(text_of(task.id, &task), "now: waits for nodes that are down"));
+    CHECK(explains(text_of(task.id, &task), "dfsctl node list"));
   }
 }

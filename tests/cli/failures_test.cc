@@ -12,10 +12,10 @@ using namespace dfs::cli;
 
 namespace {
 
-struct TemporaryDirectory {
+struct FailuresDirectory {
   std::string path = "/tmp/dfs_failures_test_XXXXXX";
-  TemporaryDirectory() { REQUIRE(mkdtemp(path.data()) != nullptr); }
-  ~TemporaryDirectory() { std::filesystem::remove_all(path); }
+  FailuresDirectory() { REQUIRE(mkdtemp(path.data()) != nullptr); }
+  ~FailuresDirectory() { std::filesystem::remove_all(path); }
 };
 
 Failure failure(const std::string& trace, int64_t time_ms) {
@@ -32,7 +32,7 @@ Failure failure(const std::string& trace, int64_t time_ms) {
 
 TEST_SUITE("cli") {
   TEST_CASE("a failure is found by the beginning of its trace, and the last by nothing") {
-    const TemporaryDirectory directory;
+    const FailuresDirectory directory;
     const Failures failures(directory.path + "/state/zdfs");
     CHECK_FALSE(failures.find("").has_value());
     REQUIRE(failures.add(failure("0123456789abcdef", 5)).ok());
@@ -45,7 +45,7 @@ TEST_SUITE("cli") {
   }
 
   TEST_CASE("however many failed, a bounded number of private files is kept") {
-    const TemporaryDirectory directory;
+    const FailuresDirectory directory;
     const Failures failures(directory.path);
     for (int i = 0; i < 500; ++i) REQUIRE(failures.add(failure(std::to_string(i), i)).ok());
     size_t files = 0;
@@ -60,7 +60,7 @@ TEST_SUITE("cli") {
   }
 
   TEST_CASE("what is damaged is passed over, and without a place nothing is kept") {
-    const TemporaryDirectory directory;
+    const FailuresDirectory directory;
     std::ofstream(directory.path + "/3.failure") << "no failure";
     const Failures failures(directory.path);
     CHECK(failures.load().empty());

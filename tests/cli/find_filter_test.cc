@@ -7,10 +7,10 @@ using namespace dfs::cli;
 
 namespace {
 
-constexpr int64_t kNow = 1'800'000'000'000;
+constexpr int64_t kFindTime = 1'800'000'000'000;
 constexpr int64_t kDay = 86'400'000;
 
-InodeInfo file(uint64_t size, int64_t modified_ms = kNow) {
+InodeInfo file(uint64_t size, int64_t modified_ms = kFindTime) {
   InodeInfo info;
   info.size = size;
   info.modified_ms = modified_ms;
@@ -20,7 +20,7 @@ InodeInfo file(uint64_t size, int64_t modified_ms = kNow) {
 InodeInfo directory() {
   InodeInfo info;
   info.type = FileType::directory;
-  info.modified_ms = kNow;
+  info.modified_ms = kFindTime;
   return info;
 }
 
@@ -72,11 +72,11 @@ TEST_SUITE("cli") {
     CHECK(filter.matches("a", directory()));
     CHECK_FALSE(filter.matches("a", file(1)));
     filter = {};
-    filter.newer_ms = kNow - kDay;
-    CHECK(filter.matches("a", file(1, kNow)));
-    CHECK_FALSE(filter.matches("a", file(1, kNow - kDay)));
-    filter.older_ms = kNow - kDay / 2;
-    CHECK_FALSE(filter.matches("a", file(1, kNow)));
-    CHECK(filter.matches("a", file(1, kNow - kDay / 2 - 1)));
+    filter.newer_ms = kFindTime - kDay;
+    CHECK(filter.matches("a", file(1, kFindTime)));
+    CHECK_FALSE(filter.matches("a", file(1, kFindTime - kDay)));
+    filter.older_ms = kFindTime - kDay / 2;
+    CHECK_FALSE(filter.matches("a", file(1, kFindTime)));
+    CHECK(filter.matches("a", file(1, kFindTime - kDay / 2 - 1)));
   }
 }

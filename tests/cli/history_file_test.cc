@@ -11,17 +11,17 @@ using namespace dfs::cli;
 
 namespace {
 
-struct Folder {
+struct HistoryFolder {
   std::string path = "/tmp/dfs_history_test_XXXXXX";
-  Folder() { REQUIRE(mkdtemp(path.data()) != nullptr); }
-  ~Folder() { std::filesystem::remove_all(path); }
+  HistoryFolder() { REQUIRE(mkdtemp(path.data()) != nullptr); }
+  ~HistoryFolder() { std::filesystem::remove_all(path); }
 };
 
 }  // namespace
 
 TEST_SUITE("cli") {
   TEST_CASE("what is typed into the shell is kept for its owner alone") {
-    const Folder folder;
+    const HistoryFolder folder;
     const HistoryFile history(folder.path + "/state/zdfs");
     CHECK(history.load().empty());
     REQUIRE(history.add("ls -l"));
@@ -35,7 +35,7 @@ TEST_SUITE("cli") {
   }
 
   TEST_CASE("the history is bounded, and loses the oldest first") {
-    const Folder folder;
+    const HistoryFolder folder;
     const HistoryFile history(folder.path);
     {
       std::ofstream out(history.path());

@@ -79,7 +79,14 @@ class Person {
   async drop(paths) {
     const client = await this.page.context().newCDPSession(this.page);
     const data = { items: [], files: paths, dragOperationsMask: 1 };
+    // It stands for a row that a reload takes from under the pointer.
+    const row = await this.page.evaluateHandle(() => {
+      const cover = document.body.appendChild(document.createElement("div"));
+      Object.assign(cover.style, { position: "fixed", inset: "0" });
+      return cover;
+    });
     for (const type of ["dragEnter", "dragOver", "drop"]) {
+      if (type === "drop") await row.evaluate((cover) => cover.remove());
       await client.send("Input.dispatchDragEvent", { type, x: 600, y: 500, data });
     }
     await client.detach();

@@ -1,6 +1,7 @@
 # Built with the preset `fuzz`. The golden vectors are the seed corpus of the first:
 #   build/fuzz/bin/fuzz_decode -max_total_time=30 build/fuzz/corpus tests/messages/golden
 #   build/fuzz/bin/fuzz_segment -max_total_time=30 build/fuzz/corpus_segment
+#   build/fuzz/bin/fuzz_s3_chunks -max_total_time=30
 add_executable(fuzz_decode decode.cc)
 target_link_libraries(fuzz_decode PRIVATE dfs_messages)
 target_link_options(fuzz_decode PRIVATE -fsanitize=fuzzer)
@@ -15,4 +16,10 @@ add_executable(fuzz_segment
   ${PROJECT_SOURCE_DIR}/tests/sim/sim_disk.cc)
 target_link_libraries(fuzz_segment PRIVATE dfs_messages)
 target_link_options(fuzz_segment PRIVATE -fsanitize=fuzzer)
+add_executable(fuzz_s3_chunks
+  s3_chunks.cc
+  ${PROJECT_SOURCE_DIR}/actors/gateway/s3/chunks.cc
+  ${PROJECT_SOURCE_DIR}/actors/gateway/s3/text.cc)
+target_link_libraries(fuzz_s3_chunks PRIVATE dfs_messages)
+target_link_options(fuzz_s3_chunks PRIVATE -fsanitize=fuzzer)
 file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/corpus)

@@ -1,4 +1,5 @@
 dfs_test_suite(messages
+  buckets_test.cc
   cipher_test.cc
   clocks_test.cc
   codec_test.cc
@@ -7,8 +8,10 @@ dfs_test_suite(messages
   fence_proof_test.cc
   golden_test.cc
   grant_test.cc
+  hashes_test.cc
   hostile_test.cc
   limits_test.cc
+  message_kinds.cc
   path_text_test.cc
   remembered_test.cc
   result_test.cc

@@ -5,7 +5,7 @@
 #include "messages/cluster.h"
 #include "messages/names.h"
 #include "messages/namespace.h"
-#include "tests/messages/samples.h"
+#include "tests/messages/message_kinds.h"
 
 namespace dfs {
 namespace {
@@ -36,10 +36,10 @@ TEST_SUITE("messages") {
     CHECK(recorder.heard == "stat /a from client/1");
   }
 
-  TEST_CASE("every request has a name") {
-    samples::for_each_message([]<class T>() {
-      if constexpr (Request<T>) CHECK(name_of(T::kType) == T::kName);
-    });
+  TEST_CASE("every message has a name") {
+    for (const auto& kind : samples::sent_kinds()) {
+      if (kind.type != Type::Error) CHECK(name_of(kind.type) == kind.name);
+    }
     CHECK(name_of(Type::Pong) == "Pong");
     CHECK(name_of(static_cast<Type>(99)) == "message 99");
   }

@@ -10,6 +10,7 @@
 #include <set>
 
 #include "tests/messages/enumerators.h"
+#include "tests/messages/message_kinds.h"
 #include "tests/messages/samples.h"
 
 namespace dfs {
@@ -34,14 +35,21 @@ void check_golden(const std::string& name, const std::string& bytes) {
   CHECK_MESSAGE(read_file(path_of(name)) == bytes, name << " differs from what is encoded now");
 }
 
-template <class T>
-void check_vector(const std::string& name, const T& value) {
+void check_vector(const samples::MessageKind& kind, const std::string& name,
+                  const std::string& bytes) {
   CAPTURE(name);
-  check_golden(name + ".msgpack", encode(value));
-  check_golden(name + ".json", to_json(value) + "\n");
-  const auto decoded = decode<T>(read_file(path_of(name + ".msgpack")));
-  REQUIRE(decoded);
-  CHECK(same(*decoded, value));
+  check_golden(name + ".msgpack", bytes);
+  check_golden(name + ".json", Document::parse(bytes)->root().to_json() + "\n");
+  const auto recoded = kind.recode(read_file(path_of(name + ".msgpack")));
+  REQUIRE_MESSAGE(recoded, recoded.error().text);
+  CHECK(*recoded == bytes);
+}
+
+// Further vectors, for messages whose fields exclude each other.
+std::map<std::string, std::string> variant_vectors() {
+  return {{"CommitFile.inline", encode(samples::inline_file())},
+          {"PutKey.copied", encode(samples::copied_key())},
+          {"PutKey.joined", encode(samples::joined_key())}};
 }
 
 // Each enumerator of a header as a line "Enum::name=number".
@@ -66,10 +74,13 @@ std::string enumerators_in(const std::string& header) {
 
 TEST_SUITE("messages") {
   TEST_CASE("every message encodes to its golden vector and decodes from it") {
-    const auto check = []<class T>() { check_vector(T::kName, samples::sample<T>()); };
-    samples::for_each_message(check);
-    samples::for_each_command(check);
-    check_vector("CommitFile.inline", samples::inline_file());
+    const auto variants = variant_vectors();
+    for (const auto& kind : samples::all_kinds()) {
+      check_vector(kind, kind.name, kind.sample);
+      for (const auto& [name, bytes] : variants) {
+        if (name.starts_with(kind.name + ".")) check_vector(kind, name, bytes);
+      }
+    }
   }
 
   TEST_CASE("enumerators and flags keep their numbers") {
@@ -105,24 +116,15 @@ TEST_SUITE("messages") {
   }
 
   TEST_CASE("a sample leaves no field at its default, so that its vector shows every field") {
-    const auto check = []<class T>() {
-      std::map<std::string, std::string> defaults;
-      const T fresh{};
-      T::each_field(fresh, [&](const char* name, const auto& field) {
-        Writer writer(defaults[name]);
-        write_value(writer, field);
-      });
-      const T sample = samples::sample<T>();
-      T::each_field(sample, [&](const char* name, const auto& field) {
-        if (std::is_same_v<T, CommitFile> && std::string(name) == "content") return;
-        std::string bytes;
-        Writer writer(bytes);
-        write_value(writer, field);
-        CHECK_MESSAGE(bytes != defaults[name], T::kName << "." << name);
-      });
-    };
-    samples::for_each_message(check);
-    samples::for_each_command(check);
+    const std::set<std::string> excluded_by_others = {"CommitFile.content", "CommitWrites.content",
+                                                      "PutKey.copied", "PutKey.joined"};
+    for (const auto& kind : samples::all_kinds()) {
+      for (size_t i = 0; i < kind.fields.size(); ++i) {
+        const std::string name = kind.name + "." + kind.fields[i].name;
+        if (excluded_by_others.contains(name)) continue;
+        CHECK_MESSAGE(kind.fields[i].value != kind.defaults[i].value, name);
+      }
+    }
   }
 
   TEST_CASE("every number is given once and every type has a vector") {
@@ -132,9 +134,7 @@ TEST_SUITE("messages") {
       CHECK_MESSAGE(numbers.insert(type.second).second, type.second << " is given twice");
     }
     std::map<std::string, int> sampled;
-    const auto note = [&]<class T>() { sampled[T::kName] = static_cast<int>(T::kType); };
-    samples::for_each_message(note);
-    samples::for_each_command(note);
+    for (const auto& kind : samples::all_kinds()) sampled[kind.name] = static_cast<int>(kind.type);
     for (const auto& type : declared) {
       if (type.second == 0) continue;  // None
       CHECK_MESSAGE(sampled.count(type.first) == 1, type.first << " has no sample");
@@ -145,10 +145,9 @@ TEST_SUITE("messages") {
   }
 
   TEST_CASE("the folder of vectors holds nothing else") {
-    std::set<std::string> expected = {"Header", "CommitFile.inline", "enumerators"};
-    const auto expect = [&]<class T>() { expected.insert(T::kName); };
-    samples::for_each_message(expect);
-    samples::for_each_command(expect);
+    std::set<std::string> expected = {"Header", "enumerators"};
+    for (const auto& kind : samples::all_kinds()) expected.insert(kind.name);
+    for (const auto& [name, bytes] : variant_vectors()) expected.insert(name);
     for (const auto& file : std::filesystem::directory_iterator(DFS_GOLDEN_DIR)) {
       CHECK_MESSAGE(expected.count(file.path().stem().string()) == 1, file.path());
     }

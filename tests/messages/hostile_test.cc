@@ -4,6 +4,7 @@
 
 #include <functional>
 
+#include "tests/messages/message_kinds.h"
 #include "tests/messages/samples.h"
 
 namespace dfs {
@@ -11,24 +12,15 @@ namespace {
 
 using Pairs = std::vector<std::pair<std::string, std::string>>;  // key and value, both encoded
 
-template <class T>
-std::string value_bytes(const T& value) {
-  std::string bytes;
-  Writer writer(bytes);
-  write_value(writer, value);
-  return bytes;
-}
+using samples::value_bytes;
 
 std::string key_bytes(const std::string& name) {
   return value_bytes(name);
 }
 
-template <class T>
-Pairs pairs_of(const T& message) {
+Pairs pairs_of(const std::vector<samples::SampledField>& fields) {
   Pairs pairs;
-  T::each_field(message, [&](const char* name, const auto& field) {
-    pairs.emplace_back(key_bytes(name), value_bytes(field));
-  });
+  for (const auto& field : fields) pairs.emplace_back(key_bytes(field.name), field.value);
   return pairs;
 }
 
@@ -39,40 +31,17 @@ std::string map_of(const Pairs& pairs) {
   return bytes;
 }
 
-// Values that no field of type T accepts.
-template <class T>
-std::vector<std::string> wrong_values() {
-  const std::string nil(1, '\xc0'), extension("\xd4\x01\x00", 3), minus_one(1, '\xff');
-  std::vector<std::string> wrong = {nil, extension, value_bytes(0.5)};
-  if constexpr (std::is_same_v<T, bool>) {
-    wrong.insert(wrong.end(), {value_bytes(1u), value_bytes(std::string("true"))});
-  } else if constexpr (std::is_unsigned_v<T> || std::is_enum_v<T>) {
-    wrong.insert(wrong.end(), {minus_one, value_bytes(true), value_bytes(std::string("1"))});
-    if constexpr (sizeof(T) < 8) wrong.push_back(value_bytes(uint64_t{1} << (8 * sizeof(T))));
-  } else if constexpr (std::is_integral_v<T>) {
-    wrong.insert(wrong.end(), {value_bytes(UINT64_MAX), value_bytes(true)});
-  } else if constexpr (std::is_same_v<T, std::string> || std::is_same_v<T, Blob>) {
-    wrong.insert(wrong.end(), {value_bytes(1u), std::string(1, '\x90')});
-  } else if constexpr (detail::IsVector<T>::value) {
-    wrong.insert(wrong.end(), {std::string(1, '\x80'), value_bytes(std::string("list")),
-                               std::string("\x91\xc0", 2)});  // [nil]
-  } else {
-    wrong.insert(wrong.end(), {std::string(1, '\x90'), value_bytes(7u)});
-  }
-  return wrong;
-}
-
 }  // namespace
 
 TEST_SUITE("messages") {
   TEST_CASE("a message cut short anywhere is malformed") {
-    samples::for_each_message([]<class T>() {
-      const std::string whole = encode(samples::sample<T>());
+    for (const samples::MessageKind& kind : samples::sent_kinds()) {
+      const std::string& whole = kind.sample;
       for (size_t size = 0; size < whole.size(); ++size) {
-        const auto result = decode<T>(std::string_view(whole.data(), size));
-        CHECK_MESSAGE(result.code() == Code::malformed, T::kName << " cut at " << size);
+        const auto result = kind.recode(std::string_view(whole.data(), size));
+        CHECK_MESSAGE(result.code() == Code::malformed, kind.name << " cut at " << size);
       }
-    });
+    }
   }
 
   TEST_CASE("a header cut short anywhere is malformed") {
@@ -83,43 +52,40 @@ TEST_SUITE("messages") {
   }
 
   TEST_CASE("a message with any one byte changed decodes to something or fails, never worse") {
-    samples::for_each_message([]<class T>() {
-      const std::string whole = encode(samples::sample<T>());
+    for (const samples::MessageKind& kind : samples::sent_kinds()) {
+      const std::string& whole = kind.sample;
       size_t decoded = 0;
       for (size_t i = 0; i < whole.size(); ++i) {
         std::string damaged = whole;
         for (const int change : {0x01, 0x10, 0x80, 0xff}) {
           damaged[i] = static_cast<char>(whole[i] ^ change);
-          auto result = decode<T>(damaged);
+          auto result = kind.recode(damaged);
           CHECK((result.ok() || result.code() == Code::malformed));
-          if (result) decoded += to_json(*result).size();
+          if (result) decoded += Document::parse(*result)->root().to_json().size();
         }
       }
       CHECK((whole.size() < 2 || decoded > 0));
-    });
+    }
   }
 
   TEST_CASE("bytes behind a message are malformed") {
-    samples::for_each_message([]<class T>() {
-      CHECK(decode<T>(encode(samples::sample<T>()) + '\0').code() == Code::malformed);
-    });
+    for (const samples::MessageKind& kind : samples::sent_kinds()) {
+      CHECK(kind.recode(kind.sample + '\0').code() == Code::malformed);
+    }
   }
 
   TEST_CASE("a field of the wrong type is malformed, whichever field and whichever type") {
-    samples::for_each_message([]<class T>() {
-      const T sample = samples::sample<T>();
-      const Pairs good = pairs_of(sample);
-      size_t i = 0;
-      T::each_field(sample, [&]<class F>(const char* name, const F&) {
-        for (const std::string& wrong : wrong_values<std::remove_const_t<F>>()) {
+    for (const samples::MessageKind& kind : samples::sent_kinds()) {
+      const Pairs good = pairs_of(kind.fields);
+      for (size_t i = 0; i < good.size(); ++i) {
+        for (const std::string& wrong : kind.fields[i].wrong) {
           Pairs pairs = good;
           pairs[i].second = wrong;
-          CHECK_MESSAGE(decode<T>(map_of(pairs)).code() == Code::malformed,
-                        T::kName << "." << name);
+          CHECK_MESSAGE(kind.recode(map_of(pairs)).code() == Code::malformed,
+                        kind.name << "." << kind.fields[i].name);
         }
-        ++i;
-      });
-    });
+      }
+    }
   }
 
   TEST_CASE("a body that is no map is malformed") {
@@ -131,35 +97,34 @@ TEST_SUITE("messages") {
   }
 
   TEST_CASE("unknown keys are ignored, of whatever type the key and the value are") {
-    samples::for_each_message([]<class T>() {
-      Pairs pairs = pairs_of(samples::sample<T>());
+    for (const samples::MessageKind& kind : samples::sent_kinds()) {
+      Pairs pairs = pairs_of(kind.fields);
       pairs.insert(pairs.begin(), {key_bytes("a_field_of_tomorrow"), std::string("\x92\x01\xc0")});
       pairs.emplace_back(value_bytes(7u), value_bytes(true));
       pairs.emplace_back(std::string(1, '\xc0'), std::string(1, '\xc0'));
-      const auto result = decode<T>(map_of(pairs));
-      REQUIRE_MESSAGE(result, T::kName);
-      CHECK(same(*result, samples::sample<T>()));
-    });
+      const auto result = kind.recode(map_of(pairs));
+      REQUIRE_MESSAGE(result, kind.name);
+      CHECK(*result == kind.sample);
+    }
   }
 
   TEST_CASE("a key that is absent leaves the default") {
-    samples::for_each_message([]<class T>() {
-      const T sample = samples::sample<T>();
-      const Pairs good = pairs_of(sample);
+    for (const samples::MessageKind& kind : samples::sent_kinds()) {
+      const Pairs good = pairs_of(kind.fields);
       for (size_t i = 0; i < good.size(); ++i) {
-        CAPTURE(T::kName);
+        CAPTURE(kind.name);
         CAPTURE(good[i].first);
         Pairs pairs = good;
         pairs.erase(pairs.begin() + static_cast<std::ptrdiff_t>(i));
         Pairs expected = good;
-        expected[i].second = pairs_of(T{})[i].second;
-        const auto absent = decode<T>(map_of(pairs));
-        const auto explicit_default = decode<T>(map_of(expected));
+        expected[i].second = kind.defaults[i].value;
+        const auto absent = kind.recode(map_of(pairs));
+        const auto explicit_default = kind.recode(map_of(expected));
         REQUIRE(absent.code() == explicit_default.code());
-        if (absent) CHECK(same(*absent, *explicit_default));
+        if (absent) CHECK(*absent == *explicit_default);
         if (!absent) CHECK(absent.error().text == explicit_default.error().text);
       }
-    });
+    }
   }
 
   TEST_CASE("of a key that comes twice the first counts") {

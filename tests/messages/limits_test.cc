@@ -113,7 +113,7 @@ TEST_SUITE("messages") {
             "the umask has unknown bits");
       CHECK(why([](GivenAttributes& given) { given.acl.pop_back(); }) != "");
       CHECK(why([](GivenAttributes& given) { given.default_acl.pop_back(); }) != "");
-      CHECK(why([](GivenAttributes& given) { given.xattrs[0].name = "trusted.x"; }) != "");
+      CHECK(why([](GivenAttributes& given) { given.xattrs[0].name = "system.x"; }) != "");
       CHECK(why([](GivenAttributes& given) { given.xattrs.push_back(given.xattrs[0]); }) ==
             "the extended attributes are not in the order of their names");
       CHECK(why([](GivenAttributes& given) {
@@ -136,11 +136,12 @@ TEST_SUITE("messages") {
     CHECK(reason<MakeLink>([](auto& m) { m.target = ""; }) == "a link needs a target");
   }
 
-  TEST_CASE("the name of an extended attribute is in user. and has at most 255 bytes") {
-    CHECK(bad_xattr("user.x") == nullptr);
+  TEST_CASE("the name of an extended attribute has a known prefix and at most 255 bytes") {
+    for (const char* name : {"user.x", "security.x", "trusted.x"})
+      CHECK(bad_xattr(name) == nullptr);
     CHECK(bad_xattr("user." + std::string(250, 'x')) == nullptr);
     CHECK(bad_xattr("user." + std::string(251, 'x')) != nullptr);
-    for (const std::string name : {"", "x", "user", "user.", "security.x", "trusted.x", "USER.x"}) {
+    for (const std::string name : {"", "x", "user", "user.", "system.x", "trusted.", "USER.x"}) {
       CHECK_MESSAGE(bad_xattr(name) != nullptr, name);
     }
     CHECK(bad_xattr(std::string("user.\0", 6)) != nullptr);

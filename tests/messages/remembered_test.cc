@@ -21,6 +21,17 @@ TEST_SUITE("messages") {
     CHECK(numbers.find("one") == nullptr);
   }
 
+  TEST_CASE("forgetting one entry makes room, and keeps the others") {
+    Remembered<int> numbers(2);
+    numbers.remember("one", 1);
+    numbers.remember("two", 2);
+    numbers.forget("two");
+    numbers.forget("never there");
+    CHECK(numbers.find("two") == nullptr);
+    numbers.remember("three", 3);
+    CHECK(numbers.find("one") != nullptr);
+  }
+
   TEST_CASE("what was cleared is forgotten, and there is room again") {
     Remembered<std::string> texts(1);
     const std::string key(100, 'k');

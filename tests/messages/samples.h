@@ -21,7 +21,8 @@ void make_up(const std::string& name, T& value) {
   } else if constexpr (std::is_enum_v<T> || std::is_arithmetic_v<T>) {
     value = static_cast<T>(value == static_cast<T>(1) ? 2 : 1);
   } else if constexpr (std::is_same_v<T, std::string>) {
-    value = name == "path" || name == "from" || name == "to" ? "/" + name : name;
+    const bool is_path = name == "path" || name == "from" || name == "to" || name == "bucket";
+    value = is_path ? "/" + name : name;
   } else if constexpr (std::is_same_v<T, Blob>) {
     value.bytes = name;
   } else if constexpr (Fielded<T>) {
@@ -35,6 +36,53 @@ void make_up(const std::string& name, T& value) {
 
 template <Message T>
 void give_special_values(T&) {}
+inline void give_special_values(ChangeInode& request) {
+  request.given = {.set_mode = true};
+}
+inline void give_special_values(ChangeXattr& request) {
+  request.xattr.name = "user.colour";
+}
+inline void give_special_values(SetFileLock& request) {
+  request.lock.until = 4096;
+}
+inline void give_special_values(TestFileLock& request) {
+  request.lock.until = 4096;
+}
+inline void give_special_values(ReadSlices& request) {
+  request.file.in = kRootIno;
+}
+inline void give_special_values(SliceList& list) {
+  list.until = 4096;
+  list.objects = {{Layout{1, kBlockBytesMin, {1}, {}}, 4096}};
+}
+// It has an object or content, never both.
+inline void give_special_values(CommitWrites& request) {
+  request.content = {};
+  request.objects = {{Layout{1, kBlockBytesMin, {1}, {}}}};
+}
+inline void give_special_values(KeyView& view) {
+  give_special_values(view.content);
+}
+inline void give_special_values(BeginUpload& request) {
+  request.name.version.clear();
+}
+// It has one kind of content. copied_key() and joined_key() have the others.
+inline void give_special_values(PutKey& request) {
+  request.name.version.clear();
+  request.etag = "d41d8cd98f00b204e9800998ecf8427e";
+  request.stored.assign(1, {});
+  request.stored[0].path = request.name.path();
+  request.copied = {};
+  request.joined = {};
+}
+inline void give_special_values(AddAccessKey& request) {
+  request.secret.bytes = "a long secret";
+  request.below = "/s3";
+}
+inline void give_special_values(SessionList& list) {
+  list.sessions.at(0).access_key = "backup-key";
+  list.sessions.at(0).gateway = true;
+}
 
 // The bytes of golden/NAME.msgpack, or an empty map if there is no such file.
 inline std::string golden_vector(const std::string& name) {
@@ -42,15 +90,26 @@ inline std::string golden_vector(const std::string& name) {
   return in ? std::string(std::istreambuf_iterator<char>(in), {}) : "\x80";
 }
 
+// A lambda in sample() would be compiled again for each message.
+class GoldenFields {
+ public:
+  explicit GoldenFields(const char* message) : bytes_(golden_vector(message)) {
+    DFS_ASSERT(vector_);
+  }
+  template <class F>
+  void operator()(const char* name, F& field) const {
+    if (!read_value(vector_->root().find(name), field)) make_up(name, field);
+  }
+
+ private:
+  const std::string bytes_;
+  const Result<Document> vector_ = Document::parse(bytes_);
+};
+
 template <Message T>
 T sample() {
-  static const std::string bytes = golden_vector(T::kName);
-  const auto vector = Document::parse(bytes);
-  DFS_ASSERT(vector);
   T message;
-  T::each_field(message, [&](const char* name, auto& field) {
-    if (!read_value(vector->root().find(name), field)) make_up(name, field);
-  });
+  T::each_field(message, GoldenFields(T::kName));
   give_special_values(message);
   return message;
 }
@@ -78,6 +137,19 @@ inline CommitFile inline_file() {
           .expected_version = 0,
           .copies = 1,
           .fence = 0};
+}
+
+inline PutKey copied_key() {
+  return {.name = {"/s3/photos", "copy"},
+          .etag = "0a",
+          .copied = {{{"/s3/films", "first", "7-1"}, "0b", {1, 2}}}};
+}
+
+inline PutKey joined_key() {
+  return {.name = {"/s3/photos", "joined"},
+          .etag = "0a-1",
+          .upload = "upload",
+          .joined = {part_name(1) + std::string(kPartEtagBytes, 'e')}};
 }
 
 }  // namespace dfs::samples

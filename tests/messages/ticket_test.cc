@@ -9,7 +9,7 @@ using namespace dfs;
 
 namespace {
 
-constexpr int64_t kNow = 1'700'000'000'000;
+constexpr int64_t kTicketNow = 1'700'000'000'000;
 const std::string kCluster(32, 'c');
 
 Ticket a_ticket() {
@@ -21,8 +21,8 @@ Ticket a_ticket() {
   ticket.gid = 1002;
   ticket.groups = {100, 200};
   ticket.role = Role::user;
-  ticket.issued_ms = kNow;
-  ticket.expires_ms = kNow + 3'600'000;
+  ticket.issued_ms = kTicketNow;
+  ticket.expires_ms = kTicketNow + 3'600'000;
   ticket.session = 4711;
   ticket.below = "/photos";
   ticket.read_only = true;
@@ -43,7 +43,7 @@ struct Judged {
     judge.learn(kCluster, ++version, {{7, Blob{keys.verify_key}}}, std::move(revoked));
   }
   std::string sign(const Ticket& ticket) { return sign_ticket(ticket, keys.secret); }
-  std::string reason(const std::string& bytes, int64_t now_ms = kNow + 1000) {
+  std::string reason(const std::string& bytes, int64_t now_ms = kTicketNow + 1000) {
     const auto judged = judge.judge(bytes, now_ms);
     if (judged) return "good";
     CHECK(judged.code() ==
@@ -59,7 +59,7 @@ TEST_SUITE("messages") {
     Judged judged;
     const std::string bytes = judged.sign(a_ticket());
     for (int time = 0; time < 2; ++time) {
-      const auto found = judged.judge.judge(bytes, kNow + 1000);
+      const auto found = judged.judge.judge(bytes, kTicketNow + 1000);
       REQUIRE(found.ok());
       CHECK(same(**found, a_ticket()));
     }
@@ -132,32 +132,32 @@ TEST_SUITE("messages") {
     Judged judged;
     const std::string bytes = judged.sign(a_ticket());
     const int64_t skew = TicketJudge::kClockSkewMs;
-    CHECK(judged.reason(bytes, kNow - skew) == "good");
-    CHECK(judged.reason(bytes, kNow - skew - 1) == "early");
-    CHECK(judged.reason(bytes, kNow + 3'600'000 + skew) == "good");
-    CHECK(judged.reason(bytes, kNow + 3'600'000 + skew + 1) == "expired");
+    CHECK(judged.reason(bytes, kTicketNow - skew) == "good");
+    CHECK(judged.reason(bytes, kTicketNow - skew - 1) == "early");
+    CHECK(judged.reason(bytes, kTicketNow + 3'600'000 + skew) == "good");
+    CHECK(judged.reason(bytes, kTicketNow + 3'600'000 + skew + 1) == "expired");
   }
 
   TEST_CASE("a revocation ends what was issued up to then, also what is remembered as good") {
     Judged judged;
     const std::string bytes = judged.sign(a_ticket());
     Ticket later = a_ticket();
-    later.issued_ms = kNow + 1;
+    later.issued_ms = kTicketNow + 1;
     REQUIRE(judged.reason(bytes) == "good");
-    judged.learn({{"eva", kNow, 0}});
+    judged.learn({{"eva", kTicketNow, 0}});
     CHECK(judged.reason(bytes) == "good");
-    judged.learn({{"ada", kNow, 4712}});
+    judged.learn({{"ada", kTicketNow, 4712}});
     CHECK(judged.reason(bytes) == "good");
-    judged.learn({{"ada", kNow, 4711}});
+    judged.learn({{"ada", kTicketNow, 4711}});
     CHECK(judged.reason(bytes) == "revoked");
-    judged.learn({{"ada", kNow, 0}});
+    judged.learn({{"ada", kTicketNow, 0}});
     CHECK(judged.reason(bytes) == "revoked");
     CHECK(judged.reason(judged.sign(later)) == "good");
   }
 
   TEST_CASE("what is learned late, out of order, changes nothing") {
     Judged judged;
-    judged.learn({{"ada", kNow, 0}});
+    judged.learn({{"ada", kTicketNow, 0}});
     judged.judge.learn(kCluster, 1, {}, {});
     CHECK(judged.reason(judged.sign(a_ticket())) == "revoked");
   }
@@ -176,7 +176,7 @@ TEST_SUITE("messages") {
     ticket.must_change = true;
     const std::string bytes = judged.sign(ticket);
     CHECK(judged.reason(bytes) == "must-change");
-    CHECK(judged.judge.judge(bytes, kNow, true).ok());
+    CHECK(judged.judge.judge(bytes, kTicketNow, true).ok());
   }
 
   TEST_CASE("more tickets than are remembered are judged all the same") {
@@ -184,7 +184,7 @@ TEST_SUITE("messages") {
     Ticket ticket = a_ticket();
     for (uint64_t session = 1; session <= TicketJudge::kRememberedMax + 10; ++session) {
       ticket.session = session;
-      REQUIRE(judged.judge.judge(judged.sign(ticket), kNow).ok());
+      REQUIRE(judged.judge.judge(judged.sign(ticket), kTicketNow).ok());
     }
     ticket.session = 1;
     CHECK(judged.reason(judged.sign(ticket)) == "good");

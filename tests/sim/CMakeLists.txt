@@ -38,9 +38,16 @@ dfs_library(dfs_group_simulation
 target_link_libraries(dfs_group_simulation PUBLIC
   dfs_raft_checker dfs_linearizability)
 
+# Whether the counts in the monitor's table are right.
+dfs_library(dfs_audit
+  mounts/audit.cc)
+target_link_libraries(dfs_audit PUBLIC dfs_monitor)
+
 # The cluster in it, its workload, its faults and its checks.
 dfs_library(dfs_simulation
   administrator.cc
+  buckets/promises.cc
+  buckets/workload.cc
   checkers.cc
   cluster.cc
   content.cc
@@ -50,6 +57,8 @@ dfs_library(dfs_simulation
   locks/workload.cc
   medium_harms.cc
   model.cc
+  mounts/programs.cc
+  mounts/promises.cc
   nemesis.cc
   options.cc
   prober.cc
@@ -59,7 +68,8 @@ dfs_library(dfs_simulation
   snapshots.cc
   workload.cc)
 target_link_libraries(dfs_simulation PUBLIC
-  dfs_raft_checker dfs_linearizability dfs_router dfs_monitor dfs_lock dfs_storage dfs_client)
+  dfs_raft_checker dfs_linearizability dfs_router dfs_monitor dfs_lock dfs_storage dfs_mount
+  dfs_audit)
 
 add_executable(dfs_sim dfs_sim.cc)
 target_link_libraries(dfs_sim PRIVATE

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/raft/group_time.h"
 #include "tests/sim/network.h"
 #include "tests/sim/sim_bus.h"
 
@@ -28,7 +29,12 @@ bool Checkers::wait_until_healthy(Duration limit) {
   const Duration end = world_.now() + limit;
   bool healthy = false;
   std::string why = "the monitor was not asked";
-  while (!healthy && world_.now() < end) {
+  // By design, the heads follow a step of all their clocks only after it has lasted.
+  const auto for_clocks = [&] {
+    const bool stepped = why.find(R"("reason":"the clock of head)") != std::string::npos;
+    return stepped ? Duration(raft::GroupTime::kStepAfter) : Duration::zero();
+  };
+  while (!healthy && world_.now() < end + for_clocks()) {
     const std::string failure = cluster_.revive();
     if (!failure.empty()) {
       findings_.fault(failure);

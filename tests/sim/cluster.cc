@@ -63,6 +63,12 @@ Cluster::Cluster(World& world, const Options& options) : world_(world), options_
   for (uint32_t i = 1; i <= options.lock_clients; ++i) {
     lockers_.push_back(&add_client(numbered("locker", i)));
   }
+  for (uint32_t i = 1; i <= options.mounts; ++i) {
+    mounts_.push_back(&add_client(numbered("mount", i)));
+  }
+  for (uint32_t i = 1; i <= options.gateways; ++i) {
+    gateways_.push_back(&add_client(numbered("gateway", i)));
+  }
   checker_ = &add_client("checker");
   operator_ = &add_client("operator");
   ProcessSettings prober = settings("prober", "prober");
@@ -107,6 +113,7 @@ void Cluster::add_head(uint32_t number) {
     settings.repair_after = options_.repair_after;
     settings.digest_period = options_.digest_period;
     settings.upload_lease = options_.upload_lease;
+    settings.mount_lease = options_.mount_lease;
     settings.history_retention = options_.history_retention;
     settings.object_retention = options_.object_retention;
     settings.random_bytes = bytes_of(bus);

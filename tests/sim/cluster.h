@@ -41,6 +41,8 @@ class Cluster {
   const std::vector<Process*>& storages() const { return storages_; }
   const std::vector<Process*>& clients() const { return clients_; }
   const std::vector<Process*>& lockers() const { return lockers_; }  // clients that take locks
+  const std::vector<Process*>& mounts() const { return mounts_; }
+  const std::vector<Process*>& gateways() const { return gateways_; }
   // Clients that no fault touches, and an actor that asks nodes directly; for checks.
   Process& checker() { return *checker_; }
   Process& operator_process() { return *operator_; }
@@ -63,6 +65,8 @@ class Cluster {
   std::vector<Process*> storages_;
   std::vector<Process*> clients_;
   std::vector<Process*> lockers_;
+  std::vector<Process*> mounts_;
+  std::vector<Process*> gateways_;
   std::vector<Process*> monitors_;
   Process* checker_ = nullptr;
   Process* operator_ = nullptr;

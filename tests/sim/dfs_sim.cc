@@ -18,7 +18,7 @@ using dfs::sim::Findings;
 using dfs::sim::GroupReport;
 using dfs::sim::Report;
 
-enum class Kind { cluster, group, locks };
+enum class Kind { cluster, group, locks, mounts, buckets };
 enum class Repeat { none, some, all };
 
 constexpr uint64_t kRepeatEvery = 10;  // seeds, of which one runs twice
@@ -83,6 +83,8 @@ Run run_group(uint64_t seed, bool verbose) {
 
 Run run(Kind kind, uint64_t seed, bool verbose) {
   if (kind == Kind::group) return run_group(seed, verbose);
+  if (kind == Kind::buckets) return run_cluster(dfs::sim::draw_bucket_options(seed), verbose);
+  if (kind == Kind::mounts) return run_cluster(dfs::sim::draw_mount_options(seed), verbose);
   return run_cluster(
       kind == Kind::locks ? dfs::sim::draw_lock_options(seed) : dfs::sim::draw_options(seed),
       verbose);
@@ -145,9 +147,13 @@ int main(int argc, char** argv) {
       "same seed fails in the same way every time."};
   app.add_option("--kind", settings.kind,
                  "cluster: heads, storage nodes and clients; group: replicas of a state machine "
-                 "alone, which is quicker; locks: a cluster with little else (default: cluster)")
-      ->transform(CLI::CheckedTransformer(std::map<std::string, Kind>{
-          {"cluster", Kind::cluster}, {"group", Kind::group}, {"locks", Kind::locks}}));
+                 "alone, which is quicker; locks: a cluster with little else; mounts: a cluster "
+                 "with mounts; buckets: a cluster with the requests of S3 (default: cluster)")
+      ->transform(CLI::CheckedTransformer(std::map<std::string, Kind>{{"cluster", Kind::cluster},
+                                                                      {"group", Kind::group},
+                                                                      {"locks", Kind::locks},
+                                                                      {"mounts", Kind::mounts},
+                                                                      {"buckets", Kind::buckets}}));
   CLI::Option* const seed = app.add_option("--seed", settings.first, "a single seed");
   app.add_option("--seeds", seeds, "several: FIRST..LAST, or how many (default: 1..50)");
   app.add_option("--jobs", settings.jobs, "seeds to run at the same time")
@@ -168,6 +174,8 @@ int main(int argc, char** argv) {
   if (settings.verbose) settings.jobs = 1;
   if (settings.kind == Kind::group) kind_name = "group";
   if (settings.kind == Kind::locks) kind_name = "locks";
+  if (settings.kind == Kind::mounts) kind_name = "mounts";
+  if (settings.kind == Kind::buckets) kind_name = "buckets";
 
   std::signal(SIGABRT, on_abort);
   std::mutex printing;

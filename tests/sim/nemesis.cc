@@ -31,6 +31,14 @@ Nemesis::Nemesis(World& world, Cluster& cluster, CopiesChecker& copies, const Op
   add(options.kill_clients, [this] { harms_.kill(*random_.pick(cluster_.clients())); });
   add(options.kill_clients && !cluster.lockers().empty(),
       [this] { harms_.kill(*random_.pick(cluster_.lockers())); });
+  add(options.kill_clients && options.mounts > 0,
+      [this] { harms_.kill(*random_.pick(cluster_.mounts())); });
+  add(options.freeze && options.mounts > 0,
+      [this] { harms_.freeze(*random_.pick(cluster_.mounts())); });
+  add(options.kill_clients && options.gateways > 0,
+      [this] { harms_.kill(*random_.pick(cluster_.gateways())); });
+  add(options.freeze && options.gateways > 0,
+      [this] { harms_.freeze(*random_.pick(cluster_.gateways())); });
   add(options.freeze, [this] { harms_.freeze(victim()); });
   add(options.freeze_heads, [this] { harms_.freeze_machine(some_monitor().machine()); });
   add(options.partition, [this] { harms_.partition(victims_); });

@@ -62,6 +62,10 @@ bool Network::blocked(const Process& from, const Process& to) const {
 Result<void> Network::send(Process& from, const Link& link, Envelope envelope) {
   if (from.incarnation() == 0) return {};  // it dies: what its flows leave behind goes nowhere
   check_limits(envelope);
+  // As over a socket, a reader that keeps the bytes does not keep the buffer of the node.
+  if (envelope.header.type == Type::ReadBlockReply) {
+    envelope.payload = Payload::of(std::string(envelope.payload.view()));
+  }
   if (on_send) on_send(from, envelope);
   const auto found = links_.find({from.index(), link});
   if (found == links_.end() && link.starts_with("peer/")) {

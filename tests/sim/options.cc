@@ -123,6 +123,35 @@ Options draw_lock_options(uint64_t seed) {
   return options;
 }
 
+Options draw_mount_options(uint64_t seed) {
+  Options options = draw_options(seed ^ 0xf05eull << 32);
+  Random random(seed ^ 0xf05e5ull);
+  options.seed = seed;
+  options.clients = 1;
+  options.operations = 5;
+  options.lock_clients = 0;
+  options.mounts = static_cast<uint32_t>(random.between(2, 3));
+  options.lock_operations = static_cast<uint32_t>(random.between(20, 60));
+  if (!options.faulty()) return options;
+  options.mount_lease = milliseconds(random.between(2500, 5000));
+  options.kill_clients = random.chance(0.5);
+  options.freeze = random.chance(0.6);
+  return options;
+}
+
+Options draw_bucket_options(uint64_t seed) {
+  Options options = draw_options(seed ^ 0xb0c7ull << 32);
+  Random random(seed ^ 0xb0c75ull);
+  options.seed = seed;
+  options.clients = 1;
+  options.operations = 5;
+  options.lock_clients = 0;
+  options.gateways = static_cast<uint32_t>(random.between(2, 3));
+  options.lock_operations = static_cast<uint32_t>(random.between(20, 50));
+  options.history_retention = milliseconds(random.between(0, 5000));
+  return options;
+}
+
 void lose_one_head(Options& options) {
   options.lose_one_head = true;
   options.heads = std::max(options.heads, 3u);

@@ -24,6 +24,8 @@ struct Options {
   uint32_t groups = 16;
   uint32_t clients = 2;
   uint32_t lock_clients = 0;      // besides those: take locks, and change files under them
+  uint32_t mounts = 0;            // besides those: machines with a mount
+  uint32_t gateways = 0;          // besides those: use buckets
   bool one_broker_known = false;  // nodes and clients are told of the first broker alone
   uint64_t segment_bytes = 64ull << 20;
   uint64_t log_segment_bytes = 1ull << 20;  // of a head
@@ -35,6 +37,7 @@ struct Options {
   uint32_t operations_healed = 8;  // of each client after that, none of which may fail
   uint32_t lock_operations = 40;   // of each of those while anything may fail
   Duration lock_lease = std::chrono::seconds(4);
+  Duration mount_lease = std::chrono::seconds(10);
   uint64_t file_bytes_max = 3ull << 20;
   Duration request_deadline = std::chrono::seconds(10);  // of a client's namespace request
   Duration pause_max = std::chrono::milliseconds(150);   // of a client between two operations
@@ -102,6 +105,10 @@ struct Options {
 Options draw_options(uint64_t seed);
 // Little else than locks, and much that goes wrong with them.
 Options draw_lock_options(uint64_t seed);
+// Mounts in the place of most clients.
+Options draw_mount_options(uint64_t seed);
+// Users of buckets in the place of most clients, and a short history.
+Options draw_bucket_options(uint64_t seed);
 // Set lose_one_storage or lose_one_head and make it survivable.
 void lose_one_storage(Options& options);
 void lose_one_head(Options& options);

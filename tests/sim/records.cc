@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/monitor/table_objects.h"
+
 namespace dfs::sim {
 
 namespace {
@@ -65,6 +67,7 @@ void Records::take(std::string_view key, std::string_view value) {
 
 // A head that lags behind may tell of an object as it was before it died.
 void Records::take_object(ObjectId object, ObjectRow row) {
+  if (is_small_object(object) || is_index(object)) return;  // it has no blocks
   if (row.state == ObjectState::dead) {
     live_.erase(object);
     died_[object] = true;

@@ -6,8 +6,8 @@ namespace dfs::sim {
 
 namespace {
 
-constexpr uint64_t kStepsMax = 2'000'000;  // of the search through one file's history
-constexpr uint64_t kAny = UINT64_MAX;      // as expected version
+constexpr uint64_t kFileStepsMax = 2'000'000;  // of the search through one file's history
+constexpr uint64_t kAny = UINT64_MAX;          // as expected version
 const char* const kAbsent = "absent";
 
 std::string present(uint64_t version, const Content& content) {
@@ -134,7 +134,7 @@ Task<void> SharedFiles::stat_all(Client* client) {
 }
 
 void SharedFiles::check() {
-  const History::Summary summary = history_.check(kAbsent, kStepsMax);
+  const History::Summary summary = history_.check(kAbsent, kFileStepsMax);
   for (const std::string& fault : summary.faults) findings_.fault(fault);
   undecided_ = summary.undecided;
 }

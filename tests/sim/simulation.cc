@@ -3,11 +3,14 @@
 #include <memory>
 #include <vector>
 
+#include "tests/sim/buckets/workload.h"
 #include "tests/sim/checkers.h"
 #include "tests/sim/cluster.h"
 #include "tests/sim/copies_checker.h"
 #include "tests/sim/locks/checker.h"
 #include "tests/sim/locks/workload.h"
+#include "tests/sim/mounts/audit.h"
+#include "tests/sim/mounts/programs.h"
 #include "tests/sim/nemesis.h"
 #include "tests/sim/network.h"
 #include "tests/sim/raft_checker.h"
@@ -48,6 +51,14 @@ class Simulation {
     for (Process* locker : cluster_.lockers()) {
       lockers_.push_back(std::make_unique<LockWorker>(*locker, options_, world_.random().fork(),
                                                       lock_checker_, findings_));
+    }
+    for (Process* machine : cluster_.mounts()) {
+      mounts_.push_back(std::make_unique<MountWorker>(*machine, options_, world_.random().fork(),
+                                                      promises_, findings_));
+    }
+    for (Process* gateway : cluster_.gateways()) {
+      gateways_.push_back(std::make_unique<BucketWorker>(*gateway, options_, world_.random().fork(),
+                                                         buckets_, findings_));
     }
     world_.after_event = [this](Process* process) {
       if (process == nullptr) return;
@@ -108,6 +119,14 @@ class Simulation {
       locker->strict = !options_.faulty();
       locker->assign(options_.lock_operations);
     }
+    for (const auto& mount : mounts_) {
+      mount->strict = !options_.faulty();
+      mount->assign(options_.lock_operations);
+    }
+    for (const auto& gateway : gateways_) {
+      gateway->strict = !options_.faulty();
+      gateway->assign(options_.lock_operations);
+    }
     if (!options_.faults_from_start) nemesis_.begin();
     work(seconds(600));
     if (!findings_.good()) return false;
@@ -127,9 +146,67 @@ class Simulation {
       locker->strict = true;
       locker->assign(options_.operations_healed);
     }
+    for (const auto& mount : mounts_) {
+      mount->strict = true;
+      mount->assign(options_.operations_healed);
+    }
+    for (const auto& gateway : gateways_) {
+      gateway->strict = true;
+      gateway->assign(options_.operations_healed);
+    }
     if (!work(seconds(300))) return false;
+    if (!mounts_.empty()) end_mounts();
+    if (!gateways_.empty()) end_buckets();
     world_.run_for(seconds(5));
     return findings_.good() && settle() && checkers_.wait_until_unlocked();
+  }
+
+  // Their machines crash right after the last call. The heads must let go of all that they held.
+  void end_mounts() {
+    for (Process* machine : cluster_.mounts()) {
+      machine->kill(Crash::machine);
+      machine->out_of_service = true;
+    }
+    const std::string held = {keys::kMount, keys::kEndedMount, keys::kHeldFile, keys::kFileLocks,
+                              keys::kNameless};
+    for (int waited = 0; waited < 120; ++waited) {
+      world_.run_for(seconds(1));
+      Process* const leader = cluster_.leader();
+      if (leader != nullptr && count_rows(leader->table(), held) == 0) return;
+    }
+    findings_.fault("the heads still hold something for mounts that are dead");
+  }
+
+  void check_mounts() {
+    Client& client = Cluster::client(cluster_.checker());
+    bool done = false;
+    client.scope().spawn(promises_.check(client, findings_, &done));
+    DFS_ASSERT(world_.run_until([&] { return done; }, std::chrono::hours(1)));
+  }
+
+  // Keys must outlive their history. Their pieces must die with them; settle() sees the blocks go.
+  void end_buckets() {
+    if (!outlast_history() || !settle()) return;
+    Client& client = Cluster::client(cluster_.checker());
+    bool done = false;
+    client.scope().spawn(buckets_.check(client, findings_, &done));
+    DFS_ASSERT(world_.run_until([&] { return done; }, std::chrono::hours(1)));
+    if (!findings_.good() || !outlast_history()) return;
+    for (const ObjectId piece : buckets_.pieces) {
+      if (!copies_.records().live().contains(piece)) continue;
+      return findings_.fault("object " + std::to_string(piece) + " outlives its bucket");
+    }
+  }
+
+  bool outlast_history() {
+    const std::string past = {keys::kOrphan, keys::history_since(0)[0], keys::kDeadIndex};
+    for (int waited = 0; waited < 1200; ++waited) {
+      world_.run_for(seconds(1));
+      Process* const leader = cluster_.leader();
+      if (leader != nullptr && count_rows(leader->table(), past) == 0) return true;
+    }
+    findings_.fault("history does not expire");
+    return false;
   }
 
   bool settle_heads() {
@@ -165,6 +242,14 @@ class Simulation {
         locker->poll();
         done = done && locker->done();
       }
+      for (const auto& mount : mounts_) {
+        mount->poll();
+        done = done && mount->done();
+      }
+      for (const auto& gateway : gateways_) {
+        gateway->poll();
+        done = done && gateway->done();
+      }
       if (done) return true;
       const std::string failure = cluster_.revive();
       if (!failure.empty()) findings_.fault(failure);
@@ -193,11 +278,16 @@ class Simulation {
     copies_.check_contents();
     checkers_.check_limits();
     lock_checker_.check();
+    if (!mounts_.empty()) check_mounts();
+    const std::string wrong = audit(cluster_.monitors().front()->table());
+    if (!wrong.empty()) findings_.fault(wrong);
   }
 
   const Options options_;
   Findings findings_;
   Counter counter_;
+  MountPromises promises_;
+  BucketPromises buckets_;
   World world_;
   Cluster cluster_;
   RaftChecker raft_checker_;
@@ -208,6 +298,8 @@ class Simulation {
   Checkers checkers_;
   std::vector<std::unique_ptr<Worker>> workers_;
   std::vector<std::unique_ptr<LockWorker>> lockers_;
+  std::vector<std::unique_ptr<MountWorker>> mounts_;
+  std::vector<std::unique_ptr<BucketWorker>> gateways_;
 };
 
 }  // namespace

@@ -10,8 +10,8 @@ using namespace dfs::sim;
 
 namespace {
 
-void check_seed(uint64_t seed) {
-  const Options options = draw_options(seed);
+void check_seed(uint64_t seed, Options (*draw)(uint64_t) = draw_options) {
+  const Options options = draw(seed);
   CAPTURE(seed);
   CAPTURE(options.describe());
   const Report report = simulate(options);
@@ -67,5 +67,7 @@ TEST_SUITE("sim") {
          }) {
       check_seed(seed);
     }
+    check_seed(1562, draw_mount_options);  // a fill took a damaged block for a deleted one
+    check_seed(291, draw_bucket_options);  // a batch that outlasted its period ended all expiry
   }
 }

@@ -96,11 +96,11 @@ Task<void> Worker::work(Client* client) {
 Task<void> Worker::make_home(Client* client) {
   Task<Result<MakeDirReply>> making = client->make_dir(model_.home(), false);
   Result<MakeDirReply> made = co_await making;
-  has_home_ = made || made.code() == Code::exists;
-  if (!has_home_ && is_refusal(made.code())) {
+  const bool there = made || made.code() == Code::exists;
+  if (!there && is_refusal(made.code())) {
     fault("cannot make " + model_.home() + ": " + made.error().describe());
   }
-  if (has_home_) {
+  if (there) {
     Task<Result<MakeLinkReply>> linking = client->make_link(link_to_home(), model_.home());
     const Result<MakeLinkReply> linked = co_await linking;
     has_home_ = linked || linked.code() == Code::exists;

@@ -7,7 +7,7 @@ import shlex
 
 from machine import Machine
 from packages import packages_in
-from support import ROOT, check, check_equal, read_bytes, test, wait_until, write_bytes
+from support import ROOT, Skipped, check, check_equal, read_bytes, test, wait_until, write_bytes
 
 FOLDER = os.path.join(ROOT, "deploy", "container")
 
@@ -108,6 +108,8 @@ def the_containers_make_a_cluster(t):
             if word == "COPY" and not rest.startswith("--from"):
                 for source in rest.split()[:-1]:
                     check(os.path.exists(os.path.join(ROOT, source)), f"COPY of no file: {source}")
+    if not t.full:
+        raise Skipped("needs --full")
     shared = t.path("packages")
     found = packages_in(t, shared, ("client", "server"))
     machine = Machine(t, shared)

@@ -4,8 +4,7 @@ import re
 import stat
 import subprocess
 
-from head_members import dfsd_head
-from rebuild import lose_heads
+from rebuild import replace_heads
 from support import (MIB, check, check_equal, make_bytes, read_bytes, test, wait_until,
                      write_bytes)
 
@@ -148,11 +147,7 @@ def exported_keys_bring_an_encrypted_pool_back(t):
     keys = t.path("keys")
     cluster.ctl("pool", "export-key", "safe", "--output", keys)
     identity = cluster.status()["cluster"]
-    lose_heads(cluster)
-    run = dfsd_head(t, cluster, "head-1", "--rebuild", identity)
-    wait_until(lambda: cluster.begin("cluster", "status").wait() == 0, "the new head")
-    run.end()
-    cluster.start("head-1")
+    replace_heads(t, cluster, identity)
     cluster.wait_nodes("up", 3)
     cluster.ctl("rebuild", "--nodes", "3", "--keys", keys)
     check_equal(cluster.get_bytes(f"/safe/{NAME}"), data, "content of a file with its name")

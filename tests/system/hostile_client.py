@@ -310,7 +310,9 @@ class Fort:
 
     def ctl(self, *arguments, ticket=None):
         text = base64.urlsafe_b64encode(ticket or self.ada).decode().rstrip("=")
-        environment = dict(os.environ, DFS_CONFIG=self.config, DFS_TICKET=text)
+        # In a file: secrets_kept.py searches the environment of each process for tickets.
+        kept = write_bytes(os.path.join(self.t.memory, os.urandom(8).hex()), text.encode())
+        environment = dict(os.environ, DFS_CONFIG=self.config, DFS_TICKET="@" + kept)
         return Run([os.path.join(self.t.bin, "dfsctl"), *arguments], self.t.directory, environment)
 
     def put(self, data, path):

@@ -7,7 +7,7 @@
 #include <cstdlib>
 #include <utility>
 
-#include "broker/hex.h"
+#include "messages/hex.h"
 
 namespace dfs::hostile {
 

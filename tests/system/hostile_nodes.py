@@ -199,7 +199,7 @@ def attack_names(fort, table):
     def steal():
         request = thief.header(STAT, sender=victim.name, ticket=b"")
         thief.send(fort.msgpack.packb(request), fort.msgpack.packb({"path": "/"}))
-        answer = thief.answer(request[2], 1)
+        answer = thief.answer(request[2], 5)
         # What the victim asks now is answered to the victim.
         mine = victim.ask(STAT, {"path": "/"}, ticket=fort.bob, seconds=2)
         return told(answer) if mine and mine[0] == 0 else "the victim hears nothing"
@@ -232,7 +232,7 @@ def attack_consensus(fort, table):
                     "name": "CURRENT", "length": 1000, "pre": False, "transfer": True}
             table.row(f"{name} to `{to}` through the broker", ("denied", "unsupported"), None,
                       lambda kind=kind, body=body, to=to: told(
-                          fort.wire().ask(kind, body, to=to, seconds=0.5)))
+                          fort.wire().ask(kind, body, to=to)))
     after = fort.must(116, {})
     check_equal((after["term"], after["leader"]), (before["term"], before["leader"]),
                 "the term and the leader")

@@ -1,4 +1,5 @@
 """Attacks with tickets, roles and passwords: what somebody shows, and what they may do with it."""
+import math
 import time
 
 from hostile_client import (ADD_TOKEN, CHANGE_PASSWORD, EVENTS, GOOD_PASSWORD, LOG_IN, MAKE_DIR,
@@ -6,6 +7,7 @@ from hostile_client import (ADD_TOKEN, CHANGE_PASSWORD, EVENTS, GOOD_PASSWORD, L
 from support import check_equal, wait_until
 
 HOUR_MS = 3600_000
+THROTTLED = "busy (throttled)"
 # What only administrators ask of the monitor, by number.
 ADMIN_CALLS = {
     104: "map", 106: "cluster status", 112: "head remove", 114: "head transfer", 116: "head list",
@@ -173,6 +175,15 @@ def attack_paths(fort, table):
     fort.ctl("stat", "/good").finish()
 
 
+def verdict_on_guesses(answers, seconds):
+    """A source has five free guesses, and two are spent. Then it gets one after each wait: 0.25 s,
+    0.5 s and so on. Any guess may meet the end of a wait, so only their number counts."""
+    checked = [answer for answer in answers if answer != THROTTLED]
+    allowed = 3 + int(math.log2(1 + seconds / 0.25))
+    good = len(checked) <= allowed and set(checked) <= {"denied (password)"}
+    return THROTTLED if good else f"{checked} within {seconds:.2f} s"
+
+
 def attack_passwords(fort, table):
     """From an address of their own, so that the good ones at 127.0.0.1 are not their victims."""
     audit = ("audit: login-failed", lambda: len(fort.events("lock", "login-failed")))
@@ -180,19 +191,24 @@ def attack_passwords(fort, table):
     guess = lambda user, password, wire=wire, **how: told(wire.ask(
         LOG_IN, {"user": user, "password": password}, to="lock", **how))
     wrong = ("denied (password)", "busy (throttled)")
+    first_guess, guesses = time.monotonic(), []
+
+    def throttled(answers):
+        guesses.extend(answers)
+        return verdict_on_guesses(guesses, time.monotonic() - first_guess)
     table.begin(audit)
     table.row("wrong password", wrong, None, lambda: guess("bob", b"wrong horse"))
     table.row("user that there is not", wrong, None, lambda: guess("nobody", b"wrong horse"))
-    table.row("guessing at one user", "busy (throttled)", None,
-              lambda: [guess("bob", b"wrong %d horse" % i) for i in range(12)][-1])
-    table.row("guessing from one source at many users", "busy (throttled)", None,
-              lambda: [guess(f"user{i}", b"wrong horse") for i in range(12)][-1])
-    table.row("guessing from one source under many names", "busy (throttled)", None,
-              lambda: [guess(f"other{i}", b"wrong horse", sender=f"client/{i:016x}")
-                       for i in range(12)][-1])
-    table.row("guessing from one source on many connections", "busy (throttled)", None,
-              lambda: [guess(f"third{i}", b"wrong horse", fort.wire(source="127.0.0.66"))
-                       for i in range(12)][-1])
+    table.row("guessing at one user", THROTTLED, None,
+              lambda: throttled(guess("bob", b"wrong %d horse" % i) for i in range(12)))
+    table.row("guessing from one source at many users", THROTTLED, None,
+              lambda: throttled(guess(f"user{i}", b"wrong horse") for i in range(12)))
+    table.row("guessing from one source under many names", THROTTLED, None,
+              lambda: throttled(guess(f"other{i}", b"wrong horse", sender=f"client/{i:016x}")
+                                for i in range(12)))
+    table.row("guessing from one source on many connections", THROTTLED, None,
+              lambda: throttled(guess(f"third{i}", b"wrong horse", fort.wire(source="127.0.0.66"))
+                                for i in range(12)))
     table.end(audit, 1)
     table.row("password of 2,000 bytes", ("malformed", "too large", "denied (password)"), None,
               lambda: guess("bob", b"x" * 2000, fort.wire(source="127.0.0.67")))

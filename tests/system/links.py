@@ -50,7 +50,7 @@ def symbolic_links_lead_there_and_stand_for_themselves(t):
     ctl("ln", "-s", "a", "/b")
     failed = ctl("cat", "/a", wanted=1)
     check("40 symbolic links" in failed.err, failed.err)
-    ctl("ln", "a", "/c", wanted=2)
+    ctl("ln", "nowhere", "/c", wanted=3)
     ctl("ln", "-s", "nowhere", "/dangling")
     ctl("cat", "/dangling", wanted=3)
 

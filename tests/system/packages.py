@@ -120,6 +120,10 @@ def packages_are_installed_and_removed(t):
         check(machine.has(f"/usr/share/{path}"), f"{path} is missing")
     machine.run("man", "--warnings", "-l", "/usr/share/man/man8/dfsd.8.gz")
     check("put" in machine.run("dfsctl", "put", "--help"), "dfsctl")
+    # mount(8) looks for its helpers in /sbin.
+    check("mount -t zdfs" in machine.run("/sbin/mount.zdfs", "--help"), "mount.zdfs")
+    needs = run("dpkg-deb", "--field", found["zdfs-client"], "Depends")
+    check({"fuse3", "libfuse3-3"} <= set(re.split(r"[,\s]+", needs)), f"the client needs {needs}")
     machine.run("/usr/bin/python3", "-c", "import zdfs; zdfs.Client(['tcp://127.0.0.1:1']).close()")
     machine.run("systemd-analyze", "verify", "/lib/systemd/system/zdfs-head.service")
     for role in ("head", "storage", "agent"):
@@ -139,7 +143,7 @@ def packages_are_installed_and_removed(t):
     said = machine.run("dpkg", "--purge", *found)
     check("/var/lib/zdfs is kept" in said, f"what purging says: {said}")
     for path in ("/usr/bin/dfsd", "/usr/bin/dfsctl", "/usr/lib/libzdfs.a", "/etc/zdfs/head.conf",
-                 "/usr/share/man/man8/dfsd.8.gz", "/usr/include/zdfs"):
+                 "/usr/share/man/man8/dfsd.8.gz", "/usr/include/zdfs", "/usr/sbin/mount.zdfs"):
         check(not machine.has(path), f"{path} is left")
     check(machine.has("/var/lib/zdfs/block"), "data was deleted")
     check(machine.has("/etc/zdfs/keys/cluster.key"), "keys were deleted")
@@ -164,6 +168,7 @@ def packages_bring_all_that_a_fresh_machine_needs(t):
     machine.run("apt-get", "install", "--yes", *(
         f"/run/shared/{os.path.basename(path)}" for path in found.values()), seconds=600)
     check("dfsd 0." in machine.run("dfsd", "--version"), "dfsd")
+    machine.run("/sbin/mount.zdfs", "--help")
     machine.run("/usr/bin/python3", "-c", "import zdfs")
     machine.run("apt-get", "purge", "--yes", *found)
     if shutil.which("lintian"):

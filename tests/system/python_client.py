@@ -5,6 +5,7 @@ import os
 import re
 import time
 
+from mounting import Mount
 from people import GOOD_PASSWORD, Person
 from support import (MIB, ROOT, Run, brokers_of, check, check_equal, key_of, make_bytes, md5_of,
                      test, wait_until, write_bytes)
@@ -139,3 +140,50 @@ def the_python_client_keeps_modes_and_times(t):
                     name)
         back = os.stat(path + ".back")
         check_equal((back.st_mode & 0o7777, back.st_mtime_ns), (0o600, moment), f"{name} is back")
+
+
+@test
+def the_python_client_reads_appended_files(t):
+    cluster = t.cluster(storages=1, replicas=1, secure=False)
+    client = module().Client(brokers_of(cluster))
+    t.at_end(client.close)
+    client.put(b"", "/file")
+    check_equal(client.read("/file"), b"", "an empty file")
+    content = make_bytes(5 * MIB + 3)
+    client.put(content, "/file", block_bytes=MIB)
+    for size in (10, MIB + 7):
+        content += (more := os.urandom(size))
+        cluster.ctl("append", write_bytes(t.path("more"), more), "/file")
+    check(client.stat("/file")["sliced"], "the file has no slices")
+    check(client.read("/file") == content, "the file has other bytes")
+
+
+@test
+def the_python_client_reads_what_a_mount_wrote(t):
+    cluster = t.cluster(storages=1, replicas=1, secure=False)
+    mount, zdfs = Mount(cluster), module()
+    client = zdfs.Client(brokers_of(cluster))
+    t.at_end(client.close)
+    content = bytearray(90 * MIB)  # it begins and ends with a hole
+    writes = [(MIB + 1, 3 * MIB), (2 * MIB + 5, 100), (3 * MIB - 9, 70_000)]
+    writes += [(offset * MIB + 3, 70_000) for offset in range(6, 86, 2)]
+    with open(mount / "file", "wb", buffering=0) as file:
+        file.truncate(len(content))
+        for offset, size in writes:
+            content[offset:offset + size] = data = os.urandom(size)
+            os.pwrite(file.fileno(), data, offset)
+            os.fsync(file.fileno())
+    check(client._slices("/file", 0)["until"] < len(content), "one page holds all slices")
+    check(client.read("/file") == content, "the file has other bytes")
+    mount.run("printf one > small; truncate -s 5 small; printf two >> small; mkfifo pipe")
+    check_equal(client.read("/small"), b"one\0\0two", "a small file")
+    for path in ("/pipe", "/"):
+        refusal(zdfs.Error, client.read, path)
+
+    class ChangingSink(io.BytesIO):
+        def write(self, data):
+            if self.tell() == 0:
+                mount.run("printf new | dd of=file conv=notrunc")
+            return super().write(data)
+
+    refusal(zdfs.Conflict, client.get, "/file", ChangingSink())

@@ -98,6 +98,15 @@ def lose_heads(cluster):
         shutil.rmtree(os.path.join(cluster.directory, "data", name))
 
 
+def replace_heads(t, cluster, identity):
+    """All heads are lost. A new, empty head waits for `dfsctl rebuild`."""
+    lose_heads(cluster)
+    run = dfsd_head(t, cluster, "head-1", "--rebuild", identity)
+    wait_until(lambda: cluster.begin("cluster", "status").wait() == 0, "the new head")
+    run.end()
+    cluster.start("head-1")
+
+
 def await_word(cluster, name, run, word, seconds=30):
     wait_until(lambda: word in words_of(cluster, name, run), f"{name} says {word}", seconds)
 

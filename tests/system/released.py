@@ -7,6 +7,7 @@ import time
 
 from clocks import Clock
 from locks import holding, interrupt
+from mounting import Mount, token_for_others
 from network import HostCluster
 from support import ROOT, check, check_equal, read_bytes, test, wait_until, write_bytes
 
@@ -40,10 +41,15 @@ def unpack(cluster, version):
         write_bytes(file.path, text)
 
 
+def manifest_of(version):
+    """Pairs of a SHA-256 and a path."""
+    text = read_bytes(os.path.join(KEPT, version + ".manifest")).decode()
+    return [line.split("  ", 1) for line in text.splitlines()]
+
+
 def check_content(cluster, version):
     """Each file, and what else the release could keep."""
-    for line in read_bytes(os.path.join(KEPT, version + ".manifest")).decode().splitlines():
-        wanted, path = line.split("  ", 1)
+    for wanted, path in manifest_of(version):
         at = ("--at", "monday") if path.startswith("monday:") else ()
         target = os.path.join(cluster.directory, "got")
         cluster.ctl("get", *at, path.removeprefix("monday:"), target)
@@ -71,6 +77,46 @@ def data_of_25df456_open_with_one_head(t):
     wait_until(lambda: cluster.status()["health"] == "ok", "a healthy cluster")
     check_content(cluster, "25df456")
     check(b"handed over" not in read_bytes(log)[before:], "it is handed over once")
+
+
+def change_through(mount, name):
+    """Writes in the middle, makes a hard link and appends through it. Returns the new content."""
+    content = bytearray(read_bytes(mount / name))
+    middle, tail = len(content) // 2, os.urandom(100_000)
+    content[middle:middle + 6] = b"middle"
+    with open(mount / name, "r+b") as file:
+        file.seek(middle)
+        file.write(b"middle")
+    os.link(mount / name, mount / f"{name}.link")
+    with open(mount / f"{name}.link", "ab") as file:
+        file.write(tail)
+    check_equal(os.stat(mount / name).st_nlink, 2, f"the links of {name}")
+    return content + tail
+
+
+@test
+def data_of_25df456_are_read_and_written_through_a_mount(t):
+    cluster = t.cluster(prepare=lambda each: unpack(each, "25df456"), heads=1, storages=2,
+                        replicas=2, secure=True)
+    mount = Mount(cluster, token_for_others(cluster))
+    sums = {path: wanted for wanted, path in manifest_of("25df456")}
+    past = [("monday", "/old/notes", sums.pop("monday:/old/notes"))]
+    target = os.path.join("/", os.readlink(mount / "link"))
+    check_equal(sums[target], sums.pop("/link"), "the target of the link")
+    cluster.ctl("snapshot", "create", "before", "/")
+    for path, wanted in sums.items():
+        check_equal(hashlib.sha256(read_bytes(mount / path[1:])).hexdigest(), wanted, path)
+        content = change_through(mount, path[1:])
+        for name in (path, path + ".link"):
+            check(read_bytes(mount / name[1:]) == content, f"the mount reads {name} wrongly")
+            check(cluster.get_bytes(name) == content, f"dfsctl reads {name} wrongly")
+        past.append(("before", path, wanted))
+    cluster.ctl("umount", mount.directory)
+    for snapshot, path, wanted in past:
+        cluster.ctl("get", "--at", snapshot, path, t.path("got"))
+        check_equal(hashlib.sha256(read_bytes(t.path("got"))).hexdigest(), wanted,
+                    f"{path} in the snapshot {snapshot}")
+    check_equal(cluster.ctl("--json", "fsck").json[-1]["findings"], 0, "the findings of fsck")
 
 
 def open_three_heads(t, away):

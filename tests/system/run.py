@@ -69,9 +69,16 @@ import event_tap  # noqa: F401
 import gateway  # noqa: F401
 import gateway_faults  # noqa: F401
 import gateway_hostile  # noqa: F401
+import s3_programs  # noqa: F401
+import s3_hostile  # noqa: F401
+import s3_protocol  # noqa: F401
+import s3_files  # noqa: F401
 import homes  # noqa: F401
 import http_conditions  # noqa: F401
 import mounts  # noqa: F401
+import mount_calls  # noqa: F401
+import mount_faults  # noqa: F401
+import mount_programs  # noqa: F401
 import full_heads  # noqa: F401
 import clocks  # noqa: F401
 import console  # noqa: F401
@@ -159,7 +166,8 @@ def run_in_processes(tests, options):
             lines.pop()  # of this one test
         print("\n".join(lines), flush=True)
         if child.returncode != 0:
-            failures.append(lines[:LINES_REPEATED])
+            first = next((i for i, line in enumerate(lines) if line.startswith("FAIL")), 0)
+            failures.append(lines[first:first + LINES_REPEATED])
             return "FAIL"
         return "SKIP" if lines[0].startswith("SKIP") else "PASS"
 

@@ -181,13 +181,16 @@ class Cluster:
         return done.stdout
 
     def up(self, storages=4, heads=1, replicas=None, settings="", agents=0, gateways=0,
-           secure=None):
+           secure=None, s3=False):
+        gateways = max(gateways, 1) if s3 else gateways
         self.secure = self.context.secure if secure is None else secure
         arguments = ["up", "--storages", str(storages), "--heads", str(heads), "--port", "auto",
                      "--agents", str(agents), "--gateways", str(gateways),
                      "--bin", self.context.bin]
         if self.secure:
             arguments.append("--secure")
+        if not s3:
+            arguments.append("--no-s3")
         if replicas:
             arguments += ["--replicas", str(replicas)]
         if settings:
@@ -329,6 +332,11 @@ class Cluster:
         """A setting of one process, as local_cluster.sh wrote it."""
         text = read_bytes(os.path.join(self.directory, "conf", name + ".conf")).decode()
         return re.search(rf'^{key} = "?([^"\n]*)', text, re.M).group(1)
+
+    def s3_url(self, name="gateway-1"):
+        """Where a running gateway of a cluster with s3=True serves S3."""
+        line = read_bytes(os.path.join(self.directory, "run", name + ".ready")).decode()
+        return re.search(r" s3=(\S+)", line).group(1)
 
     def head_name(self, number):
         """The process that is head `number`."""

@@ -34,7 +34,8 @@ PROMPT = re.compile(r"^(\$|zdfs:\S*>) ", re.M)  # of bash, or of the shell of df
 SECONDS = 30.0  # for what only looks
 NAMED_ENTRY = re.compile(r"(--(?:at|from|to|since) )(\d+)\b")  # of the log, in what is typed
 SHOWN_ENTRY = re.compile(r"(?:^\s*|#|entry |--since )(\d+)\b")
-LOOKS = re.compile(r"dfsctl (cluster status|node list|tasks|explain|events|fsck|head list)\b")
+LOOKS = re.compile(
+    r"dfsctl (cluster status|node list|tasks|explain|events|fsck|head list|quota show)\b")
 UNIT = r"(?: ?(?:[KMGT]i)?B(?:/s)?| ?(?:ms|min|s|h|d)\b)?"
 VARYING = (
     (re.compile(r"\b(?=[0-9a-f]*\d)[0-9a-f]{8,}\b"), "#"),  # checksums and identities

@@ -36,7 +36,7 @@ export function listen_to_drops(main, view, signal) {
   }
 
   const on = (name, listener) => document.addEventListener(name, listener, { signal });
-  on("dragover", (event) => {
+  function hover(event) {
     const types = event.dataTransfer.types;
     const from_desktop = types.includes("Files") && view.writable;
     const place = types.includes(type_of_rows) ? folder_at(event) : null;
@@ -45,17 +45,24 @@ export function listen_to_drops(main, view, signal) {
     if (!from_desktop && !place) return;
     event.preventDefault();
     event.dataTransfer.dropEffect = from_desktop ? "copy" : "move";
-  });
+    event.target.addEventListener("drop", drop, { signal });
+  }
+  // A reload may replace the row under the pointer. The new row gets only a dragenter before the
+  // drop, and a drop on the old row no longer reaches the document.
+  on("dragenter", hover);
+  on("dragover", hover);
   on("dragleave", (event) => event.relatedTarget === null && mark(null));
   on("dragend", () => mark(null));
-  on("drop", async (event) => {
+  on("drop", drop);
+  async function drop(event) {
     event.preventDefault();
+    event.stopPropagation();
     mark(null);
     const rows = event.dataTransfer.getData(type_of_rows);
     const place = folder_at(event);
     if (rows) return place && view.move_to(place.path, JSON.parse(rows));
     return view.send(await files_in(event.dataTransfer));
-  });
+  }
 }
 
 // All files that were dropped, those in folders too, with their paths: [{file, path}]. Empty

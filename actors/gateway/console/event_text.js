@@ -6,7 +6,7 @@ import { knows, t } from "./text.js";
 export const event_kinds = ["files", "nodes", "heads", "tasks", "rights"];
 
 const kinds = [
-  ["files", /^(file-|directory-|removed|attributes-|link-|files-)/],
+  ["files", /^(file-|directory-|removed|attributes-|link-|files-|name-|mount-|writes-)/],
   ["nodes", /^(node-|group-|groups-|block|disk-|storage-|segment-)/],
   ["rights", /^(denied|join-|grant-|pool-key)/],
   ["tasks", /^(task-|scrub-|rebuild-|loss-)/],

@@ -7,6 +7,7 @@ import { each } from "./each.js";
 import { link_of, path_in } from "./file_table.js";
 import { can_download_folders, download_into_folder } from "./folder_download.js";
 import { pick_folder } from "./folder_picker.js";
+import { is_special } from "./kinds.js";
 import { is_folder } from "./listing.js";
 import { folder_of, is_within, join, name_of } from "./paths.js";
 import { share } from "./share.js";
@@ -17,12 +18,13 @@ import { toast } from "./toast.js";
 export function actions_for({ folder, writable, session }, entries, changed) {
   const paths = entries.map((entry) => path_in(folder, entry));
   const one = entries.length === 1;
+  const has_content = !entries.every(is_special);
   const actions = [
     one && { id: "open", text: t("open"), icon: is_folder(entries[0]) ? "folder" : "info",
       rare: true, run: () => open_entry({ folder }, entries[0]) },
-    (can_download_folders() || !entries.some(is_folder)) && { id: "download", text: t("download"),
-      icon: "download", run: () => download_all(entries, paths) },
-    one && !session.insecure && { id: "share", text: t("share"), icon: "link",
+    has_content && (can_download_folders() || !entries.some(is_folder)) && { id: "download",
+      text: t("download"), icon: "download", run: () => download_all(entries, paths) },
+    one && has_content && !session.insecure && { id: "share", text: t("share"), icon: "link",
       run: () => share(paths[0]) },
     writable && one && { id: "rename", text: t("rename"), icon: "edit",
       run: () => rename(paths[0], changed) },
@@ -38,9 +40,9 @@ export function actions_for({ folder, writable, session }, entries, changed) {
 
 export const open_entry = (view, entry) => { location.hash = link_of(view, entry); };
 
-const download_all = (entries, paths) => (entries.some(is_folder)
+export const download_all = (entries, paths, at) => (entries.some(is_folder)
   ? download_into_folder(entries.map(({ type }, i) => ({ type, path: paths[i] })))
-  : download(paths));
+  : download(paths.filter((_, i) => !is_special(entries[i])), at));
 
 export function download(paths, at) {
   for (const path of paths) {

@@ -7,6 +7,7 @@ import { download } from "./file_actions.js";
 import { bytes, moment } from "./format.js";
 import { icon } from "./icons.js";
 import { kept_view } from "./kept.js";
+import { is_special } from "./kinds.js";
 import { name_of } from "./paths.js";
 import { preview } from "./preview.js";
 import { share } from "./share.js";
@@ -47,6 +48,11 @@ export function open_file_panel(path, { at, session, changed, closed }) {
       const info = await get(address("stat", path, { at }), stop.signal);
       about.textContent = info.type === "link" ? `→ ${info.target}`
         : `${bytes(info.size)} · ${moment(info.modified_ms)}`;
+      if (is_special(info)) {
+        about.textContent = t(`type_${info.type.replace("-", "_")}`);
+        about.parentNode.replaceChildren(about);
+        tabs.remove();
+      }
       const view = await views[name](path, info, { at, signal: stop.signal, again: () => {
         changed();
         choose(name);

@@ -5,7 +5,7 @@ import { bytes, moment, when } from "./format.js";
 import { icon } from "./icons.js";
 import { Listing, is_folder } from "./listing.js";
 import { folder_of, join } from "./paths.js";
-import { picture_of } from "./kinds.js";
+import { is_special, picture_of } from "./kinds.js";
 import { link_to } from "./router.js";
 import { t } from "./text.js";
 
@@ -55,7 +55,7 @@ function row_of(view, entry, in_reach) {
   h("td", { class: "name" }, icon(picture_of(entry)),
     h("a", { href: link_of(view, entry), tabindex: "-1", draggable: "false" }, entry.name),
     entry.path && h("small", {}, folder_of(entry.path))),
-  h("td", { class: "size" }, is_folder(entry) ? "–" : bytes(entry.size)),
+  h("td", { class: "size" }, is_folder(entry) || is_special(entry) ? "–" : bytes(entry.size)),
   h("td", { class: "modified_ms", title: moment(entry.modified_ms) }, when(entry.modified_ms)),
   h("td", { class: "owner" }, String(view.people.get(entry.uid) || entry.uid)),
   h("td", { class: "end" }, h("button", { class: "quiet", "data-do": "menu", tabindex: "-1",

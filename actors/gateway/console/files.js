@@ -146,12 +146,20 @@ export function files_page(main, { place, session, signal }) {
   };
 }
 
-// Many events in a row are one reason to look again.
+// Many events in a row are one reason to look again. A mount may write without a pause, so later
+// events do not put the reload off.
 function reload_soon(reload) {
-  let timer;
-  return () => {
-    clearTimeout(timer);
-    timer = setTimeout(reload, 300);
+  let wanted = false;
+  let busy = false;
+  return async () => {
+    wanted = true;
+    while (wanted && !busy) {
+      busy = true;
+      await new Promise((resolve) => { setTimeout(resolve, 300); });
+      wanted = false;
+      await reload();
+      busy = false;
+    }
   };
 }
 

@@ -3,6 +3,7 @@
 import { address, ask } from "./api.js";
 import { each } from "./each.js";
 import { read_folder } from "./folder_reader.js";
+import { is_special } from "./kinds.js";
 import { is_folder } from "./listing.js";
 import { join, name_of } from "./paths.js";
 import { t } from "./text.js";
@@ -30,6 +31,7 @@ export async function download_into_folder(items) {
 
 // Makes the folders here and finds the files that go into them.
 async function collect({ path, type, target }, files) {
+  if (is_special({ type })) return;
   if (type !== "directory") {
     files.push({ path, target });
     return;

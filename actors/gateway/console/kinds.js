@@ -15,7 +15,12 @@ export function kind_of(name) {
   return kind_of_ending.get(name.slice(dot + 1).toLowerCase()) ?? "file";
 }
 
+// These entries have no content. They work only in a mount.
+export const is_special = ({ type }) =>
+  ["fifo", "socket", "block-device", "character-device"].includes(type);
+
 export function picture_of(entry) {
+  if (is_special(entry)) return "file";
   if (entry.type === "directory") return "folder";
   return entry.type === "link" ? "link" : kind_of(entry.name);
 }

@@ -2,12 +2,13 @@
 
 import { address, post } from "./api.js";
 import { ask_for } from "./dialog.js";
-import { download, open_entry } from "./file_actions.js";
+import { download_all, open_entry } from "./file_actions.js";
 import { each } from "./each.js";
 import { path_in } from "./file_table.js";
 import { h } from "./dom.js";
 import { moment } from "./format.js";
 import { icon } from "./icons.js";
+import { is_special } from "./kinds.js";
 import { is_folder } from "./listing.js";
 import { name_of } from "./paths.js";
 import { go, link_to } from "./router.js";
@@ -38,8 +39,8 @@ export const past_actions = ({ folder, at }, entries) => {
   return [
     entries.length === 1 && { id: "open", text: t("open"), icon: "info", rare: true,
       run: () => open_entry({ folder, at }, entries[0]) },
-    !entries.some(is_folder) && { id: "download", text: t("download"), icon: "download",
-      run: () => download(paths, at) },
+    !entries.some(is_folder) && !entries.every(is_special) && { id: "download",
+      text: t("download"), icon: "download", run: () => download_all(entries, paths, at) },
     { id: "restore", text: t("restore"), icon: "retry", run: () => restore(folder, paths, at) },
   ].filter(Boolean);
 };

@@ -4,7 +4,7 @@ import { address, ask } from "./api.js";
 import { h } from "./dom.js";
 import { bytes } from "./format.js";
 import { icon } from "./icons.js";
-import { kind_of } from "./kinds.js";
+import { is_special, kind_of } from "./kinds.js";
 import { name_of } from "./paths.js";
 import { t } from "./text.js";
 
@@ -12,6 +12,7 @@ const text_bytes_max = 256 * 1024;
 const image_bytes_max = 64 * 1024 * 1024;
 
 export async function preview(path, info, { at, signal }) {
+  if (is_special(info)) return nothing("info", t("no_content"));
   if (info.size === 0) return nothing("file", t("empty_file"));
   const kind = kind_of(path);
   const source = address("files", path, { at, v: info.version });

@@ -21,7 +21,7 @@ CacheKey key_of(ObjectId object, uint64_t bytes) {
 }
 
 // What a part of an object holds.
-std::string content(ObjectId object, uint32_t part, size_t size) {
+std::string object_bytes(ObjectId object, uint32_t part, size_t size) {
   return noise(object * 1000 + part, size);
 }
 
@@ -39,7 +39,7 @@ struct Kept {
     auto admitted = into.admit(key_of(object, bytes), 0, parts, pinned);
     if (!admitted) return admitted.error();
     for (uint32_t part = 0; part < parts; ++part) {
-      const std::string own = content(object, part, (*admitted)->bytes_of(part));
+      const std::string own = object_bytes(object, part, (*admitted)->bytes_of(part));
       DFS_CHECK((*admitted)->keep(part, own, crc32c(own)));
     }
     return {};
@@ -56,7 +56,7 @@ struct Kept {
       std::string read(found->bytes_of(part), '\0');
       if (!found->read(part, reinterpret_cast<uint8_t*>(read.data()))) continue;
       if (crc32c(read) != found->crc_of(part)) continue;
-      CHECK(read == content(object, part, read.size()));
+      CHECK(read == object_bytes(object, part, read.size()));
       ++good;
     }
     return good;
@@ -76,7 +76,7 @@ TEST_SUITE("client") {
     CHECK(kept.cache.status()->objects == 0);
     auto object = kept.cache.admit(key_of(1, 3 * kMiB + 5), 2, 2);
     REQUIRE_MESSAGE(object.ok(), object.error().text);
-    const std::string last = content(1, 3, 5);
+    const std::string last = object_bytes(1, 3, 5);
     REQUIRE((*object)->keep(3, last, crc32c(last)).ok());
     const auto found = kept.cache.find(key_of(1, 3 * kMiB + 5));
     REQUIRE(found != nullptr);
@@ -220,8 +220,8 @@ TEST_SUITE("client") {
     auto mine = kept.cache.admit(key_of(2, 2 * kMiB), 0, 2);
     auto theirs = other.admit(key_of(2, 2 * kMiB), 0, 2);
     REQUIRE((mine.ok() && theirs.ok()));
-    const std::string first = content(2, 0, kMiB);
-    const std::string second = content(2, 1, kMiB);
+    const std::string first = object_bytes(2, 0, kMiB);
+    const std::string second = object_bytes(2, 1, kMiB);
     REQUIRE((*mine)->keep(0, first, crc32c(first)).ok());
     REQUIRE((*theirs)->keep(1, second, crc32c(second)).ok());
     CHECK(kept.good_parts(2, 2 * kMiB) == 2);

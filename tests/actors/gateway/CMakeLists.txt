@@ -5,5 +5,10 @@ dfs_test_suite(gateway
   metrics_test.cc
   ranges_test.cc
   routes_test.cc
+  s3_body_test.cc
+  s3_recorded_test.cc
+  s3_signature_test.cc
+  s3_text_test.cc
   sessions_test.cc
+  ${PROJECT_SOURCE_DIR}/tests/fuzz/s3_chunks.cc  # so that each build compiles and lints it
   LIBS dfs_gateway dfs_posix)

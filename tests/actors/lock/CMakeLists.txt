@@ -7,5 +7,10 @@ dfs_test_suite(locks
   lock_table_test.cc
   LIBS dfs_locks dfs_monitor dfs_disk dfs_sim_disk)
 
-dfs_test_suite(lock lock_test.cc sessions_test.cc throttle_test.cc users_test.cc LIBS dfs_lock
-                   dfs_disk dfs_sim_disk)
+dfs_test_suite(lock
+  access_keys_test.cc
+  lock_test.cc
+  sessions_test.cc
+  throttle_test.cc
+  users_test.cc
+  LIBS dfs_lock dfs_disk dfs_sim_disk)

@@ -3,6 +3,7 @@ dfs_test_suite(monitor
   ailing_heads_test.cc
   balance_test.cc
   beginning_test.cc
+  buckets_test.cc
   changes_test.cc
   commit_file_test.cc
   copy_files_test.cc
@@ -17,9 +18,11 @@ dfs_test_suite(monitor
   history_test.cc
   holders_test.cc
   join_tokens_test.cc
+  key_versions_test.cc
   layout_test.cc
   levels_test.cc
   links_test.cc
+  list_keys_test.cc
   membership_test.cc
   model_test.cc
   monitor_test.cc
@@ -47,4 +50,4 @@ dfs_test_suite(monitor
   uploads_test.cc
   ways_test.cc
   xattrs_test.cc
-  LIBS dfs_cipher dfs_grant dfs_monitor dfs_ticket dfs_join_token dfs_disk dfs_sim_disk)
+  LIBS dfs_audit dfs_cipher dfs_grant dfs_monitor dfs_ticket dfs_join_token dfs_disk dfs_sim_disk)

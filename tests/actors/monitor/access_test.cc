@@ -42,7 +42,15 @@ const std::set<Type> kServed = {
     Type::ReadChanges,    Type::FindEntry,      Type::CommitFiles,    Type::CopyFiles,
     Type::MakeLink,       Type::ResolvePath,    Type::SetXattr,       Type::GetXattrs,
     Type::CreateSnapshot, Type::DeleteSnapshot, Type::ListSnapshots,  Type::SetQuota,
-    Type::ListQuotas,     Type::GetSpace,       Type::ForgetHistory};
+    Type::ListQuotas,     Type::GetSpace,       Type::ForgetHistory,  Type::LookUp,
+    Type::ReadDirectory,  Type::ReadXattrs,     Type::GetRoom,        Type::TestFileLock,
+    Type::RenewMount,     Type::ListMounts,     Type::ReadSlices,     Type::MakeInode,
+    Type::AddName,        Type::RemoveName,     Type::MoveName,       Type::ChangeInode,
+    Type::ChangeXattr,    Type::CommitWrites,   Type::FinishVersion,  Type::OpenMount,
+    Type::CloseMount,     Type::KeepFile,       Type::ReleaseFile,    Type::SetFileLock,
+    Type::GetBucket,      Type::OpenKey,        Type::ListKeys,       Type::ListParts,
+    Type::ChangeBucket,   Type::PutKey,         Type::DeleteKey,      Type::ChangeKey,
+    Type::BeginUpload,    Type::AbortUpload};
 
 // Those for which no ticket helps.
 bool is_of_members(Access access) {
@@ -59,11 +67,7 @@ R request_of() {
   if constexpr (std::is_same_v<R, CopyFiles>) request.copies = {{"/x", "/y"}};
   if constexpr (requires { request.target; }) request.target = "y";
   if constexpr (std::is_same_v<R, SetXattr>) request.name = "user.x";
-  if constexpr (requires {
-                  request.from;
-                  request.to;
-                  request.replace;
-                }) {
+  if constexpr (std::is_same_v<R, Rename>) {
     request.from = "/x";
     request.to = "/y";
   }
@@ -126,7 +130,7 @@ TEST_SUITE("monitor") {
       monitor.from = "client/admin";
       CHECK(monitor.code(request_of<R>()) != Code::unsupported);
     });
-    CHECK(understood.size() == 59);
+    CHECK(understood.size() == 90);
     for (int number = 0; number <= UINT16_MAX; ++number) {
       const Type type = static_cast<Type>(number);
       REQUIRE_MESSAGE((rule_of(type) != nullptr) == kServed.contains(type), number);

@@ -31,13 +31,6 @@ struct Changes {
   TestMachine& machine;
 };
 
-Requester user(uint32_t uid) {
-  Requester who;
-  who.user = "u" + std::to_string(uid);
-  who.uid = who.gid = uid;
-  return who;
-}
-
 Result<FindEntryReply> entry_at(TestMachine& machine, int64_t time_ms) {
   Rows rows(*machine.table);
   return find_entry(rows, machine.index, FindEntry{time_ms, false});
@@ -91,7 +84,7 @@ TEST_CASE("people are told what they could have seen when it happened") {
   const auto own = changes.of("/");
   CHECK(own.size() == 7);
   for (const Event& event : own) CHECK(event.trace == 0);
-  CHECK(own.back().fields.at("by") == "u1");
+  CHECK(own.back().fields.at("by") == "user1");
 
   machine.who = user(2);
   const auto seen = changes.of("/");

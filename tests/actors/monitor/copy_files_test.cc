@@ -8,15 +8,7 @@
 namespace dfs {
 namespace {
 
-constexpr int64_t kMoment = 1'600'000'000'123'456'789;
-
-Requester user(uint32_t uid) {
-  Requester who;
-  who.user = "user" + std::to_string(uid);
-  who.uid = who.gid = uid;
-  who.rules = kRulesNow;
-  return who;
-}
+constexpr int64_t kOriginalNs = 1'600'000'000'123'456'789;
 
 struct Copier : Past {
   Copier() { REQUIRE(give("/", 0777, 0) == Code::ok); }
@@ -112,7 +104,7 @@ TEST_SUITE("monitor") {
   TEST_CASE("a whole copy, of now or of the past, has the time, owner, mode and lists too") {
     Copier machine;
     machine.who = user(1);
-    REQUIRE(machine.put_given("/f", "then", 04750, kMoment).ok());
+    REQUIRE(machine.put_given("/f", "then", 04750, kOriginalNs).ok());
     SetAttributes list;
     list.path = "/f";
     list.set_acl = list.set_xattrs = true;
@@ -133,7 +125,7 @@ TEST_SUITE("monitor") {
     const auto back = machine.copy_all({{"/f", "/f"}}, true, then);
     REQUIRE(back.ok());
     CHECK(back->files[0].left_out == 0);
-    CHECK(machine.time_of("/f") == kMoment);
+    CHECK(machine.time_of("/f") == kOriginalNs);
     CHECK(machine.stat("/f")->mode == 04750);
     Rows rows(*machine.table);
     const auto facts = dfs::stat(rows, Stat{"/f"}, superuser());
@@ -147,7 +139,7 @@ TEST_SUITE("monitor") {
     CHECK(his->files[0].left_out == (kOwnerLeftOut | kGroupLeftOut));
     CHECK(machine.stat("/his")->uid == 2);
     CHECK(machine.stat("/his")->mode == 0750);
-    CHECK(machine.time_of("/his") == kMoment);
+    CHECK(machine.time_of("/his") == kOriginalNs);
     machine.who.reset();
     REQUIRE(machine.copy_all({{"/f", "/admins"}}, true).ok());
     CHECK(machine.stat("/admins")->uid == 1);
@@ -156,8 +148,8 @@ TEST_SUITE("monitor") {
   TEST_CASE("copies need the rights that one by one they would need") {
     Copier machine;
     machine.who = user(1);
-    REQUIRE(machine.put_given("/secret", "x", 0600, kMoment).ok());
-    REQUIRE(machine.put_given("/open", "x", 0644, kMoment).ok());
+    REQUIRE(machine.put_given("/secret", "x", 0600, kOriginalNs).ok());
+    REQUIRE(machine.put_given("/open", "x", 0644, kOriginalNs).ok());
     machine.who = user(2);
     CHECK(machine.copy_all({{"/open", "/a"}, {"/secret", "/b"}}).code() == Code::denied);
     CHECK(machine.copy_all({{"/open", "/a"}, {"/open", "/secret"}}).code() == Code::denied);

@@ -9,16 +9,14 @@ using namespace dfs;
 
 namespace {
 
-constexpr uint64_t kBlock = kBlockBytesMin;
-
 struct Forgetful : Past {
   Result<CommitFileReply> commit(const std::string& path) {
     next = tell<ObjectRange>(ReserveObjects{1})->first;
     CommitFile request;
     request.path = path;
-    request.size = kBlock;
+    request.size = kBlockBytesMin;
     request.layout.object = next;
-    request.layout.block_bytes = kBlock;
+    request.layout.block_bytes = kBlockBytesMin;
     request.layout.groups = {0};
     request.writes.push_back({0, group(0).epoch, {1}});
     return ask(request);
@@ -87,12 +85,12 @@ TEST_CASE("what is forgotten of a file dies at once, and what is there stays") {
   const auto forgotten = machine.ask(ForgetHistory{"/f", {}});
   REQUIRE(forgotten.ok());
   CHECK(forgotten->versions == 2);
-  CHECK(forgotten->bytes == 2 * kBlock);
+  CHECK(forgotten->bytes == 2 * kBlockBytesMin);
   CHECK_FALSE(forgotten->more);
   CHECK(machine.live() == 3);
   CHECK(machine.open("/f").ok());
   // Name and size are still told, and the content says why it is not there.
-  CHECK(machine.stat_at({first, 0}, "/f")->size == kBlock);
+  CHECK(machine.stat_at({first, 0}, "/f")->size == kBlockBytesMin);
   CHECK(machine.open_at({first, 0}, "/f").code() == Code::expired);
   CHECK(machine.copy("/f", "/old", {first, 0}).code() == Code::expired);
   CHECK(machine.history("/f")->versions.size() == 3);
@@ -214,14 +212,14 @@ TEST_CASE("the oldest former versions yield, as much as is needed, and none of a
     versions.push_back(machine.index);
   }
   CHECK(machine.live() == 6);
-  const auto some = machine.tell<Yielded>(YieldHistory{2 * kBlock, {}, 9, 256});
+  const auto some = machine.tell<Yielded>(YieldHistory{2 * kBlockBytesMin, {}, 9, 256});
   REQUIRE(some.ok());
   CHECK(some->versions == 2);
-  CHECK(some->bytes == 2 * kBlock);
+  CHECK(some->bytes == 2 * kBlockBytesMin);
   CHECK(some->more);
   CHECK(machine.open_at({versions[1], 0}, "/f").code() == Code::expired);
   CHECK(machine.open_at({versions[2], 0}, "/f").ok());
-  const auto rest = machine.tell<Yielded>(YieldHistory{100 * kBlock, some->after, 9, 256});
+  const auto rest = machine.tell<Yielded>(YieldHistory{100 * kBlockBytesMin, some->after, 9, 256});
   CHECK(rest->versions == 2);
   CHECK_FALSE(rest->more);
   CHECK(machine.live() == 2);
@@ -265,7 +263,7 @@ TEST_CASE("whatever is written, copied, moved, removed and forgotten: what can b
           break;
         default:
           random() % 3 == 0
-              ? (void)machine.tell<Yielded>(YieldHistory{kBlock, {}, 9, 256})
+              ? (void)machine.tell<Yielded>(YieldHistory{kBlockBytesMin, {}, 9, 256})
               : (void)machine.forget(random() % 2 == 0 ? any(paths) : any(directories));
           break;
       }

@@ -8,17 +8,8 @@ namespace {
 
 constexpr int64_t kMoment = 1'600'000'000'123'456'789;
 
-Requester user(uint32_t uid, std::vector<uint32_t> groups = {}) {
-  Requester who;
-  who.user = "user" + std::to_string(uid);
-  who.uid = uid;
-  who.gid = uid;
-  who.groups = std::move(groups);
-  who.rules = kRulesNow;
-  return who;
-}
-const Requester ada = user(1, {10});
-const Requester bob = user(2);
+const Requester ida = user(1, {10});
+const Requester ben = user(2);
 
 int64_t time_of(const InodeInfo& info) {
   return info.modified_ms * 1'000'000 + info.modified_ns;
@@ -164,7 +155,7 @@ TEST_SUITE("monitor") {
     CommitFile commit = file("/f");
     commit.mode = 04770;
     commit.given = everything();
-    const auto made = village.as(ada).ask(commit);
+    const auto made = village.as(ida).ask(commit);
     REQUIRE(made.ok());
     CHECK(made->left_out == (kOwnerLeftOut | kGroupLeftOut));
     StatReply there = village.facts("/f");
@@ -184,7 +175,7 @@ TEST_SUITE("monitor") {
     Village village;
     CommitFile commit = file("/f");
     commit.mode = 06766;
-    REQUIRE(village.as(ada).ask(commit).ok());
+    REQUIRE(village.as(ida).ask(commit).ok());
     REQUIRE(village.stat("/f")->mode == 06766);
     REQUIRE(village.put("/f", "hers").ok());
     CHECK(village.stat("/f")->mode == 06766);
@@ -192,7 +183,7 @@ TEST_SUITE("monitor") {
     commit.mode = 0777;
     commit.given.set_mode = commit.given.set_modified = true;
     commit.given.modified_ns = kMoment;
-    const auto made = village.as(bob).ask(commit);
+    const auto made = village.as(ben).ask(commit);
     REQUIRE(made.ok());
     CHECK(made->left_out == (kModeLeftOut | kTimeLeftOut));
     const InodeInfo info = *village.stat("/f");
@@ -206,12 +197,12 @@ TEST_SUITE("monitor") {
 
   TEST_CASE("an entry of a release without these rules is judged as it was then") {
     Village village;
-    Requester old = ada;
+    Requester old = ida;
     old.rules = 0;
     CommitFile commit = file("/f");
     commit.mode = 06766;
     REQUIRE(village.as(old).ask(commit).ok());
-    old = bob;
+    old = ben;
     old.rules = 0;
     REQUIRE(village.as(old).put("/f", "y").ok());
     CHECK(village.stat("/f")->mode == 06766);
@@ -279,17 +270,17 @@ TEST_SUITE("monitor") {
     Village village;
     CommitFile commit = file("/f");
     commit.mode = 0666;
-    REQUIRE(village.as(ada).ask(commit).ok());
+    REQUIRE(village.as(ida).ask(commit).ok());
     CHECK(village.set_time("/f", kMoment) == Code::ok);
     CHECK(time_of(*village.stat("/f")) == kMoment);
     CHECK(village.stat("/f")->changed_ms == village.time_ms);
-    CHECK(village.as(bob).set_time("/f", kMoment + 1) == Code::denied);
+    CHECK(village.as(ben).set_time("/f", kMoment + 1) == Code::denied);
     CHECK(village.set_time("/f", kTimeOfChange) == Code::ok);
     CHECK(time_of(*village.stat("/f")) == village.time_ms * 1'000'000);
-    REQUIRE(village.as(ada).give("/f", 0644, kMoment) == Code::ok);
-    CHECK(village.as(bob).set_time("/f", kTimeOfChange) == Code::denied);
+    REQUIRE(village.as(ida).give("/f", 0644, kMoment) == Code::ok);
+    CHECK(village.as(ben).set_time("/f", kTimeOfChange) == Code::denied);
 
-    REQUIRE(village.as(ada).ask(MakeLink{"/l", "f"}).ok());
+    REQUIRE(village.as(ida).ask(MakeLink{"/l", "f"}).ok());
     CHECK(village.set_time("/l", kMoment) == Code::is_link);
     CHECK(village.set_time("/l", kMoment, true) == Code::ok);
     CHECK(time_of(*village.stat("/l")) == kMoment);
@@ -301,7 +292,7 @@ TEST_SUITE("monitor") {
 
   TEST_CASE("extended attributes are set together") {
     Village village;
-    REQUIRE(village.as(ada).put("/f", "x").ok());
+    REQUIRE(village.as(ida).put("/f", "x").ok());
     SetAttributes request;
     request.path = "/f";
     request.set_xattrs = true;
@@ -310,9 +301,9 @@ TEST_SUITE("monitor") {
     CHECK(village.facts("/f").xattrs == std::vector<std::string>{"user.a", "user.b"});
     REQUIRE(village.ask(request).ok());
     CHECK(village.changes == 0);
-    CHECK(village.as(bob).ask(request).code() == Code::denied);
+    CHECK(village.as(ben).ask(request).code() == Code::denied);
     request.xattrs = {};
-    REQUIRE(village.as(ada).ask(request).ok());
+    REQUIRE(village.as(ida).ask(request).ok());
     CHECK(village.facts("/f").xattrs.empty());
   }
 

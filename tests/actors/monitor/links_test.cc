@@ -20,13 +20,6 @@ struct Links : TestMachine {
   }
 };
 
-Requester user(uint32_t uid) {
-  Requester who;
-  who.user = "user" + std::to_string(uid);
-  who.uid = who.gid = uid;
-  return who;
-}
-
 }  // namespace
 
 TEST_SUITE("monitor") {

@@ -24,6 +24,15 @@ inline std::vector<std::string> topics_of(const std::vector<Event>& events) {
   return out;
 }
 
+inline Requester user(uint32_t uid, std::vector<uint32_t> groups = {}) {
+  Requester who;
+  who.user = "user" + std::to_string(uid);
+  who.uid = who.gid = uid;
+  who.groups = std::move(groups);
+  who.rules = kRulesNow;
+  return who;
+}
+
 struct TestMachine {
   explicit TestMachine(std::unique_ptr<Table> its_table = std::make_unique<MemTable>(),
                        uint32_t groups = 8, uint32_t replicas = 2, uint32_t min_copies = 1)

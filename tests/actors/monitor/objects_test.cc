@@ -8,8 +8,8 @@ using namespace dfs;
 
 namespace {
 
-struct Cluster : TestMachine {
-  Cluster() {
+struct ObjectCluster : TestMachine {
+  ObjectCluster() {
     join('1', "tcp://host:1");
     SetGroups command;
     for (GroupId group = 0; group < 8; ++group) command.groups.push_back({group, {1}});
@@ -65,7 +65,7 @@ struct Cluster : TestMachine {
 TEST_SUITE_BEGIN("monitor");
 
 TEST_CASE("history is forgotten from the oldest on, as much as is asked, with its index") {
-  Cluster machine;
+  ObjectCluster machine;
   REQUIRE(machine.put("/f", "one").ok());
   REQUIRE(machine.put("/f", "two").ok());
   const int64_t second_ms = machine.time_ms;
@@ -90,7 +90,7 @@ TEST_CASE("history is forgotten from the oldest on, as much as is asked, with it
 }
 
 TEST_CASE("what ended after time went far back is forgotten as well") {
-  Cluster machine;
+  ObjectCluster machine;
   REQUIRE(machine.put("/f", "one").ok());
   REQUIRE(machine.put("/f", "two").ok());
   machine.expire(INT64_MAX);
@@ -104,7 +104,7 @@ TEST_CASE("what ended after time went far back is forgotten as well") {
 }
 
 TEST_CASE("a time before all times forgets nothing") {
-  Cluster machine;
+  ObjectCluster machine;
   REQUIRE(machine.put("/f", "one").ok());
   REQUIRE(machine.put("/f", "two").ok());
   CHECK(machine.expire(-1).rows == 0);
@@ -113,7 +113,7 @@ TEST_CASE("a time before all times forgets nothing") {
 }
 
 TEST_CASE("an object dies when the last version that names it is forgotten, and not before") {
-  Cluster machine;
+  ObjectCluster machine;
   const ObjectId first = machine.next;
   const ObjectId second = machine.next + 1;
   REQUIRE(machine.commit("/f", first).ok());
@@ -142,7 +142,7 @@ TEST_CASE("an object dies when the last version that names it is forgotten, and 
 }
 
 TEST_CASE("an object lives while one of several versions that name it is there") {
-  Cluster machine;
+  ObjectCluster machine;
   const ObjectId object = machine.next;
   REQUIRE(machine.commit("/f", object).ok());
   const Ino ino = machine.stat("/f")->ino;
@@ -187,7 +187,7 @@ TEST_CASE("an object lives while one of several versions that name it is there")
 }
 
 TEST_CASE("objects below a removed directory die with its history, as do renamed files") {
-  Cluster machine;
+  ObjectCluster machine;
   REQUIRE(machine.make_dir("/d").ok());
   REQUIRE(machine.commit("/d/f", machine.next).ok());
   REQUIRE(machine.commit("/g", machine.next + 1).ok());
@@ -204,7 +204,7 @@ TEST_CASE("objects below a removed directory die with its history, as do renamed
 }
 
 TEST_CASE("rows that are pruned long after their directory was removed are forgotten too") {
-  Cluster machine;
+  ObjectCluster machine;
   REQUIRE(machine.make_dir("/d").ok());
   REQUIRE(machine.commit("/d/f", machine.next).ok());
   CHECK(machine.remove("/d", true) == Code::ok);
@@ -219,7 +219,7 @@ TEST_CASE("rows that are pruned long after their directory was removed are forgo
 }
 
 TEST_CASE("a dead object that may not be forgotten yet hides none of the same or a later time") {
-  Cluster machine;
+  ObjectCluster machine;
   REQUIRE(machine.tell(DeclareDead{{machine.next + 9, machine.next}}).ok());
   REQUIRE(machine.tell(DeclareDead{{machine.next + 1, machine.next + 8}}).ok());
   CHECK(machine.forget(INT64_MAX, machine.next + 5).rows == 2);
@@ -232,7 +232,7 @@ TEST_CASE("a dead object that may not be forgotten yet hides none of the same or
 }
 
 TEST_CASE("an upload that was declared dead cannot be committed; one committed is left alone") {
-  Cluster machine;
+  ObjectCluster machine;
   REQUIRE(machine.commit("/content", machine.next).ok());
   REQUIRE(machine
               .tell(DeclareDead{
@@ -251,7 +251,7 @@ TEST_CASE("an upload that was declared dead cannot be committed; one committed i
 }
 
 TEST_CASE("a dead object is never content again, also when its row is forgotten") {
-  Cluster machine;
+  ObjectCluster machine;
   REQUIRE(machine.commit("/f", machine.next + 1).ok());
   REQUIRE(machine.tell(DeclareDead{{machine.next}}).ok());
   CHECK(machine.forget(INT64_MAX, machine.next).rows == 0);  // not settled
@@ -270,7 +270,7 @@ TEST_CASE("a dead object is never content again, also when its row is forgotten"
 }
 
 TEST_CASE("what is settled stays so, and no more than what was handed out is") {
-  Cluster machine;
+  ObjectCluster machine;
   CHECK(machine.forget(0, UINT64_MAX).rows == 0);
   const ObjectId settled = machine.content().settled;
   CHECK(settled == machine.next + 100);
@@ -285,7 +285,7 @@ TEST_CASE("what is settled stays so, and no more than what was handed out is") {
 }
 
 TEST_CASE("dead objects are forgotten in batches, the oldest first") {
-  Cluster machine;
+  ObjectCluster machine;
   for (ObjectId id = machine.next; id < machine.next + 5; ++id) {
     REQUIRE(machine.tell(DeclareDead{{id}}).ok());
   }

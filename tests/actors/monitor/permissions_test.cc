@@ -6,16 +6,6 @@
 namespace dfs {
 namespace {
 
-Requester user(uint32_t uid, std::vector<uint32_t> groups = {}) {
-  Requester who;
-  who.user = "user" + std::to_string(uid);
-  who.uid = uid;
-  who.gid = uid;
-  who.groups = std::move(groups);
-  who.rules = kRulesNow;
-  return who;
-}
-
 struct Town : TestMachine {
   Town() {
     make("/home", 0, 0755);

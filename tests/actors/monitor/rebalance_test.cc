@@ -167,4 +167,19 @@ TEST_CASE("a rebalance that is aborted ends the moves that it began, and begins 
   CHECK(is_under_way(test));  // it is listed, so that it can be resumed
 }
 
+TEST_CASE("when a rebalance has ended, the groups without data are in their places too") {
+  TestStorages test(balanced());
+  test.join_all(2);
+  test.use("/f", 0, 4);
+  for (GroupId group = 0; group < 4; ++group) {
+    for (NodeId node = 1; node <= 4; ++node) {
+      test.digests[{node, group}] = Digest{group, 1, 100'000, 1, 1};
+    }
+  }
+  for (const char uuid : {'3', '4'}) REQUIRE(test.join(uuid).ok());
+  REQUIRE(test.run_until([&] { return !test.began.empty(); }));
+  REQUIRE(test.run_until([&] { return test.whole(2) && !is_under_way(test); }));
+  for (NodeId node = 1; node <= 4; ++node) CHECK(test.groups_of(node) == 4);
+}
+
 TEST_SUITE_END();

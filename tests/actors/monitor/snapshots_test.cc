@@ -5,14 +5,6 @@ using namespace dfs;
 
 namespace {
 
-Requester user(uint32_t uid) {
-  Requester who;
-  who.uid = uid;
-  who.gid = uid;
-  who.user = "u" + std::to_string(uid);
-  return who;
-}
-
 size_t rows_of(Past& machine, char kind) {
   size_t count = 0;
   const std::string prefix(1, kind);

@@ -6,7 +6,7 @@
 namespace dfs {
 namespace {
 
-class CountingTable : public MemTable {
+class WatchedTable : public MemTable {
  public:
   Result<std::optional<std::string>> get(std::string_view key) override {
     ++reads;
@@ -16,7 +16,7 @@ class CountingTable : public MemTable {
 };
 
 struct Deep : TestMachine {
-  Deep() : TestMachine(std::make_unique<CountingTable>()) {
+  Deep() : TestMachine(std::make_unique<WatchedTable>()) {
     for (int i = 0; i < 500; ++i) path += "/d";
     REQUIRE(make_dir(path, true).ok());
     REQUIRE(put(path + "/f", "x").ok());
@@ -27,7 +27,7 @@ struct Deep : TestMachine {
     return dfs::stat(rows, Stat{at}, asker()).code();
   }
   size_t reads_of(const std::string& at) {
-    size_t& reads = static_cast<CountingTable&>(*table).reads;
+    size_t& reads = static_cast<WatchedTable&>(*table).reads;
     reads = 0;
     REQUIRE(look(at) == Code::ok);
     return reads;

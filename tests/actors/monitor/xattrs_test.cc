@@ -39,13 +39,6 @@ struct Attributes : TestMachine {
   }
 };
 
-Requester user(uint32_t uid) {
-  Requester who;
-  who.user = "user" + std::to_string(uid);
-  who.uid = who.gid = uid;
-  return who;
-}
-
 }  // namespace
 
 TEST_SUITE("monitor") {

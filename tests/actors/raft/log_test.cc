@@ -9,7 +9,7 @@
 namespace dfs::raft {
 namespace {
 
-std::shared_ptr<const LogEntry> entry_at(LogIndex index, uint64_t term, size_t bytes = 10) {
+std::shared_ptr<const LogEntry> log_entry_at(LogIndex index, uint64_t term, size_t bytes = 10) {
   LogEntry entry;
   entry.index = index;
   entry.term = term;
@@ -28,8 +28,8 @@ struct Terms {
 };
 
 // A log, what it should be, and a disk that does what it is told, one write at a time.
-struct Trial {
-  explicit Trial(uint64_t seed) : random(seed), log(make_log()) {}
+struct LogTrial {
+  explicit LogTrial(uint64_t seed) : random(seed), log(make_log()) {}
 
   Log make_log() {
     const LogIndex base = random.chance(0.5) ? 0 : random.below(100);
@@ -48,7 +48,7 @@ struct Trial {
 
   void append() {
     const uint64_t term = std::max<uint64_t>(1, model.terms.back() + random.below(2));
-    log.append(entry_at(model.last() + 1, term, random.below(100)));
+    log.append(log_entry_at(model.last() + 1, term, random.below(100)));
     model.terms.push_back(term);
   }
   void truncate() {
@@ -176,7 +176,7 @@ TEST_SUITE("raft") {
   TEST_CASE("a log is what a plain list of entries would be, through any operations") {
     for (uint64_t seed = 1; seed <= 300; ++seed) {
       CAPTURE(seed);
-      Trial trial(seed);
+      LogTrial trial(seed);
       for (int steps = 0; steps < 300; ++steps) trial.step();
       trial.finish();
       trial.take();
@@ -200,10 +200,10 @@ TEST_SUITE("raft") {
 
   TEST_CASE("entries that were truncated while they were written are not stable when they are") {
     Log log(0, 0, {}, 0);
-    for (LogIndex index = 1; index <= 5; ++index) log.append(entry_at(index, 1));
+    for (LogIndex index = 1; index <= 5; ++index) log.append(log_entry_at(index, 1));
     CHECK(log.take_unsaved().second.size() == 5);
     log.truncate_from(3);
-    log.append(entry_at(3, 2));
+    log.append(log_entry_at(3, 2));
     log.saved();
     CHECK(log.stable() == 2);
     const auto [truncate_from, entries] = log.take_unsaved();
@@ -217,10 +217,10 @@ TEST_SUITE("raft") {
   TEST_CASE("the deepest of several truncations is what the disk is told") {
     Log log(0, 0, {{1, 1}}, 10);
     log.truncate_from(8);
-    log.append(entry_at(8, 2));
+    log.append(log_entry_at(8, 2));
     log.truncate_from(4);
-    log.append(entry_at(4, 3));
-    log.append(entry_at(5, 3));
+    log.append(log_entry_at(4, 3));
+    log.append(log_entry_at(5, 3));
     log.truncate_from(5);
     const auto [truncate_from, entries] = log.take_unsaved();
     CHECK(truncate_from == 4);
@@ -231,8 +231,8 @@ TEST_SUITE("raft") {
 
   TEST_CASE("entries that never reached the disk are forgotten without telling it") {
     Log log(0, 0, {{1, 1}}, 2);
-    log.append(entry_at(3, 1));
-    log.append(entry_at(4, 1));
+    log.append(log_entry_at(3, 1));
+    log.append(log_entry_at(4, 1));
     log.truncate_from(3);
     CHECK_FALSE(log.has_unsaved());
     CHECK(log.unstable_bytes() == 0);
@@ -253,10 +253,10 @@ TEST_SUITE("raft") {
 
   TEST_CASE("memory is given back oldest first, and never what the disk lacks") {
     Log log(0, 0, {}, 0);
-    for (LogIndex index = 1; index <= 4; ++index) log.append(entry_at(index, 1, 1000));
+    for (LogIndex index = 1; index <= 4; ++index) log.append(log_entry_at(index, 1, 1000));
     static_cast<void>(log.take_unsaved());
     log.saved();
-    log.append(entry_at(5, 1, 1000));
+    log.append(log_entry_at(5, 1, 1000));
     log.trim_cache(2, 0);
     CHECK_FALSE(log.cached(2));
     CHECK(log.cached(3));
@@ -265,7 +265,7 @@ TEST_SUITE("raft") {
     CHECK(log.cached(5));
     CHECK_FALSE(log.entries(4, 1000).has_value());
     // What still fits stays, however old.
-    log.append(entry_at(6, 1, 1000));
+    log.append(log_entry_at(6, 1, 1000));
     static_cast<void>(log.take_unsaved());
     log.saved();
     log.trim_cache(6, 1 << 20);
@@ -274,8 +274,8 @@ TEST_SUITE("raft") {
 
   TEST_CASE("an entry that is larger than a message may be goes alone") {
     Log log(0, 0, {}, 0);
-    log.append(entry_at(1, 1, 5000));
-    log.append(entry_at(2, 1, 10));
+    log.append(log_entry_at(1, 1, 5000));
+    log.append(log_entry_at(2, 1, 10));
     CHECK(log.entries(1, 100)->size() == 1);
     CHECK(log.entries(2, 100)->size() == 1);
     CHECK(log.entries(1, 100'000)->size() == 2);

@@ -6,7 +6,7 @@
 namespace dfs::raft {
 namespace {
 
-using Terms = std::vector<uint64_t>;
+using TermList = std::vector<uint64_t>;
 
 std::shared_ptr<const LogEntry> entry_at(LogIndex index, uint64_t term) {
   LogEntry entry = make_entry("x");
@@ -15,7 +15,8 @@ std::shared_ptr<const LogEntry> entry_at(LogIndex index, uint64_t term) {
   return std::make_shared<const LogEntry>(std::move(entry));
 }
 
-AppendEntries append(uint64_t term, LogIndex prev_index, uint64_t prev_term, const Terms& terms) {
+AppendEntries append(uint64_t term, LogIndex prev_index, uint64_t prev_term,
+                     const TermList& terms) {
   AppendEntries message;
   message.from = 2;
   message.to = 1;
@@ -59,7 +60,7 @@ TEST_SUITE("raft") {
     group.save(1);
     CHECK(last_reply(group).accepted);
     CHECK(last_reply(group).index == 4);
-    CHECK(terms_of(group.core(1).log()) == Terms{1, 1, 2, 5});
+    CHECK(terms_of(group.core(1).log()) == TermList{1, 1, 2, 5});
   }
 
   // Figure 2: "If an existing entry conflicts with a new one (same index but different terms),
@@ -71,14 +72,14 @@ TEST_SUITE("raft") {
     group.receive(append(5, 1, 1, {2, 2}));
     group.save(1);
     // An old message says nothing of what follows its entries.
-    CHECK(terms_of(group.core(1).log()) == Terms{1, 2, 2, 2});
+    CHECK(terms_of(group.core(1).log()) == TermList{1, 2, 2, 2});
     CHECK(last_reply(group).index == 3);
     group.receive(append(5, 2, 2, {3, 3}));
-    CHECK(terms_of(group.core(1).log()) == Terms{1, 2, 3, 3});
+    CHECK(terms_of(group.core(1).log()) == TermList{1, 2, 3, 3});
     group.save(1);
     CHECK(last_reply(group).index == 4);
     group.restart(1);
-    CHECK(terms_of(group.core(1).log()) == Terms{1, 2, 3, 3});
+    CHECK(terms_of(group.core(1).log()) == TermList{1, 2, 3, 3});
   }
 
   // Figure 2: "If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new
@@ -151,7 +152,7 @@ TEST_SUITE("raft") {
   // (a–f) could occur in follower logs." "The leader handles inconsistencies by forcing the
   // followers' logs to duplicate its own."
   TEST_CASE("every log of figure 7 becomes the leader's") {
-    const std::vector<Terms> logs = {
+    const std::vector<TermList> logs = {
         {1, 1, 1, 4, 4, 5, 5, 6, 6, 6},        // the leader
         {1, 1, 1, 4, 4, 5, 5, 6, 6},           // a
         {1, 1, 1, 4},                          // b
@@ -169,7 +170,7 @@ TEST_SUITE("raft") {
     group.elect(1);  // with the votes of a, b, e and f: "d" and "c" have more
     CHECK(group.core(1).term() == 8);
     group.run(1s);
-    Terms wanted = logs[0];
+    TermList wanted = logs[0];
     wanted.push_back(8);
     for (const auto& each : group.nodes()) {
       CAPTURE(each.first);
@@ -182,8 +183,8 @@ TEST_SUITE("raft") {
   // AppendEntries RPC will be required for each term with conflicting entries, rather than one RPC
   // per entry."
   TEST_CASE("a long wrong end costs one refusal for each of its terms at most") {
-    Terms leaders(400, 2);
-    Terms others(400, 2);
+    TermList leaders(400, 2);
+    TermList others(400, 2);
     leaders[0] = others[0] = 1;
     leaders.insert(leaders.end(), 100, 9);
     for (const uint64_t term : {3, 4, 5}) others.insert(others.end(), 200, term);
@@ -239,7 +240,7 @@ TEST_SUITE("raft") {
     }
     group.drop(1, 3);
     group.save(1);
-    REQUIRE(terms_of(group.core(3).log()) == Terms{1, 2});
+    REQUIRE(terms_of(group.core(3).log()) == TermList{1, 2});
     REQUIRE(group.core(1).progress().at(3).match == 2);
     // S2 says that it has entry 2 as well: that makes three of five.
     AppendEntriesReply reply;

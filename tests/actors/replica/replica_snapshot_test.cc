@@ -9,7 +9,7 @@ namespace dfs {
 
 namespace {
 
-bool has(const Names& names, const std::string& name) {
+bool has_name(const Names& names, const std::string& name) {
   return std::find(names.begin(), names.end(), name) != names.end();
 }
 
@@ -47,7 +47,7 @@ TEST_SUITE("replica") {
     members.add();
     REQUIRE(members.run_until([&] { return members.voters() == 3; }));
     CHECK(members.run_until([&] { return members.equal(); }));
-    CHECK(has(members.at(3).told, "restored"));
+    CHECK(has_name(members.at(3).told, "restored"));
     CHECK(members.at(3).journal.loads == 2);
     CHECK(members.at(3).rows() == members.at(1).rows());
     CHECK(members.at(3).replica->core()->log().first() > 1);
@@ -117,7 +117,7 @@ TEST_SUITE("replica") {
     members.run_until([&] { return parts > 5; });
     members.pass = members.isolating(3);
     members.run(5s);
-    CHECK(!has(members.at(3).told, "restored"));
+    CHECK(!has_name(members.at(3).told, "restored"));
     int later = 0;
     members.pass = [&](MemberId, MemberId, Envelope& envelope) {
       later += envelope.header.type == Type::ReadSnapshotReply;
@@ -165,7 +165,7 @@ TEST_SUITE("replica") {
       };
       members.add();
       members.run(200ms);
-      interrupted += members.at(3).disk.halted() && !has(members.at(3).told, "restored");
+      interrupted += members.at(3).disk.halted() && !has_name(members.at(3).told, "restored");
       members.at(3).crash(random);
       members.start(3);
       REQUIRE(members.run_until([&] { return members.voters() == 3; }));
@@ -232,7 +232,7 @@ TEST_SUITE("replica") {
     members.at(3).disk.capacity_bytes = members.at(3).disk.used_bytes() + 20'000;
     members.add();
     members.run(5s);
-    CHECK(!has(members.at(3).told, "restored"));
+    CHECK(!has_name(members.at(3).told, "restored"));
     CHECK(members.at(3).replica->core() != nullptr);
     members.at(3).disk.capacity_bytes *= 100;
     CHECK(members.run_until([&] { return members.voters() == 3; }));

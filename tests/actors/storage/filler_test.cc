@@ -272,6 +272,25 @@ TEST_SUITE("storage") {
     CHECK(count(nodes.blocks(3)) == 3);
   }
 
+  TEST_CASE("equal digests do not hide a block that the source knows to be damaged") {
+    Nodes nodes(2);
+    nodes.set_group({1, 2});
+    nodes.put_all({1}, 0, 1, kSmall);
+    nodes.put_all({1, 2}, 1, 3, kSmall);
+    nodes.rot(1);
+    REQUIRE(nodes.get(1, 1, 0).code() == Code::corrupt);
+    const DigestList source = nodes.ask(1, GetDigests{{Nodes::kGroup}})->message;
+    REQUIRE(source.digests == nodes.ask(2, GetDigests{{Nodes::kGroup}})->message.digests);
+    CHECK(source.damaged == 1);
+    for (const LogIndex as_of : {10, 11}) {
+      const FillGroupReply reply = nodes.fill(2, nodes.fill_request({1}, as_of));
+      CHECK(reply.state == FillState::done);
+      CHECK(reply.as_of == as_of);
+      CHECK(reply.blocks_unreadable == 1);
+      CHECK(reply.blocks_same == 3);
+    }
+  }
+
   TEST_CASE("a block that is here with other content is not taken for the same") {
     Nodes nodes(2);
     nodes.set_group({1, 2});

@@ -10,7 +10,7 @@ using namespace dfs::storage;
 
 namespace {
 
-constexpr BlockKey kKey{7, 0, 1};
+constexpr BlockKey kHoleKey{7, 0, 1};
 
 void blank(std::string& bytes, size_t offset, size_t size) {
   std::fill_n(bytes.begin() + static_cast<ptrdiff_t>(offset), size, '\0');
@@ -28,12 +28,12 @@ TEST_SUITE("storage") {
     blank(bytes, kPartBytes, 4 * kPartBytes);
     blank(bytes, 6 * kPartBytes + 3 * kChunkBytes, 5 * kChunkBytes);
     blank(bytes, 7 * kPartBytes + 100, 2 * kChunkBytes);  // one whole chunk
-    REQUIRE(f.put(kKey, bytes));
+    REQUIRE(f.put(kHoleKey, bytes));
     CHECK(f.disk.used_bytes() == before - 4 * kPartBytes - 6 * kChunkBytes);
-    CHECK(*f.get(kKey) == bytes);
+    CHECK(*f.get(kHoleKey) == bytes);
     f.disk.restart();
     REQUIRE(f.start());
-    CHECK(*f.get(kKey) == bytes);
+    CHECK(*f.get(kHoleKey) == bytes);
     // What df says is what the disk says.
     const BlockStoreStats stats = f.store->stats();
     CHECK(stats.used_bytes == f.disk.used_bytes());
@@ -44,14 +44,14 @@ TEST_SUITE("storage") {
     REQUIRE(f.start());
     REQUIRE(f.put({1, 0, 1}, "x"));
     uint64_t before = f.disk.used_bytes();
-    REQUIRE(f.put(kKey, std::string(kPartBytes - 5, '\0')));
+    REQUIRE(f.put(kHoleKey, std::string(kPartBytes - 5, '\0')));
     CHECK(f.disk.used_bytes() == before - kPartBytes);
     before = f.disk.used_bytes();
     std::string bytes = content(2, kPartBytes);
     blank(bytes, kPartBytes - kChunkBytes, kChunkBytes);
     REQUIRE(f.put({7, 1, 1}, bytes));
     CHECK(f.disk.used_bytes() == before - kChunkBytes);
-    CHECK(*f.get(kKey) == std::string(kPartBytes - 5, '\0'));
+    CHECK(*f.get(kHoleKey) == std::string(kPartBytes - 5, '\0'));
     CHECK(*f.get({7, 1, 1}) == bytes);
   }
 
@@ -59,7 +59,7 @@ TEST_SUITE("storage") {
     StoreFixture f({.directory = "/data", .segment_bytes = 32 << 20});
     REQUIRE(f.start());
     const std::string old = content(3, 3 * kPartBytes);
-    const auto id = f.store->begin({kKey, 1, old.size(), ""});
+    const auto id = f.store->begin({kHoleKey, 1, old.size(), ""});
     for (const uint64_t offset : {0ul, kPartBytes}) {
       f.store->write(id, f.part(old, offset), [](Result<Written>) {});
     }
@@ -67,11 +67,11 @@ TEST_SUITE("storage") {
     f.store->abandon(id);
     f.settle();
     const std::string zeros(3 * kPartBytes, '\0');
-    REQUIRE(f.put(kKey, zeros));
-    CHECK(*f.get(kKey) == zeros);
+    REQUIRE(f.put(kHoleKey, zeros));
+    CHECK(*f.get(kHoleKey) == zeros);
     std::mt19937_64 random(1);
     f.crash([&] { return random(); });
     REQUIRE(f.start());
-    CHECK(*f.get(kKey) == zeros);
+    CHECK(*f.get(kHoleKey) == zeros);
   }
 }

@@ -1,0 +1,119 @@
+// Buckets and their settings.
+#include "actors/client/list_buckets.h"
+#include "actors/gateway/s3/headers.h"
+#include "actors/gateway/s3/operations.h"
+
+namespace dfs::gateway::s3 {
+
+namespace {
+
+constexpr uint32_t kBucketsPerPage = 10'000;
+
+// Settings that no bucket has. S3 tells that by an error, or by a document.
+struct FixedSetting {
+  const char* parameter;
+  const char* error;
+  const char* root = nullptr;
+};
+constexpr FixedSetting kFixedSettings[] = {
+    {"cors", "NoSuchCORSConfiguration"},
+    {"lifecycle", "NoSuchLifecycleConfiguration"},
+    {"ownershipControls", "OwnershipControlsNotFoundError"},
+    {"policy", "NoSuchBucketPolicy"},
+    {"publicAccessBlock", "NoSuchPublicAccessBlockConfiguration"},
+    {"replication", "ReplicationConfigurationNotFoundError"},
+    {"website", "NoSuchWebsiteConfiguration"},
+    {"accelerate", nullptr, "AccelerateConfiguration"},
+    {"logging", nullptr, "BucketLoggingStatus"},
+    {"notification", nullptr, "NotificationConfiguration"},
+};
+
+}  // namespace
+
+Reply list_buckets(Call& call) {
+  const Session& asker = *call.signer.session;
+  DFS_CO_VALUE(const uint32_t limit, call.limit("max-buckets", kBucketsPerPage));
+  if (limit == 0) co_return fault("InvalidArgument", "max-buckets is at least 1");
+  BucketQuery query{call.settings.root, call.request.parameter("prefix"),
+                    call.request.parameter("continuation-token"), limit};
+  if (!asker.admin && !asker.user.empty()) query.owner = asker.uid;
+  DFS_AWAIT_VALUE(const ListReply found, dfs::list_buckets(call.client(), query));
+  Xml xml("ListAllMyBucketsResult");
+  call.add_user(xml.open("Owner"), asker.uid).close().open("Buckets");
+  for (const ListEntry& bucket : found.entries) {
+    xml.open("Bucket").add("Name", bucket.name);
+    xml.add("CreationDate", iso_time(bucket.info.created_ms)).close();
+  }
+  xml.close().unless_empty("Prefix", query.prefix);
+  if (found.more) xml.add("ContinuationToken", found.entries.back().name);
+  co_return xml_response(xml);
+}
+
+Reply create_bucket(Call& call) {
+  DFS_CO_CHECK(check_no_acl(call.request));
+  if (call.request.body->size() > 0) {
+    DFS_AWAIT_VALUE(const Element wanted, call.read_xml("CreateBucketConfiguration"));
+    DFS_CO_CHECK(wanted.check_children("LocationConstraint"));  // every region is this cluster
+  }
+  const bool locks = lower_case(call.request.header("x-amz-bucket-object-lock-enabled")) == "true";
+  const ChangeBucket request{call.name.bucket, BucketAction::create, {.object_lock = locks}};
+  const Result<BucketChanged> made = DFS_AWAIT(call.ask(request));
+  if (!made && (locks || !made.error().has_reason("own"))) co_return made.error();
+  co_return HttpResponse{200, {{"Location", "/" + call.bucket}}};
+}
+
+Reply head_bucket(Call& call) {
+  DFS_AWAIT_OK(call.find_bucket());
+  co_return HttpResponse{200, {{"x-amz-bucket-region", kRegion}}};
+}
+
+Reply delete_bucket(Call& call) {
+  DFS_AWAIT_OK(call.ask(ChangeBucket{call.name.bucket, BucketAction::remove}));
+  co_return HttpResponse{204};
+}
+
+Reply get_location(Call& call) {
+  DFS_AWAIT_OK(call.find_bucket());
+  co_return xml_response(Xml("LocationConstraint").text(kRegion));
+}
+
+Reply get_versioning(Call& call) {
+  DFS_AWAIT_VALUE(const BucketView bucket, call.find_bucket());
+  Xml xml("VersioningConfiguration");
+  if (bucket.settings.versioning == Versioning::enabled) xml.add("Status", "Enabled");
+  if (bucket.settings.versioning == Versioning::suspended) xml.add("Status", "Suspended");
+  co_return xml_response(xml);
+}
+
+Reply put_versioning(Call& call) {
+  DFS_AWAIT_VALUE(const Element wanted, call.read_xml("VersioningConfiguration"));
+  DFS_CO_CHECK(wanted.check_children("Status MfaDelete"));
+  if (wanted["MfaDelete"].text == "Enabled") co_return not_implemented("MfaDelete");
+  const std::string& status = wanted["Status"].text;
+  if (!is_among(status, "Enabled Suspended")) co_return malformed_xml("Status is not known");
+  const BucketSettings settings{status == "Enabled" ? Versioning::enabled : Versioning::suspended};
+  DFS_AWAIT_OK(call.ask(ChangeBucket{call.name.bucket, BucketAction::set_versioning, settings}));
+  co_return HttpResponse();
+}
+
+Reply get_encryption(Call& call) {
+  DFS_AWAIT_VALUE(const BucketView bucket, call.find_bucket());
+  if (!bucket.encrypted) {
+    co_return fault("ServerSideEncryptionConfigurationNotFoundError", "the pool is not encrypted");
+  }
+  Xml xml("ServerSideEncryptionConfiguration");
+  xml.open("Rule").open("ApplyServerSideEncryptionByDefault").add("SSEAlgorithm", "AES256");
+  co_return xml_response(xml);
+}
+
+Reply get_fixed_setting(Call& call) {
+  DFS_AWAIT_OK(call.find_bucket());
+  for (const FixedSetting& setting : kFixedSettings) {
+    if (!call.request.query.contains(setting.parameter)) continue;
+    if (setting.error != nullptr) co_return fault(setting.error, "the bucket has no such setting");
+    co_return xml_response(Xml(setting.root).close());
+  }
+  co_return xml_response(Xml("RequestPaymentConfiguration").add("Payer", "BucketOwner"));
+}
+
+}  // namespace dfs::gateway::s3

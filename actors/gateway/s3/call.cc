@@ -1,0 +1,73 @@
+#include "actors/gateway/s3/call.h"
+
+namespace dfs::gateway::s3 {
+
+namespace {
+
+constexpr size_t kParsedAtOnceBytes = 16 * 1024;
+
+// The body, the copy of the parser, and the tree. The shortest element is "<a/>".
+int64_t memory_for_xml(size_t bytes) {
+  return static_cast<int64_t>(3 * bytes + std::min(bytes / 4, kXmlElementsMax) * sizeof(Element));
+}
+
+Task<Result<std::string>> read_request(std::shared_ptr<RequestBody> body, size_t size) {
+  co_return DFS_AWAIT(body->read(size));
+}
+
+}  // namespace
+
+Result<uint32_t> Call::limit(const char* parameter, uint32_t most) const {
+  if (!request.query.contains(parameter)) return most;
+  const std::optional<uint64_t> number = whole_number(request.parameter(parameter));
+  if (number) return static_cast<uint32_t>(std::min<uint64_t>(*number, most));
+  return fault("InvalidArgument", std::string(parameter) + " is not a whole number");
+}
+
+Result<KeyName> Call::key_name(std::string_view of_bucket, std::string_view key) const {
+  if (const char* why = bad_bucket(std::string(of_bucket))) return fault("InvalidBucketName", why);
+  KeyName named{(settings.root == "/" ? "" : settings.root) + "/", std::string(key)};
+  named.bucket += of_bucket;
+  const char* const why = key.empty() ? nullptr : named.invalid();
+  if (why == nullptr) return named;
+  return fault("InvalidArgument", std::string("a key must be a valid path of a file: ") + why);
+}
+
+std::shared_ptr<Body> Call::body(const BodyTerms& terms) const {
+  return std::make_shared<Body>(bus(), terms, std::bind_front(read_request, request.body));
+}
+
+Task<Result<Element>> Call::read_xml(const char* root) {
+  DFS_CO_VALUE(const BodyTerms terms, terms_of(request, signer.chain));
+  if (terms.size > kXmlBytesMax)
+    co_return fault("MaxMessageLengthExceeded", "XML has 4 MiB at most");
+  const bool small = terms.size <= kParsedAtOnceBytes;
+  const int64_t memory = memory_for_xml(terms.size);
+  if (!small) xml_memory = DFS_AWAIT(uploads.take(bus(), memory, memory));
+  const std::shared_ptr<Body> source = body(terms);
+  DFS_AWAIT_VALUE(const Payload text, source->borrow(terms.size));
+  if (small) co_return parse_xml(text.view(), root);
+  const auto parsed = std::make_shared<Result<Element>>(Element());
+  DFS_AWAIT_OK(run(bus(), [parsed, text, root] { *parsed = parse_xml(text.view(), root); }));
+  co_return std::move(*parsed);
+}
+
+Xml& Call::add_user(Xml& xml, uint32_t uid) const {
+  const Session& asker = *signer.session;
+  const bool known = uid == asker.uid && !asker.user.empty();
+  return xml.add("ID", uid).add("DisplayName", known ? asker.user : std::to_string(uid));
+}
+
+HttpResponse xml_response(Xml& xml) {
+  return {200, {{"Content-Type", "application/xml"}}, xml.finish()};
+}
+
+HttpResponse changed_response(const KeyChanged& changed, HttpResponse response) {
+  const KeyEntry& entry = changed.entry;
+  if (!entry.version.empty()) response.headers.emplace_back("x-amz-version-id", entry.version);
+  if (entry.kind == KeyKind::marker) response.headers.emplace_back("x-amz-delete-marker", "true");
+  if (changed.encrypted) response.headers.emplace_back("x-amz-server-side-encryption", "AES256");
+  return response;
+}
+
+}  // namespace dfs::gateway::s3

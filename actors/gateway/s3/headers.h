@@ -1,0 +1,41 @@
+// What requests say about an object besides its content, and how answers tell it.
+#pragma once
+
+#include "actors/gateway/s3/call.h"
+
+namespace dfs::gateway::s3 {
+
+// Metadata has the names of the headers that return it, and these.
+inline constexpr const char* kUploadMetadata = "upload";  // the id of the upload that made it
+inline constexpr const char* kChecksumTypeHeader = "x-amz-checksum-type";
+inline constexpr const char* kAlgorithmHeader = "x-amz-checksum-algorithm";
+inline constexpr const char* kContentHeaders =
+    "cache-control content-disposition content-encoding content-language content-type expires";
+
+using Tags = std::map<std::string, std::string>;
+inline constexpr size_t kObjectTagsMax = 10;
+Result<void> add_tag(Tags& tags, const std::string& name, const std::string& value, size_t most);
+// Like the query of a URL.
+Result<Tags> tags_in(std::string_view text, size_t most);
+std::string tags_text(const Tags& tags);
+
+// For the name of the call: metadata, tags, object lock, encryption and conditions.
+Result<PutKey> put_by_headers(const Call& call);
+// Entity tags with or without quotes.
+std::vector<std::string> etags_in(std::string_view list);
+bool bypasses_governance(const HttpRequest& request);
+// Access lists are off, as in new buckets of Amazon. Only those that change nothing are accepted.
+Result<void> check_no_acl(const HttpRequest& request);
+Error acl_refusal();
+// nullptr if the request names none.
+Result<const Algorithm*> wanted_algorithm(const HttpRequest& request);
+
+const char* mode_word(RetentionMode mode);
+RetentionMode mode_named(const std::string& word);  // none if it is no mode
+Result<ObjectLock> retention_of(RetentionMode mode, const std::string& until, int64_t now_ms);
+
+void add_checksums(HttpResponse& response, const Metadata& metadata);
+void add_checksums(Xml& xml, const Metadata& metadata);
+std::string value_in(const Metadata& metadata, const std::string& name);  // or empty
+
+}  // namespace dfs::gateway::s3

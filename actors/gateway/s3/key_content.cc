@@ -1,0 +1,92 @@
+#include "actors/gateway/s3/key_content.h"
+
+namespace dfs::gateway::s3 {
+
+namespace {
+
+// Enough for slices, and too little for a cache of parts: the windows hold those.
+constexpr uint64_t kReadMemoryBytes = kPartBytes;
+
+}  // namespace
+
+Task<Result<KeyView>> open_key(const Call& call, KeyName name, FileRange range) {
+  OpenKey request{std::move(name), range};
+  Result<KeyView> view = DFS_AWAIT(call.ask(request));
+  if (!view && view.error().has_reason("marker") && !request.name.version.empty()) {
+    view.error().cause["s3"] = "MethodNotAllowed";
+  }
+  if (!view || !view->content.info.unfinished || range.length == 0) co_return view;
+  // A mount writes to the file. If this fails, the read still works unless the mount goes on.
+  const auto finished = DFS_AWAIT(call.ask(FinishVersion{{kRootIno, request.name.path()}}));
+  if (!finished || !request.name.version.empty()) co_return view;
+  request.at = finished->receipt.index;
+  const InodeInfo& opened = view->content.info;
+  const InodeInfo& kept = finished->inodes.front();
+  if (kept.ino != opened.ino || kept.version != opened.version) view = DFS_AWAIT(call.ask(request));
+  if (view) view->freshness.applied = request.at;
+  co_return view;
+}
+
+Result<Verdict> judge_reading(const Call& call, const std::string& prefix, const KeyEntry& entry) {
+  HttpRequest plain;
+  plain.method = "GET";
+  for (const auto& [name, value] : call.request.headers) {
+    if (!name.starts_with(prefix + "if-")) continue;
+    const bool bare_tag = name.ends_with("match") && value != "*" && value.find('"') == value.npos;
+    plain.headers[name.substr(prefix.size())] = bare_tag ? in_quotes(value) : value;
+  }
+  const Selected there{in_quotes(entry.etag), entry.modified_ms};
+  DFS_VALUE(const Verdict verdict, judge_conditions(plain, there, call.bus().wall_ms()));
+  const bool failed = prefix.empty() ? verdict == Verdict::failed : verdict != Verdict::holds;
+  if (failed) return fault("PreconditionFailed", "a condition of the request does not hold");
+  return verdict;
+}
+
+KeyContent::KeyContent(const Call& call, KeyName name, KeyView opened, uint64_t known_from,
+                       ByteRange range)
+    : WindowedContent(call.signer.session, range, call.downloads),
+      name_(std::move(name)),
+      info_(opened.content.info),
+      opened_at_(opened.freshness.applied),
+      memory_(call.bus(), kReadMemoryBytes),
+      reader_(call.client().workbench(), {}, memory_,
+              [this](FileRange next) { return ask(next); }) {
+  name_.version = opened.entry.version;
+  reader_.learn(known_from, std::move(opened.content));
+}
+
+// The present needs no history. Only when the key has changed, it asks for the past.
+Task<Result<SliceList>> KeyContent::ask(FileRange range) {
+  for (OpenKey request{name_, range};; request.at = opened_at_) {
+    Result<KeyView> view = DFS_AWAIT(ask_monitor(session().client, request));
+    if (!view && (request.at != 0 || is_retryable(view.code()))) co_return view.error();
+    if (view && view->content.info.ino == info_.ino &&
+        view->content.info.version == info_.version) {
+      co_return std::move(view->content);
+    }
+    if (request.at != 0) co_return Error{Code::conflict, name_.path() + " changed during the read"};
+  }
+}
+
+Task<Result<Pieces>> KeyContent::fetch(ByteRange window) {
+  return reader_.read({window.offset, window.length}, false);
+}
+
+Task<Result<std::string>> KeyContent::read(size_t size) {
+  std::string bytes;
+  while (bytes.size() < size) {
+    if (unread_.empty()) {
+      DFS_AWAIT_VALUE(const Pieces pieces, next());
+      if (pieces.empty()) break;
+      unread_.assign(pieces.begin(), pieces.end());
+    }
+    Payload& first = unread_.front();
+    const size_t taken = std::min(first.size(), size - bytes.size());
+    bytes += first.view().substr(0, taken);
+    first = first.slice(taken, first.size() - taken);
+    if (first.empty()) unread_.pop_front();
+  }
+  co_return bytes;
+}
+
+}  // namespace dfs::gateway::s3

@@ -1,0 +1,38 @@
+// Opens a version of a key, and reads its bytes.
+#pragma once
+
+#include <deque>
+
+#include "actors/client/slice_reader.h"
+#include "actors/gateway/conditions.h"
+#include "actors/gateway/s3/call.h"
+
+namespace dfs::gateway::s3 {
+
+// With the slices of `range`. A delete marker that the name asks for is MethodNotAllowed.
+Task<Result<KeyView>> open_key(const Call& call, KeyName name, FileRange range = {});
+// Judges the headers PREFIXif-match and the like. PreconditionFailed is an error.
+Result<Verdict> judge_reading(const Call& call, const std::string& prefix, const KeyEntry& entry);
+
+// The key may get other content, or be deleted, while this reads.
+class KeyContent : public WindowedContent {
+ public:
+  // `opened` has the slices from `known_from` on.
+  KeyContent(const Call& call, KeyName name, KeyView opened, uint64_t known_from, ByteRange range);
+
+  // For a Body, in place of next().
+  Task<Result<std::string>> read(size_t size);
+
+ private:
+  Task<Result<Pieces>> fetch(ByteRange window) override;
+  Task<Result<SliceList>> ask(FileRange range);
+
+  KeyName name_;
+  const InodeInfo info_;
+  const LogIndex opened_at_;
+  ReadMemory memory_;
+  SliceReader reader_;
+  std::deque<Payload> unread_;
+};
+
+}  // namespace dfs::gateway::s3

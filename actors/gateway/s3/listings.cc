@@ -1,0 +1,153 @@
+// The four listings of a bucket. They differ in their markers and in the names of their elements.
+#include "actors/gateway/s3/operations.h"
+#include "actors/table.h"
+
+namespace dfs::gateway::s3 {
+
+namespace {
+
+class Listing {
+ public:
+  Listing(const Call& call, Listed listed, const char* root)
+      : xml(root),
+        call_(call),
+        request_{call.name.bucket, listed, parameter("prefix"), parameter("delimiter")},
+        in_url_form_(parameter("encoding-type") == "url") {}
+
+  std::string parameter(const char* name) const { return call_.request.parameter(name); }
+  std::string shown(const std::string& key) const { return in_url_form_ ? encoded_path(key) : key; }
+
+  // Fetches the page after this key or version, and writes what all listings have.
+  Task<Result<void>> fetch(std::string after, std::string after_version = {}) {
+    const bool uploads = request_.listed == Listed::uploads;
+    DFS_CO_VALUE(const uint32_t limit,
+                 call_.limit(uploads ? "max-uploads" : "max-keys", kListEntriesMax));
+    if (!in_url_form_ && !parameter("encoding-type").empty()) {
+      co_return fault("InvalidArgument", "the only encoding-type is url");
+    }
+    more = start_after(after, std::move(after_version)) && limit > 0;
+    if (!more) DFS_AWAIT_OK(call_.find_bucket());
+    while (more && entries.size() < limit) {
+      request_.limit = limit - static_cast<uint32_t>(entries.size());
+      DFS_AWAIT_VALUE(KeyList page, call_.ask(request_));
+      std::move(page.entries.begin(), page.entries.end(), std::back_inserter(entries));
+      more = page.more;
+      request_.from = std::move(page.from);
+      request_.after_version = std::move(page.after_version);
+    }
+    xml.add(uploads ? "Bucket" : "Name", call_.bucket)
+        .add(uploads ? "MaxUploads" : "MaxKeys", limit);
+    xml.add("Prefix", shown(request_.prefix)).unless_empty("Delimiter", shown(request_.delimiter));
+    xml.unless_empty("EncodingType", parameter("encoding-type")).flag("IsTruncated", more);
+    co_return Result<void>();
+  }
+
+  HttpResponse finish(bool with_owners) {
+    for (const KeyEntry& entry : entries) {
+      if (entry.kind == KeyKind::prefix) continue;
+      request_.listed == Listed::uploads ? open_upload(entry) : open_object(entry);
+      if (with_owners) call_.add_user(xml.open("Owner"), entry.uid).close();
+      xml.close();
+    }
+    for (const KeyEntry& entry : entries) {
+      if (entry.kind != KeyKind::prefix) continue;
+      xml.open("CommonPrefixes").add("Prefix", shown(entry.key)).close();
+    }
+    return xml_response(xml);
+  }
+
+  Xml xml;
+  std::vector<KeyEntry> entries;
+  bool more = false;
+
+ private:
+  // False if no key can follow.
+  bool start_after(const std::string& key, std::string version) {
+    if (key.empty()) return true;
+    const std::string common = common_prefix(key, request_.prefix, request_.delimiter);
+    if (common.empty()) {
+      request_.from = version.empty() ? key + '\1' : key;
+      request_.after_version = std::move(version);
+    } else {
+      request_.from = after_prefix(common);
+    }
+    return !request_.from.empty();
+  }
+
+  void open_object(const KeyEntry& entry) {
+    const bool versions = request_.listed == Listed::versions;
+    const bool marker = entry.kind == KeyKind::marker;
+    xml.open(marker ? "DeleteMarker" : versions ? "Version" : "Contents");
+    xml.add("Key", shown(entry.key));
+    if (versions) xml.add("VersionId", entry.version).flag("IsLatest", entry.latest);
+    xml.add("LastModified", iso_time(entry.modified_ms));
+    if (marker) return;
+    xml.add("ETag", in_quotes(entry.etag)).add("Size", entry.size).add("StorageClass", "STANDARD");
+  }
+
+  void open_upload(const KeyEntry& entry) {
+    xml.open("Upload").add("Key", shown(entry.key)).add("UploadId", entry.version);
+    xml.add("Initiated", iso_time(entry.modified_ms)).add("StorageClass", "STANDARD");
+    call_.add_user(xml.open("Initiator"), entry.uid).close();
+  }
+
+  const Call& call_;
+  ListKeys request_;
+  const bool in_url_form_;
+};
+
+// Versions and uploads have a second marker.
+struct IdMarker {
+  const char* parameter;
+  const char* element;
+  const char* next;
+};
+
+Reply list_with_ids(Listing listing, IdMarker marker) {
+  const std::string key = listing.parameter("key-marker");
+  const std::string id = listing.parameter(marker.parameter);
+  DFS_AWAIT_OK(listing.fetch(key, id));
+  listing.xml.add("KeyMarker", listing.shown(key)).add(marker.element, id);
+  if (listing.more) {
+    const KeyEntry& last = listing.entries.back();
+    listing.xml.add("NextKeyMarker", listing.shown(last.key)).add(marker.next, last.version);
+  }
+  co_return listing.finish(true);
+}
+
+}  // namespace
+
+Reply list_objects(Call& call) {
+  Listing listing(call, Listed::keys, "ListBucketResult");
+  DFS_AWAIT_OK(listing.fetch(listing.parameter("marker")));
+  listing.xml.add("Marker", listing.shown(listing.parameter("marker")));
+  if (listing.more) listing.xml.add("NextMarker", listing.shown(listing.entries.back().key));
+  co_return listing.finish(true);
+}
+
+Reply list_objects_v2(Call& call) {
+  Listing listing(call, Listed::keys, "ListBucketResult");
+  const std::string token = listing.parameter("continuation-token");
+  const std::string start = listing.parameter("start-after");
+  const std::optional<std::string> after = token.empty() ? start : from_base64(token);
+  if (!after)
+    co_return fault("InvalidArgument", "the continuation-token is not one of this server");
+  DFS_AWAIT_OK(listing.fetch(*after));
+  Xml& xml = listing.xml;
+  xml.add("KeyCount", listing.entries.size()).unless_empty("StartAfter", listing.shown(start));
+  if (call.request.query.contains("continuation-token")) xml.add("ContinuationToken", token);
+  if (listing.more) xml.add("NextContinuationToken", to_base64(listing.entries.back().key));
+  co_return listing.finish(lower_case(listing.parameter("fetch-owner")) == "true");
+}
+
+Reply list_versions(Call& call) {
+  return list_with_ids({call, Listed::versions, "ListVersionsResult"},
+                       {"version-id-marker", "VersionIdMarker", "NextVersionIdMarker"});
+}
+
+Reply list_uploads(Call& call) {
+  return list_with_ids({call, Listed::uploads, "ListMultipartUploadsResult"},
+                       {"upload-id-marker", "UploadIdMarker", "NextUploadIdMarker"});
+}
+
+}  // namespace dfs::gateway::s3

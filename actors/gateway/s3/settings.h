@@ -1,0 +1,18 @@
+// How a gateway serves S3.
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace dfs::gateway::s3 {
+
+struct Settings {
+  std::string listen = {};  // HOST:PORT; empty: the gateway serves no S3
+  std::string root = "/s3";
+  std::string domain = {};  // for BUCKET.DOMAIN
+  std::string ticket = {};  // of the gateway; empty: it compares no signatures
+  std::vector<std::string> cors = {};
+  bool access_log = false;
+};
+
+}  // namespace dfs::gateway::s3

@@ -1,0 +1,41 @@
+// Finds out who signed a request. The heads check the first signature of each access key, day and
+// region. They also judge the ticket of each request, so a removed key stops working at once.
+#pragma once
+
+#include "actors/gateway/s3/signature.h"
+#include "actors/gateway/sessions.h"
+#include "messages/remembered.h"
+
+namespace dfs::gateway::s3 {
+
+struct Signer {
+  std::shared_ptr<Session> session;
+  std::optional<SignatureChain> chain = {};
+};
+
+class Signers {
+ public:
+  static constexpr size_t kKeysMax = 10'000;
+  static constexpr int64_t kKeptMs = 3'600'000;
+
+  Signers(Bus& bus, Sessions& sessions, std::string gateway_key)
+      : bus_(bus), sessions_(sessions), gateway_key_(std::move(gateway_key)) {}
+
+  Task<Result<Signer>> identify(const Signed& claim);
+  // The heads have refused the ticket of this signer.
+  void forget(const Signed& claim);
+
+ private:
+  struct Opened {
+    std::string signing_key;
+    std::string ticket;  // as text
+    int64_t until_ms = 0;
+  };
+
+  Bus& bus_;
+  Sessions& sessions_;
+  const std::string gateway_key_;
+  Remembered<Opened> opened_{kKeysMax};  // by access key and scope
+};
+
+}  // namespace dfs::gateway::s3

@@ -1,0 +1,207 @@
+// New content for an object or a part: from the body, or from another object.
+#include "actors/client/memory_files.h"
+#include "actors/client/upload.h"
+#include "actors/gateway/s3/headers.h"
+#include "actors/gateway/s3/key_content.h"
+#include "actors/gateway/s3/operations.h"
+#include "actors/gateway/upload_memory.h"
+
+namespace dfs::gateway::s3 {
+
+namespace {
+
+bool is_checksum(const Metadata::value_type& pair) {
+  return pair.first.starts_with("x-amz-checksum-");
+}
+
+Task<Result<void>> commit_key(const Call& call, const Body& body, CommitFile stored, PutKey& put,
+                              KeyChanged& changed) {
+  const BodySums& sums = body.sums();
+  put.etag = to_hex(sums.md5);
+  if (sums.algorithm != nullptr) {
+    std::erase_if(put.metadata, is_checksum);
+    put.metadata[sums.algorithm->header] = to_base64(sums.checksum);
+    if (put.part == 0) put.metadata[kChecksumTypeHeader] = "FULL_OBJECT";
+  }
+  put.stored.assign(1, std::move(stored));
+  DFS_AWAIT_VALUE(changed, call.ask(put));
+  co_return Result<void>();
+}
+
+// After the loss of all heads, a rebuild brings a part back under this name.
+std::string hinted_path(const PutKey& put) {
+  const KeyName& name = put.name;
+  if (put.part == 0) return name.path();
+  return name.bucket + "/.rebuilt/" + put.upload + "/" + name.key + "/" + part_name(put.part);
+}
+
+// Stores the body, adds it and its sums to `put`, and sends that.
+Task<Result<KeyChanged>> store(const Call& call, std::shared_ptr<Body> body, PutKey& put) {
+  if (body->size() > kPutBytesMax) {
+    co_return fault("EntityTooLarge", "one request stores at most 5 GiB; use a multipart upload");
+  }
+  std::shared_ptr<Source> source = body;
+  std::shared_ptr<TransferMemory::Share> share;
+  TransferOptions options;
+  options.trace = call.bus().random();
+  if (body->size() <= kWholeBytesMax) {
+    DFS_AWAIT_VALUE(const Payload bytes, body->borrow(kWholeBytesMax));
+    source = std::make_shared<MemorySource>(std::string(bytes.view()));
+  } else {
+    share = DFS_AWAIT(take_upload_memory(call.uploads, call.bus()));
+    options.block_bytes = block_bytes_in(*share);
+  }
+  KeyChanged changed;
+  Upload upload(call.client().workbench(), source, put.name.path(), options);
+  upload.make_key(hinted_path(put), [&](CommitFile stored) {
+    return commit_key(call, *body, std::move(stored), put, changed);
+  });
+  DFS_AWAIT_OK(upload.run());
+  co_return changed;
+}
+
+// `algorithm`: the checksum that the content must get, or nullptr.
+Reply store_request(const Call& call, PutKey put, const Algorithm* algorithm) {
+  DFS_CO_VALUE(BodyTerms terms, terms_of(call.request, call.signer.chain));
+  if (terms.algorithm == nullptr) terms.algorithm = algorithm;
+  if (algorithm != nullptr && terms.algorithm != algorithm) {
+    co_return fault("InvalidRequest", std::string("the checksum must be ") + algorithm->name);
+  }
+  // With "Expect: 100-continue", the client then sends no large body in vain.
+  if (terms.size > kWholeBytesMax && put.part == 0) {
+    DFS_AWAIT_OK(call.ask(GetBucket{put.name.bucket, put.name.key}));
+  }
+  DFS_AWAIT_VALUE(KeyChanged changed, store(call, call.body(terms), put));
+  if (changed.entry.version == kNullVersion) changed.entry.version.clear();
+  HttpResponse response = changed_response(changed, {200, {{"ETag", in_quotes(put.etag)}}});
+  add_checksums(response, put.metadata);
+  co_return response;
+}
+
+struct PartTarget {
+  PutKey put;
+  const Algorithm* algorithm = nullptr;  // of the upload
+};
+
+Task<Result<PartTarget>> part_target(const Call& call) {
+  PutKey put{.name = call.name, .upload = call.request.parameter("uploadId")};
+  DFS_CO_VALUE(put.part, call.limit("partNumber", kPartsMax + 1));
+  if (put.part == 0 || put.part > kPartsMax) {
+    co_return fault("InvalidArgument", "partNumber is between 1 and 10000");
+  }
+  DFS_AWAIT_VALUE(const PartList list, call.ask(ListParts{put.name, put.upload, kPartsMax, 0}));
+  put.encrypted = list.begun.encrypted;
+  co_return PartTarget{put, algorithm_named(value_in(list.begun.metadata, kAlgorithmHeader))};
+}
+
+// "/BUCKET/KEY?versionId=ID"
+Result<KeyName> source_name(const Call& call) {
+  const std::string header = call.request.header("x-amz-copy-source");
+  const auto [escaped, query] = cut_at(header, '?');
+  DFS_VALUE(const std::string path, unescaped(escaped));
+  const auto [bucket, key] = cut_at(std::string_view(path).substr(path.starts_with('/')), '/');
+  if (key.empty() || !(query.empty() || query.starts_with("versionId="))) {
+    return fault("InvalidArgument", "x-amz-copy-source is not BUCKET/KEY[?versionId=ID]");
+  }
+  DFS_VALUE(KeyName name, call.key_name(bucket, key));
+  DFS_VALUE(name.version, unescaped(cut_at(query, '=').second));
+  return name;
+}
+
+Result<FileRange> source_range(const HttpRequest& request, uint64_t size) {
+  const std::string header = request.header("x-amz-copy-source-range");
+  if (header.empty()) return FileRange{0, size};
+  const auto [unit, ends] = cut_at(header, '=');
+  const std::optional<uint64_t> first = whole_number(cut_at(ends, '-').first);
+  const std::optional<uint64_t> last = whole_number(cut_at(ends, '-').second);
+  if (unit != "bytes" || !first || !last || *first > *last) {
+    return fault("InvalidArgument", "x-amz-copy-source-range is not bytes=FIRST-LAST");
+  }
+  if (*last < size) return FileRange{*first, *last - *first + 1};
+  return fault("InvalidRange", "the source has only " + std::to_string(size) + " bytes");
+}
+
+// Completes the metadata of the request with that of the source.
+Result<void> inherit_metadata(const HttpRequest& request, const KeyName& from, Metadata source,
+                              PutKey& put) {
+  const std::string of_headers = request.header("x-amz-metadata-directive");
+  const std::string of_tags = request.header("x-amz-tagging-directive");
+  for (const std::string& directive : {of_headers, of_tags}) {
+    if (directive.empty() || is_among(directive, "COPY REPLACE")) continue;
+    return fault("InvalidArgument", "a directive is COPY or REPLACE");
+  }
+  const bool changes = of_headers == "REPLACE" || of_tags == "REPLACE" || put.encrypted ||
+                       request.headers.contains(kAlgorithmHeader);
+  if (from.path() == put.name.path() && from.version.empty() && !changes) {
+    return fault("InvalidRequest", "a copy of an object to itself must replace its metadata");
+  }
+  const auto is_replaced = [&](const Metadata::value_type& pair) {
+    return !is_checksum(pair) && (pair.first == kTagsMetadata ? of_tags : of_headers) == "REPLACE";
+  };
+  source.erase(kUploadMetadata);
+  std::erase_if(source, is_replaced);
+  std::erase_if(put.metadata, std::not_fn(is_replaced));
+  put.metadata.merge(source);
+  return {};
+}
+
+// The MD5 sum of a range would need its bytes. A part gets another tag of that form instead.
+std::string etag_of_copy(const KeyEntry& source, FileRange range, bool is_part) {
+  const bool fits = !is_part || source.etag.size() == kPartEtagBytes;
+  if (range.length == source.size && fits) return source.etag;
+  return to_hex(hash_bytes(HashKind::md5, source.etag + encode(range)));
+}
+
+// The bytes pass the gateway only for a new checksum, for encryption, or from many small slices.
+Task<Result<KeyChanged>> share_or_move(const Call& call, KeySource source, const KeyView& view,
+                                       const Algorithm* algorithm, PutKey& put) {
+  const FileRange range = source.range;
+  if (algorithm == nullptr || put.metadata.contains(algorithm->header)) {
+    PutKey sharing = put;
+    sharing.etag = etag_of_copy(view.entry, range, put.part != 0);
+    sharing.copied.push_back(source);
+    Result<KeyChanged> shared = DFS_AWAIT(call.ask(std::move(sharing)));
+    if (shared || !is_among(shared.error().cause["reason"], "pool slices")) co_return shared;
+  }
+  KeyContent content(call, source.name, view, 0, {range.offset, range.length});
+  const BodyTerms terms{.size = range.length, .algorithm = algorithm};
+  const auto body =
+      std::make_shared<Body>(call.bus(), terms, std::bind_front(&KeyContent::read, &content));
+  Result<KeyChanged> moved = DFS_AWAIT(store(call, body, put));
+  DFS_AWAIT(sleep(call.bus(), Duration::zero()));  // leaves the stack of the flows of `content`
+  co_return moved;
+}
+
+Reply copy_into(const Call& call, PutKey put, const Algorithm* algorithm) {
+  DFS_CO_VALUE(const KeyName from, source_name(call));
+  DFS_AWAIT_VALUE(const KeyView view, open_key(call, from));
+  DFS_CO_CHECK(judge_reading(call, "x-amz-copy-source-", view.entry));
+  DFS_CO_VALUE(const FileRange range, source_range(call.request, view.entry.size));
+  if (put.part == 0) DFS_CO_CHECK(inherit_metadata(call.request, from, view.metadata, put));
+  const KeySource source{from, view.entry.etag, range};
+  DFS_AWAIT_VALUE(const KeyChanged changed, share_or_move(call, source, view, algorithm, put));
+  Xml xml(put.part == 0 ? "CopyObjectResult" : "CopyPartResult");
+  xml.add("LastModified", iso_time(changed.entry.modified_ms));
+  add_checksums(xml.add("ETag", in_quotes(changed.entry.etag)), put.metadata);
+  HttpResponse response = changed_response(changed, xml_response(xml));
+  const std::string& version = view.entry.version;
+  if (!version.empty()) response.headers.emplace_back("x-amz-copy-source-version-id", version);
+  co_return response;
+}
+
+}  // namespace
+
+Reply put_object(Call& call) {
+  DFS_CO_VALUE(PutKey put, put_by_headers(call));
+  DFS_CO_VALUE(const Algorithm* algorithm, wanted_algorithm(call.request));
+  const bool copies = call.request.headers.contains("x-amz-copy-source");
+  co_return DFS_AWAIT((copies ? copy_into : store_request)(call, std::move(put), algorithm));
+}
+
+Reply upload_part(Call& call) {
+  DFS_AWAIT_VALUE(const PartTarget part, part_target(call));
+  const bool copies = call.request.headers.contains("x-amz-copy-source");
+  co_return DFS_AWAIT((copies ? copy_into : store_request)(call, part.put, part.algorithm));
+}
+
+}  // namespace dfs::gateway::s3

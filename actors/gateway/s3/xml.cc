@@ -1,0 +1,130 @@
+#include "actors/gateway/s3/xml.h"
+
+#include <expat.h>
+
+#include <memory>
+
+#include "actors/gateway/s3/errors.h"
+#include "actors/gateway/s3/text.h"
+#include "messages/utf8.h"
+
+namespace dfs::gateway::s3 {
+
+namespace {
+
+class TreeBuilder {
+ public:
+  Result<Element> parse(std::string_view text) {
+    DFS_ASSERT(parser_ != nullptr);
+    XML_SetUserData(parser_.get(), this);
+    XML_SetElementHandler(parser_.get(), begin, end);
+    XML_SetCharacterDataHandler(parser_.get(), add_text);
+    XML_SetStartDoctypeDeclHandler(parser_.get(), refuse_doctype);
+    if (XML_Parse(parser_.get(), text.data(), static_cast<int>(text.size()), 1) == XML_STATUS_OK) {
+      return std::move(open_.front().children.front());
+    }
+    return malformed_xml(refusal_ ? refusal_ : XML_ErrorString(XML_GetErrorCode(parser_.get())));
+  }
+
+ private:
+  static void begin(void* builder, const char* full_name, const char**) {
+    auto& self = *static_cast<TreeBuilder*>(builder);
+    const std::string_view name = full_name;
+    if (self.open_.size() > kXmlDepthMax || ++self.elements_ > kXmlElementsMax) {
+      self.refuse("it has too many elements or levels");
+    }
+    self.open_.push_back({std::string(name.substr(name.find(':') + 1))});
+  }
+  static void end(void* builder, const char*) {
+    std::vector<Element>& open = static_cast<TreeBuilder*>(builder)->open_;
+    open[open.size() - 2].children.push_back(std::move(open.back()));
+    open.pop_back();
+  }
+  static void add_text(void* builder, const char* text, int size) {
+    static_cast<TreeBuilder*>(builder)->open_.back().text.append(text, size);
+  }
+  // Only a DOCTYPE can declare entities, which blow up or name files.
+  static void refuse_doctype(void* builder, const char*, const char*, const char*, int) {
+    static_cast<TreeBuilder*>(builder)->refuse("it has a DOCTYPE");
+  }
+  void refuse(const char* why) {
+    refusal_ = why;
+    XML_StopParser(parser_.get(), XML_FALSE);
+  }
+
+  std::unique_ptr<XML_ParserStruct, void (*)(XML_Parser)> parser_{XML_ParserCreate(nullptr),
+                                                                  XML_ParserFree};
+  std::vector<Element> open_ = std::vector<Element>(1);
+  size_t elements_ = 0;
+  const char* refusal_ = nullptr;
+};
+
+}  // namespace
+
+const Element& Element::operator[](std::string_view child) const {
+  static const Element missing;
+  for (const Element& each : children) {
+    if (each.name == child) return each;
+  }
+  return missing;
+}
+
+Result<void> Element::check_children(std::string_view names) const {
+  for (const Element& child : children) {
+    if (!is_among(child.name, names)) return not_implemented(child.name + " in " + name);
+  }
+  return {};
+}
+
+Error malformed_xml(const std::string& why) {
+  return fault("MalformedXML", "the XML of the request is not valid: " + why);
+}
+
+Result<Element> parse_xml(std::string_view text, std::string_view root) {
+  Result<Element> element = TreeBuilder().parse(text);
+  if (!element || is_among(element->name, root)) return element;
+  return malformed_xml("its root is not " + std::string(cut_at(root, ' ').first));
+}
+
+// Clients expect no namespace in an error.
+Xml::Xml(const char* root) {
+  open(root, std::string_view(root) == "Error"
+                 ? ""
+                 : R"( xmlns="http://s3.amazonaws.com/doc/2006-03-01/")");
+}
+
+Xml& Xml::open(const char* name, std::string_view attributes) {
+  out_.append("<").append(name).append(attributes).append(">");
+  open_.push_back(name);
+  return *this;
+}
+
+Xml& Xml::close() {
+  out_.append("</").append(open_.back()).append(">");
+  open_.pop_back();
+  return *this;
+}
+
+Xml& Xml::text(std::string_view text) {
+  for (size_t at = 0; at < text.size(); ++at) {
+    const auto byte = static_cast<unsigned char>(text[at]);
+    if (byte < ' ' || byte == '<' || byte == '>' || byte == '&') {
+      out_ += "&#" + std::to_string(byte) + ";";
+    } else if (byte < 0x80) {
+      out_ += text[at];
+    } else if (const size_t size = utf8_length(text, at); size > 0) {
+      out_ += text.substr(at, size);
+      at += size - 1;
+    } else {
+      out_ += "\xEF\xBF\xBD";  // U+FFFD; encoding-type=url gives the real bytes of a key
+    }
+  }
+  return *this;
+}
+
+std::string Xml::finish() {
+  while (!open_.empty()) close();
+  return std::move(out_);
+}
+
+}  // namespace dfs::gateway::s3

@@ -1,0 +1,22 @@
+# Runs over any Bus; knows nothing of FUSE.
+dfs_library(dfs_mount
+  attribute_cache.cc
+  commit_queue.cc
+  directories.cc
+  errors.cc
+  file_locks.cc
+  file_system.cc
+  handles.cc
+  mount_session.cc
+  mounted_file.cc
+  waiting_calls.cc
+  xattrs.cc)
+target_link_libraries(dfs_mount PUBLIC dfs_client)
+
+pkg_check_modules(FUSE REQUIRED IMPORTED_TARGET fuse3>=3.14)
+dfs_library(dfs_fuse
+  fuse_content.cc
+  fuse_device.cc
+  fuse_names.cc
+  processes.cc)
+target_link_libraries(dfs_fuse PUBLIC dfs_mount PRIVATE PkgConfig::FUSE)

@@ -1,0 +1,36 @@
+#include "actors/mount/attribute_cache.h"
+
+namespace dfs::mount {
+
+void KnownInode::set_name(Ino directory, std::string_view name) {
+  parent = directory;
+  name_hash = std::hash<std::string_view>()(name);
+}
+
+bool KnownInode::has_name(Ino directory, std::string_view name) const {
+  return parent == directory && name_hash == std::hash<std::string_view>()(name);
+}
+
+KnownInode* AttributeCache::find(Ino ino) {
+  if (const auto found = young_.find(ino); found != young_.end()) return &found->second;
+  auto node = old_.extract(ino);
+  return node.empty() ? nullptr : &young_.insert(std::move(node)).position->second;
+}
+
+KnownInode& AttributeCache::learn(const InodeInfo& info, AsOf as_of) {
+  KnownInode* known = find(info.ino);
+  if (known == nullptr) {
+    if (young_.size() >= kInodesMax / 2) {
+      old_ = std::exchange(young_, {});
+      find(kept_);
+    }
+    known = &young_[info.ino];
+  }
+  if (as_of.index >= known->as_of.index) {
+    known->info = info;
+    known->as_of = as_of;
+  }
+  return *known;
+}
+
+}  // namespace dfs::mount

@@ -1,0 +1,372 @@
+#include "actors/mount/commit_queue.h"
+
+#include <cstring>
+
+#include "actors/client/slice_writer.h"
+#include "actors/mount/mounted_file.h"
+#include "broker/backoff.h"
+#include "messages/crc32c.h"
+
+namespace dfs::mount {
+
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr uint64_t kWriteOverhead = 192;  // bytes of memory besides its own
+constexpr size_t kQueuedMax = 16;         // changes of one file; then writes wait
+constexpr size_t kUploadsMax = 32;        // of all files
+constexpr size_t kFragmentedMax = 4096;   // chunks that one file remembers
+constexpr Backoff kUploadPauses(milliseconds(20), milliseconds(2000));
+
+// The kernel may cut one write(2) at the end of its first page. No commit may fall between the two
+// halves of an append, or a line of another machine would.
+constexpr uint64_t kPageBytes = 4096;
+constexpr Duration kSecondHalf = milliseconds(20);
+
+// The heads remember their answers for a limited time and number. Within the first of these times
+// they remember for certain; the second is safe as long as the session lives.
+constexpr Duration kSurelyRemembered = std::chrono::seconds(2);
+constexpr Duration kRemembered = std::chrono::minutes(2);
+
+// The ranges of a change, one after the other.
+class WrittenSource : public Source {
+ public:
+  explicit WrittenSource(const RangeMap<Payload>& bytes) {
+    for (const auto& [offset, piece] : bytes.all()) joined_.put(joined_.bytes(), piece);
+  }
+  uint64_t size() const override { return joined_.bytes(); }
+  bool seekable() const override { return true; }
+  Result<size_t> read(uint64_t offset, void* out, size_t size) override {
+    size_t got = 0;
+    joined_.visit({offset, size}, [&](uint64_t, const Payload& piece) {
+      std::memcpy(static_cast<char*>(out) + got, piece.data(), piece.size());
+      got += piece.size();
+      return true;
+    });
+    return got;
+  }
+  Payload shared(uint64_t offset, size_t size) const override {
+    Payload first;
+    joined_.visit({offset, size}, [&](uint64_t, Payload piece) {
+      first = std::move(piece);
+      return false;
+    });
+    return first.size() == size ? first : Payload();
+  }
+
+ private:
+  RangeMap<Payload> joined_;
+};
+
+bool is_of_program(Edit edit) {
+  return edit == Edit::write || edit == Edit::append;
+}
+
+// None of these leaves a commit in doubt: send() ends only with the word of the heads.
+bool is_worth_another_upload(const Error& error) {
+  return is_retryable(error.code) || error.code == Code::too_few_nodes ||
+         error.code == Code::expired || error.has_reason("pool");
+}
+
+}  // namespace
+
+bool CommitQueue::has(Edit edit) const {
+  return std::any_of(changes_.begin(), changes_.end(),
+                     [&](const Pointer& change) { return change->request.edit == edit; });
+}
+
+void CommitQueue::add_to(InodeInfo& info) const {
+  for (const Pointer& change : changes_) {
+    if (!is_of_program(change->request.edit) || change->retired) continue;
+    const uint64_t bytes = change->bytes.bytes();
+    const bool append = change->request.edit == Edit::append;
+    const uint64_t size = append ? info.size + bytes : std::max(info.size, change->bytes.end());
+    info.holes += size - info.size;
+    info.holes -= std::min(info.holes, bytes);
+    info.size = size;
+    info.modified_ms = change->request.written_ms;
+    info.modified_ns = 0;
+    info.changed_ms = std::max(info.changed_ms, info.modified_ms);
+  }
+}
+
+RangeMap<Payload> CommitQueue::written(const FileRange& range) const {
+  RangeMap<Payload> found;
+  uint64_t end = file_.committed().size;
+  for (const Pointer& change : changes_) {
+    if (!is_of_program(change->request.edit) || change->retired) continue;
+    const uint64_t base = change->request.edit == Edit::append ? end : 0;
+    end = std::max(end, base + change->bytes.end());
+    const uint64_t from = std::max(range.offset, base);
+    if (from >= range.end()) continue;
+    change->bytes.visit({from - base, range.end() - from}, [&](uint64_t offset, Payload piece) {
+      found.put(base + offset, std::move(piece));
+      return true;
+    });
+  }
+  return found;
+}
+
+CommitQueue::Pointer CommitQueue::push(CommitWrites request) {
+  start_commit();
+  const Pointer change = std::make_shared<Queued>();
+  change->request = std::move(request);
+  change->request.file = {file_.ino()};
+  change->request.written_ms = common_.bus.wall_ms();
+  change->begun = common_.bus.now();
+  change->lock_losses = file_.lock_losses;
+  changes_.push_back(change);
+  return change;
+}
+
+Task<Result<void>> CommitQueue::write(Caller as, WriteCall call) {
+  WriteMemory& all = common_.writes;
+  const Edit edit = call.append ? Edit::append : Edit::write;
+  const auto continues = [&] { return is_collecting() && changes_.back()->request.edit == edit; };
+  const bool second_half = continues() && changes_.back()->unfinished_call > common_.bus.now();
+  const uint64_t lock_losses = file_.lock_losses;
+  // One file gets half of the memory at most, so a slow one holds up no other.
+  while (!second_half && (all.bytes >= all.bytes_max || memory_ >= all.bytes_max / 2 ||
+                          changes_.size() > kQueuedMax)) {
+    if (all.bytes >= all.bytes_max) all.commit_all();
+    DFS_AWAIT(all.freed.wait());
+  }
+  if (lock_losses != file_.lock_losses) co_return posix_error(EIO);
+  const uint64_t length = call.bytes.size();
+  const uint64_t offset = call.append ? file_.attributes().size : call.offset;
+  if (offset > kFileBytesMax - length) co_return posix_error(EFBIG);
+  if (length == 0) co_return Result<void>();
+  if (offset != call.offset) file_.drop_pages();
+  if (!continues())
+    push({.file = {}, .as = as, .edit = edit, .ranges = {{offset, 0}}})->collecting = true;
+  writer_ = std::move(as);
+  last_write_ = common_.bus.now();
+
+  Queued& change = *changes_.back();
+  change.bytes.put(call.append ? change.bytes.bytes() : offset, std::move(call.bytes));
+  change.request.written_ms = common_.bus.wall_ms();
+  if (change.runs == 0 || offset != change.last_end) ++change.runs;
+  change.last_end = offset + length;
+  for (uint64_t* sum : {&change.memory, &memory_, &all.bytes}) *sum += length + kWriteOverhead;
+  const bool half = call.append && length < kPageBytes && (call.offset + length) % kPageBytes == 0;
+  change.unfinished_call = half && !second_half ? last_write_ + kSecondHalf : Instant();
+  const uint64_t block = std::min(kBlockBytesDefault, all.bytes_max / 8);
+  const bool full = change.bytes.bytes() >= block || change.memory >= 2 * block;
+  if (change.unfinished_call == Instant() && (full || change.runs >= kWritesMax)) start_commit();
+  co_return Result<void>();
+}
+
+void CommitQueue::start_commit() {
+  if (!is_collecting()) return;
+  changes_.back()->collecting = false;
+  common_.background.spawn(run(changes_.back(), file_.shared_from_this()));
+}
+
+Task<Result<CommitWritesReply>> CommitQueue::edit(CommitWrites request) {
+  const FileRange range = request.ranges.front();
+  if (range.length > kFileBytesMax || range.offset > kFileBytesMax - range.length) {
+    co_return posix_error(EFBIG);
+  }
+  const uint64_t lock_losses = file_.lock_losses;
+  while (changes_.size() > kQueuedMax) DFS_AWAIT(changed_.wait());
+  if (file_.lock_losses != lock_losses) co_return posix_error(EIO);
+  writer_ = request.as;
+  last_write_ = common_.bus.now();
+  const Pointer change = push(std::move(request));
+  common_.background.spawn(run(change, file_.shared_from_this()));
+  while (!change->outcome) DFS_AWAIT(changed_.wait());
+  co_return *change->outcome;
+}
+
+Task<void> CommitQueue::flush(bool finish) {
+  const auto last = std::find_if(changes_.rbegin(), changes_.rend(), [](const Pointer& change) {
+    return change->request.edit != Edit::rewrite;
+  });
+  if (last == changes_.rend()) co_return;
+  const Pointer change = *last;
+  while (change->collecting && change->unfinished_call > common_.bus.now()) {
+    DFS_AWAIT(sleep(common_.bus, milliseconds(1)));
+  }
+  change->finishes |= finish;
+  if (change->collecting) start_commit();
+  while (!change->outcome) DFS_AWAIT(changed_.wait());
+}
+
+void CommitQueue::tick() {
+  const Instant now = common_.bus.now();
+  const Duration age = common_.settings.commit_after;
+  if (is_collecting()) {
+    const Queued& change = *changes_.back();
+    if (now - change.begun >= age && now >= change.unfinished_call) start_commit();
+  }
+  if (file_.committed().links == 0 && file_.handles == 0) fragmented_.clear();
+  if (empty() && !fragmented_.empty() && now - last_write_ >= age) rewrite(*fragmented_.begin());
+}
+
+// It goes in front of the writes that still collect.
+void CommitQueue::rewrite(uint64_t chunk) {
+  fragmented_.erase(chunk);
+  if (!rewriting_.insert(chunk).second) return;
+  const Pointer change = std::make_shared<Queued>();
+  change->request = {{file_.ino()}, writer_, Edit::rewrite, {{chunk, kChunkBytes}}};
+  change->lock_losses = file_.lock_losses;
+  changes_.insert(changes_.end() - (is_collecting() ? 1 : 0), change);
+  common_.background.spawn(run(change, file_.shared_from_this()));
+}
+
+Task<void> CommitQueue::await_turn(Pointer change) {
+  while (changes_.front() != change) DFS_AWAIT(changed_.wait());
+}
+
+Task<void> CommitQueue::run(Pointer change, std::shared_ptr<MountedFile>) {
+  const Edit edit = change->request.edit;
+  const uint64_t chunk = change->request.ranges.front().offset;
+  Result<CommitWritesReply> reply = DFS_AWAIT(commit(change));
+  // A failure may come at once. Whoever started this flow must not find the queue changed then.
+  if (!reply) DFS_AWAIT(sleep(common_.bus, Duration::zero()));
+  DFS_AWAIT(await_turn(change));
+  changes_.pop_front();
+  memory_ -= change->memory;
+  common_.writes.bytes -= change->memory;
+  if (edit == Edit::rewrite) rewriting_.erase(chunk);
+  if (reply) {
+    for (const uint64_t each : reply->urgent) rewrite(each);
+    for (const uint64_t each : reply->fragmented) {
+      if (fragmented_.size() < kFragmentedMax && !rewriting_.contains(each))
+        fragmented_.insert(each);
+    }
+  } else if (is_of_program(edit)) {
+    report_loss(*change, reply.error());
+  }
+  change->bytes = {};
+  change->outcome.emplace(std::move(reply));
+  changed_.notify();
+  common_.writes.freed.notify();
+  if (edit == Edit::rewrite) tick();
+}
+
+void CommitQueue::report_loss(const Queued& change, const Error& error) {
+  ++failures_;
+  failure_ = error;
+  file_.drop_pages();
+  common_.bus.log(
+      Level::error, "writes were lost",
+      {{"ino", file_.ino()}, {"bytes", change.bytes.bytes()}, {"why", error.describe()}});
+}
+
+// Small holes become zeros. Else a chunk with many holes would stay fragmented.
+Task<Result<void>> CommitQueue::read_chunk(Queued& change) {
+  constexpr uint64_t kHoleBytesMin = 128 * 1024;
+  const FileRange chunk = change.request.ranges.front();
+  const uint64_t end = std::min(chunk.end(), file_.committed().size);
+  change.request.version = file_.committed().version;
+  change.memory = kChunkBytes;
+  memory_ += kChunkBytes;
+  common_.writes.bytes += kChunkBytes;
+  RangeMap<SliceRun> data;
+  for (uint64_t offset = chunk.offset; offset < end;) {
+    DFS_AWAIT_VALUE(const std::vector<SliceRun> runs, file_.slices.runs({offset, end - offset}));
+    for (const SliceRun& run : runs) {
+      if (!run.is_hole() || run.length < kHoleBytesMin) data.put(offset, SliceRun{run.length});
+      offset += run.length;
+    }
+  }
+  if (data.empty()) co_return Error{Code::not_found, "the chunk has no bytes any more"};
+  for (FileRange range : data.ranges()) {
+    DFS_AWAIT_VALUE(const std::vector<Payload> pieces, file_.slices.read(range, true));
+    for (const Payload& piece : pieces) {
+      change.bytes.put(range.offset, piece);
+      range.offset += piece.size();
+    }
+  }
+  co_return Result<void>();
+}
+
+Task<Result<CommitWritesReply>> CommitQueue::commit(Pointer change) {
+  CommitWrites& request = change->request;
+  WriteMemory& all = common_.writes;
+  if (request.edit == Edit::rewrite) {
+    DFS_AWAIT(await_turn(change));
+    // The next write to the chunk asks for it again.
+    if (all.bytes >= all.bytes_max) co_return Error{Code::busy, "no memory for a rewrite"};
+    DFS_AWAIT_OK(read_chunk(*change));
+  }
+  if (request.edit == Edit::append) {
+    request.ranges.front().length = change->bytes.bytes();
+  } else if (request.has_bytes()) {
+    request.ranges = change->bytes.ranges();
+  }
+  if (change->bytes.bytes() <= kSmallWriteBytesMax) {
+    for (const auto& [offset, piece] : change->bytes.all()) request.content.bytes += piece.view();
+    request.crc32c = crc32c(request.content.bytes);
+    co_return DFS_AWAIT(send(change, request));
+  }
+  // Uploads that wait for their turn leave room for those that they wait for.
+  while (all.uploads >= (changes_.front() == change ? kUploadsMax : kUploadsMax / 2)) {
+    DFS_AWAIT(all.freed.wait());
+  }
+  ++all.uploads;
+  Result<CommitWritesReply> reply = DFS_AWAIT(upload(change));
+  --all.uploads;
+  co_return reply;
+}
+
+Task<Result<CommitWritesReply>> CommitQueue::upload(Pointer change) {
+  const auto source = std::make_shared<WrittenSource>(change->bytes);
+  const SendWrites commit = [this, change](CommitWrites all) {
+    return send(change, std::move(all));
+  };
+  for (Backoff backoff = kUploadPauses;;) {
+    const bool was_kept = file_.kept_by() != 0;
+    Result<CommitWritesReply> reply =
+        DFS_AWAIT(write_slices(common_.workbench(), source, change->request, file_.committed(),
+                               common_.transfer_options(), commit));
+    if (reply || change->request.edit == Edit::rewrite) co_return reply;
+    if (is_stale(reply.error()) && !was_kept) {
+      const Result<void> kept = DFS_AWAIT(file_.keep());
+      if (kept) continue;
+      reply = kept.error();
+    }
+    if (!is_worth_another_upload(reply.error())) co_return reply;
+    DFS_AWAIT(sleep(common_.bus, backoff.next()));
+  }
+}
+
+// A commit must apply once. When the heads may have forgotten their answer to an earlier attempt,
+// the next one names the version that it expects: it fails rather than applies twice.
+Task<Result<CommitWritesReply>> CommitQueue::send(Pointer change, CommitWrites request) {
+  DFS_AWAIT(await_turn(change));
+  MountSession& session = common_.session;
+  const bool rewrites_on = request.edit == Edit::rewrite && !fragmented_.empty();
+  request.unfinished = (file_.writers > 0 && !change->finishes) || rewrites_on;
+  request.amends = amends_;
+  const Instant asked = common_.bus.now();
+  const uint64_t version = std::min(request.version, file_.committed().version);
+  file_.begin_commit();
+  Result<CommitWritesReply> reply = posix_error(EIO);
+  uint64_t number = common_.client.calls().fresh_request();
+  for (bool kept = false; change->lock_losses == file_.lock_losses;) {
+    request.mount = session.id();
+    const Instant sent = common_.bus.now();
+    reply = DFS_AWAIT(session.ask(request, kRemembered, number));
+    if (reply || reply.code() == Code::stale_map) break;
+    if (common_.bus.now() - sent > kSurelyRemembered) request.version = version;
+    if (is_retryable(reply.code())) continue;
+    const bool fenced = reply.code() == Code::fenced;
+    if (!fenced && (!is_stale(reply.error()) || kept)) break;
+    const Result<void> mended = DFS_AWAIT(fenced ? session.replace(request.mount) : file_.keep());
+    if (!mended && !is_retryable(mended.code())) break;
+    kept = !fenced && mended;
+    number = common_.client.calls().fresh_request();
+  }
+  if (!reply && change->lock_losses != file_.lock_losses) {
+    reply = Error{Code::fenced, "the mount lost its locks on the file"};
+  }
+  if (reply) amends_ = reply->info.version;
+  change->retired = reply.ok();
+  file_.end_commit(request, reply, asked);
+  co_return reply;
+}
+
+}  // namespace dfs::mount

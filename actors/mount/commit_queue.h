@@ -1,0 +1,91 @@
+// The changes of one file on their way to the heads. Writes collect in the last one. Several upload
+// at once, and all commit in their order. They go on when the program that made them stops waiting.
+#pragma once
+
+#include <deque>
+#include <memory>
+#include <optional>
+#include <set>
+
+#include "actors/mount/common.h"
+
+namespace dfs::mount {
+
+class MountedFile;
+
+struct WriteCall {
+  uint64_t offset = 0;  // of an append: where the kernel believes that the file ends
+  Payload bytes;
+  bool append = false;
+};
+
+class CommitQueue {
+ public:
+  CommitQueue(MountCommon& common, MountedFile& file) : common_(common), file_(file) {}
+
+  // Takes the bytes. It waits only for memory.
+  Task<Result<void>> write(Caller as, WriteCall call);
+  // Commits an edit without bytes, after all earlier changes.
+  Task<Result<CommitWritesReply>> edit(CommitWrites request);
+  // Waits until all earlier writes are durable, or lost. `finish` ends the version in history.
+  Task<void> flush(bool finish = false);
+  void start_commit();
+  // Commits old writes, and defragments the file when it is idle.
+  void tick();
+
+  // The next commit continues this unfinished version; 0: none.
+  void amend(uint64_t version) { amends_ = version; }
+  bool empty() const { return changes_.empty(); }
+  bool has_work() const { return !empty() || !fragmented_.empty(); }
+  bool appends() const { return has(Edit::append); }
+  void add_to(InodeInfo& info) const;
+  RangeMap<Payload> written(const FileRange& range) const;
+
+  // How often writes were lost that had been accepted, and why the last time.
+  uint64_t failures() const { return failures_; }
+  const Error& failure() const { return failure_; }
+
+ private:
+  struct Queued {
+    CommitWrites request;
+    RangeMap<Payload> bytes;  // those of an append begin at 0
+    uint64_t memory = 0;
+    size_t runs = 0;  // no fewer than the ranges that it will have
+    uint64_t last_end = 0;
+    bool collecting = false;
+    bool finishes = false;
+    bool retired = false;  // the file has it
+    Instant begun;
+    Instant unfinished_call;  // until then the rest of a write(2) may follow
+    uint64_t lock_losses = 0;
+    std::optional<Result<CommitWritesReply>> outcome;
+  };
+  using Pointer = std::shared_ptr<Queued>;
+
+  Pointer push(CommitWrites request);
+  bool has(Edit edit) const;
+  bool is_collecting() const { return !empty() && changes_.back()->collecting; }
+  void rewrite(uint64_t chunk);
+  Task<void> run(Pointer change, std::shared_ptr<MountedFile> file);
+  Task<Result<CommitWritesReply>> commit(Pointer change);
+  Task<Result<void>> read_chunk(Queued& change);
+  Task<Result<CommitWritesReply>> upload(Pointer change);
+  Task<Result<CommitWritesReply>> send(Pointer change, CommitWrites request);
+  Task<void> await_turn(Pointer change);
+  void report_loss(const Queued& change, const Error& error);
+
+  MountCommon& common_;
+  MountedFile& file_;
+  std::deque<Pointer> changes_;
+  uint64_t memory_ = 0;
+  uint64_t amends_ = 0;
+  Caller writer_;
+  Instant last_write_;
+  std::set<uint64_t> fragmented_;  // chunks
+  std::set<uint64_t> rewriting_;
+  uint64_t failures_ = 0;
+  Error failure_;
+  Signal changed_;
+};
+
+}  // namespace dfs::mount

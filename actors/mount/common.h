@@ -1,0 +1,57 @@
+// What all parts of one mount share.
+#pragma once
+
+#include "actors/client/slice_reader.h"
+#include "actors/mount/attribute_cache.h"
+#include "actors/mount/errors.h"
+#include "actors/mount/mount_session.h"
+
+namespace dfs::mount {
+
+// The caches of the kernel.
+class Kernel {
+ public:
+  virtual ~Kernel() = default;
+  virtual void drop_attributes(Ino ino) = 0;
+  // The attributes too. It may wait for requests to this mount.
+  virtual Task<void> drop_pages(Ino ino) = 0;
+};
+
+// The writes that are not committed yet, of all files.
+struct WriteMemory {
+  const uint64_t bytes_max;
+  uint64_t bytes = 0;
+  size_t uploads = 0;
+  Signal freed = {};
+  std::function<void()> commit_all = {};
+};
+
+struct MountCommon {
+  MountCommon(Client& its_client, Kernel& its_kernel, MountSettings its_settings)
+      : client(its_client), kernel(its_kernel), settings(std::move(its_settings)) {}
+
+  Workbench workbench() const {
+    Workbench bench = client.workbench();
+    bench.ask_deadline = settings.patience;
+    return bench;
+  }
+  TransferOptions transfer_options() const {
+    TransferOptions options;
+    options.deadline = settings.patience;
+    return options;
+  }
+
+  Client& client;
+  Bus& bus = client.bus();
+  Kernel& kernel;
+  const MountSettings settings;
+  MountSession session{client, settings};
+  AttributeCache attributes;
+  // The last quarter is for attributes, directories and messages.
+  WriteMemory writes{settings.memory_bytes / 2};
+  ReadMemory reads{bus, settings.memory_bytes / 4};
+  // For work that must go on when the program that caused it stops waiting.
+  TaskScope background;
+};
+
+}  // namespace dfs::mount

@@ -1,0 +1,85 @@
+#include "actors/mount/directories.h"
+
+namespace dfs::mount {
+
+namespace {
+
+constexpr uint32_t kLookUpsBeforeListing = 3;
+constexpr uint32_t kNamesAheadMin = 32;
+constexpr uint32_t kNamesAheadMax = 256;
+constexpr size_t kDirectoriesAhead = 128;
+constexpr uint32_t kPageEntries = 512;
+constexpr size_t kNamesRemembered = 64 * 1024;
+
+}  // namespace
+
+void NamesAhead::forget() {
+  ++changes_;
+  looked_.clear();
+}
+
+bool NamesAhead::is_fresh(const DirectoryPage& page) const {
+  const Duration age = common_.bus.now() - page.as_of.asked;
+  return page.changes == changes_ && age < common_.settings.attributes_last / 2;
+}
+
+std::optional<KnownInode> NamesAhead::find_in(const DirectoryPage& page,
+                                              const std::string& name) const {
+  const auto found =
+      std::partition_point(page.entries.begin(), page.entries.end(),
+                           [&](const ListEntry& entry) { return entry.name < name; });
+  if (!is_fresh(page) || found == page.entries.end() || found->name != name) return std::nullopt;
+  // Without the right to search the directory, a listing has no attributes.
+  if (found->info.changed_ms == 0) return std::nullopt;
+  return KnownInode{found->info, page.as_of};
+}
+
+Task<std::optional<KnownInode>> NamesAhead::find(Caller as, Ino directory, std::string name) {
+  if (common_.settings.attributes_last == Duration::zero()) co_return std::nullopt;
+  if (looked_.size() >= kDirectoriesAhead) looked_.clear();
+  const std::pair key(directory, as.uid);
+  Looked& looked = looked_[key];
+  looked.in_order = name > looked.last ? looked.in_order + 1 : 0;
+  const std::string last = std::exchange(looked.last, name);
+  if (auto known = find_in(looked.page, name)) co_return known;
+  if (looked.in_order < kLookUpsBeforeListing) co_return std::nullopt;
+  const uint32_t limit = std::clamp(8 * looked.in_order, kNamesAheadMin, kNamesAheadMax);
+  looked.in_order = 0;
+  DirectoryPage page{{}, {0, common_.bus.now()}, changes_};
+  Result<ListReply> reply =
+      DFS_AWAIT(common_.session.ask(ReadDirectory{directory, as, last, limit}));
+  if (!reply) co_return std::nullopt;
+  page.entries = std::move(reply->entries);
+  page.as_of.index = reply->freshness.applied;
+  co_return find_in(looked_[key].page = std::move(page), name);
+}
+
+// A position from too long ago is counted again from the beginning.
+void DirectoryReader::go_back(uint64_t position) {
+  const bool remembered = end_ - position < names_.size();
+  names_.resize(remembered ? names_.size() - (end_ - position) : 0);
+  end_ = remembered ? position : 0;
+  page_ = {};
+  more_ = true;
+}
+
+Task<Result<std::span<const ListEntry>>> DirectoryReader::read(uint64_t position) {
+  if (position == 0 || position < end_ - page_.entries.size()) go_back(position);
+  while (position >= end_ && more_) {
+    DirectoryPage page{{}, {0, common_.bus.now()}, ahead_.changes()};
+    const ReadDirectory request{ino_, as_, names_.empty() ? "" : names_.back(), kPageEntries};
+    Result<ListReply> reply = DFS_AWAIT(common_.session.ask(request));
+    if (reply.code() == Code::not_found) reply = ListReply();  // a removed directory is empty
+    if (!reply) co_return reply.error();
+    for (const ListEntry& entry : reply->entries) names_.push_back(entry.name);
+    while (names_.size() > kNamesRemembered) names_.pop_front();
+    end_ += reply->entries.size();
+    more_ = reply->more;
+    page.entries = std::move(reply->entries);
+    page.as_of.index = reply->freshness.applied;
+    page_ = std::move(page);
+  }
+  co_return std::span<const ListEntry>(page_.entries).last(end_ - std::min(end_, position));
+}
+
+}  // namespace dfs::mount

@@ -1,0 +1,166 @@
+#include "actors/mount/file_locks.h"
+
+#include "broker/backoff.h"
+
+namespace dfs::mount {
+
+namespace {
+
+// Between two questions whether another machine has released its lock.
+constexpr Backoff kLockPolls(std::chrono::milliseconds(1), std::chrono::milliseconds(100));
+
+bool is_lock(const FileLock& lock) {
+  return lock.mode != FileLockMode::none;
+}
+
+}  // namespace
+
+const FileLock* FileLocks::local_blocker(Ino ino, FileLock lock) const {
+  const auto locked = files_.find(ino);
+  if (locked == files_.end()) return nullptr;
+  lock.mount = common_.session.id();
+  for (const FileLock& held : locked->second.held) {
+    if (held.conflicts(lock)) return &held;
+  }
+  return nullptr;
+}
+
+std::shared_ptr<FileLocks::LockCall> FileLocks::enqueue(const FilePointer& file, Caller as,
+                                                        FileLock lock) {
+  LockedFile& locked = files_[file->ino()];
+  locked.file = file;
+  auto call = std::make_shared<LockCall>(LockCall{std::move(as), lock});
+  locked.calls.push_back(call);
+  if (locked.calls.size() == 1) common_.background.spawn(serve(locked));
+  return call;
+}
+
+// One call after the other, each to its end: a release must not overtake what it releases.
+Task<void> FileLocks::serve(LockedFile& locked) {
+  for (bool more = true; more;) {
+    const std::shared_ptr<LockCall> call = locked.calls.front();
+    Result<FileLock> blocker = DFS_AWAIT(send(locked, *call));
+    call->blocker.emplace(std::move(blocker));
+    locked.calls.pop_front();
+    more = !locked.calls.empty();
+    if (!more && locked.held.empty()) files_.erase(locked.file->ino());
+    changed_.notify();
+  }
+}
+
+Task<Result<FileLock>> FileLocks::send(LockedFile& locked, LockCall& call) {
+  MountedFile& file = *locked.file;
+  MountSession& session = common_.session;
+  if (const FileLock* blocker = local_blocker(file.ino(), call.lock)) co_return *blocker;
+  const uint64_t losses = file.lock_losses;
+  DFS_AWAIT(file.commits.flush());
+  for (bool kept = false; file.lock_losses == losses;) {
+    call.lock.mount = session.id();
+    const Instant asked = common_.bus.now();
+    const auto reply =
+        DFS_AWAIT(session.ask_until_answered(SetFileLock{file.ino(), call.as, call.lock}));
+    if (reply.code() == Code::fenced || !session.lives(call.lock.mount)) {
+      DFS_AWAIT_OK(session.replace(call.lock.mount));
+    } else if (reply) {
+      if (is_lock(call.lock)) file.learn(reply->info, {reply->receipt.index, asked});
+      if (!is_lock(reply->blocker)) apply_lock(locked.held, call.lock);
+      co_return reply->blocker;
+    } else if (is_stale(reply.error()) && !std::exchange(kept, true)) {
+      DFS_AWAIT_OK(file.keep());
+    } else {
+      co_return reply.error();
+    }
+  }
+  co_return posix_error(EIO);
+}
+
+Task<Result<FileLock>> FileLocks::attempt(FilePointer file, Caller as, FileLock lock) {
+  const std::shared_ptr<LockCall> call = enqueue(file, std::move(as), lock);
+  while (!call->blocker) DFS_AWAIT(changed_.wait());
+  const Result<FileLock>& blocker = *call->blocker;
+  if (blocker && !is_lock(*blocker) && is_lock(lock)) DFS_AWAIT(file->settle());
+  co_return blocker;
+}
+
+Task<Result<FileLock>> FileLocks::test(FilePointer file, Caller as, FileLock lock) {
+  DFS_AWAIT(drain(file->ino()));
+  lock.mount = common_.session.id();
+  DFS_AWAIT_VALUE(FileLockReply reply, file->ask(TestFileLock{file->ino(), as, lock}));
+  if (reply.blocker.mount != lock.mount) reply.blocker.pid = 0;  // it means nothing here
+  co_return reply.blocker;
+}
+
+Task<Result<void>> FileLocks::set(FilePointer file, Caller as, FileLock lock) {
+  if (!is_lock(lock) && !has_work(file->ino())) co_return Result<void>();
+  DFS_AWAIT_VALUE(const FileLock blocker, attempt(file, as, lock));
+  co_return is_lock(blocker) ? posix_error(EAGAIN) : Result<void>();
+}
+
+// Only among the programs of this mount.
+bool FileLocks::closes_cycle(Ino ino, const FileLock& wanted) const {
+  const FileLock* blocker = local_blocker(ino, wanted);
+  for (size_t steps = 0; blocker != nullptr && steps <= sleepers_.size(); ++steps) {
+    if (blocker->owner == wanted.owner) return true;
+    const auto next = std::find_if(sleepers_.begin(), sleepers_.end(), [&](const auto& sleeper) {
+      return !sleeper.wanted.flock && sleeper.wanted.owner == blocker->owner;
+    });
+    blocker = next == sleepers_.end() ? nullptr : local_blocker(next->ino, next->wanted);
+  }
+  return false;
+}
+
+Task<Result<void>> FileLocks::wait(FilePointer file, Caller as, FileLock lock,
+                                   std::function<void(bool)> sleeps) {
+  struct Listed {
+    std::list<LockSleeper>& all;
+    std::list<LockSleeper>::iterator own;
+    ~Listed() { all.erase(own); }
+  };
+  const Ino ino = file->ino();
+  for (Backoff backoff = kLockPolls;;) {
+    DFS_AWAIT_VALUE(FileLock blocker, attempt(file, as, lock));
+    if (!is_lock(blocker)) co_return Result<void>();
+    if (!lock.flock && closes_cycle(ino, lock)) co_return posix_error(EDEADLK);
+    if (lock.flock) release(file, lock.owner, true);  // flock(2) converts in two steps
+    const Listed listed{sleepers_, sleepers_.insert(sleepers_.end(), {ino, lock})};
+    sleeps(true);
+    while (is_lock(blocker) && blocker.mount != common_.session.id()) {
+      DFS_AWAIT(sleep(common_.bus, backoff.next_with_jitter(common_.bus.random())));
+      DFS_AWAIT_VALUE(blocker, test(file, as, lock));
+    }
+    while (local_blocker(ino, lock) != nullptr) DFS_AWAIT(changed_.wait());
+    sleeps(false);
+  }
+}
+
+void FileLocks::release(const FilePointer& file, uint64_t owner, bool flock) {
+  const auto found = files_.find(file->ino());
+  if (found == files_.end()) return;
+  const auto its = [&](const FileLock& lock) { return lock.owner == owner && lock.flock == flock; };
+  const LockedFile& locked = found->second;
+  bool may_hold = std::any_of(locked.held.begin(), locked.held.end(), its);
+  for (const auto& call : locked.calls) may_hold = may_hold || its(call->lock);
+  if (may_hold) enqueue(file, {}, {.owner = owner, .flock = flock});
+}
+
+Task<void> FileLocks::drain(Ino ino) {
+  const auto found = files_.find(ino);
+  if (found == files_.end() || found->second.calls.empty()) co_return;
+  const std::shared_ptr<LockCall> last = found->second.calls.back();
+  while (!last->blocker) DFS_AWAIT(changed_.wait());
+}
+
+void FileLocks::session_ended() {
+  for (auto& [ino, locked] : files_) {
+    if (locked.held.empty()) continue;
+    locked.held.clear();
+    ++locked.file->lock_losses;
+    locked.file->commits.start_commit();  // it fails, and later writes must not join it
+    locked.file->drop_pages();
+    common_.bus.log(Level::error, "locks were lost; open handles of the file fail", {{"ino", ino}});
+  }
+  std::erase_if(files_, [](const auto& each) { return each.second.calls.empty(); });
+  changed_.notify();
+}
+
+}  // namespace dfs::mount

@@ -1,0 +1,63 @@
+// The locks of flock(2) and fcntl(2). The heads grant them; this side orders, waits and keeps
+// caches right. Writes are committed before a lock changes, and a new holder drops what it had
+// cached.
+#pragma once
+
+#include <deque>
+#include <list>
+#include <map>
+
+#include "actors/mount/mounted_file.h"
+
+namespace dfs::mount {
+
+class FileLocks {
+ public:
+  using FilePointer = std::shared_ptr<MountedFile>;
+  explicit FileLocks(MountCommon& common) : common_(common) {}
+
+  // The lock that is in the way; its mode is `none` if there is none.
+  Task<Result<FileLock>> test(FilePointer file, Caller as, FileLock lock);
+  // EAGAIN if a lock is in the way.
+  Task<Result<void>> set(FilePointer file, Caller as, FileLock lock);
+  // Waits instead, or fails with EDEADLK. While `sleeps` was last told true, the flow waits for
+  // another holder, and its caller may end it.
+  Task<Result<void>> wait(FilePointer file, Caller as, FileLock lock,
+                          std::function<void(bool)> sleeps);
+  // Releases all locks of an owner, in the background. drain() waits for that.
+  void release(const FilePointer& file, uint64_t owner, bool flock);
+  Task<void> drain(Ino ino);
+
+  bool has_work(Ino ino) const { return files_.contains(ino); }
+  void session_ended();
+
+ private:
+  struct LockCall {
+    Caller as;
+    FileLock lock;
+    std::optional<Result<FileLock>> blocker = {};
+  };
+  struct LockedFile {
+    FilePointer file;
+    std::vector<FileLock> held;  // by this mount
+    std::deque<std::shared_ptr<LockCall>> calls;
+  };
+  struct LockSleeper {
+    Ino ino;
+    FileLock wanted;
+  };
+
+  std::shared_ptr<LockCall> enqueue(const FilePointer& file, Caller as, FileLock lock);
+  Task<Result<FileLock>> attempt(FilePointer file, Caller as, FileLock lock);
+  Task<void> serve(LockedFile& locked);
+  Task<Result<FileLock>> send(LockedFile& locked, LockCall& call);
+  const FileLock* local_blocker(Ino ino, FileLock lock) const;
+  bool closes_cycle(Ino ino, const FileLock& wanted) const;
+
+  MountCommon& common_;
+  std::map<Ino, LockedFile> files_;
+  std::list<LockSleeper> sleepers_;
+  Signal changed_;
+};
+
+}  // namespace dfs::mount

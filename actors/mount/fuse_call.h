@@ -1,0 +1,59 @@
+// One request of the kernel. A call is a flow with the arguments that libfuse gives. It copies what
+// they point to before it first waits. Then it answers, or returns an error.
+#pragma once
+
+#define FUSE_USE_VERSION 314
+#include <fuse_lowlevel.h>
+#include <linux/fuse.h>
+
+#include <cstring>
+
+#include "actors/mount/fuse_device.h"
+
+namespace dfs::mount {
+
+using Answered = Task<Result<void>>;
+
+struct FuseCall {
+  FuseCall(fuse_req_t its_request, fuse_ino_t node);
+
+  Who who() const;
+  At at(const char* name) const { return {ino, std::string("/") + name}; }
+  FileHandle& handle(const fuse_file_info* file) const { return *device.files.at(file->fh); }
+  // The kernel's own argument, for flags that libfuse 3.14 does not pass on.
+  template <class Argument>
+  Argument argument() const {
+    Argument raw;
+    std::memcpy(&raw, device.message() + sizeof(fuse_in_header), sizeof raw);
+    return raw;
+  }
+
+  struct stat stat_of(const InodeInfo& info) const;
+  fuse_entry_param entry_of(const InodeView& view) const;
+  Result<void> answer(Result<void> outcome) const;
+  Result<void> answer_entry(const Result<InodeView>& view) const;
+  void start(const char* what, Answered flow) const;
+
+  fuse_req_t request;
+  FuseDevice& device;
+  FileSystem& system;
+  Ino ino;
+  uint64_t id;
+};
+
+// An answer fails only when the kernel no longer waits for it.
+inline Result<void> sent(int) {
+  return {};
+}
+
+// Makes `flow` the operation `name` of libfuse.
+#define DFS_FUSE_CALL(operations, name, flow)                                 \
+  (operations).name = [](fuse_req_t request, fuse_ino_t node, auto... rest) { \
+    const FuseCall call(request, node);                                       \
+    call.start(#name, flow(call, rest...));                                   \
+  }
+
+void add_name_calls(fuse_lowlevel_ops& operations);     // fuse_names.cc
+void add_content_calls(fuse_lowlevel_ops& operations);  // fuse_content.cc
+
+}  // namespace dfs::mount

@@ -1,0 +1,182 @@
+// The kernel's calls on open files.
+#include <fcntl.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include "actors/mount/fuse_call.h"
+
+namespace dfs::mount {
+
+namespace {
+
+constexpr size_t kPiecesMax = 512;  // of one answer; writev(2) takes 1024
+
+OpenMode open_mode_of(int flags) {
+  return {(flags & O_ACCMODE) != O_WRONLY, (flags & O_ACCMODE) != O_RDONLY};
+}
+
+FileRange range_of(off_t offset, uint64_t length) {
+  return {static_cast<uint64_t>(offset), length};
+}
+
+fuse_file_info keep_handle(FuseDevice& device, HandlePointer handle) {
+  fuse_file_info opened{};
+  opened.fh = ++device.last_handle;
+  opened.keep_cache = handle->file().pages_trusted;
+  device.files[opened.fh] = std::move(handle);
+  return opened;
+}
+
+Answered open_file(FuseCall call, fuse_file_info* file) {
+  DFS_AWAIT_VALUE(HandlePointer handle,
+                  call.system.open(call.who(), call.ino, open_mode_of(file->flags)));
+  const fuse_file_info opened = keep_handle(call.device, std::move(handle));
+  co_return sent(fuse_reply_open(call.request, &opened));
+}
+
+Answered create_file(FuseCall call, const char* name, mode_t mode, fuse_file_info* file) {
+  const int flags = file->flags;
+  const MakeInode request{call.at(name), call.who().as, FileType::file, mode & 07777,
+                          fuse_req_ctx(call.request)->umask};
+  Result<HandlePointer> handle = DFS_AWAIT(call.system.create(request, open_mode_of(flags)));
+  // Another machine was faster. After ESTALE the kernel looks the name up and checks the rights.
+  if (handle.code() == Code::exists && (flags & O_EXCL) == 0) co_return posix_error(ESTALE);
+  if (!handle) co_return handle.error();
+  const Duration lasts = call.system.common().settings.attributes_last;
+  const fuse_entry_param entry = call.entry_of({(*handle)->file().attributes(), lasts});
+  const fuse_file_info opened = keep_handle(call.device, std::move(*handle));
+  co_return sent(fuse_reply_create(call.request, &entry, &opened));
+}
+
+Answered read_bytes(FuseCall call, size_t size, off_t offset, fuse_file_info* file) {
+  DFS_AWAIT_VALUE(std::vector<Payload> pieces, call.handle(file).read(range_of(offset, size)));
+  if (pieces.size() > kPiecesMax) {
+    std::string all;
+    for (const Payload& piece : pieces) all += piece.view();
+    pieces = {Payload::of(std::move(all))};
+  }
+  std::vector<iovec> parts;
+  parts.reserve(pieces.size());
+  for (const Payload& piece : pieces)
+    parts.push_back({const_cast<uint8_t*>(piece.data()), piece.size()});
+  co_return sent(fuse_reply_iov(call.request, parts.data(), static_cast<int>(parts.size())));
+}
+
+// After a write with O_SYNC the kernel calls fsync by itself.
+Answered write_bytes(FuseCall call, const char* bytes, size_t size, off_t offset,
+                     fuse_file_info* file) {
+  FileHandle& handle = call.handle(file);
+  const bool drops_set_id =
+      (call.argument<fuse_write_in>().write_flags & FUSE_WRITE_KILL_SUIDGID) != 0;
+  const bool append = (file->flags & O_APPEND) != 0 && file->writepage == 0;
+  WriteCall write{static_cast<uint64_t>(offset), call.device.take_bytes(bytes, size), append};
+  if (drops_set_id && (handle.file().committed().mode & (S_ISUID | S_ISGID)) != 0) {
+    DFS_AWAIT_OK(call.system.drop_set_id(call.who(), call.ino));
+  }
+  DFS_AWAIT_OK(handle.write(std::move(write)));
+  co_return sent(fuse_reply_write(call.request, size));
+}
+
+Answered close_file(FuseCall call, fuse_file_info* file) {
+  const Result<void> closed = DFS_AWAIT(call.handle(file).close(file->lock_owner));
+  co_return call.answer(closed);
+}
+
+Answered sync_file(FuseCall call, int, fuse_file_info* file) {
+  const Result<void> synced = DFS_AWAIT(call.handle(file).sync());
+  co_return call.answer(synced);
+}
+
+void release_file(fuse_req_t request, fuse_ino_t node, fuse_file_info* file) {
+  FuseCall(request, node).device.files.erase(file->fh);
+  fuse_reply_err(request, 0);
+}
+
+// The kernel has no flag for the two calls below that says whether the caller may keep the bits.
+Task<Result<void>> drop_set_id_unless_root(FuseCall call, Ino ino) {
+  if (fuse_req_ctx(call.request)->uid == 0) co_return Result<void>();
+  co_return DFS_AWAIT(call.system.drop_set_id(call.who(), ino));
+}
+
+// It reserves no space: each write makes a new object anyway.
+Answered allocate(FuseCall call, int mode, off_t offset, off_t length, fuse_file_info* file) {
+  constexpr int kZeroes = FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE;
+  if ((mode & ~(kZeroes | FALLOC_FL_KEEP_SIZE)) != 0) co_return posix_error(EOPNOTSUPP);
+  FileHandle& handle = call.handle(file);
+  const FileRange range = range_of(offset, static_cast<uint64_t>(length));
+  DFS_AWAIT_OK(drop_set_id_unless_root(call, call.ino));
+  if ((mode & kZeroes) != 0) DFS_AWAIT_OK(handle.edit(Edit::punch, range));
+  if ((mode & FALLOC_FL_KEEP_SIZE) == 0 && range.end() > handle.file().attributes().size) {
+    DFS_AWAIT_OK(handle.edit(Edit::extend, range));
+  }
+  co_return call.answer({});
+}
+
+Answered copy_range(FuseCall call, off_t from, fuse_file_info* source_file, fuse_ino_t, off_t to,
+                    fuse_file_info* target_file, size_t length, int) {
+  FileHandle& source = call.handle(source_file);
+  FileHandle& target = call.handle(target_file);
+  constexpr uint64_t kAnswerMax = UINT32_MAX / kChunkBytes * kChunkBytes;  // it has 32 bits
+  const FileRange range = range_of(to, std::min<uint64_t>(length, kAnswerMax));
+  DFS_AWAIT_OK(drop_set_id_unless_root(call, target.file().ino()));
+  DFS_AWAIT_VALUE(const uint64_t copied, target.copy(source, static_cast<uint64_t>(from), range));
+  co_return sent(fuse_reply_write(call.request, copied));
+}
+
+Answered seek(FuseCall call, off_t offset, int whence, fuse_file_info* file) {
+  DFS_AWAIT_VALUE(const uint64_t found, call.handle(file).file().seek(static_cast<uint64_t>(offset),
+                                                                      whence == SEEK_DATA));
+  co_return sent(fuse_reply_lseek(call.request, static_cast<off_t>(found)));
+}
+
+FileLock lock_of(const FuseCall& call) {
+  const auto asked = call.argument<fuse_lk_in>();
+  FileLock lock{.owner = asked.owner, .from = asked.lk.start, .pid = asked.lk.pid};
+  if (asked.lk.type == F_RDLCK) lock.mode = FileLockMode::shared;
+  if (asked.lk.type == F_WRLCK) lock.mode = FileLockMode::exclusive;
+  if (asked.lk.end < INT64_MAX) lock.until = asked.lk.end + 1;
+  lock.flock = (asked.lk_flags & FUSE_LK_FLOCK) != 0;
+  return lock;
+}
+
+Answered test_lock(FuseCall call, fuse_file_info* file, struct flock*) {
+  DFS_AWAIT_VALUE(const FileLock blocker, call.handle(file).test_lock(lock_of(call)));
+  struct flock told {};
+  told.l_type = blocker.mode == FileLockMode::shared ? F_RDLCK : F_WRLCK;
+  if (blocker.mode == FileLockMode::none) told.l_type = F_UNLCK;
+  told.l_start = static_cast<off_t>(blocker.from);
+  told.l_len = blocker.until == UINT64_MAX ? 0 : static_cast<off_t>(blocker.until - blocker.from);
+  told.l_pid = static_cast<pid_t>(blocker.pid);
+  co_return sent(fuse_reply_lock(call.request, &told));
+}
+
+Answered set_lock(FuseCall call, fuse_file_info* file, struct flock*, int waits) {
+  std::function<void(bool)> sleeps;
+  if (waits != 0) sleeps = [call](bool now) { call.device.calls.set_sleeps(call.id, now); };
+  const Result<void> locked = DFS_AWAIT(call.handle(file).set_lock(lock_of(call), sleeps));
+  co_return call.answer(locked);
+}
+
+Answered set_flock(FuseCall call, fuse_file_info* file, int operation) {
+  return set_lock(call, file, nullptr, (operation & LOCK_NB) == 0);
+}
+
+}  // namespace
+
+void add_content_calls(fuse_lowlevel_ops& operations) {
+  DFS_FUSE_CALL(operations, open, open_file);
+  DFS_FUSE_CALL(operations, create, create_file);
+  DFS_FUSE_CALL(operations, read, read_bytes);
+  DFS_FUSE_CALL(operations, write, write_bytes);
+  DFS_FUSE_CALL(operations, flush, close_file);
+  DFS_FUSE_CALL(operations, fsync, sync_file);
+  DFS_FUSE_CALL(operations, fallocate, allocate);
+  DFS_FUSE_CALL(operations, copy_file_range, copy_range);
+  DFS_FUSE_CALL(operations, lseek, seek);
+  DFS_FUSE_CALL(operations, getlk, test_lock);
+  DFS_FUSE_CALL(operations, setlk, set_lock);
+  DFS_FUSE_CALL(operations, flock, set_flock);
+  operations.release = release_file;
+}
+
+}  // namespace dfs::mount

@@ -1,0 +1,219 @@
+#include <fcntl.h>
+#include <sys/uio.h>
+#include <unistd.h>
+
+#include <array>
+
+#include "actors/mount/fuse_call.h"
+#include "actors/mount/mount_status.h"
+#include "actors/mount/processes.h"
+
+namespace dfs::mount {
+
+namespace {
+
+constexpr size_t kMessageBytes = kPartBytes + 4096;
+constexpr size_t kMessagesPerTurn = 16;
+// A notice may wait for a read, and the read needs the pool too.
+constexpr size_t kNoticesMax = 2;
+constexpr Duration kNoticePause = std::chrono::milliseconds(1);
+
+void agree_on_features(void* user, fuse_conn_info* connection) {
+  FuseDevice& device = *static_cast<FuseDevice*>(user);
+  // Without AUTO_INVAL_DATA: it would drop the pages of a file after each of the mount's own
+  // writes.
+  unsigned wanted = FUSE_CAP_ASYNC_READ | FUSE_CAP_POSIX_LOCKS | FUSE_CAP_FLOCK_LOCKS |
+                    FUSE_CAP_DONT_MASK | FUSE_CAP_READDIRPLUS | FUSE_CAP_ASYNC_DIO |
+                    FUSE_CAP_CACHE_SYMLINKS;
+  if (device.serves_all_users) wanted |= FUSE_CAP_POSIX_ACL;
+  connection->want = wanted & connection->capable;
+  connection->max_write = kPartBytes;
+  connection->max_background = 256;
+  connection->congestion_threshold = 192;
+  // libfuse 3.14 does not pass these on. The second saves a question before each write.
+  fuse_init_in offered;
+  std::memcpy(&offered, device.message() + sizeof(fuse_in_header), sizeof offered);
+  device.more_features = offered.flags & (FUSE_PARALLEL_DIROPS | FUSE_HANDLE_KILLPRIV_V2);
+}
+
+ssize_t write_to_kernel(int descriptor, iovec* parts, int count, void* user) {
+  const bool answers = static_cast<fuse_out_header*>(parts[0].iov_base)->unique != 0;
+  if (answers && count == 2) {
+    const uint32_t more = std::exchange(static_cast<FuseDevice*>(user)->more_features, 0);
+    if (more != 0) static_cast<fuse_init_out*>(parts[1].iov_base)->flags |= more;
+  }
+  return ::writev(descriptor, parts, count);
+}
+
+ssize_t read_from_kernel(int descriptor, void* buffer, size_t size, void*) {
+  return ::read(descriptor, buffer, size);
+}
+
+}  // namespace
+
+FuseCall::FuseCall(fuse_req_t its_request, fuse_ino_t node)
+    : request(its_request),
+      device(*static_cast<FuseDevice*>(fuse_req_userdata(its_request))),
+      system(device.system),
+      ino(device.ino_of(node)),
+      id(reinterpret_cast<const fuse_in_header*>(device.message())->unique) {}
+
+Who FuseCall::who() const {
+  const fuse_ctx& context = *fuse_req_ctx(request);
+  Who who{{}, static_cast<uint32_t>(context.pid)};
+  if (!device.serves_all_users) return who;
+  who.as = {true, context.uid, context.gid};
+  const bool heads_judge = system.common().session.opened().others == ForOthers::not_root;
+  if (heads_judge) who.as.groups = groups_of_program(who.pid);
+  return who;
+}
+
+Result<void> FuseCall::answer(Result<void> outcome) const {
+  if (outcome) fuse_reply_err(request, 0);
+  return outcome;
+}
+
+void FuseCall::start(const char* what, Answered flow) const {
+  const auto pid = static_cast<uint32_t>(fuse_req_ctx(request)->pid);
+  const auto fail = [unanswered = request](int error) { fuse_reply_err(unanswered, error); };
+  device.calls.start(id, {what, pid, ino, fail}, std::move(flow));
+}
+
+FuseDevice::FuseDevice(Client& client, Watching& watching, MountSettings settings,
+                       std::function<void()> unmounted)
+    : system(client, *this, settings),
+      calls(client.bus(), settings.patience, state_of_program),
+      bus_(client.bus()),
+      watching_(watching),
+      unmounted_(std::move(unmounted)) {}
+
+FuseDevice::~FuseDevice() {
+  watching_.unwatch(descriptor_);
+  calls.fail_all(ENOTCONN);
+  files.clear();
+  system.common().background.clear();
+}
+
+std::string FuseDevice::mount_options(std::string options) {
+  if (!options.empty()) options += ",";
+  if (system.common().session.opened().read_only) options += "ro,";
+  if (serves_all_users) options += "allow_other,default_permissions,";
+  options += "noatime,subtype=zdfs,fsname=";
+  for (const char letter : system.common().settings.path) {
+    if (letter == ',' || letter == '\\') options += '\\';
+    options += letter;
+  }
+  return options;
+}
+
+Task<Result<void>> FuseDevice::mount(std::string options) {
+  DFS_AWAIT_OK(system.start());
+  const OpenMountReply& opened = system.common().session.opened();
+  serves_all_users = ::geteuid() == 0 && opened.others != ForOthers::none;
+  if (!serves_all_users && opened.others != ForOthers::none && opened.uid == kNobodyUid) {
+    co_return Error{Code::denied, "this token is for a mount by root; mount as root, or log in"};
+  }
+  if (!serves_all_users) {
+    system.uids = {::geteuid(), opened.uid};
+    system.gids = {::getegid(), opened.gid};
+  }
+  fuse_lowlevel_ops operations{};
+  operations.init = agree_on_features;
+  add_name_calls(operations);
+  add_content_calls(operations);
+  std::string program = "mount.zdfs";
+  options = "-o" + mount_options(std::move(options));
+  std::array words = {program.data(), options.data()};
+  fuse_args arguments = FUSE_ARGS_INIT(words.size(), words.data());
+  fuse_session* const session = fuse_session_new(&arguments, &operations, sizeof operations, this);
+  fuse_opt_free_args(&arguments);
+  if (session == nullptr) co_return Error{Code::usage, "libfuse refuses the options " + options};
+  session_.reset(session, fuse_session_destroy);
+  const std::string& directory = system.common().settings.directory;
+  if (fuse_session_mount(session, directory.c_str()) != 0) {
+    co_return Error{Code::local_io, "the kernel does not mount " + directory +
+                                        "; a mount needs /dev/fuse, and a user needs fusermount3 "
+                                        "(package fuse3) and the right to write to the directory"};
+  }
+  descriptor_ = fuse_session_fd(session);
+  const fuse_custom_io io{write_to_kernel, read_from_kernel, nullptr, nullptr};
+  if (fuse_session_custom_io(session, &io, descriptor_) != 0 ||
+      ::fcntl(descriptor_, F_SETFL, O_NONBLOCK) != 0) {
+    co_return Error{Code::local_io, "/dev/fuse cannot be set up"};
+  }
+  watching_.watch(descriptor_, [this] { receive(); });
+  co_return Result<void>();
+}
+
+Task<Result<void>> FuseDevice::stop() {
+  // A notice may wait for a call, and its thread uses the descriptor.
+  for (calls.fail_all(ENOTCONN); notices_ > 0; calls.fail_all(ENOTCONN)) {
+    DFS_AWAIT(sleep(bus_, kNoticePause));
+  }
+  watching_.unwatch(std::exchange(descriptor_, -1));
+  if (session_) fuse_session_unmount(session_.get());
+  session_.reset();
+  files.clear();
+  if (system.common().session.id() == 0) co_return Result<void>();
+  co_return DFS_AWAIT(system.stop());
+}
+
+void FuseDevice::receive() {
+  for (size_t i = 0; i < kMessagesPerTurn; ++i) {
+    if (!buffer_) buffer_.reset(new char[kMessageBytes]);
+    const ssize_t size = ::read(descriptor_, buffer_.get(), kMessageBytes);
+    if (size < 0 && (errno == EAGAIN || errno == EINTR || errno == ENOENT)) return;
+    if (size <= 0) {
+      watching_.unwatch(std::exchange(descriptor_, -1));
+      return unmounted_();
+    }
+    const std::shared_ptr<char[]> message = buffer_;
+    const auto* const header = reinterpret_cast<const fuse_in_header*>(message.get());
+    if (header->opcode == FUSE_INTERRUPT) {
+      calls.interrupt(reinterpret_cast<const fuse_interrupt_in*>(header + 1)->unique);
+      continue;
+    }
+    fuse_buf received{};
+    received.size = static_cast<size_t>(size);
+    received.mem = message.get();
+    fuse_session_process_buf(session_.get(), &received);
+  }
+}
+
+Payload FuseDevice::take_bytes(const char* bytes, size_t size) {
+  if (size < kPartBytes / 8 * 7) return Payload::of(std::string(bytes, size));
+  return {std::exchange(buffer_, nullptr), reinterpret_cast<const uint8_t*>(bytes), size};
+}
+
+// Both notices fail if the kernel does not have the inode, which is just as good.
+void FuseDevice::drop_attributes(Ino ino) {
+  if (session_) fuse_lowlevel_notify_inval_inode(session_.get(), node_of(ino), -1, 0);
+}
+
+Task<void> FuseDevice::drop_pages(Ino ino) {
+  while (session_) {
+    if (notices_ < kNoticesMax) {
+      ++notices_;
+      const Result<void> ran = DFS_AWAIT(run(bus_, [session = session_, node = node_of(ino)] {
+        fuse_lowlevel_notify_inval_inode(session.get(), node, 0, 0);
+      }));
+      --notices_;
+      if (ran) break;
+    }
+    DFS_AWAIT(sleep(bus_, kNoticePause));
+  }
+}
+
+std::string FuseDevice::status() {
+  const MountCommon& common = system.common();
+  MountStatus status{static_cast<uint32_t>(::getpid()), common.session.id(), !system.is_away(),
+                     system.open_files(), common.writes.bytes};
+  for (const WaitingCalls::WaitingCall& call : calls.list()) {
+    const Duration waited = bus_.now() - call.since;
+    if (waited < WaitingCalls::kGrace || status.waits.size() == kWaitsShown) continue;
+    status.waits.push_back({call.what, call.pid, call.ino, waited / std::chrono::milliseconds(1)});
+  }
+  return encode(status);
+}
+
+}  // namespace dfs::mount

@@ -1,0 +1,64 @@
+// Connects a FileSystem to the kernel. Only the files fuse_* know libfuse.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "actors/mount/file_system.h"
+#include "actors/mount/waiting_calls.h"
+#include "broker/watching.h"
+
+struct fuse_session;
+
+namespace dfs::mount {
+
+// Lives on the thread of the client. It starts no thread: /dev/fuse lies in the client's poll loop.
+class FuseDevice : public Kernel {
+ public:
+  // `unmounted` is called when the kernel has ended the connection.
+  FuseDevice(Client& client, Watching& watching, MountSettings settings,
+             std::function<void()> unmounted);
+  ~FuseDevice() override;
+
+  // `options` are those of the kernel, such as "ro,noexec".
+  Task<Result<void>> mount(std::string options);
+  // Unmounts if that is still to be done, and commits what is left.
+  Task<Result<void>> stop();
+
+  void drop_attributes(Ino ino) override;
+  Task<void> drop_pages(Ino ino) override;
+
+  // The rest is for the calls (fuse_call.h).
+
+  // The kernel calls the root 1, whichever directory that is.
+  uint64_t node_of(Ino ino) const { return ino == system.root() ? kRootIno : ino; }
+  Ino ino_of(uint64_t node) const { return node == kRootIno ? system.root() : node; }
+  // The bytes of the write that is being received. A large one keeps the buffer that it came in.
+  Payload take_bytes(const char* bytes, size_t size);
+  const char* message() const { return buffer_.get(); }  // that is being received
+  std::string status();
+
+  // False: a personal mount. It acts as the user of the ticket, and the heads alone check rights.
+  bool serves_all_users = false;
+  FileSystem system;
+  uint64_t last_handle = 0;
+  std::map<uint64_t, HandlePointer> files;
+  std::map<uint64_t, std::unique_ptr<DirectoryReader>> directories;
+  WaitingCalls calls;
+  uint32_t more_features = 0;  // for the answer to the kernel's first message
+
+ private:
+  std::string mount_options(std::string options);
+  void receive();
+
+  Bus& bus_;
+  Watching& watching_;
+  const std::function<void()> unmounted_;
+  std::shared_ptr<fuse_session> session_;  // shared with notices on the pool
+  int descriptor_ = -1;                    // while it is watched
+  std::shared_ptr<char[]> buffer_;
+  size_t notices_ = 0;
+};
+
+}  // namespace dfs::mount

@@ -1,0 +1,280 @@
+// The kernel's calls about names, attributes and directories.
+#include <sys/xattr.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdio>
+
+#include "actors/client/local_attributes.h"
+#include "actors/mount/fuse_call.h"
+#include "actors/mount/mount_status.h"
+#include "actors/mount/processes.h"
+
+namespace dfs::mount {
+
+namespace {
+
+constexpr int64_t kNsPerSecond = 1'000'000'000;
+constexpr int64_t kNsPerMillisecond = 1'000'000;
+constexpr unsigned kStatfsBlockBytes = 4096;
+constexpr blksize_t kBestCallBytes = 128 * 1024;
+constexpr off_t kDots = 2;  // "." and ".." have the first positions of a directory
+
+timespec timespec_of(int64_t ms, int64_t ns) {
+  const int64_t rest = ms % 1000 * kNsPerMillisecond + ns % kNsPerSecond;
+  const int64_t borrowed = rest < 0 ? 1 : 0;
+  return {ms / 1000 + ns / kNsPerSecond - borrowed, rest + borrowed * kNsPerSecond};
+}
+
+// Times outside of the years 1678 to 2262 become the nearest one inside.
+int64_t ns_of(const timespec& time, bool now) {
+  constexpr int64_t kSecondsMax = INT64_MAX / kNsPerSecond - 1;
+  if (now) return kTimeOfChange;
+  return std::clamp<int64_t>(time.tv_sec, -kSecondsMax, kSecondsMax) * kNsPerSecond + time.tv_nsec;
+}
+
+double seconds_of(Duration time) {
+  return std::chrono::duration<double>(time).count();
+}
+
+Answered look_up(FuseCall call, const char* name) {
+  const auto view = DFS_AWAIT(call.system.look_up(call.who(), call.ino, name));
+  co_return call.answer_entry(view);
+}
+
+Answered get_attributes(FuseCall call, fuse_file_info*) {
+  DFS_AWAIT_VALUE(const InodeView view, call.system.attributes(call.who(), call.ino));
+  const struct stat attributes = call.stat_of(view.info);
+  co_return sent(fuse_reply_attr(call.request, &attributes, seconds_of(view.lasts)));
+}
+
+ChangeInode change_of(const FuseCall& call, const struct stat& wanted, int fields) {
+  const auto has = [&](int field) { return (fields & field) != 0; };
+  ChangeInode change{{call.ino}, call.who().as, {}, wanted.st_mode & 07777};
+  GivenAttributes& given = change.given;
+  given.set_mode = has(FUSE_SET_ATTR_MODE);
+  given.set_owner = has(FUSE_SET_ATTR_UID);
+  given.uid = call.system.uids(wanted.st_uid);
+  given.set_group = has(FUSE_SET_ATTR_GID);
+  given.gid = call.system.gids(wanted.st_gid);
+  given.set_modified = has(FUSE_SET_ATTR_MTIME) && !has(FUSE_SET_ATTR_SIZE);  // which sets it
+  given.modified_ns = ns_of(wanted.st_mtim, has(FUSE_SET_ATTR_MTIME_NOW));
+  change.set_accessed = has(FUSE_SET_ATTR_ATIME);
+  change.accessed_ns = ns_of(wanted.st_atim, has(FUSE_SET_ATTR_ATIME_NOW));
+  return change;
+}
+
+Answered set_attributes(FuseCall call, struct stat* wanted, int fields, fuse_file_info* file) {
+  const ChangeInode change = change_of(call, *wanted, fields);
+  const auto size = static_cast<uint64_t>(wanted->st_size);
+  FileHandle* const handle = file != nullptr ? &call.handle(file) : nullptr;
+  if ((call.argument<fuse_setattr_in>().valid & FATTR_KILL_SUIDGID) != 0) {
+    DFS_AWAIT_OK(call.system.drop_set_id(call.who(), call.ino));
+  }
+  const bool resizes = (fields & FUSE_SET_ATTR_SIZE) != 0;
+  if (resizes) {
+    DFS_AWAIT_OK(handle ? handle->edit(Edit::resize, {size, 0})
+                        : call.system.truncate(call.who(), call.ino, size));
+  }
+  if (!resizes || change.given.set_mode) DFS_AWAIT_OK(call.system.change(change));
+  co_return DFS_AWAIT(get_attributes(call, nullptr));
+}
+
+Answered check_access(FuseCall call, int rights) {
+  const auto allowed = DFS_AWAIT(call.system.check_access(call.who(), call.ino, rights & 7));
+  co_return call.answer(allowed);
+}
+
+Answered read_link(FuseCall call) {
+  DFS_AWAIT_VALUE(const InodeView view, call.system.attributes(call.who(), call.ino));
+  co_return sent(fuse_reply_readlink(call.request, view.info.target.c_str()));
+}
+
+Answered make(FuseCall call, const char* name, mode_t mode, dev_t device, const char* target = "") {
+  const MakeInode request{call.at(name),
+                          call.who().as,
+                          type_in_mode(mode),
+                          mode & 07777,
+                          fuse_req_ctx(call.request)->umask,
+                          device,
+                          target};
+  const auto view = DFS_AWAIT(call.system.make(request));
+  co_return call.answer_entry(view);
+}
+
+Answered make_directory(FuseCall call, const char* name, mode_t mode) {
+  return make(call, name, S_IFDIR | mode, 0);
+}
+
+Answered add_name(FuseCall call, fuse_ino_t directory, const char* name) {
+  const At at = FuseCall(call.request, directory).at(name);
+  const auto view = DFS_AWAIT(call.system.link({{call.ino}, at, call.who().as}));
+  co_return call.answer_entry(view);
+}
+
+template <bool kDirectory>
+Answered remove_name(FuseCall call, const char* name) {
+  const auto removed = DFS_AWAIT(call.system.remove({call.at(name), call.who().as, kDirectory}));
+  co_return call.answer(removed);
+}
+
+Answered move_name(FuseCall call, const char* name, fuse_ino_t directory, const char* new_name,
+                   unsigned flags) {
+  if ((flags & ~unsigned{RENAME_NOREPLACE | RENAME_EXCHANGE}) != 0) co_return posix_error(EINVAL);
+  const MoveName request{call.at(name), FuseCall(call.request, directory).at(new_name),
+                         call.who().as, (flags & RENAME_NOREPLACE) == 0,
+                         (flags & RENAME_EXCHANGE) != 0};
+  const auto moved = DFS_AWAIT(call.system.move(request));
+  co_return call.answer(moved);
+}
+
+Answered get_room(FuseCall call) {
+  DFS_AWAIT_VALUE(const RoomReply room, call.system.room(call.who(), call.ino));
+  struct statvfs told {};
+  told.f_bsize = told.f_frsize = kStatfsBlockBytes;
+  told.f_blocks = room.bytes / kStatfsBlockBytes;
+  told.f_bfree = told.f_bavail = room.bytes_free / kStatfsBlockBytes;
+  told.f_files = room.files;
+  told.f_ffree = room.files_free;
+  told.f_namemax = kNameBytesMax;
+  co_return sent(fuse_reply_statfs(call.request, &told));
+}
+
+// It asks the heads, so that a directory that another machine replaced is looked up again. The
+// root is exempt: df(1) opens it while the cluster is away. Each read of it checks the rights.
+Answered open_directory(FuseCall call, fuse_file_info*) {
+  DFS_AWAIT_VALUE(const InodeView view, call.system.attributes(call.who(), call.ino));
+  if (view.info.links > 0 && call.ino != call.system.root()) {
+    DFS_AWAIT_OK(call.system.check_access(call.who(), call.ino, R_OK));
+  }
+  fuse_file_info opened{};
+  opened.fh = ++call.device.last_handle;
+  call.device.directories[opened.fh] = call.system.open_directory(call.who(), call.ino);
+  co_return sent(fuse_reply_open(call.request, &opened));
+}
+
+Answered read_directory(FuseCall call, size_t size, off_t position, fuse_file_info* file) {
+  DirectoryReader* const reader = call.device.directories.at(file->fh).get();
+  DFS_AWAIT_VALUE(const auto entries, reader->read(std::max(position, kDots) - kDots));
+  std::string buffer(size, '\0');
+  size_t used = 0;
+  const auto add = [&](const char* name, const InodeInfo& info,
+                       const std::optional<InodeView>& view) {
+    fuse_entry_param entry = view ? call.entry_of(*view) : fuse_entry_param{};
+    if (!view) entry.attr = call.stat_of(info);
+    const size_t left = size - used;
+    const size_t needed =
+        fuse_add_direntry_plus(call.request, &buffer[used], left, name, &entry, ++position);
+    if (needed <= left) used += needed;
+    return needed <= left;
+  };
+  if (position == 0) add(".", {call.ino, FileType::directory}, {});
+  if (position == 1) add("..", {call.system.parent_of(call.ino), FileType::directory}, {});
+  for (const ListEntry& entry : entries) {
+    if (!add(entry.name.c_str(), entry.info, call.system.view_of(call.ino, reader->page(), entry)))
+      break;
+  }
+  co_return sent(fuse_reply_buf(call.request, buffer.data(), used));
+}
+
+void release_directory(fuse_req_t request, fuse_ino_t node, fuse_file_info* file) {
+  FuseCall(request, node).device.directories.erase(file->fh);
+  fuse_reply_err(request, 0);
+}
+
+// With a size of 0 the program asks how much room it needs.
+Result<void> answer_value(const FuseCall& call, const std::string& value, size_t size) {
+  if (size == 0) return sent(fuse_reply_xattr(call.request, value.size()));
+  if (size < value.size()) return posix_error(ERANGE);
+  return sent(fuse_reply_buf(call.request, value.data(), value.size()));
+}
+
+Answered get_xattr(FuseCall call, std::string name, size_t size) {
+  if (name == kStatusXattr) co_return answer_value(call, call.device.status(), size);
+  DFS_AWAIT_VALUE(const std::string value, call.system.get_xattr(call.who(), call.ino, name));
+  co_return answer_value(call, value, size);
+}
+
+Answered list_xattrs(FuseCall call, size_t size) {
+  DFS_AWAIT_VALUE(const std::string names, call.system.list_xattrs(call.who(), call.ino));
+  co_return answer_value(call, names, size);
+}
+
+Answered change_xattr(FuseCall call, Xattr xattr, XattrAction action) {
+  Who who = call.who();
+  if (who.as.uid != 0) who.as.groups = groups_of_program(who.pid);
+  const auto changed = DFS_AWAIT(call.system.set_xattr({call.ino, who.as, xattr, action}));
+  co_return call.answer(changed);
+}
+
+Answered set_xattr(FuseCall call, const char* name, const char* value, size_t size, int flags) {
+  XattrAction action = XattrAction::set;
+  if ((flags & XATTR_CREATE) != 0) action = XattrAction::create;
+  if ((flags & XATTR_REPLACE) != 0) action = XattrAction::replace;
+  return change_xattr(call, {name, Blob{std::string(value, size)}}, action);
+}
+
+Answered remove_xattr(FuseCall call, const char* name) {
+  return change_xattr(call, {name, {}}, XattrAction::remove);
+}
+
+}  // namespace
+
+struct stat FuseCall::stat_of(const InodeInfo& info) const {
+  struct stat told {};
+  told.st_ino = info.ino;
+  told.st_mode = mode_of_type(info.type) | info.mode;
+  told.st_nlink = info.links;
+  told.st_uid = system.uids(info.uid);
+  told.st_gid = system.gids(info.gid);
+  told.st_rdev = info.device;
+  told.st_size = static_cast<off_t>(info.size);
+  told.st_blksize = kBestCallBytes;
+  told.st_blocks = static_cast<blkcnt_t>((info.size - info.holes + 511) / 512);
+  told.st_atim = timespec_of(0, info.accessed_ns);
+  told.st_mtim = timespec_of(info.modified_ms, info.modified_ns);
+  told.st_ctim = timespec_of(info.changed_ms, 0);
+  return told;
+}
+
+fuse_entry_param FuseCall::entry_of(const InodeView& view) const {
+  const double lasts = seconds_of(view.lasts);
+  return {device.node_of(view.info.ino), 0, stat_of(view.info), lasts, lasts};
+}
+
+Result<void> FuseCall::answer_entry(const Result<InodeView>& view) const {
+  if (!view) return view.error();
+  const fuse_entry_param entry = entry_of(*view);
+  return sent(fuse_reply_entry(request, &entry));
+}
+
+// Without fsyncdir the kernel reports success. That is true: names are durable when their call
+// ends.
+void add_name_calls(fuse_lowlevel_ops& operations) {
+  DFS_FUSE_CALL(operations, lookup, look_up);
+  DFS_FUSE_CALL(operations, getattr, get_attributes);
+  DFS_FUSE_CALL(operations, setattr, set_attributes);
+  DFS_FUSE_CALL(operations, access, check_access);
+  DFS_FUSE_CALL(operations, readlink, read_link);
+  DFS_FUSE_CALL(operations, mknod, make);
+  DFS_FUSE_CALL(operations, mkdir, make_directory);
+  DFS_FUSE_CALL(operations, link, add_name);
+  DFS_FUSE_CALL(operations, unlink, remove_name<false>);
+  DFS_FUSE_CALL(operations, rmdir, remove_name<true>);
+  DFS_FUSE_CALL(operations, rename, move_name);
+  DFS_FUSE_CALL(operations, statfs, get_room);
+  DFS_FUSE_CALL(operations, opendir, open_directory);
+  DFS_FUSE_CALL(operations, readdirplus, read_directory);
+  DFS_FUSE_CALL(operations, getxattr, get_xattr);
+  DFS_FUSE_CALL(operations, listxattr, list_xattrs);
+  DFS_FUSE_CALL(operations, setxattr, set_xattr);
+  DFS_FUSE_CALL(operations, removexattr, remove_xattr);
+  operations.releasedir = release_directory;
+  operations.symlink = [](fuse_req_t request, const char* target, fuse_ino_t node,
+                          const char* name) {
+    const FuseCall call(request, node);
+    call.start("symlink", make(call, name, S_IFLNK | 0777, 0, target));
+  };
+}
+
+}  // namespace dfs::mount

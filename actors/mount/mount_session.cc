@@ -1,0 +1,52 @@
+#include "actors/mount/mount_session.h"
+
+#include "actors/client/ask.h"
+
+namespace dfs::mount {
+
+namespace {
+constexpr Duration kIndexPause = std::chrono::milliseconds(200);
+}
+
+Task<Result<void>> MountSession::open() {
+  OpenMount request{{kRootIno, settings_.path}, settings_.host, settings_.directory};
+  Bus& bus = client_.bus();
+  const Instant begun = bus.now();
+  for (bool told = false; bus.now() - begun < settings_.patience; told = true) {
+    Result<OpenMountReply> reply = DFS_AWAIT(ask_monitor(client_, request));
+    if (reply.code() == Code::is_link) {
+      DFS_AWAIT_VALUE(request.root.path, client_.resolve(ResolvePath{request.root.path}));
+      reply = DFS_AWAIT(ask_monitor(client_, request));
+    }
+    if (!reply) co_return reply.error();
+    opened_ = std::move(*reply);
+    if (id() != 0) co_return Result<void>();
+    if (!told) bus.log(Level::warn, "waiting: the heads index all names for the first mount");
+    DFS_AWAIT(sleep(bus, kIndexPause));
+  }
+  co_return Error{Code::timeout, "the heads still index all names for the first mount; try later"};
+}
+
+Task<void> MountSession::reopen() {
+  reopening_ = true;
+  client_.bus().log(Level::warn, "the heads ended the session of this mount", {{"mount", id()}});
+  on_end();
+  OpenMount request{{opened_.root.ino}, settings_.host, settings_.directory};
+  Result<OpenMountReply> reply = DFS_AWAIT(ask_until_answered(request));
+  if (reply.code() == Code::denied) {  // a token may reach its own directory by name only
+    request.root = {kRootIno, settings_.path};
+    reply = DFS_AWAIT(ask_until_answered(request));
+  }
+  if (reply) opened_.mount = reply->mount;
+  reopened_ = reply ? Result<void>() : reply.error();
+  reopening_ = false;
+  changed_.notify();
+}
+
+Task<Result<void>> MountSession::replace(MountId ended) {
+  if (ended == id() && !reopening_) scope_.spawn(reopen());
+  while (reopening_) DFS_AWAIT(changed_.wait());
+  co_return reopened_;
+}
+
+}  // namespace dfs::mount

@@ -1,0 +1,67 @@
+// The mount's session with the heads (messages/mounts.h), and its way to ask them.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "actors/client/client.h"
+#include "messages/mounts.h"
+
+namespace dfs::mount {
+
+struct MountSettings {
+  std::string path = "/";                              // in the cluster
+  std::string host = {};                               // for `dfsctl mount list --all`
+  std::string directory = {};                          // likewise
+  Duration patience = std::chrono::minutes(10);        // then a waiting call fails with EIO
+  uint64_t memory_bytes = 256 << 20;                   // for writes behind and reads ahead
+  Duration attributes_last = std::chrono::seconds(1);  // names too; here and in the kernel together
+  Duration commit_after = std::chrono::seconds(5);     // the age of writes that no program syncs
+};
+
+class MountSession {
+ public:
+  MountSession(Client& client, const MountSettings& settings)
+      : client_(client), settings_(settings) {}
+
+  Task<Result<void>> open();
+  // The heads have ended this session: calls `on_end` and opens another. Many may call it at once.
+  Task<Result<void>> replace(MountId ended);
+  std::function<void()> on_end;
+
+  MountId id() const { return opened_.mount; }
+  bool lives(MountId mount) const { return mount == id() && !reopening_; }  // as far as is known
+  const OpenMountReply& opened() const { return opened_; }
+
+  // The same `number` marks a repetition of a request.
+  template <Request R>
+  Task<Result<typename R::Reply>> ask(R request, Duration deadline = {}, uint64_t number = 0) {
+    CallOptions options;
+    options.deadline = deadline != Duration::zero() ? deadline : settings_.patience;
+    options.request = number;
+    DFS_AWAIT_VALUE(Answer<R> answer, client_.calls().ask("monitor", std::move(request), options));
+    co_return std::move(answer.message);
+  }
+  // For work in the background, which no program has to wait for.
+  template <Request R>
+  Task<Result<typename R::Reply>> ask_until_answered(R request) {
+    const uint64_t number = client_.calls().fresh_request();
+    while (true) {
+      Result<typename R::Reply> reply = DFS_AWAIT(ask(request, {}, number));
+      if (!is_retryable(reply.code())) co_return reply;
+    }
+  }
+
+ private:
+  Task<void> reopen();
+
+  Client& client_;
+  const MountSettings& settings_;
+  OpenMountReply opened_;
+  bool reopening_ = false;
+  Result<void> reopened_;
+  Signal changed_;
+  TaskScope scope_;  // last: its flow uses the above
+};
+
+}  // namespace dfs::mount

@@ -1,0 +1,148 @@
+#include "actors/mount/mounted_file.h"
+
+namespace dfs::mount {
+
+namespace {
+constexpr Duration kPrunePause = std::chrono::milliseconds(100);
+}
+
+MountedFile::MountedFile(MountCommon& common, const KnownInode& known)
+    : pages_trusted(known.cached_version == known.info.version),
+      slices(common.workbench(), common.transfer_options(), common.reads,
+             [this](FileRange range) { return ask_slices(range); }),
+      commits(common, *this),
+      common_(common),
+      info_(known.info),
+      index_(known.as_of.index) {
+  slices.changed(info_.version);
+}
+
+InodeInfo MountedFile::attributes() const {
+  InodeInfo info = info_;
+  commits.add_to(info);
+  return info;
+}
+
+void MountedFile::learn(const InodeInfo& info, AsOf as_of) {
+  common_.attributes.learn(info, as_of);
+  if (as_of.index < index_) return;
+  const bool written = info.version != info_.version;
+  if (written && committing_) {
+    if (!heard_ || heard_->as_of.index < as_of.index) heard_ = {info, as_of};
+    return;
+  }
+  info_ = info;
+  index_ = as_of.index;
+  if (!written) return;
+  slices.changed(info.version);
+  drop_pages();
+}
+
+void MountedFile::end_commit(const CommitWrites& request, const Result<CommitWritesReply>& reply,
+                             Instant asked) {
+  committing_ = false;
+  if (reply) {
+    const bool rewrite = request.edit == Edit::rewrite;
+    std::vector<FileRange> ranges = request.ranges;
+    ranges.front() = reply->range;
+    if (request.edit == Edit::resize) ranges = {{reply->range.end(), kFileBytesMax}};
+    if (rewrite) slices.changed(reply->info.version);
+    slices.changed(reply->info.version, ranges);
+    if (!rewrite) ++info_.version;  // learn() takes any further step for another machine's
+    learn(reply->info, {reply->receipt.index, asked});
+  }
+  if (const auto heard = std::exchange(heard_, {})) learn(heard->info, heard->as_of);
+  ++commits_ended_;
+  changed_.notify();
+}
+
+void MountedFile::drop_pages() {
+  if (drops_wanted_++ == drops_done_) common_.background.spawn(tell_kernel(shared_from_this()));
+}
+
+Task<void> MountedFile::tell_kernel(std::shared_ptr<MountedFile>) {
+  for (bool more = true; more;) {
+    const uint64_t wanted = drops_wanted_;
+    DFS_AWAIT(common_.kernel.drop_pages(ino()));
+    drops_done_ = wanted;
+    more = drops_pages();
+    changed_.notify();
+  }
+}
+
+Task<void> MountedFile::settle() {
+  const uint64_t ended = commits_ended_;
+  while (heard_ && commits_ended_ == ended) DFS_AWAIT(changed_.wait());
+  const uint64_t wanted = drops_wanted_;
+  while (drops_done_ < wanted) DFS_AWAIT(changed_.wait());
+}
+
+Task<Result<void>> MountedFile::keep() {
+  while (true) {
+    const MountId mount = common_.session.id();
+    // History has the file without what was written since. That must not pass for the file.
+    if (kept_by_ != 0 && kept_by_ != mount) co_return posix_error(ESTALE);
+    const Result<MountChanged> reply =
+        DFS_AWAIT(common_.session.ask(KeepFile{mount, ino(), reader}));
+    if (reply.code() == Code::fenced) {
+      DFS_AWAIT_OK(common_.session.replace(mount));
+    } else if (!reply) {
+      co_return reply.code() == Code::expired ? posix_error(ESTALE) : reply.error();
+    } else if (reply->again) {
+      DFS_AWAIT(sleep(common_.bus, kPrunePause));
+    } else {
+      kept_by_ = mount;
+      co_return Result<void>();
+    }
+  }
+}
+
+Task<Result<SliceList>> MountedFile::ask_slices(FileRange range) {
+  const Instant asked = common_.bus.now();
+  const uint64_t known = slices.version();
+  DFS_AWAIT_VALUE(SliceList list, ask(ReadSlices{{ino()}, reader, range}));
+  // Another mount wrote to the removed file and released it before this one kept it.
+  if (list.info.version < known) co_return posix_error(ESTALE);
+  learn(list.info, {list.freshness.applied, asked});
+  co_return list;
+}
+
+Task<Result<std::vector<Payload>>> MountedFile::read(FileRange range, bool in_order) {
+  if (commits.appends()) DFS_AWAIT(commits.flush());  // only the log knows where they go
+  const auto within_file = [&] {
+    const uint64_t size = attributes().size;
+    return FileRange{range.offset, std::min(range.length, size - std::min(size, range.offset))};
+  };
+  range = within_file();
+  RangeMap<Payload> bytes = commits.written(range);
+  if (bytes.bytes() < range.length) {
+    DFS_AWAIT_VALUE(const std::vector<Payload> stored, slices.read(range, in_order));
+    const RangeMap<Payload> written = std::exchange(bytes, {});
+    for (const Payload& piece : stored) bytes.put(range.offset + bytes.bytes(), piece);
+    for (const auto& [offset, piece] : written.all()) bytes.put(offset, piece);
+  }
+  std::vector<Payload> pieces;
+  bytes.visit(within_file(), [&](uint64_t, Payload piece) {
+    pieces.push_back(std::move(piece));
+    return true;
+  });
+  co_return pieces;
+}
+
+Task<Result<uint64_t>> MountedFile::seek(uint64_t offset, bool data) {
+  DFS_AWAIT(commits.flush());
+  const uint64_t size = info_.size;
+  if (offset >= size) co_return posix_error(ENXIO);
+  if (info_.holes == 0) co_return data ? offset : size;
+  while (offset < size) {
+    DFS_AWAIT_VALUE(const std::vector<SliceRun> runs, slices.runs({offset, size - offset}));
+    for (const SliceRun& run : runs) {
+      if (run.is_hole() != data) co_return offset;
+      offset += run.length;
+    }
+  }
+  if (data) co_return posix_error(ENXIO);
+  co_return size;
+}
+
+}  // namespace dfs::mount

@@ -1,0 +1,99 @@
+#include "actors/mount/waiting_calls.h"
+
+#include "actors/mount/errors.h"
+
+namespace dfs::mount {
+
+namespace {
+constexpr Duration kLookPeriod = std::chrono::milliseconds(250);
+}
+
+WaitingCalls::WaitingCalls(Bus& bus, Duration patience,
+                           std::function<ProgramState(uint32_t)> state_of)
+    : bus_(bus), patience_(patience), state_of_(std::move(state_of)) {
+  look_after(kLookPeriod);
+}
+
+void WaitingCalls::start(uint64_t id, WaitingCall call, Task<Result<void>> flow) {
+  ended_.clear();
+  if (calls_.size() >= kCallsMax) return call.fail(EAGAIN);
+  RunningCall& running = *(calls_[id] = std::make_unique<RunningCall>());
+  static_cast<WaitingCall&>(running) = std::move(call);
+  running.since = bus_.now();
+  running.scope.spawn(run(id, std::move(flow)));
+}
+
+Task<void> WaitingCalls::run(uint64_t id, Task<Result<void>> flow) {
+  const Result<void> outcome = co_await flow;
+  const WaitingCall& call = *ended_.emplace_back(std::move(calls_.extract(id).mapped()));
+  if (outcome) co_return;
+  const int error = errno_of(outcome.error());
+  if (error == EIO || error == EKEYEXPIRED) {
+    bus_.log(Level::error, "a call failed",
+             {{"call", call.what}, {"ino", call.ino}, {"why", outcome.error().describe()}});
+  }
+  call.fail(error);
+}
+
+void WaitingCalls::interrupt(uint64_t id) {
+  const auto found = calls_.find(id);
+  if (found == calls_.end()) return;
+  found->second->interrupted = true;
+  if (found->second->sleeps) look_after(Duration::zero());
+}
+
+void WaitingCalls::set_sleeps(uint64_t id, bool sleeps) {
+  WaitingCall& call = *calls_.at(id);
+  call.sleeps = sleeps;
+  call.since = bus_.now();
+  if (call.interrupted) interrupt(id);
+}
+
+// Programs do not expect EINTR from a disk. So an ordinary signal ends only the wait for a lock.
+int WaitingCalls::reason_to_end(const WaitingCall& call) const {
+  if (call.sleeps) return call.interrupted ? EINTR : 0;
+  const Duration waited = bus_.now() - call.since;
+  if (waited >= patience_) return EIO;
+  if (waited < kGrace) return 0;
+  const ProgramState state = state_of_(call.pid);
+  const bool ends = state == ProgramState::told_to_end ||
+                    (state == ProgramState::unknown && call.interrupted) ||
+                    (state == ProgramState::exiting && waited >= kExitGrace);
+  return ends ? EINTR : 0;
+}
+
+void WaitingCalls::end(uint64_t id, int error) {
+  const std::unique_ptr<RunningCall> call = std::move(calls_.extract(id).mapped());
+  if (error == EIO) {
+    bus_.log(Level::error, "a call waited too long", {{"call", call->what}, {"ino", call->ino}});
+  }
+  call->scope.clear();
+  call->fail(error);
+}
+
+void WaitingCalls::look() {
+  look_after(kLookPeriod);
+  for (auto at = calls_.begin(); at != calls_.end();) {
+    const uint64_t id = at->first;
+    if (const int error = reason_to_end(*at->second); error != 0) end(id, error);
+    at = calls_.upper_bound(id);
+  }
+}
+
+void WaitingCalls::look_after(Duration delay) {
+  bus_.cancel(timer_);
+  timer_ = bus_.after(delay, [this] { look(); });
+}
+
+void WaitingCalls::fail_all(int error) {
+  while (!calls_.empty()) end(calls_.begin()->first, error);
+}
+
+std::vector<WaitingCalls::WaitingCall> WaitingCalls::list() const {
+  std::vector<WaitingCall> all;
+  all.reserve(calls_.size());
+  for (const auto& [id, call] : calls_) all.push_back(*call);
+  return all;
+}
+
+}  // namespace dfs::mount

@@ -1,0 +1,66 @@
+// The calls that wait for their answer. A program cannot even die before its call is answered, so
+// this class ends the calls that must not wait longer.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <vector>
+
+#include "broker/task.h"
+#include "messages/ids.h"
+
+namespace dfs::mount {
+
+enum class ProgramState : uint8_t {
+  running,  // also with a signal that it handles and lives on after: a timer, a child that ended
+  told_to_end,
+  exiting,  // it closes its files, and no signal reaches it any more
+  unknown,
+};
+
+class WaitingCalls {
+ public:
+  static constexpr Duration kGrace = std::chrono::seconds(1);  // for a program that is told to end
+  static constexpr Duration kExitGrace = std::chrono::seconds(10);
+  static constexpr size_t kCallsMax = 16 * 1024;  // further ones fail with EAGAIN
+
+  struct WaitingCall {
+    const char* what = "";
+    uint32_t pid = 0;
+    Ino ino = 0;
+    std::function<void(int)> fail;  // answers with an errno
+    Instant since = {};
+    bool interrupted = false;
+    bool sleeps = false;  // for a lock: any signal ends that, and no patience does
+  };
+
+  WaitingCalls(Bus& bus, Duration patience, std::function<ProgramState(uint32_t pid)> state_of);
+  ~WaitingCalls() { bus_.cancel(timer_); }
+
+  // The flow answers by itself, or returns the error to answer with.
+  void start(uint64_t id, WaitingCall call, Task<Result<void>> flow);
+  void interrupt(uint64_t id);
+  void set_sleeps(uint64_t id, bool sleeps);
+  void fail_all(int error);
+  std::vector<WaitingCall> list() const;
+
+ private:
+  struct RunningCall : WaitingCall {
+    TaskScope scope;
+  };
+  Task<void> run(uint64_t id, Task<Result<void>> flow);
+  int reason_to_end(const WaitingCall& call) const;
+  void end(uint64_t id, int error);
+  void look();
+  void look_after(Duration delay);
+
+  Bus& bus_;
+  const Duration patience_;
+  const std::function<ProgramState(uint32_t)> state_of_;
+  std::map<uint64_t, std::unique_ptr<RunningCall>> calls_;
+  std::vector<std::unique_ptr<RunningCall>> ended_;  // a flow cannot destroy its own scope
+  Bus::TimerId timer_ = 0;
+};
+
+}  // namespace dfs::mount

@@ -1,0 +1,99 @@
+// Extended attributes, and access lists in the form of two of them.
+#include <sys/stat.h>
+
+#include <algorithm>
+
+#include "actors/client/local_attributes.h"
+#include "actors/mount/file_system.h"
+
+namespace dfs::mount {
+
+namespace {
+
+constexpr std::string_view kAccessAcl = "system.posix_acl_access";
+constexpr std::string_view kDefaultAcl = "system.posix_acl_default";
+
+bool is_acl(const std::string& name) {
+  return name == kAccessAcl || name == kDefaultAcl;
+}
+
+std::vector<AclEntry> swapped(std::vector<AclEntry> acl, const FileSystem& system) {
+  for (AclEntry& entry : acl) {
+    if (entry.tag == AclTag::user) entry.id = system.uids(entry.id);
+    if (entry.tag == AclTag::group) entry.id = system.gids(entry.id);
+  }
+  return acl;
+}
+
+}  // namespace
+
+Task<Result<std::string>> FileSystem::get_xattr(Who who, Ino ino, std::string name) {
+  if (!is_acl(name) && bad_xattr(name) != nullptr) co_return posix_error(EOPNOTSUPP);
+  // The kernel asks before writes, which must not wait for the heads.
+  const FilePointer file = find_file(ino);
+  const bool before_write = file && name == "security.capability";
+  if (before_write && !file->committed().has_xattrs) co_return posix_error(ENODATA);
+  DFS_AWAIT_VALUE(const InodeView view, attributes(who, ino));
+  if (!(is_acl(name) ? view.info.has_acl : view.info.has_xattrs)) co_return posix_error(ENODATA);
+  if (ino == root() && is_away()) co_return posix_error(EIO);
+  if (is_acl(name)) {
+    DFS_AWAIT_VALUE(const StatReply reply, ask_about(ino, LookUp{{ino}, who.as}));
+    const std::vector<AclEntry>& acl = name == kAccessAcl ? reply.acl : reply.default_acl;
+    if (acl.empty()) co_return posix_error(ENODATA);
+    co_return acl_for_kernel(swapped(acl, *this));
+  }
+  DFS_AWAIT_VALUE(XattrList list, ask_about(ino, ReadXattrs{ino, who.as}));
+  for (Xattr& xattr : list.xattrs) {
+    if (xattr.name == name) co_return std::move(xattr.value.bytes);
+  }
+  co_return posix_error(ENODATA);
+}
+
+Task<Result<std::string>> FileSystem::list_xattrs(Who who, Ino ino) {
+  DFS_AWAIT_VALUE(const InodeView view, attributes(who, ino));
+  std::string names;
+  if (!view.info.has_acl && !view.info.has_xattrs) co_return names;
+  if (ino == root() && is_away()) co_return posix_error(EIO);
+  DFS_AWAIT_VALUE(StatReply reply, ask_about(ino, LookUp{{ino}, who.as}));
+  if (!reply.acl.empty()) reply.xattrs.emplace_back(kAccessAcl);
+  if (!reply.default_acl.empty()) reply.xattrs.emplace_back(kDefaultAcl);
+  const bool is_root = who.as.named && who.as.uid == 0;
+  for (const std::string& name : reply.xattrs) {
+    if (is_root || !name.starts_with("trusted.")) names += name + '\0';
+  }
+  co_return names;
+}
+
+Task<Result<void>> FileSystem::set_acl(ChangeXattr request) {
+  const std::optional<std::vector<AclEntry>> acl = request.action == XattrAction::remove
+                                                       ? std::vector<AclEntry>()
+                                                       : acl_of_kernel(request.xattr.value.bytes);
+  if (!acl) co_return posix_error(EINVAL);
+  if (acl->size() > kAclEntriesMax) co_return posix_error(ENOSPC);
+  const Caller& as = request.as;
+  DFS_AWAIT_VALUE(const InodeView view, attributes({as}, request.ino));
+  ChangeInode wanted{{request.ino}, as, {}, view.info.mode & ~uint32_t{S_ISGID}};
+  GivenAttributes& given = wanted.given;
+  given.set_acl = request.xattr.name == kAccessAcl;
+  given.set_default_acl = !given.set_acl;
+  (given.set_acl ? given.acl : given.default_acl) = swapped(*acl, *this);
+  // As with chmod(2), nobody keeps the set-gid bit of a group that they are not in.
+  const uint32_t gid = view.info.gid;
+  const bool member =
+      as.uid == 0 || as.gid == gid || std::count(as.groups.begin(), as.groups.end(), gid) > 0;
+  given.set_mode = given.set_acl && !member && wanted.mode != view.info.mode;
+  DFS_AWAIT_OK(change(wanted));
+  common_.kernel.drop_attributes(request.ino);
+  co_return Result<void>();
+}
+
+Task<Result<void>> FileSystem::set_xattr(ChangeXattr request) {
+  if (is_acl(request.xattr.name)) co_return DFS_AWAIT(set_acl(request));
+  if (bad_xattr(request.xattr.name) != nullptr) co_return posix_error(EOPNOTSUPP);
+  const Instant asked = common_.bus.now();
+  DFS_AWAIT_VALUE(const InodesChanged reply, ask_about(request.ino, request));
+  learn(reply, asked);
+  co_return Result<void>();
+}
+
+}  // namespace dfs::mount

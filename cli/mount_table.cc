@@ -1,0 +1,52 @@
+#include "cli/mount_table.h"
+
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <sstream>
+
+namespace dfs::cli {
+
+namespace {
+
+// The kernel writes a space as \040.
+std::string without_octal_escapes(const std::string& field) {
+  std::string text;
+  for (size_t at = 0; at < field.size(); ++at) {
+    const bool escape = field[at] == '\\' && at + 3 < field.size();
+    text += escape ? static_cast<char>(std::strtol(field.substr(at + 1, 3).c_str(), nullptr, 8))
+                   : field[at];
+    if (escape) at += 3;
+  }
+  return text;
+}
+
+}  // namespace
+
+std::vector<LocalMount> local_mounts() {
+  std::vector<LocalMount> mounts;
+  std::ifstream table("/proc/self/mountinfo");
+  for (std::string line; std::getline(table, line);) {
+    std::istringstream words(line);
+    const std::vector<std::string> fields(std::istream_iterator<std::string>(words), {});
+    if (fields.size() < 10 || fields[fields.size() - 3] != "fuse.zdfs") continue;
+    mounts.push_back({without_octal_escapes(fields[fields.size() - 2]),
+                      without_octal_escapes(fields[4]), fields[2]});
+  }
+  return mounts;
+}
+
+std::optional<LocalMount> mount_at(const std::string& directory) {
+  namespace fs = std::filesystem;
+  std::error_code error;
+  fs::path path = fs::absolute(directory, error).lexically_normal();
+  if (!path.has_filename()) path = path.parent_path();
+  path = fs::weakly_canonical(path.parent_path(), error) / path.filename();
+  std::optional<LocalMount> top;
+  for (LocalMount& mount : local_mounts()) {
+    if (mount.directory == path.string()) top = std::move(mount);
+  }
+  return top;
+}
+
+}  // namespace dfs::cli

@@ -1,0 +1,59 @@
+// Access keys for S3, a part of the conversation "users". The lock actor answers.
+//
+// An access key is a service token with a name and a secret. A gateway never gets the secret. It
+// shows a signature to the heads, and gets the signing key of that day and a ticket of the user.
+#pragma once
+
+#include <string>
+
+#include "messages/users.h"
+
+namespace dfs {
+
+inline constexpr int64_t kNoEndMs = 253'402'214'400'000;  // the last day of the year 9999
+inline constexpr int64_t kAccessTicketMs = 24 * 3'600'000LL;
+
+// Says why `name` cannot be that of an access key, or returns nullptr.
+const char* bad_access_key(const std::string& name);
+
+struct AccessKeyReply {
+  std::string user;
+  uint64_t session = 0;  // for EndSession
+  int64_t expires_ms = 0;
+  Receipt receipt = {};
+  DFS_MESSAGE(AccessKeyReply, user, session, expires_ms, receipt)
+};
+// Stores an access key. Errors: those of AddServiceToken, and `exists`.
+struct AddAccessKey {
+  std::string access_key;
+  Blob secret;
+  std::string user = {};  // these four as in AddServiceToken
+  std::string label = {};
+  std::string below = {};
+  bool read_only = false;
+  int64_t lasts_ms = 0;  // 0: no end
+  bool gateway = false;  // it opens other keys, and no file; only administrators make one
+  using Reply = AccessKeyReply;
+  const char* invalid() const;
+  DFS_MESSAGE(AddAccessKey, access_key, secret, user, label, below, read_only, lasts_ms, gateway)
+};
+
+struct OpenedAccessKey {
+  Blob signing_key;
+  Blob ticket;  // lasts between half of kAccessTicketMs and all of it, unless the key ends earlier
+  DFS_MESSAGE(OpenedAccessKey, signing_key, ticket)
+};
+// Checks a signature for a gateway. `denied` with reason "gateway", "access-key" or "signature".
+struct OpenAccessKey {
+  std::string gateway;  // its own key, as NAME:SECRET
+  std::string access_key;
+  int64_t signed_ms = 0;  // at most eight days ago
+  std::string region = {};
+  std::string text = {};  // the "string to sign"
+  std::string signature = {};
+  using Reply = OpenedAccessKey;
+  const char* invalid() const;
+  DFS_MESSAGE(OpenAccessKey, gateway, access_key, signed_ms, region, text, signature)
+};
+
+}  // namespace dfs

@@ -1,0 +1,6 @@
+dfs_test_suite(mount
+  content_test.cc
+  names_test.cc
+  sessions_test.cc
+  waiting_calls_test.cc
+  LIBS dfs_audit dfs_monitor dfs_mount dfs_disk)

@@ -1,0 +1,188 @@
+// The limits of the messages for S3, just kept and just broken.
+#include <doctest/doctest.h>
+
+#include "tests/messages/samples.h"
+
+namespace dfs {
+namespace {
+
+// Why decode refuses the message; empty if it does not.
+template <class T>
+std::string refusal_of(const T& message) {
+  const auto result = decode<T>(encode(message));
+  return result ? "" : result.error().text;
+}
+
+// `field` is a part of `message`, and keeps the value `good`. The refusal must contain `why`.
+template <class T, class F>
+void check_limit(T& message, F& field, const std::type_identity_t<F>& good,
+                 const std::type_identity_t<F>& bad, const std::string& why) {
+  CAPTURE(why);
+  field = bad;
+  const std::string refusal = refusal_of(message);
+  CHECK_MESSAGE(refusal.find(why) != refusal.npos, refusal);
+  field = good;
+  CHECK(refusal_of(message) == "");
+}
+
+std::string letters(size_t size) {
+  return std::string(size, 'a');
+}
+
+template <class T>
+void check_key_name() {
+  T m = samples::sample<T>();
+  check_limit(m, m.name.bucket, "/s3/abc", "/s3/ABC", "a bucket name");
+  check_limit(m, m.name.bucket, "/abc", "/../abc", "'..'");
+  check_limit(m, m.name.key, "..a/b", "../b", "'..'");
+}
+
+template <class T>
+void check_new_key(T m) {
+  std::string key = letters(1024);
+  for (size_t i = 200; i < key.size(); i += 200) key[i] = '/';
+  check_limit(m, m.name.key, key, key + "a", "1024 bytes");
+  check_limit(m, m.name.key, "a", "../a", "'..'");
+  check_limit(m, m.name.version, "", "null", "the heads choose");
+  check_limit(m, m.lock, {}, {RetentionMode::compliance, 0}, "both a mode and a date");
+  check_limit(m, m.metadata, {{"a", letters(48 * 1024 - 1)}}, {{"a", letters(48 * 1024)}},
+              "48 KiB");
+  Metadata many;
+  while (many.size() < 257) many.emplace(std::to_string(many.size()), "");
+  check_limit(m, m.metadata, Metadata(++many.begin(), many.end()), many, "256 names");
+}
+
+}  // namespace
+
+TEST_SUITE("messages") {
+  TEST_CASE("names of buckets and keys") {
+    for (const std::string name : {"abc", "a.b-c", "a--b", "1.2.3", "1.2.3.a"}) {
+      CHECK_MESSAGE(bad_bucket(name) == nullptr, name);
+    }
+    for (const std::string name :
+         {"", "ab", "Abc", "a_b", "a/b", "-ab", "ab-", ".ab", "ab.", "a..b", "a.-b", "1.2.3.4"}) {
+      CHECK_MESSAGE(bad_bucket(name) != nullptr, name);
+    }
+    for (const std::string key : {"a", "a/", "a/b", "a\n", "a/.uploads", ".uploads2"}) {
+      CHECK_MESSAGE(bad_key(key) == nullptr, key);
+    }
+    for (const std::string key :
+         {"", "/", "/a", "a//", "a//b", "./", "a/..", ".uploads", ".uploads/a"}) {
+      CHECK_MESSAGE(bad_key(key) != nullptr, key);
+    }
+    GetBucket m;
+    check_limit(m, m.bucket, "/" + letters(63), "/" + letters(64), "3 to 63");
+    check_limit(m, m.key, letters(255), letters(256), "255 bytes");
+    check_limit(m, m.key, "", std::string("a\0b", 3), "NUL");
+  }
+
+  TEST_CASE("a common prefix ends with the first delimiter after the prefix") {
+    CHECK(common_prefix("a/b/c/d", "a/", "/") == "a/b/");
+    CHECK(common_prefix("a--b", "", "--") == "a--");
+    CHECK(common_prefix("a/b", "a/", "/") == "");
+    CHECK(common_prefix("a/b", "", "") == "");
+    CHECK(common_prefix("a/b", "x", "/") == "");
+  }
+
+  TEST_CASE("every request with a key refuses a bad one") {
+    check_key_name<OpenKey>();
+    check_key_name<DeleteKey>();
+    check_key_name<ChangeKey>();
+    check_key_name<AbortUpload>();
+    check_key_name<ListParts>();
+    check_new_key(samples::copied_key());
+    auto begin = samples::sample<BeginUpload>();
+    check_new_key(begin);
+    check_limit(begin, begin.name.key, "a", "a/", "is a directory");
+  }
+
+  TEST_CASE("ChangeBucket: actions and settings") {
+    auto m = samples::sample<ChangeBucket>();
+    check_limit(m, m.bucket, "/abc", "/ab", "a bucket name");
+    check_limit(m, m.action, BucketAction::create, BucketAction{0}, "not known");
+    check_limit(m, m.action, BucketAction::set_lock, BucketAction{5}, "not known");
+    check_limit(m, m.settings.mode, RetentionMode::compliance, RetentionMode{3}, "not known");
+    check_limit(m, m.settings.days, 36'500, 36'501, "100 years");
+    check_limit(m, m.settings.years, 100, 101, "100 years");
+    m.action = BucketAction::set_versioning;
+    check_limit(m, m.settings.versioning, Versioning::suspended, Versioning{3}, "not known");
+    check_limit(m, m.settings.versioning, Versioning::enabled, Versioning::off, "not turned off");
+  }
+
+  TEST_CASE("ChangeKey: actions, tags and retention") {
+    auto m = samples::sample<ChangeKey>();
+    check_limit(m, m.name.version, letters(255), letters(256), "255 bytes");
+    check_limit(m, m.action, KeyAction::set_tags, KeyAction{0}, "not known");
+    check_limit(m, m.action, KeyAction::set_legal_hold, KeyAction{4}, "not known");
+    check_limit(m, m.tags, letters(48 * 1024 - 4), letters(48 * 1024 - 3), "48 KiB");
+    check_limit(m, m.lock.mode, RetentionMode::compliance, RetentionMode{3}, "not known");
+    check_limit(m, m.lock.mode, RetentionMode::governance, RetentionMode::none, "both a mode");
+    check_limit(m, m.lock.until_ms, 1, -1, "before 1970");
+    check_limit(m, m.lock.until_ms, 253'402'300'799'999, 253'402'300'800'000, "after 9999");
+  }
+
+  TEST_CASE("PutKey: stored and copied content") {
+    auto m = samples::sample<PutKey>();
+    check_limit(m, m.etag, letters(64), letters(65), "an entity tag");
+    for (const char* etag : {"", "\"0a\"", "0A"})
+      check_limit(m, m.etag, "0a-2", etag, "entity tag");
+    check_limit(m, m.part, 10'000, 10'001, "10000 parts");
+    check_limit(m, m.part, 1, 0, "an upload needs");
+    check_limit(m, m.upload, "id", "", "an upload needs");
+    check_limit(m, m.stored[0].path, m.name.path(), "/other", "another path");
+    check_limit(m, m.stored[0].size, 0, 1, "inline content");
+    check_limit(m, m.copied, {}, samples::copied_key().copied, "exactly one content");
+    m = samples::copied_key();
+    check_limit(m, m.copied[0].name.key, "a", "..", "'..'");
+    check_limit(m, m.copied[0].range.offset, kFileBytesMax, kFileBytesMax + 1, "1 PiB");
+    check_limit(m, m.copied[0].range.length, kFileBytesMax, kFileBytesMax + 1, "1 PiB");
+  }
+
+  TEST_CASE("PutKey: 10000 parts fit into one message") {
+    PutKey m = samples::joined_key();
+    const size_t record = m.joined.bytes.size();
+    check_limit(m, m.joined.bytes, letters(10'000 * record), letters(10'001 * record), "10000");
+    check_limit(m, m.joined.bytes, letters(record), letters(record + 1), "is cut");
+    check_limit(m, m.joined.bytes, letters(record), "", "exactly one content");
+    check_limit(m, m.part, 0, 1, "an upload needs");
+    CHECK(part_name(7) == "00007");
+    CHECK(part_name(kPartsMax) == "10000");
+  }
+
+  TEST_CASE("ListKeys and ListParts: pages and markers") {
+    auto m = samples::sample<ListKeys>();
+    check_limit(m, m.bucket, "/abc", "/ab", "a bucket name");
+    check_limit(m, m.listed, Listed::keys, Listed{0}, "not known");
+    check_limit(m, m.listed, Listed::uploads, Listed{4}, "not known");
+    check_limit(m, m.limit, 1, 0, "between 1 and 1000");
+    check_limit(m, m.limit, 1000, 1001, "between 1 and 1000");
+    for (std::string* text : {&m.prefix, &m.delimiter, &m.from, &m.after_version}) {
+      check_limit(m, *text, letters(4096), letters(4097), "4096 bytes");
+    }
+    auto parts = samples::sample<ListParts>();
+    check_limit(parts, parts.after, 10'000, 10'001, "too high");
+    check_limit(parts, parts.limit, 1000, 1001, "too high");
+  }
+
+  TEST_CASE("AddAccessKey and OpenAccessKey: names, secrets and texts") {
+    auto m = samples::sample<AddAccessKey>();
+    check_limit(m, m.access_key, letters(128), letters(129), "3 to 128");
+    check_limit(m, m.access_key, "abc", "ab", "3 to 128");
+    for (const char* name : {"a:b", "a/b", "a,b", "a b"}) {
+      check_limit(m, m.access_key, "aZ0-_.@", name, "letters, digits");
+    }
+    check_limit(m, m.secret.bytes, letters(8), letters(7), "8 to 128");
+    check_limit(m, m.secret.bytes, letters(128), letters(129), "8 to 128");
+    check_limit(m, m.lasts_ms, 0, -1, "no time");
+    check_limit(m, m.lasts_ms, 366 * 86'400'000LL, 366 * 86'400'000LL + 1, "a year");
+    check_limit(m, m.below, "", "/..", "'..'");
+    OpenAccessKey open;
+    check_limit(open, open.access_key, "abc", "ab", "3 to 128");
+    for (std::string* text : {&open.gateway, &open.region, &open.text, &open.signature}) {
+      check_limit(open, *text, letters(1024), letters(1025), "1024 bytes");
+      text->clear();
+    }
+  }
+}
+
+}  // namespace dfs

@@ -1,0 +1,111 @@
+#include "tests/sim/mounts/audit.h"
+
+#include <map>
+
+#include "actors/monitor/table_objects.h"
+
+namespace dfs::sim {
+
+namespace {
+
+template <class Row>
+std::map<std::string, Row> all_rows(Table& table, const std::string& prefix) {
+  std::map<std::string, Row> rows;
+  DFS_ASSERT(table.scan(prefix, after_prefix(prefix), [&](auto key, auto value) {
+    rows.emplace(key, *decode<Row>(value));
+    return true;
+  }));
+  return rows;
+}
+
+// As much of the version of an S3 key as names objects. A delete marker has no inode.
+struct KeyContentRow {
+  Blob inode;
+  DFS_FIELDS(inode)
+};
+
+// As former_content.h says: versions in a row are one reason, unless one holds by itself.
+std::map<ObjectId, uint64_t> count_reasons(Table& table) {
+  struct Version {
+    std::set<ObjectId> objects;
+    bool holds;
+  };
+  std::map<Ino, std::vector<Version>> files;
+  for (const auto& [key, row] : all_rows<HistoryRow>(table, {keys::kHistory, keys::kInode})) {
+    files[read_u64(key, 2)].push_back(
+        {objects_in(decode<InodeRow>(row.value.bytes)->slices), row.holds});
+  }
+  for (const auto& [key, row] : all_rows<InodeRow>(table, {keys::kInode})) {
+    files[read_u64(key, 1)].push_back({objects_in(row.slices), true});
+  }
+  std::map<ObjectId, uint64_t> reasons;
+  for (const auto& [ino, versions] : files) {
+    for (size_t i = 0; i < versions.size(); ++i) {
+      for (const ObjectId id : versions[i].objects) {
+        const bool goes_on = i + 1 < versions.size() && versions[i + 1].objects.contains(id);
+        if (versions[i].holds || !goes_on) ++reasons[id];
+      }
+    }
+  }
+  for (const auto& [key, row] : all_rows<ObjectRow>(table, {keys::kObject})) {
+    for (const ObjectId id : objects_in(row.slices)) ++reasons[id];
+  }
+  for (const auto& [key, row] : all_rows<KeyContentRow>(table, {keys::kKeyVersion})) {
+    if (row.inode.bytes.empty()) continue;
+    for (const ObjectId id : objects_in(decode<InodeRow>(row.inode.bytes)->slices)) ++reasons[id];
+  }
+  for (const auto& [key, row] : all_rows<MarkRow>(table, {keys::kDeadIndex}))
+    ++reasons[read_u64(key, 1)];
+  return reasons;
+}
+
+std::string audit_objects(Table& table) {
+  std::map<ObjectId, uint64_t> reasons = count_reasons(table);
+  size_t small = 0;
+  for (const auto& [key, row] : all_rows<ObjectRow>(table, {keys::kObject})) {
+    const ObjectId id = read_u64(key, 1);
+    const uint64_t counted = row.state == ObjectState::live ? row.copies + 1 : 0;
+    if (counted != reasons[id]) {
+      return "object " + std::to_string(id) + " counts " + std::to_string(counted) +
+             " reasons and has " + std::to_string(reasons[id]);
+    }
+    reasons.erase(id);
+    small += is_small_object(id) ? 1 : 0;
+  }
+  if (!reasons.empty())
+    return "object " + std::to_string(reasons.begin()->first) + " is in use and gone";
+  return small == count_rows(table, {keys::kSmallBytes}) ? "" : "bytes without their small object";
+}
+
+std::string audit_names(Table& table) {
+  const auto entries = all_rows<EntryRow>(table, {keys::kEntry});
+  std::map<Ino, uint64_t> names;
+  for (const auto& [key, row] : entries) ++names[row.ino];
+  size_t other_names = 0;
+  for (const auto& [key, row] : all_rows<InodeRow>(table, {keys::kInode})) {
+    const Ino ino = read_u64(key, 1);
+    if (row.type == FileType::directory) continue;
+    if (row.links != names[ino])
+      return "inode " + std::to_string(ino) + " counts its links wrongly";
+    if (row.links == 0 || row.name.empty()) continue;
+    other_names += row.links - 1;
+    const auto first = entries.find(keys::entry(row.parent, row.name));
+    if (first == entries.end() || first->second.ino != ino)
+      return "inode " + std::to_string(ino) + " has a wrong name";
+  }
+  return other_names == count_rows(table, {keys::kOtherName}) ? "" : "rows of names that are gone";
+}
+
+}  // namespace
+
+size_t count_rows(Table& table, const std::string& kinds) {
+  size_t count = 0;
+  for (const char kind : kinds) count += all_rows<MarkRow>(table, {kind}).size();
+  return count;
+}
+
+std::string audit(Table& table) {
+  return audit_objects(table) + audit_names(table);
+}
+
+}  // namespace dfs::sim

@@ -1,0 +1,15 @@
+// Counts again what the monitor's table counts as it goes.
+#pragma once
+
+#include <string>
+
+#include "actors/table.h"
+
+namespace dfs::sim {
+
+// What is wrong with the reasons of objects or the links of files; empty: nothing.
+std::string audit(Table& table);
+// The rows whose key begins with one of these letters.
+size_t count_rows(Table& table, const std::string& kinds);
+
+}  // namespace dfs::sim

@@ -1,0 +1,63 @@
+// The kernel above a simulated mount. It keeps what was read until the mount tells it not to.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "actors/mount/file_system.h"
+
+namespace dfs::sim {
+
+class PageCache : public mount::Kernel {
+ public:
+  explicit PageCache(Bus& bus) : bus_(bus) {}
+
+  void drop_attributes(Ino) override {}
+  Task<void> drop_pages(Ino ino) override {
+    DFS_AWAIT(sleep(bus_, std::chrono::milliseconds(bus_.random() % 5)));
+    forget(ino);
+  }
+  void forget(Ino ino) {
+    pages_.erase(ino);
+    ++drops_;
+  }
+
+  // open(2), with O_CREAT for a writer.
+  Task<Result<mount::HandlePointer>> open(mount::FileSystem& system, std::string name,
+                                          mount::OpenMode mode) {
+    Result<mount::HandlePointer> handle = mount::posix_error(ESTALE);
+    for (int tries = 0; tries < 2 && !handle; ++tries) {
+      const auto found = DFS_AWAIT(system.look_up({}, system.root(), name));
+      if (!found && (found.code() != Code::not_found || !mode.write)) co_return found.error();
+      handle = DFS_AWAIT(found ? system.open({}, found->info.ino, mode)
+                               : system.create({{system.root(), "/" + name}}, mode));
+    }
+    if (handle && !(*handle)->file().pages_trusted) forget((*handle)->file().ino());
+    co_return std::move(handle);
+  }
+
+  Task<Result<std::string>> read(mount::FileHandle& handle, FileRange range) {
+    const Ino ino = handle.file().ino();
+    const std::pair key(range.offset, range.length);
+    if (pages_[ino].contains(key)) co_return pages_[ino][key];
+    const uint64_t drops = drops_;
+    DFS_AWAIT_VALUE(const std::vector<Payload> pieces, handle.read(range));
+    std::string bytes;
+    for (const Payload& piece : pieces) bytes += piece.view();
+    if (drops == drops_) pages_[ino][key] = bytes;
+    co_return bytes;
+  }
+
+  Task<Result<void>> write(mount::FileHandle& handle, uint64_t offset, std::string bytes,
+                           bool append = false) {
+    forget(handle.file().ino());
+    return handle.write({offset, Payload::of(std::move(bytes)), append});
+  }
+
+ private:
+  Bus& bus_;
+  std::map<Ino, std::map<std::pair<uint64_t, uint64_t>, std::string>> pages_;
+  uint64_t drops_ = 0;
+};
+
+}  // namespace dfs::sim

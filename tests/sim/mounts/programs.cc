@@ -1,0 +1,218 @@
+#include "tests/sim/mounts/programs.h"
+
+#include "tests/sim/cluster.h"
+#include "tests/sim/content.h"
+
+namespace dfs::sim {
+
+namespace {
+
+constexpr mount::OpenMode kReadWrite{true, true};
+constexpr uint64_t kOwnBytesMax = 200'000;
+constexpr uint64_t kAboveSmall = kSmallWriteBytesMax + 1000;  // goes to the storage nodes
+
+Effect becomes(const State& after) {
+  return [after](const State&) { return after; };
+}
+Effect turns(const State& before, const State& after) {
+  return [=](const State& now) { return now == before ? std::optional(after) : std::nullopt; };
+}
+
+void write_into(std::string& content, uint64_t offset, const std::string& bytes) {
+  if (bytes.empty()) return;
+  content.resize(std::max(content.size(), offset + bytes.size()));
+  content.replace(offset, bytes.size(), bytes);
+}
+
+std::string part_of(const std::string& content, const FileRange& range) {
+  return content.substr(std::min(range.offset, content.size()), range.length);
+}
+
+}  // namespace
+
+std::string MountWorker::unique_word() {
+  return process_.name() + "." + std::to_string(++words_);
+}
+
+void MountWorker::poll() {
+  if (!process_.ready() || process_.frozen() || incarnation_ == process_.incarnation()) return;
+  incarnation_ = process_.incarnation();
+  Client& client = Cluster::client(process_);
+  client.scope().spawn(run(client));
+}
+
+Task<void> MountWorker::run(Client& client) {
+  mount::MountSettings settings{kMountedDirectory};
+  settings.patience = 2 * options_.request_deadline;
+  settings.memory_bytes = random_.chance(0.5) ? 1 << 20 : 16 << 20;
+  settings.commit_after = std::chrono::milliseconds(random_.between(10, 1000));
+  Mounted mounted(client, settings);
+  for (Result<void> started = mount::posix_error(EIO); !started;) {
+    DFS_AWAIT(sleep(client.bus(), std::chrono::milliseconds(100)));
+    (void)DFS_AWAIT(client.make_dir(kMountedDirectory, true));
+    started = DFS_AWAIT(mounted.system.start());
+  }
+  while (true) {
+    DFS_AWAIT(sleep(client.bus(), left_ == 0 ? std::chrono::milliseconds(200)
+                                             : random_.between(Duration(0), options_.pause_max)));
+    if (left_ == 0) continue;
+    const Result<void> outcome = DFS_AWAIT(one_program(mounted));
+    --left_;
+    ++findings_.operations;
+    if (outcome) continue;
+    ++findings_.unknown;
+    if (strict) findings_.fault(process_.name() + ": a call failed: " + outcome.error().describe());
+  }
+}
+
+MountWorker::Done MountWorker::one_program(Mounted& mounted) {
+  const uint64_t kind = random_.below(10);
+  if (kind < 3) return work_alone(mounted);
+  if (kind < 6) return use_slot(mounted);
+  if (kind < 8) return count_under_lock(mounted);
+  return kind == 8 ? append_line(mounted) : use_flag(mounted);
+}
+
+// After a failure the file is left as it is, and only its confirmed bytes are checked.
+MountWorker::Done MountWorker::work_alone(Mounted& mounted) {
+  PromisedFile* file = std::exchange(mounted.own, nullptr);
+  if (file == nullptr) file = &promises_.files.emplace_back(PromisedFile{unique_word()});
+  std::string now = file->durable;
+  DFS_AWAIT_VALUE(const auto handle, mounted.kernel.open(mounted.system, file->name, kReadWrite));
+  Client& client = mounted.system.common().client;
+  PromisedFile removed{file->name};
+  if (random_.chance(0.15)) {
+    std::exchange(file, &removed)->touched = {{0, UINT64_MAX}};
+    DFS_AWAIT_OK(client.remove(kMountedDirectory + ("/" + file->name), false));
+  }
+  for (uint64_t steps = random_.between(1, 8); steps > 0; --steps) {
+    DFS_AWAIT_OK(change(mounted, *handle, *file, now));
+    const FileRange range{random_.below(now.size() + 10), random_.between(1, kOwnBytesMax)};
+    const uint64_t failures = handle->file().commits.failures();
+    DFS_AWAIT_VALUE(const std::string read, mounted.kernel.read(*handle, range));
+    if (failures > 0 || handle->file().commits.failures() > 0) DFS_AWAIT_OK(handle->sync());
+    if (read != part_of(now, range))
+      findings_.fault(file->name + " reads other bytes than were written");
+    if (steps > 1 && random_.chance(0.6)) continue;
+    DFS_AWAIT_OK(steps > 1 ? handle->sync() : handle->close(0));
+    *file = {file->name, now};
+    if (file == &removed || !random_.chance(0.1)) continue;
+    const std::string snapshot = unique_word();
+    DFS_AWAIT_OK(client.create_snapshot(snapshot, kMountedDirectory));
+    promises_.files.push_back({file->name, now, {}, snapshot});
+  }
+  if (file != &removed) mounted.own = file;
+  co_return Result<void>();
+}
+
+MountWorker::Done MountWorker::change(Mounted& mounted, mount::FileHandle& handle,
+                                      PromisedFile& file, std::string& now) {
+  const uint64_t kind = random_.below(10);
+  const bool scatters = kind == 3;
+  for (uint64_t count = scatters ? random_.between(20, 150) : 1; count > 0; --count) {
+    const uint64_t longest = scatters ? 300 : random_.chance(0.3) ? 2 * kAboveSmall : 5000;
+    const FileRange range{kind == 4 ? now.size() : random_.below(kOwnBytesMax),
+                          random_.between(1, longest)};
+    file.touched.emplace_back(range.offset, kind == 0 ? UINT64_MAX : range.end());
+    mounted.kernel.forget(handle.file().ino());
+    if (kind == 0) {
+      DFS_AWAIT_OK(handle.edit(Edit::resize, {range.offset, 0}));
+      now.resize(range.offset);
+    } else if (kind == 1) {
+      DFS_AWAIT_OK(handle.edit(Edit::punch, range));
+      write_into(now, range.offset, std::string(part_of(now, range).size(), '\0'));
+    } else if (kind == 2) {
+      const uint64_t from = random_.below(now.size());
+      DFS_AWAIT_VALUE(const uint64_t copied, handle.copy(handle, from, range));
+      write_into(now, range.offset, part_of(now, {from, copied}));
+    } else {
+      std::string bytes(range.length, '\0');
+      Content{random_.next()}.fill(0, reinterpret_cast<uint8_t*>(bytes.data()), bytes.size());
+      DFS_AWAIT_OK(mounted.kernel.write(handle, range.offset, bytes, kind == 4));
+      write_into(now, range.offset, bytes);
+    }
+  }
+  co_return Result<void>();
+}
+
+// Close-to-open: from its open to its close, each program is one operation on a register.
+MountWorker::Done MountWorker::use_slot(Mounted& mounted) {
+  const uint64_t slot = random_.below(2);
+  const bool writes = random_.chance(0.4);
+  const std::string word = unique_word();
+  History& history = promises_.shared;
+  const History::Id id =
+      history.begin("slot " + std::to_string(slot), writes ? "write " + word : "read",
+                    writes ? becomes(word) : nullptr, writes);
+  DFS_AWAIT_VALUE(auto handle, mounted.kernel.open(mounted.system, "slots", kReadWrite));
+  if (writes) {
+    std::string bytes = word;
+    bytes.resize(random_.chance(0.2) ? kAboveSmall : 64);
+    DFS_AWAIT_OK(mounted.kernel.write(*handle, slot * kAboveSmall, bytes));
+    DFS_AWAIT_OK(handle->close(0));
+    history.end(id, "done", becomes(word));
+  } else {
+    DFS_AWAIT_VALUE(const std::string bytes,
+                    mounted.kernel.read(*handle, {slot * kAboveSmall, 64}));
+    const std::string seen = bytes.substr(0, bytes.find('\0'));
+    history.end(id, seen, turns(seen, seen));
+  }
+  mounted.slots = random_.chance(0.7) ? std::move(handle) : nullptr;
+  co_return Result<void>();
+}
+
+// mkdir(2) as a lock: of all who try, one succeeds.
+MountWorker::Done MountWorker::use_flag(Mounted& mounted) {
+  const At flag{mounted.system.root(), "/flag"};
+  const bool makes = random_.chance(0.5);
+  const State after = makes ? "there" : "";
+  const History::Id id =
+      promises_.shared.begin("flag", makes ? "mkdir" : "rmdir", becomes(after), true);
+  Result<void> outcome;
+  if (makes) {
+    const auto made = DFS_AWAIT(mounted.system.make({flag, {}, FileType::directory}));
+    if (!made) outcome = made.error();
+  } else {
+    outcome = DFS_AWAIT(mounted.system.remove({flag, {}, true}));
+  }
+  if (!outcome && outcome.code() != (makes ? Code::exists : Code::not_found)) co_return outcome;
+  promises_.shared.end(id, name_of(outcome.code()),
+                       turns(outcome.ok() == makes ? "" : "there", after));
+  co_return Result<void>();
+}
+
+// The release of the lock has to commit the write: the program syncs only afterwards.
+MountWorker::Done MountWorker::count_under_lock(Mounted& mounted) {
+  mount::HandlePointer handle = std::move(mounted.counter);
+  if (!handle) {
+    DFS_AWAIT_VALUE(handle, mounted.kernel.open(mounted.system, "counter", kReadWrite));
+  }
+  FileLock lock{.owner = ++words_, .mode = FileLockMode::exclusive};
+  Bus& bus = mounted.system.common().bus;
+  DFS_AWAIT_OK(handle->set_lock(lock, [](bool) {}));
+  DFS_AWAIT_VALUE(const std::string before, mounted.kernel.read(*handle, {0, 20}));
+  const uint64_t value = std::stoull("0" + before) + 1;
+  DFS_AWAIT_OK(mounted.kernel.write(*handle, 0, std::to_string(value)));
+  DFS_AWAIT(sleep(bus, random_.between(Duration(0), 2 * options_.pause_max)));
+  lock.mode = FileLockMode::none;
+  const Result<void> released = DFS_AWAIT(handle->set_lock(lock));
+  DFS_AWAIT(sleep(bus, random_.between(Duration(0), options_.pause_max)));
+  DFS_AWAIT_OK(handle->sync());
+  if (!promises_.counted.insert(value).second) {
+    findings_.fault("two holders of a lock both counted to " + std::to_string(value));
+  }
+  if (released) mounted.counter = std::move(handle);
+  co_return released;
+}
+
+MountWorker::Done MountWorker::append_line(Mounted& mounted) {
+  DFS_AWAIT_VALUE(const auto handle, mounted.kernel.open(mounted.system, "log", {false, true}));
+  const std::string line = unique_word() + std::string(random_.chance(0.1) ? kAboveSmall : 0, ' ');
+  DFS_AWAIT_OK(mounted.kernel.write(*handle, handle->file().attributes().size, line + "\n", true));
+  DFS_AWAIT(sleep(mounted.system.common().bus, random_.between(Duration(0), options_.pause_max)));
+  DFS_AWAIT_OK(handle->close(0));
+  promises_.lines.insert(line);
+  co_return Result<void>();
+}
+
+}  // namespace dfs::sim

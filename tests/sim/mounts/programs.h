@@ -1,0 +1,58 @@
+// A machine with a mount, and programs that use it: alone on their files, and together on four.
+#pragma once
+
+#include "tests/sim/mounts/page_cache.h"
+#include "tests/sim/mounts/promises.h"
+#include "tests/sim/options.h"
+
+namespace dfs::sim {
+
+class MountWorker {
+ public:
+  MountWorker(Process& process, const Options& options, Random random, MountPromises& promises,
+              Findings& findings)
+      : process_(process),
+        options_(options),
+        random_(random),
+        promises_(promises),
+        findings_(findings) {}
+
+  void assign(uint32_t operations) { left_ = operations; }
+  void poll();  // mounts again after a kill
+  bool done() const { return left_ == 0; }
+  bool strict = false;  // no call may fail
+
+ private:
+  using Done = Task<Result<void>>;
+  // All of it dies with the process.
+  struct Mounted {
+    Mounted(Client& client, const mount::MountSettings& settings)
+        : kernel(client.bus()), system(client, kernel, settings) {}
+    PageCache kernel;
+    mount::FileSystem system;
+    mount::HandlePointer counter;  // these stay open, so their caches can go out of date
+    mount::HandlePointer slots;
+    PromisedFile* own = nullptr;
+  };
+
+  Task<void> run(Client& client);
+  Done one_program(Mounted& mounted);
+  Done work_alone(Mounted& mounted);
+  Done change(Mounted& mounted, mount::FileHandle& handle, PromisedFile& file, std::string& now);
+  Done use_slot(Mounted& mounted);
+  Done use_flag(Mounted& mounted);
+  Done count_under_lock(Mounted& mounted);
+  Done append_line(Mounted& mounted);
+  std::string unique_word();
+
+  Process& process_;
+  const Options& options_;
+  Random random_;
+  MountPromises& promises_;
+  Findings& findings_;
+  uint32_t left_ = 0;
+  uint64_t incarnation_ = 0;
+  uint64_t words_ = 0;
+};
+
+}  // namespace dfs::sim

@@ -1,0 +1,93 @@
+"""Mounts on several hosts, and mounts whose cluster or process fails."""
+import errno
+import fcntl
+import os
+import signal
+
+from marks import mostly_waits
+from mounting import Mount, fails_with, opened
+from network import HostCluster
+from support import MIB, check, check_equal, make_bytes, read_bytes, test, wait_until, write_bytes
+
+AT_ONCE = fcntl.LOCK_EX | fcntl.LOCK_NB
+
+
+@test
+def mounted_on_two_hosts_files_locks_and_appends_agree(t):
+    cluster = HostCluster(t)
+    one, other = (
+        Mount(cluster, prefix=["nsenter", f"--net=/run/netns/{cluster.network.space(host)}"])
+        for host in cluster.clients)
+    for seed in range(20):
+        data = make_bytes(5000 + seed % 3, seed)
+        write_bytes(one / ("new" if seed % 2 else "f"), data)
+        if seed % 2:
+            os.rename(one / "new", one / "f")
+        check(read_bytes(other / "f") == data, f"version {seed} on the other host")
+    for lock in (fcntl.flock, fcntl.lockf):
+        with opened(one / "f") as here, opened(other / "f") as there:
+            lock(here, fcntl.LOCK_EX)
+            with fails_with(errno.EAGAIN):
+                lock(there, AT_ONCE)
+            lock(here, fcntl.LOCK_UN)
+            lock(there, AT_ONCE)
+    write_bytes(one / "count", b"0")
+    runs = [mount.begin(f"""for i in $(seq 300); do echo "line $i of host {name}" >> log; done
+        for i in $(seq 20); do flock f sh -c 'n=$(cat count); echo $((n + 1)) > count'; done""")
+            for name, mount in zip("ab", (one, other))]
+    for run in runs:
+        run.finish()
+    lines = [f"line {i + 1} of host {name}" for i in range(300) for name in "ab"]
+    check_equal(sorted(read_bytes(one / "log").decode().splitlines()), sorted(lines), "lines")
+    check_equal(read_bytes(other / "count"), b"40\n", "increments under a lock")
+
+
+@test
+@mostly_waits
+def mounted_programs_can_end_while_the_cluster_is_away(t):
+    cluster = t.cluster(storages=1, replicas=1)
+    patient, impatient = Mount(cluster, "patience=1h"), Mount(cluster, "patience=5s")
+    write_bytes(patient / "f", b"kept")
+    cluster.freeze("head-1")
+    victim, survivor = patient.begin("exec mkdir d"), patient.begin("exec cat f")
+    with fails_with(errno.EIO):
+        read_bytes(impatient / "f")
+    patient.run("df .; ls -l ..")
+    check(not patient.listed()["status"]["connected"], "mount list tells of the outage")
+    os.kill(victim.process.pid, signal.SIGKILL)
+    victim.wait(60)
+    cluster.thaw("head-1")
+    check_equal(survivor.finish().out, "kept", "what the waiting program read")
+
+
+@test
+@mostly_waits
+def mounted_programs_are_released_when_the_mount_freezes(t):
+    cluster = t.cluster(storages=1, replicas=1)
+    mount, data = Mount(cluster, "patience=5s"), make_bytes(5 * MIB)
+    write_bytes(mount / "f", data)
+    os.kill(mount.pid, signal.SIGSTOP)
+    cluster.begin_shell(f"cat {mount / 'f'}").finish(1)
+    check(cluster.get_bytes("/f") == data, "the closed file")
+
+
+@test
+@mostly_waits
+def mounted_writes_under_a_lost_lock_never_arrive(t):
+    cluster = t.cluster(storages=1, replicas=1, settings="[head]\nmount-lease = 3s\n")
+    one, other = Mount(cluster), Mount(cluster)
+    holder = one.begin(f"""exec python3 -c '
+import fcntl, os, time
+file = os.open("f", os.O_RDWR | os.O_CREAT)
+fcntl.flock(file, fcntl.LOCK_EX)
+print("locked", flush=True)
+while not os.path.exists("{t.path('go')}"):
+    time.sleep(0.05)
+os.write(file, b"late")
+os.fsync(file)'""")
+    wait_until(lambda: "locked" in holder.out, "the lock")
+    with one.frozen():
+        other.run("flock f sh -c 'echo next > f'")
+    write_bytes(t.path("go"), b"")
+    check(f"Errno {errno.EIO}" in holder.finish(1).err, f"the holder says {holder.err}")
+    check_equal(read_bytes(one / "f"), b"next\n", "the file")
