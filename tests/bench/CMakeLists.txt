@@ -2,7 +2,7 @@
 add_executable(dfs_bench bench.cc)
 target_link_libraries(dfs_bench PRIVATE dfs_allocator dfs_cli dfs_session dfs_broker)
 
-add_executable(dfs_limits limits.cc)
+add_executable(dfs_limits limits.cc limits_calls.cc)
 target_include_directories(dfs_limits PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(dfs_limits PRIVATE cppzmq Threads::Threads)
 

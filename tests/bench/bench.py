@@ -4,32 +4,35 @@
 Limits and candidates alternate within one run, after a warm-up; the table shows median (lowest to
 highest). Sources and targets of transfers are in /dev/shm, the cluster's data on the disk of
 --dir. CPU and memory come from /proc. `--quick` is smaller and only shows that everything works.
+`--compare` and `--scale` print other tables instead.
 """
 import argparse
 import itertools
 import json
 import os
 import re
+import signal
 import statistics
-import subprocess
 import sys
 import tempfile
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "system"))
 # pylint: disable=wrong-import-position
+import compare  # noqa: E402
 import encrypted_pool  # noqa: E402
 import head_rates  # noqa: E402
 import many_files  # noqa: E402
 import repair  # noqa: E402
+import scale  # noqa: E402
 import security  # noqa: E402
 import support  # noqa: E402
 import through_gateway  # noqa: E402
-from measures import drop_caches, rate, touch_free_memory  # noqa: E402
+from measures import (cpu_of, drop_caches, output_of, rate, touch_free_memory,  # noqa: E402
+                      wait_calm)
 from support import MIB, status_field  # noqa: E402
 # pylint: enable=wrong-import-position
 
-TICKS = os.sysconf("SC_CLK_TCK")
 MODULES = {"heads": head_rates, "security": security, "encrypted": encrypted_pool,
            "gateway": through_gateway, "many": many_files}
 PARTS = ("large", "parallel", "small", "heal", *MODULES)
@@ -73,11 +76,7 @@ class Bench:
         self.cluster = None
 
     def program(self, name, *arguments):
-        command = [os.path.join(self.bin, name), *map(str, arguments)]
-        done = subprocess.run(command, capture_output=True, text=True, timeout=600, check=False)
-        if done.returncode != 0:
-            raise support.Failed(f"{' '.join(command)}: {done.stderr}")
-        return json.loads(done.stdout)
+        return json.loads(output_of(os.path.join(self.bin, name), *arguments))
 
     # --- limits ---
 
@@ -307,11 +306,7 @@ class Bench:
             yield rate(self.transfer("get", f"/file-{number}", target))
 
     def wait_calm(self):
-        """Until what was removed is pruned: the next round is not to pay for it."""
-        applied, before = self.cluster.status()["applied"], -1
-        while applied != before:
-            time.sleep(1)
-            applied, before = self.cluster.status()["applied"], applied
+        wait_calm(self.cluster)
 
     def finish_cluster(self):
         self.cluster.script("down", "--purge")
@@ -365,23 +360,32 @@ class TimedRun:
                     - before.children_user - before.children_system)
 
 
-def cpu_of(pid):
-    with open(f"/proc/{pid}/stat", encoding="ascii", errors="replace") as file:
-        fields = file.read().rsplit(")", 1)[1].split()
-    return (int(fields[11]) + int(fields[12])) / TICKS
-
-
-def main():
+def parse_options():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", default="build/release/bin", help="folder of the programs")
     parser.add_argument("--dir", help="folder on the disk to measure; default: the temporary one")
     parser.add_argument("--runs", type=int, default=5, help="counted runs, after a warm-up")
     parser.add_argument("--jobs", type=int, default=4, help="blocks under way per transfer")
-    parser.add_argument("--only", action="append", choices=PARTS)
+    form = parser.add_mutually_exclusive_group()
+    form.add_argument("--only", action="append", choices=PARTS)
+    form.add_argument("--compare", action="store_true", help=compare.__doc__)
+    form.add_argument("--scale", action="store_true", help=scale.__doc__)
+    parser.add_argument("--rows", metavar="GROUP,…",
+                        help=f"--compare has {', '.join(compare.GROUPS)}; "
+                             f"--scale has {', '.join(scale.GROUPS)}; default: all")
+    parser.add_argument("--no-peers", action="store_true", help="--compare starts no peer")
+    parser.add_argument("--heads", type=int, choices=(1, 3),
+                        help="default: --compare measures both, --scale measures 1")
     parser.add_argument("--replicas", type=int, action="append", help="of large; default 1, 2, 3")
     parser.add_argument("--out", metavar="FILE", help="write the samples as JSON")
     parser.add_argument("--quick", action="store_true")
     options = parser.parse_args()
+    groups = compare.GROUPS if options.compare else scale.GROUPS if options.scale else {}
+    options.rows = options.rows.split(",") if options.rows else list(groups)
+    if not set(options.rows) <= set(groups):
+        parser.error(f"--rows takes {', '.join(groups) or 'effect only with --compare or --scale'}")
+    if options.runs < 1:
+        parser.error("--runs must be at least 1")
     for program in ("dfsd", "dfsctl", "dfs_bench", "dfs_limits"):
         if not os.access(os.path.join(options.bin, program), os.X_OK):
             parser.error(f"no {program} in {options.bin}; build first or give --bin")
@@ -389,27 +393,38 @@ def main():
     options.small = 200 if options.quick else 2000
     if options.quick:
         options.runs = 1
-    bench = Bench(options)
-    parts = options.only or PARTS
-    try:
-        if "large" in parts:
-            for replicas in options.replicas or (1, 2, 3):
-                bench.large_file(replicas)
-        if "parallel" in parts:
-            bench.parallel_files()
-        if "small" in parts:
-            bench.small_files()
-        if "heal" in parts:
-            bench.heal()
-        for name, module in MODULES.items():
-            if name in parts:
-                module.run(bench)
-    finally:
-        bench.context.close(keep=False)
+    return options
+
+
+def run_parts(bench):
+    parts = bench.options.only or PARTS
+    if "large" in parts:
+        for replicas in bench.options.replicas or (1, 2, 3):
+            bench.large_file(replicas)
+    if "parallel" in parts:
+        bench.parallel_files()
+    if "small" in parts:
+        bench.small_files()
+    if "heal" in parts:
+        bench.heal()
+    for name, module in MODULES.items():
+        if name in parts:
+            module.run(bench)
     bench.results.show()
     print()
     for name, value, floor in bench.verdicts():
         print(f"{name}: {value:.2f} (floor {floor}) {'ok' if value >= floor else 'MISSED'}")
+
+
+def main():
+    options = parse_options()
+    run = compare.run if options.compare else scale.run if options.scale else run_parts
+    signal.signal(signal.SIGTERM, signal.default_int_handler)  # the clusters end then too
+    bench = Bench(options)
+    try:
+        run(bench)
+    finally:
+        bench.context.close(keep=False)
     if options.out:
         with open(options.out, "w", encoding="utf-8") as file:
             json.dump(bench.results.as_json(), file, indent=1)

@@ -1,39 +1,46 @@
 // What this machine can do at best, measured beside what ZDFS does. Prints one line of JSON.
-//
-//   dfs_limits direct DIRECTORY BYTES FILES   O_DIRECT writes of 1 MiB to preallocated files, fsync
-//   dfs_limits copy DIRECTORY BYTES FILES     the same, each piece read from another file before
-//   dfs_limits read DIRECTORY BYTES FILES     O_DIRECT reads of 1 MiB, of files written before
-//   dfs_limits append DIRECTORY COUNT         4 KiB appends, each followed by fdatasync
-//   dfs_limits zmq BYTES                      DEALER → ROUTER over loopback TCP, frames of 1 MiB
-//   dfs_limits tcp BYTES                      one TCP connection over loopback, writes of 1 MiB
+// kUsage lists the modes.
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include <chrono>
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
 #include <functional>
 #include <memory>
+#include <stdexcept>
 #include <string>
 #include <thread>
 #include <vector>
 #include <zmq.hpp>
 
+#include "tests/bench/limits_calls.h"
+
 namespace {
 
-constexpr size_t kPiece = 1 << 20;
-using Clock = std::chrono::steady_clock;
+using limits::require;
+using limits::seconds_of;
+using limits::Timing;
 
-void require(bool good, const char* what) {
-  if (good) return;
-  std::perror(what);
-  std::exit(1);
-}
+constexpr size_t kPiece = 1 << 20;
+constexpr const char* kUsage = R"(usage: dfs_limits MODE ...
+  direct DIRECTORY BYTES FILES    writes preallocated files with O_DIRECT, 1 MiB a call, and syncs
+  rewrite DIRECTORY BYTES FILES   does the same in space that it wrote before
+  copy DIRECTORY BYTES FILES      works like direct, but reads each piece from another file
+  read DIRECTORY BYTES FILES      reads files with O_DIRECT, 1 MiB a call
+  append DIRECTORY COUNT          appends 4 KiB and calls fdatasync
+  overwrite DIRECTORY COUNT       does the same in space that it wrote before
+  zmq BYTES                       sends frames of 1 MiB from a DEALER to a ROUTER over loopback
+  tcp BYTES                       sends pieces of 1 MiB over one loopback connection
+  requests COUNT CLIENTS          sends 100 bytes from each DEALER and waits for the ROUTER's echo
+  files create|read|stat|list DIRECTORY COUNT CLIENTS BYTES
+                                  works like dfs_bench on a mount; it syncs files that have data
+  run COUNT COMMAND...            runs a command and tells its time, CPU and peak memory
+)";
 
 struct FreeDeleter {
   void operator()(void* p) const { std::free(p); }
@@ -46,17 +53,9 @@ Buffer aligned_piece() {
   return buffer;
 }
 
-// Seconds that `measured` takes.
-template <class F>
-double seconds_of(F&& measured) {
-  const auto started = Clock::now();
-  measured();
-  return std::chrono::duration<double>(Clock::now() - started).count();
-}
-
 // `from`: not empty, what is written comes from there.
 void write_direct(const std::string& path, uint64_t bytes, const std::string& from = {}) {
-  const int file = open(path.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_DIRECT, 0600);
+  const int file = open(path.c_str(), O_RDWR | O_CREAT | O_DIRECT, 0600);
   require(file >= 0, path.c_str());
   require(posix_fallocate(file, 0, static_cast<off_t>(bytes)) == 0, "fallocate");
   const int source = from.empty() ? -1 : open(from.c_str(), O_RDONLY | O_DIRECT);
@@ -75,8 +74,9 @@ void write_direct(const std::string& path, uint64_t bytes, const std::string& fr
   if (source >= 0) close(source);
 }
 
-// Writes all files at once. `copied`: what is in them comes from files that were written before.
-double direct(const std::string& directory, uint64_t bytes, int files, bool copied) {
+// Writes all files at once. The mode is direct, rewrite or copy.
+double direct(const std::string& directory, uint64_t bytes, int files, const std::string& mode) {
+  const bool copied = mode == "copy";
   const uint64_t each = bytes / static_cast<uint64_t>(files) / kPiece * kPiece;
   const auto path_of = [&](int i) { return directory + "/limit." + std::to_string(i); };
   const auto source_of = [&](int i) { return copied ? path_of(files + i) : std::string(); };
@@ -84,6 +84,8 @@ double direct(const std::string& directory, uint64_t bytes, int files, bool copi
     std::vector<std::jthread> writers;
     for (int i = 0; i < files; ++i) writers.emplace_back([&, i] { write(i); });
   };
+  for (int i = 0; i < files; ++i) unlink(path_of(i).c_str());
+  if (mode == "rewrite") for_all([&](int i) { write_direct(path_of(i), each); });
   if (copied) for_all([&](int i) { write_direct(source_of(i), each); });
   const double seconds =
       seconds_of([&] { for_all([&](int i) { write_direct(path_of(i), each, source_of(i)); }); });
@@ -116,20 +118,25 @@ double read_back(const std::string& directory, uint64_t bytes, int files) {
   return seconds;
 }
 
-double append(const std::string& directory, uint64_t count) {
-  const std::string path = directory + "/limit.append";
-  const int file = open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_APPEND, 0600);
+Timing synced_writes(const std::string& directory, uint64_t count, bool written_before) {
+  const std::string path = directory + "/limit.synced";
+  const int file = open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC, 0600);
   require(file >= 0, path.c_str());
   const std::string entry(4096, 'x');
-  const double seconds = seconds_of([&] {
-    for (uint64_t i = 0; i < count; ++i) {
-      require(write(file, entry.data(), entry.size()) == 4096, "write");
-      require(fdatasync(file) == 0, "fdatasync");
-    }
+  const auto write_entry = [&](uint64_t i) {
+    require(pwrite(file, entry.data(), 4096, static_cast<off_t>(i * 4096)) == 4096, "pwrite");
+  };
+  if (written_before) {
+    for (uint64_t i = 0; i < count; ++i) write_entry(i);
+    require(fsync(file) == 0, "fsync");
+  }
+  const Timing timing = limits::time_calls(count, 1, [&](uint64_t, uint64_t i) {
+    write_entry(i);
+    require(fdatasync(file) == 0, "fdatasync");
   });
   close(file);
   unlink(path.c_str());
-  return seconds;
+  return timing;
 }
 
 double zmq_stream(uint64_t bytes) {
@@ -199,37 +206,41 @@ double tcp_stream(uint64_t bytes) {
   return seconds;
 }
 
+Timing measure(int argc, char** argv) {
+  const std::string what = argc > 1 ? argv[1] : "";
+  const auto number = [&](int i) { return std::stoull(argv[i]); };
+  if ((what == "direct" || what == "rewrite" || what == "copy") && argc == 5) {
+    return {number(3), direct(argv[2], number(3), std::stoi(argv[4]), what)};
+  }
+  if (what == "read" && argc == 5) {
+    return {number(3), read_back(argv[2], number(3), std::stoi(argv[4]))};
+  }
+  if ((what == "append" || what == "overwrite") && argc == 4) {
+    return synced_writes(argv[2], number(3), what == "overwrite");
+  }
+  if (what == "zmq" && argc == 3) return {number(2), zmq_stream(number(2))};
+  if (what == "tcp" && argc == 3) return {number(2), tcp_stream(number(2))};
+  if (what == "requests" && argc == 4 && number(3) > 0) {
+    return limits::zmq_requests(number(2), number(3));
+  }
+  if (what == "files" && argc == 7 && number(5) > 0) {
+    return limits::file_calls(argv[2], argv[3], number(4), number(5), number(6));
+  }
+  if (what == "run" && argc > 3) return limits::command_runs(number(2), argv + 3);
+  throw std::invalid_argument("no mode takes these arguments");
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string what = argc > 1 ? argv[1] : "";
-  const auto number = [&](int i) { return std::stoull(argv[i]); };
-  double seconds = 0;
-  uint64_t amount = 0;  // bytes, or entries
-  if ((what == "direct" || what == "copy") && argc == 5) {
-    amount = number(3);
-    seconds = direct(argv[2], amount, std::stoi(argv[4]), what == "copy");
-  } else if (what == "read" && argc == 5) {
-    amount = number(3);
-    seconds = read_back(argv[2], amount, std::stoi(argv[4]));
-  } else if (what == "append" && argc == 4) {
-    amount = number(3);
-    seconds = append(argv[2], amount);
-  } else if (what == "zmq" && argc == 3) {
-    amount = number(2);
-    seconds = zmq_stream(amount);
-  } else if (what == "tcp" && argc == 3) {
-    amount = number(2);
-    seconds = tcp_stream(amount);
-  } else {
-    std::fprintf(
-        stderr,
-        "usage: dfs_limits direct|copy|read DIRECTORY BYTES FILES | append DIRECTORY COUNT "
-        "| zmq BYTES | tcp BYTES\n");
+  try {
+    const Timing timing = measure(argc, argv);
+    std::printf("{\"limit\":\"%s\",\"amount\":%llu,\"seconds\":%.6f,\"per_second\":%.1f%s}\n",
+                argv[1], static_cast<unsigned long long>(timing.amount), timing.seconds,
+                static_cast<double>(timing.amount) / timing.seconds, timing.more.c_str());
+    return 0;
+  } catch (const std::logic_error& error) {
+    std::fprintf(stderr, "dfs_limits: %s\n%s", error.what(), kUsage);
     return 2;
   }
-  std::printf("{\"limit\":\"%s\",\"amount\":%llu,\"seconds\":%.6f,\"per_second\":%.1f}\n",
-              what.c_str(), static_cast<unsigned long long>(amount), seconds,
-              static_cast<double>(amount) / seconds);
-  return 0;
 }

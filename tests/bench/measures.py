@@ -1,11 +1,39 @@
 """What the parts of the benchmark share: rates, and a machine in the same state before each run."""
 import os
+import subprocess
+import time
+from typing import Any
 
 from loop_disk import LoopDisk
 from support import MIB, Failed
 
 FREE_MIB = 6 << 10   # of memory, for page caches and what is got
 DISK_MIB = 15 << 10  # what three clusters write in a round, and more
+TICKS = os.sysconf("SC_CLK_TCK")
+
+
+def output_of(*words: object, environment: dict[str, str] | None = None) -> str:
+    """Runs a command, which must succeed."""
+    command = [str(word) for word in words]
+    done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True,
+                          timeout=600, check=False, env=environment)
+    if done.returncode != 0:
+        raise Failed(f"{' '.join(command)}: {done.stdout}{done.stderr}")
+    return done.stdout
+
+
+def cpu_of(pid: int | str, proc: str = "/proc") -> float:
+    with open(f"{proc}/{pid}/stat", encoding="ascii", errors="replace") as file:
+        fields = file.read().rsplit(")", 1)[1].split()
+    return (int(fields[11]) + int(fields[12])) / TICKS
+
+
+def wait_calm(cluster: Any) -> None:
+    """Waits until the heads have pruned what was removed. The next turn must not pay for that."""
+    applied, before = cluster.status()["applied"], -1
+    while applied != before:
+        time.sleep(1)
+        applied, before = cluster.status()["applied"], applied
 
 
 def rate(timed):
