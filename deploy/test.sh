@@ -121,7 +121,8 @@ build release "${programs[@]}" || finish
 bin=$root/build/release/bin
 [[ $mode == default ]] || units unit "$bin/dfs_tests"
 if [[ $mode != quick ]]; then
-  build asan dfs_tests dfs_sim dfsd mount.zdfs dfs_null_fs dfs_clock dfs_slow_terminal || finish
+  # The lint of C++ sees only what this build compiles, so it has all targets.
+  build asan all || finish
   if tests/lint.sh --possible; then lines lint-code tests/lint.sh --code; fi
 fi
 export ASAN_OPTIONS=detect_stack_use_after_return=1
