@@ -12,7 +12,6 @@
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
-#include <cstring>
 #include <functional>
 #include <memory>
 #include <sstream>
@@ -20,6 +19,7 @@
 #include <thread>
 #include <vector>
 
+#include "actors/client/memory_files.h"
 #include "actors/client/session.h"
 #include "broker/security.h"
 #include "cli/ticket_store.h"
@@ -41,23 +41,6 @@ struct Options {
   std::string ticket;
 };
 
-// Bytes in memory, to put.
-class BytesSource : public dfs::Source {
- public:
-  explicit BytesSource(std::string bytes) : bytes_(std::move(bytes)) {}
-  uint64_t size() const override { return bytes_.size(); }
-  bool seekable() const override { return true; }
-  dfs::Result<size_t> read(uint64_t offset, void* out, size_t size) override {
-    const size_t left = bytes_.size() - std::min<uint64_t>(offset, bytes_.size());
-    const size_t taken = std::min(size, left);
-    std::memcpy(out, bytes_.data() + (bytes_.size() - left), taken);
-    return taken;
-  }
-
- private:
-  std::string bytes_;
-};
-
 // Takes what was got and forgets it.
 class NoSink : public dfs::Sink {
  public:
@@ -74,7 +57,7 @@ dfs::Result<void> outcome_of(dfs::Result<T> result) {
 }
 
 dfs::Task<dfs::Result<void>> create(dfs::Client& client, std::string path, uint32_t bytes) {
-  auto source = std::make_shared<BytesSource>(std::string(bytes, 'b'));
+  auto source = std::make_shared<dfs::MemorySource>(std::string(bytes, 'b'));
   dfs::Task<dfs::Result<dfs::TransferReport>> putting =
       client.put(std::move(source), std::move(path), dfs::TransferOptions());
   dfs::Result<dfs::TransferReport> report = co_await putting;
