@@ -69,8 +69,15 @@ def make_tree(top, count, big_bytes):
     return top
 
 
-def configure(home, s3, tree, page):
+def keys_of(home, s3):
     """Returns a whole environment. Nothing in it leads to Amazon or to its metadata address."""
+    return {"PATH": "/usr/bin:/bin", "HOME": home, "LANG": "C.UTF-8",
+            "AWS_ACCESS_KEY_ID": s3.access_key, "AWS_SECRET_ACCESS_KEY": s3.secret,
+            "AWS_DEFAULT_REGION": REGION, "AWS_EC2_METADATA_DISABLED": "true"}
+
+
+def configure(home, s3, tree, page):
+    """Writes the settings of each program, and returns their environment."""
     write_bytes(f"{home}/aws.conf",
                 b"[default]\ns3 =\n  multipart_threshold = 5MB\n  multipart_chunksize = 5MB\n")
     write_bytes(f"{home}/.s3cfg", "\n".join([
@@ -81,13 +88,11 @@ def configure(home, s3, tree, page):
         "[z]", "type = s3", "provider = Other", f"endpoint = {s3.url}",
         f"access_key_id = {s3.access_key}", f"secret_access_key = {s3.secret}",
         "upload_cutoff = 5M", f"list_chunk = {page}"]).encode())
-    return {"PATH": "/usr/bin:/bin", "HOME": home, "LANG": "C.UTF-8",
-            "AWS_ACCESS_KEY_ID": s3.access_key, "AWS_SECRET_ACCESS_KEY": s3.secret,
-            "AWS_DEFAULT_REGION": REGION, "AWS_EC2_METADATA_DISABLED": "true",
-            "AWS_CONFIG_FILE": f"{home}/aws.conf", "AWS_PAGER": "",
-            "RESTIC_REPOSITORY": f"s3:{s3.url}/restic", "RESTIC_PASSWORD": "of the backup",
-            "URL": s3.url, "TREE": tree, "PAGE": str(page),
-            "OFFSET": str(os.path.getsize(f"{tree}/big") - RANGE_BYTES)}
+    return keys_of(home, s3) | {
+        "AWS_CONFIG_FILE": f"{home}/aws.conf", "AWS_PAGER": "",
+        "RESTIC_REPOSITORY": f"s3:{s3.url}/restic", "RESTIC_PASSWORD": "of the backup",
+        "URL": s3.url, "TREE": tree, "PAGE": str(page),
+        "OFFSET": str(os.path.getsize(f"{tree}/big") - RANGE_BYTES)}
 
 
 class Day:
@@ -191,3 +196,52 @@ def s3_programs_work_while_a_node_and_the_leader_die(t):
     tree = make_tree(t.path("tree"), *((10_000, 2048 * MIB) if t.full else (12, 11 * MIB)))
     for programs in [[each] for each in PROGRAMS] if t.full else [PROGRAMS]:
         work_together(t, programs, tree)
+
+
+TERRAFORM = """
+terraform {
+  backend "s3" {
+    bucket                      = "state"
+    key                         = "terraform.tfstate"
+    endpoints                   = { s3 = "URL" }
+    use_path_style              = true
+    use_lockfile                = true
+    skip_credentials_validation = true
+    skip_metadata_api_check     = true
+    skip_region_validation      = true
+    skip_requesting_account_id  = true
+  }
+}
+resource "terraform_data" "work" {
+  provisioner "local-exec" { command = "touch begun; until [ -e go_on ]; do sleep 0.1; done" }
+}
+"""
+
+
+@test
+def s3_keeps_and_locks_the_state_of_terraform(t):
+    """Debian has no Terraform. The test needs version 1.10 or later in PATH."""
+    program = shutil.which("terraform")
+    if not t.full or not program:
+        raise Skipped("needs --full and terraform")
+    cluster = s3_cluster(t, heads=3, storages=4, replicas=None)
+    s3, home = s3_of(add_user(administrator(cluster), "ada")), t.path("terraform")
+    os.mkdir(home)
+    write_bytes(f"{home}/main.tf", TERRAFORM.replace("URL", s3.url).encode())
+    environment = keys_of(home, s3) | {"CHECKPOINT_DISABLE": "1"}  # no search for updates
+
+    def terraform(*arguments):
+        cluster.runs.append(Run([program, f"-chdir={home}", *arguments], home, environment))
+        return cluster.runs[-1]
+
+    s3.put("/state")
+    terraform("init").finish()
+    applying = terraform("apply", "-auto-approve")
+    wait_until(lambda: os.path.exists(f"{home}/begun") or not applying.running(), "the work")
+    check(applying.running(), f"apply has ended: {applying.out}{applying.err}")
+    cluster.kill_at_once([cluster.leader(), "storage-1"])
+    check("PreconditionFailed" in terraform("plan").finish(1).err, "the lock did not stop a plan")
+    write_bytes(f"{home}/go_on", b"")
+    applying.finish()
+    check_equal(terraform("state", "list").finish().out, "terraform_data.work\n", "the state")
+    check_equal(s3.another().keys("/state"), ["terraform.tfstate"], "the keys after the work")
