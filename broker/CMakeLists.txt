@@ -15,6 +15,7 @@ dfs_library(dfs_broker
   actor_thread.cc
   broker.cc
   config.cc
+  direct_links.cc
   events.cc
   frames.cc
   intake.cc

@@ -33,13 +33,14 @@ std::shared_ptr<zmq::context_t> make_context(int io_threads = 1);
 struct ActorSettings {
   std::string address;  // "client/9f3c…"
   std::string listen;   // endpoint of a ROUTER to bind, or empty; "tcp://127.0.0.1:*" allowed
-  std::vector<std::string> listen_also;  // further endpoints of the same ROUTER
-  std::string advertise;                 // host that peers use, where `listen` is "tcp://*:…"
-  std::vector<std::string> brokers;      // request endpoints, in order of preference
-  size_t pool_threads = 4;               // workers for Bus::run
-  size_t pool_jobs_max = 1024;           // waiting or running; more are refused as `busy`
-  size_t link_messages_max = 4096;       // queued on one link; more are refused as `busy`
-  size_t links_max = 1024;               // connections this actor opens; the longest idle is closed
+  // Further endpoints of the same ROUTER. Actors reach an inproc one by a direct link.
+  std::vector<std::string> listen_also;
+  std::string advertise;             // host that peers use, where `listen` is "tcp://*:…"
+  std::vector<std::string> brokers;  // request endpoints, in order of preference
+  size_t pool_threads = 4;           // workers for Bus::run
+  size_t pool_jobs_max = 1024;       // waiting or running; more are refused as `busy`
+  size_t link_messages_max = 4096;   // queued on one link; more are refused as `busy`
+  size_t links_max = 1024;           // connections this actor opens; the longest idle is closed
   // Publishes what it answered each time that passes (messages/counts.h); 0: counts nothing.
   Duration counts_period = Duration::zero();
   // How its connections are protected; without, they are plain. See security.h.

@@ -68,7 +68,9 @@ int send_one(zmq::socket_t& socket, zmq::message_t& frame, bool more) {
   return 0;
 }
 
-Error refusal(int error) {
+}  // namespace
+
+Error send_refusal(int error) {
   if (error == EAGAIN) return {Code::busy, "the link's queue is full; try again later", {}, 10};
   if (error == EHOSTUNREACH) return {Code::unavailable, "the peer has left"};
   return {Code::unavailable, std::string("the link cannot send: ") + zmq_strerror(error)};
@@ -80,8 +82,6 @@ Result<void> check_limits(size_t header_bytes, size_t body_bytes, size_t payload
   if (payload_bytes > kPayloadBytesMax) return {Code::too_large, "the payload is over 1088 KiB"};
   return {};
 }
-
-}  // namespace
 
 void mark_read(const zmq::message_t& frame) {
   mark_released(frame.data());
@@ -134,15 +134,15 @@ Result<void> send_frames(zmq::socket_t& socket, std::string_view prefix, Envelop
   DFS_CHECK(check_limits(header.size(), envelope.body.size(), envelope.payload.size()));
   if (!prefix.empty()) {
     zmq::message_t first(prefix.data(), prefix.size());
-    if (const int error = send_one(socket, first, true)) return refusal(error);
+    if (const int error = send_one(socket, first, true)) return send_refusal(error);
   }
   zmq::message_t header_frame(header.data(), header.size());
-  if (const int error = send_one(socket, header_frame, true)) return refusal(error);
+  if (const int error = send_one(socket, header_frame, true)) return send_refusal(error);
   zmq::message_t body_frame = frame_of(std::move(envelope.body));
-  if (const int error = send_one(socket, body_frame, has_payload)) return refusal(error);
+  if (const int error = send_one(socket, body_frame, has_payload)) return send_refusal(error);
   if (!has_payload) return {};
   zmq::message_t payload_frame = frame_of(envelope.payload);
-  if (const int error = send_one(socket, payload_frame, false)) return refusal(error);
+  if (const int error = send_one(socket, payload_frame, false)) return send_refusal(error);
   return {};
 }
 

@@ -49,6 +49,11 @@ Result<void> decode_frames(std::span<zmq::message_t> frames, bool overlong, Enve
 // `too_large` when a peer would refuse it. Never blocks.
 Result<void> send_frames(zmq::socket_t& socket, std::string_view prefix, Envelope envelope);
 
+// `too_large` if a peer would refuse a message with parts of these sizes.
+Result<void> check_limits(size_t header_bytes, size_t body_bytes, size_t payload_bytes);
+// The error of a send that failed with this errno.
+Error send_refusal(int error);
+
 // What libzmq knows of the connection that a frame came on: the address, "10.0.0.7", and the key it
 // showed. Empty for a frame from this process, and the key without encryption.
 std::string source_of(const zmq::message_t& frame);

@@ -18,7 +18,15 @@ constexpr size_t kTimerBatch = 1024;
 constexpr size_t kComplaintsMax = 256;  // peers; beyond that, complaints are counted only
 
 // The places of the fixed items, of which a negative descriptor is skipped.
-enum : size_t { kWakeItem, kResultsItem, kRouterItem, kSubscriberItem, kNamesItem, kFixedItems };
+enum : size_t {
+  kWakeItem,
+  kResultsItem,
+  kRouterItem,
+  kSubscriberItem,
+  kNamesItem,
+  kDirectItem,
+  kFixedItems
+};
 
 pollfd readable(zmq::socket_t& socket) {
   return {socket ? socket.get(zmq::sockopt::fd) : -1, POLLIN, 0};
@@ -70,6 +78,7 @@ Result<void> ZmqBus::open() {
   }
   for (const std::string& endpoint : settings_.listen_also) {
     DFS_CHECK(bind_socket(router_, endpoint));
+    if (endpoint.starts_with("inproc://")) direct_links().listen(endpoint);
   }
   if (!settings_.advertise.empty() && endpoint_.starts_with("tcp://")) {
     const size_t colon = endpoint_.rfind(':');
@@ -104,6 +113,7 @@ Result<void> ZmqBus::send(const Link& link, Envelope envelope) {
   if (const uint64_t followed = notes.followed(); followed != 0) envelope.header.trace = followed;
   if (is_noted(envelope.header.trace)) notes.sent(address_, link, envelope, busy_for_, now());
   if (envelope.taken_ns != 0) counts_.sent(envelope, now());
+  if (is_direct(link)) return direct_->send(link, std::move(envelope));
   if (is_peer_link(link)) {
     if (!router_ || !routing_id_of(link, routing_id_)) {
       return {Code::unavailable, "there is no such peer: " + link};
@@ -180,6 +190,7 @@ void ZmqBus::list_poll_items() {
   items_[kRouterItem] = readable(router_);
   items_[kSubscriberItem] = readable(subscriber_);
   items_[kNamesItem] = {resolver_ ? resolver_->descriptor() : -1, POLLIN, 0};
+  items_[kDirectItem] = {direct_ ? direct_->descriptor() : -1, POLLIN, 0};
   polled_.clear();
   for (const auto& [link, connection] : connections_) {
     polled_.push_back(connection.get());
@@ -200,13 +211,16 @@ bool ZmqBus::anything_due() const {
 // Notes what is due. True when `wake_fd` is readable.
 bool ZmqBus::poll_items(Duration wait_max) {
   readable_.clear();
-  const int timeout = anything_due() ? 0 : wait_ms(wait_max);
+  if (direct_) direct_->wake_receivers();
+  const bool sleeps = !anything_due() && (!direct_ || direct_->prepare_to_sleep());
+  const int timeout = sleeps ? wait_ms(wait_max) : 0;
   if (poll(items_.data(), items_.size(), timeout) <= 0) return false;
   const auto is_ready = [this](size_t i) { return items_[i].revents != 0; };
   due_.results |= is_ready(kResultsItem);
   due_.router |= is_ready(kRouterItem);
   due_.subscriber |= is_ready(kSubscriberItem);
   due_.names |= is_ready(kNamesItem);
+  direct_signalled_ = is_ready(kDirectItem);
   size_t item = kFixedItems;
   for (Connection* connection : polled_) {
     connection->due |= is_ready(item++);
@@ -241,17 +255,31 @@ void ZmqBus::serve_watched() {
 bool ZmqBus::turn(Actor& actor, Duration wait_max) {
   if (!items_valid_) list_poll_items();
   const bool woken = poll_items(wait_max);
+  serve_due(actor);
+  serve_watched();
+  // Last, so that an answer that waits here already, after this thread got no processor for a
+  // while, is heard before its deadline is.
+  timers_.fire(now(), kTimerBatch);
+  // Each send made its socket due. A look at them now saves a poll that could not sleep.
+  if (items_valid_ && anything_due()) serve_due(actor);
+  return woken;
+}
+
+void ZmqBus::serve_due(Actor& actor) {
   if (due_.results) due_.results = pool_.collect(kBatch);
+  if (direct_) serve_direct_links(actor);
   if (due_.router) serve_router(actor);
   if (due_.subscriber) serve_news(actor);
   if (std::exchange(due_.names, false)) serve_names();
   serve_connections(actor);
   report_broken(actor);
-  serve_watched();
-  // Last, so that an answer that waits here already, after this thread got no processor for a
-  // while, is heard before its deadline is.
-  timers_.fire(now(), kTimerBatch);
-  return woken;
+  if (direct_) direct_->wake_receivers();
+}
+
+void ZmqBus::serve_direct_links(Actor& actor) {
+  for (Envelope& envelope : direct_->take(kBatch, std::exchange(direct_signalled_, false))) {
+    deliver(std::move(envelope), actor);
+  }
 }
 
 // Handlers may add connections; polled_ stays as it was until the next round, and those that were
@@ -344,6 +372,10 @@ void ZmqBus::take(std::span<zmq::message_t> frames, Envelope envelope, Actor& ac
   const Result<void> decoded = decode_frames(frames, raw_.overlong, envelope);
   if (source != nullptr) envelope.header.source = std::move(*source);
   if (!decoded) return refuse(envelope, decoded.error());
+  deliver(std::move(envelope), actor);
+}
+
+void ZmqBus::deliver(Envelope envelope, Actor& actor) {
   if (settings_.counts_period > Duration::zero()) AnswerCounts::note(envelope, now());
   if (is_noted(envelope.header.trace)) return take_noted(std::move(envelope), actor);
   actor.receive(std::move(envelope));

@@ -14,6 +14,7 @@
 
 #include "broker/actor_thread.h"
 #include "broker/answer_counts.h"
+#include "broker/direct_links.h"
 #include "broker/echo_filter.h"
 #include "broker/frames.h"
 #include "broker/intake.h"
@@ -89,6 +90,8 @@ class ZmqBus : public Bus, public Watching {
     uint64_t count = 0;  // since it was logged
   };
 
+  DirectLinks& direct_links();
+  bool is_direct(const Link& link);
   Result<Connection*> way_for(Type type, const Link& link);
   Result<Connection*> connect(const Link& link, const Link& key);
   void judge_lines();
@@ -116,14 +119,17 @@ class ZmqBus : public Bus, public Watching {
   void list_poll_items();
   bool anything_due() const;
   bool poll_items(Duration wait_max);
+  void serve_due(Actor& actor);
   void serve_watched();
   Result<void> send_when_named(Connection& connection, Envelope envelope);
   void serve_connections(Actor& actor);
   void serve_router(Actor& actor);
+  void serve_direct_links(Actor& actor);
   void serve_news(Actor& actor);
   void serve_connection(Connection& connection, Actor& actor, size_t batch);
   void report_broken(Actor& actor);
   void take(std::span<zmq::message_t> frames, Envelope envelope, Actor& actor, std::string* source);
+  void deliver(Envelope envelope, Actor& actor);
   void refuse(const Envelope& envelope, const Error& error);
   // The same for what belongs to a trace that is noted.
   void take_noted(Envelope envelope, Actor& actor);
@@ -139,7 +145,8 @@ class ZmqBus : public Bus, public Watching {
   Pool pool_;
 
   zmq::socket_t router_;
-  std::unique_ptr<Intake> intake_;  // of the ROUTER
+  std::unique_ptr<Intake> intake_;       // of the ROUTER
+  std::unique_ptr<DirectLinks> direct_;  // from the first use of an inproc endpoint on
   zmq::socket_t publisher_;
   zmq::socket_t subscriber_;
   std::unordered_map<Link, std::unique_ptr<Connection>> connections_;  // by key
@@ -171,6 +178,7 @@ class ZmqBus : public Bus, public Watching {
     bool subscriber = true;
     bool names = true;
   } due_;
+  bool direct_signalled_ = false;
 
   RawMessage raw_;          // reused, like routing_id_, to spare allocations
   std::string routing_id_;  // of the peer being answered

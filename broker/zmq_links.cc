@@ -23,6 +23,20 @@ bool passes_others(Type type) {
 
 }  // namespace
 
+DirectLinks& ZmqBus::direct_links() {
+  if (!direct_) {
+    direct_ = std::make_unique<DirectLinks>(context_.handle(), settings_.link_messages_max);
+    items_valid_ = false;
+  }
+  return *direct_;
+}
+
+// A link that began on a socket stays there, which keeps its messages in order.
+bool ZmqBus::is_direct(const Link& link) {
+  if (!link.starts_with("inproc://")) return direct_ && direct_->reach(link);
+  return !connections_.contains(link) && direct_links().reach(link);
+}
+
 // Small things that must not come late pass large messages that are on their way: they have a
 // second connection of the same link then. Nothing depends on their order. Of its end nobody is
 // told: where the other side is gone, the first one ends too.

@@ -6,6 +6,7 @@ dfs_test_suite(broker
   calls_test.cc
   clock_test.cc
   config_test.cc
+  direct_links_test.cc
   events_test.cc
   frames_test.cc
   intake_test.cc
