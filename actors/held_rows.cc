@@ -28,7 +28,7 @@ const HeldRows::Value* HeldRows::find(std::string_view key) const {
 }
 
 void HeldRows::remember(std::string_view key, const Value& value) {
-  if (!value || key.size() + value->size() > kRememberedBytesMax) return;
+  if (key.size() + bytes_of(value) > kRememberedBytesMax) return;
   // Those that are used often come back at once.
   if (known_.size() >= kRowsMax) known_.clear();
   known_.emplace(key, value);

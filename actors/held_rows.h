@@ -25,7 +25,8 @@ class HeldRows {
 
   // The row, or nullptr: the table knows.
   const Value* find(std::string_view key) const;
-  // What the table said of a row that find() did not know. Rows that are not there are not kept.
+  // What the table said of a row that find() did not know. Most commands ask for the same few
+  // missing rows, so those are kept too.
   void remember(std::string_view key, const Value& value);
 
   // Calls `visit` for each change that the table was not given, in the order of their keys.

@@ -66,13 +66,17 @@ TEST_SUITE("held rows") {
     CHECK(held.find("c") == nullptr);
   }
 
-  TEST_CASE("only small rows that are there are remembered, and not beyond bounds") {
+  TEST_CASE("only small and missing rows are remembered, and not beyond bounds") {
     HeldRows held;
     held.remember("there", "1");
     held.remember("not there", std::nullopt);
-    held.remember("large", std::string(5000, 'x'));
     CHECK(*held.find("there") == "1");
-    CHECK(held.find("not there") == nullptr);
+    REQUIRE(held.find("not there") != nullptr);
+    CHECK(*held.find("not there") == std::nullopt);
+    held.write(batch_of("not there", "new"));
+    held.handed_over();
+    CHECK(*held.find("not there") == "new");
+    held.remember("large", std::string(5000, 'x'));
     CHECK(held.find("large") == nullptr);
     for (int i = 0; i < 100'000; ++i) held.remember(std::to_string(i), "1");
     size_t known = 0;
