@@ -317,8 +317,14 @@ Task<Result<Part>> BlockReader::accept(BlockRange range, Arrival arrival,
   job->sink = std::move(sink);
   job->cipher = cipher_;
   if (cipher_ != nullptr) job->content = transfer_.bench.buffers.take();
-  const Result<void> ran = DFS_AWAIT(transfer_.on_pool([job] { job->run(); }));
-  if (!ran) co_return Error{Code::local_io, ran.error().text};
+  if (job->sink == nullptr && cipher_ == nullptr && range.length <= kCheckedAtOnceBytes) {
+    job->run();
+    // ask() is still on the stack, and our caller may end the transfer that it belongs to.
+    DFS_AWAIT(sleep(transfer_.bench.bus, Duration::zero()));
+  } else {
+    const Result<void> ran = DFS_AWAIT(transfer_.on_pool([job] { job->run(); }));
+    if (!ran) co_return Error{Code::local_io, ran.error().text};
+  }
   if (!job->outcome) co_return job->outcome.error();
   if (fill_ != nullptr) {
     DFS_AWAIT(fill_->add(part_of(range), std::move(arrival.payload), arrival.crc));

@@ -83,10 +83,15 @@ Task<Result<TransferReport>> Download::fetch() {
   choose_range();
   transfer_.total_bytes = wanted_stored_;
   if (info_.object == 0 && !info_.sliced) {
-    co_return DFS_AWAIT(take_content(Payload::of(std::move(opened.content.bytes))));
+    const Payload content = Payload::of(std::move(opened.content.bytes));
+    co_return DFS_AWAIT(take_content({content, crc32c(content.view())}, content.size() == stored_));
   }
   const std::shared_ptr<CacheLook> look = DFS_AWAIT(choose_cache(!opened.grant.bytes.empty()));
-  // The cache is looked at in the same job, for one more would cost small files time.
+  if (!info_.sliced && wanted_stored_ > 0 && stored_ <= kCheckedAtOnceBytes) {
+    DFS_AWAIT_OK(begin_reading(opened));
+    co_return DFS_AWAIT(fetch_small(look));
+  }
+  // The cache is looked at in the same job, for one more would cost time.
   DFS_AWAIT_OK(call_sink(
       [size = wanted_bytes(), info = info_, look, cache = transfer_.bench.cache](Sink& sink) {
         if (look != nullptr) look->found = cache->find(look->key);
@@ -130,13 +135,29 @@ Task<Result<Part>> Download::fetch_part(BlockRange range, std::shared_ptr<Sink> 
   return sliced_ ? sliced_->fetch(range, std::move(sink)) : reader_.fetch(range, std::move(sink));
 }
 
-// What came with the answer goes into the sink in one step.
-Task<Result<TransferReport>> Download::take_content(Payload content) {
-  block_crcs_ = {crc32c(content.view())};
-  arrived_ = content.size() == stored_ ? wanted_stored_ : 0;
-  Result<TransferReport> report =
-      DFS_AWAIT(finish([size = wanted_bytes(), info = info_,
-                        write = writing(std::move(content), 0)](Sink& sink) -> Result<void> {
+// Each job of the pool costs more than the bytes of a small file. So the sink gets only one.
+Task<Result<TransferReport>> Download::fetch_small(std::shared_ptr<CacheLook> look) {
+  if (look != nullptr) {
+    DFS_AWAIT_OK(transfer_.on_pool(
+        [look, cache = transfer_.bench.cache] { look->found = cache->find(look->key); }));
+    use_cache(*look);
+  }
+  blocks_ = 1;
+  transfer_.not_stalled();
+  const auto whole = std::make_shared<Ahead>(Ahead{range_at(0), std::nullopt});
+  transfer_.scope.spawn(fetch_ahead(whole));
+  DFS_AWAIT(transfer_.until([&] { return whole->part.has_value(); }));
+  if (transfer_.failed()) co_return transfer_.error();
+  co_return DFS_AWAIT(take_content(std::move(*whole->part), true));
+}
+
+// The whole content goes into the sink in one step.
+Task<Result<TransferReport>> Download::take_content(Part content, bool complete) {
+  block_crcs_ = {content.crc};
+  arrived_ = complete ? wanted_stored_ : 0;
+  Result<TransferReport> report = DFS_AWAIT(
+      finish([size = wanted_bytes(), info = info_,
+              write = writing(std::move(content.payload), 0)](Sink& sink) -> Result<void> {
         sink.describe(info);
         DFS_CHECK(sink.prepare(size));
         return write(sink);

@@ -58,7 +58,8 @@ class Download {
   Task<void> fetch_to_sink(std::shared_ptr<Lane> lane, BlockRange range);
   Task<void> read_in_order();
   Task<void> fetch_ahead(std::shared_ptr<Ahead> ahead);
-  Task<Result<TransferReport>> take_content(Payload content);
+  Task<Result<TransferReport>> fetch_small(std::shared_ptr<CacheLook> look);
+  Task<Result<TransferReport>> take_content(Part content, bool complete);
   SinkCall writing(Payload part, uint64_t file_offset) const;
   Task<Result<void>> call_sink(SinkCall call);
   Task<Result<TransferReport>> finish(SinkCall rest = nullptr);

@@ -54,6 +54,7 @@ class FakeBus : public Bus {
   std::function<void(const Sent&)> on_sent;
   RunMode run_mode = RunMode::immediate;
   size_t jobs_max = SIZE_MAX;
+  size_t jobs_begun = 0;  // calls of run()
   int64_t wall = 1'700'000'000'000;  // Unix time in ms at the bus's instant 0
 
   // Lets time pass: fires the timers due until now() + delay in their order, each at its instant.
@@ -138,6 +139,7 @@ class FakeBus : public Bus {
   void subscribe(std::string prefix) override { subscriptions.push_back(std::move(prefix)); }
 
   Result<void> run(std::function<void()> work, std::function<void()> done) override {
+    ++jobs_begun;
     if (run_mode == RunMode::immediate) {
       work();
       after(Duration::zero(), std::move(done));

@@ -1,5 +1,6 @@
 #include <doctest/doctest.h>
 
+#include "actors/client/block_reader.h"
 #include "tests/actors/client/fake_cluster.h"
 
 namespace dfs {
@@ -23,6 +24,22 @@ TEST_SUITE("client") {
     Stored cluster(16 * kMiB);
     CHECK(cluster.get() == cluster.bytes);
     for (const auto& [id, node] : cluster.nodes) CHECK(node.reads == 4);
+  }
+
+  TEST_CASE("a small file takes one job of the pool, and its bytes are checked all the same") {
+    Stored cluster(kCheckedAtOnceBytes, 2, 2);
+    cluster.nodes[1].flips_bits = true;
+    TransferOptions options;
+    options.from = 1;
+    const size_t before = cluster.bus.jobs_begun;
+    CHECK(cluster.get(options) == cluster.bytes);
+    CHECK(cluster.bus.jobs_begun == before + 1);
+    CHECK(cluster.logged("bad replica of a block, using another") == 1);
+
+    cluster.nodes[2].flips_bits = true;
+    const auto sink = std::make_shared<MemorySink>();
+    CHECK(cluster.fetch(sink).code() == Code::corrupt);
+    CHECK(!sink->finished());
   }
 
   TEST_CASE("the node asked for serves all it has") {
