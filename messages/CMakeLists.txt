@@ -15,6 +15,7 @@ dfs_library(dfs_messages
   rebuild.cc
   result.cc
   slices.cc
+  sparse.cc
   users.cc)
 target_link_libraries(dfs_messages PRIVATE isal)
 if(DFS_SANITIZE)

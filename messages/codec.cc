@@ -16,7 +16,10 @@ namespace {
 // msgpack::packer writes to anything with write(); this one appends to a string.
 struct Appender {
   std::string& out;
-  void write(const char* data, size_t size) { out.append(data, size); }
+  void write(const char* data, size_t size) {
+    // Most types, lengths and numbers are one byte, and push_back() needs no call.
+    size == 1 ? out.push_back(*data) : (void)out.append(data, size);
+  }
 };
 
 template <class F>
@@ -28,6 +31,11 @@ void pack(std::string& out, F&& fill) {
 
 const msgpack::object& object_of(const void* p) {
   return *static_cast<const msgpack::object*>(p);
+}
+
+bool has_key(const msgpack::object_kv& pair, std::string_view key) {
+  return pair.key.type == msgpack::type::STR &&
+         std::string_view(pair.key.via.str.ptr, pair.key.via.str.size) == key;
 }
 
 }  // namespace
@@ -144,16 +152,20 @@ Value Value::value_at(size_t i) const {
   return Value(&object_of(object_).via.map.ptr[i].val);
 }
 
-Value Value::find(std::string_view key) const {
-  if (!is_map()) return Value();
+Value Value::value_at(size_t i, std::string_view key) const {
   const auto& map = object_of(object_).via.map;
-  for (uint32_t i = 0; i < map.size; ++i) {
-    const auto& k = map.ptr[i].key;
-    if (k.type == msgpack::type::STR && std::string_view(k.via.str.ptr, k.via.str.size) == key) {
-      return Value(&map.ptr[i].val);
-    }
-  }
-  return Value();
+  return i < map.size && has_key(map.ptr[i], key) ? Value(&map.ptr[i].val) : Value();
+}
+
+size_t Value::index_of(std::string_view key) const {
+  const auto& map = object_of(object_).via.map;
+  size_t i = 0;
+  while (i < map.size && !has_key(map.ptr[i], key)) ++i;
+  return i;
+}
+
+Value Value::find(std::string_view key) const {
+  return is_map() ? value_at(index_of(key), key) : Value();
 }
 
 std::string Value::to_json() const {

@@ -56,6 +56,9 @@ class Value {
   Value key_at(size_t i) const;
   Value value_at(size_t i) const;
   Value find(std::string_view key) const;  // in a map; absent when not there
+  // Of a map: the first pair with this key, or size(); the value of pair i if it has this key.
+  size_t index_of(std::string_view key) const;
+  Value value_at(size_t i, std::string_view key) const;
 
   std::string to_json() const;
 

@@ -47,9 +47,10 @@ struct ReadDirectory {
   Caller as = {};
   std::string after = {};
   uint32_t limit = kListEntriesMax;
+  bool sparse = false;
   using Reply = ListReply;
   const char* invalid() const;
-  DFS_MESSAGE(ReadDirectory, ino, as, after, limit)
+  DFS_MESSAGE(ReadDirectory, ino, as, after, limit, sparse)
 };
 
 // All extended attributes that the caller may read.

@@ -17,6 +17,7 @@
 #include <map>
 #include <string>
 #include <type_traits>
+#include <utility>
 #include <vector>
 
 #include "messages/codec.h"
@@ -84,20 +85,30 @@ void write_fields(Writer& out, const T& message) {
   size_t count = 0;
   T::each_field(message, [&](const char*, const auto&) { ++count; });
   out.map(count);
-  T::each_field(message, [&](const char* name, const auto& field) {
+  T::each_field(message, [&](std::string_view name, const auto& field) {
     out.str(name);
     write_value(out, field);
   });
 }
 
+// Our own writers keep the order of the fields, so the first pass reads all with one comparison for
+// each field. The second pass searches among the pairs that are left.
 template <Fielded T>
 bool read_fields(const Value& in, T& message) {
   if (!in.is_map()) return false;
   bool good = true;
-  T::each_field(message, [&](const char* name, auto& field) {
-    const Value value = good ? in.find(name) : Value();
-    if (value.present() && !read_value(value, field)) good = false;
-  });
+  bool searches = false;
+  size_t next = 0;
+  const auto read = [&](std::string_view name, auto& field) {
+    const size_t at = searches ? in.index_of(name) : next;
+    const Value value = good && at >= next ? in.value_at(at, name) : Value();
+    if (!value.present()) return;
+    if (!searches) ++next;
+    good = read_value(value, field);
+  };
+  do {
+    T::each_field(message, read);
+  } while (next < in.size() && !std::exchange(searches, true));
   return good;
 }
 

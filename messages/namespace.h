@@ -158,13 +158,14 @@ struct List {
   uint32_t limit = kListEntriesMax;
   bool stale = false;
   Moment at = {};
+  bool sparse = false;  // each `info` may lack the fields that have their default (sparse.h)
   using Reply = ListReply;
   const char* invalid() const {
     if (limit == 0 || limit > kListEntriesMax) return "limit is not between 1 and 1000";
     if (after.size() > kNameBytesMax) return "after is longer than a name";
     return bad_path(path);
   }
-  DFS_MESSAGE(List, path, after, limit, stale, at)
+  DFS_MESSAGE(List, path, after, limit, stale, at, sparse)
 };
 
 struct MakeDirReply {

@@ -18,6 +18,7 @@ Task<Result<StatReply>> Client::stat(Stat request) {
 }
 
 Task<Result<ListReply>> Client::list(List request, Links links) {
+  request.sparse = true;
   return state_->ask_there(std::move(request), links);
 }
 

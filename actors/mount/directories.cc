@@ -47,7 +47,7 @@ Task<std::optional<KnownInode>> NamesAhead::find(Caller as, Ino directory, std::
   looked.in_order = 0;
   DirectoryPage page{{}, {0, common_.bus.now()}, changes_};
   Result<ListReply> reply =
-      DFS_AWAIT(common_.session.ask(ReadDirectory{directory, as, last, limit}));
+      DFS_AWAIT(common_.session.ask(ReadDirectory{directory, as, last, limit, true}));
   if (!reply) co_return std::nullopt;
   page.entries = std::move(reply->entries);
   page.as_of.index = reply->freshness.applied;
@@ -67,7 +67,7 @@ Task<Result<std::span<const ListEntry>>> DirectoryReader::read(uint64_t position
   if (position == 0 || position < end_ - page_.entries.size()) go_back(position);
   while (position >= end_ && more_) {
     DirectoryPage page{{}, {0, common_.bus.now()}, ahead_.changes()};
-    const ReadDirectory request{ino_, as_, names_.empty() ? "" : names_.back(), kPageEntries};
+    const ReadDirectory request{ino_, as_, names_.empty() ? "" : names_.back(), kPageEntries, true};
     Result<ListReply> reply = DFS_AWAIT(common_.session.ask(request));
     if (reply.code() == Code::not_found) reply = ListReply();  // a removed directory is empty
     if (!reply) co_return reply.error();

@@ -3,7 +3,6 @@
 // reused, and their defaults never change, because a field at its default is left out.
 #pragma once
 
-#include <array>
 #include <functional>
 #include <map>
 #include <optional>
@@ -14,48 +13,16 @@
 #include "actors/replica/state_machine.h"
 #include "actors/table.h"
 #include "messages/events.h"
-#include "messages/message.h"
+#include "messages/sparse.h"
 
 namespace dfs {
-
-namespace detail {
-
-template <class T>
-bool is_default(const T& value, const T& standard) {
-  if constexpr (IsVector<T>::value) {
-    return value.empty();
-  } else {
-    return value == standard;
-  }
-}
-
-}  // namespace detail
 
 // Like encode(), without the fields that have their default.
 template <Fielded R>
 std::string encode_row(const R& row) {
-  static const R standard;
-  std::array<const void*, 48> standards;
-  size_t fields = 0;
-  R::each_field(standard, [&](const char*, const auto& field) {
-    DFS_ASSERT(fields < standards.size());
-    standards[fields++] = &field;
-  });
-  size_t i = 0;
-  size_t count = 0;
-  const auto changed = [&]<class T>(const T& field) {
-    return !detail::is_default(field, *static_cast<const T*>(standards[i++]));
-  };
-  R::each_field(row, [&](const char*, const auto& field) { count += changed(field) ? 1 : 0; });
   std::string out;
   Writer writer(out);
-  writer.map(count);
-  i = 0;
-  R::each_field(row, [&](const char* name, const auto& field) {
-    if (!changed(field)) return;
-    writer.str(name);
-    write_value(writer, field);
-  });
+  write_sparse(writer, row);
   return out;
 }
 

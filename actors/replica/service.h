@@ -46,7 +46,7 @@ class Service {
           if constexpr (requires { reply->freshness; }) {
             if (reply) reply->freshness = {false, 0, service_replica_.applied()};
           }
-          answer_with(origin, reply);
+          answer_read(origin, request, reply);
         });
   }
   template <Request R, class Make>
@@ -60,7 +60,7 @@ class Service {
     } else if (freshness->stale) {
       reply.error().cause["stale_ms"] = std::to_string(freshness->stale_ms);
     }
-    answer_with(envelope, reply);
+    answer_read(envelope, request, reply);
   }
 
   // The request goes into the log as it came; dispatch() has seen that it decodes.
@@ -100,6 +100,14 @@ class Service {
 
  private:
   Result<Freshness> freshness_now() const;
+  template <Request R, Message T>
+  void answer_read(const Envelope& envelope, const R& request, const Result<T>& reply) {
+    if constexpr (requires { request.sparse; }) {
+      if (reply && request.sparse)
+        return answer(envelope, Outcome{T::kType, encode_sparse(*reply)});
+    }
+    answer_with(envelope, reply);
+  }
 
   Bus& service_bus_;
   Replica& service_replica_;

@@ -2,6 +2,9 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
+
+#include "messages/sparse.h"
 #include "messages/types.h"
 #include "tests/messages/samples.h"
 
@@ -143,6 +146,48 @@ TEST_SUITE("messages") {
     CHECK(to_json(Pong{.nonce = 42, .actor = "storage/7"}) ==
           R"({"nonce":42,"actor":"storage/7"})");
     CHECK(to_json(GetMap{}) == "{}");
+  }
+
+  TEST_CASE("fields are read in any order, beside unknown keys, and the first of two counts") {
+    std::vector<std::string> keys = {"index", "replicas", "term", "term", "unknown"};
+    do {
+      uint64_t terms = 0;
+      const std::string bytes = written([&](Writer& w) {
+        w.map(keys.size());
+        for (const std::string& key : keys) {
+          w.str(key);
+          w.uint(key == "term" ? ++terms : key.size());
+        }
+      });
+      const Result<Receipt> receipt = decode<Receipt>(bytes);
+      REQUIRE(receipt);
+      CHECK(same(*receipt, Receipt{.index = 5, .term = 1, .synced = false, .replicas = 8}));
+    } while (std::next_permutation(keys.begin(), keys.end()));
+  }
+
+  TEST_CASE("a field of the wrong type is malformed, in its place and out of it") {
+    for (const char* first : {"index", "unknown"}) {
+      const std::string bytes = written([&](Writer& w) {
+        w.map(2);
+        w.str(first);
+        w.uint(1);
+        w.str("term");
+        w.str("no number");
+      });
+      CHECK(decode<Receipt>(bytes).code() == Code::malformed);
+    }
+  }
+
+  TEST_CASE("a sparse listing decodes like the full one, and has no field with its default") {
+    ListReply reply;
+    samples::make_up("reply", reply);  // changes every field, also one that is added later
+    CHECK(encode_sparse(reply) == encode(reply));
+    reply.entries = {{"a", {.ino = 7, .links = 0}}};
+    const std::string sparse = encode_sparse(reply);
+    CHECK(json_of(sparse).starts_with(R"({"entries":[{"name":"a","info":{"ino":7,"links":0}}])"));
+    const Result<ListReply> decoded = decode<ListReply>(sparse);
+    REQUIRE(decoded);
+    CHECK(same(*decoded, reply));
   }
 }
 
