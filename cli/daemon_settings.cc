@@ -85,6 +85,10 @@ void add_users(Settings& settings, Role role, DaemonOptions& options) {
     settings.add_duration("ticket-lasts", options.lock.ticket_lasts,
                           "a log-in is valid this long; clients renew it after half of the time",
                           {seconds(1)});
+    settings.add_size("password-memory", options.lock.password_cost.memory_bytes,
+                      "memory for the hash of a new password; with less, a thief of the heads' "
+                      "disks can guess faster",
+                      {1 << 20, 1 << 30});
   }
   if (hosts_monitor(role)) {
     settings.add_duration("ticket-trust", options.monitor.ticket_trust,

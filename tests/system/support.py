@@ -165,7 +165,8 @@ class Cluster:
         self.context = context
         self.directory = directory
         self.runs = []
-        self.of_processes = {}  # what their environment has besides
+        # What their environment has besides. A password hash of full strength takes 0.1 s.
+        self.of_processes = {} if context.full else {"DFS_PASSWORD_MEMORY": "1M"}
         self.secure = False
         self.node_conf = os.path.join(directory, "node.conf")  # of storage nodes and agents
         self.environment = dict(os.environ, DFS_CONFIG=os.path.join(directory, "client.conf"),
