@@ -92,26 +92,20 @@ end_mounts() {
   done <<<"$(tac /proc/self/mounts)"
 }
 
-# A run of free ports, by binding each of them. Below the range the kernel takes for connections.
+# The first of $1 ports in a row that no socket has. They are below the range that the kernel takes
+# for connections.
 free_ports() {
-  python3 - "$1" <<'PYTHON'
-import random, socket, sys
-count = int(sys.argv[1])
-for _ in range(200):
-    base = random.randrange(10000, 32000 - count)
-    taken = []
-    try:
-        for port in range(base, base + count):
-            probe = socket.socket()
-            taken.append(probe)
-            probe.bind(("127.0.0.1", port))
-    except OSError:
-        continue
-    finally:
-        for probe in taken:
-            probe.close()
-    print(base)
-    sys.exit(0)
-sys.exit("no free ports found")
-PYTHON
+  local taken tries base port hex
+  taken=$(cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '{ sub(/.*:/, "", $2); print $2 }') ||
+    true # a kernel without IPv6 lacks the second file
+  for ((tries = 200; tries > 0; --tries)); do
+    base=$((10000 + SRANDOM % (22000 - $1)))
+    for ((port = base; port < base + $1; ++port)); do
+      printf -v hex %04X "$port"
+      [[ $taken != *"$hex"* ]] || continue 2
+    done
+    echo "$base"
+    return 0
+  done
+  fail "no free ports found"
 }

@@ -17,75 +17,17 @@ import traceback
 
 import marks
 import support
-import transfers  # noqa: F401  the imports register the tests
-import names  # noqa: F401
-import odd_names  # noqa: F401
-import moments  # noqa: F401
-import habits  # noqa: F401
-import saved_files  # noqa: F401
-import membership  # noqa: F401
-import faults  # noqa: F401
-import crashes  # noqa: F401
-import commands  # noqa: F401
-import given_attributes  # noqa: F401
-import python_client  # noqa: F401
-import packages  # noqa: F401
-import containers  # noqa: F401
-import heads  # noqa: F401
-import head_members  # noqa: F401
-import head_events  # noqa: F401
-import hosts  # noqa: F401
-import slow_lines  # noqa: F401
-import addresses  # noqa: F401
-import power  # noqa: F401
-import repair  # noqa: F401
-import durability  # noqa: F401
-import economy  # noqa: F401
-import resume  # noqa: F401
-import rebuild  # noqa: F401
-import released  # noqa: F401
-import node_create  # noqa: F401
-import hostile  # noqa: F401
-import locks  # noqa: F401
-import capture  # noqa: F401
-import rights  # noqa: F401
-import secure  # noqa: F401
-import separate  # noqa: F401
-import secrets_kept  # noqa: F401
-import users  # noqa: F401
-import encrypted  # noqa: F401
-import history  # noqa: F401
-import snapshots  # noqa: F401
-import space  # noqa: F401
-import file_commands  # noqa: F401
-import links  # noqa: F401
-import trees  # noqa: F401
-import modes  # noqa: F401
-import cache  # noqa: F401
-import shell  # noqa: F401
-import self_description  # noqa: F401
-import event_replay  # noqa: F401
-import event_tap  # noqa: F401
-import gateway  # noqa: F401
-import gateway_faults  # noqa: F401
-import gateway_hostile  # noqa: F401
-import s3_programs  # noqa: F401
-import s3_hostile  # noqa: F401
-import s3_protocol  # noqa: F401
-import s3_files  # noqa: F401
-import homes  # noqa: F401
-import http_conditions  # noqa: F401
-import mounts  # noqa: F401
-import mount_calls  # noqa: F401
-import mount_faults  # noqa: F401
-import mount_programs  # noqa: F401
-import full_heads  # noqa: F401
-import clocks  # noqa: F401
-import console  # noqa: F401
-import transcripts  # noqa: F401
-import pages  # noqa: F401
 
-
+# The import of a file registers its tests.
+FILES = """
+    transfers names odd_names moments habits saved_files membership faults crashes commands
+    given_attributes python_client packages containers heads head_members head_events hosts
+    slow_lines addresses power repair durability economy resume rebuild released node_create
+    hostile locks capture rights secure separate secrets_kept users encrypted history snapshots
+    space file_commands links trees modes cache shell self_description event_replay event_tap
+    gateway gateway_faults gateway_hostile s3_programs s3_hostile s3_protocol s3_files homes
+    http_conditions mounts mount_calls mount_faults mount_programs full_heads clocks console
+    transcripts pages""".split()
 SYSTEM_PYTHON = "/usr/bin/python3"
 COUNTS = re.compile(r"\d+ passed, \d+ failed")  # the last line of a run
 WAITING_JOBS = 3
@@ -154,6 +96,7 @@ def run_in_processes(tests, options):
 
     def run(function):
         command = [sys.executable, os.path.abspath(__file__), "--bin", options.bin, "--exact",
+                   "--file", function.__module__,
                    *(["--keep"] if options.keep else []), *(["--full"] if options.full else []),
                    *(["--secure"] if options.secure else []), function.__name__]
         with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
@@ -204,6 +147,8 @@ def main():
                         help="a file of tests, a part of a name, or a pattern with *")
     parser.add_argument("--only", action="append", default=[], metavar="PATTERN", help="the same")
     parser.add_argument("--exact", action="store_true", help="patterns are whole names")
+    parser.add_argument("--file", metavar="NAME",
+                        help="look only in this file of tests, which saves time at the start")
     parser.add_argument("--jobs", type=int, default=1, metavar="N",
                         help="run N tests at a time; those marked alone run after the others")
     parser.add_argument("--list", action="store_true", help="print the names and end")
@@ -213,6 +158,8 @@ def main():
     parser.add_argument("--secure", action="store_true",
                         help="clusters have keys and demand tickets, where a test allows it")
     options = parser.parse_args()
+    for name in [options.file] if options.file else FILES:
+        importlib.import_module(name)
     patterns = options.patterns + options.only
     tests = [function for function in marks.TESTS
              if (function.__name__ in patterns if options.exact
