@@ -131,20 +131,22 @@ asan=$root/build/asan/bin
 
 simulated='*/tests/sim/*,*/tests/messages/*,*/actors/monitor/*,*/actors/mount/*,*/actors/replica/*'
 simulations() {
-  # The runs with sanitizers also check that a seed gives the same events twice.
-  local seeds=(--seeds 1..100 --once)
-  [[ $mode != nightly ]] || seeds=(--seeds 1..2000)
+  local seeds=(--seeds 1..100) sanitized=(group:5 locks:1 cluster:1 mounts:1 buckets:1)
+  if [[ $mode == nightly ]]; then
+    seeds=(--seeds 1..2000) sanitized=(group:100 locks:20 cluster:20 mounts:20 buckets:20)
+  fi
   for kind in group locks cluster mounts buckets; do
     lines "simulator-$kind" nice -n 19 "$bin/dfs_sim" --kind "$kind" "${seeds[@]}"
   done
   [[ $mode != quick ]] || return 0
-  for run in group:20 locks:3 cluster:4 mounts:2 buckets:2; do
+  # With sanitizers a seed takes 25 times as long. The unit tests run more of them.
+  for run in "${sanitized[@]}"; do
     lines "simulator-asan-${run%:*}" \
-      nice -n 19 "$asan/dfs_sim" --kind "${run%:*}" --seeds "1..${run#*:}"
+      nice -n 19 "$asan/dfs_sim" --kind "${run%:*}" --seeds "1..${run#*:}" --once
   done
   # These tests compute a lot, and the search for uses after return would add a quarter.
   [[ $mode == nightly ]] || ASAN_OPTIONS=
-  at_once=1 units unit-asan-simulated nice -n 19 "$asan/dfs_tests" --source-file="$simulated"
+  at_once=2 units unit-asan-simulated nice -n 19 "$asan/dfs_tests" --source-file="$simulated"
 }
 
 # Simulations have a clock of their own. So they can use the time in which the other tests wait.

@@ -8,6 +8,7 @@
 
 #include "messages/crc32c.h"
 #include "tests/actors/client/pattern.h"
+#include "tests/histories.h"
 #include "tests/noise.h"
 #include "tests/sim/sim_disk.h"
 
@@ -193,7 +194,7 @@ TEST_SUITE("client") {
     std::mt19937_64 random(7);
     size_t good = 0;
     size_t lost = 0;
-    for (int cut = 0; cut < 60; ++cut) {
+    for (uint64_t cut = 0; cut < histories(120); ++cut) {
       CAPTURE(cut);
       Kept kept;
       for (ObjectId object = 1; object <= 4; ++object) REQUIRE(kept.fill(object, 2 * kMiB).ok());

@@ -4,6 +4,7 @@
 
 #include "actors/monitor/forgetting.h"
 #include "tests/actors/monitor/past_walk.h"
+#include "tests/histories.h"
 
 using namespace dfs;
 
@@ -227,7 +228,7 @@ TEST_CASE("the oldest former versions yield, as much as is needed, and none of a
 }
 
 TEST_CASE("whatever is written, copied, moved, removed and forgotten: what can be read is there") {
-  for (uint32_t seed = 1; seed <= 40; ++seed) {
+  for (uint32_t seed = 1; seed <= histories(80); ++seed) {
     CAPTURE(seed);
     std::mt19937 random(seed);
     Forgetful machine;

@@ -12,7 +12,7 @@ TEST_CASE("random changes are seen at random moments as a simple model remembers
   for (uint64_t seed = 1; seed <= histories(5); ++seed) {
     CAPTURE(seed);
     PastWalk walk(seed);
-    for (int i = 0; i < 10'000; ++i) {
+    for (uint64_t i = 0; i < histories(20'000); ++i) {
       walk.step();
       walk.look(false);
       if (i % 100 == 99) walk.look(true);
