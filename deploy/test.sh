@@ -129,7 +129,8 @@ export ASAN_OPTIONS=detect_stack_use_after_return=1
 export UBSAN_OPTIONS=halt_on_error=1:print_stacktrace=1
 asan=$root/build/asan/bin
 
-simulated='*/tests/sim/*,*/tests/messages/*,*/actors/monitor/*,*/actors/mount/*,*/actors/replica/*'
+simulated='*tests/sim/*,*tests/messages/*,*/actors/monitor/*,*/actors/mount/*,*/actors/replica/*'
+simulated+=',*/actors/raft/*'
 simulations() {
   local seeds=(--seeds 1..100) sanitized=(group:5 locks:1 cluster:1 mounts:1 buckets:1)
   if [[ $mode == nightly ]]; then
@@ -156,6 +157,8 @@ simulating=$!
 set +m
 trap 'kill -- "-$simulating" 2>/dev/null' EXIT
 
+[[ $mode == quick ]] || units unit-asan "$asan/dfs_tests" --source-file-exclude="$simulated"
+
 # The console in a browser: its other journeys are a system test. Without a network to get one from,
 # both are left out.
 if [[ $browser == yes ]]; then
@@ -166,7 +169,6 @@ fi
 system=(--jobs 4)
 [[ $mode != nightly ]] || system=(--jobs 2 --full)
 lines system python3 tests/system/run.py --bin "$bin" "${system[@]}"
-[[ $mode == quick ]] || units unit-asan "$asan/dfs_tests" --source-file-exclude="$simulated"
 wait "$simulating" || count simulations 0 1 1 0
 trap - EXIT
 [[ $mode == nightly ]] || finish

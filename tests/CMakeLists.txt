@@ -1,9 +1,12 @@
+dfs_library(dfs_source_tree source_tree.cc)
+target_compile_definitions(dfs_source_tree PRIVATE DFS_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+
 # dfs_test_suite(NAME sources... LIBS libraries...) adds test sources to dfs_tests.
 # `ninja test_NAME` builds a program of that suite alone.
 function(dfs_test_suite name)
   cmake_parse_arguments(SUITE "" "" "LIBS" ${ARGN})
   add_library(suite_${name} OBJECT EXCLUDE_FROM_ALL ${SUITE_UNPARSED_ARGUMENTS})
-  target_link_libraries(suite_${name} PUBLIC doctest::doctest ${SUITE_LIBS})
+  target_link_libraries(suite_${name} PUBLIC doctest::doctest dfs_source_tree ${SUITE_LIBS})
   add_executable(test_${name} EXCLUDE_FROM_ALL ${PROJECT_SOURCE_DIR}/tests/main.cc)
   target_link_libraries(test_${name} PRIVATE suite_${name})
   set_property(GLOBAL APPEND PROPERTY DFS_TEST_SUITES suite_${name})
@@ -22,7 +25,6 @@ add_subdirectory(terminal)
 
 get_property(suites GLOBAL PROPERTY DFS_TEST_SUITES)
 add_executable(dfs_tests main.cc tidy_test.cc tidy_types_test.cc)
-target_compile_definitions(dfs_tests PRIVATE DFS_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 target_link_libraries(dfs_tests PRIVATE doctest::doctest ${suites})
 add_test(NAME unit COMMAND dfs_tests)
 set_tests_properties(unit PROPERTIES LABELS unit)

@@ -12,6 +12,8 @@
 #include <string_view>
 #include <vector>
 
+#include "tests/source_tree.h"
+
 namespace dfs::tidy {
 
 struct SourceFile {
@@ -67,7 +69,7 @@ void each_line(const SourceFile& file, Complaints& complaints, Check&& check) {
 // Every text file of the tree; not what a build, an editor or a test run leaves behind.
 inline Files tree() {
   namespace fs = std::filesystem;
-  const fs::path top = DFS_SOURCE_DIR;
+  const fs::path top = in_source_tree(".");
   const Words suffixes = {".h",    ".cc",      ".py",   ".sh",     ".md",       ".txt",
                           ".json", ".service", ".conf", "LICENSE", "Dockerfile"};
   const Words skipped = {"build", ".git", "golden", "corpus", "__pycache__"};

@@ -25,5 +25,3 @@ dfs_test_suite(broker
   timers_test.cc
   trace_notes_test.cc
   LIBS dfs_broker cppzmq CLI11::CLI11)
-target_compile_definitions(suite_broker PRIVATE
-  DFS_MESSAGES_DIR="${PROJECT_SOURCE_DIR}/messages")

@@ -8,13 +8,14 @@
 
 #include "broker/security.h"
 #include "messages/events.h"
+#include "tests/source_tree.h"
 
 namespace dfs {
 namespace {
 
 // The names between two words of the comment in messages/events.h that lists all events.
 std::set<std::string> listed(const std::string& from, const std::string& to) {
-  std::ifstream in(std::string(DFS_MESSAGES_DIR) + "/events.h");
+  std::ifstream in(in_source_tree("messages/events.h"));
   const std::string text{std::istreambuf_iterator<char>(in), {}};
   const size_t begin = text.find(from) + from.size();
   std::istringstream words(text.substr(begin, text.find(to, begin) - begin));

@@ -17,6 +17,3 @@ dfs_test_suite(messages
   result_test.cc
   ticket_test.cc
   LIBS dfs_messages dfs_cipher dfs_fence_proof dfs_grant dfs_ticket)
-target_compile_definitions(suite_messages PRIVATE
-  DFS_GOLDEN_DIR="${CMAKE_CURRENT_SOURCE_DIR}/golden"
-  DFS_MESSAGES_DIR="${PROJECT_SOURCE_DIR}/messages")

@@ -10,12 +10,14 @@
 #include <utility>
 #include <vector>
 
+#include "tests/source_tree.h"
+
 namespace dfs::samples {
 
 // Every "Name = number," of "enum class NAME" in messages/FILE, in order.
 inline std::vector<std::pair<std::string, int>> enumerators(const std::string& file,
                                                             const std::string& name) {
-  std::ifstream in(std::string(DFS_MESSAGES_DIR) + "/" + file);
+  std::ifstream in(in_source_tree("messages/" + file));
   std::vector<std::pair<std::string, int>> found;
   std::string line;
   bool inside = false;

@@ -12,12 +12,13 @@
 #include "tests/messages/enumerators.h"
 #include "tests/messages/message_kinds.h"
 #include "tests/messages/samples.h"
+#include "tests/source_tree.h"
 
 namespace dfs {
 namespace {
 
 std::string path_of(const std::string& name) {
-  return std::string(DFS_GOLDEN_DIR) + "/" + name;
+  return in_source_tree("tests/messages/golden/" + name);
 }
 
 std::string read_file(const std::string& path) {
@@ -85,10 +86,10 @@ TEST_SUITE("messages") {
 
   TEST_CASE("enumerators and flags keep their numbers") {
     std::set<std::string> headers;
-    for (const auto& file : std::filesystem::directory_iterator(DFS_MESSAGES_DIR)) {
+    for (const auto& file : std::filesystem::directory_iterator(in_source_tree("messages"))) {
       if (file.path().extension() == ".h") headers.insert(file.path());
     }
-    std::string all = enumerators_in(DFS_MESSAGES_DIR "/../actors/lock/lock_commands.h");
+    std::string all = enumerators_in(in_source_tree("actors/lock/lock_commands.h"));
     for (const std::string& header : headers) all += enumerators_in(header);
     all += "left_out: owner, group, mode, time =";
     for (const uint32_t flag : {kOwnerLeftOut, kGroupLeftOut, kModeLeftOut, kTimeLeftOut}) {
@@ -148,7 +149,8 @@ TEST_SUITE("messages") {
     std::set<std::string> expected = {"Header", "enumerators"};
     for (const auto& kind : samples::all_kinds()) expected.insert(kind.name);
     for (const auto& [name, bytes] : variant_vectors()) expected.insert(name);
-    for (const auto& file : std::filesystem::directory_iterator(DFS_GOLDEN_DIR)) {
+    for (const auto& file :
+         std::filesystem::directory_iterator(in_source_tree("tests/messages/golden"))) {
       CHECK_MESSAGE(expected.count(file.path().stem().string()) == 1, file.path());
     }
   }

@@ -10,6 +10,7 @@
 #include <iterator>
 
 #include "tests/messages/all_messages.h"
+#include "tests/source_tree.h"
 
 namespace dfs::samples {
 
@@ -86,7 +87,7 @@ inline void give_special_values(SessionList& list) {
 
 // The bytes of golden/NAME.msgpack, or an empty map if there is no such file.
 inline std::string golden_vector(const std::string& name) {
-  std::ifstream in(DFS_GOLDEN_DIR "/" + name + ".msgpack", std::ios::binary);
+  std::ifstream in(in_source_tree("tests/messages/golden/" + name + ".msgpack"), std::ios::binary);
   return in ? std::string(std::istreambuf_iterator<char>(in), {}) : "\x80";
 }
 

@@ -15,5 +15,3 @@ dfs_test_suite(raft
   snapshot_test.cc
   time_test.cc
   LIBS dfs_raft)
-target_compile_definitions(suite_raft PRIVATE
-  DFS_RAFT_SCRIPTS="${CMAKE_CURRENT_SOURCE_DIR}/scripts")

@@ -12,6 +12,7 @@
 
 #include "tests/actors/raft/describe.h"
 #include "tests/actors/raft/group.h"
+#include "tests/source_tree.h"
 
 namespace dfs::raft {
 namespace {
@@ -172,7 +173,8 @@ std::string played(const std::string& text) {
 TEST_SUITE("raft") {
   TEST_CASE("each script plays as it is written") {
     std::vector<std::filesystem::path> scripts;
-    for (const auto& file : std::filesystem::directory_iterator(DFS_RAFT_SCRIPTS)) {
+    for (const auto& file :
+         std::filesystem::directory_iterator(in_source_tree("tests/actors/raft/scripts"))) {
       if (file.path().extension() == ".txt") scripts.push_back(file.path());
     }
     std::sort(scripts.begin(), scripts.end());
