@@ -175,6 +175,14 @@ struct Calls::Patience {
   std::set<size_t> absent = {};          // brokers whose connection failed soon
   std::set<size_t> hopeless = {};        // brokers that will never take a connection
   Error last{Code::unavailable, "no attempt was made"};
+  std::optional<Error> refusal = {};  // the answer to the latest attempt, if it got one
+
+  // The deadline may end the last attempt before any broker could answer. That says nothing, so the
+  // refusal before it stays the reason.
+  void end_attempt(const std::optional<Error>& refusal_before, Instant begun, Instant now) {
+    const bool cut_short = last.code == Code::timeout && now >= end && now - begun < kAttempt;
+    if (cut_short && refusal_before) last = *refusal_before;
+  }
 };
 
 // The reply that ends the asking, or nothing, when asking again may help: why is in patience.last.
@@ -199,6 +207,7 @@ std::optional<Result<Envelope>> Calls::judge(Result<Envelope> reply, size_t inde
   patience.last = refusal->to_error();
   const Code code = patience.last.code;
   if (!is_retryable(code) || code == Code::stale_map) return patience.last;
+  patience.refusal = patience.last;
   broker_ = index;  // it is alive
   // Elections are over by then: perhaps only this broker is cut off.
   const bool long_ago = bus_.now() - patience.start >= kNobodyThere;
@@ -236,6 +245,8 @@ Task<Result<Envelope>> Calls::ask_envelope(Envelope envelope, Duration deadline)
   Attempts attempts(*this, std::move(envelope), patience.end);
   while (bus_.now() < patience.end) {
     const size_t index = broker_;
+    const Instant begun = bus_.now();
+    const std::optional<Error> refusal_before = std::exchange(patience.refusal, std::nullopt);
     attempts.begin(index);
     patience.asked.try_emplace(index % brokers.size(), bus_.now());
     const Link broker = brokers[index % brokers.size()];
@@ -262,6 +273,7 @@ Task<Result<Envelope>> Calls::ask_envelope(Envelope envelope, Duration deadline)
       const bool all = ++patience.silences % brokers.size() == 0;
       if (all) patience.silence = std::min(patience.silence * 2, kAttemptMax);
     }
+    patience.end_attempt(refusal_before, begun, bus_.now());
     // One that is connected and silent may be at work on the answer.
     const bool nobody = !reached_broker_ && patience.absent.size() >= brokers.size();
     if (nobody && bus_.now() - patience.start >= kNobodyThere) break;

@@ -272,6 +272,17 @@ TEST_CASE("a broker that is connected and silent is waited for, for it may be at
   CHECK(caller.outcome->ok());
 }
 
+TEST_CASE("an attempt that the deadline cuts short does not hide the refusal before it") {
+  for (const bool cut_short : {true, false}) {
+    Caller caller;
+    caller.ask({.deadline = cut_short ? Calls::kAttempt : 2 * Calls::kAttempt});
+    REQUIRE(caller.answer(caller.bus.sent[0], ErrorReply::of(kUnavailable)));
+    caller.until_sent(2);
+    caller.until_over();
+    CHECK(caller.outcome->code() == (cut_short ? Code::unavailable : Code::timeout));
+  }
+}
+
 TEST_CASE("a cluster that was reached once is waited for until the deadline, and not longer") {
   Caller caller;
   caller.reach();
