@@ -3,7 +3,7 @@ dfs_library(dfs_posix
   disk.cc
   posix_disk.cc
   posix_launcher.cc)
-target_link_libraries(dfs_posix PUBLIC dfs_messages)
+target_link_libraries(dfs_posix PUBLIC dfs_messages PRIVATE dfs_whole_file)
 
 if(DFS_CLIENT_ONLY)
   add_subdirectory(client)

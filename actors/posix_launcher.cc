@@ -12,25 +12,22 @@
 #include <charconv>
 #include <csignal>
 #include <cstring>
-#include <fstream>
-#include <iterator>
+
+#include "broker/whole_file.h"
 
 namespace dfs {
 
 namespace {
 
-std::string read_all(const std::string& path) {
-  std::ifstream in(path, std::ios::binary);
-  return {std::istreambuf_iterator<char>(in), {}};
-}
-
+// A file of the process in /proc. It is empty if the process has ended, even during the read.
 std::string proc(int64_t pid, const char* what) {
-  return "/proc/" + std::to_string(pid) + "/" + what;
+  auto bytes = read_whole_file("/proc/" + std::to_string(pid) + "/" + what);
+  return bytes ? std::move(*bytes) : std::string();
 }
 
 // The start time of a live process. A zombie has ended.
 std::optional<uint64_t> started_at(int64_t pid) {
-  const std::string stat = read_all(proc(pid, "stat"));
+  const std::string stat = proc(pid, "stat");
   // "pid (name) state …": the name may hold anything, parentheses too.
   const size_t after_name = stat.rfind(')');
   if (after_name == std::string::npos || after_name + 2 >= stat.size()) return std::nullopt;
@@ -57,7 +54,7 @@ bool is_of_this_user(int64_t pid) {
 
 std::vector<std::string> arguments_of(int64_t pid) {
   std::vector<std::string> words;
-  const std::string line = read_all(proc(pid, "cmdline"));
+  const std::string line = proc(pid, "cmdline");
   for (size_t at = 0; at < line.size();) {
     const size_t end = std::min(line.find('\0', at), line.size());
     words.push_back(line.substr(at, end - at));

@@ -1,3 +1,7 @@
+dfs_library(dfs_whole_file
+  whole_file.cc)
+target_link_libraries(dfs_whole_file PUBLIC dfs_messages)
+
 # What actors need of the bus; knows nothing of ZeroMQ.
 dfs_library(dfs_bus
   calls.cc
@@ -35,7 +39,7 @@ dfs_library(dfs_broker
   zmq_bus.cc
   zmq_links.cc)
 target_link_libraries(dfs_broker
-  PUBLIC dfs_router dfs_random
+  PUBLIC dfs_router dfs_random dfs_whole_file
   PRIVATE cppzmq spdlog::spdlog_header_only CLI11::CLI11 Threads::Threads)
 # Each shared library delays the start of dfsctl.
 target_compile_definitions(dfs_broker PRIVATE FMT_HEADER_ONLY)

@@ -2,11 +2,9 @@
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
-#include <cstring>
-#include <fstream>
 #include <vector>
 
+#include "broker/whole_file.h"
 #include "messages/utf8.h"
 
 namespace dfs {
@@ -230,25 +228,10 @@ Result<std::string> only_word(std::string_view text) {
 }
 
 Result<std::string> read_text_file(const std::string& path, TextReader then) {
-  const auto about = [&path](Code code, const std::string& why) {
-    return Error{code, path + ": " + why, {{"file", path}}};
-  };
-  errno = 0;
-  std::ifstream in(path, std::ios::binary);
-  std::string bytes;
-  for (char piece[4096]; in && bytes.size() <= kTextFileBytesMax;) {
-    in.read(piece, sizeof piece);
-    bytes.append(piece, static_cast<size_t>(in.gcount()));
-  }
-  if (!in.is_open() || in.bad() || (in.fail() && !in.eof())) {
-    return about(Code::local_io, std::string("cannot read it: ") + std::strerror(errno));
-  }
-  if (bytes.size() > kTextFileBytesMax) {
-    return about(Code::local_io, "it has more than 1 MiB, so it is no file of this kind");
-  }
+  DFS_VALUE(const std::string bytes, read_whole_file(path, kTextFileBytesMax));
   auto text = plain_text(bytes);
   if (text && then != nullptr) text = then(*text);
-  if (!text) return about(text.code(), text.error().text);
+  if (!text) return Error{text.code(), path + ": " + text.error().text, {{"file", path}}};
   return text;
 }
 

@@ -2,8 +2,8 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <cstdlib>
 #include <cstring>
-#include <filesystem>
 #include <memory>
 
 #include "actors/client/local_attributes.h"
@@ -32,7 +32,9 @@ Error no_room(const std::string& where) {
 
 // What can be read only once is kept on this machine until it is stored, in a file without a name.
 Result<std::shared_ptr<Source>> kept(const std::shared_ptr<Source>& stream) {
-  std::string path = (std::filesystem::temp_directory_path() / "dfsctl-append-XXXXXX").string();
+  const char* const chosen = std::getenv("TMPDIR");
+  std::string path = chosen != nullptr && *chosen != '\0' ? chosen : "/tmp";
+  path += "/dfsctl-append-XXXXXX";
   const int file = ::mkstemp(path.data());
   if (file < 0) return no_room(path);
   ::unlink(path.c_str());

@@ -5,10 +5,8 @@
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
-#include <fstream>
 #include <future>
 #include <iostream>
-#include <iterator>
 #include <optional>
 
 #include "actors/client/session.h"
@@ -20,6 +18,7 @@
 #include "broker/refusals.h"
 #include "broker/text_file.h"
 #include "broker/watching.h"
+#include "broker/whole_file.h"
 #include "cli/data_directory.h"
 #include "cli/exit_codes.h"
 #include "cli/marker.h"
@@ -324,9 +323,10 @@ Result<void> start_agent(Process& process, const DaemonOptions& options) {
 }
 
 Result<std::string> read_file(const std::string& path) {
-  std::ifstream in(path, std::ios::binary);
-  std::string bytes(std::istreambuf_iterator<char>(in), {});
-  if (!in || bytes.empty()) return Result<std::string>(Code::not_found, "cannot read " + path);
+  constexpr size_t kBytesMax = 16 << 20;  // a file of the console may be large
+  auto bytes = read_whole_file(path, kBytesMax);
+  if (!bytes) return Error{Code::not_found, bytes.error().text};
+  if (bytes->empty()) return Error{Code::not_found, path + ": it is empty"};
   return bytes;
 }
 

@@ -2,10 +2,9 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <functional>
-#include <iterator>
 
+#include "broker/whole_file.h"
 #include "cli/ticket_store.h"
 
 namespace dfs::cli {
@@ -53,9 +52,9 @@ std::vector<Failure> Failures::load() const {
   if (directory_.empty()) return failures;
   for (const auto& file : fs::directory_iterator(directory_, error)) {
     if (file.path().extension() != kSuffix) continue;
-    std::ifstream in(file.path(), std::ios::binary);
-    const std::string bytes{std::istreambuf_iterator<char>(in), {}};
-    auto failure = decode<Failure>(bytes);
+    const auto bytes = read_whole_file(file.path());
+    if (!bytes) continue;
+    auto failure = decode<Failure>(*bytes);
     if (failure) failures.push_back(std::move(*failure));
   }
   std::sort(failures.begin(), failures.end(),

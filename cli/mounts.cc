@@ -175,10 +175,11 @@ void remember_mount(const std::string& path) {
     const std::string file = note_in(place, key);
     const auto known = read_file(*disk, file);
     // On the same mount it would be away with it.
+    std::error_code unknown;
     const bool useful = !written && !is_below(mount_of(place), mount);
     if (useful && known && *known == text) {
       written = true;
-    } else if (useful && (place != "/var/lib/zdfs" || fs::exists(place)) &&
+    } else if (useful && (place != "/var/lib/zdfs" || fs::exists(place, unknown)) &&
                disk->make_directories(place + "/mounts") &&
                write_file_atomically(*disk, file, text)) {
       written = true;

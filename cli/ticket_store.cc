@@ -10,8 +10,8 @@
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
-#include <fstream>
-#include <iterator>
+
+#include "broker/whole_file.h"
 
 namespace dfs::cli {
 
@@ -33,8 +33,7 @@ Result<StoredTicket> read_private(const std::string& path) {
         Code::local_io,
         path + " holds a ticket and can be used by others; remove it, or: chmod 600 " + path};
   }
-  std::ifstream in(path, std::ios::binary);
-  const std::string bytes{std::istreambuf_iterator<char>(in), {}};
+  DFS_VALUE(const std::string bytes, read_whole_file(path));
   auto ticket = decode<StoredTicket>(bytes);
   if (!ticket) {
     return Error{Code::local_io, path + " is damaged; remove it and log in again"};

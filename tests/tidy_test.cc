@@ -70,7 +70,9 @@ const std::vector<IncludeRule> kIncludeRules = {
     {"broker/", {"messages/", "broker/"}, {"zmq", "spdlog", "CLI"}},
     {"actors/", Words{"messages/"} + kShared + Words{"actors/mem_table.h"}, {}},
     {"actors/posix_disk.", Words{"messages/", "actors/posix_disk.h"} + kShared, {}},
-    {"actors/posix_launcher.", {"messages/", "actors/launcher.h", "actors/posix_launcher.h"}, {}},
+    {"actors/posix_launcher.",
+     {"messages/", "actors/launcher.h", "actors/posix_launcher.h", "broker/whole_file.h"},
+     {}},
     {"actors/rocks_table.",
      Words{"messages/", "actors/rocks_table.h", "actors/rocks_files.h", "actors/held_rows.h",
            "actors/posix_disk.h"} +

@@ -24,4 +24,5 @@ dfs_test_suite(broker
   text_file_test.cc
   timers_test.cc
   trace_notes_test.cc
+  whole_file_test.cc
   LIBS dfs_broker cppzmq CLI11::CLI11)
