@@ -27,6 +27,10 @@ if(DFS_SANITIZE)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     # What this check puts before functions is no valid object code before coroutines (clang 14).
     add_compile_options(-fno-sanitize=function)
+    # The path is relative, so that all clones share one cache. ccache 4.7 knows only this name of
+    # the option.
+    file(RELATIVE_PATH unchecked ${CMAKE_BINARY_DIR} ${PROJECT_SOURCE_DIR}/tests/unchecked.txt)
+    add_compile_options(-fsanitize-blacklist=${unchecked})
   endif()
   add_link_options(-fsanitize=${DFS_SANITIZE})
 endif()

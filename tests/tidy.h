@@ -82,9 +82,9 @@ inline Files tree() {
       continue;
     }
     if (!ends_with_any(name, suffixes)) continue;
-    std::ifstream in(i->path(), std::ios::binary);
-    files.push_back(
-        {fs::relative(i->path(), top).generic_string(), {std::istreambuf_iterator<char>(in), {}}});
+    std::ostringstream text;
+    text << std::ifstream(i->path(), std::ios::binary).rdbuf();
+    files.push_back({i->path().lexically_relative(top).generic_string(), text.str()});
   }
   std::sort(files.begin(), files.end(),
             [](const SourceFile& a, const SourceFile& b) { return a.path < b.path; });

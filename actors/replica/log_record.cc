@@ -95,10 +95,11 @@ std::optional<LogRecord> parse_record(std::string_view segment, size_t offset, u
   return out;
 }
 
-std::optional<LogRecord> find_later_batch(std::string_view segment, size_t offset, LogIndex index,
-                                          uint32_t salt) {
-  for (size_t at = padded(offset); at + kRecordBytes <= segment.size(); at += kRecordAlignment) {
-    // Nearly all of what is looked through are zeros; the batch tells before the checksum does.
+std::optional<LogRecord> find_later_batch(std::string_view segment, size_t offset, size_t end,
+                                          LogIndex index, uint32_t salt) {
+  for (size_t at = padded(offset); at < end && at + kRecordBytes <= segment.size();
+       at += kRecordAlignment) {
+    // The batch tells before the checksum does.
     const auto batch = load<uint64_t>(segment.data() + at + kRecordBatchAt);
     if (batch <= index || load<uint64_t>(segment.data() + at + kRecordIndexAt) < batch) continue;
     if (auto record = parse_record(segment, at, salt)) return record;

@@ -25,9 +25,10 @@ void append_record(std::string& out, const LogEntry& entry, LogIndex batch, uint
 // The record that starts at `offset` of a segment, or nothing when there is no sound one.
 std::optional<LogRecord> parse_record(std::string_view segment, size_t offset, uint32_t salt);
 
-// The first sound record at or after `offset` whose batch began after `index`.
-std::optional<LogRecord> find_later_batch(std::string_view segment, size_t offset, LogIndex index,
-                                          uint32_t salt);
+// The first sound record that begins between `offset` and `end`, and whose batch began after
+// `index`.
+std::optional<LogRecord> find_later_batch(std::string_view segment, size_t offset, size_t end,
+                                          LogIndex index, uint32_t salt);
 
 struct LogHeader {
   LogIndex first = 0;

@@ -12,6 +12,13 @@ namespace dfs {
 
 namespace {
 
+// Most of the last segment is zeros. A look at each of its bytes would delay every start.
+std::string_view without_empty_pages(std::string_view bytes) {
+  static const std::string empty_page(4096, '\0');
+  while (bytes.ends_with(empty_page)) bytes.remove_suffix(empty_page.size());
+  return bytes;
+}
+
 std::optional<LogIndex> index_of_name(const std::string& name) {
   if (name.size() != 20 || !name.ends_with(kSegmentSuffix)) return std::nullopt;
   LogIndex first = 0;
@@ -188,12 +195,14 @@ Result<void> LogStore::recover_tail(std::unique_ptr<File> file, std::string_view
   // batch proves that this place was once synced, and is not just the torn end of the last append.
   const Segment& segment = segments_.back();
   const LogIndex next = last() + 1;
-  if (const auto later = find_later_batch(bytes, segment.used, next, segment.salt)) {
+  const std::string_view written = without_empty_pages(bytes);
+  if (const auto later =
+          find_later_batch(bytes, segment.used, written.size(), next, segment.salt)) {
     return log_damaged(segment.path, segment.used,
                        "entry " + std::to_string(next) + " does not check out, but entry " +
                            std::to_string(later->entry.index) + " behind it does");
   }
-  const size_t end = bytes.find_last_not_of('\0');
+  const size_t end = written.find_last_not_of('\0');
   if (end != std::string::npos && end >= segment.used) torn_bytes_ = end + 1 - segment.used;
   tail_ = std::move(file);
   return cut_tail();

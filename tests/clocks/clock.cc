@@ -4,6 +4,7 @@
 // does not.
 #include <dlfcn.h>
 #include <fcntl.h>
+#include <pthread.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <sys/mman.h>
@@ -61,6 +62,19 @@ int clock_gettime(clockid_t clock, timespec* time) noexcept {
   time->tv_sec = now / kSecond;
   time->tv_nsec = now % kSecond;
   return 0;
+}
+
+// The kernel compares a deadline with the real clock. With a clock that is behind, each wait would
+// end at once, and the timer thread of RocksDB would spin.
+int pthread_cond_timedwait(pthread_cond_t* condition, pthread_mutex_t* mutex, const timespec* end) {
+  using Wait = int (*)(pthread_cond_t*, pthread_mutex_t*, const timespec*);
+  static const auto real = reinterpret_cast<Wait>(dlsym(RTLD_NEXT, "pthread_cond_timedwait"));
+  constexpr time_t kLongerThanAnyUptime = 1'000'000'000;
+  const int64_t ahead_ms =
+      end->tv_sec > kLongerThanAnyUptime ? clocks()->ahead_ms : -clocks()->suspended_ms;
+  const int64_t end_ns = end->tv_sec * kSecond + end->tv_nsec - ahead_ms * kMillisecond;
+  const timespec real_end{end_ns / kSecond, end_ns % kSecond};
+  return real(condition, mutex, &real_end);
 }
 
 int gettimeofday(timeval* time, void*) noexcept {
