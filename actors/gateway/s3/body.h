@@ -12,6 +12,7 @@ class Body : public Source {
   // Returns so many bytes of the body; fewer only at its end.
   using Read = std::function<Task<Result<std::string>>(size_t)>;
   Body(Bus& bus, const BodyTerms& terms, Read read);
+  ~Body() override;
 
   uint64_t size() const override { return size_; }
   bool seekable() const override { return false; }
@@ -22,18 +23,10 @@ class Body : public Source {
   const BodySums& sums() const { return sums_.value(); }  // after the last piece
 
  private:
-  // Shared with the pool, whose jobs may outlive the request.
-  struct Summing {
-    explicit Summing(const BodyTerms& terms) : check(terms) {}
-    BodyCheck check;
-    size_t jobs = 0;
-    Signal done;
-  };
+  struct Summing;
 
   Task<Result<Decoded>> read_content(size_t size);
-  void start_job(void (BodyCheck::*add)(const Decoded&), const std::shared_ptr<Decoded>& piece);
 
-  Bus& bus_;
   const Read read_;
   const uint64_t size_;
   uint64_t left_;
