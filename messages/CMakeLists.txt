@@ -14,6 +14,7 @@ dfs_library(dfs_messages
   path_text.cc
   rebuild.cc
   result.cc
+  shares.cc
   slices.cc
   sparse.cc
   users.cc)

@@ -58,4 +58,8 @@ uint32_t crc32c_combine(uint32_t crc_a, uint32_t crc_b, uint64_t size_b) {
   return multiply(shift, crc_a) ^ crc_b;
 }
 
+uint32_t zip_crc32(std::string_view bytes, uint32_t crc) {
+  return crc32_gzip_refl(crc, reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size());
+}
+
 }  // namespace dfs

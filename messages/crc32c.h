@@ -17,4 +17,7 @@ inline uint32_t crc32c(std::string_view bytes, uint32_t crc = 0) {
 // steps over GF(2) (the method of zlib's crc32_combine).
 uint32_t crc32c_combine(uint32_t crc_a, uint32_t crc_b, uint64_t size_b);
 
+// The other CRC-32, which ZIP and gzip use. `crc` is that of the bytes before.
+uint32_t zip_crc32(std::string_view bytes, uint32_t crc = 0);
+
 }  // namespace dfs

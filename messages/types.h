@@ -269,6 +269,14 @@ enum class Type : uint16_t {
   AccessKeyReply = 722,
   OpenAccessKey = 723,
   OpenedAccessKey = 724,
+  AddShare = 725,
+  SharedLink = 726,
+  ListShares = 727,
+  ShareList = 728,
+  OpenShare = 729,
+  OpenedShare = 730,
+  GetSignUp = 731,
+  SignUpState = 732,
 
   // locks
   AcquireLock = 750,
@@ -362,6 +370,8 @@ enum class Type : uint16_t {
   TidyUsers = 1012,
   AddTicketKey = 1013,
   IssueAccessKey = 1014,
+  IssueShare = 1015,
+  CountVisit = 1016,
   // Locks:
   TakeLock = 1050,
   EndLock = 1051,

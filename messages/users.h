@@ -174,6 +174,15 @@ struct SetSignUp {
   using Reply = SetSignUpReply;
   DFS_MESSAGE(SetSignUp, open)
 };
+struct SignUpState {
+  bool open = false;
+  DFS_MESSAGE(SignUpState, open)
+};
+// Tells whether strangers may sign up. It needs no ticket.
+struct GetSignUp {
+  using Reply = SignUpState;
+  DFS_MESSAGE(GetSignUp)
+};
 
 // A ticket for a program: of the asker, narrower, until it ends; it cannot be renewed. An
 // administrator may make one for somebody else. `ends_ms` at most a year ahead.

@@ -11,6 +11,8 @@ dfs_library(dfs_lock_machine
   lock_machine.cc
   rows.cc
   sessions_machine.cc
+  sessions_reads.cc
+  shares_machine.cc
   take_over.cc
   ticket_keys_machine.cc
   tidy_machine.cc
@@ -27,6 +29,7 @@ dfs_library(dfs_lock
   password_queue.cc
   requests.cc
   sessions.cc
+  shares.cc
   throttle.cc
   ticket_keys.cc
   tickets.cc

@@ -51,7 +51,7 @@ class AccessKeys {
     if (!same_secret(s3_signature(signing_key.bytes, request.text), request.signature)) {
       return refusal("signature", "the signature does not match; check the secret of the key");
     }
-    DFS_VALUE(TicketReply reply, ticket_for(*key));
+    DFS_VALUE(TicketReply reply, lock::short_ticket(rows_, key->number, key->session, now_ms_));
     return OpenedAccessKey{std::move(signing_key), std::move(reply.ticket)};
   }
 
@@ -78,17 +78,6 @@ class AccessKeys {
     return refusal("gateway",
                    "the s3-ticket of the gateway is not valid; an administrator makes a new one "
                    "with: dfsctl token create --gateway");
-  }
-
-  // The ticket stays the same for half a day. So a gateway needs few sessions for a key.
-  Result<TicketReply> ticket_for(const KnownKey& key) {
-    constexpr int64_t kStepMs = kAccessTicketMs / 2;
-    DFS_VALUE(const auto all, rows_.require<lock::UsersRow>(lock::keys::users()));
-    DFS_VALUE(const auto user, rows_.require<lock::UserRow>(lock::keys::user(key.session.user)));
-    Ticket ticket = lock::session_ticket(all, user, key.number, key.session, key.session.issued_ms);
-    const int64_t from_ms = std::max(now_ms_, ticket.issued_ms) / kStepMs * kStepMs;
-    ticket.expires_ms = std::min(ticket.expires_ms, from_ms + kAccessTicketMs);
-    return lock::signed_ticket(rows_, {ticket, {}});
   }
 
   Rows& rows_;

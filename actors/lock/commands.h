@@ -9,6 +9,7 @@
 #include "messages/access_keys.h"
 #include "messages/message.h"
 #include "messages/password.h"
+#include "messages/shares.h"
 #include "messages/ticket.h"
 #include "messages/users.h"
 
@@ -157,6 +158,20 @@ struct IssueAccessKey {
   Blob secret;  // wrapped with the key of keys
   bool gateway = false;
   DFS_MESSAGE(IssueAccessKey, token, access_key, secret, gateway)
+};
+
+// A shared link: an access key that no signature opens. Answered by AccessKeyReply.
+struct IssueShare {
+  IssueAccessKey key;
+  PasswordHash password;
+  uint32_t visits_max = 0;
+  DFS_MESSAGE(IssueShare, key, password, visits_max)
+};
+
+// Somebody opens a shared link. `expired` if it has had all its visits. Answered by Noted.
+struct CountVisit {
+  uint64_t session = 0;
+  DFS_MESSAGE(CountVisit, session)
 };
 
 // What was refused in a short time, for whoever reads the events.

@@ -62,6 +62,7 @@ struct Lock::State : Service {
   void on(const Envelope& envelope, const ListUsers& request);
   void on(const Envelope& envelope, const GetUserNames& request);
   void on(const Envelope& envelope, const SetSignUp& request);
+  void on(const Envelope& envelope, const GetSignUp& request);
   void on(const Envelope& envelope, const SignUp& request);
   Task<void> add_user(Envelope origin, AddUser request, std::string by);
   Task<void> change_user(Envelope origin, ChangeUser request, std::string by);
@@ -87,6 +88,15 @@ struct Lock::State : Service {
   // Access keys (access_keys.cc).
   void on(const Envelope& envelope, const AddAccessKey& request);
   void on(const Envelope& envelope, const OpenAccessKey& request);
+
+  // Shared links (shares.cc).
+  void on(const Envelope& envelope, const AddShare& request);
+  void on(const Envelope& envelope, const ListShares& request);
+  void on(const Envelope& envelope, const OpenShare& request);
+  Task<void> add_share(Envelope origin, AddShare request, Ticket asker);
+  Task<void> visit_share(Envelope origin, OpenShare request);
+  Task<Result<void>> check_share_password(std::string name, std::string password,
+                                          PasswordHash known, std::string source);
 
   // Locks (locks.cc; lock_service.h).
   Result<lock::LockService::Asker> locker_of(const Envelope& envelope, const LockTarget* target,

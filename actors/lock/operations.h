@@ -33,6 +33,11 @@ Result<Granted> replace_password(PendingRows& rows, const ReplacePassword& comma
 Result<Granted> issue_token(PendingRows& rows, const IssueToken& command);
 Result<AccessKeyReply> issue_access_key(PendingRows& rows, const IssueAccessKey& command);
 
+// Shared links (shares_machine.cc).
+Result<AccessKeyReply> issue_share(PendingRows& rows, const IssueShare& command);
+Result<Noted> count_visit(PendingRows& rows, const CountVisit& command);
+Error no_such_share();
+
 // What was refused, and what is over (tidy_machine.cc).
 Result<Noted> note_denials(PendingRows& rows, const NoteDenials& command);
 Result<Tidied> tidy_users(PendingRows& rows, const TidyUsers& command);
@@ -60,6 +65,8 @@ inline constexpr auto kCommands = std::tuple(
     Applied<ReplacePassword, replace_password>(),
     Applied<IssueToken, issue_token>(),
     Applied<IssueAccessKey, issue_access_key, 3>(),
+    Applied<IssueShare, issue_share, 3>(),
+    Applied<CountVisit, count_visit, 3>(),
     Applied<NoteDenials, note_denials>(),
     Applied<AddTicketKey, add_ticket_key>(),
     Applied<TidyUsers, tidy_users>(),
@@ -73,6 +80,9 @@ Result<SessionList> list_sessions(Rows& rows, const ListSessions& request, const
 Result<TicketKeys> ticket_keys(Rows& rows);
 Ticket session_ticket(const UsersRow& all, const UserRow& user, uint64_t number,
                       const SessionRow& session, int64_t issued_ms);
+// A ticket of an access key or a shared link. It lasts a day at most.
+Result<TicketReply> short_ticket(Rows& rows, uint64_t number, const SessionRow& session,
+                                 int64_t now_ms);
 // The ticket as its holder gets it.
 Result<TicketReply> signed_ticket(Rows& rows, const Granted& granted);
 

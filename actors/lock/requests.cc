@@ -48,7 +48,7 @@ void Lock::State::receive(Envelope& envelope) {
                RemoveUser, ListUsers, SetSignUp, SignUp, LogIn, RenewTicket, LogOut, ChangePassword,
                AddServiceToken, ListSessions, EndSession, AcquireLock, AwaitLock, RenewLocks,
                ReleaseLock, BreakLock, ListLocks, RotateTicketKey, GetUserNames, AddAccessKey,
-               OpenAccessKey>(*this, envelope);
+               OpenAccessKey, AddShare, ListShares, OpenShare, GetSignUp>(*this, envelope);
   if (!understood) refuse(envelope, understood.error());
 }
 

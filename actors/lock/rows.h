@@ -36,6 +36,14 @@ struct UidRow {
   DFS_FIELDS(user)
 };
 
+// What a shared link has besides its token.
+struct ShareTerms {
+  PasswordHash password;  // empty: none
+  uint32_t visits_max = 0;
+  uint32_t visits = 0;
+  DFS_FIELDS(password, visits_max, visits)
+};
+
 struct SessionRow {
   std::string user;
   bool token = false;  // a service token: it cannot go on
@@ -50,8 +58,10 @@ struct SessionRow {
   std::string access_key = {};  // these three as in IssueAccessKey
   Blob secret = {};
   bool gateway = false;
+  // Of a shared link. Then `access_key` is the name of its code, and `secret` the wrapped code.
+  std::vector<ShareTerms> share = {};
   DFS_FIELDS(user, token, label, source, below, read_only, began_ms, expires_ms, issued_ms, others,
-             access_key, secret, gateway)
+             access_key, secret, gateway, share)
 };
 
 // The session of the access key whose name is in the key.

@@ -90,6 +90,13 @@ void Lock::State::on(const Envelope& envelope, const GetUserNames& request) {
        [](Rows& rows, const GetUserNames& asked) { return lock::user_names(rows, asked); });
 }
 
+void Lock::State::on(const Envelope& envelope, const GetSignUp& request) {
+  read(envelope, request, [](Rows& rows, const GetSignUp&) -> Result<SignUpState> {
+    DFS_VALUE(const auto all, rows.require<lock::UsersRow>(lock::keys::users()));
+    return SignUpState{all.sign_up};
+  });
+}
+
 // Hashing takes time that strangers must not have for nothing: a source that signs up again and
 // again waits like one that fails to log in.
 void Lock::State::on(const Envelope& envelope, const SignUp& request) {

@@ -27,6 +27,7 @@
 #include "messages/rebuild.h"
 #include "messages/reclaim.h"
 #include "messages/repair.h"
+#include "messages/shares.h"
 #include "messages/small_files.h"
 #include "messages/snapshots.h"
 #include "messages/space.h"

@@ -164,6 +164,17 @@ TEST_SUITE("messages") {
     check_limit(parts, parts.limit, 1000, 1001, "too high");
   }
 
+  TEST_CASE("AddShare and OpenShare: code, password, path and time") {
+    AddShare add{letters(20), "/a", 1};
+    check_limit(add, add.code, letters(20), letters(19), "20 letters");
+    check_limit(add, add.password.bytes, letters(1024), letters(1025), "1024 bytes");
+    check_limit(add, add.path, "/", "", "missing");
+    check_limit(add, add.lasts_ms, 366 * 86'400'000LL, 366 * 86'400'000LL + 1, "a year");
+    OpenShare open{letters(20)};
+    check_limit(open, open.code, letters(20), letters(21), "20 letters");
+    check_limit(open, open.visit.bytes, letters(256), letters(257), "256 bytes");
+  }
+
   TEST_CASE("AddAccessKey and OpenAccessKey: names, secrets and texts") {
     auto m = samples::sample<AddAccessKey>();
     check_limit(m, m.access_key, letters(128), letters(129), "3 to 128");

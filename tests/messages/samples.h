@@ -80,6 +80,12 @@ inline void give_special_values(AddAccessKey& request) {
   request.secret.bytes = "a long secret";
   request.below = "/s3";
 }
+inline void give_special_values(AddShare& request) {
+  request.code = "Tq3v-8Zk_1mWb5XyA0cD";
+}
+inline void give_special_values(OpenShare& request) {
+  request.code = "Tq3v-8Zk_1mWb5XyA0cD";
+}
 inline void give_special_values(SessionList& list) {
   list.sessions.at(0).access_key = "backup-key";
   list.sessions.at(0).gateway = true;

@@ -9,6 +9,7 @@ dfs_test_suite(locks
 
 dfs_test_suite(lock
   access_keys_test.cc
+  shares_test.cc
   lock_test.cc
   sessions_test.cc
   throttle_test.cc
