@@ -107,6 +107,7 @@ dfs_library(dfs_commands
   commands_transfer.cc
   commands_users.cc
   commands_watch.cc
+  commands_zip.cc
   completion.cc
   completion_scripts.cc
   context.cc

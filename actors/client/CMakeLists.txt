@@ -45,12 +45,15 @@ dfs_library(dfs_client
   spare_plan.cc
   survey.cc
   transfer.cc
+  tree_walk.cc
   upload.cc
   upload_commit.cc
   upload_resume.cc
   upload_stream.cc
   users.cc
-  verify_put.cc)
+  verify_put.cc
+  zip_archive.cc
+  zip_format.cc)
 target_link_libraries(dfs_client
   PUBLIC dfs_messages dfs_bus dfs_cipher dfs_posix
   PRIVATE dfs_ticket)

@@ -16,4 +16,10 @@ Task<Result<typename R::Reply>> ask_monitor(Client& client, R request) {
   }
 }
 
+// Sends the request as it is, with a deadline of its own; 0 means that of the client.
+template <Request R>
+Task<Result<typename R::Reply>> ask_within(Client& client, R request, Duration deadline) {
+  return client.state_->ask(std::move(request), deadline);
+}
+
 }  // namespace dfs

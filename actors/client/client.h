@@ -235,7 +235,8 @@ class Client : public Actor {
   // Up to 4 MiB of old content pass through this client, so that a small file stays one object. A
   // larger file keeps its objects (messages/slices.h). If another client changes the file
   // meanwhile, the operation starts again, up to kRewritesMax times, and then fails with
-  // `conflict`. The sources, whose sizes must be known, are added in their order.
+  // `conflict`; with `expected_version` it fails at once. The sources, whose sizes must be known,
+  // are added in their order.
   Task<Result<TransferReport>> append(std::vector<std::shared_ptr<Source>> sources,
                                       std::string path, TransferOptions options);
   // What a larger file has more are zeros. A size that it has already makes no new version.
@@ -342,6 +343,8 @@ class Client : public Actor {
   // Makes the home of a user who just signed up, and is logged in; returns its path. `exists` when
   // there is something of that name.
   Task<Result<std::string>> make_home(std::string user);
+  // The same by an administrator for another user. A home that the user owns already is no error.
+  Task<Result<std::string>> give_home(UserView user);
   Task<Result<TicketReply>> sign_up(SignUp request);
   Task<Result<TicketReply>> log_in(LogIn request);
   Task<Result<TicketReply>> renew_ticket();
@@ -371,10 +374,15 @@ class Client : public Actor {
  private:
   template <Request R>
   friend Task<Result<typename R::Reply>> ask_monitor(Client& client, R request);
+  template <Request R>
+  friend Task<Result<typename R::Reply>> ask_within(Client& client, R request, Duration deadline);
 
   struct State;
   std::unique_ptr<State> state_;
 };
+
+// "/home/ada"
+std::string home_of(const std::string& user);
 
 // The starting assignment of `blocks` blocks to `streams` streams: contiguous, sizes differ by at
 // most one, the larger first (18 over 4: 5, 5, 4, 4). Element i is the first block of stream i;

@@ -36,6 +36,17 @@ bool was_beaten(const Result<TransferReport>& report, bool existed) {
   return report.code() == Code::conflict || (report.code() == Code::exists && !existed);
 }
 
+// Of any block; 0 if the bytes travel inside the commit.
+uint32_t fewest_copies(const CommitWrites& request) {
+  size_t fewest = 0;
+  for (const StoredObject& object : request.objects) {
+    for (const GroupWrites& group : object.writes) {
+      if (fewest == 0 || group.nodes.size() < fewest) fewest = group.nodes.size();
+    }
+  }
+  return static_cast<uint32_t>(fewest);
+}
+
 // Up to so many old bytes and zeros are written anew. The file stays one object with a checksum.
 constexpr uint64_t kRewrittenBytesMax = 4 << 20;
 
@@ -57,11 +68,14 @@ Task<Result<TransferReport>> Client::State::change_end(std::string path, InodeIn
                     put(std::make_shared<MemorySource>(""), path, options));
     old = made.info;
   }
-  const SendWrites send = [this](CommitWrites request) { return ask(std::move(request)); };
+  TransferReport report;
+  const SendWrites send = [this, &report](CommitWrites request) {
+    if (request.edit == Edit::append) report.copies_min = fewest_copies(request);
+    return ask(std::move(request));
+  };
   CommitWrites request{{kRootIno, path}, {}, Edit::resize, {{next.size, 0}}};
   request.version = old.version;
   request.under = std::move(under);
-  TransferReport report;
   CommitWritesReply reply;
   if (next.added.empty()) {
     DFS_AWAIT_VALUE(reply, send(request));
@@ -106,10 +120,14 @@ Task<Result<TransferReport>> Client::State::rewrite(std::string path,
   }
   bool heads_take_slices = true;
   Backoff backoff = kRewritePauses;
+  const uint64_t wanted_version = options.expected_version;
   for (uint32_t attempt = 1;; ++attempt) {
     const Result<StatReply> there = DFS_AWAIT(ask(Stat{path}));
     if (!there && there.code() != Code::not_found) co_return there.error();
     const InodeInfo old = there ? there->info : InodeInfo();
+    if (wanted_version != UINT64_MAX && wanted_version != old.version) {
+      co_return Error{Code::conflict, path + " has changed meanwhile"};
+    }
     Result<Next> wanted = next(old.size);
     if (!wanted) co_return wanted.error();
     if (there && old.type == FileType::file && wanted->size == old.size) {

@@ -9,6 +9,10 @@ namespace {
 constexpr const char* kHomes = "/home";
 }
 
+std::string home_of(const std::string& user) {
+  return std::string(kHomes) + "/" + user;
+}
+
 void Client::set_ticket(std::string ticket) {
   // The pass for the nodes was given to whoever was logged in before.
   state_->bus.cancel(std::exchange(state_->pass_timer, 0));
@@ -20,7 +24,7 @@ void Client::set_ticket(std::string ticket) {
 
 Task<Result<std::string>> Client::make_home(std::string user) {
   MakeDir request;
-  request.path = std::string(kHomes) + "/" + user;
+  request.path = home_of(user);
   request.mode = 0700;
   Result<MakeDirReply> made = DFS_AWAIT(state_->ask(request));
   if (made.code() == Code::not_found) {
@@ -29,6 +33,20 @@ Task<Result<std::string>> Client::make_home(std::string user) {
   }
   if (!made) co_return made.error();
   co_return std::move(request.path);
+}
+
+Task<Result<std::string>> Client::give_home(UserView user) {
+  DFS_AWAIT_OK(make_dir(kHomes, true));
+  MakeDir own{home_of(user.user), false, 0700};
+  own.given.set_owner = own.given.set_group = true;
+  own.given.uid = user.uid;
+  own.given.gid = user.gid;
+  const Result<MakeDirReply> made = DFS_AWAIT(make_dir(own));
+  if (made) co_return own.path;
+  if (made.code() != Code::exists) co_return made.error();
+  DFS_AWAIT_VALUE(const InodeInfo there, stat(own.path));
+  if (there.uid == user.uid) co_return own.path;
+  co_return Error{Code::exists, made.error().text, {{"owner", std::to_string(there.uid)}}};
 }
 
 Task<Result<TicketReply>> Client::sign_up(SignUp request) {
