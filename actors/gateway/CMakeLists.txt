@@ -15,27 +15,42 @@ set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/console_files.cc
   PROPERTIES OBJECT_DEPENDS "${console_files}" SKIP_UNITY_BUILD_INCLUSION ON)
 
 dfs_library(dfs_gateway
+  access_handlers.cc
+  access_lists.cc
   cluster_handlers.cc
   conditions.cc
   console.cc
+  console_bundle.cc
   content_headers.cc
+  dav/changes.cc
+  dav/front.cc
+  dav/if_header.cc
+  dav/lock_methods.cc
+  dav/lock_table.cc
+  dav/logins.cc
+  dav/properties.cc
+  dav/request.cc
+  dav/xml.cc
   event_handlers.cc
   file_content.cc
   file_handlers.cc
   front.cc
   gateway.cc
+  gzip.cc
   handlers.cc
   http.cc
   http_exchange.cc
   http_server.cc
   http_time.cc
   json.cc
+  link_handlers.cc
   look_handlers.cc
   metrics.cc
   past_handlers.cc
   pins.cc
   program_handlers.cc
   ranges.cc
+  resumable_handlers.cc
   routes.cc
   s3/attributes.cc
   s3/body.cc
@@ -61,8 +76,12 @@ dfs_library(dfs_gateway
   s3/xml.cc
   session_handlers.cc
   sessions.cc
+  ticket_link_handlers.cc
   transfer_handlers.cc
+  trash_handlers.cc
+  user_handlers.cc
   views.cc
+  zip_handlers.cc
   ${CMAKE_CURRENT_BINARY_DIR}/console_files.cc)
 target_link_libraries(dfs_gateway
   PUBLIC dfs_client

@@ -13,11 +13,6 @@ namespace {
 
 constexpr int64_t kTokenLastsMs = 10 * 60 * 1000;  // of one that is used at once
 
-template <class T>
-HttpResponse answer_of(const Result<T>& reply) {
-  return reply ? json_response(*reply) : error_response(reply.error());
-}
-
 Result<NodeId> node_of(const std::string& text) {
   NodeId node = 0;
   const char* const end = text.data() + text.size();
@@ -27,7 +22,7 @@ Result<NodeId> node_of(const std::string& text) {
 }
 
 Task<HttpResponse> change_node(Call call, NodeAction action) {
-  const Result<NodeId> node = node_of(call.path);
+  const Result<NodeId> node = node_of(call.name);
   if (!node) co_return error_response(node.error());
   const Result<ChangeNodeReply> reply = DFS_AWAIT(call.client().change_node(*node, action));
   co_return answer_of(reply);
@@ -61,13 +56,6 @@ Task<HttpResponse> list_agents(Call call) {
   co_return answer_of(agents);
 }
 
-Task<HttpResponse> list_users(Call call) {
-  ListUsers request;
-  request.after = call.request->parameter("after");
-  const Result<UserList> users = DFS_AWAIT(call.client().users(request));
-  co_return answer_of(users);
-}
-
 Task<HttpResponse> list_locks(Call call) {
   const Result<uint64_t> after = number_of(*call.request, "after", 0, UINT64_MAX);
   if (!after) co_return error_response(after.error());
@@ -75,6 +63,19 @@ Task<HttpResponse> list_locks(Call call) {
   request.after = *after;
   const Result<LockList> locks = DFS_AWAIT(call.client().list_locks(request));
   co_return answer_of(locks);
+}
+
+Task<HttpResponse> break_lock(Call call) {
+  const Result<uint64_t> lock = number_in(call.name, "lock", UINT64_MAX);
+  if (!lock) co_return error_response(lock.error());
+  co_return answer_of(DFS_AWAIT(call.client().break_lock(*lock)));
+}
+
+Task<HttpResponse> change_pool(Call call) {
+  const Result<PoolOrder> order = DFS_AWAIT(body_as<PoolOrder>(call));
+  if (!order) co_return error_response(order.error());
+  const SetPool request{call.name, false, order->replicas, order->min_copies};
+  co_return answer_of(DFS_AWAIT(call.client().set_pool(request)));
 }
 
 Task<HttpResponse> drain_node(Call call) {

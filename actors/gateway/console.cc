@@ -1,19 +1,23 @@
 #include "actors/gateway/console.h"
 
 #include <array>
+#include <map>
 #include <span>
+
+#include "actors/gateway/conditions.h"
+#include "actors/gateway/console_bundle.h"
+#include "actors/gateway/gzip.h"
+#include "actors/gateway/handlers.h"
+#include "messages/hashes.h"
 
 namespace dfs::gateway {
 
 // Made by console_files.cmake.
 std::span<const ConsoleFile> console_files();
 
-const ConsoleFile* find_console_file(std::string_view path) {
-  for (const ConsoleFile& file : console_files()) {
-    if (file.path == path) return &file;
-  }
-  return nullptr;
-}
+namespace {
+
+constexpr const char* kIndexPage = "/index.html";
 
 const char* console_type(std::string_view path) {
   struct Known {
@@ -34,6 +38,80 @@ const char* console_type(std::string_view path) {
     if (path.ends_with(known.ending)) return known.type;
   }
   return "application/octet-stream";
+}
+
+struct Asset {
+  explicit Asset(std::string content)
+      : hash(to_hex(hash_bytes(HashKind::sha256, content).substr(0, 8))),
+        packed(gzipped(content)),
+        plain(std::move(content)) {}
+
+  std::string hash;
+  std::string packed;
+  std::string plain;
+};
+using Assets = std::map<std::string, Asset>;  // by path
+
+// Each file names only those before it, so its hash covers theirs.
+Result<Assets> make_assets() {
+  Assets assets;
+  std::map<std::string, std::string> renamed;
+  for (const std::string path : {"/icon.svg", "/style.css", "/main.js", kIndexPage}) {
+    DFS_VALUE(std::string content, path.ends_with(".js") ? bundle(path, read_compiled_console)
+                                                         : read_compiled_console(path));
+    for (const auto& [old, fresh] : renamed) {
+      for (size_t at = 0; (at = content.find('"' + old + '"', at)) != std::string::npos; ++at) {
+        content.replace(at + 1, old.size(), fresh);
+      }
+    }
+    Asset asset(std::move(content));
+    renamed[path] = path == kIndexPage ? path : "/assets/" + asset.hash + path;
+    assets.emplace(renamed[path], std::move(asset));
+  }
+  return assets;
+}
+
+HttpResponse answer_with_asset(const HttpRequest& request, const std::string& path,
+                               const Asset& asset) {
+  const bool packed = accepts_gzip(request);
+  const std::string etag = '"' + asset.hash + (packed ? "-gzip" : "") + '"';
+  HttpResponse response;
+  response.body = packed ? asset.packed : asset.plain;
+  response.headers = {
+      {"Content-Type", console_type(path)},
+      {"ETag", etag},
+      {"Vary", "Accept-Encoding"},
+      {"Cache-Control", path.starts_with("/assets/") ? "max-age=31536000, immutable" : "no-cache"}};
+  if (packed) response.headers.emplace_back("Content-Encoding", "gzip");
+  if (names_etag(request.header("if-none-match"), etag, Comparison::weak)) {
+    response.status = 304;
+    response.content_size = std::exchange(response.body, {}).size();
+  }
+  return response;
+}
+
+}  // namespace
+
+Result<std::string> read_compiled_console(const std::string& path) {
+  for (const ConsoleFile& file : console_files()) {
+    if (file.path == path) return std::string(file.bytes);
+  }
+  return Error{Code::not_found, "there is nothing at " + path};
+}
+
+HttpResponse answer_with_console(const HttpRequest& request, const ReadConsole& from_directory) {
+  // The page of a shared link is the console too. It says so if the link is damaged.
+  const bool is_page = request.path == "/" || request.path.starts_with("/s/");
+  const std::string path = is_page ? kIndexPage : request.path;
+  if (!from_directory) {
+    static const Result<Assets> assets = make_assets();
+    if (!assets) return error_response(assets.error());
+    const auto found = assets->find(path);
+    if (found != assets->end()) return answer_with_asset(request, path, found->second);
+  }
+  Result<std::string> content = from_directory ? from_directory(path) : read_compiled_console(path);
+  if (!content) return error_response(content.error());
+  return answer_with_asset(request, path, Asset(std::move(*content)));
 }
 
 }  // namespace dfs::gateway

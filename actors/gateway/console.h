@@ -1,8 +1,11 @@
-// The files of the console, which are compiled into the program.
+// Serves the files of the console, which are compiled into the program.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
+
+#include "actors/gateway/http.h"
 
 namespace dfs::gateway {
 
@@ -10,10 +13,13 @@ struct ConsoleFile {
   std::string_view path;  // "/app.js"
   std::string_view bytes;
 };
-// Null when there is none.
-const ConsoleFile* find_console_file(std::string_view path);
 
-// "text/javascript; charset=utf-8", by the ending of the path.
-const char* console_type(std::string_view path);
+// Reads a file of the console, such as "/main.js".
+using ReadConsole = std::function<Result<std::string>(const std::string& path)>;
+Result<std::string> read_compiled_console(const std::string& path);
+
+// With `from_directory`, browsers get each file as it is there. Without it they get one script, one
+// style sheet and one icon, compressed and under names that say their content.
+HttpResponse answer_with_console(const HttpRequest& request, const ReadConsole& from_directory);
 
 }  // namespace dfs::gateway

@@ -30,16 +30,33 @@ constexpr std::array<std::string_view, 24> kTexts = {
     ".ini", ".conf", ".c",   ".cc",   ".h",    ".py",  ".sh",   ".js",
     ".css", ".html", ".sql", ".toml", ".rs",   ".go",  ".diff", ".tsv"};
 
-const char* shown_type(const std::string& path) {
+std::string lower_name(const std::string& path) {
   std::string name = name_in(path);
   std::transform(name.begin(), name.end(), name.begin(),
                  [](unsigned char c) { return std::tolower(c); });
+  return name;
+}
+
+const char* shown_type(const std::string& path) {
+  const std::string name = lower_name(path);
   for (const MediaType& known : kShown) {
     if (name.ends_with(known.ending)) return known.type;
   }
   const bool text = std::any_of(kTexts.begin(), kTexts.end(),
                                 [&](std::string_view ending) { return name.ends_with(ending); });
   return text ? "text/plain; charset=utf-8" : nullptr;
+}
+
+// A browser builds a page around a film, and that page loads the film again, with the cookies.
+// Its PDF viewer has an origin of its own, and does not start in a sandbox.
+const char* policy_for(const char* type) {
+  const std::string_view kind = type != nullptr ? type : "";
+  if (kind == "application/pdf") return "frame-ancestors 'self'";
+  if (kind.starts_with("video/") || kind.starts_with("audio/")) {
+    return "sandbox allow-same-origin; default-src 'none'; media-src 'self'; "
+           "style-src 'unsafe-inline'";
+  }
+  return "sandbox; default-src 'none'; style-src 'unsafe-inline'";
 }
 
 std::string octal(uint32_t mode) {
@@ -81,6 +98,8 @@ Result<GivenByHeaders> given_by_headers(const HttpRequest& request, uint32_t mod
       return Error{Code::invalid, "X-ZDFS-Mode: " + text + " is no mode as 0644"};
     }
     given.attributes.set_mode = true;
+  } else {
+    given.attributes.umask = 022;  // a default access list takes its place
   }
   // The first is exact; the second is what ownCloud, rclone and others send.
   for (const char* const name : {"x-zdfs-mtime", "x-oc-mtime"}) {
@@ -99,15 +118,21 @@ std::string disposition(const std::string& kind, const std::string& name) {
   return is_utf8(name) ? plain + "; filename*=UTF-8''" + encoded(name) : plain;
 }
 
+Showing showing_of(const HttpRequest& request) {
+  if (request.flag("download")) return Showing::saved;
+  return request.flag("preview") ? Showing::preview : Showing::usual;
+}
+
 // Nothing of a file may run in a browser, whatever its content: it would be taken for the console.
 void describe_content(HttpResponse& response, const std::string& path, const InodeInfo& info,
-                      bool saved, int64_t now_ms) {
-  const char* const type = shown_type(path);
-  const bool shown = type != nullptr && !saved;
+                      Showing showing, int64_t now_ms) {
+  const bool pdf = showing == Showing::preview && lower_name(path).ends_with(".pdf");
+  const char* const type = pdf ? "application/pdf" : shown_type(path);
+  const bool shown = type != nullptr && showing != Showing::saved;
   response.headers = {
       {"Content-Type", type != nullptr ? type : "application/octet-stream"},
       {"Content-Disposition", disposition(shown ? "inline" : "attachment", name_in(path))},
-      {"Content-Security-Policy", "sandbox; default-src 'none'; style-src 'unsafe-inline'"},
+      {"Content-Security-Policy", policy_for(type)},
       {"ETag", etag_of(info)},
       // Never later than the answer itself: RFC 9110, 8.8.2.1.
       {"Last-Modified", http_date(std::min(info.modified_ms, now_ms))},

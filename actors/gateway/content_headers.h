@@ -9,13 +9,19 @@
 
 namespace dfs::gateway {
 
-// The entity tag, the times and what a browser may do with the file, which is at `path`. `saved`:
-// a browser is to save it, and not to show it.
+enum class Showing : uint8_t {
+  usual,    // a browser shows pictures, films and text, and saves the rest
+  saved,    // ?download=1
+  preview,  // ?preview=1: it also shows a PDF, in a frame of the console
+};
+Showing showing_of(const HttpRequest& request);
+
+// The entity tag, the times and what a browser may do with the file, which is at `path`.
 void describe_content(HttpResponse& response, const std::string& path, const InodeInfo& info,
-                      bool saved, int64_t now_ms);
+                      Showing showing, int64_t now_ms);
 
 // What the headers X-ZDFS-Mode, X-ZDFS-Mtime and X-OC-Mtime say of the file or directory that a
-// request makes. `mode` is that of a new one where they say none.
+// request makes. Without a mode in them, a new one gets `mode` as with a umask of 022.
 struct GivenByHeaders {
   uint32_t mode = 0;
   GivenAttributes attributes = {};

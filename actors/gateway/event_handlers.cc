@@ -49,6 +49,7 @@ class EventContent : public Content {
     co_return Result<void>();
   }
 
+  bool endless() const override { return true; }
   Task<Result<Pieces>> next() override {
     timer_ = session_->bus.after(kSilenceMax, [this] {
       text_ += ":\n\n";

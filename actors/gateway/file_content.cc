@@ -48,25 +48,28 @@ WindowedContent::~WindowedContent() {
 }
 
 // A power of two, so that windows begin where parts do.
-uint64_t WindowedContent::window_bytes() const {
+uint64_t Downloads::window_bytes() const {
   uint64_t window = kWindowBytesMax;
-  while (window > kWindowBytesMin && window * downloads_.under_way > kWindowsBytes) window /= 2;
+  while (window > kWindowBytesMin && window * under_way > kWindowsBytes) window /= 2;
   return window;
 }
 
-bool WindowedContent::ahead() const {
-  return downloads_.under_way <= kAheadMax;
+bool Downloads::read_ahead() const {
+  return under_way <= kAheadMax;
+}
+
+// Nodes send whole parts. What waits here does so for others that come from the nodes, and never
+// for a client.
+Task<std::shared_ptr<TransferMemory::Share>> Downloads::take_memory(Bus& bus, uint64_t window) {
+  const auto bytes = static_cast<int64_t>(std::max<uint64_t>(window, kPartBytes));
+  return fetching.take(bus, bytes, bytes);
 }
 
 Task<Result<Pieces>> WindowedContent::next() {
   if (offset_ == end_) co_return Pieces();
-  const uint64_t window = window_bytes();
+  const uint64_t window = downloads_.window_bytes();
   const uint64_t length = std::min(window - offset_ % window, end_ - offset_);
-  // Nodes send whole parts. What waits here does so for others that come from the nodes, and never
-  // for a client.
-  const auto bytes = static_cast<int64_t>(std::max<uint64_t>(length, kPartBytes));
-  const std::shared_ptr<TransferMemory::Share> share =
-      DFS_AWAIT(downloads_.fetching.take(session_->bus, bytes, bytes));
+  const auto share = DFS_AWAIT(downloads_.take_memory(session_->bus, length));
   offset_ += length;
   co_return DFS_AWAIT(fetch({offset_ - length, length}));
 }

@@ -14,6 +14,10 @@ namespace dfs::gateway {
 struct Downloads {
   size_t under_way = 0;                  // by which their windows get smaller
   TransferMemory fetching{16ull << 20};  // for windows on their way from the nodes
+
+  uint64_t window_bytes() const;
+  bool read_ahead() const;  // unless there are many downloads
+  Task<std::shared_ptr<TransferMemory::Share>> take_memory(Bus& bus, uint64_t window);
 };
 
 // Reads a range window by window. So a client that reads slowly, or not at all, holds up no flow of
@@ -23,14 +27,13 @@ class WindowedContent : public Content {
   WindowedContent(std::shared_ptr<Session> session, ByteRange range, Downloads& downloads);
   ~WindowedContent() override;
   Task<Result<Pieces>> next() override;
-  bool ahead() const override;  // unless there are many downloads
+  bool ahead() const override { return downloads_.read_ahead(); }
 
  protected:
   Session& session() const { return *session_; }
 
  private:
   virtual Task<Result<Pieces>> fetch(ByteRange window) = 0;
-  uint64_t window_bytes() const;
 
   std::shared_ptr<Session> session_;
   uint64_t offset_;

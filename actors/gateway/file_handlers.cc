@@ -61,7 +61,7 @@ Task<HttpResponse> list_directory(Call call) {
 }
 
 Task<HttpResponse> make_directory(Call call) {
-  const Result<GivenByHeaders> given = given_by_headers(*call.request, 0755);
+  const Result<GivenByHeaders> given = given_by_headers(*call.request, 0775);
   if (!given) co_return error_response(given.error());
   const MakeDir request{call.path, call.request->flag("parents"), given->mode, given->attributes};
   const Result<MakeDirReply> reply = DFS_AWAIT(call.client().make_dir(request));
@@ -72,8 +72,8 @@ Task<HttpResponse> make_directory(Call call) {
 Task<HttpResponse> move_entry(Call call) {
   const Result<MoveOrder> order = DFS_AWAIT(move_order(call));
   if (!order) co_return error_response(order.error());
-  const Result<RenameReply> reply = DFS_AWAIT(
-      call.client().rename(Rename{order->from, order->to, order->replace}, lock_options()));
+  const Result<RenameReply> reply =
+      DFS_AWAIT(call.client().rename(Rename{order->from, order->to, order->replace}, call.lock));
   if (!reply) co_return error_response(reply.error());
   co_return DFS_AWAIT(changed(call, order->to, reply->receipt, 200));
 }
@@ -85,7 +85,7 @@ Task<HttpResponse> copy_entry(Call call) {
   if (!order) co_return error_response(order.error());
   const uint64_t version = order->replace ? UINT64_MAX : 0;
   const Result<CopyFileReply> reply =
-      DFS_AWAIT(call.client().copy(CopyFile{order->from, order->to, *at, version}, lock_options()));
+      DFS_AWAIT(call.client().copy(CopyFile{order->from, order->to, *at, version}, call.lock));
   if (!reply) co_return error_response(reply.error());
   co_return DFS_AWAIT(changed(call, order->to, reply->receipt, reply->created ? 201 : 200));
 }
@@ -96,7 +96,7 @@ Task<HttpResponse> remove_entry(Call call) {
   Remove request{call.path, call.request->flag("recursive")};
   request.expected_version = pin->version;
   request.expected_ino = pin->ino;
-  const Result<RemoveReply> reply = DFS_AWAIT(call.client().remove(request, lock_options()));
+  const Result<RemoveReply> reply = DFS_AWAIT(call.client().remove(request, call.lock));
   if (reply.code() == Code::not_found) co_return error_response(reply.error());
   if (!reply) co_return refusal(reply.error(), *pin);
   co_return json_response(RemovedView{reply->receipt});

@@ -1,40 +1,20 @@
 #include "actors/gateway/front.h"
 
-#include <algorithm>
-#include <cstdio>
-
-#include "actors/gateway/conditions.h"
-#include "actors/gateway/console.h"
-#include "messages/crc32c.h"
+#include "actors/gateway/gzip.h"
 #include "messages/path_text.h"
 
 namespace dfs::gateway {
 
 namespace {
 
-constexpr std::string_view kCookieName = "zdfs=";
+constexpr std::string_view kCookieName = "zdfs";
 
 // Of the console and of everything else that says nothing of its own.
 constexpr const char* kContentPolicy =
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' blob: data:; "
-    "media-src 'self' blob:; connect-src 'self'; font-src 'self'; manifest-src 'self'; "
+    "media-src 'self' blob:; connect-src 'self'; font-src 'self'; frame-src 'self'; manifest-src "
+    "'self'; "
     "form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
-
-bool has_header(const HttpResponse& response, std::string_view name) {
-  return std::any_of(response.headers.begin(), response.headers.end(),
-                     [&](const auto& header) { return header.first == name; });
-}
-
-std::string cookie_of(const HttpRequest& request) {
-  const std::string cookies = request.header("cookie");
-  for (size_t at = 0; at < cookies.size();) {
-    const size_t end = std::min(cookies.find(';', at), cookies.size());
-    const std::string_view cookie = std::string_view(cookies).substr(at, end - at);
-    if (cookie.starts_with(kCookieName)) return std::string(cookie.substr(kCookieName.size()));
-    at = std::min(cookies.find_first_not_of("; ", end), cookies.size());
-  }
-  return {};
-}
 
 bool changes(const HttpRequest& request) {
   return request.method != "GET" && request.method != "HEAD";
@@ -49,6 +29,17 @@ bool is_foreign(const HttpRequest& request) {
   return host == origin.npos || origin.substr(host + 3) != request.header("host");
 }
 
+// Answers with secrets are short. So they stay as they are, and their size tells nothing.
+void compress_listing(const HttpRequest& request, HttpResponse& response) {
+  constexpr size_t kShortBytes = 4096;
+  const std::string* const type = response.header("Content-Type");
+  if (response.body.size() <= kShortBytes || type == nullptr || *type != "application/json") return;
+  response.headers.emplace_back("Vary", "Accept-Encoding");
+  if (!accepts_gzip(request)) return;
+  response.body = gzipped(response.body);
+  response.headers.emplace_back("Content-Encoding", "gzip");
+}
+
 }  // namespace
 
 Front::Front(Bus& bus, Traffic& traffic, bool secure, ReadConsole read_console)
@@ -56,58 +47,47 @@ Front::Front(Bus& bus, Traffic& traffic, bool secure, ReadConsole read_console)
       traffic_(traffic),
       secure_(secure),
       read_console_(std::move(read_console)),
-      sessions_(bus) {}
+      sessions_(bus),
+      dav_(bus, sessions_) {}
 
-Result<std::shared_ptr<Session>> Front::session_of(const HttpRequest& request) {
+Result<std::shared_ptr<Session>> Front::session_of(const HttpRequest& request,
+                                                   Admission admission) {
   const std::string shown = request.header("authorization");
   constexpr std::string_view kBearer = "Bearer ";
   if (shown.starts_with(kBearer)) return sessions_.of_ticket(shown.substr(kBearer.size()));
   if (!shown.empty()) {
     return Error{Code::login_needed, "of Authorization only Bearer TICKET is understood"};
   }
-  const std::string cookie = cookie_of(request);
+  const std::string cookie = request.cookie(kCookieName);
   if (cookie.empty()) return sessions_.guest();
   std::shared_ptr<Session> session = sessions_.of_cookie(cookie);
   if (session == nullptr) {
     return Error{Code::login_needed, "you are no longer logged in; log in again"};
   }
-  if (changes(request) && request.header("x-csrf") != session->csrf) {
+  if (changes(request) && admission != Admission::form &&
+      request.header("x-csrf") != session->csrf) {
     return Error{Code::denied,
                  "the header X-CSRF is not that of the session, which GET /api/v1/session tells"};
   }
   return session;
 }
 
-HttpResponse Front::console(const HttpRequest& request) const {
-  const std::string path = request.path == "/" ? "/index.html" : request.path;
-  HttpResponse response;
-  if (read_console_) {
-    Result<std::string> bytes = read_console_(path);
-    if (!bytes) return error_response(bytes.error());
-    response.body = std::move(*bytes);
-  } else {
-    const ConsoleFile* const file = find_console_file(path);
-    if (file == nullptr) {
-      return error_response(Error{Code::not_found, "there is nothing at " + path});
-    }
-    response.body = file->bytes;
-  }
-  char etag[16];
-  std::snprintf(etag, sizeof etag, "\"%08x\"", crc32c(response.body));
-  response.headers = {
-      {"Content-Type", console_type(path)}, {"ETag", etag}, {"Cache-Control", "no-cache"}};
-  if (names_etag(request.header("if-none-match"), etag, Comparison::weak)) {
-    response.status = 304;
-    response.content_size = response.body.size();
-    response.body.clear();
-  }
-  return response;
+Call Front::call_for(std::shared_ptr<HttpRequest> request) {
+  Call call;
+  call.request = std::move(request);
+  call.session = sessions_.guest();
+  call.sessions = &sessions_;
+  call.uploads = &uploads_;
+  call.downloads = &downloads_;
+  call.traffic = &traffic_;
+  call.secure = secure_;
+  return call;
 }
 
 Task<HttpResponse> Front::serve(Match match, std::shared_ptr<HttpRequest> request) {
-  if (closed_) co_return error_response(Error{Code::stopping, "the gateway stops", {}, 1000});
   if (match.route == nullptr) {
-    if (match.allowed.empty() && !changes(*request)) co_return console(*request);
+    if (match.allowed.empty() && !changes(*request))
+      co_return answer_with_console(*request, read_console_);
     HttpResponse response = error_response(
         Error{Code::not_found, "there is no " + request->method + " " + request->path});
     if (match.allowed.empty()) co_return response;
@@ -121,35 +101,46 @@ Task<HttpResponse> Front::serve(Match match, std::shared_ptr<HttpRequest> reques
   if (const char* why = match.path.starts_with('/') ? bad_path(match.path) : nullptr) {
     co_return error_response(Error{Code::bad_name, match.path + ": " + why});
   }
-  if (changes(*request) && is_foreign(*request)) {
-    co_return error_response(Error{Code::denied, "a page of another site asks for this"});
-  }
-  Result<std::shared_ptr<Session>> session = session_of(*request);
-  // Whoever logs in shows what was good once.
-  const bool entering = match.route->answer == log_in || match.route->answer == sign_up;
-  if (!session && !entering) co_return error_response(session.error());
-  Call call;
-  call.request = std::move(request);
-  call.session = session ? *session : sessions_.guest();
+  const Admission admission = match.route->admission;
+  const Result<std::shared_ptr<Session>> session = session_of(*request, admission);
+  if (!session && admission != Admission::anybody) co_return error_response(session.error());
+  Call call = call_for(request);
+  if (session) call.session = *session;
   call.path = std::move(match.path);
-  call.sessions = &sessions_;
-  call.uploads = &uploads_;
-  call.downloads = &downloads_;
-  call.traffic = &traffic_;
-  call.secure = secure_;
-  co_return DFS_AWAIT(match.route->answer(std::move(call)));
+  call.name = std::move(match.name);
+  HttpResponse response = DFS_AWAIT(match.route->answer.flow(call));
+  const std::string& cookie = call.session->cookie;
+  if (response.status == 401 && admission != Admission::anybody) {
+    sessions_.end(call.session);
+  } else if (!cookie.empty() && cookie != request->cookie(kCookieName) &&
+             response.header("Set-Cookie") == nullptr) {
+    response.headers.emplace_back("Set-Cookie", session_cookie(cookie, secure_));
+  }
+  co_return response;
 }
 
 Task<HttpResponse> Front::answer(std::shared_ptr<HttpRequest> request) {
   const Instant begun = bus_.now();
-  Match match = find_route(request->method, request->path);
-  const std::string operation =
-      match.route == nullptr ? "other" : std::string(match.route->method) + " " + match.route->path;
-  HttpResponse response = DFS_AWAIT(serve(std::move(match), std::move(request)));
+  std::string operation = "other";
+  HttpResponse response;
+  if (closed_) {
+    response = error_response(Error{Code::stopping, "the gateway stops", {}, 1000});
+  } else if (changes(*request) && is_foreign(*request)) {
+    response = error_response(Error{Code::denied, "a page of another site asks for this"});
+  } else if (dav::Front::serves(*request)) {
+    operation = dav::Front::operation_of(*request);
+    response = DFS_AWAIT(dav_.answer(call_for(request)));
+  } else {
+    Match match = find_route(request->method, request->path);
+    if (match.route != nullptr)
+      operation = std::string(match.route->method) + " " + match.route->path;
+    response = DFS_AWAIT(serve(std::move(match), request));
+    compress_listing(*request, response);
+  }
   traffic_.note(operation, response.status, bus_.now() - begun);
   response.headers.emplace_back("X-Content-Type-Options", "nosniff");
   response.headers.emplace_back("Referrer-Policy", "no-referrer");
-  if (!has_header(response, "Content-Security-Policy")) {
+  if (response.header("Content-Security-Policy") == nullptr) {
     response.headers.emplace_back("Content-Security-Policy", kContentPolicy);
   }
   co_return response;

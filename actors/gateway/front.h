@@ -5,12 +5,11 @@
 #include <memory>
 #include <string>
 
+#include "actors/gateway/console.h"
+#include "actors/gateway/dav/front.h"
 #include "actors/gateway/routes.h"
 
 namespace dfs::gateway {
-
-// Reads a file of the console from a directory instead of from the program.
-using ReadConsole = std::function<Result<std::string>(const std::string& path)>;
 
 class Front {
  public:
@@ -28,8 +27,8 @@ class Front {
 
  private:
   Task<HttpResponse> serve(Match match, std::shared_ptr<HttpRequest> request);
-  Result<std::shared_ptr<Session>> session_of(const HttpRequest& request);
-  HttpResponse console(const HttpRequest& request) const;
+  Result<std::shared_ptr<Session>> session_of(const HttpRequest& request, Admission admission);
+  Call call_for(std::shared_ptr<HttpRequest> request);
 
   Bus& bus_;
   Traffic& traffic_;
@@ -38,6 +37,7 @@ class Front {
   Sessions sessions_;
   TransferMemory uploads_{kUploadBytesMax};
   Downloads downloads_;
+  dav::Front dav_;
   bool closed_ = false;
 };
 

@@ -62,13 +62,22 @@ HttpResponse error_response(const Error& error) {
   return response;
 }
 
-Task<Result<std::string>> json_body(Call call) {
-  const Error too_large{Code::too_large, "the body is longer than 64 KiB"};
+Task<Result<std::string>> small_body(Call call, size_t bytes_max) {
+  const Error too_large{Code::too_large,
+                        "the body is longer than " + std::to_string(bytes_max / 1024) + " KiB"};
   RequestBody& body = *call.request->body;
-  if (body.size() != RequestBody::kUnknownSize && body.size() > kJsonBytesMax) co_return too_large;
-  std::string text = DFS_AWAIT(body.read(kJsonBytesMax + 1));
-  if (text.size() > kJsonBytesMax) co_return too_large;
+  if (body.size() != RequestBody::kUnknownSize && body.size() > bytes_max) co_return too_large;
+  std::string text = DFS_AWAIT(body.read(bytes_max + 1));
+  if (text.size() > bytes_max) co_return too_large;
   co_return text;
+}
+
+std::string partial_path(const std::string& path, const std::string& id) {
+  const std::string ending = "." + id + std::string(kPartialSuffix);
+  const std::string name = name_in(path);
+  size_t kept = std::min(name.size(), kNameBytesMax - ending.size());
+  while (kept > 0 && kept < name.size() && (name[kept] & 0xc0) == 0x80) --kept;  // whole characters
+  return path_in(parent_of(path), name.substr(0, kept) + ending);
 }
 
 LockOptions lock_options() {
@@ -78,16 +87,26 @@ LockOptions lock_options() {
   return options;
 }
 
-Result<uint64_t> number_of(const HttpRequest& request, std::string_view name, uint64_t otherwise,
-                           uint64_t max) {
-  const std::string text = request.parameter(name);
-  if (text.empty()) return otherwise;
+Task<Result<void>> make_parents(Call call) {
+  const std::string parent = call.path.substr(0, call.path.rfind('/'));
+  if (parent.empty() || !call.request->flag("parents")) co_return Result<void>();
+  DFS_AWAIT_OK(call.client().make_dir(MakeDir{parent, true, 0775, {.umask = 022}}));
+  co_return Result<void>();
+}
+
+Result<uint64_t> number_in(const std::string& text, std::string_view what, uint64_t max) {
   uint64_t number = 0;
   const char* const end = text.data() + text.size();
   const auto [stop, error] = std::from_chars(text.data(), end, number);
   if (error == std::errc() && stop == end && number <= max) return number;
-  return Result<uint64_t>(Code::invalid, std::string(name) + "=" + text +
+  return Result<uint64_t>(Code::invalid, std::string(what) + "=" + text +
                                              " is not a number up to " + std::to_string(max));
+}
+
+Result<uint64_t> number_of(const HttpRequest& request, std::string_view name, uint64_t otherwise,
+                           uint64_t max) {
+  const std::string text = request.parameter(name);
+  return text.empty() ? otherwise : number_in(text, name, max);
 }
 
 Result<Moment> moment_of(const HttpRequest& request) {

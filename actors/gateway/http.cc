@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "messages/hashes.h"
 #include "messages/types.h"
 #include "messages/utf8.h"
 
@@ -91,6 +92,34 @@ bool HttpRequest::flag(std::string_view name) const {
   return value == "1" || value == "true";
 }
 
+std::string HttpRequest::cookie(std::string_view name) const {
+  const std::string cookies = header("cookie");
+  const std::string wanted = std::string(name) + "=";
+  for (size_t at = 0; at < cookies.size();) {
+    const size_t end = std::min(cookies.find(';', at), cookies.size());
+    const std::string_view cookie = std::string_view(cookies).substr(at, end - at);
+    if (cookie.starts_with(wanted)) return std::string(cookie.substr(wanted.size()));
+    at = std::min(cookies.find_first_not_of("; ", end), cookies.size());
+  }
+  return {};
+}
+
+std::optional<std::pair<std::string, std::string>> HttpRequest::credentials() const {
+  constexpr std::string_view kBasic = "Basic ";
+  const std::string shown = header("authorization");
+  if (!shown.starts_with(kBasic)) return std::nullopt;
+  const std::string both = from_base64(shown.substr(kBasic.size())).value_or("");
+  const size_t colon = both.find(':');
+  if (colon == std::string::npos) return std::nullopt;
+  return std::pair(both.substr(0, colon), both.substr(colon + 1));
+}
+
+std::string* HttpResponse::header(std::string_view name) {
+  const auto found = std::find_if(headers.begin(), headers.end(),
+                                  [&](const auto& each) { return each.first == name; });
+  return found == headers.end() ? nullptr : &found->second;
+}
+
 bool is_plain_text(std::string_view text) {
   for (size_t at = 0; at < text.size();) {
     const size_t size = utf8_length(text, at);
@@ -138,6 +167,24 @@ std::string encoded(std::string_view text) {
 
 std::string encoded_path(std::string_view path) {
   return escaped(path, "-._~/");
+}
+
+std::string xml_text(std::string_view text) {
+  std::string out;
+  for (size_t at = 0; at < text.size(); ++at) {
+    const auto byte = static_cast<unsigned char>(text[at]);
+    if (byte < ' ' || byte == '<' || byte == '>' || byte == '&') {
+      out += "&#" + std::to_string(byte) + ";";
+    } else if (byte < 0x80) {
+      out += text[at];
+    } else if (const size_t size = utf8_length(text, at); size > 0) {
+      out += text.substr(at, size);
+      at += size - 1;
+    } else {
+      out += "\xEF\xBF\xBD";
+    }
+  }
+  return out;
 }
 
 }  // namespace dfs::gateway

@@ -52,6 +52,9 @@ struct HttpRequest {
   std::string parameter(std::string_view name) const;
   // "1" and "true" are.
   bool flag(std::string_view name) const;
+  std::string cookie(std::string_view name) const;
+  // User and password of `Authorization: Basic`.
+  std::optional<std::pair<std::string, std::string>> credentials() const;
 };
 
 using Pieces = std::vector<Payload>;  // one after the other
@@ -66,6 +69,8 @@ class Content {
   virtual Task<Result<Pieces>> next() = 0;
   // Whether to ask for the next bytes while the last ones are still being sent.
   virtual bool ahead() const { return true; }
+  // Whether it may end at any place, as a feed does when the gateway stops.
+  virtual bool endless() const { return false; }
 };
 
 struct HttpResponse {
@@ -75,6 +80,9 @@ struct HttpResponse {
   std::shared_ptr<Content> content = {};  // in place of `body`
   // Of `content`, or Content::kUnknownSize; of 304: of what is not sent.
   uint64_t content_size = 0;
+
+  // The value of the first header with this name; null if there is none.
+  std::string* header(std::string_view name);
 };
 
 // `text` with each %XX as the byte that it stands for. `invalid` when it has control characters
@@ -87,5 +95,7 @@ bool is_plain_text(std::string_view text);
 // `text` as one segment of a path or a value of a query.
 std::string encoded(std::string_view text);
 std::string encoded_path(std::string_view path);
+// `text` as the content of an XML element. Bytes that are not UTF-8 become U+FFFD.
+std::string xml_text(std::string_view text);
 
 }  // namespace dfs::gateway

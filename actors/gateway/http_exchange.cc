@@ -156,7 +156,7 @@ bool HttpExchange::finish() {
 }
 
 void HttpExchange::end_stream() {
-  if (!response_ || response_->content_size != Content::kUnknownSize) return;
+  if (!response_ || !response_->content || !response_->content->endless()) return;
   all_read_ = true;
   wake();
 }

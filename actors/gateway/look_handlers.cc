@@ -1,13 +1,10 @@
-// Looking around: searches, where a file is kept, links for others.
+// Looking around: searches, and where a file is kept.
 #include <fnmatch.h>
 
 #include <map>
 
 #include "actors/gateway/handlers.h"
 #include "actors/gateway/views.h"
-#include "messages/ticket.h"
-#include "messages/ticket_text.h"
-#include "messages/users.h"
 
 namespace dfs::gateway {
 
@@ -83,30 +80,6 @@ struct Search {
   }
 };
 
-// A page of links, without a script, for those who were given one to a directory.
-Task<HttpResponse> shared_directory(Call call, std::string address) {
-  std::string rows;
-  std::string after;
-  while (true) {
-    const Result<ListReply> page = DFS_AWAIT(call.client().list(List{call.path, after}));
-    if (!page) co_return error_response(page.error());
-    for (const ListEntry& entry : page->entries) {
-      std::string name;
-      for (const char c : entry.name) {
-        name += c == '<' ? "&lt;" : c == '&' ? "&amp;" : std::string(1, c);
-      }
-      rows += "<li><a href=\"" + address + "/" + encoded(entry.name) + "\">" + name + "</a></li>\n";
-      after = entry.name;
-    }
-    if (!page->more || page->entries.empty()) break;
-  }
-  HttpResponse response;
-  response.headers = {{"Content-Type", "text/html; charset=utf-8"}, {"Cache-Control", "no-store"}};
-  response.body =
-      "<!doctype html>\n<meta charset=\"utf-8\"><title>ZDFS</title>\n<ul>\n" + rows + "</ul>\n";
-  co_return response;
-}
-
 }  // namespace
 
 Task<HttpResponse> show_blocks(Call call) {
@@ -140,46 +113,6 @@ Task<HttpResponse> find_entries(Call call) {
     }
   }
   co_return json_response(search.view);
-}
-
-// The link holds a ticket for this one thing, so that it works wherever a gateway is, until it ends
-// or `dfsctl token remove` ends it.
-Task<HttpResponse> share_entry(Call call) {
-  const Result<ShareOrder> order = DFS_AWAIT(body_as<ShareOrder>(call));
-  if (!order) co_return error_response(order.error());
-  const int64_t lasts_ms = order->expires_ms - call.session->bus.wall_ms();
-  const AddServiceToken request{"", "link to " + name_in(call.path), call.path, true, lasts_ms};
-  if (const char* why = request.invalid()) {
-    co_return error_response(Error{Code::invalid, why});
-  }
-  const Result<InodeInfo> info = DFS_AWAIT(call.client().stat(call.path));
-  if (!info) co_return error_response(info.error());
-  const Result<TicketReply> token = DFS_AWAIT(call.client().add_service_token(request));
-  if (!token) co_return error_response(token.error());
-  const std::string name = call.path == "/" ? "files" : encoded(name_in(call.path));
-  co_return json_response(
-      ShareView{"/share/" + ticket_text(token->ticket.bytes) + "/" + name, token->expires_ms}, 201);
-}
-
-// "TOKEN/NAME/…": NAME is what was shared.
-Task<HttpResponse> get_shared(Call call) {
-  const std::string link = call.path;
-  const std::string token = link.substr(0, link.find('/'));
-  const Result<std::shared_ptr<Session>> session = call.sessions->of_ticket(token);
-  const Result<std::string> ticket = ticket_of_text(token);
-  const Result<Ticket> known = ticket ? unverified_ticket(*ticket) : Result<Ticket>(ticket.error());
-  if (!session || !known || known->below.empty()) {
-    co_return error_response(Error{Code::not_found, "this link has ended, or never was"});
-  }
-  const size_t inside = link.find('/', std::min(token.size() + 1, link.size()));
-  call.session = *session;
-  const std::string below = inside == link.npos ? "" : link.substr(inside);
-  call.path = known->below == "/" && !below.empty() ? below : known->below + below;
-  const Result<InodeInfo> info = DFS_AWAIT(call.client().stat(call.path));
-  if (!info) co_return error_response(info.error());
-  co_return DFS_AWAIT(info->type == FileType::directory
-                          ? shared_directory(call, "/share/" + encoded_path(link))
-                          : get_file(call));
 }
 
 }  // namespace dfs::gateway

@@ -114,6 +114,8 @@ Task<HttpResponse> restore_entry(Call call) {
     co_return error_response(
         Error{Code::invalid, "?at= is missing: the moment to go back to; and / stays as it is"});
   }
+  const Result<void> prepared = DFS_AWAIT(make_parents(call));
+  if (!prepared) co_return error_response(prepared.error());
   Restoring restoring(call.session, *at);
   const Result<RestoredView> restored = DFS_AWAIT(restoring.run(call.path));
   if (!restored) co_return error_response(restored.error());

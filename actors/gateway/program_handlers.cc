@@ -29,8 +29,8 @@ std::string parameters_of(const Route& route) {
            place + "\",\"required\":" + required + ",\"schema\":{\"type\":\"string\"}}";
   };
   const std::string_view path = route.path;
-  if (const size_t open = path.find('{'); open != path.npos) {
-    add(path.substr(open + 1, path.find('}') - open - 1), "path", "true");
+  for (size_t open = path.find('{'); open != path.npos; open = path.find('{', open + 1)) {
+    add(path.substr(open + 1, path.find('}', open) - open - 1), "path", "true");
   }
   for_each_word(route.query, [&](std::string_view name) { add(name, "query", "false"); });
   for_each_word(route.headers, [&](std::string_view name) { add(name, "header", "false"); });
@@ -38,7 +38,8 @@ std::string parameters_of(const Route& route) {
 }
 
 const char* meaning_of(std::string_view status) {
-  if (status == "201") return "as 200; the file is new";
+  if (status == "201") return "as 200; it is new";
+  if (status == "204") return "done; the headers say the rest";
   if (status == "206") return "the ranges that were asked for";
   if (status == "304") return "the client has this content";
   if (status == "412") return "a condition of the request is not met; nothing has changed";
@@ -55,8 +56,9 @@ std::string more_answers(const Route& route) {
 }
 
 std::string operation_of(const Route& route) {
-  std::string text =
-      "{\"summary\":" + json_quote(route.summary) + ",\"parameters\":" + parameters_of(route);
+  std::string text = "{\"operationId\":" + json_quote(route.answer.name) +
+                     ",\"summary\":" + json_quote(route.summary) +
+                     ",\"parameters\":" + parameters_of(route);
   if (route.body != nullptr) {
     text +=
         ",\"requestBody\":{\"required\":true," + content_of("application/json", route.body()) + "}";
@@ -105,6 +107,7 @@ Task<HttpResponse> describe_interface(Call) {
   HttpResponse response;
   response.headers = {{"Content-Type", "application/json"}};
   response.body = R"({"openapi":"3.0.3","info":{"title":"ZDFS","version":"1"},)"
+                  R"("servers":[{"url":"/","description":"this gateway"}],)"
                   R"("components":{"securitySchemes":{)"
                   R"("cookie":{"type":"apiKey","in":"cookie","name":"zdfs"},)"
                   R"("ticket":{"type":"http","scheme":"bearer"}}},)"

@@ -1,4 +1,5 @@
 // Logging in and out.
+#include "actors/client/ask.h"
 #include "actors/gateway/handlers.h"
 #include "actors/gateway/views.h"
 #include "messages/ticket_text.h"
@@ -18,18 +19,38 @@ SessionView view_of(const Session& session) {
   return view;
 }
 
+// Empty if the user has none.
+Task<std::string> find_home(std::shared_ptr<Session> session) {
+  const std::string home = home_of(session->user);
+  const Result<InodeInfo> info = DFS_AWAIT(session->client.stat(home));
+  co_return info && info->type == FileType::directory ? home : "";
+}
+
 // Begins a session here for whoever got that ticket.
-HttpResponse welcome(Call& call, const Result<TicketReply>& ticket) {
-  if (!ticket) return error_response(ticket.error());
+Task<HttpResponse> let_in(Call call, Result<TicketReply> ticket) {
+  if (!ticket) co_return error_response(ticket.error());
   const Result<std::string> cookie = call.sessions->begin(*ticket);
-  if (!cookie) return error_response(cookie.error());
-  SessionView view = view_of(*call.sessions->of_cookie(*cookie));
+  if (!cookie) co_return error_response(cookie.error());
+  const std::shared_ptr<Session> session = call.sessions->of_cookie(*cookie);
+  SessionView view = view_of(*session);
   view.must_change = ticket->must_change;
+  if (!view.must_change) view.home = DFS_AWAIT(find_home(session));
   HttpResponse response = json_response(view);
-  const std::string secure = call.secure ? "; Secure" : "";
-  response.headers.emplace_back("Set-Cookie",
-                                "zdfs=" + *cookie + "; Path=/; HttpOnly; SameSite=Strict" + secure);
-  return response;
+  response.headers.emplace_back("Set-Cookie", session_cookie(*cookie, call.secure));
+  co_return response;
+}
+
+// The cluster is asked, since nothing is known of a ticket but what it says itself.
+Task<Result<SessionView>> check_session(Call call) {
+  SessionView view = view_of(*call.session);
+  if (call.session == call.sessions->guest()) {
+    DFS_AWAIT_OK(call.sessions->check_guests());
+    view.insecure = view.admin = true;
+  } else {
+    DFS_AWAIT_OK(call.client().users(ListUsers{"", 1}));
+    view.home = DFS_AWAIT(find_home(call.session));
+  }
+  co_return view;
 }
 
 // A directory for whoever signed up. Where there can be none all is well too: an administrator
@@ -48,7 +69,7 @@ Task<HttpResponse> log_in(Call call) {
   if (!who) co_return error_response(who.error());
   const Result<TicketReply> ticket =
       DFS_AWAIT(call.sessions->guest()->client.log_in(LogIn{who->user, Blob{who->password}}));
-  co_return welcome(call, ticket);
+  co_return DFS_AWAIT(let_in(call, ticket));
 }
 
 // All other sessions of the user end with it; here a new one begins.
@@ -61,7 +82,7 @@ Task<HttpResponse> change_password(Call call) {
   }
   const Result<TicketReply> ticket = DFS_AWAIT(call.client().change_password(request));
   if (ticket) call.sessions->end(call.session);
-  co_return welcome(call, ticket);
+  co_return DFS_AWAIT(let_in(call, ticket));
 }
 
 Task<HttpResponse> sign_up(Call call) {
@@ -73,25 +94,27 @@ Task<HttpResponse> sign_up(Call call) {
   }
   const Result<TicketReply> ticket = DFS_AWAIT(call.sessions->guest()->client.sign_up(request));
   if (ticket) DFS_AWAIT(make_home(call, *ticket));
-  co_return welcome(call, ticket);
+  co_return DFS_AWAIT(let_in(call, ticket));
 }
 
-// The cluster is asked, since nothing is known of a ticket but what it says itself.
 Task<HttpResponse> show_session(Call call) {
-  SessionView view = view_of(*call.session);
-  if (call.session == call.sessions->guest()) {
-    // Asked until that is known, for each refusal is an entry in the audit.
-    std::optional<Error>& refusal = call.sessions->refusal_of_guests;
-    if (refusal) co_return error_response(*refusal);
-    const Result<ClusterStatus> status = DFS_AWAIT(call.client().status());
-    if (status.code() == Code::login_needed) refusal = status.error();
-    if (!status) co_return error_response(status.error());
-    view.insecure = !status->authentication;
-    view.admin = view.insecure;
-  } else {
-    const Result<UserList> self = DFS_AWAIT(call.client().users(ListUsers{"", 1}));
-    if (!self) co_return error_response(self.error());
+  co_return answer_of(DFS_AWAIT(check_session(call)));
+}
+
+// A person waits for this answer, so it says soon that no head answers.
+Task<HttpResponse> show_welcome(Call call) {
+  constexpr Duration kPatience = std::chrono::milliseconds(1500);
+  const Result<SignUpState> sign_up =
+      DFS_AWAIT(ask_within(call.sessions->guest()->client, GetSignUp(), kPatience));
+  if (!sign_up && is_retryable(sign_up.code())) {
+    co_return error_response(Error{Code::unavailable, "the cluster does not answer at the moment"});
   }
+  WelcomeView view;
+  view.sign_up = !sign_up || sign_up->open;  // older heads do not tell
+  const Result<SessionView> session = DFS_AWAIT(check_session(call));
+  if (!session && is_retryable(session.code())) co_return error_response(session.error());
+  view.logged_in = session.ok();
+  if (session) view.session = *session;
   co_return json_response(view);
 }
 
@@ -103,7 +126,7 @@ Task<HttpResponse> log_out(Call call) {
   }
   HttpResponse response;
   response.status = 204;
-  response.headers = {{"Set-Cookie", "zdfs=; Path=/; HttpOnly; SameSite=Strict; Max-Age=0"}};
+  response.headers = {{"Set-Cookie", session_cookie("", call.secure)}};
   co_return response;
 }
 

@@ -1,5 +1,6 @@
 #include "actors/gateway/sessions.h"
 
+#include "messages/hashes.h"
 #include "messages/secure_random.h"
 #include "messages/ticket.h"
 #include "messages/ticket_text.h"
@@ -11,16 +12,32 @@ namespace {
 constexpr Duration kTidyPeriod = std::chrono::seconds(5);
 constexpr size_t kSecretBytes = 32;
 
-ClientSettings settings_with(std::string ticket) {
+ClientSettings settings_of(Session& session, std::string ticket) {
   ClientSettings settings;
   settings.ticket = std::move(ticket);
+  settings.ticket_renewed = [&session](const TicketReply& renewed) {
+    if (!session.cookie.empty()) session.keep_in_cookie(renewed.ticket.bytes);
+  };
   return settings;
+}
+
+std::string secret_in(const std::string& cookie) {
+  return cookie.substr(0, cookie.find('.'));
 }
 
 }  // namespace
 
 Session::Session(Bus& shared, std::string address, std::string ticket)
-    : bus(shared, std::move(address)), client(bus, settings_with(std::move(ticket))) {}
+    : bus(shared, std::move(address)), client(bus, settings_of(*this, std::move(ticket))) {}
+
+void Session::keep_in_cookie(const std::string& ticket) {
+  cookie = secret_in(cookie) + "." + ticket_text(ticket);
+}
+
+std::string session_cookie(const std::string& value, bool secure) {
+  return "zdfs=" + value + "; Path=/; HttpOnly; SameSite=Strict" + (secure ? "; Secure" : "") +
+         (value.empty() ? "; Max-Age=0" : "");
+}
 
 Sessions::Sessions(Bus& bus) : bus_(bus) {
   guest_ = std::make_shared<Session>(bus_, fresh_address(), "");
@@ -36,7 +53,10 @@ std::string Sessions::fresh_address() {
   return "client/" + ticket_text(secure_random(12));
 }
 
-std::shared_ptr<Session> Sessions::add(std::string key, const std::string& ticket) {
+Result<std::shared_ptr<Session>> Sessions::add(std::string key, const std::string& ticket) {
+  if (sessions_.size() >= kSessionsMax) {
+    return Error{Code::busy, "too many people are logged in here; try again later", {}, 10'000};
+  }
   auto session = std::make_shared<Session>(bus_, fresh_address(), ticket);
   if (const auto known = unverified_ticket(ticket)) {
     session->user = known->user;
@@ -46,21 +66,40 @@ std::shared_ptr<Session> Sessions::add(std::string key, const std::string& ticke
   }
   session->used = bus_.now();
   addresses_.emplace(session->bus.address(), session.get());
-  sessions_.insert_or_assign(std::move(key), session);
+  // An ended session with this key waits for tidy() under another one.
+  if (auto ended = sessions_.extract(key)) {
+    ended.key() = "ended " + ended.mapped()->bus.address();
+    sessions_.insert(std::move(ended));
+  }
+  sessions_.emplace(std::move(key), session);
+  return session;
+}
+
+Result<std::shared_ptr<Session>> Sessions::add_renewed(std::string key, const std::string& ticket) {
+  DFS_VALUE(std::shared_ptr<Session> session, add(std::move(key), ticket));
+  session->renewed = true;
+  session->expires_ms = bus_.wall_ms() + kIdleMax / std::chrono::milliseconds(1);
+  return session;
+}
+
+Result<std::shared_ptr<Session>> Sessions::add_cookie(const std::string& secret,
+                                                      const std::string& ticket) {
+  DFS_VALUE(std::shared_ptr<Session> session, add_renewed("cookie " + secret, ticket));
+  session->csrf = ticket_text(hash_bytes(HashKind::sha256, "zdfs csrf 1 " + secret));
+  session->cookie = secret;
+  session->keep_in_cookie(ticket);
   return session;
 }
 
 Result<std::string> Sessions::begin(const TicketReply& ticket) {
-  if (sessions_.size() >= kSessionsMax) {
-    return Error{Code::busy, "too many people are logged in here; try again later", {}, 10'000};
-  }
-  std::string cookie = ticket_text(secure_random(kSecretBytes));
-  const std::shared_ptr<Session> session = add("cookie " + cookie, ticket.ticket.bytes);
-  session->by_cookie = true;
-  session->csrf = ticket_text(secure_random(kSecretBytes));
-  // The client renews its ticket for as long as the session is used.
-  session->expires_ms = bus_.wall_ms() + kIdleMax / std::chrono::milliseconds(1);
-  return cookie;
+  DFS_VALUE(const std::shared_ptr<Session> session,
+            add_cookie(ticket_text(secure_random(kSecretBytes)), ticket.ticket.bytes));
+  return session->cookie;
+}
+
+Result<std::shared_ptr<Session>> Sessions::begin_for_password(const std::string& hash,
+                                                              const TicketReply& ticket) {
+  return add_renewed("password " + hash, ticket.ticket.bytes);
 }
 
 std::shared_ptr<Session> Sessions::find(const std::string& key) {
@@ -68,14 +107,22 @@ std::shared_ptr<Session> Sessions::find(const std::string& key) {
   if (found == sessions_.end() || found->second->ended) return nullptr;
   Session& session = *found->second;
   session.used = bus_.now();
-  if (session.by_cookie) {
+  if (session.renewed) {
     session.expires_ms = bus_.wall_ms() + kIdleMax / std::chrono::milliseconds(1);
   }
   return found->second;
 }
 
 std::shared_ptr<Session> Sessions::of_cookie(const std::string& cookie) {
-  return find("cookie " + cookie);
+  const std::string secret = secret_in(cookie);
+  const std::string key = "cookie " + secret;
+  if (sessions_.contains(key) || secret == cookie) return find(key);
+  // The cluster judges whether the ticket is genuine.
+  const Result<std::string> ticket = ticket_of_text(cookie.substr(secret.size() + 1));
+  const Result<Ticket> known = ticket ? unverified_ticket(*ticket) : ticket.error();
+  if (!known || known->expires_ms <= bus_.wall_ms()) return nullptr;
+  const Result<std::shared_ptr<Session>> session = add_cookie(secret, *ticket);
+  return session ? *session : nullptr;
 }
 
 Result<std::shared_ptr<Session>> Sessions::of_ticket(const std::string& text) {
@@ -86,16 +133,22 @@ Result<std::shared_ptr<Session>> Sessions::of_ticket(const std::string& text) {
     if (!ticket || !unverified_ticket(*ticket)) {
       return Error{Code::login_needed, "what the request shows is no ticket; log in"};
     }
-    if (sessions_.size() >= kSessionsMax) {
-      return Error{Code::busy, "too many people are logged in here; try again later", {}, 10'000};
-    }
-    session = add(key, *ticket);
+    DFS_VALUE(session, add(key, *ticket));
   }
   if (session->expires_ms <= bus_.wall_ms()) {
     end(session);
     return Error{Code::login_needed, "the ticket has expired; log in again"};
   }
   return session;
+}
+
+// A refusal is remembered, because each one is an entry in the audit.
+Task<Result<void>> Sessions::check_guests() {
+  if (refusal_of_guests_) co_return *refusal_of_guests_;
+  const Result<InodeInfo> top = DFS_AWAIT(guest_->client.stat("/"));
+  if (top.code() == Code::login_needed) refusal_of_guests_ = top.error();
+  if (!top) co_return top.error();
+  co_return Result<void>();
 }
 
 void Sessions::end(const std::shared_ptr<Session>& session) {

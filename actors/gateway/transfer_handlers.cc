@@ -25,20 +25,14 @@ class BodySource : public Source {
   uint64_t size() const override { return kUnknownSize; }
   bool seekable() const override { return false; }
   Result<size_t> read(uint64_t, void*, size_t) override { return size_t{0}; }
-  Task<Result<std::string>> fetch(uint64_t, size_t size) override {
-    co_return DFS_AWAIT(request_->body->read(size));
+  bool lends_memory() const override { return true; }
+  Task<Result<Payload>> borrow(size_t size) override {
+    co_return Payload::of(DFS_AWAIT(request_->body->read(size)));
   }
 
  private:
   std::shared_ptr<HttpRequest> request_;
 };
-
-Task<Result<void>> make_parents(Call call) {
-  const std::string parent = call.path.substr(0, call.path.rfind('/'));
-  if (parent.empty() || !call.request->flag("parents")) co_return Result<void>();
-  DFS_AWAIT_OK(call.client().make_dir(parent, true));
-  co_return Result<void>();
-}
 
 Task<Result<TransferReport>> store(Call call, TransferOptions options) {
   const uint64_t size = call.request->body->size();
@@ -73,7 +67,8 @@ Task<bool> date_tells(Call call, InodeInfo info) {
 // the file is still the one that it began with.
 Task<Selection> ranges_of(Call call, Moment at, InodeInfo info) {
   const std::string wanted = call.request->header("range");
-  if (call.request->method != "GET" || wanted.empty()) co_return Selection();
+  // Like nginx and Go, answer any range of an empty file with the whole file.
+  if (call.request->method != "GET" || wanted.empty() || info.size == 0) co_return Selection();
   const std::string begun = call.request->header("if-range");
   bool same = begun.empty() || begun == etag_of(info);
   if (!same && begun == http_date(info.modified_ms)) {
@@ -96,12 +91,6 @@ std::string fresh_boundary(Bus& bus) {
   return "zdfs-" + std::to_string(bus.random()) + "-" + std::to_string(bus.random());
 }
 
-std::string& header_of(HttpResponse& response, std::string_view name) {
-  const auto found = std::find_if(response.headers.begin(), response.headers.end(),
-                                  [&](const auto& header) { return header.first == name; });
-  return found->second;
-}
-
 using Open = ByteRanges::Open;
 
 // `open` makes the content of one range.
@@ -120,7 +109,7 @@ void answer_ranges(HttpResponse& response, const Selection& selection, uint64_t 
     response.content_size = range.length;
     return;
   }
-  std::string& type = header_of(response, "Content-Type");
+  std::string& type = *response.header("Content-Type");
   const std::string boundary = fresh_boundary(bus);
   auto parts = std::make_shared<ByteRanges>(selection.ranges, size, type, boundary, open);
   type = "multipart/byteranges; boundary=" + boundary;
@@ -152,7 +141,7 @@ Task<HttpResponse> get_file(Call call) {
   const InodeInfo& info = file->info;
   const int64_t now_ms = call.session->bus.wall_ms();
   HttpResponse response;
-  describe_content(response, call.path, info, call.request->flag("download"), now_ms);
+  describe_content(response, call.path, info, showing_of(*call.request), now_ms);
   const Result<Verdict> verdict =
       judge_conditions(*call.request, Selected{etag_of(info), info.modified_ms}, now_ms);
   if (!verdict) co_return error_response(verdict.error());
@@ -189,7 +178,7 @@ Task<HttpResponse> put_file(Call call) {
               "Content-Range: a part of a file cannot be replaced; send the whole file, without "
               "this header (curl: without -C)"});
   }
-  const Result<GivenByHeaders> given = given_by_headers(*call.request, 0644);
+  const Result<GivenByHeaders> given = given_by_headers(*call.request, 0664);
   if (!given) co_return error_response(given.error());
   const Result<Pin> pin = DFS_AWAIT(pin_target(call));
   if (!pin) co_return refusal(pin.error());
@@ -200,7 +189,7 @@ Task<HttpResponse> put_file(Call call) {
   options.given = given->attributes;
   options.expected_version = pin->version;
   options.expected_ino = pin->ino;
-  options.lock = lock_options();
+  options.lock = call.lock;
   const Result<TransferReport> report = DFS_AWAIT(store(call, options));
   if (!report) co_return refusal(report.error(), *pin);
   const Result<InodeInfo> info = DFS_AWAIT(look_at(call));

@@ -1,5 +1,6 @@
 #include "actors/gateway/views.h"
 
+#include <algorithm>
 #include <cstdio>
 
 namespace dfs::gateway {
@@ -22,6 +23,14 @@ std::string etag_of(const InodeInfo& info) {
 
 std::string name_in(const std::string& path) {
   return path == "/" ? path : path.substr(path.rfind('/') + 1);
+}
+
+std::string parent_of(const std::string& path) {
+  return path.substr(0, std::max<size_t>(path.rfind('/'), 1));
+}
+
+bool is_within(const std::string& path, const std::string& directory) {
+  return path == directory || path.starts_with(path_in(directory, ""));
 }
 
 std::string path_in(const std::string& directory, const std::string& name) {

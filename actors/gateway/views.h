@@ -9,7 +9,9 @@
 #include "messages/agents.h"
 #include "messages/cluster.h"
 #include "messages/namespace.h"
+#include "messages/quotas.h"
 #include "messages/tasks.h"
+#include "messages/users.h"
 
 namespace dfs::gateway {
 
@@ -28,7 +30,16 @@ struct SessionView {
   int64_t expires = 0;       // Unix time in ms; it moves on with each request
   bool insecure = false;     // everybody may do everything
   bool must_change = false;  // nothing but a new password is allowed
-  DFS_FIELDS(user, admin, uid, csrf, expires, insecure, must_change)
+  std::string home;          // the user's own directory; empty: there is none
+  DFS_FIELDS(user, admin, uid, csrf, expires, insecure, must_change, home)
+};
+
+// What the first page must know.
+struct WelcomeView {
+  bool sign_up = false;  // strangers may create an account
+  bool logged_in = false;
+  SessionView session;  // if so
+  DFS_FIELDS(sign_up, logged_in, session)
 };
 
 struct NewPassword {
@@ -66,6 +77,10 @@ struct EntryView {
 };
 EntryView view_of(const std::string& path, const InodeInfo& info);
 std::string path_in(const std::string& directory, const std::string& name);
+// "/x" of "/x/a"; "/" of the top.
+std::string parent_of(const std::string& path);
+// Whether `path` is `directory` or below it.
+bool is_within(const std::string& path, const std::string& directory);
 // "a" of "/x/a"; "/" of the top.
 std::string name_in(const std::string& path);
 // Of the content, as HTTP has it: with quotes.
@@ -152,6 +167,120 @@ struct ShareView {
   std::string url;  // below the address of the gateway
   int64_t expires_ms = 0;
   DFS_FIELDS(url, expires_ms)
+};
+
+struct LinkOrder {
+  int64_t expires_ms = 0;   // Unix time
+  std::string password;     // empty: none
+  uint32_t visits_max = 0;  // 0: any number
+  DFS_FIELDS(expires_ms, password, visits_max)
+};
+struct LinkView {
+  std::string id;   // to end it
+  std::string url;  // below the address of the gateway
+  std::string path;
+  int64_t made_ms = 0;
+  int64_t expires_ms = 0;
+  bool has_password = false;
+  uint32_t visits = 0;
+  uint32_t visits_max = 0;
+  DFS_FIELDS(id, url, path, made_ms, expires_ms, has_password, visits, visits_max)
+};
+struct LinksView {
+  std::vector<LinkView> links;
+  DFS_FIELDS(links)
+};
+
+// A visitor of a link learns neither paths nor owners.
+struct VisitOrder {
+  std::string password;
+  DFS_FIELDS(password)
+};
+struct VisitedEntry {
+  std::string name;
+  std::string type;
+  uint64_t size = 0;
+  int64_t modified_ms = 0;
+  DFS_FIELDS(name, type, size, modified_ms)
+};
+struct VisitView {
+  VisitedEntry entry;
+  int64_t expires_ms = 0;  // of the link
+  DFS_FIELDS(entry, expires_ms)
+};
+struct VisitedList {
+  std::vector<VisitedEntry> entries;
+  std::string next;  // as in ListView
+  DFS_FIELDS(entries, next)
+};
+
+// What one user may do with a file or directory, by its access list.
+struct AccessOrder {
+  std::string user;
+  std::string right;  // "read", "write" or "none"; in an answer also "pass"
+  const char* invalid() const {
+    if (right != "read" && right != "write" && right != "none") {
+      return "right is none of read, write, none";
+    }
+    return bad_user(user);
+  }
+  DFS_FIELDS(user, right)
+};
+struct AccessView {
+  std::vector<AccessOrder> users;
+  // The private directories above it. A grant lets the user pass through them.
+  std::vector<std::string> way;
+  uint64_t skipped = 0;  // of a change: entries that the asker does not own
+  DFS_FIELDS(users, way, skipped)
+};
+
+struct TrashedView {
+  std::string path;
+  std::string type;
+  uint64_t size = 0;
+  int64_t removed_ms = 0;
+  LogIndex at = 0;  // the last log entry with it
+  DFS_FIELDS(path, type, size, removed_ms, at)
+};
+struct TrashView {
+  std::vector<TrashedView> entries;  // the newest first; may be empty although there are more
+  LogIndex next = 0;                 // `until` of the next page; 0: that was all
+  DFS_FIELDS(entries, next)
+};
+
+// Of a new user, or of a change. An empty text changes nothing.
+struct UserOrder {
+  std::string password;  // a first one: the user must change it
+  std::string role;      // "user" or "admin"
+  std::string state;     // "locked" or "open"
+  bool set_groups = false;
+  std::vector<uint32_t> groups;
+  const char* invalid() const {
+    if (!role.empty() && role != "user" && role != "admin") return "role is not user or admin";
+    const bool known = state.empty() || state == "locked" || state == "open";
+    return known ? nullptr : "state is not locked or open";
+  }
+  DFS_FIELDS(password, role, state, set_groups, groups)
+};
+struct SignUpOrder {
+  bool open = false;
+  DFS_FIELDS(open)
+};
+struct QuotaOrder {
+  std::string path;  // a directory; empty: the quota is that of the user `uid`
+  uint32_t uid = 0;
+  uint64_t bytes = 0;  // 0: no limit; without either limit the quota is removed
+  uint64_t files = 0;
+  DFS_FIELDS(path, uid, bytes, files)
+};
+struct QuotasView {
+  std::vector<QuotaView> quotas;
+  DFS_FIELDS(quotas)
+};
+struct PoolOrder {
+  uint32_t replicas = 0;  // 0: as it is
+  uint32_t min_copies = 0;
+  DFS_FIELDS(replicas, min_copies)
 };
 
 struct NodesView {

@@ -124,17 +124,29 @@ def fits(schema, value, where):
 # Asked in tests of their own: what ends a session or a thing, and what never ends.
 ASKED_ELSEWHERE = {"post /api/v1/session", "put /api/v1/session", "delete /api/v1/session",
                    "post /api/v1/users", "delete /api/v1/files/{path}", "get /api/v1/events",
-                   "post /api/v1/nodes/{node}/remove"}
-BODIES = {"/api/v1/move": {"from": "/d/moving", "to": "/d/moved"},
+                   "post /api/v1/nodes/{node}/remove", "delete /api/v1/locks/{lock}",
+                   "get /api/v1/uploads/{path}", "post /api/v1/uploads/{path}",
+                   "patch /api/v1/uploads/{path}", "delete /api/v1/uploads/{path}"}
+SOON = {"expires_ms": int(time.time() * 1000) + 86_400_000}
+BODIES = {"/api/v1/link/{path}": SOON, "/s/{code}/visit": {"password": ""},
+          "/api/v1/zip/{path}": "name=f", "/api/v1/sign-up": {"open": True},
+          "/api/v1/access/{path}": {"user": "admin", "right": "read"},
+          "/api/v1/users/{user}": {"password": GOOD_PASSWORD},
+          "/api/v1/quotas": {"path": "/d", "files": 100},
+          "/api/v1/pools/{pool}": {"min_copies": 1},
+          "/api/v1/move": {"from": "/d/moving", "to": "/d/moved"},
           "/api/v1/copy": {"from": "/d/f", "to": "/d/h"},
           "/api/v1/nodes": {"name": "made-over-http"},
           "/api/v1/tasks/{path}": {"action": "start"},
-          "/api/v1/share/{path}": {"expires_ms": int(time.time() * 1000) + 60_000}}
+          "/api/v1/share/{path}": SOON}
 TARGETS = {"get /share/{link}": "/health/live",
            "post /api/v1/tasks/{path}": "/api/v1/tasks/rebalance",
            "post /api/v1/mkdir/{path}": "/api/v1/mkdir/d/new",
            "get /api/v1/list/{path}": "/api/v1/list/d",
            "get /api/v1/find/{path}": "/api/v1/find/d?name=*",
+           "post /api/v1/zip/{path}": "/api/v1/zip/d",
+           "get /s/{code}/list/{path}": "/s/{code}/list/d",
+           "delete /api/v1/history/{path}": "/api/v1/history/d/old",
            "post /api/v1/restore/{path}": "/api/v1/restore/d/f?at="}
 
 
@@ -144,16 +156,25 @@ def the_description_of_the_interface_is_what_answers(t):
     admin = log_in_administrator(cluster)
     admin.api("PUT", "files", "/d/moving", b"content", wanted=201, parents=1)
     made = admin.api("PUT", "files", "/d/f", b"content", wanted=201).json["receipt"]["index"]
+    admin.api("PUT", "files", "/d/old", b"content", wanted=201)
+    ended, link = (admin.api("POST", "link", "/", SOON, wanted=201).json for _ in range(2))
+    words = {"path": "d/f", "node": "1", "user": "eva", "pool": "default", "id": ended["id"],
+             "code": link["url"].removeprefix("/s/")}
     good, refused = 0, []
-    for path, methods in admin.api("GET", "openapi.json").json["paths"].items():
+    description = admin.api("GET", "openapi.json").json
+    names = [each["operationId"] for methods in description["paths"].values()
+             for each in methods.values()]
+    check(description["servers"] and len(set(names)) == len(names), f"servers and names: {names}")
+    for path, methods in description["paths"].items():
         for method, operation in methods.items():
             key = f"{method} {path}"
             if key in ASKED_ELSEWHERE:
                 continue
-            target = TARGETS.get(key, path.replace("{path}", "d/f").replace("{node}", "1"))
+            target = TARGETS.get(key, path).format(**words)
             if target.endswith("at="):
                 target += str(made)
-            answer = admin.ask(method.upper(), target, BODIES.get(path))
+            answer = admin.ask(method.upper(), target,
+                               None if method in ("get", "delete") else BODIES.get(path))
             check(answer.status not in (405, 500, 501), f"{key}: {answer.status} {answer.body}")
             good += answer.status < 300
             if answer.status >= 300:

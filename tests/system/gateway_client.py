@@ -1,4 +1,5 @@
 """Whoever speaks HTTP to a gateway: as a browser does, with a cookie, or byte by byte."""
+import base64
 import http.client
 import json
 import os
@@ -17,6 +18,10 @@ def address_of(cluster, name="gateway-1"):
     line = read_bytes(os.path.join(cluster.directory, "run", name + ".ready")).decode()
     scheme, host, port = re.search(r"(https?)://([\d.]+):(\d+)", line).groups()
     return scheme, host, int(port)
+
+
+def basic(user, password):
+    return {"Authorization": "Basic " + base64.b64encode(f"{user}:{password}".encode()).decode()}
 
 
 class Answer:

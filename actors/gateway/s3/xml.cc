@@ -4,9 +4,9 @@
 
 #include <memory>
 
+#include "actors/gateway/http.h"
 #include "actors/gateway/s3/errors.h"
 #include "actors/gateway/s3/text.h"
-#include "messages/utf8.h"
 
 namespace dfs::gateway::s3 {
 
@@ -105,20 +105,9 @@ Xml& Xml::close() {
   return *this;
 }
 
+// For a key that is not UTF-8, encoding-type=url gives the real bytes.
 Xml& Xml::text(std::string_view text) {
-  for (size_t at = 0; at < text.size(); ++at) {
-    const auto byte = static_cast<unsigned char>(text[at]);
-    if (byte < ' ' || byte == '<' || byte == '>' || byte == '&') {
-      out_ += "&#" + std::to_string(byte) + ";";
-    } else if (byte < 0x80) {
-      out_ += text[at];
-    } else if (const size_t size = utf8_length(text, at); size > 0) {
-      out_ += text.substr(at, size);
-      at += size - 1;
-    } else {
-      out_ += "\xEF\xBF\xBD";  // U+FFFD; encoding-type=url gives the real bytes of a key
-    }
-  }
+  out_ += xml_text(text);
   return *this;
 }
 

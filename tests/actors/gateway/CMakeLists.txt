@@ -1,5 +1,8 @@
 dfs_test_suite(gateway
+  access_lists_test.cc
   conditions_test.cc
+  console_test.cc
+  dav_test.cc
   http_test.cc
   json_test.cc
   metrics_test.cc

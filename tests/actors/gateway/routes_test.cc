@@ -16,7 +16,11 @@ TEST_SUITE("gateway") {
     CHECK(find_route("GET", "/api/v1/list/a/").path == "/a");
     const Match node = find_route("POST", "/api/v1/nodes/7/drain");
     CHECK((node.route->answer == drain_node));
-    CHECK(node.path == "7");
+    CHECK(node.name == "7");
+    const Match shared = find_route("GET", "/s/abc/files/x/y");
+    CHECK((shared.route->answer == get_file_in_link));
+    CHECK(shared.name == "abc");
+    CHECK(shared.path == "/x/y");
   }
 
   TEST_CASE("what is not there is told from what is asked in the wrong way") {

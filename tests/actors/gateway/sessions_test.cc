@@ -47,6 +47,32 @@ TEST_SUITE("gateway") {
     CHECK(sessions.of_cookie(*cookie) == nullptr);
   }
 
+  TEST_CASE("a cookie outlives its gateway, until its ticket expires") {
+    FakeBus bus;
+    Sessions first(bus);
+    const auto cookie = first.begin(ticket_for("ada", bus.wall_ms() + 60'000));
+    Sessions second(bus);
+    const auto session = second.of_cookie(*cookie);
+    REQUIRE(session != nullptr);
+    CHECK(session->user == "ada");
+    CHECK(session->csrf == first.of_cookie(*cookie)->csrf);
+    CHECK(second.of_cookie("another.AAAA") == nullptr);
+    bus.stand_still(std::chrono::minutes(2));
+    CHECK(Sessions(bus).of_cookie(*cookie) == nullptr);
+  }
+
+  TEST_CASE("an ended session is not destroyed when its ticket comes again") {
+    FakeBus bus;
+    Sessions sessions(bus);
+    const std::string text = ticket_text(ticket_for("ada", bus.wall_ms() + 60'000).ticket.bytes);
+    const std::weak_ptr<Session> ended = *sessions.of_ticket(text);
+    sessions.end(ended.lock());
+    REQUIRE(sessions.of_ticket(text));
+    CHECK_FALSE(ended.expired());  // answers still find it by its address
+    bus.advance(std::chrono::seconds(6));
+    CHECK(ended.expired());
+  }
+
   TEST_CASE("the same ticket is the same session, until it expires") {
     FakeBus bus;
     Sessions sessions(bus);

@@ -1,0 +1,153 @@
+// GET, PUT, MKCOL, DELETE, COPY and MOVE.
+#include "actors/client/tree_walk.h"
+#include "actors/gateway/dav/request.h"
+#include "actors/gateway/s3/text.h"
+#include "actors/gateway/views.h"
+#include "messages/hex.h"
+
+namespace dfs::gateway::dav {
+
+namespace {
+
+// Turns the answer of a REST flow into that of WebDAV, which has no JSON for a success.
+HttpResponse without_view(HttpResponse response) {
+  if (response.status >= 300) return response;
+  response.status = response.status == 201 ? 201 : 204;
+  response.body.clear();
+  std::erase_if(response.headers, [](const auto& each) { return each.first == "Content-Type"; });
+  return response;
+}
+
+// For a new resource, `not_found` means that its collection is missing.
+HttpResponse of_creation(HttpResponse response) {
+  if (response.status == 404) response.status = 409;
+  return without_view(std::move(response));
+}
+
+Task<Result<void>> copy_properties(Client& client, std::string from, std::string to) {
+  const Result<XattrList> found = DFS_AWAIT(client.xattrs({from, kPropertiesXattr}));
+  if (!found && found.code() != Code::not_found) co_return found.error();
+  if (!found || found->xattrs.empty()) co_return Result<void>();
+  DFS_AWAIT_OK(client.set_xattr({to, kPropertiesXattr, found->xattrs.front().value}));
+  co_return Result<void>();
+}
+
+// No byte of content moves.
+Task<Result<void>> copy_tree(Call call, std::string to, bool deep) {
+  Client& client = call.client();
+  DFS_AWAIT_VALUE(const std::string from, client.resolve(ResolvePath{call.path}));
+  // The walk sees one moment, so it never meets the copy.
+  DFS_AWAIT_VALUE(const StatReply now, client.stat(Stat{from}));
+  TreeWalk walk(client, {from}, Moment{now.freshness.applied});
+  do {
+    DFS_AWAIT_VALUE(const std::optional<WalkedEntry> entry, walk.next());
+    if (!entry) break;
+    if (entry->closed && deep) co_return *entry->closed;
+    const InodeInfo& info = entry->info;
+    const std::string copy = to + entry->path.substr(from.size());
+    if (info.type == FileType::directory) {
+      DFS_AWAIT_OK(client.make_dir(MakeDir{copy, false, info.plain_mode() | 0700}));
+    } else if (info.type == FileType::link) {
+      DFS_AWAIT_OK(client.make_link(copy, info.target));
+    } else if (info.type == FileType::file) {
+      CopyFile request{entry->path, copy};
+      request.plain_mode = true;
+      DFS_AWAIT_OK(client.copy(request, call.lock));
+    } else {
+      continue;
+    }
+    if (info.has_xattrs) DFS_AWAIT_OK(copy_properties(client, entry->path, copy));
+  } while (deep);
+  co_return Result<void>();
+}
+
+Task<Result<void>> move_tree(Call call, std::string to, bool replace) {
+  DFS_AWAIT_OK(call.client().rename(Rename{call.path, to, replace}, call.lock));
+  co_return Result<void>();
+}
+
+// Brings the source beside the destination first. So a request that fails has removed nothing.
+Task<Result<void>> replace_tree(Call call, std::string to, bool moves, bool deep) {
+  Call beside = call;
+  beside.path = partial_path(to, to_hex(secure_random(8)));
+  Result<void> done =
+      DFS_AWAIT(moves ? move_tree(call, beside.path, false) : copy_tree(call, beside.path, deep));
+  if (done) {
+    const auto removed = DFS_AWAIT(call.client().remove(Remove{to, true}, call.lock));
+    if (!removed) done = removed.error();
+  }
+  if (done) done = DFS_AWAIT(move_tree(beside, to, false));
+  if (!done && moves) (void)DFS_AWAIT(move_tree(beside, call.path, false));
+  if (!done && !moves) (void)DFS_AWAIT(call.client().remove(Remove{beside.path, true}, call.lock));
+  co_return done;
+}
+
+Answered copy_or_move(DavRequest& request, bool moves) {
+  const Result<std::string> to = request.path_at(request.header("destination"));
+  if (to.code() == Code::unsupported) co_return refused_with(502, to.error().text);
+  if (!to) co_return Error{Code::invalid, "Destination: " + to.error().text};
+  const std::string depth = s3::lower_case(request.header("depth"));
+  const bool deep = depth.empty() || depth == "infinity" || !request.is_collection();
+  if (!deep && (moves || depth != "0")) co_return Error{Code::invalid, "this Depth is not allowed"};
+  if (is_within(*to, request.path()) || is_within(request.path(), *to)) {
+    co_return refused_with(403, "the destination is the source, or one is inside the other");
+  }
+  DFS_AWAIT_VALUE(const std::optional<InodeInfo> there, find_resource(request.call, *to));
+  if (there && s3::lower_case(request.header("overwrite")) == "f") {
+    co_return refused_with(412, *to + " exists, and Overwrite is F");
+  }
+  if (moves) DFS_CO_CHECK(request.check_tokens(request.path(), {true, true}));
+  DFS_CO_CHECK(request.check_tokens(*to, {true, !there}));
+  const bool of_files = there && there->type == FileType::file && !request.is_collection();
+  const Result<void> done =
+      DFS_AWAIT(there && !of_files ? replace_tree(request.call, *to, moves, deep)
+                : moves            ? move_tree(request.call, *to, of_files)
+                                   : copy_tree(request.call, *to, deep));
+  if (!done) co_return of_creation(error_response(done.error()));
+  if (moves) DFS_AWAIT(request.locks.release_within(request.path()));
+  co_return HttpResponse{there ? 204 : 201};
+}
+
+}  // namespace
+
+Answered get_resource(DavRequest& request) {
+  if (!request.is_collection()) co_return DFS_AWAIT(get_file(request.call));
+  co_return HttpResponse{200,
+                         {{"Content-Type", "text/plain; charset=utf-8"}},
+                         "This is a WebDAV folder. Open its address in a file manager.\n"};
+}
+
+Answered put_resource(DavRequest& request) {
+  if (request.is_collection()) co_return refused_with(405, request.path() + " is a collection");
+  DFS_CO_CHECK(request.check_tokens(request.path(), {.parent = !request.target}));
+  co_return of_creation(DFS_AWAIT(put_file(request.call)));
+}
+
+Answered make_collection(DavRequest& request) {
+  if (!request.body.empty()) co_return refused_with(415, "MKCOL takes no body");
+  if (request.target) co_return refused_with(405, request.path() + " exists already");
+  DFS_AWAIT_OK(request.check_unlocked(request.path(), {.parent = true}));
+  co_return of_creation(DFS_AWAIT(make_directory(request.call)));
+}
+
+Answered delete_resource(DavRequest& request) {
+  const std::string depth = s3::lower_case(request.header("depth"));
+  if (request.is_collection() && !depth.empty() && depth != "infinity") {
+    co_return Error{Code::invalid, "DELETE of a collection has the Depth infinity"};
+  }
+  DFS_CO_CHECK(request.check_tokens(request.path(), {true, true}));
+  request.call.request->query["recursive"] = "1";
+  const HttpResponse response = without_view(DFS_AWAIT(remove_entry(request.call)));
+  if (response.status == 204) DFS_AWAIT(request.locks.release_within(request.path()));
+  co_return response;
+}
+
+Answered copy_resource(DavRequest& request) {
+  return copy_or_move(request, false);
+}
+
+Answered move_resource(DavRequest& request) {
+  return copy_or_move(request, true);
+}
+
+}  // namespace dfs::gateway::dav

@@ -1,0 +1,114 @@
+// LOCK and UNLOCK.
+#include <algorithm>
+
+#include "actors/client/ask.h"
+#include "actors/client/memory_files.h"
+#include "actors/gateway/dav/request.h"
+#include "actors/gateway/dav/xml.h"
+#include "actors/gateway/s3/text.h"
+
+namespace dfs::gateway::dav {
+
+namespace {
+
+constexpr uint64_t kLockSecondsMax = 3600;  // a client that has crashed blocks others so long
+constexpr size_t kOwnerXmlBytesMax = 2048;
+
+Instant end_of_lock(const DavRequest& request) {
+  uint64_t seconds = kLockSecondsMax;
+  const std::string wishes = request.header("timeout");
+  for (const std::string_view wish : s3::items_of(wishes, ',')) {
+    const auto number = s3::whole_number(s3::cut_at(wish, '-').second);
+    if (number) seconds = std::clamp<uint64_t>(*number, 1, seconds);
+  }
+  return request.call.session->bus.now() + std::chrono::seconds(seconds);
+}
+
+HttpResponse lock_response(int status, const LockHandle& lock) {
+  const std::string found = active_locks({lock}, lock->session->bus.now());
+  return xml_response(status, "prop", "<D:lockdiscovery>" + found + "</D:lockdiscovery>");
+}
+
+HttpResponse refresh_lock(DavRequest& request) {
+  for (const LockHandle& lock : request.locks.covering(request.path())) {
+    if (!request.tokens.contains(lock->token)) continue;
+    if (lock->session->user != request.call.session->user) break;
+    lock->ends = end_of_lock(request);
+    return lock_response(200, lock);
+  }
+  return refused_with(412, "the header If names no lock of yours on " + request.path());
+}
+
+Result<LockHandle> wanted_lock(const DavRequest& request) {
+  DFS_VALUE(const Node info, parse_document(request.body, "lockinfo"));
+  const Node* const scope = info.dav_child("lockscope");
+  const Node* const type = info.dav_child("locktype");
+  const std::string depth = s3::lower_case(request.header("depth"));
+  if (scope == nullptr || type == nullptr || type->dav_child("write") == nullptr) {
+    return Error{Code::invalid, "a lock needs a lockscope, and the locktype write"};
+  }
+  if (!depth.empty() && depth != "0" && depth != "infinity") {
+    return Error{Code::invalid, "the Depth of a lock is 0 or infinity"};
+  }
+  const Node* const owner = info.dav_child("owner");
+  auto lock = std::make_shared<ActiveLock>(ActiveLock{
+      request.call.session, request.path(), depth != "0", scope->dav_child("shared") != nullptr,
+      owner ? owner->xml() : "", end_of_lock(request)});
+  if (lock->owner_xml.size() <= kOwnerXmlBytesMax) return lock;
+  return Error{Code::too_large, "the owner of the lock is longer than 2 KiB"};
+}
+
+// Office programs open a file for reading only if its lock is refused.
+Task<Result<void>> check_may_write(DavRequest& request) {
+  if (request.target->type != FileType::file) co_return Result<void>();
+  DFS_AWAIT_VALUE(const std::string real, request.client().resolve(ResolvePath{request.path()}));
+  ReadSlices opening{{kRootIno, real}};
+  opening.rights = 2;
+  DFS_AWAIT_OK(ask_within(request.client(), opening, Duration::zero()));
+  co_return Result<void>();
+}
+
+}  // namespace
+
+Answered lock_resource(DavRequest& request) {
+  if (request.body.empty()) co_return refresh_lock(request);
+  DFS_CO_VALUE(const LockHandle lock, wanted_lock(request));
+  if (request.target) {
+    DFS_AWAIT_OK(check_may_write(request));
+  } else {
+    DFS_CO_CHECK(request.check_tokens(request.path(), {.parent = true}));
+  }
+  DFS_AWAIT_OK(request.locks.take(lock, request.is_collection()));
+  if (!request.target) {
+    TransferOptions options;
+    options.mode = 0664;
+    options.given.umask = 022;
+    options.expected_version = 0;
+    options.lock = request.call.lock;
+    const Result<TransferReport> made = DFS_AWAIT(
+        request.client().put(std::make_shared<MemorySource>(""), request.path(), options));
+    if (!made) DFS_AWAIT(request.locks.release(lock));
+    if (made.code() == Code::not_found) co_return refused_with(409, made.error().text);
+    if (!made) co_return made.error();
+  }
+  HttpResponse response = lock_response(request.target ? 200 : 201, lock);
+  response.headers.emplace_back("Lock-Token", "<" + lock->token + ">");
+  co_return response;
+}
+
+Answered unlock_resource(DavRequest& request) {
+  const std::string shown = request.header("lock-token");
+  if (shown.empty()) co_return Error{Code::invalid, "the header Lock-Token is missing"};
+  const std::vector<LockHandle> locks = request.locks.covering(request.path());
+  for (const LockHandle& lock : locks) {
+    if (shown != "<" + lock->token + ">" && shown != lock->token) continue;
+    if (lock->session->user != request.call.session->user) {
+      co_return Error{Code::denied, "the lock is that of " + lock->session->user};
+    }
+    DFS_AWAIT(request.locks.release(lock));
+    co_return HttpResponse{204};
+  }
+  co_return refused_with(409, request.path() + " has no lock with this token; it may have ended");
+}
+
+}  // namespace dfs::gateway::dav

@@ -1,0 +1,71 @@
+// The WebDAV locks of this gateway. Each is also a lock of the cluster, which the gateway keeps
+// alive until the timeout. So it holds against dfsctl, the console and other gateways too.
+//
+// In the cluster, all these locks of one user have one owner. So a change may pass several of them,
+// and this table decides who has shown the tokens.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "actors/gateway/sessions.h"
+
+namespace dfs::gateway::dav {
+
+struct ActiveLock {
+  std::shared_ptr<Session> session;
+  std::string path;
+  bool deep = false;  // Depth: infinity
+  bool shared = false;
+  std::string owner_xml = {};  // what the client says of itself
+  Instant ends = {};
+  std::string token = {};
+  LockId number = 0;                       // in the cluster; 0: it is being asked for
+  std::unique_ptr<LockOwner> holder = {};  // after `session`, whose client it uses
+};
+using LockHandle = std::shared_ptr<ActiveLock>;
+
+// What a change touches besides the entry at its path.
+struct Reach {
+  bool below = false;   // all below it
+  bool parent = false;  // the names of its directory
+};
+
+class LockTable {
+ public:
+  static constexpr size_t kLocksMax = 10'000;
+
+  explicit LockTable(Bus& bus);
+  ~LockTable() { bus_.cancel(timer_); }
+  LockTable(const LockTable&) = delete;
+  LockTable& operator=(const LockTable&) = delete;
+
+  // Gives `lock` its token. `locked` if another lock is in the way, here or in the cluster.
+  Task<Result<void>> take(LockHandle lock, bool is_directory);
+  Task<void> release(LockHandle lock);
+  Task<void> release_within(std::string path);
+
+  std::vector<LockHandle> covering(const std::string& path) const;
+  // `locked` unless the user has shown a token for each locked resource that the change touches.
+  Result<void> check(const std::string& path, Reach reach, const std::string& user,
+                     const std::set<std::string>& tokens) const;
+  // For changes of this user: they pass the user's own locks and wait for no others.
+  LockOptions options_for(const std::string& user) const;
+
+ private:
+  bool is_active(const ActiveLock& lock) const;
+  std::vector<LockHandle> within(const std::string& path) const;
+  void forget(const ActiveLock& lock);
+  void sweep();
+
+  Bus& bus_;
+  const std::string name_;                        // of this gateway, in the names of owners
+  std::multimap<std::string, LockHandle> locks_;  // by path
+  Bus::TimerId timer_ = 0;
+};
+
+}  // namespace dfs::gateway::dav

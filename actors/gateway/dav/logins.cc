@@ -1,0 +1,43 @@
+#include "actors/gateway/dav/logins.h"
+
+#include "messages/hashes.h"
+
+namespace dfs::gateway::dav {
+
+Task<Result<std::shared_ptr<Session>>> Logins::session_of(std::shared_ptr<HttpRequest> request) {
+  const Result<void> open = DFS_AWAIT(sessions_.check_guests());
+  if (open) co_return sessions_.guest();
+  if (open.code() != Code::login_needed) co_return open.error();
+  constexpr std::string_view kBearer = "Bearer ";
+  const std::string shown = request->header("authorization");
+  if (shown.starts_with(kBearer)) co_return sessions_.of_ticket(shown.substr(kBearer.size()));
+  const auto credentials = request->credentials();
+  if (!credentials) co_return Error{Code::login_needed, "log in with your user name and password"};
+  Result<std::shared_ptr<Session>> of_token = sessions_.of_ticket(credentials->second);
+  if (of_token) co_return of_token;
+  co_return DFS_AWAIT(log_in(credentials->first, credentials->second));
+}
+
+// Parallel requests wait for one log-in: the heads would take many for guesses.
+Task<Result<std::shared_ptr<Session>>> Logins::log_in(std::string user, std::string password) {
+  const std::string hash = hash_bytes(HashKind::sha256, salt_ + user + ":" + password);
+  while (under_way_.contains(hash)) DFS_AWAIT(ended_.wait());
+  if (std::shared_ptr<Session> session = sessions_.of_password(hash)) co_return session;
+  const Error wrong{Code::login_needed, "the user and the password do not fit"};
+  const LogIn request{std::move(user), Blob{std::move(password)}};
+  if (request.invalid() != nullptr) co_return wrong;
+  struct Turn {
+    Logins& logins;
+    const std::string& hash;
+    ~Turn() {
+      logins.under_way_.erase(hash);
+      logins.ended_.notify();
+    }
+  } turn{*this, hash};
+  under_way_.insert(hash);
+  const Result<TicketReply> ticket = DFS_AWAIT(sessions_.guest()->client.log_in(request));
+  if (!ticket) co_return ticket.code() == Code::denied ? wrong : ticket.error();
+  co_return sessions_.begin_for_password(hash, *ticket);
+}
+
+}  // namespace dfs::gateway::dav

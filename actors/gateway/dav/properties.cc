@@ -1,0 +1,286 @@
+// PROPFIND and PROPPATCH. The gateway computes live properties; dead ones are what clients set.
+#include <algorithm>
+#include <map>
+
+#include "actors/client/ask.h"
+#include "actors/gateway/content_headers.h"
+#include "actors/gateway/dav/request.h"
+#include "actors/gateway/dav/xml.h"
+#include "actors/gateway/http_time.h"
+#include "actors/gateway/s3/text.h"
+#include "actors/gateway/views.h"
+
+namespace dfs::gateway::dav {
+
+namespace {
+
+constexpr size_t kAskedPropertiesMax = 256;
+constexpr size_t kMultistatusPieceBytes = 256 * 1024;
+constexpr std::string_view kLiveProperties =
+    "resourcetype creationdate getlastmodified getcontentlength getcontenttype getetag "
+    "supportedlock lockdiscovery quota-available-bytes quota-used-bytes";
+
+struct StoredProperty {
+  std::string space;
+  std::string local;
+  std::string xml;  // the whole element
+  XmlName name() const { return {space, local}; }
+  DFS_FIELDS(space, local, xml)
+};
+struct StoredProperties {
+  std::vector<StoredProperty> all;
+  DFS_FIELDS(all)
+};
+
+bool is_live(const XmlName& name) {
+  return name.space == "DAV:" && s3::is_among(name.local, kLiveProperties);
+}
+
+// What the user may not read, or another program has spoilt, counts as no properties.
+Task<Result<StoredProperties>> dead_properties(Client& client, std::string path) {
+  const Result<XattrList> found = DFS_AWAIT(client.xattrs({std::move(path), kPropertiesXattr}));
+  if (!found && is_retryable(found.code())) co_return found.error();
+  if (!found || found->xattrs.empty()) co_return StoredProperties();
+  Result<StoredProperties> stored = decode<StoredProperties>(found->xattrs.front().value.bytes);
+  co_return stored ? std::move(*stored) : StoredProperties();
+}
+
+// One DAV:response. `by_status` has the elements for "200 OK" and others.
+std::string response_element(const std::string& path, bool is_collection,
+                             const std::map<std::string, std::string>& by_status) {
+  std::string out = "<D:response>" + href_of(path, is_collection);
+  for (const auto& [status, elements] : by_status) {
+    out += "<D:propstat><D:prop>" + elements + "</D:prop><D:status>HTTP/1.1 " + status +
+           "</D:status></D:propstat>";
+  }
+  return out + "</D:response>\n";
+}
+
+struct PropertyQuery {
+  bool all = true;  // else only `asked`
+  bool only_names = false;
+  std::vector<XmlName> asked = {};
+
+  bool asks_for(std::string_view local) const {
+    return std::ranges::any_of(asked, [&](const XmlName& name) { return name.is_dav(local); });
+  }
+};
+
+Result<PropertyQuery> property_query(const std::string& body) {
+  if (body.empty()) return PropertyQuery();
+  DFS_VALUE(const Node root, parse_document(body, "propfind"));
+  PropertyQuery query;
+  query.only_names = root.dav_child("propname") != nullptr;
+  query.all = query.only_names || root.dav_child("allprop") != nullptr;
+  const Node* const names = root.dav_child(query.all ? "include" : "prop");
+  if (names == nullptr && !query.all) return Error{Code::invalid, "the propfind asks for nothing"};
+  if (names == nullptr) return query;
+  for (const Node& child : names->children) {
+    if (child.is_element()) query.asked.push_back(child.name);
+  }
+  if (query.asked.size() <= kAskedPropertiesMax) return query;
+  return Error{Code::too_large, "the propfind asks for more than 256 properties"};
+}
+
+// The answer to PROPFIND. It lists a collection page by page, while the client reads.
+class Multistatus : public Content {
+ public:
+  Multistatus(const DavRequest& request, PropertyQuery query)
+      : call_(request.call), locks_(request.locks), query_(std::move(query)) {}
+
+  // Describes the resource itself. With `members`, it checks that they can be listed.
+  Task<Result<void>> begin(InodeInfo info, bool members) {
+    std::optional<RoomReply> room;
+    if (query_.asks_for("quota-available-bytes") || query_.asks_for("quota-used-bytes")) {
+      const Result<RoomReply> told = DFS_AWAIT(ask_monitor(call_.client(), GetRoom{info.ino}));
+      if (told) room = *told;
+    }
+    DFS_AWAIT_OK(describe(call_.path, info, room));
+    if (!members) co_return Result<void>();
+    DFS_AWAIT_VALUE(page_, call_.client().list(List{call_.path, ""}));
+    co_return Result<void>();
+  }
+
+  Task<Result<Pieces>> next() override {
+    while (!ended_ && out_.size() < kMultistatusPieceBytes) {
+      if (described_ < page_.entries.size()) {
+        DFS_AWAIT_OK(describe_member(page_.entries[described_++]));
+      } else if (page_.more && described_ > 0) {
+        DFS_AWAIT_VALUE(page_, call_.client().list(List{call_.path, page_.entries.back().name}));
+        described_ = 0;
+      } else {
+        out_ += "</D:multistatus>\n";
+        ended_ = true;
+      }
+    }
+    Pieces pieces;
+    if (!out_.empty()) pieces.push_back(Payload::of(std::exchange(out_, {})));
+    co_return pieces;
+  }
+
+  bool has_members() const { return !page_.entries.empty(); }
+  std::string whole() const { return out_ + "</D:multistatus>\n"; }  // if it has none
+
+ private:
+  // WebDAV has only files and collections. A symbolic link stands for what it leads to.
+  Task<Result<void>> describe_member(ListEntry entry) {
+    const std::string path = path_in(call_.path, entry.name);
+    std::optional<InodeInfo> info = std::move(entry.info);
+    if (info->type == FileType::link) {
+      const auto behind = DFS_AWAIT(find_resource(call_, path));
+      if (!behind && is_retryable(behind.code())) co_return behind.error();
+      info = behind ? *behind : std::nullopt;
+    }
+    if (!info || is_special(info->type)) co_return Result<void>();
+    co_return DFS_AWAIT(describe(path, *info, std::nullopt));
+  }
+
+  std::vector<StoredProperty> live_properties(const std::string& path, const InodeInfo& info,
+                                              const std::optional<RoomReply>& room) const {
+    std::vector<StoredProperty> all;
+    const auto add = [&all](const char* local, const std::string& content) {
+      all.push_back({"DAV:", local, XmlName{"DAV:", local}.element(content)});
+    };
+    const auto lock_entry = [](const std::string& scope) {
+      return "<D:lockentry><D:lockscope><D:" + scope +
+             "/></D:lockscope><D:locktype><D:write/></D:locktype></D:lockentry>";
+    };
+    const bool is_file = info.type != FileType::directory;
+    add("resourcetype", is_file ? "" : "<D:collection/>");
+    add("creationdate", s3::iso_time(info.created_ms).substr(0, 19) + "Z");
+    add("getlastmodified", http_date(info.modified_ms));
+    add("supportedlock", lock_entry("exclusive") + lock_entry("shared"));
+    add("lockdiscovery", active_locks(locks_.covering(path), call_.session->bus.now()));
+    if (is_file) {
+      add("getcontentlength", std::to_string(info.size));
+      add("getcontenttype", media_type(path));
+      add("getetag", etag_of(info));
+    }
+    if (room) {
+      add("quota-available-bytes", std::to_string(room->bytes_free));
+      add("quota-used-bytes",
+          std::to_string(room->bytes - std::min(room->bytes, room->bytes_free)));
+    }
+    return all;
+  }
+
+  Task<Result<void>> describe(std::string path, InodeInfo info, std::optional<RoomReply> room) {
+    std::vector<StoredProperty> known = live_properties(path, info, room);
+    if (info.has_xattrs && (query_.all || !std::ranges::all_of(query_.asked, is_live))) {
+      DFS_AWAIT_VALUE(const StoredProperties dead, dead_properties(call_.client(), path));
+      known.insert(known.end(), dead.all.begin(), dead.all.end());
+    }
+    std::map<std::string, std::string> by_status;
+    for (const StoredProperty& each : known) {
+      if (!query_.all && std::ranges::count(query_.asked, each.name()) == 0) continue;
+      by_status["200 OK"] += query_.only_names ? each.name().element() : each.xml;
+    }
+    for (const XmlName& name : query_.asked) {
+      if (std::ranges::count(known, name, &StoredProperty::name) > 0) continue;
+      by_status["404 Not Found"] += name.element();
+    }
+    if (by_status.empty()) by_status["200 OK"];
+    out_ += response_element(path, info.type == FileType::directory, by_status);
+    co_return Result<void>();
+  }
+
+  const Call call_;
+  const LockTable& locks_;
+  const PropertyQuery query_;
+  std::string out_ = xml_start("multistatus");
+  ListReply page_;
+  size_t described_ = 0;  // entries of the page
+  bool ended_ = false;
+};
+
+// What a PROPPATCH asks for, applied in the order of its document.
+struct PropertyPatch {
+  StoredProperties properties;
+  std::vector<XmlName> named = {};
+  std::optional<int64_t> modified_seconds = {};
+
+  void apply(const Node& instruction, int64_t now_ms) {
+    const bool sets = instruction.name.is_dav("set");
+    const Node* const names = instruction.dav_child("prop");
+    if (names == nullptr || !(sets || instruction.name.is_dav("remove"))) return;
+    for (const Node& property : names->children) {
+      if (!property.is_element()) continue;
+      const XmlName& name = property.name;
+      named.push_back(name);
+      // Windows sets the time of a file in this way.
+      if (sets && name == XmlName{"urn:schemas-microsoft-com:", "Win32LastModifiedTime"}) {
+        modified_seconds = seconds_of_date(property.all_text(), now_ms);
+        continue;
+      }
+      std::erase_if(properties.all,
+                    [&](const StoredProperty& each) { return each.name() == name; });
+      if (sets) properties.all.push_back({name.space, name.local, property.xml()});
+    }
+  }
+};
+
+Task<Result<void>> store_patch(DavRequest& request, PropertyPatch patch) {
+  const bool none = patch.properties.all.empty();
+  const SetXattr change{
+      request.path(), kPropertiesXattr, {none ? "" : encode(patch.properties)}, none};
+  if (change.invalid() != nullptr || patch.properties.all.size() > kBatchMax) {
+    co_return Error{Code::no_space, "the properties of a resource have at most 64 KiB"};
+  }
+  const Result<SetXattrReply> stored = DFS_AWAIT(request.client().set_xattr(change));
+  if (!stored && !(none && stored.code() == Code::not_found)) co_return stored.error();
+  constexpr int64_t kSecondNs = 1'000'000'000;
+  if (!patch.modified_seconds || std::abs(*patch.modified_seconds) > INT64_MAX / kSecondNs) {
+    co_return Result<void>();
+  }
+  SetAttributes time{request.path()};
+  time.set_modified = true;
+  time.modified_ns = *patch.modified_seconds * kSecondNs;
+  // Only the owner may set a time. Windows would take a refusal for a failed copy.
+  const Result<SetAttributesReply> timed = DFS_AWAIT(request.client().set_attributes(time));
+  if (!timed && timed.code() != Code::denied) co_return timed.error();
+  co_return Result<void>();
+}
+
+}  // namespace
+
+Answered find_properties(DavRequest& request) {
+  DFS_CO_VALUE(PropertyQuery query, property_query(request.body));
+  const std::string depth = request.header("depth");
+  if (request.is_collection() && depth != "0" && depth != "1") {
+    co_return xml_response(403, "error", "<D:propfind-finite-depth/>");
+  }
+  auto content = std::make_shared<Multistatus>(request, std::move(query));
+  DFS_AWAIT_OK(content->begin(*request.target, request.is_collection() && depth == "1"));
+  HttpResponse response = xml_response(207, "multistatus", "");
+  if (content->has_members()) {
+    response.content = std::move(content);
+    response.content_size = Content::kUnknownSize;
+  } else {
+    response.body = content->whole();
+  }
+  co_return response;
+}
+
+Answered patch_properties(DavRequest& request) {
+  DFS_CO_VALUE(const Node update, parse_document(request.body, "propertyupdate"));
+  DFS_AWAIT_OK(request.check_unlocked(request.path(), {}));
+  PropertyPatch patch;
+  DFS_AWAIT_VALUE(patch.properties, dead_properties(request.client(), request.path()));
+  for (const Node& instruction : update.children) {
+    patch.apply(instruction, request.call.session->bus.wall_ms());
+  }
+  if (patch.named.empty()) co_return Error{Code::invalid, "the propertyupdate names no property"};
+  const bool refused = std::ranges::any_of(patch.named, is_live);
+  if (!refused) DFS_AWAIT_OK(store_patch(request, patch));
+  std::map<std::string, std::string> by_status;
+  for (const XmlName& name : patch.named) {
+    const char* const status = !refused        ? "200 OK"
+                               : is_live(name) ? "403 Forbidden"
+                                               : "424 Failed Dependency";
+    by_status[status] += name.element();
+  }
+  co_return xml_response(207, "multistatus",
+                         response_element(request.path(), request.is_collection(), by_status));
+}
+
+}  // namespace dfs::gateway::dav

@@ -1,0 +1,201 @@
+"""Sharing over HTTP: short links, access lists, ZIP archives and the trash."""
+import io
+import os
+import subprocess
+import time
+import urllib.parse
+import zipfile
+
+from gateway_client import Browser, address_of, basic, log_in_administrator
+from people import GOOD_PASSWORD
+from support import MIB, Skipped, check, check_equal, make_bytes, read_bytes, test
+
+
+def with_users(t, *names):
+    """A cluster, its administrator and these users. Each has a home, and is logged in."""
+    cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True)
+    admin, people = log_in_administrator(cluster), []
+    for name in names:
+        admin.api("PUT", "users", f"/{name}", {"password": "a first password"}, wanted=201)
+        Browser(cluster).log_in(name, "a first password").api(
+            "PUT", "session", body={"old_password": "a first password",
+                                    "new_password": GOOD_PASSWORD})
+        people.append(Browser(cluster).log_in(name, GOOD_PASSWORD))
+    return cluster, admin, *people
+
+
+def put(person, path, content):
+    person.api("PUT", "files", path, content, wanted=201, parents=1)
+
+
+def link_to(person, path, **terms):
+    order = {"expires_ms": int(time.time() * 1000) + 3_600_000, **terms}
+    return person.api("POST", "link", path, order, wanted=201).json
+
+
+def unpacked(archive):
+    with zipfile.ZipFile(io.BytesIO(archive)) as files:
+        return {name: files.read(name) for name in files.namelist()}
+
+
+@test
+def a_short_link_opens_one_tree_and_tells_nothing_else(t):
+    cluster, admin, ada = with_users(t, "ada")
+    put(ada, "/home/ada/secret", b"secret")
+    put(ada, "/home/ada/trip/day/1.txt", b"former")
+    changed = ada.api("PUT", "files", "/home/ada/trip/day/1.txt", b"one")
+    before = changed.json["receipt"]["index"] - 1
+    cluster.ctl("ln", "-s", "../secret", "/home/ada/trip/out")
+    link = link_to(ada, "/home/ada/trip", password="open up", visits_max=2)
+    url = link["url"]
+    check(len(url) <= 32, f"{url} is short")
+    visitor = Browser(cluster)
+    check(b"<script" in visitor.ask("GET", url, wanted=200).body, "the link is a page")
+    visitor.ask("GET", url + "/files/day/1.txt", wanted=403)
+    visitor.ask("POST", url + "/visit", {"password": "a guess"}, wanted=403)
+    opened = visitor.ask("POST", url + "/visit", {"password": "open up"}, wanted=200)
+    visitor.cookie = opened.headers["set-cookie"].split(";")[0]
+    cluster.stop("gateway-1")
+    cluster.start("gateway-1")
+    visitor.connection.close()
+    ada.connection.close()
+    heard = [opened] + [visitor.ask("GET", url + rest, wanted=wanted) for rest, wanted in (
+        ("/list", 200), ("/files/day/1.txt", 200), ("/files/out", 403), ("/files/none", 404),
+        ("/files/../secret", 400), ("/files/day", 409), ("/list/day/1.txt", 409))]
+    for answer in heard:
+        check(b"ada" not in answer.body and b"/home" not in answer.body, f"{answer.body}")
+    check_equal(visitor.ask("GET", f"{url}/files/day/1.txt?at={before}").body, b"one", "no past")
+    check_equal(unpacked(visitor.ask("GET", url + "/zip/day").body),
+                {"day/": b"", "day/1.txt": b"one"}, "all of it")
+    for wanted in (200, 410):
+        Browser(cluster).ask("GET", url + "/files/day/1.txt", None, basic("", "open up"), wanted)
+    check_equal([(each["url"], each["visits"]) for each in ada.api("GET", "links").json["links"]],
+                [(url, 2)], "her links")
+    ada.api("DELETE", "links", "/" + link["id"])
+    visitor.ask("GET", url + "/list", wanted=404)
+    visitor.ask("GET", url[:-3] + "/list", wanted=404)
+    admin.connection.close()
+    closed = link_to(admin, "/home/ada/secret")["url"]
+    check_equal(visitor.ask("GET", closed + "/files").body, b"secret", "a link to one file")
+
+
+@test
+def users_share_trees_with_each_other(t):
+    _, _, ada, ben = with_users(t, "ada", "ben")
+    plan = "/home/ada/team/plan.txt"
+    put(ada, plan, b"plan")
+    put(ada, "/home/ada/Documents/diary", b"private")
+
+    def grant(right):
+        return ada.api("POST", "access", "/home/ada/team", {"user": "ben", "right": right}).json
+    ben.api("GET", "files", plan, wanted=403)
+    check_equal(grant("read"), {"users": [{"user": "ben", "right": "read"}],
+                                "way": ["/home/ada"], "skipped": 0}, "the grant")
+    check_equal(ben.api("GET", "files", plan).body, b"plan", "what ben reads")
+    ben.api("PUT", "files", plan, b"mine", wanted=403)
+    put(ada, "/home/ada/later.txt", b"private")
+    for operation, path in (("list", ""), ("list", "/Documents"), ("files", "/Documents/diary"),
+                            ("files", "/later.txt")):
+        ben.api("GET", operation, "/home/ada" + path, wanted=403)
+    ben.api("POST", "access", "/home/ada/team", {"user": "ben", "right": "write"}, wanted=403)
+    grant("write")
+    ben.api("PUT", "files", plan, b"ours")
+    for first, second, name in ((ben, ada, "his"), (ada, ben, "hers")):
+        put(first, f"/home/ada/team/{name}/deep/notes", b"new")
+        second.api("PUT", "files", f"/home/ada/team/{name}/deep/notes", b"changed")
+        put(second, f"/home/ada/team/{name}/deep/more", b"new")
+    check_equal(grant("none")["users"], [], "who is left")
+    ben.api("PUT", "files", plan, b"late", wanted=403)
+    ben.api("GET", "files", plan, wanted=403)
+    ada.api("POST", "access", "/home/ada/team/hers", {"user": "ben", "right": "read"})
+    ben.api("GET", "files", "/home/ada/team/hers/deep/notes")
+    ben.api("GET", "files", plan, wanted=403)
+    ada.api("POST", "access", plan, {"user": "nobody", "right": "read"}, wanted=404)
+
+
+@test
+def folders_and_selections_come_as_zip(t):
+    cluster, admin, ada = with_users(t, "ada")
+    files = {"a/四 + b.txt": b"four", "a/empty": b"", "a/large": make_bytes(17 * MIB), "c": b"c"}
+    for name, content in files.items():
+        put(ada, "/home/ada/" + name, content)
+    ada.api("PUT", "files", "/home/ada/c", b"c", {"X-OC-Mtime": "1000000000", "X-ZDFS-Mode": "750"})
+    admin.api("PUT", "files", "/home/ada/a/closed", b"x", {"X-ZDFS-Mode": "600"}, wanted=201)
+    cluster.ctl("ln", "-s", "c", "/home/ada/link")
+    coming = ada.begin("GET", "/api/v1/zip/home/ada")
+    admin.api("DELETE", "files", "/home/ada/a/large")  # the archive shows one moment
+    with open(t.path("a.zip"), "wb") as archive:
+        archive.write(coming.read())
+    subprocess.run(["unzip", "-q", t.path("a.zip"), "-d", t.path("out")], check=True,
+                   env={**os.environ, "LC_ALL": "C.UTF-8"})
+    for name, content in files.items():
+        check(read_bytes(t.path("out/ada/" + name)) == content, name)
+    about = os.stat(t.path("out/ada/c"))
+    check_equal((about.st_mtime, about.st_mode & 0o777), (10 ** 9, 0o750), "time and mode")
+    check_equal(os.readlink(t.path("out/ada/link")), "c", "the link")
+    check(b"ada/a/closed" in read_bytes(t.path("out/NOT-IN-THIS-ARCHIVE.txt")), "what is missing")
+
+    def selection(*names, wanted=200):
+        form = urllib.parse.urlencode([("name", name) for name in names])
+        return ada.api("POST", "zip", "/home/ada", form, {"X-CSRF": ""}, wanted).body
+    check_equal(unpacked(selection("c", "a/四 + b.txt")), {"c": b"c", "a/四 + b.txt": b"four"},
+                "a selection")
+    selection("../ben", wanted=400)
+    selection("none", wanted=404)
+    cluster.ctl("zip", "/home/ada/a", "/home/ada/c", "-o", t.path("b.zip"))
+    check_equal(sorted(unpacked(read_bytes(t.path("b.zip")))),
+                ["a/", "a/closed", "a/empty", "a/四 + b.txt", "c"], "the archive of dfsctl")
+
+
+@test
+def a_zip_has_large_files_and_many_names(t):
+    if not t.full:
+        raise Skipped("needs --full")
+    cluster = t.cluster(storages=1, replicas=1, gateways=1)
+    os.makedirs(t.path("big/z"))
+    for number in range(66_000):
+        os.mknod(t.path(f"big/z/{number}"))
+    cluster.ctl("put", "-r", t.path("big"), "/big", seconds=600)
+    cluster.put_bytes(b"the end", "/big/m")
+    cluster.ctl("truncate", "-s", str(2 ** 32 + 5), "/big/a")
+    subprocess.run(["curl", "-sSf", "--noproxy", "*", "-o", t.path("big.zip"),
+                    "{}://{}:{}/api/v1/zip/big".format(*address_of(cluster))], check=True)
+    subprocess.run(["unzip", "-tq", t.path("big.zip")], check=True, stdout=subprocess.DEVNULL)
+    with zipfile.ZipFile(t.path("big.zip")) as archive:
+        check_equal((len(archive.namelist()), archive.getinfo("big/a").file_size,
+                     archive.read("big/m")), (66_004, 2 ** 32 + 5, b"the end"), "the archive")
+    peak = cluster.peak_kib("gateway-1") // 1024
+    check(peak < 100, f"the gateway grew to {peak} MiB")
+    t.note(f"peak {peak} MiB")
+
+
+def trash_of(person):
+    page, entries = {"next": ""}, {}
+    while page["next"] != 0:
+        page = person.api("GET", "trash", "/", until=page["next"]).json
+        entries.update((entry["path"], entry["at"]) for entry in page["entries"])
+    return entries
+
+
+@test
+def the_trash_has_what_can_come_back(t):
+    _, _, ada, ben = with_users(t, "ada", "ben")
+    names = ["/home/ada/tree/deep/a", "/home/ada/tree/b", "/home/ada/again", "/home/ada/gone"]
+    for name in names:
+        put(ada, name, make_bytes(5000))
+    for name in ("tree/deep/a", "tree", "again", "gone"):
+        ada.api("DELETE", "files", "/home/ada/" + name, recursive=1)
+    put(ada, "/home/ada/again", b"new")
+    trash = trash_of(ada)
+    check_equal(list(trash), ["/home/ada/gone", "/home/ada/tree", names[0]], "the newest first")
+    check_equal(trash_of(ben), {}, "what another user sees")
+    ben.api("DELETE", "history", names[3], at=trash[names[3]], wanted=403)
+    ada.api("DELETE", "history", names[3], at=trash[names[3]])
+    ada.api("POST", "restore", names[3], at=trash[names[3]], wanted=410)
+    ada.api("POST", "restore", names[0], at=trash[names[0]], parents=1)
+    check_equal(ada.api("GET", "files", names[0]).body, make_bytes(5000), "what came back")
+    check(names[3] not in trash_of(ada), "what was removed for good is not offered")
+    for number in range(205):
+        put(ben, f"/home/ben/{number}", b"x")
+        ben.api("DELETE", "files", f"/home/ben/{number}")
+    check_equal(len(trash_of(ben)), 205, "a trash of two pages")
