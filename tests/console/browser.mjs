@@ -1,24 +1,31 @@
 // A browser with somebody in front of it: logs in, drops files, takes pictures, finds what hinders.
 
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { readFileSync, readdirSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
-import { join } from "node:path";
+import { dirname, join, relative } from "node:path";
 
 const wait_ms = 10000;
+// Refusals of the server. In Firefox: the icon of a bare film, and the style `body {}` that
+// Playwright adds for a picture.
+const no_fault = /Failed to load resource|favicon\.ico|sha256-YjaKGiklmzC6wjXA513HAMmzus8VE61XCOT/;
 
 export class Desk {
   // `out` has node_modules and gets the pictures.
   constructor(out, url) {
     const require = createRequire(join(out, "package.json"));
-    this.chromium = require("playwright-core").chromium;
+    this.playwright = require("playwright-core");
+    this.is_firefox = process.env.ZDFS_BROWSER === "firefox";
     this.axe = readFileSync(require.resolve("axe-core/axe.min.js"), "utf8");
     Object.assign(this, { out, url });
   }
 
   async open() {
-    this.browser = await this.chromium.launch({ executablePath: "/usr/bin/chromium",
-      args: process.getuid() === 0 ? ["--no-sandbox"] : [] });
+    const { chromium, firefox } = this.playwright;
+    this.browser = await (this.is_firefox
+      ? firefox.launch({ channel: "moz-firefox", executablePath: "/usr/bin/firefox-esr" })
+      : chromium.launch({ executablePath: "/usr/bin/chromium-headless-shell",
+        args: process.getuid() === 0 ? ["--no-sandbox"] : [] }));
   }
 
   close() {
@@ -26,18 +33,20 @@ export class Desk {
   }
 
   // A person of their own, with cookies of their own. What goes wrong in the page is kept.
-  async person(name, options = {}) {
+  async person(name, { url = this.url, ...options } = {}) {
     const context = await this.browser.newContext({ viewport: { width: 1200, height: 800 },
       locale: "en-GB", acceptDownloads: true, ...options });
     context.setDefaultTimeout(wait_ms);
+    if (this.is_firefox && options.colorScheme) {
+      await context.addInitScript((theme) => location.protocol === "about:" ||
+        localStorage.setItem("zdfs-theme", theme), options.colorScheme);
+    }
     const page = await context.newPage();
     const person = new Person(this, page);
-    page.on("pageerror", (error) => person.faults.push(error.stack));
-    page.on("console", (message) => {
-      if (message.type() !== "error" || /Failed to load resource/.test(message.text())) return;
-      person.faults.push(message.text());
-    });
-    await page.goto(this.url);
+    const note = (text) => no_fault.test(text) || person.faults.push(text);
+    page.on("pageerror", (error) => note(error.stack));
+    page.on("console", (message) => message.type() === "error" && note(message.text()));
+    await page.goto(url);
     if (name) await person.log_in(...name.split(":"));
     return person;
   }
@@ -55,7 +64,7 @@ class Person {
     await this.page.getByLabel("User name").fill(user);
     await this.page.getByLabel("Password", { exact: true }).fill(password);
     await this.page.getByRole("button", { name: "Log in" }).click();
-    await this.page.getByRole("grid").or(this.page.getByText("Nothing here yet")).waitFor();
+    await this.page.getByRole("grid").or(this.page.locator(".listing .empty")).waitFor();
   }
 
   go(hash) {
@@ -77,6 +86,7 @@ class Person {
 
   // By the browser's own way, so that folders are folders.
   async drop(paths) {
+    if (this.desk.is_firefox) return this.#drop_in_firefox(paths);
     const client = await this.page.context().newCDPSession(this.page);
     const data = { items: [], files: paths, dragOperationsMask: 1 };
     // It stands for a row that a reload takes from under the pointer.
@@ -89,7 +99,32 @@ class Person {
       if (type === "drop") await row.evaluate((cover) => cover.remove());
       await client.send("Input.dispatchDragEvent", { type, x: 600, y: 500, data });
     }
-    await client.detach();
+    return client.detach();
+  }
+
+  // No test can drag into Firefox. An input takes the files, and the page gets them as an event.
+  async #drop_in_firefox(paths) {
+    const below = (path) => (statSync(path).isDirectory()
+      ? readdirSync(path).flatMap((name) => below(join(path, name))) : [path]);
+    const found = paths.flatMap((top) =>
+      below(top).map((path) => [path, relative(dirname(top), path)]));
+    const input = await this.page.evaluateHandle(() => document.body.appendChild(
+      Object.assign(document.createElement("input"), { type: "file", multiple: true })));
+    await input.asElement().setInputFiles(found.map(([path]) => path));
+    await input.evaluate((element, names) => {
+      const files = [...element.files].map((file, i) => new File([file], names[i], file));
+      const event = new Event("drop", { bubbles: true, cancelable: true });
+      event.dataTransfer = { types: ["Files"], items: [], files, getData: () => "" };
+      element.remove();
+      document.querySelector("main").dispatchEvent(event);
+    }, found.map(([, name]) => name));
+  }
+
+  // The file that `act` makes the browser save.
+  async downloaded(act) {
+    const coming = this.page.waitForEvent("download");
+    await act();
+    return (await coming).path();
   }
 
   async picture(name) {

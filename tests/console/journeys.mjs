@@ -6,11 +6,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import { Desk } from "./browser.mjs";
-import { furnish } from "./furnish.mjs";
+import { furnish, rest_as } from "./furnish.mjs";
 import of_administrators from "./journeys_admin.mjs";
 import of_the_feed from "./journeys_feed.mjs";
 import of_files from "./journeys_files.mjs";
+import of_large_folders from "./journeys_large.mjs";
 import of_looks from "./journeys_looks.mjs";
+import of_sharing from "./journeys_sharing.mjs";
+import of_troubles from "./journeys_troubles.mjs";
 import of_uploads from "./journeys_uploads.mjs";
 import { StandIn } from "./stand_in.mjs";
 
@@ -30,14 +33,15 @@ const world = {
 let [passed, failed] = [0, 0];
 await desk.open();
 try {
-  await furnish(desk.url, world);
-  for (const journey of [...of_files, ...of_uploads, ...of_administrators, ...of_looks,
-    ...of_the_feed]) {
+  world.api = await rest_as(desk.url, world.user);
+  await furnish(world);
+  for (const journey of [...of_files, ...of_uploads, ...of_sharing, ...of_administrators,
+    ...of_looks, ...of_the_feed, ...of_large_folders, ...of_troubles]) {
     const { name, needs } = journey;
     if (needs && !process.env[needs]) continue;
     // Some need troubles that a real server has only now and then.
     const with_troubles = journey.length > 1;
-    if (wanted === "troubles" ? !with_troubles : !name.includes(wanted)) continue;
+    if (wanted === "troubles" ? !with_troubles : !new RegExp(wanted).test(name)) continue;
     if (real && with_troubles) continue;
     const began = Date.now();
     try {

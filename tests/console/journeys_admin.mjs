@@ -1,7 +1,10 @@
 // What administrators see and do.
 
+import { spawn } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
+
+import { dfsctl, with_cluster } from "./furnish.mjs";
 
 async function sees_how_the_cluster_is({ desk, admin }) {
   const person = await desk.person(admin);
@@ -12,7 +15,7 @@ async function sees_how_the_cluster_is({ desk, admin }) {
   await page.waitForTimeout(7000); // the charts need a few looks
   await person.picture("cluster");
   await person.check_access();
-  for (const name of ["Tasks", "Locks", "Users"]) {
+  for (const name of ["Pools", "Tasks", "Locks", "Users"]) {
     await person.click(name, "link");
     await page.locator(".view").locator("article, table, .empty").first().waitFor();
     await person.picture(`cluster-${name.toLowerCase()}`);
@@ -67,17 +70,72 @@ async function drains_and_removes_a_node({ desk, admin }, _stand_in) {
   await person.click("Drain: Node 3");
   await person.click("Drain");
   await person.text("Node 3 hands over what it has");
+  await person.text("empty, can be removed");
   await person.click("Remove: Node 3");
   await person.click("Remove");
   await page.getByRole("heading", { name: "Node 3", exact: true }).waitFor({ state: "detached" });
 
   await person.click("Tasks", "link");
   await person.click("Pause: repair");
+  await person.text("Missing copies stay missing");
+  await person.click("Pause");
   await person.click("Resume: repair");
+  await person.click("Resume");
   await person.click("Limit: repair");
   await page.getByLabel("MiB per second").fill("25");
   await person.click("Limit");
   await person.text("at most 25.0 MiB/s");
+  await person.leave();
+}
+
+async function manages_users_pools_and_locks({ desk, admin }) {
+  const person = await desk.person(admin);
+  const { page } = person;
+  const name = `emil${Date.now().toString(36)}`;
+  const row = page.getByRole("row", { name });
+  const input = (label) => page.getByRole("dialog").locator("label", { hasText: label })
+    .locator("input");
+  const act = async (action, fields, button = "Save") => {
+    await person.click(`Actions for ${name}`);
+    await person.click(action, "menuitem");
+    for (const [label, value] of Object.entries(fields)) await input(label).fill(value);
+    await person.click(button);
+    await page.getByRole("dialog").waitFor({ state: "detached" });
+  };
+  await person.go("/cluster/users");
+  await person.click("Add user");
+  await page.getByLabel("User name").fill(name);
+  await page.getByLabel("First password").fill("a first one 1");
+  await person.picture("user-add");
+  await person.check_access();
+  await page.keyboard.press("Enter");
+  await act("Quota", { "Space in GiB": "2" });
+  await row.getByText("of 2.00 GiB").waitFor();
+  await act("Role and groups", { "Group numbers": "100, 200" });
+  await row.getByText("100, 200").waitFor();
+  await act("New first password", { "First password": "a second one 2" });
+  await act("Lock", {}, "Lock");
+  await row.getByText("locked").waitFor();
+  await person.picture("users");
+
+  await person.click("Pools", "link");
+  await person.click("Change: default");
+  await page.getByRole("dialog").getByLabel("Copies needed to write").press("ArrowUp");
+  await person.picture("pool");
+  await person.click("Save");
+  await page.getByRole("row", { name: /may fail 2/ }).waitFor();
+  dfsctl("pool", "set", "default", "--min-copies", "1");
+
+  const holder = spawn(process.env.ZDFS_DFSCTL, ["lock", "acquire", "/held"], { stdio: "ignore" });
+  try {
+    await person.click("Locks", "link");
+    await person.click("Break: /held");
+    await person.text("loses this lock");
+    await person.click("Break");
+    await person.text("No locks");
+  } finally {
+    holder.kill();
+  }
   await person.leave();
 }
 
@@ -104,4 +162,4 @@ async function watches_what_happens({ desk, admin, home, scratch }) {
 }
 
 export default [sees_how_the_cluster_is, sees_where_a_file_lives, creates_a_node,
-  drains_and_removes_a_node, watches_what_happens];
+  drains_and_removes_a_node, watches_what_happens, ...with_cluster(manages_users_pools_and_locks)];

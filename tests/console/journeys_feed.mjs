@@ -1,10 +1,10 @@
 // The feed in the browser beside that of dfsctl, while another head takes over.
 
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
+
+import { dfsctl, with_cluster } from "./furnish.mjs";
 
 async function hears_the_same_as_dfsctl({ desk, admin, home }) {
-  const dfsctl = (...words) => execFileSync(process.env.ZDFS_DFSCTL, words, { encoding: "utf8" });
   const person = await desk.person(admin);
   const { page } = person;
   dfsctl("mkdir", `${home}/heard-first`);
@@ -27,6 +27,5 @@ async function hears_the_same_as_dfsctl({ desk, admin, home }) {
   await person.picture("feed");
   await person.leave();
 }
-hears_the_same_as_dfsctl.needs = "ZDFS_DFSCTL";
 
-export default [hears_the_same_as_dfsctl];
+export default with_cluster(hears_the_same_as_dfsctl);

@@ -4,7 +4,8 @@ import assert from "node:assert/strict";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 
-import { odd_name, shopping_list } from "./furnish.mjs";
+import { names_in_zip, odd_name, shopping_list, with_cluster } from "./furnish.mjs";
+import { two_pages } from "./samples.mjs";
 
 async function signs_up_and_sees_only_what_is_theirs({ desk }) {
   const person = await desk.person();
@@ -27,12 +28,16 @@ async function signs_up_and_sees_only_what_is_theirs({ desk }) {
   await person.picture("sign-up");
   await person.click("Sign up");
 
+  await person.text(`Welcome, ${name}`);
+  await page.getByRole("button", { name: "Choose files" }).waitFor();
+  await person.picture("home");
+  await person.check_access();
   await person.click(name);
   await page.getByRole("menuitem", { name: "Log out" }).waitFor();
   assert.equal(await page.getByRole("link", { name: "Cluster" }).count(), 0);
   await page.keyboard.press("Escape");
   await person.go("/cluster/nodes");
-  await page.waitForURL(/#\/files$/);
+  await person.text(`Welcome, ${name}`);
   await person.click(name);
   await person.click("Log out", "menuitem");
   await person.text("Welcome back");
@@ -114,30 +119,101 @@ async function uploads_a_folder_and_tidies_up({ desk, user, home, scratch }) {
     .click();
   await person.row("day 6.txt").waitFor();
 
-  const coming = page.waitForEvent("download");
   await person.row("day 6.txt").click();
-  await person.click("Download");
-  assert.equal(await readFile(await (await coming).path(), "utf8"), "Day 6\n");
+  const saved = await person.downloaded(() => person.click("Download"));
+  assert.equal(await readFile(saved, "utf8"), "Day 6\n");
   await person.leave();
 }
 
-async function downloads_a_whole_folder({ desk, user, home }) {
+async function downloads_folders_and_selections_as_zip({ desk, user, home }) {
+  const person = await desk.person(user);
+  await person.go(`/files${home}`);
+  await person.row("trip").click();
+  const saved = async () => names_in_zip(await person.downloaded(() => person.click("Download")));
+  assert.ok((await saved()).includes("trip/deeper/map.txt"));
+  await person.row(odd_name).click();
+  const one = await person.downloaded(() => person.click("Download"));
+  assert.equal(await readFile(one, "utf8"), "Odd\n");
+  await person.row("evening.png").click({ modifiers: ["Control"] });
+  assert.deepEqual(await saved(), [odd_name, "evening.png"]);
+  await person.leave();
+}
+
+async function reads_texts_of_other_times_and_countries({ desk, user, home, api }) {
+  const texts = { "1 gbk": ["c4e3bac3a3accac0bde7", "你好，世界"],
+    "2 latin": ["4772f6df6520636166e9", "Größe café"],
+    "3 shift-jis": ["82b182f182c982bf82cd90a28a45", "こんにちは世界"],
+    "4 utf-16": ["fffe48006900604f", "Hi你"] };
+  for (const [name, [hex]] of Object.entries(texts)) {
+    await api("PUT", "files", `${home}/texts/${name}.txt`, Buffer.from(hex, "hex"));
+  }
+  await api("PUT", "files", `${home}/texts/5 paper.pdf`, two_pages());
+  const person = await desk.person(user);
+  const { page } = person;
+  await person.go(`/files${home}/texts?open=1 gbk.txt`);
+  for (const [, text] of Object.values(texts)) {
+    await page.locator("pre", { hasText: text }).waitFor();
+    if (text.startsWith("Hi")) await person.picture("charset");
+    await person.click("Next file");
+  }
+  const has_viewer = await page.evaluate(() => navigator.pdfViewerEnabled);
+  await (has_viewer ? page.locator("iframe.pdf").waitFor() : person.text("shows no PDF"));
+  if (has_viewer) await page.waitForTimeout(2000);
+  await person.picture("pdf");
+  assert.ok(await page.getByRole("button", { name: "Next file" }).isDisabled());
+  await page.getByRole("button", { name: "Close" }).press("ArrowLeft");
+  await page.locator("pre", { hasText: "Hi你" }).waitFor();
+  await person.check_access();
+  await person.leave();
+}
+
+async function finds_what_was_deleted_in_the_trash({ desk, user, home, api }) {
+  for (const name of ["needed.txt", "shameful.txt"]) {
+    await api("PUT", "files", `${home}/old/${name}`, "Old\n");
+    await api("DELETE", "files", `${home}/old/${name}`);
+  }
+  const person = await desk.person(user);
+  await person.click("Trash", "link");
+  await person.text("needed.txt");
+  await person.picture("trash");
+  await person.check_access();
+  await person.click("Bring back: needed.txt");
+  await person.text("“needed.txt” is back");
+  await person.click("Remove for good: shameful.txt");
+  await person.click("Remove for good");
+  await person.page.getByText("shameful.txt").first().waitFor({ state: "detached" });
+  assert.equal(await (await api("GET", "files", `${home}/old/needed.txt`)).text(), "Old\n");
+  await person.leave();
+}
+
+async function is_kept_from_mistakes({ desk, user, home, scratch }) {
   const person = await desk.person(user);
   const { page } = person;
   await person.go(`/files${home}`);
-  // No test can pick a folder of the system; the one that the browser has for each site is like it.
-  await page.evaluate(() => {
-    window.showDirectoryPicker = () => navigator.storage.getDirectory();
-  });
-  await person.row("trip").click();
-  await person.click("Download");
-  await person.text(/\d+ files saved/);
-  const text = await page.evaluate(async () => {
-    const trip = await (await navigator.storage.getDirectory()).getDirectoryHandle("trip");
-    const deeper = await trip.getDirectoryHandle("deeper");
-    return (await (await deeper.getFileHandle("map.txt")).getFile()).text();
-  });
-  assert.equal(text, "Here\n");
+  await person.row("list.txt").click();
+  await person.click("Rename");
+  await page.getByLabel("Name", { exact: true }).fill("trip/list.txt");
+  await page.keyboard.press("Enter");
+  await person.text("A name cannot contain “/”");
+  await person.click("Cancel");
+  await person.click("Clear the selection");
+
+  await person.click("Earlier");
+  const earliest = await page.getByLabel("Time").getAttribute("min");
+  assert.ok(Date.now() - new Date(earliest) < 3600000, `the folder did not exist at ${earliest}`);
+  assert.equal(await page.getByRole("button", { name: "1 day ago" }).count(), 0);
+  await person.click("Cancel");
+  await person.go(`/files${home}?at=1000ms`);
+  await person.text("Nothing to show for this time");
+  await person.picture("too-early");
+  await person.click("Back to now", "link");
+  await person.row("list.txt").waitFor();
+
+  await person.go("/files");
+  await person.text("You may only read here");
+  await writeFile(join(scratch, "stray.txt"), "Stray\n");
+  await person.drop([join(scratch, "stray.txt")]);
+  await person.text("Nothing was uploaded");
   await person.leave();
 }
 
@@ -190,24 +266,6 @@ async function looks_into_files_and_their_past({ desk, user, home, scratch }) {
   assert.equal(await page.getByRole("tab", { name: "Storage" }).count(), 0);
   await page.keyboard.press("Escape");
   await page.getByRole("dialog").waitFor({ state: "detached" });
-  await person.leave();
-}
-
-async function shares_a_file_with_a_stranger({ desk, user, home }) {
-  const person = await desk.person(user);
-  const { page } = person;
-  await person.go(`/files${home}`);
-  await person.row("list.txt").click({ button: "right" });
-  await person.picture("menu");
-  await person.click("Share", "menuitem");
-  await person.click("30 days");
-  await person.picture("share");
-  await person.click("Create link");
-  const link = await page.getByRole("textbox", { name: "Link" }).inputValue();
-  await person.picture("shared");
-  const answer = await fetch(link); // without any cookie
-  assert.equal(answer.status, 200);
-  assert.match(await answer.text(), /thing 29/);
   await person.leave();
 }
 
@@ -279,6 +337,8 @@ async function is_told_what_is_closed_or_gone({ desk, user }, stand_in) {
 }
 
 export default [signs_up_and_sees_only_what_is_theirs, chooses_a_password_of_their_own,
-  uploads_a_folder_and_tidies_up, downloads_a_whole_folder, finds_a_file_by_name,
-  looks_into_files_and_their_past, shares_a_file_with_a_stranger,
-  brings_back_what_was_deleted_earlier, works_without_a_mouse, is_told_what_is_closed_or_gone];
+  uploads_a_folder_and_tidies_up, finds_a_file_by_name, looks_into_files_and_their_past,
+  reads_texts_of_other_times_and_countries, brings_back_what_was_deleted_earlier,
+  works_without_a_mouse, is_told_what_is_closed_or_gone,
+  ...with_cluster(downloads_folders_and_selections_as_zip, finds_what_was_deleted_in_the_trash,
+    is_kept_from_mistakes)];

@@ -3,9 +3,11 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
-import { truncate, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { mkdir, truncate, utimes, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
+
+import { with_cluster } from "./furnish.mjs";
 
 const sum_of = async (path) => {
   const hash = createHash("sha256");
@@ -26,9 +28,32 @@ async function uploads_a_large_file_and_gets_it_back({ desk, user, home, scratch
   await page.getByText("1 file uploaded").waitFor({ timeout: 600000 });
   await person.text(/\d cop(y|ies)/);
   await person.row("film.bin").click();
-  const coming = page.waitForEvent("download");
-  await person.click("Download");
-  assert.equal(await sum_of(await (await coming).path()), await sum_of(film));
+  const saved = await person.downloaded(() => person.click("Download"));
+  assert.equal(await sum_of(saved), await sum_of(film));
+  await person.leave();
+}
+
+async function keeps_both_files_of_one_name_and_their_times({ desk, user, home, scratch, api }) {
+  const twins = ["left", "right"].map((side) => join(scratch, side, "twin.txt"));
+  for (const twin of twins) {
+    await mkdir(dirname(twin));
+    await writeFile(twin, twin);
+    await utimes(twin, 1e9, 1e9);
+  }
+  const person = await desk.person(user);
+  await person.go(`/files${home}/trip/deeper`);
+  await person.row("map.txt").waitFor();
+  const choosing = person.page.waitForEvent("filechooser");
+  await person.click("Upload");
+  await person.click("Files…", "menuitem");
+  await (await choosing).setFiles(twins);
+  await person.text("The second is now “twin (2).txt”");
+  await person.text("2 files uploaded");
+  for (const [i, name] of ["twin.txt", "twin (2).txt"].entries()) {
+    const answer = await api("GET", "files", `${home}/trip/deeper/${name}`);
+    assert.equal(await answer.text(), twins[i]);
+    assert.equal(answer.headers.get("x-oc-mtime"), "1000000000");
+  }
   await person.leave();
 }
 
@@ -47,7 +72,7 @@ async function pauses_and_retries({ desk, user, scratch }, stand_in) {
   const panel = page.getByRole("region", { name: "Uploads" });
   await person.drop(files);
   await panel.getByText("all nodes are full").waitFor();
-  await panel.getByText("5 files uploaded").waitFor();
+  await panel.getByText("5 of 6 files uploaded").waitFor();
   await person.picture("upload-failed");
   await person.check_access();
   await panel.getByRole("button", { name: "Retry" }).click();
@@ -65,4 +90,5 @@ async function pauses_and_retries({ desk, user, scratch }, stand_in) {
   await person.leave();
 }
 
-export default [uploads_a_large_file_and_gets_it_back, pauses_and_retries];
+export default [uploads_a_large_file_and_gets_it_back, pauses_and_retries,
+  ...with_cluster(keeps_both_files_of_one_name_and_their_times)];

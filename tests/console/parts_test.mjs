@@ -67,7 +67,8 @@ test("a listing has folders first, sorts numbers as numbers, and chooses ranges"
   const { Listing } = await part("listing.js");
   const listing = new Listing();
   const file = (name, size = 0, type = "file") => ({ name, size, type, modified_ms: 0 });
-  listing.take([file("b10", 1), file("b9", 5), file("z", 0, "directory"), file("a", 3)]);
+  listing.add([file("b10", 1), file("z", 0, "directory")]);
+  listing.add([file("b9", 5), file("a", 3)]);
   const names = () => listing.visible().map(({ name }) => name).join(" ");
   assert.equal(names(), "z a b9 b10");
   listing.sort_by("size");
@@ -75,8 +76,34 @@ test("a listing has folders first, sorts numbers as numbers, and chooses ranges"
   listing.choose("b9");
   listing.choose("b10", { range: true });
   assert.deepEqual([...listing.chosen], ["b9", "a", "b10"]);
-  listing.take([file("a")]);
+  const later = new Listing();
+  later.add([file("a")]);
+  listing.take(later);
   assert.deepEqual([...listing.chosen], ["a"]);
+});
+
+test("each event of the cluster has a sentence", async () => {
+  const { messages } = await part("messages.js");
+  const header = await readFile(new URL("../../../messages/events.h", folder), "utf8");
+  const topics = /event\/(leader[^]*?)\.\n\/\/\n/.exec(header)[1].replace("Others:", "")
+    .match(/[a-z-]+/g);
+  assert.ok(topics.length > 40);
+  assert.deepEqual(topics.filter((topic) => !messages[`event_${topic.replaceAll("-", "_")}`]), []);
+});
+
+test("the character set of a text is told by its bytes", async () => {
+  const { guess_charset } = await part("charsets.js");
+  const guess = (hex, cut = false) => guess_charset(Buffer.from(hex, "hex"), cut);
+  assert.equal(guess("68c3a9"), "utf-8");
+  assert.equal(guess("68c3", true), "utf-8");
+  assert.equal(guess("d6d0cec420616263"), "gb18030");
+  assert.equal(guess("93fa967b8cea82cc"), "shift_jis");
+  for (const latin of ["e96ce87665", "697492732093717594", "c4d66c"]) {
+    assert.equal(guess(latin), "windows-1252", latin);
+  }
+  assert.equal(guess("610020006200"), "utf-16le");
+  assert.equal(guess("4f60597d000a"), "utf-16be");
+  assert.equal(guess("89504e470d0a1a0a0000000d"), null);
 });
 
 test("a name that is taken gets a number", async () => {

@@ -2,24 +2,25 @@
 # Tests of the web console in a browser: each journey of a user and of an administrator.
 #
 #   tests/console/run.sh                    all, with a server in memory
-#   tests/console/run.sh NAME               those with NAME in their name
+#   tests/console/run.sh NAME               those whose name matches NAME
 #   tests/console/run.sh troubles           those in which the server has troubles on demand
 #   tests/console/run.sh --install          none: only installs what is missing
 #   ZDFS_URL=http://127.0.0.1:8080 … run.sh  with a gateway that runs; README.md says more
 #
-# Installs what is missing: Debian's chromium (as root) and, in build/console, packages of npm
-# (the pictures go there, too).
+# Installs what is missing: Debian's headless Chromium (as root) and, in build/console, packages of
+# npm (the pictures go there, too).
 set -euo pipefail
 
 here=$(cd "$(dirname "$0")" && pwd)
 out=$(cd "$here/../.." && pwd)/build/console
 mkdir -p "$out"
 
-if ! command -v chromium > /dev/null; then
-  apt-get install -y --no-install-recommends chromium fonts-wqy-microhei
+if ! command -v chromium-headless-shell > /dev/null; then
+  apt-get install -y --no-install-recommends chromium-headless-shell fonts-wqy-microhei
 fi
-if [ ! -d "$out/node_modules/eslint" ]; then
-  npm install --prefix "$out" --no-audit --no-fund --silent playwright-core@1.66.0 axe-core@4.14.1 \
+# Later versions of Playwright send commands that Firefox ESR does not know.
+if ! grep -qs '"version": "1.64.1"' "$out/node_modules/playwright-core/package.json"; then
+  npm install --prefix "$out" --no-audit --no-fund --silent playwright-core@1.64.1 axe-core@4.14.1 \
     eslint@9.9.1 globals@17.15.1
 fi
 

@@ -31,7 +31,6 @@ export class StandIn {
   guest = undefined; // who everybody is in a cluster without users
   fresh = new Set(); // who must choose a password first
   sessions = new Map(); // cookie → {user, admin, …}
-  shared = new Map(); // token → path
   cluster = new Cluster();
   listeners = new Set();
   files = new Files((event) => this.listeners.forEach((listener) => listener(event)));
@@ -71,19 +70,12 @@ export class StandIn {
 
   async static_file({ pathname }, response) {
     const name = pathname === "/" ? "index.html" : pathname.slice(1).replaceAll("/", "");
-    if (pathname.startsWith("/share/")) return this.shared_file(pathname, response);
     const content = await readFile(console_folder + name).catch(() => {
       throw new Refusal(404, "not found", `no file ${name}`);
     });
     response.writeHead(200, { "Content-Type": types[ending_of(name)],
       "Content-Security-Policy": strict, "X-Content-Type-Options": "nosniff" });
     return response.end(content);
-  }
-
-  shared_file(pathname, response) {
-    const path = this.shared.get(pathname.split("/")[2]);
-    if (!path) throw new Refusal(404, "not found", "this link has ended");
-    return response.end(this.files.row(path).content);
   }
 
   async act(request, response, { kind, path, query }) {
@@ -94,7 +86,8 @@ export class StandIn {
     if (key === "PUT files") return this.upload(request, path, user);
     const body = JSON.parse((await body_of(request)).toString() || "{}");
     if (key === "POST session") return this.log_in(body, response);
-    if (key === "POST users") return this.sign_up(body);
+    if (key === "POST users") return this.sign_up(body, response);
+    if (key === "GET welcome") return { sign_up: true, logged_in: Boolean(user), session: user };
     if (!user) throw new Refusal(401, "no ticket", "log in first");
     this.check_csrf(request, user);
     if (key === "PUT session") return this.change_password(body, user, response);
@@ -129,12 +122,13 @@ export class StandIn {
     return this.log_in({ user, password }, response);
   }
 
-  sign_up({ user, password }) {
+  sign_up({ user, password }, response) {
     if (this.people.has(user)) throw new Refusal(409, "exists", `there is a user ${user} already`);
     if (password.length < 8) throw new Refusal(400, "invalid", "a password has 8 letters or more");
-    this.people.set(user, { uid: 1000 + this.people.size, admin: false });
+    this.people.set(user, { uid: 1000 + this.people.size, admin: false, home: `/${user}` });
     this.passwords.set(user, password);
-    return { user };
+    this.files.make_dir(`/${user}`, { user, ...this.people.get(user) });
+    return this.log_in({ user, password }, response);
   }
 
   async upload(request, path, user) {
@@ -189,12 +183,12 @@ export class StandIn {
       "GET list": () => this.page(path, query, at, user),
       "GET history": () => files.need(path, user) && { versions: files.history(path) },
       "GET blocks": () => user.admin && this.blocks(files.need(path, user).info),
+      "GET user-names": () => ({ names: this.users() }),
       "GET find": () => this.find(path, query),
       "DELETE files": () => this.told(files.remove(path, user)),
       "POST mkdir": () => this.told(files.make_dir(path, user, query.parents)),
       "POST move": () => this.told(files.move(body.from, body.to, user, body.replace)),
       "POST restore": () => this.told(files.restore(path, at, user)),
-      "POST share": () => this.share(path, body, user),
     };
     return acts[key]?.();
   }
@@ -233,13 +227,6 @@ export class StandIn {
       metadata: { heads: 3, synced_on: 2 } } };
   }
 
-  share(path, { expires_ms }, user) {
-    this.files.need(path, user);
-    const token = randomBytes(12).toString("hex");
-    this.shared.set(token, path);
-    return { url: `/share/${token}${encodeURI(path)}`, expires_ms };
-  }
-
   of_cluster(key, path, body, user) {
     if (!user.admin) throw new Refusal(403, "denied", "only administrators may do that");
     const { cluster } = this;
@@ -252,6 +239,7 @@ export class StandIn {
       "GET locks": () => ({ locks: cluster.locks() }),
       "GET agents": () => ({ agents: cluster.agents() }),
       "GET users": () => ({ sign_up: true, users: this.users() }),
+      "GET quotas": () => ({ quotas: [] }),
       "POST tasks": () => cluster.control(path.slice(1), body) ?? {},
       "POST nodes": () => (node ? this.change_node(Number(node), action) : cluster.create()),
     };
@@ -261,6 +249,7 @@ export class StandIn {
 
   users() {
     return [...this.people].map(([user, { uid, admin }]) => ({ user, uid, role: admin ? 2 : 1,
+      groups: [],
       sessions: [...this.sessions.values()].filter((each) => each.user === user).length,
       login_ms: Date.now() }));
   }

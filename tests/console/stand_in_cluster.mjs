@@ -30,7 +30,7 @@ export class Cluster {
         used_bytes: (900 + node * 610) * gib, blocks: 41000 + node * 977, jobs_queued: node % 3,
         bytes_written: Math.round(now.written), bytes_read: Math.round(now.read),
         accepts_writes: true, blocks_bad: 0, directories: 1, directories_failed: 0 },
-      silent_ms: 120 * node, groups: 32,
+      silent_ms: 120 * node, groups: this.standings.get(node) === 2 && node === 3 ? 0 : 32,
     };
   }
 

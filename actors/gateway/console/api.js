@@ -6,11 +6,18 @@ import { t } from "./text.js";
 const root = "/api/v1";
 const answer_ms_max = 60000; // of requests without content; the cluster gives up earlier
 let csrf = "";
+let is_admin = false;
 let on_lost_session = () => {};
+
+// Why the cluster is away is told with addresses, which help only an administrator.
+function words_for(status, body) {
+  if (status === 503 && !is_admin) return t("cluster_away_text");
+  return body?.text || t(status === 0 ? "no_connection" : "failed_with", { status });
+}
 
 export class Refusal extends Error {
   constructor(status, body) {
-    super(body?.text || t(status === 0 ? "no_connection" : "failed_with", { status }));
+    super(words_for(status, body));
     this.status = status; // of HTTP; 0: nobody answered
     this.name = body?.error ?? "unavailable";
     this.path = body?.path;
@@ -19,23 +26,27 @@ export class Refusal extends Error {
 
 export function use_session(session, lost) {
   csrf = session?.csrf ?? "";
+  is_admin = session?.admin ?? false;
   on_lost_session = lost;
 }
 
 // address("files", "/a b", { at: 7 }) → "/api/v1/files/a%20b?at=7"
-export function address(kind, path = "", query = {}) {
+export const address = (kind, path = "", query = {}) => address_in(root, kind, path, query);
+
+export function address_in(base, kind, path = "", query = {}) {
   const wanted = Object.entries(query).filter(([, value]) => value !== undefined && value !== "");
   const search = new URLSearchParams(wanted).toString();
-  return `${root}/${kind}${encoded(path)}${search ? `?${search}` : ""}`;
+  return `${base}/${kind}${encoded(path)}${search ? `?${search}` : ""}`;
 }
 
 export function headers_of(method) {
   return method === "GET" ? {} : { "X-CSRF": csrf };
 }
 
-export async function refusal_of(response) {
-  const body = await response.json().catch(() => null);
-  return new Refusal(response.status, body);
+export function refusal_of(status, body) {
+  const refusal = new Refusal(status, body);
+  if (status === 401 && csrf) on_lost_session();
+  return refusal;
 }
 
 // The answer itself, once it is a good one.
@@ -49,9 +60,7 @@ export async function ask(method, url, { body, headers = {}, signal } = {}) {
     throw error.name === "AbortError" ? error : new Refusal(0);
   });
   if (response.ok) return response;
-  const refusal = await refusal_of(response);
-  if (response.status === 401 && csrf) on_lost_session();
-  throw refusal;
+  throw refusal_of(response.status, await response.json().catch(() => null));
 }
 
 async function ask_json(method, url, options) {
@@ -64,6 +73,7 @@ async function ask_json(method, url, options) {
 export const get = (url, signal) => ask_json("GET", url, { signal });
 export const post = (url, body = {}) => ask_json("POST", url, { body });
 export const put = (url, body) => ask_json("PUT", url, { body });
+export const patch = (url, body) => ask_json("PATCH", url, { body });
 export const remove = (url) => ask_json("DELETE", url, {});
 
 // Lists come as {nodes: […]} or as they are.

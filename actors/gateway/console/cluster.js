@@ -5,14 +5,15 @@ import { heads_and_groups } from "./overview.js";
 import { icon } from "./icons.js";
 import { locks_view } from "./locks.js";
 import { nodes_view } from "./nodes.js";
+import { pools_view } from "./pools.js";
 import { link_to } from "./router.js";
 import { tasks_view } from "./tasks.js";
 import { t } from "./text.js";
 import { users_view } from "./users.js";
 
 const look_ms = 2000;
-const views = { overview: heads_and_groups, nodes: nodes_view, tasks: tasks_view,
-  locks: locks_view, users: users_view };
+const views = { overview: heads_and_groups, nodes: nodes_view, pools: pools_view,
+  tasks: tasks_view, locks: locks_view, users: users_view };
 
 export function cluster_page(main, { place, session, signal }) {
   const name = place.path.slice(1) in views ? place.path.slice(1) : "overview";

@@ -46,5 +46,11 @@ export function ask_for({ title, fields = [], text, button, danger = false, send
   });
 }
 
+export const field = (label, control) => h("label", {}, h("span", {}, label), control);
+
+// choices: [[value, text]]
+export const select = (name, choices, chosen) => h("select", { name },
+  choices.map(([value, text]) => h("option", { value, selected: value === chosen }, text)));
+
 export const text_field = (name, label, value = "") => h("label", {}, h("span", {}, label),
   h("input", { name, value, required: true, autocomplete: "off", spellcheck: "false" }));

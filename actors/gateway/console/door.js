@@ -1,6 +1,6 @@
 // The page for those who are not in yet: log in, or sign up.
 
-import { address, post, use_session } from "./api.js";
+import { address, get, post, use_session } from "./api.js";
 import { h } from "./dom.js";
 import { looks } from "./frame.js";
 import { change_password, new_password_fields } from "./password.js";
@@ -8,7 +8,7 @@ import { t } from "./text.js";
 
 const logo = () => h("img", { src: "/icon.svg", alt: "", width: "48", height: "48" });
 
-export function door(enter) {
+export function door(enter, sign_up) {
   const main = h("main", { class: "door" });
   let is_new = false;
 
@@ -23,7 +23,7 @@ export function door(enter) {
       return draw();
     };
     main.replaceChildren(looks(draw), first ? change_form(first, enter)
-      : form_of(is_new, go_on, change));
+      : form_of(is_new, go_on, sign_up && change));
     main.querySelector("input").focus();
   }
   queueMicrotask(draw);
@@ -42,7 +42,7 @@ function form_of(is_new, go_on, change) {
     field("password", "password", is_new ? "new-password" : "current-password", t("password")),
     is_new && field("again", "password", "new-password", t("password_again")),
     refused, button,
-    h("button", { type: "button", class: "quiet", onclick: change },
+    change && h("button", { type: "button", class: "quiet", onclick: change },
       t(is_new ? "have_account" : "no_account")));
 
   async function send(event) {
@@ -52,8 +52,8 @@ function form_of(is_new, go_on, change) {
     if (refused.textContent) return;
     button.disabled = true;
     try {
-      if (is_new) await post(address("users"), { user, password });
-      await go_on(await post(address("session"), { user, password }), password);
+      await get(address("welcome")); // it fails soon if the cluster is away
+      await go_on(await post(address(is_new ? "users" : "session"), { user, password }), password);
     } catch (refusal) {
       refused.textContent = refusal.message;
       form.elements.password.select();

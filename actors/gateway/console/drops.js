@@ -3,8 +3,10 @@
 import { path_in } from "./file_table.js";
 import { is_folder } from "./listing.js";
 import { t } from "./text.js";
+import { toast } from "./toast.js";
 
 const type_of_rows = "application/x-zdfs-paths";
+const entries_at_once = 100;
 
 export function listen_to_drops(main, view, signal) {
   let target = null; // the element that shows where things would go
@@ -35,12 +37,13 @@ export function listen_to_drops(main, view, signal) {
     target = element;
   }
 
+  const takes_files = () => view.writable && !view.at;
   const on = (name, listener) => document.addEventListener(name, listener, { signal });
   function hover(event) {
     const types = event.dataTransfer.types;
-    const from_desktop = types.includes("Files") && view.writable;
-    const place = types.includes(type_of_rows) ? folder_at(event) : null;
-    main.dataset.drop = from_desktop ? t("drop_here") : "";
+    const from_desktop = types.includes("Files");
+    const place = types.includes(type_of_rows) && !view.at ? folder_at(event) : null;
+    main.dataset.drop = from_desktop ? t(takes_files() ? "drop_here" : "read_only") : "";
     mark(from_desktop ? main : place?.element ?? null);
     if (!from_desktop && !place) return;
     event.preventDefault();
@@ -54,40 +57,50 @@ export function listen_to_drops(main, view, signal) {
   on("dragleave", (event) => event.relatedTarget === null && mark(null));
   on("dragend", () => mark(null));
   on("drop", drop);
-  async function drop(event) {
+  function drop(event) {
     event.preventDefault();
     event.stopPropagation();
     mark(null);
     const rows = event.dataTransfer.getData(type_of_rows);
     const place = folder_at(event);
     if (rows) return place && view.move_to(place.path, JSON.parse(rows));
-    return view.send(await files_in(event.dataTransfer));
+    if (!takes_files()) return toast(t("not_uploaded"), { bad: true });
+    return view.send(files_in(event.dataTransfer));
   }
 }
 
-// All files that were dropped, those in folders too, with their paths: [{file, path}]. Empty
-// folders come as {path, folder: true}.
-async function files_in(transfer) {
-  // The list of items is gone after the first wait, so all entries are taken before.
+// Returns a function that finds all dropped files, those in folders too: [{file, path}]. Empty
+// folders come as {path, folder: true}. It calls `counted(n)` while it looks.
+function files_in(transfer) {
+  // The list of items is gone after the event, so all entries are taken now.
   const entries = [...transfer.items].map((item) => item.webkitGetAsEntry?.()).filter(Boolean);
-  if (entries.length === 0) return [...transfer.files].map((file) => ({ file, path: file.name }));
-  const found = [];
-  for (const entry of entries) await walk(entry, "", found);
-  return found;
+  const plain = [...transfer.files].map((file) => ({ file, path: file.name }));
+  return async (counted) => {
+    const found = [];
+    await walk(entries, "", (item) => counted(found.push(item)));
+    return entries.length > 0 ? found : plain;
+  };
 }
 
-async function walk(entry, above, found) {
-  const path = above + entry.name;
-  if (entry.isFile) {
-    found.push({ path, file: await new Promise((good, bad) => entry.file(good, bad)) });
-    return;
+// Each question to the browser takes long, so many are asked at once.
+async function walk(entries, above, add) {
+  for (let i = 0; i < entries.length; i += entries_at_once) {
+    const some = entries.slice(i, i + entries_at_once);
+    const files = some.filter(({ isFile }) => isFile);
+    const opened = await Promise.all(files.map((entry) =>
+      new Promise((good, bad) => entry.file(good, bad))));
+    opened.forEach((file, k) => add({ path: above + files[k].name, file }));
+    for (const entry of some) if (!entry.isFile) await walk_folder(entry, above, add);
   }
-  const reader = entry.createReader();
-  const before = found.length;
-  for (;;) {
+}
+
+async function walk_folder(folder, above, add) {
+  const reader = folder.createReader();
+  const path = above + folder.name;
+  for (let first = true; ; first = false) {
     const page = await new Promise((good, bad) => reader.readEntries(good, bad));
-    if (page.length === 0) break;
-    for (const each of page) await walk(each, `${path}/`, found);
+    if (page.length === 0 && first) add({ path, folder: true });
+    if (page.length === 0) return;
+    await walk(page, `${path}/`, add);
   }
-  if (found.length === before) found.push({ path, folder: true });
 }

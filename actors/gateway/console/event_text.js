@@ -1,12 +1,14 @@
-// Events in words. One that has none here is shown with its fields.
+// Events in sentences.
 
 import { bytes } from "./format.js";
+import { is_partial } from "./kinds.js";
 import { knows, t } from "./text.js";
 
 export const event_kinds = ["files", "nodes", "heads", "tasks", "rights"];
 
 const kinds = [
   ["files", /^(file-|directory-|removed|attributes-|link-|files-|name-|mount-|writes-)/],
+  ["files", /^(snapshot-|history-|quota-|bucket-|version-)/],
   ["nodes", /^(node-|group-|groups-|block|disk-|storage-|segment-)/],
   ["rights", /^(denied|join-|grant-|pool-key)/],
   ["tasks", /^(task-|scrub-|rebuild-|loss-)/],
@@ -15,13 +17,15 @@ const kinds = [
 export const kind_of_event = ({ topic }) =>
   kinds.find(([, pattern]) => pattern.test(topic))?.[0] ?? "heads";
 
+// The pieces of an upload. Only its last step tells people something.
+export const is_detail = ({ fields }) => is_partial(fields?.path ?? "");
+
 export function sentence({ topic, fields = {} }) {
-  const values = { ...fields, size: fields.size && bytes(fields.size) };
+  if (topic === "file-renamed" && is_partial(fields.from ?? "")) return t("event_uploaded", fields);
   const key = `event_${topic.replaceAll("-", "_")}`;
-  if (knows(key)) {
-    // A path in a folder that one may not read is left out.
-    const text = t(key, values).replace(/\{\w+\}/g, "…");
-    return fields.reason ? `${text} (${fields.reason})` : text;
-  }
-  return [topic, ...Object.entries(fields).map(([name, value]) => `${name}=${value}`)].join("  ");
+  if (!knows(key)) return t("event_other", { what: topic.replaceAll("-", " ") });
+  // A path in a folder that one may not read is left out.
+  const text = t(key, { ...fields, size: fields.size && bytes(fields.size) })
+    .replace(/\{\w+\}/g, "…");
+  return fields.reason ? `${text} (${fields.reason})` : text;
 }

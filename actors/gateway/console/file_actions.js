@@ -5,10 +5,9 @@ import { ask_for, text_field } from "./dialog.js";
 import { h } from "./dom.js";
 import { each } from "./each.js";
 import { link_of, path_in } from "./file_table.js";
-import { can_download_folders, download_into_folder } from "./folder_download.js";
 import { pick_folder } from "./folder_picker.js";
 import { is_special } from "./kinds.js";
-import { is_folder } from "./listing.js";
+import { Listing, is_folder } from "./listing.js";
 import { folder_of, is_within, join, name_of } from "./paths.js";
 import { share } from "./share.js";
 import { t } from "./text.js";
@@ -22,10 +21,10 @@ export function actions_for({ folder, writable, session }, entries, changed) {
   const actions = [
     one && { id: "open", text: t("open"), icon: is_folder(entries[0]) ? "folder" : "info",
       rare: true, run: () => open_entry({ folder }, entries[0]) },
-    has_content && (can_download_folders() || !entries.some(is_folder)) && { id: "download",
-      text: t("download"), icon: "download", run: () => download_all(entries, paths) },
+    has_content && { id: "download", text: t("download"), icon: "download",
+      run: () => download_all(folder, entries) },
     one && has_content && !session.insecure && { id: "share", text: t("share"), icon: "link",
-      run: () => share(paths[0]) },
+      run: () => share(paths[0], is_folder(entries[0])) },
     writable && one && { id: "rename", text: t("rename"), icon: "edit",
       run: () => rename(paths[0], changed) },
     writable && { id: "move", text: t("move"), icon: "move", run: async () => {
@@ -40,16 +39,30 @@ export function actions_for({ folder, writable, session }, entries, changed) {
 
 export const open_entry = (view, entry) => { location.hash = link_of(view, entry); };
 
-export const download_all = (entries, paths, at) => (entries.some(is_folder)
-  ? download_into_folder(entries.map(({ type }, i) => ({ type, path: paths[i] })))
-  : download(paths.filter((_, i) => !is_special(entries[i])), at));
-
-export function download(paths, at) {
-  for (const path of paths) {
-    const link = h("a", { href: address("files", path, { at, download: 1 }),
-      download: name_of(path) });
-    link.click();
+// One file as it is; anything else as a ZIP archive, which the browser saves while it comes.
+export function download_all(folder, entries, at) {
+  if (entries.length === 1) {
+    const path = path_in(folder, entries[0]);
+    if (is_folder(entries[0])) h("a", { href: address("zip", path, { at }), download: "" }).click();
+    else download(path, at);
+    return;
   }
+  const form = h("form", { method: "post", action: address("zip", folder, { at }), hidden: true });
+  for (const entry of entries) {
+    form.append(h("input", { type: "hidden", name: "name", value: Listing.key_of(entry) }));
+  }
+  document.body.append(form);
+  form.submit();
+  form.remove();
+}
+
+export const download = (path, at) =>
+  h("a", { href: address("files", path, { at, download: 1 }), download: name_of(path) }).click();
+
+function checked(name) {
+  if (name.includes("/")) throw new Error(t("no_slash"));
+  if (name === "." || name === "..") throw new Error(t("no_dots"));
+  return name;
 }
 
 export const make_folder = (folder, changed) => ask_for({
@@ -57,7 +70,7 @@ export const make_folder = (folder, changed) => ask_for({
   fields: text_field("name", t("name")),
   button: t("make"),
   send: async ({ name }) => {
-    await post(address("mkdir", join(folder, name)));
+    await post(address("mkdir", join(folder, checked(name))));
     changed();
   },
 });
@@ -70,7 +83,7 @@ async function rename(path, changed) {
     ? old.lastIndexOf(".") : old.length));
   const to = await ask_for({ title: t("rename"), fields: field, button: t("rename"),
     send: async ({ name }) => {
-      const target = join(folder_of(path), name);
+      const target = join(folder_of(path), checked(name));
       if (target !== path) await post(address("move"), { from: path, to: target, replace: false });
       return target;
     } });

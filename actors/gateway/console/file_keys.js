@@ -1,5 +1,6 @@
 // What the table of files does with clicks and keys. `view` is the page: listing, draw, open, act.
 
+import { Listing } from "./listing.js";
 import { open_menu } from "./menu.js";
 
 export function listen_to_table(box, view) {
@@ -25,7 +26,10 @@ export function listen_to_table(box, view) {
     const row = row_at(event);
     if (!row) return;
     event.preventDefault();
-    menu_of(row, new DOMRect(event.clientX, event.clientY, 0, 0));
+    const open = () => menu_of(row, new DOMRect(event.clientX, event.clientY, 0, 0));
+    // On Linux and macOS the button is still down, and its release would close the menu.
+    if (event.buttons === 0) open();
+    else addEventListener("pointerup", () => setTimeout(open), { once: true });
   });
 
   // Of the row alone, unless it is one of those that are chosen.
@@ -39,8 +43,11 @@ export function listen_to_table(box, view) {
     if (!row || event.target !== row) return;
     const key = row.dataset.key;
     const command = event.ctrlKey || event.metaKey;
-    const next = { ArrowDown: row.nextElementSibling, ArrowUp: row.previousElementSibling,
-      Home: row.parentNode.firstElementChild, End: row.parentNode.lastElementChild }[event.key];
+    const rows = view.listing.visible();
+    const index = Number(row.getAttribute("aria-rowindex")) - 2;
+    const wanted = { ArrowDown: index + 1, ArrowUp: index - 1, Home: 0,
+      End: rows.length - 1 }[event.key];
+    const next = rows[wanted] && Listing.key_of(rows[wanted]);
     const what = {
       Enter: () => row.querySelector("a").click(),
       " ": () => view.choose(key, { more: true }),
@@ -51,8 +58,8 @@ export function listen_to_table(box, view) {
       ContextMenu: () => menu_of(row, row.getBoundingClientRect()),
     }[event.key];
     if (next) {
-      if (event.shiftKey) view.listing.choose(next.dataset.key, { range: true });
-      view.reach(next.dataset.key);
+      if (event.shiftKey) view.listing.choose(next, { range: true });
+      view.reach(next, wanted);
     } else if (command && event.key === "a") {
       view.choose_all(true);
     } else if (what && !command) {

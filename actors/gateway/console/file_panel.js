@@ -10,26 +10,30 @@ import { kept_view } from "./kept.js";
 import { is_special } from "./kinds.js";
 import { name_of } from "./paths.js";
 import { preview } from "./preview.js";
+import { preview_steps } from "./preview_steps.js";
 import { share } from "./share.js";
 import { t } from "./text.js";
 import { versions_view } from "./versions.js";
 
-const views = { preview, versions: versions_view, kept: kept_view };
+const content_view = (path, info, { at, signal }) => preview({ ...info, name: name_of(path) },
+  (query) => address("files", path, { at, v: info.version, ...query }), signal);
+const views = { preview: content_view, versions: versions_view, kept: kept_view };
 
 // Where blocks live is for administrators to know. With `at`, the file as it was then.
 const views_for = ({ admin }, at) => (at ? ["preview"]
   : Object.keys(views).filter((name) => admin || name !== "kept"));
 
 // `changed` is called when an older version was brought back.
-export function open_file_panel(path, { at, session, changed, closed }) {
+export function open_file_panel(path, { at, session, changed, neighbours, closed }) {
   const names = views_for(session, at);
   const stop = new AbortController();
   const about = h("p", { class: "faint about" }, "\u00a0");
   const tabs = h("div", { role: "tablist", class: "tabs", "aria-label": t("about_file") });
   const body = h("div", { role: "tabpanel", class: "panel-body", tabindex: "0" });
+  const steps = preview_steps(neighbours);
   const box = h("div", { class: "file-panel" },
-    h("div", { class: "sub" }, about,
-      h("button", { class: "quiet", onclick: () => download([path], at) }, icon("download"),
+    h("div", { class: "sub" }, about, steps.box,
+      h("button", { class: "quiet", onclick: () => download(path, at) }, icon("download"),
         h("span", {}, t("download"))),
       !at && !session.insecure && h("button", { class: "quiet", onclick: () => share(path) },
         icon("link"), h("span", {}, t("share")))),
@@ -42,15 +46,14 @@ export function open_file_panel(path, { at, session, changed, closed }) {
       "aria-selected": String(key === name), tabindex: key === name ? "0" : "-1",
       onclick: () => choose(key) }, t(key))));
     body.setAttribute("aria-label", t(name));
-    const waiting = h("div", { class: "skeleton", "aria-label": t("loading") });
-    body.replaceChildren(waiting);
+    body.replaceChildren(h("div", { class: "skeleton" }));
     try {
       const info = await get(address("stat", path, { at }), stop.signal);
       about.textContent = info.type === "link" ? `→ ${info.target}`
         : `${bytes(info.size)} · ${moment(info.modified_ms)}`;
       if (is_special(info)) {
         about.textContent = t(`type_${info.type.replace("-", "_")}`);
-        about.parentNode.replaceChildren(about);
+        about.parentNode.replaceChildren(about, steps.box);
         tabs.remove();
       }
       const view = await views[name](path, info, { at, signal: stop.signal, again: () => {
@@ -72,5 +75,8 @@ export function open_file_panel(path, { at, session, changed, closed }) {
     tabs.querySelector(`[aria-selected="true"]`).focus();
   });
   choose("preview");
-  return open_dialog(name_of(path), box, { wide: true, closed: () => { stop.abort(); closed(); } });
+  const dialog = open_dialog(name_of(path), box, { wide: true,
+    closed: () => { stop.abort(); closed(); } });
+  steps.listen(dialog);
+  return { close: () => dialog.close(), redraw: steps.redraw };
 }

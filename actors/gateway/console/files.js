@@ -3,18 +3,20 @@
 import { address, get } from "./api.js";
 import { fill, h } from "./dom.js";
 import { listen_to_drops } from "./drops.js";
+import { empty } from "./empty.js";
 import { follow } from "./event_stream.js";
 import { actions_for, make_folder, move_all } from "./file_actions.js";
 import { listen_to_table } from "./file_keys.js";
 import { open_file_panel } from "./file_panel.js";
-import { file_table, path_in, rows_at_once } from "./file_table.js";
-import { files_bar, search_box } from "./files_bar.js";
-import { may_write, read_folder, search_below } from "./folder_reader.js";
+import { file_table, link_of, path_in, row_px, rows_in_sight } from "./file_table.js";
+import { files_bar, pick_files, search_box } from "./files_bar.js";
+import { FolderLoader } from "./folder_loader.js";
+import { may_write } from "./folder_reader.js";
 import { icon } from "./icons.js";
-import { Listing } from "./listing.js";
 import { past_actions } from "./past.js";
 import { folder_of, name_of, steps } from "./paths.js";
-import { names_of_people } from "./people.js";
+import { learn_owners } from "./people.js";
+import { neighbours_of } from "./preview_steps.js";
 import { go, link_to } from "./router.js";
 import { t } from "./text.js";
 import { upload, uploads } from "./uploads.js";
@@ -22,19 +24,18 @@ import { upload, uploads } from "./uploads.js";
 export function files_page(main, { place, session, signal }) {
   const folder = place.path;
   const { at } = place.query;
-  const listing = new Listing();
+  const loader = new FolderLoader(folder, at, signal, draw);
+  const { listing } = loader;
+  const reload = () => loader.reload();
   const bar = h("div", { class: "tools" });
+  const note = h("p", { class: "faint note", role: "status" });
   const box = h("div", { class: "listing" });
-  const end = h("div", { class: "more-rows" });
-  let rows_max = rows_at_once;
+  let drawn_rows = "";
   let reached = null; // the row that Tab leads to
-  let found = null; // what was searched for below, instead of the folder itself
-  let refusal = null;
-  let loaded = false;
   let panel = null;
 
   const view = {
-    folder, at, listing, session, people: new Map(), writable: true,
+    folder, at, listing, session, writable: true,
     actions: () => (at ? past_actions(view, listing.chosen_entries())
       : actions_for(view, listing.chosen_entries(), reload)),
     sort_by: (by) => { listing.sort_by(by); draw(); },
@@ -44,26 +45,18 @@ export function files_page(main, { place, session, signal }) {
     new_folder: () => make_folder(folder, reload),
     send: (files) => upload(folder, files),
     move_to: (target, paths) => move_all(paths, target, reload),
-    reach(key) {
+    reach(key, index) {
       reached = key;
+      const [first, end] = in_sight();
+      const top_px = box.getBoundingClientRect().top + index * row_px;
+      if (index < first || index >= end) scrollBy(0, top_px - innerHeight / 2);
       draw();
       box.querySelector(`tr[tabindex="0"]`)?.focus();
     },
-    filter(words) {
-      listing.filter = words;
-      if (found !== null) { found = null; reload(); }
-      draw();
-    },
-    async search(words) {
-      if (!words) return;
-      found = words;
-      listing.filter = "";
-      loaded = false;
-      listing.take([]);
-      draw();
-      await reload();
-    },
+    filter: (words) => loader.filter(words),
+    search: (words) => words && loader.search(words),
   };
+  const in_sight = () => rows_in_sight(listing.visible().length, box.getBoundingClientRect().top);
 
   // Only what says clearly that one may not write here takes the buttons away.
   async function learn_rights() {
@@ -72,67 +65,45 @@ export function files_page(main, { place, session, signal }) {
     draw();
   }
 
-  async function reload() {
-    try {
-      if (found !== null) {
-        show(await search_below(folder, found, signal), false);
-      } else {
-        await read_folder(folder, show, signal, at);
-      }
-    } catch (error) {
-      if (error.name === "AbortError") return;
-      refusal = error;
-      draw();
-    }
-  }
-
-  function show(entries, more) {
-    if (signal.aborted || (more && entries.length < listing.entries.length)) return;
-    refusal = null;
-    loaded = true;
-    listing.take(entries);
-    draw();
-  }
-
   function draw() {
-    fill(bar, !refusal && files_bar(view));
-    fill(box, refusal ? refused(refusal, reload) : content());
+    const had_focus = box.contains(document.activeElement);
+    drawn_rows = String(in_sight());
+    fill(bar, !loader.refusal && files_bar(view));
+    fill(note, !loader.refusal && loader.what_is_missing());
+    fill(box, loader.refusal ? refused(loader.refusal, view, reload) : content());
     // What a person ticked is what was chosen, not what the attribute once said.
     for (const tick of box.querySelectorAll("input")) tick.checked = tick.hasAttribute("checked");
-    end.hidden = listing.entries.length <= rows_max;
+    if (had_focus && !box.contains(document.activeElement)) {
+      box.querySelector(`tr[tabindex="0"]`)?.focus({ preventScroll: true });
+    }
+    panel?.redraw();
+    if (!session.insecure) learn_owners(listing.visible().slice(...in_sight()), draw);
   }
 
   function content() {
-    if (!loaded) return h("div", { class: "skeleton", "aria-label": t("loading") });
-    if (listing.visible().length > 0) return file_table(view, rows_max, reached);
-    if (listing.filter || found !== null) {
-      return empty("search", t("nothing_found"), t("nothing_found_text"));
-    }
+    if (listing.visible().length > 0) return file_table(view, in_sight(), reached);
+    if (loader.loading) return h("div", { class: "skeleton" });
+    if (loader.searched !== null) return empty("search", t("nothing_found"), "");
+    if (listing.filter) return empty("search", t("nothing_found"), t("nothing_found_text"));
     if (at || !view.writable) return empty("folder", t("empty_folder"), "");
-    return empty("upload", t("empty_folder"), t("empty_folder_text"));
+    if (folder !== session.home) return empty("upload", t("empty_folder"), t("empty_folder_text"));
+    return empty("home", t("home_title", { user: session.user }), t("home_text"),
+      h("button", { class: "primary", onclick: () => pick_files(view, false) }, icon("upload"),
+        t("choose_files")));
   }
 
   document.title = `${name_of(folder) || t("files")} · ZDFS`;
-  main.append(
-    h("div", { class: "top" }, crumbs(folder, at), search_box(view)),
-    bar, box, end);
+  main.append(h("div", { class: "top" }, crumbs(folder, at), search_box(view)), bar, note, box);
   listen_to_table(box, view);
+  listen_to_drops(main, view, signal);
+  for (const name of ["scroll", "resize"]) {
+    addEventListener(name, () => String(in_sight()) !== drawn_rows && draw(), { signal });
+  }
+  reload();
   if (!at) {
     learn_rights();
-    listen_to_drops(main, view, signal);
-  }
-  new IntersectionObserver(([seen]) => {
-    if (!seen.isIntersecting || end.hidden) return;
-    rows_max += rows_at_once;
-    draw();
-  }, { rootMargin: "600px" }).observe(end);
-  draw();
-  reload();
-  names_of_people(session).then((people) => { view.people = people; draw(); });
-  if (!at) {
-    const soon = reload_soon(reload);
-    follow({ path: folder }, soon, signal);
-    uploads.addEventListener("stored", soon, { signal });
+    follow({ path: folder }, () => loader.reload_soon(), signal);
+    uploads.addEventListener("stored", () => loader.reload_soon(), { signal });
   }
 
   return ({ open }) => {
@@ -141,25 +112,11 @@ export function files_page(main, { place, session, signal }) {
     closing?.close();
     if (!open) return;
     const path = /^(bytes:)?\//.test(open) ? open : path_in(folder, { name: open });
-    panel = open_file_panel(path, { at, session, changed: reload,
-      closed: () => panel && go("files", folder, at && { at }) });
-  };
-}
-
-// Many events in a row are one reason to look again. A mount may write without a pause, so later
-// events do not put the reload off.
-function reload_soon(reload) {
-  let wanted = false;
-  let busy = false;
-  return async () => {
-    wanted = true;
-    while (wanted && !busy) {
-      busy = true;
-      await new Promise((resolve) => { setTimeout(resolve, 300); });
-      wanted = false;
-      await reload();
-      busy = false;
-    }
+    const opened = open_file_panel(path, { at, session, changed: reload,
+      neighbours: () => neighbours_of(listing, open, (entry) => link_of(view, entry)),
+      closed: () => panel === opened && !signal.aborted && go("files", folder, at && { at }) });
+    panel = opened;
+    signal.addEventListener("abort", opened.close);
   };
 }
 
@@ -170,15 +127,17 @@ const crumbs = (folder, at) => h("nav", { class: "crumbs", "aria-label": t("wher
       "aria-label": name ? undefined : t("top_folder") },
     name || [icon("home"), folder === "/" && t("top_folder")])))));
 
-const empty = (picture, title, text) => h("div", { class: "empty" }, icon(picture),
-  h("h2", {}, title), h("p", {}, text));
-
-function refused(refusal, reload) {
+function refused(refusal, { folder, at, session }, reload) {
   const gone = refusal.status === 404;
   const closed = refusal.status === 403;
-  return h("div", { class: "empty", role: "alert" }, icon(closed ? "lock" : "alert"),
-    h("h2", {}, t(gone ? "folder_gone" : closed ? "not_yours" : "not_now")),
-    h("p", {}, refusal.message),
-    gone ? h("a", { class: "button", href: link_to("files") }, t("to_top"))
-      : h("button", { onclick: reload }, t("try_again")));
+  const way = (text, path) => h("a", { class: "button", href: link_to("files", path) }, text);
+  const box = at && refusal.status !== 0 && refusal.status < 500
+    ? empty("clock", t("not_then"), t(gone ? "not_then_text" : closed ? "not_yours" : "not_kept"),
+      way(t("back_to_now"), folder))
+    : empty(closed ? "lock" : "alert", t(gone ? "folder_gone" : closed ? "not_yours" : "not_now"),
+      refusal.message, gone || closed
+        ? way(t(session.home ? "to_home" : "to_top"), session.home || "/")
+        : h("button", { onclick: reload }, t("try_again")));
+  box.setAttribute("role", "alert");
+  return box;
 }

@@ -38,18 +38,18 @@ function folder_bar(view) {
     h("span", { class: "count" }, count > 0 && t("entries", { n: count })));
 }
 
-function upload_button(view) {
-  const pick = (whole_folder) => {
-    const input = h("input", { type: "file", multiple: true, webkitdirectory: whole_folder });
-    input.addEventListener("change", () => view.send([...input.files].map((file) => ({
-      file, path: file.webkitRelativePath || file.name }))));
-    input.click();
-  };
-  return menu_button({ label: t("upload"), icon: "upload", class: "primary" }, () => [
-    { text: t("upload_files"), icon: "file", run: () => pick(false) },
-    { text: t("upload_folder"), icon: "folder", run: () => pick(true) },
-  ]);
+export function pick_files(view, whole_folder) {
+  const input = h("input", { type: "file", multiple: true, webkitdirectory: whole_folder });
+  input.addEventListener("change", () => view.send(async () => [...input.files].map((file) => ({
+    file, path: file.webkitRelativePath || file.name }))));
+  input.click();
 }
+
+const upload_button = (view) => menu_button({ label: t("upload"), icon: "upload",
+  class: "primary" }, () => [
+  { text: t("upload_files"), icon: "file", run: () => pick_files(view, false) },
+  { text: t("upload_folder"), icon: "folder", run: () => pick_files(view, true) },
+]);
 
 // Typing looks among what is here; Enter looks in all folders below.
 export function search_box(view) {

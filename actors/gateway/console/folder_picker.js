@@ -18,10 +18,11 @@ export function pick_folder(start, moved) {
 
     async function walk(path) {
       here = path;
-      let folders = [];
+      const folders = [];
       let refused = "";
       try {
-        await read_folder(path, (entries) => { folders = entries.filter(is_folder); }, stop.signal);
+        await read_folder(path, (entries) => folders.push(...entries.filter(is_folder)),
+          stop.signal);
       } catch (refusal) {
         refused = refusal.message;
       }

@@ -1,20 +1,18 @@
 // Reads folders page by page, and searches below them.
 
 import { address, get } from "./api.js";
+import { name_of } from "./paths.js";
 
-const entries_max = 20000; // more than that nobody looks through; searching finds the others
-
-// Calls `page(entries, more)` with all there is so far, after each page. `at`: as it was then.
+// Calls `page(entries, more)` with each page, until that returns false. `at`: as it was then.
 export async function read_folder(path, page, signal, at) {
-  let entries = [];
   let after;
   do {
     const answer = await get(address("list", path, { at, after, limit: 1000 }), signal);
-    // Only what a search finds shows where it is.
-    entries = entries.concat(answer.entries.map(({ path: _, ...entry }) => entry));
     after = answer.next || undefined;
-    page(entries, after !== undefined);
-  } while (after !== undefined && entries.length < entries_max);
+    // Only what a search finds shows where it is.
+    const entries = answer.entries.map((entry) => ({ ...entry, path: undefined }));
+    if (page(entries, after !== undefined) === false) return;
+  } while (after !== undefined);
 }
 
 // By the mode alone. Groups and access lists may say more, so whoever might write is let try.
@@ -27,7 +25,6 @@ export function may_write({ uid, mode }, session) {
 export async function search_below(path, words, signal) {
   const name = /[*?[]/.test(words) ? words : `*${words}*`;
   const answer = await get(address("find", path, { name, limit: 500 }), signal);
-  return answer.entries.map((entry) => ({
-    ...entry, name: entry.path.slice(entry.path.lastIndexOf("/") + 1),
-  }));
+  const entries = answer.entries.map((entry) => ({ ...entry, name: name_of(entry.path) }));
+  return { entries, more: answer.more };
 }

@@ -11,16 +11,19 @@ import { is_dark, switch_theme } from "./theme.js";
 import { toast } from "./toast.js";
 
 export function frame(session, { redraw, renewed, logged_out }) {
-  const link = (page, name) => h("a", { href: link_to(page), "data-page": page },
-    icon({ files: "folder", cluster: "cluster", activity: "activity" }[page]), h("span", {}, name));
+  const home = link_to("files", session.home || "/");
+  const link = (page, picture) => h("a", { href: page === "files" ? home : link_to(page),
+    "data-page": page }, icon(picture), h("span", {}, t(page)));
   return h("header", { class: "bar" },
     h("a", { class: "skip", href: "#main", onclick: skip }, t("skip")),
-    h("a", { class: "brand", href: link_to("files") },
+    h("a", { class: "brand", href: home },
       h("img", { src: "/icon.svg", alt: "", width: "28", height: "28" }), h("b", {}, "ZDFS")),
     h("nav", { "aria-label": t("pages") },
-      link("files", t("files")),
-      session.admin && link("cluster", t("cluster")),
-      link("activity", t("activity"))),
+      link("files", "folder"),
+      !session.insecure && link("links", "link"),
+      link("trash", "trash"),
+      session.admin && link("cluster", "cluster"),
+      link("activity", "activity")),
     looks(redraw),
     session.insecure ? h("span", { class: "who", title: t("insecure_text") }, t("insecure"))
       : menu_button({ label: session.user, icon: "user", class: "quiet who" }, () => [
@@ -39,7 +42,7 @@ function skip(event) {
 
 // Language and light, which are also there before the log-in.
 export function looks(redraw) {
-  const others = Object.keys(languages).filter((name) => name !== language);
+  const others = Object.keys(languages).filter((name) => name !== language());
   const light = h("button", { class: "quiet", title: t("light_or_dark"),
     "aria-label": t("light_or_dark"), onclick: turn }, icon(is_dark() ? "sun" : "moon"));
   function turn() {

@@ -7,6 +7,7 @@ const paths = {
   alert: "M12 4 2.5 20h19L12 4zm0 6v4m0 3v.01",
   audio: "M9 18V5l11-2v13M9 18a3 3 0 1 1-3-3 3 3 0 0 1 3 3zM20 16a3 3 0 1 1-3-3 3 3 0 0 1 3 3z",
   check: "M4 12.5l5 5L20 6.5",
+  back: "M15 5l-7 7 7 7",
   chevron: "M9 5l7 7-7 7",
   clock: "M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18zm0 4v5l3.5 2",
   close: "M5 5l14 14M19 5L5 19",

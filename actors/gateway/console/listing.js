@@ -1,16 +1,29 @@
 // What a folder holds as one looks at it: in which order, which part, what is chosen.
 
-const by_name = new Intl.Collator(undefined, { numeric: true, sensitivity: "base" });
-const orders = {
-  name: (a, b) => by_name.compare(a.path ?? a.name, b.path ?? b.name),
-  size: (a, b) => a.size - b.size,
-  modified_ms: (a, b) => a.modified_ms - b.modified_ms,
-};
+const collator = new Intl.Collator(undefined, { numeric: true, sensitivity: "base" });
+const by_name = (a, b) => collator.compare(a.path ?? a.name, b.path ?? b.name);
 
 export const is_folder = (entry) => entry.type === "directory";
 
+// Comparing names is slow. So each new entry finds its place by a binary search.
+function merged(sorted, more) {
+  const all = [];
+  let taken = 0;
+  for (const entry of more.toSorted(by_name)) {
+    let [low, high] = [taken, sorted.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (by_name(sorted[middle], entry) <= 0) low = middle + 1;
+      else high = middle;
+    }
+    while (taken < low) all.push(sorted[taken++]);
+    all.push(entry);
+  }
+  return all.concat(sorted.slice(taken));
+}
+
 export class Listing {
-  entries = [];
+  entries = []; // by name
   sort = { by: "name", down: false };
   chosen = new Set(); // keys
   #filter = "";
@@ -22,12 +35,18 @@ export class Listing {
     return entry.path ?? entry.name;
   }
 
-  // Those that are gone are no longer chosen.
-  take(entries) {
-    this.entries = entries;
+  add(entries) {
+    for (const entry of entries) entry.lower = entry.name.toLocaleLowerCase();
+    this.entries = merged(this.entries, entries);
     this.#visible = null;
-    const keys = new Set(entries.map(Listing.key_of));
-    this.chosen = new Set([...this.chosen].filter((key) => keys.has(key)));
+  }
+
+  // Shows the entries of another listing. Those that are gone are no longer chosen.
+  take(other) {
+    this.entries = other.entries;
+    this.#visible = null;
+    if (this.chosen.size === 0) return;
+    this.chosen = new Set(this.entries.map(Listing.key_of).filter((key) => this.chosen.has(key)));
   }
 
   get filter() {
@@ -47,11 +66,11 @@ export class Listing {
   // Folders come first in any order; equal ones are in the order of their names.
   #in_order() {
     const wanted = this.#filter.toLocaleLowerCase();
-    const order = orders[this.sort.by];
-    const sign = this.sort.down ? -1 : 1;
-    return this.entries
-      .filter((entry) => entry.name.toLocaleLowerCase().includes(wanted))
-      .sort((a, b) => is_folder(b) - is_folder(a) || sign * order(a, b) || orders.name(a, b));
+    const { by, down } = this.sort;
+    const fitting = this.entries.filter((entry) => entry.lower.includes(wanted));
+    if (by !== "name") fitting.sort((a, b) => (down ? b[by] - a[by] : a[by] - b[by]));
+    else if (down) fitting.reverse();
+    return fitting.filter(is_folder).concat(fitting.filter((entry) => !is_folder(entry)));
   }
 
   sort_by(by) {

@@ -1,34 +1,42 @@
 // Starts the console: who is here, and which page is wanted.
 
 import { get, address, use_session } from "./api.js";
-import { h } from "./dom.js";
+import { fill, h } from "./dom.js";
 import { door } from "./door.js";
 import { frame } from "./frame.js";
-import { go, place_of } from "./router.js";
+import { icon } from "./icons.js";
+import { link_to, place_of } from "./router.js";
 import { choose_language, language, t } from "./text.js";
 import { apply_theme } from "./theme.js";
-import { clear_uploads, uploads_panel } from "./uploads_panel.js";
+import { uploads } from "./uploads.js";
+import { uploads_panel } from "./uploads_panel.js";
 import { toast, toasts } from "./toast.js";
 import { activity_page } from "./activity.js";
 import { cluster_page } from "./cluster.js";
 import { files_page } from "./files.js";
+import { links_page } from "./links.js";
+import { trash_page } from "./trash.js";
+import { start_visit } from "./visit.js";
 
-const pages = { files: files_page, cluster: cluster_page, activity: activity_page };
+const pages = { files: files_page, links: links_page, trash: trash_page, cluster: cluster_page,
+  activity: activity_page };
+const again_ms = 2000;
+let sign_up = false; // whether strangers may create an account
+let uploader = null; // whose uploads are in the queue
 let session = null;
 let shown = null; // the page on the screen: {place, update, leave}
 
 async function start() {
-  apply_theme();
-  choose_language(language);
   try {
-    const found = await get(address("session"));
-    if (found.must_change) return welcome(); // the old password is asked for again
-    await enter(found);
+    const found = await get(address("welcome"));
+    sign_up = found.sign_up;
+    if (found.logged_in) enter(found.session);
+    else welcome();
   } catch (refusal) {
-    if (refusal.status === 401) return welcome();
-    document.body.replaceChildren(h("main", { class: "empty whole" },
-      h("h1", {}, t("no_connection_title")), h("p", {}, refusal.message),
-      h("button", { class: "primary", onclick: () => location.reload() }, t("try_again"))));
+    const title = t(refusal.status === 503 ? "cluster_away" : "no_connection_title");
+    fill(document.body, h("main", { class: "empty whole", role: "alert" }, icon("alert"),
+      h("h1", {}, title), h("p", {}, refusal.message), h("p", {}, t("tries_again"))));
+    setTimeout(start, again_ms);
   }
 }
 
@@ -36,15 +44,19 @@ function welcome() {
   leave();
   session = null;
   use_session(null, () => {});
-  document.body.replaceChildren(door(enter), toasts());
+  document.body.replaceChildren(door(enter, sign_up), toasts());
 }
 
-async function enter(found) {
+// Uploads wait while their owner logs in again. Nobody else inherits them.
+function enter(found) {
   session = found;
   use_session(session, () => {
     welcome();
     toast(t("session_over"));
   });
+  if (session.user === uploader) uploads.resume_after_login();
+  else uploads.clear();
+  uploader = session.user;
   draw();
 }
 
@@ -53,10 +65,16 @@ function draw() {
   leave();
   const main = h("main", { id: "main", tabindex: "-1" });
   document.body.replaceChildren(
-    frame(session, { redraw: draw, logged_out: () => { clear_uploads(); welcome(); },
+    frame(session, { redraw: draw, logged_out,
       renewed: (changed) => { enter(changed); toast(t("password_changed")); } }),
     main, uploads_panel(), toasts());
   show();
+}
+
+function logged_out() {
+  uploads.clear();
+  history.replaceState(null, "", location.pathname); // the next person lands in their own home
+  welcome();
 }
 
 function leave() {
@@ -66,9 +84,11 @@ function leave() {
 
 function show() {
   if (!session) return;
+  const { page } = place_of(location.hash);
+  if (!location.hash || !(page in pages) || (page === "cluster" && !session.admin)) {
+    history.replaceState(null, "", link_to("files", session.home || "/"));
+  }
   const place = place_of(location.hash);
-  const allowed = place.page in pages && (place.page !== "cluster" || session.admin);
-  if (!allowed) return go("files", "/");
   const same = (key) => shown?.place[key] === place[key];
   if (same("page") && same("path") && shown.place.query.at === place.query.at) {
     shown.update?.(place.query);
@@ -87,5 +107,18 @@ function show() {
   shown.update?.(place.query);
 }
 
-window.addEventListener("hashchange", show);
-start();
+// Where no page takes a dropped file, the browser would open it in place of the console.
+for (const name of ["dragover", "drop"]) {
+  window.addEventListener(name, (event) => {
+    if (event.dataTransfer.types.includes("Files")) event.preventDefault();
+  });
+}
+
+apply_theme();
+choose_language(language());
+if (location.pathname.startsWith("/s/")) {
+  start_visit();
+} else {
+  window.addEventListener("hashchange", show);
+  start();
+}

@@ -13,7 +13,7 @@ const names = {
   person: ["", "user", "admin"],
 };
 const looks = {
-  good: "ok up leader follower running done granted",
+  good: "ok up leader follower running done granted drained",
   weak: "degraded draining paused waiting learner candidate unknown locked full",
   bad: "unavailable down out failed",
 };

@@ -39,7 +39,7 @@ function tiles(status) {
     tile(t("space"), bytes(used), t("of_space", { total: bytes(total) }), space_bar(used, total)),
     tile(t("nodes"), `${up} / ${status.nodes.length}`, t("nodes_up")),
     tile(t("files"), number(status.files), t("folders", { n: status.directories })),
-    pool && tile(t("copies"), pool.replicas, t("copies_min", { n: pool.min_copies })),
+    pool && tile(t("copies"), pool.replicas, t("copies_mean", { n: pool.replicas - 1 })),
   ];
 }
 

@@ -1,7 +1,7 @@
 // Folders as they were: what is gone can be looked at, and brought back.
 
-import { address, post } from "./api.js";
-import { ask_for } from "./dialog.js";
+import { address, get, post } from "./api.js";
+import { ask_for, field } from "./dialog.js";
 import { download_all, open_entry } from "./file_actions.js";
 import { each } from "./each.js";
 import { path_in } from "./file_table.js";
@@ -9,7 +9,6 @@ import { h } from "./dom.js";
 import { moment } from "./format.js";
 import { icon } from "./icons.js";
 import { is_special } from "./kinds.js";
-import { is_folder } from "./listing.js";
 import { name_of } from "./paths.js";
 import { go, link_to } from "./router.js";
 import { t } from "./text.js";
@@ -21,16 +20,28 @@ const choices = { minutes: [10, minute_ms], hours: [1, hour_ms], days: [1, 24 * 
 
 // As <input type="datetime-local"> has it, in the time of this place.
 const local_text = (ms) => new Date(ms - new Date(ms).getTimezoneOffset() * minute_ms)
-  .toISOString().slice(0, 16);
+  .toISOString().slice(0, 19);
 
-export function look_back(folder) {
-  const time = h("input", { type: "datetime-local", name: "time", required: true,
-    value: local_text(Date.now() - hour_ms), max: local_text(Date.now()) });
-  const quick = Object.entries(choices).map(([unit, [n, ms]]) => h("button", { type: "button",
-    onclick: () => { time.value = local_text(Date.now() - n * ms); } },
-  t("ago", { time: t(unit, { n }) })));
+// The first whole second at which the folder existed and that the cluster still keeps.
+async function earliest_ms(folder) {
+  const past = await get(address("history", folder));
+  const known_ms = Math.max(past.kept_since_ms ?? 0, past.versions[0]?.since_ms ?? 0);
+  return Math.ceil(known_ms / 1000) * 1000;
+}
+
+export async function look_back(folder) {
+  const first_ms = await earliest_ms(folder).catch(() => 0);
+  const now_ms = Math.max(Date.now(), first_ms);
+  const time = h("input", { type: "datetime-local", name: "time", required: true, step: 1,
+    value: local_text(Math.max(now_ms - hour_ms, first_ms)), min: local_text(first_ms),
+    max: local_text(now_ms) });
+  const quick = Object.entries(choices).filter(([, [n, ms]]) => now_ms - n * ms >= first_ms)
+    .map(([unit, [n, ms]]) => h("button", { type: "button",
+      onclick: () => { time.value = local_text(now_ms - n * ms); } },
+    t("ago", { time: t(unit, { n }) })));
   return ask_for({ title: t("look_back"), text: t("look_back_text"), button: t("show"),
-    fields: [h("div", { class: "choices" }, quick), h("label", {}, h("span", {}, t("time")), time)],
+    fields: [quick.length > 0 && h("div", { class: "choices" }, quick), field(t("time"), time),
+      first_ms > 0 && h("p", { class: "faint" }, t("kept_since", { time: moment(first_ms) }))],
     send: () => go("files", folder, { at: `${new Date(time.value).getTime()}ms` }) });
 }
 
@@ -39,8 +50,8 @@ export const past_actions = ({ folder, at }, entries) => {
   return [
     entries.length === 1 && { id: "open", text: t("open"), icon: "info", rare: true,
       run: () => open_entry({ folder, at }, entries[0]) },
-    !entries.some(is_folder) && !entries.every(is_special) && { id: "download",
-      text: t("download"), icon: "download", run: () => download_all(entries, paths, at) },
+    !entries.every(is_special) && { id: "download", text: t("download"), icon: "download",
+      run: () => download_all(folder, entries, at) },
     { id: "restore", text: t("restore"), icon: "retry", run: () => restore(folder, paths, at) },
   ].filter(Boolean);
 };

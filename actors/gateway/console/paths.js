@@ -29,6 +29,23 @@ export function steps(path) {
   return all;
 }
 
+// Gives each path that is there twice a free name. Returns the new paths.
+export function make_unique(items) {
+  const taken = new Set(items.map(({ path }) => path));
+  const seen = new Set();
+  const renamed = [];
+  for (const item of items) {
+    if (seen.has(item.path) && !item.folder) {
+      const above = item.path.slice(0, item.path.lastIndexOf("/") + 1);
+      item.path = above + free_name(name_of(item.path), { has: (name) => taken.has(above + name) });
+      taken.add(item.path);
+      renamed.push(item.path);
+    }
+    seen.add(item.path);
+  }
+  return renamed;
+}
+
 // "notes.txt" → "notes (2).txt", or the first such name that `taken` does not have.
 export function free_name(name, taken) {
   const dot = name.lastIndexOf(".");

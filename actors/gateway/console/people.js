@@ -1,16 +1,19 @@
 // Names for the numbers that files have as their owners.
 
-import { address, get, list_in } from "./api.js";
+import { address, get } from "./api.js";
 
-let names = null; // number → name, asked for once
+const names = new Map(); // by number; "" while it is asked for, or if nobody has the number
+const asked_max = 1000;
 
-// Only administrators may know all; others know themselves.
-export async function names_of_people({ user, uid, admin }) {
-  if (!admin || !user) return new Map([[uid, user]]);
-  names ??= get(address("users")).then((answer) =>
-    new Map(list_in(answer, "users").map((each) => [each.uid, each.user])));
-  return names.catch(() => {
-    names = null;
-    return new Map([[uid, user]]);
-  });
+export const owner_name = (uid) => names.get(uid) || String(uid);
+
+// Calls `learnt` if it finds new names. Without an answer, the numbers stay.
+export async function learn_owners(entries, learnt) {
+  const uids = [...new Set(entries.map(({ uid }) => uid))].filter((uid) => !names.has(uid))
+    .slice(0, asked_max);
+  if (uids.length === 0) return;
+  for (const uid of uids) names.set(uid, "");
+  const answer = await get(address("user-names", "", { uids })).catch(() => ({ names: [] }));
+  for (const { uid, user } of answer.names) names.set(uid, user);
+  learnt();
 }

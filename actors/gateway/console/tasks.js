@@ -57,12 +57,10 @@ function buttons(task, state, again) {
 }
 
 async function act(id, action, again) {
-  try {
-    await post(address("tasks", `/${id}`), { action });
-    toast(t("task_told", { id }));
-  } catch (refusal) {
-    toast(refusal.message, { bad: true });
-  }
+  const done = await ask_for({ title: `${t(action)}: ${id}`, text: t(`task_${action}_text`),
+    button: t(action), danger: action === "abort",
+    send: () => post(address("tasks", `/${id}`), { action }) });
+  if (done) toast(t("task_told", { id }));
   again();
 }
 

@@ -1,30 +1,47 @@
 // Sends files into folders, and asks first when something of that name is there.
 
-import { Refusal, address, headers_of, post } from "./api.js";
 import { open_dialog } from "./dialog.js";
 import { h } from "./dom.js";
 import { read_folder } from "./folder_reader.js";
-import { free_name, join } from "./paths.js";
+import { free_name, is_within, join, make_unique, name_of } from "./paths.js";
 import { t } from "./text.js";
 import { toast } from "./toast.js";
 import { UploadQueue } from "./upload_queue.js";
+import { give_up, send } from "./upload_sender.js";
 
-export const uploads = new UploadQueue(send);
+export const uploads = new UploadQueue(send, give_up);
 
-// found: [{file, path}] with paths below `folder`.
-export async function upload(folder, found) {
-  if (found.length === 0) return;
-  const taken = new Set();
+// The names in the folder, and those that other uploads will bring.
+async function names_in(folder) {
+  const names = new Set();
+  const below = join(folder, "").length;
+  for (const { path } of uploads.open_items()) {
+    if (is_within(path, folder)) names.add(path.slice(below).split("/")[0]);
+  }
+  await read_folder(folder, (entries) => entries.forEach(({ name }) => names.add(name)));
+  return names;
+}
+
+// `find(counted)` gives [{file, path}] with paths below `folder`.
+export async function upload(folder, find) {
+  let found;
+  let taken;
+  uploads.prepare(0);
   try {
-    await read_folder(folder, (entries) => entries.forEach(({ name }) => taken.add(name)));
+    [found, taken] = await Promise.all([find((count) => uploads.prepare(count)), names_in(folder)]);
   } catch (refusal) {
     toast(refusal.message, { bad: true });
     return;
+  } finally {
+    uploads.prepare(null);
   }
+  const renamed = make_unique(found);
   const top_of = (path) => path.split("/")[0];
   const twice = [...new Set(found.map(({ path }) => top_of(path)))].filter((top) => taken.has(top));
   const wish = twice.length === 0 ? "replace" : await ask_about(twice);
   if (!wish) return;
+  if (renamed.length > 0) toast(t("kept_both", { n: renamed.length, name: name_of(renamed[0]) }));
+  for (const { path } of found) taken.add(top_of(path));
   const names = new Map(twice.map((top) => {
     const name = wish === "both" ? free_name(top, taken) : top;
     taken.add(name);
@@ -48,35 +65,4 @@ function ask_about(names) {
       h("div", { class: "buttons" }, choose(undefined, t("cancel")), choose("both", t("keep_both")),
         choose("replace", t("replace"), "primary"))), { closed: () => resolve(answer) });
   });
-}
-
-// XMLHttpRequest, for fetch does not tell how much has been sent.
-function send({ path, file, folder }, progress, signal) {
-  if (folder) return post(address("mkdir", path, { parents: 1 }));
-  return new Promise((resolve, reject) => {
-    const request = new XMLHttpRequest();
-    request.open("PUT", address("files", path, { parents: 1 }));
-    for (const [name, value] of Object.entries(headers_of("PUT"))) {
-      request.setRequestHeader(name, value);
-    }
-    request.setRequestHeader("Content-Type", "application/octet-stream");
-    request.upload.onprogress = ({ loaded }) => progress(loaded);
-    request.onload = () => {
-      const body = parsed(request.responseText);
-      if (request.status < 300) resolve(body);
-      else reject(new Refusal(request.status, body));
-    };
-    request.onerror = () => reject(new Refusal(0));
-    request.onabort = request.onerror;
-    signal.addEventListener("abort", () => request.abort(), { once: true });
-    request.send(file);
-  });
-}
-
-function parsed(text) {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
 }

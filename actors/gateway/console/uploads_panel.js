@@ -22,8 +22,6 @@ function go() {
   else uploads.clear();
 }
 
-export const clear_uploads = () => uploads.clear();
-
 export function uploads_panel() {
   draw();
   return box;
@@ -49,24 +47,38 @@ function measure(sent) {
 
 function draw() {
   const sum = uploads.summary();
-  box.hidden = sum.files === 0;
+  box.hidden = sum.items === 0 && uploads.preparing === null;
   box.setAttribute("aria-label", t("uploads"));
   if (box.hidden) return;
   measure(sum.sent);
   clearTimeout(going);
-  if (sum.done === sum.files) going = setTimeout(go, gone_ms);
+  if (uploads.preparing !== null) {
+    fill(box, h("div", { class: "head" }, h("h2", {}, t("preparing"))),
+      h("progress", { "aria-label": t("uploads") }),
+      h("p", { class: "faint" }, t("files_found", { n: uploads.preparing })));
+    return;
+  }
+  if (sum.open + sum.failed === 0) going = setTimeout(go, gone_ms);
   fill(box, head(sum),
     h("progress", { max: Math.max(sum.size, 1), value: sum.size ? sum.sent : Number(!sum.open),
       "aria-label": t("uploads") }),
     h("p", { class: "faint" }, state_text(sum)),
-    open && h("ul", { tabindex: "0", "aria-label": t("files") }, rows().map(row)));
+    !uploads.paused && uploads.obstacle() && h("p", { class: "refused" }, uploads.obstacle()),
+    open && h("ul", { tabindex: "0", "aria-label": t("files") },
+      uploads.notable(rows_max).map(row)),
+    open && sum.done > 0 && h("p", { class: "faint" }, t("copies_text")));
+}
+
+function title_of({ files, done, open: left }) {
+  if (left > 0) return t("uploading", { n: files });
+  return t(done === files ? "uploaded" : "uploaded_some", { n: files, done });
 }
 
 function head(sum) {
   const button = (name, text, run) => h("button", { class: "quiet", title: text,
     "aria-label": text, onclick: run }, icon(name));
   return h("div", { class: "head" },
-    h("h2", {}, sum.open > 0 ? t("uploading", { n: sum.files }) : t("uploaded", { n: sum.done })),
+    h("h2", {}, title_of(sum)),
     sum.failed > 0 && button("retry", t("retry"), () => uploads.retry()),
     sum.open > 0 && (uploads.paused ? button("play", t("resume"), () => uploads.resume())
       : button("pause", t("pause"), () => uploads.pause())),
@@ -76,19 +88,15 @@ function head(sum) {
 
 function state_text(sum) {
   const parts = [`${bytes(sum.sent)} / ${bytes(sum.size)}`];
+  if (sum.open > 0 && sum.files > 1) parts.push(t("done_so_far", { n: sum.done }));
   if (sum.failed > 0) parts.push(t("failed", { n: sum.failed }));
   if (uploads.paused) parts.push(t("paused"));
+  else if (uploads.obstacle()) parts.push(t("waits_for_server"));
   else if (sum.open > 0 && speed.rate > 0) {
     parts.push(rate(speed.rate), t("left", { time: duration((sum.size - sum.sent) * 1000 /
       speed.rate) }));
   }
   return parts.join(" · ");
-}
-
-// Those one wants to know about first: what failed, what moves, then the others.
-function rows() {
-  const order = { failed: 0, sending: 1, waiting: 2, done: 3 };
-  return [...uploads.items].sort((a, b) => order[a.state] - order[b.state]).slice(0, rows_max);
 }
 
 const row = (item) => h("li", { class: item.state, "data-key": item.path, title: item.path },

@@ -1,26 +1,45 @@
-// Who may log in.
+// Who may log in, and how much they store.
 
-import { address, get, list_in } from "./api.js";
+import { address, get } from "./api.js";
 import { h } from "./dom.js";
-import { moment } from "./format.js";
+import { bytes, moment } from "./format.js";
+import { icon } from "./icons.js";
+import { menu_button } from "./menu.js";
 import { name_in, pill } from "./names.js";
 import { table } from "./table.js";
 import { t } from "./text.js";
+import { actions_on_user, add_user, turn_sign_up } from "./user_actions.js";
 
-export async function users_view(signal) {
-  const answer = await get(address("users"), signal);
-  const users = list_in(answer, "users");
-  const note = answer.sign_up === undefined ? "" : t(answer.sign_up ? "sign_up_open"
-    : "sign_up_closed");
+export async function users_view(signal, again) {
+  const [{ users, more, sign_up }, { quotas }] = await Promise.all(
+    [get(address("users"), signal), get(address("quotas"), signal)]);
+  const quota_of = ({ uid }) => quotas.find((quota) => !quota.path && quota.uid === uid);
   return [
-    h("p", { class: "faint" }, note),
+    h("div", { class: "tools" },
+      h("button", { class: "primary", onclick: () => add_user().then(again) }, icon("plus"),
+        t("add_user")),
+      h("button", { onclick: () => turn_sign_up(!sign_up).then(again) },
+        t(sign_up ? "close_sign_up" : "open_sign_up"))),
+    h("p", { class: "faint" }, t(sign_up ? "sign_up_open" : "sign_up_closed")),
     table(t("users"), [
       [t("user"), (user) => h("b", {}, user.user)],
       [t("role"), (user) => t(`is_${name_in("person", user.role)}`)],
       [t("user_number"), (user) => user.uid],
+      [t("groups_word"), (user) => user.groups.join(", ") || "–"],
+      [t("quota"), (user) => quota_text(quota_of(user))],
       [t("sessions"), (user) => user.sessions],
       [t("last_login"), (user) => moment(user.login_ms)],
       [t("state"), (user) => user.locked && pill("locked")],
-    ], users, (user) => user.user),
+      [t("actions"), (user) => menu_button({ label: t("more_about", { name: user.user }),
+        icon: "more", quiet: true }, () => actions_on_user(user, quota_of(user), again))],
+    ], users, (user) => [user.user, user.role, user.locked, user.groups, quota_of(user)?.bytes,
+      quota_of(user)?.files]),
+    more && h("p", { class: "faint" }, t("users_first", { n: users.length })),
   ];
+}
+
+function quota_text(quota) {
+  if (!quota) return "–";
+  return t("used_of", quota.bytes > 0 ? { used: bytes(quota.bytes_used), total: bytes(quota.bytes) }
+    : { used: quota.files_used, total: t("entries", { n: quota.files }) });
 }

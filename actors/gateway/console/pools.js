@@ -1,0 +1,34 @@
+// Pools, and how many copies of their files there are.
+
+import { address, get, patch } from "./api.js";
+import { ask_for, field } from "./dialog.js";
+import { h } from "./dom.js";
+import { table } from "./table.js";
+import { t } from "./text.js";
+
+const copies_max = 3;
+
+export async function pools_view(signal, again) {
+  const { pools } = await get(address("cluster"), signal);
+  return table(t("pools"), [
+    [t("pool"), (pool) => [h("b", {}, pool.name), " ",
+      pool.encrypted && h("span", { class: "pill good" }, t("encrypted"))]],
+    [t("copies"), ({ replicas }) => [replicas, " ",
+      h("small", {}, t("copies_mean", { n: replicas - 1 }))]],
+    [t("copies_to_write"), (pool) => pool.min_copies],
+    [t("groups_word"), (pool) => pool.groups],
+    [t("actions"), (pool) => h("button", { "aria-label": `${t("change")}: ${pool.name}`,
+      onclick: () => change(pool, again) }, t("change"))],
+  ], pools, (pool) => `${pool.name} ${pool.replicas} ${pool.min_copies}`);
+}
+
+async function change(pool, again) {
+  const count = (name, min) => h("input", { type: "number", name, min, max: copies_max,
+    required: true, value: pool[name] });
+  await ask_for({ title: `${t("pool")}: ${pool.name}`, text: t("pool_text"), button: t("save"),
+    fields: [field(t("copies"), count("replicas", pool.replicas)),
+      field(t("copies_to_write"), count("min_copies", 1))],
+    send: ({ replicas, min_copies }) => patch(address(`pools/${encodeURIComponent(pool.name)}`),
+      { replicas: Number(replicas), min_copies: Number(min_copies) }) });
+  again();
+}

@@ -1,0 +1,52 @@
+// What an administrator does with users. Each dialog says first what will happen.
+
+import { address, patch, put, remove } from "./api.js";
+import { ask_for, field, select, text_field } from "./dialog.js";
+import { h } from "./dom.js";
+import { name_in } from "./names.js";
+import { t } from "./text.js";
+
+const gib = 2 ** 30;
+const url_of = (user) => address(`users/${encodeURIComponent(user)}`);
+const role_field = (role) => field(t("role"),
+  select("role", ["user", "admin"].map((each) => [each, t(`is_${each}`)]), role));
+
+export const add_user = () => ask_for({ title: t("add_user"), text: t("add_user_text"),
+  button: t("add_user"),
+  fields: [text_field("user", t("user_name")), text_field("password", t("first_password")),
+    role_field("user")],
+  send: ({ user, password, role }) => put(url_of(user), { password, role }) });
+
+export function turn_sign_up(open) {
+  const key = open ? "open_sign_up" : "close_sign_up";
+  return ask_for({ title: t(key), text: t(`${key}_text`), button: t(key),
+    send: () => put(address("sign-up"), { open }) });
+}
+
+// For a menu.
+export function actions_on_user({ user, uid, role, locked, groups }, quota, changed) {
+  const action = (key, picture, form) => ({ text: t(key), icon: picture, danger: form.danger,
+    run: () => ask_for({ title: `${t(key)}: ${user}`, button: t(form.fields ? "save" : key),
+      text: `${t(`${key}_text`)} ${t("ends_sessions")}`, ...form }).then(changed) });
+  const limit = (name, value, step) =>
+    h("input", { type: "number", name, min: 0, step, value: value || undefined });
+  return [
+    action("role_and_groups", "user", {
+      fields: [role_field(name_in("person", role)), field(t("group_numbers"),
+        h("input", { name: "groups", value: groups.join(", "), pattern: "[0-9, ]*" }))],
+      send: (fields) => patch(url_of(user), { role: fields.role, set_groups: true,
+        groups: (fields.groups.match(/\d+/g) ?? []).map(Number) }) }),
+    action("quota", "cluster", { text: t("quota_text"),
+      fields: [field(t("quota_gib"), limit("space", quota?.bytes / gib, "any")),
+        field(t("quota_files"), limit("files", quota?.files, 1))],
+      send: ({ space, files }) => (quota || space > 0 || files > 0) &&
+        put(address("quotas"), { uid, bytes: Math.ceil(space * gib), files: Number(files) }) }),
+    action("new_first_password", "edit", { fields: text_field("password", t("first_password")),
+      send: ({ password }) => patch(url_of(user), { password }) }),
+    locked ? action("unlock_user", "lock", { text: t("unlock_user_text"),
+      send: () => patch(url_of(user), { state: "open" }) })
+      : action("lock_user", "lock", { send: () => patch(url_of(user), { state: "locked" }) }),
+    action("remove", "trash", { danger: true, text: t("remove_user_text"),
+      send: () => remove(url_of(user)) }),
+  ];
+}
