@@ -33,6 +33,7 @@ Task<Result<std::string>> ZipArchive::next(size_t size) {
 std::optional<ZipEntry> ZipArchive::entry_of(const WalkedEntry& walked) const {
   const InodeInfo& info = walked.info;
   if (walked.path == base_ || is_special(info.type)) return std::nullopt;
+  if (hidden_ && hidden_(walked)) return std::nullopt;
   ZipEntry entry{walked.path.substr(base_ == "/" ? 1 : base_.size() + 1), info.plain_mode() & 0777,
                  info.modified_ms};
   if (info.type == FileType::directory) {

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -25,6 +26,8 @@ class ZipArchive {
   ZipArchive(Client& client, std::vector<std::string> roots, Moment at, std::string base)
       : client_(client), roots_(std::move(roots)), at_(std::move(at)), base_(std::move(base)) {}
 
+  // The archive has no trace of the entries for which `hidden` is true. Call it before begin().
+  void hide(std::function<bool(const WalkedEntry&)> hidden) { hidden_ = std::move(hidden); }
   // Checks that the roots exist, and fixes the moment.
   Task<Result<void>> begin();
   // The next bytes, about `size` of them; none at the end.
@@ -57,6 +60,7 @@ class ZipArchive {
   Moment at_;
   const std::string base_;
   int64_t begun_ms_ = 0;
+  std::function<bool(const WalkedEntry&)> hidden_;
 
   Stage stage_ = Stage::entries;
   std::optional<TreeWalk> walk_;

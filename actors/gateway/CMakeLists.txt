@@ -36,6 +36,7 @@ dfs_library(dfs_gateway
   file_handlers.cc
   front.cc
   gateway.cc
+  granting.cc
   gzip.cc
   handlers.cc
   http.cc

@@ -1,5 +1,6 @@
 // Names: what is there, and changes that move no content.
 #include "actors/gateway/content_headers.h"
+#include "actors/gateway/granting.h"
 #include "actors/gateway/handlers.h"
 #include "actors/gateway/pins.h"
 #include "actors/gateway/views.h"
@@ -72,8 +73,8 @@ Task<HttpResponse> make_directory(Call call) {
 Task<HttpResponse> move_entry(Call call) {
   const Result<MoveOrder> order = DFS_AWAIT(move_order(call));
   if (!order) co_return error_response(order.error());
-  const Result<RenameReply> reply =
-      DFS_AWAIT(call.client().rename(Rename{order->from, order->to, order->replace}, call.lock));
+  const Rename request{order->from, order->to, order->replace};
+  const Result<RenameReply> reply = DFS_AWAIT(move_and_reshare(call.client(), request, call.lock));
   if (!reply) co_return error_response(reply.error());
   co_return DFS_AWAIT(changed(call, order->to, reply->receipt, 200));
 }

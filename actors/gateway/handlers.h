@@ -28,6 +28,7 @@ struct Call {
   Downloads* downloads = nullptr;    // under way
   const Traffic* traffic = nullptr;  // of the gateway, for metrics
   bool secure = false;               // it came over TLS
+  bool visitor = false;              // it came by a shared link
 
   Client& client() const { return session->client; }
 };

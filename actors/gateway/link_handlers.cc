@@ -68,6 +68,7 @@ Task<Result<Visit>> begin_visit(Call call, std::string password) {
   if (!known || known->below.empty()) co_return no_such_link();
   DFS_CO_VALUE(visit.call.session, call.sessions->of_ticket(ticket));
   if (visit.expires_ms == 0) visit.expires_ms = known->expires_ms;
+  visit.call.visitor = true;
   visit.call.path =
       call.path.size() <= 1 ? known->below : path_in(known->below, call.path.substr(1));
   co_return visit;
@@ -95,6 +96,7 @@ Task<HttpResponse> as_visitor(Call call, Task<HttpResponse> (*flow)(Visit),
     const Error told{visit.code(), visit.error().text, {}, visit.error().retry_after_ms};
     co_return for_visitor ? error_response(told) : discreet(error_response(told));
   }
+  if (call.path.ends_with(kPartialSuffix)) co_return discreet(HttpResponse{404});
   HttpResponse response = discreet(DFS_AWAIT(flow(*visit)));
   if (!visit->cookie.empty()) response.headers.emplace_back("Set-Cookie", visit->cookie);
   co_return response;
@@ -118,6 +120,7 @@ Task<HttpResponse> list_visited(Visit visit) {
   if (!page) co_return error_response(page.error());
   VisitedList list;
   for (const ListEntry& entry : page->entries) {
+    if (entry.name.ends_with(kPartialSuffix)) continue;
     list.entries.push_back(visited_entry(entry.name, entry.info));
   }
   if (page->more && !page->entries.empty()) list.next = page->entries.back().name;

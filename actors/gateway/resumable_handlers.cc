@@ -7,6 +7,7 @@
 
 #include "actors/client/memory_files.h"
 #include "actors/gateway/content_headers.h"
+#include "actors/gateway/granting.h"
 #include "actors/gateway/handlers.h"
 #include "actors/gateway/upload_memory.h"
 #include "actors/gateway/views.h"
@@ -26,8 +27,10 @@ struct UploadTerms {
   uint64_t length = 0;
   bool timed = false;
   int64_t modified_ns = 0;
+  bool late_mode = false;  // the mode would stop the owner's upload, so the file gets it at the end
+  uint32_t mode = 0;
   const char* invalid() const { return length == 0 ? "it has no length" : bad_name(name); }
-  DFS_FIELDS(name, length, timed, modified_ns)
+  DFS_FIELDS(name, length, timed, modified_ns, late_mode, mode)
 };
 
 struct PartialFile {
@@ -66,6 +69,11 @@ std::string upload_id(const Call& call, const UploadTerms& terms) {
   return to_hex(hash_bytes(HashKind::sha256, encode(terms) + std::to_string(who)).substr(0, 8));
 }
 
+bool acts_for(const Call& call, uint32_t uid) {
+  const Session& session = *call.session;
+  return session.user.empty() || session.admin || session.uid == uid;
+}
+
 // The partial file gets the rights and attributes of the file that it will replace.
 Task<Result<void>> inherit_from_target(Call call, TransferOptions& options) {
   const Result<StatReply> old = DFS_AWAIT(call.client().stat(Stat{call.path}));
@@ -74,6 +82,10 @@ Task<Result<void>> inherit_from_target(Call call, TransferOptions& options) {
   if (old->info.type != FileType::file) {
     co_return Error{Code::is_directory, call.path + " is there, and is no file"};
   }
+  if (!acts_for(call, old->info.uid)) {
+    co_return Error{Code::denied, call.path + " would lose its owner; replace it with PUT"};
+  }
+  DFS_AWAIT_OK(check_may_write(call.client(), call.path));
   GivenAttributes& given = options.given;
   if (!std::exchange(given.set_mode, true)) options.mode = old->info.mode & 0777;
   given.umask = 0;
@@ -87,8 +99,9 @@ Task<Result<void>> inherit_from_target(Call call, TransferOptions& options) {
   co_return Result<void>();
 }
 
-Task<Result<void>> make_partial(Call call, std::string partial, UploadTerms terms,
-                                TransferOptions options) {
+// Or finds the one of an earlier attempt.
+Task<Result<PartialFile>> make_partial(Call call, std::string partial, UploadTerms terms,
+                                       TransferOptions options) {
   DFS_AWAIT_OK(inherit_from_target(call, options));
   std::vector<Xattr>& xattrs = options.given.xattrs;
   std::erase_if(xattrs, [](const Xattr& each) { return each.name == kUploadXattr; });
@@ -100,9 +113,13 @@ Task<Result<void>> make_partial(Call call, std::string partial, UploadTerms term
   options.expected_version = 0;
   const auto made =
       DFS_AWAIT(call.client().put(std::make_shared<MemorySource>(""), partial, options));
-  if (made || made.code() == Code::exists || made.code() == Code::conflict)
-    co_return Result<void>();
-  co_return made.error();
+  if (!made && made.code() != Code::exists && made.code() != Code::conflict) co_return made.error();
+  call.path = partial;
+  DFS_AWAIT_VALUE(const PartialFile file, find_partial(call));
+  const uint32_t owner = options.given.set_owner ? options.given.uid : call.session->uid;
+  const bool own = made || call.session->user.empty() || file.info.uid == owner;
+  if (own && encode(file.terms) == encode(terms)) co_return file;
+  co_return Error{Code::denied, partial + " is not your upload; remove it, or use PUT"};
 }
 
 Task<Result<HttpResponse>> create_upload(Call call) {
@@ -111,20 +128,19 @@ Task<Result<HttpResponse>> create_upload(Call call) {
   DFS_CO_VALUE(const GivenByHeaders given, given_by_headers(*call.request, 0664));
   DFS_AWAIT_OK(make_parents(call));
   DFS_AWAIT_VALUE(call.path, call.client().resolve(ResolvePath{call.path}));
-  const UploadTerms terms{name_in(call.path), length, given.attributes.set_modified,
-                          given.attributes.modified_ns};
+  const bool late_mode = length != 0 && (given.mode & 0600) != 0600;
+  const UploadTerms terms{name_in(call.path),           length,    given.attributes.set_modified,
+                          given.attributes.modified_ns, late_mode, given.mode};
   const std::string partial = partial_path(call.path, upload_id(call, terms));
   TransferOptions options;
-  options.mode = given.mode;
+  options.mode = late_mode ? 0600 : given.mode;
   options.given = given.attributes;
   options.lock = call.lock;
   uint64_t offset = 0;
   if (length == 0) {
     DFS_AWAIT_OK(call.client().put(std::make_shared<MemorySource>(""), call.path, options));
   } else {
-    DFS_AWAIT_OK(make_partial(call, partial, terms, options));
-    call.path = partial;
-    DFS_AWAIT_VALUE(const PartialFile file, find_partial(call));
+    DFS_AWAIT_VALUE(const PartialFile file, make_partial(call, partial, terms, options));
     offset = file.offset();
   }
   HttpResponse response = tus_response(201, offset);
@@ -143,6 +159,10 @@ Task<Result<void>> complete_upload(Call call, UploadTerms terms) {
   DFS_AWAIT_OK(call.client().rename(Rename{call.path, target}, call.lock));
   // If this fails, the attribute stays and means nothing.
   (void)DFS_AWAIT(call.client().set_xattr({target, kUploadXattr, {}, true}));
+  if (terms.late_mode) {
+    DFS_AWAIT_OK(
+        call.client().set_attributes({.path = target, .set_mode = true, .mode = terms.mode}));
+  }
   co_return Result<void>();
 }
 

@@ -119,14 +119,14 @@ Task<HttpResponse> show_welcome(Call call) {
 }
 
 Task<HttpResponse> log_out(Call call) {
+  HttpResponse response{204};
   if (call.session != call.sessions->guest()) {
     const Result<LogOutReply> reply = DFS_AWAIT(call.client().log_out(false));
     call.sessions->end(call.session);
-    if (!reply && reply.code() != Code::login_needed) co_return error_response(reply.error());
+    if (!reply && reply.code() != Code::login_needed) response = error_response(reply.error());
   }
-  HttpResponse response;
-  response.status = 204;
-  response.headers = {{"Set-Cookie", session_cookie("", call.secure)}};
+  // Also after a failure: the ticket in the cookie would begin the session again.
+  response.headers.emplace_back("Set-Cookie", session_cookie("", call.secure));
   co_return response;
 }
 

@@ -5,6 +5,7 @@
 #include "actors/client/ask.h"
 #include "actors/client/tree_walk.h"
 #include "actors/gateway/handlers.h"
+#include "actors/gateway/s3/text.h"
 #include "actors/gateway/views.h"
 #include "messages/space.h"
 
@@ -15,7 +16,15 @@ namespace {
 constexpr LogIndex kTrashWindowEntries = 2000;  // of the log, read at a time
 constexpr size_t kTrashWindowsMax = 16;         // for one page
 constexpr size_t kTrashRemovalsMax = 200;       // that one page looks at
+constexpr size_t kTrashNamesMax = 2000;         // likewise, with the entries of removed directories
 constexpr size_t kTrashProbesMax = 200;         // entries of a removed tree, to find content
+
+// Where the history begins, if the page failed because it begins too early. Else 0.
+LogIndex first_kept(const Result<ReadEventsReply>& page) {
+  if (page.code() != Code::expired) return 0;
+  const auto told = page.error().cause.find("first_kept");
+  return told == page.error().cause.end() ? 0 : s3::whole_number(told->second).value_or(0);
+}
 
 // Reads the log backwards, so the newest removals come first.
 class TrashPage {
@@ -41,8 +50,9 @@ class TrashPage {
     std::vector<Event> removals;
     for (bool more = true; more && query.since < until;) {
       const Result<ReadEventsReply> page = DFS_AWAIT(ask_within(client_, query, Duration::zero()));
-      if (page.code() == Code::expired && query.since != 0) {
-        query.since = next = 0;  // from the oldest that is kept
+      if (const LogIndex kept = first_kept(page); kept > query.since + 1) {
+        query.since = kept - 1;
+        next = 0;
         continue;
       }
       if (!page) co_return page.error();
@@ -58,27 +68,39 @@ class TrashPage {
         co_return Result<void>();
       }
       view_.next = event->index;
-      DFS_AWAIT_OK(judge(*event));
+      DFS_AWAIT_OK(judge(event->fields["path"], *event));
     }
     view_.next = next;
     co_return Result<void>();
   }
 
-  Task<Result<void>> judge(Event removal) {
-    const std::string path = removal.fields["path"];
+  Task<Result<void>> judge(std::string path, Event removal) {
     const bool wanted =
         !path.empty() && is_within(path, directory_) && !path.ends_with(kPartialSuffix);
     if (!wanted || !seen_.insert(path).second) co_return Result<void>();
+    const Moment at{removal.index - 1};
     const Result<InodeInfo> now = DFS_AWAIT(client_.stat(path));
     if (!now && is_retryable(now.code())) co_return now.error();
+    if (now && now->type == FileType::directory) co_return DFS_AWAIT(judge_entries(path, removal));
     if (now.code() != Code::not_found) co_return Result<void>();
-    const Moment at{removal.index - 1};
     TreeWalk walk(client_, {path}, at);
     const Result<std::optional<InodeInfo>> found = DFS_AWAIT(with_content(walk, at));
     if (!found && is_retryable(found.code())) co_return found.error();
     if (!found || !*found) co_return Result<void>();
     const InodeInfo& info = **found;
     view_.entries.push_back({path, type_word(info.type), info.size, removal.time_ms, at.index});
+    co_return Result<void>();
+  }
+
+  // A removed directory exists again. What it has not got back is still in the trash.
+  Task<Result<void>> judge_entries(std::string directory, Event removal) {
+    const Result<ListReply> former = DFS_AWAIT(
+        client_.list(List{directory, "", kListEntriesMax, false, Moment{removal.index - 1}}));
+    if (!former) co_return is_retryable(former.code()) ? former.error() : Result<void>();
+    for (const ListEntry& entry : former->entries) {
+      if (seen_.size() >= kTrashNamesMax) break;
+      DFS_AWAIT_OK(judge(path_in(directory, entry.name), removal));
+    }
     co_return Result<void>();
   }
 

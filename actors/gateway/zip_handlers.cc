@@ -21,6 +21,11 @@ class ZipContent : public Content {
         downloads_(*call.downloads),
         archive_(session_->client, std::move(roots), std::move(at), std::move(base)) {
     ++downloads_.under_way;
+    if (!call.visitor) return;
+    // The target of a symbolic link may name what is outside of the shared tree.
+    archive_.hide([](const WalkedEntry& entry) {
+      return entry.info.type == FileType::link || entry.path.ends_with(kPartialSuffix);
+    });
   }
   ~ZipContent() override { --downloads_.under_way; }
 

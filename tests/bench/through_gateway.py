@@ -7,7 +7,7 @@ from gateway_client import address_of
 from measures import rate
 from support import MIB, Failed, status_field
 
-CONNECTIONS = 16
+CONNECTIONS = 200
 SMALL_BYTES = 4096
 
 
@@ -64,9 +64,9 @@ def curl(*arguments):
 def verdicts(results):
     if "put 1 file, gateway" not in results.samples:
         return
-    for what in ("put", "get"):
+    for what, goal in (("put", 0.8), ("get", 0.95)):
         share = (results.median(f"{what} 1 file, gateway")
                  / results.median(f"{what} 1 file, dfsctl"))
-        yield f"{what} through the gateway, share of dfsctl's rate", share, 0.6
+        yield f"{what} through the gateway, share of dfsctl's rate", share, goal
     name = f"4 KiB files got, {CONNECTIONS} connections"
-    yield f"{name}, of 2000/s", results.median(name) / 2000, 1
+    yield f"{name}, of 5000/s", results.median(name) / 5000, 1

@@ -38,7 +38,7 @@ export class Desk {
       locale: "en-GB", acceptDownloads: true, ...options });
     context.setDefaultTimeout(wait_ms);
     if (this.is_firefox && options.colorScheme) {
-      await context.addInitScript((theme) => location.protocol === "about:" ||
+      await context.addInitScript((theme) => window.origin === "null" || // sandboxed, or blank
         localStorage.setItem("zdfs-theme", theme), options.colorScheme);
     }
     const page = await context.newPage();

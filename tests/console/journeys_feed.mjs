@@ -21,6 +21,7 @@ async function hears_the_same_as_dfsctl({ desk, admin, home }) {
   const told = dfsctl("--json", "events", "--since", since, "--no-follow").trim().split("\n")
     .map((line) => JSON.parse(line)).filter(({ index }) => index > 0)
     .map(({ topic, index }) => `${topic} #${index}`);
+  await page.getByText(told.at(-1), { exact: true }).first().waitFor();
   const ours = (await heard()).reverse().filter((text) => Number(text.split("#")[1]) > since);
   assert.ok(told.some((text) => text.startsWith("leader")), "another head leads");
   assert.deepEqual(ours.slice(0, told.length), told);

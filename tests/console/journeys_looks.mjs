@@ -2,10 +2,13 @@
 
 import assert from "node:assert/strict";
 
+import { with_cluster } from "./furnish.mjs";
+
 async function goes_around(person, name, pages) {
   for (const [page, hash] of Object.entries(pages)) {
     await person.go(hash);
-    await person.page.locator(".files, .tiles, .cards, .events ol").first().waitFor();
+    await person.page.locator(".files, .tiles, .cards, .events ol, table.plain, main .empty")
+      .first().waitFor();
     await person.picture(`${name}-${page}`);
     await person.check_access();
     const { scroll, width } = await person.page.evaluate(() => ({
@@ -53,5 +56,21 @@ async function asks_nobody_who_they_are_without_users({ desk }, stand_in) {
   await person.leave();
 }
 
+async function has_more_pages_in_the_dark_on_a_telephone_in_chinese({ desk, admin }) {
+  const person = await desk.person(admin, { viewport: { width: 375, height: 720 },
+    colorScheme: "dark" });
+  await person.click("中文");
+  await goes_around(person, "all", { trash: "/trash", links: "/links", users: "/cluster/users" });
+  await person.go("/files");
+  await person.row("home").focus();
+  await person.page.keyboard.press("Space");
+  await person.page.getByRole("button", { name: "共享" }).press("Enter");
+  await person.page.getByLabel("密码（可选）").waitFor();
+  await person.picture("all-share");
+  await person.check_access();
+  await person.leave();
+}
+
 export default [is_good_in_the_dark, is_good_on_a_telephone, speaks_chinese,
-  asks_nobody_who_they_are_without_users];
+  asks_nobody_who_they_are_without_users,
+  ...with_cluster(has_more_pages_in_the_dark_on_a_telephone_in_chinese)];

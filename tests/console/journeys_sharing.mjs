@@ -61,12 +61,14 @@ async function a_stranger_plays_a_film({ desk, home, api }) {
   await stranger.text("This link does not work");
   await api("PUT", "files", `${home}/sea.webm`, Buffer.from(await page.evaluate(record_film)));
   const plays = () => page.locator("video").evaluate(async (film) => {
-    const next = (name) => new Promise((resolve) => film.addEventListener(name, resolve));
+    const next = (name) => new Promise((resolve, reject) => {
+      film.addEventListener(name, resolve);
+      setTimeout(() => reject(new Error(`the film has no ${name}`)), 30000);
+    });
     film.muted = true;
-    await film.play();
-    await next("timeupdate");
+    await Promise.all([next("timeupdate"), film.play()]);
     film.pause();
-    film.currentTime = 0.6;
+    film.currentTime = 0.3;
     await next("seeked");
     return film.videoWidth;
   });
@@ -80,9 +82,12 @@ async function a_stranger_plays_a_film({ desk, home, api }) {
   }
   await stranger.picture("link-film");
   await stranger.check_access();
-  await page.goto(`${desk.url}${links[0]}/files`).catch(() => {}); // it may never finish loading
-  await page.locator("video").waitFor();
-  await page.waitForTimeout(500);
+  await page.goto(`${desk.url}${links[0]}/files`, { waitUntil: "commit" });
+  // The page that the browser builds runs no script, so it has no events.
+  for (let i = 0; await page.locator("video").evaluate((film) => film.videoWidth) !== 300; i += 1) {
+    assert.ok(i < 300, "the film loads");
+    await page.waitForTimeout(100);
+  }
   await stranger.picture("film-alone");
   await stranger.leave();
 }
@@ -94,6 +99,7 @@ async function shares_a_folder_with_another_user({ desk, user, home }) {
   await owner.row("trip").click();
   await owner.click("Share");
   await owner.click("With users");
+  await owner.text("No other user has rights");
   await page.getByLabel("User name").fill("admin");
   await page.getByLabel("May").selectOption("write");
   await page.getByRole("dialog").getByRole("button", { name: "Share", exact: true }).click();

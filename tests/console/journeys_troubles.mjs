@@ -18,8 +18,11 @@ async function uploads_go_on_when_the_gateway_restarts({ desk, user, home, scrat
   const person = await desk.person(user);
   const { page } = person;
   const offsets = [];
-  page.on("request", (request) => {
-    if (request.method() === "PATCH") offsets.push(Number(request.headers()["upload-offset"]));
+  // The network loses all pieces after the first, until the journey lets them through.
+  let is_cut = true;
+  await page.route(/zdfs-part/, (route) => {
+    offsets.push(Number(route.request().headers()["upload-offset"]));
+    return is_cut && offsets.at(-1) > 0 ? route.abort() : route.continue();
   });
   await person.go(`/files${home}`);
   await person.row("trip").waitFor();
@@ -28,7 +31,10 @@ async function uploads_go_on_when_the_gateway_restarts({ desk, user, home, scrat
   on_cluster("kill", "gateway-1");
   await person.text("waiting for the server");
   await person.picture("upload-waits");
+  await person.click("Pause");
   on_cluster("start", "gateway-1");
+  is_cut = false;
+  await person.click("Resume");
   await page.getByText(/^300 files uploaded/).waitFor({ timeout: 120000 });
   assert.equal(offsets.filter((offset) => offset === 0).length, 1, `offsets: ${offsets}`);
   assert.equal(dfsctl("ls", `${home}/holiday`).trim().split("\n").length, 299);

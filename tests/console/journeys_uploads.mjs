@@ -76,16 +76,17 @@ async function pauses_and_retries({ desk, user, scratch }, stand_in) {
   await person.picture("upload-failed");
   await person.check_access();
   await panel.getByRole("button", { name: "Retry" }).click();
-  await panel.getByText("6 files uploaded").waitFor();
+  await panel.getByText(/^6 files uploaded/).waitFor();
 
-  stand_in.troubles = Array(3).fill([503, "busy", "too much at once"]);
+  stand_in.troubles = Array(1000).fill([503, "busy", "too much at once"]);
   await person.drop(files);
   await person.click("Keep both");
   await panel.getByRole("button", { name: "Pause" }).click();
   await panel.getByText("paused").waitFor();
   await person.picture("upload-paused");
+  stand_in.troubles = [];
   await panel.getByRole("button", { name: "Resume" }).click();
-  await panel.getByText("12 files uploaded").waitFor();
+  await panel.getByText(/^12 files uploaded/).waitFor();
   await person.row("letter 5 (2).txt").waitFor();
   await person.leave();
 }

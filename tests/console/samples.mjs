@@ -25,14 +25,15 @@ export async function record_film() {
   const canvas = document.body.appendChild(document.createElement("canvas"));
   const pen = canvas.getContext("2d");
   const recorder = new MediaRecorder(canvas.captureStream(), { mimeType: "video/webm" });
-  const recorded = new Promise((resolve) => { recorder.ondataavailable = resolve; });
-  recorder.start();
-  for (let frame = 0; frame < 12; frame += 1) {
+  const pieces = [];
+  recorder.ondataavailable = ({ data }) => data.size > 0 && pieces.push(data);
+  recorder.start(100);
+  for (let frame = 0; frame < 600 && (frame < 10 || pieces.length < 3); frame += 1) {
     pen.fillStyle = `hsl(${170 + frame * 8} 55% 45%)`;
     pen.fillRect(0, 0, canvas.width, canvas.height);
     await new Promise((resolve) => { setTimeout(resolve, 100); });
   }
-  recorder.stop();
+  await new Promise((resolve) => { recorder.onstop = resolve; recorder.stop(); });
   canvas.remove();
-  return [...new Uint8Array(await (await recorded).data.arrayBuffer())];
+  return [...new Uint8Array(await new Blob(pieces).arrayBuffer())];
 }

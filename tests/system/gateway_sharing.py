@@ -1,6 +1,7 @@
 """Sharing over HTTP: short links, access lists, ZIP archives and the trash."""
 import io
 import os
+import re
 import subprocess
 import time
 import urllib.parse
@@ -8,12 +9,13 @@ import zipfile
 
 from gateway_client import Browser, address_of, basic, log_in_administrator
 from people import GOOD_PASSWORD
-from support import MIB, Skipped, check, check_equal, make_bytes, read_bytes, test
+from repair import SETTINGS_OF_A_SHORT_PAST
+from support import MIB, Skipped, check, check_equal, make_bytes, read_bytes, test, wait_until
 
 
-def with_users(t, *names):
+def with_users(t, *names, **options):
     """A cluster, its administrator and these users. Each has a home, and is logged in."""
-    cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True)
+    cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True, **options)
     admin, people = log_in_administrator(cluster), []
     for name in names:
         admin.api("PUT", "users", f"/{name}", {"password": "a first password"}, wanted=201)
@@ -45,7 +47,8 @@ def a_short_link_opens_one_tree_and_tells_nothing_else(t):
     put(ada, "/home/ada/trip/day/1.txt", b"former")
     changed = ada.api("PUT", "files", "/home/ada/trip/day/1.txt", b"one")
     before = changed.json["receipt"]["index"] - 1
-    cluster.ctl("ln", "-s", "../secret", "/home/ada/trip/out")
+    cluster.ctl("ln", "-s", "../../secret", "/home/ada/trip/day/out")
+    put(ada, "/home/ada/trip/day/2.txt.1f.zdfs-part", b"half")
     link = link_to(ada, "/home/ada/trip", password="open up", visits_max=2)
     url = link["url"]
     check(len(url) <= 32, f"{url} is short")
@@ -60,10 +63,11 @@ def a_short_link_opens_one_tree_and_tells_nothing_else(t):
     visitor.connection.close()
     ada.connection.close()
     heard = [opened] + [visitor.ask("GET", url + rest, wanted=wanted) for rest, wanted in (
-        ("/list", 200), ("/files/day/1.txt", 200), ("/files/out", 403), ("/files/none", 404),
+        ("/list", 200), ("/files/day/1.txt", 200), ("/files/day/out", 403),
+        ("/files/none", 404), ("/files/day/2.txt.1f.zdfs-part", 404), ("/list/day", 200),
         ("/files/../secret", 400), ("/files/day", 409), ("/list/day/1.txt", 409))]
     for answer in heard:
-        check(b"ada" not in answer.body and b"/home" not in answer.body, f"{answer.body}")
+        check(not re.search(b"ada|/home|zdfs-part", answer.body), f"{answer.body}")
     check_equal(visitor.ask("GET", f"{url}/files/day/1.txt?at={before}").body, b"one", "no past")
     check_equal(unpacked(visitor.ask("GET", url + "/zip/day").body),
                 {"day/": b"", "day/1.txt": b"one"}, "all of it")
@@ -111,6 +115,42 @@ def users_share_trees_with_each_other(t):
     ben.api("GET", "files", "/home/ada/team/hers/deep/notes")
     ben.api("GET", "files", plan, wanted=403)
     ada.api("POST", "access", plan, {"user": "nobody", "right": "read"}, wanted=404)
+
+
+@test
+def sharing_follows_moves_and_takes_nothing_from_the_owner(t):
+    _, admin, ada, ben = with_users(t, "ada", "ben")
+    for name in ("team/plan", "private/tax", "private/deep/a", "report"):
+        put(ada, "/home/ada/" + name, b"of ada")
+
+    def grant(right, wanted=200):
+        ada.api("POST", "access", "/home/ada/team", {"user": "ben", "right": right}, wanted=wanted)
+
+    def move(source, target, ben_gets, below=""):
+        ada.api("POST", "move", body={"from": "/home/ada/" + source, "to": "/home/ada/" + target})
+        ben.api("GET", "files", f"/home/ada/{target}{below}", wanted=ben_gets)
+    put(admin, "/home/ada/notice", b"for ada")
+    grant("write", 403)
+    ben.api("GET", "files", "/home/ada/notice", wanted=403)
+    admin.api("DELETE", "files", "/home/ada/notice")
+    grant("write")
+    move("private/tax", "tax", 403)
+    move("report", "team/report", 200)
+    move("private/deep", "team/deep", 200, "/a")
+    ben.api("PUT", "files", "/home/ada/team/deep/a", b"of both")
+    move("team/deep", "deep", 403, "/a")
+
+    length = {"Upload-Length": "1", "X-OC-Mtime": "1000"}
+    ben.api("POST", "uploads", "/home/ada/team/plan", None, length, wanted=403)
+    url = ben.api("POST", "uploads", "/home/ada/team/sealed", None,
+                  length | {"X-ZDFS-Mode": "0444"}, wanted=201).headers["location"]
+    ben.ask("PATCH", url, b"x", {"Upload-Offset": "0"}, 204)
+    check_equal(ada.api("GET", "stat", "/home/ada/team/sealed").json["mode"], "0444", "its mode")
+    ben.api("POST", "uploads", "/home/ada/team/sealed", None, length, wanted=403)
+
+    ben.api("DELETE", "files", "/home/ada/team/sealed")
+    grant("none")
+    check_equal(ada.api("GET", "access", "/home/ada").json["users"], [], "who may pass")
 
 
 @test
@@ -194,8 +234,18 @@ def the_trash_has_what_can_come_back(t):
     ada.api("POST", "restore", names[3], at=trash[names[3]], wanted=410)
     ada.api("POST", "restore", names[0], at=trash[names[0]], parents=1)
     check_equal(ada.api("GET", "files", names[0]).body, make_bytes(5000), "what came back")
-    check(names[3] not in trash_of(ada), "what was removed for good is not offered")
+    check_equal(list(trash_of(ada)), [names[1]], "the rest of a directory that exists again")
     for number in range(205):
         put(ben, f"/home/ben/{number}", b"x")
         ben.api("DELETE", "files", f"/home/ben/{number}")
     check_equal(len(trash_of(ben)), 205, "a trash of two pages")
+
+
+@test
+def the_trash_ends_where_the_history_ends(t):
+    _, _, ada = with_users(t, "ada", settings=SETTINGS_OF_A_SHORT_PAST)
+    for number in range(120):
+        last = ada.api("POST", "mkdir", f"/home/ada/{number}", wanted=201).json["receipt"]["index"]
+    wait_until(lambda: ada.api("GET", "list", "/home/ada", at=last - 1, wanted=None).status == 410,
+               "the end of the history")
+    check_equal(trash_of(ada), {}, "the trash")

@@ -3,6 +3,7 @@ import socket
 import subprocess
 
 from gateway_client import Browser, address_of, log_in_administrator
+from marks import mostly_waits
 from support import MIB, check, check_equal, make_bytes, test, wait_until, write_bytes
 
 
@@ -80,9 +81,10 @@ def an_upload_is_complete_only_when_it_has_its_name(t):
 
 
 @test
+@mostly_waits
 def a_cookie_follows_its_ticket_and_ends_with_the_log_out(t):
     cluster = t.cluster(storages=1, replicas=1, gateways=2, secure=True,
-                        settings='[head]\nticket-lasts = "4s"\n')
+                        settings='[head]\nticket-lasts = "10s"\n')
     admin = log_in_administrator(cluster)
     first = admin.cookie
     renewed = wait_until(lambda: admin.api("GET", "session").headers.get("set-cookie"), "a renewal")

@@ -1,5 +1,4 @@
 """WebDAV: the test suite litmus, Debian's clients, and locks beside those of the cluster."""
-import filecmp
 import os
 import re
 import shutil
@@ -120,10 +119,11 @@ def webdav_is_mounted_by_davfs2_while_a_node_and_the_leader_die(t):
     shutil.copy(f"{tree}/large", f"{place}/large.tmp")
     os.rename(f"{place}/large.tmp", f"{place}/tree/large")
     run(t, "umount", "-i", place)
-    wait_until(lambda: cluster.exists("/home/ada/tree/large"), "the last file")
+    stored = Dav(cluster, "ada")
+    wait_until(lambda: stored.do("HEAD", "/home/ada/tree/large", None).headers["content-length"]
+               == str(12 * MIB), "the last file", 60)
     cluster.ctl("get", "-r", "/home/ada/tree", t.path("back"))
     run(t, "diff", "-r", tree, t.path("back"))
-    check(filecmp.cmp(f"{tree}/large", t.path("back/large"), shallow=False), "the large file")
 
 
 @test
@@ -154,6 +154,7 @@ def webdav_locks_are_those_of_the_cluster(t):
 
     admin.ctl("put", t.source(10), "/home/ada/of-another")
     ada.lock("/home/ada/of-another", 403)
+    ada.lock("/home", 403)
 
 
 @test

@@ -67,7 +67,9 @@ async function ask_json(method, url, options) {
   const late = AbortSignal.timeout(answer_ms_max);
   const signal = options.signal ? AbortSignal.any([options.signal, late]) : late;
   const response = await ask(method, url, { ...options, signal });
-  return response.status === 204 ? {} : response.json().catch(() => ({}));
+  return response.status === 204 ? {} : response.json().catch((error) => {
+    throw error.name === "AbortError" ? error : new Refusal(0); // it broke off
+  });
 }
 
 export const get = (url, signal) => ask_json("GET", url, { signal });

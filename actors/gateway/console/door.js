@@ -52,7 +52,10 @@ function form_of(is_new, go_on, change) {
     if (refused.textContent) return;
     button.disabled = true;
     try {
-      await get(address("welcome")); // it fails soon if the cluster is away
+      // The log-in waits for a cluster that is away. This question tells soon why.
+      get(address("welcome")).catch(({ message }) => {
+        if (button.disabled) refused.textContent = message;
+      });
       await go_on(await post(address(is_new ? "users" : "session"), { user, password }), password);
     } catch (refusal) {
       refused.textContent = refusal.message;

@@ -1,9 +1,11 @@
 // Many requests of one kind.
 
+import { h } from "./dom.js";
 import { t } from "./text.js";
-import { toast } from "./toast.js";
+import { show_note, toast } from "./toast.js";
 
 const at_once = 4;
+const progress_ms = 400;
 
 // A few at a time; what the cluster refuses is told at the end, and the rest is done.
 export async function each(items, task) {
@@ -20,7 +22,14 @@ export async function each(items, task) {
       }
     }
   };
+  const note = h("div", { class: "toast" });
+  const showing = setInterval(() => {
+    note.textContent = t("working", { done: done.length, n: items.length });
+    if (!note.isConnected) show_note(note);
+  }, progress_ms);
   await Promise.all(Array.from({ length: at_once }, work));
+  clearInterval(showing);
+  note.remove();
   if (refusals.length > 0) {
     const others = refusals.length > 1 ? ` ${t("and_others", { n: refusals.length - 1 })}` : "";
     toast(refusals[0].message + others, { bad: true });

@@ -1,35 +1,63 @@
-// What happens in the cluster, as it happens.
+// What happens in the cluster, as it happens. EventSource cannot slow a sender down: a backlog of
+// many thousand events would stop the page. So this reads the server-sent events itself.
 
 import { address } from "./api.js";
 
-const again_ms = 5000;
+const again_ms = 2000;
+const busy_ms_max = 20; // then clicks and keys get their turn
+
+const pause = (ms) => new Promise((resolve) => { setTimeout(resolve, ms); });
+
+async function* lines_of(response) {
+  const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+  let rest = "";
+  let rested = performance.now();
+  for (let piece = await reader.read(); !piece.done; piece = await reader.read()) {
+    const lines = (rest + piece.value).split("\n");
+    rest = lines.pop();
+    for (const line of lines) {
+      if (performance.now() - rested > busy_ms_max) {
+        await pause(0);
+        rested = performance.now();
+      }
+      yield line;
+    }
+  }
+}
 
 // Calls `heard(event)` until `signal` ends it. After a break it goes on where it was.
 // Nobody listens while the page is hidden: each connection is one of six that a browser has.
 export function follow(query, heard, signal, connected = () => {}) {
-  let source = null;
-  let last = query.since;
-  let timer;
+  let listening = null;
+  let since = query.since;
 
-  function begin() {
-    if (source || document.hidden || signal.aborted) return;
-    source = new EventSource(address("events", "", { ...query, since: last, follow: 1 }));
-    source.onopen = () => connected(true);
-    source.onmessage = ({ data, lastEventId }) => {
-      if (lastEventId) last = lastEventId;
-      heard(JSON.parse(data));
-    };
-    source.onerror = () => {
-      connected(false);
-      if (source.readyState !== EventSource.CLOSED) return; // it tries again by itself
-      end();
-      timer = setTimeout(begin, again_ms);
-    };
+  async function read(ended) {
+    const response = await fetch(address("events", "", { ...query, since, follow: 1 }),
+      { signal: ended });
+    if (!response.ok) return;
+    connected(true);
+    let id = null;
+    for await (const line of lines_of(response)) {
+      if (ended.aborted) return;
+      if (line.startsWith("id: ")) id = line.slice(4);
+      if (!line.startsWith("data: ")) continue;
+      since = id ?? since;
+      heard(JSON.parse(line.slice(6)));
+    }
+  }
+  async function begin() {
+    if (listening || document.hidden || signal.aborted) return;
+    listening = new AbortController();
+    const ended = listening.signal;
+    while (!ended.aborted) {
+      await read(ended).catch(() => {}); // a broken connection, or the end
+      if (!ended.aborted) connected(false);
+      await pause(again_ms);
+    }
   }
   function end() {
-    clearTimeout(timer);
-    source?.close();
-    source = null;
+    listening?.abort();
+    listening = null;
   }
   document.addEventListener("visibilitychange", () => (document.hidden ? end() : begin()),
     { signal });

@@ -25,7 +25,7 @@ export function sentence({ topic, fields = {} }) {
   const key = `event_${topic.replaceAll("-", "_")}`;
   if (!knows(key)) return t("event_other", { what: topic.replaceAll("-", " ") });
   // A path in a folder that one may not read is left out.
-  const text = t(key, { ...fields, size: fields.size && bytes(fields.size) })
-    .replace(/\{\w+\}/g, "…");
+  const values = { ...fields, size: fields.size && bytes(fields.size) };
+  const text = t(key).replace(/\{(\w+)\}/g, (_, name) => values[name] ?? "…");
   return fields.reason ? `${text} (${fields.reason})` : text;
 }

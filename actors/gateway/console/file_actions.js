@@ -8,7 +8,7 @@ import { link_of, path_in } from "./file_table.js";
 import { pick_folder } from "./folder_picker.js";
 import { is_special } from "./kinds.js";
 import { Listing, is_folder } from "./listing.js";
-import { folder_of, is_within, join, name_of } from "./paths.js";
+import { entry_name, folder_of, is_within, join, name_of } from "./paths.js";
 import { share } from "./share.js";
 import { t } from "./text.js";
 import { toast } from "./toast.js";
@@ -39,6 +39,16 @@ export function actions_for({ folder, writable, session }, entries, changed) {
 
 export const open_entry = (view, entry) => { location.hash = link_of(view, entry); };
 
+// A refusal must not take the place of the console. A download loads nothing into the frame.
+function frame_for_downloads() {
+  const frame = h("iframe", { name: `download-${Math.random()}`, hidden: true });
+  document.body.append(frame);
+  frame.addEventListener("load", () => {
+    if (frame.contentDocument?.URL !== "about:blank") toast(t("not_downloaded"), { bad: true });
+  });
+  return frame.name;
+}
+
 // One file as it is; anything else as a ZIP archive, which the browser saves while it comes.
 export function download_all(folder, entries, at) {
   if (entries.length === 1) {
@@ -47,7 +57,8 @@ export function download_all(folder, entries, at) {
     else download(path, at);
     return;
   }
-  const form = h("form", { method: "post", action: address("zip", folder, { at }), hidden: true });
+  const form = h("form", { method: "post", action: address("zip", folder, { at }), hidden: true,
+    target: frame_for_downloads() });
   for (const entry of entries) {
     form.append(h("input", { type: "hidden", name: "name", value: Listing.key_of(entry) }));
   }
@@ -83,7 +94,7 @@ async function rename(path, changed) {
     ? old.lastIndexOf(".") : old.length));
   const to = await ask_for({ title: t("rename"), fields: field, button: t("rename"),
     send: async ({ name }) => {
-      const target = join(folder_of(path), checked(name));
+      const target = name === old ? path : join(folder_of(path), checked(name));
       if (target !== path) await post(address("move"), { from: path, to: target, replace: false });
       return target;
     } });
@@ -93,7 +104,7 @@ async function rename(path, changed) {
 
 export async function move_all(paths, target, changed) {
   const moves = paths.filter((path) => !is_within(target, path) && folder_of(path) !== target)
-    .map((path) => ({ from: path, to: join(target, name_of(path)) }));
+    .map((path) => ({ from: path, to: join(target, entry_name(path)) }));
   const done = await each(moves, (move) => post(address("move"), { ...move, replace: false }));
   if (done.length === 0) return changed();
   return told(done.map(({ item }) => item),

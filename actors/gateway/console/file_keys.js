@@ -62,7 +62,7 @@ export function listen_to_table(box, view) {
       view.reach(next, wanted);
     } else if (command && event.key === "a") {
       view.choose_all(true);
-    } else if (what && !command) {
+    } else if (what && !command && !event.repeat) {
       what();
     } else {
       return;
@@ -71,7 +71,8 @@ export function listen_to_table(box, view) {
   });
 
   function on_chosen(key, action) {
-    if (!view.listing.chosen.has(key)) view.choose(key);
+    // After scrolling, the focus may be on a row that nobody chose.
+    if (view.listing.chosen.size === 0) view.choose(key);
     view.actions().find((item) => item.id === action)?.run();
   }
 }

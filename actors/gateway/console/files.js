@@ -54,7 +54,7 @@ export function files_page(main, { place, session, signal }) {
       box.querySelector(`tr[tabindex="0"]`)?.focus();
     },
     filter: (words) => loader.filter(words),
-    search: (words) => words && loader.search(words),
+    search: (words) => words && !at && loader.search(words),
   };
   const in_sight = () => rows_in_sight(listing.visible().length, box.getBoundingClientRect().top);
 
@@ -73,9 +73,8 @@ export function files_page(main, { place, session, signal }) {
     fill(box, loader.refusal ? refused(loader.refusal, view, reload) : content());
     // What a person ticked is what was chosen, not what the attribute once said.
     for (const tick of box.querySelectorAll("input")) tick.checked = tick.hasAttribute("checked");
-    if (had_focus && !box.contains(document.activeElement)) {
-      box.querySelector(`tr[tabindex="0"]`)?.focus({ preventScroll: true });
-    }
+    const row = box.querySelector(`tr[tabindex="0"]`);
+    if (had_focus && !box.contains(document.activeElement)) row?.focus({ preventScroll: true });
     panel?.redraw();
     if (!session.insecure) learn_owners(listing.visible().slice(...in_sight()), draw);
   }
@@ -84,7 +83,7 @@ export function files_page(main, { place, session, signal }) {
     if (listing.visible().length > 0) return file_table(view, in_sight(), reached);
     if (loader.loading) return h("div", { class: "skeleton" });
     if (loader.searched !== null) return empty("search", t("nothing_found"), "");
-    if (listing.filter) return empty("search", t("nothing_found"), t("nothing_found_text"));
+    if (listing.filter) return empty("search", t("nothing_found"), !at && t("nothing_found_text"));
     if (at || !view.writable) return empty("folder", t("empty_folder"), "");
     if (folder !== session.home) return empty("upload", t("empty_folder"), t("empty_folder_text"));
     return empty("home", t("home_title", { user: session.user }), t("home_text"),

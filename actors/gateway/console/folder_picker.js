@@ -8,6 +8,8 @@ import { is_folder } from "./listing.js";
 import { is_within, join, steps } from "./paths.js";
 import { t } from "./text.js";
 
+const slow_ms = 300;
+
 // The path that was chosen, or undefined. Nothing can go into itself, so `moved` is not offered.
 export function pick_folder(start, moved) {
   return new Promise((resolve) => {
@@ -20,12 +22,14 @@ export function pick_folder(start, moved) {
       here = path;
       const folders = [];
       let refused = "";
+      const slow = setTimeout(() => here === path && draw([], t("loading_folders")), slow_ms);
       try {
         await read_folder(path, (entries) => folders.push(...entries.filter(is_folder)),
           stop.signal);
       } catch (refusal) {
         refused = refusal.message;
       }
+      clearTimeout(slow);
       if (here === path) draw(folders, refused);
     }
 

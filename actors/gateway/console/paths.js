@@ -10,6 +10,8 @@ const below = (folder, name) => (folder === "/" ? `/${name}` : `${folder}/${name
 export const join = (folder, name) => (is_marked(folder) || is_marked(name)
   ? mark + below(unmarked(folder), unmarked(name)) : below(folder, name));
 export const name_of = (path) => path.slice(path.lastIndexOf("/") + 1);
+// The same as a listing has it, so that join() takes it.
+export const entry_name = (path) => (is_marked(path) ? mark : "") + name_of(path);
 export function folder_of(path) {
   const folder = path.slice(0, path.lastIndexOf("/"));
   return folder === "" || folder === mark ? "/" : folder;

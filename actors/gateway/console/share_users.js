@@ -5,21 +5,21 @@ import { copy_field } from "./copy_field.js";
 import { field, select, text_field } from "./dialog.js";
 import { fill, h } from "./dom.js";
 import { icon } from "./icons.js";
-import { folder_of, name_of } from "./paths.js";
+import { entry_name, folder_of } from "./paths.js";
 import { link_to } from "./router.js";
 import { t } from "./text.js";
 
 export function share_with_users(path, is_folder) {
   const url = address("access", path);
   const place = is_folder ? link_to("files", path)
-    : link_to("files", folder_of(path), { open: name_of(path) });
+    : link_to("files", folder_of(path), { open: entry_name(path) });
   const people = h("div");
   const passes = h("p", { class: "faint" });
   const refused = h("p", { class: "refused", role: "alert" });
   const button = h("button", { class: "primary" }, t("share"));
   const form = h("form", { onsubmit: (event) => {
     event.preventDefault();
-    change(Object.fromEntries(new FormData(form)));
+    change(Object.fromEntries(new FormData(form))).then(() => refused.textContent || form.reset());
   } }, h("div", { class: "pair" }, text_field("user", t("user_name")),
     field(t("may"), select("right", [["read", t("right_read")], ["write", t("right_write")]]))),
   passes, refused, h("div", { class: "buttons" }, button));
@@ -33,7 +33,6 @@ export function share_with_users(path, is_folder) {
           copy_field(place, t("address_for_users"))]);
       fill(passes, way.length > 0 && t("access_passes", { path: way[0] }));
       fill(refused, skipped > 0 && t("access_skipped", { n: skipped }));
-      form.reset();
     } catch (refusal) {
       fill(refused, refusal.message);
     }

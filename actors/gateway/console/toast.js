@@ -23,8 +23,12 @@ export function toast(text, { bad = false, action } = {}) {
     note.addEventListener(event, () => clearTimeout(timer));
   }
   for (const event of ["pointerleave", "focusout"]) note.addEventListener(event, wait);
+  show_note(note);
+  wait();
+}
+
+export function show_note(note) {
   box.append(note);
   if (box.matches(":popover-open")) box.hidePopover();
   box.showPopover(); // above all dialogs that are open
-  wait();
 }

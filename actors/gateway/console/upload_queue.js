@@ -69,7 +69,7 @@ export class UploadQueue extends EventTarget {
 
   clear() {
     for (const stop of this.#running.values()) stop.abort();
-    for (const item of [...this.open_items(), ...this.#failed]) this.#give_up(item);
+    for (const item of this.unfinished()) this.#give_up(item);
     for (const items of [this.#waiting, this.#running, this.#failed]) items.clear();
     this.#done = [];
     this.#sum = no_sum();
@@ -78,8 +78,8 @@ export class UploadQueue extends EventTarget {
     this.#tell();
   }
 
-  open_items() {
-    return [...this.#running.keys(), ...this.#waiting];
+  unfinished() {
+    return [...this.#running.keys(), ...this.#waiting, ...this.#failed];
   }
 
   // Why nothing moves, if all that could waits for its next try.

@@ -11,29 +11,25 @@ import { give_up, send } from "./upload_sender.js";
 
 export const uploads = new UploadQueue(send, give_up);
 
-// The names in the folder, and those that other uploads will bring.
-async function names_in(folder) {
-  const names = new Set();
-  const below = join(folder, "").length;
-  for (const { path } of uploads.open_items()) {
-    if (is_within(path, folder)) names.add(path.slice(below).split("/")[0]);
-  }
-  await read_folder(folder, (entries) => entries.forEach(({ name }) => names.add(name)));
-  return names;
-}
-
 // `find(counted)` gives [{file, path}] with paths below `folder`.
 export async function upload(folder, find) {
+  const taken = new Set();
   let found;
-  let taken;
-  uploads.prepare(0);
+  let counted = (count) => uploads.prepare(count);
+  counted(0);
   try {
-    [found, taken] = await Promise.all([find((count) => uploads.prepare(count)), names_in(folder)]);
+    [found] = await Promise.all([find((count) => counted(count)),
+      read_folder(folder, (entries) => entries.forEach(({ name }) => taken.add(name)))]);
   } catch (refusal) {
     toast(refusal.message, { bad: true });
     return;
   } finally {
-    uploads.prepare(null);
+    counted(null);
+    counted = () => {};
+  }
+  // Other uploads will bring names too.
+  for (const { path } of uploads.unfinished()) {
+    if (is_within(path, folder)) taken.add(path.slice(join(folder, "").length).split("/")[0]);
   }
   const renamed = make_unique(found);
   const top_of = (path) => path.split("/")[0];

@@ -18,6 +18,7 @@ let going;
 
 // Not while somebody looks at it.
 function go() {
+  if (uploads.preparing !== null || uploads.unfinished().length > 0) return;
   if (box.matches(":hover, :focus-within")) going = setTimeout(go, gone_ms);
   else uploads.clear();
 }

@@ -9,7 +9,7 @@ import { bytes, moment, when } from "./format.js";
 import { icon } from "./icons.js";
 import { is_partial, is_special, picture_of } from "./kinds.js";
 import { Listing, is_folder } from "./listing.js";
-import { folder_of, join, name_of, steps } from "./paths.js";
+import { entry_name, folder_of, join, steps } from "./paths.js";
 import { preview } from "./preview.js";
 import { neighbours_of, preview_steps } from "./preview_steps.js";
 import { link_to, place_of } from "./router.js";
@@ -80,7 +80,8 @@ export function shared_folder(visit, url_of, signal) {
   }
 
   const fail = (refusal) => fill(box, empty("alert", t("not_now"), refusal.message,
-    h("a", { class: "button", href: link_to("link", "/") }, t("to_top"))));
+    folder === "/" ? h("button", { onclick: () => load().catch(fail) }, t("try_again"))
+      : h("a", { class: "button", href: link_to("link", "/") }, t("to_top"))));
 
   async function show() {
     const { path, query } = place_of(location.hash);
@@ -91,7 +92,7 @@ export function shared_folder(visit, url_of, signal) {
       [folder, listing, next, rows_max] = [path, new Listing(), undefined, rows_at_once];
       // An address may also name a file.
       await load().catch((refusal) => (refusal.status === 409
-        ? location.replace(link_to("link", folder_of(path), { open: name_of(path) }))
+        ? location.replace(link_to("link", folder_of(path), { open: entry_name(path) }))
         : fail(refusal)));
     }
     const entry = listing.entries.find(({ name }) => name === query.open);

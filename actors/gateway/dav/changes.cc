@@ -1,6 +1,7 @@
 // GET, PUT, MKCOL, DELETE, COPY and MOVE.
 #include "actors/client/tree_walk.h"
 #include "actors/gateway/dav/request.h"
+#include "actors/gateway/granting.h"
 #include "actors/gateway/s3/text.h"
 #include "actors/gateway/views.h"
 #include "messages/hex.h"
@@ -33,7 +34,7 @@ Task<Result<void>> copy_properties(Client& client, std::string from, std::string
 }
 
 // No byte of content moves.
-Task<Result<void>> copy_tree(Call call, std::string to, bool deep) {
+Task<Result<void>> copy_tree(Call call, std::string to, bool deep, bool replace) {
   Client& client = call.client();
   DFS_AWAIT_VALUE(const std::string from, client.resolve(ResolvePath{call.path}));
   // The walk sees one moment, so it never meets the copy.
@@ -52,6 +53,7 @@ Task<Result<void>> copy_tree(Call call, std::string to, bool deep) {
     } else if (info.type == FileType::file) {
       CopyFile request{entry->path, copy};
       request.plain_mode = true;
+      if (!replace) request.expected_version = 0;
       DFS_AWAIT_OK(client.copy(request, call.lock));
     } else {
       continue;
@@ -62,23 +64,32 @@ Task<Result<void>> copy_tree(Call call, std::string to, bool deep) {
 }
 
 Task<Result<void>> move_tree(Call call, std::string to, bool replace) {
-  DFS_AWAIT_OK(call.client().rename(Rename{call.path, to, replace}, call.lock));
+  DFS_AWAIT_OK(move_and_reshare(call.client(), Rename{call.path, to, replace}, call.lock));
   co_return Result<void>();
 }
 
-// Brings the source beside the destination first. So a request that fails has removed nothing.
-Task<Result<void>> replace_tree(Call call, std::string to, bool moves, bool deep) {
-  Call beside = call;
-  beside.path = partial_path(to, to_hex(secure_random(8)));
-  Result<void> done =
-      DFS_AWAIT(moves ? move_tree(call, beside.path, false) : copy_tree(call, beside.path, deep));
+// Removes the old destination last. A failure before that puts both trees back.
+Task<Result<void>> move_over_tree(Call source, std::string to) {
+  Client& client = source.client();
+  const std::string aside = path_in(parent_of(to), "replaced-" + to_hex(secure_random(8)));
+  DFS_AWAIT_OK(client.rename(Rename{to, aside, false}, source.lock));
+  Result<void> done = DFS_AWAIT(move_tree(source, to, false));
   if (done) {
-    const auto removed = DFS_AWAIT(call.client().remove(Remove{to, true}, call.lock));
-    if (!removed) done = removed.error();
+    const auto removed = DFS_AWAIT(client.remove(Remove{aside, true}, source.lock));
+    if (removed || is_retryable(removed.code())) co_return Result<void>();
+    done = removed.error();
+    (void)DFS_AWAIT(move_and_reshare(client, Rename{to, source.path, false}, source.lock));
   }
-  if (done) done = DFS_AWAIT(move_tree(beside, to, false));
-  if (!done && moves) (void)DFS_AWAIT(move_tree(beside, call.path, false));
-  if (!done && !moves) (void)DFS_AWAIT(call.client().remove(Remove{beside.path, true}, call.lock));
+  (void)DFS_AWAIT(client.rename(Rename{aside, to, false}, source.lock));
+  co_return done;
+}
+
+Task<Result<void>> copy_over_tree(Call call, std::string to, bool deep) {
+  Call copy = call;
+  copy.path = partial_path(to, to_hex(secure_random(8)));
+  Result<void> done = DFS_AWAIT(copy_tree(call, copy.path, deep, false));
+  if (done) done = DFS_AWAIT(move_over_tree(copy, to));
+  if (!done) (void)DFS_AWAIT(call.client().remove(Remove{copy.path, true}, call.lock));
   co_return done;
 }
 
@@ -99,10 +110,13 @@ Answered copy_or_move(DavRequest& request, bool moves) {
   if (moves) DFS_CO_CHECK(request.check_tokens(request.path(), {true, true}));
   DFS_CO_CHECK(request.check_tokens(*to, {true, !there}));
   const bool of_files = there && there->type == FileType::file && !request.is_collection();
-  const Result<void> done =
-      DFS_AWAIT(there && !of_files ? replace_tree(request.call, *to, moves, deep)
-                : moves            ? move_tree(request.call, *to, of_files)
-                                   : copy_tree(request.call, *to, deep));
+  const Call& call = request.call;
+  Result<void> done;
+  if (there && !of_files) {
+    done = DFS_AWAIT(moves ? move_over_tree(call, *to) : copy_over_tree(call, *to, deep));
+  } else {
+    done = DFS_AWAIT(moves ? move_tree(call, *to, of_files) : copy_tree(call, *to, deep, of_files));
+  }
   if (!done) co_return of_creation(error_response(done.error()));
   if (moves) DFS_AWAIT(request.locks.release_within(request.path()));
   co_return HttpResponse{there ? 204 : 201};

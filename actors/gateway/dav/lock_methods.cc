@@ -1,10 +1,10 @@
 // LOCK and UNLOCK.
 #include <algorithm>
 
-#include "actors/client/ask.h"
 #include "actors/client/memory_files.h"
 #include "actors/gateway/dav/request.h"
 #include "actors/gateway/dav/xml.h"
+#include "actors/gateway/granting.h"
 #include "actors/gateway/s3/text.h"
 
 namespace dfs::gateway::dav {
@@ -58,23 +58,14 @@ Result<LockHandle> wanted_lock(const DavRequest& request) {
   return Error{Code::too_large, "the owner of the lock is longer than 2 KiB"};
 }
 
-// Office programs open a file for reading only if its lock is refused.
-Task<Result<void>> check_may_write(DavRequest& request) {
-  if (request.target->type != FileType::file) co_return Result<void>();
-  DFS_AWAIT_VALUE(const std::string real, request.client().resolve(ResolvePath{request.path()}));
-  ReadSlices opening{{kRootIno, real}};
-  opening.rights = 2;
-  DFS_AWAIT_OK(ask_within(request.client(), opening, Duration::zero()));
-  co_return Result<void>();
-}
-
 }  // namespace
 
 Answered lock_resource(DavRequest& request) {
   if (request.body.empty()) co_return refresh_lock(request);
   DFS_CO_VALUE(const LockHandle lock, wanted_lock(request));
   if (request.target) {
-    DFS_AWAIT_OK(check_may_write(request));
+    // Office programs open a file for reading only if its lock is refused.
+    DFS_AWAIT_OK(check_may_write(request.client(), request.path()));
   } else {
     DFS_CO_CHECK(request.check_tokens(request.path(), {.parent = true}));
   }

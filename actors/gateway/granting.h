@@ -1,0 +1,34 @@
+// Shares a file or a tree with a user of the cluster, by access lists.
+//
+// A home is closed to others, so the files in it need not be. A user who gets something in it must
+// pass through it. So everything beside the way gets an entry that shuts this user out.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "actors/client/client.h"
+
+namespace dfs::gateway {
+
+inline constexpr uint32_t kMayRead = 4;
+inline constexpr uint32_t kMayWrite = 2;
+inline constexpr uint32_t kMayPass = 1;
+inline constexpr uint32_t kShutOut = 0;
+
+// The directories above `path`, from the first private one down.
+Task<Result<std::vector<std::string>>> private_way(Client& client, std::string path);
+
+// No `rights`: takes them away. Returns how many entries of other owners it has left as they are.
+Task<Result<uint64_t>> share_tree(Client& client, std::string root, uint32_t uid,
+                                  std::optional<uint32_t> rights);
+
+// Renames. Then the entry is shared like its new directory, and no longer like its old one.
+// What was shared by itself stays shared.
+Task<Result<RenameReply>> move_and_reshare(Client& client, Rename request, LockOptions lock);
+
+// As access(2) with W_OK.
+Task<Result<void>> check_may_write(Client& client, std::string path);
+
+}  // namespace dfs::gateway
