@@ -12,7 +12,7 @@ async function sees_how_the_cluster_is({ desk, admin }) {
   await person.click("Cluster", "link");
   await page.locator(".health").waitFor();
   await page.getByRole("row", { name: /leader/ }).waitFor();
-  await page.locator(".chart polyline").first().waitFor({ state: "attached" });
+  await page.locator(".chart small").first().waitFor();
   await person.picture("cluster");
   await person.check_access();
   for (const name of ["Pools", "Tasks", "Locks", "Users"]) {

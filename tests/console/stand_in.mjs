@@ -15,7 +15,8 @@ const console_folder = fileURLToPath(new URL("../../actors/gateway/console/", im
 const types = { html: "text/html; charset=utf-8", js: "text/javascript", css: "text/css",
   svg: "image/svg+xml", png: "image/png", webp: "image/webp", jpg: "image/jpeg" };
 const strict = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' blob:; " +
-  "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+  "media-src 'self'; frame-src 'self'; connect-src 'self'; " +
+  "base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
 
 const ending_of = (name) => name.slice(name.lastIndexOf(".") + 1).toLowerCase();
 
