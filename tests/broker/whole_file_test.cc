@@ -19,7 +19,7 @@ TEST_CASE("a read that fails is an error, not an exception") {
   // The process ends between the open and the read.
   const pid_t child = ::fork();
   REQUIRE(child >= 0);
-  while (child == 0) ::pause();
+  if (child == 0) ::_exit(::pause());
   const int file = ::open(("/proc/" + std::to_string(child) + "/stat").c_str(), O_RDONLY);
   ::kill(child, SIGKILL);
   ::waitpid(child, nullptr, 0);
