@@ -15,7 +15,7 @@ using AccessList = std::vector<AclEntry>;
 std::optional<uint32_t> rights_of_user(const AccessList& list, uint32_t uid);
 
 // The list with these rights for `uid`, or without an entry. An empty list stands for `mode`.
-// Nobody else gains a right, even if the mask must grow.
+// Other users and groups keep their rights, even if the mask must grow.
 AccessList with_user(AccessList list, uint32_t mode, uint32_t uid, std::optional<uint32_t> rights);
 
 }  // namespace dfs::gateway

@@ -168,7 +168,7 @@ struct IssueShare {
   DFS_MESSAGE(IssueShare, key, password, visits_max)
 };
 
-// Somebody opens a shared link. `expired` if it has had all its visits. Answered by Noted.
+// A visitor opens a shared link. `expired` if it has had all its visits. Answered by Noted.
 struct CountVisit {
   uint64_t session = 0;
   DFS_MESSAGE(CountVisit, session)
