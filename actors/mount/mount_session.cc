@@ -6,6 +6,16 @@ namespace dfs::mount {
 
 namespace {
 constexpr Duration kIndexPause = std::chrono::milliseconds(200);
+constexpr Duration kFailedHeadPause = std::chrono::milliseconds(100);
+}  // namespace
+
+// A head whose disk fails cannot tell whether the others will apply the request. Only a repetition
+// shows that. Else the heads could keep a lock that the mount does not know.
+Task<Error> MountSession::retryable_if_in_doubt(Error error) {
+  if (error.code != Code::io_error) co_return error;
+  DFS_AWAIT(sleep(client_.bus(), kFailedHeadPause));
+  error.code = Code::unavailable;
+  co_return error;
 }
 
 Task<Result<void>> MountSession::open() {

@@ -39,8 +39,10 @@ class MountSession {
     CallOptions options;
     options.deadline = deadline != Duration::zero() ? deadline : settings_.patience;
     options.request = number;
-    DFS_AWAIT_VALUE(Answer<R> answer, client_.calls().ask("monitor", std::move(request), options));
-    co_return std::move(answer.message);
+    Result<Answer<R>> answer =
+        DFS_AWAIT(client_.calls().ask("monitor", std::move(request), options));
+    if (answer) co_return std::move(answer->message);
+    co_return DFS_AWAIT(retryable_if_in_doubt(std::move(answer).error()));
   }
   // For work in the background, which no program has to wait for.
   template <Request R>
@@ -54,6 +56,7 @@ class MountSession {
 
  private:
   Task<void> reopen();
+  Task<Error> retryable_if_in_doubt(Error error);
 
   Client& client_;
   const MountSettings& settings_;

@@ -1,5 +1,6 @@
 dfs_test_suite(mount
   content_test.cc
+  mount_session_test.cc
   names_test.cc
   sessions_test.cc
   waiting_calls_test.cc
