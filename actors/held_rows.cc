@@ -10,6 +10,11 @@ size_t bytes_of(const HeldRows::Value& value) {
   return value ? value->size() : 0;
 }
 
+// The empty key counts like one that begins with NUL.
+size_t kind_of(std::string_view key) {
+  return key.empty() ? 0 : static_cast<unsigned char>(key[0]);
+}
+
 }  // namespace
 
 void HeldRows::write(const Batch& batch) {
@@ -18,6 +23,7 @@ void HeldRows::write(const Batch& batch) {
     bytes_ -= bytes_of(row->second);
     bytes_ += bytes_of(value) + (added ? key.size() : 0);
     row->second = value;
+    kinds_.set(kind_of(key));
   }
 }
 
@@ -34,6 +40,15 @@ void HeldRows::remember(std::string_view key, const Value& value) {
   known_.emplace(key, value);
 }
 
+bool HeldRows::may_change(std::string_view from, std::string_view until) const {
+  // A bound of one byte lies before all keys that begin with that byte.
+  const size_t end = until.empty() ? kinds_.size() : kind_of(until) + (until.size() > 1 ? 1 : 0);
+  for (size_t kind = kind_of(from); kind < std::max<size_t>(end, 1); ++kind) {
+    if (kinds_[kind]) return true;
+  }
+  return false;
+}
+
 void HeldRows::each_change(
     const std::function<void(const std::string& key, const Value& value)>& visit) {
   std::vector<const Rows::value_type*> changes;
@@ -46,12 +61,14 @@ void HeldRows::each_change(
 
 void HeldRows::handed_over() {
   known_ = std::exchange(changed_, {});
+  kinds_.reset();
   bytes_ = 0;
 }
 
 void HeldRows::clear() {
   changed_.clear();
   known_.clear();
+  kinds_.reset();
   bytes_ = 0;
 }
 

@@ -3,6 +3,7 @@
 // counter, a directory) so reach it once for many changes, and are not looked up in it at all.
 #pragma once
 
+#include <bitset>
 #include <functional>
 #include <optional>
 #include <string>
@@ -29,6 +30,8 @@ class HeldRows {
   // missing rows, so those are kept too.
   void remember(std::string_view key, const Value& value);
 
+  // False if no change that the table lacks can lie in [from, until). An empty `until` is no bound.
+  bool may_change(std::string_view from, std::string_view until) const;
   // Calls `visit` for each change that the table was not given, in the order of their keys.
   void each_change(const std::function<void(const std::string& key, const Value& value)>& visit);
   // The table was given them all.
@@ -46,9 +49,10 @@ class HeldRows {
   };
   using Rows = std::unordered_map<std::string, Value, Hash, std::equal_to<>>;
 
-  Rows changed_;      // not given to the table yet
-  size_t bytes_ = 0;  // of those
-  Rows known_;        // as the table has them, unless they are in changed_
+  Rows changed_;            // not given to the table yet
+  size_t bytes_ = 0;        // of those
+  std::bitset<256> kinds_;  // the first bytes of their keys
+  Rows known_;              // as the table has them, unless they are in changed_
 };
 
 }  // namespace dfs

@@ -198,7 +198,10 @@ class RocksTable : public Table {
   }
 
   Result<void> scan(std::string_view from, std::string_view until, const Visit& visit) override {
-    DFS_CHECK(hand_over());
+    {
+      const std::lock_guard lock(mutex_);
+      if (held_.may_change(from, until)) DFS_CHECK(hand_over_locked());
+    }
     const std::string end(until);
     const rocksdb::Slice bound(end);
     rocksdb::ReadOptions options;

@@ -117,6 +117,13 @@ bool mark_lacking(VersionedRows& rows, const GroupWrites& writes, GroupRow& grou
   return news;
 }
 
+// Pools are stored by name. Most groups are in the default pool, which needs no scan.
+Result<PoolRow> pool_of_group(VersionedRows& rows, const GroupRow& group) {
+  DFS_VALUE(auto usual, rows.get<PoolRow>(keys::pool(kDefaultPool)));
+  if (usual && usual->id == group.pool) return std::move(*usual);
+  return pool_of(rows, group.pool);
+}
+
 Result<void> check_and_use_groups(VersionedRows& rows, const CommitFile& request) {
   auto groups = groups_written(request);
   if (!groups) return groups.error();
@@ -139,7 +146,7 @@ Result<void> check_and_use_groups(VersionedRows& rows, const CommitFile& request
     const auto write = writes.find(id);
     if (write == writes.end()) return invalid_layout(request, "nobody wrote to " + name);
     if (!pool || pool->id != group.pool) {
-      auto its = pool_of(rows, group.pool);
+      auto its = pool_of_group(rows, group);
       if (!its) return its.error();
       pool = std::move(*its);
     }

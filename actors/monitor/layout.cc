@@ -77,8 +77,10 @@ class LayoutChoice {
   };
 
   void collect(const std::vector<GroupView>& groups, Demand demand) {
+    candidates_.reserve(groups.size());
     for (const GroupView& group : groups) {
       Candidate candidate;
+      candidate.writes.reserve(group.members.size());
       candidate.group = group.group;
       candidate.complete = group.lacking.empty() && group.leaving.empty();
       bool all_stay = true;
@@ -102,6 +104,7 @@ class LayoutChoice {
     const auto complete =
         std::count_if(candidates_.begin(), candidates_.end(),
                       [](const Candidate& candidate) { return candidate.complete; });
+    if (static_cast<size_t>(complete) == candidates_.size()) return;
     if (static_cast<size_t>(complete) * 4 < candidates_.size()) return;
     std::unordered_set<const Target*> served;
     for (const Candidate& candidate : candidates_) {
@@ -115,10 +118,11 @@ class LayoutChoice {
   }
 
   void sample() {
-    for (size_t i = 0; i < std::min(kCandidatesMax, candidates_.size()); ++i) {
+    if (candidates_.size() <= kCandidatesMax) return;
+    for (size_t i = 0; i < kCandidatesMax; ++i) {
       std::swap(candidates_[i], candidates_[i + random_() % (candidates_.size() - i)]);
     }
-    if (candidates_.size() > kCandidatesMax) candidates_.resize(kCandidatesMax);
+    candidates_.resize(kCandidatesMax);
   }
 
   // Exponentially distributed with a rate that follows the free space: the first group of a layout

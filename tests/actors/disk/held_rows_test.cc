@@ -98,6 +98,24 @@ TEST_SUITE("held rows") {
     CHECK(held.full());
   }
 
+  TEST_CASE("a range may have a change only if its keys can begin like a changed one") {
+    HeldRows held;
+    CHECK(!held.may_change("", ""));
+    held.write(batch_of("m1", std::nullopt));
+    CHECK(held.may_change("", ""));
+    CHECK(held.may_change("m", "n"));
+    CHECK(held.may_change("a", "m2"));
+    CHECK(held.may_change("m1", ""));
+    CHECK(!held.may_change("a", "m"));
+    CHECK(!held.may_change("n", ""));
+    held.handed_over();
+    CHECK(!held.may_change("", ""));
+    held.write(batch_of("\xff", "1"));
+    CHECK(held.may_change("\xff", ""));
+    held.write(batch_of("", "1"));
+    CHECK(held.may_change("", std::string(1, '\0')));
+  }
+
   // Few keys, so that each is written, erased, found in memory and found on disk again and again.
   TEST_CASE("RocksTable without its own log answers like a map, whatever it holds back") {
     std::mt19937_64 random(42);
@@ -125,6 +143,13 @@ TEST_SUITE("held rows") {
       const auto value = table->get(asked);
       REQUIRE(value.ok());
       CHECK(*value == (found == model.end() ? HeldRows::Value() : found->second));
+      if (random() % 20 == 0) {
+        const std::string from = word(random, 1200);
+        Rows seen;
+        const auto keep = [&](auto key, auto row) { return seen.emplace_back(key, row), true; };
+        REQUIRE(table->scan(from, after_prefix(from), keep).ok());
+        CHECK(seen == Rows(model.lower_bound(from), model.lower_bound(after_prefix(from))));
+      }
       if (random() % 1000 == 0) REQUIRE(table->flush().ok());
       if (random() % 1000 == 0) CHECK(rows(*table) == Rows(model.begin(), model.end()));
       if (random() % 5000 == 0) {
