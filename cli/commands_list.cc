@@ -125,7 +125,9 @@ Result<void> Listing::list_directory(const std::string& path, std::vector<std::s
     begun = true;
     return show(entry) && !context_.interrupted();
   };
-  DFS_CHECK(for_each_entry(context_, path, visit));
+  const bool attributes =
+      options_.details || options_.order() != EntryOrder::name || context_.json();
+  DFS_CHECK((attributes ? for_each_entry : for_each_name)(context_, path, visit));
   if (!begun) begin_directory(path);
   sort_entries(sorted, options_.order(), options_.reverse);
   for (const ListEntry& entry : sorted) {

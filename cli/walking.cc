@@ -39,6 +39,29 @@ void add_filter_options(Command command, GlobFilter& filter) {
   add_file_of_globs(command, "--exclude-from", filter.exclude, "the same, one GLOB a line");
 }
 
+namespace {
+
+Result<ListReply> ask_for_page(Context& context, const List& request) {
+  auto page = context.session().run<ListReply>(
+      [&](Client& client) { return client.list(request, context.links); });
+  if (page) context.note(page->freshness);
+  return page;
+}
+
+Result<void> visit_pages(Context& context, List request,
+                         const std::function<bool(const ListEntry&)>& visit) {
+  while (true) {
+    DFS_VALUE(const ListReply page, ask_for_page(context, request));
+    for (const ListEntry& entry : page.entries) {
+      if (!visit(entry)) return {};
+    }
+    if (!page.more || page.entries.empty()) return {};
+    request.after = page.entries.back().name;
+  }
+}
+
+}  // namespace
+
 Result<ListReply> list_page(Context& context, const std::string& directory,
                             const std::string& after) {
   return list_page_at(context, context.at, directory, after);
@@ -46,11 +69,7 @@ Result<ListReply> list_page(Context& context, const std::string& directory,
 
 Result<ListReply> list_page_at(Context& context, Moment at, const std::string& directory,
                                const std::string& after) {
-  auto page = context.session().run<ListReply>([&](Client& client) {
-    return client.list(List{directory, after, kListEntriesMax, context.stale, at}, context.links);
-  });
-  if (page) context.note(page->freshness);
-  return page;
+  return ask_for_page(context, List{directory, after, kListEntriesMax, context.stale, at});
 }
 
 Result<void> for_each_entry(Context& context, const std::string& directory,
@@ -60,16 +79,14 @@ Result<void> for_each_entry(Context& context, const std::string& directory,
 
 Result<void> for_each_entry_at(Context& context, Moment at, const std::string& directory,
                                const std::function<bool(const ListEntry&)>& visit) {
-  std::string after;
-  while (true) {
-    auto page = list_page_at(context, at, directory, after);
-    if (!page) return std::move(page).error();
-    for (const ListEntry& entry : page->entries) {
-      if (!visit(entry)) return {};
-    }
-    if (!page->more || page->entries.empty()) return {};
-    after = page->entries.back().name;
-  }
+  return visit_pages(context, List{directory, "", kListEntriesMax, context.stale, at}, visit);
+}
+
+Result<void> for_each_name(Context& context, const std::string& directory,
+                           const std::function<bool(const ListEntry&)>& visit) {
+  List request{directory, "", kListEntriesMax, context.stale, context.at};
+  request.names_only = true;
+  return visit_pages(context, std::move(request), visit);
 }
 
 bool walk_remote(Context& context, const std::string& root, WalkRules rules,

@@ -19,6 +19,9 @@ Result<ListReply> list_page(Context& context, const std::string& directory,
                             const std::string& after);
 Result<ListReply> list_page_at(Context& context, Moment at, const std::string& directory,
                                const std::string& after);
+// Like for_each_entry(), but faster: each `info` has only `ino` and `type`.
+Result<void> for_each_name(Context& context, const std::string& directory,
+                           const std::function<bool(const ListEntry&)>& visit);
 
 // Walks through what is at the remote `root`. A directory that cannot be listed is told of and left
 // out. Returns false when the walk was ended before all was visited, by a visitor or since the

@@ -99,7 +99,9 @@ bool read_fields(const Value& in, T& message) {
   bool good = true;
   bool searches = false;
   size_t next = 0;
+  const size_t pairs = in.size();
   const auto read = [&](std::string_view name, auto& field) {
+    if (next == pairs) return;
     const size_t at = searches ? in.index_of(name) : next;
     const Value value = good && at >= next ? in.value_at(at, name) : Value();
     if (!value.present()) return;
@@ -108,7 +110,7 @@ bool read_fields(const Value& in, T& message) {
   };
   do {
     T::each_field(message, read);
-  } while (next < in.size() && !std::exchange(searches, true));
+  } while (next < pairs && !std::exchange(searches, true));
   return good;
 }
 

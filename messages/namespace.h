@@ -1,8 +1,7 @@
 // The conversations "namespace", "upload" and "download": the monitor's part.
 //
-//   Stat, List, MakeDir, Rename, Remove, SetAttributes, CopyFile, GetHistory: one request, one
-//   reply or Error. put:  PlanFile → PlanFileReply, blocks to storage (blocks.h), CommitFile →
-//   CommitFileReply.
+//   Stat, List, MakeDir, Rename, Remove, SetAttributes, CopyFile, GetHistory: one reply or Error.
+//   put:  PlanFile → PlanFileReply, blocks to storage (blocks.h), CommitFile → CommitFileReply.
 //         A file of at most kInlineBytesMax bytes travels inside CommitFile, without PlanFile.
 //         PlanFile with `object` set asks for other groups for the same object, after a failure.
 //   get:  OpenFile → OpenFileReply, blocks from storage.
@@ -158,14 +157,15 @@ struct List {
   uint32_t limit = kListEntriesMax;
   bool stale = false;
   Moment at = {};
-  bool sparse = false;  // each `info` may lack the fields that have their default (sparse.h)
+  bool sparse = false;      // each `info` may lack the fields that have their default (sparse.h)
+  bool names_only = false;  // each `info` may lack all fields but `ino` and `type`
   using Reply = ListReply;
   const char* invalid() const {
     if (limit == 0 || limit > kListEntriesMax) return "limit is not between 1 and 1000";
     if (after.size() > kNameBytesMax) return "after is longer than a name";
     return bad_path(path);
   }
-  DFS_MESSAGE(List, path, after, limit, stale, at, sparse)
+  DFS_MESSAGE(List, path, after, limit, stale, at, sparse, names_only)
 };
 
 struct MakeDirReply {

@@ -4,7 +4,17 @@
 
 namespace dfs {
 
-std::string encode_sparse(const ListReply& reply) {
+namespace {
+
+void write_identity(Writer& out, const InodeInfo& info) {
+  out.map(2);
+  out.str("ino");
+  write_value(out, info.ino);
+  out.str("type");
+  write_value(out, info.type);
+}
+
+std::string encode_list(const ListReply& reply, void (*write_info)(Writer&, const InodeInfo&)) {
   std::string out;
   Writer writer(out);
   writer.map(3);
@@ -15,13 +25,23 @@ std::string encode_sparse(const ListReply& reply) {
     writer.str("name");
     writer.str(entry.name);
     writer.str("info");
-    write_sparse(writer, entry.info);
+    write_info(writer, entry.info);
   }
   writer.str("more");
   writer.boolean(reply.more);
   writer.str("freshness");
   write_value(writer, reply.freshness);
   return out;
+}
+
+}  // namespace
+
+std::string encode_sparse(const ListReply& reply) {
+  return encode_list(reply, write_sparse<InodeInfo>);
+}
+
+std::string encode_names(const ListReply& reply) {
+  return encode_list(reply, write_identity);
 }
 
 }  // namespace dfs

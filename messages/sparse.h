@@ -50,5 +50,7 @@ void write_sparse(Writer& out, const T& value) {
 // The `info` of each entry is sparse.
 struct ListReply;
 std::string encode_sparse(const ListReply& reply);
+// The `info` of each entry has only `ino` and `type`.
+std::string encode_names(const ListReply& reply);
 
 }  // namespace dfs

@@ -34,6 +34,7 @@ Result<ListReply> list(Rows& rows, const List& request, const Requester& who) {
   if (!request.after.empty()) from.push_back('\0');
 
   ListReply reply;
+  reply.entries.reserve(request.limit);
   std::vector<Ino> inos;
   std::optional<Error> failed;
   DFS_CHECK(rows.scan(from, after_prefix(prefix), [&](auto key, auto value) {
@@ -53,11 +54,12 @@ Result<ListReply> list(Rows& rows, const List& request, const Requester& who) {
     return true;
   }));
   if (failed) return *failed;
+  if (request.names_only || !*whole) return reply;
   const auto any_xattrs = any_has_xattrs(rows);
   if (!any_xattrs) return any_xattrs.error();
-  if (*whole) DFS_CHECK(read_inodes_ahead(rows, inos));
+  DFS_CHECK(read_inodes_ahead(rows, inos));
   size_t targets = 0;
-  for (size_t i = 0; *whole && i < inos.size(); ++i) {
+  for (size_t i = 0; i < inos.size(); ++i) {
     auto inode = rows.require<InodeRow>(keys::inode(inos[i]));
     if (!inode) return inode.error();
     reply.entries[i].info = info_of(inos[i], *inode);

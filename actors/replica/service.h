@@ -102,6 +102,10 @@ class Service {
   Result<Freshness> freshness_now() const;
   template <Request R, Message T>
   void answer_read(const Envelope& envelope, const R& request, const Result<T>& reply) {
+    if constexpr (requires { request.names_only; }) {
+      if (reply && request.names_only)
+        return answer(envelope, Outcome{T::kType, encode_names(*reply)});
+    }
     if constexpr (requires { request.sparse; }) {
       if (reply && request.sparse)
         return answer(envelope, Outcome{T::kType, encode_sparse(*reply)});

@@ -178,6 +178,14 @@ TEST_SUITE("messages") {
     }
   }
 
+  TEST_CASE("a listing of names has the number and the type of each entry, and nothing else") {
+    const ListReply reply{{{"a", {.ino = 7, .type = FileType::link, .size = 3}}}, true};
+    const std::string names = encode_names(reply);
+    CHECK(json_of(names).starts_with(
+        R"({"entries":[{"name":"a","info":{"ino":7,"type":3}}],"more":true,)"));
+    CHECK(decode<ListReply>(names)->entries.at(0).info.type == FileType::link);
+  }
+
   TEST_CASE("a sparse listing decodes like the full one, and has no field with its default") {
     ListReply reply;
     samples::make_up("reply", reply);  // changes every field, also one that is added later

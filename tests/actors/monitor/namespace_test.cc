@@ -84,6 +84,25 @@ TEST_CASE("stat and list say what is not there and what is not a directory") {
   CHECK(machine.open("/file")->content.bytes == "12345");
 }
 
+TEST_CASE("a listing of names only has numbers and types, and reads no inode") {
+  TestMachine machine;
+  REQUIRE(machine.make_dir("/d").ok());
+  REQUIRE(machine.put("/file", "12345").ok());
+  const Ino ino = machine.stat("/file")->ino;
+  Batch damage;
+  damage.erase(keys::inode(ino));
+  REQUIRE(machine.table->write(damage).ok());
+  CHECK(machine.list("/").code() == Code::corrupt);
+
+  Rows rows(*machine.table);
+  const auto page = list(rows, {.path = "/", .after = {}, .names_only = true}, superuser());
+  REQUIRE(page.ok());
+  REQUIRE(page->entries.size() == 2);
+  CHECK(page->entries[0].info.type == FileType::directory);
+  CHECK(page->entries[1].name == "file");
+  CHECK(same(page->entries[1].info, InodeInfo{.ino = ino}));
+}
+
 TEST_CASE("a long directory is listed page by page, each name once, in order") {
   TestMachine machine;
   REQUIRE(machine.make_dir("/d").ok());
