@@ -322,7 +322,9 @@ Mover::Together put_together(Context& context, FileAttributes& attributes,
       const auto opened = open_local(move->local, {attributes.all(), may_change});
       if (!opened) return opened.error();
       const std::string* const content = opened->source->content();
-      if (content == nullptr) return {Code::local_changed, move->local + " has grown or changed"};
+      if (content == nullptr || content->size() > kInlineBytesMax) {
+        return {Code::local_changed, move->local + " has grown or changed"};
+      }
       attributes.count(opened->unkept);
       Told told = attributes.told(FileType::file, opened->attributes);
       files.push_back({move->remote, 0, told.mode, {*content}, std::move(told.given)});

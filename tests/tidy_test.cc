@@ -184,6 +184,7 @@ const std::vector<Exception> kActorExceptions = {
     {"actors/client/session.",
      words_of("zmq std::mutex std::condition_variable std::promise std::future random_device"),
      "blocking code waits here for flows that run on the client's thread"},
+    {"actors/client/local_files.", {"std::mutex"}, "threads of the pool write into one file"},
     {"actors/rocks_files.", words_of("std::mutex std::condition_variable"),
      "RocksDB writes on threads of its own"},
     {"actors/rocks_table.", {"std::mutex"}, "flushes and checkpoints are made on the pool"},

@@ -317,7 +317,8 @@ Task<Result<Part>> BlockReader::accept(BlockRange range, Arrival arrival,
   job->sink = std::move(sink);
   job->cipher = cipher_;
   if (cipher_ != nullptr) job->content = transfer_.bench.buffers.take();
-  if (job->sink == nullptr && cipher_ == nullptr && range.length <= kCheckedAtOnceBytes) {
+  // The checksum of a part costs less than a job of the pool.
+  if (job->sink == nullptr && cipher_ == nullptr) {
     job->run();
     // ask() is still on the stack, and our caller may end the transfer that it belongs to.
     DFS_AWAIT(sleep(transfer_.bench.bus, Duration::zero()));

@@ -21,9 +21,6 @@ struct BlockRange {
   uint64_t file_offset = 0;  // of its content in the file's
 };
 
-// To check a part of this size takes less time than to hand it to the pool.
-inline constexpr size_t kCheckedAtOnceBytes = 128 * 1024;
-
 class BlockReader {
  public:
   BlockReader(Transfer& transfer, std::string path) : transfer_(transfer), path_(std::move(path)) {}

@@ -59,7 +59,8 @@ class Source {
   virtual Task<Result<Payload>> borrow(size_t size);
   // Asked when all was read: `local_changed` when what was read may be a mix of old and new.
   virtual Result<void> unchanged() { return {}; }
-  // All bytes, where they are in memory and need not be read; nullptr where not.
+  // All bytes, where they are in memory and never change; nullptr where not. The bus sends them
+  // without a copy, so one of its threads may be the last owner of the source.
   virtual const std::string* content() const { return nullptr; }
   // These bytes, where they lie in one piece of memory that never changes; else empty.
   virtual Payload shared(uint64_t, size_t) const { return {}; }
@@ -67,8 +68,8 @@ class Source {
   virtual std::string identity() const { return {}; }
 };
 
-// Where downloaded bytes go. All calls on the pool. finish() makes the result visible (renames
-// NAME.part); a sink destroyed without it leaves nothing behind.
+// Where downloaded bytes go. The pool makes the calls, unless is_quick(). finish() makes the result
+// visible (renames NAME.part); a sink destroyed without it leaves nothing behind.
 class Sink {
  public:
   virtual ~Sink() = default;
@@ -90,6 +91,9 @@ class Sink {
   virtual Result<void> settle() { return {}; }
   // Whether what was written stays when finish() is not reached. From any thread.
   virtual void keep(bool) {}
+  // True if no call waits or takes long for a content of this size. The client's thread may then
+  // make the calls, which saves two switches of threads for each.
+  virtual bool is_quick(uint64_t) const { return false; }
 };
 
 struct Progress {

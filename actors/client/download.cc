@@ -7,6 +7,10 @@
 
 namespace dfs {
 
+namespace {
+constexpr uint64_t kSmallFileBytes = 128 * 1024;  // a sink gets such a file in one step
+}
+
 Download::Download(Workbench bench, std::string path, std::shared_ptr<Sink> sink,
                    TransferOptions options)
     : transfer_(bench, std::move(options)),
@@ -87,7 +91,7 @@ Task<Result<TransferReport>> Download::fetch() {
     co_return DFS_AWAIT(take_content({content, crc32c(content.view())}, content.size() == stored_));
   }
   const std::shared_ptr<CacheLook> look = DFS_AWAIT(choose_cache(!opened.grant.bytes.empty()));
-  if (!info_.sliced && wanted_stored_ > 0 && stored_ <= kCheckedAtOnceBytes) {
+  if (!info_.sliced && wanted_stored_ > 0 && stored_ <= kSmallFileBytes) {
     DFS_AWAIT_OK(begin_reading(opened));
     co_return DFS_AWAIT(fetch_small(look));
   }
@@ -284,6 +288,7 @@ Download::SinkCall Download::writing(Payload part, uint64_t file_offset) const {
 }
 
 Task<Result<void>> Download::call_sink(SinkCall call) {
+  if (sink_->is_quick(wanted_bytes())) co_return call(*sink_);
   auto outcome = std::make_shared<Result<void>>();
   DFS_AWAIT_OK(transfer_.on_pool(
       [outcome, sink = sink_, call = std::move(call)] { *outcome = call(*sink); }));

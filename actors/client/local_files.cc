@@ -8,6 +8,7 @@
 #include <atomic>
 #include <cerrno>
 #include <cstring>
+#include <mutex>
 #include <optional>
 
 #include "actors/client/descriptor.h"
@@ -15,6 +16,8 @@
 namespace dfs {
 
 namespace {
+
+constexpr uint64_t kReadAtOpenBytes = 64 * 1024;
 
 bool same_times(const timespec& a, const timespec& b) {
   return a.tv_sec == b.tv_sec && a.tv_nsec == b.tv_nsec;
@@ -205,6 +208,7 @@ class FileSink : public Sink {
       const size_t hole = run_length(bytes, size, offset, true);
       const size_t run = hole > 0 ? hole : run_length(bytes, size, offset, false);
       if (hole == 0 || !leave_hole(offset, hole)) {
+        const std::lock_guard lock(writing_);
         DFS_CHECK(write_all(fd_.get(), part_, bytes, run, &offset));
       }
       bytes += run;
@@ -322,6 +326,8 @@ class FileSink : public Sink {
   std::string part_;  // empty: nothing to remove
   std::atomic<bool> stays_ = false;
   Descriptor fd_;
+  // The kernel admits one writer to a file, and lets the others spin. On this mutex they sleep.
+  std::mutex writing_;
 };
 
 }  // namespace
@@ -353,7 +359,7 @@ Result<LocalSource> open_local(const std::string& path, SourceOptions options) {
     return opened;
   }
   auto file = std::make_shared<FileSource>(std::move(fd), path, info, options.may_change);
-  if (file->size() <= kInlineBytesMax) file->read_ahead();
+  if (file->size() <= kReadAtOpenBytes) file->read_ahead();
   opened.source = std::move(file);
   return opened;
 }

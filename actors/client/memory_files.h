@@ -55,6 +55,8 @@ class MemorySink : public Sink {
     return {};
   }
 
+  bool is_quick(uint64_t size) const override { return size <= 128 * 1024; }
+
   const std::string& bytes() const { return bytes_; }
   bool finished() const { return finished_; }
 

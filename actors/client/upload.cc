@@ -36,6 +36,18 @@ bool is_expired_grant(const Error& error) {
   return error.code == Code::denied && reason != error.cause.end() && reason->second == "expired";
 }
 
+// Such a source needs no job of the pool, which would cost more than its bytes.
+bool is_one_part_in_memory(const Source& source) {
+  const std::string* const all = source.content();
+  return all != nullptr && all->size() == source.size() && all->size() <= kPartBytes;
+}
+
+// These bytes of the source without a copy, or nothing.
+Payload in_memory(const std::shared_ptr<Source>& source, uint64_t offset, size_t size) {
+  if (!is_one_part_in_memory(*source)) return source->shared(offset, size);
+  return {source, reinterpret_cast<const uint8_t*>(source->content()->data()) + offset, size};
+}
+
 Error local_change(const std::string& what) {
   return Error{Code::local_changed, "the local file " + what + "; nothing was stored"};
 }
@@ -285,7 +297,7 @@ Task<Result<Part>> Upload::read_part(std::shared_ptr<Block> block, uint64_t offs
   const auto size = static_cast<size_t>(std::min<uint64_t>(kPartBytes, block->length - offset));
   const uint64_t part_number = (block->offset + offset) / kPartBytes;
   DFS_AWAIT(transfer_.pace(size));
-  const Payload shared = sealed_ ? Payload() : source_->shared(block->offset + offset, size);
+  const Payload shared = sealed_ ? Payload() : in_memory(source_, block->offset + offset, size);
   if (!shared.empty()) co_return Part{shared, crc32c(shared.view())};
   co_return DFS_AWAIT(
       sealed_ ? read_source(part_number * kSealedPartBytes, size - kTagBytes, part_number)
@@ -364,6 +376,7 @@ Task<Result<Part>> Upload::read_source(uint64_t offset, size_t size, std::option
 
 Task<Result<void>> Upload::check_source() {
   if (checked_) co_return *checked_;
+  if (is_one_part_in_memory(*source_)) co_return Result<void>();
   auto outcome = std::make_shared<Result<void>>();
   DFS_AWAIT_OK(transfer_.on_pool([outcome, source = source_] { *outcome = source->unchanged(); }));
   co_return *outcome;

@@ -1,6 +1,5 @@
 #include <doctest/doctest.h>
 
-#include "actors/client/block_reader.h"
 #include "tests/actors/client/fake_cluster.h"
 
 namespace dfs {
@@ -19,7 +18,21 @@ struct Stored : FakeCluster {
   std::string bytes;
 };
 
+// Stands for a sink on a disk.
+struct WaitingSink : MemorySink {
+  bool is_quick(uint64_t) const override { return false; }
+};
+
 TEST_SUITE("client") {
+  TEST_CASE("a quick sink needs no job of the pool, and a large content is never quick") {
+    for (const size_t size : {size_t{100}, size_t{128 * 1024}, size_t{128 * 1024 + 1}}) {
+      Stored cluster(size);
+      const size_t before = cluster.bus.jobs_begun;
+      CHECK(cluster.get() == cluster.bytes);
+      CHECK((cluster.bus.jobs_begun == before) == (size <= 128 * 1024));
+    }
+  }
+
   TEST_CASE("reads are spread over the replicas") {
     Stored cluster(16 * kMiB);
     CHECK(cluster.get() == cluster.bytes);
@@ -27,12 +40,14 @@ TEST_SUITE("client") {
   }
 
   TEST_CASE("a small file takes one job of the pool, and its bytes are checked all the same") {
-    Stored cluster(kCheckedAtOnceBytes, 2, 2);
+    Stored cluster(128 * 1024, 2, 2);
     cluster.nodes[1].flips_bits = true;
     TransferOptions options;
     options.from = 1;
     const size_t before = cluster.bus.jobs_begun;
-    CHECK(cluster.get(options) == cluster.bytes);
+    const auto waiting = std::make_shared<WaitingSink>();
+    REQUIRE(cluster.fetch(waiting, options).ok());
+    CHECK(waiting->bytes() == cluster.bytes);
     CHECK(cluster.bus.jobs_begun == before + 1);
     CHECK(cluster.logged("bad replica of a block, using another") == 1);
 

@@ -16,6 +16,19 @@ namespace {
 namespace fs = std::filesystem;
 
 TEST_SUITE("client") {
+  TEST_CASE("a local file of up to 64 KiB is read when it is opened") {
+    const Folder folder;
+    write_file(folder.at("small"), pattern(65'536));
+    write_file(folder.at("large"), pattern(65'537));
+    const auto small = open_source(folder.at("small"));
+    const auto large = open_source(folder.at("large"));
+    REQUIRE((small.ok() && large.ok()));
+    write_file(folder.at("small"), "another content");
+    REQUIRE((*small)->content() != nullptr);
+    CHECK(*(*small)->content() == pattern(65'536));
+    CHECK((*large)->content() == nullptr);
+  }
+
   TEST_CASE("a local file is read at any place, short only at its end") {
     const Folder folder;
     write_file(folder.at("a"), "0123456789");

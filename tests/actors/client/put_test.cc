@@ -43,6 +43,15 @@ TransferOptions locking() {
 }
 
 TEST_SUITE("client") {
+  TEST_CASE("one part that is in memory needs no job of the pool") {
+    for (const size_t size : {size_t{5000}, size_t{kPartBytes}, size_t{kPartBytes + 1}}) {
+      FakeCluster cluster(4, 2, kMiB);
+      REQUIRE(cluster.put(pattern(size)).ok());
+      CHECK((cluster.bus.jobs_begun == 0) == (size <= kPartBytes));
+      CHECK(cluster.get() == pattern(size));
+    }
+  }
+
   TEST_CASE("a file of any size comes back as it went in, with any number of streams") {
     for (const size_t size : {size_t{0}, size_t{1}, size_t{4096}, size_t{4097}, kMiB - 1, kMiB,
                               kMiB + 1, 2 * kMiB, 9 * kMiB + 12345}) {

@@ -18,10 +18,11 @@ std::vector<std::string> planned(const FakeCluster& cluster) {
   return paths;
 }
 
-// A source that is another each time it is read.
+// Stands for a local file that is another each time it is read.
 class RestlessSource : public MemorySource {
  public:
   using MemorySource::MemorySource;
+  const std::string* content() const override { return nullptr; }
   Result<void> unchanged() override {
     if (++asked == 1) return {};
     return {Code::local_changed, "changed"};
