@@ -14,6 +14,7 @@
 #include "actors/storage/block_digest.h"
 #include "actors/storage/block_index.h"
 #include "actors/storage/deletion_proof.h"
+#include "actors/storage/recent_parts.h"
 #include "actors/storage/recovery.h"
 #include "actors/storage/segments.h"
 #include "actors/storage/table_cache.h"
@@ -273,6 +274,7 @@ class BlockStore {
   BufferPool buffers_;
   Segments segments_;
   TableCache tables_;
+  RecentParts recent_parts_;
   Digests digests_;
   ScrubRow scrub_;
   uint64_t bad_ = 0;

@@ -5,6 +5,13 @@
 
 namespace dfs::storage {
 
+namespace {
+
+// Smaller reads gain from the kernel's reading ahead.
+constexpr uint64_t kDirectBytesMin = kPartBytes / 2;
+
+}  // namespace
+
 std::shared_ptr<ReadJob> BlockStore::read_job(const BlockKey& key, const BlockRow& row) {
   auto job = std::make_shared<ReadJob>();
   job->key = key;
@@ -69,6 +76,9 @@ void BlockStore::start_read(WaitingRead read) {
   job->buffer = buffers_.take();
   job->offset = read.offset;
   job->length = std::min(read.length, block_length - read.offset);
+  // Most large parts are read once. Only a second read is worth their place in the page cache.
+  job->direct = job->length >= kDirectBytesMin &&
+                !recent_parts_.note(job->row.segment, job->row.data_offset() + job->offset);
   auto outcome = std::make_shared<Result<void>>();
   const Result<void> queued =
       try_run([job, outcome, &disk = disk_] { *outcome = read_range(disk, *job); },

@@ -263,6 +263,16 @@ Result<void> open_segment(Disk& disk, ReadJob& job, bool direct) {
   return {};
 }
 
+// Reads whole pages past the page cache. If the segment does not open again, the cache serves.
+Result<void> read_direct(Disk& disk, ReadJob& job, uint64_t offset, uint8_t* out, uint64_t size) {
+  auto opened = disk.open(job.path, {.read_only = true, .direct = true});
+  if (!opened) return read_exactly(job, offset, out, size);
+  std::shared_ptr<File> buffered = std::exchange(job.file, std::move(*opened));
+  Result<void> read = read_exactly(job, offset, out, data_bytes(size));
+  job.file = std::move(buffered);
+  return read;
+}
+
 // Whose header it is, where it believes to be, and that it speaks of the same bytes as the index.
 Result<ExtentHeader> open_header(ReadJob& job, uint8_t* buffer) {
   DFS_CHECK(read_exactly(job, job.row.offset, buffer, job.row.header));
@@ -309,7 +319,9 @@ Result<void> read_range(Disk& disk, ReadJob& job) {
   const uint64_t last = std::min(round_up(end, kChunkBytes), job.row.length);
   DFS_ASSERT(last - first <= BufferPool::kBufferBytes);
   const auto buffer = std::move(job.buffer);
-  DFS_CHECK(read_exactly(job, job.row.data_offset() + first, buffer.get(), last - first));
+  const uint64_t place = job.row.data_offset() + first;
+  DFS_CHECK(job.direct ? read_direct(disk, job, place, buffer.get(), last - first)
+                       : read_exactly(job, place, buffer.get(), last - first));
   uint32_t crc = 0;
   for (uint64_t at = first; at < last; at += kChunkBytes) {
     const uint64_t size = std::min(kChunkBytes, last - at);

@@ -75,6 +75,7 @@ struct ReadJob {
   std::shared_ptr<uint8_t> buffer;          // of BufferPool::kBufferBytes, for all but load_table
   uint64_t offset = 0;
   uint64_t length = 0;  // [offset, offset + length) lies in the block
+  bool direct = false;  // read_range() bypasses the page cache
   // the outcome
   Payload payload;
   uint32_t crc32c = 0;

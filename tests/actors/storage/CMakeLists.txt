@@ -3,6 +3,7 @@ dfs_test_suite(storage
   block_store_test.cc
   copies_test.cc
   crash_test.cc
+  direct_reads_test.cc
   directories_test.cc
   disk_trouble_test.cc
   filler_test.cc
