@@ -28,6 +28,7 @@ class WindowSink : public Sink {
     return {};
   }
   Result<void> finish() override { return {}; }
+  bool is_quick(uint64_t) const override { return true; }
 
   Pieces pieces;
 };
@@ -79,7 +80,7 @@ Task<Result<Pieces>> FileContent::fetch(ByteRange window) {
   TransferOptions options;
   options.at = at_;
   options.range = window;
-  options.window_parts = 1;
+  options.window_parts = kWindowBytesMax / kPartBytes;
   options.cache = CacheUse::none;
   DFS_AWAIT_VALUE(const TransferReport report, session().client.get(path_, sink, options));
   if (report.bytes != window.length) {

@@ -13,7 +13,7 @@ namespace dfs::gateway {
 
 class Front {
  public:
-  static constexpr int64_t kUploadBytesMax = 48ull << 20;  // that all uploads together may hold
+  static constexpr int64_t kUploadBytesMax = 80ull << 20;  // that all uploads together may hold
 
   // `secure`: requests come over TLS.
   Front(Bus& bus, Traffic& traffic, bool secure, ReadConsole read_console);

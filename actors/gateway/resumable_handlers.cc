@@ -21,6 +21,7 @@ namespace {
 
 constexpr const char* kUploadXattr = "user.zdfs.upload";
 constexpr const char* kTusVersion = "1.0.0";
+constexpr uint64_t kPieceBytesMax = 4 << 20;  // an interrupted upload sends its last piece again
 
 struct UploadTerms {
   std::string name;  // of the target
@@ -180,7 +181,8 @@ Task<Result<HttpResponse>> append_to_upload(Call call) {
   const uint64_t length = file.terms.length;
   if (body.size() != RequestBody::kUnknownSize && body.size() > length - offset) co_return too_long;
   const auto memory = DFS_AWAIT(take_upload_memory(*call.uploads, call.session->bus));
-  const uint64_t piece_bytes = std::bit_floor(static_cast<uint64_t>(memory->bytes()) / 2);
+  const uint64_t piece_bytes =
+      std::min(kPieceBytesMax, std::bit_floor(static_cast<uint64_t>(memory->bytes()) / 2));
   TransferOptions options;
   uint32_t copies = UINT32_MAX;  // the fewest of any block
   while (offset < length) {

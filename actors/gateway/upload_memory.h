@@ -10,7 +10,7 @@ namespace dfs::gateway {
 inline constexpr uint64_t kWholeBytesMax = 1ull << 20;
 // A stream holds so many of its blocks at once, the one that is read included, and what comes in
 // meanwhile.
-inline constexpr int64_t kBlocksHeld = 4;
+inline constexpr int64_t kBlocksHeld = 3;
 inline constexpr int64_t kBodyBytes = 2ull << 20;
 
 inline Task<std::shared_ptr<TransferMemory::Share>> take_upload_memory(TransferMemory& memory,
