@@ -4,6 +4,7 @@ import subprocess
 
 from gateway_client import Browser, address_of, log_in_administrator
 from marks import mostly_waits
+from people import GOOD_PASSWORD, add_user, administrator
 from support import MIB, check, check_equal, make_bytes, test, wait_until, write_bytes
 
 
@@ -95,3 +96,31 @@ def a_cookie_follows_its_ticket_and_ends_with_the_log_out(t):
     elsewhere.api("DELETE", "session", wanted=204)
     wait_until(lambda: admin.api("GET", "session", wanted=None).status == 401, "the end")
     check_equal(admin.api("GET", "welcome").json["logged_in"], False, "the first page")
+
+
+@test
+@mostly_waits
+def a_log_out_removes_the_cookie_even_if_no_head_answers(t):
+    cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True)
+    admin = log_in_administrator(cluster)
+    cluster.kill("head-1")
+    answer = admin.api("DELETE", "session", wanted=503)
+    check_equal(answer.headers["set-cookie"].split(";")[0].split("=")[1], "", "the cookie")
+
+
+@test
+def an_upload_does_not_continue_in_the_partial_file_of_another_user(t):
+    cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True)
+    admin = administrator(cluster)
+    for name in ("ada", "bob"):
+        add_user(admin, name)
+    admin.ctl("mkdir", "/drop")
+    admin.ctl("chmod", "777", "/drop")
+    ada = Browser(cluster).log_in("ada", GOOD_PASSWORD)
+    begin(ada, "/drop/letter", 5)
+    partial = "/drop/" + cluster.names_in("/drop")[0]
+    admin.ctl("chmod", "666", partial)
+    admin.ctl("chown", "bob", partial)
+    refused = ada.api("POST", "uploads", "/drop/letter", None,
+                      {"Upload-Length": "5", "X-OC-Mtime": "1000000000"}, wanted=403)
+    check("is not your upload" in refused.json["text"], refused.body)

@@ -197,3 +197,18 @@ def webdav_refuses_what_is_wrong_and_loses_nothing(t):
     Dav(cluster, "anybody", token).do("PROPFIND", "/theirs", 207, Depth="0")
     admin.ctl("user", "lock", "ada")
     wait_until(lambda: ada.do("GET", "/home/ada/kept/x", None).status == 401, "the lock-out")
+
+
+@test
+def a_move_over_a_tree_that_cannot_be_removed_leaves_both_trees(t):
+    cluster, admin, _ = cluster_with_ada(t, storages=1, replicas=1)
+    ada = Dav(cluster, "ada")
+    for folder in ("new", "old"):
+        ada.do("MKCOL", f"/home/ada/{folder}", 201)
+        ada.do("PUT", f"/home/ada/{folder}/x", 201, folder.encode())
+    admin.ctl("chown", "admin", "/home/ada/old")
+    admin.ctl("chmod", "755", "/home/ada/old")
+    ada.do("MOVE", "/home/ada/new", 403, Destination="/dav/home/ada/old")
+    check_equal(cluster.names_in("/home/ada"), ["new", "old"], "the home")
+    for folder in ("new", "old"):
+        check_equal(cluster.get_bytes(f"/home/ada/{folder}/x"), folder.encode(), "the file")
