@@ -101,6 +101,7 @@ slowest() {
 
 finish() {
   local passed failed
+  wait
   read -r passed failed < <(awk '{ good += $1; bad += $2 } END { print good, bad }' "$logs/counts")
   printf '\nthe slowest tests, in seconds:\n%s\n\n' "$(slowest)"
   echo "$passed passed, $failed failed"
@@ -111,7 +112,8 @@ finish() {
 
 browser=yes
 timeout 300 tests/console/run.sh --install >"$logs/browser.log" 2>&1 </dev/null || browser=no
-if tests/lint.sh --possible; then lines lint tests/lint.sh; fi
+# The lint needs one processor, and so do the last steps of a build.
+if tests/lint.sh --possible; then lines lint tests/lint.sh & fi
 
 # With sanitizers the unit tests run once, in their build, which is the slower one and sees more.
 programs=(dfsd dfsctl zdfs dfs_sim dfs_load dfs_unsynced dfs_clock dfs_slow_terminal
@@ -166,7 +168,7 @@ if [[ $browser == yes ]]; then
 else
   echo "the console is not tested: there is no browser, see $logs/browser.log"
 fi
-system=(--jobs 4)
+system=(--jobs 5)
 [[ $mode != nightly ]] || system=(--jobs 2 --full)
 lines system python3 tests/system/run.py --bin "$bin" "${system[@]}"
 wait "$simulating" || count simulations 0 1 1 0

@@ -89,8 +89,8 @@ def lane_of(function):
 
 
 def run_in_processes(tests, options):
-    """Each test in a process of its own, options.jobs of them at a time; then those that must be
-    alone. Every test has folders and ports of its own, so they are in nobody's way."""
+    """Each test in a process of its own: first those that must be alone, then options.jobs at a
+    time. Every test has folders and ports of its own, so they are in nobody's way."""
     children = set()
     failures = []
 
@@ -118,7 +118,7 @@ def run_in_processes(tests, options):
     pools = {lane: concurrent.futures.ThreadPoolExecutor(jobs) for lane, jobs in lanes.items()}
     outcomes = []
     try:
-        for together in (("usual", "waiting"), ("alone",)):
+        for together in (("alone",), ("usual", "waiting")):
             runs = [pools[lane_of(function)].submit(run, function) for function in tests
                     if lane_of(function) in together]
             outcomes += [each.result() for each in runs]
@@ -150,7 +150,7 @@ def main():
     parser.add_argument("--file", metavar="NAME",
                         help="look only in this file of tests, which saves time at the start")
     parser.add_argument("--jobs", type=int, default=1, metavar="N",
-                        help="run N tests at a time; those marked alone run after the others")
+                        help="run N tests at a time; those marked alone run before the others")
     parser.add_argument("--list", action="store_true", help="print the names and end")
     parser.add_argument("--keep", action="store_true", help="leave the folders for inspection")
     parser.add_argument("--full", action="store_true",
