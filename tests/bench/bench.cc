@@ -4,10 +4,10 @@
 //   dfs_bench BROKER[,BROKER…] OPERATION DIRECTORY --count N --clients C [--sessions S] [--bytes B]
 //             [--passes P]
 //
-// Operations: create (files of B bytes), read, stat, list (the whole directory, N times), rename,
-// remove, mkdir, lock (takes it and gives it back, which is two changes). Each but list works on N
-// names, shared out among the clients; rename and remove need what create made. DFS_TICKET has the
-// ticket to show. Prints one line of JSON.
+// Operations: create (files of B bytes), read, stat, rename, remove, mkdir, lock (takes it and
+// gives it back, which is two changes). Each works on N names, shared out among the clients; rename
+// and remove need what create made. list reads the whole directory N times; names does so without
+// the attributes. DFS_TICKET has the ticket to show. Prints one line of JSON.
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
@@ -48,6 +48,7 @@ class NoSink : public dfs::Sink {
   dfs::Result<void> prepare(uint64_t) override { return {}; }
   dfs::Result<void> write(uint64_t, const void*, size_t) override { return {}; }
   dfs::Result<void> finish() override { return {}; }
+  bool is_quick(uint64_t) const override { return true; }
 };
 
 template <class T>
@@ -77,14 +78,13 @@ dfs::Task<dfs::Result<void>> stat(dfs::Client& client, std::string path) {
   co_return outcome_of(std::move(info));
 }
 
-dfs::Task<dfs::Result<void>> list(dfs::Client& client, std::string path) {
-  std::string after;
+dfs::Task<dfs::Result<void>> list(dfs::Client& client, dfs::List request) {
   while (true) {
-    dfs::Task<dfs::Result<dfs::ListReply>> asking = client.list(path, after, dfs::kListEntriesMax);
+    dfs::Task<dfs::Result<dfs::ListReply>> asking = client.list(request);
     dfs::Result<dfs::ListReply> page = co_await asking;
     if (!page) co_return std::move(page).error();
     if (!page->more) co_return dfs::Result<void>();
-    after = page->entries.back().name;
+    request.after = page->entries.back().name;
   }
 }
 
@@ -134,9 +134,9 @@ Operation operation_of(const Options& options) {
   if (name == "remove") return remove;
   if (name == "mkdir") return make_dir;
   if (name == "lock") return lock;
-  if (name == "list") {
-    return
-        [directory = options.directory](dfs::Client& c, std::string) { return list(c, directory); };
+  if (name == "list" || name == "names") {
+    const dfs::List request{.path = options.directory, .after = {}, .names_only = name == "names"};
+    return [request](dfs::Client& c, std::string) { return list(c, request); };
   }
   return nullptr;
 }

@@ -161,7 +161,8 @@ class Bench:
                 cold = self.transfer("get", "/large", target)
                 self.results.add(f"get {label}, cold", rate(cold), "MiB/s")
                 os.unlink(target)
-            self.transfer("get", "/large", target)
+            for _ in range(2):  # a node caches a part at its second read
+                self.transfer("get", "/large", target)
             touch_free_memory(target)
             cpu = self.cpu_seconds()
             get = self.transfer("get", "/large", target)

@@ -74,9 +74,18 @@ class Comparison:
                 (goals.GET_WARM, "ZeroMQ stream", ("zmq", size))):
             self.add(row, name, self.limit(*arguments)["seconds"] * GIB / size)
         source = self.context.source(size)
+        self.add(goals.GET_WARM, "local copy", self.local_copy(source, size) * GIB / size)
         for system in self.turns(self.systems + self.libraries):
             self.large_turn(system, source, size)
         os.unlink(source)
+
+    def local_copy(self, source: str, size: int) -> float:
+        """Returns the seconds that the kernel needs to write what a get writes."""
+        target = Path(self.context.memory, "back")
+        touch_memory(2 * size)
+        done = self.limit("run", 1, "dd", f"if={source}", f"of={target}", "bs=1M")
+        target.unlink()
+        return done["seconds"]
 
     def large_turn(self, system: System, source: str, size: int) -> None:
         remote, target = f"/large-{self.round}", Path(self.context.memory, "back")
@@ -85,7 +94,8 @@ class Comparison:
             if row is goals.GET_COLD:
                 system.make_cold()
             if row is goals.GET_WARM:
-                system.get(remote, os.devnull)  # a second get may choose other copies
+                for _ in range(3):  # a node caches a part at its second read, and copies take turns
+                    system.get(remote, os.devnull)
             touch_memory(2 * size)
             before = system.cpu_seconds()
             done = (system.put(source, remote) if row is goals.PUT
@@ -142,8 +152,11 @@ class Comparison:
         self.add(goals.STAT, system.name, stats)
         alone = system.load("create", self.folder(system, "one"), self.amount(400, system), 1)
         self.add(goals.CREATE_ONE, system.name, alone["p50_us"] / 1000)
-        listed = system.load("list", "/listed", self.amount(160, system), 1)
+        listed = system.load("names", "/listed", self.amount(160, system), 1)
         self.add(goals.LIST, system.name, listed["per_second"])
+        if isinstance(system, Ours):
+            listed = system.load("list", "/listed", self.amount(160), 1)
+            self.add(goals.LIST_LONG, system.name, listed["per_second"])
         return stats
 
     def start(self) -> None:

@@ -37,7 +37,7 @@ constexpr const char* kUsage = R"(usage: dfs_limits MODE ...
   zmq BYTES                       sends frames of 1 MiB from a DEALER to a ROUTER over loopback
   tcp BYTES                       sends pieces of 1 MiB over one loopback connection
   requests COUNT CLIENTS          sends 100 bytes from each DEALER and waits for the ROUTER's echo
-  files create|read|stat|list DIRECTORY COUNT CLIENTS BYTES
+  files create|read|stat|names DIRECTORY COUNT CLIENTS BYTES
                                   works like dfs_bench on a mount; it syncs files that have data
   run COUNT COMMAND...            runs a command and tells its time, CPU and peak memory
 )";

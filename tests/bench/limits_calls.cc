@@ -89,7 +89,7 @@ Timing file_calls(const std::string& operation, const std::string& directory, ui
       {"create", create_file},
       {"read", read_file},
       {"stat", stat_file},
-      {"list", [&](const std::string&, std::string&) { list_names(directory); }}};
+      {"names", [&](const std::string&, std::string&) { list_names(directory); }}};
   const auto call = calls.find(operation);
   if (call == calls.end()) throw std::invalid_argument("unknown operation " + operation);
   std::vector<std::string> buffers(clients, std::string(bytes, 'b'));

@@ -76,10 +76,11 @@ def compare(bench, places_of):
 
 
 def there_and_back(bench, source, name):
-    """Rates. What counts is the second get: the first one fills the storages' page caches."""
+    """Rates. What counts is the third get: the second one fills the storages' page caches."""
     target = os.path.join(bench.context.memory, "back")
     put = bench.transfer("put", source, name)
-    bench.transfer("get", name, target)
+    for _ in range(2):
+        bench.transfer("get", name, target)
     touch_free_memory(target)
     get = bench.transfer("get", name, target)
     os.unlink(target)

@@ -71,7 +71,7 @@ class System(abc.ABC):
 
     @abc.abstractmethod
     def load(self, operation: str, folder: str, count: int, clients: int, size: int = 0) -> Timing:
-        """Shares `count` calls of create, read, stat or list among the clients."""
+        """Shares `count` calls of create, read, stat or names among the clients."""
 
 
 class Ours(System):
