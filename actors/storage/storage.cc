@@ -263,6 +263,9 @@ struct Storage::State {
   void receive(Envelope& envelope) {
     if (calls.receive(envelope)) return;
     if (!is_open) return refuse(envelope, {Code::unavailable, "this node is starting", {}, 100});
+    if (const std::string& to = envelope.header.to; is_another_node(to)) {
+      return refuse(envelope, {Code::unavailable, to + " is gone: another node has its endpoint"});
+    }
     if (!is_for_anybody(envelope.header.type)) {
       const Result<void> allowed = grant_checker.check_inside(envelope);
       if (!allowed) return refuse(envelope, allowed.error());
@@ -271,6 +274,13 @@ struct Storage::State {
         dispatch<WriteBlock, ReadBlock, AbortBlock, ListBlocks, GetDigests, CheckCopies, ReadHints,
                  FillGroup, ControlScrub, FreeBlocks, Ping>(*this, envelope);
     if (!handled) refuse(envelope, handled.error());
+  }
+
+  // A node with a new disk has a new number, and often the endpoint of the old node. If it answered
+  // for both, proofs and repairs would count its copies twice.
+  bool is_another_node(const std::string& address) const {
+    return address.starts_with("storage/") && address != bus.address() &&
+           address != "storage/" + std::to_string(membership.identity().node);
   }
 
   // Late replies and one-way news carry no wish for an answer; an answer to an error would be

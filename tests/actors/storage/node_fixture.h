@@ -125,7 +125,7 @@ struct Node {
   template <Message T>
   uint64_t ask(const T& message, Payload payload = {}, Link link = kPeer,
                std::string from = "client/c1") {
-    Envelope envelope = envelope_of(message, "storage/1", std::move(payload));
+    Envelope envelope = envelope_of(message, addressed, std::move(payload));
     envelope.header.request = ++last_request;
     envelope.header.deadline_ms = deadline_ms;
     envelope.header.from = std::move(from);
@@ -193,6 +193,7 @@ struct Node {
   MemTable table;
   FakeBus bus{"storage/new"};
   std::unique_ptr<Storage> actor;
+  std::string addressed = "storage/1";  // by ask()
   uint64_t last_request = 1000;
   uint32_t deadline_ms = 0;  // of what is asked; 0: none
 };

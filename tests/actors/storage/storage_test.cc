@@ -319,6 +319,23 @@ TEST_SUITE("storage") {
     CHECK(stopped);
   }
 
+  TEST_CASE("a node does not answer for another node that had its endpoint") {
+    Node node;
+    const std::string bytes = content(27, 100);
+    for (const char* other : {"storage/2", "storage/11"}) {
+      node.addressed = other;
+      const uint64_t requests[] = {node.ask(Ping{1}), node.ask(GetDigests{}),
+                                   node.ask(CheckCopies{5, {{7, 2, 100, 0}}}),
+                                   node.write(bytes, 0)};
+      node.step();
+      for (const uint64_t request : requests) {
+        CHECK(reply_as<Pong>(node.reply(request).value()).code() == Code::unavailable);
+      }
+    }
+    node.addressed = "";
+    CHECK(reply_as<Pong>(node.reply(node.ask(Ping{1})).value()).ok());
+  }
+
   TEST_CASE("what is not understood is answered, replies and news are not") {
     Node node;
     const auto strange = node.ask(GetStatus{});
