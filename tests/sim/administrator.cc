@@ -63,7 +63,8 @@ Task<void> Administrator::drain(Process* storage, NodeId node) {
   while (active_ && !removed && world_.now() < until) {
     Task<void> pausing = sleep(client().bus(), kPause);
     co_await pausing;
-    if (!to_remove) continue;
+    // The removal wipes the disk. Like any harm, it must leave a good copy of each block.
+    if (!to_remove || !copies_.may_lose(*storage)) continue;
     Task<bool> trying = try_remove(node);
     removed = co_await trying;
   }

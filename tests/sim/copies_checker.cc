@@ -238,12 +238,16 @@ void CopiesChecker::deleted(const Node& node, const Copy& copy) {
 
 // No change of members takes a block below its pool's number of copies, or what it had.
 void CopiesChecker::regrouped(GroupId group, const GroupRow& before, const GroupRow& after) {
-  const std::vector<NodeId> old_ones = holders_of(before);
+  std::vector<NodeId> old_ones = holders_of(before);
   const std::vector<NodeId> new_ones = holders_of(after);
   const bool all_stay =
       std::all_of(old_ones.begin(), old_ones.end(), [&](NodeId id) { return is_in(new_ones, id); });
   if (all_stay) return;
   if (before.used) ++holders_dropped_;
+  // A node whose disk fails reports its copies as lost, so the monitor cannot count them.
+  std::erase_if(old_ones, [&](NodeId id) {
+    return !is_in(new_ones, id) && node(id) != nullptr && node(id)->disk().fault != nullptr;
+  });
   const size_t needed = records_.replicas(group);
   for (const auto& [id, object] : records_.live()) {
     for (uint32_t index = 0; index < blocks_of(object); ++index) {
