@@ -72,7 +72,7 @@ rocksdb::Options options_of(const RocksTableSettings& settings) {
   // A crash may cost the tail of what was not synced, never something in the middle.
   options.wal_recovery_mode = rocksdb::WALRecoveryMode::kPointInTimeRecovery;
 
-  // Memory: two write buffers and one cache, which also holds the indexes and filters.
+  // Memory: the size of two write buffers and one cache, which also holds the indexes and filters.
   options.write_buffer_size = settings.write_buffer_bytes;
   options.max_write_buffer_number = 2;
   options.max_total_wal_size = 4 * settings.write_buffer_bytes;
@@ -99,7 +99,9 @@ rocksdb::Options options_of(const RocksTableSettings& settings) {
         rocksdb::NewFixedPrefixTransform(kKindBytes));
     options.memtable_whole_key_filtering = true;
     options.memtable_prefix_bloom_size_ratio = 0.01;  // some 10 bits a row
-    // Nothing but memory that is full may hold up a write: see keeps_up().
+    // RocksDB must never refuse a write: keeps_up() limits the memory. A flush ends a buffer of any
+    // size, so the number of buffers says little.
+    options.max_write_buffer_number = 16;
     options.level0_slowdown_writes_trigger = options.level0_stop_writes_trigger = 1 << 30;
     options.soft_pending_compaction_bytes_limit = options.hard_pending_compaction_bytes_limit = 0;
   }
@@ -222,7 +224,6 @@ class RocksTable : public Table {
   }
 
   bool keeps_up() override {
-    // Two buffers may be full before a write has to wait.
     return settings_.write_ahead_log || number_of(rocksdb::DB::Properties::kCurSizeAllMemTables) <
                                             settings_.write_buffer_bytes * 3 / 2;
   }
@@ -326,15 +327,16 @@ class RocksTable : public Table {
   Result<void> flush_rows() {
     DFS_CHECK(hand_over());
     rocksdb::FlushOptions options;
-    options.allow_write_stall = true;  // the caller waits anyway; writers stall only if they must
+    options.allow_write_stall = true;  // else the call itself may wait for space
     options.wait = false;
+    // On a full disk, each attempt would otherwise end one more buffer.
+    DFS_CHECK(wait_for_ended_buffers());
+    if (const auto begun = db_->Flush(options); !begun.ok()) return error("flush", begun);
+    return wait_for_ended_buffers();
+  }
+
+  Result<void> wait_for_ended_buffers() {
     int full = 0;
-    rocksdb::Status begun = db_->Flush(options);
-    while (begun.IsTryAgain()) {  // it has as much to write as memory holds
-      DFS_CHECK(wait_for_rows(full));
-      begun = db_->Flush(options);
-    }
-    if (!begun.ok()) return error("flush", begun);
     while (number_of(rocksdb::DB::Properties::kNumImmutableMemTable) > 0) {
       DFS_CHECK(wait_for_rows(full));
     }
