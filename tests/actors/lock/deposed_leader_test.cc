@@ -18,11 +18,14 @@ struct DeposedLeader {
     heads.tell(old, "client/1", ReleaseLock{first, {}});
     heads.run(20ms);
     old.cut = old.frozen = true;
+    // The clock of each head begins at its start, so one clock measures the whole pause.
+    const Bus& clock = heads.at(2).bus;
+    const Instant frozen_at = clock.now();
     REQUIRE(heads.run_until([&] { return heads.leader() != nullptr; }));
     REQUIRE(granted(*heads.leader()));
     REQUIRE(heads.ask(*heads.leader(), "client/3", BreakLock{lock}).ok());
     // They take another one's word by now. What they answered in time is read now.
-    heads.wake(old, heads.leader()->bus.now() - old.bus.now());
+    heads.wake(old, clock.now() - frozen_at);
     heads.run(1ms);
     REQUIRE(old.host->leading);
     REQUIRE(granted(old));
