@@ -6,5 +6,6 @@ dfs_library(dfs_raft
   quorum.cc
   raft.cc
   reads.cc
-  replication.cc)
+  replication.cc
+  standby.cc)
 target_link_libraries(dfs_raft PUBLIC dfs_messages)

@@ -35,6 +35,7 @@ struct Progress {
   bool heard = false;  // at all
   uint32_t level = 0;  // its feature level; 0: it was not heard
   Room room;
+  bool standby = false;  // faster members make the majority, so it gets new entries in batches
 
   struct Flight {
     LogIndex last = 0;

@@ -158,7 +158,8 @@ void Raft::tick(Time now) {
 
 Time Raft::wake_at() const {
   if (role_ != Role::leader) return election_at_;
-  return transfer_to_ != 0 ? std::min(heartbeat_at_, transfer_until_) : heartbeat_at_;
+  const Time transfer_end = transfer_to_ != 0 ? transfer_until_ : Time::max();
+  return std::min({heartbeat_at_, standby_batch_at_, transfer_end});
 }
 
 void Raft::reset_election_timer(Time now) {

@@ -52,6 +52,7 @@ struct Settings {
   size_t cache_bytes_max = 16 << 20;     // entries kept in memory for members a little behind
   size_t unstable_bytes_max = 32 << 20;  // proposals are refused as `busy` while more is unsaved
   uint32_t level = 1;                    // this member's feature level (messages/raft.h)
+  Time standby_delay{};  // how long entries wait for a standby member; 0: none is on standby
 };
 
 struct HardState {
@@ -243,6 +244,12 @@ class Raft {
   void committed(Time now);
   void set_commit(LogIndex index);
 
+  // standby.cc
+  void choose_standbys();
+  void end_standbys();
+  void plan_standby_batch(Time now);
+  void send_standby_batch();
+
   // reads.cc
   Time quorum_contact(Time now) const;  // a majority was heard at this time or later
   void confirm_rounds(Time now);
@@ -289,6 +296,8 @@ class Raft {
   LogIndex term_begin_ = 0;  // its first entry
   Time leads_since_{};
   Time heartbeat_at_{};
+  Time standby_batch_at_ = Time::max();
+  LogIndex standby_batch_end_ = 0;  // a standby member waits only for entries after this one
   uint64_t round_ = 0;
   uint64_t confirmed_ = 0;  // the latest round that a majority has echoed
   Time lease_until_{};

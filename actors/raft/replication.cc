@@ -14,8 +14,10 @@ void Raft::lead(Time now) {
     // Whoever can reach the others shall be found; clients shall not wait here in vain.
     return become_follower(now, term(), 0);
   }
+  if (now >= standby_batch_at_) send_standby_batch();
   if (now >= heartbeat_at_) {
     heartbeat_at_ = now + settings_.heartbeat;
+    end_standbys();
     begin_round(now);
     raise_level(now);
     step_aside(now);
@@ -59,6 +61,7 @@ void Raft::send_appends(MemberId member, Progress& progress) {
       // The next heartbeat will do to find out where a log stands that lacks nothing we know of.
       return;
     }
+    if (progress.standby && progress.next > standby_batch_end_) return;
     if (progress.flights.size() >= settings_.flights_max ||
         progress.flying_bytes >= settings_.flying_bytes_max) {
       return;
@@ -182,6 +185,7 @@ void Raft::advance_commit(Time now) {
   // "Only log entries from the leader's current term are committed by counting replicas" (5.4.2).
   if (index <= commit_ || log_.term_at(index) != term()) return;
   set_commit(index);
+  choose_standbys();
   finish_change(now);
   if (role_ == Role::leader) confirm_reads(now);
 }
@@ -221,6 +225,7 @@ void Raft::append_own(Time now, LogEntry entry) {
   auto shared = std::make_shared<const LogEntry>(std::move(entry));
   log_.append(shared);
   if (shared->type == ChangeMembers::kType) adopt(now, *shared);
+  plan_standby_batch(now);
 }
 
 void Raft::on(Time now, const AppendEntries& message) {

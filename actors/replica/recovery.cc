@@ -123,6 +123,7 @@ void Replica::State::start_core(std::shared_ptr<LogStore> store) {
   core_settings.election_max = settings.election_max;
   core_settings.clock_drift_max = settings.clock_drift_max;
   core_settings.unstable_bytes_max = settings.unsaved_bytes_max;
+  core_settings.standby_delay = settings.standby_delay;
   core_settings.level = settings.level;
   raft::Start start;
   start.hard = store->state();

@@ -42,6 +42,7 @@ struct ReplicaSettings {
   Duration election_min = std::chrono::milliseconds(500);
   Duration election_max = std::chrono::milliseconds(1000);
   double clock_drift_max = 0.1;
+  Duration standby_delay = std::chrono::milliseconds(5);
   // With less free space on its disk than this, or a 16th of the disk, a member takes only what
   // makes room, and leads only if no other can; 0: it takes what it can write.
   uint64_t room_bytes = 0;

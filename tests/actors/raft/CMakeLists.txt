@@ -13,5 +13,6 @@ dfs_test_suite(raft
   replication_test.cc
   script_test.cc
   snapshot_test.cc
+  standby_test.cc
   time_test.cc
   LIBS dfs_raft)
