@@ -110,9 +110,19 @@ std::vector<FillSource> Repairs::sources_for(const GroupView& group, NodeId node
   return sources;
 }
 
+uint64_t Repairs::blocks_bad_of(const std::vector<NodeId>& nodes) const {
+  uint64_t blocks = 0;
+  for (const NodeId node : nodes) {
+    if (const Heartbeat* const last = world_.members.last(node)) blocks += last->blocks_bad;
+  }
+  return blocks;
+}
+
 bool Repairs::may_wait(const Key& key, const std::vector<FillSource>& sources) const {
   const auto parked = parked_.find(key);
   if (parked == parked_.end() || world_.bus.now() >= parked->second.until) return false;
+  // The block that stopped the fill may be mended, or its file deleted.
+  if (blocks_bad_of(parked->second.sources) < parked->second.blocks_bad) return false;
   return parked->second.sources == nodes_of(sources) &&
          parked->second.epoch == world_.cluster.group(key.first)->epoch;
 }
@@ -255,7 +265,8 @@ void Repairs::park(const Key& key, Duration pause, const std::string& why) {
   if (parked.sources == sources && parked.epoch == epoch) {
     pause = std::min(kPauseMax, std::max(pause, 2 * parked.pause));
   }
-  parked = {world_.bus.now() + pause, pause, std::move(sources), epoch, why};
+  const uint64_t blocks_bad = blocks_bad_of(sources);
+  parked = {world_.bus.now() + pause, pause, std::move(sources), epoch, blocks_bad, why};
 }
 
 // What one of the task's fills waits for, if one does.

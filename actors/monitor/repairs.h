@@ -72,12 +72,13 @@ class Repairs {
     FillGroupReply last;
   };
   // A fill that failed, or did all it could and does not count, waits, each time longer, unless its
-  // sources or the holders of its group change.
+  // sources or the holders of its group change, or the sources have fewer damaged blocks.
   struct Parked {
     Instant until;
     Duration pause{};
     std::vector<NodeId> sources;
-    Epoch epoch = 0;  // of the group
+    Epoch epoch = 0;          // of the group
+    uint64_t blocks_bad = 0;  // of the sources
     std::string why;
   };
   struct Progress {
@@ -127,6 +128,7 @@ class Repairs {
   std::vector<Wanted> fills_wanted() const;
   void begin_fills();
   std::vector<FillSource> sources_for(const GroupView& group, NodeId node) const;
+  uint64_t blocks_bad_of(const std::vector<NodeId>& nodes) const;
   bool may_wait(const Key& key, const std::vector<FillSource>& sources) const;
   Task<void> ask(Key key);
   void take_answer(const Key& key, Fill& fill, const Result<Answer<FillGroup>>& answer);

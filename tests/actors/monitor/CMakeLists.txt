@@ -9,6 +9,7 @@ dfs_test_suite(monitor
   copy_files_test.cc
   encrypted_pools_test.cc
   events_test.cc
+  failed_fills_test.cc
   fences_test.cc
   forget_test.cc
   given_test.cc

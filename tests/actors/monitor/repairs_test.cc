@@ -194,26 +194,6 @@ TEST_CASE("blocks that are damaged everywhere do not keep their group from being
   CHECK(other.lacking_groups() == 8);
 }
 
-TEST_CASE("a fill that fails is tried again after longer and longer pauses, and tasks say why") {
-  TestStorages test;
-  test.join_all(2);
-  test.use_all("/f");
-  test.failing.insert(2);
-  test.lose(2);
-  test.run(60s);
-  for (const auto& [key, filling] : test.fillings) {
-    CHECK(filling.polls >= 3);
-    CHECK(filling.polls <= 7);
-  }
-  const auto tasks = test.tasks();
-  REQUIRE(!tasks.empty());
-  CHECK(tasks[0].id == "repair");
-  CHECK(tasks[0].text.find("on storage/2 waits and is tried again: its disk is gone") !=
-        std::string::npos);
-  test.failing.clear();
-  CHECK(test.run_until([&] { return test.whole(2); }));
-}
-
 TEST_CASE("groups that lost their last complete holder heal from the rest once that is accepted") {
   for (const uint32_t replicas : {1u, 2u}) {
     CAPTURE(replicas);
