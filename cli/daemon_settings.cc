@@ -187,7 +187,7 @@ void add_storage_settings(Settings& settings, DaemonOptions& options) {
                         "the node looks for unused blocks this often and deletes them",
                         {milliseconds(100)});
   settings.add_duration("reclaim-grace", storage.reclaim_grace,
-                        "it deletes no block that is younger");
+                        "its periodic search skips undamaged blocks that are younger");
   settings.add_duration("scrub-period", storage.scrub_period,
                         "the node reads and checks all blocks once in this time", {seconds(1)});
   settings.add_size("scrub-rate", storage.scrub_bytes_per_second,

@@ -158,7 +158,8 @@ Task<Result<void>> Reclaimer::go_through(Scope scope) {
       bytes_seen_ += block.length;
       if (scope == Scope::moved && membership_.holds(block.group)) continue;
       // What a member has, and has just read, is not missed here, however young it is.
-      if (scope == Scope::moved || is_old(block)) old.push_back(block);
+      // A damaged copy serves nobody, and it stops each fill of its group while it is here.
+      if (scope == Scope::moved || block.bad || is_old(block)) old.push_back(block);
     }
     const BlockView& last = page->blocks.back();
     request.after_group = last.group;

@@ -94,6 +94,22 @@ TEST_SUITE("storage") {
     CHECK(nodes.blocks(1).empty());
   }
 
+  TEST_CASE("a damaged block has no grace time, and goes only if the monitor says dead") {
+    Nodes nodes(1, [](StorageSettings& settings) { settings.reclaim_period = seconds(2); });
+    nodes.set_group({1});
+    nodes.put_all({1}, 0, 2, 3 * kSize);
+    nodes.rot(1);
+    REQUIRE(nodes.get(1, 1, 0).code() == Code::corrupt);
+    nodes.monitor->judge = [](const BlockName&) { return BlockVerdict{Verdict::live, 0}; };
+    nodes.world.run_for(seconds(10));
+    CHECK(nodes.blocks(1).size() == 2);
+    nodes.monitor->judge = [](const BlockName&) { return BlockVerdict{Verdict::dead, 0}; };
+    nodes.world.run_for(seconds(10));
+    const auto left = nodes.blocks(1);
+    REQUIRE(left.size() == 1);
+    CHECK_FALSE(left[0].bad);
+  }
+
   TEST_CASE("blocks of objects that a node is told of go at once, if the monitor says dead") {
     Nodes nodes(1);  // periods and grace times of ten minutes
     nodes.set_group({1});
