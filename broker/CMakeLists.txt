@@ -5,6 +5,7 @@ target_link_libraries(dfs_whole_file PUBLIC dfs_messages)
 # What actors need of the bus; knows nothing of ZeroMQ.
 dfs_library(dfs_bus
   calls.cc
+  calls_detours.cc
   calls_lines.cc)
 target_link_libraries(dfs_bus PUBLIC dfs_messages)
 

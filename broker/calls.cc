@@ -263,6 +263,7 @@ Task<Result<Envelope>> Calls::ask_envelope(Envelope envelope, Duration deadline)
         continue;
       }
       const bool given_up = outcome->index != index && !outcome->reply;
+      if (outcome->reply) count_detour(service, outcome->reply->header);
       auto final = judge(std::move(outcome->reply), outcome->index, patience);
       if (final) co_return std::move(*final);
       if (!again_at && !given_up) again_at = pause_after(patience);

@@ -115,6 +115,9 @@ class Calls {
   // A deadline begins anew at most so often: where large messages move all the time, one that was
   // lost is not waited for without end.
   static constexpr uint32_t kRenewalsMax = 20;
+  // After so many answers through the broker of another head, ask() looks for the leader's own.
+  static constexpr uint32_t kDetoursMax = 100;
+  static constexpr Duration kSearchAgain = std::chrono::seconds(10);
 
  private:
   // Payload that is on its way, of the request and of the reply.
@@ -174,6 +177,8 @@ class Calls {
   Task<Result<Envelope>> ask_envelope(Envelope envelope, Duration deadline);
   // The broker at `index` is no good; unless that was noticed already, the next one is tried.
   void leave_broker(size_t index);
+  void count_detour(const std::string& service, const Header& answer);
+  void search_broker_of(const std::string& leader);
 
   Bus& bus_;
   std::map<uint64_t, Pending> pending_;           // by call id
@@ -186,6 +191,8 @@ class Calls {
   Bus::TimerId look_timer_ = 0;
   size_t broker_ = 0;            // index of the broker that worked last
   bool reached_broker_ = false;  // some broker answered something, ever
+  uint32_t detours_ = 0;
+  std::optional<Instant> searched_;  // for the broker of the leader
   std::string ticket_;
   std::function<std::string()> pass_;
 };

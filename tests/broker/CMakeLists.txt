@@ -2,6 +2,7 @@ dfs_test_suite(broker
   actor_thread_test.cc
   answer_counts_test.cc
   backoff_test.cc
+  calls_detours_test.cc
   calls_lines_test.cc
   calls_test.cc
   clock_test.cc

@@ -2,6 +2,7 @@
 import errno
 import fcntl
 import os
+import re
 import signal
 
 from marks import mostly_waits
@@ -91,3 +92,23 @@ os.fsync(file)'""")
     write_bytes(t.path("go"), b"")
     check(f"Errno {errno.EIO}" in holder.finish(1).err, f"the holder says {holder.err}")
     check_equal(read_bytes(one / "f"), b"next\n", "the file")
+
+
+@test
+def a_busy_mount_moves_to_the_broker_of_the_leader(t):
+    cluster = t.cluster(heads=3, storages=1, replicas=1, secure=True)
+    mount = Mount(cluster)
+    cluster.ctl("head", "transfer", str(cluster.head_number("head-3")))
+
+    def bytes_to_leader():
+        address = cluster.setting(cluster.leader(), "listen").removeprefix("tcp://")
+        sockets = cluster.begin_shell(f"ss -HOtinp dst {address}").finish().out
+        return sum(map(int, re.findall(rf"pid={mount.pid},.*bytes_sent:(\d+)", sockets)))
+
+    def requests_go_there():
+        before = bytes_to_leader()
+        for number in range(200):
+            check(not os.path.exists(mount / f"{number % 2}"), "a file that nobody made")
+        return bytes_to_leader() - before > 200 * 100
+
+    wait_until(requests_go_there, "requests at the broker of the leader")
