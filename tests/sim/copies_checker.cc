@@ -385,6 +385,17 @@ std::string CopiesChecker::unsettled() const {
   return {};
 }
 
+bool CopiesChecker::all_within_reach() const {
+  for (const auto& [id, object] : records_.live()) {
+    for (uint32_t index = 0; index < blocks_of(object); ++index) {
+      const BlockKey key{id, index, home_of(id, object, index)};
+      const auto& group = records_.groups().at(key.group);
+      if (count(key, group.members) + count(key, group.leaving) == 0) return false;
+    }
+  }
+  return true;
+}
+
 void CopiesChecker::check_contents() {
   for (const Node& node : nodes_) {
     for (const auto& [key, copy] : node.blocks) {

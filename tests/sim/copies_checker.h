@@ -51,6 +51,8 @@ class CopiesChecker {
 
   // Why the blocks are not yet all where they belong, with nothing else beside them; or nothing.
   std::string unsettled() const;
+  // Whether each live block has a good copy on a node where clients look for it.
+  bool all_within_reach() const;
   // Reads every copy.
   void check_contents();
 

@@ -136,7 +136,7 @@ class Simulation {
     world_.run_for(seconds(3));  // who was asked to stop still does so
     cluster_.start_all();
     if (!finish_changes() || !checkers_.wait_until_healthy(seconds(60))) return false;
-    if (!settle_heads()) return false;
+    if (!settle_heads() || !await_blocks()) return false;
     if (!work(seconds(300))) return false;
     for (const auto& worker : workers_) {
       worker->strict = true;
@@ -206,6 +206,17 @@ class Simulation {
       if (leader != nullptr && count_rows(leader->table(), past) == 0) return true;
     }
     findings_.fault("history does not expire");
+    return false;
+  }
+
+  // The last good copy of a block may be on a node that has left its group. That node hands it back
+  // when its reclaimer next tries to drop it.
+  bool await_blocks() {
+    for (int waited = 0; waited < 60; ++waited) {
+      if (copies_.all_within_reach()) return true;
+      world_.run_for(seconds(1));
+    }
+    findings_.fault("a block does not come back to the members of its group");
     return false;
   }
 
