@@ -18,6 +18,7 @@ class AnswerCounts {
   // Something is sent. What answers no request that was noted does not count.
   void sent(const Envelope& envelope, Instant now) {
     if (envelope.taken_ns == 0 || envelope.answers == Type::None) return;
+    if (envelope.header.type == Type::PartUnderWay) return;  // the answer follows
     RequestCounts& counts = by_type_[envelope.answers];
     counts.type = envelope.answers;
     if (envelope.header.type == Type::Error) ++counts.failed;

@@ -80,6 +80,15 @@ Envelope envelope_of(const T& message, std::string to = {}, Payload payload = {}
   return envelope;
 }
 
+// What an actor keeps of a request that it answers later: all that reply_to() needs.
+inline Envelope origin_of(const Envelope& request) {
+  return {.header = request.header,
+          .body = {},
+          .payload = {},
+          .link = request.link,
+          .taken_ns = request.taken_ns};
+}
+
 // The answer to `request`: same request and trace id, addressed to its sender, on its link.
 template <Message T>
 Envelope reply_to(const Envelope& request, const T& message, Payload payload = {}) {

@@ -188,7 +188,7 @@ struct Agent::State {
   }
 
   void on(const Envelope& envelope, const CreateNode& request) {
-    Envelope origin{envelope.header, {}, {}, envelope.link};
+    Envelope origin = origin_of(envelope);
     const Asked asked{envelope.header.from, envelope.header.request};
     for (const auto& [key, outcome] : outcomes) {
       if (key == asked) return answer(origin, outcome);

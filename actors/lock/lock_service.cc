@@ -205,6 +205,7 @@ void LockService::on(const Envelope& envelope, const AwaitLock& request, const A
   if (waiters.size() >= kWaitersOfLock) {
     return service_.refuse(envelope, Error{Code::busy, "too many wait for this lock", {}, 200});
   }
+  // Not origin_of(): this request waits on purpose, so its time stays out of the counts.
   Waiter waiter{Envelope{envelope.header, {}, {}, envelope.link}};
   waiter.timer = bus_.after(
       milliseconds(kLockPollMs),

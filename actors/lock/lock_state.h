@@ -156,8 +156,6 @@ struct Lock::State : Service {
 
 // Where a request came from, as far as is known.
 std::string source_of(const Header& header);
-// What is left of a request when it is answered.
-Envelope origin_of(const Envelope& envelope);
 // The refusal of a log-in that comes too soon.
 Error must_wait(Duration wait);
 

@@ -31,10 +31,6 @@ std::string source_of(const Header& header) {
   return header.source.empty() ? header.from : header.source;
 }
 
-Envelope origin_of(const Envelope& envelope) {
-  return Envelope{envelope.header, {}, {}, envelope.link};
-}
-
 void Lock::State::receive(Envelope& envelope) {
   const Type type = envelope.header.type;
   // An error is somebody's answer; answering it could go on for ever.

@@ -29,7 +29,7 @@ void Monitor::State::on(const Envelope& envelope, const AddHead& request) {
   wanted.broker = request.broker;
   wanted.uuid = request.uuid;
   wanted.standing = Standing::learner;
-  Envelope origin{envelope.header, {}, {}, envelope.link};
+  Envelope origin = origin_of(envelope);
   replica.add_member(std::move(wanted),
                      [this, origin = std::move(origin)](const Result<MemberId>& head) {
                        if (!head) return refuse(origin, head.error());
@@ -39,7 +39,7 @@ void Monitor::State::on(const Envelope& envelope, const AddHead& request) {
 }
 
 void Monitor::State::on(const Envelope& envelope, const RemoveHead& request) {
-  Envelope origin{envelope.header, {}, {}, envelope.link};
+  Envelope origin = origin_of(envelope);
   replica.remove_member(request.head,
                         [this, origin = std::move(origin)](const Result<void>& removed) {
                           if (!removed) return refuse(origin, removed.error());
@@ -48,7 +48,7 @@ void Monitor::State::on(const Envelope& envelope, const RemoveHead& request) {
 }
 
 void Monitor::State::on(const Envelope& envelope, const TransferLead& request) {
-  Envelope origin{envelope.header, {}, {}, envelope.link};
+  Envelope origin = origin_of(envelope);
   replica.transfer(request, [this, origin = std::move(origin)](const Result<MemberId>& leader) {
     if (!leader) return refuse(origin, leader.error());
     answer_with(origin, Result<TransferLeadReply>(TransferLeadReply{*leader}));

@@ -76,7 +76,7 @@ void Monitor::State::on(const Envelope& envelope, const GetSpace&) {
 // Has `answer` answer the request when there is a count of now, or after a while with the last one.
 void Monitor::State::with_space(const Envelope& envelope, SpaceAnswer answer) {
   Space& space = reign.space;
-  Envelope asked{envelope.header, {}, {}, envelope.link};
+  Envelope asked = origin_of(envelope);
   const bool same = space.report.index == replica.applied();
   if (space.report.index != 0 && (same || bus.now() - space.counted < kRest * space.took))
     return answer(asked);

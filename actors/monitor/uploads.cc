@@ -47,7 +47,7 @@ void Monitor::State::on(const Envelope& envelope, const PlanFile& request) {
     return refuse(envelope,
                   Error{Code::busy, "too many uploads begin at once; try again", {}, 100});
   }
-  reign.waiting_plans.push_back({Envelope{envelope.header, {}, {}, envelope.link}, request, asker});
+  reign.waiting_plans.push_back({origin_of(envelope), request, asker});
   reserve_objects();
 }
 

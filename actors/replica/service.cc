@@ -71,7 +71,7 @@ void Service::propose_for(const Envelope& envelope, Type type, std::string body,
   stamp(command);
   service_replica_.propose(
       std::move(command),
-      [origin = Envelope{header, {}, {}, envelope.link},
+      [origin = origin_of(envelope),
        done = std::move(done)](const Result<Outcome>& outcome) { done(origin, outcome); });
 }
 

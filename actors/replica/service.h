@@ -37,9 +37,8 @@ class Service {
       if (request.stale) return read_stale(envelope, request, make);
     }
     if (!serving()) return refuse(envelope, not_serving());
-    Envelope origin{envelope.header, {}, {}, envelope.link};
     service_replica_.read(
-        [this, origin = std::move(origin), request, make](const Result<void>& may) {
+        [this, origin = origin_of(envelope), request, make](const Result<void>& may) {
           if (!may) return refuse(origin, may.error());
           Rows rows(service_table_);
           auto reply = make(rows, request);

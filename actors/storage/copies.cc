@@ -5,9 +5,7 @@
 namespace dfs::storage {
 
 void Copies::on(const Envelope& request, const ReadBlock& wanted) {
-  Envelope asker;
-  asker.header = request.header;
-  asker.link = request.link;
+  Envelope asker = origin_of(request);
   if (!wanted.background) {
     pacer_.foreground();
     return read(std::move(asker), wanted, foreground_);
@@ -91,10 +89,7 @@ void Copies::on(const Envelope& request, const CheckCopies& check) {
     (void)bus_.reply(reply_to(request, busy));
     return;
   }
-  Envelope asker;
-  asker.header = request.header;
-  asker.link = request.link;
-  scope_.spawn(vouch(std::move(asker), check));
+  scope_.spawn(vouch(origin_of(request), check));
 }
 
 // One copy after the other, so that one request does not keep the disk from another's.
@@ -127,10 +122,7 @@ void Copies::on(const Envelope& request, const ReadHints& wanted) {
   for (const BlockName& block : wanted.blocks) {
     keys.push_back({block.object, block.index, block.group});
   }
-  Envelope asker;
-  asker.header = request.header;
-  asker.link = request.link;
-  store_.headers(keys, [this, asker = std::move(asker), keys](Volumes::Headers headers) {
+  store_.headers(keys, [this, asker = origin_of(request), keys](Volumes::Headers headers) {
     HintList list;
     for (size_t i = 0; i < keys.size(); ++i) {
       HintView& hint = list.hints.emplace_back();

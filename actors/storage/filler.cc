@@ -103,6 +103,7 @@ void Filler::on(const Envelope& request, const FillGroup& wanted) {
 // One asker at a time waits: whoever asks next knows what the one before was to learn.
 void Filler::answer_later(Fill& fill, const Envelope& request, const FillGroup& wanted) {
   answer(fill);
+  // Not origin_of(): this request waits on purpose, so its time stays out of the counts.
   fill.asker = Envelope{request.header, {}, {}, request.link};
   const bool ended =
       fill.progress.state == FillState::done || fill.progress.state == FillState::failed;

@@ -93,7 +93,7 @@ void Reclaimer::on(const Envelope& request, const FreeBlocks& wanted) {
         reply_to(request, Error{Code::unavailable, "this node is starting", {}, 1000}));
     return;
   }
-  scope_.spawn(free(Envelope{request.header, {}, {}, request.link}, wanted.objects));
+  scope_.spawn(free(origin_of(request), wanted.objects));
 }
 
 // What one group has of one object lies together: nothing else is read.

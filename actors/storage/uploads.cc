@@ -50,8 +50,7 @@ void Uploads::on(const Envelope& request, const WriteBlock& part, std::optional<
   if (answer_again(*attempt, request, part)) return;
 
   PartState& state = attempt->parts[part.offset];
-  state.request.header = request.header;
-  state.request.link = request.link;
+  state.request = origin_of(request);
   state.size = request.payload.size();
   state.crc32c = part.crc32c;
   state.wants_under_way = part.wants_under_way;
@@ -155,8 +154,7 @@ bool Uploads::answer_again(Attempt& attempt, const Envelope& request, const Writ
   if (waiting == attempt.parts.end()) {
     (void)bus_.reply(reply_to(request, taken(part)));
   } else if (waiting->second.crc32c == part.crc32c) {
-    waiting->second.request.header = request.header;  // whoever asked last is answered
-    waiting->second.request.link = request.link;
+    waiting->second.request = origin_of(request);  // whoever asked last is answered
   } else {
     (void)bus_.reply(
         reply_to(request, Error{Code::invalid, "this part came before with other content"}));

@@ -4,6 +4,7 @@
 #include <doctest/doctest.h>
 
 #include "broker/broker.h"
+#include "messages/blocks.h"
 #include "tests/broker/harness.h"
 
 using namespace dfs;
@@ -16,8 +17,9 @@ TEST_SUITE("broker") {
     const auto answer = [&](Duration time, auto message) {
       Envelope request = ping(7);
       AnswerCounts::note(request, Instant(std::chrono::seconds(5)));
-      counts.sent(reply_to(request, message), Instant(std::chrono::seconds(5)) + time);
+      counts.sent(reply_to(origin_of(request), message), Instant(std::chrono::seconds(5)) + time);
     };
+    answer(milliseconds(1), PartUnderWay());
     answer(milliseconds(2), Pong());
     answer(std::chrono::minutes(1), Error{Code::busy, "x", {}, 0});
     counts.sent(ping(8), Instant(std::chrono::seconds(9)));  // asks for something itself

@@ -8,7 +8,7 @@ import subprocess
 import time
 import urllib.parse
 
-from gateway_client import Browser, log_in_administrator
+from gateway_client import Browser, answers_counted, log_in_administrator
 from people import GOOD_PASSWORD
 from support import (MIB, ROOT, Run, Skipped, check, check_equal, make_bytes, read_bytes, test,
                      wait_until)
@@ -219,6 +219,18 @@ def a_second_gateway_at_an_address_says_that_it_is_taken(t):
 def promtool(*arguments, data=b""):
     run = subprocess.run(["promtool", *arguments], input=data, capture_output=True, check=False)
     check_equal(run.returncode, 0, f"promtool {arguments}: {run.stdout + run.stderr}")
+
+
+@test
+def the_metrics_count_reads_and_changes_of_heads_and_nodes(t):
+    cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True)
+    admin = log_in_administrator(cluster)
+    cluster.put_bytes(bytes(10_000), "/file")
+    cluster.get_bytes("/file")
+    for request_type, actor in (("CommitFile", "monitor/1"), ("OpenFile", "monitor/1"),
+                                ("WriteBlock", "storage/1"), ("ReadBlock", "storage/1")):
+        wait_until(lambda: answers_counted(admin, request_type) == {actor: 1},
+                   f"one {request_type} of {actor} in the metrics")
 
 
 @test

@@ -85,6 +85,13 @@ def log_in_administrator(cluster, name="gateway-1"):
     return Browser(cluster, name).log_in("admin", password)
 
 
+def answers_counted(browser, request_type):
+    """How many requests of this type each actor has answered, as the metrics say."""
+    text = browser.ask("GET", "/metrics", wanted=200).body.decode()
+    pattern = rf'^zdfs_request_seconds_count{{actor="([^"]+)",type="{request_type}"}} (\d+)'
+    return {actor: int(count) for actor, count in re.findall(pattern, text, re.M)}
+
+
 def say(address, data, seconds=SECONDS):
     """Everything that is answered to these bytes until the connection ends, or stands still."""
     with socket.create_connection(address, timeout=seconds) as connection:
