@@ -10,6 +10,7 @@ failure, and so is a patch that no longer applies.
     run.py                     all of them
     run.py --list              their names, and what they break
     run.py --only NAME …       some of them
+    run.py --suites NAME …     build and run only these suites, such as "dfs_sim, mounts"
 """
 import argparse
 import glob
@@ -195,12 +196,12 @@ def show(name, verdict, suite, seconds, said):
     print(f"{name:<32} {verdict:<8} {suite:<16} {seconds:6.1f} s  {said}", flush=True)
 
 
-def run_all(mutants, jobs):
+def run_all(mutants, suites, jobs):
     verdicts = {mutant.name: Verdict() for mutant in mutants}
     workshop = Workshop(jobs)
     try:
         workshop.prepare()
-        for suite in SUITES:
+        for suite in suites:
             left = [mutant for mutant in mutants if verdicts[mutant.name].open()]
             if not left:
                 break
@@ -228,6 +229,8 @@ def main():
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--list", action="store_true", help="print the mutants and do nothing")
     parser.add_argument("--only", metavar="NAME", nargs="+", help="try these mutants alone")
+    parser.add_argument("--suites", metavar="NAME", nargs="+", help="use these suites alone",
+                        choices=[suite[0] for suite in SUITES])
     parser.add_argument("--jobs", type=int, default=os.cpu_count() or 2,
                         help="compilers to run at the same time")
     options = parser.parse_args()
@@ -246,7 +249,8 @@ def main():
             raise SystemExit(f"run.py: {name} is missing; deploy/packages.sh --tests installs it")
     # What is told to stop clears up first.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
-    return run_all(mutants, options.jobs)
+    suites = [suite for suite in SUITES if not options.suites or suite[0] in options.suites]
+    return run_all(mutants, suites, options.jobs)
 
 
 if __name__ == "__main__":
