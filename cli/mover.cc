@@ -8,6 +8,7 @@
 
 #include "actors/client/local_files.h"
 #include "broker/config.h"
+#include "cli/file_window.h"
 #include "cli/resuming.h"
 #include "cli/walking.h"
 
@@ -16,8 +17,10 @@ namespace dfs::cli {
 namespace {
 
 constexpr uint64_t kSmallBytes = 64 * 1024;
-constexpr size_t kSmallPerJob = 8;
+constexpr size_t kSmallPerJob = 8;  // at first, and on a slow line
 constexpr size_t kSmallMax = 64;
+constexpr size_t kQuickPerJob = 32;
+constexpr size_t kQuickMax = 128;   // half of the unfinished blocks that a node takes
 constexpr size_t kTogetherMax = 8;  // steps under way, each of kFilesPerCommitMax files
 
 // Gives out the files of one command to threads.
@@ -88,11 +91,24 @@ uint64_t Mover::run(const Moves& moves, const std::string& tree) {
     std::vector<const Move*> first = queue.take_tiny();
     const bool together = !first.empty() && move_some(first, each, progress);
     if (!together) queue.part_tiny();
-    const auto work = [&](const Move* (Queue::*take)()) {
-      while (!outage_.over()) {
-        const Move* const move = (queue.*take)();
-        if (move == nullptr) return;
-        move_one(*move, each, progress);
+    const auto move_next = [&](const Move* (Queue::*take)()) {
+      const Move* const move = outage_.over() ? nullptr : (queue.*take)();
+      if (move != nullptr) move_one(*move, each, progress);
+      return move != nullptr;
+    };
+    const auto work = [&] {
+      while (move_next(&Queue::take_any)) continue;
+    };
+    const size_t most = std::min(kQuickPerJob * options_.jobs, kQuickMax);
+    // The workers take small files too, outside of the window.
+    const size_t least = std::max(std::min(kSmallPerJob * options_.jobs, kSmallMax), workers + 1);
+    FileWindow window(least - workers, most - workers);
+    const auto work_on_small = [&] {
+      for (bool more = true; more;) {
+        window.enter();
+        const Instant entered = steady_now();
+        more = move_next(&Queue::take_small);
+        window.leave(steady_now() - entered);
       }
     };
     const auto work_together = [&] {
@@ -106,11 +122,10 @@ uint64_t Mover::run(const Moves& moves, const std::string& tree) {
     };
     std::vector<std::jthread> threads;
     for (size_t i = 0; i < kTogetherMax && together; ++i) threads.emplace_back(work_together);
-    for (size_t i = 1; i < workers; ++i) threads.emplace_back(work, &Queue::take_any);
-    const size_t most = std::min(kSmallPerJob * options_.jobs, kSmallMax);
+    for (size_t i = 1; i < workers; ++i) threads.emplace_back(work);
     const size_t small = in_tree_ ? std::min(most, queue.small()) : 0;
-    for (size_t i = workers; i < small; ++i) threads.emplace_back(work, &Queue::take_small);
-    work(&Queue::take_any);
+    for (size_t i = workers; i < small; ++i) threads.emplace_back(work_on_small);
+    work();
   }
   const uint64_t left = moves.size() - (files_done_ - done_before);
   if (outage_.away() && left > 1) {

@@ -14,6 +14,7 @@ dfs_test_suite(cli
   explain_task_test.cc
   explain_test.cc
   failures_test.cc
+  file_window_test.cc
   find_filter_test.cc
   glob_test.cc
   habits_test.cc
