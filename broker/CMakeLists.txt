@@ -6,7 +6,8 @@ target_link_libraries(dfs_whole_file PUBLIC dfs_messages)
 dfs_library(dfs_bus
   calls.cc
   calls_detours.cc
-  calls_lines.cc)
+  calls_lines.cc
+  calls_spread.cc)
 target_link_libraries(dfs_bus PUBLIC dfs_messages)
 
 # The broker's front door; an actor, without ZeroMQ.

@@ -241,6 +241,10 @@ Task<Result<Envelope>> Calls::ask_envelope(Envelope envelope, Duration deadline)
     co_return Error{Code::usage, "no broker is configured; set `broker` to one or more addresses"};
   }
   const Instant start = bus_.now();
+  if (const std::optional<Link> broker = broker_for_read(envelope.header)) {
+    std::optional<Envelope> reply = DFS_AWAIT(read_through(*broker, envelope, deadline));
+    if (reply) co_return std::move(*reply);
+  }
   Patience patience{start, start + deadline, start + kRenewalsMax * deadline};
   Attempts attempts(*this, std::move(envelope), patience.end);
   while (bus_.now() < patience.end) {

@@ -87,6 +87,9 @@ class Calls {
   // grant of their own.
   void set_pass(std::function<std::string()> pass) { pass_ = std::move(pass); }
 
+  // From now on ask() sends the reads of messages/local_reads.h to all heads in turn.
+  void spread_reads();
+
   // True when the envelope was the reply to a pending call, which has been resumed, or a word ahead
   // of that. A reply that comes after its call gave up is false, and is to be dropped.
   bool receive(Envelope& envelope);
@@ -118,6 +121,8 @@ class Calls {
   // After so many answers through the broker of another head, ask() looks for the leader's own.
   static constexpr uint32_t kDetoursMax = 100;
   static constexpr Duration kSearchAgain = std::chrono::seconds(10);
+  // A head that failed to answer a spread read gets none for this long.
+  static constexpr Duration kAvoided = std::chrono::seconds(10);
 
  private:
   // Payload that is on its way, of the request and of the reply.
@@ -143,6 +148,10 @@ class Calls {
   };
   class Attempts;  // of one ask(), on several brokers at once when some are silent
   struct Patience;
+  struct Spreading {
+    uint64_t turn = 0;
+    std::map<Link, Instant> avoided_until = {};  // by broker
+  };
   struct Guard {
     Calls& calls;
     uint64_t id;
@@ -179,6 +188,8 @@ class Calls {
   void leave_broker(size_t index);
   void count_detour(const std::string& service, const Header& answer);
   void search_broker_of(const std::string& leader);
+  std::optional<Link> broker_for_read(const Header& request);
+  Task<std::optional<Envelope>> read_through(Link broker, Envelope request, Duration deadline);
 
   Bus& bus_;
   std::map<uint64_t, Pending> pending_;           // by call id
@@ -193,6 +204,7 @@ class Calls {
   bool reached_broker_ = false;  // some broker answered something, ever
   uint32_t detours_ = 0;
   std::optional<Instant> searched_;  // for the broker of the leader
+  std::optional<Spreading> spreading_;
   std::string ticket_;
   std::function<std::string()> pass_;
 };

@@ -8,16 +8,13 @@
 #include "broker/refusals.h"
 #include "broker/security.h"
 #include "messages/dispatch.h"
+#include "messages/local_reads.h"
 
 namespace dfs {
 
 namespace {
 
 constexpr Duration kPatience = std::chrono::seconds(60);  // of a sender that does not tell
-
-bool is_among_members(Type type) {
-  return type >= Type::RequestVote && type <= Type::TimeoutNow;
-}
 
 // Addresses that many have at the same time, of nodes that are about to join. They are found by
 // their requests alone: whoever spoke last as "storage" gets no other one's answers.
@@ -58,7 +55,7 @@ std::optional<Error> Router::objection(const Envelope& envelope) const {
   const auto denied = [](std::string text) { return Error{Code::denied, std::move(text)}; };
   const std::string& peer = envelope.peer;
   const std::string& from = envelope.header.from;
-  if (is_among_members(envelope.header.type)) {
+  if (is_of_consensus(envelope.header.type)) {
     return denied("members of a group speak to each other directly, not through a broker");
   }
   if (peer.empty()) return std::nullopt;
@@ -178,7 +175,8 @@ void Router::on(const Envelope& envelope, const Announce& announce) {
   // One that restarted comes on a new link and, being heard last, goes before its old self.
   std::erase_if(providers, [&](const Provider& p) { return p.link == envelope.link; });
   if (providers.size() >= settings_.providers_max) providers.pop_back();
-  providers.push_back({envelope.header.from, envelope.link, announce.term, bus_.now()});
+  const bool local = envelope.header.source.empty();
+  providers.push_back({envelope.header.from, envelope.link, announce.term, bus_.now(), local});
   rank(providers);
   // A leader of an older term may be frozen, or cut off: nobody should wait for it.
   std::vector<Link> deposed;
@@ -202,7 +200,7 @@ void Router::forward(Envelope envelope) {
     // Whoever asked may have connected anew.
   }
   const std::string& to = envelope.header.to;
-  const auto service = services_.find(to);
+  const auto service = services_.find(to == kLocalMonitor ? "monitor-replica" : to);
   if (service != services_.end()) {
     const Result<void> sent = forward_to_service(service->second, envelope);
     if (!sent) refuse(envelope, sent.error());
@@ -221,8 +219,12 @@ void Router::forward(Envelope envelope) {
 }
 
 Result<void> Router::forward_to_service(Providers& providers, const Envelope& envelope) {
+  const bool wants_local = envelope.header.to == kLocalMonitor;
   while (!providers.empty()) {
-    const Link link = providers.front().link;
+    auto chosen = std::find_if(providers.begin(), providers.end(),
+                               [&](const Provider& p) { return p.local || !wants_local; });
+    if (chosen == providers.end()) chosen = providers.begin();
+    const Link link = chosen->link;
     const auto passed = passed_.find(link);
     if (passed != passed_.end() && passed->second.size() >= settings_.passed_max) {
       return {Code::busy, "`" + envelope.header.to + "` has too many requests to answer"};
@@ -231,7 +233,7 @@ Result<void> Router::forward_to_service(Providers& providers, const Envelope& en
     if (sent) note(link, envelope);
     // A full queue is no reason to ask another, who would only point back here.
     if (sent || sent.code() != Code::unavailable) return sent;
-    providers.erase(providers.begin());
+    providers.erase(chosen);
     give_up(link);
   }
   return {Code::unavailable, "nobody serves `" + envelope.header.to + "` at the moment; try again"};

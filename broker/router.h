@@ -69,6 +69,7 @@ class Router : public Actor {
     Link link;
     uint64_t term = 0;
     Instant heard;
+    bool local = false;  // in the process of this broker
   };
   using Providers = std::vector<Provider>;  // whom to ask first, first
   // A request that was passed on and not answered yet.

@@ -50,6 +50,7 @@ void add_global_settings(Settings& settings, GlobalOptions& options) {
   settings.add_duration("timeout", options.timeout,
                         "wait this long for an answer, or for a transfer to move");
   settings.add("jobs", options.jobs, "blocks or files to move at once, 1 to 64");
+  settings.add("spread-reads", options.spread_reads, "let all heads answer reads, in turn");
   settings.add("ticket", options.ticket, "ticket of a service token, or @FILE with it");
   settings.default_in_words("that of dfsctl login");
   settings.add("ticket-dir", options.ticket_directory,

@@ -32,6 +32,7 @@ struct GlobalOptions {
   bool quiet = false;
   Duration timeout = std::chrono::seconds(30);
   uint32_t jobs = 4;
+  bool spread_reads = false;
   std::string ticket;  // as text, or @FILE with that text
   std::string ticket_directory = TicketStore::default_directory();
   std::string log_level = "warn";

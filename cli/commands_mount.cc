@@ -52,6 +52,7 @@ std::map<std::string, std::string> settings_for_mount(const Context& context) {
       {"DFS_TICKET_DIR", options.ticket_directory},
       {"DFS_CACHE_DIR", options.cache_directory},
       {"DFS_CACHE_SIZE", std::to_string(options.cache_bytes)},
+      {"DFS_SPREAD_READS", options.spread_reads ? "true" : "false"},
       {"DFS_LOG_LEVEL", options.log_level}};
   if (context.waits_for_brokers) {
     all["DFS_TIMEOUT"] = std::to_string(options.timeout / std::chrono::milliseconds(1)) + "ms";

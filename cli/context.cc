@@ -125,6 +125,7 @@ Session& Context::session() {
     settings.security = options.security;
     if (cache()) settings.cache = *cache();
     settings.trusts_events = trusts_events;
+    settings.spreads_reads = options.spread_reads;
     settings.ticket_renewed = [store = TicketStore(options.ticket_directory),
                                target = renewal_](const TicketReply& renewed) {
       const std::scoped_lock lock(target->mutex);

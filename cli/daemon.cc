@@ -347,6 +347,7 @@ Result<std::string> start_gateway(Process& process, const DaemonOptions& options
   settings.http = options.http;
   settings.http.listen = options.listen;
   settings.s3 = options.s3;
+  settings.spreads_reads = options.spread_reads;
   if (options.s3.ticket.starts_with('@')) {
     DFS_VALUE(settings.s3.ticket, read_s3_ticket(options.s3.ticket.substr(1)));
   }

@@ -71,6 +71,7 @@ struct DaemonOptions {
   std::string tls_certificate;
   std::string tls_key;
   std::string console;  // a directory; empty: what is in the program
+  bool spread_reads = false;
 
   // every role; see security_options.h
   SecurityOptions security_options = {};

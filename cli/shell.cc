@@ -18,9 +18,9 @@ namespace dfs::cli {
 namespace {
 
 // What holds for the whole shell, because its connection was made with it.
-constexpr std::array kSessionSettings = {"broker",      "timeout",   "ticket",
-                                         "ticket-dir",  "log-level", "insecure",
-                                         "cluster-key", "cache-dir", "cache-size"};
+constexpr std::array kSessionSettings = {"broker",     "timeout",     "ticket",      "ticket-dir",
+                                         "log-level",  "insecure",    "cluster-key", "cache-dir",
+                                         "cache-size", "spread-reads"};
 
 // Which the commands come from.
 bool takes_stdin(const std::vector<std::string>& words) {

@@ -5,6 +5,7 @@
 //   leader → one behind:      InstallSnapshot (an offer); the member fetches what it names with
 //                             ReadSnapshot → ReadSnapshotReply and then answers AppendEntriesReply
 //   leader → its successor:   TimeoutNow
+//   follower → leader:        AskReadIndex → ReadIndex, before it answers reads
 //
 // Raft: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (2014), and
 // Ongaro's thesis (2014). All of them are one way for the bus (header.request is 0), except
@@ -19,6 +20,11 @@
 #include "messages/message.h"
 
 namespace dfs {
+
+// Whether the message belongs to this conversation. No broker passes such a message on.
+constexpr bool is_of_consensus(Type type) {
+  return type >= Type::RequestVote && type <= Type::ReadIndex;
+}
 
 // One entry of a replicated log.
 struct LogEntry {
@@ -196,6 +202,23 @@ struct TimeoutNow {
   MemberId to = 0;
   uint64_t term = 0;
   DFS_MESSAGE(TimeoutNow, group, from, to, term)
+};
+
+// A follower asks the leader from which state it may answer the reads that it has.
+struct AskReadIndex {
+  std::string group;
+  MemberId from = 0;
+  uint64_t number = 0;  // random; the answer repeats it
+  DFS_MESSAGE(AskReadIndex, group, from, number)
+};
+
+// The last entry that the leader had applied at a moment after the question arrived.
+struct ReadIndex {
+  std::string group;
+  uint64_t number = 0;
+  LogIndex index = 0;  // 0: the sender cannot answer reads now
+  uint64_t index_term = 0;
+  DFS_MESSAGE(ReadIndex, group, number, index, index_term)
 };
 
 }  // namespace dfs

@@ -239,6 +239,8 @@ enum class Type : uint16_t {
   ReadSnapshot = 605,
   ReadSnapshotReply = 606,
   TimeoutNow = 607,
+  AskReadIndex = 608,
+  ReadIndex = 609,
   // entries that any replicated log may hold; never on a socket by themselves
   BecomeLeader = 680,
   ChangeMembers = 681,

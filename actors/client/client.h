@@ -213,6 +213,8 @@ struct ClientSettings {
   // A get of what was opened before asks nobody, until an event says that something changed there.
   // What others changed is then seen when the event of it arrives, and not at once.
   bool trusts_events = false;
+  // Sends stats, lists and opens to all heads in turn. The answers stay linearizable.
+  bool spreads_reads = false;
 };
 
 class Client : public Actor {

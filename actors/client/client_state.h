@@ -27,6 +27,7 @@ struct Client::State {
       : bus(b), settings(std::move(s)), calls(b), locks(b, calls, settings.deadline) {
     calls.set_pass([this] { return pass; });
     if (settings.trusts_events) opened = std::make_unique<OpenedFiles>(bus);
+    if (settings.spreads_reads) calls.spread_reads();
     take_ticket(settings.ticket);
   }
   ~State() {

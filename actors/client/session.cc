@@ -34,6 +34,7 @@ ClientSettings client_settings(const SessionSettings& settings) {
   ClientSettings client{settings.deadline, settings.ticket, settings.ticket_renewed};
   client.cache = settings.cache;
   client.trusts_events = settings.trusts_events;
+  client.spreads_reads = settings.spreads_reads;
   return client;
 }
 

@@ -27,6 +27,7 @@ struct SessionSettings {
   std::shared_ptr<const Security> security = {};  // see broker/security.h; without, all is plain
   std::shared_ptr<DiskCache> cache = {};          // see ClientSettings
   bool trusts_events = false;                     // likewise
+  bool spreads_reads = false;                     // likewise
 };
 
 // Any thread may call any method, several at once. The constructor does not connect to anything

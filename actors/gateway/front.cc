@@ -42,12 +42,12 @@ void compress_listing(const HttpRequest& request, HttpResponse& response) {
 
 }  // namespace
 
-Front::Front(Bus& bus, Traffic& traffic, bool secure, ReadConsole read_console)
+Front::Front(Bus& bus, Traffic& traffic, bool secure, ReadConsole read_console, bool spreads_reads)
     : bus_(bus),
       traffic_(traffic),
       secure_(secure),
       read_console_(std::move(read_console)),
-      sessions_(bus),
+      sessions_(bus, spreads_reads),
       dav_(bus, sessions_) {}
 
 Result<std::shared_ptr<Session>> Front::session_of(const HttpRequest& request,

@@ -16,7 +16,7 @@ class Front {
   static constexpr int64_t kUploadBytesMax = 80ull << 20;  // that all uploads together may hold
 
   // `secure`: requests come over TLS.
-  Front(Bus& bus, Traffic& traffic, bool secure, ReadConsole read_console);
+  Front(Bus& bus, Traffic& traffic, bool secure, ReadConsole read_console, bool spreads_reads);
 
   Task<HttpResponse> answer(std::shared_ptr<HttpRequest> request);
   // From now on requests are refused as `stopping`.

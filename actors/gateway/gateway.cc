@@ -7,7 +7,8 @@ namespace dfs {
 
 struct Gateway::State {
   State(Bus& bus, Watching& watching, GatewaySettings settings)
-      : front(bus, traffic, !settings.http.certificate.empty(), std::move(settings.console)),
+      : front(bus, traffic, !settings.http.certificate.empty(), std::move(settings.console),
+              settings.spreads_reads),
         server(bus, watching, traffic, settings.http,
                [this](std::shared_ptr<gateway::HttpRequest> request) {
                  return front.answer(std::move(request));

@@ -17,6 +17,7 @@ struct GatewaySettings {
   // Reads a file of the console; empty: they are in the program.
   std::function<Result<std::string>(const std::string& path)> console = {};
   gateway::s3::Settings s3 = {};
+  bool spreads_reads = false;  // see ClientSettings
 };
 
 class Gateway : public Actor {

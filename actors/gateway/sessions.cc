@@ -12,9 +12,10 @@ namespace {
 constexpr Duration kTidyPeriod = std::chrono::seconds(5);
 constexpr size_t kSecretBytes = 32;
 
-ClientSettings settings_of(Session& session, std::string ticket) {
+ClientSettings settings_of(Session& session, std::string ticket, bool spreads_reads) {
   ClientSettings settings;
   settings.ticket = std::move(ticket);
+  settings.spreads_reads = spreads_reads;
   settings.ticket_renewed = [&session](const TicketReply& renewed) {
     if (!session.cookie.empty()) session.keep_in_cookie(renewed.ticket.bytes);
   };
@@ -27,8 +28,9 @@ std::string secret_in(const std::string& cookie) {
 
 }  // namespace
 
-Session::Session(Bus& shared, std::string address, std::string ticket)
-    : bus(shared, std::move(address)), client(bus, settings_of(*this, std::move(ticket))) {}
+Session::Session(Bus& shared, std::string address, std::string ticket, bool spreads_reads)
+    : bus(shared, std::move(address)),
+      client(bus, settings_of(*this, std::move(ticket), spreads_reads)) {}
 
 void Session::keep_in_cookie(const std::string& ticket) {
   cookie = secret_in(cookie) + "." + ticket_text(ticket);
@@ -39,8 +41,8 @@ std::string session_cookie(const std::string& value, bool secure) {
          (value.empty() ? "; Max-Age=0" : "");
 }
 
-Sessions::Sessions(Bus& bus) : bus_(bus) {
-  guest_ = std::make_shared<Session>(bus_, fresh_address(), "");
+Sessions::Sessions(Bus& bus, bool spreads_reads) : bus_(bus), spreads_reads_(spreads_reads) {
+  guest_ = std::make_shared<Session>(bus_, fresh_address(), "", spreads_reads_);
   addresses_.emplace(guest_->bus.address(), guest_.get());
   tidy();
 }
@@ -57,7 +59,7 @@ Result<std::shared_ptr<Session>> Sessions::add(std::string key, const std::strin
   if (sessions_.size() >= kSessionsMax) {
     return Error{Code::busy, "too many people are logged in here; try again later", {}, 10'000};
   }
-  auto session = std::make_shared<Session>(bus_, fresh_address(), ticket);
+  auto session = std::make_shared<Session>(bus_, fresh_address(), ticket, spreads_reads_);
   if (const auto known = unverified_ticket(ticket)) {
     session->user = known->user;
     session->admin = known->role == Role::admin;

@@ -14,7 +14,7 @@
 namespace dfs::gateway {
 
 struct Session {
-  Session(Bus& shared, std::string address, std::string ticket);
+  Session(Bus& shared, std::string address, std::string ticket, bool spreads_reads = false);
   void keep_in_cookie(const std::string& ticket);
 
   ClientBus bus;
@@ -39,7 +39,7 @@ class Sessions {
   static constexpr size_t kSessionsMax = 10'000;
   static constexpr Duration kIdleMax = std::chrono::hours(12);
 
-  explicit Sessions(Bus& bus);
+  explicit Sessions(Bus& bus, bool spreads_reads = false);
   ~Sessions();
   Sessions(const Sessions&) = delete;
   Sessions& operator=(const Sessions&) = delete;
@@ -79,6 +79,7 @@ class Sessions {
   void tidy();
 
   Bus& bus_;
+  const bool spreads_reads_;
   std::map<std::string, std::shared_ptr<Session>, std::less<>> sessions_;  // by what is shown
   std::map<std::string, Session*, std::less<>> addresses_;
   std::shared_ptr<Session> guest_;

@@ -14,10 +14,6 @@ struct GroupName {
   DFS_FIELDS(group)
 };
 
-bool is_of_consensus(Type type) {
-  return type >= Type::RequestVote && type <= Type::TimeoutNow;
-}
-
 bool is_for_any_head(Type type) {
   const RequestRule* const rule = rule_of(type);
   return rule != nullptr && rule->answered_by == AnsweredBy::any_head;
@@ -38,7 +34,9 @@ void Monitor::State::receive(Envelope& envelope) {
   if (stopping) {
     return refuse(envelope, Error{Code::stopping, "the monitor is shutting down; ask again"});
   }
-  if (!serving() && !is_for_any_head(type)) return refuse(envelope, not_serving());
+  if (!serving() && !is_for_any_head(type) && !reads_locally(envelope)) {
+    return refuse(envelope, not_serving());
+  }
   if (!is_let_in(envelope)) return;
   if (serving() && is_refused_for_rebuild(envelope)) return;
   const auto hand_over = [&]<class... Row>(const Row&...) {

@@ -135,6 +135,10 @@ class Raft {
   // Without it a majority is asked: take_reads() tells. `not_leader` when this is none.
   Result<uint64_t> begin_read(Time now);
   std::vector<Read> take_reads() { return std::exchange(reads_done_, {}); }
+  // Reads on a follower wait for an entry that the leader has applied. These two shorten the wait:
+  // the leader sends the entry now, and the follower need not wait for the next heartbeat's commit.
+  void wake_standby(MemberId member, LogIndex index);
+  void learn_commit(LogIndex index, uint64_t index_term);
 
   // Output.
   std::vector<Message> take_messages();

@@ -62,6 +62,13 @@ void Raft::confirm_reads(Time now) {
   if (!reads_.empty() && confirmed_ == round_) begin_round(now);
 }
 
+// If this log has the committed entry, it also has the same entries before it (Raft 5.3).
+void Raft::learn_commit(LogIndex index, uint64_t index_term) {
+  if (role_ == Role::follower && !installing_ && log_.term_at(index) == index_term) {
+    set_commit(index);
+  }
+}
+
 void Raft::fail_reads() {
   for (const Waiting& read : std::exchange(reads_, {})) reads_done_.push_back({read.id, false, 0});
 }

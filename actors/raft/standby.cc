@@ -28,6 +28,11 @@ void Raft::plan_standby_batch(Time now) {
   standby_batch_at_ = std::min(standby_batch_at_, now + settings_.standby_delay);
 }
 
+void Raft::wake_standby(MemberId member, LogIndex index) {
+  const auto found = progress_.find(member);
+  if (found != progress_.end() && found->second.next <= index) send_standby_batch();
+}
+
 void Raft::send_standby_batch() {
   standby_batch_at_ = Time::max();
   standby_batch_end_ = log_.last();

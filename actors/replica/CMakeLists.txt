@@ -1,6 +1,7 @@
 dfs_library(dfs_replica
   apply.cc
   event_rows.cc
+  follower_reads.cc
   identity.cc
   install.cc
   install_marker.cc

@@ -129,6 +129,7 @@ bool Replica::State::apply_one(const LogEntry& entry) {
   }
   if (entry.type == Type::ChangeMembers && watcher.members_changed) watcher.members_changed();
   if (entry.type == Type::BecomeLeader && running()) applied_leader(entry);
+  if (running()) answer_follower_reads();
   return running();
 }
 

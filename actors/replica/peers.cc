@@ -70,11 +70,14 @@ std::optional<Duration> Peers::age_of(const AppendEntries& message) const {
 
 void Peers::send(raft::Message message, const ChangeMembers& members) {
   const MemberId to = std::visit([](const auto& m) { return m.to; }, message);
-  const Link link = this->link(to, members);
-  if (link.empty()) return;
   if (auto* append = std::get_if<AppendEntries>(&message)) append->sent_us = clock_us_of(to);
   if (auto* reply = std::get_if<AppendEntriesReply>(&message)) reply->sent_us = clock_us();
-  Envelope envelope = std::visit([](const auto& m) { return pack(m); }, message);
+  send(to, std::visit([](const auto& m) { return pack(m); }, message), members);
+}
+
+void Peers::send(MemberId to, Envelope envelope, const ChangeMembers& members) {
+  const Link link = this->link(to, members);
+  if (link.empty()) return;
   envelope.header.to = address(to);
   (void)bus_.send(link, std::move(envelope));
 }

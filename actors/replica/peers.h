@@ -23,6 +23,7 @@ class Peers {
 
   // May be lost: the core makes up for it. Fills in `sent_us`.
   void send(raft::Message message, const ChangeMembers& members);
+  void send(MemberId to, Envelope envelope, const ChangeMembers& members);
   // How long a message that just arrived was on its way, at most. Nothing when that is unknown.
   std::optional<Duration> age_of(const AppendEntries& message) const;
 

@@ -30,9 +30,22 @@ struct Replica::State::SaveJob {
   }
 };
 
+template <Message M>
+bool Replica::State::receive_as(const Envelope& envelope) {
+  const auto message = decode<M>(envelope.body);
+  if (!message || message->group != group) return false;
+  const auto alive = shared_from_this();
+  if (listens()) on(*message);
+  return true;
+}
+
 bool Replica::State::receive(const Envelope& envelope) {
   if (group.empty()) return false;
   switch (envelope.header.type) {
+    case Type::AskReadIndex:
+      return receive_as<AskReadIndex>(envelope);
+    case Type::ReadIndex:
+      return receive_as<ReadIndex>(envelope);
     case Type::ReadSnapshot: {
       const auto read = decode<ReadSnapshot>(envelope.body);
       if (!read || read->group != group) return false;

@@ -132,6 +132,11 @@ void Replica::read(std::function<void(Result<void>)> go) {
   state_->read(std::move(go));
 }
 
+void Replica::read_anywhere(std::function<void(Result<void>)> go) {
+  const auto alive = state_;
+  alive->read_anywhere(std::move(go));
+}
+
 std::optional<Duration> Replica::staleness() const {
   return state_->staleness();
 }

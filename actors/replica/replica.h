@@ -43,6 +43,8 @@ struct ReplicaSettings {
   Duration election_max = std::chrono::milliseconds(1000);
   double clock_drift_max = 0.1;
   Duration standby_delay = std::chrono::milliseconds(5);
+  // A follower waits this long for the leader's read index and its entries. Then it refuses.
+  Duration follower_read_patience = std::chrono::milliseconds(250);
   // With less free space on its disk than this, or a 16th of the disk, a member takes only what
   // makes room, and leads only if no other can; 0: it takes what it can write.
   uint64_t room_bytes = 0;
@@ -97,6 +99,9 @@ class Replica {
   // Calls `go` at once, or a little later, when rows of the table may be read so that the answer is
   // linearizable. Errors: `not_leader`, `unavailable`, `busy`, `stopping`, `io_error`.
   void read(std::function<void(Result<void>)> go);
+  // The same on any member. A follower asks the leader first. It answers `not_leader` when it does
+  // not hear the leader or is far behind, and `busy` when it has applied more than the leader.
+  void read_anywhere(std::function<void(Result<void>)> go);
 
   // For stale reads: how long ago this member was up to date with a leader, for all it knows; 0 for
   // a leader with its lease. One that has heard none since it was started goes by the wall clock

@@ -45,6 +45,8 @@ struct Replica::State : std::enable_shared_from_this<State> {
   bool running() const { return phase == Phase::open; }
   raft::Time now() const { return bus.now().time_since_epoch(); }
   bool receive(const Envelope& envelope);
+  template <Message M>
+  bool receive_as(const Envelope& envelope);
   bool listens() const;
   void step(const Envelope& envelope, raft::Message message);
   void pump();
@@ -66,7 +68,17 @@ struct Replica::State : std::enable_shared_from_this<State> {
   void read(Go go);
   void answer_reads();
   Error not_leader() const;
+  static Error many_reads();
   void answer_all(const Error& error);
+
+  // follower_reads.cc
+  void read_anywhere(Go go);
+  void ask_read_index();
+  void on(const AskReadIndex& question);
+  void on(const ReadIndex& answer);
+  void answer_follower_reads();
+  void refuse_follower_reads(const Error& error);
+  std::vector<Go> end_question();
 
   // apply.cc
   void apply_committed();
@@ -194,6 +206,13 @@ struct Replica::State : std::enable_shared_from_this<State> {
   Proposals proposals;
   std::map<uint64_t, Go> asked_reads;         // a majority is asked
   std::multimap<LogIndex, Go> waiting_reads;  // for the entry to be applied
+  struct FollowerReads {
+    std::vector<Go> asked;  // the question to the leader is for these
+    std::vector<Go> next;   // these arrived after it was sent
+    uint64_t question = 0;
+    LogIndex index = 0;  // the answer; 0: none yet
+    Bus::TimerId timer = 0;
+  } follower_reads;
   struct MemberWait {
     std::function<bool(const ChangeMembers&)> reached;
     Go done;

@@ -19,6 +19,10 @@ Error Replica::State::not_leader() const {
   return error;
 }
 
+Error Replica::State::many_reads() {
+  return {Code::busy, "many reads are waiting already; ask again shortly", {}, 10};
+}
+
 // Why nothing can be asked of this member right now.
 Result<void> Replica::State::refusal() const {
   if (phase == Phase::failed) {
@@ -75,9 +79,7 @@ void Replica::State::propose(Command command, Done done) {
 void Replica::State::read(Go go) {
   if (const auto refused = refusal(); !refused) return go(refused);
   if (const auto index = core->lease_read(now()); index && *index <= applied.index) return go({});
-  if (asked_reads.size() + waiting_reads.size() >= settings.proposals_max) {
-    return go(Error{Code::busy, "many reads are waiting already; ask again shortly", {}, 10});
-  }
+  if (asked_reads.size() + waiting_reads.size() >= settings.proposals_max) return go(many_reads());
   const auto id = core->begin_read(now());
   if (!id) return go(id.error());
   asked_reads.emplace(*id, std::move(go));
@@ -102,7 +104,7 @@ void Replica::State::answer_reads() {
   }
 }
 
-// Everyone who waits for this member as a leader.
+// Everyone who waits for this member.
 void Replica::State::answer_all(const Error& error) {
   const auto alive = shared_from_this();
   const auto reads = std::exchange(asked_reads, {});
@@ -124,6 +126,7 @@ void Replica::State::answer_all(const Error& error) {
     wait.done(error);
     if (phase == Phase::gone) return;
   }
+  refuse_follower_reads(error);
 }
 
 }  // namespace dfs

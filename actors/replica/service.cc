@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "messages/local_reads.h"
+
 namespace dfs {
 
 namespace {
@@ -16,6 +18,11 @@ uint32_t rounded_up_ms(Duration age) {
 }
 
 }  // namespace
+
+bool Service::reads_locally(const Envelope& request) const {
+  return request.header.to == kLocalMonitor && is_local_read(request.header.type) && opened &&
+         founded();
+}
 
 Error Service::not_serving() const {
   if (!opened) {
@@ -69,10 +76,9 @@ void Service::propose_for(const Envelope& envelope, Type type, std::string body,
   command.request = header.request;
   command.trace = header.trace;
   stamp(command);
-  service_replica_.propose(
-      std::move(command),
-      [origin = origin_of(envelope),
-       done = std::move(done)](const Result<Outcome>& outcome) { done(origin, outcome); });
+  service_replica_.propose(std::move(command),
+                           [origin = origin_of(envelope), done = std::move(done)](
+                               const Result<Outcome>& outcome) { done(origin, outcome); });
 }
 
 void Service::refuse(const Envelope& request, Error error) {

@@ -24,6 +24,8 @@ class Service {
   // The rows are there that the first command of the log makes.
   virtual bool founded() const = 0;
   bool serving() const { return leading && founded(); }
+  // Whether this member answers the request also as a follower (messages/local_reads.h).
+  bool reads_locally(const Envelope& request) const;
   // Says in a command on whose behalf it is; called while the request is being received.
   virtual void stamp(Command& command) const { (void)command; }
   // A request is answered with this error.
@@ -36,8 +38,8 @@ class Service {
     if constexpr (requires { request.stale; }) {
       if (request.stale) return read_stale(envelope, request, make);
     }
-    if (!serving()) return refuse(envelope, not_serving());
-    service_replica_.read(
+    if (!serving() && !reads_locally(envelope)) return refuse(envelope, not_serving());
+    service_replica_.read_anywhere(
         [this, origin = origin_of(envelope), request, make](const Result<void>& may) {
           if (!may) return refuse(origin, may.error());
           Rows rows(service_table_);

@@ -2,7 +2,7 @@
 // request under way; bench.py runs this and shows the results.
 //
 //   dfs_bench BROKER[,BROKER…] OPERATION DIRECTORY --count N --clients C [--sessions S] [--bytes B]
-//             [--passes P]
+//             [--passes P] [--spread 1]
 //
 // Operations: create (files of B bytes), read, stat, rename, remove, mkdir, lock (takes it and
 // gives it back, which is two changes). Each works on N names, shared out among the clients; rename
@@ -37,6 +37,7 @@ struct Options {
   uint32_t sessions = 0;  // 0: one per client
   uint32_t bytes = 4096;
   uint32_t passes = 1;  // over the same names
+  bool spread = false;  // all heads answer reads
   std::shared_ptr<dfs::Security> security;
   std::string ticket;
 };
@@ -186,6 +187,8 @@ bool parse(int argc, char** argv, Options& options) {
       options.bytes = value;
     } else if (flag == "--passes") {
       options.passes = value;
+    } else if (flag == "--spread") {
+      options.spread = value != 0;
     } else {
       return false;
     }
@@ -201,7 +204,7 @@ int main(int argc, char** argv) {
   if (!parse(argc, argv, options) || !operation_of(options)) {
     std::fprintf(stderr,
                  "usage: dfs_bench BROKER[,BROKER...] OPERATION DIRECTORY --count N --clients C "
-                 "[--sessions S] [--bytes B] [--passes P] [--cluster-key KEY]\n");
+                 "[--sessions S] [--bytes B] [--passes P] [--spread 1] [--cluster-key KEY]\n");
     return 2;
   }
   if (const char* const ticket = std::getenv("DFS_TICKET")) {
@@ -218,7 +221,8 @@ int main(int argc, char** argv) {
         std::make_unique<dfs::Session>(dfs::SessionSettings{.brokers = options.brokers,
                                                             .pool_threads = 1,
                                                             .ticket = options.ticket,
-                                                            .security = options.security}));
+                                                            .security = options.security,
+                                                            .spreads_reads = options.spread}));
     // The connection is made before the clock runs.
     const auto root = sessions.back()->stat("/");
     if (!root) {

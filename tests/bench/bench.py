@@ -23,6 +23,7 @@ import compare  # noqa: E402
 import encrypted_pool  # noqa: E402
 import head_rates  # noqa: E402
 import many_files  # noqa: E402
+import reads_from_all  # noqa: E402
 import repair  # noqa: E402
 import scale  # noqa: E402
 import security  # noqa: E402
@@ -34,7 +35,7 @@ from support import MIB, status_field  # noqa: E402
 # pylint: enable=wrong-import-position
 
 MODULES = {"heads": head_rates, "security": security, "encrypted": encrypted_pool,
-           "gateway": through_gateway, "many": many_files}
+           "gateway": through_gateway, "many": many_files, "spread": reads_from_all}
 PARTS = ("large", "parallel", "small", "heal", *MODULES)
 
 

@@ -4,6 +4,7 @@ dfs_test_suite(broker
   backoff_test.cc
   calls_detours_test.cc
   calls_lines_test.cc
+  calls_spread_test.cc
   calls_test.cc
   clock_test.cc
   config_test.cc

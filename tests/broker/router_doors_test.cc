@@ -52,8 +52,8 @@ TEST_CASE("what members of a group say to each other passes through no broker") 
   Front front;
   front.announce("monitor", "monitor/1", "peer/m", 1);
   for (const std::string peer : {"", kUnknownPeer, "storage/7", kHeadPeer}) {
-    for (auto type = static_cast<int>(Type::RequestVote);
-         type <= static_cast<int>(Type::TimeoutNow); ++type) {
+    for (auto type = static_cast<int>(Type::RequestVote); type <= static_cast<int>(Type::ReadIndex);
+         ++type) {
       CAPTURE(type);
       Envelope envelope = Front::request("monitor");
       envelope.header.type = static_cast<Type>(type);

@@ -181,6 +181,7 @@ Process& Cluster::add_client(const std::string& name) {
     ClientSettings settings;
     settings.deadline = options_.request_deadline;
     settings.random_bytes = bytes_of(bus);
+    settings.spreads_reads = options_.spread_reads;
     return std::make_unique<Client>(bus, settings);
   };
   return world_.add(std::move(client));

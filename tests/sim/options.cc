@@ -34,6 +34,7 @@ Options draw_options(uint64_t seed) {
   options.groups = 1u << random.between(0, 6);
   options.clients = static_cast<uint32_t>(random.between(1, 4));
   options.one_broker_known = random.chance(0.2);
+  options.spread_reads = seed % 3 == 0;
   options.segment_bytes = (4ull << random.between(0, 5)) << 20;
   options.log_segment_bytes = 8192ull << random.between(0, 7);
   options.log_bytes_kept = random.chance(0.3) ? 16ull << 20 : 8192ull << random.between(0, 5);

@@ -27,6 +27,7 @@ struct Options {
   uint32_t mounts = 0;            // besides those: machines with a mount
   uint32_t gateways = 0;          // besides those: use buckets
   bool one_broker_known = false;  // nodes and clients are told of the first broker alone
+  bool spread_reads = false;      // followers answer reads too
   uint64_t segment_bytes = 64ull << 20;
   uint64_t log_segment_bytes = 1ull << 20;  // of a head
   uint64_t log_bytes_kept = 16ull << 20;

@@ -22,11 +22,11 @@ import support
 FILES = """
     transfers names odd_names moments habits saved_files membership faults crashes commands
     given_attributes python_client packages containers heads head_members head_events hosts
-    slow_lines addresses power repair durability economy resume rebuild released node_create
-    hostile locks capture rights secure separate secrets_kept users encrypted history snapshots
-    space file_commands links trees modes cache shell self_description event_replay event_tap
-    gateway gateway_faults gateway_hostile s3_programs s3_hostile s3_protocol s3_files homes
-    gateway_sharing gateway_uploads webdav http_conditions mounts mount_calls mount_faults
+    spread_reads slow_lines addresses power repair durability economy resume rebuild released
+    node_create hostile locks capture rights secure separate secrets_kept users encrypted history
+    snapshots space file_commands links trees modes cache shell self_description event_replay
+    event_tap gateway gateway_faults gateway_hostile s3_programs s3_hostile s3_protocol s3_files
+    homes gateway_sharing gateway_uploads webdav http_conditions mounts mount_calls mount_faults
     mount_programs full_heads clocks console transcripts pages""".split()
 SYSTEM_PYTHON = "/usr/bin/python3"
 COUNTS = re.compile(r"\d+ passed, \d+ failed")  # the last line of a run

@@ -36,6 +36,19 @@ void begin_to_lead(Group& group) {
 }  // namespace
 
 TEST_SUITE("raft") {
+  TEST_CASE("a read index commits the entry of a follower only if it is the same entry") {
+    Group group;
+    Raft& follower = *group.add(2, make_disk(3, {1, 1, 2})).core;
+    const LogIndex last = follower.log().last();
+    const LogIndex before = follower.commit();
+    REQUIRE(before < last);
+    follower.learn_commit(last, 3);
+    follower.learn_commit(last + 1, 2);
+    CHECK(follower.commit() == before);
+    follower.learn_commit(last, 2);
+    CHECK(follower.commit() == last);
+  }
+
   // 6.4: "It issues a new round of heartbeats and waits for their acknowledgments from a majority
   // of the cluster. Once these acknowledgments are received, the leader knows that there could not
   // have existed a leader for a greater term at the moment it sent the heartbeats."

@@ -1,4 +1,5 @@
 dfs_test_suite(replica
+  follower_reads_test.cc
   identity_test.cc
   log_crash_test.cc
   log_raft_test.cc

@@ -181,10 +181,11 @@ void Host::on(const Envelope& request, const ReadRegister& read) {
     if (const auto age = replica_->staleness()) return read_now(request, read.name, *age);
     return refuse(request, {Code::unavailable, "nothing to read here", {}, 0});
   }
-  replica_->read([this, request, name = read.name](Result<void> go) {
+  const auto answer = [this, request, name = read.name](const Result<void>& go) {
     if (!go) return refuse(request, go.error());
     read_now(request, name, Duration::zero());
-  });
+  };
+  read.local ? replica_->read_anywhere(answer) : replica_->read(answer);
 }
 
 MemberId Host::member_at(const std::string& endpoint, const std::string& other_than) const {

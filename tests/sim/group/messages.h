@@ -56,8 +56,9 @@ struct ReadRegisterReply {
 struct ReadRegister {
   std::string name;
   bool stale = false;  // any member may answer, and says how old the answer is at most
+  bool local = false;  // any member may answer, and the answer is linearizable
   using Reply = ReadRegisterReply;
-  DFS_SIM_MESSAGE(ReadRegister, 60004, name, stale)
+  DFS_SIM_MESSAGE(ReadRegister, 60004, name, stale, local)
 };
 
 struct JoinGroupReply {

@@ -53,6 +53,7 @@ GroupWorker::GroupWorker(World& world, const Group& group, Process& process,
       history_(history),
       findings_(findings),
       reads_share_(random_.chance(0.4) ? 0.98 : random_.unit()),
+      local_share_(random_.chance(0.5) ? 0 : random_.unit()),
       values_(process.index() * 1'000'000) {}
 
 void GroupWorker::poll() {
@@ -141,8 +142,10 @@ Task<void> GroupWorker::change(Caller* caller, ChangeRegister change) {
 Task<void> GroupWorker::read(Caller* caller, std::string name) {
   const History::Id id = history_.begin(name, "read", nullptr);
   bool surely_not = false;
+  Asker::Options options;
+  options.anyone = random_.chance(local_share_);
   Task<Result<ReadRegisterReply>> asking =
-      caller->asker().ask(ReadRegister{name, false}, {}, &surely_not);
+      caller->asker().ask(ReadRegister{name, false, options.anyone}, options, &surely_not);
   Result<ReadRegisterReply> reply = co_await asking;
   if (!reply) {
     failed("read of " + name, reply.error());

@@ -44,6 +44,7 @@ class GroupWorker {
   Findings& findings_;
   // One who only reads stays with a leader that was deposed and does not know.
   const double reads_share_;
+  const double local_share_;  // of the reads: any member answers
   uint64_t incarnation_ = 0;  // of the client that is at work
   uint64_t values_ = 0;       // written so far; each only once
   uint64_t last_seen_ = 0;    // by any read
