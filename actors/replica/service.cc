@@ -24,6 +24,12 @@ bool Service::reads_locally(const Envelope& request) const {
          founded();
 }
 
+// Other reads may use the leader's memory, so they never wait on a follower.
+void Service::when_readable(const Envelope& request, std::function<void(Result<void>)> go) {
+  if (reads_locally(request)) return service_replica_.read_anywhere(std::move(go));
+  serving() ? service_replica_.read(std::move(go)) : go(not_serving());
+}
+
 Error Service::not_serving() const {
   if (!opened) {
     return {Code::unavailable,

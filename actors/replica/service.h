@@ -38,17 +38,16 @@ class Service {
     if constexpr (requires { request.stale; }) {
       if (request.stale) return read_stale(envelope, request, make);
     }
-    if (!serving() && !reads_locally(envelope)) return refuse(envelope, not_serving());
-    service_replica_.read_anywhere(
-        [this, origin = origin_of(envelope), request, make](const Result<void>& may) {
-          if (!may) return refuse(origin, may.error());
-          Rows rows(service_table_);
-          auto reply = make(rows, request);
-          if constexpr (requires { reply->freshness; }) {
-            if (reply) reply->freshness = {false, 0, service_replica_.applied()};
-          }
-          answer_read(origin, request, reply);
-        });
+    when_readable(envelope,
+                  [this, origin = origin_of(envelope), request, make](const Result<void>& may) {
+                    if (!may) return refuse(origin, may.error());
+                    Rows rows(service_table_);
+                    auto reply = make(rows, request);
+                    if constexpr (requires { reply->freshness; }) {
+                      if (reply) reply->freshness = {false, 0, service_replica_.applied()};
+                    }
+                    answer_read(origin, request, reply);
+                  });
   }
   template <Request R, class Make>
   void read_stale(const Envelope& envelope, const R& request, Make make) {
@@ -100,6 +99,7 @@ class Service {
   uint64_t reigns = 0;   // grows with each beginning and each end of leading
 
  private:
+  void when_readable(const Envelope& request, std::function<void(Result<void>)> go);
   Result<Freshness> freshness_now() const;
   template <Request R, Message T>
   void answer_read(const Envelope& envelope, const R& request, const Result<T>& reply) {

@@ -114,7 +114,7 @@ class TestHeads {
     const uint64_t asked = id != 0 ? id : ++last_request_;
     answers_.erase(asked);
     if (head.monitor) {
-      Envelope envelope = envelope_of(request, "monitor");
+      Envelope envelope = envelope_of(request, service);
       envelope.header.from = "client/1";
       envelope.header.request = asked;
       envelope.link = kPeer;
@@ -163,6 +163,7 @@ class TestHeads {
     }
   }
 
+  std::string service = "monitor";  // that ask() names
   // What the broker was told last, by service and address.
   std::map<std::pair<std::string, std::string>, uint64_t> announced;
 

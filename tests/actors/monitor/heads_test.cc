@@ -1,6 +1,8 @@
 // Several monitors, one of which leads: beginning, joining, changes of leader.
 #include "tests/actors/monitor/heads.h"
 
+#include "messages/local_reads.h"
+
 using namespace dfs;
 
 namespace {
@@ -119,6 +121,21 @@ TEST_CASE("every head offers stale answers, the leader offers all, under its ter
   heads.run(1s);
   CHECK_FALSE(heads.announced.contains({"monitor", "monitor/1"}));
   CHECK(heads.announced.contains({"monitor-replica", "monitor/1"}));
+}
+
+TEST_CASE("a follower answers local reads of the table, and nothing that needs the leader") {
+  TestHeads heads(3);
+  heads.gather();
+  const auto made = heads.ask(MakeDir{"/new"});
+  REQUIRE(made.ok());
+  CHECK(heads.ask(heads.follower(), Stat{"/new"}).code() == Code::not_leader);
+  heads.service = kLocalMonitor;
+  const auto found = heads.ask(heads.follower(), Stat{"/new"});
+  REQUIRE(found.ok());
+  CHECK_FALSE(found->freshness.stale);
+  CHECK(found->freshness.applied >= made->receipt.index);
+  CHECK(heads.ask(heads.follower(), MakeDir{"/other"}).code() == Code::not_leader);
+  CHECK(heads.ask(heads.follower(), GetStatus{}).code() == Code::not_leader);
 }
 
 TEST_CASE("when the leader dies another goes on with all that was acknowledged") {
