@@ -126,6 +126,31 @@ TEST_SUITE("replica") {
     CHECK(read->code == Code::not_leader);
   }
 
+  TEST_CASE("a follower refuses reads at once when the leader cannot confirm them") {
+    ReadingGroup group([](ReplicaSettings& settings) { settings.proposals_max = 1; });
+    group.pass = [](MemberId, MemberId, Envelope& envelope) {
+      return envelope.header.type != Type::AppendEntriesReply;
+    };
+    group.run(500ms);
+    group.read(1);  // takes the leader's only place for a waiting read
+    const auto read = group.read();
+    CHECK(read->code == Code::timeout);
+    group.run(2ms);
+    CHECK(read->code == Code::not_leader);
+  }
+
+  TEST_CASE("a follower whose table fails refuses the reads that wait") {
+    ReadingGroup group;
+    group.holding = Type::AppendEntries;
+    group.ask("a");
+    const auto reads = {group.read(), group.read()};
+    group.at(3).table.failing = true;
+    group.run(110ms);  // a heartbeat says that the entry is committed
+    group.release();
+    group.run(2ms);
+    for (const auto& read : reads) CHECK(read->code == Code::io_error);
+  }
+
   TEST_CASE("a follower keeps a limited number of reads") {
     ReadingGroup group([](ReplicaSettings& settings) { settings.proposals_max = 2; });
     const auto reads = {group.read(), group.read()};
