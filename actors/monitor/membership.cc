@@ -23,6 +23,11 @@ Error foreign_cluster(const Join& request, const std::string& cluster) {
                {{"cluster", cluster}}};
 }
 
+// Everybody knows the uuid of a node, so the key must be right too.
+bool is_sent_by(const Join& request, const NodeView* node) {
+  return node != nullptr && node->uuid == request.uuid && node->key == request.key;
+}
+
 }  // namespace
 
 void Monitor::State::on(const Envelope& envelope, const Join& request) {
@@ -45,10 +50,13 @@ void Monitor::State::on(const Envelope& envelope, const Join& request) {
   node.source = envelope.header.source;
   node.heartbeat_ms =
       static_cast<uint32_t>(settings.heartbeat_period / std::chrono::milliseconds(1));
+  const NodeId known = is_sent_by(request, cluster().node(request.node)) ? request.node : 0;
+  if (known != 0) reign.joining.insert(known);
   propose_for(
       envelope, RegisterNode::kType, encode(node),
-      [this, endpoint = request.endpoint, verify_key = request.verify_key](
+      [this, known, endpoint = request.endpoint, verify_key = request.verify_key](
           const Envelope& origin, const Result<Outcome>& outcome) {
+        reign.joining.erase(known);
         std::optional<JoinReply> joined;
         if (outcome && outcome->type == JoinReply::kType) {
           auto reply = decode<JoinReply>(outcome->body);
@@ -109,6 +117,8 @@ void Monitor::State::check_nodes() {
   turn_grant_key();
   watch_ailments();
   for (const NodeId node : members.silent(cluster().map(), settings.down_after, now)) {
+    // A node starts to beat when it has the reply to its Join. Until then it waits for this head.
+    if (reign.joining.contains(node)) continue;
     const auto silent_ms = members.silence(node, now) / std::chrono::milliseconds(1);
     set_node_state(node, NodeState::down, "no heartbeat for " + std::to_string(silent_ms) + " ms");
   }

@@ -386,6 +386,7 @@ struct Monitor::State : Service {
     Instant last_check;
     Bus::TimerId check_timer = 0;
     std::set<NodeId> changing;       // a change of state is on its way into the log
+    std::set<NodeId> joining;        // their Join is on its way into the log
     std::set<NodeId> strangers;      // unknown nodes whose heartbeats were logged once
     Bus::TimerId regroup_timer = 0;  // not 0: groups are to be set soon
     bool turning = false;            // TurnGrantKey is on its way into the log

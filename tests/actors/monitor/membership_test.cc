@@ -125,6 +125,31 @@ TEST_CASE("after a restart of the monitor nodes have time to be heard") {
   CHECK(test.state_of(3) == NodeState::down);
 }
 
+TEST_CASE("a node does not go down while its Join waits for a slow disk") {
+  TestMonitor test;
+  test.join_all(3);
+  test.restart();
+  test.bus.run_mode = FakeBus::RunMode::queued;
+  for (const NodeView& node : test.map().nodes) {
+    Join join{.uuid = node.uuid, .endpoint = node.endpoint, .node = node.node};
+    if (node.node == 2) join.uuid = std::string(32, '4');  // another node claims the number
+    if (node.node == 3) join.key = std::string(64, 'a');   // or the uuid too
+    test.tell(join);
+  }
+  test.bus.advance(2 * test.settings.down_after);
+  test.bus.run_mode = FakeBus::RunMode::immediate;
+  while (!test.bus.jobs.empty()) test.bus.run_job();
+  test.settle();
+  CHECK(test.state_of(1) == NodeState::up);
+  CHECK(test.state_of(2) == NodeState::down);
+  CHECK(test.state_of(3) == NodeState::down);
+
+  // After the reply, its silence counts again.
+  test.bus.advance(test.settings.down_after + test.settings.check_interval);
+  test.settle();
+  CHECK(test.state_of(1) == NodeState::down);
+}
+
 TEST_CASE("when the monitor itself stood still, nobody is to blame") {
   TestMonitor test;
   test.join_all(2);
