@@ -256,12 +256,14 @@ await_heads() {
   return 1
 }
 
-# Waits until the monitor sees at least $1 storage nodes up.
+# Waits until the monitor sees at least $1 storage nodes up. After a restart, it still shows their
+# state of before, so it must have heard them too.
 await_nodes() {
-  local tries=200
+  local tries=200 up='"state":1'
+  [[ ! -e $dir/established ]] || up+='[^}]*},"heartbeat":{"node":[1-9]'
   while ((tries-- > 0)); do
     (($("$bin/dfsctl" --config "$dir/client.conf" --json cluster status 2>/dev/null |
-      grep -o '"state":1' | wc -l) >= $1)) && return 0
+      grep -o "$up" | wc -l) >= $1)) && return 0
     sleep 0.05
   done
   echo "local_cluster.sh: fewer than $1 storage nodes have joined; see $dir/log" >&2

@@ -202,8 +202,8 @@ class Cluster:
         self.names += [f"storage-{i + 1}" for i in range(storages)]
         self.names += [f"agent-{i + 1}" for i in range(agents)]
         self.names += [f"gateway-{i + 1}" for i in range(gateways)]
-        self.wait_nodes("up", storages)
         wait_until(lambda: self.status()["health"] == "ok", "a healthy cluster")
+        check_equal(len(self.status()["nodes"]), storages, "nodes that joined")
         return self
 
     def down(self):
@@ -309,15 +309,24 @@ class Cluster:
         return self.ctl("--json", "stat", "--blocks", "--", remote).report
 
     def wait_nodes(self, state, count, seconds=30.0):
-        """Waits until exactly `count` nodes are up (1) or down (2), as the monitor sees them."""
+        """Waits until exactly `count` nodes are up (1) or down (2), as the monitor sees them.
+
+        After a restart, the monitor shows the state of before until it hears the node or gives
+        up. So each node that is up must also send a new heartbeat."""
         number = {"up": 1, "down": 2}[state]
+        first_beats = {}
+
+        def beats(node):
+            beat = node["heartbeat"]["boot"], node["heartbeat"]["sequence"]
+            return first_beats.setdefault(node["view"]["node"], beat) != beat
 
         def reached():
             run = self.begin("--json", "cluster", "status")
             if run.wait() != 0:
                 return False
-            nodes = run.report["nodes"]
-            return sum(node["view"]["state"] == number for node in nodes) == count
+            nodes = [node for node in run.report["nodes"] if node["view"]["state"] == number]
+            beating = [node for node in nodes if beats(node)]
+            return len(nodes) == count and (state == "down" or len(beating) == count)
         wait_until(reached, f"{count} nodes {state}", seconds)
 
     def node_of(self, name):
