@@ -251,6 +251,11 @@ void Raft::applied(LogIndex index) {
   DFS_ASSERT(index <= commit_);
   applied_ = std::max(applied_, index);
   log_.trim_cache(applied_, settings_.cache_bytes_max);
+  LogIndex everywhere = applied_;
+  for (const auto& [member, progress] : progress_) {
+    if (member != id()) everywhere = std::min(everywhere, progress.match);
+  }
+  log_.trim_cache(everywhere, settings_.spare_bytes_max);
 }
 
 }  // namespace dfs::raft

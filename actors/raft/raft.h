@@ -50,6 +50,7 @@ struct Settings {
   size_t flights_max = 64;               // appends to one member without an answer
   size_t flying_bytes_max = 8 << 20;     // likewise
   size_t cache_bytes_max = 16 << 20;     // entries kept in memory for members a little behind
+  size_t spare_bytes_max = 256 << 10;    // of these, while no member is known to lack them
   size_t unstable_bytes_max = 32 << 20;  // proposals are refused as `busy` while more is unsaved
   uint32_t level = 1;                    // this member's feature level (messages/raft.h)
   Time standby_delay{};  // how long entries wait for a standby member; 0: none is on standby

@@ -50,6 +50,7 @@ Settings random_settings(sim::Random& random) {
   if (random.chance(0.6)) settings.flights_max = random.between(uint64_t{1}, 4);
   if (random.chance(0.3)) settings.flying_bytes_max = random.between(uint64_t{1}, 300);
   if (random.chance(0.6)) settings.cache_bytes_max = random.below(2000);
+  if (random.chance(0.5)) settings.spare_bytes_max = random.below(1000);
   if (random.chance(0.2)) settings.unstable_bytes_max = random.below(2000);
   if (random.chance(0.5)) settings.standby_delay = 5ms;
   return settings;

@@ -407,6 +407,26 @@ TEST_SUITE("raft") {
     CHECK(group[3].table.applied == 22);
   }
 
+  TEST_CASE("applied entries stay in memory only while a member lacks them") {
+    Settings settings;
+    settings.spare_bytes_max = 2500;
+    Led group(3, settings);
+    group.crash(3);
+    const LogIndex first = group.core(1).log().last() + 1;
+    for (int i = 0; i < 20; ++i) REQUIRE(group.propose(1, std::string(1000, 'x')));
+    group.run(1s);
+    CHECK(group.core(1).log().cached(first));
+    CHECK_FALSE(group.core(2).log().cached(first + 17));
+    CHECK(group.core(2).log().cached(first + 18));
+
+    group.start(3);
+    group.run(1s);
+    REQUIRE(group.propose(1, "x"));
+    group.settle();
+    CHECK_FALSE(group.core(1).log().cached(first + 17));
+    CHECK(group.core(1).log().cached(first + 19));
+  }
+
   TEST_CASE("what a disk read brings too late is not sent") {
     Settings settings;
     settings.cache_bytes_max = 0;
