@@ -73,12 +73,12 @@ rocksdb::Options options_of(const RocksTableSettings& settings) {
   options.wal_recovery_mode = rocksdb::WALRecoveryMode::kPointInTimeRecovery;
 
   // Memory: the size of two write buffers and one cache, which also holds the indexes and filters.
-  options.write_buffer_size = settings.write_buffer_bytes;
+  options.write_buffer_size = settings.write_buffer_bytes();
   options.max_write_buffer_number = 2;
-  options.max_total_wal_size = 4 * settings.write_buffer_bytes;
+  options.max_total_wal_size = 4 * settings.write_buffer_bytes();
   options.max_open_files = 256;
   rocksdb::BlockBasedTableOptions blocks;
-  blocks.block_cache = rocksdb::NewLRUCache(settings.cache_bytes, kCacheShardBits);
+  blocks.block_cache = rocksdb::NewLRUCache(settings.cache_bytes(), kCacheShardBits);
   blocks.cache_index_and_filter_blocks = true;
   blocks.cache_index_and_filter_blocks_with_high_priority = true;
   blocks.pin_l0_filter_and_index_blocks_in_cache = true;
@@ -143,7 +143,7 @@ using Database = std::unique_ptr<rocksdb::DB, Close>;
 constexpr uint64_t kFileBytes = 1 << 20;  // more than the rows that it begins with
 
 std::shared_ptr<RocksFiles> files_of(const RocksTableSettings& settings, const std::string& path) {
-  const uint64_t buffer = settings.write_buffer_bytes;
+  const uint64_t buffer = settings.write_buffer_bytes();
   return settings.write_ahead_log ? std::make_shared<RocksFiles>(path + "/", buffer / 4, buffer)
                                   : std::make_shared<RocksFiles>(path + "/", kFileBytes, 0);
 }
@@ -225,7 +225,7 @@ class RocksTable : public Table {
 
   bool keeps_up() override {
     return settings_.write_ahead_log || number_of(rocksdb::DB::Properties::kCurSizeAllMemTables) <
-                                            settings_.write_buffer_bytes * 3 / 2;
+                                            settings_.write_buffer_bytes() * 3 / 2;
   }
 
   Result<std::optional<std::string>> checkpoint(Disk& disk, const std::string& directory,

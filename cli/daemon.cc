@@ -197,7 +197,7 @@ Result<void> start_former_lock(Process& process, const DaemonOptions& options,
 // settings name. Returns whether lock actors of an earlier version may have its users.
 Result<bool> start_monitor(Process& process, const DaemonOptions& options,
                            const std::string& broker, std::vector<std::string> brokers) {
-  auto opened = open_data_directory(options.data, "monitor");
+  auto opened = open_data_directory(options.data, "monitor", options.table_memory);
   if (!opened) return std::move(opened).error();
   auto& data = process.keep(std::make_unique<DataDirectory>(std::move(*opened)));
   auto identity = load_identity(*data.disk, options.data);

@@ -9,6 +9,7 @@
 #include "actors/gateway/gateway.h"
 #include "actors/lock/former_lock.h"
 #include "actors/monitor/monitor.h"
+#include "actors/rocks_table.h"
 #include "actors/storage/storage.h"
 #include "broker/config.h"
 #include "cli/security_options.h"
@@ -43,6 +44,7 @@ struct DaemonOptions {
 
   // head and monitor
   MonitorSettings monitor;
+  uint64_t table_memory = kTableMemoryDefault;
   bool bootstrap = false;
   std::vector<std::string> join;
   std::string raft_listen;  // empty: see raft_endpoint()

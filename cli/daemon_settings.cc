@@ -167,6 +167,13 @@ void add_consensus(Settings& settings, ReplicaSettings& replica) {
                     {4 << 20});
 }
 
+void add_memory(Settings& settings, DaemonOptions& options) {
+  settings.group("Memory");
+  settings.add_size("table-memory", options.table_memory,
+                    "cache and write buffers for names and small files; the rest stays on the disk",
+                    {8 << 20, uint64_t{64} << 30});
+}
+
 void add_storage_settings(Settings& settings, DaemonOptions& options) {
   StorageSettings& storage = options.storage;
   settings.add("join-token", options.join_token,
@@ -299,6 +306,7 @@ void add_settings(Settings& settings, Role role, DaemonOptions& options) {
     add_repair(settings, options.monitor);
     add_history(settings, options.monitor);
     add_consensus(settings, options.monitor.replica);
+    add_memory(settings, options);
   }
   add_common_settings(settings, options);
 }

@@ -14,7 +14,6 @@
 #include <thread>
 
 #include "actors/posix_disk.h"
-#include "actors/rocks_table.h"
 #include "cli/mounts.h"
 
 namespace dfs::cli {
@@ -100,12 +99,14 @@ Result<DataDirectory> take_directory(const std::string& path, const std::string&
   return data;
 }
 
-Result<DataDirectory> open_data_directory(const std::string& path, const std::string& role) {
+Result<DataDirectory> open_data_directory(const std::string& path, const std::string& role,
+                                          uint64_t table_memory) {
   auto taken = take_directory(path, role);
   if (!taken) return taken;
   DataDirectory& data = *taken;
   RocksTableSettings settings;
   settings.directory = path + "/table";
+  settings.memory_bytes = table_memory;
   // The monitor replays its own log. A storage node could scan its segments for what its table
   // lost, but with a write-ahead log a killed process loses no rows and starts at once.
   settings.write_ahead_log = role == "storage";

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "actors/disk.h"
-#include "actors/table.h"
+#include "actors/rocks_table.h"
 
 namespace dfs::cli {
 
@@ -19,7 +19,8 @@ struct DataDirectory {
 // Makes or opens `path` for a daemon of `role`, with its table below, and closes it to other users.
 // Fails with a text that names the directory: `busy` when another process has it, `invalid` when it
 // holds another role's data, `io_error`, `corrupt`.
-Result<DataDirectory> open_data_directory(const std::string& path, const std::string& role);
+Result<DataDirectory> open_data_directory(const std::string& path, const std::string& role,
+                                          uint64_t table_memory = kTableMemoryDefault);
 
 // The same without a table.
 Result<DataDirectory> take_directory(const std::string& path, const std::string& role);

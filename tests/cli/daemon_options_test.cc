@@ -112,6 +112,10 @@ TEST_SUITE("cli") {
     CHECK(has(head({"--election-timeout", "250ms"}), "--election-timeout"));
     CHECK(head({"--election-timeout", "300ms"}) == "accepted");
     CHECK(has(head({"--raft-log-kept", "3M"}), "--raft-log-kept"));
+    CHECK(has(head({"--table-memory", "7M"}), "--table-memory"));
+    CHECK(has(head({"--table-memory", "65G"}), "--table-memory"));
+    CHECK(head({"--table-memory", "8M"}) == "accepted");
+    CHECK(head({"--table-memory", "64G"}) == "accepted");
     CHECK(has(head({"--events-kept", "0"}), "--events-kept"));
     CHECK(has(head({"--events-kept-for", "0"}), "--events-kept-for"));
   }

@@ -1,7 +1,8 @@
-"""How many requests and log entries a command costs."""
+"""How many requests and log entries a command costs, and how much memory a head takes."""
 import re
+from pathlib import Path
 
-from support import MIB, check, check_equal, test
+from support import MIB, check, check_equal, make_bytes, test, wait_until
 
 REQUEST = re.compile(r"(\w+) to (?:monitor|lock)/\d+(?:, (\d+) times)?:")
 REPEATED = 20
@@ -47,3 +48,19 @@ def commands_make_few_requests_and_log_entries(t):
     # The cluster itself makes some, too.
     check(changes <= made < changes + REPEATED, f"{changes} changes made {made} log entries")
     check_equal(cluster.names_in("/d"), ["large"], "what is left")
+
+
+@test
+def a_head_with_little_table_memory_moves_small_files_to_its_disk(t):
+    """The default write buffer would hold all of these 6 MiB."""
+    cluster = t.cluster(storages=1, settings="[head]\ntable-memory = 8M\n")
+    source, back = Path(t.path("source")), Path(t.path("back"))
+    source.mkdir()
+    files = {str(number): make_bytes(4096, number) for number in range(1536)}
+    for name, content in files.items():
+        (source / name).write_bytes(content)
+    cluster.ctl("put", "-r", str(source), "/tree")
+    table = Path(cluster.directory, "data", "head-1", "table")
+    wait_until(lambda: len(list(table.glob("*/*.blob"))) >= 2, "two flushes of the table")
+    cluster.ctl("get", "-r", "/tree", str(back))
+    check({path.name: path.read_bytes() for path in back.iterdir()} == files, "the files differ")

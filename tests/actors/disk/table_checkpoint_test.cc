@@ -26,7 +26,7 @@ struct Place {
 };
 
 RocksTableSettings settings_of(const std::string& directory, bool write_ahead_log) {
-  return {.directory = directory, .write_ahead_log = write_ahead_log, .cache_bytes = 1 << 20};
+  return {.directory = directory, .write_ahead_log = write_ahead_log, .memory_bytes = 8 << 20};
 }
 
 std::unique_ptr<Table> open_rocks(const std::string& directory, bool write_ahead_log = false) {

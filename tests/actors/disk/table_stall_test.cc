@@ -45,7 +45,7 @@ TEST_SUITE("table") {
   TEST_CASE("RocksTable takes writes behind a small flush that the disk has not finished") {
     const TempDirectory directory;
     const RocksTableSettings settings{
-        .directory = directory.path(), .write_ahead_log = false, .write_buffer_bytes = 4 << 20};
+        .directory = directory.path(), .write_ahead_log = false, .memory_bytes = 16 << 20};
     const auto opened = open_rocks_table(settings);
     REQUIRE(opened.ok());
     Table& table = **opened;
@@ -65,7 +65,7 @@ TEST_SUITE("table") {
     disk.go_on();
     CHECK(flushed.get().ok());
     CHECK(written.ok());
-    CHECK(count * value.size() < 2 * settings.write_buffer_bytes);
+    CHECK(count * value.size() < 2 * settings.write_buffer_bytes());
     CHECK(table.flush().ok());
     CHECK(table.keeps_up());
     CHECK(rows(table).size() == count + 1);
