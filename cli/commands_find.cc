@@ -173,6 +173,7 @@ int find(Context& context, const FindOptions& options) {
   }
   const auto wanted = wanted_by(options);
   if (!wanted) return context.fail("", wanted.error());
+  const bool names_only = !wanted->needs_attributes() && !options.empty && !context.json();
   Lines lines(context, options.zero ? '\0' : '\n');
   return for_each_path(context, options.paths, [&](const std::string& root) {
     const auto visit = [&](const Found& found) {
@@ -182,7 +183,8 @@ int find(Context& context, const FindOptions& options) {
       if (context.json()) return lines.print(json_of(context, found));
       return lines.print(options.zero ? found.path : context.shown(found.path));
     };
-    return walk_remote(context, root, {options.depth, kept_by(options.filter, root)}, visit);
+    return walk_remote(context, root, {options.depth, kept_by(options.filter, root), names_only},
+                       visit);
   });
 }
 

@@ -59,6 +59,10 @@ Result<AgeTest> parse_age_test(std::string_view text, int64_t unit_ms) {
                                           "so many days or minutes");
 }
 
+bool FindFilter::needs_attributes() const {
+  return newer_ms || older_ms || !ages.empty() || !sizes.empty();
+}
+
 bool FindFilter::matches(const std::string& name, const InodeInfo& info) const {
   if (type && info.type != *type) return false;
   if (newer_ms && info.modified_ms <= *newer_ms) return false;

@@ -42,6 +42,8 @@ struct FindFilter {
   std::optional<FileType> type;
 
   bool matches(const std::string& name, const InodeInfo& info) const;
+  // False if matches() reads nothing of `info` but its type.
+  bool needs_attributes() const;
 };
 
 }  // namespace dfs::cli

@@ -29,6 +29,8 @@ struct WalkRules {
   // What is left out is neither visited nor entered. Asked once for each entry, long before it is
   // visited; empty: nothing is left out.
   std::function<bool(const Found&)> keep = {};
+  // The visitors need only `ino` and `type` of each `info`. The cluster lists that much faster.
+  bool names_only = false;
 };
 
 struct WalkVisitor {

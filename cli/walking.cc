@@ -48,6 +48,12 @@ Result<ListReply> ask_for_page(Context& context, const List& request) {
   return page;
 }
 
+List names_after(const Context& context, const std::string& directory, const std::string& after) {
+  List request{directory, after, kListEntriesMax, context.stale, context.at};
+  request.names_only = true;
+  return request;
+}
+
 Result<void> visit_pages(Context& context, List request,
                          const std::function<bool(const ListEntry&)>& visit) {
   while (true) {
@@ -84,9 +90,7 @@ Result<void> for_each_entry_at(Context& context, Moment at, const std::string& d
 
 Result<void> for_each_name(Context& context, const std::string& directory,
                            const std::function<bool(const ListEntry&)>& visit) {
-  List request{directory, "", kListEntriesMax, context.stale, context.at};
-  request.names_only = true;
-  return visit_pages(context, std::move(request), visit);
+  return visit_pages(context, names_after(context, directory, ""), visit);
 }
 
 bool walk_remote(Context& context, const std::string& root, WalkRules rules,
@@ -97,11 +101,12 @@ bool walk_remote(Context& context, const std::string& root, WalkRules rules,
     context.fail(root, info.error());
     return false;
   }
-  TreeWalk walk(
-      [&context](const std::string& directory, const std::string& after) {
-        return list_page(context, directory, after);
-      },
-      std::move(rules), context.options.jobs);
+  const auto lister = [&context, names_only = rules.names_only](const std::string& directory,
+                                                                const std::string& after) {
+    return names_only ? ask_for_page(context, names_after(context, directory, after))
+                      : list_page(context, directory, after);
+  };
+  TreeWalk walk(lister, std::move(rules), context.options.jobs);
   bool ended = false;
   const auto unless_ended = [&](bool go_on) {
     ended |= !go_on || context.interrupted();
@@ -132,7 +137,7 @@ Result<std::vector<std::string>> paths_of(Context& context, const std::string& t
   if (!absent) return literal.error();
   std::vector<std::string> paths;
   const auto lister = [&context](const std::string& directory, const std::string& after) {
-    return list_page(context, directory, after);
+    return ask_for_page(context, names_after(context, directory, after));
   };
   DFS_CHECK(expand_pattern(lister, names_directory(text) ? *path + "/" : *path,
                            [&](std::string match) { paths.push_back(std::move(match)); }));

@@ -66,6 +66,26 @@ TEST_SUITE("cli") {
     CHECK_FALSE(filter.matches("a.png", directory()));  // it has no size
   }
 
+  TEST_CASE("each test of a size or a time needs the attributes") {
+    FindFilter filter;
+    filter.names = filter.names_any_case = {"*.txt"};
+    filter.type = FileType::file;
+    CHECK_FALSE(filter.needs_attributes());
+    SUBCASE("size") {
+      filter.sizes.emplace_back();
+    }
+    SUBCASE("newer") {
+      filter.newer_ms = 0;
+    }
+    SUBCASE("older") {
+      filter.older_ms = 0;
+    }
+    SUBCASE("age") {
+      filter.ages.emplace_back();
+    }
+    CHECK(filter.needs_attributes());
+  }
+
   TEST_CASE("find tells files from directories and old from new") {
     FindFilter filter;
     filter.type = FileType::directory;

@@ -30,6 +30,7 @@ def flags_of_ls_find_and_chmod(t: Context) -> None:
           "ls --full-time")
     check_equal(out("find", "/a", "-type", "f", "-name", "*.txt"), "/a/.hidden.txt\n", "find")
     check_equal(out("find", "-type", "d", "-empty", "-print0"), "/a/empty\0", "find -empty")
+    check_equal(out("find", "-type", "f", "-empty"), "/a/zero\n", "find -type f -empty")
     check_equal(out("find", "/", "-mtime", "-1", "-mindepth", "2", "-size", "+1c"),
                 "/a/.hidden.txt\n", "find -mtime")
     check_equal(out("find", "/", "-mmin", "+60"), "", "find -mmin")
