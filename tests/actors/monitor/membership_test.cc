@@ -131,7 +131,10 @@ TEST_CASE("a node does not go down while its Join waits for a slow disk") {
   test.restart();
   test.bus.run_mode = FakeBus::RunMode::queued;
   for (const NodeView& node : test.map().nodes) {
-    Join join{.uuid = node.uuid, .endpoint = node.endpoint, .node = node.node};
+    Join join;
+    join.uuid = node.uuid;
+    join.endpoint = node.endpoint;
+    join.node = node.node;
     if (node.node == 2) join.uuid = std::string(32, '4');  // another node claims the number
     if (node.node == 3) join.key = std::string(64, 'a');   // or the uuid too
     test.tell(join);
