@@ -1,7 +1,6 @@
-"""What the system tests share: a test's own cluster and folders, dfsctl, waiting, made-up files."""
+"""What the system tests share: a test's own cluster and folders, dfsctl, waiting."""
 import contextlib
 import glob
-import hashlib
 import json
 import mmap
 import os
@@ -15,43 +14,13 @@ import time
 
 from checks import (Failed, Skipped, check, check_equal, shorten,  # noqa: F401  for the tests
                     wait_until)
+from local_files import MIB, make_bytes, make_file, md5_of, read_bytes, write_bytes  # noqa: F401
 from marks import alone, test  # noqa: F401
 
-MIB = 1 << 20
 ROLE_FOLLOWER = 2  # messages/heads.h
 LAG_SMALL = 5000  # entries, under load
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 CLUSTER_SCRIPT = os.path.join(ROOT, "deploy", "local_cluster.sh")
-
-
-def make_file(path, size, seed=0):
-    """Bytes that no two MiB share, so that neither a lost nor a swapped part goes unnoticed."""
-    base = random.Random(seed).randbytes(MIB)
-    with open(path, "wb") as file:
-        for index in range(0, size, MIB):
-            piece = index.to_bytes(8, "little") + base[8:]
-            file.write(piece[: min(MIB, size - index)])
-    return path
-
-
-def make_bytes(size, seed=0):
-    return random.Random(seed).randbytes(size)
-
-
-def md5_of(path):
-    with open(path, "rb") as file:
-        return hashlib.file_digest(file, "md5").hexdigest()
-
-
-def read_bytes(path):
-    with open(path, "rb") as file:
-        return file.read()
-
-
-def write_bytes(path, data):
-    with open(path, "wb") as file:
-        file.write(data)
-    return path
 
 
 # --- processes -----------------------------------------------------------------------------------
