@@ -74,7 +74,7 @@ def clients(system: Ours, count: int) -> Works:
 # Files come last: the buffers that they leave in the nodes would hide growth in other groups.
 GROUPS = {"names": (names, "names", (1000, 10_000, 100_000, 1_000_000), (1000, 10_000)),
           "clients": (clients, "clients", (1, 8, 64), (1, 8)),
-          "files": (files, "MiB", (128, 1024, 8192), (128, 256))}
+          "files": (files, "MiB", (128, 1024, 8192), (16, 128))}
 
 
 def take_peaks(cluster: Any, done: Timing) -> dict[str, float]:
