@@ -94,7 +94,7 @@ void CommandLine::declare(const std::string& name) {
 }
 
 std::optional<int> CommandLine::read(const std::vector<std::string>& typed) {
-  declare(command_in(*app_, typed));
+  if (typed != std::vector<std::string>{"--version"}) declare(command_in(*app_, typed));
   const std::vector<std::string> words = with_habits(*app_, shielded_arguments(typed));
   try {
     app_->parse(std::vector<std::string>(words.rbegin(), words.rend()));
