@@ -14,6 +14,7 @@ dfs_library(dfs_disk
   held_rows.cc
   mem_table.cc
   rocks_files.cc
+  rocks_options.cc
   rocks_table.cc)
 target_link_libraries(dfs_disk PUBLIC dfs_posix PRIVATE RocksDB::rocksdb-shared)
 

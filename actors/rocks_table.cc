@@ -1,23 +1,21 @@
 #include "actors/rocks_table.h"
 
-#include <rocksdb/cache.h>
 #include <rocksdb/convenience.h>
 #include <rocksdb/db.h>
-#include <rocksdb/filter_policy.h>
-#include <rocksdb/slice_transform.h>
-#include <rocksdb/table.h>
 #include <rocksdb/utilities/checkpoint.h>
 #include <rocksdb/write_batch.h>
 
 #include <algorithm>
+#include <array>
 #include <charconv>
-#include <cstdarg>
 #include <cstring>
 #include <mutex>
+#include <span>
 
 #include "actors/held_rows.h"
 #include "actors/posix_disk.h"
 #include "actors/rocks_files.h"
+#include "actors/rocks_options.h"
 #include "messages/types.h"
 
 namespace dfs {
@@ -49,83 +47,6 @@ Error error_of(const rocksdb::Status& status, const char* action, const std::str
   }
   if (status.IsNoSpace()) return {Code::no_space, what + "; free space there"};
   return {Code::io_error, what + "; check the disk and its free space, then start again"};
-}
-
-// Of keys: what kind of row it is, and a little more.
-constexpr size_t kKindBytes = 2;
-
-// A table is used by one thread, and RocksDB's own choice makes shards of 512 KiB.
-constexpr int kCacheShardBits = 2;
-
-// Ours says what an operator must know; RocksDB's own asserts when the disk is full.
-class NoLog : public rocksdb::Logger {
- public:
-  using Logger::Logv;
-  void Logv(const char*, va_list) override {}
-};
-
-rocksdb::Options options_of(const RocksTableSettings& settings) {
-  rocksdb::Options options;
-  options.info_log = std::make_shared<NoLog>();
-  options.create_if_missing = true;
-  options.paranoid_checks = true;
-  // A crash may cost the tail of what was not synced, never something in the middle.
-  options.wal_recovery_mode = rocksdb::WALRecoveryMode::kPointInTimeRecovery;
-
-  // Memory: the size of two write buffers and one cache, which also holds the indexes and filters.
-  options.write_buffer_size = settings.write_buffer_bytes();
-  options.max_write_buffer_number = 2;
-  options.max_total_wal_size = 4 * settings.write_buffer_bytes();
-  options.max_open_files = 256;
-  rocksdb::BlockBasedTableOptions blocks;
-  blocks.block_cache = rocksdb::NewLRUCache(settings.cache_bytes(), kCacheShardBits);
-  blocks.cache_index_and_filter_blocks = true;
-  blocks.cache_index_and_filter_blocks_with_high_priority = true;
-  blocks.pin_l0_filter_and_index_blocks_in_cache = true;
-  blocks.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10, false));
-  // The whole index or filter of a file may be larger than a shard of the cache, and would then be
-  // read and unpacked again for every get. In partitions it is cached piece by piece.
-  blocks.index_type = rocksdb::BlockBasedTableOptions::kTwoLevelIndexSearch;
-  blocks.partition_filters = true;
-  blocks.pin_top_level_index_and_filter = true;
-  blocks.enable_index_compression = false;
-  blocks.format_version = 5;
-  options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(blocks));
-
-  // Most rows that a replica adds are the last of their kind so far, and most that it looks up
-  // there are not there: the place of the former is known, and a filter tells the latter.
-  if (!settings.write_ahead_log) {
-    options.memtable_insert_with_hint_prefix_extractor.reset(
-        rocksdb::NewFixedPrefixTransform(kKindBytes));
-    options.memtable_whole_key_filtering = true;
-    options.memtable_prefix_bloom_size_ratio = 0.01;  // some 10 bits a row
-    // RocksDB must never refuse a write: keeps_up() limits the memory. A flush ends a buffer of any
-    // size, so the number of buffers says little.
-    options.max_write_buffer_number = 16;
-    options.level0_slowdown_writes_trigger = options.level0_stop_writes_trigger = 1 << 30;
-    options.soft_pending_compaction_bytes_limit = options.hard_pending_compaction_bytes_limit = 0;
-  }
-
-  // Large values, the content of small files above all, are written to files of their own: to merge
-  // keys would write them again and again.
-  options.enable_blob_files = true;
-  options.min_blob_size = 1024;
-  options.enable_blob_garbage_collection = true;
-  options.blob_garbage_collection_force_threshold = 0.5;
-
-  // Threads and background writing: one flush beside one compaction, dirty pages written early so
-  // that they do not pile up before somebody else's fdatasync.
-  options.max_background_jobs = 2;
-  options.bytes_per_sync = 1 << 20;
-  options.wal_bytes_per_sync = 1 << 20;
-
-  const auto known = rocksdb::GetSupportedCompressions();
-  const bool lz4 = std::find(known.begin(), known.end(), rocksdb::kLZ4Compression) != known.end();
-  options.compression = lz4 ? rocksdb::kLZ4Compression : rocksdb::kNoCompression;
-
-  options.stats_dump_period_sec = 0;
-  options.stats_persist_period_sec = 0;
-  return options;
 }
 
 // Closes without waiting for a compaction to finish, or for space.
@@ -161,6 +82,8 @@ rocksdb::Status open_database(const RocksTableSettings& settings, rocksdb::Optio
 }
 
 constexpr int kFullMoments = 200;
+// RocksDB looks up so many keys together. Each of them pins one block of the cache meanwhile.
+constexpr size_t kKeysAtOnce = 32;
 
 // With a write-ahead log batches go straight to RocksDB. Without one nothing is lost by holding
 // them back for a while: what was not flushed would not survive a crash there either.
@@ -182,6 +105,17 @@ class RocksTable : public Table {
     auto value = look_up(key);
     if (value) held_.remember(key, *value);
     return value;
+  }
+
+  Result<Values> get_many(const std::vector<std::string>& keys) override {
+    Values values;
+    values.reserve(keys.size());
+    const std::lock_guard lock(mutex_);
+    for (size_t at = 0; at < keys.size(); at += kKeysAtOnce) {
+      const size_t count = std::min(kKeysAtOnce, keys.size() - at);
+      DFS_CHECK(look_up_together(std::span(keys).subspan(at, count), values));
+    }
+    return values;
   }
 
   Result<void> write(const Batch& batch, Durability durability) override {
@@ -279,6 +213,27 @@ class RocksTable : public Table {
     if (status.IsNotFound()) return std::optional<std::string>();
     if (!status.ok()) return error("read", status);
     return std::optional<std::string>(std::move(value));
+  }
+
+  // Appends the values of `keys`. They do not displace the few rows that held_ remembers.
+  Result<void> look_up_together(std::span<const std::string> keys, Values& values) {
+    std::array<rocksdb::Slice, kKeysAtOnce> slices;
+    std::array<rocksdb::PinnableSlice, kKeysAtOnce> found;
+    std::array<rocksdb::Status, kKeysAtOnce> statuses;
+    std::copy(keys.begin(), keys.end(), slices.begin());
+    db_->MultiGet({}, db_->DefaultColumnFamily(), keys.size(), slices.data(), found.data(),
+                  statuses.data(), /*sorted_input=*/true);
+    for (size_t i = 0; i < keys.size(); ++i) {
+      if (const HeldRows::Value* row = held_.find(keys[i])) {
+        ++look_ups_.cached;
+        values.push_back(*row);
+        continue;
+      }
+      ++look_ups_.read;
+      if (!statuses[i].ok() && !statuses[i].IsNotFound()) return error("read", statuses[i]);
+      values.push_back(statuses[i].ok() ? std::optional(found[i].ToString()) : std::nullopt);
+    }
+    return {};
   }
 
   Result<void> add(rocksdb::WriteBatch& changes, const std::string& key,

@@ -50,6 +50,15 @@ class Table {
  public:
   virtual ~Table() = default;
   virtual Result<std::optional<std::string>> get(std::string_view key) = 0;
+  // The values of `keys`, which must be sorted. This may be faster than a get() of each.
+  using Values = std::vector<std::optional<std::string>>;
+  virtual Result<Values> get_many(const std::vector<std::string>& keys) {
+    Values values;
+    for (const std::string& key : keys) {
+      DFS_VALUE(values.emplace_back(), get(key));
+    }
+    return values;
+  }
   virtual Result<void> write(const Batch& batch, Durability durability = Durability::later) = 0;
   // Calls `visit` for keys in [from, until) in order, until it returns false. An empty `until`
   // means no bound. Sees the table as it was when the scan began.

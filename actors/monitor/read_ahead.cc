@@ -24,7 +24,11 @@ Result<void> read_inodes_ahead(Rows& rows, const std::vector<Ino>& inos) {
   if (inos.size() < kWorthReadingAhead) return {};
   const auto [lowest, highest] = std::minmax_element(inos.begin(), inos.end());
   const size_t rows_max = kRowsPerWanted * inos.size();
-  if (*highest - *lowest >= rows_max) return {};
+  if (*highest - *lowest >= rows_max) {
+    std::vector<std::string> wanted(inos.size());
+    std::transform(inos.begin(), inos.end(), wanted.begin(), keys::inode);
+    return rows.fetch_ahead(std::move(wanted));
+  }
   DFS_CHECK(rows.read_ahead(keys::inode(*lowest), keys::inode(*highest + 1), rows_max));
   return rows.read_ahead(keys::xattrs(*lowest), keys::xattrs(*highest + 1), kXattrRowsAhead);
 }

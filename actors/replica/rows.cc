@@ -36,7 +36,21 @@ Result<void> Rows::read_ahead(std::string from, std::string until, size_t rows_m
   return {};
 }
 
+Result<void> Rows::fetch_ahead(std::vector<std::string> keys) {
+  std::sort(keys.begin(), keys.end());
+  keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
+  auto values = table_.get_many(keys);
+  if (!values) return *(broken_ = values.error());
+  fetched_keys_ = std::move(keys);
+  fetched_values_ = std::move(*values);
+  return {};
+}
+
 Result<std::optional<std::string>> Rows::read(std::string_view key) {
+  const auto fetched = std::lower_bound(fetched_keys_.begin(), fetched_keys_.end(), key);
+  if (fetched != fetched_keys_.end() && *fetched == key) {
+    return fetched_values_[static_cast<size_t>(fetched - fetched_keys_.begin())];
+  }
   for (const Range& range : ranges_) {
     if (key < range.from || key >= range.until) continue;
     const auto row = std::partition_point(range.rows.begin(), range.rows.end(),

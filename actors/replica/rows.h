@@ -59,6 +59,8 @@ class Rows {
   // A hint that many keys of this range will be read. One scan then fetches its first `rows_max`
   // rows, which costs much less than a look-up for each. The table must not change afterwards.
   virtual Result<void> read_ahead(std::string from, std::string until, size_t rows_max);
+  // The same hint for keys that lie far apart. It replaces the former hint of this kind.
+  Result<void> fetch_ahead(std::vector<std::string> keys);
   Table& table() { return table_; }
 
  protected:
@@ -74,7 +76,9 @@ class Rows {
     std::string until;
     std::vector<std::pair<std::string, std::string>> rows = {};  // all of it, in order
   };
-  std::vector<Range> ranges_;  // that were read ahead
+  std::vector<Range> ranges_;              // that were read ahead
+  std::vector<std::string> fetched_keys_;  // in order
+  Table::Values fetched_values_;
 };
 
 // One command's view of the rows: it reads its own changes, which reach the table together or, when

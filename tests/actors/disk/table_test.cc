@@ -56,6 +56,31 @@ TEST_SUITE("table") {
     });
   }
 
+  TEST_CASE("many keys at once get the values that single look-ups get") {
+    on_each_table([](Table& table) {
+      std::vector<std::string> keys;
+      Table::Values expected;
+      for (size_t i = 0; i < 100; ++i) {
+        keys.push_back("key " + std::to_string(100 + i));
+        expected.push_back(i % 5 == 0 ? std::nullopt : std::optional(std::string(i * 40, 'o')));
+        if (expected[i]) put(table, keys[i], *expected[i]);
+      }
+      REQUIRE(table.flush().ok());
+      Batch later;  // the table may hold these changes back
+      later.put(keys[0], *(expected[0] = "new"));
+      later.put(keys[31], *(expected[31] = ""));
+      later.erase(keys[32]);
+      expected[32].reset();
+      REQUIRE(table.write(later).ok());
+      for (const ptrdiff_t count : {0, 1, 32, 33, 100}) {
+        CAPTURE(count);
+        const auto values = table.get_many({keys.begin(), keys.begin() + count});
+        REQUIRE(values.ok());
+        CHECK(*values == Table::Values(expected.begin(), expected.begin() + count));
+      }
+    });
+  }
+
   TEST_CASE("a scan visits the keys of its range in bytewise order") {
     on_each_table([](Table& table) {
       for (const char* key : {"b", "a", "c", "ab", "\xff"}) put(table, key, key);

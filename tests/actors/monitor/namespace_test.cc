@@ -127,6 +127,20 @@ TEST_CASE("a long directory is listed page by page, each name once, in order") {
   CHECK(machine.list("/e")->entries.empty());
 }
 
+TEST_CASE("a listing has the attributes of files whose inodes lie far apart") {
+  TestMachine machine;
+  REQUIRE(machine.make_dir("/d").ok());
+  for (size_t size = 40; size > 0; --size) {
+    REQUIRE(machine.put("/d/" + std::to_string(100 + size), std::string(size, 'x')).ok());
+    for (size_t i = 0; i < 4; ++i)
+      REQUIRE(machine.put("/" + std::to_string(4 * size + i), "").ok());
+  }
+  const auto page = machine.list("/d");
+  REQUIRE(page.ok());
+  REQUIRE(page->entries.size() == 40);
+  for (size_t i = 0; i < 40; ++i) CHECK(page->entries[i].info.size == i + 1);
+}
+
 TEST_CASE("a page of the longest names fits a message") {
   TestMachine machine;
   for (int i = 0; i < 1000; ++i) {

@@ -1,0 +1,12 @@
+// How a table tunes RocksDB: memory, filters, files and background threads.
+#pragma once
+
+#include <rocksdb/options.h>
+
+#include "actors/rocks_table.h"
+
+namespace dfs {
+
+rocksdb::Options options_of(const RocksTableSettings& settings);
+
+}  // namespace dfs
