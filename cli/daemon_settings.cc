@@ -195,6 +195,9 @@ void add_storage_settings(Settings& settings, DaemonOptions& options) {
                         {milliseconds(100)});
   settings.add_duration("reclaim-grace", storage.reclaim_grace,
                         "its periodic search skips undamaged blocks that are younger");
+  settings.add_duration("reuse-period", storage.reuse_period,
+                        "the node keeps up to two segments of deleted blocks this long, to "
+                        "overwrite them; 0s: it frees them at once");
   settings.add_duration("scrub-period", storage.scrub_period,
                         "the node reads and checks all blocks once in this time", {seconds(1)});
   settings.add_size("scrub-rate", storage.scrub_bytes_per_second,

@@ -3,6 +3,7 @@ dfs_library(dfs_storage
   block_store.cc
   block_store_bad.cc
   block_store_read.cc
+  block_store_reuse.cc
   block_store_small.cc
   block_store_space.cc
   copies.cc
@@ -15,6 +16,7 @@ dfs_library(dfs_storage
   pacer.cc
   reclaimer.cc
   recovery.cc
+  resting_space.cc
   scrubber.cc
   segment_format.cc
   segment_io.cc

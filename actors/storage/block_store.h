@@ -16,6 +16,7 @@
 #include "actors/storage/deletion_proof.h"
 #include "actors/storage/recent_parts.h"
 #include "actors/storage/recovery.h"
+#include "actors/storage/resting_space.h"
 #include "actors/storage/segments.h"
 #include "actors/storage/table_cache.h"
 #include "broker/bus.h"
@@ -34,6 +35,7 @@ struct BlockStoreSettings {
   size_t reads_max = 64;            // buffers of reads under way and of payloads not yet sent
   size_t reads_waiting_max = 4096;  // for a buffer
   uint32_t full_percent = 95;       // of the space in use: then only repairs are taken
+  Duration reuse_period = {};       // the space of removed blocks may rest so long
 };
 
 struct BlockSpec {
@@ -115,7 +117,7 @@ class BlockStore {
   void read(BlockKey key, uint64_t offset, uint64_t length,
             std::function<void(Result<ReadOutcome>)> done);
   // Returns once none of the blocks is in the index any more, durably. Absent ones are no error.
-  // Their space is punched soon after, or by the next start.
+  // Their space is punched or reused within `reuse_period`, or punched by the next start.
   void remove(std::vector<BlockKey> keys, const DeletionProof& proof,
               std::function<void(Result<void>)> done);
   Result<std::optional<BlockRow>> find(const BlockKey& key) { return find_block(index_, key); }
@@ -224,10 +226,22 @@ class BlockStore {
   void trouble(const Error& error);  // of a write; too many in a row are the end
   void give_up(const Error& error);  // of the whole directory
 
+  // Reuse of segments (block_store_reuse.cc)
+  struct Reused {  // an empty segment whose file becomes the next one
+    uint32_t number = 0;
+    uint64_t end = 0;
+    std::vector<FreeRange> ranges;  // their rows are still in the index
+  };
+  void let_rest(const FreeRange& range);
+  void free_surplus();
+  void review_reuse();  // after removals, and as time passes
+  std::optional<Reused> take_reusable();
+  void finish_reuse(const Reused& reused, Segment& successor);
+
   // Space (block_store_space.cc)
   Result<void> place(const WritePtr& write);  // gives it an extent, or has a segment made
   void want_segment(uint64_t bytes_min);
-  void segment_made(Result<NewSegment> made);
+  void segment_made(Result<NewSegment> made, const std::optional<Reused>& reused);
   void fail_waiting(const Error& error);
   void place_waiting();
   void fence(Segment& segment, const Error& error);
@@ -236,6 +250,7 @@ class BlockStore {
   void reclaimed(const std::vector<FreeRange>& ranges, const std::vector<Result<void>>& outcomes);
   void removed(const std::vector<std::pair<BlockKey, BlockRow>>& blocks);
   void close_if_done(Segment& segment);
+  void cut_at_end(Segment& segment);
   void remove_segment(uint32_t number);
   uint64_t capacity() const;
   uint64_t reserve_bytes() const;
@@ -273,6 +288,7 @@ class BlockStore {
   std::string cluster_;
   BufferPool buffers_;
   Segments segments_;
+  RestingSpace resting_{segments_};
   TableCache tables_;
   RecentParts recent_parts_;
   Digests digests_;

@@ -91,11 +91,10 @@ void BlockStore::note_space() {
     for (const uint32_t number : segments_.open_numbers()) {
       Segment& segment = *segments_.find(number);
       if (segment.fenced || segment.bytes == segment.end) continue;
-      segment.bytes = segment.end;
-      run([file = segment.writer, end = segment.end] { (void)file->truncate(end); },
-          [this] { refresh_space(); });
+      cut_at_end(segment);
     }
   }
+  review_reuse();
   const uint64_t available = available_bytes(false);
   if (available == 0) refused(kBlockBytesMin, false);
   if (!full_ || available < full_until_bytes_) return;
@@ -158,15 +157,21 @@ void BlockStore::want_segment(uint64_t bytes_min) {
   if (settings_.capacity_bytes != 0) wanted = std::min(wanted, settings_.capacity_bytes);
   SegmentHeader header{cluster_, segments_.fresh_number(), bus_.random(), bus_.wall_ms()};
   auto made = std::make_shared<Result<NewSegment>>(Code::io_error, "no segment was made");
+  const auto reused = std::make_shared<const std::optional<Reused>>(take_reusable());
   run(
       [made, header, wanted, least = round_up(bytes_min, kAlignment), reserve = reserve_bytes(),
-       &disk = disk_, directory = settings_.directory] {
-        *made = preallocate(disk, directory, header, wanted, least, reserve);
+       reused, &disk = disk_, directory = settings_.directory] {
+        const Result<void> renamed = *reused
+                                         ? disk.rename(segment_path(directory, (*reused)->number),
+                                                       segment_path(directory, header.segment))
+                                         : Result<void>();
+        *made = renamed ? preallocate(disk, directory, header, wanted, least, reserve)
+                        : renamed.error();
       },
-      [this, made] { segment_made(std::move(*made)); });
+      [this, made, reused] { segment_made(std::move(*made), *reused); });
 }
 
-void BlockStore::segment_made(Result<NewSegment> made) {
+void BlockStore::segment_made(Result<NewSegment> made, const std::optional<Reused>& reused) {
   creating_ = false;
   if (!made) {
     bus_.log(Level::warn, "no new segment", {{"error", made.error().describe()}});
@@ -176,6 +181,7 @@ void BlockStore::segment_made(Result<NewSegment> made) {
   }
   space_.free_bytes = minus(space_.free_bytes, made->bytes);
   segments_.add(*made);
+  if (reused) finish_reuse(*reused, *segments_.find(made->number));
   place_waiting();
 }
 
@@ -310,9 +316,19 @@ void BlockStore::close_if_done(Segment& segment) {
   if (segment.live_blocks == 0 && segment.freeing == 0) return remove_segment(segment.number);
   if (segment.trimmed) return;
   segment.trimmed = true;
-  auto file = std::exchange(segment.writer, nullptr);
+  cut_at_end(segment);
+  segment.writer = nullptr;
+}
+
+void BlockStore::cut_at_end(Segment& segment) {
   segment.bytes = segment.end;
-  run([file, end = segment.end] { (void)file->truncate(end); }, [this] { refresh_space(); });
+  ++segment.freeing;
+  run([file = segment.writer, end = segment.end] { (void)file->truncate(end); },
+      [this, &segment] {
+        --segment.freeing;
+        close_if_done(segment);
+        refresh_space();
+      });
 }
 
 void BlockStore::remove_segment(uint32_t number) {
@@ -375,9 +391,10 @@ void BlockStore::removed(const std::vector<std::pair<BlockKey, BlockRow>>& block
     Segment* segment = segments_.find(row.segment);
     if (segment == nullptr) continue;
     segments_.remove_block(*segment, row.bytes());
-    dead_.push_back({row.segment, row.offset, row.bytes()});
+    const FreeRange range{row.segment, row.offset, row.bytes()};
+    row.bad ? dead_.push_back(range) : let_rest(range);
   }
-  reclaim();
+  review_reuse();
 }
 
 void BlockStore::flush(std::function<void()> done) {
@@ -410,7 +427,8 @@ BlockStoreStats BlockStore::stats() const {
     stats.used_bytes = segments_.used_bytes();
   } else {
     stats.total_bytes = space_.total_bytes;
-    stats.used_bytes = minus(space_.total_bytes, space_.free_bytes + segments_.reserved_bytes());
+    const uint64_t unused = space_.free_bytes + segments_.reserved_bytes() + resting_.bytes();
+    stats.used_bytes = minus(space_.total_bytes, unused);
   }
   stats.live_bytes = segments_.used_bytes();
   stats.blocks = segments_.blocks();

@@ -27,7 +27,7 @@ class SegmentScan {
   // headers of this place whose data is not all there, `unreadable` the blocks of 4 KiB that the
   // disk cannot read.
   template <class Found>
-  Result<void> run(uint64_t from, uint64_t& rejected, uint64_t& unreadable, const Found& found) {
+  void run(uint64_t from, uint64_t& rejected, uint64_t& unreadable, const Found& found) {
     for (uint64_t at = from; at + kAlignment <= size_;) {
       auto bytes = peek(at);
       if (!bytes) {
@@ -37,9 +37,9 @@ class SegmentScan {
       }
       uint32_t region = 0;
       auto header = open_extent_header(*bytes, peeked_, region);
-      if (header.code() == Code::unsupported) return std::move(header).error();
       const Place here{header_.segment, header_.nonce, at};
-      // A header that believes to be elsewhere is user data, or was written to the wrong place.
+      // A header of another place or format is user data, a removed block of a reused file, or a
+      // misplaced write. All extents of a segment have the segment's format.
       if (!header || header->place() != here) {
         at += kAlignment;
         continue;
@@ -61,7 +61,6 @@ class SegmentScan {
       found(header->key(), row);
       at += row.bytes();
     }
-    return {};
   }
 
  private:
@@ -283,7 +282,7 @@ class Recovery {
       count(key, row);
       ++out_.report.found;
     };
-    DFS_CHECK(scan.run(mark, out_.report.dropped, out_.report.unreadable, found));
+    scan.run(mark, out_.report.dropped, out_.report.unreadable, found);
     return outcome;
   }
 

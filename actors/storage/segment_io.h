@@ -41,6 +41,7 @@ std::string segment_path(const std::string& directory, uint32_t number);
 
 // Makes a preallocated segment file with its header, durable with its name. Takes less than `bytes`
 // when the disk has less, but never less than `bytes_min`: then `no_space`, and nothing is left.
+// A file of that name keeps its space and its content behind the header.
 Result<NewSegment> create_segment(Disk& disk, const std::string& directory,
                                   const SegmentHeader& header, uint64_t bytes, uint64_t bytes_min);
 

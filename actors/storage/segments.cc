@@ -108,6 +108,10 @@ void Segments::remove_block(Segment& segment, uint64_t bytes) {
 
 void Segments::fence(Segment& segment) {
   segment.fenced = true;
+  retire(segment);
+}
+
+void Segments::retire(Segment& segment) {
   if (active_ == segment.number) {
     active_ = spare_;
     spare_.reset();

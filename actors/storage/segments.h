@@ -10,6 +10,7 @@
 #include "actors/storage/block_index.h"
 #include "actors/storage/recovery.h"
 #include "actors/storage/segment_io.h"
+#include "broker/bus.h"
 
 namespace dfs::storage {
 
@@ -20,13 +21,15 @@ struct Segment {
   uint64_t end = 0;    // where the next extent would begin
   uint64_t live_bytes = 0;
   uint64_t live_blocks = 0;
-  uint64_t freeing = 0;                    // ranges given up and not punched yet
+  uint64_t freeing = 0;                    // dead ranges not punched yet, and cuts under way
   std::map<uint64_t, uint64_t> unsettled;  // extents under way: offset → bytes
   bool fenced = false;                     // a write or sync failed; the file is only read
   bool trimmed = false;                    // ends with its last extent
   std::shared_ptr<File> writer;            // direct; absent after a restart
   std::shared_ptr<File> reader;            // buffered; opened by the first read
   uint64_t last_read = 0;                  // orders segments by when they were last read
+  uint64_t stale_end = 0;                  // a reused file has removed content up to here,
+  Instant stale_until = {};                // and must lose it at this time
 
   // Below it every extent is settled.
   uint64_t mark() const { return unsettled.empty() ? end : unsettled.begin()->first; }
@@ -56,6 +59,8 @@ class Segments {
   std::optional<FreeRange> give_up(Segment& segment, uint64_t offset, bool sealed);
   // The block is deleted; its range is to be freed.
   void remove_block(Segment& segment, uint64_t bytes);
+  // No more extents go there.
+  void retire(Segment& segment);
   // No more writes there.
   void fence(Segment& segment);
   void erase(uint32_t number);

@@ -55,6 +55,7 @@ storage::BlockStoreSettings store_settings(const StorageSettings& settings, size
   out.segment_bytes = settings.segment_bytes;
   out.capacity_bytes = (settings.capacity_bytes + directories - 1) / directories;
   out.full_percent = settings.full_percent;
+  out.reuse_period = settings.reuse_period;
   return out;
 }
 

@@ -35,6 +35,7 @@ struct StorageSettings {
   uint64_t fill_memory_bytes_max = 48ull << 20;  // of blocks on their way for that
   Duration reclaim_period = std::chrono::minutes(10);   // between two looks for needless blocks
   Duration reclaim_grace = std::chrono::minutes(10);    // younger blocks are left alone
+  Duration reuse_period = std::chrono::minutes(5);      // new blocks may overwrite deleted ones
   Duration scrub_period = std::chrono::hours(14 * 24);  // in which every block is read once
   uint64_t scrub_bytes_per_second = 20ull << 20;        // for that; 0: no limit
   std::string join_token = {};  // shown when this node joins for the first time, and when the

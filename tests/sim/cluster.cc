@@ -153,6 +153,7 @@ void Cluster::add_storage(uint32_t number) {
     settings.capacity_bytes = 16ull << 30;
     settings.reclaim_period = options_.reclaim_period;
     settings.reclaim_grace = options_.reclaim_grace;
+    settings.reuse_period = options_.reuse_period;
     settings.scrub_period = options_.scrub_period;
     settings.random_bytes = [](size_t size) { return std::string(size, 'k'); };
     std::vector<storage::Directory> directories;

@@ -17,6 +17,7 @@ void draw_periods(Options& options, Random& random) {
   options.object_retention = some_seconds(5, 40);
   options.reclaim_period = some_seconds(2, 8);
   options.reclaim_grace = some_seconds(2, 8);
+  options.reuse_period = std::chrono::seconds(options.seed % 4 * 20);
   options.scrub_period = some_seconds(5, 15);
 }
 

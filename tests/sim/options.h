@@ -50,6 +50,7 @@ struct Options {
   Duration object_retention = std::chrono::seconds(30);
   Duration reclaim_period = std::chrono::seconds(4);
   Duration reclaim_grace = std::chrono::seconds(4);
+  Duration reuse_period = std::chrono::seconds(20);
   Duration scrub_period = std::chrono::seconds(10);
 
   NetworkOptions network;

@@ -1,6 +1,7 @@
 """Full clusters: how they grow, and how removed files give their space back."""
 import os
 import time
+from pathlib import Path
 
 from loop_disk import LoopDisk
 from marks import mostly_waits
@@ -87,6 +88,40 @@ def history_forget_frees_a_full_cluster(t):
     check_equal(cluster.ctl("--json", "df").report["former_bytes"], 0, "former versions")
     refused = cluster.ctl("undelete", names[0], wanted=7)
     check("forgotten" in refused.err, f"undelete says: {refused.err}")
+
+
+@test
+def a_node_overwrites_deleted_blocks_or_frees_them_later(t):
+    cluster = t.cluster(storages=1, settings='[storage]\nsegment-size = "256M"\n')
+    folder = Path(cluster.directory, "data", "storage-1", "segments")
+
+    def heartbeat():
+        return cluster.status()["nodes"][0]["heartbeat"]
+
+    def delete(remote):
+        wait_until(lambda: heartbeat()["blocks"] > 0, "a heartbeat with the blocks", 30)
+        cluster.ctl("rm", remote)
+        cluster.ctl("history", "forget", "/")
+        wait_until(lambda: heartbeat()["blocks"] == 0, "a node without blocks", 30)
+
+    cluster.ctl("put", t.source(40 * MIB, 1, "old"), "/old")
+    with open(folder / "00000001.segment", "rb") as first:  # no other file can get its inode
+        delete("/old")
+        # Each heartbeat counts one job of its own, which asks for the free space.
+        wait_until(lambda: heartbeat()["jobs_queued"] <= 1, "a node that has cut the file", 30)
+        source = t.source(36 * MIB, 2, "new")
+        cluster.ctl("put", source, "/new")
+        check_equal([path.stat().st_ino for path in folder.iterdir()],
+                    [os.fstat(first.fileno()).st_ino], "the files of the segments")
+    cluster.kill("storage-1")
+    with open(Path(cluster.directory, "conf", "storage-1.conf"), "a", encoding="utf-8") as conf:
+        conf.write('reuse-period = "1s"\n')
+    cluster.start("storage-1")
+    cluster.wait_nodes("up", 1)
+    cluster.ctl("get", "/new", t.path("got"))
+    check_equal(md5_of(t.path("got")), md5_of(source), "the file in the reused segment")
+    delete("/new")
+    wait_until(lambda: not os.listdir(folder), "the end of the last segment", 30)
 
 
 @test

@@ -13,6 +13,7 @@ dfs_test_suite(storage
   membership_test.cc
   pacer_test.cc
   reclaimer_test.cc
+  reuse_test.cc
   scrubber_test.cc
   segment_format_test.cc
   small_blocks_test.cc

@@ -36,6 +36,26 @@ class Torture {
   }
   void finish() { pump(UINT64_MAX); }
 
+  // Empties whole segments and writes again, while the jobs of the removal still run.
+  void churn(int rounds) {
+    for (int round = 0; round < rounds; ++round) {
+      work(6);
+      pump(random_() % 40);
+      for (auto& [key, block] : blocks_) {
+        if (block.state == State::acknowledged) remove(key);
+      }
+      pump(random_() % 12);
+    }
+  }
+  // From the next start on, the store reuses segments; `reused` counts them.
+  void reuse_segments(uint64_t& reused) {
+    f_.settings.reuse_period = std::chrono::milliseconds(50 + random_() % 500);
+    f_.disk.fault = [&reused](sim::SimDisk::Operation operation, const std::string&) {
+      reused += operation == sim::SimDisk::Operation::rename;
+      return Result<void>();
+    };
+  }
+
   void halt_after(uint64_t changes) { f_.disk.halt_after(changes); }
   void crash() {
     f_.crash([this] { return random_(); });
@@ -109,12 +129,15 @@ class Torture {
   void remove_one() {
     for (auto& [key, block] : blocks_) {
       if (block.state != State::acknowledged || random_() % 3 != 0) continue;
-      block.state = State::removing;
-      f_.store->remove({key}, ProofForTests::make(), [this, key = key](Result<void> removed) {
-        blocks_.at(key).state = removed ? State::removed : State::perhaps_removed;
-      });
-      return;
+      return remove(key);
     }
+  }
+
+  void remove(const BlockKey& key) {
+    blocks_.at(key).state = State::removing;
+    f_.store->remove({key}, ProofForTests::make(), [this, key](Result<void> removed) {
+      blocks_.at(key).state = removed ? State::removed : State::perhaps_removed;
+    });
   }
 
   void pump(uint64_t jobs) {
@@ -184,6 +207,28 @@ TEST_SUITE("storage") {
       acknowledged += torture.acknowledged();
     }
     CHECK(acknowledged > 8 * seeds);
+  }
+
+  TEST_CASE("power losses while segments are reused lose no block and bring none back") {
+    uint64_t reused = 0;
+    const uint64_t seeds = histories(60);
+    for (uint64_t seed = 1; seed <= seeds; ++seed) {
+      CAPTURE(seed);
+      std::mt19937_64 random(seed);
+      Torture torture(seed);
+      torture.reuse_segments(reused);
+      torture.start();
+      for (int round = 0; round < 3; ++round) {
+        torture.halt_after(20 + random() % 100);
+        torture.churn(3);
+        torture.work(4);
+        torture.finish();
+        torture.crash();
+        torture.start();
+        torture.check();
+      }
+    }
+    CHECK(reused > seeds);
   }
 
   TEST_CASE("a process killed and started again has all it acknowledged") {
