@@ -52,6 +52,8 @@ std::optional<BlockStore::Reused> BlockStore::take_reusable() {
 
 // The file has its new name and nonce on the disk, so no scan can find the removed blocks.
 void BlockStore::finish_reuse(const Reused& reused, Segment& successor) {
+  bus_.log(Level::debug, "segment reused",
+           {{"segment", uint64_t{successor.number}}, {"was", uint64_t{reused.number}}});
   successor.stale_end = reused.end;
   successor.stale_until = bus_.now() + settings_.reuse_period;
   Batch batch;
