@@ -37,6 +37,7 @@ Options draw_options(uint64_t seed) {
   options.one_broker_known = random.chance(0.2);
   options.spread_reads = seed % 3 == 0;
   options.segment_bytes = (4ull << random.between(0, 5)) << 20;
+  if (seed % 4 == 3) options.segment_bytes >>= 6;  // small segments become empty and are reused
   options.log_segment_bytes = 8192ull << random.between(0, 7);
   options.log_bytes_kept = random.chance(0.3) ? 16ull << 20 : 8192ull << random.between(0, 5);
   options.flush_entries = random.chance(0.3) ? 50'000 : random.between(20, 500);
