@@ -1,9 +1,11 @@
 // How a table tunes RocksDB: memory, filters, files and background threads.
 #pragma once
 
-#include <rocksdb/options.h>
-
 #include "actors/rocks_table.h"
+
+namespace rocksdb {
+struct Options;
+}
 
 namespace dfs {
 

@@ -75,9 +75,10 @@ const std::vector<IncludeRule> kIncludeRules = {
      {}},
     {"actors/rocks_table.",
      Words{"messages/", "actors/rocks_table.h", "actors/rocks_files.h", "actors/held_rows.h",
-           "actors/posix_disk.h"} +
+           "actors/rocks_options.h", "actors/posix_disk.h"} +
          kShared,
      {"rocksdb"}},
+    {"actors/rocks_options.", {"actors/rocks_options.h", "actors/rocks_table.h"}, {"rocksdb"}},
     {"actors/rocks_files.", {"messages/", "actors/rocks_files.h"}, {"rocksdb"}},
     {"actors/held_rows.", Words{"messages/", "actors/held_rows.h"} + kShared, {}},
     {"actors/raft/", {"messages/", "actors/raft/"}, {}},
