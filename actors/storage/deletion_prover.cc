@@ -10,6 +10,15 @@ BlockKey key_of(const BlockView& block) {
   return {block.object, block.index, block.group};
 }
 
+CheckCopies check_of(GroupId group, const std::vector<BlockView>& blocks) {
+  CheckCopies check;
+  check.group = group;
+  for (const BlockView& block : blocks) {
+    check.copies.push_back({block.object, block.index, block.length, block.crc32c});
+  }
+  return check;
+}
+
 // A member reads what it is asked about at the pace of repair beside clients, and others may ask it
 // at the same time.
 Duration time_to_read(const CheckCopies& check) {
@@ -95,6 +104,24 @@ Task<Result<DeletionProver::Proven>> DeletionProver::stray(GroupId home,
   co_return DFS_AWAIT(prove("stray", home, std::move(*witnesses), std::move(blocks)));
 }
 
+Task<void> DeletionProver::offer(GroupId group, std::vector<BlockView> blocks) {
+  const GroupView* const view = membership_.group(group);
+  const std::vector<NodeId> members = view == nullptr ? std::vector<NodeId>() : view->members;
+  for (const NodeId number : members) {
+    const NodeView* const node = membership_.node(number);
+    if (node == nullptr || node->state != NodeState::up) continue;
+    const FillSource member{number, node->endpoint, false};
+    GetDigests request;
+    request.groups = {group};
+    const Result<Answer<GetDigests>> told = DFS_AWAIT(calls_.call<GetDigests>(
+        member.endpoint, "storage/" + std::to_string(number), std::move(request), CallOptions()));
+    if (!told || told->message.damaged == 0) continue;
+    for (const std::vector<BlockView>& piece : pieces(blocks)) {
+      (void)DFS_AWAIT(ask(member, 0, check_of(group, piece)));
+    }
+  }
+}
+
 Task<Result<DeletionProver::Witnesses>> DeletionProver::complete_members(GroupId group) {
   using R = Result<Witnesses>;
   ConfirmSurplus request{membership_.identity().node, group};
@@ -148,11 +175,7 @@ Result<DeletionProver::Witnesses> DeletionProver::fellow_members(GroupId number)
 Task<Result<DeletionProver::Proven>> DeletionProver::prove(const char* why, GroupId group,
                                                            Witnesses witnesses,
                                                            std::vector<BlockView> blocks) {
-  CheckCopies check;
-  check.group = group;
-  for (const BlockView& block : blocks) {
-    check.copies.push_back({block.object, block.index, block.length, block.crc32c});
-  }
+  const CheckCopies check = check_of(group, blocks);
   std::vector<uint32_t> copies(blocks.size(), 0);
   for (const FillSource& member : witnesses.members) {
     const std::vector<uint8_t> good = DFS_AWAIT(ask(member, witnesses.epoch, check));

@@ -60,6 +60,9 @@ class DeletionProver {
   // Which of at most kCopyChecksMax strays are held at their home. Errors as above, but for
   // `invalid`.
   Task<Result<Proven>> stray(GroupId home, std::vector<BlockView> blocks);
+  // Shows at most kCopyChecksMax blocks of a group to those members that have damaged blocks. They
+  // fetch what they lack. This proves nothing, so the members need not be complete.
+  Task<void> offer(GroupId group, std::vector<BlockView> blocks);
 
  private:
   struct Witnesses {

@@ -204,13 +204,16 @@ Task<Result<void>> Reclaimer::look_at(std::vector<BlockView> blocks) {
   }
   for (auto& copies : moved) {
     const GroupId group = copies.first;
-    for (std::vector<BlockView>& piece : DeletionProver::pieces(std::move(copies.second))) {
+    for (std::vector<BlockView>& piece : DeletionProver::pieces(copies.second)) {
       const size_t asked = piece.size();
       Result<DeletionProver::Proven> proven = DFS_AWAIT(prover_.surplus(group, std::move(piece)));
       if (!proven || proven->keys.size() < asked) left_over_ = true;
       const bool refused = !proven;
       DFS_AWAIT(try_remove(std::move(proven)));
-      if (refused) break;  // what was wrong with the group is wrong for the rest too
+      if (!refused) continue;
+      // A fill may wait for a block whose last good copy is here.
+      DFS_AWAIT(prover_.offer(group, copies.second));
+      break;  // what was wrong with the group is wrong for the rest too
     }
   }
   co_return Result<void>();

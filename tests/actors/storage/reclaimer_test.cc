@@ -218,6 +218,23 @@ TEST_SUITE("storage") {
     CHECK(*nodes.get(2, 1) == noise(0, kSize));
   }
 
+  TEST_CASE("a member replaces a damaged copy from a former holder while the group is not whole") {
+    Surplus nodes(1);
+    nodes.put_all({1}, 0, 1, kSize);
+    nodes.rot(1);
+    CHECK(nodes.get(1, 1).code() == Code::corrupt);
+    nodes.monitor->confirm = [](NodeId, GroupId) -> Result<ConfirmSurplusReply> {
+      return {Code::busy, "the group is not whole"};
+    };
+    nodes.leave();
+    nodes.wait();
+    const auto repaired = nodes.get(1, 1);
+    REQUIRE(repaired);
+    CHECK(*repaired == noise(0, kSize));
+    CHECK(nodes.kept(2) == 0);  // a member without damage is left to its fill
+    CHECK(nodes.kept() == 1);
+  }
+
   TEST_CASE("a member whose copy rotted unnoticed takes the surplus one before it goes") {
     Surplus nodes(1);
     nodes.put_all({1, 2}, 0, 1, kSize);
