@@ -219,6 +219,8 @@ class Signal {
   Signal() = default;
   Signal(const Signal&) = delete;
   Signal& operator=(const Signal&) = delete;
+  // A woken flow runs inside notify(), so it must not free the object that has the signal.
+  ~Signal() { DFS_ASSERT(notifying_ == 0); }
 
   struct Waiter {
     explicit Waiter(Signal& signal) : signal_(signal) {}
@@ -246,7 +248,7 @@ class Signal {
   };
   Waiter wait() { return Waiter(*this); }
 
-  // Wakes everyone who waits now, in order. A woken flow must not destroy the signal.
+  // Wakes everyone who waits now, in order.
   void notify() {
     const size_t count = waiters_.size();
     ++notifying_;
