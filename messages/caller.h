@@ -1,9 +1,11 @@
-// For whom a mount asks, when it serves all users of its machine.
+// For whom a mount asks, and what that program relies on.
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <vector>
 
+#include "messages/ids.h"
 #include "messages/message.h"
 
 namespace dfs {
@@ -16,6 +18,28 @@ enum class ForOthers : uint8_t {
 };
 
 inline constexpr size_t kCallerGroupsMax = 1024;
+inline constexpr size_t kCachedNamesMax = 256;
+inline constexpr size_t kPermitProofBytes = 16;
+
+// The heads' word that a caller has opened an inode. With it, the caller keeps these rights when
+// the inode gets another mode, owner or place. It ends with the session of the mount, and it
+// replaces no ticket.
+struct OpenPermit {
+  uint64_t mount = 0;  // 0: no permit
+  Ino ino = 0;
+  uint32_t rights = 0;  // read 4, write 2
+  Blob proof = {};
+  DFS_FIELDS(mount, ino, rights, proof)
+};
+
+// A name that a kernel has in its cache.
+struct CachedName {
+  Ino directory = 0;
+  std::string name = {};
+  Ino ino = 0;
+  bool operator==(const CachedName&) const = default;
+  DFS_FIELDS(directory, name, ino)
+};
 
 // A local user. Without `named`, the user of the ticket asks.
 struct Caller {
@@ -23,10 +47,13 @@ struct Caller {
   uint32_t uid = 0;
   uint32_t gid = 0;
   std::vector<uint32_t> groups = {};  // besides gid; they matter for ForOthers::not_root only
-  const char* invalid() const {
-    return groups.size() > kCallerGroupsMax ? "the caller has more than 1024 groups" : nullptr;
-  }
-  DFS_FIELDS(named, uid, gid, groups)
+  bool checked = false;               // the kernel has not checked the rights, so the heads do
+  OpenPermit permit = {};
+  // The caller's path may have led through these names. If some lead elsewhere now, the request
+  // fails as `conflict` with reason "names". The cause `names` has their positions: "0 3".
+  std::vector<CachedName> cached = {};
+  const char* invalid() const;
+  DFS_FIELDS(named, uid, gid, groups, checked, permit, cached)
 };
 
 }  // namespace dfs

@@ -22,15 +22,6 @@ const EVP_MD* hash_method(HashKind kind) {
   return methods.at(static_cast<size_t>(kind));
 }
 
-std::string hmac_sha256(std::string_view key, std::string_view text) {
-  std::string mac(crypto_auth_hmacsha256_BYTES, '\0');
-  crypto_auth_hmacsha256_state state;
-  crypto_auth_hmacsha256_init(&state, bytes_of(key), key.size());
-  crypto_auth_hmacsha256_update(&state, bytes_of(text), text.size());
-  crypto_auth_hmacsha256_final(&state, bytes_of(mac));
-  return mac;
-}
-
 }  // namespace
 
 Hash::Hash(HashKind kind)
@@ -76,6 +67,15 @@ std::optional<std::string> from_base64(std::string_view text) {
   const int failed = sodium_base642bin(bytes_of(bytes), bytes.size(), text.data(), text.size(),
                                        nullptr, &size, nullptr, sodium_base64_VARIANT_ORIGINAL);
   return failed == 0 ? std::optional(bytes.substr(0, size)) : std::nullopt;
+}
+
+std::string hmac_sha256(std::string_view key, std::string_view text) {
+  std::string mac(crypto_auth_hmacsha256_BYTES, '\0');
+  crypto_auth_hmacsha256_state state;
+  crypto_auth_hmacsha256_init(&state, bytes_of(key), key.size());
+  crypto_auth_hmacsha256_update(&state, bytes_of(text), text.size());
+  crypto_auth_hmacsha256_final(&state, bytes_of(mac));
+  return mac;
 }
 
 std::string s3_signing_key(std::string_view secret, std::string_view day, std::string_view region) {

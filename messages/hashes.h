@@ -29,6 +29,7 @@ class Hash {
 };
 
 std::string hash_bytes(HashKind kind, std::string_view bytes);
+std::string hmac_sha256(std::string_view key, std::string_view text);
 
 std::string to_base64(std::string_view bytes);
 std::optional<std::string> from_base64(std::string_view text);

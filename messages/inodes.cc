@@ -9,6 +9,16 @@ const char* first_reason(std::initializer_list<const char*> reasons) {
   return nullptr;
 }
 
+const char* Caller::invalid() const {
+  if (groups.size() > kCallerGroupsMax) return "the caller has more than 1024 groups";
+  if (permit.proof.bytes.size() > kPermitProofBytes) return "the permit is longer than 16 bytes";
+  if (cached.size() > kCachedNamesMax) return "the caller has more than 256 cached names";
+  for (const CachedName& each : cached) {
+    if (const char* why = bad_name(each.name)) return why;
+  }
+  return nullptr;
+}
+
 bool is_stale(const Error& error) {
   return error.code == Code::not_found && error.has_reason("stale");
 }
@@ -20,6 +30,9 @@ const char* ReadDirectory::invalid() const {
 const char* MakeInode::invalid() const {
   if (type < FileType::file || type > FileType::character_device) return "the type is not known";
   if (mode > 07777 || umask > 0777) return "the mode or the umask has unknown bits";
+  if (nameless && (type != FileType::file || mount == 0)) {
+    return "only a regular file that a mount opens can be without a name";
+  }
   const char* const of_target = type == FileType::link ? bad_target(target) : nullptr;
   return first_reason({at.invalid(), as.invalid(), of_target});
 }

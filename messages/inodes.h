@@ -16,6 +16,8 @@
 
 namespace dfs {
 
+using MountId = uint64_t;  // a session of a mount (mounts.h); 0: none
+
 inline constexpr uint64_t kHardLinksMax = 65'000;       // names of one file
 inline constexpr size_t kDeepPathBytesMax = 16 * 1024;  // from the root to an inode
 
@@ -36,9 +38,10 @@ struct LookUp {
   At at;
   Caller as = {};
   uint32_t rights = 0;  // read 4, write 2, execute 1
+  MountId mount = 0;    // the caller opens it in this session: the reply has a permit for `rights`
   using Reply = StatReply;
   const char* invalid() const { return first_reason({at.invalid(), as.invalid()}); }
-  DFS_MESSAGE(LookUp, at, as, rights)
+  DFS_MESSAGE(LookUp, at, as, rights, mount)
 };
 
 // Like List.
@@ -80,16 +83,18 @@ struct GetRoom {
 };
 
 // The inodes that a change touched, as they are after it. The subject of the request is the first,
-// and directories follow. An inode that lost its last name has `links` 0.
+// and directories follow. Of an inode that lost its last name it tells only `ino`, and `links` 0.
 struct InodesChanged {
   std::vector<InodeInfo> inodes;
   Receipt receipt;
+  OpenPermit permit = {};  // for a MakeInode that names a mount
   const char* invalid() const { return inodes.empty() ? "no inode is named" : nullptr; }
-  DFS_MESSAGE(InodesChanged, inodes, receipt)
+  DFS_MESSAGE(InodesChanged, inodes, receipt, permit)
 };
 
 // Makes an empty file, a directory, a symbolic link, a fifo, a socket or a device node. Only
-// administrators make device nodes. `exists` if the name is taken.
+// administrators make device nodes, but for the character device 0:0. `exists` if the name is
+// taken.
 struct MakeInode {
   At at;
   Caller as = {};
@@ -99,13 +104,15 @@ struct MakeInode {
   uint64_t device = 0;      // as makedev(3) on Linux
   std::string target = {};  // of a symbolic link
   bool unfinished = false;  // of a file: the first commit amends this version (slices.h)
+  MountId mount = 0;        // the caller opens the file in this session: the reply has a permit
+  bool nameless = false;    // O_TMPFILE: `at` is a directory, and the session keeps the file
   using Reply = InodesChanged;
   const char* invalid() const;
-  DFS_MESSAGE(MakeInode, at, as, type, mode, umask, device, target, unfinished)
+  DFS_MESSAGE(MakeInode, at, as, type, mode, umask, device, target, unfinished, mount, nameless)
 };
 
 // link(2). The caller must own the file, or have the rights to read and write it. `too_large` with
-// reason "links" above kHardLinksMax names.
+// reason "links" above kHardLinksMax names. It also gives a nameless new file its first name.
 struct AddName {
   At of;
   At at;
@@ -132,9 +139,10 @@ struct MoveName {
   Caller as = {};
   bool replace = true;
   bool exchange = false;  // both exist, and swap their names
+  bool whiteout = false;  // the character device 0:0 takes the old name, for overlayfs
   using Reply = InodesChanged;
   const char* invalid() const { return first_reason({from.invalid(), to.invalid(), as.invalid()}); }
-  DFS_MESSAGE(MoveName, from, to, as, replace, exchange)
+  DFS_MESSAGE(MoveName, from, to, as, replace, exchange, whiteout)
 };
 
 // chmod(2), chown(2), utimensat(2) and access lists. It always sets the time of the last change.

@@ -46,4 +46,10 @@ void apply_lock(std::vector<FileLock>& locks, const FileLock& lock) {
   locks = std::move(result);
 }
 
+void mark_locks(std::vector<FileLock>& locks, const FileLock& lock) {
+  for (FileLock& each : locks) {
+    if (each.same_owner(lock)) each.closing = lock.closing;
+  }
+}
+
 }  // namespace dfs

@@ -24,7 +24,8 @@ struct OpenMountReply {
   ForOthers others = ForOthers::none;  // for whom requests may name a Caller
   bool read_only = false;
   Receipt receipt = {};
-  DFS_MESSAGE(OpenMountReply, mount, root, uid, gid, others, read_only, receipt)
+  uint32_t level = 0;  // the feature level of the heads (raft.h); 0: below 4
+  DFS_MESSAGE(OpenMountReply, mount, root, uid, gid, others, read_only, receipt, level)
 };
 // Begins a session for a directory. `too_large` above kMountsMax sessions.
 struct OpenMount {
@@ -96,13 +97,17 @@ struct FileLock {
   uint64_t until = UINT64_MAX;  // past the end
   bool flock = false;
   uint32_t pid = 0;
+  // The holder has closed a descriptor. If that was the last one, the release is on its way.
+  bool closing = false;
   bool same_owner(const FileLock& other) const;
   bool conflicts(const FileLock& other) const;
   const char* invalid() const;
-  DFS_FIELDS(mount, owner, mode, from, until, flock, pid)
+  DFS_FIELDS(mount, owner, mode, from, until, flock, pid, closing)
 };
 // Gives the owner of `lock` exactly that mode in its range: splits and merges as POSIX says.
 void apply_lock(std::vector<FileLock>& locks, const FileLock& lock);
+// Gives `lock.closing` to all locks of its owner.
+void mark_locks(std::vector<FileLock>& locks, const FileLock& lock);
 
 struct FileLockReply {
   FileLock blocker = {};  // mode `none`: no lock is in the way
@@ -116,9 +121,10 @@ struct SetFileLock {
   Ino ino = 0;
   Caller as = {};
   FileLock lock = {};
+  bool marks = false;  // it only does mark_locks()
   using Reply = FileLockReply;
   const char* invalid() const { return first_reason({as.invalid(), lock.invalid()}); }
-  DFS_MESSAGE(SetFileLock, ino, as, lock)
+  DFS_MESSAGE(SetFileLock, ino, as, lock, marks)
 };
 // Tells the first lock that is in the way. It makes no log entry.
 struct TestFileLock {

@@ -29,28 +29,11 @@
 #include "messages/attributes.h"
 #include "messages/caller.h"
 #include "messages/ids.h"
+#include "messages/inode_info.h"
 #include "messages/message.h"
 #include "messages/seal.h"
 
 namespace dfs {
-
-enum class FileType : uint8_t {
-  file = 1,
-  directory = 2,
-  link = 3,  // symbolic (links.h)
-  fifo = 4,
-  socket = 5,
-  block_device = 6,
-  character_device = 7,
-};
-const char* type_word(FileType type);  // as in JSON: "file", "block-device"
-// These have attributes and no content. They mean something only in a mount.
-constexpr bool is_special(FileType type) {
-  return type >= FileType::fifo;
-}
-constexpr bool is_device(FileType type) {
-  return type == FileType::block_device || type == FileType::character_device;
-}
 
 // Says why `path` is not acceptable, or returns nullptr. "/" is the root; no trailing slash.
 const char* bad_path(const std::string& path);
@@ -85,43 +68,6 @@ struct Moment {
   DFS_FIELDS(index, time_ms, snapshot)
 };
 
-struct InodeInfo {
-  Ino ino = 0;
-  FileType type = FileType::file;
-  uint32_t mode = 0;
-  uint32_t uid = 0;
-  uint32_t gid = 0;
-  uint64_t size = 0;
-  uint64_t links = 1;  // a directory: 2 + its subdirectories
-  int64_t created_ms = 0;
-  int64_t modified_ms = 0;  // of the content; its writer may say when (GivenAttributes)
-  uint64_t version = 0;     // of the content, from 1; grows with each put
-  uint32_t crc32c = 0;      // of the whole content
-  ObjectId object = 0;      // 0: directory, content inline, or `sliced`
-  uint64_t block_bytes = 0;
-  std::string pool = {};     // of a directory that says where new files below it go; else empty
-  bool has_acl = false;      // an access or a default one; StatReply tells them
-  bool encrypted = false;    // of a file: its content is (seal.h)
-  bool crc32c_known = true;  // not after writes inside the file, or some rebuilds
-  std::string target = {};   // of a symbolic link
-  uint32_t modified_ns = 0;  // what modified_ms leaves out: 0 to 999,999
-  int64_t changed_ms = 0;    // last change of content or attributes, by the log's clock
-  bool mode_known = false;   // else it may have its mode because its writer told none
-  bool has_xattrs = false;
-  uint32_t list_bits = 0;   // of the mode: those that only its access list gives (attributes.h)
-  int64_t accessed_ns = 0;  // as it was set last, else the time of creation; reads do not set it
-  uint64_t device = 0;      // of a device node
-  uint64_t holes = 0;       // bytes of a file that take no space
-  bool sliced = false;      // ReadSlices tells where the content is (slices.h)
-  bool unfinished = false;  // its writer may still amend this version
-  // For a copy without the list.
-  uint32_t plain_mode() const { return mode & ~list_bits; }
-  DFS_FIELDS(ino, type, mode, uid, gid, size, links, created_ms, modified_ms, version, crc32c,
-             object, block_bytes, pool, has_acl, encrypted, crc32c_known, target, modified_ns,
-             changed_ms, mode_known, has_xattrs, list_bits, accessed_ns, device, holes, sliced,
-             unfinished)
-};
-
 struct StatReply {
   InodeInfo info;
   Freshness freshness = {};
@@ -129,7 +75,9 @@ struct StatReply {
   std::vector<AclEntry> default_acl = {};  // of a directory: what is made in it gets this
   uint64_t retention_ms = 0;               // of a directory, as SetAttributes gave it
   std::vector<std::string> xattrs = {};    // names of its extended attributes (xattrs.h)
-  DFS_MESSAGE(StatReply, info, freshness, acl, default_acl, retention_ms, xattrs)
+  Ino parent = 0;                          // for LookUp: the directory of its first name
+  OpenPermit permit = {};                  // for a LookUp that names a mount
+  DFS_MESSAGE(StatReply, info, freshness, acl, default_acl, retention_ms, xattrs, parent, permit)
 };
 struct Stat {
   std::string path;
@@ -411,10 +359,12 @@ struct CommitFile {
   GivenAttributes given = {};
   Ino expected_ino = 0;  // of the file to be replaced: `conflict` when another has the name; 0: any
   UnderLocks under = {};
+  bool edits = false;  // the content is the former one, made longer or shorter: it replaces nothing
   using Reply = CommitFileReply;
   const char* invalid() const;
   DFS_MESSAGE(CommitFile, path, size, crc32c, mode, content, layout, writes, expected_version,
-              copies, fence, grant, seal, content_wrapped, fence_proof, given, expected_ino, under)
+              copies, fence, grant, seal, content_wrapped, fence_proof, given, expected_ino, under,
+              edits)
 };
 
 struct OpenFileReply {

@@ -58,8 +58,8 @@ struct Member {
 // What a version of the heads understands has a number, its feature level. An entry of a kind that
 // came with a level is written only when all heads have it.
 // 2: users and locks are in the monitors' log. 3: mounts, slices, hard links, S3 and shared
-// links.
-inline constexpr uint32_t kFeatureLevel = 3;
+// links. 4: open permits, cached names, nameless new files, whiteouts, and the mark of a put.
+inline constexpr uint32_t kFeatureLevel = 4;
 
 // A log entry: from here on the group has these members.
 struct ChangeMembers {

@@ -37,6 +37,12 @@ struct Requester {
   int64_t since_ms = 0;    // when the ticket was issued
   uint32_t rules = 0;
   ForOthers others = ForOthers::none;
+  // The log does not keep these two: each request shows its permit (caller.h).
+  uint64_t open_ino = 0;
+  uint32_t open_rights = 0;
+  bool has_open(uint64_t ino, uint32_t rights = 0) const {
+    return open_ino == ino && (open_rights & rights) == rights;
+  }
   bool operator==(const Requester&) const = default;
   DFS_FIELDS(user, uid, gid, groups, admin, below, read_only, session, since_ms, rules, others)
 };

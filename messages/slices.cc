@@ -66,7 +66,11 @@ const char* SliceList::invalid() const {
 }
 
 const char* ReadSlices::invalid() const {
-  if (!at.is_now() && file.in != kRootIno) return "a path of the past must begin at the root";
+  const bool inode_after_entry = file.path == "/" && at == Moment{at.index};
+  if (!at.is_now() && file.in != kRootIno && !inode_after_entry) {
+    return "a path of the past must begin at the root";
+  }
+  if (!at.is_now() && mount != 0) return "a mount opens no file of the past";
   return first_reason({file.invalid(), as.invalid(), bad_range(range)});
 }
 

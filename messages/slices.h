@@ -18,8 +18,6 @@
 
 namespace dfs {
 
-using MountId = uint64_t;  // a session of a mount (mounts.h); 0: none
-
 inline constexpr uint64_t kFileBytesMax = uint64_t{1} << 50;
 inline constexpr size_t kSmallWriteBytesMax = 64 * 1024;  // travel inside the commit
 inline constexpr size_t kWritesMax = 512;                 // ranges of one commit
@@ -61,12 +59,13 @@ struct SliceList {
   std::string path = {};  // of the file; of one without a name its last path
   Ino parent = 0;
   Freshness freshness = {};
+  OpenPermit permit = {};  // for a request that names a mount
   const char* invalid() const;
-  DFS_MESSAGE(SliceList, info, until, slices, objects, routes, path, parent, freshness)
+  DFS_MESSAGE(SliceList, info, until, slices, objects, routes, path, parent, freshness, permit)
 };
 // Tells where the bytes of a range are. The answer may end earlier, or go a little further. With an
-// empty range it only opens the file. The owner may read whatever the mode says, because an open
-// file stays readable after chmod(2).
+// empty range it only opens the file. The owner and the holder of a permit may read whatever the
+// mode says, because an open file stays readable after chmod(2).
 struct ReadSlices {
   At file;
   Caller as = {};
@@ -74,9 +73,10 @@ struct ReadSlices {
   uint32_t rights = 0;  // that the caller must have by the mode, as for open(2)
   bool stale = false;
   Moment at = {};
+  MountId mount = 0;  // the caller opens it in this session: the reply has a permit for `rights`
   using Reply = SliceList;
   const char* invalid() const;
-  DFS_MESSAGE(ReadSlices, file, as, range, rights, stale, at)
+  DFS_MESSAGE(ReadSlices, file, as, range, rights, stale, at, mount)
 };
 
 // An upload whose blocks are durable; the fields are those of CommitFile.
@@ -128,12 +128,15 @@ struct CommitWrites {
   bool unfinished = false;
   int64_t written_ms = 0;  // the new modification time, if the log's clock is within a minute of it
   UnderLocks under = {};
+  // `conflict` with reason "replaced" if InodeInfo::replaced of the source is higher.
+  uint64_t source_replaced = UINT64_MAX;
   using Reply = CommitWritesReply;
   bool has_bytes() const { return edit <= Edit::rewrite; }
   uint64_t bytes() const;  // of all ranges
   const char* invalid() const;
   DFS_MESSAGE(CommitWrites, file, as, edit, ranges, content, objects, crc32c, content_wrapped,
-              source, source_offset, mount, version, amends, unfinished, written_ms, under)
+              source, source_offset, mount, version, amends, unfinished, written_ms, under,
+              source_replaced)
 };
 
 // Finishes the present version of a file, so that it stays readable while the writer goes on. Every

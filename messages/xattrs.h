@@ -10,8 +10,9 @@
 namespace dfs {
 
 inline constexpr const char* kXattrPrefix = "user.";  // of those that all users may set
-inline constexpr size_t kXattrsMax = 256;             // of one file or directory
-inline constexpr size_t kXattrBytesMax = 64 * 1024;   // of all its values together
+inline constexpr const char* kCapabilities = "security.capability";  // a write removes it
+inline constexpr size_t kXattrsMax = 256;                            // of one file or directory
+inline constexpr size_t kXattrBytesMax = 64 * 1024;                  // of all its values together
 
 // Says why no attribute has this name, or returns nullptr.
 const char* bad_xattr(const std::string& name);

@@ -162,6 +162,7 @@ struct TransferOptions {
   LockOptions lock = {};       // put: exclusive; get: shared
   GivenAttributes given = {};  // put, append and truncate: what the file gets besides its content
   Ino expected_ino = 0;        // put: see CommitFile
+  bool edits = false;          // put: see CommitFile
 };
 
 // What a put or get did and what the system promises about it.

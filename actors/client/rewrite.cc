@@ -118,6 +118,7 @@ Task<Result<TransferReport>> Client::State::rewrite(std::string path,
     under = {true, owner.name(), {held.lock}};
     options.lock.owner = owner.name();
   }
+  options.edits = true;
   bool heads_take_slices = true;
   Backoff backoff = kRewritePauses;
   const uint64_t wanted_version = options.expected_version;

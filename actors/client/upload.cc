@@ -117,6 +117,7 @@ Task<Result<TransferReport>> Upload::put_inline(std::string content) {
   request.content.bytes = std::move(content);
   request.expected_version = transfer_.options.expected_version;
   request.expected_ino = transfer_.options.expected_ino;
+  request.edits = transfer_.options.edits;
   request.given = transfer_.options.given;
   InodeInfo info;
   info.size = request.size;

@@ -139,6 +139,7 @@ CommitFile Upload::commit_request() const {
   request.given = transfer_.options.given;
   request.expected_version = transfer_.options.expected_version;
   request.expected_ino = transfer_.options.expected_ino;
+  request.edits = transfer_.options.edits;
   request.copies = placement_.copies_asked();
   request.grant = placement_.grant();
   request.layout.object = placement_.object();

@@ -8,6 +8,7 @@ dfs_library(dfs_monitor
   beginning.cc
   bucket_requests.cc
   buckets.cc
+  callers.cc
   change_key.cc
   change_members.cc
   change_pool_keys.cc

@@ -34,6 +34,7 @@ void note_removed(VersionedRows& rows, const HeadsRow& before, const HeadsRow& n
 // The heads are in the cluster map too, so that everyone learns of their brokers.
 Result<Done> change_members(VersionedRows& rows, const ChangeMembers& request) {
   HeadsRow heads;
+  if (request.level >= kOpenFilesLevel) heads.level = request.level;
   std::map<std::string, std::string> standings;
   for (const Member& member : request.members) {
     heads.heads.push_back({member.id, member.broker});

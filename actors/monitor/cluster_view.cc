@@ -70,6 +70,7 @@ Result<ClusterView> ClusterView::load(Rows& rows) {
   if (*heads) map.heads = std::move((*heads)->heads);
   ClusterView view(std::move(map));
   if (*heads) view.voters_ = (*heads)->voters;
+  if (*heads) view.level_ = (*heads)->level;
   auto rebuild = rows.get<RebuildRow>(keys::rebuild());
   if (!rebuild) return rebuild.error();
   view.authentication_ = (*cluster)->authentication;

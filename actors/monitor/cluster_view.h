@@ -24,6 +24,7 @@ class ClusterView {
   const ClusterMap& map() const { return map_; }
   bool exists() const { return !map_.cluster.empty(); }
   uint32_t voters() const { return voters_; }  // of the heads
+  uint32_t level() const { return level_; }    // HeadsRow::level
   bool rebuilding() const { return rebuilding_; }
   Authentication authentication() const { return authentication_; }
   bool new_users() const { return new_users_; }  // ClusterRow::new_users
@@ -43,6 +44,7 @@ class ClusterView {
  private:
   ClusterMap map_;
   uint32_t voters_ = 1;
+  uint32_t level_ = 0;
   bool rebuilding_ = false;
   bool new_users_ = false;
   Authentication authentication_ = Authentication::off;

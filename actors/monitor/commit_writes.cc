@@ -171,6 +171,9 @@ class ContentEdit {
     DFS_VALUE(Located found,
               locate_content(rows_, At{request_.source}, rows_.requester(), kMayRead));
     InodeRow& source = found.inode;
+    if (source.replaced > request_.source_replaced) {
+      return because("replaced", error_at(Code::conflict, "a put has replaced", found.path));
+    }
     const uint64_t from = std::min(request_.source_offset, source.size);
     range.length = std::min(range.length, source.size - from);
     if (range.length == 0) return resize(old_.size);

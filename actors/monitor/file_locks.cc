@@ -34,7 +34,7 @@ void store_locks(VersionedRows& rows, Ino ino, std::vector<FileLock> locks) {
 Result<FileLockReply> test_file_lock(Rows& rows, const TestFileLock& request,
                                      const Requester& who) {
   DFS_VALUE(const Located file, locate_content(rows, At{request.ino}, who, 0));
-  if (!owns(who, file.inode) && !may(who, file.inode, kMayWrite)) {
+  if (!who.has_open(file.ino) && !owns(who, file.inode) && !may(who, file.inode, kMayWrite)) {
     DFS_CHECK(check_rights(who, file.inode, kMayRead, file.path));
   }
   FileLockReply reply;
@@ -51,7 +51,8 @@ Result<FileLockReply> test_file_lock(Rows& rows, const TestFileLock& request,
 }
 
 Result<FileLockReply> set_file_lock(VersionedRows& rows, const SetFileLock& request) {
-  const FileLock& lock = request.lock;
+  FileLock lock = request.lock;
+  lock.closing = lock.closing && rows.knows_open_files();
   DFS_CHECK(session_of(rows, lock.mount, rows.requester()));
   DFS_CHECK(rows.act_for(request.as));
   FileLockReply reply;
@@ -61,7 +62,7 @@ Result<FileLockReply> set_file_lock(VersionedRows& rows, const SetFileLock& requ
   reply.receipt = rows.receipt();
   if (reply.blocker.mode != FileLockMode::none) return reply;
   DFS_VALUE(std::vector<FileLock> locks, locks_on(rows, request.ino));
-  apply_lock(locks, lock);
+  request.marks&& rows.knows_open_files() ? mark_locks(locks, lock) : apply_lock(locks, lock);
   if (locks.size() > kFileLocksMax) {
     return Error{Code::too_large,
                  "a file has at most " + std::to_string(kFileLocksMax) + " locked ranges",

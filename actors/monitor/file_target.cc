@@ -34,7 +34,10 @@ Result<void> check_version(const std::string& path, uint64_t expected,
 }  // namespace
 
 Result<Ino> add_inode(VersionedRows& rows, const Place& place, uint32_t mode, InodeRow& inode) {
-  if (is_device(inode.type) && !rows.requester().admin) {
+  // The character device 0:0 opens nothing. overlayfs marks removed names with it.
+  const bool whiteout =
+      inode.type == FileType::character_device && inode.device == 0 && rows.knows_open_files();
+  if (is_device(inode.type) && !whiteout && !rows.requester().admin) {
     return Error{Code::denied,
                  "only administrators make device nodes: " + shown(place.name),
                  {{"reason", "rights"}, {"right", "administrator"}}};
@@ -97,6 +100,7 @@ FileContent content_in(const CommitFile& request) {
   content.crc32c = request.crc32c;
   content.encrypted = request.content_wrapped || request.seal.cipher != Cipher::none;
   content.bytes = request.content;
+  content.edits = request.edits;
   if (request.layout.object == 0) return content;
   content.block_bytes = request.layout.block_bytes;
   content.slices.push_back({0, request.size, request.layout.object, 0});
@@ -138,6 +142,7 @@ Result<FileVersion> set_content(VersionedRows& rows, FileTarget target, FileCont
     if (who.rules >= 1 && !owns(who, inode)) drop_set_id(inode, who);
     DFS_CHECK(drop_capabilities(rows, made.ino));
     DFS_CHECK(drop_etag(rows, made.ino, inode));
+    if (!content.edits && rows.knows_open_files()) inode.replaced = inode.version + 1;
   }
   take_content(inode, std::move(content));
   inode.appends = 0;

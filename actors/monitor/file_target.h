@@ -38,6 +38,7 @@ struct FileContent {
   FileType type = FileType::file;  // a copy of a special file is one too
   uint64_t device = 0;
   std::string etag = {};
+  bool edits = false;  // CommitFile::edits
 };
 FileContent content_in(const InodeRow& file);
 FileContent content_in(const CommitFile& request);

@@ -1,8 +1,10 @@
 // Changes of names and attributes that begin at an inode (messages/inodes.h). Most find the path
 // and then do what the request by path does.
+#include "actors/monitor/callers.h"
 #include "actors/monitor/file_target.h"
 #include "actors/monitor/given.h"
 #include "actors/monitor/inode_paths.h"
+#include "actors/monitor/nameless.h"
 #include "actors/monitor/names.h"
 #include "actors/monitor/operations.h"
 
@@ -48,18 +50,23 @@ Result<InodesChanged> changed(VersionedRows& rows, const std::vector<Ino>& inos)
   return reply;
 }
 
-Result<Ino> make_empty(VersionedRows& rows, const Named& name, const MakeInode& request) {
+InodeRow empty_inode(const VersionedRows& rows, const MakeInode& request) {
   InodeRow inode;
   inode.type = request.type;
-  DFS_VALUE(const uint32_t mode, asked_mode(rows, name.place.parent, request.mode, request.umask));
-  DFS_VALUE(const Ino ino, add_inode(rows, name.place, mode, inode));
-  DFS_VALUE(const TreeRow tree, rows.require<TreeRow>(keys::tree()));
   if (is_device(request.type)) inode.device = request.device;
   inode.mode_known = true;
   inode.version = 1;
   inode.touch(rows.time_ms());
+  inode.created_ms = inode.since_ms = rows.time_ms();
   inode.since = rows.index();
-  inode.since_ms = rows.time_ms();
+  return inode;
+}
+
+Result<Ino> make_empty(VersionedRows& rows, const Named& name, const MakeInode& request) {
+  InodeRow inode = empty_inode(rows, request);
+  DFS_VALUE(const uint32_t mode, asked_mode(rows, name.place.parent, request.mode, request.umask));
+  DFS_VALUE(const Ino ino, add_inode(rows, name.place, mode, inode));
+  DFS_VALUE(const TreeRow tree, rows.require<TreeRow>(keys::tree()));
   inode.unfinished = request.unfinished && tree.names;
   rows.amend(keys::inode(ino), inode);
   rows.note("file-made",
@@ -78,11 +85,51 @@ Result<Ino> make_by_type(VersionedRows& rows, const Named& name, const MakeInode
   return made.ino;
 }
 
+Result<InodesChanged> make_named(VersionedRows& rows, const MakeInode& request) {
+  DFS_VALUE(const Named name, free_name(rows, request.at, request.type));
+  DFS_VALUE(const Ino ino, make_by_type(rows, name, request));
+  return changed(rows, {ino, name.place.parent});
+}
+
+Result<InodesChanged> make_nameless(VersionedRows& rows, const MakeInode& request) {
+  const Requester& who = rows.requester();
+  DFS_VALUE(const Located directory, locate(rows, request.at, who));
+  if (directory.inode.type != FileType::directory) {
+    return error_at(Code::not_directory, "not a directory", directory.path);
+  }
+  if (who.read_only) DFS_CHECK(check_changes(who, directory.path));
+  DFS_CHECK(check_rights(who, directory.inode, kMayWrite | kMaySearch, directory.path));
+  Found file{0, empty_inode(rows, request)};
+  DFS_VALUE(file.ino, next_ino(rows));
+  DFS_VALUE(const uint32_t mode, asked_mode(rows, directory.ino, request.mode, request.umask));
+  inherit(file.inode, who, directory.inode, mode);
+  file.inode.parent = directory.ino;
+  file.inode.links = 0;
+  DFS_CHECK(add_nameless(rows, request.mount, file, directory.path));
+  return changed(rows, {file.ino});
+}
+
+Result<InodesChanged> add_first_name(VersionedRows& rows, const Located& file, const At& at) {
+  if (!owns(rows.requester(), file.inode)) {
+    return not_allowed(rows.requester(), file.inode, "may not give a name to", "owner", file.path);
+  }
+  DFS_VALUE(const Named added, free_name(rows, at, FileType::file));
+  DFS_CHECK(give_first_name(rows, file, added.place));
+  rows.put(keys::entry(added.place.parent, added.place.name), EntryRow{file.ino, FileType::file});
+  DFS_CHECK(touch_directory(rows, added.place.parent, 1, 0));
+  rows.note("file-committed", {{"path", added.path},
+                               {"ino", std::to_string(file.ino)},
+                               {"size", std::to_string(file.inode.size)},
+                               {"version", std::to_string(file.inode.version)}});
+  return changed(rows, {file.ino, added.place.parent});
+}
+
 // A token for a mount also changes the attributes of the directory that it is for.
 Result<Located> locate_to_change(VersionedRows& rows, const At& at) {
   const Requester& who = rows.requester();
   DFS_VALUE(Located found, locate(rows, at, who));
-  if (who.others == ForOthers::none || who.read_only) DFS_CHECK(check_changes(who, found.path));
+  const bool reached = who.others != ForOthers::none || who.has_open(found.ino, kMayWrite);
+  if (!reached || who.read_only) DFS_CHECK(check_changes(who, found.path));
   return found;
 }
 
@@ -117,14 +164,22 @@ bool only_drops_set_id(uint32_t mode, const InodeRow& inode) {
 
 Result<InodesChanged> make_inode(VersionedRows& rows, const MakeInode& request) {
   DFS_CHECK(rows.act_for(request.as));
-  DFS_VALUE(const Named name, free_name(rows, request.at, request.type));
-  DFS_VALUE(const Ino ino, make_by_type(rows, name, request));
-  return changed(rows, {ino, name.place.parent});
+  if (!rows.knows_open_files()) return make_named(rows, request);
+  DFS_VALUE(InodesChanged reply,
+            request.nameless ? make_nameless(rows, request) : make_named(rows, request));
+  if (request.type != FileType::file) return reply;
+  DFS_VALUE(reply.permit, make_permit(rows, rows.requester(), request.mount,
+                                      reply.inodes.front().ino, kMayRead | kMayWrite));
+  return reply;
 }
 
 Result<InodesChanged> add_name(VersionedRows& rows, const AddName& request) {
   DFS_CHECK(rows.act_for(request.as));
   const Requester& who = rows.requester();
+  if (rows.knows_open_files()) {
+    DFS_VALUE(const Located file, locate(rows, request.of, who));
+    if (file.inode.links == 0) return add_first_name(rows, file, request.at);
+  }
   DFS_VALUE(const Named known, taken_name(rows, request.of));
   if (known.place.is_directory()) {
     return error_at(Code::is_directory, "a directory has one name only", known.path);
@@ -168,11 +223,17 @@ Result<InodesChanged> move_name(VersionedRows& rows, const MoveName& request) {
   std::vector<Ino> inos = {from.place.entry->ino};
   if (to.place.entry) inos.push_back(to.place.entry->ino);
   const bool moved = inos.size() == 1 || inos[0] != inos[1];
+  if (request.whiteout && !request.exchange && moved && rows.knows_open_files()) {
+    DFS_CHECK(make_named(rows, {request.from, {}, FileType::character_device, 0}));
+  }
   inos.push_back(from.place.parent);
   if (to.place.parent != from.place.parent) inos.push_back(to.place.parent);
   DFS_VALUE(InodesChanged reply, changed(rows, inos));
   // The rows of the renamed inodes change later, in VersionedRows::settle().
-  for (InodeInfo& info : reply.inodes) info.changed_ms = moved ? rows.time_ms() : info.changed_ms;
+  for (InodeInfo& info : reply.inodes) {
+    const bool gone = info.links == 0 && rows.knows_open_files();
+    if (moved && !gone) info.changed_ms = rows.time_ms();
+  }
   return reply;
 }
 
@@ -191,11 +252,13 @@ Result<InodesChanged> change_inode(VersionedRows& rows, const ChangeInode& reque
     }
     inode.accessed_ns = now ? rows.time_ms() * 1'000'000 : request.accessed_ns;
   }
-  if (change.set_mode && may_touch && !owns(who, inode) && only_drops_set_id(change.mode, inode)) {
+  const bool disarms = change.set_mode && may_write(who, found) && !owns(who, inode) &&
+                       only_drops_set_id(change.mode, inode);
+  if (disarms) {
     change.set_mode = false;
     inode.mode = change.mode;
   }
-  if (may_touch) rows.put(keys::inode(found.ino), inode);
+  if (may_touch || disarms) rows.put(keys::inode(found.ino), inode);
   DFS_CHECK(apply_attributes(rows, change, found));
   return changed(rows, {found.ino});
 }

@@ -68,7 +68,9 @@ Result<std::string> path_of_inode(Rows& rows, Ino ino, const InodeRow& inode,
 Result<Located> locate_inode(Rows& rows, Ino ino, const Requester& who) {
   DFS_VALUE(auto inode, rows.get<InodeRow>(keys::inode(ino)));
   if (!inode) return stale_inode(ino);
-  DFS_VALUE(std::string path, path_of_inode(rows, ino, *inode, who));
+  DFS_VALUE(std::string path, who.has_open(ino)
+                                  ? path_of_inode(rows, ino, *inode, with_all_rights(who))
+                                  : path_of_inode(rows, ino, *inode, who));
   return Located{{ino, std::move(*inode)}, std::move(path)};
 }
 
@@ -99,7 +101,9 @@ Result<Located> locate(Rows& rows, const At& at, const Requester& who) {
 Result<Located> locate_content(Rows& rows, const At& at, const Requester& who, uint32_t rights) {
   DFS_VALUE(Located file, locate(rows, at, who));
   DFS_CHECK(check_regular(file.inode.type, file.path));
-  if ((rights & kMayWrite) != 0) DFS_CHECK(check_changes(who, file.path));
+  const bool writes = (rights & kMayWrite) != 0;
+  if (who.has_open(file.ino, rights) && !(writes && who.read_only)) return file;
+  if (writes) DFS_CHECK(check_changes(who, file.path));
   // A request by path has no open file behind it.
   const bool open_by_owner = at.in == file.ino && owns(who, file.inode);
   if (!open_by_owner) DFS_CHECK(check_rights(who, file.inode, rights, file.path));

@@ -17,9 +17,10 @@ Error stale_inode(Ino ino);
 
 // The path from the root. It need not exist.
 Result<std::string> path_of(Rows& rows, const At& at, const Requester& who);
-// What is there. A file without a name exists only for the users who keep it open.
+// What is there. A file without a name exists only for the users who keep it open. Who has a
+// permit for an inode reaches it in any place.
 Result<Located> locate(Rows& rows, const At& at, const Requester& who);
-// A regular file that `who` may read or write. Its owner always may.
+// A regular file that `who` may read or write. Its owner and the holder of a permit always may.
 Result<Located> locate_content(Rows& rows, const At& at, const Requester& who, uint32_t rights);
 // The pool for new bytes of the file; empty: the default one.
 Result<std::string> pool_of_file(Rows& rows, const Located& file);

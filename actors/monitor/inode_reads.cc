@@ -1,6 +1,7 @@
 // Questions about names and attributes that begin at an inode (messages/inodes.h).
 #include <algorithm>
 
+#include "actors/monitor/callers.h"
 #include "actors/monitor/inode_paths.h"
 #include "actors/monitor/quotas.h"
 #include "actors/monitor/reads.h"
@@ -23,12 +24,22 @@ void apply_limit(uint64_t limit, int64_t used, uint64_t& total, uint64_t& free) 
 Result<StatReply> look_up(Rows& rows, const LookUp& request, const Requester& who) {
   DFS_VALUE(Located found, locate(rows, request.at, who));
   DFS_CHECK(check_rights(who, found.inode, request.rights, found.path));
-  return stat_of(rows, std::move(found), who);
+  DFS_VALUE(OpenPermit permit, make_permit(rows, who, request.mount, found.ino, request.rights));
+  const Ino parent = found.inode.parent;
+  DFS_VALUE(StatReply reply, stat_of(rows, std::move(found), who));
+  reply.parent = parent;
+  reply.permit = std::move(permit);
+  return reply;
 }
 
 Result<ListReply> read_directory(Rows& rows, const ReadDirectory& request, const Requester& who) {
   DFS_VALUE(std::string path, path_of(rows, At{request.ino}, who));
-  return list(rows, List{std::move(path), request.after, request.limit}, who);
+  List page{std::move(path), request.after, request.limit};
+  Result<ListReply> reply = list(rows, page, who);
+  if (reply.code() != Code::denied || !who.has_open(request.ino, kMayRead)) return reply;
+  // An open directory stays readable. Attributes need the present right to search it.
+  page.names_only = true;
+  return list(rows, page, with_all_rights(who));
 }
 
 Result<XattrList> read_xattrs(Rows& rows, const ReadXattrs& request, const Requester& who) {

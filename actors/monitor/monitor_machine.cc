@@ -17,14 +17,15 @@ struct Work {
   const Command& command;
   Table& table;
   Batch& batch;
-  uint32_t voters;
+  const ClusterView& cluster;
   const lock::LockMachine* lock;
   std::vector<Event> events;
 };
 
 template <Message Request, Fielded Reply>
 Outcome perform(Result<Reply> (*operation)(VersionedRows&, const Request&), Work& work) {
-  VersionedRows rows(work.table, work.command, work.voters, work.lock);
+  VersionedRows rows(work.table, work.command, work.cluster.voters(), work.lock,
+                     work.cluster.level());
   return dfs::perform(operation, work.command, rows, work.batch, work.events);
 }
 
@@ -95,7 +96,7 @@ Outcome MonitorMachine::apply_for_lock(const Command& command, Batch& batch) {
 Outcome MonitorMachine::apply(const Command& command, Table& table, Batch& batch) {
   if (lock_.knows(command.type)) return apply_for_lock(command, batch);
   const size_t before = batch.changes().size();
-  Work work{command, table, batch, cluster_.voters(), &lock_, {}};
+  Work work{command, table, batch, cluster_, &lock_, {}};
   Outcome outcome = dispatch_command(work);
   for (size_t i = before; i < batch.changes().size() && !cluster_changed_; ++i) {
     const auto& [key, value] = batch.changes()[i];

@@ -1,6 +1,7 @@
 // What the head itself does for mounts and sliced files: questions, keys, grants and leases.
 #include <algorithm>
 
+#include "actors/monitor/callers.h"
 #include "actors/monitor/inode_paths.h"
 #include "actors/monitor/monitor_state.h"
 #include "actors/monitor/reads.h"
@@ -10,11 +11,11 @@ namespace dfs {
 
 template <Request R, class Read>
 void Monitor::State::read_as_caller(const Envelope& envelope, const R& request, Read answer) {
-  Result<Requester> caller = acting(asker, request.as);
-  if (!caller) return refuse(envelope, caller.error());
-  read(envelope, request, [answer, who = std::move(*caller)](Rows& rows, const R& asked) {
-    return answer(rows, asked, who);
-  });
+  read(envelope, request,
+       [answer, holder = asker](Rows& rows, const R& asked) -> Result<typename R::Reply> {
+         DFS_VALUE(const Requester who, admit(rows, holder, asked.as));
+         return answer(rows, asked, who);
+       });
 }
 
 void Monitor::State::on(const Envelope& envelope, const LookUp& request) {
@@ -95,6 +96,15 @@ void Monitor::State::grant_reading(SliceList& list, const Requester& who) {
 Result<SliceList> Monitor::State::slices_for(Rows& rows, const ReadSlices& request,
                                              const Requester& who) {
   const Unwrap open = unwrapper(rows);
+  if (request.file.in != kRootIno && !request.at.is_now()) {
+    // A permit does not tell since when its holder may read. So the rights of then decide.
+    Requester reader = who;
+    reader.open_ino = 0;
+    PastRows then(rows.table(), request.at, replica.applied());
+    DFS_VALUE(SliceList list, read_slices(then, cluster(), request, reader, open));
+    DFS_CHECK(then.check_known(list.path));
+    return list;
+  }
   return answer_at(rows, request.at, request.file.path, replica.applied(),
                    [&](Rows& then) { return read_slices(then, cluster(), request, who, open); });
 }
@@ -149,9 +159,7 @@ Result<std::string> Monitor::State::prepare_writes(const CommitWrites& request) 
   if (std::none_of(pools.begin(), pools.end(), encrypts)) return std::string();
   Rows rows(table);
   CommitWrites wrapped = request;
-  Requester finder = asker;
-  finder.admin = true;
-  const Result<Located> file = locate(rows, request.file, finder);
+  const Result<Located> file = locate(rows, request.file, with_all_rights(asker));
   const Result<std::string> name = file ? pool_of_file(rows, *file) : file.error();
   // The log entry says what is wrong with the file. It must not have the bytes in clear either.
   const PoolView pool =

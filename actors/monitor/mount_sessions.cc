@@ -1,5 +1,6 @@
 #include "actors/monitor/mount_sessions.h"
 
+#include "actors/monitor/callers.h"
 #include "actors/monitor/inode_paths.h"
 #include "actors/monitor/nameless.h"
 #include "actors/monitor/names.h"
@@ -71,6 +72,7 @@ Result<void> set_held(VersionedRows& rows, MountId mount, Ino ino, bool held) {
 Result<OpenMountReply> open_mount(VersionedRows& rows, const OpenMount& request) {
   const Requester& who = rows.requester();
   OpenMountReply reply{0, {}, who.uid, who.gid, others_of(who), who.read_only, rows.receipt()};
+  reply.level = rows.level();
   // A token for others has no rights itself, and an administrator chose its directory.
   Requester finder = who;
   finder.admin = reply.others == ForOthers::all ||
@@ -85,8 +87,11 @@ Result<OpenMountReply> open_mount(VersionedRows& rows, const OpenMount& request)
   if (!indexed) return reply;
   DFS_CHECK(count_mounts(rows, 1));
   reply.mount = rows.index();
-  rows.put(mount_key(reply.mount), MountRow{who.user, who.below, request.host, root.path,
-                                            request.directory, rows.time_ms()});
+  MountRow row{who.user, who.below, request.host, root.path, request.directory, rows.time_ms()};
+  if (rows.knows_open_files()) {
+    DFS_VALUE(row.permit_key, make_permit_key(rows, reply.mount));
+  }
+  rows.put(mount_key(reply.mount), std::move(row));
   rows.note("mount-opened",
             {{"mount", std::to_string(reply.mount)}, {"host", request.host}, {"root", root.path}});
   return reply;

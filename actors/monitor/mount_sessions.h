@@ -18,7 +18,8 @@ struct MountRow {
   std::string directory;
   int64_t opened_ms = 0;
   uint64_t held_files = 0;
-  DFS_FIELDS(user, below, host, path, directory, opened_ms, held_files)
+  Blob permit_key = {};  // a secret of the heads (callers.h)
+  DFS_FIELDS(user, below, host, path, directory, opened_ms, held_files, permit_key)
 };
 inline std::string mount_key(MountId mount) {
   return keys::with_u64(keys::kMount, mount);

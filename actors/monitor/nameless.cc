@@ -25,9 +25,10 @@ Result<void> charge_all(VersionedRows& rows, const NamelessRow& row, Usage more,
   return {};
 }
 
-// `then`: the rows just before the file ended, with the log entry `ended`.
-Result<NamelessRow> revive(VersionedRows& rows, PastRows& then, Located file, LogIndex ended) {
-  if (file.inode.content_forgotten) return removed_for_good(file.ino);
+// The row of a file that has no name from now on, charged to the quotas. `then` has its
+// directories.
+Result<NamelessRow> begin_nameless(VersionedRows& rows, Rows& then, const Located& file,
+                                   bool enforced) {
   NamelessRow row{file.path, {}, rows.index(), {Blob{keys::quota_of_user(file.inode.uid)}}, {}};
   for (Ino at = file.inode.parent; at != 0;) {
     DFS_VALUE(const InodeRow directory, then.require<InodeRow>(keys::inode(at)));
@@ -36,7 +37,20 @@ Result<NamelessRow> revive(VersionedRows& rows, PastRows& then, Located file, Lo
     if (row.pool.empty()) row.pool = directory.pool;
     at = at == kRootIno ? 0 : directory.parent;
   }
-  DFS_CHECK(charge_all(rows, row, usage_of(file.inode), false));
+  DFS_CHECK(charge_all(rows, row, usage_of(file.inode), enforced));
+  return row;
+}
+
+Result<void> end_nameless(VersionedRows& rows, Ino ino, const InodeRow& inode,
+                          const NamelessRow& row) {
+  rows.erase<NamelessRow>(nameless_key(ino));
+  return charge_all(rows, row, {-usage_of(inode).bytes, -1}, false);
+}
+
+// `then`: the rows just before the file ended, with the log entry `ended`.
+Result<NamelessRow> revive(VersionedRows& rows, PastRows& then, Located file, LogIndex ended) {
+  if (file.inode.content_forgotten) return removed_for_good(file.ino);
+  DFS_VALUE(NamelessRow row, begin_nameless(rows, then, file, false));
   DFS_VALUE(const auto xattrs, then.get<XattrRow>(keys::xattrs(file.ino)));
   if (xattrs) rows.put(keys::xattrs(file.ino), *xattrs);
 
@@ -71,6 +85,34 @@ Result<NamelessRow> find_or_revive(VersionedRows& rows, Ino ino) {
 bool NamelessRow::is_kept_for(const Requester& who) const {
   const auto theirs = [&](const NamelessHolder& holder) { return holder.user == who.user; };
   return is_within(path, who.below) && std::any_of(holders.begin(), holders.end(), theirs);
+}
+
+Result<void> add_nameless(VersionedRows& rows, MountId mount, const Found& file,
+                          const std::string& directory) {
+  DFS_CHECK(session_of(rows, mount, rows.requester()));
+  const std::string path = (directory == "/" ? "" : directory) + "/#" + std::to_string(file.ino);
+  DFS_VALUE(NamelessRow row, begin_nameless(rows, rows, {file, path}, true));
+  row.holders.push_back({mount, rows.requester().user});
+  row.unborn = true;
+  rows.put(nameless_key(file.ino), std::move(row));
+  rows.amend(keys::inode(file.ino), file.inode);
+  return set_held(rows, mount, file.ino, true);
+}
+
+// History gets no row: the file was in no earlier state of the tree.
+Result<void> give_first_name(VersionedRows& rows, Located file, const Place& place) {
+  DFS_VALUE(const NamelessRow row, rows.require<NamelessRow>(nameless_key(file.ino)));
+  if (!row.unborn) return no_such_path(file.path);
+  InodeRow& inode = file.inode;
+  DFS_CHECK(end_nameless(rows, file.ino, inode, row));
+  inode.links = 1;
+  inode.parent = place.parent;
+  inode.name = place.name;
+  inode.since = rows.index();
+  inode.since_ms = inode.changed_ms = rows.time_ms();
+  inode.unfinished = false;
+  rows.amend(keys::inode(file.ino), inode);
+  return count(rows, 1, 0);
 }
 
 Result<bool> keeps_nameless(Rows& rows, MountId mount, Ino ino) {
@@ -111,8 +153,7 @@ Result<void> release_nameless(VersionedRows& rows, MountId mount, Ino ino) {
     return {};
   }
   DFS_VALUE(const InodeRow inode, rows.require<InodeRow>(keys::inode(ino)));
-  DFS_CHECK(charge_all(rows, *row, {-usage_of(inode).bytes, -1}, false));
-  rows.erase<NamelessRow>(nameless_key(ino));
+  DFS_CHECK(end_nameless(rows, ino, inode, *row));
   rows.discard(keys::inode(ino));
   rows.discard(keys::xattrs(ino));
   Reasons reasons(rows);

@@ -57,8 +57,11 @@ class Bill {
 
   Result<void> take(const InodeChange& change) {
     const auto& [ino, before, after, ended, counted_in, is_pruned] = change;
-    if (ino == kRootIno) return {};                        // is in nothing
-    if ((before ? before : after)->links == 0) return {};  // nameless.h charges these
+    if (ino == kRootIno) return {};  // is in nothing
+    if ((before ? before : after)->links == 0) {
+      // nameless.h charges a file until it gets a name.
+      return after && after->links > 0 ? add(*after, usage_of(*after)) : Result<void>();
+    }
     if (before && after) {
       // A file that loses a name may move to the quota of another name. That must not fail.
       if (before->type != FileType::directory && after->links < before->links) enforced_ = false;

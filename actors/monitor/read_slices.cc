@@ -1,5 +1,6 @@
 #include <set>
 
+#include "actors/monitor/callers.h"
 #include "actors/monitor/inode_paths.h"
 #include "actors/monitor/reads.h"
 #include "actors/monitor/slice_tree.h"
@@ -90,6 +91,7 @@ Result<SliceList> read_slices(Rows& rows, const ClusterView& cluster, const Read
   DFS_CHECK(check_content_kept(inode, file.path));
   DFS_VALUE(SliceList list, slices_of(rows, cluster, file, range, unwrap));
   DFS_VALUE(list.info.has_xattrs, has_xattrs(rows, file.ino));
+  DFS_VALUE(list.permit, make_permit(rows, who, request.mount, file.ino, request.rights));
   list.path = file.path;
   return list;
 }

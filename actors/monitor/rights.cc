@@ -87,6 +87,12 @@ Result<Requester> acting(Requester who, const Caller& caller) {
   return who;
 }
 
+Requester with_all_rights(Requester who) {
+  who.admin = true;
+  who.below.clear();
+  return who;
+}
+
 bool is_in_group(const Requester& who, uint32_t gid) {
   return who.gid == gid || std::find(who.groups.begin(), who.groups.end(), gid) != who.groups.end();
 }

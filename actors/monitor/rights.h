@@ -26,6 +26,8 @@ inline constexpr uint32_t kSticky = 01000;
 // For whom the requester may ask, and who asks then. `denied` if the ticket is not for others.
 ForOthers others_of(const Requester& who);
 Result<Requester> acting(Requester who, const Caller& caller);
+// The same user, without the limits of modes and of a ticket for one directory.
+Requester with_all_rights(Requester who);
 
 bool is_in_group(const Requester& who, uint32_t gid);
 // Whether all of `rights` are theirs: the access check algorithm of acl(5). An administrator's are.

@@ -73,10 +73,11 @@ struct InodeRow {
   bool unfinished = false;  // messages/slices.h
   uint64_t appends = 0;     // so many of the latest versions only added bytes at the end
   std::string etag;         // that S3 gave to this content, or to this directory
+  uint64_t replaced = 0;    // InodeInfo::replaced
   DFS_FIELDS(type, mode, uid, gid, size, links, entries, parent, created_ms, modified_ms, version,
              fence, crc32c, block_bytes, content, slices, since, since_ms, pool, acl, default_acl,
              encrypted, crc32c_unknown, retention_ms, content_forgotten, mode_known, times_ns, name,
-             accessed_ns, changed_ms, device, sliced, unfinished, appends, etag)
+             accessed_ns, changed_ms, device, sliced, unfinished, appends, etag, replaced)
 
   // The modification time as POSIX has it; those that no 64 bits can hold become the nearest.
   int64_t modified_ns() const;
@@ -375,13 +376,18 @@ struct TaskRow {
   DFS_FIELDS(active, paused, bytes_per_second, began_ms, stopped)
 };
 
+// From this feature level on, operations follow the fields that it added to their requests. Heads
+// of a lower level ignore these fields, and all heads must make the same of an entry.
+inline constexpr uint32_t kOpenFilesLevel = 4;
+
 // The cluster's heads, as the log last said.
 struct HeadsRow {
   static constexpr bool kVersioned = false;
   std::vector<HeadView> heads;
   uint32_t voters = 0;
   std::vector<std::string> uuids;  // of the heads, in the same order
-  DFS_FIELDS(heads, voters, uuids)
+  uint32_t level = 0;              // their feature level; 0: below kOpenFilesLevel
+  DFS_FIELDS(heads, voters, uuids, level)
 };
 
 // A head that was taken out. Who it was is in the key, and it never comes back: a late repetition

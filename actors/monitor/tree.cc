@@ -305,6 +305,7 @@ InodeInfo info_of(Ino ino, const InodeRow& row) {
   info.device = row.device;
   info.sliced = row.sliced;
   info.unfinished = row.unfinished;
+  info.replaced = row.replaced;
   if (row.sliced) info.holes = row.size - data_bytes(row.slices);
   const uint32_t untold = row.type == FileType::directory ? 0755 : 0644;
   info.mode_known = row.mode_known || row.mode != untold;

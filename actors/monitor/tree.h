@@ -31,6 +31,10 @@ struct Found {
   Ino ino = 0;
   InodeRow inode;
 };
+// By its mode, or by a permit.
+inline bool may_write(const Requester& who, const Found& file) {
+  return who.has_open(file.ino, kMayWrite) || may(who, file.inode, kMayWrite);
+}
 // What is at `path`; `not_found` when nothing is, `denied` as find_place().
 Result<Found> find(Rows& rows, const std::string& path, const Requester& who);
 // For what works on what a symbolic link leads to: `is_link` when that is what stands at `path`.

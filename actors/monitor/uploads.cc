@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "actors/monitor/callers.h"
 #include "actors/monitor/inode_paths.h"
 #include "actors/monitor/monitor_state.h"
 #include "actors/monitor/placement.h"
@@ -111,7 +112,7 @@ Result<PoolView> Monitor::State::pool_of_plan(const PlanFile& request, const Req
     DFS_CHECK(check_target(first, who));
     return pool_of_path(request.path);
   }
-  DFS_VALUE(const Requester caller, acting(who, request.as));
+  DFS_VALUE(const Requester caller, admit(rows, who, request.as));
   DFS_VALUE(const Located file,
             locate_content(rows, {request.in, request.path}, caller, kMayWrite));
   DFS_VALUE(const std::string pool, pool_of_file(rows, file));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/monitor/callers.h"
 #include "actors/monitor/names.h"
 #include "actors/monitor/quotas.h"
 
@@ -39,13 +40,13 @@ Result<void> VersionedRows::settle() {
 }
 
 Result<void> VersionedRows::act_for(const Caller& caller) {
-  DFS_VALUE(requester_, acting(requester_, caller));
+  const Caller plain{caller.named, caller.uid, caller.gid, caller.groups};
+  DFS_VALUE(requester_, admit(*this, requester_, knows_open_files() ? caller : plain));
   return {};
 }
 
 void VersionedRows::act_with_all_rights() {
-  requester_.admin = true;
-  requester_.below.clear();
+  requester_ = with_all_rights(requester_);
 }
 
 // Inodes learn their directory and name here, whatever operation gave it. names.h looks after files

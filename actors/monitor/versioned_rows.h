@@ -25,11 +25,13 @@ struct QuotaCredit {
 class VersionedRows : public PendingRows {
  public:
   // `voters`: of the heads, as of this command. `lock`: who holds what; null: nobody anything.
+  // `level`: HeadsRow::level.
   VersionedRows(Table& table, const Command& command, uint32_t voters = 1,
-                const lock::LockMachine* lock = nullptr)
+                const lock::LockMachine* lock = nullptr, uint32_t level = 0)
       : PendingRows(table, command, voters, kLogActor),
         requester_(requester_in(command)),
-        lock_(lock) {}
+        lock_(lock),
+        level_(level) {}
 
   // Changes of this command. A versioned row's since and since_ms are set here.
   template <Fielded R>
@@ -75,7 +77,7 @@ class VersionedRows : public PendingRows {
 
   // On whose behalf the command is: its rights decide whether it may.
   const Requester& requester() const { return requester_; }
-  Result<void> act_for(const Caller& caller);  // from now on; see acting() in rights.h
+  Result<void> act_for(const Caller& caller);  // from now on; see admit() in callers.h
   // For the rest of a command that has checked the rights by its own rules.
   void act_with_all_rights();
   // So many bytes lie in this directory, which the command removes. Quotas count them until they
@@ -84,6 +86,8 @@ class VersionedRows : public PendingRows {
     credit_ = {directory.parent, directory.uid, static_cast<int64_t>(bytes)};
   }
   const lock::LockMachine* lock_machine() const { return lock_; }
+  uint32_t level() const { return level_; }
+  bool knows_open_files() const { return level_ >= kOpenFilesLevel; }
 
   // What follows from the changes: files know their directory, and quotas are charged.
   Result<void> settle() override;
@@ -122,6 +126,7 @@ class VersionedRows : public PendingRows {
   Requester requester_;
   QuotaCredit credit_;
   const lock::LockMachine* const lock_;
+  const uint32_t level_;
   std::map<std::string, End, std::less<>> ends_;  // of the former values of versioned rows
   int64_t forgotten_ms_ = 0;                      // up to there history was gone through
 };

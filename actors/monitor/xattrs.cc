@@ -89,7 +89,7 @@ void replace_xattrs(VersionedRows& rows, Ino ino, std::vector<Xattr> xattrs) {
 Result<void> drop_capabilities(VersionedRows& rows, Ino ino) {
   if (rows.requester().admin) return {};
   DFS_VALUE(auto row, rows.get<XattrRow>(keys::xattrs(ino)));
-  const auto grants = [](const Xattr& xattr) { return xattr.name == "security.capability"; };
+  const auto grants = [](const Xattr& xattr) { return xattr.name == kCapabilities; };
   if (row && std::erase_if(row->xattrs, grants) > 0) store_xattrs(rows, ino, row->xattrs);
   return {};
 }
@@ -97,16 +97,19 @@ Result<void> drop_capabilities(VersionedRows& rows, Ino ino) {
 Result<void> apply_xattr(VersionedRows& rows, Found found, const std::string& path,
                          const Xattr& xattr, XattrAction action) {
   const Requester& who = rows.requester();
-  if (is_privileged_xattr(xattr.name) && !who.admin) {
+  const bool removes = action == XattrAction::remove;
+  // A kernel does this before a write or a chown, in the name of that program.
+  const bool disarms = removes && xattr.name == kCapabilities && rows.knows_open_files() &&
+                       (owns(who, found.inode) || may_write(who, found));
+  if (is_privileged_xattr(xattr.name) && !who.admin && !disarms) {
     return not_allowed(who, found.inode, "may not set " + shown(xattr.name) + " of",
                        "administrator", path);
   }
   if (!is_privileged_xattr(xattr.name)) DFS_CHECK(check_no_link(found.inode.type, path));
-  DFS_CHECK(check_may_set_xattrs(who, found.inode, path));
+  if (!disarms) DFS_CHECK(check_may_set_xattrs(who, found.inode, path));
   DFS_VALUE(const auto row, rows.get<XattrRow>(keys::xattrs(found.ino)));
   std::vector<Xattr> xattrs = row.value_or(XattrRow()).xattrs;
   const auto at = place_of(xattrs, xattr.name);
-  const bool removes = action == XattrAction::remove;
   if (at == xattrs.end() || at->name != xattr.name) {
     if (removes || action == XattrAction::replace) return no_such_xattr(xattr.name, path);
     xattrs.insert(at, xattr);

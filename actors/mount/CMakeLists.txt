@@ -2,13 +2,20 @@
 dfs_library(dfs_mount
   attribute_cache.cc
   commit_queue.cc
+  common.cc
   directories.cc
   errors.cc
+  file_handle.cc
   file_locks.cc
   file_system.cc
-  handles.cc
+  kernel_names.cc
+  kernel_pages.cc
   mount_session.cc
   mounted_file.cc
+  name_checks.cc
+  names.cc
+  opening.cc
+  replaced_content.cc
   waiting_calls.cc
   xattrs.cc)
 target_link_libraries(dfs_mount PUBLIC dfs_client)
@@ -18,5 +25,6 @@ dfs_library(dfs_fuse
   fuse_content.cc
   fuse_device.cc
   fuse_names.cc
+  fuse_notices.cc
   processes.cc)
 target_link_libraries(dfs_fuse PUBLIC dfs_mount PRIVATE PkgConfig::FUSE)

@@ -2,15 +2,6 @@
 
 namespace dfs::mount {
 
-void KnownInode::set_name(Ino directory, std::string_view name) {
-  parent = directory;
-  name_hash = std::hash<std::string_view>()(name);
-}
-
-bool KnownInode::has_name(Ino directory, std::string_view name) const {
-  return parent == directory && name_hash == std::hash<std::string_view>()(name);
-}
-
 KnownInode* AttributeCache::find(Ino ino) {
   if (const auto found = young_.find(ino); found != young_.end()) return &found->second;
   auto node = old_.extract(ino);

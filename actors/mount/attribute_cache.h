@@ -2,7 +2,7 @@
 // numbers in the cluster, so the mount may forget any of them at any time.
 #pragma once
 
-#include <string_view>
+#include <optional>
 #include <unordered_map>
 
 #include "broker/bus.h"
@@ -16,15 +16,18 @@ struct AsOf {
   Instant asked;
 };
 
+// What the kernel may have of a file that is not open.
+struct KeptPages {
+  uint64_t node = 0;             // 0: the number of the inode
+  uint64_t version = 0;          // of its pages; 0: not known
+  uint64_t read_until = 0;       // it has read no page behind this
+  std::optional<uint64_t> size;  // it believes no smaller size
+};
+
 struct KnownInode {
   InodeInfo info;
   AsOf as_of;
-  Ino parent = 0;  // where the kernel found it last; 0: not known
-  size_t name_hash = 0;
-  uint64_t cached_version = 0;  // of the pages that the kernel has of a closed file
-
-  void set_name(Ino directory, std::string_view name);
-  bool has_name(Ino directory, std::string_view name) const;
+  KeptPages kept = {};
 };
 
 class AttributeCache {

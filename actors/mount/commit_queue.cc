@@ -21,7 +21,6 @@ constexpr Backoff kUploadPauses(milliseconds(20), milliseconds(2000));
 
 // The kernel may cut one write(2) at the end of its first page. No commit may fall between the two
 // halves of an append, or a line of another machine would.
-constexpr uint64_t kPageBytes = 4096;
 constexpr Duration kSecondHalf = milliseconds(20);
 
 // The heads remember their answers for a limited time and number. Within the first of these times
@@ -76,9 +75,25 @@ bool CommitQueue::has(Edit edit) const {
                      [&](const Pointer& change) { return change->request.edit == edit; });
 }
 
+// A truncation to nothing needs none of the earlier writes.
+bool CommitQueue::is_behind_loss(const Queued& change) const {
+  const CommitWrites& request = change.request;
+  const bool empties = request.edit == Edit::resize && request.ranges.front().end() == 0;
+  return change.failures != failures_ && !empties;
+}
+
+// Whether readers of this machine see it, besides the committed file.
+bool CommitQueue::counts(const Queued& change) const {
+  return is_of_program(change.request.edit) && !change.retired && !is_behind_loss(change);
+}
+
+Result<void> CommitQueue::take_unreported() {
+  return std::exchange(failures_reported_, failures_) == failures_ ? Result<void>() : failure_;
+}
+
 void CommitQueue::add_to(InodeInfo& info) const {
   for (const Pointer& change : changes_) {
-    if (!is_of_program(change->request.edit) || change->retired) continue;
+    if (!counts(*change)) continue;
     const uint64_t bytes = change->bytes.bytes();
     const bool append = change->request.edit == Edit::append;
     const uint64_t size = append ? info.size + bytes : std::max(info.size, change->bytes.end());
@@ -95,7 +110,7 @@ RangeMap<Payload> CommitQueue::written(const FileRange& range) const {
   RangeMap<Payload> found;
   uint64_t end = file_.committed().size;
   for (const Pointer& change : changes_) {
-    if (!is_of_program(change->request.edit) || change->retired) continue;
+    if (!counts(*change)) continue;
     const uint64_t base = change->request.edit == Edit::append ? end : 0;
     end = std::max(end, base + change->bytes.end());
     const uint64_t from = std::max(range.offset, base);
@@ -116,6 +131,7 @@ CommitQueue::Pointer CommitQueue::push(CommitWrites request) {
   change->request.written_ms = common_.bus.wall_ms();
   change->begun = common_.bus.now();
   change->lock_losses = file_.lock_losses;
+  change->failures = failures_;
   changes_.push_back(change);
   return change;
 }
@@ -126,6 +142,7 @@ Task<Result<void>> CommitQueue::write(Caller as, WriteCall call) {
   const auto continues = [&] { return is_collecting() && changes_.back()->request.edit == edit; };
   const bool second_half = continues() && changes_.back()->unfinished_call > common_.bus.now();
   const uint64_t lock_losses = file_.lock_losses;
+  const uint64_t failures = failures_;
   // One file gets half of the memory at most, so a slow one holds up no other.
   while (!second_half && (all.bytes >= all.bytes_max || memory_ >= all.bytes_max / 2 ||
                           changes_.size() > kQueuedMax)) {
@@ -133,11 +150,12 @@ Task<Result<void>> CommitQueue::write(Caller as, WriteCall call) {
     DFS_AWAIT(all.freed.wait());
   }
   if (lock_losses != file_.lock_losses) co_return posix_error(EIO);
+  if (failures != failures_) co_return failure_;
   const uint64_t length = call.bytes.size();
   const uint64_t offset = call.append ? file_.attributes().size : call.offset;
   if (offset > kFileBytesMax - length) co_return posix_error(EFBIG);
   if (length == 0) co_return Result<void>();
-  if (offset != call.offset) file_.drop_pages();
+  if (offset != call.offset) file_.pages.drop(offset > call.offset);
   if (!continues())
     push({.file = {}, .as = as, .edit = edit, .ranges = {{offset, 0}}})->collecting = true;
   writer_ = std::move(as);
@@ -149,7 +167,8 @@ Task<Result<void>> CommitQueue::write(Caller as, WriteCall call) {
   if (change.runs == 0 || offset != change.last_end) ++change.runs;
   change.last_end = offset + length;
   for (uint64_t* sum : {&change.memory, &memory_, &all.bytes}) *sum += length + kWriteOverhead;
-  const bool half = call.append && length < kPageBytes && (call.offset + length) % kPageBytes == 0;
+  const bool half =
+      call.append && call.cached && length < kPageBytes && (call.offset + length) % kPageBytes == 0;
   change.unfinished_call = half && !second_half ? last_write_ + kSecondHalf : Instant();
   const uint64_t block = std::min(kBlockBytesDefault, all.bytes_max / 8);
   const bool full = change.bytes.bytes() >= block || change.memory >= 2 * block;
@@ -169,11 +188,13 @@ Task<Result<CommitWritesReply>> CommitQueue::edit(CommitWrites request) {
     co_return posix_error(EFBIG);
   }
   const uint64_t lock_losses = file_.lock_losses;
+  const uint64_t failures = failures_;
   while (changes_.size() > kQueuedMax) DFS_AWAIT(changed_.wait());
   if (file_.lock_losses != lock_losses) co_return posix_error(EIO);
   writer_ = request.as;
   last_write_ = common_.bus.now();
   const Pointer change = push(std::move(request));
+  change->failures = failures;
   common_.background.spawn(run(change, file_.shared_from_this()));
   while (!change->outcome) DFS_AWAIT(changed_.wait());
   co_return *change->outcome;
@@ -211,6 +232,7 @@ void CommitQueue::rewrite(uint64_t chunk) {
   const Pointer change = std::make_shared<Queued>();
   change->request = {{file_.ino()}, writer_, Edit::rewrite, {{chunk, kChunkBytes}}};
   change->lock_losses = file_.lock_losses;
+  change->failures = failures_;
   changes_.insert(changes_.end() - (is_collecting() ? 1 : 0), change);
   common_.background.spawn(run(change, file_.shared_from_this()));
 }
@@ -247,9 +269,12 @@ Task<void> CommitQueue::run(Pointer change, std::shared_ptr<MountedFile>) {
 }
 
 void CommitQueue::report_loss(const Queued& change, const Error& error) {
-  ++failures_;
-  failure_ = error;
-  file_.drop_pages();
+  if (!is_behind_loss(change)) {
+    ++failures_;
+    failure_ = error;
+    start_commit();  // it fails, and later writes must not join it
+    file_.pages.drop();
+  }
   common_.bus.log(
       Level::error, "writes were lost",
       {{"ino", file_.ino()}, {"bytes", change.bytes.bytes()}, {"why", error.describe()}});
@@ -317,14 +342,16 @@ Task<Result<CommitWritesReply>> CommitQueue::upload(Pointer change) {
   const SendWrites commit = [this, change](CommitWrites all) {
     return send(change, std::move(all));
   };
+  bool was_kept = false;
   for (Backoff backoff = kUploadPauses;;) {
-    const bool was_kept = file_.kept_by() != 0;
+    if (is_behind_loss(*change)) co_return failure_;
     Result<CommitWritesReply> reply =
         DFS_AWAIT(write_slices(common_.workbench(), source, change->request, file_.committed(),
                                common_.transfer_options(), commit));
     if (reply || change->request.edit == Edit::rewrite) co_return reply;
     if (is_stale(reply.error()) && !was_kept) {
       const Result<void> kept = DFS_AWAIT(file_.keep());
+      was_kept = kept.ok();
       if (kept) continue;
       reply = kept.error();
     }
@@ -337,6 +364,7 @@ Task<Result<CommitWritesReply>> CommitQueue::upload(Pointer change) {
 // the next one names the version that it expects: it fails rather than applies twice.
 Task<Result<CommitWritesReply>> CommitQueue::send(Pointer change, CommitWrites request) {
   DFS_AWAIT(await_turn(change));
+  if (is_behind_loss(*change)) co_return failure_;
   MountSession& session = common_.session;
   const bool rewrites_on = request.edit == Edit::rewrite && !fragmented_.empty();
   request.unfinished = (file_.writers > 0 && !change->finishes) || rewrites_on;

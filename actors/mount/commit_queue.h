@@ -1,5 +1,6 @@
 // The changes of one file on their way to the heads. Writes collect in the last one. Several upload
 // at once, and all commit in their order. They go on when the program that made them stops waiting.
+// When the heads refuse a write, all changes behind it fail too. So the file has no gap.
 #pragma once
 
 #include <deque>
@@ -17,6 +18,8 @@ struct WriteCall {
   uint64_t offset = 0;  // of an append: where the kernel believes that the file ends
   Payload bytes;
   bool append = false;
+  bool cached = true;  // the bytes went through the kernel's pages
+  uint32_t pid = 0;
 };
 
 class CommitQueue {
@@ -44,6 +47,8 @@ class CommitQueue {
   // How often writes were lost that had been accepted, and why the last time.
   uint64_t failures() const { return failures_; }
   const Error& failure() const { return failure_; }
+  // The failure, unless a program has heard of it already.
+  Result<void> take_unreported();
 
  private:
   struct Queued {
@@ -58,10 +63,13 @@ class CommitQueue {
     Instant begun;
     Instant unfinished_call;  // until then the rest of a write(2) may follow
     uint64_t lock_losses = 0;
+    uint64_t failures = 0;  // of the queue, when the change began
     std::optional<Result<CommitWritesReply>> outcome;
   };
   using Pointer = std::shared_ptr<Queued>;
 
+  bool is_behind_loss(const Queued& change) const;
+  bool counts(const Queued& change) const;
   Pointer push(CommitWrites request);
   bool has(Edit edit) const;
   bool is_collecting() const { return !empty() && changes_.back()->collecting; }
@@ -84,6 +92,7 @@ class CommitQueue {
   std::set<uint64_t> fragmented_;  // chunks
   std::set<uint64_t> rewriting_;
   uint64_t failures_ = 0;
+  uint64_t failures_reported_ = 0;
   Error failure_;
   Signal changed_;
 };

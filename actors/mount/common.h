@@ -4,18 +4,10 @@
 #include "actors/client/slice_reader.h"
 #include "actors/mount/attribute_cache.h"
 #include "actors/mount/errors.h"
+#include "actors/mount/kernel.h"
 #include "actors/mount/mount_session.h"
 
 namespace dfs::mount {
-
-// The caches of the kernel.
-class Kernel {
- public:
-  virtual ~Kernel() = default;
-  virtual void drop_attributes(Ino ino) = 0;
-  // The attributes too. It may wait for requests to this mount.
-  virtual Task<void> drop_pages(Ino ino) = 0;
-};
 
 // The writes that are not committed yet, of all files.
 struct WriteMemory {
@@ -40,6 +32,8 @@ struct MountCommon {
     options.deadline = settings.patience;
     return options;
   }
+  // Starts the work in the background, and waits until it ends or the time is over.
+  Task<void> wait_at_most(Duration limit, Task<void> work);
 
   Client& client;
   Bus& bus = client.bus();

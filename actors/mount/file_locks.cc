@@ -1,5 +1,7 @@
 #include "actors/mount/file_locks.h"
 
+#include <algorithm>
+
 #include "broker/backoff.h"
 
 namespace dfs::mount {
@@ -9,8 +11,25 @@ namespace {
 // Between two questions whether another machine has released its lock.
 constexpr Backoff kLockPolls(std::chrono::milliseconds(1), std::chrono::milliseconds(100));
 
+// A lock is marked as closing for so long, and another program waits at most so long for that.
+constexpr Duration kMarkLasts = std::chrono::milliseconds(400);
+constexpr Duration kMarkWait = std::chrono::seconds(1);
+
 bool is_lock(const FileLock& lock) {
   return lock.mode != FileLockMode::none;
+}
+
+bool ends_exclusive(const std::vector<FileLock>& held, const FileLock& lock) {
+  return lock.mode != FileLockMode::exclusive && std::ranges::any_of(held, [&](const auto& each) {
+           return each.same_owner(lock) && each.mode == FileLockMode::exclusive &&
+                  each.from < lock.until && lock.from < each.until;
+         });
+}
+
+bool changes_mark(const std::vector<FileLock>& held, const FileLock& lock) {
+  return std::ranges::any_of(held, [&](const FileLock& each) {
+    return each.same_owner(lock) && each.closing != lock.closing;
+  });
 }
 
 }  // namespace
@@ -25,11 +44,10 @@ const FileLock* FileLocks::local_blocker(Ino ino, FileLock lock) const {
   return nullptr;
 }
 
-std::shared_ptr<FileLocks::LockCall> FileLocks::enqueue(const FilePointer& file, Caller as,
-                                                        FileLock lock) {
+std::shared_ptr<FileLocks::LockCall> FileLocks::enqueue(const FilePointer& file, LockCall wanted) {
   LockedFile& locked = files_[file->ino()];
   locked.file = file;
-  auto call = std::make_shared<LockCall>(LockCall{std::move(as), lock});
+  auto call = std::make_shared<LockCall>(std::move(wanted));
   locked.calls.push_back(call);
   if (locked.calls.size() == 1) common_.background.spawn(serve(locked));
   return call;
@@ -53,17 +71,21 @@ Task<Result<FileLock>> FileLocks::send(LockedFile& locked, LockCall& call) {
   MountSession& session = common_.session;
   if (const FileLock* blocker = local_blocker(file.ino(), call.lock)) co_return *blocker;
   const uint64_t losses = file.lock_losses;
-  DFS_AWAIT(file.commits.flush());
+  call.lock.mount = session.id();
+  if (call.marks && !changes_mark(locked.held, call.lock)) co_return FileLock();
+  if (!call.marks) {
+    DFS_AWAIT(ends_exclusive(locked.held, call.lock) ? file.commit_all() : file.commits.flush());
+  }
   for (bool kept = false; file.lock_losses == losses;) {
     call.lock.mount = session.id();
     const Instant asked = common_.bus.now();
-    const auto reply =
-        DFS_AWAIT(session.ask_until_answered(SetFileLock{file.ino(), call.as, call.lock}));
+    const auto reply = DFS_AWAIT(
+        session.ask_until_answered(SetFileLock{file.ino(), call.as, call.lock, call.marks}));
     if (reply.code() == Code::fenced || !session.lives(call.lock.mount)) {
       DFS_AWAIT_OK(session.replace(call.lock.mount));
     } else if (reply) {
       if (is_lock(call.lock)) file.learn(reply->info, {reply->receipt.index, asked});
-      if (!is_lock(reply->blocker)) apply_lock(locked.held, call.lock);
+      if (!is_lock(reply->blocker)) (call.marks ? mark_locks : apply_lock)(locked.held, call.lock);
       co_return reply->blocker;
     } else if (is_stale(reply.error()) && !std::exchange(kept, true)) {
       DFS_AWAIT_OK(file.keep());
@@ -75,14 +97,14 @@ Task<Result<FileLock>> FileLocks::send(LockedFile& locked, LockCall& call) {
 }
 
 Task<Result<FileLock>> FileLocks::attempt(FilePointer file, Caller as, FileLock lock) {
-  const std::shared_ptr<LockCall> call = enqueue(file, std::move(as), lock);
+  const std::shared_ptr<LockCall> call = enqueue(file, {std::move(as), lock});
   while (!call->blocker) DFS_AWAIT(changed_.wait());
   const Result<FileLock>& blocker = *call->blocker;
   if (blocker && !is_lock(*blocker) && is_lock(lock)) DFS_AWAIT(file->settle());
   co_return blocker;
 }
 
-Task<Result<FileLock>> FileLocks::test(FilePointer file, Caller as, FileLock lock) {
+Task<Result<FileLock>> FileLocks::find_blocker(FilePointer file, Caller as, FileLock lock) {
   DFS_AWAIT(drain(file->ino()));
   lock.mount = common_.session.id();
   DFS_AWAIT_VALUE(FileLockReply reply, file->ask(TestFileLock{file->ino(), as, lock}));
@@ -90,9 +112,22 @@ Task<Result<FileLock>> FileLocks::test(FilePointer file, Caller as, FileLock loc
   co_return reply.blocker;
 }
 
+Task<Result<FileLock>> FileLocks::test(FilePointer file, Caller as, FileLock lock) {
+  const Instant end = common_.bus.now() + kMarkWait;
+  for (Backoff backoff = kLockPolls;;) {
+    DFS_AWAIT_VALUE(const FileLock blocker, find_blocker(file, as, lock));
+    if (!blocker.closing || common_.bus.now() >= end) co_return blocker;
+    DFS_AWAIT(sleep(common_.bus, backoff.next()));
+  }
+}
+
 Task<Result<void>> FileLocks::set(FilePointer file, Caller as, FileLock lock) {
   if (!is_lock(lock) && !has_work(file->ino())) co_return Result<void>();
-  DFS_AWAIT_VALUE(const FileLock blocker, attempt(file, as, lock));
+  DFS_AWAIT_VALUE(FileLock blocker, attempt(file, as, lock));
+  if (blocker.closing) {
+    DFS_AWAIT_OK(test(file, as, lock));
+    DFS_AWAIT_VALUE(blocker, attempt(file, as, lock));
+  }
   co_return is_lock(blocker) ? posix_error(EAGAIN) : Result<void>();
 }
 
@@ -126,21 +161,45 @@ Task<Result<void>> FileLocks::wait(FilePointer file, Caller as, FileLock lock,
     sleeps(true);
     while (is_lock(blocker) && blocker.mount != common_.session.id()) {
       DFS_AWAIT(sleep(common_.bus, backoff.next_with_jitter(common_.bus.random())));
-      DFS_AWAIT_VALUE(blocker, test(file, as, lock));
+      DFS_AWAIT_VALUE(blocker, find_blocker(file, as, lock));
     }
     while (local_blocker(ino, lock) != nullptr) DFS_AWAIT(changed_.wait());
     sleeps(false);
   }
 }
 
-void FileLocks::release(const FilePointer& file, uint64_t owner, bool flock) {
-  const auto found = files_.find(file->ino());
-  if (found == files_.end()) return;
+bool FileLocks::may_hold(Ino ino, uint64_t owner, bool flock) const {
+  const auto found = files_.find(ino);
+  if (found == files_.end()) return false;
   const auto its = [&](const FileLock& lock) { return lock.owner == owner && lock.flock == flock; };
-  const LockedFile& locked = found->second;
-  bool may_hold = std::any_of(locked.held.begin(), locked.held.end(), its);
-  for (const auto& call : locked.calls) may_hold = may_hold || its(call->lock);
-  if (may_hold) enqueue(file, {}, {.owner = owner, .flock = flock});
+  return std::ranges::any_of(found->second.held, its) ||
+         std::ranges::any_of(found->second.calls,
+                             [&](const auto& call) { return its(call->lock); });
+}
+
+void FileLocks::release(const FilePointer& file, uint64_t owner, bool flock) {
+  if (may_hold(file->ino(), owner, flock)) enqueue(file, {{}, {.owner = owner, .flock = flock}});
+}
+
+void FileLocks::mark_closing(const FilePointer& file, uint64_t owner, bool flock) {
+  if (!may_hold(file->ino(), owner, flock)) return;
+  files_.at(file->ino()).marked = common_.bus.now();
+  enqueue(file, {{}, {.owner = owner, .flock = flock, .closing = true}, true});
+}
+
+void FileLocks::tick() {
+  std::vector<std::pair<FilePointer, FileLock>> staying;
+  for (auto& [ino, locked] : files_) {
+    if (!locked.marked) continue;
+    if (!locked.calls.empty() && locked.calls.back()->marks) locked.marked = common_.bus.now();
+    if (!locked.calls.empty() || common_.bus.now() - *locked.marked < kMarkLasts) continue;
+    locked.marked.reset();
+    for (const FileLock& lock : locked.held) {
+      if (!lock.closing) continue;
+      staying.emplace_back(locked.file, FileLock{.owner = lock.owner, .flock = lock.flock});
+    }
+  }
+  for (const auto& [file, lock] : staying) enqueue(file, {{}, lock, true});
 }
 
 Task<void> FileLocks::drain(Ino ino) {
@@ -156,7 +215,7 @@ void FileLocks::session_ended() {
     locked.held.clear();
     ++locked.file->lock_losses;
     locked.file->commits.start_commit();  // it fails, and later writes must not join it
-    locked.file->drop_pages();
+    locked.file->pages.drop();
     common_.bus.log(Level::error, "locks were lost; open handles of the file fail", {{"ino", ino}});
   }
   std::erase_if(files_, [](const auto& each) { return each.second.calls.empty(); });

@@ -27,6 +27,11 @@ class FileLocks {
   // Releases all locks of an owner, in the background. drain() waits for that.
   void release(const FilePointer& file, uint64_t owner, bool flock);
   Task<void> drain(Ino ino);
+  // A descriptor of the owner is being closed. If it is the last one, the kernel tells that only
+  // after close(2) has returned. So the heads mark the locks, and others wait for the outcome.
+  void mark_closing(const FilePointer& file, uint64_t owner, bool flock);
+  // Ends the marks of owners that have other descriptors.
+  void tick();
 
   bool has_work(Ino ino) const { return files_.contains(ino); }
   void session_ended();
@@ -35,19 +40,23 @@ class FileLocks {
   struct LockCall {
     Caller as;
     FileLock lock;
+    bool marks = false;  // SetFileLock::marks
     std::optional<Result<FileLock>> blocker = {};
   };
   struct LockedFile {
     FilePointer file;
     std::vector<FileLock> held;  // by this mount
     std::deque<std::shared_ptr<LockCall>> calls;
+    std::optional<Instant> marked;
   };
   struct LockSleeper {
     Ino ino;
     FileLock wanted;
   };
 
-  std::shared_ptr<LockCall> enqueue(const FilePointer& file, Caller as, FileLock lock);
+  std::shared_ptr<LockCall> enqueue(const FilePointer& file, LockCall call);
+  bool may_hold(Ino ino, uint64_t owner, bool flock) const;
+  Task<Result<FileLock>> find_blocker(FilePointer file, Caller as, FileLock lock);
   Task<Result<FileLock>> attempt(FilePointer file, Caller as, FileLock lock);
   Task<void> serve(LockedFile& locked);
   Task<Result<FileLock>> send(LockedFile& locked, LockCall& call);

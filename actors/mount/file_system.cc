@@ -11,8 +11,20 @@ constexpr Duration kRenewPeriod = std::chrono::seconds(1);
 // df(1) and a listing of the mount point's parent wait no longer. They get the last answer then.
 constexpr Duration kShortWait = std::chrono::seconds(1);
 
-bool is_too_long(const At& at) {
-  return at.path.size() > 1 + kNameBytesMax;
+void apply_change(const ChangeInode& change, int64_t now_ms, InodeInfo& info) {
+  constexpr int64_t kNsPerMs = 1'000'000;
+  const auto time = [&](int64_t ns) { return ns == kTimeOfChange ? now_ms * kNsPerMs : ns; };
+  const GivenAttributes& given = change.given;
+  if (given.set_mode) info.mode = change.mode;
+  if (given.set_owner) info.uid = given.uid;
+  if (given.set_group) info.gid = given.gid;
+  if (change.set_accessed) info.accessed_ns = time(change.accessed_ns);
+  if (given.set_modified) {
+    const int64_t ns = time(given.modified_ns);
+    info.modified_ns = static_cast<uint32_t>((ns % kNsPerMs + kNsPerMs) % kNsPerMs);
+    info.modified_ms = (ns - info.modified_ns) / kNsPerMs;
+  }
+  info.changed_ms = now_ms;
 }
 
 }  // namespace
@@ -60,6 +72,7 @@ Task<Result<void>> FileSystem::stop() {
 Task<void> FileSystem::tick() {
   while (true) {
     DFS_AWAIT(sleep(common_.bus, kTick));
+    locks_.tick();
     for (auto at = files_.begin(); at != files_.end();) {
       const FilePointer file = at->second;
       file->commits.tick();
@@ -106,10 +119,13 @@ bool FileSystem::is_away() const {
   return common_.bus.now() - renewed_ > kRenewPeriod + 2 * kShortWait;
 }
 
-InodeView FileSystem::view_of(const KnownInode& known) {
-  const FilePointer file = find_file(known.info.ino);
+InodeView FileSystem::view_of(KnownInode& known) {
   const Duration left = known.as_of.asked + common_.settings.attributes_last - common_.bus.now();
-  return {file ? file->attributes() : known.info, std::max(left, Duration::zero())};
+  const Duration lasts = std::max(left, Duration::zero());
+  if (const FilePointer file = find_file(known.info.ino)) {
+    return {file->attributes(), file->pages.node(), lasts};
+  }
+  return {known.info, known.kept.node != 0 ? known.kept.node : known.info.ino, lasts};
 }
 
 InodeView FileSystem::learn(const InodeInfo& info, AsOf as_of) {
@@ -133,28 +149,20 @@ InodeView FileSystem::learn(const InodesChanged& changed, Instant asked) {
   return first;
 }
 
-InodeView FileSystem::learn_name(Ino directory, std::string_view name, const InodeInfo& info,
-                                 AsOf as_of) {
-  InodeView view = learn(info, as_of);
-  common_.attributes.find(info.ino)->set_name(directory, name);
-  return view;
+Task<Result<InodeView>> FileSystem::attributes(Who who, Node node) {
+  const Ino ino = ino_in(node);
+  Result<InodeView> view = DFS_AWAIT(present_attributes(std::move(who), ino));
+  if (!view) co_return view;
+  note_size(*view);
+  const FilePointer file = find_file(ino);
+  if (const ReplacedContent* const old = file ? file->replaced_at(node) : nullptr) {
+    view->info = old->info();
+  }
+  co_return view;
 }
 
-Task<Result<InodeView>> FileSystem::look_up(Who who, Ino directory, std::string name) {
-  const At at{directory, "/" + name};
-  if (is_too_long(at)) co_return posix_error(ENAMETOOLONG);
-  const std::optional<KnownInode> listed = DFS_AWAIT(names_.find(who.as, directory, name));
-  if (listed) co_return learn_name(directory, name, listed->info, listed->as_of);
-  const Instant asked = common_.bus.now();
-  const Result<StatReply> reply = DFS_AWAIT(common_.session.ask(LookUp{at, who.as}));
-  if (reply) co_return learn_name(directory, name, reply->info, {reply->freshness.applied, asked});
-  opening_again_.erase(who.pid);
-  if (is_stale(reply.error())) names_.forget();
-  co_return reply.error();
-}
-
-Task<Result<InodeView>> FileSystem::attributes(Who who, Ino ino) {
-  if (const KnownInode* const known = common_.attributes.find(ino)) {
+Task<Result<InodeView>> FileSystem::present_attributes(Who who, Ino ino) {
+  if (KnownInode* const known = common_.attributes.find(ino)) {
     const InodeView view = view_of(*known);
     const bool final = view.info.links == 0 || (ino == root() && is_away());
     if (view.lasts > Duration::zero() || final) co_return view;
@@ -165,13 +173,32 @@ Task<Result<InodeView>> FileSystem::attributes(Who who, Ino ino) {
       DFS_AWAIT(ino == root() ? common_.session.ask(request, kShortWait) : ask_about(ino, request));
   if (reply) co_return learn(reply->info, {reply->freshness.applied, asked});
   if (ino == root()) co_return view_of(*common_.attributes.find(ino));  // umount(8) needs it too
-  names_.forget();
-  co_return reply.error();
+  listings_.forget();
+  // Another machine has removed it. A program that holds it without a name still gets attributes.
+  KnownInode* const known = common_.attributes.find(ino);
+  const bool held = known != nullptr && !find_file(ino) && !kernel_names_.is_cached(ino);
+  if (!is_stale(reply.error()) || !held) co_return reply.error();
+  known->info.links = 0;
+  co_return view_of(*known);
+}
+
+// The kernel may ignore an answer that races with another. So the smallest size counts.
+void FileSystem::note_size(const InodeView& view) {
+  if (KnownInode* const known = common_.attributes.find(view.info.ino)) {
+    known->kept.size = std::min(known->kept.size.value_or(UINT64_MAX), view.info.size);
+  }
+}
+
+Subjects FileSystem::path_or_descriptor(Ino ino) {
+  const KnownInode* const known = common_.attributes.find(ino);
+  const bool is_file = known != nullptr && known->info.type == FileType::file;
+  return {.inode = ino, .maybe_by_descriptor = true, .likely_open = !is_file || find_file(ino)};
 }
 
 Task<Result<void>> FileSystem::check_access(Who who, Ino ino, uint32_t rights) {
   const Instant asked = common_.bus.now();
-  DFS_AWAIT_VALUE(const StatReply reply, ask_about(ino, LookUp{{ino}, who.as, rights}));
+  DFS_AWAIT_VALUE(const StatReply reply, ask_by_path(who.pid, path_or_descriptor(ino),
+                                                     LookUp{{ino}, who.as, rights}, ino));
   learn(reply.info, {reply.freshness.applied, asked});
   // Not even an administrator executes a file that has no such bit.
   const bool executes = (rights & S_IXOTH) != 0 && reply.info.type != FileType::directory;
@@ -185,80 +212,32 @@ Task<Result<RoomReply>> FileSystem::room(Who who, Ino ino) {
   co_return reply ? *reply : last_room_;
 }
 
-template <Request R>
-Task<Result<InodeView>> FileSystem::change_names(R request, const At& named) {
-  if (is_too_long(named)) co_return posix_error(ENAMETOOLONG);
-  const Instant asked = common_.bus.now();
-  const Result<InodesChanged> reply = DFS_AWAIT(common_.session.ask(std::move(request)));
-  names_.forget();
-  if (!reply) co_return reply.error();
-  const InodeView view = learn(*reply, asked);
-  KnownInode* const known = common_.attributes.find(reply->inodes.front().ino);
-  if (known != nullptr) known->set_name(named.in, std::string_view(named.path).substr(1));
-  co_return view;
-}
-
-Task<Result<InodeView>> FileSystem::make(MakeInode request) {
-  co_return DFS_AWAIT(change_names(request, request.at));
-}
-
-// A new name often publishes a file. It must not be durable before the content is.
-Task<Result<InodeView>> FileSystem::link(AddName request) {
-  const FilePointer file = find_file(request.of.in);
-  if (file) DFS_AWAIT(file->commits.flush());
-  co_return DFS_AWAIT(change_names(request, request.at));
-}
-
-Task<Result<void>> FileSystem::move(MoveName request) {
-  std::vector<FilePointer> moved;
-  for (const auto& [ino, file] : files_) {
-    if (file->commits.empty()) continue;
-    const KnownInode* const known = common_.attributes.find(ino);
-    const std::string_view name = std::string_view(request.from.path).substr(1);
-    if (known == nullptr || known->has_name(request.from.in, name)) moved.push_back(file);
-  }
-  for (const FilePointer& file : moved) DFS_AWAIT(file->commits.flush());
-  DFS_AWAIT_OK(change_names(request, request.to));
-  co_return Result<void>();
-}
-
-Task<Result<void>> FileSystem::remove(RemoveName request) {
-  DFS_AWAIT_OK(change_names(request, request.at));
-  co_return Result<void>();
-}
-
 // Earlier writes come first: their commit would set the modification time again.
-Task<Result<InodeView>> FileSystem::change(ChangeInode request) {
-  const FilePointer file = find_file(request.at.in);
-  if (file) DFS_AWAIT(file->commits.flush());
+Task<Result<InodeView>> FileSystem::change(Who who, ChangeInode request) {
+  const Ino ino = request.at.in;
+  if (const FilePointer file = find_file(ino)) {
+    DFS_AWAIT(request.given.set_modified ? file->commit_all() : file->commits.flush());
+  }
   const Instant asked = common_.bus.now();
-  DFS_AWAIT_VALUE(const InodesChanged reply, ask_about(request.at.in, request));
-  co_return learn(reply, asked);
+  const Result<InodesChanged> reply =
+      DFS_AWAIT(ask_by_path(who.pid, path_or_descriptor(ino), request, ino));
+  if (reply) co_return learn(*reply, asked);
+  // The heads keep no removed directory or link. Only this machine can still see it.
+  KnownInode* const known = common_.attributes.find(ino);
+  const bool removed = known != nullptr && known->info.links == 0 && !find_file(ino);
+  if (!is_stale(reply.error()) || !removed) co_return reply.error();
+  apply_change(request, common_.bus.wall_ms(), known->info);
+  co_return view_of(*known);
 }
 
 Task<Result<void>> FileSystem::drop_set_id(Who who, Ino ino) {
-  DFS_AWAIT_VALUE(const InodeView view, attributes(who, ino));
+  DFS_AWAIT_VALUE(const InodeView view, present_attributes(who, ino));
   const uint32_t mode = view.info.mode;
   const uint32_t dropped = S_ISUID | ((mode & S_IXGRP) != 0 ? S_ISGID : 0);
   if ((mode & dropped) == 0) co_return Result<void>();
-  DFS_AWAIT_OK(change({{ino}, who.as, {.set_mode = true}, mode & ~dropped}));
-  common_.kernel.drop_attributes(ino);
+  DFS_AWAIT_OK(change(who, {{ino}, who.as, {.set_mode = true}, mode & ~dropped}));
+  common_.kernel.drop_attributes(view.node);
   co_return Result<void>();
-}
-
-std::unique_ptr<DirectoryReader> FileSystem::open_directory(Who who, Ino ino) {
-  return std::make_unique<DirectoryReader>(common_, names_, ino, std::move(who.as));
-}
-
-std::optional<InodeView> FileSystem::view_of(Ino directory, const DirectoryPage& page,
-                                             const ListEntry& entry) {
-  if (!names_.is_fresh(page) || entry.info.changed_ms == 0) return std::nullopt;
-  return learn_name(directory, entry.name, entry.info, page.as_of);
-}
-
-Ino FileSystem::parent_of(Ino directory) {
-  const KnownInode* const known = common_.attributes.find(directory);
-  return known != nullptr && known->parent != 0 ? known->parent : directory;
 }
 
 }  // namespace dfs::mount

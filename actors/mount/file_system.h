@@ -1,8 +1,8 @@
 // A mount, as the calls of a kernel see it. It runs on the thread of a Client, over any Bus.
 //
 // The caller may destroy the flow of a call at any time. Accepted writes and releases of locks then
-// go on in the background. Names and attributes are in file_system.cc, open files in handles.cc,
-// extended attributes in xattrs.cc.
+// go on in the background. The session and attributes are in file_system.cc, names in
+// names.cc, the opening of files in opening.cc, extended attributes in xattrs.cc.
 #pragma once
 
 #include <map>
@@ -10,20 +10,25 @@
 #include <set>
 
 #include "actors/mount/directories.h"
-#include "actors/mount/file_locks.h"
+#include "actors/mount/file_handle.h"
+#include "actors/mount/name_checks.h"
 
 namespace dfs::mount {
 
-// The program that calls.
-struct Who {
-  Caller as = {};
-  uint32_t pid = 0;
-};
-
 struct InodeView {
   InodeInfo info;
-  Duration lasts{};  // how long the kernel may keep it, and its name
+  Node node = 0;
+  Duration lasts{};       // how long the kernel may keep the attributes
+  Duration name_lasts{};  // and the name, if the view comes with one
 };
+
+struct CreatedFile {
+  InodeView view;
+  HandlePointer handle;
+};
+
+// What open(2) does if the name of a new file is taken.
+enum class IfTaken : uint8_t { fail, open, truncate };
 
 // In a personal mount, the local user and the user of the ticket swap their numbers.
 struct IdSwap {
@@ -33,60 +38,6 @@ struct IdSwap {
     return id == local ? remote : id == remote ? local : id;
   }
 };
-
-struct OpenMode {
-  bool read = true;
-  bool write = false;
-};
-
-class FileSystem;
-
-// One open(2). Destroying it releases its locks and commits its writes, in the background.
-class FileHandle {
- public:
-  FileHandle(FileSystem& system, std::shared_ptr<MountedFile> file, Caller as, OpenMode mode);
-  ~FileHandle();
-  FileHandle(const FileHandle&) = delete;
-  FileHandle& operator=(const FileHandle&) = delete;
-
-  MountedFile& file() const { return *file_; }
-
-  Task<Result<std::vector<Payload>>> read(FileRange range);
-  Task<Result<void>> write(WriteCall call);
-  // Resizes, extends or punches.
-  Task<Result<void>> edit(Edit edit, FileRange range);
-  Task<Result<uint64_t>> copy(FileHandle& source, uint64_t source_offset, FileRange range);
-  // fsync(2) and close(2). Each handle hears once of writes that were lost.
-  Task<Result<void>> sync();
-  Task<Result<void>> close(uint64_t lock_owner);
-
-  Task<Result<FileLock>> test_lock(FileLock lock);
-  // With `sleeps` it waits, as FileLocks::wait().
-  Task<Result<void>> set_lock(FileLock lock, std::function<void(bool)> sleeps = {});
-
- private:
-  // The run of reads that follow each other.
-  struct Stream {
-    uint64_t next = 0;
-    uint64_t bytes = 0;
-    uint64_t ahead = 0;  // up to there it was read ahead
-    bool reading_ahead = false;
-  };
-  static Task<void> read_ahead(std::shared_ptr<MountedFile> file, std::shared_ptr<Stream> stream,
-                               uint64_t until);
-  bool is_usable();
-  Result<void> take_failure();
-
-  FileSystem& system_;
-  const std::shared_ptr<MountedFile> file_;
-  const Caller as_;
-  const OpenMode mode_;
-  const uint64_t lock_losses_;
-  uint64_t failures_told_;
-  std::set<std::pair<uint64_t, bool>> lock_owners_;  // each with FileLock::flock
-  const std::shared_ptr<Stream> stream_ = std::make_shared<Stream>();
-};
-using HandlePointer = std::unique_ptr<FileHandle>;
 
 class FileSystem {
  public:
@@ -99,34 +50,38 @@ class FileSystem {
   MountCommon& common() { return common_; }
   Ino root() const { return common_.session.opened().root.ino; }
 
+  // Calls by path fail with ESTALE if the kernel followed a name that leads elsewhere now
+  // (name_checks.h). Each InodeView with a name counts as given to the kernel.
   Task<Result<InodeView>> look_up(Who who, Ino directory, std::string name);
-  Task<Result<InodeView>> attributes(Who who, Ino ino);
+  // For a file handle of open_by_handle_at(2): the inode itself, or its directory.
+  Task<Result<InodeView>> look_up_node(Who who, Node node, bool parent);
+  void forget(Node node, uint64_t answers) { kernel_names_.forget(ino_in(node), answers); }
+  Task<Result<InodeView>> make(MakeInode request);
+  Task<Result<InodeView>> link(Who who, Ino ino, At at);
+  Task<Result<void>> remove(Who who, At at, bool directory);
+  Task<Result<void>> move(Who who, MoveName request);
+
+  Task<Result<InodeView>> attributes(Who who, Node node);
   Task<Result<void>> check_access(Who who, Ino ino, uint32_t rights);
   Task<Result<RoomReply>> room(Who who, Ino ino);
-  Task<Result<InodeView>> make(MakeInode request);
-  Task<Result<InodeView>> link(AddName request);
-  Task<Result<void>> remove(RemoveName request);
-  Task<Result<void>> move(MoveName request);
-  Task<Result<InodeView>> change(ChangeInode request);
+  Task<Result<InodeView>> change(Who who, ChangeInode request);
   // Before a write, a truncation or a change of the owner.
   Task<Result<void>> drop_set_id(Who who, Ino ino);
 
-  std::unique_ptr<DirectoryReader> open_directory(Who who, Ino ino);
+  Task<Result<std::unique_ptr<DirectoryReader>>> open_directory(Who who, Ino ino);
   // The attributes that came with an entry, if they are still good.
   std::optional<InodeView> view_of(Ino directory, const DirectoryPage& page,
                                    const ListEntry& entry);
-  Ino parent_of(Ino directory);
+  Ino parent_of(Ino directory) const;
 
-  // ESTALE if the name that the kernel knows leads elsewhere now. The kernel then looks it up
-  // again.
-  Task<Result<HandlePointer>> open(Who who, Ino ino, OpenMode mode);
-  Task<Result<HandlePointer>> create(MakeInode request, OpenMode mode);
-  Task<Result<void>> truncate(Who who, Ino ino, uint64_t size);
+  Task<Result<HandlePointer>> open(Who who, Node node, OpenMode mode);
+  Task<Result<CreatedFile>> create(Who who, MakeInode request, OpenMode mode, IfTaken if_taken);
+  Task<Result<void>> truncate(Who who, Node node, uint64_t size);
 
   // Access lists are the attributes system.posix_acl_*, in the kernel's format.
   Task<Result<std::string>> get_xattr(Who who, Ino ino, std::string name);
   Task<Result<std::string>> list_xattrs(Who who, Ino ino);  // each name ends with NUL
-  Task<Result<void>> set_xattr(ChangeXattr request);
+  Task<Result<void>> set_xattr(Who who, ChangeXattr request);
 
   size_t open_files() const { return files_.size(); }
   bool is_away() const;  // the heads do not answer
@@ -135,25 +90,50 @@ class FileSystem {
   IdSwap gids;
 
  private:
-  friend class FileHandle;
   using FilePointer = std::shared_ptr<MountedFile>;
 
+  // About an inode that may be open, and then may have lost its name or its rights.
   template <Request R>
   Task<Result<typename R::Reply>> ask_about(Ino ino, R request) {
     const FilePointer file = find_file(ino);
-    co_return DFS_AWAIT(file ? file->ask(request) : common_.session.ask(request));
+    if (!file) co_return DFS_AWAIT(common_.session.ask(std::move(request)));
+    request.as.permit = file->permit_of(request.as);
+    co_return DFS_AWAIT(file->ask(std::move(request)));
   }
+  // For a call by path. `about` is for ask_about(); 0: none.
   template <Request R>
-  Task<Result<InodeView>> change_names(R request, const At& named);
+  Task<Result<typename R::Reply>> ask_by_path(uint32_t pid, Subjects subjects, R request,
+                                              Ino about = 0) {
+    request.as.cached = checks_.way_of(pid, subjects);
+    while (true) {
+      Result<typename R::Reply> reply = DFS_AWAIT(ask_about(about, request));
+      if (reply || !names_are_outdated(reply.error())) {
+        checks_.call_ended(pid);
+        co_return reply;
+      }
+      listings_.forget();
+      DFS_AWAIT_VALUE(request.as.cached,
+                      checks_.judge(pid, subjects, request.as.cached, reply.error()));
+    }
+  }
+  // For a call that may come by path or by descriptor.
+  Subjects path_or_descriptor(Ino ino);
+
   InodeView learn(const InodeInfo& info, AsOf as_of);
   InodeView learn(const InodesChanged& changed, Instant asked);
-  InodeView learn_name(Ino directory, std::string_view name, const InodeInfo& info, AsOf as_of);
-  InodeView view_of(const KnownInode& known);
-  Task<Result<void>> set_acl(ChangeXattr request);
+  InodeView view_of(KnownInode& known);
+  Task<Result<InodeView>> present_attributes(Who who, Ino ino);
+  void note_size(const InodeView& view);
+  InodeView with_name(InodeView view, Ino directory, const std::string& name);
+  Task<Result<StatReply>> ask_name(Who who, Ino directory, std::string name);
+  Task<Result<InodesChanged>> make_inode(MakeInode request);
+  Task<Result<void>> commit_before_naming(Ino ino);
+  Task<Result<void>> set_acl(Who who, ChangeXattr request);
 
   FilePointer find_file(Ino ino) const;
-  HandlePointer handle_of(Ino ino, Caller as, OpenMode mode);
-  Task<Result<HandlePointer>> open_inode(Caller as, Ino ino, OpenMode mode, bool checks_name);
+  HandlePointer handle_of(Node node, Caller as, OpenMode mode);
+  Task<Result<HandlePointer>> open_node(Who who, Node node, OpenMode mode);
+  Task<Result<CreatedFile>> open_taken(Who who, At at, OpenMode mode, bool truncates);
   void retire_if_unused(const FilePointer& file);
   Task<void> release_kept(MountId mount, Ino ino);
   Task<void> tick();
@@ -161,11 +141,12 @@ class FileSystem {
   Task<void> refresh(FilePointer file, bool unnamed);
 
   MountCommon common_;
-  NamesAhead names_{common_};
+  NamesAhead listings_{common_};
+  KernelNames kernel_names_{common_.bus};
+  NameChecks checks_{common_, kernel_names_};
   FileLocks locks_{common_};
   std::map<Ino, FilePointer> files_;
   std::set<Ino> refreshing_;
-  std::set<uint32_t> opening_again_;  // programs whose open got ESTALE
   RoomReply last_room_;
   Instant renewed_;
   TaskScope timers_;

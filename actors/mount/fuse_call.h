@@ -15,7 +15,7 @@ namespace dfs::mount {
 using Answered = Task<Result<void>>;
 
 struct FuseCall {
-  FuseCall(fuse_req_t its_request, fuse_ino_t node);
+  FuseCall(fuse_req_t its_request, fuse_ino_t its_node);
 
   Who who() const;
   At at(const char* name) const { return {ino, std::string("/") + name}; }
@@ -37,6 +37,7 @@ struct FuseCall {
   fuse_req_t request;
   FuseDevice& device;
   FileSystem& system;
+  Node node;
   Ino ino;
   uint64_t id;
 };

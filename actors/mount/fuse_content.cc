@@ -19,32 +19,43 @@ FileRange range_of(off_t offset, uint64_t length) {
   return {static_cast<uint64_t>(offset), length};
 }
 
-fuse_file_info keep_handle(FuseDevice& device, HandlePointer handle) {
+// The appends of a log bypass the kernel's pages, where readers would find them at a wrong place.
+// That way allows no shared mapping, and it leaves security.capability to the mount.
+fuse_file_info keep_handle(FuseDevice& device, HandlePointer handle, int flags) {
+  handle->bypasses_pages = (flags & (O_ACCMODE | O_APPEND)) == (O_WRONLY | O_APPEND) &&
+                           !handle->file().committed().has_xattrs;
   fuse_file_info opened{};
   opened.fh = ++device.last_handle;
-  opened.keep_cache = handle->file().pages_trusted;
+  opened.keep_cache = handle->file().pages.trusted;
+  opened.direct_io = handle->bypasses_pages;
   device.files[opened.fh] = std::move(handle);
   return opened;
 }
 
 Answered open_file(FuseCall call, fuse_file_info* file) {
+  const int flags = file->flags;
   DFS_AWAIT_VALUE(HandlePointer handle,
-                  call.system.open(call.who(), call.ino, open_mode_of(file->flags)));
-  const fuse_file_info opened = keep_handle(call.device, std::move(handle));
+                  call.system.open(call.who(), call.node, open_mode_of(flags)));
+  const fuse_file_info opened = keep_handle(call.device, std::move(handle), flags);
   co_return sent(fuse_reply_open(call.request, &opened));
+}
+
+IfTaken if_taken(int flags) {
+  if ((flags & O_EXCL) != 0) return IfTaken::fail;
+  return (flags & O_TRUNC) != 0 ? IfTaken::truncate : IfTaken::open;
 }
 
 Answered create_file(FuseCall call, const char* name, mode_t mode, fuse_file_info* file) {
   const int flags = file->flags;
-  const MakeInode request{call.at(name), call.who().as, FileType::file, mode & 07777,
-                          fuse_req_ctx(call.request)->umask};
-  Result<HandlePointer> handle = DFS_AWAIT(call.system.create(request, open_mode_of(flags)));
-  // Another machine was faster. After ESTALE the kernel looks the name up and checks the rights.
-  if (handle.code() == Code::exists && (flags & O_EXCL) == 0) co_return posix_error(ESTALE);
-  if (!handle) co_return handle.error();
-  const Duration lasts = call.system.common().settings.attributes_last;
-  const fuse_entry_param entry = call.entry_of({(*handle)->file().attributes(), lasts});
-  const fuse_file_info opened = keep_handle(call.device, std::move(*handle));
+  const Who who = call.who();
+  MakeInode request{call.at(name), who.as, FileType::file, mode & 07777,
+                    fuse_req_ctx(call.request)->umask};
+  request.nameless = (flags & O_TMPFILE) == O_TMPFILE;
+  if (request.nameless) request.at = {call.ino};
+  DFS_AWAIT_VALUE(CreatedFile made,
+                  call.system.create(who, request, open_mode_of(flags), if_taken(flags)));
+  const fuse_entry_param entry = call.entry_of(made.view);
+  const fuse_file_info opened = keep_handle(call.device, std::move(made.handle), flags);
   co_return sent(fuse_reply_create(call.request, &entry, &opened));
 }
 
@@ -62,23 +73,28 @@ Answered read_bytes(FuseCall call, size_t size, off_t offset, fuse_file_info* fi
   co_return sent(fuse_reply_iov(call.request, parts.data(), static_cast<int>(parts.size())));
 }
 
-// After a write with O_SYNC the kernel calls fsync by itself.
+// After a write with O_SYNC the kernel calls fsync by itself, unless the write bypassed its pages.
 Answered write_bytes(FuseCall call, const char* bytes, size_t size, off_t offset,
                      fuse_file_info* file) {
   FileHandle& handle = call.handle(file);
   const bool drops_set_id =
       (call.argument<fuse_write_in>().write_flags & FUSE_WRITE_KILL_SUIDGID) != 0;
   const bool append = (file->flags & O_APPEND) != 0 && file->writepage == 0;
-  WriteCall write{static_cast<uint64_t>(offset), call.device.take_bytes(bytes, size), append};
+  WriteCall write{static_cast<uint64_t>(offset), call.device.take_bytes(bytes, size), append,
+                  (file->flags & O_DIRECT) == 0,
+                  static_cast<uint32_t>(fuse_req_ctx(call.request)->pid)};
+  const bool syncs = handle.bypasses_pages && (file->flags & O_DSYNC) != 0;
   if (drops_set_id && (handle.file().committed().mode & (S_ISUID | S_ISGID)) != 0) {
     DFS_AWAIT_OK(call.system.drop_set_id(call.who(), call.ino));
   }
   DFS_AWAIT_OK(handle.write(std::move(write)));
+  if (syncs) DFS_AWAIT_OK(handle.sync());
   co_return sent(fuse_reply_write(call.request, size));
 }
 
 Answered close_file(FuseCall call, fuse_file_info* file) {
-  const Result<void> closed = DFS_AWAIT(call.handle(file).close(file->lock_owner));
+  const auto pid = static_cast<uint32_t>(fuse_req_ctx(call.request)->pid);
+  const Result<void> closed = DFS_AWAIT(call.handle(file).close(file->lock_owner, pid));
   co_return call.answer(closed);
 }
 
@@ -124,8 +140,8 @@ Answered copy_range(FuseCall call, off_t from, fuse_file_info* source_file, fuse
 }
 
 Answered seek(FuseCall call, off_t offset, int whence, fuse_file_info* file) {
-  DFS_AWAIT_VALUE(const uint64_t found, call.handle(file).file().seek(static_cast<uint64_t>(offset),
-                                                                      whence == SEEK_DATA));
+  DFS_AWAIT_VALUE(const uint64_t found,
+                  call.handle(file).seek(static_cast<uint64_t>(offset), whence == SEEK_DATA));
   co_return sent(fuse_reply_lseek(call.request, static_cast<off_t>(found)));
 }
 

@@ -14,9 +14,7 @@ namespace {
 
 constexpr size_t kMessageBytes = kPartBytes + 4096;
 constexpr size_t kMessagesPerTurn = 16;
-// A notice may wait for a read, and the read needs the pool too.
-constexpr size_t kNoticesMax = 2;
-constexpr Duration kNoticePause = std::chrono::milliseconds(1);
+constexpr Duration kStopPause = std::chrono::milliseconds(1);
 
 void agree_on_features(void* user, fuse_conn_info* connection) {
   FuseDevice& device = *static_cast<FuseDevice*>(user);
@@ -24,7 +22,7 @@ void agree_on_features(void* user, fuse_conn_info* connection) {
   // writes.
   unsigned wanted = FUSE_CAP_ASYNC_READ | FUSE_CAP_POSIX_LOCKS | FUSE_CAP_FLOCK_LOCKS |
                     FUSE_CAP_DONT_MASK | FUSE_CAP_READDIRPLUS | FUSE_CAP_ASYNC_DIO |
-                    FUSE_CAP_CACHE_SYMLINKS;
+                    FUSE_CAP_CACHE_SYMLINKS | FUSE_CAP_EXPORT_SUPPORT;
   if (device.serves_all_users) wanted |= FUSE_CAP_POSIX_ACL;
   connection->want = wanted & connection->capable;
   connection->max_write = kPartBytes;
@@ -51,11 +49,12 @@ ssize_t read_from_kernel(int descriptor, void* buffer, size_t size, void*) {
 
 }  // namespace
 
-FuseCall::FuseCall(fuse_req_t its_request, fuse_ino_t node)
+FuseCall::FuseCall(fuse_req_t its_request, fuse_ino_t its_node)
     : request(its_request),
       device(*static_cast<FuseDevice*>(fuse_req_userdata(its_request))),
       system(device.system),
-      ino(device.ino_of(node)),
+      node(device.node_of(its_node)),
+      ino(ino_in(node)),
       id(reinterpret_cast<const fuse_in_header*>(device.message())->unique) {}
 
 Who FuseCall::who() const {
@@ -147,8 +146,8 @@ Task<Result<void>> FuseDevice::mount(std::string options) {
 
 Task<Result<void>> FuseDevice::stop() {
   // A notice may wait for a call, and its thread uses the descriptor.
-  for (calls.fail_all(ENOTCONN); notices_ > 0; calls.fail_all(ENOTCONN)) {
-    DFS_AWAIT(sleep(bus_, kNoticePause));
+  for (calls.fail_all(ENOTCONN); page_notices_ + name_notices_ > 0; calls.fail_all(ENOTCONN)) {
+    DFS_AWAIT(sleep(bus_, kStopPause));
   }
   watching_.unwatch(std::exchange(descriptor_, -1));
   if (session_) fuse_session_unmount(session_.get());
@@ -168,11 +167,13 @@ void FuseDevice::receive() {
       return unmounted_();
     }
     const std::shared_ptr<char[]> message = buffer_;
-    const auto* const header = reinterpret_cast<const fuse_in_header*>(message.get());
+    auto* const header = reinterpret_cast<fuse_in_header*>(message.get());
     if (header->opcode == FUSE_INTERRUPT) {
       calls.interrupt(reinterpret_cast<const fuse_interrupt_in*>(header + 1)->unique);
       continue;
     }
+    // libfuse 3.14 does not know this request. It is a create with the name "/".
+    if (header->opcode == FUSE_TMPFILE) header->opcode = FUSE_CREATE;
     fuse_buf received{};
     received.size = static_cast<size_t>(size);
     received.mem = message.get();
@@ -183,25 +184,6 @@ void FuseDevice::receive() {
 Payload FuseDevice::take_bytes(const char* bytes, size_t size) {
   if (size < kPartBytes / 8 * 7) return Payload::of(std::string(bytes, size));
   return {std::exchange(buffer_, nullptr), reinterpret_cast<const uint8_t*>(bytes), size};
-}
-
-// Both notices fail if the kernel does not have the inode, which is just as good.
-void FuseDevice::drop_attributes(Ino ino) {
-  if (session_) fuse_lowlevel_notify_inval_inode(session_.get(), node_of(ino), -1, 0);
-}
-
-Task<void> FuseDevice::drop_pages(Ino ino) {
-  while (session_) {
-    if (notices_ < kNoticesMax) {
-      ++notices_;
-      const Result<void> ran = DFS_AWAIT(run(bus_, [session = session_, node = node_of(ino)] {
-        fuse_lowlevel_notify_inval_inode(session.get(), node, 0, 0);
-      }));
-      --notices_;
-      if (ran) break;
-    }
-    DFS_AWAIT(sleep(bus_, kNoticePause));
-  }
 }
 
 std::string FuseDevice::status() {

@@ -26,14 +26,19 @@ class FuseDevice : public Kernel {
   // Unmounts if that is still to be done, and commits what is left.
   Task<Result<void>> stop();
 
-  void drop_attributes(Ino ino) override;
-  Task<void> drop_pages(Ino ino) override;
+  // These are in fuse_notices.cc.
+  void drop_attributes(Node node) override;
+  Task<void> drop_pages(Node node, FileRange range) override;
+  Task<void> grow(Node node, uint64_t size, char last) override;
+  Task<void> expire_name(Ino directory, std::string name) override;
+  Task<SystemCall> call_of(uint32_t pid) override;
+  std::vector<uint32_t> groups_of(uint32_t pid) override;
 
   // The rest is for the calls (fuse_call.h).
 
   // The kernel calls the root 1, whichever directory that is.
-  uint64_t node_of(Ino ino) const { return ino == system.root() ? kRootIno : ino; }
-  Ino ino_of(uint64_t node) const { return node == kRootIno ? system.root() : node; }
+  uint64_t id_of(Node node) const { return node == system.root() ? kRootIno : node; }
+  Node node_of(uint64_t id) const { return id == kRootIno ? system.root() : id; }
   // The bytes of the write that is being received. A large one keeps the buffer that it came in.
   Payload take_bytes(const char* bytes, size_t size);
   const char* message() const { return buffer_.get(); }  // that is being received
@@ -51,6 +56,7 @@ class FuseDevice : public Kernel {
  private:
   std::string mount_options(std::string options);
   void receive();
+  Task<void> notify(size_t& running, size_t limit, std::function<void(fuse_session*)> notice);
 
   Bus& bus_;
   Watching& watching_;
@@ -58,7 +64,8 @@ class FuseDevice : public Kernel {
   std::shared_ptr<fuse_session> session_;  // shared with notices on the pool
   int descriptor_ = -1;                    // while it is watched
   std::shared_ptr<char[]> buffer_;
-  size_t notices_ = 0;
+  size_t page_notices_ = 0;
+  size_t name_notices_ = 0;
 };
 
 }  // namespace dfs::mount

@@ -37,13 +37,24 @@ double seconds_of(Duration time) {
   return std::chrono::duration<double>(time).count();
 }
 
-Answered look_up(FuseCall call, const char* name) {
-  const auto view = DFS_AWAIT(call.system.look_up(call.who(), call.ino, name));
+// The kernel asks for "." and ".." only to open a file handle, as an NFS server does.
+Answered look_up(FuseCall call, std::string name) {
+  const bool by_handle = name == "." || name == "..";
+  const auto view =
+      DFS_AWAIT(by_handle ? call.system.look_up_node(call.who(), call.node, name != ".")
+                          : call.system.look_up(call.who(), call.ino, name));
   co_return call.answer_entry(view);
 }
 
-Answered get_attributes(FuseCall call, fuse_file_info*) {
-  DFS_AWAIT_VALUE(const InodeView view, call.system.attributes(call.who(), call.ino));
+void forget_node(fuse_req_t request, fuse_ino_t node, uint64_t answers) {
+  const FuseCall call(request, node);
+  call.system.forget(call.node, answers);
+  fuse_reply_none(request);
+}
+
+Answered get_attributes(FuseCall call, fuse_file_info* file) {
+  if (file != nullptr && call.handle(file).is_stale()) co_return posix_error(ESTALE);
+  DFS_AWAIT_VALUE(const InodeView view, call.system.attributes(call.who(), call.node));
   const struct stat attributes = call.stat_of(view.info);
   co_return sent(fuse_reply_attr(call.request, &attributes, seconds_of(view.lasts)));
 }
@@ -74,9 +85,9 @@ Answered set_attributes(FuseCall call, struct stat* wanted, int fields, fuse_fil
   const bool resizes = (fields & FUSE_SET_ATTR_SIZE) != 0;
   if (resizes) {
     DFS_AWAIT_OK(handle ? handle->edit(Edit::resize, {size, 0})
-                        : call.system.truncate(call.who(), call.ino, size));
+                        : call.system.truncate(call.who(), call.node, size));
   }
-  if (!resizes || change.given.set_mode) DFS_AWAIT_OK(call.system.change(change));
+  if (!resizes || change.given.set_mode) DFS_AWAIT_OK(call.system.change(call.who(), change));
   co_return DFS_AWAIT(get_attributes(call, nullptr));
 }
 
@@ -108,23 +119,27 @@ Answered make_directory(FuseCall call, const char* name, mode_t mode) {
 
 Answered add_name(FuseCall call, fuse_ino_t directory, const char* name) {
   const At at = FuseCall(call.request, directory).at(name);
-  const auto view = DFS_AWAIT(call.system.link({{call.ino}, at, call.who().as}));
+  const auto view = DFS_AWAIT(call.system.link(call.who(), call.ino, at));
   co_return call.answer_entry(view);
 }
 
 template <bool kDirectory>
 Answered remove_name(FuseCall call, const char* name) {
-  const auto removed = DFS_AWAIT(call.system.remove({call.at(name), call.who().as, kDirectory}));
+  const auto removed = DFS_AWAIT(call.system.remove(call.who(), call.at(name), kDirectory));
   co_return call.answer(removed);
 }
 
 Answered move_name(FuseCall call, const char* name, fuse_ino_t directory, const char* new_name,
                    unsigned flags) {
-  if ((flags & ~unsigned{RENAME_NOREPLACE | RENAME_EXCHANGE}) != 0) co_return posix_error(EINVAL);
-  const MoveName request{call.at(name), FuseCall(call.request, directory).at(new_name),
-                         call.who().as, (flags & RENAME_NOREPLACE) == 0,
-                         (flags & RENAME_EXCHANGE) != 0};
-  const auto moved = DFS_AWAIT(call.system.move(request));
+  constexpr unsigned kKnown = RENAME_NOREPLACE | RENAME_EXCHANGE | RENAME_WHITEOUT;
+  if ((flags & ~kKnown) != 0) co_return posix_error(EINVAL);
+  const MoveName request{call.at(name),
+                         FuseCall(call.request, directory).at(new_name),
+                         call.who().as,
+                         (flags & RENAME_NOREPLACE) == 0,
+                         (flags & RENAME_EXCHANGE) != 0,
+                         (flags & RENAME_WHITEOUT) != 0};
+  const auto moved = DFS_AWAIT(call.system.move(call.who(), request));
   co_return call.answer(moved);
 }
 
@@ -140,16 +155,11 @@ Answered get_room(FuseCall call) {
   co_return sent(fuse_reply_statfs(call.request, &told));
 }
 
-// It asks the heads, so that a directory that another machine replaced is looked up again. The
-// root is exempt: df(1) opens it while the cluster is away. Each read of it checks the rights.
 Answered open_directory(FuseCall call, fuse_file_info*) {
-  DFS_AWAIT_VALUE(const InodeView view, call.system.attributes(call.who(), call.ino));
-  if (view.info.links > 0 && call.ino != call.system.root()) {
-    DFS_AWAIT_OK(call.system.check_access(call.who(), call.ino, R_OK));
-  }
+  DFS_AWAIT_VALUE(auto reader, call.system.open_directory(call.who(), call.ino));
   fuse_file_info opened{};
   opened.fh = ++call.device.last_handle;
-  call.device.directories[opened.fh] = call.system.open_directory(call.who(), call.ino);
+  call.device.directories[opened.fh] = std::move(reader);
   co_return sent(fuse_reply_open(call.request, &opened));
 }
 
@@ -162,17 +172,15 @@ Answered read_directory(FuseCall call, size_t size, off_t position, fuse_file_in
                        const std::optional<InodeView>& view) {
     fuse_entry_param entry = view ? call.entry_of(*view) : fuse_entry_param{};
     if (!view) entry.attr = call.stat_of(info);
-    const size_t left = size - used;
-    const size_t needed =
-        fuse_add_direntry_plus(call.request, &buffer[used], left, name, &entry, ++position);
-    if (needed <= left) used += needed;
-    return needed <= left;
+    used +=
+        fuse_add_direntry_plus(call.request, &buffer[used], size - used, name, &entry, ++position);
   };
   if (position == 0) add(".", {call.ino, FileType::directory}, {});
   if (position == 1) add("..", {call.system.parent_of(call.ino), FileType::directory}, {});
   for (const ListEntry& entry : entries) {
-    if (!add(entry.name.c_str(), entry.info, call.system.view_of(call.ino, reader->page(), entry)))
-      break;
+    const char* const name = entry.name.c_str();
+    if (fuse_add_direntry_plus(call.request, nullptr, 0, name, nullptr, 0) > size - used) break;
+    add(name, entry.info, call.system.view_of(call.ino, reader->page(), entry));
   }
   co_return sent(fuse_reply_buf(call.request, buffer.data(), used));
 }
@@ -203,7 +211,7 @@ Answered list_xattrs(FuseCall call, size_t size) {
 Answered change_xattr(FuseCall call, Xattr xattr, XattrAction action) {
   Who who = call.who();
   if (who.as.uid != 0) who.as.groups = groups_of_program(who.pid);
-  const auto changed = DFS_AWAIT(call.system.set_xattr({call.ino, who.as, xattr, action}));
+  const auto changed = DFS_AWAIT(call.system.set_xattr(who, {call.ino, who.as, xattr, action}));
   co_return call.answer(changed);
 }
 
@@ -238,8 +246,8 @@ struct stat FuseCall::stat_of(const InodeInfo& info) const {
 }
 
 fuse_entry_param FuseCall::entry_of(const InodeView& view) const {
-  const double lasts = seconds_of(view.lasts);
-  return {device.node_of(view.info.ino), 0, stat_of(view.info), lasts, lasts};
+  return {device.id_of(view.node), 0, stat_of(view.info), seconds_of(view.lasts),
+          seconds_of(view.name_lasts)};
 }
 
 Result<void> FuseCall::answer_entry(const Result<InodeView>& view) const {
@@ -269,6 +277,7 @@ void add_name_calls(fuse_lowlevel_ops& operations) {
   DFS_FUSE_CALL(operations, listxattr, list_xattrs);
   DFS_FUSE_CALL(operations, setxattr, set_xattr);
   DFS_FUSE_CALL(operations, removexattr, remove_xattr);
+  operations.forget = forget_node;
   operations.releasedir = release_directory;
   operations.symlink = [](fuse_req_t request, const char* target, fuse_ino_t node,
                           const char* name) {

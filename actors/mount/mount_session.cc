@@ -5,6 +5,7 @@
 namespace dfs::mount {
 
 namespace {
+constexpr uint32_t kHeadsLevelMin = 4;  // lower levels check no cached names
 constexpr Duration kIndexPause = std::chrono::milliseconds(200);
 constexpr Duration kFailedHeadPause = std::chrono::milliseconds(100);
 }  // namespace
@@ -29,6 +30,12 @@ Task<Result<void>> MountSession::open() {
       reply = DFS_AWAIT(ask_monitor(client_, request));
     }
     if (!reply) co_return reply.error();
+    if (reply->level < kHeadsLevelMin) {
+      if (reply->mount != 0) (void)DFS_AWAIT(ask(CloseMount{reply->mount}));
+      co_return Error{Code::unsupported,
+                      "some heads run an earlier version than this mount; upgrade all heads first "
+                      "(dfsctl --json head list shows their feature levels)"};
+    }
     opened_ = std::move(*reply);
     if (id() != 0) co_return Result<void>();
     if (!told) bus.log(Level::warn, "waiting: the heads index all names for the first mount");

@@ -1,41 +1,69 @@
 #include "actors/mount/mounted_file.h"
 
+#include <sys/stat.h>
+
 namespace dfs::mount {
 
 namespace {
 constexpr Duration kPrunePause = std::chrono::milliseconds(100);
 }
 
-MountedFile::MountedFile(MountCommon& common, const KnownInode& known)
-    : pages_trusted(known.cached_version == known.info.version),
+MountedFile::MountedFile(MountCommon& common, Node node, const KnownInode& known)
+    : pages(common, *this, node, known),
       slices(common.workbench(), common.transfer_options(), common.reads,
              [this](FileRange range) { return ask_slices(range); }),
       commits(common, *this),
       common_(common),
       info_(known.info),
-      index_(known.as_of.index) {
+      index_(known.as_of.index),
+      replaced_(known.info.replaced),
+      generation_(std::make_shared<Generation>(Generation{node})) {
   slices.changed(info_.version);
 }
 
 InodeInfo MountedFile::attributes() const {
   InodeInfo info = info_;
   commits.add_to(info);
+  // tar(1) does not read a file without blocks, but a mapping may have data for it.
+  if (pages.mappable > 0 && info.size > 0 && info.holes == info.size) --info.holes;
   return info;
+}
+
+const ReplacedContent* MountedFile::replaced_at(Node node) const {
+  for (const std::weak_ptr<Generation>& each : earlier_) {
+    const std::shared_ptr<Generation> generation = each.lock();
+    if (generation && generation->node == node && generation->readers > 0) {
+      return generation->replaced.get();
+    }
+  }
+  return nullptr;
+}
+
+// The readers keep their node, its pages and its size. So they never get a byte of the new content.
+void MountedFile::begin_generation() {
+  std::erase_if(earlier_, [](const auto& each) { return each.expired(); });
+  earlier_.push_back(generation_);
+  generation_->replaced = std::make_shared<ReplacedContent>(common_, reader, info_, index_);
+  pages.begin_generation();
+  generation_ = std::make_shared<Generation>(Generation{pages.node()});
 }
 
 void MountedFile::learn(const InodeInfo& info, AsOf as_of) {
   common_.attributes.learn(info, as_of);
   if (as_of.index < index_) return;
+  if (info.replaced > replaced_ && generation_->readers > 0) begin_generation();
+  replaced_ = std::max(replaced_, info.replaced);
   const bool written = info.version != info_.version;
   if (written && committing_) {
     if (!heard_ || heard_->as_of.index < as_of.index) heard_ = {info, as_of};
     return;
   }
+  const bool longer = info.size > info_.size;
   info_ = info;
   index_ = as_of.index;
   if (!written) return;
   slices.changed(info.version);
-  drop_pages();
+  pages.drop(longer);
 }
 
 void MountedFile::end_commit(const CommitWrites& request, const Result<CommitWritesReply>& reply,
@@ -56,25 +84,28 @@ void MountedFile::end_commit(const CommitWrites& request, const Result<CommitWri
   changed_.notify();
 }
 
-void MountedFile::drop_pages() {
-  if (drops_wanted_++ == drops_done_) common_.background.spawn(tell_kernel(shared_from_this()));
-}
-
-Task<void> MountedFile::tell_kernel(std::shared_ptr<MountedFile>) {
-  for (bool more = true; more;) {
-    const uint64_t wanted = drops_wanted_;
-    DFS_AWAIT(common_.kernel.drop_pages(ino()));
-    drops_done_ = wanted;
-    more = drops_pages();
-    changed_.notify();
-  }
-}
-
 Task<void> MountedFile::settle() {
   const uint64_t ended = commits_ended_;
   while (heard_ && commits_ended_ == ended) DFS_AWAIT(changed_.wait());
-  const uint64_t wanted = drops_wanted_;
-  while (drops_done_ < wanted) DFS_AWAIT(changed_.wait());
+  DFS_AWAIT(pages.settle());
+}
+
+Task<void> MountedFile::commit_all() {
+  DFS_AWAIT(pages.collect_dirty());
+  DFS_AWAIT(commits.flush());
+}
+
+void MountedFile::opened_by(const Caller& as, bool reads) {
+  if (handles == 0 || reads) reader = as;
+  if (as.permit.mount == 0) return;
+  OpenPermit& permit = permits_[as.uid];
+  const bool writes = (as.permit.rights & S_IWOTH) != 0;
+  if (writes || permit.mount != as.permit.mount) permit = as.permit;
+}
+
+OpenPermit MountedFile::permit_of(const Caller& as) const {
+  const auto found = permits_.find(as.uid);
+  return found == permits_.end() ? OpenPermit() : found->second;
 }
 
 Task<Result<void>> MountedFile::keep() {
@@ -108,7 +139,8 @@ Task<Result<SliceList>> MountedFile::ask_slices(FileRange range) {
 }
 
 Task<Result<std::vector<Payload>>> MountedFile::read(FileRange range, bool in_order) {
-  if (commits.appends()) DFS_AWAIT(commits.flush());  // only the log knows where they go
+  // Only the log knows where appends go.
+  while (commits.appends() && range.end() > info_.size) DFS_AWAIT(commits.flush());
   const auto within_file = [&] {
     const uint64_t size = attributes().size;
     return FileRange{range.offset, std::min(range.length, size - std::min(size, range.offset))};
@@ -131,6 +163,10 @@ Task<Result<std::vector<Payload>>> MountedFile::read(FileRange range, bool in_or
 
 Task<Result<uint64_t>> MountedFile::seek(uint64_t offset, bool data) {
   DFS_AWAIT(commits.flush());
+  if (info_.holes > 0) {
+    DFS_AWAIT(pages.collect_dirty(offset));
+    DFS_AWAIT(commits.flush());
+  }
   const uint64_t size = info_.size;
   if (offset >= size) co_return posix_error(ENXIO);
   if (info_.holes == 0) co_return data ? offset : size;

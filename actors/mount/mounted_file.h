@@ -1,20 +1,33 @@
 // A file that programs of this machine have open. All its handles share it.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 
 #include "actors/mount/commit_queue.h"
+#include "actors/mount/kernel_pages.h"
+#include "actors/mount/replaced_content.h"
 
 namespace dfs::mount {
 
+// The handles that programs opened through one node of the kernel.
+struct Generation {
+  Node node = 0;
+  size_t readers = 0;
+  std::shared_ptr<ReplacedContent> replaced = {};  // once a later generation exists
+};
+
 class MountedFile : public std::enable_shared_from_this<MountedFile> {
  public:
-  MountedFile(MountCommon& common, const KnownInode& known);
+  MountedFile(MountCommon& common, Node node, const KnownInode& known);
 
   Ino ino() const { return info_.ino; }
   const InodeInfo& committed() const { return info_; }
   InodeInfo attributes() const;  // with the writes that are not committed yet
+  const std::shared_ptr<Generation>& generation() const { return generation_; }
+  // What programs still read through an earlier node; null if there is none.
+  const ReplacedContent* replaced_at(Node node) const;
 
   // Takes what an answer says. If another machine has written, the caches are dropped.
   void learn(const InodeInfo& info, AsOf as_of);
@@ -25,7 +38,11 @@ class MountedFile : public std::enable_shared_from_this<MountedFile> {
   Task<Result<std::vector<Payload>>> read(FileRange range, bool in_order);
   // The first byte of data, or of a hole, from `offset` on.
   Task<Result<uint64_t>> seek(uint64_t offset, bool data);
+  // Commits all that programs have written, also through mappings.
+  Task<void> commit_all();
 
+  // The caller has opened the file. Later requests of the same user show its permit.
+  void opened_by(const Caller& as, bool reads);
   // Has the heads keep the file, which lost its last name.
   Task<Result<void>> keep();
   MountId kept_by() const { return kept_by_; }
@@ -37,36 +54,38 @@ class MountedFile : public std::enable_shared_from_this<MountedFile> {
     DFS_AWAIT_OK(keep());
     co_return DFS_AWAIT(common_.session.ask(std::move(request)));
   }
+  OpenPermit permit_of(const Caller& as) const;
 
   // For the queue. While a commit is under way, a new version may be this mount's or another's.
   void begin_commit() { committing_ = true; }
   void end_commit(const CommitWrites& request, const Result<CommitWritesReply>& reply,
                   Instant asked);
-  void drop_pages();
-  bool drops_pages() const { return drops_done_ < drops_wanted_; }
+
+  void note_kept(MountId mount) { kept_by_ = mount; }  // the heads made it without a name
 
   Caller reader;  // the last one who opened it for reading
   size_t handles = 0;
   size_t writers = 0;
-  // False while the kernel may still have pages from before the first open.
-  bool pages_trusted = false;
   // Grows when the mount loses its locks on the file. Handles and writes from before then fail.
   uint64_t lock_losses = 0;
+  KernelPages pages;
   SliceReader slices;
   CommitQueue commits;
 
  private:
   Task<Result<SliceList>> ask_slices(FileRange range);
-  Task<void> tell_kernel(std::shared_ptr<MountedFile> self);
+  void begin_generation();
 
   MountCommon& common_;
   InodeInfo info_;
-  LogIndex index_;  // of info_
+  LogIndex index_;     // of info_
+  uint64_t replaced_;  // the highest InodeInfo::replaced that any answer told
+  std::shared_ptr<Generation> generation_;
+  std::vector<std::weak_ptr<Generation>> earlier_;
+  std::map<uint32_t, OpenPermit> permits_;  // by user
   bool committing_ = false;
   uint64_t commits_ended_ = 0;
   std::optional<KnownInode> heard_;  // during the commit
-  uint64_t drops_wanted_ = 0;
-  uint64_t drops_done_ = 0;
   MountId kept_by_ = 0;
   Signal changed_;
 };

@@ -1,5 +1,8 @@
 #include "actors/mount/processes.h"
 
+#include <sys/syscall.h>
+
+#include <array>
 #include <csignal>
 #include <fstream>
 #include <sstream>
@@ -19,6 +22,50 @@ std::map<std::string, std::string> status_of(uint32_t pid) {
   return fields;
 }
 
+bool is_kernel_thread(std::map<std::string, std::string>& status) {
+  return std::strtoul(status["PPid"].c_str(), nullptr, 10) == 2;
+}
+
+// The headers of Debian 12 do not have these yet. They are the same on all processors.
+constexpr long kFchmodat2 = 452;
+constexpr long kSetxattrat = 463;
+constexpr long kRemovexattrat = 466;
+constexpr uint64_t kNoAppend = 0x20;
+
+SystemCall kind_of(long number, const std::array<uint64_t, 6>& arguments) {
+  switch (number) {
+    case SYS_pwritev2:
+      return (arguments[5] & kNoAppend) != 0 ? SystemCall::write_no_append : SystemCall::other;
+#ifdef SYS_chmod
+    case SYS_access:
+    case SYS_chmod:
+    case SYS_chown:
+    case SYS_lchown:
+    case SYS_utime:
+    case SYS_utimes:
+#endif
+    case SYS_chdir:
+    case SYS_chroot:
+    case SYS_faccessat:
+    case SYS_faccessat2:
+    case SYS_fchmodat:
+    case SYS_fchownat:
+    case SYS_lremovexattr:
+    case SYS_lsetxattr:
+    case SYS_removexattr:
+    case SYS_setxattr:
+    case SYS_truncate:
+    case kFchmodat2:
+      return SystemCall::by_path;
+    case SYS_utimensat:  // without a path these work on a descriptor
+    case kSetxattrat:
+    case kRemovexattrat:
+      return arguments[1] != 0 ? SystemCall::by_path : SystemCall::other;
+    default:
+      return SystemCall::other;
+  }
+}
+
 }  // namespace
 
 ProgramState state_of_program(uint32_t pid) {
@@ -36,8 +83,7 @@ ProgramState state_of_program(uint32_t pid) {
   ending = (ending & ~mask("SigCgt")) | 1u << (SIGINT - 1);
   if ((pending & ending) != 0) return ProgramState::told_to_end;
   const bool has_memory = status.contains("VmSize");
-  const bool is_kernel_thread = std::strtoul(status["PPid"].c_str(), nullptr, 10) == 2;
-  return has_memory || is_kernel_thread ? ProgramState::running : ProgramState::exiting;
+  return has_memory || is_kernel_thread(status) ? ProgramState::running : ProgramState::exiting;
 }
 
 std::vector<uint32_t> groups_of_program(uint32_t pid) {
@@ -45,6 +91,18 @@ std::vector<uint32_t> groups_of_program(uint32_t pid) {
   std::vector<uint32_t> groups;
   for (uint32_t gid = 0; groups.size() < kCallerGroupsMax && line >> gid;) groups.push_back(gid);
   return groups;
+}
+
+std::optional<SystemCall> call_of_program(uint32_t pid) {
+  std::map<std::string, std::string> status = status_of(pid);
+  if (is_kernel_thread(status)) return SystemCall::of_kernel;
+  std::ifstream file("/proc/" + std::to_string(pid) + "/syscall");
+  std::string number;
+  if (file >> number && number == "running") return std::nullopt;
+  std::array<uint64_t, 6> arguments{};
+  for (uint64_t& argument : arguments) file >> std::hex >> argument;
+  if (!file) return SystemCall::unknown;
+  return kind_of(std::strtol(number.c_str(), nullptr, 10), arguments);
 }
 
 }  // namespace dfs::mount

@@ -1,14 +1,18 @@
-// What /proc says of the programs that call. Only /proc/PID/status is read: other files there take
-// locks that a program may hold while it waits for this mount.
+// What /proc says of the programs that call. Most files there take locks that a program may hold
+// while it waits for this mount. /proc/PID/status takes none.
 #pragma once
 
+#include <optional>
 #include <vector>
 
+#include "actors/mount/kernel.h"
 #include "actors/mount/waiting_calls.h"
 
 namespace dfs::mount {
 
 ProgramState state_of_program(uint32_t pid);
 std::vector<uint32_t> groups_of_program(uint32_t pid);
+// Nothing if the thread has not begun to sleep yet. It may block, so it belongs on the pool.
+std::optional<SystemCall> call_of_program(uint32_t pid);
 
 }  // namespace dfs::mount

@@ -31,9 +31,9 @@ Task<Result<std::string>> FileSystem::get_xattr(Who who, Ino ino, std::string na
   if (!is_acl(name) && bad_xattr(name) != nullptr) co_return posix_error(EOPNOTSUPP);
   // The kernel asks before writes, which must not wait for the heads.
   const FilePointer file = find_file(ino);
-  const bool before_write = file && name == "security.capability";
+  const bool before_write = file && name == kCapabilities;
   if (before_write && !file->committed().has_xattrs) co_return posix_error(ENODATA);
-  DFS_AWAIT_VALUE(const InodeView view, attributes(who, ino));
+  DFS_AWAIT_VALUE(const InodeView view, present_attributes(who, ino));
   if (!(is_acl(name) ? view.info.has_acl : view.info.has_xattrs)) co_return posix_error(ENODATA);
   if (ino == root() && is_away()) co_return posix_error(EIO);
   if (is_acl(name)) {
@@ -50,7 +50,7 @@ Task<Result<std::string>> FileSystem::get_xattr(Who who, Ino ino, std::string na
 }
 
 Task<Result<std::string>> FileSystem::list_xattrs(Who who, Ino ino) {
-  DFS_AWAIT_VALUE(const InodeView view, attributes(who, ino));
+  DFS_AWAIT_VALUE(const InodeView view, present_attributes(who, ino));
   std::string names;
   if (!view.info.has_acl && !view.info.has_xattrs) co_return names;
   if (ino == root() && is_away()) co_return posix_error(EIO);
@@ -64,14 +64,14 @@ Task<Result<std::string>> FileSystem::list_xattrs(Who who, Ino ino) {
   co_return names;
 }
 
-Task<Result<void>> FileSystem::set_acl(ChangeXattr request) {
+Task<Result<void>> FileSystem::set_acl(Who who, ChangeXattr request) {
   const std::optional<std::vector<AclEntry>> acl = request.action == XattrAction::remove
                                                        ? std::vector<AclEntry>()
                                                        : acl_of_kernel(request.xattr.value.bytes);
   if (!acl) co_return posix_error(EINVAL);
   if (acl->size() > kAclEntriesMax) co_return posix_error(ENOSPC);
   const Caller& as = request.as;
-  DFS_AWAIT_VALUE(const InodeView view, attributes({as}, request.ino));
+  DFS_AWAIT_VALUE(const InodeView view, present_attributes(who, request.ino));
   ChangeInode wanted{{request.ino}, as, {}, view.info.mode & ~uint32_t{S_ISGID}};
   GivenAttributes& given = wanted.given;
   given.set_acl = request.xattr.name == kAccessAcl;
@@ -82,16 +82,17 @@ Task<Result<void>> FileSystem::set_acl(ChangeXattr request) {
   const bool member =
       as.uid == 0 || as.gid == gid || std::count(as.groups.begin(), as.groups.end(), gid) > 0;
   given.set_mode = given.set_acl && !member && wanted.mode != view.info.mode;
-  DFS_AWAIT_OK(change(wanted));
-  common_.kernel.drop_attributes(request.ino);
+  DFS_AWAIT_OK(change(who, wanted));
+  common_.kernel.drop_attributes(view.node);
   co_return Result<void>();
 }
 
-Task<Result<void>> FileSystem::set_xattr(ChangeXattr request) {
-  if (is_acl(request.xattr.name)) co_return DFS_AWAIT(set_acl(request));
+Task<Result<void>> FileSystem::set_xattr(Who who, ChangeXattr request) {
+  if (is_acl(request.xattr.name)) co_return DFS_AWAIT(set_acl(who, request));
   if (bad_xattr(request.xattr.name) != nullptr) co_return posix_error(EOPNOTSUPP);
   const Instant asked = common_.bus.now();
-  DFS_AWAIT_VALUE(const InodesChanged reply, ask_about(request.ino, request));
+  DFS_AWAIT_VALUE(const InodesChanged reply,
+                  ask_by_path(who.pid, path_or_descriptor(request.ino), request, request.ino));
   learn(reply, asked);
   co_return Result<void>();
 }

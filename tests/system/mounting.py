@@ -76,6 +76,12 @@ class Mount:
         subprocess.run(["fusermount3", "-uzq", self.directory], check=False)
 
 
+def two_mounts(t, lasts="attributes-last=1h"):
+    """Two machines on a new cluster. By default their caches outlast the test."""
+    cluster = t.cluster(storages=1, replicas=1)
+    return Mount(cluster, lasts), Mount(cluster, lasts)
+
+
 @contextlib.contextmanager
 def fails_with(number):
     try:

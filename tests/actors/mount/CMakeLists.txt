@@ -1,5 +1,7 @@
 dfs_test_suite(mount
+  callers_test.cc
   content_test.cc
+  kernel_names_test.cc
   mount_session_test.cc
   names_test.cc
   sessions_test.cc

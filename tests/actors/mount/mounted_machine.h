@@ -7,6 +7,13 @@
 namespace dfs {
 
 struct MountedMachine : TestMachine {
+  explicit MountedMachine(uint32_t level = kFeatureLevel) {
+    raise_level(level);
+    session = open_session();
+  }
+  void raise_level(uint32_t level) {
+    REQUIRE(tell(ChangeMembers{{Member{.id = 1, .standing = Standing::voter}}, 1, level}).ok());
+  }
   template <Message M>
   void repeat(const M& step) {
     for (bool more = true; more;) more = tell<Pruned>(step)->more;
@@ -23,8 +30,8 @@ struct MountedMachine : TestMachine {
     return ask(AddName{at(of), at(path)}).code();
   }
   // For a limit that requests would take long to reach.
-  template <class Row>
-  void force(const std::string& key, uint64_t Row::*field, uint64_t value) {
+  template <class Row, class Value>
+  void force(const std::string& key, Value Row::*field, std::type_identity_t<Value> value) {
     Row row = *Rows(*table).require<Row>(key);
     row.*field = value;
     Batch batch;
@@ -76,7 +83,7 @@ struct MountedMachine : TestMachine {
     return sim::count_rows(*table, "B");
   }
 
-  MountId session = open_session();
+  MountId session = 0;
   uint64_t last_version = 0;
 };
 

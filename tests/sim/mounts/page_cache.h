@@ -12,10 +12,14 @@ class PageCache : public mount::Kernel {
  public:
   explicit PageCache(Bus& bus) : bus_(bus) {}
 
-  void drop_attributes(Ino) override {}
-  Task<void> drop_pages(Ino ino) override {
+  void drop_attributes(mount::Node) override {}
+  Task<void> grow(mount::Node, uint64_t, char) override { co_return; }
+  Task<void> expire_name(Ino, std::string) override { co_return; }
+  Task<mount::SystemCall> call_of(uint32_t) override { co_return mount::SystemCall::other; }
+  std::vector<uint32_t> groups_of(uint32_t) override { return {}; }
+  Task<void> drop_pages(mount::Node node, FileRange) override {
     DFS_AWAIT(sleep(bus_, std::chrono::milliseconds(bus_.random() % 5)));
-    forget(ino);
+    forget(mount::ino_in(node));
   }
   void forget(Ino ino) {
     pages_.erase(ino);
@@ -29,10 +33,16 @@ class PageCache : public mount::Kernel {
     for (int tries = 0; tries < 2 && !handle; ++tries) {
       const auto found = DFS_AWAIT(system.look_up({}, system.root(), name));
       if (!found && (found.code() != Code::not_found || !mode.write)) co_return found.error();
-      handle = DFS_AWAIT(found ? system.open({}, found->info.ino, mode)
-                               : system.create({{system.root(), "/" + name}}, mode));
+      if (found) {
+        handle = DFS_AWAIT(system.open({}, found->node, mode));
+        continue;
+      }
+      auto made =
+          DFS_AWAIT(system.create({}, {{system.root(), "/" + name}}, mode, mount::IfTaken::open));
+      if (!made) handle = made.error();
+      if (made) handle = std::move(made->handle);
     }
-    if (handle && !(*handle)->file().pages_trusted) forget((*handle)->file().ino());
+    if (handle && !(*handle)->file().pages.trusted) forget((*handle)->file().ino());
     co_return std::move(handle);
   }
 

@@ -173,7 +173,7 @@ MountWorker::Done MountWorker::use_flag(Mounted& mounted) {
     const auto made = DFS_AWAIT(mounted.system.make({flag, {}, FileType::directory}));
     if (!made) outcome = made.error();
   } else {
-    outcome = DFS_AWAIT(mounted.system.remove({flag, {}, true}));
+    outcome = DFS_AWAIT(mounted.system.remove({}, flag, true));
   }
   if (!outcome && outcome.code() != (makes ? Code::exists : Code::not_found)) co_return outcome;
   promises_.shared.end(id, name_of(outcome.code()),

@@ -1,0 +1,222 @@
+#include "actors/mount/file_handle.h"
+
+namespace dfs::mount {
+
+namespace {
+
+constexpr uint64_t kAheadBytesMax = 16 << 20;
+constexpr uint64_t kStreamBytesMin = 256 * 1024;  // in a row; then the reader counts as sequential
+constexpr uint64_t kReorderedBytes = 2 << 20;  // the kernel's reads ahead may overtake each other
+
+}  // namespace
+
+FileHandle::FileHandle(MountCommon& common, FileLocks& locks, std::shared_ptr<MountedFile> file,
+                       Caller as, OpenMode mode,
+                       std::function<void(const std::shared_ptr<MountedFile>&)> closed)
+    : common_(common),
+      locks_(locks),
+      file_(std::move(file)),
+      generation_(file_->generation()),
+      as_(std::move(as)),
+      mode_(mode),
+      closed_(std::move(closed)),
+      lock_losses_(file_->lock_losses),
+      failures_told_(file_->commits.failures()) {
+  file_->opened_by(as_, mode_.read);
+  ++file_->handles;
+  if (mode_.read) ++generation_->readers;
+  if (mode_.read && mode_.write) ++file_->pages.mappable;
+  // History gets a new version for each time that a closed file is opened and written.
+  if (mode_.write && file_->writers++ == 0) file_->commits.amend(0);
+}
+
+FileHandle::~FileHandle() {
+  if (mode_.read) --generation_->readers;
+  if (mode_.read && mode_.write) --file_->pages.mappable;
+  for (const auto& [owner, flock] : lock_owners_) locks_.release(file_, owner, flock);
+  if (mode_.write && --file_->writers == 0) file_->commits.start_commit();
+  --file_->handles;
+  closed_(file_);
+}
+
+// A call on the handle shows that the kernel has finished the open, and dropped older pages.
+bool FileHandle::is_usable() {
+  file_->pages.trusted = true;
+  return lock_losses_ == file_->lock_losses;
+}
+
+Task<void> FileHandle::read_ahead(std::shared_ptr<SliceReader> slices,
+                                  std::shared_ptr<Stream> stream, uint64_t until) {
+  stream->reading_ahead = true;
+  const uint64_t from = stream->ahead;
+  const uint64_t reached = DFS_AWAIT(slices->read_ahead({from, until - from}));
+  if (stream->ahead == from) stream->ahead = reached;
+  stream->reading_ahead = false;
+}
+
+// True if the program reads in order. The mount then reads ahead.
+bool FileHandle::follow_stream(const FileRange& range) {
+  Stream& stream = *stream_;
+  const uint64_t jump = std::max(range.offset, stream.next) - std::min(range.offset, stream.next);
+  if (jump > std::min(kReorderedBytes, 2 * range.length)) stream.bytes = stream.ahead = 0;
+  const bool in_order = stream.bytes >= kStreamBytesMin;
+  stream.bytes += range.length;
+  stream.next = range.end();
+  stream.ahead = std::max(stream.ahead, range.offset);
+  const uint64_t window = std::min(kAheadBytesMax, 2 * stream.bytes);
+  const uint64_t size = (replaced() ? replaced()->info() : file_->committed()).size;
+  const uint64_t until = std::min(size, range.end() + window);
+  if (in_order && !stream.reading_ahead && stream.ahead < until) {
+    using Slices = std::shared_ptr<SliceReader>;
+    Slices slices = replaced() ? Slices(generation_->replaced, &replaced()->slices)
+                               : Slices(file_, &file_->slices);
+    common_.background.spawn(read_ahead(std::move(slices), stream_, until));
+  }
+  return in_order;
+}
+
+// The read itself may bring the news of a put. Its bytes are of no use then.
+Task<Result<std::vector<Payload>>> FileHandle::read(FileRange range) {
+  if (!is_usable()) co_return posix_error(EIO);
+  const bool in_order = follow_stream(range);
+  if (!replaced()) {
+    file_->pages.note_read(range);
+    Result<std::vector<Payload>> pieces = DFS_AWAIT(file_->read(range, in_order));
+    if (!replaced()) co_return pieces;
+  }
+  co_return DFS_AWAIT(replaced()->read(range, in_order));
+}
+
+Task<Result<uint64_t>> FileHandle::seek(uint64_t offset, bool data) {
+  if (!replaced()) {
+    Result<uint64_t> found = DFS_AWAIT(file_->seek(offset, data));
+    if (!replaced()) co_return found;
+  }
+  const uint64_t size = replaced()->info().size;
+  if (offset >= size) co_return posix_error(ENXIO);
+  co_return data ? offset : size;
+}
+
+// After a loss, changes fail until fsync or close has reported it. So a full disk stops a copy
+// early, and no later write leaves a gap.
+Result<void> FileHandle::check_change(bool shortens) {
+  if (!is_usable()) return posix_error(EIO);
+  if (replaced()) return posix_error(ESTALE);
+  if (failures_told_ != file_->commits.failures() && !shortens) return file_->commits.failure();
+  return {};
+}
+
+// The kernel updates only the node that the change came through.
+void FileHandle::note_change() {
+  if (generation_ != file_->generation()) file_->pages.drop(true);
+}
+
+// The kernel does not pass RWF_NOAPPEND on. An offset that is not the end of the file has that
+// cause, or another machine has written. Writes wait for each other here, so they keep their order.
+Task<bool> FileHandle::is_append(const WriteCall& call) {
+  while (appends_in_doubt_ > 0) DFS_AWAIT(doubt_ended_.wait());
+  const std::optional<uint64_t> kernel_end = std::exchange(displaced_end_, {});
+  if (call.offset == file_->attributes().size) co_return true;
+  if (call.offset != kernel_end) {
+    const struct Doubt {
+      size_t& count;
+      ~Doubt() { --count; }
+    } doubt{++appends_in_doubt_};
+    const SystemCall behind = DFS_AWAIT(common_.kernel.call_of(call.pid));
+    if (behind == SystemCall::write_no_append) co_return false;
+  }
+  displaced_end_ = call.offset + call.bytes.size();
+  co_return true;
+}
+
+Task<Result<void>> FileHandle::write(WriteCall call) {
+  if (call.append) call.append = DFS_AWAIT(is_append(call));
+  const bool append = call.append;
+  const FileRange range{call.offset, call.bytes.size()};
+  if (call.pid != 0) last_writer_ = call.pid;
+  call.cached = call.cached && !bypasses_pages;
+  const bool cached = call.cached;
+  Result<void> taken = check_change();
+  if (taken) taken = DFS_AWAIT(file_->commits.write(as_, std::move(call)));
+  doubt_ended_.notify();
+  if (!taken) co_return taken;
+  note_change();
+  if (append && generation_ == file_->generation()) {
+    DFS_AWAIT(file_->pages.hide_append(range, cached, generation_->readers > 0));
+  }
+  co_return taken;
+}
+
+Task<Result<void>> FileHandle::edit(Edit edit, FileRange range) {
+  const uint64_t size = file_->attributes().size;
+  DFS_CO_CHECK(check_change(edit == Edit::resize && range.end() <= size));
+  DFS_AWAIT_OK(file_->commits.edit({{}, as_, edit, {range}}));
+  if (edit == Edit::resize && range.end() != size) file_->pages.note_truncation();
+  note_change();
+  co_return Result<void>();
+}
+
+// After EOPNOTSUPP the kernel copies the bytes itself.
+Task<Result<uint64_t>> FileHandle::copy(FileHandle& source, uint64_t source_offset,
+                                        FileRange range) {
+  DFS_AWAIT(source.file_->commits.flush());
+  if (!source.is_usable()) co_return posix_error(EIO);
+  DFS_CO_CHECK(check_change());
+  if (source.replaced()) co_return posix_error(EOPNOTSUPP);
+  CommitWrites request{{}, as_, Edit::copy, {range}};
+  request.source = source.file_->ino();
+  request.source_offset = source_offset;
+  request.source_replaced = source.file_->committed().replaced;
+  const Result<CommitWritesReply> reply = DFS_AWAIT(file_->commits.edit(request));
+  if (reply) {
+    note_change();
+    co_return reply->range.length;
+  }
+  const Error& error = reply.error();
+  const bool by_bytes = error.has_reason("pool") || error.has_reason("replaced") ||
+                        dfs::is_stale(error) || error.code == Code::denied;
+  co_return by_bytes ? posix_error(EOPNOTSUPP) : error;
+}
+
+// The program that hears of a loss must not read the lost bytes from the kernel's pages.
+Task<Result<void>> FileHandle::report_failure(bool ends) {
+  CommitQueue& commits = file_->commits;
+  if (failures_told_ == commits.failures()) co_return Result<void>();
+  DFS_AWAIT(file_->settle());
+  if (ends) {
+    failures_told_ = commits.failures();
+    (void)commits.take_unreported();
+  }
+  co_return commits.failure();
+}
+
+Task<Result<void>> FileHandle::sync() {
+  DFS_AWAIT(file_->commits.flush());
+  co_return DFS_AWAIT(report_failure(true));
+}
+
+// A child closes the descriptors that it inherited, and ignores the result. So only the close of
+// the writer counts as a report.
+Task<Result<void>> FileHandle::close(uint64_t lock_owner, uint32_t pid) {
+  file_->pages.trusted = true;
+  lock_owners_.erase({lock_owner, false});
+  locks_.release(file_, lock_owner, false);
+  if (mode_.write) DFS_AWAIT(file_->commits.flush(file_->writers == 1));
+  for (const auto& [owner, flock] : lock_owners_) locks_.mark_closing(file_, owner, flock);
+  DFS_AWAIT(locks_.drain(file_->ino()));
+  if (!mode_.write) co_return Result<void>();
+  co_return DFS_AWAIT(report_failure(last_writer_.value_or(pid) == pid));
+}
+
+Task<Result<FileLock>> FileHandle::test_lock(FileLock lock) {
+  return locks_.test(file_, as_, lock);
+}
+
+Task<Result<void>> FileHandle::set_lock(FileLock lock, std::function<void(bool)> sleeps) {
+  if (!is_usable()) co_return posix_error(EIO);
+  lock_owners_.emplace(lock.owner, lock.flock);
+  co_return DFS_AWAIT(sleeps ? locks_.wait(file_, as_, lock, sleeps)
+                             : locks_.set(file_, as_, lock));
+}
+
+}  // namespace dfs::mount

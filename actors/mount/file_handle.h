@@ -1,0 +1,83 @@
+// One open(2) of a regular file.
+#pragma once
+
+#include <memory>
+#include <set>
+
+#include "actors/mount/file_locks.h"
+
+namespace dfs::mount {
+
+struct OpenMode {
+  bool read = true;
+  bool write = false;
+};
+
+// Destroying it releases its locks and commits its writes, in the background.
+class FileHandle {
+ public:
+  // `closed` is called at its end.
+  FileHandle(MountCommon& common, FileLocks& locks, std::shared_ptr<MountedFile> file, Caller as,
+             OpenMode mode, std::function<void(const std::shared_ptr<MountedFile>&)> closed);
+  ~FileHandle();
+  FileHandle(const FileHandle&) = delete;
+  FileHandle& operator=(const FileHandle&) = delete;
+
+  MountedFile& file() const { return *file_; }
+  // A put has replaced the content that it reads, and history no longer has that.
+  bool is_stale() const { return replaced() != nullptr && replaced()->is_lost(); }
+
+  Task<Result<std::vector<Payload>>> read(FileRange range);
+  Task<Result<uint64_t>> seek(uint64_t offset, bool data);
+  Task<Result<void>> write(WriteCall call);
+  // Resizes, extends or punches.
+  Task<Result<void>> edit(Edit edit, FileRange range);
+  Task<Result<uint64_t>> copy(FileHandle& source, uint64_t source_offset, FileRange range);
+  // fsync(2) and close(2). Each handle hears once of writes that were lost.
+  Task<Result<void>> sync();
+  Task<Result<void>> close(uint64_t lock_owner, uint32_t pid = 0);
+
+  Task<Result<FileLock>> test_lock(FileLock lock);
+  // With `sleeps` it waits, as FileLocks::wait().
+  Task<Result<void>> set_lock(FileLock lock, std::function<void(bool)> sleeps = {});
+
+  bool bypasses_pages = false;  // the kernel sends its writes directly
+
+ private:
+  // The run of reads that follow each other.
+  struct Stream {
+    uint64_t next = 0;
+    uint64_t bytes = 0;
+    uint64_t ahead = 0;  // up to there it was read ahead
+    bool reading_ahead = false;
+  };
+  static Task<void> read_ahead(std::shared_ptr<SliceReader> slices, std::shared_ptr<Stream> stream,
+                               uint64_t until);
+  bool follow_stream(const FileRange& range);
+  // Null unless the handle reads, and a put has replaced that content.
+  ReplacedContent* replaced() const { return mode_.read ? generation_->replaced.get() : nullptr; }
+  bool is_usable();
+  Result<void> check_change(bool shortens = false);
+  void note_change();
+  Task<bool> is_append(const WriteCall& call);
+  Task<Result<void>> report_failure(bool ends);
+
+  MountCommon& common_;
+  FileLocks& locks_;
+  const std::shared_ptr<MountedFile> file_;
+  const std::shared_ptr<Generation> generation_;
+  const Caller as_;
+  const OpenMode mode_;
+  const std::function<void(const std::shared_ptr<MountedFile>&)> closed_;
+  const uint64_t lock_losses_;
+  uint64_t failures_told_;
+  std::optional<uint32_t> last_writer_;    // a thread
+  std::optional<uint64_t> displaced_end_;  // the kernel's size, after an append that went elsewhere
+  size_t appends_in_doubt_ = 0;
+  Signal doubt_ended_;
+  std::set<std::pair<uint64_t, bool>> lock_owners_;  // each with FileLock::flock
+  const std::shared_ptr<Stream> stream_ = std::make_shared<Stream>();
+};
+using HandlePointer = std::unique_ptr<FileHandle>;
+
+}  // namespace dfs::mount

@@ -1,0 +1,94 @@
+// What the mount tells the kernel without a request. A notice fails if the kernel does not have the
+// inode or the name, which is just as good.
+#include <sys/uio.h>
+
+#include <array>
+
+#include "actors/mount/fuse_call.h"
+#include "actors/mount/processes.h"
+
+namespace dfs::mount {
+
+namespace {
+
+// A notice may wait for a read, and the read needs the pool too. A notice about a name may wait for
+// a call that waits for a notice about pages.
+constexpr size_t kPageNoticesMax = 2;
+constexpr size_t kNameNoticesMax = 1;
+constexpr Duration kNoticePause = std::chrono::milliseconds(1);
+constexpr int kLooksAtProgramMax = 1000;
+
+// The function of libfuse for this has other arguments in each version. A kernel before 6.2 ignores
+// the flag, and drops the name.
+void send_expiry(fuse_session* session, uint64_t directory, std::string name) {
+  fuse_notify_inval_entry_out entry{directory, static_cast<uint32_t>(name.size()),
+                                    FUSE_EXPIRE_ONLY};
+  fuse_out_header header{0, FUSE_NOTIFY_INVAL_ENTRY, 0};
+  header.len = static_cast<uint32_t>(sizeof header + sizeof entry + name.size() + 1);
+  const std::array<iovec, 3> parts = {
+      {{&header, sizeof header}, {&entry, sizeof entry}, {name.data(), name.size() + 1}}};
+  [[maybe_unused]] const ssize_t sent = ::writev(fuse_session_fd(session), parts.data(), 3);
+}
+
+}  // namespace
+
+// It runs on the pool, because it may wait for a request that this thread must answer.
+Task<void> FuseDevice::notify(size_t& running, size_t limit,
+                              std::function<void(fuse_session*)> notice) {
+  while (session_) {
+    if (running < limit) {
+      ++running;
+      const Result<void> ran =
+          DFS_AWAIT(run(bus_, [session = session_, notice] { notice(session.get()); }));
+      --running;
+      if (ran) break;
+    }
+    DFS_AWAIT(sleep(bus_, kNoticePause));
+  }
+}
+
+void FuseDevice::drop_attributes(Node node) {
+  if (session_) fuse_lowlevel_notify_inval_inode(session_.get(), id_of(node), -1, 0);
+}
+
+Task<void> FuseDevice::drop_pages(Node node, FileRange range) {
+  return notify(page_notices_, kPageNoticesMax, [node, range](fuse_session* session) {
+    fuse_lowlevel_notify_inval_inode(session, node, static_cast<off_t>(range.offset),
+                                     static_cast<off_t>(range.length));
+  });
+}
+
+// No notice sets the size. But the kernel raises it when the mount stores a byte behind the end.
+Task<void> FuseDevice::grow(Node node, uint64_t size, char last) {
+  return notify(page_notices_, kPageNoticesMax, [node, size, last](fuse_session* session) mutable {
+    fuse_bufvec byte{};
+    byte.count = 1;
+    byte.buf[0].size = 1;
+    byte.buf[0].mem = &last;
+    fuse_lowlevel_notify_store(session, node, static_cast<off_t>(size - 1), &byte,
+                               FUSE_BUF_NO_SPLICE);
+  });
+}
+
+Task<void> FuseDevice::expire_name(Ino directory, std::string name) {
+  return notify(name_notices_, kNameNoticesMax,
+                [id = id_of(directory), name = std::move(name)](fuse_session* session) {
+                  send_expiry(session, id, name);
+                });
+}
+
+Task<SystemCall> FuseDevice::call_of(uint32_t pid) {
+  const auto call = std::make_shared<std::optional<SystemCall>>();
+  for (int looks = 0; looks < kLooksAtProgramMax; ++looks) {
+    (void)DFS_AWAIT(run(bus_, [call, pid] { *call = call_of_program(pid); }));
+    if (*call) break;
+    DFS_AWAIT(sleep(bus_, kNoticePause));
+  }
+  co_return call->value_or(SystemCall::unknown);
+}
+
+std::vector<uint32_t> FuseDevice::groups_of(uint32_t pid) {
+  return groups_of_program(pid);
+}
+
+}  // namespace dfs::mount

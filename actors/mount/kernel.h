@@ -1,0 +1,57 @@
+// The kernel above a mount: its caches, and the programs that call.
+#pragma once
+
+#include <string>
+
+#include "broker/task.h"
+#include "messages/slices.h"
+
+namespace dfs::mount {
+
+inline constexpr uint64_t kPageBytes = 4096;
+
+// The kernel's number for an inode: the number in the cluster, and a generation in the top 16 bits.
+// Each node has its own pages. So a file gets a new generation when a put replaces its content
+// while programs read the old one.
+using Node = uint64_t;
+inline constexpr int kGenerationShift = 48;
+constexpr Ino ino_in(Node node) {
+  return node & ((Node{1} << kGenerationShift) - 1);
+}
+constexpr Node next_generation(Node node) {
+  return node + (Node{1} << kGenerationShift);
+}
+
+// The program that calls. `pid` is the number of its thread.
+struct Who {
+  Caller as = {};
+  uint32_t pid = 0;
+};
+
+// What a request of the kernel does not tell of the system call behind it.
+enum class SystemCall : uint8_t {
+  unknown,
+  of_kernel,        // a thread of the kernel calls, such as the NFS server
+  by_path,          // chmod(2) and its relatives, but not fchmod(2)
+  write_no_append,  // pwritev2(2) with RWF_NOAPPEND
+  other,
+};
+
+// The flows that change a cache may wait for requests to this mount. They must run to their end, so
+// a call starts them with MountCommon::wait_at_most().
+class Kernel {
+ public:
+  virtual ~Kernel() = default;
+  virtual void drop_attributes(Node node) = 0;
+  // The attributes too. The kernel first writes dirty pages to the mount. Length 0: to the end.
+  virtual Task<void> drop_pages(Node node, FileRange range) = 0;
+  // Raises the size that the kernel has. `last` is the last byte of the file.
+  virtual Task<void> grow(Node node, uint64_t size, char last) = 0;
+  // The kernel looks the name up again before its next use.
+  virtual Task<void> expire_name(Ino directory, std::string name) = 0;
+
+  virtual Task<SystemCall> call_of(uint32_t pid) = 0;
+  virtual std::vector<uint32_t> groups_of(uint32_t pid) = 0;
+};
+
+}  // namespace dfs::mount

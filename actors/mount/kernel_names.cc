@@ -1,0 +1,237 @@
+#include "actors/mount/kernel_names.h"
+
+#include <algorithm>
+
+namespace dfs::mount {
+
+namespace {
+
+constexpr Duration kSweepPause = std::chrono::milliseconds(250);
+constexpr size_t kContendedMax = 4096;
+constexpr size_t kSparedMax = 256;     // threads, for one name
+constexpr size_t kWayStepsMax = 8192;  // directories on the longest path
+
+std::string_view last_name(const At& at) {
+  return std::string_view(at.path).substr(1);
+}
+
+template <class T>
+void add_once(std::vector<T>& all, T one, size_t limit) {
+  if (all.size() < limit && std::find(all.begin(), all.end(), one) == all.end()) {
+    all.push_back(std::move(one));
+  }
+}
+
+}  // namespace
+
+KernelNames::Key KernelNames::key_of(Ino directory, std::string_view name) {
+  return {directory, std::hash<std::string_view>()(name)};
+}
+
+KernelNames::Name* KernelNames::name_of(const CachedName& wanted) {
+  const auto inode = inodes_.find(wanted.ino);
+  if (inode == inodes_.end()) return nullptr;
+  for (Name& name : inode->second.names) {
+    if (name.directory == wanted.directory && name.text == wanted.name) return &name;
+  }
+  return nullptr;
+}
+
+void KernelNames::unlist(Ino ino, const Inode& inode) {
+  for (const Name& name : inode.names) {
+    const auto listed = present_.find(key_of(name.directory, name.text));
+    if (listed != present_.end() && listed->second == ino) present_.erase(listed);
+  }
+}
+
+// A full table drops the inodes whose names have expired.
+bool KernelNames::has_room(Ino ino) {
+  if (inodes_.size() < kInodesMax || inodes_.contains(ino)) return true;
+  if (bus_.now() < next_sweep_) return false;
+  next_sweep_ = bus_.now() + kSweepPause;
+  std::erase_if(inodes_, [this](const auto& each) {
+    if (is_cached(each.first)) return false;
+    unlist(each.first, each.second);
+    return true;
+  });
+  return inodes_.size() < kInodesMax;
+}
+
+bool KernelNames::may_cache(Ino directory, const std::string& name, const InodeInfo& info) {
+  if (info.type != FileType::file && info.type != FileType::directory) return false;
+  const auto contended = contended_.find(key_of(directory, name));
+  if (contended != contended_.end() && bus_.now() < contended->second) return false;
+  const auto inode = inodes_.find(info.ino);
+  if (inode == inodes_.end()) return has_room(info.ino);
+  std::vector<Name>& names = inode->second.names;
+  std::erase_if(names, [this](const Name& each) { return !each.present && !is_suspect(each); });
+  return names.size() < kNamesMax || name_of({directory, name, info.ino}) != nullptr;
+}
+
+Duration KernelNames::add(Ino directory, const std::string& text, const InodeInfo& info,
+                          Duration lasts) {
+  if (!may_cache(directory, text, info)) lasts = {};
+  drop(directory, text);
+  if (!has_room(info.ino)) return {};
+  Inode& inode = inodes_[info.ino];
+  ++inode.answers;
+  // The kernel has one name for a directory.
+  for (const Name& other : inode.names) {
+    if (info.type == FileType::directory && other.present) drop(other.directory, other.text);
+  }
+  Name* name = name_of({directory, text, info.ino});
+  if (name == nullptr) {
+    if (inode.names.size() >= kNamesMax) return {};
+    name = &inode.names.emplace_back(Name{directory, text});
+  }
+  name->present = true;
+  present_[key_of(directory, text)] = info.ino;
+  if (lasts == Duration::zero()) return lasts;
+  name->given = bus_.now();
+  name->expires = bus_.now() + lasts;
+  name->spared.clear();
+  return lasts;
+}
+
+void KernelNames::add(Ino ino) {
+  if (has_room(ino)) ++inodes_[ino].answers;
+}
+
+// The kernel forgets an inode only when no call uses it, nor anything below it.
+void KernelNames::forget(Ino ino, uint64_t answers) {
+  const auto inode = inodes_.find(ino);
+  if (inode == inodes_.end()) return;
+  inode->second.answers -= std::min(answers, inode->second.answers);
+  if (inode->second.answers > 0) return;
+  unlist(ino, inode->second);
+  inodes_.erase(inode);
+}
+
+bool KernelNames::drop(Ino directory, const std::string& text) {
+  const auto listed = present_.find(key_of(directory, text));
+  Name* const name =
+      listed == present_.end() ? nullptr : name_of({directory, text, listed->second});
+  if (name == nullptr) return false;
+  present_.erase(listed);
+  name->present = false;
+  name->expires = std::min(name->expires, bus_.now());
+  return true;
+}
+
+std::pair<Ino, KernelNames::Name> KernelNames::take(const At& at) {
+  const Ino ino = find(at);
+  Name* const name = name_of({at.in, std::string(last_name(at)), ino});
+  if (name == nullptr) return {};
+  present_.erase(key_of(at.in, last_name(at)));
+  std::pair taken(ino, std::move(*name));
+  std::vector<Name>& names = inodes_.at(ino).names;
+  names.erase(names.begin() + (name - names.data()));
+  return taken;
+}
+
+void KernelNames::place(Ino ino, Name name, const At& at) {
+  if (ino == 0) return;
+  name.directory = at.in;
+  name.text = last_name(at);
+  present_[key_of(at.in, name.text)] = ino;
+  Name* const former = name_of({at.in, name.text, ino});
+  (former != nullptr ? *former : inodes_.at(ino).names.emplace_back()) = std::move(name);
+}
+
+void KernelNames::remove(const At& at) {
+  take(at);
+}
+
+void KernelNames::move(const At& from, const At& to, bool exchange) {
+  auto [moved, its_name] = take(from);
+  auto [other, other_name] = take(to);
+  place(moved, std::move(its_name), to);
+  if (exchange) place(other, std::move(other_name), from);
+}
+
+Ino KernelNames::find(const At& at) const {
+  const auto listed = present_.find(key_of(at.in, last_name(at)));
+  return listed == present_.end() ? 0 : listed->second;
+}
+
+Ino KernelNames::parent_of(Ino ino) const {
+  const auto inode = inodes_.find(ino);
+  if (inode == inodes_.end()) return 0;
+  for (const Name& name : inode->second.names) {
+    if (name.present) return name.directory;
+  }
+  return 0;
+}
+
+bool KernelNames::is_cached(Ino ino) const {
+  const auto inode = inodes_.find(ino);
+  const auto lives = [this](const Name& name) { return bus_.now() < name.expires; };
+  return inode != inodes_.end() && std::ranges::any_of(inode->second.names, lives);
+}
+
+bool KernelNames::may_be_below(Ino ino, Ino directory, Ino root) const {
+  for (size_t steps = 0; steps < kWayStepsMax && ino != 0 && ino != directory; ++steps) {
+    if (ino == root) return false;
+    ino = parent_of(ino);
+  }
+  return true;
+}
+
+bool KernelNames::is_on_way(uint32_t pid, const Name& name) const {
+  return is_suspect(name) && std::ranges::count(name.spared, pid) == 0;
+}
+
+void KernelNames::add_way(uint32_t pid, Ino ino, std::vector<CachedName>& way) const {
+  std::vector<Ino> reached = {ino};
+  for (size_t i = 0; i < reached.size(); ++i) {
+    const auto inode = inodes_.find(reached[i]);
+    if (inode == inodes_.end()) continue;
+    for (const Name& name : inode->second.names) {
+      if (is_on_way(pid, name)) {
+        add_once(way, {name.directory, name.text, inode->first}, kCachedNamesMax);
+      }
+      if (name.present || is_suspect(name)) add_once(reached, name.directory, kCachedNamesMax);
+    }
+  }
+}
+
+void KernelNames::add_way(uint32_t pid, const At& at, std::vector<CachedName>& way) const {
+  if (const auto inode = inodes_.find(find(at)); inode != inodes_.end()) {
+    for (const Name& name : inode->second.names) {
+      if (name.directory != at.in || name.text != last_name(at) || !is_on_way(pid, name)) continue;
+      add_once(way, {at.in, name.text, inode->first}, kCachedNamesMax);
+    }
+  }
+  add_way(pid, at.in, way);
+}
+
+std::vector<CachedName> KernelNames::aliases_of(const CachedName& one) const {
+  std::vector<CachedName> aliases;
+  const auto inode = inodes_.find(one.ino);
+  if (inode == inodes_.end()) return aliases;
+  for (const Name& name : inode->second.names) {
+    const CachedName alias{name.directory, name.text, one.ino};
+    if (is_suspect(name) && alias != one) aliases.push_back(alias);
+  }
+  return aliases;
+}
+
+void KernelNames::contend(const CachedName& name) {
+  if (contended_.size() >= kContendedMax) contended_.clear();
+  contended_[key_of(name.directory, name.name)] = bus_.now() + kContended;
+}
+
+bool KernelNames::spare(uint32_t pid, const CachedName& wanted) {
+  Name* const name = name_of(wanted);
+  if (name == nullptr) return false;
+  if (name->spared.size() == kSparedMax) name->spared.erase(name->spared.begin());
+  add_once(name->spared, pid, kSparedMax);
+  return bus_.now() < name->expires;
+}
+
+void KernelNames::expired(const CachedName& wanted, Instant asked) {
+  Name* const name = name_of(wanted);
+  if (name != nullptr && name->given < asked) name->expires = std::min(name->expires, bus_.now());
+}
+
+}  // namespace dfs::mount

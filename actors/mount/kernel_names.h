@@ -1,0 +1,94 @@
+// The names that the kernel has from this mount. The kernel follows a cached name without a
+// request, so a call may arrive at an inode that its path no longer names. This table says which
+// cached names may have led to an inode. name_checks.h has the heads check them.
+#pragma once
+
+#include <map>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "broker/bus.h"
+#include "messages/inodes.h"
+
+namespace dfs::mount {
+
+class KernelNames {
+ public:
+  // The kernel must not cache names above these limits.
+  static constexpr size_t kInodesMax = 128 * 1024;
+  static constexpr size_t kNamesMax = 16;  // of one inode
+  // So long after a name has expired, a call that followed it may still arrive.
+  static constexpr Duration kLateCalls = std::chrono::seconds(5);
+  // So long the kernel must not cache a name that another machine has changed.
+  static constexpr Duration kContended = std::chrono::seconds(2);
+
+  explicit KernelNames(const Bus& bus) : bus_(bus) {}
+
+  // False if the kernel must ask before each use of the name. It follows symbolic links and opens
+  // special files without a request, so nothing could check their names later.
+  bool may_cache(Ino directory, const std::string& name, const InodeInfo& info);
+  // The kernel gets the name. Returns how long it may cache it.
+  Duration add(Ino directory, const std::string& name, const InodeInfo& info, Duration lasts);
+  // The kernel gets the inode without a name; it forgets so many of all answers.
+  void add(Ino ino);
+  void forget(Ino ino, uint64_t answers);
+
+  // The kernel drops a name that leads elsewhere now. False if it did not have the name.
+  bool drop(Ino directory, const std::string& name);
+  // This mount has changed names, and the kernel does the same in its cache.
+  void remove(const At& at);
+  void move(const At& from, const At& to, bool exchange);
+
+  Ino find(const At& at) const;  // 0: not known
+  Ino parent_of(Ino ino) const;  // likewise
+  bool is_cached(Ino ino) const;
+  bool may_be_below(Ino ino, Ino directory, Ino root) const;
+
+  // The cached names that thread `pid` may have followed: to the inode, or to and including `at`.
+  // They are added to `way`, up to kCachedNamesMax.
+  void add_way(uint32_t pid, Ino ino, std::vector<CachedName>& way) const;
+  void add_way(uint32_t pid, const At& at, std::vector<CachedName>& way) const;
+  // The names of the inode that calls may follow, but for this one.
+  std::vector<CachedName> aliases_of(const CachedName& name) const;
+
+  void contend(const CachedName& name);
+  // The name is no longer on the way of this thread. True if the kernel must still expire it.
+  bool spare(uint32_t pid, const CachedName& name);
+  void expired(const CachedName& name, Instant asked);
+
+ private:
+  struct Name {
+    Ino directory = 0;
+    std::string text;
+    bool present = true;  // the kernel has it, though it may have expired
+    Instant given = {};
+    Instant expires = Instant::min();
+    std::vector<uint32_t> spared = {};  // threads
+  };
+  struct Inode {
+    uint64_t answers = 0;
+    std::vector<Name> names;
+  };
+  using Key = std::pair<Ino, size_t>;  // the directory, and the hash of the name
+  struct KeyHash {
+    size_t operator()(const Key& key) const { return key.first * 0x9e3779b97f4a7c15 ^ key.second; }
+  };
+  static Key key_of(Ino directory, std::string_view name);
+
+  Name* name_of(const CachedName& name);
+  bool is_suspect(const Name& name) const { return bus_.now() < name.expires + kLateCalls; }
+  bool is_on_way(uint32_t pid, const Name& name) const;
+  bool has_room(Ino ino);
+  std::pair<Ino, Name> take(const At& at);
+  void place(Ino ino, Name name, const At& at);
+  void unlist(Ino ino, const Inode& inode);
+
+  const Bus& bus_;
+  std::unordered_map<Ino, Inode> inodes_;
+  std::unordered_map<Key, Ino, KeyHash> present_;
+  std::map<Key, Instant> contended_;  // until then
+  Instant next_sweep_;
+};
+
+}  // namespace dfs::mount

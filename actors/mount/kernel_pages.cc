@@ -1,0 +1,108 @@
+#include "actors/mount/kernel_pages.h"
+
+#include "actors/mount/mounted_file.h"
+
+namespace dfs::mount {
+
+namespace {
+
+// A writer keeps its last page locked if the kernel had not read that page. No reader finds the
+// append there, but a drop waits for the writer.
+constexpr Duration kLockedPageWait = std::chrono::milliseconds(100);
+
+uint64_t page_of(uint64_t offset) {
+  return offset / kPageBytes * kPageBytes;
+}
+
+}  // namespace
+
+KernelPages::KernelPages(MountCommon& common, MountedFile& file, Node node, const KnownInode& known)
+    : common_(common), file_(file), node_(node) {
+  const bool same_node = node == (known.kept.node != 0 ? known.kept.node : known.info.ino);
+  const KeptPages kept = same_node ? known.kept : KeptPages();
+  trusted = kept.version == known.info.version;
+  too_short_ = kept.size.value_or(0) < known.info.size;
+  if (trusted) read_until_ = kept.read_until;
+}
+
+void KernelPages::begin_generation() {
+  node_ = next_generation(node_);
+  read_until_ = 0;
+}
+
+KeptPages KernelPages::kept() const {
+  const InodeInfo& info = file_.committed();
+  return {node_, trusted ? info.version : 0, read_until_, too_short_ ? 0 : info.size};
+}
+
+void KernelPages::drop(bool longer) {
+  too_short_ = too_short_ || longer;
+  if (drops_wanted_++ == drops_done_) {
+    common_.background.spawn(tell_kernel(file_.shared_from_this()));
+  }
+}
+
+// The size is taken first: each page that the kernel reads after the drop reaches up to it.
+// A larger size could show an append of this machine before hide_append(). So a file with such
+// appends grows only for settle().
+Task<void> KernelPages::tell_kernel(std::shared_ptr<MountedFile>) {
+  for (bool more = true; more;) {
+    const uint64_t wanted = drops_wanted_;
+    const uint64_t reads = reads_;
+    const uint64_t size = file_.attributes().size;
+    const bool grows = (std::exchange(must_grow_, false) || !appended_) && too_short_;
+    if (grows) too_short_ = false;
+    DFS_AWAIT(common_.kernel.drop_pages(node_, {}));
+    if (reads == reads_) read_until_ = 0;
+    if (grows && size > 0) DFS_AWAIT(grow(size));
+    drops_done_ = wanted;
+    more = drops();
+    dropped_.notify();
+  }
+}
+
+// read(2) asks for the size again, but sendfile(2), splice(2) and mappings trust the old one.
+Task<void> KernelPages::grow(uint64_t size) {
+  const Result<std::vector<Payload>> last = DFS_AWAIT(file_.read({size - 1, 1}, false));
+  if (!last || last->empty()) co_return;
+  DFS_AWAIT(common_.kernel.grow(node_, size, last->front().view().front()));
+  // A program may have written that byte meanwhile.
+  DFS_AWAIT(common_.kernel.drop_pages(node_, {size - 1, 1}));
+}
+
+Task<void> KernelPages::settle() {
+  if (too_short_) {
+    must_grow_ = true;
+    drop();
+  }
+  const uint64_t wanted = drops_wanted_;
+  while (drops_done_ < wanted) DFS_AWAIT(dropped_.wait());
+}
+
+Task<void> KernelPages::collect_dirty(uint64_t offset) {
+  if (mappable == 0) co_return;
+  const uint64_t reads = reads_;
+  DFS_AWAIT(common_.wait_at_most(common_.settings.patience,
+                                 common_.kernel.drop_pages(node_, {offset, 0})));
+  if (reads == reads_) read_until_ = std::min(read_until_, page_of(offset));
+}
+
+void KernelPages::note_read(const FileRange& range) {
+  ++reads_;
+  read_until_ = std::max(read_until_, range.end());
+}
+
+Task<void> KernelPages::hide_append(FileRange range, bool cached, bool has_readers) {
+  appended_ = true;
+  if (!has_readers) co_return;
+  const uint64_t first = page_of(range.offset);
+  // The kernel ends a request at a page that it has neither read nor filled.
+  const bool filled = cached && (range.end() > first + kPageBytes || range.length == kPageBytes);
+  if (!filled && read_until_ <= first) co_return;
+  read_until_ = std::min(read_until_, first);
+  const FileRange pages{first, cached ? std::max(kPageBytes, page_of(range.end()) - first) : 0};
+  const Duration limit = cached && !filled ? kLockedPageWait : common_.settings.patience;
+  DFS_AWAIT(common_.wait_at_most(limit, common_.kernel.drop_pages(node_, pages)));
+}
+
+}  // namespace dfs::mount

@@ -1,0 +1,57 @@
+// What the kernel has of one open file: pages and a size. This class keeps both right.
+#pragma once
+
+#include <memory>
+
+#include "actors/mount/common.h"
+
+namespace dfs::mount {
+
+class MountedFile;
+
+class KernelPages {
+ public:
+  KernelPages(MountCommon& common, MountedFile& file, Node node, const KnownInode& known);
+
+  Node node() const { return node_; }
+  void begin_generation();
+  KeptPages kept() const;  // for the next open
+
+  // The content has changed behind the kernel's back. It drops its pages, in the background.
+  void drop(bool longer = false);
+  bool drops() const { return drops_done_ < drops_wanted_; }
+  // Waits until the kernel has no older bytes and no smaller size than drop() was told of.
+  Task<void> settle();
+
+  // Makes the kernel write the pages that are dirty in a mapping, from `offset` on. FUSE has no
+  // notice for that alone, so the kernel drops the clean pages too.
+  Task<void> collect_dirty(uint64_t offset = 0);
+
+  void note_read(const FileRange& range);
+  void note_truncation() { read_until_ = 0; }
+  // The kernel has put an append where it believes that the file ends, but the log chooses the
+  // place. Readers must not find it there. `cached`: the bytes went through the kernel's pages.
+  Task<void> hide_append(FileRange range, bool cached, bool has_readers);
+
+  // False while the kernel may still have pages from before the first open.
+  bool trusted = false;
+  size_t mappable = 0;  // handles that are open for reading and writing
+
+ private:
+  Task<void> tell_kernel(std::shared_ptr<MountedFile> file);
+  Task<void> grow(uint64_t size);
+
+  MountCommon& common_;
+  MountedFile& file_;
+  Node node_;
+  uint64_t drops_wanted_ = 0;
+  uint64_t drops_done_ = 0;
+  bool too_short_ = false;  // the kernel's size may be smaller than the file
+  bool must_grow_ = false;
+  bool appended_ = false;
+  uint64_t reads_ = 0;
+  uint64_t read_until_ = 0;
+  Signal dropped_;
+};
+
+}  // namespace dfs::mount

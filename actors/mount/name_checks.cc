@@ -1,0 +1,78 @@
+#include "actors/mount/name_checks.h"
+
+#include <algorithm>
+#include <sstream>
+
+namespace dfs::mount {
+
+namespace {
+
+constexpr size_t kTryingAgainMax = 4096;
+// The kernel locks the directory to expire a name. The call itself may hold that lock.
+constexpr Duration kExpiryWait = std::chrono::milliseconds(250);
+
+std::vector<CachedName> refused_of(const std::vector<CachedName>& sent, const Error& error) {
+  std::vector<CachedName> refused;
+  const auto cause = error.cause.find("names");
+  std::istringstream positions(cause == error.cause.end() ? "" : cause->second);
+  for (size_t at = 0; positions >> at && at < sent.size();) refused.push_back(sent[at]);
+  return refused.empty() ? sent : refused;
+}
+
+}  // namespace
+
+bool names_are_outdated(const Error& error) {
+  return error.code == Code::conflict && error.has_reason("names");
+}
+
+std::vector<CachedName> NameChecks::way_of(uint32_t pid, const Subjects& subjects) const {
+  std::vector<CachedName> way;
+  if (subjects.inode != 0) names_.add_way(pid, subjects.inode, way);
+  for (const At& at : subjects.names) names_.add_way(pid, at, way);
+  return way;
+}
+
+Task<bool> NameChecks::is_by_path(uint32_t pid, const Subjects& subjects) {
+  const SystemCall call = DFS_AWAIT(common_.kernel.call_of(pid));
+  if (!subjects.maybe_by_descriptor) co_return call != SystemCall::of_kernel;
+  co_return call == SystemCall::unknown ? !subjects.likely_open : call == SystemCall::by_path;
+}
+
+Task<Result<std::vector<CachedName>>> NameChecks::judge(uint32_t pid, Subjects subjects,
+                                                        std::vector<CachedName> sent, Error error) {
+  const bool by_path = DFS_AWAIT(is_by_path(pid, subjects));
+  if (!by_path) co_return std::vector<CachedName>();
+  // This mount itself may have changed a name while the request was on its way.
+  std::vector<CachedName> way = way_of(pid, subjects);
+  std::vector<CachedName> outdated = refused_of(sent, error);
+  std::erase_if(outdated, [&](const auto& name) { return std::ranges::count(way, name) == 0; });
+  if (outdated.empty()) co_return way;
+  for (const CachedName& name : outdated) {
+    names_.contend(name);
+    if (!names_.spare(pid, name)) continue;
+    // From now on the heads do not check the name for this thread, so the kernel must lose it.
+    const auto holds = [&](const At& at) { return at.in == name.directory; };
+    const bool locked = std::ranges::any_of(subjects.names, holds);
+    DFS_AWAIT(common_.wait_at_most(locked ? Duration::zero() : kExpiryWait, expire(name)));
+  }
+  if (trying_again_.size() == kTryingAgainMax) trying_again_.clear();
+  trying_again_[pid] = common_.bus.now();
+  co_return posix_error(ESTALE);
+}
+
+void NameChecks::looked_up(uint32_t pid, const CachedName& name) {
+  const auto refused = trying_again_.find(pid);
+  if (refused == trying_again_.end()) return;
+  if (common_.bus.now() - refused->second > KernelNames::kLateCalls) return call_ended(pid);
+  for (const CachedName& alias : names_.aliases_of(name)) {
+    if (names_.spare(pid, alias)) common_.background.spawn(expire(alias));
+  }
+}
+
+Task<void> NameChecks::expire(CachedName name) {
+  const Instant asked = common_.bus.now();
+  DFS_AWAIT(common_.kernel.expire_name(name.directory, name.name));
+  names_.expired(name, asked);
+}
+
+}  // namespace dfs::mount

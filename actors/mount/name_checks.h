@@ -1,0 +1,50 @@
+// Makes a call by path act on what the path names now.
+//
+// The request carries the cached names that may have led to its inode, and the heads check them. If
+// one leads elsewhere, the call fails with ESTALE. The kernel then looks up the whole path again,
+// and repeats the call once. That second try must not fail for the same name: it may begin at a
+// descriptor or at the working directory, and so never pass that name.
+#pragma once
+
+#include <map>
+
+#include "actors/mount/common.h"
+#include "actors/mount/kernel_names.h"
+
+namespace dfs::mount {
+
+// What a call works on.
+struct Subjects {
+  Ino inode = 0;               // by any of its names; 0: none
+  std::vector<At> names = {};  // in directories that the kernel has locked for the call
+  // The kernel sends the same request for chmod(2) and fchmod(2), and does not repeat the second.
+  bool maybe_by_descriptor = false;
+  bool likely_open = false;  // it decides if the mount cannot see the system call
+};
+
+bool names_are_outdated(const Error& error);
+
+class NameChecks {
+ public:
+  NameChecks(MountCommon& common, KernelNames& names) : common_(common), names_(names) {}
+
+  std::vector<CachedName> way_of(uint32_t pid, const Subjects& subjects) const;
+  // The heads have refused the names `sent` with `error`. Returns ESTALE, or the names with which
+  // to ask again.
+  Task<Result<std::vector<CachedName>>> judge(uint32_t pid, Subjects subjects,
+                                              std::vector<CachedName> sent, Error error);
+  // The thread has looked this name up. In a second try, its path passes no other name of the
+  // inode.
+  void looked_up(uint32_t pid, const CachedName& name);
+  void call_ended(uint32_t pid) { trying_again_.erase(pid); }
+
+ private:
+  Task<bool> is_by_path(uint32_t pid, const Subjects& subjects);
+  Task<void> expire(CachedName name);
+
+  MountCommon& common_;
+  KernelNames& names_;
+  std::map<uint32_t, Instant> trying_again_;  // threads, since their ESTALE
+};
+
+}  // namespace dfs::mount

@@ -1,0 +1,176 @@
+// The calls that look up, list and change names.
+#include <unistd.h>
+
+#include "actors/mount/file_system.h"
+
+namespace dfs::mount {
+
+namespace {
+
+bool is_too_long(const At& at) {
+  return at.path.size() > 1 + kNameBytesMax;
+}
+
+}  // namespace
+
+InodeView FileSystem::with_name(InodeView view, Ino directory, const std::string& name) {
+  view.name_lasts = kernel_names_.add(directory, name, view.info, view.lasts);
+  note_size(view);
+  return view;
+}
+
+// If the kernel has the name, it only asks whether that is still good. After any error it drops the
+// name and asks again. So only the second ESTALE makes it repeat the whole path.
+Task<Result<StatReply>> FileSystem::ask_name(Who who, Ino directory, std::string name) {
+  const Subjects subjects{directory};
+  LookUp request{{directory, "/" + name}, who.as};
+  request.as.cached = checks_.way_of(who.pid, subjects);
+  while (true) {
+    Result<StatReply> reply = DFS_AWAIT(common_.session.ask(request));
+    if (reply) co_return reply;
+    const bool asks_again = kernel_names_.drop(directory, name);
+    const bool outdated = names_are_outdated(reply.error());
+    if (outdated || is_stale(reply.error())) listings_.forget();
+    if (!outdated) co_return reply;
+    if (asks_again) co_return posix_error(ESTALE);
+    DFS_AWAIT_VALUE(request.as.cached,
+                    checks_.judge(who.pid, subjects, request.as.cached, reply.error()));
+  }
+}
+
+// A listing may answer only if the next call checks the name, as it does for all cached names.
+Task<Result<InodeView>> FileSystem::look_up(Who who, Ino directory, std::string name) {
+  if (name.size() > kNameBytesMax) co_return posix_error(ENAMETOOLONG);
+  std::optional<KnownInode> found = DFS_AWAIT(listings_.find(who.as, directory, name));
+  if (!found || !kernel_names_.may_cache(directory, name, found->info)) {
+    const Instant asked = common_.bus.now();
+    DFS_AWAIT_VALUE(StatReply reply, ask_name(who, directory, name));
+    found = KnownInode{std::move(reply.info), {reply.freshness.applied, asked}};
+  }
+  const InodeView view = with_name(learn(found->info, found->as_of), directory, name);
+  checks_.looked_up(who.pid, {directory, name, view.info.ino});
+  co_return view;
+}
+
+Task<Result<InodeView>> FileSystem::look_up_node(Who who, Node node, bool parent) {
+  Instant asked = common_.bus.now();
+  const Ino ino = ino_in(node);
+  Result<StatReply> reply = DFS_AWAIT(ask_about(ino, LookUp{{ino}, who.as}));
+  if (reply && parent && ino != root()) {
+    asked = common_.bus.now();
+    reply = DFS_AWAIT(common_.session.ask(LookUp{{reply->parent}, who.as}));
+  }
+  if (!reply) co_return reply.error();
+  InodeView view = learn(reply->info, {reply->freshness.applied, asked});
+  if (!parent && !find_file(ino)) view.node = node;
+  kernel_names_.add(view.info.ino);
+  note_size(view);
+  co_return view;
+}
+
+// The kernel has just looked up the missing name, and that request checked the path.
+Task<Result<InodesChanged>> FileSystem::make_inode(MakeInode request) {
+  if (is_too_long(request.at)) co_return posix_error(ENAMETOOLONG);
+  Result<InodesChanged> reply = DFS_AWAIT(common_.session.ask(std::move(request)));
+  listings_.forget();
+  co_return reply;
+}
+
+Task<Result<InodeView>> FileSystem::make(MakeInode request) {
+  const Instant asked = common_.bus.now();
+  DFS_AWAIT_VALUE(const InodesChanged reply, make_inode(request));
+  co_return with_name(learn(reply, asked), request.at.in, request.at.path.substr(1));
+}
+
+// A new name often publishes a file or a directory. It must not be durable before the content is.
+// `ino` is 0 if the mount does not know what gets the name.
+Task<Result<void>> FileSystem::commit_before_naming(Ino ino) {
+  const KnownInode* const known = common_.attributes.find(ino);
+  const bool is_tree = known == nullptr || known->info.type == FileType::directory;
+  std::vector<FilePointer> named;
+  for (const auto& [each, file] : files_) {
+    if (file->writers == 0 && file->commits.empty()) continue;
+    const bool may_be_inside = is_tree && (ino == 0 || file->committed().links > 1 ||
+                                           kernel_names_.may_be_below(each, ino, root()));
+    if (each == ino || (may_be_inside && file->committed().links > 0)) named.push_back(file);
+  }
+  for (const FilePointer& file : named) {
+    DFS_AWAIT(file->commit_all());
+    DFS_CO_CHECK(file->commits.take_unreported());
+  }
+  co_return Result<void>();
+}
+
+Task<Result<InodeView>> FileSystem::link(Who who, Ino ino, At at) {
+  if (is_too_long(at)) co_return posix_error(ENAMETOOLONG);
+  DFS_AWAIT_OK(commit_before_naming(ino));
+  const Instant asked = common_.bus.now();
+  const Result<InodesChanged> reply =
+      DFS_AWAIT(ask_by_path(who.pid, {ino, {at}}, AddName{{ino}, at, who.as}));
+  listings_.forget();
+  if (!reply) co_return reply.error();
+  co_return with_name(learn(*reply, asked), at.in, at.path.substr(1));
+}
+
+Task<Result<void>> FileSystem::move(Who who, MoveName request) {
+  if (is_too_long(request.to)) co_return posix_error(ENAMETOOLONG);
+  DFS_AWAIT_OK(commit_before_naming(kernel_names_.find(request.from)));
+  if (request.exchange) DFS_AWAIT_OK(commit_before_naming(kernel_names_.find(request.to)));
+  const Instant asked = common_.bus.now();
+  const Result<InodesChanged> reply =
+      DFS_AWAIT(ask_by_path(who.pid, {0, {request.from, request.to}}, request));
+  listings_.forget();
+  if (reply.code() == Code::not_found && !is_stale(reply.error())) {
+    for (const At& at : {request.from, request.to}) kernel_names_.drop(at.in, at.path.substr(1));
+  }
+  if (!reply) co_return reply.error();
+  learn(*reply, asked);
+  kernel_names_.move(request.from, request.to, request.exchange);
+  co_return Result<void>();
+}
+
+Task<Result<void>> FileSystem::remove(Who who, At at, bool directory) {
+  if (is_too_long(at)) co_return posix_error(ENAMETOOLONG);
+  const Instant asked = common_.bus.now();
+  const Result<InodesChanged> reply =
+      DFS_AWAIT(ask_by_path(who.pid, {0, {at}}, RemoveName{at, who.as, directory}));
+  listings_.forget();
+  if (reply.code() == Code::not_found && !is_stale(reply.error())) {
+    kernel_names_.drop(at.in, at.path.substr(1));
+  }
+  if (!reply) co_return reply.error();
+  learn(*reply, asked);
+  kernel_names_.remove(at);
+  co_return Result<void>();
+}
+
+// The root needs no request: df(1) opens it while the cluster is away. Each read of it checks the
+// rights.
+Task<Result<std::unique_ptr<DirectoryReader>>> FileSystem::open_directory(Who who, Ino ino) {
+  if (ino != root()) {
+    const Instant asked = common_.bus.now();
+    const LookUp request{{ino}, who.as, R_OK, common_.session.id()};
+    Result<StatReply> reply = DFS_AWAIT(ask_by_path(who.pid, {ino}, request));
+    const KnownInode* const known = common_.attributes.find(ino);
+    const bool removed = known != nullptr && known->info.links == 0;  // it opens, and is empty
+    if (!reply && !(removed && is_stale(reply.error()))) co_return reply.error();
+    if (reply) {
+      learn(reply->info, {reply->freshness.applied, asked});
+      who.as.permit = std::move(reply->permit);
+    }
+  }
+  co_return std::make_unique<DirectoryReader>(common_, listings_, ino, std::move(who.as));
+}
+
+std::optional<InodeView> FileSystem::view_of(Ino directory, const DirectoryPage& page,
+                                             const ListEntry& entry) {
+  if (!listings_.is_fresh(page) || entry.info.changed_ms == 0) return std::nullopt;
+  return with_name(learn(entry.info, page.as_of), directory, entry.name);
+}
+
+Ino FileSystem::parent_of(Ino directory) const {
+  const Ino parent = kernel_names_.parent_of(directory);
+  return parent != 0 ? parent : directory;
+}
+
+}  // namespace dfs::mount

@@ -1,0 +1,88 @@
+#include "actors/mount/kernel_names.h"
+
+#include <doctest/doctest.h>
+
+#include "tests/broker/fake_bus.h"
+
+namespace dfs::mount {
+namespace {
+
+constexpr Duration kSecond = std::chrono::seconds(1);
+
+// The kernel has cached /d (2) and /d/f (3).
+struct CachedTree {
+  CachedTree() {
+    names.add(kRootIno, "d", {2, FileType::directory}, kSecond);
+    names.add(2, "f", {3}, kSecond);
+  }
+  std::string way(Ino ino, uint32_t pid = 1) {
+    std::vector<CachedName> all;
+    names.add_way(pid, ino, all);
+    std::string text;
+    for (const CachedName& each : all) text += each.name;
+    return text;
+  }
+
+  FakeBus bus;
+  KernelNames names{bus};
+};
+
+TEST_CASE("kernel names: a name is on the way until a late call can no longer have followed it") {
+  CachedTree tree;
+  CHECK(tree.way(3) == "fd");
+  tree.bus.advance(kSecond + KernelNames::kLateCalls - Duration(1));
+  CHECK(tree.way(3) == "fd");
+  tree.bus.advance(Duration(1));
+  CHECK(tree.way(3) == "");
+}
+
+TEST_CASE("kernel names: a name that leads elsewhere stays on the way of other threads") {
+  CachedTree tree;
+  CHECK(tree.names.spare(1, {kRootIno, "d", 2}));
+  tree.names.contend({kRootIno, "d", 2});
+  CHECK(tree.names.add(kRootIno, "d", {4, FileType::directory}, kSecond) == Duration::zero());
+  CHECK(tree.way(3, 1) == "f");
+  CHECK(tree.way(3, 2) == "fd");
+  tree.bus.advance(KernelNames::kContended);
+  CHECK(tree.names.add(kRootIno, "d", {2, FileType::directory}, kSecond) == kSecond);
+  CHECK(tree.way(3, 1) == "fd");
+}
+
+TEST_CASE("kernel names: the table follows the changes of its own mount") {
+  CachedTree tree;
+  tree.names.add(2, "g", {4}, kSecond);
+  tree.names.move({2, "/f"}, {2, "/g"}, true);
+  CHECK(tree.way(3) + tree.way(4) == "gdfd");
+  tree.names.move({2, "/g"}, {kRootIno, "/h"}, false);
+  CHECK(tree.way(3) == "h");
+  CHECK_FALSE(tree.names.may_be_below(3, 2, kRootIno));
+  CHECK(tree.names.may_be_below(4, 2, kRootIno));
+  tree.names.remove({kRootIno, "/h"});
+  CHECK(tree.way(3) == "");
+}
+
+TEST_CASE("kernel names: an inode goes when the kernel has forgotten all answers") {
+  CachedTree tree;
+  tree.names.add(2, "f", {3}, kSecond);
+  tree.names.forget(3, 1);
+  CHECK(tree.names.find({2, "/f"}) == 3);
+  tree.names.forget(3, 1);
+  CHECK_FALSE(tree.names.drop(2, "f"));
+}
+
+TEST_CASE("kernel names: the kernel caches no name that the table cannot check") {
+  CachedTree tree;
+  CHECK(tree.names.add(2, "l", {4, FileType::link}, kSecond) == Duration::zero());
+  for (size_t i = 1; i < KernelNames::kNamesMax; ++i) {
+    REQUIRE(tree.names.add(2, std::to_string(i), {3}, kSecond) == kSecond);
+  }
+  CHECK(tree.names.add(2, "one more", {3}, kSecond) == Duration::zero());
+  Ino next = 5;
+  while (tree.names.add(kRootIno, std::to_string(next), {next}, kSecond) == kSecond) ++next;
+  CHECK(next - 3 == KernelNames::kInodesMax);
+  tree.bus.advance(kSecond);
+  CHECK(tree.names.add(kRootIno, "after the sweep", {next}, kSecond) == kSecond);
+}
+
+}  // namespace
+}  // namespace dfs::mount

@@ -1,0 +1,84 @@
+"""Samba and NFS-Ganesha over a mount, with the settings of deploy/exports.md."""
+import os
+import re
+import shutil
+import subprocess
+import textwrap
+
+from mounting import Mount
+from support import (MIB, ROOT, Skipped, check, check_equal, make_bytes, read_bytes, test,
+                     write_bytes)
+
+
+def settings_in_page(first_line, share):
+    """The indented block that begins with that line, for the directory `share`."""
+    page = read_bytes(os.path.join(ROOT, "deploy", "exports.md")).decode()
+    block = re.search(rf"^    {re.escape(first_line)}\n(    .*\n)+", page, re.MULTILINE).group()
+    return textwrap.dedent(block).replace("/mnt/zdfs/share", share)
+
+
+def exported(t, *programs):
+    """The server's mount and another machine's."""
+    for program in programs:
+        if not shutil.which(program, path=os.environ["PATH"] + ":/usr/sbin"):
+            raise Skipped(f"needs {program}")
+    if subprocess.run(["unshare", "--net", "--pid", "--fork", "true"], check=False).returncode:
+        raise Skipped("needs namespaces")
+    cluster = t.cluster(storages=1, replicas=1)
+    server, other = Mount(cluster), Mount(cluster, "attributes-last=0")
+    server.run("mkdir -m 777 share")
+    write_bytes(t.path("sent"), make_bytes(3 * MIB))
+    return server, other
+
+
+def run_alone(t, mount, script):
+    """On a loopback and a /run of its own. All its processes end with it."""
+    path = write_bytes(t.path("script"), f"""set -e; PATH=$PATH:/usr/sbin; cd {t.directory}
+        ip link set lo up; mount -t tmpfs none /run
+        again() {{ for _ in $(seq 600); do "$@" && return; sleep 0.1; done; return 1; }}
+        {script}""".encode())
+    return mount.run(f"exec unshare --net --mount --pid --fork --kill-child --mount-proc sh {path}")
+
+
+def check_files(t, other):
+    check(read_bytes(other / "share/f") == make_bytes(3 * MIB), "what the client has stored")
+    check_equal(read_bytes(t.path("got")), b"second version\n", "what another machine has stored")
+
+
+@test
+def samba_exports_a_mount(t):
+    server, other = exported(t, "smbd", "smbclient")
+    places = "".join(f"{name} = /run\n" for name in (
+        "private dir", "lock directory", "state directory", "cache directory", "ncalrpc dir"))
+    write_bytes(t.path("smb.conf"), (f"[global]\n{places}log file = /run/log\n"
+                                     "interfaces = 127.0.0.1\nload printers = no\n"
+                                     + settings_in_page("[share]", server / "share")).encode())
+    run_alone(t, server, f"""
+        printf 'secret\\nsecret\\n' | smbpasswd -c smb.conf -s -a nobody
+        smbd -s smb.conf
+        smb() {{ smbclient -s smb.conf //127.0.0.1/share -U nobody%secret -c "$1"; }}
+        again smb ls
+        smb 'mkdir d; put sent d/new; rename d/new f; rmdir d'
+        echo first > {other / 'share/g'}; smb 'get g got'
+        echo second version > {other / 'share/new'}; mv {other / 'share/new'} {other / 'share/g'}
+        smb 'get g got'""")
+    check_files(t, other)
+
+
+@test
+def ganesha_exports_a_mount(t):
+    server, other = exported(t, "ganesha.nfsd", "nfs-cp")
+    write_bytes(t.path("ganesha.conf"), (
+        "NFS_CORE_PARAM { Protocols = 4; Enable_NLM = false; Enable_RQUOTA = false; }\n"
+        "NFSV4 { Graceless = true; RecoveryRoot = /run; Only_Numeric_Owners = true; }\n"
+        + settings_in_page("EXPORT {", server / "share")).encode())
+    run_alone(t, server, f"""
+        ganesha.nfsd -f ganesha.conf -L $PWD/ganesha.log -p /run/pid
+        at() {{ echo "nfs://127.0.0.1/share$1?version=4"; }}
+        again nfs-ls $(at)
+        nfs-cp sent $(at /f)
+        echo first > {other / 'share/g'}; nfs-cat $(at /g)
+        echo second version > {other / 'share/new'}; mv {other / 'share/new'} {other / 'share/g'}
+        fresh() {{ nfs-cat $(at /g) > got && grep -q second got; }}
+        again fresh""")
+    check_files(t, other)
