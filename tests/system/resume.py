@@ -1,8 +1,10 @@
 """Transfers that are interrupted, killed, or left alone by the cluster, and what --resume moves."""
+import glob
 import os
 import re
 import shlex
 import signal
+import struct
 
 from durability import fsck
 from marks import mostly_waits
@@ -23,6 +25,22 @@ def moved(cluster, field):
     return total
 
 
+def wait_noted(cluster, run, kind, size):
+    """Waits until the journal of a put or a get has blocks of this size in all. What the command
+    has read says little: a put has up to 20 blocks of 1 MiB without a receipt, if the nodes sync
+    slowly."""
+    def noted():
+        check(run.running(), f"{run} ended too early: {run.err}")
+        records = 0
+        for path in glob.glob(f"{cluster.directory}/**/transfers/{kind}-*", recursive=True):
+            journal = read_bytes(path)
+            while len(journal) >= 8:  # actors/client/journal.cc: a length, a checksum, a record
+                journal = journal[8 + struct.unpack_from("I", journal)[0]:]
+                records += 1
+        return (records - 1) * MIB >= size  # the first record is the plan
+    wait_until(noted, f"{size} bytes in the journal of {run}", 60)
+
+
 def advised(run):
     """The command that an interrupted one says to go on with, without the program's name."""
     found = re.search(r"to go on.*: dfsctl (.* --resume .*)$|to go on.*: dfsctl (.*)$", run.err,
@@ -32,9 +50,10 @@ def advised(run):
 
 
 def interrupted(cluster, how, field, *command):
-    """A command that ended by a signal when half of the file was moved."""
+    """A command that ended by a signal when half of the file was moved, and a quarter noted."""
     run = cluster.begin(*command)
     run.wait_io(field, SIZE // 2)
+    wait_noted(cluster, run, command[0], SIZE // 4)
     os.kill(run.process.pid, how)
     check_equal(run.wait(), 130 if how == signal.SIGINT else -how, "exit status")
     return run
@@ -47,6 +66,7 @@ def a_put_that_was_interrupted_or_killed_goes_on(t):
     for how in (signal.SIGINT, signal.SIGKILL):
         target = f"/{how.name}"
         command = ("put", "--block-size", "1M", source, target)
+        at_start = moved(cluster, "wchar")
         run = interrupted(cluster, how, "rchar", *command, *SLOW)
         again = advised(run) if how == signal.SIGINT else ["put", "--resume", source, target]
         check(not cluster.exists(target), "a part of the file is there")
@@ -55,9 +75,12 @@ def a_put_that_was_interrupted_or_killed_goes_on(t):
         written = moved(cluster, "wchar") - before
         check(report["bytes_resumed"] >= SIZE // 4, f"what was there already: {report}")
         missing = SIZE - report["bytes_resumed"]
-        # Blocks on their way may have arrived although nobody was told: four jobs, two copies.
-        check(2 * missing - 8 * MIB <= written <= 2 * missing + SLACK,
-              f"{written} bytes were written for {missing} that were missing")
+        # A node does not write a block again that arrived although nobody was told.
+        unwritten = 2 * SIZE - (before - at_start)
+        check(unwritten <= 2 * missing, f"more was resumed than the nodes have written: {report}")
+        check(unwritten <= written <= 2 * missing + SLACK,
+              f"{written} bytes were written for {missing} that were missing, and {unwritten} of "
+              "their copies that no node had")
         cluster.ctl("get", target, t.path("back"))
         check_equal(md5_of(t.path("back")), md5_of(source), "MD5")
     # All blocks are of the two files: none of the first attempts was left behind.
@@ -94,10 +117,11 @@ def transfers_go_on_when_the_cluster_comes_back(t):
     cluster = t.cluster(storages=2, replicas=1)
     source = t.source(SIZE)
     cluster.ctl("put", "--block-size", "1M", source, "/there")
-    put = cluster.begin("--timeout", "3s", "put", "--block-size", "1M", *SLOW, source, "/new")
-    get = cluster.begin("--timeout", "3s", "get", *SLOW, "/there", t.path("there"))
-    put.wait_io("rchar", SIZE // 3)
-    get.wait_io("wchar", SIZE // 3)
+    slower = ("--bwlimit", "4M")  # neither may end while the other begins
+    put = cluster.begin("--timeout", "3s", "put", "--block-size", "1M", *slower, source, "/new")
+    get = cluster.begin("--timeout", "3s", "get", *slower, "/there", t.path("there"))
+    wait_noted(cluster, put, "put", SIZE // 8)
+    wait_noted(cluster, get, "get", SIZE // 8)
     away = ("storage-1", "storage-2", "head-1")
     cluster.kill_at_once(away)
     for run in (put, get):
