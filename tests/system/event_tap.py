@@ -50,10 +50,12 @@ def events_are_chosen_by_time_and_by_path(t):
         run = cluster.ctl("events", "--since", since, wanted=USAGE)
         check(since in run.err, f"what was said of {since}: {run.err}")
     tap = cluster.begin("--json", "events", "--path", "/new", "-n", "1")
-    wait_until(lambda: os.path.getsize(tap.out_path) == 0 and tap.running(), "the tap")
-    time.sleep(1)
-    cluster.put_bytes(b"4", "/other")
-    cluster.put_bytes(b"5", "/new")
+
+    def is_heard():  # nothing says when the tap has begun
+        cluster.put_bytes(b"4", "/other")
+        cluster.put_bytes(b"5", "/new")
+        return not tap.running()
+    wait_until(is_heard, "the tap hears of /new")
     check_equal([event["fields"]["path"] for event in tap.finish().json], ["/new"], "from now on")
 
 
@@ -74,8 +76,11 @@ def people_hear_of_what_they_may_see(t):
     check(not [path for _, path in heard if path == "/shut/secret"], f"a secret in {heard}")
     marks = t.path("marks")
     watch = ada.begin("watch", "/ada", "-n", "1", "--", "sh", "-c", f"echo {{}} > {marks}")
-    time.sleep(1)
-    ada.ctl("mkdir", "/ada/in")
+
+    def is_watched():  # nothing says when the watch has begun
+        ada.ctl("put", __file__, "/ada/in")
+        return not watch.running()
+    wait_until(is_watched, "her command runs")
     watch.finish()
     check_equal(read_bytes(marks), b"/ada/in\n", "what her command was told")
 

@@ -5,6 +5,7 @@ import random
 import shutil
 import time
 
+from durability import blocks_held
 from head_members import dfsd_head, words_of
 from people import GOOD_PASSWORD, first_password
 from repair import fsck, wait_whole
@@ -186,8 +187,8 @@ def rebuild_brings_the_files_back(t):
     cluster.put_bytes(b"only the heads have this", "/inline")
     fsck(cluster)
     numbers = {name: cluster.node_of(name) for name in cluster.names if name != "head-1"}
-    time.sleep(1)  # for heartbeats that tell of all blocks
-    before = blocks_on_disk(cluster)
+    before = blocks_held(cluster)
+    wait_until(lambda: blocks_on_disk(cluster) == before, "heartbeats that tell of all blocks")
 
     lose_heads(cluster)
     refuse_a_plain_head(t, cluster)

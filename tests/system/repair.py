@@ -98,7 +98,11 @@ class Listener:
 
     def __init__(self, cluster):
         self.run = cluster.begin("--json", "events")
-        time.sleep(0.3)  # a subscription is there soon; nothing says when
+
+        def hears():
+            cluster.ctl("lock", "run", "/listener", "--", "true")
+            return self.of("lock-granted")
+        wait_until(hears, "the subscription")
 
     def of(self, topic):
         found = []
