@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Installs packages, builds, and runs every test. Ends with "N passed, N failed".
+# Installs packages, builds, and runs every test. Ends with "N passed, N failed, N skipped".
+# Above that line it says why each test was skipped.
 #
 #   test.sh            what every change has to pass
 #   test.sh --quick    the same without sanitizers
@@ -19,7 +20,7 @@ for argument in "$@"; do
     --quick) mode=quick ;;
     --nightly | --soak) mode=nightly ;;
     -h | --help)
-      sed -n '2,10s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"
+      sed -n '2,11s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"
       exit 0
       ;;
     *)
@@ -33,6 +34,11 @@ unset DFS_CONFIG DFS_TICKET DFS_TICKET_DIR  # they may be left from quickstart.s
 unset PYTHONDONTWRITEBYTECODE  # each system test imports all others
 rm -rf "$logs"
 mkdir -p "$logs"
+: >"$logs/skipped"
+
+skip() { # STEP REASON
+  echo "$1: $2" >>"$logs/skipped"
+}
 
 count() { # STEP PASSED FAILED STATUS SECONDS
   local note=ok
@@ -61,7 +67,7 @@ whole() {
 # A doctest program, in slices of its cases. Some cases wait, so one slice more runs than there are
 # processors. A slice that does not end with "[doctest] test cases: N | …" has died.
 units() {
-  local step=$1 begun=$SECONDS status=0 slices=48 cases bad
+  local step=$1 begun=$SECONDS status=0 slices=48 cases bad skipped
   shift
   cases=$("$@" --count | grep -oE '[0-9]+$' | tail -n 1)
   seq 0 $((slices - 1)) | xargs -P "${at_once:-$(($(nproc) + 1))}" -I{} bash -c '
@@ -72,10 +78,14 @@ units() {
   # Every slice counts all cases; those that are not its own as passed.
   bad=$(sed 's/\x1b\[[0-9;]*m//g' "$logs/$step.log" |
     awk -F'[:|]' '/^\[doctest\] test cases:/ { bad += $4 } END { print bad + 0 }')
-  count "$step" $((${cases:-0} - bad)) "$bad" "$status" $((SECONDS - begun))
+  # A case that cannot run says MESSAGE("skipped: REASON"), and doctest takes it for passed.
+  skipped=$(awk -v step="$step" 'sub(/^TEST CASE: +/, "") { name = $0 }
+    sub(/.*MESSAGE: skipped: /, "") { print step ": " name ": " $0 }' "$logs/$step.log" |
+    tee -a "$logs/skipped" | wc -l)
+  count "$step" $((${cases:-0} - bad - skipped)) "$bad" "$status" $((SECONDS - begun))
 }
 
-# A program that ends with "N passed, N failed".
+# A program that ends with "N passed, N failed". It may say "SKIP NAME  skipped: REASON".
 lines() {
   local step=$1 begun=$SECONDS status=0 line good bad
   shift
@@ -83,7 +93,18 @@ lines() {
   line=$(grep -aE '^[0-9]+ passed, [0-9]+ failed' "$logs/$step.log" | tail -n 1)
   good=$(grep -oE '^[0-9]+' <<<"$line" || echo 0)
   bad=$(grep -oE '[0-9]+ failed' <<<"$line" | grep -oE '[0-9]+' || echo 0)
+  sed -nE "s/^SKIP +(.*)  skipped: /$step: \\1: /p" "$logs/$step.log" >>"$logs/skipped"
   count "$step" "$good" "$bad" "$status" $((SECONDS - begun))
+}
+
+lint() { # STEP ARGUMENT…
+  local step=$1 why
+  shift
+  if why=$(tests/lint.sh --possible 2>&1); then
+    lines "$step" tests/lint.sh "$@"
+  else
+    skip "$step" "${why#lint.sh: }"
+  fi
 }
 
 build() { # PRESET TARGET…
@@ -100,11 +121,13 @@ slowest() {
 }
 
 finish() {
-  local passed failed
+  local passed failed skipped
   wait
   read -r passed failed < <(awk '{ good += $1; bad += $2 } END { print good, bad }' "$logs/counts")
   printf '\nthe slowest tests, in seconds:\n%s\n\n' "$(slowest)"
-  echo "$passed passed, $failed failed"
+  skipped=$(wc -l <"$logs/skipped")
+  ((skipped == 0)) || printf 'skipped:\n%s\n\n' "$(sort "$logs/skipped" | sed 's/^/  /')"
+  echo "$passed passed, $failed failed, $skipped skipped"
   exit $((failed == 0 ? 0 : 1))
 }
 
@@ -113,7 +136,7 @@ finish() {
 browser=yes
 timeout 300 tests/console/run.sh --install >"$logs/browser.log" 2>&1 </dev/null || browser=no
 # The lint needs one processor, and so do the last steps of a build.
-if tests/lint.sh --possible; then lines lint tests/lint.sh & fi
+lint lint &
 
 # With sanitizers the unit tests run once, in their build, which is the slower one and sees more.
 programs=(dfsd dfsctl zdfs dfs_sim dfs_load dfs_unsynced dfs_clock dfs_slow_terminal
@@ -125,7 +148,7 @@ bin=$root/build/release/bin
 if [[ $mode != quick ]]; then
   # The lint of C++ sees only what this build compiles, so it has all targets.
   build asan all || finish
-  if tests/lint.sh --possible; then lines lint-code tests/lint.sh --code; fi
+  lint lint-code --code
 fi
 export ASAN_OPTIONS=detect_stack_use_after_return=1
 export UBSAN_OPTIONS=halt_on_error=1:print_stacktrace=1
@@ -166,7 +189,7 @@ trap 'kill -- "-$simulating" 2>/dev/null' EXIT
 if [[ $browser == yes ]]; then
   lines console tests/console/run.sh troubles
 else
-  echo "the console is not tested: there is no browser, see $logs/browser.log"
+  skip console "there is no browser, see $logs/browser.log"
 fi
 system=(--jobs 5)
 [[ $mode != nightly ]] || system=(--jobs 2 --full)

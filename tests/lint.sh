@@ -45,7 +45,7 @@ for file in "${files[@]}"; do
       if [[ -x $eslint ]]; then
         check "$file" "$eslint" --config tests/console/eslint.config.mjs "$file"
       else
-        echo "$file is not checked: tests/console/run.sh --install brings eslint"
+        echo "SKIP $file  skipped: there is no eslint; tests/console/run.sh --install brings it"
       fi
       ;;
     *)

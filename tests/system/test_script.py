@@ -1,0 +1,50 @@
+"""What deploy/test.sh says at its end. A copy of it runs in a tree of stand-ins."""
+import os
+import shutil
+
+from support import ROOT, Run, check_equal, test, write_bytes
+
+UNITS = """case "$*" in
+  --count) echo "[doctest] unskipped test cases passing the current filters: 3" ;;
+  *"--first=1 --last=1") %s ;;
+esac"""
+ALL_RUN = {
+    "deploy/packages.sh": "",
+    "bin/cmake": "",
+    "tests/console/run.sh": "echo 2 passed, 0 failed",
+    "tests/lint.sh": "echo 4 passed, 0 failed",
+    "build/release/bin/dfs_sim": "echo 1 passed, 0 failed",
+    "build/release/bin/dfs_tests": UNITS % "true",
+    "bin/python3": "echo 7 passed, 0 failed",
+}
+SOME_CANNOT = {
+    "tests/console/run.sh": "exit 1",
+    "tests/lint.sh": "echo lint.sh: the history is short >&2; exit 1",
+    "build/release/bin/dfs_tests":
+        UNITS % "echo 'TEST CASE:  a clock'; echo 'a.cc:5: MESSAGE: skipped: no namespaces'",
+    "bin/python3": "echo 'SKIP           a_mount  skipped: needs root'\n"
+                   "echo 6 passed, 0 failed, 1 skipped",
+}
+
+
+def last_lines(t, stand_ins):
+    root = t.path("tree")
+    for name, script in stand_ins.items():
+        os.makedirs(os.path.dirname(f"{root}/{name}"), exist_ok=True)
+        os.chmod(write_bytes(f"{root}/{name}", f"#!/bin/sh\n{script}\n".encode()), 0o755)
+    script = shutil.copy(os.path.join(ROOT, "deploy", "test.sh"), f"{root}/deploy")
+    environment = dict(os.environ, PATH=f"{root}/bin:{os.environ['PATH']}")
+    told = Run([script, "--quick"], t.directory, environment).finish().out
+    return [line.replace(root, "") for line in told.split("in seconds:")[1].split("\n") if line]
+
+
+@test
+def test_sh_counts_skipped_tests_and_says_why(t):
+    check_equal(last_lines(t, ALL_RUN), ["22 passed, 0 failed, 0 skipped"], "the end")
+    check_equal(last_lines(t, ALL_RUN | SOME_CANNOT),
+                ["skipped:",
+                 "  console: there is no browser, see /build/test-logs/browser.log",
+                 "  lint: the history is short",
+                 "  system: a_mount: needs root",
+                 "  unit: a clock: no namespaces",
+                 "14 passed, 0 failed, 4 skipped"], "the end")
