@@ -12,7 +12,7 @@ from network import HostCluster
 from support import ROOT, check, check_equal, read_bytes, test, wait_until, write_bytes
 
 KEPT = os.path.join(ROOT, "tests", "released")
-MADE_IN = b"/tmp/zdfs-released"  # paths in its settings begin with that
+MADE_IN = re.compile(rb"/tmp/zdfs-released(-[0-9a-f]{7})?")  # paths in its settings begin with that
 
 
 def extract(cluster, archive, *options):
@@ -31,7 +31,7 @@ def extract(cluster, archive, *options):
 def unpack(cluster, version):
     """The directory of the cluster as the release left it, at another place and on other ports."""
     extract(cluster, version, "--strip-components=1")
-    moved = {re.compile(re.escape(MADE_IN)): cluster.directory.encode(),
+    moved = {MADE_IN: cluster.directory.encode(),
              re.compile(rb"^(base_port|bin)=.*\n", re.M): b""}
     folders = [cluster.directory, os.path.join(cluster.directory, "conf")]
     for file in (entry for folder in folders for entry in os.scandir(folder) if entry.is_file()):
