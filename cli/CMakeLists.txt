@@ -143,6 +143,7 @@ add_executable(dfsctl dfsctl.cc)
 target_link_libraries(dfsctl PRIVATE dfs_all_commands)
 
 add_executable(mount.zdfs
+  mount_point.cc
   mount_watchdog.cc
   mount_zdfs.cc)
 target_link_libraries(mount.zdfs PRIVATE dfs_commands dfs_fuse CLI11::CLI11)

@@ -1,5 +1,6 @@
 #include "cli/mount_table.h"
 
+#include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
@@ -23,15 +24,23 @@ std::string without_octal_escapes(const std::string& field) {
 
 }  // namespace
 
+std::string path_of_source(const std::string& source) {
+  return source.starts_with(kSourceMark) ? source.substr(std::strlen(kSourceMark)) : source;
+}
+
 std::vector<LocalMount> local_mounts() {
   std::vector<LocalMount> mounts;
   std::ifstream table("/proc/self/mountinfo");
   for (std::string line; std::getline(table, line);) {
     std::istringstream words(line);
     const std::vector<std::string> fields(std::istream_iterator<std::string>(words), {});
-    if (fields.size() < 10 || fields[fields.size() - 3] != "fuse.zdfs") continue;
-    mounts.push_back({without_octal_escapes(fields[fields.size() - 2]),
-                      without_octal_escapes(fields[4]), fields[2]});
+    if (fields.size() < 10) continue;
+    const std::string& type = fields[fields.size() - 3];
+    if (type != "fuse.zdfs" && type != "fuse.mount.zdfs") continue;  // see mount_point.cc
+    const auto lacks = [&](const char* flag) { return fields[5].find(flag) == std::string::npos; };
+    mounts.push_back({path_of_source(without_octal_escapes(fields[fields.size() - 2])),
+                      without_octal_escapes(fields[4]), fields[2], lacks("nosuid"),
+                      lacks("nodev")});
   }
   return mounts;
 }

@@ -7,10 +7,18 @@
 
 namespace dfs::cli {
 
+// A source is "zdfs:/PATH". Tools would take a bare path for one of this machine.
+inline constexpr const char* kSourceMark = "zdfs:";
+
+// A bare path is a source too.
+std::string path_of_source(const std::string& source);
+
 struct LocalMount {
   std::string path;  // in the cluster
   std::string directory;
   std::string device;  // "0:52"
+  bool suid = false;
+  bool dev = false;
 };
 
 // Neither function touches a mount, so both work when it is dead.

@@ -9,10 +9,11 @@
 #include <array>
 #include <csignal>
 #include <cstdio>
+#include <cstring>
+#include <string>
 
 #include "actors/mount/processes.h"
 #include "cli/exit_codes.h"
-#include "cli/mount_table.h"
 
 namespace dfs::cli {
 
@@ -45,17 +46,16 @@ void send_byte(int descriptor) {
   [[maybe_unused]] const ssize_t written = ::write(descriptor, "1", 1);
 }
 
-// It is opened early, because a later mount may get the same number.
-int open_abort_file(const std::string& directory) {
-  const auto mount = mount_at(directory);
-  if (!mount) return -1;
-  const std::string number = mount->device.substr(mount->device.find(':') + 1);
-  return ::open(("/sys/fs/fuse/connections/" + number + "/abort").c_str(), O_WRONLY | O_CLOEXEC);
+// Through the descriptor of the worker, because a later mount may get the directory or the number.
+int open_abort_file(pid_t worker, const char* sign) {
+  int descriptor = -1;
+  std::memcpy(&descriptor, sign, sizeof descriptor);
+  const std::string name = "/proc/" + std::to_string(worker) + "/fd/" + std::to_string(descriptor);
+  return ::open(name.c_str(), O_WRONLY | O_CLOEXEC);
 }
 
 // It counts its own waits and not the clock, so a machine that slept kills no worker.
-int watch_worker(const Forked& worker, const std::string& directory, Duration silence_max,
-                 int starter) {
+int watch_worker(const Forked& worker, Duration silence_max, int starter) {
   sigset_t ending;
   sigemptyset(&ending);
   for (const int number : {SIGINT, SIGTERM, SIGHUP}) sigaddset(&ending, number);
@@ -76,7 +76,7 @@ int watch_worker(const Forked& worker, const std::string& directory, Duration si
     } else {
       silence = {};
       if (std::exchange(mounted, true)) continue;
-      abort_file = open_abort_file(directory);
+      abort_file = open_abort_file(worker.pid, bytes.data());
       if (starter >= 0) leave_terminal();
       send_byte(starter);
     }
@@ -97,7 +97,7 @@ void leave_terminal() {
   [[maybe_unused]] const int moved = ::chdir("/");
 }
 
-int run_watched(const std::string& directory, Duration silence_max, bool foreground,
+int run_watched(Duration silence_max, bool foreground,
                 const std::function<int(const SignOfLife&)>& worker) {
   std::signal(SIGPIPE, SIG_IGN);
   ::closefrom(STDERR_FILENO + 1);
@@ -107,9 +107,11 @@ int run_watched(const std::string& directory, Duration silence_max, bool foregro
     return ::read(watchdog.pipe, &byte, 1) == 1 ? kExitOk : exit_status_of(watchdog.pid);
   }
   const Forked child = fork_with_pipe(O_NONBLOCK);
-  if (child.pid != 0) return watch_worker(child, directory, silence_max, watchdog.pipe);
+  if (child.pid != 0) return watch_worker(child, silence_max, watchdog.pipe);
   ::close(watchdog.pipe);
-  return worker([pipe = child.pipe] { send_byte(pipe); });
+  return worker([pipe = child.pipe](int abort_file) {
+    [[maybe_unused]] const ssize_t written = ::write(pipe, &abort_file, sizeof abort_file);
+  });
 }
 
 }  // namespace dfs::cli

@@ -15,6 +15,7 @@
 #include "broker/text_file.h"
 #include "cli/command_line.h"
 #include "cli/mount_arguments.h"
+#include "cli/mount_point.h"
 #include "cli/mount_table.h"
 #include "cli/mount_watchdog.h"
 #include "messages/ticket.h"
@@ -29,17 +30,17 @@ using std::chrono::seconds;
 
 constexpr const char* kDefaultConfig = "/etc/zdfs/mount.conf";
 constexpr const char* kMountFooter =
-    "Give each setting as an option: -o NAME=VALUE,NAME=VALUE. The options ro, suid, dev, noexec "
-    "and\n"
-    "sync go to the kernel. Without `config`, root reads /etc/zdfs/mount.conf if it exists.\n"
+    "Give each setting as an option: -o NAME=VALUE,NAME=VALUE. The options of mount(8) work too,\n"
+    "such as ro, suid, dev, noexec and remount, and so does allow_other. -s ignores unknown\n"
+    "options, and -f only checks. Without `config`, root reads /etc/zdfs/mount.conf if it exists.\n"
     "\n"
     "Examples:\n"
-    "  mount -t zdfs / /mnt/zdfs\n"
-    "  mount -t zdfs /films /mnt/films -o ro,config=/etc/zdfs/films.conf";
+    "  mount -t zdfs zdfs:/ /mnt/zdfs\n"
+    "  mount -t zdfs zdfs:/films /mnt/films -o ro,config=/etc/zdfs/films.conf";
 
 struct MountOptions {
   mount::MountSettings settings;
-  std::string kernel;
+  KernelOptions kernel;
   std::string log_file;
   bool foreground = false;
 };
@@ -88,16 +89,19 @@ Result<void> place_own_files(GlobalOptions& global, MountOptions& options) {
   return {};
 }
 
+// The directory may be a link to a mount. A dead mount has no canonical path.
+std::optional<LocalMount> mount_behind(const std::string& directory) {
+  if (auto mounted = mount_at(directory)) return mounted;
+  std::error_code error;
+  const fs::path real = fs::canonical(directory, error);
+  return error ? std::nullopt : mount_at(real);
+}
+
 // True if the same path is mounted there already, as when `mount -a` runs twice.
 Result<bool> check_places(const std::vector<std::string>& places, mount::MountSettings& settings) {
-  if (places.size() != 2) {
-    return Error{Code::usage,
-                 "name a path of the cluster and a directory: mount.zdfs PATH DIR [-o OPTIONS]"};
-  }
-  DFS_VALUE(settings.path,
-            normal_path(places[0].starts_with("zdfs:") ? places[0].substr(5) : places[0]));
+  DFS_VALUE(settings.path, normal_path(path_of_source(places[0])));
   std::error_code error;
-  if (const auto mounted = mount_at(places[1])) {
+  if (const auto mounted = mount_behind(places[1])) {
     (void)fs::space(mounted->directory, error);
     if (!error && mounted->path == settings.path) return true;
     return Error{Code::exists, mounted->directory +
@@ -122,16 +126,15 @@ void allow_many_files() {
 }
 
 // Only root may. The stat(2) waits for the first exchange with the kernel, which resets the value.
-void read_ahead_further(const std::string& directory) {
+void read_ahead_further(const std::string& directory, const MountPoint& point) {
   struct stat ignored {};
-  const auto mounted = mount_at(directory);
-  if (::stat(directory.c_str(), &ignored) != 0 || !mounted) return;
-  std::ofstream("/sys/class/bdi/" + mounted->device + "/read_ahead_kb") << 2 * kPartBytes / 1024;
+  if (::stat(directory.c_str(), &ignored) != 0) return;
+  std::ofstream("/sys/class/bdi/" + point.device() + "/read_ahead_kb") << 2 * kPartBytes / 1024;
 }
 
-Task<void> give_signs(Bus& bus, SignOfLife sign) {
+Task<void> give_signs(Bus& bus, SignOfLife sign, int abort_file) {
   while (true) {
-    sign();
+    sign(abort_file);
     DFS_AWAIT(sleep(bus, std::chrono::milliseconds(500)));
   }
 }
@@ -175,20 +178,25 @@ int serve(Context& context, const MountOptions& options, const SignOfLife& sign)
   allow_many_files();
   Session& session = context.session();
   if (!session.ready()) return refuse(session.ready().error());
+  MountPoint point(options.settings.path, options.settings.directory, options.kernel);
   std::unique_ptr<mount::FuseDevice> device;
   Result<void> served = session.run<void>([&](Client& client) {
     const auto unmounted = [] { ::kill(::getpid(), SIGTERM); };
     auto& watching = dynamic_cast<Watching&>(client.bus());
     device = std::make_unique<mount::FuseDevice>(client, watching, options.settings, unmounted);
-    return device->mount(options.kernel);
+    return device->mount(point.attachment());
   });
   if (served) served = open_log({options.log_file, context.options.log_level});
+  const Descriptor abort_file = point.open_abort_file();
   if (served) {
-    read_ahead_further(options.settings.directory);
+    read_ahead_further(options.settings.directory, point);
     if (!options.foreground) leave_terminal();
-    session.post([sign](Client& client) { client.scope().spawn(give_signs(client.bus(), sign)); });
+    session.post([sign, file = abort_file.get()](Client& client) {
+      client.scope().spawn(give_signs(client.bus(), sign, file));
+    });
     follow_ticket(context, ending);
   }
+  point.detach();
   const Result<void> stopped = session.run<void>([&](Client&) { return end_device(device); });
   if (!stopped) log_event(Level::error, "mount", "unmounted", {{"why", stopped.error().text}});
   flush_log();
@@ -196,8 +204,30 @@ int serve(Context& context, const MountOptions& options, const SignOfLife& sign)
   return stopped ? kExitOk : exit_code_of(stopped.code());
 }
 
+void drop_unknown_settings(const CLI::App& app, std::vector<std::string>& settings) {
+  std::erase_if(settings, [&](const std::string& flag) {
+    const std::string name = flag.substr(0, flag.find('='));
+    if (!name.starts_with("--") || app.get_option_no_throw(name) != nullptr) return false;
+    std::cerr << "mount.zdfs: ignores the option " << printable(name.substr(2)) << std::endl;
+    return true;
+  });
+}
+
+// mount(8) repeats the whole line of fstab. Its settings are for a new process, and stay unused.
+int run_remount(MountArguments& arguments) {
+  const std::string& directory = arguments.places[1];
+  const auto mounted = mount_behind(directory);
+  if (!mounted) {
+    return refuse({Code::not_found, directory + " has no mount of ZDFS; leave out remount"});
+  }
+  if (arguments.fake) return kExitOk;
+  recover_trust(calling_mount_command(), mounted->directory, arguments);
+  const Result<void> done = remount(mounted->directory, arguments.kernel);
+  return done ? kExitOk : refuse(done.error());
+}
+
 int run_mount(const std::vector<std::string>& words) {
-  const Result<MountArguments> arguments = read_mount_arguments(words);
+  Result<MountArguments> arguments = read_mount_arguments(words);
   if (!arguments) return refuse(arguments.error());
   if (::geteuid() == 0 && ::access(kDefaultConfig, R_OK) == 0 &&
       std::getenv("DFS_BROKER") == nullptr) {
@@ -205,18 +235,21 @@ int run_mount(const std::vector<std::string>& words) {
   }
   Context context;
   context.command = "mount";
-  MountOptions options{{}, arguments->kernel_options, {}};
-  CLI::App app("Mounts a directory of a ZDFS cluster.", "mount.zdfs PATH DIR");
+  MountOptions options;
+  CLI::App app("Mounts a directory of a ZDFS cluster.", "mount.zdfs zdfs:/PATH DIR");
   app.footer(kMountFooter);
   Settings settings(app);
   add_global_settings(settings, context.options);
   add_mount_settings(settings, options);
+  if (arguments->sloppy) drop_unknown_settings(app, arguments->settings);
   try {
     app.parse(std::vector<std::string>(arguments->settings.rbegin(), arguments->settings.rend()));
   } catch (const CLI::ParseError& error) {
     if (error.get_exit_code() == 0) return app.exit(error);
     return refuse({Code::usage, std::string(error.what()) + "; see mount.zdfs --help"});
   }
+  const bool has_places = arguments->places.size() == 2;
+  if (arguments->remount && has_places) return run_remount(*arguments);
   if (const auto complete = settings.complete(); !complete) return refuse(complete.error());
   if (settings.print_requested()) return context.write(settings.print()) ? kExitOk : kExitFailed;
   if (settings.source_of("ticket").starts_with("flag") &&
@@ -227,13 +260,20 @@ int run_mount(const std::vector<std::string>& words) {
   const MadeSecurity security = client_security(context.options.security_options);
   if (!security) return refuse(security.error());
   context.options.security = *security;
+  if (!has_places) {
+    return refuse(
+        {Code::usage,
+         "name a path of the cluster and a directory: mount.zdfs zdfs:/PATH DIR [-o OPTIONS]"});
+  }
   const Result<bool> mounted = check_places(arguments->places, options.settings);
   if (!mounted) return refuse(mounted.error());
   if (*mounted || arguments->fake) return kExitOk;
   if (const auto placed = place_own_files(context.options, options); !placed)
     return refuse(placed.error());
+  recover_trust(calling_mount_command(), options.settings.directory, *arguments);
+  options.kernel = arguments->kernel;
   const auto silence_max = std::clamp<Duration>(options.settings.patience, seconds(5), seconds(60));
-  return run_watched(options.settings.directory, silence_max, options.foreground,
+  return run_watched(silence_max, options.foreground,
                      [&](const SignOfLife& sign) { return serve(context, options, sign); });
 }
 

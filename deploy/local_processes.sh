@@ -83,7 +83,7 @@ end_mounts() {
   real=$(cd "$dir" && pwd -P)
   while read -r _ point type _; do
     printf -v point '%b' "${point//\\/\\0}" # the kernel writes a space as \040
-    [[ $type == fuse.zdfs && $point == "$real"/* ]] || continue
+    [[ $type =~ ^fuse\.(mount\.)?zdfs$ && $point == "$real"/* ]] || continue
     if [[ -x $bin/dfsctl ]]; then
       "$bin/dfsctl" --config "$dir/client.conf" --quiet umount "$point"
     else

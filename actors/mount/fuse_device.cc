@@ -23,7 +23,7 @@ void agree_on_features(void* user, fuse_conn_info* connection) {
   unsigned wanted = FUSE_CAP_ASYNC_READ | FUSE_CAP_POSIX_LOCKS | FUSE_CAP_FLOCK_LOCKS |
                     FUSE_CAP_DONT_MASK | FUSE_CAP_READDIRPLUS | FUSE_CAP_ASYNC_DIO |
                     FUSE_CAP_CACHE_SYMLINKS | FUSE_CAP_EXPORT_SUPPORT;
-  if (device.serves_all_users) wanted |= FUSE_CAP_POSIX_ACL;
+  if (device.kernel_checks_rights) wanted |= FUSE_CAP_POSIX_ACL;
   connection->want = wanted & connection->capable;
   connection->max_write = kPartBytes;
   connection->max_background = 256;
@@ -93,19 +93,7 @@ FuseDevice::~FuseDevice() {
   system.common().background.clear();
 }
 
-std::string FuseDevice::mount_options(std::string options) {
-  if (!options.empty()) options += ",";
-  if (system.common().session.opened().read_only) options += "ro,";
-  if (serves_all_users) options += "allow_other,default_permissions,";
-  options += "noatime,subtype=zdfs,fsname=";
-  for (const char letter : system.common().settings.path) {
-    if (letter == ',' || letter == '\\') options += '\\';
-    options += letter;
-  }
-  return options;
-}
-
-Task<Result<void>> FuseDevice::mount(std::string options) {
+Task<Result<void>> FuseDevice::mount(Attachment attachment) {
   DFS_AWAIT_OK(system.start());
   const OpenMountReply& opened = system.common().session.opened();
   serves_all_users = ::geteuid() == 0 && opened.others != ForOthers::none;
@@ -121,20 +109,17 @@ Task<Result<void>> FuseDevice::mount(std::string options) {
   add_name_calls(operations);
   add_content_calls(operations);
   std::string program = "mount.zdfs";
-  options = "-o" + mount_options(std::move(options));
-  std::array words = {program.data(), options.data()};
-  fuse_args arguments = FUSE_ARGS_INIT(words.size(), words.data());
+  std::string restriction = "-oallow_root";
+  std::array words = {program.data(), restriction.data()};
+  fuse_args arguments = FUSE_ARGS_INIT(attachment.only_owner_and_root ? 2 : 1, words.data());
   fuse_session* const session = fuse_session_new(&arguments, &operations, sizeof operations, this);
   fuse_opt_free_args(&arguments);
-  if (session == nullptr) co_return Error{Code::usage, "libfuse refuses the options " + options};
+  if (session == nullptr) co_return Error{Code::local_io, "libfuse cannot start a session"};
   session_.reset(session, fuse_session_destroy);
-  const std::string& directory = system.common().settings.directory;
-  if (fuse_session_mount(session, directory.c_str()) != 0) {
-    co_return Error{Code::local_io, "the kernel does not mount " + directory +
-                                        "; a mount needs /dev/fuse, and a user needs fusermount3 "
-                                        "(package fuse3) and the right to write to the directory"};
-  }
-  descriptor_ = fuse_session_fd(session);
+  kernel_checks_rights = serves_all_users || attachment.kernel_checks_rights;
+  const Result<int> attached = attachment.attach({opened.read_only, serves_all_users});
+  if (!attached) co_return attached.error();
+  descriptor_ = *attached;
   const fuse_custom_io io{write_to_kernel, read_from_kernel, nullptr, nullptr};
   if (fuse_session_custom_io(session, &io, descriptor_) != 0 ||
       ::fcntl(descriptor_, F_SETFL, O_NONBLOCK) != 0) {
@@ -150,7 +135,6 @@ Task<Result<void>> FuseDevice::stop() {
     DFS_AWAIT(sleep(bus_, kStopPause));
   }
   watching_.unwatch(std::exchange(descriptor_, -1));
-  if (session_) fuse_session_unmount(session_.get());
   session_.reset();
   files.clear();
   if (system.common().session.id() == 0) co_return Result<void>();

@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "actors/mount/attachment.h"
 #include "actors/mount/file_system.h"
 #include "actors/mount/waiting_calls.h"
 #include "broker/watching.h"
@@ -21,9 +22,8 @@ class FuseDevice : public Kernel {
              std::function<void()> unmounted);
   ~FuseDevice() override;
 
-  // `options` are those of the kernel, such as "ro,noexec".
-  Task<Result<void>> mount(std::string options);
-  // Unmounts if that is still to be done, and commits what is left.
+  Task<Result<void>> mount(Attachment attachment);
+  // Ends the connection, and commits what is left. It unmounts nothing.
   Task<Result<void>> stop();
 
   // These are in fuse_notices.cc.
@@ -44,8 +44,9 @@ class FuseDevice : public Kernel {
   const char* message() const { return buffer_.get(); }  // that is being received
   std::string status();
 
-  // False: a personal mount. It acts as the user of the ticket, and the heads alone check rights.
+  // False: a personal mount. It acts as the user of the ticket, and the heads check rights.
   bool serves_all_users = false;
+  bool kernel_checks_rights = false;
   FileSystem system;
   uint64_t last_handle = 0;
   std::map<uint64_t, HandlePointer> files;
@@ -54,7 +55,6 @@ class FuseDevice : public Kernel {
   uint32_t more_features = 0;  // for the answer to the kernel's first message
 
  private:
-  std::string mount_options(std::string options);
   void receive();
   Task<void> notify(size_t& running, size_t limit, std::function<void(fuse_session*)> notice);
 

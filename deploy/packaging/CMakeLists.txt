@@ -49,6 +49,9 @@ install(FILES ${PROJECT_SOURCE_DIR}/tests/example/CMakeLists.txt
 install(TARGETS dfsd DESTINATION bin COMPONENT server)
 install(TARGETS dfsctl DESTINATION bin COMPONENT client)
 install(TARGETS mount.zdfs DESTINATION sbin COMPONENT client)
+# The mount table has the type fuse.zdfs. For a remount, mount(8) looks for this helper.
+file(CREATE_LINK mount.zdfs ${CMAKE_CURRENT_BINARY_DIR}/mount.fuse.zdfs SYMBOLIC)
+install(FILES ${CMAKE_CURRENT_BINARY_DIR}/mount.fuse.zdfs DESTINATION sbin COMPONENT client)
 install(FILES ../python/zdfs.py DESTINATION lib/python3/dist-packages COMPONENT client)
 install(CODE "set(program \"$<TARGET_FILE:dfsd>\")" COMPONENT server)
 install(SCRIPT install_documents.cmake COMPONENT server)

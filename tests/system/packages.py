@@ -122,6 +122,7 @@ def packages_are_installed_and_removed(t):
     check("put" in machine.run("dfsctl", "put", "--help"), "dfsctl")
     # mount(8) looks for its helpers in /sbin.
     check("mount -t zdfs" in machine.run("/sbin/mount.zdfs", "--help"), "mount.zdfs")
+    check("remount" in machine.run("/sbin/mount.fuse.zdfs", "--help"), "the helper for remounts")
     needs = run("dpkg-deb", "--field", found["zdfs-client"], "Depends")
     check({"fuse3", "libfuse3-3"} <= set(re.split(r"[,\s]+", needs)), f"the client needs {needs}")
     machine.run("/usr/bin/python3", "-c", "import zdfs; zdfs.Client(['tcp://127.0.0.1:1']).close()")
