@@ -287,19 +287,22 @@ void Sync::remove_all(const std::vector<SyncStep>& steps) {
 void Sync::carry_out(const SyncPlan& plan) {
   // Those that are closed to their owner are open until finish().
   std::vector<PlacedDirectory> opened = directories_of(plan.closed);
-  bool ready = target_->make(opened);
+  const bool ready = target_->make(opened);
   remove_all(plan.clears);
   std::vector<PlacedDirectory> made = directories_of(plan.directories);
-  ready = ready && target_->make(made);
-  if (ready) {
-    for (const SyncStep& step : plan.directories) {
+  if (!ready || !target_->make(made)) ++failed_;
+  if (ready && !mover_.outage().over()) {
+    const auto reachable = [&](std::vector<SyncStep> steps) {
+      std::erase_if(steps,
+                    [&](const auto& one) { return target_->is_cut_off(target_of(one.path)); });
+      return steps;
+    };
+    for (const SyncStep& step : reachable(plan.directories)) {
       if (context_.json()) show("make", step);
     }
-    failed_ += copy(plan.copies);
-    link(plan.links);
-    set_attributes(plan.attributes);
-  } else {
-    ++failed_;
+    failed_ += copy(reachable(plan.copies));
+    link(reachable(plan.links));
+    set_attributes(reachable(plan.attributes));
   }
   if (!mover_.outage().over()) remove_all(plan.removals);
   target_->finish(made);

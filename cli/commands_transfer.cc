@@ -164,7 +164,7 @@ void Put::run(const std::string& local, const std::string& target, TargetKind ki
   if (options_.choice.dry_run) return pretend(context_, *files, false);
   const auto there = remote_target(context_, attributes_, mover_.outage());
   const uint64_t before = mover_.files_done();
-  move_tree(mover_, *there, *files, tree ? *remote : "");
+  move_tree(mover_, *there, *files, tree ? *remote : "", true);
   if (!tree && mover_.files_done() > before) taken_.add(*remote, local);
 }
 
@@ -303,7 +303,7 @@ void Get::run(const std::string& text, const std::string& target, TargetKind kin
   if (options_.choice.dry_run) return pretend(context_, files, true);
   const auto here = local_target(context_, attributes_, mover_.outage());
   const uint64_t before = mover_.files_done();
-  move_tree(mover_, *here, files, tree ? *remote : "");
+  move_tree(mover_, *here, files, tree ? *remote : "", false);
   if (alone && mover_.files_done() > before) taken_.add(*local, *remote);
 }
 

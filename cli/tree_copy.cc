@@ -322,6 +322,12 @@ void BelowCopier::copy_links(std::vector<PlacedLink> links) {
 
 void BelowCopier::copy_page(Page& page) {
   make_directories(page.made);
+  for (auto& [directory, pairs] : page.files) {
+    if (target_->is_cut_off(directory)) counts_.failed += pairs.size();
+  }
+  std::erase_if(page.files, [&](const auto& each) { return target_->is_cut_off(each.first); });
+  counts_.failed += std::erase_if(
+      page.links, [&](const PlacedLink& link) { return target_->is_cut_off(link.path); });
   copy_files(page);
   copy_links(std::move(page.links));
   std::vector<PlacedDirectory> done;

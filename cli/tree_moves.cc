@@ -228,8 +228,16 @@ void pretend(Context& context, const Tree& tree, bool local) {
   }
 }
 
-void move_tree(Mover& mover, TreeTarget& target, Tree& tree, const std::string& name) {
-  if (target.make(tree.directories)) {
+void move_tree(Mover& mover, TreeTarget& target, Tree& tree, const std::string& name,
+               bool to_cluster) {
+  if (!target.make(tree.directories)) {
+    const auto is_cut_off = [&](const Move& move) {
+      return target.is_cut_off(to_cluster ? move.remote : move.local);
+    };
+    std::erase_if(tree.moves, is_cut_off);
+    std::erase_if(tree.links, [&](const PlacedLink& link) { return target.is_cut_off(link.path); });
+  }
+  if (!mover.outage().over()) {
     mover.run(tree.moves, name);
     target.link(tree.links);
   }

@@ -31,6 +31,8 @@ void drop_older(Context& context, Tree& tree, bool to_cluster);
 // Says what move_tree() would do, or a single file.
 void pretend(Context& context, const Tree& tree, bool local);
 // Makes the directories, moves the files, and gives the directories their times at the end.
-void move_tree(Mover& mover, TreeTarget& target, Tree& tree, const std::string& name);
+// It leaves out what belongs below a directory that cannot be made.
+void move_tree(Mover& mover, TreeTarget& target, Tree& tree, const std::string& name,
+               bool to_cluster);
 
 }  // namespace dfs::cli

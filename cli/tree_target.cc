@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <filesystem>
 #include <map>
+#include <mutex>
 
 #include "actors/client/ask.h"
 #include "actors/client/descriptor.h"
@@ -45,6 +46,10 @@ Told told_at_end(const PlacedDirectory& directory) {
 
 size_t depth_of(const PlacedDirectory& directory) {
   return static_cast<size_t>(std::count(directory.path.begin(), directory.path.end(), '/'));
+}
+
+std::string_view without_last_slashes(std::string_view path) {
+  return path.substr(0, path.find_last_not_of('/') + 1);
 }
 
 class RemoteTarget : public TreeTarget {
@@ -258,21 +263,40 @@ void TreeTarget::tell(const std::string& path, const Error& error, Instant begun
 bool TreeTarget::make(std::vector<PlacedDirectory>& directories) {
   std::map<size_t, std::vector<PlacedDirectory*>> levels;
   for (PlacedDirectory& directory : directories) levels[depth_of(directory)].push_back(&directory);
-  std::atomic<bool> all = true;
+  bool all = true;
   for (const auto& of_depth : levels) {
     const auto& level = of_depth.second;
     const bool first = of_depth.first == levels.begin()->first;
+    std::mutex mutex;  // of `failed`
+    std::vector<std::string> failed;
     do_steps(outage_, level.size(), requests_at_once(context_), [&](size_t i) {
       const Instant begun = steady_now();
+      const std::string path = level[i]->path;
+      level[i]->is_there = false;
+      if (is_cut_off(path)) return;
       const auto made = make_one(*level[i], first);
       level[i]->is_there = made.ok();
       if (made) return outage_.moved();
-      all = false;
-      tell(level[i]->path, made.error(), begun);
+      tell(path, made.error(), begun);
+      const std::scoped_lock lock(mutex);
+      failed.emplace_back(without_last_slashes(path));
     });
-    if (!all || outage_.over()) return false;
+    not_made_.insert(failed.begin(), failed.end());
+    all = all && failed.empty();
+    if (outage_.over()) return false;
   }
-  return true;
+  return all;
+}
+
+bool TreeTarget::is_cut_off(std::string_view path) const {
+  while (!not_made_.empty()) {
+    path = without_last_slashes(path);
+    if (not_made_.contains(path)) return true;
+    const size_t slash = path.rfind('/');
+    if (slash == std::string_view::npos) break;
+    path = path.substr(0, slash);
+  }
+  return false;
 }
 
 void TreeTarget::finish(const std::vector<PlacedDirectory>& directories) {
@@ -300,6 +324,10 @@ void TreeTarget::finish(const std::vector<PlacedDirectory>& directories) {
 }
 
 Result<void> TreeTarget::place(const PlacedLink& node) {
+  if (node.type == FileType::file && is_cut_off(node.target)) {
+    return Error{Code::not_found,
+                 "it is another name of " + node.target + ", which was not copied"};
+  }
   Result<void> added = add(node);
   if (added.code() != Code::exists) return added;
   PlacedLink beside = node;

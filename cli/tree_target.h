@@ -5,7 +5,9 @@
 #include <atomic>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "cli/file_attributes.h"
@@ -38,8 +40,11 @@ class TreeTarget {
 
   // Makes the directories, and those above the first, through no link below it. Until finish()
   // their owner may write in them, whatever their mode is to be. False when one cannot be made;
-  // why is told.
+  // why is told. It leaves out those below that one, and goes on with the others.
   bool make(std::vector<PlacedDirectory>& directories);
+  // Whether make() failed at this path or above it. Nothing may be written there, because a link
+  // may be in the way.
+  bool is_cut_off(std::string_view path) const;
   // Gives those that are there mode and time, and what else travels, when all that belongs into
   // them is there.
   void finish(const std::vector<PlacedDirectory>& directories);
@@ -64,6 +69,7 @@ class TreeTarget {
   Context& context_;
   FileAttributes& attributes_;
   Outage& outage_;
+  std::set<std::string, std::less<>> not_made_;
 };
 
 std::unique_ptr<TreeTarget> remote_target(Context& context, FileAttributes& attributes,
