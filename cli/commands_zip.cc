@@ -61,7 +61,9 @@ int zip(Context& context, const ZipOptions& options) {
   if (!bytes) return context.fail("", bytes.error());
   if (const Result<void> done = sink->finish(); !done) return context.fail("", done.error());
   for (const auto& [number, name] : archive->left_out()) {
-    context.fail(name, Error{Code::denied, "you may not read it, so it is not in the archive"});
+    const Error deep{Code::bad_name, "its path is over 4096 bytes, so it is not in the archive"};
+    const Error denied{Code::denied, "you may not read it, so it is not in the archive"};
+    context.fail(name, archive->is_too_deep(number) ? deep : denied);
   }
   JsonLine line;
   line.add("command", context.command).add("output", options.output).add("bytes", *bytes);

@@ -9,6 +9,7 @@ dfs_library(dfs_client
   cache_fill.cc
   client.cc
   cluster_name.cc
+  deep_paths.cc
   descriptor.cc
   disk_cache.cc
   download.cc

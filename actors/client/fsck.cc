@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "actors/client/client_state.h"
+#include "actors/client/deep_paths.h"
 #include "actors/client/node_health.h"
 #include "messages/blocks.h"
 #include "messages/reclaim.h"
@@ -15,6 +16,7 @@ namespace {
 
 constexpr Duration kAskAgain = std::chrono::milliseconds(500);
 constexpr Duration kNodeDeadline = std::chrono::seconds(5);
+constexpr size_t kUncheckedNamed = 10;
 
 std::string names_of(const std::vector<NodeId>& nodes) {
   std::string out;
@@ -64,6 +66,11 @@ class Fsck {
     // Not on the stack of the flow that is about to be destroyed.
     DFS_AWAIT(sleep(bus_, Duration::zero()));
     if (error_) co_return *error_;
+    if (unchecked_ > 0) {
+      co_return Error{Code::bad_name, "all else was checked, but not " +
+                                          std::to_string(unchecked_) + " of the entries" +
+                                          unchecked_text_};
+    }
     co_return summary_;
   }
 
@@ -77,6 +84,9 @@ class Fsck {
 
   template <Request R>
   Task<Result<typename R::Reply>> ask(R request) {
+    if constexpr (requires { request.path; }) {
+      if (is_deep(request.path)) co_return DFS_AWAIT(ask_deep(&calls_, request, deadline_));
+    }
     CallOptions options;
     options.deadline = deadline_;
     DFS_AWAIT_VALUE(Answer<R> answer,
@@ -133,12 +143,18 @@ class Fsck {
            code == Code::is_link;
   }
 
-  // What was removed meanwhile needs no look.
+  // What was removed meanwhile needs no look. What is out of reach does not stop the others.
+  void note_failure(const std::string& path, const Error& error) {
+    if (error.code == Code::bad_name) {
+      if (++unchecked_ <= kUncheckedNamed) unchecked_text_ += "; " + path + ": " + error.text;
+    } else if (!is_gone(error.code)) {
+      error_ = error;
+    }
+  }
+
   bool take_page(Frame& frame, Result<ListReply>& page) {
     if (!page) {
-      if (!is_gone(page.code())) {
-        error_ = page.error();
-      }
+      note_failure(frame.path, page.error());
       return false;
     }
     frame.page.entries.swap(page->entries);
@@ -174,12 +190,12 @@ class Fsck {
     const OpenFile request{path, false, {}, true};
     Result<OpenFileReply> opened = DFS_AWAIT(ask(request));
     if (!opened) {
-      if (!is_gone(opened.code())) error_ = opened.error();
+      note_failure(path, opened.error());
       co_return std::nullopt;
     }
     Result<FileSurvey> file = DFS_AWAIT(survey(&bus_, &calls_, &map_, std::move(*opened), request));
     if (!file) {
-      if (!is_gone(file.code())) error_ = file.error();
+      note_failure(path, file.error());
       co_return std::nullopt;
     }
     co_return std::move(*file);
@@ -345,7 +361,9 @@ class Fsck {
   ClusterMap map_;
   FsckSummary summary_;
   std::optional<Error> error_;
-  size_t open_ = 0;  // flows that look at a file or a node
+  size_t unchecked_ = 0;
+  std::string unchecked_text_;  // names the first of them
+  size_t open_ = 0;             // flows that look at a file or a node
   Signal step_;
   TaskScope scope_;  // last: its flows use all of the above
 };

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "actors/client/client_state.h"
+#include "actors/client/deep_paths.h"
 
 namespace dfs {
 
@@ -51,6 +52,8 @@ Task<Result<SetXattrReply>> Client::set_xattr(SetXattr request) {
 }
 
 Task<Result<XattrList>> Client::xattrs(GetXattrs request) {
+  if (is_deep(request.path))
+    return ask_deep(&calls(), std::move(request), state_->settings.deadline);
   return state_->ask_there(std::move(request));
 }
 

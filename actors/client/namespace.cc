@@ -1,5 +1,6 @@
 // The operations on names that are one request, and what is known of the cluster.
 #include "actors/client/client_state.h"
+#include "actors/client/deep_paths.h"
 #include "actors/client/sliced_content.h"
 
 namespace dfs {
@@ -14,11 +15,15 @@ Task<Result<ListReply>> Client::list(std::string path, std::string after, uint32
 }
 
 Task<Result<StatReply>> Client::stat(Stat request) {
+  if (is_deep(request.path))
+    return ask_deep(&calls(), std::move(request), state_->settings.deadline);
   return state_->ask_there(std::move(request));
 }
 
 Task<Result<ListReply>> Client::list(List request, Links links) {
   request.sparse = true;
+  if (is_deep(request.path))
+    return ask_deep(&calls(), std::move(request), state_->settings.deadline);
   return state_->ask_there(std::move(request), links);
 }
 

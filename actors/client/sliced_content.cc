@@ -1,5 +1,6 @@
 #include "actors/client/sliced_content.h"
 
+#include "actors/client/deep_paths.h"
 #include "messages/crc32c.h"
 
 namespace dfs {
@@ -27,9 +28,19 @@ Result<Part> join_into_part(const std::vector<Payload>& pieces, uint64_t offset,
   return part;
 }
 
+Task<Result<OpenFileReply>> open_deep(Transfer& transfer, OpenFile request) {
+  const Workbench& bench = transfer.bench;
+  DFS_AWAIT_VALUE(OpenFileReply first, ask_deep(&bench.calls, request, bench.ask_deadline));
+  if (!first.info.unfinished) co_return first;
+  // If this fails, the read still works unless the writer goes on.
+  (void)DFS_AWAIT(transfer.ask_monitor(FinishVersion{{first.info.ino}}));
+  co_return DFS_AWAIT(ask_deep(&bench.calls, request, bench.ask_deadline));
+}
+
 }  // namespace
 
 Task<Result<OpenFileReply>> open_to_read(Transfer& transfer, OpenFile request) {
+  if (is_deep(request.path)) co_return DFS_AWAIT(open_deep(transfer, std::move(request)));
   request.slices = true;
   DFS_AWAIT_VALUE(Answer<OpenFile> first, transfer.ask_monitor(request));
   const InodeInfo& info = first.message.info;
@@ -59,7 +70,8 @@ SlicedContent::SlicedContent(Transfer& transfer, std::string path, const OpenFil
 // The present needs no history. Only when the file has changed, it asks for the past.
 Task<Result<SliceList>> SlicedContent::ask(FileRange range) {
   while (true) {
-    const ReadSlices request{{kRootIno, path_}, {}, range, 0, transfer_.options.stale, at_};
+    const ReadSlices request{place_of(path_, info_.ino), {}, range, 0,
+                             transfer_.options.stale,    at_};
     Result<Answer<ReadSlices>> answer = DFS_AWAIT(transfer_.ask_monitor(request));
     const InodeInfo& info = answer ? answer->message.info : info_;
     if (answer && info.ino == info_.ino && info.version == info_.version) {

@@ -5,6 +5,7 @@
 #include <optional>
 #include <set>
 
+#include "actors/client/deep_paths.h"
 #include "actors/client/node_health.h"
 #include "actors/client/remote_object.h"
 #include "messages/blocks.h"
@@ -247,8 +248,11 @@ Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map, O
   DFS_AWAIT_VALUE(FileSurvey file, survey(bus, calls, map, std::move(opened)));
   std::set<ObjectId> seen;
   for (uint64_t offset = 0; file.info.sliced && offset < file.info.size;) {
-    const ReadSlices page{
-        {kRootIno, request.path}, {}, {offset, file.info.size - offset}, 0, request.stale};
+    const ReadSlices page{place_of(request.path, file.info.ino),
+                          {},
+                          {offset, file.info.size - offset},
+                          0,
+                          request.stale};
     DFS_AWAIT_VALUE(const Answer<ReadSlices> answer, calls->ask(service_of(page), page));
     for (const ObjectView& object : answer.message.objects) {
       if (!seen.insert(object.layout.object).second) continue;

@@ -32,7 +32,8 @@ Task<Result<std::optional<WalkedEntry>>> TreeWalk::next() {
   DFS_AWAIT_VALUE(std::optional<WalkedEntry> entry, find_next());
   if (!entry || entry->info.type != FileType::directory) co_return entry;
   Result<ListReply> page = DFS_AWAIT(list(entry->path, ""));
-  if (!page && page.code() != Code::denied) co_return page.error();
+  const bool closed = page.code() == Code::denied || page.code() == Code::bad_name;
+  if (!page && !closed) co_return page.error();
   if (page) {
     open_.push_back({entry->path, std::move(*page)});
   } else {

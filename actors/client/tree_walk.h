@@ -13,7 +13,8 @@ namespace dfs {
 struct WalkedEntry {
   std::string path;
   InodeInfo info;
-  std::optional<Error> closed = {};  // of a directory: why the asker may not list it
+  // Of a directory: `denied` if the asker may not list it, `bad_name` if it is too deep.
+  std::optional<Error> closed = {};
 };
 
 class TreeWalk {

@@ -57,9 +57,11 @@ Task<Result<std::string>> ZipArchive::read(std::string path, ByteRange range) {
   co_return Error{Code::conflict, path + " has changed while it was read; try again"};
 }
 
-Result<void> ZipArchive::leave_out(const std::string& name) {
+Result<void> ZipArchive::leave_out(const std::string& name, Code why) {
   left_out_.emplace(walked_, name);
+  if (why == Code::bad_name) too_deep_.insert(walked_);
   if (left_out_.size() <= kLeftOutMax) return {};
+  if (why == Code::bad_name) return {why, "more than 10,000 of these paths are over 4096 bytes"};
   return {Code::denied, "you may not read more than 10,000 of these files and directories"};
 }
 
@@ -70,8 +72,13 @@ void ZipArchive::add_whole(ZipEntry entry, std::string_view content) {
 }
 
 ZipEntry ZipArchive::left_out_entry(std::string& text) const {
-  text = "You may not read these files and directories:\n\n";
-  for (const auto& [number, name] : left_out_) text += name + "\n";
+  std::string denied;
+  std::string deep;
+  for (const auto& [number, name] : left_out_) (is_too_deep(number) ? deep : denied) += name + "\n";
+  text = denied.empty() ? "" : "You may not read these files and directories:\n\n" + denied;
+  if (!denied.empty() && !deep.empty()) text += "\n";
+  if (!deep.empty())
+    text += "These files and directories have paths of over 4096 bytes:\n\n" + deep;
   return {kLeftOutName, S_IFREG | 0644, begun_ms_, text.size()};
 }
 
@@ -89,7 +96,7 @@ Task<Result<void>> ZipArchive::add_entry(size_t size) {
   }
   ++walked_;
   std::optional<ZipEntry> entry = entry_of(*walked);
-  if (walked->closed) co_return leave_out(entry ? entry->name : "/");
+  if (walked->closed) co_return leave_out(entry ? entry->name : "/", walked->closed->code);
   if (!entry) co_return Result<void>();
   if (walked->info.type != FileType::file || entry->size == 0) {
     add_whole(*entry, walked->info.target);
@@ -98,7 +105,9 @@ Task<Result<void>> ZipArchive::add_entry(size_t size) {
   // The first bytes come before the header: only they show whether the asker may read the file.
   const Result<std::string> first =
       DFS_AWAIT(read(walked->path, {0, std::min<uint64_t>(size, entry->size)}));
-  if (first.code() == Code::denied) co_return leave_out(entry->name);
+  if (first.code() == Code::denied || first.code() == Code::bad_name) {
+    co_return leave_out(entry->name, first.code());
+  }
   if (!first) co_return first.error();
   out_.append(zip_local_header(*entry)).append(*first);
   entry->crc32 = zip_crc32(*first);

@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -19,7 +20,8 @@ namespace dfs {
 class ZipArchive {
  public:
   static constexpr size_t kLeftOutMax = 10'000;
-  // This last entry names what the asker may not read. It exists only if there is such a thing.
+  // This last entry names what the asker may not read, and what is too deep. It exists only if
+  // there is such a thing.
   static constexpr const char* kLeftOutName = "NOT-IN-THIS-ARCHIVE.txt";
 
   // The names in the archive are the paths below `base`, which must hold all roots.
@@ -35,6 +37,8 @@ class ZipArchive {
 
   // By the number of the entry in the walk.
   const std::map<uint64_t, std::string>& left_out() const { return left_out_; }
+  // Whether it was left out for a path of over 4096 bytes.
+  bool is_too_deep(uint64_t number) const { return too_deep_.contains(number); }
 
  private:
   enum class Stage : uint8_t { entries, index, done };
@@ -50,7 +54,7 @@ class ZipArchive {
   Task<Result<std::string>> read(std::string path, ByteRange range);
   void add_whole(ZipEntry entry, std::string_view content);
   void index(ZipEntry entry);
-  Result<void> leave_out(const std::string& name);
+  Result<void> leave_out(const std::string& name, Code why);
   // Nothing for what has no place in an archive: the top directory, fifos, sockets and devices.
   std::optional<ZipEntry> entry_of(const WalkedEntry& walked) const;
   ZipEntry left_out_entry(std::string& text) const;
@@ -71,6 +75,7 @@ class ZipArchive {
   uint64_t index_offset_ = 0;
   std::deque<uint32_t> checksums_;  // of the entries that the index still lacks
   std::map<uint64_t, std::string> left_out_;
+  std::set<uint64_t> too_deep_;
   uint64_t indexed_ = 0;
   uint64_t entries_bytes_ = 0;  // of the indexed entries
   uint64_t index_bytes_ = 0;

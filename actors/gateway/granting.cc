@@ -4,6 +4,7 @@
 #include <set>
 
 #include "actors/client/ask.h"
+#include "actors/client/deep_paths.h"
 #include "actors/client/tree_walk.h"
 #include "actors/gateway/access_lists.h"
 #include "messages/inodes.h"
@@ -65,6 +66,10 @@ class Granting {
       if (!entry) break;
       if (entry->path == root || entry->info.type == FileType::link) continue;
       if (!rights && !entry->info.has_acl) continue;
+      if (is_deep(entry->path)) {  // no change can name it
+        ++skipped_;
+        continue;
+      }
       DFS_CO_CHECK(unless_foreign(DFS_AWAIT(grant(entry->path, rights))));
     }
     co_return Result<void>();

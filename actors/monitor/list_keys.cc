@@ -125,7 +125,10 @@ class KeyWalk {
     if (!is_ahead && !has_start) return {};
     if (key.substr(0, key.find('/')) == kUploadsDirectory) return {};
     if (bucket_.path.size() + key.size() >= kPathBytesMax) {
-      return error_at(Code::too_large, "the bucket has a path of over 4096 bytes", bucket_.path);
+      // No request can name it, nor any key that begins like it. So it is no key.
+      std::string behind = after_prefix(key.substr(0, kPathBytesMax - bucket_.path.size()));
+      if (rows_read_ > kRowsPerPageMax && behind > page_.from()) page_.end_at(std::move(behind));
+      return {};
     }
     if (rows_read_ > kRowsPerPageMax && key > page_.from()) page_.end_at(key);
     if (!is_directory && item.entry.type != FileType::file) return {};

@@ -10,7 +10,7 @@ namespace {
 
 // A directory is named in the place of the one above it when it has nearly all of that.
 constexpr double kNearlyAll = 0.8;
-constexpr size_t kDepthMax = 2048;  // of directories; a path has at most 4096 bytes
+constexpr size_t kDepthMax = 8192;  // of directories; a mount makes paths of up to 16384 bytes
 
 // As much of an inode as is needed of each.
 struct Content {

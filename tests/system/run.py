@@ -30,7 +30,7 @@ FILES = """
     mount_paths mount_holders mount_bytes exports
     mount_programs full_heads clocks console transcripts pages""".split()
     mount_programs full_heads clocks console transcripts pages
-    mount_options released_5b61899 test_script""".split()
+    mount_options deep_paths released_5b61899 test_script""".split()
 SYSTEM_PYTHON = "/usr/bin/python3"
 COUNTS = re.compile(r"\d+ passed, \d+ failed")  # the last line of a run
 WAITING_JOBS = 3

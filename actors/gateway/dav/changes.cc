@@ -1,4 +1,5 @@
 // GET, PUT, MKCOL, DELETE, COPY and MOVE.
+#include "actors/client/deep_paths.h"
 #include "actors/client/tree_walk.h"
 #include "actors/gateway/dav/request.h"
 #include "actors/gateway/granting.h"
@@ -40,12 +41,18 @@ Task<Result<void>> copy_tree(Call call, std::string to, bool deep, bool replace)
   // The walk sees one moment, so it never meets the copy.
   DFS_AWAIT_VALUE(const StatReply now, client.stat(Stat{from}));
   TreeWalk walk(client, {from}, Moment{now.freshness.applied});
+  Result<void> outcome;
   do {
     DFS_AWAIT_VALUE(const std::optional<WalkedEntry> entry, walk.next());
     if (!entry) break;
-    if (entry->closed && deep) co_return *entry->closed;
     const InodeInfo& info = entry->info;
     const std::string copy = to + entry->path.substr(from.size());
+    if (is_deep(entry->path) || is_deep(copy)) {
+      const char* const why = " was not copied: its path or that of its copy is over 4096 bytes";
+      if (outcome) outcome = Error{Code::bad_name, entry->path + why};
+      continue;
+    }
+    if (entry->closed && deep) co_return *entry->closed;
     if (info.type == FileType::directory) {
       DFS_AWAIT_OK(client.make_dir(MakeDir{copy, false, info.plain_mode() | 0700}));
     } else if (info.type == FileType::link) {
@@ -60,7 +67,7 @@ Task<Result<void>> copy_tree(Call call, std::string to, bool deep, bool replace)
     }
     if (info.has_xattrs) DFS_AWAIT_OK(copy_properties(client, entry->path, copy));
   } while (deep);
-  co_return Result<void>();
+  co_return outcome;
 }
 
 Task<Result<void>> move_tree(Call call, std::string to, bool replace) {
