@@ -7,6 +7,7 @@
 #include "actors/client/deep_paths.h"
 #include "actors/client/tree_walk.h"
 #include "actors/gateway/access_lists.h"
+#include "actors/gateway/views.h"
 #include "messages/inodes.h"
 
 namespace dfs::gateway {
