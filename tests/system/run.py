@@ -27,10 +27,8 @@ FILES = """
     snapshots space file_commands links trees modes cache shell self_description event_replay
     event_tap gateway gateway_faults gateway_hostile s3_programs s3_hostile s3_protocol s3_files
     homes gateway_sharing gateway_uploads webdav http_conditions mounts mount_calls mount_faults
-    mount_paths mount_holders mount_bytes exports
-    mount_programs full_heads clocks console transcripts pages""".split()
-    mount_programs full_heads clocks console transcripts pages
-    mount_options deep_paths released_5b61899 test_script""".split()
+    mount_paths mount_holders mount_bytes exports mount_programs full_heads clocks console
+    transcripts pages mount_options deep_paths released_5b61899 test_script""".split()
 SYSTEM_PYTHON = "/usr/bin/python3"
 COUNTS = re.compile(r"\d+ passed, \d+ failed")  # the last line of a run
 WAITING_JOBS = 3
