@@ -56,7 +56,7 @@ class FileSystem {
   // For a file handle of open_by_handle_at(2): the inode itself, or its directory.
   Task<Result<InodeView>> look_up_node(Who who, Node node, bool parent);
   void forget(Node node, uint64_t answers) { kernel_names_.forget(ino_in(node), answers); }
-  Task<Result<InodeView>> make(MakeInode request);
+  Task<Result<InodeView>> make(Who who, MakeInode request);
   Task<Result<InodeView>> link(Who who, Ino ino, At at);
   Task<Result<void>> remove(Who who, At at, bool directory);
   Task<Result<void>> move(Who who, MoveName request);
@@ -126,7 +126,7 @@ class FileSystem {
   void note_size(const InodeView& view);
   InodeView with_name(InodeView view, Ino directory, const std::string& name);
   Task<Result<StatReply>> ask_name(Who who, Ino directory, std::string name);
-  Task<Result<InodesChanged>> make_inode(MakeInode request);
+  Task<Result<InodesChanged>> make_inode(uint32_t pid, MakeInode request);
   Task<Result<void>> commit_before_naming(Ino ino);
   Task<Result<void>> set_acl(Who who, ChangeXattr request);
 

@@ -109,7 +109,7 @@ Answered make(FuseCall call, const char* name, mode_t mode, dev_t device, const 
                           fuse_req_ctx(call.request)->umask,
                           device,
                           target};
-  const auto view = DFS_AWAIT(call.system.make(request));
+  const auto view = DFS_AWAIT(call.system.make(call.who(), request));
   co_return call.answer_entry(view);
 }
 

@@ -31,7 +31,8 @@ struct Who {
 // What a request of the kernel does not tell of the system call behind it.
 enum class SystemCall : uint8_t {
   unknown,
-  of_kernel,        // a thread of the kernel calls, such as the NFS server
+  not_repeated,     // after ESTALE: bind(2), and calls of the kernel's NFS server
+  makes_name,       // mkdir(2), mknod(2), symlink(2) or link(2), for the name in question
   by_path,          // chmod(2) and its relatives, but not fchmod(2)
   write_no_append,  // pwritev2(2) with RWF_NOAPPEND
   other,
@@ -50,7 +51,8 @@ class Kernel {
   // The kernel looks the name up again before its next use.
   virtual Task<void> expire_name(Ino directory, std::string name) = 0;
 
-  virtual Task<SystemCall> call_of(uint32_t pid) = 0;
+  // `name`: the one that the thread looks up.
+  virtual Task<SystemCall> call_of(uint32_t pid, std::string name = {}) = 0;
   virtual std::vector<uint32_t> groups_of(uint32_t pid) = 0;
 };
 

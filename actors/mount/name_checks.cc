@@ -19,6 +19,11 @@ std::vector<CachedName> refused_of(const std::vector<CachedName>& sent, const Er
   return refused.empty() ? sent : refused;
 }
 
+bool is_repeated(SystemCall call, const Subjects& subjects) {
+  if (!subjects.maybe_by_descriptor) return call != SystemCall::not_repeated;
+  return call == SystemCall::unknown ? !subjects.likely_open : call == SystemCall::by_path;
+}
+
 }  // namespace
 
 bool names_are_outdated(const Error& error) {
@@ -32,19 +37,34 @@ std::vector<CachedName> NameChecks::way_of(uint32_t pid, const Subjects& subject
   return way;
 }
 
-Task<bool> NameChecks::is_by_path(uint32_t pid, const Subjects& subjects) {
-  const SystemCall call = DFS_AWAIT(common_.kernel.call_of(pid));
-  if (!subjects.maybe_by_descriptor) co_return call != SystemCall::of_kernel;
-  co_return call == SystemCall::unknown ? !subjects.likely_open : call == SystemCall::by_path;
-}
-
 Task<Result<std::vector<CachedName>>> NameChecks::judge(uint32_t pid, Subjects subjects,
                                                         std::vector<CachedName> sent, Error error) {
-  const bool by_path = DFS_AWAIT(is_by_path(pid, subjects));
-  if (!by_path) co_return std::vector<CachedName>();
+  const SystemCall call = DFS_AWAIT(common_.kernel.call_of(pid));
+  if (!is_repeated(call, subjects)) co_return std::vector<CachedName>();
+  co_return DFS_AWAIT(refuse(pid, subjects, refused_of(sent, error)));
+}
+
+Task<Result<std::vector<CachedName>>> NameChecks::judge_look_up(uint32_t pid, Ino directory,
+                                                                std::string name, bool known,
+                                                                std::vector<CachedName> sent,
+                                                                Error error) {
+  const SystemCall call = DFS_AWAIT(common_.kernel.call_of(pid, name));
+  // The kernel does not repeat mkdir(2) and its relatives if their last look-up fails. So that
+  // look-up finds nothing, and the request to make the name gets the ESTALE.
+  if (call == SystemCall::makes_name) co_return posix_error(ENOENT);
+  if (call == SystemCall::unknown || call == SystemCall::not_repeated) {
+    for (const CachedName& each : refused_of(sent, error)) common_.background.spawn(expire(each));
+    co_return std::vector<CachedName>();
+  }
+  // After any error the kernel drops a name that it had, and asks again. Only that error counts.
+  if (known) co_return posix_error(ESTALE);
+  co_return DFS_AWAIT(refuse(pid, {directory}, refused_of(sent, error)));
+}
+
+Task<Result<std::vector<CachedName>>> NameChecks::refuse(uint32_t pid, Subjects subjects,
+                                                         std::vector<CachedName> outdated) {
   // This mount itself may have changed a name while the request was on its way.
   std::vector<CachedName> way = way_of(pid, subjects);
-  std::vector<CachedName> outdated = refused_of(sent, error);
   std::erase_if(outdated, [&](const auto& name) { return std::ranges::count(way, name) == 0; });
   if (outdated.empty()) co_return way;
   for (const CachedName& name : outdated) {

@@ -33,13 +33,18 @@ class NameChecks {
   // to ask again.
   Task<Result<std::vector<CachedName>>> judge(uint32_t pid, Subjects subjects,
                                               std::vector<CachedName> sent, Error error);
+  // The same for the look-up of `name`. `known`: the kernel had the name in its cache.
+  Task<Result<std::vector<CachedName>>> judge_look_up(uint32_t pid, Ino directory, std::string name,
+                                                      bool known, std::vector<CachedName> sent,
+                                                      Error error);
   // The thread has looked this name up. In a second try, its path passes no other name of the
   // inode.
   void looked_up(uint32_t pid, const CachedName& name);
   void call_ended(uint32_t pid) { trying_again_.erase(pid); }
 
  private:
-  Task<bool> is_by_path(uint32_t pid, const Subjects& subjects);
+  Task<Result<std::vector<CachedName>>> refuse(uint32_t pid, Subjects subjects,
+                                               std::vector<CachedName> outdated);
   Task<void> expire(CachedName name);
 
   MountCommon& common_;

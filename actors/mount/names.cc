@@ -19,22 +19,18 @@ InodeView FileSystem::with_name(InodeView view, Ino directory, const std::string
   return view;
 }
 
-// If the kernel has the name, it only asks whether that is still good. After any error it drops the
-// name and asks again. So only the second ESTALE makes it repeat the whole path.
 Task<Result<StatReply>> FileSystem::ask_name(Who who, Ino directory, std::string name) {
-  const Subjects subjects{directory};
   LookUp request{{directory, "/" + name}, who.as};
-  request.as.cached = checks_.way_of(who.pid, subjects);
+  request.as.cached = checks_.way_of(who.pid, {directory});
   while (true) {
     Result<StatReply> reply = DFS_AWAIT(common_.session.ask(request));
     if (reply) co_return reply;
-    const bool asks_again = kernel_names_.drop(directory, name);
+    const bool known = kernel_names_.drop(directory, name);
     const bool outdated = names_are_outdated(reply.error());
     if (outdated || is_stale(reply.error())) listings_.forget();
     if (!outdated) co_return reply;
-    if (asks_again) co_return posix_error(ESTALE);
-    DFS_AWAIT_VALUE(request.as.cached,
-                    checks_.judge(who.pid, subjects, request.as.cached, reply.error()));
+    DFS_AWAIT_VALUE(request.as.cached, checks_.judge_look_up(who.pid, directory, name, known,
+                                                             request.as.cached, reply.error()));
   }
 }
 
@@ -68,17 +64,17 @@ Task<Result<InodeView>> FileSystem::look_up_node(Who who, Node node, bool parent
   co_return view;
 }
 
-// The kernel has just looked up the missing name, and that request checked the path.
-Task<Result<InodesChanged>> FileSystem::make_inode(MakeInode request) {
+Task<Result<InodesChanged>> FileSystem::make_inode(uint32_t pid, MakeInode request) {
   if (is_too_long(request.at)) co_return posix_error(ENAMETOOLONG);
-  Result<InodesChanged> reply = DFS_AWAIT(common_.session.ask(std::move(request)));
+  const Subjects subjects = request.nameless ? Subjects{request.at.in} : Subjects{0, {request.at}};
+  Result<InodesChanged> reply = DFS_AWAIT(ask_by_path(pid, subjects, std::move(request)));
   listings_.forget();
   co_return reply;
 }
 
-Task<Result<InodeView>> FileSystem::make(MakeInode request) {
+Task<Result<InodeView>> FileSystem::make(Who who, MakeInode request) {
   const Instant asked = common_.bus.now();
-  DFS_AWAIT_VALUE(const InodesChanged reply, make_inode(request));
+  DFS_AWAIT_VALUE(const InodesChanged reply, make_inode(who.pid, request));
   co_return with_name(learn(reply, asked), request.at.in, request.at.path.substr(1));
 }
 

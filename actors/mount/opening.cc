@@ -116,7 +116,7 @@ Task<Result<CreatedFile>> FileSystem::create(Who who, MakeInode request, OpenMod
   while (true) {
     request.mount = common_.session.id();
     const Instant asked = common_.bus.now();
-    Result<InodesChanged> reply = DFS_AWAIT(make_inode(request));
+    Result<InodesChanged> reply = DFS_AWAIT(make_inode(who.pid, request));
     if (reply.code() == Code::fenced) {
       DFS_AWAIT_OK(common_.session.replace(request.mount));
       continue;

@@ -1,8 +1,12 @@
 #include "actors/mount/processes.h"
 
+#include <fcntl.h>
 #include <sys/syscall.h>
+#include <unistd.h>
 
+#include <algorithm>
 #include <array>
+#include <climits>
 #include <csignal>
 #include <fstream>
 #include <sstream>
@@ -32,8 +36,56 @@ constexpr long kSetxattrat = 463;
 constexpr long kRemovexattrat = 466;
 constexpr uint64_t kNoAppend = 0x20;
 
+// Of a call that makes a name: which arguments are its paths.
+struct PathArguments {
+  size_t made;
+  std::optional<size_t> linked = {};
+};
+
+std::optional<PathArguments> paths_of(long number) {
+  switch (number) {
+#ifdef SYS_mkdir
+    case SYS_mkdir:
+    case SYS_mknod:
+      return PathArguments{0};
+    case SYS_symlink:
+      return PathArguments{1};
+    case SYS_link:
+      return PathArguments{1, 0};
+#endif
+    case SYS_mkdirat:
+    case SYS_mknodat:
+      return PathArguments{1};
+    case SYS_symlinkat:
+      return PathArguments{2};
+    case SYS_linkat:
+      return PathArguments{3, 1};
+    default:
+      return std::nullopt;
+  }
+}
+
+// The names in the path at that address of the program.
+std::vector<std::string> names_at(uint32_t pid, uint64_t address) {
+  std::array<char, PATH_MAX + 1> path{};
+  const int memory =
+      ::open(("/proc/" + std::to_string(pid) + "/mem").c_str(), O_RDONLY | O_CLOEXEC);
+  if (memory < 0) return {};
+  [[maybe_unused]] const ssize_t size =
+      ::pread(memory, path.data(), PATH_MAX, static_cast<off_t>(address));
+  ::close(memory);
+  std::vector<std::string> names;
+  std::istringstream text(path.data());
+  for (std::string name; std::getline(text, name, '/');) {
+    if (!name.empty()) names.push_back(name);
+  }
+  return names;
+}
+
 SystemCall kind_of(long number, const std::array<uint64_t, 6>& arguments) {
   switch (number) {
+    case SYS_bind:
+      return SystemCall::not_repeated;
     case SYS_pwritev2:
       return (arguments[5] & kNoAppend) != 0 ? SystemCall::write_no_append : SystemCall::other;
 #ifdef SYS_chmod
@@ -93,16 +145,25 @@ std::vector<uint32_t> groups_of_program(uint32_t pid) {
   return groups;
 }
 
-std::optional<SystemCall> call_of_program(uint32_t pid) {
+std::optional<SystemCall> call_of_program(uint32_t pid, const std::string& name) {
   std::map<std::string, std::string> status = status_of(pid);
-  if (is_kernel_thread(status)) return SystemCall::of_kernel;
+  if (is_kernel_thread(status)) return SystemCall::not_repeated;
   std::ifstream file("/proc/" + std::to_string(pid) + "/syscall");
   std::string number;
   if (file >> number && number == "running") return std::nullopt;
   std::array<uint64_t, 6> arguments{};
   for (uint64_t& argument : arguments) file >> std::hex >> argument;
   if (!file) return SystemCall::unknown;
-  return kind_of(std::strtol(number.c_str(), nullptr, 10), arguments);
+  const long call = std::strtol(number.c_str(), nullptr, 10);
+  const std::optional<PathArguments> paths = paths_of(call);
+  if (!paths || name.empty()) return kind_of(call, arguments);
+  const std::vector<std::string> made = names_at(pid, arguments[paths->made]);
+  if (made.empty()) return SystemCall::unknown;
+  if (made.back() != name) return SystemCall::other;
+  // The look-up may also be for an earlier name that is the same.
+  auto count = std::ranges::count(made, name);
+  if (paths->linked) count += std::ranges::count(names_at(pid, arguments[*paths->linked]), name);
+  return count == 1 ? SystemCall::makes_name : SystemCall::unknown;
 }
 
 }  // namespace dfs::mount

@@ -5,7 +5,7 @@ import shutil
 import subprocess
 import textwrap
 
-from mounting import Mount
+from mounting import two_mounts
 from support import (MIB, ROOT, Skipped, check, check_equal, make_bytes, read_bytes, test,
                      write_bytes)
 
@@ -24,8 +24,7 @@ def exported(t, *programs):
             raise Skipped(f"needs {program}")
     if subprocess.run(["unshare", "--net", "--pid", "--fork", "true"], check=False).returncode:
         raise Skipped("needs namespaces")
-    cluster = t.cluster(storages=1, replicas=1)
-    server, other = Mount(cluster), Mount(cluster, "attributes-last=0")
+    server, other = two_mounts(t, "attributes-last=0")
     server.run("mkdir -m 777 share")
     write_bytes(t.path("sent"), make_bytes(3 * MIB))
     return server, other
@@ -73,7 +72,7 @@ def ganesha_exports_a_mount(t):
         "NFSV4 { Graceless = true; RecoveryRoot = /run; Only_Numeric_Owners = true; }\n"
         + settings_in_page("EXPORT {", server / "share")).encode())
     run_alone(t, server, f"""
-        ganesha.nfsd -f ganesha.conf -L $PWD/ganesha.log -p /run/pid
+        ganesha.nfsd -f $PWD/ganesha.conf -L $PWD/ganesha.log -p /run/pid
         at() {{ echo "nfs://127.0.0.1/share$1?version=4"; }}
         again nfs-ls $(at)
         nfs-cp sent $(at /f)

@@ -75,6 +75,10 @@ def mounted_reads_by_path_follow_renames_and_links(t):
     check_equal(os.listdir(there / "d"), ["third"], "the listing")
     here.run("mv d d.oldest; mkdir d; echo fourth > d/fourth")
     check_equal(read_bytes(there / "d/fourth"), b"fourth\n", "a name of the new directory alone")
+    for old, made in (("5", "d/fourth"), ("6", "d/sub/deeper")):
+        here.run(f"mv d d.{old}; mkdir -p d/sub")
+        os.mkdir(there / made)
+        check_equal(os.listdir(here / made), [], "a directory whose way the old one did not have")
 
 
 @test

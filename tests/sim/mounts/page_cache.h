@@ -15,7 +15,9 @@ class PageCache : public mount::Kernel {
   void drop_attributes(mount::Node) override {}
   Task<void> grow(mount::Node, uint64_t, char) override { co_return; }
   Task<void> expire_name(Ino, std::string) override { co_return; }
-  Task<mount::SystemCall> call_of(uint32_t) override { co_return mount::SystemCall::other; }
+  Task<mount::SystemCall> call_of(uint32_t, std::string) override {
+    co_return mount::SystemCall::other;
+  }
   std::vector<uint32_t> groups_of(uint32_t) override { return {}; }
   Task<void> drop_pages(mount::Node node, FileRange) override {
     DFS_AWAIT(sleep(bus_, std::chrono::milliseconds(bus_.random() % 5)));

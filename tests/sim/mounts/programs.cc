@@ -170,7 +170,7 @@ MountWorker::Done MountWorker::use_flag(Mounted& mounted) {
       promises_.shared.begin("flag", makes ? "mkdir" : "rmdir", becomes(after), true);
   Result<void> outcome;
   if (makes) {
-    const auto made = DFS_AWAIT(mounted.system.make({flag, {}, FileType::directory}));
+    const auto made = DFS_AWAIT(mounted.system.make({}, {flag, {}, FileType::directory}));
     if (!made) outcome = made.error();
   } else {
     outcome = DFS_AWAIT(mounted.system.remove({}, flag, true));
