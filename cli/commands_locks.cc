@@ -90,8 +90,9 @@ class Holding {
   }
   // Calls `lost` on the client's thread, if it comes to that.
   void watch(std::function<void(const Error&)> lost) {
-    context_.session().post(
-        [owner = owner_, lost](Client& client) { client.scope().spawn(tell_loss(owner, lost)); });
+    context_.session().post([owner = owner_, lost](Client& client) {
+      client.scope().spawn(tell_loss(client.bus(), owner, lost));
+    });
   }
   Result<LockReply> release(LockId lock) {
     return context_.session().run<LockReply>(
@@ -103,10 +104,12 @@ class Holding {
     while (!owner->lost()) DFS_AWAIT(owner->changed.wait());
     co_return *owner->lost();
   }
-  static Task<void> tell_loss(std::shared_ptr<LockOwner> owner,
+  static Task<void> tell_loss(Bus& bus, std::shared_ptr<LockOwner> owner,
                               std::function<void(const Error&)> lost) {
     while (!owner->lost()) DFS_AWAIT(owner->changed.wait());
     lost(*owner->lost());
+    // This flow may be the last that has the owner, whose own flow is still on the stack.
+    DFS_AWAIT(sleep(bus, Duration::zero()));
   }
   static Task<Result<LockReply>> release_of(std::shared_ptr<LockOwner> owner, LockId lock) {
     DFS_AWAIT_OK(owner->release(lock));

@@ -45,6 +45,8 @@ class EventContent : public Content {
   Task<Result<void>> begin(Query query) {
     scope_.spawn(read(std::move(query)));
     while (!begun_ && !over_) DFS_AWAIT(changed_.wait());
+    // The flow that notified is still on the stack, and the caller may destroy this object next.
+    DFS_AWAIT(sleep(session_->bus, Duration::zero()));
     if (!begun_ && failure_) co_return *failure_;
     co_return Result<void>();
   }
