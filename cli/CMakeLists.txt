@@ -110,6 +110,7 @@ dfs_library(dfs_commands
   commands_zip.cc
   completion.cc
   completion_scripts.cc
+  completion_words.cc
   context.cc
   event_start.cc
   file_attributes.cc

@@ -8,6 +8,7 @@
 #include "cli/commands.h"
 #include "cli/completion.h"
 #include "cli/completion_scripts.h"
+#include "cli/completion_words.h"
 #include "cli/man_pages.h"
 #include "cli/programs.h"
 #include "cli/words.h"
@@ -21,6 +22,7 @@ namespace fs = std::filesystem;
 struct CompleteOptions {
   std::vector<std::string> words;
   bool as_line = false;
+  bool with_nul = false;
 };
 
 // Says nothing of failures: whoever presses Tab without a cluster just gets nothing.
@@ -30,19 +32,27 @@ int complete(Context& context, const CompleteOptions& options, Command dfsctl) {
   if (security) context.options.security = *security;
   context.options.quiet = true;
   context.options.timeout = std::chrono::milliseconds(kCompletionMsMax);
+  const std::vector<std::string>& words = options.words;
   if (!options.as_line) {
-    for (const Suggestion& one : suggestions(app, context, options.words, security.ok())) {
-      context.print(one.word + "\t" + one.about);
+    for (const Suggestion& one : suggestions(app, context, words, security.ok())) {
+      if (options.with_nul) {
+        context.write(one.word + '\0');
+      } else if (printable("/" + one.word) == "/" + one.word) {
+        // A tab or a newline would end the word, and fish shows some control characters raw.
+        context.print(one.word + "\t" + one.about);
+      }
     }
     return kExitOk;
   }
-  OpenLine line = open_words(options.words.empty() ? "" : options.words.front());
+  BashTab tab{words.empty() ? "" : words.front()};
+  if (words.size() > 1) tab.replaced = words[1];
+  // COMP_TYPE: '?' lists the replies, '%' goes through them, and '*' inserts them all.
+  if (words.size() > 2)
+    tab.inserts_common = words[2] != "63" && words[2] != "37" && words[2] != "42";
+  OpenLine line = open_words(tab.line);
   if (line.words.size() > 1) line.words.erase(line.words.begin());
-  for (const Suggestion& one : suggestions(app, context, line.words, security.ok())) {
-    // An opening quote is the shell's own: it keeps it, and closes it.
-    const bool quoted = line.quote == '\'' || line.quote == '"';
-    context.print(quoted ? one.word : open_quoted_word(one.word, 0));
-  }
+  const std::vector<Suggestion> choices = suggestions(app, context, line.words, security.ok());
+  for (const std::string& reply : bash_replies(tab, choices)) context.print(reply);
   return kExitOk;
 }
 
@@ -115,7 +125,8 @@ void declare_completion_commands(Command dfsctl) {
       dfsctl.add("complete", "what may come next, for those scripts", {}).hidden().local();
   CompleteOptions& options = asked.runs(complete, dfsctl);
   asked.option("WORD", options.words, "of the command line, the last one unfinished");
-  asked.flag("--line", options.as_line, "the one word is the whole line, quotes and all");
+  asked.flag("--line", options.as_line, "for bash: the line, the text to replace, COMP_TYPE");
+  asked.flag("--null", options.with_nul, "end each word with a NUL, and do not describe it");
 
   Command man = dfsctl
                     .add("man", "show the manual page of a command, or write them all",

@@ -4,26 +4,18 @@ namespace dfs::cli {
 
 namespace {
 
-// bash takes '=' and ':' for ends of words, which names may hold: what stands before the last of
-// them is taken off again.
+// dfsctl quotes the replies (completion_words.h). The script must not expand them, not even as
+// patterns.
 constexpr const char* kBash =
     R"script(# Completion of dfsctl for bash. Where it is wanted, as in ~/.bashrc:
 #   eval "$(dfsctl completion bash)"
 _dfsctl() {
-  local line=${COMP_LINE:0:COMP_POINT} current=${COMP_WORDS[COMP_CWORD]} word i
-  local IFS=$'\n'
-  local found=($("${COMP_WORDS[0]}" complete --line -- "$line" 2>/dev/null))
-  COMPREPLY=("${found[@]}")
-  compopt -o nospace 2>/dev/null
-  if [[ ${#COMPREPLY[@]} -eq 1 && ${COMPREPLY[0]} != */ && $current != [\'\"]* ]]; then
-    COMPREPLY[0]+=' '
+  mapfile -t COMPREPLY < <("${COMP_WORDS[0]}" complete --line -- \
+    "${COMP_LINE:0:COMP_POINT}" "${2-${COMP_WORDS[COMP_CWORD]}}" "${COMP_TYPE-}" 2>/dev/null)
+  if [[ ${COMPREPLY[0]-} == */ ]]; then
+    compopt -o nospace 2>/dev/null
   fi
-  if [[ $current != *[\'\"\\]* && $line =~ ([^[:blank:]]*[:=])[^[:blank:]:=]*$ ]]; then
-    local before=${BASH_REMATCH[1]}
-    for i in "${!COMPREPLY[@]}"; do
-      COMPREPLY[i]=${COMPREPLY[i]#"$before"}
-    done
-  fi
+  return 0
 }
 complete -F _dfsctl dfsctl
 )script";
@@ -33,16 +25,18 @@ constexpr const char* kZsh = R"script(#compdef dfsctl
 #   eval "$(dfsctl completion zsh)"
 _dfsctl() {
   local -a words_found ends_found
-  local line word
-  local -a typed=("${(@Q)words[2,CURRENT-1]}" "${(Q)PREFIX}")
-  while IFS= read -r line; do
-    word=${line%%$'\t'*}
-    if [[ $word == */ ]]; then
+  local word quote=$compstate[quote]
+  local current=$quote$PREFIX${quote#\$}
+  local -a typed=("${(@Q)words[2,CURRENT-1]}" "${(Q)current}")
+  while IFS= read -r -d '' word; do
+    if [[ $quote == [\'\"] && $word == *[[:INVALID:][:INCOMPLETE:]]* ]]; then
+      continue  # zsh cannot write such bytes between these quotes
+    elif [[ $word == */ ]]; then
       words_found+=("$word")
     else
       ends_found+=("$word")
     fi
-  done < <("${words[1]}" complete -- "${typed[@]}" 2>/dev/null)
+  done < <("${words[1]}" complete --null -- "${typed[@]}" 2>/dev/null)
   (( ${#words_found} )) && compadd -S '' -- "${words_found[@]}"
   (( ${#ends_found} )) && compadd -- "${ends_found[@]}"
 }
@@ -58,7 +52,7 @@ constexpr const char* kFish =
 #   dfsctl completion fish | source
 function __dfsctl_complete
   set -l typed (commandline -opc)
-  set -l current (commandline -ct)
+  set -l current (commandline -ot)
   command $typed[1] complete -- $typed[2..-1] "$current" 2>/dev/null
 end
 complete -c dfsctl -f -a '(__dfsctl_complete)'

@@ -93,7 +93,7 @@ struct LineEditor::State {
     const Completion found = state.complete(before);
     const std::string replaced = before.substr(before.size() - found.erase);
     if (found.insert != replaced && !found.insert.empty()) {
-      el_deletestr(editor, static_cast<int>(found.erase));
+      el_deletestr(editor, static_cast<int>(columns_of(replaced)));  // it counts characters
       return el_insertstr(editor, found.insert.c_str()) == 0 ? CC_REFRESH : CC_ERROR;
     }
     if (found.shown.empty()) return CC_REFRESH_BEEP;

@@ -1,8 +1,6 @@
 #include "cli/words.h"
 
-#include <algorithm>
 #include <cstdint>
-#include <cstdio>
 #include <cstdlib>
 
 #include "cli/output.h"
@@ -13,11 +11,6 @@ namespace {
 
 constexpr std::string_view kBlanks = " \t\r\n";
 constexpr std::string_view kSpecial = " \t\n\\'\"#$&*()[]{}<>?;|`!~";
-
-bool is_control(char letter) {
-  const auto byte = static_cast<unsigned char>(letter);
-  return byte < 0x20 || byte == 0x7f;
-}
 
 // Reads one line; `at` moves on.
 class Splitter {
@@ -72,7 +65,14 @@ class Splitter {
     ++at_;
   }
 
+  void leave_open(char quote, size_t text_begins) {
+    open_ = true;
+    out_.open_quote = quote;
+    out_.quote_ends = text_begins;
+  }
+
   void quoted(char quote, std::string& text) {
+    const size_t begin = at_;
     while (at_ < line_.size()) {
       const char letter = line_[at_++];
       if (letter == quote) return;
@@ -80,17 +80,18 @@ class Splitter {
                            std::string_view("\\\"$`").find(line_[at_]) != std::string_view::npos;
       text.push_back(escapes ? line_[at_++] : letter);
     }
-    open_ = true;
+    leave_open(quote, begin);
   }
 
   // After $'.
   void escaped(std::string& text) {
+    const size_t begin = at_;
     while (at_ < line_.size()) {
       const char letter = line_[at_++];
       if (letter == '\'') return;
       text.push_back(letter == '\\' && at_ < line_.size() ? escape() : letter);
     }
-    open_ = true;
+    leave_open('$', begin);
   }
 
   // After the backslash.
@@ -149,15 +150,15 @@ OpenLine open_words(std::string_view line) {
 }
 
 std::string open_quoted_word(std::string_view word, char quote) {
-  if (std::any_of(word.begin(), word.end(), is_control)) quote = '$';
+  // Bytes that are no text would not pass the line editor, and some characters steer a terminal.
+  if (std::string shown = printable(word); shown != word) {
+    shown.pop_back();
+    return shown;
+  }
   std::string text;
   if (quote != 0) text = quote == '$' ? "$'" : std::string(1, quote);
   for (const char letter : word) {
-    if (quote == '$' && is_control(letter)) {
-      char hex[8];
-      std::snprintf(hex, sizeof hex, "\\x%02x", static_cast<unsigned char>(letter));
-      text += hex;
-    } else if (quote == '\'' && letter == '\'') {
+    if (quote == '\'' && letter == '\'') {
       text += "'\\''";
     } else {
       const std::string_view special = quote == 0     ? kSpecial

@@ -19,6 +19,8 @@ struct OpenLine {
   std::vector<std::string> words;  // the last is the one that is being typed, perhaps empty
   size_t last_begins = 0;          // where in the line it does
   char quote = 0;                  // how it is quoted: ' or ", '$' for $'…', or 0
+  char open_quote = 0;             // likewise, the quote that is open at the end of the line
+  size_t quote_ends = 0;           // where the text inside that quote begins
 };
 OpenLine open_words(std::string_view line);
 

@@ -18,8 +18,8 @@ tests=(
   python3-zmq python3-msgpack python3-crc32c python3-yaml
   iproute2 man-db patch rsync acl wget curl xfsprogs btrfs-progs tshark clang libclang-rt-14-dev
   prometheus flake8 mypy shellcheck clang-tidy lld git zstd openssl attr fio
-  awscli s3cmd rclone restic python3-boto3 litmus cadaver davfs2 unzip systemd
   samba smbclient nfs-ganesha nfs-ganesha-vfs libnfs-utils
+  awscli s3cmd rclone restic python3-boto3 litmus cadaver davfs2 unzip systemd zsh fish
 )
 
 wanted=("${build[@]}")

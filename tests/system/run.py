@@ -30,6 +30,7 @@ FILES = """
     mount_paths mount_holders mount_bytes exports mount_programs full_heads clocks console
     transcripts pages mount_options deep_paths released_5b61899 test_script""".split()
     gateway_refusals
+    gateway_refusals completion
     mount_programs full_heads clocks console transcripts pages""".split()
 SYSTEM_PYTHON = "/usr/bin/python3"
 COUNTS = re.compile(r"\d+ passed, \d+ failed")  # the last line of a run
