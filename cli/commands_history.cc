@@ -2,6 +2,7 @@
 #include <memory>
 
 #include "actors/client/ask.h"
+#include "actors/client/in_place.h"
 #include "cli/command_line.h"
 #include "cli/links.h"
 #include "cli/lock_choice.h"
@@ -131,13 +132,14 @@ void bring_back(Context& context, const RestoreOptions& options, const std::stri
   if (!lock) return (void)context.fail("", lock.error());
   const std::string to = options.to.empty() ? path : options.to;
   TreeCopy copy{path, moment, to, true, options.dry_run, *lock};
-  if (info->type == FileType::directory) {
-    auto place = real_place(context, to);
-    if (!place) return (void)context.fail(to, place.error());
-    copy.to = std::move(*place);
-  }
-  if (!options.dry_run && parent_path(to) != "/") {
-    auto made = context.session().make_dir(parent_path(to), true);
+  copy.in_place = true;
+  auto place = context.session().run<std::string>([&](Client& client) {
+    return to == path ? place_to_restore(client, to, moment) : real_place_at(client, to, Moment());
+  });
+  if (!place) return (void)context.fail(to, place.error());
+  copy.to = std::move(*place);
+  if (!options.dry_run && parent_path(copy.to) != "/") {
+    auto made = context.session().make_dir(parent_path(copy.to), true);
     if (!made) return (void)context.fail(to, made.error());
   }
   CopyCounts counts;

@@ -290,6 +290,17 @@ void carry(const Told& told, TransferOptions& options) {
   options.given = told.given;
 }
 
+Result<void> remove_if_link(Context& context, const std::string& path, const LockOptions& lock) {
+  const auto there = context.stat(path, Moment());
+  if (!there) return there.code() == Code::not_found ? Result<void>() : there.error();
+  if (there->type != FileType::link) return {};
+  Remove request{path};
+  request.expected_ino = there->ino;
+  DFS_CHECK(context.session().run<RemoveReply>(
+      [&](Client& client) { return client.remove(request, lock); }));
+  return {};
+}
+
 // What is not there any more cannot be taken, whatever is allowed.
 Error with_advice(Error error) {
   const auto reason = error.cause.find("reason");
@@ -312,6 +323,7 @@ Result<TransferReport> put_one(Context& context, FileAttributes& attributes, con
   }
   auto opened = open_local(move.local, {attributes.all(), may_change});
   if (!opened) return std::move(opened).error();
+  if (move.over_link) DFS_CHECK(remove_if_link(context, move.remote, own.lock));
   attributes.count(opened->unkept);
   const bool file = opened->attributes.mode.has_value();
   if (file) carry(attributes.told(FileType::file, opened->attributes), own);

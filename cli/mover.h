@@ -22,6 +22,7 @@ struct Move {
   uint64_t bytes = Source::kUnknownSize;
   int64_t modified_ns = 0;  // of the source, where it is known
   bool in_tree = false;     // with others, whose names may be like those of unfinished files
+  bool over_link = false;   // a put replaces a symbolic link at `remote`, and does not follow it
 };
 
 // Moves files, several at once, and says how it went. Put and get differ only in `move`. Of small

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/client/in_place.h"
 #include "cli/many_steps.h"
 #include "cli/tree_target.h"
 #include "cli/walking.h"
@@ -43,14 +44,14 @@ Result<bool> may_leave(Context& context, const TreeCopy& copy) {
   auto wanted = context.stat(copy.from, copy.at);
   if (!wanted) return wanted.error();
   auto there = context.stat(copy.to, Moment());
-  if (there && there->type == FileType::link && !copy.dry_run) {
-    // What was here comes back here, and not where the link leads.
-    auto removed = context.session().remove(copy.to);
-    if (!removed) return removed.error();
-  }
   if (there) return has_content(*there, *wanted);
   if (there.code() == Code::not_found) return false;
   return there.error();
+}
+
+Result<std::string> real_source(Context& context, const TreeCopy& copy) {
+  return context.session().run<std::string>(
+      [&](Client& client) { return real_place_at(client, copy.from, copy.at); });
 }
 
 struct FilePair {
@@ -80,6 +81,10 @@ class FileCopier {
   FileCopier(Context& context, const TreeCopy& copy, CopyCounts& counts, Outage& outage)
       : context_(context), copy_(copy), counts_(counts), outage_(outage) {}
 
+  // From now on, a copy replaces a link at its name and follows none. `real_from` is what
+  // real_source() returned.
+  void stay_in_place(std::string real_from) { real_from_ = std::move(real_from); }
+
   void copy(std::span<const FilePair> pairs) {
     const Instant begun = steady_now();
     const auto copied = ask(pairs);
@@ -102,9 +107,15 @@ class FileCopier {
     CopyFiles request;
     request.at = copy_.at;
     request.whole = copy_.whole || copy_.keep_same;
-    for (const FilePair& pair : pairs) request.copies.push_back({pair.from, pair.to});
-    return context_.session().run<CopyFilesReply>(
-        [&](Client& client) { return client.copy_files(std::move(request), copy_.lock); });
+    for (const FilePair& pair : pairs) request.copies.push_back({source_of(pair), pair.to});
+    return context_.session().run<CopyFilesReply>([&](Client& client) {
+      if (real_from_.empty()) return client.copy_files(std::move(request), copy_.lock);
+      return copy_files_in_place(client, std::move(request), copy_.lock);
+    });
+  }
+
+  std::string source_of(const FilePair& pair) const {
+    return real_from_.empty() ? pair.from : real_from_ + pair.from.substr(copy_.from.size());
   }
 
   // For heads of release 0.1.0, which know no other way, while a cluster is being upgraded.
@@ -140,6 +151,7 @@ class FileCopier {
   const TreeCopy& copy_;
   CopyCounts& counts_;
   Outage& outage_;
+  std::string real_from_;
 };
 
 // One copy of a tree: the walk through it collects entries, and a thread copies them page by page.
@@ -155,7 +167,7 @@ class BelowCopier {
         target_(remote_target(context, attributes_, outage_)),
         files_(context, copy, counts, outage_) {}
 
-  void run(const InodeInfo& root);
+  void run(const InodeInfo& root, std::string real_from);
 
  private:
   // A directory that is not done yet.
@@ -276,10 +288,6 @@ void BelowCopier::drop_same(Open& directory, std::vector<FilePair>& pairs) {
     const auto found = there.find(base_name(pair.to));
     if (found == there.end()) return false;
     if (copy_.keep_there) return true;
-    // What was here comes back here, and not where the link leads.
-    if (found->second.type == FileType::link && !copy_.dry_run) {
-      (void)context_.session().remove(pair.to);
-    }
     const bool same = has_content(found->second, pair.info);
     if (same) ++counts_.same;
     return same;
@@ -340,7 +348,8 @@ void BelowCopier::copy_page(Page& page) {
   if (!copy_.dry_run) target_->finish(done);
 }
 
-void BelowCopier::run(const InodeInfo& root) {
+void BelowCopier::run(const InodeInfo& root, std::string real_from) {
+  files_.stay_in_place(std::move(real_from));
   WalkRules rules;
   // A copy of a directory into itself has no end.
   rules.keep = [&](const Found& found) { return !copy_.at.is_now() || found.path != copy_.to; };
@@ -389,7 +398,16 @@ void copy_one(Context& context, const TreeCopy& copy, CopyCounts& counts) {
     return tell(context, pair, nullptr, nullptr);
   }
   Outage outage(context);
-  FileCopier(context, copy, counts, outage).copy({&pair, 1});
+  FileCopier copier(context, copy, counts, outage);
+  if (copy.in_place) {
+    const auto from = real_source(context, copy);
+    if (!from) {
+      ++counts.failed;
+      return (void)context.fail(copy.from, from.error());
+    }
+    copier.stay_in_place(*from);
+  }
+  copier.copy({&pair, 1});
 }
 
 void copy_link(Context& context, const TreeCopy& copy, const std::string& target,
@@ -419,11 +437,12 @@ void copy_link(Context& context, const TreeCopy& copy, const std::string& target
 
 void copy_below(Context& context, const TreeCopy& copy, CopyCounts& counts) {
   const auto root = context.stat(copy.from, copy.at);
-  if (!root) {
+  const auto from = root ? real_source(context, copy) : Result<std::string>(root.error());
+  if (!from) {
     ++counts.failed;
-    return (void)context.fail(copy.from, root.error());
+    return (void)context.fail(copy.from, from.error());
   }
-  BelowCopier(context, copy, counts).run(*root);
+  BelowCopier(context, copy, counts).run(*root, *from);
 }
 
 std::string counts_text(const CopyCounts& counts) {

@@ -18,6 +18,7 @@ struct TreeCopy {
   bool whole = false;       // keep times, and what else belongs to files, as far as one may
   bool keep_there = false;  // leave alone what is there, whatever it is
   bool tells_each = false;
+  bool in_place = false;  // a single file replaces a link at `to`, as the files of a tree do
 };
 
 struct CopyCounts {

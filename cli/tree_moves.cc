@@ -73,6 +73,7 @@ class LocalWalk {
       if (entry.info.st_nlink > 1 && add_hard_link(pair.to, entry.info)) return;
       tree_.moves.push_back({std::move(pair.from), std::move(pair.to),
                              static_cast<uint64_t>(entry.info.st_size), modified_ns(entry.info)});
+      tree_.moves.back().over_link = true;
     } else if (attributes_.all()) {
       const FileType type = type_in_mode(entry.info.st_mode);
       tree_.links.push_back({pair.to, "", told(pair.from, entry.info), type, entry.info.st_rdev});
@@ -238,6 +239,10 @@ void move_tree(Mover& mover, TreeTarget& target, Tree& tree, const std::string& 
     std::erase_if(tree.links, [&](const PlacedLink& link) { return target.is_cut_off(link.path); });
   }
   if (!mover.outage().over()) {
+    // A new tree has no links yet, so its files need no look at their names.
+    if (std::ranges::all_of(tree.directories, &PlacedDirectory::is_new)) {
+      for (Move& move : tree.moves) move.over_link = false;
+    }
     mover.run(tree.moves, name);
     target.link(tree.links);
   }

@@ -1,4 +1,5 @@
 // What was: versions of a file, and the way back.
+#include "actors/client/in_place.h"
 #include "actors/gateway/handlers.h"
 #include "actors/gateway/views.h"
 #include "messages/links.h"
@@ -32,15 +33,20 @@ GivenAttributes owner_of(const InodeInfo& info) {
   return given;
 }
 
-// Brings back the things at one path and below it as they were. What was made since stays.
+// Brings back the things at one path and below it as they were. What was made since stays, except
+// for a symbolic link in the place of a file or a directory.
 class Restoring {
  public:
-  Restoring(std::shared_ptr<Session> session, Moment at)
-      : session_(std::move(session)), at_(std::move(at)) {}
+  // No link is above `from` at that moment, and none is above `to` now.
+  Restoring(std::shared_ptr<Session> session, Moment at, std::string from, std::string to)
+      : session_(std::move(session)),
+        at_(std::move(at)),
+        from_(std::move(from)),
+        to_(std::move(to)) {}
 
-  Task<Result<RestoredView>> run(std::string path) {
-    DFS_AWAIT_VALUE(const StatReply was, session_->client.stat(Stat{path, false, at_}));
-    Result<void> restored = DFS_AWAIT(restore(path, was.info));
+  Task<Result<RestoredView>> run() {
+    DFS_AWAIT_VALUE(const StatReply was, session_->client.stat(Stat{from_, false, at_}));
+    Result<void> restored = DFS_AWAIT(restore(from_, was.info));
     while (restored && !directories_.empty()) {
       std::string directory = std::move(directories_.back());
       directories_.pop_back();
@@ -52,22 +58,24 @@ class Restoring {
 
  private:
   Task<Result<void>> restore(std::string path, InodeInfo info) {
+    Client& client = session_->client;
+    const std::string place = to_ + path.substr(from_.size());
     if (info.type == FileType::directory) {
-      const MakeDir request{path, true, info.plain_mode(), owner_of(info)};
-      DFS_AWAIT_OK(session_->client.make_dir(request));
+      const MakeDir request{place, true, info.plain_mode(), owner_of(info)};
+      DFS_AWAIT_OK(make_dir_in_place(client, request, lock_options()));
       ++done_.directories;
       directories_.push_back(std::move(path));
       co_return Result<void>();
     }
     ++done_.files;
     if (info.type == FileType::link) {
-      const MakeLink request{path, info.target, owner_of(info)};
-      const Result<MakeLinkReply> linked = DFS_AWAIT(session_->client.make_link(request));
+      const MakeLink request{place, info.target, owner_of(info)};
+      const Result<MakeLinkReply> linked = DFS_AWAIT(client.make_link(request, Links::refused));
       if (!linked && linked.code() != Code::exists) co_return linked.error();
       co_return Result<void>();
     }
-    const CopyFiles request{{{path, path}}, at_, true};
-    DFS_AWAIT_OK(session_->client.copy_files(request, lock_options()));
+    const CopyFiles request{{{path, place}}, at_, true};
+    DFS_AWAIT_OK(copy_files_in_place(client, request, lock_options()));
     co_return Result<void>();
   }
 
@@ -86,9 +94,19 @@ class Restoring {
 
   std::shared_ptr<Session> session_;
   const Moment at_;
+  const std::string from_;
+  const std::string to_;
   RestoredView done_;
-  std::vector<std::string> directories_;  // that are there again, and still empty
+  std::vector<std::string> directories_;  // as they were; they are there again, and still empty
 };
+
+Task<Result<RestoredView>> restore_at(Call call, Moment at) {
+  DFS_AWAIT_VALUE(const std::string from, real_place_at(call.client(), call.path, at));
+  DFS_AWAIT_VALUE(call.path, place_to_restore(call.client(), call.path, at));
+  DFS_AWAIT_OK(make_parents(call));
+  Restoring restoring(call.session, at, from, call.path);
+  co_return DFS_AWAIT(restoring.run());
+}
 
 }  // namespace
 
@@ -114,10 +132,7 @@ Task<HttpResponse> restore_entry(Call call) {
     co_return error_response(
         Error{Code::invalid, "?at= is missing: the moment to go back to; and / stays as it is"});
   }
-  const Result<void> prepared = DFS_AWAIT(make_parents(call));
-  if (!prepared) co_return error_response(prepared.error());
-  Restoring restoring(call.session, *at);
-  const Result<RestoredView> restored = DFS_AWAIT(restoring.run(call.path));
+  const Result<RestoredView> restored = DFS_AWAIT(restore_at(call, *at));
   if (!restored) co_return error_response(restored.error());
   co_return json_response(*restored);
 }

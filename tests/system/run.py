@@ -31,6 +31,7 @@ FILES = """
     transcripts pages mount_options deep_paths released_5b61899 test_script""".split()
     gateway_refusals
     gateway_refusals completion
+    gateway_refusals completion tree_links
     mount_programs full_heads clocks console transcripts pages""".split()
 SYSTEM_PYTHON = "/usr/bin/python3"
 COUNTS = re.compile(r"\d+ passed, \d+ failed")  # the last line of a run

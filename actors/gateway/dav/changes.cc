@@ -1,5 +1,7 @@
 // GET, PUT, MKCOL, DELETE, COPY and MOVE.
+#include "actors/client/ask.h"
 #include "actors/client/deep_paths.h"
+#include "actors/client/in_place.h"
 #include "actors/client/tree_walk.h"
 #include "actors/gateway/dav/request.h"
 #include "actors/gateway/granting.h"
@@ -30,14 +32,16 @@ Task<Result<void>> copy_properties(Client& client, std::string from, std::string
   const Result<XattrList> found = DFS_AWAIT(client.xattrs({from, kPropertiesXattr}));
   if (!found && found.code() != Code::not_found) co_return found.error();
   if (!found || found->xattrs.empty()) co_return Result<void>();
-  DFS_AWAIT_OK(client.set_xattr({to, kPropertiesXattr, found->xattrs.front().value}));
+  const SetXattr request{to, kPropertiesXattr, found->xattrs.front().value};
+  DFS_AWAIT_OK(ask_within(client, request, Duration::zero()));
   co_return Result<void>();
 }
 
-// No byte of content moves.
+// No byte of content moves. It follows no link at `to` or below it.
 Task<Result<void>> copy_tree(Call call, std::string to, bool deep, bool replace) {
   Client& client = call.client();
   DFS_AWAIT_VALUE(const std::string from, client.resolve(ResolvePath{call.path}));
+  DFS_AWAIT_VALUE(to, real_place_at(client, to, Moment()));
   // The walk sees one moment, so it never meets the copy.
   DFS_AWAIT_VALUE(const StatReply now, client.stat(Stat{from}));
   TreeWalk walk(client, {from}, Moment{now.freshness.applied});
@@ -54,14 +58,16 @@ Task<Result<void>> copy_tree(Call call, std::string to, bool deep, bool replace)
     }
     if (entry->closed && deep) co_return *entry->closed;
     if (info.type == FileType::directory) {
-      DFS_AWAIT_OK(client.make_dir(MakeDir{copy, false, info.plain_mode() | 0700}));
+      DFS_AWAIT_OK(client.make_dir(MakeDir{copy, false, info.plain_mode() | 0700}, Links::refused));
     } else if (info.type == FileType::link) {
-      DFS_AWAIT_OK(client.make_link(copy, info.target));
+      DFS_AWAIT_OK(client.make_link(MakeLink{copy, info.target}, Links::refused));
+      continue;
     } else if (info.type == FileType::file) {
       CopyFile request{entry->path, copy};
       request.plain_mode = true;
       if (!replace) request.expected_version = 0;
-      DFS_AWAIT_OK(client.copy(request, call.lock));
+      request.under = {call.lock.take, call.lock.owner, {}};
+      DFS_AWAIT_OK(ask_within(client, request, Duration::zero()));
     } else {
       continue;
     }
@@ -116,10 +122,14 @@ Answered copy_or_move(DavRequest& request, bool moves) {
   }
   if (moves) DFS_CO_CHECK(request.check_tokens(request.path(), {true, true}));
   DFS_CO_CHECK(request.check_tokens(*to, {true, !there}));
-  const bool of_files = there && there->type == FileType::file && !request.is_collection();
   const Call& call = request.call;
+  // A link at the destination is replaced. What it leads to stays as it is.
+  const Result<InodeInfo> named = DFS_AWAIT(call.client().stat(*to));
+  const bool over_link = named && named->type == FileType::link;
+  const bool of_files =
+      there && there->type == FileType::file && !request.is_collection() && (moves || !over_link);
   Result<void> done;
-  if (there && !of_files) {
+  if ((there || over_link) && !of_files) {
     done = DFS_AWAIT(moves ? move_over_tree(call, *to) : copy_over_tree(call, *to, deep));
   } else {
     done = DFS_AWAIT(moves ? move_tree(call, *to, of_files) : copy_tree(call, *to, deep, of_files));
