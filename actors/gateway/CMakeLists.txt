@@ -54,6 +54,7 @@ dfs_library(dfs_gateway
   resumable_handlers.cc
   routes.cc
   s3/attributes.cc
+  s3/binding.cc
   s3/body.cc
   s3/body_check.cc
   s3/buckets.cc

@@ -11,6 +11,7 @@
 #include "actors/gateway/handlers.h"
 #include "actors/gateway/upload_memory.h"
 #include "actors/gateway/views.h"
+#include "messages/buckets.h"
 #include "messages/hashes.h"
 #include "messages/path_text.h"
 #include "messages/slices.h"
@@ -97,6 +98,9 @@ Task<Result<void>> inherit_from_target(Call call, TransferOptions& options) {
   if (!old->info.has_xattrs) co_return Result<void>();
   DFS_AWAIT_VALUE(XattrList kept, call.client().xattrs({call.path, ""}));
   given.xattrs = std::move(kept.xattrs);
+  // The metadata of S3 describes the old content.
+  std::erase_if(given.xattrs,
+                [](const Xattr& each) { return each.name.starts_with(kMetadataPrefix); });
   co_return Result<void>();
 }
 

@@ -32,6 +32,7 @@ FILES = """
     gateway_refusals
     gateway_refusals completion
     gateway_refusals completion tree_links
+    gateway_refusals completion tree_links s3_metadata
     mount_programs full_heads clocks console transcripts pages""".split()
 SYSTEM_PYTHON = "/usr/bin/python3"
 COUNTS = re.compile(r"\d+ passed, \d+ failed")  # the last line of a run

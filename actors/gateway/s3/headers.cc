@@ -150,6 +150,10 @@ Result<ObjectLock> retention_of(RetentionMode mode, const std::string& until, in
   return fault("InvalidArgument", "a retention needs GOVERNANCE or COMPLIANCE, and a future date");
 }
 
+bool is_checksum(const Metadata::value_type& pair) {
+  return pair.first.starts_with("x-amz-checksum-");
+}
+
 void add_checksums(HttpResponse& response, const Metadata& metadata) {
   for (const auto& [name, value] : metadata) {
     if (name.starts_with("x-amz-checksum-")) response.headers.emplace_back(name, value);

@@ -34,6 +34,7 @@ const char* mode_word(RetentionMode mode);
 RetentionMode mode_named(const std::string& word);  // none if it is no mode
 Result<ObjectLock> retention_of(RetentionMode mode, const std::string& until, int64_t now_ms);
 
+bool is_checksum(const Metadata::value_type& pair);
 void add_checksums(HttpResponse& response, const Metadata& metadata);
 void add_checksums(Xml& xml, const Metadata& metadata);
 std::string value_in(const Metadata& metadata, const std::string& name);  // or empty

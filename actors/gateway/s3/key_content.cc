@@ -1,5 +1,7 @@
 #include "actors/gateway/s3/key_content.h"
 
+#include "actors/gateway/s3/binding.h"
+
 namespace dfs::gateway::s3 {
 
 namespace {
@@ -7,9 +9,7 @@ namespace {
 // Enough for slices, and too little for a cache of parts: the windows hold those.
 constexpr uint64_t kReadMemoryBytes = kPartBytes;
 
-}  // namespace
-
-Task<Result<KeyView>> open_key(const Call& call, KeyName name, FileRange range) {
+Task<Result<KeyView>> open_finished(const Call& call, KeyName name, FileRange range) {
   OpenKey request{std::move(name), range};
   Result<KeyView> view = DFS_AWAIT(call.ask(request));
   if (!view && view.error().has_reason("marker") && !request.name.version.empty()) {
@@ -24,6 +24,14 @@ Task<Result<KeyView>> open_key(const Call& call, KeyName name, FileRange range) 
   const InodeInfo& kept = finished->inodes.front();
   if (kept.ino != opened.ino || kept.version != opened.version) view = DFS_AWAIT(call.ask(request));
   if (view) view->freshness.applied = request.at;
+  co_return view;
+}
+
+}  // namespace
+
+Task<Result<KeyView>> open_key(const Call& call, KeyName name, FileRange range) {
+  DFS_AWAIT_VALUE(KeyView view, open_finished(call, std::move(name), range));
+  drop_stale_metadata(view.metadata, mark_of(view));
   co_return view;
 }
 

@@ -9,7 +9,8 @@
 
 namespace dfs::gateway::s3 {
 
-// With the slices of `range`. A delete marker that the name asks for is MethodNotAllowed.
+// With the slices of `range`, and the metadata that describes this content. A delete marker that
+// the name asks for is MethodNotAllowed.
 Task<Result<KeyView>> open_key(const Call& call, KeyName name, FileRange range = {});
 // Judges the headers PREFIXif-match and the like. PreconditionFailed is an error.
 Result<Verdict> judge_reading(const Call& call, const std::string& prefix, const KeyEntry& entry);

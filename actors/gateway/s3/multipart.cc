@@ -1,6 +1,9 @@
 // The beginning and the end of multipart uploads. writes.cc stores the parts.
+#include "actors/gateway/s3/binding.h"
 #include "actors/gateway/s3/headers.h"
+#include "actors/gateway/s3/key_content.h"
 #include "actors/gateway/s3/operations.h"
+#include "messages/crc32c.h"
 
 namespace dfs::gateway::s3 {
 
@@ -98,13 +101,19 @@ Result<PutKey> join_request(const Call& call, const Element& list, const PartLis
   put.upload = put.metadata[kUploadMetadata] = call.request.parameter("uploadId");
   Hash md5(HashKind::md5);
   uint64_t size = 0;
+  uint32_t crc = 0;
+  bool crc_known = true;
   for (const PartView& part : parts) {
     put.joined.bytes += part_name(part.part) + part.etag;
     md5.add(from_hex(part.etag).value_or(""));
     size += part.size;
+    const std::optional<uint32_t> of_part = crc32c_of_part(part);
+    crc = crc32c_combine(crc, of_part.value_or(0), part.size);
+    crc_known = crc_known && of_part;
   }
   put.etag = to_hex(md5.finish()) + "-" + std::to_string(parts.size());
   DFS_CHECK(join_checksums(parts, put.metadata));
+  bind_metadata(put, {put.etag, size, crc_known ? std::optional(crc) : std::nullopt});
   for (const auto& [name, value] : expected) {
     const std::string actual = value_in(put.metadata, name);
     if (value == actual || value == cut_at(actual, '-').first) continue;
@@ -184,7 +193,7 @@ Reply complete_upload(Call& call) {
   Result<HttpResponse> response = DFS_AWAIT(join_parts(call));
   const std::string upload = call.request.parameter("uploadId");
   if (response || !response.error().has_reason("upload") || upload.empty()) co_return response;
-  const Result<KeyView> view = DFS_AWAIT(call.ask(OpenKey{call.name}));
+  const Result<KeyView> view = DFS_AWAIT(open_key(call, call.name));
   if (!view && view.code() != Code::not_found) co_return view.error();
   if (!view || value_in(view->metadata, kUploadMetadata) != upload) co_return response;
   co_return completed(call, {view->entry, view->content.info.encrypted}, view->metadata);

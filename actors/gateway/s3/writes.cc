@@ -1,6 +1,7 @@
 // New content for an object or a part: from the body, or from another object.
 #include "actors/client/memory_files.h"
 #include "actors/client/upload.h"
+#include "actors/gateway/s3/binding.h"
 #include "actors/gateway/s3/headers.h"
 #include "actors/gateway/s3/key_content.h"
 #include "actors/gateway/s3/operations.h"
@@ -9,10 +10,6 @@
 namespace dfs::gateway::s3 {
 
 namespace {
-
-bool is_checksum(const Metadata::value_type& pair) {
-  return pair.first.starts_with("x-amz-checksum-");
-}
 
 Task<Result<void>> commit_key(const Call& call, const Body& body, CommitFile stored, PutKey& put,
                               KeyChanged& changed) {
@@ -23,6 +20,7 @@ Task<Result<void>> commit_key(const Call& call, const Body& body, CommitFile sto
     put.metadata[sums.algorithm->header] = to_base64(sums.checksum);
     if (put.part == 0) put.metadata[kChecksumTypeHeader] = "FULL_OBJECT";
   }
+  bind_metadata(put, {put.etag, stored.size, stored.crc32c});
   put.stored.assign(1, std::move(stored));
   DFS_AWAIT_VALUE(changed, call.ask(put));
   co_return Result<void>();
@@ -159,6 +157,9 @@ Task<Result<KeyChanged>> share_or_move(const Call& call, KeySource source, const
   if (algorithm == nullptr || put.metadata.contains(algorithm->header)) {
     PutKey sharing = put;
     sharing.etag = etag_of_copy(view.entry, range, put.part != 0);
+    const bool whole = range.length == view.entry.size;
+    bind_metadata(sharing,
+                  {sharing.etag, range.length, whole ? mark_of(view).crc32c : std::nullopt});
     sharing.copied.push_back(source);
     Result<KeyChanged> shared = DFS_AWAIT(call.ask(std::move(sharing)));
     if (shared || !is_among(shared.error().cause["reason"], "pool slices")) co_return shared;
