@@ -9,6 +9,8 @@ from mounting import two_mounts
 from support import (MIB, ROOT, Skipped, check, check_equal, make_bytes, read_bytes, test,
                      write_bytes)
 
+SMALL = 3000  # nfs-cp of Debian 12 writes no more over NFS 4, to any file system
+
 
 def settings_in_page(first_line, share):
     """The indented block that begins with that line, for the directory `share`."""
@@ -26,7 +28,8 @@ def exported(t, *programs):
         raise Skipped("needs namespaces")
     server, other = two_mounts(t, "attributes-last=0")
     server.run("mkdir -m 777 share")
-    write_bytes(t.path("sent"), make_bytes(3 * MIB))
+    write_bytes(t.path("sent"), make_bytes(SMALL))
+    write_bytes(other / "share/large", make_bytes(3 * MIB))
     return server, other
 
 
@@ -40,7 +43,8 @@ def run_alone(t, mount, script):
 
 
 def check_files(t, other):
-    check(read_bytes(other / "share/f") == make_bytes(3 * MIB), "what the client has stored")
+    check(read_bytes(other / "share/f") == make_bytes(SMALL), "what the client has stored")
+    check(read_bytes(t.path("large")) == make_bytes(3 * MIB), "what the client has fetched")
     check_equal(read_bytes(t.path("got")), b"second version\n", "what another machine has stored")
 
 
@@ -57,7 +61,7 @@ def samba_exports_a_mount(t):
         smbd -s smb.conf
         smb() {{ smbclient -s smb.conf //127.0.0.1/share -U nobody%secret -c "$1"; }}
         again smb ls
-        smb 'mkdir d; put sent d/new; rename d/new f; rmdir d'
+        smb 'mkdir d; put sent d/new; rename d/new f; rmdir d; get large large'
         echo first > {other / 'share/g'}; smb 'get g got'
         echo second version > {other / 'share/new'}; mv {other / 'share/new'} {other / 'share/g'}
         smb 'get g got'""")
@@ -75,9 +79,8 @@ def ganesha_exports_a_mount(t):
         ganesha.nfsd -f $PWD/ganesha.conf -L $PWD/ganesha.log -p /run/pid
         at() {{ echo "nfs://127.0.0.1/share$1?version=4"; }}
         again nfs-ls $(at)
-        nfs-cp sent $(at /f)
+        nfs-cp sent $(at /f); nfs-cat $(at /large) > large
         echo first > {other / 'share/g'}; nfs-cat $(at /g)
         echo second version > {other / 'share/new'}; mv {other / 'share/new'} {other / 'share/g'}
-        fresh() {{ nfs-cat $(at /g) > got && grep -q second got; }}
-        again fresh""")
+        nfs-cat $(at /g) > got""")
     check_files(t, other)
