@@ -8,6 +8,10 @@ namespace {
 
 constexpr Duration kTick = std::chrono::milliseconds(250);
 constexpr Duration kRenewPeriod = std::chrono::seconds(1);
+// After a put, readers get their content from history, as of the last answer about the file. So
+// that answer must stay younger than the history.
+constexpr Duration kRefreshPeriod = std::chrono::minutes(10);
+constexpr size_t kRefreshesMax = 32;
 // df(1) and a listing of the mount point's parent wait no longer. They get the last answer then.
 constexpr Duration kShortWait = std::chrono::seconds(1);
 
@@ -101,6 +105,11 @@ Task<void> FileSystem::renew() {
     pause = std::min<Duration>(kRenewPeriod, std::chrono::milliseconds(reply->lease_ms) / 4);
     for (const Ino ino : reply->unnamed) common_.background.spawn(refresh(find_file(ino), true));
     for (const Ino ino : reply->changed) common_.background.spawn(refresh(find_file(ino), false));
+    for (const OpenVersion& open : request.open) {
+      const FilePointer file = find_file(open.ino);
+      const bool due = file && renewed_ - file->refreshed >= kRefreshPeriod;
+      if (due && refreshing_.size() < kRefreshesMax) common_.background.spawn(refresh(file, false));
+    }
   }
 }
 
@@ -108,7 +117,7 @@ Task<void> FileSystem::renew() {
 Task<void> FileSystem::refresh(FilePointer file, bool unnamed) {
   if (file == nullptr || !refreshing_.insert(file->ino()).second) co_return;
   if (unnamed) (void)DFS_AWAIT(file->keep());
-  const Instant asked = common_.bus.now();
+  const Instant asked = file->refreshed = common_.bus.now();
   const Result<StatReply> reply =
       DFS_AWAIT(common_.session.ask(LookUp{{file->ino()}, file->reader}));
   if (reply) file->learn(reply->info, {reply->freshness.applied, asked});

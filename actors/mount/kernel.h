@@ -1,6 +1,8 @@
 // The kernel above a mount: its caches, and the programs that call.
 #pragma once
 
+#include <unistd.h>
+
 #include <string>
 
 #include "broker/task.h"
@@ -8,7 +10,7 @@
 
 namespace dfs::mount {
 
-inline constexpr uint64_t kPageBytes = 4096;
+inline const auto kPageBytes = static_cast<uint64_t>(::getpagesize());
 
 // The kernel's number for an inode: the number in the cluster, and a generation in the top 16 bits.
 // Each node has its own pages. So a file gets a new generation when a put replaces its content

@@ -8,7 +8,7 @@ namespace {
 
 // A writer keeps its last page locked if the kernel had not read that page. No reader finds the
 // append there, but a drop waits for the writer.
-constexpr Duration kLockedPageWait = std::chrono::milliseconds(100);
+constexpr Duration kLockedPageWait = std::chrono::milliseconds(500);
 
 uint64_t page_of(uint64_t offset) {
   return offset / kPageBytes * kPageBytes;
@@ -101,7 +101,7 @@ Task<void> KernelPages::hide_append(FileRange range, bool cached, bool has_reade
   if (!filled && read_until_ <= first) co_return;
   read_until_ = std::min(read_until_, first);
   const FileRange pages{first, cached ? std::max(kPageBytes, page_of(range.end()) - first) : 0};
-  const Duration limit = cached && !filled ? kLockedPageWait : common_.settings.patience;
+  const Duration limit = cached ? kLockedPageWait : common_.settings.patience;
   DFS_AWAIT(common_.wait_at_most(limit, common_.kernel.drop_pages(node_, pages)));
 }
 

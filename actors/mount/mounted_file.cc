@@ -9,7 +9,8 @@ constexpr Duration kPrunePause = std::chrono::milliseconds(100);
 }
 
 MountedFile::MountedFile(MountCommon& common, Node node, const KnownInode& known)
-    : pages(common, *this, node, known),
+    : refreshed(known.as_of.asked),
+      pages(common, *this, node, known),
       slices(common.workbench(), common.transfer_options(), common.reads,
              [this](FileRange range) { return ask_slices(range); }),
       commits(common, *this),

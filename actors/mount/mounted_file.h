@@ -68,6 +68,7 @@ class MountedFile : public std::enable_shared_from_this<MountedFile> {
   size_t writers = 0;
   // Grows when the mount loses its locks on the file. Handles and writes from before then fail.
   uint64_t lock_losses = 0;
+  Instant refreshed;
   KernelPages pages;
   SliceReader slices;
   CommitQueue commits;
