@@ -1,0 +1,57 @@
+"""A cluster with the mounts and processes on which programs run."""
+import itertools
+import os
+
+from mounting import Mount, token_for_others
+from support import Cluster, Context
+
+from .results import expect
+from .worker import Worker
+
+MACHINES = ("A", "B")
+WITNESS = "C"  # it first looks at a folder when all is closed, so it has nothing in its caches
+
+# A keeps what it has cached for longer than a program runs, however slow the machine is.
+# B has the default, so its caches also expire.
+OPTIONS = {"A": ["attributes-last=1m"], "B": [], WITNESS: []}
+
+
+class Rig:
+    """Each program gets a new folder below `top`, and a local twin of that folder."""
+
+    def __init__(self, t: Context, cluster: Cluster, *options: str, top: str = "/",
+                 doors: tuple[str, ...] = ()) -> None:
+        self.context, self.cluster, self._top = t, cluster, top
+        self.mounted = {name: self._worker() for name in OPTIONS}
+        self.local = {name: self._worker() for name in (*MACHINES, *doors)}
+        ticket = [token_for_others(cluster)] if cluster.secure else []
+        self.mounts = {name: Mount(cluster, *own, *options, *ticket, path=top)
+                       for name, own in OPTIONS.items()}
+        self._numbers = itertools.count(1)
+
+    def _worker(self) -> Worker:
+        worker = Worker()
+        self.context.at_end(worker.end)
+        return worker
+
+    def new_folder(self) -> str:
+        """Moves the workers of A and B into a new folder of the cluster, and returns its name."""
+        name = f"program-{next(self._numbers)}"
+        make_open_folder(self.mounts["A"] / name)
+        for machine in MACHINES:
+            self.enter(machine, name)
+        return name
+
+    def enter(self, machine: str, folder: str) -> Worker:
+        worker = self.mounted[machine]
+        expect(worker.ask("enter", folder=self.mounts[machine] / folder), None, "chdir")
+        return worker
+
+    def remote(self, folder: str) -> str:
+        """The path by which dfsctl knows the folder."""
+        return os.path.join(self._top, folder)
+
+
+def make_open_folder(path: str) -> None:
+    os.mkdir(path)
+    os.chmod(path, 0o777)

@@ -1,0 +1,50 @@
+"""The legal differences between a mount and a local file system. README.md lists them all."""
+import dataclasses
+from typing import Any
+
+from .calls import MAPPING_BYTES
+from .program import Call
+from .reference import Reference
+from .results import RECENT, Error, Status
+
+# POSIX does not say whether or when these calls change the time of a file.
+VAGUE_ABOUT_MTIME = {"store", "fallocate"}
+
+
+class Tolerance:
+    def __init__(self, reference: Reference) -> None:
+        self._reference = reference
+        self._vague_mtimes: set[int] = set()  # local inode numbers
+
+    def is_defined(self, call: Call) -> bool:
+        """Whether POSIX or Linux says what the call does now."""
+        handles = self._reference.handles
+        if call.name in ("load", "store"):  # the bytes behind the end of a file belong to nobody
+            size = handles[call["fd"]].status().st_size
+            return bool(call["offset"] + call["size"] <= min(size, MAPPING_BYTES))
+        if call.name == "copy" and handles[call["fd"]].ino == handles[call["to"]].ino:
+            return bool(abs(call["offset"] - call["at"]) >= call["size"])  # no overlap
+        return True
+
+    def note(self, call: Call, wanted: Any) -> None:
+        """Learns of a call that the reference has made."""
+        if isinstance(wanted, Error) or call.name not in VAGUE_ABOUT_MTIME | {"utimes"}:
+            return
+        subject = self._reference.subject(call)
+        assert subject is not None
+        if call.name == "utimes":
+            self._vague_mtimes.discard(subject.st_ino)
+        else:
+            self._vague_mtimes.add(subject.st_ino)
+
+    def adjusted(self, got: Any, wanted: Any) -> Any:
+        """The result of the mount, with the wanted value wherever the two may differ."""
+        if isinstance(got, dict) and isinstance(wanted, dict):
+            return {key: self.adjusted(value, wanted.get(key)) for key, value in got.items()}
+        if not isinstance(got, Status) or not isinstance(wanted, Status):
+            return got
+        if wanted.atime == RECENT:  # a read does not change the access time in a mount
+            got = dataclasses.replace(got, atime=RECENT)
+        if wanted.ino in self._vague_mtimes:
+            got = dataclasses.replace(got, mtime=wanted.mtime)
+        return got

@@ -1,0 +1,171 @@
+"""Two mounts, dfsctl and S3 share a folder. They must keep the promises of cli/mount.md."""
+import random
+from typing import Any
+
+from people import administrator
+from s3_client import s3_cluster, s3_of
+from support import Context
+
+from .comparison import Comparison
+from .doors import BUCKET, DOORS, Doors, means_the_same
+from .generator import DIRECTORY, FILE, NAMES, WHOLE, Calls, Generator, Move
+from .program import Call
+from .promises import Promise, Promises
+from .results import Error, expect
+from .rig import MACHINES, Rig
+from .runner import Mode
+
+MOVES = 70
+
+
+class TwoMountsGenerator(Generator):
+    """The kernel derives some errors from its cached names and modes, and does not ask the mount.
+    These errors may be `attributes-last` old. So here only root calls, and each name keeps its
+    type (generator.NAMES)."""
+
+    _favourite: str | None = None  # the path of the next move on a file
+
+    def moves(self) -> dict[Move, float]:
+        return super().moves() | {self.rewrite_elsewhere: 5, self.move_elsewhere: 5,
+                                  self.take_turns: 3, self.use_s3: 3, self.use_dfsctl: 0.5,
+                                  self.replace_under_reader: 1}
+
+    def begin_move(self) -> None:
+        self.machine = self.one_of(*MACHINES)
+
+    def kind(self) -> int:
+        return FILE if self._favourite else super().kind()
+
+    def path(self, kind: int) -> str:
+        return self._favourite if self._favourite and kind == FILE else super().path(kind)
+
+    def switch(self) -> None:
+        self.machine = MACHINES[1 - MACHINES.index(self.machine)]
+
+    def rewrite_elsewhere(self) -> Calls:
+        """A machine reads a file before and after the other one writes it."""
+        path = self.path(FILE)
+        yield from self.read_whole(path)
+        self.switch()
+        yield from self.save(path)
+        self.switch()
+        yield from self.one_of(self.read_whole, self.read_whole, self.copy_whole)(path)
+
+    def move_elsewhere(self) -> Calls:
+        """A machine uses a path before and after the other one gives it to a new file."""
+        path = self.path(FILE)
+        yield from self.read_whole(path)
+        self.switch()
+        parent = path.rpartition("/")[0]
+        if parent.endswith(tuple(NAMES[DIRECTORY])) and self.sometimes(0.6):
+            yield self.call("rename", path=parent, new=self.any_path(DIRECTORY))
+            yield self.call("mkdir", path=parent, mode="777")
+        else:
+            yield self.call("rename", path=path, new=self.any_path(FILE))
+        if self.sometimes(0.8):
+            yield from self.save(path)
+        self.switch()
+        self._favourite = path
+        yield from self.one_of(self.read_whole, self.open_file, self.truncate, self.link,
+                               self.change_attributes, self.change_xattr, self.rename,
+                               self.remove)()
+        self._favourite = None
+
+    def take_turns(self) -> Calls:
+        """Both machines keep a file open, and read and write it under a lock."""
+        path, way = self.path(FILE), self.one_of("flock", "posix", "ofd")
+        files = {machine: self.new_handle() for machine in MACHINES}
+        mappings = {machine: self.new_handle("m") for machine in MACHINES if self.sometimes(0.5)}
+        for self.machine, fd in files.items():
+            yield self.call("open", fd=fd, path=path, flags="RDWR|CREAT")
+            if self.machine in mappings:
+                yield self.call("map", fd=fd, mapping=mappings[self.machine], writable=True)
+        for _ in range(3):
+            self.switch()
+            fd, mapping = files[self.machine], mappings.get(self.machine, "")
+            yield self.call("lock", fd=fd, way=way, kind="exclusive")
+            if mapping in self.reference.handles:
+                yield from self.touch(self.reference.handles[mapping], stores=False)
+                yield from self.touch(self.reference.handles[mapping], stores=True)
+            else:
+                yield self.call("read", fd=fd, offset=0, size=WHOLE, way="pread")
+                yield self.call("write", fd=fd, data=self.data(), size=self.size(), offset=0)
+            yield (self.call("lock", fd=fd, way=way, kind="none") if self.sometimes(0.8)
+                   else self.call("close", fd=fd))
+
+    def put(self, door: str, path: str) -> Call:
+        return Call(door, "put", {"path": path, "data": self.data(), "size": self.size()})
+
+    def use_s3(self) -> Calls:
+        path = {"path": self.path(FILE)}
+        yield self.one_of(self.put("S3", path["path"]), Call("S3", "get", path),
+                          Call("S3", "get", path), Call("S3", "unlink", path))
+
+    def use_dfsctl(self) -> Calls:
+        kind, path = self.one_of(FILE, DIRECTORY), {"path": self.path(FILE)}
+        yield self.one_of(
+            self.put("dfsctl", path["path"]), Call("dfsctl", self.one_of("get", "unlink"), path),
+            Call("dfsctl", "rename", {"path": self.path(kind), "new": self.any_path(kind)}))
+
+    def replace_under_reader(self) -> Calls:
+        path, fd = self.path(FILE), self.new_handle()
+        yield self.call("open", fd=fd, path=path, flags="RDONLY")
+        yield self.call("read", fd=fd, offset=0, size=self.size(), way="pread")
+        yield self.put(self.one_of("S3", "S3", "S3", "dfsctl"), path)
+        if self.sometimes(0.5):
+            yield from self.read_whole(path)  # so the mount learns of the new content
+        yield self.call("read", fd=fd, offset=0, size=WHOLE, way=self.one_of("pread", "sendfile"))
+
+
+class TwoMountsTrial(Comparison):
+    def __init__(self, rig: Rig, doors: Doors) -> None:
+        super().__init__(rig)
+        self._doors, self._promises = doors, Promises(self.reference)
+
+    def generate(self, chance: random.Random) -> Calls:
+        return TwoMountsGenerator(chance, self.reference).program(MOVES)
+
+    def admits(self, call: Call) -> bool:
+        if call.by in DOORS and not means_the_same(call, self.reference):
+            return False
+        return super().admits(call) and self._promises.allows(call)
+
+    def in_local_folder(self, call: Call) -> Any:
+        return self._promises.perform(call)
+
+    def in_cluster(self, call: Call) -> Any:
+        if call.by in DOORS:
+            return self._doors.perform(call, self.folder)
+        return super().in_cluster(call)
+
+    def perform(self, call: Call) -> None:
+        promise = self._promises.promise(call)
+        got, wanted = self.on_both(call)
+        if promise is Promise.OLD_CONTENT:
+            self._expect_old_content(call, got)
+        elif promise is Promise.SAME or promise is Promise.NO_ERROR and isinstance(got, Error):
+            self.compare(got, wanted)
+
+    def _expect_old_content(self, call: Call, got: Any) -> None:
+        old = self._promises.view(call["fd"]).old_content
+        if old is not None and got != Error("ESTALE"):
+            expect(got, old[call["offset"]:][:call["size"]], Promise.OLD_CONTENT.value)
+
+    def finish(self) -> None:
+        super().finish()
+        for machine in MACHINES:
+            self.compare_tree(machine, only_opened=True)
+
+
+class TwoMounts(Mode):
+    name = "two-mounts"
+
+    def __init__(self, t: Context) -> None:
+        cluster = s3_cluster(t)
+        s3 = s3_of(administrator(cluster))
+        s3.put(f"/{BUCKET}")
+        self._rig = Rig(t, cluster, top=f"/s3/{BUCKET}", doors=DOORS)
+        self._doors = Doors(cluster, s3)
+
+    def trial(self) -> TwoMountsTrial:
+        return TwoMountsTrial(self._rig, self._doors)
