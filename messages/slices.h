@@ -128,7 +128,7 @@ struct CommitWrites {
   bool unfinished = false;
   int64_t written_ms = 0;  // the new modification time, if the log's clock is within a minute of it
   UnderLocks under = {};
-  // `conflict` with reason "replaced" if InodeInfo::replaced of the source is higher.
+  // `conflict` if InodeInfo::replaced is higher: of the source of a copy, else of the file itself.
   uint64_t source_replaced = UINT64_MAX;
   using Reply = CommitWritesReply;
   bool has_bytes() const { return edit <= Edit::rewrite; }

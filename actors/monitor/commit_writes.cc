@@ -40,6 +40,7 @@ class ContentEdit {
 
   Result<CommitWritesReply> run(uint64_t fence) {
     DFS_CHECK(check_version());
+    if (request_.edit != Edit::copy) DFS_CHECK(check_not_replaced(file_));
     DFS_CHECK(drop_privileges());
     DFS_CHECK(take_inline_content());
     DFS_CHECK(edit());
@@ -68,6 +69,12 @@ class ContentEdit {
                       (!rewrite || ranges_.back().end() <= old_.size);
     if (fits || request_.version == UINT64_MAX) return {};
     return error_at(Code::conflict, "the file was changed by someone else", file_.path);
+  }
+
+  // The writer has read content that a put has replaced since.
+  Result<void> check_not_replaced(const Located& file) const {
+    if (file.inode.replaced <= request_.source_replaced) return {};
+    return because("replaced", error_at(Code::conflict, "a put has replaced", file.path));
   }
 
   // The heads cannot tell whether a rewrite brings the same bytes, so it counts as a write here.
@@ -171,9 +178,7 @@ class ContentEdit {
     DFS_VALUE(Located found,
               locate_content(rows_, At{request_.source}, rows_.requester(), kMayRead));
     InodeRow& source = found.inode;
-    if (source.replaced > request_.source_replaced) {
-      return because("replaced", error_at(Code::conflict, "a put has replaced", found.path));
-    }
+    DFS_CHECK(check_not_replaced(found));
     const uint64_t from = std::min(request_.source_offset, source.size);
     range.length = std::min(range.length, source.size - from);
     if (range.length == 0) return resize(old_.size);

@@ -56,7 +56,8 @@ class Caller:
         return f"/proc/{os.getpid()}/fd/{self._files[fd]}"
 
     def tree(self, only_opened: bool = False) -> dict[str, Any]:
-        """All facts about the folder. `only_opened` leaves out what open(2) cannot reach."""
+        """All facts about the folder. `only_opened` leaves out those that may be old after an
+        open(2): the attributes of directories, links and sockets."""
         return dict(_facts(".", "directory", only_opened, {}))
 
     # --- names ---
@@ -256,9 +257,10 @@ def _facts(path: str, kind: str, only_opened: bool,
     file = os.open(path, os.O_RDONLY)
     try:
         status = Status.of(os.fstat(file))
-        yield f"status of {path}", status
         yield f"first name of {path}", first_names.setdefault(status.ino, path)
-        yield f"xattrs of {path}", _xattrs(file)
+        if kind == "file" or not only_opened:
+            yield f"status of {path}", status
+            yield f"xattrs of {path}", _xattrs(file)
         if kind == "file":
             yield f"content of {path}", b"".join(iter(lambda: os.read(file, MIB), b""))
         else:

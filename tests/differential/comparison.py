@@ -1,4 +1,5 @@
 """A trial that makes each call twice: in a local folder and on a mount."""
+import os
 from typing import Any
 
 from .program import Call
@@ -13,7 +14,7 @@ class Comparison(Trial):
     def __init__(self, rig: Rig) -> None:
         self.rig = rig
         self.folder = rig.new_folder()
-        self.reference = Reference(rig.context.path(self.folder), rig.local)
+        self.reference = Reference(os.path.join(rig.local_top, self.folder), rig.local)
         self.tolerance = Tolerance(self.reference)
 
     def admits(self, call: Call) -> bool:

@@ -35,15 +35,16 @@ class Generator:
         self.chance, self.reference = chance, reference
         self.machine, self.user = "A", ROOT_USER
         self._numbers = itertools.count(1)
+        self._focus = 0  # the file of the last handle; faults need several calls on one file
 
     def moves(self) -> dict[Move, float]:
         """Each move with its weight."""
-        return {self.open_file: 8, self.open_directory: 2, self.close: 3, self.save: 4,
-                self.save_by_rename: 3, self.read_whole: 5, self.copy_whole: 2,
-                self.read: 8, self.write: 10, self.copy: 3, self.truncate: 3, self.fallocate: 2,
-                self.sync: 2, self.map: 3, self.use_mapping: 6, self.lock: 4,
-                self.mkdir: 3, self.make_node: 2, self.link: 3, self.rename: 5, self.remove: 3,
-                self.look: 8, self.change_attributes: 4, self.change_xattr: 2}
+        return {self.open_file: 8, self.open_directory: 2, self.close: 3, self.save: 2,
+                self.save_by_rename: 2, self.read_whole: 3, self.copy_whole: 1,
+                self.read: 8, self.write: 12, self.copy: 3, self.truncate: 3, self.fallocate: 2,
+                self.sync: 2, self.map: 3, self.use_mapping: 6, self.store_then: 2,
+                self.lock: 6, self.mkdir: 3, self.make_node: 2, self.link: 3, self.rename: 5,
+                self.remove: 4, self.look: 8, self.change_attributes: 4, self.change_xattr: 2}
 
     def begin_move(self) -> None:
         """Chooses who makes the next move."""
@@ -54,9 +55,14 @@ class Generator:
         weights = [weight * self.chance.choice((0.2, 1, 1, 3)) for weight in moves.values()]
         for move in [self.mkdir, self.save, *self.chance.choices(list(moves), weights, k=length)]:
             self.begin_move()
-            if len(self.handles()) > HANDLES_MAX:
+            count = len(self.handles())
+            if count > HANDLES_MAX:
                 yield from self.close()
+            if self.sometimes(0.5 ** count):
+                yield from self.open_and_write()
             yield from move()
+            if self.sometimes(0.2):
+                yield from self.check_handle()
 
     # --- arguments ---
 
@@ -82,6 +88,9 @@ class Generator:
     def data(self) -> int:
         return self.chance.randrange(NOISE_BYTES)
 
+    def time(self) -> int:
+        return self.chance.randrange(SET_TIMES_END_NS - 1)
+
     def offset(self, handle: Handle) -> int:
         end = handle.status().st_size
         return int(self.one_of(0, end, self.chance.randint(0, end), self.size()))
@@ -99,7 +108,12 @@ class Generator:
         """One descriptor or mapping of this machine, or none."""
         found = [each for each in self.handles()
                  if bool(each.mapped_from) == mapping and fits(each)]
-        return [self.chance.choice(found)] if found else []
+        if not found:
+            return []
+        focused = [each for each in found if each.ino == self._focus]
+        handle = self.chance.choice(focused if focused and self.sometimes(0.6) else found)
+        self._focus = handle.ino
+        return [handle]
 
     def name(self, kind: int) -> str:
         return self.chance.choice(NAMES[kind])
@@ -117,6 +131,10 @@ class Generator:
         """A path that most likely exists."""
         found = [path for path, its in self.reference.paths().items()
                  if its == kind or its == LINK and self.sometimes(0.2)]
+        focused = [path for path in found
+                   if (status := self.reference.status(path)) and status.st_ino == self._focus]
+        if focused and self.sometimes(0.4):
+            return self.chance.choice(focused)
         return self.chance.choice(found) if found and self.sometimes(0.8) else self.any_path(kind)
 
     def kind(self) -> int:
@@ -176,6 +194,18 @@ class Generator:
         yield self.call("open", fd=self.new_handle(), path=self.path(FILE), flags=self.open_flags(),
                         mode=self.one_of("", "", "666", self.one_of(*MODES)))
 
+    def open_and_write(self) -> Calls:
+        fd = self.new_handle()
+        yield self.call("open", fd=fd, path=self.path(FILE),
+                        flags=self.one_of("RDWR|CREAT", "RDWR|CREAT", "RDWR|CREAT|APPEND"))
+        yield self.call("write", fd=fd, data=self.data(), size=self.size(), offset=0)
+
+    def check_handle(self) -> Calls:
+        for handle in self.pick(lambda _: True):
+            yield self.call("stat", fd=handle.name)
+            if handle.readable:
+                yield self.call("read", fd=handle.name, offset=0, size=WHOLE, way="pread")
+
     def open_directory(self) -> Calls:
         yield self.call("open", fd=self.new_handle(), path=self.path(DIRECTORY),
                         flags="RDONLY|DIRECTORY")
@@ -193,7 +223,7 @@ class Generator:
     def write(self) -> Calls:
         for file in self.pick(lambda each: each.writable):
             against = "RWF_NOAPPEND" if "APPEND" in file.flags else "RWF_APPEND"
-            flags = "" if "DIRECT" in file.flags else self.one_of("", "", "", against, "RWF_DSYNC")
+            flags = "" if "DIRECT" in file.flags else self.one_of("", "", against, "RWF_DSYNC")
             yield self.call("write", fd=file.name, data=self.data(), **self.span(file), flags=flags)
 
     def copy(self) -> Calls:
@@ -230,6 +260,18 @@ class Generator:
             if self.sometimes(0.1):
                 yield self.call("msync", fd=mapping.name)
 
+    def store_then(self) -> Calls:
+        """Pages that are dirty in a mapping count wherever written bytes count."""
+        for file in self.pick(lambda each: "RDWR" in each.flags and "DIRECT" not in each.flags):
+            mapping = self.new_handle("m")
+            yield self.call("truncate", fd=file.name, size=file.status().st_size + self.size())
+            yield self.call("map", fd=file.name, mapping=mapping, writable=True)
+            if mapping in self.reference.handles:
+                yield from self.touch(self.reference.handles[mapping], stores=True)
+            whole = self.call("read", fd=file.name, offset=0, size=WHOLE, way="SEEK_DATA")
+            times = self.call("utimes", fd=file.name, ns=self.time())
+            yield from self.one_of([whole], [times], self.copy(), self.rename(), self.link())
+
     def touch(self, mapping: Handle, stores: bool) -> Calls:
         end = mapping.status().st_size
         if end > 0:
@@ -242,7 +284,7 @@ class Generator:
         way, kind = self.one_of("flock", "posix", "ofd"), self.one_of("shared", "exclusive")
         span = {} if way == "flock" else {"offset": self.one_of(0, 0, 5, 10),
                                           "size": self.one_of(0, 5, 10)}
-        for file in self.pick(lambda each: each.is_file):
+        for file in self.pick(lambda each: each.readable or each.writable):
             if span and self.sometimes(0.3):
                 yield self.call("is_locked", fd=file.name, way=way, kind=kind, **span)
             else:
@@ -289,7 +331,7 @@ class Generator:
         yield self.one_of(
             self.call("chmod", **subject, mode=self.one_of(*MODES)),
             self.call("chown", **subject, uid=self.one_of(-1, *USERS), gid=self.one_of(-1, *USERS)),
-            self.call("utimes", **subject, ns=self.chance.randrange(SET_TIMES_END_NS - 1)))
+            self.call("utimes", **subject, ns=self.time()))
 
     def change_xattr(self) -> Calls:
         subject, key = self.subject(), self.one_of(*XATTRS)

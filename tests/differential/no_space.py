@@ -5,6 +5,7 @@ must be a prefix of what was written. When there is room again, the work must go
 import dataclasses
 import os
 import random
+import shutil
 from collections.abc import Iterator
 from typing import Any
 
@@ -23,8 +24,14 @@ MEMORY = "memory=32M"
 COMMIT_BYTES = 2 * MIB
 PIECE_BYTES = (100, 4096, 60_000, 70_000, MIB, COMMIT_BYTES, COMMIT_BYTES)
 QUOTA_BYTES = (1000, 100_000, MIB, 3 * MIB)
-DISK_BYTES = 1024 * MIB
-SETTINGS = '[head]\nheartbeat = "100ms"\n'  # the heads soon hear of a full disk
+DISK_BYTES = 2048 * MIB  # its image is sparse
+SETTINGS = """
+[head]
+heartbeat = "100ms"  # the heads soon hear of a full disk
+history-retention = "1s"  # the files of former programs soon free their space
+[storage]
+segment-size = "256M"
+"""
 
 
 @dataclasses.dataclass
@@ -161,9 +168,10 @@ class NoSpaceTrial(Trial):
             self._close(path)
 
     def close(self) -> None:
-        for machine in MACHINES:
-            self._rig.enter(machine, self._folder)  # closes what a mismatch has left open
+        for worker in self._rig.mounted.values():
+            worker.ask("enter", folder="/")  # closes what a mismatch has left open
         self._clear_disk()
+        shutil.rmtree(self._rig.mounts[WITNESS] / self._folder)
 
 
 def wait_for_room(cluster: Cluster) -> None:
@@ -176,7 +184,6 @@ def wait_for_room(cluster: Cluster) -> None:
 
 class NoSpace(Mode):
     name = "no-space"
-    seeds_per_cluster = 20  # the disk holds their files
 
     def __init__(self, t: Context) -> None:
         def give_disk(cluster: Cluster) -> None:

@@ -21,7 +21,7 @@ class OneMountGenerator(Generator):
     def __init__(self, chance: random.Random, reference: Reference) -> None:
         super().__init__(chance, reference)
         self.machine = self.one_of(*MACHINES)
-        self._share_of_users = self.one_of(0, 0.2, 0.6)
+        self._share_of_users = self.one_of(0, 0.15, 0.4)
 
     def moves(self) -> dict[Move, float]:
         return super().moves() | {self.open_path: 2, self.open_nameless: 1, self.name_again: 1,

@@ -121,7 +121,7 @@ class Promises:
         """An open sees all that any machine has closed before."""
         handle = self._reference.handles[call["fd"]]
         current = not self.waits_elsewhere(call.by, handle.ino)
-        self._views[handle] = View(has_content=current, has_attributes=current)
+        self._views[handle] = View(has_content=current, has_attributes=current and handle.is_file)
 
     def _note_put(self, call: Call, ino: int) -> None:
         for view in self._others(call.by, ino):

@@ -1,19 +1,23 @@
 """A cluster with the mounts and processes on which programs run."""
+import functools
 import itertools
 import os
+import subprocess
 
+from loop_disk import LoopDisk
 from mounting import Mount, token_for_others
-from support import Cluster, Context
+from support import MIB, Cluster, Context
 
 from .results import expect
 from .worker import Worker
 
+EXT4_MAGIC = b"ef53"
 MACHINES = ("A", "B")
 WITNESS = "C"  # it first looks at a folder when all is closed, so it has nothing in its caches
 
 # A keeps what it has cached for longer than a program runs, however slow the machine is.
 # B has the default, so its caches also expire.
-OPTIONS = {"A": ["attributes-last=1m"], "B": [], WITNESS: []}
+OPTIONS: dict[str, list[str]] = {"A": ["attributes-last=1m"], "B": [], WITNESS: []}
 
 
 class Rig:
@@ -21,7 +25,7 @@ class Rig:
 
     def __init__(self, t: Context, cluster: Cluster, *options: str, top: str = "/",
                  doors: tuple[str, ...] = ()) -> None:
-        self.context, self.cluster, self._top = t, cluster, top
+        self._context, self.cluster, self._top = t, cluster, top
         self.mounted = {name: self._worker() for name in OPTIONS}
         self.local = {name: self._worker() for name in (*MACHINES, *doors)}
         ticket = [token_for_others(cluster)] if cluster.secure else []
@@ -31,8 +35,16 @@ class Rig:
 
     def _worker(self) -> Worker:
         worker = Worker()
-        self.context.at_end(worker.end)
+        self._context.at_end(worker.end)
         return worker
+
+    @functools.cached_property
+    def local_top(self) -> str:
+        """A folder on ext4. Other file systems lack some calls, or count links differently."""
+        t = self._context
+        if subprocess.check_output(["stat", "-f", "-c", "%t", t.directory]).strip() == EXT4_MAGIC:
+            return str(t.directory)
+        return str(LoopDisk(t, t.path("ext4"), 512 * MIB).path)
 
     def new_folder(self) -> str:
         """Moves the workers of A and B into a new folder of the cluster, and returns its name."""

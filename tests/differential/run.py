@@ -22,6 +22,7 @@ from differential.runner import Failure, Mode, Runner  # noqa: E402
 from mounting import need_fuse  # noqa: E402
 from support import Context, Failed, Skipped  # noqa: E402
 
+SEEDS_PER_CLUSTER = 200  # a cluster keeps its files and their history, so it grows
 TURN_SECONDS = 60  # of one mode, with --minutes
 
 
@@ -67,15 +68,15 @@ class Session:
                   f"{time.monotonic() - begun:.1f} s", flush=True)
 
     def run_seeds(self, mode: type[Mode], seeds: range) -> None:
-        for start in range(0, len(seeds), mode.seeds_per_cluster):
-            self._run_on_one_cluster(mode, seeds[start:][:mode.seeds_per_cluster], float("inf"))
+        for start in range(0, len(seeds), SEEDS_PER_CLUSTER):
+            self._run_on_one_cluster(mode, seeds[start:][:SEEDS_PER_CLUSTER], float("inf"))
 
     def run_new_seeds(self, modes: list[type[Mode]], seconds: float) -> None:
         end = time.monotonic() + seconds
         for mode in itertools.takewhile(lambda _: time.monotonic() < end, itertools.cycle(modes)):
             first = random.randrange(10**9)
             until = min(end, time.monotonic() + min(TURN_SECONDS, seconds / len(modes)))
-            self._run_on_one_cluster(mode, range(first, first + mode.seeds_per_cluster), until)
+            self._run_on_one_cluster(mode, range(first, first + SEEDS_PER_CLUSTER), until)
 
     def replay(self, mode: type[Mode], path: Path) -> None:
         program = parse(path.read_text())

@@ -40,7 +40,6 @@ class Trial(abc.ABC):
 class Mode(abc.ABC):
     """A kind of programs, with the cluster that they run on."""
     name: str
-    seeds_per_cluster = 200  # a cluster keeps the history of its files, so it grows
 
     @abc.abstractmethod
     def __init__(self, t: Context) -> None:

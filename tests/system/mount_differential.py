@@ -1,0 +1,47 @@
+"""Fixed seeds of the differential test of the mount (tests/differential/README.md)."""
+import os
+import sys
+
+from mounting import need_fuse
+from support import ROOT, Context, Failed, test
+
+sys.path.append(os.path.join(ROOT, "tests"))
+from differential.no_space import NoSpace  # noqa: E402
+from differential.one_mount import OneMount  # noqa: E402
+from differential.runner import Mode, Runner  # noqa: E402
+from differential.shared_log import SharedLog  # noqa: E402
+from differential.two_mounts import TwoMounts  # noqa: E402
+
+FULL_FACTOR = 20
+SHRINK_SECONDS = 30
+
+
+def run_seeds(t: Context, mode: type[Mode], count: int) -> None:
+    need_fuse()
+    seeds = range(1, 1 + count * (FULL_FACTOR if t.full else 1))
+    runner = Runner(mode(t))
+    for seed in seeds:
+        if failure := runner.run_seed(seed):
+            shrunk = runner.shrunk(failure, SHRINK_SECONDS)
+            raise Failed(f"tests/differential/run.py --mode {mode.name} --seeds {seed}\n{shrunk}")
+    t.note(f"{len(seeds)} seeds")
+
+
+@test
+def random_calls_on_a_mount_give_the_results_of_a_local_folder(t: Context) -> None:
+    run_seeds(t, OneMount, 30)
+
+
+@test
+def random_calls_of_two_mounts_dfsctl_and_s3_keep_the_promises(t: Context) -> None:
+    run_seeds(t, TwoMounts, 20)
+
+
+@test
+def random_appends_of_two_mounts_reach_each_follower_once(t: Context) -> None:
+    run_seeds(t, SharedLog, 10)
+
+
+@test
+def random_writes_without_room_leave_a_prefix_and_an_error(t: Context) -> None:
+    run_seeds(t, NoSpace, 8)
