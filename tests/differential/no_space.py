@@ -2,10 +2,13 @@
 
 The mount may refuse any write then. But write, fsync or close must report the refusal, and the file
 must be a prefix of what was written. When there is room again, the work must go on."""
+import contextlib
 import dataclasses
 import os
 import random
 import shutil
+import signal
+import threading
 from collections.abc import Iterator
 from typing import Any
 
@@ -17,14 +20,16 @@ from .results import Error, Mismatch, content, expect
 from .rig import MACHINES, WITNESS, Rig
 from .runner import Mode, Trial
 
-CALLS = 14
+ROUNDS = 10
 FILES = ("a", "b")
 # With the least memory, a commit starts after 2 MiB. So small programs have several under way.
 MEMORY = "memory=32M"
 COMMIT_BYTES = 2 * MIB
-PIECE_BYTES = (100, 4096, 60_000, 70_000, MIB, COMMIT_BYTES, COMMIT_BYTES)
-QUOTA_BYTES = (1000, 100_000, MIB, 3 * MIB)
+LARGE_BYTES = (MIB, COMMIT_BYTES, COMMIT_BYTES)
+SMALL_BYTES = (100, 100, 4096, 60_000, 70_000)
+QUOTA_BYTES = (1000, 100_000, MIB, MIB, 3 * MIB, 6 * MIB)
 DISK_BYTES = 2048 * MIB  # its image is sparse
+PAUSE_SECONDS_MAX = 0.2
 SETTINGS = """
 [head]
 heartbeat = "100ms"  # the heads soon hear of a full disk
@@ -43,9 +48,20 @@ class File:
     refused: bool = False  # a write has said so, and no fsync or close has followed
 
 
+def write_round(chance: random.Random, machine: str, path: str) -> Iterator[Call]:
+    """Small writes follow large ones, because they may fit where those did not."""
+    yield Call(machine, "open", {"path": path, "flags": chance.choice(("WRONLY|APPEND", "WRONLY"))})
+    sizes = (*chance.choices(LARGE_BYTES, k=chance.choice((0, 1, 1, 2))),
+             *chance.choices(SMALL_BYTES, k=chance.randint(1, 2)))
+    yield Call(machine, "write", {"path": path, "data": chance.getrandbits(20), "sizes": sizes,
+                                  "slow_head": chance.random() < 0.6})
+    if chance.random() < 0.7:
+        yield Call(machine, chance.choice(("fsync", "close")), {"path": path})
+
+
 class NoSpaceTrial(Trial):
-    """Its calls are open(path, flags), write(path, data, sizes), fsync(path) and close(path) of a
-    mount, and set_quota(size), fill_disk() and make_room() of the administrator."""
+    """Its calls are open(path, flags), write(path, data, sizes, slow_head), fsync(path) and
+    close(path) of a mount, and set_quota(size), fill_disk() and make_room() of `admin`."""
 
     def __init__(self, rig: Rig, disk: LoopDisk) -> None:
         self._rig, self._disk, self._folder = rig, disk, rig.new_folder()
@@ -54,19 +70,15 @@ class NoSpaceTrial(Trial):
 
     def generate(self, chance: random.Random) -> Iterator[Call]:
         machines = {path: chance.choice(MACHINES) for path in FILES}
-        limit = (Call("admin", "fill_disk", {}) if chance.random() < 0.3
-                 else Call("admin", "set_quota", {"size": chance.choice(QUOTA_BYTES)}))
-        limit_at = chance.randrange(CALLS // 3)
-        for step in range(CALLS):
-            if step == limit_at:
-                yield limit
+        fills_disk = chance.random() < 0.3
+        limit_at = chance.randrange(3)
+        for step in range(ROUNDS):
+            if step == limit_at and fills_disk:
+                yield Call("admin", "fill_disk", {})
+            elif step == limit_at or chance.random() < 0.1:
+                yield Call("admin", "set_quota", {"size": chance.choice(QUOTA_BYTES)})
             path = chance.choice(FILES)
-            flags = chance.choice(("WRONLY|APPEND", "WRONLY"))
-            yield Call(machines[path], "open", {"path": path, "flags": flags})
-            sizes = tuple(chance.choices(PIECE_BYTES, k=chance.randint(1, 3)))
-            write = {"data": chance.getrandbits(20), "sizes": sizes}
-            name = chance.choice(("write", "write", "write", "fsync", "close"))
-            yield Call(machines[path], name, {"path": path, **(write if name == "write" else {})})
+            yield from write_round(chance, machines[path], path)
         yield Call("admin", "make_room", {})
         for path, machine in machines.items():
             yield Call(machine, "write", {"path": path, "data": 0, "sizes": (70_000, 100)})
@@ -105,10 +117,12 @@ class NoSpaceTrial(Trial):
         end = self._ask(path, "lseek", offset=0, way="SEEK_END")
         expect(end, len(self._files[path].written), f"the size of {path}")
 
-    def _write(self, path: str, data: int, sizes: tuple[int, ...]) -> None:
+    def _write(self, path: str, data: int, sizes: tuple[int, ...], slow_head: bool = False) -> None:
+        """With a slow head, the later pieces are in the mount before the first one is refused."""
         file = self._files[path]
-        pieces = tuple(content(data + index, size) for index, size in enumerate(sizes))
-        count, error = self._ask(path, "write_all", pieces=pieces)
+        pieces = tuple(content(data + sum(sizes[:i]), size) for i, size in enumerate(sizes))
+        with paused(self._rig.cluster.pid("head-1")) if slow_head else contextlib.nullcontext():
+            count, error = self._ask(path, "write_all", pieces=pieces)
         file.written += b"".join(pieces)[:count]
         if error:
             self._expect_a_reason(error)
@@ -172,6 +186,19 @@ class NoSpaceTrial(Trial):
             worker.ask("enter", folder="/")  # closes what a mismatch has left open
         self._clear_disk()
         shutil.rmtree(self._rig.mounts[WITNESS] / self._folder)
+
+
+@contextlib.contextmanager
+def paused(pid: int) -> Iterator[None]:
+    """The pause also ends after a while, because the block may wait for the process."""
+    timer = threading.Timer(PAUSE_SECONDS_MAX, os.kill, (pid, signal.SIGCONT))
+    os.kill(pid, signal.SIGSTOP)
+    try:
+        timer.start()
+        yield
+    finally:
+        timer.cancel()
+        os.kill(pid, signal.SIGCONT)
 
 
 def wait_for_room(cluster: Cluster) -> None:

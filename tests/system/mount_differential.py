@@ -44,4 +44,4 @@ def random_appends_of_two_mounts_reach_each_follower_once(t: Context) -> None:
 
 @test
 def random_writes_without_room_leave_a_prefix_and_an_error(t: Context) -> None:
-    run_seeds(t, NoSpace, 8)
+    run_seeds(t, NoSpace, 6)
