@@ -46,20 +46,19 @@ class Generator:
                 self.lock: 6, self.mkdir: 3, self.make_node: 2, self.link: 3, self.rename: 5,
                 self.remove: 4, self.look: 8, self.change_attributes: 4, self.change_xattr: 2}
 
-    def begin_move(self) -> None:
-        """Chooses who makes the next move."""
+    def begin_move(self) -> Calls:
+        """Keeps some handles open, but not too many."""
+        if len(self.handles()) > HANDLES_MAX:
+            yield from self.close()
+        if self.sometimes(0.5 ** len(self.handles())):
+            yield from self.open_and_write()
 
     def program(self, length: int) -> Calls:
         """Each program favours other moves, which leads it further than an even mix would."""
         moves = self.moves()
         weights = [weight * self.chance.choice((0.2, 1, 1, 3)) for weight in moves.values()]
         for move in [self.mkdir, self.save, *self.chance.choices(list(moves), weights, k=length)]:
-            self.begin_move()
-            count = len(self.handles())
-            if count > HANDLES_MAX:
-                yield from self.close()
-            if self.sometimes(0.5 ** count):
-                yield from self.open_and_write()
+            yield from self.begin_move()
             yield from move()
             if self.sometimes(0.2):
                 yield from self.check_handle()

@@ -27,8 +27,9 @@ class OneMountGenerator(Generator):
         return super().moves() | {self.open_path: 2, self.open_nameless: 1, self.name_again: 1,
                                   self.use_position: 4, self.make_socket: 0.3, self.misuse: 1}
 
-    def begin_move(self) -> None:
+    def begin_move(self) -> Calls:
         self.user = self.one_of(*USERS[1:]) if self.sometimes(self._share_of_users) else ROOT_USER
+        yield from super().begin_move()
 
     def name(self, kind: int) -> str:
         return super().name(self.one_of(*NAMES) if self.sometimes(0.1) else kind)

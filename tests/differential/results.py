@@ -73,6 +73,8 @@ def difference(got: Any, wanted: Any) -> str | None:
     """Describes the first difference, if there is one."""
     if got == wanted:
         return None
+    if isinstance(got, Status) and isinstance(wanted, Status):
+        return difference(*(vars(each) | {"ino": None} for each in (got, wanted)))
     if isinstance(got, dict) and isinstance(wanted, dict):
         key = min(key for key in got | wanted if got.get(key) != wanted.get(key))
         return f"{key}: {difference(got.get(key), wanted.get(key))}"

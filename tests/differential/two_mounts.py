@@ -11,6 +11,7 @@ from .doors import BUCKET, DOORS, Doors, means_the_same
 from .generator import DIRECTORY, FILE, NAMES, WHOLE, Calls, Generator, Move
 from .program import Call
 from .promises import Promise, Promises
+from .reference import Reference
 from .results import Error, expect
 from .rig import MACHINES, Rig
 from .runner import Mode
@@ -23,15 +24,27 @@ class TwoMountsGenerator(Generator):
     These errors may be `attributes-last` old. So here only root calls, and each name keeps its
     type (generator.NAMES)."""
 
-    _favourite: str | None = None  # the path of the next move on a file
+    def __init__(self, chance: random.Random, reference: Reference, promises: Promises) -> None:
+        super().__init__(chance, reference)
+        self._promises = promises
+        self._favourite: str | None = None  # the path of the next move on a file
 
     def moves(self) -> dict[Move, float]:
-        return super().moves() | {self.rewrite_elsewhere: 5, self.move_elsewhere: 5,
+        return super().moves() | {self.rewrite_elsewhere: 10, self.move_elsewhere: 5,
                                   self.take_turns: 3, self.use_s3: 3, self.use_dfsctl: 0.5,
                                   self.replace_under_reader: 1}
 
-    def begin_move(self) -> None:
+    def begin_move(self) -> Calls:
+        """Few promises hold for a file that was replaced or has uncommitted writes. So neither
+        state lasts long."""
+        for handle in list(self.reference.handles.values()):
+            self.machine, view = handle.machine, self._promises.view(handle.name)
+            if view.replaced and self.sometimes(0.3):
+                yield self.call("unmap" if handle.mapped_from else "close", fd=handle.name)
+            elif view.uncommitted and self.sometimes(0.4):
+                yield self.call("msync" if handle.mapped_from else "fsync", fd=handle.name)
         self.machine = self.one_of(*MACHINES)
+        yield from super().begin_move()
 
     def kind(self) -> int:
         return FILE if self._favourite else super().kind()
@@ -47,9 +60,15 @@ class TwoMountsGenerator(Generator):
         path = self.path(FILE)
         yield from self.read_whole(path)
         self.switch()
-        yield from self.save(path)
+        yield from self.one_of(self.save, self.append)(path)
         self.switch()
         yield from self.one_of(self.read_whole, self.read_whole, self.copy_whole)(path)
+
+    def append(self, path: str) -> Calls:
+        fd = self.new_handle()
+        yield self.call("open", fd=fd, path=path, flags="WRONLY|CREAT|APPEND")
+        yield self.call("write", fd=fd, data=self.data(), size=self.size(), offset=0)
+        yield self.call("close", fd=fd)
 
     def move_elsewhere(self) -> Calls:
         """A machine uses a path before and after the other one gives it to a new file."""
@@ -123,7 +142,7 @@ class TwoMountsTrial(Comparison):
         self._doors, self._promises = doors, Promises(self.reference)
 
     def generate(self, chance: random.Random) -> Calls:
-        return TwoMountsGenerator(chance, self.reference).program(MOVES)
+        return TwoMountsGenerator(chance, self.reference, self._promises).program(MOVES)
 
     def admits(self, call: Call) -> bool:
         if call.by in DOORS and not means_the_same(call, self.reference):
