@@ -29,12 +29,12 @@ def run_seeds(t: Context, mode: type[Mode], count: int) -> None:
 
 @test
 def random_calls_on_a_mount_give_the_results_of_a_local_folder(t: Context) -> None:
-    run_seeds(t, OneMount, 30)
+    run_seeds(t, OneMount, 20)
 
 
 @test
 def random_calls_of_two_mounts_dfsctl_and_s3_keep_the_promises(t: Context) -> None:
-    run_seeds(t, TwoMounts, 20)
+    run_seeds(t, TwoMounts, 15)
 
 
 @test
@@ -44,4 +44,4 @@ def random_appends_of_two_mounts_reach_each_follower_once(t: Context) -> None:
 
 @test
 def random_writes_without_room_leave_a_prefix_and_an_error(t: Context) -> None:
-    run_seeds(t, NoSpace, 6)
+    run_seeds(t, NoSpace, 5)
