@@ -166,9 +166,15 @@ class TwoMountsTrial(Comparison):
             self.compare(got, wanted)
 
     def _expect_old_content(self, call: Call, got: Any) -> None:
-        old = self._promises.view(call["fd"]).old_content
-        if old is not None and got != Error("ESTALE"):
-            expect(got, old[call["offset"]:][:call["size"]], Promise.OLD_CONTENT.value)
+        """A read that meets ESTALE on its way is short. The next read must not claim the end."""
+        old = self._promises.view(call["fd"]).old_content or b""
+        wanted = old[call["offset"]:][:call["size"]]
+        if isinstance(got, bytes) and 0 < len(got) < len(wanted) and wanted.startswith(got):
+            rest = {"offset": call["offset"] + len(got), "size": call["size"] - len(got)}
+            again = Call(call.by, call.name, call.arguments | rest)
+            self._expect_old_content(again, self.in_cluster(again))
+        elif got != Error("ESTALE"):
+            expect(got, wanted, Promise.OLD_CONTENT.value)
 
     def finish(self) -> None:
         super().finish()
