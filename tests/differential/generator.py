@@ -18,7 +18,7 @@ Move = Callable[[], Calls]
 
 FILE, DIRECTORY, LINK = stat.S_IFREG, stat.S_IFDIR, stat.S_IFLNK
 NAMES = {FILE: "abc", DIRECTORY: "de", LINK: "s"}  # few, so that calls collide
-LINK_TARGETS = ("a", "b", "d/a", "d")
+LINK_TARGETS = {FILE: ("a", "b", "d/a"), DIRECTORY: ("d", "e")}
 MODES = ("644", "666", "600", "444", "000", "755", "777", "700", "1777", "2777", "4777", "6755")
 USERS = (ROOT_USER, 1000, 1001)
 XATTRS = ("user.x", "user.y")
@@ -34,6 +34,7 @@ class Generator:
     def __init__(self, chance: random.Random, reference: Reference) -> None:
         self.chance, self.reference = chance, reference
         self.machine, self.user = "A", ROOT_USER
+        self.links_lead_to = [FILE, DIRECTORY]
         self._numbers = itertools.count(1)
         self._focus = 0  # the file of the last handle; faults need several calls on one file
 
@@ -117,19 +118,21 @@ class Generator:
     def name(self, kind: int) -> str:
         return self.chance.choice(NAMES[kind])
 
+    def _stands_for(self, kind: int, found: int) -> bool:
+        return found == kind or found == LINK and kind in self.links_lead_to and self.sometimes(0.3)
+
     def any_path(self, kind: int) -> str:
         """A path that may or may not exist."""
         for base in self.pick(lambda each: each.is_directory and self.sometimes(0.25)):
             return f"@{base.name}/{self.name(kind)}"
         parents = [path + "/" for path, found in self.reference.paths().items()
-                   if found != FILE and path.count("/") < 2
-                   and (found == DIRECTORY or self.sometimes(0.2))]
+                   if path.count("/") < 2 and self._stands_for(DIRECTORY, found)]
         return f"{self.one_of('', *parents)}{self.name(kind)}"
 
     def path(self, kind: int) -> str:
         """A path that most likely exists."""
         found = [path for path, its in self.reference.paths().items()
-                 if its == kind or its == LINK and self.sometimes(0.2)]
+                 if its == kind or kind == FILE and self._stands_for(FILE, its)]
         focused = [path for path in found
                    if (status := self.reference.status(path)) and status.st_ino == self._focus]
         if focused and self.sometimes(0.4):
@@ -297,7 +300,8 @@ class Generator:
 
     def make_node(self) -> Calls:
         if self.sometimes(0.7):
-            yield self.call("symlink", path=self.any_path(LINK), target=self.one_of(*LINK_TARGETS))
+            target = self.one_of(*LINK_TARGETS[self.one_of(*self.links_lead_to)])
+            yield self.call("symlink", path=self.any_path(LINK), target=target)
         else:
             yield self.call("mknod", path=self.any_path(FILE), way="file")
 

@@ -21,12 +21,13 @@ MOVES = 70
 
 class TwoMountsGenerator(Generator):
     """The kernel derives some errors from its cached names and modes, and does not ask the mount.
-    These errors may be `attributes-last` old. So here only root calls, and each name keeps its
-    type (generator.NAMES)."""
+    These errors may be `attributes-last` old. So here only root calls, each name keeps its type
+    (generator.NAMES), and all symbolic links of a program lead to one type."""
 
     def __init__(self, chance: random.Random, reference: Reference, promises: Promises) -> None:
         super().__init__(chance, reference)
         self._promises = promises
+        self.links_lead_to = [self.one_of(FILE, DIRECTORY)]
         self._favourite: str | None = None  # the path of the next move on a file
 
     def moves(self) -> dict[Move, float]:
