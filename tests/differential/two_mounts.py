@@ -19,10 +19,18 @@ from .runner import Mode
 MOVES = 70
 
 
-class TwoMountsGenerator(Generator):
+def is_error_of_cached_name(call: Call, got: Any, wanted: Any) -> bool:
     """The kernel derives some errors from its cached names and modes, and does not ask the mount.
-    These errors may be `attributes-last` old. So here only root calls, each name keeps its type
-    (generator.NAMES), and all symbolic links of a program lead to one type."""
+    These errors may be `attributes-last` old.
+
+    The programs avoid most of them: only root calls, each name keeps its type (generator.NAMES),
+    and all symbolic links of a program lead to one type. One case is left: the new name exists,
+    and the kernel does not know yet that the old one is gone."""
+    return call.name in ("link", "rename") and (got, wanted) == (Error("EEXIST"), Error("ENOENT"))
+
+
+class TwoMountsGenerator(Generator):
+    """It adds moves in which one machine changes what the other has cached."""
 
     def __init__(self, chance: random.Random, reference: Reference, promises: Promises) -> None:
         super().__init__(chance, reference)
@@ -161,6 +169,8 @@ class TwoMountsTrial(Comparison):
     def perform(self, call: Call) -> None:
         promise = self._promises.promise(call)
         got, wanted = self.on_both(call)
+        if is_error_of_cached_name(call, got, wanted):
+            return
         if promise is Promise.OLD_CONTENT:
             self._expect_old_content(call, got)
         elif promise is Promise.SAME or promise is Promise.NO_ERROR and isinstance(got, Error):
