@@ -24,6 +24,8 @@ class Tolerance:
             return bool(call["offset"] + call["size"] <= min(size, MAPPING_BYTES))
         if call.name == "copy" and handles[call["fd"]].ino == handles[call["to"]].ino:
             return bool(abs(call["offset"] - call["at"]) >= call["size"])  # no overlap
+        if "SEEK_DATA" in call.words():  # each file system has its own offsets in a directory
+            return handles[call["fd"]].is_file
         return True
 
     def note(self, call: Call, wanted: Any) -> None:
