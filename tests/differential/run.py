@@ -17,7 +17,7 @@ from pathlib import Path
 TESTS = Path(__file__).resolve().parent.parent
 sys.path[:1] = [str(TESTS / "system"), str(TESTS)]
 from differential.modes import MODES  # noqa: E402
-from differential.program import parse  # noqa: E402
+from differential.program import Call, parse  # noqa: E402
 from differential.runner import Failure, Mode, Runner  # noqa: E402
 from mounting import need_fuse  # noqa: E402
 from support import Context, Failed, Skipped  # noqa: E402
@@ -78,15 +78,24 @@ class Session:
             until = min(end, time.monotonic() + min(TURN_SECONDS, seconds / len(modes)))
             self._run_on_one_cluster(mode, range(first, first + SEEDS_PER_CLUSTER), until)
 
-    def replay(self, mode: type[Mode], path: Path) -> None:
-        program = parse(path.read_text())
+    def replay(self, mode: type[Mode], program: list[Call]) -> None:
         with self._runner(mode) as runner:
-            self._count(runner, f"--mode {mode.name} --replay {path}", runner.replay(program))
+            self._count(runner, f"--mode {mode.name} --replay", runner.replay(program))
 
 
 def seed_range(text: str) -> range:
     first, _, last = text.partition("-")
     return range(int(first), int(last or first) + 1)
+
+
+def saved_program(path: str) -> list[Call]:
+    try:
+        program = parse(Path(path).read_text())
+    except (OSError, ValueError) as error:
+        raise argparse.ArgumentTypeError(str(error)) from error
+    if not program:
+        raise argparse.ArgumentTypeError(f"{path} has no calls")
+    return program
 
 
 def parse_options() -> argparse.Namespace:
@@ -97,7 +106,8 @@ def parse_options() -> argparse.Namespace:
     what.add_argument("--seeds", type=seed_range, default="1-20", metavar="FIRST[-LAST]",
                       help="default: 1-20")
     what.add_argument("--minutes", type=float, help="run new seeds for this long")
-    what.add_argument("--replay", type=Path, metavar="FILE", help="run a printed program")
+    what.add_argument("--replay", type=saved_program, metavar="FILE",
+                      help="run a printed program")
     parser.add_argument("--without", type=lambda text: text.split(","), default=[], metavar="WORDS",
                         help="leave out these calls, flags, ways or callers, such as "
                              "rename,RWF_NOAPPEND,sendfile,S3")
