@@ -176,6 +176,8 @@ int serve(Context& context, const MountOptions& options, const SignOfLife& sign)
   for (const int number : {SIGINT, SIGTERM, SIGHUP}) sigaddset(&ending, number);
   pthread_sigmask(SIG_BLOCK, &ending, nullptr);
   allow_many_files();
+  // The session gets a thread for each job. Notices to the kernel may block four of them.
+  if (context.options.jobs < 6) context.options.jobs = 6;
   Session& session = context.session();
   if (!session.ready()) return refuse(session.ready().error());
   MountPoint point(options.settings.path, options.settings.directory, options.kernel);

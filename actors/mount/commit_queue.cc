@@ -139,7 +139,10 @@ CommitQueue::Pointer CommitQueue::push(CommitWrites request) {
 Task<Result<void>> CommitQueue::write(Caller as, WriteCall call) {
   WriteMemory& all = common_.writes;
   const Edit edit = call.append ? Edit::append : Edit::write;
-  const auto continues = [&] { return is_collecting() && changes_.back()->request.edit == edit; };
+  const auto continues = [&] {
+    return is_collecting() && changes_.back()->request.edit == edit &&
+           changes_.back()->request.source_replaced == call.replaced;
+  };
   const bool second_half = continues() && changes_.back()->unfinished_call > common_.bus.now();
   const uint64_t lock_losses = file_.lock_losses;
   const uint64_t failures = failures_;
@@ -156,8 +159,14 @@ Task<Result<void>> CommitQueue::write(Caller as, WriteCall call) {
   if (offset > kFileBytesMax - length) co_return posix_error(EFBIG);
   if (length == 0) co_return Result<void>();
   if (offset != call.offset) file_.pages.drop(offset > call.offset);
-  if (!continues())
-    push({.file = {}, .as = as, .edit = edit, .ranges = {{offset, 0}}})->collecting = true;
+  if (!continues()) {
+    push({.file = {},
+          .as = as,
+          .edit = edit,
+          .ranges = {{offset, 0}},
+          .source_replaced = call.replaced})
+        ->collecting = true;
+  }
   writer_ = std::move(as);
   last_write_ = common_.bus.now();
 

@@ -20,6 +20,7 @@ struct WriteCall {
   bool append = false;
   bool cached = true;  // the bytes went through the kernel's pages
   uint32_t pid = 0;
+  uint64_t replaced = UINT64_MAX;  // CommitWrites::source_replaced
 };
 
 class CommitQueue {

@@ -29,6 +29,8 @@ int errno_of(const Error& error) {
       if (error.cause.contains("key")) return ENOKEY;
       if (error.cause.contains("xattr")) return ENODATA;
       return error.has_reason("stale") ? ESTALE : ENOENT;
+    case Code::conflict:
+      return error.has_reason("replaced") ? ESTALE : EIO;
     case Code::exists:
       return EEXIST;
     case Code::not_directory:

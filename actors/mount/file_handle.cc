@@ -134,6 +134,7 @@ Task<Result<void>> FileHandle::write(WriteCall call) {
   const bool append = call.append;
   const FileRange range{call.offset, call.bytes.size()};
   if (call.pid != 0) last_writer_ = call.pid;
+  if (mode_.read) call.replaced = file_->committed().replaced;
   call.cached = call.cached && !bypasses_pages;
   const bool cached = call.cached;
   Result<void> taken = check_change();
@@ -195,8 +196,8 @@ Task<Result<void>> FileHandle::sync() {
   co_return DFS_AWAIT(report_failure(true));
 }
 
-// A child closes the descriptors that it inherited, and ignores the result. So only the close of
-// the writer counts as a report.
+// A child closes the descriptors that it inherited, and ignores the result. dup2(2) and the end of
+// a program have no result. So only the close(2) of the writer counts as a report.
 Task<Result<void>> FileHandle::close(uint64_t lock_owner, uint32_t pid) {
   file_->pages.trusted = true;
   lock_owners_.erase({lock_owner, false});
@@ -204,8 +205,10 @@ Task<Result<void>> FileHandle::close(uint64_t lock_owner, uint32_t pid) {
   if (mode_.write) DFS_AWAIT(file_->commits.flush(file_->writers == 1));
   for (const auto& [owner, flock] : lock_owners_) locks_.mark_closing(file_, owner, flock);
   DFS_AWAIT(locks_.drain(file_->ino()));
-  if (!mode_.write) co_return Result<void>();
-  co_return DFS_AWAIT(report_failure(last_writer_.value_or(pid) == pid));
+  if (!mode_.write || failures_told_ == file_->commits.failures()) co_return Result<void>();
+  const SystemCall call = DFS_AWAIT(common_.kernel.call_of(pid));
+  const bool heard = call == SystemCall::close || call == SystemCall::unknown;
+  co_return DFS_AWAIT(report_failure(heard && last_writer_.value_or(pid) == pid));
 }
 
 Task<Result<FileLock>> FileHandle::test_lock(FileLock lock) {

@@ -147,6 +147,7 @@ class FileSystem {
   FileLocks locks_{common_};
   std::map<Ino, FilePointer> files_;
   std::set<Ino> refreshing_;
+  std::map<Ino, Error> unreported_;  // losses of closed files that no program has heard of
   RoomReply last_room_;
   Instant renewed_;
   TaskScope timers_;

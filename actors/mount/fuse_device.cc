@@ -131,7 +131,8 @@ Task<Result<void>> FuseDevice::mount(Attachment attachment) {
 
 Task<Result<void>> FuseDevice::stop() {
   // A notice may wait for a call, and its thread uses the descriptor.
-  for (calls.fail_all(ENOTCONN); page_notices_ + name_notices_ > 0; calls.fail_all(ENOTCONN)) {
+  for (calls.fail_all(ENOTCONN); page_notices_ + append_notices_ + name_notices_ > 0;
+       calls.fail_all(ENOTCONN)) {
     DFS_AWAIT(sleep(bus_, kStopPause));
   }
   watching_.unwatch(std::exchange(descriptor_, -1));

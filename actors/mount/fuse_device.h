@@ -29,6 +29,7 @@ class FuseDevice : public Kernel {
   // These are in fuse_notices.cc.
   void drop_attributes(Node node) override;
   Task<void> drop_pages(Node node, FileRange range) override;
+  Task<void> drop_appended(Node node, FileRange range) override;
   Task<void> grow(Node node, uint64_t size, char last) override;
   Task<void> expire_name(Ino directory, std::string name) override;
   Task<SystemCall> call_of(uint32_t pid, std::string name) override;
@@ -65,6 +66,7 @@ class FuseDevice : public Kernel {
   int descriptor_ = -1;                    // while it is watched
   std::shared_ptr<char[]> buffer_;
   size_t page_notices_ = 0;
+  size_t append_notices_ = 0;
   size_t name_notices_ = 0;
 };
 

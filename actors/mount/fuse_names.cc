@@ -55,7 +55,8 @@ void forget_node(fuse_req_t request, fuse_ino_t node, uint64_t answers) {
 Answered get_attributes(FuseCall call, fuse_file_info* file) {
   if (file != nullptr && call.handle(file).is_stale()) co_return posix_error(ESTALE);
   DFS_AWAIT_VALUE(const InodeView view, call.system.attributes(call.who(), call.node));
-  const struct stat attributes = call.stat_of(view.info);
+  struct stat attributes = call.stat_of(view.info);
+  attributes.st_ino = call.node;
   co_return sent(fuse_reply_attr(call.request, &attributes, seconds_of(view.lasts)));
 }
 
@@ -246,7 +247,9 @@ struct stat FuseCall::stat_of(const InodeInfo& info) const {
 }
 
 fuse_entry_param FuseCall::entry_of(const InodeView& view) const {
-  return {device.id_of(view.node), 0, stat_of(view.info), seconds_of(view.lasts),
+  struct stat attributes = stat_of(view.info);
+  attributes.st_ino = view.node;  // so tail -F notices a new generation
+  return {device.id_of(view.node), 0, attributes, seconds_of(view.lasts),
           seconds_of(view.name_lasts)};
 }
 

@@ -14,6 +14,7 @@ namespace {
 // A notice may wait for a read, and the read needs the pool too. A notice about a name may wait for
 // a call that waits for a notice about pages.
 constexpr size_t kPageNoticesMax = 2;
+constexpr size_t kAppendNoticesMax = 1;
 constexpr size_t kNameNoticesMax = 1;
 constexpr Duration kNoticePause = std::chrono::milliseconds(1);
 constexpr int kLooksAtProgramMax = 1000;
@@ -28,6 +29,13 @@ void send_expiry(fuse_session* session, uint64_t directory, std::string name) {
   const std::array<iovec, 3> parts = {
       {{&header, sizeof header}, {&entry, sizeof entry}, {name.data(), name.size() + 1}}};
   [[maybe_unused]] const ssize_t sent = ::writev(fuse_session_fd(session), parts.data(), 3);
+}
+
+std::function<void(fuse_session*)> dropping(Node node, FileRange range) {
+  return [node, range](fuse_session* session) {
+    fuse_lowlevel_notify_inval_inode(session, node, static_cast<off_t>(range.offset),
+                                     static_cast<off_t>(range.length));
+  };
 }
 
 }  // namespace
@@ -52,10 +60,11 @@ void FuseDevice::drop_attributes(Node node) {
 }
 
 Task<void> FuseDevice::drop_pages(Node node, FileRange range) {
-  return notify(page_notices_, kPageNoticesMax, [node, range](fuse_session* session) {
-    fuse_lowlevel_notify_inval_inode(session, node, static_cast<off_t>(range.offset),
-                                     static_cast<off_t>(range.length));
-  });
+  return notify(page_notices_, kPageNoticesMax, dropping(node, range));
+}
+
+Task<void> FuseDevice::drop_appended(Node node, FileRange range) {
+  return notify(append_notices_, kAppendNoticesMax, dropping(node, range));
 }
 
 // No notice sets the size. But the kernel raises it when the mount stores a byte behind the end.

@@ -33,8 +33,9 @@ struct Who {
 // What a request of the kernel does not tell of the system call behind it.
 enum class SystemCall : uint8_t {
   unknown,
-  not_repeated,     // after ESTALE: bind(2), and calls of the kernel's NFS server
-  makes_name,       // mkdir(2), mknod(2), symlink(2) or link(2), for the name in question
+  not_repeated,  // after ESTALE: bind(2), and calls of the kernel's NFS server
+  makes_name,    // mkdir(2), mknod(2), symlink(2) or link(2), for the name in question
+  close,
   by_path,          // chmod(2) and its relatives, but not fchmod(2)
   write_no_append,  // pwritev2(2) with RWF_NOAPPEND
   other,
@@ -48,6 +49,8 @@ class Kernel {
   virtual void drop_attributes(Node node) = 0;
   // The attributes too. The kernel first writes dirty pages to the mount. Length 0: to the end.
   virtual Task<void> drop_pages(Node node, FileRange range) = 0;
+  // The same while a writer waits for it. Other drops may wait for that writer.
+  virtual Task<void> drop_appended(Node node, FileRange range) = 0;
   // Raises the size that the kernel has. `last` is the last byte of the file.
   virtual Task<void> grow(Node node, uint64_t size, char last) = 0;
   // The kernel looks the name up again before its next use.

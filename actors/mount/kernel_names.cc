@@ -63,6 +63,8 @@ bool KernelNames::may_cache(Ino directory, const std::string& name, const InodeI
   if (contended != contended_.end() && bus_.now() < contended->second) return false;
   const auto inode = inodes_.find(info.ino);
   if (inode == inodes_.end()) return has_room(info.ino);
+  // With two cached names of one file, a rename between them would not reach the mount.
+  if (info.type == FileType::file && has_cached_alias({directory, name, info.ino})) return false;
   std::vector<Name>& names = inode->second.names;
   std::erase_if(names, [this](const Name& each) { return !each.present && !is_suspect(each); });
   return names.size() < kNamesMax || name_of({directory, name, info.ino}) != nullptr;
@@ -167,6 +169,14 @@ bool KernelNames::is_cached(Ino ino) const {
   const auto inode = inodes_.find(ino);
   const auto lives = [this](const Name& name) { return bus_.now() < name.expires; };
   return inode != inodes_.end() && std::ranges::any_of(inode->second.names, lives);
+}
+
+bool KernelNames::has_cached_alias(const CachedName& one) const {
+  const auto inode = inodes_.find(one.ino);
+  return inode != inodes_.end() && std::ranges::any_of(inode->second.names, [&](const Name& name) {
+           return bus_.now() < name.expires &&
+                  (name.directory != one.directory || name.text != one.name);
+         });
 }
 
 bool KernelNames::may_be_below(Ino ino, Ino directory, Ino root) const {

@@ -43,6 +43,7 @@ class KernelNames {
   Ino find(const At& at) const;  // 0: not known
   Ino parent_of(Ino ino) const;  // likewise
   bool is_cached(Ino ino) const;
+  bool has_cached_alias(const CachedName& name) const;
   bool may_be_below(Ino ino, Ino directory, Ino root) const;
 
   // The cached names that thread `pid` may have followed: to the inode, or to and including `at`.

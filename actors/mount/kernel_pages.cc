@@ -102,7 +102,7 @@ Task<void> KernelPages::hide_append(FileRange range, bool cached, bool has_reade
   read_until_ = std::min(read_until_, first);
   const FileRange pages{first, cached ? std::max(kPageBytes, page_of(range.end()) - first) : 0};
   const Duration limit = cached ? kLockedPageWait : common_.settings.patience;
-  DFS_AWAIT(common_.wait_at_most(limit, common_.kernel.drop_pages(node_, pages)));
+  DFS_AWAIT(common_.wait_at_most(limit, common_.kernel.drop_appended(node_, pages)));
 }
 
 }  // namespace dfs::mount

@@ -44,7 +44,7 @@ Task<Result<std::vector<CachedName>>> NameChecks::judge(uint32_t pid, Subjects s
   co_return DFS_AWAIT(refuse(pid, subjects, refused_of(sent, error)));
 }
 
-Task<Result<std::vector<CachedName>>> NameChecks::judge_look_up(uint32_t pid, Ino directory,
+Task<Result<std::vector<CachedName>>> NameChecks::judge_look_up(uint32_t pid, Ino subject,
                                                                 std::string name, bool known,
                                                                 std::vector<CachedName> sent,
                                                                 Error error) {
@@ -58,7 +58,7 @@ Task<Result<std::vector<CachedName>>> NameChecks::judge_look_up(uint32_t pid, In
   }
   // After any error the kernel drops a name that it had, and asks again. Only that error counts.
   if (known) co_return posix_error(ESTALE);
-  co_return DFS_AWAIT(refuse(pid, {directory}, refused_of(sent, error)));
+  co_return DFS_AWAIT(refuse(pid, {subject}, refused_of(sent, error)));
 }
 
 Task<Result<std::vector<CachedName>>> NameChecks::refuse(uint32_t pid, Subjects subjects,

@@ -34,7 +34,7 @@ class NameChecks {
   Task<Result<std::vector<CachedName>>> judge(uint32_t pid, Subjects subjects,
                                               std::vector<CachedName> sent, Error error);
   // The same for the look-up of `name`. `known`: the kernel had the name in its cache.
-  Task<Result<std::vector<CachedName>>> judge_look_up(uint32_t pid, Ino directory, std::string name,
+  Task<Result<std::vector<CachedName>>> judge_look_up(uint32_t pid, Ino subject, std::string name,
                                                       bool known, std::vector<CachedName> sent,
                                                       Error error);
   // The thread has looked this name up. In a second try, its path passes no other name of the

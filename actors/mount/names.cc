@@ -21,15 +21,26 @@ InodeView FileSystem::with_name(InodeView view, Ino directory, const std::string
 
 Task<Result<StatReply>> FileSystem::ask_name(Who who, Ino directory, std::string name) {
   LookUp request{{directory, "/" + name}, who.as};
+  Ino subject = directory;
   request.as.cached = checks_.way_of(who.pid, {directory});
-  while (true) {
+  for (bool checks_aliases = true;;) {
     Result<StatReply> reply = DFS_AWAIT(common_.session.ask(request));
+    // The kernel skips a rename between two names of one file. So the other name must be right.
+    if (reply && checks_aliases &&
+        kernel_names_.has_cached_alias({directory, name, reply->info.ino}) &&
+        reply->info.type == FileType::file) {
+      checks_aliases = false;
+      subject = reply->info.ino;
+      request.as.cached = checks_.way_of(who.pid, {subject});
+      continue;
+    }
     if (reply) co_return reply;
+    checks_aliases = false;
     const bool known = kernel_names_.drop(directory, name);
     const bool outdated = names_are_outdated(reply.error());
     if (outdated || is_stale(reply.error())) listings_.forget();
     if (!outdated) co_return reply;
-    DFS_AWAIT_VALUE(request.as.cached, checks_.judge_look_up(who.pid, directory, name, known,
+    DFS_AWAIT_VALUE(request.as.cached, checks_.judge_look_up(who.pid, subject, name, known,
                                                              request.as.cached, reply.error()));
   }
 }
@@ -81,19 +92,23 @@ Task<Result<InodeView>> FileSystem::make(Who who, MakeInode request) {
 // A new name often publishes a file or a directory. It must not be durable before the content is.
 // `ino` is 0 if the mount does not know what gets the name.
 Task<Result<void>> FileSystem::commit_before_naming(Ino ino) {
+  if (auto loss = unreported_.extract(ino)) co_return std::move(loss.mapped());
   const KnownInode* const known = common_.attributes.find(ino);
   const bool is_tree = known == nullptr || known->info.type == FileType::directory;
   std::vector<FilePointer> named;
+  std::vector<FilePointer> others;  // another machine may have moved them into the tree
   for (const auto& [each, file] : files_) {
     if (file->writers == 0 && file->commits.empty()) continue;
     const bool may_be_inside = is_tree && (ino == 0 || file->committed().links > 1 ||
                                            kernel_names_.may_be_below(each, ino, root()));
     if (each == ino || (may_be_inside && file->committed().links > 0)) named.push_back(file);
+    if (is_tree && !file->commits.empty()) others.push_back(file);
   }
   for (const FilePointer& file : named) {
     DFS_AWAIT(file->commit_all());
     DFS_CO_CHECK(file->commits.take_unreported());
   }
+  for (const FilePointer& file : others) DFS_AWAIT(file->commits.flush());
   co_return Result<void>();
 }
 

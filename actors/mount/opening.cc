@@ -6,6 +6,10 @@
 
 namespace dfs::mount {
 
+namespace {
+constexpr size_t kUnreportedMax = 1024;
+}
+
 FileSystem::FilePointer FileSystem::find_file(Ino ino) const {
   const auto found = files_.find(ino);
   return found == files_.end() ? nullptr : found->second;
@@ -27,6 +31,10 @@ void FileSystem::retire_if_unused(const FilePointer& file) {
   if (locks_.has_work(ino) || refreshing_.contains(ino)) return;
   if (KnownInode* const known = common_.attributes.find(ino)) known->kept = file->pages.kept();
   if (file->kept_by() != 0) common_.background.spawn(release_kept(file->kept_by(), ino));
+  if (const Result<void> loss = file->commits.take_unreported(); !loss) {
+    if (unreported_.size() == kUnreportedMax) unreported_.erase(unreported_.begin());
+    unreported_.insert_or_assign(ino, loss.error());
+  }
   files_.erase(ino);
 }
 
@@ -57,6 +65,7 @@ Task<Result<HandlePointer>> FileSystem::open_node(Who who, Node node, OpenMode m
   const FilePointer open = find_file(ino);
   // After ESTALE the kernel looks up the name, and gets the node of the present content.
   if (open && open->pages.node() != node) co_return posix_error(ESTALE);
+  if (mode.write) unreported_.erase(ino);
   who.as.permit = std::move(list->permit);
   HandlePointer handle = handle_of(node, std::move(who.as), mode);
   handle->file().slices.learn(0, std::move(*list));
@@ -69,7 +78,7 @@ Task<Result<HandlePointer>> FileSystem::open(Who who, Node node, OpenMode mode) 
   // Appends may lie in the kernel's pages, at another place than the log will give them.
   if (mode.read && file.commits.appends()) DFS_AWAIT(file.commits.flush());
   DFS_AWAIT(file.settle());
-  if (!file.pages.trusted) common_.kernel.drop_attributes(node);
+  common_.kernel.drop_attributes(node);
   co_return std::move(handle);
 }
 

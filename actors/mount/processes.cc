@@ -84,6 +84,8 @@ std::vector<std::string> names_at(uint32_t pid, uint64_t address) {
 
 SystemCall kind_of(long number, const std::array<uint64_t, 6>& arguments) {
   switch (number) {
+    case SYS_close:
+      return SystemCall::close;
     case SYS_bind:
       return SystemCall::not_repeated;
     case SYS_pwritev2:

@@ -47,6 +47,9 @@ class Generator:
                 self.lock: 6, self.mkdir: 3, self.make_node: 2, self.link: 3, self.rename: 5,
                 self.remove: 4, self.look: 8, self.change_attributes: 4, self.change_xattr: 2}
 
+    def write_flags(self, against_open: str) -> str:
+        return self.one_of("", "", against_open, "RWF_DSYNC")
+
     def begin_move(self) -> Calls:
         """Keeps some handles open, but not too many."""
         if len(self.handles()) > HANDLES_MAX:
@@ -225,7 +228,7 @@ class Generator:
     def write(self) -> Calls:
         for file in self.pick(lambda each: each.writable):
             against = "RWF_NOAPPEND" if "APPEND" in file.flags else "RWF_APPEND"
-            flags = "" if "DIRECT" in file.flags else self.one_of("", "", against, "RWF_DSYNC")
+            flags = "" if "DIRECT" in file.flags else self.write_flags(against)
             yield self.call("write", fd=file.name, data=self.data(), **self.span(file), flags=flags)
 
     def copy(self) -> Calls:

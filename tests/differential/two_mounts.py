@@ -43,6 +43,10 @@ class TwoMountsGenerator(Generator):
                                   self.take_turns: 3, self.use_s3: 3, self.use_dfsctl: 0.5,
                                   self.replace_under_reader: 1}
 
+    def write_flags(self, against_open: str) -> str:
+        """RWF_APPEND and RWF_NOAPPEND depend on the size that the own machine knows."""
+        return self.one_of("", "", "", "RWF_DSYNC")
+
     def begin_move(self) -> Calls:
         """Few promises hold for a file that was replaced or has uncommitted writes. So neither
         state lasts long."""

@@ -50,6 +50,8 @@ def mounted_refusals_reach_the_writer_and_stop_a_rename(t):
         os.pwrite(file, b"again", 0)
     check_equal((read_bytes(mount / "published"), read_bytes(mount / "f")), (b"good", b"again"),
                 "the files")
+    mount.run("""big=$(printf %02000000d 0); echo "$big" > tmp || true; ! mv tmp published""")
+    check_equal(read_bytes(mount / "published"), b"good", "after a redirection of the shell")
 
 
 def by_sendfile(file, mount):

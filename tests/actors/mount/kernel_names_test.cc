@@ -73,10 +73,12 @@ TEST_CASE("kernel names: an inode goes when the kernel has forgotten all answers
 TEST_CASE("kernel names: the kernel caches no name that the table cannot check") {
   CachedTree tree;
   CHECK(tree.names.add(2, "l", {4, FileType::link}, kSecond) == Duration::zero());
-  for (size_t i = 1; i < KernelNames::kNamesMax; ++i) {
-    REQUIRE(tree.names.add(2, std::to_string(i), {3}, kSecond) == kSecond);
+  CHECK(tree.names.add(2, "second", {3}, kSecond) == Duration::zero());
+  for (size_t i = 2; i <= KernelNames::kNamesMax; ++i) {
+    tree.names.add(2, std::to_string(i), {3}, kSecond);
   }
-  CHECK(tree.names.add(2, "one more", {3}, kSecond) == Duration::zero());
+  CHECK(tree.names.find({2, "/" + std::to_string(KernelNames::kNamesMax - 1)}) == 3);
+  CHECK(tree.names.find({2, "/" + std::to_string(KernelNames::kNamesMax)}) == 0);
   Ino next = 5;
   while (tree.names.add(kRootIno, std::to_string(next), {next}, kSecond) == kSecond) ++next;
   CHECK(next - 3 == KernelNames::kInodesMax);

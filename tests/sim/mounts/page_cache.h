@@ -16,12 +16,15 @@ class PageCache : public mount::Kernel {
   Task<void> grow(mount::Node, uint64_t, char) override { co_return; }
   Task<void> expire_name(Ino, std::string) override { co_return; }
   Task<mount::SystemCall> call_of(uint32_t, std::string) override {
-    co_return mount::SystemCall::other;
+    co_return mount::SystemCall::close;
   }
   std::vector<uint32_t> groups_of(uint32_t) override { return {}; }
   Task<void> drop_pages(mount::Node node, FileRange) override {
     DFS_AWAIT(sleep(bus_, std::chrono::milliseconds(bus_.random() % 5)));
     forget(mount::ino_in(node));
+  }
+  Task<void> drop_appended(mount::Node node, FileRange range) override {
+    return drop_pages(node, range);
   }
   void forget(Ino ino) {
     pages_.erase(ino);
