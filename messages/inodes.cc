@@ -30,9 +30,6 @@ const char* ReadDirectory::invalid() const {
 const char* MakeInode::invalid() const {
   if (type < FileType::file || type > FileType::character_device) return "the type is not known";
   if (mode > 07777 || umask > 0777) return "the mode or the umask has unknown bits";
-  if (nameless && (type != FileType::file || mount == 0)) {
-    return "only a regular file that a mount opens can be without a name";
-  }
   const char* const of_target = type == FileType::link ? bad_target(target) : nullptr;
   return first_reason({at.invalid(), as.invalid(), of_target});
 }

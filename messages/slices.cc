@@ -70,7 +70,6 @@ const char* ReadSlices::invalid() const {
   if (!at.is_now() && file.in != kRootIno && !inode_after_entry) {
     return "a path of the past must begin at the root";
   }
-  if (!at.is_now() && mount != 0) return "a mount opens no file of the past";
   return first_reason({file.invalid(), as.invalid(), bad_range(range)});
 }
 

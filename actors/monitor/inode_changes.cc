@@ -93,6 +93,9 @@ Result<InodesChanged> make_named(VersionedRows& rows, const MakeInode& request) 
 
 Result<InodesChanged> make_nameless(VersionedRows& rows, const MakeInode& request) {
   const Requester& who = rows.requester();
+  if (request.type != FileType::file) {
+    return Error{Code::invalid, "only a regular file can be without a name"};
+  }
   DFS_VALUE(const Located directory, locate(rows, request.at, who));
   if (directory.inode.type != FileType::directory) {
     return error_at(Code::not_directory, "not a directory", directory.path);

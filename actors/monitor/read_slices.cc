@@ -91,7 +91,9 @@ Result<SliceList> read_slices(Rows& rows, const ClusterView& cluster, const Read
   DFS_CHECK(check_content_kept(inode, file.path));
   DFS_VALUE(SliceList list, slices_of(rows, cluster, file, range, unwrap));
   DFS_VALUE(list.info.has_xattrs, has_xattrs(rows, file.ino));
-  DFS_VALUE(list.permit, make_permit(rows, who, request.mount, file.ino, request.rights));
+  // Rights of the past give no permit.
+  const MountId mount = request.at.is_now() ? request.mount : 0;
+  DFS_VALUE(list.permit, make_permit(rows, who, mount, file.ino, request.rights));
   list.path = file.path;
   return list;
 }

@@ -40,6 +40,7 @@ class NameChecks {
   // The thread has looked this name up. In a second try, its path passes no other name of the
   // inode.
   void looked_up(uint32_t pid, const CachedName& name);
+  bool tries_again(uint32_t pid) const { return trying_again_.contains(pid); }
   void call_ended(uint32_t pid) { trying_again_.erase(pid); }
 
  private:

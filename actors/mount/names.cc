@@ -23,7 +23,7 @@ Task<Result<StatReply>> FileSystem::ask_name(Who who, Ino directory, std::string
   LookUp request{{directory, "/" + name}, who.as};
   Ino subject = directory;
   request.as.cached = checks_.way_of(who.pid, {directory});
-  for (bool checks_aliases = true;;) {
+  for (bool checks_aliases = !checks_.tries_again(who.pid);;) {
     Result<StatReply> reply = DFS_AWAIT(common_.session.ask(request));
     // The kernel skips a rename between two names of one file. So the other name must be right.
     if (reply && checks_aliases &&
