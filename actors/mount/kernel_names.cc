@@ -200,6 +200,8 @@ void KernelNames::add_way(uint32_t pid, Ino ino, std::vector<CachedName>& way) c
       if (is_on_way(pid, name)) {
         add_once(way, {name.directory, name.text, inode->first}, kCachedNamesMax);
       }
+      // The thread uses a spared name only after a look-up, which checks the names above it.
+      if (std::ranges::count(name.spared, pid) > 0) continue;
       if (name.present || is_suspect(name)) add_once(reached, name.directory, kCachedNamesMax);
     }
   }
