@@ -51,6 +51,21 @@ class PageCache : public mount::Kernel {
     co_return std::move(handle);
   }
 
+  // mkdir(2) or rmdir(2). The kernel repeats the call once after ESTALE.
+  Task<Result<void>> set_directory(mount::FileSystem& system, At at, bool makes) {
+    Result<void> outcome = mount::posix_error(ESTALE);
+    for (int tries = 0; tries < 2 && !outcome && mount::errno_of(outcome.error()) == ESTALE;
+         ++tries) {
+      if (makes) {
+        const auto made = DFS_AWAIT(system.make({}, {at, {}, FileType::directory}));
+        outcome = made ? Result<void>() : made.error();
+      } else {
+        outcome = DFS_AWAIT(system.remove({}, at, true));
+      }
+    }
+    co_return outcome;
+  }
+
   Task<Result<std::string>> read(mount::FileHandle& handle, FileRange range) {
     const Ino ino = handle.file().ino();
     const std::pair key(range.offset, range.length);

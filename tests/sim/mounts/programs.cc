@@ -168,13 +168,7 @@ MountWorker::Done MountWorker::use_flag(Mounted& mounted) {
   const State after = makes ? "there" : "";
   const History::Id id =
       promises_.shared.begin("flag", makes ? "mkdir" : "rmdir", becomes(after), true);
-  Result<void> outcome;
-  if (makes) {
-    const auto made = DFS_AWAIT(mounted.system.make({}, {flag, {}, FileType::directory}));
-    if (!made) outcome = made.error();
-  } else {
-    outcome = DFS_AWAIT(mounted.system.remove({}, flag, true));
-  }
+  const Result<void> outcome = DFS_AWAIT(mounted.kernel.set_directory(mounted.system, flag, makes));
   if (!outcome && outcome.code() != (makes ? Code::exists : Code::not_found)) co_return outcome;
   promises_.shared.end(id, name_of(outcome.code()),
                        turns(outcome.ok() == makes ? "" : "there", after));
