@@ -212,3 +212,38 @@ def mounted_locks_are_free_when_close_has_returned(t):
         subprocess.run([sys.executable, "-c", ""], pass_fds=[one], check=True)
         with fails_with(errno.EAGAIN):
             fcntl.flock(other, fcntl.LOCK_EX | fcntl.LOCK_NB)
+
+
+APPENDER = """
+import os, sys
+file = os.open(sys.argv[1], int(sys.argv[2]) | os.O_APPEND)
+for turn in range(150):
+    os.write(file, b"x" * int(sys.argv[3]))
+    if turn % 3 == 0:
+        os.fsync(file)
+"""
+
+
+@test
+def mounted_appenders_that_may_read_do_not_wait_for_each_other(t):
+    """Each such append drops pages, and a drop waits for the writer of the page."""
+    here, there = two_mounts(t)
+    names = [f"log-{number}" for number in range(4)]
+    here.run("touch " + " ".join(names))
+    script = write_bytes(t.path("appender.py"), APPENDER.encode())
+    runs = [mount.begin(f"{sys.executable} {script} {name} {access} {length}") for name in names
+            for mount, access, length in ((here, os.O_RDWR, 10_000), (there, os.O_WRONLY, 100))]
+    for run in runs:
+        run.finish()
+    check_equal([len(read_bytes(here / name)) for name in names], [150 * 10_100] * 4, "the sizes")
+
+
+@test
+def mounted_directories_commit_a_file_that_another_machine_moved_in(t):
+    here, there = two_mounts(t)
+    here.run("mkdir from to")
+    with opened(here / "from/f") as file:
+        os.write(file, b"content")
+        os.rename(there / "from/f", there / "to/f")
+        os.rename(here / "to", here / "published")
+        check_equal(read_bytes(there / "published/f"), b"content", "the file under its new name")

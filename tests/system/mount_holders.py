@@ -74,6 +74,32 @@ def mounted_readers_finish_the_version_that_a_put_replaced(t):
 
 
 @test
+def mounted_writes_to_replaced_content_fail_right_after_the_put(t):
+    cluster = t.cluster(storages=1, replicas=1)
+    mount = Mount(cluster, "attributes-last=1h")
+    write_bytes(mount / "f", b"old old old")
+    with opened(mount / "f") as file:
+        cluster.put_bytes(b"new new new", "/f")
+        with fails_with(errno.ESTALE):
+            os.pwrite(file, b"xxx", 4)
+            os.fsync(file)
+    check_equal(cluster.get_bytes("/f"), b"new new new", "the content of the put")
+
+
+@test
+def mounted_tail_follows_a_name_through_a_put(t):
+    cluster = t.cluster(storages=1, replicas=1)
+    mount = Mount(cluster)
+    write_bytes(mount / "log", b"old\n")
+    tail = mount.begin("exec tail -s 0.05 -F log")
+    wait_until(lambda: tail.out == "old\n", "the first line")
+    cluster.put_bytes(b"new content\n", "/log")
+    mount.run("echo appended >> log")
+    wait_until(lambda: tail.out == "old\nnew content\nappended\n", "the lines after the put")
+    tail.end()
+
+
+@test
 def mounted_followers_see_what_dfsctl_appends(t):
     cluster = t.cluster(storages=1, replicas=1)
     mount = Mount(cluster, "attributes-last=0")
