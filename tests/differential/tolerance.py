@@ -27,19 +27,9 @@ class Tolerance:
             return bool(abs(call["offset"] - call["at"]) >= call["size"])  # no overlap
         if "SEEK_DATA" in call.words():  # each file system has its own offsets in a directory
             return handles[call["fd"]].is_file
-        return not self._meets_a_limit(call)
-
-    def _meets_a_limit(self, call: Call) -> bool:
-        """Whether cli/mount.md says that a mount gives another result."""
-        keeps_owner = call.name == "chown" and call["uid"] == call["gid"] == -1
-        if not keeps_owner and "xattr" not in call.name:
-            return False
-        subject = self._reference.subject(call)
-        if subject is None:
-            return False
-        if keeps_owner:
-            return bool(subject.st_mode & (stat.S_ISUID | stat.S_ISGID))
-        return stat.S_ISDIR(subject.st_mode) and subject.st_nlink == 0
+        if "xattr" in call.name and (subject := self._reference.subject(call)):
+            return not (stat.S_ISDIR(subject.st_mode) and subject.st_nlink == 0)  # cli/mount.md
+        return True
 
     def note(self, call: Call, wanted: Any) -> None:
         """Learns of a call that the reference has made."""
