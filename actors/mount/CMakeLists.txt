@@ -15,6 +15,7 @@ dfs_library(dfs_mount
   name_checks.cc
   names.cc
   opening.cc
+  program_paths.cc
   replaced_content.cc
   waiting_calls.cc
   xattrs.cc)

@@ -31,6 +31,11 @@ void apply_change(const ChangeInode& change, int64_t now_ms, InodeInfo& info) {
   info.changed_ms = now_ms;
 }
 
+uint32_t without_set_id(uint32_t mode) {
+  const uint32_t dropped = S_ISUID | ((mode & S_IXGRP) != 0 ? S_ISGID : 0);
+  return mode & ~dropped;
+}
+
 }  // namespace
 
 FileSystem::FileSystem(Client& client, Kernel& kernel, MountSettings settings)
@@ -167,6 +172,13 @@ Task<Result<InodeView>> FileSystem::attributes(Who who, Node node) {
   if (const ReplacedContent* const old = file ? file->replaced_at(node) : nullptr) {
     view->info = old->info();
   }
+  // The kernel refuses link(2) of an inode without names, and sends no request. So it learns of
+  // that only when no call can have followed a cached name.
+  if (view->info.links == 0 && view->info.type == FileType::file && kernel_names_.is_cached(ino)) {
+    DFS_AWAIT(checks_.expire_names_of(ino));
+    view->info.links = 1;
+    view->lasts = {};
+  }
   co_return view;
 }
 
@@ -242,11 +254,22 @@ Task<Result<InodeView>> FileSystem::change(Who who, ChangeInode request) {
 Task<Result<void>> FileSystem::drop_set_id(Who who, Ino ino) {
   DFS_AWAIT_VALUE(const InodeView view, present_attributes(who, ino));
   const uint32_t mode = view.info.mode;
-  const uint32_t dropped = S_ISUID | ((mode & S_IXGRP) != 0 ? S_ISGID : 0);
-  if ((mode & dropped) == 0) co_return Result<void>();
-  DFS_AWAIT_OK(change(who, {{ino}, who.as, {.set_mode = true}, mode & ~dropped}));
+  if (without_set_id(mode) == mode) co_return Result<void>();
+  DFS_AWAIT_OK(change(who, {{ino}, who.as, {.set_mode = true}, without_set_id(mode)}));
   common_.kernel.drop_attributes(view.node);
   co_return Result<void>();
+}
+
+Task<Result<void>> FileSystem::prepare_empty_change(Who who, Ino ino) {
+  DFS_AWAIT_VALUE(const InodeView view, present_attributes(who, ino));
+  const InodeInfo& info = view.info;
+  if (info.type == FileType::directory || without_set_id(info.mode) == info.mode) {
+    co_return Result<void>();
+  }
+  const SystemCall call = DFS_AWAIT(common_.kernel.call_of(who.pid));
+  if (call != SystemCall::chown && call != SystemCall::fchown) co_return Result<void>();
+  if (who.as.named && who.as.uid != 0 && who.as.uid != info.uid) co_return posix_error(EPERM);
+  co_return DFS_AWAIT(drop_set_id(who, ino));
 }
 
 }  // namespace dfs::mount

@@ -67,6 +67,8 @@ class FileSystem {
   Task<Result<InodeView>> change(Who who, ChangeInode request);
   // Before a write, a truncation or a change of the owner.
   Task<Result<void>> drop_set_id(Who who, Ino ino);
+  // For a change without fields. That of chown(2) with -1 for owner and group drops the bits too.
+  Task<Result<void>> prepare_empty_change(Who who, Ino ino);
 
   Task<Result<std::unique_ptr<DirectoryReader>>> open_directory(Who who, Ino ino);
   // The attributes that came with an entry, if they are still good.

@@ -32,7 +32,7 @@ class FuseDevice : public Kernel {
   Task<void> drop_appended(Node node, FileRange range) override;
   Task<void> grow(Node node, uint64_t size, char last) override;
   Task<void> expire_name(Ino directory, std::string name) override;
-  Task<SystemCall> call_of(uint32_t pid, std::string name) override;
+  Task<SystemCall> call_of(uint32_t pid, Trail trail) override;
   std::vector<uint32_t> groups_of(uint32_t pid) override;
 
   // The rest is for the calls (fuse_call.h).

@@ -82,6 +82,8 @@ Answered set_attributes(FuseCall call, struct stat* wanted, int fields, fuse_fil
   FileHandle* const handle = file != nullptr ? &call.handle(file) : nullptr;
   if ((call.argument<fuse_setattr_in>().valid & FATTR_KILL_SUIDGID) != 0) {
     DFS_AWAIT_OK(call.system.drop_set_id(call.who(), call.ino));
+  } else if ((fields & ~FUSE_SET_ATTR_CTIME) == 0) {
+    DFS_AWAIT_OK(call.system.prepare_empty_change(call.who(), call.ino));
   }
   const bool resizes = (fields & FUSE_SET_ATTR_SIZE) != 0;
   if (resizes) {

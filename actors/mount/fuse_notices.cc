@@ -86,10 +86,10 @@ Task<void> FuseDevice::expire_name(Ino directory, std::string name) {
                 });
 }
 
-Task<SystemCall> FuseDevice::call_of(uint32_t pid, std::string name) {
+Task<SystemCall> FuseDevice::call_of(uint32_t pid, Trail trail) {
   const auto call = std::make_shared<std::optional<SystemCall>>();
   for (int looks = 0; looks < kLooksAtProgramMax; ++looks) {
-    (void)DFS_AWAIT(run(bus_, [call, pid, name] { *call = call_of_program(pid, name); }));
+    (void)DFS_AWAIT(run(bus_, [call, pid, trail] { *call = call_of_program(pid, trail); }));
     if (*call) break;
     DFS_AWAIT(sleep(bus_, kNoticePause));
   }

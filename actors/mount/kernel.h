@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <string>
+#include <vector>
 
 #include "broker/task.h"
 #include "messages/slices.h"
@@ -36,10 +37,15 @@ enum class SystemCall : uint8_t {
   not_repeated,  // after ESTALE: bind(2), and calls of the kernel's NFS server
   makes_name,    // mkdir(2), mknod(2), symlink(2) or link(2), for the name in question
   close,
-  by_path,          // chmod(2) and its relatives, but not fchmod(2)
+  by_path,  // chmod(2) and its relatives, but not fchmod(2)
+  chown,    // by path too
+  fchown,
   write_no_append,  // pwritev2(2) with RWF_NOAPPEND
   other,
 };
+
+// A name, and the names of the directories above it, from the inside out.
+using Trail = std::vector<std::string>;
 
 // The flows that change a cache may wait for requests to this mount. They must run to their end, so
 // a call starts them with MountCommon::wait_at_most().
@@ -56,8 +62,8 @@ class Kernel {
   // The kernel looks the name up again before its next use.
   virtual Task<void> expire_name(Ino directory, std::string name) = 0;
 
-  // `name`: the one that the thread looks up.
-  virtual Task<SystemCall> call_of(uint32_t pid, std::string name = {}) = 0;
+  // `trail`: of the name that the thread looks up.
+  virtual Task<SystemCall> call_of(uint32_t pid, Trail trail = {}) = 0;
   virtual std::vector<uint32_t> groups_of(uint32_t pid) = 0;
 };
 

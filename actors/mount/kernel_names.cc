@@ -165,6 +165,18 @@ Ino KernelNames::parent_of(Ino ino) const {
   return 0;
 }
 
+Trail KernelNames::trail_of(Ino directory, std::string name) const {
+  Trail trail = {std::move(name)};
+  for (auto inode = inodes_.find(directory);
+       inode != inodes_.end() && trail.size() < kWayStepsMax;) {
+    const auto present = std::ranges::find_if(inode->second.names, &Name::present);
+    if (present == inode->second.names.end()) break;
+    trail.push_back(present->text);
+    inode = inodes_.find(present->directory);
+  }
+  return trail;
+}
+
 bool KernelNames::is_cached(Ino ino) const {
   const auto inode = inodes_.find(ino);
   const auto lives = [this](const Name& name) { return bus_.now() < name.expires; };

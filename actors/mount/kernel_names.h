@@ -8,6 +8,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "actors/mount/kernel.h"
 #include "broker/bus.h"
 #include "messages/inodes.h"
 
@@ -40,8 +41,9 @@ class KernelNames {
   void remove(const At& at);
   void move(const At& from, const At& to, bool exchange);
 
-  Ino find(const At& at) const;  // 0: not known
-  Ino parent_of(Ino ino) const;  // likewise
+  Ino find(const At& at) const;                           // 0: not known
+  Ino parent_of(Ino ino) const;                           // likewise
+  Trail trail_of(Ino directory, std::string name) const;  // as far as the names are known
   bool is_cached(Ino ino) const;
   bool has_cached_alias(const CachedName& name) const;
   bool may_be_below(Ino ino, Ino directory, Ino root) const;

@@ -21,7 +21,8 @@ std::vector<CachedName> refused_of(const std::vector<CachedName>& sent, const Er
 
 bool is_repeated(SystemCall call, const Subjects& subjects) {
   if (!subjects.maybe_by_descriptor) return call != SystemCall::not_repeated;
-  return call == SystemCall::unknown ? !subjects.likely_open : call == SystemCall::by_path;
+  if (call == SystemCall::unknown) return !subjects.likely_open;
+  return call == SystemCall::by_path || call == SystemCall::chown;
 }
 
 }  // namespace
@@ -45,10 +46,10 @@ Task<Result<std::vector<CachedName>>> NameChecks::judge(uint32_t pid, Subjects s
 }
 
 Task<Result<std::vector<CachedName>>> NameChecks::judge_look_up(uint32_t pid, Ino subject,
-                                                                std::string name, bool known,
+                                                                Trail trail, bool known,
                                                                 std::vector<CachedName> sent,
                                                                 Error error) {
-  const SystemCall call = DFS_AWAIT(common_.kernel.call_of(pid, name));
+  const SystemCall call = DFS_AWAIT(common_.kernel.call_of(pid, std::move(trail)));
   // The kernel does not repeat mkdir(2) and its relatives if their last look-up fails. So that
   // look-up finds nothing, and the request to make the name gets the ESTALE.
   if (call == SystemCall::makes_name) co_return posix_error(ENOENT);
@@ -86,6 +87,13 @@ void NameChecks::looked_up(uint32_t pid, const CachedName& name) {
   if (common_.bus.now() - refused->second > KernelNames::kLateCalls) return call_ended(pid);
   for (const CachedName& alias : names_.aliases_of(name)) {
     if (names_.spare(pid, alias)) common_.background.spawn(expire(alias));
+  }
+}
+
+Task<void> NameChecks::expire_names_of(Ino ino) {
+  const std::vector<CachedName> names = names_.aliases_of({0, "", ino});
+  for (const CachedName& name : names) {
+    DFS_AWAIT(common_.wait_at_most(kExpiryWait, expire(name)));
   }
 }
 

@@ -33,8 +33,8 @@ class NameChecks {
   // to ask again.
   Task<Result<std::vector<CachedName>>> judge(uint32_t pid, Subjects subjects,
                                               std::vector<CachedName> sent, Error error);
-  // The same for the look-up of `name`. `known`: the kernel had the name in its cache.
-  Task<Result<std::vector<CachedName>>> judge_look_up(uint32_t pid, Ino subject, std::string name,
+  // The same for the look-up at the end of `trail`. `known`: the kernel had the name in its cache.
+  Task<Result<std::vector<CachedName>>> judge_look_up(uint32_t pid, Ino subject, Trail trail,
                                                       bool known, std::vector<CachedName> sent,
                                                       Error error);
   // The thread has looked this name up. In a second try, its path passes no other name of the
@@ -42,6 +42,8 @@ class NameChecks {
   void looked_up(uint32_t pid, const CachedName& name);
   bool tries_again(uint32_t pid) const { return trying_again_.contains(pid); }
   void call_ended(uint32_t pid) { trying_again_.erase(pid); }
+  // The kernel looks up each name of the inode again before it uses it.
+  Task<void> expire_names_of(Ino ino);
 
  private:
   Task<Result<std::vector<CachedName>>> refuse(uint32_t pid, Subjects subjects,

@@ -40,8 +40,9 @@ Task<Result<StatReply>> FileSystem::ask_name(Who who, Ino directory, std::string
     const bool outdated = names_are_outdated(reply.error());
     if (outdated || is_stale(reply.error())) listings_.forget();
     if (!outdated) co_return reply;
-    DFS_AWAIT_VALUE(request.as.cached, checks_.judge_look_up(who.pid, subject, name, known,
-                                                             request.as.cached, reply.error()));
+    DFS_AWAIT_VALUE(request.as.cached,
+                    checks_.judge_look_up(who.pid, subject, kernel_names_.trail_of(directory, name),
+                                          known, request.as.cached, reply.error()));
   }
 }
 
@@ -125,6 +126,11 @@ Task<Result<InodeView>> FileSystem::link(Who who, Ino ino, At at) {
 
 Task<Result<void>> FileSystem::move(Who who, MoveName request) {
   if (is_too_long(request.to)) co_return posix_error(ENAMETOOLONG);
+  // The kernel asks for this only if its cached source is another inode than the target that it has
+  // just looked up. After a success it would give the name back to that old inode.
+  if (request.from.in == request.to.in && request.from.path == request.to.path) {
+    co_return posix_error(ESTALE);
+  }
   DFS_AWAIT_OK(commit_before_naming(kernel_names_.find(request.from)));
   if (request.exchange) DFS_AWAIT_OK(commit_before_naming(kernel_names_.find(request.to)));
   const Instant asked = common_.bus.now();

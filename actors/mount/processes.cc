@@ -8,9 +8,11 @@
 #include <array>
 #include <climits>
 #include <csignal>
+#include <filesystem>
 #include <fstream>
 #include <sstream>
 
+#include "actors/mount/program_paths.h"
 #include "messages/caller.h"
 
 namespace dfs::mount {
@@ -36,10 +38,13 @@ constexpr long kSetxattrat = 463;
 constexpr long kRemovexattrat = 466;
 constexpr uint64_t kNoAppend = 0x20;
 
+using Arguments = std::array<uint64_t, 6>;
+
 // Of a call that makes a name: which arguments are its paths.
 struct PathArguments {
   size_t made;
   std::optional<size_t> linked = {};
+  bool after_directory = false;  // the argument before each path is the directory where it begins
 };
 
 std::optional<PathArguments> paths_of(long number) {
@@ -55,34 +60,40 @@ std::optional<PathArguments> paths_of(long number) {
 #endif
     case SYS_mkdirat:
     case SYS_mknodat:
-      return PathArguments{1};
+      return PathArguments{1, {}, true};
     case SYS_symlinkat:
-      return PathArguments{2};
+      return PathArguments{2, {}, true};
     case SYS_linkat:
-      return PathArguments{3, 1};
+      return PathArguments{3, 1, true};
     default:
       return std::nullopt;
   }
 }
 
-// The names in the path at that address of the program.
-std::vector<std::string> names_at(uint32_t pid, uint64_t address) {
-  std::array<char, PATH_MAX + 1> path{};
-  const int memory =
-      ::open(("/proc/" + std::to_string(pid) + "/mem").c_str(), O_RDONLY | O_CLOEXEC);
+std::string text_at(const std::string& process, uint64_t address) {
+  std::array<char, PATH_MAX + 1> text{};
+  const int memory = ::open((process + "/mem").c_str(), O_RDONLY | O_CLOEXEC);
   if (memory < 0) return {};
   [[maybe_unused]] const ssize_t size =
-      ::pread(memory, path.data(), PATH_MAX, static_cast<off_t>(address));
+      ::pread(memory, text.data(), PATH_MAX, static_cast<off_t>(address));
   ::close(memory);
-  std::vector<std::string> names;
-  std::istringstream text(path.data());
-  for (std::string name; std::getline(text, name, '/');) {
-    if (!name.empty()) names.push_back(name);
-  }
-  return names;
+  return text.data();
 }
 
-SystemCall kind_of(long number, const std::array<uint64_t, 6>& arguments) {
+// The kernel answers from its cache, so this asks no mount.
+std::string directory_of(const std::string& process, int descriptor) {
+  const std::string link = descriptor == AT_FDCWD ? "/cwd" : "/fd/" + std::to_string(descriptor);
+  std::error_code unknown;
+  return std::filesystem::read_symlink(process + link, unknown);
+}
+
+ProgramPath path_in(uint32_t pid, const Arguments& arguments, size_t at, bool after_directory) {
+  const std::string process = "/proc/" + std::to_string(pid);
+  const int start = after_directory ? static_cast<int>(arguments[at - 1]) : AT_FDCWD;
+  return {directory_of(process, start), text_at(process, arguments[at])};
+}
+
+SystemCall kind_of(long number, const Arguments& arguments) {
   switch (number) {
     case SYS_close:
       return SystemCall::close;
@@ -90,11 +101,17 @@ SystemCall kind_of(long number, const std::array<uint64_t, 6>& arguments) {
       return SystemCall::not_repeated;
     case SYS_pwritev2:
       return (arguments[5] & kNoAppend) != 0 ? SystemCall::write_no_append : SystemCall::other;
+#ifdef SYS_chown
+    case SYS_chown:
+    case SYS_lchown:
+#endif
+    case SYS_fchownat:
+      return SystemCall::chown;
+    case SYS_fchown:
+      return SystemCall::fchown;
 #ifdef SYS_chmod
     case SYS_access:
     case SYS_chmod:
-    case SYS_chown:
-    case SYS_lchown:
     case SYS_utime:
     case SYS_utimes:
 #endif
@@ -103,7 +120,6 @@ SystemCall kind_of(long number, const std::array<uint64_t, 6>& arguments) {
     case SYS_faccessat:
     case SYS_faccessat2:
     case SYS_fchmodat:
-    case SYS_fchownat:
     case SYS_lremovexattr:
     case SYS_lsetxattr:
     case SYS_removexattr:
@@ -147,25 +163,21 @@ std::vector<uint32_t> groups_of_program(uint32_t pid) {
   return groups;
 }
 
-std::optional<SystemCall> call_of_program(uint32_t pid, const std::string& name) {
+std::optional<SystemCall> call_of_program(uint32_t pid, const Trail& trail) {
   std::map<std::string, std::string> status = status_of(pid);
   if (is_kernel_thread(status)) return SystemCall::not_repeated;
   std::ifstream file("/proc/" + std::to_string(pid) + "/syscall");
   std::string number;
   if (file >> number && number == "running") return std::nullopt;
-  std::array<uint64_t, 6> arguments{};
+  Arguments arguments{};
   for (uint64_t& argument : arguments) file >> std::hex >> argument;
   if (!file) return SystemCall::unknown;
   const long call = std::strtol(number.c_str(), nullptr, 10);
   const std::optional<PathArguments> paths = paths_of(call);
-  if (!paths || name.empty()) return kind_of(call, arguments);
-  const std::vector<std::string> made = names_at(pid, arguments[paths->made]);
-  if (made.empty()) return SystemCall::unknown;
-  if (made.back() != name) return SystemCall::other;
-  // The look-up may also be for an earlier name that is the same.
-  auto count = std::ranges::count(made, name);
-  if (paths->linked) count += std::ranges::count(names_at(pid, arguments[*paths->linked]), name);
-  return count == 1 ? SystemCall::makes_name : SystemCall::unknown;
+  if (!paths || trail.empty()) return kind_of(call, arguments);
+  const auto path = [&](size_t at) { return path_in(pid, arguments, at, paths->after_directory); };
+  return place_look_up(trail, path(paths->made),
+                       paths->linked ? path(*paths->linked) : ProgramPath());
 }
 
 }  // namespace dfs::mount

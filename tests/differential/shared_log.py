@@ -20,7 +20,7 @@ WRITER, FOLLOWER = "writer", "follower"  # the two descriptors of each machine
 
 
 class SharedLogTrial(Trial):
-    """Its calls are append(size), fsync(), reopen(), follow(size) and catch_up()."""
+    """Its calls are append(size), fsync(), reopen(flags), follow(size) and catch_up()."""
 
     def __init__(self, rig: Rig) -> None:
         self._rig, self._folder = rig, rig.new_folder()
@@ -28,14 +28,17 @@ class SharedLogTrial(Trial):
         self._followed = {machine: b"" for machine in MACHINES}
         self._numbers = itertools.count(1)
         for machine in MACHINES:
-            self._open_writer(machine)
+            self._open_writer(machine, "WRONLY")
             self._ask(machine, "open", fd=FOLLOWER, path="log", flags="RDONLY")
 
     def generate(self, chance: random.Random) -> Iterator[Call]:
         weights = {"append": 5, "follow": 5, "fsync": 2, "reopen": 1}
+        # The kernel keeps the appends of a descriptor that may read in its pages.
+        choices: dict[str, dict[str, tuple[Any, ...]]] = {
+            "append": {"size": LINE_BYTES}, "follow": {"size": (10, 4096, MIB, MIB)},
+            "reopen": {"flags": ("WRONLY", "RDWR")}, "fsync": {}}
         for name in chance.choices(list(weights), list(weights.values()), k=CALLS):
-            sizes = {"append": LINE_BYTES, "follow": (10, 4096, MIB, MIB)}.get(name)
-            arguments = {"size": chance.choice(sizes)} if sizes else {}
+            arguments = {key: chance.choice(values) for key, values in choices[name].items()}
             yield Call(chance.choice(MACHINES), name, arguments)
         if chance.random() < 0.1:  # it waits for about a second
             yield Call(chance.choice(MACHINES), "catch_up", {})
@@ -52,8 +55,8 @@ class SharedLogTrial(Trial):
             raise Mismatch(f"{name} on {machine}: got {result}")
         return result
 
-    def _open_writer(self, machine: str) -> None:
-        self._ask(machine, "open", fd=WRITER, path="log", flags="WRONLY|CREAT|APPEND")
+    def _open_writer(self, machine: str, flags: str) -> None:
+        self._ask(machine, "open", fd=WRITER, path="log", flags=f"{flags}|CREAT|APPEND")
 
     def _append(self, machine: str, size: int) -> None:
         line = f"{machine} {next(self._numbers)} ".ljust(size - 1, machine.lower()).encode() + b"\n"
@@ -63,9 +66,9 @@ class SharedLogTrial(Trial):
     def _fsync(self, machine: str) -> None:
         self._ask(machine, "fsync", fd=WRITER)
 
-    def _reopen(self, machine: str) -> None:
+    def _reopen(self, machine: str, flags: str) -> None:
         self._ask(machine, "close", fd=WRITER)
-        self._open_writer(machine)
+        self._open_writer(machine, flags)
 
     def _follow(self, machine: str, size: int) -> None:
         self._followed[machine] += self._ask(machine, "read", fd=FOLLOWER, size=size)

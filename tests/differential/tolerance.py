@@ -1,6 +1,5 @@
 """The legal differences between a mount and a local file system. README.md lists them all."""
 import dataclasses
-import stat
 from typing import Any
 
 from .calls import MAPPING_BYTES
@@ -28,7 +27,9 @@ class Tolerance:
         if "SEEK_DATA" in call.words():  # each file system has its own offsets in a directory
             return handles[call["fd"]].is_file
         if "xattr" in call.name and (subject := self._reference.subject(call)):
-            return not (stat.S_ISDIR(subject.st_mode) and subject.st_nlink == 0)  # cli/mount.md
+            kept = any(each.ino == subject.st_ino and (each.readable or each.writable)
+                       for each in handles.values())
+            return subject.st_nlink > 0 or kept  # cli/mount.md
         return True
 
     def note(self, call: Call, wanted: Any) -> None:

@@ -29,6 +29,12 @@ def is_error_of_cached_name(call: Call, got: Any, wanted: Any) -> bool:
     return call.name in ("link", "rename") and (got, wanted) == (Error("EEXIST"), Error("ENOENT"))
 
 
+def is_exchange_with_itself(call: Call, got: Any, wanted: Any) -> bool:
+    """It changes nothing. The kernel answers from its cached names, and does not ask the mount."""
+    same = "EXCHANGE" in call.words() and call["path"] == call["new"]
+    return same and (got, wanted) == (None, Error("ENOENT"))
+
+
 class TwoMountsGenerator(Generator):
     """It adds moves in which one machine changes what the other has cached."""
 
@@ -173,7 +179,7 @@ class TwoMountsTrial(Comparison):
     def perform(self, call: Call) -> None:
         promise = self._promises.promise(call)
         got, wanted = self.on_both(call)
-        if is_error_of_cached_name(call, got, wanted):
+        if is_error_of_cached_name(call, got, wanted) or is_exchange_with_itself(call, got, wanted):
             return
         if promise is Promise.OLD_CONTENT:
             self._expect_old_content(call, got)

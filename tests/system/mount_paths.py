@@ -140,3 +140,36 @@ def mounted_files_can_begin_without_a_name(t):
     os.write(file, b"x" * 700_000)
     with fails_with(errno.EDQUOT):
         os.close(file)
+
+
+@test
+def mounted_calls_that_the_kernel_prepares_from_old_names_act_on_the_new_ones(t):
+    here, there = two_mounts(t)
+    there.run("echo old > f; cat f")
+    here.run("mv f moved; echo new > f")
+    os.rename(there / "f", there / "f")
+    check_equal(read_bytes(there / "moved"), b"old\n", "the moved file")
+    check_equal(read_bytes(there / "f"), b"new\n", "the file after a rename to itself")
+
+    with opened(there / "f") as held:
+        here.run("rm f; echo newer > f")
+        os.ftruncate(held, 1)  # its answer tells the kernel that the file has no name
+        os.link(there / "f", there / "linked")
+    check_equal(read_bytes(here / "linked"), b"newer\n", "the linked file")
+
+    for script in ("mkdir d/d", f"mkdir {there / 'd/d'}", "ln -s f d/d", "ln f d/d"):
+        there.run("rm -rf d; mkdir d e")
+        here.run("mv -T e d")
+        there.run(script)
+        check_equal(os.listdir(here / "d"), ["d"], script)
+
+
+@test
+def mounted_chown_without_owner_and_group_drops_the_setuid_bit(t):
+    mount = Mount(t.cluster(storages=1, replicas=1))
+    path = write_bytes(mount / "f", b"program")
+    os.chmod(path, 0o6777)
+    with as_user(1000), fails_with(errno.EPERM):
+        os.chown(path, -1, -1)
+    os.chown(path, -1, -1)
+    check_equal(stat.S_IMODE(os.stat(path).st_mode), 0o777, "the mode")

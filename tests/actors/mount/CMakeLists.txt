@@ -4,6 +4,7 @@ dfs_test_suite(mount
   kernel_names_test.cc
   mount_session_test.cc
   names_test.cc
+  program_paths_test.cc
   sessions_test.cc
   waiting_calls_test.cc
   LIBS dfs_audit dfs_monitor dfs_mount dfs_disk)

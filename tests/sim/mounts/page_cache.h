@@ -15,7 +15,7 @@ class PageCache : public mount::Kernel {
   void drop_attributes(mount::Node) override {}
   Task<void> grow(mount::Node, uint64_t, char) override { co_return; }
   Task<void> expire_name(Ino, std::string) override { co_return; }
-  Task<mount::SystemCall> call_of(uint32_t, std::string) override {
+  Task<mount::SystemCall> call_of(uint32_t, mount::Trail) override {
     co_return mount::SystemCall::close;
   }
   std::vector<uint32_t> groups_of(uint32_t) override { return {}; }
