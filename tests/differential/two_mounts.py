@@ -12,7 +12,7 @@ from .generator import DIRECTORY, FILE, NAMES, WHOLE, Calls, Generator, Move
 from .program import Call
 from .promises import Promise, Promises
 from .reference import Reference
-from .results import Error, expect
+from .results import Error, Status, expect
 from .rig import MACHINES, Rig
 from .runner import Mode
 
@@ -174,7 +174,16 @@ class TwoMountsTrial(Comparison):
     def in_cluster(self, call: Call) -> Any:
         if call.by in DOORS:
             return self._doors.perform(call, self.folder)
-        return super().in_cluster(call)
+        got = super().in_cluster(call)
+        if call.name == "rename" and got == Error("ESTALE") and self._finds_directory(call):
+            return super().in_cluster(call)
+        return got
+
+    def _finds_directory(self, rename: Call) -> bool:
+        """During a rename the kernel cannot move a directory that it holds under a former name.
+        cli/mount.md says to call stat on the target, and to repeat the rename."""
+        target = super().in_cluster(Call(rename.by, "stat", {"path": rename["new"]}))
+        return isinstance(target, Status) and target.size is None
 
     def perform(self, call: Call) -> None:
         promise = self._promises.promise(call)
