@@ -24,6 +24,7 @@ target_link_libraries(dfs_ticket_checker PUBLIC dfs_bus dfs_ticket)
 
 add_subdirectory(raft)
 add_subdirectory(replica)
+add_subdirectory(archive)
 add_subdirectory(lock)
 add_subdirectory(monitor)
 add_subdirectory(storage)

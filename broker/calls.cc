@@ -186,6 +186,13 @@ struct Calls::Patience {
 };
 
 // The reply that ends the asking, or nothing, when asking again may help: why is in patience.last.
+Result<void> Calls::check_incarnation(const Header& answer) {
+  if (!answer.from.starts_with("monitor/")) return {};
+  know_incarnation(answer.incarnation);
+  if (answer.incarnation == incarnation_) return {};
+  return {Code::unavailable, answer.from + " is a head from before the restore of this cluster"};
+}
+
 std::optional<Result<Envelope>> Calls::judge(Result<Envelope> reply, size_t index,
                                              Patience& patience) {
   if (!reply) {
@@ -201,6 +208,11 @@ std::optional<Result<Envelope>> Calls::judge(Result<Envelope> reply, size_t inde
     return std::nullopt;
   }
   reached_broker_ = true;
+  if (const Result<void> current = check_incarnation(reply->header); !current) {
+    leave_broker(index);
+    patience.last = current.error();
+    return std::nullopt;
+  }
   if (reply->header.type != Type::Error) return reply;
   auto refusal = decode<ErrorReply>(reply->body);
   if (!refusal) return std::move(refusal).error();
@@ -241,9 +253,10 @@ Task<Result<Envelope>> Calls::ask_envelope(Envelope envelope, Duration deadline)
     co_return Error{Code::usage, "no broker is configured; set `broker` to one or more addresses"};
   }
   const Instant start = bus_.now();
+  envelope.header.incarnation = incarnation_;
   if (const std::optional<Link> broker = broker_for_read(envelope.header)) {
     std::optional<Envelope> reply = DFS_AWAIT(read_through(*broker, envelope, deadline));
-    if (reply) co_return std::move(*reply);
+    if (reply && check_incarnation(reply->header)) co_return std::move(*reply);
   }
   Patience patience{start, start + deadline, start + kRenewalsMax * deadline};
   Attempts attempts(*this, std::move(envelope), patience.end);

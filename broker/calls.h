@@ -1,6 +1,7 @@
 // Requests and their replies, with deadlines, retries and idempotent request ids.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <set>
@@ -89,6 +90,9 @@ class Calls {
 
   // From now on ask() sends the reads of messages/local_reads.h to all heads in turn.
   void spread_reads();
+
+  // ask() refuses heads of a lower incarnation than this one, or than any that has answered.
+  void know_incarnation(uint64_t seen) { incarnation_ = std::max(incarnation_, seen); }
 
   // True when the envelope was the reply to a pending call, which has been resumed, or a word ahead
   // of that. A reply that comes after its call gave up is false, and is to be dropped.
@@ -181,6 +185,7 @@ class Calls {
   void answered(const Pending& pending);
   void give_back(const Link& link, uint64_t bytes);
   std::optional<Result<Envelope>> judge(Result<Envelope> reply, size_t index, Patience& patience);
+  Result<void> check_incarnation(const Header& answer);
   bool is_silent(const Link& broker, uint64_t& moved, Patience& patience);
   Instant pause_after(Patience& patience);
   Task<Result<Envelope>> ask_envelope(Envelope envelope, Duration deadline);
@@ -206,6 +211,7 @@ class Calls {
   std::optional<Instant> searched_;  // for the broker of the leader
   std::optional<Spreading> spreading_;
   std::string ticket_;
+  uint64_t incarnation_ = 0;
   std::function<std::string()> pass_;
 };
 

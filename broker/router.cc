@@ -7,6 +7,7 @@
 
 #include "broker/refusals.h"
 #include "broker/security.h"
+#include "messages/archive.h"
 #include "messages/dispatch.h"
 #include "messages/local_reads.h"
 
@@ -79,6 +80,11 @@ std::optional<Error> Router::objection(const Envelope& envelope) const {
       const auto join = decode<Join>(envelope.body);
       if (!join || join->key == envelope.peer_key) return std::nullopt;
       return denied("the node joins with another key than that of its connection");
+    }
+    case Type::NodeReport: {
+      const auto report = decode<NodeReport>(envelope.body);
+      if (!report || report->key == envelope.peer_key) return std::nullopt;
+      return denied("the node reports another key than that of its connection");
     }
     case Type::AddHead: {
       // Without a uuid it is an operator's announcement of a head, which then asks by itself.

@@ -93,6 +93,7 @@ dfs_library(dfs_commands
   commands_peek.cc
   commands_pools.cc
   commands_quotas.cc
+  commands_backup.cc
   commands_rebuild.cc
   commands_rewrite.cc
   commands_rights.cc

@@ -145,6 +145,10 @@ std::vector<std::string> space_notes(const ClusterStatus& status,
     notes.push_back("kept     " + human_bytes(report->snapshots) + " is only in snapshots" +
                     largest_of(report->largest_snapshots, ", most in "));
   }
+  if (status.archive.kept) {
+    notes.push_back("archive  " + human_bytes(status.archive.bytes) +
+                    " on the nodes, for all copies of the archive of the heads");
+  }
   notes.push_back("dead     " + counted(content.dead, "object") + " of " +
                   human_bytes(content.dead_bytes) +
                   " that died lately; the nodes take their blocks back by themselves");
@@ -163,6 +167,7 @@ std::string space_json(const ClusterStatus& status, const std::optional<SpaceRep
   line.add("files", status.files).add("directories", status.directories);
   line.add("objects", status.content.live).add("objects_bytes", status.content.live_bytes);
   line.add("objects_dead", status.content.dead);
+  line.add("archive_bytes", status.archive.bytes);
   line.add("objects_dead_bytes", status.content.dead_bytes);
   if (report) {
     line.add("files_bytes", report->files).add("former_bytes", report->former);

@@ -132,6 +132,13 @@ std::string warnings_text(const ClusterStatus& status) {
   return text;
 }
 
+std::string archive_text(const ArchiveStatus& archive) {
+  const std::string age = human_duration(std::chrono::milliseconds(archive.age_ms));
+  return (archive.age_ms == 0 ? "up to date" : age + " old") + ", " +
+         std::to_string(archive.nodes.size()) + " of " + counted(archive.copies_wanted, "copy") +
+         " on the storage nodes";
+}
+
 void print_summary(Context& context, const StatusView& view) {
   const ClusterStatus& status = view.status;
   const PoolView pool = status.pools.empty() ? PoolView() : status.pools.front();
@@ -167,6 +174,7 @@ void print_summary(Context& context, const StatusView& view) {
   if (status.groups_down != 0) states += ", " + std::to_string(status.groups_down) + " down";
   context.print("pool     " + counted(pool.replicas, "copy") + " of each block, at least " +
                 std::to_string(pool.min_copies) + " to write; " + states);
+  if (status.archive.kept) context.print("archive  " + archive_text(status.archive));
   if (!view.led) context.print("         " + freshness_text(status.freshness));
 }
 

@@ -1,5 +1,6 @@
 // rebuild
 
+#include "actors/client/ask.h"
 #include "cli/check_view.h"
 #include "cli/commands.h"
 #include "cli/key_file.h"
@@ -16,7 +17,7 @@ struct RebuildCommand {
 };
 
 constexpr const char* kRebuildNotes =
-    "When all heads of a cluster are lost and its storage nodes are not:\n"
+    "The last resort when all heads are lost, and dfsctl restore-heads finds no archive:\n"
     "  1. find the cluster's id: the file identity in any storage node's directory has it, as\n"
     "     cluster=…\n"
     "  2. dfsd head --data EMPTY-DIRECTORY --rebuild ID, where the nodes look for a broker\n"
@@ -121,7 +122,18 @@ void warn_of_failed_directories(Context& context) {
   }
 }
 
+void warn_of_archive(Context& context) {
+  const auto status = context.session().run<RebuildStatus>(
+      [](Client& client) { return ask_monitor(client, GetRebuild()); });
+  if (!status || !status->active || status->archives == 0) return;
+  context.warn(
+      "the storage nodes have an archive of the lost heads. A restore brings back all "
+      "names, rights and small files, and a rebuild does not: see dfsctl restore-heads "
+      "--help");
+}
+
 int rebuild(Context& context, const RebuildCommand& command) {
+  warn_of_archive(context);
   if (command.nodes == 0 && !command.yes && !command.dry_run) return tell_nodes(context);
   RebuildOptions options;
   options.dry_run = command.dry_run;

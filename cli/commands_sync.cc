@@ -361,6 +361,9 @@ int sync(Context& context, const SyncOptions& options) {
                                   "one of SOURCE and TARGET must be here and the other in the "
                                   "cluster, written as zdfs:/PATH"});
   }
+  if (up && !context.at.is_now()) {
+    return context.fail("", Error{Code::usage, "--at needs a SOURCE in the cluster"});
+  }
   const std::string& local = options.ends[up ? 0 : 1];
   if (local.empty()) return context.fail("", no_local_path());
   const std::string& text = options.ends[up ? 1 : 0];
@@ -394,6 +397,7 @@ void declare_sync_command(Command dfsctl) {
   command.flag("--delete", options.remove,
                "at the end, if all went well, remove what SOURCE does not have");
   add_move_options(command, options.choice);
+  add_at_option(command);
   options.lock = add_lock_options(command, true);
   command.notes(
       "What is below SOURCE comes to be below TARGET, with modes and times. A file is copied when\n"

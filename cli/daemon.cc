@@ -100,6 +100,18 @@ MonitorSettings monitor_settings(const DaemonOptions& options, const std::string
   return settings;
 }
 
+// A cluster without sealing.key uses the key of its heads. When that changes, they write new bases.
+void set_up_archive(const DaemonOptions& options, MonitorSettings& settings) {
+  archive::Settings& archive = settings.archive;
+  archive.kept = options.archive;
+  archive.tells_nodes = true;
+  archive.secret = settings.key_of_keys;
+  if (archive.secret.empty() && options.security) archive.secret = options.security->own.secret_key;
+  archive.open_table = [](const std::string& directory) {
+    return open_rocks_table({directory, false, kTableMemoryDefault / 4});
+  };
+}
+
 constexpr Duration kForeignDeadline = std::chrono::seconds(1);
 
 // A head that has data belongs where it is. Told to join another cluster it must not start: whoever
@@ -213,6 +225,7 @@ Result<bool> start_monitor(Process& process, const DaemonOptions& options,
   if (!key_of_keys) return key_of_keys.error();
   settings.fence_key = fence_key_of(*key_of_keys);
   settings.key_of_keys = std::move(*key_of_keys);
+  set_up_archive(options, settings);
   settings.lock = lock_settings(options);
   settings.lock->fence_key = settings.fence_key;
   settings.lock->key_of_keys = settings.key_of_keys;

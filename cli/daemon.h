@@ -46,6 +46,7 @@ struct DaemonOptions {
   MonitorSettings monitor;
   uint64_t table_memory = kTableMemoryDefault;
   bool bootstrap = false;
+  bool archive = true;
   std::vector<std::string> join;
   std::string raft_listen;  // empty: see raft_endpoint()
   std::string lock_listen;  // likewise, and of a lock actor by itself; see lock_endpoint()

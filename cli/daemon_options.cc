@@ -46,6 +46,27 @@ Result<void> check_ticket_trust(Duration trust) {
   return misuse("--ticket-trust must be at least 3s, or 0s for as long as a ticket lasts");
 }
 
+Result<void> check_cluster_id(const std::string& flag, const std::string& id) {
+  if (id.size() == 32 && id.find_first_not_of("0123456789abcdef") == std::string::npos) return {};
+  return misuse("--" + flag + " " + id +
+                " is not the id of a cluster, 32 hex digits; every storage node's directory has "
+                "it in the file identity, as cluster=");
+}
+
+// `join` may stay in the settings of a head, and only an empty directory would use it.
+Result<void> check_restore(const DaemonOptions& options) {
+  const MonitorSettings& monitor = options.monitor;
+  if (monitor.archive.patience < std::chrono::seconds(3)) {
+    return misuse("--archive-patience must be at least 3s");
+  }
+  if (monitor.restore.empty() && monitor.restore_from.empty()) return {};
+  const bool both = !monitor.restore.empty() && !monitor.restore_from.empty();
+  if (both || options.bootstrap || !monitor.rebuild.empty()) {
+    return misuse("give only one of --restore, --restore-from, --rebuild and --bootstrap");
+  }
+  return monitor.restore.empty() ? Result<void>() : check_cluster_id("restore", monitor.restore);
+}
+
 Result<void> check_raft(const DaemonOptions& options) {
   if (options.bootstrap && !options.join.empty()) {
     return misuse(
@@ -57,15 +78,9 @@ Result<void> check_raft(const DaemonOptions& options) {
           "--rebuild founds a cluster anew that has lost all its heads; it goes with neither "
           "--bootstrap nor --join");
     }
-    const bool hex =
-        options.monitor.rebuild.find_first_not_of("0123456789abcdef") == std::string::npos;
-    if (options.monitor.rebuild.size() != 32 || !hex) {
-      return misuse(
-          "--rebuild " + options.monitor.rebuild +
-          " is not the id of a cluster, 32 hex digits; every storage node's directory has "
-          "it in the file identity, as cluster=");
-    }
+    DFS_CHECK(check_cluster_id("rebuild", options.monitor.rebuild));
   }
+  DFS_CHECK(check_restore(options));
   for (const auto& broker : options.join) {
     DFS_CHECK(check_endpoint("join", broker, 1, kPortMax - kBrokerPorts + 1));
     if (broker == options.listen) {

@@ -46,6 +46,18 @@ void add_membership(Settings& settings, DaemonOptions& options) {
   settings.add("join", options.join,
                "brokers of the cluster that this head joins; read only when its data directory is "
                "empty (repeatable)");
+  settings.add(
+      "restore", options.monitor.restore,
+      "bring back the cluster with this id, after it lost its heads or their majority; see "
+      "dfsctl restore-heads");
+  settings.add("restore-from", options.monitor.restore_from,
+               "the same, from a file of dfsctl head backup");
+  settings.add("archive", options.archive,
+               "keep the data of the heads on the storage nodes, so that a restore loses at most "
+               "10 s");
+  settings.add_duration(
+      "archive-patience", options.monitor.archive.patience,
+      "an older archive makes health degraded, and nodes delete blocks without it");
   settings.add("rebuild", options.monitor.rebuild,
                "found the cluster with this id again, after all its heads were lost; see dfsctl "
                "rebuild");

@@ -64,7 +64,7 @@ int main(int argc, char** argv) {
       "For browsers and programs that speak HTTP:\n"
       "  dfsd gateway --listen 127.0.0.1:8080 --broker tcp://127.0.0.1:7000\n"
       "--bootstrap is given once in the life of a cluster; a head that starts again needs neither\n"
-      "that nor --join. --rebuild is for a cluster that has lost all its heads: dfsctl rebuild\n"
+      "that nor --join. --restore is for a cluster that has lost its heads: dfsctl restore-heads\n"
       "--help tells how.\n"
       "Every setting is also a key of the --config file and a DFS_ variable: --down-after is\n"
       "down-after and DFS_DOWN_AFTER. --print-config shows what holds and why.\n"

@@ -182,7 +182,7 @@ SyncEntry RemoteSide::entry_of(const std::string& name, const InodeInfo& info) c
 }
 
 Result<SyncEntry> RemoteSide::root() {
-  const auto info = context_.stat_followed(root_, Moment());
+  const auto info = context_.stat_followed(root_, context_.at);
   if (!info) return info.error();
   return entry_of("", *info);
 }
@@ -203,9 +203,9 @@ Result<uint32_t> RemoteSide::crc32c(const std::string& file) {
 Result<Told> RemoteSide::told(const std::string& path) {
   const std::string full = path_of(path);
   const auto info =
-      path.empty() ? context_.stat_followed(full, Moment()) : context_.stat(full, Moment());
+      path.empty() ? context_.stat_followed(full, context_.at) : context_.stat(full, context_.at);
   if (!info) return info.error();
-  const auto more = attributes_.more_of(full, Moment());
+  const auto more = attributes_.more_of(full, context_.at);
   if (!more) return more.error();
   return attributes_.told(*info, *more);
 }

@@ -240,6 +240,17 @@ struct SocketRefusals {
   DFS_FIELDS(connections, floods, requests, publications, lost)
 };
 
+// The copy of the heads' data on the storage nodes. Only the leader knows it.
+struct ArchiveStatus {
+  bool kept = false;
+  std::vector<NodeId> nodes = {};  // that have a copy, and take new entries
+  uint32_t copies_wanted = 0;
+  LogIndex index = 0;   // the newest copy has the entries up to this one
+  uint64_t age_ms = 0;  // the loss of all heads would lose the changes of so long
+  uint64_t bytes = 0;   // of all copies
+  DFS_FIELDS(kept, nodes, copies_wanted, index, age_ms, bytes)
+};
+
 struct ClusterStatus {
   std::string cluster;
   std::string health;  // "ok" | "degraded" | "unavailable"
@@ -262,9 +273,11 @@ struct ClusterStatus {
   uint64_t denied = 0;          // requests that this head refused for want of a right, or a ticket
   bool secure = false;          // the answering head takes encrypted connections alone
   SocketRefusals refused = {};
+  ArchiveStatus archive = {};
+  uint64_t incarnation = 0;  // grows with each restore or rebuild of the heads
   DFS_MESSAGE(ClusterStatus, cluster, health, reason, epoch, monitor, applied, uptime_ms, files,
               directories, pools, groups_healthy, groups_degraded, groups_down, nodes, heads,
-              freshness, content, authentication, denied, secure, refused)
+              freshness, content, authentication, denied, secure, refused, archive, incarnation)
 };
 
 // `stale`: answered by any head, from what it knows.

@@ -8,7 +8,8 @@ std::string encode_header(const Header& header) {
   std::string out;
   out.reserve(96);
   Writer writer(out);
-  writer.array(header.source.empty() ? 8 : 9);
+  const uint32_t elements = header.incarnation != 0 ? 10 : header.source.empty() ? 8 : 9;
+  writer.array(elements);
   writer.uint(header.version);
   writer.uint(static_cast<uint64_t>(header.type));
   writer.uint(header.request);
@@ -17,7 +18,8 @@ std::string encode_header(const Header& header) {
   writer.str(header.from);
   writer.str(header.to);
   writer.bin(header.ticket);
-  if (!header.source.empty()) writer.str(header.source);
+  if (elements > 8) writer.str(header.source);
+  if (elements > 9) writer.uint(header.incarnation);
   return out;
 }
 
@@ -42,6 +44,9 @@ Result<Header> decode_header(std::string_view bytes) {
          read_value(root.at(5), header.from) && read_value(root.at(6), header.to);
   if (good && root.size() > 7 && !root.at(7).is_nil()) good = read_value(root.at(7), header.ticket);
   if (good && root.size() > 8 && !root.at(8).is_nil()) good = read_value(root.at(8), header.source);
+  if (good && root.size() > 9 && !root.at(9).is_nil()) {
+    good = read_value(root.at(9), header.incarnation);
+  }
   if (!good) return R(Code::malformed, "an element of the header has the wrong type");
   if (header.from.size() > kAddressBytesMax || header.to.size() > kAddressBytesMax) {
     return R(Code::too_large, "an address in the header is over 255 bytes");

@@ -15,8 +15,8 @@ namespace dfs {
 using Link = std::string;
 
 // On the wire: msgpack array [version, type, request, trace, deadline_ms, from, to, ticket,
-// source], the last only when it is not empty. Later versions may append elements; a reader ignores
-// what it does not know.
+// source, incarnation], the last two only when they are needed. Later versions may append elements;
+// a reader ignores what it does not know.
 struct Header {
   uint8_t version = kProtocolVersion;
   Type type = Type::None;
@@ -29,6 +29,9 @@ struct Header {
   // Where the connection came from on which the first actor of ours took this in: "10.0.0.7". That
   // actor sets it, whatever the sender wrote. Empty: from the same process.
   std::string source = {};
+  // Each restore of the heads raises it. A request has the highest that its sender has seen, and
+  // the answer of a head has that of the head.
+  uint64_t incarnation = 0;
 
   bool operator==(const Header&) const = default;
 };
@@ -95,6 +98,7 @@ Envelope reply_to(const Envelope& request, const T& message, Payload payload = {
   Envelope envelope = envelope_of(message, request.header.from, std::move(payload));
   envelope.header.request = request.header.request;
   envelope.header.trace = request.header.trace;
+  envelope.header.incarnation = request.header.incarnation;
   envelope.link = request.link;
   envelope.taken_ns = request.taken_ns;
   envelope.answers = request.header.type;

@@ -9,7 +9,8 @@
 // group-filled, group-moved, blocks-unreadable, task-began, task-done, directory-made,
 // file-committed, file-renamed, removed, attributes-set, link-made, pool-created, pool-changed,
 // pool-key-rotated, pool-key-exported, pool-key-imported, join-token-made, join-rule-set,
-// grant-key-added, files-rebuilt, rebuild-ended, file-made, name-added, mount-opened,
+// grant-key-added, files-rebuilt, rebuild-ended, heads-restored, restore-ended,
+// heads-outdated, file-made, name-added, mount-opened,
 // mount-ended, bucket-set, version-locked, version-removed.
 // Others: block-corrupt, block-repaired, blocks-reclaimed, disk-full, disk-ok, directory-failed,
 // segment-fenced, storage-recovered, scrub-finished, broker-up, node-failing, node-given-up.

@@ -19,7 +19,8 @@ namespace dfs {
 struct AddHeadReply {
   std::string cluster;
   MemberId head = 0;
-  DFS_MESSAGE(AddHeadReply, cluster, head)
+  uint64_t incarnation = 0;  // in which these heads were founded
+  DFS_MESSAGE(AddHeadReply, cluster, head, incarnation)
 };
 
 // Errors: `exists` when the endpoint is that of a member with another uuid, `busy` while another

@@ -100,4 +100,8 @@ WrappingKey key_of_keys(std::string_view secret) {
   return derived(secret, "zdfs key of keys 1");
 }
 
+WrappingKey key_of_archive(std::string_view secret) {
+  return derived(secret, "zdfs key of the archive 1");
+}
+
 }  // namespace dfs

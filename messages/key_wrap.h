@@ -42,5 +42,6 @@ std::string path_purpose(ObjectId object);
 // A key for one use, from one for another. It tells nothing of that.
 WrappingKey key_of_paths(std::string_view object_key);
 WrappingKey key_of_keys(std::string_view secret);
+WrappingKey key_of_archive(std::string_view secret);
 
 }  // namespace dfs

@@ -62,8 +62,9 @@ struct RebuildStatus {
   std::string cluster;
   uint64_t groups = 0;  // imported so far
   uint64_t files = 0;
-  uint64_t lost = 0;  // of the files, those that went to /lost+found
-  DFS_MESSAGE(RebuildStatus, active, cluster, groups, files, lost)
+  uint64_t lost = 0;      // of the files, those that went to /lost+found
+  uint32_t archives = 0;  // so many nodes have an archive, which a restore could use
+  DFS_MESSAGE(RebuildStatus, active, cluster, groups, files, lost, archives)
 };
 struct GetRebuild {
   using Reply = RebuildStatus;

@@ -328,6 +328,27 @@ enum class Type : uint16_t {
   ImportPoolKeys = 834,
   ImportPoolKeysReply = 835,
 
+  // archive
+  HeadsMark = 840,
+  NodeReport = 841,
+  ListArchive = 842,
+  ArchiveFiles = 843,
+  ReadArchive = 844,
+  ArchiveBytes = 845,
+  WriteArchive = 846,
+  DropArchive = 847,
+  ArchiveChanged = 848,
+
+  // backup
+  ReadBackup = 860,
+  BackupPart = 861,
+  CheckArchive = 862,
+  ArchiveCheck = 863,
+  RestoreHeads = 864,
+  RestoreState = 865,
+  NoteMissing = 866,
+  NoteMissingReply = 867,
+
   // 900: commands in the monitor's log; never on a socket
   CreateCluster = 900,
   RegisterNode = 901,
@@ -346,6 +367,9 @@ enum class Type : uint16_t {
   ForgetObjects = 914,
   NoteDenied = 915,
   RaiseEpoch = 920,
+  BeginRestore = 921,
+  NoteOutdated = 922,
+  RaiseIncarnation = 923,
   AddGrantKey = 930,
   TurnGrantKey = 931,
   CountQuotas = 945,
@@ -374,6 +398,7 @@ enum class Type : uint16_t {
   IssueAccessKey = 1014,
   IssueShare = 1015,
   CountVisit = 1016,
+  RenumberUsers = 1030,
   // Locks:
   TakeLock = 1050,
   EndLock = 1051,

@@ -85,11 +85,15 @@ const std::vector<IncludeRule> kIncludeRules = {
     {"actors/replica/",
      Words{"messages/", "actors/raft/", "actors/replica/"} + kSeams + kShared,
      {}},
+    {"actors/archive/",
+     Words{"messages/", "actors/archive/", "actors/raft/log.h", "actors/replica/"} + kSeams +
+         kShared,
+     {}},
     {"actors/ticket_checker.", Words{"messages/"} + kTicketChecker + kSeams, {}},
     {"actors/hearing.", Words{"messages/"} + kSeams, {}},
     {"actors/monitor/",
-     Words{"messages/", "actors/replica/", "actors/lock/", "actors/monitor/"} + kTicketChecker +
-         kSeams + kShared,
+     Words{"messages/", "actors/archive/", "actors/replica/", "actors/lock/", "actors/monitor/"} +
+         kTicketChecker + kSeams + kShared,
      {}},
     {"actors/lock/", Words{"messages/", "actors/replica/", "actors/lock/"} + kSeams + kShared, {}},
     {"actors/storage/",

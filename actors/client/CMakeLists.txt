@@ -2,6 +2,7 @@
 dfs_library(dfs_client
   administration.cc
   assembly.cc
+  backup.cc
   block_queue.cc
   block_reader.cc
   block_writer.cc
@@ -35,7 +36,9 @@ dfs_library(dfs_client
   part_cache.cc
   pieces.cc
   placement.cc
+  inventory.cc
   rebuild.cc
+  restore_heads.cc
   remote_object.cc
   rewrite.cc
   sealed_parts.cc

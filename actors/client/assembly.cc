@@ -275,7 +275,7 @@ std::map<NodeId, std::vector<BlockName>> Assembly::hints_wanted() {
   std::map<NodeId, std::vector<BlockName>> wanted;
   for (auto& [id, object] : objects_) {
     const auto first = object.blocks.find(0);
-    if (!object.hint.path.empty() || first == object.blocks.end()) continue;
+    if (object.known || !object.hint.path.empty() || first == object.blocks.end()) continue;
     std::vector<Copy>& copies = first->second;
     for (size_t i = 0; i < copies.size(); ++i) {
       Copy& copy = copies[(id + i) % copies.size()];
@@ -372,6 +372,7 @@ Assembled Assembly::assemble() const {
     }
     const ChosenBlocks blocks = choose_all(object);
     hold(object, blocks, holdings);
+    if (object.known) continue;
     AssembledFile file = file_of(id, object.hint, blocks, first_written_ms(object));
     if (file.found.layout.object == 0 || file.found.size == 0) {
       out.unplaceable.push_back(id);

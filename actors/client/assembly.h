@@ -74,6 +74,8 @@ class Assembly {
  public:
   void add(NodeId node, const BlockView& block);
   void add(NodeId node, const HintView& hint);
+  // The monitor knows the object. Its blocks count for their groups, and make no file.
+  void has_file(ObjectId object) { objects_[object].known = true; }
   // First blocks to ask each node for, because no copy has told yet: each copy is named once.
   std::map<NodeId, std::vector<BlockName>> hints_wanted();
 
@@ -92,6 +94,7 @@ class Assembly {
   struct Object {
     std::map<uint32_t, std::vector<Copy>> blocks;
     HintView hint;  // with a path once one was found
+    bool known = false;
   };
   // Per group and node: how many of the group's blocks it has.
   struct Holding {

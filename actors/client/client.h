@@ -276,6 +276,7 @@ class Client : public Actor {
   Task<Result<FsckSummary>> fsck(FsckOptions options);
   // Gives a cluster that lost all its heads its files back (rebuild.h).
   Task<Result<RebuildSummary>> rebuild(RebuildOptions options);
+  Task<Result<Assembled>> inventory(InventoryOptions options);  // of the nodes' blocks
   // Which nodes have a good copy of each block of this file.
   Task<Result<std::vector<BlockLocation>>> locate(std::string path, bool stale = false);
   Task<Result<ClusterMap>> map();

@@ -4,16 +4,13 @@
 #include <cstdio>
 
 #include "actors/client/client_state.h"
-#include "actors/client/node_health.h"
-#include "messages/key_wrap.h"
+#include "actors/client/inventory.h"
 
 namespace dfs {
 
 namespace {
 
-constexpr Duration kNodeDeadline = std::chrono::seconds(20);
 constexpr Duration kLookAgain = std::chrono::milliseconds(500);
-constexpr uint32_t kAttempts = 3;                     // of one question to one node
 constexpr size_t kBatchBytesMax = kBodyBytesMax / 2;  // of files in one request
 
 std::string lost_path(const AssembledFile& file) {
@@ -32,8 +29,12 @@ class Rebuild {
   Task<Result<RebuildSummary>> run() {
     DFS_AWAIT_OK(check_state());
     DFS_AWAIT_OK(wait_for_nodes());
-    DFS_AWAIT_OK(survey_nodes());
-    const Assembled assembled = assembly_.assemble();
+    InventoryOptions wanted{.nodes = nodes_, .keys = options_.keys};
+    wanted.progress = [this](const char* name, uint64_t copies) {
+      summary_.copies = copies;
+      phase(name);
+    };
+    DFS_AWAIT_VALUE(const Assembled assembled, take_inventory(&bus_, &calls_, wanted));
     count(assembled);
     if (options_.dry_run) {
       tell_all(assembled);
@@ -52,26 +53,6 @@ class Rebuild {
     DFS_AWAIT_VALUE(Answer<R> answer,
                     calls_.ask<R>("monitor", std::move(request), std::move(options)));
     co_return std::move(answer.message);
-  }
-
-  template <Request R>
-  Task<Result<typename R::Reply>> ask_node(NodeView node, R request) {
-    const std::string address = storage_address(node.node);
-    for (uint32_t attempt = 1;; ++attempt) {
-      CallOptions options;
-      options.deadline = kNodeDeadline;
-      Result<Answer<R>> answer =
-          DFS_AWAIT(calls_.call<R>(node.endpoint, address, request, std::move(options)));
-      if (answer) co_return std::move(answer->message);
-      if (!is_retryable(answer.code()) || attempt == kAttempts) {
-        Error error = std::move(answer).error();
-        error.text = address + " at " + node.endpoint +
-                     " could not be listed to its end: " + error.text +
-                     "; nothing was imported. Run this again when it is up";
-        co_return error;
-      }
-      DFS_AWAIT(sleep(bus_, kLookAgain));
-    }
   }
 
   void phase(const char* name) {
@@ -111,87 +92,6 @@ class Rebuild {
       }
       DFS_AWAIT(sleep(bus_, kLookAgain));
     }
-  }
-
-  // ---- what the nodes hold
-
-  Task<Result<void>> survey_nodes() {
-    phase("listing");
-    DFS_AWAIT_OK(on_nodes([this](const NodeView& node) { return list(node); }));
-    phase("reading names");
-    while (true) {
-      wanted_ = assembly_.hints_wanted();
-      if (wanted_.empty()) break;
-      DFS_AWAIT_OK(on_nodes([this](const NodeView& node) { return read(node); }));
-    }
-    co_return Result<void>();
-  }
-
-  // Runs `flow` for all nodes side by side.
-  template <class Flow>
-  Task<Result<void>> on_nodes(Flow flow) {
-    {
-      TaskScope scope;
-      open_ = nodes_.size();
-      for (const NodeView& node : nodes_) scope.spawn(flow(node));
-      while (open_ > 0) DFS_AWAIT(step_.wait());
-      // Not on the stack of the flow that is about to be destroyed.
-      DFS_AWAIT(sleep(bus_, Duration::zero()));
-    }
-    if (error_) co_return *error_;
-    co_return Result<void>();
-  }
-
-  void over(const Result<void>& outcome) {
-    if (!outcome && !error_) error_ = outcome.error();
-    --open_;
-    step_.notify();
-  }
-
-  Task<void> list(NodeView node) {
-    ListBlocks request;
-    while (!error_) {
-      const Result<ListBlocksReply> page = DFS_AWAIT(ask_node(node, request));
-      if (!page) co_return over(page.error());
-      for (const BlockView& block : page->blocks) assembly_.add(node.node, block);
-      summary_.copies += page->blocks.size();
-      if (options_.progress) options_.progress(summary_);
-      if (!page->more || page->blocks.empty()) break;
-      const BlockView& last = page->blocks.back();
-      request.after_object = last.object;
-      request.after_index = last.index;
-      request.after_group = last.group;
-    }
-    over({});
-  }
-
-  Task<void> read(NodeView node) {
-    const std::vector<BlockName> blocks = std::move(wanted_[node.node]);
-    for (size_t begin = 0; begin < blocks.size() && !error_; begin += kHintsMax) {
-      ReadHints request;
-      const size_t end = std::min(blocks.size(), begin + kHintsMax);
-      request.blocks.assign(blocks.begin() + static_cast<ptrdiff_t>(begin),
-                            blocks.begin() + static_cast<ptrdiff_t>(end));
-      const Result<HintList> list = DFS_AWAIT(ask_node(node, std::move(request)));
-      if (!list) co_return over(list.error());
-      for (const HintView& hint : list->hints) assembly_.add(node.node, with_path(hint));
-    }
-    over({});
-  }
-
-  // An encrypted path is read when its pool's key is known.
-  HintView with_path(HintView hint) const {
-    const std::string& wrapped = hint.file.seal.key.bytes;
-    const KeyId id = wrapped_with(wrapped);
-    for (const PoolKeyView& pool : options_.keys) {
-      if (pool.id != id || hint.file.sealed_path.bytes.empty()) continue;
-      const auto key = unwrap({id, pool.key.bytes}, object_key_purpose(hint.object), wrapped);
-      if (!key) continue;
-      auto path =
-          unwrap(key_of_paths(*key), path_purpose(hint.object), hint.file.sealed_path.bytes);
-      if (path) hint.path = std::move(*path);
-    }
-    return hint;
   }
 
   // ---- what comes of it
@@ -282,12 +182,7 @@ class Rebuild {
   const RebuildOptions options_;
   const Duration deadline_;
   std::vector<NodeView> nodes_;
-  std::map<NodeId, std::vector<BlockName>> wanted_;
-  Assembly assembly_;
   RebuildSummary summary_;
-  std::optional<Error> error_;
-  size_t open_ = 0;
-  Signal step_;
 };
 
 }  // namespace

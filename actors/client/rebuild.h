@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/client/assembly.h"
+#include "actors/client/inventory.h"
 #include "broker/calls.h"
 #include "broker/task.h"
 #include "messages/cluster.h"

@@ -226,6 +226,13 @@ void add_cluster(MetricText& text, const ClusterStatus& status) {
           status.refused.floods);
   counter("zdfs_publications_lost_total", "News that a subscriber of the head was too slow for",
           status.refused.lost);
+  if (const ArchiveStatus& archive = status.archive; archive.kept) {
+    gauge("zdfs_archive_age_seconds", "The loss of all heads would lose the changes of so long",
+          static_cast<double>(archive.age_ms) / 1000);
+    gauge("zdfs_archive_copies", "Storage nodes that keep the archive of the heads up to date",
+          static_cast<double>(archive.nodes.size()));
+    gauge("zdfs_archive_bytes", "Size of all its copies", static_cast<double>(archive.bytes));
+  }
   gauge("zdfs_map_epoch", "Version of the cluster map", static_cast<double>(status.epoch));
   gauge("zdfs_raft_term", "Term of the consensus", static_cast<double>(status.heads.term));
   gauge("zdfs_raft_log_bytes", "Size of the log of the answering head",

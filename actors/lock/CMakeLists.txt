@@ -9,6 +9,7 @@ target_link_libraries(dfs_locks PUBLIC dfs_messages dfs_replica)
 # What is replicated.
 dfs_library(dfs_lock_machine
   lock_machine.cc
+  renumber_machine.cc
   rows.cc
   sessions_machine.cc
   sessions_reads.cc

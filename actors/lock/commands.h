@@ -212,6 +212,13 @@ struct Tidied {
   DFS_FIELDS(rows, more)
 };
 
+// Part of a restore of the heads: the log has left out so many numbers before this entry.
+struct RenumberUsers {
+  LogIndex left_out = 0;
+  uint64_t incarnations = 1;  // since the restored state
+  DFS_MESSAGE(RenumberUsers, left_out, incarnations)
+};
+
 // The outcome of a command that has nothing to tell.
 struct Noted {
   DFS_FIELDS()

@@ -47,6 +47,7 @@ Result<RotateTicketKeyReply> add_ticket_key(PendingRows& rows, const AddTicketKe
 // Those whose tickets have all expired; how many they were.
 Result<uint32_t> forget_ticket_keys(PendingRows& rows, int64_t before_ms);
 
+Result<Noted> renumber_users(PendingRows& rows, const RenumberUsers& command);
 // What lock actors with a log of their own had (take_over.cc).
 Result<HandOverReply> take_over(PendingRows& rows, const HandOver& part);
 
@@ -70,6 +71,7 @@ inline constexpr auto kCommands = std::tuple(
     Applied<NoteDenials, note_denials>(),
     Applied<AddTicketKey, add_ticket_key>(),
     Applied<TidyUsers, tidy_users>(),
+    Applied<RenumberUsers, renumber_users, 5>(),
     Applied<HandOver, take_over>());
 // clang-format on
 

@@ -3,6 +3,8 @@ dfs_library(dfs_monitor
   administration.cc
   agents.cc
   ailing_heads.cc
+  archive_requests.cc
+  archiving.cc
   authority.cc
   balance.cc
   beginning.cc
@@ -37,6 +39,7 @@ dfs_library(dfs_monitor
   holders.cc
   import_files.cc
   import_groups.cc
+  incarnations.cc
   inode_changes.cc
   inode_paths.cc
   inode_reads.cc
@@ -60,6 +63,8 @@ dfs_library(dfs_monitor
   nameless.cc
   names.cc
   news.cc
+  new_incarnation.cc
+  restorer.cc
   note_denied.cc
   open_file.cc
   open_key.cc
@@ -118,6 +123,6 @@ dfs_library(dfs_monitor
   xattrs.cc
   yield_history.cc)
 target_link_libraries(dfs_monitor
-  PUBLIC dfs_messages dfs_bus dfs_cipher dfs_fence_proof dfs_grant dfs_lock dfs_replica
+  PUBLIC dfs_messages dfs_archive dfs_bus dfs_cipher dfs_fence_proof dfs_grant dfs_lock dfs_replica
     dfs_ticket_checker
   PRIVATE dfs_join_token)

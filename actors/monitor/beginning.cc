@@ -71,11 +71,12 @@ Task<void> ask_neighbours(Bus* bus, Calls* calls, Neighbours* neighbours) {
 }
 
 Error is_not_gone(const Link& broker, const std::string& cluster) {
-  return Error{Code::exists,
-               "the broker " + broker + " answers for cluster " + cluster +
-                   ", so some of its heads live: a cluster is rebuilt only when all of them are "
-                   "lost. A new head becomes part of it with --join",
-               {{"cluster", cluster}, {"broker", broker}}};
+  return Error{
+      Code::exists,
+      "the broker " + broker + " answers for cluster " + cluster +
+          ", so some of its heads live: a cluster is rebuilt or restored only when none of "
+          "them runs. A new head becomes part of it with --join",
+      {{"cluster", cluster}, {"broker", broker}}};
 }
 
 Error is_foreign(const std::string& directory, const Identity& identity, const Link& broker,
@@ -93,7 +94,7 @@ Error wants_to_know(const std::string& directory) {
   return Error{Code::invalid,
                directory +
                    " is empty: start its head with --bootstrap to found a new cluster, with --join "
-                   "and the address of a broker to become part of one, or with --rebuild and the "
+                   "and the address of a broker to become part of one, or with --restore and the "
                    "id of a cluster that has lost all its heads"};
 }
 
@@ -111,15 +112,19 @@ Task<void> Monitor::State::begin() {
 
 // True when this head founds its cluster, or was about to when it was interrupted.
 Task<Result<bool>> Monitor::State::take_identity() {
+  if (!settings.restore.empty() || !settings.restore_from.empty()) co_return DFS_AWAIT(restore());
   struct There {
     Result<std::optional<Identity>> identity{std::optional<Identity>()};
     Result<Beginning> beginning{Beginning()};
+    Result<void> whole;
   };
   const auto there = std::make_shared<There>();
   DFS_AWAIT_OK(run(bus, [there, &disk = disk, directory = settings.directory] {
     there->identity = load_identity(disk, directory);
     there->beginning = load_beginning(disk, directory);
+    there->whole = check_no_restore_began(disk, directory);
   }));
+  DFS_CO_CHECK(there->whole);
   if (!there->identity) co_return there->identity.error();
   if (!there->beginning) co_return there->beginning.error();
   const Beginning unfinished = *there->beginning;
@@ -149,12 +154,12 @@ Task<Result<void>> Monitor::State::look_around() {
 }
 
 // Two sets of heads with one cluster's id would each take its nodes for theirs.
-Task<Result<void>> Monitor::State::check_cluster_is_gone() {
+Task<Result<void>> Monitor::State::check_cluster_is_gone(std::string gone) {
   bus.set_address("head/" + random_uuid(bus).substr(0, 16));
   Neighbours neighbours;
   DFS_AWAIT(ask_neighbours(&bus, &calls, &neighbours));
   for (const auto& [broker, cluster] : neighbours.clusters) {
-    if (cluster == settings.rebuild) co_return is_not_gone(broker, cluster);
+    if (cluster == gone) co_return is_not_gone(broker, cluster);
   }
   co_return Result<void>();
 }
@@ -168,10 +173,21 @@ Task<Result<bool>> Monitor::State::found(Beginning unfinished) {
     begun.cluster = begun.rebuilds ? settings.rebuild : random_uuid(bus);
     begun.uuid = random_uuid(bus);
   }
-  if (begun.rebuilds) DFS_AWAIT_OK(check_cluster_is_gone());
+  if (begun.rebuilds) DFS_AWAIT_OK(check_cluster_is_gone(settings.rebuild));
   rebuilds = begun.rebuilds;
   DFS_AWAIT_OK(settle(begun, Identity{begun.cluster, 1, begun.uuid}));
   co_return true;
+}
+
+// The head is ready as soon as it can be asked. It opens its replica when the restore has loaded.
+Task<Result<bool>> Monitor::State::restore() {
+  auto prepared = std::make_unique<Restorer>(bus, disk, table, calls, settings, random_uuid(bus));
+  DFS_AWAIT_VALUE(const std::string gone, prepared->prepare());
+  DFS_AWAIT_OK(check_cluster_is_gone(gone));
+  restorer = std::move(prepared);
+  report_ready({});
+  identity = DFS_AWAIT(restorer->serve());
+  co_return false;
 }
 
 Task<Result<bool>> Monitor::State::join(Beginning unfinished) {
@@ -196,7 +212,8 @@ Task<Result<bool>> Monitor::State::join(Beginning unfinished) {
   }
   const AddHeadReply& reply = answer->message;
   bus.log(Level::info, "joining", {{"cluster", reply.cluster}, {"head", reply.head}});
-  DFS_AWAIT_OK(settle(Beginning(), Identity{reply.cluster, reply.head, begun.uuid}));
+  DFS_AWAIT_OK(
+      settle(Beginning(), Identity{reply.cluster, reply.head, begun.uuid, reply.incarnation}));
   co_return false;
 }
 

@@ -78,7 +78,8 @@ Result<ClusterView> ClusterView::load(Rows& rows) {
   view.grant_key_ = (*cluster)->grant_key.bytes;
   view.grant_step_ms_ = (*cluster)->grant_turn_ms;
   if (view.grant_step_ms_ == 0) view.grant_step_ms_ = (*cluster)->grant_drop_ms;
-  view.rebuilding_ = *rebuild && (*rebuild)->active;
+  if (*rebuild && (*rebuild)->active) view.recovery_ = (*rebuild)->kind;
+  view.incarnation_ = (*cluster)->incarnation;
   return view;
 }
 

@@ -5,6 +5,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "actors/monitor/recovery_rows.h"
 #include "actors/monitor/versioned_rows.h"
 #include "messages/cluster.h"
 #include "messages/namespace.h"
@@ -25,7 +26,9 @@ class ClusterView {
   bool exists() const { return !map_.cluster.empty(); }
   uint32_t voters() const { return voters_; }  // of the heads
   uint32_t level() const { return level_; }    // HeadsRow::level
-  bool rebuilding() const { return rebuilding_; }
+  Recovery recovery() const { return recovery_; }
+  bool rebuilding() const { return recovery_ != Recovery::none; }
+  uint64_t incarnation() const { return incarnation_; }
   Authentication authentication() const { return authentication_; }
   bool new_users() const { return new_users_; }  // ClusterRow::new_users
   // The secret of ClusterRow.
@@ -45,7 +48,8 @@ class ClusterView {
   ClusterMap map_;
   uint32_t voters_ = 1;
   uint32_t level_ = 0;
-  bool rebuilding_ = false;
+  Recovery recovery_ = Recovery::none;
+  uint64_t incarnation_ = 0;
   bool new_users_ = false;
   Authentication authentication_ = Authentication::off;
   std::string grant_key_;

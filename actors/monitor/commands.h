@@ -235,6 +235,27 @@ struct RaiseEpoch {
   DFS_MESSAGE(RaiseEpoch, above)
 };
 
+// The first entry of a new incarnation. The log has left out so many numbers before it.
+struct BeginRestore {
+  uint64_t incarnation = 0;
+  LogIndex left_out = 0;
+  NodeId last_node = 0;  // the highest number that a node has reported
+  DFS_MESSAGE(BeginRestore, incarnation, left_out, last_node)
+};
+
+// A node remembers this entry, which the heads should have and do not.
+struct NoteOutdated {
+  NodeId node = 0;
+  LogIndex index = 0;
+  DFS_MESSAGE(NoteOutdated, node, index)
+};
+
+// A cluster that is being rebuilt goes past the incarnations that its nodes remember.
+struct RaiseIncarnation {
+  uint64_t above = 0;
+  DFS_MESSAGE(RaiseIncarnation, above)
+};
+
 // What some were denied, for whoever reads events.
 struct Denial {
   std::string user;  // empty: nobody was logged in

@@ -7,7 +7,7 @@ namespace dfs {
 Result<RebuildRow> active_rebuild(Rows& rows) {
   auto row = rows.get<RebuildRow>(keys::rebuild());
   if (!row) return row.error();
-  if (*row && (*row)->active) return **row;
+  if (*row && (*row)->active && (*row)->kind != Recovery::outdated) return **row;
   return Error{Code::invalid,
                "this cluster is not being rebuilt; only a head that was founded with --rebuild "
                "begins so"};
@@ -29,6 +29,7 @@ Result<EndRebuildReply> end_rebuild(VersionedRows& rows, const EndRebuild& reque
   rows.put(keys::rebuild(), *active);
   auto cluster = rows.require<ClusterRow>(keys::cluster());
   if (!cluster) return cluster.error();
+  cluster->incarnation = std::max<uint64_t>(cluster->incarnation, rows.level() >= 5 ? 1 : 0);
   cluster->next_object = std::max(cluster->next_object, request.highest + 1) + kObjectsLeftOut;
   auto content = rows.get<ContentRow>(keys::content());
   if (!content) return content.error();
@@ -38,9 +39,10 @@ Result<EndRebuildReply> end_rebuild(VersionedRows& rows, const EndRebuild& reque
   rows.put(keys::cluster(), std::move(*cluster));
   auto grown = grow_map_epoch(rows);
   if (!grown) return grown.error();
-  rows.note("rebuild-ended", {{"groups", std::to_string(active->groups)},
-                              {"files", std::to_string(active->files)},
-                              {"lost", std::to_string(active->lost)}});
+  const char* const topic = active->kind == Recovery::restore ? "restore-ended" : "rebuild-ended";
+  rows.note(topic, {{"groups", std::to_string(active->groups)},
+                    {"files", std::to_string(active->files)},
+                    {"lost", std::to_string(active->lost)}});
   return EndRebuildReply{rows.receipt()};
 }
 

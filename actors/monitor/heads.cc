@@ -33,7 +33,7 @@ void Monitor::State::on(const Envelope& envelope, const AddHead& request) {
   replica.add_member(std::move(wanted),
                      [this, origin = std::move(origin)](const Result<MemberId>& head) {
                        if (!head) return refuse(origin, head.error());
-                       AddHeadReply reply{identity.cluster, *head};
+                       AddHeadReply reply{identity.cluster, *head, identity.incarnation};
                        answer_with(origin, Result<AddHeadReply>(std::move(reply)));
                      });
 }

@@ -17,14 +17,15 @@ std::string hex(ObjectId object) {
 }
 
 // The entry `name` of a directory, which is made if it is not there; nothing when it is a file.
-Result<std::optional<Ino>> directory_in(VersionedRows& rows, Ino parent, const std::string& name) {
+Result<std::optional<Ino>> directory_in(VersionedRows& rows, Ino parent, const std::string& name,
+                                        uint32_t mode = 0755) {
   auto entry = rows.get<EntryRow>(keys::entry(parent, name));
   if (!entry) return entry.error();
   if (*entry) {
     const bool directory = (*entry)->type == FileType::directory;
     return directory ? std::optional<Ino>((*entry)->ino) : std::nullopt;
   }
-  auto made = add_directory(rows, parent, name, 0755, superuser());
+  auto made = add_directory(rows, parent, name, mode, superuser());
   if (!made) return made.error();
   return std::optional<Ino>(*made);
 }
@@ -56,11 +57,16 @@ Result<std::optional<Spot>> spot_at(VersionedRows& rows, const std::string& path
 }
 
 // "1f.holiday.mkv". A character of several bytes is cut off whole.
-Result<Spot> lost_spot(VersionedRows& rows, const FoundFile& found) {
-  auto directory = directory_in(rows, kRootIno, std::string(kLostAndFound).substr(1));
-  if (!directory) return directory.error();
-  DFS_ASSERT(*directory);  // ImportFiles::invalid() lets no file be of that name
-  Spot spot{**directory, hex(found.layout.object), ""};
+Result<Spot> lost_spot(VersionedRows& rows, const FoundFile& found, Recovery recovery) {
+  // A restored cluster has users, and it may have a file of that name.
+  const uint32_t mode = recovery == Recovery::restore ? 0700 : 0755;
+  std::string above = kLostAndFound;
+  DFS_VALUE(std::optional<Ino> directory, directory_in(rows, kRootIno, above.substr(1), mode));
+  for (int i = 2; !directory; ++i) {
+    above = kLostAndFound + ("." + std::to_string(i));
+    DFS_VALUE(directory, directory_in(rows, kRootIno, above.substr(1), mode));
+  }
+  Spot spot{*directory, hex(found.layout.object), ""};
   if (!found.name.empty()) spot.name += "." + found.name;
   if (spot.name.size() > kNameBytesMax - kSpareBytes) {
     size_t end = kNameBytesMax - kSpareBytes;
@@ -75,7 +81,7 @@ Result<Spot> lost_spot(VersionedRows& rows, const FoundFile& found) {
     if (!*entry) break;
     spot.name = plain + "." + std::to_string(i);
   }
-  spot.path = std::string(kLostAndFound) + "/" + spot.name;
+  spot.path = above + "/" + spot.name;
   return spot;
 }
 
@@ -159,7 +165,7 @@ Result<Spot> spot_for(VersionedRows& rows, const FoundFile& found, RebuildRow& r
     if (*spot) return std::move(**spot);
   }
   ++rebuild.lost;
-  return lost_spot(rows, found);
+  return lost_spot(rows, found, rebuild.kind);
 }
 
 }  // namespace

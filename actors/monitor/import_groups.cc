@@ -47,6 +47,30 @@ GroupRow with_holders(const GroupRow& before, const FoundGroup& found, uint32_t 
   return group;
 }
 
+// After a restore the table knows the group. But the group may have moved in the lost entries, or
+// got its first blocks. Holders then fill each other, as after a repair that lost its source.
+GroupRow with_found_blocks(GroupRow group, const FoundGroup& found, uint32_t replicas,
+                           LogIndex index) {
+  const auto has_all = [&](NodeId node) {
+    return std::ranges::any_of(found.holders, [&](const GroupHolder& holder) {
+      return holder.node == node && holder.complete;
+    });
+  };
+  group.used = true;
+  bool any_complete = false;
+  for (const NodeId node : holders(group)) {
+    if (!has_all(node)) become_lacking(group, node, index);
+    any_complete = any_complete || is_complete(group, node);
+  }
+  for (const GroupHolder& holder : found.holders) {
+    if (any_complete || is_holder(group, holder.node)) continue;
+    (group.members.size() < replicas ? group.members : group.leaving).push_back(holder.node);
+    become_lacking(group, holder.node, index);
+  }
+  std::sort(group.leaving.begin(), group.leaving.end());
+  return group;
+}
+
 Result<void> check_nodes(VersionedRows& rows, const FoundGroup& found) {
   for (const GroupHolder& holder : found.holders) {
     auto row = rows.get<NodeRow>(keys::node(holder.node));
@@ -63,9 +87,8 @@ Result<ImportGroupsReply> import_groups(VersionedRows& rows, const ImportGroups&
   if (!rebuild) return rebuild.error();
   GroupId last = 0;
   for (const FoundGroup& found : request.groups) last = std::max(last, found.group);
-  DFS_CHECK(make_groups_up_to(rows, last));
-  auto pool = rows.require<PoolRow>(keys::pool(kDefaultPool));
-  if (!pool) return pool.error();
+  const bool restores = rebuild->kind == Recovery::restore;
+  if (!restores) DFS_CHECK(make_groups_up_to(rows, last));
   auto cluster = rows.require<ClusterRow>(keys::cluster());
   if (!cluster) return cluster.error();
   cluster->map_epoch = std::max(cluster->map_epoch, request.above) + 1;
@@ -74,9 +97,11 @@ Result<ImportGroupsReply> import_groups(VersionedRows& rows, const ImportGroups&
   ImportGroupsReply reply;
   for (const FoundGroup& found : request.groups) {
     DFS_CHECK(check_nodes(rows, found));
-    auto before = rows.require<GroupRow>(keys::group(found.group));
-    if (!before) return before.error();
-    GroupRow group = with_holders(*before, found, pool->replicas, rows.index());
+    DFS_VALUE(const auto before, rows.get<GroupRow>(keys::group(found.group)));
+    if (!before) return refused("there is no group " + std::to_string(found.group));
+    DFS_VALUE(const PoolRow pool, pool_of(rows, before->pool));
+    GroupRow group = restores ? with_found_blocks(*before, found, pool.replicas, rows.index())
+                              : with_holders(*before, found, pool.replicas, rows.index());
     group.epoch = epoch;
     group.fenced = epoch;  // who wrote before the heads were lost wrote for others
     // Members that hold everything need nobody to be kept beside them.

@@ -77,6 +77,7 @@ CreateCluster new_cluster(const std::string& cluster, bool rebuild,
 }
 
 constexpr Duration kCreateAgain = std::chrono::seconds(1);
+constexpr Duration kJustStarted = std::chrono::minutes(10);
 
 }  // namespace
 
@@ -152,6 +153,7 @@ void Monitor::State::open() {
     bus.subscribe(std::string(kHeartbeatTopic) + "storage/");
     bus.subscribe(std::string(kHeartbeatTopic) + kAgentService);
     bus.subscribe(kCountsTopic);
+    if (settings.archive.tells_nodes) bus.subscribe(kHeadsMarkTopic);
     ticket_checker.begin(identity.cluster);
     announcer.emplace(bus, settings.heartbeat_period);
     announcer->begin("monitor-replica");
@@ -187,6 +189,9 @@ void Monitor::State::create_cluster() {
 }
 
 void Monitor::State::serve() {
+  const bool just_started = bus.now() - started < kJustStarted;
+  reign.archiving = std::make_unique<Archiving>(Archiving::World{
+      bus, disk, calls, replica, *this, cluster(), settings, identity, just_started});
   members.begin(bus.now());
   reign.last_check = bus.now();
   tick_leases();
@@ -200,7 +205,7 @@ void Monitor::State::serve() {
   publish_map();
   if (leader_event) publish_event(*leader_event);
   reign.announcer = std::make_unique<Announcer>(bus, settings.heartbeat_period);
-  reign.announcer->begin("monitor", replica.term());
+  if (!superseded) reign.announcer->begin("monitor", replica.term());
   reign.check_timer = bus.after(settings.check_interval, [this] { check_nodes(); });
   scope.spawn(forget_beginning());
   if (lock) lock->lead();
@@ -209,6 +214,7 @@ void Monitor::State::serve() {
 
 // What presumes that the cluster knows its groups and objects.
 void Monitor::State::begin_work() {
+  reign.archiving->begin_work();
   reserve_objects();
   regroup_soon();
   forget_objects();
@@ -235,6 +241,8 @@ void Monitor::State::stop(std::function<void()> stopped) {
   reign.announcer.reset();
   reign.repairs.reset();
   reign.freeing.reset();
+  reign.archiving.reset();
+  restorer.reset();
   cancel_timers();
   scope.clear();
   const Error error{Code::stopping, "the monitor is shutting down"};
@@ -268,6 +276,10 @@ void Monitor::receive(Envelope envelope) {
 void Monitor::observe(const std::string& topic, Envelope envelope) {
   const std::string of_agents = std::string(kHeartbeatTopic) + kAgentService;
   if (topic.starts_with(of_agents)) return state_->agents.heard(envelope, state_->bus.now());
+  if (topic == kHeadsMarkTopic) {
+    if (const auto mark = reply_as<HeadsMark>(envelope)) state_->heard(*mark);
+    return;
+  }
   if (topic.starts_with(kHeartbeatTopic)) state_->heartbeat(envelope);
   if (topic.starts_with(kCountsTopic)) state_->counts.heard(envelope, state_->bus.now());
   if (topic == kTicketsTopic) state_->ticket_checker.observe(envelope);

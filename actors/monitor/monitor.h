@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 
+#include "actors/archive/settings.h"
 #include "actors/disk.h"
 #include "actors/lock/lock.h"
 #include "actors/replica/replica.h"
@@ -27,6 +28,9 @@ struct MonitorSettings {
   bool found = false;   // begin a new cluster, of this head alone
   bool join = false;    // become a head of the cluster that the brokers know
   std::string rebuild;  // with `found`: the id of a cluster that lost all its heads; it is rebuilt
+  // Any directory may have one of these two instead. The head then waits for RestoreHeads.
+  std::string restore = {};       // the id of a cluster that lost its heads, or their majority
+  std::string restore_from = {};  // the path of a backup
   Duration join_deadline = std::chrono::seconds(30);  // for an answer to that
   std::string broker;       // where clients reach this head's broker; the others are told
   uint32_t replicas = 2;    // of the default pool; used when the cluster is founded
@@ -65,6 +69,7 @@ struct MonitorSettings {
   // Objects that died are remembered one by one for so long.
   Duration object_retention = std::chrono::hours(7 * 24);
   ReplicaSettings replica;
+  archive::Settings archive = {};
   std::optional<LockSettings> lock = {};  // nothing: users and locks are not served
   // Earlier lock actors have users and locks that a cluster which is rebuilt goes on with.
   bool has_former_users = false;

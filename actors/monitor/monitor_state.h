@@ -15,6 +15,7 @@
 #include "actors/leases.h"
 #include "actors/monitor/agents.h"
 #include "actors/monitor/ailing_heads.h"
+#include "actors/monitor/archiving.h"
 #include "actors/monitor/commands.h"
 #include "actors/monitor/freeing.h"
 #include "actors/monitor/heard_counts.h"
@@ -23,6 +24,7 @@
 #include "actors/monitor/monitor_machine.h"
 #include "actors/monitor/operation_table.h"
 #include "actors/monitor/repairs.h"
+#include "actors/monitor/restorer.h"
 #include "actors/monitor/space_count.h"
 #include "actors/replica/identity.h"
 #include "actors/replica/service.h"
@@ -97,9 +99,10 @@ struct Monitor::State : Service {
   Task<void> begin();
   Task<Result<bool>> take_identity();
   Task<Result<void>> look_around();
-  Task<Result<void>> check_cluster_is_gone();
+  Task<Result<void>> check_cluster_is_gone(std::string gone);
   Task<Result<bool>> found(Beginning unfinished);
   Task<Result<bool>> join(Beginning unfinished);
+  Task<Result<bool>> restore();
   Task<Result<void>> settle(Beginning beginning, std::optional<Identity> who);
   Task<void> forget_beginning();
 
@@ -279,7 +282,23 @@ struct Monitor::State : Service {
   Result<RebuildStatus> rebuild_status(Rows& rows) const;
   void on(const Envelope& envelope, const GetRebuild& request);
   bool is_refused_for_rebuild(const Envelope& envelope);
+  bool is_refused_for_old_copy(const Envelope& envelope);  // of the lock actor
+  bool is_refused_as_doubtful(const Envelope& envelope);
+  std::string recovery_text() const;
+  Error recovery_refusal() const;
+  Result<std::string> missing_text(Rows& rows) const;
   void outgrow(Epoch known);
+
+  // The archive (archive_requests.cc).
+  uint64_t incarnation() const;
+  void heard(const HeadsMark& mark);
+  bool is_of_own_incarnation(Envelope& envelope);
+  void on(const Envelope& envelope, const NodeReport& report);
+  void on(const Envelope& envelope, const ReadBackup& request);
+  void on(const Envelope& envelope, const CheckArchive& request);
+  void on(const Envelope& envelope, const RestoreHeads& request);
+  template <class Make, class Deletes>
+  void answer_for_deletion(const Envelope& envelope, Make make, Deletes deletes);
 
   // Keys of grants (grant_keys.cc).
   void turn_grant_key();
@@ -349,6 +368,8 @@ struct Monitor::State : Service {
   Instant started;
   std::optional<Announcer> announcer;  // that it serves whoever can do with a replica
   bool told_removed = false;
+  bool superseded = false;  // the cluster was restored without this head
+  std::unique_ptr<Restorer> restorer;
   std::optional<Instant> told_foreign;
   std::optional<Event> leader_event;  // the last, of any leader
   Members members;
@@ -383,6 +404,7 @@ struct Monitor::State : Service {
   struct Reign {
     std::unique_ptr<Announcer> announcer;
     std::unique_ptr<Repairs> repairs;
+    std::unique_ptr<Archiving> archiving;  // while it serves
     Instant last_check;
     Bus::TimerId check_timer = 0;
     std::set<NodeId> changing;       // a change of state is on its way into the log

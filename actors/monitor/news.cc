@@ -43,7 +43,7 @@ void Monitor::State::applied(const MonitorMachine::Change& change) {
     reign.space.yielded_up_to.bytes.clear();  // what it kept may go now
     expire_history();
   }
-  if (type == Type::EndRebuild && !reign.repairs) begin_work();
+  if (type == Type::EndRebuild && !reign.repairs && !stopping) begin_work();
   if (type == Type::SetPool || type == Type::SetStanding) regroup_soon();
   if (change.map_changed) publish_map();
 }

@@ -12,6 +12,8 @@
 #include "actors/monitor/operations.h"
 #include "actors/replica/perform.h"
 #include "messages/agents.h"
+#include "messages/archive.h"
+#include "messages/backup.h"
 #include "messages/counts.h"
 #include "messages/events.h"
 #include "messages/hand_over.h"
@@ -24,7 +26,7 @@
 namespace dfs {
 
 // A request, and the operation that applies it when it is in the log; nullptr: none does.
-template <Request R, auto Apply = nullptr, uint32_t Level = 1>
+template <Message R, auto Apply = nullptr, uint32_t Level = 1>
 struct Served : Applied<R, Apply, Level> {
   RequestRule rule;
 };
@@ -40,8 +42,8 @@ constexpr Served<R, Apply, Level> change(Access access) {
   return {{}, {R::kType, access, false, AnsweredBy::leader, false}};
 }
 // A change that a cluster takes while it is being rebuilt.
-template <Request R, auto Apply = nullptr>
-constexpr Served<R, Apply> early_change(Access access, AnsweredBy by = AnsweredBy::leader) {
+template <Message R, auto Apply = nullptr, uint32_t Level = 1>
+constexpr Served<R, Apply, Level> early_change(Access access, AnsweredBy by = AnsweredBy::leader) {
   return {{}, {R::kType, access, false, by, true}};
 }
 
@@ -148,7 +150,14 @@ inline constexpr auto kRequests = std::tuple(
     question<ListHeads>(Access::cluster_or_admins, AnsweredBy::any_head),
     early_change<HandOver>(Access::heads_or_admins),  // the lock actor's machine applies it
 
+    // The archive.
+    early_change<NodeReport>(Access::everybody),
+    early_change<ReadBackup>(Access::admins),
+    early_change<CheckArchive>(Access::admins),
+
     // A cluster that lost its heads.
+    question<RestoreHeads>(Access::everybody),
+    early_change<NoteMissing, note_missing, 5>(Access::admins),
     question<GetRebuild>(Access::admins),
     early_change<ImportGroups, import_groups>(Access::admins),
     early_change<ImportFiles, import_files>(Access::admins),
@@ -187,6 +196,9 @@ inline constexpr auto kCommands = std::tuple(
     Applied<ClearMounts, clear_mounts, 3>(),
     Applied<ReleaseIndexes, release_indexes, 3>(),
     Applied<RaiseEpoch, raise_epoch>(),
+    Applied<BeginRestore, begin_restore, 5>(),
+    Applied<NoteOutdated, note_outdated, 5>(),
+    Applied<RaiseIncarnation, raise_incarnation, 5>(),
     Applied<AddGrantKey, add_grant_key>(),
     Applied<TurnGrantKey, turn_grant_key>(),
     Applied<NoteDenied, note_denied>(),

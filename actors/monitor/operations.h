@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/monitor/commands.h"
+#include "actors/monitor/recovery_rows.h"
 #include "actors/monitor/tree.h"
 #include "actors/monitor/versioned_rows.h"
 #include "messages/grant_keys.h"
@@ -87,6 +88,10 @@ Result<Pruned> release_indexes(VersionedRows& rows, const ReleaseIndexes& reques
 Result<Done> declare_dead(VersionedRows& rows, const DeclareDead& request);
 Result<Pruned> forget_objects(VersionedRows& rows, const ForgetObjects& request);
 Result<Done> raise_epoch(VersionedRows& rows, const RaiseEpoch& request);
+Result<Done> begin_restore(VersionedRows& rows, const BeginRestore& request);
+Result<Done> note_outdated(VersionedRows& rows, const NoteOutdated& request);
+Result<Done> raise_incarnation(VersionedRows& rows, const RaiseIncarnation& request);
+Result<NoteMissingReply> note_missing(VersionedRows& rows, const NoteMissing& request);
 Result<Done> note_denied(VersionedRows& rows, const NoteDenied& request);
 
 // Of the log itself.

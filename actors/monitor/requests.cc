@@ -30,7 +30,15 @@ void Monitor::State::receive(Envelope& envelope) {
     if (begun) (void)replica.receive(envelope);
     return;
   }
-  if (lock && Lock::is_addressed(envelope)) return lock->receive(std::move(envelope));
+  if (type == Type::ArchiveFiles || type == Type::ArchiveBytes || type == Type::ArchiveChanged) {
+    return;  // an answer that came too late
+  }
+  if (restorer && !begun) return restorer->receive(envelope);
+  if (!is_of_own_incarnation(envelope)) return;
+  if (lock && Lock::is_addressed(envelope)) {
+    if (!is_refused_for_old_copy(envelope)) lock->receive(std::move(envelope));
+    return;
+  }
   if (stopping) {
     return refuse(envelope, Error{Code::stopping, "the monitor is shutting down; ask again"});
   }
@@ -142,11 +150,6 @@ void Monitor::State::on(const Envelope& envelope, const RenewUploads& request) {
   });
 }
 
-void Monitor::State::on(const Envelope& envelope, const JudgeBlocks& request) {
-  read(envelope, request,
-       [this](Rows& rows, const JudgeBlocks& asked) { return judge_blocks(rows, asked); });
-}
-
 void Monitor::State::on(const Envelope& envelope, const ListTasks& request) {
   read(envelope, request, [this](Rows&, const ListTasks&) { return list_tasks(); });
 }
@@ -167,11 +170,6 @@ void Monitor::State::on(const Envelope& envelope, const GetCounts& request) {
 
 // What is confirmed here is a part of the proof that a copy may be removed: it must not be the
 // belief of a leader that was deposed.
-void Monitor::State::on(const Envelope& envelope, const ConfirmSurplus& request) {
-  read(envelope, request,
-       [this](Rows&, const ConfirmSurplus& asked) { return confirm_surplus(asked); });
-}
-
 void Monitor::State::on(const Envelope& envelope, const Rename& request) {
   if (has_fence(envelope, request.from, request.fence, request.fence_proof) &&
       has_fence(envelope, request.to, request.to_fence, request.to_fence_proof)) {

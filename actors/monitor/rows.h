@@ -214,8 +214,9 @@ struct ClusterRow {
   int64_t grant_turn_ms = 0;
   int64_t grant_drop_ms = 0;
   bool new_users = false;  // they were founded in this log, and not taken over
+  uint64_t incarnation = 0;
   DFS_FIELDS(cluster, created_ms, map_epoch, last_node, next_object, join_rule, authentication,
-             grant_key, grant_turn_ms, grant_drop_ms, new_users)
+             grant_key, grant_turn_ms, grant_drop_ms, new_users, incarnation)
 };
 
 // Lets so many new nodes in. Its hash is in the key; the token itself is known to nobody here.
@@ -326,16 +327,6 @@ struct ContentRow {
   ObjectId unknown_below = 0;  // of these, none without a row is dead: nobody knows what they are
   uint64_t in_table = 0;  // the last number of an object that lives in the table (table_objects.h)
   DFS_FIELDS(live, live_bytes, dead, dead_bytes, settled, unknown_below, in_table)
-};
-
-// Of a cluster that lost its heads. While it is active nothing is certain but what was imported.
-struct RebuildRow {
-  static constexpr bool kVersioned = false;
-  bool active = false;
-  uint64_t groups = 0;  // imported
-  uint64_t files = 0;
-  uint64_t lost = 0;  // of the files, those in /lost+found
-  DFS_FIELDS(active, groups, files, lost)
 };
 
 // Where what is kept begins: nothing is before. It saves a search among rows that were erased,

@@ -65,10 +65,8 @@ std::string Monitor::State::health(ClusterStatus& status) const {
     status.reason = "no head leads: too few of the heads are in contact with each other";
     return "unavailable";
   }
-  if (cluster().rebuilding()) {
-    status.reason =
-        "the cluster is being rebuilt from its storage nodes; run dfsctl rebuild when all of them "
-        "are up";
+  if (const std::string recovery = recovery_text(); !recovery.empty()) {
+    status.reason = recovery;
     return "unavailable";
   }
   // Only the leader hears from all heads.
@@ -162,6 +160,13 @@ Result<ClusterStatus> Monitor::State::status(Rows& rows) {
   if (settings.socket_refusals) status.refused = settings.socket_refusals();
   list_nodes(status);
   count_groups(cluster(), status);
+  status.incarnation = incarnation();
+  DFS_VALUE(status.reason, missing_text(rows));
+  if (reign.archiving) {
+    status.archive = reign.archiving->status();
+    const std::string ailment = reign.archiving->ailment();
+    if (!ailment.empty()) append(status.reason, ailment);
+  }
   status.health = health(status);
   return status;
 }

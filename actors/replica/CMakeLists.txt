@@ -5,6 +5,7 @@ dfs_library(dfs_replica
   identity.cc
   install.cc
   install_marker.cc
+  lending.cc
   log_queue.cc
   log_record.cc
   log_recovery.cc
@@ -14,6 +15,7 @@ dfs_library(dfs_replica
   proposals.cc
   pump.cc
   recovery.cc
+  replay.cc
   replica.cc
   replies.cc
   requests.cc

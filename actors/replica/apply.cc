@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cstring>
 
+#include "actors/replica/replay.h"
 #include "actors/replica/replica_state.h"
 
 namespace dfs {
@@ -116,11 +117,12 @@ void Replica::State::apply_all(const LogEntries& entries) {
 bool Replica::State::apply_one(const LogEntry& entry) {
   DFS_ASSERT(entry.index == applied.index + 1);
   bool repeated = false;
-  auto outcome = change_table(entry, repeated);
+  auto outcome = apply_entry(entry, table, machine, replies, applied, repeated);
   if (!outcome) {
     fail(outcome.error());
     return false;
   }
+  if (entry.type == Type::ChangeMembers) applied_members(entry);
   const std::vector<Done> waiting = proposals.take(entry.index, entry.term);
   if (!repeated) machine.applied(entry, *outcome);
   for (const Done& done : waiting) {
@@ -133,7 +135,8 @@ bool Replica::State::apply_one(const LogEntry& entry) {
   return running();
 }
 
-Result<Outcome> Replica::State::change_table(const LogEntry& entry, bool& repeated) {
+Result<Outcome> apply_entry(const LogEntry& entry, Table& table, StateMachine& machine,
+                            Replies& replies, AppliedRow& applied, bool& repeated) {
   if (!machine.knows(entry.type)) {
     return Error{Code::unsupported,
                  "a newer version of dfsd wrote log entry " + std::to_string(entry.index) +
@@ -152,14 +155,12 @@ Result<Outcome> Replica::State::change_table(const LogEntry& entry, bool& repeat
     outcome = machine.apply(entry, table, batch);
     replies.remember(entry, outcome, batch);
   }
-  const bool changes_members = entry.type == Type::ChangeMembers;
-  if (changes_members) batch.put(std::string(kMembersKey), entry.body);
+  if (entry.type == Type::ChangeMembers) batch.put(std::string(kMembersKey), entry.body);
   const uint64_t hash = mix(mix(mix(applied.hash, entry.index), entry.term), batch);
   const AppliedRow row{entry.index, entry.term, entry.time_ms, hash};
   batch.put(std::string(kAppliedKey), encode(row));
   if (const auto written = table.write(batch); !written) return written.error();
   applied = row;
-  if (changes_members) applied_members(entry);
   return outcome;
 }
 
@@ -247,6 +248,7 @@ LogIndex Replica::State::log_needed_from() const {
   }
   if (bytes > settings.log_bytes_kept * kKeptForOthers) return needed;
   if (const auto after = source.needs_log_after(); after) needed = std::min(needed, *after + 1);
+  if (lent.log_after) needed = std::min(needed, *lent.log_after + 1);
   for (const auto& [member, progress] : core->progress()) {
     if (in_contact(member)) needed = std::min(needed, progress.match + 1);
   }

@@ -102,6 +102,14 @@ Result<ReadEventsReply> read_events(Rows& rows, LogIndex applied, const ReadEven
   if (request.since != 0 && request.since < reply.first_kept - 1) {
     return forgotten(reply.first_kept, std::to_string(request.since));
   }
+  for (const LostEntries& lost : retention->lost) {
+    if (request.since <= lost.after || request.since >= lost.before) continue;
+    return Error{Code::expired,
+                 "the heads were restored to log entry " + std::to_string(lost.after) +
+                     ", so the changes up to " + std::to_string(request.since) +
+                     " are undone: look at the present state, then go on from 0",
+                 {{"first_kept", std::to_string(reply.first_kept)}, {"reason", "restored"}}};
+  }
   reply.next = std::max(request.since, applied);
   if (request.since >= applied) return reply;  // also of a head that is behind
   LogIndex entry = 0;                          // the one visited last
@@ -133,6 +141,15 @@ Result<ReadEventsReply> read_events(Rows& rows, LogIndex applied, const ReadEven
   }));
   if (failed) return *failed;
   return reply;
+}
+
+Result<void> note_lost_entries(PendingRows& rows, LogIndex count) {
+  DFS_VALUE(RetentionRow retention, retention_of(rows));
+  std::erase_if(retention.lost,
+                [&](const LostEntries& lost) { return lost.before < retention.first_kept; });
+  retention.lost.push_back({rows.index() - count - 1, rows.index()});
+  rows.put(keys::retention(), retention);
+  return {};
 }
 
 // The log's time never goes back, so the place is found by halves.

@@ -20,13 +20,21 @@ struct EventRow {
   DFS_FIELDS(topic, time_ms, trace, fields)
 };
 
+// The numbers that a restore has left out. Lost entries may have had some of them.
+struct LostEntries {
+  LogIndex after = 0;
+  LogIndex before = 0;
+  DFS_FIELDS(after, before)
+};
+
 struct RetentionRow {
   static constexpr bool kVersioned = false;
   LogIndex first_kept = 1;  // events of entries before this one are forgotten
   LogIndex erased = 1;      // and of those, the rows before this one are erased
   LogIndex counted = 1;     // `rows` tells how many there are of entries before this one
   uint64_t rows = 0;
-  DFS_FIELDS(first_kept, erased, counted, rows)
+  std::vector<LostEntries> lost = {};
+  DFS_FIELDS(first_kept, erased, counted, rows, lost)
 };
 
 namespace keys {
@@ -50,6 +58,9 @@ Result<ReadEventsReply> read_events(Rows& rows, LogIndex applied, const ReadEven
                                     const std::string& actor = kLogActor);
 // See FindEntry.
 Result<FindEntryReply> find_entry(Rows& rows, LogIndex applied, const FindEntry& request);
+
+// This command ends a gap of so many numbers. A cursor in that gap gets an error from now on.
+Result<void> note_lost_entries(PendingRows& rows, LogIndex count);
 
 struct TrimmedEvents {
   uint32_t rows = 0;

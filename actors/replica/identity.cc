@@ -56,6 +56,10 @@ Result<void> save_identity(Disk& disk, const std::string& directory, const Ident
     return {Code::exists, directory + " belongs to head " + std::to_string((*before)->member) +
                               " of cluster " + (*before)->cluster};
   }
+  return replace_identity(disk, directory, identity);
+}
+
+Result<void> replace_identity(Disk& disk, const std::string& directory, const Identity& identity) {
   IdentityFile file;
   file.identity.bytes = encode(identity);
   file.crc32c = crc32c(file.identity.bytes);

@@ -70,6 +70,7 @@ void Replica::State::install() {
     return give_up_install({Code::conflict, "the log brought what the snapshot has"});
   }
   if (saving || flushing || reading_log || source.making() || !log.idle()) return;
+  if (lent.making > 0) return;
   installing = true;
   fresh_at.reset();
   fresh_after.reset();

@@ -29,6 +29,7 @@ void Replica::State::open(Identity identity, std::string endpoint_, std::string 
   endpoint = std::move(endpoint_);
   broker = std::move(broker_);
   group = self.cluster + "/" + settings.group;
+  if (self.incarnation != 0) group += "/" + std::to_string(self.incarnation);
   using Recovered = Result<std::shared_ptr<LogStore>>;
   auto recovered = std::make_shared<Recovered>(std::shared_ptr<LogStore>());
   const LogStoreSettings log_settings{settings.directory, settings.segment_bytes, bus.random()};

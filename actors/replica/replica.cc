@@ -79,7 +79,7 @@ bool Replica::State::idle() const {
   const bool hands_over =
       handing_over && running() && core->role() == raft::Role::leader && core->transferring();
   return !saves && !hands_over && proposals.waiting() == 0 && !flushing && !installing &&
-         log.idle();
+         log.idle() && lent.making == 0;
 }
 
 void Replica::State::close_when_idle() {

@@ -10,6 +10,7 @@
 
 #include "actors/disk.h"
 #include "actors/replica/identity.h"
+#include "actors/replica/replica_rows.h"
 #include "actors/replica/state_machine.h"
 #include "actors/table.h"
 #include "broker/bus.h"
@@ -51,6 +52,12 @@ struct ReplicaSettings {
   uint32_t level = kFeatureLevel;  // of this member (messages/raft.h)
   size_t snapshot_parts_in_flight = 4;
   uint64_t snapshot_part_bytes = kPartBytes;
+};
+
+// The files of the table after one entry. They are removed when the last pointer to this is gone.
+struct Checkpoint {
+  std::string directory;
+  AppliedRow at;
 };
 
 // Everything it is given must outlive it, and the table and disk also its jobs on the pool. All of
@@ -128,6 +135,14 @@ class Replica {
   // Called back with the new leader. Errors: `not_found`, `invalid` (a learner, or out of contact),
   // `timeout`.
   void transfer(const TransferLead& request, std::function<void(Result<MemberId>)> done);
+
+  // For the archive, on the leader. `done` is never called from inside these functions.
+
+  // Applied entries from `from` on: at least one. Error `expired`: the log no longer has it.
+  void read_log(LogIndex from, size_t bytes_max, std::function<void(Result<LogEntries>)> done);
+  // The log keeps the entries after this one too, up to a few times its usual size.
+  void keep_log_after(std::optional<LogIndex> index);
+  void lend_checkpoint(std::function<void(Result<std::shared_ptr<const Checkpoint>>)> done);
 
   bool leading() const;
   uint32_t level() const;  // the feature level that all members have

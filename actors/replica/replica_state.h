@@ -86,7 +86,6 @@ struct Replica::State : std::enable_shared_from_this<State> {
   void apply_later(Duration pause = Duration::zero());
   void apply_all(const LogEntries& entries);
   bool apply_one(const LogEntry& entry);
-  Result<Outcome> change_table(const LogEntry& entry, bool& repeated);
   void applied_members(const LogEntry& entry);
   void applied_leader(const LogEntry& entry);
   std::optional<ChangeMembers> members_after(LogIndex index) const;
@@ -109,6 +108,11 @@ struct Replica::State : std::enable_shared_from_this<State> {
   void replace_table();
   void installed(Result<void> outcome);
   void give_up_install(const Error& why);
+
+  // lending.cc
+  void read_log(LogIndex from, size_t bytes_max, std::function<void(Result<LogEntries>)> done);
+  void lend_checkpoint(std::function<void(Result<std::shared_ptr<const Checkpoint>>)> done);
+  void take_back(std::string directory);
 
   // membership.cc
   void add_member(Member wanted, std::function<void(Result<MemberId>)> done);
@@ -225,6 +229,12 @@ struct Replica::State : std::enable_shared_from_this<State> {
   // When this member was surely up to date, and when it will have been once the entry is applied.
   std::optional<raft::Time> fresh_at;
   std::optional<std::pair<LogIndex, raft::Time>> fresh_after;
+
+  struct Lent {
+    size_t making = 0;  // checkpoints; the table must not be replaced meanwhile
+    uint64_t made = 0;
+    std::optional<LogIndex> log_after;
+  } lent;
 
   SnapshotSource source;
   std::unique_ptr<SnapshotFetch> fetch;

@@ -1,4 +1,6 @@
 dfs_library(dfs_storage
+  archive_desk.cc
+  archive_shelf.cc
   block_index.cc
   block_store.cc
   block_store_bad.cc
@@ -25,4 +27,4 @@ dfs_library(dfs_storage
   uploads.cc
   verifier.cc
   volumes.cc)
-target_link_libraries(dfs_storage PUBLIC dfs_bus dfs_disk dfs_grant)
+target_link_libraries(dfs_storage PUBLIC dfs_bus dfs_cipher dfs_disk dfs_grant)

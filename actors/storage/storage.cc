@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/storage/archive_desk.h"
 #include "actors/storage/copies.h"
 #include "actors/storage/deletion_prover.h"
 #include "actors/storage/filler.h"
@@ -48,6 +49,10 @@ constexpr Type kReplies[] = {Type::Error,
 bool is_for_anybody(Type type) {
   return type == Type::WriteBlock || type == Type::ReadBlock || type == Type::AbortBlock ||
          type == Type::Ping;
+}
+
+bool is_of_archive(Type type) {
+  return type >= Type::ListArchive && type <= Type::DropArchive;
 }
 
 storage::BlockStoreSettings store_settings(const StorageSettings& settings, size_t directories) {
@@ -100,6 +105,9 @@ struct Storage::State {
             b, calls, disk, membership_settings(directories, s),
             [this](Heartbeat& heartbeat) { vitals(heartbeat); }, [this] { joined(); }),
         grant_checker(b, membership, s.ticket_trust),
+        archive(
+            b, calls, disk, membership, [this] { return store.usable_paths(); }, s.key,
+            s.random_bytes(kArchiveSecretBytesMax)),
         uploads(
             b, calls, store,
             {.writes_max = s.writes_max,
@@ -154,6 +162,7 @@ struct Storage::State {
         if (!membership.identity().cluster.empty()) grant_checker.begin();
         is_open = true;
         scrubber.begin();
+        archive.begin();
         ready({});
         membership.join();
       });
@@ -267,13 +276,15 @@ struct Storage::State {
     if (const std::string& to = envelope.header.to; is_another_node(to)) {
       return refuse(envelope, {Code::unavailable, to + " is gone: another node has its endpoint"});
     }
-    if (!is_for_anybody(envelope.header.type)) {
+    if (!is_for_anybody(envelope.header.type) && !archive.shows_secret(envelope)) {
       const Result<void> allowed = grant_checker.check_inside(envelope);
       if (!allowed) return refuse(envelope, allowed.error());
     }
     const auto handled =
-        dispatch<WriteBlock, ReadBlock, AbortBlock, ListBlocks, GetDigests, CheckCopies, ReadHints,
-                 FillGroup, ControlScrub, FreeBlocks, Ping>(*this, envelope);
+        is_of_archive(envelope.header.type)
+            ? dispatch<ListArchive, ReadArchive, WriteArchive, DropArchive>(archive, envelope)
+            : dispatch<WriteBlock, ReadBlock, AbortBlock, ListBlocks, GetDigests, CheckCopies,
+                       ReadHints, FillGroup, ControlScrub, FreeBlocks, Ping>(*this, envelope);
     if (!handled) refuse(envelope, handled.error());
   }
 
@@ -297,6 +308,7 @@ struct Storage::State {
     is_stopping = true;
     filler.stop();
     reclaimer.stop();
+    archive.stop();
     if (!is_open) return stopped();
     scrubber.stop();
     const auto flush = [this, stopped = std::move(stopped), begun = std::make_shared<bool>()] {
@@ -313,6 +325,7 @@ struct Storage::State {
   storage::Volumes store;
   storage::Membership membership;
   storage::GrantChecker grant_checker;
+  storage::ArchiveDesk archive;
   storage::Uploads uploads;
   storage::Pacer pacer;
   storage::Verifier verifier;
@@ -345,6 +358,7 @@ void Storage::receive(Envelope envelope) {
 
 void Storage::observe(const std::string& topic, Envelope envelope) {
   if (topic == kTicketsTopic) return state_->grant_checker.observe(envelope);
+  if (topic == kHeadsMarkTopic) return state_->archive.observe(envelope);
   state_->membership.observe(topic, envelope);
 }
 

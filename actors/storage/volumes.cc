@@ -407,6 +407,14 @@ std::vector<GroupId> Volumes::groups() const {
   return {groups.begin(), groups.end()};
 }
 
+std::vector<std::string> Volumes::usable_paths() const {
+  std::vector<std::string> paths;
+  for (const Volume& volume : volumes_) {
+    if (volume.usable()) paths.push_back(volume.path);
+  }
+  return paths;
+}
+
 uint64_t Volumes::losses() const {
   uint64_t losses = directories_lost_;
   for (const Volume& volume : volumes_) {

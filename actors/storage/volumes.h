@@ -74,6 +74,8 @@ class Volumes {
     return volumes_[number].usable() ? volumes_[number].store.get() : nullptr;
   }
 
+  std::vector<std::string> usable_paths() const;
+
   void flush(std::function<void()> done);
   void refresh_space();
   VolumesStats stats() const;

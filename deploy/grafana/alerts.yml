@@ -30,6 +30,13 @@ groups:
         annotations:
           summary: Storage node {{ $labels.node }} on {{ $labels.host }} is silent.
           action: Start it again; if it is gone for good, its copies are made anew elsewhere.
+      - alert: ZdfsArchiveOld
+        expr: zdfs_archive_age_seconds > 60
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The loss of all heads would lose the last {{ $value | humanizeDuration }}.
+          action: dfsctl cluster status says why the nodes take no archive; see deploy/backup.md.
       - alert: ZdfsGroupsDegraded
         expr: zdfs_groups{state="degraded"} > 0
         for: 30m

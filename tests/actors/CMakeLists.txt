@@ -1,6 +1,7 @@
 add_subdirectory(disk)
 add_subdirectory(raft)
 add_subdirectory(replica)
+add_subdirectory(archive)
 add_subdirectory(monitor)
 add_subdirectory(lock)
 add_subdirectory(storage)

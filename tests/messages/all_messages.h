@@ -7,6 +7,8 @@
 #include "actors/monitor/commands.h"
 #include "messages/access_keys.h"
 #include "messages/agents.h"
+#include "messages/archive.h"
+#include "messages/backup.h"
 #include "messages/blocks.h"
 #include "messages/buckets.h"
 #include "messages/cluster.h"

@@ -86,6 +86,16 @@ inline void give_special_values(AddShare& request) {
 inline void give_special_values(OpenShare& request) {
   request.code = "Tq3v-8Zk_1mWb5XyA0cD";
 }
+inline void give_special_values(ReadArchive& request) {
+  request.name = "0-1.base";
+}
+inline void give_special_values(WriteArchive& request) {
+  request.name = "2-1.part";
+  request.new_name = "0-1.base";
+}
+inline void give_special_values(DropArchive& request) {
+  request.names = {"0-1-2-1.log"};
+}
 inline void give_special_values(SessionList& list) {
   list.sessions.at(0).access_key = "backup-key";
   list.sessions.at(0).gateway = true;

@@ -40,6 +40,9 @@ function tiles(status) {
     tile(t("nodes"), `${up} / ${status.nodes.length}`, t("nodes_up")),
     tile(t("files"), number(status.files), t("folders", { n: status.directories })),
     pool && tile(t("copies"), pool.replicas, t("copies_mean", { n: pool.replicas - 1 })),
+    status.archive?.kept && tile(t("archive"),
+      status.archive.age_ms ? duration(status.archive.age_ms) : t("archive_current"),
+      t("archive_means", { n: status.archive.nodes.length })),
   ];
 }
 
