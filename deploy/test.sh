@@ -157,11 +157,11 @@ asan=$root/build/asan/bin
 simulated='*tests/sim/*,*tests/messages/*,*/actors/monitor/*,*/actors/mount/*,*/actors/replica/*'
 simulated+=',*/actors/raft/*'
 simulations() {
-  local seeds=(--seeds 1..100) sanitized=(group:5 locks:1 cluster:1 mounts:1 buckets:1)
+  local seeds=(--seeds 1..100) sanitized=({locks,cluster,mounts,buckets,archive}:1 group:5)
   if [[ $mode == nightly ]]; then
-    seeds=(--seeds 1..2000) sanitized=(group:100 locks:20 cluster:20 mounts:20 buckets:20)
+    seeds=(--seeds 1..2000) sanitized=({locks,cluster,mounts,buckets,archive}:20 group:100)
   fi
-  for kind in group locks cluster mounts buckets; do
+  for kind in group locks cluster mounts buckets archive; do
     lines "simulator-$kind" nice -n 19 "$bin/dfs_sim" --kind "$kind" "${seeds[@]}"
   done
   [[ $mode != quick ]] || return 0

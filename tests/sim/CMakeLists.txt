@@ -46,6 +46,8 @@ target_link_libraries(dfs_audit PUBLIC dfs_monitor)
 # The cluster in it, its workload, its faults and its checks.
 dfs_library(dfs_simulation
   administrator.cc
+  archive/checker.cc
+  archive/simulation.cc
   buckets/promises.cc
   buckets/workload.cc
   checkers.cc

@@ -107,6 +107,8 @@ void Cluster::add_head(uint32_t number) {
     settings.directory = kMonitorDirectory;
     settings.found = founds(process, number);
     settings.join = !settings.found;
+    if (number == 1) settings.restore = restores;
+    settings.archive = options_.archive;
     settings.broker = "sim://" + broker_name;
     settings.replicas = options_.replicas;
     settings.groups = options_.groups;

@@ -37,6 +37,8 @@ class Cluster {
   bool heads_settled() const;
   // The disk of a head was lost. Its monitor does not run afterwards.
   void replace_disk(Process& monitor);
+  // Not empty: the first head starts with --restore, for the cluster of this id.
+  std::string restores;
   const std::vector<Process*>& brokers() const { return brokers_; }
   const std::vector<Process*>& storages() const { return storages_; }
   const std::vector<Process*>& clients() const { return clients_; }

@@ -9,6 +9,7 @@
 #include <thread>
 #include <vector>
 
+#include "tests/sim/archive/simulation.h"
 #include "tests/sim/group/simulation.h"
 #include "tests/sim/simulation.h"
 
@@ -18,7 +19,7 @@ using dfs::sim::Findings;
 using dfs::sim::GroupReport;
 using dfs::sim::Report;
 
-enum class Kind { cluster, group, locks, mounts, buckets };
+enum class Kind { cluster, group, locks, mounts, buckets, archive };
 enum class Repeat { none, some, all };
 
 constexpr uint64_t kRepeatEvery = 10;  // seeds, of which one runs twice
@@ -52,8 +53,7 @@ void on_abort(int) {
   (void)!write(STDERR_FILENO, line, static_cast<size_t>(size));
 }
 
-Run run_cluster(const dfs::sim::Options& options, bool verbose) {
-  Report report = dfs::sim::simulate(options, verbose);
+Run run_of(Report report) {
   const Findings& found = report.findings;
   char counts[480];
   std::snprintf(counts, sizeof counts,
@@ -66,6 +66,10 @@ Run run_cluster(const dfs::sim::Options& options, bool verbose) {
                 report.copies_deleted, report.holders_dropped, found.files_checked,
                 found.blocks_checked, report.locks, report.undecided);
   return {std::move(report.findings), report.trace_hash, report.options.describe(), counts};
+}
+
+Run run_cluster(const dfs::sim::Options& options, bool verbose) {
+  return run_of(dfs::sim::simulate(options, verbose));
 }
 
 Run run_group(uint64_t seed, bool verbose) {
@@ -83,6 +87,9 @@ Run run_group(uint64_t seed, bool verbose) {
 
 Run run(Kind kind, uint64_t seed, bool verbose) {
   if (kind == Kind::group) return run_group(seed, verbose);
+  if (kind == Kind::archive) {
+    return run_of(dfs::sim::simulate_loss_of_heads(dfs::sim::draw_archive_options(seed), verbose));
+  }
   if (kind == Kind::buckets) return run_cluster(dfs::sim::draw_bucket_options(seed), verbose);
   if (kind == Kind::mounts) return run_cluster(dfs::sim::draw_mount_options(seed), verbose);
   return run_cluster(
@@ -148,12 +155,14 @@ int main(int argc, char** argv) {
   app.add_option("--kind", settings.kind,
                  "cluster: heads, storage nodes and clients; group: replicas of a state machine "
                  "alone, which is quicker; locks: a cluster with little else; mounts: a cluster "
-                 "with mounts; buckets: a cluster with the requests of S3 (default: cluster)")
+                 "with mounts; buckets: a cluster with the requests of S3; archive: a cluster that "
+                 "loses its heads (default: cluster)")
       ->transform(CLI::CheckedTransformer(std::map<std::string, Kind>{{"cluster", Kind::cluster},
                                                                       {"group", Kind::group},
                                                                       {"locks", Kind::locks},
                                                                       {"mounts", Kind::mounts},
-                                                                      {"buckets", Kind::buckets}}));
+                                                                      {"buckets", Kind::buckets},
+                                                                      {"archive", Kind::archive}}));
   CLI::Option* const seed = app.add_option("--seed", settings.first, "a single seed");
   app.add_option("--seeds", seeds, "several: FIRST..LAST, or how many (default: 1..50)");
   app.add_option("--jobs", settings.jobs, "seeds to run at the same time")
@@ -176,6 +185,7 @@ int main(int argc, char** argv) {
   if (settings.kind == Kind::locks) kind_name = "locks";
   if (settings.kind == Kind::mounts) kind_name = "mounts";
   if (settings.kind == Kind::buckets) kind_name = "buckets";
+  if (settings.kind == Kind::archive) kind_name = "archive";
 
   std::signal(SIGABRT, on_abort);
   std::mutex printing;

@@ -101,6 +101,26 @@ Options draw_options(uint64_t seed) {
   return options;
 }
 
+Options draw_archive_options(uint64_t seed) {
+  Options options = draw_options(seed ^ 0xa4c1ull << 32);
+  Random random(seed ^ 0xa4c15ull);
+  options.seed = seed;
+  options.lock_clients = 0;
+  options.clients = std::min(options.clients, 2u);
+  options.operations = 1'000'000;  // until the heads are lost
+  options.file_bytes_max = 1 << 20;
+  options.pause_max = milliseconds(random.between(100, 600));
+  options.history_retention = milliseconds(random.between(200, 2000));
+  options.faults_from_start = options.lose_one_storage = options.lose_one_head = false;
+  options.rot = options.misdirect = options.spoil = options.break_disks = false;
+  options.lose_directories = options.lose_disks = options.replace_heads = false;
+  options.archive.patience = std::chrono::hours(1);
+  options.archive.log_bytes_min = 1024ull << random.between(2, 8);
+  options.archive.log_file_bytes = 1024ull << random.between(0, 7);
+  options.archive.base_period = std::chrono::seconds(random.between(5, 60));
+  return options;
+}
+
 Options draw_lock_options(uint64_t seed) {
   Options options = draw_options(seed ^ 0x10c4ull << 32);
   Random random(seed ^ 0x10c45ull);

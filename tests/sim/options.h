@@ -52,6 +52,7 @@ struct Options {
   Duration reclaim_grace = std::chrono::seconds(4);
   Duration reuse_period = std::chrono::seconds(20);
   Duration scrub_period = std::chrono::seconds(10);
+  archive::Settings archive = {.kept = true, .tells_nodes = true};
 
   NetworkOptions network;
   PoolTiming pool;
@@ -111,6 +112,8 @@ Options draw_lock_options(uint64_t seed);
 Options draw_mount_options(uint64_t seed);
 // Users of buckets in the place of most clients, and a short history.
 Options draw_bucket_options(uint64_t seed);
+// Many deletions and many bases, and no harm that destroys a copy.
+Options draw_archive_options(uint64_t seed);
 // Set lose_one_storage or lose_one_head and make it survivable.
 void lose_one_storage(Options& options);
 void lose_one_head(Options& options);
