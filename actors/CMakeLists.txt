@@ -13,8 +13,13 @@ endif()
 dfs_library(dfs_disk
   held_rows.cc
   mem_table.cc
+  rocks_errors.cc
   rocks_files.cc
+  rocks_live.cc
   rocks_options.cc
+  rocks_parts.cc
+  rocks_reclaimer.cc
+  rocks_scrubber.cc
   rocks_table.cc)
 target_link_libraries(dfs_disk PUBLIC dfs_posix PRIVATE RocksDB::rocksdb-shared)
 

@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <atomic>
 #include <cerrno>
 #include <chrono>
 #include <condition_variable>
@@ -70,8 +69,6 @@ class Patience {
     --waiting_;
     return outcome;
   }
-
-  std::atomic<uint64_t> file_bytes = 0;  // to be reserved for a file of rows
 
   void failed(int number, const std::string& path) {
     const std::scoped_lock lock(mutex_);
@@ -204,9 +201,10 @@ class WritableFile : public rocksdb::FSWritableFile {
 
 class FileSystem : public rocksdb::FileSystemWrapper {
  public:
-  FileSystem(std::shared_ptr<Patience> patience, uint64_t log_bytes)
+  FileSystem(std::shared_ptr<Patience> patience, uint64_t file_bytes, uint64_t log_bytes)
       : FileSystemWrapper(rocksdb::FileSystem::Default()),
         patience_(std::move(patience)),
+        file_bytes_(file_bytes),
         log_bytes_(log_bytes) {}
 
   const char* Name() const override { return "zdfs"; }
@@ -214,7 +212,7 @@ class FileSystem : public rocksdb::FileSystemWrapper {
   IOStatus NewWritableFile(const std::string& path, const rocksdb::FileOptions&,
                            std::unique_ptr<rocksdb::FSWritableFile>* file,
                            IODebugContext*) override {
-    const uint64_t reserved = holds_rows(path)         ? patience_->file_bytes.load()
+    const uint64_t reserved = holds_rows(path)         ? file_bytes_
                               : path.ends_with(".log") ? log_bytes_
                               : is_manifest(path)      ? kManifestBytes
                                                        : 0;
@@ -235,6 +233,7 @@ class FileSystem : public rocksdb::FileSystemWrapper {
 
  private:
   const std::shared_ptr<Patience> patience_;
+  const uint64_t file_bytes_;
   const uint64_t log_bytes_;
 };
 
@@ -248,15 +247,11 @@ struct RocksFiles::Impl {
 RocksFiles::RocksFiles(std::string directory, uint64_t file_bytes, uint64_t log_bytes)
     : impl_(std::make_unique<Impl>()) {
   impl_->patience = std::make_shared<Patience>(std::move(directory));
-  expect(file_bytes);
-  impl_->env = rocksdb::NewCompositeEnv(std::make_shared<FileSystem>(impl_->patience, log_bytes));
+  impl_->env = rocksdb::NewCompositeEnv(
+      std::make_shared<FileSystem>(impl_->patience, file_bytes, log_bytes));
 }
 
 RocksFiles::~RocksFiles() = default;
-
-void RocksFiles::expect(uint64_t file_bytes) {
-  impl_->patience->file_bytes = file_bytes;
-}
 
 rocksdb::Env* RocksFiles::env() const {
   return impl_->env.get();

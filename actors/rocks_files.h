@@ -1,6 +1,6 @@
 // The files of a RocksDB whose disk may be full. RocksDB does not survive a write that fails: that
-// of the distribution asserts soon afterwards. So it sees no such write: a file of rows begins with
-// its space reserved, and where there is none RocksDB's own threads wait for it.
+// of the distribution asserts soon afterwards. So it sees no such write: a file begins with some
+// space reserved, and where there is none RocksDB's own threads wait for it.
 #pragma once
 
 #include <cstdint>
@@ -26,8 +26,6 @@ class RocksFiles {
   RocksFiles& operator=(const RocksFiles&) = delete;
 
   rocksdb::Env* env() const;  // for rocksdb::Options; must outlive the database
-  // The next file of rows will have about so much.
-  void expect(uint64_t file_bytes);
 
   // From now on a write that finds no space waits until there is some. Before begin() and after
   // end() it fails.

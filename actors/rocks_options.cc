@@ -2,6 +2,7 @@
 
 #include <rocksdb/cache.h>
 #include <rocksdb/convenience.h>
+#include <rocksdb/file_checksum.h>
 #include <rocksdb/filter_policy.h>
 #include <rocksdb/options.h>
 #include <rocksdb/slice_transform.h>
@@ -74,9 +75,19 @@ rocksdb::Options options_of(const RocksTableSettings& settings) {
   // Large values, the content of small files above all, are written to files of their own: to merge
   // keys would write them again and again.
   options.enable_blob_files = true;
-  options.min_blob_size = 1024;
+  options.min_blob_size = kLargeValueBytes;
   options.enable_blob_garbage_collection = true;
   options.blob_garbage_collection_force_threshold = 0.5;
+
+  // A compaction needs as much free space as it reads, so it must be small, and copy no large
+  // values: RocksReclaimer does that. The checksums are for RocksScrubber.
+  if (settings.tended) {
+    options.enable_blob_garbage_collection = false;
+    options.max_bytes_for_level_base = settings.first_level_bytes();
+    options.target_file_size_base = settings.first_level_bytes() / 4;
+    options.max_compaction_bytes = 2 * settings.first_level_bytes();
+    options.file_checksum_gen_factory = rocksdb::GetFileChecksumGenCrc32cFactory();
+  }
 
   // Threads and background writing: one flush beside one compaction, dirty pages written early so
   // that they do not pile up before somebody else's fdatasync.

@@ -7,16 +7,18 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
-#include <cstring>
+#include <atomic>
 #include <mutex>
 #include <span>
 
 #include "actors/held_rows.h"
 #include "actors/posix_disk.h"
+#include "actors/rocks_errors.h"
 #include "actors/rocks_files.h"
+#include "actors/rocks_live.h"
 #include "actors/rocks_options.h"
-#include "messages/types.h"
+#include "actors/rocks_reclaimer.h"
+#include "actors/rocks_scrubber.h"
 
 namespace dfs {
 
@@ -24,29 +26,6 @@ namespace {
 
 rocksdb::Slice slice_of(std::string_view bytes) {
   return {bytes.data(), bytes.size()};
-}
-
-// The rows are in a sub-directory, so that a whole table can take the place of another: the file
-// `live` names the one that counts, and whatever else is there was left by an interrupted restore.
-constexpr const char* kLiveName = "/live";
-constexpr const char* kRowsName = "rows-";
-
-std::string rows_name(uint64_t number) {
-  return kRowsName + std::to_string(number);
-}
-
-Error damaged(const std::string& path, const std::string& why) {
-  return {Code::corrupt, path + " " + why + "; restore the table from a good copy"};
-}
-
-Error error_of(const rocksdb::Status& status, const char* action, const std::string& directory) {
-  const std::string what =
-      std::string("cannot ") + action + " the table in " + directory + ": " + status.ToString();
-  if (status.IsCorruption()) {
-    return {Code::corrupt, what + "; restore the directory from a good copy"};
-  }
-  if (status.IsNoSpace()) return {Code::no_space, what + "; free space there"};
-  return {Code::io_error, what + "; check the disk and its free space, then start again"};
 }
 
 // Closes without waiting for a compaction to finish, or for space.
@@ -61,7 +40,8 @@ struct Close {
 };
 using Database = std::unique_ptr<rocksdb::DB, Close>;
 
-constexpr uint64_t kFileBytes = 1 << 20;  // more than the rows that it begins with
+// Reserved for a file of rows. With more, a flush could wait for space that it does not need.
+constexpr uint64_t kFileBytes = 256 << 10;
 
 std::shared_ptr<RocksFiles> files_of(const RocksTableSettings& settings, const std::string& path) {
   const uint64_t buffer = settings.write_buffer_bytes();
@@ -90,13 +70,24 @@ constexpr size_t kKeysAtOnce = 32;
 class RocksTable : public Table {
  public:
   RocksTable(RocksTableSettings settings, uint64_t number, Database database)
-      : settings_(std::move(settings)), live_(number), last_(number), db_(std::move(database)) {}
+      : settings_(std::move(settings)), last_(number), db_(std::move(database)) {
+    begin_tending();
+  }
+  // Without rows.
+  RocksTable(RocksTableSettings settings, uint64_t number, Error why)
+      : settings_(std::move(settings)), last_(number) {
+    damage_.note(std::move(why));
+  }
 
-  ~RocksTable() override { (void)hand_over(); }
+  ~RocksTable() override {
+    end_tending();
+    if (db_) (void)hand_over();
+  }
 
   Result<std::optional<std::string>> get(std::string_view key) override {
     if (settings_.write_ahead_log) return look_up(key);
     const std::lock_guard lock(mutex_);
+    DFS_CHECK(has_rows());
     if (const HeldRows::Value* row = held_.find(key)) {
       ++look_ups_.cached;
       return *row;
@@ -111,6 +102,7 @@ class RocksTable : public Table {
     Values values;
     values.reserve(keys.size());
     const std::lock_guard lock(mutex_);
+    DFS_CHECK(has_rows());
     for (size_t at = 0; at < keys.size(); at += kKeysAtOnce) {
       const size_t count = std::min(kKeysAtOnce, keys.size() - at);
       DFS_CHECK(look_up_together(std::span(keys).subspan(at, count), values));
@@ -127,7 +119,9 @@ class RocksTable : public Table {
     }
     {
       const std::lock_guard lock(mutex_);
+      DFS_CHECK(has_rows());
       held_.write(batch);
+      if (reclaimer_) reclaimer_->note(batch);
       if (held_.full()) DFS_CHECK(hand_over_locked());
     }
     return synced ? flush() : Result<void>();
@@ -136,6 +130,7 @@ class RocksTable : public Table {
   Result<void> scan(std::string_view from, std::string_view until, const Visit& visit) override {
     {
       const std::lock_guard lock(mutex_);
+      DFS_CHECK(has_rows());
       if (held_.may_change(from, until)) DFS_CHECK(hand_over_locked());
     }
     const std::string end(until);
@@ -146,7 +141,7 @@ class RocksTable : public Table {
     for (row->Seek(slice_of(from)); row->Valid(); row->Next()) {
       if (!visit(row->key().ToStringView(), row->value().ToStringView())) break;
     }
-    if (!row->status().ok()) return error("scan", row->status());
+    if (!row->status().ok()) return failed_read("scan", row->status());
     return {};
   }
 
@@ -158,6 +153,7 @@ class RocksTable : public Table {
   }
 
   bool keeps_up() override {
+    if (!db_) return true;
     return settings_.write_ahead_log || number_of(rocksdb::DB::Properties::kCurSizeAllMemTables) <
                                             settings_.write_buffer_bytes() * 3 / 2;
   }
@@ -185,33 +181,101 @@ class RocksTable : public Table {
     std::string value;
     if (status.ok()) status = copy->Get(rocksdb::ReadOptions(), slice_of(key), &value);
     if (status.IsNotFound()) return std::optional<std::string>();
-    if (!status.ok()) return error_of(status, "read", directory);
+    if (!status.ok()) return error("copy", status);
     return std::optional<std::string>(std::move(value));
   }
 
   Result<void> restore(Disk& disk, const std::string& directory) override {
     auto replaced = replace(disk, directory);
-    if (replaced) held_.clear();
     if (!replaced) (void)disk.remove_tree(directory);
     return replaced;
   }
 
   LookUps look_ups() const override { return look_ups_; }
 
+  TableUse use() override {
+    if (!db_) return {};
+    using Properties = rocksdb::DB::Properties;
+    return {number_of(Properties::kLiveSstFilesSize) + number_of(Properties::kLiveBlobFileSize),
+            number_of(Properties::kCurSizeAllMemTables), db_.get_deleter().files->waits()};
+  }
+  void tell_room(uint64_t bytes, bool tight) override {
+    if (reclaimer_) reclaimer_->tell_room(bytes, tight);
+  }
+
+  std::optional<Error> damage() const override { return damage_.first(); }
+  uint64_t failed_reads() const override { return failed_reads_; }
+  void scrub_soon() override {
+    if (scrubber_) scrubber_->hurry();
+  }
+  Result<void> discard(Disk& disk) override {
+    damage_.note({Code::corrupt, "the table in " + settings_.directory + " was removed"});
+    exchange_rows(Database());
+    return remove_leftovers(disk, settings_.directory, 0);
+  }
+
  private:
+  void begin_tending() {
+    if (!settings_.tended || !db_) return;
+    RocksReclaimer::Owner owner{[this] { return hand_over(); },
+                                [this](const std::string& key) { return write_again(key); }};
+    reclaimer_ = std::make_unique<RocksReclaimer>(*db_, damage_, settings_, std::move(owner));
+    scrubber_ = std::make_unique<RocksScrubber>(*db_, damage_, settings_);
+  }
+  // Only before the database is closed: its writes no longer wait for space.
+  void end_tending() {
+    if (reclaimer_) db_.get_deleter().files->end();
+    reclaimer_.reset();
+    scrubber_.reset();
+  }
+  void exchange_rows(Database other) {
+    end_tending();
+    const std::lock_guard lock(mutex_);
+    held_.clear();
+    std::swap(db_, other);
+    if (db_) damage_.clear();
+    begin_tending();
+  }
+
+  // A change of the row that is held back reaches RocksDB later, and so it wins.
+  Result<void> write_again(const std::string& key) {
+    const std::lock_guard lock(mutex_);
+    std::string value;
+    const rocksdb::Status status = db_->Get(rocksdb::ReadOptions(), key, &value);
+    if (status.IsNotFound()) return {};
+    if (!status.ok()) return error("read", status);
+    changes_.Clear();
+    DFS_CHECK(add(changes_, key, value));
+    return write(changes_, false);
+  }
+
+  Result<void> has_rows() {
+    if (db_) return {};
+    ++failed_reads_;
+    return *damage_.first();
+  }
+
   std::string path_of(uint64_t number) const {
     return settings_.directory + "/" + rows_name(number);
   }
 
-  Error error(const char* action, const rocksdb::Status& status) const {
-    return error_of(status, action, settings_.directory);
+  Error error(const char* action, const rocksdb::Status& status) {
+    const Error why = table_error(status, action, settings_.directory);
+    if (status.IsCorruption()) damage_.note(why);
+    return why;
+  }
+  Error failed_read(const char* action, const rocksdb::Status& status) {
+    const Error why = table_error(status, action, settings_.directory);
+    if (tells_of_rot(status)) damage_.note(why);
+    ++failed_reads_;
+    return why;
   }
 
   Result<std::optional<std::string>> look_up(std::string_view key) {
     std::string value;
     const rocksdb::Status status = db_->Get(rocksdb::ReadOptions(), slice_of(key), &value);
     if (status.IsNotFound()) return std::optional<std::string>();
-    if (!status.ok()) return error("read", status);
+    if (!status.ok()) return failed_read("read", status);
     return std::optional<std::string>(std::move(value));
   }
 
@@ -230,14 +294,16 @@ class RocksTable : public Table {
         continue;
       }
       ++look_ups_.read;
-      if (!statuses[i].ok() && !statuses[i].IsNotFound()) return error("read", statuses[i]);
+      if (!statuses[i].ok() && !statuses[i].IsNotFound()) {
+        return failed_read("read", statuses[i]);
+      }
       values.push_back(statuses[i].ok() ? std::optional(found[i].ToString()) : std::nullopt);
     }
     return {};
   }
 
   Result<void> add(rocksdb::WriteBatch& changes, const std::string& key,
-                   const std::optional<std::string>& value) const {
+                   const std::optional<std::string>& value) {
     const rocksdb::Status status = value ? changes.Put(key, *value) : changes.Delete(key);
     if (!status.ok()) return error("write", status);
     return {};
@@ -267,8 +333,6 @@ class RocksTable : public Table {
     if (!added || changes_.Count() == 0) return added;
     DFS_CHECK(write(changes_, false));
     held_.handed_over();
-    db_.get_deleter().files->expect(number_of(rocksdb::DB::Properties::kCurSizeAllMemTables) +
-                                    kFileBytes);
     return {};
   }
 
@@ -280,6 +344,7 @@ class RocksTable : public Table {
 
   // Waits for RocksDB's thread to write what memory holds, but not for space.
   Result<void> flush_rows() {
+    DFS_CHECK(has_rows());
     DFS_CHECK(hand_over());
     rocksdb::FlushOptions options;
     options.allow_write_stall = true;  // else the call itself may wait for space
@@ -334,67 +399,49 @@ class RocksTable : public Table {
     if (const auto status = open_database(settings_, options, path_of(number), fresh);
         !status.ok()) {
       (void)disk.remove_tree(path_of(number));
-      Error failure = error_of(status, "restore", settings_.directory);
+      Error failure = table_error(status, "restore", settings_.directory);
       if (!status.IsIOError() || status.IsPathNotFound()) failure.code = Code::corrupt;
       return failure;
     }
-    DFS_CHECK(write_file_atomically(disk, settings_.directory + kLiveName, rows_name(number)));
-    db_ = std::move(fresh);
+    DFS_CHECK(write_live(disk, settings_.directory, number));
+    exchange_rows(std::move(fresh));
     // What stays of the old rows is removed when the table is opened again.
-    (void)disk.remove_tree(path_of(std::exchange(live_, number)));
+    (void)remove_leftovers(disk, settings_.directory, number);
     return {};
   }
 
   const RocksTableSettings settings_;
-  uint64_t live_;  // number of the sub-directory that counts
-  uint64_t last_;  // the highest number that was used
-  Database db_;
+  uint64_t last_;  // the highest number that a sub-directory had
+  Database db_;    // none: the rows are lost, and damage_ says why
+  RocksDamage damage_;
+  std::atomic<uint64_t> failed_reads_ = 0;
   std::mutex mutex_;             // of held_, which flush() and checkpoint() hand over on the pool
   HeldRows held_;                // nothing with a write-ahead log
   LookUps look_ups_;             // likewise
   rocksdb::WriteBatch changes_;  // kept for its memory
+  std::unique_ptr<RocksReclaimer> reclaimer_;
+  std::unique_ptr<RocksScrubber> scrubber_;
 };
 
 constexpr uint64_t kOpenBytes = 8 << 20;  // RocksDB writes some files when it is opened
 
-struct Live {
-  uint64_t number = 1;
-  bool known = false;  // to the file `live`, and not just assumed
-};
-
-Result<Live> find_live(Disk& disk, const std::string& directory) {
-  const std::string path = directory + kLiveName;
-  const auto text = read_file(disk, path, kNameBytesMax);
-  if (text) {
-    Live live{0, true};
-    const char* digits = text->data() + std::min(text->size(), std::strlen(kRowsName));
-    std::from_chars(digits, text->data() + text->size(), live.number);
-    if (*text != rows_name(live.number)) return damaged(path, "does not name the rows");
-    const auto current = disk.exists(directory + "/" + *text + "/CURRENT");
-    if (!current) return current.error();
-    if (!*current) return damaged(directory + "/" + *text, "is named by `live` and holds no rows");
-    return live;
-  }
-  if (text.code() == Code::too_large) return damaged(path, "does not name the rows");
-  if (text.code() != Code::not_found) return text.error();
-  // The first time, or a process died before it had written the file, and so before it had rows.
-  const auto names = disk.list(directory);
-  if (!names) return names.error();
-  for (const std::string& name : *names) {
-    if (name.starts_with(kRowsName) && name != rows_name(1)) return damaged(path, "is missing");
-  }
-  return Live{};
+Result<void> check_room_to_open(Disk& disk, const RocksTableSettings& settings) {
+  DFS_VALUE(const DiskSpace space, disk.space(settings.directory));
+  const uint64_t needed = std::min(kOpenBytes, settings.share_of_disk(16));
+  if (space.free_bytes >= needed) return {};
+  return Error{Code::no_space,
+               "only " + std::to_string(space.free_bytes >> 10) + " KiB are free on the disk of " +
+                   settings.directory + ", and a start needs " + std::to_string(needed >> 20) +
+                   " MiB; free space there, then start again",
+               {{"path", settings.directory}}};
 }
 
-Result<void> remove_leftovers(Disk& disk, const std::string& directory, uint64_t live) {
-  const auto names = disk.list(directory);
-  if (!names) return names.error();
-  for (const std::string& name : *names) {
-    const bool rows = name.starts_with(kRowsName) && name != rows_name(live);
-    const bool unfinished = "/" + name == kLiveName + std::string(".new");
-    if (rows || unfinished) DFS_CHECK(disk.remove_tree(directory + "/" + name));
-  }
-  return {};
+// The files stay as they are.
+Result<std::unique_ptr<Table>> open_damaged(Disk& disk, RocksTableSettings settings, Error why) {
+  if (!settings.opens_damaged) return why;
+  DFS_VALUE(const uint64_t number, highest_rows_number(disk, settings.directory));
+  return std::unique_ptr<Table>(
+      std::make_unique<RocksTable>(std::move(settings), number, std::move(why)));
 }
 
 }  // namespace
@@ -403,26 +450,22 @@ Result<std::unique_ptr<Table>> open_rocks_table(RocksTableSettings settings) {
   const auto disk = make_posix_disk();
   DFS_CHECK(disk->make_directories(settings.directory));
   const auto live = find_live(*disk, settings.directory);
+  if (live.code() == Code::corrupt) return open_damaged(*disk, std::move(settings), live.error());
   if (!live) return live.error();
-  const std::string name = rows_name(live->number);
   rocksdb::Options options = options_of(settings);
   options.create_if_missing = !live->known;
   Database database;
-  const auto space = disk->space(settings.directory);
-  if (!space) return space.error();
-  if (space->free_bytes < kOpenBytes) {
-    return Error{Code::no_space,
-                 "only " + std::to_string(space->free_bytes >> 10) +
-                     " KiB are free on the disk of " + settings.directory + ", and a start needs " +
-                     std::to_string(kOpenBytes >> 20) + " MiB; free space there, then start again",
-                 {{"path", settings.directory}}};
+  DFS_CHECK(check_room_to_open(*disk, settings));
+  const std::string path = settings.directory + "/" + rows_name(live->number);
+  if (const auto status = open_database(settings, options, path, database); !status.ok()) {
+    const Error why = table_error(status, "open", settings.directory);
+    if (!tells_of_rot(status)) return why;
+    return open_damaged(*disk, std::move(settings), why);
   }
-  const auto status = open_database(settings, options, settings.directory + "/" + name, database);
-  if (!status.ok()) return error_of(status, "open", settings.directory);
   // Nobody else is in the table from here on.
   if (!live->known) {
     DFS_CHECK(disk->sync_directory(settings.directory));
-    DFS_CHECK(write_file_atomically(*disk, settings.directory + kLiveName, name));
+    DFS_CHECK(write_live(*disk, settings.directory, live->number));
   }
   DFS_CHECK(remove_leftovers(*disk, settings.directory, live->number));
   return std::unique_ptr<Table>(

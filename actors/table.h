@@ -23,14 +23,27 @@ class Batch {
   }
   void erase(std::string key) { changes_.emplace_back(std::move(key), std::nullopt); }
   bool empty() const { return changes_.empty(); }
-  void clear() { changes_.clear(); }
+  void clear() {
+    changes_.clear();
+    dropped_.clear();
+  }
+  // A hint: the changes leave so many bytes unused, in rows whose keys begin with `kind`.
+  void drop(char kind, uint64_t bytes) {
+    if (dropped_.empty() || dropped_.back().first != kind) dropped_.emplace_back(kind, 0);
+    dropped_.back().second += bytes;
+  }
+  const std::vector<std::pair<char, uint64_t>>& dropped() const { return dropped_; }
   const std::vector<std::pair<std::string, std::optional<std::string>>>& changes() const {
     return changes_;
   }
 
  private:
   std::vector<std::pair<std::string, std::optional<std::string>>> changes_;
+  std::vector<std::pair<char, uint64_t>> dropped_;
 };
+
+// From this length on, a table on disk keeps a value in a file apart from the keys.
+inline constexpr size_t kLargeValueBytes = 1024;
 
 enum class Durability {
   later,   // after a crash this batch may be gone, but then every later one is gone too
@@ -41,6 +54,13 @@ enum class Durability {
 struct LookUps {
   uint64_t cached = 0;  // found among those that the table keeps in memory as they are
   uint64_t read = 0;
+};
+
+// What a table needs of its disk.
+struct TableUse {
+  uint64_t disk_bytes = 0;
+  uint64_t unwritten_bytes = 0;  // in memory; they are still to go there
+  bool waits = false;            // for space, right now
 };
 
 // Errors are `io_error` and `corrupt`; of what puts rows on the disk also `no_space`, after which
@@ -86,6 +106,20 @@ class Table {
   virtual Result<void> restore(Disk& disk, const std::string& directory) = 0;
 
   virtual LookUps look_ups() const { return {}; }  // zeros: not counted
+
+  virtual TableUse use() { return {}; }  // zeros: not known
+  // The table may take `bytes` more for a moment, to give back the space of removed rows. When the
+  // disk is `tight`, it does so even for a small gain.
+  virtual void tell_room(uint64_t bytes, bool tight) { (void)bytes, (void)tight; }
+
+  // The first sign that the files have rotted, from a read or from the table's own scrub. Other
+  // rows may still be readable. restore() ends it.
+  virtual std::optional<Error> damage() const { return std::nullopt; }
+  virtual uint64_t failed_reads() const { return 0; }  // by get, get_many and scan
+  virtual void scrub_soon() {}
+  // Removes all rows, to make room for a restore(); until then the table is damaged. Pool only, and
+  // nobody else may use the table meanwhile.
+  virtual Result<void> discard(Disk&) { return {Code::unsupported, "this table has no files"}; }
 };
 
 // The first key after every key that starts with `prefix` (empty: none).

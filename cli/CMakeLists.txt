@@ -54,6 +54,7 @@ add_executable(dfsd
   daemon.cc
   data_directory.cc
   dfsd.cc
+  head_disk.cc
   init.cc
   mounts.cc)
 target_link_libraries(dfsd PRIVATE

@@ -39,6 +39,27 @@ Space space_of(const ClusterStatus& status) {
   return all;
 }
 
+uint64_t small_bytes(const SpaceReport& report) {
+  return report.small_files + report.small_former + report.small_snapshots;
+}
+
+// Who is full first, and after how many more bytes of files in the default pool.
+struct Limit {
+  std::string by;
+  uint64_t bytes = 0;
+};
+
+Limit limit_of(const ClusterStatus& status) {
+  uint64_t nodes = 0;
+  for (const NodeStatus& node : status.nodes) {
+    if (node.view.state == NodeState::up) nodes += space_of(node).free();
+  }
+  if (!status.pools.empty()) nodes /= std::max<uint32_t>(1, status.pools.front().replicas);
+  const uint64_t heads =
+      room_by_heads(status.heads.table_bytes, status.heads.room_bytes, status.content.live_bytes);
+  return heads < nodes ? Limit{"heads", heads} : Limit{"nodes", nodes};
+}
+
 void add_row(TextTable& table, const std::string& node, const std::string& state,
              const Space& space) {
   table.add({node, state, human_bytes(space.total), human_bytes(space.used),
@@ -132,22 +153,33 @@ std::vector<std::string> space_notes(const ClusterStatus& status,
                                      const std::optional<SpaceReport>& report) {
   const ContentCounts& content = status.content;
   std::vector<std::string> notes;
+  const uint64_t small = report ? small_bytes(*report) : 0;
   notes.push_back("content  " + counted(status.files, "file") + " in " +
                   counted(status.directories, "directory") + "; " +
                   human_bytes(content.live_bytes) + " in " + counted(content.live, "object") +
+                  (small != 0 ? " and " + human_bytes(small) + " on the heads" : "") +
                   ", of now and of history, before replication");
   if (report) {
-    notes.push_back("files    " + human_bytes(report->files) + " of that is in files as they are" +
+    notes.push_back("files    " + human_bytes(report->files + report->small_files) +
+                    " of that is in files as they are" +
                     largest_of(report->largest_directories, ", most in "));
     notes.push_back(
-        "former   " + human_bytes(report->former) +
+        "former   " + human_bytes(report->former + report->small_former) +
         " is only in former versions and removed files; dfsctl history forget frees it");
-    notes.push_back("kept     " + human_bytes(report->snapshots) + " is only in snapshots" +
-                    largest_of(report->largest_snapshots, ", most in "));
+    notes.push_back("kept     " + human_bytes(report->snapshots + report->small_snapshots) +
+                    " is only in snapshots" + largest_of(report->largest_snapshots, ", most in "));
   }
   notes.push_back("dead     " + counted(content.dead, "object") + " of " +
                   human_bytes(content.dead_bytes) +
                   " that died lately; the nodes take their blocks back by themselves");
+  const HeadList& heads = status.heads;
+  if (heads.table_bytes == 0) return notes;
+  notes.push_back("heads    " + human_bytes(heads.table_bytes) +
+                  " of names, history and small files on each; room for " +
+                  human_bytes(heads.room_bytes) + " more");
+  const Limit limit = limit_of(status);
+  notes.push_back("limit    the " + limit.by + " are full first, after about " +
+                  human_bytes(limit.bytes) + " more of such files");
   return notes;
 }
 
@@ -165,10 +197,18 @@ std::string space_json(const ClusterStatus& status, const std::optional<SpaceRep
   line.add("objects_dead", status.content.dead);
   line.add("objects_dead_bytes", status.content.dead_bytes);
   if (report) {
-    line.add("files_bytes", report->files).add("former_bytes", report->former);
-    line.add("snapshots_bytes", report->snapshots);
+    line.add("files_bytes", report->files + report->small_files);
+    line.add("former_bytes", report->former + report->small_former);
+    line.add("snapshots_bytes", report->snapshots + report->small_snapshots);
+    line.add("small_bytes", small_bytes(*report));
     line.raw("largest_snapshots", holders_json(report->largest_snapshots));
     line.raw("largest_directories", holders_json(report->largest_directories));
+  }
+  if (status.heads.table_bytes != 0) {
+    line.add("heads_table_bytes", status.heads.table_bytes);
+    line.add("heads_room_bytes", status.heads.room_bytes);
+    const Limit limit = limit_of(status);
+    line.add("limit", limit.by).add("limit_bytes", limit.bytes);
   }
   return line.raw("nodes", nodes + "]").str();
 }

@@ -57,7 +57,7 @@ int fsck(Context& context, const FsckCommand& command) {
 }
 
 void declare_check_commands(Command dfsctl) {
-  Command space = dfsctl.add("df", "space on the nodes, and what takes it", {"dfsctl df"});
+  Command space = dfsctl.add("df", "space on nodes and heads, and what takes it", {"dfsctl df"});
   space.runs(df);
   add_stale_flag(space);
   space.long_help_only();

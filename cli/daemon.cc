@@ -21,6 +21,7 @@
 #include "broker/whole_file.h"
 #include "cli/data_directory.h"
 #include "cli/exit_codes.h"
+#include "cli/head_disk.h"
 #include "cli/marker.h"
 #include "cli/mounts.h"
 #include "cli/ticket_store.h"
@@ -197,7 +198,8 @@ Result<void> start_former_lock(Process& process, const DaemonOptions& options,
 // settings name. Returns whether lock actors of an earlier version may have its users.
 Result<bool> start_monitor(Process& process, const DaemonOptions& options,
                            const std::string& broker, std::vector<std::string> brokers) {
-  auto opened = open_data_directory(options.data, "monitor", options.table_memory);
+  MonitorSettings settings = monitor_settings(options, broker);
+  auto opened = open_head_directory(options, settings.replica);
   if (!opened) return std::move(opened).error();
   auto& data = process.keep(std::make_unique<DataDirectory>(std::move(*opened)));
   auto identity = load_identity(*data.disk, options.data);
@@ -208,7 +210,6 @@ Result<bool> start_monitor(Process& process, const DaemonOptions& options,
   const auto known =
       known_brokers(options.brokers, *identity ? no_joining : options.join, options.listen);
   brokers.insert(brokers.end(), known.begin(), known.end());
-  MonitorSettings settings = monitor_settings(options, broker);
   auto key_of_keys = sealing_key(options.security_options);
   if (!key_of_keys) return key_of_keys.error();
   settings.fence_key = fence_key_of(*key_of_keys);
@@ -220,7 +221,7 @@ Result<bool> start_monitor(Process& process, const DaemonOptions& options,
   if (!former) return former.error();
   settings.has_former_users = *former;
   const auto users = knows_users(*data.table);
-  if (!users) return users.error();
+  if (!users && !data.table->damage()) return users.error();  // the replica deals with damage
   ActorSettings actor;
   actor.address = "monitor";
   actor.counts_period = counts_period(options);
@@ -232,7 +233,7 @@ Result<bool> start_monitor(Process& process, const DaemonOptions& options,
     return std::make_unique<Monitor>(bus, *data.disk, *data.table, settings);
   });
   if (!started) return std::move(started).error();
-  return identity->has_value() && !*users;
+  return identity->has_value() && users && !*users;
 }
 
 // The word that a setting TEXT or @FILE says. The token in a file is spent when the node has
@@ -457,6 +458,10 @@ int run_daemon(Role role, DaemonOptions options) {
     auto written = pid.write(options.pid_file, std::to_string(getpid()));
     if (!written) return refuse(written.error());
   }
+  options.monitor.failed = [&](const Error& why) {
+    refusal = Error{why.code, "this head stops: " + why.text};
+    process.request_stop();
+  };
   auto listen = start_role(process, role, options, [&](Error error) {
     refusal = std::move(error);
     process.request_stop();

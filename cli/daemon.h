@@ -45,6 +45,8 @@ struct DaemonOptions {
   // head and monitor
   MonitorSettings monitor;
   uint64_t table_memory = kTableMemoryDefault;
+  Duration table_scrub_period = kTableScrubPeriodDefault;
+  uint64_t table_scrub_rate = kTableScrubRateDefault;
   bool bootstrap = false;
   std::vector<std::string> join;
   std::string raft_listen;  // empty: see raft_endpoint()

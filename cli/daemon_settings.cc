@@ -174,6 +174,15 @@ void add_memory(Settings& settings, DaemonOptions& options) {
                     {8 << 20, uint64_t{64} << 30});
 }
 
+void add_table_scrub(Settings& settings, DaemonOptions& options) {
+  settings.group("Scrub of the table");
+  settings.add_duration(
+      "scrub-period", options.table_scrub_period,
+      "the head reads and checks its table at each start, and again after this time", {seconds(1)});
+  settings.add_size("scrub-rate", options.table_scrub_rate,
+                    "bytes per second for that; 0: no limit");
+}
+
 void add_storage_settings(Settings& settings, DaemonOptions& options) {
   StorageSettings& storage = options.storage;
   settings.add("join-token", options.join_token,
@@ -310,6 +319,7 @@ void add_settings(Settings& settings, Role role, DaemonOptions& options) {
     add_history(settings, options.monitor);
     add_consensus(settings, options.monitor.replica);
     add_memory(settings, options);
+    add_table_scrub(settings, options);
   }
   add_common_settings(settings, options);
 }

@@ -99,21 +99,24 @@ Result<DataDirectory> take_directory(const std::string& path, const std::string&
   return data;
 }
 
-Result<DataDirectory> open_data_directory(const std::string& path, const std::string& role,
-                                          uint64_t table_memory) {
+Result<DataDirectory> open_data_directory(const std::string& path, const std::string& role) {
   auto taken = take_directory(path, role);
   if (!taken) return taken;
-  DataDirectory& data = *taken;
   RocksTableSettings settings;
-  settings.directory = path + "/table";
-  settings.memory_bytes = table_memory;
   // The monitor replays its own log. A storage node could scan its segments for what its table
   // lost, but with a write-ahead log a killed process loses no rows and starts at once.
   settings.write_ahead_log = role == "storage";
-  auto table = open_rocks_table(settings);
+  DFS_CHECK(open_table_in(*taken, path, std::move(settings)));
+  return taken;
+}
+
+Result<void> open_table_in(DataDirectory& data, const std::string& path,
+                           RocksTableSettings settings) {
+  settings.directory = path + "/table";
+  auto table = open_rocks_table(std::move(settings));
   if (!table) return about(path, table.error(), "");
   data.table = std::move(*table);
-  return taken;
+  return {};
 }
 
 }  // namespace dfs::cli

@@ -19,10 +19,12 @@ struct DataDirectory {
 // Makes or opens `path` for a daemon of `role`, with its table below, and closes it to other users.
 // Fails with a text that names the directory: `busy` when another process has it, `invalid` when it
 // holds another role's data, `io_error`, `corrupt`.
-Result<DataDirectory> open_data_directory(const std::string& path, const std::string& role,
-                                          uint64_t table_memory = kTableMemoryDefault);
+Result<DataDirectory> open_data_directory(const std::string& path, const std::string& role);
 
 // The same without a table.
 Result<DataDirectory> take_directory(const std::string& path, const std::string& role);
+// Opens the table of a directory that was taken. It sets the `directory` of the settings.
+Result<void> open_table_in(DataDirectory& data, const std::string& path,
+                           RocksTableSettings settings);
 
 }  // namespace dfs::cli

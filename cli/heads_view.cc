@@ -63,6 +63,7 @@ std::string role_text(const HeadStatus& head) {
   // One that was announced and has not come is a learner to be.
   const bool to_come = head.role == HeadRole::unknown && head.standing == Standing::learner;
   std::string text = name_of_role(to_come ? HeadRole::learner : head.role);
+  if (!head.damaged.empty()) text += ", has a damaged table";
   if (head.installing) text += ", fetches a snapshot";
   if (head.standing == Standing::joining) text += ", is joining";
   if (head.standing == Standing::leaving) text += ", is leaving";

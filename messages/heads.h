@@ -92,10 +92,14 @@ struct HeadStatus {
   int64_t clock_off_ms = 0;  // its clock minus the time of the group; 0 also when it is not known
   uint64_t disk_bytes = 0;   // of the file system that its data is on; 0: not known
   uint64_t disk_free_bytes = 0;
-  std::string full;    // where its data is, when it takes no changes for want of space there
-  uint32_t level = 0;  // its feature level (raft.h); 0: not known
+  std::string full;          // where its data is, when it takes no changes for want of space there
+  uint32_t level = 0;        // its feature level (raft.h); 0: not known
+  std::string damaged = {};  // why its table cannot be trusted, until it has a new one
+  uint64_t table_bytes = 0;  // that its table takes on the disk
+  uint64_t room_bytes = 0;   // that it can still store before it is full
   DFS_FIELDS(head, endpoint, broker, role, standing, term, match, commit, applied, lag, silent_ms,
-             installing, clock_off_ms, disk_bytes, disk_free_bytes, full, level)
+             installing, clock_off_ms, disk_bytes, disk_free_bytes, full, level, damaged,
+             table_bytes, room_bytes)
 };
 
 // From these on a head or a storage node is named in the status, by an event and by an alert.
@@ -122,9 +126,22 @@ struct HeadList {
   uint64_t rows_cached = 0;     // of the namespace, looked up by the answering head in its cache
   uint64_t rows_read = 0;       // those that were not there
   int64_t time_ms = 0;          // of the group, as the answering head knows it; 0: it does not
+  uint64_t table_bytes = 0;     // of the answering head; 0: neither this nor the room is known
+  uint64_t room_bytes = 0;      // that a majority of the heads can still store
   DFS_MESSAGE(HeadList, leader, from, term, log_bytes, log_syncs, log_entries, heads,
-              authentication, log_write_us, rows_cached, rows_read, time_ms)
+              authentication, log_write_us, rows_cached, rows_read, time_ms, table_bytes,
+              room_bytes)
 };
+
+// How many more bytes of files fit until the heads are full, if the new files are like the present
+// ones. `on_nodes`: the content that the storage nodes have, before replication.
+constexpr uint64_t room_by_heads(uint64_t table_bytes, uint64_t room_bytes, uint64_t on_nodes) {
+  constexpr double kNoLimit = 1e18;
+  if (table_bytes == 0) return UINT64_MAX;
+  const double per_byte = 1 + static_cast<double>(on_nodes) / static_cast<double>(table_bytes);
+  const double bytes = static_cast<double>(room_bytes) * per_byte;
+  return bytes < kNoLimit ? static_cast<uint64_t>(bytes) : UINT64_MAX;
+}
 
 // `stale`: answered by any head, from what it knows; see messages/namespace.h.
 struct ListHeads {

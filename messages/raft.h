@@ -150,10 +150,14 @@ struct AppendEntriesReply {
   uint64_t disk_bytes = 0;  // these three as in HeadStatus (heads.h)
   uint64_t disk_free_bytes = 0;
   std::string full;
-  uint32_t level = 1;    // as in RequestVote
-  uint64_t sent_us = 0;  // by the sender's steady clock; 0: not told
+  uint32_t level = 1;        // as in RequestVote
+  uint64_t sent_us = 0;      // by the sender's steady clock; 0: not told
+  std::string damaged = {};  // these three as in HeadStatus; a damaged member wants a snapshot
+  uint64_t table_bytes = 0;
+  uint64_t room_bytes = 0;
   DFS_MESSAGE(AppendEntriesReply, group, from, to, term, accepted, prev_index, index, hint_term,
-              applied, round, clock_ms, disk_bytes, disk_free_bytes, full, level, sent_us)
+              applied, round, clock_ms, disk_bytes, disk_free_bytes, full, level, sent_us, damaged,
+              table_bytes, room_bytes)
 };
 
 struct SnapshotFile {

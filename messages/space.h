@@ -24,7 +24,8 @@ struct SpaceHolder {
 
 // The content of files, by who needs it. Bytes are those of one copy, each counted once. What files
 // and former versions share counts as of the files, what snapshots and former versions share as of
-// the snapshots. Small files are on the heads and not counted.
+// the snapshots. The first three numbers count what is on the nodes, the last three the small files
+// and small writes that the heads store. The largest holders count both.
 struct SpaceReport {
   uint64_t files = 0;      // of files as they are
   uint64_t former = 0;     // only of former versions and removed files: ForgetHistory frees it
@@ -33,8 +34,11 @@ struct SpaceReport {
   std::vector<SpaceHolder> largest_directories;  // likewise; none is in another one
   LogIndex index = 0;                            // counted as of this log entry, about
   int64_t time_ms = 0;                           // and this time
+  uint64_t small_files = 0;
+  uint64_t small_former = 0;
+  uint64_t small_snapshots = 0;
   DFS_MESSAGE(SpaceReport, files, former, snapshots, largest_snapshots, largest_directories, index,
-              time_ms)
+              time_ms, small_files, small_former, small_snapshots)
 };
 // For administrators. Counted anew when the last count is older than a moment.
 struct GetSpace {

@@ -73,10 +73,8 @@ const std::vector<IncludeRule> kIncludeRules = {
     {"actors/posix_launcher.",
      {"messages/", "actors/launcher.h", "actors/posix_launcher.h", "broker/whole_file.h"},
      {}},
-    {"actors/rocks_table.",
-     Words{"messages/", "actors/rocks_table.h", "actors/rocks_files.h", "actors/held_rows.h",
-           "actors/rocks_options.h", "actors/posix_disk.h"} +
-         kShared,
+    {"actors/rocks_",
+     Words{"messages/", "actors/rocks_", "actors/held_rows.h", "actors/posix_disk.h"} + kShared,
      {"rocksdb"}},
     {"actors/rocks_options.", {"actors/rocks_options.h", "actors/rocks_table.h"}, {"rocksdb"}},
     {"actors/rocks_files.", {"messages/", "actors/rocks_files.h"}, {"rocksdb"}},

@@ -99,6 +99,10 @@ const std::vector<Column<HeadStatus>>& head_columns() {
        [](const auto& h) { return h.disk_free_bytes; }},
       {"zdfs_head_accepts_changes", Kind::gauge, "0 when it takes no changes for want of space",
        [](const auto& h) { return h.full.empty() ? 1 : 0; }},
+      {"zdfs_head_table_bytes", Kind::gauge, "That its table takes: names, history and small files",
+       [](const auto& h) { return h.table_bytes; }},
+      {"zdfs_head_table_damaged", Kind::gauge, "1 while its table is damaged",
+       [](const auto& h) { return h.damaged.empty() ? 0 : 1; }},
       {"zdfs_head_clock_off_seconds", Kind::gauge, "Its clock minus that of most heads",
        [](const auto& h) { return h.clock_off_ms / 1000.0; }},
   };

@@ -20,6 +20,12 @@ bool is_off(const HeadStatus& head) {
   return std::abs(head.clock_off_ms) > kClockOffWarnMs;
 }
 
+bool has_good_table(const HeadList& list) {
+  return std::any_of(list.heads.begin(), list.heads.end(), [](const HeadStatus& head) {
+    return head.damaged.empty() && head.standing != Standing::learner;
+  });
+}
+
 uint32_t percent_of(const NodeStatus& node) {
   const Heartbeat& heard = node.heartbeat;
   return percent_full(heard.total_bytes,
@@ -37,6 +43,11 @@ std::vector<std::string> ailments(const ClusterStatus& status) {
       found.push_back(name + " takes no changes, since the disk of " + head.full + " is full");
     } else if (percent >= kDiskAlarmPercent) {
       found.push_back("the disk of " + name + " is " + std::to_string(percent) + "% full");
+    }
+    if (!head.damaged.empty()) {
+      found.push_back("the table of " + name + " is damaged (" + head.damaged + "), and " +
+                      (has_good_table(status.heads) ? "it fetches a good one"
+                                                    : "no head has a good one: restore the heads"));
     }
     if (is_off(head)) {
       found.push_back("the clock of " + name + " is " + ahead_text(head.clock_off_ms));

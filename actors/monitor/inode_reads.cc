@@ -11,6 +11,7 @@ namespace dfs {
 namespace {
 
 constexpr uint64_t kFreeInodes = uint64_t{1} << 32;  // without a quota there is no fixed limit
+constexpr uint64_t kBytesPerName = 256;              // about what an empty file takes in the table
 
 void apply_limit(uint64_t limit, int64_t used, uint64_t& total, uint64_t& free) {
   const uint64_t left = limit - std::min<uint64_t>(limit, std::max<int64_t>(used, 0));
@@ -52,8 +53,8 @@ Result<XattrList> read_xattrs(Rows& rows, const ReadXattrs& request, const Reque
   return list;
 }
 
-Result<RoomReply> get_room(Rows& rows, const GetRoom& request, const Requester& who,
-                           RoomReply raw) {
+Result<RoomReply> get_room(Rows& rows, const GetRoom& request, const Requester& who, RoomReply raw,
+                           const HeadList& heads) {
   DFS_VALUE(const Located found, locate(rows, At{request.ino}, who));
   DFS_VALUE(std::string name, pool_of_file(rows, found));
   if (!found.inode.pool.empty()) name = found.inode.pool;
@@ -62,6 +63,17 @@ Result<RoomReply> get_room(Rows& rows, const GetRoom& request, const Requester& 
   const uint32_t copies = pool.value_or(PoolRow()).replicas;
   RoomReply room{raw.bytes / copies, raw.bytes_free / copies,
                  tree.files + tree.directories + kFreeInodes, kFreeInodes};
+  if (heads.table_bytes != 0) {
+    DFS_VALUE(const auto content, rows.get<ContentRow>(keys::content()));
+    const uint64_t on_nodes = content.value_or(ContentRow()).live_bytes;
+    const uint64_t free = room_by_heads(heads.table_bytes, heads.room_bytes, on_nodes);
+    if (free < room.bytes_free) {
+      room.bytes = on_nodes + heads.table_bytes + free;
+      room.bytes_free = free;
+    }
+    room.files_free = std::min(kFreeInodes, heads.room_bytes / kBytesPerName);
+    room.files = tree.files + tree.directories + room.files_free;
+  }
   DFS_VALUE(const std::vector<Ino> directories, quotas_above(rows, found.ino));
   std::vector<std::string> quotas = {keys::quota_of_user(who.uid)};
   for (const Ino each : directories) quotas.push_back(keys::quota_of_directory(each));

@@ -105,6 +105,8 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
   watcher.leading = [this] { lead(); };
   watcher.following = [this] { follow(); };
   watcher.members_changed = [this] { heads_changed(); };
+  watcher.damaged = [this](const std::string& why) { tell_damage(why); };
+  watcher.failed = settings.failed;
   replica.watch(std::move(watcher));
 }
 

@@ -81,6 +81,8 @@ struct MonitorSettings {
   RandomBytes random_bytes = secure_random;  // of which keys are made
   // Told of the nodes as this head knows them, now and whenever that changes, on its thread.
   std::function<void(const ClusterMap&)> map_changed = {};
+  // Told, on the monitor's thread, that its replica has stopped for good. The process should end.
+  std::function<void(const Error&)> failed = {};
 };
 
 // Whether a monitor's table has users and locks, or had its turn to take them over from earlier

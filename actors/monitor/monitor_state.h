@@ -305,6 +305,7 @@ struct Monitor::State : Service {
   void list_nodes(ClusterStatus& status);
   std::string health(ClusterStatus& status) const;
   void watch_ailments();
+  void tell_damage(const std::string& why);
 
   // News (news.cc).
   void applied(const MonitorMachine::Change& change);
@@ -402,6 +403,7 @@ struct Monitor::State : Service {
     Bus::TimerId prune_timer = 0;
     Sweep trim;
     Sweep expiry;
+    bool expires_early = false;  // since the heads are full
     Sweep forgetting;
     Sweep counting;
     Sweep former;

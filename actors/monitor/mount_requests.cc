@@ -42,9 +42,10 @@ void Monitor::State::on(const Envelope& envelope, const GetRoom& request) {
     raw.bytes += heartbeat != nullptr ? heartbeat->total_bytes : 0;
     raw.bytes_free += members.free_bytes(node.node).value_or(0);
   }
-  read_as_caller(envelope, request, [raw](Rows& rows, const GetRoom& asked, const Requester& who) {
-    return get_room(rows, asked, who, raw);
-  });
+  read_as_caller(envelope, request,
+                 [this, raw](Rows& rows, const GetRoom& asked, const Requester& who) {
+                   return get_room(rows, asked, who, raw, replica.status());
+                 });
 }
 
 void Monitor::State::on(const Envelope& envelope, const ListMounts& request) {

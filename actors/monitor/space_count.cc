@@ -1,6 +1,7 @@
 #include "actors/monitor/space_count.h"
 
 #include <algorithm>
+#include <set>
 
 #include "actors/monitor/table_objects.h"
 
@@ -18,7 +19,14 @@ struct Content {
   Ino parent = 0;
   std::vector<Slice> slices;
   bool sliced = false;
-  DFS_FIELDS(type, parent, slices, sliced)
+  uint64_t size = 0;
+  Blob content;
+  DFS_FIELDS(type, parent, slices, sliced, size, content)
+
+  // Of a small file. Encrypted content is a little longer than the file.
+  uint64_t inline_bytes() const {
+    return type == FileType::file ? std::min<uint64_t>(size, content.bytes.size()) : 0;
+  }
 };
 
 struct InodeOfVersion {
@@ -80,7 +88,7 @@ Result<bool> SpaceCount::step(size_t rows) {
   }
   if (stage_ == Stage::done) return true;
   if (stage_ == Stage::names) return name_largest(rows);
-  if (stage_ == Stage::snapshots) {
+  if (stage_ == Stage::snapshots || (stage_ == Stage::former && pins_)) {
     pins_ = std::make_unique<Pins>(rows_);  // anew, for what it remembers grows
     DFS_CHECK(pins_->load());
   }
@@ -109,6 +117,7 @@ Result<void> SpaceCount::count_file(const std::string& key, const std::string& v
   const auto inode = decode<Content>(value);
   if (!inode) return inode.error();
   if (inode->type == FileType::directory) parents_[read_u64(key, 1)] = inode->parent;
+  add(inode->inline_bytes(), inode->parent, Place::heads);
   count_slices(inode->slices, inode->sliced, inode->parent);
   return {};
 }
@@ -118,14 +127,23 @@ Result<void> SpaceCount::count_key_version(const std::string& key, const std::st
   DFS_VALUE(const InodeOfVersion row, decode<InodeOfVersion>(value));
   if (row.inode.bytes.empty()) return {};
   DFS_VALUE(const Content content, decode<Content>(row.inode.bytes));
+  add(content.inline_bytes(), read_u64(key, 1), Place::heads);
   count_slices(content.slices, content.sliced, read_u64(key, 1));
   return {};
 }
 
-// An object takes its whole size, however little of it a sliced file still names.
+// An object takes its whole size, however little of it a sliced file still names. Of a small
+// object only those bytes count, because its size is only in the row with its content.
 void SpaceCount::count_slices(const std::vector<Slice>& slices, bool sliced, uint64_t holder) {
+  std::set<ObjectId> small;  // first seen here
   for (const Slice& slice : slices) {
-    if (is_small_object(slice.object) || !seen_.insert(slice.object)) continue;
+    const bool fresh = seen_.insert(slice.object);
+    if (is_small_object(slice.object)) {
+      if (fresh) small.insert(slice.object);
+      if (small.contains(slice.object)) add(slice.length, holder, Place::heads);
+      continue;
+    }
+    if (!fresh) continue;
     if (sliced) {
       unread_.emplace_back(slice.object, holder);
     } else {
@@ -144,16 +162,17 @@ Result<void> SpaceCount::count_unread() {
   return {};
 }
 
-void SpaceCount::add(uint64_t bytes, uint64_t holder) {
+void SpaceCount::add(uint64_t bytes, uint64_t holder, Place place) {
   if (bytes == 0) return;
+  const bool small = place == Place::heads;
   if (stage_ <= Stage::key_versions) {
-    report_.files += bytes;
+    (small ? report_.small_files : report_.files) += bytes;
     bytes_[holder] += bytes;
   } else if (stage_ == Stage::snapshots) {
-    report_.snapshots += bytes;
+    (small ? report_.small_snapshots : report_.snapshots) += bytes;
     by_snapshot_[holder] += bytes;
   } else {
-    report_.former += bytes;
+    (small ? report_.small_former : report_.former) += bytes;
   }
 }
 
@@ -163,14 +182,17 @@ Result<void> SpaceCount::count_former(const std::string& key, const std::string&
   if (!row) return row.error();
   const auto version = decode<Content>(row->value.bytes);
   if (!version) return version.error();
-  if (version->slices.empty() || version->type != FileType::file) return {};
+  if (version->type != FileType::file) return {};
+  if (version->slices.empty() && version->inline_bytes() == 0) return {};
   std::optional<LogIndex> snapshot;
-  if (stage_ == Stage::snapshots) {
+  // Each version has its own inline content, so seen_ cannot tell that a snapshot has counted it.
+  if (stage_ == Stage::snapshots || (pins_ && version->inline_bytes() > 0)) {
     const auto needed = pins_->needed_by(key, *row);
     if (!needed) return needed.error();
-    if (!*needed) return {};
+    if (needed->has_value() != (stage_ == Stage::snapshots)) return {};
     snapshot = *needed;
   }
+  add(version->inline_bytes(), snapshot.value_or(0), Place::heads);
   count_slices(version->slices, version->sliced, snapshot.value_or(0));
   return {};
 }

@@ -1,6 +1,6 @@
-// Who needs the content that is on the nodes: files, former versions, snapshots; and where most of
-// it is. All rows of inodes are read for that, a stretch at a time, while the cluster goes on: the
-// outcome is about that of the moment.
+// Who needs the content on the nodes and heads: files, former versions, snapshots; and where most
+// of it is. All rows of inodes are read for that, a stretch at a time, while the cluster goes on:
+// the outcome is about that of the moment.
 #pragma once
 
 #include <bitset>
@@ -53,7 +53,8 @@ class SpaceCount {
   // `holder`: the directory or the snapshot, by the stage.
   void count_slices(const std::vector<Slice>& slices, bool sliced, uint64_t holder);
   Result<void> count_unread();
-  void add(uint64_t bytes, uint64_t holder);
+  enum class Place { nodes, heads };
+  void add(uint64_t bytes, uint64_t holder, Place place = Place::nodes);
   void find_largest();
   Result<bool> name_largest(size_t rows);
 

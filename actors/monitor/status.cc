@@ -138,6 +138,17 @@ void Monitor::State::watch_ailments() {
   }
 }
 
+// The head tells it itself: it may have a new table before the leader looks.
+void Monitor::State::tell_damage(const std::string& why) {
+  Event event;
+  event.topic = why.empty() ? "table-replaced" : "table-damaged";
+  event.time_ms = replica.time_ms();
+  event.actor = bus.address();
+  event.fields = {{"head", std::to_string(identity.member)}};
+  if (!why.empty()) event.fields["why"] = why;
+  publish_event(event);
+}
+
 Result<ClusterStatus> Monitor::State::status(Rows& rows) {
   auto tree = rows.require<TreeRow>(keys::tree());
   if (!tree) return tree.error();

@@ -14,7 +14,8 @@ constexpr Duration kPause = std::chrono::milliseconds(10);
 constexpr Duration kBusyPause = std::chrono::milliseconds(50);  // more, if others wrote meanwhile
 constexpr Duration kPeriod = std::chrono::seconds(10);
 constexpr Duration kSoon = std::chrono::seconds(1);
-constexpr uint32_t kEventsTrimmed = 256;  // by one command
+constexpr Duration kKeptByFullHeads = std::chrono::minutes(1);  // of history
+constexpr uint32_t kEventsTrimmed = 256;                        // by one command
 constexpr uint32_t kRowsForgotten = 256;
 
 int64_t in_ms(Duration time) {
@@ -56,7 +57,9 @@ void Monitor::State::prune_orphans() {
       if (replica.status().log_entries == entries) return prune_orphans();
       reign.prune_timer = bus.after(kBusyPause, [this] { prune_orphans(); });
     };
-    reign.prune_timer = bus.after(outcome ? kPause : kPeriod, go_on);
+    // Pruning writes history, which takes more space than the names did.
+    const bool starves = replica.crowding() == Replica::Crowding::starves;
+    reign.prune_timer = bus.after(!outcome ? kPeriod : starves ? kSoon : kPause, go_on);
   });
 }
 
@@ -115,7 +118,14 @@ void Monitor::State::expire_history() {
   if (mounted && !reign.mounts.complete()) return;
   const int64_t delay_ms = mounted ? 3 * in_ms(settings.mount_lease) : 0;
   const int64_t now_ms = replica.steady_ms(settings.history_retention) - delay_ms;
-  const int64_t before_ms = now_ms - in_ms(settings.history_retention);
+  // Only this frees the space of names that were removed.
+  const bool early = settings.yield_percent != 0 && replica.crowding() != Replica::Crowding::none;
+  if (!std::exchange(reign.expires_early, early) && early) {
+    bus.log(Level::warn, "the heads are full, so the oldest history expires early");
+  }
+  const Duration kept =
+      std::min(settings.history_retention, early ? kKeptByFullHeads : Duration::max());
+  const int64_t before_ms = now_ms - in_ms(kept);
   if (before_ms <= 0) return;
   const auto any = any_history_to_expire(rows, before_ms, now_ms);
   if (!any || !*any) return;

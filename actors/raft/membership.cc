@@ -1,5 +1,7 @@
 // Changes of the members by joint consensus (Raft 6, thesis 4.3) and transfer of leadership (thesis
 // 3.10).
+#include <tuple>
+
 #include "actors/raft/raft.h"
 
 namespace dfs::raft {
@@ -124,11 +126,11 @@ void Raft::raise_level(Time now) {
 // The voter that lacks least, among those in contact and if possible well; 0 when there is none.
 MemberId Raft::successor(Time now) const {
   MemberId best = 0;
-  std::pair<bool, LogIndex> best_rank;
+  std::tuple<bool, bool, LogIndex> best_rank;
   for (const auto& [member, progress] : progress_) {
     const bool near = progress.heard && progress.contact + settings_.election_min > now;
     if (!near || !votes(member) || progress.level < level()) continue;
-    const std::pair rank(!ails(member), progress.match);
+    const std::tuple rank(progress.room.damaged.empty(), !ails(member), progress.match);
     if (best == 0 || rank > best_rank) {
       best = member;
       best_rank = rank;
@@ -138,10 +140,13 @@ MemberId Raft::successor(Time now) const {
 }
 
 // Hands over to a member whose clock is right and whose disk has room, if this one's is not so.
+// A damaged table is worse than both.
 void Raft::step_aside(Time now) {
   if (transfer_to_ != 0 || now < step_aside_at_ || !established() || !ails(settings_.id)) return;
   const MemberId next = successor(now);
-  if (next == 0 || ails(next)) return;
+  if (next == 0) return;
+  const bool has_better_table = !room_.damaged.empty() && progress_.at(next).room.damaged.empty();
+  if (ails(next) && !has_better_table) return;
   // Changes wait until it has all that there is.
   if (progress_.at(next).match + kNearlyAll < log_.last()) return;
   step_aside_at_ = now + kAskAgain;

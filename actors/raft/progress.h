@@ -21,6 +21,9 @@ struct Room {
   uint64_t disk_bytes = 0;
   uint64_t disk_free_bytes = 0;
   std::string full;  // where its data is, when there is no space for changes; empty: there is
+  std::string damaged = {};  // these three as in HeadStatus (messages/heads.h)
+  uint64_t table_bytes = 0;
+  uint64_t room_bytes = 0;
 };
 
 struct Progress {

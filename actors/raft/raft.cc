@@ -171,9 +171,10 @@ void Raft::reset_election_timer(Time now) {
 
 bool Raft::ails(MemberId member) const {
   if (std::abs(time_.off_ms(member)) > GroupTime::kStepMs) return true;
-  if (member == settings_.id) return !room_.full.empty();
+  const auto is_bad = [](const Room& room) { return !room.full.empty() || !room.damaged.empty(); };
+  if (member == settings_.id) return is_bad(room_);
   const auto known = progress_.find(member);
-  return known != progress_.end() && !known->second.room.full.empty();
+  return known != progress_.end() && is_bad(known->second.room);
 }
 
 // Keeps those who do the same thing from doing it at the same time.
@@ -211,6 +212,7 @@ void Raft::saved(Time now) {
   save_under_way_ = false;
   kept_ = saving_;
   log_.saved();
+  log_.trim_cache(commit_, settings_.unapplied_bytes_max);
   release_messages();
   own_vote_kept(now);
   if (role_ == Role::leader) advance_commit(now);

@@ -46,13 +46,15 @@ struct Settings {
   // The lease is shorter than election_min by this share: clocks of any two members must not differ
   // in rate by more.
   double clock_drift_max = 0.1;
-  size_t append_bytes_max = 512 << 10;   // of the entries of one message; a larger entry goes alone
-  size_t flights_max = 64;               // appends to one member without an answer
-  size_t flying_bytes_max = 8 << 20;     // likewise
-  size_t cache_bytes_max = 16 << 20;     // entries kept in memory for members a little behind
-  size_t spare_bytes_max = 256 << 10;    // of these, while no member is known to lack them
-  size_t unstable_bytes_max = 32 << 20;  // proposals are refused as `busy` while more is unsaved
-  uint32_t level = 1;                    // this member's feature level (messages/raft.h)
+  size_t append_bytes_max = 512 << 10;  // of the entries of one message; a larger entry goes alone
+  size_t fetch_bytes_max = 0;         // read from the disk at once for one member; 0: as one append
+  size_t flights_max = 64;            // appends to one member without an answer
+  size_t flying_bytes_max = 8 << 20;  // likewise
+  size_t cache_bytes_max = 16 << 20;  // entries kept in memory for members a little behind
+  size_t unapplied_bytes_max = 32 << 20;  // above this, committed entries leave memory unapplied
+  size_t spare_bytes_max = 256 << 10;     // of these, while no member is known to lack them
+  size_t unstable_bytes_max = 32 << 20;   // proposals are refused as `busy` while more is unsaved
+  uint32_t level = 1;                     // this member's feature level (messages/raft.h)
   Time standby_delay{};  // how long entries wait for a standby member; 0: none is on standby
 };
 
@@ -164,8 +166,8 @@ class Raft {
   std::vector<Fetch> take_fetches() { return std::exchange(fetches_, {}); }
   void fetched(Time now, MemberId member, LogIndex from, const LogEntries& entries);
 
-  // Members to be offered a snapshot, since the log no longer reaches back to what they lack; again
-  // with each heartbeat until they have it.
+  // Members to be offered a snapshot, since the log no longer reaches back to what they lack, or
+  // their table is damaged; again with each heartbeat until they have it.
   std::vector<MemberId> take_snapshots() { return std::exchange(snapshots_, {}); }
   // What such an offer has to say of this leader; the caller adds the snapshot.
   InstallSnapshot offer_to(MemberId member) const;
@@ -191,8 +193,8 @@ class Raft {
   const Log& log() const { return log_; }
   const std::map<MemberId, Progress>& progress() const { return progress_; }  // a leader's
   const GroupTime& time() const { return time_; }
-  // Its clock is off or its disk full: it leads, and stands for election, only if no other can. Of
-  // others only a leader knows.
+  // Its clock is off, its disk full or its table damaged: it leads, and stands for election, only
+  // if no other can. Of others only a leader knows.
   bool ails(MemberId member) const;
 
  private:
@@ -236,11 +238,13 @@ class Raft {
   void heartbeat(Time now, MemberId member, Progress& progress);
   void send_appends(MemberId member, Progress& progress);
   void send_append(MemberId member, Progress& progress, LogEntries entries);
+  bool has_window(const Progress& progress) const;
   void want_snapshot(MemberId member, Progress& progress);
   void on_accepted(Time now, Progress& progress, const AppendEntriesReply& message);
   void on_refused(Progress& progress, const AppendEntriesReply& message);
   void answer(const AppendEntries& message, uint64_t promise, bool accepted, LogIndex index,
               bool of_hard = true);
+  AppendEntriesReply reply_for(MemberId leader) const;  // with what it says of this member
   int64_t next_time(Time now) const;
   void append_own(Time now, LogEntry entry);
   bool acceptable(const AppendEntries& message) const;

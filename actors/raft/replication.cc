@@ -6,6 +6,7 @@ namespace dfs::raft {
 namespace {
 
 constexpr int64_t kStepBackMs = 10'000;
+constexpr size_t kEntryBytes = 64;  // about what an entry takes in a message besides its texts
 
 }  // namespace
 
@@ -46,6 +47,7 @@ void Raft::heartbeat(Time now, MemberId member, Progress& progress) {
     // It also finds out whether what was sent has arrived.
     message.prev_index = progress.next - 1;
     message.prev_term = *log_.term_at(progress.next - 1);
+    if (!progress.room.damaged.empty()) snapshots_.push_back(member);
   }
   send(std::move(message));
 }
@@ -62,18 +64,24 @@ void Raft::send_appends(MemberId member, Progress& progress) {
       return;
     }
     if (progress.standby && progress.next > standby_batch_end_) return;
-    if (progress.flights.size() >= settings_.flights_max ||
-        progress.flying_bytes >= settings_.flying_bytes_max) {
-      return;
-    }
+    if (!has_window(progress)) return;
     auto entries = log_.entries(progress.next, settings_.append_bytes_max);
     if (!entries) {
       progress.fetching = true;
-      fetches_.push_back({member, progress.next, settings_.append_bytes_max});
+      // Reads take turns with the leader's writes. Small ones would never catch up with those.
+      const size_t window =
+          progress.flow == Flow::probe ? 0 : settings_.flying_bytes_max - progress.flying_bytes;
+      const size_t bytes = std::min(window, settings_.fetch_bytes_max);
+      fetches_.push_back({member, progress.next, std::max(bytes, settings_.append_bytes_max)});
       return;
     }
     send_append(member, progress, std::move(*entries));
   }
+}
+
+bool Raft::has_window(const Progress& progress) const {
+  return progress.flights.size() < settings_.flights_max &&
+         progress.flying_bytes < settings_.flying_bytes_max;
 }
 
 void Raft::send_append(MemberId member, Progress& progress, LogEntries entries) {
@@ -108,7 +116,19 @@ void Raft::fetched(Time now, MemberId member, LogIndex from, const LogEntries& e
   for (const auto& entry : entries) {
     if (entry->index > log_.last() || entry->term != log_.term_at(entry->index)) return;
   }
-  send_append(member, progress, entries);
+  for (auto from_here = entries.begin(); from_here != entries.end();) {
+    auto end = from_here;
+    for (size_t bytes = 0; end != entries.end(); ++end) {
+      bytes += (*end)->body.size() + (*end)->client.size() + (*end)->requester.size() + kEntryBytes;
+      if (settings_.fetch_bytes_max != 0 && bytes > settings_.append_bytes_max &&
+          end != from_here) {
+        break;
+      }
+    }
+    send_append(member, progress, LogEntries(from_here, end));
+    from_here = end;
+    if (progress.waiting || !has_window(progress)) break;
+  }
   send_appends(member, progress);
   drive_transfer(now);
 }
@@ -131,7 +151,8 @@ void Raft::on(Time now, const AppendEntriesReply& message) {
   progress.contact = now;
   progress.heard = true;
   progress.level = message.level;
-  progress.room = {message.disk_bytes, message.disk_free_bytes, message.full};
+  progress.room = {message.disk_bytes, message.disk_free_bytes, message.full,
+                   message.damaged,    message.table_bytes,     message.room_bytes};
   progress.applied = std::max(progress.applied, message.applied);
   if (message.round > progress.round && message.round <= round_) {
     progress.round = message.round;
@@ -256,18 +277,26 @@ void Raft::on(Time now, const AppendEntries& message) {
 
 void Raft::answer(const AppendEntries& message, uint64_t promise, bool accepted, LogIndex index,
                   bool of_hard) {
-  auto reply = to<AppendEntriesReply>(message.from);
+  auto reply = reply_for(message.from);
   reply.accepted = accepted;
   reply.prev_index = message.prev_index;
   reply.index = index;
   reply.hint_term = log_.term_at(index).value_or(0);
-  reply.applied = applied_;
   reply.round = message.round;
+  send_after(promise, std::move(reply), of_hard);
+}
+
+AppendEntriesReply Raft::reply_for(MemberId leader) const {
+  auto reply = to<AppendEntriesReply>(leader);
+  reply.applied = applied_;
   reply.disk_bytes = room_.disk_bytes;
   reply.disk_free_bytes = room_.disk_free_bytes;
   reply.full = room_.full;
+  reply.damaged = room_.damaged;
+  reply.table_bytes = room_.table_bytes;
+  reply.room_bytes = room_.room_bytes;
   reply.level = settings_.level;
-  send_after(promise, std::move(reply), of_hard);
+  return reply;
 }
 
 bool Raft::acceptable(const AppendEntries& message) const {
@@ -310,12 +339,10 @@ void Raft::on(Time now, const InstallSnapshot& message) {
   }
   // The log has all that the snapshot has.
   set_commit(message.index);
-  auto reply = to<AppendEntriesReply>(message.from);
+  auto reply = reply_for(message.from);
   reply.accepted = true;
   reply.index = message.index > log_.stable() ? log_.stable() : commit();
-  reply.applied = applied_;
   reply.round = message.round;
-  reply.level = settings_.level;
   send_after(hard_promise_, reply);
 }
 
@@ -329,11 +356,9 @@ void Raft::installed(Time now, const InstallSnapshot& snapshot) {
   members_.emplace_back(snapshot.index, snapshot.members);
   members_changed(now);
   if (leader_ == 0) return;
-  auto reply = to<AppendEntriesReply>(leader_);
+  auto reply = reply_for(leader_);
   reply.accepted = true;
   reply.index = snapshot.index;
-  reply.applied = applied_;
-  reply.level = settings_.level;
   send_after(hard_promise_, reply);
 }
 

@@ -1,5 +1,6 @@
 dfs_library(dfs_replica
   apply.cc
+  catch_up.cc
   event_rows.cc
   follower_reads.cc
   identity.cc
@@ -9,7 +10,9 @@ dfs_library(dfs_replica
   log_record.cc
   log_recovery.cc
   log_store.cc
+  members_copy.cc
   membership.cc
+  mending.cc
   peers.cc
   proposals.cc
   pump.cc
@@ -17,10 +20,12 @@ dfs_library(dfs_replica
   replica.cc
   replies.cc
   requests.cc
+  reserve.cc
   rows.cc
   section.cc
   service.cc
   snapshot_fetch.cc
+  snapshot_list.cc
   snapshot_source.cc
   space.cc
   status.cc)

@@ -15,9 +15,6 @@ constexpr size_t kTurnBytes = 1 << 20;
 constexpr Duration kTableCatchesUp = std::chrono::milliseconds(20);
 constexpr Duration kFlushAgain = std::chrono::seconds(1);
 
-// A group that feeds a slow member keeps up to so many times the usual log for it.
-constexpr uint64_t kKeptForOthers = 4;
-
 constexpr uint64_t kHashFactor = 0x9e3779b97f4a7c15;
 
 uint64_t mix(uint64_t hash, uint64_t word) {
@@ -47,6 +44,7 @@ uint64_t mix(uint64_t hash, const Batch& batch) {
 
 void Replica::State::apply_committed() {
   if (applying_later || reading_log || installing || applied.index >= core->commit()) return;
+  if (!applies()) return;
   if (!table.keeps_up()) {
     flush_wanted = true;
     trim();
@@ -94,7 +92,7 @@ void Replica::State::apply_from_disk() {
   log.run(
       [read, from = applied.index + 1](LogStore& store) { *read = store.read(from, kTurnBytes); },
       guarded([read](State& state) {
-        if (state.running() && *read) state.apply_all(**read);
+        if (state.running() && *read && state.applies()) state.apply_all(**read);
         state.reading_log = false;
         if (!state.running()) return state.close_when_idle();
         if (!*read) return state.fail(read->error());
@@ -112,13 +110,13 @@ void Replica::State::apply_all(const LogEntries& entries) {
   }
 }
 
-// False when the replica failed or is gone.
+// False when the replica or its table failed, or it is gone.
 bool Replica::State::apply_one(const LogEntry& entry) {
   DFS_ASSERT(entry.index == applied.index + 1);
   bool repeated = false;
   auto outcome = change_table(entry, repeated);
   if (!outcome) {
-    fail(outcome.error());
+    outcome.code() == Code::unsupported ? fail(outcome.error()) : table_failed(outcome.error());
     return false;
   }
   const std::vector<Done> waiting = proposals.take(entry.index, entry.term);
@@ -130,7 +128,7 @@ bool Replica::State::apply_one(const LogEntry& entry) {
   if (entry.type == Type::ChangeMembers && watcher.members_changed) watcher.members_changed();
   if (entry.type == Type::BecomeLeader && running()) applied_leader(entry);
   if (running()) answer_follower_reads();
-  return running();
+  return running() && !stalled;
 }
 
 Result<Outcome> Replica::State::change_table(const LogEntry& entry, bool& repeated) {
@@ -149,7 +147,13 @@ Result<Outcome> Replica::State::change_table(const LogEntry& entry, bool& repeat
   if (repeated) {
     outcome = std::move(**remembered);
   } else {
+    const uint64_t failed_reads = table.failed_reads();
     outcome = machine.apply(entry, table, batch);
+    // The other members could read those rows, so this result would differ from theirs.
+    if (outcome.broken) return *outcome.broken;
+    if (table.failed_reads() != failed_reads) {
+      return table.damage().value_or(Error{Code::io_error, "a row of the table could not be read"});
+    }
     replies.remember(entry, outcome, batch);
   }
   const bool changes_members = entry.type == Type::ChangeMembers;
@@ -170,6 +174,7 @@ void Replica::State::applied_members(const LogEntry& entry) {
   members_log.emplace_back(entry.index, members);
   const LogIndex needed = source.needs_log_after().value_or(entry.index);
   while (members_log.size() > 1 && members_log[1].first <= needed) members_log.pop_front();
+  copy_members();
 }
 
 // The first entry of its own term: all that was committed before has been applied.
@@ -191,9 +196,9 @@ std::optional<ChangeMembers> Replica::State::members_after(LogIndex index) const
 
 // The table must not need what the log forgets; so it is flushed first.
 void Replica::State::trim() {
-  const bool due = log.facts().bytes > trim_at || flush_wanted ||
+  const bool due = log.facts().bytes > trim_at || flush_wanted || table_full ||
                    applied.index - flushed_to >= settings.flush_entries;
-  if (!due || flushing || installing || fetch_ended || now() < flush_after) return;
+  if (!due || flushing || installing || fetch_ended || stalled || now() < flush_after) return;
   flushing = true;
   auto outcome = std::make_shared<Result<void>>();
   jobs.run(
@@ -207,19 +212,28 @@ void Replica::State::flushed(Result<void> outcome, LogIndex index) {
   const bool was_full = std::exchange(table_full, outcome.code() == Code::no_space);
   if (table_full != was_full) tell_room();
   if (table_full) {
-    // What is not flushed is in the log, which is not cut meanwhile.
+    // What is not flushed stays in the log.
     if (!was_full) bus.log(Level::error, "no space for the table", {{"why", outcome.error().text}});
+    measure_space();
+    cut_log();
     flush_after = now() + kFlushAgain;
     jobs.after(kFlushAgain, guarded([](State& state) {
                  if (state.running()) state.trim();
                }));
     return pump();
   }
-  if (!outcome) return fail(outcome.error());
+  if (!outcome) {
+    table_failed(outcome.error());
+    return pump();
+  }
   flush_wanted = false;
   flushed_to = index;
   if (log.facts().bytes <= trim_at) return pump();
-  const LogIndex from = std::min(index + 1, log_needed_from());
+  cut_log();
+}
+
+void Replica::State::cut_log() {
+  const LogIndex from = std::min(flushed_to + 1, log_needed_from());
   auto dropped = std::make_shared<Result<void>>();
   log.run([dropped, from](LogStore& store) { *dropped = store.drop_before(from); },
           guarded([dropped](State& state) {
@@ -227,30 +241,10 @@ void Replica::State::flushed(Result<void> outcome, LogIndex index) {
             if (!*dropped) return state.fail(dropped->error());
             const LogQueue::Facts& facts = state.log.facts();
             state.core->compacted(facts.first);
-            const uint64_t kept = state.settings.log_bytes_kept;
+            const uint64_t kept = state.log_kept;
             state.trim_at = std::max(kept, facts.bytes + kept / 2);
             state.pump();
           }));
-}
-
-// By members that are a little behind, now or when the next leader is another; by those who are
-// installing a snapshot; by those who read it at this moment. But not beyond all bounds.
-LogIndex Replica::State::log_needed_from() const {
-  const LogIndex last = core->log().last();
-  const uint64_t entries = last + 1 - core->log().first();
-  const uint64_t bytes = log.facts().bytes;
-  LogIndex needed = last + 1;
-  if (bytes > 0) {
-    const double share =
-        static_cast<double>(settings.log_bytes_kept) / 2 / static_cast<double>(bytes);
-    needed -= std::min(entries, static_cast<uint64_t>(static_cast<double>(entries) * share));
-  }
-  if (bytes > settings.log_bytes_kept * kKeptForOthers) return needed;
-  if (const auto after = source.needs_log_after(); after) needed = std::min(needed, *after + 1);
-  for (const auto& [member, progress] : core->progress()) {
-    if (in_contact(member)) needed = std::min(needed, progress.match + 1);
-  }
-  return needed;
 }
 
 }  // namespace dfs

@@ -9,6 +9,7 @@ namespace dfs {
 
 void Replica::State::read_anywhere(Go go) {
   if (refusal().code() != Code::not_leader) return read(std::move(go));
+  if (!damage.empty()) return go(not_leader());
   FollowerReads& reads = follower_reads;
   if (reads.asked.size() + reads.next.size() >= settings.proposals_max) return go(many_reads());
   reads.next.push_back(std::move(go));

@@ -15,8 +15,13 @@ constexpr Duration kRoomRetry = std::chrono::milliseconds(200);
 
 void Replica::State::offer_snapshots() {
   for (const MemberId member : core->take_snapshots()) {
-    if (!closed.empty() || fetch) continue;
-    const SnapshotSource::Snapshot* snapshot = source.offer(core->log().first() - 1);
+    // A snapshot keeps the files of removed rows on the disk, so none waits for an absent member.
+    if (!closed.empty() || fetch || !damage.empty() || !in_contact(member)) continue;
+    const raft::Progress& progress = core->progress().at(member);
+    const LogIndex least =
+        std::max(core->log().first() - 1, progress.room.damaged.empty() ? 0 : progress.applied);
+    if (least > applied.index) continue;
+    const SnapshotSource::Snapshot* snapshot = source.offer(least);
     if (snapshot == nullptr) {
       // Offered with a later heartbeat.
       source.make(applied.index);
@@ -24,13 +29,14 @@ void Replica::State::offer_snapshots() {
     }
     const auto then = members_after(snapshot->at.index);
     if (!then) continue;
+    if (progress.flow == raft::Flow::snapshot) begin_catch_up(member, snapshot->at.index);
     InstallSnapshot offer = core->offer_to(member);
     offer.index = snapshot->at.index;
     offer.index_term = snapshot->at.term;
     offer.time_ms = snapshot->at.time_ms;
     offer.members = *then;
     offer.snapshot = snapshot->id;
-    offer.files = snapshot->files;
+    offer.files = snapshot->offered;
     peers.send(offer, core->members());
   }
 }
@@ -39,15 +45,20 @@ void Replica::State::start_install() {
   if (installing || fetch_ended) return;
   auto offer = core->take_install();
   if (!offer) return;
-  if (now() < install_after || !closed.empty()) return core->install_failed();
+  if (now() < install_after || !closed.empty() || fetch) return core->install_failed();
+  mending = false;
+  start_fetch(std::move(*offer));
+}
+
+void Replica::State::start_fetch(InstallSnapshot offer) {
   SnapshotFetch::Settings fetch_settings;
-  fetch_settings.directory = snapshots + "/received-" + std::to_string(offer->snapshot);
-  fetch_settings.link = [this, from = offer->from] { return peers.link(from, core->members()); };
-  fetch_settings.to = peers.address(offer->from);
+  fetch_settings.directory = snapshots + "/received-" + std::to_string(offer.snapshot);
+  fetch_settings.link = [this, from = offer.from] { return peers.link(from, core->members()); };
+  fetch_settings.to = peers.address(offer.from);
   fetch_settings.parts_in_flight = settings.snapshot_parts_in_flight;
   fetch_settings.part_bytes = settings.snapshot_part_bytes;
-  bus.log(Level::info, "fetching a snapshot", {{"index", offer->index}, {"from", offer->from}});
-  fetch = std::make_unique<SnapshotFetch>(bus, calls, disk, std::move(*offer),
+  bus.log(Level::info, "fetching a snapshot", {{"index", offer.index}, {"from", offer.from}});
+  fetch = std::make_unique<SnapshotFetch>(bus, calls, disk, std::move(offer),
                                           std::move(fetch_settings));
   fetch->start([weak = weak_from_this()](Result<void> outcome) {
     if (const auto state = weak.lock(); state && state->running()) {
@@ -57,7 +68,12 @@ void Replica::State::start_install() {
 }
 
 void Replica::State::fetched(Result<void> outcome) {
-  if (!outcome) return give_up_install(outcome.error());
+  if (!outcome) {
+    const auto alive = shared_from_this();
+    if (outcome.code() == Code::no_space) make_room_for(fetch->bytes());
+    if (running()) give_up_install(outcome.error());
+    return;
+  }
   fetch_ended = true;
   install();
 }
@@ -65,6 +81,7 @@ void Replica::State::fetched(Result<void> outcome) {
 // The table and the log are replaced while nobody else uses them.
 void Replica::State::install() {
   if (!fetch_ended || installing || !running()) return;
+  if (mending) return mend();
   const InstallSnapshot& snapshot = fetch->offer();
   if (core->commit() >= snapshot.index) {
     return give_up_install({Code::conflict, "the log brought what the snapshot has"});
@@ -73,6 +90,7 @@ void Replica::State::install() {
   installing = true;
   fresh_at.reset();
   fresh_after.reset();
+  members_copied = false;
   replace_table();
 }
 
@@ -84,7 +102,11 @@ void Replica::State::replace_table() {
   auto job = std::make_shared<Job>();
   log.run(
       [job, &disk = disk, &table = table, snapshots = snapshots, snapshot = fetch->offer(),
-       directory = fetch->directory()](LogStore& store) {
+       directory = fetch->directory(), home = settings.directory,
+       copies = settings.starts_without_table](LogStore& store) {
+        // The new log will not tell how the members have changed since the copy.
+        if (copies) job->outcome = remove_members_copy(disk, home);
+        if (!job->outcome) return;
         job->outcome =
             install_snapshot(disk, table, store, snapshots, directory, snapshot, job->intact);
       },
@@ -113,19 +135,33 @@ void Replica::State::replace_table() {
 
 void Replica::State::installed(Result<void> outcome) {
   const auto alive = shared_from_this();
+  installing = false;
   if (!outcome) return fail(outcome.error());
   const InstallSnapshot snapshot = fetch->offer();
   fetch.reset();
   fetch_ended = false;
-  if (auto loaded = load_rows(); !loaded) return fail(loaded.error());
-  if (applied.index != snapshot.index || applied.term != snapshot.index_term) {
+  Result<void> loaded = load_rows();
+  if (loaded && (applied.index != snapshot.index || applied.term != snapshot.index_term)) {
     return fail({Code::corrupt, "the snapshot is not of the entry that was said"});
   }
-  if (auto loaded = machine.loaded(table); !loaded) return fail(loaded.error());
-  installing = false;
-  core->installed(now(), snapshot);
+  if (loaded) loaded = machine.loaded(table);
+  if (!loaded) {
+    // The leader's files have rotted. The next snapshot must not be older than the log.
+    applied = {snapshot.index, snapshot.index_term, snapshot.time_ms, 0};
+    members = snapshot.members;
+  }
+  const bool was_damaged = !std::exchange(damage, {}).empty();
+  stalled = table_full = flush_wanted = false;
+  tell_room();
+  mending ? core->applied(snapshot.index) : core->installed(now(), snapshot);
+  copy_members();
+  if (!loaded) {
+    table_failed(loaded.error());
+    return pump();
+  }
   bus.log(Level::info, "snapshot installed", {{"index", applied.index}, {"from", snapshot.from}});
-  if (watcher.restored) watcher.restored();
+  if (was_damaged && watcher.damaged) watcher.damaged({});
+  if (running() && watcher.restored) watcher.restored();
   if (running() && watcher.members_changed) watcher.members_changed();
   pump();
 }
@@ -140,7 +176,7 @@ void Replica::State::give_up_install(const Error& why) {
   fetch.reset();
   fetch_ended = false;
   install_after = now() + kInstallRetry;
-  core->install_failed();
+  if (!mending) core->install_failed();
   pump();
 }
 

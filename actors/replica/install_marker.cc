@@ -19,6 +19,7 @@ std::string marker_path(const std::string& snapshots) {
 // True when the table is the snapshot already.
 Result<bool> is_replaced(Table& table, const Marker& marker) {
   const auto row = table.get(kAppliedKey);
+  if (!row && table.damage()) return false;
   if (!row) return row.error();
   const auto applied = *row ? decode<AppliedRow>(**row) : AppliedRow();
   if (!applied) return {Code::corrupt, "the table's applied index does not decode"};

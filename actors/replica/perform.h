@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstddef>
-#include <cstdio>
 #include <tuple>
 #include <type_traits>
 #include <vector>
@@ -43,11 +42,7 @@ Outcome perform(Result<Reply> (*operation)(View&, const Request&), const Command
   if (reply) {
     if (Result<void> settled = rows.settle(); !settled) reply = std::move(settled).error();
   }
-  if (rows.broken()) {
-    // Going on would make this head's state differ from what its log says.
-    std::fprintf(stderr, "this head stops: %s\n", rows.broken()->describe().c_str());
-    DFS_ASSERT(!rows.broken());
-  }
+  if (rows.broken()) return {Type::Error, encode(ErrorReply::of(*rows.broken())), rows.broken()};
   if (!reply) return refusal_of(reply.error());
   rows.commit(batch);
   events = rows.take_events();

@@ -86,7 +86,11 @@ void Replica::State::step(const Envelope& envelope, raft::Message message) {
     if (age && append->term >= core->term()) promised = {append->commit, now() - *age};
   }
   core->tell_clock(now(), bus.wall_ms());
+  std::optional<InstallSnapshot> offer;
+  if (const auto* one = std::get_if<InstallSnapshot>(&message); one && !damage.empty())
+    offer = *one;
   core->step(now(), std::move(message));
+  if (offer) consider_table(std::move(*offer));
   if (promised && core->role() != raft::Role::leader && !fresh_after) fresh_after = promised;
   pump();
 }
@@ -103,13 +107,16 @@ void Replica::State::pump() {
   do {
     pump_again = false;
     notice_leadership();
+    if (running()) notice_damage();
     if (!running()) break;
     start_save();
     send_messages();
     start_fetches();
     offer_snapshots();
+    follow_catch_up();
     start_install();
     install();
+    if (!running()) break;
     apply_committed();
     if (!running()) break;
     answer_reads();
@@ -145,11 +152,12 @@ bool Replica::State::gathers() {
 }
 
 void Replica::State::start_save() {
-  if (saving || installing || !core->has_save() || gathers()) return;
+  if (saving || (installing && !mending) || !core->has_save() || gathers()) return;
   gathering_until.reset();
   auto save = core->take_save();
   if (!save) return;
   saving = true;
+  count_saved(save->entries);
   save_begun = bus.now();
   auto job = std::make_shared<SaveJob>();
   job->save = std::move(*save);
@@ -196,6 +204,7 @@ void Replica::State::out_of_space(const Error& why, SaveJob& save) {
   if (!full) bus.log(Level::error, "no space for the log", {{"why", why.text}});
   full = true;
   tell_room();
+  measure_space();
   if (!save.save.hard) core->hard_saved(now());
 }
 

@@ -10,8 +10,14 @@ namespace {
 
 Result<std::shared_ptr<LogStore>> recover(Disk& disk, Table& table, LogStoreSettings settings,
                                           const std::string& snapshots) {
+  const std::string beside = settings.directory + ".snapshots";
   auto log = LogStore::open(disk, std::move(settings));
   if (!log) return log.error();
+  // Earlier versions kept snapshots beside the directory, where this process may have no rights.
+  if (const auto there = disk.list(beside); there) {
+    DFS_CHECK(finish_install(disk, table, **log, beside));
+    (void)disk.remove_tree(beside);
+  }
   DFS_CHECK(finish_install(disk, table, **log, snapshots));
   DFS_CHECK(disk.remove_tree(snapshots));
   DFS_CHECK(disk.make_directories(snapshots));
@@ -32,16 +38,26 @@ void Replica::State::open(Identity identity, std::string endpoint_, std::string 
   using Recovered = Result<std::shared_ptr<LogStore>>;
   auto recovered = std::make_shared<Recovered>(std::shared_ptr<LogStore>());
   const LogStoreSettings log_settings{settings.directory, settings.segment_bytes, bus.random()};
-  jobs.run([recovered, log_settings, &disk = disk, &table = table,
-            snapshots = snapshots] { *recovered = recover(disk, table, log_settings, snapshots); },
-           guarded([recovered, founder](State& state) {
-             if (!*recovered) return state.opened(recovered->error());
-             state.recovered(std::move(**recovered), founder);
-           }));
+  auto copy = std::make_shared<std::optional<MembersCopy>>();
+  jobs.run(
+      [recovered, log_settings, copy, copies = settings.starts_without_table, &disk = disk,
+       &table = table, snapshots = snapshots] {
+        *recovered = recover(disk, table, log_settings, snapshots);
+        if (copies) *copy = read_members_copy(disk, log_settings.directory);
+      },
+      guarded([recovered, founder, copy](State& state) {
+        if (!*recovered) return state.opened(recovered->error());
+        state.recovered(std::move(**recovered), founder, *copy);
+      }));
 }
 
-void Replica::State::recovered(std::shared_ptr<LogStore> store, bool founder) {
-  if (auto loaded = load_rows(); !loaded) return opened(std::move(loaded));
+void Replica::State::recovered(std::shared_ptr<LogStore> store, bool founder,
+                               const std::optional<MembersCopy>& copy) {
+  if (auto loaded = load_rows(); !loaded) {
+    if (!table.damage() || !go_on_without_table(*store, copy)) return opened(std::move(loaded));
+    stalled = true;
+    return start_core(std::move(store));
+  }
   if (auto checked = check_log(*store); !checked) return opened(std::move(checked));
   if (store->torn_bytes() > 0) {
     bus.log(Level::warn, "torn end of the log cut",
@@ -124,6 +140,7 @@ void Replica::State::start_core(std::shared_ptr<LogStore> store) {
   core_settings.clock_drift_max = settings.clock_drift_max;
   core_settings.unstable_bytes_max = settings.unsaved_bytes_max;
   core_settings.standby_delay = settings.standby_delay;
+  core_settings.fetch_bytes_max = core_settings.flying_bytes_max / 2;
   core_settings.level = settings.level;
   raft::Start start;
   start.hard = store->state();
@@ -145,7 +162,11 @@ void Replica::State::start_core(std::shared_ptr<LogStore> store) {
 
 void Replica::State::opened(Result<void> outcome) {
   const auto self_alive = shared_from_this();
-  if (outcome) outcome = machine.loaded(table);
+  if (outcome && !stalled) {
+    outcome = machine.loaded(table);
+    stalled = !outcome && table.damage() && others_vote();
+    if (stalled) outcome = Result<void>();
+  }
   if (outcome) {
     bus.log(Level::info, "replica open",
             {{"last", core->log().last()},
@@ -162,7 +183,10 @@ void Replica::State::opened(Result<void> outcome) {
   if (phase == Phase::gone) return;
   if (outcome && !members.members.empty() && watcher.members_changed) watcher.members_changed();
   if (phase == Phase::gone) return;
-  if (outcome) look_at_space();
+  if (outcome) {
+    copy_members();
+    look_at_space();
+  }
   if (closed.empty()) return pump();
   hand_over_and_close();
 }

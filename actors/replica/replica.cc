@@ -21,12 +21,13 @@ Replica::State::State(Bus& bus_, Disk& disk_, Table& table_, StateMachine& machi
       table(table_),
       machine(machine_),
       settings(std::move(settings_)),
-      snapshots(settings.directory + ".snapshots"),
+      snapshots(settings.directory + "/snapshots"),
       jobs(bus),
       peers(bus, settings.group),
       calls(bus),
       log(jobs),
       replies(settings.replies_max, settings.reply_ms_max),
+      log_kept(settings.log_bytes_kept),
       trim_at(settings.log_bytes_kept),
       source(bus, jobs, disk, table, snapshots) {}
 
@@ -46,6 +47,7 @@ void Replica::State::fail(const Error& error) {
               error.cause});
   if (phase != Phase::gone && transfer_done) end_transfer(error);
   if (phase != Phase::gone && led && watcher.following) watcher.following();
+  if (phase != Phase::gone && watcher.failed) watcher.failed(error);
   if (phase != Phase::gone) close_when_idle();
 }
 
@@ -234,6 +236,10 @@ uint64_t Replica::state_hash() const {
 
 HeadList Replica::status() const {
   return state_->status();
+}
+
+bool Replica::passes_reads_on() const {
+  return state_->running() && state_->table.damage() && state_->has_stand_in();
 }
 
 const raft::Raft* Replica::core() const {

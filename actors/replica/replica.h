@@ -23,8 +23,7 @@ class Raft;
 }
 
 struct ReplicaSettings {
-  std::string directory;          // of the log; snapshots go into "<directory>.snapshots",
-                                  // on the file system of the table
+  std::string directory;  // of the log; of snapshots too, so on the file system of the table
   std::string group = "monitor";  // members are the actors "<group>/<member>"
   // Members bring the numbers they have elsewhere, where none is ever given twice.
   bool numbers_given = false;
@@ -48,6 +47,10 @@ struct ReplicaSettings {
   // With less free space on its disk than this, or a 16th of the disk, a member takes only what
   // makes room, and leads only if no other can; 0: it takes what it can write.
   uint64_t room_bytes = 0;
+  // With `room_bytes`: so much, at most an 8th of the disk, is kept for a full disk (reserve.h).
+  uint64_t reserve_bytes = 0;
+  // If the table cannot be read at the start, the member waits for that of a leader.
+  bool starts_without_table = false;
   uint32_t level = kFeatureLevel;  // of this member (messages/raft.h)
   size_t snapshot_parts_in_flight = 4;
   uint64_t snapshot_part_bytes = kPartBytes;
@@ -68,6 +71,10 @@ class Replica {
     std::function<void()> members_changed;
     // The table was replaced by a snapshot; StateMachine::loaded() was called before.
     std::function<void()> restored;
+    // The table is damaged; with an empty text: a good one has replaced it.
+    std::function<void(const std::string& why)> damaged = {};
+    // This member has stopped for good, after open() had succeeded.
+    std::function<void(const Error& why)> failed = {};
   };
 
   Replica(Bus& bus, Disk& disk, Table& table, StateMachine& machine, ReplicaSettings settings);
@@ -155,6 +162,12 @@ class Replica {
   // Chained over all that was ever applied: equal on all members at the same applied().
   uint64_t state_hash() const;
   HeadList status() const;
+  // After a read that failed: whether the table is damaged, and another member will answer instead.
+  bool passes_reads_on() const;
+  // Whether a majority has no room for changes, and the rows themselves fill this member's disk.
+  // It `starves` when removals have used half of the space that is kept for them.
+  enum class Crowding { none, full, starves };
+  Crowding crowding() const;
   const raft::Raft* core() const;  // for checkers and tests; nullptr when it does not run
 
   // Refuses new proposals; hands leadership over when another voter is in contact (at most 1 s);

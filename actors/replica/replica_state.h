@@ -13,6 +13,7 @@
 #include "actors/raft/raft.h"
 #include "actors/replica/jobs.h"
 #include "actors/replica/log_queue.h"
+#include "actors/replica/members_copy.h"
 #include "actors/replica/peers.h"
 #include "actors/replica/proposals.h"
 #include "actors/replica/replica.h"
@@ -34,7 +35,8 @@ struct Replica::State : std::enable_shared_from_this<State> {
 
   // recovery.cc
   void open(Identity identity, std::string endpoint, std::string broker, bool founder, Go done);
-  void recovered(std::shared_ptr<LogStore> store, bool founder);
+  void recovered(std::shared_ptr<LogStore> store, bool founder,
+                 const std::optional<MembersCopy>& copy);
   Result<void> load_rows();
   Result<void> check_log(const LogStore& store) const;
   void found(std::shared_ptr<LogStore> store);
@@ -92,11 +94,36 @@ struct Replica::State : std::enable_shared_from_this<State> {
   std::optional<ChangeMembers> members_after(LogIndex index) const;
   void trim();
   void flushed(Result<void> outcome, LogIndex index);
+  void cut_log();
+
+  // catch_up.cc
+  void begin_catch_up(MemberId member, LogIndex after);
+  void follow_catch_up();
   LogIndex log_needed_from() const;
+
+  // mending.cc
+  void notice_damage();
+  void found_damage(const Error& why);
+  void table_failed(const Error& why);
+  bool applies() const;
+  bool has_stand_in() const;
+  void consider_table(InstallSnapshot offer);
+  void mend();
+  void make_room_for(uint64_t snapshot_bytes);
+  void copy_members();
+  bool go_on_without_table(const LogStore& store, const std::optional<MembersCopy>& copy);
 
   // space.cc
   void look_at_space();
+  void measure_space();
   void looked_at_space(const DiskSpace& found);
+  void fit_log();
+  void count_saved(const LogEntries& entries);
+  uint64_t least_room() const;
+  uint64_t reserve_bytes() const;
+  uint64_t usable_bytes() const;
+  uint64_t room_with_log() const;
+  uint64_t room_of_majority() const;
   void tell_room();
   raft::Room room() const;
   Result<void> room_for(const Command& command) const;
@@ -104,6 +131,7 @@ struct Replica::State : std::enable_shared_from_this<State> {
   // install.cc
   void offer_snapshots();
   void start_install();
+  void start_fetch(InstallSnapshot offer);
   void fetched(Result<void> outcome);
   void install();
   void replace_table();
@@ -186,6 +214,12 @@ struct Replica::State : std::enable_shared_from_this<State> {
   bool full = false;        // the last attempt to save found no space
   bool table_full = false;  // likewise to flush the table
   raft::Time free_again{};  // Disk::free_removed() is not called before
+  TableUse table_use;       // as seen last
+  bool measuring = false;
+  bool has_reserve = false;
+  raft::Time reserve_helps_until{};  // it was released a moment before
+  uint64_t unmeasured = 0;           // bytes of entries that were saved since `space` was seen
+  uint64_t unmeasured_max = UINT64_MAX;
 
   // The table.
   AppliedRow applied;
@@ -199,7 +233,13 @@ struct Replica::State : std::enable_shared_from_this<State> {
   bool flush_wanted = false;  // the table holds as much in memory as it may
   raft::Time flush_after{};   // not again before, when there was no space
   LogIndex flushed_to = 0;
-  uint64_t trim_at;  // bytes of log above which it is cut
+  uint64_t log_kept;     // settings.log_bytes_kept, or less when the disk is small or nearly full
+  uint64_t trim_at;      // bytes of log above which it is cut
+  std::string damage;    // why the table cannot be trusted; empty: it can
+  bool stalled = false;  // it cannot even apply the next entry
+  raft::Time applies_after{};
+  raft::Time hand_over_after{};
+  bool members_copied = false;
 
   // Those who wait.
   uint64_t leading_term = 0;  // not 0: this member leads, and said so
@@ -230,7 +270,13 @@ struct Replica::State : std::enable_shared_from_this<State> {
   std::unique_ptr<SnapshotFetch> fetch;
   bool fetch_ended = false;  // waits for its turn to be installed
   bool installing = false;   // the table is being replaced
+  bool mending = false;      // the fetch is for the table alone; the log stays
   raft::Time install_after{};
+  struct CatchUp {
+    LogIndex has = 0;  // or will have, by the snapshot
+    raft::Time moved{};
+  };
+  std::map<MemberId, CatchUp> catching_up;  // members that got an offer, until they lack little
 };
 
 }  // namespace dfs

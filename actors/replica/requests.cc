@@ -43,8 +43,8 @@ void Replica::State::propose(Command command, Done done) {
   if (const auto refused = refusal(); !refused) return done(refused.error());
   if (auto remembered = replies.find(table, command); !remembered) {
     const auto alive = shared_from_this();
-    fail(remembered.error());
-    return done(remembered.error());
+    table_failed(remembered.error());
+    return done(running() ? not_leader() : remembered.error());
   } else if (*remembered) {
     return done(std::move(**remembered));
   }

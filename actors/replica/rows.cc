@@ -6,6 +6,19 @@
 
 namespace dfs {
 
+namespace {
+
+// A short row that changes again and again is rarely on the disk, so only its loss of length
+// counts.
+size_t unused_bytes(const std::string& key, const std::optional<std::string>& before,
+                    const std::optional<std::string>& now) {
+  if (!before) return 0;
+  if (!now || before->size() >= kLargeValueBytes) return key.size() + before->size();
+  return before->size() - std::min(before->size(), now->size());
+}
+
+}  // namespace
+
 Result<void> Rows::scan(std::string_view from, std::string_view until, const Table::Visit& visit) {
   Result<void> scanned = table_.scan(from, until, visit);
   if (!scanned) broken_ = scanned.error();
@@ -115,6 +128,9 @@ void PendingRows::commit(Batch& batch) {
   }
   for (auto& [key, row] : pending_) {
     if (!row.changed || row.now == row.before) continue;
+    if (const size_t bytes = unused_bytes(key, row.before, row.now); bytes > 0) {
+      batch.drop(key[0], bytes);
+    }
     if (row.before) ending(key, std::move(*row.before), batch);
     if (row.now) {
       batch.put(key, std::move(*row.now));

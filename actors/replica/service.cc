@@ -88,6 +88,13 @@ void Service::propose_for(const Envelope& envelope, Type type, std::string body,
 }
 
 void Service::refuse(const Envelope& request, Error error) {
+  const bool unreadable = error.code == Code::corrupt || error.code == Code::io_error;
+  if (unreadable && service_replica_.passes_reads_on()) {
+    error = {Code::unavailable,
+             "the table of this head is damaged, and another head takes over; ask again",
+             {},
+             5 * kAskAgainMs};
+  }
   refused(request, error);
   if (request.header.request == 0) return;
   // The broker follows no advice that is older than what it knows.

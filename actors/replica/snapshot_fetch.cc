@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "actors/replica/snapshot_list.h"
 #include "messages/crc32c.h"
 
 namespace dfs {
@@ -67,10 +68,36 @@ Result<void> SnapshotFetch::check() const {
   return {};
 }
 
-Task<void> SnapshotFetch::flow() {
-  outcome_ = DFS_AWAIT(work([&disk = disk_, directory = settings_.directory, offer = offer_] {
+uint64_t SnapshotFetch::bytes() const {
+  uint64_t bytes = 0;
+  for (const SnapshotFile& file : offer_.files) bytes += file.bytes;
+  return bytes;
+}
+
+// Fetches the one file of the offer. The files that it lists then take its place.
+Task<Result<void>> SnapshotFetch::take_list() {
+  DFS_AWAIT_OK(work([&disk = disk_, directory = settings_.directory, offer = offer_] {
     return make_files(disk, directory, offer);
   }));
+  for (std::optional<Part> part = next_part(); part; part = next_part()) DFS_AWAIT_OK(fetch(*part));
+  const auto files = std::make_shared<std::vector<SnapshotFile>>();
+  const auto read = [&disk = disk_, directory = settings_.directory, files]() -> Result<void> {
+    DFS_VALUE(*files, read_snapshot_list(disk, directory));
+    return {};
+  };
+  DFS_AWAIT_OK(work(read));
+  offer_.files = std::move(*files);
+  next_ = Part();
+  co_return check();
+}
+
+Task<void> SnapshotFetch::flow() {
+  if (offer_.files.front().name == kSnapshotListName) outcome_ = DFS_AWAIT(take_list());
+  if (outcome_) {
+    outcome_ = DFS_AWAIT(work([&disk = disk_, directory = settings_.directory, offer = offer_] {
+      return make_files(disk, directory, offer);
+    }));
+  }
   if (!outcome_) {
     finish();
     co_return;

@@ -35,6 +35,7 @@ class SnapshotFetch {
 
   const InstallSnapshot& offer() const { return offer_; }
   const std::string& directory() const { return settings_.directory; }
+  uint64_t bytes() const;                        // of its files, as far as they are known
   uint64_t parts() const { return parts_; }      // that arrived
   uint64_t repeats() const { return repeats_; }  // parts that had to be asked for again
 
@@ -46,6 +47,7 @@ class SnapshotFetch {
   };
 
   Task<void> flow();
+  Task<Result<void>> take_list();
   Task<void> fetch_parts();
   Task<Result<void>> fetch(Part part);
   Task<Result<void>> store(Part part, Payload payload);
@@ -57,7 +59,7 @@ class SnapshotFetch {
   Bus& bus_;
   Calls& calls_;
   Disk& disk_;
-  const InstallSnapshot offer_;
+  InstallSnapshot offer_;
   const Settings settings_;
   std::function<void(Result<void>)> done_;
   Result<void> outcome_;

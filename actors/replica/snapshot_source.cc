@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "actors/replica/snapshot_list.h"
 #include "messages/crc32c.h"
 
 namespace dfs {
@@ -10,6 +11,8 @@ namespace dfs {
 namespace {
 
 constexpr Duration kKeptIdle = std::chrono::seconds(10);
+// A member that cannot take the offer must not keep old files on this disk for ever.
+constexpr Duration kKeptUnread = std::chrono::seconds(30);
 constexpr Duration kMakeAgain = std::chrono::seconds(1);
 constexpr size_t kReadingMax = 16;
 
@@ -29,15 +32,19 @@ Result<SnapshotSource::Snapshot> checkpoint(Disk& disk, Table& table, std::strin
   snapshot.at = *row;
   const auto names = disk.list(directory);
   if (!names) return names.error();
-  if (names->size() > kBatchMax) {
-    return {Code::too_large, "a snapshot of " + std::to_string(names->size()) + " files"};
-  }
   for (const std::string& name : *names) {
     const auto file = disk.open(directory + "/" + name, OpenOptions{false, true, false});
     if (!file) return file.error();
     const auto bytes = (*file)->size();
     if (!bytes) return bytes.error();
     snapshot.files.push_back({name, *bytes});
+  }
+  if (snapshot.files.size() > kBatchMax) {
+    DFS_VALUE(const SnapshotFile list, write_snapshot_list(disk, directory, snapshot.files));
+    snapshot.files.push_back(list);
+    snapshot.offered = {list};
+  } else {
+    snapshot.offered = snapshot.files;
   }
   snapshot.directory = std::move(directory);
   return snapshot;
@@ -76,6 +83,7 @@ void SnapshotSource::make(LogIndex applied) {
   making_ = true;
   making_after_ = applied;
   drop();
+  table_.scrub_soon();  // damage would go to the other member
   uint64_t id = 0;
   while (id == 0) id = bus_.random();
   auto outcome = std::make_shared<Result<Snapshot>>(Snapshot());
@@ -101,7 +109,7 @@ void SnapshotSource::made(Result<Snapshot> outcome) {
     return bus_.log(Level::error, "no snapshot made", {{"why", outcome.error().text}});
   }
   kept_ = std::move(*outcome);
-  used_ = bus_.now();
+  used_ = made_at_ = bus_.now();
   uint64_t bytes = 0;
   for (const SnapshotFile& file : kept_->files) bytes += file.bytes;
   bus_.log(Level::info, "snapshot made", {{"index", kept_->at.index}, {"bytes", bytes}});
@@ -121,7 +129,7 @@ void SnapshotSource::serve(const Envelope& request, const ReadSnapshot& read) {
     return refuse(Code::invalid, "the file is shorter than that");
   }
   if (reading_ >= kReadingMax) return refuse(Code::busy, "many parts are read already");
-  used_ = bus_.now();
+  used_ = read_at_ = bus_.now();
   ++reading_;
   auto part = std::make_shared<Result<std::string>>(std::string());
   auto crc = std::make_shared<uint32_t>(0);
@@ -132,6 +140,7 @@ void SnapshotSource::serve(const Envelope& request, const ReadSnapshot& read) {
       },
       [this, part, crc, request] {
         --reading_;
+        if (!*part) table_.scrub_soon();
         if (!*part) return (void)bus_.reply(reply_to(request, part->error()));
         (void)bus_.reply(
             reply_to(request, ReadSnapshotReply{*crc}, Payload::of(std::move(**part))));
@@ -139,7 +148,9 @@ void SnapshotSource::serve(const Envelope& request, const ReadSnapshot& read) {
 }
 
 void SnapshotSource::expire() {
-  if (kept_ && reading_ == 0 && bus_.now() - used_ >= kKeptIdle) drop();
+  if (!kept_ || reading_ != 0) return;
+  const bool unread = bus_.now() - std::max(made_at_, read_at_) >= kKeptUnread;
+  if (unread || bus_.now() - used_ >= kKeptIdle) drop();
 }
 
 void SnapshotSource::drop() {

@@ -23,6 +23,7 @@ class SnapshotSource {
     uint64_t id = 0;
     AppliedRow at;
     std::vector<SnapshotFile> files;
+    std::vector<SnapshotFile> offered;  // the same, or the file that lists them (snapshot_list.h)
     std::string directory;
   };
 
@@ -37,6 +38,8 @@ class SnapshotSource {
   bool making() const { return making_; }
   // Who installs the kept one, or the one in the making, goes on with the log after this entry.
   std::optional<LogIndex> needs_log_after() const;
+
+  Instant read_at() const { return read_at_; }  // when a part was asked for last
 
   // Answers, now or later, on the request's link.
   void serve(const Envelope& request, const ReadSnapshot& read);
@@ -55,6 +58,8 @@ class SnapshotSource {
   const std::string directory_;
   std::optional<Snapshot> kept_;
   Instant used_{};  // when it was offered or read last
+  Instant made_at_{};
+  Instant read_at_{};
   Instant failed_at_{};
   bool failed_ = false;  // the last attempt to make one
   bool making_ = false;

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "actors/replica/replica_state.h"
+#include "actors/replica/reserve.h"
 
 namespace dfs {
 
@@ -9,7 +10,41 @@ namespace {
 
 constexpr Duration kLookAgain = std::chrono::seconds(1);
 constexpr Duration kFreeAgain = std::chrono::seconds(4);
-constexpr uint64_t kLeastShare = 16;  // of a small disk
+constexpr uint64_t kLeastShare = 16;                     // of a small disk
+constexpr uint64_t kReserveShare = 8;                    // likewise
+constexpr uint64_t kNeedsNoReserve = uint64_t{8} << 30;  // of free space
+constexpr Duration kReserveHelps = std::chrono::seconds(10);
+constexpr uint64_t kRowsOfEntryBytes = 512;  // about what an entry adds besides its body
+
+uint64_t less(uint64_t bytes, uint64_t taken) {
+  return bytes - std::min(bytes, taken);
+}
+
+uint64_t reserve_of(uint64_t wanted, const DiskSpace& space) {
+  return std::min(wanted, space.total_bytes / kReserveShare);
+}
+
+// Takes or releases the reserve, and looks at the disk. Blocks.
+struct SpaceJob {
+  std::string directory;
+  uint64_t reserve_bytes = 0;  // 0: none is to be taken now
+  bool needs_space = false;
+  bool frees = false;
+  bool has_reserve = false;
+  Result<DiskSpace> found = DiskSpace();
+
+  void run(Disk& disk) {
+    if (needs_space && std::exchange(has_reserve, false)) release_reserve(disk, directory);
+    if (frees) disk.free_removed(directory);
+    found = disk.space(directory);
+    if (!found || has_reserve || needs_space) return;
+    const uint64_t bytes = reserve_of(reserve_bytes, *found);
+    const uint64_t free = found->free_bytes;
+    if (bytes == 0 || free < bytes || free > kNeedsNoReserve + bytes) return;
+    has_reserve = take_reserve(disk, directory, bytes);
+    found = disk.space(directory);
+  }
+};
 
 // What a cluster does of its own accord, and what makes room: short entries, which the log has
 // space for when the disk has none.
@@ -35,37 +70,103 @@ std::string disk_text(MemberId head, const raft::Room& room) {
 
 void Replica::State::look_at_space() {
   if (settings.room_bytes == 0 || !running()) return;
-  auto found = std::make_shared<Result<DiskSpace>>(DiskSpace());
-  const bool frees = !room().full.empty() && now() >= free_again;
-  if (frees) free_again = now() + kFreeAgain;
-  jobs.run(
-      [found, frees, &disk = disk, path = settings.directory] {
-        if (frees) disk.free_removed(path);
-        *found = disk.space(path);
-      },
-      guarded([found](State& state) {
-        if (!state.running()) return state.close_when_idle();
-        if (*found) state.looked_at_space(**found);
-        state.jobs.after(kLookAgain, state.guarded([](State& s) { s.look_at_space(); }));
-      }));
+  measure_space();
+  jobs.after(kLookAgain, guarded([](State& state) { state.look_at_space(); }));
+}
+
+void Replica::State::measure_space() {
+  if (settings.room_bytes == 0 || !running() || measuring) return;
+  measuring = true;
+  if (!installing) table_use = table.use();
+  SpaceJob job;
+  job.directory = settings.directory;
+  job.has_reserve = has_reserve;
+  job.needs_space = full || table_full || table_use.waits;
+  if (job.needs_space && has_reserve) reserve_helps_until = now() + kReserveHelps;
+  if (now() >= reserve_helps_until) job.reserve_bytes = settings.reserve_bytes;
+  job.frees = !room().full.empty() && now() >= free_again;
+  if (job.frees) free_again = now() + kFreeAgain;
+  const auto shared = std::make_shared<SpaceJob>(std::move(job));
+  jobs.run([shared, &disk = disk] { shared->run(disk); },
+           guarded([shared, counted = unmeasured](State& state) {
+             state.measuring = false;
+             if (!state.running()) return state.close_when_idle();
+             state.has_reserve = shared->has_reserve;
+             state.unmeasured -= counted;
+             if (shared->found) state.looked_at_space(*shared->found);
+             state.count_saved({});
+           }));
 }
 
 void Replica::State::looked_at_space(const DiskSpace& found) {
-  const uint64_t least = std::min(settings.room_bytes, found.total_bytes / kLeastShare);
+  space = found;
+  const uint64_t least = least_room();
   // A little more room than was missing, so that it does not go to and fro.
   const uint64_t wanted = least + (tight ? least / 4 : 0);
-  const bool was_tight = std::exchange(tight, found.free_bytes < wanted);
-  space = found;
+  const bool was_tight = std::exchange(tight, usable_bytes() < wanted);
   if (tight != was_tight) {
     bus.log(tight ? Level::error : Level::info,
             tight ? "the disk has no room for changes" : "the disk has room again",
             {{"directory", settings.directory}, {"free_bytes", found.free_bytes}});
   }
   tell_room();
-  if (!tight && !log.facts().has_spare) {
+  // Each byte goes to the log and to the table.
+  unmeasured_max = std::max(least, std::min(less(usable_bytes(), least), room_of_majority())) / 4;
+  if (!installing) {
+    table.tell_room(found.free_bytes + (has_reserve ? reserve_bytes() : 0), tight);
+    if (!members_copied) copy_members();
+  }
+  if (found.free_bytes >= least && !log.facts().has_spare) {
     log.run([](LogStore& store) { store.keep_spare(); }, [] {});
   }
+  fit_log();
   trim();
+}
+
+// The log gives way before changes are refused.
+void Replica::State::fit_log() {
+  const uint64_t fits = std::min(space.total_bytes / kLeastShare, room_with_log() / 4);
+  log_kept = std::min(settings.log_bytes_kept, std::max(fits, settings.segment_bytes));
+  const uint64_t bytes = log.facts().bytes;
+  const bool presses = tight && bytes > log_kept + settings.segment_bytes;
+  trim_at =
+      presses ? log_kept : std::clamp(trim_at, log_kept, std::max(log_kept, bytes) + log_kept / 2);
+}
+
+// Fast writers would fill a small disk between two looks.
+void Replica::State::count_saved(const LogEntries& entries) {
+  for (const auto& entry : entries) unmeasured += entry->body.size() + kRowsOfEntryBytes;
+  if (unmeasured > unmeasured_max / 2) measure_space();
+}
+
+uint64_t Replica::State::least_room() const {
+  return std::min(settings.room_bytes, space.total_bytes / kLeastShare);
+}
+
+uint64_t Replica::State::reserve_bytes() const {
+  return reserve_of(settings.reserve_bytes, space);
+}
+
+// What is free when the reserve is taken and the table has written what it holds in memory.
+uint64_t Replica::State::usable_bytes() const {
+  return less(space.free_bytes, table_use.unwritten_bytes + (has_reserve ? 0 : reserve_bytes()));
+}
+
+// What the table and the log together may still take, if the log were empty.
+uint64_t Replica::State::room_with_log() const {
+  return less(usable_bytes() + log.facts().bytes, least_room());
+}
+
+// Only a leader knows the others. One that has not told is taken to be like this member.
+uint64_t Replica::State::room_of_majority() const {
+  const uint64_t own = room().room_bytes;
+  if (core->role() != raft::Role::leader) return own;
+  return core->quorum().reached([&](MemberId id) -> uint64_t {
+    const auto other = core->progress().find(id);
+    if (other == core->progress().end()) return own;
+    const raft::Room& its = other->second.room;
+    return !its.full.empty() ? 0 : its.room_bytes != 0 ? its.room_bytes : own;
+  });
 }
 
 void Replica::State::tell_room() {
@@ -73,15 +174,36 @@ void Replica::State::tell_room() {
 }
 
 raft::Room Replica::State::room() const {
-  return {space.total_bytes, space.free_bytes,
-          tight || full || table_full ? settings.directory : std::string()};
+  raft::Room own{space.total_bytes, space.free_bytes, {}, damage};
+  if (space.total_bytes != 0) own.table_bytes = table_use.disk_bytes + table_use.unwritten_bytes;
+  if (tight || full || table_full) {
+    own.full = settings.directory;
+  } else {
+    own.room_bytes = std::max(less(usable_bytes(), least_room()),
+                              less(room_with_log(), 2 * settings.segment_bytes));
+  }
+  return own;
+}
+
+Replica::Crowding Replica::crowding() const {
+  const State& state = *state_;
+  const bool by_rows = state.table_use.disk_bytes > state.space.total_bytes / 2;
+  if (!state.running() || !state.tight || !by_rows || state.room_of_majority() != 0) {
+    return Crowding::none;
+  }
+  return state.usable_bytes() < state.least_room() / 2 ? Crowding::starves : Crowding::full;
 }
 
 // Why a command cannot be taken: a majority has no room for it, or this member's log and table have
 // none for anything.
 Result<void> Replica::State::room_for(const Command& command) const {
   const bool stuck = full || (table_full && flush_wanted);
-  if (!stuck && goes_on_without_room(command)) return {};
+  if (goes_on_without_room(command)) {
+    if (!stuck) return {};
+    if (has_reserve || now() < reserve_helps_until) {
+      return Error{Code::busy, "this head makes room on its disk; ask again shortly", {}, 100};
+    }
+  }
   std::map<MemberId, raft::Room> lacking;
   for (const Member& member : core->members().members) {
     const auto other = core->progress().find(member.id);
@@ -89,7 +211,11 @@ Result<void> Replica::State::room_for(const Command& command) const {
     if (member.id == self.member) its = room();
     if (!its.full.empty()) lacking.emplace(member.id, std::move(its));
   }
-  if (!stuck && core->quorum().won([&](MemberId id) { return !lacking.contains(id); })) return {};
+  if (!stuck && core->quorum().won([&](MemberId id) { return !lacking.contains(id); })) {
+    const uint64_t unsaved = core->log().unstable_bytes();
+    if (unsaved <= unmeasured_max && unmeasured <= unmeasured_max) return {};
+    return Error{Code::busy, "the disk of this head is nearly full; ask again shortly", {}, 20};
+  }
   std::string heads;
   std::string directories;
   for (const auto& [head, its] : lacking) {

@@ -2,6 +2,7 @@
 // that begin with a zero byte are the Replica's own; a state machine uses all others.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "actors/table.h"
@@ -18,6 +19,8 @@ using Command = LogEntry;
 struct Outcome {
   Type type = Type::None;
   std::string body;
+  // A row could not be read. Then this is no answer, and the member must not apply the entry.
+  std::optional<Error> broken = {};
 };
 
 class StateMachine {

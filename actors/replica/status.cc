@@ -30,12 +30,15 @@ void add_room(HeadStatus& head, const raft::Room& room) {
   head.disk_bytes = room.disk_bytes;
   head.disk_free_bytes = room.disk_free_bytes;
   head.full = room.full;
+  head.damaged = room.damaged;
+  head.table_bytes = room.table_bytes;
+  head.room_bytes = room.room_bytes;
 }
 
 }  // namespace
 
 std::optional<Duration> Replica::State::staleness() const {
-  if (!running() || installing || applied.index == 0) return std::nullopt;
+  if (!running() || installing || stalled || applied.index == 0) return std::nullopt;
   if (!fresh_at) {
     const int64_t age_ms = core->time().at(now()) - applied.time_ms;
     return age_ms < 0 ? Duration::max() : Duration(milliseconds(age_ms));
@@ -56,6 +59,8 @@ HeadList Replica::State::status() const {
   list.rows_read = look_ups.read;
   if (!core) return list;
   list.leader = core->leader();
+  list.table_bytes = room().table_bytes;
+  list.room_bytes = room_of_majority();
   list.term = core->term();
   list.time_ms = core->time().at(now());
   const bool leads = core->role() == raft::Role::leader;

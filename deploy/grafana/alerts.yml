@@ -91,6 +91,12 @@ groups:
         annotations:
           summary: Head {{ $labels.head }} takes no changes, since its disk is full.
           action: Free space there; removals still work, and no restart is needed.
+      - alert: ZdfsHeadTableDamaged
+        expr: zdfs_head_table_damaged == 1
+        labels: {severity: critical}
+        annotations:
+          summary: The table of head {{ $labels.head }} is damaged.
+          action: Check its disk. It fetches a good table if another head has one (deploy/recovery.md).
       - alert: ZdfsHeadDiskFillsUp
         expr: 1 - zdfs_head_disk_free_bytes / (zdfs_head_disk_bytes > 0) > 0.85
         for: 5m

@@ -132,6 +132,7 @@ def a_start_on_a_full_disk_says_why_it_cannot(t):
     cluster = t.cluster(prepare=prepare, heads=1, storages=1, replicas=1)
     cluster.put_bytes(b"read me", "/kept")
     cluster.stop("head-1")
+    os.unlink(os.path.join(disks["head-1"].path, "reserve"))  # as if it was used up
     disks["head-1"].fill(left=0)
     try:
         cluster.start("head-1")

@@ -226,7 +226,7 @@ def a_million_operations_leave_heads_small(t):
         memory = status_field(cluster.pid(name), "VmRSS") * 1024
         log = sum(os.path.getsize(os.path.join(data, file))
                   for file in os.listdir(data) if file.endswith(".log"))
-        everything = bytes_below(data) + bytes_below(data + ".snapshots")
+        everything = bytes_below(data)
         t.note(f"{name}: log {log / GIB:.2f} GiB, all its data {everything / GIB:.2f} GiB, memory "
                f"{memory / GIB:.2f} GiB")
         check(0 < log < GIB, f"the log of {name} takes {log} bytes")

@@ -27,9 +27,9 @@ FILES = """
     snapshots space file_commands links trees modes cache shell self_description event_replay
     event_tap gateway gateway_faults gateway_hostile s3_programs s3_hostile s3_protocol s3_files
     homes gateway_sharing gateway_uploads webdav http_conditions mounts mount_calls mount_faults
-    mount_paths mount_holders mount_bytes exports mount_programs full_heads clocks console
-    transcripts pages mount_options deep_paths released_5b61899 test_script gateway_refusals
-    completion tree_links s3_metadata mount_differential""".split()
+    mount_paths mount_holders mount_bytes exports mount_programs full_heads head_disks clocks
+    console transcripts pages mount_options deep_paths released_5b61899 test_script
+    gateway_refusals completion tree_links s3_metadata mount_differential""".split()
 SYSTEM_PYTHON = "/usr/bin/python3"
 COUNTS = re.compile(r"\d+ passed, \d+ failed")  # the last line of a run
 WAITING_JOBS = 3

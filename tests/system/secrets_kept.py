@@ -198,7 +198,7 @@ def secrets_are_found_only_where_they_belong(t):
     problems, searched = [], 0
     for name, data in places(fort):
         searched += 1
-        kept_by_head = name.startswith(("head" + os.sep, "head.snapshots" + os.sep))
+        kept_by_head = name.startswith("head" + os.sep)
         found = secrets.within(data) + ([] if kept_by_head else keys.within(data))
         if name == founding:
             check_equal(data.count(fort.first_password.encode()), 1, "one-time passwords printed")

@@ -2,6 +2,7 @@
 #include "messages/space.h"
 
 #include "actors/monitor/space_count.h"
+#include "messages/crc32c.h"
 #include "tests/actors/monitor/past_walk.h"
 #include "tests/actors/monitor/storages.h"
 
@@ -71,6 +72,30 @@ TEST_CASE("who needs the content is counted, each object once, in steps of any s
     CHECK(report.largest_directories[0].name == "/films/new");
     CHECK(report.largest_directories[0].bytes == 10 * kBlockBytesMin);
     CHECK(report.largest_directories[1].name == "/lists");
+  }
+}
+
+TEST_CASE("small files count apart from what the nodes have") {
+  Past machine;
+  const auto commit = [&](const std::string& path, size_t bytes) {
+    CommitFile request;
+    request.path = path;
+    request.size = bytes;
+    request.content.bytes = std::string(bytes, 'x');
+    request.crc32c = crc32c(request.content.bytes);
+    REQUIRE(machine.ask(request).ok());
+  };
+  REQUIRE(machine.make_dir("/notes").ok());
+  commit("/notes/a", 100);
+  REQUIRE(machine.ask(CreateSnapshot{"monday", "/notes"}).ok());
+  commit("/notes/a", 20);
+  commit("/notes/a", 3);
+  for (const size_t rows : {1, 1000}) {
+    const SpaceReport report = count(*machine.table, rows);
+    CHECK(report.small_files == 3);
+    CHECK(report.small_former == 20);
+    CHECK(report.small_snapshots == 100);
+    CHECK(report.files + report.former + report.snapshots == 0);
   }
 }
 

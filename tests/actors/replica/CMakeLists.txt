@@ -8,6 +8,7 @@ dfs_test_suite(replica
   replica_crash_test.cc
   replica_group_test.cc
   replica_members_test.cc
+  replica_mending_test.cc
   replica_promises_test.cc
   replica_rocks_test.cc
   replica_snapshot_test.cc

@@ -54,14 +54,41 @@ class CommandList : public StateMachine {
   Result<void> load_outcome;
 };
 
-// A table whose writes can fail.
+// A table whose writes can fail, and whose files can rot.
 class FailingTable : public MemTable {
  public:
   Result<void> write(const Batch& batch, Durability durability) override {
     if (failing) return {Code::io_error, "the table's disk is gone"};
+    if (rot >= Rot::unwritable) return *damage();
     return MemTable::write(batch, durability);
   }
+  Result<std::optional<std::string>> get(std::string_view key) override {
+    if (rot == Rot::unreadable) return *damage();
+    return MemTable::get(key);
+  }
+  std::optional<Error> damage() const override {
+    if (rot == Rot::none) return std::nullopt;
+    return Error{Code::corrupt, "a file has rotted; restore it"};
+  }
+  Result<std::optional<std::string>> checkpoint(Disk& disk, const std::string& directory,
+                                                std::string_view key) override {
+    auto value = MemTable::checkpoint(disk, directory, key);
+    for (size_t i = 0; i < further_files; ++i) {
+      REQUIRE(disk.open(directory + "/empty-" + std::to_string(i), {.create = true}).ok());
+    }
+    return value;
+  }
+  Result<void> restore(Disk& disk, const std::string& directory) override {
+    if (const auto names = disk.list(directory); names) restored_files = names->size();
+    DFS_CHECK(MemTable::restore(disk, directory));
+    rot = Rot::none;
+    return {};
+  }
+
   bool failing = false;
+  enum class Rot { none, found, unwritable, unreadable } rot = Rot::none;
+  size_t further_files = 0;  // of each checkpoint
+  size_t restored_files = 0;
 };
 
 // One machine with a replica that can be started, killed and crashed.

@@ -104,7 +104,7 @@ TEST_SUITE("replica") {
     CHECK(two.replica->applied() == one.replica->applied());
     CHECK(rows(*two.table) == rows(*one.table));
     CHECK(rows(*two.table).size() == count);
-    CHECK(std::filesystem::is_empty(second.path() + "/log.snapshots"));
+    CHECK(std::filesystem::is_empty(second.path() + "/log/snapshots"));
   }
 }
 

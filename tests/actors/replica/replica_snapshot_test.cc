@@ -34,7 +34,7 @@ struct Behind : ReplicaGroup {
                                   [](Result<MemberId>) {});
   }
   std::vector<std::string> files(MemberId id) {
-    const auto listed = at(id).disk.list("/log.snapshots");
+    const auto listed = at(id).disk.list("/log/snapshots");
     return listed ? *listed : std::vector<std::string>{};
   }
 };
@@ -278,11 +278,11 @@ TEST_SUITE("replica") {
 
   TEST_CASE("what was left of snapshots by an earlier life is removed at the start") {
     Head head;
-    REQUIRE(head.disk.make_directories("/log.snapshots/received-7").ok());
-    REQUIRE(write_file_atomically(head.disk, "/log.snapshots/received-7/rows", "half").ok());
+    REQUIRE(head.disk.make_directories("/log/snapshots/received-7").ok());
+    REQUIRE(write_file_atomically(head.disk, "/log/snapshots/received-7/rows", "half").ok());
     REQUIRE(head.start().ok());
-    CHECK(head.disk.list("/log.snapshots")->empty());
-    CHECK(!*head.disk.exists("/log.snapshots/received-7/rows"));
+    CHECK(head.disk.list("/log/snapshots")->empty());
+    CHECK(!*head.disk.exists("/log/snapshots/received-7/rows"));
   }
 
   TEST_CASE("offers with bad file names are not taken") {
