@@ -45,6 +45,8 @@ struct DaemonOptions {
   // head and monitor
   MonitorSettings monitor;
   uint64_t table_memory = kTableMemoryDefault;
+  Duration table_scrub_period = kTableScrubPeriodDefault;
+  uint64_t table_scrub_rate = kTableScrubRateDefault;
   bool bootstrap = false;
   bool archive = true;
   std::vector<std::string> join;

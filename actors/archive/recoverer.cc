@@ -42,7 +42,7 @@ void Recoverer::consider(const char* source, Position position, int64_t time_ms)
 
 Error Recoverer::nothing_survived() const {
   std::string text =
-      "the directory of this head is empty, and no node that has reported has an "
+      "this head has no usable table, and no node that has reported has an "
       "archive that it can read";
   const std::vector<std::string>& reasons = damage_.empty() ? best_.warnings : damage_;
   if (!reasons.empty()) text += " (" + reasons.front() + ")";
@@ -61,10 +61,16 @@ Task<Result<Recovered>> Recoverer::plan() {
 
 Task<Result<void>> Recoverer::look_at_disk() {
   const auto look = [replay = replay_, lineage_of = sources_.lineage_of]() -> Result<Lineage> {
+    if (const std::optional<Error> damage = replay->table().damage()) return *damage;
     DFS_CHECK(replay->load());
     return lineage_of(replay->table());
   };
-  DFS_AWAIT_VALUE(lineage_, on_pool(tools_.bus, look));
+  const Result<Lineage> lineage = DFS_AWAIT(on_pool(tools_.bus, look));
+  lineage_ = lineage ? *lineage : Lineage{0, true};
+  if (!lineage) {  // a base replaces a table that has rotted
+    damage_.push_back(lineage.error().text);
+    co_return Result<void>();
+  }
   const auto last = [&disk = tools_.disk, settings = machinery_.replica,
                      table = replay_->applied()]() -> Result<AppliedRow> {
     DFS_VALUE(const auto log, log_behind(disk, settings, table));
@@ -113,8 +119,9 @@ Task<Result<Recovered>> Recoverer::load() {
   DFS_AWAIT_OK(load_newest_base(first));
   if (replay_->applied().index == 0 && best_.source != "disk") co_return nothing_survived();
   Result<void> replayed = DFS_AWAIT(replay_archives());
-  if (replayed.code() == Code::conflict && source_ != "base") {
-    // The disk was an old copy that went its own way.
+  const bool misfits = replayed.code() == Code::conflict || replayed.code() == Code::corrupt;
+  if (misfits && source_ != "base") {
+    // The table on the disk has rotted, or it is an old copy that went its own way.
     DFS_AWAIT_OK(load_newest_base({lineage_.incarnation, 0}));
     replayed = DFS_AWAIT(replay_archives());
   }

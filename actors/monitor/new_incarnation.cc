@@ -5,6 +5,7 @@
 #include "actors/monitor/incarnations.h"
 #include "actors/replica/log_files.h"
 #include "actors/replica/log_store.h"
+#include "actors/replica/members_copy.h"
 
 namespace dfs {
 
@@ -19,6 +20,7 @@ Result<void> begin_log(Disk& disk, const LogStoreSettings& settings, const Appli
     const bool of_head = "/" + name == kHardStateName || name == "beginning";
     if (of_log || of_head) DFS_CHECK(disk.remove(settings.directory + "/" + name));
   }
+  DFS_CHECK(remove_members_copy(disk, settings.directory));
   DFS_CHECK(disk.sync_directory(settings.directory));
   DFS_VALUE(const std::unique_ptr<LogStore> log, LogStore::open(disk, settings));
   DFS_CHECK(log->save_state({after.term, 0}));

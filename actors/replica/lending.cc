@@ -6,6 +6,7 @@ namespace dfs {
 namespace {
 
 Result<AppliedRow> write_checkpoint(Disk& disk, Table& table, const std::string& directory) {
+  if (const std::optional<Error> damage = table.damage()) return *damage;
   DFS_VALUE(const auto row, table.checkpoint(disk, directory, kAppliedKey));
   if (!row) return Error{Code::corrupt, "the checkpoint does not name its last entry"};
   return decode<AppliedRow>(*row);
