@@ -89,6 +89,7 @@ void Lock::State::begin() {
 // The first leader of a new cluster does this; should it end before, the next one.
 Task<void> Lock::State::found() {
   const uint64_t in = reigns;
+  founding = true;
   if (first_password.empty()) {
     first_password = lock::new_first_password(settings.random_bytes);
     // Told before it is of any use: should this head die in between, it founds again with another.
@@ -97,8 +98,7 @@ Task<void> Lock::State::found() {
   Result<PasswordHash> hash = DFS_AWAIT(hash_of(first_password));
   if (in != reigns) co_return;
   if (!hash) {
-    command_failed("FoundUsers", hash.error());
-    reign.tidy_timer = bus.after(kFoundAgain, [this] { scope.spawn(found()); });
+    found_later(hash.error());
     co_return;
   }
   const SignKeys keys = make_sign_keys(settings.random_bytes(kSeedBytes));
@@ -109,15 +109,25 @@ Task<void> Lock::State::found() {
   command.password = std::move(*hash);
   command.sign_up = settings.sign_up;
   propose(command, [this, cluster = command.cluster](const Result<Outcome>& outcome) {
-    if (!outcome) {
-      command_failed("FoundUsers", outcome.error());
-      reign.tidy_timer = bus.after(kFoundAgain, [this] { scope.spawn(found()); });
-      return;
-    }
+    if (!outcome) return found_later(outcome.error());
     first_password.clear();
     bus.log(Level::info, "users founded", {{"cluster", cluster}});
     serve();
+    end_founding();
   });
+}
+
+void Lock::State::found_later(const Error& why) {
+  command_failed("FoundUsers", why);
+  reign.tidy_timer = bus.after(kFoundAgain, [this] {
+    end_founding();
+    if (!stopping) scope.spawn(found());
+  });
+}
+
+void Lock::State::end_founding() {
+  founding = false;
+  for (const auto& then : std::exchange(after_founding, {})) then();
 }
 
 void Lock::State::serve() {
@@ -135,6 +145,7 @@ void Lock::State::follow() {
   locks.end();
   cancel_timers();
   reign = Reign();
+  end_founding();
 }
 
 void Lock::State::stop() {
@@ -170,6 +181,11 @@ void Lock::lead() {
 
 void Lock::follow() {
   state_->follow();
+}
+
+void Lock::after_founding(std::function<void()> then) {
+  if (!state_->founding) return then();
+  state_->after_founding.push_back(std::move(then));
 }
 
 void Lock::receive(Envelope envelope) {

@@ -65,6 +65,9 @@ class Lock : public Actor {
   // As the replica's watcher was told.
   void lead();
   void follow();
+  // Calls `then` when the first password that was told is in the log, or the attempt has failed.
+  // Calls it at once when no password is on its way.
+  void after_founding(std::function<void()> then);
   void receive(Envelope envelope) override;
   // Whether an envelope is for this actor.
   static bool is_addressed(const Envelope& envelope);

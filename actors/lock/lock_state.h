@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "actors/lock/commands.h"
 #include "actors/lock/denials.h"
@@ -34,6 +35,8 @@ struct Lock::State : Service {
   void lead();
   void begin();
   Task<void> found();
+  void found_later(const Error& why);
+  void end_founding();
   void serve();
   void follow();
   void stop();
@@ -131,6 +134,8 @@ struct Lock::State : Service {
   bool stopping = false;
   std::optional<Announcer> announcer;  // of what any head serves
   std::string first_password;          // of the first administrator, while that is made
+  bool founding = false;               // that password is on its way into the log
+  std::vector<std::function<void()>> after_founding;
   lock::PasswordQueue passwords;
   lock::LockService locks;
 

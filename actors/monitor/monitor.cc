@@ -203,8 +203,10 @@ void Monitor::State::serve() {
   reign.announcer->begin("monitor", replica.term());
   reign.check_timer = bus.after(settings.check_interval, [this] { check_nodes(); });
   scope.spawn(forget_beginning());
-  if (lock) lock->lead();
-  report_ready({});
+  if (!lock) return report_ready({});
+  lock->lead();
+  // Whoever reads "ready" may end the process, and relies on the first password.
+  lock->after_founding([this] { report_ready({}); });
 }
 
 // What presumes that the cluster knows its groups and objects.
@@ -279,8 +281,10 @@ void Monitor::link_down(const Link& link) {
   state_->calls.link_down(link);
 }
 
+// A first password that was told must become valid.
 void Monitor::stop(std::function<void()> stopped) {
-  state_->stop(std::move(stopped));
+  if (!state_->lock) return state_->stop(std::move(stopped));
+  state_->lock->after_founding([this, stopped = std::move(stopped)] { state_->stop(stopped); });
 }
 
 const Replica& Monitor::replica() const {
