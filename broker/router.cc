@@ -86,6 +86,9 @@ std::optional<Error> Router::objection(const Envelope& envelope) const {
       if (!add || add->uuid.empty() || peer == kHeadPeer) return std::nullopt;
       return denied("only who has the cluster's secret key becomes a head; copy cluster.key there");
     }
+    case Type::GreetHead:
+      if (peer == kHeadPeer) return std::nullopt;
+      return denied("only a head says where a head is");
     default:
       return std::nullopt;
   }

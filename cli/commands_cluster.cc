@@ -62,6 +62,9 @@ Result<StatusView> ask_status(Context& context) {
                            ? no_leader_text(view.heads)
                            : "head " + std::to_string(view.heads.list.leader) +
                                  " leads but does not answer: " + status.error().text;
+  if (const std::string calls = calls_text(view.heads); !calls.empty()) {
+    view.status.reason += "; " + calls;
+  }
   return view;
 }
 

@@ -196,19 +196,22 @@ Result<void> start_former_lock(Process& process, const DaemonOptions& options,
 // `broker` is the one that the other heads tell clients of, `brokers` are those besides what the
 // settings name. Returns whether lock actors of an earlier version may have its users.
 Result<bool> start_monitor(Process& process, const DaemonOptions& options,
-                           const std::string& broker, std::vector<std::string> brokers) {
+                           const std::string& broker, std::vector<std::string> brokers,
+                           std::function<void(Error)> refused) {
   auto opened = open_data_directory(options.data, "monitor", options.table_memory);
   if (!opened) return std::move(opened).error();
   auto& data = process.keep(std::make_unique<DataDirectory>(std::move(*opened)));
   auto identity = load_identity(*data.disk, options.data);
   if (!identity) return std::move(identity).error();
   if (*identity) DFS_CHECK(check_cluster(**identity, options));
-  // Brokers to join by are for that alone.
+  // A head with data only looks for other heads at the brokers to join by.
   const std::vector<std::string> no_joining;
   const auto known =
       known_brokers(options.brokers, *identity ? no_joining : options.join, options.listen);
   brokers.insert(brokers.end(), known.begin(), known.end());
   MonitorSettings settings = monitor_settings(options, broker);
+  settings.other_brokers = options.join;
+  settings.refused_as_clone = std::move(refused);
   auto key_of_keys = sealing_key(options.security_options);
   if (!key_of_keys) return key_of_keys.error();
   settings.fence_key = fence_key_of(*key_of_keys);
@@ -387,7 +390,7 @@ Result<std::string> start_role(Process& process, Role role, const DaemonOptions&
   switch (role) {
     case Role::head: {
       DFS_CHECK(start_broker(process, options, true));
-      const auto lacks_users = start_monitor(process, options, options.listen, {kInproc});
+      const auto lacks_users = start_monitor(process, options, options.listen, {kInproc}, refused);
       if (!lacks_users) return lacks_users.error();
       if (*lacks_users) {
         DFS_CHECK(start_former_lock(process, options, options.listen, {kInproc}));
@@ -398,7 +401,7 @@ Result<std::string> start_role(Process& process, Role role, const DaemonOptions&
       DFS_CHECK(start_broker(process, options, false));
       return options.listen;
     case Role::monitor: {
-      const auto started = start_monitor(process, options, options.brokers.front(), {});
+      const auto started = start_monitor(process, options, options.brokers.front(), {}, refused);
       return started ? Result<std::string>(std::string()) : started.error();
     }
     case Role::lock:

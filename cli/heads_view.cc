@@ -127,6 +127,16 @@ std::string no_leader_text(const HeadsView& view) {
          std::to_string(majority) + " must agree";
 }
 
+std::string calls_text(const HeadsView& view) {
+  std::string called;
+  for (const HeadStatus& head : view.list.heads) {
+    if (head.head == view.list.from || answer_of(view, head.head) != nullptr) continue;
+    if (!called.empty()) called += ", ";
+    called += "head " + std::to_string(head.head) + " at " + head.endpoint;
+  }
+  return called.empty() ? called : "head " + std::to_string(view.list.from) + " calls " + called;
+}
+
 std::string freshness_text(const Freshness& freshness) {
   const std::string state =
       " (the state after log entry " + std::to_string(freshness.applied) + ")";

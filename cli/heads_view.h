@@ -24,6 +24,8 @@ std::string heads_table(const HeadsView& view);
 std::string leader_text(const HeadList& list);  // "head 2 leads in term 5"
 // Why nobody leads, as far as those tell who answered.
 std::string no_leader_text(const HeadsView& view);
+// "head 1 calls head 2 at tcp://…", of the heads that did not answer; empty when all did.
+std::string calls_text(const HeadsView& view);
 // What an answer that may be stale leaves out.
 std::string freshness_text(const Freshness& freshness);
 JsonLine& add_freshness(JsonLine& line, const Freshness& freshness);

@@ -5,6 +5,8 @@
 //   dfsctl → monitor:    RemoveHead → RemoveHeadReply, when the change is committed
 //   dfsctl → monitor:    TransferLead → TransferLeadReply, when another leads
 //   anyone → monitor:    ListHeads → HeadList
+//   head → monitor/N:    GreetHead → HeadPlace       while they are out of contact, or one has
+//   moved
 #pragma once
 
 #include <string>
@@ -44,6 +46,31 @@ struct AddHead {
     return nullptr;
   }
   DFS_MESSAGE(AddHead, uuid, endpoint, broker, level)
+};
+
+// Which head answers, and where it is now.
+struct HeadPlace {
+  std::string cluster;
+  MemberId head = 0;
+  std::string uuid;   // of its data directory
+  uint64_t boot = 0;  // random per process start
+  std::string endpoint;
+  std::string broker;
+  LogIndex last = 0;  // entry of its log
+  DFS_MESSAGE(HeadPlace, cluster, head, uuid, boot, endpoint, broker, last)
+};
+
+// A head tells another where it is now. Errors: `invalid` (another cluster), `not_found` (no such
+// member), `busy` (ask again), `denied` with the cause `reason` "clone" (the sender must end).
+struct GreetHead {
+  HeadPlace from;  // head 0: the sender only asks who is there
+  using Reply = HeadPlace;
+  const char* invalid() const {
+    if (from.head == 0) return nullptr;
+    if (from.uuid.empty()) return "uuid is not 32 hex digits";
+    return AddHead{from.uuid, from.endpoint, from.broker}.invalid();
+  }
+  DFS_MESSAGE(GreetHead, from)
 };
 
 struct RemoveHeadReply {

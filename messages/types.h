@@ -63,6 +63,8 @@ enum class Type : uint16_t {
   CountsList = 124,
   HandOver = 125,
   HandOverReply = 126,
+  GreetHead = 1120,
+  HeadPlace = 1121,
 
   // membership: who starts storage nodes, and who may join
   AgentBeat = 140,

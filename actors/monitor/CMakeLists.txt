@@ -31,6 +31,7 @@ dfs_library(dfs_monitor
   freeing.cc
   given.cc
   grant_keys.cc
+  head_finder.cc
   heads.cc
   heard_counts.cc
   history.cc

@@ -101,12 +101,30 @@ Error wants_to_know(const std::string& directory) {
 
 Task<void> Monitor::State::begin() {
   const Result<bool> taken = DFS_AWAIT(take_identity());
-  if (!taken) {
-    report_ready(taken.error());
-  } else {
-    founder = *taken;
-    open();
-  }
+  if (!taken) co_return report_ready(taken.error());
+  const Result<void> placed = DFS_AWAIT(take_place());
+  if (!placed) co_return report_ready(placed);
+  founder = *taken;
+  open();
+}
+
+// The file `place` has the endpoint of the last start. A clone finds its original there before it
+// does any harm, also when there is no other head to refuse it.
+Task<Result<void>> Monitor::State::take_place() {
+  const std::string path = settings.directory + "/place";
+  const auto former = std::make_shared<std::string>();
+  DFS_AWAIT_OK(run(bus, [former, path, &disk = disk] {
+    if (auto read = read_file(disk, path)) *former = std::move(*read);
+  }));
+  if (*former == bus.endpoint()) co_return Result<void>();
+  if (!former->empty()) DFS_AWAIT_OK(finder.check_former(identity, *former));
+  const auto written = std::make_shared<Result<void>>();
+  DFS_AWAIT_OK(run(bus, [written, path, endpoint = bus.endpoint(), &disk = disk] {
+    *written = write_file_atomically(disk, path, endpoint);
+  }));
+  // A full disk must not keep the head from starting. The next start tries again.
+  if (!*written) bus.log(Level::warn, "place not noted", {{"why", written->error().describe()}});
+  co_return Result<void>();
 }
 
 // True when this head founds its cluster, or was about to when it was interrupted.

@@ -38,6 +38,10 @@ void Monitor::State::on(const Envelope& envelope, const AddHead& request) {
                      });
 }
 
+void Monitor::State::on(const Envelope& envelope, const GreetHead& request) {
+  answer_with(envelope, finder.greeted(request));
+}
+
 void Monitor::State::on(const Envelope& envelope, const RemoveHead& request) {
   Envelope origin = origin_of(envelope);
   replica.remove_member(request.head,

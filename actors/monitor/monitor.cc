@@ -89,6 +89,8 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
       machine(table_),
       replica(bus_, disk_, table_, machine, replica_settings(settings)),
       calls(bus_),
+      finder(bus_, calls, replica,
+             {settings.broker, settings.other_brokers, settings.refused_as_clone}),
       ticket_checker(bus_, calls, settings.ticket_trust) {
   calls.set_pass([this] { return own_pass(); });
   ticket_checker.use_clock([this] { return replica.time_ms(); });
@@ -149,6 +151,7 @@ void Monitor::State::open() {
     opened = true;
     if (stopping) return;
     heads_changed();
+    finder.begin(identity);
     bus.subscribe(std::string(kHeartbeatTopic) + "storage/");
     bus.subscribe(std::string(kHeartbeatTopic) + kAgentService);
     bus.subscribe(kCountsTopic);
@@ -239,6 +242,7 @@ void Monitor::State::stop(std::function<void()> stopped) {
   reign.freeing.reset();
   cancel_timers();
   scope.clear();
+  finder.stop();
   const Error error{Code::stopping, "the monitor is shutting down"};
   refuse_waiting_plans(error);
   refuse_waiting_for_space(error);

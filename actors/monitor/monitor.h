@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "actors/disk.h"
 #include "actors/lock/lock.h"
@@ -28,11 +29,15 @@ struct MonitorSettings {
   bool join = false;    // become a head of the cluster that the brokers know
   std::string rebuild;  // with `found`: the id of a cluster that lost all its heads; it is rebuilt
   Duration join_deadline = std::chrono::seconds(30);  // for an answer to that
-  std::string broker;       // where clients reach this head's broker; the others are told
-  uint32_t replicas = 2;    // of the default pool; used when the cluster is founded
-  uint32_t min_copies = 0;  // 0: one less than replicas, at least 1
-  uint32_t groups = 64;     // a power of two
-  JoinRule join_rule = JoinRule::open;                  // likewise
+  std::string broker;  // where clients reach this head's broker; the others are told
+  // Brokers of other heads. A head with data looks there for heads whose addresses have changed.
+  std::vector<std::string> other_brokers = {};
+  // Called, on the actor's thread, when this head turns out to be a clone. It must end then.
+  std::function<void(Error)> refused_as_clone = {};
+  uint32_t replicas = 2;                // of the default pool; used when the cluster is founded
+  uint32_t min_copies = 0;              // 0: one less than replicas, at least 1
+  uint32_t groups = 64;                 // a power of two
+  JoinRule join_rule = JoinRule::open;  // likewise
   Authentication authentication = Authentication::off;  // likewise
   Duration grant_lasts = std::chrono::minutes(10);      // of the right to read or write blocks
   // Without word from the lock actor tickets are believed for so long; 0: as long as they last.

@@ -17,6 +17,7 @@
 #include "actors/monitor/ailing_heads.h"
 #include "actors/monitor/commands.h"
 #include "actors/monitor/freeing.h"
+#include "actors/monitor/head_finder.h"
 #include "actors/monitor/heard_counts.h"
 #include "actors/monitor/members.h"
 #include "actors/monitor/monitor.h"
@@ -97,6 +98,7 @@ struct Monitor::State : Service {
   Task<void> begin();
   Task<Result<bool>> take_identity();
   Task<Result<void>> look_around();
+  Task<Result<void>> take_place();
   Task<Result<void>> check_cluster_is_gone();
   Task<Result<bool>> found(Beginning unfinished);
   Task<Result<bool>> join(Beginning unfinished);
@@ -293,6 +295,7 @@ struct Monitor::State : Service {
   // Heads (heads.cc).
   Result<void> check_not_removed(const std::string& uuid);
   void on(const Envelope& envelope, const AddHead& request);
+  void on(const Envelope& envelope, const GreetHead& request);
   void on(const Envelope& envelope, const RemoveHead& request);
   void on(const Envelope& envelope, const TransferLead& request);
   void on(const Envelope& envelope, const ListHeads& request);
@@ -334,6 +337,7 @@ struct Monitor::State : Service {
   MonitorMachine machine;
   Replica replica;
   Calls calls;
+  HeadFinder finder;
   TicketChecker ticket_checker;
   std::unique_ptr<Lock> lock;     // on the same log; null without settings.lock
   Requester asker = superuser();  // of the request that is being received

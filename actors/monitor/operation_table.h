@@ -143,6 +143,7 @@ inline constexpr auto kRequests = std::tuple(
 
     // Heads.
     early_change<AddHead>(Access::heads_or_admins),
+    early_change<GreetHead>(Access::heads_or_admins, AnsweredBy::any_head),
     early_change<RemoveHead>(Access::admins),
     early_change<TransferLead>(Access::admins),
     question<ListHeads>(Access::cluster_or_admins, AnsweredBy::any_head),

@@ -161,17 +161,17 @@ void Replica::State::answer_members() {
   }
 }
 
-// What a leader does for the members by itself: one that has caught up may vote, and its own
-// addresses are those that it has now.
+// What a leader does for the members by itself: one that has caught up may vote, and the log
+// gets the addresses that the members have now.
 void Replica::State::tend_members() {
+  peers.forget_moves_in(core->members());
   if (leading_term == 0 || !needs_tending()) return;
   if (core->members_index() > applied.index || joint(members)) return;
   std::vector<Member> wanted = core->members().members;
   bool changed = false;
   for (Member& member : wanted) {
-    if (member.id == self.member && (member.endpoint != endpoint || member.broker != broker)) {
-      member.endpoint = endpoint;
-      member.broker = broker;
+    if (has_moved(member)) {
+      member = placed(member);
       changed = true;
     }
     if (votes(member) || changed || !in_contact(member.id)) continue;
@@ -186,9 +186,25 @@ void Replica::State::tend_members() {
 }
 
 bool Replica::State::needs_tending() const {
-  return std::any_of(members.members.begin(), members.members.end(), [&](const Member& m) {
-    return !votes(m) || (m.id == self.member && (m.endpoint != endpoint || m.broker != broker));
-  });
+  return std::any_of(members.members.begin(), members.members.end(),
+                     [&](const Member& m) { return !votes(m) || has_moved(m); });
+}
+
+Member Replica::State::placed(const Member& logged) const {
+  if (logged.id != self.member) return peers.placed(logged);
+  return {logged.id, endpoint, broker, logged.uuid, logged.standing};
+}
+
+bool Replica::State::has_moved(const Member& logged) const {
+  if (logged.id != self.member) return peers.has_moved(logged);
+  return logged.endpoint != endpoint || logged.broker != broker;
+}
+
+void Replica::State::moved(const Member& member) {
+  const Member* logged = running() ? find(core->members(), member.id) : nullptr;
+  if (logged == nullptr) return;
+  peers.moved(*logged, member.endpoint, member.broker);
+  pump();
 }
 
 bool Replica::State::in_contact(MemberId id) const {

@@ -1,5 +1,7 @@
 #include "actors/replica/peers.h"
 
+#include <algorithm>
+
 #include "actors/replica/log_record.h"
 
 namespace dfs {
@@ -32,9 +34,39 @@ Result<std::optional<raft::Message>> unpack(const Envelope& envelope) {
 
 }  // namespace
 
+const Peers::Move* Peers::move_of(const Member& logged) const {
+  const auto move = moves_.find(logged.id);
+  return move != moves_.end() && move->second.starts_at(logged) ? &move->second : nullptr;
+}
+
+Member Peers::placed(const Member& logged) const {
+  Member member = logged;
+  if (const Move* move = move_of(logged)) {
+    member.endpoint = move->endpoint;
+    member.broker = move->broker;
+  }
+  return member;
+}
+
+void Peers::moved(const Member& logged, std::string endpoint, std::string broker) {
+  moves_.erase(logged.id);
+  if (endpoint == logged.endpoint && broker == logged.broker) return;
+  moves_.emplace(logged.id, Move{logged, std::move(endpoint), std::move(broker)});
+}
+
+// Else a member that returns to its old address would be looked for at the one in between.
+void Peers::forget_moves_in(const ChangeMembers& members) {
+  std::erase_if(moves_, [&](const auto& move) {
+    return std::none_of(members.members.begin(), members.members.end(),
+                        [&](const Member& logged) { return move.second.starts_at(logged); });
+  });
+}
+
 Link Peers::link(MemberId member, const ChangeMembers& members) const {
   for (const Member& known : members.members) {
-    if (known.id == member && !known.endpoint.empty()) return known.endpoint;
+    if (known.id != member) continue;
+    if (const Move* move = move_of(known)) return move->endpoint;
+    if (!known.endpoint.empty()) return known.endpoint;
   }
   const auto heard = heard_.find(member);
   return heard == heard_.end() ? Link() : heard->second.link;

@@ -161,6 +161,17 @@ void Replica::transfer(const TransferLead& request, std::function<void(Result<Me
   state_->transfer(request, std::move(done));
 }
 
+void Replica::moved(const Member& member) {
+  state_->moved(member);
+}
+
+std::vector<Member> Replica::places() const {
+  if (!state_->running()) return {};
+  std::vector<Member> places = state_->core->members().members;
+  for (Member& member : places) member = state_->peers.placed(member);
+  return places;
+}
+
 bool Replica::leading() const {
   return state_->running() && state_->closed.empty() && state_->leading_term != 0;
 }

@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "actors/disk.h"
 #include "actors/replica/identity.h"
@@ -128,6 +129,12 @@ class Replica {
   // Called back with the new leader. Errors: `not_found`, `invalid` (a learner, or out of contact),
   // `timeout`.
   void transfer(const TransferLead& request, std::function<void(Result<MemberId>)> done);
+
+  // On any member: another member has these addresses now. The leader writes them into the log.
+  void moved(const Member& member);
+  // The newest members of the log, also if their entry is not committed. The others have the
+  // addresses of moved(), this member has those of the log. Empty while the replica does not run.
+  std::vector<Member> places() const;
 
   bool leading() const;
   uint32_t level() const;  // the feature level that all members have

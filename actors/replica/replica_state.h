@@ -122,6 +122,9 @@ struct Replica::State : std::enable_shared_from_this<State> {
   void answer_members();
   void tend_members();
   bool needs_tending() const;
+  Member placed(const Member& logged) const;
+  bool has_moved(const Member& logged) const;
+  void moved(const Member& member);
   bool in_contact(MemberId id) const;
   bool others_vote() const;
   void notice_transfer();

@@ -60,7 +60,8 @@ HeadList Replica::State::status() const {
   list.time_ms = core->time().at(now());
   const bool leads = core->role() == raft::Role::leader;
   const LogIndex last = core->log().last();
-  for (const Member& member : core->members().members) {
+  for (const Member& logged : core->members().members) {
+    const Member member = placed(logged);
     HeadStatus head;
     head.head = member.id;
     head.endpoint = member.endpoint;

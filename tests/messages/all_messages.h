@@ -41,6 +41,7 @@ namespace dfs::samples {
 
 // Whether the message travels on sockets. The others are entries of the log.
 constexpr bool is_sent(Type type) {
+  if (type == Type::GreetHead || type == Type::HeadPlace) return true;
   return type < Type::BecomeLeader || (type >= Type::SignUp && type < Type::CreateCluster);
 }
 
