@@ -62,7 +62,9 @@ std::optional<Error> Router::objection(const Envelope& envelope) const {
   if (!may_speak_as(peer, from)) {
     // A node that just joined may be known here only in a moment.
     const Code code = peer == kUnknownPeer ? Code::unavailable : Code::denied;
-    return Error{code, "this connection is not known to be that of `" + from + "`"};
+    Error error{code, "this connection is not known to be that of `" + from + "`"};
+    if (peer != kUnknownPeer) error.cause["known_as"] = peer;
+    return error;
   }
   const auto place = places_.find(from);
   if (peer == kUnknownPeer && place != places_.end() && !place->second.key.empty() &&

@@ -293,7 +293,8 @@ Result<std::string> start_storage(Process& process, const DaemonOptions& options
   return (*started)->endpoint();
 }
 
-Result<void> start_agent(Process& process, const DaemonOptions& options) {
+Result<void> start_agent(Process& process, const DaemonOptions& options,
+                         std::function<void(Error)> refused) {
   auto program = own_program();
   if (!program) return program.error();
   std::error_code unknown;
@@ -301,6 +302,8 @@ Result<void> start_agent(Process& process, const DaemonOptions& options) {
   settings.directory = std::filesystem::absolute(options.data, unknown).lexically_normal();
   if (unknown) return Result<void>(Code::local_io, options.data + ": " + unknown.message());
   settings.program = *program;
+  settings.has_key = options.security != nullptr;
+  settings.refused = std::move(refused);
   settings.listen = options.listen;
   settings.brokers = options.brokers;
   if (!options.storage_config.empty()) {
@@ -410,7 +413,7 @@ Result<std::string> start_role(Process& process, Role role, const DaemonOptions&
     case Role::storage:
       return start_storage(process, options, std::move(refused));
     case Role::agent:
-      DFS_CHECK(start_agent(process, options));
+      DFS_CHECK(start_agent(process, options, std::move(refused)));
       return std::string();
     case Role::gateway:
       return start_gateway(process, options);

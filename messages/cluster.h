@@ -42,8 +42,8 @@ inline bool is_public_key(std::string_view text) {
 }
 
 // The answer names the node; a node that joins again (same uuid) gets its number back. Error
-// `denied`, cause `reason`: "removed" (for good), or what is wrong with the token (agents.h).
-// Why it cannot be the key of what a node signs; null: it can, or there is none.
+// `denied`, cause `reason`: "removed" (for good), "clone", or what is wrong with the token
+// (agents.h). Why it cannot be the key of what a node signs; null: it can, or there is none.
 inline const char* bad_node_key(const Blob& verify_key) {
   const size_t size = verify_key.bytes.size();
   return size == 0 || size == kVerifyKeyBytes ? nullptr : "verify_key is not 32 bytes";
@@ -72,6 +72,7 @@ struct Join {
   std::string token = {};  // of a node that joins for the first time, where one is asked for
   std::string key = {};    // the public key of the connection it joins on; empty: no encryption
   Blob verify_key = {};    // of what it signs for other nodes (grant.h); empty: nothing
+  uint64_t boot = 0;       // as in its heartbeats; 0: not told, and nobody checks for a clone
   using Reply = JoinReply;
   const char* invalid() const {
     if (uuid.size() != 32 || uuid.find_first_not_of("0123456789abcdef") != std::string::npos) {
@@ -84,7 +85,7 @@ struct Join {
     return bad_node_key(verify_key);
   }
   DFS_MESSAGE(Join, uuid, cluster, endpoint, host, rack, total_bytes, used_bytes, feature_level,
-              node, token, key, verify_key)
+              node, token, key, verify_key, boot)
 };
 
 // Background work of a storage node's own.

@@ -84,6 +84,7 @@ struct Agent::State {
     announcer.begin(service);
     beat();
     scope.spawn(measure());
+    if (settings.has_key) scope.spawn(check_name());
     ready({});
   }
 
@@ -170,10 +171,37 @@ struct Agent::State {
   // Requests for a host go to whichever agent of that name a broker heard last.
   void observe(const AgentBeat& other) {
     if (other.host != settings.host || other.boot == boot) return;
+    // A broker repeats the last beat of a process that has ended. Only a second beat shows life.
+    const bool lives = other.boot == twin.first && other.sequence > twin.second;
+    twin = {other.boot, other.sequence};
+    if (lives && other.sequence > sequence) {
+      return give_way("another agent has run as host " + settings.host + " for longer, in " +
+                      other.directory);
+    }
     if (bus.now() < say_again) return;
     say_again = bus.now() + kSayAgain;
     bus.log(Level::error, "another agent has the same --host; give each its own",
             {{"host", settings.host}, {"its_directory", other.directory}});
+  }
+
+  // A clone with a new host name still has the key of its original.
+  Task<void> check_name() {
+    bool known_as_another = false;
+    const std::vector<Link> brokers = bus.brokers();
+    for (const Link& broker : brokers) {
+      const Result<Answer<Ping>> answer = DFS_AWAIT(calls.call<Ping>(broker, "broker", Ping()));
+      if (answer) co_return;
+      known_as_another = known_as_another || answer.error().cause.contains("known_as");
+    }
+    if (known_as_another) give_way("the heads know the key of this agent under another host name");
+  }
+
+  void give_way(const std::string& why) {
+    if (!settings.refused || std::exchange(gave_way, true)) return;
+    settings.refused(Error{Code::denied,
+                           why + "; if this machine is a clone, empty " + settings.directory +
+                               " and give the agent a --host of its own",
+                           {{"reason", kClone}}});
   }
 
   // Creation.
@@ -398,6 +426,8 @@ struct Agent::State {
   Bus::TimerId beat_timer = 0;
   DiskSpace space;
   Instant say_again;
+  std::pair<uint64_t, uint64_t> twin;  // boot and sequence of another agent's last beat
+  bool gave_way = false;
   std::map<std::string, std::unique_ptr<Keeper>> keepers;
   std::set<std::string> taken;  // names of folders that are being prepared
   std::map<Asked, std::vector<Envelope>> pending;

@@ -28,6 +28,9 @@ struct AgentSettings {
   Duration check_period = std::chrono::milliseconds(500);
   Duration pause_min = std::chrono::seconds(1);  // before a node that ended is started again
   Duration pause_max = std::chrono::minutes(5);
+  bool has_key = false;  // the brokers know it by a key
+  // Called, on the actor's thread, when this agent turns out to be a clone. It must end then.
+  std::function<void(Error)> refused = {};
 };
 
 // When the agent ends its nodes go on: nobody is to lose access to data because the one who watches

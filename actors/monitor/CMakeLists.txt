@@ -61,6 +61,7 @@ dfs_library(dfs_monitor
   nameless.cc
   names.cc
   news.cc
+  node_clones.cc
   note_denied.cc
   open_file.cc
   open_key.cc

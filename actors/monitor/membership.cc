@@ -37,6 +37,13 @@ void Monitor::State::on(const Envelope& envelope, const Join& request) {
             {{"endpoint", request.endpoint}, {"cluster", request.cluster}});
     return refuse(envelope, foreign_cluster(request, own));
   }
+  if (const Result<void> single = reign.clones->check(request, cluster().map()); !single) {
+    if (single.code() == Code::denied) {
+      bus.log(Level::warn, "cloned node refused",
+              {{"endpoint", request.endpoint}, {"host", request.host}});
+    }
+    return refuse(envelope, single.error());
+  }
   RegisterNode node;
   node.uuid = request.uuid;
   node.endpoint = request.endpoint;

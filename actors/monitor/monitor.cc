@@ -169,6 +169,7 @@ void Monitor::State::lead() {
   leading = true;
   ++reigns;
   reign = Reign();
+  reign.clones = std::make_unique<NodeClones>(bus, calls, members, settings.down_after);
   cluster().exists() ? serve() : create_cluster();
 }
 

@@ -22,6 +22,7 @@
 #include "actors/monitor/members.h"
 #include "actors/monitor/monitor.h"
 #include "actors/monitor/monitor_machine.h"
+#include "actors/monitor/node_clones.h"
 #include "actors/monitor/operation_table.h"
 #include "actors/monitor/repairs.h"
 #include "actors/monitor/space_count.h"
@@ -387,6 +388,7 @@ struct Monitor::State : Service {
   struct Reign {
     std::unique_ptr<Announcer> announcer;
     std::unique_ptr<Repairs> repairs;
+    std::unique_ptr<NodeClones> clones;
     Instant last_check;
     Bus::TimerId check_timer = 0;
     std::set<NodeId> changing;       // a change of state is on its way into the log

@@ -91,7 +91,8 @@ Task<void> Membership::keep_joining() {
               .node = identity().node,
               .token = shows_token ? token_ : std::string(),
               .key = settings_.key,
-              .verify_key = {signer_.verify_keys()}};
+              .verify_key = {signer_.verify_keys()},
+              .boot = boot_};
     CallOptions options;
     options.deadline = kAskDeadline;
     Result<Answer<Join>> answer =
