@@ -12,6 +12,7 @@ target_link_libraries(dfs_bus PUBLIC dfs_messages)
 
 # The broker's front door; an actor, without ZeroMQ.
 dfs_library(dfs_router
+  refusals.cc
   router.cc
   security.cc)
 target_link_libraries(dfs_router PUBLIC dfs_bus)

@@ -98,7 +98,11 @@ std::optional<Error> Router::objection(const Envelope& envelope) const {
 
 void Router::turn_away(const Envelope& envelope, Error error) {
   ++untold_;
-  ++process_refusals().requests;
+  if (error.code == Code::unavailable) {
+    process_refusals().unknown_request(envelope.peer_key, envelope.header.from);
+  } else {
+    ++process_refusals().requests;
+  }
   if (!complained_ || bus_.now() - *complained_ >= kComplaintPeriod) {
     complained_ = bus_.now();
     bus_.log(Level::warn, "message turned away",

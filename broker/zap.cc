@@ -79,7 +79,11 @@ void ZapHandler::State::answer(const Question& question) {
     ++admitted;
   } else {
     ++refused;
-    ++process_refusals().connections;
+    if (sound && question[kDomain] == name_of(Audience::nodes)) {
+      process_refusals().unknown_connection(key);
+    } else {
+      ++process_refusals().connections;
+    }
     complain(question, peer);
   }
   // 300 makes the other side try again later, 400 would make it give up for good: a node that joins

@@ -78,10 +78,11 @@ MonitorSettings monitor_settings(const DaemonOptions& options, const std::string
   settings.join = !options.join.empty();
   settings.broker = broker;
   settings.secure = options.security != nullptr;
-  settings.socket_refusals = [] {
-    const Refusals& refused = process_refusals();
-    return SocketRefusals{refused.connections, refused.floods, refused.requests,
-                          refused.publications, refused.lost};
+  settings.socket_refusals = [security = options.security] {
+    Refusals& refused = process_refusals();
+    if (security) refused.excuse(*security->known);
+    return SocketRefusals{refused.connections,  refused.floods, refused.requests,
+                          refused.publications, refused.lost,   refused.early_connections};
   };
   settings.join_rule =
       is_strict(options, options.node_join, "token") ? JoinRule::token : JoinRule::open;

@@ -118,9 +118,16 @@ struct Heartbeat {
   uint64_t losses = 0;  // grows when blocks are found damaged or gone: the groups need a look
   std::vector<NodeJob> jobs = {};  // what runs in the background
   uint64_t denied = 0;             // requests refused for want of a right, since the start
+  // Blocks of groups that the node has left, of which no member has shown a good copy yet.
+  uint64_t blocks_stranded = 0;
   DFS_MESSAGE(Heartbeat, node, boot, sequence, epoch, total_bytes, used_bytes, blocks, jobs_queued,
               bytes_written, bytes_read, accepts_writes, blocks_bad, directories,
-              directories_failed, losses, jobs, denied)
+              directories_failed, losses, jobs, denied, blocks_stranded)
+
+  // Then it takes no writes, but it is not full.
+  bool all_disks_failed() const {
+    return directories_failed != 0 && directories_failed >= directories;
+  }
 };
 
 enum class NodeState : uint8_t { up = 1, down = 2 };
@@ -238,7 +245,9 @@ struct SocketRefusals {
   uint64_t requests = 0;      // in a name, or as a role, that is not their sender's
   uint64_t publications = 0;  // heartbeats and events in another's name
   uint64_t lost = 0;          // publications that a subscriber was too slow for
-  DFS_FIELDS(connections, floods, requests, publications, lost)
+  // Of nodes that came a moment before this head knew them; not among `connections`.
+  uint64_t early_connections = 0;
+  DFS_FIELDS(connections, floods, requests, publications, lost, early_connections)
 };
 
 struct ClusterStatus {

@@ -221,7 +221,7 @@ void add_cluster(MetricText& text, const ClusterStatus& status) {
   counter("zdfs_denied_total", "Requests that the answering head refused for want of a right",
           status.denied);
   counter("zdfs_refused_connections_total", "Connections of unknown keys",
-          status.refused.connections);
+          status.refused.connections + status.refused.early_connections);
   counter("zdfs_refused_floods_total", "Connections ended that sent without end",
           status.refused.floods);
   counter("zdfs_publications_lost_total", "News that a subscriber of the head was too slow for",

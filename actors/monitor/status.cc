@@ -51,6 +51,28 @@ std::string repairs_of(const ClusterView& cluster) {
   return text;
 }
 
+std::string blocks_text(uint64_t count) {
+  return std::to_string(count) + (count == 1 ? " block" : " blocks");
+}
+
+// Of a node that is up.
+std::vector<std::string> troubles_of(const Heartbeat& beat) {
+  std::vector<std::string> troubles;
+  if (beat.directories_failed != 0) {
+    troubles.push_back("has lost " + std::to_string(beat.directories_failed) + " of its " +
+                       std::to_string(beat.directories) + " disks");
+  }
+  if (!beat.accepts_writes && !beat.all_disks_failed()) troubles.emplace_back("is full");
+  if (beat.blocks_bad != 0) {
+    troubles.push_back("has " + blocks_text(beat.blocks_bad) + " with damage that is not repaired");
+  }
+  if (beat.blocks_stranded != 0) {
+    troubles.push_back("is a former holder, and may have the only good copy of " +
+                       blocks_text(beat.blocks_stranded));
+  }
+  return troubles;
+}
+
 void append(std::string& reasons, const std::string& reason) {
   if (!reasons.empty()) reasons += "; ";
   reasons += reason;
@@ -89,8 +111,10 @@ std::string Monitor::State::health(ClusterStatus& status) const {
       append(status.reason, name + " at " + node.view.endpoint + " is down, silent for " +
                                 std::to_string(node.silent_ms / 1000) + " s");
       if (node.view.standing == NodeStanding::out) status.reason += ", and was given up";
-    } else if (!node.heartbeat.accepts_writes) {
-      append(status.reason, name + " at " + node.view.endpoint + " is full");
+    } else {
+      for (const std::string& trouble : troubles_of(node.heartbeat)) {
+        append(status.reason, name + " at " + node.view.endpoint + " " + trouble);
+      }
     }
   }
   if (map.nodes.size() < cluster().pool(0).replicas) {

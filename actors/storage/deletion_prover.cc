@@ -1,5 +1,6 @@
 #include "actors/storage/deletion_prover.h"
 
+#include <algorithm>
 #include <set>
 
 namespace dfs::storage {
@@ -177,8 +178,10 @@ Task<Result<DeletionProver::Proven>> DeletionProver::prove(const char* why, Grou
                                                            std::vector<BlockView> blocks) {
   const CheckCopies check = check_of(group, blocks);
   std::vector<uint32_t> copies(blocks.size(), 0);
+  bool all_answered = true;
   for (const FillSource& member : witnesses.members) {
     const std::vector<uint8_t> good = DFS_AWAIT(ask(member, witnesses.epoch, check));
+    all_answered = all_answered && !good.empty();
     for (size_t i = 0; i < good.size(); ++i) copies[i] += good[i] == 1 ? 1 : 0;
   }
   const Instant until = bus_.now() + time_to_read(check);
@@ -193,6 +196,7 @@ Task<Result<DeletionProver::Proven>> DeletionProver::prove(const char* why, Grou
   const Result<void> unchanged = check_epoch(group, witnesses.epoch);
   if (!unchanged) co_return unchanged.error();
   Proven proven{{}, 0, DeletionProof(why)};
+  if (all_answered) proven.nowhere = std::count(copies.begin(), copies.end(), 0u);
   for (size_t i = 0; i < blocks.size(); ++i) {
     const BlockView& block = blocks[i];
     if (copies[i] < witnesses.replicas) continue;

@@ -13,6 +13,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "actors/storage/deletion_proof.h"
@@ -32,6 +33,8 @@ class DeletionProver {
     std::vector<BlockKey> keys;
     uint64_t bytes = 0;
     DeletionProof proof;
+    // Blocks of which no member has a good copy; nothing when a member did not answer.
+    std::optional<uint64_t> nowhere = {};
   };
   struct Judged {
     Proven dead;

@@ -32,10 +32,28 @@ void Reclaimer::begin() {
 }
 
 void Reclaimer::map_changed() {
+  note_left_groups();
   const std::vector<GroupId> held = store_.groups();
   const bool moved = std::any_of(held.begin(), held.end(),
                                  [&](GroupId group) { return !membership_.holds(group); });
-  if (!moved) return;
+  if (moved) look_soon();
+}
+
+// A node that was `leaving` has been a source for the members. One that was away has not.
+void Reclaimer::note_left_groups() {
+  for (const GroupId group : store_.groups()) {
+    const GroupView* const view = membership_.group(group);
+    if (view == nullptr) continue;
+    if (membership_.holds(group)) stranded_.held(group);
+    if (view->has_member(membership_.identity().node)) {
+      handed_over_.erase(group);
+    } else if (handed_over_.insert(group).second && !membership_.holds(group)) {
+      stranded_.suspect(group, store_.digest(group).blocks);
+    }
+  }
+}
+
+void Reclaimer::look_soon() {
   const Duration most = std::min(kSoonMost, settings_.period);
   next_moved_ = std::min(next_moved_, bus_.now() + most / 4 + jitter(most));
   schedule();
@@ -71,6 +89,7 @@ void Reclaimer::start() {
 
 Task<void> Reclaimer::pass(Scope scope) {
   left_over_ = false;
+  stranded_.begin_pass();
   bytes_seen_ = 0;
   bytes_total_ = 0;
   for (const GroupId group : store_.groups()) bytes_total_ += store_.digest(group).bytes;
@@ -83,6 +102,12 @@ Task<void> Reclaimer::pass(Scope scope) {
     next_all_ = bus_.now() + (gone ? settings_.period : retry) + jitter(retry / 4);
   }
   if (left_over_ || !gone) next_moved_ = std::min(next_moved_, bus_.now() + retry);
+  // A pass over all blocks leaves out the young ones.
+  if (gone && scope == Scope::moved) stranded_.end_pass();
+  // The members fetch what they lack, so the count is soon out of date.
+  const uint64_t stranded = stranded_.count();
+  const bool changed = std::exchange(stranded_before_, stranded) != stranded;
+  if (stranded != 0 && (changed || scope == Scope::all)) look_soon();
   running_ = false;
   schedule();
 }
@@ -209,6 +234,7 @@ Task<Result<void>> Reclaimer::look_at(std::vector<BlockView> blocks) {
       Result<DeletionProver::Proven> proven = DFS_AWAIT(prover_.surplus(group, std::move(piece)));
       if (!proven || proven->keys.size() < asked) left_over_ = true;
       const bool refused = !proven;
+      stranded_.asked(group, refused ? std::nullopt : proven->nowhere);
       DFS_AWAIT(try_remove(std::move(proven)));
       if (!refused) continue;
       // A fill may wait for a block whose last good copy is here.

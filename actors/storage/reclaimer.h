@@ -8,6 +8,7 @@
 
 #include "actors/storage/deletion_prover.h"
 #include "actors/storage/pacer.h"
+#include "actors/storage/stranded_blocks.h"
 #include "messages/space.h"
 
 namespace dfs::storage {
@@ -42,9 +43,12 @@ class Reclaimer {
   bool removing(GroupId group) const { return removing_.contains(group); }
   NodeJob job() const;
   uint64_t blocks_removed() const { return removed_; }
+  uint64_t blocks_stranded() const { return stranded_.count(); }
 
  private:
   enum class Scope { all, moved };  // `moved`: only groups that this node is no part of
+  void note_left_groups();
+  void look_soon();
   void schedule();
   void start();
   Duration jitter(Duration most);
@@ -71,7 +75,10 @@ class Reclaimer {
   Instant next_moved_ = Instant::max();
   Bus::TimerId timer_ = 0;
   std::multiset<GroupId> removing_;
-  bool left_over_ = false;  // in this pass: something could not be proven yet
+  bool left_over_ = false;         // in this pass: something could not be proven yet
+  std::set<GroupId> handed_over_;  // groups that this node was seen to leave, or that were counted
+  StrandedBlocks stranded_;
+  uint64_t stranded_before_ = 0;  // after the pass before
   uint64_t bytes_seen_ = 0;
   uint64_t bytes_total_ = 0;
   uint64_t removed_ = 0;

@@ -194,6 +194,7 @@ struct Storage::State {
     const VolumesStats all = store.stats();
     const storage::BlockStoreStats& stats = all.sum;
     heartbeat.blocks_bad = stats.bad;
+    heartbeat.blocks_stranded = reclaimer.blocks_stranded();
     heartbeat.directories = all.directories;
     heartbeat.directories_failed = all.failed;
     heartbeat.losses = store.losses();
