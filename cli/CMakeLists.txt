@@ -55,7 +55,8 @@ add_executable(dfsd
   data_directory.cc
   dfsd.cc
   init.cc
-  mounts.cc)
+  mounts.cc
+  new_disk.cc)
 target_link_libraries(dfsd PRIVATE
   dfs_allocator dfs_cli dfs_agent dfs_gateway dfs_lock dfs_monitor dfs_replica dfs_session
   dfs_storage dfs_disk dfs_broker CLI11::CLI11)

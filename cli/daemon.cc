@@ -23,6 +23,7 @@
 #include "cli/exit_codes.h"
 #include "cli/marker.h"
 #include "cli/mounts.h"
+#include "cli/new_disk.h"
 #include "cli/ticket_store.h"
 #include "messages/fence_proof.h"
 #include "messages/users.h"
@@ -291,6 +292,7 @@ Result<std::string> start_storage(Process& process, const DaemonOptions& options
     return std::make_unique<Storage>(bus, *disk, directories, settings);
   });
   if (!started) return std::move(started).error();
+  if (options.security) spread_node_key(options.directories, options.security->own);
   return (*started)->endpoint();
 }
 
@@ -449,6 +451,7 @@ int run_daemon(Role role, DaemonOptions options) {
   };
   const auto mounted = mounted_of(directories_of(role, options));
   if (!mounted) return refuse(mounted.error());
+  if (role == Role::storage) accept_new_disks(*mounted);
   auto security = make_security(role, options, *mounted);
   if (!security) return refuse(security.error());
   options.security = *security;

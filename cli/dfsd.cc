@@ -13,6 +13,7 @@
 #include "cli/exit_codes.h"
 #include "cli/init.h"
 #include "cli/man_pages.h"
+#include "cli/new_disk.h"
 
 namespace {
 
@@ -90,6 +91,7 @@ int main(int argc, char** argv) {
   }
   int status = dfs::cli::kExitOk;  // of what is no role
   dfs::cli::add_key_commands(app, status);
+  dfs::cli::add_new_disk_command(app, status);
   add_man_command(app, status);
   const std::vector<std::string> arguments(argv + 1, argv + argc);
   try {

@@ -45,6 +45,20 @@ std::vector<LocalMount> local_mounts() {
   return mounts;
 }
 
+bool is_whole_file_system(const std::string& mount_point) {
+  bool whole = false;
+  std::ifstream table("/proc/self/mountinfo");
+  for (std::string line; std::getline(table, line);) {
+    std::istringstream words(line);
+    const std::vector<std::string> fields(std::istream_iterator<std::string>(words), {});
+    // The last of several mounts at one place hides the others.
+    if (fields.size() >= 10 && without_octal_escapes(fields[4]) == mount_point) {
+      whole = fields[3] == "/";
+    }
+  }
+  return whole;
+}
+
 std::optional<LocalMount> mount_at(const std::string& directory) {
   namespace fs = std::filesystem;
   std::error_code error;

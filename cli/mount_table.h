@@ -1,4 +1,4 @@
-// The ZDFS mounts of this machine, as the kernel lists them.
+// The mounts of this machine, as the kernel lists them.
 #pragma once
 
 #include <optional>
@@ -21,8 +21,11 @@ struct LocalMount {
   bool dev = false;
 };
 
-// Neither function touches a mount, so both work when it is dead.
+// The mounts of ZDFS. Neither function touches a mount, so both work when it is dead.
 std::vector<LocalMount> local_mounts();
 std::optional<LocalMount> mount_at(const std::string& directory);
+
+// Whether the root of a file system is mounted there, and not one of its directories.
+bool is_whole_file_system(const std::string& mount_point);
 
 }  // namespace dfs::cli

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "actors/posix_disk.h"
+#include "cli/mount_table.h"
 #include "messages/crc32c.h"
 
 namespace dfs::cli {
@@ -146,6 +147,20 @@ Result<void> check_mounted(const std::string& path) {
                                              note->file + " to begin with what is there now");
   }
   return {};
+}
+
+bool is_on_new_disk(const std::string& path) {
+  const auto disk = make_posix_disk();
+  const std::string key = key_of(path);
+  std::error_code error;
+  if (fs::exists(key + "/role", error) || error) return false;
+  for (const std::string& place : places()) {
+    const std::optional<Note> note = read_note(*disk, note_in(place, key));
+    if (!note || note->path != key) continue;
+    // A service or a container may get an empty mount point as a bind mount.
+    return mount_of(key) == note->mount && is_whole_file_system(note->mount);
+  }
+  return false;
 }
 
 Result<std::vector<std::string>> mounted_of(const std::vector<std::string>& directories) {

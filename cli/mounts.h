@@ -14,6 +14,9 @@ namespace dfs::cli {
 // below that now, without the data that it had. Makes nothing.
 Result<void> check_mounted(const std::string& path);
 
+// Whether another disk is mounted where the data of `path` was, and `path` has no data on it.
+bool is_on_new_disk(const std::string& path);
+
 // Those of a daemon's data directories whose disks are there; the error of the first when none is.
 Result<std::vector<std::string>> mounted_of(const std::vector<std::string>& directories);
 

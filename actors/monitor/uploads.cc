@@ -226,9 +226,11 @@ Error Monitor::State::nowhere_to_write(const PoolView& pool, uint32_t copies) co
   for (const NodeView& node : map.nodes) {
     const bool is_up = node.state == NodeState::up;
     const bool takes = members.accepts_writes(node.node);
-    const std::string state = !is_up ? "down" : takes ? "up" : "full";
-    up += is_up ? 1 : 0;
-    full += is_up && !takes ? 1 : 0;
+    const Heartbeat* const beat = members.last(node.node);
+    const bool failed = beat != nullptr && beat->all_disks_failed();
+    const std::string state = !is_up ? "down" : failed ? "without a disk" : takes ? "up" : "full";
+    up += is_up && !failed ? 1 : 0;
+    full += is_up && !failed && !takes ? 1 : 0;
     if (!states.empty()) states += ", ";
     states += "storage/" + std::to_string(node.node) + " at " + node.endpoint + " is " + state;
     error.cause["storage/" + std::to_string(node.node)] = state;

@@ -70,6 +70,8 @@ class Opening {
     }
     if (!lock) return std::move(lock).error();
     out_.locks.push_back(std::move(*lock));
+    DFS_VALUE(const bool is_new, disk_.exists(path + kNewDiskFile));
+    if (is_new) new_disks_.insert(path);
     auto text = read_file(disk_, identity_path(path));
     if (text.code() == Code::not_found) return {};
     if (!text) return std::move(text).error();
@@ -125,10 +127,11 @@ class Opening {
                         std::any_of(siblings.begin(), siblings.end(), [&](const auto& sibling) {
                           return sibling.second == one.path && !paths.contains(sibling.first);
                         });
-      if (lost) {
+      if (lost && !new_disks_.contains(one.path)) {
         fail(one.path, {Code::not_found,
-                        "it is empty, but this node kept blocks there; mount its disk, or give "
-                        "the new disk under another path"});
+                        "it is empty, but this node kept blocks there; mount its disk and start "
+                        "the node again. If the disk is new, first run: dfsd new-disk --dir " +
+                            one.path});
         continue;
       }
       if (name.empty()) name = one.fresh;
@@ -152,8 +155,8 @@ class Opening {
     Identity identity = out_.identity;
     identity.directory = out_.directories.at(path);
     const std::string text = to_text(identity);
-    if (texts_[path] == text) return {};
-    return write_file_atomically(disk_, identity_path(path), text);
+    if (texts_[path] != text) DFS_CHECK(write_file_atomically(disk_, identity_path(path), text));
+    return new_disks_.contains(path) ? disk_.remove(path + kNewDiskFile) : Result<void>();
   }
 
   Disk& disk_;
@@ -161,6 +164,7 @@ class Opening {
   OpenDirectories out_;
   std::map<std::string, Identity> found_;     // by path
   std::map<std::string, std::string> texts_;  // as they are on the disk
+  std::set<std::string> new_disks_;           // paths
 };
 
 }  // namespace

@@ -15,6 +15,10 @@ namespace dfs::storage {
 
 inline constexpr size_t kDirectoriesMax = 16;
 
+// An empty file of this name says: this directory is empty because its disk is new, and not because
+// the disk is not mounted. The node removes the file when it takes the directory.
+inline constexpr const char* kNewDiskFile = "/new-disk";
+
 struct Identity {
   std::string uuid;     // 32 hex digits, made once
   std::string cluster;  // empty until the node has joined one
@@ -30,7 +34,7 @@ struct OpenDirectories {
   Identity identity;                               // of the node; `directory` is not used
   std::map<std::string, std::string> directories;  // in use: path → directory
   std::map<std::string, Error> failures;           // not to be used: path → why
-  std::vector<std::string> gone;                   // paths that the node had and is not given now
+  std::vector<std::string> gone;  // paths whose blocks the node had, and has no more
   std::vector<std::shared_ptr<DiskLock>> locks;
 };
 

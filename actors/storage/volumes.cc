@@ -151,7 +151,10 @@ void Volumes::exclude(const std::string& path, const Error& error) {
 }
 
 void Volumes::note_gone(const std::string& path) {
-  report(path, "the node had it and is started without it");
+  const bool given = std::any_of(volumes_.begin(), volumes_.end(),
+                                 [&](const Volume& volume) { return volume.path == path; });
+  report(path,
+         given ? "another disk has taken its place" : "the node had it and is started without it");
 }
 
 template <class Each>

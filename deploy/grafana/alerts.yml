@@ -45,7 +45,7 @@ groups:
           summary: "{{ $value | humanizePercentage }} of all space is used."
           action: Add a storage node with dfsctl node create, then dfsctl rebalance.
       - alert: ZdfsNodeFull
-        expr: zdfs_node_accepts_writes == 0 and zdfs_node_up == 1
+        expr: zdfs_node_accepts_writes == 0 and zdfs_node_up == 1 and zdfs_node_total_bytes > 0
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -43,6 +43,7 @@ export const cluster_messages = {
   is_failed: ["failed", "失败"],
   is_follower: ["follower", "跟随者"],
   is_full: ["full", "已满"],
+  is_disk_failed: ["disk failed", "磁盘故障"],
   is_granted: ["held", "已持有"],
   is_leader: ["leader", "领导者"],
   is_learner: ["learner", "学习者"],

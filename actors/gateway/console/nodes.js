@@ -41,7 +41,9 @@ function by_rack(nodes) {
 function states_of({ view, heartbeat, groups }) {
   const states = [name_in("node", view.state)];
   const standing = name_in("standing", view.standing);
-  if (states[0] === "up" && !heartbeat.accepts_writes) states[0] = "full";
+  if (states[0] === "up" && !heartbeat.accepts_writes) {
+    states[0] = heartbeat.directories_failed >= heartbeat.directories ? "disk_failed" : "full";
+  }
   if (standing === "draining" && groups === 0) return [...states, "drained"];
   return standing === "in" ? states : [...states, standing];
 }
