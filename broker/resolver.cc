@@ -93,6 +93,11 @@ bool is_ipv6(const std::string& endpoint) {
   return HostPort::of(endpoint).host.find(':') != std::string::npos;
 }
 
+bool is_loopback(const std::string& endpoint) {
+  const std::string host = HostPort::of(endpoint).host;
+  return host.starts_with("127.") || host.starts_with("::ffff:127.") || host == "::1";
+}
+
 bool is_numeric(const std::string& endpoint) {
   const HostPort place = HostPort::of(endpoint);
   in_addr four{};

@@ -24,6 +24,8 @@ struct HostPort {
 // Whether libzmq needs to look nothing up: numbers, "*", and what is no TCP at all.
 bool is_numeric(const std::string& endpoint);
 bool is_ipv6(const std::string& endpoint);
+// Of an endpoint with a number: whether only this machine reaches it.
+bool is_loopback(const std::string& endpoint);
 
 // The endpoint with each number that its name has, in the order to be tried in. Blocks.
 Result<std::vector<std::string>> numbers_of(const std::string& endpoint);

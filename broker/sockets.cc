@@ -58,12 +58,6 @@ Result<void> outcome_of(const std::string& endpoint, int error) {
   return {code, "cannot listen on " + endpoint + ": " + zmq_strerror(error)};
 }
 
-// Of a name of this machine that /etc/hosts gives to the loopback device, as Debian does.
-bool is_loopback(const std::string& endpoint) {
-  const std::string host = HostPort::of(endpoint).host;
-  return host.starts_with("127.") || host == "::1";
-}
-
 LinkEnd end_of(uint16_t event, uint32_t value) {
   switch (event) {
     case ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL:

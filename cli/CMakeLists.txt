@@ -55,6 +55,7 @@ add_executable(dfsd
   data_directory.cc
   dfsd.cc
   init.cc
+  loopback_names.cc
   mounts.cc
   new_disk.cc)
 target_link_libraries(dfsd PRIVATE

@@ -21,6 +21,7 @@
 #include "broker/whole_file.h"
 #include "cli/data_directory.h"
 #include "cli/exit_codes.h"
+#include "cli/loopback_names.h"
 #include "cli/marker.h"
 #include "cli/mounts.h"
 #include "cli/new_disk.h"
@@ -449,6 +450,7 @@ int run_daemon(Role role, DaemonOptions options) {
     const bool misfit = error.code == Code::invalid || error.code == Code::exists;
     return misfit ? kExitUsage : exit_code_of(error.code);
   };
+  if (auto reached = check_loopback_names(role, options); !reached) return refuse(reached.error());
   const auto mounted = mounted_of(directories_of(role, options));
   if (!mounted) return refuse(mounted.error());
   if (role == Role::storage) accept_new_disks(*mounted);
