@@ -44,8 +44,8 @@ void add_membership(Settings& settings, DaemonOptions& options) {
   settings.add("bootstrap", options.bootstrap,
                "found a new cluster; only once, for the first head, with an empty data directory");
   settings.add("join", options.join,
-               "brokers of the cluster that this head joins; read only when its data directory is "
-               "empty (repeatable)");
+               "brokers of the cluster that this head joins; later it looks there for heads whose "
+               "addresses have changed (repeatable)");
   settings.add("rebuild", options.monitor.rebuild,
                "found the cluster with this id again, after all its heads were lost; see dfsctl "
                "rebuild");

@@ -18,6 +18,7 @@ dfs_test_suite(broker
   process_test.cc
   publications_test.cc
   quantities_test.cc
+  refusals_test.cc
   resolver_test.cc
   router_doors_test.cc
   router_test.cc

@@ -174,6 +174,9 @@ TEST_CASE("a node joins with the key of its connection, and a head only with the
   AddHead add{.uuid = std::string(32, 'a'), .endpoint = "tcp://h:3", .broker = "tcp://h:0"};
   CHECK(say_as(kHeadPeer, std::string(64, '2'), envelope_of(add, "monitor")) == "peer/m");
   CHECK(say_as(kUnknownPeer, std::string(64, '2'), envelope_of(add, "monitor")) == "peer/client");
+  const Envelope greeting = envelope_of(GreetHead(), "monitor");
+  CHECK(say_as(kHeadPeer, std::string(64, '2'), greeting) == "peer/m");
+  CHECK(say_as(kUnknownPeer, std::string(64, '2'), greeting) == "peer/client");
 }
 
 TEST_SUITE_END();

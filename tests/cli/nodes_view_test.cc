@@ -30,6 +30,8 @@ TEST_SUITE("cli") {
     full.heartbeat.directories = 3;
     full.heartbeat.directories_failed = 1;
     CHECK(state_text(full) == "full, 1 of 3 disks failed");
+    full.heartbeat.directories_failed = 3;
+    CHECK(state_text(full) == "failed, 3 of 3 disks failed");
   }
 
   TEST_CASE("a table of tasks leaves open what is not known") {

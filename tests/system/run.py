@@ -22,6 +22,7 @@ import support
 FILES = """
     transfers names odd_names moments habits saved_files membership faults crashes commands
     given_attributes python_client packages containers heads head_members head_events hosts
+    new_machines new_disks
     spread_reads slow_lines addresses power repair durability economy resume rebuild released
     node_create hostile locks capture rights secure separate secrets_kept users encrypted history
     snapshots space file_commands links trees modes cache shell self_description event_replay

@@ -15,7 +15,7 @@ const names = {
 const looks = {
   good: "ok up leader follower running done granted drained",
   weak: "degraded draining paused waiting learner candidate unknown locked full",
-  bad: "unavailable down out failed",
+  bad: "unavailable down out failed disk_failed",
 };
 const look_of = new Map(Object.entries(looks).flatMap(([look, states]) =>
   states.split(" ").map((state) => [state, look])));

@@ -50,7 +50,7 @@ const std::set<Type> kServed = {
     Type::CloseMount,     Type::KeepFile,       Type::ReleaseFile,    Type::SetFileLock,
     Type::GetBucket,      Type::OpenKey,        Type::ListKeys,       Type::ListParts,
     Type::ChangeBucket,   Type::PutKey,         Type::DeleteKey,      Type::ChangeKey,
-    Type::BeginUpload,    Type::AbortUpload};
+    Type::BeginUpload,    Type::AbortUpload,    Type::GreetHead};
 
 // Those for which no ticket helps.
 bool is_of_members(Access access) {
@@ -130,7 +130,7 @@ TEST_SUITE("monitor") {
       monitor.from = "client/admin";
       CHECK(monitor.code(request_of<R>()) != Code::unsupported);
     });
-    CHECK(understood.size() == 90);
+    CHECK(understood.size() == 91);
     for (int number = 0; number <= UINT16_MAX; ++number) {
       const Type type = static_cast<Type>(number);
       REQUIRE_MESSAGE((rule_of(type) != nullptr) == kServed.contains(type), number);

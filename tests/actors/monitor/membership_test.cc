@@ -201,6 +201,33 @@ TEST_CASE("no node says of another that it lives") {
   CHECK(test.state_of(2) == NodeState::down);
 }
 
+TEST_CASE("the health is not ok with stranded or damaged blocks, and a failed disk is not full") {
+  TestMonitor test;
+  test.join_all(3);
+  const auto reason_with = [&](auto change) {
+    Heartbeat heartbeat;
+    heartbeat.node = 2;
+    heartbeat.boot = test.nodes[2].boot;
+    heartbeat.sequence = ++test.nodes[2].sequence;
+    change(heartbeat);
+    test.hear(heartbeat);
+    const auto status = test.ask(GetStatus());
+    CHECK(status->health == (status->reason.empty() ? "ok" : "degraded"));
+    return status->reason;
+  };
+  CHECK(reason_with([](Heartbeat& beat) {
+          beat.blocks_stranded = 2;
+        }).ends_with("is a former holder, and may have the only good copy of 2 blocks"));
+  CHECK(reason_with([](Heartbeat& beat) {
+          beat.blocks_bad = 1;
+        }).ends_with("has 1 block with damage that is not repaired"));
+  CHECK(reason_with([](Heartbeat&) {}).empty());
+  CHECK(reason_with([](Heartbeat& beat) {
+          beat.accepts_writes = false;
+          beat.directories_failed = 1;
+        }).ends_with("has lost 1 of its 1 disks"));
+}
+
 TEST_CASE("the status says in words what is wrong") {
   TestMonitor test;
   auto status = test.ask(GetStatus());

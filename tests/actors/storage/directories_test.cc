@@ -118,6 +118,19 @@ TEST_SUITE("storage") {
     CHECK(f.open({"/a", "/c"})->gone.empty());  // told once
   }
 
+  TEST_CASE("a directory that is marked as a new disk takes the place of the old one, once") {
+    Given f;
+    REQUIRE(f.open({"/a", "/b"}));
+    REQUIRE(f.disk.remove("/b/identity"));
+    REQUIRE(write_file_atomically(f.disk, std::string("/b") + kNewDiskFile, ""));
+    const auto replaced = f.open({"/a", "/b"});
+    REQUIRE(replaced);
+    CHECK(replaced->directories.size() == 2);
+    CHECK(replaced->gone == std::vector<std::string>{"/b"});
+    REQUIRE(f.disk.remove("/b/identity"));
+    CHECK(f.open({"/a", "/b"})->failures.size() == 1);
+  }
+
   TEST_CASE("directories may change places") {
     Given f;
     const auto before = f.open({"/a", "/b"});
