@@ -63,7 +63,9 @@ std::optional<Error> Router::objection(const Envelope& envelope) const {
   if (!may_speak_as(peer, from)) {
     // A node that just joined may be known here only in a moment.
     const Code code = peer == kUnknownPeer ? Code::unavailable : Code::denied;
-    return Error{code, "this connection is not known to be that of `" + from + "`"};
+    Error error{code, "this connection is not known to be that of `" + from + "`"};
+    if (peer != kUnknownPeer) error.cause["known_as"] = peer;
+    return error;
   }
   const auto place = places_.find(from);
   if (peer == kUnknownPeer && place != places_.end() && !place->second.key.empty() &&
@@ -92,6 +94,9 @@ std::optional<Error> Router::objection(const Envelope& envelope) const {
       if (!add || add->uuid.empty() || peer == kHeadPeer) return std::nullopt;
       return denied("only who has the cluster's secret key becomes a head; copy cluster.key there");
     }
+    case Type::GreetHead:
+      if (peer == kHeadPeer) return std::nullopt;
+      return denied("only a head says where a head is");
     default:
       return std::nullopt;
   }
@@ -99,7 +104,11 @@ std::optional<Error> Router::objection(const Envelope& envelope) const {
 
 void Router::turn_away(const Envelope& envelope, Error error) {
   ++untold_;
-  ++process_refusals().requests;
+  if (error.code == Code::unavailable) {
+    process_refusals().unknown_request(envelope.peer_key, envelope.header.from);
+  } else {
+    ++process_refusals().requests;
+  }
   if (!complained_ || bus_.now() - *complained_ >= kComplaintPeriod) {
     complained_ = bus_.now();
     bus_.log(Level::warn, "message turned away",

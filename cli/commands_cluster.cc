@@ -62,6 +62,9 @@ Result<StatusView> ask_status(Context& context) {
                            ? no_leader_text(view.heads)
                            : "head " + std::to_string(view.heads.list.leader) +
                                  " leads but does not answer: " + status.error().text;
+  if (const std::string calls = calls_text(view.heads); !calls.empty()) {
+    view.status.reason += "; " + calls;
+  }
   return view;
 }
 
@@ -99,7 +102,7 @@ std::string refusals_text(const SocketRefusals& refused) {
     if (count == 0) return;
     text += (text.empty() ? "" : ", ") + counted(count, one) + why;
   };
-  add(refused.connections, "connection", " of keys not known (yet)");
+  add(refused.connections, "connection", " of unknown keys");
   add(refused.floods, "connection", " without end");
   add(refused.requests, "request", " in other names");
   add(refused.publications, "publication", " in other names");

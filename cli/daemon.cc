@@ -22,8 +22,10 @@
 #include "cli/data_directory.h"
 #include "cli/exit_codes.h"
 #include "cli/head_disk.h"
+#include "cli/loopback_names.h"
 #include "cli/marker.h"
 #include "cli/mounts.h"
+#include "cli/new_disk.h"
 #include "cli/ticket_store.h"
 #include "messages/fence_proof.h"
 #include "messages/users.h"
@@ -79,10 +81,11 @@ MonitorSettings monitor_settings(const DaemonOptions& options, const std::string
   settings.join = !options.join.empty();
   settings.broker = broker;
   settings.secure = options.security != nullptr;
-  settings.socket_refusals = [] {
-    const Refusals& refused = process_refusals();
-    return SocketRefusals{refused.connections, refused.floods, refused.requests,
-                          refused.publications, refused.lost};
+  settings.socket_refusals = [security = options.security] {
+    Refusals& refused = process_refusals();
+    if (security) refused.excuse(*security->known);
+    return SocketRefusals{refused.connections,  refused.floods, refused.requests,
+                          refused.publications, refused.lost,   refused.early_connections};
   };
   settings.join_rule =
       is_strict(options, options.node_join, "token") ? JoinRule::token : JoinRule::open;
@@ -209,7 +212,8 @@ Result<void> start_former_lock(Process& process, const DaemonOptions& options,
 // `broker` is the one that the other heads tell clients of, `brokers` are those besides what the
 // settings name. Returns whether lock actors of an earlier version may have its users.
 Result<bool> start_monitor(Process& process, const DaemonOptions& options,
-                           const std::string& broker, std::vector<std::string> brokers) {
+                           const std::string& broker, std::vector<std::string> brokers,
+                           std::function<void(Error)> refused) {
   MonitorSettings settings = monitor_settings(options, broker);
   auto opened = open_head_directory(options, settings.replica);
   if (!opened) return std::move(opened).error();
@@ -217,11 +221,13 @@ Result<bool> start_monitor(Process& process, const DaemonOptions& options,
   auto identity = load_identity(*data.disk, options.data);
   if (!identity) return std::move(identity).error();
   if (*identity) DFS_CHECK(check_cluster(**identity, options));
-  // Brokers to join by are for that alone.
+  // A head with data only looks for other heads at the brokers to join by.
   const std::vector<std::string> no_joining;
   const auto known =
       known_brokers(options.brokers, *identity ? no_joining : options.join, options.listen);
   brokers.insert(brokers.end(), known.begin(), known.end());
+  settings.other_brokers = options.join;
+  settings.refused_as_clone = std::move(refused);
   auto key_of_keys = sealing_key(options.security_options);
   if (!key_of_keys) return key_of_keys.error();
   settings.fence_key = fence_key_of(*key_of_keys);
@@ -301,10 +307,12 @@ Result<std::string> start_storage(Process& process, const DaemonOptions& options
     return std::make_unique<Storage>(bus, *disk, directories, settings);
   });
   if (!started) return std::move(started).error();
+  if (options.security) spread_node_key(options.directories, options.security->own);
   return (*started)->endpoint();
 }
 
-Result<void> start_agent(Process& process, const DaemonOptions& options) {
+Result<void> start_agent(Process& process, const DaemonOptions& options,
+                         std::function<void(Error)> refused) {
   auto program = own_program();
   if (!program) return program.error();
   std::error_code unknown;
@@ -312,6 +320,8 @@ Result<void> start_agent(Process& process, const DaemonOptions& options) {
   settings.directory = std::filesystem::absolute(options.data, unknown).lexically_normal();
   if (unknown) return Result<void>(Code::local_io, options.data + ": " + unknown.message());
   settings.program = *program;
+  settings.has_key = options.security != nullptr;
+  settings.refused = std::move(refused);
   settings.listen = options.listen;
   settings.brokers = options.brokers;
   if (!options.storage_config.empty()) {
@@ -401,7 +411,7 @@ Result<std::string> start_role(Process& process, Role role, const DaemonOptions&
   switch (role) {
     case Role::head: {
       DFS_CHECK(start_broker(process, options, true));
-      const auto lacks_users = start_monitor(process, options, options.listen, {kInproc});
+      const auto lacks_users = start_monitor(process, options, options.listen, {kInproc}, refused);
       if (!lacks_users) return lacks_users.error();
       if (*lacks_users) {
         DFS_CHECK(start_former_lock(process, options, options.listen, {kInproc}));
@@ -412,7 +422,7 @@ Result<std::string> start_role(Process& process, Role role, const DaemonOptions&
       DFS_CHECK(start_broker(process, options, false));
       return options.listen;
     case Role::monitor: {
-      const auto started = start_monitor(process, options, options.brokers.front(), {});
+      const auto started = start_monitor(process, options, options.brokers.front(), {}, refused);
       return started ? Result<std::string>(std::string()) : started.error();
     }
     case Role::lock:
@@ -421,7 +431,7 @@ Result<std::string> start_role(Process& process, Role role, const DaemonOptions&
     case Role::storage:
       return start_storage(process, options, std::move(refused));
     case Role::agent:
-      DFS_CHECK(start_agent(process, options));
+      DFS_CHECK(start_agent(process, options, std::move(refused)));
       return std::string();
     case Role::gateway:
       return start_gateway(process, options);
@@ -454,8 +464,10 @@ int run_daemon(Role role, DaemonOptions options) {
     const bool misfit = error.code == Code::invalid || error.code == Code::exists;
     return misfit ? kExitUsage : exit_code_of(error.code);
   };
+  if (auto reached = check_loopback_names(role, options); !reached) return refuse(reached.error());
   const auto mounted = mounted_of(directories_of(role, options));
   if (!mounted) return refuse(mounted.error());
+  if (role == Role::storage) accept_new_disks(*mounted);
   auto security = make_security(role, options, *mounted);
   if (!security) return refuse(security.error());
   options.security = *security;

@@ -44,8 +44,8 @@ void add_membership(Settings& settings, DaemonOptions& options) {
   settings.add("bootstrap", options.bootstrap,
                "found a new cluster; only once, for the first head, with an empty data directory");
   settings.add("join", options.join,
-               "brokers of the cluster that this head joins; read only when its data directory is "
-               "empty (repeatable)");
+               "brokers of the cluster that this head joins; later it looks there for heads whose "
+               "addresses have changed (repeatable)");
   settings.add(
       "restore", options.monitor.restore,
       "bring back the cluster with this id, after it lost its heads or their majority; see "

@@ -42,8 +42,8 @@ inline bool is_public_key(std::string_view text) {
 }
 
 // The answer names the node; a node that joins again (same uuid) gets its number back. Error
-// `denied`, cause `reason`: "removed" (for good), or what is wrong with the token (agents.h).
-// Why it cannot be the key of what a node signs; null: it can, or there is none.
+// `denied`, cause `reason`: "removed" (for good), "clone", or what is wrong with the token
+// (agents.h). Why it cannot be the key of what a node signs; null: it can, or there is none.
 inline const char* bad_node_key(const Blob& verify_key) {
   const size_t size = verify_key.bytes.size();
   return size == 0 || size == kVerifyKeyBytes ? nullptr : "verify_key is not 32 bytes";
@@ -72,6 +72,7 @@ struct Join {
   std::string token = {};  // of a node that joins for the first time, where one is asked for
   std::string key = {};    // the public key of the connection it joins on; empty: no encryption
   Blob verify_key = {};    // of what it signs for other nodes (grant.h); empty: nothing
+  uint64_t boot = 0;       // as in its heartbeats; 0: not told, and nobody checks for a clone
   using Reply = JoinReply;
   const char* invalid() const {
     if (uuid.size() != 32 || uuid.find_first_not_of("0123456789abcdef") != std::string::npos) {
@@ -84,7 +85,7 @@ struct Join {
     return bad_node_key(verify_key);
   }
   DFS_MESSAGE(Join, uuid, cluster, endpoint, host, rack, total_bytes, used_bytes, feature_level,
-              node, token, key, verify_key)
+              node, token, key, verify_key, boot)
 };
 
 // Background work of a storage node's own.
@@ -117,9 +118,16 @@ struct Heartbeat {
   uint64_t losses = 0;  // grows when blocks are found damaged or gone: the groups need a look
   std::vector<NodeJob> jobs = {};  // what runs in the background
   uint64_t denied = 0;             // requests refused for want of a right, since the start
+  // Blocks of groups that the node has left, of which no member has shown a good copy yet.
+  uint64_t blocks_stranded = 0;
   DFS_MESSAGE(Heartbeat, node, boot, sequence, epoch, total_bytes, used_bytes, blocks, jobs_queued,
               bytes_written, bytes_read, accepts_writes, blocks_bad, directories,
-              directories_failed, losses, jobs, denied)
+              directories_failed, losses, jobs, denied, blocks_stranded)
+
+  // Then it takes no writes, but it is not full.
+  bool all_disks_failed() const {
+    return directories_failed != 0 && directories_failed >= directories;
+  }
 };
 
 enum class NodeState : uint8_t { up = 1, down = 2 };
@@ -237,7 +245,9 @@ struct SocketRefusals {
   uint64_t requests = 0;      // in a name, or as a role, that is not their sender's
   uint64_t publications = 0;  // heartbeats and events in another's name
   uint64_t lost = 0;          // publications that a subscriber was too slow for
-  DFS_FIELDS(connections, floods, requests, publications, lost)
+  // Of nodes that came a moment before this head knew them; not among `connections`.
+  uint64_t early_connections = 0;
+  DFS_FIELDS(connections, floods, requests, publications, lost, early_connections)
 };
 
 // The copy of the heads' data on the storage nodes. Only the leader knows it.

@@ -33,6 +33,7 @@ dfs_library(dfs_monitor
   freeing.cc
   given.cc
   grant_keys.cc
+  head_finder.cc
   heads.cc
   heard_counts.cc
   history.cc
@@ -65,6 +66,7 @@ dfs_library(dfs_monitor
   news.cc
   new_incarnation.cc
   restorer.cc
+  node_clones.cc
   note_denied.cc
   open_file.cc
   open_key.cc

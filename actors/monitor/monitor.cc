@@ -90,6 +90,8 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
       machine(table_),
       replica(bus_, disk_, table_, machine, replica_settings(settings)),
       calls(bus_),
+      finder(bus_, calls, replica,
+             {settings.broker, settings.other_brokers, settings.refused_as_clone}),
       ticket_checker(bus_, calls, settings.ticket_trust) {
   calls.set_pass([this] { return own_pass(); });
   ticket_checker.use_clock([this] { return replica.time_ms(); });
@@ -152,6 +154,7 @@ void Monitor::State::open() {
     opened = true;
     if (stopping) return;
     heads_changed();
+    finder.begin(identity);
     bus.subscribe(std::string(kHeartbeatTopic) + "storage/");
     bus.subscribe(std::string(kHeartbeatTopic) + kAgentService);
     bus.subscribe(kCountsTopic);
@@ -170,6 +173,7 @@ void Monitor::State::lead() {
   leading = true;
   ++reigns;
   reign = Reign();
+  reign.clones = std::make_unique<NodeClones>(bus, calls, members, settings.down_after);
   cluster().exists() ? serve() : create_cluster();
 }
 
@@ -210,8 +214,10 @@ void Monitor::State::serve() {
   if (!superseded) reign.announcer->begin("monitor", replica.term());
   reign.check_timer = bus.after(settings.check_interval, [this] { check_nodes(); });
   scope.spawn(forget_beginning());
-  if (lock) lock->lead();
-  report_ready({});
+  if (!lock) return report_ready({});
+  lock->lead();
+  // Whoever reads "ready" may end the process, and relies on the first password.
+  lock->after_founding([this] { report_ready({}); });
 }
 
 // What presumes that the cluster knows its groups and objects.
@@ -247,6 +253,7 @@ void Monitor::State::stop(std::function<void()> stopped) {
   restorer.reset();
   cancel_timers();
   scope.clear();
+  finder.stop();
   const Error error{Code::stopping, "the monitor is shutting down"};
   refuse_waiting_plans(error);
   refuse_waiting_for_space(error);
@@ -293,8 +300,10 @@ void Monitor::link_down(const Link& link) {
   state_->calls.link_down(link);
 }
 
+// A first password that was told must become valid.
 void Monitor::stop(std::function<void()> stopped) {
-  state_->stop(std::move(stopped));
+  if (!state_->lock) return state_->stop(std::move(stopped));
+  state_->lock->after_founding([this, stopped = std::move(stopped)] { state_->stop(stopped); });
 }
 
 const Replica& Monitor::replica() const {

@@ -18,10 +18,12 @@
 #include "actors/monitor/archiving.h"
 #include "actors/monitor/commands.h"
 #include "actors/monitor/freeing.h"
+#include "actors/monitor/head_finder.h"
 #include "actors/monitor/heard_counts.h"
 #include "actors/monitor/members.h"
 #include "actors/monitor/monitor.h"
 #include "actors/monitor/monitor_machine.h"
+#include "actors/monitor/node_clones.h"
 #include "actors/monitor/operation_table.h"
 #include "actors/monitor/repairs.h"
 #include "actors/monitor/restorer.h"
@@ -100,6 +102,7 @@ struct Monitor::State : Service {
   Task<Result<bool>> take_identity();
   Task<Result<void>> look_around();
   Task<Result<void>> check_cluster_is_gone(std::string gone);
+  Task<Result<void>> take_place();
   Task<Result<bool>> found(Beginning unfinished);
   Task<Result<bool>> join(Beginning unfinished);
   Task<Result<bool>> restore();
@@ -312,6 +315,7 @@ struct Monitor::State : Service {
   // Heads (heads.cc).
   Result<void> check_not_removed(const std::string& uuid);
   void on(const Envelope& envelope, const AddHead& request);
+  void on(const Envelope& envelope, const GreetHead& request);
   void on(const Envelope& envelope, const RemoveHead& request);
   void on(const Envelope& envelope, const TransferLead& request);
   void on(const Envelope& envelope, const ListHeads& request);
@@ -354,6 +358,7 @@ struct Monitor::State : Service {
   MonitorMachine machine;
   Replica replica;
   Calls calls;
+  HeadFinder finder;
   TicketChecker ticket_checker;
   std::unique_ptr<Lock> lock;     // on the same log; null without settings.lock
   Requester asker = superuser();  // of the request that is being received
@@ -406,6 +411,7 @@ struct Monitor::State : Service {
     std::unique_ptr<Announcer> announcer;
     std::unique_ptr<Repairs> repairs;
     std::unique_ptr<Archiving> archiving;  // while it serves
+    std::unique_ptr<NodeClones> clones;
     Instant last_check;
     Bus::TimerId check_timer = 0;
     std::set<NodeId> changing;       // a change of state is on its way into the log

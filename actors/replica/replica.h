@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "actors/disk.h"
 #include "actors/replica/identity.h"
@@ -150,6 +151,12 @@ class Replica {
   // The log keeps the entries after this one too, up to a few times its usual size.
   void keep_log_after(std::optional<LogIndex> index);
   void lend_checkpoint(std::function<void(Result<std::shared_ptr<const Checkpoint>>)> done);
+
+  // On any member: another member has these addresses now. The leader writes them into the log.
+  void moved(const Member& member);
+  // The newest members of the log, also if their entry is not committed. The others have the
+  // addresses of moved(), this member has those of the log. Empty while the replica does not run.
+  std::vector<Member> places() const;
 
   bool leading() const;
   uint32_t level() const;  // the feature level that all members have
