@@ -97,9 +97,11 @@ class Context {
   void print(std::string_view line);
   // The same for any bytes, such as many lines; false when it failed.
   bool write(std::string_view bytes);
-  // The line that says what was done. People get it on stderr, when that is a terminal. With --json
-  // it is a result on stdout, or on stderr when stdout carries the file.
+  // The line that says what was done, on stdout, unless --quiet. Scripts read it. When stdout
+  // carries a file, it goes to stderr, and only to a terminal or as JSON.
   void summary(std::string_view line, bool stdout_is_data = false);
+  // The same for a command whose stdout stays empty without --json.
+  void remark(std::string_view line, bool stdout_is_data = false);
 
   int status() const { return status_; }
   bool reader_left() const { return reader_left_; }  // of stdout, as head(1) does

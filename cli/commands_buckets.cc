@@ -30,9 +30,9 @@ int change_bucket(Context& context, const BucketOptions& options, BucketAction a
     line.add("command", context.command).add("bucket", options.name).add("path", *path);
     context.print(line.raw("receipt", to_json(reply->receipt)).str());
   } else if (action == BucketAction::create) {
-    context.summary("bucket " + options.name + " is the directory " + printable(*path));
+    context.remark("bucket " + options.name + " is the directory " + printable(*path));
   } else {
-    context.summary("bucket " + options.name + " is removed");
+    context.remark("bucket " + options.name + " is removed");
   }
   return context.status();
 }

@@ -274,7 +274,7 @@ int forget(Context& context, const std::vector<std::string>& paths) {
       line.add("command", context.command).add("path", *path).add("versions", reply->versions);
       context.print(line.add("bytes", reply->bytes).add("more", reply->more).str());
     } else {
-      context.summary(printable(*path) + ": " + forgotten_text(*reply));
+      context.remark(printable(*path) + ": " + forgotten_text(*reply));
     }
   }
   return context.status();

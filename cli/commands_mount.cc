@@ -71,9 +71,9 @@ int run_helper(Context& context, const std::vector<std::string>& command,
 int tell_of_mount(Context& context, const std::string& done, const LocalMount& mount) {
   JsonLine line;
   line.add("command", context.command).add("path", mount.path).add("directory", mount.directory);
-  context.summary(context.json()
-                      ? line.str()
-                      : done + " " + printable(mount.path) + " at " + printable(mount.directory));
+  context.remark(context.json()
+                     ? line.str()
+                     : done + " " + printable(mount.path) + " at " + printable(mount.directory));
   return context.status();
 }
 

@@ -23,9 +23,9 @@ int create_snapshot(Context& context, const SnapshotOptions& wanted) {
     line.add("command", context.command).add("snapshot", wanted.name).add("path", *path);
     context.print(line.raw("receipt", to_json(reply->receipt)).str());
   } else {
-    context.summary("snapshot " + printable(wanted.name) + " keeps " + printable(*path) +
-                    " as it is after log entry " + std::to_string(reply->receipt.index) +
-                    "; read it with --at " + typed_snapshot(wanted.name, wall_ms()));
+    context.print("snapshot " + printable(wanted.name) + " keeps " + Context::shown(*path) +
+                  " as it is after log entry " + std::to_string(reply->receipt.index) +
+                  "; read it with --at " + typed_snapshot(wanted.name, wall_ms()));
   }
   return context.status();
 }
@@ -54,8 +54,8 @@ int delete_snapshots(Context& context, const std::vector<std::string>& names) {
       line.add("command", context.command).add("snapshot", name);
       context.print(line.raw("receipt", to_json(reply->receipt)).str());
     } else {
-      context.summary("snapshot " + printable(name) +
-                      " is deleted; what only it kept is forgotten in the background");
+      context.print("snapshot " + printable(name) +
+                    " is deleted; what only it kept is forgotten in the background");
     }
   }
   return context.status();

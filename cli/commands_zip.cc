@@ -67,8 +67,8 @@ int zip(Context& context, const ZipOptions& options) {
   }
   JsonLine line;
   line.add("command", context.command).add("output", options.output).add("bytes", *bytes);
-  context.summary(context.json() ? line.str() : options.output + "  " + human_bytes(*bytes),
-                  to_stdout);
+  context.remark(context.json() ? line.str() : options.output + "  " + human_bytes(*bytes),
+                 to_stdout);
   return context.status();
 }
 

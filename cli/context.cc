@@ -323,9 +323,12 @@ void Context::summary(std::string_view line, bool stdout_is_data) {
     const std::scoped_lock lock(output_mutex());
     clear_progress_line();
   }
-  if (json()) return stdout_is_data ? say(line) : print(line);
-  // People look at a terminal. Elsewhere cron would send the line as mail.
-  if (isatty(STDERR_FILENO) != 0) say(line);
+  if (!stdout_is_data) return print(line);
+  if (json() || isatty(STDERR_FILENO) != 0) say(line);
+}
+
+void Context::remark(std::string_view line, bool stdout_is_data) {
+  summary(line, stdout_is_data || !json());
 }
 
 std::string Context::shown(std::string_view name) {

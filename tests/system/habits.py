@@ -86,17 +86,27 @@ def cron_sends_no_mail_and_a_pipe_that_closes_is_no_failure(t: Context) -> None:
         check_equal((read.out, read.err), ("content\n", ""), " ".join(arguments))
     tree = os.path.join(t.memory, "many")
     os.mkdir(tree)
-    silent = ("put /etc/hostname /f", f"get /f '{t.path('got')}'", f"put -r '{tree}' /",
-              f"get -r /many '{t.path('many')}'", f"sync '{tree}' zdfs:/many", "cp -r /many /copy",
-              "append /etc/hostname /f", "truncate --size 3 /f", "snapshot create daily /",
-              "restore --at daily /f", "snapshot delete daily", "history forget /f")
-    for words in silent:
-        run = cluster.ctl(*shlex.split(words))
-        check_equal((run.out, run.err), ("", ""), words)
-    # A person sees what became of it, and a file that takes the results does not.
-    for words, told in (("get /f -", "crc32c="), ("put /etc/hostname /f", "crc32c="),
+    write_bytes(os.path.join(tree, "first"), b"1")
+    made = cluster.ctl("snapshot", "create", "daily", "/")
+    check("snapshot daily keeps /" in made.out, f"what a pipe gets: {made.out}")
+    # A pipe gets the closing line, unless the script asks for silence.
+    for words, told in (("restore --at daily /f", "had the content already"),
+                        ("put /etc/hostname /f", "put /f"),
+                        (f"get /f '{t.path('got')}'", "get /f"),
+                        (f"put -r '{tree}' /", "put /many"),
+                        (f"get -r /many '{t.path('many')}'", "get /many"),
                         (f"sync '{tree}' zdfs:/many", "unchanged"),
-                        ("snapshot create s /", "keeps")):
+                        ("cp -r /many /copy", "cp /copy"), ("append /etc/hostname /f", "append /f"),
+                        ("truncate --size 3 /f", "truncate /f")):
+        run = cluster.ctl(*shlex.split(words))
+        check(told in run.out and not run.err, f"{words}: {run.out!r}, {run.err!r}")
+        run = cluster.ctl("--quiet", *shlex.split(words))
+        check_equal((run.out, run.err), ("", ""), f"--quiet {words}")
+    check("is deleted" in cluster.ctl("snapshot", "delete", "daily").out, "what a pipe gets")
+    run = cluster.ctl("history", "forget", "/f")
+    check_equal((run.out, run.err), ("", ""), "history forget")
+    # A person sees what became of it, and a file that takes the results does not.
+    for words, told in (("get /f -", "crc32c="), ("history forget /f", "/f: ")):
         terminal = Terminal(cluster, "-c", f"'{t.bin}/dfsctl' {words} > /dev/null",
                             program=shutil.which("bash"))
         terminal.expect(told)
