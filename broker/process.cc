@@ -65,6 +65,13 @@ class StopGuard {
 
 }  // namespace
 
+void hold_hangups() {
+  sigset_t set;
+  sigemptyset(&set);
+  sigaddset(&set, SIGHUP);
+  pthread_sigmask(SIG_BLOCK, &set, nullptr);
+}
+
 void tune_malloc() {
   // Buffers of a block's part are allocated on one thread and freed on another, thousands of times
   // a second; mapping and unmapping each would cost more than copying it. Few arenas and a bounded
@@ -82,6 +89,7 @@ struct Process::State {
   std::shared_ptr<zmq::context_t> context;
   std::unique_ptr<ZapHandler> zap;
   int stop_fd = -1;
+  std::function<void()> hangup;
   std::vector<std::function<void()>> parts;  // each call destroys one, in reverse order
 
   void stop_parts() {
@@ -97,6 +105,7 @@ struct Process::State {
 Process::Process(ProcessSettings settings) : state_(std::make_unique<State>(std::move(settings))) {
   const sigset_t signals = stop_signals();
   pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+  hold_hangups();
   std::signal(SIGPIPE, SIG_IGN);
   tune_malloc();
   raise_descriptor_limit();
@@ -148,16 +157,20 @@ int Process::run() {
     std::fflush(stdout);
   }
   const sigset_t signals = stop_signals();
-  const int signal_fd = signalfd(-1, &signals, SFD_CLOEXEC);
+  sigset_t awaited = signals;
+  sigaddset(&awaited, SIGHUP);
+  const int signal_fd = signalfd(-1, &awaited, SFD_CLOEXEC);
   DFS_ASSERT(signal_fd >= 0);
   pollfd items[] = {{signal_fd, POLLIN, 0}, {state_->stop_fd, POLLIN, 0}};
-  while (poll(items, 2, -1) < 0) {
-  }
   // The signal that ended the wait is taken off before signals get their default action back: from
   // here on the next one ends the process.
-  if ((items[0].revents & POLLIN) != 0) {
+  while (true) {
+    if (poll(items, 2, -1) < 0) continue;
     signalfd_siginfo info{};
-    (void)!read(signal_fd, &info, sizeof info);
+    if ((items[0].revents & POLLIN) != 0) (void)!read(signal_fd, &info, sizeof info);
+    if (info.ssi_signo != SIGHUP) break;
+    log_event(Level::info, settings.name, "goes on after SIGHUP", {});
+    if (state_->hangup) state_->hangup();
   }
   close(signal_fd);
   std::signal(SIGTERM, SIG_DFL);
@@ -173,6 +186,10 @@ int Process::run() {
   log_event(Level::info, settings.name, "stopped", {});
   flush_log();
   return 0;
+}
+
+void Process::on_hangup(std::function<void()> act) {
+  state_->hangup = std::move(act);
 }
 
 void Process::request_stop() {

@@ -27,9 +27,9 @@ struct ProcessSettings {
 
 class Process {
  public:
-  // Blocks SIGTERM and SIGINT in this thread and those it starts (run() takes them), ignores
-  // SIGPIPE, tunes the allocator for 1 MiB buffers and opens the log; start() reports a log that
-  // could not be opened.
+  // Blocks SIGTERM, SIGINT and SIGHUP in this thread and those it starts (run() takes them),
+  // ignores SIGPIPE, tunes the allocator for 1 MiB buffers and opens the log; start() reports a log
+  // that could not be opened.
   explicit Process(ProcessSettings settings);
   // Stops what is still running, in reverse order.
   ~Process();
@@ -53,6 +53,8 @@ class Process {
   // Waits for SIGTERM or SIGINT (or request_stop()), then stops everything and returns the exit
   // status, 0. A second signal, or a stop over its deadline, ends the process at once.
   int run();
+  // run() calls `act` for each SIGHUP. That signal never ends the process.
+  void on_hangup(std::function<void()> act);
   // From any thread: makes run() return.
   void request_stop();
 
@@ -62,6 +64,9 @@ class Process {
   struct State;
   std::unique_ptr<State> state_;
 };
+
+// Keeps SIGHUP for run(). Process does it too; a program calls it if it has work before that.
+void hold_hangups();
 
 // Sets malloc so that buffers of a MiB are reused rather than mapped and unmapped for each part,
 // and memory given back stays bounded. Called by Process; other programs (dfsctl) call it first.

@@ -38,6 +38,7 @@ dfs_library(dfs_cli
   sync_plan.cc
   ticket_store.cc
   time_text.cc
+  tokens_view.cc
   top_view.cc
   trace_view.cc
   tree_view.cc
@@ -55,7 +56,9 @@ add_executable(dfsd
   data_directory.cc
   dfsd.cc
   init.cc
-  mounts.cc)
+  lost_password.cc
+  mounts.cc
+  start_gateway.cc)
 target_link_libraries(dfsd PRIVATE
   dfs_allocator dfs_cli dfs_agent dfs_gateway dfs_lock dfs_monitor dfs_replica dfs_session
   dfs_storage dfs_disk dfs_broker CLI11::CLI11)

@@ -8,6 +8,8 @@
 #include "cli/colours.h"
 #include "cli/commands.h"
 #include "cli/nodes_view.h"
+#include "cli/time_text.h"
+#include "cli/tokens_view.h"
 #include "messages/clocks.h"
 
 namespace dfs::cli {
@@ -143,6 +145,10 @@ void print_summary(Context& context, const StatusView& view) {
                 leader_text(view.heads.list));
   if (const std::string warnings = warnings_text(status); !warnings.empty()) {
     context.print("warning  " + painted_for(STDOUT_FILENO, Colour::warning, warnings));
+  }
+  for (const Ending& ending : status.endings) {
+    context.print("warning  " +
+                  painted_for(STDOUT_FILENO, Colour::warning, ending_text(ending, wall_ms())));
   }
   context.print("monitor  " + status.monitor + ", up " +
                 human_duration(std::chrono::milliseconds(status.uptime_ms)) + ", log index " +

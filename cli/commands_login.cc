@@ -4,6 +4,7 @@
 #include "cli/homes.h"
 #include "cli/passwords.h"
 #include "cli/ticket_store.h"
+#include "cli/tokens_view.h"
 #include "messages/ticket.h"
 
 namespace dfs::cli {
@@ -29,6 +30,7 @@ int greet(Context& context, const TicketReply& session, bool print_ticket,
     line.add("command", context.command).add("user", session.user);
     line.add("role", name_of(session.role)).add("expires_ms", session.expires_ms);
     if (!home.empty()) line.add("home", home);
+    if (!session.ended.empty()) line.raw("ended", ended_json(session.ended));
     context.print(line.add("must_change", session.must_change).str());
     return context.status();
   }
@@ -49,19 +51,48 @@ int take(Context& context, const TicketReply& session, bool print_ticket,
   return greet(context, session, print_ticket, home);
 }
 
-// Without one the user is logged in all the same.
-std::string make_home(Context& context, const TicketReply& session) {
+// Runs a flow with the ticket of this session.
+template <class T>
+Result<T> run_as(Context& context, const TicketReply& session,
+                 std::function<Task<Result<T>>(Client&)> flow) {
   const auto show = [&](const std::string& ticket) {
     context.session().post([ticket](Client& client) { client.set_ticket(ticket); });
   };
   const std::string before = context.ticket();
   show(session.ticket.bytes);
-  const auto home = context.session().run<std::string>(
-      [&](Client& client) { return client.make_home(session.user); });
+  Result<T> result = context.session().run<T>(std::move(flow));
   show(before);
-  if (home) return *home;
+  return result;
+}
+
+Result<Home> own_home(Context& context, const TicketReply& session) {
+  return run_as<Home>(context, session,
+                      [&](Client& client) { return claim_home(client, session.user); });
+}
+
+// The name is taken. If an earlier signup took it and made no home, this one finishes that.
+int finish_sign_up(Context& context, const LoginOptions& options, const Blob& password,
+                   const Error& taken) {
+  const auto session = context.session().run<TicketReply>([&](Client& client) {
+    return client.log_in({options.user, password});
+  });
+  if (!session) return context.fail("", taken);
+  const Result<Home> home = own_home(context, *session);
+  if (home) return take(context, *session, options.print_ticket, home->path);
+  if (is_passing(home.error())) return fail_without_home(context, options.user, home.error());
+  (void)run_as<LogOutReply>(context, *session,
+                            [](Client& client) { return client.log_out(false); });
+  return context.fail("", taken);
+}
+
+// Without a home the user is logged in all the same.
+int welcome(Context& context, const LoginOptions& options, const TicketReply& session) {
+  const Result<Home> home = own_home(context, session);
+  take(context, session, options.print_ticket, home ? home->path : std::string());
+  if (home) return context.status();
+  if (is_passing(home.error())) return fail_without_home(context, options.user, home.error());
   context.say(why_no_home(session.user, home.error()));
-  return {};
+  return context.status();
 }
 
 int log_in(Context& context, const LoginOptions& options, bool sign_up) {
@@ -76,9 +107,12 @@ int log_in(Context& context, const LoginOptions& options, bool sign_up) {
   auto session = context.session().run<TicketReply>([&](Client& client) {
     return sign_up ? client.sign_up({options.user, secret}) : client.log_in({options.user, secret});
   });
+  if (sign_up && session.code() == Code::exists) {
+    return finish_sign_up(context, options, secret, session.error());
+  }
   if (!session) return context.fail("", session.error());
-  const std::string home = sign_up ? make_home(context, *session) : std::string();
-  return take(context, *session, options.print_ticket, home);
+  if (sign_up) return welcome(context, options, *session);
+  return take(context, *session, options.print_ticket);
 }
 
 int log_out(Context& context, const LoginOptions& options) {
@@ -109,6 +143,9 @@ int change_password(Context& context, const LoginOptions& options) {
   auto session = context.session().run<TicketReply>(
       [&](Client& client) { return client.change_password(request); });
   if (!session) return context.fail("", session.error());
+  if (!context.json()) {
+    for (const std::string& line : ended_lines(session->ended)) context.say(line);
+  }
   return take(context, *session, options.print_ticket);
 }
 

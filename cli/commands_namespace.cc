@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "actors/client/homes.h"
 #include "actors/client/local_attributes.h"
 #include "actors/client/memory_files.h"
 #include "cli/colours.h"
@@ -39,6 +40,11 @@ Result<MakeDir> make_dir_request(const MakeDirOptions& options) {
   return request;
 }
 
+bool is_administrator(Context& context) {
+  const auto ticket = unverified_ticket(context.ticket());
+  return ticket && ticket->role == dfs::Role::admin;
+}
+
 int make_dirs(Context& context, const MakeDirOptions& options) {
   auto request = make_dir_request(options);
   if (!request) return context.fail("", request.error());
@@ -51,6 +57,10 @@ int make_dirs(Context& context, const MakeDirOptions& options) {
     request->path = *path;
     auto made = context.session().run<MakeDirReply>(
         [&](Client& client) { return client.make_dir(*request); });
+    if (made.code() == Code::exists && is_administrator(context)) {
+      made = context.session().run<MakeDirReply>(
+          [&](Client& client) { return accept_unused_home(client, *request, made.error()); });
+    }
     if (!made) {
       if (made.code() == Code::not_found && !options.parents) {
         made.error().text += "; try -p to make the directories above too";

@@ -4,6 +4,7 @@
 #include "cli/homes.h"
 #include "cli/passwords.h"
 #include "cli/ticket_store.h"
+#include "cli/tokens_view.h"
 #include "messages/secure_random.h"
 #include "messages/ticket.h"
 
@@ -20,6 +21,8 @@ struct UserOptions {
   std::vector<uint32_t> groups;
   bool admin = false;
   bool home = false;
+  bool no_home = false;
+  bool service = false;
   uint32_t uid = kNobodyUid;
   std::string open;
 };
@@ -119,26 +122,51 @@ int add_user(Context& context, const UserOptions& options) {
   request.role = options.admin ? UserRole::admin : UserRole::user;
   request.uid = options.uid;
   if (const char* why = request.invalid()) return context.fail("", Error{Code::usage, why});
-  const auto reply =
-      context.session().run<UserReply>([&](Client& client) { return client.add_user(request); });
-  if (!reply) return context.fail("", reply.error());
-  tell(context, reply, "is added, uid " + std::to_string(reply->user.uid), *password);
-  const std::string trouble = options.home ? give_home(context, reply->user) : "";
-  if (!trouble.empty()) context.say(trouble);
-  return context.status();
+  if (options.service) password->made_up = false;  // nobody learns it
+  if (options.service || options.no_home) {
+    const auto reply =
+        context.session().run<UserReply>([&](Client& client) { return client.add_user(request); });
+    if (!reply) return context.fail("", reply.error());
+    return tell(context, reply, "is added, uid " + std::to_string(reply->user.uid), *password);
+  }
+  const auto added = context.session().run<Invited>(
+      [&](Client& client) { return invite_user(client, request, options.home); });
+  if (!added) return context.fail("", added.error());
+  const UserView& user = added->reply.user;
+  if (added->has_password) {
+    tell(context, added->reply, "is added, uid " + std::to_string(user.uid), *password);
+  } else {
+    tell(context, added->reply, "was there already, and keeps their password");
+  }
+  return give_home(context, user);
+}
+
+// Makes a change that ends the sessions of a user, and names the tokens among them.
+Result<UserReply> naming_tokens(Context& context, const std::string& user,
+                                std::function<Task<Result<UserReply>>(Client&)> flow) {
+  ListSessions all;
+  all.user = user;
+  auto before =
+      context.session().run<SessionList>([&](Client& client) { return client.sessions(all); });
+  if (!before && is_passing(before.error())) return before.error();
+  Result<UserReply> reply = context.session().run<UserReply>(std::move(flow));
+  if (!reply || !before || context.json()) return reply;
+  std::erase_if(before->sessions, [](const SessionView& one) { return !one.token; });
+  for (const std::string& line : ended_lines(before->sessions)) context.say(line);
+  return reply;
 }
 
 int remove_user(Context& context, const UserOptions& options) {
-  const auto reply = context.session().run<UserReply>(
-      [&](Client& client) { return client.remove_user(options.user); });
+  const auto reply = naming_tokens(
+      context, options.user, [&](Client& client) { return client.remove_user(options.user); });
   return tell(context, reply, "is removed; their files stay");
 }
 
 int change(Context& context, ChangeUser request, const std::string& what,
            const FirstPassword& password = {}) {
   if (const char* why = request.invalid()) return context.fail("", Error{Code::usage, why});
-  const auto reply =
-      context.session().run<UserReply>([&](Client& client) { return client.change_user(request); });
+  const auto reply = naming_tokens(context, request.user,
+                                   [&](Client& client) { return client.change_user(request); });
   return tell(context, reply, what + "; their sessions ended", password);
 }
 
@@ -196,21 +224,25 @@ UserOptions& on_user(Command command, auto run, auto... more) {
   return options;
 }
 
-void add_first_password(Command command, UserOptions& options) {
-  command.option("--password-file", options.password_file,
-                 "file with the first password, - for stdin; else one is made up");
+Option add_first_password(Command command, UserOptions& options) {
+  return command.option("--password-file", options.password_file,
+                        "file with the first password, - for stdin; else one is made up");
 }
 
 void declare_user_commands(Command dfsctl) {
   Command user = dfsctl.add_group("user", "the users, for administrators", {"dfsctl user list"});
   user.add("list", "all users; an ordinary user sees only their own row", {"dfsctl user list"})
       .runs(list_users);
-  Command add = user.add("add", "add a user", {"dfsctl user add ada"});
+  Command add = user.add("add", "add a user, with a home", {"dfsctl user add ada"});
   UserOptions& options = on_user(add, add_user);
   add.flag("--admin", options.admin, "an administrator");
-  add.flag("--home", options.home, "make the user's directory in /home, too");
+  const Option home = add.flag("--home", options.home, "make the home also if the user is there");
+  add.flag("--no-home", options.no_home, "make no directory in /home").excludes(home);
   add.option("--uid", options.uid, "the number; else the next one");
-  add_first_password(add, options);
+  const Option password = add_first_password(add, options);
+  add.flag("--service", options.service, "an owner of tokens: no password and no home")
+      .excludes(home)
+      .excludes(password);
   Command reset =
       user.add("password", "give a user another first password", {"dfsctl user password ada"});
   add_first_password(reset, on_user(reset, reset_password));

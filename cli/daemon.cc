@@ -17,12 +17,12 @@
 #include "broker/process.h"
 #include "broker/refusals.h"
 #include "broker/text_file.h"
-#include "broker/watching.h"
 #include "broker/whole_file.h"
 #include "cli/data_directory.h"
 #include "cli/exit_codes.h"
 #include "cli/marker.h"
 #include "cli/mounts.h"
+#include "cli/start_gateway.h"
 #include "cli/ticket_store.h"
 #include "messages/fence_proof.h"
 #include "messages/users.h"
@@ -320,65 +320,6 @@ Result<void> start_agent(Process& process, const DaemonOptions& options) {
   auto started = process.start(std::move(actor), make);
   if (!started) return std::move(started).error();
   return {};
-}
-
-Result<std::string> read_file(const std::string& path) {
-  constexpr size_t kBytesMax = 16 << 20;  // a file of the console may be large
-  auto bytes = read_whole_file(path, kBytesMax);
-  if (!bytes) return Error{Code::not_found, bytes.error().text};
-  if (bytes->empty()) return Error{Code::not_found, path + ": it is empty"};
-  return bytes;
-}
-
-Result<std::string> read_s3_ticket(const std::string& path) {
-  using std::filesystem::perms;
-  DFS_VALUE(const std::string text, read_file(path));
-  std::error_code failed;
-  const perms mode = std::filesystem::status(path, failed).permissions();
-  if ((mode & (perms::group_all | perms::others_all)) != perms::none) {
-    return Error{Code::usage, "other users can read the s3-ticket; run: chmod 600 " + path};
-  }
-  return text.substr(0, text.find_first_of("\r\n", 1));
-}
-
-// Returns its addresses, as the ready line has them.
-Result<std::string> start_gateway(Process& process, const DaemonOptions& options) {
-  GatewaySettings settings;
-  settings.http = options.http;
-  settings.http.listen = options.listen;
-  settings.s3 = options.s3;
-  settings.spreads_reads = options.spread_reads;
-  if (options.s3.ticket.starts_with('@')) {
-    DFS_VALUE(settings.s3.ticket, read_s3_ticket(options.s3.ticket.substr(1)));
-  }
-  if (!options.tls_certificate.empty()) {
-    auto certificate = read_file(options.tls_certificate);
-    if (!certificate) return certificate.error();
-    auto key = read_file(options.tls_key);
-    if (!key) return key.error();
-    settings.http.certificate = std::move(*certificate);
-    settings.http.certificate_key = std::move(*key);
-  }
-  if (!options.console.empty()) {
-    settings.console = [directory = options.console](const std::string& path) {
-      if (path.find("..") == path.npos) return read_file(directory + path);
-      return Result<std::string>(Code::not_found, "there is nothing at " + path);
-    };
-  }
-  ActorSettings actor;
-  actor.address = "gateway";
-  actor.brokers = options.brokers;
-  auto started = process.start(std::move(actor), [settings](Bus& bus) {
-    return std::make_unique<Gateway>(bus, dynamic_cast<Watching&>(bus), settings);
-  });
-  if (!started) return std::move(started).error();
-  std::promise<std::string> told;
-  (*started)->post([&told](Actor& running) {
-    const auto& gateway = static_cast<Gateway&>(running);
-    const std::string s3 = gateway.s3_address();
-    told.set_value(gateway.address() + (s3.empty() ? "" : " s3=" + s3));
-  });
-  return told.get_future().get();
 }
 
 // Starts the parts of `role`; returns where it listens, or empty.

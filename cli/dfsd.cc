@@ -9,9 +9,11 @@
 #include <vector>
 
 #include "broker/config.h"
+#include "broker/process.h"
 #include "cli/daemon.h"
 #include "cli/exit_codes.h"
 #include "cli/init.h"
+#include "cli/lost_password.h"
 #include "cli/man_pages.h"
 
 namespace {
@@ -90,6 +92,7 @@ int main(int argc, char** argv) {
   }
   int status = dfs::cli::kExitOk;  // of what is no role
   dfs::cli::add_key_commands(app, status);
+  dfs::cli::add_password_command(app, status);
   add_man_command(app, status);
   const std::vector<std::string> arguments(argv + 1, argv + argc);
   try {
@@ -116,6 +119,7 @@ int main(int argc, char** argv) {
     if (auto good = dfs::cli::check_options(choice.role, choice.options); !good) {
       return misuse(where, good.error().text);
     }
+    dfs::hold_hangups();
     ::umask(077);  // what a daemon keeps or logs is for nobody else on the machine
     return dfs::cli::run_daemon(choice.role, choice.options);
   }

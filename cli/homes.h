@@ -3,16 +3,22 @@
 
 #include <string>
 
+#include "actors/client/homes.h"
 #include "cli/commands.h"
 #include "messages/users.h"
 
 namespace dfs::cli {
 
-// Makes the home of a user whom the asking administrator has added. Returns what the administrator
-// has to know of it; empty when all is well.
-std::string give_home(Context& context, const UserView& user);
+// Makes the home of a user whom the asking administrator has added, and says what they have to know
+// of it. Returns the exit status.
+int give_home(Context& context, const UserView& user);
 
-// Why a user who signed up has no home, after `error` of Client::make_home().
+// Whether the same command may get further later.
+bool is_passing(const Error& error);
+// Says that the user has no home yet, and how to finish. Returns the exit status.
+int fail_without_home(Context& context, const std::string& user, const Error& error);
+
+// Why a user who signed up has no home, after `error` of claim_home().
 std::string why_no_home(const std::string& user, const Error& error);
 
 }  // namespace dfs::cli

@@ -56,9 +56,7 @@ int open_abort_file(pid_t worker, const char* sign) {
 
 // It counts its own waits and not the clock, so a machine that slept kills no worker.
 int watch_worker(const Forked& worker, Duration silence_max, int starter) {
-  sigset_t ending;
-  sigemptyset(&ending);
-  for (const int number : {SIGINT, SIGTERM, SIGHUP}) sigaddset(&ending, number);
+  const sigset_t ending = ending_signals(starter < 0);
   sigprocmask(SIG_BLOCK, &ending, nullptr);
   std::array<pollfd, 2> polled = {
       {{worker.pipe, POLLIN, 0}, {::signalfd(-1, &ending, 0), POLLIN, 0}}};
@@ -88,6 +86,14 @@ int watch_worker(const Forked& worker, Duration silence_max, int starter) {
 
 }  // namespace
 
+sigset_t ending_signals(bool foreground) {
+  sigset_t ending;
+  sigemptyset(&ending);
+  for (const int number : {SIGINT, SIGTERM}) sigaddset(&ending, number);
+  if (foreground) sigaddset(&ending, SIGHUP);
+  return ending;
+}
+
 void leave_terminal() {
   const int null = ::open("/dev/null", O_RDWR);
   for (const int descriptor : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO})
@@ -100,6 +106,7 @@ void leave_terminal() {
 int run_watched(Duration silence_max, bool foreground,
                 const std::function<int(const SignOfLife&)>& worker) {
   std::signal(SIGPIPE, SIG_IGN);
+  if (!foreground) std::signal(SIGHUP, SIG_IGN);
   ::closefrom(STDERR_FILENO + 1);
   const Forked watchdog = foreground ? Forked{0, -1} : fork_with_pipe(0);
   if (watchdog.pid != 0) {

@@ -2,6 +2,7 @@
 // worker hangs or dies, because programs cannot be killed while the worker owes them an answer.
 #pragma once
 
+#include <csignal>
 #include <functional>
 
 #include "broker/bus.h"
@@ -19,5 +20,8 @@ int run_watched(Duration silence_max, bool foreground,
 
 // Lets go of the terminal, the caller's pipes and the working directory.
 void leave_terminal();
+
+// The signals that end a mount. SIGHUP ends only one that lives on a terminal.
+sigset_t ending_signals(bool foreground);
 
 }  // namespace dfs::cli

@@ -171,9 +171,7 @@ void follow_ticket(Context& context, const sigset_t& ending) {
 }
 
 int serve(Context& context, const MountOptions& options, const SignOfLife& sign) {
-  sigset_t ending;
-  sigemptyset(&ending);
-  for (const int number : {SIGINT, SIGTERM, SIGHUP}) sigaddset(&ending, number);
+  const sigset_t ending = ending_signals(options.foreground);
   pthread_sigmask(SIG_BLOCK, &ending, nullptr);
   allow_many_files();
   // The session gets a thread for each job. Notices to the kernel may block four of them.

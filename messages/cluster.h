@@ -14,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "messages/endings.h"
 #include "messages/heads.h"
 #include "messages/ids.h"
 #include "messages/message.h"
@@ -262,9 +263,10 @@ struct ClusterStatus {
   uint64_t denied = 0;          // requests that this head refused for want of a right, or a ticket
   bool secure = false;          // the answering head takes encrypted connections alone
   SocketRefusals refused = {};
+  std::vector<Ending> endings = {};  // only the leader knows of certificates
   DFS_MESSAGE(ClusterStatus, cluster, health, reason, epoch, monitor, applied, uptime_ms, files,
               directories, pools, groups_healthy, groups_degraded, groups_down, nodes, heads,
-              freshness, content, authentication, denied, secure, refused)
+              freshness, content, authentication, denied, secure, refused, endings)
 };
 
 // `stale`: answered by any head, from what it knows.

@@ -279,6 +279,14 @@ enum class Type : uint16_t {
   OpenedShare = 730,
   GetSignUp = 731,
   SignUpState = 732,
+  ResetPassword = 1140,
+  PasswordReset = 1141,
+  GetFormerUids = 1142,
+  FormerUids = 1143,
+  NoteCertificate = 1144,
+  CertificateNoted = 1145,
+  GetHeadsTime = 1146,
+  HeadsTime = 1147,
 
   // locks
   AcquireLock = 750,

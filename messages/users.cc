@@ -65,6 +65,10 @@ const char* AddUser::invalid() const {
   return nullptr;
 }
 
+const char* ResetPassword::invalid() const {
+  return bad_new_user(user, password.bytes);
+}
+
 const char* ChangeUser::invalid() const {
   if (const char* why = bad_user(user)) return why;
   if (set_role && role != Role::user && role != Role::admin) return "the role is not known";

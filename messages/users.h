@@ -5,6 +5,7 @@
 //                          TicketReply, ListSessions, EndSession, ListUsers (of oneself)
 //   admin → lock:          AddUser, ChangeUser, RemoveUser, ListUsers, SetSignUp,
 //                          RotateTicketKey
+//   head → lock:           ResetPassword → PasswordReset
 //   lock ⇒ topic "tickets":  TicketKeys, whenever something changed and again and again
 //
 // A password travels only inside these requests, over an encrypted connection; what is kept of it
@@ -44,6 +45,24 @@ inline constexpr size_t kUsersMax = 100'000;
 const char* bad_user(const std::string& name);
 const char* bad_password(const std::string& password);
 
+struct SessionView {
+  uint64_t session = 0;
+  std::string user;
+  std::string label;  // of a service token; empty: a log-in
+  std::string source;
+  std::string below;
+  bool read_only = false;
+  int64_t began_ms = 0;
+  int64_t expires_ms = 0;
+  ForOthers others = ForOthers::none;
+  std::string access_key = {};  // these two as in AddAccessKey
+  bool gateway = false;
+  bool token = false;  // no log-in: a service token, an access key or a shared link
+  bool share = false;  // a shared link
+  DFS_FIELDS(session, user, label, source, below, read_only, began_ms, expires_ms, others,
+             access_key, gateway, token, share)
+};
+
 // A ticket, and what its holder should know of it.
 struct TicketReply {
   Blob ticket;
@@ -53,7 +72,8 @@ struct TicketReply {
   uint32_t lasts_ms = 0;     // from now on; renew it when half of that has passed
   bool must_change = false;  // the password is a first one: nothing else is allowed before
   Receipt receipt;
-  DFS_MESSAGE(TicketReply, ticket, user, role, expires_ms, lasts_ms, must_change, receipt)
+  std::vector<SessionView> ended = {};  // after ChangePassword: the tokens, keys and links
+  DFS_MESSAGE(TicketReply, ticket, user, role, expires_ms, lasts_ms, must_change, receipt, ended)
 };
 
 // Errors: `denied`, sign-up is closed; `exists`; `invalid`.
@@ -149,6 +169,31 @@ struct RemoveUser {
   const char* invalid() const { return bad_user(user); }
   DFS_MESSAGE(RemoveUser, user)
 };
+struct PasswordReset {
+  UserView user;
+  std::vector<SessionView> ended;  // the tokens, keys and links
+  DFS_MESSAGE(PasswordReset, user, ended)
+};
+// Gives an administrator a new first password, and unlocks them. The sender needs the key of the
+// heads, and no ticket. Errors: `denied`; `not_found`, there is no such administrator.
+struct ResetPassword {
+  std::string user;
+  Blob password;
+  using Reply = PasswordReset;
+  const char* invalid() const;
+  DFS_MESSAGE(ResetPassword, user, password)
+};
+struct FormerUids {
+  std::vector<uint32_t> uids;  // at most 1000
+  DFS_MESSAGE(FormerUids, uids)
+};
+// Tells the uids of removed users who had this name. Only administrators ask about others.
+struct GetFormerUids {
+  std::string user;
+  using Reply = FormerUids;
+  const char* invalid() const { return bad_user(user); }
+  DFS_MESSAGE(GetFormerUids, user)
+};
 struct UserList {
   std::vector<UserView> users;  // by name
   bool more = false;            // ask again with `after` = the last name
@@ -192,25 +237,10 @@ struct AddServiceToken {
   std::string below;  // a directory; empty: everything
   bool read_only = false;
   int64_t lasts_ms = 0;
-  ForOthers others = ForOthers::none;  // for a mount; only administrators make one, for themselves
+  ForOthers others = ForOthers::none;  // for a mount; only administrators make and own one
   using Reply = TicketReply;
   const char* invalid() const;
   DFS_MESSAGE(AddServiceToken, user, label, below, read_only, lasts_ms, others)
-};
-struct SessionView {
-  uint64_t session = 0;
-  std::string user;
-  std::string label;  // of a service token; empty: a log-in
-  std::string source;
-  std::string below;
-  bool read_only = false;
-  int64_t began_ms = 0;
-  int64_t expires_ms = 0;
-  ForOthers others = ForOthers::none;
-  std::string access_key = {};  // these two as in AddAccessKey
-  bool gateway = false;
-  DFS_FIELDS(session, user, label, source, below, read_only, began_ms, expires_ms, others,
-             access_key, gateway)
 };
 struct SessionList {
   std::vector<SessionView> sessions;  // by number

@@ -102,7 +102,7 @@ const std::vector<IncludeRule> kIncludeRules = {
      {}},
     {"actors/gateway/http_",
      Words{"messages/", "actors/gateway/", "broker/watching.h"} + kSeams,
-     {"microhttpd"}},
+     {"microhttpd", "gnutls"}},
     {"actors/gateway/s3/checksums.", {"messages/", "actors/gateway/s3/"}, {"isa-l"}},
     {"actors/gateway/s3/xml.", {"messages/", "actors/gateway/"}, {"expat"}},
     {"actors/gateway/dav/xml.", {"messages/", "actors/gateway/"}, {"expat"}},
@@ -124,7 +124,7 @@ const std::vector<IncludeRule> kIncludeRules = {
 };
 const Words kLibraries = {"msgpack",    "isa-l",         "zmq",     "spdlog", "CLI",
                           "rocksdb",    "doctest",       "openssl", "sodium", "histedit",
-                          "microhttpd", "fuse_lowlevel", "expat"};
+                          "microhttpd", "fuse_lowlevel", "expat",   "gnutls"};
 
 Complaints check_includes(const Files& files) {
   Complaints complaints;

@@ -18,6 +18,7 @@ dfs_library(dfs_client
   events.cc
   fsck.cc
   heads.cc
+  homes.cc
   in_place.cc
   journal.cc
   links.cc

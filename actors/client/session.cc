@@ -14,16 +14,16 @@ namespace {
 
 constexpr auto kCancelPoll = std::chrono::milliseconds(50);
 
-std::string random_address() {
+std::string random_address(const char* kind) {
   std::random_device entropy;
   char text[32];
-  std::snprintf(text, sizeof text, "client/%08x%08x", entropy(), entropy());
+  std::snprintf(text, sizeof text, "%s/%08x%08x", kind, entropy(), entropy());
   return text;
 }
 
 ActorSettings actor_settings(const SessionSettings& settings) {
   ActorSettings actor;
-  actor.address = random_address();
+  actor.address = random_address(settings.as_head ? "head" : "client");
   actor.brokers = settings.brokers;
   actor.pool_threads = settings.pool_threads;
   actor.security = settings.security;

@@ -28,6 +28,7 @@ struct SessionSettings {
   std::shared_ptr<DiskCache> cache = {};          // see ClientSettings
   bool trusts_events = false;                     // likewise
   bool spreads_reads = false;                     // likewise
+  bool as_head = false;  // its address is that of a head; `security` must have the key of the heads
 };
 
 // Any thread may call any method, several at once. The constructor does not connect to anything

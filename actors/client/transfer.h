@@ -36,6 +36,7 @@ struct Workbench {
 template <Request R>
 std::string service_of(const R& request) {
   if constexpr (R::kType >= Type::SignUp && R::kType <= Type::LockList) return "lock";
+  if constexpr (R::kType >= Type::ResetPassword && R::kType <= Type::HeadsTime) return "lock";
   if constexpr (requires { request.stale; }) {
     if (request.stale) return "monitor-replica";
   }

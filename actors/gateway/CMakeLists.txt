@@ -1,4 +1,5 @@
 pkg_check_modules(MICROHTTPD REQUIRED IMPORTED_TARGET libmicrohttpd)
+pkg_check_modules(GNUTLS REQUIRED IMPORTED_TARGET gnutls)
 pkg_check_modules(EXPAT REQUIRED IMPORTED_TARGET expat)
 
 # The files of the console, as a part of the program.
@@ -17,6 +18,7 @@ set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/console_files.cc
 dfs_library(dfs_gateway
   access_handlers.cc
   access_lists.cc
+  certificate_watch.cc
   cluster_handlers.cc
   conditions.cc
   console.cc
@@ -40,6 +42,7 @@ dfs_library(dfs_gateway
   gzip.cc
   handlers.cc
   http.cc
+  http_certificate.cc
   http_exchange.cc
   http_server.cc
   http_time.cc
@@ -61,6 +64,7 @@ dfs_library(dfs_gateway
   s3/call.cc
   s3/checksums.cc
   s3/chunks.cc
+  s3/clock_doubt.cc
   s3/deletions.cc
   s3/errors.cc
   s3/front.cc
@@ -87,4 +91,5 @@ dfs_library(dfs_gateway
   ${CMAKE_CURRENT_BINARY_DIR}/console_files.cc)
 target_link_libraries(dfs_gateway
   PUBLIC dfs_client
-  PRIVATE dfs_join_token dfs_random dfs_ticket isal PkgConfig::EXPAT PkgConfig::MICROHTTPD)
+  PRIVATE dfs_join_token dfs_random dfs_ticket isal PkgConfig::EXPAT PkgConfig::GNUTLS
+    PkgConfig::MICROHTTPD)

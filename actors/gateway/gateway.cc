@@ -1,5 +1,6 @@
 #include "actors/gateway/gateway.h"
 
+#include "actors/gateway/certificate_watch.h"
 #include "actors/gateway/front.h"
 #include "actors/gateway/s3/front.h"
 
@@ -13,7 +14,10 @@ struct Gateway::State {
                [this](std::shared_ptr<gateway::HttpRequest> request) {
                  return front.answer(std::move(request));
                }),
-        s3(bus, traffic, front.sessions(), front.uploads(), front.downloads(), settings.s3) {
+        s3(bus, traffic, front.sessions(), front.uploads(), front.downloads(), settings.s3),
+        first_certificate{settings.http.certificate, settings.http.certificate_key},
+        certificates(bus, front.sessions().guest()->client, std::move(settings.read_certificate),
+                     [this](const auto& certificate) { use(certificate); }) {
     if (settings.s3.listen.empty()) return;
     settings.http.listen = settings.s3.listen;
     settings.http.verbatim = true;
@@ -21,11 +25,28 @@ struct Gateway::State {
                       std::bind_front(&gateway::s3::Front::answer, &s3));
   }
 
+  void use(const std::shared_ptr<const gateway::Certificate>& certificate) {
+    traffic.certificate_ends_ms = certificate->ends_ms();
+    server.use(certificate);
+    if (s3_server) s3_server->use(certificate);
+  }
+
+  Result<void> start() {
+    const bool secure = !first_certificate.chain.empty();
+    if (secure) DFS_CHECK(certificates.take(first_certificate));
+    DFS_CHECK(server.start());
+    if (s3_server) DFS_CHECK(s3_server->start());
+    if (secure) certificates.start(server.port());
+    return {};
+  }
+
   gateway::Traffic traffic;
   gateway::Front front;
   gateway::HttpServer server;  // its flows use the above
   gateway::s3::Front s3;
   std::optional<gateway::HttpServer> s3_server;
+  const gateway::CertificateText first_certificate;
+  gateway::CertificateWatch certificates;
 };
 
 Gateway::Gateway(Bus& bus, Watching& watching, GatewaySettings settings)
@@ -34,8 +55,11 @@ Gateway::Gateway(Bus& bus, Watching& watching, GatewaySettings settings)
 Gateway::~Gateway() = default;
 
 void Gateway::start(std::function<void(Result<void>)> ready) {
-  const Result<void> started = state_->server.start();
-  ready(started && state_->s3_server ? state_->s3_server->start() : started);
+  ready(state_->start());
+}
+
+void Gateway::look_at_certificate() {
+  state_->certificates.look();
 }
 
 void Gateway::receive(Envelope envelope) {

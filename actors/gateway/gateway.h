@@ -18,6 +18,8 @@ struct GatewaySettings {
   std::function<Result<std::string>(const std::string& path)> console = {};
   gateway::s3::Settings s3 = {};
   bool spreads_reads = false;  // see ClientSettings
+  // Reads the files of the certificate again, off the actor's thread; empty: it never changes.
+  std::function<Result<gateway::CertificateText>()> read_certificate = {};
 };
 
 class Gateway : public Actor {
@@ -31,6 +33,9 @@ class Gateway : public Actor {
   void link_down(const Link& link) override;
   // Requests under way are finished, as far as the owner waits for that; others are refused.
   void stop(std::function<void()> stopped) override;
+
+  // Reads the files of the certificate now. It also does that every 2 s.
+  void look_at_certificate();
 
   // "http://127.0.0.1:8080", once it is started.
   const std::string& address() const;

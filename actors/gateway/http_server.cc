@@ -61,7 +61,10 @@ struct HttpServer::State {
                            const char* method, const char* version, const char* data, size_t* size,
                            void** exchange);
   static void completed(void* state, MHD_Connection*, void** exchange, MHD_RequestTerminationCode);
+  static void connected(void* state, MHD_Connection* connection, void** kept,
+                        MHD_ConnectionNotificationCode code);
 
+  std::shared_ptr<const Certificate> certificate;
   Bus& bus;
   Watching& watching;
   HttpSettings settings;
@@ -106,6 +109,21 @@ void HttpServer::State::completed(void* state, MHD_Connection*, void** exchange,
     self.bus.after(Duration::zero(), std::exchange(self.idle, {}));
 }
 
+// A connection keeps its certificate alive.
+void HttpServer::State::connected(void* state, MHD_Connection* connection, void** kept,
+                                  MHD_ConnectionNotificationCode code) {
+  using Held = std::shared_ptr<const Certificate>;
+  if (code != MHD_CONNECTION_NOTIFY_STARTED) {
+    delete static_cast<Held*>(std::exchange(*kept, nullptr));
+    return;
+  }
+  const Held& present = static_cast<State*>(state)->certificate;
+  const auto* info = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_GNUTLS_SESSION);
+  if (!present || info == nullptr) return;
+  present->show_in(info->tls_session);
+  *kept = new Held(present);
+}
+
 void HttpServer::State::log(const char* format, va_list arguments) {
   std::array<char, 256> text{};
   std::vsnprintf(text.data(), text.size(), format, arguments);
@@ -147,9 +165,9 @@ Result<void> HttpServer::State::start() {
       found->ai_addr, MHD_OPTION_CONNECTION_MEMORY_LIMIT, kConnectionBytes,
       MHD_OPTION_CONNECTION_LIMIT, settings.connections_max, MHD_OPTION_CONNECTION_TIMEOUT,
       static_cast<unsigned>(settings.idle_timeout / std::chrono::seconds(1)),
-      MHD_OPTION_NOTIFY_COMPLETED, &State::completed, this, MHD_OPTION_UNESCAPE_CALLBACK,
-      &keep_escapes, nullptr, MHD_OPTION_STRICT_FOR_CLIENT, 1, MHD_OPTION_ARRAY, options.data(),
-      MHD_OPTION_END);
+      MHD_OPTION_NOTIFY_COMPLETED, &State::completed, this, MHD_OPTION_NOTIFY_CONNECTION,
+      &State::connected, this, MHD_OPTION_UNESCAPE_CALLBACK, &keep_escapes, nullptr,
+      MHD_OPTION_STRICT_FOR_CLIENT, 1, MHD_OPTION_ARRAY, options.data(), MHD_OPTION_END);
   if (daemon == nullptr) {
     const std::string why = errno != 0 ? std::strerror(errno) : "the certificate is no good";
     return {errno != 0 ? Code::unavailable : Code::usage,
@@ -210,6 +228,10 @@ Result<void> HttpServer::start() {
   return state_->start();
 }
 
+void HttpServer::use(std::shared_ptr<const Certificate> certificate) {
+  state_->certificate = std::move(certificate);
+}
+
 void HttpServer::finish(std::function<void()> idle) {
   if (state_->daemon != nullptr) {
     const MHD_socket listening = MHD_quiesce_daemon(state_->daemon);
@@ -222,6 +244,10 @@ void HttpServer::finish(std::function<void()> idle) {
 
 const std::string& HttpServer::address() const {
   return state_->address;
+}
+
+uint16_t HttpServer::port() const {
+  return MHD_get_daemon_info(state_->daemon, MHD_DAEMON_INFO_BIND_PORT)->port;
 }
 
 }  // namespace dfs::gateway

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "actors/gateway/http.h"
+#include "actors/gateway/http_certificate.h"
 #include "actors/gateway/traffic.h"
 #include "broker/watching.h"
 
@@ -34,11 +35,14 @@ class HttpServer {
 
   // `usage`: the address or the certificate is no good; `unavailable`: the port is taken.
   Result<void> start();
+  // New connections get this certificate. Those that are open keep theirs.
+  void use(std::shared_ptr<const Certificate> certificate);
   // No more connections; those there go on. `idle` is called when no request is under way.
   void finish(std::function<void()> idle);
 
   // "http://127.0.0.1:8080", with the real port.
   const std::string& address() const;
+  uint16_t port() const;
 
  private:
   struct State;

@@ -1,5 +1,6 @@
 #include "actors/gateway/metrics.h"
 
+#include <algorithm>
 #include <cmath>
 #include <cstdio>
 #include <functional>
@@ -157,6 +158,9 @@ void add_traffic(MetricText& text, const Traffic& traffic) {
            static_cast<double>(traffic.bytes_received));
   text.add("zdfs_gateway_sent_bytes_total", Kind::counter, "Bytes of answers",
            static_cast<double>(traffic.bytes_sent));
+  text.add("zdfs_gateway_certificate_end_seconds", Kind::gauge,
+           "When the TLS certificate of this gateway ends, as Unix time; 0: it has none",
+           static_cast<double>(traffic.certificate_ends_ms) / 1000);
   text.begin("zdfs_gateway_requests_total", Kind::counter, "HTTP requests by operation and status");
   for (const auto& [operation, known] : traffic.requests) {
     for (const auto& [status, count] : known.by_status) {
@@ -239,6 +243,9 @@ void add_cluster(MetricText& text, const ClusterStatus& status) {
           status.heads.rows_cached);
   counter("zdfs_metadata_cache_misses_total", "Rows that it had to read from its table",
           status.heads.rows_read);
+  const auto is_token = [](const Ending& ending) { return ending.session != 0; };
+  gauge("zdfs_tokens_ending", "Tokens and access keys that end within seven days, up to 32",
+        static_cast<double>(std::ranges::count_if(status.endings, is_token)));
   add_rows<NodeStatus>(text, node_columns(), status.nodes, [](const NodeStatus& node) {
     return Labels{{"node", std::to_string(node.view.node)}, {"host", node.view.host}};
   });

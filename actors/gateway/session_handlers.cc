@@ -1,5 +1,6 @@
 // Logging in and out.
 #include "actors/client/ask.h"
+#include "actors/client/homes.h"
 #include "actors/gateway/handlers.h"
 #include "actors/gateway/views.h"
 #include "messages/ticket_text.h"
@@ -58,7 +59,7 @@ Task<Result<SessionView>> check_session(Call call) {
 Task<void> make_home(const Call& call, const TicketReply& ticket) {
   const auto session = call.sessions->of_ticket(ticket_text(ticket.ticket.bytes));
   if (!session) co_return;
-  (void)DFS_AWAIT((*session)->client.make_home(ticket.user));
+  (void)DFS_AWAIT(claim_home((*session)->client, ticket.user));
   call.sessions->end(*session);
 }
 

@@ -41,7 +41,8 @@ Task<HttpResponse> share_entry(Call call) {
   const Result<ShareOrder> order = DFS_AWAIT(body_as<ShareOrder>(call));
   if (!order) co_return error_response(order.error());
   const int64_t lasts_ms = order->expires_ms - call.session->bus.wall_ms();
-  const AddServiceToken request{"", "link to " + name_in(call.path), call.path, true, lasts_ms};
+  const AddServiceToken request{"", kLinkTokenLabel + name_in(call.path), call.path, true,
+                                lasts_ms};
   if (const char* why = request.invalid()) {
     co_return error_response(Error{Code::invalid, why});
   }

@@ -27,8 +27,9 @@ struct Traffic {
   std::map<std::string, uint64_t> s3_errors;  // by code: "NoSuchKey"
   uint64_t bytes_received = 0;                // of bodies
   uint64_t bytes_sent = 0;
-  size_t connections = 0;  // open
-  size_t under_way = 0;    // requests
+  size_t connections = 0;           // open
+  size_t under_way = 0;             // requests
+  int64_t certificate_ends_ms = 0;  // of the one that new connections get; 0: no TLS
 };
 
 }  // namespace dfs::gateway

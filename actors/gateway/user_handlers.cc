@@ -1,4 +1,5 @@
 // Users and quotas. The heads judge who may see and change them.
+#include "actors/client/homes.h"
 #include "actors/gateway/handlers.h"
 #include "actors/gateway/s3/text.h"
 #include "actors/gateway/views.h"
@@ -19,9 +20,9 @@ Task<Result<UserReply>> add_user_with_home(Call call) {
   }
   const AddUser request{call.name, Blob{order.password}, role_in(order)};
   if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
-  DFS_AWAIT_VALUE(const UserReply added, call.client().add_user(request));
-  const Result<std::string> home = DFS_AWAIT(call.client().give_home(added.user));
-  if (home) co_return added;
+  DFS_AWAIT_VALUE(const Invited added, invite_user(call.client(), request, false));
+  const Result<Home> home = DFS_AWAIT(provide_home(call.client(), added.reply.user));
+  if (home) co_return added.reply;
   co_return Error{home.code(), call.name + " was added, but has no home: " + home.error().text};
 }
 

@@ -22,12 +22,14 @@ target_link_libraries(dfs_lock_machine
 
 dfs_library(dfs_lock
   access_keys.cc
+  endings.cc
   former_lock.cc
   lock.cc
   lock_service.cc
   locks.cc
   password_queue.cc
   requests.cc
+  reset_password.cc
   sessions.cc
   shares.cc
   throttle.cc

@@ -43,13 +43,19 @@ class AccessKeys {
       return refusal("access-key", "the access key " + request.access_key +
                                        " is not known, or has ended; see: dfsctl token list");
     }
-    if (request.signed_ms < now_ms_ - kSignatureAgeMsMax ||
-        request.signed_ms > now_ms_ + kAccessTicketMs) {
-      return refusal("signature", "the date of the signature is far from the time of the heads");
+    if (key->session.expires_ms <= now_ms_) {
+      return refusal_by_time("access-key",
+                             "the access key " + request.access_key +
+                                 " has ended; make another with: dfsctl token create --s3");
     }
     Blob signing_key{s3_signing_key(key->secret, day_of(request.signed_ms), request.region)};
     if (!same_secret(s3_signature(signing_key.bytes, request.text), request.signature)) {
       return refusal("signature", "the signature does not match; check the secret of the key");
+    }
+    if (request.signed_ms < now_ms_ - kSignatureAgeMsMax ||
+        request.signed_ms > now_ms_ + kAccessTicketMs) {
+      return refusal_by_time("signature",
+                             "the date of the signature is far from the time of the heads");
     }
     DFS_VALUE(TicketReply reply, lock::short_ticket(rows_, key->number, key->session, now_ms_));
     return OpenedAccessKey{std::move(signing_key), std::move(reply.ticket)};
@@ -60,11 +66,17 @@ class AccessKeys {
     return Error{Code::denied, std::move(text), {{"reason", reason}}};
   }
 
+  // The cause `now_ms` tells the gateway that another time would give another answer.
+  Error refusal_by_time(const char* reason, std::string text) const {
+    Error error = refusal(reason, std::move(text));
+    error.cause["now_ms"] = std::to_string(now_ms_);
+    return error;
+  }
+
   Result<std::optional<KnownKey>> find(const std::string& name) {
     DFS_VALUE(const auto index, rows_.get<lock::AccessKeyRow>(lock::keys::access_key(name)));
     if (!index) return std::optional<KnownKey>();
     DFS_VALUE(auto session, rows_.require<lock::SessionRow>(lock::keys::session(index->session)));
-    if (session.expires_ms <= now_ms_) return std::optional<KnownKey>();
     Result<std::string> secret = unwrap(wrapping_, secret_purpose(name), session.secret.bytes);
     if (secret) return std::optional(KnownKey{index->session, std::move(session), *secret});
     return Error{Code::io_error,
@@ -74,7 +86,8 @@ class AccessKeys {
   Result<void> check_gateway(const std::string& shown) {
     const std::string name = shown.substr(0, shown.find(':'));
     DFS_VALUE(const std::optional<KnownKey> key, find(name));
-    if (key && key->session.gateway && same_secret(name + ":" + key->secret, shown)) return {};
+    const bool valid = key && key->session.gateway && key->session.expires_ms > now_ms_;
+    if (valid && same_secret(name + ":" + key->secret, shown)) return {};
     return refusal("gateway",
                    "the s3-ticket of the gateway is not valid; an administrator makes a new one "
                    "with: dfsctl token create --gateway");

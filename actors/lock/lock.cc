@@ -176,6 +176,12 @@ void Lock::receive(Envelope envelope) {
   state_->receive(envelope);
 }
 
+Result<std::vector<Ending>> Lock::endings() {
+  Rows rows(state_->table);
+  return state_->endings.soon(rows, state_->replica.time_ms(), state_->ticket_ms(),
+                              state_->bus.now());
+}
+
 bool Lock::is_addressed(const Envelope& envelope) {
   return envelope.header.to == kLockService || envelope.header.to == kReplicaService;
 }

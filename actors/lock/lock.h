@@ -6,11 +6,13 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "actors/lock/lock_machine.h"
 #include "actors/replica/replica.h"
 #include "actors/table.h"
 #include "broker/actor.h"
+#include "messages/endings.h"
 #include "messages/password.h"
 #include "messages/secure_random.h"
 
@@ -66,6 +68,8 @@ class Lock : public Actor {
   void lead();
   void follow();
   void receive(Envelope envelope) override;
+  // Tokens, access keys and certificates that end soon.
+  Result<std::vector<Ending>> endings();
   // Whether an envelope is for this actor.
   static bool is_addressed(const Envelope& envelope);
   void stop(std::function<void()> stopped) override;

@@ -9,6 +9,7 @@
 
 #include "actors/lock/commands.h"
 #include "actors/lock/denials.h"
+#include "actors/lock/endings.h"
 #include "actors/lock/lock.h"
 #include "actors/lock/lock_machine.h"
 #include "actors/lock/lock_service.h"
@@ -51,6 +52,12 @@ struct Lock::State : Service {
   void on(const Envelope& envelope, const Ping& request);
   void on(const Envelope& envelope, const ReadEvents& request);
   void on(const Envelope& envelope, const GetTicketKeys& request);
+  void on(const Envelope& envelope, const GetHeadsTime& request);
+  void on(const Envelope& envelope, const NoteCertificate& request);
+
+  // A lost password (reset_password.cc).
+  void on(const Envelope& envelope, const ResetPassword& request);
+  Task<void> reset_password(Envelope origin, ResetPassword request);
 
   // Keys of tickets (ticket_keys.cc).
   void on(const Envelope& envelope, const RotateTicketKey& request);
@@ -61,6 +68,7 @@ struct Lock::State : Service {
   void on(const Envelope& envelope, const RemoveUser& request);
   void on(const Envelope& envelope, const ListUsers& request);
   void on(const Envelope& envelope, const GetUserNames& request);
+  void on(const Envelope& envelope, const GetFormerUids& request);
   void on(const Envelope& envelope, const SetSignUp& request);
   void on(const Envelope& envelope, const GetSignUp& request);
   void on(const Envelope& envelope, const SignUp& request);
@@ -83,7 +91,8 @@ struct Lock::State : Service {
   // user or the source has to wait, otherwise.
   Task<Result<LogIndex>> check_password(std::string user, std::string password, Envelope origin);
   // Answers with the ticket that comes of it, which is one of `user`.
-  void propose_grant(const Envelope& envelope, std::string user, Type type, std::string body);
+  void propose_grant(const Envelope& envelope, std::string user, Type type, std::string body,
+                     std::vector<SessionView> ended = {});
 
   // Access keys (access_keys.cc).
   void on(const Envelope& envelope, const AddAccessKey& request);
@@ -133,6 +142,7 @@ struct Lock::State : Service {
   std::string first_password;          // of the first administrator, while that is made
   lock::PasswordQueue passwords;
   lock::LockService locks;
+  lock::Endings endings;
 
   // What a leader keeps in memory. It begins afresh with each reign, and ends with it.
   struct Reign {

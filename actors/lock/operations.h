@@ -76,6 +76,7 @@ inline constexpr auto kCommands = std::tuple(
 // Questions, answered from the rows alone.
 Result<UserList> list_users(Rows& rows, const ListUsers& request, const Ticket& asker);
 Result<UserNames> user_names(Rows& rows, const GetUserNames& request);
+Result<FormerUids> former_uids(Rows& rows, const std::string& name);
 Result<SessionList> list_sessions(Rows& rows, const ListSessions& request, const Ticket& asker);
 Result<TicketKeys> ticket_keys(Rows& rows);
 Ticket session_ticket(const UsersRow& all, const UserRow& user, uint64_t number,
@@ -111,6 +112,8 @@ void erase_session(PendingRows& rows, uint64_t number, const SessionRow& session
 // All sessions of the user end, and so do their tickets. Errors: `busy`, when very many ended.
 enum class By { user, admin };
 Result<void> end_all(PendingRows& rows, const std::string& name, UserRow& user, By by);
+// What end_all() would end now, without the log-ins (sessions_reads.cc).
+Result<std::vector<SessionView>> tokens_of(Rows& rows, const std::string& name, By by);
 
 // Whether users and sessions of others are shown: to administrators, but not by a token of theirs
 // that is for one directory.

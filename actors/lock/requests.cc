@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <cstdlib>
 #include <iterator>
 #include <string_view>
 
@@ -44,7 +45,8 @@ void Lock::State::receive(Envelope& envelope) {
                RemoveUser, ListUsers, SetSignUp, SignUp, LogIn, RenewTicket, LogOut, ChangePassword,
                AddServiceToken, ListSessions, EndSession, AcquireLock, AwaitLock, RenewLocks,
                ReleaseLock, BreakLock, ListLocks, RotateTicketKey, GetUserNames, AddAccessKey,
-               OpenAccessKey, AddShare, ListShares, OpenShare, GetSignUp>(*this, envelope);
+               OpenAccessKey, AddShare, ListShares, OpenShare, GetSignUp, ResetPassword,
+               GetFormerUids, NoteCertificate, GetHeadsTime>(*this, envelope);
   if (!understood) refuse(envelope, understood.error());
 }
 
@@ -80,6 +82,18 @@ void Lock::State::on(const Envelope& envelope, const TransferLead& request) {
 
 void Lock::State::on(const Envelope& envelope, const Ping& request) {
   answer_with(envelope, Result<Pong>(Pong{request.nonce, bus.address()}));
+}
+
+void Lock::State::on(const Envelope& envelope, const GetHeadsTime&) {
+  const int64_t now_ms = replica.time_ms();
+  const bool steps = std::abs(bus.wall_ms() - now_ms) > kClockSkewMs ||
+                     replica.latest_ms() - now_ms > kClockSkewMs;
+  answer_with(envelope, Result<HeadsTime>(HeadsTime{now_ms, steps || replica.doubts_time()}));
+}
+
+void Lock::State::on(const Envelope& envelope, const NoteCertificate& request) {
+  endings.note_certificate(source_of(envelope.header), request, bus.now());
+  answer_with(envelope, Result<CertificateNoted>(CertificateNoted()));
 }
 
 void Lock::State::on(const Envelope& envelope, const ReadEvents& request) {

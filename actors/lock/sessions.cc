@@ -25,6 +25,11 @@ bool is_narrow(const Ticket& ticket) {
   return ticket.read_only || !ticket.below.empty();
 }
 
+bool is_administrator(Table& table, const std::string& name) {
+  const auto user = Rows(table).get<lock::UserRow>(lock::keys::user(name));
+  return user && *user && (*user)->role == Role::admin;
+}
+
 }  // namespace
 
 Error must_wait(Duration wait) {
@@ -97,23 +102,24 @@ Task<Result<LogIndex>> Lock::State::check_password(std::string user, std::string
 // The ticket is signed when the log has taken the session. Signing is a function of what it took,
 // so a repeated request gets the same one.
 void Lock::State::propose_grant(const Envelope& envelope, std::string user, Type type,
-                                std::string body) {
-  propose_for(
-      envelope, type, std::move(body),
-      [this, user = std::move(user)](const Envelope& origin, const Result<Outcome>& outcome) {
-        if (!outcome || outcome->type == Type::Error) return answer(origin, outcome);
-        const auto granted = decode<lock::Granted>(outcome->body);
-        if (!granted) return refuse(origin, granted.error());
-        // Whoever uses another's address and request number is told no remembered outcome.
-        if (granted->ticket.user != user) return refuse(origin, wrong_password());
-        Rows rows(table);
-        auto reply = lock::signed_ticket(rows, *granted);
-        if (reply) {
-          const int64_t left = reply->expires_ms - replica.time_ms();
-          reply->lasts_ms = static_cast<uint32_t>(std::clamp<int64_t>(left, 0, UINT32_MAX));
-        }
-        answer_with(origin, reply);
-      });
+                                std::string body, std::vector<SessionView> ended) {
+  propose_for(envelope, type, std::move(body),
+              [this, user = std::move(user), ended = std::move(ended)](
+                  const Envelope& origin, const Result<Outcome>& outcome) {
+                if (!outcome || outcome->type == Type::Error) return answer(origin, outcome);
+                const auto granted = decode<lock::Granted>(outcome->body);
+                if (!granted) return refuse(origin, granted.error());
+                // Whoever uses another's address and request number is told no remembered outcome.
+                if (granted->ticket.user != user) return refuse(origin, wrong_password());
+                Rows rows(table);
+                auto reply = lock::signed_ticket(rows, *granted);
+                if (reply) {
+                  const int64_t left = reply->expires_ms - replica.time_ms();
+                  reply->lasts_ms = static_cast<uint32_t>(std::clamp<int64_t>(left, 0, UINT32_MAX));
+                  reply->ended = ended;
+                }
+                answer_with(origin, reply);
+              });
 }
 
 void Lock::State::on(const Envelope& envelope, const RenewTicket&) {
@@ -180,6 +186,12 @@ Task<void> Lock::State::change_password(Envelope origin, ChangePassword request,
     refuse(origin, hash.error());
     co_return;
   }
+  Rows rows(table);
+  Result<std::vector<SessionView>> ended = lock::tokens_of(rows, asker.user, lock::By::user);
+  if (!ended) {
+    refuse(origin, ended.error());
+    co_return;
+  }
   lock::ReplacePassword command;
   command.user = asker.user;
   command.password_index = *password;
@@ -188,7 +200,7 @@ Task<void> Lock::State::change_password(Envelope origin, ChangePassword request,
   command.lasts_ms = ticket_ms();
   command.now_ms = replica.time_ms();
   command.source = source_of(origin.header);
-  propose_grant(origin, command.user, command.kType, encode(command));
+  propose_grant(origin, command.user, command.kType, encode(command), std::move(*ended));
 }
 
 void Lock::State::on(const Envelope& envelope, const AddServiceToken& request) {
@@ -200,17 +212,18 @@ void Lock::State::on(const Envelope& envelope, const AddServiceToken& request) {
                                   "only administrators make service tokens for others",
                                   {{"reason", "role"}}});
   }
-  const bool own = request.user.empty() || request.user == asker->user;
-  if (request.others != ForOthers::none && (asker->role != Role::admin || !own)) {
+  const std::string owner = request.user.empty() ? asker->user : request.user;
+  if (request.others != ForOthers::none &&
+      (asker->role != Role::admin || !is_administrator(table, owner))) {
     deny(envelope, asker->user, "a token for a mount");
     return refuse(envelope, Error{Code::denied,
                                   "only administrators make a token that acts for the users of a "
-                                  "machine, and only in their own name",
+                                  "machine, and only in the name of an administrator",
                                   {{"reason", "role"}}});
   }
   lock::IssueToken command;
   command.others = request.others;
-  command.user = request.user.empty() ? asker->user : request.user;
+  command.user = owner;
   command.label = request.label;
   command.below = request.below;
   command.read_only = request.read_only;

@@ -29,11 +29,22 @@ Result<SessionList> list_sessions(Rows& rows, const ListSessions& request, const
     }
     list.sessions.push_back({number, row->user, row->label, row->source, row->below, row->read_only,
                              row->began_ms, row->expires_ms, row->others,
-                             row->share.empty() ? row->access_key : "", row->gateway});
+                             row->share.empty() ? row->access_key : "", row->gateway, row->token,
+                             !row->share.empty()});
     return true;
   }));
   if (failed) return *failed;
   return list;
+}
+
+Result<std::vector<SessionView>> tokens_of(Rows& rows, const std::string& name, By by) {
+  Ticket owner;
+  owner.user = name;
+  DFS_VALUE(SessionList all, list_sessions(rows, ListSessions(), owner));
+  std::erase_if(all.sessions, [&](const SessionView& one) {
+    return !one.token || (one.gateway && by == By::user);
+  });
+  return std::move(all.sessions);
 }
 
 Result<TicketKeys> ticket_keys(Rows& rows) {

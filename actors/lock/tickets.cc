@@ -66,6 +66,10 @@ void Lock::State::publish_tickets() {
 
 // Every head sees every change; the one that leads tells the world.
 void Lock::State::applied(const lock::LockMachine::Change& change) {
+  if (change.tickets_changed || change.command.type == Type::IssueToken ||
+      change.command.type == Type::IssueAccessKey) {
+    endings.tokens_changed();
+  }
   if (!serving()) return;
   for (const Event& event : change.events) {
     bus.publish(kEventTopic + event.topic, envelope_of(event));

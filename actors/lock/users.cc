@@ -90,6 +90,14 @@ void Lock::State::on(const Envelope& envelope, const GetUserNames& request) {
        [](Rows& rows, const GetUserNames& asked) { return lock::user_names(rows, asked); });
 }
 
+void Lock::State::on(const Envelope& envelope, const GetFormerUids& request) {
+  auto asker = asker_of(envelope);
+  if (asker && asker->user != request.user) asker = admin_of(envelope);
+  if (!asker) return refuse(envelope, asker.error());
+  read(envelope, request,
+       [](Rows& rows, const GetFormerUids& asked) { return lock::former_uids(rows, asked.user); });
+}
+
 void Lock::State::on(const Envelope& envelope, const GetSignUp& request) {
   read(envelope, request, [](Rows& rows, const GetSignUp&) -> Result<SignUpState> {
     DFS_VALUE(const auto all, rows.require<lock::UsersRow>(lock::keys::users()));

@@ -254,6 +254,21 @@ Result<UserList> list_users(Rows& rows, const ListUsers& request, const Ticket& 
   return list;
 }
 
+Result<FormerUids> former_uids(Rows& rows, const std::string& name) {
+  DFS_VALUE(const auto present, rows.get<UserRow>(keys::user(name)));
+  FormerUids found;
+  const std::string prefix(1, keys::kUid);
+  DFS_CHECK(rows.scan(prefix, after_prefix(prefix), [&](auto key, auto value) {
+    const auto holder = decode<UidRow>(value);
+    if (!holder || holder->user != name) return true;
+    uint32_t uid = 0;
+    for (const char byte : key.substr(1)) uid = uid << 8 | static_cast<unsigned char>(byte);
+    if (!present || present->uid != uid) found.uids.push_back(uid);
+    return found.uids.size() < kListEntriesMax;
+  }));
+  return found;
+}
+
 Result<UserNames> user_names(Rows& rows, const GetUserNames& request) {
   UserNames found;
   const auto add = [&](const std::string& name) -> Result<void> {

@@ -28,6 +28,7 @@ dfs_library(dfs_monitor
   forget_history.cc
   forget_objects.cc
   former_content.cc
+  former_homes.cc
   freeing.cc
   given.cc
   grant_keys.cc

@@ -3,14 +3,13 @@
 #include <algorithm>
 
 #include "actors/lock/rows.h"
+#include "actors/monitor/former_homes.h"
 #include "actors/monitor/monitor.h"
 #include "actors/monitor/operation_table.h"
 
 namespace dfs {
 
 namespace {
-
-constexpr const char* kLockRows = "L";  // no key of the monitor begins with it
 
 // One command on its way through its operation.
 struct Work {

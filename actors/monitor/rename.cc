@@ -2,6 +2,7 @@
 
 #include "actors/monitor/buckets.h"
 #include "actors/monitor/fences.h"
+#include "actors/monitor/former_homes.h"
 #include "actors/monitor/names.h"
 #include "actors/monitor/operations.h"
 #include "actors/monitor/quotas.h"
@@ -128,8 +129,11 @@ Result<RenameReply> rename(VersionedRows& rows, const Rename& request) {
     receipt.index = moved.since;
     return RenameReply{receipt};
   }
-  DFS_CHECK(check_may_take(rows, *from, who, request.from));
-  DFS_CHECK(check_may_add(rows, to->parent, who, request.to));
+  DFS_VALUE(const bool makes_room, moves_former_home(rows, request, *from));
+  if (!makes_room) {
+    DFS_CHECK(check_may_take(rows, *from, who, request.from));
+    DFS_CHECK(check_may_add(rows, to->parent, who, request.to));
+  }
   const std::vector<LockTarget> targets = {{request.from, true}, {request.to, true}};
   const auto fence = pass_locks(rows, request.under, targets, request.fence);
   if (!fence) return fence.error();

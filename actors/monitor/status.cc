@@ -160,6 +160,9 @@ Result<ClusterStatus> Monitor::State::status(Rows& rows) {
   status.content = {counts.live, counts.live_bytes, counts.dead, counts.dead_bytes};
   status.secure = settings.secure;
   if (settings.socket_refusals) status.refused = settings.socket_refusals();
+  if (lock) {
+    DFS_VALUE(status.endings, lock->endings());
+  }
   list_nodes(status);
   count_groups(cluster(), status);
   status.health = health(status);

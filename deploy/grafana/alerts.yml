@@ -9,6 +9,18 @@ groups:
         annotations:
           summary: The gateway {{ $labels.instance }} reaches no head, or its ticket is no good.
           action: Run dfsctl cluster status; see deploy/monitoring.md for the ticket.
+      - alert: ZdfsTokenEnds
+        expr: zdfs_tokens_ending > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} tokens or access keys end within seven days."
+          action: dfsctl cluster status names them. Replace each one, then remove it.
+      - alert: ZdfsCertificateEnds
+        expr: (zdfs_gateway_certificate_end_seconds > 0) - time() < 7 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: The TLS certificate of the gateway {{ $labels.instance }} ends within seven days.
+          action: Renew its files. The gateway reads them by itself; its log says if it cannot.
       - alert: ZdfsUnavailable
         expr: zdfs_cluster_health{health="unavailable"} == 1
         for: 30s

@@ -11,6 +11,7 @@
 #include "messages/buckets.h"
 #include "messages/cluster.h"
 #include "messages/counts.h"
+#include "messages/endings.h"
 #include "messages/envelope.h"
 #include "messages/events.h"
 #include "messages/grant_keys.h"
@@ -41,6 +42,7 @@ namespace dfs::samples {
 
 // Whether the message travels on sockets. The others are entries of the log.
 constexpr bool is_sent(Type type) {
+  if (type >= Type::ResetPassword && type <= Type::HeadsTime) return true;
   return type < Type::BecomeLeader || (type >= Type::SignUp && type < Type::CreateCluster);
 }
 

@@ -6,6 +6,8 @@ import time
 
 from marks import mostly_waits
 from network import HostCluster
+from people import administrator
+from s3_client import S3, s3_cluster, s3_of
 from support import Skipped, check, check_equal, test, wait_until
 
 YEAR_MS = 365 * 86_400_000
@@ -123,6 +125,34 @@ def a_client_whose_clock_is_wrong_need_not_log_in_again(t):
         cluster.ctl("ls", "/")
         cluster.put_bytes(b"x", "/file")
         check_equal(cluster.get_bytes("/file"), b"x", f"with a clock that is {ahead} ms ahead")
+
+
+@test
+def s3_answers_503_while_the_heads_doubt_their_clock(t):
+    cluster = s3_cluster(t)
+    s3 = s3_of(administrator(cluster))
+    s3.put("/bucket")
+    head, gateway = with_clocks(t, cluster)["head-1"], Clock(t, "gateway")
+    cluster.stop("gateway-1")
+    cluster.of_processes.update(gateway.environment())
+    cluster.start("gateway-1")
+    s3 = S3(cluster.s3_url(), s3.access_key, s3.secret)
+    wrong = S3(s3.url, s3.access_key, "not the secret")
+
+    def outcome(client, age_ms=0):
+        answer = client.send(client.sign("GET", "/bucket", age=age_ms // 1000), None)
+        return answer.status
+
+    check_equal((outcome(s3), outcome(s3, 60 * MINUTE_MS)), (200, 403), "with right clocks")
+    # All machines wake up after days. The heads follow their clock only after a minute.
+    for ahead in (YEAR_MS, 3 * 24 * 60 * MINUTE_MS, -YEAR_MS):
+        head.set(ahead)
+        gateway.set(ahead)
+        check_equal((outcome(s3, -ahead), outcome(wrong, -ahead)), (503, 403), f"{ahead} ms ahead")
+        check_equal(outcome(s3), 503, "for a client whose clock did not move")
+    head.set(0)
+    gateway.set(0)
+    wait_until(lambda: (outcome(s3), outcome(s3, 60 * MINUTE_MS)) == (200, 403), "right clocks")
 
 
 @test

@@ -81,9 +81,9 @@ def administrator(cluster):
     return admin
 
 
-def add_user(admin, name, password=GOOD_PASSWORD):
+def add_user(admin, name, password=GOOD_PASSWORD, home=False):
     """Somebody whom the administrator has added, logged in with a password of their own."""
-    admin.ctl("user", "add", name, lines=["a first password"])
+    admin.ctl("user", "add", name, *([] if home else ["--no-home"]), lines=["a first password"])
     person = Person(admin.cluster, name)
     person.password = password
     person.login("a first password")

@@ -35,6 +35,10 @@ constexpr Translation kTranslations[] = {
     {Code::denied, "access-key", "InvalidAccessKeyId"},
     {Code::denied, "signature", "SignatureDoesNotMatch"},
     {Code::denied, "gateway", "ServiceUnavailable"},
+    // The gateway got the ticket or the grant a moment ago, so a clock of the cluster is wrong.
+    {Code::denied, "expired", "ServiceUnavailable"},
+    {Code::login_needed, "early", "ServiceUnavailable"},
+    {Code::login_needed, "expired", "ServiceUnavailable"},
     {Code::denied, nullptr, "AccessDenied"},
     {Code::login_needed, nullptr, "AccessDenied"},
     {Code::over_quota, nullptr, "QuotaExceeded"},

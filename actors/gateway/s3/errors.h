@@ -12,6 +12,10 @@ namespace dfs::gateway::s3 {
 inline Error fault(const char* name, std::string text) {
   return Error{Code::invalid, std::move(text), {{"s3", name}}};
 }
+// One that another time would not give; see clock_doubt.h.
+inline Error fault_at(int64_t now_ms, const char* name, std::string text) {
+  return Error{Code::invalid, std::move(text), {{"s3", name}, {"now_ms", std::to_string(now_ms)}}};
+}
 inline Error not_implemented(const std::string& what) {
   return fault("NotImplemented", "ZDFS does not support " + what);
 }

@@ -1,5 +1,6 @@
 #include "actors/gateway/s3/front.h"
 
+#include "actors/gateway/s3/clock_doubt.h"
 #include "actors/gateway/s3/operations.h"
 
 namespace dfs::gateway::s3 {
@@ -125,6 +126,9 @@ Task<HttpResponse> Front::answer(std::shared_ptr<HttpRequest> request) {
   Call call{*request, settings_, uploads_, downloads_, {}, {}, {sessions_.guest()}};
   std::string operation = "other";
   Result<HttpResponse> result = DFS_AWAIT(serve(call, operation));
+  if (!result) {
+    result = DFS_AWAIT(unless_clock_is_doubted(sessions_.guest()->client, result.error()));
+  }
   HttpResponse response = result ? std::move(*result) : error_as_xml(*request, result.error(), id);
   response.headers.emplace_back("x-amz-request-id", id);
   response.headers.emplace_back("X-Content-Type-Options", "nosniff");

@@ -77,8 +77,9 @@ Result<int64_t> signing_time(const HttpRequest& request, const SignatureFields& 
   }
   const int64_t age_ms = now_ms - *signed_ms;
   if (age_ms < -kSkewMsMax || (!fields.presigned && age_ms > kSkewMsMax)) {
-    return fault("RequestTimeTooSkewed", "the date of the request is over 15 minutes away from " +
-                                             iso_time(now_ms) + "; check the clocks");
+    return fault_at(now_ms, "RequestTimeTooSkewed",
+                    "the date of the request is over 15 minutes away from " + iso_time(now_ms) +
+                        "; check the clocks");
   }
   if (!fields.presigned) return *signed_ms;
   const std::optional<uint64_t> lasts = whole_number(request.parameter("X-Amz-Expires"));
@@ -86,7 +87,7 @@ Result<int64_t> signing_time(const HttpRequest& request, const SignatureFields& 
     return fault("AccessDenied", "X-Amz-Expires must be a number of seconds, at most 7 days");
   }
   if (age_ms < static_cast<int64_t>(*lasts) * 1000) return *signed_ms;
-  return fault("AccessDenied", "the presigned URL has expired; ask for a new one");
+  return fault_at(now_ms, "AccessDenied", "the presigned URL has expired; ask for a new one");
 }
 
 std::string canonical_query(const HttpRequest& request) {

@@ -20,6 +20,10 @@ Task<Result<Signer>> Signers::identify(const Signed& claim) {
                                 claim.region, claim.text,       claim.signature};
     DFS_AWAIT_VALUE(const auto reply, ask_monitor(sessions_.guest()->client, request));
     DFS_CO_VALUE(const Ticket ticket, unverified_ticket(reply.ticket.bytes));
+    if (ticket.expires_ms <= bus_.wall_ms()) {
+      co_return fault_at(bus_.wall_ms(), "AccessDenied",
+                         "the ticket of the access key has expired");
+    }
     forget(claim);
     known = opened_.remember(credential, {reply.signing_key.bytes, ticket_text(reply.ticket.bytes),
                                           std::min(ticket.expires_ms, bus_.wall_ms() + kKeptMs)});

@@ -1,0 +1,34 @@
+// Adds users with their homes. Each flow has several steps, and can be repeated after a failure.
+#pragma once
+
+#include <string>
+
+#include "actors/client/client.h"
+
+namespace dfs {
+
+struct Home {
+  std::string path = {};
+  std::string former = {};  // where the home of a removed user of that name is now, if it moved
+};
+
+// For an administrator. Errors: `exists`, somebody else owns the path (cause `owner`).
+Task<Result<Home>> provide_home(Client& client, UserView user);
+// For the user who is logged in. Errors: `exists`, also for a home of their own.
+Task<Result<Home>> claim_home(Client& client, std::string user);
+
+struct Invited {
+  UserReply reply;
+  bool has_password = true;  // false: the user was there and keeps their password
+};
+// Adds the user, for provide_home() to follow. If an earlier call added the user and no home
+// followed, this call succeeds too. It sets the password again, unless somebody has used the
+// account. Such an account needs `also_used`. Other users who are there give `exists`.
+Task<Result<Invited>> invite_user(Client& client, AddUser request, bool also_used);
+
+// Scripts add a user and then make the home themselves. So for an administrator, `mkdir` accepts an
+// empty home, and a /home that has only empty homes. It sets a mode that was asked for, and keeps
+// the owner. For any other path this returns `exists`, the error of the request.
+Task<Result<MakeDirReply>> accept_unused_home(Client& client, MakeDir request, Error exists);
+
+}  // namespace dfs
