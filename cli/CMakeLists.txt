@@ -38,6 +38,7 @@ dfs_library(dfs_cli
   sync_plan.cc
   ticket_store.cc
   time_text.cc
+  tokens_view.cc
   top_view.cc
   trace_view.cc
   tree_view.cc
@@ -57,8 +58,10 @@ add_executable(dfsd
   head_disk.cc
   init.cc
   loopback_names.cc
+  lost_password.cc
   mounts.cc
-  new_disk.cc)
+  new_disk.cc
+  start_gateway.cc)
 target_link_libraries(dfsd PRIVATE
   dfs_allocator dfs_cli dfs_agent dfs_gateway dfs_lock dfs_monitor dfs_replica dfs_session
   dfs_storage dfs_disk dfs_broker CLI11::CLI11)

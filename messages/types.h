@@ -63,8 +63,8 @@ enum class Type : uint16_t {
   CountsList = 124,
   HandOver = 125,
   HandOverReply = 126,
-  GreetHead = 1120,
-  HeadPlace = 1121,
+  GreetHead = 127,
+  HeadPlace = 128,
 
   // membership: who starts storage nodes, and who may join
   AgentBeat = 140,
@@ -281,6 +281,14 @@ enum class Type : uint16_t {
   OpenedShare = 730,
   GetSignUp = 731,
   SignUpState = 732,
+  ResetPassword = 880,
+  PasswordReset = 881,
+  GetFormerUids = 882,
+  FormerUids = 883,
+  NoteCertificate = 884,
+  CertificateNoted = 885,
+  GetHeadsTime = 886,
+  HeadsTime = 887,
 
   // locks
   AcquireLock = 750,

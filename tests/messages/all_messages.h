@@ -13,6 +13,7 @@
 #include "messages/buckets.h"
 #include "messages/cluster.h"
 #include "messages/counts.h"
+#include "messages/endings.h"
 #include "messages/envelope.h"
 #include "messages/events.h"
 #include "messages/grant_keys.h"
@@ -43,7 +44,6 @@ namespace dfs::samples {
 
 // Whether the message travels on sockets. The others are entries of the log.
 constexpr bool is_sent(Type type) {
-  if (type == Type::GreetHead || type == Type::HeadPlace) return true;
   return type < Type::BecomeLeader || (type >= Type::SignUp && type < Type::CreateCluster);
 }
 
