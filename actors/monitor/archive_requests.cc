@@ -87,6 +87,8 @@ void Monitor::State::on(const Envelope& envelope, const JudgeBlocks& request) {
   });
 }
 
+// What is confirmed here is a part of the proof that a copy may be removed: it must not be the
+// belief of a leader that was deposed.
 void Monitor::State::on(const Envelope& envelope, const ConfirmSurplus& request) {
   answer_for_deletion(
       envelope, [this, request] { return confirm_surplus(request); },

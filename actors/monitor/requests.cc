@@ -169,8 +169,6 @@ void Monitor::State::on(const Envelope& envelope, const GetCounts& request) {
   answer_with(envelope, Result<CountsList>(counts.list(request.after, bus.now())));
 }
 
-// What is confirmed here is a part of the proof that a copy may be removed: it must not be the
-// belief of a leader that was deposed.
 void Monitor::State::on(const Envelope& envelope, const Rename& request) {
   if (has_fence(envelope, request.from, request.fence, request.fence_proof) &&
       has_fence(envelope, request.to, request.to_fence, request.to_fence_proof)) {

@@ -67,7 +67,6 @@ Task<void> ArchiveDesk::recall() {
 // One job after the other, so the requests of a former leader cannot overtake those of the next.
 Task<void> ArchiveDesk::run_jobs() {
   DFS_AWAIT(recall());
-  bus_.subscribe(kHeadsMarkTopic);
   scope_.spawn(keep_watch());
   while (true) {
     const bool is_news = mark_.incarnation != saved_.incarnation || mark_.reign != saved_.reign;
@@ -171,6 +170,9 @@ void ArchiveDesk::observe(const Envelope& envelope) {
 }
 
 Task<void> ArchiveDesk::keep_watch() {
+  // The brokers refuse the subscription of a node that has not joined yet.
+  while (membership_.identity().node == 0) DFS_AWAIT(sleep(bus_, kReportPause));
+  bus_.subscribe(kHeadsMarkTopic);
   while (true) {
     if (!heard_ || bus_.now() - *heard_ > kHeadsSilent) report();
     work_.notify();
