@@ -7,8 +7,10 @@ import subprocess
 import time
 
 from gateway_client import address_of, log_in_administrator
+from mounting import Mount
 from s3_client import metric, s3_cluster
-from support import Cluster, Context, check, check_equal, read_bytes, test, wait_until
+from support import (Cluster, Context, check, check_equal, read_bytes, status_field, test,
+                     wait_until)
 
 DAY = 86400
 
@@ -77,6 +79,15 @@ def sighup_ends_no_daemon(t: Context) -> None:
                            for name in cluster.names), "the words of each daemon")
     cluster.put_bytes(bytes(100_000), "/file")
     check_equal(cluster.ended(), [], "daemons that ended")
+
+
+@test
+def sighup_ends_no_mount_in_the_background(t: Context) -> None:
+    mount = Mount(t.cluster(storages=1, replicas=1))
+    for pid in (status_field(mount.pid, "PPid"), mount.pid):  # its watchdog, and its worker
+        os.kill(pid, signal.SIGHUP)
+    mount.run("echo still here > file; cat file")
+    check_equal(mount.listed()["status"]["pid"], mount.pid, "the process of the mount")
 
 
 @test
