@@ -70,7 +70,7 @@ Task<void> Membership::open_directories(std::function<void(Result<void>)> done) 
 
 void Membership::join() {
   // Brokers with keys refuse the subscription of a node that they do not know yet.
-  if (identity().node != 0) bus_.subscribe(kMapTopic);
+  if (identity().node != 0 || settings_.key.empty()) bus_.subscribe(kMapTopic);
   if (!std::exchange(joining_, true)) scope_.spawn(keep_joining());
 }
 
@@ -173,7 +173,7 @@ Task<Result<void>> Membership::accept(JoinReply reply) {
     co_return Error{Code::malformed, "the keys of grants have another length"};
   }
   take_keys(std::move(reply.grant_keys.bytes), std::move(reply.warrant));
-  const bool is_new = identity().node == 0;
+  const bool subscribes = identity().node == 0 && !settings_.key.empty();
   if (reply.cluster != identity().cluster || reply.node != identity().node ||
       needs_grants != identity().needs_grants) {
     auto joined = std::make_shared<OpenDirectories>();
@@ -190,7 +190,7 @@ Task<Result<void>> Membership::accept(JoinReply reply) {
   }
   const std::string address = "storage/" + std::to_string(identity().node);
   bus_.set_address(address);
-  if (is_new) bus_.subscribe(kMapTopic);
+  if (subscribes) bus_.subscribe(kMapTopic);
   joined_ = true;
   heartbeat_period_ = std::chrono::milliseconds(std::max(reply.heartbeat_ms, 10u));
   announcer_.begin(address);
