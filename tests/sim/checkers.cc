@@ -11,6 +11,24 @@ namespace dfs::sim {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
+namespace {
+
+// Nobody replaces a lost directory here. The checker of the copies judges single blocks, and gives
+// them more time.
+bool is_well_but_for_media(const ClusterStatus& status) {
+  if (status.health != "degraded") return status.health == "ok";
+  for (std::string_view rest = status.reason; !rest.empty();) {
+    const std::string_view reason = rest.substr(0, rest.find("; "));
+    const auto says = [&](const char* words) { return reason.find(words) != reason.npos; };
+    if (!says(" has lost ") && !says(" with damage ") && !says(" is a former holder")) return false;
+    rest.remove_prefix(std::min(rest.size(), reason.size() + 2));
+  }
+  return std::none_of(status.nodes.begin(), status.nodes.end(),
+                      [](const NodeStatus& node) { return node.heartbeat.all_disks_failed(); });
+}
+
+}  // namespace
+
 bool Checkers::drive(Task<void> flow, const char* what) {
   bool done = false;
   const auto wrap = [](Task<void> inner, bool* over) -> Task<void> {
@@ -69,7 +87,8 @@ Task<void> Checkers::ask_health(bool* healthy, std::string* why) {
                              static_cast<size_t>(voters) == cluster_.monitors().size() &&
                              status->heads.heads.size() == cluster_.monitors().size();
   *healthy = heads_healthy && static_cast<size_t>(up) == cluster_.storages_in_service() &&
-             status->nodes.size() == cluster_.storages_in_service() && status->health == "ok" &&
+             status->nodes.size() == cluster_.storages_in_service() &&
+             is_well_but_for_media(*status) &&
              status->groups_healthy == status->pools.front().groups;
 }
 
