@@ -12,7 +12,8 @@
 // grant-key-added, files-rebuilt, rebuild-ended, file-made, name-added, mount-opened,
 // mount-ended, bucket-set, version-locked, version-removed.
 // Others: block-corrupt, block-repaired, blocks-reclaimed, disk-full, disk-ok, directory-failed,
-// segment-fenced, storage-recovered, scrub-finished, broker-up, node-failing, node-given-up.
+// segment-fenced, storage-recovered, scrub-finished, broker-up, node-failing, node-given-up,
+// table-damaged, table-replaced.
 //
 // An event with index > 0 is part of the monitor's log and numbered by it. Publications may be
 // lost: they only wake. Who must miss nothing reads the events of the log with ReadEvents, page

@@ -187,6 +187,11 @@ const std::vector<Exception> kActorExceptions = {
     {"actors/rocks_files.", words_of("std::mutex std::condition_variable"),
      "RocksDB writes on threads of its own"},
     {"actors/rocks_table.", {"std::mutex"}, "flushes and checkpoints are made on the pool"},
+    {"actors/rocks_worker.",
+     words_of("std::thread std::mutex std::condition_variable steady_clock"),
+     "a compaction or a scrub takes too long for the pool"},
+    {"actors/rocks_reclaimer.", {"steady_clock"}, "it runs on a RocksWorker"},
+    {"actors/rocks_damage.", {"std::mutex"}, "a RocksWorker finds damage, too"},
     {"actors/storage/buffer_pool.", {"std::mutex"}, "libzmq releases a payload on its own thread"},
 };
 

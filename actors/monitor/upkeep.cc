@@ -27,6 +27,12 @@ Duration period_for(Duration retention) {
   return std::clamp<Duration>(retention / 4, 10 * kPause, kPeriod);
 }
 
+// Pruning copies rows into the history, and their old space returns a little later. It must leave
+// the table the room for that.
+Duration prune_pause(uint32_t reserve_percent) {
+  return reserve_percent >= 75 ? kPause : reserve_percent >= 40 ? kSoon : kSoon * 4;
+}
+
 bool any_row(Table& table, const std::string& from, const std::string& until) {
   bool any = false;
   const Result<void> scanned = table.scan(from, until, [&](auto, auto) {
@@ -57,9 +63,8 @@ void Monitor::State::prune_orphans() {
       if (replica.status().log_entries == entries) return prune_orphans();
       reign.prune_timer = bus.after(kBusyPause, [this] { prune_orphans(); });
     };
-    // Pruning writes history, which takes more space than the names did.
-    const bool starves = replica.crowding() == Replica::Crowding::starves;
-    reign.prune_timer = bus.after(!outcome ? kPeriod : starves ? kSoon : kPause, go_on);
+    const Duration pause = outcome.code() == Code::busy ? kSoon : kPeriod;
+    reign.prune_timer = bus.after(outcome ? prune_pause(replica.reserve_percent()) : pause, go_on);
   });
 }
 
@@ -119,7 +124,7 @@ void Monitor::State::expire_history() {
   const int64_t delay_ms = mounted ? 3 * in_ms(settings.mount_lease) : 0;
   const int64_t now_ms = replica.steady_ms(settings.history_retention) - delay_ms;
   // Only this frees the space of names that were removed.
-  const bool early = settings.yield_percent != 0 && replica.crowding() != Replica::Crowding::none;
+  const bool early = settings.yield_percent != 0 && replica.is_filled_by_rows();
   if (!std::exchange(reign.expires_early, early) && early) {
     bus.log(Level::warn, "the heads are full, so the oldest history expires early");
   }

@@ -40,6 +40,13 @@ uint64_t mix(uint64_t hash, const Batch& batch) {
   return hash;
 }
 
+uint64_t bytes_put_by(const Batch& batch) {
+  uint64_t bytes = 0;
+  for (const auto& [key, value] : batch.changes())
+    bytes += key.size() + (value ? value->size() : 0);
+  return bytes;
+}
+
 }  // namespace
 
 void Replica::State::apply_committed() {
@@ -163,6 +170,7 @@ Result<Outcome> Replica::State::change_table(const LogEntry& entry, bool& repeat
   batch.put(std::string(kAppliedKey), encode(row));
   if (const auto written = table.write(batch); !written) return written.error();
   applied = row;
+  count_written(bytes_put_by(batch));
   if (changes_members) applied_members(entry);
   return outcome;
 }

@@ -157,7 +157,7 @@ void Replica::State::start_save() {
   auto save = core->take_save();
   if (!save) return;
   saving = true;
-  count_saved(save->entries);
+  for (const auto& entry : save->entries) count_written(entry->body.size());
   save_begun = bus.now();
   auto job = std::make_shared<SaveJob>();
   job->save = std::move(*save);

@@ -165,9 +165,10 @@ class Replica {
   // After a read that failed: whether the table is damaged, and another member will answer instead.
   bool passes_reads_on() const;
   // Whether a majority has no room for changes, and the rows themselves fill this member's disk.
-  // It `starves` when removals have used half of the space that is kept for them.
-  enum class Crowding { none, full, starves };
-  Crowding crowding() const;
+  bool is_filled_by_rows() const;
+  // How much of its reserve this member has left, in percent. Work that writes rows before it frees
+  // any must slow down below 100.
+  uint32_t reserve_percent() const;
   const raft::Raft* core() const;  // for checkers and tests; nullptr when it does not run
 
   // Refuses new proposals; hands leadership over when another voter is in contact (at most 1 s);

@@ -118,7 +118,7 @@ struct Replica::State : std::enable_shared_from_this<State> {
   void measure_space();
   void looked_at_space(const DiskSpace& found);
   void fit_log();
-  void count_saved(const LogEntries& entries);
+  void count_written(uint64_t bytes);
   uint64_t least_room() const;
   uint64_t reserve_bytes() const;
   uint64_t usable_bytes() const;
@@ -218,7 +218,7 @@ struct Replica::State : std::enable_shared_from_this<State> {
   bool measuring = false;
   bool has_reserve = false;
   raft::Time reserve_helps_until{};  // it was released a moment before
-  uint64_t unmeasured = 0;           // bytes of entries that were saved since `space` was seen
+  uint64_t unmeasured = 0;           // bytes of entries and rows since `space` was seen
   uint64_t unmeasured_max = UINT64_MAX;
 
   // The table.

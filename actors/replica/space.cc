@@ -14,7 +14,6 @@ constexpr uint64_t kLeastShare = 16;                     // of a small disk
 constexpr uint64_t kReserveShare = 8;                    // likewise
 constexpr uint64_t kNeedsNoReserve = uint64_t{8} << 30;  // of free space
 constexpr Duration kReserveHelps = std::chrono::seconds(10);
-constexpr uint64_t kRowsOfEntryBytes = 512;  // about what an entry adds besides its body
 
 uint64_t less(uint64_t bytes, uint64_t taken) {
   return bytes - std::min(bytes, taken);
@@ -94,7 +93,7 @@ void Replica::State::measure_space() {
              state.has_reserve = shared->has_reserve;
              state.unmeasured -= counted;
              if (shared->found) state.looked_at_space(*shared->found);
-             state.count_saved({});
+             state.count_written(0);
            }));
 }
 
@@ -110,7 +109,7 @@ void Replica::State::looked_at_space(const DiskSpace& found) {
             {{"directory", settings.directory}, {"free_bytes", found.free_bytes}});
   }
   tell_room();
-  // Each byte goes to the log and to the table.
+  // Entries that are under way still come on top of it, in the log and in the table.
   unmeasured_max = std::max(least, std::min(less(usable_bytes(), least), room_of_majority())) / 4;
   if (!installing) {
     table.tell_room(found.free_bytes + (has_reserve ? reserve_bytes() : 0), tight);
@@ -134,8 +133,8 @@ void Replica::State::fit_log() {
 }
 
 // Fast writers would fill a small disk between two looks.
-void Replica::State::count_saved(const LogEntries& entries) {
-  for (const auto& entry : entries) unmeasured += entry->body.size() + kRowsOfEntryBytes;
+void Replica::State::count_written(uint64_t bytes) {
+  unmeasured += bytes;
   if (unmeasured > unmeasured_max / 2) measure_space();
 }
 
@@ -185,13 +184,19 @@ raft::Room Replica::State::room() const {
   return own;
 }
 
-Replica::Crowding Replica::crowding() const {
+bool Replica::is_filled_by_rows() const {
   const State& state = *state_;
-  const bool by_rows = state.table_use.disk_bytes > state.space.total_bytes / 2;
-  if (!state.running() || !state.tight || !by_rows || state.room_of_majority() != 0) {
-    return Crowding::none;
-  }
-  return state.usable_bytes() < state.least_room() / 2 ? Crowding::starves : Crowding::full;
+  return state.running() && state.tight && state.room_of_majority() == 0 &&
+         state.table_use.disk_bytes > state.space.total_bytes / 2;
+}
+
+uint32_t Replica::reserve_percent() const {
+  const State& state = *state_;
+  const uint64_t reserve = state.reserve_bytes();
+  if (reserve == 0) return 100;
+  const uint64_t left = less(state.space.free_bytes + (state.has_reserve ? reserve : 0),
+                             state.table_use.unwritten_bytes + state.unmeasured);
+  return static_cast<uint32_t>(std::min(left, reserve) * 100 / reserve);
 }
 
 // Why a command cannot be taken: a majority has no room for it, or this member's log and table have

@@ -232,3 +232,19 @@ def the_only_head_reports_rot_serves_the_rest_and_ends_when_it_cannot_go_on(t):
     wait_until(lambda: not is_alive(pid), "the end of the head")
     said = read_bytes(os.path.join(cluster.directory, "log", "head-1.out")).decode()
     check("dfsd head: this head stops: cannot read the table" in said, f"it says {said}")
+
+
+@test
+def a_rotted_table_makes_room_for_the_good_one_on_a_small_disk(t):
+    cluster, disk = on_own_disk(t, 64 * MIB, "head-3", heads=3,
+                                settings='[head]\nscrub-period = "1s"\nraft-log-kept = 4M\n')
+    write_files(Mount(cluster, NO_CACHE), 400)
+    wait_until(lambda: sum(map(os.path.getsize, table_files(cluster, "*.blob", "head-3")))
+               > 350 * SMALL, "the files on the disk of head 3")
+    disk.fill(left=12 * MIB)
+    rot(cluster, "head-3", make_bytes(SMALL, 0))
+    wait_until(lambda: "snapshot installed" in log_of(cluster, "head-3"), "a new table", 60)
+    check("snapshot not installed" in log_of(cluster, "head-3"), "the snapshot fitted at once")
+    cluster.wait_heads(3)
+    cluster.ctl("head", "transfer", str(cluster.head_number("head-3")))
+    check_equal(cluster.get_bytes("/a/0"), make_bytes(SMALL, 0), "what the new table has")
