@@ -9,11 +9,11 @@
 // group-filled, group-moved, blocks-unreadable, task-began, task-done, directory-made,
 // file-committed, file-renamed, removed, attributes-set, link-made, pool-created, pool-changed,
 // pool-key-rotated, pool-key-exported, pool-key-imported, join-token-made, join-rule-set,
-// grant-key-added, files-rebuilt, rebuild-ended, heads-restored, restore-ended,
-// heads-outdated, file-made, name-added, mount-opened,
-// mount-ended, bucket-set, version-locked, version-removed.
+// grant-key-added, files-rebuilt, rebuild-ended, heads-restored, restore-ended, heads-outdated,
+// file-made, name-added, mount-opened, mount-ended, bucket-set, version-locked, version-removed.
 // Others: block-corrupt, block-repaired, blocks-reclaimed, disk-full, disk-ok, directory-failed,
-// segment-fenced, storage-recovered, scrub-finished, broker-up, node-failing, node-given-up.
+// segment-fenced, storage-recovered, scrub-finished, broker-up, node-failing, node-given-up,
+// table-damaged, table-replaced.
 //
 // An event with index > 0 is part of the monitor's log and numbered by it. Publications may be
 // lost: they only wake. Who must miss nothing reads the events of the log with ReadEvents, page

@@ -114,15 +114,16 @@ void Replica::State::apply_all(const LogEntries& entries) {
 // False when the replica or its table failed, or it is gone.
 bool Replica::State::apply_one(const LogEntry& entry) {
   DFS_ASSERT(entry.index == applied.index + 1);
-  bool repeated = false;
-  auto outcome = apply_entry(entry, table, machine, replies, applied, repeated);
+  EntryEffect effect;
+  auto outcome = apply_entry(entry, table, machine, replies, applied, effect);
   if (!outcome) {
     outcome.code() == Code::unsupported ? fail(outcome.error()) : table_failed(outcome.error());
     return false;
   }
+  count_written(effect.bytes);
   if (entry.type == Type::ChangeMembers) applied_members(entry);
   const std::vector<Done> waiting = proposals.take(entry.index, entry.term);
-  if (!repeated) machine.applied(entry, *outcome);
+  if (!effect.repeated) machine.applied(entry, *outcome);
   for (const Done& done : waiting) {
     done(outcome);
     if (!running()) return false;
@@ -134,7 +135,7 @@ bool Replica::State::apply_one(const LogEntry& entry) {
 }
 
 Result<Outcome> apply_entry(const LogEntry& entry, Table& table, StateMachine& machine,
-                            Replies& replies, AppliedRow& applied, bool& repeated) {
+                            Replies& replies, AppliedRow& applied, EntryEffect& effect) {
   if (!machine.knows(entry.type)) {
     return Error{Code::unsupported,
                  "a newer version of dfsd wrote log entry " + std::to_string(entry.index) +
@@ -144,10 +145,10 @@ Result<Outcome> apply_entry(const LogEntry& entry, Table& table, StateMachine& m
   // A request can be in the log twice: proposed again before its first entry was applied.
   auto remembered = replies.find(table, entry);
   if (!remembered) return remembered.error();
-  repeated = remembered->has_value();
+  effect.repeated = remembered->has_value();
   Batch batch;
   Outcome outcome;
-  if (repeated) {
+  if (effect.repeated) {
     outcome = std::move(**remembered);
   } else {
     const uint64_t failed_reads = table.failed_reads();
@@ -165,6 +166,9 @@ Result<Outcome> apply_entry(const LogEntry& entry, Table& table, StateMachine& m
   batch.put(std::string(kAppliedKey), encode(row));
   if (const auto written = table.write(batch); !written) return written.error();
   applied = row;
+  for (const auto& [key, value] : batch.changes()) {
+    effect.bytes += key.size() + (value ? value->size() : 0);
+  }
   return outcome;
 }
 

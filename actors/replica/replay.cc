@@ -42,9 +42,9 @@ Result<void> Replay::impose(const LogEntry& entry) {
 Result<Outcome> Replay::apply_one(const LogEntry& entry) {
   constexpr LogIndex kLookEvery = 16;
   if (entry.index % kLookEvery == 0 && !table_->keeps_up()) DFS_CHECK(table_->flush());
-  bool repeated = false;
-  DFS_VALUE(Outcome outcome, apply_entry(entry, *table_, *machine_, replies_, applied_, repeated));
-  if (!repeated) machine_->applied(entry, outcome);
+  EntryEffect effect;
+  DFS_VALUE(Outcome outcome, apply_entry(entry, *table_, *machine_, replies_, applied_, effect));
+  if (!effect.repeated) machine_->applied(entry, outcome);
   return outcome;
 }
 

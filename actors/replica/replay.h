@@ -9,10 +9,14 @@
 
 namespace dfs {
 
+struct EntryEffect {
+  bool repeated = false;  // the entry repeats a request, and the machine has not seen it
+  uint64_t bytes = 0;     // of the rows that it wrote
+};
+
 // One entry becomes one batch of rows. A replica and a Replay both use it, so their hashes agree.
-// `repeated`: the entry repeats a request, and the machine has not seen it.
 Result<Outcome> apply_entry(const LogEntry& entry, Table& table, StateMachine& machine,
-                            Replies& replies, AppliedRow& applied, bool& repeated);
+                            Replies& replies, AppliedRow& applied, EntryEffect& effect);
 
 using MakeMachine = std::function<std::unique_ptr<StateMachine>(Table&)>;
 
