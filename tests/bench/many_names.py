@@ -5,11 +5,13 @@ Needs the targets dfsd, dfsctl and dfs_bench. Ends with status 1 if a head needs
 """
 import argparse
 import os
+import shutil
 import subprocess
 import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "system"))
+from restoring import burn_heads, data_of, start_restoring  # noqa: E402
 from support import (MIB, ROLE_FOLLOWER, Context, Run, brokers_of, check_equal,  # noqa: E402
                      status_field, wait_until, write_bytes)
 
@@ -112,8 +114,37 @@ def free_ports(count):
     return int(subprocess.run(command, check=True, capture_output=True).stdout)
 
 
-# Each step leaves one running head, head-1.
-STEPS = [create, start, catch_up]
+def base(bench):
+    """The nodes lose the archive, so the head writes a base to each of them and reads it back."""
+    cluster = bench.cluster
+    bench.note_memory()
+    cluster.stop("head-1")
+    for name in cluster.names:
+        if name.startswith("storage-"):
+            shutil.rmtree(os.path.join(data_of(cluster, name), "archive"))
+    cluster.start("head-1")
+    begun = time.monotonic()
+    bench.wait_serving()
+    wait_until(lambda: len(cluster.status()["archive"]["nodes"]) == 3, "three bases", PATIENCE)
+    bench.report("a base on three nodes", time.monotonic() - begun)
+
+
+def restore(bench):
+    """From the start of an empty head to the end of restore-heads, which checks all files."""
+    cluster = bench.cluster
+    before = cluster.status()
+    wait_until(lambda: cluster.status()["archive"]["index"] >= before["applied"], "the archive")
+    bench.note_memory()
+    burn_heads(cluster)
+    begun = time.monotonic()
+    head = start_restoring(bench.context, cluster, "--restore", before["cluster"])
+    cluster.begin("restore-heads", "--nodes", "3").finish(0, PATIENCE)
+    bench.report("a restore", time.monotonic() - begun, head.process.pid)
+    check_equal(cluster.status()["files"], before["files"], "files")
+
+
+# Each step but the last leaves one running head, head-1.
+STEPS = [create, start, catch_up, base, restore]
 
 
 def main():
@@ -126,7 +157,6 @@ def main():
         bench = Bench(context, options.names)
         for step in STEPS:
             step(bench)
-        bench.note_memory()
     finally:
         context.close(False)
     print(f"peak memory of a head: {bench.peak_mib:.0f} MiB of at most {MEMORY_MAX_MIB}")
