@@ -9,6 +9,7 @@ dfs_test_suite(messages
   golden_test.cc
   grant_test.cc
   hashes_test.cc
+  heads_test.cc
   hostile_test.cc
   limits_test.cc
   message_kinds.cc

@@ -427,21 +427,6 @@ TEST_SUITE("messages") {
     CHECK(reason<AddHead>([](auto& m) { m.broker.clear(); }) == "broker is empty or long");
   }
 
-  TEST_CASE("GreetHead: a place as in AddHead, or none") {
-    const HeadPlace place{"c", 2, std::string(32, 'a'), 1, "tcp://h:3", "tcp://h:0", 7};
-    const auto with = [&](auto change) {
-      return reason<GreetHead>([&](auto& m) {
-        m.from = place;
-        change(m.from);
-      });
-    };
-    CHECK(with([](auto&) {}) == "");
-    CHECK(with([](auto& from) { from = {}; }) == "");
-    CHECK(with([](auto& from) { from.uuid.clear(); }) == "uuid is not 32 hex digits");
-    CHECK(with([](auto& from) { from.endpoint.clear(); }) == "endpoint is empty or long");
-    CHECK(with([](auto& from) { from.broker += "#plain"; }) != "");
-  }
-
   TEST_CASE("ChangeMembers: numbers that were given, known standings, short addresses") {
     const auto check = [](auto change) {
       return reason<ChangeMembers>([&](ChangeMembers& m) { change(m); });

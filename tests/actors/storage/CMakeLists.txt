@@ -18,6 +18,7 @@ dfs_test_suite(storage
   segment_format_test.cc
   small_blocks_test.cc
   storage_test.cc
+  stranded_blocks_test.cc
   uploads_test.cc
   volumes_test.cc
   LIBS dfs_grant dfs_storage dfs_router dfs_sim_world)

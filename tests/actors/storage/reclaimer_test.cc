@@ -194,36 +194,6 @@ TEST_SUITE("storage") {
     CHECK(*nodes.get(2, 1, 2) == noise(2, kSize));
   }
 
-  TEST_CASE("a former holder counts the blocks of which no member has a good copy") {
-    Surplus nodes(2);
-    const auto stranded = [&] { return nodes.monitor->heartbeats[3].blocks_stranded; };
-    for (const NodeId member : {1, 2}) REQUIRE(nodes.put(member, 1, noise(77, kSize), 0));
-    nodes.wait();
-    CHECK(stranded() == 0);
-    nodes.leave();
-    nodes.wait();
-    // The members have fetched the second block. In place of the first they have other content.
-    CHECK(nodes.kept() == 1);
-    CHECK(stranded() == 1);
-    nodes.monitor->judge = [](const BlockName&) { return BlockVerdict{Verdict::dead, 0}; };
-    nodes.wait();
-    CHECK(stranded() == 0);
-  }
-
-  TEST_CASE("a node that lost a group while it was away counts its blocks until members answer") {
-    Surplus nodes(2);
-    nodes.node(3).kill(sim::Crash::machine);
-    nodes.node(1).kill(sim::Crash::machine);
-    nodes.leave();
-    nodes.node(3).start();
-    nodes.wait();
-    CHECK(nodes.monitor->heartbeats[3].blocks_stranded == 2);
-    nodes.node(1).start();
-    nodes.wait();
-    CHECK(nodes.monitor->heartbeats[3].blocks_stranded == 0);
-    CHECK(nodes.kept(1) == 2);
-  }
-
   TEST_CASE("a member with other content proves nothing") {
     Surplus nodes(1);
     nodes.put_all({1}, 0, 1, kSize);
