@@ -110,14 +110,17 @@ def restore_under_load(t, heads):
     source = t.source(100_000)
     loop = """set -e; PATH={2}:$PATH; dfsctl mkdir /{0}; i=0
         while true; do i=$((i + 1))
-            (echo $i; cat {1}) | dfsctl -q put - /{0}/latest
-            echo $i | dfsctl -q put - /{0}/$i
+            (echo $i; cat {1}) | dfsctl put --quiet - /{0}/latest
+            echo $i | dfsctl put --quiet - /{0}/$i
             echo $i $(date +%s.%N)
         done"""
     writers = {name: cluster.begin_shell(loop.format(name, source, t.bin)) for name in "ab"}
     identity = cluster.status()["cluster"]
-    wait_until(lambda: all(run.out and float(run.out.split("\n")[0].split()[1]) < time.time() - 12
-                           for run in writers.values()), "12 s of work", 120)
+
+    def has_worked(run):
+        check(run.running(), f"a writer has ended: {run.err}")
+        return run.out and float(run.out.split("\n")[0].split()[1]) < time.time() - 12
+    wait_until(lambda: all(has_worked(run) for run in writers.values()), "12 s of work", 120)
     lost_at = time.time()
     burn_heads(cluster)
     for run in writers.values():
