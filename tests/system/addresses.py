@@ -46,7 +46,8 @@ class ByHand(Cluster):
             run.end()
 
 
-GIVEN: set[int] = set()  # by free_port()
+# Each test is a process. For each range that free_port() gave to it, it holds a socket name.
+GIVEN: list[socket.socket] = []
 
 
 def free_port() -> int:
@@ -54,16 +55,16 @@ def free_port() -> int:
     system gives those from there to 61,000 to whoever connects."""
     while True:
         first = random.randrange(61_000, 65_500, 10)
-        if first in GIVEN:
-            continue
+        claim = socket.socket(socket.AF_UNIX)
         probes = [socket.socket() for _ in range(10)]
         try:
+            claim.bind(f"\0zdfs-test-ports-{first}")
             for i, probe in enumerate(probes):
                 probe.bind(("127.0.0.1", first + i))
-            GIVEN.add(first)
+            GIVEN.append(claim)
             return first
         except OSError:
-            continue
+            claim.close()
         finally:
             for probe in probes:
                 probe.close()

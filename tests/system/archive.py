@@ -58,11 +58,13 @@ def restore_everything(t, heads):
     cluster.ctl("quota", "set", "/work", "--bytes", "1G")
 
     def view():
-        asked = (["ls", "-l", "/"], ["history", "/file"], ["snapshot", "list"], ["quota", "show", "/work"])
+        asked = (["ls", "-l", "/"], ["history", "/file"], ["snapshot", "list"],
+                 ["quota", "show", "/work"])
         return [mount.run(LOCAL_VIEW).out, s3.get("/kept", query={"versions": ""}).body,
                 [(each["user"], each["uid"]) for each in admin.ctl("--json", "user", "list").json],
                 *(cluster.ctl("--json", *words).out for words in asked)]
-    wait_until(lambda: "count" not in cluster.ctl("quota", "show", "/work").out, "the count of the quota")
+    wait_until(lambda: "count" not in cluster.ctl("quota", "show", "/work").out,
+               "the count of the quota")
     before, identity = view(), cluster.status()["cluster"]
     time.sleep(10)  # the promise of the archive
     burn_heads(cluster)
@@ -230,7 +232,8 @@ def a_backup_alone_shows_what_was_lost_and_found_since(t):
     lines = restore_heads(cluster, wanted=UNCERTAIN).json
     check_equal([each["missing"] for each in lines[:-1] if "missing" in each], ["/gone"], "missing")
     [found] = [each for each in lines if "found" in each]
-    check_equal((found["written_to"], cluster.get_bytes(found["found"])), ("/later", later), "found")
+    check_equal((found["written_to"], cluster.get_bytes(found["found"])), ("/later", later),
+                "found")
     check_equal(cluster.get_bytes("/kept"), kept, "a file of the backup")
     status = cluster.status()
     check("1 file lacks blocks" in status["reason"], status["reason"])

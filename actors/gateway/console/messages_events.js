@@ -81,6 +81,8 @@ export const event_messages = {
   event_snapshot_created: ["Snapshot {snapshot} of {path} created", "已创建 {path} 的快照 {snapshot}"],
   event_snapshot_deleted: ["Snapshot {snapshot} of {path} deleted", "已删除 {path} 的快照 {snapshot}"],
   event_storage_recovered: ["A node has checked its disks after a start", "一个节点启动后已检查其磁盘"],
+  event_table_damaged: ["The table of head {head} is damaged", "主节点 {head} 的表已损坏"],
+  event_table_replaced: ["Head {head} has fetched a good table", "主节点 {head} 已获取完好的表"],
   event_uploaded: ["{to} stored", "已保存 {to}"],
   event_version_locked: ["The protection of a version of {path} changed", "{path} 某个版本的保护已更改"],
   event_version_removed: ["A version of {path} was removed for good", "{path} 的一个版本已永久删除"],

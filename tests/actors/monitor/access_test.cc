@@ -17,11 +17,12 @@
 namespace dfs {
 namespace {
 
-// Calls visit.operator()<R>(rule) for every request that the monitor serves.
+// Calls visit.operator()<R>(rule) for every request that the monitor answers.
 template <class Visit>
 void for_each_request(Visit&& visit) {
   const auto visit_row = [&]<class Row>(const Row& row) {
-    visit.template operator()<typename Row::Command>(row.rule);
+    using Command = typename Row::Command;
+    if constexpr (Request<Command>) visit.template operator()<Command>(row.rule);
   };
   std::apply([&](const auto&... row) { (visit_row(row), ...); }, kRequests);
 }
@@ -50,7 +51,8 @@ const std::set<Type> kServed = {
     Type::CloseMount,     Type::KeepFile,       Type::ReleaseFile,    Type::SetFileLock,
     Type::GetBucket,      Type::OpenKey,        Type::ListKeys,       Type::ListParts,
     Type::ChangeBucket,   Type::PutKey,         Type::DeleteKey,      Type::ChangeKey,
-    Type::BeginUpload,    Type::AbortUpload,    Type::GreetHead};
+    Type::BeginUpload,    Type::AbortUpload,    Type::GreetHead,      Type::NodeReport,
+    Type::ReadBackup,     Type::CheckArchive,   Type::RestoreHeads,   Type::NoteMissing};
 
 // Those for which no ticket helps.
 bool is_of_members(Access access) {
@@ -130,7 +132,7 @@ TEST_SUITE("monitor") {
       monitor.from = "client/admin";
       CHECK(monitor.code(request_of<R>()) != Code::unsupported);
     });
-    CHECK(understood.size() == 91);
+    CHECK(understood.size() == 95);
     for (int number = 0; number <= UINT16_MAX; ++number) {
       const Type type = static_cast<Type>(number);
       REQUIRE_MESSAGE((rule_of(type) != nullptr) == kServed.contains(type), number);
