@@ -25,9 +25,10 @@ void Replica::State::read_log(LogIndex from, size_t bytes_max,
     if (state.running()) return state.install();
     state.close_when_idle();
   });
-  std::optional<LogEntries> in_memory = running() ? core->entries(from, bytes_max) : std::nullopt;
+  const bool in_log = running() && from >= core->log().first();
+  std::optional<LogEntries> in_memory = in_log ? core->entries(from, bytes_max) : std::nullopt;
   if (in_memory && !in_memory->empty()) *read = std::move(*in_memory);
-  if (*read || !running() || installing) {
+  if (*read || !in_log || installing) {
     jobs.after(Duration::zero(), std::move(answer));
     return;
   }
