@@ -199,8 +199,8 @@ std::string space_json(const ClusterStatus& status, const std::optional<SpaceRep
   line.add("files", status.files).add("directories", status.directories);
   line.add("objects", status.content.live).add("objects_bytes", status.content.live_bytes);
   line.add("objects_dead", status.content.dead);
-  line.add("archive_bytes", status.archive.bytes);
   line.add("objects_dead_bytes", status.content.dead_bytes);
+  line.add("archive_bytes", status.archive.bytes);
   if (report) {
     line.add("files_bytes", report->files + report->small_files);
     line.add("former_bytes", report->former + report->small_former);

@@ -355,12 +355,13 @@ TEST_CASE("timers fire in their order, and cancelled ones never") {
   client->post([=](Actor& actor) {
     Bus& bus = static_cast<Puppet&>(actor).bus;
     auto text = std::make_shared<std::string>();
+    // The thread may pause between these calls. timers_test.cc has other orders, without a clock.
+    bus.after(Duration::zero(), [=] { *text += "a"; });
+    bus.after(std::chrono::milliseconds(2), [=] { *text += "b"; });
     bus.after(std::chrono::milliseconds(5), [=] {
       *text += "c";
       order->set(*text);
     });
-    bus.after(std::chrono::milliseconds(2), [=] { *text += "b"; });
-    bus.after(Duration::zero(), [=] { *text += "a"; });
     bus.cancel(bus.after(std::chrono::milliseconds(1), [=] { *text += "x"; }));
   });
   CHECK(order->get() == "abc");
