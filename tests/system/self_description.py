@@ -93,7 +93,7 @@ def every_command_has_a_manual_page_that_man_can_show(t):
     pages = sorted(os.listdir(folder))
     check("dfsctl.1" in pages and "dfsctl-put.1" in pages, f"the pages: {pages}")
     listed = bare(t, "complete", "--", "").stdout.splitlines()
-    check_equal([f"dfsctl-{line.split(chr(9))[0]}.1" for line in sorted(listed)],
+    check_equal(sorted(f"dfsctl-{line.split(chr(9))[0]}.1" for line in listed),
                 [page for page in pages if page != "dfsctl.1"], "a page for each command")
     if not shutil.which("groff"):
         raise Skipped("no groff")
