@@ -62,6 +62,8 @@ class FileSystem {
   Task<Result<void>> move(Who who, MoveName request);
 
   Task<Result<InodeView>> attributes(Who who, Node node);
+  // The file has no names any more. After this, attributes() can tell the kernel so.
+  Task<void> expire_names_of(Ino ino) { return checks_.expire_names_of(ino); }
   Task<Result<void>> check_access(Who who, Ino ino, uint32_t rights);
   Task<Result<RoomReply>> room(Who who, Ino ino);
   Task<Result<InodeView>> change(Who who, ChangeInode request);

@@ -99,7 +99,9 @@ Answered close_file(FuseCall call, fuse_file_info* file) {
 }
 
 Answered sync_file(FuseCall call, int, fuse_file_info* file) {
-  const Result<void> synced = DFS_AWAIT(call.handle(file).sync());
+  FileHandle& handle = call.handle(file);
+  const Result<void> synced = DFS_AWAIT(handle.sync());
+  if (handle.file().committed().links == 0) DFS_AWAIT(call.system.expire_names_of(call.ino));
   co_return call.answer(synced);
 }
 
