@@ -68,8 +68,12 @@ def check_full_and_back(t, heads, kind, full):
         run = cluster.begin("rm", "/spare" if number == 0 else f"/many/file-{number}")
         check(run.wait() in (0, 3), f"a removal: {run.err}")
     check_equal(pids_of(cluster), pids, "the processes")
+
+    def is_named_when_full(name):
+        disks[name].fill(left=0)  # the head has given space back meanwhile
+        return named_full(cluster, name)
     for name in full:
-        check(named_full(cluster, name), f"the status does not name {name}")
+        wait_until(lambda: is_named_when_full(name), f"the status names {name}")
     check("% full" in cluster.ctl("cluster", "status").out, "the status does not warn")
     for name in full:
         disks[name].clear()
