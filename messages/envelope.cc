@@ -44,9 +44,8 @@ Result<Header> decode_header(std::string_view bytes) {
          read_value(root.at(5), header.from) && read_value(root.at(6), header.to);
   if (good && root.size() > 7 && !root.at(7).is_nil()) good = read_value(root.at(7), header.ticket);
   if (good && root.size() > 8 && !root.at(8).is_nil()) good = read_value(root.at(8), header.source);
-  if (good && root.size() > 9 && !root.at(9).is_nil()) {
-    good = read_value(root.at(9), header.incarnation);
-  }
+  // An older program may send anything in this place.
+  if (root.size() > 9 && !read_value(root.at(9), header.incarnation)) header.incarnation = 0;
   if (!good) return R(Code::malformed, "an element of the header has the wrong type");
   if (header.from.size() > kAddressBytesMax || header.to.size() > kAddressBytesMax) {
     return R(Code::too_large, "an address in the header is over 255 bytes");
