@@ -208,6 +208,9 @@ Task<Result<DeletionProver::Proven>> DeletionProver::prove(const char* why, Grou
 
 // One element per copy asked about, or none when the member cannot be counted on.
 Task<std::vector<uint8_t>> DeletionProver::ask(FillSource member, Epoch epoch, CheckCopies check) {
+  // The deadline for large blocks is long, and the other groups would wait behind it.
+  const NodeView* const node = membership_.node(member.node);
+  if (node != nullptr && node->state == NodeState::down) co_return std::vector<uint8_t>();
   const size_t count = check.copies.size();
   CallOptions options;
   options.deadline = time_to_read(check);

@@ -4,6 +4,7 @@
 Needs the targets dfsd, dfsctl and dfs_bench. Ends with status 1 if a head needs too much memory.
 """
 import argparse
+import contextlib
 import os
 import shutil
 import subprocess
@@ -11,6 +12,7 @@ import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "system"))
+from checks import Failed  # noqa: E402
 from restoring import burn_heads, data_of, start_restoring  # noqa: E402
 from support import (MIB, ROLE_FOLLOWER, Context, Run, brokers_of, check_equal,  # noqa: E402
                      status_field, wait_until, write_bytes)
@@ -51,7 +53,10 @@ class Bench:
         self.cluster.runs.append(run)
         return run
 
-    def wait_serving(self):
+    def start_head(self):
+        """The script may give up before a large head is ready. The head goes on all the same."""
+        with contextlib.suppress(Failed):
+            self.cluster.start("head-1")
         wait_until(lambda: self.cluster.begin("stat", "/names-0").wait() == 0, "a read", PATIENCE)
 
 
@@ -77,8 +82,7 @@ def start(bench):
         bench.note_memory()
         end("head-1")
         begun = time.monotonic()
-        bench.cluster.start("head-1")
-        bench.wait_serving()
+        bench.start_head()
         bench.report(step, time.monotonic() - begun)
 
 
@@ -125,9 +129,8 @@ def base(bench):
     for name in cluster.names:
         if name.startswith("storage-"):
             shutil.rmtree(os.path.join(data_of(cluster, name), "archive"))
-    cluster.start("head-1")
     begun = time.monotonic()
-    bench.wait_serving()
+    bench.start_head()
     wait_until(lambda: len(cluster.status()["archive"]["nodes"]) == 3, "three bases", PATIENCE)
     bench.report("a base on three nodes", time.monotonic() - begun)
 
