@@ -4,6 +4,7 @@
 //   anyone → monitor:                ReadEvents → ReadEventsReply;  ReadChanges → ReadEventsReply
 //                                    FindEntry → FindEntryReply
 //
+// A head tells of its own table: table-damaged, table-replaced.
 // Topics of the log: event/leader, heads-changed, node-joined, node-up, node-down, node-out,
 // node-in, node-draining, node-drained, node-removed, node-lacking, loss-accepted, groups-changed,
 // group-filled, group-moved, blocks-unreadable, task-began, task-done, directory-made,
@@ -12,8 +13,7 @@
 // grant-key-added, files-rebuilt, rebuild-ended, heads-restored, restore-ended, heads-outdated,
 // file-made, name-added, mount-opened, mount-ended, bucket-set, version-locked, version-removed.
 // Others: block-corrupt, block-repaired, blocks-reclaimed, disk-full, disk-ok, directory-failed,
-// segment-fenced, storage-recovered, scrub-finished, broker-up, node-failing, node-given-up,
-// table-damaged, table-replaced.
+// segment-fenced, storage-recovered, scrub-finished, broker-up, node-failing, node-given-up.
 //
 // An event with index > 0 is part of the monitor's log and numbered by it. Publications may be
 // lost: they only wake. Who must miss nothing reads the events of the log with ReadEvents, page
