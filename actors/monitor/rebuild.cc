@@ -34,6 +34,10 @@ std::string Monitor::State::recovery_text() const {
 }
 
 Error Monitor::State::recovery_refusal() const {
+  // A leader that was deposed looks like an old copy, until the log says which it is.
+  if (cluster().recovery() == Recovery::none) {
+    return {Code::unavailable, "the storage nodes know a later leader than this head; ask again"};
+  }
   if (cluster().recovery() != Recovery::rebuild) return {Code::denied, recovery_text()};
   return {Code::denied,
           "the cluster is being rebuilt from its storage nodes and cannot be changed "
