@@ -5,6 +5,7 @@ dfs_library(dfs_messages
   codec.cc
   crc32c.cc
   envelope.cc
+  field_list.cc
   inodes.cc
   links.cc
   locks.cc
@@ -21,7 +22,7 @@ dfs_library(dfs_messages
 target_link_libraries(dfs_messages PRIVATE isal)
 if(DFS_SANITIZE)
   # Without optimisation, msgpack takes a sixth of the time of the tests.
-  set_source_files_properties(codec.cc PROPERTIES COMPILE_OPTIONS -O2)
+  set_source_files_properties(codec.cc field_list.cc PROPERTIES COMPILE_OPTIONS -O2)
 endif()
 
 # messages/type_list.inc has a line DFS_TYPE(Name) for each number of types.h from 100 on.

@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "messages/codec.h"
+#include "messages/field_list.h"
 #include "messages/types.h"
 
 #define DFS_PARENS ()
@@ -80,38 +81,30 @@ struct IsVector : std::false_type {};
 template <class T>
 struct IsVector<std::vector<T>> : std::true_type {};
 
-template <Fielded T>
-void write_fields(Writer& out, const T& message) {
-  size_t count = 0;
-  T::each_field(message, [&](const char*, const auto&) { ++count; });
-  out.map(count);
-  T::each_field(message, [&](std::string_view name, const auto& field) {
-    out.str(name);
-    write_value(out, field);
-  });
+template <class T>
+void write_erased(Writer& out, const void* value) {
+  write_value(out, *static_cast<const T*>(value));
 }
 
-// Our own writers keep the order of the fields, so the first pass reads all with one comparison for
-// each field. The second pass searches among the pairs that are left.
+template <class T>
+bool read_erased(const Value& in, void* value) {
+  return read_value(in, *static_cast<T*>(value));
+}
+
+template <class T>
+inline constexpr ValueCodec kCodecOf{write_erased<T>, read_erased<T>};
+
+struct FieldAdder {
+  template <class T>
+  void operator()(const char* name, T& field) const {
+    list.add(name, &field, kCodecOf<T>);
+  }
+  FieldList& list;
+};
+
 template <Fielded T>
-bool read_fields(const Value& in, T& message) {
-  if (!in.is_map()) return false;
-  bool good = true;
-  bool searches = false;
-  size_t next = 0;
-  const size_t pairs = in.size();
-  const auto read = [&](std::string_view name, auto& field) {
-    if (next == pairs) return;
-    const size_t at = searches ? in.index_of(name) : next;
-    const Value value = good && at >= next ? in.value_at(at, name) : Value();
-    if (!value.present()) return;
-    if (!searches) ++next;
-    good = read_value(value, field);
-  };
-  do {
-    T::each_field(message, read);
-  } while (next < pairs && !std::exchange(searches, true));
-  return good;
+void list_fields(void* value, FieldList& list) {
+  T::each_field(*static_cast<T*>(value), FieldAdder{list});
 }
 
 }  // namespace detail
@@ -133,16 +126,12 @@ void write_value(Writer& out, const T& value) {
   } else if constexpr (std::is_same_v<T, Blob>) {
     out.bin(value.bytes);
   } else if constexpr (std::is_same_v<T, std::map<std::string, std::string>>) {
-    out.map(value.size());
-    for (const auto& [key, text] : value) {
-      out.str(key);
-      out.str(text);
-    }
+    detail::write_texts(out, value);
   } else if constexpr (detail::IsVector<T>::value) {
     out.array(value.size());
     for (const auto& element : value) write_value(out, element);
   } else {
-    detail::write_fields(out, value);
+    detail::write_fields(out, &value, detail::list_fields<T>);
   }
 }
 
@@ -186,47 +175,30 @@ bool read_value(const Value& in, T& value) {
     value.bytes.assign(bytes);
     return true;
   } else if constexpr (std::is_same_v<T, std::map<std::string, std::string>>) {
-    if (!in.is_map() || in.size() > kBatchMax) return false;
-    for (size_t i = 0; i < in.size(); ++i) {
-      std::string_view key, text;
-      if (!in.key_at(i).as_str(key) || !in.value_at(i).as_str(text)) return false;
-      value.insert_or_assign(std::string(key), std::string(text));
-    }
-    return true;
+    return detail::read_texts(in, value);
   } else if constexpr (detail::IsVector<T>::value) {
     if (!in.is_array() || in.size() > kBatchMax) return false;
-    value.clear();
-    value.reserve(in.size());
-    for (size_t i = 0; i < in.size(); ++i) {
-      if (!read_value(in.at(i), value.emplace_back())) return false;
+    value = T(in.size());
+    for (size_t i = 0; i < value.size(); ++i) {
+      if (!read_value(in.at(i), value[i])) return false;
     }
     return true;
   } else {
-    return detail::read_fields(in, value);
+    return detail::read_fields(in, &value, detail::list_fields<T>);
   }
 }
 
 // The msgpack body of a message (or of any struct with DFS_FIELDS).
 template <Fielded T>
 std::string encode(const T& message) {
-  std::string out;
-  Writer writer(out);
-  detail::write_fields(writer, message);
-  return out;
+  return detail::encode_fields(&message, detail::list_fields<T>);
 }
 
 // Fails with `malformed` (bad bytes or types, or what invalid() says).
 template <Fielded T>
 Result<T> decode(std::string_view bytes) {
-  if (bytes.size() > kBodyBytesMax) {
-    return Result<T>(Code::too_large, "message body over 1 MiB");
-  }
-  auto document = Document::parse(bytes);
-  if (!document) return std::move(document).error();
   T message;
-  if (!detail::read_fields(document->root(), message)) {
-    return Result<T>(Code::malformed, "a field of the message has the wrong type");
-  }
+  DFS_CHECK(detail::decode_fields(bytes, &message, detail::list_fields<T>));
   if constexpr (requires { message.invalid(); }) {
     if (const char* why = message.invalid()) return Result<T>(Code::malformed, why);
   }

@@ -103,4 +103,17 @@ std::string Error::describe() const {
   return std::string(name_of(code)) + ": " + text;
 }
 
+namespace detail {
+
+Failure::Failure(const Error& error) : error_(new Error(error)) {}
+Failure::Failure(Error&& error) : error_(new Error(std::move(error))) {}
+Failure::Failure(Code code, std::string&& text) : error_(new Error{code, std::move(text)}) {}
+Failure::Failure(const Failure& other) : error_(other ? new Error(*other) : nullptr) {}
+
+void Failure::Free::operator()(Error* error) const noexcept {
+  delete error;
+}
+
+}  // namespace detail
+
 }  // namespace dfs

@@ -82,13 +82,15 @@ struct Error {
 
 namespace detail {
 
-// No error, or one. Apart from Result, so that it is compiled once and not for every type.
+// No error, or one. The code that makes, copies and frees an error is in result.cc, because nearly
+// every function has paths that need it.
 class Failure {
  public:
   Failure() = default;
-  Failure(Error error) : error_(std::make_unique<Error>(std::move(error))) {}
-  Failure(const Failure& other)
-      : error_(other.error_ ? std::make_unique<Error>(*other.error_) : nullptr) {}
+  Failure(const Error& error);
+  Failure(Error&& error);
+  Failure(Code code, std::string&& text);
+  Failure(const Failure& other);
   Failure(Failure&&) noexcept = default;
   Failure& operator=(Failure other) noexcept {
     error_ = std::move(other.error_);
@@ -99,7 +101,10 @@ class Failure {
   Error& operator*() const { return *error_; }
 
  private:
-  std::unique_ptr<Error> error_;
+  struct Free {
+    void operator()(Error* error) const noexcept;
+  };
+  std::unique_ptr<Error, Free> error_;
 };
 
 }  // namespace detail
@@ -108,8 +113,9 @@ template <class T = void>
 class [[nodiscard]] Result {
  public:
   Result(T value) : value_(std::move(value)) {}
-  Result(Error error) : failure_(std::move(error)) {}
-  Result(Code code, std::string text) : failure_(Error{code, std::move(text)}) {}
+  Result(const Error& error) : failure_(error) {}
+  Result(Error&& error) : failure_(std::move(error)) {}
+  Result(Code code, std::string text) : failure_(code, std::move(text)) {}
 
   explicit operator bool() const { return ok(); }
   bool ok() const { return value_.has_value(); }
@@ -133,8 +139,9 @@ template <>
 class [[nodiscard]] Result<void> {
  public:
   Result() = default;
-  Result(Error error) : failure_(std::move(error)) {}
-  Result(Code code, std::string text) : failure_(Error{code, std::move(text)}) {}
+  Result(const Error& error) : failure_(error) {}
+  Result(Error&& error) : failure_(std::move(error)) {}
+  Result(Code code, std::string text) : failure_(code, std::move(text)) {}
 
   explicit operator bool() const { return !failure_; }
   bool ok() const { return !failure_; }
