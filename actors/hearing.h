@@ -7,11 +7,10 @@
 #include <string>
 
 #include "broker/bus.h"
+#include "messages/reasons.h"
 #include "messages/result.h"
 
 namespace dfs {
-
-inline constexpr const char* kUnheard = "unheard";  // `reason` of an error's cause
 
 // When the lock actor was heard last, which tells twice a second which log-ins have ended. Whoever
 // has not heard it for longer than `trust` may be cut off from it, and believes no ticket: its user
@@ -36,7 +35,7 @@ class Hearing {
                      " which log-ins have ended, so it believes no ticket: it seems to be cut off "
                      "from the lock actor that leads; ask " +
                      another,
-                 {{"reason", kUnheard}},
+                 {{"reason", reason::kUnheard}},
                  kAskAgainMs};
   }
 

@@ -246,6 +246,31 @@ Instant Calls::pause_after(Patience& patience) {
   return std::min(bus_.now() + std::max<Duration>(pause, told), patience.end);
 }
 
+Task<Result<Envelope>> Calls::call(Link link, Envelope envelope, bool has_grant,
+                                   CallOptions options) {
+  if (options.shows_ticket) {
+    envelope.header.ticket = ticket_;
+  } else if (!has_grant && pass_ && envelope.header.to.starts_with("storage")) {
+    envelope.header.ticket = pass_();
+  }
+  envelope.payload = std::move(options.payload);
+  envelope.header.trace = options.trace;
+  envelope.header.request = options.request != 0 ? options.request : fresh_request();
+  Completion<Result<Envelope>> completion;
+  const uint64_t id = begin(link, std::move(envelope), options.deadline, completion.fire());
+  if (options.moving) follow(id, std::move(options));
+  Guard guard{*this, id};
+  co_return co_await completion;
+}
+
+Task<Result<Envelope>> Calls::ask(Envelope envelope, CallOptions options) {
+  envelope.payload = std::move(options.payload);
+  envelope.header.ticket = options.ticket.empty() ? ticket_ : std::move(options.ticket);
+  envelope.header.trace = options.trace;
+  envelope.header.request = options.request != 0 ? options.request : fresh_request();
+  co_return DFS_AWAIT(ask_envelope(std::move(envelope), options.deadline));
+}
+
 Task<Result<Envelope>> Calls::ask_envelope(Envelope envelope, Duration deadline) {
   const std::vector<Link>& brokers = bus_.brokers();
   const std::string service = envelope.header.to;

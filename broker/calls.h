@@ -49,20 +49,11 @@ class Calls {
   // breaks, with `busy` when its queue is full, with `timeout` after the deadline.
   template <Request R>
   Task<Result<Answer<R>>> call(Link link, std::string to, R request, CallOptions options = {}) {
-    Envelope envelope = envelope_of(request, std::move(to), std::move(options.payload));
-    if (options.shows_ticket) {
-      envelope.header.ticket = ticket_;
-    } else if constexpr (!requires { request.grant; }) {
-      if (pass_ && envelope.header.to.starts_with("storage")) envelope.header.ticket = pass_();
-    }
-    envelope.header.trace = options.trace;
-    envelope.header.request = options.request != 0 ? options.request : fresh_request();
-    Completion<Result<Envelope>> completion;
-    const uint64_t id = begin(link, std::move(envelope), options.deadline, completion.fire());
-    if (options.moving) follow(id, std::move(options));
-    Guard guard{*this, id};
-    Result<Envelope> reply = co_await completion;
-    co_return answer_of<R>(std::move(reply));
+    constexpr bool has_grant = requires {
+      request.grant;
+    };
+    return answer_to<R>(
+        call(std::move(link), envelope_of(request, std::move(to)), has_grant, std::move(options)));
   }
 
   // Asks a service through the brokers and keeps asking (the new leader, another broker, a little
@@ -73,13 +64,10 @@ class Calls {
   // kNobodyThere already, once each has refused the connection. The error's text names the brokers.
   template <Request R>
   Task<Result<Answer<R>>> ask(std::string service, R request, CallOptions options = {}) {
-    Envelope envelope = envelope_of(request, std::move(service), std::move(options.payload));
-    envelope.header.ticket = options.ticket.empty() ? ticket_ : std::move(options.ticket);
-    envelope.header.trace = options.trace;
-    envelope.header.request = options.request != 0 ? options.request : fresh_request();
-    Result<Envelope> reply = DFS_AWAIT(ask_envelope(std::move(envelope), options.deadline));
-    co_return answer_of<R>(std::move(reply));
+    return answer_to<R>(ask(envelope_of(request, std::move(service)), std::move(options)));
   }
+  // The same for a request that is encoded already. The reply may be of the type Error.
+  Task<Result<Envelope>> ask(Envelope envelope, CallOptions options);
 
   // What ask() shows from now on, to say who asks (messages/ticket.h); empty: nothing.
   void set_ticket(std::string ticket) { ticket_ = std::move(ticket); }
@@ -163,12 +151,12 @@ class Calls {
   };
 
   template <Request R>
-  static Result<Answer<R>> answer_of(Result<Envelope> reply) {
-    if (!reply) return std::move(reply).error();
-    auto message = reply_as<typename R::Reply>(*reply);
-    if (!message) return std::move(message).error();
-    return Answer<R>{std::move(*message), std::move(reply->payload)};
+  static Task<Result<Answer<R>>> answer_to(Task<Result<Envelope>> asking) {
+    DFS_CO_VALUE(Envelope reply, co_await asking);
+    DFS_CO_VALUE(auto message, reply_as<typename R::Reply>(reply));
+    co_return Answer<R>{std::move(message), std::move(reply.payload)};
   }
+  Task<Result<Envelope>> call(Link link, Envelope envelope, bool has_grant, CallOptions options);
 
   // Sends and registers; `done` is called exactly once, never from inside begin(), unless
   // forgotten.

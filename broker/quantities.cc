@@ -1,4 +1,5 @@
 #include "broker/quantities.h"
+#include "messages/reasons.h"
 
 #include <algorithm>
 #include <cctype>
@@ -143,7 +144,7 @@ Error minutes_or_months(std::string_view text) {
   const std::string number(text.substr(0, text.find_first_not_of("0123456789.")));
   Error error =
       no_duration(text, "may be minutes or months; write " + number + "m or " + number + "mo");
-  error.cause["reason"] = "ambiguous";
+  error.cause["reason"] = reason::kAmbiguous;
   return error;
 }
 

@@ -4,6 +4,7 @@
 
 #include "actors/client/agent_choice.h"
 #include "broker/config.h"
+#include "messages/reasons.h"
 
 namespace dfs::cli {
 
@@ -65,7 +66,7 @@ Result<std::string> choose_agent(const std::vector<AgentStatus>& agents, const s
   return Error{Code::no_space,
                "every agent has as many nodes as it may; raise --nodes-max of one, or start an "
                "agent on another machine",
-               {{"reason", "nodes"}}};
+               {{"reason", reason::kNodes}}};
 }
 
 std::string agent_table(const std::vector<AgentStatus>& agents) {

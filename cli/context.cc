@@ -17,6 +17,7 @@
 #include "cli/line_editor.h"
 #include "cli/time_text.h"
 #include "messages/clocks.h"
+#include "messages/reasons.h"
 #include "messages/ticket.h"
 
 namespace dfs::cli {
@@ -252,7 +253,7 @@ Error Context::explained(Error error) {
   auto view = look_at_heads(*this, kDiagnosis);
   if (!view || view->list.leader != 0) return error;
   error.text = no_leader_text(*view);
-  error.cause["reason"] = "no_leader";
+  error.cause["reason"] = reason::kNoLeader;
   return error;
 }
 

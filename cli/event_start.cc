@@ -4,6 +4,7 @@
 
 #include "cli/arguments.h"
 #include "cli/moment.h"
+#include "messages/reasons.h"
 
 namespace dfs::cli {
 
@@ -43,7 +44,7 @@ Result<LogIndex> find_start(Context& context, const EventStart& start) {
 Error explained_gap(Error error, const std::string& after) {
   const auto first = error.cause.find("first_kept");
   if (error.code != Code::expired || first == error.cause.end()) return error;
-  if (error.has_reason("restored")) return error;
+  if (error.has_reason(reason::kRestored)) return error;
   const LogIndex kept = std::strtoull(first->second.c_str(), nullptr, 10);
   error.text = "events after " + after + " are no longer all kept: entry " + first->second +
                " is the oldest that is; --since " + std::to_string(kept == 0 ? 0 : kept - 1) +

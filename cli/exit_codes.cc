@@ -9,6 +9,7 @@
 #include "cli/arguments.h"
 #include "cli/paths.h"
 #include "cli/words.h"
+#include "messages/reasons.h"
 #include "messages/types.h"
 
 namespace dfs::cli {
@@ -47,7 +48,7 @@ int exit_code_of(Code code) {
 std::string hint_for(const Error& error, const std::string& command, const std::string& path) {
   if (error.text.find("; ") != std::string::npos) return {};
   const std::string above = typed_word(parent_path(path));
-  if (error.cause.contains("reason") && error.cause.at("reason") == "no_leader") {
+  if (error.has_reason(reason::kNoLeader)) {
     const std::array reading = {"stat", "ls", "get", "cat", "tree", "find", "du", "head", "tail"};
     const bool reads = std::find(reading.begin(), reading.end(), command) != reading.end();
     return reads ? "try dfsctl cluster status, or --stale to read what one head knows"

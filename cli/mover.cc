@@ -11,6 +11,7 @@
 #include "cli/file_window.h"
 #include "cli/resuming.h"
 #include "cli/walking.h"
+#include "messages/reasons.h"
 
 namespace dfs::cli {
 
@@ -303,9 +304,7 @@ Result<void> remove_if_link(Context& context, const std::string& path, const Loc
 
 // What is not there any more cannot be taken, whatever is allowed.
 Error with_advice(Error error) {
-  const auto reason = error.cause.find("reason");
-  const bool shorter = reason != error.cause.end() && reason->second == "shorter";
-  if (error.code == Code::local_changed && !shorter) {
+  if (error.code == Code::local_changed && !error.has_reason(reason::kShorter)) {
     error.text += "; --allow-changing takes it as it begins";
   }
   return error;

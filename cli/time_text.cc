@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "broker/quantities.h"
+#include "messages/reasons.h"
 
 namespace dfs::cli {
 
@@ -272,7 +273,7 @@ class TimeReader {
     return Error{Code::usage,
                  "'" + std::string(text_) + "' may be " + reading(day_first) + " or " +
                      reading(month_first) + "; write one of these",
-                 {{"reason", "ambiguous"}}};
+                 {{"reason", reason::kAmbiguous}}};
   }
 
   Date day_from_now(int days) const {

@@ -3,6 +3,7 @@
 #include <sodium.h>
 
 #include "messages/raw_bytes.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -62,7 +63,7 @@ Result<void> check_fence_proof(std::string_view key, const FenceClaim& claim, co
                "nothing shows that the lock actor gave you the fence " +
                    std::to_string(claim.fence) + " for " + claim.path +
                    "; take the lock again, or change it without one",
-               {{"reason", "fence"}, {"path", claim.path}}};
+               {{"reason", reason::kFence}, {"path", claim.path}}};
 }
 
 }  // namespace dfs

@@ -6,6 +6,7 @@
 #include <array>
 #include <bit>
 
+#include "messages/reasons.h"
 #include "messages/secure_random.h"
 #include "messages/ticket.h"
 
@@ -22,11 +23,11 @@ Error refusal(const char* reason, std::string text) {
 }
 
 Error malformed() {
-  return refusal("malformed", "these bytes are no grant");
+  return refusal(reason::kMalformed, "these bytes are no grant");
 }
 
 Error forged() {
-  return refusal("forged", "this grant was not made by a head of this cluster");
+  return refusal(reason::kForged, "this grant was not made by a head of this cluster");
 }
 
 template <class Fields>
@@ -121,7 +122,7 @@ Result<Grant> GrantJudge::verify(std::string_view bytes) {
   if (!warrant) return warrant.error();
   if (!is_signed(kGrantContext, fields, signature, warrant->verify_key.bytes)) return forged();
   if (grant->right == BlockRight::write) {
-    return refusal("warrant", "storage nodes do not give each other the right to write");
+    return refusal(reason::kWarrant, "storage nodes do not give each other the right to write");
   }
   grant->expires_ms = std::min(grant->expires_ms, warrant->expires_ms);
   return grant;
@@ -134,7 +135,7 @@ void GrantJudge::remember(std::string_view bytes, Grant grant) {
 Result<Grant> GrantJudge::open(std::string_view bytes) {
   DFS_ASSERT(knows_keys());
   if (bytes.empty()) {
-    return refusal("missing",
+    return refusal(reason::kMissing,
                    "blocks of this cluster are not served without a grant: ask the "
                    "monitor with PlanFile or OpenFile");
   }
@@ -150,18 +151,19 @@ Result<Grant> GrantJudge::check(std::string_view bytes, ObjectId object, BlockRi
   auto grant = open(bytes);
   if (!grant) return grant;
   if (grant->object != object) {
-    return refusal("object", "the grant is for object " + std::to_string(grant->object) +
-                                 ", not for " + std::to_string(object));
+    return refusal(reason::kObject, "the grant is for object " + std::to_string(grant->object) +
+                                        ", not for " + std::to_string(object));
   }
   if (grant->right != right) {
-    return refusal("right", std::string("the grant is to ") + verb_of(grant->right) + ", not to " +
-                                verb_of(right));
+    return refusal(reason::kRight, std::string("the grant is to ") + verb_of(grant->right) +
+                                       ", not to " + verb_of(right));
   }
   if (grant->node != 0 && grant->node != node) {
-    return refusal("node", "the grant is for storage/" + std::to_string(grant->node) + " alone");
+    return refusal(reason::kNode,
+                   "the grant is for storage/" + std::to_string(grant->node) + " alone");
   }
   if (now_ms > grant->expires_ms + TicketJudge::kClockSkewMs) {
-    return refusal("expired", "the grant has expired; ask the monitor for another");
+    return refusal(reason::kExpired, "the grant has expired; ask the monitor for another");
   }
   return grant;
 }

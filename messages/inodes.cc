@@ -1,4 +1,5 @@
 #include "messages/inodes.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -20,7 +21,7 @@ const char* Caller::invalid() const {
 }
 
 bool is_stale(const Error& error) {
-  return error.code == Code::not_found && error.has_reason("stale");
+  return error.code == Code::not_found && error.has_reason(reason::kStale);
 }
 
 const char* ReadDirectory::invalid() const {

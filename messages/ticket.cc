@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "messages/reasons.h"
 #include "messages/users.h"
 
 namespace dfs {
@@ -71,7 +72,7 @@ void TicketJudge::learn(std::string cluster, uint64_t version, std::vector<Ticke
 
 Result<const Ticket*> TicketJudge::judge(std::string_view ticket, int64_t now_ms,
                                          bool may_be_first) {
-  if (ticket.empty()) return not_good("missing", "nobody is logged in");
+  if (ticket.empty()) return not_good(reason::kMissing, "nobody is logged in");
   const Ticket* known = remembered_.find(ticket);
   if (known == nullptr) {
     auto verified = verify(ticket);
@@ -83,19 +84,20 @@ Result<const Ticket*> TicketJudge::judge(std::string_view ticket, int64_t now_ms
 }
 
 Result<Ticket> TicketJudge::verify(std::string_view bytes) const {
-  const auto malformed = [] { return not_good("malformed", "the ticket cannot be read"); };
+  const auto malformed = [] { return not_good(reason::kMalformed, "the ticket cannot be read"); };
   auto ticket = unverified_ticket(bytes);
   if (!ticket) return malformed();
   const size_t size = bytes.size() - kSignatureBytes;
-  if (ticket->cluster != cluster_) return not_good("foreign", "the ticket is of another cluster");
+  if (ticket->cluster != cluster_)
+    return not_good(reason::kForeign, "the ticket is of another cluster");
   const auto key = std::find_if(keys_.begin(), keys_.end(),
                                 [&](const TicketKey& k) { return k.key == ticket->key; });
   if (key == keys_.end()) {
-    return not_good("unknown-key", "the key of the ticket is not known (any more)");
+    return not_good(reason::kUnknownKey, "the key of the ticket is not known (any more)");
   }
   const bool genuine =
       is_signed(kTicketContext, bytes.substr(0, size), bytes.substr(size), key->verify_key.bytes);
-  if (!genuine) return not_good("forged", "the signature of the ticket is wrong");
+  if (!genuine) return not_good(reason::kForged, "the signature of the ticket is wrong");
   return ticket;
 }
 
@@ -105,25 +107,25 @@ Result<void> TicketJudge::check(const Ticket& ticket, int64_t now_ms, bool may_b
                 "the ticket was issued " + span_text(ticket.issued_ms - now_ms) +
                     " later than it is by the clocks of the heads; set those that are wrong "
                     "(dfsctl cluster status), or log in again",
-                {{"reason", "early"}, {"now_ms", std::to_string(now_ms)}}};
+                {{"reason", reason::kEarly}, {"now_ms", std::to_string(now_ms)}}};
     return early;
   }
   if (ticket.expires_ms + kClockSkewMs < now_ms) {
-    Error expired =
-        not_good("expired", "the ticket expired " + span_text(now_ms - ticket.expires_ms) + " ago");
+    Error expired = not_good(
+        reason::kExpired, "the ticket expired " + span_text(now_ms - ticket.expires_ms) + " ago");
     expired.cause["now_ms"] = std::to_string(now_ms);
     return expired;
   }
   if (const auto found = revoked_.find(ticket.user); found != revoked_.end()) {
     const auto ended = [&](const Revocation& revocation) { return ends(revocation, ticket); };
     if (std::any_of(found->second.begin(), found->second.end(), ended)) {
-      return not_good("revoked", "the session was ended");
+      return not_good(reason::kRevoked, "the session was ended");
     }
   }
   if (!ticket.must_change || may_be_first) return {};
   return Error{Code::denied,
                "the password is a first one; choose your own with: dfsctl passwd",
-               {{"reason", "must-change"}}};
+               {{"reason", reason::kMustChange}}};
 }
 
 }  // namespace dfs

@@ -269,6 +269,26 @@ Complaints check_awaits(const Files& files) {
   return complaints;
 }
 
+// A misspelt reason would compile, and never match.
+Complaints check_reasons(const Files& files) {
+  const Words literals = {"{\"reason\", \"", "has_reason(\"", "[\"reason\"] = \"", "because(\""};
+  Complaints complaints;
+  for (const SourceFile& file : files) {
+    if (!is_cxx(file.path) || file.path.starts_with("tests/")) continue;
+    each_line(file, complaints, [&](const std::string& line) -> std::string {
+      for (const std::string& literal : literals) {
+        const size_t at = line.find(literal);
+        if (at == line.npos) continue;
+        // Events have a field of this name, too. Its value is a sentence.
+        const size_t end = line.find_first_of("\" ", at + literal.size());
+        if (end != line.npos && line[end] == '"') return "take the reason from messages/reasons.h";
+      }
+      return "";
+    });
+  }
+  return complaints;
+}
+
 // Written in two halves, so that this file does not complain of itself.
 const Words kUnfinished = {
     "TO"
@@ -470,6 +490,11 @@ TEST_SUITE("tidy") {
     CHECK(complaint(check_awaits, "cli/a.cc", "x = co_await ask(Stat{path});\n") != "");
     CHECK(complaint(check_awaits, "cli/a.cc", "(void)co_await completion;\n") == "");
     expect_none(check_awaits(tree()));
+  }
+  TEST_CASE("the tree: each reason of an error is declared once") {
+    CHECK(complaint(check_reasons, "cli/a.cc", "error.has_reason(\"stale\");\n") != "");
+    CHECK(complaint(check_reasons, "cli/a.cc", "error.has_reason(reason::kStale);\n") == "");
+    expect_none(check_reasons(tree()));
   }
   TEST_CASE("the tree: nothing is unfinished") {
     expect_none(check_finished(tree()));

@@ -12,6 +12,7 @@
 #include "messages/dispatch.h"
 #include "messages/events.h"
 #include "messages/passes.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -307,7 +308,7 @@ struct Agent::State {
       return no_place("the agent of host " + settings.host + " has " + std::to_string(live) +
                           " nodes and may have " + std::to_string(settings.nodes_max) +
                           "; raise its --nodes-max, or create the node on another host",
-                      "nodes");
+                      reason::kNodes);
     }
     if (!request.name.empty()) return request.name;
     for (uint32_t number = 1;; ++number) {
@@ -334,7 +335,7 @@ struct Agent::State {
                             " free, and the node needs " +
                             agent::size_text(std::max(least, wanted)) +
                             "; free space there, or ask for less with --capacity",
-                        "disk");
+                        reason::kDisk);
       }
       auto there = disk->exists(folder + "/data");
       if (!there) return there.error();

@@ -37,6 +37,7 @@ dfs_library(dfs_client
   part_cache.cc
   pieces.cc
   placement.cc
+  questions.cc
   inventory.cc
   rebuild.cc
   restore_heads.cc
@@ -68,4 +69,5 @@ target_link_libraries(dfs_client
 dfs_library(dfs_session
   session.cc)
 target_link_libraries(dfs_session PUBLIC dfs_client PRIVATE dfs_broker cppzmq)
+target_compile_options(dfs_session PRIVATE -fexceptions)  # for cppzmq
 target_compile_features(dfs_session PUBLIC cxx_std_20)

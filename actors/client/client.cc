@@ -16,7 +16,7 @@ Task<Result<Payload>> Source::borrow(size_t) {
 }
 
 Client::Client(Bus& bus, ClientSettings settings)
-    : state_(std::make_unique<State>(bus, settings)) {}
+    : state_(std::make_unique<State>(*this, bus, settings)) {}
 
 Client::~Client() = default;
 

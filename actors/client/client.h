@@ -39,6 +39,7 @@
 namespace dfs {
 
 class DiskCache;
+struct Question;
 struct Workbench;
 
 // Bytes to upload. read() is called on the pool, one call at a time per source unless `seekable`.
@@ -377,14 +378,10 @@ class Client : public Actor {
   TaskScope& scope();
   Bus& bus();
   Calls& calls();
-  Workbench workbench();  // transfer.h
+  Workbench workbench();                             // transfer.h
+  Task<Result<void>> ask(const Question& question);  // for the functions of ask.h
 
  private:
-  template <Request R>
-  friend Task<Result<typename R::Reply>> ask_monitor(Client& client, R request);
-  template <Request R>
-  friend Task<Result<typename R::Reply>> ask_within(Client& client, R request, Duration deadline);
-
   struct State;
   std::unique_ptr<State> state_;
 };

@@ -23,8 +23,8 @@ inline Error traced(Error error, uint64_t trace) {
 }
 
 struct Client::State {
-  State(Bus& b, ClientSettings s)
-      : bus(b), settings(std::move(s)), calls(b), locks(b, calls, settings.deadline) {
+  State(Client& c, Bus& b, ClientSettings s)
+      : client(c), bus(b), settings(std::move(s)), calls(b), locks(b, calls, settings.deadline) {
     calls.set_pass([this] { return pass; });
     if (settings.trusts_events) opened = std::make_unique<OpenedFiles>(bus);
     if (settings.spreads_reads) calls.spread_reads();
@@ -51,21 +51,14 @@ struct Client::State {
   // The reply of the heads, without the envelope around it.
   template <Request R>
   Task<Result<typename R::Reply>> ask(R request, Duration deadline = Duration::zero()) {
-    const std::string service = service_of(request);
-    return ask_service<R>(service, std::move(request), deadline);
+    return ask_within(client, std::move(request), deadline);
   }
   template <Request R>
   Task<Result<typename R::Reply>> ask_service(std::string service, R request,
                                               Duration deadline = Duration::zero()) {
-    CallOptions options;
-    options.deadline = deadline != Duration::zero() ? deadline : settings.deadline;
-    const uint64_t trace = options.trace = bus.random();
-    Result<Answer<R>> answer =
-        DFS_AWAIT(calls.ask<R>(service, std::move(request), std::move(options)));
-    if (!answer) co_return traced(std::move(answer).error(), trace);
-    note_change(opened.get(), service, answer->message);
-    co_return std::move(answer->message);
+    return detail::ask(client, std::move(service), std::move(request), Links::refused, deadline);
   }
+  Task<Result<void>> ask_once(const Question& question);
 
   // The same, for a change that heeds the locks of other clients. The heads refuse it while another
   // client has a lock there. Then this waits for the locks in `wishes` and sends the change again.
@@ -88,13 +81,7 @@ struct Client::State {
   // The same of a request about what is at its path, wherever symbolic links lead (links.h).
   template <Request R>
   Task<Result<typename R::Reply>> ask_there(R request, Links links = Links::followed) {
-    if (links == Links::refused) co_return DFS_AWAIT(ask(std::move(request)));
-    Way way{&request.path};
-    if constexpr (requires { request.stale; }) way.stale = request.stale;
-    if constexpr (requires { request.at; }) way.at = request.at;
-    std::vector<Way> ways(1, way);
-    co_return DFS_AWAIT(through_links<typename R::Reply>(
-        std::move(ways), [this, &request] { return ask(request); }));
+    return ask_monitor(client, std::move(request), links);
   }
 
   // A path that an operation is about, and the state in which it is looked for.
@@ -154,6 +141,7 @@ struct Client::State {
   // Returns when there may be events after `since`.
   Task<void> await_event(LogIndex since);
 
+  Client& client;
   Bus& bus;
   ClientSettings settings;
   Calls calls;

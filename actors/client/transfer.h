@@ -5,7 +5,7 @@
 #include <optional>
 #include <set>
 
-#include "actors/client/client.h"
+#include "actors/client/ask.h"
 #include "actors/client/cluster_name.h"
 #include "actors/client/locks.h"
 #include "actors/client/node_health.h"
@@ -31,17 +31,6 @@ struct Workbench {
   ClusterName& cluster_name;
   OpenedFiles* opened = nullptr;  // or null: every open asks
 };
-
-// Who is asked: the head that leads, or any when the answer may be stale.
-template <Request R>
-std::string service_of(const R& request) {
-  if constexpr (R::kType >= Type::SignUp && R::kType <= Type::LockList) return "lock";
-  if constexpr (R::kType >= Type::ResetPassword && R::kType <= Type::HeadsTime) return "lock";
-  if constexpr (requires { request.stale; }) {
-    if (request.stale) return "monitor-replica";
-  }
-  return "monitor";
-}
 
 // Tells what is remembered of opened files of a change of the namespace. Locks and users are in a
 // log of their own.

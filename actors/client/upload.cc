@@ -4,6 +4,7 @@
 
 #include "broker/backoff.h"
 #include "messages/crc32c.h"
+#include "messages/reasons.h"
 #include "messages/slices.h"
 
 namespace dfs {
@@ -32,8 +33,7 @@ bool is_final(Code code) {
 
 // After a long sleep of this machine, for example.
 bool is_expired_grant(const Error& error) {
-  const auto reason = error.cause.find("reason");
-  return error.code == Code::denied && reason != error.cause.end() && reason->second == "expired";
+  return error.code == Code::denied && error.has_reason(reason::kExpired);
 }
 
 // Such a source needs no job of the pool, which would cost more than its bytes.
@@ -365,7 +365,7 @@ Task<Result<Part>> Upload::read_source(uint64_t offset, size_t size, std::option
   if (seekable_ && *job->got != size) {
     Error shorter = local_change("became shorter while it was read, at byte " +
                                  std::to_string(offset + *job->got));
-    shorter.cause["reason"] = "shorter";
+    shorter.cause["reason"] = reason::kShorter;
     co_return shorter;
   }
   // Two contents in one place would give both away; see sealed_parts.h.

@@ -4,6 +4,7 @@
 
 #include "actors/client/upload.h"
 #include "messages/crc32c.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -14,9 +15,7 @@ constexpr uint32_t kCommitRoundsMax = 5;
 
 // They may share a disk with nodes that are making room.
 bool heads_are_full(const Error& error) {
-  const auto reason = error.cause.find("reason");
-  return error.code == Code::no_space && reason != error.cause.end() &&
-         reason->second == "heads_full";
+  return error.code == Code::no_space && error.has_reason(reason::kHeadsFull);
 }
 }  // namespace
 

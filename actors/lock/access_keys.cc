@@ -6,6 +6,7 @@
 #include "actors/lock/operations.h"
 #include "messages/hashes.h"
 #include "messages/key_wrap.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -40,21 +41,22 @@ class AccessKeys {
     DFS_CHECK(check_gateway(request.gateway));
     DFS_VALUE(const std::optional<KnownKey> key, find(request.access_key));
     if (!key || key->session.gateway) {
-      return refusal("access-key", "the access key " + request.access_key +
-                                       " is not known, or has ended; see: dfsctl token list");
+      return refusal(reason::kAccessKey, "the access key " + request.access_key +
+                                             " is not known, or has ended; see: dfsctl token list");
     }
     if (key->session.expires_ms <= now_ms_) {
-      return refusal_by_time("access-key",
+      return refusal_by_time(reason::kAccessKey,
                              "the access key " + request.access_key +
                                  " has ended; make another with: dfsctl token create --s3");
     }
     Blob signing_key{s3_signing_key(key->secret, day_of(request.signed_ms), request.region)};
     if (!same_secret(s3_signature(signing_key.bytes, request.text), request.signature)) {
-      return refusal("signature", "the signature does not match; check the secret of the key");
+      return refusal(reason::kSignature,
+                     "the signature does not match; check the secret of the key");
     }
     if (request.signed_ms < now_ms_ - kSignatureAgeMsMax ||
         request.signed_ms > now_ms_ + kAccessTicketMs) {
-      return refusal_by_time("signature",
+      return refusal_by_time(reason::kSignature,
                              "the date of the signature is far from the time of the heads");
     }
     DFS_VALUE(TicketReply reply, lock::short_ticket(rows_, key->number, key->session, now_ms_));
@@ -88,7 +90,7 @@ class AccessKeys {
     DFS_VALUE(const std::optional<KnownKey> key, find(name));
     const bool valid = key && key->session.gateway && key->session.expires_ms > now_ms_;
     if (valid && same_secret(name + ":" + key->secret, shown)) return {};
-    return refusal("gateway",
+    return refusal(reason::kGateway,
                    "the s3-ticket of the gateway is not valid; an administrator makes a new one "
                    "with: dfsctl token create --gateway");
   }

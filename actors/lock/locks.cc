@@ -1,5 +1,6 @@
 // What is asked about locks, once it is known who asks.
 #include "actors/lock/lock_state.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -16,7 +17,7 @@ Result<lock::LockService::Asker> Lock::State::locker_of(const Envelope& envelope
     deny(envelope, ticket->user, "a lock");
     return Error{Code::denied,
                  outside ? "this token is not for that path" : "this token is for reading only",
-                 {{"reason", "token"}}};
+                 {{"reason", reason::kToken}}};
   }
   return Asker{ticket->user, ticket->role == Role::admin && ticket->below.empty()};
 }
@@ -35,9 +36,9 @@ void Lock::State::on(const Envelope& envelope, const AcquireLock& request) {
   if (!asker) return refuse(envelope, asker.error());
   if (changes && everything && !asker->may_all) {
     deny(envelope, asker->user, "a lock on everything");
-    return refuse(
-        envelope,
-        Error{Code::denied, "only administrators lock everything there is", {{"reason", "role"}}});
+    return refuse(envelope, Error{Code::denied,
+                                  "only administrators lock everything there is",
+                                  {{"reason", reason::kRole}}});
   }
   locks.on(envelope, request, *asker);
 }

@@ -1,6 +1,7 @@
 // A new password for an administrator, at the word of whoever has the key of the heads.
 #include "actors/lock/lock_state.h"
 #include "actors/lock/operations.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -33,7 +34,7 @@ void Lock::State::on(const Envelope& envelope, const ResetPassword& request) {
     deny(envelope, {}, "a new password without the key of the heads");
     return refuse(envelope, Error{Code::denied,
                                   "this needs the key of the heads; run dfsd password on a head",
-                                  {{"reason", "role"}}});
+                                  {{"reason", reason::kRole}}});
   }
   scope.spawn(reset_password(origin_of(envelope), request));
 }

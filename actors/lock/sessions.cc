@@ -3,6 +3,7 @@
 
 #include "actors/lock/lock_state.h"
 #include "actors/lock/operations.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -12,13 +13,13 @@ namespace {
 Error wrong_password() {
   return Error{Code::denied,
                "the user and the password do not fit, or the user is locked",
-               {{"reason", "password"}}};
+               {{"reason", reason::kPassword}}};
 }
 
 Error must_log_in_for(const char* what) {
   return Error{Code::denied,
                std::string("with a service token nobody can ") + what + "; log in",
-               {{"reason", "token"}}};
+               {{"reason", reason::kToken}}};
 }
 
 bool is_narrow(const Ticket& ticket) {
@@ -37,7 +38,7 @@ Error must_wait(Duration wait) {
   return Error{
       Code::busy,
       "too many log-ins failed; the next one may be tried in " + std::to_string(ms) + " ms",
-      {{"reason", "throttled"}},
+      {{"reason", reason::kThrottled}},
       static_cast<uint32_t>(ms)};
 }
 
@@ -210,7 +211,7 @@ void Lock::State::on(const Envelope& envelope, const AddServiceToken& request) {
     deny(envelope, asker->user, "a token for somebody else");
     return refuse(envelope, Error{Code::denied,
                                   "only administrators make service tokens for others",
-                                  {{"reason", "role"}}});
+                                  {{"reason", reason::kRole}}});
   }
   const std::string owner = request.user.empty() ? asker->user : request.user;
   if (request.others != ForOthers::none &&
@@ -219,7 +220,7 @@ void Lock::State::on(const Envelope& envelope, const AddServiceToken& request) {
     return refuse(envelope, Error{Code::denied,
                                   "only administrators make a token that acts for the users of a "
                                   "machine, and only in the name of an administrator",
-                                  {{"reason", "role"}}});
+                                  {{"reason", reason::kRole}}});
   }
   lock::IssueToken command;
   command.others = request.others;

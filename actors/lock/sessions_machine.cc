@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "actors/lock/operations.h"
+#include "messages/reasons.h"
 
 namespace dfs::lock {
 
@@ -20,13 +21,13 @@ constexpr uint32_t kRevocationsKept = 1024;
 Error wrong_password() {
   return Error{Code::denied,
                "the user and the password do not fit, or the user is locked",
-               {{"reason", "password"}}};
+               {{"reason", reason::kPassword}}};
 }
 
 Error no_session() {
   return Error{Code::login_needed,
                "the session has ended; log in with: dfsctl login",
-               {{"reason", "revoked"}}};
+               {{"reason", reason::kRevoked}}};
 }
 
 struct Mark {
@@ -271,14 +272,14 @@ Result<Granted> extend_session(PendingRows& rows, const ExtendSession& command) 
     return Error{
         Code::login_needed,
         "the log-in was 30 days ago, and goes on no longer; log in again with: dfsctl login",
-        {{"reason", "expired"}}};
+        {{"reason", reason::kExpired}}};
   }
   if ((*session)->expires_ms <= now_ms) return no_session();
   if ((*session)->token) {
     return Error{Code::denied,
                  "a service token ends when it was said that it would; make another with: dfsctl "
                  "token create",
-                 {{"reason", "token"}}};
+                 {{"reason", reason::kToken}}};
   }
   const auto row = rows.get<UserRow>(keys::user((*session)->user));
   if (!row) return row.error();
@@ -350,7 +351,8 @@ Result<Granted> issue_token(PendingRows& rows, const IssueToken& command) {
   if (!by) return by.error();
   if (!*by) return no_session();
   if ((*by)->token) {
-    return Error{Code::denied, "a service token makes no others; log in", {{"reason", "token"}}};
+    return Error{
+        Code::denied, "a service token makes no others; log in", {{"reason", reason::kToken}}};
   }
   const auto row = rows.get<UserRow>(keys::user(command.user));
   if (!row) return row.error();

@@ -5,6 +5,7 @@
 #include "actors/lock/operations.h"
 #include "messages/hashes.h"
 #include "messages/key_wrap.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -70,7 +71,8 @@ class Shares {
   Result<ShareList> list(const Ticket& asker) {
     DFS_VALUE(const auto own, rows_.get<lock::SessionRow>(lock::keys::session(asker.session)));
     if (!own || own->token) {
-      return Error{Code::denied, "a service token sees no links; log in", {{"reason", "token"}}};
+      return Error{
+          Code::denied, "a service token sees no links; log in", {{"reason", reason::kToken}}};
     }
     // A user has no more sessions than one page holds.
     DFS_VALUE(const SessionList sessions, lock::list_sessions(rows_, {}, asker));

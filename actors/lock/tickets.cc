@@ -1,6 +1,7 @@
 // Judging tickets, telling others how to, and what the leader tidies up.
 #include "actors/lock/lock_state.h"
 #include "actors/lock/operations.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -28,7 +29,7 @@ Result<Ticket> Lock::State::admin_of(const Envelope& envelope) {
   const bool whole = asker->below.empty() && !asker->read_only;
   if (asker->role == Role::admin && whole) return asker;
   deny(envelope, asker->user, "an administrator's request");
-  return Error{Code::denied, "only administrators may do that", {{"reason", "role"}}};
+  return Error{Code::denied, "only administrators may do that", {{"reason", reason::kRole}}};
 }
 
 void Lock::State::deny(const Envelope& envelope, const std::string& user, const std::string& what) {

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "actors/lock/operations.h"
+#include "messages/reasons.h"
 
 namespace dfs::lock {
 
@@ -163,7 +164,7 @@ Result<Granted> enroll_user(PendingRows& rows, const EnrollUser& command) {
   if (!all->sign_up) {
     return Error{Code::denied,
                  "signing up is closed here; an administrator adds users with: dfsctl user add",
-                 {{"reason", "closed"}}};
+                 {{"reason", reason::kClosed}}};
   }
   UserRow user;
   user.password = command.password;

@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "actors/monitor/operation_table.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -32,13 +33,13 @@ Result<void> check_administrator(const Requester& who, Type type) {
                  name_of(who) +
                      " is no administrator; only administrators see and change what the "
                      "cluster is made of",
-                 {{"reason", "role"}}};
+                 {{"reason", reason::kRole}}};
   }
   if (who.below.empty() && (!who.read_only || rule_of(type)->question)) return {};
   return Error{Code::denied,
                "the ticket of " + name_of(who) + " is for " +
                    (who.below.empty() ? "reading alone" : "files below " + who.below + " alone"),
-               {{"reason", "ticket"}}};
+               {{"reason", reason::kTicket}}};
 }
 
 }  // namespace dfs

@@ -4,6 +4,7 @@
 #include "actors/monitor/access.h"
 #include "actors/monitor/monitor_state.h"
 #include "messages/fence_proof.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -40,7 +41,7 @@ Error not_yours(ObjectId object, const std::string& why) {
   return Error{
       Code::denied,
       "nothing shows that the upload of object " + std::to_string(object) + " is yours: " + why,
-      {{"reason", "grant"}, {"object", std::to_string(object)}}};
+      {{"reason", reason::kGrant}, {"object", std::to_string(object)}}};
 }
 
 }  // namespace
@@ -65,8 +66,9 @@ Result<void> Monitor::State::judge_asker(const Envelope& envelope) {
   if (rule->access == Access::everybody) return {};
   if (envelope.header.ticket.empty() && is_entitled(rule->access, envelope)) return {};
   if (rule->access == Access::cluster || rule->access == Access::nodes) {
-    return Error{
-        Code::denied, "only storage nodes and heads ask this of each other", {{"reason", "role"}}};
+    return Error{Code::denied,
+                 "only storage nodes and heads ask this of each other",
+                 {{"reason", reason::kRole}}};
   }
   auto who = ticket_checker.judge(envelope);
   if (!who) return who.error();

@@ -1,6 +1,7 @@
 #include "actors/monitor/buckets.h"
 
 #include "actors/monitor/key_uploads.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -57,7 +58,7 @@ Result<void> create_bucket(VersionedRows& rows, const ChangeBucket& request) {
   const Requester& who = rows.requester();
   DFS_CHECK(check_within(who, request.bucket));
   if (const Result<Bucket> known = find_bucket(rows, request.bucket, who)) {
-    return because(known->inode.uid == who.uid ? "own" : "bucket",
+    return because(known->inode.uid == who.uid ? reason::kOwn : reason::kBucket,
                    error_at(Code::exists, "the bucket exists already", request.bucket));
   }
   DFS_CHECK(make_buckets_root(rows, request.bucket));
@@ -105,7 +106,7 @@ Result<void> change_known_bucket(VersionedRows& rows, const ChangeBucket& reques
     settings = {settings.versioning, true, wanted.mode, wanted.days, wanted.years};
   }
   if (settings.object_lock && settings.versioning != Versioning::enabled) {
-    return because("versioning",
+    return because(reason::kVersioning,
                    error_at(Code::conflict, "object lock needs versioning enabled", bucket.path));
   }
   const bool keeps_more =
@@ -121,7 +122,7 @@ Result<Bucket> find_bucket(Rows& rows, const std::string& path, const Requester&
   Result<Found> found = find(rows, path, who);
   if (!found && !leads_nowhere(found.code())) return found.error();
   if (!found || found->inode.type != FileType::directory) {
-    return because("bucket", error_at(Code::not_found, "no such bucket", path));
+    return because(reason::kBucket, error_at(Code::not_found, "no such bucket", path));
   }
   DFS_VALUE(const auto row, rows.get<BucketRow>(bucket_key(path)));
   return Bucket{std::move(*found), path, row ? row->settings : BucketSettings()};
@@ -134,7 +135,8 @@ Result<void> check_bucket_owner(const Requester& who, const Bucket& bucket, cons
 
 Result<void> check_has_lock(const Bucket& bucket) {
   if (bucket.settings.object_lock) return {};
-  return because("no-lock", error_at(Code::invalid, "the bucket has no object lock", bucket.path));
+  return because(reason::kNoLock,
+                 error_at(Code::invalid, "the bucket has no object lock", bucket.path));
 }
 
 Result<void> move_buckets(VersionedRows& rows, const std::string& from, const std::string& to) {

@@ -3,6 +3,7 @@
 #include "actors/monitor/inode_paths.h"
 #include "actors/monitor/mount_sessions.h"
 #include "messages/hashes.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -39,7 +40,7 @@ Result<void> check_cached(Rows& rows, const Requester& who, const std::vector<Ca
   if (positions.empty()) return {};
   return Error{Code::conflict,
                "a name that the mount has cached leads elsewhere now; look it up again",
-               {{"reason", "names"}, {"names", positions}}};
+               {{"reason", reason::kNames}, {"names", positions}}};
 }
 
 }  // namespace

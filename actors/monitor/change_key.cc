@@ -1,5 +1,6 @@
 // Changes the tags or the object lock of a version.
 #include "actors/monitor/key_versions.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -32,7 +33,7 @@ Result<void> set_lock(VersionedRows& rows, const Bucket& bucket, const ChangeKey
     if (lock.legal_hold && !wanted.legal_hold) {
       DFS_CHECK(check_bucket_owner(who, bucket, "may not lift a legal hold in"));
       if (!who.below.empty()) {
-        return because("retention",
+        return because(reason::kRetention,
                        error_at(Code::denied, "a key for one directory lifts no legal hold", path));
       }
     }

@@ -10,6 +10,7 @@
 #include "actors/monitor/slice_tree.h"
 #include "actors/monitor/under_locks.h"
 #include "messages/crc32c.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -74,7 +75,7 @@ class ContentEdit {
   // The writer has read content that a put has replaced since.
   Result<void> check_not_replaced(const Located& file) const {
     if (file.inode.replaced <= request_.source_replaced) return {};
-    return because("replaced", error_at(Code::conflict, "a put has replaced", file.path));
+    return because(reason::kReplaced, error_at(Code::conflict, "a put has replaced", file.path));
   }
 
   // The heads cannot tell whether a rewrite brings the same bytes, so it counts as a write here.
@@ -134,7 +135,7 @@ class ContentEdit {
     DFS_VALUE(const auto pool, rows_.get<PoolRow>(keys::pool(name.empty() ? kDefaultPool : name)));
     if (!pool || pool->key == 0) return {};
     Error error = error_at(Code::conflict, "plain bytes stay out of an encrypted pool", file_.path);
-    error.cause["reason"] = "pool";
+    error.cause["reason"] = reason::kPool;
     return error;
   }
 

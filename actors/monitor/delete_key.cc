@@ -1,5 +1,6 @@
 // Removes a key, or one of its versions.
 #include "actors/monitor/key_versions.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -62,7 +63,7 @@ class KeyDeletion {
 
   Result<void> remove_version(const KeyVersion& version) {
     if (version.lock.legal_hold) {
-      return because("retention",
+      return because(reason::kRetention,
                      error_at(Code::denied, "a legal hold protects this version", path_));
     }
     DFS_CHECK(check_retention_over(rows_, request_.name, version.lock, request_.bypass_governance));

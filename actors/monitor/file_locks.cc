@@ -7,6 +7,7 @@
 #include "actors/monitor/nameless.h"
 #include "actors/monitor/operations.h"
 #include "actors/monitor/reads.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -66,7 +67,7 @@ Result<FileLockReply> set_file_lock(VersionedRows& rows, const SetFileLock& requ
   if (locks.size() > kFileLocksMax) {
     return Error{Code::too_large,
                  "a file has at most " + std::to_string(kFileLocksMax) + " locked ranges",
-                 {{"reason", "locks"}}};
+                 {{"reason", reason::kLocks}}};
   }
   const bool locked = std::any_of(locks.begin(), locks.end(),
                                   [&](const FileLock& each) { return each.mount == lock.mount; });

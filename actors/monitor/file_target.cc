@@ -6,6 +6,7 @@
 #include "actors/monitor/given.h"
 #include "actors/monitor/key_files.h"
 #include "actors/monitor/operations.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -40,7 +41,7 @@ Result<Ino> add_inode(VersionedRows& rows, const Place& place, uint32_t mode, In
   if (is_device(inode.type) && !whiteout && !rows.requester().admin) {
     return Error{Code::denied,
                  "only administrators make device nodes: " + shown(place.name),
-                 {{"reason", "rights"}, {"right", "administrator"}}};
+                 {{"reason", reason::kRights}, {"right", "administrator"}}};
   }
   auto ino = next_ino(rows);
   if (!ino) return ino.error();

@@ -5,6 +5,7 @@
 #include "actors/monitor/monitor_state.h"
 #include "actors/monitor/operations.h"
 #include "messages/grant.h"
+#include "messages/reasons.h"
 #include "messages/ticket.h"
 
 namespace dfs {
@@ -28,7 +29,7 @@ Result<NodeId> node_of(const std::string& address) {
   const size_t slash = address.find('/') + 1;
   const auto [last, wrong] = std::from_chars(address.data() + slash, end, node);
   if (wrong == std::errc() && last == end && node != 0) return node;
-  return Error{Code::denied, "only storage nodes ask this", {{"reason", "role"}}};
+  return Error{Code::denied, "only storage nodes ask this", {{"reason", reason::kRole}}};
 }
 
 }  // namespace

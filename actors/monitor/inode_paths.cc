@@ -3,6 +3,7 @@
 #include "actors/monitor/nameless.h"
 #include "actors/monitor/names.h"
 #include "actors/monitor/past_rows.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -14,7 +15,7 @@ constexpr size_t kNamesTried = 256;  // of a file whose first name the user cann
 Error out_of_reach(Ino ino) {
   return Error{Code::denied,
                "inode " + std::to_string(ino) + " is in a directory that this ticket may not enter",
-               {{"reason", "rights"}, {"right", "search"}}};
+               {{"reason", reason::kRights}, {"right", "search"}}};
 }
 
 Error too_deep() {
@@ -77,8 +78,9 @@ Result<Located> locate_inode(Rows& rows, Ino ino, const Requester& who) {
 }  // namespace
 
 Error stale_inode(Ino ino) {
-  return Error{
-      Code::not_found, "inode " + std::to_string(ino) + " was removed", {{"reason", "stale"}}};
+  return Error{Code::not_found,
+               "inode " + std::to_string(ino) + " was removed",
+               {{"reason", reason::kStale}}};
 }
 
 Result<std::string> path_of(Rows& rows, const At& at, const Requester& who) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "messages/hashes.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -98,7 +99,8 @@ Result<void> check_conditions(const KeyConditions& conditions, const std::option
   };
   const bool matches = conditions.match.empty() || names_file(conditions.match);
   if (matches && !names_file(conditions.none_match)) return {};
-  return because("condition", error_at(Code::conflict, "the condition does not hold for", path));
+  return because(reason::kCondition,
+                 error_at(Code::conflict, "the condition does not hold for", path));
 }
 
 Result<void> check_encrypts(Rows& rows, const KeyName& name) {

@@ -5,6 +5,7 @@
 
 #include "actors/monitor/key_page.h"
 #include "actors/monitor/read_ahead.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -111,7 +112,7 @@ Result<KeyUpload> find_upload(Rows& rows, const Bucket& bucket, const KeyName& n
   DFS_VALUE(std::optional<KeyUpload> upload, read_upload(rows, bucket, id));
   if (!upload || upload->begun.name.key != name.key) {
     return because(
-        "upload",
+        reason::kUpload,
         error_at(Code::not_found, "no such upload; it may be complete or aborted", name.path()));
   }
   if (!owns(who, upload->inode)) {
@@ -175,8 +176,8 @@ Result<PartList> list_parts(Rows& rows, const ListParts& request, const Requeste
 
 Result<std::vector<InodeRow>> parts_to_join(Rows& rows, const KeyUpload& upload,
                                             std::string_view list, const Requester& who) {
-  const Error changed =
-      because("part", error_at(Code::invalid, "a part is missing or was sent again", upload.path));
+  const Error changed = because(
+      reason::kPart, error_at(Code::invalid, "a part is missing or was sent again", upload.path));
   const size_t name_bytes = part_name(0).size();
   DFS_VALUE(auto unused, parts_after(rows, upload, 0, kPartsMax));
   std::vector<InodeRow> parts;

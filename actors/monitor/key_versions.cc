@@ -1,4 +1,5 @@
 #include "actors/monitor/key_versions.h"
+#include "messages/reasons.h"
 
 #include <charconv>
 
@@ -121,13 +122,13 @@ Result<KeyVersion> KeyVersions::open(const std::string& id, const Requester& who
   DFS_VALUE(std::optional<KeyVersion> version, find(id));
   const std::string path = name_.path();
   if (!version && !id.empty()) {
-    return because("version", error_at(Code::not_found, "no such version", path));
+    return because(reason::kVersion, error_at(Code::not_found, "no such version", path));
   }
   if (!version) return error_at(Code::not_found, "no such key", path);
   if (!version->file) {
     Error deleted = error_at(Code::not_found, "the version is a delete marker", path);
     deleted.cause["version"] = version->id;
-    return because("marker", std::move(deleted));
+    return because(reason::kMarker, std::move(deleted));
   }
   if (!version->latest) {
     // Nobody can change the mode of a former version, so it must not shut its owner out.
@@ -210,9 +211,10 @@ Result<void> check_retention_over(const VersionedRows& rows, const KeyName& name
   // A backup program has a key for one directory. Its thief must not lift the protection.
   const bool may_bypass = lock.mode == RetentionMode::governance && rows.requester().below.empty();
   if (may_bypass && bypass) return {};
-  return because("retention", error_at(Code::denied,
-                                       "object lock protects this version until its retention ends",
-                                       name.path()));
+  return because(
+      reason::kRetention,
+      error_at(Code::denied, "object lock protects this version until its retention ends",
+               name.path()));
 }
 
 }  // namespace dfs

@@ -6,6 +6,7 @@
 #include "actors/monitor/names.h"
 #include "actors/monitor/operations.h"
 #include "actors/monitor/reads.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -50,7 +51,7 @@ Result<MountRow> session_of(Rows& rows, MountId mount, const Requester& who) {
   if (!row)
     return Error{Code::fenced, "the session of this mount has ended: it was silent too long"};
   if (row->user == who.user && row->below == who.below) return std::move(*row);
-  return Error{Code::denied, "the mount belongs to another ticket", {{"reason", "ticket"}}};
+  return Error{Code::denied, "the mount belongs to another ticket", {{"reason", reason::kTicket}}};
 }
 
 Result<void> set_held(VersionedRows& rows, MountId mount, Ino ino, bool held) {
@@ -66,7 +67,7 @@ Result<void> set_held(VersionedRows& rows, MountId mount, Ino ino, bool held) {
   if (session->held_files <= kHeldFilesMax) return {};
   return Error{Code::too_large,
                "this mount has locked or kept " + std::to_string(kHeldFilesMax) + " files already",
-               {{"reason", "locks"}}};
+               {{"reason", reason::kLocks}}};
 }
 
 Result<OpenMountReply> open_mount(VersionedRows& rows, const OpenMount& request) {

@@ -1,6 +1,7 @@
 #include "actors/monitor/names.h"
 
 #include "actors/monitor/operations.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -57,7 +58,7 @@ Result<void> add_other_name(VersionedRows& rows, const Place& known, const Place
   if (inode.links >= kHardLinksMax) {
     return Error{Code::too_large,
                  "the file has " + std::to_string(kHardLinksMax) + " names already; copy it",
-                 {{"reason", "links"}}};
+                 {{"reason", reason::kLinks}}};
   }
   if (inode.links++ == 1) inode.name = known.name;
   rows.put(keys::inode(ino), std::move(inode));

@@ -4,6 +4,7 @@
 #include "actors/monitor/quotas.h"
 #include "actors/monitor/slice_tree.h"
 #include "messages/crc32c.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -32,7 +33,8 @@ class JoinedContent {
     };
     DFS_VALUE(const bool fits, visit_slices(rows_, file.slices, range.offset, range.end(), add));
     if (!fits || content_.size + range.length > kFileBytesMax) {
-      return because("slices", {Code::too_large, "the content is too large or too fragmented"});
+      return because(reason::kSlices,
+                     {Code::too_large, "the content is too large or too fragmented"});
     }
     has_plain_bytes_ |= !file.encrypted && !file.slices.empty();
     content_.crc32c_unknown |= file.crc32c_unknown || range.length != file.size;
@@ -106,8 +108,9 @@ class KeyPut {
     DFS_VALUE(const KeyVersion version, version_to_read(rows_, source.name, who()));
     const InodeRow& file = version.file->inode;
     if (etag_of(*version.file) != source.etag || source.range.end() > file.size) {
-      return because("source", error_at(Code::conflict, "the source of the copy has just changed",
-                                        source.name.path()));
+      return because(
+          reason::kSource,
+          error_at(Code::conflict, "the source of the copy has just changed", source.name.path()));
     }
     if (source.range.length == file.size && request_.part == 0) return content_in(file);
     JoinedContent cut(rows_, reasons_, kCopiedSlicesMax);
@@ -121,7 +124,7 @@ class KeyPut {
     if (content_.encrypted || content_.size == 0) return {};
     DFS_VALUE(const bool encrypts, goes_to_encrypted_pool(rows_, first_missing(rows_, path_)));
     if (!encrypts) return {};
-    return because("pool",
+    return because(reason::kPool,
                    error_at(Code::conflict, "plain bytes stay out of an encrypted pool", path_));
   }
 

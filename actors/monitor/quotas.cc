@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "messages/quotas.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -138,7 +139,7 @@ class Bill {
     return Error{Code::invalid,
                  "a directory that is not empty does not move into or out of a directory with a "
                  "quota; copy it (dfsctl cp -r moves no bytes) and remove the old one",
-                 {{"reason", "quota"}}};
+                 {{"reason", reason::kQuota}}};
   }
 
   Result<void> drop_quota(Ino directory) {

@@ -8,6 +8,7 @@
 #include "actors/monitor/archiving.h"
 #include "actors/monitor/new_incarnation.h"
 #include "messages/hashes.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -199,7 +200,7 @@ Result<void> Restorer::compare_nodes(const ClusterView& cluster, bool confirmed)
                why + ". Start all nodes and run this again. To go on without them, add --confirm " +
                    "WORD; the file " + restoring_path(settings_.directory) +
                    " on the head has the word",
-               {{"reason", "confirm"}}};
+               {{"reason", reason::kConfirm}}};
 }
 
 Result<uint64_t> Restorer::next_incarnation(const ClusterView& cluster) const {

@@ -1,4 +1,5 @@
 #include "actors/monitor/rights.h"
+#include "messages/reasons.h"
 
 #include <algorithm>
 #include <tuple>
@@ -74,7 +75,7 @@ Result<Requester> acting(Requester who, const Caller& caller) {
                  "the ticket of " + who.user +
                      " does not act for other users; an administrator makes such a token with: "
                      "dfsctl token create --for-others",
-                 {{"reason", "ticket"}}};
+                 {{"reason", reason::kTicket}}};
   }
   who.admin = others_of(who) == ForOthers::all;
   who.uid = caller.uid;

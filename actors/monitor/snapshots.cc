@@ -2,6 +2,7 @@
 
 #include "actors/monitor/operations.h"
 #include "actors/monitor/reads.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -93,10 +94,11 @@ Result<DeleteSnapshotReply> delete_snapshot(VersionedRows& rows, const DeleteSna
   SnapshotRow& row = snapshot->row;
   DFS_CHECK(check_changes(who, row.path));
   if (!who.admin && who.uid != row.uid && who.uid != row.by_uid) {
-    return Error{Code::denied,
-                 "the snapshot " + shown(row.name) + " is of uid " + std::to_string(row.uid) +
-                     "; ask them or an administrator to delete it",
-                 {{"reason", "rights"}, {"right", "owner"}, {"owner", std::to_string(row.uid)}}};
+    return Error{
+        Code::denied,
+        "the snapshot " + shown(row.name) + " is of uid " + std::to_string(row.uid) +
+            "; ask them or an administrator to delete it",
+        {{"reason", reason::kRights}, {"right", "owner"}, {"owner", std::to_string(row.uid)}}};
   }
   row.deleted = true;
   rows.note("snapshot-deleted", {{"snapshot", row.name}, {"path", row.path}});

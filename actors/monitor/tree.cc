@@ -5,6 +5,7 @@
 
 #include "actors/monitor/slice_tree.h"
 #include "actors/monitor/ways.h"
+#include "messages/reasons.h"
 #include "messages/users.h"
 
 namespace dfs {
@@ -63,7 +64,7 @@ std::string owner_of(const InodeRow& inode) {
 Error outside_ticket(const Requester& who, const std::string& why, const std::string& path) {
   return Error{Code::denied,
                "the ticket of " + name_of(who) + " " + why + ": " + shown(path),
-               {{"reason", "ticket"}, {"path", path}}};
+               {{"reason", reason::kTicket}, {"path", path}}};
 }
 
 // Of a directory on the way to `path`, which is its first `end` bytes.
@@ -105,7 +106,7 @@ Error not_their_home(const Requester& who, const std::string& user, const std::s
   return Error{Code::denied,
                name_of(who) + " may not make " + path + ": only " + user +
                    " and administrators make the home of " + user,
-               {{"reason", "rights"}, {"path", path}, {"at", path}, {"right", "owner"}}};
+               {{"reason", reason::kRights}, {"path", path}, {"at", path}, {"right", "owner"}}};
 }
 
 }  // namespace
@@ -115,7 +116,7 @@ Error not_allowed(const Requester& who, const InodeRow& inode, const std::string
   return Error{Code::denied,
                name_of(who) + " " + what + " " + shown(path) + ": the " + name_of(inode.type) +
                    " is of " + owner_of(inode) + "; ask its owner or an administrator",
-               {{"reason", "rights"},
+               {{"reason", reason::kRights},
                 {"path", path},
                 {"at", path},
                 {"right", right},

@@ -1,6 +1,7 @@
 #include "actors/monitor/under_locks.h"
 
 #include "actors/monitor/tree.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -21,7 +22,7 @@ Result<void> check_free(const lock::LockTable& locks, const UnderLocks& under,
   if (owner != nullptr && *owner != user) {
     return Error{Code::denied,
                  "the owner " + under.owner + " is another user's",
-                 {{"reason", "lock"}, {"owner", under.owner}}};
+                 {{"reason", reason::kLock}, {"owner", under.owner}}};
   }
   if (!under.heeded) return {};
   for (const LockTarget& target : targets) {

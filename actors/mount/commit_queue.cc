@@ -6,6 +6,7 @@
 #include "actors/mount/mounted_file.h"
 #include "broker/backoff.h"
 #include "messages/crc32c.h"
+#include "messages/reasons.h"
 
 namespace dfs::mount {
 
@@ -65,7 +66,7 @@ bool is_of_program(Edit edit) {
 // None of these leaves a commit in doubt: send() ends only with the word of the heads.
 bool is_worth_another_upload(const Error& error) {
   return is_retryable(error.code) || error.code == Code::too_few_nodes ||
-         error.code == Code::expired || error.has_reason("pool");
+         error.code == Code::expired || error.has_reason(reason::kPool);
 }
 
 }  // namespace

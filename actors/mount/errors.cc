@@ -1,4 +1,5 @@
 #include "actors/mount/errors.h"
+#include "messages/reasons.h"
 
 #include <cstdlib>
 #include <system_error>
@@ -28,9 +29,9 @@ int errno_of(const Error& error) {
     case Code::not_found:
       if (error.cause.contains("key")) return ENOKEY;
       if (error.cause.contains("xattr")) return ENODATA;
-      return error.has_reason("stale") ? ESTALE : ENOENT;
+      return error.has_reason(reason::kStale) ? ESTALE : ENOENT;
     case Code::conflict:
-      return error.has_reason("replaced") ? ESTALE : EIO;
+      return error.has_reason(reason::kReplaced) ? ESTALE : EIO;
     case Code::exists:
       return EEXIST;
     case Code::not_directory:
@@ -45,13 +46,13 @@ int errno_of(const Error& error) {
     case Code::malformed:
       return EINVAL;
     case Code::invalid:
-      return error.has_reason("quota") ? EXDEV : EINVAL;  // mv(1) copies then
+      return error.has_reason(reason::kQuota) ? EXDEV : EINVAL;  // mv(1) copies then
     case Code::is_link:
     case Code::unsupported:
       return EOPNOTSUPP;
     case Code::too_large:
-      if (error.has_reason("links")) return EMLINK;
-      return error.has_reason("locks") ? ENOLCK : ENOSPC;
+      if (error.has_reason(reason::kLinks)) return EMLINK;
+      return error.has_reason(reason::kLocks) ? ENOLCK : ENOSPC;
     case Code::no_space:
       return ENOSPC;
     case Code::over_quota:

@@ -1,4 +1,5 @@
 #include "actors/mount/file_handle.h"
+#include "messages/reasons.h"
 
 namespace dfs::mount {
 
@@ -174,7 +175,7 @@ Task<Result<uint64_t>> FileHandle::copy(FileHandle& source, uint64_t source_offs
     co_return reply->range.length;
   }
   const Error& error = reply.error();
-  const bool by_bytes = error.has_reason("pool") || error.has_reason("replaced") ||
+  const bool by_bytes = error.has_reason(reason::kPool) || error.has_reason(reason::kReplaced) ||
                         dfs::is_stale(error) || error.code == Code::denied;
   co_return by_bytes ? posix_error(EOPNOTSUPP) : error;
 }

@@ -1,4 +1,5 @@
 #include "actors/mount/name_checks.h"
+#include "messages/reasons.h"
 
 #include <algorithm>
 #include <sstream>
@@ -28,7 +29,7 @@ bool is_repeated(SystemCall call, const Subjects& subjects) {
 }  // namespace
 
 bool names_are_outdated(const Error& error) {
-  return error.code == Code::conflict && error.has_reason("names");
+  return error.code == Code::conflict && error.has_reason(reason::kNames);
 }
 
 std::vector<CachedName> NameChecks::way_of(uint32_t pid, const Subjects& subjects) const {

@@ -1,4 +1,5 @@
 #include "actors/replica/event_rows.h"
+#include "messages/reasons.h"
 
 #include <algorithm>
 
@@ -108,7 +109,7 @@ Result<ReadEventsReply> read_events(Rows& rows, LogIndex applied, const ReadEven
                  "the heads were restored to log entry " + std::to_string(lost.after) +
                      ", so the changes up to " + std::to_string(request.since) +
                      " are undone: look at the present state, then go on from 0",
-                 {{"first_kept", std::to_string(reply.first_kept)}, {"reason", "restored"}}};
+                 {{"first_kept", std::to_string(reply.first_kept)}, {"reason", reason::kRestored}}};
   }
   reply.next = std::max(request.since, applied);
   if (request.since >= applied) return reply;  // also of a head that is behind

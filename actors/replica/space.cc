@@ -3,6 +3,7 @@
 
 #include "actors/replica/replica_state.h"
 #include "actors/replica/reserve.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -230,7 +231,7 @@ Result<void> Replica::State::room_for(const Command& command) const {
   const char* const way_out = stuck ? "; free space there" : "; free space there, or remove files";
   return Error{Code::no_space,
                "the heads have no space for changes: " + heads + way_out,
-               {{"reason", "heads_full"}, {"directories", directories}},
+               {{"reason", reason::kHeadsFull}, {"directories", directories}},
                200};
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "messages/reasons.h"
 #include "messages/users.h"
 
 namespace dfs::storage {
@@ -50,14 +51,14 @@ Result<void> GrantChecker::check_inside(const Envelope& request) {
     return counted(Error{Code::denied,
                          "only administrators see and control the inside of a storage node, with a "
                          "pass that the monitor gives them",
-                         {{"reason", "missing"}}});
+                         {{"reason", reason::kMissing}}});
   }
   const auto checked = check(pass, 0, BlockRight::inside);
   if (!checked) return checked.error();
   if (checked->warrant.bytes.empty() || is_between_nodes(request.header.type)) return {};
   return counted(Error{Code::denied,
                        "storage nodes do not control each other; heads and administrators do",
-                       {{"reason", "role"}}});
+                       {{"reason", reason::kRole}}});
 }
 
 Result<Grant> GrantChecker::check(std::string_view shown, ObjectId object, BlockRight right) {
@@ -73,7 +74,7 @@ Result<Grant> GrantChecker::check(std::string_view shown, ObjectId object, Block
   if (!has_ended(*grant)) return grant;
   return counted(Error{Code::denied,
                        "the log-in that this was granted for has ended; log in again",
-                       {{"reason", "revoked"}}});
+                       {{"reason", reason::kRevoked}}});
 }
 
 bool GrantChecker::has_ended(const Grant& grant) const {

@@ -1,6 +1,6 @@
 # Copies the headers that a program needs from `source` to `target`: these, and what they include.
 cmake_policy(VERSION 3.25)
-set(wanted actors/client/session.h actors/client/local_files.h broker/security.h)
+set(wanted actors/client/session.h actors/client/ask.h actors/client/local_files.h broker/security.h)
 set(done "")
 while(wanted)
   list(POP_FRONT wanted header)

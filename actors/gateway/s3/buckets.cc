@@ -2,6 +2,7 @@
 #include "actors/client/list_buckets.h"
 #include "actors/gateway/s3/headers.h"
 #include "actors/gateway/s3/operations.h"
+#include "messages/reasons.h"
 
 namespace dfs::gateway::s3 {
 
@@ -58,7 +59,7 @@ Reply create_bucket(Call& call) {
   const bool locks = lower_case(call.request.header("x-amz-bucket-object-lock-enabled")) == "true";
   const ChangeBucket request{call.name.bucket, BucketAction::create, {.object_lock = locks}};
   const Result<BucketChanged> made = DFS_AWAIT(call.ask(request));
-  if (!made && (locks || !made.error().has_reason("own"))) co_return made.error();
+  if (!made && (locks || !made.error().has_reason(reason::kOwn))) co_return made.error();
   co_return HttpResponse{200, {{"Location", "/" + call.bucket}}};
 }
 

@@ -1,4 +1,5 @@
 #include "actors/gateway/s3/errors.h"
+#include "messages/reasons.h"
 
 #include <map>
 #include <string_view>
@@ -14,31 +15,31 @@ struct Translation {
 };
 // The first row that fits counts.
 constexpr Translation kTranslations[] = {
-    {Code::not_found, "bucket", "NoSuchBucket"},
-    {Code::not_found, "version", "NoSuchVersion"},
-    {Code::not_found, "upload", "NoSuchUpload"},
+    {Code::not_found, reason::kBucket, "NoSuchBucket"},
+    {Code::not_found, reason::kVersion, "NoSuchVersion"},
+    {Code::not_found, reason::kUpload, "NoSuchUpload"},
     {Code::not_found, nullptr, "NoSuchKey"},
-    {Code::exists, "own", "BucketAlreadyOwnedByYou"},
+    {Code::exists, reason::kOwn, "BucketAlreadyOwnedByYou"},
     {Code::exists, nullptr, "BucketAlreadyExists"},
     {Code::not_empty, nullptr, "BucketNotEmpty"},
-    {Code::conflict, "condition", "PreconditionFailed"},
-    {Code::conflict, "versioning", "InvalidBucketState"},
+    {Code::conflict, reason::kCondition, "PreconditionFailed"},
+    {Code::conflict, reason::kVersioning, "InvalidBucketState"},
     {Code::conflict, nullptr, "SlowDown"},
     {Code::is_directory, nullptr, "KeyConflict"},
     {Code::not_directory, nullptr, "KeyConflict"},
     {Code::is_link, nullptr, "KeyConflict"},
-    {Code::invalid, "part", "InvalidPart"},
+    {Code::invalid, reason::kPart, "InvalidPart"},
     {Code::invalid, nullptr, "InvalidRequest"},
     {Code::too_large, nullptr, "InvalidRequest"},
     {Code::malformed, nullptr, "InvalidArgument"},
     {Code::bad_name, nullptr, "InvalidArgument"},
-    {Code::denied, "access-key", "InvalidAccessKeyId"},
-    {Code::denied, "signature", "SignatureDoesNotMatch"},
-    {Code::denied, "gateway", "ServiceUnavailable"},
+    {Code::denied, reason::kAccessKey, "InvalidAccessKeyId"},
+    {Code::denied, reason::kSignature, "SignatureDoesNotMatch"},
+    {Code::denied, reason::kGateway, "ServiceUnavailable"},
     // The gateway got the ticket or the grant a moment ago, so a clock of the cluster is wrong.
-    {Code::denied, "expired", "ServiceUnavailable"},
-    {Code::login_needed, "early", "ServiceUnavailable"},
-    {Code::login_needed, "expired", "ServiceUnavailable"},
+    {Code::denied, reason::kExpired, "ServiceUnavailable"},
+    {Code::login_needed, reason::kEarly, "ServiceUnavailable"},
+    {Code::login_needed, reason::kExpired, "ServiceUnavailable"},
     {Code::denied, nullptr, "AccessDenied"},
     {Code::login_needed, nullptr, "AccessDenied"},
     {Code::over_quota, nullptr, "QuotaExceeded"},

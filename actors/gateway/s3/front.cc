@@ -2,6 +2,7 @@
 
 #include "actors/gateway/s3/clock_doubt.h"
 #include "actors/gateway/s3/operations.h"
+#include "messages/reasons.h"
 
 namespace dfs::gateway::s3 {
 
@@ -54,7 +55,7 @@ HttpResponse error_as_xml(const HttpRequest& request, const Error& error, const 
   response.status = error_status(name);
   if (response.status == 503) response.headers.emplace_back("Retry-After", "1");
   if (request.fault) response.headers.emplace_back("Connection", "close");
-  if (!error.has_reason("marker")) return response;
+  if (!error.has_reason(reason::kMarker)) return response;
   return changed_response(
       {{.key = {}, .kind = KeyKind::marker, .version = error.cause.at("version")}},
       std::move(response));

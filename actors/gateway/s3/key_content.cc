@@ -1,6 +1,7 @@
 #include "actors/gateway/s3/key_content.h"
 
 #include "actors/gateway/s3/binding.h"
+#include "messages/reasons.h"
 
 namespace dfs::gateway::s3 {
 
@@ -12,7 +13,7 @@ constexpr uint64_t kReadMemoryBytes = kPartBytes;
 Task<Result<KeyView>> open_finished(const Call& call, KeyName name, FileRange range) {
   OpenKey request{std::move(name), range};
   Result<KeyView> view = DFS_AWAIT(call.ask(request));
-  if (!view && view.error().has_reason("marker") && !request.name.version.empty()) {
+  if (!view && view.error().has_reason(reason::kMarker) && !request.name.version.empty()) {
     view.error().cause["s3"] = "MethodNotAllowed";
   }
   if (!view || !view->content.info.unfinished || range.length == 0) co_return view;

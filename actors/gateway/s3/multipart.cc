@@ -4,6 +4,7 @@
 #include "actors/gateway/s3/key_content.h"
 #include "actors/gateway/s3/operations.h"
 #include "messages/crc32c.h"
+#include "messages/reasons.h"
 
 namespace dfs::gateway::s3 {
 
@@ -192,7 +193,8 @@ Reply list_parts(Call& call) {
 Reply complete_upload(Call& call) {
   Result<HttpResponse> response = DFS_AWAIT(join_parts(call));
   const std::string upload = call.request.parameter("uploadId");
-  if (response || !response.error().has_reason("upload") || upload.empty()) co_return response;
+  if (response || !response.error().has_reason(reason::kUpload) || upload.empty())
+    co_return response;
   const Result<KeyView> view = DFS_AWAIT(open_key(call, call.name));
   if (!view && view.code() != Code::not_found) co_return view.error();
   if (!view || value_in(view->metadata, kUploadMetadata) != upload) co_return response;

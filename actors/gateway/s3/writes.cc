@@ -6,6 +6,7 @@
 #include "actors/gateway/s3/key_content.h"
 #include "actors/gateway/s3/operations.h"
 #include "actors/gateway/upload_memory.h"
+#include "messages/reasons.h"
 
 namespace dfs::gateway::s3 {
 
@@ -162,7 +163,9 @@ Task<Result<KeyChanged>> share_or_move(const Call& call, KeySource source, const
                   {sharing.etag, range.length, whole ? mark_of(view).crc32c : std::nullopt});
     sharing.copied.push_back(source);
     Result<KeyChanged> shared = DFS_AWAIT(call.ask(std::move(sharing)));
-    if (shared || !is_among(shared.error().cause["reason"], "pool slices")) co_return shared;
+    if (shared) co_return shared;
+    const Error& why = shared.error();
+    if (!why.has_reason(reason::kPool) && !why.has_reason(reason::kSlices)) co_return shared;
   }
   KeyContent content(call, source.name, view, 0, {range.offset, range.length});
   const BodyTerms terms{.size = range.length, .algorithm = algorithm};

@@ -11,6 +11,7 @@
 #include "messages/grant.h"
 #include "messages/join_token.h"
 #include "messages/names.h"
+#include "messages/reasons.h"
 #include "messages/users.h"
 #include "tests/actors/monitor/guarded_monitor.h"
 
@@ -195,7 +196,7 @@ TEST_SUITE("monitor") {
     monitor.TestMonitor::pass(61s);
     const auto refused = monitor.ask(stale);
     CHECK(refused.code() == Code::unavailable);
-    CHECK(refused.error().cause.at("reason") == kUnheard);
+    CHECK(refused.error().cause.at("reason") == reason::kUnheard);
     monitor.as_nobody();
     monitor.from = "storage/1";
     CHECK(monitor.ask(GetMap()).ok());

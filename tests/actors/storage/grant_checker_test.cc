@@ -2,6 +2,7 @@
 #include "actors/storage/grant_checker.h"
 
 #include "messages/grant.h"
+#include "messages/reasons.h"
 #include "messages/users.h"
 #include "tests/actors/storage/node_fixture.h"
 
@@ -370,7 +371,7 @@ TEST_SUITE("storage") {
     node.step(std::chrono::seconds(61));
     const Error unheard = node.refusal(read, node.signed_by_head(grant));
     CHECK(unheard.code == Code::unavailable);
-    CHECK(unheard.cause.at("reason") == kUnheard);
+    CHECK(unheard.cause.at("reason") == reason::kUnheard);
     hear(3);  // of one who does not know better
     CHECK(code() == Code::unavailable);
     grant.holder = 0;  // of nobody who logged in
