@@ -1,4 +1,4 @@
-# Actors neither throw nor catch, and an exception ends the process (broker/actor_thread.cc). So they
+# Actors neither throw nor catch, and an exception ends the process (broker/runtime/actor_thread.cc). So they
 # need no code that cleans up after one. That code would take a fifth of the compile time.
 add_compile_options(-fno-exceptions)
 

@@ -1,6 +1,6 @@
 #include "actors/mem_table.h"
 
-#include "messages/crc32c.h"
+#include "messages/encoding/crc32c.h"
 
 namespace dfs {
 

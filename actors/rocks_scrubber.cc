@@ -6,7 +6,7 @@
 
 #include "actors/posix_disk.h"
 #include "actors/rocks_errors.h"
-#include "messages/crc32c.h"
+#include "messages/encoding/crc32c.h"
 
 namespace dfs {
 

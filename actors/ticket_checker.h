@@ -9,8 +9,8 @@
 #include "broker/bus.h"
 #include "broker/calls.h"
 #include "broker/task.h"
+#include "messages/cluster/requester.h"
 #include "messages/envelope.h"
-#include "messages/requester.h"
 #include "messages/ticket.h"
 #include "messages/users.h"
 

@@ -19,28 +19,28 @@ target_link_libraries(dfs_router PUBLIC dfs_bus)
 
 # The bus over ZeroMQ, and what a process needs around its actors.
 dfs_library(dfs_broker
-  actor_thread.cc
-  broker.cc
   config.cc
-  direct_links.cc
-  events.cc
-  frames.cc
-  intake.cc
   keys.cc
-  last_values.cc
-  line_gauge.cc
-  link_troubles.cc
   log.cc
-  pool.cc
-  process.cc
   quantities.cc
-  resolver.cc
-  sockets.cc
   text_file.cc
-  trace_notes.cc
-  zap.cc
-  zmq_bus.cc
-  zmq_links.cc)
+  runtime/actor_thread.cc
+  runtime/broker.cc
+  runtime/direct_links.cc
+  runtime/events.cc
+  runtime/frames.cc
+  runtime/intake.cc
+  runtime/last_values.cc
+  runtime/line_gauge.cc
+  runtime/link_troubles.cc
+  runtime/pool.cc
+  runtime/process.cc
+  runtime/resolver.cc
+  runtime/sockets.cc
+  runtime/trace_notes.cc
+  runtime/zap.cc
+  runtime/zmq_bus.cc
+  runtime/zmq_links.cc)
 target_link_libraries(dfs_broker
   PUBLIC dfs_router dfs_random dfs_whole_file
   PRIVATE cppzmq spdlog::spdlog_header_only CLI11::CLI11 Threads::Threads)

@@ -12,7 +12,7 @@
 
 #include "broker/text_file.h"
 #include "messages/cluster.h"
-#include "messages/hex.h"
+#include "messages/encoding/hex.h"
 
 namespace dfs {
 

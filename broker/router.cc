@@ -7,9 +7,9 @@
 
 #include "broker/refusals.h"
 #include "broker/security.h"
-#include "messages/archive.h"
+#include "messages/cluster/archive.h"
+#include "messages/cluster/local_reads.h"
 #include "messages/dispatch.h"
-#include "messages/local_reads.h"
 
 namespace dfs {
 

@@ -2,8 +2,8 @@
 
 #include <CLI/CLI.hpp>
 
-#include "cli/arguments.h"
 #include "cli/commands.h"
+#include "cli/parsing/arguments.h"
 
 namespace dfs::cli {
 

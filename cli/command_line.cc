@@ -6,11 +6,11 @@
 #include <iostream>
 #include <utility>
 
-#include "cli/arguments.h"
-#include "cli/colours.h"
 #include "cli/command_table.h"
-#include "cli/habits.h"
-#include "cli/help_form.h"
+#include "cli/parsing/arguments.h"
+#include "cli/parsing/habits.h"
+#include "cli/parsing/help_form.h"
+#include "cli/terminal/colours.h"
 
 namespace dfs::cli {
 

@@ -8,14 +8,14 @@
 #include <iostream>
 #include <mutex>
 
+#include "broker/runtime/trace_notes.h"
 #include "broker/text_file.h"
-#include "broker/trace_notes.h"
-#include "cli/broker_doors.h"
-#include "cli/colours.h"
 #include "cli/commands.h"
-#include "cli/failures.h"
-#include "cli/line_editor.h"
-#include "cli/time_text.h"
+#include "cli/local/broker_doors.h"
+#include "cli/local/failures.h"
+#include "cli/parsing/time_text.h"
+#include "cli/terminal/colours.h"
+#include "cli/terminal/line_editor.h"
 #include "messages/clocks.h"
 #include "messages/reasons.h"
 #include "messages/ticket.h"

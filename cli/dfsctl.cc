@@ -6,9 +6,9 @@
 
 #include "broker/config.h"
 #include "broker/log.h"
-#include "broker/process.h"
+#include "broker/runtime/process.h"
 #include "cli/command_line.h"
-#include "cli/line_editor.h"
+#include "cli/terminal/line_editor.h"
 
 namespace {
 

@@ -9,8 +9,8 @@
 #include <fstream>
 
 #include "cli/command.h"
-#include "cli/exit_codes.h"
-#include "cli/help_topics.h"
+#include "cli/parsing/exit_codes.h"
+#include "cli/parsing/help_topics.h"
 
 namespace dfs::cli {
 

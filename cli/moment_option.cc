@@ -1,10 +1,10 @@
 // --at, and what it means where a snapshot has the name of a moment.
 #include <CLI/CLI.hpp>
 
-#include "cli/arguments.h"
 #include "cli/commands.h"
-#include "cli/moment.h"
-#include "cli/words.h"
+#include "cli/parsing/arguments.h"
+#include "cli/parsing/moment.h"
+#include "cli/terminal/words.h"
 
 namespace dfs::cli {
 

@@ -1,24 +1,24 @@
 dfs_library(dfs_messages
-  access_keys.cc
-  buckets.cc
   clocks.cc
   codec.cc
-  crc32c.cc
   envelope.cc
   field_list.cc
-  inodes.cc
   links.cc
   locks.cc
-  mounts.cc
-  names.cc
   namespace.cc
   path_text.cc
-  rebuild.cc
   result.cc
-  shares.cc
-  slices.cc
-  sparse.cc
-  users.cc)
+  users.cc
+  cluster/rebuild.cc
+  doors/access_keys.cc
+  doors/buckets.cc
+  doors/inodes.cc
+  doors/mounts.cc
+  doors/shares.cc
+  doors/slices.cc
+  encoding/crc32c.cc
+  encoding/names.cc
+  encoding/sparse.cc)
 target_link_libraries(dfs_messages PRIVATE isal)
 if(DFS_SANITIZE)
   # Without optimisation, msgpack takes a sixth of the time of the tests.
@@ -36,33 +36,33 @@ target_include_directories(dfs_messages PUBLIC ${CMAKE_CURRENT_BINARY_DIR}/gener
 # Apart from the rest, which needs neither libsodium nor OpenSSL.
 if(NOT DFS_FUZZ)
   dfs_library(dfs_join_token
-    join_token.cc)
+    crypto/join_token.cc)
   target_link_libraries(dfs_join_token PUBLIC dfs_messages PRIVATE PkgConfig::SODIUM)
   dfs_library(dfs_random
-    secure_random.cc)
+    crypto/secure_random.cc)
   target_link_libraries(dfs_random PUBLIC dfs_messages PRIVATE PkgConfig::SODIUM)
   dfs_library(dfs_signature
-    signature.cc)
+    crypto/signature.cc)
   target_link_libraries(dfs_signature PUBLIC dfs_messages PRIVATE PkgConfig::SODIUM)
   dfs_library(dfs_ticket
-    password.cc
-    ticket.cc
-    ticket_text.cc)
+    crypto/password.cc
+    crypto/ticket.cc
+    crypto/ticket_text.cc)
   target_link_libraries(dfs_ticket PUBLIC dfs_messages dfs_signature PRIVATE PkgConfig::SODIUM)
   dfs_library(dfs_fence_proof
-    fence_proof.cc)
+    crypto/fence_proof.cc)
   target_link_libraries(dfs_fence_proof PUBLIC dfs_messages PRIVATE PkgConfig::SODIUM)
   dfs_library(dfs_grant
-    grant.cc)
+    crypto/grant.cc)
   target_link_libraries(dfs_grant PUBLIC dfs_messages dfs_signature dfs_random
     PRIVATE PkgConfig::SODIUM)
 
   # What encrypts, and what keeps keys.
   dfs_library(dfs_cipher
-    cipher.cc
-    hashes.cc
-    key_wrap.cc
-    libcrypto.cc)
+    crypto/cipher.cc
+    crypto/hashes.cc
+    crypto/key_wrap.cc
+    crypto/libcrypto.cc)
   target_include_directories(dfs_cipher PUBLIC ${OPENSSL_INCLUDE_DIR})
   target_link_libraries(dfs_cipher PUBLIC dfs_messages dfs_random
     PRIVATE ${CMAKE_DL_LIBS} PkgConfig::SODIUM)

@@ -118,7 +118,7 @@ const std::vector<IncludeRule> kIncludeRules = {
      {}},
     // The door between blocking code and the client actor: it starts the actor's thread.
     {"actors/client/session.",
-     Words{"messages/", "actors/client/", "broker/actor_thread.h"} + kSeams + kShared,
+     Words{"messages/", "actors/client/", "broker/runtime/actor_thread.h"} + kSeams + kShared,
      {"zmq"}},
     {"cli/", {"messages/", "broker/", "actors/", "cli/"}, {"zmq", "spdlog", "CLI"}},
     {"cli/line_editor.", {"cli/"}, {"histedit"}},
@@ -388,16 +388,16 @@ TEST_SUITE("tidy") {
     CHECK(check("messages/a.cc", "#include \"broker/bus.h\"") ==
           "messages/a.cc:1: messages/ must not include \"broker/bus.h\"");
     CHECK(check("actors/monitor/m.cc", "#include \"broker/bus.h\"") == "");
-    CHECK(check("actors/monitor/m.cc", "#include \"broker/sockets.h\"") != "");
+    CHECK(check("actors/monitor/m.cc", "#include \"broker/runtime/sockets.h\"") != "");
     CHECK(check("actors/monitor/m.cc", "#include \"actors/storage/storage.h\"") != "");
     CHECK(check("actors/replica/r.h", "#include \"actors/monitor/monitor.h\"") != "");
-    CHECK(check("actors/client/session.cc", "#include \"broker/actor_thread.h\"") == "");
-    CHECK(check("actors/client/put.cc", "#include \"broker/actor_thread.h\"") != "");
+    CHECK(check("actors/client/session.cc", "#include \"broker/runtime/actor_thread.h\"") == "");
+    CHECK(check("actors/client/put.cc", "#include \"broker/runtime/actor_thread.h\"") != "");
     CHECK(check("tests/sim/world.cc", "#include \"actors/storage/storage.h\"") == "");
     CHECK(check("elsewhere/x.cc", "") != "");
     CHECK(complaint(check_light_headers, "broker/log.h", "#include <spdlog/spdlog.h>\n") != "");
     CHECK(complaint(check_light_headers, "broker/log.cc", "#include <spdlog/spdlog.h>\n") == "");
-    CHECK(complaint(check_light_headers, "broker/sockets.h", "#include <zmq.hpp>\n") == "");
+    CHECK(complaint(check_light_headers, "broker/runtime/sockets.h", "#include <zmq.hpp>\n") == "");
     CHECK(complaint(check_light_headers, "cli/x.h", "#include <zmq.hpp>\n") != "");
   }
 
@@ -413,10 +413,10 @@ TEST_SUITE("tidy") {
     CHECK(check("actors/monitor/m.cc", "std::random_device r;") != "");
     CHECK(check("actors/monitor/m.cc", "f();  // no std::thread here") == "");
     CHECK(check("actors/monitor/m.cc", "my_std::threads t;") == "");
-    CHECK(check("broker/pool.cc", "std::thread t;") == "");
+    CHECK(check("broker/runtime/pool.cc", "std::thread t;") == "");
     CHECK(check("actors/client/session.cc", "std::mutex m;") == "");
     CHECK(check("actors/client/session.cc", "std::this_thread::sleep_for(1s);") != "");
-    CHECK(check("actors/client/client.cc", "std::mutex m;") != "");
+    CHECK(check("actors/client/operations/client.cc", "std::mutex m;") != "");
   }
 
   TEST_CASE("the form rule counts columns and lines and sees invisible characters") {

@@ -9,9 +9,9 @@
 
 #include "actors/agent/keeper.h"
 #include "broker/announcer.h"
+#include "messages/cluster/passes.h"
 #include "messages/dispatch.h"
 #include "messages/events.h"
-#include "messages/passes.h"
 #include "messages/reasons.h"
 
 namespace dfs {

@@ -6,7 +6,7 @@
 
 #include "actors/archive/base.h"
 #include "broker/calls.h"
-#include "messages/backup.h"
+#include "messages/cluster/backup.h"
 
 namespace dfs::archive {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "messages/archive.h"
+#include "messages/cluster/archive.h"
 
 namespace dfs::archive {
 

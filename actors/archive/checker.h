@@ -3,7 +3,7 @@
 #pragma once
 
 #include "actors/archive/archiver.h"
-#include "messages/backup.h"
+#include "messages/cluster/backup.h"
 
 namespace dfs::archive {
 

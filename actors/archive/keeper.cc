@@ -1,7 +1,7 @@
 #include "actors/archive/keeper.h"
 
 #include "actors/archive/pool.h"
-#include "actors/replica/log_record.h"
+#include "actors/replica/log/log_record.h"
 
 namespace dfs::archive {
 

@@ -1,7 +1,7 @@
 #include "actors/archive/marks.h"
 
 #include "actors/table.h"
-#include "messages/hashes.h"
+#include "messages/crypto/hashes.h"
 
 namespace dfs::archive {
 

@@ -1,7 +1,7 @@
 // The proof in a HeadsMark. Without it, anybody could tell a leader that its data is an old copy.
 #pragma once
 
-#include "messages/archive.h"
+#include "messages/cluster/archive.h"
 #include "messages/key_wrap.h"
 
 namespace dfs::archive {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "actors/archive/checker.h"
-#include "actors/replica/log_store.h"
+#include "actors/replica/log/log_store.h"
 
 namespace dfs::archive {
 

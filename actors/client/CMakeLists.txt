@@ -1,66 +1,66 @@
 # Runs over any Bus; knows nothing of ZeroMQ.
 dfs_library(dfs_client
-  administration.cc
-  assembly.cc
-  backup.cc
-  block_queue.cc
-  block_reader.cc
-  block_writer.cc
-  cache_eviction.cc
-  cache_fill.cc
-  client.cc
-  cluster_name.cc
   deep_paths.cc
   descriptor.cc
-  disk_cache.cc
-  download.cc
-  download_cache.cc
-  download_check.cc
-  events.cc
-  fsck.cc
-  heads.cc
   homes.cc
-  in_place.cc
   journal.cc
-  links.cc
   list_buckets.cc
   local_attributes.cc
   local_files.cc
-  locate.cc
   locks.cc
-  namespace.cc
-  next_content.cc
-  node_health.cc
-  notes.cc
-  opened_files.cc
-  part_buffers.cc
-  part_cache.cc
-  pieces.cc
-  placement.cc
-  questions.cc
-  inventory.cc
-  rebuild.cc
-  restore_heads.cc
-  remote_object.cc
-  rewrite.cc
-  sealed_parts.cc
-  session_ticket.cc
-  slice_reader.cc
-  slice_writer.cc
-  sliced_content.cc
-  small_files.cc
-  spare_plan.cc
-  survey.cc
-  transfer.cc
-  tree_walk.cc
-  upload.cc
-  upload_commit.cc
-  upload_resume.cc
-  upload_stream.cc
-  users.cc
-  verify_put.cc
-  zip_archive.cc
-  zip_format.cc)
+  cache/cache_eviction.cc
+  cache/cluster_name.cc
+  cache/disk_cache.cc
+  cache/opened_files.cc
+  operations/administration.cc
+  operations/client.cc
+  operations/events.cc
+  operations/heads.cc
+  operations/links.cc
+  operations/locate.cc
+  operations/namespace.cc
+  operations/next_content.cc
+  operations/questions.cc
+  operations/rewrite.cc
+  operations/session_ticket.cc
+  operations/small_files.cc
+  operations/users.cc
+  recovery/assembly.cc
+  recovery/backup.cc
+  recovery/fsck.cc
+  recovery/inventory.cc
+  recovery/pieces.cc
+  recovery/rebuild.cc
+  recovery/restore_heads.cc
+  recovery/survey.cc
+  transfers/block_queue.cc
+  transfers/block_reader.cc
+  transfers/block_writer.cc
+  transfers/cache_fill.cc
+  transfers/download.cc
+  transfers/download_cache.cc
+  transfers/download_check.cc
+  transfers/node_health.cc
+  transfers/notes.cc
+  transfers/part_buffers.cc
+  transfers/part_cache.cc
+  transfers/placement.cc
+  transfers/remote_object.cc
+  transfers/sealed_parts.cc
+  transfers/slice_reader.cc
+  transfers/slice_writer.cc
+  transfers/sliced_content.cc
+  transfers/spare_plan.cc
+  transfers/transfer.cc
+  transfers/upload.cc
+  transfers/upload_commit.cc
+  transfers/upload_resume.cc
+  transfers/upload_stream.cc
+  transfers/verify_put.cc
+  trees/in_place.cc
+  trees/tree_walk.cc
+  trees/zip_archive.cc
+  trees/zip_format.cc)
 target_link_libraries(dfs_client
   PUBLIC dfs_messages dfs_bus dfs_cipher dfs_posix
   PRIVATE dfs_ticket)

@@ -241,7 +241,7 @@ class Client : public Actor {
                                    TransferOptions options);
   // Both make a new version, at once and whole, out of the one that is there, or of nothing.
   // Up to 4 MiB of old content pass through this client, so that a small file stays one object. A
-  // larger file keeps its objects (messages/slices.h). If another client changes the file
+  // larger file keeps its objects (messages/doors/slices.h). If another client changes the file
   // meanwhile, the operation starts again, up to kRewritesMax times, and then fails with
   // `conflict`; with `expected_version` it fails at once. The sources, whose sizes must be known,
   // are added in their order.

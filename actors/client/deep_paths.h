@@ -1,5 +1,5 @@
 // Reads what lies too deep for a request by path. A mount makes paths of up to kDeepPathBytesMax.
-// These flows go there in steps, with requests that begin at an inode (messages/inodes.h).
+// These flows go there in steps, with requests that begin at an inode (messages/doors/inodes.h).
 //
 // They fail with `bad_name` for a longer path, for a moment of the past, and in a cluster that
 // never had a mount. A walk then names the entry, and goes on.
@@ -8,7 +8,7 @@
 #include <string>
 
 #include "broker/calls.h"
-#include "messages/slices.h"
+#include "messages/doors/slices.h"
 
 namespace dfs {
 

@@ -7,7 +7,7 @@
 #include <cstring>
 #include <map>
 
-#include "messages/crc32c.h"
+#include "messages/encoding/crc32c.h"
 
 namespace dfs {
 

@@ -1,6 +1,6 @@
 #include "actors/client/list_buckets.h"
 
-#include "messages/buckets.h"
+#include "messages/doors/buckets.h"
 
 namespace dfs {
 

@@ -6,7 +6,7 @@
 #include <random>
 #include <zmq.hpp>
 
-#include "broker/actor_thread.h"
+#include "broker/runtime/actor_thread.h"
 
 namespace dfs {
 

@@ -5,7 +5,7 @@
 #include "actors/client/agent_choice.h"
 #include "actors/gateway/handlers.h"
 #include "actors/gateway/views.h"
-#include "messages/join_token.h"
+#include "messages/crypto/join_token.h"
 
 namespace dfs::gateway {
 

@@ -8,7 +8,7 @@
 #include "actors/gateway/console_bundle.h"
 #include "actors/gateway/gzip.h"
 #include "actors/gateway/handlers.h"
-#include "messages/hashes.h"
+#include "messages/crypto/hashes.h"
 
 namespace dfs::gateway {
 

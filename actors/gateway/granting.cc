@@ -5,10 +5,10 @@
 
 #include "actors/client/ask.h"
 #include "actors/client/deep_paths.h"
-#include "actors/client/tree_walk.h"
+#include "actors/client/trees/tree_walk.h"
 #include "actors/gateway/access_lists.h"
 #include "actors/gateway/views.h"
-#include "messages/inodes.h"
+#include "messages/doors/inodes.h"
 
 namespace dfs::gateway {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "messages/hashes.h"
+#include "messages/crypto/hashes.h"
 #include "messages/types.h"
 #include "messages/utf8.h"
 

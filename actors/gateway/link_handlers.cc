@@ -1,10 +1,10 @@
-// Short links for other people (messages/shares.h): what their owners and their visitors ask.
+// Short links for other people (messages/doors/shares.h): what their owners and their visitors ask.
 #include "actors/client/ask.h"
 #include "actors/gateway/handlers.h"
 #include "actors/gateway/views.h"
+#include "messages/crypto/ticket_text.h"
+#include "messages/doors/shares.h"
 #include "messages/path_text.h"
-#include "messages/shares.h"
-#include "messages/ticket_text.h"
 
 namespace dfs::gateway {
 

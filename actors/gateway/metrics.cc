@@ -5,7 +5,7 @@
 #include <cstdio>
 #include <functional>
 
-#include "messages/names.h"
+#include "messages/encoding/names.h"
 
 namespace dfs::gateway {
 

@@ -1,5 +1,5 @@
 // What was: versions of a file, and the way back.
-#include "actors/client/in_place.h"
+#include "actors/client/trees/in_place.h"
 #include "actors/gateway/handlers.h"
 #include "actors/gateway/views.h"
 #include "messages/links.h"

@@ -11,10 +11,10 @@
 #include "actors/gateway/handlers.h"
 #include "actors/gateway/upload_memory.h"
 #include "actors/gateway/views.h"
-#include "messages/buckets.h"
-#include "messages/hashes.h"
+#include "messages/crypto/hashes.h"
+#include "messages/doors/buckets.h"
+#include "messages/doors/slices.h"
 #include "messages/path_text.h"
-#include "messages/slices.h"
 
 namespace dfs::gateway {
 

@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "messages/space.h"
+#include "messages/cluster/space.h"
 
 namespace dfs::gateway {
 

@@ -3,7 +3,7 @@
 #include "actors/client/homes.h"
 #include "actors/gateway/handlers.h"
 #include "actors/gateway/views.h"
-#include "messages/ticket_text.h"
+#include "messages/crypto/ticket_text.h"
 #include "messages/users.h"
 
 namespace dfs::gateway {

@@ -1,9 +1,9 @@
 #include "actors/gateway/sessions.h"
 
-#include "messages/hashes.h"
+#include "messages/crypto/hashes.h"
+#include "messages/crypto/ticket_text.h"
 #include "messages/secure_random.h"
 #include "messages/ticket.h"
-#include "messages/ticket_text.h"
 
 namespace dfs::gateway {
 

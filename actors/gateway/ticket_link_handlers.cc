@@ -1,8 +1,8 @@
 // Links whose address is a ticket. Programs use them; the console makes those of link_handlers.cc.
 #include "actors/gateway/handlers.h"
 #include "actors/gateway/views.h"
+#include "messages/crypto/ticket_text.h"
 #include "messages/ticket.h"
-#include "messages/ticket_text.h"
 #include "messages/users.h"
 
 namespace dfs::gateway {

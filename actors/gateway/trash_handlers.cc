@@ -3,11 +3,11 @@
 #include <set>
 
 #include "actors/client/ask.h"
-#include "actors/client/tree_walk.h"
+#include "actors/client/trees/tree_walk.h"
 #include "actors/gateway/handlers.h"
 #include "actors/gateway/s3/text.h"
 #include "actors/gateway/views.h"
-#include "messages/space.h"
+#include "messages/cluster/space.h"
 
 namespace dfs::gateway {
 

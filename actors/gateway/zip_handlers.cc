@@ -1,7 +1,7 @@
 // Directories and selections as ZIP archives.
 #include <algorithm>
 
-#include "actors/client/zip_archive.h"
+#include "actors/client/trees/zip_archive.h"
 #include "actors/gateway/content_headers.h"
 #include "actors/gateway/handlers.h"
 #include "actors/gateway/s3/text.h"

@@ -1,10 +1,10 @@
-// Makes access keys for S3, and checks their signatures (messages/access_keys.h).
+// Makes access keys for S3, and checks their signatures (messages/doors/access_keys.h).
 #include <algorithm>
 #include <chrono>
 
 #include "actors/lock/lock_state.h"
 #include "actors/lock/operations.h"
-#include "messages/hashes.h"
+#include "messages/crypto/hashes.h"
 #include "messages/key_wrap.h"
 #include "messages/reasons.h"
 

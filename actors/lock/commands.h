@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "messages/access_keys.h"
+#include "messages/crypto/password.h"
+#include "messages/doors/access_keys.h"
+#include "messages/doors/shares.h"
 #include "messages/message.h"
-#include "messages/password.h"
-#include "messages/shares.h"
 #include "messages/ticket.h"
 #include "messages/users.h"
 

@@ -5,7 +5,7 @@
 #include "actors/lock/rows.h"
 #include "broker/calls.h"
 #include "broker/task.h"
-#include "messages/hand_over.h"
+#include "messages/crypto/hand_over.h"
 #include "messages/users.h"
 
 namespace dfs {

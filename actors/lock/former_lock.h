@@ -2,7 +2,7 @@
 //
 // Until feature level 2 (messages/raft.h) they were a group with a log of their own. That group
 // runs again: so its leader knows every acknowledged change, whichever majority of the heads runs.
-// The leader sends all rows in parts (messages/hand_over.h). After an interruption it starts again
+// The leader sends all rows in parts (messages/crypto/hand_over.h). After an interruption it starts again
 // from the first part. When the monitors serve "lock", this actor has nothing more to do.
 #pragma once
 
@@ -16,7 +16,7 @@
 #include "actors/replica/replica.h"
 #include "actors/table.h"
 #include "broker/actor.h"
-#include "messages/password.h"
+#include "messages/crypto/password.h"
 #include "messages/secure_random.h"
 
 namespace dfs {

@@ -12,8 +12,8 @@
 #include "actors/replica/replica.h"
 #include "actors/table.h"
 #include "broker/actor.h"
+#include "messages/crypto/password.h"
 #include "messages/endings.h"
-#include "messages/password.h"
 #include "messages/secure_random.h"
 
 namespace dfs {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "messages/crypto/fence_proof.h"
 #include "messages/events.h"
-#include "messages/fence_proof.h"
 
 namespace dfs::lock {
 

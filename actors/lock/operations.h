@@ -8,7 +8,7 @@
 #include "actors/lock/commands.h"
 #include "actors/lock/rows.h"
 #include "actors/replica/perform.h"
-#include "messages/hand_over.h"
+#include "messages/crypto/hand_over.h"
 #include "messages/user_names.h"
 
 namespace dfs::lock {

@@ -8,7 +8,7 @@
 
 #include "broker/bus.h"
 #include "broker/task.h"
-#include "messages/password.h"
+#include "messages/crypto/password.h"
 
 namespace dfs::lock {
 

@@ -8,7 +8,7 @@
 
 #include "actors/replica/event_rows.h"
 #include "actors/replica/rows.h"
-#include "messages/password.h"
+#include "messages/crypto/password.h"
 #include "messages/ticket.h"
 
 namespace dfs::lock {

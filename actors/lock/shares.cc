@@ -1,9 +1,9 @@
-// Makes, lists and opens shared links (messages/shares.h).
+// Makes, lists and opens shared links (messages/doors/shares.h).
 #include <algorithm>
 
 #include "actors/lock/lock_state.h"
 #include "actors/lock/operations.h"
-#include "messages/hashes.h"
+#include "messages/crypto/hashes.h"
 #include "messages/key_wrap.h"
 #include "messages/reasons.h"
 

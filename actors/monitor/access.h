@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "messages/requester.h"
+#include "messages/cluster/requester.h"
 #include "messages/result.h"
 #include "messages/types.h"
 

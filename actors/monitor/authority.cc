@@ -3,7 +3,7 @@
 
 #include "actors/monitor/access.h"
 #include "actors/monitor/monitor_state.h"
-#include "messages/fence_proof.h"
+#include "messages/crypto/fence_proof.h"
 #include "messages/reasons.h"
 
 namespace dfs {

@@ -1,4 +1,4 @@
-// Directories as buckets and files as keys (messages/buckets.h). buckets.md gives the reasons.
+// Directories as buckets and files as keys (messages/doors/buckets.h). buckets.md gives the reasons.
 #pragma once
 
 #include <optional>
@@ -6,7 +6,7 @@
 
 #include "actors/monitor/operations.h"
 #include "actors/monitor/reads.h"
-#include "messages/buckets.h"
+#include "messages/doors/buckets.h"
 
 namespace dfs {
 

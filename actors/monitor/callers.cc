@@ -2,7 +2,7 @@
 
 #include "actors/monitor/inode_paths.h"
 #include "actors/monitor/mount_sessions.h"
-#include "messages/hashes.h"
+#include "messages/crypto/hashes.h"
 #include "messages/reasons.h"
 
 namespace dfs {

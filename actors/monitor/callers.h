@@ -3,7 +3,7 @@
 #pragma once
 
 #include "actors/monitor/rows.h"
-#include "messages/inodes.h"
+#include "messages/doors/inodes.h"
 
 namespace dfs {
 

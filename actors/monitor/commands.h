@@ -7,9 +7,9 @@
 
 #include "messages/agents.h"
 #include "messages/cluster.h"
+#include "messages/cluster/requester.h"
 #include "messages/ids.h"
 #include "messages/message.h"
-#include "messages/requester.h"
 
 namespace dfs {
 

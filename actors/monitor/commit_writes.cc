@@ -1,4 +1,4 @@
-// Changes any part of a file (messages/slices.h).
+// Changes any part of a file (messages/doors/slices.h).
 #include <algorithm>
 #include <set>
 
@@ -9,7 +9,7 @@
 #include "actors/monitor/operations.h"
 #include "actors/monitor/slice_tree.h"
 #include "actors/monitor/under_locks.h"
-#include "messages/crc32c.h"
+#include "messages/encoding/crc32c.h"
 #include "messages/reasons.h"
 
 namespace dfs {

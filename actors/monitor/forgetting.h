@@ -6,7 +6,7 @@
 
 #include "actors/monitor/commands.h"
 #include "actors/monitor/versioned_rows.h"
-#include "messages/space.h"
+#include "messages/cluster/space.h"
 
 namespace dfs {
 

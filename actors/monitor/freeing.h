@@ -12,7 +12,7 @@
 #include "actors/monitor/cluster_view.h"
 #include "broker/calls.h"
 #include "broker/task.h"
-#include "messages/space.h"
+#include "messages/cluster/space.h"
 
 namespace dfs {
 

@@ -4,7 +4,7 @@
 
 #include "actors/monitor/monitor_state.h"
 #include "actors/monitor/operations.h"
-#include "messages/grant.h"
+#include "messages/crypto/grant.h"
 #include "messages/reasons.h"
 #include "messages/ticket.h"
 

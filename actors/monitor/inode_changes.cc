@@ -1,4 +1,4 @@
-// Changes of names and attributes that begin at an inode (messages/inodes.h). Most find the path
+// Changes of names and attributes that begin at an inode (messages/doors/inodes.h). Most find the path
 // and then do what the request by path does.
 #include "actors/monitor/callers.h"
 #include "actors/monitor/file_target.h"

@@ -1,11 +1,11 @@
-// From an inode to its path. Requests that begin at an inode (messages/inodes.h) then follow the
+// From an inode to its path. Requests that begin at an inode (messages/doors/inodes.h) then follow the
 // same rules as all others: rights on the way, tickets for a directory, pools and events.
 #pragma once
 
 #include <string>
 
 #include "actors/monitor/tree.h"
-#include "messages/inodes.h"
+#include "messages/doors/inodes.h"
 
 namespace dfs {
 

@@ -1,4 +1,4 @@
-// Questions about names and attributes that begin at an inode (messages/inodes.h).
+// Questions about names and attributes that begin at an inode (messages/doors/inodes.h).
 #include <algorithm>
 
 #include "actors/monitor/callers.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "messages/hashes.h"
+#include "messages/crypto/hashes.h"
 #include "messages/reasons.h"
 
 namespace dfs {

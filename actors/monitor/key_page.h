@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "actors/table.h"
-#include "messages/buckets.h"
+#include "messages/doors/buckets.h"
 
 namespace dfs {
 

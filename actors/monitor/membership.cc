@@ -1,6 +1,6 @@
 #include "actors/monitor/monitor_state.h"
 #include "actors/monitor/placement.h"
-#include "messages/join_token.h"
+#include "messages/crypto/join_token.h"
 
 namespace dfs {
 

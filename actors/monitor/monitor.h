@@ -17,9 +17,9 @@
 #include "broker/actor.h"
 #include "messages/agents.h"
 #include "messages/cluster.h"
-#include "messages/grant.h"
+#include "messages/cluster/requester.h"
+#include "messages/crypto/grant.h"
 #include "messages/key_wrap.h"
-#include "messages/requester.h"
 
 namespace dfs {
 

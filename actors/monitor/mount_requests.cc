@@ -5,7 +5,7 @@
 #include "actors/monitor/inode_paths.h"
 #include "actors/monitor/monitor_state.h"
 #include "actors/monitor/reads.h"
-#include "messages/crc32c.h"
+#include "messages/encoding/crc32c.h"
 
 namespace dfs {
 

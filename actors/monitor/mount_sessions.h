@@ -1,10 +1,10 @@
-// The sessions of mounts (messages/mounts.h), and which files each one holds.
+// The sessions of mounts (messages/doors/mounts.h), and which files each one holds.
 #pragma once
 
 #include <string>
 
 #include "actors/monitor/versioned_rows.h"
-#include "messages/mounts.h"
+#include "messages/doors/mounts.h"
 
 namespace dfs {
 

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "actors/monitor/inode_paths.h"
-#include "messages/mounts.h"
+#include "messages/doors/mounts.h"
 
 namespace dfs {
 

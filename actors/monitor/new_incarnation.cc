@@ -3,8 +3,8 @@
 #include "actors/lock/commands.h"
 #include "actors/monitor/commands.h"
 #include "actors/monitor/incarnations.h"
-#include "actors/replica/log_files.h"
-#include "actors/replica/log_store.h"
+#include "actors/replica/log/log_files.h"
+#include "actors/replica/log/log_store.h"
 #include "actors/replica/members_copy.h"
 
 namespace dfs {

@@ -12,16 +12,16 @@
 #include "actors/monitor/operations.h"
 #include "actors/replica/perform.h"
 #include "messages/agents.h"
-#include "messages/archive.h"
-#include "messages/backup.h"
+#include "messages/cluster/archive.h"
+#include "messages/cluster/backup.h"
+#include "messages/cluster/passes.h"
+#include "messages/cluster/space.h"
 #include "messages/counts.h"
+#include "messages/crypto/hand_over.h"
 #include "messages/events.h"
-#include "messages/hand_over.h"
 #include "messages/heads.h"
-#include "messages/passes.h"
 #include "messages/reclaim.h"
 #include "messages/repair.h"
-#include "messages/space.h"
 
 namespace dfs {
 

@@ -3,7 +3,7 @@
 #include "actors/monitor/key_versions.h"
 #include "actors/monitor/quotas.h"
 #include "actors/monitor/slice_tree.h"
-#include "messages/crc32c.h"
+#include "messages/encoding/crc32c.h"
 #include "messages/reasons.h"
 
 namespace dfs {

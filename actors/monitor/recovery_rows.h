@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/monitor/rows.h"
-#include "messages/backup.h"
+#include "messages/cluster/backup.h"
 
 namespace dfs {
 

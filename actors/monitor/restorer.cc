@@ -7,7 +7,7 @@
 #include "actors/archive/pool.h"
 #include "actors/monitor/archiving.h"
 #include "actors/monitor/new_incarnation.h"
-#include "messages/hashes.h"
+#include "messages/crypto/hashes.h"
 #include "messages/reasons.h"
 
 namespace dfs {

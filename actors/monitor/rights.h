@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "actors/monitor/rows.h"
-#include "messages/requester.h"
+#include "messages/cluster/requester.h"
 
 namespace dfs {
 

@@ -11,10 +11,10 @@
 #include "actors/replica/rows.h"
 #include "messages/agents.h"
 #include "messages/cluster.h"
+#include "messages/cluster/requester.h"
 #include "messages/ids.h"
 #include "messages/message.h"
 #include "messages/namespace.h"
-#include "messages/requester.h"
 #include "messages/xattrs.h"
 
 namespace dfs {
@@ -70,7 +70,7 @@ struct InodeRow {
   int64_t changed_ms = 0;           // of the last change that made no new version; 0: none
   uint64_t device = 0;
   bool sliced = false;      // else the content is inline, or one whole object on the nodes
-  bool unfinished = false;  // messages/slices.h
+  bool unfinished = false;  // messages/doors/slices.h
   uint64_t appends = 0;     // so many of the latest versions only added bytes at the end
   std::string etag;         // that S3 gave to this content, or to this directory
   uint64_t replaced = 0;    // InodeInfo::replaced
@@ -207,7 +207,7 @@ struct ClusterRow {
   ObjectId next_object = 0;  // below it every id is reserved by some leader
   JoinRule join_rule = JoinRule::open;
   Authentication authentication = Authentication::off;
-  // That heads sign block grants with, or two (messages/grant.h); empty without authentication.
+  // That heads sign block grants with, or two (messages/crypto/grant.h); empty without authentication.
   Blob grant_key;
   // While the key changes, when the next step is due, by the clock of whoever leads; else 0. First
   // the other key is used, then the one before is dropped.

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "actors/monitor/snapshots.h"
-#include "messages/space.h"
+#include "messages/cluster/space.h"
 
 namespace dfs {
 

@@ -9,7 +9,7 @@
 
 #include "actors/lock/lock_machine.h"
 #include "actors/monitor/rows.h"
-#include "messages/requester.h"
+#include "messages/cluster/requester.h"
 
 namespace dfs {
 

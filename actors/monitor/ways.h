@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "actors/replica/rows.h"
+#include "messages/cluster/requester.h"
 #include "messages/ids.h"
-#include "messages/requester.h"
 
 namespace dfs {
 

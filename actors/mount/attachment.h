@@ -1,4 +1,4 @@
-// How a FuseDevice gets its connection to the kernel. cli/mount_point.h does the mounting.
+// How a FuseDevice gets its connection to the kernel. cli/mount/mount_point.h does the mounting.
 #pragma once
 
 #include <functional>

@@ -2,10 +2,10 @@
 
 #include <cstring>
 
-#include "actors/client/slice_writer.h"
+#include "actors/client/transfers/slice_writer.h"
 #include "actors/mount/mounted_file.h"
 #include "broker/backoff.h"
-#include "messages/crc32c.h"
+#include "messages/encoding/crc32c.h"
 #include "messages/reasons.h"
 
 namespace dfs::mount {

@@ -1,7 +1,7 @@
 // What all parts of one mount share.
 #pragma once
 
-#include "actors/client/slice_reader.h"
+#include "actors/client/transfers/slice_reader.h"
 #include "actors/mount/attribute_cache.h"
 #include "actors/mount/errors.h"
 #include "actors/mount/kernel.h"

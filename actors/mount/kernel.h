@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "broker/task.h"
-#include "messages/slices.h"
+#include "messages/doors/slices.h"
 
 namespace dfs::mount {
 

@@ -10,7 +10,7 @@
 
 #include "actors/mount/kernel.h"
 #include "broker/bus.h"
-#include "messages/inodes.h"
+#include "messages/doors/inodes.h"
 
 namespace dfs::mount {
 

@@ -1,11 +1,11 @@
-// The mount's session with the heads (messages/mounts.h), and its way to ask them.
+// The mount's session with the heads (messages/doors/mounts.h), and its way to ask them.
 #pragma once
 
 #include <functional>
 #include <string>
 
 #include "actors/client/client.h"
-#include "messages/mounts.h"
+#include "messages/doors/mounts.h"
 
 namespace dfs::mount {
 

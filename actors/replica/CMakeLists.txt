@@ -8,9 +8,6 @@ dfs_library(dfs_replica
   install_marker.cc
   lending.cc
   log_queue.cc
-  log_record.cc
-  log_recovery.cc
-  log_store.cc
   members_copy.cc
   membership.cc
   mending.cc
@@ -30,5 +27,8 @@ dfs_library(dfs_replica
   snapshot_list.cc
   snapshot_source.cc
   space.cc
-  status.cc)
+  status.cc
+  log/log_record.cc
+  log/log_recovery.cc
+  log/log_store.cc)
 target_link_libraries(dfs_replica PUBLIC dfs_bus dfs_disk dfs_raft)

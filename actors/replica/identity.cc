@@ -1,6 +1,6 @@
 #include "actors/replica/identity.h"
 
-#include "messages/crc32c.h"
+#include "messages/encoding/crc32c.h"
 
 namespace dfs {
 

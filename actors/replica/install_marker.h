@@ -5,7 +5,7 @@
 #include <string>
 
 #include "actors/disk.h"
-#include "actors/replica/log_store.h"
+#include "actors/replica/log/log_store.h"
 #include "actors/table.h"
 #include "messages/raft.h"
 

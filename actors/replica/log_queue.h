@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "actors/replica/jobs.h"
-#include "actors/replica/log_store.h"
+#include "actors/replica/log/log_store.h"
 
 namespace dfs {
 

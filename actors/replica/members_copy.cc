@@ -1,7 +1,7 @@
 #include "actors/replica/members_copy.h"
 
 #include "actors/table.h"
-#include "messages/crc32c.h"
+#include "messages/encoding/crc32c.h"
 
 namespace dfs {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/replica/log_record.h"
+#include "actors/replica/log/log_record.h"
 
 namespace dfs {
 

@@ -1,7 +1,7 @@
 // Proposals and reads: who may ask, who waits, who is answered.
 #include <algorithm>
 
-#include "actors/replica/log_format.h"
+#include "actors/replica/log/log_format.h"
 #include "actors/replica/replica_state.h"
 
 namespace dfs {

@@ -12,8 +12,8 @@
 
 #include "actors/replica/state_machine.h"
 #include "actors/table.h"
+#include "messages/encoding/sparse.h"
 #include "messages/events.h"
-#include "messages/sparse.h"
 
 namespace dfs {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "messages/local_reads.h"
+#include "messages/cluster/local_reads.h"
 
 namespace dfs {
 

@@ -24,7 +24,7 @@ class Service {
   // The rows are there that the first command of the log makes.
   virtual bool founded() const = 0;
   bool serving() const { return leading && founded(); }
-  // Whether this member answers the request also as a follower (messages/local_reads.h).
+  // Whether this member answers the request also as a follower (messages/cluster/local_reads.h).
   bool reads_locally(const Envelope& request) const;
   // Says in a command on whose behalf it is; called while the request is being received.
   virtual void stamp(Command& command) const { (void)command; }

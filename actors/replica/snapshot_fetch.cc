@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "actors/replica/snapshot_list.h"
-#include "messages/crc32c.h"
+#include "messages/encoding/crc32c.h"
 
 namespace dfs {
 

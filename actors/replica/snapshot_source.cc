@@ -4,7 +4,7 @@
 #include <cstdio>
 
 #include "actors/replica/snapshot_list.h"
-#include "messages/crc32c.h"
+#include "messages/encoding/crc32c.h"
 
 namespace dfs {
 

@@ -1,13 +1,6 @@
 dfs_library(dfs_storage
   archive_desk.cc
   archive_shelf.cc
-  block_index.cc
-  block_store.cc
-  block_store_bad.cc
-  block_store_read.cc
-  block_store_reuse.cc
-  block_store_small.cc
-  block_store_space.cc
   copies.cc
   deletion_prover.cc
   directories.cc
@@ -17,14 +10,21 @@ dfs_library(dfs_storage
   membership.cc
   pacer.cc
   reclaimer.cc
-  recovery.cc
-  resting_space.cc
   scrubber.cc
-  segment_format.cc
-  segment_io.cc
-  segments.cc
   storage.cc
   uploads.cc
   verifier.cc
-  volumes.cc)
+  volumes.cc
+  blocks/block_index.cc
+  blocks/block_store.cc
+  blocks/block_store_bad.cc
+  blocks/block_store_read.cc
+  blocks/block_store_reuse.cc
+  blocks/block_store_small.cc
+  blocks/block_store_space.cc
+  blocks/recovery.cc
+  blocks/resting_space.cc
+  blocks/segment_format.cc
+  blocks/segment_io.cc
+  blocks/segments.cc)
 target_link_libraries(dfs_storage PUBLIC dfs_bus dfs_cipher dfs_disk dfs_grant)

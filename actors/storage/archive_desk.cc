@@ -1,6 +1,6 @@
 #include "actors/storage/archive_desk.h"
 
-#include "messages/hashes.h"
+#include "messages/crypto/hashes.h"
 
 namespace dfs::storage {
 

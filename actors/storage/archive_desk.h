@@ -1,5 +1,5 @@
 // The part of a node that serves the heads' archive, and remembers how far the heads have come
-// (messages/archive.h).
+// (messages/cluster/archive.h).
 #pragma once
 
 #include <deque>

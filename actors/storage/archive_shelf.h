@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "actors/disk.h"
-#include "messages/archive.h"
+#include "messages/cluster/archive.h"
 
 namespace dfs::storage {
 

@@ -16,7 +16,7 @@
 #include <optional>
 #include <vector>
 
-#include "actors/storage/deletion_proof.h"
+#include "actors/storage/blocks/deletion_proof.h"
 #include "actors/storage/membership.h"
 #include "actors/storage/verifier.h"
 #include "broker/calls.h"

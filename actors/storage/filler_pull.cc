@@ -1,6 +1,6 @@
 // How one block comes from another node.
 #include "actors/storage/filler_flight.h"
-#include "messages/crc32c.h"
+#include "messages/encoding/crc32c.h"
 
 namespace dfs::storage {
 

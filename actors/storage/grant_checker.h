@@ -1,5 +1,5 @@
 // Checks the rights of a request to this node, in a cluster with authentication. A request for a
-// block needs a grant (messages/grant.h). All other requests need a pass (messages/passes.h), also
+// block needs a grant (messages/crypto/grant.h). All other requests need a pass (messages/cluster/passes.h), also
 // those of heads and storage nodes. A node signs its own pass, which covers requests between nodes.
 #pragma once
 
@@ -10,7 +10,7 @@
 
 #include "actors/hearing.h"
 #include "actors/storage/membership.h"
-#include "messages/grant.h"
+#include "messages/crypto/grant.h"
 #include "messages/ticket.h"
 
 namespace dfs::storage {

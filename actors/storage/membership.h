@@ -15,7 +15,7 @@
 #include "broker/calls.h"
 #include "broker/task.h"
 #include "messages/cluster.h"
-#include "messages/grant.h"
+#include "messages/crypto/grant.h"
 #include "messages/secure_random.h"
 
 namespace dfs::storage {
@@ -54,7 +54,7 @@ class Membership {
   const Identity& identity() const { return directories_.identity; }
   const OpenDirectories& directories() const { return directories_; }
   bool joined() const { return joined_; }
-  // That verify grants (messages/grant.h): empty before the node has joined, and where no grants
+  // That verify grants (messages/crypto/grant.h): empty before the node has joined, and where no grants
   // are needed.
   const std::string& grant_keys() const { return grant_keys_; }
   // To read the object's blocks from another node, and to ask it for all else.

@@ -9,7 +9,7 @@
 #include "actors/storage/deletion_prover.h"
 #include "actors/storage/pacer.h"
 #include "actors/storage/stranded_blocks.h"
-#include "messages/space.h"
+#include "messages/cluster/space.h"
 
 namespace dfs::storage {
 

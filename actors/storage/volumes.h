@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/storage/block_store.h"
+#include "actors/storage/blocks/block_store.h"
 #include "actors/storage/directories.h"
 
 namespace dfs::storage {

@@ -15,7 +15,7 @@ set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 set(CPACK_DEBIAN_SERVER_PACKAGE_NAME zdfs-server)
 set(CPACK_DEBIAN_SERVER_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_SERVER_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_SERVER_PACKAGE_DEPENDS "adduser, libssl3")  # messages/libcrypto.h loads it
+set(CPACK_DEBIAN_SERVER_PACKAGE_DEPENDS "adduser, libssl3")  # messages/crypto/libcrypto.h loads it
 set(CPACK_DEBIAN_SERVER_PACKAGE_RECOMMENDS zdfs-client)
 set(CPACK_DEBIAN_SERVER_DESCRIPTION "daemons of the ZDFS distributed file system
 dfsd runs the heads, storage nodes and agents of a cluster. Installing it

@@ -22,7 +22,7 @@
 #include "actors/client/memory_files.h"
 #include "actors/client/session.h"
 #include "broker/security.h"
-#include "cli/ticket_store.h"
+#include "cli/local/ticket_store.h"
 
 namespace {
 

@@ -16,8 +16,8 @@
 
 #include "actors/posix_disk.h"
 #include "actors/rocks_table.h"
-#include "actors/storage/recovery.h"
-#include "actors/storage/segment_io.h"
+#include "actors/storage/blocks/recovery.h"
+#include "actors/storage/blocks/segment_io.h"
 
 namespace {
 

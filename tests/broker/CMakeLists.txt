@@ -1,6 +1,4 @@
 dfs_test_suite(broker
-  actor_thread_test.cc
-  answer_counts_test.cc
   backoff_test.cc
   calls_detours_test.cc
   calls_lines_test.cc
@@ -8,24 +6,26 @@ dfs_test_suite(broker
   calls_test.cc
   clock_test.cc
   config_test.cc
-  direct_links_test.cc
-  events_test.cc
-  frames_test.cc
-  intake_test.cc
   keys_test.cc
-  link_troubles_test.cc
-  pool_test.cc
-  process_test.cc
-  publications_test.cc
   quantities_test.cc
   refusals_test.cc
-  resolver_test.cc
   router_doors_test.cc
   router_test.cc
-  secure_sockets_test.cc
   task_test.cc
   text_file_test.cc
-  timers_test.cc
-  trace_notes_test.cc
   whole_file_test.cc
+  runtime/actor_thread_test.cc
+  runtime/answer_counts_test.cc
+  runtime/direct_links_test.cc
+  runtime/events_test.cc
+  runtime/frames_test.cc
+  runtime/intake_test.cc
+  runtime/link_troubles_test.cc
+  runtime/pool_test.cc
+  runtime/process_test.cc
+  runtime/publications_test.cc
+  runtime/resolver_test.cc
+  runtime/secure_sockets_test.cc
+  runtime/timers_test.cc
+  runtime/trace_notes_test.cc
   LIBS dfs_broker cppzmq CLI11::CLI11)

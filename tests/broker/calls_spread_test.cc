@@ -2,7 +2,7 @@
 #include <doctest/doctest.h>
 
 #include "broker/calls.h"
-#include "messages/local_reads.h"
+#include "messages/cluster/local_reads.h"
 #include "tests/broker/front.h"
 
 namespace dfs {

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/actor_thread.h"
+#include "broker/runtime/actor_thread.h"
 #include "messages/cluster.h"
 #include "messages/dispatch.h"
 

@@ -8,7 +8,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "messages/hex.h"
+#include "messages/encoding/hex.h"
 
 namespace dfs {
 namespace {

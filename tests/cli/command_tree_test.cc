@@ -9,11 +9,11 @@
 
 #include "cli/command_line.h"
 #include "cli/command_table.h"
-#include "cli/completion_scripts.h"
-#include "cli/help_form.h"
-#include "cli/help_topics.h"
 #include "cli/man_pages.h"
-#include "cli/output.h"
+#include "cli/parsing/help_form.h"
+#include "cli/parsing/help_topics.h"
+#include "cli/shell/completion_scripts.h"
+#include "cli/terminal/output.h"
 
 using namespace dfs::cli;
 

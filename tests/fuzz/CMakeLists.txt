@@ -9,10 +9,10 @@ add_executable(fuzz_segment
   segment.cc
   ${PROJECT_SOURCE_DIR}/actors/disk.cc
   ${PROJECT_SOURCE_DIR}/actors/mem_table.cc
-  ${PROJECT_SOURCE_DIR}/actors/storage/block_index.cc
-  ${PROJECT_SOURCE_DIR}/actors/storage/recovery.cc
-  ${PROJECT_SOURCE_DIR}/actors/storage/segment_format.cc
-  ${PROJECT_SOURCE_DIR}/actors/storage/segment_io.cc
+  ${PROJECT_SOURCE_DIR}/actors/storage/blocks/block_index.cc
+  ${PROJECT_SOURCE_DIR}/actors/storage/blocks/recovery.cc
+  ${PROJECT_SOURCE_DIR}/actors/storage/blocks/segment_format.cc
+  ${PROJECT_SOURCE_DIR}/actors/storage/blocks/segment_io.cc
   ${PROJECT_SOURCE_DIR}/tests/sim/sim_disk.cc)
 target_link_libraries(fuzz_segment PRIVATE dfs_messages)
 target_link_options(fuzz_segment PRIVATE -fsanitize=fuzzer)

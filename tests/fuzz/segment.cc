@@ -6,9 +6,9 @@
 #include <cstring>
 
 #include "actors/mem_table.h"
-#include "actors/storage/recovery.h"
-#include "actors/storage/segment_io.h"
-#include "messages/crc32c.h"
+#include "actors/storage/blocks/recovery.h"
+#include "actors/storage/blocks/segment_io.h"
+#include "messages/encoding/crc32c.h"
 #include "tests/sim/sim_disk.h"
 
 namespace {

@@ -1,14 +1,8 @@
 dfs_test_suite(messages
-  buckets_test.cc
-  cipher_test.cc
   clocks_test.cc
   codec_test.cc
-  crc32c_test.cc
   dispatch_test.cc
-  fence_proof_test.cc
   golden_test.cc
-  grant_test.cc
-  hashes_test.cc
   head_limits_test.cc
   hostile_test.cc
   limits_test.cc
@@ -16,5 +10,11 @@ dfs_test_suite(messages
   path_text_test.cc
   remembered_test.cc
   result_test.cc
-  ticket_test.cc
+  crypto/cipher_test.cc
+  crypto/fence_proof_test.cc
+  crypto/grant_test.cc
+  crypto/hashes_test.cc
+  crypto/ticket_test.cc
+  doors/buckets_test.cc
+  encoding/crc32c_test.cc
   LIBS dfs_messages dfs_cipher dfs_fence_proof dfs_grant dfs_ticket)

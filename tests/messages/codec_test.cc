@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "messages/sparse.h"
+#include "messages/encoding/sparse.h"
 #include "messages/types.h"
 #include "tests/messages/samples.h"
 

@@ -3,7 +3,7 @@
 #include <doctest/doctest.h>
 
 #include "messages/cluster.h"
-#include "messages/names.h"
+#include "messages/encoding/names.h"
 #include "messages/namespace.h"
 #include "tests/messages/message_kinds.h"
 

@@ -5,7 +5,7 @@
 #include <map>
 #include <vector>
 
-#include "messages/crc32c.h"
+#include "messages/encoding/crc32c.h"
 #include "tests/sim/random.h"
 
 namespace dfs::sim {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "messages/crc32c.h"
+#include "messages/encoding/crc32c.h"
 
 namespace dfs::sim {
 

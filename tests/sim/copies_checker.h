@@ -9,7 +9,7 @@
 #include <tuple>
 #include <vector>
 
-#include "actors/storage/block_index.h"
+#include "actors/storage/blocks/block_index.h"
 #include "tests/sim/cluster.h"
 #include "tests/sim/findings.h"
 #include "tests/sim/records.h"

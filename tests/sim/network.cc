@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "messages/crc32c.h"
+#include "messages/encoding/crc32c.h"
 #include "tests/sim/process.h"
 #include "tests/sim/sim_bus.h"
 #include "tests/sim/world.h"

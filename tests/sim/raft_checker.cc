@@ -1,7 +1,7 @@
 #include "tests/sim/raft_checker.h"
 
-#include "actors/replica/log_record.h"
-#include "messages/crc32c.h"
+#include "actors/replica/log/log_record.h"
+#include "messages/encoding/crc32c.h"
 
 namespace dfs::sim {
 

@@ -7,7 +7,7 @@
 #include <cstdlib>
 #include <utility>
 
-#include "messages/hex.h"
+#include "messages/encoding/hex.h"
 
 namespace dfs::hostile {
 

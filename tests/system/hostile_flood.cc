@@ -31,9 +31,9 @@
 #include <vector>
 #include <zmq.hpp>
 
-#include "broker/frames.h"
 #include "broker/keys.h"
-#include "broker/sockets.h"
+#include "broker/runtime/frames.h"
+#include "broker/runtime/sockets.h"
 #include "hostile_curve.h"
 #include "messages/cluster.h"
 

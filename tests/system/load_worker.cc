@@ -4,7 +4,7 @@
 #include <chrono>
 
 #include "actors/client/memory_files.h"
-#include "messages/crc32c.h"
+#include "messages/encoding/crc32c.h"
 
 namespace dfs::load {
 

@@ -1,13 +1,13 @@
 // GET, PUT, MKCOL, DELETE, COPY and MOVE.
 #include "actors/client/ask.h"
 #include "actors/client/deep_paths.h"
-#include "actors/client/in_place.h"
-#include "actors/client/tree_walk.h"
+#include "actors/client/trees/in_place.h"
+#include "actors/client/trees/tree_walk.h"
 #include "actors/gateway/dav/request.h"
 #include "actors/gateway/granting.h"
 #include "actors/gateway/s3/text.h"
 #include "actors/gateway/views.h"
-#include "messages/hex.h"
+#include "messages/encoding/hex.h"
 
 namespace dfs::gateway::dav {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/gateway/views.h"
-#include "messages/hex.h"
+#include "messages/encoding/hex.h"
 
 namespace dfs::gateway::dav {
 

@@ -1,6 +1,6 @@
 #include "actors/gateway/dav/logins.h"
 
-#include "messages/hashes.h"
+#include "messages/crypto/hashes.h"
 
 namespace dfs::gateway::dav {
 

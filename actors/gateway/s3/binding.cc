@@ -4,7 +4,7 @@
 #include <set>
 
 #include "actors/gateway/s3/headers.h"
-#include "messages/crc32c.h"
+#include "messages/encoding/crc32c.h"
 
 namespace dfs::gateway::s3 {
 

@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "messages/buckets.h"
+#include "messages/doors/buckets.h"
 
 namespace dfs::gateway::s3 {
 

@@ -9,7 +9,7 @@
 #include "actors/gateway/s3/signers.h"
 #include "actors/gateway/s3/text.h"
 #include "actors/gateway/s3/xml.h"
-#include "messages/buckets.h"
+#include "messages/doors/buckets.h"
 
 namespace dfs::gateway::s3 {
 

@@ -6,8 +6,8 @@
 #include <cstring>
 
 #include "actors/gateway/s3/text.h"
-#include "messages/crc32c.h"
-#include "messages/raw_bytes.h"
+#include "messages/encoding/crc32c.h"
+#include "messages/encoding/raw_bytes.h"
 
 namespace dfs::gateway::s3 {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "messages/hashes.h"
+#include "messages/crypto/hashes.h"
 
 namespace dfs::gateway::s3 {
 

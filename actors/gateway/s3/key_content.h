@@ -3,7 +3,7 @@
 
 #include <deque>
 
-#include "actors/client/slice_reader.h"
+#include "actors/client/transfers/slice_reader.h"
 #include "actors/gateway/conditions.h"
 #include "actors/gateway/s3/call.h"
 

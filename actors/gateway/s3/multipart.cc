@@ -3,7 +3,7 @@
 #include "actors/gateway/s3/headers.h"
 #include "actors/gateway/s3/key_content.h"
 #include "actors/gateway/s3/operations.h"
-#include "messages/crc32c.h"
+#include "messages/encoding/crc32c.h"
 #include "messages/reasons.h"
 
 namespace dfs::gateway::s3 {

@@ -5,7 +5,7 @@
 #include "actors/gateway/http_time.h"
 #include "actors/gateway/s3/errors.h"
 #include "actors/gateway/s3/text.h"
-#include "messages/hashes.h"
+#include "messages/crypto/hashes.h"
 
 namespace dfs::gateway::s3 {
 

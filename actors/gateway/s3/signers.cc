@@ -2,9 +2,9 @@
 
 #include "actors/client/ask.h"
 #include "actors/gateway/s3/errors.h"
-#include "messages/access_keys.h"
-#include "messages/hashes.h"
-#include "messages/ticket_text.h"
+#include "messages/crypto/hashes.h"
+#include "messages/crypto/ticket_text.h"
+#include "messages/doors/access_keys.h"
 
 namespace dfs::gateway::s3 {
 

@@ -1,6 +1,6 @@
 // New content for an object or a part: from the body, or from another object.
 #include "actors/client/memory_files.h"
-#include "actors/client/upload.h"
+#include "actors/client/transfers/upload.h"
 #include "actors/gateway/s3/binding.h"
 #include "actors/gateway/s3/headers.h"
 #include "actors/gateway/s3/key_content.h"

@@ -1,29 +1,29 @@
 dfs_test_suite(client
-  assembly_test.cc
-  block_queue_test.cc
-  cache_eviction_test.cc
-  cached_get_test.cc
-  disk_cache_test.cc
-  durability_test.cc
-  encrypted_test.cc
-  fsck_test.cc
-  get_test.cc
-  heads_test.cc
   journal_test.cc
-  links_test.cc
   local_attributes_test.cc
   local_files_test.cc
   locks_test.cc
-  opened_files_test.cc
-  put_room_test.cc
-  put_test.cc
-  range_test.cc
-  resume_test.cc
-  rewrite_test.cc
   session_test.cc
-  session_ticket_test.cc
-  slow_lines_test.cc
-  small_files_test.cc
-  spare_plan_test.cc
-  verify_test.cc
+  cache/cache_eviction_test.cc
+  cache/cached_get_test.cc
+  cache/disk_cache_test.cc
+  cache/opened_files_test.cc
+  operations/heads_test.cc
+  operations/links_test.cc
+  operations/rewrite_test.cc
+  operations/session_ticket_test.cc
+  operations/small_files_test.cc
+  recovery/assembly_test.cc
+  recovery/fsck_test.cc
+  transfers/block_queue_test.cc
+  transfers/durability_test.cc
+  transfers/encrypted_test.cc
+  transfers/get_test.cc
+  transfers/put_room_test.cc
+  transfers/put_test.cc
+  transfers/range_test.cc
+  transfers/resume_test.cc
+  transfers/slow_lines_test.cc
+  transfers/spare_plan_test.cc
+  transfers/verify_test.cc
   LIBS dfs_session dfs_client dfs_sim_disk)

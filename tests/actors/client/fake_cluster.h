@@ -12,12 +12,12 @@
 #include <tuple>
 #include <vector>
 
+#include "actors/client/cache/disk_cache.h"
 #include "actors/client/client.h"
-#include "actors/client/disk_cache.h"
 #include "actors/client/memory_files.h"
 #include "messages/blocks.h"
 #include "messages/cluster.h"
-#include "messages/crc32c.h"
+#include "messages/encoding/crc32c.h"
 #include "messages/key_wrap.h"
 #include "messages/reclaim.h"
 #include "tests/actors/client/pattern.h"

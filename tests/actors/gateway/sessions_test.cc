@@ -2,8 +2,8 @@
 
 #include <doctest/doctest.h>
 
+#include "messages/crypto/ticket_text.h"
 #include "messages/ticket.h"
-#include "messages/ticket_text.h"
 #include "tests/broker/fake_bus.h"
 
 using namespace dfs;

@@ -1,11 +1,11 @@
 // Access keys for S3: who makes them, what opens them, and how they end.
-#include "messages/access_keys.h"
+#include "messages/doors/access_keys.h"
 
 #include <array>
 #include <ctime>
 
 #include "actors/lock/operations.h"
-#include "messages/hashes.h"
+#include "messages/crypto/hashes.h"
 #include "tests/actors/lock/test_lock.h"
 
 namespace dfs {

@@ -3,7 +3,7 @@
 #include "actors/lock/former_lock.h"
 
 #include "actors/lock/operations.h"
-#include "messages/hand_over.h"
+#include "messages/crypto/hand_over.h"
 #include "messages/users.h"
 #include "tests/actors/lock/lock_heads.h"
 #include "tests/actors/monitor/test_monitor.h"

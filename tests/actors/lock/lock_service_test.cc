@@ -5,8 +5,8 @@
 #include <optional>
 
 #include "actors/mem_table.h"
+#include "messages/crypto/fence_proof.h"
 #include "messages/events.h"
-#include "messages/fence_proof.h"
 #include "messages/heads.h"
 #include "tests/actors/lock/lock_host.h"
 #include "tests/sim/sim_disk.h"

@@ -1,5 +1,5 @@
 // Shared links: who makes and lists them, what opens them, and how they end.
-#include "messages/shares.h"
+#include "messages/doors/shares.h"
 
 #include "tests/actors/lock/test_lock.h"
 

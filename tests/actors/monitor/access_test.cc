@@ -8,9 +8,9 @@
 
 #include "actors/monitor/operation_table.h"
 #include "actors/ticket_checker.h"
-#include "messages/grant.h"
-#include "messages/join_token.h"
-#include "messages/names.h"
+#include "messages/crypto/grant.h"
+#include "messages/crypto/join_token.h"
+#include "messages/encoding/names.h"
 #include "messages/reasons.h"
 #include "messages/users.h"
 #include "tests/actors/monitor/guarded_monitor.h"

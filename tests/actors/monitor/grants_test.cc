@@ -1,9 +1,9 @@
 // What grants a monitor gives, to whom, and how their key changes.
-#include "messages/grant.h"
+#include "messages/crypto/grant.h"
 
 #include <doctest/doctest.h>
 
-#include "messages/fence_proof.h"
+#include "messages/crypto/fence_proof.h"
 #include "messages/grant_keys.h"
 #include "messages/reclaim.h"
 #include "messages/tasks.h"

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "messages/grant.h"
+#include "messages/crypto/grant.h"
 #include "messages/ticket.h"
 #include "messages/users.h"
 #include "tests/actors/monitor/test_monitor.h"

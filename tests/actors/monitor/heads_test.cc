@@ -1,7 +1,7 @@
 // Several monitors, one of which leads: beginning, joining, changes of leader.
 #include "tests/actors/monitor/heads.h"
 
-#include "messages/local_reads.h"
+#include "messages/cluster/local_reads.h"
 
 using namespace dfs;
 

@@ -1,5 +1,5 @@
 // Who may become a storage node.
-#include "messages/join_token.h"
+#include "messages/crypto/join_token.h"
 #include "tests/actors/monitor/machine.h"
 #include "tests/actors/monitor/test_monitor.h"
 

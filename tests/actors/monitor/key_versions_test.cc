@@ -1,5 +1,5 @@
 // Versions of keys beside operations on their files, and object lock.
-#include "messages/space.h"
+#include "messages/cluster/space.h"
 #include "tests/actors/monitor/bucket_machine.h"
 #include "tests/histories.h"
 #include "tests/sim/random.h"

@@ -2,7 +2,7 @@
 // it as the heads that read it before.
 #include <random>
 
-#include "messages/crc32c.h"
+#include "messages/encoding/crc32c.h"
 #include "messages/small_files.h"
 #include "tests/actors/monitor/past_walk.h"
 

@@ -1,8 +1,8 @@
 // What takes the nodes' space, what is told of it, and how it comes back by itself.
-#include "messages/space.h"
+#include "messages/cluster/space.h"
 
 #include "actors/monitor/space_count.h"
-#include "messages/crc32c.h"
+#include "messages/encoding/crc32c.h"
 #include "tests/actors/monitor/past_walk.h"
 #include "tests/actors/monitor/storages.h"
 

@@ -5,8 +5,8 @@
 #include <deque>
 #include <functional>
 
+#include "messages/cluster/space.h"
 #include "messages/repair.h"
-#include "messages/space.h"
 #include "messages/tasks.h"
 #include "tests/actors/monitor/test_monitor.h"
 

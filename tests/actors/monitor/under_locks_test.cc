@@ -2,7 +2,7 @@
 #include "actors/monitor/under_locks.h"
 
 #include "actors/lock/lock_commands.h"
-#include "messages/hand_over.h"
+#include "messages/crypto/hand_over.h"
 #include "tests/actors/monitor/machine.h"
 
 using namespace dfs;

@@ -1,10 +1,6 @@
 dfs_test_suite(replica
   follower_reads_test.cc
   identity_test.cc
-  log_crash_test.cc
-  log_raft_test.cc
-  log_record_test.cc
-  log_store_test.cc
   replica_crash_test.cc
   replica_group_test.cc
   replica_members_test.cc
@@ -13,4 +9,8 @@ dfs_test_suite(replica
   replica_rocks_test.cc
   replica_snapshot_test.cc
   replica_test.cc
+  log/log_crash_test.cc
+  log/log_raft_test.cc
+  log/log_record_test.cc
+  log/log_store_test.cc
   LIBS dfs_replica dfs_sim_disk)

@@ -3,7 +3,7 @@
 #include <doctest/doctest.h>
 
 #include "actors/raft/raft.h"
-#include "actors/replica/log_record.h"
+#include "actors/replica/log/log_record.h"
 #include "messages/dispatch.h"
 #include "tests/actors/replica/members.h"
 

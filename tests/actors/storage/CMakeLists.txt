@@ -1,24 +1,24 @@
 dfs_test_suite(storage
-  bad_block_test.cc
-  block_store_test.cc
   copies_test.cc
-  crash_test.cc
-  direct_reads_test.cc
   directories_test.cc
   disk_trouble_test.cc
   filler_test.cc
   filler_turns_test.cc
   grant_checker_test.cc
-  holes_test.cc
   membership_test.cc
   pacer_test.cc
   reclaimer_test.cc
-  reuse_test.cc
   scrubber_test.cc
-  segment_format_test.cc
-  small_blocks_test.cc
   storage_test.cc
   surplus_test.cc
   uploads_test.cc
   volumes_test.cc
+  blocks/bad_block_test.cc
+  blocks/block_store_test.cc
+  blocks/crash_test.cc
+  blocks/direct_reads_test.cc
+  blocks/holes_test.cc
+  blocks/reuse_test.cc
+  blocks/segment_format_test.cc
+  blocks/small_blocks_test.cc
   LIBS dfs_grant dfs_storage dfs_router dfs_sim_world)

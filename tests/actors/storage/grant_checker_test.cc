@@ -1,7 +1,7 @@
 // Grants at a storage node: who shows none, or not the right one, gets nothing done.
 #include "actors/storage/grant_checker.h"
 
-#include "messages/grant.h"
+#include "messages/crypto/grant.h"
 #include "messages/reasons.h"
 #include "messages/users.h"
 #include "tests/actors/storage/node_fixture.h"

@@ -9,13 +9,13 @@
 #include <string>
 #include <vector>
 
-#include "actors/storage/segment_io.h"
+#include "actors/storage/blocks/segment_io.h"
 #include "actors/storage/storage.h"
 #include "broker/announcer.h"
 #include "broker/calls.h"
 #include "broker/router.h"
 #include "messages/blocks.h"
-#include "messages/crc32c.h"
+#include "messages/encoding/crc32c.h"
 #include "messages/events.h"
 #include "messages/rebuild.h"
 #include "messages/reclaim.h"

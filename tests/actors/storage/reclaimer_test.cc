@@ -1,7 +1,7 @@
 // Nodes remove the blocks of dead objects, and keep all others.
 #include <doctest/doctest.h>
 
-#include "messages/space.h"
+#include "messages/cluster/space.h"
 #include "tests/actors/storage/reclaiming.h"
 
 namespace dfs::reclaiming {

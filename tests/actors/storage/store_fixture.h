@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "actors/mem_table.h"
-#include "actors/storage/block_store.h"
-#include "messages/crc32c.h"
+#include "actors/storage/blocks/block_store.h"
+#include "messages/encoding/crc32c.h"
 #include "tests/broker/fake_bus.h"
 #include "tests/noise.h"
 #include "tests/sim/sim_disk.h"

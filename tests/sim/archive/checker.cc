@@ -3,7 +3,7 @@
 #include "actors/archive/base.h"
 #include "actors/archive/catalog.h"
 #include "actors/monitor/archiving.h"
-#include "actors/replica/log_record.h"
+#include "actors/replica/log/log_record.h"
 
 namespace dfs::sim {
 

@@ -1,7 +1,7 @@
 #include "tests/sim/archive/simulation.h"
 
 #include "actors/client/ask.h"
-#include "actors/client/restore_heads.h"
+#include "actors/client/recovery/restore_heads.h"
 #include "tests/sim/archive/checker.h"
 #include "tests/sim/checkers.h"
 #include "tests/sim/mounts/audit.h"

@@ -1,7 +1,7 @@
 #include "tests/sim/buckets/promises.h"
 
 #include "actors/client/ask.h"
-#include "actors/client/slice_reader.h"
+#include "actors/client/transfers/slice_reader.h"
 
 namespace dfs::sim {
 

@@ -5,7 +5,7 @@
 #include <set>
 
 #include "actors/client/client.h"
-#include "messages/buckets.h"
+#include "messages/doors/buckets.h"
 #include "tests/sim/findings.h"
 
 namespace dfs::sim {

@@ -4,10 +4,10 @@
 
 #include "actors/client/ask.h"
 #include "actors/client/memory_files.h"
-#include "actors/client/upload.h"
+#include "actors/client/transfers/upload.h"
 #include "actors/monitor/slice_tree.h"
-#include "messages/access_keys.h"
-#include "messages/space.h"
+#include "messages/cluster/space.h"
+#include "messages/doors/access_keys.h"
 #include "tests/sim/cluster.h"
 #include "tests/sim/content.h"
 

@@ -1,6 +1,6 @@
 #include "tests/sim/locks/workload.h"
 
-#include "messages/crc32c.h"
+#include "messages/encoding/crc32c.h"
 #include "tests/sim/cluster.h"
 #include "tests/sim/world.h"
 

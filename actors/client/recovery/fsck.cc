@@ -1,0 +1,408 @@
+#include "actors/client/fsck.h"
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+
+#include "actors/client/deep_paths.h"
+#include "actors/client/operations/client_state.h"
+#include "actors/client/transfers/node_health.h"
+#include "messages/blocks.h"
+#include "messages/reclaim.h"
+
+namespace dfs {
+
+namespace {
+
+constexpr Duration kAskAgain = std::chrono::milliseconds(500);
+constexpr Duration kNodeDeadline = std::chrono::seconds(5);
+constexpr size_t kUncheckedNamed = 10;
+
+std::string names_of(const std::vector<NodeId>& nodes) {
+  std::string out;
+  for (const NodeId node : nodes) out += (out.empty() ? "" : ", ") + storage_address(node);
+  return out;
+}
+
+std::string of_block(const BlockSurvey& block) {
+  return "block " + std::to_string(block.index) + " in group " + std::to_string(block.group);
+}
+
+// "storage/3 is silent, storage/4 lacks it": every holder without a good copy.
+std::string short_text(const BlockSurvey& block) {
+  std::string out;
+  for (const CopyView& copy : block.copies) {
+    if (copy.state == CopyState::good) continue;
+    out += (out.empty() ? "" : ", ") + storage_address(copy.node) + " is " + name_of(copy.state);
+  }
+  return out.empty() ? "the group has too few members" : out;
+}
+
+class Fsck {
+ public:
+  Fsck(Bus& bus, Calls& calls, FsckOptions options, Duration deadline)
+      : bus_(bus), calls_(calls), options_(std::move(options)), deadline_(deadline) {
+    options_.jobs = std::max(options_.jobs, 1u);
+  }
+
+  Task<Result<FsckSummary>> run() {
+    DFS_AWAIT_VALUE(ClusterMap map, ask(GetMap{}));
+    map_ = std::move(map);
+    DFS_AWAIT_VALUE(const StatReply top, ask(Stat{options_.path, false}));
+    if (top.info.type != FileType::directory) {
+      begin_check(options_.path, top.info);
+    } else {
+      DFS_AWAIT(walk(options_.path));
+    }
+    DFS_AWAIT(until_fewer_than(1));
+    if (!error_ && options_.path == "/" && !options_.files_only) {
+      judge_groups();
+      for (const NodeView& node : map_.nodes) {
+        ++open_;
+        scope_.spawn(check_node(node));
+      }
+      DFS_AWAIT(until_fewer_than(1));
+    }
+    // Not on the stack of the flow that is about to be destroyed.
+    DFS_AWAIT(sleep(bus_, Duration::zero()));
+    if (error_) co_return *error_;
+    if (unchecked_ > 0) {
+      co_return Error{Code::bad_name, "all else was checked, but not " +
+                                          std::to_string(unchecked_) + " of the entries" +
+                                          unchecked_text_};
+    }
+    co_return summary_;
+  }
+
+ private:
+  // A directory on the way down, and how far it was read.
+  struct Frame {
+    std::string path;
+    ListReply page;
+    size_t next = 0;
+  };
+
+  template <Request R>
+  Task<Result<typename R::Reply>> ask(R request) {
+    if constexpr (requires { request.path; }) {
+      if (is_deep(request.path)) co_return DFS_AWAIT(ask_deep(&calls_, request, deadline_));
+    }
+    CallOptions options;
+    options.deadline = deadline_;
+    DFS_AWAIT_VALUE(Answer<R> answer,
+                    calls_.ask<R>("monitor", std::move(request), std::move(options)));
+    co_return std::move(answer.message);
+  }
+
+  Task<Result<ListReply>> list(std::string path, std::string after) {
+    List request;
+    request.path = std::move(path);
+    request.after = std::move(after);
+    return ask(std::move(request));
+  }
+
+  // Depth first, so that no more than one page of each directory on the way is in memory.
+  Task<void> walk(std::string top) {
+    std::vector<Frame> frames;
+    const bool entered = DFS_AWAIT(enter(top, &frames));
+    if (!entered) co_return;
+    while (!frames.empty() && !error_) {
+      Frame& frame = frames.back();
+      if (frame.next == frame.page.entries.size()) {
+        if (!frame.page.more || frame.page.entries.empty()) {
+          frames.pop_back();
+          continue;
+        }
+        Result<ListReply> page = DFS_AWAIT(list(frame.path, frame.page.entries.back().name));
+        if (!take_page(frames.back(), page)) frames.pop_back();
+        continue;
+      }
+      const ListEntry entry = frame.page.entries[frame.next++];
+      const std::string path = (frame.path == "/" ? "" : frame.path) + "/" + entry.name;
+      if (entry.info.type == FileType::directory) {
+        DFS_AWAIT(enter(path, &frames));
+        continue;
+      }
+      DFS_AWAIT(until_fewer_than(options_.jobs));
+      begin_check(path, entry.info);
+    }
+  }
+
+  Task<bool> enter(std::string path, std::vector<Frame>* frames) {
+    Result<ListReply> page = DFS_AWAIT(list(path, ""));
+    Frame frame{path, {}, 0};
+    if (!take_page(frame, page)) co_return false;
+    ++summary_.directories;
+    frames->push_back(std::move(frame));
+    co_return true;
+  }
+
+  // Something else, or nothing, has its name now.
+  static bool is_gone(Code code) {
+    return code == Code::not_found || code == Code::is_directory || code == Code::not_directory ||
+           code == Code::is_link;
+  }
+
+  // What was removed meanwhile needs no look. What is out of reach does not stop the others.
+  void note_failure(const std::string& path, const Error& error) {
+    if (error.code == Code::bad_name) {
+      if (++unchecked_ <= kUncheckedNamed) unchecked_text_ += "; " + path + ": " + error.text;
+    } else if (!is_gone(error.code)) {
+      error_ = error;
+    }
+  }
+
+  bool take_page(Frame& frame, Result<ListReply>& page) {
+    if (!page) {
+      note_failure(frame.path, page.error());
+      return false;
+    }
+    frame.page.entries.swap(page->entries);
+    frame.page.more = page->more;
+    frame.next = 0;
+    if (options_.progress) options_.progress(summary_);
+    return true;
+  }
+
+  void begin_check(const std::string& path, const InodeInfo& info) {
+    ++summary_.files;
+    if (info.object == 0 && !info.sliced) {
+      ++summary_.files_inline;
+      return;
+    }
+    ++open_;
+    scope_.spawn(check_file(path));
+  }
+
+  Task<void> check_file(std::string path) {
+    std::optional<FileSurvey> file = DFS_AWAIT(look_at(path));
+    if (file && !(file->complete() && file->checksum_right && sound(*file))) {
+      DFS_AWAIT(sleep(bus_, kAskAgain));
+      file = DFS_AWAIT(look_at(path));
+    }
+    if (file) tell(path, *file);
+    --open_;
+    step_.notify();
+  }
+
+  // Nothing when the file is gone.
+  Task<std::optional<FileSurvey>> look_at(std::string path) {
+    const OpenFile request{path, false, {}, true};
+    Result<OpenFileReply> opened = DFS_AWAIT(ask(request));
+    if (!opened) {
+      note_failure(path, opened.error());
+      co_return std::nullopt;
+    }
+    Result<FileSurvey> file = DFS_AWAIT(survey(&bus_, &calls_, &map_, std::move(*opened), request));
+    if (!file) {
+      note_failure(path, file.error());
+      co_return std::nullopt;
+    }
+    co_return std::move(*file);
+  }
+
+  static bool sound(const FileSurvey& file) {
+    return std::all_of(file.blocks.begin(), file.blocks.end(), [](const BlockSurvey& block) {
+      return block.nodes_with(CopyState::bad).empty() && block.nodes_with(CopyState::wrong).empty();
+    });
+  }
+
+  void tell(const std::string& path, const FileSurvey& file) {
+    for (const BlockSurvey& block : file.blocks) {
+      ++summary_.blocks;
+      summary_.bytes += block.length;
+      summary_.copies_wanted += block.wanted;
+      summary_.copies_good += std::min(block.good(), block.wanted);
+      tell_block(path, block);
+    }
+    if (file.blocks.empty()) ++summary_.files_inline;
+    if (file.checksum_right) return;
+    report({FsckFault::wrong_checksum,
+            path,
+            file.info.object,
+            0,
+            0,
+            {},
+            "the checksums of its blocks do not add up to the one that was recorded with it"});
+  }
+
+  void tell_block(const std::string& path, const BlockSurvey& block) {
+    const auto finding = [&](FsckFault fault, std::vector<NodeId> nodes, std::string text) {
+      report({fault, path, block.object, block.index, block.group, std::move(nodes),
+              of_block(block) + " " + std::move(text)});
+    };
+    const std::vector<NodeId> bad = block.nodes_with(CopyState::bad);
+    const std::vector<NodeId> wrong = block.nodes_with(CopyState::wrong);
+    if (!bad.empty()) finding(FsckFault::bad_copy, bad, "is damaged on " + names_of(bad));
+    if (!wrong.empty()) {
+      finding(FsckFault::wrong_copy, wrong,
+              "has another length or checksum than it must have on " + names_of(wrong));
+    }
+    if (block.good() >= block.wanted) return;
+    std::vector<NodeId> without;
+    for (const CopyView& copy : block.copies) {
+      if (copy.state != CopyState::good) without.push_back(copy.node);
+    }
+    if (block.good() == 0) {
+      finding(FsckFault::no_copy, without, "has no good copy: " + short_text(block));
+    } else {
+      finding(FsckFault::too_few_copies, without,
+              "has " + std::to_string(block.good()) + " of " + std::to_string(block.wanted) +
+                  " copies: " + short_text(block));
+    }
+  }
+
+  void judge_groups() {
+    for (const GroupView& group : map_.groups) {
+      if (!group.used) continue;
+      const PoolView& pool = map_.pools[group.pool < map_.pools.size() ? group.pool : 0];
+      std::vector<NodeId> lacking;
+      for (const Lack& lack : group.lacking) lacking.push_back(lack.node);
+      const std::string name = "group " + std::to_string(group.group);
+      if (!lacking.empty()) {
+        report({FsckFault::group, "", 0, 0, group.group, lacking,
+                name + ": " + names_of(lacking) + " may lack blocks"});
+      }
+      if (group.members.size() >= pool.replicas) continue;
+      report({FsckFault::group,
+              "",
+              0,
+              0,
+              group.group,
+              {},
+              name + " has " + std::to_string(group.members.size()) + " members of the " +
+                  std::to_string(pool.replicas) + " that its pool asks for"});
+    }
+  }
+
+  // Page by page, the node tells what it has and the monitor what that is.
+  Task<void> check_node(NodeView node) {
+    ListBlocks request;
+    bool told = node.state == NodeState::up;
+    while (told && !error_) {
+      CallOptions options;
+      options.deadline = kNodeDeadline;
+      const Result<Answer<ListBlocks>> page = DFS_AWAIT(calls_.call<ListBlocks>(
+          node.endpoint, storage_address(node.node), request, std::move(options)));
+      told = page.ok();
+      if (!page) break;
+      const ListBlocksReply& blocks = page->message;
+      JudgeBlocks judge;  // by nobody: who only looks declares nothing dead
+      for (const BlockView& block : blocks.blocks) {
+        judge.blocks.push_back({block.object, block.index, block.group});
+      }
+      if (judge.blocks.empty()) break;
+      const Result<JudgeBlocksReply> verdicts = DFS_AWAIT(ask(std::move(judge)));
+      if (!verdicts) {
+        error_ = verdicts.error();
+        break;
+      }
+      count(node.node, blocks, *verdicts);
+      if (!blocks.more) break;
+      request.after_object = blocks.blocks.back().object;
+      request.after_index = blocks.blocks.back().index;
+      request.after_group = blocks.blocks.back().group;
+    }
+    if (told) {
+      ++summary_.nodes;
+    } else {
+      report({FsckFault::silent_node,
+              "",
+              0,
+              0,
+              0,
+              {node.node},
+              storage_address(node.node) + " at " + node.endpoint +
+                  (node.state == NodeState::up ? " does not answer" : " is down")});
+    }
+    --open_;
+    step_.notify();
+  }
+
+  void count(NodeId node, const ListBlocksReply& blocks, const JudgeBlocksReply& verdicts) {
+    for (size_t i = 0; i < blocks.blocks.size() && i < verdicts.verdicts.size(); ++i) {
+      const BlockView& block = blocks.blocks[i];
+      BlockTally& tally = tally_of(node, block.group, verdicts.verdicts[i].verdict);
+      tally.blocks += 1;
+      tally.bytes += block.length;
+    }
+    if (options_.progress) options_.progress(summary_);
+  }
+
+  BlockTally& tally_of(NodeId node, GroupId group, Verdict verdict) {
+    switch (verdict) {
+      case Verdict::live: {
+        const bool belongs = group < map_.groups.size() && map_.groups[group].holds(node);
+        return belongs ? summary_.live : summary_.surplus;
+      }
+      case Verdict::stray:
+        return summary_.stray;
+      case Verdict::dead:
+        return summary_.dead;
+      case Verdict::pending:
+        break;
+    }
+    return summary_.pending;
+  }
+
+  void report(FsckFinding finding) {
+    ++summary_.findings;
+    if (options_.found) options_.found(finding);
+  }
+
+  Task<void> until_fewer_than(size_t most) {
+    while (open_ >= most) DFS_AWAIT(step_.wait());
+  }
+
+  Bus& bus_;
+  Calls& calls_;
+  FsckOptions options_;
+  const Duration deadline_;
+  ClusterMap map_;
+  FsckSummary summary_;
+  std::optional<Error> error_;
+  size_t unchecked_ = 0;
+  std::string unchecked_text_;  // names the first of them
+  size_t open_ = 0;             // flows that look at a file or a node
+  Signal step_;
+  TaskScope scope_;  // last: its flows use all of the above
+};
+
+}  // namespace
+
+const char* name_of(FsckFault fault) {
+  switch (fault) {
+    case FsckFault::no_copy:
+      return "no-copy";
+    case FsckFault::too_few_copies:
+      return "too-few-copies";
+    case FsckFault::bad_copy:
+      return "bad-copy";
+    case FsckFault::wrong_copy:
+      return "wrong-copy";
+    case FsckFault::wrong_checksum:
+      return "wrong-checksum";
+    case FsckFault::group:
+      return "group";
+    case FsckFault::silent_node:
+      return "silent-node";
+  }
+  return "unknown";
+}
+
+Task<Result<FsckSummary>> fsck(Bus* bus, Calls* calls, FsckOptions options, Duration deadline) {
+  Fsck fsck(*bus, *calls, std::move(options), deadline);
+  co_return DFS_AWAIT(fsck.run());
+}
+
+Task<Result<FsckSummary>> Client::fsck(FsckOptions options) {
+  DFS_AWAIT_OK(state_->take_pass());
+  if (options.path != "/") {
+    DFS_AWAIT_VALUE(std::string real, resolve(ResolvePath{options.path}));
+    options.path = std::move(real);
+  }
+  co_return DFS_AWAIT(
+      dfs::fsck(&state_->bus, &state_->calls, std::move(options), state_->settings.deadline));
+}
+
+}  // namespace dfs

@@ -1,0 +1,52 @@
+// For a rebuild: which objects are pieces of the same file.
+#include <map>
+
+#include "actors/client/assembly.h"
+#include "messages/doors/slices.h"
+
+namespace dfs {
+
+void name_pieces(std::vector<AssembledFile>& files) {
+  std::map<Ino, std::string> last_paths;
+  for (const AssembledFile& file : files) {
+    if (file.ino != 0 && !file.path.empty()) last_paths[file.ino] = file.path;
+  }
+  for (AssembledFile& file : files) {
+    if (file.ino != 0 && !file.path.empty()) file.path = last_paths[file.ino];
+  }
+}
+
+void join_pieces(std::vector<AssembledFile>& files) {
+  std::map<std::string, AssembledFile*> firsts;  // by path: where its latest content begins
+  for (AssembledFile& file : files) {
+    if (file.guess != Guess::none) continue;
+    if (file.file_offset != FileHint::kWhole && file.file_offset > kFileBytesMax) {
+      file.guess = Guess::pieces;
+      file.text = "its bytes were written to several places of the file, which only the heads knew";
+      continue;
+    }
+    AssembledFile*& first = firsts[file.path];
+    const bool whole = file.file_offset == FileHint::kWhole;
+    if (!whole) file.found.file_offset = file.file_offset;
+    if (whole || first == nullptr || (first->ino != 0 && first->ino != file.ino)) {
+      first = &file;
+      continue;
+    }
+    first->ino = file.ino;
+    first->blocks += file.blocks;
+    first->bytes += file.bytes;
+    file.found.onto = first->found.layout.object;
+    first->pieces.push_back(file.found);
+  }
+  std::erase_if(files, [](const AssembledFile& file) { return file.found.onto != 0; });
+}
+
+void doubt_pieces(std::vector<AssembledFile>& files) {
+  for (AssembledFile& file : files) {
+    if (file.guess != Guess::none || file.ino == 0) continue;
+    file.guess = Guess::pieces;
+    file.text = "it was written in parts: small writes and truncations were lost with the heads";
+  }
+}
+
+}  // namespace dfs

@@ -1,0 +1,202 @@
+#include "actors/client/rebuild.h"
+
+#include <algorithm>
+#include <cstdio>
+
+#include "actors/client/inventory.h"
+#include "actors/client/operations/client_state.h"
+
+namespace dfs {
+
+namespace {
+
+constexpr Duration kLookAgain = std::chrono::milliseconds(500);
+constexpr size_t kBatchBytesMax = kBodyBytesMax / 2;  // of files in one request
+
+std::string lost_path(const AssembledFile& file) {
+  char number[20];
+  std::snprintf(number, sizeof number, "%llx",
+                static_cast<unsigned long long>(file.found.layout.object));
+  return std::string(kLostAndFound) + "/" + number +
+         (file.found.name.empty() ? "" : "." + file.found.name);
+}
+
+class Rebuild {
+ public:
+  Rebuild(Bus& bus, Calls& calls, RebuildOptions options, Duration deadline)
+      : bus_(bus), calls_(calls), options_(std::move(options)), deadline_(deadline) {}
+
+  Task<Result<RebuildSummary>> run() {
+    DFS_AWAIT_OK(check_state());
+    DFS_AWAIT_OK(wait_for_nodes());
+    InventoryOptions wanted{.nodes = nodes_, .keys = options_.keys};
+    wanted.progress = [this](const char* name, uint64_t copies) {
+      summary_.copies = copies;
+      phase(name);
+    };
+    DFS_AWAIT_VALUE(const Assembled assembled, take_inventory(&bus_, &calls_, wanted));
+    count(assembled);
+    if (options_.dry_run) {
+      tell_all(assembled);
+      co_return summary_;
+    }
+    DFS_AWAIT_OK(import(assembled));
+    phase("done");
+    co_return summary_;
+  }
+
+ private:
+  template <Request R>
+  Task<Result<typename R::Reply>> ask(R request) {
+    CallOptions options;
+    options.deadline = deadline_;
+    DFS_AWAIT_VALUE(Answer<R> answer,
+                    calls_.ask<R>("monitor", std::move(request), std::move(options)));
+    co_return std::move(answer.message);
+  }
+
+  void phase(const char* name) {
+    summary_.phase = name;
+    if (options_.progress) options_.progress(summary_);
+  }
+
+  Task<Result<void>> check_state() {
+    DFS_AWAIT_VALUE(const RebuildStatus status, ask(GetRebuild{}));
+    if (status.active || options_.dry_run) co_return Result<void>();
+    co_return Error{Code::invalid,
+                    "cluster " + status.cluster +
+                        " is not being rebuilt: it has its files. Only after all heads are lost, "
+                        "and one was founded with dfsd head --rebuild, is there something to do "
+                        "here; --dry-run shows what there would be"};
+  }
+
+  Task<Result<void>> wait_for_nodes() {
+    phase("waiting for nodes");
+    const Instant began = bus_.now();
+    while (true) {
+      DFS_AWAIT_VALUE(ClusterMap map, ask(GetMap{}));
+      nodes_.clear();
+      for (const NodeView& node : map.nodes) {
+        if (node.state == NodeState::up) nodes_.push_back(node);
+      }
+      summary_.nodes = nodes_.size();
+      if (!nodes_.empty() && nodes_.size() >= options_.nodes) co_return Result<void>();
+      if (options_.progress) options_.progress(summary_);
+      const Duration waited = bus_.now() - began;
+      if (options_.nodes == 0 ||
+          (options_.patience > Duration::zero() && waited >= options_.patience)) {
+        co_return Error{Code::too_few_nodes, std::to_string(nodes_.size()) +
+                                                 " storage nodes are up, and " +
+                                                 std::to_string(std::max(options_.nodes, 1u)) +
+                                                 " are wanted; start the others"};
+      }
+      DFS_AWAIT(sleep(bus_, kLookAgain));
+    }
+  }
+
+  // ---- what comes of it
+
+  void count(const Assembled& assembled) {
+    summary_.blocks = assembled.blocks;
+    summary_.copies = assembled.copies;
+    summary_.copies_bad = assembled.copies_bad;
+    summary_.groups = assembled.groups.size();
+    summary_.unplaceable = assembled.unplaceable.size();
+    for (const AssembledFile& file : assembled.files) {
+      const bool certain = file.guess == Guess::none;
+      ++(certain ? summary_.certain : summary_.guessed);
+      (certain ? summary_.certain_bytes : summary_.guessed_bytes) += file.bytes;
+    }
+  }
+
+  void tell(const AssembledFile& file, const std::string& path) {
+    if (path.starts_with(std::string(kLostAndFound) + "/") && path != file.found.path) {
+      ++summary_.lost;
+    }
+    if (options_.found) options_.found(file, path);
+  }
+
+  void tell_all(const Assembled& assembled) {
+    for (const AssembledFile& file : assembled.files) {
+      tell(file, file.found.path.empty() ? lost_path(file) : file.found.path);
+    }
+  }
+
+  Task<Result<void>> import(const Assembled& assembled) {
+    phase("importing");
+    for (size_t begin = 0; begin < assembled.groups.size(); begin += kImportGroupsMax) {
+      ImportGroups request;
+      request.above = assembled.epoch;
+      const size_t end = std::min(assembled.groups.size(), begin + kImportGroupsMax);
+      request.groups.assign(assembled.groups.begin() + static_cast<ptrdiff_t>(begin),
+                            assembled.groups.begin() + static_cast<ptrdiff_t>(end));
+      DFS_AWAIT_OK(ask(std::move(request)));
+    }
+    if (!options_.keys.empty()) {
+      ImportPoolKeys request;
+      request.keys = options_.keys;
+      DFS_AWAIT_OK(ask(std::move(request)));
+    }
+    // What has a path first: nothing that is lost is to take a place that a path needs.
+    for (const bool lost : {false, true}) {
+      DFS_AWAIT_OK(import_files(assembled, lost));
+    }
+    for (const AssembledFile& file : assembled.files) {
+      for (const FoundFile& piece : file.pieces) DFS_AWAIT_OK(ask(ImportFiles{{piece}}));
+    }
+    DFS_AWAIT_OK(ask(EndRebuild{assembled.highest}));
+    co_return Result<void>();
+  }
+
+  Task<Result<void>> import_files(const Assembled& assembled, bool lost) {
+    ImportFiles request;
+    std::vector<const AssembledFile*> files;
+    size_t bytes = 0;
+    for (size_t i = 0; i <= assembled.files.size(); ++i) {
+      const bool end = i == assembled.files.size();
+      const bool skipped = !end && assembled.files[i].found.path.empty() != lost;
+      if (skipped) continue;
+      const size_t size = end ? 0 : encode(assembled.files[i].found).size();
+      const bool full = files.size() == kImportFilesMax || bytes + size > kBatchBytesMax;
+      if (!files.empty() && (end || full)) {
+        DFS_AWAIT_VALUE(const ImportFilesReply reply, ask(std::exchange(request, {})));
+        if (reply.paths.size() != files.size()) {
+          co_return Error{Code::malformed, "the monitor told of another number of files"};
+        }
+        summary_.imported += reply.imported;
+        for (size_t k = 0; k < files.size(); ++k) tell(*files[k], reply.paths[k]);
+        if (options_.progress) options_.progress(summary_);
+        files.clear();
+        bytes = 0;
+      }
+      if (end) break;
+      request.files.push_back(assembled.files[i].found);
+      files.push_back(&assembled.files[i]);
+      bytes += size;
+    }
+    co_return Result<void>();
+  }
+
+  Bus& bus_;
+  Calls& calls_;
+  const RebuildOptions options_;
+  const Duration deadline_;
+  std::vector<NodeView> nodes_;
+  RebuildSummary summary_;
+};
+
+}  // namespace
+
+Task<Result<RebuildSummary>> rebuild(Bus* bus, Calls* calls, RebuildOptions options,
+                                     Duration deadline) {
+  Rebuild rebuild(*bus, *calls, std::move(options), deadline);
+  co_return DFS_AWAIT(rebuild.run());
+}
+
+Task<Result<RebuildSummary>> Client::rebuild(RebuildOptions options) {
+  DFS_AWAIT_OK(state_->take_pass());
+  co_return DFS_AWAIT(
+      dfs::rebuild(&state_->bus, &state_->calls, std::move(options), state_->settings.deadline));
+}
+
+}  // namespace dfs

@@ -1,0 +1,169 @@
+#include "actors/client/recovery/restore_heads.h"
+
+#include <algorithm>
+
+#include "actors/client/ask.h"
+#include "actors/client/inventory.h"
+
+namespace dfs {
+
+namespace {
+
+class HeadsRestore {
+ public:
+  HeadsRestore(Client& client, RestoreOptions options)
+      : client_(client), options_(std::move(options)) {}
+
+  Task<Result<RestoreSummary>> run() {
+    DFS_AWAIT_VALUE(summary_.state, load());
+    if (options_.loaded) options_.loaded(summary_.state);
+    if (options_.dry_run) co_return summary_;
+    if (summary_.state.phase == RestorePhase::none) {
+      DFS_AWAIT_OK(check_files());
+      co_return summary_;
+    }
+    DFS_AWAIT_VALUE(const Assembled assembled, look_at_nodes());
+    DFS_AWAIT_OK(import_groups(assembled));
+    DFS_AWAIT_OK(check_files());
+    for (const AssembledFile& file : assembled.files) DFS_AWAIT_OK(import_file(file));
+    summary_.unplaceable += assembled.unplaceable.size();
+    DFS_AWAIT_OK(ask_monitor(client_, EndRebuild{assembled.highest}));
+    co_return summary_;
+  }
+
+ private:
+  static constexpr Duration kPollPause = std::chrono::milliseconds(100);
+  static constexpr Duration kNodesJoin = std::chrono::seconds(15);
+
+  void tell(const std::string& phase) {
+    if (options_.progress && std::exchange(phase_, phase) != phase) options_.progress(phase);
+  }
+
+  Task<Result<RestoreState>> load() {
+    const RestoreHeads request{client_.bus().random(), options_.nodes, options_.dry_run,
+                               options_.confirm};
+    while (true) {
+      DFS_AWAIT_VALUE(const Answer<RestoreHeads> answer, client_.calls().ask("monitor", request));
+      const RestoreState& state = answer.message;
+      if (state.phase == RestorePhase::waiting) {
+        tell("waiting for nodes: " + std::to_string(state.nodes.size()) + " of " +
+             std::to_string(options_.nodes) + " have reported");
+      } else if (state.phase == RestorePhase::working) {
+        tell(options_.dry_run ? "looking for the newest state" : "loading the newest state");
+      } else {
+        co_return state;
+      }
+      DFS_AWAIT(sleep(client_.bus(), kPollPause));
+    }
+  }
+
+  // The restored table shows the nodes as they were. Only a heartbeat tells that one is there.
+  Task<Result<std::vector<NodeView>>> await_nodes() {
+    const std::vector<NodeId>& reported = summary_.state.nodes;
+    const Instant until = client_.bus().now() + kNodesJoin;
+    while (true) {
+      DFS_AWAIT_VALUE(const ClusterStatus status, client_.status());
+      std::vector<NodeView> nodes;
+      bool awaits = false;
+      for (const NodeStatus& node : status.nodes) {
+        const bool is_up = node.view.state == NodeState::up;
+        if (is_up && node.heartbeat.sequence > 0) {
+          nodes.push_back(node.view);
+        } else {
+          awaits = awaits || is_up || std::ranges::count(reported, node.view.node) > 0;
+        }
+      }
+      const bool is_late = client_.bus().now() >= until;
+      if (nodes.size() >= options_.nodes ? !awaits || is_late : is_late && !reported.empty()) {
+        co_return nodes;
+      }
+      tell("waiting for the nodes to join");
+      DFS_AWAIT(sleep(client_.bus(), kPollPause));
+    }
+  }
+
+  Task<Result<Assembled>> look_at_nodes() {
+    DFS_AWAIT_VALUE(std::vector<NodeView> nodes, await_nodes());
+    DFS_AWAIT_VALUE(const ClusterMap map, client_.map());
+    tell("listing the blocks of the nodes");
+    co_return DFS_AWAIT(client_.inventory({std::move(nodes), {}, map.groups.size()}));
+  }
+
+  Task<Result<void>> import_groups(const Assembled& assembled) {
+    ImportGroups request;
+    for (const FoundGroup& group : assembled.groups) {
+      request.groups.push_back(group);
+      if (request.groups.size() < kImportGroupsMax && &group != &assembled.groups.back()) continue;
+      DFS_AWAIT_OK(ask_monitor(client_, request));
+      request.groups.clear();
+    }
+    co_return Result<void>();
+  }
+
+  // Nobody knows whose the file was, so only administrators may read it.
+  Task<Result<void>> import_file(const AssembledFile& file) {
+    ImportFiles request{{file.found}};
+    request.files.insert(request.files.end(), file.pieces.begin(), file.pieces.end());
+    for (FoundFile& each : request.files) {
+      each.path.clear();
+      each.mode = 0600;
+    }
+    for (const FoundFile& each : request.files) {
+      const Result<ImportFilesReply> reply = DFS_AWAIT(ask_monitor(client_, ImportFiles{{each}}));
+      if (reply.code() == Code::over_quota) {
+        ++summary_.unplaceable;
+        break;
+      }
+      if (!reply) co_return reply.error();
+      if (reply->imported == 0) continue;
+      ++summary_.found;
+      if (options_.found) options_.found(reply->paths.front(), file.path);
+    }
+    co_return Result<void>();
+  }
+
+  // What is lost and found may be an upload that never ended. It does not count as damage.
+  Task<Result<void>> check_files() {
+    tell("checking the files");
+    std::vector<std::string> paths;
+    std::string last;
+    FsckOptions check;
+    check.files_only = true;
+    check.found = [&](const FsckFinding& finding) {
+      const bool is_found = finding.path.starts_with(std::string(kLostAndFound) + "/");
+      if (finding.fault != FsckFault::no_copy || is_found || finding.path == last) return;
+      last = finding.path;
+      ++summary_.missing;
+      if (paths.size() < kListEntriesMax) paths.push_back(last);
+      if (options_.missing) options_.missing(last);
+    };
+    DFS_AWAIT_VALUE(const FsckSummary checked, client_.fsck(check));
+    summary_.files = checked.files;
+    NoteMissing request;
+    for (const std::string& path : paths) {
+      const Result<StatReply> file = DFS_AWAIT(ask_monitor(client_, Stat{path, false}));
+      if (file) request.files.push_back({file->info.ino, file->info.version});
+    }
+    DFS_AWAIT_OK(ask_monitor(client_, request));
+    co_return Result<void>();
+  }
+
+  Client& client_;
+  const RestoreOptions options_;
+  std::string phase_;
+  RestoreSummary summary_;
+};
+
+}  // namespace
+
+Task<Result<RestoreSummary>> restore_heads(Client& client, RestoreOptions options) {
+  HeadsRestore restore(client, std::move(options));
+  co_return DFS_AWAIT(restore.run());
+}
+
+Task<Result<Assembled>> Client::inventory(InventoryOptions options) {
+  DFS_AWAIT_OK(state_->take_pass());
+  co_return DFS_AWAIT(take_inventory(&state_->bus, &state_->calls, std::move(options)));
+}
+
+}  // namespace dfs

@@ -1,0 +1,37 @@
+// Takes a head that was started with --restore through its restore, to a cluster that works again
+// (actors/archive/README.md). After an interruption it may simply be run again. On a cluster that
+// works, it repeats the check of the files.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "actors/client/client.h"
+#include "messages/cluster/backup.h"
+
+namespace dfs {
+
+struct RestoreOptions {
+  uint32_t nodes = 0;  // wait until so many storage nodes have reported
+  bool dry_run = false;
+  std::string confirm = {};  // RestoreHeads::confirm
+  // These are called on the client's thread.
+  std::function<void(const std::string& phase)> progress = {};
+  std::function<void(const RestoreState&)> loaded = {};  // or planned
+  // A file in /lost+found, and the path that its writer gave it.
+  std::function<void(const std::string& path, const std::string& written_to)> found = {};
+  std::function<void(const std::string& path)> missing = {};  // a file that lacks blocks
+};
+
+struct RestoreSummary {
+  RestoreState state;
+  uint64_t files = 0;  // that were checked
+  uint64_t missing = 0;
+  uint64_t found = 0;
+  uint64_t unplaceable = 0;  // unknown objects that could not become files; their blocks stay
+};
+
+Task<Result<RestoreSummary>> restore_heads(Client& client, RestoreOptions options);
+
+}  // namespace dfs

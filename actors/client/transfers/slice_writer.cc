@@ -1,0 +1,43 @@
+#include "actors/client/transfers/slice_writer.h"
+
+#include "actors/client/transfers/upload.h"
+
+namespace dfs {
+
+namespace {
+
+Task<Result<void>> commit_piece(CommitWrites request, CommitFile stored, const SendWrites& send,
+                                CommitWritesReply& reply) {
+  request.crc32c = stored.crc32c;
+  request.content = std::move(stored.content);
+  if (stored.layout.object != 0) {
+    request.objects = {{stored.layout, stored.writes, stored.copies, stored.grant, stored.seal}};
+  }
+  DFS_AWAIT_VALUE(reply, send(std::move(request)));
+  co_return Result<void>();
+}
+
+uint64_t hinted_offset(const std::vector<FileRange>& ranges, uint64_t file_size) {
+  if (ranges.size() > 1) return FileHint::kScattered;
+  return ranges[0].offset == 0 && ranges[0].length >= file_size ? FileHint::kWhole
+                                                                : ranges[0].offset;
+}
+
+}  // namespace
+
+Task<Result<CommitWritesReply>> write_slices(Workbench bench, std::shared_ptr<Source> source,
+                                             CommitWrites request, InodeInfo file,
+                                             TransferOptions options, SendWrites send) {
+  CommitWritesReply reply;
+  options.mode = file.mode;
+  options.lock = {};
+  options.resume = {};
+  Upload upload(bench, std::move(source), request.file.path, std::move(options));
+  upload.make_piece(
+      {request.file.in, request.as, file.ino, hinted_offset(request.ranges, file.size),
+       [&](CommitFile stored) { return commit_piece(request, std::move(stored), send, reply); }});
+  DFS_AWAIT_OK(upload.run());
+  co_return reply;
+}
+
+}  // namespace dfs

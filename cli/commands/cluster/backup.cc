@@ -1,0 +1,179 @@
+// head backup, restore-heads
+
+#include "actors/client/recovery/backup.h"
+#include "actors/client/recovery/restore_heads.h"
+#include "actors/posix_disk.h"
+#include "cli/commands.h"
+
+namespace dfs::cli {
+
+namespace {
+
+struct BackupCommand {
+  std::string file;
+  bool check = false;
+};
+
+constexpr const char* kBackupNotes =
+    "The storage nodes keep an archive of the heads by themselves. A backup is a further copy, "
+    "for\n"
+    "another place. It has names, users and small files, but no blocks. The heads encrypt it, so\n"
+    "keep their keys too. To use it: dfsd head --restore-from FILE, then dfsctl restore-heads.\n"
+    "--check restores each copy of the archive into a temporary directory of the leading head, "
+    "and\n"
+    "compares its hash. It ends with status 6 if a copy fails.";
+
+constexpr const char* kRestoreNotes =
+    "When the cluster has lost all heads, or their majority:\n"
+    "  1. Stop the heads that still run. Leave the storage nodes running.\n"
+    "  2. dfsd head --restore CLUSTER_ID, with the keys and the address of a lost head. Use the\n"
+    "     directory of a head if one has survived, or else an empty one.\n"
+    "  3. dfsctl restore-heads --nodes N, for all N storage nodes\n"
+    "  4. Add further heads, with empty directories and --join.\n"
+    "The file identity in the directory of any storage node has the id, as cluster=. Blocks that "
+    "the\n"
+    "restored state does not know become files in /lost+found. You can repeat this command. On a\n"
+    "cluster that works, it only checks the files again.\n"
+    "Exit status 8: files lack blocks, or a newer state may exist.";
+
+std::string moment_text(LogIndex index, int64_t time_ms) {
+  return "log entry " + std::to_string(index) + " of " + human_time(time_ms);
+}
+
+int check_copies(Context& context) {
+  const auto check = context.session().run<ArchiveCheck>(check_archive);
+  if (!check) return context.fail("", check.error());
+  if (check->copies.empty()) {
+    return context.fail("", {Code::too_few_nodes, "no storage node has the archive; start one"});
+  }
+  size_t faults = 0;
+  for (const CheckedCopy& copy : check->copies) {
+    faults += copy.fault.empty() ? 0 : 1;
+    const std::string verdict = copy.fault.empty()
+                                    ? "ok: " + moment_text(copy.index, copy.time_ms) + ", same hash"
+                                    : "FAILED: " + copy.fault;
+    context.print(context.json() ? to_json(copy)
+                                 : "storage/" + std::to_string(copy.node) + "  " + verdict);
+  }
+  if (faults == 0) return context.status();
+  return context.fail("", {Code::corrupt, counted(faults, "copy") +
+                                              " of the archive failed; the heads replace a "
+                                              "damaged copy now, so check again in a minute"});
+}
+
+int back_up(Context& context, const BackupCommand& command) {
+  if (command.check) return check_copies(context);
+  if (command.file.empty()) return context.fail("", {Code::usage, "give a FILE, or --check"});
+  const auto saved = context.session().run<SavedBackup>(
+      [&](Client& client) { return save_backup(client, make_posix_disk(), command.file); });
+  if (!saved) return context.fail(command.file, saved.error());
+  JsonLine line;
+  line.add("command", context.command).add("file", command.file).add("bytes", saved->bytes);
+  line.add("index", saved->index).add("time_ms", saved->time_ms);
+  context.print(context.json() ? line.str()
+                               : context.shown(command.file) + ": " + human_bytes(saved->bytes) +
+                                     ", up to " + moment_text(saved->index, saved->time_ms));
+  return context.status();
+}
+
+void print_state(Context& context, const RestoreState& state) {
+  for (const std::string& warning : state.warnings) context.warn(warning);
+  if (context.json()) return;
+  if (state.phase == RestorePhase::none) {
+    return context.print("state    the cluster has its heads; there is nothing to restore");
+  }
+  if (state.index == 0) return;  // the head was restarted since it loaded the state
+  context.print("nodes    " + counted(state.nodes.size(), "storage node") + " reported");
+  context.print("state    " + moment_text(state.index, state.time_ms) + ", from the " +
+                state.source);
+}
+
+void print_restored(Context& context, const RestoreSummary& summary, bool dry_run) {
+  const RestoreState& state = summary.state;
+  if (context.json()) {
+    JsonLine line;
+    line.add("summary", true).add("dry_run", dry_run);
+    line.add("restored", state.phase == RestorePhase::loaded).add("nodes", state.nodes.size());
+    line.add("source", state.source).add("index", state.index).add("time_ms", state.time_ms);
+    line.add("incarnation", state.incarnation).add("warnings", state.warnings.size());
+    line.add("files", summary.files).add("missing", summary.missing);
+    line.add("lost_and_found", summary.found).add("unplaceable", summary.unplaceable);
+    return context.print(line.str());
+  }
+  if (dry_run) return context.print("nothing was changed");
+  context.print("checked  " + counted(summary.files, "file") + ", " +
+                std::to_string(summary.missing) + " with missing blocks");
+  if (summary.unplaceable > 0) {
+    context.print("left     " + counted(summary.unplaceable, "unknown object") +
+                  " that could not become files; their blocks stay on the nodes");
+  }
+  if (state.phase == RestorePhase::loaded) {
+    context.print("the cluster works again, with one head; add others with dfsd head --join");
+  }
+}
+
+int restore(Context& context, const RestoreOptions& given) {
+  if (given.nodes == 0 && !given.dry_run) {
+    return context.fail("", {Code::usage,
+                             "say with --nodes N how many storage nodes the cluster has; --dry-run "
+                             "shows how many have reported"});
+  }
+  RestoreOptions options = given;
+  context.waits_for_brokers = true;  // the head may still be starting
+  bool is_loaded = false;
+  options.progress = [&](const std::string& phase) {
+    if (!context.json()) context.say("dfsctl restore-heads: " + phase);
+  };
+  options.loaded = [&](const RestoreState& state) {
+    is_loaded = state.phase == RestorePhase::loaded;
+    print_state(context, state);
+  };
+  options.found = [&](const std::string& path, const std::string& written_to) {
+    const std::string origin =
+        written_to.empty() ? "" : ", written to " + context.shown(written_to);
+    context.print(context.json() ? JsonLine().add("found", path).add("written_to", written_to).str()
+                                 : "found    " + context.shown(path) + origin);
+  };
+  options.missing = [&](const std::string& path) {
+    context.print(context.json() ? JsonLine().add("missing", path).str()
+                                 : "missing  " + context.shown(path));
+  };
+  auto summary = context.session().run<RestoreSummary>(
+      [&](Client& client) { return restore_heads(client, options); });
+  if (!summary && is_loaded) {
+    summary.error().text +=
+        "; the head has its users again: log in as an administrator if "
+        "needed, and repeat this command";
+  }
+  if (!summary) return context.fail("", summary.error());
+  print_restored(context, *summary, given.dry_run);
+  if (context.status() != kExitOk) return context.status();
+  return summary->missing == 0 && summary->state.warnings.empty() ? kExitOk : kExitGuessed;
+}
+
+void declare_backup_command(Command head) {
+  Command command = head.add("backup", "save the data of the heads in a file, or check the archive",
+                             {"dfsctl head backup heads.backup", "dfsctl head backup --check"});
+  BackupCommand& given = command.runs(back_up);
+  const Option file = command.option("FILE", given.file, "the local file to write");
+  command.flag("--check", given.check, "restore the archive on trial, and compare its hash")
+      .excludes(file);
+  command.notes(kBackupNotes);
+}
+const Registration kBackupCommand("head", declare_backup_command);
+
+void declare_restore_command(Command dfsctl) {
+  Command command = dfsctl.add("restore-heads", "bring lost heads back from the archive",
+                               {"dfsctl restore-heads --nodes 4 --dry-run"});
+  RestoreOptions& given = command.runs(restore);
+  command.option("--nodes", given.nodes, "wait until so many storage nodes have reported");
+  command.flag("--dry-run", given.dry_run, "only show the moment that the restore would reach");
+  command.option("--confirm", given.confirm, "go on without absent nodes; an error names the word");
+  command.notes(kRestoreNotes);
+}
+const Registration kRestoreHeadsCommand(Section::cluster, {"restore-heads"},
+                                        declare_restore_command);
+
+}  // namespace
+
+}  // namespace dfs::cli

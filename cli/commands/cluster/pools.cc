@@ -1,0 +1,219 @@
+// pool list|create|set|rotate-key|export-key|import-key, setattr
+
+#include "broker/config.h"
+#include "cli/commands.h"
+#include "cli/local/key_file.h"
+
+namespace dfs::cli {
+
+namespace {
+
+int list_pools(Context& context) {
+  auto map = context.session().run<ClusterMap>([](Client& client) { return client.map(); });
+  if (!map) return context.fail("", map.error());
+  if (context.json()) {
+    for (const PoolView& pool : map->pools) context.print(to_json(pool));
+    return context.status();
+  }
+  using Align = TextTable::Align;
+  TextTable table({{"POOL"},
+                   {"COPIES", Align::right},
+                   {"TO WRITE", Align::right},
+                   {"GROUPS", Align::right},
+                   {"ENCRYPTED"}});
+  for (const PoolView& pool : map->pools) {
+    table.add({printable(pool.name), std::to_string(pool.replicas), std::to_string(pool.min_copies),
+               std::to_string(pool.groups), pool.encrypted ? "yes" : "no"});
+  }
+  std::string text = table.str();
+  text.pop_back();
+  context.print(text);
+  return context.status();
+}
+
+int set_pool(Context& context, const SetPool& request) {
+  auto reply =
+      context.session().run<SetPoolReply>([&](Client& client) { return client.set_pool(request); });
+  if (!reply) return context.fail(request.name, reply.error());
+  if (context.json()) {
+    JsonLine line;
+    line.add("command", context.command).add("pool", request.name).add("id", reply->id);
+    context.print(line.str());
+  } else if (request.create) {
+    context.print("pool " + printable(request.name) +
+                  " is there; have a directory use it: dfsctl setattr --pool " +
+                  printable(request.name) + " PATH");
+  } else {
+    context.print("pool " + printable(request.name) + " is changed");
+  }
+  return context.status();
+}
+
+int rotate_key(Context& context, const std::string& pool) {
+  auto reply = context.session().run<RotatePoolKeyReply>(
+      [&](Client& client) { return client.rotate_pool_key(pool); });
+  if (!reply) return context.fail(pool, reply.error());
+  if (context.json()) {
+    context.print(JsonLine().add("command", context.command).add("pool", pool).str());
+  } else {
+    context.print("files that are put into pool " + printable(pool) +
+                  " from now on are encrypted with a new key; those there are stay as they are");
+  }
+  return context.status();
+}
+
+struct KeyFile {
+  std::string pool;
+  std::string file;
+};
+
+int export_keys(Context& context, const KeyFile& wanted) {
+  auto list = context.session().run<PoolKeyList>(
+      [&](Client& client) { return client.export_pool_keys(wanted.pool); });
+  if (!list) return context.fail(wanted.pool, list.error());
+  if (auto written = write_key_file(wanted.file, *list); !written) {
+    return context.fail(wanted.file, written.error());
+  }
+  if (context.json()) {
+    JsonLine line;
+    line.add("command", context.command).add("pool", wanted.pool).add("keys", list->keys.size());
+    context.print(line.str());
+  } else {
+    context.print(counted(list->keys.size(), "key") + " of pool " + printable(wanted.pool) +
+                  " in " + printable(wanted.file) +
+                  "; that file gives access to the whole pool, and without it the pool is lost "
+                  "with the heads");
+  }
+  return context.status();
+}
+
+int import_keys(Context& context, const std::string& file) {
+  auto keys = read_key_file(file);
+  if (!keys) return context.fail(file, keys.error());
+  auto reply = context.session().run<ImportPoolKeysReply>(
+      [&](Client& client) { return client.import_pool_keys(*keys); });
+  if (!reply) return context.fail(file, reply.error());
+  if (context.json()) {
+    JsonLine line;
+    line.add("command", context.command).add("imported", reply->imported);
+    context.print(line.str());
+  } else {
+    context.print(counted(reply->imported, "key") + " imported, " +
+                  std::to_string(keys->size() - reply->imported) + " known already");
+  }
+  return context.status();
+}
+
+struct Attributes {
+  std::string path;
+  std::string pool;
+  std::string retention;
+};
+
+// What holds for a directory, after a change of it or when asked.
+int show_attributes(Context& context, const std::string& path) {
+  const auto reply =
+      context.session().run<StatReply>([&](Client& client) { return client.stat(Stat{path}); });
+  if (!reply) return context.fail(path, reply.error());
+  const std::string& pool = reply->info.pool;
+  const uint64_t retention_ms = reply->retention_ms;
+  if (context.json()) {
+    JsonLine line;
+    line.add("command", context.command).add("path", path).add("pool", pool);
+    context.print(line.add("retention_ms", retention_ms).str());
+    return context.status();
+  }
+  context.print("new files below " + Context::shown(path) + " go " +
+                (pool.empty() ? std::string("where the directory above says")
+                              : "to pool " + printable(pool)));
+  context.print("content of former versions is kept " +
+                (retention_ms == 0
+                     ? std::string("as the directory above says")
+                     : "for " + human_duration(std::chrono::milliseconds(retention_ms))));
+  return context.status();
+}
+
+bool is_inherited(const std::string& text) {
+  return text == "-" || text == "inherit";
+}
+
+int set_attributes(Context& context, const Attributes& wanted) {
+  auto path = normal_path(wanted.path);
+  if (!path) return context.fail(wanted.path, path.error());
+  SetAttributes request;
+  request.path = *path;
+  request.set_pool = !wanted.pool.empty();
+  if (!is_inherited(wanted.pool)) request.pool = wanted.pool;
+  request.set_retention = !wanted.retention.empty();
+  if (request.set_retention && !is_inherited(wanted.retention)) {
+    const auto retention = parse_duration(wanted.retention);
+    if (!retention) return context.fail("--retention", retention.error());
+    if (*retention < std::chrono::seconds(1)) {
+      return context.fail("--retention", Error{Code::usage, "it is a second at least"});
+    }
+    request.retention_ms = static_cast<uint64_t>(*retention / std::chrono::milliseconds(1));
+  }
+  if (request.set_pool || request.set_retention) {
+    auto reply = context.session().run<SetAttributesReply>(
+        [&](Client& client) { return client.set_attributes(request); });
+    if (!reply) return context.fail(*path, reply.error());
+  }
+  return show_attributes(context, *path);
+}
+
+void add_pool_options(Command command, bool create) {
+  SetPool& pool = command.runs(set_pool);
+  pool.create = create;
+  command.option("NAME", pool.name, "of the pool").required();
+  command.option("--replicas", pool.replicas, "copies of each block, 1 to 3").whole_number(1);
+  command.option("--min-copies", pool.min_copies, "fewer live nodes take no new blocks")
+      .whole_number(1);
+  command.option("--groups", pool.groups, "placement groups, a power of two; may be doubled")
+      .whole_number(1);
+  command.flag("--encrypted", pool.encrypted,
+               "clients encrypt what they put from now on; nothing takes that back");
+}
+
+}  // namespace
+
+namespace {
+
+void add_pool_key_commands(Command pool) {
+  Command rotate =
+      pool.add("rotate-key", "give an encrypted pool a new key", {"dfsctl pool rotate-key secret"});
+  rotate.option("NAME", rotate.runs(rotate_key), "of the pool").required();
+  Command exporting = pool.add("export-key", "all keys of an encrypted pool, to a file",
+                               {"dfsctl pool export-key secret --output secret.keys"});
+  KeyFile& wanted = exporting.runs(export_keys);
+  exporting.option("NAME", wanted.pool, "of the pool").required();
+  exporting.option("--output", wanted.file, "a new file, readable by you alone").required();
+  Command importing = pool.add("import-key", "keys that the heads have lost",
+                               {"dfsctl pool import-key secret.keys"});
+  importing.option("FILE", importing.runs(import_keys), "that export-key wrote").required();
+}
+
+void declare_pool_commands(Command dfsctl) {
+  Command pool =
+      dfsctl.add_group("pool", "how many copies there are, and of what", {"dfsctl pool list"});
+  pool.add("list", "every pool", {"dfsctl pool list"}).runs(list_pools);
+  add_pool_options(
+      pool.add("create", "make a new pool", {"dfsctl pool create scratch --replicas 2"}), true);
+  add_pool_options(pool.add("set", "change a pool; raised copies are made in the background",
+                            {"dfsctl pool set default --replicas 3"}),
+                   false);
+  add_pool_key_commands(pool);
+
+  Command attributes =
+      dfsctl.add("setattr", "change, or show, what holds for a directory",
+                 {"dfsctl setattr --pool scratch /tmp", "dfsctl setattr --retention 1h /tmp"});
+  Attributes& wanted = attributes.runs(set_attributes);
+  attributes.option("--pool", wanted.pool, "where new files below it go, or inherit");
+  attributes.option("--retention", wanted.retention,
+                    "how long content of former versions is kept, such as 7d, or inherit");
+  attributes.option("PATH", wanted.path, "the directory").required();
+}
+const Registration kPoolCommands(Section::cluster, {"pool", "setattr"}, declare_pool_commands);
+
+}  // namespace
+
+}  // namespace dfs::cli

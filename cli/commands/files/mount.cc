@@ -1,0 +1,211 @@
+// mount, mount list, umount. The program mount.zdfs does the work, so dfsctl needs no libfuse.
+#include <poll.h>
+#include <sys/syscall.h>
+#include <sys/xattr.h>
+#include <unistd.h>
+
+#include <filesystem>
+
+#include "actors/client/ask.h"
+#include "actors/mount/mount_status.h"
+#include "cli/commands.h"
+#include "cli/local/mount_table.h"
+#include "cli/terminal/programs.h"
+#include "messages/doors/mounts.h"
+
+namespace dfs::cli {
+
+namespace {
+
+struct MountChoice {
+  std::string path;
+  std::string directory;
+  std::vector<std::string> options;
+  bool all = false;
+  bool lazy = false;
+};
+
+std::string with_commas(const std::vector<std::string>& words) {
+  std::string text;
+  for (const std::string& word : words) text += (text.empty() ? "" : ",") + word;
+  return text;
+}
+
+// Beside dfsctl, or where an installation has it.
+std::string mount_program() {
+  std::error_code error;
+  const auto own = std::filesystem::read_symlink("/proc/self/exe", error).parent_path();
+  for (const auto& place : {own / "mount.zdfs", own.parent_path() / "sbin/mount.zdfs"}) {
+    if (std::filesystem::exists(place, error)) return place;
+  }
+  return "/sbin/mount.zdfs";
+}
+
+// In the environment, where other users cannot read the ticket.
+std::map<std::string, std::string> settings_for_mount(const Context& context) {
+  const GlobalOptions& options = context.options;
+  std::map<std::string, std::string> all = {
+      {"DFS_BROKER", with_commas(options.brokers)},
+      {"DFS_INSECURE", options.security_options.insecure ? "true" : "false"},
+      {"DFS_CLUSTER_KEY", with_commas(options.security_options.cluster_keys)},
+      {"DFS_TICKET", options.ticket},
+      {"DFS_TICKET_DIR", options.ticket_directory},
+      {"DFS_CACHE_DIR", options.cache_directory},
+      {"DFS_CACHE_SIZE", std::to_string(options.cache_bytes)},
+      {"DFS_SPREAD_READS", options.spread_reads ? "true" : "false"},
+      {"DFS_LOG_LEVEL", options.log_level}};
+  if (context.waits_for_brokers) {
+    all["DFS_TIMEOUT"] = std::to_string(options.timeout / std::chrono::milliseconds(1)) + "ms";
+  }
+  std::erase_if(all, [](const auto& each) { return each.second.empty(); });
+  return all;
+}
+
+int run_helper(Context& context, const std::vector<std::string>& command,
+               const std::map<std::string, std::string>& variables) {
+  const Result<pid_t> child = start_program(command, variables);
+  if (!child) return context.fail("", child.error());
+  return wait_for_program(*child, [&] { return context.interrupted(); });
+}
+
+int tell_of_mount(Context& context, const std::string& done, const LocalMount& mount) {
+  JsonLine line;
+  line.add("command", context.command).add("path", mount.path).add("directory", mount.directory);
+  context.remark(context.json()
+                     ? line.str()
+                     : done + " " + printable(mount.path) + " at " + printable(mount.directory));
+  return context.status();
+}
+
+int mount_directory(Context& context, const MountChoice& choice) {
+  if (choice.directory.empty()) {
+    return context.fail("",
+                        {Code::usage, "name a path and a local directory: dfsctl mount / ~/zdfs"});
+  }
+  const auto path = normal_path(choice.path);
+  if (!path) return context.fail(choice.path, path.error());
+  std::error_code error;
+  const std::string directory = std::filesystem::absolute(choice.directory, error);
+  const int status =
+      run_helper(context, {mount_program(), *path, directory, "-o", with_commas(choice.options)},
+                 settings_for_mount(context));
+  const auto mounted = mount_at(directory);
+  return status == kExitOk && mounted ? tell_of_mount(context, "mounted", *mounted) : status;
+}
+
+// The text of an error is the state of the mount.
+Result<mount::MountStatus> status_of_mount(const LocalMount& mount) {
+  std::string bytes(kXattrBytesMax, '\0');
+  const ssize_t size =
+      ::getxattr(mount.directory.c_str(), mount::kStatusXattr, bytes.data(), bytes.size());
+  if (size < 0) return Error{Code::local_io, errno == EACCES ? "private" : "dead"};
+  return decode<mount::MountStatus>(std::string_view(bytes.data(), static_cast<size_t>(size)));
+}
+
+Error no_mount() {
+  return {Code::not_found, "no mount is there; see dfsctl mount list"};
+}
+
+int unmount_directory(Context& context, const MountChoice& choice) {
+  const auto mounted = mount_at(choice.directory);
+  if (!mounted) return context.fail(choice.directory, no_mount());
+  // The process commits what is left after the kernel lets go. Wait for its end.
+  const auto status = choice.lazy ? mount::MountStatus() : status_of_mount(*mounted);
+  const long process = status ? ::syscall(SYS_pidfd_open, status->pid, 0) : -1;
+  const int failed =
+      run_helper(context, {"fusermount3", choice.lazy ? "-uz" : "-u", mounted->directory}, {});
+  pollfd end{static_cast<int>(process), POLLIN, 0};
+  const auto ms =
+      std::min<int64_t>(context.options.timeout / std::chrono::milliseconds(1), INT32_MAX);
+  const bool ended = failed != 0 || process < 0 || ::poll(&end, 1, static_cast<int>(ms)) > 0;
+  ::close(end.fd);
+  if (failed != 0) {
+    return context.fail(
+        "", {Code::local_io,
+             mounted->directory +
+                 " stays mounted; end the programs that use it (fuser -vm), or give --lazy"});
+  }
+  if (!ended)
+    context.warn(
+        "the process of the mount goes on: it has writes left, or is mounted elsewhere too");
+  return tell_of_mount(context, "unmounted", *mounted);
+}
+
+int list_cluster_mounts(Context& context) {
+  const MadeSecurity security = client_security(context.options.security_options);
+  if (!security) return context.fail("", security.error());
+  context.options.security = *security;
+  TextTable table(
+      {{"MOUNT", TextTable::Align::right}, {"HOST"}, {"USER"}, {"SINCE"}, {"PATH"}, {"DIRECTORY"}});
+  for (ListMounts request;;) {
+    const auto page = context.session().run<MountList>(
+        [&](Client& client) { return ask_monitor(client, request); });
+    if (!page) return context.fail("", page.error());
+    for (const MountView& one : page->mounts) {
+      if (context.json()) context.print(to_json(one));
+      table.add({std::to_string(one.mount), printable(one.host), one.user.empty() ? "-" : one.user,
+                 human_time(one.opened_ms), printable(one.path), printable(one.directory)});
+      request.after = one.mount;
+    }
+    if (!page->more) break;
+  }
+  if (!context.json()) context.write(table.str());
+  return context.status();
+}
+
+int list_mounts_here(Context& context, const MountChoice& choice) {
+  if (choice.all) return list_cluster_mounts(context);
+  constexpr auto kRight = TextTable::Align::right;
+  TextTable table({{"DIRECTORY"}, {"PATH"}, {"STATE"}, {"OPEN", kRight}, {"UNCOMMITTED", kRight}});
+  std::string waits;
+  const auto named = mount_at(choice.directory);
+  if (!choice.directory.empty() && !named) return context.fail(choice.directory, no_mount());
+  for (const LocalMount& mounted : named ? std::vector{*named} : local_mounts()) {
+    const auto told = status_of_mount(mounted);
+    const mount::MountStatus status = told ? *told : mount::MountStatus{.connected = false};
+    const std::string state = !told              ? told.error().text
+                              : status.connected ? "connected"
+                                                 : "waiting";
+    JsonLine line;
+    line.add("directory", mounted.directory).add("path", mounted.path).add("state", state);
+    if (context.json()) context.print(line.raw("status", to_json(status)).str());
+    table.add({printable(mounted.directory), printable(mounted.path), state,
+               std::to_string(status.open_files), human_bytes(status.uncommitted_bytes)});
+    for (const mount::WaitView& wait : status.waits) {
+      waits += printable(mounted.directory) + ": process " + std::to_string(wait.pid) +
+               " waits in " + wait.call + " of inode " + std::to_string(wait.ino) + " for " +
+               human_duration(std::chrono::milliseconds(wait.waited_ms)) + "\n";
+    }
+  }
+  if (!context.json()) context.write(table.str() + waits);
+  return context.status();
+}
+
+void declare_mount_commands(Command dfsctl) {
+  Command mount =
+      dfsctl.add("mount", "mount a directory, so that every program can use it",
+                 {"dfsctl mount /photos ~/photos", "dfsctl mount / /mnt/zdfs -o ro,patience=1m"});
+  MountChoice& wanted = mount.runs(mount_directory);
+  mount.option("PATH", wanted.path, "a directory of the cluster");
+  mount.option("DIR", wanted.directory, "a directory of this machine");
+  mount.option("-o,--options", wanted.options, "as for mount.zdfs --help, with commas")
+      .repeatable();
+  Command list = mount
+                     .add("list", "show the mounts of this machine, and who waits for them",
+                          {"dfsctl mount list"})
+                     .local();
+  MountChoice& listed = list.runs(list_mounts_here);
+  const Option one = list.option("DIR", listed.directory, "only the mount that is there");
+  list.flag("--all", listed.all, "the mounts of all machines, as the heads know them")
+      .excludes(one);
+  Command umount = dfsctl.add("umount", "end a mount", {"dfsctl umount ~/photos"}).local();
+  MountChoice& ended = umount.runs(unmount_directory);
+  umount.option("DIR", ended.directory, "where it is mounted").required();
+  umount.flag("-l,--lazy", ended.lazy, "detach it now, and end it when no program uses it");
+}
+
+const Registration kMountCommands(Section::transfer, {"mount", "umount"}, declare_mount_commands);
+
+}  // namespace
+
+}  // namespace dfs::cli

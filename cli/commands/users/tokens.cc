@@ -1,0 +1,197 @@
+// token create|list|remove
+
+#include "actors/client/ask.h"
+#include "broker/config.h"
+#include "cli/commands.h"
+#include "cli/commands/links.h"
+#include "cli/local/ticket_store.h"
+#include "cli/terminal/passwords.h"
+#include "messages/crypto/hashes.h"
+#include "messages/doors/access_keys.h"
+
+namespace dfs::cli {
+
+namespace {
+
+struct TokenOptions {
+  AddServiceToken request;
+  std::string lasts;  // empty: the default
+  bool s3 = false;
+  bool gateway = false;
+  std::string access_key;
+  std::string secret_file;  // "@FILE"
+  bool for_others = false;
+  bool squash_root = false;
+  bool all = false;
+  uint64_t session = 0;
+};
+
+std::string end_text(int64_t expires_ms) {
+  return expires_ms == kNoEndMs ? "removed" : human_time(expires_ms);
+}
+
+Result<AddAccessKey> access_key_request(const TokenOptions& options, const AddServiceToken& token) {
+  AddAccessKey request{.access_key = options.access_key,
+                       .secret = {to_hex(secure_random(20))},
+                       .user = token.user,
+                       .label = token.label,
+                       .below = token.below,
+                       .read_only = token.read_only,
+                       .lasts_ms = options.lasts.empty() ? 0 : token.lasts_ms,
+                       .gateway = options.gateway};
+  if (request.access_key.empty()) request.access_key = "ZDFS" + to_hex(secure_random(8));
+  if (options.secret_file.starts_with('@')) {
+    DFS_VALUE(request.secret.bytes, PasswordSource(options.secret_file.substr(1)).next("Secret: "));
+  } else if (!options.secret_file.empty()) {
+    return Error{Code::usage, "--secret takes @FILE or @-, because other users can see arguments"};
+  }
+  if (const char* why = request.invalid()) return Error{Code::usage, why};
+  return request;
+}
+
+int make_access_key(Context& context, const TokenOptions& options, const AddServiceToken& token) {
+  const Result<AddAccessKey> request = access_key_request(options, token);
+  if (!request) return context.fail("", request.error());
+  const auto reply = context.session().run<AccessKeyReply>(
+      [&](Client& client) { return ask_monitor(client, *request); });
+  if (!reply) return context.fail("", reply.error());
+  const std::string& key = request->access_key;
+  const std::string& secret = request->secret.bytes;
+  if (context.json()) {
+    JsonLine line;
+    line.add("command", context.command).add("user", reply->user).add("session", reply->session);
+    line.add("expires_ms", reply->expires_ms).add("access_key", key).add("secret", secret);
+    if (options.gateway) line.add("token", key + ":" + secret);
+    context.print(line.str());
+    return context.status();
+  }
+  const std::string profile = "aws_access_key_id = " + key + "\naws_secret_access_key = " + secret;
+  context.print(options.gateway ? key + ":" + secret : profile);
+  context.say("of " + reply->user + ", until " + end_text(reply->expires_ms) +
+              (options.gateway ? "; give it to dfsd gateway as s3-ticket"
+                               : "; the secret is shown only now"));
+  return context.status();
+}
+
+std::string right_text(const SessionView& session) {
+  if (session.gateway) return "gateway";
+  return std::string(session.read_only ? "read" : "all") +
+         (session.others == ForOthers::none ? "" : ", for others") +
+         (session.access_key.empty() ? "" : ", S3 key " + session.access_key);
+}
+
+int make_token(Context& context, const TokenOptions& options) {
+  AddServiceToken request = options.request;
+  if (options.for_others)
+    request.others = options.squash_root ? ForOthers::not_root : ForOthers::all;
+  auto lasts = parse_duration(options.lasts.empty() ? "30d" : options.lasts);
+  if (!lasts) return context.fail("", lasts.error());
+  request.lasts_ms = *lasts / std::chrono::milliseconds(1);
+  if (const char* why = request.invalid()) return context.fail("", Error{Code::usage, why});
+  if (!request.below.empty()) {
+    // It opens what is there by this path, so no link may be on the way.
+    auto real = real_path(context, request.below);
+    if (!real) return context.fail(request.below, real.error());
+    request.below = *real;
+  }
+  if (options.s3 || options.gateway) return make_access_key(context, options, request);
+  auto token = context.session().run<TicketReply>(
+      [&](Client& client) { return client.add_service_token(request); });
+  if (!token) return context.fail("", token.error());
+  const std::string text = ticket_text(token->ticket.bytes);
+  if (context.json()) {
+    JsonLine line;
+    line.add("command", context.command).add("user", token->user);
+    context.print(line.add("expires_ms", token->expires_ms).add("token", text).str());
+    return context.status();
+  }
+  context.print(text);
+  context.say("of " + token->user + ", until " + human_time(token->expires_ms) +
+              "; give it to the program as DFS_TICKET");
+  return context.status();
+}
+
+int list_tokens(Context& context, const TokenOptions& options) {
+  using Align = TextTable::Align;
+  TextTable table({{"SESSION", Align::right},
+                   {"USER"},
+                   {"LABEL"},
+                   {"BELOW"},
+                   {"RIGHT"},
+                   {"SOURCE"},
+                   {"SINCE"},
+                   {"UNTIL"}});
+  ListSessions request;
+  if (options.all) request.user = "*";
+  while (true) {
+    auto page = context.session().run<SessionList>(
+        [&](Client& client) { return client.sessions(request); });
+    if (!page) return context.fail("", page.error());
+    for (const SessionView& one : page->sessions) {
+      if (context.json()) {
+        context.print(to_json(one));
+        continue;
+      }
+      table.add({std::to_string(one.session), one.user, printable(one.label),
+                 printable(one.below.empty() ? "/" : one.below), right_text(one),
+                 printable(one.source), human_time(one.began_ms), end_text(one.expires_ms)});
+    }
+    if (!page->more || page->sessions.empty()) break;
+    request.after = page->sessions.back().session;
+  }
+  if (context.json()) return context.status();
+  std::string text = table.str();
+  text.pop_back();
+  context.print(text);
+  return context.status();
+}
+
+int end_token(Context& context, const TokenOptions& options) {
+  auto ended = context.session().run<LogOutReply>(
+      [&](Client& client) { return client.end_session(options.session); });
+  if (!ended) return context.fail("", ended.error());
+  if (context.json()) {
+    JsonLine line;
+    context.print(line.add("command", context.command).add("session", options.session).str());
+  } else {
+    context.print("session " + std::to_string(options.session) + " has ended");
+  }
+  return context.status();
+}
+
+void declare_token_commands(Command dfsctl) {
+  Command token =
+      dfsctl.add_group("token", "tickets for programs, and all sessions", {"dfsctl token list"});
+  Command create = token.add("create", "make a ticket for a program, and print it once",
+                             {"dfsctl token create --label backup --below /photos --read-only"});
+  TokenOptions& options = create.runs(make_token);
+  create.option("--label", options.request.label, "what it is for");
+  const Option below =
+      create.option("--below", options.request.below, "only this directory and what is below");
+  const Option reads =
+      create.flag("--read-only", options.request.read_only, "nothing may be changed with it");
+  const Option others = create.flag("--for-others", options.for_others,
+                                    "for a mount by root: it acts for each local user");
+  create.flag("--squash-root", options.squash_root, "the local root acts as nobody").needs(others);
+  const Option s3 =
+      create.flag("--s3", options.s3, "an access key and secret for S3").excludes(others);
+  create.option("--access-key", options.access_key, "keep this key of another store").needs(s3);
+  create.option("--secret", options.secret_file, "@FILE with its secret, or @- for stdin")
+      .needs(s3);
+  create.flag("--gateway", options.gateway, "the s3-ticket of a gateway")
+      .excludes(s3)
+      .excludes(others)
+      .excludes(below)
+      .excludes(reads);
+  create.option("--lasts", options.lasts, "at most a year; default 30d, for S3 no end");
+  create.option("--user", options.request.user, "for another user, as an administrator");
+  Command list = token.add("list", "sessions and service tokens that go on", {"dfsctl token list"});
+  list.flag("--all", list.runs(list_tokens).all, "of all users, for administrators");
+  Command remove = token.add("remove", "end one of them", {"dfsctl token remove 5"});
+  remove.option("session", remove.runs(end_token).session, "its number").required();
+}
+const Registration kTokenCommands(Section::access, {"token"}, declare_token_commands);
+
+}  // namespace
+
+}  // namespace dfs::cli

@@ -1,0 +1,273 @@
+// user list|add|remove|role|groups|lock|unlock|password|sign-up
+
+#include "cli/commands.h"
+#include "cli/commands/users/homes.h"
+#include "cli/local/ticket_store.h"
+#include "cli/terminal/passwords.h"
+#include "cli/views/tokens_view.h"
+#include "messages/secure_random.h"
+#include "messages/ticket.h"
+
+namespace dfs::cli {
+
+namespace {
+
+using UserRole = dfs::Role;
+
+struct UserOptions {
+  std::string user;
+  std::string password_file;
+  std::string role;
+  std::vector<uint32_t> groups;
+  bool admin = false;
+  bool home = false;
+  bool no_home = false;
+  bool service = false;
+  uint32_t uid = kNobodyUid;
+  std::string open;
+};
+
+std::string groups_text(const UserView& user) {
+  std::string text = std::to_string(user.gid);
+  for (const uint32_t group : user.groups) text += "," + std::to_string(group);
+  return text;
+}
+
+std::string state_text(const UserView& user) {
+  if (user.locked) return "locked";
+  return user.must_change ? "first password" : "";
+}
+
+int list_users(Context& context) {
+  using Align = TextTable::Align;
+  TextTable table({{"USER"},
+                   {"UID", Align::right},
+                   {"GROUPS"},
+                   {"ROLE"},
+                   {"SESSIONS", Align::right},
+                   {"FAILED", Align::right},
+                   {"LAST LOG-IN"},
+                   {"STATE"}});
+  ListUsers request;
+  bool open = false;
+  while (true) {
+    auto page =
+        context.session().run<UserList>([&](Client& client) { return client.users(request); });
+    if (!page) return context.fail("", page.error());
+    for (const UserView& user : page->users) {
+      if (context.json()) {
+        context.print(to_json(user));
+        continue;
+      }
+      table.add({user.user, std::to_string(user.uid), groups_text(user), name_of(user.role),
+                 std::to_string(user.sessions), std::to_string(user.failures),
+                 user.login_ms == 0 ? "-" : human_time(user.login_ms), state_text(user)});
+    }
+    open = page->sign_up;
+    if (!page->more || page->users.empty()) break;
+    request.after = page->users.back().user;
+  }
+  if (context.json()) return context.status();
+  std::string text = table.str();
+  text.pop_back();
+  context.print(text);
+  context.say(open ? "anybody may sign up" : "signing up is closed");
+  return context.status();
+}
+
+// 100 bits that can be read aloud.
+std::string made_up_password() {
+  constexpr std::string_view kLetters = "abcdefghijkmnpqrstuvwxyz23456789";
+  std::string password;
+  for (const char byte : secure_random(20)) {
+    password.push_back(kLetters[static_cast<unsigned char>(byte) % kLetters.size()]);
+  }
+  return password;
+}
+
+struct FirstPassword {
+  std::string text;
+  bool made_up = false;
+};
+Result<FirstPassword> first_password(const UserOptions& options) {
+  if (options.password_file.empty()) return FirstPassword{made_up_password(), true};
+  auto read = PasswordSource(options.password_file).next("");
+  if (!read) return read.error();
+  return FirstPassword{*read, false};
+}
+
+int tell(Context& context, const Result<UserReply>& reply, const std::string& what,
+         const FirstPassword& password = {}) {
+  if (!reply) return context.fail("", reply.error());
+  if (context.json()) {
+    std::string line = to_json(reply->user);
+    if (password.made_up) {
+      line.pop_back();
+      line += ",\"password\":\"" + password.text + "\"}";
+    }
+    context.print(line);
+    return context.status();
+  }
+  context.print("user " + reply->user.user + " " + what);
+  if (password.made_up) context.print("first password, to be changed: " + password.text);
+  return context.status();
+}
+
+int add_user(Context& context, const UserOptions& options) {
+  auto password = first_password(options);
+  if (!password) return context.fail("", password.error());
+  AddUser request;
+  request.user = options.user;
+  request.password.bytes = password->text;
+  request.role = options.admin ? UserRole::admin : UserRole::user;
+  request.uid = options.uid;
+  if (const char* why = request.invalid()) return context.fail("", Error{Code::usage, why});
+  if (options.service) password->made_up = false;  // nobody learns it
+  if (options.service || options.no_home) {
+    const auto reply =
+        context.session().run<UserReply>([&](Client& client) { return client.add_user(request); });
+    if (!reply) return context.fail("", reply.error());
+    return tell(context, reply, "is added, uid " + std::to_string(reply->user.uid), *password);
+  }
+  const auto added = context.session().run<Invited>(
+      [&](Client& client) { return invite_user(client, request, options.home); });
+  if (!added) return context.fail("", added.error());
+  const UserView& user = added->reply.user;
+  if (added->has_password) {
+    tell(context, added->reply, "is added, uid " + std::to_string(user.uid), *password);
+  } else {
+    tell(context, added->reply, "was there already, and keeps their password");
+  }
+  return give_home(context, user);
+}
+
+// Makes a change that ends the sessions of a user, and names the tokens among them.
+Result<UserReply> naming_tokens(Context& context, const std::string& user,
+                                std::function<Task<Result<UserReply>>(Client&)> flow) {
+  ListSessions all;
+  all.user = user;
+  auto before =
+      context.session().run<SessionList>([&](Client& client) { return client.sessions(all); });
+  if (!before && is_passing(before.error())) return before.error();
+  Result<UserReply> reply = context.session().run<UserReply>(std::move(flow));
+  if (!reply || !before || context.json()) return reply;
+  std::erase_if(before->sessions, [](const SessionView& one) { return !one.token; });
+  for (const std::string& line : ended_lines(before->sessions)) context.say(line);
+  return reply;
+}
+
+int remove_user(Context& context, const UserOptions& options) {
+  const auto reply = naming_tokens(
+      context, options.user, [&](Client& client) { return client.remove_user(options.user); });
+  return tell(context, reply, "is removed; their files stay");
+}
+
+int change(Context& context, ChangeUser request, const std::string& what,
+           const FirstPassword& password = {}) {
+  if (const char* why = request.invalid()) return context.fail("", Error{Code::usage, why});
+  const auto reply = naming_tokens(context, request.user,
+                                   [&](Client& client) { return client.change_user(request); });
+  return tell(context, reply, what + "; their sessions ended", password);
+}
+
+int set_role(Context& context, const UserOptions& options) {
+  ChangeUser request;
+  request.user = options.user;
+  request.set_role = true;
+  request.role = options.role == "admin" ? UserRole::admin : UserRole::user;
+  return change(context, request, std::string("is ") + name_of(request.role) + " now");
+}
+
+int set_locked(Context& context, const UserOptions& options, bool locked) {
+  ChangeUser request;
+  request.user = options.user;
+  request.set_locked = true;
+  request.locked = locked;
+  return change(context, request, locked ? "is locked" : "may log in");
+}
+
+int set_groups(Context& context, const UserOptions& options) {
+  ChangeUser request;
+  request.user = options.user;
+  request.set_groups = true;
+  request.groups = options.groups;
+  return change(context, request, "has other groups now");
+}
+
+int reset_password(Context& context, const UserOptions& options) {
+  auto password = first_password(options);
+  if (!password) return context.fail("", password.error());
+  ChangeUser request;
+  request.user = options.user;
+  request.password.bytes = password->text;
+  return change(context, request, "has another password, to be changed at the next log-in",
+                *password);
+}
+
+int set_sign_up(Context& context, const UserOptions& options) {
+  const bool open = options.open == "open";
+  const auto reply = context.session().run<SetSignUpReply>(
+      [&](Client& client) { return client.set_sign_up(open); });
+  if (!reply) return context.fail("", reply.error());
+  if (context.json()) {
+    context.print(JsonLine().add("command", context.command).add("open", open).str());
+  } else {
+    context.print(open ? "anybody may sign up now" : "signing up is closed");
+  }
+  return context.status();
+}
+
+// Lets the command call `run` with the name of a user.
+UserOptions& on_user(Command command, auto run, auto... more) {
+  UserOptions& options = command.runs(run, more...);
+  command.option("user", options.user, "the name").required();
+  return options;
+}
+
+Option add_first_password(Command command, UserOptions& options) {
+  return command.option("--password-file", options.password_file,
+                        "file with the first password, - for stdin; else one is made up");
+}
+
+void declare_user_commands(Command dfsctl) {
+  Command user = dfsctl.add_group("user", "the users, for administrators", {"dfsctl user list"});
+  user.add("list", "all users; an ordinary user sees only their own row", {"dfsctl user list"})
+      .runs(list_users);
+  Command add = user.add("add", "add a user, with a home", {"dfsctl user add ada"});
+  UserOptions& options = on_user(add, add_user);
+  add.flag("--admin", options.admin, "an administrator");
+  const Option home = add.flag("--home", options.home, "make the home also if the user is there");
+  add.flag("--no-home", options.no_home, "make no directory in /home").excludes(home);
+  add.option("--uid", options.uid, "the number; else the next one");
+  const Option password = add_first_password(add, options);
+  add.flag("--service", options.service, "an owner of tokens: no password and no home")
+      .excludes(home)
+      .excludes(password);
+  Command reset =
+      user.add("password", "give a user another first password", {"dfsctl user password ada"});
+  add_first_password(reset, on_user(reset, reset_password));
+  on_user(user.add("remove", "remove a user", {"dfsctl user remove ada"}), remove_user);
+  Command role =
+      user.add("role", "say whether a user is an administrator", {"dfsctl user role ada admin"});
+  role.option("role", on_user(role, set_role).role, "user or admin")
+      .required()
+      .one_of({"user", "admin"});
+  Command groups =
+      user.add("groups", "say which groups a user is in", {"dfsctl user groups ada 1001,1002"});
+  groups.option("group", on_user(groups, set_groups).groups, "numbers; none: only the user's own")
+      .delimiter(',');
+  on_user(user.add("lock", "let a user log in no more", {"dfsctl user lock ada"}), set_locked,
+          true);
+  on_user(user.add("unlock", "let a user log in again", {"dfsctl user unlock ada"}), set_locked,
+          false);
+  Command sign_up =
+      user.add("sign-up", "say whether anybody may become a user", {"dfsctl user sign-up open"});
+  sign_up.option("state", sign_up.runs(set_sign_up).open, "open or closed")
+      .required()
+      .one_of({"open", "closed"});
+}
+const Registration kUserCommands(Section::access, {"user"}, declare_user_commands);
+
+}  // namespace
+
+}  // namespace dfs::cli

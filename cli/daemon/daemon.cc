@@ -1,0 +1,447 @@
+#include "cli/daemon/daemon.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <filesystem>
+#include <future>
+#include <iostream>
+#include <optional>
+
+#include "actors/client/session.h"
+#include "actors/posix_launcher.h"
+#include "actors/replica/identity.h"
+#include "actors/storage/volumes.h"
+#include "broker/refusals.h"
+#include "broker/runtime/broker.h"
+#include "broker/runtime/process.h"
+#include "broker/text_file.h"
+#include "broker/whole_file.h"
+#include "cli/daemon/data_directory.h"
+#include "cli/daemon/head_disk.h"
+#include "cli/daemon/loopback_names.h"
+#include "cli/daemon/marker.h"
+#include "cli/daemon/mounts.h"
+#include "cli/daemon/new_disk.h"
+#include "cli/daemon/start_gateway.h"
+#include "cli/local/ticket_store.h"
+#include "cli/parsing/exit_codes.h"
+#include "messages/crypto/fence_proof.h"
+#include "messages/users.h"
+
+namespace dfs::cli {
+
+namespace {
+
+// A head that leads hands over before it stops, and its table may have much to write.
+constexpr Duration kStopDeadline = std::chrono::seconds(8);
+constexpr Duration kMonitorStopDeadline = std::chrono::seconds(5);
+constexpr Duration kLockStopDeadline = std::chrono::seconds(2);
+
+ProcessSettings process_settings(Role role, const DaemonOptions& options) {
+  ProcessSettings settings;
+  settings.name = name_of(role);
+  settings.log.file = options.log_file;
+  settings.log.levels = options.log_level;
+  settings.log.file_bytes = options.log_size;
+  settings.log.files = options.log_count;
+  settings.stop_deadline = kStopDeadline;
+  settings.security = options.security;
+  return settings;
+}
+
+constexpr const char* kInproc = "inproc://broker";
+
+Result<void> start_broker(Process& process, const DaemonOptions& options, bool inproc) {
+  BrokerSettings settings;
+  settings.listen = options.listen;
+  if (inproc) settings.inproc = kInproc;
+  settings.security = options.security;
+  auto broker = std::make_unique<Broker>(process.context(), std::move(settings));
+  if (!broker->ready()) return broker->ready().error();
+  process.keep(std::move(broker));
+  return {};
+}
+
+// What "auto" comes to: strict, unless all is insecure.
+bool is_strict(const DaemonOptions& options, const std::string& choice, std::string_view strict) {
+  return choice == strict || (choice == "auto" && options.security != nullptr);
+}
+
+// How often actors tell what they are asked for.
+Duration counts_period(const DaemonOptions& options) {
+  return 10 * options.monitor.heartbeat_period;
+}
+
+MonitorSettings monitor_settings(const DaemonOptions& options, const std::string& broker) {
+  MonitorSettings settings = options.monitor;
+  settings.directory = options.data;
+  settings.found = options.bootstrap || !settings.rebuild.empty();
+  settings.join = !options.join.empty();
+  settings.broker = broker;
+  settings.secure = options.security != nullptr;
+  settings.socket_refusals = [security = options.security] {
+    Refusals& refused = process_refusals();
+    if (security) refused.excuse(*security->known);
+    return SocketRefusals{refused.connections,  refused.floods, refused.requests,
+                          refused.publications, refused.lost,   refused.early_connections};
+  };
+  settings.join_rule =
+      is_strict(options, options.node_join, "token") ? JoinRule::token : JoinRule::open;
+  settings.authentication = is_strict(options, options.authentication, "required")
+                                ? Authentication::required
+                                : Authentication::off;
+  if (settings.secure) {
+    settings.map_changed = [known = options.security->known](const ClusterMap& map) {
+      learn_nodes(*known, map);
+    };
+  }
+  // The log is cut by whole segments.
+  ReplicaSettings& replica = settings.replica;
+  replica.segment_bytes = std::min(replica.segment_bytes, replica.log_bytes_kept / 4);
+  replica.election_max = 2 * replica.election_min;
+  return settings;
+}
+
+// A cluster without sealing.key uses the key of its heads. When that changes, they write new bases.
+void set_up_archive(const DaemonOptions& options, MonitorSettings& settings) {
+  archive::Settings& archive = settings.archive;
+  archive.kept = options.archive;
+  archive.tells_nodes = true;
+  archive.secret = settings.key_of_keys;
+  if (archive.secret.empty() && options.security) archive.secret = options.security->own.secret_key;
+  archive.open_table = [](const std::string& directory) {
+    return open_rocks_table({directory, false, kTableMemoryDefault / 4});
+  };
+}
+
+constexpr Duration kForeignDeadline = std::chrono::seconds(1);
+
+// A head that has data belongs where it is. Told to join another cluster it must not start: whoever
+// wants that has the wrong directory, or the wrong brokers. When nobody is there to be asked, as
+// when a whole cluster starts again, all is well. Where there are keys those of another cluster let
+// nobody in.
+Result<void> check_cluster(const Identity& identity, const DaemonOptions& options) {
+  if (options.join.empty() || options.security) return {};
+  SessionSettings settings;
+  settings.brokers = options.join;
+  settings.pool_threads = 1;
+  settings.security = options.security;
+  Session session(std::move(settings));
+  const auto there = session.run<ClusterStatus>(
+      [](Client& client) { return client.status(true, kForeignDeadline); });
+  if (!there || there->cluster.empty() || there->cluster == identity.cluster) return {};
+  return Result<void>(Code::invalid, options.data + " is that of head " +
+                                         std::to_string(identity.member) + " of cluster " +
+                                         identity.cluster + ", but --join leads to cluster " +
+                                         there->cluster +
+                                         "; start it without --join, or join with an empty "
+                                         "directory");
+}
+
+// The only place that ever says it: whoever founds the cluster reads it here, or in the file.
+void tell_first_password(const std::string& file, const std::string& password) {
+  if (!file.empty()) {
+    const auto written = write_private(file, password + "\n");
+    if (written) return;
+    std::cerr << "dfsd: " << written.error().text << "; so the password is told here" << std::endl;
+  }
+  std::cout << "administrator: " << kAdminName << ", one-time password: " << password << std::endl;
+}
+
+LockSettings lock_settings(const DaemonOptions& options) {
+  LockSettings settings = options.lock;
+  settings.announce_period = options.monitor.heartbeat_period;
+  settings.sign_up = options.sign_up == "open";
+  settings.founding = [file = options.first_password_file](const std::string& password) {
+    tell_first_password(file, password);
+  };
+  return settings;
+}
+
+std::string former_locks(const DaemonOptions& options) {
+  return options.data + "/locks";
+}
+
+// `broker` and `brokers` as for the monitor.
+Result<void> start_former_lock(Process& process, const DaemonOptions& options,
+                               const std::string& broker, std::vector<std::string> brokers) {
+  auto opened = open_data_directory(former_locks(options), "lock");
+  if (!opened) return std::move(opened).error();
+  auto& data = process.keep(std::make_unique<DataDirectory>(std::move(*opened)));
+  const auto known = known_brokers(options.brokers, options.join, options.listen);
+  brokers.insert(brokers.end(), known.begin(), known.end());
+  FormerLockSettings settings;
+  settings.directory = former_locks(options) + "/log";
+  settings.broker = broker;
+  settings.identity = [&data, directory = options.data] {
+    return load_identity(*data.disk, directory);
+  };
+  // Beside the directory of the locks, and not in it.
+  const std::string founded = options.data + "/locks-founded";
+  settings.was_founded = [&data, founded] { return data.disk->exists(founded); };
+  settings.note_founded = [&data, founded] {
+    return write_file_atomically(*data.disk, founded, "1\n");
+  };
+  if (!options.first_password_file.empty()) {
+    settings.founding = [file = options.first_password_file](const std::string& password) {
+      tell_first_password(file, password);
+    };
+  }
+  settings.password_cost = options.lock.password_cost;
+  const ReplicaSettings& monitor = options.monitor.replica;
+  settings.replica.segment_bytes = std::min<uint64_t>(4 << 20, monitor.log_bytes_kept / 4);
+  settings.replica.log_bytes_kept = std::min<uint64_t>(64 << 20, monitor.log_bytes_kept);
+  settings.replica.heartbeat = monitor.heartbeat;
+  settings.replica.election_min = monitor.election_min;
+  settings.replica.election_max = 2 * monitor.election_min;
+  ActorSettings actor;
+  actor.address = "lock";
+  actor.listen = lock_endpoint(options);
+  actor.brokers = std::move(brokers);
+  actor.start_deadline = std::chrono::seconds(60);
+  actor.stop_deadline = kLockStopDeadline;
+  auto started = process.start(std::move(actor), [&data, settings](Bus& bus) {
+    return std::make_unique<FormerLock>(bus, *data.disk, *data.table, settings);
+  });
+  if (!started) return std::move(started).error();
+  return {};
+}
+
+// `broker` is the one that the other heads tell clients of, `brokers` are those besides what the
+// settings name. Returns whether lock actors of an earlier version may have its users.
+Result<bool> start_monitor(Process& process, const DaemonOptions& options,
+                           const std::string& broker, std::vector<std::string> brokers,
+                           std::function<void(Error)> refused) {
+  MonitorSettings settings = monitor_settings(options, broker);
+  auto opened = open_head_directory(options, settings.replica);
+  if (!opened) return std::move(opened).error();
+  auto& data = process.keep(std::make_unique<DataDirectory>(std::move(*opened)));
+  auto identity = load_identity(*data.disk, options.data);
+  if (!identity) return std::move(identity).error();
+  if (*identity) DFS_CHECK(check_cluster(**identity, options));
+  // A head with data only looks for other heads at the brokers to join by.
+  const std::vector<std::string> no_joining;
+  const auto known =
+      known_brokers(options.brokers, *identity ? no_joining : options.join, options.listen);
+  brokers.insert(brokers.end(), known.begin(), known.end());
+  settings.other_brokers = options.join;
+  settings.refused_as_clone = std::move(refused);
+  auto key_of_keys = sealing_key(options.security_options);
+  if (!key_of_keys) return key_of_keys.error();
+  settings.fence_key = fence_key_of(*key_of_keys);
+  settings.key_of_keys = std::move(*key_of_keys);
+  set_up_archive(options, settings);
+  settings.lock = lock_settings(options);
+  settings.lock->fence_key = settings.fence_key;
+  settings.lock->key_of_keys = settings.key_of_keys;
+  const auto former = data.disk->exists(former_locks(options) + "/log/identity");
+  if (!former) return former.error();
+  settings.has_former_users = *former;
+  const auto users = knows_users(*data.table);
+  if (!users && !data.table->damage()) return users.error();  // the replica deals with damage
+  ActorSettings actor;
+  actor.address = "monitor";
+  actor.counts_period = counts_period(options);
+  actor.listen = raft_endpoint(options);
+  actor.brokers = std::move(brokers);
+  actor.start_deadline = settings.join_deadline + std::chrono::seconds(30);
+  actor.stop_deadline = kMonitorStopDeadline;
+  auto started = process.start(std::move(actor), [&data, settings](Bus& bus) {
+    return std::make_unique<Monitor>(bus, *data.disk, *data.table, settings);
+  });
+  if (!started) return std::move(started).error();
+  return identity->has_value() && users && !*users;
+}
+
+// The word that a setting TEXT or @FILE says. The token in a file is spent when the node has
+// joined, so that the file may be gone; another may be there when the heads are new.
+std::string read_token(const std::string& setting) {
+  if (!setting.starts_with("@")) return setting;
+  const auto token = read_text_file(setting.substr(1), only_word);
+  return token ? *token : std::string();
+}
+
+// Returns the endpoint that others reach the node at. `refused` is called when the cluster wants
+// nothing of the node.
+Result<std::string> start_storage(Process& process, const DaemonOptions& options,
+                                  std::function<void(Error)> refused) {
+  std::vector<storage::Directory> directories;
+  Disk* disk = nullptr;
+  std::optional<Error> failure;
+  for (const std::string& path : options.directories) {
+    auto opened = open_data_directory(path, "storage");
+    if (opened) {
+      auto& data = process.keep(std::make_unique<DataDirectory>(std::move(*opened)));
+      disk = data.disk.get();
+      directories.push_back({path, data.table.get(), std::nullopt});
+      continue;
+    }
+    // A broken disk costs its blocks; what is wrong about the directory itself is for a person.
+    const Code code = opened.code();
+    if (code != Code::io_error && code != Code::corrupt && code != Code::not_found &&
+        code != Code::no_space) {
+      return std::move(opened).error();
+    }
+    failure = opened.error();
+    directories.push_back({path, nullptr, opened.error()});
+  }
+  if (disk == nullptr) return *failure;
+  StorageSettings settings = options.storage;
+  settings.join_token = read_token(options.join_token);
+  if (options.join_token.starts_with("@")) {
+    settings.read_join_token = [from = options.join_token] { return read_token(from); };
+  }
+  settings.refused = std::move(refused);
+  if (options.security) settings.key = options.security->own.public_key;
+  ActorSettings actor;
+  actor.address = "storage";
+  actor.counts_period = counts_period(options);
+  actor.audience = Audience::all;
+  actor.listen = options.listen;
+  if (actor.listen.ends_with(":0")) actor.listen.replace(actor.listen.size() - 1, 1, "*");
+  actor.brokers = options.brokers;
+  actor.pool_threads = options.workers;
+  auto started = process.start(std::move(actor), [disk, directories, settings](Bus& bus) {
+    return std::make_unique<Storage>(bus, *disk, directories, settings);
+  });
+  if (!started) return std::move(started).error();
+  if (options.security) spread_node_key(options.directories, options.security->own);
+  return (*started)->endpoint();
+}
+
+Result<void> start_agent(Process& process, const DaemonOptions& options,
+                         std::function<void(Error)> refused) {
+  auto program = own_program();
+  if (!program) return program.error();
+  std::error_code unknown;
+  AgentSettings settings = options.agent;
+  settings.directory = std::filesystem::absolute(options.data, unknown).lexically_normal();
+  if (unknown) return Result<void>(Code::local_io, options.data + ": " + unknown.message());
+  settings.program = *program;
+  settings.has_key = options.security != nullptr;
+  settings.refused = std::move(refused);
+  settings.listen = options.listen;
+  settings.brokers = options.brokers;
+  if (!options.storage_config.empty()) {
+    auto text = read_text_file(options.storage_config, plain_settings);
+    if (!text) return Result<void>(Code::usage, text.error().text);
+    settings.node_settings = std::move(*text);
+  }
+  settings.node_settings +=
+      node_security_settings(options.security_options, settings.node_settings);
+  auto taken = take_directory(settings.directory, "agent");
+  if (!taken) return std::move(taken).error();
+  auto& data = process.keep(std::make_unique<DataDirectory>(std::move(*taken)));
+  ActorSettings actor;
+  actor.address = kAgentService + options.agent.host;
+  actor.counts_period = counts_period(options);
+  actor.brokers = options.brokers;
+  const auto make = [disk = data.disk, settings](Bus& bus) {
+    return std::make_unique<Agent>(bus, disk, make_posix_launcher(), settings);
+  };
+  auto started = process.start(std::move(actor), make);
+  if (!started) return std::move(started).error();
+  return {};
+}
+
+// Starts the parts of `role`; returns where it listens, or empty.
+Result<std::string> start_role(Process& process, Role role, const DaemonOptions& options,
+                               std::function<void(Error)> refused) {
+  switch (role) {
+    case Role::head: {
+      DFS_CHECK(start_broker(process, options, true));
+      const auto lacks_users = start_monitor(process, options, options.listen, {kInproc}, refused);
+      if (!lacks_users) return lacks_users.error();
+      if (*lacks_users) {
+        DFS_CHECK(start_former_lock(process, options, options.listen, {kInproc}));
+      }
+      return options.listen;
+    }
+    case Role::broker:
+      DFS_CHECK(start_broker(process, options, false));
+      return options.listen;
+    case Role::monitor: {
+      const auto started = start_monitor(process, options, options.brokers.front(), {}, refused);
+      return started ? Result<std::string>(std::string()) : started.error();
+    }
+    case Role::lock:
+      DFS_CHECK(start_former_lock(process, options, options.brokers.front(), {}));
+      return std::string();
+    case Role::storage:
+      return start_storage(process, options, std::move(refused));
+    case Role::agent:
+      DFS_CHECK(start_agent(process, options, std::move(refused)));
+      return std::string();
+    case Role::gateway:
+      return start_gateway(process, options);
+  }
+  return Result<std::string>(Code::usage, "no such role");
+}
+
+std::vector<std::string> directories_of(Role role, const DaemonOptions& options) {
+  if (role == Role::storage) return options.directories;
+  if (role == Role::broker || role == Role::gateway) return {};
+  return {options.data};
+}
+
+// `directories`: those of the role that are there. A node keeps its key in each.
+MadeSecurity make_security(Role role, const DaemonOptions& options,
+                           const std::vector<std::string>& directories) {
+  if (role == Role::storage || role == Role::agent) {
+    return node_security(options.security_options, directories);
+  }
+  if (role == Role::gateway) return client_security(options.security_options);
+  return head_security(options.security_options);
+}
+
+}  // namespace
+
+int run_daemon(Role role, DaemonOptions options) {
+  const auto refuse = [role](const Error& error) {
+    std::cerr << "dfsd " << name_of(role) << ": " << error.text << std::endl;
+    // A directory that does not fit the flags is a mistake that a restart will not mend.
+    const bool misfit = error.code == Code::invalid || error.code == Code::exists;
+    return misfit ? kExitUsage : exit_code_of(error.code);
+  };
+  if (auto reached = check_loopback_names(role, options); !reached) return refuse(reached.error());
+  const auto mounted = mounted_of(directories_of(role, options));
+  if (!mounted) return refuse(mounted.error());
+  if (role == Role::storage) accept_new_disks(*mounted);
+  auto security = make_security(role, options, *mounted);
+  if (!security) return refuse(security.error());
+  options.security = *security;
+  std::optional<Error> refusal;  // of the actor's thread, until that has ended
+  Marker pid;
+  Marker ready;
+  Process process(process_settings(role, options));
+  if (!options.security) {
+    log_event(Level::warn, name_of(role),
+              "INSECURE: nothing is encrypted, and the cluster trusts every client");
+  }
+  if (!options.pid_file.empty()) {
+    auto written = pid.write(options.pid_file, std::to_string(getpid()));
+    if (!written) return refuse(written.error());
+  }
+  options.monitor.failed = [&](const Error& why) {
+    refusal = Error{why.code, "this head stops: " + why.text};
+    process.request_stop();
+  };
+  auto listen = start_role(process, role, options, [&](Error error) {
+    refusal = std::move(error);
+    process.request_stop();
+  });
+  if (!listen) return refuse(listen.error());
+  const std::string line =
+      std::string("ready role=") + name_of(role) + (listen->empty() ? "" : " listen=" + *listen);
+  std::cout << line << std::endl;
+  if (!options.ready_file.empty()) {
+    auto written = ready.write(options.ready_file, line);
+    if (!written) return refuse(written.error());
+  }
+  const int ended = process.run();
+  return refusal ? refuse(*refusal) : ended;
+}
+
+}  // namespace dfs::cli

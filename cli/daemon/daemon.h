@@ -1,0 +1,110 @@
+// What dfsd can be told, and how each role starts.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "actors/agent/agent.h"
+#include "actors/gateway/gateway.h"
+#include "actors/lock/former_lock.h"
+#include "actors/monitor/monitor.h"
+#include "actors/rocks_table.h"
+#include "actors/storage/storage.h"
+#include "broker/config.h"
+#include "cli/local/security_options.h"
+
+namespace dfs::cli {
+
+enum class Role { head, broker, monitor, lock, storage, agent, gateway };
+const char* name_of(Role role);
+constexpr bool hosts_broker(Role role) {
+  return role == Role::head || role == Role::broker;
+}
+constexpr bool hosts_monitor(Role role) {
+  return role == Role::head || role == Role::monitor;
+}
+// Whose settings of users and locks count, or counted in an earlier version.
+constexpr bool hosts_lock(Role role) {
+  return hosts_monitor(role) || role == Role::lock;
+}
+
+// Most settings are fields of what the actors are told, which have their defaults.
+struct DaemonOptions {
+  // every role
+  std::string log_level = "info";
+  std::string log_file;
+  uint64_t log_size = 16ull << 20;
+  uint32_t log_count = 4;
+  std::string pid_file;
+  std::string ready_file;
+  std::string listen;  // see default_options()
+  std::vector<std::string> brokers;
+  std::string data;  // but of a storage node
+
+  // head and monitor
+  MonitorSettings monitor;
+  uint64_t table_memory = kTableMemoryDefault;
+  Duration table_scrub_period = kTableScrubPeriodDefault;
+  uint64_t table_scrub_rate = kTableScrubRateDefault;
+  bool bootstrap = false;
+  bool archive = true;
+  std::vector<std::string> join;
+  std::string raft_listen;  // empty: see raft_endpoint()
+  std::string lock_listen;  // likewise, and of a lock actor by itself; see lock_endpoint()
+  std::string node_join = "auto";
+  std::string authentication = "auto";
+
+  // head, monitor and lock
+  LockSettings lock;
+  std::string sign_up = "closed";
+  std::string first_password_file;  // empty: stdout
+
+  // storage
+  StorageSettings storage;
+  std::vector<std::string> directories;
+  uint32_t workers = 4;
+  std::string join_token;  // or @FILE
+
+  // agent
+  AgentSettings agent;
+  std::string storage_config;
+
+  // gateway
+  gateway::HttpSettings http;
+  gateway::s3::Settings s3;
+  std::string tls_certificate;
+  std::string tls_key;
+  std::string console;  // a directory; empty: what is in the program
+  bool spread_reads = false;
+
+  // every role; see security_options.h
+  SecurityOptions security_options = {};
+  std::shared_ptr<Security> security = {};  // what follows from them; run_daemon() makes it
+};
+
+DaemonOptions default_options(Role role);
+
+// Declares the settings that `role` knows.
+void add_settings(Settings& settings, Role role, DaemonOptions& options);
+
+// `usage` with what is wrong and what would be right; whatever needs no look at the machine.
+Result<void> check_options(Role role, const DaemonOptions& options);
+
+// Where the other heads reach the monitor: --raft-listen, or three above the port of --listen.
+// `options` must have passed check_options().
+std::string raft_endpoint(const DaemonOptions& options);
+
+// Where the other heads reach the lock actor: --lock-listen, or one above raft_endpoint().
+std::string lock_endpoint(const DaemonOptions& options);
+
+// Those of both lists, each once, without `own`.
+std::vector<std::string> known_brokers(const std::vector<std::string>& some,
+                                       const std::vector<std::string>& more,
+                                       const std::string& own);
+
+// Runs the role until SIGTERM and returns the exit status, with the reason on stderr unless it is
+// 0: the first failure as exit_codes.h has it.
+int run_daemon(Role role, DaemonOptions options);
+
+}  // namespace dfs::cli

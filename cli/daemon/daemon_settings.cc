@@ -1,0 +1,339 @@
+// The settings of dfsd: each with its name, limits and help. Defaults are those of the variables.
+// deploy/settings.md is made of this.
+#include <unistd.h>
+
+#include <array>
+
+#include "cli/daemon/daemon.h"
+
+namespace dfs::cli {
+
+namespace {
+
+using std::chrono::milliseconds;
+using std::chrono::seconds;
+
+constexpr uint32_t kNodesMax = 256;
+
+std::string own_host_name() {
+  std::array<char, 256> name{};
+  return gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "localhost";
+}
+
+void add_broker_settings(Settings& settings, DaemonOptions& options) {
+  settings.add("listen", options.listen,
+               "tcp://HOST:PORT for requests; the next two ports carry news, in and out");
+}
+
+void add_consensus_addresses(Settings& settings, Role role, DaemonOptions& options) {
+  const std::string derived = role == Role::head ? "; unless given, the port of listen + " : "";
+  if (hosts_monitor(role)) {
+    settings.add(
+        "raft-listen", options.raft_listen,
+        "tcp://HOST:PORT for the monitors of other heads" + (derived.empty() ? "" : derived + "3"));
+  }
+  if (hosts_lock(role)) {
+    settings.add("lock-listen", options.lock_listen,
+                 "tcp://HOST:PORT for other heads, while they take over the users and locks of an "
+                 "earlier version" +
+                     (derived.empty() ? "" : derived + "4"));
+  }
+}
+
+void add_membership(Settings& settings, DaemonOptions& options) {
+  settings.add("bootstrap", options.bootstrap,
+               "found a new cluster; only once, for the first head, with an empty data directory");
+  settings.add("join", options.join,
+               "brokers of the cluster that this head joins; later it looks there for heads whose "
+               "addresses have changed (repeatable)");
+  settings.add(
+      "restore", options.monitor.restore,
+      "bring back the cluster with this id, after it lost its heads or their majority; see "
+      "dfsctl restore-heads");
+  settings.add("restore-from", options.monitor.restore_from,
+               "the same, from a file of dfsctl head backup");
+  settings.add("archive", options.archive,
+               "keep the data of the heads on the storage nodes, so that a restore loses at most "
+               "10 s");
+  settings.add_duration(
+      "archive-patience", options.monitor.archive.patience,
+      "an older archive makes health degraded, and nodes delete blocks without it");
+  settings.add("rebuild", options.monitor.rebuild,
+               "found the cluster with this id again, after all its heads were lost; see dfsctl "
+               "rebuild");
+  settings.add_size("head-room", options.monitor.replica.room_bytes,
+                    "with less free space on its disk a head takes only removals, and leads only "
+                    "if no other can; 0: no such limit");
+}
+
+void add_founding(Settings& settings, Role role, DaemonOptions& options) {
+  settings.group("A new cluster",
+                 "The first head reads these when it founds the cluster. Later, `dfsctl pool set`, "
+                 "`dfsctl node token --require` and `dfsctl user sign-up` change them.");
+  if (hosts_monitor(role)) {
+    MonitorSettings& monitor = options.monitor;
+    settings.add("replicas", monitor.replicas, "copies of each block", {1, kReplicasMax});
+    settings.add("min-copies", monitor.min_copies,
+                 "copies that a write needs; 0: one less than replicas, at least 1");
+    settings.add("groups", monitor.groups, "placement groups, a power of two up to 4096");
+    settings.add_choice("node-join", options.node_join, {"auto", "open", "token"},
+                        "who may add storage nodes; open: anybody; token: who has a token; auto: "
+                        "token, but open with insecure");
+    settings.add_choice("authentication", options.authentication, {"auto", "off", "required"},
+                        "required: each request needs a ticket and each block a grant; off: "
+                        "everybody is an administrator; auto: off only with insecure");
+  }
+  if (!hosts_lock(role)) return;
+  settings.add_choice("sign-up", options.sign_up, {"open", "closed"},
+                      "open: anybody may become a user");
+  settings.add("first-password-file", options.first_password_file,
+               "new file for the first password of the administrator; unless given, dfsd prints "
+               "the password");
+}
+
+void add_users(Settings& settings, Role role, DaemonOptions& options) {
+  settings.group("Users and locks");
+  if (hosts_lock(role)) {
+    settings.add_duration("ticket-lasts", options.lock.ticket_lasts,
+                          "a log-in is valid this long; clients renew it after half of the time",
+                          {seconds(1)});
+    settings.add_size("password-memory", options.lock.password_cost.memory_bytes,
+                      "memory for the hash of a new password; with less, a thief of the heads' "
+                      "disks can guess faster",
+                      {1 << 20, 1 << 30});
+  }
+  if (hosts_monitor(role)) {
+    settings.add_duration("ticket-trust", options.monitor.ticket_trust,
+                          "a head that hears nothing about ended log-ins for this long refuses all "
+                          "tickets; 0s: it trusts them; else at least 3s, and four times "
+                          "election-timeout");
+    settings.add_duration("grant-lasts", options.monitor.grant_lasts,
+                          "a reader or writer may use one grant for blocks this long");
+  }
+  if (!hosts_lock(role)) return;
+  settings.add_duration("lock-lease", options.lock.lock_lease,
+                        "a client that is silent for this long loses its locks", {seconds(1)});
+}
+
+void add_repair(Settings& settings, MonitorSettings& monitor) {
+  settings.group("Failures and repair");
+  settings.add_duration("heartbeat", monitor.heartbeat_period, "storage nodes report this often",
+                        {milliseconds(10)});
+  settings.add_duration("check-interval", monitor.check_interval,
+                        "the head checks these reports this often", {milliseconds(10)});
+  settings.add_duration(
+      "down-after", monitor.down_after,
+      "a node that is silent for this long is down; at least two times heartbeat");
+  settings.add_duration("repair-after", monitor.repair_after,
+                        "when a node is down for this long, other nodes make new copies; 0s: at "
+                        "once");
+  settings.add("fills-per-node", monitor.fills_per_node,
+               "groups that one node receives at the same time", {1, 64});
+  settings.add_size("repair-rate", monitor.repair_bytes_per_second,
+                    "bytes per second that one node receives for repairs; 0: no limit; dfsctl "
+                    "tasks limit has priority");
+  settings.add("balance-within", monitor.balance_percent,
+               "data moves until no two nodes differ by more than this percentage; 0: only on "
+               "dfsctl rebalance",
+               {{}, 100});
+  settings.add_duration("digest-period", monitor.digest_period,
+                        "the nodes of a group compare their blocks this often; 0s: never");
+}
+
+void add_history(Settings& settings, MonitorSettings& monitor) {
+  settings.group("History and uploads");
+  settings.add_duration("history-retention", monitor.history_retention,
+                        "old versions and deleted files stay readable this long");
+  settings.add("history-yields-below", monitor.yield_percent,
+               "with less free space on the nodes, in percent, the oldest versions go earlier, but "
+               "none of a snapshot; 0: never",
+               {{}, 90});
+  settings.add("events-kept", monitor.events_entries_max,
+               "number of changes whose events stay readable; the leading head's setting counts",
+               {1});
+  settings.add_duration("events-kept-for", monitor.events_kept_for,
+                        "events that are older go earlier", {seconds(1)});
+  settings.add_duration("mount-lease", monitor.mount_lease,
+                        "a mount loses its locks when it is silent for this long");
+  settings.add_duration("upload-lease", monitor.upload_lease,
+                        "an upload ends when its writer is silent for this long; the same on every "
+                        "head",
+                        {seconds(1)});
+  settings.add_duration("object-retention", monitor.object_retention,
+                        "heads remember each dead object one by one for this long");
+  settings.add_size("block-size", monitor.block_bytes,
+                    "block size when the writer chooses none; a multiple of 1M",
+                    {kBlockBytesMin, kBlockBytesMax});
+}
+
+void add_consensus(Settings& settings, ReplicaSettings& replica) {
+  settings.group("Consensus");
+  settings.add_duration("raft-heartbeat", replica.heartbeat,
+                        "the leading head contacts the others this often", {milliseconds(10)});
+  settings.add_duration("election-timeout", replica.election_min,
+                        "another head wants to lead after a silence of one to two times this; at "
+                        "least three times raft-heartbeat");
+  settings.add_size("raft-log-kept", replica.log_bytes_kept,
+                    "log that heads keep for others that were away; one that missed more gets a "
+                    "snapshot",
+                    {4 << 20});
+}
+
+void add_memory(Settings& settings, DaemonOptions& options) {
+  settings.group("Memory");
+  settings.add_size("table-memory", options.table_memory,
+                    "cache and write buffers for names and small files; the rest stays on the disk",
+                    {8 << 20, uint64_t{64} << 30});
+}
+
+void add_table_scrub(Settings& settings, DaemonOptions& options) {
+  settings.group("Scrub of the table");
+  settings.add_duration(
+      "scrub-period", options.table_scrub_period,
+      "the head reads and checks its table at each start, and again after this time", {seconds(1)});
+  settings.add_size("scrub-rate", options.table_scrub_rate,
+                    "bytes per second for that; 0: no limit");
+}
+
+void add_storage_settings(Settings& settings, DaemonOptions& options) {
+  StorageSettings& storage = options.storage;
+  settings.add("join-token", options.join_token,
+               "TOKEN or @FILE, from dfsctl node token; for the first start, and after the loss of "
+               "all heads");
+  settings.add("host", storage.host,
+               "the machine; copies of a block go to different ones while there are enough");
+  settings.default_in_words("the host name");
+  settings.add("rack", storage.rack, "the rack, likewise");
+  settings.add_size("capacity", storage.capacity_bytes,
+                    "space to use, in equal parts per directory; 0: all");
+  settings.add("full-percent", storage.full_percent,
+               "from this use on, the node accepts repairs but no new blocks", {1, 100});
+  settings.add_size("segment-size", storage.segment_bytes, "size of the files that contain blocks",
+                    {2 * kBlockBytesMax});
+  settings.add("workers", options.workers, "threads for disk work", {1, 64});
+  settings.add_duration("reclaim-period", storage.reclaim_period,
+                        "the node looks for unused blocks this often and deletes them",
+                        {milliseconds(100)});
+  settings.add_duration("reclaim-grace", storage.reclaim_grace,
+                        "its periodic search skips undamaged blocks that are younger");
+  settings.add_duration("reuse-period", storage.reuse_period,
+                        "the node keeps up to two segments of deleted blocks this long, to "
+                        "overwrite them; 0s: it frees them at once");
+  settings.add_duration("scrub-period", storage.scrub_period,
+                        "the node reads and checks all blocks once in this time", {seconds(1)});
+  settings.add_size("scrub-rate", storage.scrub_bytes_per_second,
+                    "bytes per second for that; 0: no limit");
+  settings.add_duration("ticket-trust", storage.ticket_trust,
+                        "a node that hears nothing about ended log-ins for this long serves no "
+                        "users; 0s: it does; else at least 3s");
+  settings.add("data-encryption", options.security_options.data_encryption,
+               "encrypt blocks on the network; costs more than half of the throughput");
+}
+
+void add_agent_settings(Settings& settings, DaemonOptions& options) {
+  settings.add("host", options.agent.host, "name of the agent, and host of its nodes");
+  settings.default_in_words("the host name");
+  settings.add("rack", options.agent.rack, "rack of its nodes");
+  settings.add("nodes-max", options.agent.nodes_max, "most storage nodes on this machine",
+               {1, kNodesMax});
+  settings.add("storage-config", options.storage_config,
+               "file with further settings for new nodes; the agent copies it");
+}
+
+void add_gateway_settings(Settings& settings, DaemonOptions& options) {
+  settings.add("listen", options.listen,
+               "HOST:PORT for browsers and HTTP clients; port 0: a free one");
+  settings.add("tls-certificate", options.tls_certificate,
+               "PEM file with the certificate and its chain; with it, the gateway speaks HTTPS");
+  settings.add("tls-key", options.tls_key, "PEM file with the key of the certificate");
+  settings.add("connections-max", options.http.connections_max,
+               "most connections at a time; the gateway refuses more", {1});
+  settings.add_duration("idle-timeout", options.http.idle_timeout,
+                        "a connection without traffic ends after this time", {seconds(1)});
+  settings.add("console", options.console,
+               "directory with the files of the web console, for its developers; the gateway reads "
+               "them again for each request");
+  settings.add("spread-reads", options.spread_reads, "let all heads answer reads, in turn");
+  gateway::s3::Settings& s3 = options.s3;
+  settings.add("s3-listen", s3.listen, "HOST:PORT for S3 clients; without it, S3 is off");
+  settings.add("s3-ticket", s3.ticket,
+               "the output of dfsctl token create --gateway, or @FILE with it");
+  settings.add("s3-root", s3.root, "the directory that holds the buckets");
+  settings.add("s3-domain", s3.domain, "also serve each bucket at the host BUCKET.DOMAIN");
+  settings.add("s3-cors", s3.cors, "origins whose pages may use S3, or * for all (repeatable)");
+  settings.add("s3-access-log", s3.access_log, "log a line for each S3 request");
+}
+
+void add_common_settings(Settings& settings, DaemonOptions& options) {
+  settings.group("Process and log");
+  settings.add("log-level", options.log_level,
+               "debug, info, warn, error or off; also per module: warn,monitor=debug");
+  settings.add("log-file", options.log_file, "write the log to this file instead of stderr");
+  settings.add_size("log-size", options.log_size, "rotate the log file at this size");
+  settings.add("log-count", options.log_count, "rotated log files to keep");
+  settings.add("pid-file", options.pid_file,
+               "write the process id to this file at the start; delete the file at the end");
+  settings.add("ready-file", options.ready_file,
+               "write this file when the daemon is ready; delete it at the end");
+}
+
+}  // namespace
+
+DaemonOptions default_options(Role role) {
+  DaemonOptions options;
+  options.monitor.replica.room_bytes = 128ull << 20;
+  if (hosts_broker(role)) options.listen = "tcp://127.0.0.1:7000";
+  if (role == Role::storage || role == Role::agent) options.listen = "tcp://127.0.0.1:0";
+  if (!hosts_broker(role)) options.brokers = {"tcp://127.0.0.1:7000"};
+  if (role == Role::monitor) options.raft_listen = "tcp://127.0.0.1:7003";
+  if (role == Role::lock) options.lock_listen = "tcp://127.0.0.1:7004";
+  options.storage.host = options.agent.host = own_host_name();
+  if (role == Role::gateway) options.listen = options.http.listen;
+  return options;
+}
+
+void add_settings(Settings& settings, Role role, DaemonOptions& options) {
+  if (hosts_broker(role)) add_broker_settings(settings, options);
+  if (role == Role::gateway) add_gateway_settings(settings, options);
+  if (role == Role::storage) {
+    settings.add("listen", options.listen, "tcp://HOST:PORT for blocks; port 0: a free one");
+    settings.add("data", options.directories,
+                 "data directories, one per disk, up to 16 "
+                 "(repeatable)");
+  } else if (role == Role::agent) {
+    settings.add(
+        "listen", options.listen,
+        "tcp://HOST:PORT for the blocks of the first node; each further node gets the next "
+        "port; port 0: free ones");
+    settings.add("dir", options.data, "each node gets a folder in this directory");
+  }
+  add_consensus_addresses(settings, role, options);
+  if (role == Role::head) {
+    settings.add("broker", options.brokers, "further brokers that clients may ask (repeatable)");
+  } else if (role != Role::broker) {
+    settings.add("broker", options.brokers, "brokers of the cluster (repeatable)");
+  }
+  if (hosts_monitor(role) || hosts_lock(role)) settings.add("data", options.data, "data directory");
+  if (hosts_broker(role) || hosts_monitor(role)) {
+    add_head_security(settings, options.security_options);
+  } else {
+    add_client_security(settings, options.security_options);
+  }
+  if (role == Role::storage) add_storage_settings(settings, options);
+  if (role == Role::agent) add_agent_settings(settings, options);
+  if (hosts_monitor(role)) add_membership(settings, options);
+  if (hosts_monitor(role) || hosts_lock(role)) {
+    add_founding(settings, role, options);
+    add_users(settings, role, options);
+  }
+  if (hosts_monitor(role)) {
+    add_repair(settings, options.monitor);
+    add_history(settings, options.monitor);
+    add_consensus(settings, options.monitor.replica);
+    add_memory(settings, options);
+    add_table_scrub(settings, options);
+  }
+  add_common_settings(settings, options);
+}
+
+}  // namespace dfs::cli

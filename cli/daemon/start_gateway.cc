@@ -1,0 +1,84 @@
+#include "cli/daemon/start_gateway.h"
+
+#include <filesystem>
+#include <future>
+
+#include "actors/gateway/gateway.h"
+#include "broker/watching.h"
+#include "broker/whole_file.h"
+
+namespace dfs::cli {
+
+namespace {
+
+Result<std::string> read_file(const std::string& path) {
+  constexpr size_t kBytesMax = 16 << 20;  // a file of the console may be large
+  auto bytes = read_whole_file(path, kBytesMax);
+  if (!bytes) return Error{Code::not_found, bytes.error().text};
+  if (bytes->empty()) return Error{Code::not_found, path + ": it is empty"};
+  return bytes;
+}
+
+Result<std::string> read_s3_ticket(const std::string& path) {
+  using std::filesystem::perms;
+  DFS_VALUE(const std::string text, read_file(path));
+  std::error_code failed;
+  const perms mode = std::filesystem::status(path, failed).permissions();
+  if ((mode & (perms::group_all | perms::others_all)) != perms::none) {
+    return Error{Code::usage, "other users can read the s3-ticket; run: chmod 600 " + path};
+  }
+  return text.substr(0, text.find_first_of("\r\n", 1));
+}
+
+Result<gateway::CertificateText> read_certificate(const std::string& chain,
+                                                  const std::string& key) {
+  gateway::CertificateText text;
+  DFS_VALUE(text.chain, read_file(chain));
+  DFS_VALUE(text.key, read_file(key));
+  return text;
+}
+
+}  // namespace
+
+Result<std::string> start_gateway(Process& process, const DaemonOptions& options) {
+  GatewaySettings settings;
+  settings.http = options.http;
+  settings.http.listen = options.listen;
+  settings.s3 = options.s3;
+  settings.spreads_reads = options.spread_reads;
+  if (options.s3.ticket.starts_with('@')) {
+    DFS_VALUE(settings.s3.ticket, read_s3_ticket(options.s3.ticket.substr(1)));
+  }
+  if (!options.tls_certificate.empty()) {
+    settings.read_certificate =
+        std::bind_front(read_certificate, options.tls_certificate, options.tls_key);
+    DFS_VALUE(gateway::CertificateText text, settings.read_certificate());
+    settings.http.certificate = std::move(text.chain);
+    settings.http.certificate_key = std::move(text.key);
+  }
+  if (!options.console.empty()) {
+    settings.console = [directory = options.console](const std::string& path) {
+      if (path.find("..") == path.npos) return read_file(directory + path);
+      return Result<std::string>(Code::not_found, "there is nothing at " + path);
+    };
+  }
+  ActorSettings actor;
+  actor.address = "gateway";
+  actor.brokers = options.brokers;
+  auto started = process.start(std::move(actor), [settings](Bus& bus) {
+    return std::make_unique<Gateway>(bus, dynamic_cast<Watching&>(bus), settings);
+  });
+  if (!started) return std::move(started).error();
+  process.on_hangup([thread = *started] {
+    thread->post([](Actor& running) { static_cast<Gateway&>(running).look_at_certificate(); });
+  });
+  std::promise<std::string> told;
+  (*started)->post([&told](Actor& running) {
+    const auto& gateway = static_cast<Gateway&>(running);
+    const std::string s3 = gateway.s3_address();
+    told.set_value(gateway.address() + (s3.empty() ? "" : " s3=" + s3));
+  });
+  return told.get_future().get();
+}
+
+}  // namespace dfs::cli

@@ -1,0 +1,242 @@
+#include "cli/mount/mount_arguments.h"
+
+#include <mntent.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <set>
+
+namespace dfs::cli {
+
+namespace {
+
+struct FlagChange {
+  uint64_t set = 0;
+  uint64_t cleared = 0;
+};
+
+constexpr uint64_t kAtimeFlags = MS_NOATIME | MS_RELATIME | MS_STRICTATIME;
+
+const std::map<std::string, FlagChange> kFlagOptions = {
+    {"ro", {MS_RDONLY}},
+    {"rw", {0, MS_RDONLY}},
+    {"nosuid", {MS_NOSUID}},
+    {"suid", {0, MS_NOSUID}},
+    {"nodev", {MS_NODEV}},
+    {"dev", {0, MS_NODEV}},
+    {"noexec", {MS_NOEXEC}},
+    {"exec", {0, MS_NOEXEC}},
+    {"sync", {MS_SYNCHRONOUS}},
+    {"async", {0, MS_SYNCHRONOUS}},
+    {"dirsync", {MS_DIRSYNC}},
+    {"nosymfollow", {MS_NOSYMFOLLOW}},
+    {"symfollow", {0, MS_NOSYMFOLLOW}},
+    {"lazytime", {MS_LAZYTIME}},
+    {"nolazytime", {0, MS_LAZYTIME}},
+    {"noatime", {MS_NOATIME, kAtimeFlags}},
+    {"atime", {0, MS_NOATIME}},
+    {"relatime", {MS_RELATIME, kAtimeFlags}},
+    {"norelatime", {0, MS_RELATIME}},
+    {"strictatime", {MS_STRICTATIME, kAtimeFlags}},
+    {"nostrictatime", {0, MS_STRICTATIME}},
+    {"nodiratime", {MS_NODIRATIME}},
+    {"diratime", {0, MS_NODIRATIME}}};
+
+const std::set<std::string> kOptionsWithoutEffect = {
+    // For mount(8) and systemd.
+    "", "defaults", "auto", "noauto", "_netdev", "nofail", "user", "nouser", "users", "nousers",
+    "owner", "noowner", "group", "nogroup", "comment", "helper", "uhelper",
+    // FUSE has no use for these.
+    "iversion", "noiversion", "mand", "nomand", "silent", "loud",
+    // A remount repeats these from the mount table.
+    "user_id", "group_id", "rootmode", "seclabel",
+    // Other FUSE file systems need these. A mount does what they ask for, or tunes that itself.
+    "acl", "user_xattr", "nonempty", "use_ino", "readdir_ino", "hard_remove", "atomic_o_trunc",
+    "big_writes", "large_read", "max_read", "max_write", "max_readahead", "max_background",
+    "congestion_threshold", "async_read", "sync_read", "splice_read", "splice_write", "splice_move",
+    "no_splice_read", "no_splice_write", "no_splice_move", "kernel_cache", "auto_cache",
+    "noauto_cache", "intr", "nointr", "reconnect", "auto_unmount", "fsname", "subtype", "blksize"};
+
+const std::set<std::string> kLabelOptions = {"context", "fscontext", "defcontext", "rootcontext"};
+const std::set<std::string> kOwnerOptions = {"uid", "gid", "umask", "fmask", "dmask"};
+const std::set<std::string> kTimeoutOptions = {"attr_timeout", "entry_timeout", "negative_timeout"};
+
+// A label of SELinux has its commas in quotes.
+std::vector<std::string> split_options(const std::string& list) {
+  std::vector<std::string> options(1);
+  bool quoted = false;
+  for (const char letter : list) {
+    quoted = quoted != (letter == '"');
+    if (letter == ',' && !quoted) {
+      options.emplace_back();
+    } else {
+      options.back() += letter;
+    }
+  }
+  return options;
+}
+
+bool add_kernel_option(const std::string& option, KernelOptions& kernel) {
+  if (const auto flag = kFlagOptions.find(option); flag != kFlagOptions.end()) {
+    kernel.flags = (kernel.flags & ~flag->second.cleared) | flag->second.set;
+    kernel.named |= flag->second.cleared | flag->second.set;
+  } else if (option == "allow_other") {
+    kernel.allow_other = true;
+  } else if (option == "allow_root") {
+    kernel.allow_root = true;
+  } else if (option == "default_permissions") {
+    kernel.default_permissions = true;
+  } else if (kLabelOptions.contains(option.substr(0, option.find('=')))) {
+    kernel.labels.push_back(option);
+  } else {
+    return false;
+  }
+  return true;
+}
+
+Result<void> add_mount_option(std::string option, MountArguments& arguments) {
+  const std::string name = option.substr(0, option.find('='));
+  if (kOptionsWithoutEffect.contains(name) || name.starts_with("x-") || name.starts_with("X-") ||
+      add_kernel_option(option, arguments.kernel)) {
+    return {};
+  }
+  if (option == "remount") {
+    arguments.remount = true;
+    return {};
+  }
+  if (kOwnerOptions.contains(name) && !arguments.sloppy) {
+    return Error{Code::usage, "the option " + name +
+                                  " has no meaning here, because each file has its own owner and "
+                                  "mode; leave it out, and use chown or chmod"};
+  }
+  std::replace(option.data(), option.data() + name.size(), '_', '-');
+  arguments.settings.push_back("--" + option);
+  return {};
+}
+
+// libfuse has three timeouts in seconds, where a mount has one. The shortest counts.
+Result<void> add_mount_options(const std::vector<std::string>& options, MountArguments& arguments) {
+  std::set<uint64_t> timeouts_ms;
+  for (const std::string& option : options) {
+    const std::string name = option.substr(0, option.find('='));
+    if (!kTimeoutOptions.contains(name)) {
+      DFS_CHECK(add_mount_option(option, arguments));
+      continue;
+    }
+    const char* const text = option.c_str() + std::min(name.size() + 1, option.size());
+    char* end = nullptr;
+    const double seconds = std::strtod(text, &end);
+    if (end == text || *end != '\0' || !(seconds >= 0)) {
+      return Error{Code::usage, name + " needs a number of seconds, as in " + name + "=1"};
+    }
+    timeouts_ms.insert(static_cast<uint64_t>(std::min(seconds, 3600.0) * 1000));
+  }
+  const auto is_own = [](const std::string& flag) { return flag.starts_with("--attributes-last"); };
+  if (!timeouts_ms.empty() && std::ranges::none_of(arguments.settings, is_own)) {
+    arguments.settings.push_back("--attributes-last=" + std::to_string(*timeouts_ms.begin()) +
+                                 "ms");
+  }
+  return {};
+}
+
+// The values of one option of mount(8): "-o a", "-vo a", "-oa", "--options a", "--options=a".
+std::vector<std::string> values_in(const std::vector<std::string>& command, char letter,
+                                   const std::string& name) {
+  std::vector<std::string> values;
+  for (size_t i = 1; i < command.size() && command[i] != "--"; ++i) {
+    const std::string& word = command[i];
+    const size_t at = word.find_first_not_of("acfFilnrsvw", 1);
+    const bool is_short = word.starts_with('-') && at != word.npos && word[at] == letter;
+    if (word.starts_with(name + "=")) {
+      values.push_back(word.substr(name.size() + 1));
+    } else if (is_short && at + 1 < word.size()) {
+      values.push_back(word.substr(at + 1));
+    } else if ((is_short || word == name) && i + 1 < command.size()) {
+      values.push_back(command[++i]);
+    }
+  }
+  return values;
+}
+
+std::string options_in_fstab(const std::string& fstab, const std::string& directory) {
+  FILE* const file = ::setmntent(fstab.c_str(), "re");
+  if (file == nullptr) return {};
+  std::string options;
+  mntent line{};
+  std::array<char, 16384> buffer{};
+  while (options.empty() && ::getmntent_r(file, &line, buffer.data(), buffer.size()) != nullptr) {
+    const std::string_view type = line.mnt_type;
+    if (type != "zdfs" && type != "fuse.zdfs") continue;
+    std::error_code error;
+    if (line.mnt_dir == directory || std::filesystem::canonical(line.mnt_dir, error) == directory) {
+      options = line.mnt_opts;
+    }
+  }
+  ::endmntent(file);
+  return options;
+}
+
+}  // namespace
+
+Result<MountArguments> read_mount_arguments(const std::vector<std::string>& words) {
+  MountArguments arguments;
+  std::vector<std::string> options;
+  for (auto word = words.begin(); word != words.end(); ++word) {
+    if (!word->starts_with('-')) {
+      arguments.places.push_back(*word);
+    } else if (word->starts_with("-o")) {
+      const bool joined = word->size() > 2;
+      if (!joined && ++word == words.end()) return Error{Code::usage, "-o needs a list of options"};
+      for (std::string& option : split_options(joined ? word->substr(2) : *word)) {
+        options.push_back(std::move(option));
+      }
+    } else if (*word == "-t") {
+      if (++word == words.end()) return Error{Code::usage, "-t needs a type, such as zdfs"};
+    } else if (*word == "-N") {
+      return Error{Code::usage, "a mount cannot enter another namespace; run it under nsenter"};
+    } else if (word->find_first_not_of("fnsv", 1) == std::string::npos) {
+      arguments.fake = arguments.fake || word->find('f') != std::string::npos;
+      arguments.sloppy = arguments.sloppy || word->find('s') != std::string::npos;
+    } else {
+      arguments.settings.push_back(*word);
+    }
+  }
+  arguments.sloppy = std::erase(options, "sloppy") > 0 || arguments.sloppy;
+  DFS_CHECK(add_mount_options(options, arguments));
+  return arguments;
+}
+
+void recover_trust(const std::vector<std::string>& command, const std::string& directory,
+                   MountArguments& arguments) {
+  if (command.empty()) return;
+  KernelOptions& options = arguments.kernel;
+  std::vector<std::string> lists = values_in(command, 'o', "--options");
+  // With a type and a source of its own, mount(8) reads no fstab.
+  const bool typed = !values_in(command, 't', "--types").empty();
+  if (!typed || std::ranges::count(command, arguments.places.at(0)) == 0) {
+    const std::vector<std::string> tables = values_in(command, 'T', "--fstab");
+    const std::string fstab = tables.empty() ? "/etc/fstab" : tables.back();
+    lists.insert(lists.begin(), options_in_fstab(fstab, directory));
+  }
+  KernelOptions meant;
+  for (const std::string& list : lists) {
+    for (const std::string& option : split_options(list)) add_kernel_option(option, meant);
+  }
+  const uint64_t lost = meant.named & ~meant.flags & ~options.named & kDistrustFlags;
+  options.flags &= ~lost;
+  options.named |= lost;
+}
+
+std::vector<std::string> calling_mount_command() {
+  std::ifstream file("/proc/" + std::to_string(::getppid()) + "/cmdline");
+  std::vector<std::string> command;
+  for (std::string word; std::getline(file, word, '\0');) command.push_back(word);
+  if (command.empty() || std::filesystem::path(command[0]).filename() != "mount") return {};
+  return command;
+}
+
+}  // namespace dfs::cli

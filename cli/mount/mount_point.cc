@@ -1,0 +1,193 @@
+#include "cli/mount/mount_point.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+#include <array>
+#include <cstring>
+
+#include "cli/local/mount_table.h"
+#include "cli/terminal/programs.h"
+
+namespace dfs::cli {
+
+namespace {
+
+struct KernelRequest {
+  std::string source;
+  std::string directory;
+  uint64_t flags = 0;
+  std::string more = {};  // options of FUSE, each after a comma
+};
+
+// For a remount of the type fuse.zdfs, mount(8) runs mount.fuse.zdfs, or else mount.fuse, which
+// fails. A machine that has only mount.zdfs gets a type for which mount(8) needs no helper.
+std::string subtype_here() {
+  const bool lacks_helper =
+      ::access("/sbin/mount.zdfs", X_OK) == 0 && ::access("/sbin/mount.fuse.zdfs", X_OK) != 0;
+  return lacks_helper ? "mount.zdfs" : "zdfs";
+}
+
+// It asks no FUSE process, so it also works before a mount answers. 0 if it fails.
+dev_t device_behind(const Descriptor& place) {
+  struct statx found {};
+  if (::statx(place.get(), "", AT_EMPTY_PATH | AT_STATX_DONT_SYNC, 0, &found) != 0) return 0;
+  return makedev(found.stx_dev_major, found.stx_dev_minor);
+}
+
+Descriptor open_place(const std::string& directory) {
+  return Descriptor(::open(directory.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
+}
+
+bool run_fusermount(std::vector<std::string> words,
+                    const std::map<std::string, std::string>& variables = {}) {
+  words.insert(words.begin(), "fusermount3");
+  const Result<pid_t> child = start_program(words, variables);
+  return child && wait_for_program(*child, [] { return false; }) == 0;
+}
+
+Descriptor receive_descriptor(int socket) {
+  char byte = 0;
+  iovec data{&byte, 1};
+  alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(int))> control{};
+  msghdr message{nullptr, 0, &data, 1, control.data(), control.size(), 0};
+  if (::recvmsg(socket, &message, MSG_DONTWAIT | MSG_CMSG_CLOEXEC) <= 0) return Descriptor();
+  const cmsghdr* const header = CMSG_FIRSTHDR(&message);
+  if (header == nullptr || header->cmsg_type != SCM_RIGHTS) return Descriptor();
+  int descriptor = -1;
+  std::memcpy(&descriptor, CMSG_DATA(header), sizeof descriptor);
+  return Descriptor(descriptor);
+}
+
+// fusermount3 3.14 refuses the flags about access times. They change nothing in a mount.
+std::string options_for_fusermount(const KernelRequest& request) {
+  constexpr std::array<std::pair<uint64_t, const char*>, 5> kWords = {
+      {{MS_RDONLY, ",ro"},
+       {MS_NOEXEC, ",noexec"},
+       {MS_SYNCHRONOUS, ",sync"},
+       {MS_DIRSYNC, ",dirsync"},
+       {MS_NOSYMFOLLOW, ",nosymfollow"}}};
+  std::string options = "noatime,subtype=" + subtype_here() + request.more;
+  for (const auto& [flag, word] : kWords) options += (request.flags & flag) != 0 ? word : "";
+  if ((request.flags & MS_NOSUID) == 0) options += ",suid";
+  if ((request.flags & MS_NODEV) == 0) options += ",dev";
+  options += ",fsname=";
+  for (const char letter : request.source) {
+    if (letter == ',' || letter == '\\') options += '\\';
+    options += letter;
+  }
+  return options;
+}
+
+// fusermount3 mounts, and sends the descriptor through the socket that _FUSE_COMMFD names.
+Result<Descriptor> mount_as_user(const KernelRequest& request) {
+  std::array<int, 2> ends{};
+  if (::socketpair(AF_UNIX, SOCK_STREAM, 0, ends.data()) != 0) {
+    return local_error("cannot mount", request.directory, errno);
+  }
+  const Descriptor ours(ends[0]);
+  const Descriptor theirs(ends[1]);
+  run_fusermount({"-o", options_for_fusermount(request), "--", request.directory},
+                 {{"_FUSE_COMMFD", std::to_string(theirs.get())}});
+  Descriptor connection = receive_descriptor(ours.get());
+  if (connection.is_open()) return connection;
+  const bool shares = request.more.find("allow_other") != std::string::npos;
+  return Error{Code::local_io,
+               "the kernel does not mount " + request.directory +
+                   "; a mount needs /dev/fuse, and a user needs fusermount3 (package fuse3) and "
+                   "the right to write to the directory" +
+                   (shares ? "; to let others in, /etc/fuse.conf needs user_allow_other" : "")};
+}
+
+Result<Descriptor> mount_connection(const KernelRequest& request) {
+  Descriptor connection(::open("/dev/fuse", O_RDWR | O_CLOEXEC));
+  if (!connection.is_open()) {
+    return Error{Code::local_io, std::string("cannot open /dev/fuse: ") + std::strerror(errno) +
+                                     "; a mount needs this device (modprobe fuse)"};
+  }
+  const std::string data = "fd=" + std::to_string(connection.get()) +
+                           ",rootmode=40000,user_id=" + std::to_string(::getuid()) +
+                           ",group_id=" + std::to_string(::getgid()) + request.more;
+  const std::string type = "fuse." + subtype_here();
+  if (::mount(request.source.c_str(), request.directory.c_str(), type.c_str(), request.flags,
+              data.c_str()) == 0) {
+    return connection;
+  }
+  if (errno == EPERM) return mount_as_user(request);
+  return local_error("the kernel does not mount", request.directory, errno);
+}
+
+}  // namespace
+
+mount::Attachment MountPoint::attachment() {
+  return {options_.checks_rights(), options_.allow_root && !options_.allow_other,
+          [this](const mount::MountTerms& terms) { return attach(terms); }};
+}
+
+Result<int> MountPoint::attach(const mount::MountTerms& terms) {
+  if (!terms.serves_all_users && options_.allow_other && (options_.flags & MS_NOSUID) == 0) {
+    return Error{Code::usage,
+                 "with allow_other and suid, other users could make programs that run as you; "
+                 "leave out suid, or mount as root with a token --for-others"};
+  }
+  KernelRequest request{kSourceMark + path_, directory_, options_.flags};
+  if (terms.read_only) request.flags |= MS_RDONLY;
+  // No other user ever gets in without the checks of the kernel.
+  if (terms.serves_all_users || options_.checks_rights()) request.more += ",default_permissions";
+  if (terms.serves_all_users || options_.lets_others_in()) request.more += ",allow_other";
+  // Without SELinux the kernel refuses labels. mount(8) drops them too.
+  if (::access("/sys/fs/selinux/enforce", F_OK) == 0) {
+    for (const std::string& label : options_.labels) request.more += "," + label;
+  }
+  DFS_VALUE(connection_, mount_connection(request));
+  device_ = device_behind(open_place(directory_));
+  const int copy = ::fcntl(connection_.get(), F_DUPFD_CLOEXEC, 0);
+  if (copy < 0) return local_error("cannot use", "/dev/fuse", errno);
+  return copy;
+}
+
+bool MountPoint::is_connected() const {
+  pollfd polled{connection_.get(), 0, 0};
+  return connection_.is_open() && ::poll(&polled, 1, 0) == 0;
+}
+
+// The order matters. While the connection lives, no other mount can have had its number.
+void MountPoint::detach() {
+  const Descriptor place = open_place(directory_);
+  const bool is_own = device_ != 0 && device_behind(place) == device_ && is_connected();
+  const std::string held = "/proc/self/fd/" + std::to_string(place.get());
+  if (is_own && ::umount2(held.c_str(), MNT_DETACH) != 0 && errno == EPERM) {
+    run_fusermount({"-uzq", "--", directory_});
+  }
+  connection_ = Descriptor();
+}
+
+std::string MountPoint::device() const {
+  return std::to_string(major(device_)) + ":" + std::to_string(minor(device_));
+}
+
+Descriptor MountPoint::open_abort_file() const {
+  const std::string name = "/sys/fs/fuse/connections/" + std::to_string(minor(device_)) + "/abort";
+  Descriptor file(::open(name.c_str(), O_WRONLY | O_CLOEXEC));
+  return is_connected() ? std::move(file) : Descriptor();
+}
+
+Result<void> remount(const std::string& directory, const KernelOptions& options) {
+  const std::optional<LocalMount> mounted = mount_at(directory);
+  const uint64_t before = (mounted && mounted->suid ? 0 : uint64_t{MS_NOSUID}) |
+                          (mounted && mounted->dev ? 0 : uint64_t{MS_NODEV});
+  const uint64_t kept = kDistrustFlags & ~options.named;
+  const uint64_t flags = (options.flags & ~kept) | (before & kept);
+  if (::mount(nullptr, directory.c_str(), nullptr, MS_REMOUNT | flags, nullptr) == 0) return {};
+  const int number = errno;
+  Error error = local_error("cannot remount", directory, number);
+  if (number == EPERM) error.text += "; only root may, so unmount and mount again";
+  if (number == EBUSY) error.text += "; end the programs that write there (fuser -vm)";
+  return error;
+}
+
+}  // namespace dfs::cli

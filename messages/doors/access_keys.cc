@@ -1,0 +1,28 @@
+#include "messages/doors/access_keys.h"
+
+#include <algorithm>
+#include <cctype>
+
+namespace dfs {
+
+const char* bad_access_key(const std::string& name) {
+  const auto allowed = [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.' || c == '@';
+  };
+  const bool good =
+      name.size() >= 3 && name.size() <= 128 && std::all_of(name.begin(), name.end(), allowed);
+  return good ? nullptr : "an access key has 3 to 128 letters, digits and -_.@";
+}
+
+const char* AddAccessKey::invalid() const {
+  if (const char* why = bad_access_key(access_key)) return why;
+  if (secret.bytes.size() < 8 || secret.bytes.size() > 128) return "a secret has 8 to 128 bytes";
+  return AddServiceToken{user, label, below, read_only, lasts_ms == 0 ? 1 : lasts_ms}.invalid();
+}
+
+const char* OpenAccessKey::invalid() const {
+  const size_t bytes = gateway.size() + region.size() + text.size() + signature.size();
+  return bytes > 1024 ? "the texts have more than 1024 bytes" : bad_access_key(access_key);
+}
+
+}  // namespace dfs

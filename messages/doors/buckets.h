@@ -1,0 +1,274 @@
+// The conversation "buckets": the namespace as S3 sees it. The monitor answers.
+//
+// A bucket is a directory, and a key is a path in it. Each change is one log entry. Errors are
+// those of namespace.h, and these causes `reason`:
+//
+//   not_found  "bucket", "version", "upload"; "marker": a delete marker, cause `version` its id
+//   conflict   "condition"; "source": it has changed; "versioning"; "pool": the content is plain
+//   invalid    "part": it is missing or has changed; "no-lock": the bucket has no object lock
+//   denied     "retention": object lock protects the version
+//   too_large  "slices": the content has too many to share them
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "messages/doors/slices.h"
+
+namespace dfs {
+
+inline constexpr size_t kKeyNameBytesMax = 1024;  // of a new key
+inline constexpr uint32_t kPartsMax = 10'000;
+inline constexpr size_t kUploadsMax = 10'000;  // unfinished, in one bucket
+inline constexpr size_t kPartEtagBytes = 32;
+inline constexpr const char* kNullVersion = "null";
+inline constexpr const char* kUploadsDirectory = ".uploads";
+inline constexpr const char* kBucketsRoot = "/s3";  // by default
+
+// A file keeps each pair as an extended attribute, with this prefix before the name.
+using Metadata = std::map<std::string, std::string>;
+inline constexpr const char* kMetadataPrefix = "user.s3.";
+inline constexpr const char* kTagsMetadata = "tags";
+
+// These say what is wrong, or return nullptr.
+const char* bad_bucket(const std::string& name);
+const char* bad_key(const std::string& key);
+// The common prefix that stands for `key` in a listing; empty if the key stands for itself.
+std::string common_prefix(const std::string& key, const std::string& prefix,
+                          const std::string& delimiter);
+std::string part_name(uint32_t part);  // "00001"
+
+enum class Versioning : uint8_t { off = 0, enabled = 1, suspended = 2 };
+enum class RetentionMode : uint8_t { none = 0, governance = 1, compliance = 2 };
+
+struct ObjectLock {
+  RetentionMode mode = RetentionMode::none;
+  int64_t until_ms = 0;
+  bool legal_hold = false;
+  bool operator==(const ObjectLock&) const = default;
+  const char* invalid() const;
+  DFS_FIELDS(mode, until_ms, legal_hold)
+};
+
+struct BucketSettings {
+  Versioning versioning = Versioning::off;
+  bool object_lock = false;
+  RetentionMode mode = RetentionMode::none;  // for new versions that name none
+  uint32_t days = 0;
+  uint32_t years = 0;
+  bool operator==(const BucketSettings&) const = default;
+  DFS_FIELDS(versioning, object_lock, mode, days, years)
+};
+
+struct BucketView {
+  uint32_t uid = 0;
+  BucketSettings settings = {};
+  bool encrypted = false;  // new content goes to an encrypted pool
+  DFS_MESSAGE(BucketView, uid, settings, encrypted)
+};
+// Describes a bucket. With `key`, it checks that the asker may write that key.
+struct GetBucket {
+  std::string bucket;  // its path
+  std::string key = {};
+  using Reply = BucketView;
+  const char* invalid() const;
+  DFS_MESSAGE(GetBucket, bucket, key)
+};
+
+enum class BucketAction : uint8_t { create = 1, remove = 2, set_versioning = 3, set_lock = 4 };
+
+struct BucketChanged {
+  Receipt receipt;
+  DFS_MESSAGE(BucketChanged, receipt)
+};
+// Creates, removes or configures a bucket. `exists` has the reason "own" for the asker's bucket.
+struct ChangeBucket {
+  std::string bucket;
+  BucketAction action = BucketAction::create;
+  BucketSettings settings = {};
+  using Reply = BucketChanged;
+  const char* invalid() const;
+  DFS_MESSAGE(ChangeBucket, bucket, action, settings)
+};
+
+struct KeyName {
+  std::string bucket;
+  std::string key;
+  std::string version = {};  // empty: the latest
+  bool is_directory() const { return key.ends_with('/'); }
+  std::string path() const;
+  const char* invalid() const;
+  DFS_FIELDS(bucket, key, version)
+};
+
+enum class KeyKind : uint8_t { object = 0, prefix = 1, marker = 2 };
+
+struct KeyEntry {
+  std::string key;
+  KeyKind kind = KeyKind::object;
+  uint64_t size = 0;
+  int64_t modified_ms = 0;
+  std::string etag = {};  // without quotes
+  uint32_t uid = 0;
+  std::string version = {};  // empty in a bucket without versioning; of an upload its id
+  bool latest = true;
+  DFS_FIELDS(key, kind, size, modified_ms, etag, uid, version, latest)
+};
+
+struct KeyView {
+  KeyEntry entry;
+  Metadata metadata = {};
+  ObjectLock lock = {};
+  SliceList content = {};
+  Freshness freshness = {};
+  const char* invalid() const { return content.invalid(); }
+  DFS_MESSAGE(KeyView, entry, metadata, lock, content, freshness)
+};
+// Describes a version, and tells where a range of its bytes is, like ReadSlices. It follows
+// symbolic links.
+struct OpenKey {
+  KeyName name;
+  FileRange range = {};
+  LogIndex at = 0;  // not 0: the file after this log entry; `version` does not count
+  using Reply = KeyView;
+  const char* invalid() const;
+  DFS_MESSAGE(OpenKey, name, range, at)
+};
+
+// Entity tags without quotes, or "*". An empty list is no condition.
+struct KeyConditions {
+  std::vector<std::string> match = {};
+  std::vector<std::string> none_match = {};
+  DFS_FIELDS(match, none_match)
+};
+
+struct KeySource {
+  KeyName name;
+  std::string etag;
+  FileRange range = {};
+  DFS_FIELDS(name, etag, range)
+};
+
+struct KeyChanged {
+  KeyEntry entry;  // the version or upload that the request made, changed or removed
+  bool encrypted = false;
+  Receipt receipt = {};
+  DFS_MESSAGE(KeyChanged, entry, encrypted, receipt)
+};
+// Gives new content to a key, or to a part of an upload. It makes missing directories. Exactly one
+// of `stored`, `copied` and `joined` has the content; the last two move no byte.
+struct PutKey {
+  KeyName name;
+  std::string etag = {};
+  Metadata metadata = {};
+  ObjectLock lock = {};
+  KeyConditions conditions = {};
+  bool encrypted = false;  // `unsupported` unless the key goes to an encrypted pool
+  std::string upload = {};
+  uint32_t part = 0;                    // not 0: the content becomes this part of `upload`
+  std::vector<CommitFile> stored = {};  // only its fields about content count
+  std::vector<KeySource> copied = {};
+  Blob joined = {};  // parts of `upload`, which ends; for each its part_name() and its entity tag
+  using Reply = KeyChanged;
+  const char* invalid() const;
+  DFS_MESSAGE(PutKey, name, etag, metadata, lock, conditions, encrypted, upload, part, stored,
+              copied, joined)
+};
+
+// Removes a key and the directories that it leaves empty. With versioning it adds a delete marker,
+// or removes the named version for good. A missing key is no error.
+struct DeleteKey {
+  KeyName name;
+  KeyConditions conditions = {};
+  bool bypass_governance = false;
+  using Reply = KeyChanged;
+  const char* invalid() const { return name.invalid(); }
+  DFS_MESSAGE(DeleteKey, name, conditions, bypass_governance)
+};
+
+enum class KeyAction : uint8_t { set_tags = 1, set_retention = 2, set_legal_hold = 3 };
+
+// Changes the tags or the object lock of a version.
+struct ChangeKey {
+  KeyName name;
+  KeyAction action = KeyAction::set_tags;
+  std::string tags = {};
+  ObjectLock lock = {};
+  bool bypass_governance = false;
+  using Reply = KeyChanged;
+  const char* invalid() const;
+  DFS_MESSAGE(ChangeKey, name, action, tags, lock, bypass_governance)
+};
+
+enum class Listed : uint8_t { keys = 1, versions = 2, uploads = 3 };
+
+struct KeyList {
+  std::vector<KeyEntry> entries;  // may be empty although there are more
+  bool more = false;              // ask again with the next two
+  std::string from = {};
+  std::string after_version = {};
+  DFS_MESSAGE(KeyList, entries, more, from, after_version)
+};
+// Lists in the bytewise order of whole keys. A directory that the asker may not read is `denied`:
+// if a listing left out keys in silence, sync tools would delete them.
+struct ListKeys {
+  std::string bucket;
+  Listed listed = Listed::keys;
+  std::string prefix = {};
+  std::string delimiter = {};
+  std::string from = {};           // the lowest key
+  std::string after_version = {};  // of the key `from`: only what follows this version or upload
+  uint32_t limit = kListEntriesMax;
+  using Reply = KeyList;
+  const char* invalid() const;
+  DFS_MESSAGE(ListKeys, bucket, listed, prefix, delimiter, from, after_version, limit)
+};
+
+// Begins a multipart upload. The heads keep the request until ListParts returns it.
+struct BeginUpload {
+  KeyName name;
+  Metadata metadata = {};
+  ObjectLock lock = {};
+  bool encrypted = false;  // as in PutKey
+  using Reply = KeyChanged;
+  const char* invalid() const;
+  DFS_MESSAGE(BeginUpload, name, metadata, lock, encrypted)
+};
+
+// Removes a multipart upload and its parts.
+struct AbortUpload {
+  KeyName name;
+  std::string upload;
+  using Reply = KeyChanged;
+  const char* invalid() const { return name.invalid(); }
+  DFS_MESSAGE(AbortUpload, name, upload)
+};
+
+struct PartView {
+  uint32_t part = 0;
+  uint64_t size = 0;
+  int64_t modified_ms = 0;
+  std::string etag = {};
+  Metadata metadata = {};
+  DFS_FIELDS(part, size, modified_ms, etag, metadata)
+};
+struct PartList {
+  BeginUpload begun;
+  uint32_t uid = 0;
+  std::vector<PartView> parts = {};
+  bool more = false;
+  DFS_MESSAGE(PartList, begun, uid, parts, more)
+};
+// Describes a multipart upload and its parts.
+struct ListParts {
+  KeyName name;
+  std::string upload;
+  uint32_t after = 0;
+  uint32_t limit = kListEntriesMax;
+  using Reply = PartList;
+  const char* invalid() const;
+  DFS_MESSAGE(ListParts, name, upload, after, limit)
+};
+
+}  // namespace dfs

@@ -1,0 +1,98 @@
+#include "messages/doors/slices.h"
+
+#include <algorithm>
+
+namespace dfs {
+
+namespace {
+
+const char* bad_range(const FileRange& range) {
+  const bool fits = range.offset <= kFileBytesMax && range.length <= kFileBytesMax - range.offset;
+  return fits ? nullptr : "a range ends above 1 PiB";
+}
+
+const char* bad_object(const ObjectView& object) {
+  const Seal& seal = object.seal;
+  if (seal.cipher > Cipher::chacha20_poly1305) return "the cipher is not known; use a newer client";
+  if (seal.cipher != Cipher::none && seal.key.bytes.size() != kKeyBytes) return "the key is no key";
+  return object.layout.invalid();
+}
+
+const char* bad_slice(const SliceView& slice, const std::vector<ObjectView>& objects) {
+  if (slice.object == 0) {
+    return slice.bytes.bytes.size() == slice.range.length ? nullptr : "a slice lacks its bytes";
+  }
+  const auto object = std::find_if(objects.begin(), objects.end(), [&](const ObjectView& each) {
+    return each.layout.object == slice.object;
+  });
+  if (object == objects.end()) return "a slice names an object that is not described";
+  const bool sealed = object->seal.cipher != Cipher::none;
+  const uint64_t size = sealed ? content_bytes(object->size) : object->size;
+  const bool fits = slice.object_offset <= size && slice.range.length <= size - slice.object_offset;
+  return fits ? nullptr : "a slice ends behind its object";
+}
+
+const char* bad_bytes(const CommitWrites& request) {
+  const size_t content = request.content.bytes.size();
+  if (!request.has_bytes()) {
+    return content == 0 && request.objects.empty() ? nullptr : "this edit takes no bytes";
+  }
+  if (request.objects.empty()) {
+    if (request.bytes() > kSmallWriteBytesMax) return "the content is over 64 KiB";
+    const size_t wrap = request.content_wrapped ? kWrapBytes : 0;
+    return content == request.bytes() + wrap ? nullptr : "the content does not fill the ranges";
+  }
+  if (request.objects.size() > 1 || content != 0) return "more than one object or content";
+  const StoredObject& object = request.objects.front();
+  if (object.layout.object == 0) return "object is 0";
+  return first_reason({object.layout.invalid(), object.seal.invalid()});
+}
+
+}  // namespace
+
+const char* SliceList::invalid() const {
+  for (const ObjectView& object : objects) {
+    if (const char* why = bad_object(object)) return why;
+  }
+  uint64_t end = 0;
+  for (const SliceView& slice : slices) {
+    if (const char* why = first_reason({bad_range(slice.range), bad_slice(slice, objects)})) {
+      return why;
+    }
+    if (slice.range.offset < end) return "the slices are not in order";
+    end = slice.range.end();
+  }
+  return end > until ? "a slice ends behind the list" : nullptr;
+}
+
+const char* ReadSlices::invalid() const {
+  const bool inode_after_entry = file.path == "/" && at == Moment{at.index};
+  if (!at.is_now() && file.in != kRootIno && !inode_after_entry) {
+    return "a path of the past must begin at the root";
+  }
+  return first_reason({file.invalid(), as.invalid(), bad_range(range)});
+}
+
+uint64_t CommitWrites::bytes() const {
+  uint64_t sum = 0;
+  for (const FileRange& range : ranges) sum += range.length;
+  return sum;
+}
+
+const char* CommitWrites::invalid() const {
+  if (edit < Edit::write || edit > Edit::copy) return "the edit is not known";
+  if (ranges.empty() || ranges.size() > kWritesMax) return "there are no ranges or more than 512";
+  const bool takes_several = edit == Edit::write || edit == Edit::rewrite;
+  if (ranges.size() > 1 && !takes_several) return "this edit takes one range";
+  if (edit == Edit::rewrite && version == UINT64_MAX) return "a rewrite names no version";
+  uint64_t end = 0;
+  for (const FileRange& range : ranges) {
+    if (const char* why = bad_range(range)) return why;
+    if (range.length == 0 && has_bytes()) return "a range is empty";
+    if (range.offset < end) return "the ranges are not in order";
+    end = range.end();
+  }
+  return first_reason({file.invalid(), as.invalid(), under.invalid(), bad_bytes(*this)});
+}
+
+}  // namespace dfs
