@@ -14,11 +14,17 @@ if ! git cat-file -e "$released^{commit}" 2>/dev/null; then
   exit 1
 fi
 [[ ${1:-} != --possible ]] || exit 0
-mapfile -t files < <(
+# The files of the release, under the names that they have now. A file that has moved stays exempt.
+released_files() {
   {
-    git diff --name-only --diff-filter=A "$released"
-    git ls-files --others --exclude-standard
-  } | sort -u)
+    git ls-tree -r --name-only "$released" | sed 's/^/O\t/'
+    git log --reverse --topo-order --format= --name-status -M -l0 --diff-filter=R "$released..HEAD"
+    git diff --name-status -M -l0 --diff-filter=R HEAD
+  } | awk -F '\t' '$1 == "O" || $2 in old { old[$NF]; print $NF }'
+}
+mapfile -t files < <(
+  comm -23 <(git ls-files --cached --others --exclude-standard | sort -u) \
+    <(released_files | sort -u))
 [[ ${1:-} != --code ]] || exec python3 tests/clang_tidy.py build/asan "${files[@]}"
 
 eslint=build/console/node_modules/.bin/eslint

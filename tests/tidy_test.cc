@@ -57,16 +57,7 @@ Words operator+(Words a, const Words& b) {
 
 const std::vector<IncludeRule> kIncludeRules = {
     {"messages/", {"messages/"}, {"msgpack", "isa-l"}},
-    {"messages/cipher.", {"messages/"}, {"openssl"}},
-    {"messages/fence_proof.", {"messages/"}, {"sodium"}},
-    {"messages/grant.", {"messages/"}, {"sodium"}},
-    {"messages/hashes.", {"messages/"}, {"openssl", "sodium"}},
-    {"messages/join_token.", {"messages/"}, {"sodium"}},
-    {"messages/libcrypto.", {"messages/"}, {"openssl"}},
-    {"messages/key_wrap.", {"messages/"}, {"sodium"}},
-    {"messages/password.", {"messages/"}, {"sodium"}},
-    {"messages/secure_random.", {"messages/"}, {"sodium"}},
-    {"messages/signature.", {"messages/"}, {"sodium"}},
+    {"messages/crypto/", {"messages/"}, {"openssl", "sodium"}},
     {"broker/", {"messages/", "broker/"}, {"zmq", "spdlog", "CLI"}},
     {"actors/", Words{"messages/"} + kShared + Words{"actors/mem_table.h"}, {}},
     {"actors/posix_disk.", Words{"messages/", "actors/posix_disk.h"} + kShared, {}},
@@ -121,7 +112,7 @@ const std::vector<IncludeRule> kIncludeRules = {
      Words{"messages/", "actors/client/", "broker/runtime/actor_thread.h"} + kSeams + kShared,
      {"zmq"}},
     {"cli/", {"messages/", "broker/", "actors/", "cli/"}, {"zmq", "spdlog", "CLI"}},
-    {"cli/line_editor.", {"cli/"}, {"histedit"}},
+    {"cli/terminal/line_editor.", {"cli/"}, {"histedit"}},
     {"tests/", {""}, {""}},
 };
 const Words kLibraries = {"msgpack",    "isa-l",         "zmq",     "spdlog", "CLI",
@@ -196,7 +187,9 @@ const std::vector<Exception> kActorExceptions = {
      "a compaction or a scrub takes too long for the pool"},
     {"actors/rocks_reclaimer.", {"steady_clock"}, "it runs on a RocksWorker"},
     {"actors/rocks_damage.", {"std::mutex"}, "a RocksWorker finds damage, too"},
-    {"actors/storage/buffer_pool.", {"std::mutex"}, "libzmq releases a payload on its own thread"},
+    {"actors/storage/blocks/buffer_pool.",
+     {"std::mutex"},
+     "libzmq releases a payload on its own thread"},
 };
 
 Complaints check_actors(const Files& files) {

@@ -4,7 +4,7 @@ namespace dfs {
 
 namespace {
 
-std::string reason(LinkEnd end, bool encrypts) {
+std::string why_ended(LinkEnd end, bool encrypts) {
   if (end == LinkEnd::refused) return "the key of this side is not admitted there";
   if (end == LinkEnd::unfinished && encrypts) {
     return "cluster-key is not that of the cluster there, or this side is not admitted, or it is "
@@ -60,7 +60,7 @@ std::optional<std::string> LinkTroubles::ended(const Link& link, LinkEnd end, bo
     if (trouble.failures < 2 * keys || now - trouble.since < kSure) return std::nullopt;
   }
   const bool said = !trouble.text.empty();
-  trouble.text = "no connection to " + link + ": " + reason(end, encrypts);
+  trouble.text = "no connection to " + link + ": " + why_ended(end, encrypts);
   return said ? std::nullopt : std::optional(trouble.text);
 }
 

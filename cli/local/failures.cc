@@ -13,7 +13,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const char* kSuffix = ".failure";
+constexpr const char* kFailureSuffix = ".failure";
 
 }  // namespace
 
@@ -43,7 +43,7 @@ Result<void> Failures::add(const Failure& failure) const {
     fs::permissions(directory_, fs::perms::owner_all, error);
   }
   const size_t place = std::hash<std::string>()(failure.trace) % kPlaces;
-  return write_private(directory_ + "/" + std::to_string(place) + kSuffix, encode(failure));
+  return write_private(directory_ + "/" + std::to_string(place) + kFailureSuffix, encode(failure));
 }
 
 std::vector<Failure> Failures::load() const {
@@ -51,7 +51,7 @@ std::vector<Failure> Failures::load() const {
   std::error_code error;
   if (directory_.empty()) return failures;
   for (const auto& file : fs::directory_iterator(directory_, error)) {
-    if (file.path().extension() != kSuffix) continue;
+    if (file.path().extension() != kFailureSuffix) continue;
     const auto bytes = read_whole_file(file.path());
     if (!bytes) continue;
     auto failure = decode<Failure>(*bytes);

@@ -9,13 +9,13 @@ namespace {
 constexpr const char* kInsecureHelp =
     "run without keys, tickets and grants: nothing is encrypted, and everybody is believed";
 
-Error misuse(std::string text) {
+Error bad_keys(std::string text) {
   return Error{Code::usage, std::move(text)};
 }
 
 Result<void> check_cluster_keys(const SecurityOptions& options) {
   if (options.cluster_keys.empty()) {
-    return misuse(
+    return bad_keys(
         "the cluster's key is missing: give --cluster-key, the line in the file cluster.pub that "
         "dfsd init made; or --insecure, for a cluster without keys");
   }
@@ -25,7 +25,7 @@ Result<void> check_cluster_keys(const SecurityOptions& options) {
 
 Result<void> check_not_both(bool both) {
   if (!both) return {};
-  return misuse("--insecure goes without keys; leave out one of them");
+  return bad_keys("--insecure goes without keys; leave out one of them");
 }
 
 // Of "agent/HOST=KEY".
@@ -34,8 +34,8 @@ Result<void> add_admitted(const std::string& entry, KnownKeys::Names& names) {
   const std::string name = entry.substr(0, equals);
   if (equals == std::string::npos || !name.starts_with("agent/") || name.size() == 6 ||
       !check_public_key(entry.substr(equals + 1))) {
-    return misuse("--admit " + entry + " is not agent/HOST=KEY with a key of 64 hex digits, as " +
-                  "dfsd key prints it");
+    return bad_keys("--admit " + entry + " is not agent/HOST=KEY with a key of 64 hex digits, as " +
+                    "dfsd key prints it");
   }
   names[entry.substr(equals + 1)] = name;
   return {};
@@ -70,7 +70,7 @@ MadeSecurity head_security(const SecurityOptions& options) {
   DFS_CHECK(check_not_both(options.insecure && !options.keys.empty()));
   if (options.insecure) return std::shared_ptr<Security>();
   if (options.keys.empty()) {
-    return misuse(
+    return bad_keys(
         "--keys DIR is missing: where dfsd init --dir DIR made the cluster's keys; or --insecure, "
         "for a cluster without keys");
   }

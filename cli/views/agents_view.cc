@@ -12,7 +12,7 @@ namespace {
 
 using Align = TextTable::Align;
 
-std::string state_text(const AgentNode& node) {
+std::string agent_state_text(const AgentNode& node) {
   switch (node.state) {
     case AgentNodeState::starting:
       return "starting";
@@ -101,7 +101,7 @@ std::string agent_node_table(const std::vector<AgentStatus>& agents) {
     for (const AgentNode& node : agent.beat.nodes) {
       any = true;
       table.add({node.node == 0 ? "-" : std::to_string(node.node), printable(agent.beat.host),
-                 printable(node.name), state_text(node),
+                 printable(node.name), agent_state_text(node),
                  node.pid == 0 ? "-" : std::to_string(node.pid), std::to_string(node.restarts),
                  printable(node.text)});
     }
@@ -114,7 +114,7 @@ std::string agent_of_node(const std::vector<AgentStatus>& agents, NodeId number)
     for (const AgentNode& node : agent.beat.nodes) {
       if (node.node != number) continue;
       std::string text = "of host " + printable(agent.beat.host) + ", heard " +
-                         silence_text(agent) + ": " + state_text(node);
+                         silence_text(agent) + ": " + agent_state_text(node);
       if (node.pid != 0) text += ", pid " + std::to_string(node.pid);
       if (node.restarts != 0) text += ", " + counted(node.restarts, "restart");
       text += ", in " + printable(node.folder);

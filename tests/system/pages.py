@@ -136,7 +136,7 @@ def source(pattern: str) -> str:
 
 def described(name: str) -> tuple[str, str, str]:
     """Receiver, sender and meaning of a message, as far as the source tells them."""
-    headers = source("messages/*.h")
+    headers = source("messages/*.h") + source("messages/*/*.h")
     comment = re.search(rf"((?:^//.*\n)+)struct {name} ", headers, re.M)
     meaning = " ".join(comment[1].replace("//", "").split()) if comment else ""
     row = re.search(rf"<{name}\b.*Access::(\w+)", source("actors/monitor/operation_table.h"))

@@ -2,6 +2,7 @@
 
 #include "actors/gateway/s3/clock_doubt.h"
 #include "actors/gateway/s3/operations.h"
+#include "messages/cluster/traces.h"
 #include "messages/reasons.h"
 
 namespace dfs::gateway::s3 {

@@ -87,7 +87,7 @@ Task<Result<int>> listen(Client* client, Query query, Duration limit,
   if constexpr (std::is_same_v<Query, ReadEvents>) {
     client->listen([listener](const Event& event) { listener->hear(event); });
   }
-  Completion<Result<void>> completion;
+  dfs::Completion<Result<void>> completion;
   Bus::TimerId timer = 0;
   if (limit != Duration::zero()) {
     timer = client->bus().after(limit, [fire = completion.fire()] { fire(Result<void>()); });

@@ -80,7 +80,7 @@ std::string files_with(uint64_t count, const std::string& what) {
   return counted(count, "file") + " " + what;
 }
 
-std::string text_of(LeftOut what, uint64_t count) {
+std::string left_out_text(LeftOut what, uint64_t count) {
   switch (what) {
     case LeftOut::special:
       return counted(count, "device") +
@@ -289,7 +289,7 @@ void FileAttributes::count(const TransferReport& report) {
 void FileAttributes::tell() {
   for (size_t i = 0; i < left_out_.size(); ++i) {
     const uint64_t count = std::exchange(left_out_[i], 0);
-    if (count > 0) context_.warn(text_of(static_cast<LeftOut>(i), count));
+    if (count > 0) context_.warn(left_out_text(static_cast<LeftOut>(i), count));
   }
 }
 

@@ -26,7 +26,7 @@ std::string owner_text(uint32_t uid, uint32_t gid) {
   return std::to_string(uid) + ":" + std::to_string(gid);
 }
 
-std::string text_of(const GivenAttributes& given) {
+std::string comparable_text(const GivenAttributes& given) {
   std::string text;
   for (const auto* list : {&given.acl, &given.default_acl}) {
     for (const AclEntry& entry : *list) {
@@ -142,7 +142,7 @@ Result<Told> LocalSide::told(const std::string& path) {
 Result<std::string> LocalSide::more(const std::string& path) {
   const auto given = told(path);
   if (!given) return given.error();
-  return text_of(given->given);
+  return comparable_text(given->given);
 }
 
 bool LocalSide::keeps_as(const std::string& path, int64_t wanted, int64_t kept) {
@@ -213,7 +213,7 @@ Result<Told> RemoteSide::told(const std::string& path) {
 Result<std::string> RemoteSide::more(const std::string& path) {
   const auto given = told(path);
   if (!given) return given.error();
-  return text_of(given->given);
+  return comparable_text(given->given);
 }
 
 }  // namespace dfs::cli

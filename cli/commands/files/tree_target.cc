@@ -12,6 +12,7 @@
 #include "actors/client/ask.h"
 #include "actors/client/descriptor.h"
 #include "cli/commands/links.h"
+#include "messages/doors/inodes.h"
 
 namespace dfs::cli {
 
