@@ -51,6 +51,7 @@ dfs_library(dfs_gateway
   look_handlers.cc
   metrics.cc
   past_handlers.cc
+  paths.cc
   pins.cc
   program_handlers.cc
   ranges.cc

@@ -6,7 +6,7 @@
 #include <cstdio>
 
 #include "actors/gateway/http_time.h"
-#include "actors/gateway/views.h"
+#include "actors/gateway/paths.h"
 #include "messages/utf8.h"
 
 namespace dfs::gateway {
@@ -124,6 +124,13 @@ Showing showing_of(const HttpRequest& request) {
 }
 
 // Nothing of a file may run in a browser, whatever its content: it would be taken for the console.
+// Numbers of files and versions begin anew in a cluster that was rebuilt; the checksum does not.
+std::string etag_of(const InodeInfo& info) {
+  char crc[16] = "";
+  if (info.crc32c_known) std::snprintf(crc, sizeof crc, "-%08x", info.crc32c);
+  return "\"" + std::to_string(info.ino) + "-" + std::to_string(info.version) + crc + "\"";
+}
+
 void describe_content(HttpResponse& response, const std::string& path, const InodeInfo& info,
                       Showing showing, int64_t now_ms) {
   const bool pdf = showing == Showing::preview && lower_name(path).ends_with(".pdf");

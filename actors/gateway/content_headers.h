@@ -16,6 +16,9 @@ enum class Showing : uint8_t {
 };
 Showing showing_of(const HttpRequest& request);
 
+// The entity tag of the content, as HTTP has it: with quotes.
+std::string etag_of(const InodeInfo& info);
+
 // The entity tag, the times and what a browser may do with the file, which is at `path`.
 void describe_content(HttpResponse& response, const std::string& path, const InodeInfo& info,
                       Showing showing, int64_t now_ms);

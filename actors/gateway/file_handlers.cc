@@ -2,6 +2,7 @@
 #include "actors/gateway/content_headers.h"
 #include "actors/gateway/granting.h"
 #include "actors/gateway/handlers.h"
+#include "actors/gateway/paths.h"
 #include "actors/gateway/pins.h"
 #include "actors/gateway/views.h"
 #include "messages/path_text.h"

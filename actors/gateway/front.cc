@@ -1,6 +1,7 @@
 #include "actors/gateway/front.h"
 
 #include "actors/gateway/gzip.h"
+#include "actors/gateway/metrics.h"
 #include "messages/path_text.h"
 
 namespace dfs::gateway {
@@ -79,7 +80,9 @@ Call Front::call_for(std::shared_ptr<HttpRequest> request) {
   call.sessions = &sessions_;
   call.uploads = &uploads_;
   call.downloads = &downloads_;
-  call.traffic = &traffic_;
+  call.read_metrics = [this](Client& client) {
+    return collect_metrics(client, traffic_, sessions_.size(), downloads_.under_way);
+  };
   call.secure = secure_;
   return call;
 }

@@ -8,6 +8,7 @@
 #include "actors/gateway/console.h"
 #include "actors/gateway/dav/front.h"
 #include "actors/gateway/routes.h"
+#include "actors/gateway/traffic.h"
 
 namespace dfs::gateway {
 

@@ -7,7 +7,7 @@
 #include "actors/client/deep_paths.h"
 #include "actors/client/trees/tree_walk.h"
 #include "actors/gateway/access_lists.h"
-#include "actors/gateway/views.h"
+#include "actors/gateway/paths.h"
 #include "messages/doors/inodes.h"
 
 namespace dfs::gateway {

@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "actors/gateway/paths.h"
 #include "actors/gateway/views.h"
 
 namespace dfs::gateway {

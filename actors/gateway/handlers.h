@@ -1,6 +1,7 @@
 // The operations of the REST interface, one flow each, and what they have in common.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -8,7 +9,6 @@
 #include "actors/gateway/http.h"
 #include "actors/gateway/json.h"
 #include "actors/gateway/sessions.h"
-#include "actors/gateway/traffic.h"
 #include "actors/gateway/transfer_memory.h"
 
 namespace dfs::gateway {
@@ -25,10 +25,10 @@ struct Call {
   LockOptions lock = lock_options();
   Sessions* sessions = nullptr;
   TransferMemory* uploads = nullptr;
-  Downloads* downloads = nullptr;    // under way
-  const Traffic* traffic = nullptr;  // of the gateway, for metrics
-  bool secure = false;               // it came over TLS
-  bool visitor = false;              // it came by a shared link
+  Downloads* downloads = nullptr;                          // under way
+  std::function<Task<std::string>(Client&)> read_metrics;  // as far as that client may see them
+  bool secure = false;                                     // it came over TLS
+  bool visitor = false;                                    // it came by a shared link
 
   Client& client() const { return session->client; }
 };

@@ -1,6 +1,7 @@
 // Short links for other people (messages/doors/shares.h): what their owners and their visitors ask.
 #include "actors/client/ask.h"
 #include "actors/gateway/handlers.h"
+#include "actors/gateway/paths.h"
 #include "actors/gateway/views.h"
 #include "messages/crypto/ticket_text.h"
 #include "messages/doors/shares.h"

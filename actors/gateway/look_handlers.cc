@@ -4,6 +4,7 @@
 #include <map>
 
 #include "actors/gateway/handlers.h"
+#include "actors/gateway/paths.h"
 #include "actors/gateway/views.h"
 
 namespace dfs::gateway {

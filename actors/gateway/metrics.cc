@@ -13,6 +13,8 @@ namespace {
 
 using Kind = MetricText::Kind;
 
+constexpr Duration kMetricsWaitMax = std::chrono::seconds(2);  // for each answer of a head
+
 const char* name_of(Kind kind) {
   return kind == Kind::counter ? "counter" : kind == Kind::gauge ? "gauge" : "histogram";
 }
@@ -117,6 +119,19 @@ void add_rows(MetricText& text, const std::vector<Column<Row>>& columns,
     text.begin(column.name, column.kind, column.help);
     for (const Row& row : rows) text.add(labels_of(row), column.value(row));
   }
+}
+
+// As far as the heads tell it in time.
+Task<std::vector<ActorCounts>> counts_of_all(Client& client) {
+  std::vector<ActorCounts> all;
+  GetCounts request{"", true};
+  do {
+    Result<CountsList> page = DFS_AWAIT(client.counts(request, kMetricsWaitMax));
+    if (!page) break;
+    request.after = page->next;
+    std::move(page->actors.begin(), page->actors.end(), std::back_inserter(all));
+  } while (!request.after.empty());
+  co_return all;
 }
 
 }  // namespace
@@ -278,6 +293,27 @@ void add_tasks(MetricText& text, const TaskList& tasks) {
        [](const TaskView& task) { return task.bytes_total; });
   each("zdfs_task_groups_left", Kind::gauge, "Groups that it still has to look after",
        [](const TaskView& task) { return task.groups_left; });
+}
+
+Task<std::string> collect_metrics(Client& client, const Traffic& traffic, size_t sessions,
+                                  size_t downloads) {
+  MetricText text;
+  add_traffic(text, traffic);
+  text.add("zdfs_gateway_sessions", Kind::gauge, "People and programs that are logged in",
+           static_cast<double>(sessions));
+  text.add("zdfs_gateway_downloads", Kind::gauge, "Files that are being sent",
+           static_cast<double>(downloads));
+  const Result<ClusterStatus> status = DFS_AWAIT(client.status(true, kMetricsWaitMax));
+  text.add("zdfs_cluster_visible", Kind::gauge,
+           "1 when a head answered and the request showed that it may see this", status ? 1 : 0);
+  if (status) {
+    add_cluster(text, *status);
+    const Result<TaskList> tasks = DFS_AWAIT(client.tasks());
+    if (tasks) add_tasks(text, *tasks);
+    const std::vector<ActorCounts> counts = DFS_AWAIT(counts_of_all(client));
+    add_counts(text, counts);
+  }
+  co_return text.take();
 }
 
 }  // namespace dfs::gateway

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/client/client.h"
 #include "actors/gateway/traffic.h"
 #include "messages/cluster.h"
 #include "messages/counts.h"
@@ -35,5 +36,10 @@ void add_traffic(MetricText& text, const Traffic& traffic);
 void add_cluster(MetricText& text, const ClusterStatus& status);
 void add_counts(MetricText& text, const std::vector<ActorCounts>& actors);
 void add_tasks(MetricText& text, const TaskList& tasks);
+
+// The metrics of the gateway, and those of the cluster if `client` may see them: with the ticket of
+// an administrator, or in a cluster without tickets.
+Task<std::string> collect_metrics(Client& client, const Traffic& traffic, size_t sessions,
+                                  size_t downloads);
 
 }  // namespace dfs::gateway

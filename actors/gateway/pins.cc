@@ -1,7 +1,7 @@
 #include "actors/gateway/pins.h"
 
 #include "actors/gateway/conditions.h"
-#include "actors/gateway/views.h"
+#include "actors/gateway/content_headers.h"
 
 namespace dfs::gateway {
 

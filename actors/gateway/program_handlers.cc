@@ -1,6 +1,5 @@
 // What other programs want to know: the description of the interface, metrics, health.
 #include "actors/gateway/handlers.h"
-#include "actors/gateway/metrics.h"
 #include "actors/gateway/routes.h"
 
 namespace dfs::gateway {
@@ -83,19 +82,6 @@ std::string described_path(std::string path) {
   return open == path.npos ? path : path.insert(open, "/");
 }
 
-// As far as the heads tell it in time.
-Task<std::vector<ActorCounts>> counts_of_all(Client& client) {
-  std::vector<ActorCounts> all;
-  GetCounts request{"", true};
-  do {
-    Result<CountsList> page = DFS_AWAIT(client.counts(request, kReadyMax));
-    if (!page) break;
-    request.after = page->next;
-    std::move(page->actors.begin(), page->actors.end(), std::back_inserter(all));
-  } while (!request.after.empty());
-  co_return all;
-}
-
 }  // namespace
 
 Task<HttpResponse> describe_interface(Call) {
@@ -121,28 +107,10 @@ Task<HttpResponse> describe_interface(Call) {
   co_return response;
 }
 
-// Everybody is told of the gateway; of the cluster, who may see it: an administrator's ticket, or
-// anybody where there are none.
 Task<HttpResponse> show_metrics(Call call) {
-  MetricText text;
-  add_traffic(text, *call.traffic);
-  text.add("zdfs_gateway_sessions", MetricText::Kind::gauge,
-           "People and programs that are logged in", static_cast<double>(call.sessions->size()));
-  text.add("zdfs_gateway_downloads", MetricText::Kind::gauge, "Files that are being sent",
-           static_cast<double>(call.downloads->under_way));
-  const Result<ClusterStatus> status = DFS_AWAIT(call.client().status(true, kReadyMax));
-  text.add("zdfs_cluster_visible", MetricText::Kind::gauge,
-           "1 when a head answered and the request showed that it may see this", status ? 1 : 0);
-  if (status) {
-    add_cluster(text, *status);
-    const Result<TaskList> tasks = DFS_AWAIT(call.client().tasks());
-    if (tasks) add_tasks(text, *tasks);
-    const std::vector<ActorCounts> counts = DFS_AWAIT(counts_of_all(call.client()));
-    add_counts(text, counts);
-  }
   HttpResponse response;
   response.headers = {{"Content-Type", "text/plain; version=0.0.4; charset=utf-8"}};
-  response.body = text.take();
+  response.body = DFS_AWAIT(call.read_metrics(call.client()));
   co_return response;
 }
 

@@ -1,5 +1,6 @@
 // Links whose address is a ticket. Programs use them; the console makes those of link_handlers.cc.
 #include "actors/gateway/handlers.h"
+#include "actors/gateway/paths.h"
 #include "actors/gateway/views.h"
 #include "messages/crypto/ticket_text.h"
 #include "messages/ticket.h"

@@ -5,6 +5,7 @@
 #include "actors/client/ask.h"
 #include "actors/client/trees/tree_walk.h"
 #include "actors/gateway/handlers.h"
+#include "actors/gateway/paths.h"
 #include "actors/gateway/s3/text.h"
 #include "actors/gateway/views.h"
 #include "messages/cluster/space.h"

@@ -1,7 +1,9 @@
 #include "actors/gateway/views.h"
 
-#include <algorithm>
 #include <cstdio>
+
+#include "actors/gateway/content_headers.h"
+#include "actors/gateway/paths.h"
 
 namespace dfs::gateway {
 
@@ -14,28 +16,6 @@ std::string formatted(const char* format, uint32_t value) {
 }
 
 }  // namespace
-
-// Numbers of files and versions begin anew in a cluster that was rebuilt; the checksum does not.
-std::string etag_of(const InodeInfo& info) {
-  const std::string crc = info.crc32c_known ? formatted("-%08x", info.crc32c) : "";
-  return "\"" + std::to_string(info.ino) + "-" + std::to_string(info.version) + crc + "\"";
-}
-
-std::string name_in(const std::string& path) {
-  return path == "/" ? path : path.substr(path.rfind('/') + 1);
-}
-
-std::string parent_of(const std::string& path) {
-  return path.substr(0, std::max<size_t>(path.rfind('/'), 1));
-}
-
-bool is_within(const std::string& path, const std::string& directory) {
-  return path == directory || path.starts_with(path_in(directory, ""));
-}
-
-std::string path_in(const std::string& directory, const std::string& name) {
-  return (directory == "/" ? "" : directory) + "/" + name;
-}
 
 EntryView view_of(const std::string& path, const InodeInfo& info) {
   EntryView view;

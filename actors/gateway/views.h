@@ -76,15 +76,6 @@ struct EntryView {
              encrypted, target, etag, modified_ns, path)
 };
 EntryView view_of(const std::string& path, const InodeInfo& info);
-std::string path_in(const std::string& directory, const std::string& name);
-// "/x" of "/x/a"; "/" of the top.
-std::string parent_of(const std::string& path);
-// Whether `path` is `directory` or below it.
-bool is_within(const std::string& path, const std::string& directory);
-// "a" of "/x/a"; "/" of the top.
-std::string name_in(const std::string& path);
-// Of the content, as HTTP has it: with quotes.
-std::string etag_of(const InodeInfo& info);
 
 struct ListView {
   std::vector<EntryView> entries;

@@ -4,8 +4,8 @@
 #include "actors/client/trees/zip_archive.h"
 #include "actors/gateway/content_headers.h"
 #include "actors/gateway/handlers.h"
+#include "actors/gateway/paths.h"
 #include "actors/gateway/s3/text.h"
-#include "actors/gateway/views.h"
 #include "messages/path_text.h"
 
 namespace dfs::gateway {

@@ -5,8 +5,8 @@
 #include "actors/client/trees/tree_walk.h"
 #include "actors/gateway/dav/request.h"
 #include "actors/gateway/granting.h"
+#include "actors/gateway/paths.h"
 #include "actors/gateway/s3/text.h"
-#include "actors/gateway/views.h"
 #include "messages/encoding/hex.h"
 
 namespace dfs::gateway::dav {

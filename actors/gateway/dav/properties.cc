@@ -7,8 +7,8 @@
 #include "actors/gateway/dav/request.h"
 #include "actors/gateway/dav/xml.h"
 #include "actors/gateway/http_time.h"
+#include "actors/gateway/paths.h"
 #include "actors/gateway/s3/text.h"
-#include "actors/gateway/views.h"
 
 namespace dfs::gateway::dav {
 
