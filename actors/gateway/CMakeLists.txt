@@ -16,14 +16,16 @@ set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/console_files.cc
   PROPERTIES OBJECT_DEPENDS "${console_files}" SKIP_UNITY_BUILD_INCLUSION ON)
 
 dfs_library(dfs_gateway
-  access_handlers.cc
-  access_lists.cc
   certificate_watch.cc
-  cluster_handlers.cc
-  conditions.cc
   console.cc
   console_bundle.cc
-  content_headers.cc
+  front.cc
+  gateway.cc
+  metrics.cc
+  common/content_headers.cc
+  common/file_content.cc
+  common/paths.cc
+  common/sessions.cc
   dav/changes.cc
   dav/front.cc
   dav/if_header.cc
@@ -33,30 +35,37 @@ dfs_library(dfs_gateway
   dav/properties.cc
   dav/request.cc
   dav/xml.cc
-  event_handlers.cc
-  file_content.cc
-  file_handlers.cc
-  front.cc
-  gateway.cc
-  granting.cc
-  gzip.cc
-  handlers.cc
-  http.cc
-  http_certificate.cc
-  http_exchange.cc
-  http_server.cc
-  http_time.cc
-  json.cc
-  link_handlers.cc
-  look_handlers.cc
-  metrics.cc
-  past_handlers.cc
-  paths.cc
-  pins.cc
-  program_handlers.cc
-  ranges.cc
-  resumable_handlers.cc
-  routes.cc
+  http/conditions.cc
+  http/gzip.cc
+  http/http.cc
+  http/http_certificate.cc
+  http/http_exchange.cc
+  http/http_server.cc
+  http/http_time.cc
+  http/ranges.cc
+  http/text.cc
+  rest/access_handlers.cc
+  rest/access_lists.cc
+  rest/cluster_handlers.cc
+  rest/event_handlers.cc
+  rest/file_handlers.cc
+  rest/granting.cc
+  rest/handlers.cc
+  rest/json.cc
+  rest/link_handlers.cc
+  rest/look_handlers.cc
+  rest/past_handlers.cc
+  rest/pins.cc
+  rest/program_handlers.cc
+  rest/resumable_handlers.cc
+  rest/routes.cc
+  rest/session_handlers.cc
+  rest/ticket_link_handlers.cc
+  rest/transfer_handlers.cc
+  rest/trash_handlers.cc
+  rest/user_handlers.cc
+  rest/views.cc
+  rest/zip_handlers.cc
   s3/attributes.cc
   s3/binding.cc
   s3/body.cc
@@ -78,17 +87,8 @@ dfs_library(dfs_gateway
   s3/reads.cc
   s3/signature.cc
   s3/signers.cc
-  s3/text.cc
   s3/writes.cc
   s3/xml.cc
-  session_handlers.cc
-  sessions.cc
-  ticket_link_handlers.cc
-  transfer_handlers.cc
-  trash_handlers.cc
-  user_handlers.cc
-  views.cc
-  zip_handlers.cc
   ${CMAKE_CURRENT_BINARY_DIR}/console_files.cc)
 target_link_libraries(dfs_gateway
   PUBLIC dfs_client

@@ -1,7 +1,7 @@
 #include "actors/gateway/certificate_watch.h"
 
 #include "actors/client/ask.h"
-#include "actors/gateway/s3/text.h"
+#include "actors/gateway/http/text.h"
 #include "messages/endings.h"
 
 namespace dfs::gateway {

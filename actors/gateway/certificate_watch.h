@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "actors/client/client.h"
-#include "actors/gateway/http_certificate.h"
+#include "actors/gateway/http/http_certificate.h"
 
 namespace dfs::gateway {
 

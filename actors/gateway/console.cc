@@ -4,10 +4,10 @@
 #include <map>
 #include <span>
 
-#include "actors/gateway/conditions.h"
 #include "actors/gateway/console_bundle.h"
-#include "actors/gateway/gzip.h"
-#include "actors/gateway/handlers.h"
+#include "actors/gateway/http/conditions.h"
+#include "actors/gateway/http/gzip.h"
+#include "actors/gateway/rest/handlers.h"
 #include "messages/crypto/hashes.h"
 
 namespace dfs::gateway {

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "actors/gateway/http.h"
+#include "actors/gateway/http/http.h"
 
 namespace dfs::gateway {
 

@@ -1,6 +1,6 @@
 #include "actors/gateway/front.h"
 
-#include "actors/gateway/gzip.h"
+#include "actors/gateway/http/gzip.h"
 #include "actors/gateway/metrics.h"
 #include "messages/path_text.h"
 

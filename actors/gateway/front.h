@@ -7,8 +7,8 @@
 
 #include "actors/gateway/console.h"
 #include "actors/gateway/dav/front.h"
-#include "actors/gateway/routes.h"
-#include "actors/gateway/traffic.h"
+#include "actors/gateway/http/traffic.h"
+#include "actors/gateway/rest/routes.h"
 
 namespace dfs::gateway {
 

@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "actors/gateway/http_server.h"
+#include "actors/gateway/http/http_server.h"
 #include "actors/gateway/s3/settings.h"
 #include "broker/actor.h"
 #include "broker/watching.h"

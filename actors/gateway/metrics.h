@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "actors/client/client.h"
-#include "actors/gateway/traffic.h"
+#include "actors/gateway/http/traffic.h"
 #include "messages/cluster.h"
 #include "messages/counts.h"
 #include "messages/tasks.h"

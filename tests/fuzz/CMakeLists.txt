@@ -19,7 +19,7 @@ target_link_options(fuzz_segment PRIVATE -fsanitize=fuzzer)
 add_executable(fuzz_s3_chunks
   s3_chunks.cc
   ${PROJECT_SOURCE_DIR}/actors/gateway/s3/chunks.cc
-  ${PROJECT_SOURCE_DIR}/actors/gateway/s3/text.cc)
+  ${PROJECT_SOURCE_DIR}/actors/gateway/http/text.cc)
 target_link_libraries(fuzz_s3_chunks PRIVATE dfs_messages)
 target_link_options(fuzz_s3_chunks PRIVATE -fsanitize=fuzzer)
 file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/corpus)

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 
-#include "actors/gateway/content_headers.h"
+#include "actors/gateway/common/content_headers.h"
+#include "actors/gateway/common/paths.h"
 #include "actors/gateway/dav/if_header.h"
-#include "actors/gateway/paths.h"
 
 namespace dfs::gateway::dav {
 

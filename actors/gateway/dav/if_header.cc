@@ -2,7 +2,7 @@
 
 #include <optional>
 
-#include "actors/gateway/s3/text.h"
+#include "actors/gateway/http/text.h"
 
 namespace dfs::gateway::dav {
 

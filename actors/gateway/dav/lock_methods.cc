@@ -4,8 +4,8 @@
 #include "actors/client/memory_files.h"
 #include "actors/gateway/dav/request.h"
 #include "actors/gateway/dav/xml.h"
-#include "actors/gateway/granting.h"
-#include "actors/gateway/s3/text.h"
+#include "actors/gateway/http/text.h"
+#include "actors/gateway/rest/granting.h"
 
 namespace dfs::gateway::dav {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/gateway/paths.h"
+#include "actors/gateway/common/paths.h"
 #include "messages/encoding/hex.h"
 
 namespace dfs::gateway::dav {

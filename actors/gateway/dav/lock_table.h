@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/gateway/sessions.h"
+#include "actors/gateway/common/sessions.h"
 
 namespace dfs::gateway::dav {
 

@@ -5,8 +5,8 @@
 #include <set>
 #include <string>
 
-#include "actors/gateway/http.h"
-#include "actors/gateway/sessions.h"
+#include "actors/gateway/common/sessions.h"
+#include "actors/gateway/http/http.h"
 
 namespace dfs::gateway::dav {
 

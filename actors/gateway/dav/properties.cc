@@ -3,12 +3,12 @@
 #include <map>
 
 #include "actors/client/ask.h"
-#include "actors/gateway/content_headers.h"
+#include "actors/gateway/common/content_headers.h"
+#include "actors/gateway/common/paths.h"
 #include "actors/gateway/dav/request.h"
 #include "actors/gateway/dav/xml.h"
-#include "actors/gateway/http_time.h"
-#include "actors/gateway/paths.h"
-#include "actors/gateway/s3/text.h"
+#include "actors/gateway/http/http_time.h"
+#include "actors/gateway/http/text.h"
 
 namespace dfs::gateway::dav {
 

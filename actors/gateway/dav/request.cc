@@ -1,8 +1,8 @@
 #include "actors/gateway/dav/request.h"
 
-#include "actors/gateway/paths.h"
-#include "actors/gateway/pins.h"
-#include "actors/gateway/s3/text.h"
+#include "actors/gateway/common/paths.h"
+#include "actors/gateway/http/text.h"
+#include "actors/gateway/rest/pins.h"
 
 namespace dfs::gateway::dav {
 

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "actors/gateway/dav/lock_table.h"
-#include "actors/gateway/handlers.h"
+#include "actors/gateway/rest/handlers.h"
 
 namespace dfs::gateway::dav {
 

@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "actors/gateway/http.h"
+#include "actors/gateway/http/http.h"
 
 namespace dfs::gateway::dav {
 

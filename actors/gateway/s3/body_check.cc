@@ -1,7 +1,7 @@
 #include "actors/gateway/s3/body_check.h"
 
+#include "actors/gateway/http/text.h"
 #include "actors/gateway/s3/errors.h"
-#include "actors/gateway/s3/text.h"
 
 namespace dfs::gateway::s3 {
 

@@ -2,12 +2,12 @@
 #pragma once
 
 #include "actors/client/ask.h"
-#include "actors/gateway/file_content.h"
+#include "actors/gateway/common/file_content.h"
+#include "actors/gateway/http/text.h"
 #include "actors/gateway/s3/body.h"
 #include "actors/gateway/s3/errors.h"
 #include "actors/gateway/s3/settings.h"
 #include "actors/gateway/s3/signers.h"
-#include "actors/gateway/s3/text.h"
 #include "actors/gateway/s3/xml.h"
 #include "messages/doors/buckets.h"
 

@@ -5,7 +5,7 @@
 
 #include <cstring>
 
-#include "actors/gateway/s3/text.h"
+#include "actors/gateway/http/text.h"
 #include "messages/encoding/crc32c.h"
 #include "messages/encoding/raw_bytes.h"
 

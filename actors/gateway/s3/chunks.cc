@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/gateway/http/text.h"
 #include "actors/gateway/s3/errors.h"
-#include "actors/gateway/s3/text.h"
 
 namespace dfs::gateway::s3 {
 

@@ -1,10 +1,10 @@
 // The door for S3: which bucket and key, who signed, which operation, and errors as XML.
 #pragma once
 
-#include "actors/gateway/file_content.h"
+#include "actors/gateway/common/file_content.h"
+#include "actors/gateway/http/traffic.h"
 #include "actors/gateway/s3/settings.h"
 #include "actors/gateway/s3/signers.h"
-#include "actors/gateway/traffic.h"
 
 namespace dfs::gateway::s3 {
 

@@ -4,7 +4,7 @@
 #include <deque>
 
 #include "actors/client/transfers/slice_reader.h"
-#include "actors/gateway/conditions.h"
+#include "actors/gateway/http/conditions.h"
 #include "actors/gateway/s3/call.h"
 
 namespace dfs::gateway::s3 {

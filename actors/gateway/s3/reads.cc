@@ -1,7 +1,7 @@
 // GetObject and HeadObject.
-#include "actors/gateway/content_headers.h"
-#include "actors/gateway/http_time.h"
-#include "actors/gateway/ranges.h"
+#include "actors/gateway/common/content_headers.h"
+#include "actors/gateway/http/http_time.h"
+#include "actors/gateway/http/ranges.h"
 #include "actors/gateway/s3/headers.h"
 #include "actors/gateway/s3/key_content.h"
 #include "actors/gateway/s3/operations.h"

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "actors/gateway/http_time.h"
+#include "actors/gateway/http/http_time.h"
+#include "actors/gateway/http/text.h"
 #include "actors/gateway/s3/errors.h"
-#include "actors/gateway/s3/text.h"
 #include "messages/crypto/hashes.h"
 
 namespace dfs::gateway::s3 {

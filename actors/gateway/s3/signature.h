@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "actors/gateway/http.h"
+#include "actors/gateway/http/http.h"
 
 namespace dfs::gateway::s3 {
 

@@ -2,8 +2,8 @@
 // region. They also judge the ticket of each request, so a removed key stops working at once.
 #pragma once
 
+#include "actors/gateway/common/sessions.h"
 #include "actors/gateway/s3/signature.h"
-#include "actors/gateway/sessions.h"
 #include "messages/remembered.h"
 
 namespace dfs::gateway::s3 {

@@ -1,11 +1,11 @@
 // New content for an object or a part: from the body, or from another object.
 #include "actors/client/memory_files.h"
 #include "actors/client/transfers/upload.h"
+#include "actors/gateway/common/upload_memory.h"
 #include "actors/gateway/s3/binding.h"
 #include "actors/gateway/s3/headers.h"
 #include "actors/gateway/s3/key_content.h"
 #include "actors/gateway/s3/operations.h"
-#include "actors/gateway/upload_memory.h"
 #include "messages/reasons.h"
 
 namespace dfs::gateway::s3 {

@@ -4,9 +4,9 @@
 
 #include <memory>
 
-#include "actors/gateway/http.h"
+#include "actors/gateway/http/http.h"
+#include "actors/gateway/http/text.h"
 #include "actors/gateway/s3/errors.h"
-#include "actors/gateway/s3/text.h"
 
 namespace dfs::gateway::s3 {
 

@@ -1,0 +1,189 @@
+#include "actors/gateway/common/sessions.h"
+
+#include "messages/crypto/hashes.h"
+#include "messages/crypto/ticket_text.h"
+#include "messages/secure_random.h"
+#include "messages/ticket.h"
+
+namespace dfs::gateway {
+
+namespace {
+
+constexpr Duration kTidyPeriod = std::chrono::seconds(5);
+constexpr size_t kSecretBytes = 32;
+
+ClientSettings settings_of(Session& session, std::string ticket, bool spreads_reads) {
+  ClientSettings settings;
+  settings.ticket = std::move(ticket);
+  settings.spreads_reads = spreads_reads;
+  settings.ticket_renewed = [&session](const TicketReply& renewed) {
+    if (!session.cookie.empty()) session.keep_in_cookie(renewed.ticket.bytes);
+  };
+  return settings;
+}
+
+std::string secret_in(const std::string& cookie) {
+  return cookie.substr(0, cookie.find('.'));
+}
+
+}  // namespace
+
+Session::Session(Bus& shared, std::string address, std::string ticket, bool spreads_reads)
+    : bus(shared, std::move(address)),
+      client(bus, settings_of(*this, std::move(ticket), spreads_reads)) {}
+
+void Session::keep_in_cookie(const std::string& ticket) {
+  cookie = secret_in(cookie) + "." + ticket_text(ticket);
+}
+
+std::string session_cookie(const std::string& value, bool secure) {
+  return "zdfs=" + value + "; Path=/; HttpOnly; SameSite=Strict" + (secure ? "; Secure" : "") +
+         (value.empty() ? "; Max-Age=0" : "");
+}
+
+Sessions::Sessions(Bus& bus, bool spreads_reads) : bus_(bus), spreads_reads_(spreads_reads) {
+  guest_ = std::make_shared<Session>(bus_, fresh_address(), "", spreads_reads_);
+  addresses_.emplace(guest_->bus.address(), guest_.get());
+  tidy();
+}
+
+Sessions::~Sessions() {
+  bus_.cancel(timer_);
+}
+
+std::string Sessions::fresh_address() {
+  return "client/" + ticket_text(secure_random(12));
+}
+
+Result<std::shared_ptr<Session>> Sessions::add(std::string key, const std::string& ticket) {
+  if (sessions_.size() >= kSessionsMax) {
+    return Error{Code::busy, "too many people are logged in here; try again later", {}, 10'000};
+  }
+  auto session = std::make_shared<Session>(bus_, fresh_address(), ticket, spreads_reads_);
+  if (const auto known = unverified_ticket(ticket)) {
+    session->user = known->user;
+    session->admin = known->role == Role::admin;
+    session->uid = known->uid;
+    session->expires_ms = known->expires_ms;
+  }
+  session->used = bus_.now();
+  addresses_.emplace(session->bus.address(), session.get());
+  // An ended session with this key waits for tidy() under another one.
+  if (auto ended = sessions_.extract(key)) {
+    ended.key() = "ended " + ended.mapped()->bus.address();
+    sessions_.insert(std::move(ended));
+  }
+  sessions_.emplace(std::move(key), session);
+  return session;
+}
+
+Result<std::shared_ptr<Session>> Sessions::add_renewed(std::string key, const std::string& ticket) {
+  DFS_VALUE(std::shared_ptr<Session> session, add(std::move(key), ticket));
+  session->renewed = true;
+  session->expires_ms = bus_.wall_ms() + kIdleMax / std::chrono::milliseconds(1);
+  return session;
+}
+
+Result<std::shared_ptr<Session>> Sessions::add_cookie(const std::string& secret,
+                                                      const std::string& ticket) {
+  DFS_VALUE(std::shared_ptr<Session> session, add_renewed("cookie " + secret, ticket));
+  session->csrf = ticket_text(hash_bytes(HashKind::sha256, "zdfs csrf 1 " + secret));
+  session->cookie = secret;
+  session->keep_in_cookie(ticket);
+  return session;
+}
+
+Result<std::string> Sessions::begin(const TicketReply& ticket) {
+  DFS_VALUE(const std::shared_ptr<Session> session,
+            add_cookie(ticket_text(secure_random(kSecretBytes)), ticket.ticket.bytes));
+  return session->cookie;
+}
+
+Result<std::shared_ptr<Session>> Sessions::begin_for_password(const std::string& hash,
+                                                              const TicketReply& ticket) {
+  return add_renewed("password " + hash, ticket.ticket.bytes);
+}
+
+std::shared_ptr<Session> Sessions::find(const std::string& key) {
+  const auto found = sessions_.find(key);
+  if (found == sessions_.end() || found->second->ended) return nullptr;
+  Session& session = *found->second;
+  session.used = bus_.now();
+  if (session.renewed) {
+    session.expires_ms = bus_.wall_ms() + kIdleMax / std::chrono::milliseconds(1);
+  }
+  return found->second;
+}
+
+std::shared_ptr<Session> Sessions::of_cookie(const std::string& cookie) {
+  const std::string secret = secret_in(cookie);
+  const std::string key = "cookie " + secret;
+  if (sessions_.contains(key) || secret == cookie) return find(key);
+  // The cluster judges whether the ticket is genuine.
+  const Result<std::string> ticket = ticket_of_text(cookie.substr(secret.size() + 1));
+  const Result<Ticket> known = ticket ? unverified_ticket(*ticket) : ticket.error();
+  if (!known || known->expires_ms <= bus_.wall_ms()) return nullptr;
+  const Result<std::shared_ptr<Session>> session = add_cookie(secret, *ticket);
+  return session ? *session : nullptr;
+}
+
+Result<std::shared_ptr<Session>> Sessions::of_ticket(const std::string& text) {
+  const std::string key = "ticket " + text;
+  std::shared_ptr<Session> session = find(key);
+  if (session == nullptr) {
+    const Result<std::string> ticket = ticket_of_text(text);
+    if (!ticket || !unverified_ticket(*ticket)) {
+      return Error{Code::login_needed, "what the request shows is no ticket; log in"};
+    }
+    DFS_VALUE(session, add(key, *ticket));
+  }
+  if (session->expires_ms <= bus_.wall_ms()) {
+    end(session);
+    return Error{Code::login_needed, "the ticket has expired; log in again"};
+  }
+  return session;
+}
+
+// A refusal is remembered, because each one is an entry in the audit.
+Task<Result<void>> Sessions::check_guests() {
+  if (refusal_of_guests_) co_return *refusal_of_guests_;
+  const Result<InodeInfo> top = DFS_AWAIT(guest_->client.stat("/"));
+  if (top.code() == Code::login_needed) refusal_of_guests_ = top.error();
+  if (!top) co_return top.error();
+  co_return Result<void>();
+}
+
+void Sessions::end(const std::shared_ptr<Session>& session) {
+  if (session != guest_) session->ended = true;
+}
+
+// Only here are sessions destroyed: never on the stack of a flow of theirs.
+void Sessions::tidy() {
+  const Instant now = bus_.now();
+  const int64_t wall_ms = bus_.wall_ms();
+  std::erase_if(sessions_, [&](const auto& entry) {
+    const std::shared_ptr<Session>& session = entry.second;
+    const bool idle = now - session->used > kIdleMax || session->expires_ms <= wall_ms;
+    if (session.use_count() > 1 || !(session->ended || idle)) return false;
+    addresses_.erase(session->bus.address());
+    return true;
+  });
+  timer_ = bus_.after(kTidyPeriod, [this] { tidy(); });
+}
+
+void Sessions::receive(Envelope envelope) {
+  const auto found = addresses_.find(envelope.header.to);
+  if (found != addresses_.end()) found->second->client.receive(std::move(envelope));
+}
+
+void Sessions::observe(const std::string& topic, const Envelope& envelope) {
+  for (const auto& [address, session] : addresses_) {
+    if (session->followers > 0) session->client.observe(topic, envelope);
+  }
+}
+
+void Sessions::link_down(const Link& link) {
+  for (const auto& [address, session] : addresses_) session->client.link_down(link);
+}
+
+}  // namespace dfs::gateway

@@ -1,0 +1,90 @@
+// Who is logged in here. Each has a client with their own ticket, so that the cluster alone judges
+// what they may do.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "actors/client/client.h"
+#include "actors/gateway/common/client_bus.h"
+
+namespace dfs::gateway {
+
+struct Session {
+  Session(Bus& shared, std::string address, std::string ticket, bool spreads_reads = false);
+  void keep_in_cookie(const std::string& ticket);
+
+  ClientBus bus;
+  std::string user = {};  // empty: nobody is logged in
+  bool admin = false;
+  uint32_t uid = 0;
+  bool renewed = false;     // its client renews the ticket, so it lasts as long as it is used
+  std::string csrf = {};    // with a cookie: what changing requests show besides
+  std::string cookie = {};  // what the browser should keep: it changes with the ticket
+  int64_t expires_ms = 0;
+  Instant used = {};
+  bool ended = false;
+  size_t followers = 0;  // flows that want to hear what is published
+  Client client;
+};
+
+// The value of Set-Cookie. An empty `value` removes the cookie.
+std::string session_cookie(const std::string& value, bool secure);
+
+class Sessions {
+ public:
+  static constexpr size_t kSessionsMax = 10'000;
+  static constexpr Duration kIdleMax = std::chrono::hours(12);
+
+  explicit Sessions(Bus& bus, bool spreads_reads = false);
+  ~Sessions();
+  Sessions(const Sessions&) = delete;
+  Sessions& operator=(const Sessions&) = delete;
+
+  // Nobody in particular: for logging in, and for clusters that ask for no tickets.
+  const std::shared_ptr<Session>& guest() const { return guest_; }
+  // Begins one and returns what the cookie says. `busy` when there are too many.
+  Result<std::string> begin(const TicketReply& ticket);
+  // A cookie is a secret, a dot and the ticket. So its session goes on after a restart, and at
+  // another gateway. Null when it has ended.
+  std::shared_ptr<Session> of_cookie(const std::string& cookie);
+  // Whoever shows the same ticket again is in the same session. `login_needed` when it is no ticket
+  // or has expired; whether it is genuine is for the cluster to say.
+  Result<std::shared_ptr<Session>> of_ticket(const std::string& text);
+  // For clients that send a password with each request: the session under a hash of it, or null.
+  std::shared_ptr<Session> of_password(const std::string& hash) { return find("password " + hash); }
+  Result<std::shared_ptr<Session>> begin_for_password(const std::string& hash,
+                                                      const TicketReply& ticket);
+  // It takes no more requests, and goes when those under way are answered.
+  void end(const std::shared_ptr<Session>& session);
+  size_t size() const { return sessions_.size(); }
+
+  // `login_needed` if the cluster asks for tickets. It does so from its beginning or never.
+  Task<Result<void>> check_guests();
+
+  // Of the actor.
+  void receive(Envelope envelope);
+  void observe(const std::string& topic, const Envelope& envelope);
+  void link_down(const Link& link);
+
+ private:
+  Result<std::shared_ptr<Session>> add(std::string key, const std::string& ticket);
+  Result<std::shared_ptr<Session>> add_renewed(std::string key, const std::string& ticket);
+  Result<std::shared_ptr<Session>> add_cookie(const std::string& secret, const std::string& ticket);
+  std::shared_ptr<Session> find(const std::string& key);
+  std::string fresh_address();
+  void tidy();
+
+  Bus& bus_;
+  const bool spreads_reads_;
+  std::map<std::string, std::shared_ptr<Session>, std::less<>> sessions_;  // by what is shown
+  std::map<std::string, Session*, std::less<>> addresses_;
+  std::shared_ptr<Session> guest_;
+  std::optional<Error> refusal_of_guests_;
+  Bus::TimerId timer_ = 0;
+};
+
+}  // namespace dfs::gateway

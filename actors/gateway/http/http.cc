@@ -1,0 +1,190 @@
+#include "actors/gateway/http/http.h"
+
+#include <algorithm>
+
+#include "messages/crypto/hashes.h"
+#include "messages/types.h"
+#include "messages/utf8.h"
+
+namespace dfs::gateway {
+
+namespace {
+
+// Held for a reader that is busy with what it read last.
+constexpr size_t kReadAheadBytes = 256 * 1024;
+
+int hex_digit(char c) {
+  if (c >= '0' && c <= '9') return c - '0';
+  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
+  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
+  return -1;
+}
+
+template <class Map>
+std::string value_of(const Map& map, std::string_view name) {
+  const auto found = map.find(name);
+  return found == map.end() ? std::string() : found->second;
+}
+
+std::string escaped(std::string_view text, std::string_view kept) {
+  constexpr std::string_view kDigits = "0123456789ABCDEF";
+  std::string out;
+  for (const char c : text) {
+    const bool plain = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
+                       kept.find(c) != kept.npos;
+    if (plain) {
+      out.push_back(c);
+    } else {
+      const auto byte = static_cast<unsigned char>(c);
+      out += {'%', kDigits[byte >> 4], kDigits[byte & 15]};
+    }
+  }
+  return out;
+}
+
+}  // namespace
+
+Task<std::string> RequestBody::read(size_t size) {
+  wanted_ = size;
+  while (bytes_.size() < size && !ended_) {
+    if (room) room();
+    DFS_AWAIT(changed_.wait());
+  }
+  std::string taken;
+  if (bytes_.size() <= size) {
+    taken.swap(bytes_);
+  } else if (bytes_.size() < 2 * size) {  // the rest is the smaller copy
+    taken = std::exchange(bytes_, bytes_.substr(size));
+    taken.resize(size);
+  } else {
+    taken = bytes_.substr(0, size);
+    bytes_.erase(0, size);
+  }
+  wanted_ = 0;
+  if (room) room();
+  co_return taken;
+}
+
+bool RequestBody::take(std::string_view bytes) {
+  if (bytes_.size() >= std::max(wanted_, kReadAheadBytes)) return false;
+  const size_t expected = std::min<uint64_t>(size_, wanted_ + kReadAheadBytes);
+  if (bytes_.capacity() < expected) bytes_.reserve(expected);
+  bytes_.append(bytes);
+  if (wanted_ > 0 && bytes_.size() >= wanted_) changed_.notify();
+  return true;
+}
+
+void RequestBody::end() {
+  ended_ = true;
+  changed_.notify();
+}
+
+std::string HttpRequest::header(std::string_view name) const {
+  return value_of(headers, name);
+}
+
+std::string HttpRequest::parameter(std::string_view name) const {
+  return value_of(query, name);
+}
+
+bool HttpRequest::flag(std::string_view name) const {
+  const std::string value = parameter(name);
+  return value == "1" || value == "true";
+}
+
+std::string HttpRequest::cookie(std::string_view name) const {
+  const std::string cookies = header("cookie");
+  const std::string wanted = std::string(name) + "=";
+  for (size_t at = 0; at < cookies.size();) {
+    const size_t end = std::min(cookies.find(';', at), cookies.size());
+    const std::string_view cookie = std::string_view(cookies).substr(at, end - at);
+    if (cookie.starts_with(wanted)) return std::string(cookie.substr(wanted.size()));
+    at = std::min(cookies.find_first_not_of("; ", end), cookies.size());
+  }
+  return {};
+}
+
+std::optional<std::pair<std::string, std::string>> HttpRequest::credentials() const {
+  constexpr std::string_view kBasic = "Basic ";
+  const std::string shown = header("authorization");
+  if (!shown.starts_with(kBasic)) return std::nullopt;
+  const std::string both = from_base64(shown.substr(kBasic.size())).value_or("");
+  const size_t colon = both.find(':');
+  if (colon == std::string::npos) return std::nullopt;
+  return std::pair(both.substr(0, colon), both.substr(colon + 1));
+}
+
+std::string* HttpResponse::header(std::string_view name) {
+  const auto found = std::find_if(headers.begin(), headers.end(),
+                                  [&](const auto& each) { return each.first == name; });
+  return found == headers.end() ? nullptr : &found->second;
+}
+
+bool is_plain_text(std::string_view text) {
+  for (size_t at = 0; at < text.size();) {
+    const size_t size = utf8_length(text, at);
+    const auto byte = static_cast<unsigned char>(text[at]);
+    if (size == 0 || byte < 0x20 || byte == 0x7f) return false;
+    at += size;
+  }
+  return true;
+}
+
+Result<std::string> unescaped(std::string_view text) {
+  std::string out;
+  out.reserve(text.size());
+  for (size_t i = 0; i < text.size(); ++i) {
+    if (text[i] != '%') {
+      out.push_back(text[i]);
+      continue;
+    }
+    const int high = i + 2 < text.size() ? hex_digit(text[i + 1]) : -1;
+    const int low = i + 2 < text.size() ? hex_digit(text[i + 2]) : -1;
+    if (high < 0 || low < 0) {
+      return Result<std::string>(Code::invalid,
+                                 "a % in the address has no two hex digits after it");
+    }
+    out.push_back(static_cast<char>(high * 16 + low));
+    i += 2;
+  }
+  if (out.find('\0') == out.npos) return out;
+  return Result<std::string>(Code::invalid, "the address has the control character NUL in it");
+}
+
+Result<std::string> decoded(std::string_view text) {
+  DFS_VALUE(std::string out, unescaped(text));
+  const bool plain =
+      std::none_of(out.begin(), out.end(), [](unsigned char c) { return c < 0x20 || c == 0x7f; });
+  if (plain) return out;
+  return Result<std::string>(Code::invalid,
+                             "the address has control characters in it; a path with some is "
+                             "written bytes:/a%0Ab, and its % as %25 in the address");
+}
+
+std::string encoded(std::string_view text) {
+  return escaped(text, "-._~");
+}
+
+std::string encoded_path(std::string_view path) {
+  return escaped(path, "-._~/");
+}
+
+std::string xml_text(std::string_view text) {
+  std::string out;
+  for (size_t at = 0; at < text.size(); ++at) {
+    const auto byte = static_cast<unsigned char>(text[at]);
+    if (byte < ' ' || byte == '<' || byte == '>' || byte == '&') {
+      out += "&#" + std::to_string(byte) + ";";
+    } else if (byte < 0x80) {
+      out += text[at];
+    } else if (const size_t size = utf8_length(text, at); size > 0) {
+      out += text.substr(at, size);
+      at += size - 1;
+    } else {
+      out += "\xEF\xBF\xBD";
+    }
+  }
+  return out;
+}
+
+}  // namespace dfs::gateway

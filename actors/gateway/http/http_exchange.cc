@@ -1,0 +1,253 @@
+#include "actors/gateway/http/http_exchange.h"
+
+#include <arpa/inet.h>
+#include <microhttpd.h>
+#include <netdb.h>
+#include <netinet/in.h>
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <cstring>
+
+#include "messages/types.h"
+
+namespace dfs::gateway {
+
+namespace {
+
+constexpr size_t kWriteBytes = 128 * 1024;  // handed to a socket at once
+
+// What two parties could read in two ways is read by nobody.
+constexpr std::array<std::string_view, 6> kSingle = {
+    "authorization", "content-length", "cookie", "host", "transfer-encoding", "x-csrf"};
+
+std::string source_of(MHD_Connection* connection) {
+  const auto* info = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS);
+  if (info == nullptr) return {};
+  const sockaddr* address = info->client_addr;
+  const socklen_t size =
+      address->sa_family == AF_INET6 ? sizeof(sockaddr_in6) : sizeof(sockaddr_in);
+  std::array<char, 64> text{};
+  const int failed =
+      getnameinfo(address, size, text.data(), text.size(), nullptr, 0, NI_NUMERICHOST);
+  return failed != 0 ? std::string() : text.data();
+}
+
+// Calls `each(name, value)` for the headers, or for the parameters of the query.
+template <class Each>
+void for_each_value(MHD_Connection* connection, MHD_ValueKind kind, Each each) {
+  const auto pass = [](void* to, MHD_ValueKind, const char* name, size_t name_size,
+                       const char* value, size_t size) {
+    const std::string_view text = value == nullptr ? "" : std::string_view(value, size);
+    (*static_cast<Each*>(to))(std::string_view(name, name_size), text);
+    return MHD_YES;
+  };
+  MHD_get_connection_values_n(connection, kind, pass, &each);
+}
+
+}  // namespace
+
+void HttpExchange::read_headers() {
+  for_each_value(
+      connection_, MHD_HEADER_KIND, [this](std::string_view name, std::string_view value) {
+        header_bytes_ += name.size() + value.size();
+        std::string key(name);
+        std::transform(key.begin(), key.end(), key.begin(),
+                       [](unsigned char c) { return std::tolower(c); });
+        const bool single = std::find(kSingle.begin(), kSingle.end(), key) != kSingle.end();
+        const auto [known, fresh] = request_->headers.emplace(key, value);
+        if (fresh) return;
+        known->second.append(host_.verbatim ? "," : ", ")
+            .append(value);  // as one list: RFC 9110, 5.3
+        if (single) fault_ = Error{Code::invalid, "the header " + key + " is there twice"};
+      });
+  for_each_value(connection_, MHD_GET_ARGUMENT_KIND,
+                 [this](std::string_view name, std::string_view value) {
+                   Result<std::string> key = decode(name);
+                   Result<std::string> text = decode(value);
+                   if (key && text) {
+                     request_->query.insert_or_assign(std::move(*key), std::move(*text));
+                   } else {
+                     fault_ = key ? text.error() : key.error();
+                   }
+                 });
+}
+
+bool HttpExchange::begin(const char* url, const char* method) {
+  request_->method = method;
+  request_->source = source_of(connection_);
+  read_headers();
+  const std::string length = request_->header("content-length");
+  const bool chunked = request_->headers.contains("transfer-encoding");
+  if (chunked && !length.empty()) {
+    fault_ = Error{Code::invalid, "there are both Content-Length and Transfer-Encoding"};
+  }
+  // libmicrohttpd has refused what is no number.
+  request_->body = std::make_shared<RequestBody>(
+      chunked ? RequestBody::kUnknownSize : std::strtoull(length.c_str(), nullptr, 10));
+  request_->body->room = [this] {
+    body_wanted_ = true;
+    wake();
+  };
+  Result<std::string> path = decode(url);
+  if (header_bytes_ > kHeaderBytesMax) {
+    refuse(MHD_HTTP_REQUEST_HEADER_FIELDS_TOO_LARGE, "the headers are longer than 16 KiB");
+  } else if (std::strlen(url) > 3 * kPathBytesMax) {
+    refuse(MHD_HTTP_URI_TOO_LONG, "the address is longer than any path can be");
+  } else if (!path || fault_) {
+    refuse(MHD_HTTP_BAD_REQUEST, path ? fault_->text : path.error().text);
+  } else {
+    request_->path = std::move(*path);
+    scope_.spawn(run(request_));
+  }
+  return decide();
+}
+
+// Whoever asks with "Expect: 100-continue" hears of an answer before they send the body in vain.
+bool HttpExchange::decide() {
+  const bool has_body = request_->body->size() > 0;
+  decided_ = response_ || body_wanted_ || !has_body;
+  // S3 clients that do not ask read no answer before they have sent their body.
+  const bool drains = host_.verbatim && !request_->fault && !request_->headers.contains("expect") &&
+                      request_->body->size() <= kDroppedBytesMax;
+  if (response_ && has_body && !drains) return queue();
+  if (!decided_) rest();
+  return true;
+}
+
+void HttpExchange::refuse(int status, const std::string& text) {
+  if (host_.verbatim) {
+    request_->fault = Error{Code::invalid, text};
+    return scope_.spawn(run(request_));
+  }
+  HttpResponse response;
+  response.status = status;
+  response.headers = {{"Content-Type", "application/json"}, {"Connection", "close"}};
+  response.body = "{\"error\":\"invalid\",\"text\":" + json_quote(text) + "}\n";
+  response_ = std::move(response);
+}
+
+Task<void> HttpExchange::run(std::shared_ptr<HttpRequest> request) {
+  HttpResponse response = DFS_AWAIT(host_.answer(std::move(request)));
+  response_ = std::move(response);
+  wake();
+}
+
+// Bytes of the body. They are dropped once there is an answer, which the client gets when it has
+// sent everything: many read no answer before that.
+bool HttpExchange::take(const char* data, size_t* size) {
+  if (response_ && host_.verbatim) dropped_bytes_ += *size;
+  if (dropped_bytes_ > kDroppedBytesMax) return false;
+  if (response_ || request_->body->take({data, *size})) {
+    host_.traffic.bytes_received += *size;
+    *size = 0;
+  } else {
+    rest();
+  }
+  return true;
+}
+
+bool HttpExchange::finish() {
+  if (!response_) request_->body->end();
+  if (response_) return queue();
+  rest();
+  return true;
+}
+
+void HttpExchange::end_stream() {
+  if (!response_ || !response_->content || !response_->content->endless()) return;
+  all_read_ = true;
+  wake();
+}
+
+void HttpExchange::abandon() {
+  scope_.clear();
+  wake();
+}
+
+void HttpExchange::rest() {
+  if (std::exchange(resting_, true)) return;
+  MHD_suspend_connection(connection_);
+}
+
+void HttpExchange::wake() {
+  if (!std::exchange(resting_, false)) return;
+  MHD_resume_connection(connection_);
+  host_.goes_on();
+}
+
+bool HttpExchange::queue() {
+  MHD_Response* response = nullptr;
+  // Both say how long the content is, and send none of it.
+  const bool silent = request_->method == MHD_HTTP_METHOD_HEAD || response_->status == 304;
+  if (response_->content != nullptr || response_->status == 304) {
+    const uint64_t size = response_->content_size == Content::kUnknownSize
+                              ? MHD_SIZE_UNKNOWN
+                              : response_->content_size;
+    const auto read = [](void* self, uint64_t, char* out, size_t room) {
+      return static_cast<HttpExchange*>(self)->write(out, room);
+    };
+    response = MHD_create_response_from_callback(size, kWriteBytes, read, this, nullptr);
+    if (!silent) scope_.spawn(pump());
+  } else {
+    response = MHD_create_response_from_buffer(response_->body.size(), response_->body.data(),
+                                               MHD_RESPMEM_PERSISTENT);
+    if (!silent) host_.traffic.bytes_sent += response_->body.size();
+  }
+  if (response == nullptr) return false;
+  for (const auto& [name, value] : response_->headers) {
+    if (MHD_add_response_header(response, name.c_str(), value.c_str()) == MHD_NO) {
+      host_.bus.log(Level::error, "a header of an answer is no good", {{"name", name}});
+    }
+  }
+  const MHD_Result queued =
+      MHD_queue_response(connection_, static_cast<unsigned>(response_->status), response);
+  MHD_destroy_response(response);
+  return queued == MHD_YES;
+}
+
+// Reads ahead of what is written.
+Task<void> HttpExchange::pump() {
+  const std::shared_ptr<Content> content = response_->content;
+  while (!all_read_ && !broken_) {
+    while (chunks_.size() > (content->ahead() ? 1 : 0)) DFS_AWAIT(taken_.wait());
+    Result<Pieces> chunk = DFS_AWAIT(content->next());
+    if (!chunk) {
+      broken_ = true;
+      host_.bus.log(Level::warn, "an answer ended before its end",
+                    {{"why", chunk.error().describe()}});
+    } else if (chunk->empty()) {
+      all_read_ = true;
+    } else {
+      chunks_.push_back(std::move(*chunk));
+    }
+    wake();
+  }
+}
+
+long HttpExchange::write(char* out, size_t size) {
+  if (chunks_.empty()) {
+    if (broken_) return MHD_CONTENT_READER_END_WITH_ERROR;
+    if (all_read_) return MHD_CONTENT_READER_END_OF_STREAM;
+    rest();
+    return 0;
+  }
+  Payload& piece = chunks_.front()[piece_];
+  const size_t taken = std::min(size, piece.size() - written_);
+  std::memcpy(out, piece.data() + written_, taken);
+  written_ += taken;
+  host_.traffic.bytes_sent += taken;
+  if (written_ == piece.size()) {
+    piece = {};  // its memory is given back
+    written_ = 0;
+    if (++piece_ == chunks_.front().size()) {
+      piece_ = 0;
+      chunks_.pop_front();
+      taken_.notify();
+    }
+  }
+  return static_cast<long>(taken);
+}
+
+}  // namespace dfs::gateway

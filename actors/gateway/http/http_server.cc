@@ -1,0 +1,253 @@
+#include "actors/gateway/http/http_server.h"
+
+#include <microhttpd.h>
+#include <netdb.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdarg>
+#include <cstring>
+#include <optional>
+#include <set>
+
+#include "actors/gateway/http/http_exchange.h"
+
+namespace dfs::gateway {
+
+namespace {
+
+constexpr size_t kConnectionBytes = 128 * 1024;  // of a connection, for headers and what it reads
+constexpr int kRoundsMax = 16;                   // before others in the poll loop have their turn
+constexpr Duration kRoundPause = std::chrono::minutes(1);  // when there is nothing to wait for
+
+// The address stays as it came: it is decoded, and judged, once it is known where.
+size_t keep_escapes(void*, MHD_Connection*, char* text) {
+  return std::strlen(text);
+}
+
+struct Endpoint {
+  std::string host;
+  std::string port;
+};
+std::optional<Endpoint> endpoint_of(const std::string& listen) {
+  const size_t colon = listen.rfind(':');
+  if (colon == std::string::npos || colon == 0 || colon + 1 == listen.size()) return std::nullopt;
+  Endpoint endpoint{listen.substr(0, colon), listen.substr(colon + 1)};
+  if (endpoint.host.starts_with('[') && endpoint.host.ends_with(']')) {
+    endpoint.host = endpoint.host.substr(1, endpoint.host.size() - 2);
+  }
+  return endpoint;
+}
+
+}  // namespace
+
+struct HttpServer::State {
+  State(Bus& b, Watching& w, Traffic& t, HttpSettings s, Answer a)
+      : bus(b),
+        watching(w),
+        settings(std::move(s)),
+        host{b, t, std::move(a), [this] { serve_soon(); }, settings.verbatim} {}
+  ~State();
+
+  Result<void> start();
+  void serve();
+  void serve_after(Duration wait);
+  void serve_soon();
+  void log(const char* format, va_list arguments);
+
+  static MHD_Result handle(void* state, MHD_Connection* connection, const char* url,
+                           const char* method, const char* version, const char* data, size_t* size,
+                           void** exchange);
+  static void completed(void* state, MHD_Connection*, void** exchange, MHD_RequestTerminationCode);
+  static void connected(void* state, MHD_Connection* connection, void** kept,
+                        MHD_ConnectionNotificationCode code);
+
+  std::shared_ptr<const Certificate> certificate;
+  Bus& bus;
+  Watching& watching;
+  HttpSettings settings;
+  HttpHost host;
+  MHD_Daemon* daemon = nullptr;
+  int descriptor = -1;  // of its epoll
+  std::string address;
+  Bus::TimerId timer = 0;
+  bool due = false;        // a connection goes on
+  size_t connections = 0;  // its share of Traffic::connections
+  std::set<HttpExchange*> exchanges;
+  std::function<void()> idle;
+};
+
+MHD_Result HttpServer::State::handle(void* state, MHD_Connection* connection, const char* url,
+                                     const char* method, const char*, const char* data,
+                                     size_t* size, void** exchange) {
+  if (*exchange == nullptr) {
+    auto& self = *static_cast<State*>(state);
+    auto* const begun = new HttpExchange(self.host, connection);
+    *exchange = begun;
+    self.exchanges.insert(begun);
+    ++self.host.traffic.under_way;
+    return begun->begin(url, method) ? MHD_YES : MHD_NO;
+  }
+  auto& known = *static_cast<HttpExchange*>(*exchange);
+  const bool good = !known.decided() ? known.decide()
+                    : *size > 0      ? known.take(data, size)
+                                     : known.finish();
+  return good ? MHD_YES : MHD_NO;
+}
+
+void HttpServer::State::completed(void* state, MHD_Connection*, void** exchange,
+                                  MHD_RequestTerminationCode) {
+  auto* const ended = static_cast<HttpExchange*>(std::exchange(*exchange, nullptr));
+  if (ended == nullptr) return;
+  auto& self = *static_cast<State*>(state);
+  self.exchanges.erase(ended);
+  --self.host.traffic.under_way;
+  delete ended;
+  if (self.exchanges.empty() && self.idle)
+    self.bus.after(Duration::zero(), std::exchange(self.idle, {}));
+}
+
+// A connection keeps its certificate alive.
+void HttpServer::State::connected(void* state, MHD_Connection* connection, void** kept,
+                                  MHD_ConnectionNotificationCode code) {
+  using Held = std::shared_ptr<const Certificate>;
+  if (code != MHD_CONNECTION_NOTIFY_STARTED) {
+    delete static_cast<Held*>(std::exchange(*kept, nullptr));
+    return;
+  }
+  const Held& present = static_cast<State*>(state)->certificate;
+  const auto* info = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_GNUTLS_SESSION);
+  if (!present || info == nullptr) return;
+  present->show_in(info->tls_session);
+  *kept = new Held(present);
+}
+
+void HttpServer::State::log(const char* format, va_list arguments) {
+  std::array<char, 256> text{};
+  std::vsnprintf(text.data(), text.size(), format, arguments);
+  std::string why = text.data();
+  while (why.ends_with('\n')) why.pop_back();
+  bus.log(Level::debug, "http", {{"why", why}});
+}
+
+Result<void> HttpServer::State::start() {
+  const auto endpoint = endpoint_of(settings.listen);
+  addrinfo wanted{};
+  wanted.ai_flags = AI_PASSIVE;
+  wanted.ai_socktype = SOCK_STREAM;
+  addrinfo* found = nullptr;
+  const int failed =
+      endpoint ? getaddrinfo(endpoint->host.c_str(), endpoint->port.c_str(), &wanted, &found)
+               : EAI_NONAME;
+  if (failed != 0) {
+    return {Code::usage, "`" + settings.listen + "` is not HOST:PORT of this machine"};
+  }
+  const std::unique_ptr<addrinfo, decltype(&freeaddrinfo)> address_info(found, &freeaddrinfo);
+  unsigned flags = MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_ERROR_LOG;
+  if (found->ai_family == AF_INET6) flags |= MHD_USE_IPv6;
+  std::vector<MHD_OptionItem> options;
+  const bool secure = !settings.certificate.empty();
+  if (secure) {
+    flags |= MHD_USE_TLS;
+    options.push_back({MHD_OPTION_HTTPS_MEM_CERT, 0, settings.certificate.data()});
+    options.push_back({MHD_OPTION_HTTPS_MEM_KEY, 0, settings.certificate_key.data()});
+  }
+  options.push_back({MHD_OPTION_END, 0, nullptr});
+  const auto log_it = [](void* state, const char* format, va_list arguments) {
+    static_cast<State*>(state)->log(format, arguments);
+  };
+  errno = 0;
+  daemon = MHD_start_daemon(
+      flags, 0, nullptr, nullptr, &State::handle, this, MHD_OPTION_EXTERNAL_LOGGER,
+      static_cast<void (*)(void*, const char*, va_list)>(log_it), this, MHD_OPTION_SOCK_ADDR,
+      found->ai_addr, MHD_OPTION_CONNECTION_MEMORY_LIMIT, kConnectionBytes,
+      MHD_OPTION_CONNECTION_LIMIT, settings.connections_max, MHD_OPTION_CONNECTION_TIMEOUT,
+      static_cast<unsigned>(settings.idle_timeout / std::chrono::seconds(1)),
+      MHD_OPTION_NOTIFY_COMPLETED, &State::completed, this, MHD_OPTION_NOTIFY_CONNECTION,
+      &State::connected, this, MHD_OPTION_UNESCAPE_CALLBACK, &keep_escapes, nullptr,
+      MHD_OPTION_STRICT_FOR_CLIENT, 1, MHD_OPTION_ARRAY, options.data(), MHD_OPTION_END);
+  if (daemon == nullptr) {
+    const std::string why = errno != 0 ? std::strerror(errno) : "the certificate is no good";
+    return {errno != 0 ? Code::unavailable : Code::usage,
+            "cannot serve HTTP on " + settings.listen + ": " + why};
+  }
+  const auto* port = MHD_get_daemon_info(daemon, MHD_DAEMON_INFO_BIND_PORT);
+  const std::string host = settings.listen.substr(0, settings.listen.rfind(':'));
+  address = (secure ? "https://" : "http://") + host + ":" + std::to_string(port->port);
+  descriptor = MHD_get_daemon_info(daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd;
+  watching.watch(descriptor, [this] { serve(); });
+  serve_after(Duration::zero());
+  return {};
+}
+
+HttpServer::State::~State() {
+  if (daemon == nullptr) return;
+  idle = nullptr;
+  for (HttpExchange* const exchange : exchanges) exchange->abandon();
+  bus.cancel(timer);
+  watching.unwatch(descriptor);
+  MHD_stop_daemon(daemon);
+}
+
+// Never from inside a flow, since it ends those whose client is gone.
+void HttpServer::State::serve() {
+  for (int i = 0; i < kRoundsMax; ++i) {
+    due = false;
+    MHD_run(daemon);
+    MHD_UNSIGNED_LONG_LONG wait_ms = 0;
+    const bool timed = MHD_get_timeout(daemon, &wait_ms) == MHD_YES;
+    if (due || (timed && wait_ms == 0)) continue;
+    return serve_after(timed ? std::chrono::milliseconds(wait_ms) : kRoundPause);
+  }
+  serve_after(Duration::zero());
+}
+
+void HttpServer::State::serve_after(Duration wait) {
+  host.traffic.connections -= connections;
+  connections = MHD_get_daemon_info(daemon, MHD_DAEMON_INFO_CURRENT_CONNECTIONS)->num_connections;
+  host.traffic.connections += connections;
+  bus.cancel(timer);
+  timer = bus.after(wait, [this] { serve(); });
+}
+
+// Its descriptor does not tell of connections that go on.
+void HttpServer::State::serve_soon() {
+  if (!std::exchange(due, true)) serve_after(Duration::zero());
+}
+
+HttpServer::HttpServer(Bus& bus, Watching& watching, Traffic& traffic, HttpSettings settings,
+                       Answer answer)
+    : state_(std::make_unique<State>(bus, watching, traffic, std::move(settings),
+                                     std::move(answer))) {}
+
+HttpServer::~HttpServer() = default;
+
+Result<void> HttpServer::start() {
+  return state_->start();
+}
+
+void HttpServer::use(std::shared_ptr<const Certificate> certificate) {
+  state_->certificate = std::move(certificate);
+}
+
+void HttpServer::finish(std::function<void()> idle) {
+  if (state_->daemon != nullptr) {
+    const MHD_socket listening = MHD_quiesce_daemon(state_->daemon);
+    if (listening != MHD_INVALID_SOCKET) close(listening);
+  }
+  if (state_->exchanges.empty()) return idle();
+  state_->idle = std::move(idle);
+  for (HttpExchange* const exchange : state_->exchanges) exchange->end_stream();
+}
+
+const std::string& HttpServer::address() const {
+  return state_->address;
+}
+
+uint16_t HttpServer::port() const {
+  return MHD_get_daemon_info(state_->daemon, MHD_DAEMON_INFO_BIND_PORT)->port;
+}
+
+}  // namespace dfs::gateway

@@ -1,0 +1,56 @@
+// Shows and changes with which users a file or a tree is shared.
+#include "actors/gateway/rest/access_lists.h"
+#include "actors/gateway/rest/granting.h"
+#include "actors/gateway/rest/handlers.h"
+#include "actors/gateway/rest/views.h"
+
+namespace dfs::gateway {
+
+namespace {
+
+Task<Result<AccessView>> access_view(Client& client, std::string path) {
+  DFS_AWAIT_VALUE(const StatReply about, client.stat(Stat{path}));
+  GetUserNames wanted;
+  for (const AclEntry& entry : about.acl) {
+    if (entry.tag == AclTag::user && entry.id != about.info.uid) wanted.uids.push_back(entry.id);
+  }
+  DFS_AWAIT_VALUE(const UserNames known, client.user_names(wanted));
+  AccessView view;
+  for (const UserName& name : known.names) {
+    const uint32_t rights = rights_of_user(about.acl, name.uid).value_or(kShutOut);
+    if (rights == kShutOut) continue;
+    const bool reads = (rights & kMayRead) != 0;
+    view.users.push_back({name.user, (rights & kMayWrite) != 0 ? "write"
+                                     : reads                   ? "read"
+                                                               : "pass"});
+  }
+  DFS_AWAIT_VALUE(view.way, private_way(client, path));
+  co_return view;
+}
+
+Task<Result<AccessView>> grant_tree(Call call) {
+  Client& client = call.client();
+  DFS_AWAIT_VALUE(const AccessOrder order, body_as<AccessOrder>(call));
+  DFS_AWAIT_VALUE(const UserNames known, client.user_names({{}, {order.user}}));
+  if (known.names.empty()) co_return Error{Code::not_found, "there is no user " + order.user};
+  std::optional<uint32_t> rights;
+  if (order.right != "none") rights = order.right == "read" ? kMayRead : kMayRead | kMayWrite;
+  DFS_AWAIT_VALUE(const std::string root, client.resolve(ResolvePath{call.path}));
+  DFS_AWAIT_VALUE(const uint64_t skipped,
+                  share_tree(client, root, known.names.front().uid, rights));
+  DFS_AWAIT_VALUE(AccessView view, access_view(client, root));
+  view.skipped = skipped;
+  co_return view;
+}
+
+}  // namespace
+
+Task<HttpResponse> show_access(Call call) {
+  co_return answer_of(DFS_AWAIT(access_view(call.client(), call.path)));
+}
+
+Task<HttpResponse> change_access(Call call) {
+  co_return answer_of(DFS_AWAIT(grant_tree(call)));
+}
+
+}  // namespace dfs::gateway

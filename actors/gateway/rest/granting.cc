@@ -1,0 +1,223 @@
+#include "actors/gateway/rest/granting.h"
+
+#include <algorithm>
+#include <set>
+
+#include "actors/client/ask.h"
+#include "actors/client/deep_paths.h"
+#include "actors/client/trees/tree_walk.h"
+#include "actors/gateway/common/paths.h"
+#include "actors/gateway/rest/access_lists.h"
+#include "messages/doors/inodes.h"
+
+namespace dfs::gateway {
+
+namespace {
+
+// The read and write rights in the entry of `uid`, whatever the mask says.
+std::optional<uint32_t> given_to(const AccessList& list, uint32_t uid) {
+  for (const AclEntry& entry : list) {
+    if (entry.tag == AclTag::user && entry.id == uid) return entry.rights & (kMayRead | kMayWrite);
+  }
+  return std::nullopt;
+}
+
+// Changes what one user may do.
+class Granting {
+ public:
+  Granting(Client& client, uint32_t uid) : client_(client), uid_(uid) {}
+
+  // `rights`: none takes them away.
+  Task<Result<void>> run(std::string root, std::optional<uint32_t> rights) {
+    DFS_AWAIT_VALUE(const std::vector<std::string> way, private_way(client_, root));
+    // The root comes first: that fails before any other change, if it is not the asker's.
+    DFS_AWAIT_OK(grant(root, rights || way.empty() ? rights : kShutOut));
+    DFS_AWAIT_OK(grant_below(root, rights));
+    // From the bottom up, so the way opens when all beside it is shut.
+    for (auto directory = way.rbegin(); directory != way.rend(); ++directory) {
+      DFS_AWAIT_OK(rights ? let_pass(*directory) : close_if_unused(*directory));
+    }
+    co_return Result<void>();
+  }
+
+  // `moved` has left a directory that passes on `before`, for one that passes on `after`.
+  Task<Result<void>> follow(std::string moved, std::optional<uint32_t> before,
+                            std::optional<uint32_t> after) {
+    if (before == after) co_return Result<void>();
+    DFS_AWAIT_VALUE(const StatReply about, client_.stat(Stat{moved}));
+    const uint32_t has = given_to(about.acl, uid_).value_or(kShutOut);
+    const bool gains = after.value_or(kShutOut) != kShutOut;
+    const bool on_a_way = has == kShutOut && rights_of_user(about.acl, uid_) == kMayPass;
+    const bool by_itself = has != kShutOut && has != before;
+    if (about.info.type == FileType::link || by_itself || (on_a_way && !gains)) {
+      co_return Result<void>();
+    }
+    DFS_CO_CHECK(unless_foreign(DFS_AWAIT(grant(moved, after))));
+    if (gains || has != kShutOut) DFS_AWAIT_OK(grant_below(moved, gains ? after : std::nullopt));
+    co_return Result<void>();
+  }
+
+  uint64_t skipped() const { return skipped_; }
+
+ private:
+  Task<Result<void>> grant_below(std::string root, std::optional<uint32_t> rights) {
+    TreeWalk walk(client_, {root});
+    while (true) {
+      DFS_AWAIT_VALUE(const std::optional<WalkedEntry> entry, walk.next());
+      if (!entry) break;
+      if (entry->path == root || entry->info.type == FileType::link) continue;
+      if (!rights && !entry->info.has_acl) continue;
+      if (is_deep(entry->path)) {  // no change can name it
+        ++skipped_;
+        continue;
+      }
+      DFS_CO_CHECK(unless_foreign(DFS_AWAIT(grant(entry->path, rights))));
+    }
+    co_return Result<void>();
+  }
+
+  Result<void> unless_foreign(Result<void> changed) {
+    if (changed.code() == Code::denied) ++skipped_;
+    const bool passes = changed.code() == Code::denied || changed.code() == Code::not_found;
+    return passes ? Result<void>() : changed;
+  }
+
+  Task<Result<void>> set_lists(std::string path, AccessList list, AccessList for_new) {
+    SetAttributes change{std::move(path)};
+    change.set_acl = true;
+    change.acl = std::move(list);
+    change.set_default_acl = !for_new.empty();
+    change.default_acl = std::move(for_new);
+    DFS_AWAIT_OK(client_.set_attributes(change, Links::refused));
+    co_return Result<void>();
+  }
+
+  // A directory passes the right on to new entries, and keeps them open to its owner.
+  Task<Result<void>> grant(std::string path, std::optional<uint32_t> rights) {
+    DFS_AWAIT_VALUE(const StatReply about, client_.stat(Stat{path}));
+    const InodeInfo& info = about.info;
+    const bool directory = info.type == FileType::directory;
+    const bool gives = rights.value_or(kShutOut) != kShutOut;
+    if (gives && (directory || (info.mode & 0100) != 0)) *rights |= kMayPass;
+    AccessList for_new = about.default_acl;
+    if (directory && (gives || !for_new.empty())) {
+      for_new = with_user(for_new, info.plain_mode(), uid_, rights);
+    }
+    if (directory && gives && (*rights & kMayWrite) != 0) {
+      for_new = with_user(for_new, 0, info.uid, rights);
+    }
+    co_return DFS_AWAIT(set_lists(path, with_user(about.acl, info.mode, uid_, rights), for_new));
+  }
+
+  Task<Result<void>> let_pass(std::string directory) {
+    DFS_AWAIT_VALUE(const StatReply about, client_.stat(Stat{directory}));
+    const bool passes = (rights_of_user(about.acl, uid_).value_or(kShutOut) & kMayPass) != 0;
+    if (passes || about.info.uid == uid_) co_return Result<void>();
+    const AccessList for_new = with_user(about.default_acl, 0755, uid_, kShutOut);
+    DFS_AWAIT_OK(
+        set_lists(directory, with_user(about.acl, about.info.mode, uid_, kShutOut), for_new));
+    for (ListReply page{{}, true}; page.more;) {
+      const std::string after = page.entries.empty() ? "" : page.entries.back().name;
+      DFS_AWAIT_VALUE(page, client_.list(List{directory, after}));
+      for (const ListEntry& entry : page.entries) {
+        const InodeInfo& info = entry.info;
+        if (info.type == FileType::link || (info.mode & 7) == 0 || info.uid == uid_) continue;
+        const std::string beside = path_in(directory, entry.name);
+        const Result<void> shut = DFS_AWAIT(shut_out(beside));
+        if (shut.code() == Code::denied) {
+          co_return Error{Code::denied, "sharing would also open " + beside +
+                                            ", which is not yours; move it away first"};
+        }
+        if (shut.code() != Code::not_found) DFS_CO_CHECK(shut);
+      }
+    }
+    co_return DFS_AWAIT(
+        set_lists(directory, with_user(about.acl, about.info.mode, uid_, kMayPass), {}));
+  }
+
+  // The way closes with the last thing that it leads to.
+  Task<Result<void>> close_if_unused(std::string directory) {
+    DFS_AWAIT_VALUE(const StatReply about, client_.stat(Stat{directory}));
+    if (rights_of_user(about.acl, uid_) != kMayPass) co_return Result<void>();
+    for (ListReply page{{}, true}; page.more;) {
+      const std::string after = page.entries.empty() ? "" : page.entries.back().name;
+      DFS_AWAIT_VALUE(page, client_.list(List{directory, after}));
+      for (const ListEntry& entry : page.entries) {
+        if (!entry.info.has_acl) continue;
+        const auto found = DFS_AWAIT(client_.stat(Stat{path_in(directory, entry.name)}));
+        if (!found && found.code() != Code::not_found) co_return found.error();
+        if (found && rights_of_user(found->acl, uid_) > kShutOut) co_return Result<void>();
+      }
+    }
+    const AccessList closed = with_user(about.acl, about.info.mode, uid_, kShutOut);
+    co_return unless_foreign(DFS_AWAIT(set_lists(directory, closed, {})));
+  }
+
+  Task<Result<void>> shut_out(std::string path) {
+    DFS_AWAIT_VALUE(const StatReply about, client_.stat(Stat{path}));
+    if (rights_of_user(about.acl, uid_)) co_return Result<void>();
+    co_return DFS_AWAIT(set_lists(path, with_user(about.acl, about.info.mode, uid_, kShutOut), {}));
+  }
+
+  Client& client_;
+  const uint32_t uid_;
+  uint64_t skipped_ = 0;
+};
+
+Task<Result<void>> reshare(Client& client, std::string left, std::string moved) {
+  DFS_AWAIT_VALUE(const StatReply before, client.stat(Stat{left}));
+  DFS_AWAIT_VALUE(const StatReply after, client.stat(Stat{parent_of(moved)}));
+  std::set<uint32_t> users;
+  for (const AccessList* list : {&before.default_acl, &after.default_acl}) {
+    for (const AclEntry& entry : *list) {
+      if (entry.tag == AclTag::user) users.insert(entry.id);
+    }
+  }
+  for (const uint32_t uid : users) {
+    Granting granting(client, uid);
+    DFS_AWAIT_OK(granting.follow(moved, given_to(before.default_acl, uid),
+                                 given_to(after.default_acl, uid)));
+  }
+  co_return Result<void>();
+}
+
+}  // namespace
+
+Task<Result<std::vector<std::string>>> private_way(Client& client, std::string path) {
+  std::vector<std::string> above;
+  size_t hidden = 0;
+  while (path != "/") {
+    path = parent_of(path);
+    above.push_back(path);
+    DFS_AWAIT_VALUE(const InodeInfo info, client.stat(path));
+    if ((info.plain_mode() & 011) == 0) hidden = above.size();
+  }
+  above.resize(hidden);
+  std::reverse(above.begin(), above.end());
+  co_return above;
+}
+
+Task<Result<uint64_t>> share_tree(Client& client, std::string root, uint32_t uid,
+                                  std::optional<uint32_t> rights) {
+  Granting granting(client, uid);
+  DFS_AWAIT_OK(granting.run(std::move(root), rights));
+  co_return granting.skipped();
+}
+
+Task<Result<RenameReply>> move_and_reshare(Client& client, Rename request, LockOptions lock) {
+  DFS_AWAIT_VALUE(const RenameReply reply, client.rename(request, lock));
+  if (parent_of(request.from) == parent_of(request.to)) co_return reply;
+  const Result<void> shared = DFS_AWAIT(reshare(client, parent_of(request.from), request.to));
+  if (shared || !is_retryable(shared.code())) co_return reply;
+  co_return Error{shared.code(), request.from + " is now " + request.to +
+                                     ", but may be shared as before: " + shared.error().text};
+}
+
+Task<Result<void>> check_may_write(Client& client, std::string path) {
+  DFS_AWAIT_VALUE(const std::string real, client.resolve(ResolvePath{std::move(path)}));
+  const LookUp asking{.at = {kRootIno, real}, .rights = kMayWrite};
+  DFS_AWAIT_OK(ask_within(client, asking, Duration::zero()));
+  co_return Result<void>();
+}
+
+}  // namespace dfs::gateway

@@ -1,0 +1,119 @@
+// Looking around: searches, and where a file is kept.
+#include <fnmatch.h>
+
+#include <map>
+
+#include "actors/gateway/common/paths.h"
+#include "actors/gateway/rest/handlers.h"
+#include "actors/gateway/rest/views.h"
+
+namespace dfs::gateway {
+
+namespace {
+
+constexpr size_t kFoundMax = 1000;
+constexpr size_t kDirectoriesMax = 10'000;  // that one search looks into
+
+template <class T>
+std::string field(const char* name, T value) {
+  return "\"" + std::string(name) + "\":" + value;
+}
+const char* json_of(bool value) {
+  return value ? "true" : "false";
+}
+
+// Which nodes hold which blocks, and what that comes to.
+std::string blocks_json(const FileSurvey& file) {
+  struct Share {
+    uint64_t blocks = 0;
+    uint64_t bytes = 0;
+  };
+  std::map<NodeId, Share> shares;
+  std::string blocks;
+  uint32_t wanted = 0;
+  for (const BlockSurvey& block : file.blocks) {
+    wanted = std::max(wanted, block.wanted);
+    std::string nodes;
+    for (const NodeId node : block.nodes_with(CopyState::good)) {
+      nodes += (nodes.empty() ? "" : ",") + std::to_string(node);
+      ++shares[node].blocks;
+      shares[node].bytes += block.length;
+    }
+    blocks += (blocks.empty() ? "{" : ",{") + field("index", std::to_string(block.index)) + "," +
+              field("group", std::to_string(block.group)) + "," +
+              field("length", std::to_string(block.length)) + "," +
+              field("nodes", "[" + nodes + "]") + "}";
+  }
+  std::string nodes;
+  for (const auto& [node, share] : shares) {
+    nodes += (nodes.empty() ? "\"" : ",\"") + std::to_string(node) + "\":{" +
+             field("blocks", std::to_string(share.blocks)) + "," +
+             field("bytes", std::to_string(share.bytes)) + "}";
+  }
+  const std::string copies = file.blocks.empty() ? "0" : std::to_string(file.copies_min());
+  const std::string durability = field("complete", json_of(file.complete())) + "," +
+                                 field("copies", copies) + "," +
+                                 field("copies_wanted", std::to_string(wanted)) + "," +
+                                 field("checksum_right", json_of(file.checksum_right)) + "," +
+                                 field("verified_ms", std::to_string(file.verified_ms()));
+  return "{" + field("durability", "{" + durability + "}") + "," +
+         field("nodes", "{" + nodes + "}") + "," + field("blocks", "[" + blocks + "]") + "}\n";
+}
+
+struct Search {
+  std::string pattern;
+  size_t limit;
+  FoundView view;
+  std::vector<std::string> directories;  // still to be looked into, behind those that were
+
+  void take(const std::string& directory, const std::vector<ListEntry>& entries) {
+    for (const ListEntry& entry : entries) {
+      const std::string path = path_in(directory, entry.name);
+      if (entry.info.type == FileType::directory) directories.push_back(path);
+      if (fnmatch(pattern.c_str(), entry.name.c_str(), FNM_CASEFOLD) != 0) continue;
+      view.more = view.entries.size() == limit;
+      if (view.more) return;
+      const EntryView known = view_of(path, entry.info);
+      view.entries.push_back(
+          {path, known.type, known.size, known.mode, known.uid, known.modified_ms});
+    }
+    view.more = directories.size() > kDirectoriesMax;
+  }
+};
+
+}  // namespace
+
+Task<HttpResponse> show_blocks(Call call) {
+  const Result<FileSurvey> file = DFS_AWAIT(call.client().survey(call.path));
+  if (!file) co_return error_response(file.error());
+  HttpResponse response;
+  response.headers = {{"Content-Type", "application/json"}, {"Cache-Control", "no-store"}};
+  response.body = blocks_json(*file);
+  co_return response;
+}
+
+Task<HttpResponse> find_entries(Call call) {
+  const std::string pattern = call.request->parameter("name");
+  const Result<uint64_t> limit = number_of(*call.request, "limit", 100, kFoundMax);
+  if (!limit) co_return error_response(limit.error());
+  if (pattern.empty()) {
+    co_return error_response(Error{Code::invalid, "?name= is missing: a pattern as *.txt"});
+  }
+  Search search{pattern, *limit, {}, {call.path}};
+  for (size_t i = 0; i < search.directories.size() && !search.view.more; ++i) {
+    const std::string directory = search.directories[i];
+    std::string after;
+    for (bool more = true; more && !search.view.more;) {
+      const Result<ListReply> page = DFS_AWAIT(call.client().list(List{directory, after}));
+      // Others may be closed to who asks, or gone meanwhile.
+      if (!page && i == 0) co_return error_response(page.error());
+      if (!page) break;
+      search.take(directory, page->entries);
+      more = page->more && !page->entries.empty();
+      if (more) after = page->entries.back().name;
+    }
+  }
+  co_return json_response(search.view);
+}
+
+}  // namespace dfs::gateway

@@ -1,0 +1,207 @@
+#include "actors/gateway/rest/routes.h"
+
+#include <array>
+
+#include "messages/cluster/space.h"
+
+namespace dfs::gateway {
+
+namespace {
+
+constexpr const char* kConditions =
+    "If-Match If-None-Match If-Modified-Since If-Unmodified-Since If-Range Range";
+
+#define DFS_NAMED(flow) (NamedHandler{flow, #flow})
+
+constexpr std::array kRoutes = {
+    Route{"GET", "/api/v1/welcome", DFS_NAMED(show_welcome),
+          "who is logged in, and whether strangers may sign up", "", nullptr,
+          schema_of<WelcomeView>}
+        .with(Admission::anybody),
+    Route{"POST", "/api/v1/session", DFS_NAMED(log_in), "log in", "", schema_of<Credentials>,
+          schema_of<SessionView>}
+        .with(Admission::anybody),
+    Route{"GET", "/api/v1/session", DFS_NAMED(show_session), "who is logged in", "", nullptr,
+          schema_of<SessionView>},
+    Route{"PUT", "/api/v1/session", DFS_NAMED(change_password), "change one's password", "",
+          schema_of<NewPassword>, schema_of<SessionView>},
+    Route{"DELETE", "/api/v1/session", DFS_NAMED(log_out), "log out"},
+    Route{"POST", "/api/v1/users", DFS_NAMED(sign_up), "become a user, and log in", "",
+          schema_of<Credentials>, schema_of<SessionView>}
+        .with(Admission::anybody),
+
+    Route{"GET", "/api/v1/files{path}", DFS_NAMED(get_file), "the content of a file",
+          "at download preview", nullptr, nullptr, kConditions, "206 304 412 416"},
+    Route{"PUT", "/api/v1/files{path}", DFS_NAMED(put_file), "give a file new content", "parents",
+          nullptr, schema_of<ChangeView>,
+          "If-Match If-None-Match If-Unmodified-Since X-ZDFS-Mode X-ZDFS-Mtime X-OC-Mtime",
+          "201 412"},
+    Route{"DELETE", "/api/v1/files{path}", DFS_NAMED(remove_entry), "remove a file or a directory",
+          "recursive", nullptr, schema_of<RemovedView>,
+          "If-Match If-None-Match If-Unmodified-Since", "412"},
+    Route{"GET", "/api/v1/stat{path}", DFS_NAMED(stat_entry), "what is at a path", "at", nullptr,
+          schema_of<EntryView>},
+    Route{"GET", "/api/v1/list{path}", DFS_NAMED(list_directory), "a page of a directory, by name",
+          "after limit at", nullptr, schema_of<ListView>},
+    Route{"GET", "/api/v1/find{path}", DFS_NAMED(find_entries),
+          "names below a directory that fit a pattern", "name limit", nullptr,
+          schema_of<FoundView>},
+    Route{"POST", "/api/v1/mkdir{path}", DFS_NAMED(make_directory), "make a directory", "parents",
+          nullptr, schema_of<ChangeView>, "X-ZDFS-Mode X-ZDFS-Mtime X-OC-Mtime", "201"},
+    Route{"POST", "/api/v1/move", DFS_NAMED(move_entry), "rename or move", "", schema_of<MoveOrder>,
+          schema_of<ChangeView>},
+    Route{"POST", "/api/v1/copy", DFS_NAMED(copy_entry), "copy a file, without moving its content",
+          "at", schema_of<MoveOrder>, schema_of<ChangeView>},
+    Route{"GET", "/api/v1/zip{path}", DFS_NAMED(get_zip), "a directory as a ZIP archive", "at"},
+    Route{"POST", "/api/v1/zip{path}", NamedHandler{get_zip, "get_zip_of_selection"},
+          "the entries that a form with fields `name` selects, as a ZIP archive", "at"}
+        .with(Admission::form),
+
+    Route{"OPTIONS", "/api/v1/uploads{path}", DFS_NAMED(describe_uploads),
+          "the version and the extensions of tus", "", nullptr, nullptr, "", "204"},
+    Route{"POST", "/api/v1/uploads{path}", DFS_NAMED(begin_upload),
+          "begin an upload that can be continued", "parents", nullptr, nullptr,
+          "Upload-Length X-ZDFS-Mode X-ZDFS-Mtime X-OC-Mtime", "201"},
+    Route{"GET", "/api/v1/uploads{path}", DFS_NAMED(show_upload),
+          "how much of an upload is stored"},
+    Route{"PATCH", "/api/v1/uploads{path}", DFS_NAMED(continue_upload), "add bytes to an upload",
+          "", nullptr, nullptr, "Upload-Offset", "204"},
+    Route{"DELETE", "/api/v1/uploads{path}", DFS_NAMED(cancel_upload), "give an upload up", "",
+          nullptr, nullptr, "", "204"},
+
+    Route{"GET", "/api/v1/access{path}", DFS_NAMED(show_access),
+          "the users with whom this is shared", "", nullptr, schema_of<AccessView>},
+    Route{"POST", "/api/v1/access{path}", DFS_NAMED(change_access),
+          "share this and all below it with a user", "", schema_of<AccessOrder>,
+          schema_of<AccessView>},
+    Route{"POST", "/api/v1/link{path}", DFS_NAMED(make_link), "make a short link for others", "",
+          schema_of<LinkOrder>, schema_of<LinkView>, "", "201"},
+    Route{"GET", "/api/v1/links", DFS_NAMED(list_links), "one's own short links", "", nullptr,
+          schema_of<LinksView>},
+    Route{"DELETE", "/api/v1/links/{id}", DFS_NAMED(end_link), "end a short link", "", nullptr,
+          schema_of<LogOutReply>},
+    Route{"POST", "/s/{code}/visit", DFS_NAMED(visit_link), "open a short link", "",
+          schema_of<VisitOrder>, schema_of<VisitView>}
+        .with(Admission::anybody),
+    Route{"GET", "/s/{code}/list{path}", DFS_NAMED(list_in_link), "a page of a shared directory",
+          "after", nullptr, schema_of<VisitedList>}
+        .with(Admission::anybody),
+    Route{"GET", "/s/{code}/files{path}", DFS_NAMED(get_file_in_link), "a shared file",
+          "download preview", nullptr, nullptr, kConditions, "206 304 412 416"}
+        .with(Admission::anybody),
+    Route{"GET", "/s/{code}/zip{path}", DFS_NAMED(get_zip_in_link),
+          "a shared directory as a ZIP archive"}
+        .with(Admission::anybody),
+
+    Route{"GET", "/api/v1/trash{path}", DFS_NAMED(list_trash), "what was removed below a directory",
+          "until", nullptr, schema_of<TrashView>},
+    Route{"DELETE", "/api/v1/history{path}", DFS_NAMED(forget_entry),
+          "forget former versions, or what was removed, for good", "at", nullptr,
+          schema_of<ForgetHistoryReply>},
+    Route{"GET", "/api/v1/history{path}", DFS_NAMED(show_history),
+          "what a name stood for, and when", "", nullptr, schema_of<HistoryView>},
+    Route{"POST", "/api/v1/restore{path}", DFS_NAMED(restore_entry), "bring back what was there",
+          "at parents", nullptr, schema_of<RestoredView>},
+    Route{"GET", "/api/v1/blocks{path}", DFS_NAMED(show_blocks), "where the blocks of a file are"},
+    Route{"POST", "/api/v1/share{path}", DFS_NAMED(share_entry),
+          "make a link for others to read this", "", schema_of<ShareOrder>, schema_of<ShareView>},
+    Route{"GET", "/share/{link}", DFS_NAMED(get_shared), "what such a link leads to", "", nullptr,
+          nullptr, kConditions, "206 304 412 416"}
+        .with(Admission::anybody),
+    Route{"GET", "/api/v1/events", DFS_NAMED(follow_events), "what happens, as server-sent events",
+          "since path follow"},
+
+    Route{"GET", "/api/v1/cluster", DFS_NAMED(show_cluster), "the state of the cluster", "",
+          nullptr, schema_of<ClusterStatus>},
+    Route{"GET", "/api/v1/nodes", DFS_NAMED(list_nodes), "storage nodes", "", nullptr,
+          schema_of<NodesView>},
+    Route{"POST", "/api/v1/nodes", DFS_NAMED(create_node), "have an agent start a storage node", "",
+          schema_of<NodeOrder>, schema_of<CreateNodeReply>},
+    Route{"POST", "/api/v1/nodes/{node}/drain", DFS_NAMED(drain_node),
+          "have a node hand over all it has", "", nullptr, schema_of<ChangeNodeReply>},
+    Route{"POST", "/api/v1/nodes/{node}/undrain", DFS_NAMED(undrain_node),
+          "have it keep what it has", "", nullptr, schema_of<ChangeNodeReply>},
+    Route{"POST", "/api/v1/nodes/{node}/remove", DFS_NAMED(remove_node),
+          "part with an empty node for ever", "", nullptr, schema_of<ChangeNodeReply>},
+    Route{"GET", "/api/v1/heads", DFS_NAMED(list_heads), "heads, and who leads", "", nullptr,
+          schema_of<HeadList>},
+    Route{"GET", "/api/v1/tasks", DFS_NAMED(list_tasks), "work in the background", "", nullptr,
+          schema_of<TaskList>},
+    Route{"POST", "/api/v1/tasks{path}", DFS_NAMED(control_task),
+          "start, pause, resume, abort or limit it", "", schema_of<TaskOrder>,
+          schema_of<ControlTaskReply>},
+    Route{"GET", "/api/v1/locks", DFS_NAMED(list_locks), "who holds what, and who waits", "after",
+          nullptr, schema_of<LockList>},
+    Route{"GET", "/api/v1/agents", DFS_NAMED(list_agents), "who could start storage nodes", "",
+          nullptr, schema_of<AgentList>},
+    Route{"GET", "/api/v1/users", DFS_NAMED(list_users),
+          "users; of others than oneself for administrators", "after", nullptr,
+          schema_of<UserList>},
+    Route{"GET", "/api/v1/user-names", DFS_NAMED(name_users), "the names of these user numbers",
+          "uids", nullptr, schema_of<UserNames>},
+    Route{"PUT", "/api/v1/users/{user}", DFS_NAMED(add_user), "add a user with a home", "",
+          schema_of<UserOrder>, schema_of<UserReply>, "", "201"},
+    Route{"PATCH", "/api/v1/users/{user}", DFS_NAMED(change_user),
+          "change a user, and end their sessions", "", schema_of<UserOrder>, schema_of<UserReply>},
+    Route{"DELETE", "/api/v1/users/{user}", DFS_NAMED(remove_user),
+          "remove a user; their files stay", "", nullptr, schema_of<UserReply>},
+    Route{"PUT", "/api/v1/sign-up", DFS_NAMED(set_sign_up), "open or close the sign-up", "",
+          schema_of<SignUpOrder>, schema_of<SetSignUpReply>},
+    Route{"GET", "/api/v1/quotas", DFS_NAMED(list_quotas), "quotas and their use", "", nullptr,
+          schema_of<QuotasView>},
+    Route{"PUT", "/api/v1/quotas", DFS_NAMED(set_quota), "set or remove a quota", "",
+          schema_of<QuotaOrder>, schema_of<SetQuotaReply>},
+    Route{"PATCH", "/api/v1/pools/{pool}", DFS_NAMED(change_pool), "change the copies of a pool",
+          "", schema_of<PoolOrder>, schema_of<SetPoolReply>},
+    Route{"DELETE", "/api/v1/locks/{lock}", DFS_NAMED(break_lock), "break a lock", "", nullptr,
+          schema_of<ReleaseLockReply>},
+
+    Route{"GET", "/api/v1/openapi.json", DFS_NAMED(describe_interface), "this description"},
+    Route{"GET", "/metrics", DFS_NAMED(show_metrics), "numbers for Prometheus"},
+    Route{"GET", "/health/live", DFS_NAMED(show_alive), "whether the gateway runs"},
+    Route{"GET", "/health/ready", DFS_NAMED(show_ready), "whether it reaches the cluster"},
+};
+
+#undef DFS_NAMED
+
+// Whether `path` fits `pattern`. Then `match` has what the braces stand for.
+bool fits(std::string_view pattern, std::string_view path, Match& match) {
+  const size_t open = pattern.find('{');
+  if (open == pattern.npos) return pattern == path;
+  if (!path.starts_with(pattern.substr(0, open))) return false;
+  path.remove_prefix(open);
+  pattern.remove_prefix(open);
+  if (pattern == "{path}") {
+    if (path.size() > 1 && path.ends_with('/')) path.remove_suffix(1);
+    match.path = path.empty() ? "/" : path;
+    return match.path.starts_with('/') || path.starts_with("bytes:/");
+  }
+  if (pattern == "{link}") {
+    match.path = path;
+    return true;
+  }
+  match.name = path.substr(0, path.find('/'));
+  return !match.name.empty() &&
+         fits(pattern.substr(pattern.find('}') + 1), path.substr(match.name.size()), match);
+}
+
+}  // namespace
+
+std::span<const Route> routes() {
+  return kRoutes;
+}
+
+Match find_route(std::string_view method, std::string_view path) {
+  Match match;
+  // What is said of a file without its content is said by the same flow.
+  if (method == "HEAD") method = "GET";
+  for (const Route& route : kRoutes) {
+    Match found{&route, {}, {}, {}};
+    if (!fits(route.path, path, found)) continue;
+    if (method == route.method) return found;
+    match.allowed += (match.allowed.empty() ? "" : ", ") + std::string(route.method);
+  }
+  return match;
+}
+
+}  // namespace dfs::gateway

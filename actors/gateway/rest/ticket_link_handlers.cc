@@ -1,0 +1,87 @@
+// Links whose address is a ticket. Programs use them; the console makes those of link_handlers.cc.
+#include "actors/gateway/common/paths.h"
+#include "actors/gateway/rest/handlers.h"
+#include "actors/gateway/rest/views.h"
+#include "messages/crypto/ticket_text.h"
+#include "messages/ticket.h"
+#include "messages/users.h"
+
+namespace dfs::gateway {
+
+namespace {
+
+// A page of links, without a script, for those who were given one to a directory.
+Task<HttpResponse> shared_directory(Call call, std::string address) {
+  std::string rows;
+  std::string after;
+  while (true) {
+    const Result<ListReply> page = DFS_AWAIT(call.client().list(List{call.path, after}));
+    if (!page) co_return error_response(page.error());
+    for (const ListEntry& entry : page->entries) {
+      std::string name;
+      for (const char c : entry.name) {
+        name += c == '<' ? "&lt;" : c == '&' ? "&amp;" : std::string(1, c);
+      }
+      rows += "<li><a href=\"" + address + "/" + encoded(entry.name) + "\">" + name + "</a></li>\n";
+      after = entry.name;
+    }
+    if (!page->more || page->entries.empty()) break;
+  }
+  HttpResponse response;
+  response.headers = {{"Content-Type", "text/html; charset=utf-8"}, {"Cache-Control", "no-store"}};
+  response.body =
+      "<!doctype html>\n<meta charset=\"utf-8\"><title>ZDFS</title>\n<ul>\n" + rows + "</ul>\n";
+  co_return response;
+}
+
+}  // namespace
+
+// The link holds a ticket for this one thing, so that it works wherever a gateway is, until it ends
+// or `dfsctl token remove` ends it.
+Task<HttpResponse> share_entry(Call call) {
+  const Result<ShareOrder> order = DFS_AWAIT(body_as<ShareOrder>(call));
+  if (!order) co_return error_response(order.error());
+  const int64_t lasts_ms = order->expires_ms - call.session->bus.wall_ms();
+  const AddServiceToken request{"", kLinkTokenLabel + name_in(call.path), call.path, true,
+                                lasts_ms};
+  if (const char* why = request.invalid()) {
+    co_return error_response(Error{Code::invalid, why});
+  }
+  const Result<InodeInfo> info = DFS_AWAIT(call.client().stat(call.path));
+  if (!info) co_return error_response(info.error());
+  const Result<TicketReply> token = DFS_AWAIT(call.client().add_service_token(request));
+  if (!token) co_return error_response(token.error());
+  const std::string name = call.path == "/" ? "files" : encoded(name_in(call.path));
+  co_return json_response(
+      ShareView{"/share/" + ticket_text(token->ticket.bytes) + "/" + name, token->expires_ms}, 201);
+}
+
+// "TOKEN/NAME/…": NAME is what was shared.
+Task<HttpResponse> get_shared(Call call) {
+  const std::string link = call.path;
+  const std::string token = link.substr(0, link.find('/'));
+  const size_t inside = link.find('/', std::min(token.size() + 1, link.size()));
+  const std::string below = inside == link.npos ? "" : link.substr(inside);
+  // A person who opens the link in a browser gets its page.
+  const bool for_person = call.request->header("accept").starts_with("text/html") &&
+                          call.request->headers.contains("upgrade-insecure-requests");
+  if (for_person && !token.empty() && !call.request->flag("download")) {
+    const std::string place = below.empty() ? "" : "#/link" + encoded_path(below);
+    co_return HttpResponse{303, {{"Location", "/s/" + encoded(token) + place}}};
+  }
+  const Result<std::shared_ptr<Session>> session = call.sessions->of_ticket(token);
+  const Result<std::string> ticket = ticket_of_text(token);
+  const Result<Ticket> known = ticket ? unverified_ticket(*ticket) : Result<Ticket>(ticket.error());
+  if (!session || !known || known->below.empty()) {
+    co_return error_response(Error{Code::not_found, "this link has ended, or never was"});
+  }
+  call.session = *session;
+  call.path = known->below == "/" && !below.empty() ? below : known->below + below;
+  const Result<InodeInfo> info = DFS_AWAIT(call.client().stat(call.path));
+  if (!info) co_return error_response(info.error());
+  co_return DFS_AWAIT(info->type == FileType::directory
+                          ? shared_directory(call, "/share/" + encoded_path(link))
+                          : get_file(call));
+}
+
+}  // namespace dfs::gateway
