@@ -55,7 +55,7 @@ void CertificateWatch::seen(const Result<CertificateText>& text) {
   const Result<void> taken = text ? take(*text) : Result<void>(text.error());
   if (taken) {
     trouble_.clear();
-    bus_.log(Level::info, "certificate renewed", {{"ends", s3::iso_time(ends_ms_)}});
+    bus_.log(Level::info, "certificate renewed", {{"ends", iso_time(ends_ms_)}});
     tell_heads();
   } else if (std::exchange(trouble_, taken.error().text) != taken.error().text) {
     bus_.log(Level::warn, "certificate not renewed; the former one stays", {{"why", trouble_}});

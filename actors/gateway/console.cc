@@ -7,7 +7,6 @@
 #include "actors/gateway/console_bundle.h"
 #include "actors/gateway/http/conditions.h"
 #include "actors/gateway/http/gzip.h"
-#include "actors/gateway/rest/handlers.h"
 #include "messages/crypto/hashes.h"
 
 namespace dfs::gateway {
@@ -99,19 +98,20 @@ Result<std::string> read_compiled_console(const std::string& path) {
   return Error{Code::not_found, "there is nothing at " + path};
 }
 
-HttpResponse answer_with_console(const HttpRequest& request, const ReadConsole& from_directory) {
+Result<HttpResponse> answer_with_console(const HttpRequest& request,
+                                         const ReadConsole& from_directory) {
   // The page of a shared link is the console too. It says so if the link is damaged.
   const bool is_page = request.path == "/" || request.path.starts_with("/s/");
   const std::string path = is_page ? kIndexPage : request.path;
   if (!from_directory) {
     static const Result<Assets> assets = make_assets();
-    if (!assets) return error_response(assets.error());
+    if (!assets) return assets.error();
     const auto found = assets->find(path);
     if (found != assets->end()) return answer_with_asset(request, path, found->second);
   }
-  Result<std::string> content = from_directory ? from_directory(path) : read_compiled_console(path);
-  if (!content) return error_response(content.error());
-  return answer_with_asset(request, path, Asset(std::move(*content)));
+  DFS_VALUE(std::string content,
+            from_directory ? from_directory(path) : read_compiled_console(path));
+  return answer_with_asset(request, path, Asset(std::move(content)));
 }
 
 }  // namespace dfs::gateway

@@ -20,6 +20,7 @@ Result<std::string> read_compiled_console(const std::string& path);
 
 // With `from_directory`, browsers get each file as it is there. Without it they get one script, one
 // style sheet and one icon, compressed and under names that say their content.
-HttpResponse answer_with_console(const HttpRequest& request, const ReadConsole& from_directory);
+Result<HttpResponse> answer_with_console(const HttpRequest& request,
+                                         const ReadConsole& from_directory);
 
 }  // namespace dfs::gateway

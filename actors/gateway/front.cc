@@ -87,31 +87,31 @@ Call Front::call_for(std::shared_ptr<HttpRequest> request) {
   return call;
 }
 
-Task<HttpResponse> Front::serve(Match match, std::shared_ptr<HttpRequest> request) {
+Answered Front::serve(Match match, std::shared_ptr<HttpRequest> request) {
   if (match.route == nullptr) {
-    if (match.allowed.empty() && !changes(*request))
+    if (match.allowed.empty() && !changes(*request)) {
       co_return answer_with_console(*request, read_console_);
-    HttpResponse response = error_response(
-        Error{Code::not_found, "there is no " + request->method + " " + request->path});
-    if (match.allowed.empty()) co_return response;
+    }
+    const Error missing{Code::not_found, "there is no " + request->method + " " + request->path};
+    if (match.allowed.empty()) co_return missing;
+    HttpResponse response = error_response(missing);
     response.status = 405;
     response.headers.emplace_back("Allow", match.allowed);
     co_return response;
   }
-  Result<std::string> path = path_of_text(match.path);
-  if (!path) co_return error_response(path.error());
-  match.path = std::move(*path);
+  DFS_CO_VALUE(match.path, path_of_text(match.path));
   if (const char* why = match.path.starts_with('/') ? bad_path(match.path) : nullptr) {
-    co_return error_response(Error{Code::bad_name, match.path + ": " + why});
+    co_return Error{Code::bad_name, match.path + ": " + why};
   }
   const Admission admission = match.route->admission;
   const Result<std::shared_ptr<Session>> session = session_of(*request, admission);
-  if (!session && admission != Admission::anybody) co_return error_response(session.error());
+  if (!session && admission != Admission::anybody) co_return session.error();
   Call call = call_for(request);
   if (session) call.session = *session;
   call.path = std::move(match.path);
   call.name = std::move(match.name);
-  HttpResponse response = DFS_AWAIT(match.route->answer.flow(call));
+  HttpResponse response = response_of(DFS_AWAIT(match.route->answer.flow(call)));
+  if (match.route->tus) response.headers.emplace_back("Tus-Resumable", kTusVersion);
   const std::string& cookie = call.session->cookie;
   if (response.status == 401 && admission != Admission::anybody) {
     sessions_.end(call.session);
@@ -137,7 +137,7 @@ Task<HttpResponse> Front::answer(std::shared_ptr<HttpRequest> request) {
     Match match = find_route(request->method, request->path);
     if (match.route != nullptr)
       operation = std::string(match.route->method) + " " + match.route->path;
-    response = DFS_AWAIT(serve(std::move(match), request));
+    response = response_of(DFS_AWAIT(serve(std::move(match), request)));
     compress_listing(*request, response);
   }
   traffic_.note(operation, response.status, bus_.now() - begun);

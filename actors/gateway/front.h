@@ -27,7 +27,7 @@ class Front {
   Downloads& downloads() { return downloads_; }
 
  private:
-  Task<HttpResponse> serve(Match match, std::shared_ptr<HttpRequest> request);
+  Answered serve(Match match, std::shared_ptr<HttpRequest> request);
   Result<std::shared_ptr<Session>> session_of(const HttpRequest& request, Admission admission);
   Call call_for(std::shared_ptr<HttpRequest> request);
 

@@ -14,7 +14,8 @@ namespace dfs::gateway::dav {
 namespace {
 
 // Turns the answer of a REST flow into that of WebDAV, which has no JSON for a success.
-HttpResponse without_view(HttpResponse response) {
+HttpResponse without_view(Result<HttpResponse> answer) {
+  HttpResponse response = response_of(std::move(answer));
   if (response.status >= 300) return response;
   response.status = response.status == 201 ? 201 : 204;
   response.body.clear();
@@ -23,9 +24,10 @@ HttpResponse without_view(HttpResponse response) {
 }
 
 // For a new resource, `not_found` means that its collection is missing.
-HttpResponse of_creation(HttpResponse response) {
+HttpResponse of_creation(Result<HttpResponse> answer) {
+  HttpResponse response = without_view(std::move(answer));
   if (response.status == 404) response.status = 409;
-  return without_view(std::move(response));
+  return response;
 }
 
 Task<Result<void>> copy_properties(Client& client, std::string from, std::string to) {
@@ -110,14 +112,14 @@ Answered copy_or_move(DavRequest& request, bool moves) {
   const Result<std::string> to = request.path_at(request.header("destination"));
   if (to.code() == Code::unsupported) co_return refused_with(502, to.error().text);
   if (!to) co_return Error{Code::invalid, "Destination: " + to.error().text};
-  const std::string depth = s3::lower_case(request.header("depth"));
+  const std::string depth = lower_case(request.header("depth"));
   const bool deep = depth.empty() || depth == "infinity" || !request.is_collection();
   if (!deep && (moves || depth != "0")) co_return Error{Code::invalid, "this Depth is not allowed"};
   if (is_within(*to, request.path()) || is_within(request.path(), *to)) {
     co_return refused_with(403, "the destination is the source, or one is inside the other");
   }
   DFS_AWAIT_VALUE(const std::optional<InodeInfo> there, find_resource(request.call, *to));
-  if (there && s3::lower_case(request.header("overwrite")) == "f") {
+  if (there && lower_case(request.header("overwrite")) == "f") {
     co_return refused_with(412, *to + " exists, and Overwrite is F");
   }
   if (moves) DFS_CO_CHECK(request.check_tokens(request.path(), {true, true}));
@@ -134,7 +136,7 @@ Answered copy_or_move(DavRequest& request, bool moves) {
   } else {
     done = DFS_AWAIT(moves ? move_tree(call, *to, of_files) : copy_tree(call, *to, deep, of_files));
   }
-  if (!done) co_return of_creation(error_response(done.error()));
+  if (!done) co_return of_creation(done.error());
   if (moves) DFS_AWAIT(request.locks.release_within(request.path()));
   co_return HttpResponse{there ? 204 : 201};
 }
@@ -162,7 +164,7 @@ Answered make_collection(DavRequest& request) {
 }
 
 Answered delete_resource(DavRequest& request) {
-  const std::string depth = s3::lower_case(request.header("depth"));
+  const std::string depth = lower_case(request.header("depth"));
   if (request.is_collection() && !depth.empty() && depth != "infinity") {
     co_return Error{Code::invalid, "DELETE of a collection has the Depth infinity"};
   }

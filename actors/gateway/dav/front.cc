@@ -110,7 +110,7 @@ Task<HttpResponse> Front::answer(Call call) {
         200, {{"DAV", "1, 2"}, {"MS-Author-Via", "DAV"}, {"Allow", allowed_methods()}}};
   }
   DavRequest request{call, locks_};
-  HttpResponse response = answer_of(DFS_AWAIT(serve(request)));
+  HttpResponse response = response_of(DFS_AWAIT(serve(request)));
   if (response.status == 405) response.headers.emplace_back("Allow", allowed_methods());
   if (std::string* const challenge = response.header("WWW-Authenticate")) {
     *challenge = R"(Basic realm="ZDFS", charset="UTF-8")";

@@ -15,7 +15,7 @@ class IfReader {
   std::optional<std::vector<IfList>> lists() {
     std::vector<IfList> lists;
     std::string resource;
-    while (!s3::trimmed(rest_).empty() && lists.size() <= kIfListsMax) {
+    while (!trimmed(rest_).empty() && lists.size() <= kIfListsMax) {
       if (auto tag = between("<", '>')) resource = std::move(*tag);
       if (!take("(")) return std::nullopt;
       lists.push_back({resource, {}});
@@ -33,15 +33,15 @@ class IfReader {
 
  private:
   bool take(std::string_view word) {
-    rest_ = s3::trimmed(rest_);
-    if (s3::lower_case(rest_.substr(0, word.size())) != word) return false;
+    rest_ = trimmed(rest_);
+    if (lower_case(rest_.substr(0, word.size())) != word) return false;
     rest_.remove_prefix(word.size());
     return true;
   }
 
   std::optional<std::string> between(std::string_view open, char close) {
     if (rest_.find(close) == rest_.npos || !take(open)) return std::nullopt;
-    const auto [inside, after] = s3::cut_at(rest_, close);
+    const auto [inside, after] = cut_at(rest_, close);
     rest_ = after;
     return std::string(inside);
   }

@@ -17,8 +17,8 @@ constexpr size_t kOwnerXmlBytesMax = 2048;
 Instant end_of_lock(const DavRequest& request) {
   uint64_t seconds = kLockSecondsMax;
   const std::string wishes = request.header("timeout");
-  for (const std::string_view wish : s3::items_of(wishes, ',')) {
-    const auto number = s3::whole_number(s3::cut_at(wish, '-').second);
+  for (const std::string_view wish : items_of(wishes, ',')) {
+    const auto number = whole_number(cut_at(wish, '-').second);
     if (number) seconds = std::clamp<uint64_t>(*number, 1, seconds);
   }
   return request.call.session->bus.now() + std::chrono::seconds(seconds);
@@ -43,7 +43,7 @@ Result<LockHandle> wanted_lock(const DavRequest& request) {
   DFS_VALUE(const Node info, parse_document(request.body, "lockinfo"));
   const Node* const scope = info.dav_child("lockscope");
   const Node* const type = info.dav_child("locktype");
-  const std::string depth = s3::lower_case(request.header("depth"));
+  const std::string depth = lower_case(request.header("depth"));
   if (scope == nullptr || type == nullptr || type->dav_child("write") == nullptr) {
     return Error{Code::invalid, "a lock needs a lockscope, and the locktype write"};
   }

@@ -33,7 +33,7 @@ struct StoredProperties {
 };
 
 bool is_live(const XmlName& name) {
-  return name.space == "DAV:" && s3::is_among(name.local, kLiveProperties);
+  return name.space == "DAV:" && is_among(name.local, kLiveProperties);
 }
 
 // What the user may not read, or another program has spoilt, counts as no properties.
@@ -147,7 +147,7 @@ class Multistatus : public Content {
     };
     const bool is_file = info.type != FileType::directory;
     add("resourcetype", is_file ? "" : "<D:collection/>");
-    add("creationdate", s3::iso_time(info.created_ms).substr(0, 19) + "Z");
+    add("creationdate", iso_time(info.created_ms).substr(0, 19) + "Z");
     add("getlastmodified", http_date(info.modified_ms));
     add("supportedlock", lock_entry("exclusive") + lock_entry("shared"));
     add("lockdiscovery", active_locks(locks_.covering(path), call_.session->bus.now()));

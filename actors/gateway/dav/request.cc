@@ -11,7 +11,7 @@ namespace {
 // A proxy may change the port.
 std::string host_without_port(std::string_view authority) {
   const size_t colon = authority.rfind(':');
-  return s3::lower_case(authority.ends_with(']') ? authority : authority.substr(0, colon));
+  return lower_case(authority.ends_with(']') ? authority : authority.substr(0, colon));
 }
 
 }  // namespace

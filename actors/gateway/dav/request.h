@@ -48,7 +48,6 @@ HttpResponse xml_response(int status, std::string_view root, const std::string& 
 // The content of DAV:lockdiscovery.
 std::string active_locks(const std::vector<LockHandle>& locks, Instant now);
 
-using Answered = Task<Result<HttpResponse>>;
 Answered find_properties(DavRequest& request);
 Answered patch_properties(DavRequest& request);
 Answered get_resource(DavRequest& request);

@@ -11,10 +11,10 @@ namespace dfs::gateway {
 
 bool accepts_gzip(const HttpRequest& request) {
   const std::string codings = request.header("accept-encoding");
-  for (const std::string_view item : s3::items_of(codings, ',')) {
-    const auto [coding, weight] = s3::cut_at(item, ';');
+  for (const std::string_view item : items_of(codings, ',')) {
+    const auto [coding, weight] = cut_at(item, ';');
     const bool refused = !weight.empty() && weight.find_first_of("123456789") == weight.npos;
-    if (s3::trimmed(coding) == "gzip") return !refused;
+    if (trimmed(coding) == "gzip") return !refused;
   }
   return false;
 }

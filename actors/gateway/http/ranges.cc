@@ -4,6 +4,8 @@
 #include <charconv>
 #include <optional>
 
+#include "actors/gateway/http/text.h"
+
 namespace dfs::gateway {
 
 namespace {
@@ -13,12 +15,6 @@ std::optional<uint64_t> number(std::string_view text) {
   const auto [end, error] = std::from_chars(text.begin(), text.end(), value);
   if (error != std::errc() || end != text.end()) return std::nullopt;
   return value;
-}
-
-std::string_view trimmed(std::string_view text) {
-  const size_t begin = text.find_first_not_of(" \t");
-  if (begin == text.npos) return {};
-  return text.substr(begin, text.find_last_not_of(" \t") + 1 - begin);
 }
 
 // "5-9", "5-" or "-5". False when it is none of these; `range` has no bytes beyond the end.

@@ -6,9 +6,7 @@
 #include <charconv>
 #include <ctime>
 
-#include "messages/utf8.h"
-
-namespace dfs::gateway::s3 {
+namespace dfs::gateway {
 
 std::string_view trimmed(std::string_view text) {
   constexpr std::string_view kBlanks = " \t\r\n";
@@ -46,15 +44,6 @@ bool is_among(std::string_view word, std::string_view list) {
   return false;
 }
 
-bool is_utf8(std::string_view text) {
-  for (size_t at = 0; at < text.size();) {
-    const size_t size = utf8_length(text, at);
-    if (size == 0) return false;
-    at += size;
-  }
-  return true;
-}
-
 std::optional<uint64_t> whole_number(std::string_view text, int base) {
   uint64_t number = 0;
   const char* const end = text.data() + text.size();
@@ -88,4 +77,4 @@ std::optional<int64_t> ms_of_iso_time(const std::string& text) {
   return ms - parts.tm_gmtoff * 1000;
 }
 
-}  // namespace dfs::gateway::s3
+}  // namespace dfs::gateway

@@ -28,7 +28,13 @@ Task<Result<AccessView>> access_view(Client& client, std::string path) {
   co_return view;
 }
 
-Task<Result<AccessView>> grant_tree(Call call) {
+}  // namespace
+
+Answered show_access(Call call) {
+  co_return answer_of(DFS_AWAIT(access_view(call.client(), call.path)));
+}
+
+Answered change_access(Call call) {
   Client& client = call.client();
   DFS_AWAIT_VALUE(const AccessOrder order, body_as<AccessOrder>(call));
   DFS_AWAIT_VALUE(const UserNames known, client.user_names({{}, {order.user}}));
@@ -40,17 +46,7 @@ Task<Result<AccessView>> grant_tree(Call call) {
                   share_tree(client, root, known.names.front().uid, rights));
   DFS_AWAIT_VALUE(AccessView view, access_view(client, root));
   view.skipped = skipped;
-  co_return view;
-}
-
-}  // namespace
-
-Task<HttpResponse> show_access(Call call) {
-  co_return answer_of(DFS_AWAIT(access_view(call.client(), call.path)));
-}
-
-Task<HttpResponse> change_access(Call call) {
-  co_return answer_of(DFS_AWAIT(grant_tree(call)));
+  co_return json_response(view);
 }
 
 }  // namespace dfs::gateway

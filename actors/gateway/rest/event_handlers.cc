@@ -119,25 +119,21 @@ Task<Result<LogIndex>> start_of(Call call) {
 
 // Everybody is told of what they may read; administrators also of nodes, heads and tasks, unless
 // they ask for a path.
-Task<HttpResponse> follow_events(Call call) {
-  const Result<LogIndex> since = DFS_AWAIT(start_of(call));
-  if (!since) co_return error_response(since.error());
-  const Result<std::string> asked = path_of_text(call.request->parameter("path"));
-  if (!asked) co_return error_response(asked.error());
-  const std::string& path = *asked;
+Answered follow_events(Call call) {
+  DFS_AWAIT_VALUE(const LogIndex since, start_of(call));
+  DFS_CO_VALUE(const std::string path, path_of_text(call.request->parameter("path")));
   if (const char* why = path.empty() ? nullptr : bad_path(path)) {
-    co_return error_response(Error{Code::bad_name, path + ": " + why});
+    co_return Error{Code::bad_name, path + ": " + why};
   }
   const bool follow = call.request->parameter("follow") != "0";
   auto content = std::make_shared<EventContent>(call.session, follow);
   const bool all = path.empty() && (call.session->admin || call.session->user.empty());
   ReadEvents everything;
-  everything.since = *since;
+  everything.since = since;
   ReadChanges below;
-  below.since = *since;
+  below.since = since;
   if (!path.empty()) below.path = path;
-  const Result<void> begun = DFS_AWAIT(all ? content->begin(everything) : content->begin(below));
-  if (!begun) co_return error_response(begun.error());
+  DFS_AWAIT_OK(all ? content->begin(everything) : content->begin(below));
   HttpResponse response;
   response.headers = {{"Content-Type", "text/event-stream"}, {"Cache-Control", "no-store"}};
   response.content = std::move(content);

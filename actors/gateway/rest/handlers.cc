@@ -7,6 +7,8 @@
 
 namespace dfs::gateway {
 
+namespace {
+
 int status_of(Code code) {
   switch (code) {
     case Code::login_needed:
@@ -48,6 +50,8 @@ int status_of(Code code) {
       return is_retryable(code) || code == Code::too_few_nodes ? 503 : 500;
   }
 }
+
+}  // namespace
 
 HttpResponse error_response(const Error& error) {
   HttpResponse response =

@@ -32,7 +32,9 @@ struct Call {
 
   Client& client() const { return session->client; }
 };
-using Handler = Task<HttpResponse> (*)(Call);
+// A handler returns its errors. The front turns them into responses.
+using Answered = Task<Result<HttpResponse>>;
+using Handler = Answered (*)(Call);
 
 // Of the name of a file that is not complete yet.
 inline constexpr std::string_view kPartialSuffix = ".zdfs-part";
@@ -49,8 +51,18 @@ HttpResponse json_response(const T& view, int status = 200) {
   response.body = to_json(view) + "\n";
   return response;
 }
+// The same for a reply that may be an error.
+template <Fielded T>
+Result<HttpResponse> answer_of(const Result<T>& reply) {
+  if (!reply) return reply.error();
+  return json_response(*reply);
+}
+
+// The status, the JSON and the headers of an error. A handler calls it only to change one of them.
 HttpResponse error_response(const Error& error);
-int status_of(Code code);
+inline HttpResponse response_of(Result<HttpResponse> answer) {
+  return answer ? std::move(*answer) : error_response(answer.error());
+}
 
 // The body of a request, as bytes or as a T. `too_large` beyond the limit.
 Task<Result<std::string>> small_body(Call call, size_t bytes_max = kJsonBytesMax);
@@ -58,14 +70,6 @@ template <Fielded T>
 Task<Result<T>> body_as(Call call) {
   DFS_AWAIT_VALUE(const std::string text, small_body(std::move(call)));
   co_return from_json<T>(text);
-}
-
-template <Fielded T>
-HttpResponse answer_of(const Result<T>& reply, int status = 200) {
-  return reply ? json_response(*reply, status) : error_response(reply.error());
-}
-inline HttpResponse answer_of(Result<HttpResponse> response) {
-  return response ? std::move(*response) : error_response(response.error());
 }
 
 // Makes the directories above the path, if the request has `?parents=1`.
@@ -81,84 +85,85 @@ Result<uint64_t> number_of(const HttpRequest& request, std::string_view name, ui
                            uint64_t max);
 
 // sessions
-Task<HttpResponse> log_in(Call call);
-Task<HttpResponse> show_session(Call call);
-Task<HttpResponse> change_password(Call call);
-Task<HttpResponse> log_out(Call call);
-Task<HttpResponse> sign_up(Call call);
-Task<HttpResponse> show_welcome(Call call);
+Answered log_in(Call call);
+Answered show_session(Call call);
+Answered change_password(Call call);
+Answered log_out(Call call);
+Answered sign_up(Call call);
+Answered show_welcome(Call call);
 
 // names
-Task<HttpResponse> stat_entry(Call call);
-Task<HttpResponse> list_directory(Call call);
-Task<HttpResponse> find_entries(Call call);
-Task<HttpResponse> make_directory(Call call);
-Task<HttpResponse> move_entry(Call call);
-Task<HttpResponse> copy_entry(Call call);
-Task<HttpResponse> remove_entry(Call call);
+Answered stat_entry(Call call);
+Answered list_directory(Call call);
+Answered find_entries(Call call);
+Answered make_directory(Call call);
+Answered move_entry(Call call);
+Answered copy_entry(Call call);
+Answered remove_entry(Call call);
 
 // content
-Task<HttpResponse> get_file(Call call);
-Task<HttpResponse> put_file(Call call);
-Task<HttpResponse> show_blocks(Call call);
-Task<HttpResponse> get_zip(Call call);
+Answered get_file(Call call);
+Answered put_file(Call call);
+Answered show_blocks(Call call);
+Answered get_zip(Call call);
 
 // uploads that can be continued
-Task<HttpResponse> describe_uploads(Call call);
-Task<HttpResponse> begin_upload(Call call);
-Task<HttpResponse> show_upload(Call call);
-Task<HttpResponse> continue_upload(Call call);
-Task<HttpResponse> cancel_upload(Call call);
+inline constexpr const char* kTusVersion = "1.0.0";
+Answered describe_uploads(Call call);
+Answered begin_upload(Call call);
+Answered show_upload(Call call);
+Answered continue_upload(Call call);
+Answered cancel_upload(Call call);
 
 // sharing: with users, by a link, and by a link that is a ticket
-Task<HttpResponse> show_access(Call call);
-Task<HttpResponse> change_access(Call call);
-Task<HttpResponse> make_link(Call call);
-Task<HttpResponse> list_links(Call call);
-Task<HttpResponse> end_link(Call call);
-Task<HttpResponse> visit_link(Call call);
-Task<HttpResponse> list_in_link(Call call);
-Task<HttpResponse> get_file_in_link(Call call);
-Task<HttpResponse> get_zip_in_link(Call call);
-Task<HttpResponse> share_entry(Call call);
-Task<HttpResponse> get_shared(Call call);
+Answered show_access(Call call);
+Answered change_access(Call call);
+Answered make_link(Call call);
+Answered list_links(Call call);
+Answered end_link(Call call);
+Answered visit_link(Call call);
+Answered list_in_link(Call call);
+Answered get_file_in_link(Call call);
+Answered get_zip_in_link(Call call);
+Answered share_entry(Call call);
+Answered get_shared(Call call);
 
 // the past
-Task<HttpResponse> show_history(Call call);
-Task<HttpResponse> restore_entry(Call call);
-Task<HttpResponse> list_trash(Call call);
-Task<HttpResponse> forget_entry(Call call);
-Task<HttpResponse> follow_events(Call call);
+Answered show_history(Call call);
+Answered restore_entry(Call call);
+Answered list_trash(Call call);
+Answered forget_entry(Call call);
+Answered follow_events(Call call);
 
 // the cluster
-Task<HttpResponse> show_cluster(Call call);
-Task<HttpResponse> list_nodes(Call call);
-Task<HttpResponse> list_heads(Call call);
-Task<HttpResponse> list_tasks(Call call);
-Task<HttpResponse> list_locks(Call call);
-Task<HttpResponse> list_agents(Call call);
-Task<HttpResponse> create_node(Call call);
-Task<HttpResponse> drain_node(Call call);
-Task<HttpResponse> undrain_node(Call call);
-Task<HttpResponse> remove_node(Call call);
-Task<HttpResponse> control_task(Call call);
-Task<HttpResponse> change_pool(Call call);
-Task<HttpResponse> break_lock(Call call);
+Answered show_cluster(Call call);
+Answered list_nodes(Call call);
+Answered list_heads(Call call);
+Answered list_tasks(Call call);
+Answered list_locks(Call call);
+Answered list_agents(Call call);
+Answered create_node(Call call);
+Answered drain_node(Call call);
+Answered undrain_node(Call call);
+Answered remove_node(Call call);
+Answered control_task(Call call);
+Answered change_pool(Call call);
+Answered break_lock(Call call);
 
 // users and their quotas
-Task<HttpResponse> list_users(Call call);
-Task<HttpResponse> name_users(Call call);
-Task<HttpResponse> add_user(Call call);
-Task<HttpResponse> change_user(Call call);
-Task<HttpResponse> remove_user(Call call);
-Task<HttpResponse> set_sign_up(Call call);
-Task<HttpResponse> list_quotas(Call call);
-Task<HttpResponse> set_quota(Call call);
+Answered list_users(Call call);
+Answered name_users(Call call);
+Answered add_user(Call call);
+Answered change_user(Call call);
+Answered remove_user(Call call);
+Answered set_sign_up(Call call);
+Answered list_quotas(Call call);
+Answered set_quota(Call call);
 
 // for other programs
-Task<HttpResponse> describe_interface(Call call);
-Task<HttpResponse> show_metrics(Call call);
-Task<HttpResponse> show_alive(Call call);
-Task<HttpResponse> show_ready(Call call);
+Answered describe_interface(Call call);
+Answered show_metrics(Call call);
+Answered show_alive(Call call);
+Answered show_ready(Call call);
 
 }  // namespace dfs::gateway

@@ -24,18 +24,6 @@ LinkView link_view(const SharedLink& link) {
           link.visits_max};
 }
 
-Task<Result<LinkView>> add_link(Call call) {
-  DFS_AWAIT_VALUE(const LinkOrder order, body_as<LinkOrder>(call));
-  DFS_AWAIT_VALUE(const std::string path, call.client().resolve(ResolvePath{call.path}));
-  DFS_AWAIT_OK(call.client().stat(path));
-  const AddShare request{ticket_text(secure_random(kShareCodeBytes * 6 / 8)), path,
-                         order.expires_ms - call.session->bus.wall_ms(), Blob{order.password},
-                         order.visits_max};
-  if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
-  DFS_AWAIT_VALUE(const SharedLink link, ask_within(call.client(), request, Duration::zero()));
-  co_return link_view(link);
-}
-
 Error no_such_link() {
   return Error{Code::not_found, "this link has ended, or its address is not complete"};
 }
@@ -76,7 +64,8 @@ Task<Result<Visit>> begin_visit(Call call, std::string password) {
 }
 
 // The errors of the cluster name paths, users and addresses. A visitor gets only their meaning.
-HttpResponse discreet(HttpResponse response) {
+HttpResponse discreet(Result<HttpResponse> answer) {
+  HttpResponse response = response_of(std::move(answer));
   const auto instead = [](Code code, const char* text) { return error_response({code, text}); };
   if (response.status < 400) return response;
   if (response.status == 401) return error_response(no_such_link());
@@ -88,14 +77,14 @@ HttpResponse discreet(HttpResponse response) {
 }
 
 // Runs `flow` with the session of the link.
-Task<HttpResponse> as_visitor(Call call, Task<HttpResponse> (*flow)(Visit),
-                              std::string password = {}) {
+Answered as_visitor(Call call, Answered (*flow)(Visit), std::string password = {}) {
   const Result<Visit> visit = DFS_AWAIT(begin_visit(call, std::move(password)));
   if (!visit) {
     const bool for_visitor = visit.code() == Code::not_found || visit.code() == Code::denied ||
                              visit.code() == Code::expired || visit.code() == Code::busy;
     const Error told{visit.code(), visit.error().text, {}, visit.error().retry_after_ms};
-    co_return for_visitor ? error_response(told) : discreet(error_response(told));
+    if (for_visitor) co_return told;
+    co_return discreet(told);
   }
   if (call.path.ends_with(kPartialSuffix)) co_return discreet(HttpResponse{404});
   HttpResponse response = discreet(DFS_AWAIT(flow(*visit)));
@@ -107,24 +96,21 @@ VisitedEntry visited_entry(std::string name, const InodeInfo& info) {
   return {std::move(name), type_word(info.type), info.size, info.modified_ms};
 }
 
-Task<HttpResponse> describe_visited(Visit visit) {
-  const Result<InodeInfo> info = DFS_AWAIT(visit.call.client().stat(visit.call.path));
-  if (!info) co_return error_response(info.error());
+Answered describe_visited(Visit visit) {
+  DFS_AWAIT_VALUE(const InodeInfo info, visit.call.client().stat(visit.call.path));
   co_return json_response(
-      VisitView{visited_entry(name_in(visit.call.path), *info), visit.expires_ms});
+      VisitView{visited_entry(name_in(visit.call.path), info), visit.expires_ms});
 }
 
-Task<HttpResponse> list_visited(Visit visit) {
-  const Result<std::string> after = path_of_text(visit.call.request->parameter("after"));
-  if (!after) co_return error_response(after.error());
-  const Result<ListReply> page = DFS_AWAIT(visit.call.client().list(List{visit.call.path, *after}));
-  if (!page) co_return error_response(page.error());
+Answered list_visited(Visit visit) {
+  DFS_CO_VALUE(const std::string after, path_of_text(visit.call.request->parameter("after")));
+  DFS_AWAIT_VALUE(const ListReply page, visit.call.client().list(List{visit.call.path, after}));
   VisitedList list;
-  for (const ListEntry& entry : page->entries) {
+  for (const ListEntry& entry : page.entries) {
     if (entry.name.ends_with(kPartialSuffix)) continue;
     list.entries.push_back(visited_entry(entry.name, entry.info));
   }
-  if (page->more && !page->entries.empty()) list.next = page->entries.back().name;
+  if (page.more && !page.entries.empty()) list.next = page.entries.back().name;
   co_return json_response(list);
 }
 
@@ -136,40 +122,45 @@ Call without_moment(Call call) {
 
 }  // namespace
 
-Task<HttpResponse> make_link(Call call) {
-  co_return answer_of(DFS_AWAIT(add_link(call)), 201);
+Answered make_link(Call call) {
+  DFS_AWAIT_VALUE(const LinkOrder order, body_as<LinkOrder>(call));
+  DFS_AWAIT_VALUE(const std::string path, call.client().resolve(ResolvePath{call.path}));
+  DFS_AWAIT_OK(call.client().stat(path));
+  const AddShare request{ticket_text(secure_random(kShareCodeBytes * 6 / 8)), path,
+                         order.expires_ms - call.session->bus.wall_ms(), Blob{order.password},
+                         order.visits_max};
+  if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
+  DFS_AWAIT_VALUE(const SharedLink link, ask_within(call.client(), request, Duration::zero()));
+  co_return json_response(link_view(link), 201);
 }
 
-Task<HttpResponse> list_links(Call call) {
-  const auto list = DFS_AWAIT(ask_within(call.client(), ListShares(), Duration::zero()));
-  if (!list) co_return error_response(list.error());
+Answered list_links(Call call) {
+  DFS_AWAIT_VALUE(const ShareList list, ask_within(call.client(), ListShares(), Duration::zero()));
   LinksView view;
-  for (const SharedLink& link : list->links) view.links.push_back(link_view(link));
+  for (const SharedLink& link : list.links) view.links.push_back(link_view(link));
   co_return json_response(view);
 }
 
-Task<HttpResponse> end_link(Call call) {
-  const Result<uint64_t> session = number_in(call.name, "id", UINT64_MAX);
-  if (!session) co_return error_response(session.error());
-  co_return answer_of(DFS_AWAIT(call.client().end_session(*session)));
+Answered end_link(Call call) {
+  DFS_CO_VALUE(const uint64_t session, number_in(call.name, "id", UINT64_MAX));
+  co_return answer_of(DFS_AWAIT(call.client().end_session(session)));
 }
 
-Task<HttpResponse> visit_link(Call call) {
-  const Result<VisitOrder> order = DFS_AWAIT(body_as<VisitOrder>(call));
-  if (!order) co_return error_response(order.error());
-  co_return DFS_AWAIT(as_visitor(call, describe_visited, order->password));
+Answered visit_link(Call call) {
+  DFS_AWAIT_VALUE(const VisitOrder order, body_as<VisitOrder>(call));
+  co_return DFS_AWAIT(as_visitor(call, describe_visited, order.password));
 }
 
-Task<HttpResponse> list_in_link(Call call) {
+Answered list_in_link(Call call) {
   return as_visitor(std::move(call), list_visited);
 }
 
-Task<HttpResponse> get_file_in_link(Call call) {
+Answered get_file_in_link(Call call) {
   return as_visitor(without_moment(std::move(call)),
                     [](Visit visit) { return get_file(visit.call); });
 }
 
-Task<HttpResponse> get_zip_in_link(Call call) {
+Answered get_zip_in_link(Call call) {
   return as_visitor(without_moment(std::move(call)),
                     [](Visit visit) { return get_zip(visit.call); });
 }

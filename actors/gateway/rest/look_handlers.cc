@@ -83,30 +83,28 @@ struct Search {
 
 }  // namespace
 
-Task<HttpResponse> show_blocks(Call call) {
-  const Result<FileSurvey> file = DFS_AWAIT(call.client().survey(call.path));
-  if (!file) co_return error_response(file.error());
+Answered show_blocks(Call call) {
+  DFS_AWAIT_VALUE(const FileSurvey file, call.client().survey(call.path));
   HttpResponse response;
   response.headers = {{"Content-Type", "application/json"}, {"Cache-Control", "no-store"}};
-  response.body = blocks_json(*file);
+  response.body = blocks_json(file);
   co_return response;
 }
 
-Task<HttpResponse> find_entries(Call call) {
+Answered find_entries(Call call) {
   const std::string pattern = call.request->parameter("name");
-  const Result<uint64_t> limit = number_of(*call.request, "limit", 100, kFoundMax);
-  if (!limit) co_return error_response(limit.error());
+  DFS_CO_VALUE(const uint64_t limit, number_of(*call.request, "limit", 100, kFoundMax));
   if (pattern.empty()) {
-    co_return error_response(Error{Code::invalid, "?name= is missing: a pattern as *.txt"});
+    co_return Error{Code::invalid, "?name= is missing: a pattern as *.txt"};
   }
-  Search search{pattern, *limit, {}, {call.path}};
+  Search search{pattern, limit, {}, {call.path}};
   for (size_t i = 0; i < search.directories.size() && !search.view.more; ++i) {
     const std::string directory = search.directories[i];
     std::string after;
     for (bool more = true; more && !search.view.more;) {
       const Result<ListReply> page = DFS_AWAIT(call.client().list(List{directory, after}));
       // Others may be closed to who asks, or gone meanwhile.
-      if (!page && i == 0) co_return error_response(page.error());
+      if (!page && i == 0) co_return page.error();
       if (!page) break;
       search.take(directory, page->entries);
       more = page->more && !page->entries.empty();

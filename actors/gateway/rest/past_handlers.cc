@@ -110,31 +110,27 @@ Task<Result<RestoredView>> restore_at(Call call, Moment at) {
 
 }  // namespace
 
-Task<HttpResponse> show_history(Call call) {
+Answered show_history(Call call) {
   HistoryView view;
   GetHistory request{call.path};
   while (true) {
-    const Result<HistoryList> page = DFS_AWAIT(call.client().history(request));
-    if (!page) co_return error_response(page.error());
-    for (const PastVersion& version : page->versions) view.versions.push_back(past_view(version));
-    view.kept_since = page->kept_since;
-    view.kept_since_ms = page->kept_since_ms;
-    if (!page->more || page->versions.empty()) break;
-    request.after = page->versions.back().since;
+    DFS_AWAIT_VALUE(const HistoryList page, call.client().history(request));
+    for (const PastVersion& version : page.versions) view.versions.push_back(past_view(version));
+    view.kept_since = page.kept_since;
+    view.kept_since_ms = page.kept_since_ms;
+    if (!page.more || page.versions.empty()) break;
+    request.after = page.versions.back().since;
   }
   co_return json_response(view);
 }
 
-Task<HttpResponse> restore_entry(Call call) {
-  const Result<Moment> at = moment_of(*call.request);
-  if (!at) co_return error_response(at.error());
-  if (at->is_now() || call.path == "/") {
-    co_return error_response(
-        Error{Code::invalid, "?at= is missing: the moment to go back to; and / stays as it is"});
+Answered restore_entry(Call call) {
+  DFS_CO_VALUE(const Moment at, moment_of(*call.request));
+  if (at.is_now() || call.path == "/") {
+    co_return Error{Code::invalid,
+                    "?at= is missing: the moment to go back to; and / stays as it is"};
   }
-  const Result<RestoredView> restored = DFS_AWAIT(restore_at(call, *at));
-  if (!restored) co_return error_response(restored.error());
-  co_return json_response(*restored);
+  co_return answer_of(DFS_AWAIT(restore_at(call, at)));
 }
 
 }  // namespace dfs::gateway

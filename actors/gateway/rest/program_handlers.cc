@@ -1,4 +1,5 @@
 // What other programs want to know: the description of the interface, metrics, health.
+#include "actors/gateway/http/text.h"
 #include "actors/gateway/rest/handlers.h"
 #include "actors/gateway/rest/routes.h"
 
@@ -71,11 +72,6 @@ std::string operation_of(const Route& route) {
   return text;
 }
 
-std::string lower(std::string text) {
-  for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return text;
-}
-
 // {path} is a path with its slash.
 std::string described_path(std::string path) {
   const size_t open = path.find("{path}");
@@ -84,11 +80,12 @@ std::string described_path(std::string path) {
 
 }  // namespace
 
-Task<HttpResponse> describe_interface(Call) {
+Answered describe_interface(Call) {
   std::map<std::string, std::string> paths;
   for (const Route& route : routes()) {
     std::string& methods = paths[described_path(route.path)];
-    methods += (methods.empty() ? "\"" : ",\"") + lower(route.method) + "\":" + operation_of(route);
+    methods +=
+        (methods.empty() ? "\"" : ",\"") + lower_case(route.method) + "\":" + operation_of(route);
   }
   HttpResponse response;
   response.headers = {{"Content-Type", "application/json"}};
@@ -107,14 +104,14 @@ Task<HttpResponse> describe_interface(Call) {
   co_return response;
 }
 
-Task<HttpResponse> show_metrics(Call call) {
+Answered show_metrics(Call call) {
   HttpResponse response;
   response.headers = {{"Content-Type", "text/plain; version=0.0.4; charset=utf-8"}};
   response.body = DFS_AWAIT(call.read_metrics(call.client()));
   co_return response;
 }
 
-Task<HttpResponse> show_alive(Call) {
+Answered show_alive(Call) {
   HttpResponse response;
   response.headers = {{"Content-Type", "text/plain; charset=utf-8"}};
   response.body = "alive\n";
@@ -122,9 +119,8 @@ Task<HttpResponse> show_alive(Call) {
 }
 
 // Ready is who reaches some head.
-Task<HttpResponse> show_ready(Call call) {
-  const Result<Pong> answer = DFS_AWAIT(call.client().ping(kReadyMax));
-  if (!answer) co_return error_response(answer.error());
+Answered show_ready(Call call) {
+  DFS_AWAIT_OK(call.client().ping(kReadyMax));
   HttpResponse response;
   response.headers = {{"Content-Type", "text/plain; charset=utf-8"}};
   response.body = "ready\n";

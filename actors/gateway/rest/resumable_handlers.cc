@@ -21,7 +21,6 @@ namespace dfs::gateway {
 namespace {
 
 constexpr const char* kUploadXattr = "user.zdfs.upload";
-constexpr const char* kTusVersion = "1.0.0";
 constexpr uint64_t kPieceBytesMax = 4 << 20;  // an interrupted upload sends its last piece again
 
 struct UploadTerms {
@@ -45,12 +44,6 @@ struct PartialFile {
 
 HttpResponse tus_response(int status, uint64_t offset) {
   return {status, {{"Upload-Offset", std::to_string(offset)}, {"Cache-Control", "no-store"}}};
-}
-
-HttpResponse with_tus_version(Result<HttpResponse> result) {
-  HttpResponse response = answer_of(std::move(result));
-  response.headers.emplace_back("Tus-Resumable", kTusVersion);
-  return response;
 }
 
 Task<Result<PartialFile>> find_partial(Call call) {
@@ -127,7 +120,32 @@ Task<Result<PartialFile>> make_partial(Call call, std::string partial, UploadTer
   co_return Error{Code::denied, partial + " is not your upload; remove it, or use PUT"};
 }
 
-Task<Result<HttpResponse>> create_upload(Call call) {
+Task<Result<void>> complete_upload(Call call, UploadTerms terms) {
+  const std::string target = path_in(parent_of(call.path), terms.name);
+  if (terms.timed) {
+    SetAttributes time{call.path};
+    time.set_modified = true;
+    time.modified_ns = terms.modified_ns;
+    DFS_AWAIT_OK(call.client().set_attributes(time));
+  }
+  DFS_AWAIT_OK(call.client().rename(Rename{call.path, target}, call.lock));
+  // If this fails, the attribute stays and means nothing.
+  (void)DFS_AWAIT(call.client().set_xattr({target, kUploadXattr, {}, true}));
+  if (terms.late_mode) {
+    DFS_AWAIT_OK(
+        call.client().set_attributes({.path = target, .set_mode = true, .mode = terms.mode}));
+  }
+  co_return Result<void>();
+}
+
+}  // namespace
+
+Answered describe_uploads(Call) {
+  co_return HttpResponse{204,
+                         {{"Tus-Version", kTusVersion}, {"Tus-Extension", "creation,termination"}}};
+}
+
+Answered begin_upload(Call call) {
   DFS_CO_VALUE(const uint64_t length,
                number_in(call.request->header("upload-length"), "Upload-Length", kFileBytesMax));
   DFS_CO_VALUE(const GivenByHeaders given, given_by_headers(*call.request, 0664));
@@ -153,26 +171,15 @@ Task<Result<HttpResponse>> create_upload(Call call) {
   co_return response;
 }
 
-Task<Result<void>> complete_upload(Call call, UploadTerms terms) {
-  const std::string target = path_in(parent_of(call.path), terms.name);
-  if (terms.timed) {
-    SetAttributes time{call.path};
-    time.set_modified = true;
-    time.modified_ns = terms.modified_ns;
-    DFS_AWAIT_OK(call.client().set_attributes(time));
-  }
-  DFS_AWAIT_OK(call.client().rename(Rename{call.path, target}, call.lock));
-  // If this fails, the attribute stays and means nothing.
-  (void)DFS_AWAIT(call.client().set_xattr({target, kUploadXattr, {}, true}));
-  if (terms.late_mode) {
-    DFS_AWAIT_OK(
-        call.client().set_attributes({.path = target, .set_mode = true, .mode = terms.mode}));
-  }
-  co_return Result<void>();
+Answered show_upload(Call call) {
+  DFS_AWAIT_VALUE(const PartialFile file, find_partial(call));
+  HttpResponse response = tus_response(200, file.offset());
+  response.headers.emplace_back("Upload-Length", std::to_string(file.terms.length));
+  co_return response;
 }
 
 // Stores the body piece by piece. So a broken connection loses at most one piece.
-Task<Result<HttpResponse>> append_to_upload(Call call) {
+Answered continue_upload(Call call) {
   DFS_CO_VALUE(uint64_t offset,
                number_in(call.request->header("upload-offset"), "Upload-Offset", kFileBytesMax));
   DFS_AWAIT_VALUE(PartialFile file, find_partial(call));
@@ -208,35 +215,11 @@ Task<Result<HttpResponse>> append_to_upload(Call call) {
   co_return response;
 }
 
-}  // namespace
-
-Task<HttpResponse> describe_uploads(Call) {
-  co_return with_tus_version(
-      HttpResponse{204, {{"Tus-Version", kTusVersion}, {"Tus-Extension", "creation,termination"}}});
-}
-
-Task<HttpResponse> begin_upload(Call call) {
-  co_return with_tus_version(DFS_AWAIT(create_upload(call)));
-}
-
-Task<HttpResponse> show_upload(Call call) {
+Answered cancel_upload(Call call) {
   const Result<PartialFile> file = DFS_AWAIT(find_partial(call));
-  if (!file) co_return with_tus_version(file.error());
-  HttpResponse response = tus_response(200, file->offset());
-  response.headers.emplace_back("Upload-Length", std::to_string(file->terms.length));
-  co_return with_tus_version(response);
-}
-
-Task<HttpResponse> continue_upload(Call call) {
-  co_return with_tus_version(DFS_AWAIT(append_to_upload(call)));
-}
-
-Task<HttpResponse> cancel_upload(Call call) {
-  const Result<PartialFile> file = DFS_AWAIT(find_partial(call));
-  if (!file && file.code() != Code::conflict) co_return with_tus_version(file.error());
-  const Result<RemoveReply> removed = DFS_AWAIT(call.client().remove(Remove{call.path}, call.lock));
-  if (!removed) co_return with_tus_version(removed.error());
-  co_return with_tus_version(HttpResponse{204});
+  if (!file && file.code() != Code::conflict) co_return file.error();
+  DFS_AWAIT_OK(call.client().remove(Remove{call.path}, call.lock));
+  co_return HttpResponse{204};
 }
 
 }  // namespace dfs::gateway

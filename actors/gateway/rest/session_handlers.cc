@@ -28,16 +28,14 @@ Task<std::string> find_home(std::shared_ptr<Session> session) {
 }
 
 // Begins a session here for whoever got that ticket.
-Task<HttpResponse> let_in(Call call, Result<TicketReply> ticket) {
-  if (!ticket) co_return error_response(ticket.error());
-  const Result<std::string> cookie = call.sessions->begin(*ticket);
-  if (!cookie) co_return error_response(cookie.error());
-  const std::shared_ptr<Session> session = call.sessions->of_cookie(*cookie);
+Answered let_in(Call call, TicketReply ticket) {
+  DFS_CO_VALUE(const std::string cookie, call.sessions->begin(ticket));
+  const std::shared_ptr<Session> session = call.sessions->of_cookie(cookie);
   SessionView view = view_of(*session);
-  view.must_change = ticket->must_change;
+  view.must_change = ticket.must_change;
   if (!view.must_change) view.home = DFS_AWAIT(find_home(session));
   HttpResponse response = json_response(view);
-  response.headers.emplace_back("Set-Cookie", session_cookie(*cookie, call.secure));
+  response.headers.emplace_back("Set-Cookie", session_cookie(cookie, call.secure));
   co_return response;
 }
 
@@ -65,61 +63,54 @@ Task<void> make_home(const Call& call, const TicketReply& ticket) {
 
 }  // namespace
 
-Task<HttpResponse> log_in(Call call) {
-  Result<Credentials> who = DFS_AWAIT(body_as<Credentials>(call));
-  if (!who) co_return error_response(who.error());
-  const Result<TicketReply> ticket =
-      DFS_AWAIT(call.sessions->guest()->client.log_in(LogIn{who->user, Blob{who->password}}));
+Answered log_in(Call call) {
+  DFS_AWAIT_VALUE(const Credentials who, body_as<Credentials>(call));
+  DFS_AWAIT_VALUE(const TicketReply ticket,
+                  call.sessions->guest()->client.log_in(LogIn{who.user, Blob{who.password}}));
   co_return DFS_AWAIT(let_in(call, ticket));
 }
 
 // All other sessions of the user end with it; here a new one begins.
-Task<HttpResponse> change_password(Call call) {
-  const Result<NewPassword> wanted = DFS_AWAIT(body_as<NewPassword>(call));
-  if (!wanted) co_return error_response(wanted.error());
-  const ChangePassword request{Blob{wanted->old_password}, Blob{wanted->new_password}};
-  if (const char* why = request.invalid()) {
-    co_return error_response(Error{Code::invalid, why});
-  }
-  const Result<TicketReply> ticket = DFS_AWAIT(call.client().change_password(request));
-  if (ticket) call.sessions->end(call.session);
+Answered change_password(Call call) {
+  DFS_AWAIT_VALUE(const NewPassword wanted, body_as<NewPassword>(call));
+  const ChangePassword request{Blob{wanted.old_password}, Blob{wanted.new_password}};
+  if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
+  DFS_AWAIT_VALUE(const TicketReply ticket, call.client().change_password(request));
+  call.sessions->end(call.session);
   co_return DFS_AWAIT(let_in(call, ticket));
 }
 
-Task<HttpResponse> sign_up(Call call) {
-  Result<Credentials> who = DFS_AWAIT(body_as<Credentials>(call));
-  if (!who) co_return error_response(who.error());
-  const SignUp request{who->user, Blob{who->password}};
-  if (const char* why = request.invalid()) {
-    co_return error_response(Error{Code::invalid, why});
-  }
-  const Result<TicketReply> ticket = DFS_AWAIT(call.sessions->guest()->client.sign_up(request));
-  if (ticket) DFS_AWAIT(make_home(call, *ticket));
+Answered sign_up(Call call) {
+  DFS_AWAIT_VALUE(const Credentials who, body_as<Credentials>(call));
+  const SignUp request{who.user, Blob{who.password}};
+  if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
+  DFS_AWAIT_VALUE(const TicketReply ticket, call.sessions->guest()->client.sign_up(request));
+  DFS_AWAIT(make_home(call, ticket));
   co_return DFS_AWAIT(let_in(call, ticket));
 }
 
-Task<HttpResponse> show_session(Call call) {
+Answered show_session(Call call) {
   co_return answer_of(DFS_AWAIT(check_session(call)));
 }
 
 // A person waits for this answer, so it says soon that no head answers.
-Task<HttpResponse> show_welcome(Call call) {
+Answered show_welcome(Call call) {
   constexpr Duration kPatience = std::chrono::milliseconds(1500);
   const Result<SignUpState> sign_up =
       DFS_AWAIT(ask_within(call.sessions->guest()->client, GetSignUp(), kPatience));
   if (!sign_up && is_retryable(sign_up.code())) {
-    co_return error_response(Error{Code::unavailable, "the cluster does not answer at the moment"});
+    co_return Error{Code::unavailable, "the cluster does not answer at the moment"};
   }
   WelcomeView view;
   view.sign_up = !sign_up || sign_up->open;  // older heads do not tell
   const Result<SessionView> session = DFS_AWAIT(check_session(call));
-  if (!session && is_retryable(session.code())) co_return error_response(session.error());
+  if (!session && is_retryable(session.code())) co_return session.error();
   view.logged_in = session.ok();
   if (session) view.session = *session;
   co_return json_response(view);
 }
 
-Task<HttpResponse> log_out(Call call) {
+Answered log_out(Call call) {
   HttpResponse response{204};
   if (call.session != call.sessions->guest()) {
     const Result<LogOutReply> reply = DFS_AWAIT(call.client().log_out(false));

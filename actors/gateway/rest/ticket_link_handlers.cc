@@ -11,13 +11,12 @@ namespace dfs::gateway {
 namespace {
 
 // A page of links, without a script, for those who were given one to a directory.
-Task<HttpResponse> shared_directory(Call call, std::string address) {
+Answered shared_directory(Call call, std::string address) {
   std::string rows;
   std::string after;
   while (true) {
-    const Result<ListReply> page = DFS_AWAIT(call.client().list(List{call.path, after}));
-    if (!page) co_return error_response(page.error());
-    for (const ListEntry& entry : page->entries) {
+    DFS_AWAIT_VALUE(const ListReply page, call.client().list(List{call.path, after}));
+    for (const ListEntry& entry : page.entries) {
       std::string name;
       for (const char c : entry.name) {
         name += c == '<' ? "&lt;" : c == '&' ? "&amp;" : std::string(1, c);
@@ -25,7 +24,7 @@ Task<HttpResponse> shared_directory(Call call, std::string address) {
       rows += "<li><a href=\"" + address + "/" + encoded(entry.name) + "\">" + name + "</a></li>\n";
       after = entry.name;
     }
-    if (!page->more || page->entries.empty()) break;
+    if (!page.more || page.entries.empty()) break;
   }
   HttpResponse response;
   response.headers = {{"Content-Type", "text/html; charset=utf-8"}, {"Cache-Control", "no-store"}};
@@ -38,26 +37,21 @@ Task<HttpResponse> shared_directory(Call call, std::string address) {
 
 // The link holds a ticket for this one thing, so that it works wherever a gateway is, until it ends
 // or `dfsctl token remove` ends it.
-Task<HttpResponse> share_entry(Call call) {
-  const Result<ShareOrder> order = DFS_AWAIT(body_as<ShareOrder>(call));
-  if (!order) co_return error_response(order.error());
-  const int64_t lasts_ms = order->expires_ms - call.session->bus.wall_ms();
+Answered share_entry(Call call) {
+  DFS_AWAIT_VALUE(const ShareOrder order, body_as<ShareOrder>(call));
+  const int64_t lasts_ms = order.expires_ms - call.session->bus.wall_ms();
   const AddServiceToken request{"", kLinkTokenLabel + name_in(call.path), call.path, true,
                                 lasts_ms};
-  if (const char* why = request.invalid()) {
-    co_return error_response(Error{Code::invalid, why});
-  }
-  const Result<InodeInfo> info = DFS_AWAIT(call.client().stat(call.path));
-  if (!info) co_return error_response(info.error());
-  const Result<TicketReply> token = DFS_AWAIT(call.client().add_service_token(request));
-  if (!token) co_return error_response(token.error());
+  if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
+  DFS_AWAIT_OK(call.client().stat(call.path));
+  DFS_AWAIT_VALUE(const TicketReply token, call.client().add_service_token(request));
   const std::string name = call.path == "/" ? "files" : encoded(name_in(call.path));
   co_return json_response(
-      ShareView{"/share/" + ticket_text(token->ticket.bytes) + "/" + name, token->expires_ms}, 201);
+      ShareView{"/share/" + ticket_text(token.ticket.bytes) + "/" + name, token.expires_ms}, 201);
 }
 
 // "TOKEN/NAME/…": NAME is what was shared.
-Task<HttpResponse> get_shared(Call call) {
+Answered get_shared(Call call) {
   const std::string link = call.path;
   const std::string token = link.substr(0, link.find('/'));
   const size_t inside = link.find('/', std::min(token.size() + 1, link.size()));
@@ -73,13 +67,12 @@ Task<HttpResponse> get_shared(Call call) {
   const Result<std::string> ticket = ticket_of_text(token);
   const Result<Ticket> known = ticket ? unverified_ticket(*ticket) : Result<Ticket>(ticket.error());
   if (!session || !known || known->below.empty()) {
-    co_return error_response(Error{Code::not_found, "this link has ended, or never was"});
+    co_return Error{Code::not_found, "this link has ended, or never was"};
   }
   call.session = *session;
   call.path = known->below == "/" && !below.empty() ? below : known->below + below;
-  const Result<InodeInfo> info = DFS_AWAIT(call.client().stat(call.path));
-  if (!info) co_return error_response(info.error());
-  co_return DFS_AWAIT(info->type == FileType::directory
+  DFS_AWAIT_VALUE(const InodeInfo info, call.client().stat(call.path));
+  co_return DFS_AWAIT(info.type == FileType::directory
                           ? shared_directory(call, "/share/" + encoded_path(link))
                           : get_file(call));
 }

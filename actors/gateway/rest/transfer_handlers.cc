@@ -133,36 +133,33 @@ class SmallContent : public Content {
 
 }  // namespace
 
-Task<HttpResponse> get_file(Call call) {
-  Result<Moment> at = moment_of(*call.request);
-  if (!at) co_return error_response(at.error());
-  Result<OpenFileReply> file = DFS_AWAIT(call.client().open(OpenFile{call.path, false, *at, true}));
-  if (!file) co_return error_response(file.error());
-  const InodeInfo& info = file->info;
+Answered get_file(Call call) {
+  DFS_CO_VALUE(Moment at, moment_of(*call.request));
+  DFS_AWAIT_VALUE(OpenFileReply file, call.client().open(OpenFile{call.path, false, at, true}));
+  const InodeInfo& info = file.info;
   const int64_t now_ms = call.session->bus.wall_ms();
   HttpResponse response;
   describe_content(response, call.path, info, showing_of(*call.request), now_ms);
-  const Result<Verdict> verdict =
-      judge_conditions(*call.request, Selected{etag_of(info), info.modified_ms}, now_ms);
-  if (!verdict) co_return error_response(verdict.error());
-  if (*verdict == Verdict::failed) {
+  DFS_CO_VALUE(const Verdict verdict,
+               judge_conditions(*call.request, Selected{etag_of(info), info.modified_ms}, now_ms));
+  if (verdict == Verdict::failed) {
     co_return refusal(unmet(call.path, etag_of(info)));
   }
-  if (*verdict == Verdict::not_modified) {
+  if (verdict == Verdict::not_modified) {
     response.status = 304;
     response.content_size = info.size;
     co_return response;
   }
-  const Selection selection = DFS_AWAIT(ranges_of(call, *at, info));
+  const Selection selection = DFS_AWAIT(ranges_of(call, at, info));
   if (selection.kind == RangeKind::unsatisfied) co_return out_of_range(call.path, info.size);
   Open open;
   if (info.object == 0 && !info.sliced) {
-    open = [bytes = file->content.bytes](const ByteRange& range) {
+    open = [bytes = file.content.bytes](const ByteRange& range) {
       return std::make_shared<SmallContent>(bytes.substr(range.offset, range.length));
     };
   } else {
-    if (at->is_now()) at->index = file->freshness.applied;
-    open = [session = call.session, path = call.path, at = *at,
+    if (at.is_now()) at.index = file.freshness.applied;
+    open = [session = call.session, path = call.path, at = at,
             downloads = call.downloads](const ByteRange& range) {
       return std::make_shared<FileContent>(session, path, at, range, *downloads);
     };
@@ -171,22 +168,20 @@ Task<HttpResponse> get_file(Call call) {
   co_return response;
 }
 
-Task<HttpResponse> put_file(Call call) {
+Answered put_file(Call call) {
   if (call.request->headers.contains("content-range")) {
-    co_return error_response(
-        Error{Code::invalid,
-              "Content-Range: a part of a file cannot be replaced; send the whole file, without "
-              "this header (curl: without -C)"});
+    co_return Error{
+        Code::invalid,
+        "Content-Range: a part of a file cannot be replaced; send the whole file, without "
+        "this header (curl: without -C)"};
   }
-  const Result<GivenByHeaders> given = given_by_headers(*call.request, 0664);
-  if (!given) co_return error_response(given.error());
+  DFS_CO_VALUE(const GivenByHeaders given, given_by_headers(*call.request, 0664));
   const Result<Pin> pin = DFS_AWAIT(pin_target(call));
   if (!pin) co_return refusal(pin.error());
-  const Result<void> prepared = DFS_AWAIT(make_parents(call));
-  if (!prepared) co_return error_response(prepared.error());
+  DFS_AWAIT_OK(make_parents(call));
   TransferOptions options;
-  options.mode = given->mode;
-  options.given = given->attributes;
+  options.mode = given.mode;
+  options.given = given.attributes;
   options.expected_version = pin->version;
   options.expected_ino = pin->ino;
   options.lock = call.lock;
@@ -199,7 +194,7 @@ Task<HttpResponse> put_file(Call call) {
   const ChangeView view{view_of(call.path, made), report->receipt, report->copies_min};
   HttpResponse response = json_response(view, report->info.version == 1 ? 201 : 200);
   response.headers.emplace_back("ETag", etag_of(made));
-  const bool timed = given->attributes.set_modified && (report->left_out & kTimeLeftOut) == 0;
+  const bool timed = given.attributes.set_modified && (report->left_out & kTimeLeftOut) == 0;
   if (timed) response.headers.emplace_back("X-OC-MTime", "accepted");
   co_return response;
 }

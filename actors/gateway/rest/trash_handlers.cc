@@ -24,7 +24,7 @@ constexpr size_t kTrashProbesMax = 200;         // entries of a removed tree, to
 LogIndex first_kept(const Result<ReadEventsReply>& page) {
   if (page.code() != Code::expired) return 0;
   const auto told = page.error().cause.find("first_kept");
-  return told == page.error().cause.end() ? 0 : s3::whole_number(told->second).value_or(0);
+  return told == page.error().cause.end() ? 0 : whole_number(told->second).value_or(0);
 }
 
 // Reads the log backwards, so the newest removals come first.
@@ -130,19 +130,16 @@ class TrashPage {
 
 }  // namespace
 
-Task<HttpResponse> list_trash(Call call) {
-  const Result<FindEntryReply> now = DFS_AWAIT(call.client().find_entry({}));
-  if (!now) co_return error_response(now.error());
-  const Result<uint64_t> until = number_of(*call.request, "until", now->index, now->index);
-  if (!until) co_return error_response(until.error());
-  TrashPage page(call.client(), call.path, *until);
+Answered list_trash(Call call) {
+  DFS_AWAIT_VALUE(const FindEntryReply now, call.client().find_entry({}));
+  DFS_CO_VALUE(const uint64_t until, number_of(*call.request, "until", now.index, now.index));
+  TrashPage page(call.client(), call.path, until);
   co_return answer_of(DFS_AWAIT(page.read()));
 }
 
-Task<HttpResponse> forget_entry(Call call) {
-  const Result<Moment> at = moment_of(*call.request);
-  if (!at) co_return error_response(at.error());
-  co_return answer_of(DFS_AWAIT(ask_monitor(call.client(), ForgetHistory{call.path, *at})));
+Answered forget_entry(Call call) {
+  DFS_CO_VALUE(const Moment at, moment_of(*call.request));
+  co_return answer_of(DFS_AWAIT(ask_monitor(call.client(), ForgetHistory{call.path, at})));
 }
 
 }  // namespace dfs::gateway

@@ -13,7 +13,23 @@ Role role_in(const UserOrder& order) {
   return order.role == "admin" ? Role::admin : Role::user;
 }
 
-Task<Result<UserReply>> add_user_with_home(Call call) {
+}  // namespace
+
+Answered list_users(Call call) {
+  co_return answer_of(DFS_AWAIT(call.client().users({call.request->parameter("after")})));
+}
+
+Answered name_users(Call call) {
+  GetUserNames request;
+  const std::string uids = call.request->parameter("uids");
+  for (const std::string_view text : items_of(uids, ',')) {
+    DFS_CO_VALUE(const uint64_t uid, number_in(std::string(text), "uids", UINT32_MAX));
+    request.uids.push_back(static_cast<uint32_t>(uid));
+  }
+  co_return answer_of(DFS_AWAIT(call.client().user_names(request)));
+}
+
+Answered add_user(Call call) {
   DFS_AWAIT_VALUE(const UserOrder order, body_as<UserOrder>(call));
   if (!order.state.empty() || order.set_groups) {
     co_return Error{Code::invalid, "a new user has only password and role; PATCH sets the rest"};
@@ -22,11 +38,11 @@ Task<Result<UserReply>> add_user_with_home(Call call) {
   if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
   DFS_AWAIT_VALUE(const Invited added, invite_user(call.client(), request, false));
   const Result<Home> home = DFS_AWAIT(provide_home(call.client(), added.reply.user));
-  if (home) co_return added.reply;
+  if (home) co_return json_response(added.reply, 201);
   co_return Error{home.code(), call.name + " was added, but has no home: " + home.error().text};
 }
 
-Task<Result<UserReply>> edit_user(Call call) {
+Answered change_user(Call call) {
   DFS_AWAIT_VALUE(const UserOrder order, body_as<UserOrder>(call));
   const ChangeUser request{.user = call.name,
                            .set_role = !order.role.empty(),
@@ -37,10 +53,19 @@ Task<Result<UserReply>> edit_user(Call call) {
                            .groups = order.groups,
                            .password = {order.password}};
   if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
-  co_return DFS_AWAIT(call.client().change_user(request));
+  co_return answer_of(DFS_AWAIT(call.client().change_user(request)));
 }
 
-Task<Result<QuotasView>> all_quotas(Call call) {
+Answered remove_user(Call call) {
+  co_return answer_of(DFS_AWAIT(call.client().remove_user(call.name)));
+}
+
+Answered set_sign_up(Call call) {
+  DFS_AWAIT_VALUE(const SignUpOrder order, body_as<SignUpOrder>(call));
+  co_return answer_of(DFS_AWAIT(call.client().set_sign_up(order.open)));
+}
+
+Answered list_quotas(Call call) {
   QuotasView view;
   ListQuotas request;
   do {
@@ -48,59 +73,16 @@ Task<Result<QuotasView>> all_quotas(Call call) {
     view.quotas.insert(view.quotas.end(), page.quotas.begin(), page.quotas.end());
     request.after = page.next;
   } while (!request.after.bytes.empty());
-  co_return view;
+  co_return json_response(view);
 }
 
-Task<Result<SetQuotaReply>> edit_quota(Call call) {
+Answered set_quota(Call call) {
   DFS_AWAIT_VALUE(const QuotaOrder order, body_as<QuotaOrder>(call));
   DFS_CO_VALUE(const std::string path, path_of_text(order.path));
   const bool limits = order.bytes != 0 || order.files != 0;
   const SetQuota request{path, order.uid, !limits, limits, order.bytes, limits, order.files};
   if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
-  co_return DFS_AWAIT(call.client().set_quota(request));
-}
-
-}  // namespace
-
-Task<HttpResponse> list_users(Call call) {
-  co_return answer_of(DFS_AWAIT(call.client().users({call.request->parameter("after")})));
-}
-
-Task<HttpResponse> name_users(Call call) {
-  GetUserNames request;
-  const std::string uids = call.request->parameter("uids");
-  for (const std::string_view text : s3::items_of(uids, ',')) {
-    const Result<uint64_t> uid = number_in(std::string(text), "uids", UINT32_MAX);
-    if (!uid) co_return error_response(uid.error());
-    request.uids.push_back(static_cast<uint32_t>(*uid));
-  }
-  co_return answer_of(DFS_AWAIT(call.client().user_names(request)));
-}
-
-Task<HttpResponse> add_user(Call call) {
-  co_return answer_of(DFS_AWAIT(add_user_with_home(call)), 201);
-}
-
-Task<HttpResponse> change_user(Call call) {
-  co_return answer_of(DFS_AWAIT(edit_user(call)));
-}
-
-Task<HttpResponse> remove_user(Call call) {
-  co_return answer_of(DFS_AWAIT(call.client().remove_user(call.name)));
-}
-
-Task<HttpResponse> set_sign_up(Call call) {
-  const Result<SignUpOrder> order = DFS_AWAIT(body_as<SignUpOrder>(call));
-  if (!order) co_return error_response(order.error());
-  co_return answer_of(DFS_AWAIT(call.client().set_sign_up(order->open)));
-}
-
-Task<HttpResponse> list_quotas(Call call) {
-  co_return answer_of(DFS_AWAIT(all_quotas(call)));
-}
-
-Task<HttpResponse> set_quota(Call call) {
-  co_return answer_of(DFS_AWAIT(edit_quota(call)));
+  co_return answer_of(DFS_AWAIT(call.client().set_quota(request)));
 }
 
 }  // namespace dfs::gateway

@@ -50,9 +50,9 @@ class ZipContent : public Content {
 Task<Result<std::vector<std::string>>> selection_in(Call call) {
   DFS_AWAIT_VALUE(const std::string form, small_body(call, kSelectionBytesMax));
   std::vector<std::string> paths;
-  for (const std::string_view field : s3::items_of(form, '&')) {
+  for (const std::string_view field : items_of(form, '&')) {
     if (!field.starts_with("name=")) continue;
-    std::string value(s3::cut_at(field, '=').second);
+    std::string value(cut_at(field, '=').second);
     std::replace(value.begin(), value.end(), '+', ' ');
     DFS_CO_VALUE(const std::string text, unescaped(value));
     DFS_CO_VALUE(const std::string name, path_of_text(text));
@@ -65,7 +65,9 @@ Task<Result<std::vector<std::string>>> selection_in(Call call) {
   co_return paths;
 }
 
-Task<Result<HttpResponse>> zip_response(Call call) {
+}  // namespace
+
+Answered get_zip(Call call) {
   DFS_CO_VALUE(const Moment at, moment_of(*call.request));
   std::vector<std::string> roots{call.path};
   std::string base = parent_of(call.path);
@@ -83,12 +85,6 @@ Task<Result<HttpResponse>> zip_response(Call call) {
                          {},
                          std::move(content),
                          Content::kUnknownSize};
-}
-
-}  // namespace
-
-Task<HttpResponse> get_zip(Call call) {
-  co_return answer_of(DFS_AWAIT(zip_response(call)));
 }
 
 }  // namespace dfs::gateway

@@ -1,5 +1,7 @@
 #include "actors/gateway/s3/headers.h"
 
+#include "messages/utf8.h"
+
 namespace dfs::gateway::s3 {
 
 namespace {

@@ -4,6 +4,7 @@
 #include <doctest/doctest.h>
 
 #include "actors/gateway/console_bundle.h"
+#include "actors/gateway/rest/handlers.h"
 
 namespace dfs::gateway {
 namespace {
@@ -16,7 +17,7 @@ HttpResponse console_at(const std::string& path, const std::string& codings = {}
   HttpRequest request;
   request.path = path;
   request.headers["accept-encoding"] = codings;
-  return answer_with_console(request, {});
+  return response_of(answer_with_console(request, {}));
 }
 
 }  // namespace
