@@ -17,8 +17,8 @@ const Selected kFile{"\"7-1\"", kModified + 900};
 
 using Headers = std::map<std::string, std::string, std::less<>>;
 
-Result<Verdict> judged(const char* method, Headers headers,
-                       const std::optional<Selected>& there = kFile) {
+Result<gateway::Verdict> judged(const char* method, Headers headers,
+                                const std::optional<Selected>& there = kFile) {
   HttpRequest request;
   request.method = method;
   request.headers = std::move(headers);
@@ -54,44 +54,46 @@ TEST_SUITE("gateway") {
   TEST_CASE("conditions are judged in the order of RFC 9110, 13.2.2") {
     for (const char* const method : {"GET", "HEAD", "PUT", "DELETE"}) {
       const bool looks = method[0] == 'G' || method[0] == 'H';
-      const Verdict named = looks ? Verdict::not_modified : Verdict::failed;
+      const gateway::Verdict named =
+          looks ? gateway::Verdict::not_modified : gateway::Verdict::failed;
       CAPTURE(method);
-      CHECK(*judged(method, {}) == Verdict::holds);
-      CHECK(*judged(method, {{"if-match", "\"7-1\""}}) == Verdict::holds);
-      CHECK(*judged(method, {{"if-match", "W/\"7-1\""}}) == Verdict::failed);
-      CHECK(*judged(method, {{"if-match", "\"7-2\""}}) == Verdict::failed);
+      CHECK(*judged(method, {}) == gateway::Verdict::holds);
+      CHECK(*judged(method, {{"if-match", "\"7-1\""}}) == gateway::Verdict::holds);
+      CHECK(*judged(method, {{"if-match", "W/\"7-1\""}}) == gateway::Verdict::failed);
+      CHECK(*judged(method, {{"if-match", "\"7-2\""}}) == gateway::Verdict::failed);
       CHECK(*judged(method, {{"if-none-match", "*"}}) == named);
       CHECK(*judged(method, {{"if-none-match", "\"x\", W/\"7-1\""}}) == named);
-      CHECK(*judged(method, {{"if-none-match", "\"7-2\""}}) == Verdict::holds);
-      CHECK(*judged(method, {{"if-unmodified-since", kSame}}) == Verdict::holds);
-      CHECK(*judged(method, {{"if-unmodified-since", kEarlier}}) == Verdict::failed);
-      CHECK(*judged(method, {{"if-unmodified-since", "yesterday"}}) == Verdict::holds);
+      CHECK(*judged(method, {{"if-none-match", "\"7-2\""}}) == gateway::Verdict::holds);
+      CHECK(*judged(method, {{"if-unmodified-since", kSame}}) == gateway::Verdict::holds);
+      CHECK(*judged(method, {{"if-unmodified-since", kEarlier}}) == gateway::Verdict::failed);
+      CHECK(*judged(method, {{"if-unmodified-since", "yesterday"}}) == gateway::Verdict::holds);
       // The tag goes before the date.
       CHECK(*judged(method, {{"if-match", "\"7-1\""}, {"if-unmodified-since", kEarlier}}) ==
-            Verdict::holds);
+            gateway::Verdict::holds);
       CHECK(*judged(method, {{"if-none-match", "\"7-2\""}, {"if-modified-since", kSame}}) ==
-            Verdict::holds);
+            gateway::Verdict::holds);
       // What a date says of a change is for those who look alone.
       CHECK(*judged(method, {{"if-modified-since", kSame}}) ==
-            (looks ? Verdict::not_modified : Verdict::holds));
-      CHECK(*judged(method, {{"if-modified-since", kEarlier}}) == Verdict::holds);
+            (looks ? gateway::Verdict::not_modified : gateway::Verdict::holds));
+      CHECK(*judged(method, {{"if-modified-since", kEarlier}}) == gateway::Verdict::holds);
     }
   }
 
   TEST_CASE("of what is not there, * is not true, and no tag") {
-    CHECK(*judged("PUT", {{"if-match", "*"}}, std::nullopt) == Verdict::failed);
-    CHECK(*judged("PUT", {{"if-match", "\"7-1\""}}, std::nullopt) == Verdict::failed);
-    CHECK(*judged("PUT", {{"if-none-match", "*"}}, std::nullopt) == Verdict::holds);
-    CHECK(*judged("PUT", {{"if-unmodified-since", kEarlier}}, std::nullopt) == Verdict::holds);
+    CHECK(*judged("PUT", {{"if-match", "*"}}, std::nullopt) == gateway::Verdict::failed);
+    CHECK(*judged("PUT", {{"if-match", "\"7-1\""}}, std::nullopt) == gateway::Verdict::failed);
+    CHECK(*judged("PUT", {{"if-none-match", "*"}}, std::nullopt) == gateway::Verdict::holds);
+    CHECK(*judged("PUT", {{"if-unmodified-since", kEarlier}}, std::nullopt) ==
+          gateway::Verdict::holds);
     // A directory is there, and has no tag.
-    CHECK(*judged("DELETE", {{"if-match", "*"}}, Selected{"", 0}) == Verdict::holds);
-    CHECK(*judged("DELETE", {{"if-match", "\"\""}}, Selected{"", 0}) == Verdict::failed);
+    CHECK(*judged("DELETE", {{"if-match", "*"}}, Selected{"", 0}) == gateway::Verdict::holds);
+    CHECK(*judged("DELETE", {{"if-match", "\"\""}}, Selected{"", 0}) == gateway::Verdict::failed);
   }
 
   TEST_CASE("a change that names no entity tags is refused, not done") {
     CHECK(judged("PUT", {{"if-none-match", "7-1"}}).code() == Code::invalid);
     CHECK(judged("DELETE", {{"if-match", ""}}).code() == Code::invalid);
-    CHECK(*judged("GET", {{"if-none-match", "7-1"}}) == Verdict::holds);
+    CHECK(*judged("GET", {{"if-none-match", "7-1"}}) == gateway::Verdict::holds);
   }
 
   TEST_CASE("dates come in three formats, and two digits are a year near by") {
