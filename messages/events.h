@@ -86,12 +86,17 @@ struct ReadChanges {
   LogIndex since = 0;
   uint32_t limit = kEventsMax;
   bool stale = false;
+  // The heads may leave out what others did in directories that all users can reach, unless the
+  // asker owns the directory or what was removed, or may write there as a named user or by a group.
+  // Administrators get all.
+  bool own = false;
+  bool removals = false;  // only those; any `since` will do, and none is `expired`
   using Reply = ReadEventsReply;
   const char* invalid() const {
     if (limit == 0 || limit > kEventsMax) return "limit is not between 1 and 1000";
     return bad_path(path);
   }
-  DFS_MESSAGE(ReadChanges, path, since, limit, stale)
+  DFS_MESSAGE(ReadChanges, path, since, limit, stale, own, removals)
 };
 
 struct FindEntryReply {

@@ -58,6 +58,7 @@ dfs_library(dfs_client
   transfers/upload_stream.cc
   transfers/verify_put.cc
   trees/in_place.cc
+  trees/trash.cc
   trees/tree_walk.cc
   trees/zip_archive.cc
   trees/zip_format.cc)

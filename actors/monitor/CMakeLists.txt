@@ -5,6 +5,7 @@ dfs_library(dfs_monitor
   ailing_heads.cc
   archive_requests.cc
   archiving.cc
+  audiences.cc
   authority.cc
   balance.cc
   beginning.cc

@@ -1,7 +1,6 @@
 #include <algorithm>
-#include <array>
-#include <string_view>
 
+#include "actors/monitor/audiences.h"
 #include "actors/monitor/reads.h"
 #include "actors/replica/event_rows.h"
 
@@ -9,16 +8,8 @@ namespace dfs {
 
 namespace {
 
-// What those who are no administrators may hear of.
-constexpr std::array<std::string_view, 8> kChanges = {
-    "attributes-set", "directory-made", "file-committed", "file-made",
-    "file-renamed",   "link-made",      "name-added",     "removed"};
-// For each of their events directories are looked up, so a page of theirs is short.
+// Each event for a user needs look-ups of directories, so such a page is short.
 constexpr uint32_t kJudgedMax = 100;
-
-bool is_change(const std::string& topic) {
-  return std::find(kChanges.begin(), kChanges.end(), topic) != kChanges.end();
-}
 
 using Fields = std::map<std::string, std::string>;
 
@@ -77,22 +68,24 @@ Result<ReadEventsReply> read_changes(Rows& rows, LogIndex applied, const ReadCha
                                      const Requester& who) {
   DFS_CHECK(check_within(who, request.path));
   const bool sees_all = who.admin && who.below.empty();
-  ReadEvents query{request.since, request.limit, "", request.stale};
+  ReadEvents query{request.since, request.limit, request.removals ? "removed" : "", request.stale};
   const auto wanted = [&](const EventRow& row) {
     return (sees_all || is_change(row.topic)) && concerns(row.topic, row.fields, request.path);
   };
-  if (sees_all) return read_events(rows, applied, query, wanted);
+  const EventChoice choice{wanted, lists_of_reader(who, request), request.removals};
+  if (sees_all) return read_events(rows, applied, query, choice);
   auto kept = rows.get<KeptRow>(keys::kept());
   if (!kept) return kept.error();
   // The rights of then are known from this entry on.
   const LogIndex known = kept->value_or(KeptRow()).history_index;
-  if (request.since != 0 && request.since + 1 < known) {
+  if (request.removals && known > 0) query.since = std::max(query.since, known - 1);
+  if (query.since != 0 && query.since + 1 < known) {
     Error error = no_longer_kept(**kept);
     error.cause["first_kept"] = std::to_string(known);
     return error;
   }
   query.limit = std::min(query.limit, kJudgedMax);
-  auto page = read_events(rows, applied, query, wanted);
+  auto page = read_events(rows, applied, query, choice);
   if (!page) return page;
   page->first_kept = std::max(page->first_kept, known);
   Discretion discretion(rows, applied, request, who);

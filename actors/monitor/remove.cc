@@ -125,6 +125,7 @@ Result<RemoveReply> remove(VersionedRows& rows, const Remove& request) {
   DFS_CHECK(touch_directory(rows, place->parent, -1, directory ? -1 : 0));
   DFS_CHECK(keep_fence(rows, request.path, std::max(inode->fence, *fence), *fence != 0));
   rows.note("removed", {{"path", request.path}});
+  rows.involve(inode->uid);
   if (!empty) {
     // Whatever the size of the subtree, it is gone with this one entry; its rows are unreachable
     // and PruneOrphans moves them to history in small batches.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/monitor/audiences.h"
 #include "actors/monitor/callers.h"
 #include "actors/monitor/names.h"
 #include "actors/monitor/quotas.h"
@@ -33,6 +34,8 @@ Result<void> VersionedRows::settle() {
   DFS_CHECK(set_parents());
   DFS_CHECK(drop_retentions());
   DFS_CHECK(charge_quotas());
+  involve(requester_.uid);
+  DFS_CHECK(list_for_audience(*this, level_, involved_));
   const auto kept = get<KeptRow>(keys::kept());
   if (!kept) return kept.error();
   forgotten_ms_ = kept->value_or(KeptRow()).history_ms;

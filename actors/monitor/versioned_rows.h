@@ -74,6 +74,8 @@ class VersionedRows : public PendingRows {
 
   // Adds an event that tells of this command's change, and on whose behalf it was.
   void note(std::string topic, std::map<std::string, std::string> fields);
+  // The events of this command are this user's own too (audiences.h).
+  void involve(uint32_t uid) { involved_.push_back(uid); }
 
   // On whose behalf the command is: its rights decide whether it may.
   const Requester& requester() const { return requester_; }
@@ -124,6 +126,7 @@ class VersionedRows : public PendingRows {
   }
 
   Requester requester_;
+  std::vector<uint32_t> involved_;
   QuotaCredit credit_;
   const lock::LockMachine* const lock_;
   const uint32_t level_;

@@ -1,7 +1,9 @@
 #include "actors/replica/event_rows.h"
-#include "messages/reasons.h"
 
 #include <algorithm>
+#include <set>
+
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -23,12 +25,19 @@ std::string event(LogIndex index, uint32_t number) {
   return out;
 }
 
+std::string listed_entry(const std::string& list, LogIndex index) {
+  std::string key = kEventList + list + '\0';
+  append_u64(key, index);
+  return key;
+}
+
 }  // namespace keys
 
 namespace {
 
 constexpr size_t kPageBytes = 512 << 10;  // paths may be long
 constexpr size_t kRowsVisited = 8192;     // a page of rare topics may be empty, but comes soon
+constexpr size_t kListedAtOnce = 1024;    // entries of one list, for one page
 // Rows that are counted anew at each look, before the count is worth a log entry.
 constexpr uint64_t kUncountedMax = 4096;
 
@@ -86,62 +95,147 @@ Result<std::optional<Found>> first_event(Rows& rows, LogIndex from, LogIndex unt
   return found;
 }
 
+// Whether a reader who has come to `since` can go on without missing anything.
+Result<void> check_position(const RetentionRow& retention, LogIndex since) {
+  if (since != 0 && since < retention.first_kept - 1) {
+    return forgotten(retention.first_kept, std::to_string(since));
+  }
+  for (const LostEntries& lost : retention.lost) {
+    if (since <= lost.after || since >= lost.before) continue;
+    return Error{
+        Code::expired,
+        "the heads were restored to log entry " + std::to_string(lost.after) +
+            ", so the changes up to " + std::to_string(since) +
+            " are undone: look at the present state, then go on from 0",
+        {{"first_kept", std::to_string(retention.first_kept)}, {"reason", reason::kRestored}}};
+  }
+  return {};
+}
+
+// Fills one reply with the events of whole entries, in the order of the log.
+class EventPager {
+ public:
+  EventPager(Rows& rows, const ReadEvents& request, const EventChoice& choice,
+             const std::string& actor, ReadEventsReply& reply)
+      : rows_(rows), request_(request), choice_(choice), actor_(actor), reply_(reply) {}
+
+  // Of the entries in [from, until).
+  Result<void> add_all(LogIndex from, LogIndex until) {
+    if (from >= until) return {};
+    Result<void> decoded;
+    DFS_CHECK(
+        rows_.scan(keys::events_from(from), keys::events_from(until), [&](auto key, auto value) {
+          decoded = add(read_u64(key, 1), value);
+          return decoded && !reply_.more;
+        }));
+    return decoded;
+  }
+
+  // Of the entries from `from` on that the chosen lists have.
+  Result<void> add_listed(LogIndex from) {
+    std::set<LogIndex> entries;
+    LogIndex complete = UINT64_MAX;  // up to this entry, all lists were read
+    for (const std::string& list : choice_.lists) {
+      size_t count = 0;
+      const auto take = [&](std::string_view key, std::string_view) {
+        const LogIndex index = read_u64(key, key.size() - sizeof(LogIndex));
+        entries.insert(index);
+        if (++count == kListedAtOnce) complete = index;
+        return count < kListedAtOnce;
+      };
+      DFS_CHECK(rows_.scan(keys::listed_entry(list, from),
+                           keys::listed_entry(list, complete) + '\0', take));
+    }
+    for (const LogIndex index : entries) {
+      if (index > complete || reply_.more) break;
+      DFS_CHECK(add_all(index, index + 1));
+    }
+    if (!reply_.more && complete != UINT64_MAX) end_after(complete);
+    return {};
+  }
+
+ private:
+  Result<void> add(LogIndex index, std::string_view value) {
+    const bool full =
+        reply_.events.size() >= request_.limit || bytes_ >= kPageBytes || visited_ >= kRowsVisited;
+    if (full && index != entry_) {
+      end_after(entry_);
+      return {};
+    }
+    entry_ = index;
+    ++visited_;
+    auto row = decode<EventRow>(value);
+    if (!row) return row.error();
+    if (!row->topic.starts_with(request_.prefix) || !choice_.wanted(*row)) return {};
+    bytes_ += value.size();
+    reply_.events.push_back(
+        {std::move(row->topic), index, row->time_ms, actor_, row->trace, std::move(row->fields)});
+    return {};
+  }
+
+  void end_after(LogIndex index) {
+    reply_.more = true;
+    reply_.next = index;
+  }
+
+  Rows& rows_;
+  const ReadEvents& request_;
+  const EventChoice& choice_;
+  const std::string& actor_;
+  ReadEventsReply& reply_;
+  LogIndex entry_ = 0;  // the one visited last
+  size_t visited_ = 0;
+  size_t bytes_ = 0;
+};
+
+// As much of an event as must be read of each that is erased.
+struct ListsOfEvent {
+  std::vector<std::string> lists;
+  DFS_FIELDS(lists)
+};
+
+Result<void> erase_event(PendingRows& rows, const std::string& key) {
+  DFS_VALUE(const ListsOfEvent event, rows.require<ListsOfEvent>(key));
+  for (const std::string& list : event.lists)
+    rows.erase(keys::listed_entry(list, read_u64(key, 1)));
+  rows.erase(key);
+  return {};
+}
+
 }  // namespace
 
 Result<ReadEventsReply> read_events(Rows& rows, LogIndex applied, const ReadEvents& request,
                                     const std::string& actor) {
-  const auto any = [](const EventRow&) { return true; };
-  return read_events(rows, applied, request, any, actor);
+  const EventChoice all{[](const EventRow&) { return true; }};
+  return read_events(rows, applied, request, all, actor);
 }
 
 Result<ReadEventsReply> read_events(Rows& rows, LogIndex applied, const ReadEvents& request,
-                                    const EventChoice& wanted, const std::string& actor) {
-  const auto retention = retention_of(rows);
-  if (!retention) return retention.error();
+                                    const EventChoice& choice, const std::string& actor) {
+  DFS_VALUE(const RetentionRow retention, retention_of(rows));
+  if (!choice.over_gaps) DFS_CHECK(check_position(retention, request.since));
   ReadEventsReply reply;
-  reply.first_kept = retention->first_kept;
-  if (request.since != 0 && request.since < reply.first_kept - 1) {
-    return forgotten(reply.first_kept, std::to_string(request.since));
-  }
-  for (const LostEntries& lost : retention->lost) {
-    if (request.since <= lost.after || request.since >= lost.before) continue;
-    return Error{Code::expired,
-                 "the heads were restored to log entry " + std::to_string(lost.after) +
-                     ", so the changes up to " + std::to_string(request.since) +
-                     " are undone: look at the present state, then go on from 0",
-                 {{"first_kept", std::to_string(reply.first_kept)}, {"reason", reason::kRestored}}};
-  }
+  reply.first_kept = retention.first_kept;
   reply.next = std::max(request.since, applied);
   if (request.since >= applied) return reply;  // also of a head that is behind
-  LogIndex entry = 0;                          // the one visited last
-  size_t visited = 0;
-  size_t bytes = 0;
-  std::optional<Error> failed;
-  const std::string from = keys::events_from(std::max(request.since + 1, reply.first_kept));
-  DFS_CHECK(rows.scan(from, after_events(), [&](auto key, auto value) {
-    const LogIndex index = read_u64(key, 1);
-    const bool full =
-        reply.events.size() >= request.limit || bytes >= kPageBytes || visited >= kRowsVisited;
-    if (full && index != entry) {
-      reply.more = true;
-      reply.next = entry;
-      return false;
-    }
-    entry = index;
-    ++visited;
-    auto row = decode<EventRow>(value);
-    if (!row) {
-      failed = row.error();
-      return false;
-    }
-    if (!row->topic.starts_with(request.prefix) || !wanted(*row)) return true;
-    bytes += value.size();
-    reply.events.push_back(
-        {std::move(row->topic), index, row->time_ms, actor, row->trace, std::move(row->fields)});
-    return true;
-  }));
-  if (failed) return *failed;
+  const LogIndex from = std::max(request.since + 1, reply.first_kept);
+  const bool by_lists = !choice.lists.empty() && retention.listed_from != 0;
+  EventPager pager(rows, request, choice, actor, reply);
+  DFS_CHECK(pager.add_all(from, by_lists ? retention.listed_from : UINT64_MAX));
+  if (by_lists && !reply.more) DFS_CHECK(pager.add_listed(std::max(from, retention.listed_from)));
   return reply;
+}
+
+Result<bool> has_event_lists(Rows& rows) {
+  DFS_VALUE(const RetentionRow retention, retention_of(rows));
+  return retention.listed_from != 0;
+}
+
+Result<void> begin_event_lists(PendingRows& rows) {
+  DFS_VALUE(RetentionRow retention, retention_of(rows));
+  retention.listed_from = rows.index();
+  rows.put(keys::retention(), retention);
+  return {};
 }
 
 Result<void> note_lost_entries(PendingRows& rows, LogIndex count) {
@@ -199,7 +293,7 @@ Result<TrimmedEvents> trim_event_rows(PendingRows& rows, LogIndex before, uint32
                         return !more;
                       }));
   for (const std::string& key : gone) {
-    rows.erase(key);
+    DFS_CHECK(erase_event(rows, key));
     if (read_u64(key, 1) < retention.counted) --retention.rows;
   }
   if (!more) retention.erased = retention.first_kept;

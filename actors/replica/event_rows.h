@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "actors/replica/rows.h"
 
@@ -17,7 +18,15 @@ struct EventRow {
   int64_t time_ms = 0;
   uint64_t trace = 0;
   std::map<std::string, std::string> fields;
-  DFS_FIELDS(topic, time_ms, trace, fields)
+  std::vector<std::string> lists = {};  // that have the entry; only in its first event
+  DFS_FIELDS(topic, time_ms, trace, fields, lists)
+};
+
+// An event list is an index: it names the log entries whose events some readers want. The name of
+// the list, without NUL, and the entry are in the key. The row is erased with the events.
+struct ListedRow {
+  static constexpr bool kVersioned = false;
+  DFS_FIELDS()
 };
 
 // The numbers that a restore has left out. Lost entries may have had some of them.
@@ -34,16 +43,19 @@ struct RetentionRow {
   LogIndex counted = 1;     // `rows` tells how many there are of entries before this one
   uint64_t rows = 0;
   std::vector<LostEntries> lost = {};
-  DFS_FIELDS(first_kept, erased, counted, rows, lost)
+  LogIndex listed_from = 0;  // earlier entries are on no list; 0: no entry is
+  DFS_FIELDS(first_kept, erased, counted, rows, lost, listed_from)
 };
 
 namespace keys {
 
 inline constexpr char kEvent = 'v';
+inline constexpr char kEventList = 'z';
 
 std::string retention();
 std::string events_from(LogIndex index);  // before all events of that entry
 std::string event(LogIndex index, uint32_t number);
+std::string listed_entry(const std::string& list, LogIndex index);
 
 }  // namespace keys
 
@@ -51,11 +63,20 @@ std::string event(LogIndex index, uint32_t number);
 Result<ReadEventsReply> read_events(Rows& rows, LogIndex applied, const ReadEvents& request,
                                     const std::string& actor = kLogActor);
 
-// The same with the events alone that `wanted` chooses.
-using EventChoice = std::function<bool(const EventRow&)>;
+struct EventChoice {
+  std::function<bool(const EventRow&)> wanted;
+  std::vector<std::string> lists = {};  // entries on none of them are not read; empty: all are
+  bool over_gaps = false;               // a `since` that is forgotten or lost is no error
+};
+// The same with only the chosen events.
 Result<ReadEventsReply> read_events(Rows& rows, LogIndex applied, const ReadEvents& request,
-                                    const EventChoice& wanted,
+                                    const EventChoice& choice,
                                     const std::string& actor = kLogActor);
+
+Result<bool> has_event_lists(Rows& rows);
+// From this command on, each command must put its entry onto all lists that want it.
+Result<void> begin_event_lists(PendingRows& rows);
+
 // See FindEntry.
 Result<FindEntryReply> find_entry(Rows& rows, LogIndex applied, const FindEntry& request);
 

@@ -1,6 +1,7 @@
 #include "actors/replica/rows.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "actors/replica/event_rows.h"
 
@@ -123,8 +124,12 @@ void PendingRows::note(std::string topic, std::map<std::string, std::string> fie
 void PendingRows::commit(Batch& batch) {
   for (uint32_t number = 0; number < events_.size(); ++number) {
     const Event& event = events_[number];
-    batch.put(keys::event(event.index, number),
-              encode_row(EventRow{event.topic, event.time_ms, event.trace, event.fields}));
+    const EventRow row{event.topic, event.time_ms, event.trace, event.fields,
+                       std::exchange(lists_, {})};
+    batch.put(keys::event(event.index, number), encode_row(row));
+    for (const std::string& list : row.lists) {
+      batch.put(keys::listed_entry(list, event.index), encode_row(ListedRow()));
+    }
   }
   for (auto& [key, row] : pending_) {
     if (!row.changed || row.now == row.before) continue;

@@ -105,6 +105,9 @@ class PendingRows : public Rows {
 
   // Adds an event that tells of this command's change.
   void note(std::string topic, std::map<std::string, std::string> fields);
+  const std::vector<Event>& events() const { return events_; }
+  // Puts this entry onto these event lists (event_rows.h), if it has events.
+  void put_on_lists(std::vector<std::string> lists) { lists_ = std::move(lists); }
 
   LogIndex index() const { return command_.index; }
   uint64_t term() const { return command_.term; }
@@ -150,6 +153,7 @@ class PendingRows : public Rows {
   const uint32_t voters_;
   const char* const actor_;
   std::vector<Event> events_;
+  std::vector<std::string> lists_;
   std::map<std::string, Pending, std::less<>> pending_;
 };
 

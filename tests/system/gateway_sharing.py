@@ -1,5 +1,6 @@
 """Sharing over HTTP: short links, access lists, ZIP archives and the trash."""
 import io
+import json
 import os
 import re
 import subprocess
@@ -7,7 +8,7 @@ import time
 import urllib.parse
 import zipfile
 
-from gateway_client import Browser, address_of, basic, log_in_administrator
+from gateway_client import Browser, address_of, answers_counted, basic, log_in_administrator
 from people import GOOD_PASSWORD
 from repair import SETTINGS_OF_A_SHORT_PAST
 from support import MIB, Skipped, check, check_equal, make_bytes, read_bytes, test, wait_until
@@ -249,3 +250,34 @@ def the_trash_ends_where_the_history_ends(t):
     wait_until(lambda: ada.api("GET", "list", "/home/ada", at=last - 1, wanted=None).status == 410,
                "the end of the history")
     check_equal(trash_of(ada), {}, "the trash")
+
+
+def activity_of(person, **query):
+    body = person.api("GET", "events", since="1h", follow=0, **query).body
+    return [json.loads(line[6:])["fields"]["path"] for line in body.splitlines()
+            if line.startswith(b"data: ")]
+
+
+@test
+def trash_and_activity_do_not_read_what_others_did(t):
+    _, admin, ada, ben = with_users(t, "ada", "ben")
+    put(ada, "/home/ada/letter", b"text")
+    ada.api("DELETE", "files", "/home/ada/letter")
+    for number in range(120):
+        for person, directory in ((ben, "/home/ben"), (admin, "/public")):
+            put(person, f"{directory}/{number}", b"x")
+            person.api("DELETE", "files", f"{directory}/{number}")
+
+    def reads():
+        return sum(answers_counted(admin, "ReadChanges").values())
+
+    page = ada.api("GET", "trash", "/").json
+    check_equal(([entry["path"] for entry in page["entries"]], page["next"]),
+                (["/home/ada/letter"], 0), "the first page of the trash")
+    check_equal(activity_of(ada, own=1)[-2:], ["/home/ada/letter"] * 2, "the activity page")
+    wait_until(lambda: reads() >= 2, "the counts of the head")
+    check_equal(reads(), 2, "pages of events that the heads were asked for")
+    check("/public/119" in activity_of(ada), "a program hears of all that the user may see")
+    public = ada.api("GET", "trash", "/public").json["entries"]
+    check_equal([entry["path"] for entry in public],
+                [f"/public/{number}" for number in reversed(range(120))], "the trash of /public")

@@ -54,7 +54,7 @@ export function activity_page(main, { session, signal }) {
     h("div", { class: "tools" }, hold, kinds), note, list);
   document.title = `${t("activity")} · ZDFS`;
   draw();
-  follow({ since: "1h" }, (event) => {
+  follow({ since: "1h", own: 1 }, (event) => {
     if (is_detail(event)) return;
     heard += 1;
     if (held) held.count += 1;

@@ -132,6 +132,7 @@ Answered follow_events(Call call) {
   everything.since = since;
   ReadChanges below;
   below.since = since;
+  below.own = call.request->flag("own");
   if (!path.empty()) below.path = path;
   DFS_AWAIT_OK(all ? content->begin(everything) : content->begin(below));
   HttpResponse response;

@@ -113,7 +113,7 @@ constexpr std::array kRoutes = {
           nullptr, kConditions, "206 304 412 416"}
         .with(Admission::anybody),
     Route{"GET", "/api/v1/events", DFS_NAMED(follow_events), "what happens, as server-sent events",
-          "since path follow"},
+          "since path follow own"},
 
     Route{"GET", "/api/v1/cluster", DFS_NAMED(show_cluster), "the state of the cluster", "",
           nullptr, schema_of<ClusterStatus>},

@@ -1,6 +1,7 @@
 dfs_test_suite(monitor
   access_test.cc
   ailing_heads_test.cc
+  audiences_test.cc
   balance_test.cc
   beginning_test.cc
   buckets_test.cc
