@@ -126,11 +126,14 @@ def base(bench):
     cluster = bench.cluster
     bench.note_memory()
     cluster.stop("head-1")
-    for name in cluster.names:
-        if name.startswith("storage-"):
-            shutil.rmtree(os.path.join(data_of(cluster, name), "archive"))
+    nodes = [name for name in cluster.names if name.startswith("storage-")]
+    for name in nodes:
+        cluster.stop(name)
+        shutil.rmtree(os.path.join(data_of(cluster, name), "archive"))
     begun = time.monotonic()
     bench.start_head()
+    for name in nodes:
+        cluster.start(name)
     wait_until(lambda: len(cluster.status()["archive"]["nodes"]) == 3, "three bases", PATIENCE)
     bench.report("a base on three nodes", time.monotonic() - begun)
 

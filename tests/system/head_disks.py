@@ -138,7 +138,16 @@ def a_head_on_a_mount_point_catches_up_by_a_snapshot_under_load(t):
                              settings="[head]\nraft-log-kept = 4M\n")
     cluster.wait_heads(3)
     cluster.stop("head-3")
-    write_files(Mount(cluster, NO_CACHE), 200)
+    known = [path for name in ("head-1", "head-2")
+             for path in glob.glob(os.path.join(data_of(cluster, name), "*.log"))]
+    mount = Mount(cluster, NO_CACHE)
+    write_files(mount, 200)
+
+    # The leader keeps its log for a head that it has heard lately, and cuts it only as it grows.
+    def log_is_cut():
+        write_files(mount, 40)
+        return not any(map(os.path.exists, known))
+    wait_until(log_is_cut, "a log without the entries that head-3 needs", 60)
     load = Load(cluster, clients=4)
     cluster.start("head-3")
     wait_until(lambda: "snapshot installed" in log_of(cluster, "head-3"), "a snapshot", 60)
