@@ -1,9 +1,9 @@
 # What the programs share and the tests look at.
 dfs_library(dfs_cli
   man_pages.cc
-  commands/remote_glob.cc
+  ../actors/client/trees/expand_pattern.cc
   commands/tree_walk.cc
-  commands/files/sync_plan.cc
+  ../actors/client/trees/local/sync_plan.cc
   daemon/daemon_options.cc
   daemon/daemon_settings.cc
   local/broker_doors.cc
@@ -20,7 +20,7 @@ dfs_library(dfs_cli
   parsing/event_selection.cc
   parsing/exit_codes.cc
   parsing/find_filter.cc
-  parsing/glob.cc
+  ../actors/client/trees/glob.cc
   parsing/habits.cc
   parsing/help_topics.cc
   parsing/moment.cc
@@ -97,15 +97,15 @@ dfs_library(dfs_commands
   commands/files/cache.cc
   commands/files/copy.cc
   commands/files/diff.cc
-  commands/files/file_attributes.cc
+  ../actors/client/trees/attributes.cc
   commands/files/find.cc
   commands/files/history.cc
   commands/files/inspect.cc
   commands/files/links.cc
   commands/files/list.cc
-  commands/files/local_listing.cc
+  ../actors/client/trees/local/listing.cc
   commands/files/mount.cc
-  commands/files/mover.cc
+  ../actors/client/trees/local/mover.cc
   commands/files/namespace.cc
   commands/files/peek.cc
   commands/files/quotas.cc
@@ -115,11 +115,11 @@ dfs_library(dfs_commands
   commands/files/rm.cc
   commands/files/snapshots.cc
   commands/files/sync.cc
-  commands/files/sync_sides.cc
+  ../actors/client/trees/local/sides.cc
   commands/files/transfer.cc
-  commands/files/tree_copy.cc
-  commands/files/tree_moves.cc
-  commands/files/tree_target.cc
+  ../actors/client/trees/copy.cc
+  ../actors/client/trees/local/transfer.cc
+  ../actors/client/trees/target.cc
   commands/files/watch.cc
   commands/files/zip.cc
   commands/users/audit.cc

@@ -2,7 +2,7 @@
 
 #include <unistd.h>
 
-#include "cli/commands/remote_glob.h"
+#include "actors/client/trees/expand_pattern.h"
 
 namespace dfs::cli {
 

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "actors/client/trees/glob.h"
 #include "cli/commands.h"
 #include "cli/commands/tree_walk.h"
-#include "cli/parsing/glob.h"
 
 namespace dfs::cli {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "actors/client/trees/glob.h"
 #include "broker/config.h"
-#include "cli/parsing/glob.h"
 
 namespace dfs::cli {
 

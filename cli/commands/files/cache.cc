@@ -3,8 +3,8 @@
 #include <thread>
 
 #include "actors/client/cache/disk_cache.h"
+#include "actors/client/trees/local/mover.h"
 #include "cli/commands.h"
-#include "cli/commands/files/mover.h"
 #include "cli/commands/walking.h"
 #include "cli/views/line_sinks.h"
 

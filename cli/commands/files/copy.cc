@@ -1,7 +1,7 @@
 // cp
 #include <memory>
 
-#include "cli/commands/files/tree_copy.h"
+#include "actors/client/trees/copy.h"
 #include "cli/commands/links.h"
 #include "cli/commands/lock_choice.h"
 #include "cli/commands/taken_names.h"

@@ -2,9 +2,9 @@
 #include <memory>
 
 #include "actors/client/ask.h"
+#include "actors/client/trees/copy.h"
 #include "actors/client/trees/in_place.h"
 #include "cli/command_line.h"
-#include "cli/commands/files/tree_copy.h"
 #include "cli/commands/links.h"
 #include "cli/commands/lock_choice.h"
 #include "cli/parsing/moment.h"

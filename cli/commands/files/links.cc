@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "actors/client/local_files.h"
-#include "cli/commands/files/tree_target.h"
+#include "actors/client/trees/target.h"
 #include "cli/commands/links.h"
 #include "messages/path_text.h"
 

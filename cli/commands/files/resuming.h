@@ -1,8 +1,8 @@
 // --resume and --verify, and what an interrupted transfer leaves for the next one.
 #pragma once
 
+#include "actors/client/trees/local/mover.h"
 #include "cli/commands.h"
-#include "cli/commands/files/mover.h"
 
 namespace dfs::cli {
 

@@ -8,10 +8,10 @@
 #include <memory>
 
 #include "actors/client/descriptor.h"
+#include "actors/client/trees/local/mover.h"
+#include "actors/client/trees/local/sides.h"
+#include "actors/client/trees/target.h"
 #include "cli/commands.h"
-#include "cli/commands/files/mover.h"
-#include "cli/commands/files/sync_sides.h"
-#include "cli/commands/files/tree_target.h"
 #include "cli/commands/links.h"
 #include "cli/commands/lock_choice.h"
 #include "cli/commands/walking.h"

@@ -7,11 +7,11 @@
 #include <memory>
 
 #include "actors/client/descriptor.h"
+#include "actors/client/trees/local/mover.h"
+#include "actors/client/trees/local/transfer.h"
 #include "broker/config.h"
 #include "cli/commands.h"
-#include "cli/commands/files/mover.h"
 #include "cli/commands/files/resuming.h"
-#include "cli/commands/files/tree_moves.h"
 #include "cli/commands/links.h"
 #include "cli/commands/lock_choice.h"
 #include "cli/commands/taken_names.h"

@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "tests/cli/commands/fake_tree.h"
+#include "tests/actors/client/trees/fake_tree.h"
 
 using namespace dfs;
 using namespace dfs::cli;

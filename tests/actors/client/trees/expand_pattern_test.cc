@@ -1,8 +1,8 @@
-#include "cli/commands/remote_glob.h"
+#include "actors/client/trees/expand_pattern.h"
 
 #include <doctest/doctest.h>
 
-#include "tests/cli/commands/fake_tree.h"
+#include "tests/actors/client/trees/fake_tree.h"
 
 using namespace dfs;
 using namespace dfs::cli;

@@ -1,4 +1,4 @@
-#include "cli/commands/files/tree_target.h"
+#include "actors/client/trees/target.h"
 
 #include <sys/stat.h>
 #include <unistd.h>

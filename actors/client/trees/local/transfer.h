@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "cli/commands/files/file_attributes.h"
-#include "cli/commands/files/mover.h"
-#include "cli/commands/files/tree_target.h"
-#include "cli/parsing/glob.h"
+#include "actors/client/trees/attributes.h"
+#include "actors/client/trees/glob.h"
+#include "actors/client/trees/local/mover.h"
+#include "actors/client/trees/target.h"
 
 namespace dfs::cli {
 

@@ -1,4 +1,4 @@
-#include "cli/commands/files/tree_copy.h"
+#include "actors/client/trees/copy.h"
 
 #include <algorithm>
 #include <condition_variable>
@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "actors/client/trees/in_place.h"
-#include "cli/commands/files/tree_target.h"
+#include "actors/client/trees/target.h"
 #include "cli/commands/many_steps.h"
 #include "cli/commands/walking.h"
 

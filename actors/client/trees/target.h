@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/commands/files/file_attributes.h"
+#include "actors/client/trees/attributes.h"
 #include "cli/commands/many_steps.h"
 
 namespace dfs::cli {

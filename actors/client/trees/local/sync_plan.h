@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/parsing/glob.h"
+#include "actors/client/trees/glob.h"
 #include "messages/result.h"
 
 namespace dfs::cli {

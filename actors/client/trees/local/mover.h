@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
+#include "actors/client/trees/attributes.h"
+#include "actors/client/trees/glob.h"
 #include "cli/commands.h"
-#include "cli/commands/files/file_attributes.h"
 #include "cli/commands/many_steps.h"
-#include "cli/parsing/glob.h"
 
 namespace dfs::cli {
 

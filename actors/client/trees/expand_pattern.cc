@@ -1,10 +1,10 @@
-#include "cli/commands/remote_glob.h"
+#include "actors/client/trees/expand_pattern.h"
 
 #include <algorithm>
 #include <set>
 #include <span>
 
-#include "cli/parsing/glob.h"
+#include "actors/client/trees/glob.h"
 #include "cli/parsing/paths.h"
 
 namespace dfs::cli {

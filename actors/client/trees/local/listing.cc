@@ -1,4 +1,4 @@
-#include "cli/commands/files/local_listing.h"
+#include "actors/client/trees/local/listing.h"
 
 #include <dirent.h>
 

@@ -1,4 +1,4 @@
-#include "cli/commands/files/tree_moves.h"
+#include "actors/client/trees/local/transfer.h"
 
 #include <sys/stat.h>
 
@@ -8,7 +8,7 @@
 #include <set>
 
 #include "actors/client/descriptor.h"
-#include "cli/commands/files/local_listing.h"
+#include "actors/client/trees/local/listing.h"
 #include "cli/commands/links.h"
 #include "cli/commands/walking.h"
 

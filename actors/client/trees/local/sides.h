@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "cli/commands/files/file_attributes.h"
-#include "cli/commands/files/local_listing.h"
-#include "cli/commands/files/sync_plan.h"
+#include "actors/client/trees/attributes.h"
+#include "actors/client/trees/local/listing.h"
+#include "actors/client/trees/local/sync_plan.h"
 
 namespace dfs::cli {
 

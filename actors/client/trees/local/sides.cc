@@ -1,4 +1,4 @@
-#include "cli/commands/files/sync_sides.h"
+#include "actors/client/trees/local/sides.h"
 
 #include <sys/vfs.h>
 #include <sys/xattr.h>

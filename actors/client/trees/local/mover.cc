@@ -1,4 +1,4 @@
-#include "cli/commands/files/mover.h"
+#include "actors/client/trees/local/mover.h"
 
 #include <unistd.h>
 
@@ -7,8 +7,8 @@
 #include <thread>
 
 #include "actors/client/local_files.h"
+#include "actors/client/trees/local/file_window.h"
 #include "broker/config.h"
-#include "cli/commands/files/file_window.h"
 #include "cli/commands/files/resuming.h"
 #include "cli/commands/walking.h"
 #include "messages/reasons.h"

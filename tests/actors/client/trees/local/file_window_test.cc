@@ -1,5 +1,5 @@
 // The number of small files under way follows the time that they take.
-#include "cli/commands/files/file_window.h"
+#include "actors/client/trees/local/file_window.h"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "cli/commands/files/file_attributes.h"
+#include "actors/client/trees/attributes.h"
 
 #include <grp.h>
 #include <pwd.h>

@@ -1,4 +1,4 @@
-#include "cli/parsing/glob.h"
+#include "actors/client/trees/glob.h"
 
 #include <fnmatch.h>
 

@@ -1,4 +1,4 @@
-#include "cli/commands/files/sync_plan.h"
+#include "actors/client/trees/local/sync_plan.h"
 
 #include <algorithm>
 
