@@ -1,9 +1,6 @@
 # What the programs share and the tests look at.
 dfs_library(dfs_cli
   man_pages.cc
-  ../actors/client/trees/expand_pattern.cc
-  commands/tree_walk.cc
-  ../actors/client/trees/local/sync_plan.cc
   daemon/daemon_options.cc
   daemon/daemon_settings.cc
   local/broker_doors.cc
@@ -20,7 +17,6 @@ dfs_library(dfs_cli
   parsing/event_selection.cc
   parsing/exit_codes.cc
   parsing/find_filter.cc
-  ../actors/client/trees/glob.cc
   parsing/habits.cc
   parsing/help_topics.cc
   parsing/moment.cc
@@ -76,7 +72,7 @@ dfs_library(dfs_commands
   commands/event_start.cc
   commands/links.cc
   commands/locks.cc
-  commands/many_steps.cc
+  commands/relay.cc
   commands/walking.cc
   commands/cluster/agents.cc
   commands/cluster/backup.cc
@@ -96,16 +92,14 @@ dfs_library(dfs_commands
   commands/files/buckets.cc
   commands/files/cache.cc
   commands/files/copy.cc
+  commands/files/copy_teller.cc
   commands/files/diff.cc
-  ../actors/client/trees/attributes.cc
   commands/files/find.cc
   commands/files/history.cc
   commands/files/inspect.cc
   commands/files/links.cc
   commands/files/list.cc
-  ../actors/client/trees/local/listing.cc
   commands/files/mount.cc
-  ../actors/client/trees/local/mover.cc
   commands/files/namespace.cc
   commands/files/peek.cc
   commands/files/quotas.cc
@@ -115,11 +109,9 @@ dfs_library(dfs_commands
   commands/files/rm.cc
   commands/files/snapshots.cc
   commands/files/sync.cc
-  ../actors/client/trees/local/sides.cc
   commands/files/transfer.cc
-  ../actors/client/trees/copy.cc
-  ../actors/client/trees/local/transfer.cc
-  ../actors/client/trees/target.cc
+  commands/files/transfer_choice.cc
+  commands/files/transfer_teller.cc
   commands/files/watch.cc
   commands/files/zip.cc
   commands/users/audit.cc

@@ -173,10 +173,8 @@ Option add_moment_option(Command command, const std::string& name, Moment& momen
 Result<void> settle_moments(Context& context);
 
 // Calls `visit` for every entry of the remote directory, in order of names, page by page, until it
-// returns false. The second form tells what was at a moment, whatever Context::at is.
+// returns false.
 Result<void> for_each_entry(Context& context, const std::string& directory,
                             const std::function<bool(const ListEntry&)>& visit);
-Result<void> for_each_entry_at(Context& context, Moment at, const std::string& directory,
-                               const std::function<bool(const ListEntry&)>& visit);
 
 }  // namespace dfs::cli

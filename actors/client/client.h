@@ -349,6 +349,8 @@ class Client : public Actor {
 
   // Users (users.h). Whoever got a ticket by one of these uses it with set_ticket().
   void set_ticket(std::string ticket);
+  // By the ticket. Without one, the client acts as an administrator where the cluster lets it.
+  bool is_administrator() const;
   // Makes the home of a user who just signed up, and is logged in; returns its path. `exists` when
   // there is something of that name.
   Task<Result<std::string>> make_home(std::string user);

@@ -2,7 +2,12 @@
 
 #include <unistd.h>
 
+#include <sstream>
+
 #include "actors/client/trees/expand_pattern.h"
+#include "actors/client/trees/job.h"
+#include "broker/text_file.h"
+#include "cli/commands/relay.h"
 
 namespace dfs::cli {
 
@@ -28,7 +33,22 @@ void add_file_of_globs(Command command, const std::string& name, std::vector<std
 
 }  // namespace
 
-void add_filter_options(Command command, GlobFilter& filter) {
+Result<std::vector<std::string>> read_globs(const std::string& path) {
+  constexpr std::string_view kBlanks = " \t";
+  const auto text = read_text_file(path);
+  if (!text) return text.error();
+  std::vector<std::string> globs;
+  std::istringstream lines(*text);
+  for (std::string line; std::getline(lines, line);) {
+    line.erase(0, line.find_first_not_of(kBlanks));
+    line.erase(line.find_last_not_of(kBlanks) + 1);
+    if (line.starts_with("- ")) line.erase(0, 2);
+    if (!line.empty() && line[0] != '#') globs.push_back(std::move(line));
+  }
+  return globs;
+}
+
+void add_filter_options(Command command, trees::GlobFilter& filter) {
   command.option("--include", filter.include, "only files that match GLOB; may be repeated")
       .type_name("GLOB")
       .repeatable();
@@ -48,8 +68,8 @@ Result<ListReply> ask_for_page(Context& context, const List& request) {
   return page;
 }
 
-List names_after(const Context& context, const std::string& directory, const std::string& after) {
-  List request{directory, after, kListEntriesMax, context.stale, context.at};
+List list_of_names(const Context& context, const std::string& directory) {
+  List request{directory, "", kListEntriesMax, context.stale, context.at};
   request.names_only = true;
   return request;
 }
@@ -68,66 +88,105 @@ Result<void> visit_pages(Context& context, List request,
 
 }  // namespace
 
-Result<ListReply> list_page(Context& context, const std::string& directory,
-                            const std::string& after) {
-  return list_page_at(context, context.at, directory, after);
-}
-
-Result<ListReply> list_page_at(Context& context, Moment at, const std::string& directory,
-                               const std::string& after) {
-  return ask_for_page(context, List{directory, after, kListEntriesMax, context.stale, at});
+Result<ListReply> list_page(Context& context, const std::string& directory) {
+  return ask_for_page(context, List{directory, "", kListEntriesMax, context.stale, context.at});
 }
 
 Result<void> for_each_entry(Context& context, const std::string& directory,
                             const std::function<bool(const ListEntry&)>& visit) {
-  return for_each_entry_at(context, context.at, directory, visit);
-}
-
-Result<void> for_each_entry_at(Context& context, Moment at, const std::string& directory,
-                               const std::function<bool(const ListEntry&)>& visit) {
-  return visit_pages(context, List{directory, "", kListEntriesMax, context.stale, at}, visit);
+  const List first{directory, "", kListEntriesMax, context.stale, context.at};
+  return visit_pages(context, first, visit);
 }
 
 Result<void> for_each_name(Context& context, const std::string& directory,
                            const std::function<bool(const ListEntry&)>& visit) {
-  return visit_pages(context, names_after(context, directory, ""), visit);
+  return visit_pages(context, list_of_names(context, directory), visit);
 }
 
-bool walk_remote(Context& context, const std::string& root, WalkRules rules,
-                 const std::function<bool(const Found&)>& visit,
-                 const std::function<bool(const Found&)>& leave) {
+namespace {
+
+// A walk on the client's thread, whose entries are visited on the thread of the command.
+class RelayedWalk {
+ public:
+  using Visitor = std::function<bool(const WalkedEntry&)>;
+
+  RelayedWalk(Context& context, const Visitor& visit, const Visitor& leave)
+      : context_(context), relay_(context), visit_(visit), leave_(leave) {
+    relay_.failed = [this](const std::string& path, const Error& error) {
+      if (!ended_) context_.fail(path, error);
+    };
+  }
+
+  bool run(WalkedEntry root, const RemoteWalk& how) {
+    List model = list_of_names(context_, "");
+    model.names_only = how.names_only;
+    relay_.run([&, links = context_.links](Client& client) {
+      return walk(client, lister_of(client, model, links), root, how);
+    });
+    return !ended_ && !relay_.over();
+  }
+
+ private:
+  Task<Result<void>> walk(Client& client, Lister lister, WalkedEntry root, const RemoteWalk& how) {
+    trees::Job job(client, relay_.tracker, context_.options.jobs, context_.stale);
+    WalkRules rules = job.walk_rules();
+    rules.depth_max = how.depth_max;
+    rules.keep = how.keep;
+    rules.leaves = leave_ != nullptr;
+    TreeWalk tree(client.scope(), std::move(lister), std::vector(1, root), std::move(rules));
+    while (!ended_ && !job.over()) {
+      Result<std::optional<WalkedEntry>> next = DFS_AWAIT(tree.next());
+      if (!next) {
+        (void)job.fail(tree.failed_at(), next.error());
+        continue;
+      }
+      if (!*next) break;
+      relay_.post([this, entry = std::move(**next)] { show(entry); });
+      DFS_AWAIT(job.keep_pace());
+    }
+    co_return job.outcome();
+  }
+
+  void show(const WalkedEntry& entry) {
+    if (ended_ || context_.interrupted() || !(entry.leaves ? leave_ : visit_)(entry)) {
+      ended_ = true;
+    } else if (entry.closed && !entry.leaves) {
+      context_.fail(entry.path, *entry.closed);
+    }
+  }
+
+  Context& context_;
+  Relay relay_;
+  const Visitor& visit_;
+  const Visitor& leave_;
+  std::atomic<bool> ended_ = false;
+};
+
+}  // namespace
+
+bool walk_remote(Context& context, const std::string& root, const RemoteWalk& how,
+                 const std::function<bool(const WalkedEntry&)>& visit,
+                 const std::function<bool(const WalkedEntry&)>& leave) {
   auto info = context.stat(root);
   if (!info) {
     context.fail(root, info.error());
     return false;
   }
-  const auto lister = [&context, names_only = rules.names_only](const std::string& directory,
-                                                                const std::string& after) {
-    return names_only ? ask_for_page(context, names_after(context, directory, after))
-                      : list_page(context, directory, after);
-  };
-  TreeWalk walk(lister, std::move(rules), context.options.jobs);
-  bool ended = false;
-  const auto unless_ended = [&](bool go_on) {
-    ended |= !go_on || context.interrupted();
-    return !ended;
-  };
-  WalkVisitor visitor;
-  visitor.visit = [&](const Found& found) { return unless_ended(visit(found)); };
-  if (leave) visitor.leave = [&](const Found& found) { return unless_ended(leave(found)); };
-  visitor.failed = [&](const Found& directory, const Error& error) {
-    context.fail(directory.path, error);
-    return unless_ended(exit_code_of(error.code) != kExitUnavailable);
-  };
-  walk.run(Found{root, base_name(root), std::move(*info)}, visitor);
-  return !ended;
+  return RelayedWalk(context, visit, leave).run({root, std::move(*info)}, how);
 }
 
 namespace {
 
+// The lists of a pattern may come from any head.
+Task<Result<ListReply>> list_and_note(Context& context, Task<Result<ListReply>> listing) {
+  Result<ListReply> page = co_await listing;
+  if (page) context.note(page->freshness);
+  co_return page;
+}
+
 // The paths of one argument.
 Result<std::vector<std::string>> paths_of(Context& context, const std::string& text) {
-  if (!is_pattern(text)) return std::vector<std::string>{text};
+  if (!trees::is_pattern(text)) return std::vector<std::string>{text};
   auto path = normal_path(text);
   if (!path) return path.error();
   auto literal = context.stat(*path);
@@ -135,13 +194,16 @@ Result<std::vector<std::string>> paths_of(Context& context, const std::string& t
   const bool absent = literal.code() == Code::not_found || literal.code() == Code::not_directory ||
                       literal.code() == Code::bad_name;
   if (!absent) return literal.error();
-  std::vector<std::string> paths;
-  const auto lister = [&context](const std::string& directory, const std::string& after) {
-    return ask_for_page(context, names_after(context, directory, after));
-  };
-  DFS_CHECK(expand_pattern(lister, names_directory(text) ? *path + "/" : *path,
-                           [&](std::string match) { paths.push_back(std::move(match)); }));
-  if (!paths.empty()) return paths;
+  using Matches = std::set<std::string>;
+  const std::string pattern = names_directory(text) ? *path + "/" : *path;
+  DFS_VALUE(const Matches matches, context.session().run<Matches>([&](Client& client) {
+    const Lister lister = lister_of(client, list_of_names(context, ""), context.links);
+    const auto noting = [&context, lister](std::string directory, std::string after) {
+      return list_and_note(context, lister(std::move(directory), std::move(after)));
+    };
+    return trees::expand_pattern(client.scope(), context.stale ? Lister(noting) : lister, pattern);
+  }));
+  if (!matches.empty()) return std::vector(matches.begin(), matches.end());
   return Error{Code::not_found, "nothing matches this pattern; dfsctl find looks deeper"};
 }
 

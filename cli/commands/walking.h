@@ -6,29 +6,38 @@
 #include <vector>
 
 #include "actors/client/trees/glob.h"
+#include "actors/client/trees/tree_walk.h"
 #include "cli/commands.h"
-#include "cli/commands/tree_walk.h"
 
 namespace dfs::cli {
 
 // Declares --include and --exclude.
-void add_filter_options(Command command, GlobFilter& filter);
+void add_filter_options(Command command, trees::GlobFilter& filter);
 
-// A page of a directory, from the cluster; for TreeWalk and for patterns.
-Result<ListReply> list_page(Context& context, const std::string& directory,
-                            const std::string& after);
-Result<ListReply> list_page_at(Context& context, Moment at, const std::string& directory,
-                               const std::string& after);
+// The patterns in a file, one a line, for --include-from and --exclude-from. Empty lines and those
+// that begin with # say nothing; blanks around a pattern are left out, and so is the "- " that
+// rsync allows in front. `local_io`, or `usage` for what is no text.
+Result<std::vector<std::string>> read_globs(const std::string& path);
+
+// The first page of a directory, from the cluster.
+Result<ListReply> list_page(Context& context, const std::string& directory);
 // Like for_each_entry(), but faster: each `info` has only `ino` and `type`.
 Result<void> for_each_name(Context& context, const std::string& directory,
                            const std::function<bool(const ListEntry&)>& visit);
 
-// Walks through what is at the remote `root`. A directory that cannot be listed is told of and left
-// out. Returns false when the walk was ended before all was visited, by a visitor or since the
-// cluster does not answer.
-bool walk_remote(Context& context, const std::string& root, WalkRules rules,
-                 const std::function<bool(const Found&)>& visit,
-                 const std::function<bool(const Found&)>& leave = {});
+struct RemoteWalk {
+  uint32_t depth_max = UINT32_MAX;
+  std::function<bool(const WalkedEntry&)> keep = {};  // see WalkRules; on the client's thread
+  // The visitors need only `ino` and `type` of each `info`. The cluster lists that much faster.
+  bool names_only = false;
+};
+
+// Walks through what is at the remote `root`. `leave` gets each directory after its entries. A
+// directory that cannot be listed is told of and left out. Returns false when the walk was ended
+// before all was visited, by a visitor or since the cluster does not answer.
+bool walk_remote(Context& context, const std::string& root, const RemoteWalk& how,
+                 const std::function<bool(const WalkedEntry&)>& visit,
+                 const std::function<bool(const WalkedEntry&)>& leave = {});
 
 // The remote paths that the arguments mean, patterns expanded in the order of names. What a
 // pattern means literally is taken when it exists. Whatever means nothing is told of and left out;

@@ -74,9 +74,9 @@ bool FindFilter::matches(const std::string& name, const InodeInfo& info) const {
     if (info.type != FileType::file || !test.holds(info.size)) return false;
   }
   if (names.empty() && names_any_case.empty()) return true;
-  const auto is = [&](const std::string& pattern) { return name_matches(pattern, name); };
+  const auto is = [&](const std::string& pattern) { return trees::name_matches(pattern, name); };
   const auto is_in_any_case = [&](const std::string& pattern) {
-    return name_matches(pattern, name, true);
+    return trees::name_matches(pattern, name, true);
   };
   return std::any_of(names.begin(), names.end(), is) ||
          std::any_of(names_any_case.begin(), names_any_case.end(), is_in_any_case);

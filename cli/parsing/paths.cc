@@ -72,23 +72,6 @@ bool names_directory(std::string_view text) {
          text == "..";
 }
 
-std::string base_name(std::string_view path) {
-  while (path.ends_with("/")) path.remove_suffix(1);
-  const size_t slash = path.rfind('/');
-  return std::string(slash == std::string_view::npos ? path : path.substr(slash + 1));
-}
-
-std::string parent_path(std::string_view path) {
-  const size_t slash = path.rfind('/');
-  return slash == std::string_view::npos || slash == 0 ? "/" : std::string(path.substr(0, slash));
-}
-
-std::string join_path(std::string_view directory, std::string_view name) {
-  std::string path(directory);
-  if (!path.ends_with("/")) path += '/';
-  return path.append(name);
-}
-
 Result<std::string> target_path(const std::string& target, TargetKind kind, bool as_directory,
                                 size_t sources, const std::string& name) {
   if (kind == TargetKind::directory) {

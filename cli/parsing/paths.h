@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include "actors/client/paths.h"
 #include "messages/result.h"
 
 namespace dfs::cli {
@@ -31,10 +32,6 @@ bool is_path_text(std::string_view typed);
 
 // "/a/" and "/a/." name a directory whatever is there.
 bool names_directory(std::string_view text);
-
-std::string base_name(std::string_view path);    // of "/a/b" "b"; of "/" and "" ""
-std::string parent_path(std::string_view path);  // of "/a/b" "/a"; of "/" "/"
-std::string join_path(std::string_view directory, std::string_view name);
 
 // What a target turned out to be.
 enum class TargetKind { missing, file, directory };

@@ -153,6 +153,7 @@ struct Client::State {
   Signal event_news;             // it grew, or it is time to look whether a publication was lost
   SparePlan spare_plan{calls, bus, settings.random_bytes};
   Locks locks;
+  bool is_administrator = true;
   Bus::TimerId ticket_timer = 0;
   std::string pass;
   Bus::TimerId pass_timer = 0;

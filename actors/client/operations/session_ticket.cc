@@ -14,9 +14,14 @@ constexpr Duration kRenewAgainMin = std::chrono::seconds(1);
 
 }  // namespace
 
+bool Client::is_administrator() const {
+  return state_->is_administrator;
+}
+
 void Client::State::take_ticket(std::string ticket) {
   bus.cancel(std::exchange(ticket_timer, 0));
   const auto known = unverified_ticket(ticket);
+  is_administrator = ticket.empty() || (known && known->role == Role::admin);
   calls.set_ticket(std::move(ticket));
   cluster_name.take_ticket(known ? known->cluster : "");
   if (!known || known->must_change) return;

@@ -7,6 +7,7 @@
 #include "actors/client/deep_paths.h"
 #include "actors/client/operations/client_state.h"
 #include "actors/client/transfers/node_health.h"
+#include "actors/client/trees/tree_walk.h"
 #include "messages/blocks.h"
 #include "messages/reclaim.h"
 
@@ -49,11 +50,7 @@ class Fsck {
     DFS_AWAIT_VALUE(ClusterMap map, ask(GetMap{}));
     map_ = std::move(map);
     DFS_AWAIT_VALUE(const StatReply top, ask(Stat{options_.path, false}));
-    if (top.info.type != FileType::directory) {
-      begin_check(options_.path, top.info);
-    } else {
-      DFS_AWAIT(walk(options_.path));
-    }
+    DFS_AWAIT(walk({options_.path, top.info}));
     DFS_AWAIT(until_fewer_than(1));
     if (!error_ && options_.path == "/" && !options_.files_only) {
       judge_groups();
@@ -75,13 +72,6 @@ class Fsck {
   }
 
  private:
-  // A directory on the way down, and how far it was read.
-  struct Frame {
-    std::string path;
-    ListReply page;
-    size_t next = 0;
-  };
-
   template <Request R>
   Task<Result<typename R::Reply>> ask(R request) {
     if constexpr (requires { request.path; }) {
@@ -94,47 +84,30 @@ class Fsck {
     co_return std::move(answer.message);
   }
 
-  Task<Result<ListReply>> list(std::string path, std::string after) {
-    List request;
-    request.path = std::move(path);
-    request.after = std::move(after);
-    return ask(std::move(request));
-  }
-
-  // Depth first, so that no more than one page of each directory on the way is in memory.
-  Task<void> walk(std::string top) {
-    std::vector<Frame> frames;
-    const bool entered = DFS_AWAIT(enter(top, &frames));
-    if (!entered) co_return;
-    while (!frames.empty() && !error_) {
-      Frame& frame = frames.back();
-      if (frame.next == frame.page.entries.size()) {
-        if (!frame.page.more || frame.page.entries.empty()) {
-          frames.pop_back();
-          continue;
-        }
-        Result<ListReply> page = DFS_AWAIT(list(frame.path, frame.page.entries.back().name));
-        if (!take_page(frames.back(), page)) frames.pop_back();
-        continue;
+  Task<void> walk(WalkedEntry top) {
+    WalkRules rules;
+    rules.listed = [this](const Freshness&) {
+      if (options_.progress) options_.progress(summary_);
+    };
+    const Lister lister = [this](std::string path, std::string after) {
+      return ask(List{std::move(path), std::move(after)});
+    };
+    TreeWalk tree(scope_, lister, std::vector(1, top), rules);
+    while (!error_) {
+      const Result<std::optional<WalkedEntry>> next = DFS_AWAIT(tree.next());
+      if (!next) {
+        note_failure(tree.failed_at(), next.error());
+      } else if (!*next) {
+        break;
+      } else if (const WalkedEntry& entry = **next; entry.closed) {
+        note_failure(entry.path, *entry.closed);
+      } else if (entry.directory()) {
+        ++summary_.directories;
+      } else {
+        DFS_AWAIT(until_fewer_than(options_.jobs));
+        begin_check(entry.path, entry.info);
       }
-      const ListEntry entry = frame.page.entries[frame.next++];
-      const std::string path = (frame.path == "/" ? "" : frame.path) + "/" + entry.name;
-      if (entry.info.type == FileType::directory) {
-        DFS_AWAIT(enter(path, &frames));
-        continue;
-      }
-      DFS_AWAIT(until_fewer_than(options_.jobs));
-      begin_check(path, entry.info);
     }
-  }
-
-  Task<bool> enter(std::string path, std::vector<Frame>* frames) {
-    Result<ListReply> page = DFS_AWAIT(list(path, ""));
-    Frame frame{path, {}, 0};
-    if (!take_page(frame, page)) co_return false;
-    ++summary_.directories;
-    frames->push_back(std::move(frame));
-    co_return true;
   }
 
   // Something else, or nothing, has its name now.
@@ -150,18 +123,6 @@ class Fsck {
     } else if (!is_gone(error.code)) {
       error_ = error;
     }
-  }
-
-  bool take_page(Frame& frame, Result<ListReply>& page) {
-    if (!page) {
-      note_failure(frame.path, page.error());
-      return false;
-    }
-    frame.page.entries.swap(page->entries);
-    frame.page.more = page->more;
-    frame.next = 0;
-    if (options_.progress) options_.progress(summary_);
-    return true;
   }
 
   void begin_check(const std::string& path, const InodeInfo& info) {

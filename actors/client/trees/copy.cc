@@ -1,282 +1,169 @@
 #include "actors/client/trees/copy.h"
 
 #include <algorithm>
-#include <condition_variable>
 #include <iterator>
 #include <map>
-#include <memory>
-#include <mutex>
-#include <span>
-#include <thread>
-#include <utility>
-#include <vector>
 
+#include "actors/client/paths.h"
+#include "actors/client/trees/cluster_target.h"
+#include "actors/client/trees/crew.h"
+#include "actors/client/trees/file_copier.h"
 #include "actors/client/trees/in_place.h"
-#include "actors/client/trees/target.h"
-#include "cli/commands/many_steps.h"
-#include "cli/commands/walking.h"
 
-namespace dfs::cli {
+namespace dfs::trees {
 
 namespace {
 
-constexpr size_t kPage = 2048;  // entries that wait to be copied while the next ones are looked for
-// Files in one request, and requests under way: a head is at work on each request for a few
-// milliseconds, and on all of them for no longer than others can wait.
-constexpr size_t kFilesAtOnce = 250;
-constexpr size_t kCopiesUnderWay = 4;
-static_assert(kFilesAtOnce <= kCopiesPerCommitMax);
+constexpr size_t kBatchEntriesMax = 2048;  // they wait while the batch before them is copied
 // Entries that are worth a round of requests: fewer than one page of a listing brings, so that they
 // are copied while the head looks for the next one.
-constexpr size_t kWorthCopying = 3 * kFilesAtOnce;
+constexpr size_t kWorthCopying = 750;
 static_assert(kWorthCopying < kListEntriesMax);
 
-// The same content, so that a copy would only make another version.
-bool has_content(const InodeInfo& there, const InodeInfo& wanted) {
-  if (is_special(wanted.type)) return there.type == wanted.type && there.device == wanted.device;
-  if (there.type != FileType::file || there.size != wanted.size) return false;
-  if (there.ino == wanted.ino && there.version == wanted.version) return true;
-  if (wanted.object != 0 && there.object == wanted.object) return true;
-  return there.crc32c_known && wanted.crc32c_known && there.crc32c == wanted.crc32c;
-}
-
-Result<bool> may_leave(Context& context, const TreeCopy& copy) {
-  auto wanted = context.stat(copy.from, copy.at);
-  if (!wanted) return wanted.error();
-  auto there = context.stat(copy.to, Moment());
-  if (there) return has_content(*there, *wanted);
-  if (there.code() == Code::not_found) return false;
-  return there.error();
-}
-
-Result<std::string> real_source(Context& context, const TreeCopy& copy) {
-  return context.session().run<std::string>(
-      [&](Client& client) { return real_place_at(client, copy.from, copy.at); });
-}
-
-struct FilePair {
-  std::string from;
-  std::string to;
-  InodeInfo info = {};  // of `from`
-};
-
-void tell(Context& context, const FilePair& pair, const CopiedFile* copied,
-          const Receipt* receipt) {
-  if (context.json()) {
-    JsonLine line;
-    line.add("command", context.command).add("path", pair.from).add("to", pair.to);
-    if (copied == nullptr) return context.print(line.add("dry_run", true).str());
-    line.add("bytes", copied->size).add("version", copied->version);
-    line.add("created", copied->created);
-    return context.print(line.raw("receipt", to_json(*receipt)).str());
-  }
-  context.print((copied != nullptr ? "copied " : "would copy ") + Context::shown(pair.from) +
-                (pair.from == pair.to ? "" : " to " + Context::shown(pair.to)));
-}
-
-// Copies files in one step. Where that cannot be it tries each half, until it is known what is
-// wrong with which.
-class FileCopier {
+// One copy. Of a tree, the walk collects a batch of entries while the batch before it is copied.
+class Copier {
  public:
-  FileCopier(Context& context, const TreeCopy& copy, CopyCounts& counts, Outage& outage)
-      : context_(context), copy_(copy), counts_(counts), outage_(outage) {}
+  Copier(Job& job, const Copy& order)
+      : job_(job), order_(order), target_(job), files_(job, order) {}
 
-  // From now on, a copy replaces a link at its name and follows none. `real_from` is what
-  // real_source() returned.
-  void stay_in_place(std::string real_from) { real_from_ = std::move(real_from); }
-
-  void copy(std::span<const FilePair> pairs) {
-    const Instant begun = steady_now();
-    const auto copied = ask(pairs);
-    if (copied) return settle(pairs, *copied);
-    if (copied.code() == Code::unsupported) return copy_one_by_one(pairs);
-    const bool alone = pairs.size() == 1;
-    if (alone || copied.error().cause.contains("service")) {
-      counts_.failed += pairs.size();
-      if (outage_.counts(copied.error(), begun)) {
-        context_.fail(pairs.front().from, copied.error());
-      }
-      return;
-    }
-    copy(pairs.first(pairs.size() / 2));
-    if (!outage_.over()) copy(pairs.subspan(pairs.size() / 2));
-  }
-
- private:
-  Result<CopyFilesReply> ask(std::span<const FilePair> pairs) {
-    CopyFiles request;
-    request.at = copy_.at;
-    request.whole = copy_.whole || copy_.keep_same;
-    for (const FilePair& pair : pairs) request.copies.push_back({source_of(pair), pair.to});
-    return context_.session().run<CopyFilesReply>([&](Client& client) {
-      if (real_from_.empty()) return client.copy_files(std::move(request), copy_.lock);
-      return copy_files_in_place(client, std::move(request), copy_.lock);
-    });
-  }
-
-  std::string source_of(const FilePair& pair) const {
-    return real_from_.empty() ? pair.from : real_from_ + pair.from.substr(copy_.from.size());
-  }
-
-  // For heads of release 0.1.0, which know no other way, while a cluster is being upgraded.
-  void copy_one_by_one(std::span<const FilePair> pairs) {
-    do_steps(outage_, pairs.size(), context_.options.jobs, [&](size_t i) {
-      const Instant begun = steady_now();
-      CopyFile request;
-      request.from = pairs[i].from;
-      request.to = pairs[i].to;
-      request.at = copy_.at;
-      const auto copied = context_.session().run<CopyFileReply>(
-          [&](Client& client) { return client.copy(request, copy_.lock); });
-      if (copied) {
-        const CopiedFile one{copied->ino, copied->version, copied->size, copied->created};
-        return settle(pairs.subspan(i, 1), {{one}, copied->receipt});
-      }
-      ++counts_.failed;
-      if (outage_.counts(copied.error(), begun)) context_.fail(pairs[i].from, copied.error());
-    });
-  }
-
-  void settle(std::span<const FilePair> pairs, const CopyFilesReply& reply) {
-    outage_.moved();
-    for (size_t i = 0; i < pairs.size() && i < reply.files.size(); ++i) {
-      ++counts_.files;
-      counts_.bytes += reply.files[i].size;
-      const bool tells = context_.json() || copy_.tells_each;
-      if (tells) tell(context_, pairs[i], &reply.files[i], &reply.receipt);
-    }
-  }
-
-  Context& context_;
-  const TreeCopy& copy_;
-  CopyCounts& counts_;
-  Outage& outage_;
-  std::string real_from_;
-};
-
-// One copy of a tree: the walk through it collects entries, and a thread copies them page by page.
-class BelowCopier {
- public:
-  BelowCopier(Context& context, const TreeCopy& copy, CopyCounts& counts)
-      : context_(context),
-        copy_(copy),
-        counts_(counts),
-        whole_(copy.whole || copy.keep_same),
-        attributes_(context, {whole_, whole_}),
-        outage_(context),
-        target_(remote_target(context, attributes_, outage_)),
-        files_(context, copy, counts, outage_) {}
-
-  void run(const InodeInfo& root, std::string real_from);
+  Task<Result<void>> copy_file(InodeInfo info);
+  Task<Result<void>> copy_link(InodeInfo info);
+  Task<Result<void>> copy_tree(InodeInfo root);
 
  private:
   // A directory that is not done yet.
   struct Open {
     PlacedDirectory placed;
-    InodeInfo info;
-    std::string from;
     std::string seen = {};  // the last name that was looked for in the one that is there
   };
-  struct Page {
-    std::vector<Open> made;                                   // directories to make
-    std::map<std::string, std::vector<FilePair>> files = {};  // by directory
+  struct Batch {
+    std::vector<WalkedEntry> directories = {};
+    std::map<std::string, std::vector<FilePair>> files = {};  // by directory of the target
     std::vector<PlacedLink> links = {};
     std::vector<std::string> left = {};  // directories of which all was seen
     size_t entries = 0;
   };
 
-  bool visit(const Found& found);
-  void copy_pages();
-  void make_directories(std::vector<Open>& made);
-  void copy_files(Page& page);
-  void copy_links(std::vector<PlacedLink> links);
-  void copy_page(Page& page);
-  Told told_of(const Open& directory);
-  // Takes out the files that are to stay as they are there, of pairs in one directory.
-  void drop_same(Open& directory, std::vector<FilePair>& pairs);
-  std::string target_of(const std::string& path) const {
-    const std::string below = Found{path, {}, {}}.below(copy_.from);
-    return below.empty() ? copy_.to : join_path(copy_.to, below);
+  Told told_of_link(const InodeInfo& info) const {
+    return order_.whole ? told_in(info, {.all = true}) : Told();
+  }
+  std::string target_of(const WalkedEntry& entry) const {
+    return entry.depth == 0 ? order_.to : join_path(order_.to, entry.below(order_.from));
+  }
+  bool keeps_some() const {
+    return order_.existing == Existing::keep || order_.existing == Existing::keep_if_same;
+  }
+  void fail_to_list(const std::string& directory, const Error& error) {
+    ++job_.counts.failed;
+    (void)job_.fail(directory, error);
   }
 
-  Context& context_;
-  const TreeCopy& copy_;
-  CopyCounts& counts_;
-  const bool whole_;
-  FileAttributes attributes_;
-  Outage outage_;
-  std::unique_ptr<TreeTarget> target_;
+  Task<Result<void>> claim_root(InodeInfo root);
+  void collect(WalkedEntry entry, Batch& batch);
+  Task<void> copy_batch(Batch batch);
+  Task<void> describe(const WalkedEntry& source, PlacedDirectory& directory);
+  Task<void> make_directories(std::vector<WalkedEntry> sources);
+  Task<void> drop_those_that_stay(Open& directory, std::vector<FilePair>& pairs);
+  Task<void> copy_files(Batch& batch);
+  Task<void> copy_links(std::vector<PlacedLink> links);
+
+  Job& job_;
+  const Copy& order_;
+  ClusterTarget target_;
   FileCopier files_;
-  std::map<std::string, Open> open_;  // by the path in the target; of copy_page() alone
-  std::mutex mutex_;                  // of what follows
-  std::condition_variable changed_;
-  Page page_;          // collected by the walk, taken by copy_pages()
-  size_t wanted_ = 1;  // entries, for copy_pages() to take them
-  bool walked_ = false;
+  std::map<std::string, Open> open_;  // by the path in the target
 };
 
-bool BelowCopier::visit(const Found& found) {
-  const std::string to = target_of(found.path);
-  std::unique_lock lock(mutex_);
-  changed_.wait(lock, [this] { return page_.entries < kPage; });
-  if (found.directory()) {
-    Open& made = page_.made.emplace_back();
-    made.placed.path = to;
-    made.info = found.info;
-    made.from = found.path;
-  } else if (found.info.type == FileType::link) {
-    Told told = attributes_.told(found.info, {});
-    if (!whole_) told.given = {};
-    page_.links.push_back({to, found.info.target, std::move(told)});
+Task<Result<void>> Copier::copy_file(InodeInfo info) {
+  if (keeps_some()) {
+    const Result<InodeInfo> there = DFS_AWAIT(job_.stat(order_.to));
+    if (there && order_.existing == Existing::keep) co_return Result<void>();
+    if (there && has_content(*there, info)) {
+      ++job_.counts.same;
+      co_return Result<void>();
+    }
+    if (!there && there.code() != Code::not_found) co_return there.error();
+  }
+  const std::vector<FilePair> pairs(1, {order_.from, order_.to});
+  if (order_.existing == Existing::refuse && !order_.dry_run) {
+    DFS_AWAIT(files_.copy_to_new_name(pairs[0]));
+    co_return Result<void>();
+  }
+  if (order_.in_place) DFS_AWAIT_OK(files_.stay_in_place());
+  DFS_AWAIT(files_.copy(pairs));
+  co_return Result<void>();
+}
+
+Task<Result<void>> Copier::copy_link(InodeInfo info) {
+  if (order_.existing == Existing::keep) {
+    const Result<InodeInfo> there = DFS_AWAIT(job_.stat(order_.to));
+    if (there) co_return Result<void>();
+  }
+  const PlacedLink link{order_.to, info.target, told_of_link(info)};
+  if (!order_.dry_run) {
+    DFS_AWAIT_OK(order_.existing == Existing::refuse ? target_.add(link) : target_.place(link));
+  }
+  ++job_.counts.links;
+  job_.tell({Step::Action::link, order_.from, order_.to, info.target});
+  co_return Result<void>();
+}
+
+void Copier::collect(WalkedEntry entry, Batch& batch) {
+  std::string to = target_of(entry);
+  if (entry.leaves) return batch.left.push_back(std::move(to));
+  ++batch.entries;
+  if (entry.closed) fail_to_list(entry.path, *entry.closed);
+  if (entry.directory()) {
+    batch.directories.push_back(std::move(entry));
+  } else if (entry.info.type == FileType::link) {
+    batch.links.push_back({std::move(to), entry.info.target, told_of_link(entry.info)});
   } else {
-    page_.files[parent_path(to)].push_back({found.path, to, found.info});
-  }
-  if (++page_.entries >= wanted_) changed_.notify_all();
-  return !outage_.over();
-}
-
-// The top directory is made while its entries are looked for.
-void BelowCopier::copy_pages() {
-  for (bool more = true; more;) {
-    std::unique_lock lock(mutex_);
-    changed_.wait(lock, [this] { return walked_ || page_.entries >= wanted_; });
-    more = !walked_;
-    wanted_ = kWorthCopying;
-    Page page = std::exchange(page_, Page());
-    lock.unlock();
-    changed_.notify_all();
-    copy_page(page);
+    std::vector<FilePair>& siblings = batch.files[parent_path(to)];
+    siblings.push_back({std::move(entry.path), std::move(to), std::move(entry.info)});
   }
 }
 
-Told BelowCopier::told_of(const Open& directory) {
-  const auto more = attributes_.more_of(directory.from, copy_.at);
-  if (!more) context_.fail(directory.from, more.error());
-  Told told = attributes_.told(directory.info, more ? *more : MoreAttributes());
-  if (!whole_) told.given = {};
-  return told;
+Task<void> Copier::describe(const WalkedEntry& source, PlacedDirectory& directory) {
+  const AttributeChoice choice{.all = order_.whole};
+  Result<Told> told = DFS_AWAIT(read_told(job_, source.path, source.info, order_.at, choice));
+  if (!told) (void)job_.fail(source.path, told.error());
+  // Without its access list, a directory must not get the rights that only the list gave.
+  directory.told = told ? std::move(*told) : told_in(source.info, {});
+  if (order_.whole) co_return;
+  GivenAttributes& given = directory.told.given = {};
+  if (order_.directory_xattr.empty() || !source.info.has_xattrs) co_return;
+  Result<XattrList> found = DFS_AWAIT(
+      job_.client.xattrs(GetXattrs{source.path, order_.directory_xattr, false, order_.at}));
+  given.set_xattrs = found.ok();
+  if (found) given.xattrs = std::move(found->xattrs);
+  if (!found && found.code() != Code::not_found) (void)job_.fail(source.path, found.error());
 }
 
-void BelowCopier::make_directories(std::vector<Open>& made) {
-  std::vector<PlacedDirectory> directories(made.size());
-  do_steps(outage_, made.size(), requests_at_once(context_), [&](size_t i) {
-    directories[i] = {made[i].placed.path, told_of(made[i])};
-  });
-  if (!copy_.dry_run && !target_->make(directories)) ++counts_.failed;
-  for (size_t i = 0; i < made.size(); ++i) {
-    const std::string path = made[i].placed.path;
-    made[i].placed = std::move(directories[i]);
-    open_.emplace(path, std::move(made[i]));
+Task<void> Copier::make_directories(std::vector<WalkedEntry> sources) {
+  std::vector<PlacedDirectory> directories;
+  for (const WalkedEntry& source : sources) directories.push_back({target_of(source)});
+  const auto step = [&](size_t i) { return describe(sources[i], directories[i]); };
+  DFS_AWAIT(job_.each(sources.size(), job_.requests_at_once(), step));
+  if (!order_.dry_run) {
+    const bool made = DFS_AWAIT(target_.make(directories));
+    if (!made) ++job_.counts.failed;
+  }
+  for (PlacedDirectory& directory : directories) {
+    directory.is_new |= order_.existing == Existing::refuse;  // claim_root() has made the root
+    const std::string path = directory.path;
+    open_.emplace(path, Open{std::move(directory)});
   }
 }
 
-void BelowCopier::drop_same(Open& directory, std::vector<FilePair>& pairs) {
+// The pairs are of one directory, in the order of their names.
+Task<void> Copier::drop_those_that_stay(Open& directory, std::vector<FilePair>& pairs) {
   std::map<std::string, InodeInfo> there;
   const std::string last = base_name(pairs.back().to);
-  for (bool more = true; more && directory.seen < last && !outage_.over();) {
-    auto page = list_page_at(context_, Moment(), directory.placed.path, directory.seen);
-    if (page.code() == Code::not_found) return;
-    if (!page) return (void)context_.fail(directory.placed.path, page.error());
+  for (bool more = true; more && directory.seen < last && !job_.over();) {
+    Result<ListReply> page =
+        DFS_AWAIT(job_.client.list(directory.placed.path, directory.seen, kListEntriesMax));
+    if (page.code() == Code::not_found) co_return;
+    if (!page) co_return (void) job_.fail(directory.placed.path, page.error());
     more = page->more && !page->entries.empty();
     for (ListEntry& entry : page->entries) {
       if (entry.name > last) more = false;
@@ -287,169 +174,134 @@ void BelowCopier::drop_same(Open& directory, std::vector<FilePair>& pairs) {
   std::erase_if(pairs, [&](const FilePair& pair) {
     const auto found = there.find(base_name(pair.to));
     if (found == there.end()) return false;
-    if (copy_.keep_there) return true;
+    if (order_.existing == Existing::keep) return true;
     const bool same = has_content(found->second, pair.info);
-    if (same) ++counts_.same;
+    if (same) ++job_.counts.same;
     return same;
   });
 }
 
-void BelowCopier::copy_files(Page& page) {
+Task<void> Copier::copy_files(Batch& batch) {
   std::vector<FilePair> all;
-  for (auto& [directory, pairs] : page.files) {
-    const auto open = open_.find(directory);
+  for (auto& siblings : batch.files) {
+    std::vector<FilePair>& pairs = siblings.second;
+    if (target_.is_cut_off(siblings.first)) {
+      job_.counts.failed += pairs.size();
+      continue;
+    }
+    const auto open = open_.find(siblings.first);
     const bool old = open != open_.end() && !open->second.placed.is_new;
-    if ((copy_.keep_same || copy_.keep_there) && old) drop_same(open->second, pairs);
+    if (keeps_some() && old) DFS_AWAIT(drop_those_that_stay(open->second, pairs));
     std::move(pairs.begin(), pairs.end(), std::back_inserter(all));
   }
-  if (copy_.dry_run) {
-    counts_.files += all.size();
-    for (const FilePair& pair : all) tell(context_, pair, nullptr, nullptr);
-    return;
-  }
-  const std::span<const FilePair> files = all;
-  do_steps(outage_, (all.size() + kFilesAtOnce - 1) / kFilesAtOnce, kCopiesUnderWay, [&](size_t i) {
-    const size_t begin = i * kFilesAtOnce;
-    files_.copy(files.subspan(begin, std::min(kFilesAtOnce, files.size() - begin)));
-  });
+  DFS_AWAIT(files_.copy(std::move(all)));
 }
 
-void BelowCopier::copy_links(std::vector<PlacedLink> links) {
-  if (copy_.keep_there) {
-    std::erase_if(links, [&](const PlacedLink& link) { return context_.stat(link.path).ok(); });
+Task<void> Copier::copy_links(std::vector<PlacedLink> links) {
+  std::vector<PlacedLink> wanted;
+  for (PlacedLink& link : links) {
+    if (job_.over()) co_return;
+    if (target_.is_cut_off(link.path)) {
+      ++job_.counts.failed;
+      continue;
+    }
+    if (order_.existing == Existing::keep) {
+      const Result<InodeInfo> there = DFS_AWAIT(job_.stat(link.path));
+      if (there) continue;
+    }
+    wanted.push_back(std::move(link));
   }
-  if (copy_.dry_run) {
-    for (const PlacedLink& link : links) tell(context_, {link.path, link.path}, nullptr, nullptr);
-    counts_.files += links.size();
-    return;
+  if (order_.dry_run) {
+    job_.counts.links += wanted.size();
+    for (const PlacedLink& link : wanted) {
+      job_.tell({Step::Action::link, link.path, link.path, link.target});
+    }
+    co_return;
   }
-  const uint64_t made = target_->link(links);
-  counts_.files += made;
-  counts_.failed += links.size() - made;
+  const uint64_t failed = DFS_AWAIT(target_.link(std::move(wanted)));
+  job_.counts.failed += failed;
 }
 
-void BelowCopier::copy_page(Page& page) {
-  make_directories(page.made);
-  for (auto& [directory, pairs] : page.files) {
-    if (target_->is_cut_off(directory)) counts_.failed += pairs.size();
-  }
-  std::erase_if(page.files, [&](const auto& each) { return target_->is_cut_off(each.first); });
-  counts_.failed += std::erase_if(
-      page.links, [&](const PlacedLink& link) { return target_->is_cut_off(link.path); });
-  copy_files(page);
-  copy_links(std::move(page.links));
+Task<void> Copier::copy_batch(Batch batch) {
+  DFS_AWAIT(make_directories(std::move(batch.directories)));
+  DFS_AWAIT(copy_files(batch));
+  DFS_AWAIT(copy_links(std::move(batch.links)));
   std::vector<PlacedDirectory> done;
-  for (const std::string& path : page.left) {
-    auto open = open_.extract(path);
-    if (open.empty()) continue;
-    PlacedDirectory& placed = open.mapped().placed;
-    if (whole_ || (placed.told.mode & 0700) != 0700) done.push_back(std::move(placed));
+  for (const std::string& path : batch.left) {
+    const auto open = open_.find(path);
+    if (open == open_.end()) continue;
+    const Told& told = open->second.placed.told;
+    const bool opened = open->second.placed.mode_before || (told.mode & kOwnerAll) != kOwnerAll;
+    if (order_.whole || opened || told.given.set_xattrs) done.push_back(open->second.placed);
+    open_.erase(open);
   }
-  if (!copy_.dry_run) target_->finish(done);
+  if (!order_.dry_run) DFS_AWAIT(target_.finish(std::move(done)));
 }
 
-void BelowCopier::run(const InodeInfo& root, std::string real_from) {
-  files_.stay_in_place(std::move(real_from));
-  WalkRules rules;
+// The heads make a name only once, so no other copy can take the root from now on.
+Task<Result<void>> Copier::claim_root(InodeInfo root) {
+  MakeDir request{order_.to, false, root.plain_mode() | kOwnerAll};
+  request.given.set_group = order_.whole;
+  request.given.gid = root.gid;
+  DFS_AWAIT_VALUE(const MakeDirReply made, job_.client.make_dir(request, Links::refused));
+  job_.note(made.receipt);
+  co_return Result<void>();
+}
+
+Task<Result<void>> Copier::copy_tree(InodeInfo root) {
+  DFS_AWAIT_OK(files_.stay_in_place());
+  if (order_.existing == Existing::refuse && !order_.dry_run) DFS_AWAIT_OK(claim_root(root));
+  WalkRules rules = job_.walk_rules();
+  rules.leaves = true;
   // A copy of a directory into itself has no end.
-  rules.keep = [&](const Found& found) { return !copy_.at.is_now() || found.path != copy_.to; };
-  TreeWalk walk(
-      [&](const std::string& directory, const std::string& after) {
-        return list_page_at(context_, copy_.at, directory, after);
-      },
-      std::move(rules), context_.options.jobs);
-  WalkVisitor visitor;
-  visitor.visit = [&](const Found& found) { return visit(found); };
-  visitor.leave = [&](const Found& found) {
-    const std::scoped_lock lock(mutex_);
-    page_.left.push_back(target_of(found.path));
-    return !outage_.over();
+  rules.keep = [&](const WalkedEntry& entry) {
+    if (order_.shallow) return false;
+    if (!entry.directory() || !order_.at.is_now()) return true;
+    return files_.real_source(entry.path) != order_.to;
   };
-  visitor.failed = [&](const Found& directory, const Error& error) {
-    ++counts_.failed;
-    context_.fail(directory.path, error);
-    return exit_code_of(error.code) != kExitUnavailable && !outage_.over();
-  };
-  {
-    const std::jthread copying([this] { copy_pages(); });
-    walk.run(Found{copy_.from, base_name(copy_.from), root}, visitor);
-    const std::scoped_lock lock(mutex_);
-    walked_ = true;
-    changed_.notify_all();
+  const std::vector<WalkedEntry> roots(1, {order_.from, std::move(root)});
+  TreeWalk walk(job_.client.scope(), job_.lister(order_.at), roots, std::move(rules));
+  Batch batch;
+  Crew copying(job_.client.bus());
+  for (bool more = true; more;) {
+    Result<std::optional<WalkedEntry>> entry = DFS_AWAIT(walk.next());
+    if (!entry) fail_to_list(walk.failed_at(), entry.error());
+    more = !job_.over() && (!entry || *entry);
+    if (entry && *entry) collect(std::move(**entry), batch);
+    const size_t enough = copying.running() == 0 ? kWorthCopying : kBatchEntriesMax;
+    if (more && batch.entries < enough) continue;
+    DFS_AWAIT(copying.join());
+    DFS_AWAIT(job_.keep_pace());
+    if (!job_.over()) copying.start(copy_batch(std::exchange(batch, {})));
   }
-  attributes_.tell();
+  DFS_AWAIT(copying.join());
+  co_return Result<void>();
+}
+
+// Returns the failure that stops the whole copy. The job has all other failures.
+Task<Result<void>> copy_entry(Job& job, Copy& order) {
+  DFS_AWAIT_VALUE(InodeInfo info, job.stat(order.from, order.at));
+  job.tracker.begun = true;
+  Copier copier(job, order);
+  if (info.type == FileType::link && !order.follows_link) {
+    co_return DFS_AWAIT(copier.copy_link(std::move(info)));
+  }
+  if (info.type != FileType::directory) co_return DFS_AWAIT(copier.copy_file(std::move(info)));
+  DFS_AWAIT_VALUE(order.to, real_place_at(job.client, order.to, Moment()));
+  co_return DFS_AWAIT(copier.copy_tree(std::move(info)));
 }
 
 }  // namespace
 
-void copy_one(Context& context, const TreeCopy& copy, CopyCounts& counts) {
-  if (copy.keep_there && context.stat(copy.to, Moment())) return;
-  if (copy.keep_same) {
-    const auto same = may_leave(context, copy);
-    if (!same) {
-      ++counts.failed;
-      return (void)context.fail(copy.from, same.error());
-    }
-    if (*same) return (void)++counts.same;
+Task<Result<void>> copy(Client& client, Copy order, Tracker& tracker) {
+  Job job(client, tracker, order.jobs);
+  if (order.from == order.to && order.at.is_now()) {
+    co_return job.fail(order.from, {Code::invalid, "it would be copied to itself"});
   }
-  const FilePair pair{copy.from, copy.to};
-  if (copy.dry_run) {
-    ++counts.files;
-    return tell(context, pair, nullptr, nullptr);
-  }
-  Outage outage(context);
-  FileCopier copier(context, copy, counts, outage);
-  if (copy.in_place) {
-    const auto from = real_source(context, copy);
-    if (!from) {
-      ++counts.failed;
-      return (void)context.fail(copy.from, from.error());
-    }
-    copier.stay_in_place(*from);
-  }
-  copier.copy({&pair, 1});
+  const Result<void> copied = DFS_AWAIT(copy_entry(job, order));
+  if (copied) co_return job.outcome();
+  ++job.counts.failed;
+  co_return job.fail(order.from, copied.error());
 }
 
-void copy_link(Context& context, const TreeCopy& copy, const std::string& target,
-               CopyCounts& counts) {
-  if (copy.keep_there && context.stat(copy.to).ok()) return;
-  Result<void> made;
-  if (!copy.dry_run) {
-    const bool whole = copy.whole || copy.keep_same;
-    FileAttributes attributes(context, {});
-    Outage outage(context);
-    PlacedLink link{copy.to, target};
-    const auto info = whole ? context.stat(copy.from, copy.at) : Result<InodeInfo>(InodeInfo());
-    if (whole && info) link.told = attributes.told(*info, {});
-    made = remote_target(context, attributes, outage)->link_one(link);
-  }
-  if (!made) {
-    ++counts.failed;
-    return (void)context.fail(copy.from, made.error());
-  }
-  ++counts.files;
-  if (copy.dry_run) return tell(context, {copy.from, copy.to}, nullptr, nullptr);
-  if (!context.json()) return;
-  JsonLine line;
-  line.add("command", context.command).add("path", copy.from).add("to", copy.to);
-  context.print(line.add("target", target).str());
-}
-
-void copy_below(Context& context, const TreeCopy& copy, CopyCounts& counts) {
-  const auto root = context.stat(copy.from, copy.at);
-  const auto from = root ? real_source(context, copy) : Result<std::string>(root.error());
-  if (!from) {
-    ++counts.failed;
-    return (void)context.fail(copy.from, from.error());
-  }
-  BelowCopier(context, copy, counts).run(*root, *from);
-}
-
-std::string counts_text(const CopyCounts& counts) {
-  std::string text = counted(counts.files, "file") + ", " + human_bytes(counts.bytes);
-  if (counts.same != 0) text += ", " + counted(counts.same, "file") + " had the content already";
-  if (counts.failed != 0) text += ", " + std::to_string(counts.failed) + " failed";
-  return text;
-}
-
-}  // namespace dfs::cli
+}  // namespace dfs::trees

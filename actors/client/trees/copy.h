@@ -1,44 +1,39 @@
-// Copies of files and trees inside the cluster, of now or of the past: no content is moved.
+// Copies a file, a link or a tree inside the cluster, from now or from the past. No content moves.
 #pragma once
 
-#include <atomic>
 #include <string>
 
-#include "cli/commands.h"
+#include "actors/client/trees/tracker.h"
 
-namespace dfs::cli {
+namespace dfs::trees {
 
-struct TreeCopy {
+// What a copy does where the target has an entry already.
+enum class Existing : uint8_t {
+  replace,       // a file gets a new version; a directory keeps its other entries
+  keep,          // the entry stays, whatever it is
+  keep_if_same,  // as `replace`, but a file that has the content already stays
+  refuse,        // `to` must be a free name in a directory that exists
+};
+
+struct Copy {
   std::string from;
-  Moment at = {};  // of `from`
   std::string to;
-  bool keep_same = false;  // leave files alone that have the content already, and keep times
-  bool dry_run = false;    // only tell what would be done
+  Moment at = {};  // of `from`
+  Existing existing = Existing::replace;
+  // Keeps times, owners, access lists and the attributes of directories, as far as the asker may.
+  bool whole = false;
+  bool follows_link = false;  // at `from`, to a file; else the copy is a link too
+  bool in_place = false;      // a single file replaces a link at `to`, as the files of a tree do
+  bool shallow = false;       // a directory comes without its entries
+  std::string directory_xattr = {};  // directories keep this attribute, also without `whole`
+  bool dry_run = false;
+  uint32_t jobs = 4;
   LockOptions lock = {};
-  bool whole = false;       // keep times, and what else belongs to files, as far as one may
-  bool keep_there = false;  // leave alone what is there, whatever it is
-  bool tells_each = false;
-  bool in_place = false;  // a single file replaces a link at `to`, as the files of a tree do
 };
 
-struct CopyCounts {
-  std::atomic<uint64_t> files = 0;
-  std::atomic<uint64_t> bytes = 0;
-  std::atomic<uint64_t> same = 0;  // files that were left alone
-  std::atomic<uint64_t> failed = 0;
-};
+// Follows no link below `from` or `to`. It copies many files in one request, and holds a few thousand
+// names in memory, however large the tree is. The tracker hears a step for each file, and for a
+// link at `from`.
+Task<Result<void>> copy(Client& client, Copy order, Tracker& tracker);
 
-// Each of these tells failures, and in JSON or of a dry run each file, through the context, and
-// goes on with the next one.
-void copy_one(Context& context, const TreeCopy& copy, CopyCounts& counts);
-// Makes `to` a symbolic link like `from`, which leads to `target`.
-void copy_link(Context& context, const TreeCopy& copy, const std::string& target,
-               CopyCounts& counts);
-// All below the directory `from`, many files in one request and several requests at once. In memory
-// are a few thousand names, however large the tree is.
-void copy_below(Context& context, const TreeCopy& copy, CopyCounts& counts);
-
-// "3 files, 1.20 MiB", and what was left alone or failed.
-std::string counts_text(const CopyCounts& counts);
-
-}  // namespace dfs::cli
+}  // namespace dfs::trees

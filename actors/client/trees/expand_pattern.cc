@@ -1,13 +1,11 @@
 #include "actors/client/trees/expand_pattern.h"
 
-#include <algorithm>
-#include <set>
 #include <span>
 
+#include "actors/client/paths.h"
 #include "actors/client/trees/glob.h"
-#include "cli/parsing/paths.h"
 
-namespace dfs::cli {
+namespace dfs::trees {
 
 namespace {
 
@@ -22,71 +20,79 @@ std::string literal_prefix(std::string_view component) {
   return prefix;
 }
 
+bool is_absent(Code code) {
+  return code == Code::not_found || code == Code::not_directory;
+}
+
 class Expansion {
  public:
-  Expansion(const TreeWalk::Lister& lister, bool directories)
-      : lister_(lister), directories_(directories) {}
+  using Patterns = std::span<const std::string>;
 
-  Result<void> search(const std::string& directory, std::span<const std::string> patterns) {
-    const std::string& first = patterns.front();
-    const auto rest = patterns.subspan(1);
-    if (first != "**") return match(directory, first, rest, false);
-    // `a/**` is all below a, `a/**/b` is b in a and everywhere below.
-    if (rest.empty()) return match(directory, "*", rest, true);
-    DFS_CHECK(search(directory, rest));
-    return each(directory, "", [&](const ListEntry& entry) -> Result<void> {
-      if (entry.info.type != FileType::directory) return {};
-      return search(join_path(directory, entry.name), patterns);
-    });
+  Expansion(TaskScope& scope, Lister lister, bool directories)
+      : scope_(scope), lister_(std::move(lister)), directories_(directories) {}
+
+  Task<Result<void>> search(std::string directory, Patterns patterns) {
+    if (patterns.front() == "**") return search_below(std::move(directory), patterns.subspan(1));
+    return match(std::move(directory), patterns);
   }
 
-  const std::set<std::string>& paths() const { return paths_; }
+  std::set<std::string> paths;  // `a/**/**` finds one several times
 
  private:
-  // What matches `pattern` in this directory, and with `deep` in those below too.
-  Result<void> match(const std::string& directory, const std::string& pattern,
-                     std::span<const std::string> rest, bool deep) {
-    return each(directory, literal_prefix(pattern), [&](const ListEntry& entry) -> Result<void> {
-      if (!name_matches(pattern, entry.name)) return {};
-      const std::string path = join_path(directory, entry.name);
-      const bool is_directory = entry.info.type == FileType::directory;
-      const bool may_hold = is_directory || entry.info.type == FileType::link;
-      if (!rest.empty()) return may_hold ? search(path, rest) : Result<void>();
-      if (is_directory || !directories_) paths_.insert(path);
-      return deep && is_directory ? match(path, pattern, rest, true) : Result<void>();
-    });
+  // `a/**` is all below a, and `a/**/b` is b in a and everywhere below.
+  Task<Result<void>> search_below(std::string directory, Patterns rest) {
+    std::vector<WalkedEntry> roots(1, {std::move(directory), {.type = FileType::directory}});
+    TreeWalk walk(scope_, lister_, std::move(roots));
+    while (true) {
+      const Result<std::optional<WalkedEntry>> next = DFS_AWAIT(walk.next());
+      if (!next) co_return is_absent(next.code()) ? Result<void>() : next.error();
+      if (!*next) co_return Result<void>();
+      const WalkedEntry& entry = **next;
+      if (entry.closed) co_return *entry.closed;
+      if (!rest.empty() && entry.directory()) DFS_AWAIT_OK(search(entry.path, rest));
+      if (rest.empty() && entry.depth > 0) found(entry.path, entry.info);
+    }
   }
 
-  Result<void> each(const std::string& directory, const std::string& prefix,
-                    const std::function<Result<void>(const ListEntry&)>& visit) {
+  // The names in this directory that match the first pattern.
+  Task<Result<void>> match(std::string directory, Patterns patterns) {
+    const std::string prefix = literal_prefix(patterns.front());
     std::string after = prefix;
     // The greatest name that is less than the prefix and as short as it.
     if (!after.empty()) after.back() = static_cast<char>(static_cast<uint8_t>(after.back()) - 1);
     while (true) {
-      auto page = lister_(directory, after);
-      const bool absent = page.code() == Code::not_found || page.code() == Code::not_directory;
-      if (absent) return {};
-      if (!page) return page.error();
+      const Result<ListReply> page = DFS_AWAIT(lister_(directory, after));
+      if (!page) co_return is_absent(page.code()) ? Result<void>() : page.error();
       for (const ListEntry& entry : page->entries) {
         if (bad_name(entry.name) != nullptr) continue;
-        const bool has_prefix = entry.name.starts_with(prefix);
-        if (!has_prefix && entry.name > prefix) return {};
-        if (has_prefix) DFS_CHECK(visit(entry));
+        if (!entry.name.starts_with(prefix) && entry.name > prefix) co_return Result<void>();
+        if (!name_matches(patterns.front(), entry.name)) continue;
+        const std::string path = join_path(directory, entry.name);
+        const FileType type = entry.info.type;
+        if (patterns.size() == 1) {
+          found(path, entry.info);
+        } else if (type == FileType::directory || type == FileType::link) {
+          DFS_AWAIT_OK(search(path, patterns.subspan(1)));
+        }
       }
-      if (!page->more || page->entries.empty()) return {};
+      if (!page->more || page->entries.empty()) co_return Result<void>();
       after = page->entries.back().name;
     }
   }
 
-  const TreeWalk::Lister& lister_;
-  bool directories_;
-  std::set<std::string> paths_;  // `a/**/**` finds one several times
+  void found(const std::string& path, const InodeInfo& info) {
+    if (info.type == FileType::directory || !directories_) paths.insert(path);
+  }
+
+  TaskScope& scope_;
+  const Lister lister_;
+  const bool directories_;
 };
 
 }  // namespace
 
-Result<void> expand_pattern(const TreeWalk::Lister& lister, const std::string& pattern,
-                            const std::function<void(std::string)>& found) {
+Task<Result<std::set<std::string>>> expand_pattern(TaskScope& scope, Lister lister,
+                                                   std::string pattern) {
   const std::vector<std::string> components = components_of(pattern);
   // The directories above the first wildcard need not be listed.
   std::string directory = "/";
@@ -94,11 +100,11 @@ Result<void> expand_pattern(const TreeWalk::Lister& lister, const std::string& p
   while (plain < components.size() && !is_pattern(components[plain])) {
     directory = join_path(directory, unescaped(components[plain++]));
   }
-  if (plain == components.size()) return {};
-  Expansion expansion(lister, pattern.ends_with('/'));
-  DFS_CHECK(expansion.search(directory, std::span(components).subspan(plain)));
-  for (const std::string& path : expansion.paths()) found(path);
-  return {};
+  Expansion expansion(scope, std::move(lister), pattern.ends_with('/'));
+  if (plain < components.size()) {
+    DFS_AWAIT_OK(expansion.search(directory, std::span(components).subspan(plain)));
+  }
+  co_return std::move(expansion.paths);
 }
 
-}  // namespace dfs::cli
+}  // namespace dfs::trees

@@ -5,12 +5,10 @@
 #include <algorithm>
 #include <clocale>
 #include <span>
-#include <sstream>
 
-#include "broker/text_file.h"
-#include "cli/parsing/paths.h"
+#include "actors/client/paths.h"
 
-namespace dfs::cli {
+namespace dfs::trees {
 
 namespace {
 
@@ -111,19 +109,4 @@ bool GlobFilter::takes(const std::string& relative, bool directory) const {
   return std::any_of(include.begin(), include.end(), matches);
 }
 
-Result<std::vector<std::string>> read_globs(const std::string& path) {
-  constexpr std::string_view kBlanks = " \t";
-  const auto text = read_text_file(path);
-  if (!text) return text.error();
-  std::vector<std::string> globs;
-  std::istringstream lines(*text);
-  for (std::string line; std::getline(lines, line);) {
-    line.erase(0, line.find_first_not_of(kBlanks));
-    line.erase(line.find_last_not_of(kBlanks) + 1);
-    if (line.starts_with("- ")) line.erase(0, 2);
-    if (!line.empty() && line[0] != '#') globs.push_back(std::move(line));
-  }
-  return globs;
-}
-
-}  // namespace dfs::cli
+}  // namespace dfs::trees

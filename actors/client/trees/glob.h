@@ -8,9 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "messages/result.h"
-
-namespace dfs::cli {
+namespace dfs::trees {
 
 // Whether `text` means more than itself.
 bool is_pattern(std::string_view text);
@@ -25,11 +23,6 @@ bool path_matches(std::string_view pattern, std::string_view path);
 // The components of a path, without empty ones.
 std::vector<std::string> components_of(std::string_view path);
 
-// The patterns in a file, one a line, for --include-from and --exclude-from. Empty lines and those
-// that begin with # say nothing; blanks around a pattern are left out, and so is the "- " that
-// rsync allows in front. `local_io`, or `usage` for what is no text.
-Result<std::vector<std::string>> read_globs(const std::string& path);
-
 // What --include and --exclude leave. A pattern without '/' is one of names wherever they are, one
 // with '/' of paths as seen from where the walk begins; one that ends with '/' is of directories.
 struct GlobFilter {
@@ -42,4 +35,4 @@ struct GlobFilter {
   bool takes(const std::string& relative, bool directory) const;
 };
 
-}  // namespace dfs::cli
+}  // namespace dfs::trees

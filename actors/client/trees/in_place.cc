@@ -10,11 +10,10 @@ namespace {
 
 // Sends the request, and again after it has removed a link at one of `places`. Each place gets one
 // removal, so this ends although somebody makes the link again.
-template <Request R>
-Task<Result<typename R::Reply>> ask_over_links(Client& client, R request,
+Task<Result<CopyFilesReply>> ask_over_links(Client& client, CopyFiles request,
                                                std::set<std::string> places, LockOptions lock) {
   while (true) {
-    Result<typename R::Reply> reply = DFS_AWAIT(ask_within(client, request, Duration::zero()));
+    Result<CopyFilesReply> reply = DFS_AWAIT(ask_within(client, request, Duration::zero()));
     if (reply.code() != Code::is_link) co_return reply;
     Remove removal{reply.error().cause["at"]};
     if (places.erase(removal.path) == 0) co_return reply;
@@ -59,11 +58,6 @@ Task<Result<CopyFilesReply>> copy_files_in_place(Client& client, CopyFiles reque
   DFS_AWAIT_VALUE(CopyFilesReply reply, ask_over_links(client, request, places, lock));
   if (reply.files.size() == request.copies.size()) co_return reply;
   co_return Error{Code::malformed, "a head copied another number of files"};
-}
-
-Task<Result<MakeDirReply>> make_dir_in_place(Client& client, MakeDir request, LockOptions lock) {
-  std::set<std::string> places{request.path};
-  return ask_over_links(client, std::move(request), std::move(places), std::move(lock));
 }
 
 }  // namespace dfs

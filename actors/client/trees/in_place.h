@@ -20,7 +20,4 @@ Task<Result<std::string>> place_to_restore(Client& client, std::string path, Mom
 Task<Result<CopyFilesReply>> copy_files_in_place(Client& client, CopyFiles request,
                                                  LockOptions lock);
 
-// As Client::make_dir(), with the same rules for links.
-Task<Result<MakeDirReply>> make_dir_in_place(Client& client, MakeDir request, LockOptions lock);
-
 }  // namespace dfs

@@ -11,10 +11,16 @@ Task<Result<void>> ZipArchive::begin() {
   for (const std::string& root : roots_) {
     DFS_AWAIT_VALUE(const StatReply found, client_.stat(Stat{root, false, at_}));
     if (at_.is_now()) at_.index = found.freshness.applied;
+    tops_.push_back({root, found.info});
   }
   begun_ms_ = client_.bus().wall_ms();
-  walk_.emplace(client_, roots_, at_);
+  begin_walk();
   co_return Result<void>();
+}
+
+void ZipArchive::begin_walk() {
+  const List model{{}, {}, kListEntriesMax, false, at_};
+  walk_.emplace(client_.scope(), lister_of(client_, model), tops_);
 }
 
 Task<Result<std::string>> ZipArchive::next(size_t size) {
@@ -91,7 +97,7 @@ Task<Result<void>> ZipArchive::add_entry(size_t size) {
     stage_ = Stage::index;
     index_offset_ = returned_bytes_ + out_.size();
     walked_ = 0;
-    walk_.emplace(client_, roots_, at_);
+    begin_walk();
     co_return Result<void>();
   }
   ++walked_;

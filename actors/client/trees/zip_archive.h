@@ -48,6 +48,7 @@ class ZipArchive {
     uint64_t done = 0;
   };
 
+  void begin_walk();
   Task<Result<void>> add_entry(size_t size);
   Task<Result<void>> add_content(size_t size);
   Task<Result<void>> add_to_index();
@@ -66,6 +67,7 @@ class ZipArchive {
   int64_t begun_ms_ = 0;
   std::function<bool(const WalkedEntry&)> hidden_;
 
+  std::vector<WalkedEntry> tops_;  // the roots, as they are at `at_`
   Stage stage_ = Stage::entries;
   std::optional<TreeWalk> walk_;
   uint64_t walked_ = 0;

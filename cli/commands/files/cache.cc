@@ -3,8 +3,9 @@
 #include <thread>
 
 #include "actors/client/cache/disk_cache.h"
-#include "actors/client/trees/local/mover.h"
 #include "cli/commands.h"
+#include "cli/commands/files/transfer_choice.h"
+#include "cli/commands/files/transfer_teller.h"
 #include "cli/commands/walking.h"
 #include "cli/views/line_sinks.h"
 
@@ -81,16 +82,15 @@ int clear_cache(Context& context) {
 
 int pin(Context& context, const std::vector<std::string>& paths) {
   if (!context.cache()) return context.fail("", context.cache().error());
-  TransferOptions options = transfer_options(context);
-  options.cache = CacheUse::pin;
-  Mover mover(context, options, [&](const Move& move, const TransferOptions& own) {
-    return context.session().get(move.remote, std::make_shared<CrcSink>(), own);
-  });
+  trees::TransferOrder order{transfer_options(context)};
+  order.transfer.cache = CacheUse::pin;
+  TransferTeller teller(context, false);
   for (const std::string& text : expanded(context, paths)) {
-    if (context.interrupted()) break;
+    if (teller.relay.over()) break;
     const auto path = normal_path(text);
     if (path) {
-      mover.run({{(*context.cache())->directory(), *path}}, "");
+      order.sink = std::make_shared<CrcSink>();
+      teller.move_file({(*context.cache())->directory(), *path}, order);
     } else {
       context.fail(text, path.error());
     }

@@ -1,8 +1,9 @@
 // cp
+#include "actors/client/trees/copy.h"
+
 #include <memory>
 
-#include "actors/client/trees/copy.h"
-#include "cli/commands/links.h"
+#include "cli/commands/files/copy_teller.h"
 #include "cli/commands/lock_choice.h"
 #include "cli/commands/taken_names.h"
 
@@ -33,7 +34,7 @@ Result<TargetKind> kind_now(Context& context, const std::string& path) {
 }
 
 void copy_source(Context& context, const CopyOptions& options, const std::string& text,
-                 const std::string& target, TargetKind kind, CopyCounts& counts,
+                 const std::string& target, TargetKind kind, Relay& relay,
                  TakenNames& taken) {
   auto from = normal_path(text);
   if (!from) return (void)context.fail(text, from.error());
@@ -55,21 +56,18 @@ void copy_source(Context& context, const CopyOptions& options, const std::string
   }
   const auto lock = lock_options(context, *options.lock);
   if (!lock) return (void)context.fail("", lock.error());
-  if (tree) to = real_place(context, *to);
-  if (!to) return (void)context.fail(target, to.error());
-  TreeCopy copy{*from, context.at, *to, false, options.dry_run, *lock};
-  copy.whole = options.whole || options.archive;
-  copy.keep_there = options.keep_there;
-  copy.tells_each = context.verbose;
-  if (tree) return copy_below(context, copy, counts);
-  const uint64_t before = counts.files;
+  trees::Copy order{*from, *to, context.at};
+  if (options.keep_there) order.existing = trees::Existing::keep;
+  order.whole = options.whole || options.archive;
   // As cp(1) does it: with -r links are copied themselves, else what they lead to.
-  if (info->type == FileType::link && options.takes_trees()) {
-    copy_link(context, copy, info->target, counts);
-  } else {
-    copy_one(context, copy, counts);
-  }
-  if (counts.files > before) taken.add(*to, *from);
+  order.follows_link = !options.takes_trees();
+  order.dry_run = options.dry_run;
+  order.jobs = context.options.jobs;
+  order.lock = *lock;
+  const trees::Counts& counts = relay.tracker.counts;
+  const uint64_t before = counts.files + counts.links;
+  relay.run([&](Client& client) { return trees::copy(client, order, relay.tracker); });
+  if (!tree && counts.files + counts.links > before) taken.add(*to, *from);
 }
 
 int copy(Context& context, const CopyOptions& options) {
@@ -77,13 +75,15 @@ int copy(Context& context, const CopyOptions& options) {
   if (!target) return context.fail(options.paths.back(), target.error());
   const auto kind = kind_now(context, *target);
   if (!kind) return context.fail(*target, kind.error());
-  CopyCounts counts;
+  Relay relay(context);
+  tell_copies(context, relay, options.dry_run);
   TakenNames taken;
-  for (size_t i = 0; i + 1 < options.paths.size() && !context.interrupted(); ++i) {
-    copy_source(context, options, options.paths[i], *target, *kind, counts, taken);
+  for (size_t i = 0; i + 1 < options.paths.size() && !relay.over(); ++i) {
+    copy_source(context, options, options.paths[i], *target, *kind, relay, taken);
   }
+  relay.tell_left_out();
   if (!context.json() && !options.dry_run && options.takes_trees()) {
-    context.summary("cp " + printable(*target) + "  " + counts_text(counts));
+    context.summary("cp " + printable(*target) + "  " + counts_text(relay.tracker.counts));
   }
   return context.status();
 }

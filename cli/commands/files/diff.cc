@@ -2,10 +2,11 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
-#include <map>
 
 #include "actors/client/local_files.h"
+#include "actors/client/trees/compare.h"
 #include "cli/commands.h"
+#include "cli/commands/relay.h"
 #include "cli/parsing/moment.h"
 #include "cli/terminal/programs.h"
 
@@ -25,24 +26,10 @@ struct DiffOptions {
   bool brief = false;
 };
 
-// A path, or a name in it, as it was and as it is.
-struct Sides {
-  std::optional<InodeInfo> before;
-  std::optional<InodeInfo> after;
-};
+using Sides = trees::Difference;
 
 bool is_directory(const std::optional<InodeInfo>& info) {
   return info && info->type == FileType::directory;
-}
-
-bool differ(const InodeInfo& a, const InodeInfo& b) {
-  if (a.type != b.type) return true;
-  if (a.type == FileType::directory) return false;
-  if (a.type == FileType::link) return a.target != b.target;
-  const bool same_object = a.object != 0 && a.object == b.object;
-  if (same_object || (a.ino == b.ino && a.version == b.version)) return false;
-  const bool known = a.crc32c_known && b.crc32c_known;
-  return !known || a.size != b.size || a.crc32c != b.crc32c || a.device != b.device;
 }
 
 class Differ {
@@ -50,56 +37,20 @@ class Differ {
   Differ(Context& context, const DiffOptions& options) : context_(context), options_(options) {}
 
   int run() {
-    Sides sides;
-    for (const bool after : {false, true}) {
-      auto info = context_.stat(options_.path, after ? options_.to : options_.from);
-      if (!info && info.code() != Code::not_found)
-        return context_.fail(options_.path, info.error());
-      if (info) (after ? sides.after : sides.before) = std::move(*info);
-    }
-    if (!sides.before && !sides.after) {
-      return context_.fail(options_.path, Error{Code::not_found, "it is in neither"});
-    }
-    if (is_directory(sides.before) && is_directory(sides.after)) {
-      compare_trees();
-    } else {
-      compare(options_.path, sides);
-      if (different_ && !options_.brief && !context_.json()) show_text(sides);
-    }
+    Relay relay(context_);
+    const auto found = [&](Sides sides) {
+      relay.post([this, sides = std::move(sides)] { show(sides); });
+    };
+    relay.run([&](Client& client) {
+      return trees::compare(client, options_.path, options_.from, options_.to, found, relay.tracker);
+    });
     if (context_.status() != kExitOk) return context_.status();
     return different_ ? kDifferent : kExitOk;
   }
 
  private:
-  void compare_trees() {
-    std::vector<std::string> directories = {options_.path};
-    while (!directories.empty() && !context_.interrupted()) {
-      const std::string directory = std::move(directories.back());
-      directories.pop_back();
-      std::map<std::string, Sides> names;
-      for (const bool after : {false, true}) {
-        const auto listed = for_each_entry_at(context_, after ? options_.to : options_.from,
-                                              directory, [&](const ListEntry& entry) {
-                                                Sides& sides = names[entry.name];
-                                                (after ? sides.after : sides.before) = entry.info;
-                                                return true;
-                                              });
-        if (!listed) return (void)context_.fail(directory, listed.error());
-      }
-      for (const auto& [name, sides] : names) {
-        const std::string path = join_path(directory, name);
-        if (is_directory(sides.before) && is_directory(sides.after)) {
-          directories.push_back(path);
-        } else {
-          compare(path, sides);
-        }
-      }
-    }
-  }
-
-  // Where a directory is on one side alone, it stands for all below it.
-  void compare(const std::string& path, const Sides& sides) {
-    if (sides.before && sides.after && !differ(*sides.before, *sides.after)) return;
+  void show(const Sides& sides) {
+    const std::string& path = sides.path;
     different_ = true;
     const char* const what = !sides.before ? "added" : !sides.after ? "removed" : "changed";
     if (context_.json()) {
@@ -125,6 +76,7 @@ class Differ {
               std::to_string(sides.after->version);
     }
     context_.print(text);
+    if (path == options_.path && !options_.brief) show_text(sides);
   }
 
   // Both contents, to diff(1) if there is one.

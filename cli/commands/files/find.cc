@@ -13,17 +13,17 @@ namespace dfs::cli {
 
 namespace {
 
-std::function<bool(const Found&)> kept_by(const GlobFilter& filter, const std::string& root,
+std::function<bool(const WalkedEntry&)> kept_by(const trees::GlobFilter& filter, const std::string& root,
                                           bool directories_only = false) {
-  return [&filter, root, directories_only](const Found& found) {
+  return [&filter, root, directories_only](const WalkedEntry& found) {
     if (directories_only && !found.directory()) return false;
     return filter.empty() || filter.takes(found.below(root), found.directory());
   };
 }
 
-std::string json_of(Context& context, const Found& found) {
+std::string json_of(Context& context, const WalkedEntry& found) {
   JsonLine line;
-  line.add("name", found.name).add("path", found.path).add("depth", found.depth);
+  line.add("name", found.name()).add("path", found.path).add("depth", found.depth);
   return context.add_freshness_to(add_info(line, found.info)).str();
 }
 
@@ -46,7 +46,7 @@ int for_each_path(Context& context, const std::vector<std::string>& texts,
 struct WalkOptions {
   std::vector<std::string> paths = {"."};
   uint32_t depth = UINT32_MAX;
-  GlobFilter filter;
+  trees::GlobFilter filter;
 };
 
 void add_walk_options(Command command, WalkOptions& options) {
@@ -72,11 +72,11 @@ bool tree_one(Context& context, const TreeOptions& options, const std::string& r
   Branches branches;
   uint64_t directories = 0;
   uint64_t files = 0;
-  const auto visit = [&](const Found& found) {
+  const auto visit = [&](const WalkedEntry& found) {
     if (context.json()) return lines.print(json_of(context, found));
     if (found.depth > 0) ++(found.directory() ? directories : files);
     const std::string branch = branches.next(found.depth, found.last);
-    const std::string name = printable(found.depth == 0 ? found.path : found.name);
+    const std::string name = printable(found.depth == 0 ? found.path : found.name());
     const bool slash = found.directory() && name != "/";
     const std::string& target = found.info.target;
     return lines.print(branch + name + (slash ? "/" : "") +
@@ -161,9 +161,9 @@ Result<FindFilter> wanted_by(const FindOptions& options) {
 }
 
 // A file without content, or a directory with nothing in it.
-bool is_empty(Context& context, const Found& found) {
+bool is_empty(Context& context, const WalkedEntry& found) {
   if (!found.directory()) return found.info.type == FileType::file && found.info.size == 0;
-  const auto page = list_page(context, found.path, "");
+  const auto page = list_page(context, found.path);
   return page && page->entries.empty();
 }
 
@@ -176,8 +176,8 @@ int find(Context& context, const FindOptions& options) {
   const bool names_only = !wanted->needs_attributes() && !options.empty && !context.json();
   Lines lines(context, options.zero ? '\0' : '\n');
   return for_each_path(context, options.paths, [&](const std::string& root) {
-    const auto visit = [&](const Found& found) {
-      if (found.depth < options.depth_least || !wanted->matches(found.name, found.info))
+    const auto visit = [&](const WalkedEntry& found) {
+      if (found.depth < options.depth_least || !wanted->matches(found.name(), found.info))
         return true;
       if (options.empty && !is_empty(context, found)) return true;
       if (context.json()) return lines.print(json_of(context, found));
@@ -226,7 +226,7 @@ bool usage_of(Context& context, const UsageOptions& options, const std::string& 
   const auto shows = [&](uint32_t depth) {
     return depth == 0 || (!options.summarize && depth <= options.depth);
   };
-  const auto visit = [&](const Found& found) {
+  const auto visit = [&](const WalkedEntry& found) {
     if (found.directory()) {
       open.emplace_back();
       return true;
@@ -236,7 +236,7 @@ bool usage_of(Context& context, const UsageOptions& options, const std::string& 
     const bool shown = found.depth == 0 || (options.files && found.depth <= options.depth);
     return !shown || print_usage(context, lines, options, found.path, own);
   };
-  const auto leave = [&](const Found& directory) {
+  const auto leave = [&](const WalkedEntry& directory) {
     const Usage all = open.back();
     open.pop_back();
     open.back().add(all);

@@ -2,10 +2,9 @@
 #include <memory>
 
 #include "actors/client/ask.h"
-#include "actors/client/trees/copy.h"
-#include "actors/client/trees/in_place.h"
+#include "actors/client/trees/restore.h"
 #include "cli/command_line.h"
-#include "cli/commands/links.h"
+#include "cli/commands/files/copy_teller.h"
 #include "cli/commands/lock_choice.h"
 #include "cli/parsing/moment.h"
 #include "messages/cluster/space.h"
@@ -13,26 +12,6 @@
 namespace dfs::cli {
 
 namespace {
-
-Result<HistoryList> history_page(Context& context, const std::string& path, LogIndex after,
-                                 Moment at) {
-  return context.session().run<HistoryList>([&](Client& client) {
-    return client.history(GetHistory{path, after, kListEntriesMax, at});
-  });
-}
-
-// Calls `visit` with each version that the path had, the oldest first.
-Result<HistoryList> for_each_version(Context& context, const std::string& path, Moment at,
-                                     const std::function<void(const PastVersion&)>& visit) {
-  LogIndex after = 0;
-  while (true) {
-    auto page = history_page(context, path, after, at);
-    if (!page) return page;
-    for (const PastVersion& version : page->versions) visit(version);
-    if (!page->more || page->versions.empty()) return page;
-    after = page->versions.back().since;
-  }
-}
 
 // What made this version, as seen beside the one before it.
 std::string what_happened(const PastVersion* before, const PastVersion& version) {
@@ -98,9 +77,14 @@ int show_history(Context& context, const std::vector<std::string>& paths) {
       continue;
     }
     HistoryTable table;
-    auto last = for_each_version(context, *path, context.at, [&](const PastVersion& version) {
-      context.json() ? context.print(version_json(*path, version)) : table.add(version);
+    std::vector<PastVersion> versions;
+    const auto last = context.session().run<HistoryList>([&](Client& client) {
+      return trees::for_each_version(client, *path, context.at,
+                                     [&](const PastVersion& one) { versions.push_back(one); });
     });
+    for (const PastVersion& version : versions) {
+      context.json() ? context.print(version_json(*path, version)) : table.add(version);
+    }
     if (!last) {
       context.fail(*path, last.error());
       continue;
@@ -126,32 +110,17 @@ struct RestoreOptions {
 // Brings back what was at `path` at a moment, a file or a whole tree, and says so.
 void bring_back(Context& context, const RestoreOptions& options, const std::string& path,
                 Moment moment) {
-  auto info = context.stat(path, moment);
-  if (!info) return (void)context.fail(path, info.error());
   const auto lock = lock_options(context, *options.lock);
   if (!lock) return (void)context.fail("", lock.error());
   const std::string to = options.to.empty() ? path : options.to;
-  TreeCopy copy{path, moment, to, true, options.dry_run, *lock};
-  copy.in_place = true;
-  auto place = context.session().run<std::string>([&](Client& client) {
-    return to == path ? place_to_restore(client, to, moment) : real_place_at(client, to, Moment());
-  });
-  if (!place) return (void)context.fail(to, place.error());
-  copy.to = std::move(*place);
-  if (!options.dry_run && parent_path(copy.to) != "/") {
-    auto made = context.session().make_dir(parent_path(copy.to), true);
-    if (!made) return (void)context.fail(to, made.error());
-  }
-  CopyCounts counts;
-  if (info->type == FileType::link) {
-    copy_link(context, copy, info->target, counts);
-  } else {
-    info->type == FileType::directory ? copy_below(context, copy, counts)
-                                      : copy_one(context, copy, counts);
-  }
-  if (context.json() || options.dry_run) return;
-  context.summary(context.command + " " + printable(to) + "  " + counts_text(counts) + "  as " +
-                  shown(moment));
+  const trees::Restore order{path, moment, to, true, options.dry_run, context.options.jobs, *lock};
+  Relay relay(context);
+  tell_copies(context, relay, options.dry_run);
+  relay.run([&](Client& client) { return trees::restore(client, order, relay.tracker); });
+  relay.tell_left_out();
+  if (!relay.tracker.begun || context.json() || options.dry_run) return;
+  context.summary(context.command + " " + printable(to) + "  " + counts_text(relay.tracker.counts) +
+                  "  as " + shown(moment));
 }
 
 int restore(Context& context, RestoreOptions options) {
@@ -172,41 +141,9 @@ int restore(Context& context, RestoreOptions options) {
   return context.status();
 }
 
-// The moments before something at `path` ended, the latest first; when it is there at `at`, that
-// moment is in front.
-Result<std::vector<Moment>> ends_of(Context& context, const std::string& path, Moment at) {
-  constexpr size_t kEndsMax = 64;  // a directory may have been made anew again and again
-  std::vector<PastVersion> versions;
-  auto listed = for_each_version(context, path, at, [&](const PastVersion& version) {
-    const bool follows = !versions.empty() && versions.back().until == version.since;
-    if (follows) versions.pop_back();
-    versions.push_back(version);
-    if (versions.size() > kEndsMax) versions.erase(versions.begin());
-  });
-  if (!listed) return listed.error();
-  std::vector<Moment> ends;
-  auto there = context.stat(path, at);
-  if (there) ends.push_back(at);
-  if (!there && there.code() != Code::not_found) return there.error();
-  for (size_t i = versions.size(); i-- > 0;) {
-    if (versions[i].until > 1) ends.push_back({versions[i].until - 1, 0});
-  }
-  return ends;
-}
-
-// Just before the last thing at `path` was removed. Where a directory on the way is gone as well,
-// or another one now, it is looked for as it was just before that one went. `end`: of the first
-// name that is looked for, in the directories of `at`.
-Result<Moment> before_removal(Context& context, const std::string& path, size_t end, Moment at) {
-  const auto ends = ends_of(context, path.substr(0, end), at);
-  if (!ends) return ends.error();
-  if (end == std::string::npos && !ends->empty()) return ends->front();
-  const size_t next = end == std::string::npos ? end : path.find('/', end + 1);
-  for (const Moment& moment : end == std::string::npos ? std::vector<Moment>() : *ends) {
-    auto found = before_removal(context, path, next, moment);
-    if (found || found.code() != Code::not_found) return found;
-  }
-  return Result<Moment>(Code::not_found, "nothing of that name is kept");
+Result<Moment> before_removal(Context& context, const std::string& path) {
+  return context.session().run<Moment>(
+      [&](Client& client) { return trees::moment_before_removal(client, path); });
 }
 
 int undelete(Context& context, const RestoreOptions& options) {
@@ -217,7 +154,7 @@ int undelete(Context& context, const RestoreOptions& options) {
       context.fail(text, path.error());
       continue;
     }
-    const auto moment = before_removal(context, *path, path->find('/', 1), Moment());
+    const auto moment = before_removal(context, *path);
     if (!moment) {
       context.fail(*path, moment.error());
     } else if (moment->is_now()) {
@@ -241,7 +178,7 @@ Result<ForgetHistoryReply> forget_at(Context& context, const std::string& path, 
 Result<ForgetHistoryReply> forget_former(Context& context, const std::string& path) {
   auto forgotten = forget_at(context, path, Moment());
   if (forgotten.code() != Code::not_found || path == "/") return forgotten;
-  const auto moment = before_removal(context, path, path.find('/', 1), Moment());
+  const auto moment = before_removal(context, path);
   return moment ? forget_at(context, path, *moment) : forgotten;
 }
 

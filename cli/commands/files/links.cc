@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "actors/client/local_files.h"
-#include "actors/client/trees/target.h"
+#include "actors/client/trees/cluster_target.h"
 #include "cli/commands/links.h"
 #include "messages/path_text.h"
 
@@ -29,14 +29,15 @@ Result<std::string> in_real_directory(Context& context, const std::string& text)
   return path == "/" ? path : join_path(directory, base_name(path));
 }
 
-Result<void> make_hard_link(Context& context, const Link& wanted, bool force) {
-  PlacedLink name{{}, {}, {}, FileType::file};
-  DFS_VALUE(name.path, in_real_directory(context, wanted.path));
-  DFS_VALUE(name.target, in_real_directory(context, wanted.target));
-  FileAttributes attributes(context, {});
-  Outage outage(context);
-  const auto cluster = remote_target(context, attributes, outage);
-  return force ? cluster->place(name) : cluster->add(name);
+Result<void> make_link(Context& context, const LinkOptions& options, const std::string& path) {
+  trees::PlacedLink name{path, options.target};
+  if (!options.symbolic) {
+    name.type = FileType::file;
+    DFS_VALUE(name.path, in_real_directory(context, path));
+    DFS_VALUE(name.target, in_real_directory(context, options.target));
+  }
+  return context.session().run<void>(
+      [&](Client& client) { return trees::make_name(client, name, options.force); });
 }
 
 int link(Context& context, LinkOptions options) {
@@ -50,17 +51,7 @@ int link(Context& context, LinkOptions options) {
   if (!kind) return context.fail(*path, kind.error());
   // As with cp: into a directory, under the name that the target has.
   if (*kind == TargetKind::directory) *path = join_path(*path, base_name(options.target));
-  const Link wanted{*path, options.target};
-  Result<void> made;
-  if (!options.symbolic) {
-    made = make_hard_link(context, wanted, options.force);
-  } else if (options.force) {
-    made = place_link(context, wanted);
-  } else {
-    auto reply = context.session().run<MakeLinkReply>(
-        [&](Client& client) { return client.make_link(wanted.path, wanted.target); });
-    if (!reply) made = reply.error();
-  }
+  Result<void> made = make_link(context, options, *path);
   if (made.code() == Code::exists) made.error().text += "; -f puts the link in its place";
   if (!made) return context.fail(*path, made.error());
   if (context.json()) {

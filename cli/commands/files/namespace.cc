@@ -6,6 +6,7 @@
 #include "actors/client/local_attributes.h"
 #include "actors/client/memory_files.h"
 #include "actors/client/trees/attributes.h"
+#include "actors/client/trees/move.h"
 #include "cli/commands.h"
 #include "cli/commands/lock_choice.h"
 #include "cli/commands/taken_names.h"
@@ -166,7 +167,7 @@ void move_one(Context& context, const MoveOptions& options, const std::string& t
   const auto lock = lock_options(context, *options.lock);
   if (!lock) return (void)context.fail("", lock.error());
   auto renamed = context.session().run<RenameReply>([&](Client& client) {
-    return client.rename(Rename{*from, *to, !options.keep}, *lock);
+    return trees::move(client, Rename{*from, *to, !options.keep}, *lock);
   });
   if (!renamed) return (void)context.fail(*from, renamed.error());
   taken.add(*to, *from);
@@ -230,7 +231,7 @@ Result<int64_t> time_to_set(Context& context, const TouchOptions& options) {
     if (!path) return path.error();
     const auto info = context.stat_followed(*path);
     if (!info) return info.error();
-    return time_of(*info);
+    return trees::time_of(*info);
   }
   if (options.time.empty()) return kTimeOfChange;
   const auto time = parse_time(options.time, wall_ms());

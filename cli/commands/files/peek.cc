@@ -7,10 +7,10 @@
 #include <thread>
 
 #include "actors/client/local_files.h"
-#include "actors/client/trees/local/mover.h"
 #include "broker/config.h"
 #include "cli/command_line.h"
 #include "cli/commands.h"
+#include "cli/commands/files/transfer_choice.h"
 #include "cli/commands/walking.h"
 #include "cli/views/line_sinks.h"
 #include "messages/encoding/crc32c.h"

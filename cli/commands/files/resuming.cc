@@ -34,12 +34,12 @@ std::string journal_directory(const Context& context) {
 }
 
 // One name for each pair of files; what is in the journal says which they are.
-std::string journal_path(const Context& context, const Move& move, Direction direction) {
+std::string journal_path(const Context& context, const trees::Places& move, bool up) {
   static const std::string directory = journal_directory(context);
   if (directory.empty()) return {};
   std::error_code error;
   const std::string local = fs::absolute(move.local, error).string();
-  return directory + (direction == Direction::put ? "/put-" : "/get-") + hex32(crc32c(local)) +
+  return directory + (up ? "/put-" : "/get-") + hex32(crc32c(local)) +
          hex32(crc32c(move.remote));
 }
 
@@ -58,25 +58,23 @@ void add_resume_options(Command command, ResumeChoice& choice, const std::string
   command.flag("--verify", choice.verify, verifies);
 }
 
-TransferOptions with_journal(Context& context, const Move& move, Direction direction,
-                             TransferOptions options) {
-  const std::string path = journal_path(context, move, direction);
-  if (path.empty()) return options;
-  options.resume.journal = std::make_shared<Journal>(path);
-  options.resume.told = [&context, remote = move.remote](uint64_t bytes, const std::string& why) {
+void add_journal(Context& context, const trees::Places& file, bool up, ResumeOptions& resume) {
+  const std::string path = journal_path(context, file, up);
+  if (path.empty()) return;
+  resume.journal = std::make_shared<Journal>(path);
+  resume.told = [&context, remote = file.remote](uint64_t bytes, const std::string& why) {
     if (context.json()) return;
     const std::string begin = "dfsctl " + context.command + ": " + printable(remote);
     context.say(bytes > 0 ? begin + ": goes on after " + human_bytes(bytes)
                           : begin + ": begins anew: " + why);
   };
-  return options;
 }
 
-void tell_how_to_go_on(Context& context, const Move& move, const TransferOptions& options) {
+void tell_how_to_go_on(Context& context, const trees::Places& move, Journal& journal) {
   const bool put = context.command == "put";
   const bool tells = (put || context.command == "get") && !context.json();
-  if (options.resume.journal == nullptr || !tells) return;
-  const auto unfinished = options.resume.journal->read();
+  if (!tells) return;
+  const auto unfinished = journal.read();
   if (!unfinished || unfinished->blocks.empty()) return;
   const std::string from = quoted_word(put ? move.local : move.remote, 0);
   const std::string to = quoted_word(put ? move.remote : move.local, 0);

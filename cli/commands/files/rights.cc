@@ -3,6 +3,7 @@
 #include "actors/client/local_attributes.h"
 #include "cli/commands.h"
 #include "cli/commands/links.h"
+#include "cli/commands/walking.h"
 #include "cli/parsing/rights_text.h"
 
 namespace dfs::cli {
@@ -40,22 +41,16 @@ Result<void> set(Context& context, const std::string& path, const InodeInfo& inf
 }
 
 // What is below comes first where a directory's own change might keep us out, as with chmod -R.
-void set_below(Context& context, const std::string& path, const InodeInfo& info,
-               const Wanted& wanted) {
-  if (info.type == FileType::directory) {
-    std::vector<ListEntry> entries;
-    const auto listed = for_each_entry(context, path, [&](const ListEntry& entry) {
-      entries.push_back(entry);
-      return !context.interrupted();
-    });
-    if (!listed) return (void)context.fail(path, listed.error());
-    for (const ListEntry& entry : entries) {
-      if (entry.info.type == FileType::link) continue;  // what it leads to may be anywhere
-      set_below(context, join_path(path, entry.name), entry.info, wanted);
-    }
-  }
-  const auto done = set(context, path, info, wanted);
-  if (!done) context.fail(path, done.error());
+void set_below(Context& context, const std::string& root, const Wanted& wanted) {
+  const auto change = [&](const WalkedEntry& entry) {
+    // What a link leads to may be anywhere.
+    if (entry.info.type == FileType::link || entry.closed) return true;
+    const auto done = set(context, entry.path, entry.info, wanted);
+    if (!done) context.fail(entry.path, done.error());
+    return true;
+  };
+  const auto visit = [&](const WalkedEntry& entry) { return entry.directory() || change(entry); };
+  walk_remote(context, root, {}, visit, change);
 }
 
 int set_all(Context& context, const RightsOptions& options, const Wanted& wanted) {
@@ -79,7 +74,7 @@ int set_all(Context& context, const RightsOptions& options, const Wanted& wanted
     if (!info) {
       context.fail(*path, info.error());
     } else if (options.recursive) {
-      set_below(context, *path, *info, wanted);
+      set_below(context, *path, wanted);
     } else if (const auto done = set(context, *path, *info, wanted); !done) {
       context.fail(*path, done.error());
     }

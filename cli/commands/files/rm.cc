@@ -5,9 +5,9 @@
 #include <memory>
 #include <string>
 
+#include "actors/client/trees/remove.h"
 #include "cli/commands.h"
 #include "cli/commands/lock_choice.h"
-#include "cli/commands/many_steps.h"
 #include "cli/commands/walking.h"
 
 namespace dfs::cli {
@@ -35,7 +35,7 @@ std::string what_is_below(Context& context, const std::string& directory) {
   uint64_t files = 0;
   uint64_t directories = 0;
   uint64_t bytes = 0;
-  const bool all = walk_remote(context, directory, {}, [&](const Found& found) {
+  const bool all = walk_remote(context, directory, {}, [&](const WalkedEntry& found) {
     if (found.depth == 0) return true;
     ++(found.directory() ? directories : files);
     bytes += found.info.size;
@@ -63,14 +63,14 @@ bool confirmed(Context& context, const std::string& path, const InodeInfo& info)
 void pretend(Context& context, const RemoveOptions& options, const std::string& path,
              const InodeInfo& info) {
   if (info.type == FileType::directory && !options.recursive) {
-    auto page = list_page(context, path, "");
+    auto page = list_page(context, path);
     if (!page) return (void)context.fail(path, page.error());
     if (!page->entries.empty()) {
       return (void)context.fail(path, Error{Code::not_empty, "the directory is not empty"});
     }
   }
   Lines lines(context);
-  walk_remote(context, path, {}, [&](const Found& found) {
+  walk_remote(context, path, {}, [&](const WalkedEntry& found) {
     if (!context.json()) return lines.print("would remove " + context.shown(found.path));
     JsonLine line;
     line.add("command", "rm").add("path", found.path);
@@ -79,48 +79,39 @@ void pretend(Context& context, const RemoveOptions& options, const std::string& 
   });
 }
 
-void remove_one(Context& context, const RemoveOptions& options, const std::string& path,
-                Outage& outage) {
-  const Instant begun = steady_now();
+Result<void> remove_one(Context& context, const RemoveOptions& options, const std::string& path) {
   // Nobody asks the cluster what is there unless it makes a difference.
   const bool may_ask = options.ask || (options.recursive && !options.force);
   if (options.dry_run || may_ask) {
-    auto info = context.stat(path);
-    if (!info) {
-      if (options.force && info.code() == Code::not_found) return;
-      if (outage.counts(info.error(), begun)) context.fail(path, info.error());
-      return;
-    }
-    if (options.dry_run) return pretend(context, options, path, *info);
-    if (options.asks_for(*info) && !confirmed(context, path, *info)) return;
+    DFS_VALUE(const InodeInfo info, context.stat(path));
+    if (options.dry_run) pretend(context, options, path, info);
+    if (options.dry_run || (options.asks_for(info) && !confirmed(context, path, info))) return {};
   }
-  const auto lock = lock_options(context, *options.lock);
-  if (!lock) return (void)context.fail("", lock.error());
-  auto removed = context.session().run<RemoveReply>([&](Client& client) {
-    return client.remove(Remove{path, options.recursive}, *lock);
-  });
-  if (!removed) {
-    if (options.force && removed.code() == Code::not_found) return;
-    if (outage.counts(removed.error(), begun)) context.fail(path, removed.error());
-    return;
-  }
+  DFS_VALUE(const LockOptions lock, lock_options(context, *options.lock));
+  DFS_VALUE(const RemoveReply removed, context.session().run<RemoveReply>([&](Client& client) {
+    return trees::remove(client, Remove{path, options.recursive}, lock);
+  }));
   if (context.verbose && !context.json()) context.print("removed " + Context::shown(path));
-  if (!context.json()) return;
+  if (!context.json()) return {};
   JsonLine line;
   line.add("command", "rm").add("path", path);
-  context.print(line.raw("receipt", to_json(removed->receipt)).str());
+  context.print(line.raw("receipt", to_json(removed.receipt)).str());
+  return {};
 }
 
 int remove_paths(Context& context, const RemoveOptions& options) {
-  Outage outage(context);
   for (const std::string& text : expanded(context, options.paths)) {
-    if (outage.over()) break;
+    if (context.interrupted()) break;
     auto path = normal_path(text);
-    if (path) {
-      remove_one(context, options, *path, outage);
-    } else {
+    if (!path) {
       context.fail(text, path.error());
+      continue;
     }
+    const Result<void> removed = remove_one(context, options, *path);
+    if (removed || (options.force && removed.code() == Code::not_found)) continue;
+    context.fail(removed.code() == Code::usage ? "" : *path, removed.error());
+    // No head answers, so the other paths would only wait as long again.
+    if (is_retryable(removed.code()) && removed.error().cause.contains("service")) break;
   }
   return context.status();
 }

@@ -1,17 +1,13 @@
 // put get cat
-#include <sys/stat.h>
-
 #include <algorithm>
-#include <cerrno>
 #include <filesystem>
 #include <memory>
 
-#include "actors/client/descriptor.h"
-#include "actors/client/trees/local/mover.h"
-#include "actors/client/trees/local/transfer.h"
 #include "broker/config.h"
 #include "cli/commands.h"
 #include "cli/commands/files/resuming.h"
+#include "cli/commands/files/transfer_choice.h"
+#include "cli/commands/files/transfer_teller.h"
 #include "cli/commands/links.h"
 #include "cli/commands/lock_choice.h"
 #include "cli/commands/taken_names.h"
@@ -87,48 +83,24 @@ class Put {
   Put(Context& context, const PutOptions& options, const TransferOptions& transfer)
       : context_(context),
         options_(options),
-        attributes_(context, {options.choice.archive, options.modes}),
-        mover_(context, transfer, [this](const Move& move, const TransferOptions& own) {
-          return put_one(context_, attributes_, move, own, options_.may_change);
-        }) {
-    mover_.move_together(put_together(context, attributes_, transfer, options.may_change));
-    if (context.verbose) mover_.tell_each();
+        order_(order_of(options.choice, transfer, options.modes)),
+        teller_(context, true) {
+    order_.may_change = options.may_change;
   }
 
   void run(const std::string& local, const std::string& target, TargetKind kind);
   // The same for one file and a target that nobody has looked at: it may be a directory.
   void run_unseen(const std::string& local, const std::string& target);
-  void end() { attributes_.tell(); }
-  bool over() const { return mover_.outage().over(); }
+  void end() { teller_.relay.tell_left_out(); }
+  bool over() const { return teller_.relay.over(); }
 
  private:
-  Result<Tree> tree_at(const std::string& local, const std::string& remote, bool directory);
-
   Context& context_;
   const PutOptions& options_;
-  FileAttributes attributes_;
-  Mover mover_;
+  trees::TransferOrder order_;
+  TransferTeller teller_;
   TakenNames taken_;
 };
-
-// As cp(1) does it: with -a a link is one there too, else what it leads to is put.
-Result<Tree> Put::tree_at(const std::string& local, const std::string& remote, bool directory) {
-  std::error_code error;
-  const bool link = options_.choice.archive && local != "-" && fs::is_symlink(local, error);
-  if (link) {
-    struct stat info {};
-    Unkept unkept;
-    if (::lstat(local.c_str(), &info) != 0) return local_error("cannot look at", local, errno);
-    const auto own = read_attributes(local, info, true, unkept);
-    return Tree{{}, {}, {{remote, fs::read_symlink(local), attributes_.told(FileType::link, own)}}};
-  }
-  if (directory) {
-    return tree_to_put(context_, attributes_, options_.choice.filter, local, remote);
-  }
-  struct stat info {};
-  const bool known = local != "-" && ::stat(local.c_str(), &info) == 0;
-  return Tree{{{local, remote, Source::kUnknownSize, known ? modified_ns(info) : INT64_MAX}}};
-}
 
 // "photos" of "../photos/", and of "." when that is the working directory.
 std::string own_name(const std::string& local) {
@@ -150,30 +122,29 @@ void Put::run(const std::string& local, const std::string& target, TargetKind ki
   if (tree && !options_.takes_trees()) {
     return (void)context_.fail(local, Error{Code::is_directory, "it was left out; try -r"});
   }
-  if (tree) {
-    // What is below goes to where the name leads now, and through no link from there on.
-    auto real = real_path(context_, *remote);
+  // As cp(1) does it: with -a a link is one there too, else what it leads to is put.
+  std::error_code unknown;
+  if (tree && !(options_.choice.archive && fs::is_symlink(local, unknown))) {
+    const auto real = real_path(context_, *remote);
     if (!real) return (void)context_.fail(*remote, real.error());
-    *remote = std::move(*real);
-  } else if (const auto allowed = taken_.check(*remote, local); !allowed) {
+    return teller_.move_tree({local, *real}, order_);
+  }
+  if (const auto allowed = taken_.check(*remote, local); !allowed) {
     return (void)context_.fail(*remote, allowed.error());
   }
-  auto files = tree_at(local, *remote, tree);
-  if (!files) return (void)context_.fail(local, files.error());
-  if (options_.choice.newer) drop_older(context_, *files, true);
-  if (options_.choice.dry_run) return pretend(context_, *files, false);
-  const auto there = remote_target(context_, attributes_, mover_.outage());
-  const uint64_t before = mover_.files_done();
-  move_tree(mover_, *there, *files, tree ? *remote : "", true);
-  if (!tree && mover_.files_done() > before) taken_.add(*remote, local);
+  if (teller_.move_file({local, *remote}, order_)) taken_.add(*remote, local);
 }
 
 // A directory is found out by the first request, before any content is sent.
 void Put::run_unseen(const std::string& local, const std::string& target) {
-  mover_.leave(Code::is_directory);
+  bool is_directory = false;
+  teller_.explain = [&](const Error& error) {
+    is_directory = error.code == Code::is_directory;
+    return !is_directory;
+  };
   run(local, target, TargetKind::missing);
-  mover_.leave(Code::ok);
-  if (mover_.has_left()) run(local, target, TargetKind::directory);
+  teller_.explain = nullptr;
+  if (is_directory) run(local, target, TargetKind::directory);
 }
 
 // Whether it matters beforehand what is at the target.
@@ -237,18 +208,12 @@ class Get {
   Get(Context& context, const GetOptions& options, const TransferOptions& transfer)
       : context_(context),
         options_(options),
-        attributes_(context, {options.choice.archive, options.modes}),
-        mover_(context, transfer, [this](const Move& move, const TransferOptions& own) {
-          auto report = get_one(context_, attributes_, move, own);
-          if (report.code() == Code::is_directory) report.error().text = left_out(move.local);
-          return report;
-        }) {
-    if (context.verbose) mover_.tell_each();
-  }
+        order_(order_of(options.choice, transfer, options.modes)),
+        teller_(context, false) {}
 
   void run(const std::string& text, const std::string& target, TargetKind kind, size_t sources);
-  void end() { attributes_.tell(); }
-  bool over() const { return mover_.outage().over(); }
+  void end() { teller_.relay.tell_left_out(); }
+  bool over() const { return teller_.relay.over(); }
 
  private:
   static const char* left_out(const std::string& target) {
@@ -261,8 +226,8 @@ class Get {
 
   Context& context_;
   const GetOptions& options_;
-  FileAttributes attributes_;
-  Mover mover_;
+  const trees::TransferOrder order_;
+  TransferTeller teller_;
   TakenNames taken_;
 };
 
@@ -288,23 +253,12 @@ void Get::run(const std::string& text, const std::string& target, TargetKind kin
   if (const auto allowed = taken_.check(*local, *remote); alone && !allowed) {
     return (void)context_.fail(*local, allowed.error());
   }
-  Tree files;
-  if (info->type == FileType::link) {
-    files.links.push_back({*local, info->target, attributes_.told(*info, {})});
-  } else if (tree) {
-    auto real = real_path(context_, *remote);
-    if (!real) return (void)context_.fail(*remote, real.error());
-    files = tree_to_get(context_, attributes_, options_.choice.filter, *real, *local);
-  } else {
-    files.moves.push_back({*local, *remote, Source::kUnknownSize, time_of(*info)});
-  }
-  if (context_.status() == kExitUnavailable) return;
-  if (options_.choice.newer && target != "-") drop_older(context_, files, false);
-  if (options_.choice.dry_run) return pretend(context_, files, true);
-  const auto here = local_target(context_, attributes_, mover_.outage());
-  const uint64_t before = mover_.files_done();
-  move_tree(mover_, *here, files, tree ? *remote : "", false);
-  if (alone && mover_.files_done() > before) taken_.add(*local, *remote);
+  teller_.explain = [&](Error& error) {
+    if (error.code == Code::is_directory) error.text = left_out(target);
+    return true;
+  };
+  if (tree) return teller_.move_tree({*local, *remote}, order_);
+  if (teller_.move_file({*local, *remote}, order_) && alone) taken_.add(*local, *remote);
 }
 
 int get(Context& context, GetOptions options) {
@@ -347,16 +301,12 @@ struct CatOptions {
 };
 
 int cat(Context& context, const CatOptions& options) {
-  FileAttributes attributes(context, {});
-  Mover mover(context, transfer_options(context),
-              [&](const Move& move, const TransferOptions& own) {
-                return get_one(context, attributes, move, own);
-              });
+  TransferTeller teller(context, false);
   for (const std::string& text : expanded(context, options.paths)) {
-    if (mover.outage().over()) break;
+    if (teller.relay.over()) break;
     auto path = normal_path(text);
     if (path) {
-      mover.run({{"-", *path}}, "");
+      teller.move_file({"-", *path}, {transfer_options(context)});
     } else {
       context.fail(text, path.error());
     }

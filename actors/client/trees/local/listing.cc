@@ -1,6 +1,7 @@
 #include "actors/client/trees/local/listing.h"
 
 #include <dirent.h>
+#include <sys/xattr.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -8,33 +9,90 @@
 #include <memory>
 
 #include "actors/client/descriptor.h"
-#include "cli/parsing/paths.h"
+#include "actors/client/local_attributes.h"
+#include "actors/client/paths.h"
 
-namespace dfs::cli {
+namespace dfs::trees {
 
-Result<std::vector<LocalEntry>> list_local(const std::string& directory) {
+namespace {
+
+constexpr int64_t kNsInMs = 1'000'000;
+
+// Whether it has lists or attributes that travel.
+bool has_more(const std::string& path) {
+  const ssize_t size = ::llistxattr(path.c_str(), nullptr, 0);
+  if (size <= 0) return false;
+  std::string names(static_cast<size_t>(size), '\0');
+  const ssize_t got = ::llistxattr(path.c_str(), names.data(), names.size());
+  if (got < 0) return true;
+  names.resize(static_cast<size_t>(got));
+  return ('\0' + names).find(std::string("\0user.", 6)) != std::string::npos ||
+         names.find("system.posix_acl") != std::string::npos;
+}
+
+// Returns errno, or 0.
+int look_at_local(const std::string& path, bool follows, LocalDetails details, InodeInfo& info) {
+  struct stat found {};
+  if ((follows ? ::stat : ::lstat)(path.c_str(), &found) != 0) return errno;
+  info.ino = found.st_ino;
+  info.version = found.st_dev;
+  info.type = type_in_mode(found.st_mode);
+  info.mode = found.st_mode & 07777;
+  info.mode_known = true;
+  info.uid = found.st_uid;
+  info.gid = found.st_gid;
+  info.size = static_cast<uint64_t>(found.st_size);
+  info.links = found.st_nlink;
+  info.device = found.st_rdev;
+  info.crc32c_known = false;
+  const int64_t time = modified_ns(found);
+  info.modified_ns = static_cast<uint32_t>((time % kNsInMs + kNsInMs) % kNsInMs);
+  info.modified_ms = (time - info.modified_ns) / kNsInMs;
+  if (info.type == FileType::link) {
+    std::error_code unread;
+    info.target = std::filesystem::read_symlink(path, unread).string();
+    return unread.value();
+  }
+  if (details.list_bits) info.list_bits = info.mode & ~plain_mode(path, found);
+  if (details.has_xattrs) info.has_xattrs = has_more(path);
+  return 0;
+}
+
+}  // namespace
+
+Result<InodeInfo> stat_local(const std::string& path, bool follows, LocalDetails details) {
+  InodeInfo info;
+  const int error = look_at_local(path, follows, details, info);
+  if (error != 0) return local_error("cannot look at", path, error);
+  return info;
+}
+
+Result<ListReply> list_local(const std::string& directory, LocalDetails details) {
   const std::unique_ptr<DIR, int (*)(DIR*)> open(::opendir(directory.c_str()), ::closedir);
   if (open == nullptr) return local_error("cannot list", directory, errno);
-  std::vector<LocalEntry> entries;
+  std::vector<std::string> names;
   while (true) {
     errno = 0;
     const dirent* const found = ::readdir(open.get());
     if (found == nullptr) break;
-    LocalEntry entry{found->d_name};
-    if (entry.name == "." || entry.name == "..") continue;
-    const std::string path = join_path(directory, entry.name);
-    std::error_code unread;
-    const bool looked = ::lstat(path.c_str(), &entry.info) == 0;
-    if (looked && entry.link()) entry.target = std::filesystem::read_symlink(path, unread).string();
-    const int error = looked ? unread.value() : errno;
-    if (error == ENOENT) continue;
-    if (error != 0) return local_error("cannot look at", path, error);
-    entries.push_back(std::move(entry));
+    const std::string_view name = found->d_name;
+    if (name != "." && name != "..") names.emplace_back(name);
   }
   if (errno != 0) return local_error("cannot list", directory, errno);
-  std::sort(entries.begin(), entries.end(),
-            [](const LocalEntry& a, const LocalEntry& b) { return a.name < b.name; });
-  return entries;
+  std::sort(names.begin(), names.end());
+  ListReply page;
+  page.entries.reserve(names.size());
+  for (std::string& name : names) {
+    const std::string path = join_path(directory, name);
+    // Some file systems have longer names than the cluster. The walk would pass over such a name.
+    if (bad_name(name) != nullptr) return local_error("cannot copy", path, ENAMETOOLONG);
+    InodeInfo info;
+    const int error = look_at_local(path, false, details, info);
+    if (error == ENOENT) continue;
+    if (error != 0) return local_error("cannot look at", path, error);
+    page.entries.push_back({std::move(name), std::move(info)});
+  }
+  return page;
 }
 
-}  // namespace dfs::cli
+}  // namespace dfs::trees

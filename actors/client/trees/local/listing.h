@@ -1,28 +1,26 @@
-// What is in a directory of this machine.
+// The entries of this machine in the form of the cluster's, so that one walk serves both.
+//
+// `ino` and `version` together name a file: `version` has the number of its device. Both functions
+// block, and fail with `local_io`.
 #pragma once
 
-#include <sys/stat.h>
-
 #include <string>
-#include <vector>
 
 #include "messages/namespace.h"
-#include "messages/result.h"
 
-namespace dfs::cli {
+namespace dfs::trees {
 
-struct LocalEntry {
-  std::string name;
-  std::string target = {};  // of a symbolic link
-  struct stat info {};
-
-  bool directory() const { return S_ISDIR(info.st_mode); }
-  bool link() const { return S_ISLNK(info.st_mode); }
-  bool file() const { return S_ISREG(info.st_mode); }
+// What costs one more call for each entry.
+struct LocalDetails {
+  bool list_bits = false;
+  bool has_xattrs = false;  // also true for an access list
 };
 
-// By name; what is removed meanwhile is passed over. `local_io` when anything cannot be looked at:
-// whoever removes elsewhere what is missing here must not take it for missing.
-Result<std::vector<LocalEntry>> list_local(const std::string& directory);
+// A symbolic link at `path` is followed if `follows`.
+Result<InodeInfo> stat_local(const std::string& path, bool follows, LocalDetails details = {});
 
-}  // namespace dfs::cli
+// All entries in one page; what is removed meanwhile is passed over. It fails when any entry cannot
+// be looked at: a sync must not take that entry for missing.
+Result<ListReply> list_local(const std::string& directory, LocalDetails details = {});
+
+}  // namespace dfs::trees

@@ -1,55 +1,76 @@
-// The two ends of a sync: a directory of this machine, and one in the cluster.
+// The two ends of a put, a get or a sync, as far as the flows read them.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
-#include "actors/client/trees/attributes.h"
+#include "actors/client/trees/local/attribute_bridge.h"
 #include "actors/client/trees/local/listing.h"
 #include "actors/client/trees/local/sync_plan.h"
 
-namespace dfs::cli {
+namespace dfs::trees {
 
-class LocalSide : public SyncSide {
+class Side : public SyncSide {
  public:
-  LocalSide(FileAttributes& attributes, std::string root);
+  using Times = std::vector<std::optional<int64_t>>;
 
-  std::string path_of(const std::string& relative) const;
-  Result<SyncEntry> root() override;
-  Result<std::vector<SyncEntry>> list(const std::string& directory) override;
-  Result<uint32_t> crc32c(const std::string& file) override;
-  Result<std::string> more(const std::string& path) override;
-  bool keeps_as(const std::string& path, int64_t wanted, int64_t kept) override;
-  // What travels of one thing, to the cluster.
-  Result<Told> told(const std::string& path);
+  explicit Side(std::string root) : SyncSide(std::move(root)) {}
 
- private:
-  SyncEntry entry_of(const std::string& path, LocalEntry entry);
+  virtual Task<Result<InodeInfo>> stat(std::string path, bool follows) = 0;
+  // Follows a link. Gives nothing if nothing is there.
+  Task<Result<std::optional<InodeInfo>>> find(std::string path);
+  // What travels of an entry.
+  virtual Task<Result<Told>> told(WalkedEntry entry) = 0;
+  // The same by its path below the root.
+  Task<Result<Told>> told_of(std::string relative);
+  // When each of these was changed, if it is there.
+  virtual Task<Times> times_of(std::vector<std::string> paths) = 0;
 
-  FileAttributes& attributes_;
-  std::string root_;
-  bool keeps_modes_;
+  Task<Result<std::string>> more(std::string relative) override;
 };
 
-class RemoteSide : public SyncSide {
+class LocalSide : public Side {
  public:
-  RemoteSide(Context& context, FileAttributes& attributes, std::string root)
-      : context_(context), attributes_(attributes), root_(std::move(root)) {}
+  // `for_sync`: the lists have all that describe() needs.
+  LocalSide(Job& job, AttributeBridge& attributes, std::string root, bool for_sync);
 
-  std::string path_of(const std::string& relative) const;
-  Result<SyncEntry> root() override;
-  Result<std::vector<SyncEntry>> list(const std::string& directory) override;
+  Lister lister() override;
+  Task<Result<InodeInfo>> stat(std::string path, bool follows) override;
+  Task<Result<Told>> told(WalkedEntry entry) override;
+  Task<Times> times_of(std::vector<std::string> paths) override;
+  Task<Result<InodeInfo>> look_at_root() override;
+  Task<SyncEntry> describe(InodeInfo info) override;
+  Task<Result<uint32_t>> crc32c(std::string file) override;
+  Task<bool> keeps_as(std::string path, int64_t wanted, int64_t kept) override;
+
+ private:
+  Bus& bus_;
+  AttributeBridge& attributes_;
+  const LocalDetails details_;
+  bool keeps_modes_ = true;  // look_at_root() finds it out
+};
+
+class ClusterSide : public Side {
+ public:
+  ClusterSide(Job& job, AttributeChoice choice, std::string root, Moment at)
+      : Side(std::move(root)), job_(job), choice_(choice), at_(std::move(at)) {}
+
+  Lister lister() override { return job_.lister(at_); }
+  Task<Result<InodeInfo>> stat(std::string path, bool follows) override;
+  Task<Result<Told>> told(WalkedEntry entry) override;
+  Task<Times> times_of(std::vector<std::string> paths) override;
+  Task<Result<InodeInfo>> look_at_root() override { return stat(root, true); }
+  Task<SyncEntry> describe(InodeInfo info) override;
   // The list tells it, but of files whose record was lost.
-  Result<uint32_t> crc32c(const std::string& file) override;
-  Result<std::string> more(const std::string& path) override;
-  Result<Told> told(const std::string& path);
+  Task<Result<uint32_t>> crc32c(std::string file) override;
 
  private:
-  SyncEntry entry_of(const std::string& name, const InodeInfo& info) const;
+  Task<Result<std::map<std::string, int64_t>>> times_in(std::string directory);
 
-  Context& context_;
-  FileAttributes& attributes_;
-  std::string root_;
+  Job& job_;
+  const AttributeChoice choice_;
+  const Moment at_;
 };
 
-}  // namespace dfs::cli
+}  // namespace dfs::trees

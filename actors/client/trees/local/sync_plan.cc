@@ -1,157 +1,230 @@
 #include "actors/client/trees/local/sync_plan.h"
 
 #include <algorithm>
+#include <set>
 
-#include "cli/parsing/paths.h"
+#include "actors/client/paths.h"
+#include "actors/client/trees/pair_walk.h"
 
-namespace dfs::cli {
+namespace dfs::trees {
 
 namespace {
 
-using Entries = std::vector<SyncEntry>;
-
-std::string below(const std::string& directory, const std::string& name) {
-  return directory.empty() ? name : join_path(directory, name);
-}
+constexpr size_t kOurs = 0;  // the sides of a pair
+constexpr size_t kTheirs = 1;
 
 std::string above(const std::string& path) {
   const size_t slash = path.rfind('/');
   return slash == std::string::npos ? "" : path.substr(0, slash);
 }
 
+// A file of which only a closer look tells whether it differs.
+struct Doubt {
+  enum class Verdict : uint8_t { failed, same, attributes, copy };
+  SyncStep step;
+  std::optional<uint32_t> ours = {};  // checksums, where they are known
+  std::optional<uint32_t> theirs = {};
+  bool compares = false;  // contents
+  bool same_time = false;
+  bool same_attributes = false;  // but for what `compares_more` is about
+  bool compares_more = false;    // access lists and extended attributes
+  Verdict verdict = Verdict::failed;
+};
+
 class Planner {
  public:
-  Planner(SyncSide& source, SyncSide& target, const SyncRules& rules, const SyncFailed& failed)
-      : source_(source), target_(target), rules_(rules), failed_(failed) {}
+  Planner(SyncSide& source, SyncSide& target, const SyncRules& rules, const SyncHost& host)
+      : source_(source),
+        target_(target),
+        rules_(rules),
+        host_(host),
+        walk_(walk_through(source), walk_through(target)) {}
 
-  SyncPlan plan(bool target_exists) {
-    const auto ours = source_.root();
-    const auto theirs = target_exists ? target_.root() : Result<SyncEntry>(SyncEntry());
-    if (!ours || !theirs) {
-      fail("", ours ? theirs.error() : ours.error());
-      return {};
+  Task<SyncPlan> plan(bool target_exists) {
+    EntryPair roots;
+    for (SyncSide* side : std::array{&source_, target_exists ? &target_ : nullptr}) {
+      if (side == nullptr) continue;
+      const Result<InodeInfo> info = DFS_AWAIT(side->look_at_root());
+      if (!info) {
+        fail("", info.error());
+        co_return SyncPlan();
+      }
+      roots.sides[side == &source_ ? kOurs : kTheirs] = WalkedEntry{side->root, *info};
     }
-    enter("", *ours, target_exists ? &*theirs : nullptr);
+    DFS_AWAIT(take(std::move(roots)));
+    while (!open_.empty() && !ended_) {
+      Result<std::optional<EntryPair>> pair = DFS_AWAIT(walk_.read());
+      if (!pair) {
+        fail(open_.back().path, pair.error());
+        open_.back().emptied = false;
+      }
+      DFS_AWAIT(pair && *pair ? take(std::move(**pair)) : leave());
+    }
     drop_idle_directories();
-    return std::move(plan_);
+    if (!ended_) DFS_AWAIT(settle_doubts());
+    co_return std::move(plan_);
   }
 
  private:
-  // False when it cannot be listed.
-  bool list(SyncSide& side, const std::string& directory, Entries& entries) {
-    auto listed = side.list(directory);
-    if (!listed) return fail(directory, listed.error());
-    entries = std::move(*listed);
-    std::erase_if(entries, [&](const SyncEntry& entry) {
-      return !rules_.filter.takes(below(directory, entry.name), entry.directory());
-    });
-    std::sort(entries.begin(), entries.end(),
-              [](const SyncEntry& a, const SyncEntry& b) { return a.name < b.name; });
-    return true;
+  // One name in both trees.
+  struct Named {
+    std::string path;
+    // If only `theirs` is a directory, the walk enters it to remove what the filter takes.
+    std::optional<SyncEntry> ours;
+    std::optional<SyncEntry> theirs;
+    size_t changes_before = 0;
+    size_t removals_before = 0;
+    bool emptied = true;  // nothing of it stays so far
+  };
+
+  TreeWalk walk_through(SyncSide& side) {
+    WalkRules rules = host_.walks;
+    if (rules_.filter.empty()) return TreeWalk(host_.scope, side.lister(), {}, std::move(rules));
+    rules.keep = [this, &side](const WalkedEntry& entry) {
+      const std::string path = entry.below(side.root);
+      const bool takes = rules_.filter.takes(path, entry.directory());
+      if (!takes && &side == &target_ && rules_.remove) spared_.insert(above(path));
+      return takes;
+    };
+    return TreeWalk(host_.scope, side.lister(), {}, std::move(rules));
   }
 
-  bool fail(const std::string& path, const Error& error) {
-    ended_ |= !failed_(path, error);
-    return false;
-  }
+  void fail(const std::string& path, const Error& error) { ended_ |= !host_.failed(path, error); }
 
-  // A directory of both, or of the source alone.
-  void enter(const std::string& path, const SyncEntry& entry, const SyncEntry* there) {
-    if (there == nullptr) plan_.directories.push_back({path, "new"});
-    const size_t steps = changes_;
-    compare(path, there != nullptr);
-    if (there == nullptr) return;
-    const bool same = same_time(path, entry, *there) && same_attributes(entry, *there) &&
-                      same_more(path, entry, *there);
-    // What changes in a directory changes its time as well.
-    const bool closed = there->mode && (*there->mode & 0700) != 0700;
-    if (steps != changes_ && closed) plan_.closed.push_back({path});
-    if (!same || steps != changes_) {
-      plan_.finished.push_back({path, same ? "" : "attributes"});
-    }
-  }
-
-  void compare(const std::string& directory, bool in_target) {
-    Entries ours;
-    Entries theirs;
-    if (ended_ || !list(source_, directory, ours)) return;
-    if (in_target && !list(target_, directory, theirs)) return;
-    auto there = theirs.begin();
-    for (const SyncEntry& entry : ours) {
-      for (; there != theirs.end() && there->name < entry.name; ++there) remove(directory, *there);
-      const bool found = there != theirs.end() && there->name == entry.name;
-      take(directory, entry, found ? &*there : nullptr);
-      if (found) ++there;
-      if (ended_) return;
-    }
-    for (; there != theirs.end(); ++there) remove(directory, *there);
-  }
-
-  void take(const std::string& directory, const SyncEntry& entry, const SyncEntry* there) {
-    const std::string path = below(directory, entry.name);
-    if (entry.kind == SyncEntry::Kind::other) return (void)++plan_.others;
+  Task<void> take(EntryPair pair) {
+    Named named{pair.path, {}, {}, changes_, plan_.removals.size()};
+    if (pair.sides[kOurs]) named.ours = DFS_AWAIT(source_.describe(pair.sides[kOurs]->info));
+    if (pair.sides[kTheirs]) named.theirs = DFS_AWAIT(target_.describe(pair.sides[kTheirs]->info));
+    if (named.ours && is_special(named.ours->type)) co_return (void) ++plan_.others;
     // Files and links take the place of each other and of devices, as a rename does it.
-    if (there != nullptr && entry.directory() != there->directory()) {
-      if (!clear(directory, entry, *there)) return;
-      there = nullptr;
+    const bool in_the_way =
+        named.theirs && (!named.ours || named.ours->directory() != named.theirs->directory());
+    if (in_the_way) {
+      if (!rules_.remove) co_return refuse_if_needed(named);
+      ++changes_;
+      if (named.theirs->directory() && !rules_.filter.empty()) {
+        co_return enter(std::move(named), std::move(pair));
+      }
+      const bool whole = named.theirs->directory();
+      const SyncStep removal{named.path, {}, whole ? 0 : named.theirs->size, whole, whole};
+      (named.ours ? plan_.clears : plan_.removals).push_back(removal);
+      if (!named.ours) co_return;
+      named.theirs.reset();
+      pair.sides[kTheirs].reset();
     }
-    if (entry.directory()) {
-      if (there == nullptr) ++changes_;
-      return enter(path, entry, there);
+    if (!named.ours->directory()) co_return DFS_AWAIT(take_leaf(named));
+    if (!named.theirs) {
+      plan_.directories.push_back({named.path, "new"});
+      ++changes_;
     }
-    const bool same_kind = there != nullptr && there->kind == entry.kind;
-    if (entry.kind == SyncEntry::Kind::link) return take_link(path, entry, there, same_kind);
-    take_file(path, entry, there, same_kind);
+    enter(std::move(named), std::move(pair));
   }
 
-  void take_link(const std::string& path, const SyncEntry& entry, const SyncEntry* there,
-                 bool same_kind) {
-    const bool same_target = same_kind && there->target == entry.target;
-    if (same_target && same_time(path, entry, *there) && same_attributes(entry, *there)) {
-      return (void)++plan_.unchanged;
+  void enter(Named directory, EntryPair pair) {
+    open_.push_back(std::move(directory));
+    walk_.enter(std::move(pair));
+  }
+
+  Task<void> leave() {
+    Named left = std::move(open_.back());
+    open_.pop_back();
+    if (!left.ours || !left.ours->directory()) co_return DFS_AWAIT(leave_emptied(std::move(left)));
+    if (!left.theirs) co_return;
+    bool same = DFS_AWAIT(same_time(left));
+    same = same && same_attributes(*left.ours, *left.theirs);
+    if (same && (left.ours->has_more || left.theirs->has_more)) {
+      const Result<bool> same_lists = DFS_AWAIT(same_more(left.path));
+      same = same_lists && *same_lists;
+    }
+    // What changes in a directory changes its time as well.
+    const bool changed = left.changes_before != changes_;
+    const bool closed = left.theirs->mode && (*left.theirs->mode & 0700) != 0700;
+    if (changed && closed) plan_.closed.push_back({left.path});
+    if (changed || !same) plan_.finished.push_back({left.path, same ? "" : "attributes"});
+  }
+
+  // The source has no directory of this name. It may have a file, which needs the place first.
+  Task<void> leave_emptied(Named left) {
+    const bool emptied = left.emptied && !spared_.contains(left.path);
+    if (emptied) plan_.removals.push_back({left.path, {}, 0, true, false});
+    if (!emptied) open_.back().emptied = false;
+    if (!left.ours) co_return;
+    const auto first = plan_.removals.begin() + static_cast<ptrdiff_t>(left.removals_before);
+    if (emptied) plan_.clears.insert(plan_.clears.end(), first, plan_.removals.end());
+    plan_.removals.erase(first, plan_.removals.end());
+    if (!emptied) co_return refuse_if_needed(left);
+    left.theirs.reset();
+    DFS_AWAIT(take_leaf(left));
+  }
+
+  // What the target has stays. That is a failure if the source needs the name.
+  void refuse_if_needed(const Named& named) {
+    if (!named.ours) return;
+    const bool directory = named.ours->directory();
+    const std::string has = std::string("the source has a ") + (directory ? "directory" : "file") +
+                            " of this name and the target does not; ";
+    fail(named.path,
+         Error{directory ? Code::not_directory : Code::is_directory,
+               has + (rules_.remove ? "what is there holds files that are left out, and stays"
+                                    : "remove it there first, or use --delete")});
+  }
+
+  Task<void> take_leaf(const Named& named) {
+    const bool same_kind = named.theirs && named.theirs->type == named.ours->type;
+    return named.ours->type == FileType::link ? take_link(named, same_kind)
+                                              : take_file(named, same_kind);
+  }
+
+  Task<void> take_link(const Named& named, bool same_kind) {
+    const SyncEntry& entry = *named.ours;
+    const bool same_target = same_kind && named.theirs->target == entry.target;
+    if (same_target && same_attributes(entry, *named.theirs)) {
+      const bool same = DFS_AWAIT(same_time(named));
+      if (same) co_return (void) ++plan_.unchanged;
     }
     ++changes_;
-    const char* const why = there == nullptr ? "new" : same_target ? "attributes" : "target";
-    plan_.links.push_back({path, why, 0, false, false, entry.target});
+    const char* const why = !named.theirs ? "new" : same_target ? "attributes" : "target";
+    plan_.links.push_back({named.path, why, 0, false, false, entry.target});
   }
 
-  void take_file(const std::string& path, const SyncEntry& entry, const SyncEntry* there,
-                 bool same_kind) {
-    SyncStep step{path, "new", entry.size};
+  Task<void> take_file(const Named& named, bool same_kind) {
+    const SyncEntry& entry = *named.ours;
+    SyncStep step{named.path, "new", entry.size};
     if (!same_kind) {
       ++changes_;
-      step.replaces_other = there != nullptr;
-      return plan_.copies.push_back(std::move(step));
+      step.replaces_other = named.theirs.has_value();
+      co_return plan_.copies.push_back(std::move(step));
     }
-    if (rules_.newer && there->modified_ns > entry.modified_ns) return (void)++plan_.unchanged;
-    if (entry.size != there->size) {
+    const SyncEntry& there = *named.theirs;
+    if (rules_.newer && there.modified_ns > entry.modified_ns) co_return (void) ++plan_.unchanged;
+    if (entry.size != there.size) {
       ++changes_;
       step.why = "size";
-      return plan_.copies.push_back(std::move(step));
+      co_return plan_.copies.push_back(std::move(step));
     }
-    step.same_time = same_time(path, entry, *there);
-    step.same_attributes = step.same_time && same_attributes(entry, *there);
-    step.compares = rules_.by_checksum || !step.same_time;
-    step.compares_more = entry.has_more || there->has_more;
-    step.why = rules_.by_checksum                       ? "content"
-               : entry.modified_ns > there->modified_ns ? "newer"
-                                                        : "older";
-    step.ours = entry.crc32c;
-    step.theirs = there->crc32c;
-    if (step.compares || (step.same_attributes && step.compares_more)) {
-      changes_ += step.compares ? 1 : 0;
-      plan_.doubts.push_back(std::move(step));
-    } else if (step.same_attributes) {
+    step.why = rules_.by_checksum                      ? "content"
+               : entry.modified_ns > there.modified_ns ? "newer"
+                                                       : "older";
+    Doubt doubt{std::move(step), entry.crc32c, there.crc32c};
+    doubt.same_time = DFS_AWAIT(same_time(named));
+    doubt.same_attributes = doubt.same_time && same_attributes(entry, there);
+    doubt.compares = rules_.by_checksum || !doubt.same_time;
+    doubt.compares_more = entry.has_more || there.has_more;
+    if (doubt.compares || (doubt.same_attributes && doubt.compares_more)) {
+      changes_ += doubt.compares ? 1 : 0;
+      doubts_.push_back(std::move(doubt));
+    } else if (doubt.same_attributes) {
       ++plan_.unchanged;
     } else {
-      step.why = "attributes";
-      plan_.attributes.push_back(std::move(step));
+      doubt.step.why = "attributes";
+      plan_.attributes.push_back(std::move(doubt.step));
     }
   }
 
-  bool same_time(const std::string& path, const SyncEntry& entry, const SyncEntry& there) {
-    return entry.modified_ns == there.modified_ns ||
-           target_.keeps_as(path, entry.modified_ns, there.modified_ns);
+  Task<bool> same_time(const Named& named) {
+    const int64_t wanted = named.ours->modified_ns;
+    if (wanted == named.theirs->modified_ns) co_return true;
+    co_return DFS_AWAIT(target_.keeps_as(named.path, wanted, named.theirs->modified_ns));
   }
 
   bool same_attributes(const SyncEntry& entry, const SyncEntry& there) const {
@@ -164,129 +237,90 @@ class Planner {
     return !have_modes || ((*entry.mode ^ *there.mode) & kept) == 0;
   }
 
-  bool same_more(const std::string& path, const SyncEntry& entry, const SyncEntry& there) {
-    if (!entry.has_more && !there.has_more) return true;
-    const auto ours = source_.more(path);
-    const auto theirs = target_.more(path);
-    return ours && theirs && *ours == *theirs;
+  Task<Result<bool>> same_more(std::string path) {
+    DFS_AWAIT_VALUE(const std::string ours, source_.more(path));
+    DFS_AWAIT_VALUE(const std::string theirs, target_.more(path));
+    co_return ours == theirs;
   }
 
-  // Takes away what is of another kind. False when it has to stay, which is told.
-  bool clear(const std::string& directory, const SyncEntry& entry, const SyncEntry& there) {
-    const size_t before = plan_.removals.size();
-    const bool removed = remove(directory, there);
-    const auto first = plan_.removals.begin() + static_cast<ptrdiff_t>(before);
-    if (removed) plan_.clears.insert(plan_.clears.end(), first, plan_.removals.end());
-    plan_.removals.erase(first, plan_.removals.end());
-    if (removed || ended_) return removed;
-    const std::string has = std::string("the source has a ") +
-                            (entry.directory() ? "directory" : "file") +
-                            " of this name and the target does not; ";
-    return fail(
-        below(directory, entry.name),
-        Error{entry.directory() ? Code::not_directory : Code::is_directory,
-              has + (rules_.remove ? "what is there holds files that are left out, and stays"
-                                   : "remove it there first, or use --delete")});
-  }
-
-  // True when nothing of it stays.
-  bool remove(const std::string& directory, const SyncEntry& entry) {
-    if (!rules_.remove || ended_) return false;
-    const std::string path = below(directory, entry.name);
-    ++changes_;
-    if (!entry.directory()) {
-      plan_.removals.push_back({path, {}, entry.size});
-      return true;
-    }
-    // Without a filter nothing in it is to stay.
-    if (rules_.filter.empty()) {
-      plan_.removals.push_back({path, {}, 0, true, true});
-      return true;
-    }
-    auto listed = target_.list(path);
-    if (!listed) return fail(path, listed.error());
-    bool all = true;
-    for (const SyncEntry& inside : *listed) {
-      const bool takes = rules_.filter.takes(below(path, inside.name), inside.directory());
-      const bool removed = takes && remove(path, inside);
-      all &= removed;
-    }
-    if (all) plan_.removals.push_back({path, {}, 0, true, false});
-    return all;
-  }
-
-  // Files that --include asks for bring just the directories that they are in.
+  // Files that a filter includes bring just the directories that they are in.
   void drop_idle_directories() {
     if (rules_.filter.include.empty()) return;
     std::set<std::string> busy = {""};
-    for (const auto* steps : {&plan_.copies, &plan_.links, &plan_.doubts}) {
-      for (const SyncStep& step : *steps) {
-        for (std::string path = above(step.path); busy.insert(path).second;) path = above(path);
-      }
-    }
+    const auto note = [&](const SyncStep& step) {
+      for (std::string path = above(step.path); busy.insert(path).second;) path = above(path);
+    };
+    std::ranges::for_each(plan_.copies, note);
+    std::ranges::for_each(plan_.links, note);
+    std::ranges::for_each(doubts_, note, &Doubt::step);
     const auto idle = [&](const SyncStep& step) { return !busy.contains(step.path); };
     std::erase_if(plan_.directories, idle);
     std::erase_if(plan_.finished, idle);
   }
 
+  // A checksum that nobody knows counts as another one.
+  Task<Result<bool>> same_content(Doubt& doubt) {
+    for (SyncSide* side : std::array{&source_, &target_}) {
+      std::optional<uint32_t>& known = side == &source_ ? doubt.ours : doubt.theirs;
+      if (known) continue;
+      const Result<uint32_t> read = DFS_AWAIT(side->crc32c(doubt.step.path));
+      if (read.code() == Code::unsupported) co_return false;
+      if (!read) co_return read.error();
+      known = *read;
+    }
+    co_return doubt.ours == doubt.theirs;
+  }
+
+  Task<void> judge(Doubt& doubt) {
+    Result<bool> same = true;
+    if (doubt.compares) same = DFS_AWAIT(same_content(doubt));
+    if (same && !*same) co_return (void) (doubt.verdict = Doubt::Verdict::copy);
+    if (same) same = doubt.same_attributes;
+    if (same && *same && doubt.compares_more) same = DFS_AWAIT(same_more(doubt.step.path));
+    if (!same) co_return fail(doubt.step.path, same.error());
+    doubt.verdict = *same ? Doubt::Verdict::same : Doubt::Verdict::attributes;
+  }
+
+  Task<void> settle_doubts() {
+    DFS_AWAIT(host_.each(doubts_.size(), [this](size_t i) { return judge(doubts_[i]); }));
+    for (Doubt& doubt : doubts_) {
+      if (doubt.verdict == Doubt::Verdict::same) ++plan_.unchanged;
+      if (doubt.verdict == Doubt::Verdict::copy) {
+        plan_.copies.push_back(std::move(doubt.step));
+      } else if (doubt.verdict == Doubt::Verdict::attributes) {
+        doubt.step.why = doubt.same_time ? "attributes" : "time";
+        plan_.attributes.push_back(std::move(doubt.step));
+      }
+    }
+  }
+
   SyncSide& source_;
   SyncSide& target_;
   const SyncRules& rules_;
-  const SyncFailed& failed_;
+  const SyncHost& host_;
+  std::set<std::string> spared_;  // directories of the target with entries that the filter leaves
+  PairWalk walk_;
+  std::vector<Named> open_;  // the directories that the walk is in
+  std::vector<Doubt> doubts_;
   SyncPlan plan_;
   size_t changes_ = 0;  // of what directories hold
   bool ended_ = false;
 };
 
-// Whether the contents differ.
-Result<bool> differs(const SyncStep& step, SyncSide& source, SyncSide& target) {
-  const auto ours = step.ours ? Result<uint32_t>(*step.ours) : source.crc32c(step.path);
-  if (ours.code() == Code::unsupported) return true;
-  if (!ours) return ours.error();
-  const auto theirs = step.theirs ? Result<uint32_t>(*step.theirs) : target.crc32c(step.path);
-  if (theirs.code() == Code::unsupported) return true;
-  if (!theirs) return theirs.error();
-  return *ours != *theirs;
-}
-
 }  // namespace
 
-SyncPlan plan_sync(SyncSide& source, SyncSide& target, bool target_exists, const SyncRules& rules,
-                   const SyncFailed& failed) {
-  return Planner(source, target, rules, failed).plan(target_exists);
+std::string SyncSide::path_of(const std::string& relative) const {
+  return relative.empty() ? root : join_path(root, relative);
 }
 
-void settle_doubts(SyncPlan& plan, SyncSide& source, SyncSide& target, const DoSteps& steps,
-                   const SyncFailed& failed) {
-  enum class Verdict : uint8_t { failed, same, attributes, copy };
-  std::vector<Verdict> verdicts(plan.doubts.size(), Verdict::failed);
-  steps(plan.doubts.size(), [&](size_t i) {
-    const SyncStep& step = plan.doubts[i];
-    const auto other = step.compares ? differs(step, source, target) : Result<bool>(false);
-    if (!other) return (void)failed(step.path, other.error());
-    if (*other) return (void)(verdicts[i] = Verdict::copy);
-    bool same = step.same_attributes;
-    if (same && step.compares_more) {
-      const auto ours = source.more(step.path);
-      const auto theirs = target.more(step.path);
-      if (!ours || !theirs) {
-        return (void)failed(step.path, ours ? theirs.error() : ours.error());
-      }
-      same = *ours == *theirs;
-    }
-    verdicts[i] = same ? Verdict::same : Verdict::attributes;
-  });
-  for (size_t i = 0; i < verdicts.size(); ++i) {
-    SyncStep& step = plan.doubts[i];
-    if (verdicts[i] == Verdict::same) ++plan.unchanged;
-    if (verdicts[i] == Verdict::attributes) {
-      step.why = step.same_time ? "attributes" : "time";
-      plan.attributes.push_back(std::move(step));
-    } else if (verdicts[i] == Verdict::copy) {
-      plan.copies.push_back(std::move(step));
-    }
-  }
-  plan.doubts.clear();
+Task<bool> SyncSide::keeps_as(std::string, int64_t, int64_t) {
+  co_return false;
 }
 
-}  // namespace dfs::cli
+Task<SyncPlan> plan_sync(SyncSide& source, SyncSide& target, bool target_exists, SyncRules rules,
+                         SyncHost host) {
+  Planner planner(source, target, rules, host);
+  co_return DFS_AWAIT(planner.plan(target_exists));
+}
+
+}  // namespace dfs::trees

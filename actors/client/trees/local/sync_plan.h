@@ -1,23 +1,20 @@
-// What sync would do, found by comparing two trees directory by directory. In memory are the
-// entries of the directories on the way down, and what is to be done.
+// What a sync would do, found by a walk through both trees side by side. The plan is in memory, and
+// the trees are not.
 #pragma once
 
 #include <cstdint>
 #include <functional>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "actors/client/trees/glob.h"
-#include "messages/result.h"
+#include "actors/client/trees/tree_walk.h"
 
-namespace dfs::cli {
+namespace dfs::trees {
 
 struct SyncEntry {
-  enum class Kind { file, directory, link, other };  // other: devices, which are never copied
-  std::string name;
-  Kind kind = Kind::file;
+  FileType type = FileType::file;  // a sync copies no special file
   uint64_t size = 0;
   int64_t modified_ns = 0;
   std::optional<uint32_t> mode = {};    // none of links, and where there are no modes
@@ -27,28 +24,34 @@ struct SyncEntry {
   std::optional<uint32_t> crc32c = {};  // if it is known without reading the file
   std::string target = {};              // of a symbolic link
 
-  bool directory() const { return kind == Kind::directory; }
+  bool directory() const { return type == FileType::directory; }
 };
 
 // One of the trees. Paths are as seen from its root, which is "".
 class SyncSide {
  public:
+  explicit SyncSide(std::string its_root) : root(std::move(its_root)) {}
   virtual ~SyncSide() = default;
-  virtual Result<SyncEntry> root() = 0;
-  virtual Result<std::vector<SyncEntry>> list(const std::string& directory) = 0;  // in any order
+
+  std::string path_of(const std::string& relative) const;
+  virtual Lister lister() = 0;
+  virtual Task<Result<InodeInfo>> look_at_root() = 0;
+  virtual Task<SyncEntry> describe(InodeInfo info) = 0;
   // By reading it; `unsupported` when that is of no use: such a file is copied.
-  virtual Result<uint32_t> crc32c(const std::string& file) = 0;
+  virtual Task<Result<uint32_t>> crc32c(std::string file) = 0;
   // Access lists and extended attributes, as a text that tells them from others.
-  virtual Result<std::string> more(const std::string&) { return std::string(); }
+  virtual Task<Result<std::string>> more(std::string path) = 0;
   // Whether a time that was to be `wanted` is `kept` where this path is, and no other.
-  virtual bool keeps_as(const std::string&, int64_t /*wanted*/, int64_t /*kept*/) { return false; }
+  virtual Task<bool> keeps_as(std::string path, int64_t wanted, int64_t kept);
+
+  const std::string root;
 };
 
 struct SyncRules {
   bool by_checksum = false;  // and not by size and time
   bool remove = false;       // what the source does not have, or has in another kind
   bool newer = false;        // what is newer in the target stays
-  GlobFilter filter;         // what it leaves out is neither copied nor removed
+  GlobFilter filter = {};         // what it leaves out is neither copied nor removed
   bool gives_owners = true;  // else an owner that differs has to stay, and is no change
 };
 
@@ -61,13 +64,6 @@ struct SyncStep {
   bool whole = false;
   std::string target = {};      // of a symbolic link
   bool replaces_other = false;  // a file the place of a link or a device
-  // Of a file of which only a closer look tells whether it differs.
-  std::optional<uint32_t> ours = {};  // checksums, where they are known
-  std::optional<uint32_t> theirs = {};
-  bool compares = false;  // contents
-  bool same_time = false;
-  bool same_attributes = false;  // but for what `compares_more` is about
-  bool compares_more = false;    // access lists and extended attributes
 };
 
 struct SyncPlan {
@@ -79,22 +75,23 @@ struct SyncPlan {
   std::vector<SyncStep> attributes;  // of files whose content is the same
   std::vector<SyncStep> removals;    // in this order
   std::vector<SyncStep> finished;    // directories that are there, to get time and mode at the end
-  std::vector<SyncStep> doubts;      // see settle_doubts()
   uint64_t others = 0;               // of the source, left out
   uint64_t unchanged = 0;            // files
 };
 
-using SyncFailed = std::function<bool(const std::string& path, const Error& error)>;
+// What the planner needs of the flow that it runs in.
+struct SyncHost {
+  TaskScope& scope;
+  WalkRules walks;
+  // Hears what cannot be compared, and why. If it answers false, the plan ends there.
+  std::function<bool(const std::string& path, const Error& error)> failed;
+  // Runs a step for each number below a count, several at once.
+  std::function<Task<void>(size_t count, std::function<Task<void>(size_t)> step)> each;
+};
 
-// `failed` is told what cannot be compared, and why; with a false answer the plan ends there.
-// Nothing is removed below what cannot be listed.
-SyncPlan plan_sync(SyncSide& source, SyncSide& target, bool target_exists, const SyncRules& rules,
-                   const SyncFailed& failed);
+// The plan removes nothing below a directory that cannot be listed. It reads the files of which only
+// the content tells whether they differ.
+Task<SyncPlan> plan_sync(SyncSide& source, SyncSide& target, bool target_exists, SyncRules rules,
+                         SyncHost host);
 
-// Reads what has to be read to know whether it differs, and puts each of the doubts where it
-// belongs. `steps` calls a function for each number below a count, on any threads.
-using DoSteps = std::function<void(size_t count, const std::function<void(size_t)>& step)>;
-void settle_doubts(SyncPlan& plan, SyncSide& source, SyncSide& target, const DoSteps& steps,
-                   const SyncFailed& failed);
-
-}  // namespace dfs::cli
+}  // namespace dfs::trees

@@ -1,252 +1,240 @@
 #include "actors/client/trees/local/transfer.h"
 
-#include <sys/stat.h>
-
 #include <algorithm>
-#include <cerrno>
 #include <map>
 #include <set>
 
-#include "actors/client/descriptor.h"
-#include "actors/client/trees/local/listing.h"
-#include "cli/commands/links.h"
-#include "cli/commands/walking.h"
+#include "actors/client/trees/local/route.h"
 
-namespace dfs::cli {
+namespace dfs::trees {
 
 namespace {
 
-// Reads a tree of this machine directory by directory, those above first.
-class LocalWalk {
+// One put or get. It first finds all that is to travel, and then moves it.
+class PutOrGet {
  public:
-  LocalWalk(Context& context, FileAttributes& attributes, const GlobFilter& filter)
-      : context_(context), attributes_(attributes), filter_(filter) {}
+  explicit PutOrGet(Route& route) : route_(route), job_(route.job), order_(route.order) {}
 
-  Tree run(const std::string& from, const std::string& to) {
-    struct stat root {};
-    if (::stat(from.c_str(), &root) != 0) {
-      context_.fail(from, local_error("cannot look at", from, errno));
-      return {};
-    }
-    add_directory({from, to, ""}, root);
-    while (!left_.empty() && !context_.interrupted()) {
-      const Pair at = std::move(left_.back());
-      left_.pop_back();
-      const auto entries = list_local(at.from);
-      if (!entries) {
-        context_.fail(at.from, entries.error());
-        continue;
-      }
-      for (const LocalEntry& entry : *entries) {
-        const std::string name = at.name.empty() ? entry.name : join_path(at.name, entry.name);
-        if (!filter_.takes(name, entry.directory())) continue;
-        add({join_path(at.from, entry.name), join_path(at.to, entry.name), name}, entry);
-      }
-    }
-    return std::move(tree_);
-  }
+  Task<Result<void>> plan_file();
+  Task<Result<void>> plan_tree();
+  Task<void> carry_out(bool in_tree);
 
  private:
-  struct Pair {
-    std::string from;
-    std::string to;
-    std::string name;  // as seen from where the walk began
+  // An entry whose attributes are still to be read, and its place in one of the lists.
+  struct Undescribed {
+    WalkedEntry source;
+    size_t index = 0;
   };
 
-  Told told(const std::string& path, const struct stat& info) {
-    Unkept unkept;
-    const LocalAttributes local = read_attributes(path, info, attributes_.all(), unkept);
-    attributes_.count(unkept);
-    return attributes_.told(type_in_mode(info.st_mode), local);
-  }
+  void add(WalkedEntry entry);
+  bool add_as_hard_link(const InodeInfo& info, const std::string& to);
+  Task<void> describe(const Undescribed& entry);
+  void drop_idle_directories();
+  Task<void> drop_older();
+  Task<void> pretend();
 
-  void add_directory(Pair pair, const struct stat& info) {
-    tree_.directories.push_back({pair.to, told(pair.from, info)});
-    left_.push_back(std::move(pair));
-  }
-
-  void add(Pair pair, const LocalEntry& entry) {
-    if (entry.directory()) return add_directory(std::move(pair), entry.info);
-    if (entry.link()) {
-      tree_.links.push_back({pair.to, entry.target, told(pair.from, entry.info)});
-    } else if (entry.file()) {
-      if (entry.info.st_nlink > 1 && add_hard_link(pair.to, entry.info)) return;
-      tree_.moves.push_back({std::move(pair.from), std::move(pair.to),
-                             static_cast<uint64_t>(entry.info.st_size), modified_ns(entry.info)});
-      tree_.moves.back().over_link = true;
-    } else if (attributes_.all()) {
-      const FileType type = type_in_mode(entry.info.st_mode);
-      tree_.links.push_back({pair.to, "", told(pair.from, entry.info), type, entry.info.st_rdev});
-    } else {
-      attributes_.count(LeftOut::special);
-    }
-  }
-
-  // False: the content must travel.
-  bool add_hard_link(const std::string& to, const struct stat& info) {
-    if (!attributes_.all()) {
-      attributes_.count(LeftOut::hard_link);
-      return false;
-    }
-    const auto [first, is_first] = first_names_.try_emplace({info.st_dev, info.st_ino}, to);
-    if (!is_first) tree_.links.push_back({to, first->second, {}, FileType::file});
-    return !is_first;
-  }
-
-  Context& context_;
-  FileAttributes& attributes_;
-  const GlobFilter& filter_;
-  Tree tree_;
-  std::vector<Pair> left_;
-  std::map<std::pair<dev_t, ino_t>, std::string> first_names_;
+  Route& route_;
+  Job& job_;
+  const TransferOrder& order_;
+  std::vector<Move> moves_;
+  std::vector<PlacedDirectory> directories_;  // from above
+  std::vector<PlacedLink> links_;
+  std::vector<Undescribed> undescribed_;
+  std::map<std::pair<Ino, uint64_t>, std::string> first_names_;  // of files with several
 };
 
-// Files that were asked for by --include bring just the directories that they are in.
-void drop_idle_directories(Tree& tree, const GlobFilter& filter, const std::string& root,
-                           bool to_cluster) {
-  if (filter.include.empty()) return;
+Task<Result<void>> PutOrGet::plan_file() {
+  Side& source = route_.source();
+  Move move{route_.places_of("")};
+  move.modified_ns = INT64_MAX;  // a stream is always newer
+  const bool streams = order_.source != nullptr || order_.sink != nullptr;
+  // Otherwise the transfer itself finds out all that matters.
+  if (!streams && (order_.attributes.all || order_.newer)) {
+    Result<InodeInfo> info = DFS_AWAIT(source.stat(source.root, !order_.attributes.all));
+    if (!info && info.code() != Code::local_io) co_return info.error();
+    if (info && info->type == FileType::link) {
+      add({source.root, std::move(*info)});
+      DFS_AWAIT(describe(undescribed_.front()));
+      co_return Result<void>();
+    }
+    if (info) move.modified_ns = time_of(*info);
+  }
+  moves_.push_back(std::move(move));
+  co_return Result<void>();
+}
+
+Task<Result<void>> PutOrGet::plan_tree() {
+  Side& source = route_.source();
+  DFS_AWAIT_VALUE(InodeInfo root, source.stat(source.root, true));
+  if (root.type != FileType::directory) {
+    co_return Error{Code::not_directory, "it is a file, and this transfer is for trees"};
+  }
+  WalkRules rules = job_.walk_rules();
+  if (!order_.filter.empty()) {
+    rules.keep = [&](const WalkedEntry& entry) {
+      return order_.filter.takes(entry.below(source.root), entry.directory());
+    };
+  }
+  const std::vector<WalkedEntry> roots(1, {source.root, std::move(root)});
+  TreeWalk walk(job_.client.scope(), source.lister(), roots, std::move(rules));
+  while (!job_.over()) {
+    Result<std::optional<WalkedEntry>> entry = DFS_AWAIT(walk.next());
+    if (!entry) {
+      (void)job_.fail(walk.failed_at(), entry.error());
+    } else if (*entry) {
+      add(std::move(**entry));
+    } else {
+      break;
+    }
+  }
+  const auto step = [&](size_t i) { return describe(undescribed_[i]); };
+  DFS_AWAIT(job_.each(undescribed_.size(), job_.requests_at_once(), step));
+  drop_idle_directories();
+  co_return Result<void>();
+}
+
+void PutOrGet::add(WalkedEntry entry) {
+  const InodeInfo& info = entry.info;
+  Places places = route_.places_of(entry.below(route_.source().root));
+  const std::string& to = route_.target_of(places);
+  if (entry.closed) (void)job_.fail(entry.path, *entry.closed);
+  if (entry.directory()) {
+    directories_.push_back({to});
+    undescribed_.push_back({std::move(entry), directories_.size() - 1});
+  } else if (info.type == FileType::file) {
+    if (info.links > 1 && add_as_hard_link(info, to)) return;
+    moves_.push_back({std::move(places), info.size, time_of(info), true});
+  } else if (info.type == FileType::link || order_.attributes.all) {
+    links_.push_back({to, info.target, {}, info.type, info.device});
+    undescribed_.push_back({std::move(entry), links_.size() - 1});
+  } else {
+    job_.leave_out(LeftOut::special);
+  }
+}
+
+// False: the content must travel.
+bool PutOrGet::add_as_hard_link(const InodeInfo& info, const std::string& to) {
+  if (!order_.attributes.all) {
+    if (route_.up) job_.leave_out(LeftOut::hard_link);
+    return false;
+  }
+  const auto [first, is_first] = first_names_.try_emplace({info.ino, info.version}, to);
+  if (!is_first) links_.push_back({to, first->second, {}, FileType::file});
+  return !is_first;
+}
+
+Task<void> PutOrGet::describe(const Undescribed& entry) {
+  const Instant begun = job_.now();
+  const WalkedEntry& source = entry.source;
+  Result<Told> told = DFS_AWAIT(route_.source().told(source));
+  if (!told) job_.fail_step(source.path, told.error(), begun);
+  // Without its access list, an entry must not get the rights that only the list gave.
+  (source.directory() ? directories_[entry.index].told : links_[entry.index].told) =
+      told ? std::move(*told) : told_in(source.info, {});
+}
+
+// Files that a filter includes bring just the directories that they are in.
+void PutOrGet::drop_idle_directories() {
+  if (order_.filter.include.empty()) return;
+  const std::string& root = route_.destination().root;
   std::set<std::string> busy;
   const auto note = [&](std::string path) {
-    while (path.size() > root.size()) {
-      path.resize(path.rfind('/'));
-      if (path.size() < root.size() || !busy.insert(path).second) return;
+    busy.insert(root);
+    for (size_t slash = 0; (slash = path.rfind('/')) > root.size() && slash != path.npos;) {
+      path.resize(slash);
+      if (!busy.insert(path).second) return;
     }
   };
-  for (const Move& move : tree.moves) note(to_cluster ? move.remote : move.local);
-  for (const PlacedLink& link : tree.links) note(link.path);
-  std::erase_if(tree.directories,
-                [&](const PlacedDirectory& directory) { return !busy.contains(directory.path); });
+  for (const Move& move : moves_) note(route_.target_of(move));
+  for (const PlacedLink& link : links_) note(link.path);
+  std::erase_if(directories_, [&](const PlacedDirectory& one) { return !busy.contains(one.path); });
 }
 
-void add_special(Tree& tree, FileAttributes& attributes, const Found& found,
-                 const std::string& local, const Moment& at) {
-  const auto more = attributes.more_of(found.path, at);
-  if (!attributes.all() || !more) return attributes.count(LeftOut::special);
-  const InodeInfo& info = found.info;
-  tree.links.push_back({local, "", attributes.told(info, *more), info.type, info.device});
+Task<void> PutOrGet::drop_older() {
+  std::vector<std::string> paths;
+  for (const Move& move : moves_) paths.push_back(route_.target_of(move));
+  for (const PlacedLink& link : links_) paths.push_back(link.path);
+  const Side::Times times = DFS_AWAIT(route_.destination().times_of(std::move(paths)));
+  auto time = times.begin();
+  for (Move& move : std::exchange(moves_, {})) {
+    const std::optional<int64_t> there = *time++;
+    if (!there || *there < move.modified_ns) moves_.push_back(std::move(move));
+  }
+  // A hard link must not replace a file that may be newer.
+  for (PlacedLink& link : std::exchange(links_, {})) {
+    if (!*time++ || link.type == FileType::link) links_.push_back(std::move(link));
+  }
 }
 
-bool is_there(const std::string& path) {
-  struct stat info {};
-  return ::stat(path.c_str(), &info) == 0;
+Task<void> PutOrGet::pretend() {
+  for (const PlacedDirectory& directory : directories_) {
+    const auto there = DFS_AWAIT(route_.destination().find(directory.path));
+    if (!there) co_return (void) job_.fail(directory.path, there.error());
+    if (!*there) job_.tell({Step::Action::make, {}, directory.path});
+  }
+  for (const Move& move : moves_) {
+    job_.tell({Step::Action::copy, route_.up ? move.local : move.remote, route_.target_of(move)});
+    DFS_AWAIT(job_.keep_pace());
+  }
+  for (const PlacedLink& link : links_) job_.tell({Step::Action::link, {}, link.path, link.target});
+}
+
+// It leaves out what belongs below a directory that it cannot make.
+Task<void> PutOrGet::carry_out(bool in_tree) {
+  if (order_.newer && order_.sink == nullptr) DFS_AWAIT(drop_older());
+  if (job_.over()) co_return;
+  job_.tracker.begun = true;
+  if (order_.dry_run) co_return DFS_AWAIT(pretend());
+  Target& target = route_.target();
+  const bool all_made = DFS_AWAIT(target.make(directories_));
+  if (!all_made) {
+    std::erase_if(moves_, [&](const Move& one) { return target.is_cut_off(route_.target_of(one)); });
+    std::erase_if(links_, [&](const PlacedLink& one) { return target.is_cut_off(one.path); });
+  }
+  if (job_.over()) co_return;
+  // A new tree has no links yet, so its files need no look at their names.
+  if (std::ranges::all_of(directories_, &PlacedDirectory::is_new)) {
+    for (Move& move : moves_) move.over_link = false;
+  }
+  DFS_AWAIT(route_.move(std::move(moves_), in_tree));
+  (void)DFS_AWAIT(target.link(std::move(links_)));
+  DFS_AWAIT(target.finish(std::move(directories_)));
+}
+
+Task<Result<void>> transfer(Client& client, Places places, TransferOrder order, Tracker& tracker,
+                            bool up, bool in_tree) {
+  Job job(client, tracker, order.transfer.jobs, order.transfer.stale);
+  if (in_tree) {
+    // What is below goes to where the name leads now, and through no link from there on.
+    Result<std::string> real =
+        DFS_AWAIT(client.resolve(ResolvePath{places.remote, job.stale, order.transfer.at}));
+    if (!real) co_return job.fail(places.remote, real.error());
+    places.remote = std::move(*real);
+  }
+  Route route(job, places, order, up);
+  PutOrGet flow(route);
+  const Result<void> planned = DFS_AWAIT(in_tree ? flow.plan_tree() : flow.plan_file());
+  if (!planned) co_return job.fail(route.source().root, planned.error());
+  DFS_AWAIT(flow.carry_out(in_tree));
+  co_return job.outcome();
 }
 
 }  // namespace
 
-Tree tree_to_put(Context& context, FileAttributes& attributes, const GlobFilter& filter,
-                 const std::string& from, const std::string& to) {
-  Tree tree = LocalWalk(context, attributes, filter).run(from, to);
-  drop_idle_directories(tree, filter, to, true);
-  return tree;
+Task<Result<void>> put_file(Client& client, Places file, TransferOrder order, Tracker& tracker) {
+  return transfer(client, std::move(file), std::move(order), tracker, true, false);
 }
 
-Tree tree_to_get(Context& context, FileAttributes& attributes, const GlobFilter& filter,
-                 const std::string& from, const std::string& to) {
-  Tree tree;
-  std::vector<Found> directories;
-  std::map<Ino, std::string> first_names;
-  WalkRules rules;
-  rules.keep = [&](const Found& found) {
-    return filter.takes(found.below(from), found.directory());
-  };
-  walk_remote(context, from, std::move(rules), [&](const Found& found) {
-    const std::string name = found.below(from);
-    const std::string local = name.empty() ? to : join_path(to, name);
-    if (found.directory()) {
-      directories.push_back(found);
-      tree.directories.push_back({local});
-    } else if (found.info.type == FileType::link) {
-      tree.links.push_back({local, found.info.target, attributes.told(found.info, {})});
-    } else if (is_special(found.info.type)) {
-      add_special(tree, attributes, found, local, context.at);
-    } else if (found.info.links > 1 && attributes.all() &&
-               !first_names.try_emplace(found.info.ino, local).second) {
-      tree.links.push_back({local, first_names[found.info.ino], {}, FileType::file});
-    } else {
-      tree.moves.push_back({local, found.path, found.info.size, time_of(found.info), true});
-    }
-    return true;
-  });
-  const Outage outage(context);
-  do_steps(outage, directories.size(), requests_at_once(context), [&](size_t i) {
-    const auto more = attributes.more_of(directories[i].path, context.at);
-    if (!more) return (void)context.fail(directories[i].path, more.error());
-    tree.directories[i].told = attributes.told(directories[i].info, *more);
-  });
-  drop_idle_directories(tree, filter, to, false);
-  return tree;
+Task<Result<void>> get_file(Client& client, Places file, TransferOrder order, Tracker& tracker) {
+  return transfer(client, std::move(file), std::move(order), tracker, false, false);
 }
 
-void drop_older(Context& context, Tree& tree, bool to_cluster) {
-  std::map<std::string, std::map<std::string, int64_t>> known;  // times by directory and name
-  const auto time_there = [&](const std::string& path) -> std::optional<int64_t> {
-    const std::string directory = parent_path(path);
-    const bool first = !known.contains(directory);
-    std::map<std::string, int64_t>& times = known[directory];
-    if (first) {
-      const auto listed = for_each_entry_at(context, Moment(), directory, [&](const ListEntry& e) {
-        times[e.name] = time_of(e.info);
-        return !context.interrupted();
-      });
-      if (!listed && listed.code() != Code::not_found) context.fail(path, listed.error());
-    }
-    const auto found = times.find(base_name(path));
-    return found == times.end() ? std::nullopt : std::optional<int64_t>(found->second);
-  };
-  const auto time_here = [](const std::string& path) -> std::optional<int64_t> {
-    struct stat info {};
-    if (::lstat(path.c_str(), &info) != 0) return std::nullopt;
-    return modified_ns(info);
-  };
-  std::erase_if(tree.moves, [&](const Move& move) {
-    const auto there = to_cluster ? time_there(move.remote) : time_here(move.local);
-    return there && *there >= move.modified_ns;
-  });
-  // A hard link must not replace a file that may be newer.
-  std::erase_if(tree.links, [&](const PlacedLink& link) {
-    return link.type != FileType::link &&
-           (to_cluster ? time_there(link.path) : time_here(link.path));
-  });
+Task<Result<void>> put_tree(Client& client, Places roots, TransferOrder order, Tracker& tracker) {
+  return transfer(client, std::move(roots), std::move(order), tracker, true, true);
 }
 
-void pretend(Context& context, const Tree& tree, bool local) {
-  Lines lines(context);
-  for (const PlacedDirectory& directory : tree.directories) {
-    if (context.json()) break;
-    const auto there = local ? Result<TargetKind>(is_there(directory.path) ? TargetKind::directory
-                                                                           : TargetKind::missing)
-                             : context.kind_of(directory.path);
-    if (!there) return (void)context.fail(directory.path, there.error());
-    if (*there == TargetKind::missing) {
-      lines.print("would make " + Context::shown(directory.path) + "/");
-    }
-  }
-  for (const Move& move : tree.moves) {
-    if (!lines.print(pretended(context, move))) return;
-  }
-  for (const PlacedLink& link : tree.links) {
-    if (!lines.print(pretended(context, Link{link.path, link.target}))) return;
-  }
+Task<Result<void>> get_tree(Client& client, Places roots, TransferOrder order, Tracker& tracker) {
+  return transfer(client, std::move(roots), std::move(order), tracker, false, true);
 }
 
-void move_tree(Mover& mover, TreeTarget& target, Tree& tree, const std::string& name,
-               bool to_cluster) {
-  if (!target.make(tree.directories)) {
-    const auto is_cut_off = [&](const Move& move) {
-      return target.is_cut_off(to_cluster ? move.remote : move.local);
-    };
-    std::erase_if(tree.moves, is_cut_off);
-    std::erase_if(tree.links, [&](const PlacedLink& link) { return target.is_cut_off(link.path); });
-  }
-  if (!mover.outage().over()) {
-    // A new tree has no links yet, so its files need no look at their names.
-    if (std::ranges::all_of(tree.directories, &PlacedDirectory::is_new)) {
-      for (Move& move : tree.moves) move.over_link = false;
-    }
-    mover.run(tree.moves, name);
-    target.link(tree.links);
-  }
-  target.finish(tree.directories);
-}
-
-}  // namespace dfs::cli
+}  // namespace dfs::trees

@@ -1,38 +1,45 @@
-// What `put -r` and `get -r` move: the files of a tree, the directories that they need where they
-// go, and links.
+// Puts and gets files and trees, with their modes and times. A file appears whole or not at all.
 #pragma once
 
+#include <functional>
+#include <memory>
 #include <string>
-#include <vector>
 
 #include "actors/client/trees/attributes.h"
 #include "actors/client/trees/glob.h"
-#include "actors/client/trees/local/mover.h"
-#include "actors/client/trees/target.h"
+#include "actors/client/trees/tracker.h"
 
-namespace dfs::cli {
+namespace dfs::trees {
 
-struct Tree {
-  Mover::Moves moves;
-  std::vector<PlacedDirectory> directories = {};  // from above
-  std::vector<PlacedLink> links = {};
+// The two places of a file or a tree.
+struct Places {
+  std::string local;
+  std::string remote;  // absolute
 };
 
-// What is below the local directory `from`. What cannot be read is told of and left out.
-Tree tree_to_put(Context& context, FileAttributes& attributes, const GlobFilter& filter,
-                 const std::string& from, const std::string& to);
-// What is below the remote directory `from`.
-Tree tree_to_get(Context& context, FileAttributes& attributes, const GlobFilter& filter,
-                 const std::string& from, const std::string& to);
+struct TransferOrder {
+  TransferOptions transfer = {};  // of each file; `jobs` is for all files together
+  AttributeChoice attributes = {};
+  GlobFilter filter = {};
+  bool newer = false;       // only what is newer than what is there
+  bool dry_run = false;     // the tracker hears the steps, and nothing changes
+  bool may_change = false;  // put: a file that others write to goes as far as it went at its start
+  // A single file may come from a stream, or go to one. `local` is only a name then.
+  std::shared_ptr<Source> source = {};
+  std::shared_ptr<Sink> sink = {};
+  // Gives a file its journal. The pool calls it, also after the flow was cancelled.
+  std::function<void(const Places&, ResumeOptions&)> resume = {};
+  // Hears of a file with a journal that has failed or was cancelled.
+  std::function<void(const Places&, std::shared_ptr<Journal>)> unfinished = {};
+};
 
-// Leaves out what is not newer than what is there already, in the cluster or here.
-void drop_older(Context& context, Tree& tree, bool to_cluster);
+// A symbolic link at the source is followed, unless all attributes travel: then the copy is a link.
+Task<Result<void>> put_file(Client& client, Places file, TransferOrder order, Tracker& tracker);
+Task<Result<void>> get_file(Client& client, Places file, TransferOrder order, Tracker& tracker);
 
-// Says what move_tree() would do, or a single file.
-void pretend(Context& context, const Tree& tree, bool local);
-// Makes the directories, moves the files, and gives the directories their times at the end.
-// It leaves out what belongs below a directory that cannot be made.
-void move_tree(Mover& mover, TreeTarget& target, Tree& tree, const std::string& name,
-               bool to_cluster);
+// What is below the source comes to be below the target. Both roots may be reached through symbolic
+// links. Below them, the flows follow none.
+Task<Result<void>> put_tree(Client& client, Places roots, TransferOrder order, Tracker& tracker);
+Task<Result<void>> get_tree(Client& client, Places roots, TransferOrder order, Tracker& tracker);
 
-}  // namespace dfs::cli
+}  // namespace dfs::trees

@@ -1,0 +1,44 @@
+// Copies the files of a Copy, many in one request.
+#pragma once
+
+#include <span>
+
+#include "actors/client/trees/copy.h"
+#include "actors/client/trees/job.h"
+
+namespace dfs::trees {
+
+struct FilePair {
+  std::string from;
+  std::string to;
+  InodeInfo info = {};  // of `from`
+};
+
+// True if a copy would only make another version of the same content.
+bool has_content(const InodeInfo& there, const InodeInfo& wanted);
+
+class FileCopier {
+ public:
+  FileCopier(Job& job, const Copy& order) : job_(job), order_(order) {}
+
+  // From now on, a copy replaces a link at its name and follows none.
+  Task<Result<void>> stay_in_place();
+  // The path of a source without the links that stay_in_place() has found above it.
+  std::string real_source(const std::string& path) const;
+  // Counts and tells each file, and each failure.
+  Task<void> copy(std::vector<FilePair> pairs);
+  // Fails if the name is taken.
+  Task<void> copy_to_new_name(FilePair pair);
+
+ private:
+  Task<void> copy_together(std::span<const FilePair> pairs);
+  Task<Result<CopyFilesReply>> ask(std::span<const FilePair> pairs);
+  Task<void> copy_alone(const FilePair& pair, uint64_t expected_version);
+  void settle(const FilePair& pair, const CopiedFile& copied, const Receipt& receipt);
+
+  Job& job_;
+  const Copy& order_;
+  std::string real_from_;  // of a copy that stays in place: the source, without links above it
+};
+
+}  // namespace dfs::trees

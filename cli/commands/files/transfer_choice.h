@@ -1,0 +1,30 @@
+// The options that put, get and sync share.
+#pragma once
+
+#include <string>
+
+#include "actors/client/trees/local/transfer.h"
+#include "cli/commands.h"
+
+namespace dfs::cli {
+
+struct MoveChoice {
+  trees::GlobFilter filter;
+  bool dry_run = false;
+  std::string rate;
+  bool archive = false;
+  bool newer = false;  // only what is newer than what is there
+};
+
+// Declares --include, --exclude, --dry-run, --bwlimit, -a, -u, -v and -q, and what cp(1) and
+// rsync(1) have besides and people type by habit.
+void add_move_options(Command command, MoveChoice& choice);
+// The limit that --bwlimit says, none if it is not given; `usage` when it cannot be read.
+Result<std::shared_ptr<RateLimit>> rate_of(const MoveChoice& choice);
+
+// What is common to all transfers of a command, from the options that every command has.
+TransferOptions transfer_options(const Context& context);
+// `modes`: what is there already gets the mode too.
+trees::TransferOrder order_of(const MoveChoice& choice, TransferOptions transfer, bool modes);
+
+}  // namespace dfs::cli
