@@ -2,11 +2,11 @@
 #include "actors/client/ask.h"
 #include "actors/client/deep_paths.h"
 #include "actors/client/trees/in_place.h"
+#include "actors/client/trees/sharing.h"
 #include "actors/client/trees/tree_walk.h"
 #include "actors/gateway/common/paths.h"
 #include "actors/gateway/dav/request.h"
 #include "actors/gateway/http/text.h"
-#include "actors/gateway/rest/granting.h"
 #include "messages/encoding/hex.h"
 
 namespace dfs::gateway::dav {

@@ -2,10 +2,10 @@
 #include <algorithm>
 
 #include "actors/client/memory_files.h"
+#include "actors/client/trees/sharing.h"
 #include "actors/gateway/dav/request.h"
 #include "actors/gateway/dav/xml.h"
 #include "actors/gateway/http/text.h"
-#include "actors/gateway/rest/granting.h"
 
 namespace dfs::gateway::dav {
 

@@ -1,6 +1,6 @@
 // Shows and changes with which users a file or a tree is shared.
-#include "actors/gateway/rest/access_lists.h"
-#include "actors/gateway/rest/granting.h"
+#include "actors/client/trees/access_lists.h"
+#include "actors/client/trees/sharing.h"
 #include "actors/gateway/rest/handlers.h"
 #include "actors/gateway/rest/views.h"
 

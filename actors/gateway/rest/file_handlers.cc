@@ -1,7 +1,7 @@
 // Names: what is there, and changes that move no content.
+#include "actors/client/trees/sharing.h"
 #include "actors/gateway/common/content_headers.h"
 #include "actors/gateway/common/paths.h"
-#include "actors/gateway/rest/granting.h"
 #include "actors/gateway/rest/handlers.h"
 #include "actors/gateway/rest/pins.h"
 #include "actors/gateway/rest/views.h"

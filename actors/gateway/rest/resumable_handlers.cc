@@ -6,10 +6,10 @@
 #include <bit>
 
 #include "actors/client/memory_files.h"
+#include "actors/client/trees/sharing.h"
 #include "actors/gateway/common/content_headers.h"
 #include "actors/gateway/common/paths.h"
 #include "actors/gateway/common/upload_memory.h"
-#include "actors/gateway/rest/granting.h"
 #include "actors/gateway/rest/handlers.h"
 #include "messages/crypto/hashes.h"
 #include "messages/doors/buckets.h"

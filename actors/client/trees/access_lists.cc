@@ -1,4 +1,4 @@
-#include "actors/gateway/rest/access_lists.h"
+#include "actors/client/trees/access_lists.h"
 
 #include <algorithm>
 #include <tuple>

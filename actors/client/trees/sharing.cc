@@ -1,13 +1,13 @@
-#include "actors/gateway/rest/granting.h"
+#include "actors/client/trees/sharing.h"
 
 #include <algorithm>
 #include <set>
 
 #include "actors/client/ask.h"
 #include "actors/client/deep_paths.h"
+#include "actors/client/trees/access_lists.h"
 #include "actors/client/trees/tree_walk.h"
 #include "actors/gateway/common/paths.h"
-#include "actors/gateway/rest/access_lists.h"
 #include "messages/doors/inodes.h"
 
 namespace dfs::gateway {
