@@ -8,6 +8,7 @@ dfs_library(dfs_client
   local_attributes.cc
   local_files.cc
   locks.cc
+  paths.cc
   cache/cache_eviction.cc
   cache/cluster_name.cc
   cache/disk_cache.cc
@@ -57,11 +58,36 @@ dfs_library(dfs_client
   transfers/upload_resume.cc
   transfers/upload_stream.cc
   transfers/verify_put.cc
+  trees/access_lists.cc
+  trees/attributes.cc
+  trees/cluster_target.cc
+  trees/compare.cc
+  trees/copy.cc
+  trees/expand_pattern.cc
+  trees/file_copier.cc
+  trees/glob.cc
   trees/in_place.cc
+  trees/job.cc
+  trees/move.cc
+  trees/pair_walk.cc
+  trees/remove.cc
+  trees/restore.cc
+  trees/sharing.cc
+  trees/target.cc
   trees/trash.cc
   trees/tree_walk.cc
   trees/zip_archive.cc
-  trees/zip_format.cc)
+  trees/zip_format.cc
+  trees/local/attribute_bridge.cc
+  trees/local/file_transfers.cc
+  trees/local/listing.cc
+  trees/local/local_target.cc
+  trees/local/mover.cc
+  trees/local/owner_numbers.cc
+  trees/local/sides.cc
+  trees/local/sync.cc
+  trees/local/sync_plan.cc
+  trees/local/transfer.cc)
 target_link_libraries(dfs_client
   PUBLIC dfs_messages dfs_bus dfs_cipher dfs_posix
   PRIVATE dfs_ticket)

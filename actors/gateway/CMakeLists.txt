@@ -45,11 +45,9 @@ dfs_library(dfs_gateway
   http/ranges.cc
   http/text.cc
   rest/access_handlers.cc
-  ../client/trees/access_lists.cc
   rest/cluster_handlers.cc
   rest/event_handlers.cc
   rest/file_handlers.cc
-  ../client/trees/sharing.cc
   rest/handlers.cc
   rest/json.cc
   rest/link_handlers.cc

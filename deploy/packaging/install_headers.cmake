@@ -1,6 +1,17 @@
 # Copies the headers that a program needs from `source` to `target`: these, and what they include.
 cmake_policy(VERSION 3.25)
-set(wanted actors/client/session.h actors/client/ask.h actors/client/local_files.h broker/security.h)
+set(wanted
+  actors/client/ask.h
+  actors/client/local_files.h
+  actors/client/session.h
+  actors/client/trees/compare.h
+  actors/client/trees/copy.h
+  actors/client/trees/move.h
+  actors/client/trees/remove.h
+  actors/client/trees/restore.h
+  actors/client/trees/tree_walk.h
+  actors/client/trees/local/sync.h
+  broker/security.h)
 set(done "")
 while(wanted)
   list(POP_FRONT wanted header)

@@ -1,10 +1,7 @@
 dfs_test_suite(cli
   command_tree_test.cc
   commands/event_start_test.cc
-  ../actors/client/trees/local/file_window_test.cc
-  ../actors/client/trees/expand_pattern_test.cc
-  ../actors/client/trees/local/sync_plan_test.cc
-  ../actors/client/trees/tree_walk_test.cc
+  commands/walking_test.cc
   daemon/daemon_options_test.cc
   local/broker_doors_test.cc
   local/failures_test.cc
@@ -16,7 +13,6 @@ dfs_test_suite(cli
   parsing/entry_order_test.cc
   parsing/event_selection_test.cc
   parsing/find_filter_test.cc
-  ../actors/client/trees/glob_test.cc
   parsing/habits_test.cc
   parsing/moment_test.cc
   parsing/paths_test.cc

@@ -83,6 +83,9 @@ dfs_test_suite(sim
   simulation_test.cc
   world_test.cc
   LIBS dfs_simulation)
+dfs_test_suite(sim_trees
+  trees_test.cc
+  LIBS dfs_simulation)
 dfs_test_suite(sim_group
   group/simulation_test.cc
   LIBS dfs_group_simulation)

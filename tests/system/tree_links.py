@@ -65,13 +65,17 @@ def a_restore_by_rest_writes_through_no_link(t):
     for path in ("/t/dir/file", "/t/dir/sub", "/t/dir/sub/file", "/t/dir/link"):
         restore(browser, path, 409, parents=1)
         trees.check_outside(f"a restore of {path}")
+    # As with dfsctl, a link in the place of a directory stops only what is below it.
+    restore(browser, "/t", 409)
+    trees.check_back("a restore that fails in part", ["file", "large", "deep/er/file"])
+    check_equal(trees.cluster.names_in("/t/was-link"), [], "the directory that replaced a link")
+    restore(browser, "/t/dir", 409)
+    trees.ctl("rm", "-r", "/t/dir", "/t/zone/new", "/t/was-link")
     restore(browser, "/t")
     trees.check_back("a restore of the tree")
-    check_equal(trees.cluster.names_in("/t/was-link"), [], "the directory that replaced a link")
-    for name, target in (("file", "/outside/file"), ("dir", "/outside/dir")):
-        trees.plant({name: target})
-        restore(browser, "/t/" + name)
-        trees.check_back(f"a restore of {name}")
+    trees.plant({"file": "/outside/file"})
+    restore(browser, "/t/file")
+    trees.check_back("a restore of a file")
     # A link that was there at that moment is a part of the address.
     trees.ctl("ln", "-s", "/t", "/alias")
     moment = trees.cluster.put_bytes(b"", "/mark")["receipt"]["index"]

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-namespace dfs::gateway {
+namespace dfs::trees {
 
 namespace {
 
@@ -47,4 +47,4 @@ AccessList with_user(AccessList list, uint32_t mode, uint32_t uid, std::optional
   return list;
 }
 
-}  // namespace dfs::gateway
+}  // namespace dfs::trees

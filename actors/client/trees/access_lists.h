@@ -7,7 +7,7 @@
 
 #include "messages/attributes.h"
 
-namespace dfs::gateway {
+namespace dfs::trees {
 
 using AccessList = std::vector<AclEntry>;
 
@@ -18,4 +18,4 @@ std::optional<uint32_t> rights_of_user(const AccessList& list, uint32_t uid);
 // Other users and groups keep their rights, even if the mask must grow.
 AccessList with_user(AccessList list, uint32_t mode, uint32_t uid, std::optional<uint32_t> rights);
 
-}  // namespace dfs::gateway
+}  // namespace dfs::trees

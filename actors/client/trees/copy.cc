@@ -85,11 +85,13 @@ Task<Result<void>> Copier::copy_file(InodeInfo info) {
     if (!there && there.code() != Code::not_found) co_return there.error();
   }
   const std::vector<FilePair> pairs(1, {order_.from, order_.to});
-  if (order_.existing == Existing::refuse && !order_.dry_run) {
-    DFS_AWAIT(files_.copy_to_new_name(pairs[0]));
-    co_return Result<void>();
-  }
   if (order_.in_place) DFS_AWAIT_OK(files_.stay_in_place());
+  if (order_.existing == Existing::refuse && !order_.dry_run) {
+    DFS_AWAIT_OK(files_.copy_to_new_name(pairs[0]));
+    if (!order_.whole) co_return Result<void>();
+    DFS_AWAIT_VALUE(const Told told, read_all_told(job_, order_.from, order_.at));
+    co_return DFS_AWAIT(target_.set(order_.to, info.type, told));
+  }
   DFS_AWAIT(files_.copy(pairs));
   co_return Result<void>();
 }
@@ -286,9 +288,11 @@ Task<Result<void>> copy_entry(Job& job, Copy& order) {
   if (info.type == FileType::link && !order.follows_link) {
     co_return DFS_AWAIT(copier.copy_link(std::move(info)));
   }
-  if (info.type != FileType::directory) co_return DFS_AWAIT(copier.copy_file(std::move(info)));
-  DFS_AWAIT_VALUE(order.to, real_place_at(job.client, order.to, Moment()));
-  co_return DFS_AWAIT(copier.copy_tree(std::move(info)));
+  const bool tree = info.type == FileType::directory;
+  if (tree || order.in_place || order.existing == Existing::refuse) {
+    DFS_AWAIT_VALUE(order.to, real_place_at(job.client, order.to, Moment()));
+  }
+  co_return DFS_AWAIT(tree ? copier.copy_tree(std::move(info)) : copier.copy_file(std::move(info)));
 }
 
 }  // namespace

@@ -31,9 +31,9 @@ struct Copy {
   LockOptions lock = {};
 };
 
-// Follows no link below `from` or `to`. It copies many files in one request, and holds a few thousand
-// names in memory, however large the tree is. The tracker hears a step for each file, and for a
-// link at `from`.
+// Follows no link below `from` or `to`. It copies many files in one request, and holds a few
+// thousand names in memory, however large the tree is. The tracker hears a step for each file, and
+// for a link at `from`.
 Task<Result<void>> copy(Client& client, Copy order, Tracker& tracker);
 
 }  // namespace dfs::trees

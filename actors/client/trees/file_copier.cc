@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/client/ask.h"
 #include "actors/client/trees/in_place.h"
 
 namespace dfs::trees {
@@ -46,8 +47,13 @@ Task<void> FileCopier::copy(std::vector<FilePair> pairs) {
   DFS_AWAIT(job_.each((pairs.size() + kFilesAtOnce - 1) / kFilesAtOnce, kCopiesUnderWay, step));
 }
 
-Task<void> FileCopier::copy_to_new_name(FilePair pair) {
-  DFS_AWAIT(copy_alone(pair, 0));
+Task<Result<void>> FileCopier::copy_to_new_name(FilePair pair) {
+  CopyFile request{real_source(pair.from), pair.to, order_.at, 0};
+  request.plain_mode = true;
+  request.under = {order_.lock.take, order_.lock.owner, {}};
+  DFS_AWAIT_VALUE(const CopyFileReply copied, ask_within(job_.client, request, Duration::zero()));
+  settle(pair, {copied.ino, copied.version, copied.size, copied.created}, copied.receipt);
+  co_return Result<void>();
 }
 
 // If the request fails, it tries each half, until it knows what is wrong with which file.
@@ -58,7 +64,7 @@ Task<void> FileCopier::copy_together(std::span<const FilePair> pairs) {
     for (size_t i = 0; i < pairs.size(); ++i) settle(pairs[i], copied->files[i], copied->receipt);
   } else if (copied.code() == Code::unsupported) {
     // Heads of release 0.1.0 know no other way. A cluster has them while it is upgraded.
-    const auto step = [&](size_t i) { return copy_alone(pairs[i], UINT64_MAX); };
+    const auto step = [&](size_t i) { return copy_alone(pairs[i]); };
     DFS_AWAIT(job_.each(pairs.size(), job_.jobs, step));
   } else if (pairs.size() == 1 || copied.error().cause.contains("service")) {
     job_.counts.failed += pairs.size();
@@ -76,9 +82,9 @@ Task<Result<CopyFilesReply>> FileCopier::ask(std::span<const FilePair> pairs) {
   return job_.client.copy_files(std::move(request), order_.lock);
 }
 
-Task<void> FileCopier::copy_alone(const FilePair& pair, uint64_t expected_version) {
+Task<void> FileCopier::copy_alone(const FilePair& pair) {
   const Instant begun = job_.now();
-  const CopyFile request{pair.from, pair.to, order_.at, expected_version};
+  const CopyFile request{pair.from, pair.to, order_.at};
   const Result<CopyFileReply> copied = DFS_AWAIT(job_.client.copy(request, order_.lock));
   if (copied) {
     const CopiedFile file{copied->ino, copied->version, copied->size, copied->created};

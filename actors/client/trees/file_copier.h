@@ -27,13 +27,13 @@ class FileCopier {
   std::string real_source(const std::string& path) const;
   // Counts and tells each file, and each failure.
   Task<void> copy(std::vector<FilePair> pairs);
-  // Fails if the name is taken.
-  Task<void> copy_to_new_name(FilePair pair);
+  // Fails if the name is taken, or if a link is in the way. It keeps no more than a plain copy.
+  Task<Result<void>> copy_to_new_name(FilePair pair);
 
  private:
   Task<void> copy_together(std::span<const FilePair> pairs);
   Task<Result<CopyFilesReply>> ask(std::span<const FilePair> pairs);
-  Task<void> copy_alone(const FilePair& pair, uint64_t expected_version);
+  Task<void> copy_alone(const FilePair& pair);
   void settle(const FilePair& pair, const CopiedFile& copied, const Receipt& receipt);
 
   Job& job_;

@@ -11,7 +11,7 @@ namespace {
 // Sends the request, and again after it has removed a link at one of `places`. Each place gets one
 // removal, so this ends although somebody makes the link again.
 Task<Result<CopyFilesReply>> ask_over_links(Client& client, CopyFiles request,
-                                               std::set<std::string> places, LockOptions lock) {
+                                            std::set<std::string> places, LockOptions lock) {
   while (true) {
     Result<CopyFilesReply> reply = DFS_AWAIT(ask_within(client, request, Duration::zero()));
     if (reply.code() != Code::is_link) co_return reply;

@@ -57,8 +57,8 @@ Task<Result<void>> copy_and_remove(Client& client, Rename request, LockOptions l
   LockOwner owner(client.locks(), lock.owner);
   if (lock.take) {
     lock.owner = owner.name();
-    DFS_AWAIT_OK(owner.acquire(
-        {{request.from, true}, LockMode::exclusive, lock.wait, "mv", lock.waiting}));
+    DFS_AWAIT_OK(
+        owner.acquire({{request.from, true}, LockMode::exclusive, lock.wait, "mv", lock.waiting}));
   }
   DFS_AWAIT_OK(place_copy(client, request, lock));
   // The source may be gone in part, so the copy stays.

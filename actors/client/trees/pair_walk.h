@@ -17,8 +17,8 @@ class PairWalk {
  public:
   PairWalk(TreeWalk first, TreeWalk second) : walks_{std::move(first), std::move(second)} {}
 
-  // Enters each side of the pair that is a directory. The pair is that of the roots, or the one that
-  // read() gave last.
+  // Enters each side of the pair that is a directory. The pair is that of the roots, or the one
+  // that read() gave last.
   void enter(EntryPair pair);
   // The next name of the innermost directory. At its end, and after an error, the walk leaves it.
   Task<Result<std::optional<EntryPair>>> read();

@@ -5,12 +5,13 @@
 
 #include "actors/client/ask.h"
 #include "actors/client/deep_paths.h"
+#include "actors/client/paths.h"
 #include "actors/client/trees/access_lists.h"
+#include "actors/client/trees/in_place.h"
 #include "actors/client/trees/tree_walk.h"
-#include "actors/gateway/common/paths.h"
 #include "messages/doors/inodes.h"
 
-namespace dfs::gateway {
+namespace dfs::trees {
 
 namespace {
 
@@ -61,7 +62,7 @@ class Granting {
 
  private:
   Task<Result<void>> grant_below(std::string root, std::optional<uint32_t> rights) {
-    TreeWalk walk(client_, {root});
+    DFS_AWAIT_VALUE(TreeWalk walk, walk_from(client_, root));
     while (true) {
       DFS_AWAIT_VALUE(const std::optional<WalkedEntry> entry, walk.next());
       if (!entry) break;
@@ -122,7 +123,7 @@ class Granting {
       for (const ListEntry& entry : page.entries) {
         const InodeInfo& info = entry.info;
         if (info.type == FileType::link || (info.mode & 7) == 0 || info.uid == uid_) continue;
-        const std::string beside = path_in(directory, entry.name);
+        const std::string beside = join_path(directory, entry.name);
         const Result<void> shut = DFS_AWAIT(shut_out(beside));
         if (shut.code() == Code::denied) {
           co_return Error{Code::denied, "sharing would also open " + beside +
@@ -144,7 +145,7 @@ class Granting {
       DFS_AWAIT_VALUE(page, client_.list(List{directory, after}));
       for (const ListEntry& entry : page.entries) {
         if (!entry.info.has_acl) continue;
-        const auto found = DFS_AWAIT(client_.stat(Stat{path_in(directory, entry.name)}));
+        const auto found = DFS_AWAIT(client_.stat(Stat{join_path(directory, entry.name)}));
         if (!found && found.code() != Code::not_found) co_return found.error();
         if (found && rights_of_user(found->acl, uid_) > kShutOut) co_return Result<void>();
       }
@@ -164,30 +165,41 @@ class Granting {
   uint64_t skipped_ = 0;
 };
 
+// What the directory at `path` passes on to new entries. The path may end with a symbolic link.
+Task<Result<AccessList>> default_list_of(Client& client, std::string path) {
+  DFS_AWAIT_VALUE(StatReply about, client.stat(Stat{path}));
+  if (about.info.type == FileType::link) {
+    DFS_AWAIT_VALUE(path, client.resolve(ResolvePath{path}));
+    DFS_AWAIT_VALUE(about, client.stat(Stat{path}));
+  }
+  co_return std::move(about.default_acl);
+}
+
+}  // namespace
+
 Task<Result<void>> reshare(Client& client, std::string left, std::string moved) {
-  DFS_AWAIT_VALUE(const StatReply before, client.stat(Stat{left}));
-  DFS_AWAIT_VALUE(const StatReply after, client.stat(Stat{parent_of(moved)}));
+  DFS_AWAIT_VALUE(const AccessList before, default_list_of(client, left));
+  DFS_AWAIT_VALUE(const AccessList after, default_list_of(client, parent_path(moved)));
   std::set<uint32_t> users;
-  for (const AccessList* list : {&before.default_acl, &after.default_acl}) {
+  for (const AccessList* list : {&before, &after}) {
     for (const AclEntry& entry : *list) {
       if (entry.tag == AclTag::user) users.insert(entry.id);
     }
   }
+  if (users.empty() || before == after) co_return Result<void>();
+  DFS_AWAIT_VALUE(moved, real_place_at(client, moved, Moment()));
   for (const uint32_t uid : users) {
     Granting granting(client, uid);
-    DFS_AWAIT_OK(granting.follow(moved, given_to(before.default_acl, uid),
-                                 given_to(after.default_acl, uid)));
+    DFS_AWAIT_OK(granting.follow(moved, given_to(before, uid), given_to(after, uid)));
   }
   co_return Result<void>();
 }
-
-}  // namespace
 
 Task<Result<std::vector<std::string>>> private_way(Client& client, std::string path) {
   std::vector<std::string> above;
   size_t hidden = 0;
   while (path != "/") {
-    path = parent_of(path);
+    path = parent_path(path);
     above.push_back(path);
     DFS_AWAIT_VALUE(const InodeInfo info, client.stat(path));
     if ((info.plain_mode() & 011) == 0) hidden = above.size();
@@ -204,15 +216,6 @@ Task<Result<uint64_t>> share_tree(Client& client, std::string root, uint32_t uid
   co_return granting.skipped();
 }
 
-Task<Result<RenameReply>> move_and_reshare(Client& client, Rename request, LockOptions lock) {
-  DFS_AWAIT_VALUE(const RenameReply reply, client.rename(request, lock));
-  if (parent_of(request.from) == parent_of(request.to)) co_return reply;
-  const Result<void> shared = DFS_AWAIT(reshare(client, parent_of(request.from), request.to));
-  if (shared || !is_retryable(shared.code())) co_return reply;
-  co_return Error{shared.code(), request.from + " is now " + request.to +
-                                     ", but may be shared as before: " + shared.error().text};
-}
-
 Task<Result<void>> check_may_write(Client& client, std::string path) {
   DFS_AWAIT_VALUE(const std::string real, client.resolve(ResolvePath{std::move(path)}));
   const LookUp asking{.at = {kRootIno, real}, .rights = kMayWrite};
@@ -220,4 +223,4 @@ Task<Result<void>> check_may_write(Client& client, std::string path) {
   co_return Result<void>();
 }
 
-}  // namespace dfs::gateway
+}  // namespace dfs::trees

@@ -10,7 +10,7 @@
 
 #include "actors/client/client.h"
 
-namespace dfs::gateway {
+namespace dfs::trees {
 
 inline constexpr uint32_t kMayRead = 4;
 inline constexpr uint32_t kMayWrite = 2;
@@ -24,11 +24,11 @@ Task<Result<std::vector<std::string>>> private_way(Client& client, std::string p
 Task<Result<uint64_t>> share_tree(Client& client, std::string root, uint32_t uid,
                                   std::optional<uint32_t> rights);
 
-// Renames. Then the entry is shared like its new directory, and no longer like its old one.
-// What was shared by itself stays shared.
-Task<Result<RenameReply>> move_and_reshare(Client& client, Rename request, LockOptions lock);
+// `moved` has come from the directory `left`. Afterwards it is shared like its new directory, and
+// no longer like its old one. What was shared by itself stays shared.
+Task<Result<void>> reshare(Client& client, std::string left, std::string moved);
 
 // As access(2) with W_OK.
 Task<Result<void>> check_may_write(Client& client, std::string path);
 
-}  // namespace dfs::gateway
+}  // namespace dfs::trees

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <optional>
 #include <set>
-#include <string_view>
 
 #include "actors/client/ask.h"
+#include "actors/client/paths.h"
 #include "actors/client/trees/tree_walk.h"
 
 namespace dfs {
@@ -16,7 +16,6 @@ constexpr size_t kTrashReadsMax = 64;      // pages of events for one page of th
 constexpr size_t kTrashRemovalsMax = 200;  // that one page looks at
 constexpr size_t kTrashNamesMax = 2000;    // likewise, with the entries of removed directories
 constexpr size_t kTrashProbesMax = 200;    // entries of a removed tree, to find content
-constexpr std::string_view kNeverTrashed = ".zdfs-part";  // ends the name of an unfinished file
 
 // The heads tell the oldest removals first, and the trash wants the newest. So it asks for all at
 // once. If one reply is not enough, it halves the rest of the log and reads the later half first.
@@ -82,7 +81,7 @@ class TrashReader {
 
   bool is_wanted(const std::string& path) const {
     const bool within = directory_ == "/" || (path + "/").starts_with(directory_ + "/");
-    return !path.empty() && within && !path.ends_with(kNeverTrashed);
+    return !path.empty() && within && !path.ends_with(kPartialSuffix);
   }
 
   Task<Result<void>> judge(std::string path, Event removal) {
@@ -92,8 +91,7 @@ class TrashReader {
     if (!now && is_retryable(now.code())) co_return now.error();
     if (now && now->type == FileType::directory) co_return DFS_AWAIT(judge_entries(path, removal));
     if (now.code() != Code::not_found) co_return Result<void>();
-    TreeWalk walk(client_, {path}, at);
-    const Result<std::optional<InodeInfo>> found = DFS_AWAIT(with_content(walk, at));
+    const Result<std::optional<InodeInfo>> found = DFS_AWAIT(with_content(path, at));
     if (!found && is_retryable(found.code())) co_return found.error();
     if (found && *found) page_.entries.push_back({path, **found, removal.time_ms, at.index});
     co_return Result<void>();
@@ -111,8 +109,9 @@ class TrashReader {
     co_return Result<void>();
   }
 
-  // The root of the walk, if one of its files can still be read.
-  Task<Result<std::optional<InodeInfo>>> with_content(TreeWalk& walk, Moment at) {
+  // What was at `path`, if one of its files can still be read.
+  Task<Result<std::optional<InodeInfo>>> with_content(std::string path, Moment at) {
+    DFS_AWAIT_VALUE(TreeWalk walk, walk_from(client_, path, at, {.ahead = 0}));
     std::optional<InodeInfo> root;
     bool forgotten = false;
     for (size_t i = 0; i < kTrashProbesMax; ++i) {

@@ -1,4 +1,5 @@
-// The walk through a tree: a directory first, then its entries by name. It follows no symbolic link.
+// The walk through a tree: a directory first, then its entries by name. It follows no symbolic
+// link.
 //
 // The walk asks for lists ahead. It holds a few pages for each directory on the way down, however
 // large the tree is.

@@ -1,9 +1,7 @@
 // GET, PUT, MKCOL, DELETE, COPY and MOVE.
-#include "actors/client/ask.h"
-#include "actors/client/deep_paths.h"
-#include "actors/client/trees/in_place.h"
-#include "actors/client/trees/sharing.h"
-#include "actors/client/trees/tree_walk.h"
+#include "actors/client/trees/copy.h"
+#include "actors/client/trees/move.h"
+#include "actors/client/trees/remove.h"
 #include "actors/gateway/common/paths.h"
 #include "actors/gateway/dav/request.h"
 #include "actors/gateway/http/text.h"
@@ -30,57 +28,22 @@ HttpResponse of_creation(Result<HttpResponse> answer) {
   return response;
 }
 
-Task<Result<void>> copy_properties(Client& client, std::string from, std::string to) {
-  const Result<XattrList> found = DFS_AWAIT(client.xattrs({from, kPropertiesXattr}));
-  if (!found && found.code() != Code::not_found) co_return found.error();
-  if (!found || found->xattrs.empty()) co_return Result<void>();
-  const SetXattr request{to, kPropertiesXattr, found->xattrs.front().value};
-  DFS_AWAIT_OK(ask_within(client, request, Duration::zero()));
-  co_return Result<void>();
-}
-
 // No byte of content moves. It follows no link at `to` or below it.
 Task<Result<void>> copy_tree(Call call, std::string to, bool deep, bool replace) {
-  Client& client = call.client();
-  DFS_AWAIT_VALUE(const std::string from, client.resolve(ResolvePath{call.path}));
-  DFS_AWAIT_VALUE(to, real_place_at(client, to, Moment()));
-  // The walk sees one moment, so it never meets the copy.
-  DFS_AWAIT_VALUE(const StatReply now, client.stat(Stat{from}));
-  TreeWalk walk(client, {from}, Moment{now.freshness.applied});
-  Result<void> outcome;
-  do {
-    DFS_AWAIT_VALUE(const std::optional<WalkedEntry> entry, walk.next());
-    if (!entry) break;
-    const InodeInfo& info = entry->info;
-    const std::string copy = to + entry->path.substr(from.size());
-    if (is_deep(entry->path) || is_deep(copy)) {
-      const char* const why = " was not copied: its path or that of its copy is over 4096 bytes";
-      if (outcome) outcome = Error{Code::bad_name, entry->path + why};
-      continue;
-    }
-    if (entry->closed && deep) co_return *entry->closed;
-    if (info.type == FileType::directory) {
-      DFS_AWAIT_OK(client.make_dir(MakeDir{copy, false, info.plain_mode() | 0700}, Links::refused));
-    } else if (info.type == FileType::link) {
-      DFS_AWAIT_OK(client.make_link(MakeLink{copy, info.target}, Links::refused));
-      continue;
-    } else if (info.type == FileType::file) {
-      CopyFile request{entry->path, copy};
-      request.plain_mode = true;
-      if (!replace) request.expected_version = 0;
-      request.under = {call.lock.take, call.lock.owner, {}};
-      DFS_AWAIT_OK(ask_within(client, request, Duration::zero()));
-    } else {
-      continue;
-    }
-    if (info.has_xattrs) DFS_AWAIT_OK(copy_properties(client, entry->path, copy));
-  } while (deep);
-  co_return outcome;
+  DFS_AWAIT_VALUE(const std::string from, call.client().resolve(ResolvePath{call.path}));
+  trees::Copy order{from, to};
+  order.existing = replace ? trees::Existing::replace : trees::Existing::refuse;
+  order.in_place = true;
+  order.shallow = !deep;
+  order.directory_xattr = kPropertiesXattr;
+  order.lock = call.lock;
+  trees::Tracker tracker;
+  co_return DFS_AWAIT(trees::copy(call.client(), order, tracker));
 }
 
+// File managers do not copy by themselves after a refusal, as mv(1) does.
 Task<Result<void>> move_tree(Call call, std::string to, bool replace) {
-  DFS_AWAIT_OK(move_and_reshare(call.client(), Rename{call.path, to, replace}, call.lock));
-  co_return Result<void>();
+  return trees::move_across_quotas(call.client(), Rename{call.path, to, replace}, call.lock);
 }
 
 // Removes the old destination last. A failure before that puts both trees back.
@@ -90,10 +53,10 @@ Task<Result<void>> move_over_tree(Call source, std::string to) {
   DFS_AWAIT_OK(client.rename(Rename{to, aside, false}, source.lock));
   Result<void> done = DFS_AWAIT(move_tree(source, to, false));
   if (done) {
-    const auto removed = DFS_AWAIT(client.remove(Remove{aside, true}, source.lock));
+    const auto removed = DFS_AWAIT(trees::remove(client, Remove{aside, true}, source.lock));
     if (removed || is_retryable(removed.code())) co_return Result<void>();
     done = removed.error();
-    (void)DFS_AWAIT(move_and_reshare(client, Rename{to, source.path, false}, source.lock));
+    (void)DFS_AWAIT(trees::move_across_quotas(client, Rename{to, source.path, false}, source.lock));
   }
   (void)DFS_AWAIT(client.rename(Rename{aside, to, false}, source.lock));
   co_return done;
@@ -104,7 +67,7 @@ Task<Result<void>> copy_over_tree(Call call, std::string to, bool deep) {
   copy.path = partial_path(to, to_hex(secure_random(8)));
   Result<void> done = DFS_AWAIT(copy_tree(call, copy.path, deep, false));
   if (done) done = DFS_AWAIT(move_over_tree(copy, to));
-  if (!done) (void)DFS_AWAIT(call.client().remove(Remove{copy.path, true}, call.lock));
+  if (!done) (void)DFS_AWAIT(trees::remove(call.client(), Remove{copy.path, true}, call.lock));
   co_return done;
 }
 

@@ -65,7 +65,7 @@ Answered lock_resource(DavRequest& request) {
   DFS_CO_VALUE(const LockHandle lock, wanted_lock(request));
   if (request.target) {
     // Office programs open a file for reading only if its lock is refused.
-    DFS_AWAIT_OK(check_may_write(request.client(), request.path()));
+    DFS_AWAIT_OK(trees::check_may_write(request.client(), request.path()));
   } else {
     DFS_CO_CHECK(request.check_tokens(request.path(), {.parent = true}));
   }

@@ -9,6 +9,7 @@
 #include "actors/gateway/dav/xml.h"
 #include "actors/gateway/http/http_time.h"
 #include "actors/gateway/http/text.h"
+#include "messages/doors/inodes.h"
 
 namespace dfs::gateway::dav {
 

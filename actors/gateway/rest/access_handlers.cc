@@ -17,14 +17,14 @@ Task<Result<AccessView>> access_view(Client& client, std::string path) {
   DFS_AWAIT_VALUE(const UserNames known, client.user_names(wanted));
   AccessView view;
   for (const UserName& name : known.names) {
-    const uint32_t rights = rights_of_user(about.acl, name.uid).value_or(kShutOut);
-    if (rights == kShutOut) continue;
-    const bool reads = (rights & kMayRead) != 0;
-    view.users.push_back({name.user, (rights & kMayWrite) != 0 ? "write"
-                                     : reads                   ? "read"
-                                                               : "pass"});
+    const uint32_t rights = trees::rights_of_user(about.acl, name.uid).value_or(trees::kShutOut);
+    if (rights == trees::kShutOut) continue;
+    const bool reads = (rights & trees::kMayRead) != 0;
+    view.users.push_back({name.user, (rights & trees::kMayWrite) != 0 ? "write"
+                                     : reads                          ? "read"
+                                                                      : "pass"});
   }
-  DFS_AWAIT_VALUE(view.way, private_way(client, path));
+  DFS_AWAIT_VALUE(view.way, trees::private_way(client, path));
   co_return view;
 }
 
@@ -40,10 +40,11 @@ Answered change_access(Call call) {
   DFS_AWAIT_VALUE(const UserNames known, client.user_names({{}, {order.user}}));
   if (known.names.empty()) co_return Error{Code::not_found, "there is no user " + order.user};
   std::optional<uint32_t> rights;
-  if (order.right != "none") rights = order.right == "read" ? kMayRead : kMayRead | kMayWrite;
+  if (order.right != "none")
+    rights = order.right == "read" ? trees::kMayRead : trees::kMayRead | trees::kMayWrite;
   DFS_AWAIT_VALUE(const std::string root, client.resolve(ResolvePath{call.path}));
   DFS_AWAIT_VALUE(const uint64_t skipped,
-                  share_tree(client, root, known.names.front().uid, rights));
+                  trees::share_tree(client, root, known.names.front().uid, rights));
   DFS_AWAIT_VALUE(AccessView view, access_view(client, root));
   view.skipped = skipped;
   co_return json_response(view);

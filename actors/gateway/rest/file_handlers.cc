@@ -1,5 +1,7 @@
 // Names: what is there, and changes that move no content.
-#include "actors/client/trees/sharing.h"
+#include "actors/client/trees/copy.h"
+#include "actors/client/trees/move.h"
+#include "actors/client/trees/remove.h"
 #include "actors/gateway/common/content_headers.h"
 #include "actors/gateway/common/paths.h"
 #include "actors/gateway/rest/handlers.h"
@@ -24,6 +26,22 @@ Task<Result<MoveOrder>> move_order(Call call) {
 Answered changed(Call call, std::string path, Receipt receipt, int status) {
   DFS_AWAIT_VALUE(const InodeInfo info, call.client().stat(path));
   co_return json_response(ChangeView{view_of(path, info), receipt, 0}, status);
+}
+
+// The heads have refused to copy a file, because the source or the target is a directory.
+Answered copy_directory(Call call, MoveOrder order, Moment at, Error refused) {
+  Client& client = call.client();
+  DFS_AWAIT_VALUE(order.from, client.resolve(ResolvePath{order.from, false, at}));
+  DFS_AWAIT_VALUE(const StatReply source, client.stat(Stat{order.from, false, at}));
+  if (source.info.type != FileType::directory) co_return refused;
+  const Result<InodeInfo> there = DFS_AWAIT(client.stat(order.to));
+  const bool merges = order.replace && there;
+  trees::Copy copy{order.from, order.to, at};
+  copy.existing = merges ? trees::Existing::replace : trees::Existing::refuse;
+  copy.lock = call.lock;
+  trees::Tracker tracker;
+  DFS_AWAIT_OK(trees::copy(client, copy, tracker));
+  co_return DFS_AWAIT(changed(call, order.to, tracker.receipt, merges ? 200 : 201));
 }
 
 }  // namespace
@@ -60,7 +78,7 @@ Answered make_directory(Call call) {
 Answered move_entry(Call call) {
   DFS_AWAIT_VALUE(const MoveOrder order, move_order(call));
   const Rename request{order.from, order.to, order.replace};
-  DFS_AWAIT_VALUE(const RenameReply reply, move_and_reshare(call.client(), request, call.lock));
+  DFS_AWAIT_VALUE(const RenameReply reply, trees::move(call.client(), request, call.lock));
   co_return DFS_AWAIT(changed(call, order.to, reply.receipt, 200));
 }
 
@@ -68,9 +86,13 @@ Answered copy_entry(Call call) {
   DFS_CO_VALUE(const Moment at, moment_of(*call.request));
   DFS_AWAIT_VALUE(const MoveOrder order, move_order(call));
   const uint64_t version = order.replace ? UINT64_MAX : 0;
-  DFS_AWAIT_VALUE(const CopyFileReply reply,
-                  call.client().copy(CopyFile{order.from, order.to, at, version}, call.lock));
-  co_return DFS_AWAIT(changed(call, order.to, reply.receipt, reply.created ? 201 : 200));
+  const Result<CopyFileReply> reply =
+      DFS_AWAIT(call.client().copy(CopyFile{order.from, order.to, at, version}, call.lock));
+  if (reply.code() == Code::is_directory) {
+    co_return DFS_AWAIT(copy_directory(call, order, at, reply.error()));
+  }
+  if (!reply) co_return reply.error();
+  co_return DFS_AWAIT(changed(call, order.to, reply->receipt, reply->created ? 201 : 200));
 }
 
 Answered remove_entry(Call call) {
@@ -79,7 +101,7 @@ Answered remove_entry(Call call) {
   Remove request{call.path, call.request->flag("recursive")};
   request.expected_version = pin->version;
   request.expected_ino = pin->ino;
-  const Result<RemoveReply> reply = DFS_AWAIT(call.client().remove(request, call.lock));
+  const Result<RemoveReply> reply = DFS_AWAIT(trees::remove(call.client(), request, call.lock));
   if (reply.code() == Code::not_found) co_return reply.error();
   if (!reply) co_return refusal(reply.error(), *pin);
   co_return json_response(RemovedView{reply->receipt});

@@ -77,14 +77,6 @@ Task<Result<std::string>> small_body(Call call, size_t bytes_max) {
   co_return text;
 }
 
-std::string partial_path(const std::string& path, const std::string& id) {
-  const std::string ending = "." + id + std::string(kPartialSuffix);
-  const std::string name = name_in(path);
-  size_t kept = std::min(name.size(), kNameBytesMax - ending.size());
-  while (kept > 0 && kept < name.size() && (name[kept] & 0xc0) == 0x80) --kept;  // whole characters
-  return path_in(parent_of(path), name.substr(0, kept) + ending);
-}
-
 LockOptions lock_options() {
   LockOptions options;
   options.take = true;

@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "actors/client/paths.h"
 #include "actors/gateway/common/file_content.h"
 #include "actors/gateway/common/sessions.h"
 #include "actors/gateway/common/transfer_memory.h"
@@ -35,11 +36,6 @@ struct Call {
 // A handler returns its errors. The front turns them into responses.
 using Answered = Task<Result<HttpResponse>>;
 using Handler = Answered (*)(Call);
-
-// Of the name of a file that is not complete yet.
-inline constexpr std::string_view kPartialSuffix = ".zdfs-part";
-// "/a/film.mkv.1f2e….zdfs-part": beside `path`, and within the limit of a name.
-std::string partial_path(const std::string& path, const std::string& id);
 
 inline constexpr size_t kJsonBytesMax = 64 * 1024;  // of a request
 

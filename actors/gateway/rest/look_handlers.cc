@@ -3,6 +3,7 @@
 
 #include <map>
 
+#include "actors/client/trees/tree_walk.h"
 #include "actors/gateway/common/paths.h"
 #include "actors/gateway/rest/handlers.h"
 #include "actors/gateway/rest/views.h"
@@ -60,27 +61,6 @@ std::string blocks_json(const FileSurvey& file) {
          field("nodes", "{" + nodes + "}") + "," + field("blocks", "[" + blocks + "]") + "}\n";
 }
 
-struct Search {
-  std::string pattern;
-  size_t limit;
-  FoundView view;
-  std::vector<std::string> directories;  // still to be looked into, behind those that were
-
-  void take(const std::string& directory, const std::vector<ListEntry>& entries) {
-    for (const ListEntry& entry : entries) {
-      const std::string path = path_in(directory, entry.name);
-      if (entry.info.type == FileType::directory) directories.push_back(path);
-      if (fnmatch(pattern.c_str(), entry.name.c_str(), FNM_CASEFOLD) != 0) continue;
-      view.more = view.entries.size() == limit;
-      if (view.more) return;
-      const EntryView known = view_of(path, entry.info);
-      view.entries.push_back(
-          {path, known.type, known.size, known.mode, known.uid, known.modified_ms});
-    }
-    view.more = directories.size() > kDirectoriesMax;
-  }
-};
-
 }  // namespace
 
 Answered show_blocks(Call call) {
@@ -97,21 +77,29 @@ Answered find_entries(Call call) {
   if (pattern.empty()) {
     co_return Error{Code::invalid, "?name= is missing: a pattern as *.txt"};
   }
-  Search search{pattern, limit, {}, {call.path}};
-  for (size_t i = 0; i < search.directories.size() && !search.view.more; ++i) {
-    const std::string directory = search.directories[i];
-    std::string after;
-    for (bool more = true; more && !search.view.more;) {
-      const Result<ListReply> page = DFS_AWAIT(call.client().list(List{directory, after}));
-      // Others may be closed to who asks, or gone meanwhile.
-      if (!page && i == 0) co_return page.error();
-      if (!page) break;
-      search.take(directory, page->entries);
-      more = page->more && !page->entries.empty();
-      if (more) after = page->entries.back().name;
-    }
+  // Near entries come first.
+  const std::vector<WalkedEntry> roots(1, {call.path, {.type = FileType::directory}});
+  TreeWalk walk(call.client().scope(), lister_of(call.client()), roots, {.breadth_first = true});
+  FoundView view;
+  for (size_t directories = 0; !view.more;) {
+    const Result<std::optional<WalkedEntry>> next = DFS_AWAIT(walk.next());
+    // Directories below may be closed to the asker.
+    if (!next && (walk.failed_at() == call.path || is_retryable(next.code())))
+      co_return next.error();
+    if (!next) continue;
+    if (!*next) break;
+    const WalkedEntry& entry = **next;
+    if (entry.closed) co_return *entry.closed;
+    if (entry.directory() && ++directories > kDirectoriesMax) view.more = true;
+    if (entry.depth == 0 || fnmatch(pattern.c_str(), entry.name().c_str(), FNM_CASEFOLD) != 0)
+      continue;
+    view.more |= view.entries.size() == limit;
+    if (view.entries.size() == limit) break;
+    const EntryView known = view_of(entry.path, entry.info);
+    view.entries.push_back(
+        {entry.path, known.type, known.size, known.mode, known.uid, known.modified_ms});
   }
-  co_return json_response(search.view);
+  co_return json_response(view);
 }
 
 }  // namespace dfs::gateway

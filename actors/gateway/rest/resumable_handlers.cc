@@ -80,7 +80,7 @@ Task<Result<void>> inherit_from_target(Call call, TransferOptions& options) {
   if (!acts_for(call, old->info.uid)) {
     co_return Error{Code::denied, call.path + " would lose its owner; replace it with PUT"};
   }
-  DFS_AWAIT_OK(check_may_write(call.client(), call.path));
+  DFS_AWAIT_OK(trees::check_may_write(call.client(), call.path));
   GivenAttributes& given = options.given;
   if (!std::exchange(given.set_mode, true)) options.mode = old->info.mode & 0777;
   given.umask = 0;

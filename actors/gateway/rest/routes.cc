@@ -50,8 +50,9 @@ constexpr std::array kRoutes = {
           nullptr, schema_of<ChangeView>, "X-ZDFS-Mode X-ZDFS-Mtime X-OC-Mtime", "201"},
     Route{"POST", "/api/v1/move", DFS_NAMED(move_entry), "rename or move", "", schema_of<MoveOrder>,
           schema_of<ChangeView>},
-    Route{"POST", "/api/v1/copy", DFS_NAMED(copy_entry), "copy a file, without moving its content",
-          "at", schema_of<MoveOrder>, schema_of<ChangeView>},
+    Route{"POST", "/api/v1/copy", DFS_NAMED(copy_entry),
+          "copy a file or a directory, without moving content", "at", schema_of<MoveOrder>,
+          schema_of<ChangeView>},
     Route{"GET", "/api/v1/zip{path}", DFS_NAMED(get_zip), "a directory as a ZIP archive", "at"},
     Route{"POST", "/api/v1/zip{path}", NamedHandler{get_zip, "get_zip_of_selection"},
           "the entries that a form with fields `name` selects, as a ZIP archive", "at"}

@@ -34,8 +34,7 @@ Result<TargetKind> kind_now(Context& context, const std::string& path) {
 }
 
 void copy_source(Context& context, const CopyOptions& options, const std::string& text,
-                 const std::string& target, TargetKind kind, Relay& relay,
-                 TakenNames& taken) {
+                 const std::string& target, TargetKind kind, Relay& relay, TakenNames& taken) {
   auto from = normal_path(text);
   if (!from) return (void)context.fail(text, from.error());
   auto info = context.stat(*from);

@@ -32,7 +32,8 @@ void tell_copies(Context& context, Relay& relay, bool dry_run) {
 }
 
 std::string counts_text(const trees::Counts& counts) {
-  std::string text = counted(counts.files + counts.links, "file") + ", " + human_bytes(counts.bytes);
+  std::string text =
+      counted(counts.files + counts.links, "file") + ", " + human_bytes(counts.bytes);
   if (counts.same != 0) text += ", " + counted(counts.same, "file") + " had the content already";
   if (counts.failed != 0) text += ", " + std::to_string(counts.failed) + " failed";
   return text;

@@ -42,7 +42,8 @@ class Differ {
       relay.post([this, sides = std::move(sides)] { show(sides); });
     };
     relay.run([&](Client& client) {
-      return trees::compare(client, options_.path, options_.from, options_.to, found, relay.tracker);
+      return trees::compare(client, options_.path, options_.from, options_.to, found,
+                            relay.tracker);
     });
     if (context_.status() != kExitOk) return context_.status();
     return different_ ? kDifferent : kExitOk;

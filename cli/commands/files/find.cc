@@ -13,8 +13,9 @@ namespace dfs::cli {
 
 namespace {
 
-std::function<bool(const WalkedEntry&)> kept_by(const trees::GlobFilter& filter, const std::string& root,
-                                          bool directories_only = false) {
+std::function<bool(const WalkedEntry&)> kept_by(const trees::GlobFilter& filter,
+                                                const std::string& root,
+                                                bool directories_only = false) {
   return [&filter, root, directories_only](const WalkedEntry& found) {
     if (directories_only && !found.directory()) return false;
     return filter.empty() || filter.takes(found.below(root), found.directory());

@@ -39,8 +39,7 @@ std::string journal_path(const Context& context, const trees::Places& move, bool
   if (directory.empty()) return {};
   std::error_code error;
   const std::string local = fs::absolute(move.local, error).string();
-  return directory + (up ? "/put-" : "/get-") + hex32(crc32c(local)) +
-         hex32(crc32c(move.remote));
+  return directory + (up ? "/put-" : "/get-") + hex32(crc32c(local)) + hex32(crc32c(move.remote));
 }
 
 // Of an upload, whose blocks the cluster keeps for so long.

@@ -63,7 +63,8 @@ void sum_up(Context& context, const SyncOptions& options, const trees::Counts& c
   }
   std::string line = dry_run ? "sync would copy " : "sync ";
   line += counted(copied, "file") + "  " + human_bytes(counts.bytes);
-  if (!dry_run) line += "  in " + human_duration(elapsed) + "  " + human_rate(counts.bytes, elapsed);
+  if (!dry_run)
+    line += "  in " + human_duration(elapsed) + "  " + human_rate(counts.bytes, elapsed);
   line += "  " + std::to_string(counts.same) + " unchanged";
   if (counts.changed != 0) {
     line += "  " + std::to_string(counts.changed) + " with another time or mode";
@@ -118,8 +119,9 @@ int sync(Context& context, const SyncOptions& options) {
   auto lock = lock_options(context, *options.lock);
   if (!lock) return context.fail("", lock.error());
   if (up) transfer.lock = *lock;
-  return run_sync(context, options, {local, *remote},
-                  {order_of(options.choice, transfer, true), up, options.by_checksum, options.remove});
+  return run_sync(
+      context, options, {local, *remote},
+      {order_of(options.choice, transfer, true), up, options.by_checksum, options.remove});
 }
 
 void declare_sync_command(Command dfsctl) {

@@ -41,7 +41,8 @@ TransferOptions transfer_options(const Context& context) {
 }
 
 trees::TransferOrder order_of(const MoveChoice& choice, TransferOptions transfer, bool modes) {
-  return {std::move(transfer), {choice.archive, modes}, choice.filter, choice.newer, choice.dry_run};
+  return {
+      std::move(transfer), {choice.archive, modes}, choice.filter, choice.newer, choice.dry_run};
 }
 
 }  // namespace dfs::cli

@@ -125,11 +125,11 @@ trees::Places TransferTeller::places_of(const trees::Step& step) const {
 void TransferTeller::pretend(const trees::Step& step) {
   const std::string to = Context::shown(step.to);
   if (!context_.json()) {
-    return context_.print(
-        step.action == Action::make   ? "would make " + to + "/"
-        : step.action == Action::link ? "would link " + to + " -> " + Context::shown(step.target)
-                                      : "would " + context_.command + " " +
-                                            Context::shown(step.from) + " to " + to);
+    return context_.print(step.action == Action::make ? "would make " + to + "/"
+                          : step.action == Action::link
+                              ? "would link " + to + " -> " + Context::shown(step.target)
+                              : "would " + context_.command + " " + Context::shown(step.from) +
+                                    " to " + to);
   }
   if (step.action == Action::make) return;
   JsonLine line;
@@ -168,7 +168,7 @@ void TransferTeller::report(const trees::Step& step) {
   }
   if (report.bytes_cached != 0) line += "  " + human_bytes(report.bytes_cached) + " from the cache";
   context_.verbose && !stdout_is_data_ ? context_.print(line)
-                                   : context_.summary(line, stdout_is_data_);
+                                       : context_.summary(line, stdout_is_data_);
 }
 
 void TransferTeller::report_tree(const std::string& tree, Duration elapsed) {

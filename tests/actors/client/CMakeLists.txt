@@ -27,3 +27,11 @@ dfs_test_suite(client
   transfers/spare_plan_test.cc
   transfers/verify_test.cc
   LIBS dfs_session dfs_client dfs_sim_disk)
+dfs_test_suite(trees
+  trees/access_lists_test.cc
+  trees/expand_pattern_test.cc
+  trees/glob_test.cc
+  trees/tree_walk_test.cc
+  trees/local/file_window_test.cc
+  trees/local/sync_plan_test.cc
+  LIBS dfs_client)

@@ -6,7 +6,6 @@ dfs_test_suite(gateway
   http/conditions_test.cc
   http/http_test.cc
   http/ranges_test.cc
-  ../client/trees/access_lists_test.cc
   rest/json_test.cc
   rest/routes_test.cc
   s3/body_test.cc

@@ -142,7 +142,8 @@ Task<Result<TransferReport>> FileTransfers::get(const Move& move, TransferOption
   }
   const auto unkept = std::make_shared<Unkept>();
   FileSinkOptions how{.resume = options.resume.wanted};
-  how.attributes = [choice, more, uid = seen.given.uid, gid = seen.given.gid](const InodeInfo& info) {
+  how.attributes = [choice, more, uid = seen.given.uid,
+                    gid = seen.given.gid](const InodeInfo& info) {
     return attributes_of(info, choice, more, info.uid == uid && info.gid == gid);
   };
   how.unkept = [unkept](const Unkept& what) { *unkept |= what; };

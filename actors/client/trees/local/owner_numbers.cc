@@ -20,7 +20,8 @@ Result<Value> read_account(int (*read)(Key, Entry*, char*, size_t, Entry**),
   Entry entry{};
   Entry* found = nullptr;
   std::string space(1024, '\0');
-  while (read(key, &entry, space.data(), space.size(), &found) == ERANGE && space.size() < 1 << 20) {
+  while (read(key, &entry, space.data(), space.size(), &found) == ERANGE &&
+         space.size() < 1 << 20) {
     space.resize(space.size() * 4);
   }
   if (found == nullptr) return {Code::not_found, "this machine does not know the owner"};

@@ -193,7 +193,7 @@ Task<bool> LocalSide::keeps_as(std::string path, int64_t wanted, int64_t kept) {
   const auto try_out = [directory, wanted] { return time_as_kept(directory, wanted); };
   const Result<int64_t> known = DFS_AWAIT(on_pool<int64_t>(bus_, try_out));
   // Where nothing can be tried, what is cut off counts for nothing.
-  co_return known ? *known == kept : apart < kCoarsest && kept % 100 == 0 && kept <= wanted;
+  co_return known ? *known == kept : apart < kCoarsest&& kept % 100 == 0 && kept <= wanted;
 }
 
 Task<Result<InodeInfo>> ClusterSide::stat(std::string path, bool follows) {

@@ -58,7 +58,8 @@ Task<Result<bool>> Sync::look_at_roots() {
   const std::string& from = route_.source().root;
   DFS_AWAIT_VALUE(const std::optional<InodeInfo> source, route_.source().find(from));
   DFS_AWAIT_VALUE(const std::optional<InodeInfo> target, route_.destination().find(target_of("")));
-  if (!source) co_return Error{Code::not_found, "there is no source " + from + "; nothing was done"};
+  if (!source)
+    co_return Error{Code::not_found, "there is no source " + from + "; nothing was done"};
   if (source->type != FileType::directory || (target && target->type != FileType::directory)) {
     co_return Error{Code::not_directory,
                     "sync wants two directories; for one file there are put and get"};
@@ -90,11 +91,12 @@ void Sync::tell(Action action, const SyncStep& planned) const {
 }
 
 Task<void> Sync::pretend(const SyncPlan& plan) {
-  const std::array<std::pair<Action, const Steps*>, 5> lists = {{{Action::remove, &plan.clears},
-                                                                 {Action::make, &plan.directories},
-                                                                 {Action::copy, &plan.copies},
-                                                                 {Action::link, &plan.links},
-                                                                 {Action::change, &plan.attributes}}};
+  const std::array<std::pair<Action, const Steps*>, 5> lists = {
+      {{Action::remove, &plan.clears},
+       {Action::make, &plan.directories},
+       {Action::copy, &plan.copies},
+       {Action::link, &plan.links},
+       {Action::change, &plan.attributes}}};
   for (const auto& list : lists) {
     for (const SyncStep& step : *list.second) {
       tell(list.first, step);
@@ -125,7 +127,8 @@ Task<std::vector<PlacedDirectory>> Sync::directories_of(const Steps& steps) {
 }
 
 Sync::Steps Sync::reachable(Steps steps) const {
-  std::erase_if(steps, [&](const SyncStep& one) { return target_.is_cut_off(target_of(one.path)); });
+  std::erase_if(steps,
+                [&](const SyncStep& one) { return target_.is_cut_off(target_of(one.path)); });
   return steps;
 }
 

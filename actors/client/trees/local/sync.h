@@ -12,8 +12,8 @@ struct SyncOrder : TransferOrder {
   std::function<void()> removes_nothing = {};  // is told if a failure holds removals back
 };
 
-// Copies a file if its size or content differs, with mode and time. What the filter leaves out stays
-// as it is on both sides. Both roots must be directories; the target may be missing.
+// Copies a file if its size or content differs, with mode and time. What the filter leaves out
+// stays as it is on both sides. Both roots must be directories; the target may be missing.
 Task<Result<void>> sync(Client& client, Places roots, SyncOrder order, Tracker& tracker);
 
 }  // namespace dfs::trees

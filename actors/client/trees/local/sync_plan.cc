@@ -95,7 +95,7 @@ class Planner {
     Named named{pair.path, {}, {}, changes_, plan_.removals.size()};
     if (pair.sides[kOurs]) named.ours = DFS_AWAIT(source_.describe(pair.sides[kOurs]->info));
     if (pair.sides[kTheirs]) named.theirs = DFS_AWAIT(target_.describe(pair.sides[kTheirs]->info));
-    if (named.ours && is_special(named.ours->type)) co_return (void) ++plan_.others;
+    if (named.ours && is_special(named.ours->type)) co_return (void)++ plan_.others;
     // Files and links take the place of each other and of devices, as a rename does it.
     const bool in_the_way =
         named.theirs && (!named.ours || named.ours->directory() != named.theirs->directory());
@@ -180,7 +180,7 @@ class Planner {
     const bool same_target = same_kind && named.theirs->target == entry.target;
     if (same_target && same_attributes(entry, *named.theirs)) {
       const bool same = DFS_AWAIT(same_time(named));
-      if (same) co_return (void) ++plan_.unchanged;
+      if (same) co_return (void)++ plan_.unchanged;
     }
     ++changes_;
     const char* const why = !named.theirs ? "new" : same_target ? "attributes" : "target";
@@ -196,7 +196,7 @@ class Planner {
       co_return plan_.copies.push_back(std::move(step));
     }
     const SyncEntry& there = *named.theirs;
-    if (rules_.newer && there.modified_ns > entry.modified_ns) co_return (void) ++plan_.unchanged;
+    if (rules_.newer && there.modified_ns > entry.modified_ns) co_return (void)++ plan_.unchanged;
     if (entry.size != there.size) {
       ++changes_;
       step.why = "size";
@@ -274,7 +274,7 @@ class Planner {
   Task<void> judge(Doubt& doubt) {
     Result<bool> same = true;
     if (doubt.compares) same = DFS_AWAIT(same_content(doubt));
-    if (same && !*same) co_return (void) (doubt.verdict = Doubt::Verdict::copy);
+    if (same && !*same) co_return (void)(doubt.verdict = Doubt::Verdict::copy);
     if (same) same = doubt.same_attributes;
     if (same && *same && doubt.compares_more) same = DFS_AWAIT(same_more(doubt.step.path));
     if (!same) co_return fail(doubt.step.path, same.error());

@@ -51,7 +51,7 @@ struct SyncRules {
   bool by_checksum = false;  // and not by size and time
   bool remove = false;       // what the source does not have, or has in another kind
   bool newer = false;        // what is newer in the target stays
-  GlobFilter filter = {};         // what it leaves out is neither copied nor removed
+  GlobFilter filter = {};    // what it leaves out is neither copied nor removed
   bool gives_owners = true;  // else an owner that differs has to stay, and is no change
 };
 
@@ -89,8 +89,8 @@ struct SyncHost {
   std::function<Task<void>(size_t count, std::function<Task<void>(size_t)> step)> each;
 };
 
-// The plan removes nothing below a directory that cannot be listed. It reads the files of which only
-// the content tells whether they differ.
+// The plan removes nothing below a directory that cannot be listed. It reads the files of which
+// only the content tells whether they differ.
 Task<SyncPlan> plan_sync(SyncSide& source, SyncSide& target, bool target_exists, SyncRules rules,
                          SyncHost host);
 

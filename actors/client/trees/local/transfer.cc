@@ -188,7 +188,8 @@ Task<void> PutOrGet::carry_out(bool in_tree) {
   Target& target = route_.target();
   const bool all_made = DFS_AWAIT(target.make(directories_));
   if (!all_made) {
-    std::erase_if(moves_, [&](const Move& one) { return target.is_cut_off(route_.target_of(one)); });
+    std::erase_if(moves_,
+                  [&](const Move& one) { return target.is_cut_off(route_.target_of(one)); });
     std::erase_if(links_, [&](const PlacedLink& one) { return target.is_cut_off(one.path); });
   }
   if (job_.over()) co_return;

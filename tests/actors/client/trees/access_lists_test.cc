@@ -2,9 +2,9 @@
 
 #include <doctest/doctest.h>
 
-namespace dfs::gateway {
+namespace dfs::trees {
 
-TEST_SUITE("gateway") {
+TEST_SUITE("client") {
   TEST_CASE("a user is added to an access list, and removed without a trace") {
     const AccessList shared = with_user({}, 0640, 1001, 6);
     CHECK(bad_acl(shared) == nullptr);
@@ -27,4 +27,4 @@ TEST_SUITE("gateway") {
   }
 }
 
-}  // namespace dfs::gateway
+}  // namespace dfs::trees

@@ -5,7 +5,7 @@
 #include "tests/actors/client/trees/fake_tree.h"
 
 using namespace dfs;
-using namespace dfs::cli;
+using namespace dfs::trees;
 
 namespace {
 
@@ -13,16 +13,14 @@ using Paths = std::vector<std::string>;
 
 Paths matches(FakeTree& tree, const std::string& pattern) {
   tree.lists.clear();
-  Paths paths;
-  const auto found = expand_pattern(tree.lister(), pattern,
-                                    [&](std::string path) { paths.push_back(std::move(path)); });
+  const auto found = at_once(expand_pattern(tree.scope, tree.lister(), pattern));
   if (!found) return {name_of(found.code())};
-  return paths;
+  return {found->begin(), found->end()};
 }
 
 }  // namespace
 
-TEST_SUITE("cli") {
+TEST_SUITE("client") {
   TEST_CASE("patterns are looked up in the namespace") {
     FakeTree tree(3);
     tree.add("/logs/2025/a.log").add("/logs/2026/a.log").add("/logs/2026/b.log");

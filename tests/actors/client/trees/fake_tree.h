@@ -1,16 +1,31 @@
 // A tree of directories in memory, listed in pages as the cluster lists its own.
 #pragma once
 
-#include <algorithm>
+#include <doctest/doctest.h>
+
 #include <map>
-#include <mutex>
 #include <string>
 #include <vector>
 
-#include "cli/commands/tree_walk.h"
-#include "cli/parsing/paths.h"
+#include "actors/client/paths.h"
+#include "actors/client/trees/tree_walk.h"
 
-namespace dfs::cli {
+namespace dfs::trees {
+
+template <class T>
+Task<void> keep_result(Task<T> flow, std::optional<T>& result) {
+  result.emplace(co_await flow);
+}
+
+// Runs a flow that waits for nothing.
+template <class T>
+T at_once(Task<T> flow) {
+  std::optional<T> result;
+  TaskScope scope;
+  scope.spawn(keep_result(std::move(flow), result));
+  REQUIRE(result.has_value());
+  return std::move(*result);
+}
 
 class FakeTree {
  public:
@@ -36,12 +51,11 @@ class FakeTree {
   }
   void fail(const std::string& directory, Code code) { failing_[directory] = code; }
 
-  Result<ListReply> list(const std::string& directory, const std::string& after) {
-    const std::scoped_lock lock(mutex_);
+  Task<Result<ListReply>> list(std::string directory, std::string after) {
     lists.push_back(directory);
-    if (failing_.contains(directory)) return Error{failing_.at(directory), "made to fail", {}, 0};
+    if (failing_.contains(directory)) co_return Error{failing_.at(directory), "made to fail", {}, 0};
     const auto entries = directories_.find(directory);
-    if (entries == directories_.end()) return Error{Code::not_found, "no such directory", {}, 0};
+    if (entries == directories_.end()) co_return Error{Code::not_found, "no such directory", {}, 0};
     ListReply page;
     for (auto at = entries->second.upper_bound(after); at != entries->second.end(); ++at) {
       if (page.entries.size() == page_entries_) {
@@ -50,21 +64,21 @@ class FakeTree {
       }
       page.entries.push_back({at->first, at->second});
     }
-    return page;
+    co_return page;
   }
-  TreeWalk::Lister lister() {
+  Lister lister() {
     return [this](const std::string& directory, const std::string& after) {
       return list(directory, after);
     };
   }
 
   std::vector<std::string> lists;  // which directories were listed, a page each
+  TaskScope scope;
 
  private:
   const size_t page_entries_;
   std::map<std::string, std::map<std::string, InodeInfo>> directories_;
   std::map<std::string, Code> failing_;
-  std::mutex mutex_;
 };
 
-}  // namespace dfs::cli
+}  // namespace dfs::trees

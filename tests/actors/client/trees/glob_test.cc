@@ -1,13 +1,10 @@
 #include "actors/client/trees/glob.h"
 
 #include <doctest/doctest.h>
-#include <unistd.h>
 
-#include <cstdlib>
+using namespace dfs::trees;
 
-using namespace dfs::cli;
-
-TEST_SUITE("cli") {
+TEST_SUITE("client") {
   TEST_CASE("names match patterns as in a shell") {
     CHECK(name_matches("*.txt", "a.txt"));
     CHECK(name_matches("*.txt", ".txt"));
@@ -69,19 +66,5 @@ TEST_SUITE("cli") {
     filter.exclude = {"private*"};
     CHECK_FALSE(filter.takes("private.jpg", false));
     CHECK_FALSE(filter.takes("private", true));
-  }
-
-  TEST_CASE("patterns are read from files as editors save them") {
-    char path[] = "/tmp/dfs-globs-XXXXXX";
-    const int file = mkstemp(path);
-    REQUIRE(file >= 0);
-    const std::string text = "\ufeff# not these\r\n*.o\r\n\r\n  - build/ \r\n#end";
-    REQUIRE(write(file, text.data(), text.size()) == static_cast<ssize_t>(text.size()));
-    close(file);
-    const auto globs = read_globs(path);
-    unlink(path);
-    REQUIRE(globs.ok());
-    CHECK(*globs == std::vector<std::string>{"*.o", "build/"});
-    CHECK(read_globs(path).code() == dfs::Code::local_io);
   }
 }

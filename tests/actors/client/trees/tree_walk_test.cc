@@ -1,4 +1,4 @@
-#include "cli/commands/tree_walk.h"
+#include "actors/client/trees/tree_walk.h"
 
 #include <doctest/doctest.h>
 
@@ -7,18 +7,11 @@
 #include "tests/actors/client/trees/fake_tree.h"
 
 using namespace dfs;
-using namespace dfs::cli;
+using namespace dfs::trees;
 
 namespace {
 
 using Paths = std::vector<std::string>;
-
-Found root_of(const std::string& path) {
-  Found root;
-  root.path = path;
-  root.info.type = FileType::directory;
-  return root;
-}
 
 struct Walked {
   Paths visited;
@@ -30,27 +23,26 @@ struct Walked {
 Walked walk(FakeTree& tree, WalkRules rules = {}, size_t stop_after = SIZE_MAX,
             const std::string& root = "/") {
   Walked walked;
-  WalkVisitor visitor;
-  visitor.visit = [&](const Found& found) {
-    walked.visited.push_back(found.path);
-    if (found.last) walked.last.insert(found.path);
-    return walked.visited.size() < stop_after;
-  };
-  visitor.leave = [&](const Found& found) {
-    walked.left.push_back(found.path);
-    return true;
-  };
-  visitor.failed = [&](const Found& directory, const Error&) {
-    walked.failed.push_back(directory.path);
-    return true;
-  };
-  TreeWalk(tree.lister(), std::move(rules), 4).run(root_of(root), visitor);
+  rules.leaves = true;
+  TreeWalk walk(tree.scope, tree.lister(), {{root, {.type = FileType::directory}}}, std::move(rules));
+  while (walked.visited.size() < stop_after) {
+    const Result<std::optional<WalkedEntry>> next = at_once(walk.next());
+    if (!next) {
+      walked.failed.push_back(walk.failed_at());
+      continue;
+    }
+    if (!*next) break;
+    const WalkedEntry& entry = **next;
+    (entry.leaves ? walked.left : walked.visited).push_back(entry.path);
+    if (entry.last) walked.last.insert(entry.path);
+    if (entry.closed && !entry.leaves) walked.failed.push_back(entry.path);
+  }
   return walked;
 }
 
 }  // namespace
 
-TEST_SUITE("cli") {
+TEST_SUITE("client") {
   TEST_CASE("a walk visits parents first and siblings in the order of their names") {
     FakeTree tree;
     tree.add("/b/2").add("/b/1").add("/a").add("/b/deep/er/x").add("/c/").add("/b.txt");
@@ -66,7 +58,7 @@ TEST_SUITE("cli") {
     CHECK(walk(tree).last == std::set<std::string>{"/", "/4d", "/4d/b"});
     // Of those that are kept.
     WalkRules directories;
-    directories.keep = [](const Found& found) { return found.directory(); };
+    directories.keep = [](const WalkedEntry& found) { return found.directory(); };
     tree.add("/0/").add("/9");
     CHECK(walk(tree, directories).visited == Paths{"/", "/0", "/4d"});
     CHECK(walk(tree, directories).last == std::set<std::string>{"/", "/4d"});
@@ -77,7 +69,7 @@ TEST_SUITE("cli") {
     tree.add("/a/b/c/d").add("/skip/x").add("/z");
     WalkRules rules;
     rules.depth_max = 2;
-    rules.keep = [](const Found& found) { return found.name != "skip"; };
+    rules.keep = [](const WalkedEntry& found) { return found.name() != "skip"; };
     CHECK(walk(tree, rules).visited == Paths{"/", "/a", "/a/b", "/z"});
     for (const std::string& directory : tree.lists) {
       CHECK(directory != "/skip");
@@ -94,6 +86,28 @@ TEST_SUITE("cli") {
     CHECK(walked.visited == Paths{"/", "/a", "/b", "/c", "/c/x"});
     CHECK(walked.failed == Paths{"/a"});
     CHECK(walk(tree, {}, SIZE_MAX, "/nowhere").failed == Paths{"/nowhere"});
+  }
+
+  TEST_CASE("a walk goes on after a failure, and may go level by level") {
+    FakeTree tree;
+    tree.add("/a/b/c").add("/d/e").add("/f/g").add("/h");
+    tree.fail("/d", Code::corrupt);
+    CHECK(walk(tree).visited == Paths{"/", "/a", "/a/b", "/a/b/c", "/f", "/f/g", "/h"});
+    CHECK(walk(tree).failed == Paths{"/d"});
+    const Walked levels = walk(tree, {.breadth_first = true});
+    CHECK(levels.visited == Paths{"/", "/a", "/d", "/f", "/h", "/a/b", "/f/g", "/a/b/c"});
+    CHECK(levels.failed == Paths{"/d"});
+  }
+
+  TEST_CASE("a walk lists a limited number of directories ahead, however deep it is") {
+    FakeTree tree(1000);
+    std::string deep;
+    for (int level = 0; level < 30; ++level, deep += "/0") {
+      for (int i = 0; i < 20; ++i) tree.add(deep + "/" + std::to_string(i) + "/");
+    }
+    CHECK(walk(tree, {.ahead = 8}, 31).visited.back() == deep);
+    CHECK(tree.lists.size() > 31 + 8);
+    CHECK(tree.lists.size() <= 31 + 64);
   }
 
   TEST_CASE("a walk ends where its visitor says so") {
@@ -117,7 +131,7 @@ TEST_SUITE("cli") {
   }
 
   TEST_CASE("what was found knows its path below the beginning") {
-    Found found;
+    WalkedEntry found;
     found.path = "/a/b/c";
     CHECK(found.below("/a") == "b/c");
     CHECK(found.below("/") == "a/b/c");

@@ -4,10 +4,10 @@
 
 #include <map>
 
-#include "cli/parsing/paths.h"
+#include "tests/actors/client/trees/fake_tree.h"
 
 using namespace dfs;
-using namespace dfs::cli;
+using namespace dfs::trees;
 
 namespace {
 
@@ -19,6 +19,8 @@ class FakeSide : public SyncSide {
     int64_t modified_ns = 0;
     uint32_t mode = 0644;
   };
+
+  FakeSide() : SyncSide("/") {}
 
   FakeSide& add(const std::string& path, const std::string& content = "x", int64_t modified_ns = 0,
                 uint32_t mode = 0644) {
@@ -40,52 +42,60 @@ class FakeSide : public SyncSide {
   void fail(const std::string& directory, Code code) { failing_[directory] = code; }
   void keep_whole(int64_t step) { time_step_ = step; }
 
-  Result<SyncEntry> root() override {
-    SyncEntry entry;
-    entry.kind = SyncEntry::Kind::directory;
-    return entry;
+  Task<Result<InodeInfo>> look_at_root() override { co_return InodeInfo{.type = FileType::directory}; }
+  Task<bool> keeps_as(std::string, int64_t wanted, int64_t kept) override {
+    co_return wanted - wanted % time_step_ == kept;
   }
-  bool keeps_as(const std::string&, int64_t wanted, int64_t kept) override {
-    return wanted - wanted % time_step_ == kept;
+  Lister lister() override {
+    return [this](const std::string& directory, const std::string& after) {
+      return list(directory.substr(1), after);
+    };
   }
-
-  Result<std::vector<SyncEntry>> list(const std::string& directory) override {
-    if (failing_.contains(directory)) return Error{failing_.at(directory), "made to fail", {}, 0};
-    std::vector<SyncEntry> entries;
-    // Backwards: the order is the planner's business.
-    for (auto at = entries_.rbegin(); at != entries_.rend(); ++at) {
-      const size_t slash = at->first.rfind('/');
-      const std::string above = slash == std::string::npos ? "" : at->first.substr(0, slash);
-      if (above != directory) continue;
-      SyncEntry entry;
-      entry.name = base_name(at->first);
-      entry.kind = at->second ? SyncEntry::Kind::file : SyncEntry::Kind::directory;
-      if (std::count(links_.begin(), links_.end(), at->first) > 0) {
-        entry.kind = SyncEntry::Kind::other;
-      }
-      if (targets_.contains(at->first)) {
-        entry.kind = SyncEntry::Kind::link;
-        entry.target = targets_.at(at->first);
-      }
-      if (at->second) {
-        entry.size = at->second->content.size();
-        entry.modified_ns = at->second->modified_ns;
-        entry.mode = at->second->mode;
-        entry.owner = owner;
-      }
-      entries.push_back(std::move(entry));
+  // `accessed_ns` carries the time, which may be any number here.
+  Task<SyncEntry> describe(InodeInfo info) override {
+    SyncEntry entry{info.type, info.size, info.accessed_ns};
+    entry.target = info.target;
+    if (!entry.directory()) {
+      entry.mode = info.mode;
+      entry.owner = owner;
     }
-    return entries;
+    co_return entry;
   }
-  Result<uint32_t> crc32c(const std::string& file) override {
+  Task<Result<uint32_t>> crc32c(std::string file) override {
     ++read;
-    return static_cast<uint32_t>(std::hash<std::string>{}(entries_.at(file)->content));
+    co_return static_cast<uint32_t>(std::hash<std::string>{}(entries_.at(file)->content));
   }
+  Task<Result<std::string>> more(std::string) override { co_return std::string(); }
 
   int read = 0;
   std::string owner;  // of all files
 
  private:
+  // Two entries make a page. A directory fails at its first page, and "d/b" at the page after b.
+  Task<Result<ListReply>> list(std::string directory, std::string after) {
+    const auto failing = failing_.find(after.empty() ? directory : directory + "/" + after);
+    if (failing != failing_.end()) co_return Error{failing->second, "made to fail"};
+    ListReply page;
+    for (const auto& [path, file] : entries_) {
+      if (parent_path("/" + path) != "/" + directory || base_name(path) <= after) continue;
+      page.more = page.entries.size() == 2;
+      if (page.more) break;
+      InodeInfo info{.type = file ? FileType::file : FileType::directory};
+      if (std::count(links_.begin(), links_.end(), path) > 0) info.type = FileType::fifo;
+      if (targets_.contains(path)) {
+        info.type = FileType::link;
+        info.target = targets_.at(path);
+      }
+      if (file) {
+        info.size = file->content.size();
+        info.accessed_ns = file->modified_ns;
+        info.mode = file->mode;
+      }
+      page.entries.push_back({base_name(path), std::move(info)});
+    }
+    co_return page;
+  }
+
   std::map<std::string, std::optional<File>> entries_;  // a directory has none
   std::map<std::string, Code> failing_;
   std::vector<std::string> links_;  // and devices, which nobody copies
@@ -100,17 +110,18 @@ struct Planned {
   SyncPlan plan;
 };
 
+Task<void> one_by_one(size_t count, std::function<Task<void>(size_t)> step) {
+  for (size_t i = 0; i < count; ++i) DFS_AWAIT(step(i));
+}
+
 Planned plan(FakeSide& source, FakeSide& target, const SyncRules& rules = {}, bool exists = true) {
   Planned planned;
   const auto failed = [&](const std::string& path, const Error& error) {
     planned.failed.push_back(path + ": " + name_of(error.code));
     return error.code != Code::unavailable;
   };
-  const auto steps = [](size_t count, const std::function<void(size_t)>& step) {
-    for (size_t i = 0; i < count; ++i) step(i);
-  };
-  planned.plan = plan_sync(source, target, exists, rules, failed);
-  settle_doubts(planned.plan, source, target, steps, failed);
+  TaskScope scope;
+  planned.plan = at_once(plan_sync(source, target, exists, rules, {scope, {}, failed, one_by_one}));
   for (const SyncStep& step : planned.plan.clears) {
     planned.steps += "!" + step.path + (step.whole ? "/** " : step.directory ? "/ " : " ");
   }
@@ -138,7 +149,7 @@ SyncRules removing() {
 
 }  // namespace
 
-TEST_SUITE("cli") {
+TEST_SUITE("client") {
   TEST_CASE("sync copies what is new or differs in size or time, whichever is newer") {
     FakeSide source;
     FakeSide target;
@@ -153,6 +164,18 @@ TEST_SUITE("cli") {
     SyncRules rules;
     rules.newer = true;
     CHECK(plan(source, target, rules).steps == "+d d/x:new new:new newer:newer ");
+  }
+
+  TEST_CASE("sync removes nothing of the part of a directory that it could not list") {
+    FakeSide source;
+    FakeSide target;
+    for (FakeSide* side : {&source, &target}) {
+      side->add_directory("d").add("d/a").add("d/b").add("d/c").add("d/e");
+    }
+    source.add("z").fail("d/b", Code::not_found);
+    const Planned planned = plan(source, target, removing());
+    CHECK(planned.steps == "z:new ");
+    CHECK(planned.failed == std::vector<std::string>{"d: not_found"});
   }
 
   TEST_CASE("what has the content already gets time and mode without it") {

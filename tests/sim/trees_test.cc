@@ -1,0 +1,197 @@
+// The flows over trees, in a simulated cluster whose leader dies while they run.
+#include <doctest/doctest.h>
+
+#include "actors/client/memory_files.h"
+#include "actors/client/trees/copy.h"
+#include "actors/client/trees/local/sync.h"
+#include "actors/client/trees/move.h"
+#include "actors/client/trees/remove.h"
+#include "actors/client/trees/restore.h"
+#include "actors/client/trees/tree_walk.h"
+#include "tests/actors/client/folder.h"
+#include "tests/histories.h"
+#include "tests/sim/checkers.h"
+#include "tests/sim/cluster.h"
+#include "tests/sim/world.h"
+
+namespace dfs::sim {
+
+namespace {
+
+namespace fs = std::filesystem;
+using Listing = std::map<std::string, std::string>;
+
+class TreeScene {
+ public:
+  explicit TreeScene(uint64_t seed)
+      : options_{.seed = seed, .heads = 3, .clients = 1}, world(seed), cluster(world, options_) {
+    cluster.start_all();
+    REQUIRE(Checkers(world, cluster, options_, findings_).wait_until_healthy(kPatience));
+    for (int i = 0; i < 40; ++i) {
+      const std::string directory = "tree/d" + std::to_string(i % 3) + "/e" + std::to_string(i % 2);
+      fs::create_directories(local.at(directory));
+      const std::string bytes(i % 8 == 0 ? 70'000 : static_cast<size_t>(i), static_cast<char>(i));
+      write_file(local.at(directory + "/" + std::to_string(i)), bytes);
+    }
+    fs::create_symlink("d0", local.at("tree/link"));
+  }
+
+  Client& client() { return Cluster::client(cluster.checker()); }
+
+  template <class T>
+  Result<T> run(Task<Result<T>> flow) {
+    std::optional<Result<T>> result;
+    world.after({}, &cluster.checker(), [&] { client().scope().spawn(keep(flow, result)); });
+    REQUIRE(world.run_until([&] { return result.has_value(); }, kPatience));
+    return std::move(*result);
+  }
+
+  // The leader dies at some step of the flow.
+  template <class T>
+  void run_through_election(Task<Result<T>> flow) {
+    REQUIRE(world.run_until([&] { return cluster.leader() != nullptr; }, kPatience));
+    Process* const leader = cluster.leader();
+    const auto delay = std::chrono::microseconds(world.random().below(20'000));
+    world.after(delay, [leader] { leader->kill(Crash::process); });
+    const Result<T> result = run(std::move(flow));
+    if (!result) FAIL_CHECK(result.error().describe());
+    world.run_for(delay);
+    cluster.start_all();
+    world.run_for(std::chrono::seconds(3));
+  }
+
+  Listing listing(const std::string& root) {
+    Listing all;
+    Result<TreeWalk> walk = run(walk_from(client(), root));
+    if (!walk) return all;
+    while (const std::optional<WalkedEntry> entry = *run(walk->next())) {
+      const InodeInfo& info = entry->info;
+      all[entry->below(root)] = std::to_string(info.mode) + " " + std::to_string(info.modified_ms) +
+                                " " + std::to_string(info.crc32c) + " " + info.target;
+    }
+    return all;
+  }
+
+  trees::Places places(const std::string& here, std::string there) const {
+    return {local.at(here), std::move(there)};
+  }
+
+ private:
+  static constexpr Duration kPatience = std::chrono::seconds(300);
+
+  template <class T>
+  static Task<void> keep(Task<T>& flow, std::optional<T>& result) {
+    result.emplace(co_await flow);
+  }
+
+  const Options options_;
+  Findings findings_;
+
+ public:
+  Folder local;
+  World world;
+  Cluster cluster;
+};
+
+}  // namespace
+
+TEST_SUITE("sim") {
+  TEST_CASE("a tree stays whole through put, copy, move, remove, restore, get and sync") {
+    for (uint64_t seed = 1; seed <= histories(3); ++seed) {
+      CAPTURE(seed);
+      TreeScene scene(seed);
+      Client& client = scene.client();
+      trees::Tracker tracker;
+      scene.run_through_election(trees::put_tree(client, scene.places("tree", "/a"), {}, tracker));
+      const Listing wanted = scene.listing("/a");
+      REQUIRE(wanted.size() == 51);
+      CHECK(tracker.counts.files == 40);
+
+      scene.run_through_election(trees::copy(client, {.from = "/a", .to = "/b", .whole = true}, tracker));
+      scene.run_through_election(trees::move(client, {"/b", "/c"}));
+      CHECK(scene.listing("/c") == wanted);
+      scene.run_through_election(trees::remove(client, {"/c", true}));
+      CHECK(scene.listing("/c").empty());
+      const Result<Moment> before = scene.run(trees::moment_before_removal(client, "/c"));
+      REQUIRE(before.ok());
+      scene.run_through_election(trees::restore(client, {"/c", *before}, tracker));
+      CHECK(scene.listing("/c") == wanted);
+
+      scene.run_through_election(trees::get_tree(client, scene.places("got", "/c"), {}, tracker));
+      CHECK(content(scene.local.at("got/d2/e0/8")) == std::string(70'000, '\x08'));
+      fs::remove_all(scene.local.at("got/d1"));
+      trees::SyncOrder order;
+      order.remove = true;
+      tracker.counts = {};
+      scene.run_through_election(trees::sync(client, scene.places("got", "/a"), order, tracker));
+      CHECK(tracker.counts.files == 0);
+      CHECK(tracker.counts.removed == 1);
+      CHECK(scene.listing("/a").size() == wanted.size() - 16);
+    }
+  }
+
+  TEST_CASE("a flow over a tree gives up once when the cluster is away") {
+    TreeScene scene(1);
+    trees::Tracker tracker;
+    size_t failures = 0;
+    tracker.failed = [&](const std::string&, const Error&) { ++failures; };
+    tracker.did = [&](const trees::Step&) {
+      if (tracker.counts.files != 1) return;
+      for (Process* head : scene.cluster.monitors()) {
+        scene.world.after({}, [head] { head->freeze(); });
+      }
+    };
+    const Result<void> put =
+        scene.run(trees::put_tree(scene.client(), scene.places("tree", "/a"), {}, tracker));
+    CHECK(is_retryable(put.code()));
+    CHECK(tracker.away);
+    CHECK(failures == 1);
+    CHECK(tracker.counts.files < 40);
+  }
+
+  TEST_CASE("a flow over a tree waits while its tracker is behind") {
+    TreeScene scene(1);
+    trees::Tracker tracker;
+    REQUIRE(scene.run(trees::put_tree(scene.client(), scene.places("tree", "/a"), {}, tracker)));
+    const Duration until = scene.world.now() + std::chrono::seconds(5);
+    size_t steps_meanwhile = 0;
+    trees::Tracker slow;
+    slow.is_behind = [&] { return slow.counts.files > 0 && scene.world.now() < until; };
+    slow.did = [&](const trees::Step&) { steps_meanwhile += scene.world.now() < until ? 1 : 0; };
+    trees::TransferOrder order;
+    order.transfer.jobs = 1;
+    CHECK(scene.run(trees::get_tree(scene.client(), scene.places("got", "/a"), order, slow)));
+    CHECK(slow.counts.files == 40);
+    CHECK(steps_meanwhile <= 8);  // the files that were under way
+  }
+
+  TEST_CASE("a move across a quota keeps a source that changes meanwhile") {
+    TreeScene scene(1);
+    Client& client = scene.client();
+    trees::Tracker tracker;
+    REQUIRE(scene.run(trees::put_tree(client, scene.places("tree", "/q/a"), {}, tracker)));
+    REQUIRE(scene.run(client.set_quota({.path = "/q", .set_bytes = true, .bytes = 1 << 30})));
+    scene.world.run_for(std::chrono::seconds(10));
+    const Listing before = scene.listing("/q/a/d0");
+    Process& other = *scene.cluster.clients().front();
+    const auto write_late = [](Client& writer) -> Task<void> {
+      while (true) {
+        const Result<ListReply> top = DFS_AWAIT(writer.list("/", "", 10));
+        if (top && top->entries.size() > 1) break;  // the copy has begun
+      }
+      (void)DFS_AWAIT(writer.put(std::make_shared<MemorySource>("late"), "/q/a/late", {}));
+    };
+    scene.world.after({}, &other, [&] {
+      Cluster::client(other).scope().spawn(write_late(Cluster::client(other)));
+    });
+    CHECK(scene.run(trees::move_across_quotas(client, {"/q/a", "/a"})).code() == Code::conflict);
+    CHECK(scene.run(client.stat("/q/a/late")).ok());
+    CHECK(scene.listing("/q/a/d0") == before);
+    CHECK(scene.run(client.list("/", "", 10))->entries.size() == 1);
+    CHECK(scene.run(trees::move_across_quotas(client, {"/q/a", "/a"})).ok());
+    CHECK(scene.listing("/a/d0") == before);
+    CHECK(scene.listing("/q/a").empty());
+  }
+}
+
+}  // namespace dfs::sim
