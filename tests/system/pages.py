@@ -142,7 +142,8 @@ def described(name: str) -> tuple[str, str, str]:
     row = re.search(rf"<{name}\b.*Access::(\w+)", source("actors/monitor/operation_table.h"))
     if row:
         return "monitor", ", ".join(ASKERS.get(who, who) for who in row[1].split("_or_")), meaning
-    return "reply" if f"Reply = {name};" in headers else "", "", meaning
+    request = re.search(rf"^struct (\w+) {{\n(?:  .*\n)*?  using Reply = {name};", headers, re.M)
+    return ("the asker", described(request[1])[0], meaning) if request else ("", "", meaning)
 
 
 def page_of_messages(page: str) -> str:
@@ -173,3 +174,20 @@ def the_reference_of_the_protocol_has_each_message_with_its_fields(_t: Context) 
     added = [found.group(3, 4) for found in ROW.finditer(page_of_messages(without))
              if found[2] == "DeleteSnapshot"]
     check_equal(added, [("monitor", "users")], "the row of a new message")
+
+
+def incomplete_rows(page: str) -> list[str]:
+    """The messages whose row lacks the receiver, the sender or the meaning."""
+    return [found[2] for found in ROW.finditer(page)
+            if not all(cell.strip() for cell in found.group(3, 4, 5))]
+
+
+@test
+def each_message_of_the_reference_has_a_sender_and_a_receiver(_t: Context) -> None:
+    sample = ("| 1 | [`A`](a) |  | users | none | asks |\n"
+              "| 2 | [`B`](b) | the asker |  | none | answers |\n"
+              "| 3 | [`C`](c) | lock | users | none |  |\n"
+              "| 4 | [`D`](d) | lock | users | none | asks |\n")
+    check_equal(incomplete_rows(sample), ["A", "B", "C"], "a sample")
+    check_equal(incomplete_rows(source("messages/reference.md")), [], "rows with an empty cell")
+    check_equal(described("DeleteSnapshotReply")[:2], ("the asker", "monitor"), "a new reply")
