@@ -9,13 +9,13 @@ from restoring import await_archive, await_health, burn_heads, data_of
 from support import MIB, ROOT, check_equal, make_bytes, read_bytes, test, wait_until
 
 
-def run_block(t, cluster, page, name):
+def run_block(t, cluster, page, name, cluster_id=""):
     """The test's cluster takes the place of the machines of the page."""
     text = read_bytes(os.path.join(ROOT, "deploy", page)).decode()
     block = re.search(rf"<!-- tested: {name} -->\n\n((?:    .*\n)+)", text).group(1)
     places = {"sudo -u zdfs ": "", "/etc/zdfs/head.conf": f"{cluster.directory}/conf/head-1.conf",
               "/etc/zdfs/keys": f"{cluster.directory}/keys", "/backup": t.path("backup"),
-              "/srv/zdfs": data_of(cluster, "storage-1")}
+              "/var/lib/zdfs/storage": data_of(cluster, "storage-1"), "ID": cluster_id}
     for place, own in places.items():
         block = re.sub(rf"(?<![\w/]){re.escape(place)}", own, block)
     os.makedirs(t.path("backup"), exist_ok=True)
@@ -23,6 +23,11 @@ def run_block(t, cluster, page, name):
     wait_until(lambda: run.out.endswith("ended\n") or not run.running(), name, 120)
     check_equal(run.out.endswith("ended\n"), True, f"{name} of {page}: {run.err}")
     return run
+
+
+def restore(t, cluster):
+    found = re.search(r"cluster=(\w+)", run_block(t, cluster, "recovery.md", "id").out)
+    run_block(t, cluster, "recovery.md", "restore", found[1]).end()
 
 
 def filled_cluster(t, **options):
@@ -46,7 +51,7 @@ def the_pages_restore_heads_from_the_nodes_from_a_disk_and_from_a_backup(t):
     await_archive(cluster)
     run_block(t, cluster, "backup.md", "keep")
     burn_heads(cluster, spare="head-1")
-    run_block(t, cluster, "recovery.md", "restore").end()
+    restore(t, cluster)
     cluster.start("head-1")
     check_files(cluster)
     await_archive(cluster)
@@ -54,7 +59,7 @@ def the_pages_restore_heads_from_the_nodes_from_a_disk_and_from_a_backup(t):
     burn_heads(cluster)
     shutil.rmtree(f"{cluster.directory}/keys")
     shutil.copytree(t.path("backup/keys"), f"{cluster.directory}/keys")
-    run_block(t, cluster, "recovery.md", "restore").end()
+    restore(t, cluster)
     cluster.start("head-1")
     check_files(cluster)
     burn_heads(cluster)
@@ -65,6 +70,7 @@ def the_pages_restore_heads_from_the_nodes_from_a_disk_and_from_a_backup(t):
 @test
 def the_pages_copy_all_files_to_another_site_and_back(t):
     first = filled_cluster(t, storages=1, replicas=1)
+    first.ctl("user", "add", "--uid", "1001", "ada")
     run_block(t, first, "backup.md", "copy")
     first.ctl("rm", "/small")
     first.put_bytes(b"small", "/small")
@@ -72,5 +78,6 @@ def the_pages_copy_all_files_to_another_site_and_back(t):
     second = t.cluster(secure=True, storages=1, replicas=1)
     run_block(t, second, "backup.md", "copy-back")
     check_files(second)
+    check_equal(second.ctl("--json", "stat", "/home/ada").report["uid"], 1001, "the owner")
     check_equal(*(each.ctl("--json", "stat", "/project/empty").report["mode"]
                   for each in (first, second)), "the mode")
