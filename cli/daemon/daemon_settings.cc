@@ -59,7 +59,7 @@ void add_membership(Settings& settings, DaemonOptions& options) {
       "archive-patience", options.monitor.archive.patience,
       "an older archive makes health degraded, and nodes delete blocks without it");
   settings.add("rebuild", options.monitor.rebuild,
-               "found the cluster with this id again, after all its heads were lost; see dfsctl "
+               "found the cluster with this id again, when no restore is possible; see dfsctl "
                "rebuild");
   settings.add_size("head-room", options.monitor.replica.room_bytes,
                     "with less free space on its disk a head takes only removals, and leads only "
@@ -198,8 +198,7 @@ void add_table_scrub(Settings& settings, DaemonOptions& options) {
 void add_storage_settings(Settings& settings, DaemonOptions& options) {
   StorageSettings& storage = options.storage;
   settings.add("join-token", options.join_token,
-               "TOKEN or @FILE, from dfsctl node token; for the first start, and after the loss of "
-               "all heads");
+               "TOKEN or @FILE, from dfsctl node token; for the first start, and after a rebuild");
   settings.add("host", storage.host,
                "the machine; copies of a block go to different ones while there are enough");
   settings.default_in_words("the host name");
