@@ -9,7 +9,7 @@ dfs_library(dfs_monitor
   authority.cc
   balance.cc
   beginning.cc
-  bucket_requests.cc
+  bucket_rows.cc
   buckets.cc
   callers.cc
   change_key.cc
@@ -17,12 +17,14 @@ dfs_library(dfs_monitor
   change_pool_keys.cc
   cluster_view.cc
   commit_file.cc
+  commit_requests.cc
   commit_writes.cc
   copy_file.cc
   count_quotas.cc
   create_cluster.cc
   declare_dead.cc
   delete_key.cc
+  denial_log.cc
   end_rebuild.cc
   expire_history.cc
   fences.cc
@@ -35,6 +37,7 @@ dfs_library(dfs_monitor
   freeing.cc
   given.cc
   grant_keys.cc
+  grants.cc
   head_finder.cc
   heads.cc
   heard_counts.cc
@@ -49,6 +52,7 @@ dfs_library(dfs_monitor
   join_tokens.cc
   judge_blocks.cc
   key_files.cc
+  key_requests.cc
   key_uploads.cc
   key_versions.cc
   layout.cc
@@ -58,20 +62,21 @@ dfs_library(dfs_monitor
   make_link.cc
   members.cc
   membership.cc
+  moments.cc
   monitor.cc
   monitor_machine.cc
-  mount_requests.cc
+  mount_leases.cc
   mount_sessions.cc
   move_groups.cc
   nameless.cc
   names.cc
-  news.cc
   new_incarnation.cc
-  restorer.cc
+  news.cc
   node_clones.cc
   note_denied.cc
   open_file.cc
   open_key.cc
+  operation_table.cc
   past_rows.cc
   pins.cc
   placement.cc
@@ -86,6 +91,7 @@ dfs_library(dfs_monitor
   rebalance.cc
   rebuild.cc
   register_node.cc
+  regrouping.cc
   remove.cc
   remove_node.cc
   rename.cc
@@ -96,6 +102,7 @@ dfs_library(dfs_monitor
   requests.cc
   reserve_objects.cc
   resolve_path.cc
+  restorer.cc
   retention.cc
   rights.cc
   rows.cc
@@ -116,7 +123,9 @@ dfs_library(dfs_monitor
   space_count.cc
   stat.cc
   status.cc
+  sweep.cc
   table_objects.cc
+  table_questions.cc
   tree.cc
   trim_events.cc
   under_locks.cc

@@ -5,7 +5,6 @@
 
 #include "messages/cluster/requester.h"
 #include "messages/result.h"
-#include "messages/types.h"
 
 namespace dfs {
 
@@ -19,20 +18,8 @@ enum class Access : uint8_t {
   heads_or_admins,
 };
 
-enum class AnsweredBy : uint8_t { leader, any_head };  // each in its own way
-
-// What the monitor knows of a request by its type (operation_table.h).
-struct RequestRule {
-  Type type = Type::None;
-  Access access = Access::admins;
-  bool question = false;  // it changes nothing; a ticket for reading alone is good for no other
-  AnsweredBy answered_by = AnsweredBy::leader;
-  bool while_rebuilding = false;  // served in a cluster that lost its heads
-};
-// nullptr: the monitor does not serve it.
-const RequestRule* rule_of(Type type);
-
-// `denied`, cause `reason` "role" or "ticket".
-Result<void> check_administrator(const Requester& who, Type type);
+// `denied`, cause `reason` "role" or "ticket". A ticket for reading alone is good only for a
+// question.
+Result<void> check_administrator(const Requester& who, bool is_question);
 
 }  // namespace dfs

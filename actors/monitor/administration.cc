@@ -1,7 +1,7 @@
 #include <algorithm>
 
+#include "actors/monitor/cluster_operations.h"
 #include "actors/monitor/monitor_state.h"
-#include "actors/monitor/reads.h"
 
 namespace dfs {
 
@@ -10,19 +10,19 @@ void Monitor::State::begin_repairs() {
   world.applied = [this] { return replica.applied(); };
   world.propose = [this, in = reigns](Command command, std::function<void(Result<Outcome>)> done) {
     replica.propose(std::move(command), [this, in, done = std::move(done)](auto outcome) {
-      if (in == reigns && reign.repairs) done(std::move(outcome));
+      if (in == reigns && reign->repairs) done(std::move(outcome));
     });
   };
-  world.groups = [this] { return groups_to_place(); };
-  world.regroup = [this] { regroup_soon(); };
-  world.regrouping = [this] { return reign.regrouping || reign.regroup_timer != 0; };
-  reign.repairs = std::make_unique<Repairs>(std::move(world));
-  reign.repairs->begin();
+  world.groups = [this] { return reign->regrouping.groups_to_place(); };
+  world.regroup = [this] { reign->regrouping.soon(); };
+  world.regrouping = [this] { return reign->regrouping.is_pending(); };
+  reign->repairs = std::make_unique<Repairs>(std::move(world));
+  reign->repairs->begin();
 }
 
-Result<TaskList> Monitor::State::list_tasks() const {
+Result<TaskList> Monitor::State::list_tasks(Rows&, const ListTasks&, const Requester&) const {
   TaskList list;
-  if (reign.repairs) list.tasks = reign.repairs->tasks();
+  if (reign->repairs) list.tasks = reign->repairs->tasks();
   if (list.tasks.size() > kBatchMax) list.tasks.resize(kBatchMax);
   return list;
 }
@@ -30,7 +30,7 @@ Result<TaskList> Monitor::State::list_tasks() const {
 void Monitor::State::on(const Envelope& envelope, const ControlTask& request) {
   const bool starts = request.action == TaskAction::start && request.id == "rebalance";
   std::vector<PlannedMove> plan;
-  if (starts && reign.repairs) plan = reign.repairs->plan();
+  if (starts && reign->repairs) plan = reign->repairs->plan();
   if (starts && request.dry_run) {
     return answer_with(envelope, Result<ControlTaskReply>(ControlTaskReply{std::move(plan), {}}));
   }
@@ -86,9 +86,7 @@ void Monitor::State::on(const Envelope& envelope, const ChangeNode& request) {
   change.reason = "an administrator asked for it";
   change.accept_loss = request.accept_loss;
   change.accepted = request.accepted;
-  propose_for(
-      envelope, SetStanding::kType, encode(change),
-      [this](const Envelope& origin, const Result<Outcome>& outcome) { answer(origin, outcome); });
+  change_with(envelope, SetStanding::kType, encode(change));
 }
 
 Result<ConfirmSurplusReply> Monitor::State::confirm_surplus(const ConfirmSurplus& request) const {

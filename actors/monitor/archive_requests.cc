@@ -15,7 +15,7 @@ void Monitor::State::heard(const HeadsMark& mark) {
   if (!archive::is_proven(key_of_archive(settings.archive.secret), mark)) return;
   superseded = true;
   announcer.reset();
-  reign.announcer.reset();
+  reign->announcer.reset();
   bus.log(Level::error,
           "the cluster was restored without this head; stop it, and empty its directory before it "
           "joins anew",
@@ -34,27 +34,27 @@ bool Monitor::State::is_of_own_incarnation(Envelope& envelope) {
 
 void Monitor::State::on(const Envelope&, const NodeReport& report) {
   heard(report.mark);
-  reign.archiving->on(report);
-  if (!reign.archiving || !reign.archiving->is_outdated()) return;
-  reign.repairs.reset();
-  reign.freeing.reset();
+  reign->archiving->on(report);
+  if (!reign->archiving || !reign->archiving->is_outdated()) return;
+  reign->repairs.reset();
+  reign->space.stop_freeing();
 }
 
 void Monitor::State::on(const Envelope& envelope, const ReadBackup& request) {
-  Result<Answer<ReadBackup>> part = reign.archiving->read_backup(request);
+  Result<Answer<ReadBackup>> part = reign->archiving->read_backup(request);
   if (!part) return refuse(envelope, part.error());
   (void)bus.reply(reply_to(envelope, part->message, std::move(part->payload)));
 }
 
 void Monitor::State::on(const Envelope& envelope, const CheckArchive& request) {
-  answer_with(envelope, reign.archiving->check(request));
+  answer_with(envelope, reign->archiving->check(request));
 }
 
 void Monitor::State::on(const Envelope& envelope, const RestoreHeads&) {
-  if (reign.archiving->is_outdated()) return refuse(envelope, recovery_refusal());
+  if (reign->archiving->is_outdated()) return refuse(envelope, recovery_refusal());
   RestoreState state;
   if (cluster().recovery() == Recovery::restore) {
-    if (restorer) state = restorer->state();
+    if (head_start.restorer() != nullptr) state = head_start.restorer()->state();
     state.phase = RestorePhase::loaded;
     state.incarnation = incarnation();
   }
@@ -68,8 +68,8 @@ void Monitor::State::answer_for_deletion(const Envelope& envelope, Make make, De
     if (!may) return refuse(origin, may.error());
     auto reply = make();
     if (!reply || !deletes(*reply)) return answer_with(origin, reply);
-    if (!reign.archiving) return refuse(origin, not_serving());
-    reign.archiving->when_deletable([this, origin, reply](const Result<void>& archived) {
+    if (!reign->archiving) return refuse(origin, not_serving());
+    reign->archiving->when_deletable([this, origin, reply](const Result<void>& archived) {
       archived ? answer_with(origin, reply) : refuse(origin, archived.error());
     });
   });
@@ -78,7 +78,7 @@ void Monitor::State::answer_for_deletion(const Envelope& envelope, Make make, De
 void Monitor::State::on(const Envelope& envelope, const JudgeBlocks& request) {
   const auto judge = [this, request] {
     Rows rows(table);
-    return judge_blocks(rows, request);
+    return reign->uploads.judge_blocks(rows, request);
   };
   answer_for_deletion(envelope, judge, [node = request.node](const JudgeBlocksReply& reply) {
     return node != 0 && std::ranges::any_of(reply.verdicts, [](const BlockVerdict& each) {

@@ -2,7 +2,6 @@
 
 #include "actors/archive/marks.h"
 #include "actors/monitor/commands.h"
-#include "actors/monitor/monitor_machine.h"
 
 namespace dfs {
 
@@ -13,13 +12,6 @@ constexpr Duration kNodesAwaited = std::chrono::seconds(2);
 constexpr Duration kProposePause = std::chrono::milliseconds(400);
 
 }  // namespace
-
-archive::Machinery machinery_of(const MonitorSettings& settings) {
-  ReplicaSettings replica = settings.replica;
-  replica.directory = settings.directory;
-  return {[](Table& table) { return std::make_unique<MonitorMachine>(table); }, replica,
-          settings.directory + "/snapshots"};
-}
 
 Archiving::Archiving(World world)
     : world_(world),
@@ -56,8 +48,7 @@ void Archiving::begin_work() {
   archiver_ = std::make_unique<archive::Archiver>(tools_, settings, world_.replica, world_.calls,
                                                   world_.cluster.map(), [this] { return mark(); });
   for (const NodeId node : holders_) archiver_->note_holder(node);
-  checker_ = std::make_unique<archive::Checker>(tools_, settings, machinery_of(world_.settings),
-                                                *archiver_);
+  checker_ = std::make_unique<archive::Checker>(tools_, settings, world_.machinery, *archiver_);
 }
 
 // The nodes repeat their reports, so a command that fails is proposed again.

@@ -8,12 +8,10 @@
 #include "actors/archive/backups.h"
 #include "actors/archive/checker.h"
 #include "actors/monitor/cluster_view.h"
-#include "actors/monitor/monitor.h"
+#include "actors/monitor/settings.h"
 #include "actors/replica/service.h"
 
 namespace dfs {
-
-archive::Machinery machinery_of(const MonitorSettings& settings);
 
 class Archiving {
  public:
@@ -27,6 +25,7 @@ class Archiving {
     const ClusterView& cluster;
     const MonitorSettings& settings;
     const Identity& identity;
+    archive::Machinery machinery;
     bool just_started;  // this head; so its disk may have been replaced
   };
   explicit Archiving(World world);  // when the head begins to lead

@@ -1,7 +1,7 @@
+#include "actors/monitor/beginning.h"
+
 #include <cstdio>
 #include <map>
-
-#include "actors/monitor/monitor_state.h"
 
 namespace dfs {
 
@@ -100,44 +100,47 @@ Error wants_to_know(const std::string& directory) {
 
 }  // namespace
 
-Task<void> Monitor::State::begin() {
-  const Result<bool> taken = DFS_AWAIT(take_identity());
-  if (!taken) co_return report_ready(taken.error());
-  const Result<void> placed = DFS_AWAIT(take_place());
-  if (!placed) co_return report_ready(placed);
-  founder = *taken;
-  open();
+Task<Result<void>> HeadStart::begin() {
+  DFS_AWAIT_VALUE(const bool is_founder, take_identity());
+  DFS_AWAIT_OK(take_place());
+  founds_ = is_founder;
+  co_return Result<void>();
 }
 
 // The file `place` has the endpoint of the last start. A clone finds its original there before it
 // does any harm, also when there is no other head to refuse it.
-Task<Result<void>> Monitor::State::take_place() {
-  const std::string path = settings.directory + "/place";
+Task<Result<void>> HeadStart::take_place() {
+  const std::string path = world_.settings.directory + "/place";
   const auto former = std::make_shared<std::string>();
-  DFS_AWAIT_OK(run(bus, [former, path, &disk = disk] {
+  DFS_AWAIT_OK(run(world_.bus, [former, path, &disk = world_.disk] {
     if (auto read = read_file(disk, path)) *former = std::move(*read);
   }));
-  if (*former == bus.endpoint()) co_return Result<void>();
-  if (!former->empty()) DFS_AWAIT_OK(finder.check_former(identity, *former));
+  if (*former == world_.bus.endpoint()) co_return Result<void>();
+  if (!former->empty()) DFS_AWAIT_OK(world_.finder.check_former(world_.identity, *former));
   const auto written = std::make_shared<Result<void>>();
-  DFS_AWAIT_OK(run(bus, [written, path, endpoint = bus.endpoint(), &disk = disk] {
-    *written = write_file_atomically(disk, path, endpoint);
-  }));
+  DFS_AWAIT_OK(
+      run(world_.bus, [written, path, endpoint = world_.bus.endpoint(), &disk = world_.disk] {
+        *written = write_file_atomically(disk, path, endpoint);
+      }));
   // A full disk must not keep the head from starting. The next start tries again.
-  if (!*written) bus.log(Level::warn, "place not noted", {{"why", written->error().describe()}});
+  if (!*written) {
+    world_.bus.log(Level::warn, "place not noted", {{"why", written->error().describe()}});
+  }
   co_return Result<void>();
 }
 
 // True when this head founds its cluster, or was about to when it was interrupted.
-Task<Result<bool>> Monitor::State::take_identity() {
-  if (!settings.restore.empty() || !settings.restore_from.empty()) co_return DFS_AWAIT(restore());
+Task<Result<bool>> HeadStart::take_identity() {
+  if (!world_.settings.restore.empty() || !world_.settings.restore_from.empty()) {
+    co_return DFS_AWAIT(restore());
+  }
   struct There {
     Result<std::optional<Identity>> identity{std::optional<Identity>()};
     Result<Beginning> beginning{Beginning()};
     Result<void> whole;
   };
   const auto there = std::make_shared<There>();
-  DFS_AWAIT_OK(run(bus, [there, &disk = disk, directory = settings.directory] {
+  DFS_AWAIT_OK(run(world_.bus, [there, &disk = world_.disk, directory = world_.settings.directory] {
     there->identity = load_identity(disk, directory);
     there->beginning = load_beginning(disk, directory);
     there->whole = check_no_restore_began(disk, directory);
@@ -147,81 +150,87 @@ Task<Result<bool>> Monitor::State::take_identity() {
   if (!there->beginning) co_return there->beginning.error();
   const Beginning unfinished = *there->beginning;
   if (*there->identity) {
-    identity = **there->identity;
-    const bool founds = unfinished.founds && unfinished.uuid == identity.uuid;
-    rebuilds = unfinished.rebuilds;
-    if (settings.found && !founds) co_return founds_again(settings.directory, identity);
+    world_.identity = **there->identity;
+    const bool founds = unfinished.founds && unfinished.uuid == world_.identity.uuid;
+    rebuilds_ = unfinished.rebuilds;
+    if (world_.settings.found && !founds)
+      co_return founds_again(world_.settings.directory, world_.identity);
     DFS_AWAIT_OK(look_around());
     co_return founds;
   }
-  if (settings.found == settings.join) co_return wants_to_know(settings.directory);
-  co_return DFS_AWAIT(settings.found ? found(unfinished) : join(unfinished));
+  if (world_.settings.found == world_.settings.join) {
+    co_return wants_to_know(world_.settings.directory);
+  }
+  co_return DFS_AWAIT(world_.settings.found ? found(unfinished) : join(unfinished));
 }
 
 // A head that announced itself to the brokers of another cluster would be taken for one of its
 // heads by the clients there. Brokers that do not answer are let pass: all may be starting.
-Task<Result<void>> Monitor::State::look_around() {
-  bus.set_address("head/" + identity.uuid.substr(0, 16));
+Task<Result<void>> HeadStart::look_around() {
+  world_.bus.set_address("head/" + world_.identity.uuid.substr(0, 16));
   Neighbours neighbours;
-  DFS_AWAIT(ask_neighbours(&bus, &calls, &neighbours));
+  DFS_AWAIT(ask_neighbours(&world_.bus, &world_.calls, &neighbours));
   for (const auto& [broker, cluster] : neighbours.clusters) {
-    if (cluster.empty() || cluster == identity.cluster) continue;
-    co_return is_foreign(settings.directory, identity, broker, cluster);
+    if (cluster.empty() || cluster == world_.identity.cluster) continue;
+    co_return is_foreign(world_.settings.directory, world_.identity, broker, cluster);
   }
   co_return Result<void>();
 }
 
 // Two sets of heads with one cluster's id would each take its nodes for theirs.
-Task<Result<void>> Monitor::State::check_cluster_is_gone(std::string gone) {
-  bus.set_address("head/" + random_uuid(bus).substr(0, 16));
+Task<Result<void>> HeadStart::check_cluster_is_gone(std::string gone) {
+  world_.bus.set_address("head/" + random_uuid(world_.bus).substr(0, 16));
   Neighbours neighbours;
-  DFS_AWAIT(ask_neighbours(&bus, &calls, &neighbours));
+  DFS_AWAIT(ask_neighbours(&world_.bus, &world_.calls, &neighbours));
   for (const auto& [broker, cluster] : neighbours.clusters) {
     if (cluster == gone) co_return is_not_gone(broker, cluster);
   }
   co_return Result<void>();
 }
 
-Task<Result<bool>> Monitor::State::found(Beginning unfinished) {
+Task<Result<bool>> HeadStart::found(Beginning unfinished) {
   const bool again = unfinished.founds && !unfinished.uuid.empty();
   Beginning begun = unfinished;
   if (!again) {
     begun.founds = true;
-    begun.rebuilds = !settings.rebuild.empty();
-    begun.cluster = begun.rebuilds ? settings.rebuild : random_uuid(bus);
-    begun.uuid = random_uuid(bus);
+    begun.rebuilds = !world_.settings.rebuild.empty();
+    begun.cluster = begun.rebuilds ? world_.settings.rebuild : random_uuid(world_.bus);
+    begun.uuid = random_uuid(world_.bus);
   }
-  if (begun.rebuilds) DFS_AWAIT_OK(check_cluster_is_gone(settings.rebuild));
-  rebuilds = begun.rebuilds;
+  if (begun.rebuilds) DFS_AWAIT_OK(check_cluster_is_gone(world_.settings.rebuild));
+  rebuilds_ = begun.rebuilds;
   DFS_AWAIT_OK(settle(begun, Identity{begun.cluster, 1, begun.uuid}));
   co_return true;
 }
 
 // The head is ready as soon as it can be asked. It opens its replica when the restore has loaded.
-Task<Result<bool>> Monitor::State::restore() {
-  auto prepared = std::make_unique<Restorer>(bus, disk, table, calls, settings, random_uuid(bus));
+Task<Result<bool>> HeadStart::restore() {
+  auto prepared =
+      std::make_unique<Restorer>(world_.bus, world_.disk, world_.table, world_.calls,
+                                 world_.settings, world_.machinery, random_uuid(world_.bus));
   DFS_AWAIT_VALUE(const std::string gone, prepared->prepare());
   DFS_AWAIT_OK(check_cluster_is_gone(gone));
-  restorer = std::move(prepared);
-  report_ready({});
-  identity = DFS_AWAIT(restorer->serve());
+  restorer_ = std::move(prepared);
+  world_.awaits_restore();
+  world_.identity = DFS_AWAIT(restorer_->serve());
   co_return false;
 }
 
-Task<Result<bool>> Monitor::State::join(Beginning unfinished) {
+Task<Result<bool>> HeadStart::join(Beginning unfinished) {
   const bool again = !unfinished.founds && !unfinished.uuid.empty();
-  const Beginning begun = again ? unfinished : Beginning{false, {}, random_uuid(bus), false};
-  const AddHead request{begun.uuid, bus.endpoint(), settings.broker, settings.replica.level};
+  const Beginning begun = again ? unfinished : Beginning{false, {}, random_uuid(world_.bus), false};
+  const AddHead request{begun.uuid, world_.bus.endpoint(), world_.settings.broker,
+                        world_.settings.replica.level};
   if (const char* why = request.invalid()) {
     co_return Error{Code::invalid, std::string("this head cannot join: its ") + why};
   }
   // The others will know this uuid before this head knows its number.
   DFS_AWAIT_OK(settle(begun, std::nullopt));
-  bus.set_address("head/" + begun.uuid.substr(0, 16));
+  world_.bus.set_address("head/" + begun.uuid.substr(0, 16));
   CallOptions options;
-  options.deadline = settings.join_deadline;
+  options.deadline = world_.settings.join_deadline;
   const Result<Answer<AddHead>> answer =
-      DFS_AWAIT(calls.ask<AddHead>("monitor", request, std::move(options)));
+      DFS_AWAIT(world_.calls.ask<AddHead>("monitor", request, std::move(options)));
   if (!answer) {
     Error error = answer.error();
     error.text = "this head could not join: " + error.text;
@@ -229,17 +238,17 @@ Task<Result<bool>> Monitor::State::join(Beginning unfinished) {
     co_return error;
   }
   const AddHeadReply& reply = answer->message;
-  bus.log(Level::info, "joining", {{"cluster", reply.cluster}, {"head", reply.head}});
+  world_.bus.log(Level::info, "joining", {{"cluster", reply.cluster}, {"head", reply.head}});
   DFS_AWAIT_OK(
       settle(Beginning(), Identity{reply.cluster, reply.head, begun.uuid, reply.incarnation}));
   co_return false;
 }
 
 // Makes durable what this head is about to become, and who it is, as far as that is known.
-Task<Result<void>> Monitor::State::settle(Beginning beginning, std::optional<Identity> who) {
+Task<Result<void>> HeadStart::settle(Beginning beginning, std::optional<Identity> who) {
   const auto outcome = std::make_shared<Result<void>>();
-  const auto work = [beginning, who, &disk = disk,
-                     directory = settings.directory]() -> Result<void> {
+  const auto work = [beginning, who, &disk = world_.disk,
+                     directory = world_.settings.directory]() -> Result<void> {
     DFS_CHECK(disk.make_directories(directory));
     if (!beginning.uuid.empty()) {
       DFS_CHECK(write_file_atomically(disk, beginning_path(directory), encode(beginning)));
@@ -248,24 +257,23 @@ Task<Result<void>> Monitor::State::settle(Beginning beginning, std::optional<Ide
     if (who && beginning.uuid.empty()) DFS_CHECK(disk.remove(beginning_path(directory)));
     return {};
   };
-  DFS_AWAIT_OK(run(bus, [outcome, work] { *outcome = work(); }));
-  if (*outcome && who) identity = *who;
+  DFS_AWAIT_OK(run(world_.bus, [outcome, work] { *outcome = work(); }));
+  if (*outcome && who) world_.identity = *who;
   co_return *outcome;
 }
 
-// The cluster is there: from now on this head's log is never to begin anew.
-Task<void> Monitor::State::forget_beginning() {
-  if (!std::exchange(founder, false)) co_return;
+Task<void> HeadStart::forget_beginning() {
+  if (!std::exchange(founds_, false)) co_return;
   const auto outcome = std::make_shared<Result<void>>();
-  const auto work = [outcome, &disk = disk, directory = settings.directory] {
+  const auto work = [outcome, &disk = world_.disk, directory = world_.settings.directory] {
     *outcome = disk.remove(beginning_path(directory));
     if (*outcome) *outcome = disk.sync_directory(directory);
   };
-  const Result<void> ran = DFS_AWAIT(run(bus, work));
+  const Result<void> ran = DFS_AWAIT(run(world_.bus, work));
   if (ran && *outcome) co_return;
   // The next start sees the file and the cluster, and tries again.
-  bus.log(Level::warn, "beginning not forgotten",
-          {{"why", (ran ? *outcome : ran).error().describe()}});
+  world_.bus.log(Level::warn, "beginning not forgotten",
+                 {{"why", (ran ? *outcome : ran).error().describe()}});
 }
 
 }  // namespace dfs

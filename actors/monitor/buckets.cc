@@ -1,24 +1,14 @@
 #include "actors/monitor/buckets.h"
 
+#include "actors/monitor/bucket_rows.h"
+#include "actors/monitor/buckets_operations.h"
 #include "actors/monitor/key_uploads.h"
+#include "actors/monitor/operations.h"
 #include "messages/reasons.h"
 
 namespace dfs {
 
 namespace {
-
-// Only a bucket with versioning has one.
-struct BucketRow {
-  static constexpr bool kVersioned = false;
-  Ino ino = 0;
-  BucketSettings settings;
-  DFS_FIELDS(ino, settings)
-};
-
-// Also the prefix of all buckets below the path.
-std::string bucket_key(const std::string& path) {
-  return keys::kBucket + path + "/";
-}
 
 void store_settings(VersionedRows& rows, const std::string& path, const BucketRow& row) {
   const BucketSettings& settings = row.settings;
@@ -137,27 +127,6 @@ Result<void> check_has_lock(const Bucket& bucket) {
   if (bucket.settings.object_lock) return {};
   return because(reason::kNoLock,
                  error_at(Code::invalid, "the bucket has no object lock", bucket.path));
-}
-
-Result<void> move_buckets(VersionedRows& rows, const std::string& from, const std::string& to) {
-  const std::string prefix = bucket_key(from);
-  DFS_VALUE(const auto found, rows.first_keys(prefix, kBatchMax + 1));
-  if (found.size() > kBatchMax) {
-    return error_at(Code::too_large, "the directory has over 4096 buckets with versioning", from);
-  }
-  for (const std::string& key : found) {
-    // This command may have erased the row, or put the other bucket of an exchange here.
-    DFS_VALUE(const BucketRow row, Rows(rows.table()).require<BucketRow>(key));
-    DFS_VALUE(const auto present, rows.get<BucketRow>(key));
-    DFS_VALUE(const auto versions, rows.first_keys(keys::with_u64(keys::kKeyVersion, row.ino), 1));
-    if (!versions.empty()) {
-      return error_at(Code::not_empty, "a bucket keeps versions; first delete them through S3",
-                      key.substr(1, key.size() - 2));
-    }
-    if (present && present->ino == row.ino) rows.erase<BucketRow>(key);
-    if (!to.empty()) rows.put(bucket_key(to) + key.substr(prefix.size()), row);
-  }
-  return {};
 }
 
 Result<BucketChanged> change_bucket(VersionedRows& rows, const ChangeBucket& request) {

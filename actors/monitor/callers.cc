@@ -58,6 +58,13 @@ Result<Requester> admit(Rows& rows, Requester who, const Caller& caller) {
   return who;
 }
 
+Result<void> act_for(VersionedRows& rows, const Caller& caller) {
+  const Caller plain{caller.named, caller.uid, caller.gid, caller.groups};
+  DFS_VALUE(Requester who, admit(rows, rows.requester(), rows.knows_open_files() ? caller : plain));
+  rows.act_as(std::move(who));
+  return {};
+}
+
 Result<OpenPermit> make_permit(Rows& rows, const Requester& who, MountId mount, Ino ino,
                                uint32_t rights) {
   if (mount == 0 || (who.admin && who.below.empty())) return OpenPermit();

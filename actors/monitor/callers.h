@@ -2,7 +2,7 @@
 // open, and which names its kernel took from the cache.
 #pragma once
 
-#include "actors/monitor/rows.h"
+#include "actors/monitor/versioned_rows.h"
 #include "messages/doors/inodes.h"
 
 namespace dfs {
@@ -10,6 +10,8 @@ namespace dfs {
 // Who asks, with the rights of the caller's permit. A permit that is not valid adds no rights.
 // `denied` as acting() in rights.h. `conflict` if a cached name leads elsewhere now.
 Result<Requester> admit(Rows& rows, Requester who, const Caller& caller);
+// The rest of the command is on behalf of the caller. Errors as above.
+Result<void> act_for(VersionedRows& rows, const Caller& caller);
 
 // The caller has checked that `who` may open the inode. The permit is empty if `who` needs none, or
 // if the session has ended.

@@ -1,5 +1,7 @@
 // Changes the tags or the object lock of a version.
+#include "actors/monitor/buckets_operations.h"
 #include "actors/monitor/key_versions.h"
+#include "actors/monitor/operations.h"
 #include "messages/reasons.h"
 
 namespace dfs {

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "actors/monitor/cluster_operations.h"
 #include "actors/monitor/operations.h"
 
 namespace dfs {

@@ -1,5 +1,6 @@
 // The keys of encrypted pools in the log.
-#include "actors/monitor/operations.h"
+#include "actors/monitor/secrets_operations.h"
+#include "actors/monitor/tree.h"
 
 namespace dfs {
 

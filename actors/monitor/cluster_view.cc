@@ -116,6 +116,11 @@ const PoolView* ClusterView::pool_named(const std::string& name) const {
   return found == map_.pools.end() ? nullptr : &*found;
 }
 
+const PoolView& ClusterView::pool_or_default(const std::string& name) const {
+  const PoolView* const named = name.empty() ? nullptr : pool_named(name);
+  return named != nullptr ? *named : pool(0);
+}
+
 bool ClusterView::is_up(NodeId id) const {
   const NodeView* view = node(id);
   return view != nullptr && view->state == NodeState::up;

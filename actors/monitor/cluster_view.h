@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "actors/monitor/recovery_rows.h"
-#include "actors/monitor/versioned_rows.h"
+#include "actors/monitor/rows.h"
 #include "messages/cluster.h"
 #include "messages/namespace.h"
 
@@ -40,6 +40,7 @@ class ClusterView {
   const PoolView& pool(PoolId id) const;  // the default one when there is none of that number
   const PoolView& pool_of(const GroupView& group) const { return pool(group.pool); }
   const PoolView* pool_named(const std::string& name) const;
+  const PoolView& pool_or_default(const std::string& name) const;
   bool is_up(NodeId id) const;
   // All a client needs to reach a group; nodes in `shun` are not flagged up.
   GroupRoute route(GroupId id, const std::vector<NodeId>& shun = {}) const;

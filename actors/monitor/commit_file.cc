@@ -2,6 +2,7 @@
 #include <map>
 #include <set>
 
+#include "actors/monitor/content_operations.h"
 #include "actors/monitor/file_target.h"
 #include "actors/monitor/holders.h"
 #include "actors/monitor/operations.h"

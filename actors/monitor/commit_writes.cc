@@ -2,9 +2,12 @@
 #include <algorithm>
 #include <set>
 
+#include "actors/monitor/callers.h"
+#include "actors/monitor/content_operations.h"
 #include "actors/monitor/file_target.h"
 #include "actors/monitor/inode_paths.h"
 #include "actors/monitor/mount_sessions.h"
+#include "actors/monitor/mounts_operations.h"
 #include "actors/monitor/nameless.h"
 #include "actors/monitor/operations.h"
 #include "actors/monitor/slice_tree.h"
@@ -322,7 +325,7 @@ CommitFile upload_in(const CommitWrites& request, const std::string& path) {
 
 Result<CommitWritesReply> commit_writes(VersionedRows& rows, const CommitWrites& request) {
   if (request.mount != 0) DFS_CHECK(session_of(rows, request.mount, rows.requester()));
-  DFS_CHECK(rows.act_for(request.as));
+  DFS_CHECK(act_for(rows, request.as));
   DFS_VALUE(const Located file, locate_content(rows, request.file, rows.requester(), kMayWrite));
   DFS_VALUE(const uint64_t fence, pass_locks(rows, request.under, {{file.path}}, 0));
   return ContentEdit(rows, request, file).run(fence);

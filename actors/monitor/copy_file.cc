@@ -1,11 +1,13 @@
 #include <algorithm>
 #include <span>
 
+#include "actors/monitor/content_operations.h"
 #include "actors/monitor/file_target.h"
 #include "actors/monitor/given.h"
+#include "actors/monitor/moments.h"
 #include "actors/monitor/operations.h"
+#include "actors/monitor/past_rows.h"
 #include "actors/monitor/read_ahead.h"
-#include "actors/monitor/reads.h"
 #include "actors/monitor/table_objects.h"
 #include "actors/monitor/under_locks.h"
 

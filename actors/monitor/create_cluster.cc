@@ -1,4 +1,5 @@
-#include "actors/monitor/operations.h"
+#include "actors/monitor/cluster_operations.h"
+#include "actors/monitor/recovery_rows.h"
 
 namespace dfs {
 

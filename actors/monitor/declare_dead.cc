@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "actors/monitor/content_operations.h"
 #include "actors/monitor/operations.h"
 
 namespace dfs {

@@ -1,5 +1,7 @@
 // Removes a key, or one of its versions.
+#include "actors/monitor/buckets_operations.h"
 #include "actors/monitor/key_versions.h"
+#include "actors/monitor/operations.h"
 #include "messages/reasons.h"
 
 namespace dfs {

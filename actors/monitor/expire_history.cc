@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "actors/monitor/fences.h"
-#include "actors/monitor/operations.h"
+#include "actors/monitor/history_operations.h"
 #include "actors/monitor/quotas.h"
 #include "actors/monitor/retention.h"
 #include "actors/monitor/snapshots.h"

@@ -2,11 +2,11 @@
 // and converts ranges at once, as POSIX demands.
 #include <algorithm>
 
+#include "actors/monitor/callers.h"
 #include "actors/monitor/inode_paths.h"
 #include "actors/monitor/mount_sessions.h"
+#include "actors/monitor/mounts_operations.h"
 #include "actors/monitor/nameless.h"
-#include "actors/monitor/operations.h"
-#include "actors/monitor/reads.h"
 #include "messages/reasons.h"
 
 namespace dfs {
@@ -55,7 +55,7 @@ Result<FileLockReply> set_file_lock(VersionedRows& rows, const SetFileLock& requ
   FileLock lock = request.lock;
   lock.closing = lock.closing && rows.knows_open_files();
   DFS_CHECK(session_of(rows, lock.mount, rows.requester()));
-  DFS_CHECK(rows.act_for(request.as));
+  DFS_CHECK(act_for(rows, request.as));
   FileLockReply reply;
   if (lock.mode != FileLockMode::none) {
     DFS_VALUE(reply, test_file_lock(rows, {request.ino, {}, lock}, rows.requester()));

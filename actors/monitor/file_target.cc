@@ -4,7 +4,6 @@
 
 #include "actors/monitor/fences.h"
 #include "actors/monitor/given.h"
-#include "actors/monitor/key_files.h"
 #include "actors/monitor/operations.h"
 #include "messages/reasons.h"
 
@@ -118,6 +117,18 @@ void take_content(InodeRow& file, FileContent content) {
   file.slices = std::move(content.slices);
   file.sliced = content.sliced;
   file.etag = std::move(content.etag);
+}
+
+Result<void> set_metadata(VersionedRows& rows, Ino ino, const Metadata& metadata) {
+  DFS_VALUE(const auto row, rows.get<XattrRow>(keys::xattrs(ino)));
+  std::vector<Xattr> all = row.value_or(XattrRow()).xattrs;
+  const auto is_old = [](const Xattr& xattr) { return xattr.name.starts_with(kMetadataPrefix); };
+  if (std::erase_if(all, is_old) == 0 && metadata.empty()) return {};
+  for (const auto& [name, value] : metadata) all.push_back({kMetadataPrefix + name, {value}});
+  std::sort(all.begin(), all.end(), [](const Xattr& a, const Xattr& b) { return a.name < b.name; });
+  if (const char* why = bad_xattrs(all)) return {Code::too_large, why};
+  replace_xattrs(rows, ino, std::move(all));
+  return {};
 }
 
 Result<void> drop_etag(VersionedRows& rows, Ino ino, InodeRow& file) {

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "actors/monitor/tree.h"
+#include "messages/doors/buckets.h"
 
 namespace dfs {
 
@@ -43,6 +44,8 @@ struct FileContent {
 FileContent content_in(const InodeRow& file);
 FileContent content_in(const CommitFile& request);
 void take_content(InodeRow& file, FileContent content);
+// Sets the metadata of S3. Leaves the other extended attributes as they are.
+Result<void> set_metadata(VersionedRows& rows, Ino ino, const Metadata& metadata);
 // The entity tag and the metadata of S3 end with the content that they describe.
 Result<void> drop_etag(VersionedRows& rows, Ino ino, InodeRow& file);
 

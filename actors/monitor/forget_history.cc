@@ -2,7 +2,11 @@
 
 #include "actors/monitor/forgetting.h"
 #include "actors/monitor/former_content.h"
-#include "actors/monitor/reads.h"
+#include "actors/monitor/history_operations.h"
+#include "actors/monitor/moments.h"
+#include "actors/monitor/past_rows.h"
+#include "actors/monitor/snapshots.h"
+#include "actors/monitor/tree.h"
 
 namespace dfs {
 

@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "actors/monitor/operations.h"
+#include "actors/monitor/content_operations.h"
 
 namespace dfs {
 

@@ -45,9 +45,4 @@ std::string to_forget(LogIndex index, Ino directory);
 
 }  // namespace keys
 
-// Operations (operations.h).
-Result<ForgetHistoryReply> forget_history(VersionedRows& rows, const ForgetHistory& request);
-Result<Pruned> forget_former(VersionedRows& rows, const ForgetFormer& request);
-Result<Yielded> yield_history(VersionedRows& rows, const YieldHistory& request);
-
 }  // namespace dfs

@@ -2,8 +2,6 @@
 
 #include <set>
 
-#include "actors/monitor/operations.h"
-
 namespace dfs {
 
 Result<LogIndex> last_end(VersionedRows& rows, const std::string& key) {

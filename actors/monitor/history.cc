@@ -1,7 +1,9 @@
 #include <algorithm>
 #include <functional>
 
-#include "actors/monitor/reads.h"
+#include "actors/monitor/history_operations.h"
+#include "actors/monitor/tree.h"
+#include "messages/links.h"
 
 namespace dfs {
 

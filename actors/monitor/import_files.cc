@@ -2,6 +2,7 @@
 #include <cstdio>
 
 #include "actors/monitor/operations.h"
+#include "actors/monitor/recovery_operations.h"
 #include "actors/monitor/slice_tree.h"
 
 namespace dfs {

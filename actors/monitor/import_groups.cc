@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "actors/monitor/holders.h"
-#include "actors/monitor/operations.h"
+#include "actors/monitor/recovery_operations.h"
 
 namespace dfs {
 

@@ -1,7 +1,8 @@
 // The operations that begin an incarnation, or find that the heads have lost theirs.
 #include "actors/monitor/incarnations.h"
 
-#include "actors/monitor/operations.h"
+#include "actors/monitor/mounts_operations.h"
+#include "actors/monitor/recovery_operations.h"
 
 namespace dfs {
 

@@ -1,9 +1,11 @@
-// Changes of names and attributes that begin at an inode (messages/doors/inodes.h). Most find the path
-// and then do what the request by path does.
+// Changes of names and attributes that begin at an inode (messages/doors/inodes.h). Most find the
+// path and then do what the request by path does.
 #include "actors/monitor/callers.h"
+#include "actors/monitor/content_operations.h"
 #include "actors/monitor/file_target.h"
 #include "actors/monitor/given.h"
 #include "actors/monitor/inode_paths.h"
+#include "actors/monitor/mounts_operations.h"
 #include "actors/monitor/nameless.h"
 #include "actors/monitor/names.h"
 #include "actors/monitor/operations.h"
@@ -166,7 +168,7 @@ bool only_drops_set_id(uint32_t mode, const InodeRow& inode) {
 }  // namespace
 
 Result<InodesChanged> make_inode(VersionedRows& rows, const MakeInode& request) {
-  DFS_CHECK(rows.act_for(request.as));
+  DFS_CHECK(act_for(rows, request.as));
   if (!rows.knows_open_files()) return make_named(rows, request);
   DFS_VALUE(InodesChanged reply,
             request.nameless ? make_nameless(rows, request) : make_named(rows, request));
@@ -177,7 +179,7 @@ Result<InodesChanged> make_inode(VersionedRows& rows, const MakeInode& request) 
 }
 
 Result<InodesChanged> add_name(VersionedRows& rows, const AddName& request) {
-  DFS_CHECK(rows.act_for(request.as));
+  DFS_CHECK(act_for(rows, request.as));
   const Requester& who = rows.requester();
   if (rows.knows_open_files()) {
     DFS_VALUE(const Located file, locate(rows, request.of, who));
@@ -204,7 +206,7 @@ Result<InodesChanged> add_name(VersionedRows& rows, const AddName& request) {
 }
 
 Result<InodesChanged> remove_name(VersionedRows& rows, const RemoveName& request) {
-  DFS_CHECK(rows.act_for(request.as));
+  DFS_CHECK(act_for(rows, request.as));
   DFS_VALUE(const Named name, taken_name(rows, request.at));
   if (name.place.is_directory() != request.directory) {
     return request.directory ? error_at(Code::not_directory, "not a directory", name.path)
@@ -215,7 +217,7 @@ Result<InodesChanged> remove_name(VersionedRows& rows, const RemoveName& request
 }
 
 Result<InodesChanged> move_name(VersionedRows& rows, const MoveName& request) {
-  DFS_CHECK(rows.act_for(request.as));
+  DFS_CHECK(act_for(rows, request.as));
   DFS_VALUE(const Named from, taken_name(rows, request.from));
   DFS_VALUE(const Named to, name_at(rows, request.to));
   if (request.exchange) {
@@ -241,7 +243,7 @@ Result<InodesChanged> move_name(VersionedRows& rows, const MoveName& request) {
 }
 
 Result<InodesChanged> change_inode(VersionedRows& rows, const ChangeInode& request) {
-  DFS_CHECK(rows.act_for(request.as));
+  DFS_CHECK(act_for(rows, request.as));
   const Requester& who = rows.requester();
   DFS_VALUE(Located found, locate_to_change(rows, request.at));
   InodeRow& inode = found.inode;
@@ -267,7 +269,7 @@ Result<InodesChanged> change_inode(VersionedRows& rows, const ChangeInode& reque
 }
 
 Result<InodesChanged> change_xattr(VersionedRows& rows, const ChangeXattr& request) {
-  DFS_CHECK(rows.act_for(request.as));
+  DFS_CHECK(act_for(rows, request.as));
   DFS_VALUE(const Located found, locate_to_change(rows, At{request.ino}));
   DFS_CHECK(apply_xattr(rows, found, found.path, request.xattr, request.action));
   return changed(rows, {found.ino});

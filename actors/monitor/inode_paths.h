@@ -1,5 +1,5 @@
-// From an inode to its path. Requests that begin at an inode (messages/doors/inodes.h) then follow the
-// same rules as all others: rights on the way, tickets for a directory, pools and events.
+// From an inode to its path. Requests that begin at an inode (messages/doors/inodes.h) then follow
+// the same rules as all others: rights on the way, tickets for a directory, pools and events.
 #pragma once
 
 #include <string>

@@ -3,8 +3,9 @@
 
 #include "actors/monitor/callers.h"
 #include "actors/monitor/inode_paths.h"
+#include "actors/monitor/mounts_operations.h"
+#include "actors/monitor/operations.h"
 #include "actors/monitor/quotas.h"
-#include "actors/monitor/reads.h"
 
 namespace dfs {
 

@@ -1,8 +1,7 @@
 // Who may become a storage node.
 #include <algorithm>
 
-#include "actors/monitor/monitor_state.h"
-#include "actors/monitor/operations.h"
+#include "actors/monitor/cluster_operations.h"
 
 namespace dfs {
 
@@ -116,7 +115,7 @@ Result<std::string> let_in(VersionedRows& rows, JoinRule rule, const std::string
   return by;
 }
 
-Result<JoinTokenList> Monitor::State::list_join_tokens(Rows& rows) const {
+Result<JoinTokenList> unspent_join_tokens(Rows& rows, int64_t now_ms) {
   auto cluster = rows.require<ClusterRow>(keys::cluster());
   if (!cluster) return cluster.error();
   auto tokens = all_tokens(rows);
@@ -125,27 +124,11 @@ Result<JoinTokenList> Monitor::State::list_join_tokens(Rows& rows) const {
   list.rule = cluster->join_rule;
   for (const Token& token : *tokens) {
     const JoinTokenRow& row = token.row;
-    if (is_spent(row, replica.time_ms())) continue;
+    if (is_spent(row, now_ms)) continue;
     list.tokens.push_back(
         {token.key.substr(1), row.created_ms, row.expires_ms, row.uses, row.used});
   }
-  const auto refused = [this](const char* reason) {
-    const auto found = reign.refusals.find(reason);
-    return found == reign.refusals.end() ? 0 : found->second;
-  };
-  list.refused_missing = refused(kTokenMissing);
-  list.refused_unknown = refused(kTokenUnknown);
-  list.refused_expired = refused(kTokenExpired);
-  list.refused_used = refused(kTokenUsed);
   return list;
-}
-
-void Monitor::State::count_refusal(const Result<Outcome>& outcome) {
-  if (!serving() || !outcome || outcome->type != Type::Error) return;
-  const auto error = decode<ErrorReply>(outcome->body);
-  if (!error) return;
-  const auto reason = error->cause.find("reason");
-  if (reason != error->cause.end()) ++reign.refusals[reason->second];
 }
 
 }  // namespace dfs

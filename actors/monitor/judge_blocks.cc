@@ -1,7 +1,9 @@
 // Which uploads live, and which blocks nobody will ever read.
 #include <algorithm>
 
-#include "actors/monitor/monitor_state.h"
+#include "actors/monitor/uploads.h"
+#include "messages/doors/buckets.h"
+#include "messages/doors/mounts.h"
 
 namespace dfs {
 
@@ -52,32 +54,47 @@ BlockVerdict verdict_of(const ObjectRow& object, const BlockName& block) {
 
 }  // namespace
 
-Result<RenewUploadsReply> Monitor::State::renew_uploads(Rows& rows, const RenewUploads& request,
-                                                        const Requester& who) {
-  if (!serving()) return not_serving();
+Result<RenewUploadsReply> UploadKeeper::renew(Rows& rows, const RenewUploads& request,
+                                              const Requester& who) {
+  if (!head_.service.serving()) return head_.service.not_serving();
   auto judge = Judge::of(rows);
   if (!judge) return judge.error();
   RenewUploadsReply reply{lease_ms(), {}, {}};
   for (size_t i = 0; i < request.objects.size(); ++i) {
     const ObjectId id = request.objects[i];
-    DFS_CHECK(check_upload_of(who, id, request.grants.empty() ? Blob() : request.grants[i]));
-    if (authenticates()) reply.grants.emplace_back();
+    DFS_CHECK(
+        grants_.check_upload_of(who, id, request.grants.empty() ? Blob() : request.grants[i]));
+    if (grants_.needed()) reply.grants.emplace_back();
     auto object = judge->find(id);
     if (!object) return object.error();
     if (*object && (*object)->state == ObjectState::live) continue;
-    if (*object || judge->settled(id) || !judge->handed_out(id) || reign.doomed.contains(id)) {
+    if (*object || judge->settled(id) || !judge->handed_out(id) || doomed_.contains(id)) {
       reply.lost.push_back(id);
-    } else if (!reign.leases.renew(id)) {
+    } else if (!leases_.renew(id)) {
       return Error{Code::busy, "too many uploads are under way; try again", {}, 1000};
-    } else if (authenticates()) {
-      reply.grants.back() = grant_for(id, BlockRight::write, who);
+    } else if (grants_.needed()) {
+      reply.grants.back() = grants_.make(id, BlockRight::write, who);
     }
   }
   return reply;
 }
 
-Result<JudgeBlocksReply> Monitor::State::judge_blocks(Rows& rows, const JudgeBlocks& request) {
-  if (!serving()) return not_serving();
+void UploadKeeper::applied(const Command& command) {
+  if (leases_.empty()) return;
+  if (command.type == Type::CommitFile) {
+    const auto commit = decode<CommitFile>(command.body);
+    if (commit) leases_.end(commit->layout.object);
+  } else if (command.type == Type::CommitWrites) {
+    const auto commit = decode<CommitWrites>(command.body);
+    if (commit && !commit->objects.empty()) leases_.end(commit->objects[0].layout.object);
+  } else if (command.type == Type::PutKey) {
+    const auto put = decode<PutKey>(command.body);
+    if (put && !put->stored.empty()) leases_.end(put->stored[0].layout.object);
+  }
+}
+
+Result<JudgeBlocksReply> UploadKeeper::judge_blocks(Rows& rows, const JudgeBlocks& request) {
+  if (!head_.service.serving()) return head_.service.not_serving();
   auto judge = Judge::of(rows);
   if (!judge) return judge.error();
   JudgeBlocksReply reply;
@@ -93,7 +110,7 @@ Result<JudgeBlocksReply> Monitor::State::judge_blocks(Rows& rows, const JudgeBlo
     } else if (block.object != 0 && judge->settled(block.object)) {
       verdict = {Verdict::dead, 0};
     } else if (request.node != 0 && judge->handed_out(block.object) && given_up(block.object)) {
-      reign.doomed.insert(block.object);
+      doomed_.insert(block.object);
     }
     reply.verdicts.push_back(verdict);
   }
@@ -102,47 +119,45 @@ Result<JudgeBlocksReply> Monitor::State::judge_blocks(Rows& rows, const JudgeBlo
 }
 
 // Of an object that is no content: whether no upload can be under way.
-bool Monitor::State::given_up(ObjectId object) const {
+bool UploadKeeper::given_up(ObjectId object) const {
   const auto still_ours = [&](const ObjectRange& range) {
     return object >= range.first && object - range.first < range.count;
   };
-  return reign.leases.complete() && !reign.leases.holds(object) && !still_ours(reign.ids) &&
-         !still_ours(reign.next_ids);
+  return leases_.complete() && !leases_.holds(object) && !still_ours(ids_) &&
+         !still_ours(next_ids_);
 }
 
-void Monitor::State::declare_dead() {
-  if (stopping || !serving() || reign.declaring || reign.doomed.empty()) return;
+void UploadKeeper::declare_dead() {
+  if (!head_.works() || declaring_ || doomed_.empty()) return;
   DeclareDead command;
-  for (auto object = reign.doomed.begin();
-       object != reign.doomed.end() && command.objects.size() < kDeclaredAtOnce; ++object) {
+  for (auto object = doomed_.begin();
+       object != doomed_.end() && command.objects.size() < kDeclaredAtOnce; ++object) {
     command.objects.push_back(*object);
   }
-  reign.declaring = true;
-  propose(command, [this, objects = command.objects](const Result<Outcome>& outcome) {
-    reign.declaring = false;
-    for (const ObjectId object : objects) reign.doomed.erase(object);
-    if (!outcome) return command_failed("DeclareDead", outcome.error());
+  declaring_ = true;
+  head_.service.propose(command, [this, objects = command.objects](const Result<Outcome>& outcome) {
+    declaring_ = false;
+    for (const ObjectId object : objects) doomed_.erase(object);
+    if (!outcome) return head_.command_failed("DeclareDead", outcome.error());
     declare_dead();
   });
 }
 
-uint32_t Monitor::State::lease_ms() const {
-  return static_cast<uint32_t>(settings.upload_lease / std::chrono::milliseconds(1));
+uint32_t UploadKeeper::lease_ms() const {
+  return static_cast<uint32_t>(head_.settings.upload_lease / std::chrono::milliseconds(1));
 }
 
-void Monitor::State::tick_leases() {
-  reign.leases.tick();
-  reign.lease_timer = bus.after(settings.upload_lease / kLeaseTicks, [this] { tick_leases(); });
+void UploadKeeper::tick_leases() {
+  leases_.tick();
+  timer_.set(head_.settings.upload_lease / kLeaseTicks, [this] { tick_leases(); });
 }
 
-// The lowest object that is, or may become, an upload under way: no object below it that is not
-// content will ever be. 0: too early to tell.
-ObjectId Monitor::State::lowest_upload(Rows& rows) {
-  if (!reign.leases.complete()) return 0;
+ObjectId UploadKeeper::lowest_upload(Rows& rows) const {
+  if (!leases_.complete()) return 0;
   auto cluster = rows.require<ClusterRow>(keys::cluster());
   if (!cluster) return 0;
-  ObjectId lowest = std::min(cluster->next_object, reign.leases.first().value_or(UINT64_MAX));
-  for (const ObjectRange& range : {reign.ids, reign.next_ids}) {
+  ObjectId lowest = std::min(cluster->next_object, leases_.first().value_or(UINT64_MAX));
+  for (const ObjectRange& range : {ids_, next_ids_}) {
     if (range.count > 0) lowest = std::min(lowest, range.first);
   }
   return lowest;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/monitor/operations.h"
 #include "messages/crypto/hashes.h"
 #include "messages/reasons.h"
 
@@ -120,18 +121,6 @@ Result<Metadata> metadata_of(Rows& rows, Ino ino) {
     if (name.starts_with(prefix)) metadata[name.substr(prefix.size())] = value.bytes;
   }
   return metadata;
-}
-
-Result<void> set_metadata(VersionedRows& rows, Ino ino, const Metadata& metadata) {
-  DFS_VALUE(const auto row, rows.get<XattrRow>(keys::xattrs(ino)));
-  std::vector<Xattr> all = row.value_or(XattrRow()).xattrs;
-  const auto is_old = [](const Xattr& xattr) { return xattr.name.starts_with(kMetadataPrefix); };
-  if (std::erase_if(all, is_old) == 0 && metadata.empty()) return {};
-  for (const auto& [name, value] : metadata) all.push_back({kMetadataPrefix + name, {value}});
-  std::sort(all.begin(), all.end(), [](const Xattr& a, const Xattr& b) { return a.name < b.name; });
-  if (const char* why = bad_xattrs(all)) return {Code::too_large, why};
-  replace_xattrs(rows, ino, std::move(all));
-  return {};
 }
 
 Result<Ino> make_key_directory(VersionedRows& rows, const std::string& path) {

@@ -25,8 +25,6 @@ Result<void> check_conditions(const KeyConditions& conditions, const std::option
 Result<void> check_encrypts(Rows& rows, const KeyName& name);
 
 Result<Metadata> metadata_of(Rows& rows, Ino ino);
-// Leaves the other extended attributes as they are.
-Result<void> set_metadata(VersionedRows& rows, Ino ino, const Metadata& metadata);
 
 // Makes the directory and those above it.
 Result<Ino> make_key_directory(VersionedRows& rows, const std::string& path);

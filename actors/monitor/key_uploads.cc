@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <charconv>
 
+#include "actors/monitor/buckets_operations.h"
 #include "actors/monitor/key_page.h"
+#include "actors/monitor/operations.h"
 #include "actors/monitor/read_ahead.h"
 #include "messages/reasons.h"
 

@@ -1,5 +1,5 @@
+#include "actors/monitor/operations.h"
 #include "actors/monitor/read_ahead.h"
-#include "actors/monitor/reads.h"
 
 namespace dfs {
 

@@ -1,6 +1,7 @@
 // Lists the keys and versions of a bucket.
 #include <algorithm>
 
+#include "actors/monitor/buckets_operations.h"
 #include "actors/monitor/key_page.h"
 #include "actors/monitor/key_uploads.h"
 #include "actors/monitor/key_versions.h"

@@ -1,6 +1,6 @@
+#include "actors/monitor/content_operations.h"
 #include "actors/monitor/file_target.h"
 #include "actors/monitor/given.h"
-#include "actors/monitor/operations.h"
 
 namespace dfs {
 

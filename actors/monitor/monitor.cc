@@ -81,6 +81,47 @@ constexpr Duration kJustStarted = std::chrono::minutes(10);
 
 }  // namespace
 
+Monitor::State::Reign::Reign(State& state)
+    : create_timer(state.bus),
+      regrouping(
+          state.leadership, [this] { return uploads.any(); },
+          [this](const Result<Outcome>& outcome) {
+            outcome ? uploads.retry_waiting_plans() : uploads.refuse_waiting_plans(outcome.error());
+          }),
+      nodes(state.leadership, state.members, state.grants, regrouping,
+            {[this, &state] {
+               upkeep.turn_grant_key();
+               state.watch_ailments();
+             },
+             [this] {
+               if (repairs) repairs->give_up_nodes();
+             }}),
+      space(state.leadership),
+      uploads(state.leadership, state.grants, state.pool_keys, state.machine.lock(), regrouping,
+              space),
+      mounts(state.leadership),
+      upkeep(state.leadership, uploads, mounts),
+      denials(state.leadership) {}
+
+void Monitor::State::Reign::stop() {
+  announcer.reset();
+  repairs.reset();
+  space.stop();
+  archiving.reset();
+  create_timer.cancel();
+  regrouping.stop();
+  nodes.stop();
+  uploads.stop();
+  mounts.stop();
+  upkeep.stop();
+  denials.stop();
+}
+
+void Monitor::State::Reign::refuse_waiting(const Error& error) {
+  uploads.refuse_waiting_plans(error);
+  space.refuse_waiting(error);
+}
+
 Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings settings_)
     : Service(bus_, replica, table_),
       bus(bus_),
@@ -92,8 +133,15 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
       calls(bus_),
       finder(bus_, calls, replica,
              {settings.broker, settings.other_brokers, settings.refused_as_clone}),
-      ticket_checker(bus_, calls, settings.ticket_trust) {
-  calls.set_pass([this] { return own_pass(); });
+      ticket_checker(bus_, calls, settings.ticket_trust),
+      grants(bus_, replica, cluster(), settings.grant_lasts),
+      pool_keys(table_, cluster(), settings.key_of_keys, settings.random_bytes),
+      questions(replica, cluster(), machine.ways(), grants, pool_keys),
+      head_start({bus_, disk_, table_, calls, finder, settings, identity, machinery_of(settings),
+                  [this] { report_ready({}); }}),
+      leadership{bus_, calls, table_, replica, *this, cluster(), members, settings, stopping} {
+  reign.emplace(*this);
+  calls.set_pass([this] { return grants.make(0, BlockRight::inside, superuser()).bytes; });
   ticket_checker.use_clock([this] { return replica.time_ms(); });
   machine.listen([this](const MonitorMachine::Change& change) { applied(change); });
   if (settings.lock) {
@@ -113,33 +161,17 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
   replica.watch(std::move(watcher));
 }
 
-Monitor::State::~State() {
-  cancel_timers();
-}
-
-void Monitor::State::cancel_timers() {
-  bus.cancel(reign.check_timer);
-  bus.cancel(reign.regroup_timer);
-  bus.cancel(reign.prune_timer);
-  bus.cancel(reign.trim.timer);
-  bus.cancel(reign.expiry.timer);
-  bus.cancel(reign.forgetting.timer);
-  bus.cancel(reign.counting.timer);
-  bus.cancel(reign.former.timer);
-  bus.cancel(reign.space.timer);
-  bus.cancel(reign.space.patience);
-  bus.cancel(reign.space.yield_timer);
-  bus.cancel(reign.lease_timer);
-  bus.cancel(reign.mount_timer);
-  bus.cancel(reign.after_mounts.timer);
-  bus.cancel(reign.denials_timer);
-}
-
 void Monitor::State::start(std::function<void(Result<void>)> done) {
   started = bus.now();
   ready = std::move(done);
   if (Result<void> good = check(settings); !good) return report_ready(std::move(good));
   scope.spawn(begin());
+}
+
+Task<void> Monitor::State::begin() {
+  const Result<void> known = DFS_AWAIT(head_start.begin());
+  if (!known) co_return report_ready(known);
+  open();
 }
 
 void Monitor::State::report_ready(Result<void> outcome) {
@@ -149,6 +181,7 @@ void Monitor::State::report_ready(Result<void> outcome) {
 void Monitor::State::open() {
   bus.set_address("monitor/" + std::to_string(identity.member));
   begun = true;
+  const bool founder = head_start.founds();
   replica.open(identity, bus.endpoint(), settings.broker, founder, [this](Result<void> outcome) {
     if (!outcome) return report_ready(std::move(outcome));
     opened = true;
@@ -164,7 +197,7 @@ void Monitor::State::open() {
     announcer->begin("monitor-replica");
     if (lock) lock->start([](const Result<void>&) {});
     // A founder is ready when there is something to serve.
-    if (!founder || cluster().exists()) report_ready({});
+    if (!head_start.founds() || cluster().exists()) report_ready({});
   });
 }
 
@@ -172,19 +205,18 @@ void Monitor::State::lead() {
   if (stopping || leading) return;
   leading = true;
   ++reigns;
-  reign = Reign();
-  reign.clones = std::make_unique<NodeClones>(bus, calls, members, settings.down_after);
+  reign.emplace(*this);
   cluster().exists() ? serve() : create_cluster();
 }
 
 // The first leader of a new cluster does this; should it end before, the next one.
 void Monitor::State::create_cluster() {
-  const CreateCluster command = new_cluster(identity.cluster, rebuilds, settings);
+  const CreateCluster command = new_cluster(identity.cluster, head_start.rebuilds(), settings);
   propose(command, [this, command](const Result<Outcome>& outcome) {
     if (!outcome) {
-      command_failed("CreateCluster", outcome.error());
+      leadership.command_failed("CreateCluster", outcome.error());
       report_ready(outcome.error());
-      reign.check_timer = bus.after(kCreateAgain, [this] { create_cluster(); });
+      reign->create_timer.set(kCreateAgain, [this] { create_cluster(); });
       return;
     }
     bus.log(
@@ -196,24 +228,20 @@ void Monitor::State::create_cluster() {
 
 void Monitor::State::serve() {
   const bool just_started = bus.now() - started < kJustStarted;
-  reign.archiving = std::make_unique<Archiving>(Archiving::World{
-      bus, disk, calls, replica, *this, cluster(), settings, identity, just_started});
-  members.begin(bus.now());
-  reign.last_check = bus.now();
-  tick_leases();
-  tick_mounts();
-  prune_orphans();
-  trim_events();
-  expire_history();
-  count_quotas();
-  forget_former();
+  reign->archiving = std::make_unique<Archiving>(
+      Archiving::World{bus, disk, calls, replica, *this, cluster(), settings, identity,
+                       machinery_of(settings), just_started});
+  reign->nodes.begin();
+  reign->uploads.begin();
+  reign->mounts.begin();
+  reign->upkeep.begin();
   if (!cluster().rebuilding()) begin_work();
-  publish_map();
+  reign->nodes.publish_map();
   if (leader_event) publish_event(*leader_event);
-  reign.announcer = std::make_unique<Announcer>(bus, settings.heartbeat_period);
-  if (!superseded) reign.announcer->begin("monitor", replica.term());
-  reign.check_timer = bus.after(settings.check_interval, [this] { check_nodes(); });
-  scope.spawn(forget_beginning());
+  reign->announcer = std::make_unique<Announcer>(bus, settings.heartbeat_period);
+  if (!superseded) reign->announcer->begin("monitor", replica.term());
+  reign->nodes.check_later();
+  scope.spawn(head_start.forget_beginning());
   if (!lock) return report_ready({});
   lock->lead();
   // Whoever reads "ready" may end the process, and relies on the first password.
@@ -222,51 +250,36 @@ void Monitor::State::serve() {
 
 // What presumes that the cluster knows its groups and objects.
 void Monitor::State::begin_work() {
-  reign.archiving->begin_work();
-  reserve_objects();
-  regroup_soon();
-  forget_objects();
+  reign->archiving->begin_work();
+  reign->uploads.reserve_objects();
+  reign->regrouping.soon();
+  reign->upkeep.forget_objects();
   begin_repairs();
-  yield_history();
-  reign.freeing =
-      std::make_unique<Freeing>(bus, calls, table, cluster(), [this] { return replica.time_ms(); });
-  reign.freeing->begin();
+  reign->space.begin();
 }
 
 void Monitor::State::follow() {
   if (!std::exchange(leading, false)) return;
   ++reigns;
-  cancel_timers();
-  refuse_waiting_plans(not_serving());
-  refuse_waiting_for_space(not_serving());
+  reign->refuse_waiting(not_serving());
   if (lock) lock->follow();
-  reign = Reign();
+  reign->stop();
+  reign.emplace(*this);
 }
 
 void Monitor::State::stop(std::function<void()> stopped) {
   stopping = true;
   announcer.reset();
-  reign.announcer.reset();
-  reign.repairs.reset();
-  reign.freeing.reset();
-  reign.archiving.reset();
-  restorer.reset();
-  cancel_timers();
-  scope.clear();
+  reign->stop();
+  scope.clear();  // first: a flow may wait inside the restorer
+  head_start.stop();
   finder.stop();
   const Error error{Code::stopping, "the monitor is shutting down"};
-  refuse_waiting_plans(error);
-  refuse_waiting_for_space(error);
+  reign->refuse_waiting(error);
   report_ready(error);
   if (lock) lock->stop([] {});
   if (!begun) return stopped();
   replica.close(std::move(stopped));
-}
-
-void Monitor::State::command_failed(const char* name, const Error& error) {
-  if (stopping) return;
-  bus.log(Level::error, "the monitor's log took no command",
-          {{"command", name}, {"error", error.describe()}});
 }
 
 Monitor::Monitor(Bus& bus, Disk& disk, Table& table, MonitorSettings settings)
@@ -289,7 +302,7 @@ void Monitor::observe(const std::string& topic, Envelope envelope) {
     if (const auto mark = reply_as<HeadsMark>(envelope)) state_->heard(*mark);
     return;
   }
-  if (topic.starts_with(kHeartbeatTopic)) state_->heartbeat(envelope);
+  if (topic.starts_with(kHeartbeatTopic)) state_->reign->nodes.heartbeat(envelope);
   if (topic.starts_with(kCountsTopic)) state_->counts.heard(envelope, state_->bus.now());
   if (topic == kTicketsTopic) state_->ticket_checker.observe(envelope);
 }

@@ -1,69 +1,31 @@
 #include "actors/monitor/monitor_machine.h"
 
-#include <algorithm>
+#include <utility>
 
 #include "actors/lock/rows.h"
 #include "actors/monitor/former_homes.h"
 #include "actors/monitor/monitor.h"
 #include "actors/monitor/operation_table.h"
+#include "actors/monitor/versioned_rows.h"
+#include "actors/replica/perform.h"
 
 namespace dfs {
 
 namespace {
-
-// One command on its way through its operation.
-struct Work {
-  const Command& command;
-  Table& table;
-  Batch& batch;
-  const ClusterView& cluster;
-  const lock::LockMachine* lock;
-  std::vector<Event> events;
-};
-
-template <Message Request, Fielded Reply>
-Outcome perform(Result<Reply> (*operation)(VersionedRows&, const Request&), Work& work) {
-  VersionedRows rows(work.table, work.command, work.cluster.voters(), work.lock,
-                     work.cluster.level());
-  return dfs::perform(operation, work.command, rows, work.batch, work.events);
-}
-
-Outcome dispatch_command(Work& work) {
-  const Type type = work.command.type;
-  Outcome outcome;
-  const auto apply = [&](auto operation) { outcome = perform(operation, work); };
-  if (find_operation(kRequests, type, apply) || find_operation(kCommands, type, apply)) {
-    return outcome;
-  }
-  return not_understood(work.command);
-}
 
 bool is_of_cluster(std::string_view key) {
   return key == keys::cluster() || key == keys::heads() || key == keys::rebuild() ||
          key[0] == keys::kNode || key[0] == keys::kPool;
 }
 
-// These add to the tree. All else may move a directory, or change who may search it.
-bool leaves_directories(Type type) {
-  switch (type) {
-    case Type::MakeDir:
-    case Type::CommitFile:
-    case Type::CommitFiles:
-    case Type::CopyFile:
-    case Type::CopyFiles:
-    case Type::MakeLink:
-    case Type::SetXattr:
-    case Type::MakeInode:
-    case Type::CommitWrites:
-    case Type::SetFileLock:
-    case Type::ReserveObjects:
-      return true;
-    default:
-      return false;
-  }
-}
-
 }  // namespace
+
+archive::Machinery machinery_of(const MonitorSettings& settings) {
+  ReplicaSettings replica = settings.replica;
+  replica.directory = settings.directory;
+  return {[](Table& table) { return std::make_unique<MonitorMachine>(table); }, replica,
+          settings.directory + "/snapshots"};
+}
 
 MonitorMachine::MonitorMachine(Table& table) : table_(table), lock_rows_(table, kLockRows) {}
 
@@ -74,14 +36,13 @@ Result<bool> knows_users(Table& table) {
 }
 
 bool MonitorMachine::knows(Type type) const {
-  const auto found = [](auto) {};
-  return find_operation(kRequests, type, found) || find_operation(kCommands, type, found) ||
-         lock_.knows(type);
+  return entry_row(type) != nullptr || lock_.knows(type);
 }
 
 uint32_t MonitorMachine::level_of(Type type) const {
   if (lock_.knows(type)) return lock_.level_of(type);
-  return std::max(level_in(kRequests, type), level_in(kCommands, type));
+  if (const OperationRow* const row = entry_row(type)) return row->level;
+  return request_row(type) != nullptr ? 1 : 0;
 }
 
 Outcome MonitorMachine::apply_for_lock(const Command& command, Batch& batch) {
@@ -94,21 +55,24 @@ Outcome MonitorMachine::apply_for_lock(const Command& command, Batch& batch) {
 
 Outcome MonitorMachine::apply(const Command& command, Table& table, Batch& batch) {
   if (lock_.knows(command.type)) return apply_for_lock(command, batch);
+  events_.clear();
+  const OperationRow* const row = entry_row(command.type);
+  if (row == nullptr) return not_understood(command);
   const size_t before = batch.changes().size();
-  Work work{command, table, batch, cluster_, &lock_, {}};
-  Outcome outcome = dispatch_command(work);
+  VersionedRows rows(table, command, cluster_.voters(), &lock_, cluster_.level());
+  Outcome outcome = row->apply(command, rows, batch, events_);
   for (size_t i = before; i < batch.changes().size() && !cluster_changed_; ++i) {
     const auto& [key, value] = batch.changes()[i];
     cluster_changed_ = is_of_cluster(key);
     if (key[0] == keys::kGroup && value) groups_changed_.emplace_back(read_u32(key, 1), *value);
   }
-  events_ = std::move(work.events);
   return outcome;
 }
 
 void MonitorMachine::applied(const Command& command, const Outcome& outcome) {
   if (lock_.knows(command.type)) return lock_.applied(command, outcome);
-  if (!leaves_directories(command.type)) ways_.forget();
+  const OperationRow* const operation = entry_row(command.type);
+  if (operation == nullptr || !operation->has(kLeavesDirectories)) ways_.forget();
   const Epoch epoch = cluster_.map().epoch;
   // A group may change with every commit; to load all of them each time would take too long.
   for (const auto& [group, value] : std::exchange(groups_changed_, {})) {

@@ -1,13 +1,15 @@
-// The state machine of the heads: hands each committed command to its operation (operations.h) and
-// tells its owner what came of it. Users and locks are in the same log and table, with a machine of
-// their own (../lock/lock_machine.h).
+// The state machine of the heads: hands each committed command to its operation and tells its owner
+// what came of it (operation_table.cc). Users and locks are in the same log and table, with a
+// machine of their own (../lock/lock_machine.h).
 #pragma once
 
 #include <functional>
 #include <vector>
 
+#include "actors/archive/checker.h"
 #include "actors/lock/lock_machine.h"
 #include "actors/monitor/cluster_view.h"
+#include "actors/monitor/settings.h"
 #include "actors/monitor/ways.h"
 #include "actors/replica/section.h"
 #include "actors/replica/state_machine.h"
@@ -56,5 +58,8 @@ class MonitorMachine : public StateMachine {
   std::vector<Event> events_;  // of the command that was applied last
   Listener listener_;
 };
+
+// What the archive needs to replay the log of a monitor with these settings.
+archive::Machinery machinery_of(const MonitorSettings& settings);
 
 }  // namespace dfs

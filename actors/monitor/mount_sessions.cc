@@ -2,10 +2,9 @@
 
 #include "actors/monitor/callers.h"
 #include "actors/monitor/inode_paths.h"
+#include "actors/monitor/mounts_operations.h"
 #include "actors/monitor/nameless.h"
 #include "actors/monitor/names.h"
-#include "actors/monitor/operations.h"
-#include "actors/monitor/reads.h"
 #include "messages/reasons.h"
 
 namespace dfs {

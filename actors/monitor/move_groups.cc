@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <set>
 
+#include "actors/monitor/cluster_operations.h"
 #include "actors/monitor/holders.h"
 #include "actors/monitor/moves.h"
 #include "actors/monitor/operations.h"

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 
+#include "actors/monitor/callers.h"
 #include "actors/monitor/former_content.h"
 #include "actors/monitor/inode_paths.h"
 #include "actors/monitor/mount_sessions.h"
+#include "actors/monitor/mounts_operations.h"
 #include "actors/monitor/operations.h"
 #include "actors/monitor/past_rows.h"
 #include "actors/monitor/quotas.h"
@@ -128,7 +130,7 @@ Result<void> charge_nameless(VersionedRows& rows, Ino ino, int64_t bytes) {
 
 Result<MountChanged> keep_file(VersionedRows& rows, const KeepFile& request) {
   DFS_CHECK(session_of(rows, request.mount, rows.requester()));
-  DFS_CHECK(rows.act_for(request.as));
+  DFS_CHECK(act_for(rows, request.as));
   DFS_VALUE(const auto inode, rows.get<InodeRow>(keys::inode(request.ino)));
   if (inode && inode->links > 0) {
     const Result<Located> file = locate(rows, At{request.ino}, rows.requester());

@@ -1,4 +1,4 @@
-#include "actors/monitor/operations.h"
+#include "actors/monitor/cluster_operations.h"
 
 namespace dfs {
 

@@ -1,6 +1,7 @@
 #include <set>
 
-#include "actors/monitor/reads.h"
+#include "actors/monitor/content_operations.h"
+#include "actors/monitor/tree.h"
 
 namespace dfs {
 

@@ -1,4 +1,7 @@
+#include "actors/monitor/buckets_operations.h"
 #include "actors/monitor/key_versions.h"
+#include "actors/monitor/mounts_operations.h"
+#include "actors/monitor/operations.h"
 
 namespace dfs {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "actors/monitor/snapshots.h"
+#include "actors/monitor/rights.h"
 
 namespace dfs {
 
@@ -29,6 +29,13 @@ std::string end_of_neighbours(std::string_view key, size_t count) {
   std::string end(1, key[0]);
   append_u64(end, read_u64(key, 1) + count);
   return end;
+}
+
+// Whether a snapshot keeps `path` as it was after that log entry.
+Result<bool> is_in_snapshot(Rows& rows, LogIndex index, const std::string& path) {
+  auto row = rows.get<SnapshotRow>(keys::snapshot(index));
+  if (!row) return row.error();
+  return *row && !(*row)->deleted && is_within(path, (*row)->path);
 }
 
 }  // namespace

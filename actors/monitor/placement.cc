@@ -8,7 +8,7 @@ namespace dfs {
 
 namespace {
 
-struct Node {
+struct PlacedNode {
   PlacementNode is;
   double fair = 0;        // copies it should hold
   double fair_heads = 0;  // chains it should head
@@ -16,7 +16,7 @@ struct Node {
   int heads = 0;
 };
 
-struct Group {
+struct PlacedGroup {
   GroupId id = 0;
   size_t width = 0;             // members it can have
   bool free = false;            // it may change
@@ -52,7 +52,7 @@ class Placement {
     pairs_.assign(nodes_.size(), std::vector<int>(nodes_.size()));
     for (const GroupView& view : groups) {
       const size_t wanted = widths.at(view.pool < widths.size() ? view.pool : 0);
-      Group& group = groups_.emplace_back();
+      PlacedGroup& group = groups_.emplace_back();
       group.id = view.group;
       group.width = std::min(wanted, static_cast<size_t>(usable));
       group.free = view.used != (which == PlacementOf::unused);
@@ -62,7 +62,7 @@ class Placement {
   }
 
   std::vector<GroupMembers> decide(const std::vector<GroupView>& before) {
-    for (Group& group : groups_) {
+    for (PlacedGroup& group : groups_) {
       if (!group.free || which_ == PlacementOf::uneven) continue;
       if (which_ == PlacementOf::wanting) replace_members(group);
       while (group.members.size() < group.width && add_member(group)) {
@@ -85,15 +85,15 @@ class Placement {
 
  private:
   // Takes over a member that the group has; an unusable one only where the group is in use.
-  void keep(Group& group, bool used, NodeId id) {
+  void keep(PlacedGroup& group, bool used, NodeId id) {
     const auto found = std::find_if(nodes_.begin(), nodes_.end(),
-                                    [&](const Node& node) { return node.is.node == id; });
+                                    [&](const PlacedNode& node) { return node.is.node == id; });
     if (found == nodes_.end()) return;
     if (!used && (!found->is.usable || group.members.size() >= group.width)) return;
     insert(group, static_cast<size_t>(found - nodes_.begin()));
   }
 
-  void insert(Group& group, size_t node) {
+  void insert(PlacedGroup& group, size_t node) {
     for (const size_t other : group.members) {
       ++pairs_[node][other];
       ++pairs_[other][node];
@@ -103,7 +103,7 @@ class Placement {
     if (group.members.size() == 1) ++nodes_[node].heads;
   }
 
-  void exchange(Group& group, size_t out, size_t in) {
+  void exchange(PlacedGroup& group, size_t out, size_t in) {
     for (size_t& member : group.members) {
       if (member == out) continue;
       --pairs_[out][member];
@@ -124,20 +124,20 @@ class Placement {
   // larger than all groups is cut, and the others take over the rest.
   void set_fair_shares() {
     double all = 0;
-    for (const Group& group : groups_) all += static_cast<double>(group.width);
+    for (const PlacedGroup& group : groups_) all += static_cast<double>(group.width);
     double copies = all;
     const double most = static_cast<double>(groups_.size());
-    std::vector<Node*> open;
-    for (Node& node : nodes_) {
+    std::vector<PlacedNode*> open;
+    for (PlacedNode& node : nodes_) {
       if (node.is.usable) open.push_back(&node);
     }
     while (!open.empty()) {
       double capacity = 0;
-      for (const Node* node : open) capacity += weight(*node);
+      for (const PlacedNode* node : open) capacity += weight(*node);
       bool cut = false;
-      std::vector<Node*> rest;
+      std::vector<PlacedNode*> rest;
       double given = 0;
-      for (Node* node : open) {
+      for (PlacedNode* node : open) {
         node->fair = copies * weight(*node) / capacity;
         if (node->fair >= most) {
           node->fair = most;
@@ -151,16 +151,16 @@ class Placement {
       copies -= given;
       open = std::move(rest);
     }
-    for (Node& node : nodes_) {
+    for (PlacedNode& node : nodes_) {
       if (all > 0) node.fair_heads = node.fair * most / all;
     }
   }
 
-  static double weight(const Node& node) {
+  static double weight(const PlacedNode& node) {
     return static_cast<double>(std::max<uint64_t>(node.is.capacity, 1));
   }
 
-  Shared shared(const Group& group, size_t node, std::optional<size_t> without = {}) const {
+  Shared shared(const PlacedGroup& group, size_t node, std::optional<size_t> without = {}) const {
     Shared sum;
     const PlacementNode& its = nodes_[node].is;
     for (const size_t member : group.members) {
@@ -172,7 +172,7 @@ class Placement {
     return sum;
   }
 
-  int pairs_with(const Group& group, size_t node, std::optional<size_t> without = {}) const {
+  int pairs_with(const PlacedGroup& group, size_t node, std::optional<size_t> without = {}) const {
     int pairs = 0;
     for (const size_t member : group.members) {
       if (member != without) pairs += pairs_[node][member];
@@ -183,7 +183,8 @@ class Placement {
   // The emptiest node that fits, beside the group's members or in place of `without`. Nodes about
   // equally full are told apart by how rarely they meet the group's members, so that the work of
   // replacing any node is shared by all others.
-  std::optional<size_t> best_node(const Group& group, std::optional<size_t> without = {}) const {
+  std::optional<size_t> best_node(const PlacedGroup& group,
+                                  std::optional<size_t> without = {}) const {
     struct Choice {
       Shared shared;
       int filled;  // in eighths of the fair share
@@ -194,7 +195,7 @@ class Placement {
     std::optional<Choice> best;
     std::optional<size_t> chosen;
     for (size_t i = 0; i < nodes_.size(); ++i) {
-      const Node& node = nodes_[i];
+      const PlacedNode& node = nodes_[i];
       if (!node.is.usable || group.has(i)) continue;
       const int filled = static_cast<int>(node.copies * 8 / std::max(node.fair, 1.0));
       const Choice choice{shared(group, i, without), filled, pairs_with(group, i, without),
@@ -206,14 +207,14 @@ class Placement {
     return chosen;
   }
 
-  bool add_member(Group& group) {
+  bool add_member(PlacedGroup& group) {
     const std::optional<size_t> chosen = best_node(group);
     if (chosen) insert(group, *chosen);
     return chosen.has_value();
   }
 
   // The new one takes the old one's place in the chain.
-  void replace_members(Group& group) {
+  void replace_members(PlacedGroup& group) {
     for (const size_t member : std::vector<size_t>(group.members)) {
       if (!nodes_[member].is.to_be_emptied) continue;
       if (const std::optional<size_t> chosen = best_node(group, member)) {
@@ -224,7 +225,7 @@ class Placement {
 
   // Groups that came to share a host or a rack when there was no other choice part when there is.
   void part_domains() {
-    for (Group& group : groups_) {
+    for (PlacedGroup& group : groups_) {
       if (!group.free) continue;
       for (const size_t member : std::vector<size_t>(group.members)) {
         const Shared now = shared(group, member);
@@ -258,9 +259,9 @@ class Placement {
 
   // Moves a copy of the group in which `in` meets the others most rarely.
   bool move_copy(size_t out, size_t in) {
-    Group* best = nullptr;
+    PlacedGroup* best = nullptr;
     int least = 0;
-    for (Group& group : groups_) {
+    for (PlacedGroup& group : groups_) {
       if (!group.free || !group.has(out) || group.has(in)) continue;
       if (shared(group, in, out) > shared(group, out)) continue;
       const int pairs = pairs_with(group, in, out) - pairs_with(group, out, out);
@@ -280,7 +281,7 @@ class Placement {
     bool moved = true;
     while (moved) {
       moved = false;
-      for (Group& group : groups_) {
+      for (PlacedGroup& group : groups_) {
         if (!group.free || group.members.size() < 2) continue;
         const auto least =
             std::min_element(group.members.begin(), group.members.end(),
@@ -296,8 +297,8 @@ class Placement {
   }
 
   const PlacementOf which_;
-  std::vector<Node> nodes_;
-  std::vector<Group> groups_;
+  std::vector<PlacedNode> nodes_;
+  std::vector<PlacedGroup> groups_;
   std::vector<std::vector<int>> pairs_;  // groups in which two nodes meet
 };
 

@@ -1,6 +1,9 @@
 // Gives content to a key or to a part: an upload, a copy, or joined parts.
+#include "actors/monitor/buckets_operations.h"
+#include "actors/monitor/content_operations.h"
 #include "actors/monitor/key_uploads.h"
 #include "actors/monitor/key_versions.h"
+#include "actors/monitor/operations.h"
 #include "actors/monitor/quotas.h"
 #include "actors/monitor/slice_tree.h"
 #include "messages/encoding/crc32c.h"

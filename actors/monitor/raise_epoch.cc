@@ -1,6 +1,6 @@
 #include <algorithm>
 
-#include "actors/monitor/operations.h"
+#include "actors/monitor/recovery_operations.h"
 
 namespace dfs {
 

@@ -1,7 +1,9 @@
 #include <algorithm>
 
 #include "actors/monitor/audiences.h"
-#include "actors/monitor/reads.h"
+#include "actors/monitor/history_operations.h"
+#include "actors/monitor/past_rows.h"
+#include "actors/monitor/tree.h"
 #include "actors/replica/event_rows.h"
 
 namespace dfs {

@@ -2,7 +2,8 @@
 
 #include "actors/monitor/callers.h"
 #include "actors/monitor/inode_paths.h"
-#include "actors/monitor/reads.h"
+#include "actors/monitor/mounts_operations.h"
+#include "actors/monitor/operations.h"
 #include "actors/monitor/slice_tree.h"
 #include "messages/key_wrap.h"
 

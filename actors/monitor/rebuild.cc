@@ -20,7 +20,7 @@ bool changes_users_or_locks(Type type) {
 // Why the cluster takes no changes; empty if it does.
 std::string Monitor::State::recovery_text() const {
   if (cluster().recovery() == Recovery::outdated ||
-      (reign.archiving && reign.archiving->is_outdated())) {
+      (reign->archiving && reign->archiving->is_outdated())) {
     return "the heads run on an old copy of their data: the storage nodes know later changes. Stop "
            "all heads, start one with: dfsd head --restore " +
            identity.cluster + ", and run: dfsctl restore-heads";
@@ -46,23 +46,21 @@ Error Monitor::State::recovery_refusal() const {
 
 // A cluster that does not know yet what it has must not change files, nodes or groups.
 bool Monitor::State::is_refused_for_rebuild(const Envelope& envelope) {
-  const RequestRule* const rule = rule_of(envelope.header.type);
-  if (rule == nullptr || rule->while_rebuilding) return false;
   if (!cluster().rebuilding()) return is_refused_as_doubtful(envelope);
   refuse(envelope, recovery_refusal());
   return true;
 }
 
 bool Monitor::State::is_refused_for_old_copy(const Envelope& envelope) {
-  return reign.archiving && changes_users_or_locks(envelope.header.type) &&
+  return reign->archiving && changes_users_or_locks(envelope.header.type) &&
          is_refused_as_doubtful(envelope);
 }
 
 // The data of this leader is an old copy, or no node has said yet that it is not.
 bool Monitor::State::is_refused_as_doubtful(const Envelope& envelope) {
-  if (reign.archiving->is_outdated()) {
+  if (reign->archiving->is_outdated()) {
     refuse(envelope, recovery_refusal());
-  } else if (reign.archiving->awaits_nodes()) {
+  } else if (reign->archiving->awaits_nodes()) {
     refuse(envelope, {Code::unavailable, "this head waits for a storage node; ask again", {}, 20});
   } else {
     return false;
@@ -84,22 +82,12 @@ Result<std::string> Monitor::State::missing_text(Rows& rows) const {
          " blocks since the restore; dfsctl restore-heads lists them";
 }
 
-// A node that outlived the heads still has their map, and takes none that is older.
-void Monitor::State::outgrow(Epoch known) {
-  if (!serving() || cluster().recovery() != Recovery::rebuild || reign.raising) return;
-  if (known < cluster().map().epoch) return;
-  reign.raising = true;
-  propose(RaiseEpoch{known}, [this](const Result<Outcome>& outcome) {
-    reign.raising = false;
-    if (!outcome) command_failed("RaiseEpoch", outcome.error());
-  });
-}
-
-Result<RebuildStatus> Monitor::State::rebuild_status(Rows& rows) const {
+Result<RebuildStatus> Monitor::State::rebuild_status(Rows& rows, const GetRebuild&,
+                                                     const Requester&) const {
   auto row = rows.get<RebuildRow>(keys::rebuild());
   if (!row) return row.error();
   const RebuildRow rebuild = row->value_or(RebuildRow());
-  const size_t archives = reign.archiving ? reign.archiving->nodes_with_archive() : 0;
+  const size_t archives = reign->archiving ? reign->archiving->nodes_with_archive() : 0;
   return RebuildStatus{rebuild.active && rebuild.kind == Recovery::rebuild,
                        cluster().map().cluster,
                        rebuild.groups,

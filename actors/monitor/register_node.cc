@@ -1,13 +1,15 @@
 #include <algorithm>
 #include <optional>
 
+#include "actors/monitor/cluster_operations.h"
 #include "actors/monitor/operations.h"
+#include "actors/monitor/recovery_rows.h"
 
 namespace dfs {
 
 namespace {
 
-Error removed_for_good(NodeId node) {
+Error node_was_removed(NodeId node) {
   return Error{Code::denied,
                "this was storage/" + std::to_string(node) +
                    ", which was removed from the cluster for good; to use the machine again, start "
@@ -65,7 +67,7 @@ Result<NodeId> number_of(VersionedRows& rows, const RegisterNode& request, NodeR
   auto known = rows.get<NodeUuidRow>(keys::node_uuid(uuid));
   if (!known) return known.error();
   if (*known) {
-    if ((*known)->removed) return removed_for_good((*known)->node);
+    if ((*known)->removed) return node_was_removed((*known)->node);
     auto node = rows.require<NodeRow>(keys::node((*known)->node));
     if (!node) return node.error();
     row = std::move(*node);

@@ -1,8 +1,8 @@
 #include <algorithm>
 
+#include "actors/monitor/cluster_operations.h"
 #include "actors/monitor/groups_of.h"
 #include "actors/monitor/operations.h"
-#include "actors/monitor/reads.h"
 
 namespace dfs {
 

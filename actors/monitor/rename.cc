@@ -1,6 +1,6 @@
 #include <algorithm>
 
-#include "actors/monitor/buckets.h"
+#include "actors/monitor/bucket_rows.h"
 #include "actors/monitor/fences.h"
 #include "actors/monitor/former_homes.h"
 #include "actors/monitor/names.h"

@@ -1,6 +1,5 @@
 #include "actors/monitor/monitor_state.h"
-#include "actors/monitor/reads.h"
-#include "actors/replica/event_rows.h"
+#include "actors/monitor/mounts_operations.h"
 
 namespace dfs {
 
@@ -13,11 +12,6 @@ struct GroupName {
   std::string group;
   DFS_FIELDS(group)
 };
-
-bool is_for_any_head(Type type) {
-  const RequestRule* const rule = rule_of(type);
-  return rule != nullptr && rule->answered_by == AnsweredBy::any_head;
-}
 
 }  // namespace
 
@@ -34,7 +28,7 @@ void Monitor::State::receive(Envelope& envelope) {
   if (type == Type::ArchiveFiles || type == Type::ArchiveBytes || type == Type::ArchiveChanged) {
     return;  // an answer that came too late
   }
-  if (restorer && !begun) return restorer->receive(envelope);
+  if (head_start.restorer() != nullptr && !begun) return head_start.restorer()->receive(envelope);
   if (!is_of_own_incarnation(envelope)) return;
   if (lock && Lock::is_addressed(envelope)) {
     if (!is_refused_for_old_copy(envelope)) lock->receive(std::move(envelope));
@@ -43,15 +37,19 @@ void Monitor::State::receive(Envelope& envelope) {
   if (stopping) {
     return refuse(envelope, Error{Code::stopping, "the monitor is shutting down; ask again"});
   }
-  if (!serving() && !is_for_any_head(type) && !reads_locally(envelope)) {
+  const OperationRow* const row = request_row(type);
+  const bool is_for_any_head = row != nullptr && row->has(kAnyHead);
+  if (!serving() && !is_for_any_head && !reads_locally(envelope)) {
     return refuse(envelope, not_serving());
   }
-  if (!is_let_in(envelope)) return;
-  if (serving() && is_refused_for_rebuild(envelope)) return;
-  const auto hand_over = [&]<class... Row>(const Row&...) {
-    return dispatch<typename Row::Command...>(*this, envelope);
-  };
-  const Result<void> understood = std::apply(hand_over, kRequests);
+  if (row == nullptr) {
+    const std::string number = std::to_string(static_cast<int>(type));
+    return refuse(envelope,
+                  Error{Code::unsupported, "message type " + number + " is not understood here"});
+  }
+  if (!is_let_in(envelope, *row)) return;
+  if (serving() && !row->has(kWhileRebuilding) && is_refused_for_rebuild(envelope)) return;
+  const Result<void> understood = row->serve(*this, envelope);
   if (!understood) refuse(envelope, understood.error());
 }
 
@@ -65,99 +63,39 @@ void Monitor::State::receive_consensus(const Envelope& envelope) {
           {{"from", envelope.header.from}, {"its", name->group}, {"own", identity.cluster}});
 }
 
-void Monitor::State::on(const Envelope& envelope, const Stat& request) {
-  read(envelope, request, [this, who = asker](Rows&, const Stat& asked) {
-    WalkedRows now(table, machine.ways());
-    return answer_at(now, asked.at, asked.path, replica.applied(),
-                     [&](Rows& then) { return stat(then, asked, who); });
-  });
+void Monitor::State::change_with(const Envelope& envelope, Type type, std::string body) {
+  propose_for(
+      envelope, type, std::move(body),
+      [this](const Envelope& origin, const Result<Outcome>& outcome) { answer(origin, outcome); });
 }
 
-void Monitor::State::on(const Envelope& envelope, const List& request) {
-  read(envelope, request, [this, who = asker](Rows&, const List& asked) {
-    WalkedRows now(table, machine.ways());
-    return answer_at(now, asked.at, asked.path, replica.applied(),
-                     [&](Rows& then) { return list(then, asked, who); });
-  });
+void Monitor::State::on(const Envelope& envelope, const Join& request) {
+  reign->nodes.join(envelope, request);
 }
 
-void Monitor::State::on(const Envelope& envelope, const ResolvePath& request) {
-  read(envelope, request, [this, who = asker](Rows& rows, const ResolvePath& asked) {
-    return answer_at(rows, asked.at, asked.path, replica.applied(),
-                     [&](Rows& then) { return resolve_path(then, asked, who); });
-  });
+void Monitor::State::on(const Envelope& envelope, const PlanFile& request) {
+  reign->uploads.plan(envelope, request, asker);
 }
 
-void Monitor::State::on(const Envelope& envelope, const GetXattrs& request) {
-  read(envelope, request, [this, who = asker](Rows&, const GetXattrs& asked) {
-    WalkedRows now(table, machine.ways());
-    return answer_at(now, asked.at, asked.path, replica.applied(),
-                     [&](Rows& then) { return get_xattrs(then, asked, who); });
-  });
-}
-
-void Monitor::State::on(const Envelope& envelope, const GetHistory& request) {
-  read(envelope, request, [this, who = asker](Rows& rows, const GetHistory& asked) {
-    return answer_at(rows, asked.at, asked.path, replica.applied(),
-                     [&](Rows& then) { return history(rows, then, asked, who); });
-  });
-}
-
-void Monitor::State::on(const Envelope& envelope, const OpenFile& request) {
-  read(envelope, request, [this, who = asker](Rows& rows, const OpenFile& asked) {
-    WalkedRows now(table, machine.ways());
-    auto reply = answer_at(now, asked.at, asked.path, replica.applied(),
-                           [&](Rows& then) { return open_file(then, cluster(), asked, who); });
-    if (!reply) return reply;
-    const Result<void> opened = reply->info.sliced ? open_sliced(rows, asked, who, *reply)
-                                                   : unwrap_content(rows, asked.path, *reply);
-    if (!opened) return Result<OpenFileReply>(opened.error());
-    reply->grant = grant_for(reply->info.object, BlockRight::read, who);
-    return reply;
-  });
-}
-
-void Monitor::State::on(const Envelope& envelope, const GetMap& request) {
-  read(envelope, request,
-       [this](Rows&, const GetMap&) { return Result<ClusterMap>(cluster().map()); });
-}
-
-void Monitor::State::on(const Envelope& envelope, const GetStatus& request) {
-  read(envelope, request, [this](Rows& rows, const GetStatus&) { return status(rows); });
-}
-
-void Monitor::State::on(const Envelope& envelope, const ReadEvents& request) {
-  read(envelope, request, [this](Rows& rows, const ReadEvents& asked) {
-    return read_events(rows, replica.applied(), asked);
-  });
-}
-
-void Monitor::State::on(const Envelope& envelope, const ReadChanges& request) {
-  read(envelope, request, [this, who = asker](Rows& rows, const ReadChanges& asked) {
-    return read_changes(rows, replica.applied(), asked, who);
-  });
-}
-
-void Monitor::State::on(const Envelope& envelope, const FindEntry& request) {
-  read(envelope, request, [this](Rows& rows, const FindEntry& asked) {
-    return find_entry(rows, replica.applied(), asked);
-  });
-}
-
-// Linearizable like any read: a leader that was deposed without its knowledge renews nothing.
 void Monitor::State::on(const Envelope& envelope, const RenewUploads& request) {
   read(envelope, request, [this, who = asker](Rows& rows, const RenewUploads& asked) {
-    return renew_uploads(rows, asked, who);
+    return reign->uploads.renew(rows, asked, who);
   });
 }
 
-void Monitor::State::on(const Envelope& envelope, const ListTasks& request) {
-  read(envelope, request, [this](Rows&, const ListTasks&) { return list_tasks(); });
+void Monitor::State::on(const Envelope& envelope, const GetSpace&) {
+  reign->space.tell_report(envelope);
 }
 
-void Monitor::State::on(const Envelope& envelope, const ListJoinTokens& request) {
-  read(envelope, request,
-       [this](Rows& rows, const ListJoinTokens&) { return list_join_tokens(rows); });
+Result<RoomReply> Monitor::State::room(Rows& rows, const GetRoom& request, const Requester& who) {
+  RoomReply raw;
+  for (const NodeView& node : cluster().map().nodes) {
+    if (node.state != NodeState::up) continue;
+    const Heartbeat* const heartbeat = members.last(node.node);
+    raw.bytes += heartbeat != nullptr ? heartbeat->total_bytes : 0;
+    raw.bytes_free += members.free_bytes(node.node).value_or(0);
+  }
+  return get_room(rows, request, who, raw, replica.status());
 }
 
 // Agents are in no log, and whoever leads has heard the same of them as any other head.
@@ -184,16 +122,6 @@ void Monitor::State::on(const Envelope& envelope, const ShowFence& request) {
     change(envelope);
   }
 }
-void Monitor::State::on(const Envelope& envelope, const CommitFile& request) {
-  if (!has_fence(envelope, request.path, request.fence, request.fence_proof)) return;
-  const ObjectId object = request.layout.object;
-  if (object != 0) {
-    const Result<void> theirs = check_upload_of(asker, object, request.grant);
-    if (!theirs) return refuse(envelope, theirs.error());
-  }
-  commit(envelope, request);
-}
-
 void Monitor::State::on(const Envelope& envelope, const CommitFiles& request) {
   for (const SmallFile& file : request.files) {
     if (!has_fence(envelope, file.path, request.fence, request.fence_proof)) return;
@@ -212,23 +140,18 @@ void Monitor::State::on(const Envelope& envelope, const CopyFiles& request) {
   change(envelope);
 }
 
+// Whatever a directory says, what happened is forgotten after the setting of the heads.
 void Monitor::State::on(const Envelope& envelope, const SetAttributes& request) {
-  const Result<void> possible = check_retention(request);
-  possible ? change(envelope) : refuse(envelope, possible.error());
-}
-void Monitor::State::on(const Envelope& envelope, const ListSnapshots& request) {
-  read(envelope, request, [this, who = asker](Rows& rows, const ListSnapshots& asked) {
-    return list_snapshots(rows, asked, replica.applied(), who);
-  });
-}
-void Monitor::State::on(const Envelope& envelope, const ListQuotas& request) {
-  read(envelope, request, [who = asker](Rows& rows, const ListQuotas& asked) {
-    return list_quotas(rows, asked, who);
-  });
-}
-
-void Monitor::State::on(const Envelope& envelope, const GetRebuild& request) {
-  read(envelope, request, [this](Rows& rows, const GetRebuild&) { return rebuild_status(rows); });
+  const auto most =
+      static_cast<uint64_t>(settings.history_retention / std::chrono::milliseconds(1));
+  if (!request.set_retention || request.retention_ms <= most) return change(envelope);
+  const std::string seconds = std::to_string(most / 1000);
+  refuse(envelope,
+         Error{Code::invalid,
+               "the heads keep what was for " + seconds +
+                   " s, and a directory cannot have it kept for longer; raise their setting "
+                   "history-retention first",
+               {{"path", request.path}, {"limit_ms", std::to_string(most)}}});
 }
 
 void Monitor::State::on(const Envelope& envelope, const Ping& request) {

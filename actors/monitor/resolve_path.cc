@@ -1,6 +1,6 @@
 #include <algorithm>
 
-#include "actors/monitor/reads.h"
+#include "actors/monitor/operations.h"
 
 namespace dfs {
 

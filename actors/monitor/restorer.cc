@@ -9,6 +9,7 @@
 #include "actors/monitor/new_incarnation.h"
 #include "messages/crypto/hashes.h"
 #include "messages/reasons.h"
+#include "messages/users.h"
 
 namespace dfs {
 
@@ -60,11 +61,12 @@ Result<void> check_no_restore_began(Disk& disk, const std::string& directory) {
 }
 
 Restorer::Restorer(Bus& bus, Disk& disk, Table& table, Calls& calls,
-                   const MonitorSettings& settings, std::string uuid)
+                   const MonitorSettings& settings, archive::Machinery machinery, std::string uuid)
     : bus_(bus),
       table_(table),
       calls_(calls),
       settings_(settings),
+      machinery_(std::move(machinery)),
       uuid_(std::move(uuid)),
       tools_{bus, disk, key_of_archive(settings.archive.secret), settings.random_bytes,
              settings.restore} {}
@@ -109,7 +111,7 @@ Task<Identity> Restorer::serve() {
 
 // Nothing after a dry run.
 Task<Result<std::optional<Identity>>> Restorer::attempt(RestoreHeads request) {
-  const archive::Machinery machinery = machinery_of(settings_);
+  const archive::Machinery machinery = machinery_;
   const std::shared_ptr<Table> table(&table_, [](Table*) {});
   const auto replay = std::make_shared<Replay>(table, machinery.make_machine, machinery.replica);
   archive::Recoverer::Sources sources{{}, settings_.restore_from, lineage_of};

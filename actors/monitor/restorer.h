@@ -5,9 +5,10 @@
 #include <map>
 #include <optional>
 
+#include "actors/archive/checker.h"
 #include "actors/archive/recoverer.h"
 #include "actors/monitor/cluster_view.h"
-#include "actors/monitor/monitor.h"
+#include "actors/monitor/settings.h"
 #include "broker/announcer.h"
 
 namespace dfs {
@@ -19,7 +20,7 @@ class Restorer {
  public:
   // `uuid`: for the new identity of the directory.
   Restorer(Bus& bus, Disk& disk, Table& table, Calls& calls, const MonitorSettings& settings,
-           std::string uuid);
+           archive::Machinery machinery, std::string uuid);
 
   // Checks the directory and the backup, and returns the id of the cluster.
   Task<Result<std::string>> prepare();
@@ -45,6 +46,7 @@ class Restorer {
   Table& table_;
   Calls& calls_;
   const MonitorSettings& settings_;
+  const archive::Machinery machinery_;
   const std::string uuid_;
   archive::Tools tools_;
   std::map<std::string, NodeReport> reports_;  // by uuid and key

@@ -30,34 +30,6 @@ Result<std::vector<std::string>> some_keys(Rows& rows, const std::string& from,
 
 }  // namespace
 
-Result<void> note_retention(VersionedRows& rows, Ino directory, uint64_t retention_ms) {
-  auto kept = rows.get<KeptRow>(keys::kept());
-  if (!kept) return kept.error();
-  // All that is kept is judged anew.
-  if (*kept && !(*kept)->content_mark.bytes.empty()) {
-    (*kept)->content_mark.bytes.clear();
-    rows.put(keys::kept(), **kept);
-  }
-  const std::string key = keys::retention(directory);
-  if (retention_ms == 0) {
-    rows.erase<RetentionTimeRow>(key);
-    return {};
-  }
-  bool full = false;
-  const std::string prefix(1, keys::kRetention);
-  const auto others = some_keys(rows, prefix, after_prefix(prefix), kRetentionsMax, full);
-  if (!others) return others.error();
-  const bool known = std::find(others->begin(), others->end(), key) != others->end();
-  if (others->size() == kRetentionsMax && !known) {
-    return Error{Code::too_large,
-                 "there are " + std::to_string(kRetentionsMax) +
-                     " directories with a retention, which is the most that there may be",
-                 {{"limit", std::to_string(kRetentionsMax)}}};
-  }
-  rows.put(key, RetentionTimeRow{static_cast<int64_t>(retention_ms)});
-  return {};
-}
-
 Result<std::optional<int64_t>> shortest_retention(Rows& rows) {
   std::optional<int64_t> shortest;
   std::optional<Error> failed;

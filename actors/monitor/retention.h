@@ -17,10 +17,6 @@
 
 namespace dfs {
 
-inline constexpr size_t kRetentionsMax = 1000;  // directories that have one
-
-// The directory has a retention from now on, or none any more; its inode says which.
-Result<void> note_retention(VersionedRows& rows, Ino directory, uint64_t retention_ms);
 // The shortest of all; nothing when no directory has one.
 Result<std::optional<int64_t>> shortest_retention(Rows& rows);
 

@@ -207,7 +207,8 @@ struct ClusterRow {
   ObjectId next_object = 0;  // below it every id is reserved by some leader
   JoinRule join_rule = JoinRule::open;
   Authentication authentication = Authentication::off;
-  // That heads sign block grants with, or two (messages/crypto/grant.h); empty without authentication.
+  // That heads sign block grants with, or two (messages/crypto/grant.h); empty without
+  // authentication.
   Blob grant_key;
   // While the key changes, when the next step is due, by the clock of whoever leads; else 0. First
   // the other key is used, then the one before is dropped.

@@ -1,12 +1,14 @@
+#include <algorithm>
 #include <cstdio>
 
 #include "actors/monitor/given.h"
 #include "actors/monitor/operations.h"
-#include "actors/monitor/retention.h"
 
 namespace dfs {
 
 namespace {
+
+constexpr size_t kRetentionsMax = 1000;  // directories that have one
 
 Result<void> set_pool_of(VersionedRows& rows, const SetAttributes& request, InodeRow& inode) {
   if (!rows.requester().admin) {
@@ -28,6 +30,34 @@ Result<void> set_pool_of(VersionedRows& rows, const SetAttributes& request, Inod
     }
   }
   inode.pool = request.pool;
+  return {};
+}
+
+// The directory has a retention from now on, or none any more; its inode says which.
+Result<void> note_retention(VersionedRows& rows, Ino directory, uint64_t retention_ms) {
+  auto kept = rows.get<KeptRow>(keys::kept());
+  if (!kept) return kept.error();
+  // All that is kept is judged anew.
+  if (*kept && !(*kept)->content_mark.bytes.empty()) {
+    (*kept)->content_mark.bytes.clear();
+    rows.put(keys::kept(), **kept);
+  }
+  const std::string key = keys::retention(directory);
+  if (retention_ms == 0) {
+    rows.erase<RetentionTimeRow>(key);
+    return {};
+  }
+  const std::string prefix(1, keys::kRetention);
+  const auto others = rows.first_keys(prefix, kRetentionsMax);
+  if (!others) return others.error();
+  const bool known = std::find(others->begin(), others->end(), key) != others->end();
+  if (others->size() == kRetentionsMax && !known) {
+    return Error{Code::too_large,
+                 "there are " + std::to_string(kRetentionsMax) +
+                     " directories with a retention, which is the most that there may be",
+                 {{"limit", std::to_string(kRetentionsMax)}}};
+  }
+  rows.put(key, RetentionTimeRow{static_cast<int64_t>(retention_ms)});
   return {};
 }
 

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "actors/monitor/cluster_operations.h"
 #include "actors/monitor/holders.h"
 #include "actors/monitor/operations.h"
 

@@ -1,3 +1,4 @@
+#include "actors/monitor/cluster_operations.h"
 #include "actors/monitor/operations.h"
 
 namespace dfs {

@@ -1,6 +1,8 @@
 #include <algorithm>
 
+#include "actors/monitor/cluster_operations.h"
 #include "actors/monitor/operations.h"
+#include "actors/monitor/secrets_operations.h"
 
 namespace dfs {
 

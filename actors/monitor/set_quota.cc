@@ -1,6 +1,5 @@
 #include "actors/monitor/operations.h"
 #include "actors/monitor/quotas.h"
-#include "actors/monitor/reads.h"
 
 namespace dfs {
 

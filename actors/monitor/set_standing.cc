@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "actors/monitor/cluster_operations.h"
 #include "actors/monitor/groups_of.h"
 #include "actors/monitor/moves.h"
 #include "actors/monitor/operations.h"

@@ -1,7 +1,7 @@
 #include <charconv>
 
+#include "actors/monitor/cluster_operations.h"
 #include "actors/monitor/holders.h"
-#include "actors/monitor/operations.h"
 
 namespace dfs {
 

@@ -14,14 +14,6 @@ Slice cut_slice(const Slice& slice, uint64_t from, uint64_t until) {
 
 }  // namespace
 
-uint64_t data_bytes(const std::vector<Slice>& slices) {
-  uint64_t bytes = 0;
-  for (const Slice& slice : slices) {
-    bytes += is_index(slice.object) ? slice.object_offset : slice.length;
-  }
-  return bytes;
-}
-
 Result<bool> visit_slices(Rows& rows, const std::vector<Slice>& root, uint64_t from, uint64_t until,
                           const VisitSlice& visit) {
   for (const Slice& slice : root) {

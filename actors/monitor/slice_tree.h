@@ -13,9 +13,6 @@ namespace dfs {
 inline constexpr size_t kRootSlicesMax = 16;
 inline constexpr size_t kIndexSlicesMax = 32;
 
-// The bytes that are in no hole.
-uint64_t data_bytes(const std::vector<Slice>& slices);
-
 // Calls `visit` with each slice of data between the offsets, in order and cut to them, until it
 // returns false. Returns false then.
 using VisitSlice = std::function<Result<bool>(const Slice&)>;

@@ -1,7 +1,8 @@
 #include "actors/monitor/snapshots.h"
 
+#include "actors/monitor/history_operations.h"
+#include "actors/monitor/moments.h"
 #include "actors/monitor/operations.h"
-#include "actors/monitor/reads.h"
 #include "messages/reasons.h"
 
 namespace dfs {
@@ -9,22 +10,6 @@ namespace dfs {
 namespace {
 
 constexpr size_t kSnapshotsPage = 100;  // of a list; a path may have 4096 bytes
-
-Error no_such_snapshot(const std::string& name) {
-  return Error{
-      Code::not_found,
-      "there is no snapshot " + shown(name) + "; dfsctl snapshot list tells which there are",
-      {{"snapshot", name}}};
-}
-
-Result<Snapshot> find_snapshot(Rows& rows, const std::string& name) {
-  auto named = rows.get<SnapshotNameRow>(keys::snapshot_name(name));
-  if (!named) return named.error();
-  if (!*named) return no_such_snapshot(name);
-  auto row = rows.require<SnapshotRow>(keys::snapshot((*named)->index));
-  if (!row) return row.error();
-  return Snapshot{(*named)->index, std::move(*row)};
-}
 
 Result<size_t> count_snapshots(Rows& rows) {
   size_t count = 0;
@@ -139,24 +124,6 @@ Result<SnapshotList> list_snapshots(Rows& rows, const ListSnapshots& request, Lo
     }
   }
   return list;
-}
-
-Result<Moment> moment_in_log(Rows& rows, const Moment& at, const std::string& path) {
-  if (at.snapshot.empty()) return at;
-  const auto snapshot = find_snapshot(rows, at.snapshot);
-  if (!snapshot) return snapshot.error();
-  const std::string& top = snapshot->row.path;
-  if (is_within(path, top)) return Moment{snapshot->index, 0, {}};
-  return Error{Code::invalid,
-               "the snapshot " + shown(at.snapshot) + " is of " + shown(top) + ", and " +
-                   shown(path) + " is not in it",
-               {{"snapshot", at.snapshot}, {"path", path}, {"at", top}}};
-}
-
-Result<bool> is_in_snapshot(Rows& rows, LogIndex index, const std::string& path) {
-  auto row = rows.get<SnapshotRow>(keys::snapshot(index));
-  if (!row) return row.error();
-  return *row && !(*row)->deleted && is_within(path, (*row)->path);
 }
 
 }  // namespace dfs

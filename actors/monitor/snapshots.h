@@ -8,20 +8,10 @@
 #include <string>
 #include <vector>
 
+#include "actors/monitor/moments.h"
 #include "actors/monitor/versioned_rows.h"
 
 namespace dfs {
-
-struct Snapshot {
-  LogIndex index = 0;
-  SnapshotRow row;
-};
-
-// `at` with the log entry of the snapshot that it names, if it names one. `not_found` when there is
-// none, `invalid` when `path` is not in it.
-Result<Moment> moment_in_log(Rows& rows, const Moment& at, const std::string& path);
-// Whether a snapshot keeps `path` as it was after that log entry.
-Result<bool> is_in_snapshot(Rows& rows, LogIndex index, const std::string& path);
 
 // Which former values snapshots need.
 class Pins {

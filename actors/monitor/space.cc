@@ -1,16 +1,17 @@
-// What takes the nodes' space, and how it comes back: questions, what the leader does by itself
-// when it is short, and what a writer is told then.
+#include "actors/monitor/space.h"
+
 #include <algorithm>
 #include <cstdio>
 
-#include "actors/monitor/monitor_state.h"
+#include "actors/monitor/commands.h"
+#include "actors/monitor/sweep.h"
 #include "actors/monitor/tree.h"
 
 namespace dfs {
 
 namespace {
 
-constexpr size_t kRowsAtOnce = 1000;
+constexpr size_t kRowsCounted = 1000;
 constexpr Duration kCountPause = std::chrono::milliseconds(5);
 constexpr int kRest = 20;  // times as long as a count takes it is good enough, while the log grows
 constexpr Duration kPatience = std::chrono::seconds(2);  // then the last count must do
@@ -63,112 +64,121 @@ std::vector<Help> help_in(const SpaceReport& report, bool admin) {
 
 }  // namespace
 
-void Monitor::State::on(const Envelope& envelope, const ForgetHistory&) {
-  change(envelope);
+void SpaceKeeper::begin() {
+  yield_history();
+  freeing_ = std::make_unique<Freeing>(head_.bus, head_.calls, head_.table, head_.cluster,
+                                       [this] { return head_.replica.time_ms(); });
+  freeing_->begin();
 }
 
-void Monitor::State::on(const Envelope& envelope, const GetSpace&) {
-  with_space(envelope, [this](const Envelope& asked) {
-    answer_with(asked, Result<SpaceReport>(reign.space.report));
+void SpaceKeeper::stop() {
+  stop_freeing();
+  count_timer_.cancel();
+  patience_.cancel();
+  yield_timer_.cancel();
+}
+
+void SpaceKeeper::tell_report(const Envelope& envelope) {
+  with_count(envelope, [this](const Envelope& asked) {
+    head_.service.answer_with(asked, Result<SpaceReport>(report_));
   });
 }
 
 // Has `answer` answer the request when there is a count of now, or after a while with the last one.
-void Monitor::State::with_space(const Envelope& envelope, SpaceAnswer answer) {
-  Space& space = reign.space;
+void SpaceKeeper::with_count(const Envelope& envelope, Answerer answer) {
   Envelope asked = origin_of(envelope);
-  const bool same = space.report.index == replica.applied();
-  if (space.report.index != 0 && (same || bus.now() - space.counted < kRest * space.took))
+  const bool same = report_.index == head_.replica.applied();
+  if (report_.index != 0 && (same || head_.bus.now() - counted_ < kRest * took_)) {
     return answer(asked);
-  space.waiting.emplace_back(std::move(asked), std::move(answer));
-  if (space.patience == 0) {
-    space.patience = bus.after(kPatience, [this] {
-      reign.space.patience = 0;
-      if (reign.space.report.index != 0) tell_space();
+  }
+  waiting_.emplace_back(std::move(asked), std::move(answer));
+  if (!patience_.is_set()) {
+    patience_.set(kPatience, [this] {
+      if (report_.index != 0) answer_waiting();
     });
   }
-  if (space.count) return;
-  space.count = std::make_unique<SpaceCount>(table);
-  space.index = replica.applied();
-  space.time_ms = replica.time_ms();
-  space.began = bus.now();
-  count_space();
+  if (count_) return;
+  count_ = std::make_unique<SpaceCount>(head_.table);
+  index_ = head_.replica.applied();
+  time_ms_ = head_.replica.time_ms();
+  began_ = head_.bus.now();
+  go_on_counting();
 }
 
-void Monitor::State::count_space() {
-  Space& space = reign.space;
-  const Result<bool> done = space.count->go_on(kRowsAtOnce);
+void SpaceKeeper::go_on_counting() {
+  const Result<bool> done = count_->go_on(kRowsCounted);
   if (done && !*done) {
-    space.timer = bus.after(kCountPause, [this] { count_space(); });
+    count_timer_.set(kCountPause, [this] { go_on_counting(); });
     return;
   }
   if (done) {
-    space.report = space.count->report();
+    report_ = count_->report();
   } else {
-    bus.log(Level::error, "space is not counted", {{"error", done.error().describe()}});
+    head_.bus.log(Level::error, "space is not counted", {{"error", done.error().describe()}});
   }
-  space.report.index = space.index;
-  space.report.time_ms = space.time_ms;
-  space.counted = bus.now();
-  space.took = space.counted - space.began;
-  space.count.reset();
-  tell_space();
+  report_.index = index_;
+  report_.time_ms = time_ms_;
+  counted_ = head_.bus.now();
+  took_ = counted_ - began_;
+  count_.reset();
+  answer_waiting();
 }
 
-void Monitor::State::tell_space() {
-  bus.cancel(std::exchange(reign.space.patience, 0));
-  for (const auto& [asked, answer] : std::exchange(reign.space.waiting, {})) answer(asked);
+void SpaceKeeper::answer_waiting() {
+  patience_.cancel();
+  for (const auto& [asked, answer] : std::exchange(waiting_, {})) answer(asked);
 }
 
-void Monitor::State::refuse_waiting_for_space(const Error& error) {
-  for (const auto& waiting : std::exchange(reign.space.waiting, {})) refuse(waiting.first, error);
+void SpaceKeeper::refuse_waiting(const Error& error) {
+  for (const auto& waiting : std::exchange(waiting_, {})) {
+    head_.service.refuse(waiting.first, error);
+  }
 }
 
-// A writer for whom there is no room learns what would make some.
-void Monitor::State::refuse_full(const Envelope& envelope, Error error, const Requester& who) {
+void SpaceKeeper::refuse_full(const Envelope& envelope, Error error, const Requester& who) {
   const bool admin = who.admin && who.below.empty();
-  with_space(envelope, [this, full = std::move(error), admin](const Envelope& asked) {
+  with_count(envelope, [this, full = std::move(error), admin](const Envelope& asked) {
     Error error = full;
     if (makes_room()) {
       yield_history();
-      return refuse(asked, Error{Code::no_space,
-                                 "the storage nodes are full, and former versions are being freed "
-                                 "to make room; try again in a moment",
-                                 {{"makes_room", "1"}},
-                                 1000});
+      return head_.service.refuse(
+          asked, Error{Code::no_space,
+                       "the storage nodes are full, and former versions are being freed "
+                       "to make room; try again in a moment",
+                       {{"makes_room", "1"}},
+                       1000});
     }
     error.text += "; what would help, the largest first: ";
-    for (const Help& help : help_in(reign.space.report, admin)) error.text += help.text + "; ";
+    for (const Help& help : help_in(report_, admin)) error.text += help.text + "; ";
     error.text += admin ? "more storage nodes" : "else ask an administrator for more storage nodes";
-    error.cause["former_bytes"] = std::to_string(reign.space.report.former);
-    refuse(asked, error);
+    error.cause["former_bytes"] = std::to_string(report_.former);
+    head_.service.refuse(asked, error);
   });
 }
 
 // Whether a writer should wait: there is more that can be forgotten, or nodes free blocks of what
 // died, or did a moment ago and have not told of the room yet.
-bool Monitor::State::makes_room() const {
-  if (reign.freeing != nullptr && reign.freeing->makes_room()) return true;
-  const Space& space = reign.space;
-  if (space.yielding) return true;
-  if (space.yielded != Instant() && bus.now() - space.yielded < kYieldPause) return true;
+bool SpaceKeeper::makes_room() const {
+  if (freeing_ != nullptr && freeing_->makes_room()) return true;
+  if (yielding_) return true;
+  if (yielded_ != Instant() && head_.bus.now() - yielded_ < kYieldPause) return true;
   const auto now = room();
-  return settings.yield_percent != 0 && now && is_short(*now) && space.report.former > 0;
+  return head_.settings.yield_percent != 0 && now && is_short(*now) && report_.former > 0;
 }
 
-bool Monitor::State::is_short(const Room& now) const {
-  return now.free < now.total / 100 * settings.yield_percent;
+bool SpaceKeeper::is_short(const Room& now) const {
+  return now.free < now.total / 100 * head_.settings.yield_percent;
 }
 
 // Of all nodes that are up; nothing while one has not told.
-std::optional<Monitor::State::Room> Monitor::State::room() const {
+std::optional<SpaceKeeper::Room> SpaceKeeper::room() const {
   Room room;
-  for (const NodeView& node : cluster().map().nodes) {
+  for (const NodeView& node : head_.cluster.map().nodes) {
     if (node.state != NodeState::up) continue;
-    const Heartbeat* const heartbeat = members.last(node.node);
+    const Heartbeat* const heartbeat = head_.members.last(node.node);
     if (heartbeat == nullptr || heartbeat->total_bytes == 0) return std::nullopt;
     room.total += heartbeat->total_bytes;
-    room.free += members.free_bytes(node.node).value_or(0);
+    room.free += head_.members.free_bytes(node.node).value_or(0);
   }
   if (room.total == 0) return std::nullopt;
   return room;
@@ -176,60 +186,51 @@ std::optional<Monitor::State::Room> Monitor::State::room() const {
 
 // When space is short, the oldest former versions go before their time: some, and more when that
 // did not help.
-void Monitor::State::yield_history() {
-  if (stopping || !serving()) return;
-  Space& space = reign.space;
-  bus.cancel(space.yield_timer);
-  space.yield_timer = bus.after(kYieldCheck, [this] { yield_history(); });
+void SpaceKeeper::yield_history() {
+  if (!head_.works()) return;
+  yield_timer_.set(kYieldCheck, [this] { yield_history(); });
   const auto now = room();
-  if (settings.yield_percent == 0 || space.yielding || !now) return;
+  if (head_.settings.yield_percent == 0 || yielding_ || !now) return;
   if (!is_short(*now)) {
-    space.yielded_up_to.bytes.clear();
-    space.yield_left = 0;
+    yielded_up_to_.bytes.clear();
+    yield_left_ = 0;
     return;
   }
-  if (bus.now() < space.yield_again) return;
+  if (head_.bus.now() < yield_again_) return;
   // How much is missing shows when the nodes have freed what died. They may be at it for ever.
-  const bool frees = reign.freeing != nullptr && reign.freeing->makes_room() &&
-                     space.yielded != Instant() && bus.now() - space.yielded < kFreedWithin;
-  if (space.yield_left == 0 && frees) return;
-  if (space.yield_left == 0) {
-    const uint64_t enough = now->total / 100 * (settings.yield_percent + kYieldMore);
-    space.yield_left = std::max<uint64_t>(1, (enough - now->free) / cluster().pool(0).replicas);
+  const bool frees = freeing_ != nullptr && freeing_->makes_room() && yielded_ != Instant() &&
+                     head_.bus.now() - yielded_ < kFreedWithin;
+  if (yield_left_ == 0 && frees) return;
+  if (yield_left_ == 0) {
+    const uint64_t enough = now->total / 100 * (head_.settings.yield_percent + kYieldMore);
+    yield_left_ = std::max<uint64_t>(1, (enough - now->free) / head_.cluster.pool(0).replicas);
   }
   YieldHistory command;
-  command.bytes = space.yield_left;
-  command.after = space.yielded_up_to;
+  command.bytes = yield_left_;
+  command.after = yielded_up_to_;
   command.free_percent = static_cast<uint32_t>(now->free * 100 / now->total);
   if (!any_history_after(command.after.bytes)) return;
-  space.yielding = true;
-  propose(command, [this](const Result<Outcome>& outcome) {
-    Space& its = reign.space;
-    its.yielding = false;
-    if (!outcome) return command_failed("YieldHistory", outcome.error());
+  yielding_ = true;
+  head_.service.propose(command, [this](const Result<Outcome>& outcome) {
+    yielding_ = false;
+    if (!outcome) return head_.command_failed("YieldHistory", outcome.error());
     const auto yielded = decode<Yielded>(outcome->body);
     if (!yielded) return;
-    its.yielded_up_to = yielded->after;
-    its.yield_left -= std::min(its.yield_left, yielded->bytes);
+    yielded_up_to_ = yielded->after;
+    yield_left_ -= std::min(yield_left_, yielded->bytes);
     if (yielded->bytes > 0) {
-      its.yielded = bus.now();
-      bus.log(Level::warn, "old versions make room", {{"bytes", yielded->bytes}});
+      yielded_ = head_.bus.now();
+      head_.bus.log(Level::warn, "old versions make room", {{"bytes", yielded->bytes}});
     }
-    if (its.yield_left > 0 && yielded->more) return yield_history();
-    its.yield_left = 0;
-    its.yield_again = bus.now() + kYieldPause;
+    if (yield_left_ > 0 && yielded->more) return yield_history();
+    yield_left_ = 0;
+    yield_again_ = head_.bus.now() + kYieldPause;
   });
 }
 
-bool Monitor::State::any_history_after(const std::string& key) {
-  bool any = false;
+bool SpaceKeeper::any_history_after(const std::string& key) {
   const std::string prefix(1, keys::kHistoryByTime);
-  const Result<void> scanned =
-      table.scan(std::max(prefix, key + '\0'), after_prefix(prefix), [&](auto, auto) {
-        any = true;
-        return false;
-      });
-  return scanned && any;
+  return any_row(head_.table, std::max(prefix, key + '\0'), after_prefix(prefix));
 }
 
 }  // namespace dfs

@@ -1,4 +1,5 @@
-#include "actors/monitor/reads.h"
+
+#include "actors/monitor/operations.h"
 
 namespace dfs {
 

@@ -153,7 +153,7 @@ void Monitor::State::list_nodes(ClusterStatus& status) {
 void Monitor::State::watch_ailments() {
   ClusterStatus now;
   list_nodes(now);
-  for (Event& event : reign.ailments.look(replica.status().heads, now.nodes)) {
+  for (Event& event : reign->ailments.look(replica.status().heads, now.nodes)) {
     event.time_ms = replica.time_ms();
     event.actor = bus.address();
     publish_event(event);
@@ -171,7 +171,7 @@ void Monitor::State::tell_damage(const std::string& why) {
   publish_event(event);
 }
 
-Result<ClusterStatus> Monitor::State::status(Rows& rows) {
+Result<ClusterStatus> Monitor::State::status(Rows& rows, const GetStatus&, const Requester&) {
   auto tree = rows.require<TreeRow>(keys::tree());
   if (!tree) return tree.error();
   const ClusterMap& map = cluster().map();
@@ -200,9 +200,9 @@ Result<ClusterStatus> Monitor::State::status(Rows& rows) {
   count_groups(cluster(), status);
   status.incarnation = incarnation();
   DFS_VALUE(status.reason, missing_text(rows));
-  if (reign.archiving) {
-    status.archive = reign.archiving->status();
-    const std::string ailment = reign.archiving->ailment();
+  if (reign->archiving) {
+    status.archive = reign->archiving->status();
+    const std::string ailment = reign->archiving->ailment();
     if (!ailment.empty()) append(status.reason, ailment);
   }
   status.health = health(status);

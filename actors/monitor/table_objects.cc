@@ -1,5 +1,6 @@
 #include "actors/monitor/table_objects.h"
 
+#include "actors/monitor/content_operations.h"
 #include "actors/monitor/operations.h"
 
 namespace dfs {

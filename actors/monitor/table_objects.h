@@ -10,19 +10,10 @@
 #include <set>
 #include <vector>
 
+#include "actors/monitor/object_kinds.h"
 #include "actors/monitor/versioned_rows.h"
 
 namespace dfs {
-
-// Their numbers have one of these bits. Uploads never get so high a number.
-inline constexpr ObjectId kSmallObjectBit = ObjectId{1} << 46;
-inline constexpr ObjectId kIndexBit = ObjectId{1} << 47;
-constexpr bool is_small_object(ObjectId id) {
-  return (id & kSmallObjectBit) != 0;
-}
-constexpr bool is_index(ObjectId id) {
-  return (id & kIndexBit) != 0;
-}
 
 // Apart from the ObjectRow, whose count changes often.
 struct SmallBytesRow {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "actors/monitor/slice_tree.h"
+#include "actors/monitor/object_kinds.h"
 #include "actors/monitor/ways.h"
 #include "messages/reasons.h"
 #include "messages/users.h"

@@ -1,4 +1,4 @@
-#include "actors/monitor/operations.h"
+#include "actors/monitor/history_operations.h"
 
 namespace dfs {
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "actors/monitor/audiences.h"
-#include "actors/monitor/callers.h"
 #include "actors/monitor/names.h"
 #include "actors/monitor/quotas.h"
 
@@ -39,12 +38,6 @@ Result<void> VersionedRows::settle() {
   const auto kept = get<KeptRow>(keys::kept());
   if (!kept) return kept.error();
   forgotten_ms_ = kept->value_or(KeptRow()).history_ms;
-  return {};
-}
-
-Result<void> VersionedRows::act_for(const Caller& caller) {
-  const Caller plain{caller.named, caller.uid, caller.gid, caller.groups};
-  DFS_VALUE(requester_, admit(*this, requester_, knows_open_files() ? caller : plain));
   return {};
 }
 

@@ -79,7 +79,7 @@ class VersionedRows : public PendingRows {
 
   // On whose behalf the command is: its rights decide whether it may.
   const Requester& requester() const { return requester_; }
-  Result<void> act_for(const Caller& caller);  // from now on; see admit() in callers.h
+  void act_as(Requester who) { requester_ = std::move(who); }  // from now on
   // For the rest of a command that has checked the rights by its own rules.
   void act_with_all_rights();
   // So many bytes lie in this directory, which the command removes. Quotas count them until they

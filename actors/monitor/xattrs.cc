@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "actors/monitor/operations.h"
-#include "actors/monitor/reads.h"
+#include "actors/monitor/past_rows.h"
 
 namespace dfs {
 

@@ -1,5 +1,6 @@
 #include "actors/monitor/forgetting.h"
 #include "actors/monitor/former_content.h"
+#include "actors/monitor/history_operations.h"
 #include "actors/monitor/snapshots.h"
 
 namespace dfs {

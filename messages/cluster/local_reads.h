@@ -1,6 +1,6 @@
 // Linearizable reads that any head answers, so that the leader has less to do.
 //
-//   client → "monitor-local":  a request of the list below → its reply | Error
+//   client → "monitor-local":  a local read → its reply | Error
 //
 // The broker passes the request to the head in its own process, or to any head if it has none. A
 // follower asks the leader for a read index first (raft.h). If it answers with a retryable error,
@@ -16,22 +16,14 @@ inline constexpr const char* kLocalMonitor = "monitor-local";
 // arrive together share a wake-up and a read index.
 inline constexpr uint64_t kReadsInARow = 32;
 
-// The answers to these requests come from the table alone, and not from the leader's memory.
+// The answers to these requests come from the table alone, and not from the leader's memory. The
+// build makes the list from the rows with kLocalRead in the monitor's table of operations.
 constexpr bool is_local_read(Type type) {
   switch (type) {
-    case Type::Stat:
-    case Type::List:
-    case Type::OpenFile:
-    case Type::ResolvePath:
-    case Type::GetXattrs:
-    case Type::LookUp:
-    case Type::ReadDirectory:
-    case Type::ReadXattrs:
-    case Type::ReadSlices:
-    case Type::GetBucket:
-    case Type::OpenKey:
-    case Type::ListKeys:
-      return true;
+#define DFS_LOCAL_READ(name) case Type::name:
+#include "messages/local_reads.inc"
+#undef DFS_LOCAL_READ
+    return true;
     default:
       return false;
   }

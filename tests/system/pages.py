@@ -143,7 +143,7 @@ def described(name: str) -> tuple[str, str, str]:
     headers = source("messages/*.h") + source("messages/*/*.h")
     comment = re.search(rf"((?:^//.*\n)+)struct {name} ", headers, re.M)
     meaning = " ".join(comment[1].replace("//", "").split()) if comment else ""
-    row = re.search(rf"<{name}\b.*Access::(\w+)", source("actors/monitor/operation_table.h"))
+    row = re.search(rf"<{name}\b.*Access::(\w+)", source("actors/monitor/operation_table.cc"))
     if row:
         return "monitor", ", ".join(ASKERS.get(who, who) for who in row[1].split("_or_")), meaning
     request = re.search(rf"^struct (\w+) {{\n(?:  .*\n)*?  using Reply = {name};", headers, re.M)

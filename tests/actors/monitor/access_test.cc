@@ -4,7 +4,7 @@
 #include <doctest/doctest.h>
 
 #include <set>
-#include <tuple>
+#include <vector>
 
 #include "actors/monitor/operation_table.h"
 #include "actors/ticket_checker.h"
@@ -14,19 +14,10 @@
 #include "messages/reasons.h"
 #include "messages/users.h"
 #include "tests/actors/monitor/guarded_monitor.h"
+#include "tests/messages/all_messages.h"
 
 namespace dfs {
 namespace {
-
-// Calls visit.operator()<R>(rule) for every request that the monitor answers.
-template <class Visit>
-void for_each_request(Visit&& visit) {
-  const auto visit_row = [&]<class Row>(const Row& row) {
-    using Command = typename Row::Command;
-    if constexpr (Request<Command>) visit.template operator()<Command>(row.rule);
-  };
-  std::apply([&](const auto&... row) { (visit_row(row), ...); }, kRequests);
-}
 
 // By hand, and not from the table: a request that comes to be served by mistake shows here.
 const std::set<Type> kServed = {
@@ -68,13 +59,33 @@ R request_of() {
   if constexpr (requires { request.subtree; }) request.fence = 1;
   if constexpr (std::is_same_v<R, CommitFiles>) request.files = {{.path = "/x"}};
   if constexpr (std::is_same_v<R, CopyFiles>) request.copies = {{"/x", "/y"}};
-  if constexpr (requires { request.target; }) request.target = "y";
+  if constexpr (requires { request.target = "y"; }) request.target = "y";
   if constexpr (std::is_same_v<R, SetXattr>) request.name = "user.x";
   if constexpr (std::is_same_v<R, Rename>) {
     request.from = "/x";
     request.to = "/y";
   }
   return request;
+}
+
+// A request that the monitor answers.
+struct ServedRequest {
+  Type type;
+  std::string name;
+  Access access;
+  Code (*ask)(GuardedMonitor& monitor);
+};
+
+std::vector<ServedRequest> served_requests() {
+  std::vector<ServedRequest> requests;
+  samples::for_each_message([&]<class R>() {
+    if constexpr (Request<R>) {
+      const OperationRow* const row = request_row(R::kType);
+      const auto ask = [](GuardedMonitor& monitor) { return monitor.code(request_of<R>()); };
+      if (row != nullptr) requests.push_back({R::kType, R::kName, row->access, ask});
+    }
+  });
+  return requests;
 }
 
 }  // namespace
@@ -84,25 +95,25 @@ TEST_SUITE("monitor") {
     GuardedMonitor monitor;
     monitor.as_nobody();
     CHECK(monitor.ask(Ping{7}).ok());
-    for_each_request([&]<class R>(const RequestRule& rule) {
-      CAPTURE(R::kName);
-      if (rule.access == Access::everybody) return;
-      const Code expected = is_of_members(rule.access) ? Code::denied : Code::login_needed;
-      CHECK(monitor.code(request_of<R>()) == expected);
-    });
+    for (const ServedRequest& request : served_requests()) {
+      CAPTURE(request.name);
+      if (request.access == Access::everybody) continue;
+      const Code expected = is_of_members(request.access) ? Code::denied : Code::login_needed;
+      CHECK(request.ask(monitor) == expected);
+    }
   }
 
   TEST_CASE("users have their files, and only administrators see the cluster") {
     GuardedMonitor monitor;
-    for_each_request([&]<class R>(const RequestRule& rule) {
-      CAPTURE(R::kName);
-      const Access access = rule.access;
-      if (access == Access::everybody || access == Access::users) return;
-      CHECK(monitor.as_ada().code(request_of<R>()) == Code::denied);
+    for (const ServedRequest& request : served_requests()) {
+      CAPTURE(request.name);
+      const Access access = request.access;
+      if (access == Access::everybody || access == Access::users) continue;
+      CHECK(request.ask(monitor.as_ada()) == Code::denied);
       if (is_of_members(access)) {
-        CHECK(monitor.as_admin().code(request_of<R>()) == Code::denied);
+        CHECK(request.ask(monitor.as_admin()) == Code::denied);
       }
-    });
+    }
     monitor.as_admin();
     CHECK(monitor.ask(GetStatus()).ok());
     CHECK(monitor.ask(GetStatus())->authentication);
@@ -125,18 +136,18 @@ TEST_SUITE("monitor") {
     GuardedMonitor monitor;
     monitor.as_admin();
     std::set<Type> understood;
-    for_each_request([&]<class R>(const RequestRule& rule) {
-      CAPTURE(R::kName);
-      CHECK(understood.insert(R::kType).second);
-      CHECK(rule_of(R::kType)->access == rule.access);
-      CHECK(name_of(R::kType) == R::kName);
+    for (const ServedRequest& request : served_requests()) {
+      CAPTURE(request.name);
+      CHECK(understood.insert(request.type).second);
+      CHECK(request_row(request.type)->type == request.type);
+      CHECK(name_of(request.type) == request.name);
       monitor.from = "client/admin";
-      CHECK(monitor.code(request_of<R>()) != Code::unsupported);
-    });
+      CHECK(request.ask(monitor) != Code::unsupported);
+    }
     CHECK(understood.size() == 95);
     for (int number = 0; number <= UINT16_MAX; ++number) {
       const Type type = static_cast<Type>(number);
-      REQUIRE_MESSAGE((rule_of(type) != nullptr) == kServed.contains(type), number);
+      REQUIRE_MESSAGE((request_row(type) != nullptr) == kServed.contains(type), number);
     }
     CHECK(monitor.code(LogIn()) == Code::unsupported);
   }

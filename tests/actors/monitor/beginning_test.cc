@@ -150,4 +150,18 @@ TEST_CASE("a head that is stopped while it begins says so and leaves nothing run
   CHECK(head.bus.timers() == 0);
 }
 
+// Its flow waits inside the restorer, so the flow must end first. The address sanitizer sees that.
+TEST_CASE("a head that is stopped while it waits for a restore leaves nothing running") {
+  TestHeads heads(1);
+  TestHead& head = heads.at(1);
+  head.settings.found = head.settings.join = false;
+  head.settings.restore = std::string(32, 'c');
+  REQUIRE(outcome_of(heads, head).ok());
+  bool stopped = false;
+  head.monitor->stop([&] { stopped = true; });
+  heads.run(5s);
+  CHECK(stopped);
+  CHECK(head.bus.timers() == 0);
+}
+
 TEST_SUITE_END();

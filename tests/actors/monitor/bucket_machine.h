@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/monitor/buckets.h"
+#include "actors/monitor/buckets_operations.h"
 #include "messages/encoding/crc32c.h"
 #include "tests/actors/monitor/past_walk.h"
 #include "tests/sim/mounts/audit.h"

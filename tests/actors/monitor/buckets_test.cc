@@ -1,4 +1,5 @@
 // Keys and uploads: conditions, joins, directories, quotas, rights and limits.
+#include "actors/monitor/buckets_operations.h"
 #include "actors/monitor/space_count.h"
 #include "tests/actors/monitor/bucket_machine.h"
 

@@ -1,4 +1,5 @@
 // What happened at a path, who is told of it, and where the log was at a time.
+#include "actors/monitor/history_operations.h"
 #include "tests/actors/monitor/guarded_monitor.h"
 #include "tests/actors/monitor/machine.h"
 

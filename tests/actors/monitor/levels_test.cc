@@ -27,7 +27,7 @@ const std::vector<Type> kFirstKinds = {
 TEST_SUITE_BEGIN("monitor");
 
 // Heads of the first release stop at an entry that they do not know. So a new kind of entry needs a
-// feature level, in its row of operation_table.h; the log has it when all heads have the level.
+// feature level, in its row of operation_table.cc; the log has it when all heads have the level.
 TEST_CASE("every kind of log entry has the feature level that came with it") {
   const TestMachine machine;
   for (uint16_t number = 0; number < 2000; ++number) {

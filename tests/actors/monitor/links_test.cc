@@ -1,4 +1,5 @@
 // Symbolic links: who passes them, and where they lead.
+#include "actors/monitor/history_operations.h"
 #include "tests/actors/monitor/machine.h"
 
 namespace dfs {

@@ -1,4 +1,5 @@
 // Snapshots of directories, and directories that say how long former content is kept.
+#include "actors/monitor/history_operations.h"
 #include "tests/actors/monitor/past_walk.h"
 
 using namespace dfs;

@@ -1,5 +1,5 @@
 // Nodes that are given up, drained and removed; and the tasks that an administrator controls.
-#include "actors/monitor/reads.h"
+#include "actors/monitor/cluster_operations.h"
 #include "messages/tasks.h"
 #include "tests/actors/monitor/machine.h"
 

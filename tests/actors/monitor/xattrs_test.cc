@@ -1,4 +1,5 @@
 // Extended attributes: who sets them, how much they hold, and what becomes of them.
+#include "actors/monitor/history_operations.h"
 #include "tests/actors/monitor/machine.h"
 
 namespace dfs {

@@ -1,5 +1,6 @@
 #include <random>
 
+#include "messages/snapshots.h"
 #include "tests/actors/mount/mounted_machine.h"
 
 namespace dfs {

@@ -1,3 +1,4 @@
+#include "messages/snapshots.h"
 #include "tests/actors/mount/mounted_machine.h"
 
 namespace dfs {

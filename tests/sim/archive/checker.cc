@@ -2,7 +2,7 @@
 
 #include "actors/archive/base.h"
 #include "actors/archive/catalog.h"
-#include "actors/monitor/archiving.h"
+#include "actors/monitor/monitor_machine.h"
 #include "actors/replica/log/log_record.h"
 
 namespace dfs::sim {

@@ -1,0 +1,92 @@
+// The requests about passes, the key of grants and the keys of pools.
+#include <charconv>
+#include <utility>
+
+#include "actors/monitor/monitor_state.h"
+#include "messages/reasons.h"
+#include "messages/ticket.h"
+
+namespace dfs {
+
+using std::chrono::milliseconds;
+
+namespace {
+
+// Nodes ask several times meanwhile, so that each knows the new key before it is used.
+constexpr int64_t kGrantKeyToldMs = 15'000;
+
+Result<NodeId> node_of(const std::string& address) {
+  NodeId node = 0;
+  const char* const end = address.data() + address.size();
+  const size_t slash = address.find('/') + 1;
+  const auto [last, wrong] = std::from_chars(address.data() + slash, end, node);
+  if (wrong == std::errc() && last == end && node != 0) return node;
+  return Error{Code::denied, "only storage nodes ask this", {{"reason", reason::kRole}}};
+}
+
+Error only_heads(const char* what) {
+  return Error{Code::invalid, std::string(what) + " is filled in by the head"};
+}
+
+}  // namespace
+
+void Monitor::State::on(const Envelope& envelope, const GetNodePass&) {
+  NodePass reply;
+  reply.pass = grants.make(0, BlockRight::inside, asker);
+  reply.lasts_ms = static_cast<uint32_t>(settings.grant_lasts / std::chrono::milliseconds(1));
+  answer_with(envelope, Result<NodePass>(std::move(reply)));
+}
+
+void Monitor::State::on(const Envelope& envelope, const GetGrantKeys& request) {
+  const auto node = node_of(envelope.header.from);
+  if (!node) return refuse(envelope, node.error());
+  read(envelope, request, [this, node = *node](Rows&, const GetGrantKeys& asked) {
+    return Result<GrantKeys>(grants.keys_for(node, asked.verify_key));
+  });
+}
+
+void Monitor::State::on(const Envelope& envelope, const RotateGrantKey&) {
+  AddGrantKey command;
+  command.key.bytes = settings.make_grant_key();
+  command.from_ms = replica.time_ms() + kGrantKeyToldMs;
+  command.until_ms =
+      command.from_ms + settings.grant_lasts / milliseconds(1) + 2 * TicketJudge::kClockSkewMs;
+  command.source = envelope.header.source;
+  change_with(envelope, command.kType, encode(command));
+}
+
+void Monitor::State::on(const Envelope& envelope, const SetPool& request) {
+  if (request.kept.id != 0) return refuse(envelope, only_heads("kept"));
+  if (!request.encrypted) return change(envelope);
+  SetPool with_key = request;
+  with_key.kept = pool_keys.make_pool_key();
+  change_with(envelope, SetPool::kType, encode(with_key));
+}
+
+void Monitor::State::on(const Envelope& envelope, const RotatePoolKey& request) {
+  if (request.kept.id != 0) return refuse(envelope, only_heads("kept"));
+  RotatePoolKey with_key = request;
+  with_key.kept = pool_keys.make_pool_key();
+  change_with(envelope, RotatePoolKey::kType, encode(with_key));
+}
+
+// Logged first: nobody gets keys without a trace.
+void Monitor::State::on(const Envelope& envelope, const ExportPoolKeys& request) {
+  propose_for(envelope, ExportPoolKeys::kType, envelope.body,
+              [this, request](const Envelope& origin, const Result<Outcome>& outcome) {
+                if (!outcome || outcome->type == Type::Error) return answer(origin, outcome);
+                Rows rows(table);
+                Result<PoolKeyList> list = pool_keys.export_keys(rows, request);
+                if (list) list->cluster = identity.cluster;
+                answer_with(origin, list);
+              });
+}
+
+void Monitor::State::on(const Envelope& envelope, const ImportPoolKeys& request) {
+  if (!request.kept.empty()) return refuse(envelope, only_heads("kept"));
+  const Result<ImportPoolKeys> kept = pool_keys.keep_imported(request);
+  if (!kept) return refuse(envelope, kept.error());
+  change_with(envelope, ImportPoolKeys::kType, encode(*kept));
+}
+
+}  // namespace dfs

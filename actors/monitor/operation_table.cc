@@ -1,0 +1,306 @@
+// What the monitor does: a row for each request that it serves, and for each command of its log.
+// All else follows from the row: who may ask (authority.cc), which head answers and how
+// (requests.cc), and which operation applies a log entry (monitor_machine.cc).
+//
+// Only this file sees the types and functions of all rows, so only it pays for compiling them.
+#include "actors/monitor/operation_table.h"
+
+#include <algorithm>
+#include <iterator>
+#include <type_traits>
+
+#include "actors/monitor/buckets_operations.h"
+#include "actors/monitor/callers.h"
+#include "actors/monitor/cluster_operations.h"
+#include "actors/monitor/content_operations.h"
+#include "actors/monitor/history_operations.h"
+#include "actors/monitor/monitor_state.h"
+#include "actors/monitor/mounts_operations.h"
+#include "actors/monitor/operations.h"
+#include "actors/monitor/recovery_operations.h"
+#include "actors/monitor/secrets_operations.h"
+#include "actors/replica/perform.h"
+#include "messages/cluster/local_reads.h"
+
+namespace dfs {
+
+namespace {
+
+namespace operations {
+
+using State = Monitor::State;
+
+template <auto Function>
+constexpr bool kIsGiven = !std::is_null_pointer_v<decltype(Function)>;
+
+// The part of the head that has a question's function as a member.
+template <class Function>
+State& owner(Function State::*, State& head) {
+  return head;
+}
+template <class Function>
+TableQuestions& owner(Function TableQuestions::*, State& head) {
+  return head.questions;
+}
+template <class Function>
+MountLeases& owner(Function MountLeases::*, State& head) {
+  return head.reign->mounts;
+}
+template <class Function>
+NodeWatch& owner(Function NodeWatch::*, State& head) {
+  return head.reign->nodes;
+}
+
+template <auto Function, Request R>
+Result<typename R::Reply> call([[maybe_unused]] State& head, Rows& rows, const R& request,
+                               const Requester& who) {
+  if constexpr (std::is_member_function_pointer_v<decltype(Function)>) {
+    return (owner(Function, head).*Function)(rows, request, who);
+  } else {
+    return Function(rows, request, who);
+  }
+}
+
+// A request of a mount names the local user for whom it asks.
+template <auto Function, Request R>
+void read(State& head, const Envelope& envelope, const R& request) {
+  head.read(envelope, request,
+            [&head, holder = head.asker](Rows& rows, const R& asked) -> Result<typename R::Reply> {
+              if constexpr (requires { asked.as; }) {
+                DFS_VALUE(const Requester who, admit(rows, holder, asked.as));
+                return call<Function>(head, rows, asked, who);
+              } else {
+                return call<Function>(head, rows, asked, holder);
+              }
+            });
+}
+
+Result<void> not_decoded(const char* name, Error& error) {
+  error.text = std::string(name) + ": " + error.text;
+  return std::move(error);
+}
+
+template <Message R, auto Function, bool is_applied>
+Result<void> serve(State& head, const Envelope& envelope) {
+  Result<R> request = decode<R>(envelope.body);
+  if (!request) return not_decoded(R::kName, request.error());
+  if constexpr (kIsGiven<Function>) {
+    read<Function>(head, envelope, *request);
+  } else if constexpr (requires { head.on(envelope, *request); }) {
+    head.on(envelope, *request);
+  } else {
+    static_assert(is_applied, "the request needs a function in its row, or a handler State::on()");
+    head.change(envelope);
+  }
+  return {};
+}
+
+template <Message M, auto Operation>
+Outcome apply(const Command& command, VersionedRows& rows, Batch& batch,
+              std::vector<Event>& events) {
+  return perform<VersionedRows, M>(Operation, command, rows, batch, events);
+}
+
+// Reads, and changes nothing. `Function(rows, request, who)` makes the answer. Without one, the
+// handler State::on() answers.
+template <Request R, auto Function = nullptr>
+constexpr OperationRow question(Access access, uint32_t marks = 0) {
+  return {R::kType, access, marks | kQuestion | kWhileRebuilding, 1, serve<R, Function, false>};
+}
+
+// The request goes into the log as it came, and `Operation` applies it. If State has a handler
+// on(), that gets the request instead.
+template <Message R, auto Operation = nullptr, uint32_t Level = 1>
+constexpr OperationRow change(Access access, uint32_t marks = 0) {
+  OperationRow row{R::kType, access, marks, Level, serve<R, nullptr, kIsGiven<Operation>>};
+  if constexpr (kIsGiven<Operation>) row.apply = apply<R, Operation>;
+  return row;
+}
+
+// A command of the leader, or an entry of the log itself. It never travels on a socket.
+template <Message M, auto Operation, uint32_t Level = 1>
+constexpr OperationRow log_only(uint32_t marks = 0) {
+  return {M::kType, Access::cluster, marks, Level, nullptr, apply<M, Operation>};
+}
+
+// Keep each row on one line: messages/CMakeLists.txt and tests/system/pages.py read them.
+// clang-format off
+constexpr OperationRow kRows[] = {
+    question<Ping>(Access::everybody, kAnyHead),
+    change<Join>(Access::everybody, kWhileRebuilding),
+
+    // Names and files.
+    question<Stat, &TableQuestions::stat>(Access::users, kAnyHead | kLocalRead),
+    question<List, &TableQuestions::list>(Access::users, kAnyHead | kLocalRead),
+    question<OpenFile, &TableQuestions::open_file>(Access::users, kAnyHead | kLocalRead),
+    question<ResolvePath, &TableQuestions::resolve_path>(Access::users, kAnyHead | kLocalRead),
+    question<GetXattrs, &TableQuestions::get_xattrs>(Access::users, kAnyHead | kLocalRead),
+    question<GetHistory, &TableQuestions::history>(Access::users),
+    change<MakeDir, make_dir>(Access::users, kLeavesDirectories),
+    change<MakeLink, make_link>(Access::users, kLeavesDirectories),
+    change<Rename, rename>(Access::users),
+    change<Remove, remove>(Access::users),
+    change<SetAttributes, set_attributes>(Access::users),
+    change<SetXattr, set_xattr>(Access::users, kLeavesDirectories),
+    change<PlanFile>(Access::users),
+    change<RenewUploads>(Access::users),
+    change<CommitFile, commit_file>(Access::users, kLeavesDirectories),
+    change<CommitFiles, commit_files>(Access::users, kLeavesDirectories),
+    change<CopyFile, copy_file>(Access::users, kLeavesDirectories),
+    change<CopyFiles, copy_files, 2>(Access::users, kLeavesDirectories),
+    change<ShowFence, show_fence>(Access::users),
+    change<ForgetHistory, forget_history, 2>(Access::users),
+
+    // Mounts.
+    question<LookUp, look_up>(Access::users, kLocalRead),
+    question<ReadDirectory, read_directory>(Access::users, kLocalRead),
+    question<ReadXattrs, read_xattrs>(Access::users, kLocalRead),
+    question<GetRoom, &State::room>(Access::users),
+    question<TestFileLock, test_file_lock>(Access::users),
+    question<RenewMount, &MountLeases::renew>(Access::users),
+    question<ListMounts, list_mounts>(Access::users),
+    question<ReadSlices, &TableQuestions::read_slices>(Access::users, kAnyHead | kLocalRead),
+    change<MakeInode, make_inode, 3>(Access::users, kLeavesDirectories),
+    change<AddName, add_name, 3>(Access::users),
+    change<RemoveName, remove_name, 3>(Access::users),
+    change<MoveName, move_name, 3>(Access::users),
+    change<ChangeInode, change_inode, 3>(Access::users),
+    change<ChangeXattr, change_xattr, 3>(Access::users),
+    change<CommitWrites, commit_writes, 3>(Access::users, kLeavesDirectories),
+    change<FinishVersion, finish_version, 3>(Access::users),
+    change<OpenMount, open_mount, 3>(Access::users),
+    change<CloseMount, close_mount, 3>(Access::users),
+    change<KeepFile, keep_file, 3>(Access::users),
+    change<ReleaseFile, release_file, 3>(Access::users),
+    change<SetFileLock, set_file_lock, 3>(Access::users, kLeavesDirectories),
+
+    // Buckets.
+    question<GetBucket, get_bucket>(Access::users, kLocalRead),
+    question<OpenKey, &TableQuestions::open_key>(Access::users, kLocalRead),
+    question<ListKeys, list_keys>(Access::users, kLocalRead),
+    question<ListParts, list_parts>(Access::users),
+    change<ChangeBucket, change_bucket, 3>(Access::users),
+    change<PutKey, put_key, 3>(Access::users),
+    change<DeleteKey, delete_key, 3>(Access::users),
+    change<ChangeKey, change_key, 3>(Access::users),
+    change<BeginUpload, begin_upload, 3>(Access::users),
+    change<AbortUpload, abort_upload, 3>(Access::users),
+
+    // Snapshots, quotas, and what changed.
+    change<CreateSnapshot, create_snapshot>(Access::users),
+    change<DeleteSnapshot, delete_snapshot>(Access::users),
+    question<ListSnapshots, &TableQuestions::list_snapshots>(Access::users),
+    question<ListQuotas, list_quotas>(Access::users),
+    change<SetQuota, set_quota>(Access::admins),
+    question<ReadChanges, &TableQuestions::read_changes>(Access::users, kAnyHead),
+    question<FindEntry, &TableQuestions::find_entry>(Access::users, kAnyHead),
+    question<ReadEvents, &TableQuestions::read_events>(Access::admins, kAnyHead),
+
+    // Nodes, pools and tasks.
+    question<GetMap, &TableQuestions::get_map>(Access::cluster_or_admins),
+    question<GetStatus, &State::status>(Access::cluster_or_admins, kAnyHead),
+    question<GetSpace>(Access::cluster_or_admins),
+    question<ListTasks, &State::list_tasks>(Access::admins),
+    question<ListAgents>(Access::admins),
+    question<ListJoinTokens, &NodeWatch::list_join_tokens>(Access::admins),
+    question<GetCounts>(Access::admins, kAnyHead),
+    change<ControlTask, control_task>(Access::admins),
+    change<ChangeNode>(Access::admins),
+    change<SetPool, set_pool>(Access::admins),
+    change<AddJoinToken, add_join_token>(Access::admins, kWhileRebuilding),
+    change<SetJoinRule, set_join_rule>(Access::admins, kWhileRebuilding),
+    question<ConfirmSurplus>(Access::cluster),
+    change<JudgeBlocks>(Access::cluster_or_admins, kWhileRebuilding),
+
+    // Keys.
+    change<GetNodePass>(Access::admins, kAnyHead | kWhileRebuilding),
+    question<GetGrantKeys>(Access::nodes),
+    change<RotateGrantKey>(Access::admins, kWhileRebuilding),
+    change<RotatePoolKey, rotate_pool_key>(Access::admins),
+    change<ExportPoolKeys, note_key_export>(Access::admins, kWhileRebuilding),
+    change<ImportPoolKeys, import_pool_keys>(Access::admins, kWhileRebuilding),
+
+    // Heads.
+    change<AddHead>(Access::heads_or_admins, kWhileRebuilding),
+    change<GreetHead>(Access::heads_or_admins, kAnyHead | kWhileRebuilding),
+    change<RemoveHead>(Access::admins, kWhileRebuilding),
+    change<TransferLead>(Access::admins, kWhileRebuilding),
+    question<ListHeads>(Access::cluster_or_admins, kAnyHead),
+    change<HandOver>(Access::heads_or_admins, kWhileRebuilding),  // the lock actor applies it
+
+    // The archive.
+    change<NodeReport>(Access::everybody, kWhileRebuilding),
+    change<ReadBackup>(Access::admins, kWhileRebuilding),
+    change<CheckArchive>(Access::admins, kWhileRebuilding),
+
+    // A cluster that lost its heads.
+    question<RestoreHeads>(Access::everybody),
+    change<NoteMissing, note_missing, 5>(Access::admins, kWhileRebuilding),
+    question<GetRebuild, &State::rebuild_status>(Access::admins),
+    change<ImportGroups, import_groups>(Access::admins, kWhileRebuilding),
+    change<ImportFiles, import_files>(Access::admins, kWhileRebuilding),
+    change<EndRebuild, end_rebuild>(Access::admins, kWhileRebuilding),
+
+    // Only in the log.
+    log_only<CreateCluster, create_cluster>(),
+    log_only<RegisterNode, register_node>(),
+    log_only<SetNodeState, set_node_state>(),
+    log_only<SetGroups, set_groups>(),
+    log_only<MoveGroups, move_groups>(),
+    log_only<SetFilled, set_filled>(),
+    log_only<SetLacking, set_lacking>(),
+    log_only<SetStanding, set_standing>(),
+    log_only<SetTask, set_task>(),
+    log_only<ReserveObjects, reserve_objects>(kLeavesDirectories),
+    log_only<DeclareDead, declare_dead>(),
+    log_only<ForgetObjects, forget_objects>(),
+    log_only<PruneOrphans, prune_orphans>(),
+    log_only<TrimEvents, trim_events>(),
+    log_only<ExpireHistory, expire_history>(),
+    log_only<ForgetFormer, forget_former, 2>(),
+    log_only<YieldHistory, yield_history, 2>(),
+    log_only<CountQuotas, count_quotas>(),
+    log_only<IndexNames, index_names, 3>(),
+    log_only<ExpireMount, expire_mount, 3>(),
+    log_only<ClearMounts, clear_mounts, 3>(),
+    log_only<ReleaseIndexes, release_indexes, 3>(),
+    log_only<RaiseEpoch, raise_epoch>(),
+    log_only<BeginRestore, begin_restore, 5>(),
+    log_only<NoteOutdated, note_outdated, 5>(),
+    log_only<RaiseIncarnation, raise_incarnation, 5>(),
+    log_only<AddGrantKey, add_grant_key>(),
+    log_only<TurnGrantKey, turn_grant_key>(),
+    log_only<NoteDenied, note_denied>(),
+    log_only<BecomeLeader, become_leader>(),
+    log_only<ChangeMembers, change_members>(),
+};
+// clang-format on
+
+static_assert(std::all_of(std::begin(kRows), std::end(kRows),
+                          [](const OperationRow& row) {
+                            return row.has(kLocalRead) == is_local_read(row.type);
+                          }),
+              "messages/CMakeLists.txt has misread a row");
+
+const OperationRow* find_row(Type type) {
+  for (const OperationRow& row : kRows) {
+    if (row.type == type) return &row;
+  }
+  return nullptr;
+}
+
+}  // namespace operations
+
+}  // namespace
+
+const OperationRow* request_row(Type type) {
+  const OperationRow* const row = operations::find_row(type);
+  return row != nullptr && row->serve != nullptr ? row : nullptr;
+}
+
+const OperationRow* entry_row(Type type) {
+  const OperationRow* const row = operations::find_row(type);
+  return row != nullptr && row->apply != nullptr ? row : nullptr;
+}
+
+}  // namespace dfs

@@ -1,0 +1,154 @@
+#include "actors/monitor/table_questions.h"
+
+#include "actors/monitor/buckets_operations.h"
+#include "actors/monitor/content_operations.h"
+#include "actors/monitor/history_operations.h"
+#include "actors/monitor/moments.h"
+#include "actors/monitor/mounts_operations.h"
+#include "actors/monitor/operations.h"
+#include "actors/monitor/past_rows.h"
+#include "actors/replica/event_rows.h"
+
+namespace dfs {
+
+Result<StatReply> TableQuestions::stat(Rows& rows, const Stat& request, const Requester& who) {
+  WalkedRows now(rows.table(), ways_);
+  return answer_at(now, request.at, request.path, replica_.applied(),
+                   [&](Rows& then) { return dfs::stat(then, request, who); });
+}
+
+Result<ListReply> TableQuestions::list(Rows& rows, const List& request, const Requester& who) {
+  WalkedRows now(rows.table(), ways_);
+  return answer_at(now, request.at, request.path, replica_.applied(),
+                   [&](Rows& then) { return dfs::list(then, request, who); });
+}
+
+Result<ResolvePathReply> TableQuestions::resolve_path(Rows& rows, const ResolvePath& request,
+                                                      const Requester& who) {
+  return answer_at(rows, request.at, request.path, replica_.applied(),
+                   [&](Rows& then) { return dfs::resolve_path(then, request, who); });
+}
+
+Result<XattrList> TableQuestions::get_xattrs(Rows& rows, const GetXattrs& request,
+                                             const Requester& who) {
+  WalkedRows now(rows.table(), ways_);
+  return answer_at(now, request.at, request.path, replica_.applied(),
+                   [&](Rows& then) { return dfs::get_xattrs(then, request, who); });
+}
+
+Result<HistoryList> TableQuestions::history(Rows& rows, const GetHistory& request,
+                                            const Requester& who) {
+  return answer_at(rows, request.at, request.path, replica_.applied(),
+                   [&](Rows& then) { return dfs::history(rows, then, request, who); });
+}
+
+Result<OpenFileReply> TableQuestions::open_file(Rows& rows, const OpenFile& request,
+                                                const Requester& who) {
+  WalkedRows now(rows.table(), ways_);
+  const auto open = [&](Rows& then) { return dfs::open_file(then, cluster_, request, who); };
+  Result<OpenFileReply> reply = answer_at(now, request.at, request.path, replica_.applied(), open);
+  if (!reply) return reply;
+  DFS_CHECK(reply->info.sliced ? open_sliced(rows, request, who, *reply)
+                               : pool_keys_.unwrap_content(rows, request.path, *reply));
+  reply->grant = grants_.make(reply->info.object, BlockRight::read, who);
+  return reply;
+}
+
+Result<SliceList> TableQuestions::read_slices(Rows& rows, const ReadSlices& request,
+                                              const Requester& who) {
+  Result<SliceList> slices = slices_for(rows, request, who);
+  if (slices) grant_reading(*slices, who);
+  return slices;
+}
+
+Result<KeyView> TableQuestions::open_key(Rows& rows, const OpenKey& request, const Requester& who) {
+  WalkedRows now(rows.table(), ways_);
+  const auto open = [&](Rows& then) {
+    return dfs::open_key(then, cluster_, request, who, unwrapper(rows));
+  };
+  Result<KeyView> view =
+      answer_at(now, {request.at}, request.name.path(), replica_.applied(), open);
+  if (view) grant_reading(view->content, who);
+  return view;
+}
+
+Result<SnapshotList> TableQuestions::list_snapshots(Rows& rows, const ListSnapshots& request,
+                                                    const Requester& who) {
+  return dfs::list_snapshots(rows, request, replica_.applied(), who);
+}
+
+Result<ReadEventsReply> TableQuestions::read_events(Rows& rows, const ReadEvents& request,
+                                                    const Requester&) {
+  return dfs::read_events(rows, replica_.applied(), request);
+}
+
+Result<ReadEventsReply> TableQuestions::read_changes(Rows& rows, const ReadChanges& request,
+                                                     const Requester& who) {
+  return dfs::read_changes(rows, replica_.applied(), request, who);
+}
+
+Result<FindEntryReply> TableQuestions::find_entry(Rows& rows, const FindEntry& request,
+                                                  const Requester&) {
+  return dfs::find_entry(rows, replica_.applied(), request);
+}
+
+Result<ClusterMap> TableQuestions::get_map(Rows&, const GetMap&, const Requester&) {
+  return cluster_.map();
+}
+
+Result<SliceList> TableQuestions::slices_for(Rows& rows, const ReadSlices& request,
+                                             const Requester& who) {
+  const Unwrap open = unwrapper(rows);
+  if (request.file.in != kRootIno && !request.at.is_now()) {
+    // A permit does not tell since when its holder may read. So the rights of then decide.
+    Requester reader = who;
+    reader.open_ino = 0;
+    PastRows then(rows.table(), request.at, replica_.applied());
+    DFS_VALUE(SliceList slices, dfs::read_slices(then, cluster_, request, reader, open));
+    DFS_CHECK(then.check_known(slices.path));
+    return slices;
+  }
+  return answer_at(rows, request.at, request.file.path, replica_.applied(), [&](Rows& then) {
+    return dfs::read_slices(then, cluster_, request, who, open);
+  });
+}
+
+// A small file whose bytes are all on the heads comes with the answer, so every client can read it.
+Result<void> TableQuestions::open_sliced(Rows& rows, const OpenFile& request, const Requester& who,
+                                         OpenFileReply& reply) {
+  InodeInfo& info = reply.info;
+  if (info.size <= kSmallWriteBytesMax) {
+    const ReadSlices all{
+        {kRootIno, request.path}, {}, {0, info.size}, 0, request.stale, request.at};
+    DFS_VALUE(const SliceList slices, slices_for(rows, all, who));
+    if (slices.objects.empty() && slices.until >= info.size) {
+      std::string& content = reply.content.bytes;
+      content.resize(info.size);
+      for (const SliceView& slice : slices.slices) {
+        content.replace(slice.range.offset, slice.range.length, slice.bytes.bytes);
+      }
+      info.sliced = false;
+      return {};
+    }
+  }
+  if (request.slices) return {};
+  return error_at(Code::unsupported,
+                  "the file was written in parts, and this client reads whole objects only; use a "
+                  "newer client",
+                  request.path);
+}
+
+Unwrap TableQuestions::unwrapper(Rows& rows) const {
+  return [this, &rows](const auto& purpose, const auto& wrapped) -> Result<std::string> {
+    DFS_VALUE(const WrappingKey key, pool_keys_.pool_key(rows, wrapped_with(wrapped)));
+    return unwrap(key, purpose, wrapped);
+  };
+}
+
+void TableQuestions::grant_reading(SliceList& slices, const Requester& who) {
+  for (ObjectView& object : slices.objects) {
+    object.grant = grants_.make(object.layout.object, BlockRight::read, who);
+  }
+}
+
+}  // namespace dfs

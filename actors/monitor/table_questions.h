@@ -1,0 +1,53 @@
+// The questions that need more than the rows of now: a moment of the past, the map, keys or grants.
+// None of them uses the memory of a leader, so a follower can answer them.
+#pragma once
+
+#include "actors/monitor/grants.h"
+#include "actors/monitor/mounts_operations.h"
+#include "actors/monitor/pool_keys.h"
+#include "actors/monitor/ways.h"
+#include "messages/doors/buckets.h"
+#include "messages/events.h"
+#include "messages/links.h"
+#include "messages/snapshots.h"
+
+namespace dfs {
+
+class TableQuestions {
+ public:
+  TableQuestions(const Replica& replica, const ClusterView& cluster, Ways& ways, Grants& grants,
+                 const PoolKeys& pool_keys)
+      : replica_(replica), cluster_(cluster), ways_(ways), grants_(grants), pool_keys_(pool_keys) {}
+
+  Result<StatReply> stat(Rows& rows, const Stat& request, const Requester& who);
+  Result<ListReply> list(Rows& rows, const List& request, const Requester& who);
+  Result<ResolvePathReply> resolve_path(Rows& rows, const ResolvePath& request,
+                                        const Requester& who);
+  Result<XattrList> get_xattrs(Rows& rows, const GetXattrs& request, const Requester& who);
+  Result<HistoryList> history(Rows& rows, const GetHistory& request, const Requester& who);
+  Result<OpenFileReply> open_file(Rows& rows, const OpenFile& request, const Requester& who);
+  Result<SliceList> read_slices(Rows& rows, const ReadSlices& request, const Requester& who);
+  Result<KeyView> open_key(Rows& rows, const OpenKey& request, const Requester& who);
+  Result<SnapshotList> list_snapshots(Rows& rows, const ListSnapshots& request,
+                                      const Requester& who);
+  Result<ReadEventsReply> read_events(Rows& rows, const ReadEvents& request, const Requester& who);
+  Result<ReadEventsReply> read_changes(Rows& rows, const ReadChanges& request,
+                                       const Requester& who);
+  Result<FindEntryReply> find_entry(Rows& rows, const FindEntry& request, const Requester& who);
+  Result<ClusterMap> get_map(Rows& rows, const GetMap& request, const Requester& who);
+
+ private:
+  Result<SliceList> slices_for(Rows& rows, const ReadSlices& request, const Requester& who);
+  Result<void> open_sliced(Rows& rows, const OpenFile& request, const Requester& who,
+                           OpenFileReply& reply);
+  Unwrap unwrapper(Rows& rows) const;
+  void grant_reading(SliceList& slices, const Requester& who);
+
+  const Replica& replica_;
+  const ClusterView& cluster_;
+  Ways& ways_;
+  Grants& grants_;
+  const PoolKeys& pool_keys_;
+};
+
+}  // namespace dfs
