@@ -1,6 +1,6 @@
 #include <algorithm>
 
-#include "actors/monitor/cluster_operations.h"
+#include "actors/monitor/cluster/operations.h"
 #include "actors/monitor/monitor_state.h"
 
 namespace dfs {

@@ -2,9 +2,9 @@
 // of encrypted pools.
 #include <algorithm>
 
-#include "actors/monitor/inode_paths.h"
 #include "actors/monitor/monitor_state.h"
-#include "actors/monitor/mounts_operations.h"
+#include "actors/monitor/mounts/inode_paths.h"
+#include "actors/monitor/mounts/operations.h"
 #include "messages/encoding/crc32c.h"
 
 namespace dfs {

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "actors/disk.h"
-#include "actors/monitor/settings.h"
+#include "actors/monitor/cluster/settings.h"
 #include "actors/replica/replica.h"
 #include "actors/table.h"
 #include "broker/actor.h"

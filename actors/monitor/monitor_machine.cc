@@ -3,10 +3,10 @@
 #include <utility>
 
 #include "actors/lock/rows.h"
-#include "actors/monitor/former_homes.h"
 #include "actors/monitor/monitor.h"
 #include "actors/monitor/operation_table.h"
-#include "actors/monitor/versioned_rows.h"
+#include "actors/monitor/tree/former_homes.h"
+#include "actors/monitor/tree/versioned_rows.h"
 #include "actors/replica/perform.h"
 
 namespace dfs {

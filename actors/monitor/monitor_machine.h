@@ -8,9 +8,9 @@
 
 #include "actors/archive/checker.h"
 #include "actors/lock/lock_machine.h"
-#include "actors/monitor/cluster_view.h"
-#include "actors/monitor/settings.h"
-#include "actors/monitor/ways.h"
+#include "actors/monitor/cluster/settings.h"
+#include "actors/monitor/rows/cluster_view.h"
+#include "actors/monitor/tree/ways.h"
 #include "actors/replica/section.h"
 #include "actors/replica/state_machine.h"
 #include "messages/events.h"

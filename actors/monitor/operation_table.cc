@@ -9,16 +9,16 @@
 #include <iterator>
 #include <type_traits>
 
-#include "actors/monitor/buckets_operations.h"
-#include "actors/monitor/callers.h"
-#include "actors/monitor/cluster_operations.h"
-#include "actors/monitor/content_operations.h"
-#include "actors/monitor/history_operations.h"
+#include "actors/monitor/buckets/operations.h"
+#include "actors/monitor/cluster/operations.h"
+#include "actors/monitor/content/operations.h"
+#include "actors/monitor/history/operations.h"
 #include "actors/monitor/monitor_state.h"
-#include "actors/monitor/mounts_operations.h"
-#include "actors/monitor/operations.h"
-#include "actors/monitor/recovery_operations.h"
-#include "actors/monitor/secrets_operations.h"
+#include "actors/monitor/mounts/callers.h"
+#include "actors/monitor/mounts/operations.h"
+#include "actors/monitor/recovery/operations.h"
+#include "actors/monitor/secrets/operations.h"
+#include "actors/monitor/tree/operations.h"
 #include "actors/replica/perform.h"
 #include "messages/cluster/local_reads.h"
 

@@ -1,5 +1,5 @@
 #include "actors/monitor/monitor_state.h"
-#include "actors/monitor/mounts_operations.h"
+#include "actors/monitor/mounts/operations.h"
 
 namespace dfs {
 

@@ -1,6 +1,6 @@
 #include <algorithm>
 
-#include "actors/monitor/holders.h"
+#include "actors/monitor/cluster/holders.h"
 #include "actors/monitor/monitor_state.h"
 
 namespace dfs {

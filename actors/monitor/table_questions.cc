@@ -1,12 +1,12 @@
 #include "actors/monitor/table_questions.h"
 
-#include "actors/monitor/buckets_operations.h"
-#include "actors/monitor/content_operations.h"
-#include "actors/monitor/history_operations.h"
-#include "actors/monitor/moments.h"
-#include "actors/monitor/mounts_operations.h"
-#include "actors/monitor/operations.h"
-#include "actors/monitor/past_rows.h"
+#include "actors/monitor/buckets/operations.h"
+#include "actors/monitor/content/operations.h"
+#include "actors/monitor/history/operations.h"
+#include "actors/monitor/mounts/operations.h"
+#include "actors/monitor/rows/past_rows.h"
+#include "actors/monitor/tree/moments.h"
+#include "actors/monitor/tree/operations.h"
 #include "actors/replica/event_rows.h"
 
 namespace dfs {

@@ -2,10 +2,10 @@
 // None of them uses the memory of a leader, so a follower can answer them.
 #pragma once
 
-#include "actors/monitor/grants.h"
-#include "actors/monitor/mounts_operations.h"
-#include "actors/monitor/pool_keys.h"
-#include "actors/monitor/ways.h"
+#include "actors/monitor/mounts/operations.h"
+#include "actors/monitor/secrets/grants.h"
+#include "actors/monitor/secrets/pool_keys.h"
+#include "actors/monitor/tree/ways.h"
 #include "messages/doors/buckets.h"
 #include "messages/events.h"
 #include "messages/links.h"

@@ -4,7 +4,7 @@
 
 #include "actors/lock/commands.h"
 #include "actors/lock/lock_commands.h"
-#include "actors/monitor/commands.h"
+#include "actors/monitor/rows/commands.h"
 #include "messages/agents.h"
 #include "messages/blocks.h"
 #include "messages/cluster.h"

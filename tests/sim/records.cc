@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/monitor/table_objects.h"
+#include "actors/monitor/content/table_objects.h"
 
 namespace dfs::sim {
 

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "actors/mem_table.h"
-#include "actors/monitor/rows.h"
+#include "actors/monitor/rows/rows.h"
 
 namespace dfs::sim {
 

@@ -9,11 +9,11 @@
 #include <vector>
 
 #include "actors/mem_table.h"
-#include "actors/monitor/commands.h"
-#include "actors/monitor/content_operations.h"
-#include "actors/monitor/moments.h"
+#include "actors/monitor/content/operations.h"
 #include "actors/monitor/monitor_machine.h"
-#include "actors/monitor/operations.h"
+#include "actors/monitor/rows/commands.h"
+#include "actors/monitor/tree/moments.h"
+#include "actors/monitor/tree/operations.h"
 #include "actors/replica/event_rows.h"
 #include "messages/dispatch.h"
 #include "messages/small_files.h"

@@ -6,7 +6,7 @@
 #include <random>
 #include <set>
 
-#include "actors/monitor/history_operations.h"
+#include "actors/monitor/history/operations.h"
 #include "tests/actors/monitor/machine.h"
 #include "tests/actors/monitor/tree_model.h"
 

@@ -1,6 +1,6 @@
-#include "actors/monitor/callers.h"
+#include "actors/monitor/mounts/callers.h"
 
-#include "actors/monitor/mounts_operations.h"
+#include "actors/monitor/mounts/operations.h"
 #include "tests/actors/mount/mounted_machine.h"
 
 namespace dfs {

@@ -1,7 +1,7 @@
 // The monitor's state machine with one session of a mount.
 #pragma once
 
-#include "actors/monitor/mounts_operations.h"
+#include "actors/monitor/mounts/operations.h"
 #include "tests/actors/monitor/machine.h"
 #include "tests/sim/mounts/audit.h"
 

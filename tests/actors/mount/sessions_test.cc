@@ -1,4 +1,4 @@
-#include "actors/monitor/mount_sessions.h"
+#include "actors/monitor/mounts/mount_sessions.h"
 #include "tests/actors/mount/mounted_machine.h"
 
 namespace dfs {

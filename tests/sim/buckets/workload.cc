@@ -5,7 +5,7 @@
 #include "actors/client/ask.h"
 #include "actors/client/memory_files.h"
 #include "actors/client/transfers/upload.h"
-#include "actors/monitor/slice_tree.h"
+#include "actors/monitor/content/slice_tree.h"
 #include "messages/cluster/space.h"
 #include "messages/doors/access_keys.h"
 #include "tests/sim/cluster.h"

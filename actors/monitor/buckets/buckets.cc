@@ -1,0 +1,149 @@
+#include "actors/monitor/buckets/buckets.h"
+
+#include "actors/monitor/buckets/key_uploads.h"
+#include "actors/monitor/buckets/operations.h"
+#include "actors/monitor/tree/bucket_rows.h"
+#include "actors/monitor/tree/operations.h"
+#include "messages/reasons.h"
+
+namespace dfs {
+
+namespace {
+
+void store_settings(VersionedRows& rows, const std::string& path, const BucketRow& row) {
+  const BucketSettings& settings = row.settings;
+  rows.put(bucket_key(path), row);
+  rows.note("bucket-set",
+            {{"path", path},
+             {"versioning", settings.versioning == Versioning::enabled ? "enabled" : "suspended"},
+             {"object_lock", settings.object_lock ? "on" : "off"}});
+}
+
+// Versions escape quotas, and locked ones even administrators. So users start them only where an
+// administrator lets them create buckets.
+Result<void> check_may_keep_versions(VersionedRows& rows, const std::string& bucket) {
+  const Requester& who = rows.requester();
+  DFS_VALUE(const Place place, find_place(rows, bucket, who));
+  DFS_VALUE(const InodeRow root, rows.require<InodeRow>(keys::inode(place.parent)));
+  if (who.admin || (root.uid == kAdminUid && may(who, root, kMayWrite))) return {};
+  return error_at(Code::denied, "only an administrator turns on versioning or object lock for",
+                  bucket);
+}
+
+// The first bucket of an administrator makes the directory in which all users may create theirs.
+Result<void> make_buckets_root(VersionedRows& rows, const std::string& bucket) {
+  const std::string root = bucket.substr(0, bucket.rfind('/'));
+  if (find_place(rows, bucket, rows.requester()).code() != Code::not_found) return {};
+  if (!rows.requester().admin) {
+    return Error{Code::denied,
+                 "the directory for buckets is missing; an administrator makes it "
+                 "with: dfsctl mkdir -m 1777 " +
+                     shown(root)};
+  }
+  DFS_CHECK(make_dir(rows, MakeDir{root, false, 01777, {.set_mode = true}}));
+  return {};
+}
+
+Result<void> create_bucket(VersionedRows& rows, const ChangeBucket& request) {
+  const Requester& who = rows.requester();
+  DFS_CHECK(check_within(who, request.bucket));
+  if (const Result<Bucket> known = find_bucket(rows, request.bucket, who)) {
+    return because(known->inode.uid == who.uid ? reason::kOwn : reason::kBucket,
+                   error_at(Code::exists, "the bucket exists already", request.bucket));
+  }
+  DFS_CHECK(make_buckets_root(rows, request.bucket));
+  DFS_VALUE(const MakeDirReply made,
+            make_dir(rows, MakeDir{request.bucket, false, 0777, {.umask = 077}}));
+  if (request.settings.object_lock) {
+    DFS_CHECK(check_may_keep_versions(rows, request.bucket));
+    store_settings(rows, request.bucket, {made.ino, {Versioning::enabled, true}});
+  }
+  return {};
+}
+
+// The owner of a bucket may abort every upload, although the directory of each one is private.
+Result<void> allow_removing_uploads(VersionedRows& rows, const Bucket& bucket, Ino directory) {
+  const Requester& who = rows.requester();
+  const ListKeys all{.bucket = bucket.path, .listed = Listed::uploads, .limit = kUploadsMax};
+  DFS_VALUE(const KeyList uploads, list_uploads(rows, bucket, all, who));
+  DFS_VALUE(const InodeRow inode, rows.require<InodeRow>(keys::inode(directory)));
+  DFS_VALUE(const Place place, find_place(rows, bucket.path, who));
+  DFS_CHECK(check_may_take(rows, place, who, bucket.path));
+  if (uploads.entries.size() == inode.entries) rows.act_with_all_rights();
+  return {};
+}
+
+Result<void> remove_bucket(VersionedRows& rows, const Bucket& bucket) {
+  DFS_VALUE(const auto uploads, rows.get<EntryRow>(keys::entry(bucket.ino, kUploadsDirectory)));
+  if (bucket.inode.entries > (uploads ? 1 : 0)) {
+    return error_at(Code::not_empty, "the bucket is not empty", bucket.path);
+  }
+  if (uploads) DFS_CHECK(allow_removing_uploads(rows, bucket, uploads->ino));
+  DFS_CHECK(remove(rows, Remove{bucket.path, true}));
+  return {};
+}
+
+Result<void> change_known_bucket(VersionedRows& rows, const ChangeBucket& request) {
+  DFS_CHECK(check_changes(rows.requester(), request.bucket));
+  DFS_VALUE(const Bucket bucket, find_bucket(rows, request.bucket, rows.requester()));
+  DFS_CHECK(check_bucket_owner(rows.requester(), bucket, "may not change the bucket"));
+  if (request.action == BucketAction::remove) return remove_bucket(rows, bucket);
+  const BucketSettings& wanted = request.settings;
+  BucketSettings settings = bucket.settings;
+  if (request.action == BucketAction::set_versioning) {
+    settings.versioning = wanted.versioning;
+  } else {
+    settings = {settings.versioning, true, wanted.mode, wanted.days, wanted.years};
+  }
+  if (settings.object_lock && settings.versioning != Versioning::enabled) {
+    return because(reason::kVersioning,
+                   error_at(Code::conflict, "object lock needs versioning enabled", bucket.path));
+  }
+  const bool keeps_more =
+      !bucket.has_versions() || settings.object_lock != bucket.settings.object_lock;
+  if (keeps_more) DFS_CHECK(check_may_keep_versions(rows, bucket.path));
+  store_settings(rows, bucket.path, {bucket.ino, settings});
+  return {};
+}
+
+}  // namespace
+
+Result<Bucket> find_bucket(Rows& rows, const std::string& path, const Requester& who) {
+  Result<Found> found = find(rows, path, who);
+  if (!found && !leads_nowhere(found.code())) return found.error();
+  if (!found || found->inode.type != FileType::directory) {
+    return because(reason::kBucket, error_at(Code::not_found, "no such bucket", path));
+  }
+  DFS_VALUE(const auto row, rows.get<BucketRow>(bucket_key(path)));
+  return Bucket{std::move(*found), path, row ? row->settings : BucketSettings()};
+}
+
+Result<void> check_bucket_owner(const Requester& who, const Bucket& bucket, const char* what) {
+  if (owns(who, bucket.inode)) return {};
+  return not_allowed(who, bucket.inode, what, "owner", bucket.path);
+}
+
+Result<void> check_has_lock(const Bucket& bucket) {
+  if (bucket.settings.object_lock) return {};
+  return because(reason::kNoLock,
+                 error_at(Code::invalid, "the bucket has no object lock", bucket.path));
+}
+
+Result<BucketChanged> change_bucket(VersionedRows& rows, const ChangeBucket& request) {
+  const bool creates = request.action == BucketAction::create;
+  DFS_CHECK(creates ? create_bucket(rows, request) : change_known_bucket(rows, request));
+  return BucketChanged{rows.receipt()};
+}
+
+Result<BucketView> get_bucket(Rows& rows, const GetBucket& request, const Requester& who) {
+  // Clients ask for the bucket first, also when their key is for a directory in it.
+  if (!is_within(who.below, request.bucket)) DFS_CHECK(check_within(who, request.bucket));
+  DFS_VALUE(const Bucket bucket, find_bucket(rows, request.bucket, who));
+  DFS_CHECK(check_rights(who, bucket.inode, kMaySearch, bucket.path));
+  const KeyName name{bucket.path, request.key.empty() ? kUploadsDirectory : request.key};
+  if (!request.key.empty()) DFS_CHECK(check_may_put(rows, name.path(), who));
+  DFS_VALUE(const bool encrypted, goes_to_encrypted_pool(rows, first_missing(rows, name.path())));
+  return BucketView{bucket.inode.uid, bucket.settings, encrypted};
+}
+
+}  // namespace dfs

@@ -1,0 +1,23 @@
+// Directories as buckets and files as keys (messages/doors/buckets.h). buckets.md gives the
+// reasons.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "actors/monitor/tree/tree.h"
+#include "messages/doors/buckets.h"
+
+namespace dfs {
+
+struct Bucket : Found {
+  std::string path;
+  BucketSettings settings = {};
+  bool has_versions() const { return settings.versioning != Versioning::off; }
+};
+Result<Bucket> find_bucket(Rows& rows, const std::string& path, const Requester& who);
+// `what`: "may not list the versions in".
+Result<void> check_bucket_owner(const Requester& who, const Bucket& bucket, const char* what);
+Result<void> check_has_lock(const Bucket& bucket);
+
+}  // namespace dfs

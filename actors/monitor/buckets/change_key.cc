@@ -1,0 +1,74 @@
+// Changes the tags or the object lock of a version.
+#include "actors/monitor/buckets/key_versions.h"
+#include "actors/monitor/buckets/operations.h"
+#include "actors/monitor/tree/operations.h"
+#include "messages/reasons.h"
+
+namespace dfs {
+
+namespace {
+
+Result<void> set_tags(VersionedRows& rows, const ChangeKey& request, KeyVersion& version) {
+  version.metadata.erase(kTagsMetadata);
+  if (!request.tags.empty()) version.metadata[kTagsMetadata] = request.tags;
+  if (!version.latest) return {};
+  const std::string path = request.name.path();
+  DFS_VALUE(Found file, find(rows, path, rows.requester()));
+  const Xattr tags{std::string(kMetadataPrefix) + kTagsMetadata, {request.tags}};
+  const XattrAction action = request.tags.empty() ? XattrAction::remove : XattrAction::set;
+  Result<void> applied = apply_xattr(rows, std::move(file), path, tags, action);
+  return applied.code() == Code::not_found ? Result<void>() : applied;
+}
+
+// Every writer may make the protection stronger. Only the owner of the bucket may weaken it.
+Result<void> set_lock(VersionedRows& rows, const Bucket& bucket, const ChangeKey& request,
+                      KeyVersion& version) {
+  DFS_CHECK(check_has_lock(bucket));
+  const std::string path = request.name.path();
+  if (request.name.is_directory()) {
+    return error_at(Code::invalid, "a directory has no object lock", path);
+  }
+  const Requester& who = rows.requester();
+  const ObjectLock& wanted = request.lock;
+  ObjectLock& lock = version.lock;
+  if (request.action == KeyAction::set_legal_hold) {
+    if (lock.legal_hold && !wanted.legal_hold) {
+      DFS_CHECK(check_bucket_owner(who, bucket, "may not lift a legal hold in"));
+      if (!who.below.empty()) {
+        return because(reason::kRetention,
+                       error_at(Code::denied, "a key for one directory lifts no legal hold", path));
+      }
+    }
+    lock.legal_hold = wanted.legal_hold;
+  } else {
+    const bool extends = wanted.mode == lock.mode && wanted.until_ms >= lock.until_ms;
+    const bool bypass = request.bypass_governance && owns(who, bucket.inode);
+    if (!extends) DFS_CHECK(check_retention_over(rows, request.name, lock, bypass));
+    lock = {wanted.mode, wanted.until_ms, lock.legal_hold};
+  }
+  rows.note("version-locked", {{"path", path},
+                               {"version", version.id},
+                               {"until_ms", std::to_string(lock.until_ms)},
+                               {"legal_hold", lock.legal_hold ? "on" : "off"}});
+  return {};
+}
+
+}  // namespace
+
+Result<KeyChanged> change_key(VersionedRows& rows, const ChangeKey& request) {
+  const Requester& who = rows.requester();
+  const KeyName& name = request.name;
+  DFS_CHECK(check_changes(who, name.path()));
+  DFS_VALUE(const Bucket bucket, find_bucket(rows, name.bucket, who));
+  DFS_VALUE(const KeyVersions versions, KeyVersions::load(rows, bucket, name.key, who));
+  const bool tags = request.action == KeyAction::set_tags;
+  const uint32_t rights = !tags && owns(who, bucket.inode) ? 0 : kMayWrite;
+  DFS_VALUE(KeyVersion version, versions.open(name.version, who, rights));
+  DFS_CHECK(tags ? set_tags(rows, request, version) : set_lock(rows, bucket, request, version));
+  Reasons reasons(rows);
+  if (versions.are_kept()) versions.record(rows, reasons, version);
+  DFS_CHECK(reasons.settle());
+  return KeyChanged{versions.entry(version), false, rows.receipt()};
+}
+
+}  // namespace dfs

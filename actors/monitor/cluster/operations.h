@@ -1,0 +1,50 @@
+// What changes heads, nodes, groups, pools and tasks, and the questions about them.
+#pragma once
+
+#include "actors/monitor/rows/commands.h"
+#include "actors/monitor/tree/versioned_rows.h"
+#include "messages/raft.h"
+#include "messages/tasks.h"
+
+namespace dfs {
+
+// Operations of clients.
+Result<SetPoolReply> set_pool(VersionedRows& rows, const SetPool& request);
+Result<AddJoinTokenReply> add_join_token(VersionedRows& rows, const AddJoinToken& request);
+Result<SetJoinRuleReply> set_join_rule(VersionedRows& rows, const SetJoinRule& request);
+Result<ControlTaskReply> control_task(VersionedRows& rows, const ControlTask& request);
+
+// Operations of the leader.
+Result<Done> create_cluster(VersionedRows& rows, const CreateCluster& request);
+Result<JoinReply> register_node(VersionedRows& rows, const RegisterNode& request);
+Result<Done> set_node_state(VersionedRows& rows, const SetNodeState& request);
+Result<Done> set_groups(VersionedRows& rows, const SetGroups& request);
+Result<Done> move_groups(VersionedRows& rows, const MoveGroups& request);
+Result<Done> set_filled(VersionedRows& rows, const SetFilled& request);
+Result<Done> set_lacking(VersionedRows& rows, const SetLacking& request);
+Result<ChangeNodeReply> set_standing(VersionedRows& rows, const SetStanding& request);
+Result<Done> set_task(VersionedRows& rows, const SetTask& request);
+Result<Done> note_denied(VersionedRows& rows, const NoteDenied& request);
+
+// Operations of the log itself.
+Result<Done> become_leader(VersionedRows& rows, const BecomeLeader& request);
+Result<Done> change_members(VersionedRows& rows, const ChangeMembers& request);
+
+// Questions.
+
+// What a removal of the node would be refused for, and which groups would lose something with it.
+Result<ChangeNodeReply> try_removal(Rows& rows, NodeId node);
+// The tokens that can still be used at that time.
+Result<JoinTokenList> unspent_join_tokens(Rows& rows, int64_t now_ms);
+
+// Changes that several operations share.
+
+// Whether a node that nobody knows may join as `node`, and notes that its token was used. `denied`
+// with the reason (agents.h) unless the rule or the token, whose hash this is, lets it in.
+// Who made the token that was needed; empty: none was.
+Result<std::string> let_in(VersionedRows& rows, JoinRule rule, const std::string& token,
+                           NodeId node);
+// Takes a node out for good; see ChangeNode for when that is refused.
+Result<ChangeNodeReply> remove_node(VersionedRows& rows, const SetStanding& request);
+
+}  // namespace dfs

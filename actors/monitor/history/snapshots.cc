@@ -1,0 +1,129 @@
+#include "actors/monitor/history/snapshots.h"
+
+#include "actors/monitor/history/operations.h"
+#include "actors/monitor/tree/moments.h"
+#include "actors/monitor/tree/operations.h"
+#include "messages/reasons.h"
+
+namespace dfs {
+
+namespace {
+
+constexpr size_t kSnapshotsPage = 100;  // of a list; a path may have 4096 bytes
+
+Result<size_t> count_snapshots(Rows& rows) {
+  size_t count = 0;
+  const std::string prefix(1, keys::kSnapshotName);
+  DFS_CHECK(rows.scan(prefix, after_prefix(prefix), [&](auto, auto) {
+    ++count;
+    return true;
+  }));
+  return count;
+}
+
+Result<void> check_name(Rows& rows, const std::string& name) {
+  auto named = rows.get<SnapshotNameRow>(keys::snapshot_name(name));
+  if (!named) return named.error();
+  if (*named) {
+    return Error{Code::exists,
+                 "there is a snapshot " + shown(name) + " already; take another name, or delete it",
+                 {{"snapshot", name}}};
+  }
+  const auto count = count_snapshots(rows);
+  if (!count) return count.error();
+  if (*count < kSnapshotsMax) return {};
+  return Error{Code::too_large,
+               "there are " + std::to_string(kSnapshotsMax) +
+                   " snapshots, which is the most that there may be; delete one that is not needed",
+               {{"limit", std::to_string(kSnapshotsMax)}}};
+}
+
+}  // namespace
+
+Result<CreateSnapshotReply> create_snapshot(VersionedRows& rows, const CreateSnapshot& request) {
+  const Requester& who = rows.requester();
+  DFS_CHECK(check_changes(who, request.path));
+  SnapshotRow row;
+  auto place = find_place(rows, request.path, who, &row.way);
+  if (!place) return place.error();
+  if (!place->entry) return no_such_path(request.path);
+  if (!place->is_directory()) {
+    return error_at(Code::not_directory,
+                    "a snapshot is of a directory with all below, not of a file", request.path);
+  }
+  row.ino = place->entry->ino;
+  auto inode = rows.require<InodeRow>(keys::inode(row.ino));
+  if (!inode) return inode.error();
+  if (!owns(who, *inode)) {
+    return not_allowed(who, *inode, "may not make a snapshot of", "owner", request.path);
+  }
+  DFS_CHECK(check_name(rows, request.name));
+  DFS_CHECK(finish_all_versions(rows));
+  row.name = request.name;
+  row.path = request.path;
+  row.created_ms = rows.time_ms();
+  row.uid = inode->uid;
+  row.by_uid = who.uid;
+  row.by = who.user;
+  rows.put(keys::snapshot(rows.index()), row);
+  rows.put(keys::snapshot_name(request.name), SnapshotNameRow{rows.index()});
+  rows.note("snapshot-created", {{"snapshot", request.name}, {"path", request.path}});
+  return CreateSnapshotReply{rows.receipt()};
+}
+
+// Its name is free at once. The row stays until what only it kept is forgotten.
+Result<DeleteSnapshotReply> delete_snapshot(VersionedRows& rows, const DeleteSnapshot& request) {
+  const Requester& who = rows.requester();
+  auto snapshot = find_snapshot(rows, request.name);
+  if (!snapshot) return snapshot.error();
+  SnapshotRow& row = snapshot->row;
+  DFS_CHECK(check_changes(who, row.path));
+  if (!who.admin && who.uid != row.uid && who.uid != row.by_uid) {
+    return Error{
+        Code::denied,
+        "the snapshot " + shown(row.name) + " is of uid " + std::to_string(row.uid) +
+            "; ask them or an administrator to delete it",
+        {{"reason", reason::kRights}, {"right", "owner"}, {"owner", std::to_string(row.uid)}}};
+  }
+  row.deleted = true;
+  rows.note("snapshot-deleted", {{"snapshot", row.name}, {"path", row.path}});
+  rows.put(keys::snapshot(snapshot->index), std::move(row));
+  rows.erase<SnapshotNameRow>(keys::snapshot_name(request.name));
+  return DeleteSnapshotReply{rows.receipt()};
+}
+
+Result<SnapshotList> list_snapshots(Rows& rows, const ListSnapshots& request, LogIndex last,
+                                    const Requester& who) {
+  std::vector<Snapshot> found;
+  std::optional<Error> failed;
+  const std::string prefix(1, keys::kSnapshot);
+  SnapshotList list;
+  const std::string from = keys::snapshot(request.after + 1);
+  DFS_CHECK(rows.scan(from, after_prefix(prefix), [&](auto key, auto value) {
+    if (found.size() == kSnapshotsPage) {
+      list.next = found.back().index;
+      return false;
+    }
+    auto row = decode<SnapshotRow>(value);
+    if (!row) failed = row.error();
+    if (row && !row->deleted) found.push_back({read_u64(key, 1), std::move(*row)});
+    return !failed;
+  }));
+  if (failed) return *failed;
+  for (const Snapshot& each : found) {
+    // Whoever could not see the directory is not told of it.
+    const Moment at{each.index, 0, {}};
+    const auto seen = answer_at(rows, at, each.row.path, last, [&](Rows& then) {
+      const Result<void> within = check_within(who, each.row.path);
+      return within ? find(then, each.row.path, who) : Result<Found>(within.error());
+    });
+    const SnapshotRow& row = each.row;
+    if (!seen && seen.code() != Code::denied) return seen.error();
+    if (seen) {
+      list.snapshots.push_back({row.name, row.path, each.index, row.created_ms, row.by, row.uid});
+    }
+  }
+  return list;
+}
+
+}  // namespace dfs

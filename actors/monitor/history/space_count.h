@@ -1,0 +1,75 @@
+// Who needs the content on the nodes and heads: files, former versions, snapshots; and where most
+// of it is. All rows of inodes are read for that, a stretch at a time, while the cluster goes on:
+// the outcome is about that of the moment.
+#pragma once
+
+#include <bitset>
+#include <map>
+#include <memory>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "actors/monitor/history/snapshots.h"
+#include "messages/cluster/space.h"
+
+namespace dfs {
+
+class SpaceCount {
+ public:
+  explicit SpaceCount(Table& table) : rows_(table) {}
+
+  // Reads about so many rows; returns true when all is counted.
+  Result<bool> go_on(size_t rows);
+  // Then, and only then.
+  const SpaceReport& report() const { return report_; }
+
+ private:
+  enum class Stage { files, key_versions, snapshots, former, names, done };
+  // Objects by their numbers, which are handed out one after the other.
+  class Objects {
+   public:
+    bool insert(ObjectId object);  // false when it was there
+
+   private:
+    static constexpr size_t kPage = 4096;
+    std::unordered_map<uint64_t, std::bitset<kPage>> pages_;
+  };
+  // A directory that is to be named: the way up to the root, and the names found on it.
+  struct Unnamed {
+    uint64_t bytes = 0;
+    std::vector<Ino> way;  // itself first; without the root
+    std::string path;      // of what is below way.back()
+  };
+
+  Result<bool> step(size_t rows);
+  Result<std::vector<std::pair<std::string, std::string>>> next_rows(const std::string& prefix,
+                                                                     size_t limit);
+  std::string prefix_of_stage() const;
+  void next_stage(Stage stage);
+  Result<void> count_file(const std::string& key, const std::string& value);
+  Result<void> count_key_version(const std::string& key, const std::string& value);
+  Result<void> count_former(const std::string& key, const std::string& value);
+  // `holder`: the directory or the snapshot, by the stage.
+  void count_slices(const std::vector<Slice>& slices, bool sliced, uint64_t holder);
+  Result<void> count_unread();
+  enum class Place { nodes, heads };
+  void add(uint64_t bytes, uint64_t holder, Place place = Place::nodes);
+  void find_largest();
+  Result<bool> name_largest(size_t rows);
+
+  Rows rows_;
+  Stage stage_ = Stage::files;
+  std::string after_;  // of this stage, the last key that was read
+  size_t read_ = 0;    // rows, by this step
+  std::unique_ptr<Pins> pins_;
+  Objects seen_;
+  std::vector<std::pair<ObjectId, uint64_t>> unread_;  // of sliced files, each with its holder
+  std::unordered_map<Ino, Ino> parents_;               // of directories
+  std::unordered_map<Ino, uint64_t> bytes_;   // of files in a directory, then with all below
+  std::map<LogIndex, uint64_t> by_snapshot_;  // that it alone needs, or first
+  std::vector<Unnamed> unnamed_;
+  SpaceReport report_;
+};
+
+}  // namespace dfs

@@ -1,0 +1,157 @@
+// Repairs: nodes get their shares. New ones take new data at once; what is there follows.
+#include <algorithm>
+
+#include "actors/monitor/leader/repairs.h"
+
+namespace dfs {
+
+namespace {
+
+constexpr Duration kMeasure = std::chrono::seconds(10);
+constexpr Duration kMeasureSoon = std::chrono::seconds(2);  // while data moves
+constexpr Duration kMeasureAnswer = std::chrono::seconds(2);
+constexpr Duration kFresh = std::chrono::seconds(3);  // what was measured; much may go at once
+constexpr Duration kPlan = std::chrono::seconds(1);   // between two looks
+
+}  // namespace
+
+// What each node holds of each group, by its own word.
+Task<void> Repairs::measure() {
+  measuring_ = true;
+  std::vector<NodeId> nodes;
+  for (const NodeView& node : world_.cluster.map().nodes) {
+    if (node.state == NodeState::up) nodes.push_back(node.node);
+  }
+  for (const NodeId id : nodes) {
+    const NodeView* const node = world_.cluster.node(id);
+    if (node == nullptr) continue;
+    CallOptions options;
+    options.deadline = kMeasureAnswer;
+    const Result<Answer<GetDigests>> answer = DFS_AWAIT(world_.calls.call(
+        node->endpoint, "storage/" + std::to_string(id), GetDigests(), std::move(options)));
+    if (!answer) continue;
+    Held held;
+    for (const Digest& digest : answer->message.digests) {
+      held.groups[digest.group] = digest.bytes;
+      held.bytes += digest.bytes;
+    }
+    held_[id] = std::move(held);
+  }
+  std::erase_if(held_,
+                [this](const auto& entry) { return world_.cluster.node(entry.first) == nullptr; });
+  measuring_ = false;
+  measured_ = world_.bus.now();
+}
+
+// Of one copy. A holder that lacks blocks says too little.
+uint64_t Repairs::bytes_of(const GroupView& group) const {
+  uint64_t bytes = 0;
+  for (const auto& [node, held] : held_) {
+    if (!group.holds(node) || group.lacks(node)) continue;
+    const auto found = held.groups.find(group.group);
+    if (found != held.groups.end()) bytes = std::max(bytes, found->second);
+  }
+  return bytes;
+}
+
+// Those that are there to stay. What the others have is the work of repairs and drains.
+std::vector<BalanceNode> Repairs::nodes_to_balance() const {
+  std::vector<BalanceNode> nodes;
+  for (const NodeView& view : world_.cluster.map().nodes) {
+    if (view.state != NodeState::up || view.standing != NodeStanding::in) continue;
+    BalanceNode& node = nodes.emplace_back();
+    node.node = view.node;
+    node.host = view.host;
+    node.rack = view.rack;
+    node.takes = world_.members.accepts_writes(view.node);
+    const Heartbeat* const heartbeat = world_.members.last(view.node);
+    const bool told = heartbeat != nullptr && heartbeat->total_bytes != 0;
+    node.total = told ? heartbeat->total_bytes : view.total_bytes;
+    const uint64_t used = told ? heartbeat->used_bytes : 0;
+    const auto held = held_.find(view.node);
+    node.others = used - std::min(used, held != held_.end() ? held->second.bytes : 0);
+  }
+  return nodes;
+}
+
+std::vector<BalanceGroup> Repairs::groups_to_balance() const {
+  std::vector<BalanceGroup> groups;
+  for (const GroupView& view : world_.cluster.map().groups) {
+    BalanceGroup& group = groups.emplace_back();
+    group.group = view.group;
+    group.pool = view.pool;
+    group.members = view.members;
+    group.bytes = bytes_of(view);
+    group.free = view.used && !is_moving(view) && !is_wanting(view);
+    for (const NodeId member : view.members) {
+      const bool full = !world_.members.accepts_writes(member);
+      if (full && parked_.contains({view.group, member})) group.hopeless.push_back(member);
+    }
+  }
+  return groups;
+}
+
+std::vector<GroupMove> Repairs::moves_to_balance(const BalanceGoal& goal, size_t most) const {
+  std::vector<GroupMove> moves;
+  const std::vector<GroupView>& map = world_.cluster.map().groups;
+  for (GroupMembers& change : balance(nodes_to_balance(), groups_to_balance(), goal, most)) {
+    moves.push_back({change.group, map[change.group].epoch, std::move(change.members)});
+  }
+  return moves;
+}
+
+// Repair comes first: what is endangered needs the nodes' time more than fair shares do.
+bool Repairs::is_repairing() const {
+  return std::any_of(fills_.begin(), fills_.end(),
+                     [](const auto& entry) { return entry.second.task != "rebalance"; });
+}
+
+void Repairs::rebalance() {
+  const TaskRow& settings = task("rebalance");
+  if (!settings.active) balanced_ = false;  // an abort must not end the next rebalance
+  const bool by_itself = world_.settings.balance_percent != 0;
+  if ((!by_itself && !settings.active) || proposed_.contains("moves")) return;
+  if (proposed_.contains("rebalance")) return;
+  // Groups without data come first: they may give a node its share, and nothing has to be copied.
+  if (world_.regrouping()) return;
+  if (std::exchange(balanced_, false)) return set_active("rebalance", false);
+  const Instant now = world_.bus.now();
+  if (!measuring_ && now >= measure_again_) {
+    measure_again_ = now + (settings.active ? kMeasureSoon : kMeasure);
+    scope_.spawn(measure());
+  }
+  if (now < balance_again_) return;
+  balance_again_ = now + kPlan;
+  const std::vector<GroupView>& groups = world_.cluster.map().groups;
+  const auto moving =
+      static_cast<size_t>(std::count_if(groups.begin(), groups.end(), [&](const GroupView& group) {
+        return is_moving(group) && task_of(group) == "rebalance";
+      }));
+  const size_t most = moving_max() / 2;
+  if (moving >= most) return;
+  BalanceGoal goal;
+  goal.gap = world_.settings.balance_percent / 100.0;
+  goal.began = settings.active;
+  const bool is_old = !settings.active && now - measured_ > kFresh;
+  const bool waits = settings.paused || settings.stopped;
+  goal.urgent = waits || is_old || is_repairing();
+  std::vector<GroupMove> moves = moves_to_balance(goal, most - moving);
+  if (moves.empty()) {
+    // The moves changed the shares. The task ends when the groups without data have followed.
+    balanced_ = settings.active && moving == 0 && !goal.urgent;
+    if (balanced_) world_.regroup();
+    return;
+  }
+  if (!waits) set_active("rebalance", true);
+  proposed_.insert("moves");
+  propose(MoveGroups{std::move(moves), "rebalance"},
+          [this](const Result<Outcome>&) { proposed_.erase("moves"); });
+}
+
+std::vector<PlannedMove> Repairs::plan() const {
+  std::vector<PlannedMove> plan = described(moves_to_balance({0, true, false}, kBatchMax));
+  if (plan.size() > kBatchMax) plan.resize(kBatchMax);
+  return plan;
+}
+
+}  // namespace dfs

@@ -1,0 +1,239 @@
+#include "actors/monitor/leader/uploads.h"
+
+#include <algorithm>
+
+#include "actors/monitor/cluster/placement.h"
+#include "actors/monitor/mounts/callers.h"
+#include "actors/monitor/mounts/inode_paths.h"
+#include "actors/monitor/tree/quotas.h"
+#include "actors/monitor/tree/tree.h"
+#include "actors/monitor/tree/under_locks.h"
+
+namespace dfs {
+
+namespace {
+
+constexpr uint64_t kObjectsReserved = 4096;
+constexpr size_t kWaitingPlansMax = 4096;
+constexpr uint64_t kHintMax = 1ull << 62;  // what a writer says of the size may be anything
+
+}  // namespace
+
+// A range is asked for while the previous one still lasts, so that uploads wait for none but the
+// first. What a leader did not hand out before it ends is never used: ids are plentiful.
+void UploadKeeper::reserve_objects() {
+  if (reserving_ || next_ids_.count > 0) return;
+  reserving_ = true;
+  head_.service.propose(ReserveObjects{kObjectsReserved}, [this](Result<Outcome> outcome) {
+    reserving_ = false;
+    if (!outcome) {
+      head_.command_failed("ReserveObjects", outcome.error());
+      return refuse_waiting_plans(outcome.error());
+    }
+    auto range = decode<ObjectRange>(outcome->body);
+    DFS_ASSERT(range.ok() && range->count > 0);
+    (ids_.count == 0 ? ids_ : next_ids_) = *range;
+    if (next_ids_.count == 0) reserve_objects();
+    retry_waiting_plans();
+  });
+}
+
+bool UploadKeeper::must_wait(const PlanFile& request) const {
+  return regrouping_.proposing() || (request.object == 0 && ids_.count == 0);
+}
+
+void UploadKeeper::plan(const Envelope& envelope, const PlanFile& request, const Requester& who) {
+  regrouping_.hurry();
+  if (!must_wait(request)) return plan_now(envelope, request, who);
+  if (waiting_plans_.size() >= kWaitingPlansMax) {
+    return head_.service.refuse(
+        envelope, Error{Code::busy, "too many uploads begin at once; try again", {}, 100});
+  }
+  waiting_plans_.push_back({origin_of(envelope), request, who});
+  reserve_objects();
+}
+
+void UploadKeeper::retry_waiting_plans() {
+  while (!waiting_plans_.empty() && !must_wait(waiting_plans_.front().request)) {
+    const WaitingPlan waiting = std::move(waiting_plans_.front());
+    waiting_plans_.pop_front();
+    plan_now(waiting.envelope, waiting.request, waiting.who);
+  }
+}
+
+void UploadKeeper::refuse_waiting_plans(const Error& error) {
+  for (const WaitingPlan& waiting : std::exchange(waiting_plans_, {})) {
+    head_.service.refuse(waiting.envelope, error);
+  }
+}
+
+void UploadKeeper::plan_now(const Envelope& envelope, const PlanFile& request,
+                            const Requester& who) {
+  const uint64_t block_bytes =
+      request.block_bytes != 0 ? request.block_bytes : head_.settings.block_bytes;
+  PlanFileReply reply;
+  auto pool = pool_of_plan(request, who, reply.path);
+  if (!pool) return head_.service.refuse(envelope, pool.error());
+  auto groups = choose_groups(request, *pool, block_bytes);
+  if (groups.code() == Code::no_space) return space_.refuse_full(envelope, groups.error(), who);
+  if (!groups) return head_.service.refuse(envelope, groups.error());
+  reply.object = request.object;
+  if (reply.object == 0) {
+    auto wrapped = pool_keys_.wrap_key(request, *pool, ids_.first);
+    if (!wrapped) return head_.service.refuse(envelope, wrapped.error());
+    reply.wrapped_key = std::move(*wrapped);
+    reply.object = ids_.first++;
+    if (--ids_.count == 0) ids_ = std::exchange(next_ids_, {});
+    reserve_objects();
+  }
+  if (!leases_.renew(reply.object)) {
+    return head_.service.refuse(
+        envelope, Error{Code::busy, "too many uploads are under way; try again", {}, 1000});
+  }
+  reply.lease_ms = lease_ms();
+  reply.grant = grants_.make(reply.object, BlockRight::write, who);
+  reply.block_bytes = block_bytes;
+  reply.replicas = pool->replicas;
+  reply.min_copies = pool->min_copies;
+  reply.groups = std::move(*groups);
+  reply.locked = !check_free(locks_.locks(), request.under, {{request.path}}, who.user);
+  head_.service.answer_with(envelope, Result<PlanFileReply>(std::move(reply)));
+}
+
+// What CommitFile would refuse anyway is refused before gigabytes are sent.
+Result<PoolView> UploadKeeper::pool_of_plan(const PlanFile& request, const Requester& who,
+                                            std::string& path) {
+  Rows rows(head_.table);
+  if (request.object != 0) {
+    DFS_CHECK(grants_.check_upload_of(who, request.object, request.grant));
+    DFS_CHECK(grants_.check_not_content(rows, request.object));
+  }
+  if (request.in == 0) {
+    PlanFile first = request;
+    if (request.parents) first.path = first_missing(rows, request.path);
+    DFS_CHECK(check_target(first, who));
+    DFS_VALUE(const std::string pool, pool_for(rows, first_missing(rows, request.path)));
+    return head_.cluster.pool_or_default(pool);
+  }
+  DFS_VALUE(const Requester caller, admit(rows, who, request.as));
+  DFS_VALUE(const Located file,
+            locate_content(rows, {request.in, request.path}, caller, kMayWrite));
+  DFS_VALUE(const std::string pool, pool_of_file(rows, file));
+  if (file.inode.links > 0 && file.path.size() <= kPathBytesMax) path = file.path;
+  return head_.cluster.pool_or_default(pool);
+}
+
+Result<void> UploadKeeper::check_target(const PlanFile& request, const Requester& who) {
+  Rows rows(head_.table);
+  DFS_CHECK(check_changes(who, request.path));
+  auto place = find_place(rows, request.path, who);
+  if (!place) return place.error();
+  if (place->is_directory()) {
+    return error_at(Code::is_directory, "a directory has that name", request.path);
+  }
+  const uint64_t known = request.size == UINT64_MAX ? 0 : request.size;
+  const auto size = static_cast<int64_t>(std::min(known, kHintMax));
+  if (!place->entry) {
+    DFS_CHECK(check_may_add(rows, place->parent, who, request.path));
+    return check_room(rows, place->parent, who.uid, {size, 1});
+  }
+  DFS_CHECK(check_regular(place->entry->type, request.path));
+  auto inode = rows.require<InodeRow>(keys::inode(place->entry->ino));
+  if (!inode) return inode.error();
+  DFS_CHECK(check_rights(who, *inode, kMayWrite, request.path));
+  return check_room(rows, place->parent, inode->uid, {size - usage_of(*inode).bytes, 0});
+}
+
+Result<std::vector<GroupRoute>> UploadKeeper::choose_groups(const PlanFile& request,
+                                                            const PoolView& pool,
+                                                            uint64_t block_bytes) {
+  const ClusterMap& map = head_.cluster.map();
+  // A node that has not told yet counts like the emptiest that has: to take its whole size for free
+  // would send it everything.
+  uint64_t most_free = 1;
+  for (const NodeView& node : map.nodes) {
+    most_free = std::max(most_free, head_.members.free_bytes(node.node).value_or(0));
+  }
+  std::vector<TargetNode> targets;
+  for (const NodeView& node : map.nodes) {
+    const bool live = node.state == NodeState::up && head_.members.accepts_writes(node.node);
+    targets.push_back({node.node, live, head_.members.free_bytes(node.node).value_or(most_free),
+                       node.standing == NodeStanding::in});
+  }
+  std::vector<GroupView> of_pool;
+  for (const GroupView& group : map.groups) {
+    if (map.pools.size() > 1 && group.pool == pool.id) of_pool.push_back(group);
+  }
+  const std::vector<GroupView>& groups = map.pools.size() > 1 ? of_pool : map.groups;
+  const uint32_t copies = std::max(pool.min_copies, request.copies);
+  LayoutRequest layout;
+  layout.blocks = request.size / block_bytes + (request.size % block_bytes != 0 ? 1 : 0);
+  layout.replicas = pool.replicas;
+  layout.min_copies = copies;
+  layout.avoid = request.avoid;
+  std::vector<GroupRoute> routes;
+  const auto chosen = choose_layout(targets, groups, layout, [this] { return head_.bus.random(); });
+  for (const GroupId group : chosen) {
+    routes.push_back(route_for(group, request, copies));
+    regrouping_.note_plan(group);
+  }
+  if (routes.empty()) return nowhere_to_write(pool, copies);
+  return routes;
+}
+
+// Members only: who is leaving gets no new blocks. The nodes the client should not write to are not
+// flagged up, unless too little would be left.
+GroupRoute UploadKeeper::route_for(GroupId group, const PlanFile& request, uint32_t copies) const {
+  std::vector<NodeId> shun;
+  for (const NodeView& node : head_.cluster.map().nodes) {
+    if (!head_.members.accepts_writes(node.node)) shun.push_back(node.node);
+  }
+  std::vector<NodeId> shun_all = shun;
+  shun_all.insert(shun_all.end(), request.avoid.begin(), request.avoid.end());
+  const auto route_without = [&](const std::vector<NodeId>& nodes) {
+    GroupRoute route = head_.cluster.route(group, nodes);
+    std::erase_if(route.members, [](const GroupMember& member) { return member.leaving; });
+    return route;
+  };
+  GroupRoute route = route_without(shun_all);
+  const auto live = std::count_if(route.members.begin(), route.members.end(),
+                                  [](const GroupMember& member) { return member.up; });
+  if (static_cast<uint64_t>(live) >= copies) return route;
+  return route_without(shun);
+}
+
+Error UploadKeeper::nowhere_to_write(const PoolView& pool, uint32_t copies) const {
+  const ClusterMap& map = head_.cluster.map();
+  const std::string needed = std::to_string(copies);
+  Error error{Code::too_few_nodes, "", {{"min_copies", needed}}};
+  if (map.nodes.empty()) {
+    error.text = "no storage node has joined this cluster yet; start one with: dfsd storage";
+    return error;
+  }
+  std::string states;
+  size_t up = 0;
+  size_t full = 0;
+  for (const NodeView& node : map.nodes) {
+    const bool is_up = node.state == NodeState::up;
+    const bool takes = head_.members.accepts_writes(node.node);
+    const Heartbeat* const beat = head_.members.last(node.node);
+    const bool failed = beat != nullptr && beat->all_disks_failed();
+    const std::string state = !is_up ? "down" : failed ? "without a disk" : takes ? "up" : "full";
+    up += is_up && !failed ? 1 : 0;
+    full += is_up && !failed && !takes ? 1 : 0;
+    if (!states.empty()) states += ", ";
+    states += "storage/" + std::to_string(node.node) + " at " + node.endpoint + " is " + state;
+    error.cause["storage/" + std::to_string(node.node)] = state;
+  }
+  error.text = "no group of storage nodes has " + needed + (copies == 1 ? " node" : " nodes") +
+               " that take data: " + states;
+  if (pool.id != 0) error.cause["pool"] = pool.name;
+  if (full > 0 && up >= copies) {
+    error.code = Code::no_space;
+  } else {
+    error.text += "; start the nodes that are down, or add new ones";
+  }
+  return error;
+}
+
+}  // namespace dfs

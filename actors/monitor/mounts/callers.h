@@ -1,0 +1,23 @@
+// What a mount says of the program that calls (messages/caller.h): who it is, which file it has
+// open, and which names its kernel took from the cache.
+#pragma once
+
+#include "actors/monitor/tree/versioned_rows.h"
+#include "messages/doors/inodes.h"
+
+namespace dfs {
+
+// Who asks, with the rights of the caller's permit. A permit that is not valid adds no rights.
+// `denied` as acting() in rights.h. `conflict` if a cached name leads elsewhere now.
+Result<Requester> admit(Rows& rows, Requester who, const Caller& caller);
+// The rest of the command is on behalf of the caller. Errors as above.
+Result<void> act_for(VersionedRows& rows, const Caller& caller);
+
+// The caller has checked that `who` may open the inode. The permit is empty if `who` needs none, or
+// if the session has ended.
+Result<OpenPermit> make_permit(Rows& rows, const Requester& who, MountId mount, Ino ino,
+                               uint32_t rights);
+// The key for the permits of a new session. It is empty in a cluster without keys.
+Result<Blob> make_permit_key(Rows& rows, MountId mount);
+
+}  // namespace dfs

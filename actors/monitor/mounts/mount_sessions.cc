@@ -1,0 +1,163 @@
+#include "actors/monitor/mounts/mount_sessions.h"
+
+#include "actors/monitor/mounts/callers.h"
+#include "actors/monitor/mounts/inode_paths.h"
+#include "actors/monitor/mounts/nameless.h"
+#include "actors/monitor/mounts/operations.h"
+#include "actors/monitor/tree/names.h"
+#include "messages/reasons.h"
+
+namespace dfs {
+
+namespace {
+
+constexpr size_t kMountsPage = 32;  // each has two long paths
+
+// As much of an inode as a renewal reads of each open file.
+struct VersionAndLinks {
+  uint64_t version = 0;
+  uint64_t links = 1;
+  DFS_FIELDS(version, links)
+};
+
+Result<void> count_mounts(VersionedRows& rows, int64_t more) {
+  DFS_VALUE(TreeRow tree, rows.require<TreeRow>(keys::tree()));
+  tree.mounts += static_cast<uint64_t>(more);
+  rows.put(keys::tree(), tree);
+  if (tree.mounts <= kMountsMax) return {};
+  return Error{Code::too_large, "the cluster has " + std::to_string(kMountsMax) +
+                                    " mounts already; dfsctl mount list --all shows them"};
+}
+
+// Its locks count for nothing from now on. ClearMounts removes them later.
+Result<void> end_session(VersionedRows& rows, MountId mount, const MountRow& row, const char* why) {
+  rows.erase<MountRow>(mount_key(mount));
+  if (row.held_files > 0) rows.put(keys::with_u64(keys::kEndedMount, mount), MarkRow());
+  rows.note("mount-ended", {{"mount", std::to_string(mount)}, {"host", row.host}, {"reason", why}});
+  return count_mounts(rows, -1);
+}
+
+Result<void> release_held(VersionedRows& rows, MountId mount, Ino ino) {
+  DFS_CHECK(drop_file_locks(rows, mount, ino));
+  DFS_CHECK(release_nameless(rows, mount, ino));
+  return set_held(rows, mount, ino, false);
+}
+
+}  // namespace
+
+Result<MountRow> session_of(Rows& rows, MountId mount, const Requester& who) {
+  DFS_VALUE(auto row, rows.get<MountRow>(mount_key(mount)));
+  if (!row)
+    return Error{Code::fenced, "the session of this mount has ended: it was silent too long"};
+  if (row->user == who.user && row->below == who.below) return std::move(*row);
+  return Error{Code::denied, "the mount belongs to another ticket", {{"reason", reason::kTicket}}};
+}
+
+Result<void> set_held(VersionedRows& rows, MountId mount, Ino ino, bool held) {
+  std::string key = keys::with_u64(keys::kHeldFile, mount);
+  append_u64(key, ino);
+  DFS_VALUE(const auto mark, rows.get<MarkRow>(key));
+  if (mark.has_value() == held) return {};
+  held ? rows.put(key, MarkRow()) : rows.erase<MarkRow>(key);
+  DFS_VALUE(auto session, rows.get<MountRow>(mount_key(mount)));
+  if (!session) return {};
+  held ? ++session->held_files : --session->held_files;
+  rows.put(mount_key(mount), *session);
+  if (session->held_files <= kHeldFilesMax) return {};
+  return Error{Code::too_large,
+               "this mount has locked or kept " + std::to_string(kHeldFilesMax) + " files already",
+               {{"reason", reason::kLocks}}};
+}
+
+Result<OpenMountReply> open_mount(VersionedRows& rows, const OpenMount& request) {
+  const Requester& who = rows.requester();
+  OpenMountReply reply{0, {}, who.uid, who.gid, others_of(who), who.read_only, rows.receipt()};
+  reply.level = rows.level();
+  // A token for others has no rights itself, and an administrator chose its directory.
+  Requester finder = who;
+  finder.admin = reply.others == ForOthers::all ||
+                 (reply.others == ForOthers::not_root && request.root.path == who.below);
+  DFS_VALUE(const Located root, locate(rows, request.root, finder));
+  DFS_CHECK(check_no_link(root.inode.type, root.path));
+  if (root.inode.type != FileType::directory) {
+    return error_at(Code::not_directory, "only a directory can be mounted", root.path);
+  }
+  DFS_VALUE(reply.root, full_info_of(rows, root.ino, root.inode));
+  DFS_VALUE(const bool indexed, begin_name_index(rows));
+  if (!indexed) return reply;
+  DFS_CHECK(count_mounts(rows, 1));
+  reply.mount = rows.index();
+  MountRow row{who.user, who.below, request.host, root.path, request.directory, rows.time_ms()};
+  if (rows.knows_open_files()) {
+    DFS_VALUE(row.permit_key, make_permit_key(rows, reply.mount));
+  }
+  rows.put(mount_key(reply.mount), std::move(row));
+  rows.note("mount-opened",
+            {{"mount", std::to_string(reply.mount)}, {"host", request.host}, {"root", root.path}});
+  return reply;
+}
+
+Result<MountChanged> close_mount(VersionedRows& rows, const CloseMount& request) {
+  const Result<MountRow> session = session_of(rows, request.mount, rows.requester());
+  if (!session && session.code() != Code::fenced) return session.error();
+  if (session) DFS_CHECK(end_session(rows, request.mount, *session, "unmounted"));
+  return MountChanged{rows.receipt()};
+}
+
+Result<Done> expire_mount(VersionedRows& rows, const ExpireMount& request) {
+  DFS_VALUE(const auto session, rows.get<MountRow>(mount_key(request.mount)));
+  if (session) DFS_CHECK(end_session(rows, request.mount, *session, "silent"));
+  return Done{};
+}
+
+Result<MountChanged> release_file(VersionedRows& rows, const ReleaseFile& request) {
+  DFS_CHECK(session_of(rows, request.mount, rows.requester()));
+  DFS_CHECK(release_held(rows, request.mount, request.ino));
+  return MountChanged{rows.receipt()};
+}
+
+Result<Pruned> clear_mounts(VersionedRows& rows, const ClearMounts& request) {
+  DFS_VALUE(const auto ended, rows.first_keys(std::string(1, keys::kEndedMount), 1));
+  if (ended.empty()) return Pruned{};
+  const MountId mount = read_u64(ended.front(), 1);
+  const std::string prefix = keys::with_u64(keys::kHeldFile, mount);
+  DFS_VALUE(const auto held, rows.first_keys(prefix, request.limit));
+  for (const std::string& key : held) {
+    DFS_CHECK(release_held(rows, mount, read_u64(key, prefix.size())));
+  }
+  if (held.size() < request.limit) rows.erase<MarkRow>(ended.front());
+  return Pruned{static_cast<uint32_t>(held.size()), true};
+}
+
+Result<RenewMountReply> news_for(Rows& rows, const RenewMount& request, const Requester& who) {
+  DFS_CHECK(session_of(rows, request.mount, who));
+  RenewMountReply reply;
+  for (const OpenVersion& open : request.open) {
+    DFS_VALUE(const auto inode, rows.get<VersionAndLinks>(keys::inode(open.ino)));
+    bool usable = inode.has_value();
+    if (inode && inode->links == 0) {
+      DFS_VALUE(usable, keeps_nameless(rows, request.mount, open.ino));
+    }
+    if (!usable) reply.unnamed.push_back(open.ino);
+    if (usable && inode->version != open.version) reply.changed.push_back(open.ino);
+  }
+  return reply;
+}
+
+Result<MountList> list_mounts(Rows& rows, const ListMounts& request, const Requester& who) {
+  DFS_VALUE(const auto all, rows.first_keys(std::string(1, keys::kMount), kMountsMax));
+  MountList list;
+  for (const std::string& key : all) {
+    const MountId mount = read_u64(key, 1);
+    if (mount <= request.after) continue;
+    DFS_VALUE(const MountRow row, rows.require<MountRow>(key));
+    if ((!who.admin && row.user != who.user) || !is_within(row.path, who.below)) continue;
+    list.more = list.mounts.size() == kMountsPage;
+    if (list.more) break;
+    list.mounts.push_back(
+        {mount, row.user, row.host, row.path, row.directory, row.opened_ms, row.held_files});
+  }
+  return list;
+}
+
+}  // namespace dfs

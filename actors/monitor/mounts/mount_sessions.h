@@ -1,0 +1,36 @@
+// The sessions of mounts (messages/doors/mounts.h), and which files each one holds.
+#pragma once
+
+#include <string>
+
+#include "actors/monitor/tree/versioned_rows.h"
+#include "messages/doors/mounts.h"
+
+namespace dfs {
+
+// Its number is that of the log entry that opened it.
+struct MountRow {
+  static constexpr bool kVersioned = false;
+  std::string user;
+  std::string below;  // of the ticket
+  std::string host;
+  std::string path;
+  std::string directory;
+  int64_t opened_ms = 0;
+  uint64_t held_files = 0;
+  Blob permit_key = {};  // a secret of the heads (callers.h)
+  DFS_FIELDS(user, below, host, path, directory, opened_ms, held_files, permit_key)
+};
+inline std::string mount_key(MountId mount) {
+  return keys::with_u64(keys::kMount, mount);
+}
+
+// `fenced` if it has ended, `denied` if it is another user's.
+Result<MountRow> session_of(Rows& rows, MountId mount, const Requester& who);
+
+// Notes whether the end of the session must release something of this file.
+Result<void> set_held(VersionedRows& rows, MountId mount, Ino ino, bool held);
+
+Result<void> drop_file_locks(VersionedRows& rows, MountId mount, Ino ino);  // file_locks.cc
+
+}  // namespace dfs

@@ -1,0 +1,57 @@
+// The operations and questions of mounts, which begin at an inode.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "actors/monitor/rows/cluster_view.h"
+#include "actors/monitor/rows/commands.h"
+#include "actors/monitor/tree/tree.h"
+#include "actors/monitor/tree/versioned_rows.h"
+#include "messages/doors/mounts.h"
+#include "messages/heads.h"
+#include "messages/xattrs.h"
+
+namespace dfs {
+
+// Operations.
+Result<InodesChanged> make_inode(VersionedRows& rows, const MakeInode& request);
+Result<InodesChanged> add_name(VersionedRows& rows, const AddName& request);
+Result<InodesChanged> remove_name(VersionedRows& rows, const RemoveName& request);
+Result<InodesChanged> move_name(VersionedRows& rows, const MoveName& request);
+Result<InodesChanged> change_inode(VersionedRows& rows, const ChangeInode& request);
+Result<InodesChanged> change_xattr(VersionedRows& rows, const ChangeXattr& request);
+Result<InodesChanged> finish_version(VersionedRows& rows, const FinishVersion& request);
+Result<CommitWritesReply> commit_writes(VersionedRows& rows, const CommitWrites& request);
+Result<OpenMountReply> open_mount(VersionedRows& rows, const OpenMount& request);
+Result<MountChanged> close_mount(VersionedRows& rows, const CloseMount& request);
+Result<MountChanged> keep_file(VersionedRows& rows, const KeepFile& request);
+Result<MountChanged> release_file(VersionedRows& rows, const ReleaseFile& request);
+Result<FileLockReply> set_file_lock(VersionedRows& rows, const SetFileLock& request);
+Result<Done> expire_mount(VersionedRows& rows, const ExpireMount& request);
+Result<Pruned> clear_mounts(VersionedRows& rows, const ClearMounts& request);
+
+// Questions. `who` acts for the caller of the request already.
+Result<StatReply> look_up(Rows& rows, const LookUp& request, const Requester& who);
+Result<ListReply> read_directory(Rows& rows, const ReadDirectory& request, const Requester& who);
+Result<XattrList> read_xattrs(Rows& rows, const ReadXattrs& request, const Requester& who);
+// `raw`: the space of all nodes, before it is divided by the copies. `heads` tells their room.
+Result<RoomReply> get_room(Rows& rows, const GetRoom& request, const Requester& who, RoomReply raw,
+                           const HeadList& heads);
+Result<FileLockReply> test_file_lock(Rows& rows, const TestFileLock& request, const Requester& who);
+Result<RenewMountReply> news_for(Rows& rows, const RenewMount& request, const Requester& who);
+Result<MountList> list_mounts(Rows& rows, const ListMounts& request, const Requester& who);
+// Opens a secret that is wrapped with the key of a pool.
+using Unwrap =
+    std::function<Result<std::string>(const std::string& purpose, const std::string& wrapped)>;
+// The objects of the answer have no grants yet.
+Result<SliceList> read_slices(Rows& rows, const ClusterView& cluster, const ReadSlices& request,
+                              const Requester& who, const Unwrap& unwrap);
+// The same for a file that the caller has found and checked.
+Result<SliceList> slices_of(Rows& rows, const ClusterView& cluster, const Found& file,
+                            const FileRange& range, const Unwrap& unwrap);
+
+// The upload of such a commit, as CommitFile would name it.
+CommitFile upload_in(const CommitWrites& request, const std::string& path);
+
+}  // namespace dfs

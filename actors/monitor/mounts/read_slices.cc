@@ -1,0 +1,125 @@
+#include <set>
+
+#include "actors/monitor/content/slice_tree.h"
+#include "actors/monitor/mounts/callers.h"
+#include "actors/monitor/mounts/inode_paths.h"
+#include "actors/monitor/mounts/operations.h"
+#include "actors/monitor/tree/operations.h"
+#include "messages/key_wrap.h"
+
+namespace dfs {
+
+namespace {
+
+// An answer ends when it has so much. Each object costs the head a signature.
+struct PageLimit {
+  size_t slices;
+  size_t objects;
+  size_t bytes;
+};
+constexpr PageLimit kInRange{1024, 32, 512 * 1024};
+constexpr PageLimit kBehindRange{32, 4, 16 * 1024};  // saves a sequential reader the next question
+
+class SlicePage {
+ public:
+  SlicePage(Rows& rows, const ClusterView& cluster, const Unwrap& unwrap, SliceList& list)
+      : rows_(rows), cluster_(cluster), unwrap_(unwrap), list_(list) {}
+
+  bool has_reached(const PageLimit& limit) const {
+    return list_.slices.size() >= limit.slices || objects_.size() >= limit.objects ||
+           bytes_ >= limit.bytes;
+  }
+
+  Result<void> add(const Slice& slice) {
+    if (is_small_object(slice.object)) {
+      const std::string key = keys::with_u64(keys::kSmallBytes, slice.object);
+      DFS_VALUE(SmallBytesRow row, rows_.require<SmallBytesRow>(key));
+      return add_bytes(slice, std::move(row));
+    }
+    list_.slices.push_back({{slice.file_offset, slice.length}, slice.object, slice.object_offset});
+    return objects_.insert(slice.object).second ? add_object(slice.object) : Result<void>();
+  }
+
+  Result<void> add_bytes(const Slice& slice, SmallBytesRow row) {
+    std::string& all = row.bytes.bytes;
+    if (row.wrapped) {
+      DFS_VALUE(all, unwrap_(std::string(kContentPurpose), all));
+    }
+    Blob bytes{all.substr(slice.object_offset, slice.length)};
+    list_.slices.push_back({{slice.file_offset, slice.length}, 0, 0, std::move(bytes)});
+    bytes_ += slice.length;
+    return {};
+  }
+
+ private:
+  Result<void> add_object(ObjectId id) {
+    DFS_VALUE(ObjectRow row, rows_.require<ObjectRow>(keys::object(id)));
+    if (row.seal.cipher != Cipher::none) {
+      DFS_VALUE(row.seal.key.bytes, unwrap_(object_key_purpose(id), row.seal.key.bytes));
+    }
+    for (const GroupId group : row.groups) add_route(group);
+    for (const Override& override : row.overrides) add_route(override.group);
+    Layout layout{id, row.block_bytes, std::move(row.groups), std::move(row.overrides)};
+    list_.objects.push_back({std::move(layout), row.size, row.crc32c, std::move(row.seal)});
+    bytes_ += encode(list_.objects.back()).size();
+    return {};
+  }
+
+  void add_route(GroupId group) {
+    if (!groups_.insert(group).second) return;
+    list_.routes.push_back(cluster_.route(group));
+    bytes_ += encode(list_.routes.back()).size();
+  }
+
+  Rows& rows_;
+  const ClusterView& cluster_;
+  const Unwrap& unwrap_;
+  SliceList& list_;
+  std::set<ObjectId> objects_;
+  std::set<GroupId> groups_;
+  size_t bytes_ = 0;
+};
+
+}  // namespace
+
+Result<SliceList> read_slices(Rows& rows, const ClusterView& cluster, const ReadSlices& request,
+                              const Requester& who, const Unwrap& unwrap) {
+  const FileRange& range = request.range;
+  const uint32_t needed = (range.length > 0 ? kMayRead : 0) | (request.rights & kMayWrite);
+  DFS_VALUE(const Located file, locate_content(rows, request.file, who, needed));
+  const InodeRow& inode = file.inode;
+  DFS_CHECK(check_rights(who, inode, request.rights, file.path));
+  DFS_CHECK(check_content_kept(inode, file.path));
+  DFS_VALUE(SliceList list, slices_of(rows, cluster, file, range, unwrap));
+  DFS_VALUE(list.info.has_xattrs, has_xattrs(rows, file.ino));
+  // Rights of the past give no permit.
+  const MountId mount = request.at.is_now() ? request.mount : 0;
+  DFS_VALUE(list.permit, make_permit(rows, who, mount, file.ino, request.rights));
+  list.path = file.path;
+  return list;
+}
+
+Result<SliceList> slices_of(Rows& rows, const ClusterView& cluster, const Found& file,
+                            const FileRange& range, const Unwrap& unwrap) {
+  const InodeRow& inode = file.inode;
+  SliceList list{.info = info_of(file.ino, inode), .until = range.offset, .parent = inode.parent};
+  if (range.length == 0) return list;
+  list.until = UINT64_MAX;
+  SlicePage page(rows, cluster, unwrap, list);
+  if (!inode.content.bytes.empty() && range.offset < inode.size) {
+    const Slice rest{range.offset, inode.size - range.offset, 0, range.offset};
+    DFS_CHECK(page.add_bytes(rest, {inode.content, inode.encrypted}));
+  }
+  const auto add = [&](const Slice& slice) -> Result<bool> {
+    if (page.has_reached(slice.file_offset < range.end() ? kInRange : kBehindRange)) {
+      list.until = slice.file_offset;
+      return false;
+    }
+    DFS_CHECK(page.add(slice));
+    return true;
+  };
+  DFS_CHECK(visit_slices(rows, inode.slices, range.offset, UINT64_MAX, add));
+  return list;
+}
+
+}  // namespace dfs

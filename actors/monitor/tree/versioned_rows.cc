@@ -1,0 +1,124 @@
+#include "actors/monitor/tree/versioned_rows.h"
+
+#include <algorithm>
+
+#include "actors/monitor/rows/audiences.h"
+#include "actors/monitor/tree/names.h"
+#include "actors/monitor/tree/quotas.h"
+
+namespace dfs {
+
+namespace {
+
+// As much of an inode as must be read of each that is erased.
+struct OwnRetention {
+  uint64_t retention_ms = 0;
+  DFS_FIELDS(retention_ms)
+};
+
+}  // namespace
+
+Requester requester_in(const Command& command) {
+  if (command.requester.empty()) return superuser();
+  auto requester = decode<Requester>(command.requester);
+  return requester ? std::move(*requester) : Requester();
+}
+
+void VersionedRows::note(std::string topic, std::map<std::string, std::string> fields) {
+  if (!requester_.user.empty()) fields.emplace("by", requester_.user);
+  PendingRows::note(std::move(topic), std::move(fields));
+}
+
+Result<void> VersionedRows::settle() {
+  DFS_CHECK(set_parents());
+  DFS_CHECK(drop_retentions());
+  DFS_CHECK(charge_quotas());
+  involve(requester_.uid);
+  DFS_CHECK(list_for_audience(*this, level_, involved_));
+  const auto kept = get<KeptRow>(keys::kept());
+  if (!kept) return kept.error();
+  forgotten_ms_ = kept->value_or(KeptRow()).history_ms;
+  return {};
+}
+
+void VersionedRows::act_with_all_rights() {
+  requester_ = with_all_rights(requester_);
+}
+
+// Inodes learn their directory and name here, whatever operation gave it. names.h looks after files
+// with several names.
+Result<void> VersionedRows::set_parents() {
+  std::vector<std::pair<Ino, std::string>> placed;
+  visit_changes(keys::kEntry, [&](auto& key, auto&, auto& now) {
+    const auto entry = now ? decode<EntryRow>(*now) : Result<EntryRow>(EntryRow());
+    if (entry && entry->ino != 0) placed.emplace_back(entry->ino, key);
+  });
+  if (placed.empty()) return {};
+  DFS_VALUE(const auto tree, get<TreeRow>(keys::tree()));
+  for (const auto& [ino, key] : placed) {
+    DFS_VALUE(auto inode, get<InodeRow>(keys::inode(ino)));
+    if (!inode || has_several_names(*inode)) continue;
+    const Ino parent = read_u64(key, 1);
+    const bool named = (tree && tree->names) || !inode->name.empty();
+    if (named) inode->name = key.substr(1 + sizeof(Ino));
+    if (inode->parent != parent) {
+      inode->parent = parent;
+      put(keys::inode(ino), std::move(*inode));
+    } else if (named) {
+      if (inode->since != index()) inode->changed_ms = time_ms();
+      amend(keys::inode(ino), *inode);
+    }
+  }
+  return {};
+}
+
+Result<void> VersionedRows::drop_retentions() {
+  std::vector<Ino> gone;
+  visit_changes(keys::kInode, [&](auto& key, auto& before, auto& now) {
+    if (now || !before) return;
+    const auto inode = decode<OwnRetention>(*before);
+    if (inode && inode->retention_ms != 0) gone.push_back(read_u64(key, 1));
+  });
+  for (const Ino each : gone) erase<RetentionTimeRow>(keys::retention(each));
+  return {};
+}
+
+Result<void> VersionedRows::charge_quotas() {
+  const auto any = any_quota(*this);
+  if (!any) return any.error();
+  if (!*any) return {};
+  std::vector<InodeChange> changes;
+  std::optional<Error> failed;
+  const auto read = [&](const std::optional<std::string>& value) {
+    if (!value) return std::optional<InodeRow>();
+    auto inode = decode<InodeRow>(*value);
+    if (!inode) failed = inode.error();
+    return inode ? std::optional(std::move(*inode)) : std::nullopt;
+  };
+  visit_changes(keys::kInode, [&](auto& key, auto& before, auto& now) {
+    InodeChange change{read_u64(key, 1), read(before), read(now), 0, {}, false};
+    const auto end = ends_.find(key);
+    if (end != ends_.end()) {
+      change.ended = end->second.removed;
+      change.is_pruned = change.ended != 0;
+      change.counted_in = end->second.quotas;
+    }
+    changes.push_back(std::move(change));
+  });
+  if (failed) return *failed;
+  return dfs::charge_quotas(*this, changes, credit_);
+}
+
+// Found again by the time of this command, though what was pruned may have ended earlier. When time
+// went back, history before a later time may be forgotten already, and nobody looks there again.
+void VersionedRows::ending(const std::string& key, std::string before, Batch& batch) {
+  const auto end = ends_.find(key);
+  if (end == ends_.end()) return;
+  const std::string history = keys::history(key, end->second.index);
+  batch.put(history, encode_row(HistoryRow{end->second.time_ms, Blob{std::move(before)},
+                                           end->second.holds}));
+  const int64_t time_ms = std::max(command_.time_ms, forgotten_ms_);
+  batch.put(keys::history_by_time(time_ms, history), encode_row(MarkRow()));
+}
+
+}  // namespace dfs

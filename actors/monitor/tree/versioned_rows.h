@@ -1,0 +1,137 @@
+// One command's view of the monitor's rows: when it commits, each former value of a versioned row
+// moves to history, and quotas are charged for what it changed (quotas.h).
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "actors/lock/lock_machine.h"
+#include "actors/monitor/rows/rows.h"
+#include "messages/cluster/requester.h"
+
+namespace dfs {
+
+// Who asked for the command. The cluster itself may do anything; who cannot be read may do nothing.
+Requester requester_in(const Command& command);
+
+struct QuotaCredit {
+  Ino directory = 0;
+  uint32_t uid = 0;
+  int64_t bytes = 0;
+};
+
+class VersionedRows : public PendingRows {
+ public:
+  // `voters`: of the heads, as of this command. `lock`: who holds what; null: nobody anything.
+  // `level`: HeadsRow::level.
+  VersionedRows(Table& table, const Command& command, uint32_t voters = 1,
+                const lock::LockMachine* lock = nullptr, uint32_t level = 0)
+      : PendingRows(table, command, voters, kLogActor),
+        requester_(requester_in(command)),
+        lock_(lock),
+        level_(level) {}
+
+  // Changes of this command. A versioned row's since and since_ms are set here.
+  template <Fielded R>
+  void put(const std::string& key, R row) {
+    if constexpr (std::is_same_v<R, InodeRow>) {
+      if (row.links == 0) return amend(key, stamped(std::move(row)));  // it has no history
+    }
+    note_end<R>(key, command_.index, command_.time_ms);
+    PendingRows::put(key, stamped(std::move(row)));
+  }
+  // A row that is new, by the rules of its key: nothing needs to be read first.
+  template <Fielded R>
+  void insert(const std::string& key, R row) {
+    note_end<R>(key, command_.index, command_.time_ms);
+    PendingRows::insert(key, stamped(std::move(row)));
+  }
+  template <Fielded R>
+  void erase(const std::string& key) {
+    note_end<R>(key, command_.index, command_.time_ms);
+    PendingRows::erase(key);
+  }
+  // Erases a row that really ended earlier, with the removed directory that is its orphan.
+  template <Fielded R>
+  void erase_with(const OrphanRow& orphan, const std::string& key) {
+    note_end<R>(key, orphan.ended, orphan.ended_ms);
+    if constexpr (R::kVersioned) counted_with(orphan, key);
+    PendingRows::erase(key);
+  }
+
+  // Changes or erases the present version of an inode. History gets nothing.
+  void amend(const std::string& key, const InodeRow& row) { PendingRows::put(key, row); }
+  void discard(const std::string& key) { PendingRows::erase(key); }
+  // After put() or erase(): the former value keeps its objects by itself (former_content.h).
+  void let_former_hold(const std::string& key) { ends_.at(key).holds = true; }
+  // After put() or erase(): quotas counted the former value as a part of this removed tree.
+  void counted_with(const OrphanRow& orphan, const std::string& key) {
+    ends_.at(key).removed = orphan.ended;
+    ends_.at(key).quotas = orphan.quotas;
+  }
+
+  // Adds an event that tells of this command's change, and on whose behalf it was.
+  void note(std::string topic, std::map<std::string, std::string> fields);
+  // The events of this command are this user's own too (audiences.h).
+  void involve(uint32_t uid) { involved_.push_back(uid); }
+
+  // On whose behalf the command is: its rights decide whether it may.
+  const Requester& requester() const { return requester_; }
+  void act_as(Requester who) { requester_ = std::move(who); }  // from now on
+  // For the rest of a command that has checked the rights by its own rules.
+  void act_with_all_rights();
+  // So many bytes lie in this directory, which the command removes. Quotas count them until they
+  // are pruned, but they must not make the command fail.
+  void credit_quotas(const InodeRow& directory, uint64_t bytes) {
+    credit_ = {directory.parent, directory.uid, static_cast<int64_t>(bytes)};
+  }
+  const lock::LockMachine* lock_machine() const { return lock_; }
+  uint32_t level() const { return level_; }
+  bool knows_open_files() const { return level_ >= kOpenFilesLevel; }
+
+  // What follows from the changes: files know their directory, and quotas are charged.
+  Result<void> settle() override;
+
+ protected:
+  void ending(const std::string& key, std::string before, Batch& batch) override;
+
+ private:
+  struct End {
+    LogIndex index = 0;
+    int64_t time_ms = 0;
+    std::vector<Ino> quotas = {};  // of a pruned row: OrphanRow::quotas
+    LogIndex removed = 0;          // likewise: OrphanRow::ended
+    bool holds = false;
+  };
+  Result<void> set_parents();
+  Result<void> drop_retentions();
+  Result<void> charge_quotas();
+  template <Fielded R>
+  R stamped(R row) const {
+    if constexpr (R::kVersioned) {
+      row.since = command_.index;
+      row.since_ms = command_.time_ms;
+    }
+    if constexpr (std::is_same_v<R, InodeRow>) {
+      row.changed_ms = 0;
+      row.unfinished = false;
+    }
+    return row;
+  }
+  template <Fielded R>
+  void note_end(const std::string& key, LogIndex index, int64_t time_ms) {
+    if constexpr (R::kVersioned) ends_.insert_or_assign(key, End{index, time_ms, {}});
+  }
+
+  Requester requester_;
+  std::vector<uint32_t> involved_;
+  QuotaCredit credit_;
+  const lock::LockMachine* const lock_;
+  const uint32_t level_;
+  std::map<std::string, End, std::less<>> ends_;  // of the former values of versioned rows
+  int64_t forgotten_ms_ = 0;                      // up to there history was gone through
+};
+
+}  // namespace dfs
