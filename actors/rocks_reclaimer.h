@@ -59,7 +59,7 @@ class RocksReclaimer {
   std::atomic<uint64_t> unseen_ = 0;                        // of those, since the last round
   std::atomic<uint64_t> room_ = UINT64_MAX;
   std::atomic<bool> tight_ = false;
-  bool knows_dropped_ = false;     // nobody counted what was dropped before the start
+  bool knows_dropped_ = false;     // the bytes dropped before the start are unknown
   std::set<std::string> emptied_;  // blob files; none is emptied twice
   uint64_t unflushed_ = 0;         // bytes that were written again
   RocksWorker worker_;             // last: its thread uses all of the above

@@ -1,5 +1,5 @@
 // Reads all files of a RocksDB from the disk, slowly and again and again, and notes what has
-// rotted. The first pass begins at once, because a file can rot while nobody runs.
+// rotted. The first pass begins at once, because a file can rot while the head is stopped.
 #pragma once
 
 #include <memory>

@@ -30,7 +30,7 @@ constexpr bool is_of_consensus(Type type) {
 struct LogEntry {
   LogIndex index = 0;
   uint64_t term = 0;
-  int64_t time_ms = 0;     // the leader's clock when it proposed; never goes back along the log
+  int64_t time_ms = 0;     // the time of the group; see "The time of the log" in actors/raft/
   Type type = Type::None;  // of the message in `body`
   std::string body;
   std::string client;  // (client, request) identify the request; empty: the leader itself

@@ -35,7 +35,7 @@ struct Record {
   std::string bytes = {};
 };
 
-// Makes the bytes of one file. Nobody without the key can read, change or reorder its records.
+// Makes the bytes of one file. A reader needs the key, and notices a changed or moved record.
 class Sealer {
  public:
   Sealer(WrappingKey key, RandomBytes random) : key_(std::move(key)), random_(std::move(random)) {}

@@ -12,7 +12,7 @@ struct Home {
   std::string former = {};  // where the home of a removed user of that name is now, if it moved
 };
 
-// For an administrator. Errors: `exists`, somebody else owns the path (cause `owner`).
+// For an administrator. Errors: `exists`, another user owns the path (cause `owner`).
 Task<Result<Home>> provide_home(Client& client, UserView user);
 // For the user who is logged in. Errors: `exists`, also for a home of their own.
 Task<Result<Home>> claim_home(Client& client, std::string user);

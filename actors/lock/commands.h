@@ -52,8 +52,8 @@ struct Granted {
 };
 
 // Commands that begin a session, or go on with one, say what time it is by the leader's clock:
-// `now_ms`, 0 in the log of an earlier version. The log's own time never goes back, so a clock that
-// was wrong once would decide for how long tickets last until it is right again.
+// `now_ms`, 0 in the log of an earlier version. The log's own time may stand still after a clock
+// was wrong, so it must not decide how long tickets last.
 
 // Somebody signed up, and is logged in. Answered by Granted.
 struct EnrollUser {

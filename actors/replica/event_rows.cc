@@ -247,7 +247,7 @@ Result<void> note_lost_entries(PendingRows& rows, LogIndex count) {
   return {};
 }
 
-// The log's time never goes back, so the place is found by halves.
+// A binary search. If the log's time has stepped back, it finds one of the two places.
 Result<FindEntryReply> find_entry(Rows& rows, LogIndex applied, const FindEntry& request) {
   if (request.time_ms == 0) return FindEntryReply{applied, {}};
   const auto retention = retention_of(rows);

@@ -1,5 +1,5 @@
 // A file that only takes space. A member deletes it when its log or its table finds the disk full.
-// So removals go on, and the table can give their space back, whoever has filled the disk.
+// So removals and compactions go on, also if another program has filled the disk.
 #pragma once
 
 #include <cstdint>

@@ -91,11 +91,12 @@ Error is_foreign(const std::string& directory, const Identity& identity, const L
 }
 
 Error wants_to_know(const std::string& directory) {
-  return Error{Code::invalid,
-               directory +
-                   " is empty: start its head with --bootstrap to found a new cluster, with --join "
-                   "and the address of a broker to become part of one, or with --restore and the "
-                   "id of a cluster that has lost all its heads"};
+  return Error{
+      Code::invalid,
+      directory +
+          " is empty. To become part of a cluster, start its head with --join and the address "
+          "of a broker. If the cluster has lost all its heads, use --restore and its id. Use "
+          "--bootstrap only to found a new cluster without files"};
 }
 
 }  // namespace
