@@ -3,11 +3,10 @@
 
 #include <string>
 
+#include "actors/client/paths.h"
+
 namespace dfs::gateway {
 
-std::string path_in(const std::string& directory, const std::string& name);
-// "/x" of "/x/a"; "/" of the top.
-std::string parent_of(const std::string& path);
 // Whether `path` is `directory` or below it.
 bool is_within(const std::string& path, const std::string& directory);
 // "a" of "/x/a"; "/" of the top.

@@ -49,7 +49,7 @@ Task<Result<void>> move_tree(Call call, std::string to, bool replace) {
 // Removes the old destination last. A failure before that puts both trees back.
 Task<Result<void>> move_over_tree(Call source, std::string to) {
   Client& client = source.client();
-  const std::string aside = path_in(parent_of(to), "replaced-" + to_hex(secure_random(8)));
+  const std::string aside = join_path(parent_path(to), "replaced-" + to_hex(secure_random(8)));
   DFS_AWAIT_OK(client.rename(Rename{to, aside, false}, source.lock));
   Result<void> done = DFS_AWAIT(move_tree(source, to, false));
   if (done) {

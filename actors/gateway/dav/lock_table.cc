@@ -42,7 +42,7 @@ bool LockTable::is_active(const ActiveLock& lock) const {
 
 std::vector<LockHandle> LockTable::covering(const std::string& path) const {
   std::vector<LockHandle> found;
-  for (std::string at = path; !locks_.empty(); at = parent_of(at)) {
+  for (std::string at = path; !locks_.empty(); at = parent_path(at)) {
     for (auto [each, end] = locks_.equal_range(at); each != end; ++each) {
       if (is_active(*each->second) && (at == path || each->second->deep))
         found.push_back(each->second);
@@ -64,7 +64,7 @@ std::vector<LockHandle> LockTable::within(const std::string& path) const {
 Result<void> LockTable::check(const std::string& path, Reach reach, const std::string& user,
                               const std::set<std::string>& tokens) const {
   std::set<std::string> touched{path};
-  if (reach.parent) touched.insert(parent_of(path));
+  if (reach.parent) touched.insert(parent_path(path));
   if (reach.below) {
     for (const LockHandle& lock : within(path)) touched.insert(lock->path);
   }

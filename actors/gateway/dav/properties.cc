@@ -125,7 +125,7 @@ class Multistatus : public Content {
  private:
   // WebDAV has only files and collections. A symbolic link stands for what it leads to.
   Task<Result<void>> describe_member(ListEntry entry) {
-    const std::string path = path_in(call_.path, entry.name);
+    const std::string path = join_path(call_.path, entry.name);
     std::optional<InodeInfo> info = std::move(entry.info);
     if (info->type == FileType::link) {
       const auto behind = DFS_AWAIT(find_resource(call_, path));

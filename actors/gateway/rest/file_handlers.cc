@@ -62,7 +62,7 @@ Answered list_directory(Call call) {
   DFS_AWAIT_VALUE(const ListReply reply, call.client().list(request));
   ListView view;
   for (const ListEntry& entry : reply.entries) {
-    view.entries.push_back(view_of(path_in(call.path, entry.name), entry.info));
+    view.entries.push_back(view_of(join_path(call.path, entry.name), entry.info));
   }
   if (reply.more && !reply.entries.empty()) view.next = reply.entries.back().name;
   co_return json_response(view);

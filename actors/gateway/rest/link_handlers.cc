@@ -59,7 +59,7 @@ Task<Result<Visit>> begin_visit(Call call, std::string password) {
   if (visit.expires_ms == 0) visit.expires_ms = known->expires_ms;
   visit.call.visitor = true;
   visit.call.path =
-      call.path.size() <= 1 ? known->below : path_in(known->below, call.path.substr(1));
+      call.path.size() <= 1 ? known->below : join_path(known->below, call.path.substr(1));
   co_return visit;
 }
 

@@ -121,7 +121,7 @@ Task<Result<PartialFile>> make_partial(Call call, std::string partial, UploadTer
 }
 
 Task<Result<void>> complete_upload(Call call, UploadTerms terms) {
-  const std::string target = path_in(parent_of(call.path), terms.name);
+  const std::string target = join_path(parent_path(call.path), terms.name);
   if (terms.timed) {
     SetAttributes time{call.path};
     time.set_modified = true;

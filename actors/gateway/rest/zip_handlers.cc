@@ -56,7 +56,7 @@ Task<Result<std::vector<std::string>>> selection_in(Call call) {
     std::replace(value.begin(), value.end(), '+', ' ');
     DFS_CO_VALUE(const std::string text, unescaped(value));
     DFS_CO_VALUE(const std::string name, path_of_text(text));
-    paths.push_back(name.starts_with('/') ? name : path_in(call.path, name));
+    paths.push_back(name.starts_with('/') ? name : join_path(call.path, name));
     if (bad_path(paths.back()) != nullptr || !is_within(paths.back(), call.path)) {
       co_return Error{Code::bad_name, text + " is no name in " + call.path};
     }
@@ -70,7 +70,7 @@ Task<Result<std::vector<std::string>>> selection_in(Call call) {
 Answered get_zip(Call call) {
   DFS_CO_VALUE(const Moment at, moment_of(*call.request));
   std::vector<std::string> roots{call.path};
-  std::string base = parent_of(call.path);
+  std::string base = parent_path(call.path);
   if (call.request->method == "POST") {
     DFS_AWAIT_VALUE(roots, selection_in(call));
     base = call.path;
