@@ -1,5 +1,5 @@
-# Actors neither throw nor catch, and an exception ends the process (broker/runtime/actor_thread.cc). So they
-# need no code that cleans up after one. That code would take a fifth of the compile time.
+# Actors neither throw nor catch, and an exception ends the process (runtime/actor_thread.cc of the
+# broker). So they need no code that cleans up after one. That code is slow to compile.
 add_compile_options(-fno-exceptions)
 
 # Files and processes, without RocksDB.

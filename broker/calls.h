@@ -72,8 +72,8 @@ class Calls {
   // What ask() shows from now on, to say who asks (messages/ticket.h); empty: nothing.
   void set_ticket(std::string ticket) { ticket_ = std::move(ticket); }
   bool has_ticket() const { return !ticket_.empty(); }
-  // Makes what call() shows to storage nodes (messages/cluster/passes.h), but with requests that have a
-  // grant of their own.
+  // Makes what call() shows to storage nodes (messages/cluster/passes.h), but with requests that
+  // have a grant of their own.
   void set_pass(std::function<std::string()> pass) { pass_ = std::move(pass); }
 
   // From now on ask() sends the reads of messages/cluster/local_reads.h to all heads in turn.

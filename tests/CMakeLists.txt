@@ -24,7 +24,8 @@ add_subdirectory(clocks)
 add_subdirectory(terminal)
 
 get_property(suites GLOBAL PROPERTY DFS_TEST_SUITES)
-add_executable(dfs_tests main.cc tidy_test.cc tidy_folders_test.cc tidy_types_test.cc)
+add_executable(dfs_tests
+  main.cc tidy_folders_test.cc tidy_includes_test.cc tidy_test.cc tidy_types_test.cc)
 target_link_libraries(dfs_tests PRIVATE doctest::doctest ${suites})
 add_test(NAME unit COMMAND dfs_tests)
 set_tests_properties(unit PROPERTIES LABELS unit)

@@ -91,6 +91,14 @@ inline Files tree() {
   return files;
 }
 
+// The one complaint about a file of that name and text.
+inline std::string complaint(Complaints (*check)(const Files&), const std::string& path,
+                             const std::string& text) {
+  const Complaints complaints = check({{path, text}});
+  REQUIRE(complaints.size() <= 1);
+  return complaints.empty() ? "" : complaints[0];
+}
+
 inline void expect_none(const Complaints& complaints) {
   for (const std::string& complaint : complaints) FAIL_CHECK(complaint);
 }

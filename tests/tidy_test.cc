@@ -29,140 +29,6 @@ std::string_view code_of(std::string_view line) {
   return line.substr(0, line.find("//"));
 }
 
-// What a line includes: `"folder/file.h"` or `<header>`, with its delimiters; else empty.
-std::string_view included(std::string_view line) {
-  if (!line.starts_with("#include ")) return {};
-  line.remove_prefix(9);
-  return line.substr(0, line.find_first_of("\">", 1) + 1);
-}
-
-// --- who may include whom ---------------------------------------------------------------------
-
-// What an actor may know of the broker: its seams, which have no zmq in them.
-const Words kSeams = {"broker/bus.h",   "broker/actor.h",     "broker/task.h",
-                      "broker/calls.h", "broker/announcer.h", "broker/backoff.h"};
-const Words kTicketChecker = {"actors/ticket_checker.h", "actors/hearing.h"};
-const Words kShared = {"actors/disk.h", "actors/leases.h", "actors/table.h"};
-
-struct IncludeRule {
-  std::string folder;  // the longest that is a prefix of the path decides
-  Words ours;          // prefixes of "…" that are allowed
-  Words theirs;        // prefixes of <…> of other libraries that are allowed
-};
-
-Words operator+(Words a, const Words& b) {
-  a.insert(a.end(), b.begin(), b.end());
-  return a;
-}
-
-const std::vector<IncludeRule> kIncludeRules = {
-    {"messages/", {"messages/"}, {"msgpack", "isa-l"}},
-    {"messages/crypto/", {"messages/"}, {"openssl", "sodium"}},
-    {"broker/", {"messages/", "broker/"}, {"zmq", "spdlog", "CLI"}},
-    {"actors/", Words{"messages/"} + kShared + Words{"actors/mem_table.h"}, {}},
-    {"actors/posix_disk.", Words{"messages/", "actors/posix_disk.h"} + kShared, {}},
-    {"actors/posix_launcher.",
-     {"messages/", "actors/launcher.h", "actors/posix_launcher.h", "broker/whole_file.h"},
-     {}},
-    {"actors/rocks_",
-     Words{"messages/", "actors/rocks_", "actors/held_rows.h", "actors/posix_disk.h"} + kShared,
-     {"rocksdb"}},
-    {"actors/rocks_options.", {"actors/rocks_options.h", "actors/rocks_table.h"}, {"rocksdb"}},
-    {"actors/rocks_files.", {"messages/", "actors/rocks_files.h"}, {"rocksdb"}},
-    {"actors/held_rows.", Words{"messages/", "actors/held_rows.h"} + kShared, {}},
-    {"actors/raft/", {"messages/", "actors/raft/"}, {}},
-    {"actors/replica/",
-     Words{"messages/", "actors/raft/", "actors/replica/"} + kSeams + kShared,
-     {}},
-    {"actors/archive/",
-     Words{"messages/", "actors/archive/", "actors/raft/log.h", "actors/replica/"} + kSeams +
-         kShared,
-     {}},
-    {"actors/ticket_checker.", Words{"messages/"} + kTicketChecker + kSeams, {}},
-    {"actors/hearing.", Words{"messages/"} + kSeams, {}},
-    {"actors/monitor/",
-     Words{"messages/", "actors/archive/", "actors/replica/", "actors/lock/", "actors/monitor/"} +
-         kTicketChecker + kSeams + kShared,
-     {}},
-    {"actors/lock/", Words{"messages/", "actors/replica/", "actors/lock/"} + kSeams + kShared, {}},
-    {"actors/storage/",
-     Words{"messages/", "actors/storage/"} + kTicketChecker + kSeams + kShared,
-     {}},
-    {"actors/client/", Words{"messages/", "actors/client/"} + kSeams + kShared, {}},
-    {"actors/gateway/",
-     Words{"messages/", "actors/gateway/", "actors/client/", "broker/watching.h"} + kSeams +
-         kShared,
-     {}},
-    {"actors/gateway/http/http_",
-     Words{"messages/", "actors/gateway/", "broker/watching.h"} + kSeams,
-     {"microhttpd", "gnutls"}},
-    {"actors/gateway/s3/checksums.",
-     {"messages/", "actors/gateway/s3/", "actors/gateway/http/"},
-     {"isa-l"}},
-    {"actors/gateway/s3/xml.", {"messages/", "actors/gateway/"}, {"expat"}},
-    {"actors/gateway/dav/xml.", {"messages/", "actors/gateway/"}, {"expat"}},
-    {"actors/gateway/http/gzip.", {"messages/", "actors/gateway/"}, {"isa-l"}},
-    {"actors/mount/", Words{"messages/", "actors/mount/", "actors/client/"} + kSeams, {}},
-    {"actors/mount/fuse_",
-     {"actors/mount/", "actors/client/", "broker/watching.h"},
-     {"fuse_lowlevel"}},
-    {"actors/agent/",
-     Words{"messages/", "actors/agent/", "actors/launcher.h"} + kSeams + kShared,
-     {}},
-    // The door between blocking code and the client actor: it starts the actor's thread.
-    {"actors/client/session.",
-     Words{"messages/", "actors/client/", "broker/runtime/actor_thread.h"} + kSeams + kShared,
-     {"zmq"}},
-    {"cli/", {"messages/", "broker/", "actors/", "cli/"}, {"zmq", "spdlog", "CLI"}},
-    {"cli/terminal/line_editor.", {"cli/"}, {"histedit"}},
-    {"tests/", {""}, {""}},
-};
-const Words kLibraries = {"msgpack",    "isa-l",         "zmq",     "spdlog", "CLI",
-                          "rocksdb",    "doctest",       "openssl", "sodium", "histedit",
-                          "microhttpd", "fuse_lowlevel", "expat",   "gnutls"};
-
-Complaints check_includes(const Files& files) {
-  Complaints complaints;
-  for (const SourceFile& file : files) {
-    if (!is_cxx(file.path)) continue;
-    const IncludeRule* rule = nullptr;
-    for (const IncludeRule& r : kIncludeRules) {
-      const bool closer = rule == nullptr || r.folder.size() > rule->folder.size();
-      if (file.path.starts_with(r.folder) && closer) rule = &r;
-    }
-    if (rule == nullptr) {
-      complaints.push_back(file.path + ": no rule says what this folder may include");
-      continue;
-    }
-    each_line(file, complaints, [&](const std::string& line) -> std::string {
-      const std::string_view header = included(line);
-      if (header.empty()) return "";
-      const std::string_view name = header.substr(1, header.size() - 2);
-      const bool ours = header[0] == '"';
-      if (ours ? starts_with_any(name, rule->ours)
-               : !starts_with_any(name, kLibraries) || starts_with_any(name, rule->theirs)) {
-        return "";
-      }
-      return rule->folder + " must not include " + std::string(header);
-    });
-  }
-  return complaints;
-}
-
-// Headers of heavy libraries stay in sources, so that a change of ours rebuilds quickly.
-Complaints check_light_headers(const Files& files) {
-  Complaints complaints;
-  for (const SourceFile& file : files) {
-    if (!file.path.ends_with(".h") || file.path.starts_with("tests/")) continue;
-    Words heavy = {"<msgpack", "<spdlog", "<CLI", "<rocksdb"};
-    if (!file.path.starts_with("broker/")) heavy.push_back("<zmq");
-    each_line(file, complaints, [&](const std::string& line) -> std::string {
-      return starts_with_any(included(line), heavy) ? "a header must not include this" : "";
-    });
-  }
-  return complaints;
-}
-
 // --- actors see only Bus, Disk and Table --------------------------------------------------------
 
 const Words kForbiddenInActors = words_of(
@@ -361,41 +227,9 @@ Complaints check_top(const Files& files) {
   return complaints;
 }
 
-// The one complaint about a file of that name and text.
-std::string complaint(Complaints (*check)(const Files&), const std::string& path,
-                      const std::string& text) {
-  const Complaints complaints = check({{path, text}});
-  REQUIRE(complaints.size() <= 1);
-  return complaints.empty() ? "" : complaints[0];
-}
-
 }  // namespace
 
 TEST_SUITE("tidy") {
-  TEST_CASE("the include rule knows friend from stranger") {
-    const auto check = [](const std::string& path, const std::string& line) {
-      return complaint(check_includes, path, line + "\n");
-    };
-    CHECK(check("messages/a.cc", "#include <vector>") == "");
-    CHECK(check("messages/a.cc", "#include <msgpack.hpp>") == "");
-    CHECK(check("messages/a.cc", "#include <zmq.hpp>") ==
-          "messages/a.cc:1: messages/ must not include <zmq.hpp>");
-    CHECK(check("messages/a.cc", "#include \"broker/bus.h\"") ==
-          "messages/a.cc:1: messages/ must not include \"broker/bus.h\"");
-    CHECK(check("actors/monitor/m.cc", "#include \"broker/bus.h\"") == "");
-    CHECK(check("actors/monitor/m.cc", "#include \"broker/runtime/sockets.h\"") != "");
-    CHECK(check("actors/monitor/m.cc", "#include \"actors/storage/storage.h\"") != "");
-    CHECK(check("actors/replica/r.h", "#include \"actors/monitor/monitor.h\"") != "");
-    CHECK(check("actors/client/session.cc", "#include \"broker/runtime/actor_thread.h\"") == "");
-    CHECK(check("actors/client/put.cc", "#include \"broker/runtime/actor_thread.h\"") != "");
-    CHECK(check("tests/sim/world.cc", "#include \"actors/storage/storage.h\"") == "");
-    CHECK(check("elsewhere/x.cc", "") != "");
-    CHECK(complaint(check_light_headers, "broker/log.h", "#include <spdlog/spdlog.h>\n") != "");
-    CHECK(complaint(check_light_headers, "broker/log.cc", "#include <spdlog/spdlog.h>\n") == "");
-    CHECK(complaint(check_light_headers, "broker/runtime/sockets.h", "#include <zmq.hpp>\n") == "");
-    CHECK(complaint(check_light_headers, "cli/x.h", "#include <zmq.hpp>\n") != "");
-  }
-
   TEST_CASE("the actor rule finds threads, clocks and sockets, but not in comments") {
     const auto check = [](const std::string& path, const std::string& line) {
       return complaint(check_actors, path, line + "\n");
@@ -471,10 +305,6 @@ TEST_SUITE("tidy") {
     CHECK(check_top({good.begin() + 1, good.end()}).size() == 1);
   }
 
-  TEST_CASE("the tree: folders include only what they may") {
-    expect_none(check_includes(tree()));
-    expect_none(check_light_headers(tree()));
-  }
   TEST_CASE("the tree: actors see only Bus, Disk and Table") {
     expect_none(check_actors(tree()));
   }

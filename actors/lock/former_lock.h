@@ -2,8 +2,8 @@
 //
 // Until feature level 2 (messages/raft.h) they were a group with a log of their own. That group
 // runs again: so its leader knows every acknowledged change, whichever majority of the heads runs.
-// The leader sends all rows in parts (messages/crypto/hand_over.h). After an interruption it starts again
-// from the first part. When the monitors serve "lock", this actor has nothing more to do.
+// The leader sends all rows in parts (messages/crypto/hand_over.h). After an interruption it starts
+// again from the first part. When the monitors serve "lock", this actor has nothing more to do.
 #pragma once
 
 #include <functional>

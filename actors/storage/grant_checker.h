@@ -1,6 +1,7 @@
 // Checks the rights of a request to this node, in a cluster with authentication. A request for a
-// block needs a grant (messages/crypto/grant.h). All other requests need a pass (messages/cluster/passes.h), also
-// those of heads and storage nodes. A node signs its own pass, which covers requests between nodes.
+// block needs a grant (messages/crypto/grant.h). All other requests need a pass
+// (messages/cluster/passes.h), also those of heads and storage nodes. A node signs its own pass,
+// which covers requests between nodes.
 #pragma once
 
 #include <optional>

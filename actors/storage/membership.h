@@ -54,8 +54,8 @@ class Membership {
   const Identity& identity() const { return directories_.identity; }
   const OpenDirectories& directories() const { return directories_; }
   bool joined() const { return joined_; }
-  // That verify grants (messages/crypto/grant.h): empty before the node has joined, and where no grants
-  // are needed.
+  // That verify grants (messages/crypto/grant.h): empty before the node has joined, and where no
+  // grants are needed.
   const std::string& grant_keys() const { return grant_keys_; }
   // To read the object's blocks from another node, and to ask it for all else.
   Blob grant_to_read(ObjectId object);

@@ -1,5 +1,5 @@
-// What the actors of this process did under traces that are to be noted (messages/cluster/traces.h). There
-// is one for the process, as there is one log. Any thread.
+// What the actors of this process did under traces that are to be noted
+// (messages/cluster/traces.h). There is one for the process, as there is one log. Any thread.
 #pragma once
 
 #include <atomic>

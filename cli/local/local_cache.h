@@ -1,4 +1,5 @@
-// Where the content of files that were read is kept on this machine (actors/client/cache/disk_cache.h).
+// Where the content of files that were read is kept on this machine
+// (actors/client/cache/disk_cache.h).
 #pragma once
 
 #include <cstdint>

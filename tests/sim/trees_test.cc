@@ -107,7 +107,8 @@ TEST_SUITE("sim") {
       REQUIRE(wanted.size() == 51);
       CHECK(tracker.counts.files == 40);
 
-      scene.run_through_election(trees::copy(client, {.from = "/a", .to = "/b", .whole = true}, tracker));
+      scene.run_through_election(
+          trees::copy(client, {.from = "/a", .to = "/b", .whole = true}, tracker));
       scene.run_through_election(trees::move(client, {"/b", "/c"}));
       CHECK(scene.listing("/c") == wanted);
       scene.run_through_election(trees::remove(client, {"/c", true}));

@@ -75,7 +75,8 @@ class Scene:
         self.ada = add_user(self.admin, "ada", home=True)
         self.ben = add_user(self.admin, "ben")
         self.ctl = self.ada.ctl
-        self.command, self.rest, self.dav = Command(self.ada), Rest(self.cluster), WebDav(self.cluster)
+        self.command = Command(self.ada)
+        self.rest, self.dav = Rest(self.cluster), WebDav(self.cluster)
         self.doors = (self.command, self.rest, self.dav)
 
     def plant(self, top):

@@ -53,7 +53,8 @@ class FakeTree {
 
   Task<Result<ListReply>> list(std::string directory, std::string after) {
     lists.push_back(directory);
-    if (failing_.contains(directory)) co_return Error{failing_.at(directory), "made to fail", {}, 0};
+    if (failing_.contains(directory))
+      co_return Error{failing_.at(directory), "made to fail", {}, 0};
     const auto entries = directories_.find(directory);
     if (entries == directories_.end()) co_return Error{Code::not_found, "no such directory", {}, 0};
     ListReply page;

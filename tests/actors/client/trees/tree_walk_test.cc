@@ -24,7 +24,8 @@ Walked walk(FakeTree& tree, WalkRules rules = {}, size_t stop_after = SIZE_MAX,
             const std::string& root = "/") {
   Walked walked;
   rules.leaves = true;
-  TreeWalk walk(tree.scope, tree.lister(), {{root, {.type = FileType::directory}}}, std::move(rules));
+  TreeWalk walk(tree.scope, tree.lister(), {{root, {.type = FileType::directory}}},
+                std::move(rules));
   while (walked.visited.size() < stop_after) {
     const Result<std::optional<WalkedEntry>> next = at_once(walk.next());
     if (!next) {

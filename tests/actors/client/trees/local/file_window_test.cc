@@ -6,7 +6,8 @@
 namespace dfs::trees {
 
 TEST_SUITE("client") {
-  TEST_CASE("the window of files grows with quick files and shrinks with slow ones, within limits") {
+  TEST_CASE(
+      "the window of files grows with quick files and shrinks with slow ones, within limits") {
     FileWindow window(2, 4);
     const auto size_after = [&](Duration took) {
       window.file_took(took);

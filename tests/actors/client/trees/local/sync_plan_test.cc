@@ -42,7 +42,9 @@ class FakeSide : public SyncSide {
   void fail(const std::string& directory, Code code) { failing_[directory] = code; }
   void keep_whole(int64_t step) { time_step_ = step; }
 
-  Task<Result<InodeInfo>> look_at_root() override { co_return InodeInfo{.type = FileType::directory}; }
+  Task<Result<InodeInfo>> look_at_root() override {
+    co_return InodeInfo{.type = FileType::directory};
+  }
   Task<bool> keeps_as(std::string, int64_t wanted, int64_t kept) override {
     co_return wanted - wanted % time_step_ == kept;
   }
