@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Compares two builds at small changes. Each has three heads, and they take turns.
+"""Compares two builds at small changes and at trees. Each has three heads, and they take turns.
 
     versus.py OLD_BIN NEW_BIN
 
@@ -41,6 +41,14 @@ class Build:
         self.time_ms("mv", "mv", "/a", "/b")
         self.time_ms("rm", "rm", "/b")
 
+    def trees(self, tree: str, number: int) -> None:
+        there, here = f"/tree-{number}", self.context.path(f"got-{number}")
+        self.time_ms(f"put -r of {TREE_FILES} files", "put", "-r", tree, there)
+        self.time_ms("get -r of them", "get", "-r", there, here)
+        self.time_ms("sync to the cluster", "sync", tree, f"zdfs:/synced-{number}")
+        self.time_ms("sync from the cluster", "sync", "zdfs:" + there, here + "-synced")
+        self.time_ms("sync without a change", "sync", tree, "zdfs:" + there)
+
     def locks(self) -> None:
         command = [os.path.join(self.context.bin, "dfs_bench"),
                    ",".join(support.brokers_of(self.cluster)), "lock", "/locks",
@@ -49,18 +57,18 @@ class Build:
         self.figures["lock operation, 16 clients, µs"].append(1e6 / (2 * run.report["per_second"]))
 
 
-def compare(builds: list[Build], rounds: int) -> None:
+def compare(builds: list[Build], rounds: int, file_bytes: int) -> None:
     tree = builds[0].context.path("tree")
     os.mkdir(tree)
     for number in range(TREE_FILES):
-        support.write_bytes(f"{tree}/{number}", support.make_bytes(1000, number))
+        support.write_bytes(f"{tree}/{number}", support.make_bytes(file_bytes, number))
     os.sync()
     for _ in range(rounds * COMMANDS):
         for build in builds:
             build.small_changes(f"{tree}/0")
     for number in range(rounds):
         for build in builds if number % 2 else reversed(builds):
-            build.time_ms(f"put -r of {TREE_FILES} files", "put", "-r", tree, f"/tree-{number}")
+            build.trees(tree, number)
             build.locks()
     print(f"{'medians':<32} {'old':>9} {'new':>9} {'old / new':>9}")
     for label in builds[0].figures:
@@ -72,10 +80,11 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("bins", nargs=2, metavar="BIN")
     parser.add_argument("--runs", type=int, default=7)
+    parser.add_argument("--bytes", type=int, default=1000, help="of each file")
     options = parser.parse_args()
     contexts = [support.Context(folder, full=False) for folder in options.bins]
     try:
-        compare([Build(context) for context in contexts], options.runs)
+        compare([Build(context) for context in contexts], options.runs, options.bytes)
     finally:
         for context in contexts:
             context.close(keep=False)
