@@ -1,3 +1,6 @@
+# This code parses and prints, and waits for the cluster. -O2 would only make the build longer.
+add_compile_options($<$<CONFIG:Release>:-O1>)
+
 # What the programs share and the tests look at.
 dfs_library(dfs_cli
   man_pages.cc
@@ -62,13 +65,23 @@ target_link_libraries(dfsd PRIVATE
   dfs_allocator dfs_cli dfs_agent dfs_gateway dfs_lock dfs_monitor dfs_replica dfs_session
   dfs_storage dfs_disk dfs_broker CLI11::CLI11)
 
-# The client's commands, for its program and for what looks at all of them.
+# The client's commands, for its program and for what looks at all of them. The files that include
+# CLI11 come first, so that one unit of a joined build compiles it.
 dfs_library(dfs_commands
   command.cc
   command_line.cc
   command_table.cc
   context.cc
   moment_option.cc
+  parsing/help_form.cc
+  shell/commands_completion.cc
+  shell/commands_help.cc
+  shell/commands_shell.cc
+  shell/completion.cc
+  shell/completion_scripts.cc
+  shell/completion_words.cc
+  shell/shell.cc
+  shell/shell_words.cc
   commands/event_start.cc
   commands/links.cc
   commands/locks.cc
@@ -119,15 +132,6 @@ dfs_library(dfs_commands
   commands/users/login.cc
   commands/users/tokens.cc
   commands/users/users.cc
-  parsing/help_form.cc
-  shell/commands_completion.cc
-  shell/commands_help.cc
-  shell/commands_shell.cc
-  shell/completion.cc
-  shell/completion_scripts.cc
-  shell/completion_words.cc
-  shell/shell.cc
-  shell/shell_words.cc
   terminal/line_editor.cc
   terminal/programs.cc
   terminal/screen.cc)

@@ -51,7 +51,8 @@ step() { printf '\n== %s\n' "$*"; }
 step "Packages"
 "$here/packages.sh"
 
-step "Build (a few minutes the first time)"
+# The first build takes about 16 minutes of processor time, and its longest unit about one.
+step "Build (the first time, about $((16 / $(nproc) + 1)) min on this machine)"
 cd "$root"
 cmake --preset release >/dev/null
 cmake --build --preset release --target dfsd dfsctl mount.zdfs

@@ -10,7 +10,7 @@ namespace {
 
 constexpr size_t kNameColumns = 28;
 
-std::string joined(const std::vector<std::string>& lines) {
+std::string as_one_text(const std::vector<std::string>& lines) {
   std::string text;
   for (const std::string& line : lines) text += (text.empty() ? "" : "\n") + line;
   return text;
@@ -33,12 +33,12 @@ class Form : public CLI::Formatter {
 
   std::string make_description(const CLI::App* app) const override {
     const std::string text = app->get_description();
-    return text.empty() ? text : joined(wrapped(text, kHelpColumns)) + "\n";
+    return text.empty() ? text : as_one_text(wrapped(text, kHelpColumns)) + "\n";
   }
 
  private:
   static std::string fitted(const std::string& text) {
-    return joined(wrapped(text, kHelpColumns - kNameColumns));
+    return as_one_text(wrapped(text, kHelpColumns - kNameColumns));
   }
 };
 
