@@ -71,6 +71,7 @@ dfs_library(dfs_client
   trees/move.cc
   trees/pair_walk.cc
   trees/remove.cc
+  trees/replace.cc
   trees/restore.cc
   trees/sharing.cc
   trees/target.cc

@@ -8,6 +8,7 @@ set(wanted
   actors/client/trees/copy.h
   actors/client/trees/move.h
   actors/client/trees/remove.h
+  actors/client/trees/replace.h
   actors/client/trees/restore.h
   actors/client/trees/tree_walk.h
   actors/client/trees/local/sync.h

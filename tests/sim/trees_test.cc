@@ -1,7 +1,8 @@
 // The flows over trees, in a simulated cluster whose leader dies while they run.
 #include <doctest/doctest.h>
 
-#include "actors/client/memory_files.h"
+#include <set>
+
 #include "actors/client/trees/copy.h"
 #include "actors/client/trees/local/sync.h"
 #include "actors/client/trees/move.h"
@@ -76,13 +77,13 @@ class TreeScene {
     return {local.at(here), std::move(there)};
   }
 
- private:
-  static constexpr Duration kPatience = std::chrono::seconds(300);
-
   template <class T>
   static Task<void> keep(Task<T>& flow, std::optional<T>& result) {
     result.emplace(co_await flow);
   }
+
+ private:
+  static constexpr Duration kPatience = std::chrono::seconds(300);
 
   const Options options_;
   Findings findings_;
@@ -166,32 +167,33 @@ TEST_SUITE("sim") {
     CHECK(steps_meanwhile <= 8);  // the files that were under way
   }
 
-  TEST_CASE("a move across a quota keeps a source that changes meanwhile") {
+  TEST_CASE("a move across a quota loses no write, whenever it comes") {
     TreeScene scene(1);
     Client& client = scene.client();
-    trees::Tracker tracker;
-    REQUIRE(scene.run(trees::put_tree(client, scene.places("tree", "/q/a"), {}, tracker)));
+    Process& other = *scene.cluster.clients().front();
+    REQUIRE(scene.run(client.make_dir("/q", false)));
     REQUIRE(scene.run(client.set_quota({.path = "/q", .set_bytes = true, .bytes = 1 << 30})));
     scene.world.run_for(std::chrono::seconds(10));
-    const Listing before = scene.listing("/q/a/d0");
-    Process& other = *scene.cluster.clients().front();
-    const auto write_late = [](Client& writer) -> Task<void> {
-      while (true) {
-        const Result<ListReply> top = DFS_AWAIT(writer.list("/", "", 10));
-        if (top && top->entries.size() > 1) break;  // the copy has begun
-      }
-      (void)DFS_AWAIT(writer.put(std::make_shared<MemorySource>("late"), "/q/a/late", {}));
-    };
-    scene.world.after({}, &other, [&] {
-      Cluster::client(other).scope().spawn(write_late(Cluster::client(other)));
-    });
-    CHECK(scene.run(trees::move_across_quotas(client, {"/q/a", "/a"})).code() == Code::conflict);
-    CHECK(scene.run(client.stat("/q/a/late")).ok());
-    CHECK(scene.listing("/q/a/d0") == before);
-    CHECK(scene.run(client.list("/", "", 10))->entries.size() == 1);
-    CHECK(scene.run(trees::move_across_quotas(client, {"/q/a", "/a"})).ok());
-    CHECK(scene.listing("/a/d0") == before);
-    CHECK(scene.listing("/q/a").empty());
+    std::set<std::string> outcomes;
+    for (int ms = 0; !outcomes.contains("too late"); ms += 7) {
+      CAPTURE(ms);
+      const std::string to = "/" + std::to_string(ms);
+      const std::string from = "/q" + to;
+      REQUIRE(scene.run(client.make_dir(from + "/sub", true)));
+      std::optional<Result<MakeDirReply>> late;
+      Task<Result<MakeDirReply>> write = Cluster::client(other).make_dir(from + "/late", false);
+      scene.world.after(std::chrono::milliseconds(ms), &other, [&] {
+        Cluster::client(other).scope().spawn(TreeScene::keep(write, late));
+      });
+      const Result<void> moved = scene.run(trees::move_across_quotas(client, {from, to}));
+      REQUIRE(scene.world.run_until([&] { return late.has_value(); }, std::chrono::seconds(60)));
+      CHECK((moved || moved.code() == Code::conflict));
+      CHECK(scene.listing(moved ? to : from).size() == (*late ? 3 : 2));
+      CHECK(scene.listing(moved ? from : to).empty());
+      outcomes.insert(!*late ? "too late" : moved ? "in time" : "noticed");
+    }
+    CHECK(outcomes.contains("noticed"));
+    for (const auto& entry : scene.listing("/")) CHECK_FALSE(entry.first.ends_with(".zdfs-part"));
   }
 }
 

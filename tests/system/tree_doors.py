@@ -216,6 +216,43 @@ def webdav_moves_a_folder_out_of_a_quota_and_into_one(t):
 
 
 @test
+def a_move_across_a_quota_is_whole_or_leaves_all_as_it_was(t):
+    scene = Scene(t)
+    limited, source, target = HOME + "/limited", HOME + "/limited/top", HOME + "/top"
+    scene.ctl("mkdir", limited)
+    scene.admin.ctl("quota", "set", "--bytes", "1G", limited)
+    wait_until(lambda: "counting" not in scene.admin.ctl("quota", "show").out, "a counted quota")
+    for top in (source, target):
+        scene.plant(top)
+    scene.ctl("touch", target + "/own")
+    scene.ctl("chmod", "555", source + "/sub", source + "/sub/deep")
+
+    def check_refused(why):
+        before = scene.state(HOME, times=False)
+        scene.dav.move(source, target, wanted=403)
+        check_equal(scene.state(HOME, times=False), before, why)
+
+    scene.ctl("chmod", "555", target + "/sub")
+    check_refused("a destination that cannot be removed")
+    scene.ctl("chmod", "755", target + "/sub")
+    scene.admin.ctl("chown", "admin", source + "/sub/deep")
+    check_refused("a directory of another user")
+    scene.admin.ctl("chown", "ada", source + "/sub/deep")
+    scene.admin.ctl("touch", source + "/secret")
+    scene.admin.ctl("chmod", "600", source + "/secret")
+    scene.dav.move(source, target, wanted=403)
+    scene.dav.dav.do("COPY", source, 403, Destination="/dav" + target)
+    check_equal(scene.cluster.names_in(HOME), ["limited", "top"], "after a file that is closed")
+    scene.admin.ctl("rm", source + "/secret")
+
+    wanted = scene.state(source)
+    scene.dav.move(source, target, wanted=204)
+    check_equal(scene.state(target), wanted, "a tree with read-only directories")
+    check_equal(scene.cluster.names_in(limited), [], "what stays")
+    check_equal(scene.cluster.names_in(HOME), ["limited", "top"], "the home")
+
+
+@test
 def each_door_removes_more_entries_than_the_heads_check_at_once(t):
     scene = Scene(t)
     os.makedirs(t.path("many/sub"))

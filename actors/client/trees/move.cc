@@ -4,7 +4,7 @@
 #include "actors/client/paths.h"
 #include "actors/client/trees/copy.h"
 #include "actors/client/trees/in_place.h"
-#include "actors/client/trees/remove.h"
+#include "actors/client/trees/replace.h"
 #include "actors/client/trees/sharing.h"
 #include "messages/reasons.h"
 
@@ -21,55 +21,83 @@ Task<Result<void>> reshare_after(Client& client, const Rename& moved) {
                                      ", but may be shared as before: " + shared.error().text};
 }
 
-Task<Result<void>> check_unchanged(Client& client, std::string path, LogIndex since) {
-  for (ReadChanges query{path, since};;) {
-    DFS_AWAIT_VALUE(const ReadEventsReply page, ask_within(client, query, Duration::zero()));
-    if (!page.events.empty()) {
-      co_return Error{Code::conflict, path + " has changed while it was moved; try again"};
+Task<Result<void>> give_place(Client& client, Rename request, LockOptions lock, bool over_tree) {
+  if (over_tree) co_return DFS_AWAIT(move_over(client, request.from, request.to, lock));
+  DFS_AWAIT_OK(trees::move(client, request, lock));
+  co_return Result<void>();
+}
+
+// The copy grows under another name, so the target never has a part of the tree. The source gets
+// another name before the last check, so no writer finds it afterwards.
+class MoveByCopy {
+ public:
+  MoveByCopy(Client& client, Rename request, LockOptions lock, bool over_tree)
+      : client_(client),
+        request_(std::move(request)),
+        lock_(std::move(lock)),
+        over_tree_(over_tree),
+        copy_(partial_path(request_.to, std::to_string(client.bus().random()))),
+        hidden_(partial_path(request_.from, std::to_string(client.bus().random()))) {}
+
+  Task<Result<void>> run() {
+    LockOwner owner(client_.locks(), lock_.owner);
+    if (lock_.take) {
+      lock_.owner = owner.name();
+      DFS_AWAIT_OK(owner.acquire(
+          {{request_.from, true}, LockMode::exclusive, lock_.wait, "mv", lock_.waiting}));
     }
-    if (!page.more) co_return Result<void>();
-    query.since = page.next;
+    const Result<void> done = DFS_AWAIT(copy_and_switch());
+    // After an outage, the last rename may have happened or not. Both trees stay then.
+    if (!done && is_retryable(done.code())) co_return done;
+    // The user has what the result says, also if this fails.
+    (void)DFS_AWAIT(discard(client_, done ? hidden_ : copy_, lock_));
+    if (!done) co_return done;
+    co_return DFS_AWAIT(reshare_after(client_, request_));
   }
-}
 
-// The copy grows under another name, so `to` never has a part of the tree.
-Task<Result<void>> place_copy(Client& client, const Rename& request, const LockOptions& lock) {
-  DFS_AWAIT_VALUE(const StatReply source, client.stat(Stat{request.from}));
-  Copy order{request.from, partial_path(request.to, std::to_string(client.bus().random()))};
-  order.existing = Existing::refuse;
-  order.whole = true;
-  order.lock = lock;
-  Tracker tracker;
-  Result<void> done = DFS_AWAIT(copy(client, order, tracker));
-  if (done) done = DFS_AWAIT(check_unchanged(client, request.from, source.freshness.applied));
-  if (done) {
-    const auto named =
-        DFS_AWAIT(client.rename(Rename{order.to, request.to, request.replace}, lock));
-    if (named) co_return done;
-    done = named.error();
+ private:
+  Task<Result<void>> copy_and_switch() {
+    DFS_AWAIT_VALUE(const StatReply source, client_.stat(Stat{request_.from}));
+    Copy order{request_.from, copy_, {}, Existing::refuse, true};
+    order.lock = lock_;
+    Tracker tracker;
+    DFS_AWAIT_OK(copy(client_, order, tracker));
+    DFS_AWAIT_VALUE(const InodeInfo own, client_.stat(copy_));
+    DFS_AWAIT_OK(check_may_discard(client_, request_.from, own.uid));
+    DFS_AWAIT_VALUE(const RenameReply hid, client_.rename({request_.from, hidden_, false}, lock_));
+    Result<void> done = DFS_AWAIT(place_copy(source.freshness.applied, hid.receipt.index));
+    if (done) co_return done;
+    const auto back = DFS_AWAIT(client_.rename({hidden_, request_.from, false}, lock_));
+    if (!back) done.error().text += "; " + request_.from + " may have the name " + hidden_ + " now";
+    co_return done;
   }
-  (void)DFS_AWAIT(trees::remove(client, Remove{order.to, true}, lock));
-  co_return done;
-}
 
-Task<Result<void>> copy_and_remove(Client& client, Rename request, LockOptions lock) {
-  DFS_AWAIT_VALUE(request.from, real_place_at(client, request.from, Moment()));
-  LockOwner owner(client.locks(), lock.owner);
-  if (lock.take) {
-    lock.owner = owner.name();
-    DFS_AWAIT_OK(
-        owner.acquire({{request.from, true}, LockMode::exclusive, lock.wait, "mv", lock.waiting}));
+  Task<Result<void>> place_copy(LogIndex begun, LogIndex hidden_at) {
+    DFS_AWAIT_OK(check_unchanged(request_.from, begun, hidden_at));
+    DFS_AWAIT_OK(check_unchanged(hidden_, hidden_at, UINT64_MAX));
+    co_return DFS_AWAIT(
+        give_place(client_, {copy_, request_.to, request_.replace}, lock_, over_tree_));
   }
-  DFS_AWAIT_OK(place_copy(client, request, lock));
-  // The source may be gone in part, so the copy stays.
-  Result<RemoveReply> removed = DFS_AWAIT(trees::remove(client, Remove{request.from, true}, lock));
-  if (!removed) {
-    removed.error().text =
-        request.to + " is a whole copy, but " + request.from + " stays: " + removed.error().text;
-    co_return removed.error();
+
+  Task<Result<void>> check_unchanged(std::string path, LogIndex after, LogIndex before) {
+    for (ReadChanges query{path, after};;) {
+      DFS_AWAIT_VALUE(const ReadEventsReply page, ask_within(client_, query, Duration::zero()));
+      if (!page.events.empty() && page.events.front().index < before) {
+        co_return Error{Code::conflict,
+                        request_.from + " has changed while it was moved; try again"};
+      }
+      if (!page.more || !page.events.empty()) co_return Result<void>();
+      query.since = page.next;
+    }
   }
-  co_return DFS_AWAIT(reshare_after(client, request));
-}
+
+  Client& client_;
+  const Rename request_;
+  LockOptions lock_;
+  const bool over_tree_;
+  const std::string copy_;
+  const std::string hidden_;
+};
 
 }  // namespace
 
@@ -79,13 +107,13 @@ Task<Result<RenameReply>> move(Client& client, Rename request, LockOptions lock)
   co_return reply;
 }
 
-Task<Result<void>> move_across_quotas(Client& client, Rename request, LockOptions lock) {
-  const Result<RenameReply> moved = DFS_AWAIT(trees::move(client, request, lock));
-  if (moved) co_return Result<void>();
-  if (moved.code() != Code::invalid || !moved.error().has_reason(reason::kQuota)) {
-    co_return moved.error();
-  }
-  co_return DFS_AWAIT(copy_and_remove(client, request, lock));
+Task<Result<void>> move_across_quotas(Client& client, Rename request, LockOptions lock,
+                                      bool over_tree) {
+  Result<void> moved = DFS_AWAIT(give_place(client, request, lock, over_tree));
+  if (moved.code() != Code::invalid || !moved.error().has_reason(reason::kQuota)) co_return moved;
+  DFS_AWAIT_VALUE(request.from, real_place_at(client, request.from, Moment()));
+  MoveByCopy flow(client, std::move(request), std::move(lock), over_tree);
+  co_return DFS_AWAIT(flow.run());
 }
 
 }  // namespace dfs::trees

@@ -9,9 +9,11 @@ namespace dfs::trees {
 // was shared by itself stays shared.
 Task<Result<RenameReply>> move(Client& client, Rename request, LockOptions lock = {});
 
-// The same, also for a directory that the heads do not move into or out of a quota. That one is
-// copied whole, and then removed. If another client changes the source meanwhile, the flow removes
-// its copy and fails with `conflict`.
-Task<Result<void>> move_across_quotas(Client& client, Rename request, LockOptions lock = {});
+// The same, also for a directory that the heads do not move into or out of a quota. The flow copies
+// that one whole, and then removes the source. After a failure all is as before. The error is
+// `conflict` if another client has changed the source meanwhile.
+// With `over_tree`, it replaces whatever is at the target, as move_over() does.
+Task<Result<void>> move_across_quotas(Client& client, Rename request, LockOptions lock = {},
+                                      bool over_tree = false);
 
 }  // namespace dfs::trees

@@ -129,7 +129,8 @@ Task<Result<std::optional<WalkedEntry>>> TreeWalk::descend(WalkedEntry directory
   enter(std::move(directory));
   const Result<void> filled = DFS_AWAIT(fill());
   WalkedEntry& entered = open_.back().directory;
-  if (filled.code() == Code::denied || filled.code() == Code::bad_name) {
+  const Code code = filled.code();
+  if (code == Code::denied || code == Code::bad_name || code == Code::local_io) {
     entered.closed = filled.error();
   } else if (!filled && !is_gone(filled.error())) {
     failed_at_ = entered.path;

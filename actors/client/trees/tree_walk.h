@@ -22,7 +22,8 @@ struct WalkedEntry {
   uint32_t depth = 0;   // 0: a root of the walk
   bool last = true;     // no sibling comes after it
   bool leaves = false;  // a directory comes a second time, after its entries (WalkRules::leaves)
-  // Of a directory: `denied` if the asker may not list it, `bad_name` if it is too deep.
+  // Of a directory: `denied` if the asker may not list it, `bad_name` if it is too deep,
+  // `local_io` if this machine cannot list it.
   std::optional<Error> closed = {};
 
   bool directory() const { return info.type == FileType::directory; }

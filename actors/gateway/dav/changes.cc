@@ -1,7 +1,7 @@
 // GET, PUT, MKCOL, DELETE, COPY and MOVE.
 #include "actors/client/trees/copy.h"
 #include "actors/client/trees/move.h"
-#include "actors/client/trees/remove.h"
+#include "actors/client/trees/replace.h"
 #include "actors/gateway/common/paths.h"
 #include "actors/gateway/dav/request.h"
 #include "actors/gateway/http/text.h"
@@ -41,33 +41,11 @@ Task<Result<void>> copy_tree(Call call, std::string to, bool deep, bool replace)
   co_return DFS_AWAIT(trees::copy(call.client(), order, tracker));
 }
 
-// File managers do not copy by themselves after a refusal, as mv(1) does.
-Task<Result<void>> move_tree(Call call, std::string to, bool replace) {
-  return trees::move_across_quotas(call.client(), Rename{call.path, to, replace}, call.lock);
-}
-
-// Removes the old destination last. A failure before that puts both trees back.
-Task<Result<void>> move_over_tree(Call source, std::string to) {
-  Client& client = source.client();
-  const std::string aside = join_path(parent_path(to), "replaced-" + to_hex(secure_random(8)));
-  DFS_AWAIT_OK(client.rename(Rename{to, aside, false}, source.lock));
-  Result<void> done = DFS_AWAIT(move_tree(source, to, false));
-  if (done) {
-    const auto removed = DFS_AWAIT(trees::remove(client, Remove{aside, true}, source.lock));
-    if (removed || is_retryable(removed.code())) co_return Result<void>();
-    done = removed.error();
-    (void)DFS_AWAIT(trees::move_across_quotas(client, Rename{to, source.path, false}, source.lock));
-  }
-  (void)DFS_AWAIT(client.rename(Rename{aside, to, false}, source.lock));
-  co_return done;
-}
-
 Task<Result<void>> copy_over_tree(Call call, std::string to, bool deep) {
-  Call copy = call;
-  copy.path = partial_path(to, to_hex(secure_random(8)));
-  Result<void> done = DFS_AWAIT(copy_tree(call, copy.path, deep, false));
-  if (done) done = DFS_AWAIT(move_over_tree(copy, to));
-  if (!done) (void)DFS_AWAIT(trees::remove(call.client(), Remove{copy.path, true}, call.lock));
+  const std::string copy = partial_path(to, to_hex(secure_random(8)));
+  Result<void> done = DFS_AWAIT(copy_tree(call, copy, deep, false));
+  if (done) done = DFS_AWAIT(trees::move_over(call.client(), copy, to, call.lock));
+  if (!done) (void)DFS_AWAIT(trees::discard(call.client(), copy, call.lock));
   co_return done;
 }
 
@@ -94,10 +72,14 @@ Answered copy_or_move(DavRequest& request, bool moves) {
   const bool of_files =
       there && there->type == FileType::file && !request.is_collection() && (moves || !over_link);
   Result<void> done;
-  if ((there || over_link) && !of_files) {
-    done = DFS_AWAIT(moves ? move_over_tree(call, *to) : copy_over_tree(call, *to, deep));
+  const bool over_tree = (there || over_link) && !of_files;
+  if (moves) {
+    // File managers do not copy by themselves after a refusal, as mv(1) does.
+    const Rename names{call.path, *to, of_files};
+    done = DFS_AWAIT(trees::move_across_quotas(call.client(), names, call.lock, over_tree));
   } else {
-    done = DFS_AWAIT(moves ? move_tree(call, *to, of_files) : copy_tree(call, *to, deep, of_files));
+    done = DFS_AWAIT(over_tree ? copy_over_tree(call, *to, deep)
+                               : copy_tree(call, *to, deep, of_files));
   }
   if (!done) co_return of_creation(done.error());
   if (moves) DFS_AWAIT(request.locks.release_within(request.path()));

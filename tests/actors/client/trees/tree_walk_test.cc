@@ -86,6 +86,8 @@ TEST_SUITE("client") {
     const Walked walked = walk(tree);
     CHECK(walked.visited == Paths{"/", "/a", "/b", "/c", "/c/x"});
     CHECK(walked.failed == Paths{"/a"});
+    tree.fail("/a", Code::local_io);
+    CHECK(walk(tree).visited == walked.visited);
     CHECK(walk(tree, {}, SIZE_MAX, "/nowhere").failed == Paths{"/nowhere"});
   }
 
