@@ -12,13 +12,13 @@ namespace {
 
 const std::string kKey(64, 'a');
 
-struct Folder {
+struct KeyFolder {
   std::string path = "/tmp/dfs_security_test_XXXXXX";
-  Folder() { REQUIRE(mkdtemp(path.data()) != nullptr); }
-  ~Folder() { std::filesystem::remove_all(path); }
+  KeyFolder() { REQUIRE(mkdtemp(path.data()) != nullptr); }
+  ~KeyFolder() { std::filesystem::remove_all(path); }
 };
 
-bool has(const std::string& text, const std::string& part) {
+bool says(const std::string& text, const std::string& part) {
   return text.find(part) != std::string::npos;
 }
 
@@ -28,8 +28,8 @@ TEST_SUITE("cli") {
   TEST_CASE("without keys nothing is secure, and that must be said") {
     SecurityOptions options;
     CHECK(client_security(options).code() == Code::usage);
-    CHECK(has(client_security(options).error().text, "--insecure"));
-    CHECK(has(head_security(options).error().text, "dfsd init"));
+    CHECK(says(client_security(options).error().text, "--insecure"));
+    CHECK(says(head_security(options).error().text, "dfsd init"));
     CHECK(node_security(options, {}).code() == Code::usage);
     options.insecure = true;
     CHECK(*client_security(options) == nullptr);
@@ -56,7 +56,7 @@ TEST_SUITE("cli") {
   }
 
   TEST_CASE("a head has the cluster's key, and knows whom to admit") {
-    const Folder folder;
+    const KeyFolder folder;
     const auto made = init_cluster_keys(folder.path + "/keys");
     REQUIRE(made);
     SecurityOptions options{.keys = folder.path + "/keys", .admit = {"agent/h1=" + kKey}};
@@ -89,7 +89,7 @@ TEST_SUITE("cli") {
   }
 
   TEST_CASE("a node keeps its key, and serves with it when blocks are to be encrypted") {
-    const Folder folder;
+    const KeyFolder folder;
     SecurityOptions options{.cluster_keys = {kKey}};
     const auto node = node_security(options, {folder.path + "/data"});
     REQUIRE(node);

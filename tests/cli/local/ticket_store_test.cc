@@ -13,10 +13,10 @@ using namespace dfs::cli;
 namespace {
 
 // Gone at the end of the scope.
-struct TemporaryDirectory {
+struct StoreDirectory {
   std::string path = "/tmp/dfs_ticket_test_XXXXXX";
-  TemporaryDirectory() { REQUIRE(mkdtemp(path.data()) != nullptr); }
-  ~TemporaryDirectory() { std::filesystem::remove_all(path); }
+  StoreDirectory() { REQUIRE(mkdtemp(path.data()) != nullptr); }
+  ~StoreDirectory() { std::filesystem::remove_all(path); }
 };
 
 StoredTicket stored(char cluster, const std::string& broker, int64_t got_ms) {
@@ -30,7 +30,7 @@ StoredTicket stored(char cluster, const std::string& broker, int64_t got_ms) {
   return ticket;
 }
 
-mode_t mode_of(const std::string& path) {
+mode_t mode_at(const std::string& path) {
   struct stat about {};
   REQUIRE(::stat(path.c_str(), &about) == 0);
   return about.st_mode & 0777;
@@ -40,7 +40,7 @@ mode_t mode_of(const std::string& path) {
 
 TEST_SUITE("cli") {
   TEST_CASE("a ticket is found again by any broker of its cluster, and by no other") {
-    const TemporaryDirectory directory;
+    const StoreDirectory directory;
     const TicketStore store(directory.path + "/state/zdfs");
     CHECK_FALSE(store.find({"tcp://a:1"})->has_value());
     REQUIRE(store.save(stored('a', "tcp://a:1", 5)).ok());
@@ -55,16 +55,16 @@ TEST_SUITE("cli") {
   }
 
   TEST_CASE("nobody else can read it, and one that others could read is refused") {
-    const TemporaryDirectory directory;
+    const StoreDirectory directory;
     const TicketStore store(directory.path + "/zdfs");
     REQUIRE(store.save(stored('a', "tcp://a:1", 5)).ok());
     const std::string file = directory.path + "/zdfs/" + std::string(32, 'a') + ".ticket";
-    CHECK(mode_of(file) == 0600);
-    CHECK(mode_of(directory.path + "/zdfs") == 0700);
+    CHECK(mode_at(file) == 0600);
+    CHECK(mode_at(directory.path + "/zdfs") == 0700);
     REQUIRE(::chmod(file.c_str(), 0640) == 0);
     CHECK(store.find({"tcp://a:1"}).code() == Code::local_io);
     REQUIRE(store.save(stored('a', "tcp://a:1", 7)).ok());
-    CHECK(mode_of(file) == 0600);
+    CHECK(mode_at(file) == 0600);
     std::ofstream(file, std::ios::trunc) << "x";
     CHECK(store.find({"tcp://a:1"}).code() == Code::local_io);
   }

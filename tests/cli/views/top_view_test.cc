@@ -11,7 +11,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-NodeStatus node(NodeId number, uint64_t written, uint64_t read, uint32_t silent_ms = 0) {
+NodeStatus busy_node(NodeId number, uint64_t written, uint64_t read, uint32_t silent_ms = 0) {
   NodeStatus status;
   status.view.node = number;
   status.view.host = "h" + std::to_string(number);
@@ -44,8 +44,10 @@ size_t line_with(const std::vector<std::string>& lines, const std::string& part)
 
 TEST_SUITE("cli") {
   TEST_CASE("rates are those between the heartbeats that two looks know") {
-    const Look before = look(1000, 50, {node(1, 1000, 0, 400), node(2, 0, 0), node(4, 9, 9)});
-    Look now = look(3000, 250, {node(1, 5000, 800, 400), node(2, 0, 0), node(3, 7, 7)});
+    const Look before =
+        look(1000, 50, {busy_node(1, 1000, 0, 400), busy_node(2, 0, 0), busy_node(4, 9, 9)});
+    Look now =
+        look(3000, 250, {busy_node(1, 5000, 800, 400), busy_node(2, 0, 0), busy_node(3, 7, 7)});
     const ClusterRates rates = rates_between(before, now);
     CHECK(rates.changes == doctest::Approx(100));
     REQUIRE(rates.nodes.size() == 3);
@@ -60,8 +62,8 @@ TEST_SUITE("cli") {
   }
 
   TEST_CASE("nodes are in the order that was asked for, and as many as there is room for") {
-    const Look before = look(0, 0, {node(1, 0, 0), node(2, 0, 0), node(3, 0, 0)});
-    const Look now = look(1000, 0, {node(1, 5, 0), node(2, 9, 1), node(3, 7, 2)});
+    const Look before = look(0, 0, {busy_node(1, 0, 0), busy_node(2, 0, 0), busy_node(3, 0, 0)});
+    const Look now = look(1000, 0, {busy_node(1, 5, 0), busy_node(2, 9, 1), busy_node(3, 7, 2)});
     const ClusterRates rates = rates_between(before, now);
     const auto first_of = [&](TopOrder order) {
       const auto lines = top_lines(now, rates, order, 1);
