@@ -126,7 +126,7 @@ int change_node(Context& context, NodeId number, NodeAction action) {
       context.print(name + " keeps what it has and takes new data again");
       break;
     case NodeAction::remove:
-      break;  // commands_node_remove.cc
+      break;  // node_remove.cc
   }
   return context.status();
 }
