@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <map>
 #include <set>
 
 #include "tests/messages/enumerators.h"
@@ -85,12 +86,13 @@ TEST_SUITE("messages") {
   }
 
   TEST_CASE("enumerators and flags keep their numbers") {
-    std::set<std::string> headers;
-    for (const auto& file : std::filesystem::directory_iterator(in_source_tree("messages"))) {
-      if (file.path().extension() == ".h") headers.insert(file.path());
+    namespace fs = std::filesystem;
+    std::multimap<std::string, std::string> headers;  // by name, whatever their folder is
+    for (const auto& file : fs::recursive_directory_iterator(in_source_tree("messages"))) {
+      if (file.path().extension() == ".h") headers.emplace(file.path().filename(), file.path());
     }
     std::string all = enumerators_in(in_source_tree("actors/lock/lock_commands.h"));
-    for (const std::string& header : headers) all += enumerators_in(header);
+    for (const auto& header : headers) all += enumerators_in(header.second);
     all += "left_out: owner, group, mode, time =";
     for (const uint32_t flag : {kOwnerLeftOut, kGroupLeftOut, kModeLeftOut, kTimeLeftOut}) {
       all += " " + std::to_string(flag);
