@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "actors/client/ask.h"
+#include "actors/client/operations/client_state.h"
 
 namespace dfs {
 

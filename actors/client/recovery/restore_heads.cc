@@ -4,6 +4,7 @@
 
 #include "actors/client/ask.h"
 #include "actors/client/inventory.h"
+#include "actors/client/operations/client_state.h"
 
 namespace dfs {
 
