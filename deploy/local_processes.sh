@@ -92,17 +92,32 @@ end_mounts() {
   done <<<"$(tac /proc/self/mounts)"
 }
 
+# Claims the hundred ports from $1 on, unless another cluster of this user has. A claim is a link to
+# the lock of its cluster. So it ends with the folder, and a stopped process finds its port free.
+claim_ports() {
+  local claims=/tmp/zdfs-ports-$UID
+  mkdir -m 700 "$claims" 2>/dev/null || true
+  [[ -O $claims && ! -L $claims ]] || return 0
+  (
+    flock -w 10 8 || exit 1
+    [[ ! -e $claims/$1 ]] && ln -sfn "$dir/.lock" "$claims/$1"
+  ) 8<"$claims"
+}
+
 # The first of $1 ports in a row that no socket has. They are below the range that the kernel takes
-# for connections.
+# for connections. The last tries ignore claims, because old folders may hold all of them.
 free_ports() {
   local taken tries base port hex
   taken=$(cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '{ sub(/.*:/, "", $2); print $2 }') ||
     true # a kernel without IPv6 lacks the second file
   for ((tries = 200; tries > 0; --tries)); do
-    base=$((10000 + SRANDOM % (22000 - $1)))
+    base=$((10000 + 100 * (SRANDOM % (220 - $1 / 100))))
     for ((port = base; port < base + $1; ++port)); do
       printf -v hex %04X "$port"
       [[ $taken != *"$hex"* ]] || continue 2
+    done
+    for ((port = base; port < base + $1; port += 100)); do
+      claim_ports "$port" || ((tries <= 50)) || continue 2
     done
     echo "$base"
     return 0

@@ -52,7 +52,7 @@ count() { # STEP PASSED FAILED STATUS SECONDS
   ((bad != 0)) || return 0
   # doctest and the sanitizers report in the middle of a log, all others at its end.
   { grep -a -m 4 -B 4 -A 12 -E 'ERROR: |runtime error' "$logs/$1.log" ||
-    tail -n 60 "$logs/$1.log"; } | sed 's/^/    | /'
+    tail -n 120 "$logs/$1.log"; } | sed 's/^/    | /'
 }
 
 # A step that passes or fails as a whole: STEP COMMAND…

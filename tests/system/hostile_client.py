@@ -30,7 +30,7 @@ GOOD_PASSWORD = "correct horse battery"
 def five_free_ports():
     """The first of them. Nothing keeps another program from taking them, but nobody does."""
     for _ in range(100):
-        port = random.randrange(20000, 30000)
+        port = random.randrange(32_000, 32_760, 5)  # above those of clusters
         sockets = []
         try:
             for offset in range(5):

@@ -36,7 +36,7 @@ FILES = """
 SYSTEM_PYTHON = "/usr/bin/python3"
 COUNTS = re.compile(r"\d+ passed, \d+ failed")  # the last line of a run
 WAITING_JOBS = 3
-LINES_REPEATED = 25  # of what a failed test had printed
+LINES_REPEATED = 12  # from the start of what a failed test had printed, and from its end
 
 
 def wanted(function, patterns):
@@ -88,6 +88,14 @@ def place_of(failure):
     return f"at {os.path.basename(frame.filename)}:{frame.lineno}: {frame.line}"
 
 
+def excerpt(lines):
+    """The start and the end of a failure, without the logs of the cluster that follow it."""
+    end = next((i + 1 for i, line in enumerate(lines) if line.startswith("       at ")), len(lines))
+    if end <= 2 * LINES_REPEATED:
+        return lines[:min(end + 4, 2 * LINES_REPEATED)]
+    return [*lines[:LINES_REPEATED], "       …", *lines[end - LINES_REPEATED:end]]
+
+
 def lane_of(function):
     name = function.__name__
     return "alone" if name in marks.ALONE else "waiting" if name in marks.WAITING else "usual"
@@ -115,7 +123,7 @@ def run_in_processes(tests, options):
         print("\n".join(lines), flush=True)
         if child.returncode != 0:
             first = next((i for i, line in enumerate(lines) if line.startswith("FAIL")), 0)
-            failures.append(lines[first:first + LINES_REPEATED])
+            failures.append(excerpt(lines[first:]))
             return "FAIL"
         return "SKIP" if lines[0].startswith("SKIP") else "PASS"
 
@@ -134,6 +142,7 @@ def run_in_processes(tests, options):
             child.terminate()  # it cleans up after itself
     if failures:  # once more, for whoever sees only the end
         print("\nfailed:", *("\n".join(lines) for lines in failures), sep="\n")
+        print("", *(lines[0] for lines in failures if lines), sep="\n")
     return outcomes
 
 

@@ -176,7 +176,10 @@ def compare(context, document, name):
     for step in steps:
         shown = session.run(step)
         if shown is not step.wanted:
-            lines = "\n".join(difflib.ndiff(step.wanted, shown))
+            lacking = [line for line in step.wanted
+                       if not any(same_line(line, its) for its in shown)]
+            lines = "\n".join([*(f"no line is like: {line}" for line in lacking),
+                               *difflib.ndiff(step.wanted, shown)])
             raise Failed(f"{document}:{step.number + 1}: {step.typed}\n{lines}")
 
 
