@@ -27,6 +27,11 @@ class Batch {
     changes_.clear();
     dropped_.clear();
   }
+  // Moves the changes of `other` behind these.
+  void append(Batch other) {
+    for (auto& change : other.changes_) changes_.push_back(std::move(change));
+    for (const auto& [kind, bytes] : other.dropped_) drop(kind, bytes);
+  }
   // A hint: the changes leave so many bytes unused, in rows whose keys begin with `kind`.
   void drop(char kind, uint64_t bytes) {
     if (dropped_.empty() || dropped_.back().first != kind) dropped_.emplace_back(kind, 0);

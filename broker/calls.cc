@@ -268,10 +268,10 @@ Task<Result<Envelope>> Calls::ask(Envelope envelope, CallOptions options) {
   envelope.header.ticket = options.ticket.empty() ? ticket_ : std::move(options.ticket);
   envelope.header.trace = options.trace;
   envelope.header.request = options.request != 0 ? options.request : fresh_request();
-  co_return DFS_AWAIT(ask_envelope(std::move(envelope), options.deadline));
+  co_return DFS_AWAIT(ask_envelope(std::move(envelope), options.deadline, options.held));
 }
 
-Task<Result<Envelope>> Calls::ask_envelope(Envelope envelope, Duration deadline) {
+Task<Result<Envelope>> Calls::ask_envelope(Envelope envelope, Duration deadline, Duration held) {
   const std::vector<Link>& brokers = bus_.brokers();
   const std::string service = envelope.header.to;
   if (brokers.empty()) {
@@ -294,7 +294,7 @@ Task<Result<Envelope>> Calls::ask_envelope(Envelope envelope, Duration deadline)
     const Link broker = brokers[index % brokers.size()];
     uint64_t moved = 0;
     std::optional<Instant> again_at;  // set when this broker has said, or shown, that it cannot
-    Instant silent_at = bus_.now() + patience.silence + delay(broker);
+    Instant silent_at = bus_.now() + held + patience.silence + delay(broker);
     while (true) {
       std::optional<Attempts::Outcome> outcome =
           DFS_AWAIT(attempts.next(again_at.value_or(std::min(silent_at, patience.end))));

@@ -29,6 +29,7 @@ struct CallOptions {
   // Likewise, of a payload that the peer hands on to others: told the same when the peer says that
   // bytes move there (PartUnderWay). The deadline begins anew then, too.
   std::function<void(uint64_t bytes)> moving_on = {};
+  Duration held = {};  // of ask(): the service may keep the answer back so long, on purpose
 };
 
 template <Request R>
@@ -176,7 +177,7 @@ class Calls {
   Result<void> check_incarnation(const Header& answer);
   bool is_silent(const Link& broker, uint64_t& moved, Patience& patience);
   Instant pause_after(Patience& patience);
-  Task<Result<Envelope>> ask_envelope(Envelope envelope, Duration deadline);
+  Task<Result<Envelope>> ask_envelope(Envelope envelope, Duration deadline, Duration held);
   // The broker at `index` is no good; unless that was noticed already, the next one is tried.
   void leave_broker(size_t index);
   void count_detour(const std::string& service, const Header& answer);

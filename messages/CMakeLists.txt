@@ -14,6 +14,7 @@ dfs_library(dfs_messages
   doors/buckets.cc
   doors/inodes.cc
   doors/mounts.cc
+  doors/rights.cc
   doors/shares.cc
   doors/slices.cc
   encoding/crc32c.cc

@@ -41,6 +41,14 @@ struct CachedName {
   DFS_FIELDS(directory, name, ino)
 };
 
+// The mount that sends a request. Its own leases are not in the way (doors/leases.h), unless it took
+// them in a later epoch. A mount begins a new epoch when it cannot tell what became of a change.
+struct LeaseHolder {
+  uint64_t mount = 0;  // 0: none
+  uint64_t epoch = 0;
+  DFS_FIELDS(mount, epoch)
+};
+
 // A local user. Without `named`, the user of the ticket asks.
 struct Caller {
   bool named = false;
@@ -52,8 +60,9 @@ struct Caller {
   // The caller's path may have led through these names. If some lead elsewhere now, the request
   // fails as `conflict` with reason "names". The cause `names` has their positions: "0 3".
   std::vector<CachedName> cached = {};
+  LeaseHolder holder = {};
   const char* invalid() const;
-  DFS_FIELDS(named, uid, gid, groups, checked, permit, cached)
+  DFS_FIELDS(named, uid, gid, groups, checked, permit, cached, holder)
 };
 
 }  // namespace dfs

@@ -262,6 +262,15 @@ struct ArchiveStatus {
   DFS_FIELDS(kept, nodes, copies_wanted, index, age_ms, bytes)
 };
 
+// All but `leases` count from the start of the head that answers.
+struct LeaseCounts {
+  uint64_t leases = 0;  // that mounts hold now
+  uint64_t recalls = 0;
+  uint64_t breaks = 0;
+  uint64_t batches = 0;  // of write-back mounts
+  DFS_FIELDS(leases, recalls, breaks, batches)
+};
+
 struct ClusterStatus {
   std::string cluster;
   std::string health;  // "ok" | "degraded" | "unavailable"
@@ -287,10 +296,11 @@ struct ClusterStatus {
   std::vector<Ending> endings = {};  // only the leader knows of certificates
   ArchiveStatus archive = {};
   uint64_t incarnation = 0;  // grows with each restore or rebuild of the heads
+  LeaseCounts mounts = {};
   DFS_MESSAGE(ClusterStatus, cluster, health, reason, epoch, monitor, applied, uptime_ms, files,
               directories, pools, groups_healthy, groups_degraded, groups_down, nodes, heads,
               freshness, content, authentication, denied, secure, refused, endings, archive,
-              incarnation)
+              incarnation, mounts)
 };
 
 // `stale`: answered by any head, from what it knows.

@@ -43,6 +43,7 @@ inline constexpr auto kPool = "pool";             // the content belongs into an
 inline constexpr auto kQuota = "quota";           // the move would cross the border of a quota
 inline constexpr auto kLinks = "links";           // the file has too many names
 inline constexpr auto kLocks = "locks";           // there are too many file locks
+inline constexpr auto kLease = "lease";           // a mount has a lease there
 inline constexpr auto kHeadsFull = "heads_full";  // the disks of the heads are full
 
 // Buckets and their objects.

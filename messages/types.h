@@ -154,6 +154,13 @@ enum class Type : uint16_t {
   ListMounts = 291,
   MountList = 292,
 
+  // leases
+  TakeLease = 293,
+  LeaseGranted = 294,
+  ReturnLeases = 295,
+  ListLeases = 296,
+  LeaseList = 297,
+
   // upload and download: the monitor's part
   PlanFile = 300,
   PlanFileReply = 301,
@@ -176,6 +183,12 @@ enum class Type : uint16_t {
   CommitWrites = 322,
   CommitWritesReply = 323,
   FinishVersion = 324,
+  ReadSmallFiles = 325,
+  SmallFileList = 326,
+
+  // batches
+  CommitChanges = 330,
+  ChangesCommitted = 331,
 
   // buckets
   GetBucket = 340,
@@ -389,6 +402,7 @@ enum class Type : uint16_t {
   ExpireMount = 961,
   ClearMounts = 962,
   ReleaseIndexes = 963,
+  BreakLeases = 964,
 
   // 1000: commands of the lock actor; never on a socket. Users:
   FoundUsers = 1000,

@@ -5,6 +5,7 @@ dfs_library(dfs_client
   homes.cc
   journal.cc
   list_buckets.cc
+  list_leases.cc
   local_attributes.cc
   local_files.cc
   locks.cc

@@ -237,6 +237,12 @@ void add_cluster(MetricText& text, const ClusterStatus& status) {
         static_cast<double>(status.content.live_bytes));
   gauge("zdfs_objects_dead_bytes", "Bytes of content that is to be removed",
         static_cast<double>(status.content.dead_bytes));
+  gauge("zdfs_mount_leases", "Leases that mounts hold", static_cast<double>(status.mounts.leases));
+  counter("zdfs_mount_recalls_total", "Leases that this leader has asked back",
+          status.mounts.recalls);
+  counter("zdfs_mount_breaks_total", "Of those: a mount did not return them in time",
+          status.mounts.breaks);
+  counter("zdfs_mount_batches_total", "Batches of write-back mounts", status.mounts.batches);
   text.begin("zdfs_groups", Kind::gauge, "Placement groups by state");
   text.add({{"state", "healthy"}}, status.groups_healthy);
   text.add({{"state", "degraded"}}, status.groups_degraded);

@@ -6,6 +6,7 @@ dfs_library(dfs_monitor
   commit_requests.cc
   heads.cc
   key_requests.cc
+  lease_requests.cc
   monitor.cc
   monitor_machine.cc
   news.cc
@@ -74,6 +75,7 @@ dfs_library(dfs_monitor
   leader/membership.cc
   leader/mount_leases.cc
   leader/rebalance.cc
+  leader/recalls.cc
   leader/regrouping.cc
   leader/repair_digests.cc
   leader/repair_fills.cc
@@ -84,14 +86,18 @@ dfs_library(dfs_monitor
   leader/upkeep.cc
   leader/uploads.cc
   mounts/callers.cc
+  mounts/commit_changes.cc
   mounts/commit_writes.cc
   mounts/file_locks.cc
   mounts/inode_changes.cc
   mounts/inode_paths.cc
   mounts/inode_reads.cc
+  mounts/lease_changes.cc
+  mounts/list_leases.cc
   mounts/mount_sessions.cc
   mounts/nameless.cc
   mounts/read_slices.cc
+  mounts/streams.cc
   recovery/archiving.cc
   recovery/beginning.cc
   recovery/end_rebuild.cc
@@ -103,10 +109,11 @@ dfs_library(dfs_monitor
   recovery/restorer.cc
   rows/audiences.cc
   rows/cluster_view.cc
+  rows/lease_guard.cc
   rows/past_rows.cc
   rows/read_ahead.cc
-  rows/rights.cc
   rows/rows.cc
+  rows/tree_leases.cc
   secrets/change_pool_keys.cc
   secrets/grant_keys.cc
   secrets/grants.cc

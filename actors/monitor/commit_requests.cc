@@ -9,6 +9,39 @@
 
 namespace dfs {
 
+namespace {
+
+Result<void> check_content(const CommitWrites& request) {
+  if (request.content_wrapped) return Error{Code::invalid, "the head sets content_wrapped"};
+  if (request.content.bytes.empty() || crc32c(request.content.bytes) == request.crc32c) return {};
+  return Error{Code::corrupt, "the content does not match its checksum; nothing was written"};
+}
+
+const PoolView* any_encrypted_pool(const ClusterView& cluster) {
+  const std::vector<PoolView>& pools = cluster.map().pools;
+  const auto found = std::ranges::find_if(pools, &PoolView::encrypted);
+  return found == pools.end() ? nullptr : &*found;
+}
+
+// Of a file, or of the new files of a directory. The log entry says what is wrong with a missing
+// file. That entry must not have the bytes in clear either.
+PoolView pool_at(Table& table, const ClusterView& cluster, const At& at, const Requester& asker) {
+  Rows rows(table);
+  const Result<Located> found = locate(rows, at, with_all_rights(asker));
+  Result<std::string> name = found ? pool_of_file(rows, *found) : found.error();
+  if (found && !found->inode.pool.empty()) name = found->inode.pool;
+  return name ? cluster.pool_or_default(*name) : *any_encrypted_pool(cluster);
+}
+
+// False if the content stays as it is.
+Result<bool> wrap_writes(const PoolKeys& keys, const PoolView& pool, CommitWrites& request) {
+  if (!pool.encrypted) return false;
+  DFS_VALUE(request.content.bytes, keys.wrap_bytes(pool, request.content.bytes));
+  return request.content_wrapped = true;
+}
+
+}  // namespace
+
 void Monitor::State::on(const Envelope& envelope, const CommitFile& request) {
   if (!has_fence(envelope, request.path, request.fence, request.fence_proof)) return;
   commit(envelope, prepare_file(request));
@@ -24,6 +57,10 @@ void Monitor::State::on(const Envelope& envelope, const CommitWrites& request) {
 
 void Monitor::State::on(const Envelope& envelope, const PutKey& request) {
   commit(envelope, prepare_put(request));
+}
+
+void Monitor::State::on(const Envelope& envelope, const CommitChanges& request) {
+  commit(envelope, prepare_changes(request));
 }
 
 void Monitor::State::commit(const Envelope& envelope, Result<std::string> prepared) {
@@ -43,29 +80,42 @@ Result<std::string> Monitor::State::prepare_file(const CommitFile& request) {
 }
 
 Result<std::string> Monitor::State::prepare_writes(const CommitWrites& request) {
-  if (request.content_wrapped) return Error{Code::invalid, "the head sets content_wrapped"};
+  DFS_CHECK(check_content(request));
   for (const StoredObject& object : request.objects) {
     DFS_CHECK(grants.check_upload_of(asker, object.layout.object, object.grant));
     DFS_CHECK(pool_keys.check_seal(upload_in(request, request.file.path)));
   }
-  if (request.content.bytes.empty()) return std::string();
-  if (crc32c(request.content.bytes) != request.crc32c) {
-    return Error{Code::corrupt, "the content does not match its checksum; nothing was written"};
+  if (request.content.bytes.empty() || !any_encrypted_pool(cluster())) return std::string();
+  CommitWrites prepared = request;
+  DFS_VALUE(const bool wrapped,
+            wrap_writes(pool_keys, pool_at(table, cluster(), request.file, asker), prepared));
+  return wrapped ? encode(prepared) : std::string();
+}
+
+// A file that the batch makes belongs to the pool of the nearest directory that exists already.
+Result<std::string> Monitor::State::prepare_changes(const CommitChanges& request) {
+  const bool may_wrap = any_encrypted_pool(cluster()) != nullptr;
+  std::map<Ino, Ino> made_in;
+  const auto existing = [&](Ino ino) { return made_in.contains(ino) ? made_in[ino] : ino; };
+  std::optional<CommitChanges> prepared;
+  for (size_t i = 0; i < request.changes.size(); ++i) {
+    const QueuedChange& change = request.changes[i];
+    if (change.type == Type::MakeInode && may_wrap) {
+      DFS_VALUE(const MakeInode made, decode<MakeInode>(change.request.bytes));
+      const Ino directory = existing(made.at.in);
+      made_in[change.ino] = directory;
+    }
+    if (change.type != Type::CommitWrites) continue;
+    DFS_VALUE(CommitWrites writes, decode<CommitWrites>(change.request.bytes));
+    DFS_CHECK(check_content(writes));
+    if (!may_wrap || writes.content.bytes.empty()) continue;
+    const PoolView pool = pool_at(table, cluster(), {existing(writes.file.in)}, asker);
+    DFS_VALUE(const bool wrapped, wrap_writes(pool_keys, pool, writes));
+    if (!wrapped) continue;
+    if (!prepared) prepared = request;
+    prepared->changes[i].request.bytes = encode_row(writes);
   }
-  const std::vector<PoolView>& pools = cluster().map().pools;
-  const auto encrypts = [](const PoolView& pool) { return pool.encrypted; };
-  if (std::none_of(pools.begin(), pools.end(), encrypts)) return std::string();
-  Rows rows(table);
-  CommitWrites wrapped = request;
-  const Result<Located> file = locate(rows, request.file, with_all_rights(asker));
-  const Result<std::string> name = file ? pool_of_file(rows, *file) : file.error();
-  // The log entry says what is wrong with the file. It must not have the bytes in clear either.
-  const PoolView pool =
-      name ? cluster().pool_or_default(*name) : *std::find_if(pools.begin(), pools.end(), encrypts);
-  if (!pool.encrypted) return std::string();
-  DFS_VALUE(wrapped.content.bytes, pool_keys.wrap_bytes(pool, request.content.bytes));
-  wrapped.content_wrapped = true;
-  return encode(wrapped);
+  return prepared ? encode(*prepared) : std::string();
 }
 
 Result<std::string> Monitor::State::prepare_put(const PutKey& request) {

@@ -97,9 +97,11 @@ Monitor::State::Reign::Reign(State& state)
                if (repairs) repairs->give_up_nodes();
              }}),
       space(state.leadership),
+      recalls(state.leadership, state.machine.leases(), state.machine.ways(), state.lease_counts,
+              [this](MountId mount) { mounts.answer_renewal(mount); }),
       uploads(state.leadership, state.grants, state.pool_keys, state.machine.lock(), regrouping,
-              space),
-      mounts(state.leadership),
+              space, recalls),
+      mounts(state.leadership, recalls),
       upkeep(state.leadership, uploads, mounts),
       denials(state.leadership) {}
 
@@ -112,6 +114,7 @@ void Monitor::State::Reign::stop() {
   regrouping.stop();
   nodes.stop();
   uploads.stop();
+  recalls.stop();
   mounts.stop();
   upkeep.stop();
   denials.stop();
@@ -120,6 +123,7 @@ void Monitor::State::Reign::stop() {
 void Monitor::State::Reign::refuse_waiting(const Error& error) {
   uploads.refuse_waiting_plans(error);
   space.refuse_waiting(error);
+  mounts.refuse_waiting(error);
 }
 
 Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings settings_)
@@ -144,6 +148,7 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
   calls.set_pass([this] { return grants.make(0, BlockRight::inside, superuser()).bytes; });
   ticket_checker.use_clock([this] { return replica.time_ms(); });
   machine.listen([this](const MonitorMachine::Change& change) { applied(change); });
+  machine.on_conflicts = [this](const auto& conflicts) { reign->recalls.recall(conflicts); };
   if (settings.lock) {
     MonitorFacts facts;
     facts.needs_ticket = [this] { return authenticates(); };

@@ -53,17 +53,48 @@ Outcome MonitorMachine::apply_for_lock(const Command& command, Batch& batch) {
   return outcome;
 }
 
+Outcome MonitorMachine::apply_row(const OperationRow& row, const Command& command, Table& table,
+                                  Batch& batch) {
+  VersionedRows rows(table, command, cluster_.voters(), &lock_, cluster_.level(), &leases_);
+  return row.apply(command, rows, batch, events_);
+}
+
+// A command that meets a lease changes nothing. Its own error does not count either, because the
+// holder may have queued the changes that would avoid it.
+Outcome MonitorMachine::apply_guarded(const OperationRow& row, const Command& command, Table& table,
+                                      Batch& batch) {
+  LeaseGuard guard(table, leases_);
+  Batch changes;
+  Outcome outcome = apply_row(row, command, guard, changes);
+  if (outcome.broken) return outcome;
+  if (const Result<void> noted = guard.note_changes(changes); !noted) {
+    return {Type::Error, encode(ErrorReply::of(noted.error())), noted.error()};
+  }
+  conflicts_ = guard.conflicts();
+  if (conflicts_.empty()) {
+    batch.append(std::move(changes));
+    return outcome;
+  }
+  events_.clear();
+  outcome = refusal_of(lease_in_the_way());
+  outcome.is_transient = true;
+  return outcome;
+}
+
 Outcome MonitorMachine::apply(const Command& command, Table& table, Batch& batch) {
   if (lock_.knows(command.type)) return apply_for_lock(command, batch);
   events_.clear();
   const OperationRow* const row = entry_row(command.type);
   if (row == nullptr) return not_understood(command);
   const size_t before = batch.changes().size();
-  VersionedRows rows(table, command, cluster_.voters(), &lock_, cluster_.level());
-  Outcome outcome = row->apply(command, rows, batch, events_);
-  for (size_t i = before; i < batch.changes().size() && !cluster_changed_; ++i) {
+  // The leader's own commands touch no row that a mount relies on.
+  const bool is_guarded = !leases_.empty() && row->serve != nullptr;
+  Outcome outcome = is_guarded ? apply_guarded(*row, command, table, batch)
+                               : apply_row(*row, command, table, batch);
+  for (size_t i = before; i < batch.changes().size(); ++i) {
     const auto& [key, value] = batch.changes()[i];
-    cluster_changed_ = is_of_cluster(key);
+    if (key[0] == keys::kLease) value ? leases_changed_.put(key, *value) : leases_changed_.erase(key);
+    cluster_changed_ = cluster_changed_ || is_of_cluster(key);
     if (key[0] == keys::kGroup && value) groups_changed_.emplace_back(read_u32(key, 1), *value);
   }
   return outcome;
@@ -73,6 +104,10 @@ void MonitorMachine::applied(const Command& command, const Outcome& outcome) {
   if (lock_.knows(command.type)) return lock_.applied(command, outcome);
   const OperationRow* const operation = entry_row(command.type);
   if (operation == nullptr || !operation->has(kLeavesDirectories)) ways_.forget();
+  const Result<void> noted = leases_.note(std::exchange(leases_changed_, {}));
+  DFS_ASSERT(noted.ok());
+  const std::vector<LeaseConflict> conflicts = std::exchange(conflicts_, {});
+  if (!conflicts.empty() && on_conflicts) on_conflicts(conflicts);
   const Epoch epoch = cluster_.map().epoch;
   // A group may change with every commit; to load all of them each time would take too long.
   for (const auto& [group, value] : std::exchange(groups_changed_, {})) {
@@ -90,6 +125,8 @@ void MonitorMachine::applied(const Command& command, const Outcome& outcome) {
 
 Result<void> MonitorMachine::loaded(Table& table) {
   DFS_CHECK(lock_.loaded(lock_rows_));
+  leases_changed_.clear();
+  DFS_CHECK(leases_.load(table));
   return load_cluster(table);
 }
 

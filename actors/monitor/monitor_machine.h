@@ -10,12 +10,15 @@
 #include "actors/lock/lock_machine.h"
 #include "actors/monitor/cluster/settings.h"
 #include "actors/monitor/rows/cluster_view.h"
+#include "actors/monitor/rows/lease_guard.h"
 #include "actors/monitor/tree/ways.h"
 #include "actors/replica/section.h"
 #include "actors/replica/state_machine.h"
 #include "messages/events.h"
 
 namespace dfs {
+
+struct OperationRow;
 
 class MonitorMachine : public StateMachine {
  public:
@@ -32,6 +35,7 @@ class MonitorMachine : public StateMachine {
   const ClusterView& cluster() const { return cluster_; }
   // Known in the table as it is now.
   Ways& ways() { return ways_; }
+  const TreeLeases& leases() const { return leases_; }
   lock::LockMachine& lock() { return lock_; }
   Table& lock_rows() { return lock_rows_; }
 
@@ -43,9 +47,14 @@ class MonitorMachine : public StateMachine {
   };
   using Listener = std::function<void(const Change& change)>;
   void listen(Listener listener) { listener_ = std::move(listener); }
+  // Called for each command that was refused because of leases.
+  std::function<void(const std::vector<LeaseConflict>& conflicts)> on_conflicts;
 
  private:
   Outcome apply_for_lock(const Command& command, Batch& batch);
+  Outcome apply_row(const OperationRow& row, const Command& command, Table& table, Batch& batch);
+  Outcome apply_guarded(const OperationRow& row, const Command& command, Table& table,
+                        Batch& batch);
   Result<void> load_cluster(Table& table);
 
   Table& table_;
@@ -53,6 +62,9 @@ class MonitorMachine : public StateMachine {
   lock::LockMachine lock_;
   ClusterView cluster_;
   Ways ways_;
+  TreeLeases leases_;
+  Batch leases_changed_;                  // by the command that was applied last
+  std::vector<LeaseConflict> conflicts_;  // likewise
   bool cluster_changed_ = false;  // by what was applied since cluster_ was loaded
   std::vector<std::pair<GroupId, std::string>> groups_changed_;  // likewise; their rows
   std::vector<Event> events_;  // of the command that was applied last

@@ -15,6 +15,7 @@
 #include "actors/monitor/leader/leadership.h"
 #include "actors/monitor/leader/membership.h"
 #include "actors/monitor/leader/mount_leases.h"
+#include "actors/monitor/leader/recalls.h"
 #include "actors/monitor/leader/regrouping.h"
 #include "actors/monitor/leader/repairs.h"
 #include "actors/monitor/leader/space.h"
@@ -60,6 +61,7 @@ struct Monitor::State : Service {
     Regrouping regrouping;
     NodeWatch nodes;
     SpaceKeeper space;
+    Recalls recalls;
     UploadKeeper uploads;
     MountLeases mounts;
     Upkeep upkeep;
@@ -102,13 +104,22 @@ struct Monitor::State : Service {
   void on(const Envelope& envelope, const GetCounts& request);
   Result<RoomReply> room(Rows& rows, const GetRoom& request, const Requester& who);
 
+  // Leases of mounts (lease_requests.cc).
+  void on(const Envelope& envelope, const RenewMount& request);
+  void on(const Envelope& envelope, const TakeLease& request);
+  void on(const Envelope& envelope, const MakeInode& request);
+  void on(const Envelope& envelope, const SetFileLock& request);
+  Result<LeaseList> list_leases(Rows& rows, const ListLeases& request, const Requester& who) const;
+
   // Commits of content (commit_requests.cc).
   void on(const Envelope& envelope, const CommitFile& request);
   void on(const Envelope& envelope, const CommitWrites& request);
   void on(const Envelope& envelope, const PutKey& request);
+  void on(const Envelope& envelope, const CommitChanges& request);
   // These return the request as the log is to have it; empty when that is just as it came.
   Result<std::string> prepare_file(const CommitFile& request);
   Result<std::string> prepare_writes(const CommitWrites& request);
+  Result<std::string> prepare_changes(const CommitChanges& request);
   Result<std::string> prepare_put(const PutKey& request);
   void commit(const Envelope& envelope, Result<std::string> prepared);
 
@@ -202,6 +213,7 @@ struct Monitor::State : Service {
   Requester asker = superuser();  // of the request that is being received
   bool asker_is_cluster = true;   // one of its nodes or heads
   uint64_t denied = 0;            // requests refused for want of a right, or a ticket
+  LeaseCounts lease_counts;
   Identity identity;
   std::function<void(Result<void>)> ready;  // until it was called
   bool begun = false;                       // replica.open() was called

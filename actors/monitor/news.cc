@@ -8,7 +8,7 @@ namespace {
 
 bool may_remove_tree(const MonitorMachine::Change& change) {
   const Type type = change.command.type;
-  if (type == Type::RemoveName || type == Type::DeleteKey) return false;
+  if (type == Type::RemoveName || type == Type::DeleteKey || type == Type::CommitChanges) return false;
   return std::any_of(change.events.begin(), change.events.end(),
                      [](const Event& event) { return event.topic == "removed"; });
 }
@@ -19,6 +19,7 @@ bool may_remove_tree(const MonitorMachine::Change& change) {
 void Monitor::State::applied(const MonitorMachine::Change& change) {
   if (change.command.type == Type::BecomeLeader) leader_event = change.events.front();
   if (change.map_changed && settings.map_changed) settings.map_changed(cluster().map());
+  if (change.command.type == Type::CommitChanges) ++lease_counts.batches;
   if (!serving()) return;
   for (const Event& event : change.events) publish_event(event);
   if (may_remove_tree(change)) reign->upkeep.prune_orphans();

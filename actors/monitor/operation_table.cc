@@ -43,10 +43,6 @@ TableQuestions& owner(Function TableQuestions::*, State& head) {
   return head.questions;
 }
 template <class Function>
-MountLeases& owner(Function MountLeases::*, State& head) {
-  return head.reign->mounts;
-}
-template <class Function>
 NodeWatch& owner(Function NodeWatch::*, State& head) {
   return head.reign->nodes;
 }
@@ -61,17 +57,38 @@ Result<typename R::Reply> call([[maybe_unused]] State& head, Rows& rows, const R
   }
 }
 
+// Stale reads and reads of the past do not need what a mount has queued.
+template <Request R>
+bool heeds_leases(const R& request) {
+  if constexpr (requires { request.stale; }) {
+    if (request.stale) return false;
+  }
+  if constexpr (requires { request.at.is_now(); }) {
+    if (!request.at.is_now()) return false;
+  }
+  return !request_row(R::kType)->has(kSparesLeases);
+}
+
 // A request of a mount names the local user for whom it asks.
+template <auto Function, Request R>
+Result<typename R::Reply> answer(State& head, Rows& rows, const R& request,
+                                 const Requester& holder) {
+  if constexpr (requires { request.as; }) {
+    DFS_VALUE(const Requester who, admit(rows, holder, request.as));
+    return call<Function>(head, rows, request, who);
+  } else {
+    return call<Function>(head, rows, request, holder);
+  }
+}
+
 template <auto Function, Request R>
 void read(State& head, const Envelope& envelope, const R& request) {
   head.read(envelope, request,
-            [&head, holder = head.asker](Rows& rows, const R& asked) -> Result<typename R::Reply> {
-              if constexpr (requires { asked.as; }) {
-                DFS_VALUE(const Requester who, admit(rows, holder, asked.as));
-                return call<Function>(head, rows, asked, who);
-              } else {
-                return call<Function>(head, rows, asked, holder);
-              }
+            [&head, holder = head.asker](Rows& plain, const R& asked) -> Result<typename R::Reply> {
+              GuardedRows guarded(plain, head.machine.leases());
+              Result<typename R::Reply> reply = answer<Function>(head, guarded.rows, asked, holder);
+              DFS_CHECK(head.reign->recalls.judge(guarded, heeds_leases(asked)));
+              return reply;
             });
 }
 
@@ -155,11 +172,13 @@ constexpr OperationRow kRows[] = {
     question<LookUp, look_up>(Access::users, kLocalRead),
     question<ReadDirectory, read_directory>(Access::users, kLocalRead),
     question<ReadXattrs, read_xattrs>(Access::users, kLocalRead),
-    question<GetRoom, &State::room>(Access::users),
+    question<GetRoom, &State::room>(Access::users, kSparesLeases),
     question<TestFileLock, test_file_lock>(Access::users),
-    question<RenewMount, &MountLeases::renew>(Access::users),
+    question<RenewMount>(Access::users),
     question<ListMounts, list_mounts>(Access::users),
     question<ReadSlices, &TableQuestions::read_slices>(Access::users, kAnyHead | kLocalRead),
+    question<ReadSmallFiles, &TableQuestions::read_small_files>(Access::users, kLocalRead),
+    question<ListLeases, &State::list_leases>(Access::users, kSparesLeases),
     change<MakeInode, make_inode, 3>(Access::users, kLeavesDirectories),
     change<AddName, add_name, 3>(Access::users),
     change<RemoveName, remove_name, 3>(Access::users),
@@ -173,6 +192,9 @@ constexpr OperationRow kRows[] = {
     change<KeepFile, keep_file, 3>(Access::users),
     change<ReleaseFile, release_file, 3>(Access::users),
     change<SetFileLock, set_file_lock, 3>(Access::users, kLeavesDirectories),
+    change<TakeLease, take_lease, 6>(Access::users),
+    change<ReturnLeases, return_leases, 6>(Access::users, kLeavesDirectories),
+    change<CommitChanges, commit_changes, 6>(Access::users),
 
     // Buckets.
     question<GetBucket, get_bucket>(Access::users, kLocalRead),
@@ -192,13 +214,13 @@ constexpr OperationRow kRows[] = {
     question<ListSnapshots, &TableQuestions::list_snapshots>(Access::users),
     question<ListQuotas, list_quotas>(Access::users),
     change<SetQuota, set_quota>(Access::admins),
-    question<ReadChanges, &TableQuestions::read_changes>(Access::users, kAnyHead),
+    question<ReadChanges, &TableQuestions::read_changes>(Access::users, kAnyHead | kSparesLeases),
     question<FindEntry, &TableQuestions::find_entry>(Access::users, kAnyHead),
     question<ReadEvents, &TableQuestions::read_events>(Access::admins, kAnyHead),
 
     // Nodes, pools and tasks.
     question<GetMap, &TableQuestions::get_map>(Access::cluster_or_admins),
-    question<GetStatus, &State::status>(Access::cluster_or_admins, kAnyHead),
+    question<GetStatus, &State::status>(Access::cluster_or_admins, kAnyHead | kSparesLeases),
     question<GetSpace>(Access::cluster_or_admins),
     question<ListTasks, &State::list_tasks>(Access::admins),
     question<ListAgents>(Access::admins),
@@ -263,6 +285,7 @@ constexpr OperationRow kRows[] = {
     log_only<IndexNames, index_names, 3>(),
     log_only<ExpireMount, expire_mount, 3>(),
     log_only<ClearMounts, clear_mounts, 3>(),
+    log_only<BreakLeases, break_leases, 6>(),
     log_only<ReleaseIndexes, release_indexes, 3>(),
     log_only<RaiseEpoch, raise_epoch>(),
     log_only<BeginRestore, begin_restore, 5>(),

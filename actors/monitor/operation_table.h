@@ -26,6 +26,8 @@ enum OperationMark : uint32_t {
   kWhileRebuilding = 8,
   // The entry neither moves a directory nor changes who may search it, so ways.h forgets nothing.
   kLeavesDirectories = 16,
+  // The answer may lack the queued changes of a mount, so the question recalls no lease.
+  kSparesLeases = 32,
 };
 
 struct OperationRow {

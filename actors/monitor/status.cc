@@ -185,6 +185,8 @@ Result<ClusterStatus> Monitor::State::status(Rows& rows, const GetStatus&, const
   status.directories = tree->directories;
   status.authentication = authenticates();
   status.denied = denied;
+  status.mounts = lease_counts;
+  status.mounts.leases = machine.leases().size();
   status.pools = map.pools;
   status.heads = replica.status();
   auto content = rows.get<ContentRow>(keys::content());

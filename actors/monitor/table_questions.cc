@@ -61,6 +61,14 @@ Result<SliceList> TableQuestions::read_slices(Rows& rows, const ReadSlices& requ
   return slices;
 }
 
+Result<SmallFileList> TableQuestions::read_small_files(Rows& rows, const ReadSmallFiles& request,
+                                                       const Requester& who) {
+  DFS_VALUE(SmallFileList list,
+            dfs::read_small_files(rows, cluster_, request, who, unwrapper(rows)));
+  for (SliceList& file : list.files) grant_reading(file, who);
+  return list;
+}
+
 Result<KeyView> TableQuestions::open_key(Rows& rows, const OpenKey& request, const Requester& who) {
   WalkedRows now(rows.table(), ways_);
   const auto open = [&](Rows& then) {

@@ -27,6 +27,8 @@ class TableQuestions {
   Result<HistoryList> history(Rows& rows, const GetHistory& request, const Requester& who);
   Result<OpenFileReply> open_file(Rows& rows, const OpenFile& request, const Requester& who);
   Result<SliceList> read_slices(Rows& rows, const ReadSlices& request, const Requester& who);
+  Result<SmallFileList> read_small_files(Rows& rows, const ReadSmallFiles& request,
+                                         const Requester& who);
   Result<KeyView> open_key(Rows& rows, const OpenKey& request, const Requester& who);
   Result<SnapshotList> list_snapshots(Rows& rows, const ListSnapshots& request,
                                       const Requester& who);

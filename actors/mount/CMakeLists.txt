@@ -4,13 +4,12 @@ dfs_library(dfs_mount
   commit_queue.cc
   common.cc
   directories.cc
-  errors.cc
   file_handle.cc
   file_locks.cc
   file_system.cc
   kernel_names.cc
   kernel_pages.cc
-  mount_session.cc
+  long_caches.cc
   mounted_file.cc
   name_checks.cc
   names.cc
@@ -18,7 +17,20 @@ dfs_library(dfs_mount
   program_paths.cc
   replaced_content.cc
   waiting_calls.cc
-  xattrs.cc)
+  xattrs.cc
+  heads/answers.cc
+  heads/change_queue.cc
+  heads/errors.cc
+  heads/foresight.cc
+  heads/heads.cc
+  heads/heads_changes.cc
+  heads/held_leases.cc
+  heads/inquiry.cc
+  heads/lease_wishes.cc
+  heads/loader.cc
+  heads/mount_session.cc
+  heads/own_changes.cc
+  heads/tree_cache.cc)
 target_link_libraries(dfs_mount PUBLIC dfs_client)
 
 pkg_check_modules(FUSE REQUIRED IMPORTED_TARGET fuse3>=3.14)

@@ -16,6 +16,10 @@ struct AsOf {
   Instant asked;
 };
 
+inline AsOf as_of(const Freshness& freshness, Instant asked) {
+  return {freshness.applied, asked - std::chrono::milliseconds(freshness.stale_ms)};
+}
+
 // What the kernel may have of a file that is not open.
 struct KeptPages {
   uint64_t node = 0;             // 0: the number of the inode

@@ -24,6 +24,8 @@ constexpr Backoff kUploadPauses(milliseconds(20), milliseconds(2000));
 // halves of an append, or a line of another machine would.
 constexpr Duration kSecondHalf = milliseconds(20);
 
+constexpr Duration kHeldBack = milliseconds(50);
+
 // The heads remember their answers for a limited time and number. Within the first of these times
 // they remember for certain; the second is safe as long as the session lives.
 constexpr Duration kSurelyRemembered = std::chrono::seconds(2);
@@ -63,6 +65,28 @@ bool is_of_program(Edit edit) {
   return edit == Edit::write || edit == Edit::append;
 }
 
+void add_bytes(const CommitWrites& request, const RangeMap<Payload>& bytes, InodeInfo& info) {
+  const bool append = request.edit == Edit::append;
+  const uint64_t size = append ? info.size + bytes.bytes() : std::max(info.size, bytes.end());
+  info.holes += size - info.size;
+  info.holes -= std::min(info.holes, bytes.bytes());
+  info.size = size;
+  info.modified_ms = request.written_ms;
+  info.modified_ns = 0;
+  info.changed_ms = std::max(info.changed_ms, info.modified_ms);
+}
+
+void add_attributes(const InodeInfo& held, bool has_time, InodeInfo& info) {
+  info.mode = held.mode;
+  info.uid = held.uid;
+  info.gid = held.gid;
+  info.accessed_ns = held.accessed_ns;
+  info.changed_ms = std::max(info.changed_ms, held.changed_ms);
+  if (!has_time) return;
+  info.modified_ms = held.modified_ms;
+  info.modified_ns = held.modified_ns;
+}
+
 // None of these leaves a commit in doubt: send() ends only with the word of the heads.
 bool is_worth_another_upload(const Error& error) {
   return is_retryable(error.code) || error.code == Code::too_few_nodes ||
@@ -94,17 +118,46 @@ Result<void> CommitQueue::take_unreported() {
 
 void CommitQueue::add_to(InodeInfo& info) const {
   for (const Pointer& change : changes_) {
-    if (!counts(*change)) continue;
-    const uint64_t bytes = change->bytes.bytes();
-    const bool append = change->request.edit == Edit::append;
-    const uint64_t size = append ? info.size + bytes : std::max(info.size, change->bytes.end());
-    info.holes += size - info.size;
-    info.holes -= std::min(info.holes, bytes);
-    info.size = size;
-    info.modified_ms = change->request.written_ms;
-    info.modified_ns = 0;
-    info.changed_ms = std::max(info.changed_ms, info.modified_ms);
+    if (counts(*change)) add_bytes(change->request, change->bytes, info);
+    if (change->attributes && !change->retired && !is_behind_loss(*change)) {
+      add_attributes(*change->attributes, change->has_time, info);
+    }
   }
+}
+
+// Without bytes, the commit sets the modification time too. So the file must still have its first.
+bool CommitQueue::may_hold_back(const Caller& as) const {
+  const auto is_caller = [&](const Caller& other) {
+    return other.uid == as.uid && other.gid == as.gid;
+  };
+  if (!creator || !is_caller(*creator)) return false;
+  if (is_collecting()) {
+    const CommitWrites& request = changes_.back()->request;
+    return is_caller(request.as) && request.then.size() < kAttributeChangesMax;
+  }
+  const InodeInfo& file = file_.committed();
+  return empty() && file.version == 1 && file.modified_ms == file.created_ms && file.modified_ns == 0;
+}
+
+void CommitQueue::hold_back(ChangeInode change, const InodeInfo& after) {
+  if (!is_collecting()) {
+    const Pointer carrier = push({{}, *creator, Edit::extend, {{0, 0}}});
+    carrier->request.written_ms = file_.committed().modified_ms;
+    carrier->collecting = true;
+  }
+  const Pointer last = changes_.back();
+  last->has_time = last->has_time || change.given.set_modified;
+  last->request.then_ms = after.changed_ms;
+  last->request.then.emplace_back(std::move(change)).as = {};
+  if (std::exchange(last->attributes, after)) return;
+  common_.bus.after(kHeldBack, [this, file = file_.weak_from_this(), held = std::weak_ptr(last)] {
+    const Pointer waiting = held.lock();
+    if (!file.expired() && waiting && waiting->collecting) start_commit();
+  });
+}
+
+bool CommitQueue::holds_attributes() const {
+  return std::ranges::any_of(changes_, [](const Pointer& change) { return change->attributes.has_value(); });
 }
 
 RangeMap<Payload> CommitQueue::written(const FileRange& range) const {
@@ -141,16 +194,16 @@ Task<Result<void>> CommitQueue::write(Caller as, WriteCall call) {
   WriteMemory& all = common_.writes;
   const Edit edit = call.append ? Edit::append : Edit::write;
   const auto continues = [&] {
-    return is_collecting() && changes_.back()->request.edit == edit &&
+    return is_collecting() && !changes_.back()->has_time && changes_.back()->request.edit == edit &&
            changes_.back()->request.source_replaced == call.replaced;
   };
   const bool second_half = continues() && changes_.back()->unfinished_call > common_.bus.now();
   const uint64_t lock_losses = file_.lock_losses;
   const uint64_t failures = failures_;
   // One file gets half of the memory at most, so a slow one holds up no other.
-  while (!second_half && (all.bytes >= all.bytes_max || memory_ >= all.bytes_max / 2 ||
+  while (!second_half && (all.is_full() || memory_ >= all.bytes_max / 2 ||
                           changes_.size() > kQueuedMax)) {
-    if (all.bytes >= all.bytes_max) all.commit_all();
+    if (all.is_full()) all.commit_all();
     DFS_AWAIT(all.freed.wait());
   }
   if (lock_losses != file_.lock_losses) co_return posix_error(EIO);
@@ -160,6 +213,12 @@ Task<Result<void>> CommitQueue::write(Caller as, WriteCall call) {
   if (offset > kFileBytesMax - length) co_return posix_error(EFBIG);
   if (length == 0) co_return Result<void>();
   if (offset != call.offset) file_.pages.drop(offset > call.offset);
+  if (is_collecting() && changes_.back()->request.edit == Edit::extend && !changes_.back()->has_time) {
+    CommitWrites& carrier = changes_.back()->request;  // of attributes
+    carrier.edit = edit;
+    carrier.ranges = {{offset, 0}};
+    carrier.source_replaced = call.replaced;
+  }
   if (!continues()) {
     push({.file = {},
           .as = as,
@@ -173,7 +232,7 @@ Task<Result<void>> CommitQueue::write(Caller as, WriteCall call) {
 
   Queued& change = *changes_.back();
   change.bytes.put(call.append ? change.bytes.bytes() : offset, std::move(call.bytes));
-  change.request.written_ms = common_.bus.wall_ms();
+  change.request.written_ms = change.request.then_ms = common_.bus.wall_ms();
   if (change.runs == 0 || offset != change.last_end) ++change.runs;
   change.last_end = offset + length;
   for (uint64_t* sum : {&change.memory, &memory_, &all.bytes}) *sum += length + kWriteOverhead;
@@ -270,6 +329,11 @@ Task<void> CommitQueue::run(Pointer change, std::shared_ptr<MountedFile>) {
     }
   } else if (is_of_program(edit)) {
     report_loss(*change, reply.error());
+  } else if (change->attributes) {
+    refused_attributes_ = reply.error();
+  }
+  if (change->attributes && (!reply || !refused_attributes_)) {
+    common_.kernel.drop_attributes(file_.pages.node());
   }
   change->bytes = {};
   change->outcome.emplace(std::move(reply));
@@ -324,7 +388,7 @@ Task<Result<CommitWritesReply>> CommitQueue::commit(Pointer change) {
   if (request.edit == Edit::rewrite) {
     DFS_AWAIT(await_turn(change));
     // The next write to the chunk asks for it again.
-    if (all.bytes >= all.bytes_max) co_return Error{Code::busy, "no memory for a rewrite"};
+    if (all.is_full()) co_return Error{Code::busy, "no memory for a rewrite"};
     DFS_AWAIT_OK(read_chunk(*change));
   }
   if (request.edit == Edit::append) {
@@ -354,9 +418,14 @@ Task<Result<CommitWritesReply>> CommitQueue::upload(Pointer change) {
   };
   bool was_kept = false;
   for (Backoff backoff = kUploadPauses;;) {
+    // The heads must have the file before they plan its upload.
+    DFS_AWAIT(common_.heads.queue.reach(common_.heads.queue.needed_for(file_.ino())));
     if (is_behind_loss(*change)) co_return failure_;
+    CommitWrites request = change->request;
+    request.as = file_.with_permit(std::move(request.as));
+    request.as.holder = common_.heads.leases.holder();
     Result<CommitWritesReply> reply =
-        DFS_AWAIT(write_slices(common_.workbench(), source, change->request, file_.committed(),
+        DFS_AWAIT(write_slices(common_.workbench(), source, request, file_.committed(),
                                common_.transfer_options(), commit));
     if (reply || change->request.edit == Edit::rewrite) co_return reply;
     if (is_stale(reply.error()) && !was_kept) {
@@ -383,23 +452,31 @@ Task<Result<CommitWritesReply>> CommitQueue::send(Pointer change, CommitWrites r
   const uint64_t version = std::min(request.version, file_.committed().version);
   file_.begin_commit();
   Result<CommitWritesReply> reply = posix_error(EIO);
-  uint64_t number = common_.client.calls().fresh_request();
-  for (bool kept = false; change->lock_losses == file_.lock_losses;) {
+  uint64_t number = session.fresh_request();
+  // The heads must refuse the writes under a lock that the mount has lost. A batch cannot.
+  bool may_queue = !file_.has_locks;
+  for (bool kept = false; change->lock_losses == file_.lock_losses; may_queue = false) {
     request.mount = session.id();
     const Instant sent = common_.bus.now();
-    reply = DFS_AWAIT(session.ask(request, kRemembered, number));
+    reply = DFS_AWAIT(common_.heads.commit(request, kRemembered, number, may_queue));
     if (reply || reply.code() == Code::stale_map) break;
     if (common_.bus.now() - sent > kSurelyRemembered) request.version = version;
     if (is_retryable(reply.code())) continue;
+    if (!request.then.empty() && (reply.code() == Code::denied || reply.code() == Code::over_quota)) {
+      refused_attributes_ = reply.error();  // the bytes may still be welcome
+      request.then.clear();
+      number = session.fresh_request();
+      continue;
+    }
     const bool fenced = reply.code() == Code::fenced;
     if (!fenced && (!is_stale(reply.error()) || kept)) break;
     const Result<void> mended = DFS_AWAIT(fenced ? session.replace(request.mount) : file_.keep());
     if (!mended && !is_retryable(mended.code())) break;
     kept = !fenced && mended;
-    number = common_.client.calls().fresh_request();
+    number = session.fresh_request();
   }
   if (!reply && change->lock_losses != file_.lock_losses) {
-    reply = Error{Code::fenced, "the mount lost its locks on the file"};
+    reply = Error{Code::fenced, "the mount lost its locks on the file, or its queued changes"};
   }
   if (reply) amends_ = reply->info.version;
   change->retired = reply.ok();

@@ -37,10 +37,19 @@ class CommitQueue {
   // Commits old writes, and defragments the file when it is idle.
   void tick();
 
+  // Attributes of a new file wait a moment for its commit, so that both need one log entry.
+  std::optional<Caller> creator;  // while the handle that made the file is open
+  bool may_hold_back(const Caller& as) const;
+  void hold_back(ChangeInode change, const InodeInfo& after);
+  bool holds_attributes() const;
+  // Why the heads have refused such attributes, unless a program has heard of it already.
+  Result<void> take_refused_attributes() { return std::exchange(refused_attributes_, {}); }
+
   // The next commit continues this unfinished version; 0: none.
   void amend(uint64_t version) { amends_ = version; }
   bool empty() const { return changes_.empty(); }
   bool has_work() const { return !empty() || !fragmented_.empty(); }
+  bool is_writing() const { return memory_ > 0 || holds_attributes(); }
   bool appends() const { return has(Edit::append); }
   void add_to(InodeInfo& info) const;
   RangeMap<Payload> written(const FileRange& range) const;
@@ -65,6 +74,8 @@ class CommitQueue {
     Instant unfinished_call;  // until then the rest of a write(2) may follow
     uint64_t lock_losses = 0;
     uint64_t failures = 0;  // of the queue, when the change began
+    std::optional<InodeInfo> attributes;  // after `request.then`
+    bool has_time = false;                // one of those sets the modification time
     std::optional<Result<CommitWritesReply>> outcome;
   };
   using Pointer = std::shared_ptr<Queued>;
@@ -95,6 +106,7 @@ class CommitQueue {
   uint64_t failures_ = 0;
   uint64_t failures_reported_ = 0;
   Error failure_;
+  Result<void> refused_attributes_;
   Signal changed_;
 };
 

@@ -3,15 +3,18 @@
 
 #include "actors/client/transfers/slice_reader.h"
 #include "actors/mount/attribute_cache.h"
-#include "actors/mount/errors.h"
+#include "actors/mount/heads/errors.h"
+#include "actors/mount/heads/heads.h"
 #include "actors/mount/kernel.h"
-#include "actors/mount/mount_session.h"
 
 namespace dfs::mount {
 
 // The writes that are not committed yet, of all files.
 struct WriteMemory {
+  bool is_full() const { return bytes + tree.bytes() >= bytes_max && bytes >= bytes_max / 4; }
+
   const uint64_t bytes_max;
+  const TreeCache& tree;  // it takes its memory from this share
   uint64_t bytes = 0;
   size_t uploads = 0;
   Signal freed = {};
@@ -40,9 +43,10 @@ struct MountCommon {
   Kernel& kernel;
   const MountSettings settings;
   MountSession session{client, settings};
+  Heads heads{bus, session};
   AttributeCache attributes;
   // The last quarter is for attributes, directories and messages.
-  WriteMemory writes{settings.memory_bytes / 2};
+  WriteMemory writes{settings.memory_bytes / 2, heads.tree};
   ReadMemory reads{bus, settings.memory_bytes / 4};
   // For work that must go on when the program that caused it stops waiting.
   TaskScope background;

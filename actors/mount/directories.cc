@@ -35,7 +35,13 @@ std::optional<KnownInode> NamesAhead::find_in(const DirectoryPage& page,
 }
 
 Task<std::optional<KnownInode>> NamesAhead::find(Caller as, Ino directory, std::string name) {
-  if (common_.settings.attributes_last == Duration::zero()) co_return std::nullopt;
+  if (common_.settings.is_exact()) co_return std::nullopt;
+  const CachedInode* const leased = common_.heads.tree.find(directory);
+  if (leased != nullptr && leased->is_directory() && !leased->listing->too_large) {
+    const auto entry = leased->listing->names.find(name);
+    const bool is_known = entry != leased->listing->names.end();
+    if (!is_known || common_.heads.tree.find(entry->second)->has_all_names()) co_return std::nullopt;
+  }
   if (looked_.size() >= kDirectoriesAhead) looked_.clear();
   const std::pair key(directory, as.uid);
   Looked& looked = looked_[key];
@@ -47,11 +53,18 @@ Task<std::optional<KnownInode>> NamesAhead::find(Caller as, Ino directory, std::
   looked.in_order = 0;
   DirectoryPage page{{}, {0, common_.bus.now()}, changes_};
   Result<ListReply> reply =
-      DFS_AWAIT(common_.session.ask(ReadDirectory{directory, as, last, limit, true}));
+      DFS_AWAIT(common_.heads.ask(ReadDirectory{directory, as, last, limit, true}));
   if (!reply) co_return std::nullopt;
   page.entries = std::move(reply->entries);
   page.as_of.index = reply->freshness.applied;
   co_return find_in(looked_[key].page = std::move(page), name);
+}
+
+void DirectoryReader::continue_after(const Listing& listing) {
+  static_assert(TreeCache::kDirectoryNamesMax <= kNamesRemembered);
+  kernel_keeps = true;
+  for (const auto& [name, ino] : listing.names) names_.push_back(name);
+  end_ = names_.size();
 }
 
 // A position from too long ago is counted again from the beginning.
@@ -68,7 +81,7 @@ Task<Result<std::span<const ListEntry>>> DirectoryReader::read(uint64_t position
   while (position >= end_ && more_) {
     DirectoryPage page{{}, {0, common_.bus.now()}, ahead_.changes()};
     const ReadDirectory request{ino_, as_, names_.empty() ? "" : names_.back(), kPageEntries, true};
-    Result<ListReply> reply = DFS_AWAIT(common_.session.ask(request));
+    Result<ListReply> reply = DFS_AWAIT(common_.heads.ask(request));
     if (reply.code() == Code::not_found) reply = ListReply();  // a removed directory is empty
     if (!reply) co_return reply.error();
     for (const ListEntry& entry : reply->entries) names_.push_back(entry.name);

@@ -48,6 +48,17 @@ class DirectoryReader {
  public:
   DirectoryReader(MountCommon& common, const NamesAhead& ahead, Ino ino, Caller as)
       : common_(common), ahead_(ahead), ino_(ino), as_(std::move(as)) {}
+  ~DirectoryReader() {
+    if (stops_filling) stops_filling();
+  }
+  DirectoryReader(const DirectoryReader&) = delete;
+  DirectoryReader& operator=(const DirectoryReader&) = delete;
+
+  // The kernel serves these names by itself, but may come back at any position.
+  void continue_after(const Listing& listing);
+  bool fills_kernel() const { return stops_filling != nullptr; }
+  std::function<void()> stops_filling;
+  bool kernel_keeps = false;
 
   // The entries from that position on, good until the next call. None: the end.
   Task<Result<std::span<const ListEntry>>> read(uint64_t position);

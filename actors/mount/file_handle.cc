@@ -32,12 +32,18 @@ FileHandle::FileHandle(MountCommon& common, FileLocks& locks, std::shared_ptr<Mo
 }
 
 FileHandle::~FileHandle() {
+  if (has_created_) file_->commits.creator.reset();
   if (mode_.read) --generation_->readers;
   if (mode_.read && mode_.write) --file_->pages.mappable;
   for (const auto& [owner, flock] : lock_owners_) locks_.release(file_, owner, flock);
   if (mode_.write && --file_->writers == 0) file_->commits.start_commit();
   --file_->handles;
   closed_(file_);
+}
+
+void FileHandle::note_creation() {
+  has_created_ = mode_.write;
+  if (has_created_) file_->commits.creator = as_;
 }
 
 // A call on the handle shows that the kernel has finished the open, and dropped older pages.
@@ -194,7 +200,12 @@ Task<Result<void>> FileHandle::report_failure(bool ends) {
 
 Task<Result<void>> FileHandle::sync() {
   DFS_AWAIT(file_->commits.flush());
-  co_return DFS_AWAIT(report_failure(true));
+  DFS_AWAIT_OK(report_failure(true));
+  DFS_CO_CHECK(file_->commits.take_refused_attributes());
+  DFS_AWAIT_OK(common_.heads.barrier());
+  // A queue may have been lost and resumed since the open.
+  const bool is_lost = common_.settings.write_back && file_->lock_losses != lock_losses_;
+  co_return is_lost ? posix_error(EIO) : Result<void>();
 }
 
 // A child closes the descriptors that it inherited, and ignores the result. dup2(2) and the end of
@@ -206,7 +217,8 @@ Task<Result<void>> FileHandle::close(uint64_t lock_owner, uint32_t pid) {
   if (mode_.write) DFS_AWAIT(file_->commits.flush(file_->writers == 1));
   for (const auto& [owner, flock] : lock_owners_) locks_.mark_closing(file_, owner, flock);
   DFS_AWAIT(locks_.drain(file_->ino()));
-  if (!mode_.write || failures_told_ == file_->commits.failures()) co_return Result<void>();
+  if (!mode_.write) co_return Result<void>();
+  if (failures_told_ == file_->commits.failures()) co_return file_->commits.take_refused_attributes();
   const SystemCall call = DFS_AWAIT(common_.kernel.call_of(pid));
   const bool heard = call == SystemCall::close || call == SystemCall::unknown;
   co_return DFS_AWAIT(report_failure(heard && last_writer_.value_or(pid) == pid));

@@ -41,6 +41,8 @@ class FileHandle {
   // With `sleeps` it waits, as FileLocks::wait().
   Task<Result<void>> set_lock(FileLock lock, std::function<void(bool)> sleeps = {});
 
+  void note_creation();  // this open has made the file
+
   bool bypasses_pages = false;  // the kernel sends its writes directly
 
  private:
@@ -71,6 +73,7 @@ class FileHandle {
   const std::function<void(const std::shared_ptr<MountedFile>&)> closed_;
   const uint64_t lock_losses_;
   uint64_t failures_told_;
+  bool has_created_ = false;
   std::optional<uint32_t> last_writer_;    // a thread
   std::optional<uint64_t> displaced_end_;  // the kernel's size, after an append that went elsewhere
   size_t appends_in_doubt_ = 0;

@@ -47,6 +47,7 @@ const FileLock* FileLocks::local_blocker(Ino ino, FileLock lock) const {
 std::shared_ptr<FileLocks::LockCall> FileLocks::enqueue(const FilePointer& file, LockCall wanted) {
   LockedFile& locked = files_[file->ino()];
   locked.file = file;
+  file->has_locks = true;
   auto call = std::make_shared<LockCall>(std::move(wanted));
   locked.calls.push_back(call);
   if (locked.calls.size() == 1) common_.background.spawn(serve(locked));
@@ -61,7 +62,8 @@ Task<void> FileLocks::serve(LockedFile& locked) {
     call->blocker.emplace(std::move(blocker));
     locked.calls.pop_front();
     more = !locked.calls.empty();
-    if (!more && locked.held.empty()) files_.erase(locked.file->ino());
+    locked.file->has_locks = more || !locked.held.empty();
+    if (!locked.file->has_locks) files_.erase(locked.file->ino());
     changed_.notify();
   }
 }
@@ -76,13 +78,31 @@ Task<Result<FileLock>> FileLocks::send(LockedFile& locked, LockCall& call) {
   if (!call.marks) {
     DFS_AWAIT(ends_exclusive(locked.held, call.lock) ? file.commit_all() : file.commits.flush());
   }
+  HeldLeases& leases = common_.heads.leases;
+  bool is_current = false;  // the last answer has told the file
+  bool may_claim = true;
   for (bool kept = false; file.lock_losses == losses;) {
+    DFS_AWAIT(leases.settle_locks(file.ino()));
+    if (file.lock_losses != losses) break;
     call.lock.mount = session.id();
+    if (has_lease(file.ino())) {
+      DFS_AWAIT_VALUE(const bool granted, grant(locked, call, std::exchange(is_current, false)));
+      if (granted) co_return FileLock();
+      continue;
+    }
     const Instant asked = common_.bus.now();
-    const auto reply = DFS_AWAIT(
-        session.ask_until_answered(SetFileLock{file.ino(), call.as, call.lock, call.marks}));
+    const bool claims = may_claim && locked.held.empty() && leases.best_kind() != LeaseKind::none;
+    const SetFileLock request{file.ino(), file.with_permit(call.as), call.lock, call.marks, claims};
+    locked.asks = true;
+    const auto reply = DFS_AWAIT(common_.heads.ask_until_answered(request));
+    locked.asks = false;
     if (reply.code() == Code::fenced || !session.lives(call.lock.mount)) {
       DFS_AWAIT_OK(session.replace(call.lock.mount));
+    } else if (reply && reply->lease.kind == LeaseKind::locks) {
+      file.learn(reply->info, {reply->receipt.index, asked});
+      leases.add({reply->lease}, leases.holder());
+      is_current = has_lease(file.ino());
+      may_claim = false;
     } else if (reply) {
       if (is_lock(call.lock)) file.learn(reply->info, {reply->receipt.index, asked});
       if (!is_lock(reply->blocker)) (call.marks ? mark_locks : apply_lock)(locked.held, call.lock);
@@ -96,6 +116,33 @@ Task<Result<FileLock>> FileLocks::send(LockedFile& locked, LockCall& call) {
   co_return posix_error(EIO);
 }
 
+bool FileLocks::has_lease(Ino ino) const {
+  return common_.heads.leases.usable(ino, LeaseKind::locks) != nullptr;
+}
+
+// False if the lease has ended meanwhile. Another machine may have written without a lock, so a new
+// holder still learns the present version.
+Task<Result<bool>> FileLocks::grant(LockedFile& locked, const LockCall& call, bool is_current) {
+  MountedFile& file = *locked.file;
+  if (is_lock(call.lock) && !is_current) {
+    const Instant asked = common_.bus.now();
+    DFS_AWAIT_VALUE(const StatReply now, file.ask(LookUp{{file.ino()}, file.with_permit(call.as)}));
+    file.learn(now.info, {now.freshness.applied, asked});
+    if (!has_lease(file.ino()) || !common_.session.lives(call.lock.mount)) co_return false;
+  }
+  std::vector<FileLock> held = locked.held;
+  (call.marks ? mark_locks : apply_lock)(held, call.lock);
+  if (held.size() > kFileLocksMax) co_return posix_error(ENOLCK);
+  locked.held = std::move(held);
+  co_return true;
+}
+
+std::optional<std::vector<FileLock>> FileLocks::held_on(Ino ino) const {
+  const auto found = files_.find(ino);
+  if (found == files_.end()) return std::vector<FileLock>();
+  return found->second.asks ? std::nullopt : std::optional(found->second.held);
+}
+
 Task<Result<FileLock>> FileLocks::attempt(FilePointer file, Caller as, FileLock lock) {
   const std::shared_ptr<LockCall> call = enqueue(file, {std::move(as), lock});
   while (!call->blocker) DFS_AWAIT(changed_.wait());
@@ -106,8 +153,14 @@ Task<Result<FileLock>> FileLocks::attempt(FilePointer file, Caller as, FileLock 
 
 Task<Result<FileLock>> FileLocks::find_blocker(FilePointer file, Caller as, FileLock lock) {
   DFS_AWAIT(drain(file->ino()));
+  DFS_AWAIT(common_.heads.leases.settle_locks(file->ino()));
   lock.mount = common_.session.id();
-  DFS_AWAIT_VALUE(FileLockReply reply, file->ask(TestFileLock{file->ino(), as, lock}));
+  FileLockReply reply;
+  if (!has_lease(file->ino())) {
+    DFS_AWAIT_VALUE(reply, file->ask(TestFileLock{file->ino(), file->with_permit(as), lock}));
+  }
+  const FileLock* const own = local_blocker(file->ino(), lock);
+  if (!is_lock(reply.blocker) && own != nullptr) reply.blocker = *own;
   if (reply.blocker.mount != lock.mount) reply.blocker.pid = 0;  // it means nothing here
   co_return reply.blocker;
 }
@@ -213,9 +266,8 @@ void FileLocks::session_ended() {
   for (auto& [ino, locked] : files_) {
     if (locked.held.empty()) continue;
     locked.held.clear();
-    ++locked.file->lock_losses;
-    locked.file->commits.start_commit();  // it fails, and later writes must not join it
-    locked.file->pages.drop();
+    locked.file->has_locks = !locked.calls.empty();
+    locked.file->lose_handles();
     common_.bus.log(Level::error, "locks were lost; open handles of the file fail", {{"ino", ino}});
   }
   std::erase_if(files_, [](const auto& each) { return each.second.calls.empty(); });

@@ -1,6 +1,8 @@
 // The locks of flock(2) and fcntl(2). The heads grant them; this side orders, waits and keeps
 // caches right. Writes are committed before a lock changes, and a new holder drops what it had
 // cached.
+//
+// A file without other holders gets a lease on all its locks. The mount then grants them itself.
 #pragma once
 
 #include <deque>
@@ -35,6 +37,8 @@ class FileLocks {
 
   bool has_work(Ino ino) const { return files_.contains(ino); }
   void session_ended();
+  // Nothing while a request about them is under way.
+  std::optional<std::vector<FileLock>> held_on(Ino ino) const;
 
  private:
   struct LockCall {
@@ -48,6 +52,7 @@ class FileLocks {
     std::vector<FileLock> held;  // by this mount
     std::deque<std::shared_ptr<LockCall>> calls;
     std::optional<Instant> marked;
+    bool asks = false;  // SetFileLock is under way
   };
   struct LockSleeper {
     Ino ino;
@@ -60,6 +65,8 @@ class FileLocks {
   Task<Result<FileLock>> attempt(FilePointer file, Caller as, FileLock lock);
   Task<void> serve(LockedFile& locked);
   Task<Result<FileLock>> send(LockedFile& locked, LockCall& call);
+  Task<Result<bool>> grant(LockedFile& locked, const LockCall& call, bool is_current);
+  bool has_lease(Ino ino) const;
   const FileLock* local_blocker(Ino ino, FileLock lock) const;
   bool closes_cycle(Ino ino, const FileLock& wanted) const;
 

@@ -40,7 +40,21 @@ uint32_t without_set_id(uint32_t mode) {
 
 FileSystem::FileSystem(Client& client, Kernel& kernel, MountSettings settings)
     : common_(client, kernel, std::move(settings)) {
-  common_.session.on_end = [this] { locks_.session_ended(); };
+  Heads& heads = common_.heads;
+  common_.session.on_end = [this] {
+    common_.heads.leases.session_ended();
+    locks_.session_ended();
+  };
+  heads.memory.name_of = [this](Ino ino) { return kernel_names_.name_of_inode(ino); };
+  heads.add_permit = [this](Ino ino, Caller& as) {
+    if (const FilePointer file = find_file(ino)) as = file->with_permit(std::move(as));
+  };
+  heads.leases.locks_of = [this](Ino ino) { return locks_.held_on(ino); };
+  heads.is_open = [this](Ino ino) { return files_.contains(ino); };
+  heads.on_lost = [this](Ino ino) { note_loss(ino); };
+  heads.on_applied = [this](Ino ino, LogIndex index, uint32_t uid, const OpenPermit& permit) {
+    if (const FilePointer file = find_file(ino)) file->note_applied(index, uid, permit);
+  };
   common_.writes.commit_all = [this] {
     for (const auto& [ino, file] : files_) file->commits.start_commit();
   };
@@ -57,6 +71,7 @@ Task<Result<void>> FileSystem::start() {
   renewed_ = common_.bus.now();
   common_.attributes.keep_always(root());
   learn(opened.root, {opened.receipt.index, renewed_});
+  if (opened.level >= kLeasesLevel) (void)DFS_AWAIT(renew_once());  // leases begin with it
   timers_.spawn(tick());
   timers_.spawn(renew());
   (void)DFS_AWAIT(room({{opened.others != ForOthers::none}}, root()));
@@ -66,22 +81,45 @@ Task<Result<void>> FileSystem::start() {
 Task<Result<void>> FileSystem::stop() {
   const Instant end = common_.bus.now() + common_.settings.patience;
   common_.writes.commit_all();
-  while (common_.writes.bytes > 0 && common_.bus.now() < end) {
+  ChangeQueue& queue = common_.heads.queue;
+  const bool had_failed = !queue.state();
+  const auto has_commits = [](const auto& each) { return each.second->commits.is_writing(); };
+  while (std::ranges::any_of(files_, has_commits) && common_.bus.now() < end) {
     DFS_AWAIT(sleep(common_.bus, kTick / 10));
   }
+  DFS_AWAIT(common_.wait_at_most(end - common_.bus.now(), queue.reach(queue.last())));
   timers_.clear();
+  common_.heads.leases.stop();
   const uint64_t left = common_.writes.bytes;
+  const size_t queued = queue.size();
   // Without an answer the lease ends the session.
-  (void)DFS_AWAIT(common_.session.ask(CloseMount{common_.session.id()}, kShortWait));
-  if (left == 0) co_return Result<void>();
-  co_return Error{Code::timeout, "the cluster does not answer; about " + std::to_string(left) +
-                                     " bytes that no fsync or close had confirmed are lost"};
+  const CloseMount close{common_.session.id(), queued == 0 ? queue.stream() : 0};
+  (void)DFS_AWAIT(common_.session.ask(close, kShortWait));
+  if (left == 0 && queued == 0) co_return had_failed ? Result<void>() : queue.state();
+  co_return Error{Code::timeout,
+                  "the cluster does not answer; about " + std::to_string(left) +
+                      " bytes that no fsync or close had confirmed are lost" +
+                      (queued == 0 ? "" : ", and " + std::to_string(queued) + " queued changes")};
+}
+
+// The kernel and the open handles may have seen what the heads never got.
+void FileSystem::note_loss(Ino ino) {
+  listings_.forget();
+  if (const FilePointer file = find_file(ino)) file->lose_handles();
+  KnownInode* const known = common_.attributes.find(ino);
+  if (known == nullptr) return;
+  known->kept.version = 0;
+  known->as_of.asked = Instant();
+  known->info.links = std::max<uint64_t>(known->info.links, 1);
+  common_.kernel.drop_attributes(known->kept.node != 0 ? known->kept.node : ino);
 }
 
 Task<void> FileSystem::tick() {
   while (true) {
     DFS_AWAIT(sleep(common_.bus, kTick));
     locks_.tick();
+    common_.heads.tick();
+    long_caches_.tick();
     for (auto at = files_.begin(); at != files_.end();) {
       const FilePointer file = at->second;
       file->commits.tick();
@@ -91,31 +129,34 @@ Task<void> FileSystem::tick() {
   }
 }
 
-// With more open files than a message holds, each renewal asks about the next ones.
 Task<void> FileSystem::renew() {
-  Duration pause = kTick;
-  for (Ino next = 0;;) {
+  for (Duration pause = common_.heads.leases.waits_for_news() ? Duration::zero() : kTick;;) {
     DFS_AWAIT(sleep(common_.bus, pause));
-    RenewMount request{common_.session.id()};
-    auto at = files_.lower_bound(next);
-    for (; at != files_.end() && request.open.size() < kBatchMax; ++at) {
-      if (at->second->handles > 0)
-        request.open.push_back({at->first, at->second->committed().version});
-    }
-    next = at == files_.end() ? 0 : at->first;
-    const Result<RenewMountReply> reply = DFS_AWAIT(common_.session.ask(request, 5 * kRenewPeriod));
-    if (reply.code() == Code::fenced) (void)DFS_AWAIT(common_.session.replace(request.mount));
-    if (!reply) continue;
-    renewed_ = common_.bus.now();
-    pause = std::min<Duration>(kRenewPeriod, std::chrono::milliseconds(reply->lease_ms) / 4);
-    for (const Ino ino : reply->unnamed) common_.background.spawn(refresh(find_file(ino), true));
-    for (const Ino ino : reply->changed) common_.background.spawn(refresh(find_file(ino), false));
-    for (const OpenVersion& open : request.open) {
-      const FilePointer file = find_file(open.ino);
-      const bool due = file && renewed_ - file->refreshed >= kRefreshPeriod;
-      if (due && refreshing_.size() < kRefreshesMax) common_.background.spawn(refresh(file, false));
-    }
+    const Result<Duration> next = DFS_AWAIT(renew_once());
+    pause = next ? *next : kTick;
   }
+}
+
+// Returns the pause before the next renewal. With more open files than a message holds, each
+// renewal asks about the next ones.
+Task<Result<Duration>> FileSystem::renew_once() {
+  RenewMount request;
+  auto at = files_.lower_bound(next_renewed_);
+  for (; at != files_.end() && request.open.size() < kBatchMax; ++at) {
+    if (at->second->handles > 0) request.open.push_back({at->first, at->second->committed().version});
+  }
+  next_renewed_ = at == files_.end() ? 0 : at->first;
+  DFS_AWAIT_VALUE(const RenewMountReply reply, common_.heads.renew(request, 5 * kRenewPeriod));
+  renewed_ = common_.bus.now();
+  for (const Ino ino : reply.unnamed) common_.background.spawn(refresh(find_file(ino), true));
+  for (const Ino ino : reply.changed) common_.background.spawn(refresh(find_file(ino), false));
+  for (const OpenVersion& open : request.open) {
+    const FilePointer file = find_file(open.ino);
+    const bool due = file && renewed_ - file->refreshed >= kRefreshPeriod;
+    if (due && refreshing_.size() < kRefreshesMax) common_.background.spawn(refresh(file, false));
+  }
+  if (common_.heads.leases.waits_for_news()) co_return Duration::zero();
+  co_return std::min<Duration>(kRenewPeriod, std::chrono::milliseconds(reply.lease_ms) / 4);
 }
 
 // If this fails, the next call on the file reports why.
@@ -124,7 +165,7 @@ Task<void> FileSystem::refresh(FilePointer file, bool unnamed) {
   if (unnamed) (void)DFS_AWAIT(file->keep());
   const Instant asked = file->refreshed = common_.bus.now();
   const Result<StatReply> reply =
-      DFS_AWAIT(common_.session.ask(LookUp{{file->ino()}, file->reader}));
+      DFS_AWAIT(common_.heads.ask(LookUp{{file->ino()}, file->reader}));
   if (reply) file->learn(reply->info, {reply->freshness.applied, asked});
   refreshing_.erase(file->ino());
 }
@@ -165,8 +206,15 @@ InodeView FileSystem::learn(const InodesChanged& changed, Instant asked) {
 
 Task<Result<InodeView>> FileSystem::attributes(Who who, Node node) {
   const Ino ino = ino_in(node);
+  if (long_caches_.is_overdue(ino) && kernel_names_.is_cached(ino)) {
+    const Result<void> checked = DFS_AWAIT(check_access(who, ino, 0));
+    if (!checked && errno_of(checked.error()) == ESTALE && !is_stale(checked.error())) {
+      co_return checked.error();
+    }
+  }
   Result<InodeView> view = DFS_AWAIT(present_attributes(std::move(who), ino));
   if (!view) co_return view;
+  if (may_last_long(*view) && long_caches_.is_lent(view->info)) view->lasts = LongCaches::kLasts;
   note_size(*view);
   const FilePointer file = find_file(ino);
   if (const ReplacedContent* const old = file ? file->replaced_at(node) : nullptr) {
@@ -190,9 +238,11 @@ Task<Result<InodeView>> FileSystem::present_attributes(Who who, Ino ino) {
   }
   const Instant asked = common_.bus.now();
   const LookUp request{{ino}, who.as};
-  const Result<StatReply> reply =
-      DFS_AWAIT(ino == root() ? common_.session.ask(request, kShortWait) : ask_about(ino, request));
-  if (reply) co_return learn(reply->info, {reply->freshness.applied, asked});
+  // An exact mount waits longer than for the lease of a silent mount.
+  const Duration for_root = common_.settings.is_exact() ? 6 * kShortWait : kShortWait;
+  const Result<StatReply> reply = DFS_AWAIT(
+      ino == root() ? common_.heads.ask_briefly(request, for_root) : ask_about(ino, request));
+  if (reply) co_return learn(reply->info, as_of(reply->freshness, asked));
   if (ino == root()) co_return view_of(*common_.attributes.find(ino));  // umount(8) needs it too
   listings_.forget();
   // Another machine has removed it. A program that holds it without a name still gets attributes.
@@ -201,6 +251,12 @@ Task<Result<InodeView>> FileSystem::present_attributes(Who who, Ino ino) {
   if (!is_stale(reply.error()) || !held) co_return reply.error();
   known->info.links = 0;
   co_return view_of(*known);
+}
+
+// The attributes of a file that programs write are not final.
+bool FileSystem::may_last_long(const InodeView& view) const {
+  const FilePointer file = find_file(view.info.ino);
+  return view.node == view.info.ino && (!file || (file->writers == 0 && file->commits.empty()));
 }
 
 // The kernel may ignore an answer that races with another. So the smallest size counts.
@@ -220,7 +276,7 @@ Task<Result<void>> FileSystem::check_access(Who who, Ino ino, uint32_t rights) {
   const Instant asked = common_.bus.now();
   DFS_AWAIT_VALUE(const StatReply reply, ask_by_path(who.pid, path_or_descriptor(ino),
                                                      LookUp{{ino}, who.as, rights}, ino));
-  learn(reply.info, {reply.freshness.applied, asked});
+  learn(reply.info, as_of(reply.freshness, asked));
   // Not even an administrator executes a file that has no such bit.
   const bool executes = (rights & S_IXOTH) != 0 && reply.info.type != FileType::directory;
   co_return executes && (reply.info.mode & 0111) == 0 ? posix_error(EACCES) : Result<void>();
@@ -233,9 +289,25 @@ Task<Result<RoomReply>> FileSystem::room(Who who, Ino ino) {
   co_return reply ? *reply : last_room_;
 }
 
+// tar(1) and cp(1) set the attributes of a new file before they close it. These then travel with
+// its commit.
+std::optional<InodeView> FileSystem::hold_back(const Who& who, ChangeInode request) {
+  const FilePointer file = find_file(request.at.in);
+  if (!file || common_.settings.is_exact() || !file->commits.may_hold_back(who.as) ||
+      (request.given.set_modified && file->pages.mappable > 0)) {
+    return std::nullopt;
+  }
+  request.as.cached = checks_.way_of(who.pid, {file->ino()});
+  const std::optional<InodeInfo> after = common_.heads.foresee(request, file->attributes());
+  if (!after) return std::nullopt;
+  file->commits.hold_back(std::move(request), *after);
+  return InodeView{file->attributes(), file->pages.node()};
+}
+
 // Earlier writes come first: their commit would set the modification time again.
 Task<Result<InodeView>> FileSystem::change(Who who, ChangeInode request) {
   const Ino ino = request.at.in;
+  if (std::optional<InodeView> view = hold_back(who, request)) co_return std::move(*view);
   if (const FilePointer file = find_file(ino)) {
     DFS_AWAIT(request.given.set_modified ? file->commit_all() : file->commits.flush());
   }

@@ -11,6 +11,7 @@
 
 #include "actors/mount/directories.h"
 #include "actors/mount/file_handle.h"
+#include "actors/mount/long_caches.h"
 #include "actors/mount/name_checks.h"
 
 namespace dfs::mount {
@@ -100,7 +101,7 @@ class FileSystem {
   template <Request R>
   Task<Result<typename R::Reply>> ask_about(Ino ino, R request) {
     const FilePointer file = find_file(ino);
-    if (!file) co_return DFS_AWAIT(common_.session.ask(std::move(request)));
+    if (!file) co_return DFS_AWAIT(common_.heads.ask(std::move(request)));
     request.as.permit = file->permit_of(request.as);
     co_return DFS_AWAIT(file->ask(std::move(request)));
   }
@@ -108,6 +109,8 @@ class FileSystem {
   template <Request R>
   Task<Result<typename R::Reply>> ask_by_path(uint32_t pid, Subjects subjects, R request,
                                               Ino about = 0) {
+    const FilePointer file = find_file(subjects.inode);
+    if (file && file->commits.holds_attributes()) DFS_AWAIT(file->commits.flush());
     request.as.cached = checks_.way_of(pid, subjects);
     while (true) {
       Result<typename R::Reply> reply = DFS_AWAIT(ask_about(about, request));
@@ -127,6 +130,8 @@ class FileSystem {
   InodeView learn(const InodesChanged& changed, Instant asked);
   InodeView view_of(KnownInode& known);
   Task<Result<InodeView>> present_attributes(Who who, Ino ino);
+  bool may_last_long(const InodeView& view) const;
+  std::optional<InodeView> hold_back(const Who& who, ChangeInode request);
   void note_size(const InodeView& view);
   InodeView with_name(InodeView view, Ino directory, const std::string& name);
   Task<Result<StatReply>> ask_name(Who who, Ino directory, std::string name);
@@ -141,19 +146,23 @@ class FileSystem {
   void retire_if_unused(const FilePointer& file);
   Task<void> release_kept(MountId mount, Ino ino);
   Task<void> tick();
+  void note_loss(Ino ino);
   Task<void> renew();
+  Task<Result<Duration>> renew_once();
   Task<void> refresh(FilePointer file, bool unnamed);
 
   MountCommon common_;
   NamesAhead listings_{common_};
   KernelNames kernel_names_{common_.bus};
   NameChecks checks_{common_, kernel_names_};
+  LongCaches long_caches_{common_, kernel_names_};
   FileLocks locks_{common_};
   std::map<Ino, FilePointer> files_;
   std::set<Ino> refreshing_;
   std::map<Ino, Error> unreported_;  // losses of closed files that no program has heard of
   RoomReply last_room_;
   Instant renewed_;
+  Ino next_renewed_ = 0;
   TaskScope timers_;
 };
 

@@ -90,6 +90,7 @@ FuseDevice::~FuseDevice() {
   watching_.unwatch(descriptor_);
   calls.fail_all(ENOTCONN);
   files.clear();
+  directories.clear();
   system.common().background.clear();
 }
 
@@ -108,6 +109,8 @@ Task<Result<void>> FuseDevice::mount(Attachment attachment) {
   operations.init = agree_on_features;
   add_name_calls(operations);
   add_content_calls(operations);
+  // Without it the kernel reports success. That is true where a name is durable at once.
+  if (!system.common().settings.write_back) operations.fsyncdir = nullptr;
   std::string program = "mount.zdfs";
   std::string restriction = "-oallow_root";
   std::array words = {program.data(), restriction.data()};
@@ -179,6 +182,19 @@ std::string FuseDevice::status() {
     const Duration waited = bus_.now() - call.since;
     if (waited < WaitingCalls::kGrace || status.waits.size() == kWaitsShown) continue;
     status.waits.push_back({call.what, call.pid, call.ino, waited / std::chrono::milliseconds(1)});
+  }
+  status.write_back = common.settings.write_back;
+  status.requests = common.session.requests();
+  status.queued_changes = common.heads.queue.size();
+  if (const Result<void>& state = common.heads.queue.state(); !state) {
+    status.failure = state.error().text.substr(0, kPathBytesMax);
+  }
+  size_t path_bytes = 0;
+  for (const auto& [ino, held] : common.heads.leases.all()) {
+    if (held.usable == LeaseKind::none) continue;
+    std::string path = held.usable == LeaseKind::locks ? "" : path_of_way(held.way);
+    if ((path_bytes += path.size()) > kLeasePathBytesShown) path.clear();
+    status.leases.push_back({ino, name_of(held.usable), std::move(path)});
   }
   return encode(status);
 }

@@ -31,7 +31,8 @@ class FuseDevice : public Kernel {
   Task<void> drop_pages(Node node, FileRange range) override;
   Task<void> drop_appended(Node node, FileRange range) override;
   Task<void> grow(Node node, uint64_t size, char last) override;
-  Task<void> expire_name(Ino directory, std::string name) override;
+  Task<void> expire_names(std::vector<CachedName> names) override;
+  void drop_listing(Ino directory) override;
   Task<SystemCall> call_of(uint32_t pid, Trail trail) override;
   std::vector<uint32_t> groups_of(uint32_t pid) override;
 
@@ -57,6 +58,7 @@ class FuseDevice : public Kernel {
 
  private:
   void receive();
+  Task<void> drop_listing_now(Ino directory);
   Task<void> notify(size_t& running, size_t limit, std::function<void(fuse_session*)> notice);
 
   Bus& bus_;
@@ -68,6 +70,7 @@ class FuseDevice : public Kernel {
   size_t page_notices_ = 0;
   size_t append_notices_ = 0;
   size_t name_notices_ = 0;
+  std::set<Ino> dropping_listings_;
 };
 
 }  // namespace dfs::mount

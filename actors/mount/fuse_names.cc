@@ -162,6 +162,8 @@ Answered open_directory(FuseCall call, fuse_file_info*) {
   DFS_AWAIT_VALUE(auto reader, call.system.open_directory(call.who(), call.ino));
   fuse_file_info opened{};
   opened.fh = ++call.device.last_handle;
+  opened.cache_readdir = reader->fills_kernel();
+  opened.keep_cache = reader->kernel_keeps;
   call.device.directories[opened.fh] = std::move(reader);
   co_return sent(fuse_reply_open(call.request, &opened));
 }
@@ -186,6 +188,11 @@ Answered read_directory(FuseCall call, size_t size, off_t position, fuse_file_in
     add(name, entry.info, call.system.view_of(call.ino, reader->page(), entry));
   }
   co_return sent(fuse_reply_buf(call.request, buffer.data(), used));
+}
+
+Answered sync_directory(FuseCall call, int, fuse_file_info*) {
+  const Result<void> synced = DFS_AWAIT(call.system.common().heads.barrier());
+  co_return call.answer(synced);
 }
 
 void release_directory(fuse_req_t request, fuse_ino_t node, fuse_file_info* file) {
@@ -213,6 +220,12 @@ Answered list_xattrs(FuseCall call, size_t size) {
 
 Answered change_xattr(FuseCall call, Xattr xattr, XattrAction action) {
   Who who = call.who();
+  if (xattr.name == kResumeXattr) {
+    const uid_t uid = fuse_req_ctx(call.request)->uid;
+    if (uid != 0 && uid != ::geteuid()) co_return posix_error(EPERM);
+    call.system.common().heads.queue.resume();
+    co_return call.answer({});
+  }
   if (who.as.uid != 0) who.as.groups = groups_of_program(who.pid);
   const auto changed = DFS_AWAIT(call.system.set_xattr(who, {call.ino, who.as, xattr, action}));
   co_return call.answer(changed);
@@ -261,8 +274,6 @@ Result<void> FuseCall::answer_entry(const Result<InodeView>& view) const {
   return sent(fuse_reply_entry(request, &entry));
 }
 
-// Without fsyncdir the kernel reports success. That is true: names are durable when their call
-// ends.
 void add_name_calls(fuse_lowlevel_ops& operations) {
   DFS_FUSE_CALL(operations, lookup, look_up);
   DFS_FUSE_CALL(operations, getattr, get_attributes);
@@ -278,6 +289,7 @@ void add_name_calls(fuse_lowlevel_ops& operations) {
   DFS_FUSE_CALL(operations, statfs, get_room);
   DFS_FUSE_CALL(operations, opendir, open_directory);
   DFS_FUSE_CALL(operations, readdirplus, read_directory);
+  DFS_FUSE_CALL(operations, fsyncdir, sync_directory);
   DFS_FUSE_CALL(operations, getxattr, get_xattr);
   DFS_FUSE_CALL(operations, listxattr, list_xattrs);
   DFS_FUSE_CALL(operations, setxattr, set_xattr);

@@ -79,11 +79,21 @@ Task<void> FuseDevice::grow(Node node, uint64_t size, char last) {
   });
 }
 
-Task<void> FuseDevice::expire_name(Ino directory, std::string name) {
-  return notify(name_notices_, kNameNoticesMax,
-                [id = id_of(directory), name = std::move(name)](fuse_session* session) {
-                  send_expiry(session, id, name);
-                });
+Task<void> FuseDevice::expire_names(std::vector<CachedName> names) {
+  for (CachedName& name : names) name.directory = id_of(name.directory);
+  return notify(name_notices_, kNameNoticesMax, [names = std::move(names)](fuse_session* session) {
+    for (const CachedName& name : names) send_expiry(session, name.directory, name.name);
+  });
+}
+
+void FuseDevice::drop_listing(Ino directory) {
+  if (!dropping_listings_.insert(directory).second) return;
+  system.common().background.spawn(drop_listing_now(directory));
+}
+
+Task<void> FuseDevice::drop_listing_now(Ino directory) {
+  DFS_AWAIT(drop_pages(id_of(directory), {}));
+  dropping_listings_.erase(directory);
 }
 
 Task<SystemCall> FuseDevice::call_of(uint32_t pid, Trail trail) {

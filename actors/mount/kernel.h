@@ -37,7 +37,7 @@ enum class SystemCall : uint8_t {
   not_repeated,  // after ESTALE: bind(2), and calls of the kernel's NFS server
   makes_name,    // mkdir(2), mknod(2), symlink(2) or link(2), for the name in question
   close,
-  by_path,  // chmod(2) and its relatives, but not fchmod(2)
+  by_path,  // chmod(2), stat(2) and their relatives, but not fchmod(2) or fstat(2)
   chown,    // by path too
   fchown,
   write_no_append,  // pwritev2(2) with RWF_NOAPPEND
@@ -59,8 +59,10 @@ class Kernel {
   virtual Task<void> drop_appended(Node node, FileRange range) = 0;
   // Raises the size that the kernel has. `last` is the last byte of the file.
   virtual Task<void> grow(Node node, uint64_t size, char last) = 0;
-  // The kernel looks the name up again before its next use.
-  virtual Task<void> expire_name(Ino directory, std::string name) = 0;
+  // The kernel looks these names up again before their next use.
+  virtual Task<void> expire_names(std::vector<CachedName> names) = 0;
+  // The next readdir(3) from the start reaches the mount. This runs in the background.
+  virtual void drop_listing(Ino directory) = 0;
 
   // `trail`: of the name that the thread looks up.
   virtual Task<SystemCall> call_of(uint32_t pid, Trail trail = {}) = 0;

@@ -165,6 +165,14 @@ Ino KernelNames::parent_of(Ino ino) const {
   return 0;
 }
 
+std::optional<NameIn> KernelNames::name_of_inode(Ino ino) const {
+  const auto inode = inodes_.find(ino);
+  if (inode == inodes_.end()) return std::nullopt;
+  const auto present = std::ranges::find_if(inode->second.names, &Name::present);
+  if (present == inode->second.names.end()) return std::nullopt;
+  return NameIn{present->directory, present->text};
+}
+
 Trail KernelNames::trail_of(Ino directory, std::string name) const {
   Trail trail = {std::move(name)};
   for (auto inode = inodes_.find(directory);

@@ -8,6 +8,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "actors/mount/heads/tree_cache.h"
 #include "actors/mount/kernel.h"
 #include "broker/bus.h"
 #include "messages/doors/inodes.h"
@@ -43,6 +44,7 @@ class KernelNames {
 
   Ino find(const At& at) const;                           // 0: not known
   Ino parent_of(Ino ino) const;                           // likewise
+  std::optional<NameIn> name_of_inode(Ino ino) const;
   Trail trail_of(Ino directory, std::string name) const;  // as far as the names are known
   bool is_cached(Ino ino) const;
   bool has_cached_alias(const CachedName& name) const;

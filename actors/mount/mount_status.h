@@ -10,7 +10,10 @@
 namespace dfs::mount {
 
 inline constexpr const char* kStatusXattr = "system.zdfs.status";
+// `dfsctl mount resume` sets this one, to any value.
+inline constexpr const char* kResumeXattr = "system.zdfs.resume";
 inline constexpr size_t kWaitsShown = 100;
+inline constexpr size_t kLeasePathBytesShown = 32 * 1024;  // together
 
 struct WaitView {
   std::string call;
@@ -20,6 +23,13 @@ struct WaitView {
   DFS_FIELDS(call, pid, ino, waited_ms)
 };
 
+struct HeldView {
+  uint64_t ino = 0;
+  std::string kind;  // "read" | "write" | "locks"
+  std::string path;  // in the cluster; empty for the locks of a file
+  DFS_FIELDS(ino, kind, path)
+};
+
 struct MountStatus {
   uint32_t pid = 0;  // of the process that serves it
   uint64_t mount = 0;
@@ -27,7 +37,13 @@ struct MountStatus {
   uint64_t open_files = 0;
   uint64_t uncommitted_bytes = 0;
   std::vector<WaitView> waits = {};  // the longest first
-  DFS_FIELDS(pid, mount, connected, open_files, uncommitted_bytes, waits)
+  bool write_back = false;
+  uint64_t requests = 0;  // to the heads, without renewals
+  uint64_t queued_changes = 0;
+  std::string failure = {};  // why the mount takes no changes
+  std::vector<HeldView> leases = {};
+  DFS_FIELDS(pid, mount, connected, open_files, uncommitted_bytes, waits, write_back, requests,
+             queued_changes, failure, leases)
 };
 
 }  // namespace dfs::mount

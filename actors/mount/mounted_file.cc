@@ -44,7 +44,7 @@ const ReplacedContent* MountedFile::replaced_at(Node node) const {
 void MountedFile::begin_generation() {
   std::erase_if(earlier_, [](const auto& each) { return each.expired(); });
   earlier_.push_back(generation_);
-  generation_->replaced = std::make_shared<ReplacedContent>(common_, reader, info_, index_);
+  generation_->replaced = std::make_shared<ReplacedContent>(common_, with_permit(reader), info_, index_);
   pages.begin_generation();
   generation_ = std::make_shared<Generation>(Generation{pages.node()});
 }
@@ -109,13 +109,29 @@ OpenPermit MountedFile::permit_of(const Caller& as) const {
   return found == permits_.end() ? OpenPermit() : found->second;
 }
 
+Caller MountedFile::with_permit(Caller as) const {
+  if (as.permit.mount == 0) as.permit = permit_of(as);
+  return as;
+}
+
+void MountedFile::note_applied(LogIndex index, uint32_t uid, const OpenPermit& permit) {
+  index_ = std::max(index_, index);
+  if (permit.mount != 0) permits_[uid] = permit;
+}
+
+void MountedFile::lose_handles() {
+  ++lock_losses;
+  commits.start_commit();  // it fails, and later writes must not join it
+  pages.drop();
+}
+
 Task<Result<void>> MountedFile::keep() {
   while (true) {
     const MountId mount = common_.session.id();
     // History has the file without what was written since. That must not pass for the file.
     if (kept_by_ != 0 && kept_by_ != mount) co_return posix_error(ESTALE);
     const Result<MountChanged> reply =
-        DFS_AWAIT(common_.session.ask(KeepFile{mount, ino(), reader}));
+        DFS_AWAIT(common_.heads.ask(KeepFile{mount, ino(), with_permit(reader)}));
     if (reply.code() == Code::fenced) {
       DFS_AWAIT_OK(common_.session.replace(mount));
     } else if (!reply) {
@@ -132,7 +148,7 @@ Task<Result<void>> MountedFile::keep() {
 Task<Result<SliceList>> MountedFile::ask_slices(FileRange range) {
   const Instant asked = common_.bus.now();
   const uint64_t known = slices.version();
-  DFS_AWAIT_VALUE(SliceList list, ask(ReadSlices{{ino()}, reader, range}));
+  DFS_AWAIT_VALUE(SliceList list, ask(ReadSlices{{ino()}, with_permit(reader), range}));
   // Another mount wrote to the removed file and released it before this one kept it.
   if (list.info.version < known) co_return posix_error(ESTALE);
   learn(list.info, {list.freshness.applied, asked});

@@ -49,12 +49,14 @@ class MountedFile : public std::enable_shared_from_this<MountedFile> {
   // A request about this file, repeated after keep() if the file has no name any more.
   template <Request R>
   Task<Result<typename R::Reply>> ask(R request) {
-    Result<typename R::Reply> reply = DFS_AWAIT(common_.session.ask(request));
+    Result<typename R::Reply> reply = DFS_AWAIT(common_.heads.ask(request));
     if (reply || !is_stale(reply.error())) co_return reply;
     DFS_AWAIT_OK(keep());
-    co_return DFS_AWAIT(common_.session.ask(std::move(request)));
+    co_return DFS_AWAIT(common_.heads.ask(std::move(request)));
   }
   OpenPermit permit_of(const Caller& as) const;
+  // The permit for a file that the queue has made comes after the open.
+  Caller with_permit(Caller as) const;
 
   // For the queue. While a commit is under way, a new version may be this mount's or another's.
   void begin_commit() { committing_ = true; }
@@ -63,11 +65,17 @@ class MountedFile : public std::enable_shared_from_this<MountedFile> {
 
   void note_kept(MountId mount) { kept_by_ = mount; }  // the heads made it without a name
 
+  // The heads have applied a queued change of the file. The permit may be empty.
+  void note_applied(LogIndex index, uint32_t uid, const OpenPermit& permit);
+  // The mount has lost its locks on the file, or its queued changes.
+  void lose_handles();
+
   Caller reader;  // the last one who opened it for reading
   size_t handles = 0;
   size_t writers = 0;
-  // Grows when the mount loses its locks on the file. Handles and writes from before then fail.
+  // Grows with lose_handles(). Handles and writes from before then fail.
   uint64_t lock_losses = 0;
+  bool has_locks = false;  // or programs wait for one
   Instant refreshed;
   KernelPages pages;
   SliceReader slices;

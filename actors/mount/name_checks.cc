@@ -100,7 +100,7 @@ Task<void> NameChecks::expire_names_of(Ino ino) {
 
 Task<void> NameChecks::expire(CachedName name) {
   const Instant asked = common_.bus.now();
-  DFS_AWAIT(common_.kernel.expire_name(name.directory, name.name));
+  DFS_AWAIT(common_.kernel.expire_names({name}));
   names_.expired(name, asked);
 }
 

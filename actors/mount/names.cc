@@ -14,6 +14,10 @@ bool is_too_long(const At& at) {
 }  // namespace
 
 InodeView FileSystem::with_name(InodeView view, Ino directory, const std::string& name) {
+  if (may_last_long(view) && kernel_names_.may_cache(directory, name, view.info) &&
+      long_caches_.lend(directory, name, view.info)) {
+    view.lasts = LongCaches::kLasts;
+  }
   view.name_lasts = kernel_names_.add(directory, name, view.info, view.lasts);
   note_size(view);
   return view;
@@ -24,7 +28,7 @@ Task<Result<StatReply>> FileSystem::ask_name(Who who, Ino directory, std::string
   Ino subject = directory;
   request.as.cached = checks_.way_of(who.pid, {directory});
   for (bool checks_aliases = !checks_.tries_again(who.pid);;) {
-    Result<StatReply> reply = DFS_AWAIT(common_.session.ask(request));
+    Result<StatReply> reply = DFS_AWAIT(common_.heads.ask(request));
     // The kernel skips a rename between two names of one file. So the other name must be right.
     if (reply && checks_aliases &&
         kernel_names_.has_cached_alias({directory, name, reply->info.ino}) &&
@@ -53,7 +57,7 @@ Task<Result<InodeView>> FileSystem::look_up(Who who, Ino directory, std::string 
   if (!found || !kernel_names_.may_cache(directory, name, found->info)) {
     const Instant asked = common_.bus.now();
     DFS_AWAIT_VALUE(StatReply reply, ask_name(who, directory, name));
-    found = KnownInode{std::move(reply.info), {reply.freshness.applied, asked}};
+    found = KnownInode{std::move(reply.info), as_of(reply.freshness, asked)};
   }
   const InodeView view = with_name(learn(found->info, found->as_of), directory, name);
   checks_.looked_up(who.pid, {directory, name, view.info.ino});
@@ -66,10 +70,10 @@ Task<Result<InodeView>> FileSystem::look_up_node(Who who, Node node, bool parent
   Result<StatReply> reply = DFS_AWAIT(ask_about(ino, LookUp{{ino}, who.as}));
   if (reply && parent && ino != root()) {
     asked = common_.bus.now();
-    reply = DFS_AWAIT(common_.session.ask(LookUp{{reply->parent}, who.as}));
+    reply = DFS_AWAIT(common_.heads.ask(LookUp{{reply->parent}, who.as}));
   }
   if (!reply) co_return reply.error();
-  InodeView view = learn(reply->info, {reply->freshness.applied, asked});
+  InodeView view = learn(reply->info, as_of(reply->freshness, asked));
   if (!parent && !find_file(ino)) view.node = node;
   kernel_names_.add(view.info.ino);
   note_size(view);
@@ -176,7 +180,12 @@ Task<Result<std::unique_ptr<DirectoryReader>>> FileSystem::open_directory(Who wh
       who.as.permit = std::move(reply->permit);
     }
   }
-  co_return std::make_unique<DirectoryReader>(common_, listings_, ino, std::move(who.as));
+  auto reader = std::make_unique<DirectoryReader>(common_, listings_, ino, std::move(who.as));
+  if (long_caches_.begin_listing(ino)) {
+    reader->stops_filling = [this, ino] { long_caches_.end_listing(ino); };
+    if (const Listing* const kept = long_caches_.kept_listing(ino)) reader->continue_after(*kept);
+  }
+  co_return std::move(reader);
 }
 
 std::optional<InodeView> FileSystem::view_of(Ino directory, const DirectoryPage& page,

@@ -43,8 +43,8 @@ Task<void> FileSystem::release_kept(MountId mount, Ino ino) {
   (void)DFS_AWAIT(common_.session.ask_until_answered(ReleaseFile{mount, ino}));
 }
 
-// Each open asks the heads. So it sees all that any machine has closed before. The heads check the
-// present rights, so the request shows no earlier permit.
+// Each open asks the heads, or memory under a lease. So it sees all that any machine has closed
+// before. The present rights count, so the request shows no earlier permit.
 Task<Result<HandlePointer>> FileSystem::open_node(Who who, Node node, OpenMode mode) {
   const Ino ino = ino_in(node);
   const ReadSlices request{.file = {ino},
@@ -78,7 +78,7 @@ Task<Result<HandlePointer>> FileSystem::open(Who who, Node node, OpenMode mode) 
   // Appends may lie in the kernel's pages, at another place than the log will give them.
   if (mode.read && file.commits.appends()) DFS_AWAIT(file.commits.flush());
   DFS_AWAIT(file.settle());
-  common_.kernel.drop_attributes(node);
+  if (file.writers > 0 || !long_caches_.is_lent(file.committed())) common_.kernel.drop_attributes(node);
   co_return std::move(handle);
 }
 
@@ -96,8 +96,8 @@ Task<Result<void>> FileSystem::truncate(Who who, Node node, uint64_t size) {
 // one and checks no rights. So the heads check them. ESTALE leaves all other cases to the kernel.
 Task<Result<CreatedFile>> FileSystem::open_taken(Who who, At at, OpenMode mode, bool truncates) {
   const Instant asked = common_.bus.now();
-  DFS_AWAIT_VALUE(const StatReply found, common_.session.ask(LookUp{at, who.as}));
-  const InodeView view = learn(found.info, {found.freshness.applied, asked});
+  DFS_AWAIT_VALUE(const StatReply found, common_.heads.ask(LookUp{at, who.as}));
+  const InodeView view = learn(found.info, as_of(found.freshness, asked));
   if (view.info.type != FileType::file) co_return posix_error(ESTALE);
   if (who.as.named && view.info.uid != who.as.uid) {  // protected_regular in proc(5)
     DFS_AWAIT_VALUE(const InodeView directory, present_attributes(who, at.in));
@@ -138,13 +138,14 @@ Task<Result<CreatedFile>> FileSystem::create(Who who, MakeInode request, OpenMod
     }
     if (!reply) co_return reply.error();
     InodeView view = learn(*reply, asked);
+    request.as.permit = std::move(reply->permit);
+    HandlePointer handle = handle_of(view.node, request.as, mode);
     if (request.nameless) {
       kernel_names_.add(view.info.ino);
     } else {
       view = with_name(view, request.at.in, request.at.path.substr(1));
+      handle->note_creation();
     }
-    request.as.permit = std::move(reply->permit);
-    HandlePointer handle = handle_of(view.node, request.as, mode);
     MountedFile& file = handle->file();
     if (request.nameless) file.note_kept(request.mount);
     file.commits.amend(1);

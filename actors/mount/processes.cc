@@ -112,6 +112,8 @@ SystemCall kind_of(long number, const Arguments& arguments) {
 #ifdef SYS_chmod
     case SYS_access:
     case SYS_chmod:
+    case SYS_lstat:
+    case SYS_stat:
     case SYS_utime:
     case SYS_utimes:
 #endif
@@ -127,6 +129,10 @@ SystemCall kind_of(long number, const Arguments& arguments) {
     case SYS_truncate:
     case kFchmodat2:
       return SystemCall::by_path;
+    case SYS_newfstatat:  // fstat(3) calls these with an empty path
+      return (arguments[3] & AT_EMPTY_PATH) == 0 ? SystemCall::by_path : SystemCall::other;
+    case SYS_statx:
+      return (arguments[2] & AT_EMPTY_PATH) == 0 ? SystemCall::by_path : SystemCall::other;
     case SYS_utimensat:  // without a path these work on a descriptor
     case kSetxattrat:
     case kRemovexattrat:

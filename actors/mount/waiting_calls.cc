@@ -1,6 +1,6 @@
 #include "actors/mount/waiting_calls.h"
 
-#include "actors/mount/errors.h"
+#include "actors/mount/heads/errors.h"
 
 namespace dfs::mount {
 

@@ -17,6 +17,10 @@ bool is_acl(const std::string& name) {
   return name == kAccessAcl || name == kDefaultAcl;
 }
 
+LookUp lists_of(Ino ino, const Who& who) {
+  return {.at = {ino}, .as = who.as, .lists = true};
+}
+
 std::vector<AclEntry> swapped(std::vector<AclEntry> acl, const FileSystem& system) {
   for (AclEntry& entry : acl) {
     if (entry.tag == AclTag::user) entry.id = system.uids(entry.id);
@@ -37,7 +41,7 @@ Task<Result<std::string>> FileSystem::get_xattr(Who who, Ino ino, std::string na
   if (!(is_acl(name) ? view.info.has_acl : view.info.has_xattrs)) co_return posix_error(ENODATA);
   if (ino == root() && is_away()) co_return posix_error(EIO);
   if (is_acl(name)) {
-    DFS_AWAIT_VALUE(const StatReply reply, ask_about(ino, LookUp{{ino}, who.as}));
+    DFS_AWAIT_VALUE(const StatReply reply, ask_about(ino, lists_of(ino, who)));
     const std::vector<AclEntry>& acl = name == kAccessAcl ? reply.acl : reply.default_acl;
     if (acl.empty()) co_return posix_error(ENODATA);
     co_return acl_for_kernel(swapped(acl, *this));
@@ -54,7 +58,7 @@ Task<Result<std::string>> FileSystem::list_xattrs(Who who, Ino ino) {
   std::string names;
   if (!view.info.has_acl && !view.info.has_xattrs) co_return names;
   if (ino == root() && is_away()) co_return posix_error(EIO);
-  DFS_AWAIT_VALUE(StatReply reply, ask_about(ino, LookUp{{ino}, who.as}));
+  DFS_AWAIT_VALUE(StatReply reply, ask_about(ino, lists_of(ino, who)));
   if (!reply.acl.empty()) reply.xattrs.emplace_back(kAccessAcl);
   if (!reply.default_acl.empty()) reply.xattrs.emplace_back(kDefaultAcl);
   const bool is_root = who.as.named && who.as.uid == 0;

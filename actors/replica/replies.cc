@@ -64,7 +64,7 @@ Result<std::optional<Outcome>> Replies::find(Table& table, const Command& comman
 }
 
 void Replies::remember(const Command& command, const Outcome& outcome, Batch& batch) {
-  if (identified(command)) {
+  if (identified(command) && !outcome.is_transient) {
     const ReplyRow row{command.time_ms, command.client, command.request, outcome.type,
                        Blob{outcome.body}};
     batch.put(key_of(command.index), encode(row));

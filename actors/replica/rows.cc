@@ -116,6 +116,25 @@ void PendingRows::visit_changes(char kind, const VisitChange& visit) const {
   }
 }
 
+std::optional<std::string> PendingRows::first_added(const std::string& prefix) const {
+  for (auto at = pending_.lower_bound(prefix); at != pending_.end(); ++at) {
+    if (!at->first.starts_with(prefix)) break;
+    if (at->second.now && !at->second.before) return at->first;
+  }
+  return std::nullopt;
+}
+
+bool PendingRows::is_added(const std::string& key) const {
+  const auto found = pending_.find(key);
+  return found != pending_.end() && !found->second.before;
+}
+
+std::optional<std::string> PendingRows::changed_value(const std::string& key) const {
+  const auto found = pending_.find(key);
+  const bool changed = found != pending_.end() && found->second.changed && found->second.before;
+  return changed ? found->second.now : std::nullopt;
+}
+
 void PendingRows::note(std::string topic, std::map<std::string, std::string> fields) {
   events_.push_back({std::move(topic), command_.index, command_.time_ms, actor_, command_.trace,
                      std::move(fields)});

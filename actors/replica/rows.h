@@ -20,10 +20,7 @@ namespace dfs {
 // Like encode(), without the fields that have their default.
 template <Fielded R>
 std::string encode_row(const R& row) {
-  std::string out;
-  Writer writer(out);
-  write_sparse(writer, row);
-  return out;
+  return sparse_bytes_of(row);
 }
 
 class Rows {
@@ -109,6 +106,9 @@ class PendingRows : public Rows {
   // Puts this entry onto these event lists (event_rows.h), if it has events.
   void put_on_lists(std::vector<std::string> lists) { lists_ = std::move(lists); }
 
+  // The first key with this prefix that the command has added, and that a scan would miss.
+  std::optional<std::string> first_added(const std::string& prefix) const;
+
   LogIndex index() const { return command_.index; }
   uint64_t term() const { return command_.term; }
   int64_t time_ms() const { return command_.time_ms; }
@@ -135,6 +135,9 @@ class PendingRows : public Rows {
       std::function<void(const std::string& key, const std::optional<std::string>& before,
                          const std::optional<std::string>& now)>;
   void visit_changes(char kind, const VisitChange& visit) const;
+  bool is_added(const std::string& key) const;  // the table does not have it
+  // The value that this command has given to a row of the table, if any.
+  std::optional<std::string> changed_value(const std::string& key) const;
   // Called by commit() for each row that loses the value it had before the command.
   virtual void ending(const std::string& key, std::string before, Batch& batch) {
     (void)key, (void)before, (void)batch;

@@ -21,6 +21,8 @@ struct Outcome {
   std::string body;
   // A row could not be read. Then this is no answer, and the member must not apply the entry.
   std::optional<Error> broken = {};
+  // The command changed nothing, and may succeed later. So a repetition is applied again.
+  bool is_transient = false;
 };
 
 class StateMachine {

@@ -156,8 +156,9 @@ bool ArchiveDesk::accept(const HeadsMark& mark) {
   if (mark.cluster != membership_.identity().cluster || !mark.may_follow(mark_)) return false;
   const bool is_new = mark.reign != mark_.reign || mark.incarnation != mark_.incarnation;
   if (is_new || mark.index > mark_.index) mark_ = mark;
+  mark_.asks = false;
   calls_.know_incarnation(mark_.incarnation);
-  if (is_new) report();
+  if (is_new || mark.asks) report();
   return true;
 }
 

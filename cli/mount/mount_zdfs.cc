@@ -57,8 +57,11 @@ void add_mount_settings(Settings& settings, MountOptions& options) {
   settings.add_size("memory", mount.memory_bytes, "memory for writing behind and reading ahead",
                     {32 << 20});
   settings.add_duration("attributes-last", mount.attributes_last,
-                        "names and attributes may be this old; open always asks",
+                        "names and attributes may be this old; 0: each call sees all changes",
                         {seconds(0), seconds(3600)});
+  settings.add("leases", mount.leases, "answer from memory where no other client works");
+  settings.add("write-back", mount.write_back,
+               "changes are durable after about 1 s, or at fsync; needs leases");
   settings.add("log-file", options.log_file,
                "log of a mount in the background; default: in ticket-dir");
   settings.add("foreground", options.foreground, "stay in the foreground, and log to stderr");
@@ -264,6 +267,11 @@ int run_mount(const std::vector<std::string>& words) {
     return refuse(
         {Code::usage,
          "name a path of the cluster and a directory: mount.zdfs zdfs:/PATH DIR [-o OPTIONS]"});
+  }
+  const bool syncs = (arguments->kernel.flags & (MS_SYNCHRONOUS | MS_DIRSYNC)) != 0;
+  if (options.settings.write_back && (syncs || !options.settings.leases)) {
+    return refuse({Code::usage, std::string("write-back does not work with ") +
+                                    (syncs ? "sync or dirsync" : "leases=off") + "; leave one out"});
   }
   const Result<bool> mounted = check_places(arguments->places, options.settings);
   if (!mounted) return refuse(mounted.error());

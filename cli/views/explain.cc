@@ -180,4 +180,21 @@ std::vector<Reason> explain_node(const ClusterMap& map, NodeId node) {
   return reasons;
 }
 
+std::string describe_lease(const std::string& kind, const std::string& path, Ino ino) {
+  const std::string place = path.empty() ? "inode " + std::to_string(ino) : printable(path);
+  return (kind == "locks" ? "a lease on the locks of " : "a " + kind + " lease on ") + place;
+}
+
+Reason explain_lease(const LeaseView& lease) {
+  const char* const waits = lease.kind == "locks"  ? "a lock of another mount"
+                            : lease.kind == "read" ? "a change by another client"
+                                                   : "each request of another client";
+  return {"lease",
+          0,
+          {},
+          "mount " + std::to_string(lease.mount) + " (" + printable(lease.directory) + " on " +
+              printable(lease.host) + ") has " + describe_lease(lease.kind, lease.path, lease.ino) +
+              "; " + waits + " recalls it"};
+}
+
 }  // namespace dfs::cli

@@ -40,6 +40,7 @@ struct HeadsMark {
   LogIndex index = 0;
   bool restored = false;  // a restore began this incarnation, and no rebuild
   Blob proof = {};        // only heads can make it
+  bool asks = false;      // the leader waits for a report; the proof leaves this out
   // A leader has all entries of the leaders before it, so it begins behind them.
   bool may_follow(const HeadsMark& known) const {
     if (incarnation != known.incarnation) return incarnation > known.incarnation;
@@ -50,7 +51,7 @@ struct HeadsMark {
       return "a field is long";
     return incarnation >= kIncarnationsMax ? "the incarnation is above 4095" : nullptr;
   }
-  DFS_MESSAGE(HeadsMark, cluster, incarnation, reign, since, index, restored, proof)
+  DFS_MESSAGE(HeadsMark, cluster, incarnation, reign, since, index, restored, proof, asks)
 };
 
 // A node tells what it remembers: to a new leader, to one that is behind, and while it hears none.

@@ -10,13 +10,12 @@
 #include <string>
 #include <vector>
 
+#include "messages/doors/leases.h"
 #include "messages/links.h"
 #include "messages/namespace.h"
 #include "messages/xattrs.h"
 
 namespace dfs {
-
-using MountId = uint64_t;  // a session of a mount (mounts.h); 0: none
 
 inline constexpr uint64_t kHardLinksMax = 65'000;       // names of one file
 inline constexpr size_t kDeepPathBytesMax = 16 * 1024;  // from the root to an inode
@@ -39,6 +38,7 @@ struct LookUp {
   Caller as = {};
   uint32_t rights = 0;  // read 4, write 2, execute 1
   MountId mount = 0;    // the caller opens it in this session: the reply has a permit for `rights`
+  bool lists = false;   // not sent: a mount that answers from memory needs the access lists too
   using Reply = StatReply;
   const char* invalid() const { return first_reason({at.invalid(), as.invalid()}); }
   DFS_MESSAGE(LookUp, at, as, rights, mount)
@@ -88,8 +88,9 @@ struct InodesChanged {
   std::vector<InodeInfo> inodes;
   Receipt receipt;
   OpenPermit permit = {};  // for a MakeInode that names a mount
+  std::vector<LeaseGrant> leases = {};  // one, if a MakeInode got it
   const char* invalid() const { return inodes.empty() ? "no inode is named" : nullptr; }
-  DFS_MESSAGE(InodesChanged, inodes, receipt, permit)
+  DFS_MESSAGE(InodesChanged, inodes, receipt, permit, leases)
 };
 
 // Makes an empty file, a directory, a symbolic link, a fifo, a socket or a device node. Only
@@ -106,9 +107,11 @@ struct MakeInode {
   bool unfinished = false;  // of a file: the first commit amends this version (slices.h)
   MountId mount = 0;        // the caller opens the file in this session: the reply has a permit
   bool nameless = false;    // O_TMPFILE: `at` is a directory, and the session keeps the file
+  LeaseKind lease = LeaseKind::none;  // on the new directory, for `as.holder`, if that is possible
   using Reply = InodesChanged;
   const char* invalid() const;
-  DFS_MESSAGE(MakeInode, at, as, type, mode, umask, device, target, unfinished, mount, nameless)
+  DFS_MESSAGE(MakeInode, at, as, type, mode, umask, device, target, unfinished, mount, nameless,
+              lease)
 };
 
 // link(2). The caller must own the file, or have the rights to read and write it. `too_large` with

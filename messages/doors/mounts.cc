@@ -10,6 +10,38 @@ const char* OpenMount::invalid() const {
   return root.invalid();
 }
 
+const char* name_of(LeaseKind kind) {
+  constexpr const char* kNames[] = {"none", "read", "write", "locks"};
+  return kind <= LeaseKind::locks ? kNames[static_cast<size_t>(kind)] : "unknown";
+}
+
+std::string path_of_way(const std::vector<CachedName>& way) {
+  std::string path;
+  for (const CachedName& step : way) path += "/" + step.name;
+  return path.empty() ? "/" : path;
+}
+
+const char* TakeLease::invalid() const {
+  if (kind == LeaseKind::read || kind == LeaseKind::write) return as.invalid();
+  return "a directory gets a read lease or a write lease";
+}
+
+const char* ReturnLeases::invalid() const {
+  if (leases.size() > kMountLeasesMax) return "there are more than 256 leases";
+  for (const ReturnedLease& returned : leases) {
+    if (returned.locks.size() > kFileLocksMax) return "a file has more than 2048 locks";
+    for (const FileLock& lock : returned.locks) {
+      if (const char* why = lock.invalid()) return why;
+    }
+  }
+  return nullptr;
+}
+
+const char* CommitChanges::invalid() const {
+  if (changes.size() > kBatchChangesMax) return "there are more than 256 changes";
+  return stream == 0 && !changes.empty() ? "the first batch of a stream has changes" : nullptr;
+}
+
 bool FileLock::same_owner(const FileLock& other) const {
   return mount == other.mount && owner == other.owner && flock == other.flock;
 }

@@ -8,7 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "messages/doors/slices.h"
+#include "messages/cluster/requester.h"
+#include "messages/doors/batches.h"
 
 namespace dfs {
 
@@ -42,18 +43,37 @@ struct OpenVersion {
   uint64_t version = 0;
   DFS_FIELDS(ino, version)
 };
+struct LeaseNews {
+  Lease lease;
+  bool recalled = false;
+  bool keeps_read = false;  // the other clients only read, so the holder may keep a read lease
+  DFS_FIELDS(lease, recalled, keeps_read)
+};
 struct RenewMountReply {
   uint32_t lease_ms = 0;
   std::vector<Ino> changed = {};  // they have another version
   std::vector<Ino> unnamed = {};  // they have no name, and this session does not keep them
-  DFS_MESSAGE(RenewMountReply, lease_ms, changed, unnamed)
+  std::vector<LeaseNews> leases = {};  // all of this session
+  std::vector<InodeInfo> above = {};
+  uint32_t waited_ms = 0;  // the leader read all this so long after the request had arrived
+  uint32_t level = 0;      // as in OpenMountReply
+  LogIndex index = 0;      // the answer is the state after this entry
+  int64_t time_ms = 0;     // of the log
+  Requester who = {};      // of the ticket
+  DFS_MESSAGE(RenewMountReply, lease_ms, changed, unnamed, leases, above, waited_ms, level, index,
+              time_ms, who)
 };
-// Renews the lease, and asks for news of open files. It makes no log entry.
+// Renews the session and its leases, and asks for news of open files. It makes no log entry.
 struct RenewMount {
   MountId mount = 0;
   std::vector<OpenVersion> open = {};
+  uint32_t wait_ms = 0;         // the answer waits so long for a recall, but 1 s at most
+  std::vector<Ino> above = {};  // directories on the way to its leases: the answer tells of them
   using Reply = RenewMountReply;
-  DFS_MESSAGE(RenewMount, mount, open)
+  const char* invalid() const {
+    return above.size() > kLeaseDepthMax ? "there are more than 64 directories" : nullptr;
+  }
+  DFS_MESSAGE(RenewMount, mount, open, wait_ms, above)
 };
 
 struct MountChanged {
@@ -64,8 +84,9 @@ struct MountChanged {
 // Ends a session. A session that has ended is no error.
 struct CloseMount {
   MountId mount = 0;
+  StreamId stream = 0;  // of its batches; it ends too
   using Reply = MountChanged;
-  DFS_MESSAGE(CloseMount, mount)
+  DFS_MESSAGE(CloseMount, mount, stream)
 };
 
 // Keeps a file that lost its last name. The heads take it from history, so the answer is `expired`
@@ -113,7 +134,8 @@ struct FileLockReply {
   FileLock blocker = {};  // mode `none`: no lock is in the way
   InodeInfo info = {};    // of a file that was locked: the holder drops what it cached before
   Receipt receipt = {};
-  DFS_MESSAGE(FileLockReply, blocker, info, receipt)
+  Lease lease = {};       // if `claims` got one
+  DFS_MESSAGE(FileLockReply, blocker, info, receipt, lease)
 };
 // Sets or releases a lock, unless another is in the way. It does not wait. `too_large` with reason
 // "locks" over a limit.
@@ -122,9 +144,11 @@ struct SetFileLock {
   Caller as = {};
   FileLock lock = {};
   bool marks = false;  // it only does mark_locks()
+  // If the file has no locks, the mount gets a lease on all of them in place of this lock.
+  bool claims = false;
   using Reply = FileLockReply;
   const char* invalid() const { return first_reason({as.invalid(), lock.invalid()}); }
-  DFS_MESSAGE(SetFileLock, ino, as, lock, marks)
+  DFS_MESSAGE(SetFileLock, ino, as, lock, marks, claims)
 };
 // Tells the first lock that is in the way. It makes no log entry.
 struct TestFileLock {
@@ -134,6 +158,21 @@ struct TestFileLock {
   using Reply = FileLockReply;
   const char* invalid() const { return first_reason({as.invalid(), lock.invalid()}); }
   DFS_MESSAGE(TestFileLock, ino, as, lock)
+};
+
+struct ReturnedLease {
+  Lease lease;  // the heads ignore it unless they have it with this stamp
+  bool keeps_read = false;
+  std::vector<FileLock> locks = {};  // of a lease on locks: those that programs hold now
+  DFS_FIELDS(lease, keeps_read, locks)
+};
+// Ends leases, or makes write leases read leases. The locks count also after a break.
+struct ReturnLeases {
+  MountId mount = 0;
+  std::vector<ReturnedLease> leases = {};
+  using Reply = MountChanged;
+  const char* invalid() const;
+  DFS_MESSAGE(ReturnLeases, mount, leases)
 };
 
 struct MountView {

@@ -23,6 +23,10 @@ inline constexpr size_t kSmallWriteBytesMax = 64 * 1024;  // travel inside the c
 inline constexpr size_t kWritesMax = 512;                 // ranges of one commit
 inline constexpr uint64_t kChunkBytes = 4 << 20;          // the unit in which writers defragment
 inline constexpr int64_t kUnfinishedMsMax = 600'000;
+inline constexpr int64_t kWriterClockMs = 60'000;  // how far a writer's time may be from the log's
+inline constexpr size_t kAttributeChangesMax = 4;  // that travel with one commit
+inline constexpr size_t kSmallFilesAheadMax = 256;
+inline constexpr size_t kBytesAheadMax = 512 * 1024;
 
 struct FileRange {
   uint64_t offset = 0;
@@ -79,6 +83,24 @@ struct ReadSlices {
   DFS_MESSAGE(ReadSlices, file, as, range, rights, stale, at, mount)
 };
 
+struct SmallFileList {
+  std::vector<SliceList> files;
+  Freshness freshness = {};
+  DFS_MESSAGE(SmallFileList, files, freshness)
+};
+// Opens files for reading, and tells all their slices. The answer leaves out the files that the
+// caller may not read, and those above kSmallWriteBytesMax. It ends at about kBytesAheadMax.
+struct ReadSmallFiles {
+  std::vector<Ino> inos;
+  Caller as = {};
+  MountId mount = 0;  // as in ReadSlices
+  using Reply = SmallFileList;
+  const char* invalid() const {
+    return inos.size() > kSmallFilesAheadMax ? "there are more than 256 files" : as.invalid();
+  }
+  DFS_MESSAGE(ReadSmallFiles, inos, as, mount)
+};
+
 // An upload whose blocks are durable; the fields are those of CommitFile.
 struct StoredObject {
   Layout layout;
@@ -130,13 +152,16 @@ struct CommitWrites {
   UnderLocks under = {};
   // `conflict` if InodeInfo::replaced is higher: of the source of a copy, else of the file itself.
   uint64_t source_replaced = UINT64_MAX;
+  // From feature level 6 on, these follow in the same entry. Their `at` and `as` are not used.
+  std::vector<ChangeInode> then = {};
+  int64_t then_ms = 0;  // their time, by the rule of `written_ms`
   using Reply = CommitWritesReply;
   bool has_bytes() const { return edit <= Edit::rewrite; }
   uint64_t bytes() const;  // of all ranges
   const char* invalid() const;
   DFS_MESSAGE(CommitWrites, file, as, edit, ranges, content, objects, crc32c, content_wrapped,
               source, source_offset, mount, version, amends, unfinished, written_ms, under,
-              source_replaced)
+              source_replaced, then, then_ms)
 };
 
 // Finishes the present version of a file, so that it stays readable while the writer goes on. Every

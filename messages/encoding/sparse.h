@@ -14,6 +14,8 @@ template <class T>
 bool is_default(const T& value, const T& standard) {
   if constexpr (IsVector<T>::value) {
     return value.empty();
+  } else if constexpr (!std::equality_comparable<T>) {
+    return same(value, standard);
   } else {
     return value == standard;
   }
@@ -45,6 +47,14 @@ void write_sparse(Writer& out, const T& value) {
     out.str(name);
     write_value(out, field);
   });
+}
+
+template <Fielded T>
+std::string sparse_bytes_of(const T& value) {
+  std::string out;
+  Writer writer(out);
+  write_sparse(writer, value);
+  return out;
 }
 
 // The `info` of each entry is sparse.

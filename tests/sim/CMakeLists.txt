@@ -59,8 +59,10 @@ dfs_library(dfs_simulation
   locks/workload.cc
   medium_harms.cc
   model.cc
+  mounts/lease_checker.cc
   mounts/programs.cc
   mounts/promises.cc
+  mounts/tree_program.cc
   nemesis.cc
   options.cc
   prober.cc

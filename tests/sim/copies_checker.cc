@@ -57,6 +57,7 @@ void CopiesChecker::watch(Process& process) {
         if (batch != nullptr) index_changed(process, i, *batch);
       } else if (batch != nullptr) {
         records_.take(*batch);
+        if (applied) applied(*batch);
         check_retained(process.table(i), *batch);
       } else {
         records_.take_all(process.table(i));

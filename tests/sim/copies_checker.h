@@ -56,6 +56,7 @@ class CopiesChecker {
   // Reads every copy.
   void check_contents();
 
+  std::function<void(const Batch&)> applied;  // by any head
   const Records& records() const { return records_; }
   // The process of a node, or nullptr when its disk was lost.
   Process* node(NodeId node) const;

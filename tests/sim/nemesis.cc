@@ -35,6 +35,10 @@ Nemesis::Nemesis(World& world, Cluster& cluster, CopiesChecker& copies, const Op
       [this] { harms_.kill(*random_.pick(cluster_.mounts())); });
   add(options.freeze && options.mounts > 0,
       [this] { harms_.freeze(*random_.pick(cluster_.mounts())); });
+  add(options.harm_one_mount, [this] {
+    Process& mount = *cluster_.mounts().front();
+    random_.chance(0.3) ? harms_.kill(mount) : harms_.freeze(mount);
+  });
   add(options.kill_clients && options.gateways > 0,
       [this] { harms_.kill(*random_.pick(cluster_.gateways())); });
   add(options.freeze && options.gateways > 0,

@@ -149,14 +149,15 @@ Options draw_lock_options(uint64_t seed) {
 Options draw_mount_options(uint64_t seed) {
   Options options = draw_options(seed ^ 0xf05eull << 32);
   Random random(seed ^ 0xf05e5ull);
+  if (seed % 5 == 0) options = {.heads = seed % 2 == 0 ? 3u : 1u, .harm_one_mount = true};
   options.seed = seed;
   options.clients = 1;
   options.operations = 5;
   options.lock_clients = 0;
   options.mounts = static_cast<uint32_t>(random.between(2, 3));
   options.lock_operations = static_cast<uint32_t>(random.between(20, 60));
-  if (!options.faulty()) return options;
-  options.mount_lease = milliseconds(random.between(2500, 5000));
+  if (!options.faulty() || options.harm_one_mount) return options;
+  if (random.chance(0.6)) options.mount_lease = milliseconds(random.between(2500, 5000));
   options.kill_clients = random.chance(0.5);
   options.freeze = random.chance(0.6);
   return options;
@@ -196,7 +197,7 @@ bool Options::administers() const {
 }
 
 bool Options::faulty() const {
-  return kill_storages || kill_monitors || kill_leader || kill_brokers || kill_clients || freeze ||
+  return kill_storages || kill_monitors || kill_leader || kill_brokers || kill_clients || freeze || harm_one_mount ||
          freeze_heads || transfer_lead || replace_heads || split_heads || partition ||
          break_connections || stop_orderly || fill_disks || break_disks || slow_disks ||
          wrong_clocks || harms_media() || stay_away || administers() ||
@@ -222,6 +223,7 @@ std::string Options::describe() const {
   add(kill_leader, "kill-leader");
   add(kill_brokers, "kill-brokers");
   add(kill_clients, "kill-clients");
+  add(harm_one_mount, "harm-one-mount");
   add(crash_machines, "crash-machines");
   add(freeze, "freeze");
   add(freeze_heads, "freeze-heads");

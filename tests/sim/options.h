@@ -66,6 +66,7 @@ struct Options {
   bool kill_leader = false;
   bool kill_brokers = false;
   bool kill_clients = false;
+  bool harm_one_mount = false;  // it freezes or dies, and its leases must not delay others for long
   bool crash_machines = false;  // kills are crashes of the machine, half of the time
   bool freeze = false;
   bool freeze_heads = false;  // with all that runs on their machine, often the leader

@@ -54,15 +54,17 @@ class Simulation {
     }
     for (Process* machine : cluster_.mounts()) {
       mounts_.push_back(std::make_unique<MountWorker>(*machine, options_, world_.random().fork(),
-                                                      promises_, findings_));
+                                                      promises_, leases_, findings_));
     }
     for (Process* gateway : cluster_.gateways()) {
       gateways_.push_back(std::make_unique<BucketWorker>(*gateway, options_, world_.random().fork(),
                                                          buckets_, findings_));
     }
+    if (!mounts_.empty()) copies_.applied = [this](const Batch& batch) { leases_.take(batch); };
     world_.after_event = [this](Process* process) {
       if (process == nullptr) return;
       copies_.after_event(*process);
+      leases_.after_event(*process);
       if (!cluster_.is_monitor(*process)) return;
       if (const Replica* const head = Cluster::replica(*process)) {
         raft_checker_.after_event(*process, *head);
@@ -70,6 +72,7 @@ class Simulation {
     };
     world_.network().on_send = [this](Process& from, const Envelope& envelope) {
       if (!cluster_.is_monitor(from)) return;
+      if (options_.harm_one_mount) leases_.sent(envelope, world_.now(), nemesis_.harms());
       if (const Replica* const head = Cluster::replica(from)) {
         raft_checker_.sent(from, *head, envelope);
       }
@@ -168,7 +171,7 @@ class Simulation {
       machine->out_of_service = true;
     }
     const std::string held = {keys::kMount, keys::kEndedMount, keys::kHeldFile, keys::kFileLocks,
-                              keys::kNameless};
+                              keys::kNameless, keys::kLease};
     for (int waited = 0; waited < 120; ++waited) {
       world_.run_for(seconds(1));
       Process* const leader = cluster_.leader();
@@ -298,6 +301,7 @@ class Simulation {
   Findings findings_;
   Counter counter_;
   MountPromises promises_;
+  LeaseChecker leases_{findings_};
   BucketPromises buckets_;
   World world_;
   Cluster cluster_;

@@ -48,7 +48,7 @@ Result<Ino> add_inode(VersionedRows& rows, const Place& place, uint32_t mode, In
   if (!directory) return directory.error();
   inherit(inode, rows.requester(), *directory, mode);
   inode.parent = place.parent;
-  inode.created_ms = rows.time_ms();
+  inode.created_ms = rows.stamp_ms();
   rows.put(keys::entry(place.parent, place.name), EntryRow{*ino, inode.type, 0, 0});
   DFS_CHECK(touch_directory(rows, place.parent, 1, 0));
   DFS_CHECK(count(rows, 1, 0));

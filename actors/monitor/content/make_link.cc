@@ -22,7 +22,7 @@ Result<MakeLinkReply> make_link(VersionedRows& rows, const MakeLink& request) {
   inode.acl.clear();
   inode.size = request.target.size();
   inode.content.bytes = request.target;
-  inode.touch(rows.time_ms());
+  inode.touch(rows.stamp_ms());
   inode.version = 1;
   const uint32_t left_out = give(rows, request.given, 0777, true, inode);
   rows.insert(keys::inode(*ino), std::move(inode));

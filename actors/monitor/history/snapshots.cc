@@ -1,6 +1,7 @@
 #include "actors/monitor/history/snapshots.h"
 
 #include "actors/monitor/history/operations.h"
+#include "actors/monitor/rows/lease_guard.h"
 #include "actors/monitor/tree/moments.h"
 #include "actors/monitor/tree/operations.h"
 #include "messages/reasons.h"
@@ -58,6 +59,7 @@ Result<CreateSnapshotReply> create_snapshot(VersionedRows& rows, const CreateSna
     return not_allowed(who, *inode, "may not make a snapshot of", "owner", request.path);
   }
   DFS_CHECK(check_name(rows, request.name));
+  LeaseGuard::note_whole_tree(rows, row.ino);
   DFS_CHECK(finish_all_versions(rows));
   row.name = request.name;
   row.path = request.path;

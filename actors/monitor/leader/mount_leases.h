@@ -1,8 +1,12 @@
 // The leases of mount sessions. The leader ends a session that is silent, and clears up after it.
 #pragma once
 
+#include <map>
+#include <set>
+
 #include "actors/leases.h"
 #include "actors/monitor/leader/leadership.h"
+#include "actors/monitor/leader/recalls.h"
 #include "actors/monitor/leader/sweep.h"
 #include "messages/doors/mounts.h"
 
@@ -10,24 +14,44 @@ namespace dfs {
 
 class MountLeases {
  public:
-  explicit MountLeases(const Leadership& head)
-      : head_(head), timer_(head.bus), sweep_(head, [this] { sweep(); }) {}
+  MountLeases(const Leadership& head, Recalls& recalls)
+      : head_(head), recalls_(recalls), timer_(head.bus), sweep_(head, [this] { sweep(); }) {}
 
   void begin() { tick(); }
   void stop();
+  void refuse_waiting(const Error& error);
 
   // Linearizable like any read: a leader that was deposed without its knowledge renews nothing.
-  Result<RenewMountReply> renew(Rows& rows, const RenewMount& request, const Requester& who);
+  // The answer may wait for a recall.
+  void renew(const Envelope& envelope, const RenewMount& request, const Requester& who);
+  void answer_renewal(MountId mount);  // if one waits
   void applied(const Command& command);
   // This leader has led for so long that each living mount has renewed its lease.
   bool all_have_told() const { return leases_.complete(); }
 
  private:
+  struct Renewal {
+    Envelope envelope;
+    RenewMount request;
+    Requester who;
+    Instant arrived;
+  };
+  struct WaitingRenewal {
+    explicit WaitingRenewal(Bus& bus) : timer(bus) {}
+    Renewal renewal;
+    JobTimer timer;
+  };
+  void take(Renewal renewal);
+  void answer(const Renewal& renewal);
+  Result<RenewMountReply> news_of(Rows& rows, const Renewal& renewal);
   void tick();
   void sweep();
 
   const Leadership& head_;
+  Recalls& recalls_;
   Leases<MountId> leases_;
+  std::set<MountId> expiring_;  // ExpireMount is on its way into the log
+  std::map<MountId, WaitingRenewal> waiting_;
   JobTimer timer_;
   Sweep sweep_;
 };

@@ -72,7 +72,10 @@ void UploadKeeper::plan_now(const Envelope& envelope, const PlanFile& request,
   const uint64_t block_bytes =
       request.block_bytes != 0 ? request.block_bytes : head_.settings.block_bytes;
   PlanFileReply reply;
-  auto pool = pool_of_plan(request, who, reply.path);
+  Rows plain(head_.table);
+  GuardedRows guarded(plain, recalls_.leases());
+  auto pool = pool_of_plan(guarded.rows, request, who, reply.path);
+  if (const Result<void> free = recalls_.judge(guarded); !free) pool = free.error();
   if (!pool) return head_.service.refuse(envelope, pool.error());
   auto groups = choose_groups(request, *pool, block_bytes);
   if (groups.code() == Code::no_space) return space_.refuse_full(envelope, groups.error(), who);
@@ -101,9 +104,8 @@ void UploadKeeper::plan_now(const Envelope& envelope, const PlanFile& request,
 }
 
 // What CommitFile would refuse anyway is refused before gigabytes are sent.
-Result<PoolView> UploadKeeper::pool_of_plan(const PlanFile& request, const Requester& who,
+Result<PoolView> UploadKeeper::pool_of_plan(Rows& rows, const PlanFile& request, const Requester& who,
                                             std::string& path) {
-  Rows rows(head_.table);
   if (request.object != 0) {
     DFS_CHECK(grants_.check_upload_of(who, request.object, request.grant));
     DFS_CHECK(grants_.check_not_content(rows, request.object));
@@ -111,7 +113,7 @@ Result<PoolView> UploadKeeper::pool_of_plan(const PlanFile& request, const Reque
   if (request.in == 0) {
     PlanFile first = request;
     if (request.parents) first.path = first_missing(rows, request.path);
-    DFS_CHECK(check_target(first, who));
+    DFS_CHECK(check_target(rows, first, who));
     DFS_VALUE(const std::string pool, pool_for(rows, first_missing(rows, request.path)));
     return head_.cluster.pool_or_default(pool);
   }
@@ -123,8 +125,7 @@ Result<PoolView> UploadKeeper::pool_of_plan(const PlanFile& request, const Reque
   return head_.cluster.pool_or_default(pool);
 }
 
-Result<void> UploadKeeper::check_target(const PlanFile& request, const Requester& who) {
-  Rows rows(head_.table);
+Result<void> UploadKeeper::check_target(Rows& rows, const PlanFile& request, const Requester& who) {
   DFS_CHECK(check_changes(who, request.path));
   auto place = find_place(rows, request.path, who);
   if (!place) return place.error();

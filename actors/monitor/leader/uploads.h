@@ -10,6 +10,7 @@
 #include "actors/leases.h"
 #include "actors/lock/lock_machine.h"
 #include "actors/monitor/leader/leadership.h"
+#include "actors/monitor/leader/recalls.h"
 #include "actors/monitor/leader/regrouping.h"
 #include "actors/monitor/leader/space.h"
 #include "actors/monitor/rows/commands.h"
@@ -22,13 +23,15 @@ namespace dfs {
 class UploadKeeper {
  public:
   UploadKeeper(const Leadership& head, Grants& grants, const PoolKeys& pool_keys,
-               const lock::LockMachine& locks, Regrouping& regrouping, SpaceKeeper& space)
+               const lock::LockMachine& locks, Regrouping& regrouping, SpaceKeeper& space,
+ Recalls& recalls)
       : head_(head),
         grants_(grants),
         pool_keys_(pool_keys),
         locks_(locks),
         regrouping_(regrouping),
         space_(space),
+        recalls_(recalls),
         timer_(head.bus) {}
 
   void begin() { tick_leases(); }
@@ -62,8 +65,8 @@ class UploadKeeper {
   // Plans (uploads.cc).
   bool must_wait(const PlanFile& request) const;
   void plan_now(const Envelope& envelope, const PlanFile& request, const Requester& who);
-  Result<PoolView> pool_of_plan(const PlanFile& request, const Requester& who, std::string& path);
-  Result<void> check_target(const PlanFile& request, const Requester& who);
+  Result<PoolView> pool_of_plan(Rows& rows, const PlanFile& request, const Requester& who, std::string& path);
+  Result<void> check_target(Rows& rows, const PlanFile& request, const Requester& who);
   Result<std::vector<GroupRoute>> choose_groups(const PlanFile& request, const PoolView& pool,
                                                 uint64_t block_bytes);
   GroupRoute route_for(GroupId group, const PlanFile& request, uint32_t copies) const;
@@ -81,6 +84,7 @@ class UploadKeeper {
   const lock::LockMachine& locks_;
   Regrouping& regrouping_;
   SpaceKeeper& space_;
+  Recalls& recalls_;
   ObjectRange ids_;       // to hand out next
   ObjectRange next_ids_;  // after those
   bool reserving_ = false;

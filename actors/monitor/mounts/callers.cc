@@ -2,6 +2,7 @@
 
 #include "actors/monitor/mounts/inode_paths.h"
 #include "actors/monitor/mounts/mount_sessions.h"
+#include "actors/monitor/rows/lease_guard.h"
 #include "messages/crypto/hashes.h"
 #include "messages/reasons.h"
 
@@ -45,7 +46,17 @@ Result<void> check_cached(Rows& rows, const Requester& who, const std::vector<Ca
 
 }  // namespace
 
+Result<void> admit_holder(Rows& rows, const Requester& who, const LeaseHolder& holder) {
+  LeaseGuard* const guard = LeaseGuard::of(rows);
+  if (guard == nullptr || holder.mount == 0) return {};
+  const Result<MountRow> session = session_of(rows, holder.mount, who);
+  if (session) guard->spare(holder);
+  const bool is_foreign = session.code() == Code::fenced || session.code() == Code::denied;
+  return session || is_foreign ? Result<void>() : session.error();
+}
+
 Result<Requester> admit(Rows& rows, Requester who, const Caller& caller) {
+  DFS_CHECK(admit_holder(rows, who, caller.holder));
   DFS_VALUE(who, acting(std::move(who), caller));
   DFS_CHECK(check_cached(rows, who, caller.cached));
   if (caller.checked && who.uid != kAdminUid) who.admin = false;

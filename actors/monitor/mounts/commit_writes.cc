@@ -19,8 +19,6 @@ namespace dfs {
 
 namespace {
 
-constexpr int64_t kWriterClockMs = 60'000;  // how far the time of a write may be from the log's
-
 // A chunk is fragmented above one of these, and its rewrite is urgent at four times as much.
 constexpr size_t kChunkSlices = 64;
 constexpr uint64_t kChunkBytesOnHeads = 256 * 1024;
@@ -219,7 +217,7 @@ class ContentEdit {
   }
 
   Result<bool> may_amend() {
-    if (old_.links == 0) return true;
+    if (old_.links == 0 || rows_.has_new_content(keys::inode(file_.ino))) return true;
     const bool own = request_.amends == old_.version;
     if (!old_.unfinished || !own) return false;
     DFS_VALUE(const TreeRow tree, rows_.require<TreeRow>(keys::tree()));
@@ -308,6 +306,27 @@ class ContentEdit {
   std::optional<SliceTree> tree_;
 };
 
+// They belong to the version that the commit has made or amended.
+Result<InodeInfo> change_attributes(VersionedRows& rows, const CommitWrites& request, Ino ino) {
+  const std::string key = keys::inode(ino);
+  const bool amended = !rows.ends_version(key);
+  DFS_VALUE(const InodeRow committed, rows.require<InodeRow>(key));
+  rows.begin_step(request.then_ms);
+  for (ChangeInode change : request.then) {
+    change.at = {ino};
+    change.as = {};
+    DFS_CHECK(change_inode(rows, change));
+  }
+  DFS_VALUE(InodeRow inode, rows.require<InodeRow>(key));
+  if (amended) {
+    inode.since = committed.since;
+    inode.since_ms = committed.since_ms;
+    rows.keep_version(key);
+    rows.amend(key, inode);
+  }
+  return full_info_of(rows, ino, inode);
+}
+
 }  // namespace
 
 CommitFile upload_in(const CommitWrites& request, const std::string& path) {
@@ -324,11 +343,17 @@ CommitFile upload_in(const CommitWrites& request, const std::string& path) {
 }
 
 Result<CommitWritesReply> commit_writes(VersionedRows& rows, const CommitWrites& request) {
-  if (request.mount != 0) DFS_CHECK(session_of(rows, request.mount, rows.requester()));
+  // A batch outlives its session, and has no writes that were made under a lock.
+  if (request.mount != 0 && !rows.has_steps()) {
+    DFS_CHECK(session_of(rows, request.mount, rows.requester()));
+  }
   DFS_CHECK(act_for(rows, request.as));
   DFS_VALUE(const Located file, locate_content(rows, request.file, rows.requester(), kMayWrite));
   DFS_VALUE(const uint64_t fence, pass_locks(rows, request.under, {{file.path}}, 0));
-  return ContentEdit(rows, request, file).run(fence);
+  DFS_VALUE(CommitWritesReply reply, ContentEdit(rows, request, file).run(fence));
+  if (request.then.empty() || rows.level() < kLeasesLevel) return reply;
+  DFS_VALUE(reply.info, change_attributes(rows, request, file.ino));
+  return reply;
 }
 
 }  // namespace dfs

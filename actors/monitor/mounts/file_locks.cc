@@ -4,6 +4,7 @@
 
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/inode_paths.h"
+#include "actors/monitor/mounts/lease_changes.h"
 #include "actors/monitor/mounts/mount_sessions.h"
 #include "actors/monitor/mounts/nameless.h"
 #include "actors/monitor/mounts/operations.h"
@@ -12,6 +13,8 @@
 namespace dfs {
 
 namespace {
+
+constexpr uint64_t kBrokenLeaseOwner = UINT64_MAX;
 
 struct FileLocksRow {
   static constexpr bool kVersioned = false;
@@ -27,6 +30,16 @@ Result<std::vector<FileLock>> locks_on(Rows& rows, Ino ino) {
 void store_locks(VersionedRows& rows, Ino ino, std::vector<FileLock> locks) {
   const std::string key = keys::with_u64(keys::kFileLocks, ino);
   locks.empty() ? rows.erase<FileLocksRow>(key) : rows.put(key, FileLocksRow{std::move(locks)});
+}
+
+// The caller has made sure that no other mount has a lock on the file.
+Result<void> replace_locks(VersionedRows& rows, MountId mount, Ino ino,
+                           std::vector<FileLock> locks) {
+  for (FileLock& lock : locks) lock.mount = mount;
+  DFS_VALUE(const bool kept, keeps_nameless(rows, mount, ino));
+  DFS_CHECK(set_held(rows, mount, ino, kept || !locks.empty()));
+  store_locks(rows, ino, std::move(locks));
+  return {};
 }
 
 }  // namespace
@@ -63,6 +76,10 @@ Result<FileLockReply> set_file_lock(VersionedRows& rows, const SetFileLock& requ
   reply.receipt = rows.receipt();
   if (reply.blocker.mode != FileLockMode::none) return reply;
   DFS_VALUE(std::vector<FileLock> locks, locks_on(rows, request.ino));
+  if (request.claims && locks.empty() && lock.mode != FileLockMode::none) {
+    DFS_VALUE(reply.lease, lease_locks(rows, lock.mount, request.ino));
+    if (reply.lease.kind != LeaseKind::none) return reply;
+  }
   request.marks&& rows.knows_open_files() ? mark_locks(locks, lock) : apply_lock(locks, lock);
   if (locks.size() > kFileLocksMax) {
     return Error{Code::too_large,
@@ -75,6 +92,25 @@ Result<FileLockReply> set_file_lock(VersionedRows& rows, const SetFileLock& requ
   DFS_CHECK(set_held(rows, lock.mount, request.ino, locked || kept));
   store_locks(rows, request.ino, std::move(locks));
   return reply;
+}
+
+Result<void> lock_whole_file(VersionedRows& rows, MountId mount, Ino ino) {
+  const FileLock all{.owner = kBrokenLeaseOwner, .mode = FileLockMode::exclusive};
+  std::vector<FileLock> both = {all, all};
+  both.back().flock = true;
+  return replace_locks(rows, mount, ino, std::move(both));
+}
+
+Result<void> take_returned_locks(VersionedRows& rows, MountId mount, const ReturnedLease& returned,
+                                 bool is_held) {
+  DFS_VALUE(const std::vector<FileLock> locks, locks_on(rows, returned.lease.ino));
+  const auto stands_in = [&](const FileLock& lock) {
+    return lock.mount == mount && lock.owner == kBrokenLeaseOwner &&
+           lock.mode == FileLockMode::exclusive && lock.from == 0 && lock.until == UINT64_MAX;
+  };
+  const bool was_broken = locks.size() == 2 && std::ranges::all_of(locks, stands_in);
+  if (!is_held && !was_broken) return {};
+  return replace_locks(rows, mount, returned.lease.ino, returned.locks);
 }
 
 Result<void> drop_file_locks(VersionedRows& rows, MountId mount, Ino ino) {

@@ -4,6 +4,7 @@
 #include "actors/monitor/content/operations.h"
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/inode_paths.h"
+#include "actors/monitor/mounts/lease_changes.h"
 #include "actors/monitor/mounts/nameless.h"
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/tree/given.h"
@@ -58,8 +59,10 @@ InodeRow empty_inode(const VersionedRows& rows, const MakeInode& request) {
   if (is_device(request.type)) inode.device = request.device;
   inode.mode_known = true;
   inode.version = 1;
-  inode.touch(rows.time_ms());
-  inode.created_ms = inode.since_ms = rows.time_ms();
+  inode.touch(rows.stamp_ms());
+  inode.created_ms = rows.stamp_ms();
+  if (rows.has_steps()) inode.changed_ms = rows.stamp_ms();
+  inode.since_ms = rows.time_ms();
   inode.since = rows.index();
   return inode;
 }
@@ -172,6 +175,9 @@ Result<InodesChanged> make_inode(VersionedRows& rows, const MakeInode& request) 
   if (!rows.knows_open_files()) return make_named(rows, request);
   DFS_VALUE(InodesChanged reply,
             request.nameless ? make_nameless(rows, request) : make_named(rows, request));
+  if (request.type == FileType::directory && request.lease != LeaseKind::none) {
+    DFS_VALUE(reply.leases, lease_new_directory(rows, request, reply.inodes.front().ino));
+  }
   if (request.type != FileType::file) return reply;
   DFS_VALUE(reply.permit, make_permit(rows, rows.requester(), request.mount,
                                       reply.inodes.front().ino, kMayRead | kMayWrite));
@@ -255,7 +261,7 @@ Result<InodesChanged> change_inode(VersionedRows& rows, const ChangeInode& reque
       return not_allowed(who, inode, "may not set the time of", now ? "write" : "owner",
                          found.path);
     }
-    inode.accessed_ns = now ? rows.time_ms() * 1'000'000 : request.accessed_ns;
+    inode.accessed_ns = now ? rows.stamp_ms() * 1'000'000 : request.accessed_ns;
   }
   const bool disarms = change.set_mode && may_write(who, found) && !owns(who, inode) &&
                        only_drops_set_id(change.mode, inode);

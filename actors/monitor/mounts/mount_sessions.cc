@@ -2,8 +2,10 @@
 
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/inode_paths.h"
+#include "actors/monitor/mounts/lease_changes.h"
 #include "actors/monitor/mounts/nameless.h"
 #include "actors/monitor/mounts/operations.h"
+#include "actors/monitor/mounts/streams.h"
 #include "actors/monitor/tree/names.h"
 #include "messages/reasons.h"
 
@@ -33,6 +35,7 @@ Result<void> count_mounts(VersionedRows& rows, int64_t more) {
 Result<void> end_session(VersionedRows& rows, MountId mount, const MountRow& row, const char* why) {
   rows.erase<MountRow>(mount_key(mount));
   if (row.held_files > 0) rows.put(keys::with_u64(keys::kEndedMount, mount), MarkRow());
+  if (rows.level() >= kLeasesLevel) DFS_CHECK(end_leases(rows, mount));
   rows.note("mount-ended", {{"mount", std::to_string(mount)}, {"host", row.host}, {"reason", why}});
   return count_mounts(rows, -1);
 }
@@ -101,6 +104,7 @@ Result<MountChanged> close_mount(VersionedRows& rows, const CloseMount& request)
   const Result<MountRow> session = session_of(rows, request.mount, rows.requester());
   if (!session && session.code() != Code::fenced) return session.error();
   if (session) DFS_CHECK(end_session(rows, request.mount, *session, "unmounted"));
+  if (rows.level() >= kLeasesLevel) DFS_CHECK(end_stream(rows, request.stream));
   return MountChanged{rows.receipt()};
 }
 
@@ -112,6 +116,7 @@ Result<Done> expire_mount(VersionedRows& rows, const ExpireMount& request) {
 
 Result<MountChanged> release_file(VersionedRows& rows, const ReleaseFile& request) {
   DFS_CHECK(session_of(rows, request.mount, rows.requester()));
+  DFS_CHECK(admit_holder(rows, rows.requester(), {request.mount, UINT64_MAX}));
   DFS_CHECK(release_held(rows, request.mount, request.ino));
   return MountChanged{rows.receipt()};
 }

@@ -19,7 +19,8 @@ struct MountRow {
   int64_t opened_ms = 0;
   uint64_t held_files = 0;
   Blob permit_key = {};  // a secret of the heads (callers.h)
-  DFS_FIELDS(user, below, host, path, directory, opened_ms, held_files, permit_key)
+  int64_t barred_until_ms = 0;  // it gets no lease before that, because one was broken
+  DFS_FIELDS(user, below, host, path, directory, opened_ms, held_files, permit_key, barred_until_ms)
 };
 inline std::string mount_key(MountId mount) {
   return keys::with_u64(keys::kMount, mount);
@@ -31,6 +32,12 @@ Result<MountRow> session_of(Rows& rows, MountId mount, const Requester& who);
 // Notes whether the end of the session must release something of this file.
 Result<void> set_held(VersionedRows& rows, MountId mount, Ino ino, bool held);
 
-Result<void> drop_file_locks(VersionedRows& rows, MountId mount, Ino ino);  // file_locks.cc
+// These are in file_locks.cc.
+Result<void> drop_file_locks(VersionedRows& rows, MountId mount, Ino ino);
+// The holder of a lease on the locks of the file is silent. It may hold any lock, so it gets all.
+Result<void> lock_whole_file(VersionedRows& rows, MountId mount, Ino ino);
+// The mount gets these locks, if it has such a lease, or had one that was broken.
+Result<void> take_returned_locks(VersionedRows& rows, MountId mount, const ReturnedLease& returned,
+                                 bool is_held);
 
 }  // namespace dfs

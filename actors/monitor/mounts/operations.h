@@ -6,6 +6,7 @@
 
 #include "actors/monitor/rows/cluster_view.h"
 #include "actors/monitor/rows/commands.h"
+#include "actors/monitor/rows/tree_leases.h"
 #include "actors/monitor/tree/tree.h"
 #include "actors/monitor/tree/versioned_rows.h"
 #include "messages/doors/mounts.h"
@@ -28,6 +29,10 @@ Result<MountChanged> close_mount(VersionedRows& rows, const CloseMount& request)
 Result<MountChanged> keep_file(VersionedRows& rows, const KeepFile& request);
 Result<MountChanged> release_file(VersionedRows& rows, const ReleaseFile& request);
 Result<FileLockReply> set_file_lock(VersionedRows& rows, const SetFileLock& request);
+Result<LeaseGranted> take_lease(VersionedRows& rows, const TakeLease& request);
+Result<MountChanged> return_leases(VersionedRows& rows, const ReturnLeases& request);
+Result<Done> break_leases(VersionedRows& rows, const BreakLeases& request);
+Result<ChangesCommitted> commit_changes(VersionedRows& rows, const CommitChanges& request);
 Result<Done> expire_mount(VersionedRows& rows, const ExpireMount& request);
 Result<Pruned> clear_mounts(VersionedRows& rows, const ClearMounts& request);
 
@@ -41,12 +46,17 @@ Result<RoomReply> get_room(Rows& rows, const GetRoom& request, const Requester& 
 Result<FileLockReply> test_file_lock(Rows& rows, const TestFileLock& request, const Requester& who);
 Result<RenewMountReply> news_for(Rows& rows, const RenewMount& request, const Requester& who);
 Result<MountList> list_mounts(Rows& rows, const ListMounts& request, const Requester& who);
+Result<LeaseList> list_leases(Rows& rows, const TreeLeases& leases, const ListLeases& request,
+                              const Requester& who);
 // Opens a secret that is wrapped with the key of a pool.
 using Unwrap =
     std::function<Result<std::string>(const std::string& purpose, const std::string& wrapped)>;
 // The objects of the answer have no grants yet.
 Result<SliceList> read_slices(Rows& rows, const ClusterView& cluster, const ReadSlices& request,
                               const Requester& who, const Unwrap& unwrap);
+Result<SmallFileList> read_small_files(Rows& rows, const ClusterView& cluster,
+                                       const ReadSmallFiles& request, const Requester& who,
+                                       const Unwrap& unwrap);
 // The same for a file that the caller has found and checked.
 Result<SliceList> slices_of(Rows& rows, const ClusterView& cluster, const Found& file,
                             const FileRange& range, const Unwrap& unwrap);

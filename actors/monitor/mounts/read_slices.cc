@@ -99,6 +99,26 @@ Result<SliceList> read_slices(Rows& rows, const ClusterView& cluster, const Read
   return list;
 }
 
+Result<SmallFileList> read_small_files(Rows& rows, const ClusterView& cluster,
+                                       const ReadSmallFiles& request, const Requester& who,
+                                       const Unwrap& unwrap) {
+  constexpr size_t kGrantBytes = 256;
+  SmallFileList reply;
+  size_t bytes = 0;
+  for (const Ino ino : request.inos) {
+    const ReadSlices one{{ino}, {}, {0, kSmallWriteBytesMax}, kMayRead, false, {}, request.mount};
+    Result<SliceList> file = read_slices(rows, cluster, one, who, unwrap);
+    if (file.code() == Code::corrupt || file.code() == Code::io_error) return file.error();
+    if (!file || file->info.size > kSmallWriteBytesMax) continue;
+    // A reader names the path only in its errors, and needs it only for objects on the nodes.
+    if (file->objects.empty()) file->path.clear();
+    bytes += encode(*file).size() + file->objects.size() * kGrantBytes;
+    if (bytes > kBytesAheadMax + kSmallWriteBytesMax) break;
+    reply.files.push_back(std::move(*file));
+  }
+  return reply;
+}
+
 Result<SliceList> slices_of(Rows& rows, const ClusterView& cluster, const Found& file,
                             const FileRange& range, const Unwrap& unwrap) {
   const InodeRow& inode = file.inode;

@@ -8,6 +8,7 @@ namespace dfs {
 namespace {
 
 constexpr Duration kMarkPeriod = std::chrono::milliseconds(500);
+constexpr Duration kAskPeriod = std::chrono::milliseconds(50);
 constexpr Duration kNodesAwaited = std::chrono::seconds(2);
 constexpr Duration kProposePause = std::chrono::milliseconds(400);
 
@@ -36,10 +37,13 @@ HeadsMark Archiving::mark() const {
 }
 
 // During a rebuild the nodes keep the marks of the lost heads, so that this head can go past them.
+// A first report may get lost, because the brokers do not know the new leader yet.
 void Archiving::publish_mark() {
-  timer_ = world_.bus.after(kMarkPeriod, [this] { publish_mark(); });
+  timer_ = world_.bus.after(awaits_nodes() ? kAskPeriod : kMarkPeriod, [this] { publish_mark(); });
   if (is_outdated() || world_.cluster.recovery() == Recovery::rebuild) return;
-  world_.bus.publish(kHeadsMarkTopic, envelope_of(mark()));
+  HeadsMark told = mark();
+  told.asks = awaits_nodes();
+  world_.bus.publish(kHeadsMarkTopic, envelope_of(told));
 }
 
 void Archiving::begin_work() {

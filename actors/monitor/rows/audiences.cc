@@ -6,7 +6,7 @@
 #include <set>
 #include <string_view>
 
-#include "actors/monitor/rows/rights.h"
+#include "messages/doors/rights.h"
 
 namespace dfs {
 

@@ -8,6 +8,7 @@
 #include "messages/agents.h"
 #include "messages/cluster.h"
 #include "messages/cluster/requester.h"
+#include "messages/doors/leases.h"
 #include "messages/ids.h"
 #include "messages/message.h"
 
@@ -286,6 +287,12 @@ struct IndexNames {
 struct ExpireMount {
   uint64_t mount = 0;
   DFS_MESSAGE(ExpireMount, mount)
+};
+// Ends leases that a mount has not returned in time.
+struct BreakLeases {
+  uint64_t mount = 0;
+  std::vector<Lease> leases = {};
+  DFS_MESSAGE(BreakLeases, mount, leases)
 };
 
 // Releases at most `limit` files that an ended session held. Answered by Pruned.

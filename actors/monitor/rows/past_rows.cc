@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "actors/monitor/rows/rights.h"
+#include "messages/doors/rights.h"
 
 namespace dfs {
 

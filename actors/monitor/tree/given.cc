@@ -50,7 +50,7 @@ Result<uint32_t> asked_mode(Rows& rows, Ino directory, uint32_t mode, uint32_t u
 }
 
 void set_modified(const VersionedRows& rows, int64_t modified_ns, InodeRow& inode) {
-  if (modified_ns == kTimeOfChange) return inode.touch(rows.time_ms());
+  if (modified_ns == kTimeOfChange) return inode.touch(rows.stamp_ms());
   inode.set_modified_ns(modified_ns);
 }
 

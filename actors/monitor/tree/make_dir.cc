@@ -14,8 +14,7 @@ Result<Ino> add_directory(VersionedRows& rows, Ino parent, const std::string& na
   inherit(inode, who, *above, mode);
   inode.links = 2;
   inode.parent = parent;
-  inode.created_ms = rows.time_ms();
-  inode.modified_ms = rows.time_ms();
+  inode.created_ms = inode.modified_ms = rows.stamp_ms();
   rows.insert(keys::inode(*ino), std::move(inode));
   rows.put(keys::entry(parent, name), EntryRow{*ino, FileType::directory, 0, 0});
   DFS_CHECK(touch_directory(rows, parent, 1, 1));

@@ -24,8 +24,17 @@ std::string other_name_key(Ino ino, const Place& place) {
   return key + place.name;
 }
 
+Place place_in(const std::string& key) {
+  constexpr size_t kPrefixBytes = 1 + sizeof(Ino);
+  return {read_u64(key, kPrefixBytes), key.substr(kPrefixBytes + sizeof(Ino)), {}};
+}
+
 // A scan also finds the names that this command has dropped, so look further until one is left.
 Result<Place> next_name(VersionedRows& rows, Ino ino) {
+  if (rows.has_steps()) {
+    const auto added = rows.first_added(keys::with_u64(keys::kOtherName, ino));
+    if (added) return place_in(*added);
+  }
   for (size_t limit = 1; limit <= 2 * kHardLinksMax; limit *= 2) {
     DFS_VALUE(const std::vector<Place> names, other_names(rows, ino, limit));
     for (const Place& place : names) {
@@ -43,12 +52,9 @@ bool is_first_name(const InodeRow& inode, const Place& place) {
 }
 
 Result<std::vector<Place>> other_names(Rows& rows, Ino ino, size_t limit) {
-  const std::string prefix = keys::with_u64(keys::kOtherName, ino);
-  DFS_VALUE(const auto found, rows.first_keys(prefix, limit));
+  DFS_VALUE(const auto found, rows.first_keys(keys::with_u64(keys::kOtherName, ino), limit));
   std::vector<Place> names;
-  for (const std::string& key : found) {
-    names.push_back({read_u64(key, prefix.size()), key.substr(prefix.size() + sizeof(Ino)), {}});
-  }
+  for (const std::string& key : found) names.push_back(place_in(key));
   return names;
 }
 

@@ -1,3 +1,4 @@
+#include "actors/monitor/rows/lease_guard.h"
 #include "actors/monitor/tree/operations.h"
 #include "actors/monitor/tree/quotas.h"
 
@@ -89,6 +90,7 @@ Result<QuotaList> quotas_for(Rows& rows, const ListQuotas& request, const Reques
 Result<SetQuotaReply> set_quota(VersionedRows& rows, const SetQuota& request) {
   const auto subject = subject_of(rows, request);
   if (!subject) return subject.error();
+  LeaseGuard::note_whole_tree(rows, subject->top);  // queued changes must not meet a lower limit
   auto existing = rows.get<QuotaRow>(subject->key);
   if (!existing) return existing.error();
   if (request.remove) return remove_quota(rows, *subject, existing->has_value());

@@ -7,7 +7,7 @@ Result<void> touch_directory(VersionedRows& rows, Ino ino, int64_t entries, int6
   if (!row) return row.error();
   row->entries += static_cast<uint64_t>(entries);
   row->links += static_cast<uint64_t>(links);
-  row->touch(rows.time_ms());
+  row->touch(rows.stamp_ms());
   rows.put(keys::inode(ino), std::move(*row));
   return {};
 }
@@ -30,6 +30,7 @@ Result<void> finish_all_versions(VersionedRows& rows) {
 }
 
 Result<Ino> next_ino(VersionedRows& rows) {
+  if (const Ino given = rows.take_new_ino(); given != 0) return given;
   auto row = rows.require<TreeRow>(keys::tree());
   if (!row) return row.error();
   const Ino ino = ++row->last_ino;

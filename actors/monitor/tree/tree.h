@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/monitor/rows/rights.h"
+#include "messages/doors/rights.h"
 #include "actors/monitor/tree/versioned_rows.h"
 
 namespace dfs {

@@ -5,6 +5,7 @@
 #include "actors/monitor/rows/audiences.h"
 #include "actors/monitor/tree/names.h"
 #include "actors/monitor/tree/quotas.h"
+#include "messages/doors/slices.h"
 
 namespace dfs {
 
@@ -29,8 +30,25 @@ void VersionedRows::note(std::string topic, std::map<std::string, std::string> f
   PendingRows::note(std::move(topic), std::move(fields));
 }
 
+void VersionedRows::begin_step(int64_t stamp_ms, Ino new_ino) {
+  const bool plausible = stamp_ms > 0 && stamp_ms > time_ms() - kWriterClockMs &&
+                         stamp_ms < time_ms() + kWriterClockMs;
+  stamp_ms_ = plausible ? stamp_ms : std::max<int64_t>(time_ms(), 1);
+  new_ino_ = new_ino;
+}
+
+Result<void> VersionedRows::end_step() {
+  if (std::ranges::count(involved_, requester_.uid) == 0) involve(requester_.uid);
+  return set_parents(std::exchange(placed_, {}));
+}
+
+bool VersionedRows::has_new_content(const std::string& key) const {
+  const auto end = ends_.find(key);
+  return has_steps() && (is_added(key) || (end != ends_.end() && end->second.holds));
+}
+
 Result<void> VersionedRows::settle() {
-  DFS_CHECK(set_parents());
+  if (!has_steps()) DFS_CHECK(set_parents(placed_entries()));
   DFS_CHECK(drop_retentions());
   DFS_CHECK(charge_quotas());
   involve(requester_.uid);
@@ -45,14 +63,18 @@ void VersionedRows::act_with_all_rights() {
   requester_ = with_all_rights(requester_);
 }
 
-// Inodes learn their directory and name here, whatever operation gave it. names.h looks after files
-// with several names.
-Result<void> VersionedRows::set_parents() {
-  std::vector<std::pair<Ino, std::string>> placed;
+VersionedRows::Placed VersionedRows::placed_entries() const {
+  Placed placed;
   visit_changes(keys::kEntry, [&](auto& key, auto&, auto& now) {
     const auto entry = now ? decode<EntryRow>(*now) : Result<EntryRow>(EntryRow());
     if (entry && entry->ino != 0) placed.emplace_back(entry->ino, key);
   });
+  return placed;
+}
+
+// Inodes learn their directory and name here, whatever operation gave it. names.h looks after files
+// with several names.
+Result<void> VersionedRows::set_parents(const Placed& placed) {
   if (placed.empty()) return {};
   DFS_VALUE(const auto tree, get<TreeRow>(keys::tree()));
   for (const auto& [ino, key] : placed) {
@@ -65,7 +87,7 @@ Result<void> VersionedRows::set_parents() {
       inode->parent = parent;
       put(keys::inode(ino), std::move(*inode));
     } else if (named) {
-      if (inode->since != index()) inode->changed_ms = time_ms();
+      if (inode->since != index() || has_steps()) inode->changed_ms = stamp_ms();
       amend(keys::inode(ino), *inode);
     }
   }
@@ -114,6 +136,7 @@ Result<void> VersionedRows::charge_quotas() {
 void VersionedRows::ending(const std::string& key, std::string before, Batch& batch) {
   const auto end = ends_.find(key);
   if (end == ends_.end()) return;
+  if (end->second.amended) before = std::move(*end->second.amended);
   const std::string history = keys::history(key, end->second.index);
   batch.put(history, encode_row(HistoryRow{end->second.time_ms, Blob{std::move(before)},
                                            end->second.holds}));

@@ -13,6 +13,8 @@
 
 namespace dfs {
 
+class TreeLeases;
+
 // Who asked for the command. The cluster itself may do anything; who cannot be read may do nothing.
 Requester requester_in(const Command& command);
 
@@ -25,19 +27,24 @@ struct QuotaCredit {
 class VersionedRows : public PendingRows {
  public:
   // `voters`: of the heads, as of this command. `lock`: who holds what; null: nobody anything.
-  // `level`: HeadsRow::level.
+  // `level`: HeadsRow::level. `leases`: as before this command; null: no mount gets one.
   VersionedRows(Table& table, const Command& command, uint32_t voters = 1,
-                const lock::LockMachine* lock = nullptr, uint32_t level = 0)
+                const lock::LockMachine* lock = nullptr, uint32_t level = 0,
+                const TreeLeases* leases = nullptr)
       : PendingRows(table, command, voters, kLogActor),
         requester_(requester_in(command)),
         lock_(lock),
-        level_(level) {}
+        level_(level),
+        leases_(leases) {}
 
   // Changes of this command. A versioned row's since and since_ms are set here.
   template <Fielded R>
   void put(const std::string& key, R row) {
     if constexpr (std::is_same_v<R, InodeRow>) {
       if (row.links == 0) return amend(key, stamped(std::move(row)));  // it has no history
+    }
+    if constexpr (std::is_same_v<R, EntryRow>) {
+      if (has_steps()) placed_.emplace_back(row.ino, key);
     }
     note_end<R>(key, command_.index, command_.time_ms);
     PendingRows::put(key, stamped(std::move(row)));
@@ -72,6 +79,19 @@ class VersionedRows : public PendingRows {
     ends_.at(key).quotas = orphan.quotas;
   }
 
+  // A command may make several changes of one file, each in a step. History then gets only the
+  // version from before the first step that ends one. `stamp_ms` is the time that inodes get.
+  void begin_step(int64_t stamp_ms, Ino new_ino = 0);
+  Result<void> end_step();
+  bool has_steps() const { return stamp_ms_ != 0; }
+  int64_t stamp_ms() const { return has_steps() ? stamp_ms_ : time_ms(); }
+  Ino take_new_ino() { return std::exchange(new_ino_, 0); }  // 0: the step names none
+  bool ends_version(const std::string& key) const { return ends_.contains(key); }
+  // The steps so far have amended the present version after all.
+  void keep_version(const std::string& key) { ends_.erase(key); }
+  // An earlier step gave the inode its content. History will not keep those objects alive.
+  bool has_new_content(const std::string& key) const;
+
   // Adds an event that tells of this command's change, and on whose behalf it was.
   void note(std::string topic, std::map<std::string, std::string> fields);
   // The events of this command are this user's own too (audiences.h).
@@ -88,6 +108,7 @@ class VersionedRows : public PendingRows {
     credit_ = {directory.parent, directory.uid, static_cast<int64_t>(bytes)};
   }
   const lock::LockMachine* lock_machine() const { return lock_; }
+  const TreeLeases* leases() const { return leases_; }
   uint32_t level() const { return level_; }
   bool knows_open_files() const { return level_ >= kOpenFilesLevel; }
 
@@ -104,8 +125,11 @@ class VersionedRows : public PendingRows {
     std::vector<Ino> quotas = {};  // of a pruned row: OrphanRow::quotas
     LogIndex removed = 0;          // likewise: OrphanRow::ended
     bool holds = false;
+    std::optional<std::string> amended = {};  // the version that ends, if a step had amended it
   };
-  Result<void> set_parents();
+  using Placed = std::vector<std::pair<Ino, std::string>>;  // inodes, and the keys of their entries
+  Placed placed_entries() const;
+  Result<void> set_parents(const Placed& placed);
   Result<void> drop_retentions();
   Result<void> charge_quotas();
   template <Fielded R>
@@ -115,14 +139,20 @@ class VersionedRows : public PendingRows {
       row.since_ms = command_.time_ms;
     }
     if constexpr (std::is_same_v<R, InodeRow>) {
-      row.changed_ms = 0;
+      row.changed_ms = stamp_ms_;
       row.unfinished = false;
     }
     return row;
   }
   template <Fielded R>
   void note_end(const std::string& key, LogIndex index, int64_t time_ms) {
-    if constexpr (R::kVersioned) ends_.insert_or_assign(key, End{index, time_ms, {}});
+    if constexpr (R::kVersioned) {
+      if (!has_steps()) {
+        ends_.insert_or_assign(key, End{index, time_ms});
+      } else if (!ends_.contains(key)) {
+        ends_.emplace(key, End{.index = index, .time_ms = time_ms, .amended = changed_value(key)});
+      }
+    }
   }
 
   Requester requester_;
@@ -130,7 +160,11 @@ class VersionedRows : public PendingRows {
   QuotaCredit credit_;
   const lock::LockMachine* const lock_;
   const uint32_t level_;
+  const TreeLeases* const leases_;
   std::map<std::string, End, std::less<>> ends_;  // of the former values of versioned rows
+  int64_t stamp_ms_ = 0;
+  Ino new_ino_ = 0;
+  Placed placed_;  // by this step
   int64_t forgotten_ms_ = 0;                      // up to there history was gone through
 };
 

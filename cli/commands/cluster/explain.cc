@@ -3,6 +3,7 @@
 #include <cstdlib>
 #include <iterator>
 
+#include "actors/client/list_leases.h"
 #include "cli/commands.h"
 #include "cli/local/failures.h"
 #include "cli/parsing/arguments.h"
@@ -46,9 +47,25 @@ int show(Context& context, const std::string& subject, const std::vector<Reason>
 int explain_path(Context& context, const ClusterMap& map, const std::string& text) {
   auto path = normal_path(text);
   if (!path) return context.fail(text, path.error());
+  const auto leases = context.session().run<std::vector<LeaseView>>(
+      [&](Client& client) { return list_leases(client, *path); });
+  if (!leases) return context.fail(*path, leases.error());
+  for (const LeaseView& lease : *leases) {
+    const Reason reason = explain_lease(lease);
+    JsonLine line;
+    line.add("subject", *path).add("what", reason.what).raw("lease", to_json(lease));
+    context.print(context.json() ? line.add("text", reason.text).str() : reason.text);
+  }
+  // A stale read leaves the leases as they are.
   auto opened = context.session().run<OpenFileReply>([&](Client& client) {
-    return client.open(OpenFile{*path, false, {}, true});
+    return client.open(OpenFile{*path, !leases->empty(), {}, true});
   });
+  if (opened.code() == Code::is_directory) {
+    if (leases->empty() && !context.json()) {
+      context.print("no mount has a lease at, above or below " + Context::shown(*path));
+    }
+    return context.status();
+  }
   if (!opened) return context.fail(*path, opened.error());
   const Layout& layout = opened->layout;
   if (opened->info.encrypted && !context.json()) {

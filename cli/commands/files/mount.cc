@@ -1,4 +1,4 @@
-// mount, mount list, umount. The program mount.zdfs does the work, so dfsctl needs no libfuse.
+// mount, mount list, mount resume, umount. The program mount.zdfs does the work, so dfsctl needs no libfuse.
 #include <poll.h>
 #include <sys/syscall.h>
 #include <sys/xattr.h>
@@ -7,10 +7,12 @@
 #include <filesystem>
 
 #include "actors/client/ask.h"
+#include "actors/client/list_leases.h"
 #include "actors/mount/mount_status.h"
 #include "cli/commands.h"
 #include "cli/local/mount_table.h"
 #include "cli/terminal/programs.h"
+#include "cli/views/explain.h"
 #include "messages/doors/mounts.h"
 
 namespace dfs::cli {
@@ -128,7 +130,28 @@ int unmount_directory(Context& context, const MountChoice& choice) {
   if (!ended)
     context.warn(
         "the process of the mount goes on: it has writes left, or is mounted elsewhere too");
+  if (status && status->write_back && (!ended || !status->failure.empty())) {
+    return context.fail("", {Code::io_error, mounted->directory + " is unmounted, but its last changes may be lost; read the log of the mount"});
+  }
   return tell_of_mount(context, "unmounted", *mounted);
+}
+
+int resume_mount(Context& context, const MountChoice& choice) {
+  const auto mounted = mount_at(choice.directory);
+  if (!mounted) return context.fail(choice.directory, no_mount());
+  if (::setxattr(mounted->directory.c_str(), mount::kResumeXattr, "", 0, 0) == 0) {
+    return tell_of_mount(context, "resumed", *mounted);
+  }
+  const bool is_foreign = errno == EPERM || errno == EACCES;
+  return context.fail(
+      choice.directory,
+      is_foreign ? Error{Code::denied, "only root and the user who mounted it resume a mount"}
+                 : Error{Code::local_io, "this mount is dead, read-only or of an earlier version"});
+}
+
+std::string lease_line(const std::string& holder, const std::string& kind, const std::string& path,
+                       Ino ino) {
+  return printable(holder) + ": " + describe_lease(kind, path, ino) + "\n";
 }
 
 int list_cluster_mounts(Context& context) {
@@ -137,19 +160,30 @@ int list_cluster_mounts(Context& context) {
   context.options.security = *security;
   TextTable table(
       {{"MOUNT", TextTable::Align::right}, {"HOST"}, {"USER"}, {"SINCE"}, {"PATH"}, {"DIRECTORY"}});
+  const auto leases = context.session().run<std::vector<LeaseView>>(
+      [&](Client& client) { return list_leases(client, "/"); });
+  if (!leases) return context.fail("", leases.error());
+  std::string held;
   for (ListMounts request;;) {
     const auto page = context.session().run<MountList>(
         [&](Client& client) { return ask_monitor(client, request); });
     if (!page) return context.fail("", page.error());
     for (const MountView& one : page->mounts) {
-      if (context.json()) context.print(to_json(one));
+      std::string own;
+      for (const LeaseView& lease : *leases) {
+        if (lease.mount != one.mount) continue;
+        held += lease_line("mount " + std::to_string(one.mount), lease.kind, lease.path, lease.ino);
+        own += (own.empty() ? "" : ",") + to_json(lease);
+      }
+      std::string json = to_json(one);
+      if (context.json()) context.print(json.insert(json.size() - 1, ",\"leases\":[" + own + "]"));
       table.add({std::to_string(one.mount), printable(one.host), one.user.empty() ? "-" : one.user,
                  human_time(one.opened_ms), printable(one.path), printable(one.directory)});
       request.after = one.mount;
     }
     if (!page->more) break;
   }
-  if (!context.json()) context.write(table.str());
+  if (!context.json()) context.write(table.str() + held);
   return context.status();
 }
 
@@ -164,6 +198,7 @@ int list_mounts_here(Context& context, const MountChoice& choice) {
     const auto told = status_of_mount(mounted);
     const mount::MountStatus status = told ? *told : mount::MountStatus{.connected = false};
     const std::string state = !told              ? told.error().text
+                              : !status.failure.empty() ? "failed"
                               : status.connected ? "connected"
                                                  : "waiting";
     JsonLine line;
@@ -171,6 +206,17 @@ int list_mounts_here(Context& context, const MountChoice& choice) {
     if (context.json()) context.print(line.raw("status", to_json(status)).str());
     table.add({printable(mounted.directory), printable(mounted.path), state,
                std::to_string(status.open_files), human_bytes(status.uncommitted_bytes)});
+    if (!status.failure.empty()) {
+      waits += printable(mounted.directory) + ": " + printable(status.failure) +
+               "; read the log of the mount, then run dfsctl mount resume\n";
+    }
+    if (status.queued_changes > 0) {
+      waits += printable(mounted.directory) + ": " + std::to_string(status.queued_changes) +
+               " changes are not durable yet\n";
+    }
+    for (const mount::HeldView& lease : status.leases) {
+      waits += lease_line(mounted.directory, lease.kind, lease.path, lease.ino);
+    }
     for (const mount::WaitView& wait : status.waits) {
       waits += printable(mounted.directory) + ": process " + std::to_string(wait.pid) +
                " waits in " + wait.call + " of inode " + std::to_string(wait.ino) + " for " +
@@ -198,6 +244,12 @@ void declare_mount_commands(Command dfsctl) {
   const Option one = list.option("DIR", listed.directory, "only the mount that is there");
   list.flag("--all", listed.all, "the mounts of all machines, as the heads know them")
       .excludes(one);
+  Command resume = mount
+                       .add("resume", "let a write-back mount take changes again after a loss",
+                            {"dfsctl mount resume ~/build"})
+                       .local();
+  MountChoice& resumed = resume.runs(resume_mount);
+  resume.option("DIR", resumed.directory, "where it is mounted").required();
   Command umount = dfsctl.add("umount", "end a mount", {"dfsctl umount ~/photos"}).local();
   MountChoice& ended = umount.runs(unmount_directory);
   umount.option("DIR", ended.directory, "where it is mounted").required();

@@ -46,7 +46,16 @@ Task<void> MountWorker::run(Client& client) {
   settings.patience = 2 * options_.request_deadline;
   settings.memory_bytes = random_.chance(0.5) ? 1 << 20 : 16 << 20;
   settings.commit_after = std::chrono::milliseconds(random_.between(10, 1000));
+  settings.write_back = random_.chance(0.4);
+  settings.leases = settings.write_back || random_.chance(0.9);
+  if (random_.chance(0.3)) settings.attributes_last = {};
+  if (settings.write_back && random_.chance(0.3)) settings.memory_bytes = 64 << 10;
   Mounted mounted(client, settings);
+  checker_.watch(process_, &mounted.system.common().heads);
+  const struct Watched {
+    MountWorker& worker;
+    ~Watched() { worker.checker_.watch(worker.process_, nullptr); }
+  } watched{*this};
   for (Result<void> started = mount::posix_error(EIO); !started;) {
     DFS_AWAIT(sleep(client.bus(), std::chrono::milliseconds(100)));
     (void)DFS_AWAIT(client.make_dir(kMountedDirectory, true));
@@ -66,11 +75,44 @@ Task<void> MountWorker::run(Client& client) {
 }
 
 MountWorker::Done MountWorker::one_program(Mounted& mounted) {
+  mount::MountCommon& common = mounted.system.common();
+  if (!common.heads.queue.state()) mounted.tree = nullptr;
+  common.heads.queue.resume();
+  if (random_.chance(0.3)) return random_.chance(0.7) ? work_in_tree(mounted) : visit_tree(mounted);
+  // The other programs rely on a close, which is not durable with write-back.
+  if (common.settings.write_back) {
+    return random_.chance(0.7) ? work_in_tree(mounted) : count_under_lock(mounted);
+  }
   const uint64_t kind = random_.below(10);
   if (kind < 3) return work_alone(mounted);
   if (kind < 6) return use_slot(mounted);
   if (kind < 8) return count_under_lock(mounted);
   return kind == 8 ? append_line(mounted) : use_flag(mounted);
+}
+
+MountWorker::Done MountWorker::work_in_tree(Mounted& mounted) {
+  Bus& bus = mounted.system.common().bus;
+  PromisedTree* tree = std::exchange(mounted.tree, nullptr);
+  if (tree == nullptr || tree->states.size() > 300) {
+    tree = &promises_.trees.emplace_back(PromisedTree{"tree." + unique_word(), bus.address()});
+  }
+  TreeProgram program(mounted.system, mounted.kernel, random_, *tree, findings_);
+  if (!tree->exists) DFS_AWAIT_OK(program.make_top());
+  for (uint64_t steps = random_.between(1, 20); steps > 0; --steps) {
+    DFS_AWAIT_OK(program.step());
+    if (random_.chance(0.2)) DFS_AWAIT(sleep(bus, random_.between(Duration(0), options_.pause_max)));
+  }
+  mounted.tree = tree;
+  co_return Result<void>();
+}
+
+MountWorker::Done MountWorker::visit_tree(Mounted& mounted) {
+  std::deque<PromisedTree>& trees = promises_.trees;
+  if (trees.empty()) co_return Result<void>();
+  PromisedTree& tree = trees[trees.size() - 1 - random_.below(std::min<size_t>(trees.size(), 4))];
+  if (!tree.exists) co_return Result<void>();
+  const std::string guest = random_.chance(0.3) ? unique_word() : "";
+  co_return DFS_AWAIT(visit(mounted.system.common().client, tree, checker_, guest, findings_));
 }
 
 // After a failure the file is left as it is, and only its confirmed bytes are checked.

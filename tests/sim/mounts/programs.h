@@ -1,8 +1,8 @@
-// A machine with a mount, and programs that use it: alone on their files, and together on four.
+// A machine with a mount, and programs that use it: alone on their files and trees, and together on
+// four files.
 #pragma once
 
-#include "tests/sim/mounts/page_cache.h"
-#include "tests/sim/mounts/promises.h"
+#include "tests/sim/mounts/tree_program.h"
 #include "tests/sim/options.h"
 
 namespace dfs::sim {
@@ -10,11 +10,12 @@ namespace dfs::sim {
 class MountWorker {
  public:
   MountWorker(Process& process, const Options& options, Random random, MountPromises& promises,
-              Findings& findings)
+              LeaseChecker& checker, Findings& findings)
       : process_(process),
         options_(options),
         random_(random),
         promises_(promises),
+        checker_(checker),
         findings_(findings) {}
 
   void assign(uint32_t operations) { left_ = operations; }
@@ -33,10 +34,13 @@ class MountWorker {
     mount::HandlePointer counter;  // these stay open, so their caches can go out of date
     mount::HandlePointer slots;
     PromisedFile* own = nullptr;
+    PromisedTree* tree = nullptr;
   };
 
   Task<void> run(Client& client);
   Done one_program(Mounted& mounted);
+  Done work_in_tree(Mounted& mounted);
+  Done visit_tree(Mounted& mounted);
   Done work_alone(Mounted& mounted);
   Done change(Mounted& mounted, mount::FileHandle& handle, PromisedFile& file, std::string& now);
   Done use_slot(Mounted& mounted);
@@ -49,6 +53,7 @@ class MountWorker {
   const Options& options_;
   Random random_;
   MountPromises& promises_;
+  LeaseChecker& checker_;
   Findings& findings_;
   uint32_t left_ = 0;
   uint64_t incarnation_ = 0;

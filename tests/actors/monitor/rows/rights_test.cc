@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <random>
 
-#include "actors/monitor/rows/rights.h"
+#include "messages/doors/rights.h"
 
 namespace dfs {
 namespace {

@@ -1,4 +1,4 @@
-#include "actors/mount/errors.h"
+#include "actors/mount/heads/errors.h"
 #include "messages/reasons.h"
 
 #include <cstdlib>

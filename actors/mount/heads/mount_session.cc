@@ -1,4 +1,4 @@
-#include "actors/mount/mount_session.h"
+#include "actors/mount/heads/mount_session.h"
 
 #include "actors/client/ask.h"
 

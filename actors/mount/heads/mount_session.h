@@ -17,6 +17,10 @@ struct MountSettings {
   uint64_t memory_bytes = 256 << 20;                   // for writes behind and reads ahead
   Duration attributes_last = std::chrono::seconds(1);  // names too; here and in the kernel together
   Duration commit_after = std::chrono::seconds(5);     // the age of writes that no program syncs
+  bool leases = true;
+  bool write_back = false;
+
+  bool is_exact() const { return attributes_last == Duration::zero(); }
 };
 
 class MountSession {
@@ -32,6 +36,10 @@ class MountSession {
   MountId id() const { return opened_.mount; }
   bool lives(MountId mount) const { return mount == id() && !reopening_; }  // as far as is known
   const OpenMountReply& opened() const { return opened_; }
+  const MountSettings& settings() const { return settings_; }
+  LogIndex known_index() const { return known_index_; }  // no answer has told of a later entry
+  uint64_t requests() const { return requests_; }        // without renewals
+  uint64_t fresh_request() { return client_.calls().fresh_request(); }
 
   // The same `number` marks a repetition of a request.
   template <Request R>
@@ -39,15 +47,21 @@ class MountSession {
     CallOptions options;
     options.deadline = deadline != Duration::zero() ? deadline : settings_.patience;
     options.request = number;
+    if constexpr (std::is_same_v<R, RenewMount>) {
+      options.held = std::chrono::milliseconds(request.wait_ms);
+    } else {
+      ++requests_;
+    }
     Result<Answer<R>> answer =
         DFS_AWAIT(client_.calls().ask("monitor", std::move(request), options));
+    if (answer) known_index_ = std::max(known_index_, index_in(answer->message));
     if (answer) co_return std::move(answer->message);
     co_return DFS_AWAIT(retryable_if_in_doubt(std::move(answer).error()));
   }
   // For work in the background, which no program has to wait for.
   template <Request R>
   Task<Result<typename R::Reply>> ask_until_answered(R request) {
-    const uint64_t number = client_.calls().fresh_request();
+    const uint64_t number = fresh_request();
     while (true) {
       Result<typename R::Reply> reply = DFS_AWAIT(ask(request, {}, number));
       if (!is_retryable(reply.code())) co_return reply;
@@ -55,12 +69,21 @@ class MountSession {
   }
 
  private:
+  template <class Reply>
+  static LogIndex index_in(const Reply& reply) {
+    if constexpr (requires { reply.receipt; }) return reply.receipt.index;
+    if constexpr (requires { reply.freshness; }) return reply.freshness.applied;
+    if constexpr (requires { reply.index; }) return reply.index;
+    return 0;
+  }
   Task<void> reopen();
   Task<Error> retryable_if_in_doubt(Error error);
 
   Client& client_;
   const MountSettings& settings_;
   OpenMountReply opened_;
+  LogIndex known_index_ = 0;
+  uint64_t requests_ = 0;
   bool reopening_ = false;
   Result<void> reopened_;
   Signal changed_;

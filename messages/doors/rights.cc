@@ -1,4 +1,4 @@
-#include "actors/monitor/rows/rights.h"
+#include "messages/doors/rights.h"
 #include "messages/reasons.h"
 
 #include <algorithm>
@@ -32,7 +32,7 @@ bool includes_all(uint32_t have, uint32_t want) {
   return (have & want) == want;
 }
 
-bool may_as_group(const Requester& who, const InodeRow& inode, uint32_t rights, bool& matched) {
+bool may_as_group(const Requester& who, const InodeRights& inode, uint32_t rights, bool& matched) {
   bool granted = false;
   for (const AclEntry& entry : inode.acl) {
     const bool applies = (entry.tag == AclTag::owning_group && is_in_group(who, inode.gid)) ||
@@ -98,7 +98,7 @@ bool is_in_group(const Requester& who, uint32_t gid) {
   return who.gid == gid || std::find(who.groups.begin(), who.groups.end(), gid) != who.groups.end();
 }
 
-bool may(const Requester& who, const InodeRow& inode, uint32_t rights) {
+bool may(const Requester& who, const InodeRights& inode, uint32_t rights) {
   if (who.admin) return true;
   if (who.uid == inode.uid) return includes_all(bits_of(inode.mode, AclTag::owner), rights);
   if (inode.acl.empty()) {
@@ -117,12 +117,12 @@ bool may(const Requester& who, const InodeRow& inode, uint32_t rights) {
   return includes_all(bits_of(inode.mode, AclTag::others), rights);
 }
 
-bool may_take_out(const Requester& who, const InodeRow& directory, const InodeRow& inode) {
+bool may_take_out(const Requester& who, const InodeRights& directory, const InodeRights& inode) {
   if ((directory.mode & kSticky) == 0) return true;
   return owns(who, inode) || owns(who, directory);
 }
 
-bool may_give_to_group(const Requester& who, const InodeRow& inode, uint32_t gid) {
+bool may_give_to_group(const Requester& who, const InodeRights& inode, uint32_t gid) {
   return who.admin || (who.uid == inode.uid && (gid == inode.gid || is_in_group(who, gid)));
 }
 
@@ -137,7 +137,7 @@ bool is_strictly_within(const std::string& path, const std::string& below) {
   return path.size() > below.size() && path[below.size()] == '/' && path.starts_with(below);
 }
 
-void inherit(InodeRow& inode, const Requester& who, const InodeRow& directory, uint32_t mode) {
+void inherit(ChangedRights inode, const Requester& who, const InodeRights& directory, uint32_t mode) {
   mode &= kModeBits;
   inode.uid = who.uid;
   inode.gid = who.gid;
@@ -158,7 +158,7 @@ void inherit(InodeRow& inode, const Requester& who, const InodeRow& directory, u
   if (inode.type == FileType::directory) inode.default_acl = directory.default_acl;
 }
 
-void change_mode(InodeRow& inode, const Requester& who, uint32_t mode) {
+void change_mode(ChangedRights inode, const Requester& who, uint32_t mode) {
   mode &= kModeBits;
   // Nobody lends out the rights of a group that they are not in.
   if (!who.admin && !is_in_group(who, inode.gid)) mode &= ~kSetGid;
@@ -166,12 +166,12 @@ void change_mode(InodeRow& inode, const Requester& who, uint32_t mode) {
   if (!inode.acl.empty()) impose(inode.acl, mode, false);
 }
 
-void drop_set_id(InodeRow& inode, const Requester& who) {
+void drop_set_id(ChangedRights inode, const Requester& who) {
   if (who.admin || inode.type == FileType::directory) return;
   inode.mode &= ~(kSetUid | kSetGid);
 }
 
-void change_acl(InodeRow& inode, const Requester& who, std::vector<AclEntry> acl) {
+void change_acl(ChangedRights inode, const Requester& who, std::vector<AclEntry> acl) {
   if (acl.empty()) {
     // The group keeps what it had, which was at most what the mask allowed.
     if (const AclEntry* const group = find_entry(inode.acl, AclTag::owning_group)) {

@@ -1,0 +1,195 @@
+// The changes of a mount: into the queue, or to the heads after it.
+#include <algorithm>
+
+#include "actors/mount/heads/heads.h"
+#include "actors/mount/heads/own_changes.h"
+
+namespace dfs::mount {
+
+namespace {
+
+constexpr size_t kQueueLoadsMax = 256;
+
+// Until the heads have answered, a change may or may not apply.
+class Doubt {
+ public:
+  explicit Doubt(HeldLeases& leases) : leases_(&leases) {}
+  ~Doubt() {
+    if (leases_ != nullptr) leases_->doubt();
+  }
+  Doubt(const Doubt&) = delete;
+  Doubt& operator=(const Doubt&) = delete;
+  void end() { leases_ = nullptr; }
+
+ private:
+  HeldLeases* leases_;
+};
+
+// The leases whose way a change would alter. The heads would recall them, which takes longer.
+template <Request R>
+std::vector<Ino> leases_in_the_way(const HeldLeases& leases, const R& request) {
+  const auto alters = [&](const CachedName& step) {
+    const auto names = [&](const At& at) {
+      return at.in == step.directory && std::string_view(at.path).substr(1) == step.name;
+    };
+    if constexpr (std::is_same_v<R, RemoveName>) return names(request.at);
+    if constexpr (std::is_same_v<R, MoveName>) return names(request.from) || names(request.to);
+    if constexpr (std::is_same_v<R, ChangeInode>) {
+      const GivenAttributes& given = request.given;
+      return request.at.in == step.directory &&
+             (given.set_mode || given.set_owner || given.set_group || given.set_acl);
+    }
+    (void)names;
+    return false;
+  };
+  std::vector<Ino> found;
+  for (const auto& [ino, held] : leases.all()) {
+    if (std::ranges::any_of(held.way, alters)) found.push_back(ino);
+  }
+  return found;
+}
+
+SliceList slices_with(std::string content) {
+  SliceList list{.info = {}, .until = UINT64_MAX};
+  const FileRange all{0, content.size()};
+  if (all.length > 0) list.slices.push_back({all, 0, 0, Blob{std::move(content)}});
+  return list;
+}
+
+}  // namespace
+
+template <Request R>
+void Heads::enqueue(const R& request, Foreseen<typename R::Reply>& foreseen, HeldLease& lease) {
+  lease.written = memory.bus.now();
+  RoomReply& room = lease.rooms.at(foreseen.owner).left;
+  room.bytes_free -= foreseen.bytes;
+  room.files_free -= foreseen.files;
+  PendingChange& pending = foreseen.pending;
+  const Ino ino = pending.touched.front();
+  const CachedInode* const before = tree.find(ino);
+  InodeLists lists = before && before->extras ? before->extras->lists.value_or(InodeLists()) : InodeLists();
+  OwnChange(memory).apply(request, foreseen.reply);
+  CachedInode* const inode = tree.find(ino);
+  if (inode != nullptr && (foreseen.attributes || foreseen.content)) {
+    tree.change_extras(*inode, [&](InodeExtras& extras) {
+      if (foreseen.content) {
+        extras.content = std::make_unique<SliceList>(slices_with(std::move(*foreseen.content)));
+      } else {
+        extras.lists = {foreseen.attributes->acl, foreseen.attributes->default_acl, lists.xattrs};
+      }
+    });
+  }
+  if constexpr (std::is_same_v<R, ChangeInode>) {
+    if (queue.join(request, pending.change.time_ms, pending.event_bytes)) return;
+  }
+  queue.push(std::move(pending));
+  if (foreseen.precedes_all) queue.precede_all();
+}
+
+// Each wait may change everything, so the check begins again after it.
+template <Request R>
+Task<std::optional<typename R::Reply>> Heads::try_to_queue(const R& request) {
+  std::optional<Lack> last;
+  for (size_t loads = 0; loads < kQueueLoadsMax && queue.state();) {
+    if (queue.empty() && !last) tree.trim();
+    Inquiry inquiry(memory, request.as, LeaseKind::write);
+    if (!queue.is_open() && leases.best_kind() == LeaseKind::write) inquiry.lack({Lack::Kind::stream});
+    R queued = request;
+    auto foreseen = queue.is_open() ? Foresight(inquiry, is_open).of(queued) : std::nullopt;
+    if (!foreseen) {
+      const std::optional<Lack> lack = inquiry.lacks();
+      if (!lack || (lack == last && lack->kind != Lack::Kind::page)) break;
+      last = lack;
+      ++loads;
+      const bool helps = DFS_AWAIT(loader_.load(*lack, request.as));
+      if (!helps) break;
+    } else if (!queue.has_room()) {
+      DFS_AWAIT(queue.make_room());
+    } else if (tree.is_full() && !queue.empty()) {
+      DFS_AWAIT(queue.reach(queue.last()));
+    } else if (!turns_.may_queue()) {
+      DFS_AWAIT(turns_.wait_to_queue());
+    } else {
+      enqueue(queued, *foreseen, inquiry.lease());
+      co_return std::move(foreseen->reply);
+    }
+  }
+  co_return std::nullopt;
+}
+
+template <Request R>
+Task<Result<typename R::Reply>> Heads::send(R request, Duration deadline, uint64_t number) {
+  DFS_AWAIT(leases.give_back(leases_in_the_way(leases, request)));
+  DFS_AWAIT(turns_.wait_to_ask());
+  const Turns::Turn turn = turns_.asking();
+  DFS_AWAIT_OK(barrier());
+  request.as.holder = leases.holder();
+  if constexpr (std::is_same_v<R, CommitWrites>) add_permit(request.file.in, request.as);
+  if constexpr (std::is_same_v<R, MakeInode>) {
+    if (request.type == FileType::directory) request.lease = wishes_.kind_for_child(request.at.in);
+  }
+  const TreeCache::Marks marks(tree, subjects_of(request));
+  OwnChange own(memory);
+  Doubt doubt(leases);
+  Result<typename R::Reply> reply = DFS_AWAIT(memory.session.ask(request, deadline, number));
+  if (!is_retryable(reply.code()) || reply.code() == Code::stale_map) doubt.end();
+  if (reply) own.apply(request, *reply);
+  co_return reply;
+}
+
+template <Request R>
+Task<Result<typename R::Reply>> Heads::change(R request, Duration deadline, uint64_t number,
+                                              bool may_queue) {
+  if constexpr (!std::is_same_v<R, ChangeXattr>) {
+    if (may_queue && memory.session.settings().write_back && !leases.all().empty()) {
+      std::optional<typename R::Reply> reply = DFS_AWAIT(try_to_queue(request));
+      if (reply) co_return std::move(*reply);
+    }
+  }
+  const NameIn subject = subjects_of(request).front();
+  wishes_.note(subject.directory, !subject.name.empty(), request.as);
+  co_return DFS_AWAIT(send(std::move(request), deadline, number));
+}
+
+Task<Result<InodesChanged>> Heads::ask(MakeInode request) {
+  return change(std::move(request));
+}
+Task<Result<InodesChanged>> Heads::ask(AddName request) {
+  return change(std::move(request));
+}
+Task<Result<InodesChanged>> Heads::ask(RemoveName request) {
+  return change(std::move(request));
+}
+Task<Result<InodesChanged>> Heads::ask(MoveName request) {
+  return change(std::move(request));
+}
+Task<Result<InodesChanged>> Heads::ask(ChangeInode request) {
+  return change(std::move(request));
+}
+Task<Result<InodesChanged>> Heads::ask(ChangeXattr request) {
+  return change(std::move(request));
+}
+
+Task<Result<CommitWritesReply>> Heads::commit(CommitWrites request, Duration deadline,
+                                              uint64_t number, bool may_queue) {
+  return change(std::move(request), deadline, number, may_queue);
+}
+
+Task<Result<void>> Heads::barrier() {
+  DFS_AWAIT(queue.reach(queue.last()));
+  co_return queue.state();
+}
+
+std::optional<InodeInfo> Heads::foresee(ChangeInode& change, const InodeInfo& file) {
+  if (Inquiry(memory, change.as, LeaseKind::write).inode(file.ino) != nullptr) return std::nullopt;
+  Inquiry inquiry(memory, change.as, LeaseKind::read);
+  if (file.has_acl || !queue.state() || inquiry.inode(file.ino) == nullptr ||
+      !inquiry.confirms(change.as.cached)) {
+    return std::nullopt;
+  }
+  const auto after = foresee_attributes(inquiry.who(), {file}, change, memory.bus.wall_ms());
+  if (!after || after->has_acl || (after->mode & (kSetUid | kSetGid)) != 0) return std::nullopt;
+  return InodeInfo(*after);
+}
+
+}  // namespace dfs::mount

@@ -1,0 +1,64 @@
+// The conversation "batches": the changes that a write-back mount has made in its memory. The
+// monitor answers. All of it needs feature level 6.
+//
+// The batches of a mount form a stream. The heads keep the number of the last batch that they
+// applied, also for a day after the session. So no batch applies twice.
+#pragma once
+
+#include <vector>
+
+#include "messages/doors/slices.h"
+
+namespace dfs {
+
+using StreamId = uint64_t;  // the log entry that began it; 0: none
+
+inline constexpr size_t kBatchChangesMax = 256;
+inline constexpr size_t kBatchEventBytesMax = 384 * 1024;  // mostly paths
+inline constexpr size_t kStreamsMax = 8192;
+inline constexpr int64_t kStreamKeptMs = 24 * 3'600'000;
+inline constexpr uint64_t kInodeRangeSize = 4096;
+
+// One of these requests:
+// - MakeInode with a name, AddName, RemoveName or ChangeInode;
+// - MoveName of anything but a directory, without exchange and whiteout;
+// - CommitWrites that writes, appends or resizes, without an object.
+struct QueuedChange {
+  Type type = Type::None;
+  Blob request = {};
+  int64_t time_ms = 0;  // for the inodes that it touches, if it is within kWriterClockMs of the log
+  Ino ino = 0;          // that MakeInode makes, or that MoveName expects at the old name
+  Ino victim = 0;       // that RemoveName and MoveName expect to lose its name; 0: none
+  uint64_t victim_version = 0;
+  DFS_FIELDS(type, request, time_ms, ino, victim, victim_version)
+};
+
+struct InodeRange {
+  Ino first = 0;
+  Ino end = 0;
+  DFS_FIELDS(first, end)
+};
+
+struct ChangesCommitted {
+  StreamId stream = 0;
+  std::vector<InodeRange> numbers = {};  // for new inodes; the stream uses them in rising order
+  std::vector<OpenPermit> permits = {};  // for each MakeInode that names a mount and needs one
+  int64_t time_ms = 0;                   // of the log
+  Receipt receipt = {};
+  DFS_MESSAGE(ChangesCommitted, stream, numbers, permits, time_ms, receipt)
+};
+// Applies all changes in one log entry, or none. It needs neither a lease nor a living session:
+// `conflict` tells that a name or a version is not what a change expects. `expired`: the heads do
+// not know the stream, or have lost one of its batches. The cause `change` is the position of the
+// change that failed.
+struct CommitChanges {
+  LeaseHolder holder = {};
+  StreamId stream = 0;  // 0: begins a stream in the session of `holder`, without changes
+  uint64_t number = 0;  // from 1
+  std::vector<QueuedChange> changes = {};
+  using Reply = ChangesCommitted;
+  const char* invalid() const;
+  DFS_MESSAGE(CommitChanges, holder, stream, number, changes)
+};
+
+}  // namespace dfs
