@@ -1,10 +1,12 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <span>
 
 #include "actors/monitor/cluster/holders.h"
 #include "actors/monitor/content/file_target.h"
 #include "actors/monitor/content/operations.h"
+#include "actors/monitor/rows/read_ahead.h"
 #include "actors/monitor/tree/operations.h"
 #include "actors/monitor/tree/under_locks.h"
 
@@ -77,11 +79,14 @@ Error must_be_sealed(const CommitFile& request) {
 
 // Content that comes bare stays out of encrypted pools: that of the path, and those of its blocks
 // (check_and_use_groups). The plan may be of a time when the pool was another one.
-Result<void> check_pool(VersionedRows& rows, const CommitFile& request) {
-  if (!is_bare(request)) return {};
+// `plain` has the directories that have passed this check in the same command.
+Result<void> check_pool(VersionedRows& rows, const CommitFile& request, Ino directory,
+                        std::set<Ino>& plain) {
+  if (!is_bare(request) || plain.contains(directory)) return {};
   const auto encrypted = goes_to_encrypted_pool(rows, request.path);
   if (!encrypted) return encrypted.error();
   if (*encrypted) return must_be_sealed(request);
+  plain.insert(directory);
   return {};
 }
 
@@ -212,21 +217,14 @@ Result<void> put_object(VersionedRows& rows, const CommitFile& request, Ino ino)
   return add_object(rows, request.layout, std::move(object));
 }
 
-}  // namespace
-
-Result<void> accept_object(VersionedRows& rows, const CommitFile& upload, Ino ino) {
-  DFS_CHECK(check_object(rows, upload));
-  DFS_CHECK(check_and_use_groups(rows, upload));
-  return put_object(rows, upload, ino);
-}
-
-Result<CommitFileReply> commit_file(VersionedRows& rows, const CommitFile& request) {
+Result<CommitFileReply> commit_one(VersionedRows& rows, const CommitFile& request,
+                                   std::set<Ino>& plain) {
   const auto fence = pass_locks(rows, request.under, {{request.path}}, request.fence);
   if (!fence) return fence.error();
   auto target =
       find_target(rows, request.path, *fence, request.expected_version, request.expected_ino);
   if (!target) return target.error();
-  DFS_CHECK(check_pool(rows, request));
+  DFS_CHECK(check_pool(rows, request, target->place.parent, plain));
   if (request.layout.object != 0) {
     DFS_CHECK(check_object(rows, request));
     DFS_CHECK(check_and_use_groups(rows, request));
@@ -243,7 +241,48 @@ Result<CommitFileReply> commit_file(VersionedRows& rows, const CommitFile& reque
   return CommitFileReply{made->ino, made->version, created, rows.receipt(), made->left_out};
 }
 
+std::string_view directory_of(const SmallFile& file) {
+  return std::string_view(file.path).substr(0, std::max(file.path.rfind('/'), size_t{1}));
+}
+
+// Each file needs its entry and its fence. Two scans fetch them for all `files` of one directory.
+Result<void> read_siblings_ahead(VersionedRows& rows, std::span<const SmallFile> files) {
+  if (files.size() < kWorthReadingAhead) return {};
+  const auto [first, last] = std::ranges::minmax_element(files, {}, &SmallFile::path);
+  const size_t slash = first->path.rfind('/');
+  const auto directory = find_place(rows, std::string(directory_of(*first)), rows.requester());
+  if (!directory || !directory->is_directory()) return {};  // the first commit tells why
+  DFS_CHECK(read_entries_ahead(rows, directory->entry->ino, first->path.substr(slash + 1),
+                               last->path.substr(slash + 1), files.size()));
+  return rows.read_ahead(keys::fence(first->path), keys::fence(last->path) + '\0', files.size());
+}
+
+Result<void> read_files_ahead(VersionedRows& rows, std::span<const SmallFile> files) {
+  while (!files.empty()) {
+    size_t count = 1;
+    while (count < files.size() && directory_of(files[count]) == directory_of(files[0])) ++count;
+    DFS_CHECK(read_siblings_ahead(rows, files.first(count)));
+    files = files.subspan(count);
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<void> accept_object(VersionedRows& rows, const CommitFile& upload, Ino ino) {
+  DFS_CHECK(check_object(rows, upload));
+  DFS_CHECK(check_and_use_groups(rows, upload));
+  return put_object(rows, upload, ino);
+}
+
+Result<CommitFileReply> commit_file(VersionedRows& rows, const CommitFile& request) {
+  std::set<Ino> plain;
+  return commit_one(rows, request, plain);
+}
+
 Result<CommitFilesReply> commit_files(VersionedRows& rows, const CommitFiles& request) {
+  DFS_CHECK(read_files_ahead(rows, request.files));
+  std::set<Ino> plain;
   CommitFilesReply reply;
   for (const SmallFile& file : request.files) {
     CommitFile one;
@@ -255,7 +294,7 @@ Result<CommitFilesReply> commit_files(VersionedRows& rows, const CommitFiles& re
     one.given = file.given;
     one.fence = request.fence;
     one.under = request.under;
-    const auto made = commit_file(rows, one);
+    const auto made = commit_one(rows, one, plain);
     if (!made) return made.error();
     reply.files.push_back({made->ino, made->version, made->created, made->left_out});
   }

@@ -1,3 +1,4 @@
+#include "actors/monitor/rows/read_ahead.h"
 #include "messages/small_files.h"
 #include "tests/actors/monitor/machine.h"
 
@@ -38,6 +39,16 @@ struct Cluster : TestMachine {
   ObjectId first_object = 0;
 };
 
+// The files from "10" to "25", in no order. They are so many that the head reads their rows ahead.
+CommitFiles siblings_in(const std::string& directory) {
+  CommitFiles request;
+  for (size_t i = 0; i < kWorthReadingAhead; ++i) {
+    const std::string name = std::to_string(10 + (7 * i + 3) % kWorthReadingAhead);
+    request.files.push_back({directory + "/" + name, 0, 0644, {"new"}});
+  }
+  return request;
+}
+
 }  // namespace
 
 TEST_SUITE_BEGIN("monitor");
@@ -71,6 +82,66 @@ TEST_CASE("small files are committed in one step, all or none") {
   CHECK(refused.error().cause.at("path") == "/none/f");
   CHECK(machine.changes == 0);
   CHECK(machine.open("/d/old")->content.bytes == "after");
+}
+
+TEST_CASE("many files of one directory replace those that are there") {
+  for (const std::string directory : {"", "/d"}) {
+    TestMachine machine;
+    REQUIRE(machine.make_dir("/d").ok());
+    for (const char* name : {"/10", "/17", "/25"})
+      REQUIRE(machine.put(directory + name, "old").ok());
+    // The scan for the entries stops among these.
+    for (int i = 0; i < 60; ++i)
+      REQUIRE(machine.put(directory + "/20-" + std::to_string(i), "").ok());
+    CommitFiles request = siblings_in(directory);
+    request.files.push_back({directory + "/11", 0, 0644, {"again"}});
+    REQUIRE(machine.ask(request).ok());
+    for (const char* name : {"/10", "/11", "/17", "/25"}) {
+      CHECK(machine.stat(directory + name)->version == 2);
+    }
+    CHECK(machine.stat(directory + "/24")->version == 1);
+    CHECK(machine.tree().files == 60 + kWorthReadingAhead);
+  }
+}
+
+TEST_CASE("the fence of each of many files counts") {
+  for (const char* const path : {"/d/10", "/d/17", "/d/25"}) {
+    TestMachine machine;
+    REQUIRE(machine.make_dir("/d").ok());
+    REQUIRE(machine.put(path, "old").ok());
+    REQUIRE(machine.ask(Remove{path, false, 8}).ok());
+    CommitFiles request = siblings_in("/d");
+    request.fence = 7;
+    CHECK(machine.ask(request).code() == Code::fenced);
+    request.fence = 8;
+    CHECK(machine.ask(request).ok());
+  }
+}
+
+TEST_CASE("many files without a directory fail with the error of the first") {
+  TestMachine machine;
+  REQUIRE(machine.put("/f", "x").ok());
+  CHECK(machine.ask(siblings_in("/f")).code() == Code::not_directory);
+  const CommitFiles request = siblings_in("/none");
+  const auto refused = machine.ask(request);
+  REQUIRE(refused.code() == Code::not_found);
+  CHECK(refused.error().cause.at("path") == request.files.front().path);
+}
+
+TEST_CASE("no small file follows others into an encrypted pool") {
+  TestMachine machine;
+  SetPool pool;
+  pool.name = "safe";
+  pool.create = pool.encrypted = true;
+  pool.kept.id = 1;
+  REQUIRE(machine.ask(pool).ok());
+  REQUIRE(machine.make_dir("/safe").ok());
+  REQUIRE(machine.ask(SetAttributes{"/safe", true, "safe"}).ok());
+  CommitFiles request;
+  request.files = {{"/plain", 0, 0644, {"x"}}, {"/safe/empty"}, {"/safe/bare", 0, 0644, {"x"}}};
+  const auto refused = machine.ask(request);
+  REQUIRE(refused.code() == Code::conflict);
+  CHECK(refused.error().cause.at("path") == "/safe/bare");
 }
 
 TEST_CASE("a commit makes a file, the next gives it new content in place") {
