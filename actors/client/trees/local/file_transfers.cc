@@ -1,7 +1,6 @@
 #include "actors/client/trees/local/file_transfers.h"
 
 #include "actors/client/local_files.h"
-#include "actors/client/memory_files.h"
 #include "actors/client/trees/local/on_pool.h"
 
 namespace dfs::trees {
@@ -20,6 +19,28 @@ struct Created {
   std::shared_ptr<Sink> sink;
   ResumeOptions resume;
 };
+
+// What the pool reads of a file that goes together with others.
+struct TinyFile {
+  Blob content;
+  LocalAttributes attributes;
+  Unkept unkept;
+};
+using TinyFiles = std::vector<TinyFile>;
+
+Result<TinyFiles> read_tiny(const std::vector<std::string>& paths, SourceOptions how) {
+  TinyFiles files;
+  files.reserve(paths.size());
+  for (const std::string& path : paths) {
+    DFS_VALUE(LocalSource opened, open_local(path, how));
+    const std::string* const content = opened.source->content();
+    if (content == nullptr || content->size() > kInlineBytesMax) {
+      return {Code::local_changed, path + " has grown or changed"};
+    }
+    files.push_back({{*content}, std::move(opened.attributes), opened.unkept});
+  }
+  return files;
+}
 
 // Tells the order of a journal whose transfer ends without success, also by a cancellation.
 class JournalGuard {
@@ -95,34 +116,23 @@ Task<Result<TransferReport>> FileTransfers::put(const Move& move, TransferOption
 
 Task<Result<std::vector<TransferReport>>> FileTransfers::put_together(
     std::span<const Move* const> moves) {
-  using Sources = std::vector<LocalSource>;
   std::vector<std::string> paths;
+  paths.reserve(moves.size());
   for (const Move* move : moves) paths.push_back(move->local);
   const SourceOptions how{attributes_.choice.all, order_.may_change};
-  const auto open = [paths = std::move(paths), how]() -> Result<Sources> {
-    Sources sources;
-    for (const std::string& path : paths) {
-      DFS_VALUE(LocalSource opened, open_local(path, how));
-      const std::string* const content = opened.source->content();
-      if (content == nullptr || content->size() > kInlineBytesMax) {
-        return {Code::local_changed, path + " has grown or changed"};
-      }
-      opened.source = std::make_shared<MemorySource>(*content);  // closes the file
-      sources.push_back(std::move(opened));
-    }
-    return sources;
-  };
-  DFS_AWAIT_VALUE(Sources sources, on_pool<Sources>(job_.client.bus(), open));
+  auto read = [paths = std::move(paths), how] { return read_tiny(paths, how); };
+  DFS_AWAIT_VALUE(TinyFiles tiny, on_pool<TinyFiles>(job_.client.bus(), std::move(read)));
   std::vector<SmallFile> files;
+  files.reserve(moves.size());
   for (size_t i = 0; i < moves.size(); ++i) {
-    Told told = DFS_AWAIT(attributes_.told(FileType::file, std::move(sources[i].attributes)));
-    const std::string& content = *sources[i].source->content();
-    files.push_back({moves[i]->remote, 0, told.mode, {content}, std::move(told.given)});
+    Told told = DFS_AWAIT(attributes_.told(FileType::file, std::move(tiny[i].attributes)));
+    files.push_back(
+        {moves[i]->remote, 0, told.mode, std::move(tiny[i].content), std::move(told.given)});
   }
   DFS_AWAIT_VALUE(std::vector<TransferReport> reports,
                   job_.client.put_small(std::move(files), order_.transfer.lock));
   for (size_t i = 0; i < moves.size(); ++i) {
-    attributes_.count(sources[i].unkept);
+    attributes_.count(tiny[i].unkept);
     attributes_.count(reports[i]);
   }
   co_return reports;

@@ -1,10 +1,12 @@
 #include "actors/client/trees/local/listing.h"
 
 #include <dirent.h>
+#include <fcntl.h>
 #include <sys/xattr.h>
 
 #include <algorithm>
 #include <cerrno>
+#include <climits>
 #include <filesystem>
 #include <memory>
 
@@ -30,10 +32,9 @@ bool has_more(const std::string& path) {
          names.find("system.posix_acl") != std::string::npos;
 }
 
-// Returns errno, or 0.
-int look_at_local(const std::string& path, bool follows, LocalDetails details, InodeInfo& info) {
-  struct stat found {};
-  if ((follows ? ::stat : ::lstat)(path.c_str(), &found) != 0) return errno;
+// Fills `info` for the entry that was `found` at `path`. Returns errno, or 0.
+int describe_local(const std::string& path, const struct stat& found, LocalDetails details,
+                   InodeInfo& info) {
   info.ino = found.st_ino;
   info.version = found.st_dev;
   info.type = type_in_mode(found.st_mode);
@@ -61,8 +62,10 @@ int look_at_local(const std::string& path, bool follows, LocalDetails details, I
 }  // namespace
 
 Result<InodeInfo> stat_local(const std::string& path, bool follows, LocalDetails details) {
+  struct stat found {};
   InodeInfo info;
-  const int error = look_at_local(path, follows, details, info);
+  const bool failed = (follows ? ::stat : ::lstat)(path.c_str(), &found) != 0;
+  const int error = failed ? errno : describe_local(path, found, details, info);
   if (error != 0) return local_error("cannot look at", path, error);
   return info;
 }
@@ -86,8 +89,13 @@ Result<ListReply> list_local(const std::string& directory, LocalDetails details)
     const std::string path = join_path(directory, name);
     // Some file systems have longer names than the cluster. The walk would pass over such a name.
     if (bad_name(name) != nullptr) return local_error("cannot copy", path, ENAMETOOLONG);
+    // fstatat() would find such an entry, but all later calls take its whole path.
+    if (path.size() >= PATH_MAX) return local_error("cannot look at", path, ENAMETOOLONG);
+    struct stat found {};
     InodeInfo info;
-    const int error = look_at_local(path, false, details, info);
+    const bool failed =
+        ::fstatat(::dirfd(open.get()), name.c_str(), &found, AT_SYMLINK_NOFOLLOW) != 0;
+    const int error = failed ? errno : describe_local(path, found, details, info);
     if (error == ENOENT) continue;
     if (error != 0) return local_error("cannot look at", path, error);
     page.entries.push_back({std::move(name), std::move(info)});
