@@ -12,8 +12,8 @@ constexpr uint64_t kSmallBytes = 64 * 1024;
 constexpr size_t kSmallPerJob = 8;  // at first, and on a slow line
 constexpr size_t kSmallMax = 64;
 constexpr size_t kQuickPerJob = 32;
-constexpr size_t kQuickMax = 128;   // half of the unfinished blocks that a node takes
-constexpr size_t kTogetherMax = 8;  // steps under way, each of kFilesPerCommitMax files
+constexpr size_t kQuickMax = 128;    // half of the unfinished blocks that a node takes
+constexpr size_t kTogetherMax = 16;  // steps under way, each of kFilesPerCommitMax files
 
 const Move& take_first(std::deque<const Move*>& queue) {
   const Move& move = *queue.front();
