@@ -1,146 +1,155 @@
 #!/usr/bin/env python3
-"""Measures a mount beside dfsctl, tmpfs and a FUSE file system that does nothing, in one run.
+"""Measures mounts of ZDFS, other file systems and the local disk by turns, in one run.
 
-Needs root and the targets dfsd, dfsctl and dfs_null_fs. Each figure is the median of its rounds.
+Needs root and the targets dfsd, dfsctl and mount.zdfs. Each figure is the median of its rounds.
 """
 import argparse
-import collections
-import multiprocessing
+import contextlib
 import os
-import statistics
-import subprocess
+import shutil
+import signal
 import sys
-import time
+from typing import Any, Callable, Sequence
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "system"))
-from mounting import Mount  # noqa: E402
-from support import MIB, Context, read_bytes, wait_until  # noqa: E402
+import mount_large  # noqa: E402
+import mount_subjects  # noqa: E402
+from mount_figures import Figures  # noqa: E402
+from mount_inputs import Inputs  # noqa: E402
+from mount_rows import Row, measure, rows_of  # noqa: E402
+from mount_subjects import Subject, Zdfs, leave_out  # noqa: E402
+from mounting import need_fuse  # noqa: E402
+from support import MIB, Context, Failed, Skipped  # noqa: E402
 
-PAGE = os.urandom(4096)
-FIGURES = collections.defaultdict(lambda: collections.defaultdict(list))  # by row and subject
-
-
-def seconds_of(function, *arguments, **options):
-    begun = time.perf_counter()
-    function(*arguments, **options)
-    return time.perf_counter() - begun
-
-
-def processor_seconds(pid):
-    fields = read_bytes(f"/proc/{pid}/stat").split()
-    return (int(fields[13]) + int(fields[14])) / os.sysconf("SC_CLK_TCK")
+USUAL_ROWS = ("tar", "grep", "make", "rm", "clone", "status", "cp", "rsync", "npm", "sqlite",
+              "files")
+ALL_ROWS = (*USUAL_ROWS, "files-1", "fsync", "large", "status-many")
 
 
-def dd(source, target, *flags):
-    subprocess.run(["dd", f"if={source}", f"of={target}", "bs=1M", "status=none", *flags],
-                   check=True)
+def can_run(label: str, programs: Sequence[str]) -> bool:
+    missing = [program for program in programs if not shutil.which(program)]
+    if missing:
+        leave_out(label, f"it needs {', '.join(missing)}")
+    return not missing
 
 
-def large_file(subject, pid, source, path):
-    mib = os.path.getsize(source) / MIB
+class Benchmark:
+    def __init__(self, context: Any, subjects: list[Subject], options: argparse.Namespace) -> None:
+        self.context = context
+        self.subjects = subjects
+        self.options = options
+        self.inputs = Inputs(context.memory, options.headers)
+        self.figures = Figures([subject.name for subject in subjects])
+        self.failed = False
 
-    def measure(row, *arguments):
-        before = processor_seconds(pid)
-        FIGURES[f"{row}, MiB/s"][subject].append(mib / seconds_of(dd, *arguments))
-        used = processor_seconds(pid) - before
-        FIGURES[f"{row}, CPU s/GiB"][subject].append(used * 1024 / mib)
-    measure("write and fsync", source, path, "conv=fsync")
-    dd(path, "/dev/null", "iflag=nocache", "count=0")
-    measure("read cold", path, "/dev/null")
-    measure("read again", path, "/dev/null")
-    dd(path, "/dev/null", "iflag=nocache", "count=0")
+    def run(self) -> None:
+        options = self.options
+        rows = rows_of(self.inputs, options)
+        chosen = [name for name, row in rows.items()
+                  if name in options.only and can_run(row.label, row.programs)]
+        needed = {rows[name].after for name in chosen}
+        source = self.context.source(options.mib * MIB) if "large" in options.only else None
+        for number in range(options.rounds):
+            print(f"round {number + 1} of {options.rounds}", file=sys.stderr)
+            folder = f"round-{number}"
+            first = number % len(self.subjects)  # no subject always begins
+            turns = self.subjects[first:] + self.subjects[:first]
+            for subject in turns:
+                subject.timed(".", "shell", f"mkdir {folder}")
+            for name, row in rows.items():
+                if name in chosen or name in needed:
+                    self.run_row(row, turns, folder, measured=name in chosen)
+            if source:
+                self.run_large(turns, folder, source)
+        ours = [subject for subject in self.subjects if isinstance(subject, Zdfs)]
+        if "status-many" in options.only and can_run("git status of many files", ["git"]):
+            mount_large.large_status(ours, str(self.inputs.large_repository(options.git_files)),
+                                     options.git_files, options.rounds, self.figures)
 
+    def run_row(self, row: Row, turns: list[Subject], folder: str, measured: bool) -> None:
+        for subject in turns:
+            if row.needs_content and not subject.keeps_content:
+                continue
+            try:
+                if measured:
+                    measure(row, subject, folder, self.figures)
+                else:
+                    subject.timed(folder, *row.work().command)
+            except Failed as failure:  # the other figures of a long run are still of use
+                print(f"{row.label} failed on {subject.name}: {failure}", file=sys.stderr)
+                self.failed = True
 
-def large_file_by_others(cluster, source, name):
-    """Like the mount, which fills the page cache, the get leaves the file in memory."""
-    mib = os.path.getsize(source) / MIB
-    copy = source + ".got"
-    for row, command in (("write and fsync", ["put", source, name]),
-                         ("read cold", ["get", name, copy])):
-        FIGURES[f"{row}, MiB/s"]["dfsctl"].append(mib / seconds_of(cluster.ctl, *command))
-    FIGURES["read again, MiB/s"]["tmpfs"].append(mib / seconds_of(dd, copy, "/dev/null"))
-    os.unlink(copy)
-
-
-def make_files(directory, count):
-    os.mkdir(directory)
-    for number in range(count):
-        file = os.open(f"{directory}/{number}", os.O_WRONLY | os.O_CREAT, 0o644)
-        os.write(file, PAGE)
-        os.close(file)
-
-
-def small_files(subject, prefix):
-    for programs, count in ((1, 1500), (8, 750)):
-        with multiprocessing.Pool(programs) as pool:
-            work = [(f"{prefix}-{programs}-{each}", count) for each in range(programs)]
-            rate = programs * count / seconds_of(pool.starmap, make_files, work)
-        FIGURES[f"files of 4 KiB per s, {programs} at a time"][subject].append(rate)
-    file = os.open(prefix + "-synced", os.O_WRONLY | os.O_CREAT)
-    times = [seconds_of(lambda: (os.write(file, PAGE), os.fsync(file))) for _ in range(1000)]
-    os.close(file)
-    FIGURES["write 4 KiB and fsync, p50 in ms"][subject].append(1000 * statistics.median(times))
-
-
-def git_status(context, mount, files):
-    """The repository is made on tmpfs and put. The first status then reads every file."""
-    tree = os.path.join(context.memory, "tree")
-    for number in range(files // 20):
-        os.makedirs(f"{tree}/{number // 50}", exist_ok=True)
-        make_files(f"{tree}/{number // 50}/{number % 50}", 20)
-    git = "git -c user.name=a -c user.email=a@localhost"
-    subprocess.run(f"git init -q; git add .; {git} commit -qm all", shell=True, cwd=tree,
-                   check=True)
-    mount.cluster.ctl("put", "-r", tree, "/tree")
-    for row in ("first", "again", "again", "again"):
-        time.sleep(2)  # the kernel forgets all attributes
-        took = seconds_of(mount.run, "git -C tree status", seconds=600)
-        FIGURES[f"git status of {files} files {row}, s"]["mount"].append(took)
+    def run_large(self, turns: list[Subject], folder: str, source: str) -> None:
+        for subject in turns:
+            mount_large.large_file(subject, folder, source, self.figures)
+            if isinstance(subject, Zdfs) and subject.remote == "/default":
+                mount_large.large_file_by_dfsctl(subject, folder, source, self.figures)
 
 
-def measure(context, options):
-    cluster = context.cluster(heads=options.heads, storages=4, replicas=2)
-    mount = Mount(cluster)
-    nothing = context.path("nothing")
-    os.mkdir(nothing)
-    null_fs = subprocess.Popen([os.path.join(context.bin, "dfs_null_fs"), nothing])
-    context.at_end(lambda: (null_fs.terminate(), null_fs.wait()))
-    wait_until(lambda: os.path.ismount(nothing), "the file system that does nothing")
-    subjects = (("mount", mount.pid, mount.directory), ("nothing", null_fs.pid, nothing))
-    for number in range(options.rounds):
-        for subject, _, directory in subjects:
-            small_files(subject, f"{directory}/small-{number}")
-    source = context.source(options.mib * MIB)
-    for number in range(options.rounds if options.mib else 0):
-        large_file_by_others(cluster, source, f"/put-{number}")
-        for subject, pid, directory in subjects:
-            large_file(subject, pid, source, f"{directory}/large-{number}")
-    os.unlink(source)
-    if options.git_files:
-        git_status(context, mount, options.git_files)
+def some_of(*choices: object) -> Callable[[str], list[Any]]:
+    """Parses a list with commas, or `all`."""
+    known = {str(choice): choice for choice in choices}
+
+    def parse(text: str) -> list[Any]:
+        words = list(known) if text == "all" else text.split(",")
+        if not set(words) <= set(known):
+            raise argparse.ArgumentTypeError(f"choose all, or some of {','.join(known)}")
+        return [known[word] for word in dict.fromkeys(words)]
+    return parse
 
 
-def main():
+def positive(text: str) -> int:
+    if int(text) < 1:
+        raise argparse.ArgumentTypeError("must be at least 1")
+    return int(text)
+
+
+def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--bin", default="build/release/bin")
-    parser.add_argument("--heads", type=int, default=3)
-    parser.add_argument("--secure", action="store_true", help="a cluster with keys")
-    parser.add_argument("--rounds", type=int, default=3)
-    parser.add_argument("--mib", type=int, default=1024, help="of the large file; 0: none")
-    parser.add_argument("--git-files", type=int, default=50000, help="0: no repository")
-    options = parser.parse_args()
-    context = Context(options.bin, False, options.secure)
-    try:
-        measure(context, options)
-    finally:
-        context.close(False)
-    for row, subjects in FIGURES.items():
-        medians = {subject: statistics.median(values) for subject, values in subjects.items()}
-        own = medians.pop("mount")
-        others = [f"{subject} {value:.2f} (ratio {own / value:.2f})"
-                  for subject, value in medians.items() if value]
-        print(f"{row:38} {own:9.2f}  ", ", ".join(others))
+    add = parser.add_argument
+    add("--bin", default="build/release/bin")
+    add("--old-bin", metavar="DIR", help="an older build; its default mode is the subject `old`")
+    add("--only", type=some_of(*ALL_ROWS), default=USUAL_ROWS, metavar="ROW,…",
+        help=f"all, or some of {', '.join(ALL_ROWS)}; by default up to files")
+    add("--subjects", type=some_of(*mount_subjects.ALL), default=mount_subjects.USUAL,
+        metavar="NAME,…",
+        help=f"all, or some of {', '.join(mount_subjects.ALL)}; by default without null")
+    add("--heads", type=some_of(1, 3, 5), default=(1, 3), metavar="N,…", help="by default 1,3")
+    add("--secure", action="store_true", help="clusters with keys")
+    add("--rounds", type=positive, default=3)
+    add("--headers", type=positive, default=1181, help="files in the tree")
+    add("--commits", type=positive, default=200, help="of the rows sqlite and fsync")
+    add("--small-files", type=positive, default=250, help="for each of the 8 programs")
+    add("--mib", type=positive, default=1024, help="of the row large")
+    add("--git-files", type=positive, default=50000, help="of the row status-many")
+    return parser.parse_args()
+
+
+def main() -> int:
+    options = parse_options()
+    need_fuse()
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    with contextlib.ExitStack() as stack:
+        def context_of(bin_directory: str) -> Any:
+            context = Context(bin_directory, False, options.secure)
+            stack.callback(context.close, False)
+            return context
+
+        context = context_of(options.bin)
+        old_context = context_of(options.old_bin) if options.old_bin else None
+        subjects = mount_subjects.start(context, old_context, options)
+        if not subjects:
+            raise Failed("no subject is left")
+        benchmark = Benchmark(context, subjects, options)
+        stack.callback(benchmark.figures.print)
+        benchmark.run()
+    return int(benchmark.failed)
 
 
 if __name__ == "__main__":
-    main()
+    try:
+        sys.exit(main())
+    except (Failed, Skipped) as problem:
+        sys.exit(f"mount.py: {problem}")
+    except KeyboardInterrupt:
+        sys.exit("interrupted")

@@ -1,7 +1,9 @@
-"""Starts MooseFS and GlusterFS, if they are installed. This needs root.
+"""Starts MooseFS, GlusterFS and SeaweedFS, if they are installed. This needs root.
 
     apt-get install --no-install-recommends moosefs-master moosefs-chunkserver moosefs-client
     apt-get install --no-install-recommends glusterfs-server glusterfs-client
+
+SeaweedFS is the one program `weed`, which must be on PATH.
 
 Each peer gets its own namespaces for network, mounts and processes. The first process there reads
 a pipe from the benchmark. When the pipe closes, the kernel removes all servers and mounts.
@@ -9,6 +11,7 @@ a pipe from the benchmark. When the pipe closes, the kernel removes all servers 
 import contextlib
 import json
 import os
+import shlex
 import shutil
 import subprocess
 import sys
@@ -21,10 +24,11 @@ from measures import cpu_of
 from support import MIB, Failed, wait_until
 from systems import COPIES, NODES, System, Timing
 
-ADDRESS = "10.0.0.1"  # both peers refuse 127.0.0.1
+ADDRESS = "10.0.0.1"  # MooseFS and GlusterFS refuse 127.0.0.1
 VOLUME = "bench"
+MOOSE_PROGRAMS = ("mfsmaster", "mfschunkserver", "mfsmount")
 GLUSTER_PROGRAMS = ("glusterd", "gluster", "glusterfs")
-CACHE_SECONDS = 1.1  # both mounts remember names and attributes for a second
+CACHE_SECONDS = 1.1  # the mounts remember names and attributes for a second
 FIRST_PROCESS = f"""
 ip link set lo up
 ip link add eth0 type bridge
@@ -121,6 +125,45 @@ class MooseFS(Peer):
         self.run(program, "-c", path, "start")
 
 
+class SeaweedFS(Peer):
+    """The filer has its built-in store. By default, neither it nor the volume servers sync."""
+
+    def __init__(self, context: Any) -> None:
+        super().__init__(context, "SeaweedFS")
+        master, filer = f"{ADDRESS}:9333", f"{ADDRESS}:8888"
+        copies = f"00{COPIES - 1}"  # further copies in the same rack
+        self.serve("master", "master", f"-ip={ADDRESS}", "-mdir=.", "-peers=none",
+                   "-telemetry=false", f"-defaultReplication={copies}", "-volumeSizeLimitMB=1024")
+        for node in range(NODES):
+            self.serve("volume", f"data/{node}", f"-ip={ADDRESS}", f"-port={9500 + node}",
+                       f"-master={master}", "-dir=.", "-max=32")
+        self.serve("filer", "filer", f"-ip={ADDRESS}", f"-master={master}",
+                   "-localSocket=/run/filer.sock")
+        wait_until(lambda: self.page(f"{master}/dir/status").count('"Url"') == NODES,
+                   "all volume servers have joined", 120)
+        wait_until(lambda: self.page(filer), "the filer answers", 120)
+        self.serve("mount", "cache", f"-filer={filer}", f"-dir={self.mount}", "-cacheDir=.",
+                   f"-replication={copies}", "-localSocket=/run/mount.sock")
+        wait_until(lambda: self.mount in self.run("cat", "/proc/mounts"), "weed has mounted", 120)
+        wait_until(self.has_volumes, "the master has made its volumes", 120)
+
+    def has_volumes(self) -> bool:
+        """Writes make them. A new master makes one, and then stalls writes for about 15 s."""
+        self.run("dd", "if=/dev/zero", f"of={self.mount}/first", "count=8", "conv=fsync")
+        return len(list(Path(self.directory).glob("data/*/*.dat"))) > COPIES
+
+    def page(self, address: str) -> str:
+        """Empty while the server does not answer."""
+        try:
+            return self.run("curl", "--silent", "--fail", "--noproxy", "*", f"http://{address}")
+        except Failed:
+            return ""
+
+    def serve(self, role: str, folder: str, *flags: str) -> None:
+        place, command = shlex.quote(self.folder(folder)), shlex.join(["weed", role, *flags])
+        self.run("sh", "-ec", f"cd {place}; {command} >weed.log 2>&1 &")
+
+
 class GlusterFS(Peer):
     """The volume has its default settings."""
 
@@ -169,7 +212,7 @@ def can_start(name: str, *programs: str) -> bool:
 
 def start_mounts(context: Any) -> list[System]:
     found: list[System] = []
-    if can_start("MooseFS", "mfsmaster", "mfschunkserver", "mfsmount"):
+    if can_start("MooseFS", *MOOSE_PROGRAMS):
         found.append(MooseFS(context))
     if can_start("GlusterFS", *GLUSTER_PROGRAMS):
         found.append(GlusterFS(context))

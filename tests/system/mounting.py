@@ -18,6 +18,12 @@ def need_fuse():
         raise Skipped(f"needs /dev/fuse: {error.strerror}") from error
 
 
+def has_write_back(bin_directory):
+    """Whether the mount of this build has the option."""
+    command = [os.path.join(bin_directory, "mount.zdfs"), "--help"]
+    return b"write-back" in subprocess.run(command, capture_output=True, check=True).stdout
+
+
 def token_for_others(cluster, *flags):
     """The mount option that names a new token."""
     token = cluster.ctl("token", "create", "--label", "mount", "--for-others", *flags).out
