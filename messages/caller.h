@@ -41,8 +41,9 @@ struct CachedName {
   DFS_FIELDS(directory, name, ino)
 };
 
-// The mount that sends a request. Its own leases are not in the way (doors/leases.h), unless it took
-// them in a later epoch. A mount begins a new epoch when it cannot tell what became of a change.
+// The mount that sends a request. Its own leases are not in the way (doors/leases.h), unless it
+// took them in a later epoch. A mount begins a new epoch when it cannot tell what became of a
+// change.
 struct LeaseHolder {
   uint64_t mount = 0;  // 0: none
   uint64_t epoch = 0;

@@ -101,7 +101,7 @@ Monitor::State::Reign::Reign(State& state)
               [this](MountId mount) { mounts.answer_renewal(mount); }),
       uploads(state.leadership, state.grants, state.pool_keys, state.machine.lock(), regrouping,
               space, recalls),
-      mounts(state.leadership, recalls),
+      mounts(state.leadership, recalls, std::bind_front(&State::room, &state)),
       upkeep(state.leadership, uploads, mounts),
       denials(state.leadership) {}
 

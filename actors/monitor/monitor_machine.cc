@@ -93,7 +93,8 @@ Outcome MonitorMachine::apply(const Command& command, Table& table, Batch& batch
                                : apply_row(*row, command, table, batch);
   for (size_t i = before; i < batch.changes().size(); ++i) {
     const auto& [key, value] = batch.changes()[i];
-    if (key[0] == keys::kLease) value ? leases_changed_.put(key, *value) : leases_changed_.erase(key);
+    if (key[0] == keys::kLease)
+      value ? leases_changed_.put(key, *value) : leases_changed_.erase(key);
     cluster_changed_ = cluster_changed_ || is_of_cluster(key);
     if (key[0] == keys::kGroup && value) groups_changed_.emplace_back(read_u32(key, 1), *value);
   }

@@ -65,7 +65,7 @@ class MonitorMachine : public StateMachine {
   TreeLeases leases_;
   Batch leases_changed_;                  // by the command that was applied last
   std::vector<LeaseConflict> conflicts_;  // likewise
-  bool cluster_changed_ = false;  // by what was applied since cluster_ was loaded
+  bool cluster_changed_ = false;          // by what was applied since cluster_ was loaded
   std::vector<std::pair<GroupId, std::string>> groups_changed_;  // likewise; their rows
   std::vector<Event> events_;  // of the command that was applied last
   Listener listener_;

@@ -8,7 +8,8 @@ namespace {
 
 bool may_remove_tree(const MonitorMachine::Change& change) {
   const Type type = change.command.type;
-  if (type == Type::RemoveName || type == Type::DeleteKey || type == Type::CommitChanges) return false;
+  if (type == Type::RemoveName || type == Type::DeleteKey || type == Type::CommitChanges)
+    return false;
   return std::any_of(change.events.begin(), change.events.end(),
                      [](const Event& event) { return event.topic == "removed"; });
 }

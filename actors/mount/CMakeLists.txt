@@ -7,6 +7,7 @@ dfs_library(dfs_mount
   file_handle.cc
   file_locks.cc
   file_system.cc
+  free_room.cc
   kernel_names.cc
   kernel_pages.cc
   long_caches.cc

@@ -136,7 +136,8 @@ bool CommitQueue::may_hold_back(const Caller& as) const {
     return is_caller(request.as) && request.then.size() < kAttributeChangesMax;
   }
   const InodeInfo& file = file_.committed();
-  return empty() && file.version == 1 && file.modified_ms == file.created_ms && file.modified_ns == 0;
+  return empty() && file.version == 1 && file.modified_ms == file.created_ms &&
+         file.modified_ns == 0;
 }
 
 void CommitQueue::hold_back(ChangeInode change, const InodeInfo& after) {
@@ -157,7 +158,8 @@ void CommitQueue::hold_back(ChangeInode change, const InodeInfo& after) {
 }
 
 bool CommitQueue::holds_attributes() const {
-  return std::ranges::any_of(changes_, [](const Pointer& change) { return change->attributes.has_value(); });
+  return std::ranges::any_of(changes_,
+                             [](const Pointer& change) { return change->attributes.has_value(); });
 }
 
 RangeMap<Payload> CommitQueue::written(const FileRange& range) const {
@@ -201,8 +203,8 @@ Task<Result<void>> CommitQueue::write(Caller as, WriteCall call) {
   const uint64_t lock_losses = file_.lock_losses;
   const uint64_t failures = failures_;
   // One file gets half of the memory at most, so a slow one holds up no other.
-  while (!second_half && (all.is_full() || memory_ >= all.bytes_max / 2 ||
-                          changes_.size() > kQueuedMax)) {
+  while (!second_half &&
+         (all.is_full() || memory_ >= all.bytes_max / 2 || changes_.size() > kQueuedMax)) {
     if (all.is_full()) all.commit_all();
     DFS_AWAIT(all.freed.wait());
   }
@@ -213,7 +215,8 @@ Task<Result<void>> CommitQueue::write(Caller as, WriteCall call) {
   if (offset > kFileBytesMax - length) co_return posix_error(EFBIG);
   if (length == 0) co_return Result<void>();
   if (offset != call.offset) file_.pages.drop(offset > call.offset);
-  if (is_collecting() && changes_.back()->request.edit == Edit::extend && !changes_.back()->has_time) {
+  if (is_collecting() && changes_.back()->request.edit == Edit::extend &&
+      !changes_.back()->has_time) {
     CommitWrites& carrier = changes_.back()->request;  // of attributes
     carrier.edit = edit;
     carrier.ranges = {{offset, 0}};
@@ -462,7 +465,8 @@ Task<Result<CommitWritesReply>> CommitQueue::send(Pointer change, CommitWrites r
     if (reply || reply.code() == Code::stale_map) break;
     if (common_.bus.now() - sent > kSurelyRemembered) request.version = version;
     if (is_retryable(reply.code())) continue;
-    if (!request.then.empty() && (reply.code() == Code::denied || reply.code() == Code::over_quota)) {
+    if (!request.then.empty() &&
+        (reply.code() == Code::denied || reply.code() == Code::over_quota)) {
       refused_attributes_ = reply.error();  // the bytes may still be welcome
       request.then.clear();
       number = session.fresh_request();

@@ -73,7 +73,7 @@ class CommitQueue {
     Instant begun;
     Instant unfinished_call;  // until then the rest of a write(2) may follow
     uint64_t lock_losses = 0;
-    uint64_t failures = 0;  // of the queue, when the change began
+    uint64_t failures = 0;                // of the queue, when the change began
     std::optional<InodeInfo> attributes;  // after `request.then`
     bool has_time = false;                // one of those sets the modification time
     std::optional<Result<CommitWritesReply>> outcome;

@@ -40,7 +40,8 @@ Task<std::optional<KnownInode>> NamesAhead::find(Caller as, Ino directory, std::
   if (leased != nullptr && leased->is_directory() && !leased->listing->too_large) {
     const auto entry = leased->listing->names.find(name);
     const bool is_known = entry != leased->listing->names.end();
-    if (!is_known || common_.heads.tree.find(entry->second)->has_all_names()) co_return std::nullopt;
+    if (!is_known || common_.heads.tree.find(entry->second)->has_all_names())
+      co_return std::nullopt;
   }
   if (looked_.size() >= kDirectoriesAhead) looked_.clear();
   const std::pair key(directory, as.uid);

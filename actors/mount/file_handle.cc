@@ -218,7 +218,8 @@ Task<Result<void>> FileHandle::close(uint64_t lock_owner, uint32_t pid) {
   for (const auto& [owner, flock] : lock_owners_) locks_.mark_closing(file_, owner, flock);
   DFS_AWAIT(locks_.drain(file_->ino()));
   if (!mode_.write) co_return Result<void>();
-  if (failures_told_ == file_->commits.failures()) co_return file_->commits.take_refused_attributes();
+  if (failures_told_ == file_->commits.failures())
+    co_return file_->commits.take_refused_attributes();
   const SystemCall call = DFS_AWAIT(common_.kernel.call_of(pid));
   const bool heard = call == SystemCall::close || call == SystemCall::unknown;
   co_return DFS_AWAIT(report_failure(heard && last_writer_.value_or(pid) == pid));

@@ -143,10 +143,13 @@ Task<Result<Duration>> FileSystem::renew_once() {
   RenewMount request;
   auto at = files_.lower_bound(next_renewed_);
   for (; at != files_.end() && request.open.size() < kBatchMax; ++at) {
-    if (at->second->handles > 0) request.open.push_back({at->first, at->second->committed().version});
+    if (at->second->handles > 0)
+      request.open.push_back({at->first, at->second->committed().version});
   }
   next_renewed_ = at == files_.end() ? 0 : at->first;
+  room_.prepare(request);
   DFS_AWAIT_VALUE(const RenewMountReply reply, common_.heads.renew(request, 5 * kRenewPeriod));
+  room_.hear(request, reply);
   renewed_ = common_.bus.now();
   for (const Ino ino : reply.unnamed) common_.background.spawn(refresh(find_file(ino), true));
   for (const Ino ino : reply.changed) common_.background.spawn(refresh(find_file(ino), false));
@@ -164,8 +167,7 @@ Task<void> FileSystem::refresh(FilePointer file, bool unnamed) {
   if (file == nullptr || !refreshing_.insert(file->ino()).second) co_return;
   if (unnamed) (void)DFS_AWAIT(file->keep());
   const Instant asked = file->refreshed = common_.bus.now();
-  const Result<StatReply> reply =
-      DFS_AWAIT(common_.heads.ask(LookUp{{file->ino()}, file->reader}));
+  const Result<StatReply> reply = DFS_AWAIT(common_.heads.ask(LookUp{{file->ino()}, file->reader}));
   if (reply) file->learn(reply->info, {reply->freshness.applied, asked});
   refreshing_.erase(file->ino());
 }
@@ -283,10 +285,8 @@ Task<Result<void>> FileSystem::check_access(Who who, Ino ino, uint32_t rights) {
 }
 
 Task<Result<RoomReply>> FileSystem::room(Who who, Ino ino) {
-  if (is_away()) co_return last_room_;
-  const Result<RoomReply> reply = DFS_AWAIT(common_.session.ask(GetRoom{ino, who.as}, kShortWait));
-  if (reply && ino == root()) last_room_ = *reply;
-  co_return reply ? *reply : last_room_;
+  if (is_away()) co_return room_.last();
+  co_return DFS_AWAIT(room_.of(std::move(who), ino, kShortWait));
 }
 
 // tar(1) and cp(1) set the attributes of a new file before they close it. These then travel with

@@ -11,6 +11,7 @@
 
 #include "actors/mount/directories.h"
 #include "actors/mount/file_handle.h"
+#include "actors/mount/free_room.h"
 #include "actors/mount/long_caches.h"
 #include "actors/mount/name_checks.h"
 
@@ -160,7 +161,7 @@ class FileSystem {
   std::map<Ino, FilePointer> files_;
   std::set<Ino> refreshing_;
   std::map<Ino, Error> unreported_;  // losses of closed files that no program has heard of
-  RoomReply last_room_;
+  FreeRoom room_{common_};
   Instant renewed_;
   Ino next_renewed_ = 0;
   TaskScope timers_;

@@ -40,6 +40,7 @@ enum class SystemCall : uint8_t {
   by_path,  // chmod(2), stat(2) and their relatives, but not fchmod(2) or fstat(2)
   chown,    // by path too
   fchown,
+  fstatfs,
   write_no_append,  // pwritev2(2) with RWF_NOAPPEND
   other,
 };

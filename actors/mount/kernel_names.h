@@ -42,8 +42,8 @@ class KernelNames {
   void remove(const At& at);
   void move(const At& from, const At& to, bool exchange);
 
-  Ino find(const At& at) const;                           // 0: not known
-  Ino parent_of(Ino ino) const;                           // likewise
+  Ino find(const At& at) const;  // 0: not known
+  Ino parent_of(Ino ino) const;  // likewise
   std::optional<NameIn> name_of_inode(Ino ino) const;
   Trail trail_of(Ino directory, std::string name) const;  // as far as the names are known
   bool is_cached(Ino ino) const;

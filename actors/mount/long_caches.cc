@@ -6,8 +6,8 @@ namespace {
 
 constexpr uint64_t kMemoryPerFile = 4096;
 constexpr Duration kLentAtLeast = std::chrono::minutes(1);  // before a file makes room for another
-// The kernel may apply an answer after a notice that the mount has sent later. So the mount tells it
-// a second time.
+// The kernel may apply an answer after a notice that the mount has sent later. So the mount tells
+// it a second time.
 constexpr Duration kSecondNotice = std::chrono::milliseconds(300);
 constexpr size_t kAttributesAtOnce = 1024;
 constexpr size_t kNamesAtOnce = 256;

@@ -44,7 +44,8 @@ const ReplacedContent* MountedFile::replaced_at(Node node) const {
 void MountedFile::begin_generation() {
   std::erase_if(earlier_, [](const auto& each) { return each.expired(); });
   earlier_.push_back(generation_);
-  generation_->replaced = std::make_shared<ReplacedContent>(common_, with_permit(reader), info_, index_);
+  generation_->replaced =
+      std::make_shared<ReplacedContent>(common_, with_permit(reader), info_, index_);
   pages.begin_generation();
   generation_ = std::make_shared<Generation>(Generation{pages.node()});
 }

@@ -78,7 +78,8 @@ Task<Result<HandlePointer>> FileSystem::open(Who who, Node node, OpenMode mode) 
   // Appends may lie in the kernel's pages, at another place than the log will give them.
   if (mode.read && file.commits.appends()) DFS_AWAIT(file.commits.flush());
   DFS_AWAIT(file.settle());
-  if (file.writers > 0 || !long_caches_.is_lent(file.committed())) common_.kernel.drop_attributes(node);
+  if (file.writers > 0 || !long_caches_.is_lent(file.committed()))
+    common_.kernel.drop_attributes(node);
   co_return std::move(handle);
 }
 

@@ -97,6 +97,8 @@ SystemCall kind_of(long number, const Arguments& arguments) {
   switch (number) {
     case SYS_close:
       return SystemCall::close;
+    case SYS_fstatfs:
+      return SystemCall::fstatfs;
     case SYS_bind:
       return SystemCall::not_repeated;
     case SYS_pwritev2:

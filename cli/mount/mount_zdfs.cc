@@ -271,7 +271,8 @@ int run_mount(const std::vector<std::string>& words) {
   const bool syncs = (arguments->kernel.flags & (MS_SYNCHRONOUS | MS_DIRSYNC)) != 0;
   if (options.settings.write_back && (syncs || !options.settings.leases)) {
     return refuse({Code::usage, std::string("write-back does not work with ") +
-                                    (syncs ? "sync or dirsync" : "leases=off") + "; leave one out"});
+                                    (syncs ? "sync or dirsync" : "leases=off") +
+                                    "; leave one out"});
   }
   const Result<bool> mounted = check_places(arguments->places, options.settings);
   if (!mounted) return refuse(mounted.error());

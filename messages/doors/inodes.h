@@ -87,7 +87,7 @@ struct GetRoom {
 struct InodesChanged {
   std::vector<InodeInfo> inodes;
   Receipt receipt;
-  OpenPermit permit = {};  // for a MakeInode that names a mount
+  OpenPermit permit = {};               // for a MakeInode that names a mount
   std::vector<LeaseGrant> leases = {};  // one, if a MakeInode got it
   const char* invalid() const { return inodes.empty() ? "no inode is named" : nullptr; }
   DFS_MESSAGE(InodesChanged, inodes, receipt, permit, leases)

@@ -21,6 +21,12 @@ std::string path_of_way(const std::vector<CachedName>& way) {
   return path.empty() ? "/" : path;
 }
 
+const char* RenewMount::invalid() const {
+  if (above.size() > kLeaseDepthMax) return "there are more than 64 directories";
+  if (room.size() > 1) return "it asks for the room of several directories";
+  return room.empty() ? nullptr : room.front().invalid();
+}
+
 const char* TakeLease::invalid() const {
   if (kind == LeaseKind::read || kind == LeaseKind::write) return as.invalid();
   return "a directory gets a read lease or a write lease";

@@ -51,29 +51,29 @@ struct LeaseNews {
 };
 struct RenewMountReply {
   uint32_t lease_ms = 0;
-  std::vector<Ino> changed = {};  // they have another version
-  std::vector<Ino> unnamed = {};  // they have no name, and this session does not keep them
+  std::vector<Ino> changed = {};       // they have another version
+  std::vector<Ino> unnamed = {};       // they have no name, and this session does not keep them
   std::vector<LeaseNews> leases = {};  // all of this session
   std::vector<InodeInfo> above = {};
+  std::vector<RoomReply> room = {};  // none if that question fails
   uint32_t waited_ms = 0;  // the leader read all this so long after the request had arrived
   uint32_t level = 0;      // as in OpenMountReply
   LogIndex index = 0;      // the answer is the state after this entry
   int64_t time_ms = 0;     // of the log
   Requester who = {};      // of the ticket
-  DFS_MESSAGE(RenewMountReply, lease_ms, changed, unnamed, leases, above, waited_ms, level, index,
-              time_ms, who)
+  DFS_MESSAGE(RenewMountReply, lease_ms, changed, unnamed, leases, above, room, waited_ms, level,
+              index, time_ms, who)
 };
 // Renews the session and its leases, and asks for news of open files. It makes no log entry.
 struct RenewMount {
   MountId mount = 0;
   std::vector<OpenVersion> open = {};
-  uint32_t wait_ms = 0;         // the answer waits so long for a recall, but 1 s at most
-  std::vector<Ino> above = {};  // directories on the way to its leases: the answer tells of them
+  uint32_t wait_ms = 0;            // the answer waits so long for a recall, but 1 s at most
+  std::vector<Ino> above = {};     // directories on the way to its leases: the answer tells of them
+  std::vector<GetRoom> room = {};  // one at most
   using Reply = RenewMountReply;
-  const char* invalid() const {
-    return above.size() > kLeaseDepthMax ? "there are more than 64 directories" : nullptr;
-  }
-  DFS_MESSAGE(RenewMount, mount, open, wait_ms, above)
+  const char* invalid() const;
+  DFS_MESSAGE(RenewMount, mount, open, wait_ms, above, room)
 };
 
 struct MountChanged {
@@ -134,7 +134,7 @@ struct FileLockReply {
   FileLock blocker = {};  // mode `none`: no lock is in the way
   InodeInfo info = {};    // of a file that was locked: the holder drops what it cached before
   Receipt receipt = {};
-  Lease lease = {};       // if `claims` got one
+  Lease lease = {};  // if `claims` got one
   DFS_MESSAGE(FileLockReply, blocker, info, receipt, lease)
 };
 // Sets or releases a lock, unless another is in the way. It does not wait. `too_large` with reason

@@ -137,7 +137,8 @@ bool is_strictly_within(const std::string& path, const std::string& below) {
   return path.size() > below.size() && path[below.size()] == '/' && path.starts_with(below);
 }
 
-void inherit(ChangedRights inode, const Requester& who, const InodeRights& directory, uint32_t mode) {
+void inherit(ChangedRights inode, const Requester& who, const InodeRights& directory,
+             uint32_t mode) {
   mode &= kModeBits;
   inode.uid = who.uid;
   inode.gid = who.gid;

@@ -80,7 +80,8 @@ bool is_strictly_within(const std::string& path, const std::string& below);
 
 // Owner, group, mode and lists of an inode that `who` makes in `directory`: acl(5), "Object
 // creation and default ACLs". Its type is set already.
-void inherit(ChangedRights inode, const Requester& who, const InodeRights& directory, uint32_t mode);
+void inherit(ChangedRights inode, const Requester& who, const InodeRights& directory,
+             uint32_t mode);
 // chmod(2) by somebody who may.
 void change_mode(ChangedRights inode, const Requester& who, uint32_t mode);
 // The owner or the group changes: what was meant for others with their rights ends.

@@ -197,10 +197,10 @@ bool Options::administers() const {
 }
 
 bool Options::faulty() const {
-  return kill_storages || kill_monitors || kill_leader || kill_brokers || kill_clients || freeze || harm_one_mount ||
-         freeze_heads || transfer_lead || replace_heads || split_heads || partition ||
-         break_connections || stop_orderly || fill_disks || break_disks || slow_disks ||
-         wrong_clocks || harms_media() || stay_away || administers() ||
+  return kill_storages || kill_monitors || kill_leader || kill_brokers || kill_clients || freeze ||
+         harm_one_mount || freeze_heads || transfer_lead || replace_heads || split_heads ||
+         partition || break_connections || stop_orderly || fill_disks || break_disks ||
+         slow_disks || wrong_clocks || harms_media() || stay_away || administers() ||
          network.slow_probability > 0 || network.break_probability > 0 ||
          network.drop_probability > 0 || network.duplicate_probability > 0 || network.news_loss > 0;
 }

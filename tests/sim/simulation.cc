@@ -170,8 +170,8 @@ class Simulation {
       machine->kill(Crash::machine);
       machine->out_of_service = true;
     }
-    const std::string held = {keys::kMount, keys::kEndedMount, keys::kHeldFile, keys::kFileLocks,
-                              keys::kNameless, keys::kLease};
+    const std::string held = {keys::kMount,     keys::kEndedMount, keys::kHeldFile,
+                              keys::kFileLocks, keys::kNameless,   keys::kLease};
     for (int waited = 0; waited < 120; ++waited) {
       world_.run_for(seconds(1));
       Process* const leader = cluster_.leader();

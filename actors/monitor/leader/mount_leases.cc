@@ -59,10 +59,9 @@ void MountLeases::answer_renewal(MountId mount) {
 }
 
 void MountLeases::answer(const Renewal& renewal) {
-  head_.service.read(renewal.envelope, renewal.request,
-                     [this, renewal](Rows& rows, const RenewMount&) {
-                       return news_of(rows, renewal);
-                     });
+  head_.service.read(
+      renewal.envelope, renewal.request,
+      [this, renewal](Rows& rows, const RenewMount&) { return news_of(rows, renewal); });
 }
 
 Result<RenewMountReply> MountLeases::news_of(Rows& rows, const Renewal& renewal) {
@@ -79,6 +78,11 @@ Result<RenewMountReply> MountLeases::news_of(Rows& rows, const Renewal& renewal)
     if (!is_on_way(held, directory, renewal.who)) continue;
     DFS_VALUE(const InodeRow inode, rows.require<InodeRow>(keys::inode(directory)));
     DFS_VALUE(reply.above.emplace_back(), full_info_of(rows, directory, inode));
+  }
+  for (const GetRoom& asked : request.room) {
+    const Result<Requester> who = acting(renewal.who, asked.as);
+    const Result<RoomReply> room = who ? ask_room_(rows, asked, *who) : who.error();
+    if (room) reply.room.push_back(*room);
   }
   reply.lease_ms = whole_ms(head_.settings.mount_lease);
   reply.waited_ms = whole_ms(head_.bus.now() - renewal.arrived);

@@ -14,8 +14,13 @@ namespace dfs {
 
 class MountLeases {
  public:
-  MountLeases(const Leadership& head, Recalls& recalls)
-      : head_(head), recalls_(recalls), timer_(head.bus), sweep_(head, [this] { sweep(); }) {}
+  using AskRoom = std::function<Result<RoomReply>(Rows&, const GetRoom&, const Requester&)>;
+  MountLeases(const Leadership& head, Recalls& recalls, AskRoom ask_room)
+      : head_(head),
+        recalls_(recalls),
+        ask_room_(std::move(ask_room)),
+        timer_(head.bus),
+        sweep_(head, [this] { sweep(); }) {}
 
   void begin() { tick(); }
   void stop();
@@ -49,6 +54,7 @@ class MountLeases {
 
   const Leadership& head_;
   Recalls& recalls_;
+  const AskRoom ask_room_;
   Leases<MountId> leases_;
   std::set<MountId> expiring_;  // ExpireMount is on its way into the log
   std::map<MountId, WaitingRenewal> waiting_;

@@ -1,5 +1,5 @@
-// The leader asks mounts for the leases that other clients have met. It breaks a lease that does not
-// come back in time, and grants no new ones where clients work together.
+// The leader asks mounts for the leases that other clients have met. It breaks a lease that does
+// not come back in time, and grants no new ones where clients work together.
 //
 // All of this is in memory. A new leader learns of a conflict when the other client asks again, and
 // then counts its own time.

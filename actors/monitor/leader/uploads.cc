@@ -104,8 +104,8 @@ void UploadKeeper::plan_now(const Envelope& envelope, const PlanFile& request,
 }
 
 // What CommitFile would refuse anyway is refused before gigabytes are sent.
-Result<PoolView> UploadKeeper::pool_of_plan(Rows& rows, const PlanFile& request, const Requester& who,
-                                            std::string& path) {
+Result<PoolView> UploadKeeper::pool_of_plan(Rows& rows, const PlanFile& request,
+                                            const Requester& who, std::string& path) {
   if (request.object != 0) {
     DFS_CHECK(grants_.check_upload_of(who, request.object, request.grant));
     DFS_CHECK(grants_.check_not_content(rows, request.object));

@@ -24,7 +24,7 @@ class UploadKeeper {
  public:
   UploadKeeper(const Leadership& head, Grants& grants, const PoolKeys& pool_keys,
                const lock::LockMachine& locks, Regrouping& regrouping, SpaceKeeper& space,
- Recalls& recalls)
+               Recalls& recalls)
       : head_(head),
         grants_(grants),
         pool_keys_(pool_keys),
@@ -65,7 +65,8 @@ class UploadKeeper {
   // Plans (uploads.cc).
   bool must_wait(const PlanFile& request) const;
   void plan_now(const Envelope& envelope, const PlanFile& request, const Requester& who);
-  Result<PoolView> pool_of_plan(Rows& rows, const PlanFile& request, const Requester& who, std::string& path);
+  Result<PoolView> pool_of_plan(Rows& rows, const PlanFile& request, const Requester& who,
+                                std::string& path);
   Result<void> check_target(Rows& rows, const PlanFile& request, const Requester& who);
   Result<std::vector<GroupRoute>> choose_groups(const PlanFile& request, const PoolView& pool,
                                                 uint64_t block_bytes);

@@ -85,8 +85,8 @@ class BatchRun {
   }
 
   Result<void> run(const CommitWrites& request, const QueuedChange&) {
-    const bool is_plain = request.edit == Edit::write || request.edit == Edit::append ||
-                          request.edit == Edit::resize;
+    const bool is_plain =
+        request.edit == Edit::write || request.edit == Edit::append || request.edit == Edit::resize;
     if (!is_plain || !request.objects.empty()) return not_queued();
     DFS_CHECK(commit_writes(rows_, request));
     return {};
@@ -103,7 +103,8 @@ class BatchRun {
     DFS_VALUE(const EntryRow moved, entry_at(request.from));
     if (moved.type == FileType::directory) return not_queued();
     DFS_CHECK(replace_victim(request.to, change, [&] { return move_name(rows_, request); }));
-    return moved.ino == change.ino ? Result<void>() : changed_meanwhile(request.from.path.substr(1));
+    return moved.ino == change.ino ? Result<void>()
+                                   : changed_meanwhile(request.from.path.substr(1));
   }
 
   Result<EntryRow> entry_at(const At& at) {
@@ -168,12 +169,13 @@ Result<void> apply_all(VersionedRows& rows, const CommitChanges& request, Stream
 
 Result<ChangesCommitted> commit_changes(VersionedRows& rows, const CommitChanges& request) {
   const bool begins = request.stream == 0;
-  ChangesCommitted reply{begins ? rows.index() : request.stream, {}, {}, rows.time_ms(),
-                         rows.receipt()};
+  ChangesCommitted reply{
+      begins ? rows.index() : request.stream, {}, {}, rows.time_ms(), rows.receipt()};
   DFS_CHECK(admit_holder(rows, rows.requester(), request.holder));
   DFS_VALUE(StreamRow stream, begins ? begin_stream(rows, request.holder.mount)
                                      : stream_of(rows, request.stream, rows.requester()));
-  if (!begins && request.number > stream.applied) DFS_CHECK(apply_all(rows, request, stream, reply));
+  if (!begins && request.number > stream.applied)
+    DFS_CHECK(apply_all(rows, request, stream, reply));
   DFS_CHECK(store_stream(rows, reply.stream, stream));
   reply.numbers = std::move(stream.numbers);
   return reply;

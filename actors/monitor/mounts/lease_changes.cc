@@ -50,8 +50,8 @@ Result<bool> has_quota_below(Rows& rows, const std::string& path) {
   return found;
 }
 
-// The holder of a write lease must foresee each refusal. It knows nothing of the rules for homes, of
-// further quotas, or of the versions that a bucket keeps.
+// The holder of a write lease must foresee each refusal. It knows nothing of the rules for homes,
+// of further quotas, or of the versions that a bucket keeps.
 Result<void> check_predictable(Rows& rows, const Requester& who, const std::string& path) {
   const std::string buckets = path == "/" ? bucket_key("") : bucket_key(path);
   DFS_VALUE(const auto versioned, rows.first_keys(buckets, 2));
@@ -126,7 +126,8 @@ Result<LeaseGranted> take_lease(VersionedRows& rows, const TakeLease& request) {
     return error_at(Code::not_directory, "only a directory gets a lease", directory.path);
   }
   const bool writes = request.kind == LeaseKind::write;
-  DFS_CHECK(check_rights(who, directory.inode, kMayRead | (writes ? kMayWrite : 0), directory.path));
+  DFS_CHECK(
+      check_rights(who, directory.inode, kMayRead | (writes ? kMayWrite : 0), directory.path));
   if (writes && who.read_only) DFS_CHECK(check_changes(who, directory.path));
   if (writes) DFS_CHECK(check_predictable(rows, who, directory.path));
   DFS_VALUE(std::vector<CachedName> way, way_to(rows, request.ino));

@@ -18,7 +18,7 @@ struct MountRow {
   std::string directory;
   int64_t opened_ms = 0;
   uint64_t held_files = 0;
-  Blob permit_key = {};  // a secret of the heads (callers.h)
+  Blob permit_key = {};         // a secret of the heads (callers.h)
   int64_t barred_until_ms = 0;  // it gets no lease before that, because one was broken
   DFS_FIELDS(user, below, host, path, directory, opened_ms, held_files, permit_key, barred_until_ms)
 };

@@ -2,7 +2,8 @@
 // the table, and looks at the rows that the operation reads and changes. So operations need no code
 // for leases, and none can forget the check.
 //
-// - Each way into a tree reads the inode or an entry of its top directory. That meets a write lease.
+// - Each way into a tree reads the inode or an entry of its top directory. That meets a write
+// lease.
 // - A change of an inode or entry meets each lease at or above it.
 // - A new name or new rights of a directory meet each lease below it, even the requester's own.
 // - A look at the locks of a file meets the lease on them.

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "messages/doors/rights.h"
 #include "actors/monitor/tree/versioned_rows.h"
+#include "messages/doors/rights.h"
 
 namespace dfs {
 

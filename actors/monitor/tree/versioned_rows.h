@@ -164,8 +164,8 @@ class VersionedRows : public PendingRows {
   std::map<std::string, End, std::less<>> ends_;  // of the former values of versioned rows
   int64_t stamp_ms_ = 0;
   Ino new_ino_ = 0;
-  Placed placed_;  // by this step
-  int64_t forgotten_ms_ = 0;                      // up to there history was gone through
+  Placed placed_;             // by this step
+  int64_t forgotten_ms_ = 0;  // up to there history was gone through
 };
 
 }  // namespace dfs

@@ -29,7 +29,8 @@ Recalled<LookUp> look_up_above(Inquiry& inquiry, const LookUp& request) {
   if (ino == lease->lease.ino) {
     const CachedInode* const top = inquiry.inode(ino);
     if (top == nullptr || memory.tree.has_marked_names(ino)) return {};
-    return StatReply{.info = top->info, .freshness = freshness_now(inquiry), .parent = request.at.in};
+    return StatReply{
+        .info = top->info, .freshness = freshness_now(inquiry), .parent = request.at.in};
   }
   const DirectoryAbove* const above = memory.leases.above(ino);
   if (above == nullptr || !inquiry.admits(*lease) || memory.queue.touches(ino)) return {};
@@ -46,7 +47,8 @@ Recalled<LookUp> look_up_inside(Inquiry& inquiry, const LookUp& request) {
   Ino ino = request.at.in;
   if (request.at.path != "/") {
     CachedInode* const directory = inquiry.directory(ino, kMaySearch);
-    const auto entry = directory ? inquiry.entry(*directory, request.at.path.substr(1)) : std::nullopt;
+    const auto entry =
+        directory ? inquiry.entry(*directory, request.at.path.substr(1)) : std::nullopt;
     if (!entry) return {};
     if (*entry == 0) return Error{Code::not_found, "no such file or directory"};
     ino = *entry;

@@ -103,8 +103,9 @@ Task<void> ChangeQueue::reach(Number number) {
 }
 
 bool ChangeQueue::is_due() const {
-  return !empty() && (wanted_ > applied() || size() >= kBatchChangesMax ||
-                      bytes_ >= kBatchBytesMax || bus_.now() - queued_.front().since >= kBatchDelay);
+  return !empty() &&
+         (wanted_ > applied() || size() >= kBatchChangesMax || bytes_ >= kBatchBytesMax ||
+          bus_.now() - queued_.front().since >= kBatchDelay);
 }
 
 void ChangeQueue::send_if_due() {

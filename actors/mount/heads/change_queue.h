@@ -1,5 +1,6 @@
 // The changes that a write-back mount has made in its memory, on their way to the heads. They go in
-// batches (messages/doors/batches.h), one at a time and in order. So the heads always have a prefix.
+// batches (messages/doors/batches.h), one at a time and in order. So the heads always have a
+// prefix.
 #pragma once
 
 #include <deque>

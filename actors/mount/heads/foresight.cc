@@ -102,7 +102,8 @@ std::optional<Foresight::Place> Foresight::place_at(const At& at) {
   if (bad_name(name) != nullptr || who_.read_only) return std::nullopt;
   Place place;
   place.directory = inquiry_.directory(at.in, kMayWrite | kMaySearch);
-  if (place.directory == nullptr || !inquiry_.knows_all_names(*place.directory)) return std::nullopt;
+  if (place.directory == nullptr || !inquiry_.knows_all_names(*place.directory))
+    return std::nullopt;
   place.lease = &inquiry_.lease();
   place.path = inquiry_.path_of(*place.directory) + at.path;
   const std::optional<Ino> entry = inquiry_.entry(*place.directory, name);
@@ -297,7 +298,8 @@ Foresight::Changed Foresight::of(ChangeInode& request) {
   const std::optional<Attributes> before = inquiry_.attributes_of(*inode);
   const std::optional<Attributes> after =
       before ? foresee_attributes(who_, *before, request, time_ms_) : std::nullopt;
-  if (!after || (inode->info.has_xattrs && inquiry_.lists_of(*inode) == nullptr)) return std::nullopt;
+  if (!after || (inode->info.has_xattrs && inquiry_.lists_of(*inode) == nullptr))
+    return std::nullopt;
   auto foreseen = finish({*after}, inquiry_.path_of(*inode));
   if (foreseen.pending.path.size() > kPathBytesMax) return std::nullopt;
   if (after->has_acl || after->has_xattrs) foreseen.attributes = after;
@@ -319,8 +321,9 @@ std::optional<Foreseen<CommitWritesReply>> Foresight::of(CommitWrites& request) 
   if (file == nullptr || who_.read_only || request.invalid() != nullptr) return std::nullopt;
   InodeInfo info = file->info;
   const std::optional<uint64_t> size = size_after(request, info.size);
-  const bool is_small = size && (*size == 0 || (std::max(*size, info.size) <= kSmallWriteBytesMax &&
-                                                info.holes == 0));
+  const bool is_small =
+      size &&
+      (*size == 0 || (std::max(*size, info.size) <= kSmallWriteBytesMax && info.holes == 0));
   const bool is_plain = info.type == FileType::file && !info.has_xattrs &&
                         (info.mode & (kSetUid | kSetGid)) == 0 && request.objects.empty() &&
                         request.then.empty() && request.version == UINT64_MAX &&
@@ -330,8 +333,8 @@ std::optional<Foreseen<CommitWritesReply>> Foresight::of(CommitWrites& request) 
       !has_room(info.uid, *size)) {
     return std::nullopt;
   }
-  Foreseen<CommitWritesReply> foreseen{{}, {}, {}, content_after(*file, request, *size), info.uid,
-                                       *size};
+  Foreseen<CommitWritesReply> foreseen{{},       {},   {}, content_after(*file, request, *size),
+                                       info.uid, *size};
   PendingChange& pending = foreseen.pending;
   pending.path = inquiry_.path_of(*file);
   if (pending.path.size() > kPathBytesMax) return std::nullopt;

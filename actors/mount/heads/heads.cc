@@ -143,6 +143,7 @@ Task<Result<RenewMountReply>> Heads::renew(RenewMount request, Duration deadline
 
 void Heads::note_applied(const PendingChange& change, const ChangesCommitted& reply,
                          bool has_own_time) {
+  last_change_ = std::max(last_change_, reply.receipt.index);
   if (!has_own_time) leases.doubt();
   const Ino ino = change.touched.front();
   const auto found = change.change.type != Type::MakeInode

@@ -44,6 +44,7 @@ class Heads {
 
   // Null unless a lease covers the inode, and no own change of it is under way.
   CachedInode* covered(Ino ino) { return Inquiry(memory).inode(ino); }
+  LogIndex last_change() const { return last_change_; }  // of this mount
   void tick();
 
   TreeCache tree;
@@ -76,6 +77,9 @@ class Heads {
   Task<Result<typename R::Reply>> send(R request, Duration deadline, uint64_t number);
   void note_applied(const PendingChange& change, const ChangesCommitted& reply, bool has_own_time);
 
+  std::optional<InodesChanged> find_needless(ChangeInode request);
+
+  LogIndex last_change_ = 0;
   Turns turns_;
   Loader loader_;
   LeaseWishes wishes_;  // last: its flows use the above

@@ -9,6 +9,7 @@ namespace dfs::mount {
 namespace {
 
 constexpr size_t kQueueLoadsMax = 256;
+constexpr int64_t kCoarseClockMs = 50;
 
 // Until the heads have answered, a change may or may not apply.
 class Doubt {
@@ -67,7 +68,8 @@ void Heads::enqueue(const R& request, Foreseen<typename R::Reply>& foreseen, Hel
   PendingChange& pending = foreseen.pending;
   const Ino ino = pending.touched.front();
   const CachedInode* const before = tree.find(ino);
-  InodeLists lists = before && before->extras ? before->extras->lists.value_or(InodeLists()) : InodeLists();
+  InodeLists lists =
+      before && before->extras ? before->extras->lists.value_or(InodeLists()) : InodeLists();
   OwnChange(memory).apply(request, foreseen.reply);
   CachedInode* const inode = tree.find(ino);
   if (inode != nullptr && (foreseen.attributes || foreseen.content)) {
@@ -93,7 +95,8 @@ Task<std::optional<typename R::Reply>> Heads::try_to_queue(const R& request) {
   for (size_t loads = 0; loads < kQueueLoadsMax && queue.state();) {
     if (queue.empty() && !last) tree.trim();
     Inquiry inquiry(memory, request.as, LeaseKind::write);
-    if (!queue.is_open() && leases.best_kind() == LeaseKind::write) inquiry.lack({Lack::Kind::stream});
+    if (!queue.is_open() && leases.best_kind() == LeaseKind::write)
+      inquiry.lack({Lack::Kind::stream});
     R queued = request;
     auto foreseen = queue.is_open() ? Foresight(inquiry, is_open).of(queued) : std::nullopt;
     if (!foreseen) {
@@ -133,7 +136,9 @@ Task<Result<typename R::Reply>> Heads::send(R request, Duration deadline, uint64
   Doubt doubt(leases);
   Result<typename R::Reply> reply = DFS_AWAIT(memory.session.ask(request, deadline, number));
   if (!is_retryable(reply.code()) || reply.code() == Code::stale_map) doubt.end();
-  if (reply) own.apply(request, *reply);
+  if (!reply) co_return reply;
+  last_change_ = std::max(last_change_, reply->receipt.index);
+  own.apply(request, *reply);
   co_return reply;
 }
 
@@ -164,7 +169,8 @@ Task<Result<InodesChanged>> Heads::ask(MoveName request) {
   return change(std::move(request));
 }
 Task<Result<InodesChanged>> Heads::ask(ChangeInode request) {
-  return change(std::move(request));
+  if (std::optional<InodesChanged> reply = find_needless(request)) co_return std::move(*reply);
+  co_return DFS_AWAIT(change(std::move(request)));
 }
 Task<Result<InodesChanged>> Heads::ask(ChangeXattr request) {
   return change(std::move(request));
@@ -178,6 +184,23 @@ Task<Result<CommitWritesReply>> Heads::commit(CommitWrites request, Duration dea
 Task<Result<void>> Heads::barrier() {
   DFS_AWAIT(queue.reach(queue.last()));
   co_return queue.state();
+}
+
+// tar(1) gives each directory the owner that it has already. That would only renew the time of a
+// change that is just over. A local disk has a coarse clock too.
+std::optional<InodesChanged> Heads::find_needless(ChangeInode request) {
+  Inquiry inquiry(memory, request.as, LeaseKind::read);
+  CachedInode* const inode = request.at.path == "/" ? inquiry.inode(request.at.in) : nullptr;
+  if (inode == nullptr || inode->info.has_acl || tree.has_marked_names(request.at.in) ||
+      std::abs(memory.bus.wall_ms() - inode->info.changed_ms) > kCoarseClockMs ||
+      !inquiry.confirms(request.as.cached) || !queue.state()) {
+    return std::nullopt;
+  }
+  const InodeInfo& info = inode->info;
+  const bool sets_times = request.set_accessed || request.given.set_modified;
+  const auto after = foresee_attributes(inquiry.who(), {info}, request, info.changed_ms);
+  if (sets_times || !after || !same<InodeInfo>(*after, info)) return std::nullopt;
+  return InodesChanged{{info}, {memory.session.known_index()}};
 }
 
 std::optional<InodeInfo> Heads::foresee(ChangeInode& change, const InodeInfo& file) {

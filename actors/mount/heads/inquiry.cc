@@ -73,7 +73,8 @@ HeldLease* Inquiry::climb(CachedInode& from, const NameIn* name, LeaseKind kind)
 void Inquiry::seek(Ino ino) {
   if (memory_.leases.all().empty()) return;
   for (size_t steps = 0; steps < kSeekStepsMax; ++steps) {
-    if (memory_.leases.usable(ino, LeaseKind::read) != nullptr) return lack({Lack::Kind::inode, ino});
+    if (memory_.leases.usable(ino, LeaseKind::read) != nullptr)
+      return lack({Lack::Kind::inode, ino});
     const std::optional<NameIn> name = memory_.name_of(ino);
     if (!name) return;
     ino = name->directory;

@@ -38,7 +38,8 @@ bool LeaseWishes::is_covered(const Chain& chain, LeaseKind kind) const {
 
 LeaseKind LeaseWishes::kind_for_child(Ino directory) const {
   const LeaseKind kind = memory_.leases.best_kind();
-  if (kind == LeaseKind::none || is_covered(chain_to(directory, true), kind)) return LeaseKind::none;
+  if (kind == LeaseKind::none || is_covered(chain_to(directory, true), kind))
+    return LeaseKind::none;
   return kind;
 }
 
@@ -55,8 +56,8 @@ void LeaseWishes::note(Ino ino, bool is_directory, const Caller& as, Repeat repe
   recent_.push_back({now, chain, std::move(repeat)});
   requests_ = std::min(requests_ + 1, recent_.size());
   changes_ = std::min(changes_ + (kind == LeaseKind::write ? 1 : 0), recent_.size());
-  const bool is_due = kind == LeaseKind::write ? changes_ >= kChangesForWriteLease
-                                               : requests_ >= kRequestsForLease;
+  const bool is_due =
+      kind == LeaseKind::write ? changes_ >= kChangesForWriteLease : requests_ >= kRequestsForLease;
   if (!is_due || taking_) return;
   (kind == LeaseKind::write ? changes_ : requests_) = 0;
   std::optional<TakeLease> request = choose(chain, kind, as);
@@ -79,7 +80,8 @@ std::optional<TakeLease> LeaseWishes::choose(const Chain& chain, LeaseKind kind,
   std::erase_if(refused_, [&](const auto& each) { return now >= each.second; });
   for (size_t depth = std::min(shared - 1, held); depth < chain.size(); ++depth) {
     const HeldLease* const own = memory_.leases.find(chain[depth]);
-    const bool is_leaving = own && (own->returning || own->recalled || own->usable == LeaseKind::none);
+    const bool is_leaving =
+        own && (own->returning || own->recalled || own->usable == LeaseKind::none);
     if (is_leaving || refused_.contains({chain[depth], kind})) continue;
     return TakeLease{chain[depth], {as.named, as.uid, as.gid, std::move(as.groups)}, kind};
   }

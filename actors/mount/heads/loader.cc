@@ -41,10 +41,11 @@ Task<bool> Loader::load_now(Lack lack, Caller as) {
   if (lack.kind == Lack::Kind::room) co_return DFS_AWAIT(load_room(lack, as));
   if (lack.kind == Lack::Kind::stream) co_return DFS_AWAIT(memory_.queue.open());
   const Result<StatReply> reply = DFS_AWAIT(ask(LookUp{{lack.ino, "/" + lack.name}, as}, lack.ino));
-  co_return reply && tree_.find(reply->info.ino) != nullptr;
+  co_return reply&& tree_.find(reply->info.ino) != nullptr;
 }
 
-// The queue changes names only in directories that memory has whole. So a page waits for none of it.
+// The queue changes names only in directories that memory has whole. So a page waits for none of
+// it.
 Task<bool> Loader::load_page(Ino ino, Caller as) {
   const std::string until = tree_.find(ino)->listing->until;
   const auto limit = until.empty() ? kFirstPageNames : static_cast<uint32_t>(kListEntriesMax);
@@ -63,7 +64,8 @@ Task<bool> Loader::load_small_files(Ino first, Caller as) {
   size_t bytes = tree_.find(first)->info.size;
   size_t passed = 0;
   for (auto next = listing.names.upper_bound(name.name);
-       next != listing.names.end() && request.inos.size() < wanted && ++passed < 4 * wanted; ++next) {
+       next != listing.names.end() && request.inos.size() < wanted && ++passed < 4 * wanted;
+       ++next) {
     const CachedInode& file = *tree_.find(next->second);
     if (file.info.type != FileType::file || file.info.size > kSmallWriteBytesMax || file.was_read ||
         file.content() != nullptr || !file.has_all_names() || memory_.queue.touches(next->second)) {
@@ -95,8 +97,8 @@ uint32_t Loader::uid_of(const Caller& as) const {
 
 CachedInode* Loader::current(Ino ino, LogIndex index, const Watch& watch) const {
   CachedInode* const inode = tree_.find(ino);
-  const bool is_current = inode != nullptr && index >= inode->index && !watch.has_seen(ino) &&
-                          !tree_.is_marked(ino);
+  const bool is_current =
+      inode != nullptr && index >= inode->index && !watch.has_seen(ino) && !tree_.is_marked(ino);
   return is_current ? inode : nullptr;
 }
 
@@ -138,7 +140,8 @@ void Loader::keep(const LookUp& request, const StatReply& reply, const Watch& wa
 void Loader::keep(const ReadDirectory& request, const ListReply& reply, const Watch& watch) {
   const LogIndex index = reply.freshness.applied;
   CachedInode* const directory = current(request.ino, index, watch);
-  if (directory == nullptr || !directory->is_directory() || tree_.has_marked_names(request.ino)) return;
+  if (directory == nullptr || !directory->is_directory() || tree_.has_marked_names(request.ino))
+    return;
   Listing& listing = *directory->listing;
   const auto is_unfit = [&](const ListEntry& entry) {
     return entry.info.changed_ms == 0 || watch.has_seen(entry.info.ino);
@@ -151,7 +154,8 @@ void Loader::keep(const ReadDirectory& request, const ListReply& reply, const Wa
     listing.too_large = true;
     return;
   }
-  for (const ListEntry& entry : reply.entries) tree_.link({request.ino, entry.name}, entry.info, index);
+  for (const ListEntry& entry : reply.entries)
+    tree_.link({request.ino, entry.name}, entry.info, index);
   if (!reply.entries.empty()) listing.until = std::max(listing.until, reply.entries.back().name);
   listing.complete = !reply.more;
 }

@@ -168,7 +168,8 @@ void TreeCache::drop_name(Ino ino, const NameIn& name, std::vector<Ino>& nameles
 
 void TreeCache::empty_listing(CachedInode& directory, std::vector<Ino>& nameless) {
   Listing& listing = *directory.listing;
-  for (const auto& [name, ino] : listing.names) drop_name(ino, {directory.info.ino, name}, nameless);
+  for (const auto& [name, ino] : listing.names)
+    drop_name(ino, {directory.info.ino, name}, nameless);
   listing = {.names = {}, .since = listing.since, .used = listing.used};
   note_change(directory.info.ino);
 }

@@ -1,4 +1,5 @@
-// mount, mount list, mount resume, umount. The program mount.zdfs does the work, so dfsctl needs no libfuse.
+// mount, mount list, mount resume, umount. The program mount.zdfs does the work, so dfsctl needs no
+// libfuse.
 #include <poll.h>
 #include <sys/syscall.h>
 #include <sys/xattr.h>
@@ -131,7 +132,10 @@ int unmount_directory(Context& context, const MountChoice& choice) {
     context.warn(
         "the process of the mount goes on: it has writes left, or is mounted elsewhere too");
   if (status && status->write_back && (!ended || !status->failure.empty())) {
-    return context.fail("", {Code::io_error, mounted->directory + " is unmounted, but its last changes may be lost; read the log of the mount"});
+    return context.fail(
+        "", {Code::io_error,
+             mounted->directory +
+                 " is unmounted, but its last changes may be lost; read the log of the mount"});
   }
   return tell_of_mount(context, "unmounted", *mounted);
 }
@@ -197,10 +201,10 @@ int list_mounts_here(Context& context, const MountChoice& choice) {
   for (const LocalMount& mounted : named ? std::vector{*named} : local_mounts()) {
     const auto told = status_of_mount(mounted);
     const mount::MountStatus status = told ? *told : mount::MountStatus{.connected = false};
-    const std::string state = !told              ? told.error().text
+    const std::string state = !told                     ? told.error().text
                               : !status.failure.empty() ? "failed"
-                              : status.connected ? "connected"
-                                                 : "waiting";
+                              : status.connected        ? "connected"
+                                                        : "waiting";
     JsonLine line;
     line.add("directory", mounted.directory).add("path", mounted.path).add("state", state);
     if (context.json()) context.print(line.raw("status", to_json(status)).str());

@@ -74,7 +74,8 @@ void LeaseChecker::check_protection(const std::set<std::string>& paths, const st
     if (lease.kind == LeaseKind::locks || client.empty() || clients_[key.first] == client) continue;
     for (const std::string& path : paths) {
       if (!is_within(path, path_of_way(lease.way))) continue;
-      return findings_.fault(client + " changed " + path + " under " + name_of_lease(key.first, lease));
+      return findings_.fault(client + " changed " + path + " under " +
+                             name_of_lease(key.first, lease));
     }
   }
 }
@@ -138,7 +139,8 @@ void LeaseChecker::check_trust(mount::Heads& heads) {
       continue;
     }
     return findings_.fault("mount " + std::to_string(heads.leases.holder().mount) +
-                           " trusts a lease on inode " + std::to_string(ino) + " that the log lacks");
+                           " trusts a lease on inode " + std::to_string(ino) +
+                           " that the log lacks");
   }
 }
 
@@ -163,8 +165,9 @@ void LeaseChecker::check_agreement(mount::Heads& heads) {
     const bool agrees = visible(stored) == visible(cached.info) &&
                         (!cached.is_directory() || has_same_names(ino, *cached.listing));
     if (agrees || heads.covered(ino) == nullptr) continue;
-    return findings_.fault("the memory of a mount differs from the table: " + path_of(ino) + " is " +
-                           to_json(cached.info) + " there, and " + to_json(stored) + " here");
+    return findings_.fault("the memory of a mount differs from the table: " + path_of(ino) +
+                           " is " + to_json(cached.info) + " there, and " + to_json(stored) +
+                           " here");
   }
 }
 

@@ -100,7 +100,8 @@ MountWorker::Done MountWorker::work_in_tree(Mounted& mounted) {
   if (!tree->exists) DFS_AWAIT_OK(program.make_top());
   for (uint64_t steps = random_.between(1, 20); steps > 0; --steps) {
     DFS_AWAIT_OK(program.step());
-    if (random_.chance(0.2)) DFS_AWAIT(sleep(bus, random_.between(Duration(0), options_.pause_max)));
+    if (random_.chance(0.2))
+      DFS_AWAIT(sleep(bus, random_.between(Duration(0), options_.pause_max)));
   }
   mounted.tree = tree;
   co_return Result<void>();

@@ -36,7 +36,7 @@ using TreeState = std::map<std::string, TreeEntry>;  // by the path below the to
 // A directory in which one mount works. The heads have one of its states from `durable` on.
 struct PromisedTree {
   std::string name;
-  std::string holder;                              // the address of the mount
+  std::string holder;                            // the address of the mount
   std::deque<TreeState> states = {TreeState()};  // one for each change
   size_t returned = 0;
   size_t durable = 0;

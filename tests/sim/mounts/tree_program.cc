@@ -81,7 +81,8 @@ std::string TreeProgram::new_path() {
 // A tree that another client has made gets its lease only after some requests.
 TreeProgram::Done TreeProgram::make_top() {
   if (random_.chance(0.3)) {
-    DFS_AWAIT_OK(system_.make({}, {{system_.root(), "/" + tree_.name}, {}, FileType::directory, 0755}));
+    DFS_AWAIT_OK(
+        system_.make({}, {{system_.root(), "/" + tree_.name}, {}, FileType::directory, 0755}));
     DFS_AWAIT_OK(system_.common().heads.barrier());
   } else {
     DFS_AWAIT_OK(system_.common().client.make_dir(kMountedDirectory + ("/" + tree_.name), false));
@@ -137,8 +138,8 @@ TreeProgram::Done TreeProgram::write_file(std::string path, bool is_new) {
   if (is_new) {
     DFS_AWAIT_VALUE(const At at, place_of(path));
     announce([&](TreeState& state) { state[path] = {tree_.states.size(), 0600}; });
-    DFS_AWAIT_VALUE(mount::CreatedFile made,
-                    system_.create({}, {at, {}, FileType::file, 0600}, kWrite, mount::IfTaken::fail));
+    DFS_AWAIT_VALUE(mount::CreatedFile made, system_.create({}, {at, {}, FileType::file, 0600},
+                                                            kWrite, mount::IfTaken::fail));
     handle = std::move(made.handle);
     returned();
   } else {
@@ -156,7 +157,8 @@ TreeProgram::Done TreeProgram::write_file(std::string path, bool is_new) {
     returned();
   }
   const uint64_t end = tree_.states.back().at(path).content.size();
-  const uint64_t most = std::min<uint64_t>(system_.common().writes.bytes_max / 4, 2 * kSmallWriteBytesMax);
+  const uint64_t most =
+      std::min<uint64_t>(system_.common().writes.bytes_max / 4, 2 * kSmallWriteBytesMax);
   const std::string bytes(random_.chance(0.03) ? most : random_.below(300),
                           static_cast<char>('a' + random_.below(26)));
   change([&](TreeEntry& entry) { entry.content += bytes; });
@@ -262,7 +264,8 @@ TreeProgram::Done TreeProgram::list_directory() {
     }
   }
   DFS_CO_CHECK(system_.common().heads.queue.state());
-  if (has_others || !wanted.empty()) findings_.fault("a mount lists " + tree_.name + path + " wrongly");
+  if (has_others || !wanted.empty())
+    findings_.fault("a mount lists " + tree_.name + path + " wrongly");
   co_return Result<void>();
 }
 
