@@ -401,6 +401,23 @@ TEST_SUITE("messages") {
           "prefix is longer than a topic");
   }
 
+  TEST_CASE("the lists of a mount") {
+    CHECK(reason<ReadSmallFiles>([](auto& m) { m.inos.resize(256); }) == "");
+    CHECK(reason<ReadSmallFiles>([](auto& m) { m.inos.resize(257); }) ==
+          "there are more than 256 files");
+    CHECK(reason<RenewMount>([](auto& m) { m.above.resize(64); }) == "");
+    CHECK(reason<RenewMount>([](auto& m) { m.above.resize(65); }) ==
+          "there are more than 64 directories");
+    CHECK(reason<RenewMount>([](auto& m) { m.room.resize(2); }) ==
+          "it asks for the room of several directories");
+    CHECK(reason<ReturnLeases>([](auto& m) { m.leases.resize(256); }) == "");
+    CHECK(reason<ReturnLeases>([](auto& m) { m.leases.resize(257); }) ==
+          "there are more than 256 leases");
+    CHECK(reason<ReturnLeases>([](auto& m) { m.leases[0].locks.resize(2048); }) == "");
+    CHECK(reason<ReturnLeases>([](auto& m) { m.leases[0].locks.resize(2049); }) ==
+          "a file has more than 2048 locks");
+  }
+
   TEST_CASE("a full page of the longest names fits into a body") {
     ListReply page;
     for (size_t i = 0; i < kListEntriesMax; ++i) {

@@ -60,6 +60,13 @@ inline void give_special_values(SliceList& list) {
 inline void give_special_values(CommitWrites& request) {
   request.content = {};
   request.objects = {{Layout{1, kBlockBytesMin, {1}, {}}}};
+  give_special_values(request.then.at(0));
+}
+inline void give_special_values(SmallFileList& list) {
+  give_special_values(list.files.at(0));
+}
+inline void give_special_values(ReturnLeases& request) {
+  request.leases.at(0).locks.at(0).until = 4096;
 }
 inline void give_special_values(KeyView& view) {
   give_special_values(view.content);

@@ -44,7 +44,9 @@ const std::set<Type> kServed = {
     Type::GetBucket,      Type::OpenKey,        Type::ListKeys,       Type::ListParts,
     Type::ChangeBucket,   Type::PutKey,         Type::DeleteKey,      Type::ChangeKey,
     Type::BeginUpload,    Type::AbortUpload,    Type::GreetHead,      Type::NodeReport,
-    Type::ReadBackup,     Type::CheckArchive,   Type::RestoreHeads,   Type::NoteMissing};
+    Type::ReadBackup,     Type::CheckArchive,   Type::RestoreHeads,   Type::NoteMissing,
+    Type::ReadSmallFiles, Type::ListLeases,     Type::TakeLease,      Type::ReturnLeases,
+    Type::CommitChanges};
 
 // Those for which no ticket helps.
 bool is_of_members(Access access) {
