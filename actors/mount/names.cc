@@ -180,8 +180,10 @@ Task<Result<std::unique_ptr<DirectoryReader>>> FileSystem::open_directory(Who wh
       who.as.permit = std::move(reply->permit);
     }
   }
+  // The kernel shows the names that it keeps without a read.
+  const bool may_list = ino != root() || common_.heads.may_list(ino, who.as);
   auto reader = std::make_unique<DirectoryReader>(common_, listings_, ino, std::move(who.as));
-  if (long_caches_.begin_listing(ino)) {
+  if (may_list && long_caches_.begin_listing(ino)) {
     reader->stops_filling = [this, ino] { long_caches_.end_listing(ino); };
     if (const Listing* const kept = long_caches_.kept_listing(ino)) reader->continue_after(*kept);
   }

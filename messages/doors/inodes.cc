@@ -31,7 +31,6 @@ const char* ReadDirectory::invalid() const {
 const char* MakeInode::invalid() const {
   if (type < FileType::file || type > FileType::character_device) return "the type is not known";
   if (mode > 07777 || umask > 0777) return "the mode or the umask has unknown bits";
-  if (lease > LeaseKind::write) return "a directory gets a read lease or a write lease";
   const char* const of_target = type == FileType::link ? bad_target(target) : nullptr;
   return first_reason({at.invalid(), as.invalid(), of_target});
 }

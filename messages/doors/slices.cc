@@ -85,10 +85,6 @@ const char* CommitWrites::invalid() const {
   const bool takes_several = edit == Edit::write || edit == Edit::rewrite;
   if (ranges.size() > 1 && !takes_several) return "this edit takes one range";
   if (edit == Edit::rewrite && version == UINT64_MAX) return "a rewrite names no version";
-  if (then.size() > kAttributeChangesMax) return "there are more than 4 changes of attributes";
-  for (const ChangeInode& change : then) {
-    if (const char* why = change.invalid()) return why;
-  }
   uint64_t end = 0;
   for (const FileRange& range : ranges) {
     if (const char* why = bad_range(range)) return why;

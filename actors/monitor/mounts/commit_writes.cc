@@ -311,8 +311,13 @@ Result<InodeInfo> change_attributes(VersionedRows& rows, const CommitWrites& req
   const std::string key = keys::inode(ino);
   const bool amended = !rows.ends_version(key);
   DFS_VALUE(const InodeRow committed, rows.require<InodeRow>(key));
+  // invalid() cannot check `then`: heads of level 5 take such a request, and ignore the field.
+  if (request.then.size() > kAttributeChangesMax) {
+    return Error{Code::malformed, "a commit has more than 4 changes of attributes"};
+  }
   rows.begin_step(request.then_ms);
   for (ChangeInode change : request.then) {
+    if (const char* const why = change.invalid()) return Error{Code::malformed, why};
     change.at = {ino};
     change.as = {};
     DFS_CHECK(change_inode(rows, change));

@@ -65,6 +65,9 @@ Result<void> check_predictable(Rows& rows, const Requester& who, const std::stri
 Result<LeaseGrant> grant(VersionedRows& rows, const LeaseHolder& holder, LeaseKind kind, Ino ino,
                          std::vector<CachedName> way) {
   DFS_CHECK(check_may_hold(rows, holder.mount, ino));
+  if (way.size() > kLeaseDepthMax || path_of_way(way).size() > kLeasePathBytesMax) {
+    return no_lease("the path of the directory is too long", 12 * kAskAgainMs);
+  }
   if (rows.leases()->excludes(holder.mount, kind, ino, way)) {
     return no_lease("another mount has a lease there", kAskAgainMs);
   }
@@ -83,7 +86,7 @@ Result<LeaseGrant> grant_new(VersionedRows& rows, const MakeInode& request, Ino 
   DFS_VALUE(const InodeRow inode, rows.require<InodeRow>(keys::inode(directory)));
   DFS_VALUE(std::vector<CachedName> way, way_to(rows, inode.parent));
   way.push_back({inode.parent, request.at.path.substr(request.at.path.rfind('/') + 1), directory});
-  if (way.size() > kLeaseDepthMax) return no_lease("the directory is too deep", kAskAgainMs);
+  if (request.lease > LeaseKind::write) return no_lease("it asks for no known kind", kAskAgainMs);
   if (request.lease == LeaseKind::write && path_of_way(way) == "/home") {
     return no_lease("homes are below it", kAskAgainMs);
   }

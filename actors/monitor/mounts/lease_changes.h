@@ -8,6 +8,8 @@
 
 namespace dfs {
 
+inline constexpr size_t kLeasePathBytesMax = 1024;  // each head keeps it in memory
+
 // These grant nothing if a lease is not possible. The request then goes on without one.
 Result<std::vector<LeaseGrant>> lease_new_directory(VersionedRows& rows, const MakeInode& request,
                                                     Ino directory);

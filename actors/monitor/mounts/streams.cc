@@ -13,17 +13,25 @@ std::string stream_key(StreamId stream) {
   return keys::with_u64(keys::kStream, stream);
 }
 
-// Returns how many are left.
-Result<size_t> forget_old_streams(VersionedRows& rows) {
+struct StreamsLeft {
+  size_t all = 0;
+  size_t of_requester = 0;
+};
+
+Result<StreamsLeft> forget_old_streams(VersionedRows& rows) {
   DFS_VALUE(const auto all, rows.first_keys(std::string(1, keys::kStream), kStreamsMax));
-  size_t left = all.size();
+  StreamsLeft left;
   for (const std::string& key : all) {
     DFS_VALUE(const StreamRow row, rows.require<StreamRow>(key));
-    if (rows.time_ms() - row.used_ms < kStreamKeptMs) continue;
-    DFS_VALUE(const auto session, rows.get<MountRow>(mount_key(row.mount)));
-    if (session) continue;
-    rows.erase<StreamRow>(key);
-    --left;
+    if (rows.time_ms() - row.used_ms >= kStreamKeptMs) {
+      DFS_VALUE(const auto session, rows.get<MountRow>(mount_key(row.mount)));
+      if (!session) {
+        rows.erase<StreamRow>(key);
+        continue;
+      }
+    }
+    ++left.all;
+    if (row.user == rows.requester().user) ++left.of_requester;
   }
   return left;
 }
@@ -43,9 +51,12 @@ Result<StreamRow> begin_stream(VersionedRows& rows, MountId mount) {
   if (who.read_only) {
     return Error{Code::denied, "the ticket is for reading alone", {{"reason", reason::kTicket}}};
   }
-  DFS_VALUE(const size_t streams, forget_old_streams(rows));
-  if (streams < kStreamsMax) return StreamRow{who.user, who.below, mount};
-  return Error{Code::too_large, "8192 write-back mounts have run within a day; try again later"};
+  DFS_VALUE(const StreamsLeft streams, forget_old_streams(rows));
+  if (streams.all < kStreamsMax && (who.admin || streams.of_requester < kUserStreamsMax)) {
+    return StreamRow{who.user, who.below, mount};
+  }
+  return Error{Code::too_large,
+               "too many write-back mounts have run within a day; try again later"};
 }
 
 Result<StreamRow> stream_of(Rows& rows, StreamId stream, const Requester& who) {

@@ -9,6 +9,8 @@
 
 namespace dfs {
 
+inline constexpr size_t kUserStreamsMax = 1024;  // unless the user is an administrator
+
 struct StreamRow {
   static constexpr bool kVersioned = false;
   std::string user;

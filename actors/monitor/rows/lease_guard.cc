@@ -56,6 +56,16 @@ void LeaseGuard::note_whole_tree(Rows& rows, Ino directory) {
   }
 }
 
+void LeaseGuard::note_new_rules(Rows& rows, const std::string& path) {
+  LeaseGuard* const guard = of(rows);
+  if (guard == nullptr) return;
+  for (const auto& [key, lease] : guard->leases_.all()) {
+    if (lease.kind == LeaseKind::write && is_within(path, path_of_way(lease.way))) {
+      guard->meet(lease, {.changes = true, .moves_way = true});
+    }
+  }
+}
+
 Result<std::optional<std::string>> LeaseGuard::get(std::string_view key) {
   note_read(key);
   return table_.get(key);

@@ -34,6 +34,9 @@ class LeaseGuard final : public Table {
   static LeaseGuard* of(Rows& rows);  // null if no mount has a lease
   // The request depends on all below the directory, but does not read it.
   static void note_whole_tree(Rows& rows, Ino directory);
+  // A quota or a bucket moves to this path. The holder of a write lease above it cannot foresee
+  // their refusals, even if it sends the request.
+  static void note_new_rules(Rows& rows, const std::string& path);
 
   void spare(const LeaseHolder& holder) { holder_ = holder; }
   void spare_all() { spares_all_ = true; }

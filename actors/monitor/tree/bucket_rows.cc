@@ -1,5 +1,6 @@
 #include "actors/monitor/tree/bucket_rows.h"
 
+#include "actors/monitor/rows/lease_guard.h"
 #include "actors/monitor/tree/tree.h"
 
 namespace dfs {
@@ -22,6 +23,7 @@ Result<void> move_buckets(VersionedRows& rows, const std::string& from, const st
     if (present && present->ino == row.ino) rows.erase<BucketRow>(key);
     if (!to.empty()) rows.put(bucket_key(to) + key.substr(prefix.size()), row);
   }
+  if (!found.empty() && !to.empty()) LeaseGuard::note_new_rules(rows, to);
   return {};
 }
 

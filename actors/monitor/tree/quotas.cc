@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/monitor/rows/lease_guard.h"
 #include "messages/quotas.h"
 #include "messages/reasons.h"
 
@@ -65,7 +66,9 @@ class Bill {
     }
     if (before && after) {
       // A file that loses a name may move to the quota of another name. That must not fail.
-      if (before->type != FileType::directory && after->links < before->links) enforced_ = false;
+      // The names of a file in a batch have the same quotas.
+      const bool loses_name = before->type != FileType::directory && after->links < before->links;
+      if (loses_name && !rows_.has_steps()) enforced_ = false;
       const bool same_place = before->parent == after->parent && before->uid == after->uid;
       if (same_place && usage_of(*before) == usage_of(*after)) return {};
       DFS_CHECK(check_move(*before, *after));
@@ -244,6 +247,7 @@ Result<void> rename_quotas(VersionedRows& rows, const std::string& from, const s
     row.path = to + row.path.substr(from.size());
     rows.put(key, std::move(row));
   }
+  if (!moved.empty()) LeaseGuard::note_new_rules(rows, to);
   return {};
 }
 

@@ -1,6 +1,7 @@
 #include "actors/mount/heads/change_queue.h"
 
 #include <algorithm>
+#include <set>
 
 #include "messages/encoding/sparse.h"
 
@@ -118,11 +119,16 @@ void ChangeQueue::send_if_due() {
   });
 }
 
+// History keeps what a file had before the entry that removes it. An open that has found the file
+// reads that. So a batch does not both change a file and remove it.
 CommitChanges ChangeQueue::next_batch() {
   CommitChanges batch{{}, stream_, batches_ + 1};
   size_t bytes = 0;
   size_t event_bytes = 0;
+  std::set<Ino> changed;
   for (Waiting& next : queued_) {
+    if (next.ends_victim && changed.contains(next.change.victim)) break;
+    changed.insert(next.touched.front());
     bytes += next.bytes;
     event_bytes += next.event_bytes;
     const bool fits = bytes <= kBatchBytesMax && event_bytes <= kBatchPathBytesMax &&

@@ -19,6 +19,7 @@ struct PendingChange {
   size_t event_bytes = 0;
   uint32_t uid = 0;         // for a permit: as the Caller names it
   uint32_t acting_uid = 0;  // and as the heads see it
+  bool ends_victim = false;
 };
 
 class ChangeQueue {

@@ -21,6 +21,12 @@ void set_modified(InodeInfo& info, int64_t ns) {
   info.modified_ms = (ns - info.modified_ns) / kNsPerMs;
 }
 
+void name_victim(PendingChange& pending, const InodeInfo& victim) {
+  pending.change.victim = victim.ino;
+  pending.change.victim_version = victim.version;
+  pending.ends_victim = victim.type == FileType::file && victim.links == 1;
+}
+
 void note_lists(Attributes& inode) {
   inode.has_acl = !inode.acl.empty() || !inode.default_acl.empty();
   inode.list_bits = inode.mode & bits_of_list(inode.acl);
@@ -123,10 +129,16 @@ bool Foresight::may_take(const Place& place) {
 }
 
 // The heads must have the last version of an open file, because the mount takes it from history.
+// They choose the pool of a file before the batch, by one of its names.
 bool Foresight::may_end(const Place& place) {
   if (!may_take(place)) return false;
   CachedInode& inode = *place.inode;
-  if (!inode.is_directory()) return inode.info.links > 1 || !is_open_(inode.info.ino);
+  if (!inode.is_directory()) {
+    if (inode.info.links == 1) return !is_open_(inode.info.ino);
+    return std::ranges::all_of(inode.names, [&](const NameIn& name) {
+      return pool_of(*memory_.tree.find(name.directory)) == pool_of(*place.directory);
+    });
+  }
   return !memory_.leases.is_on_any_way(inode.info.ino) && inquiry_.knows_all_names(inode) &&
          inode.listing->names.empty();
 }
@@ -255,8 +267,7 @@ Foresight::Changed Foresight::of(RemoveName& request) {
   auto foreseen =
       finish({without_name(*place->inode), touched(*place->directory, request.directory ? -1 : 0)},
              place->path);
-  foreseen.pending.change.victim = place->inode->info.ino;
-  foreseen.pending.change.victim_version = place->inode->info.version;
+  name_victim(foreseen.pending, place->inode->info);
   return confirm(std::move(foreseen), request);
 }
 
@@ -280,10 +291,8 @@ Foresight::Changed Foresight::of(MoveName& request) {
   inodes.push_back(touched(*from->directory, 0));
   if (to->directory != from->directory) inodes.push_back(touched(*to->directory, 0));
   auto foreseen = finish(std::move(inodes), to->path);
-  QueuedChange& change = foreseen.pending.change;
-  change.ino = from->inode->info.ino;
-  change.victim = victim != nullptr ? victim->info.ino : 0;
-  change.victim_version = victim != nullptr ? victim->info.version : 0;
+  foreseen.pending.change.ino = from->inode->info.ino;
+  if (victim != nullptr) name_victim(foreseen.pending, victim->info);
   foreseen.pending.event_bytes += from->path.size();
   return confirm(std::move(foreseen), request);
 }

@@ -44,6 +44,9 @@ class Heads {
 
   // Null unless a lease covers the inode, and no own change of it is under way.
   CachedInode* covered(Ino ino) { return Inquiry(memory).inode(ino); }
+  bool may_list(Ino directory, const Caller& as) {
+    return Inquiry(memory, as, LeaseKind::read).directory(directory, kMayRead) != nullptr;
+  }
   LogIndex last_change() const { return last_change_; }  // of this mount
   void tick();
 

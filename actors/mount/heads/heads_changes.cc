@@ -50,6 +50,14 @@ std::vector<Ino> leases_in_the_way(const HeldLeases& leases, const R& request) {
   return found;
 }
 
+// What a change may have added to a quota.
+uint64_t bytes_at_most(const CommitWritesReply& reply) {
+  return reply.info.size;
+}
+uint64_t bytes_at_most(const InodesChanged& reply) {
+  return reply.inodes.empty() ? 0 : reply.inodes.front().size;
+}
+
 SliceList slices_with(std::string content) {
   SliceList list{.info = {}, .until = UINT64_MAX};
   const FileRange all{0, content.size()};
@@ -62,9 +70,7 @@ SliceList slices_with(std::string content) {
 template <Request R>
 void Heads::enqueue(const R& request, Foreseen<typename R::Reply>& foreseen, HeldLease& lease) {
   lease.written = memory.bus.now();
-  RoomReply& room = lease.rooms.at(foreseen.owner).left;
-  room.bytes_free -= foreseen.bytes;
-  room.files_free -= foreseen.files;
+  leases.spend_room(foreseen.bytes, foreseen.files);
   PendingChange& pending = foreseen.pending;
   const Ino ino = pending.touched.front();
   const CachedInode* const before = tree.find(ino);
@@ -139,6 +145,7 @@ Task<Result<typename R::Reply>> Heads::send(R request, Duration deadline, uint64
   if (!reply) co_return reply;
   last_change_ = std::max(last_change_, reply->receipt.index);
   own.apply(request, *reply);
+  leases.spend_room(bytes_at_most(*reply), 1);
   co_return reply;
 }
 

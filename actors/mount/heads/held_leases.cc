@@ -71,6 +71,15 @@ const DirectoryAbove* HeldLeases::above(Ino directory) const {
   return found == above_.end() ? nullptr : &found->second;
 }
 
+void HeldLeases::spend_room(uint64_t bytes, uint64_t files) {
+  for (auto& [ino, held] : held_) {
+    for (auto& [owner, room] : held.rooms) {
+      room.left.bytes_free -= std::min(bytes, room.left.bytes_free);
+      room.left.files_free -= std::min(files, room.left.files_free);
+    }
+  }
+}
+
 void HeldLeases::note_above(const InodeInfo& info, LogIndex index, Instant read) {
   const auto found = above_.find(info.ino);
   if (found != above_.end() && index >= found->second.index) found->second = {info, index, read};

@@ -64,6 +64,8 @@ class HeldLeases {
   bool is_on_any_way(Ino directory) const;
   const DirectoryAbove* above(Ino directory) const;
   void note_above(const InodeInfo& info, LogIndex index, Instant read);
+  // Leases and owners may share a quota. So a change takes from the room of each.
+  void spend_room(uint64_t bytes, uint64_t files);
 
   // `asked_as` is the holder that the request named.
   void add(LeaseGrant grant, const LeaseHolder& asked_as);

@@ -116,7 +116,7 @@ void TreeCache::link(const NameIn& name, const InodeInfo& info, LogIndex index) 
   const bool was_unprotected = known != nullptr && !known->has_all_names();
   CachedInode& inode = add(info, index);
   if (was_unprotected) {
-    change_extras(inode, [](InodeExtras& extras) { extras = {.bytes = extras.bytes}; });
+    forget_extras(inode);
     update(info, index);
   }
   if (std::ranges::count(inode.names, name) == 0) inode.names.push_back(name);
@@ -136,6 +136,7 @@ void TreeCache::update(const InodeInfo& info, LogIndex index) {
   CachedInode* const inode = find(info.ino);
   if (inode == nullptr || index < inode->index) return;
   if (info.links != 1) take_back(*inode);
+  if (!inode->is_directory() && inode->names.size() < inode->info.links) forget_extras(*inode);
   if (inode->content() != nullptr && info.version != inode->info.version) {
     change_extras(*inode, [](InodeExtras& extras) { extras.content.reset(); });
   }
@@ -155,6 +156,11 @@ void TreeCache::change_extras(CachedInode& inode, const std::function<void(Inode
   } else {
     inode.extras.reset();
   }
+}
+
+void TreeCache::forget_extras(CachedInode& inode) {
+  if (inode.extras) bytes_ -= inode.extras->bytes;
+  inode.extras.reset();
 }
 
 // The entry is gone already. The directory of a lease keeps its name.

@@ -138,6 +138,7 @@ class TreeCache {
 
  private:
   CachedInode& add(const InodeInfo& info, LogIndex index);
+  void forget_extras(CachedInode& inode);
   void drop_name(Ino ino, const NameIn& name, std::vector<Ino>& nameless);
   void empty_listing(CachedInode& directory, std::vector<Ino>& nameless);
   void erase_all(std::vector<Ino> nameless);

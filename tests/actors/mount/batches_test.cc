@@ -97,6 +97,17 @@ TEST_CASE("batches: a refused change undoes the whole batch") {
   CHECK(machine.names("/") == std::vector<std::string>{"f"});
 }
 
+TEST_CASE("batches: the removal of one name of a file does not lift the quotas") {
+  BatchingMachine machine;
+  const Ino ino = machine.put("/f", "old")->ino;
+  REQUIRE(machine.link("/f", "/g") == Code::ok);
+  REQUIRE(machine.ask(SetQuota{.uid = 0, .set_bytes = true, .bytes = 4}).ok());
+  machine.repeat(CountQuotas{256});
+  machine.add_removal("/g", ino, machine.stat("/g")->version);
+  machine.add_write(machine.add_file("/large"), 0, "too much");
+  CHECK(machine.send() == Code::over_quota);
+}
+
 TEST_CASE("batches: each applies once and in order, also after the session") {
   BatchingMachine machine;
   const Ino ino = machine.make("/f");
@@ -174,6 +185,12 @@ TEST_CASE("batches: their changes, their paths and the streams have limits") {
     machine.queued.clear();
     for (size_t i = 0; i < kBatchChangesMax; ++i) machine.add_file("/" + std::to_string(i), deep);
     CHECK(machine.send() == Code::too_large);
+  }
+  SUBCASE("streams of one user") {
+    machine.act_as(1000);
+    const MountId own = machine.open_session();
+    for (size_t i = 0; i < kUserStreamsMax; ++i) REQUIRE(machine.ask(CommitChanges{{own}}).ok());
+    CHECK(machine.ask(CommitChanges{{own}}).code() == Code::too_large);
   }
   SUBCASE("streams") {
     Batch others;

@@ -1,4 +1,5 @@
 // What the heads make of leases. The simulator has the leader's recalls, and the mount's side.
+#include "actors/monitor/mounts/lease_changes.h"
 #include "actors/monitor/mounts/mount_sessions.h"
 #include "messages/reasons.h"
 #include "tests/actors/mount/mounted_machine.h"
@@ -103,6 +104,18 @@ TEST_CASE(
   CHECK(machine.take("/a/b", LeaseKind::write).ok());
 }
 
+TEST_CASE("leases: not even the holder moves a quota below a write lease") {
+  LeasingMachine machine;
+  REQUIRE(machine.make_dir("/limited").ok());
+  REQUIRE(machine.make_dir("/free").ok());
+  REQUIRE(machine.ask(SetQuota{.path = "/limited", .set_bytes = true, .bytes = 9}).ok());
+  const At limited = machine.at("/limited");
+  const At free = machine.at("/free");
+  const Ino target = machine.take("/a/b", LeaseKind::write)->grant.lease.ino;
+  CHECK(machine.ask(MoveName{free, {target, "/free"}, machine.holder()}).ok());
+  CHECK(machine.ask(MoveName{limited, {target, "/q"}, machine.holder()}).code() == Code::busy);
+}
+
 TEST_CASE("leases: a mount gets none for ten minutes after a break") {
   LeasingMachine machine;
   machine.apply(BreakLeases{machine.session, {machine.take("/a", LeaseKind::read)->grant.lease}});
@@ -122,7 +135,11 @@ TEST_CASE("leases: their number and their depth have limits") {
   std::string path;
   for (size_t depth = 1; depth <= kLeaseDepthMax; ++depth) REQUIRE(is_born_leased(path += "/d"));
   CHECK_FALSE(is_born_leased(path + "/d"));
-  for (size_t i = kLeaseDepthMax; i < kMountLeasesMax; ++i) {
+  std::string wide;
+  while (wide.size() < kLeasePathBytesMax)
+    REQUIRE(is_born_leased(wide += "/" + std::string(255, 'w')));
+  CHECK_FALSE(is_born_leased(wide + "/w"));
+  for (size_t i = machine.machine.leases().size(); i < kMountLeasesMax; ++i) {
     REQUIRE(is_born_leased("/" + std::to_string(i)));
   }
   CHECK_FALSE(is_born_leased("/one-more"));

@@ -47,6 +47,14 @@ TEST_CASE("tree cache: a file counts only with all its names") {
   CHECK(tree.find(3)->info.size == 2);
 }
 
+TEST_CASE("tree cache: a file that loses its name outside has no lists from before") {
+  LeasedTree tree;
+  tree.link({kTop, "a"}, {.ino = 3, .links = 2}, 1);
+  tree.change_extras(*tree.find(3), [](InodeExtras& extras) { extras.lists.emplace(); });
+  tree.update({.ino = 3, .links = 1}, 2);
+  CHECK(tree.find(3)->extras == nullptr);
+}
+
 TEST_CASE("tree cache: the end of a lease spares the leases inside, and tells the kernel") {
   LeasedTree tree;
   std::vector<Ino> taken_back;
