@@ -97,7 +97,7 @@ os.fsync(file)'""")
 @test
 def a_busy_mount_moves_to_the_broker_of_the_leader(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1, secure=True)
-    mount = Mount(cluster)
+    mount = Mount(cluster, "leases=off")  # so each look-up is a request
     cluster.ctl("head", "transfer", str(cluster.head_number("head-3")))
 
     def bytes_to_leader():
