@@ -149,7 +149,11 @@ Options draw_lock_options(uint64_t seed) {
 Options draw_mount_options(uint64_t seed) {
   Options options = draw_options(seed ^ 0xf05eull << 32);
   Random random(seed ^ 0xf05e5ull);
-  if (seed % 5 == 0) options = {.heads = seed % 2 == 0 ? 3u : 1u, .harm_one_mount = true};
+  if (seed % 5 == 0) {
+    options = Options();
+    options.heads = seed % 2 == 0 ? 3 : 1;
+    options.harm_one_mount = true;
+  }
   options.seed = seed;
   options.clients = 1;
   options.operations = 5;
