@@ -33,7 +33,7 @@ FILES = """
     mount_paths mount_holders mount_bytes exports mount_programs full_heads head_disks clocks
     console transcripts pages mount_options deep_paths released_5b61899 test_script
     gateway_refusals completion tree_links tree_doors s3_metadata mount_differential
-    mount_chaos""".split()
+    mount_chaos mount_leases mount_write_back""".split()
 SYSTEM_PYTHON = "/usr/bin/python3"
 COUNTS = re.compile(r"\d+ passed, \d+ failed")  # the last line of a run
 WAITING_JOBS = 3

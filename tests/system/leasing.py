@@ -1,0 +1,110 @@
+"""What the tests of leases and of write-back share: counters, trees to work on, attempts."""
+import os
+
+from mounting import Mount
+from support import Failed, make_bytes, wait_until, write_bytes
+
+ATTEMPTS = 4
+FILES_PER_DIRECTORY = 20
+LONG_SESSIONS = "[head]\nmount-lease = 1m\n"  # so a frozen mount loses only its leases
+# git(1) makes index.lock for a status unless it is told not to.
+GIT = ("GIT_OPTIONAL_LOCKS=0 GIT_CONFIG_GLOBAL=/dev/null git -c safe.directory='*' "
+       "-c user.name=Ada -c user.email=ada@example.org -c gc.auto=0")
+
+
+def small_cluster(t, **options):
+    return t.cluster(storages=1, replicas=1, **options)
+
+
+def counter(cluster, name):
+    """leases, recalls, breaks or batches."""
+    return cluster.status()["mounts"][name]
+
+
+def status_of(mount):
+    return mount.listed()["status"]
+
+
+def leases_of(mount):
+    return {(lease["kind"], lease["path"]) for lease in status_of(mount)["leases"]}
+
+
+def has_lease(mount, path, kinds=("read", "write")):
+    """On the directory or above it."""
+    return any(kind in kinds and os.path.commonpath([held, path]) == held
+               for kind, held in leases_of(mount) if held)
+
+
+def earn_lease(mount, name):
+    """Looks for a missing name in the directory until the mount has a lease there."""
+    def earned():
+        for _ in range(40):
+            os.path.lexists(mount / f"{name}/missing")
+        return has_lease(mount, "/" + name)
+    wait_until(earned, f"a lease on {name}", 90)
+
+
+def make_tree(path, count):
+    """Small files with old times, so that git trusts its index."""
+    for number in range(count):
+        folder = os.path.join(path, f"d{number // FILES_PER_DIRECTORY}")
+        os.makedirs(folder, exist_ok=True)
+        text = make_bytes(100 + number % 7 * 300, number).hex() + "\n"
+        os.utime(write_bytes(os.path.join(folder, f"f{number}"), text.encode()), (10**9, 10**9))
+    return path
+
+
+def make_repository(cluster, path, count):
+    make_tree(path, count)
+    cluster.begin_shell(f"set -e; cd {path}; {GIT} init -q --template=; {GIT} add .\n"
+                        f"{GIT} commit -qm first; {GIT} repack -adq").finish()
+    return path
+
+
+def entries_for(mount, script):
+    """The log entries that the script costs, with those of the queue."""
+    mount.run("sync .")
+    before = mount.cluster.status()["applied"]
+    mount.run(f"{script}\nsync {mount.directory}", seconds=600)
+    return mount.cluster.status()["applied"] - before
+
+
+def requests_for(mount, script):
+    before = status_of(mount)["requests"]
+    mount.run(script)
+    return status_of(mount)["requests"] - before
+
+
+def check_count(t, what, limit, measure):
+    """Timers of the mount end its batches and its trust in leases, so a busy machine raises a
+    count. A fault raises it each time. measure() gets the number of the attempt."""
+    counts = []
+    for attempt in range(ATTEMPTS):
+        counts.append(round(measure(attempt), 3))
+        if counts[-1] <= limit:
+            t.note(f"{what}: {counts[-1]:g}")
+            return
+    raise Failed(f"{what}: got {counts}, wanted at most {limit}")
+
+
+def check_entries(t, cluster, what, limit, units, script, *options, prepare=":"):
+    """Runs the script in a new mount. $NEW is a name that does not exist before `prepare`."""
+    def measure(attempt):
+        mount, name = Mount(cluster, *options), f"NEW={what.split()[0]}-{attempt}"
+        mount.run(f"{name}; {prepare}", seconds=600)
+        entries = entries_for(mount, f"{name}; {script}")
+        cluster.ctl("umount", mount.directory)
+        return entries / units
+    check_count(t, what, limit, measure)
+
+
+def attributes_in(top):
+    """All that stat says below the directory, by path."""
+    found = {}
+    for folder, directories, files in os.walk(top):
+        for path in (os.path.join(folder, name) for name in directories + files):
+            info = os.lstat(path)
+            found[os.path.relpath(path, top)] = {
+                field: getattr(info, "st_" + field) for field in
+                ("ino", "mode", "uid", "gid", "nlink", "size", "atime_ns", "mtime_ns", "ctime_ns")}
+    return found
