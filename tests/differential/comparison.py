@@ -13,7 +13,8 @@ from .tolerance import Tolerance
 class Comparison(Trial):
     def __init__(self, rig: Rig) -> None:
         self.rig = rig
-        self.folder = rig.new_folder()
+        self.folder = rig.new_name()
+        self._arrived: set[str] = set()
         self.reference = Reference(os.path.join(rig.local_top, self.folder), rig.local)
         self.tolerance = Tolerance(self.reference)
 
@@ -35,7 +36,24 @@ class Comparison(Trial):
     def in_local_folder(self, call: Call) -> Any:
         return self.reference.perform(call)
 
+    def arrive(self, machine: str) -> None:
+        """Programs are too short to earn a lease. So the first caller makes the folder, which gives
+        it one. The other machine stays away until it calls, and then asks for its own."""
+        if machine in self._arrived:
+            return
+        if self._arrived:
+            self.rig.ask_for_lease(machine, self.folder)
+        else:
+            self.rig.make_folder(machine, self.folder)
+        self._arrived.add(machine)
+        self.rig.enter(machine, self.folder)
+
+    def need_folder(self) -> None:
+        if not self._arrived:
+            self.arrive("A")
+
     def in_cluster(self, call: Call) -> Any:
+        self.arrive(call.by)
         return self.rig.mounted[call.by].perform(call)
 
     def compare(self, got: Any, wanted: Any, what: str = "") -> None:
@@ -47,6 +65,7 @@ class Comparison(Trial):
         self.compare(got, wanted, f"the tree on {machine}")
 
     def finish(self) -> None:
+        self.need_folder()
         for handle in reversed(list(self.reference.handles.values())):
             call = Call(handle.machine, "unmap" if handle.mapped_from else "close",
                         {"fd": handle.name})

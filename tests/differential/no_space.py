@@ -212,13 +212,13 @@ def wait_for_room(cluster: Cluster) -> None:
 class NoSpace(Mode):
     name = "no-space"
 
-    def __init__(self, t: Context) -> None:
+    def __init__(self, t: Context, *options: str) -> None:
         def give_disk(cluster: Cluster) -> None:
             self._disk = LoopDisk(t, os.path.join(cluster.directory, "data", "storage-1"),
                                   DISK_BYTES)
 
         cluster = t.cluster(give_disk, storages=1, replicas=1, settings=SETTINGS)
-        self._rig = Rig(t, cluster, MEMORY)
+        self._rig = Rig(t, cluster, MEMORY, *options)
 
     def trial(self) -> NoSpaceTrial:
         return NoSpaceTrial(self._rig, self._disk)

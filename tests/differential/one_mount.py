@@ -107,8 +107,8 @@ class OneMountTrial(Comparison):
 class OneMount(Mode):
     name = "one-mount"
 
-    def __init__(self, t: Context) -> None:
-        self._rig = Rig(t, t.cluster(storages=1, replicas=1))
+    def __init__(self, t: Context, *options: str) -> None:
+        self._rig = Rig(t, t.cluster(storages=1, replicas=1), *options)
         self._has_tmpfile = has_tmpfile(self._rig.mounts["A"].directory)
         if not self._has_tmpfile:
             t.note("without O_TMPFILE, which this mount or kernel lacks")

@@ -12,6 +12,7 @@ from .results import expect
 from .worker import Worker
 
 EXT4_MAGIC = b"ef53"
+REQUESTS_FOR_LEASE = 32  # actors/mount/heads/lease_wishes.h
 MACHINES = ("A", "B")
 WITNESS = "C"  # it first looks at a folder when all is closed, so it has nothing in its caches
 
@@ -46,10 +47,22 @@ class Rig:
             return str(t.directory)
         return str(LoopDisk(t, t.path("ext4"), 512 * MIB).path)
 
+    def new_name(self) -> str:
+        return f"program-{next(self._numbers)}"
+
+    def make_folder(self, machine: str, name: str) -> None:
+        """A new directory is born with a lease of the machine that makes it."""
+        make_open_folder(self.mounts[machine] / name)
+
+    def ask_for_lease(self, machine: str, folder: str) -> None:
+        """A mount asks for a read lease where it sends many requests."""
+        for _ in range(REQUESTS_FOR_LEASE):
+            os.path.lexists(self.mounts[machine] / f"{folder}/missing")
+
     def new_folder(self) -> str:
         """Moves the workers of A and B into a new folder of the cluster, and returns its name."""
-        name = f"program-{next(self._numbers)}"
-        make_open_folder(self.mounts["A"] / name)
+        name = self.new_name()
+        self.make_folder("A", name)
         for machine in MACHINES:
             self.enter(machine, name)
         return name

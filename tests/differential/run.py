@@ -29,6 +29,7 @@ TURN_SECONDS = 60  # of one mode, with --minutes
 class Session:
     def __init__(self, options: argparse.Namespace) -> None:
         self._options = options
+        self._mount_options = ["write-back"] * options.write_back
         self.passed = self.failed = 0
 
     @contextlib.contextmanager
@@ -37,7 +38,7 @@ class Session:
         context = Context(self._options.bin, full=False)
         try:
             try:
-                yield Runner(mode(context), self._options.without)
+                yield Runner(mode(context, *self._mount_options), self._options.without)
             except Failed as failure:
                 raise Failed("\n".join([str(failure), *context.logs()])) from failure
             finally:
@@ -56,7 +57,7 @@ class Session:
             return
         self.failed += 1
         shrunk = runner.shrunk(failure, self._options.shrink_seconds)
-        print(f"# FAIL {title}\n{shrunk}\n", flush=True)
+        print(f"# FAIL {title}{' --write-back' * self._options.write_back}\n{shrunk}\n", flush=True)
 
     def _run_on_one_cluster(self, mode: type[Mode], seeds: range, until: float) -> None:
         with self._runner(mode) as runner:
@@ -111,6 +112,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--without", type=lambda text: text.split(","), default=[], metavar="WORDS",
                         help="leave out these calls, flags, ways or callers, such as "
                              "rename,RWF_NOAPPEND,sendfile,S3")
+    parser.add_argument("--write-back", action="store_true", help="mount with -o write-back")
     parser.add_argument("--shrink-seconds", type=float, default=60, metavar="N",
                         help="shrink each failing program for at most this long (default: 60)")
     parser.add_argument("--keep", action="store_true", help="leave the folders for inspection")

@@ -42,8 +42,8 @@ class Mode(abc.ABC):
     name: str
 
     @abc.abstractmethod
-    def __init__(self, t: Context) -> None:
-        """Starts a cluster that ends with the context."""
+    def __init__(self, t: Context, *options: str) -> None:
+        """Starts a cluster that ends with the context. Each mount gets the options."""
 
     @abc.abstractmethod
     def trial(self) -> Trial:

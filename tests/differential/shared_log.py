@@ -106,8 +106,8 @@ class SharedLogTrial(Trial):
 class SharedLog(Mode):
     name = "shared-log"
 
-    def __init__(self, t: Context) -> None:
-        self._rig = Rig(t, t.cluster(storages=1, replicas=1))
+    def __init__(self, t: Context, *options: str) -> None:
+        self._rig = Rig(t, t.cluster(storages=1, replicas=1), *options)
 
     def trial(self) -> SharedLogTrial:
         return SharedLogTrial(self._rig)

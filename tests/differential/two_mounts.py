@@ -43,8 +43,19 @@ class TwoMountsGenerator(Generator):
         self._promises = promises
         self.links_lead_to = [self.one_of(FILE, DIRECTORY)]
         self._favourite: str | None = None  # the path of the next move on a file
+        self._alone: str | None = None  # the only machine that calls for now
+
+    def program(self, length: int) -> Calls:
+        """One machine begins alone. So the first recall finds caches and a queue that are full."""
+        self._alone, alone = self.one_of(*MACHINES), self.one_of(0, length // 4, length // 2)
+        if alone:
+            yield from super().program(alone)
+        self._alone = None
+        yield from super().program(length - alone)
 
     def moves(self) -> dict[Move, float]:
+        if self._alone:
+            return super().moves()
         return super().moves() | {self.rewrite_elsewhere: 10, self.move_elsewhere: 5,
                                   self.take_turns: 3, self.use_s3: 3, self.use_dfsctl: 0.5,
                                   self.replace_under_reader: 1}
@@ -62,7 +73,7 @@ class TwoMountsGenerator(Generator):
                 yield self.call("unmap" if handle.mapped_from else "close", fd=handle.name)
             elif view.uncommitted and self.sometimes(0.4):
                 yield self.call("msync" if handle.mapped_from else "fsync", fd=handle.name)
-        self.machine = self.one_of(*MACHINES)
+        self.machine = self._alone or self.one_of(*MACHINES)
         yield from super().begin_move()
 
     def kind(self) -> int:
@@ -173,6 +184,7 @@ class TwoMountsTrial(Comparison):
 
     def in_cluster(self, call: Call) -> Any:
         if call.by in DOORS:
+            self.need_folder()
             return self._doors.perform(call, self.folder)
         got = super().in_cluster(call)
         if call.name == "rename" and got == Error("ESTALE") and self._finds_directory(call):
@@ -215,11 +227,11 @@ class TwoMountsTrial(Comparison):
 class TwoMounts(Mode):
     name = "two-mounts"
 
-    def __init__(self, t: Context) -> None:
+    def __init__(self, t: Context, *options: str) -> None:
         cluster = s3_cluster(t)
         s3 = s3_of(administrator(cluster))
         s3.put(f"/{BUCKET}")
-        self._rig = Rig(t, cluster, top=f"/s3/{BUCKET}", doors=DOORS)
+        self._rig = Rig(t, cluster, *options, top=f"/s3/{BUCKET}", doors=DOORS)
         self._doors = Doors(cluster, s3)
 
     def trial(self) -> TwoMountsTrial:

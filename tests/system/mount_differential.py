@@ -16,14 +16,15 @@ FULL_FACTOR = 20
 SHRINK_SECONDS = 30
 
 
-def run_seeds(t: Context, mode: type[Mode], count: int) -> None:
+def run_seeds(t: Context, mode: type[Mode], count: int, write_back: bool = False) -> None:
     need_fuse()
     seeds = range(1, 1 + count * (FULL_FACTOR if t.full else 1))
-    runner = Runner(mode(t))
+    runner = Runner(mode(t, *["write-back"] * write_back))
     for seed in seeds:
         if failure := runner.run_seed(seed):
             shrunk = runner.shrunk(failure, SHRINK_SECONDS)
-            raise Failed(f"tests/differential/run.py --mode {mode.name} --seeds {seed}\n{shrunk}")
+            flags = f"--mode {mode.name} --seeds {seed}" + " --write-back" * write_back
+            raise Failed(f"tests/differential/run.py {flags}\n{shrunk}")
     t.note(f"{len(seeds)} seeds")
 
 
@@ -45,3 +46,13 @@ def random_appends_of_two_mounts_reach_each_follower_once(t: Context) -> None:
 @test
 def random_writes_without_room_leave_a_prefix_and_an_error(t: Context) -> None:
     run_seeds(t, NoSpace, 5)
+
+
+@test
+def random_calls_with_write_back_give_the_results_of_a_local_folder(t: Context) -> None:
+    run_seeds(t, OneMount, 15, write_back=True)
+
+
+@test
+def random_calls_of_two_mounts_with_write_back_keep_the_promises(t: Context) -> None:
+    run_seeds(t, TwoMounts, 8, write_back=True)
