@@ -118,7 +118,9 @@ CHANGES = ("echo more >> f", "mv f new", "mv g f", "rm f", "chmod 600 f", "touch
 @contextlib.contextmanager
 def cached_directory(mount, name):
     """A descriptor of a new directory, whose files and listing the mount and its kernel know."""
-    mount.run(f"mkdir {name}; cd {name}; echo f > f; echo other > g; sync .; ls -l; ls -l; cat f g")
+    mount.run(f"mkdir {name}; cd {name}; echo f > f; echo other > g; sync .")
+    earn_lease(mount, name)
+    mount.run(f"cd {name}; ls -l; ls -l; cat f g")
     directory = os.open(mount / name, os.O_RDONLY)
     try:
         check_equal(names_after_rewind(directory), ["f", "g"], "the names before")
@@ -137,7 +139,6 @@ def the_holder_of_a_lease_sees_the_changes_of_others(t):
         for number, change in enumerate(CHANGES):
             listed, watched = f"listed-{mode}-{number}", f"watched-{mode}-{number}"
             with cached_directory(holder, listed), cached_directory(holder, watched) as directory:
-                check(has_lease(holder, "/" + watched), f"no lease on {watched}")
                 other.run(f"cd {watched}; {change}; cd ../{listed}; {change}")
                 names = sorted(os.listdir(holder / listed))
                 check_equal(names, sorted(os.listdir(other / listed)), f"ls after '{change}'")

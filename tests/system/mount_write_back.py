@@ -1,4 +1,5 @@
 """Mounts with -o write-back: what the queue saves, who sees it, and what happens if it is lost."""
+import contextlib
 import errno
 import os
 
@@ -107,7 +108,11 @@ def umount_fsync_and_sync_commit_the_queue(t):
         queue_changes(mount, name)
         barrier(mount)
         mount.kill()
-    for name in barriers:
+    mount = Mount(cluster, WRITE_BACK)  # the kernel does not wait for the end of the process
+    queue_changes(mount, "plain")
+    write_bytes(mount / "plain/last", b"last")
+    cluster.begin_shell(f"umount {mount.directory}").finish()
+    for name in (*barriers, "plain"):
         check_equal(cluster.names_in("/" + name), ["f", "last"], f"the names after {name}")
         check_equal(cluster.get_bytes(f"/{name}/last"), b"last", f"the content after {name}")
 
@@ -152,6 +157,46 @@ def a_lost_queue_spares_the_work_of_others_and_stops_the_mount_until_resume(t):
     mount.run(f"echo again > {name}/later; sync .")
     for file, content in (("both", b"other"), ("later", b"again\n")):
         check_equal(cluster.get_bytes(f"/{name}/{file}"), content, f"{file} in the cluster")
+
+
+def append(path):
+    with open(path, "ab") as file:
+        file.write(b"queued")
+
+
+# What a frozen mount has queued for a file, and what another mount then does to that file.
+CONFLICTS = {
+    "unlink": (os.unlink, "echo other >> f"),
+    "append": (append, "echo other >> f"),
+    "truncate": (lambda path: os.truncate(path, 1), "echo other >> f"),
+    "rename": (lambda path: os.rename(path, path + ".moved"), "echo other > new; mv new f"),
+    "chmod": (lambda path: os.chmod(path, 0o666), "chmod 600 f"),
+    "chown": (lambda path: os.chown(path, 7, 7), "chown 8:8 f"),
+    "utime": (lambda path: os.utime(path, (5, 5)), "echo other >> f"),
+}
+
+
+@test
+@mostly_waits
+def a_queue_that_arrives_late_undoes_no_change_of_others(t):
+    """A batch that leaves before its mount freezes proves nothing, but it fails nothing either."""
+    cluster = small_cluster(t, settings=LONG_SESSIONS)
+    other = Mount(cluster, "leases=off", "attributes-last=0")
+    mounts = {name: Mount(cluster, WRITE_BACK) for name in CONFLICTS}
+    with contextlib.ExitStack() as frozen:
+        for name, (queued, _) in CONFLICTS.items():
+            mounts[name].run(f"mkdir {name}; echo first > {name}/f; sync .")
+            queued(mounts[name] / f"{name}/f")
+            frozen.enter_context(mounts[name].frozen())
+        for run in [other.begin(f"cd {name}; {script}")
+                    for name, (_, script) in CONFLICTS.items()]:
+            run.finish()
+        before = {name: attributes_in(other / name) for name in CONFLICTS}
+    for mount in mounts.values():
+        mount.begin("sync .").wait()
+    undone = [name for name in CONFLICTS if attributes_in(other / name) != before[name]]
+    check_equal(undone, [], "late changes that altered the file")
+    check(any(status_of(mount)["failure"] for mount in mounts.values()), "no queue was late")
 
 
 def fill(mount, folder, data):
