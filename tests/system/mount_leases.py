@@ -42,11 +42,10 @@ def a_commit_of_sqlite_on_a_mount_needs_six_log_entries(t):
 
 
 def check_second_readings(t, cluster, whose, make_mount):
-    """make_mount() gets a name, and returns a new mount in which that name is a repository."""
-    for number, (program, script) in enumerate(READERS.items()):
-        def measure(attempt):
-            name = f"{whose}-{number}-{attempt}"
-            mount = make_mount(name)
+    """make_mount() returns a new mount, and the name of a repository in it."""
+    for program, script in READERS.items():
+        def measure(_):
+            mount, name = make_mount()
             mount.run(f"cd {name}; {script}")
             requests = requests_for(mount, f"cd {name}; {script}")
             cluster.ctl("umount", mount.directory)
@@ -59,26 +58,23 @@ def a_second_reading_of_a_tree_that_the_mount_made_sends_no_request(t):
     cluster = small_cluster(t)
     source = make_repository(cluster, t.path("source"), 60)
 
-    def cloned(name):
+    def cloned():
         mount = Mount(cluster)
+        name = os.path.basename(mount.directory)
         mount.run(f"{GIT} clone -q --template= file://{source} {name}")
-        return mount
+        return mount, name
     check_second_readings(t, cluster, "cloned", cloned)
 
 
 @test
 def a_second_reading_of_a_tree_from_put_sends_no_request(t):
+    """The tree has so many directories that one ls sends the requests that earn a lease."""
     cluster = small_cluster(t, secure=True)
-    source = make_repository(cluster, t.path("source"), 100)
-    cluster.ctl("mkdir", "-m", "777", "/top")
+    cluster.ctl("put", "-r", make_repository(cluster, t.path("source"), 600), "/tree")
     token = token_for_others(cluster)
-
-    def uploaded(name, *options):
-        cluster.ctl("put", "-r", source, f"/top/{name}")
-        return Mount(cluster, *options, path="/top")
-    check_second_readings(t, cluster, "shared", lambda name: uploaded(name, token))
+    check_second_readings(t, cluster, "shared", lambda: (Mount(cluster, token), "tree"))
     with add_user(administrator(cluster), "ada").at_terminal():
-        check_second_readings(t, cluster, "personal", uploaded)
+        check_second_readings(t, cluster, "personal", lambda: (Mount(cluster), "tree"))
 
 
 @test
