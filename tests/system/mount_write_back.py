@@ -159,6 +159,29 @@ def a_lost_queue_spares_the_work_of_others_and_stops_the_mount_until_resume(t):
         check_equal(cluster.get_bytes(f"/{name}/{file}"), content, f"{file} in the cluster")
 
 
+@test
+@mostly_waits
+def a_lost_overwrite_leaves_the_old_content_also_while_a_program_reads_the_file(t):
+    cluster = small_cluster(t, settings=LONG_SESSIONS)
+    other = Mount(cluster, "leases=off")
+    for attempt in range(ATTEMPTS):
+        mount, name = Mount(cluster, WRITE_BACK), f"d{attempt}"
+        mount.run(f"mkdir {name}; echo old > {name}/f; sync .")
+        with open(mount / f"{name}/f", "rb"):
+            write_bytes(mount / f"{name}/both", b"from the queue")
+            check_equal(read_bytes(write_bytes(mount / f"{name}/f", b"lost")), b"lost", "before")
+            with mount.frozen():
+                if os.listdir(other / name) != ["f"]:
+                    continue
+                write_bytes(other / f"{name}/both", b"other")
+            wait_until(lambda: status_of(mount)["failure"], "the loss of the queue")
+            cluster.ctl("mount", "resume", mount.directory)
+            check_equal(read_bytes(other / f"{name}/f"), b"old\n", "on the other mount")
+            check_equal(read_bytes(mount / f"{name}/f"), b"old\n", "what a new open reads")
+            return
+    raise Failed("the mount never had a queue when it froze")
+
+
 def append(path):
     with open(path, "ab") as file:
         file.write(b"queued")
