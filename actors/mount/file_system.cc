@@ -105,7 +105,7 @@ Task<Result<void>> FileSystem::stop() {
 // The kernel and the open handles may have seen what the heads never got.
 void FileSystem::note_loss(Ino ino) {
   listings_.forget();
-  if (const FilePointer file = find_file(ino)) file->lose_handles();
+  if (const FilePointer file = find_file(ino)) file->forget_queued_changes();
   KnownInode* const known = common_.attributes.find(ino);
   if (known == nullptr) return;
   known->kept.version = 0;

@@ -126,6 +126,12 @@ void MountedFile::lose_handles() {
   pages.drop();
 }
 
+void MountedFile::forget_queued_changes() {
+  info_.version = 0;
+  slices.forget_versions();
+  lose_handles();
+}
+
 Task<Result<void>> MountedFile::keep() {
   while (true) {
     const MountId mount = common_.session.id();

@@ -69,6 +69,9 @@ class MountedFile : public std::enable_shared_from_this<MountedFile> {
   void note_applied(LogIndex index, uint32_t uid, const OpenPermit& permit);
   // The mount has lost its locks on the file, or its queued changes.
   void lose_handles();
+  // The heads have refused queued changes. So they may have a lower version, or another of the same
+  // number.
+  void forget_queued_changes();
 
   Caller reader;  // the last one who opened it for reading
   size_t handles = 0;

@@ -29,7 +29,7 @@ struct QueuedChange {
   int64_t time_ms = 0;  // for the inodes that it touches, if it is within kWriterClockMs of the log
   Ino ino = 0;          // that MakeInode makes, or that MoveName expects at the old name
   Ino victim = 0;       // that RemoveName and MoveName expect to lose its name; 0: none
-  uint64_t victim_version = 0;
+  uint64_t victim_version = 0;  // for new attributes: no later log entry has changed the inode
   DFS_FIELDS(type, request, time_ms, ino, victim, victim_version)
 };
 

@@ -47,6 +47,11 @@ void SliceReader::changed(uint64_t version, const std::vector<FileRange>& ranges
   for (const FileRange& range : ranges) known_.erase(range);
 }
 
+void SliceReader::forget_versions() {
+  forget();
+  version_ = 0;
+}
+
 void SliceReader::learn(uint64_t offset, SliceList list) {
   changed(list.info.version);
   if (list.info.version < version_ || list.until <= offset) return;

@@ -58,6 +58,8 @@ class SliceReader {
   // The file has reached this version: by any change, or by one commit of these ranges.
   void changed(uint64_t version);
   void changed(uint64_t version, const std::vector<FileRange>& ranges);
+  // The versions that it was told of never reached the heads.
+  void forget_versions();
 
  private:
   Task<Result<std::vector<Payload>>> fetch(std::vector<SliceRun> runs, bool in_order);

@@ -2,6 +2,7 @@
 // operations, so rights, quotas and events work as without a batch.
 #include "actors/monitor/content/table_objects.h"
 #include "actors/monitor/mounts/callers.h"
+#include "actors/monitor/mounts/mount_sessions.h"
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/mounts/streams.h"
 
@@ -25,8 +26,8 @@ bool is_one_name(const At& at) {
 
 class BatchRun {
  public:
-  BatchRun(VersionedRows& rows, StreamRow& stream, ChangesCommitted& reply)
-      : rows_(rows), sender_(rows.requester()), stream_(stream), reply_(reply) {}
+  BatchRun(VersionedRows& rows, StreamRow& stream, ChangesCommitted& reply, bool is_late)
+      : rows_(rows), sender_(rows.requester()), stream_(stream), reply_(reply), is_late_(is_late) {}
 
   Result<void> apply(const QueuedChange& change) {
     rows_.act_as(sender_);
@@ -79,15 +80,17 @@ class BatchRun {
     return {};
   }
 
-  Result<void> run(const ChangeInode& request, const QueuedChange&) {
+  Result<void> run(const ChangeInode& request, const QueuedChange& change) {
+    DFS_CHECK(check_unchanged(request.at.in, change));
     DFS_CHECK(change_inode(rows_, request));
     return {};
   }
 
-  Result<void> run(const CommitWrites& request, const QueuedChange&) {
+  Result<void> run(const CommitWrites& request, const QueuedChange& change) {
     const bool is_plain =
         request.edit == Edit::write || request.edit == Edit::append || request.edit == Edit::resize;
     if (!is_plain || !request.objects.empty()) return not_queued();
+    if (!request.then.empty()) DFS_CHECK(check_unchanged(request.file.in, change));
     DFS_CHECK(commit_writes(rows_, request));
     return {};
   }
@@ -105,6 +108,14 @@ class BatchRun {
     DFS_CHECK(replace_victim(request.to, change, [&] { return move_name(rows_, request); }));
     return moved.ino == change.ino ? Result<void>()
                                    : changed_meanwhile(request.from.path.substr(1));
+  }
+
+  // Late attributes must not undo what another client has done since the end of the lease.
+  Result<void> check_unchanged(Ino ino, const QueuedChange& change) {
+    if (!is_late_) return {};
+    DFS_VALUE(const auto stored, Rows(rows_.table()).get<InodeRow>(keys::inode(ino)));
+    if (!stored || stored->since <= change.victim_version) return {};
+    return changed_meanwhile("inode " + std::to_string(ino));
   }
 
   Result<EntryRow> entry_at(const At& at) {
@@ -144,6 +155,7 @@ class BatchRun {
   const Requester sender_;
   StreamRow& stream_;
   ChangesCommitted& reply_;
+  const bool is_late_;  // the heads have broken the leases of the sender, or ended its session
   size_t events_counted_ = 0;
   size_t event_bytes_ = 0;
 };
@@ -153,7 +165,8 @@ Result<void> apply_all(VersionedRows& rows, const CommitChanges& request, Stream
   if (request.number != stream.applied + 1) {
     return Error{Code::expired, "the heads have lost an earlier batch of this mount"};
   }
-  BatchRun batch(rows, stream, reply);
+  DFS_VALUE(const auto session, rows.get<MountRow>(mount_key(stream.mount)));
+  BatchRun batch(rows, stream, reply, !session || rows.time_ms() < session->barred_until_ms);
   for (size_t i = 0; i < request.changes.size(); ++i) {
     Result<void> applied = batch.apply(request.changes[i]);
     if (applied) continue;

@@ -171,6 +171,15 @@ Task<Result<ChangesCommitted>> ChangeQueue::commit(CommitChanges batch) {
 void ChangeQueue::confirm(const ChangesCommitted& reply) {
   ++batches_;
   numbers_ = reply.numbers;
+  std::set<Ino> changed;
+  for (size_t i = 0; i < size(); ++i) {
+    Waiting& each = queued_[i];
+    if (i < sent_) {
+      changed.insert(each.touched.begin(), each.touched.end());
+    } else if (each.is_of_inode() && changed.contains(each.touched.front())) {
+      each.change.victim_version = reply.receipt.index;
+    }
+  }
   for (; sent_ > 0; --sent_) {
     const Waiting done = std::move(queued_.front());
     queued_.pop_front();

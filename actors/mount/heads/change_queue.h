@@ -20,6 +20,9 @@ struct PendingChange {
   uint32_t uid = 0;         // for a permit: as the Caller names it
   uint32_t acting_uid = 0;  // and as the heads see it
   bool ends_victim = false;
+  bool is_of_inode() const {  // its attributes or content, and not a name
+    return change.type == Type::ChangeInode || change.type == Type::CommitWrites;
+  }
 };
 
 class ChangeQueue {

@@ -74,6 +74,7 @@ void Heads::enqueue(const R& request, Foreseen<typename R::Reply>& foreseen, Hel
   PendingChange& pending = foreseen.pending;
   const Ino ino = pending.touched.front();
   const CachedInode* const before = tree.find(ino);
+  if (pending.is_of_inode()) pending.change.victim_version = std::max(before->index, last_change_);
   InodeLists lists =
       before && before->extras ? before->extras->lists.value_or(InodeLists()) : InodeLists();
   OwnChange(memory).apply(request, foreseen.reply);

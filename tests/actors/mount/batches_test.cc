@@ -108,6 +108,23 @@ TEST_CASE("batches: the removal of one name of a file does not lift the quotas")
   CHECK(machine.send() == Code::over_quota);
 }
 
+TEST_CASE("batches: late attributes do not undo those of another client") {
+  BatchingMachine machine;
+  const Ino ino = machine.put("/f", "old")->ino;
+  const LogIndex seen =
+      machine.ask(ChangeInode{{ino}, {}, {.set_mode = true}, 0640})->receipt.index;
+  machine.apply(ExpireMount{machine.session});
+  machine.session = 0;
+  machine.add(ChangeInode{{ino}, {}, {.set_mode = true}, 0666}).victim_version = seen;
+  SUBCASE("nobody was there") {
+    CHECK(machine.send() == Code::ok);
+  }
+  SUBCASE("another client was there") {
+    REQUIRE(machine.give("/f", 0600, 0) == Code::ok);
+    CHECK(machine.send() == Code::conflict);
+  }
+}
+
 TEST_CASE("batches: each applies once and in order, also after the session") {
   BatchingMachine machine;
   const Ino ino = machine.make("/f");
