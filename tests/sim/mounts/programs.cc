@@ -53,9 +53,10 @@ Task<void> MountWorker::run(Client& client) {
   Mounted mounted(client, settings);
   checker_.watch(process_, &mounted.system.common().heads);
   const struct Watched {
-    MountWorker& worker;
-    ~Watched() { worker.checker_.watch(worker.process_, nullptr); }
-  } watched{*this};
+    LeaseChecker& checker;  // the worker may end before its process
+    Process& process;
+    ~Watched() { checker.watch(process, nullptr); }
+  } watched{checker_, process_};
   for (Result<void> started = mount::posix_error(EIO); !started;) {
     DFS_AWAIT(sleep(client.bus(), std::chrono::milliseconds(100)));
     (void)DFS_AWAIT(client.make_dir(kMountedDirectory, true));
