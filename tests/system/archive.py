@@ -216,10 +216,13 @@ def a_backup_alone_shows_what_was_lost_and_found_since(t):
     cluster.ctl("head", "backup", backup)
     check(b"a small secret" not in read_bytes(backup), "the backup is encrypted")
     cluster.ctl("head", "backup", t.path("no/such/folder"), wanted=1)
+
+    def blocks():
+        return sum(each["heartbeat"]["blocks"] for each in cluster.status()["nodes"])
+    wait_until(lambda: blocks() == 4, "the heartbeats tell of all blocks")
     cluster.ctl("rm", "/gone")
     cluster.ctl("history", "forget", "/")
-    wait_until(lambda: sum(each["heartbeat"]["blocks"] for each in cluster.status()["nodes"]) == 2,
-               "the nodes delete the blocks")
+    wait_until(lambda: blocks() == 2, "the nodes delete the blocks")
     cluster.put_bytes(later, "/later")
     burn_heads(cluster)
     cut = write_bytes(t.path("cut"), read_bytes(backup)[:-10])
