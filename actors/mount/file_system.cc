@@ -221,6 +221,9 @@ Task<Result<InodeView>> FileSystem::attributes(Who who, Node node) {
   const FilePointer file = find_file(ino);
   if (const ReplacedContent* const old = file ? file->replaced_at(node) : nullptr) {
     view->info = old->info();
+  } else if (file && file->pages.drops() && common_.settings.is_exact()) {
+    // A read may wait for this answer. But the kernel ignores an answer that races with a drop.
+    DFS_AWAIT(common_.wait_at_most(kShortWait, file->pages.settle()));
   }
   // The kernel refuses link(2) of an inode without names, and sends no request. So it learns of
   // that only when no call can have followed a cached name.

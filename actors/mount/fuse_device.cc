@@ -18,12 +18,13 @@ constexpr Duration kStopPause = std::chrono::milliseconds(1);
 
 void agree_on_features(void* user, fuse_conn_info* connection) {
   FuseDevice& device = *static_cast<FuseDevice*>(user);
-  // Without AUTO_INVAL_DATA: it would drop the pages of a file after each of the mount's own
-  // writes.
   unsigned wanted = FUSE_CAP_ASYNC_READ | FUSE_CAP_POSIX_LOCKS | FUSE_CAP_FLOCK_LOCKS |
                     FUSE_CAP_DONT_MASK | FUSE_CAP_READDIRPLUS | FUSE_CAP_ASYNC_DIO |
                     FUSE_CAP_CACHE_SYMLINKS | FUSE_CAP_EXPORT_SUPPORT;
   if (device.kernel_checks_rights) wanted |= FUSE_CAP_POSIX_ACL;
+  // With this flag, the kernel asks for the attributes before each read. But it also drops the
+  // pages of a file after each of the mount's own writes.
+  if (device.system.common().settings.is_exact()) wanted |= FUSE_CAP_AUTO_INVAL_DATA;
   connection->want = wanted & connection->capable;
   connection->max_write = kPartBytes;
   connection->max_background = 256;

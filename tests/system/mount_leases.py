@@ -146,6 +146,22 @@ def the_holder_of_a_lease_sees_the_changes_of_others(t):
 
 
 @test
+def an_open_file_of_an_exact_mount_shows_each_commit_at_once(t):
+    cluster = small_cluster(t)
+    exact, other = Mount(cluster, "attributes-last=0"), Mount(cluster)
+    content = bytearray(b"....")
+    write_bytes(other / "f", content)
+    with open(exact / "f", "rb", 0) as reader, open(other / "f", "r+b", 0) as writer:
+        for number in range(400):
+            offset, piece = (len(content) if number % 2 else 0), b"%04d" % number
+            os.pwrite(writer.fileno(), piece, offset)
+            os.fsync(writer.fileno())
+            content[offset:offset + 4] = piece
+            check_equal(os.pread(reader.fileno(), 4, offset), piece, f"the bytes at {offset}")
+        check_equal(reader.read(), bytes(content), "the whole file")
+
+
+@test
 def an_exact_mount_sees_each_change_at_once(t):
     cluster = small_cluster(t)
     exact = Mount(cluster, "attributes-last=0")
