@@ -171,7 +171,9 @@ class PosixLauncher : public Launcher {
       const bool exited = ended.si_code == CLD_EXITED;
       return {false, exited ? ended.si_status : 128 + ended.si_status};
     }
-    return {started_at(process.pid) == process.started, std::nullopt};
+    // A child may have ended just now. The next look then has its status.
+    const std::optional<uint64_t> started = started_at(process.pid);
+    return {started ? started == process.started : waited == 0, std::nullopt};
   }
 };
 
