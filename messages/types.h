@@ -22,6 +22,7 @@ inline constexpr size_t kListEntriesMax = 1000;
 inline constexpr size_t kBatchMax = 4096;        // elements of any list in a body
 inline constexpr size_t kInlineBytesMax = 4096;  // file content carried inside CommitFile
 inline constexpr size_t kNestingMax = 16;
+inline constexpr uint64_t kFileBytesMax = uint64_t{1} << 50;
 
 inline constexpr uint64_t kBlockBytesMin = 1ull << 20;
 inline constexpr uint64_t kBlockBytesMax = 128ull << 20;

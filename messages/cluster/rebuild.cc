@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "messages/doors/slices.h"
-
 namespace dfs {
 
 namespace {

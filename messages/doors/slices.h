@@ -18,7 +18,6 @@
 
 namespace dfs {
 
-inline constexpr uint64_t kFileBytesMax = uint64_t{1} << 50;
 inline constexpr size_t kSmallWriteBytesMax = 64 * 1024;  // travel inside the commit
 inline constexpr size_t kWritesMax = 512;                 // ranges of one commit
 inline constexpr uint64_t kChunkBytes = 4 << 20;          // the unit in which writers defragment

@@ -43,7 +43,7 @@ class TwoMountsGenerator(Generator):
         self._promises = promises
         self.links_lead_to = [self.one_of(FILE, DIRECTORY)]
         self._favourite: str | None = None  # the path of the next move on a file
-        self._alone: str | None = None  # the only machine that calls for now
+        self._alone: str | None = None  # while it is set, only this machine calls
 
     def program(self, length: int) -> Calls:
         """One machine begins alone. So the first recall finds caches and a queue that are full."""
