@@ -3,11 +3,13 @@
 // reused, and their defaults never change, because a field at its default is left out.
 #pragma once
 
+#include <any>
 #include <functional>
 #include <map>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
 #include "actors/replica/state_machine.h"
@@ -36,7 +38,7 @@ class Rows {
     auto bytes = read(key);
     if (!bytes) return std::move(bytes).error();
     if (!*bytes) return std::optional<R>();
-    auto row = decode<R>(**bytes);
+    auto row = decode_row<R>(std::move(**bytes));
     if (!row) return unreadable(key, row.error());
     return std::optional<R>(std::move(*row));
   }
@@ -58,6 +60,8 @@ class Rows {
   virtual Result<void> read_ahead(std::string from, std::string until, size_t rows_max);
   // The same hint for keys that lie far apart. It replaces the former hint of this kind.
   Result<void> fetch_ahead(std::vector<std::string> keys);
+  // A hint that the same rows will be read many times. It counts for rows with `kDecodedOnce`.
+  void keep_decoded() { keeps_decoded_ = true; }
   Table& table() { return table_; }
 
  protected:
@@ -68,6 +72,20 @@ class Rows {
   std::optional<Error> broken_;
 
  private:
+  template <Fielded R>
+  Result<R> decode_row(std::string bytes) {
+    if constexpr (requires { R::kDecodedOnce; }) {
+      if (keeps_decoded_) {
+        const auto known = decoded_.try_emplace(std::move(bytes)).first;
+        if (const R* row = std::any_cast<R>(&known->second)) return *row;
+        Result<R> row = decode<R>(known->first);
+        if (row) known->second = *row;
+        return row;
+      }
+    }
+    return decode<R>(bytes);
+  }
+
   struct Range {
     std::string from;
     std::string until;
@@ -76,6 +94,8 @@ class Rows {
   std::vector<Range> ranges_;              // that were read ahead
   std::vector<std::string> fetched_keys_;  // in order
   Table::Values fetched_values_;
+  bool keeps_decoded_ = false;
+  std::unordered_map<std::string, std::any> decoded_;  // by their bytes, so none gets out of date
 };
 
 // One command's view of the rows: it reads its own changes, which reach the table together or, when

@@ -37,6 +37,7 @@ struct Slice {
 // when.
 struct InodeRow {
   static constexpr bool kVersioned = true;
+  static constexpr bool kDecodedOnce = true;
   FileType type = FileType::file;
   uint32_t mode = 0;
   uint32_t uid = 0;
