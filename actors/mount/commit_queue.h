@@ -21,6 +21,7 @@ struct WriteCall {
   bool cached = true;  // the bytes went through the kernel's pages
   uint32_t pid = 0;
   uint64_t replaced = UINT64_MAX;  // CommitWrites::source_replaced
+  bool of_mapping = false;         // the kernel writes dirty pages
 };
 
 class CommitQueue {

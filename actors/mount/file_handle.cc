@@ -87,8 +87,9 @@ Task<Result<std::vector<Payload>>> FileHandle::read(FileRange range) {
   if (!is_usable()) co_return posix_error(EIO);
   const bool in_order = follow_stream(range);
   if (!replaced()) {
-    file_->pages.note_read(range);
+    const KernelPages::Read turn(file_->pages, range);
     Result<std::vector<Payload>> pieces = DFS_AWAIT(file_->read(range, in_order));
+    if (pieces && pieces->empty()) DFS_AWAIT(turn.follow_earlier_reads());
     if (!replaced()) co_return pieces;
   }
   co_return DFS_AWAIT(replaced()->read(range, in_order));
@@ -139,6 +140,12 @@ Task<bool> FileHandle::is_append(const WriteCall& call) {
 Task<Result<void>> FileHandle::write(WriteCall call) {
   if (call.append) call.append = DFS_AWAIT(is_append(call));
   const bool append = call.append;
+  if (call.of_mapping) {
+    // A mapping makes no file longer. The kernel may not know that another machine has cut it.
+    const uint64_t size = file_->attributes().size;
+    const uint64_t inside = size - std::min(size, call.offset);
+    if (inside < call.bytes.size()) call.bytes = call.bytes.slice(0, inside);
+  }
   const FileRange range{call.offset, call.bytes.size()};
   if (call.pid != 0) last_writer_ = call.pid;
   if (mode_.read) call.replaced = file_->committed().replaced;

@@ -83,6 +83,7 @@ Answered write_bytes(FuseCall call, const char* bytes, size_t size, off_t offset
   WriteCall write{static_cast<uint64_t>(offset), call.device.take_bytes(bytes, size), append,
                   (file->flags & O_DIRECT) == 0,
                   static_cast<uint32_t>(fuse_req_ctx(call.request)->pid)};
+  write.of_mapping = file->writepage != 0;
   const bool syncs = handle.bypasses_pages && (file->flags & O_DSYNC) != 0;
   if (drops_set_id && (handle.file().committed().mode & (S_ISUID | S_ISGID)) != 0) {
     DFS_AWAIT_OK(call.system.drop_set_id(call.who(), call.ino));

@@ -32,6 +32,7 @@ class FuseDevice : public Kernel {
   Task<void> drop_appended(Node node, FileRange range) override;
   Task<void> grow(Node node, uint64_t size, char last) override;
   Task<void> expire_names(std::vector<CachedName> names) override;
+  Task<void> drop_name(CachedName name) override;
   void drop_listing(Ino directory) override;
   Task<SystemCall> call_of(uint32_t pid, Trail trail) override;
   std::vector<uint32_t> groups_of(uint32_t pid) override;

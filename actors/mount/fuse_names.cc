@@ -80,7 +80,8 @@ Answered set_attributes(FuseCall call, struct stat* wanted, int fields, fuse_fil
   const ChangeInode change = change_of(call, *wanted, fields);
   const auto size = static_cast<uint64_t>(wanted->st_size);
   FileHandle* const handle = file != nullptr ? &call.handle(file) : nullptr;
-  if ((call.argument<fuse_setattr_in>().valid & FATTR_KILL_SUIDGID) != 0) {
+  const bool drops_set_id = (call.argument<fuse_setattr_in>().valid & FATTR_KILL_SUIDGID) != 0;
+  if (drops_set_id) {
     DFS_AWAIT_OK(call.system.drop_set_id(call.who(), call.ino));
   } else if ((fields & ~FUSE_SET_ATTR_CTIME) == 0) {
     DFS_AWAIT_OK(call.system.prepare_empty_change(call.who(), call.ino));
@@ -91,6 +92,10 @@ Answered set_attributes(FuseCall call, struct stat* wanted, int fields, fuse_fil
                         : call.system.truncate(call.who(), call.node, size));
   }
   if (!resizes || change.given.set_mode) DFS_AWAIT_OK(call.system.change(call.who(), change));
+  // The answer may show bits that another machine has just set.
+  if (drops_set_id && !change.given.set_mode) {
+    DFS_AWAIT_OK(call.system.drop_set_id(call.who(), call.ino));
+  }
   co_return DFS_AWAIT(get_attributes(call, nullptr));
 }
 

@@ -86,6 +86,13 @@ Task<void> FuseDevice::expire_names(std::vector<CachedName> names) {
   });
 }
 
+Task<void> FuseDevice::drop_name(CachedName name) {
+  name.directory = id_of(name.directory);
+  return notify(name_notices_, kNameNoticesMax, [name = std::move(name)](fuse_session* session) {
+    fuse_lowlevel_notify_inval_entry(session, name.directory, name.name.c_str(), name.name.size());
+  });
+}
+
 void FuseDevice::drop_listing(Ino directory) {
   if (!dropping_listings_.insert(directory).second) return;
   system.common().background.spawn(drop_listing_now(directory));

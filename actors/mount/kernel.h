@@ -41,6 +41,7 @@ enum class SystemCall : uint8_t {
   chown,    // by path too
   fchown,
   fstatfs,
+  rename,
   write_no_append,  // pwritev2(2) with RWF_NOAPPEND
   other,
 };
@@ -62,6 +63,8 @@ class Kernel {
   virtual Task<void> grow(Node node, uint64_t size, char last) = 0;
   // The kernel looks these names up again before their next use.
   virtual Task<void> expire_names(std::vector<CachedName> names) = 0;
+  // The kernel forgets the name and those below it, unless programs hold them.
+  virtual Task<void> drop_name(CachedName name) = 0;
   // The next readdir(3) from the start reaches the mount. This runs in the background.
   virtual void drop_listing(Ino directory) = 0;
 

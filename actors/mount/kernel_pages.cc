@@ -9,6 +9,7 @@ namespace {
 // A writer keeps its last page locked if the kernel had not read that page. No reader finds the
 // append there, but a drop waits for the writer.
 constexpr Duration kLockedPageWait = std::chrono::milliseconds(500);
+constexpr Duration kReadPause = std::chrono::milliseconds(1);
 
 uint64_t page_of(uint64_t offset) {
   return offset / kPageBytes * kPageBytes;
@@ -87,9 +88,14 @@ Task<void> KernelPages::collect_dirty(uint64_t offset) {
   if (reads == reads_) read_until_ = std::min(read_until_, page_of(offset));
 }
 
-void KernelPages::note_read(const FileRange& range) {
-  ++reads_;
-  read_until_ = std::max(read_until_, range.end());
+KernelPages::Read::Read(KernelPages& pages, const FileRange& range)
+    : bus_(pages.common_.bus), running_(pages.running_reads_), number_(++pages.reads_) {
+  running_->insert(number_);
+  pages.read_until_ = std::max(pages.read_until_, range.end());
+}
+
+Task<void> KernelPages::Read::follow_earlier_reads() const {
+  while (*running_->begin() < number_) DFS_AWAIT(sleep(bus_, kReadPause));
 }
 
 Task<void> KernelPages::hide_append(FileRange range, bool cached, bool has_readers) {

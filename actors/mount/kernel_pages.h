@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <set>
 
 #include "actors/mount/common.h"
 
@@ -27,7 +28,23 @@ class KernelPages {
   // notice for that alone, so the kernel drops the clean pages too.
   Task<void> collect_dirty(uint64_t offset = 0);
 
-  void note_read(const FileRange& range);
+  // A read of the kernel, until its answer.
+  class Read {
+   public:
+    Read(KernelPages& pages, const FileRange& range);
+    ~Read() { running_->erase(number_); }
+    Read(const Read&) = delete;
+    Read& operator=(const Read&) = delete;
+    // The kernel takes the end of a short answer for the size, and then ignores the other answers
+    // on their way. So an answer from behind the end must not overtake the one with the end.
+    Task<void> follow_earlier_reads() const;
+
+   private:
+    Bus& bus_;
+    std::shared_ptr<std::set<uint64_t>> running_;
+    uint64_t number_;
+  };
+
   void note_truncation() { read_until_ = 0; }
   // The kernel has put an append where it believes that the file ends, but the log chooses the
   // place. Readers must not find it there. `cached`: the bytes went through the kernel's pages.
@@ -50,6 +67,8 @@ class KernelPages {
   bool must_grow_ = false;
   bool appended_ = false;
   uint64_t reads_ = 0;
+  // The end of a mount may cancel a read after its file is gone.
+  std::shared_ptr<std::set<uint64_t>> running_reads_ = std::make_shared<std::set<uint64_t>>();
   uint64_t read_until_ = 0;
   Signal dropped_;
 };

@@ -91,6 +91,18 @@ void NameChecks::looked_up(uint32_t pid, const CachedName& name) {
   }
 }
 
+// The kernel moves its former name of the directory here. During rename(2) it cannot, and answers
+// ESTALE. Without the former name, its second try succeeds. Other calls keep that name, because a
+// drop also detaches the mounts below it.
+Task<void> NameChecks::make_way_for(uint32_t pid, CachedName name) {
+  const std::optional<NameIn> former = names_.name_of_inode(name.ino);
+  if (!former || former->directory == name.directory) co_return;
+  const SystemCall call = DFS_AWAIT(common_.kernel.call_of(pid));
+  if (call != SystemCall::rename) co_return;
+  const CachedName dropped{former->directory, former->name, name.ino};
+  DFS_AWAIT(common_.wait_at_most(kExpiryWait, common_.kernel.drop_name(dropped)));
+}
+
 Task<void> NameChecks::expire_names_of(Ino ino) {
   const std::vector<CachedName> names = names_.aliases_of({0, "", ino});
   for (const CachedName& name : names) {

@@ -40,6 +40,8 @@ class NameChecks {
   // The thread has looked this name up. In a second try, its path passes no other name of the
   // inode.
   void looked_up(uint32_t pid, const CachedName& name);
+  // The thread has found a directory under this name. The kernel may have it under another one.
+  Task<void> make_way_for(uint32_t pid, CachedName name);
   bool tries_again(uint32_t pid) const { return trying_again_.contains(pid); }
   void call_ended(uint32_t pid) { trying_again_.erase(pid); }
   // The kernel looks up each name of the inode again before it uses it.

@@ -59,6 +59,10 @@ Task<Result<InodeView>> FileSystem::look_up(Who who, Ino directory, std::string 
     DFS_AWAIT_VALUE(StatReply reply, ask_name(who, directory, name));
     found = KnownInode{std::move(reply.info), as_of(reply.freshness, asked)};
   }
+  if (found->info.type == FileType::directory) {
+    const CachedName arrived{directory, name, found->info.ino};
+    DFS_AWAIT(checks_.make_way_for(who.pid, arrived));
+  }
   const InodeView view = with_name(learn(found->info, found->as_of), directory, name);
   checks_.looked_up(who.pid, {directory, name, view.info.ino});
   co_return view;

@@ -99,6 +99,14 @@ SystemCall kind_of(long number, const Arguments& arguments) {
       return SystemCall::close;
     case SYS_fstatfs:
       return SystemCall::fstatfs;
+#ifdef SYS_rename
+    case SYS_rename:
+#endif
+#ifdef SYS_renameat
+    case SYS_renameat:
+#endif
+    case SYS_renameat2:
+      return SystemCall::rename;
     case SYS_bind:
       return SystemCall::not_repeated;
     case SYS_pwritev2:

@@ -193,9 +193,10 @@ class TwoMountsTrial(Comparison):
 
     def _finds_directory(self, rename: Call) -> bool:
         """During a rename the kernel cannot move a directory that it holds under a former name.
-        cli/mount.md says to call stat on the target, and to repeat the rename."""
-        target = super().in_cluster(Call(rename.by, "stat", {"path": rename["new"]}))
-        return isinstance(target, Status) and target.size is None
+        cli/mount.md says to call stat on both paths, and to repeat the rename."""
+        found = [super(TwoMountsTrial, self).in_cluster(Call(rename.by, "stat", {"path": path}))
+                 for path in (rename["path"], rename["new"])]
+        return any(isinstance(each, Status) and each.size is None for each in found)
 
     def perform(self, call: Call) -> None:
         promise = self._promises.promise(call)

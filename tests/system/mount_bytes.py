@@ -179,6 +179,27 @@ def mounted_mappings_count_wherever_writes_count(t):
 
 
 @test
+def mounted_files_that_another_machine_has_cut_get_no_zeros_at_their_end(t):
+    here, there = two_mounts(t)
+    libc = ctypes.CDLL(None)
+    libc.mmap.restype = ctypes.c_void_p
+    libc.mmap.argtypes = [ctypes.c_void_p, ctypes.c_size_t] + [ctypes.c_int] * 3 + [ctypes.c_long]
+    short = make_bytes(70_000)  # too long to come with the open
+    for name in ("mapped", "read"):
+        write_bytes(here / name, make_bytes(4 * MIB))
+        write_bytes(there / name, short)
+    with opened(here / "read") as file:
+        check(os.pread(file, 3 * MIB, 0) == short, "a read inside the former size has other bytes")
+    with opened(here / "mapped") as file:
+        # The module mmap calls fstat, which would tell the kernel the size.
+        address = libc.mmap(None, MIB, mmap.PROT_READ | mmap.PROT_WRITE, mmap.MAP_SHARED, file, 0)
+        ctypes.memmove(address + len(short) - 1, b"!", 1)
+        libc.munmap(ctypes.c_void_p(address), ctypes.c_size_t(MIB))
+        os.fsync(file)
+    check(read_bytes(there / "mapped") == short[:-1] + b"!", "the mapped file has other bytes")
+
+
+@test
 def mounted_content_is_durable_before_any_new_name(t):
     cluster = t.cluster(storages=1, replicas=1)
     mount = Mount(cluster)

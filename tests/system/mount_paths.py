@@ -165,6 +165,26 @@ def mounted_calls_that_the_kernel_prepares_from_old_names_act_on_the_new_ones(t)
 
 
 @test
+def mounted_renames_move_a_directory_that_another_machine_has_just_moved(t):
+    here, there = two_mounts(t)
+    for target in ("y", "e/y"):  # the rename holds the lock of the former directory, or does not
+        there.run("rm -rf d e y; mkdir -p d e x/inside")
+        os.rename(here / "x", here / "d/x")
+        os.rename(there / "d/x", there / target)
+        check_equal(os.listdir(there / target), ["inside"], target)
+
+
+@test
+def mounted_chown_drops_the_setuid_bit_that_another_machine_has_just_set(t):
+    here, there = two_mounts(t)
+    write_bytes(here / "f", b"program")
+    with opened(here / "f") as one, opened(there / "f") as other:
+        os.chmod(other, 0o4777)
+        os.chown(one, 0, 0)
+    check_equal(stat.S_IMODE(state_of(there / "f")[0]), 0o777, "the mode")
+
+
+@test
 def mounted_chown_without_owner_and_group_drops_the_setuid_bit(t):
     mount = Mount(t.cluster(storages=1, replicas=1))
     path = write_bytes(mount / "f", b"program")

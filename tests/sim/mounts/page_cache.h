@@ -15,6 +15,7 @@ class PageCache : public mount::Kernel {
   void drop_attributes(mount::Node) override {}
   Task<void> grow(mount::Node, uint64_t, char) override { co_return; }
   Task<void> expire_names(std::vector<CachedName>) override { co_return; }
+  Task<void> drop_name(CachedName) override { co_return; }
   void drop_listing(Ino) override {}
   Task<mount::SystemCall> call_of(uint32_t, mount::Trail) override {
     co_return mount::SystemCall::close;
