@@ -162,14 +162,20 @@ TreeProgram::Done TreeProgram::write_file(std::string path, bool is_new) {
   const std::string bytes(random_.chance(0.03) ? most : random_.below(300),
                           static_cast<char>('a' + random_.below(26)));
   change([&](TreeEntry& entry) { entry.content += bytes; });
+  const uint64_t failures = handle->file().commits.failures();
+  bool is_refused = false;
   DFS_AWAIT_OK(kernel_.write(*handle, end, bytes, random_.chance(0.3)));
   for (uint64_t times = random_.below(3); times > 0; --times) {
     const auto mode = static_cast<uint32_t>(0600 + random_.below(0100));
     change([&](TreeEntry& entry) { entry.mode = mode; });
     const GivenAttributes given{.set_mode = true, .set_modified = random_.chance(0.5)};
     DFS_AWAIT_OK(system_.change({}, {{handle->file().ino()}, {}, given, mode}));
+    // Full disks may have refused the bytes. The mode holds, and close must report the loss.
+    is_refused = handle->file().commits.failures() != failures;
+    if (is_refused) change([&](TreeEntry& entry) { entry.content.resize(end); });
   }
   DFS_AWAIT_OK(handle->close(0));
+  if (is_refused) findings_.fault("close hides that " + tree_.name + path + " has lost bytes");
   returned();
   co_return Result<void>();
 }
