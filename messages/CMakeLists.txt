@@ -11,6 +11,7 @@ dfs_library(dfs_messages
   users.cc
   cluster/rebuild.cc
   doors/access_keys.cc
+  doors/bucket_rules.cc
   doors/buckets.cc
   doors/inodes.cc
   doors/mounts.cc

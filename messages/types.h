@@ -295,6 +295,10 @@ enum class Type : uint16_t {
   OpenedShare = 730,
   GetSignUp = 731,
   SignUpState = 732,
+  OpenBucket = 733,
+  OpenedBucket = 734,
+  IssueTemporaryKey = 735,
+  TemporaryKey = 736,
   ResetPassword = 880,
   PasswordReset = 881,
   GetFormerUids = 882,
@@ -404,6 +408,7 @@ enum class Type : uint16_t {
   ClearMounts = 962,
   ReleaseIndexes = 963,
   BreakLeases = 964,
+  ExpireKey = 965,
 
   // 1000: commands of the lock actor; never on a socket. Users:
   FoundUsers = 1000,

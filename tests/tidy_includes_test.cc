@@ -73,7 +73,7 @@ const std::vector<IncludeRule> kIncludeRules = {
     {"actors/gateway/s3/checksums.",
      {"messages/", "actors/gateway/s3/", "actors/gateway/http/"},
      {"isa-l"}},
-    {"actors/gateway/s3/xml.", {"messages/", "actors/gateway/"}, {"expat"}},
+    {"actors/gateway/s3/formats/xml.", {"messages/", "actors/gateway/"}, {"expat"}},
     {"actors/gateway/dav/xml.", {"messages/", "actors/gateway/"}, {"expat"}},
     {"actors/gateway/http/gzip.", {"messages/", "actors/gateway/"}, {"isa-l"}},
     {"actors/mount/", Words{"messages/", "actors/mount/", "actors/client/"} + kSeams, {}},

@@ -64,17 +64,29 @@ dfs_library(dfs_gateway
   rest/user_handlers.cc
   rest/views.cc
   rest/zip_handlers.cc
-  s3/attributes.cc
+  s3/access.cc
+  s3/acls.cc
   s3/binding.cc
   s3/body.cc
   s3/body_check.cc
+  s3/bucket_rules.cc
+  s3/bucket_settings.cc
   s3/buckets.cc
   s3/call.cc
   s3/checksums.cc
   s3/chunks.cc
   s3/clock_doubt.cc
   s3/deletions.cc
-  s3/errors.cc
+  s3/formats/cors.cc
+  s3/formats/errors.cc
+  s3/formats/form.cc
+  s3/formats/form_policy.cc
+  s3/formats/grants.cc
+  s3/formats/lifecycle.cc
+  s3/formats/parts.cc
+  s3/formats/policy.cc
+  s3/formats/policy_conditions.cc
+  s3/formats/xml.cc
   s3/front.cc
   s3/headers.cc
   s3/key_content.cc
@@ -82,11 +94,15 @@ dfs_library(dfs_gateway
   s3/multipart.cc
   s3/object_lock.cc
   s3/operations.cc
+  s3/patient_answer.cc
+  s3/post_form.cc
   s3/reads.cc
   s3/signature.cc
+  s3/signature_v2.cc
   s3/signers.cc
+  s3/tags.cc
+  s3/temporary_keys.cc
   s3/writes.cc
-  s3/xml.cc
   ${CMAKE_CURRENT_BINARY_DIR}/console_files.cc)
 target_link_libraries(dfs_gateway
   PUBLIC dfs_client

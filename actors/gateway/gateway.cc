@@ -6,6 +6,16 @@
 
 namespace dfs {
 
+namespace {
+
+gateway::s3::Settings s3_settings(const GatewaySettings& settings) {
+  gateway::s3::Settings s3 = settings.s3;
+  s3.uses_tls = !settings.http.certificate.empty();
+  return s3;
+}
+
+}  // namespace
+
 struct Gateway::State {
   State(Bus& bus, Watching& watching, GatewaySettings settings)
       : front(bus, traffic, !settings.http.certificate.empty(), std::move(settings.console),
@@ -14,7 +24,8 @@ struct Gateway::State {
                [this](std::shared_ptr<gateway::HttpRequest> request) {
                  return front.answer(std::move(request));
                }),
-        s3(bus, traffic, front.sessions(), front.uploads(), front.downloads(), settings.s3),
+        s3(bus, traffic, front.sessions(), front.uploads(), front.downloads(),
+           s3_settings(settings)),
         first_certificate{settings.http.certificate, settings.http.certificate_key},
         certificates(bus, front.sessions().guest()->client, std::move(settings.read_certificate),
                      [this](const auto& certificate) { use(certificate); }) {

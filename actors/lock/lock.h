@@ -13,6 +13,7 @@
 #include "actors/table.h"
 #include "broker/actor.h"
 #include "messages/crypto/password.h"
+#include "messages/doors/bucket_rules.h"
 #include "messages/endings.h"
 #include "messages/secure_random.h"
 
@@ -52,7 +53,8 @@ struct MonitorFacts {
   std::function<bool()> needs_ticket;  // whether everybody has to log in
   // Whether the cluster is new. The users of an older one come from its earlier lock actors.
   std::function<bool()> is_new;
-  std::function<std::string()> cluster;  // its id
+  std::function<std::string()> cluster;                                 // its id
+  std::function<Result<OpenedBucket>(const std::string& path)> bucket;  // without a ticket
 };
 
 class Lock : public Actor {

@@ -100,6 +100,8 @@ struct Lock::State : Service {
   // Access keys (access_keys.cc).
   void on(const Envelope& envelope, const AddAccessKey& request);
   void on(const Envelope& envelope, const OpenAccessKey& request);
+  void on(const Envelope& envelope, const IssueTemporaryKey& request);
+  void on(const Envelope& envelope, const OpenBucket& request);
 
   // Shared links (shares.cc).
   void on(const Envelope& envelope, const AddShare& request);

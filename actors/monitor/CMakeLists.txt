@@ -18,6 +18,7 @@ dfs_library(dfs_monitor
   buckets/buckets.cc
   buckets/change_key.cc
   buckets/delete_key.cc
+  buckets/expiry.cc
   buckets/key_files.cc
   buckets/key_uploads.cc
   buckets/key_versions.cc
@@ -72,6 +73,7 @@ dfs_library(dfs_monitor
   leader/denial_log.cc
   leader/freeing.cc
   leader/judge_blocks.cc
+  leader/lifecycles.cc
   leader/membership.cc
   leader/mount_leases.cc
   leader/rebalance.cc

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 
+#include "actors/monitor/buckets/buckets.h"
 #include "actors/monitor/monitor_state.h"
 
 namespace dfs {
@@ -40,6 +41,10 @@ Result<void> check(const MonitorSettings& settings) {
       settings.history_retention < Duration::zero() ||
       settings.object_retention < Duration::zero()) {
     return R(Code::invalid, "upload_lease must be at least 8 ms, the retentions not below zero");
+  }
+  if (settings.lifecycle_day < std::chrono::seconds(1) ||
+      settings.lifecycle_day > std::chrono::hours(24)) {
+    return R(Code::invalid, "lifecycle_day must be between 1 s and 24 h");
   }
   if (settings.mount_lease < std::chrono::seconds(1) ||
       settings.mount_lease > std::chrono::minutes(1)) {
@@ -154,6 +159,11 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
     facts.needs_ticket = [this] { return authenticates(); };
     facts.is_new = [this] { return cluster().new_users(); };
     facts.cluster = [this] { return identity.cluster; };
+    facts.bucket = [this](const std::string& path) -> Result<OpenedBucket> {
+      Rows rows(leadership.table);
+      DFS_VALUE(Bucket bucket, find_bucket(rows, path, superuser()));
+      return OpenedBucket{bucket.inode.uid, std::move(bucket.documents)};
+    };
     lock = std::make_unique<Lock>(bus, replica, machine.lock(), machine.lock_rows(), *settings.lock,
                                   std::move(facts));
   }

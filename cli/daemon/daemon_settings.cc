@@ -144,6 +144,8 @@ void add_history(Settings& settings, MonitorSettings& monitor) {
   settings.group("History and uploads");
   settings.add_duration("history-retention", monitor.history_retention,
                         "old versions and deleted files stay readable this long");
+  settings.add_duration("lifecycle-day", monitor.lifecycle_day,
+                        "a day in the lifecycle rules of all buckets; shorten it only for tests");
   settings.add("history-yields-below", monitor.yield_percent,
                "with less free space on the nodes, in percent, the oldest versions go earlier, but "
                "none of a snapshot; 0: never",
@@ -259,6 +261,7 @@ void add_gateway_settings(Settings& settings, DaemonOptions& options) {
                "the output of dfsctl token create --gateway, or @FILE with it");
   settings.add("s3-root", s3.root, "the directory that holds the buckets");
   settings.add("s3-domain", s3.domain, "also serve each bucket at the host BUCKET.DOMAIN");
+  settings.add("s3-public", s3.may_be_public, "let owners open their buckets to everybody");
   settings.add("s3-cors", s3.cors, "origins whose pages may use S3, or * for all (repeatable)");
   settings.add("s3-access-log", s3.access_log, "log a line for each S3 request");
 }

@@ -1,6 +1,7 @@
 #include "messages/crypto/hashes.h"
 
 #include <openssl/evp.h>
+#include <openssl/hmac.h>
 #include <sodium.h>
 
 #include <array>
@@ -78,13 +79,23 @@ std::string hmac_sha256(std::string_view key, std::string_view text) {
   return mac;
 }
 
-std::string s3_signing_key(std::string_view secret, std::string_view day, std::string_view region) {
+std::string s3_signing_key(std::string_view secret, std::string_view day, std::string_view region,
+                           std::string_view service) {
   const std::string of_region = hmac_sha256(hmac_sha256("AWS4" + std::string(secret), day), region);
-  return hmac_sha256(hmac_sha256(of_region, "s3"), "aws4_request");
+  return hmac_sha256(hmac_sha256(of_region, service), "aws4_request");
 }
 
 std::string s3_signature(std::string_view signing_key, std::string_view text) {
   return to_hex(hmac_sha256(signing_key, text));
+}
+
+std::string s3_signature_v2(std::string_view secret, std::string_view text) {
+  std::string mac(20, '\0');
+  const auto made =
+      DFS_CRYPTO(HMAC)(hash_method(HashKind::sha1), secret.data(), static_cast<int>(secret.size()),
+                       bytes_of(text), text.size(), bytes_of(mac), nullptr);
+  DFS_ASSERT(made != nullptr);
+  return to_base64(mac);
 }
 
 bool same_secret(std::string_view a, std::string_view b) {

@@ -35,8 +35,10 @@ std::string to_base64(std::string_view bytes);
 std::optional<std::string> from_base64(std::string_view text);
 
 // AWS Signature Version 4. A signing key is good for one day ("20261225") and one region.
-std::string s3_signing_key(std::string_view secret, std::string_view day, std::string_view region);
+std::string s3_signing_key(std::string_view secret, std::string_view day, std::string_view region,
+                           std::string_view service = "s3");
 std::string s3_signature(std::string_view signing_key, std::string_view text);  // in hex
+std::string s3_signature_v2(std::string_view secret, std::string_view text);    // in base64
 // Compares in constant time.
 bool same_secret(std::string_view a, std::string_view b);
 

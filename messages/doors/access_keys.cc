@@ -21,8 +21,17 @@ const char* AddAccessKey::invalid() const {
 }
 
 const char* OpenAccessKey::invalid() const {
-  const size_t bytes = gateway.size() + region.size() + text.size() + signature.size();
+  if (text.size() + session_token.size() > kSignedTextBytesMax) {
+    return "the signed text and the token have more than 32 KiB";
+  }
+  const size_t bytes = gateway.size() + region.size() + signature.size();
   return bytes > 1024 ? "the texts have more than 1024 bytes" : bad_access_key(access_key);
+}
+
+const char* IssueTemporaryKey::invalid() const {
+  if (lasts_ms <= 0 || lasts_ms > kTemporaryMsMax) return "a temporary key lasts at most 7 days";
+  if (policy.size() > kSessionPolicyBytesMax) return "a session policy has at most 2048 bytes";
+  return asker.invalid();
 }
 
 }  // namespace dfs

@@ -12,6 +12,9 @@ namespace dfs {
 
 inline constexpr int64_t kNoEndMs = 253'402'214'400'000;  // the last day of the year 9999
 inline constexpr int64_t kAccessTicketMs = 24 * 3'600'000LL;
+inline constexpr size_t kSignedTextBytesMax = 32 * 1024;  // the policy of a form is such a text
+inline constexpr size_t kSessionPolicyBytesMax = 2048;
+inline constexpr int64_t kTemporaryMsMax = 7 * kAccessTicketMs;
 
 // Says why `name` cannot be that of an access key, or returns nullptr.
 const char* bad_access_key(const std::string& name);
@@ -39,9 +42,11 @@ struct AddAccessKey {
 };
 
 struct OpenedAccessKey {
-  Blob signing_key;
+  Blob signing_key;  // empty with Signature Version 2
   Blob ticket;  // lasts between half of kAccessTicketMs and all of it, unless the key ends earlier
-  DFS_MESSAGE(OpenedAccessKey, signing_key, ticket)
+  int64_t until_ms = 0;  // these two of a temporary key; the gateway must obey them
+  std::string policy = {};
+  DFS_MESSAGE(OpenedAccessKey, signing_key, ticket, until_ms, policy)
 };
 // Checks a signature for a gateway. `denied` with reason "gateway", "access-key" or "signature".
 struct OpenAccessKey {
@@ -51,9 +56,31 @@ struct OpenAccessKey {
   std::string region = {};
   std::string text = {};  // the "string to sign"
   std::string signature = {};
+  bool version2 = false;
+  std::string session_token = {};  // of a temporary key
   using Reply = OpenedAccessKey;
   const char* invalid() const;
-  DFS_MESSAGE(OpenAccessKey, gateway, access_key, signed_ms, region, text, signature)
+  DFS_MESSAGE(OpenAccessKey, gateway, access_key, signed_ms, region, text, signature, version2,
+              session_token)
+};
+
+// The heads store nothing of it. Its token is the wrapped rest.
+struct TemporaryKey {
+  std::string access_key;
+  std::string secret;
+  std::string session_token;
+  int64_t until_ms = 0;
+  DFS_MESSAGE(TemporaryKey, access_key, secret, session_token, until_ms)
+};
+// Makes a key with the rights of the one that has signed a request to the service "sts". It ends
+// with that key at the latest. Errors: those of OpenAccessKey.
+struct IssueTemporaryKey {
+  OpenAccessKey asker;
+  int64_t lasts_ms = 0;
+  std::string policy = {};
+  using Reply = TemporaryKey;
+  const char* invalid() const;
+  DFS_MESSAGE(IssueTemporaryKey, asker, lasts_ms, policy)
 };
 
 }  // namespace dfs

@@ -97,7 +97,7 @@ const char* GetBucket::invalid() const {
 }
 
 const char* ChangeBucket::invalid() const {
-  if (action < BucketAction::create || action > BucketAction::set_lock ||
+  if (action < BucketAction::create || action > BucketAction::set_documents ||
       settings.versioning > Versioning::suspended || settings.mode > RetentionMode::compliance) {
     return "the action or a setting is not known";
   }
@@ -105,7 +105,7 @@ const char* ChangeBucket::invalid() const {
     return "versioning can be suspended, but not turned off";
   }
   if (settings.days > 36'500 || settings.years > 100) return "a retention lasts at most 100 years";
-  return bad_bucket_path(bucket);
+  return first_reason({bad_bucket_path(bucket), bad_documents(documents)});
 }
 
 const char* OpenKey::invalid() const {
@@ -135,7 +135,7 @@ const char* PutKey::invalid() const {
 }
 
 const char* ChangeKey::invalid() const {
-  if (action < KeyAction::set_tags || action > KeyAction::set_legal_hold) {
+  if (action < KeyAction::set_tags || action > KeyAction::set_grants) {
     return "the action is not known";
   }
   return first_reason({name.invalid(), bad_metadata({{kTagsMetadata, tags}}), lock.invalid()});

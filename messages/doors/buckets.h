@@ -5,6 +5,7 @@
 //
 //   not_found  "bucket", "version", "upload"; "marker": a delete marker, cause `version` its id
 //   conflict   "condition"; "source": it has changed; "versioning"; "pool": the content is plain
+//              With "condition", the cause `missing` tells that the key has no content.
 //   invalid    "part": it is missing or has changed; "no-lock": the bucket has no object lock
 //   denied     "retention": object lock protects the version
 //   too_large  "slices": the content has too many to share them
@@ -14,6 +15,7 @@
 #include <string>
 #include <vector>
 
+#include "messages/doors/bucket_rules.h"
 #include "messages/doors/slices.h"
 
 namespace dfs {
@@ -30,6 +32,7 @@ inline constexpr const char* kBucketsRoot = "/s3";  // by default
 using Metadata = std::map<std::string, std::string>;
 inline constexpr const char* kMetadataPrefix = "user.s3.";
 inline constexpr const char* kTagsMetadata = "tags";
+inline constexpr const char* kGrantsMetadata = "grants";
 
 // These say what is wrong, or return nullptr.
 const char* bad_bucket(const std::string& name);
@@ -64,8 +67,10 @@ struct BucketSettings {
 struct BucketView {
   uint32_t uid = 0;
   BucketSettings settings = {};
-  bool encrypted = false;  // new content goes to an encrypted pool
-  DFS_MESSAGE(BucketView, uid, settings, encrypted)
+  bool encrypted = false;          // new content goes to an encrypted pool
+  BucketDocuments documents = {};  // only for the owner and administrators
+  std::string publicity = {};      // publicity_of() them
+  DFS_MESSAGE(BucketView, uid, settings, encrypted, documents, publicity)
 };
 // Describes a bucket. With `key`, it checks that the asker may write that key.
 struct GetBucket {
@@ -76,7 +81,13 @@ struct GetBucket {
   DFS_MESSAGE(GetBucket, bucket, key)
 };
 
-enum class BucketAction : uint8_t { create = 1, remove = 2, set_versioning = 3, set_lock = 4 };
+enum class BucketAction : uint8_t {
+  create = 1,
+  remove = 2,
+  set_versioning = 3,
+  set_lock = 4,
+  set_documents = 5,
+};
 
 struct BucketChanged {
   Receipt receipt;
@@ -87,9 +98,10 @@ struct ChangeBucket {
   std::string bucket;
   BucketAction action = BucketAction::create;
   BucketSettings settings = {};
+  BucketDocuments documents = {};  // an empty one removes that of its name; the others stay
   using Reply = BucketChanged;
   const char* invalid() const;
-  DFS_MESSAGE(ChangeBucket, bucket, action, settings)
+  DFS_MESSAGE(ChangeBucket, bucket, action, settings, documents)
 };
 
 struct KeyName {
@@ -130,10 +142,11 @@ struct KeyView {
 struct OpenKey {
   KeyName name;
   FileRange range = {};
-  LogIndex at = 0;  // not 0: the file after this log entry; `version` does not count
+  LogIndex at = 0;     // not 0: the file after this log entry; `version` does not count
+  bool plain = false;  // it follows no symbolic link
   using Reply = KeyView;
   const char* invalid() const;
-  DFS_MESSAGE(OpenKey, name, range, at)
+  DFS_MESSAGE(OpenKey, name, range, at, plain)
 };
 
 // Entity tags without quotes, or "*". An empty list is no condition.
@@ -176,8 +189,8 @@ struct PutKey {
               copied, joined)
 };
 
-// Removes a key and the directories that it leaves empty. With versioning it adds a delete marker,
-// or removes the named version for good. A missing key is no error.
+// Removes a key, and the directories that puts have made for it. With versioning it adds a delete
+// marker, or removes the named version for good. A missing key is no error.
 struct DeleteKey {
   KeyName name;
   KeyConditions conditions = {};
@@ -187,13 +200,18 @@ struct DeleteKey {
   DFS_MESSAGE(DeleteKey, name, conditions, bypass_governance)
 };
 
-enum class KeyAction : uint8_t { set_tags = 1, set_retention = 2, set_legal_hold = 3 };
+enum class KeyAction : uint8_t {
+  set_tags = 1,
+  set_retention = 2,
+  set_legal_hold = 3,
+  set_grants = 4,
+};
 
-// Changes the tags or the object lock of a version.
+// Changes the tags, the grants or the object lock of a version.
 struct ChangeKey {
   KeyName name;
   KeyAction action = KeyAction::set_tags;
-  std::string tags = {};
+  std::string tags = {};  // or the grants
   ObjectLock lock = {};
   bool bypass_governance = false;
   using Reply = KeyChanged;

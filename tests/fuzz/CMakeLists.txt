@@ -2,6 +2,7 @@
 #   build/fuzz/bin/fuzz_decode -max_total_time=30 build/fuzz/corpus tests/messages/golden
 #   build/fuzz/bin/fuzz_segment -max_total_time=30 build/fuzz/corpus_segment
 #   build/fuzz/bin/fuzz_s3_chunks -max_total_time=30
+#   build/fuzz/bin/fuzz_s3_formats -max_total_time=30
 add_executable(fuzz_decode decode.cc)
 target_link_libraries(fuzz_decode PRIVATE dfs_messages)
 target_link_options(fuzz_decode PRIVATE -fsanitize=fuzzer)
@@ -22,4 +23,7 @@ add_executable(fuzz_s3_chunks
   ${PROJECT_SOURCE_DIR}/actors/gateway/http/text.cc)
 target_link_libraries(fuzz_s3_chunks PRIVATE dfs_messages)
 target_link_options(fuzz_s3_chunks PRIVATE -fsanitize=fuzzer)
+add_executable(fuzz_s3_formats s3_formats.cc)
+target_link_libraries(fuzz_s3_formats PRIVATE dfs_gateway)
+target_link_options(fuzz_s3_formats PRIVATE -fsanitize=fuzzer)
 file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/corpus)

@@ -16,6 +16,7 @@
 #include "messages/counts.h"
 #include "messages/crypto/hand_over.h"
 #include "messages/doors/access_keys.h"
+#include "messages/doors/bucket_rules.h"
 #include "messages/doors/buckets.h"
 #include "messages/doors/mounts.h"
 #include "messages/doors/shares.h"

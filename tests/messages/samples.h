@@ -71,6 +71,15 @@ inline void give_special_values(ReturnLeases& request) {
 inline void give_special_values(KeyView& view) {
   give_special_values(view.content);
 }
+inline void give_special_values(ChangeBucket& request) {
+  request.documents = {{document::kOwnership, "ObjectWriter"}};
+}
+inline void give_special_values(OpenBucket& request) {
+  request.bucket = "/s3/bucket";
+}
+inline void give_special_values(IssueTemporaryKey& request) {
+  request.asker.access_key = "backup-key";
+}
 inline void give_special_values(BeginUpload& request) {
   request.name.version.clear();
 }

@@ -71,8 +71,8 @@ def date_text(age):
     return time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(time.time() - age))
 
 
-def scope_of(date):
-    return f"{date[:8]}/{REGION}/s3/aws4_request"
+def scope_of(date, service="s3"):
+    return f"{date[:8]}/{REGION}/{service}/aws4_request"
 
 
 @dataclasses.dataclass
@@ -129,29 +129,32 @@ class S3:
         """The same key on a new connection."""
         return S3(self.url, self.access_key, self.secret, self.certificate)
 
-    def _signature(self, kind, date, *lines):
+    def signature_of_text(self, date, text, service="s3"):
         key = b"AWS4" + self.secret.encode()
-        text = "\n".join([SIGV4 + kind, date, scope_of(date), *lines])
-        for step in [*scope_of(date).split("/"), text]:
+        for step in [*scope_of(date, service).split("/"), text]:
             key = hmac.digest(key, step.encode(), "sha256")
         return key.hex()
 
-    def _request_signature(self, date, method, path, query, headers):
+    def _signature(self, kind, date, *lines, service="s3"):
+        text = "\n".join([SIGV4 + kind, date, scope_of(date, service), *lines])
+        return self.signature_of_text(date, text, service)
+
+    def _request_signature(self, date, method, path, query, headers, service="s3"):
         names = sorted(headers)
         lines = [method, urllib.parse.quote(path), query_text(query),
                  *(f"{name}:{headers[name]}" for name in names), "", ";".join(names),
                  headers.get("x-amz-content-sha256", UNSIGNED)]
-        return self._signature("", date, sha256("\n".join(lines).encode()))
+        return self._signature("", date, sha256("\n".join(lines).encode()), service=service)
 
-    def sign(self, method, path, body=b"", headers=None, query=None, age=0):
+    def sign(self, method, path, body=b"", headers=None, query=None, age=0, service="s3"):
         """Names of headers are in small letters. `age` is in seconds."""
         body = body.encode() if isinstance(body, str) else body
         date = date_text(age)
         headers = {"host": self.host, "x-amz-date": date, "x-amz-content-sha256": sha256(body),
                    **(headers or {})}
-        signature = self._request_signature(date, method, path, query or {}, headers)
+        signature = self._request_signature(date, method, path, query or {}, headers, service)
         headers["authorization"] = (
-            f"{SIGV4} Credential={self.access_key}/{scope_of(date)}, "
+            f"{SIGV4} Credential={self.access_key}/{scope_of(date, service)}, "
             f"SignedHeaders={';'.join(sorted(headers))}, Signature={signature}")
         target = urllib.parse.quote(path) + ("?" + query_text(query) if query else "")
         return Request(method, target, headers, body)

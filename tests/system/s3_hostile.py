@@ -1,6 +1,7 @@
 """Requests that S3 must refuse. Each gets the right code, is counted, and changes nothing."""
 import http.client
 import socket
+from email.utils import formatdate
 
 from gateway_client import log_in_administrator
 from people import add_user, administrator
@@ -74,7 +75,10 @@ def signatures(row, s3):
     for digits in (63, 32, 0):
         row(f"signature shortened to {digits} digits", MISMATCH,
             good.but({"authorization": header[:digits - 64]}))
-    row("signature version 2", BAD_REQUEST, good.but({"authorization": f"AWS {s3.access_key}:eA"}))
+    row("wrong signature of version 2", MISMATCH,
+        good.but({"authorization": f"AWS {s3.access_key}:eA", "x-amz-date": formatdate(usegmt=True)}))
+    row("signature of version 4A", BAD_REQUEST,
+        good.but({"authorization": header.replace("HMAC", "ECDSA-P256")}))
     row("signed for another service", "400 AuthorizationHeaderMalformed",
         good.but({"authorization": header.replace("/s3/", "/iam/")}))
     row("signed 20 minutes ahead", SKEWED, s3.sign("PUT", KEY, NEW, age=-1200))
@@ -150,7 +154,7 @@ def endless_bodies(table, s3):
 
 
 def names(row, s3):
-    for key in ("..", "../escaped", "a/../kept", "./kept", "/kept", "a//b", ".uploads/x"):
+    for key in ("..", "../escaped", "a/../kept", "./kept", "/", "a//b", ".uploads/x"):
         row(f"key {key}", BAD_ARGUMENT, s3.sign("PUT", f"{BUCKET}/{key}", NEW))
     row("key %2e%2e%2fescaped", BAD_ARGUMENT,
         s3.sign("PUT", "/fort/../escaped", NEW).but(target="/fort/%2e%2e%2fescaped"))
@@ -185,14 +189,15 @@ def xml_bombs(row, s3, local_file):
 
 
 def unsupported(row, s3):
-    for name, value in {"x-amz-write-offset-bytes": "15", "x-amz-storage-class": "GLACIER",
+    for name, value in {"x-amz-write-offset-bytes": "15", "x-amz-checksum-md6": "eA==",
                         "x-amz-server-side-encryption": "aws:kms", "content-range": "bytes 0-14/30",
                         "x-amz-server-side-encryption-customer-key": "eA=="}.items():
         row(name, UNSUPPORTED, s3.sign("PUT", KEY, NEW, {name: value}))
-    row("public ACL", "400 AccessControlListNotSupported",
-        s3.sign("PUT", KEY, NEW, {"x-amz-acl": "public-read"}))
-    for method, path, name in (("PUT", BUCKET, "policy"), ("PUT", BUCKET, "lifecycle"),
-                               ("DELETE", BUCKET, "website"), ("POST", KEY, "restore"),
+    row("unknown ACL", BAD_ARGUMENT, s3.sign("PUT", KEY, NEW, {"x-amz-acl": "public-ready"}))
+    row("unknown storage class", "400 InvalidStorageClass",
+        s3.sign("PUT", KEY, NEW, {"x-amz-storage-class": "TAPE"}))
+    for method, path, name in (("PUT", BUCKET, "replication"), ("PUT", BUCKET, "website"),
+                               ("DELETE", BUCKET, "metrics"), ("POST", KEY, "restore"),
                                ("PUT", KEY, "renameObject"), ("DELETE", KEY, "retention")):
         row(f"{method} {path}?{name}", UNSUPPORTED, s3.sign(method, path, query={name: ""}))
 

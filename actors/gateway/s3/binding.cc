@@ -87,7 +87,8 @@ void bind_metadata(PutKey& put, const ContentMark& content) {
   put.metadata.erase(kBindingMetadata);
   std::string digests;
   for (const auto& pair : put.metadata) {
-    if (pair.first != kTagsMetadata) digests += " " + std::to_string(digest_of(pair));
+    if (pair.first == kTagsMetadata || pair.first == kGrantsMetadata) continue;
+    digests += " " + std::to_string(digest_of(pair));
   }
   if (digests.empty() && put.part == 0) return;
   put.metadata[kBindingMetadata] = content.etag + " " + std::to_string(content.size) + " " +

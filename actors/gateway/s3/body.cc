@@ -1,6 +1,6 @@
 #include "actors/gateway/s3/body.h"
 
-#include "actors/gateway/s3/errors.h"
+#include "actors/gateway/s3/formats/errors.h"
 
 namespace dfs::gateway::s3 {
 
@@ -91,8 +91,9 @@ Task<Result<Decoded>> Body::read_content(size_t size) {
     DFS_CO_CHECK(decoder_->finish());
     break;
   }
-  if (piece.bytes.size() < size) co_return fault("IncompleteBody", "the body ends too early");
-  left_ -= size;
+  const bool ends = piece.bytes.size() < size;
+  if (ends && size_ != kUnknownSize) co_return fault("IncompleteBody", "the body ends too early");
+  left_ = ends ? 0 : left_ - size;
   co_return piece;
 }
 

@@ -1,7 +1,7 @@
 #include "actors/gateway/s3/body_check.h"
 
 #include "actors/gateway/http/text.h"
-#include "actors/gateway/s3/errors.h"
+#include "actors/gateway/s3/formats/errors.h"
 
 namespace dfs::gateway::s3 {
 
@@ -60,17 +60,25 @@ Result<void> read_checksum(const HttpRequest& request, BodyTerms& terms) {
   return terms.algorithm ? Result<void>() : not_implemented("the checksum " + wanted);
 }
 
+Result<BodyTerms> with_sums(const HttpRequest& request, BodyTerms terms) {
+  DFS_CHECK(read_checksum(request, terms));
+  if (!request.headers.contains("content-md5")) return terms;
+  terms.md5 = from_base64(request.header("content-md5")).value_or("");
+  if (terms.md5.size() == 16) return terms;
+  return fault("InvalidDigest", "Content-MD5 is no MD5 sum in base64");
+}
+
 }  // namespace
 
 Result<BodyTerms> terms_of(const HttpRequest& request, const std::optional<SignatureChain>& chain) {
   BodyTerms terms;
   DFS_CHECK(read_framing(request, terms));
-  DFS_CHECK(read_checksum(request, terms));
   if (terms.signed_chunks) terms.chain = chain;
-  if (!request.headers.contains("content-md5")) return terms;
-  terms.md5 = from_base64(request.header("content-md5")).value_or("");
-  if (terms.md5.size() == 16) return terms;
-  return fault("InvalidDigest", "Content-MD5 is no MD5 sum in base64");
+  return with_sums(request, std::move(terms));
+}
+
+Result<BodyTerms> sums_of(const HttpRequest& request) {
+  return with_sums(request, {});
 }
 
 BodyCheck::BodyCheck(BodyTerms terms) : terms_(std::move(terms)) {

@@ -11,7 +11,7 @@ namespace dfs::gateway::s3 {
 
 // Sums are raw bytes. An empty one promises nothing.
 struct BodyTerms {
-  uint64_t size = 0;  // of the content
+  uint64_t size = 0;  // of the content; only the file of a form may have Source::kUnknownSize
   bool chunked = false;
   bool signed_chunks = false;
   std::optional<SignatureChain> chain = {};  // none: the gateway compares no signatures
@@ -22,6 +22,7 @@ struct BodyTerms {
   bool checksum_follows = false;  // in a trailer
 };
 Result<BodyTerms> terms_of(const HttpRequest& request, const std::optional<SignatureChain>& chain);
+Result<BodyTerms> sums_of(const HttpRequest& request);  // without size and framing
 
 struct BodySums {
   std::string md5;

@@ -1,6 +1,6 @@
-// Buckets and their settings.
+// Buckets, and their versioning.
 #include "actors/client/list_buckets.h"
-#include "actors/gateway/s3/headers.h"
+#include "actors/gateway/s3/acls.h"
 #include "actors/gateway/s3/operations.h"
 #include "messages/reasons.h"
 
@@ -9,25 +9,6 @@ namespace dfs::gateway::s3 {
 namespace {
 
 constexpr uint32_t kBucketsPerPage = 10'000;
-
-// Settings that no bucket has. S3 tells that by an error, or by a document.
-struct FixedSetting {
-  const char* parameter;
-  const char* error;
-  const char* root = nullptr;
-};
-constexpr FixedSetting kFixedSettings[] = {
-    {"cors", "NoSuchCORSConfiguration"},
-    {"lifecycle", "NoSuchLifecycleConfiguration"},
-    {"ownershipControls", "OwnershipControlsNotFoundError"},
-    {"policy", "NoSuchBucketPolicy"},
-    {"publicAccessBlock", "NoSuchPublicAccessBlockConfiguration"},
-    {"replication", "ReplicationConfigurationNotFoundError"},
-    {"website", "NoSuchWebsiteConfiguration"},
-    {"accelerate", nullptr, "AccelerateConfiguration"},
-    {"logging", nullptr, "BucketLoggingStatus"},
-    {"notification", nullptr, "NotificationConfiguration"},
-};
 
 }  // namespace
 
@@ -43,7 +24,7 @@ Reply list_buckets(Call& call) {
   call.add_user(xml.open("Owner"), asker.uid).close().open("Buckets");
   for (const ListEntry& bucket : found.entries) {
     xml.open("Bucket").add("Name", bucket.name);
-    xml.add("CreationDate", iso_time(bucket.info.created_ms)).close();
+    xml.add("CreationDate", iso_seconds(bucket.info.created_ms)).close();
   }
   xml.close().unless_empty("Prefix", query.prefix);
   if (found.more) xml.add("ContinuationToken", found.entries.back().name);
@@ -51,15 +32,20 @@ Reply list_buckets(Call& call) {
 }
 
 Reply create_bucket(Call& call) {
-  DFS_CO_CHECK(check_no_acl(call.request));
+  DFS_AWAIT_VALUE(const BucketDocuments documents, first_documents(call));
   if (call.request.body->size() > 0) {
     DFS_AWAIT_VALUE(const Element wanted, call.read_xml("CreateBucketConfiguration"));
     DFS_CO_CHECK(wanted.check_children("LocationConstraint"));  // every region is this cluster
   }
   const bool locks = lower_case(call.request.header("x-amz-bucket-object-lock-enabled")) == "true";
   const ChangeBucket request{call.name.bucket, BucketAction::create, {.object_lock = locks}};
-  const Result<BucketChanged> made = DFS_AWAIT(call.ask(request));
-  if (!made && (locks || !made.error().has_reason(reason::kOwn))) co_return made.error();
+  const Result<void> made = DFS_AWAIT(call.change_bucket(request));
+  if (made && !documents.empty()) DFS_AWAIT_OK(call.set_documents(documents));
+  if (!made) {
+    // A client that repeats its request gets what it has asked for.
+    const bool is_so = !locks && std::ranges::includes(call.rules->documents, documents);
+    if (!is_so || !made.error().has_reason(reason::kOwn)) co_return made.error();
+  }
   co_return HttpResponse{200, {{"Location", "/" + call.bucket}}};
 }
 
@@ -69,7 +55,7 @@ Reply head_bucket(Call& call) {
 }
 
 Reply delete_bucket(Call& call) {
-  DFS_AWAIT_OK(call.ask(ChangeBucket{call.name.bucket, BucketAction::remove}));
+  DFS_AWAIT_OK(call.change_bucket({call.name.bucket, BucketAction::remove}));
   co_return HttpResponse{204};
 }
 
@@ -95,26 +81,6 @@ Reply put_versioning(Call& call) {
   const BucketSettings settings{status == "Enabled" ? Versioning::enabled : Versioning::suspended};
   DFS_AWAIT_OK(call.ask(ChangeBucket{call.name.bucket, BucketAction::set_versioning, settings}));
   co_return HttpResponse();
-}
-
-Reply get_encryption(Call& call) {
-  DFS_AWAIT_VALUE(const BucketView bucket, call.find_bucket());
-  if (!bucket.encrypted) {
-    co_return fault("ServerSideEncryptionConfigurationNotFoundError", "the pool is not encrypted");
-  }
-  Xml xml("ServerSideEncryptionConfiguration");
-  xml.open("Rule").open("ApplyServerSideEncryptionByDefault").add("SSEAlgorithm", "AES256");
-  co_return xml_response(xml);
-}
-
-Reply get_fixed_setting(Call& call) {
-  DFS_AWAIT_OK(call.find_bucket());
-  for (const FixedSetting& setting : kFixedSettings) {
-    if (!call.request.query.contains(setting.parameter)) continue;
-    if (setting.error != nullptr) co_return fault(setting.error, "the bucket has no such setting");
-    co_return xml_response(Xml(setting.root).close());
-  }
-  co_return xml_response(Xml("RequestPaymentConfiguration").add("Payer", "BucketOwner"));
 }
 
 }  // namespace dfs::gateway::s3

@@ -1,4 +1,6 @@
 #include "actors/gateway/s3/call.h"
+#include "actors/gateway/common/paths.h"
+#include "actors/gateway/http/http_time.h"
 
 namespace dfs::gateway::s3 {
 
@@ -17,6 +19,42 @@ Task<Result<std::string>> read_request(std::shared_ptr<RequestBody> body, size_t
 
 }  // namespace
 
+Task<Result<void>> Call::identify(std::optional<Signed> signature) {
+  if (settings.ticket.empty()) co_return Result<void>();
+  claim = std::move(signature);
+  signer.anonymous = !claim;
+  if (claim) {
+    DFS_AWAIT_VALUE(signer, signers.identify(*claim));
+  }
+  co_return Result<void>();
+}
+
+bool Call::is_by_owner() const {
+  if (settings.ticket.empty()) return true;
+  const bool reaches = signer.below.empty() || is_within(name.bucket, signer.below);
+  return !signer.anonymous && reaches &&
+         (signer.session->admin || signer.session->uid == rules->uid);
+}
+
+Task<Result<BucketView>> Call::refresh_rules() {
+  DFS_AWAIT_VALUE(BucketView view, find_bucket());
+  if (view.documents == rules->documents && view.uid == rules->uid) co_return view;
+  buckets.forget(name.bucket);
+  DFS_AWAIT_VALUE(rules, buckets.rules_of(name.bucket));
+  co_return view;
+}
+
+// A change without an answer may have happened.
+Task<Result<void>> Call::change_bucket(ChangeBucket change) const {
+  const Result<BucketChanged> changed = DFS_AWAIT(ask(std::move(change)));
+  if (changed.code() != Code::denied) buckets.forget(name.bucket);
+  co_return changed ? Result<void>() : changed.error();
+}
+
+Task<Result<void>> Call::set_documents(BucketDocuments documents) const {
+  return change_bucket({name.bucket, BucketAction::set_documents, {}, std::move(documents)});
+}
+
 Result<uint32_t> Call::limit(const char* parameter, uint32_t most) const {
   if (!request.query.contains(parameter)) return most;
   const std::optional<uint64_t> number = whole_number(request.parameter(parameter));
@@ -26,15 +64,29 @@ Result<uint32_t> Call::limit(const char* parameter, uint32_t most) const {
 
 Result<KeyName> Call::key_name(std::string_view of_bucket, std::string_view key) const {
   if (const char* why = bad_bucket(std::string(of_bucket))) return fault("InvalidBucketName", why);
-  KeyName named{(settings.root == "/" ? "" : settings.root) + "/", std::string(key)};
+  KeyName named{(settings.root == "/" ? "" : settings.root) + "/", without_slashes(key)};
   named.bucket += of_bucket;
   const char* const why = key.empty() ? nullptr : named.invalid();
   if (why == nullptr) return named;
+  if (named.key.empty() && is_among(request.method, "GET HEAD")) {
+    return fault("NoSuchKey", "no key has only slashes");
+  }
   return fault("InvalidArgument", std::string("a key must be a valid path of a file: ") + why);
 }
 
 std::shared_ptr<Body> Call::body(const BodyTerms& terms) const {
   return std::make_shared<Body>(bus(), terms, std::bind_front(read_request, request.body));
+}
+
+Task<Result<std::string>> Call::read_text(size_t most) const {
+  DFS_CO_VALUE(const BodyTerms terms, terms_of(request, signer.chain));
+  if (terms.size > most) {
+    co_return fault("MaxMessageLengthExceeded",
+                    "the body has over " + std::to_string(most) + " bytes");
+  }
+  const std::shared_ptr<Body> source = body(terms);
+  DFS_AWAIT_VALUE(const Payload text, source->borrow(terms.size));
+  co_return std::string(text.view());
 }
 
 Task<Result<Element>> Call::read_xml(const char* root) {
@@ -53,9 +105,17 @@ Task<Result<Element>> Call::read_xml(const char* root) {
 }
 
 Xml& Call::add_user(Xml& xml, uint32_t uid) const {
-  const Session& asker = *signer.session;
+  const Session& asker = session();
   const bool known = uid == asker.uid && !asker.user.empty();
   return xml.add("ID", uid).add("DisplayName", known ? asker.user : std::to_string(uid));
+}
+
+std::string iso_seconds(int64_t unix_ms) {
+  return iso_time(seconds_of(unix_ms) * 1000);
+}
+
+std::string without_slashes(std::string_view key) {
+  return std::string(key.substr(std::min(key.find_first_not_of('/'), key.size())));
 }
 
 HttpResponse xml_response(Xml& xml) {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/gateway/http/text.h"
-#include "actors/gateway/s3/errors.h"
+#include "actors/gateway/s3/formats/errors.h"
 
 namespace dfs::gateway::s3 {
 

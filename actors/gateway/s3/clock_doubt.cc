@@ -3,7 +3,7 @@
 #include <cstdlib>
 
 #include "actors/client/ask.h"
-#include "actors/gateway/s3/errors.h"
+#include "actors/gateway/s3/formats/errors.h"
 #include "messages/endings.h"
 
 namespace dfs::gateway::s3 {

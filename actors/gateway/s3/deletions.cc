@@ -1,6 +1,10 @@
 // DeleteObject and DeleteObjects.
+#include "actors/gateway/http/http_time.h"
+#include "actors/gateway/s3/access.h"
 #include "actors/gateway/s3/headers.h"
+#include "actors/gateway/s3/key_content.h"
 #include "actors/gateway/s3/operations.h"
+#include "messages/reasons.h"
 
 namespace dfs::gateway::s3 {
 
@@ -8,6 +12,49 @@ namespace {
 
 constexpr size_t kDeletionsMax = 1000;
 constexpr size_t kDeletionsAtOnce = 32;  // they share the syncs of the log
+
+// What the client believes of the key. An empty text is no condition.
+struct Expected {
+  std::string etags;
+  std::string size;
+  std::string time;
+};
+
+// As with Amazon, a key that is missing is no failure, whatever the conditions are.
+Task<Result<KeyChanged>> delete_if(const Call& call, Expected expected) {
+  DeleteKey request{call.name, {etags_in(expected.etags)}, bypasses_governance(call.request)};
+  const KeyChanged nothing{{call.name.key}};
+  if (!expected.size.empty() || !expected.time.empty()) {
+    const Result<KeyView> view = DFS_AWAIT(open_key(call, call.name));
+    if (view.code() == Code::not_found && !view.error().has_reason(reason::kBucket))
+      co_return nothing;
+    if (!view) co_return view.error();
+    std::optional<int64_t> seconds = seconds_of_date(expected.time, call.bus().wall_ms());
+    if (const auto ms = ms_of_iso_time(expected.time)) seconds = seconds_of(*ms);
+    const auto& tags = request.conditions.match;
+    const bool holds =
+        (expected.size.empty() || whole_number(expected.size) == view->entry.size) &&
+        (expected.time.empty() || seconds == seconds_of(view->entry.modified_ms)) &&
+        (tags.empty() ||
+         std::ranges::count(tags, "*") + std::ranges::count(tags, view->entry.etag) > 0);
+    if (!holds) co_return fault("PreconditionFailed", "a condition of the request does not hold");
+    request.conditions.match = {view->entry.etag};
+  }
+  Result<KeyChanged> changed = DFS_AWAIT(call.ask(request));
+  if (!changed && changed.error().cause.contains("missing")) co_return nothing;
+  co_return changed;
+}
+
+Task<Result<KeyChanged>> delete_named(const Call& call, const Element& object) {
+  const KeyName name{call.name.bucket, without_slashes(object["Key"].text),
+                     object["VersionId"].text};
+  if (const char* why = name.invalid()) co_return fault("InvalidArgument", why);
+  DFS_AWAIT_VALUE(Call one, call_for(call, name));
+  DFS_AWAIT_OK(authorize(one, "DeleteObject"));
+  const Expected expected{object["ETag"].text, object["Size"].text,
+                          object["LastModifiedTime"].text};
+  co_return DFS_AWAIT(delete_if(one, expected));
+}
 
 class Deletions {
  public:
@@ -26,12 +73,9 @@ class Deletions {
 
  private:
   Task<void> remove(const Element& object) {
-    const DeleteKey request{{call_.name.bucket, object["Key"].text, object["VersionId"].text},
-                            {etags_in(object["ETag"].text)},
-                            bypasses_governance(call_.request)};
     ++running_;
-    const Result<KeyChanged> outcome = DFS_AWAIT(call_.ask(request));
-    report(request.name, outcome);
+    const Result<KeyChanged> outcome = DFS_AWAIT(delete_named(call_, object));
+    report({"", object["Key"].text, object["VersionId"].text}, outcome);
     --running_;
     ended_.notify();
   }
@@ -42,7 +86,7 @@ class Deletions {
     xml_.unless_empty("VersionId", name.version);
     if (!outcome) {
       const std::string code = error_name(outcome.error());
-      if (code == "SlowDown") outage_ = outcome.error();
+      if (code == "SlowDown" || outcome.code() == Code::login_needed) outage_ = outcome.error();
       xml_.add("Code", code).add("Message", outcome.error().text);
     } else if (outcome->entry.kind == KeyKind::marker) {
       xml_.flag("DeleteMarker", true).add("DeleteMarkerVersionId", outcome->entry.version);
@@ -62,24 +106,27 @@ class Deletions {
 }  // namespace
 
 Reply delete_object(Call& call) {
-  const DeleteKey request{
-      call.name, {etags_in(call.request.header("if-match"))}, bypasses_governance(call.request)};
-  DFS_AWAIT_VALUE(const KeyChanged changed, call.ask(request));
+  const HttpRequest& request = call.request;
+  const Expected expected{request.header("if-match"), request.header("x-amz-if-match-size"),
+                          request.header("x-amz-if-match-last-modified-time")};
+  DFS_AWAIT_VALUE(const KeyChanged changed, delete_if(call, expected));
   co_return changed_response(changed, {204});
 }
 
 Reply delete_objects(Call& call) {
+  const bool may_borrow = lends_rights(call.rules->documents);
+  if (call.signer.anonymous && !may_borrow) DFS_AWAIT_OK(authorize(call, "DeleteObject"));
   DFS_AWAIT_VALUE(const Element wanted, call.read_xml("Delete"));
   DFS_CO_CHECK(wanted.check_children("Object Quiet"));
   std::vector<const Element*> objects;
   for (const Element& child : wanted.children) {
-    DFS_CO_CHECK(child.check_children("Key VersionId ETag"));
+    DFS_CO_CHECK(child.check_children("Key VersionId ETag Size LastModifiedTime"));
     if (child.name == "Object") objects.push_back(&child);
   }
   if (objects.empty() || objects.size() > kDeletionsMax) {
     co_return malformed_xml("it must name 1 to 1000 objects");
   }
-  DFS_AWAIT_OK(call.find_bucket());
+  if (!may_borrow) DFS_AWAIT_OK(call.find_bucket());
   Deletions deletions(call, lower_case(wanted["Quiet"].text) == "true");
   co_return DFS_AWAIT(deletions.run(objects));
 }

@@ -1,7 +1,10 @@
 #include "actors/gateway/s3/front.h"
 
+#include "actors/gateway/s3/access.h"
 #include "actors/gateway/s3/clock_doubt.h"
+#include "actors/gateway/s3/formats/cors.h"
 #include "actors/gateway/s3/operations.h"
+#include "actors/gateway/s3/patient_answer.h"
 #include "messages/cluster/traces.h"
 #include "messages/reasons.h"
 
@@ -9,16 +12,20 @@ namespace dfs::gateway::s3 {
 
 namespace {
 
-// Takes bucket and key from BUCKET.DOMAIN/KEY or from /BUCKET/KEY.
+constexpr Duration kReadyMax = std::chrono::seconds(2);
+
+// "/BUCKET/KEY", also for BUCKET.DOMAIN/KEY.
+std::string full_path(const Call& call) {
+  const std::string host = lower_case(cut_at(call.request.header("host"), ':').first);
+  const std::string suffix = "." + lower_case(call.settings.domain);
+  if (suffix == "." || !host.ends_with(suffix)) return call.request.path;
+  return "/" + host.substr(0, host.size() - suffix.size()) + call.request.path;
+}
+
 Result<Target> find_target(Call& call) {
   const HttpRequest& request = call.request;
-  const std::string host = lower_case(cut_at(request.header("host"), ':').first);
-  const std::string suffix = "." + lower_case(call.settings.domain);
   if (!request.path.starts_with('/')) return fault("InvalidURI", "the path must begin with /");
-  std::string path = request.path.substr(1);
-  if (suffix != "." && host.ends_with(suffix)) {
-    path.insert(0, host.substr(0, host.size() - suffix.size()) + "/");
-  }
+  const std::string path = full_path(call).substr(1);
   if (path.empty()) return Target::service;
   const auto [bucket, key] = cut_at(path, '/');
   call.bucket = bucket;
@@ -32,16 +39,66 @@ Result<Target> find_target(Call& call) {
 
 // A presigned URL carries x-amz headers in its query.
 void move_parameters_to_headers(HttpRequest& request) {
-  constexpr const char* kOfSignature =
-      "x-amz-algorithm x-amz-credential x-amz-expires x-amz-signature x-amz-signedheaders";
   std::erase_if(request.query, [&](const auto& parameter) {
     const std::string name = lower_case(parameter.first);
     if (!name.starts_with("x-amz-")) return name.empty();
     // The SDK for JavaScript signs the checksum of no bytes, whatever the URL will upload.
     if (name == "x-amz-checksum-crc32" && parameter.second == "AAAAAA==") return true;
-    if (!is_among(name, kOfSignature)) request.headers[name] = parameter.second;
+    if (!is_among(name, kSignatureFields)) request.headers[name] = parameter.second;
     return true;
   });
+}
+
+// Nothing if the request has no signature.
+Result<std::optional<Signed>> claim_of(const Call& call) {
+  const HttpRequest& request = call.request;
+  if (call.settings.ticket.empty() || !has_signature(request)) return std::optional<Signed>();
+  const int64_t now_ms = call.bus().wall_ms();
+  DFS_VALUE(Signed claim, has_signature_v2(request)
+                              ? signature_v2_of(request, full_path(call), now_ms)
+                              : signature_of(request, now_ms));
+  return std::optional(std::move(claim));
+}
+
+// The rules of the bucket come first, and then the origins of the gateway.
+Headers cors_of(const Call& call) {
+  const std::string origin = call.request.header("origin");
+  if (origin.empty()) return {};
+  Headers headers = cors_headers(call.rules->cors, call.request);
+  const auto fits = [&](const std::string& allowed) { return allowed == "*" || allowed == origin; };
+  if (!headers.empty() || std::ranges::none_of(call.settings.cors, fits)) return headers;
+  headers = {{"Access-Control-Allow-Origin", origin}, {"Access-Control-Expose-Headers", "*"}};
+  if (call.request.method != "OPTIONS") return headers;
+  headers.emplace_back("Access-Control-Allow-Methods", "GET, HEAD, PUT, POST, DELETE");
+  const std::string wanted = call.request.header("access-control-request-headers");
+  if (!wanted.empty()) headers.emplace_back("Access-Control-Allow-Headers", wanted);
+  return headers;
+}
+
+Result<HttpResponse> preflight(const Call& call) {
+  if (!cors_of(call).empty()) return HttpResponse();
+  if (!call.request.headers.contains("origin") ||
+      !call.request.headers.contains("access-control-request-method")) {
+    return fault("BadRequest", "OPTIONS needs Origin and Access-Control-Request-Method");
+  }
+  return fault("AccessDenied", "neither the CORS rules of the bucket nor s3-cors allow this");
+}
+
+HttpResponse with_usual_headers(const Call& call, const std::string& id, HttpResponse response) {
+  response.headers.emplace_back("x-amz-request-id", id);
+  response.headers.emplace_back("X-Content-Type-Options", "nosniff");
+  if (!call.settings.cors.empty() || call.rules->cors.exists()) {
+    response.headers.emplace_back("Vary", "Origin");
+  }
+  std::ranges::move(cors_of(call), std::back_inserter(response.headers));
+  return response;
+}
+
+// A bucket may have the name minio, and requests for its keys have a signature.
+bool asks_for_health(const HttpRequest& request) {
+  return request.path.starts_with("/minio/health/") && is_among(request.method, "GET HEAD") &&
+         is_among(request.path.substr(14), "live ready cluster cluster/read") &&
+         !has_signature(request);
 }
 
 HttpResponse error_as_xml(const HttpRequest& request, const Error& error, const std::string& id) {
@@ -52,7 +109,13 @@ HttpResponse error_as_xml(const HttpRequest& request, const Error& error, const 
   if (name == "KeyConflict") text += "; keys are files, so a and a/b cannot both exist";
   Xml xml("Error");
   xml.add("Code", name).add("Message", text).add("Resource", encoded_path(request.path));
+  for (const auto& [cause, value] : error.cause) {
+    if (cause.starts_with(kElementCause)) xml.add(cause.c_str() + kElementCause.size(), value);
+  }
   HttpResponse response = xml_response(xml.add("RequestId", id));
+  if (const auto size = error.cause.find("xml ActualObjectSize"); size != error.cause.end()) {
+    response.headers.emplace_back("Content-Range", "bytes */" + size->second);
+  }
   response.status = error_status(name);
   if (response.status == 503) response.headers.emplace_back("Retry-After", "1");
   if (request.fault) response.headers.emplace_back("Connection", "close");
@@ -74,67 +137,84 @@ Front::Front(Bus& bus, Traffic& traffic, Sessions& sessions, TransferMemory& upl
       settings_(std::move(settings)),
       signers_(bus, sessions, settings_.ticket) {}
 
-bool Front::allows_origin(const HttpRequest& request) const {
-  const std::string origin = request.header("origin");
-  const auto fits = [&](const std::string& allowed) { return allowed == "*" || allowed == origin; };
-  return !origin.empty() && std::any_of(settings_.cors.begin(), settings_.cors.end(), fits);
+Task<Result<HttpResponse>> Front::health(const HttpRequest& request) {
+  if (request.path.ends_with("live")) co_return HttpResponse();
+  const auto answered = DFS_AWAIT(sessions_.guest()->client.ping(kReadyMax));
+  if (!answered) co_return fault("ServiceUnavailable", "the gateway does not reach the heads");
+  co_return HttpResponse();
 }
 
-Result<HttpResponse> Front::preflight(const HttpRequest& request) const {
-  if (!allows_origin(request)) return fault("AccessDenied", "the origin is not in --s3-cors");
-  HttpResponse response{200, {{"Access-Control-Allow-Methods", "GET, HEAD, PUT, POST, DELETE"}}};
-  const std::string headers = request.header("access-control-request-headers");
-  if (!headers.empty()) response.headers.emplace_back("Access-Control-Allow-Headers", headers);
-  return response;
-}
-
-void Front::add_cors(const HttpRequest& request, HttpResponse& response) const {
-  if (!settings_.cors.empty()) response.headers.emplace_back("Vary", "Origin");
-  if (!allows_origin(request)) return;
-  response.headers.emplace_back("Access-Control-Allow-Origin", request.header("origin"));
-  response.headers.emplace_back("Access-Control-Expose-Headers", "*");
-}
-
-Task<Result<HttpResponse>> Front::serve(Call& call, std::string& operation) {
+// Finds the operation, and checks that the asker may try it. OPTIONS has none.
+Task<Result<void>> Front::admit(Call& call) {
   HttpRequest& request = call.request;
-  if (closed_) co_return Error{Code::stopping, "the gateway stops"};
-  if (request.fault) co_return *request.fault;
-  if (request.method == "OPTIONS") co_return preflight(request);
-  const bool compares = !settings_.ticket.empty();
-  const Result<Signed> claim = compares ? signature_of(request, bus_.wall_ms()) : Signed();
+  const Result<std::optional<Signed>> claim = claim_of(call);
   move_parameters_to_headers(request);
   DFS_CO_VALUE(const Target target, find_target(call));
+  if (target != Target::service) {
+    DFS_AWAIT_VALUE(call.rules, buckets_.rules_of(call.name.bucket));
+  }
+  if (request.method == "OPTIONS") co_return Result<void>();
   const Operation* const found = find_operation(request, target);
   if (found == nullptr) co_return not_implemented("this " + request.method + " request");
   DFS_CO_CHECK(check_understood(*found, request));
-  operation = found->name;
-  if (!claim) co_return claim.error();
-  if (compares) {
-    DFS_AWAIT_VALUE(call.signer, signers_.identify(*claim));
-  } else if (request.method == "POST" && request.headers.contains("origin") &&
-             !allows_origin(request)) {
+  call.operation = found;
+  if (settings_.ticket.empty() && request.method == "POST" && request.headers.contains("origin") &&
+      cors_of(call).empty()) {
     co_return fault("AccessDenied", "a page of another site asks for this");
   }
-  Result<HttpResponse> response = DFS_AWAIT(found->answer(call));
-  if (response.code() != Code::login_needed || !compares) co_return response;
-  signers_.forget(*claim);
-  DFS_AWAIT_OK(signers_.identify(*claim));
-  co_return Error{Code::busy, "the gateway has renewed the ticket of this key; try again"};
+  if (found->action == kSignedInBody) co_return Result<void>();
+  if (!claim) co_return claim.error();
+  DFS_AWAIT_OK(call.identify(*claim));
+  DFS_CO_CHECK(check_expected_owner(call, "x-amz-expected-bucket-owner"));
+  if (found->action == kForEachKey) co_return Result<void>();
+  co_return DFS_AWAIT(
+      authorize(call, std::string(found->action == kOwnName ? found->name : found->action)));
+}
+
+Task<Result<HttpResponse>> Front::serve(Call& call) {
+  if (closed_) co_return Error{Code::stopping, "the gateway stops"};
+  if (call.request.fault) co_return *call.request.fault;
+  if (asks_for_health(call.request)) co_return DFS_AWAIT(health(call.request));
+  const Result<void> admitted = DFS_AWAIT(admit(call));
+  if (admitted && call.operation == nullptr) co_return preflight(call);
+  Result<HttpResponse> response = HttpResponse();
+  if (admitted) {
+    response = DFS_AWAIT(call.operation->answer(call));
+  } else {
+    response = admitted.error();
+  }
+  if (response.code() != Code::login_needed || settings_.ticket.empty()) co_return response;
+  buckets_.forget(call.name.bucket);
+  if (call.claim) {
+    signers_.forget(*call.claim);
+    DFS_AWAIT_OK(signers_.identify(*call.claim));
+  }
+  co_return Error{Code::busy, "the gateway has renewed a ticket; try again"};
 }
 
 Task<HttpResponse> Front::answer(std::shared_ptr<HttpRequest> request) {
-  const Instant begun = bus_.now();
   const std::string id = trace_text(bus_.random());
-  Call call{*request, settings_, uploads_, downloads_, {}, {}, {sessions_.guest()}};
-  std::string operation = "other";
-  Result<HttpResponse> result = DFS_AWAIT(serve(call, operation));
+  const auto call = std::make_shared<Call>(
+      Call{*request, settings_, uploads_, downloads_, sessions_, signers_, buckets_});
+  const bool copies = request->method == "PUT" && request->headers.contains("x-amz-copy-source") &&
+                      request->body->size() == 0;
+  Task<HttpResponse> work = answer_call(std::move(request), call, id);
+  if (!copies) return work;
+  return answer_patiently(bus_, std::move(work), [call, id] {
+    return with_usual_headers(*call, id, {200, {{"Content-Type", "application/xml"}}});
+  });
+}
+
+Task<HttpResponse> Front::answer_call(std::shared_ptr<HttpRequest> request,
+                                      std::shared_ptr<Call> call, std::string id) {
+  const Instant begun = bus_.now();
+  Result<HttpResponse> result = DFS_AWAIT(serve(*call));
   if (!result) {
     result = DFS_AWAIT(unless_clock_is_doubted(sessions_.guest()->client, result.error()));
   }
-  HttpResponse response = result ? std::move(*result) : error_as_xml(*request, result.error(), id);
-  response.headers.emplace_back("x-amz-request-id", id);
-  response.headers.emplace_back("X-Content-Type-Options", "nosniff");
-  add_cors(*request, response);
+  HttpResponse response = with_usual_headers(
+      *call, id, result ? std::move(*result) : error_as_xml(*request, result.error(), id));
+  const std::string operation = call->operation ? call->operation->name : "other";
   const Duration elapsed = bus_.now() - begun;
   const std::string error = result ? "" : error_name(result.error());
   traffic_.note("S3 " + operation, response.status, elapsed);
@@ -143,10 +223,10 @@ Task<HttpResponse> Front::answer(std::shared_ptr<HttpRequest> request) {
     bus_.log(response.status == 500 ? Level::error : Level::info, "s3",
              {{"id", id},
               {"source", request->source},
-              {"user", call.signer.session->user},
+              {"user", call->signer.session->user},
               {"operation", operation},
-              {"bucket", call.bucket},
-              {"key", call.name.key},
+              {"bucket", call->bucket},
+              {"key", call->name.key},
               {"status", static_cast<uint64_t>(response.status)},
               {"error", result ? "" : error + ": " + result.error().text},
               {"ms", static_cast<uint64_t>(elapsed / std::chrono::milliseconds(1))}});

@@ -3,6 +3,7 @@
 
 #include "actors/gateway/common/file_content.h"
 #include "actors/gateway/http/traffic.h"
+#include "actors/gateway/s3/bucket_rules.h"
 #include "actors/gateway/s3/settings.h"
 #include "actors/gateway/s3/signers.h"
 
@@ -19,11 +20,11 @@ class Front {
   void close() { closed_ = true; }  // it refuses further requests
 
  private:
-  // Sets `operation` to its name, once that is known.
-  Task<Result<HttpResponse>> serve(Call& call, std::string& operation);
-  bool allows_origin(const HttpRequest& request) const;
-  Result<HttpResponse> preflight(const HttpRequest& request) const;
-  void add_cors(const HttpRequest& request, HttpResponse& response) const;
+  Task<Result<void>> admit(Call& call);
+  Task<Result<HttpResponse>> serve(Call& call);
+  Task<HttpResponse> answer_call(std::shared_ptr<HttpRequest> request, std::shared_ptr<Call> call,
+                                 std::string id);
+  Task<Result<HttpResponse>> health(const HttpRequest& request);
 
   Bus& bus_;
   Traffic& traffic_;
@@ -32,6 +33,7 @@ class Front {
   Downloads& downloads_;
   const Settings settings_;
   Signers signers_;
+  KnownBuckets buckets_{bus_, sessions_, settings_};
   bool closed_ = false;
 };
 

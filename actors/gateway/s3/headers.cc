@@ -1,5 +1,6 @@
 #include "actors/gateway/s3/headers.h"
 
+#include "actors/gateway/s3/formats/lifecycle.h"
 #include "messages/utf8.h"
 
 namespace dfs::gateway::s3 {
@@ -7,6 +8,10 @@ namespace dfs::gateway::s3 {
 namespace {
 
 constexpr size_t kUserMetadataBytesMax = 2048;
+// ZDFS stores each of them as STANDARD.
+constexpr const char* kStorageClasses =
+    "STANDARD REDUCED_REDUNDANCY STANDARD_IA ONEZONE_IA INTELLIGENT_TIERING GLACIER GLACIER_IR "
+    "DEEP_ARCHIVE";
 constexpr std::string_view kUserMetadata = "x-amz-meta-";
 
 std::string without_chunking(const std::string& encodings) {
@@ -78,6 +83,15 @@ Result<Tags> tags_in(std::string_view text, size_t most) {
   return tags;
 }
 
+Result<Tags> tags_in(const Element& tagging, size_t most) {
+  if (!tagging["TagSet"].exists()) return malformed_xml("it has no TagSet");
+  Tags tags;
+  for (const Element& tag : tagging["TagSet"].children) {
+    DFS_CHECK(add_tag(tags, tag["Key"].text, tag["Value"].text, most));
+  }
+  return tags;
+}
+
 std::string tags_text(const Tags& tags) {
   std::string text;
   for (const auto& [name, value] : tags) {
@@ -92,9 +106,10 @@ Result<PutKey> put_by_headers(const Call& call) {
     return fault("KeyTooLongError", "a key has at most 1024 bytes");
   }
   if (!is_utf8(call.name.key)) return fault("InvalidURI", "a key must be UTF-8");
-  DFS_CHECK(check_no_acl(request));
   const std::string kind = request.header("x-amz-storage-class");
-  if (!kind.empty() && kind != "STANDARD") return not_implemented("the storage class " + kind);
+  if (!kind.empty() && !is_among(kind, kStorageClasses)) {
+    return fault("InvalidStorageClass", "ZDFS does not know the storage class " + encoded(kind));
+  }
   const std::string cipher = request.header("x-amz-server-side-encryption");
   if (!cipher.empty() && cipher != "AES256") return not_implemented("the encryption " + cipher);
   PutKey put{.name = call.name, .encrypted = !cipher.empty()};
@@ -115,17 +130,28 @@ bool bypasses_governance(const HttpRequest& request) {
   return lower_case(request.header("x-amz-bypass-governance-retention")) == "true";
 }
 
-Error acl_refusal() {
-  return fault("AccessControlListNotSupported",
-               "the rights are those of the files; change them with dfsctl chmod or dfsctl acl");
+// "/BUCKET/KEY?versionId=ID"
+Result<KeyName> copy_source(const Call& call) {
+  std::string header = call.request.header("x-amz-copy-source");
+  std::ranges::replace(header, '+', ' ');
+  const auto [escaped, query] = cut_at(header, '?');
+  DFS_VALUE(const std::string path, unescaped(escaped));
+  const auto [bucket, key] = cut_at(std::string_view(path).substr(path.starts_with('/')), '/');
+  if (key.empty() || !(query.empty() || query.starts_with("versionId="))) {
+    return fault("InvalidArgument", "x-amz-copy-source is not BUCKET/KEY[?versionId=ID]");
+  }
+  DFS_VALUE(KeyName name, call.key_name(bucket, key));
+  DFS_VALUE(name.version, unescaped(cut_at(query, '=').second));
+  return name;
 }
 
-Result<void> check_no_acl(const HttpRequest& request) {
-  for (const auto& [name, value] : request.headers) {
-    const bool opens = name == "x-amz-acl" && !is_among(value, "private bucket-owner-full-control");
-    if (opens || name.starts_with("x-amz-grant-")) return acl_refusal();
-  }
-  return {};
+void add_expiration(HttpResponse& response, const Call& call, const KeyEntry& entry,
+                    const Metadata& metadata, int64_t created_ms) {
+  if (call.rules->lifecycle.rules.empty() || !entry.latest) return;
+  const std::string header =
+      expiration_of(call.rules->lifecycle, call.name.key, entry.size,
+                    value_in(metadata, kTagsMetadata), std::max(entry.modified_ms, created_ms));
+  if (!header.empty()) response.headers.emplace_back("x-amz-expiration", header);
 }
 
 Result<const Algorithm*> wanted_algorithm(const HttpRequest& request) {

@@ -17,6 +17,7 @@ inline constexpr size_t kObjectTagsMax = 10;
 Result<void> add_tag(Tags& tags, const std::string& name, const std::string& value, size_t most);
 // Like the query of a URL.
 Result<Tags> tags_in(std::string_view text, size_t most);
+Result<Tags> tags_in(const Element& tagging, size_t most);
 std::string tags_text(const Tags& tags);
 
 // For the name of the call: metadata, tags, object lock, encryption and conditions.
@@ -24,9 +25,11 @@ Result<PutKey> put_by_headers(const Call& call);
 // Entity tags with or without quotes.
 std::vector<std::string> etags_in(std::string_view list);
 bool bypasses_governance(const HttpRequest& request);
-// Access lists are off, as in new buckets of Amazon. Only those that change nothing are accepted.
-Result<void> check_no_acl(const HttpRequest& request);
-Error acl_refusal();
+// The key that x-amz-copy-source names.
+Result<KeyName> copy_source(const Call& call);
+// Adds x-amz-expiration if a lifecycle rule will end the key.
+void add_expiration(HttpResponse& response, const Call& call, const KeyEntry& entry,
+                    const Metadata& metadata, int64_t created_ms = 0);
 // nullptr if the request names none.
 Result<const Algorithm*> wanted_algorithm(const HttpRequest& request);
 

@@ -1,6 +1,7 @@
 #include "actors/gateway/s3/key_content.h"
 
 #include "actors/gateway/s3/binding.h"
+#include "actors/gateway/s3/headers.h"
 #include "messages/reasons.h"
 
 namespace dfs::gateway::s3 {
@@ -11,7 +12,8 @@ namespace {
 constexpr uint64_t kReadMemoryBytes = kPartBytes;
 
 Task<Result<KeyView>> open_finished(const Call& call, KeyName name, FileRange range) {
-  OpenKey request{std::move(name), range};
+  // Rules go by the name of a key, so no link may lead to another one.
+  OpenKey request{std::move(name), range, 0, call.lent || call.signer.limit};
   Result<KeyView> view = DFS_AWAIT(call.ask(request));
   if (!view && view.error().has_reason(reason::kMarker) && !request.name.version.empty()) {
     view.error().cause["s3"] = "MethodNotAllowed";
@@ -33,7 +35,13 @@ Task<Result<KeyView>> open_finished(const Call& call, KeyName name, FileRange ra
 Task<Result<KeyView>> open_key(const Call& call, KeyName name, FileRange range) {
   DFS_AWAIT_VALUE(KeyView view, open_finished(call, std::move(name), range));
   drop_stale_metadata(view.metadata, mark_of(view));
-  co_return view;
+  if (call.judged.empty() || call.judged == identity_of(view)) co_return view;
+  co_return Error{Code::busy, "the key has just changed; try again"};
+}
+
+std::string identity_of(const KeyView& view) {
+  return std::to_string(view.content.info.ino) + " " + value_in(view.metadata, kTagsMetadata) +
+         " " + value_in(view.metadata, kGrantsMetadata);
 }
 
 Result<Verdict> judge_reading(const Call& call, const std::string& prefix, const KeyEntry& entry) {
@@ -53,7 +61,7 @@ Result<Verdict> judge_reading(const Call& call, const std::string& prefix, const
 
 KeyContent::KeyContent(const Call& call, KeyName name, KeyView opened, uint64_t known_from,
                        ByteRange range)
-    : WindowedContent(call.signer.session, range, call.downloads),
+    : WindowedContent(call.acting(), range, call.downloads),
       name_(std::move(name)),
       info_(opened.content.info),
       opened_at_(opened.freshness.applied),

@@ -12,6 +12,8 @@ namespace dfs::gateway::s3 {
 // With the slices of `range`, and the metadata that describes this content. A delete marker that
 // the name asks for is MethodNotAllowed.
 Task<Result<KeyView>> open_key(const Call& call, KeyName name, FileRange range = {});
+// All of an object that the rules of a bucket look at.
+std::string identity_of(const KeyView& view);
 // Judges the headers PREFIXif-match and the like. PreconditionFailed is an error.
 Result<Verdict> judge_reading(const Call& call, const std::string& prefix, const KeyEntry& entry);
 

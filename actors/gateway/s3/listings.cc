@@ -11,7 +11,8 @@ class Listing {
   Listing(const Call& call, Listed listed, const char* root)
       : xml(root),
         call_(call),
-        request_{call.name.bucket, listed, parameter("prefix"), parameter("delimiter")},
+        request_{call.name.bucket, listed, without_slashes(parameter("prefix")),
+                 parameter("delimiter")},
         in_url_form_(parameter("encoding-type") == "url") {}
 
   std::string parameter(const char* name) const { return call_.request.parameter(name); }
@@ -37,7 +38,8 @@ class Listing {
     }
     xml.add(uploads ? "Bucket" : "Name", call_.bucket)
         .add(uploads ? "MaxUploads" : "MaxKeys", limit);
-    xml.add("Prefix", shown(request_.prefix)).unless_empty("Delimiter", shown(request_.delimiter));
+    xml.add("Prefix", shown(parameter("prefix")))
+        .unless_empty("Delimiter", shown(request_.delimiter));
     xml.unless_empty("EncodingType", parameter("encoding-type")).flag("IsTruncated", more);
     co_return Result<void>();
   }
@@ -80,14 +82,14 @@ class Listing {
     xml.open(marker ? "DeleteMarker" : versions ? "Version" : "Contents");
     xml.add("Key", shown(entry.key));
     if (versions) xml.add("VersionId", entry.version).flag("IsLatest", entry.latest);
-    xml.add("LastModified", iso_time(entry.modified_ms));
+    xml.add("LastModified", iso_seconds(entry.modified_ms));
     if (marker) return;
     xml.add("ETag", in_quotes(entry.etag)).add("Size", entry.size).add("StorageClass", "STANDARD");
   }
 
   void open_upload(const KeyEntry& entry) {
     xml.open("Upload").add("Key", shown(entry.key)).add("UploadId", entry.version);
-    xml.add("Initiated", iso_time(entry.modified_ms)).add("StorageClass", "STANDARD");
+    xml.add("Initiated", iso_seconds(entry.modified_ms)).add("StorageClass", "STANDARD");
     call_.add_user(xml.open("Initiator"), entry.uid).close();
   }
 

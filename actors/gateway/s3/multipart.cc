@@ -1,5 +1,7 @@
 // The beginning and the end of multipart uploads. writes.cc stores the parts.
+#include "actors/gateway/s3/acls.h"
 #include "actors/gateway/s3/binding.h"
+#include "actors/gateway/s3/formats/parts.h"
 #include "actors/gateway/s3/headers.h"
 #include "actors/gateway/s3/key_content.h"
 #include "actors/gateway/s3/operations.h"
@@ -104,7 +106,11 @@ Result<PutKey> join_request(const Call& call, const Element& list, const PartLis
   uint64_t size = 0;
   uint32_t crc = 0;
   bool crc_known = true;
+  const Algorithm* const algorithm = algorithm_named(value_in(put.metadata, kAlgorithmHeader));
+  std::vector<ObjectPart> places;
   for (const PartView& part : parts) {
+    places.push_back(
+        {{size, part.size}, algorithm ? value_in(part.metadata, algorithm->header) : ""});
     put.joined.bytes += part_name(part.part) + part.etag;
     md5.add(from_hex(part.etag).value_or(""));
     size += part.size;
@@ -114,6 +120,7 @@ Result<PutKey> join_request(const Call& call, const Element& list, const PartLis
   }
   put.etag = to_hex(md5.finish()) + "-" + std::to_string(parts.size());
   DFS_CHECK(join_checksums(parts, put.metadata));
+  note_parts(put.metadata, places);
   bind_metadata(put, {put.etag, size, crc_known ? std::optional(crc) : std::nullopt});
   for (const auto& [name, value] : expected) {
     const std::string actual = value_in(put.metadata, name);
@@ -155,6 +162,7 @@ Reply join_parts(Call& call) {
 Reply create_upload(Call& call) {
   DFS_CO_VALUE(PutKey put, put_by_headers(call));
   DFS_CO_CHECK(choose_checksum(call.request, put.metadata));
+  DFS_AWAIT_OK(add_grants(call, put.metadata));
   DFS_AWAIT_VALUE(KeyChanged begun,
                   call.ask(BeginUpload{put.name, put.metadata, put.lock, put.encrypted}));
   Xml xml("InitiateMultipartUploadResult");
@@ -182,7 +190,9 @@ Reply list_parts(Call& call) {
   xml.add("NextPartNumberMarker", list.parts.empty() ? request.after : list.parts.back().part);
   xml.flag("IsTruncated", list.more);
   for (const PartView& part : list.parts) {
-    xml.open("Part").add("PartNumber", part.part).add("LastModified", iso_time(part.modified_ms));
+    xml.open("Part")
+        .add("PartNumber", part.part)
+        .add("LastModified", iso_seconds(part.modified_ms));
     add_checksums(xml.add("ETag", in_quotes(part.etag)).add("Size", part.size), part.metadata);
     xml.close();
   }

@@ -4,95 +4,125 @@ namespace dfs::gateway::s3 {
 
 namespace {
 
-// Other headers are no instructions to S3, or a server may ignore them by the rules of HTTP.
+// These headers promise a protection or change the result. An operation that does not name one of
+// them refuses it. It ignores all other headers and parameters.
 constexpr const char* kInstructions =
-    "x-amz-* if-match if-none-match if-unmodified-since content-range";
+    "x-amz-server-side-encryption-customer-* x-amz-copy-source-server-side-* x-amz-mfa";
+constexpr const char* kInstructionsOfChanges =
+    "if-match if-none-match if-unmodified-since x-amz-if-* content-range x-amz-checksum-* "
+    "x-amz-server-side-encryption-* x-amz-write-offset-bytes x-amz-rename-* x-amz-copy-source-*";
 constexpr const char* kAlwaysUnderstood =
-    "x-amz-date x-amz-content-sha256 x-amz-user-agent x-amz-api-version x-amz-te "
-    "x-amz-request-payer x-amz-decoded-content-length x-amz-trailer x-amz-sdk-checksum-algorithm "
     "x-amz-checksum-crc32 x-amz-checksum-crc32c x-amz-checksum-crc64nvme x-amz-checksum-sha1 "
-    "x-amz-checksum-sha256 x-amz-checksum-mode";
+    "x-amz-checksum-sha256 x-amz-checksum-mode x-amz-checksum-algorithm x-amz-checksum-type "
+    "x-amz-server-side-encryption-bucket-key-enabled";
 
-const std::string kAcl = "x-amz-acl x-amz-grant-* ";
-const std::string kNewObject =
-    kAcl +
-    "x-amz-meta-* x-amz-tagging x-amz-storage-class x-amz-server-side-encryption "
-    "x-amz-object-lock-mode x-amz-object-lock-retain-until-date x-amz-object-lock-legal-hold "
-    "x-amz-checksum-algorithm ";
 const std::string kIfTag = "if-match if-none-match ";
 const std::string kIfSource =
     "x-amz-copy-source-if-match x-amz-copy-source-if-none-match "
     "x-amz-copy-source-if-modified-since x-amz-copy-source-if-unmodified-since ";
-const std::string kReading = kIfTag + "if-unmodified-since versionId response-*";
-const std::string kListing = "prefix delimiter encoding-type ";
-const std::string kBypass = "x-amz-bypass-governance-retention ";
+constexpr const char* kVersion = "versionId";
 constexpr Target kBucket = Target::bucket;
 constexpr Target kObject = Target::object;
 
 // The first row that fits counts.
 const std::vector<Operation> kOperations = {
-    {"ListParts", "GET", kObject, "uploadId", list_parts, "max-parts part-number-marker"},
-    {"GetObjectTagging", "GET", kObject, "tagging", get_tags, "versionId"},
-    {"GetObjectAcl", "GET", kObject, "acl", get_acl, "versionId"},
-    {"GetObjectRetention", "GET", kObject, "retention", get_lock, "versionId"},
-    {"GetObjectLegalHold", "GET", kObject, "legal-hold", get_lock, "versionId"},
-    {"GetObject", "GET", kObject, "", get_object, kReading},
-    {"HeadObject", "HEAD", kObject, "", get_object, kReading},
-    {"UploadPartCopy", "PUT", kObject, "uploadId x-amz-copy-source", upload_part,
+    {"ListParts", "GET", kObject, "uploadId", list_parts, "ListMultipartUploadParts"},
+    {"GetObjectTagging", "GET", kObject, "tagging", get_tags, kOwnName, kVersion},
+    {"GetObjectAcl", "GET", kObject, "acl", get_acl, kOwnName, kVersion},
+    {"GetObjectRetention", "GET", kObject, "retention", get_lock, kOwnName, kVersion},
+    {"GetObjectLegalHold", "GET", kObject, "legal-hold", get_lock, kOwnName, kVersion},
+    {"GetObjectAttributes", "GET", kObject, "attributes", get_attributes, "GetObject", kVersion},
+    {"GetObject", "GET", kObject, "", get_object, kOwnName, "versionId partNumber"},
+    {"HeadObject", "HEAD", kObject, "", get_object, "GetObject", "versionId partNumber"},
+    {"UploadPartCopy", "PUT", kObject, "uploadId x-amz-copy-source", upload_part, "PutObject",
      kIfSource + "partNumber x-amz-copy-source-range"},
-    {"UploadPart", "PUT", kObject, "uploadId", upload_part,
-     "partNumber x-amz-checksum-algorithm x-amz-checksum-type"},
-    {"PutObjectTagging", "PUT", kObject, "tagging", set_tags, "versionId"},
-    {"PutObjectAcl", "PUT", kObject, "acl", put_acl, kAcl + "versionId"},
-    {"PutObjectRetention", "PUT", kObject, "retention", put_retention, kBypass + "versionId"},
-    {"PutObjectLegalHold", "PUT", kObject, "legal-hold", put_legal_hold, "versionId"},
-    {"CopyObject", "PUT", kObject, "x-amz-copy-source", put_object,
-     kNewObject + kIfTag + kIfSource + "x-amz-metadata-directive x-amz-tagging-directive"},
-    {"PutObject", "PUT", kObject, "", put_object, kNewObject + kIfTag},
-    {"CreateMultipartUpload", "POST", kObject, "uploads", create_upload,
-     kNewObject + "x-amz-checksum-type"},
-    {"CompleteMultipartUpload", "POST", kObject, "uploadId", complete_upload,
-     kIfTag + "x-amz-checksum-algorithm x-amz-checksum-type x-amz-mp-object-size "
-              "x-amz-server-side-encryption"},
+    {"UploadPart", "PUT", kObject, "uploadId", upload_part, "PutObject", "partNumber"},
+    {"PutObjectTagging", "PUT", kObject, "tagging", set_tags, kOwnName, kVersion},
+    {"PutObjectAcl", "PUT", kObject, "acl", put_acl, kOwnName, kVersion},
+    {"PutObjectRetention", "PUT", kObject, "retention", put_retention, kOwnName, kVersion},
+    {"PutObjectLegalHold", "PUT", kObject, "legal-hold", put_legal_hold, kOwnName, kVersion},
+    {"CopyObject", "PUT", kObject, "x-amz-copy-source", put_object, "PutObject",
+     kIfTag + kIfSource},
+    {"PutObject", "PUT", kObject, "", put_object, kOwnName, kIfTag},
+    {"CreateMultipartUpload", "POST", kObject, "uploads", create_upload, "PutObject"},
+    {"CompleteMultipartUpload", "POST", kObject, "uploadId", complete_upload, "PutObject", kIfTag},
     {"AbortMultipartUpload", "DELETE", kObject, "uploadId", abort_upload},
-    {"DeleteObjectTagging", "DELETE", kObject, "tagging", set_tags, "versionId"},
-    {"DeleteObject", "DELETE", kObject, "", delete_object, kBypass + "versionId if-match"},
+    {"DeleteObjectTagging", "DELETE", kObject, "tagging", set_tags, kOwnName, kVersion},
+    {"DeleteObject", "DELETE", kObject, "", delete_object, kOwnName,
+     "versionId if-match x-amz-if-match-size x-amz-if-match-last-modified-time"},
 
-    {"ListObjectsV2", "GET", kBucket, "list-type", list_objects_v2,
-     kListing + "max-keys continuation-token start-after fetch-owner"},
-    {"ListObjectVersions", "GET", kBucket, "versions", list_versions,
-     kListing + "max-keys key-marker version-id-marker"},
-    {"ListMultipartUploads", "GET", kBucket, "uploads", list_uploads,
-     kListing + "max-uploads key-marker upload-id-marker"},
+    {"ListObjectsV2", "GET", kBucket, "list-type", list_objects_v2, "ListBucket"},
+    {"ListObjectVersions", "GET", kBucket, "versions", list_versions, "ListBucketVersions"},
+    {"ListMultipartUploads", "GET", kBucket, "uploads", list_uploads, "ListBucketMultipartUploads"},
     {"GetBucketLocation", "GET", kBucket, "location", get_location},
     {"GetBucketVersioning", "GET", kBucket, "versioning", get_versioning},
-    {"GetObjectLockConfiguration", "GET", kBucket, "object-lock", get_lock_settings},
-    {"GetBucketEncryption", "GET", kBucket, "encryption", get_encryption},
+    {"GetObjectLockConfiguration", "GET", kBucket, "object-lock", get_lock_settings,
+     "GetBucketObjectLockConfiguration"},
+    {"GetBucketEncryption", "GET", kBucket, "encryption", get_encryption,
+     "GetEncryptionConfiguration"},
     {"GetBucketTagging", "GET", kBucket, "tagging", get_tags},
     {"GetBucketAcl", "GET", kBucket, "acl", get_acl},
-    {"GetBucketAccelerateConfiguration", "GET", kBucket, "accelerate", get_fixed_setting},
-    {"GetBucketCors", "GET", kBucket, "cors", get_fixed_setting},
-    {"GetBucketLifecycleConfiguration", "GET", kBucket, "lifecycle", get_fixed_setting},
+    {"GetBucketAccelerateConfiguration", "GET", kBucket, "accelerate", get_fixed_setting,
+     "GetAccelerateConfiguration"},
+    {"GetBucketCors", "GET", kBucket, "cors", get_cors},
+    {"GetBucketLifecycleConfiguration", "GET", kBucket, "lifecycle", get_lifecycle,
+     "GetLifecycleConfiguration"},
     {"GetBucketLogging", "GET", kBucket, "logging", get_fixed_setting},
-    {"GetBucketNotificationConfiguration", "GET", kBucket, "notification", get_fixed_setting},
-    {"GetBucketOwnershipControls", "GET", kBucket, "ownershipControls", get_fixed_setting},
-    {"GetBucketPolicy", "GET", kBucket, "policy", get_fixed_setting},
-    {"GetBucketReplication", "GET", kBucket, "replication", get_fixed_setting},
+    {"GetBucketNotificationConfiguration", "GET", kBucket, "notification", get_fixed_setting,
+     "GetBucketNotification"},
+    {"GetBucketOwnershipControls", "GET", kBucket, "ownershipControls", get_ownership},
+    {"GetBucketPolicy", "GET", kBucket, "policy", get_policy},
+    {"GetBucketPolicyStatus", "GET", kBucket, "policyStatus", get_policy_status},
+    {"GetBucketReplication", "GET", kBucket, "replication", get_fixed_setting,
+     "GetReplicationConfiguration"},
     {"GetBucketRequestPayment", "GET", kBucket, "requestPayment", get_fixed_setting},
     {"GetBucketWebsite", "GET", kBucket, "website", get_fixed_setting},
-    {"GetPublicAccessBlock", "GET", kBucket, "publicAccessBlock", get_fixed_setting},
-    {"ListObjects", "GET", kBucket, "", list_objects, kListing + "max-keys marker"},
-    {"HeadBucket", "HEAD", kBucket, "", head_bucket},
+    {"GetPublicAccessBlock", "GET", kBucket, "publicAccessBlock", get_public_blocks,
+     "GetBucketPublicAccessBlock"},
+    {"ListObjects", "GET", kBucket, "", list_objects, "ListBucket"},
+    {"HeadBucket", "HEAD", kBucket, "", head_bucket, "ListBucket"},
+
     {"PutBucketVersioning", "PUT", kBucket, "versioning", put_versioning},
-    {"PutObjectLockConfiguration", "PUT", kBucket, "object-lock", put_lock_settings},
+    {"PutObjectLockConfiguration", "PUT", kBucket, "object-lock", put_lock_settings,
+     "PutBucketObjectLockConfiguration"},
+    {"PutBucketEncryption", "PUT", kBucket, "encryption", put_encryption,
+     "PutEncryptionConfiguration"},
     {"PutBucketTagging", "PUT", kBucket, "tagging", set_tags},
-    {"PutBucketAcl", "PUT", kBucket, "acl", put_acl, kAcl},
-    {"CreateBucket", "PUT", kBucket, "", create_bucket, kAcl + "x-amz-bucket-object-lock-enabled"},
-    {"DeleteObjects", "POST", kBucket, "delete", delete_objects, kBypass},
-    {"DeleteBucketTagging", "DELETE", kBucket, "tagging", set_tags},
+    {"PutBucketAcl", "PUT", kBucket, "acl", put_acl},
+    {"PutBucketAccelerateConfiguration", "PUT", kBucket, "accelerate", put_fixed_setting,
+     "PutAccelerateConfiguration"},
+    {"PutBucketCors", "PUT", kBucket, "cors", put_cors},
+    {"PutBucketLifecycleConfiguration", "PUT", kBucket, "lifecycle", put_lifecycle,
+     "PutLifecycleConfiguration"},
+    {"PutBucketLogging", "PUT", kBucket, "logging", put_fixed_setting},
+    {"PutBucketNotificationConfiguration", "PUT", kBucket, "notification", put_fixed_setting,
+     "PutBucketNotification"},
+    {"PutBucketOwnershipControls", "PUT", kBucket, "ownershipControls", put_ownership},
+    {"PutBucketPolicy", "PUT", kBucket, "policy", put_policy},
+    {"PutBucketRequestPayment", "PUT", kBucket, "requestPayment", put_fixed_setting},
+    {"PutPublicAccessBlock", "PUT", kBucket, "publicAccessBlock", put_public_blocks,
+     "PutBucketPublicAccessBlock"},
+    {"CreateBucket", "PUT", kBucket, "", create_bucket},
+    {"DeleteObjects", "POST", kBucket, "delete", delete_objects, kForEachKey},
+    {"PostObject", "POST", kBucket, "", post_object, kSignedInBody},
+
+    {"DeleteBucketEncryption", "DELETE", kBucket, "encryption", delete_setting,
+     "PutEncryptionConfiguration"},
+    {"DeleteBucketTagging", "DELETE", kBucket, "tagging", set_tags, "PutBucketTagging"},
+    {"DeleteBucketCors", "DELETE", kBucket, "cors", delete_setting, "PutBucketCors"},
+    {"DeleteBucketLifecycle", "DELETE", kBucket, "lifecycle", delete_setting,
+     "PutLifecycleConfiguration"},
+    {"DeleteBucketOwnershipControls", "DELETE", kBucket, "ownershipControls", delete_setting,
+     "PutBucketOwnershipControls"},
+    {"DeleteBucketPolicy", "DELETE", kBucket, "policy", delete_setting},
+    {"DeleteBucketReplication", "DELETE", kBucket, "replication", delete_setting,
+     "PutReplicationConfiguration"},
+    {"DeleteBucketWebsite", "DELETE", kBucket, "website", delete_setting},
+    {"DeletePublicAccessBlock", "DELETE", kBucket, "publicAccessBlock", delete_setting,
+     "PutBucketPublicAccessBlock"},
     {"DeleteBucket", "DELETE", kBucket, "", delete_bucket},
-    {"ListBuckets", "GET", Target::service, "", list_buckets,
-     "prefix max-buckets continuation-token"},
+    {"ListBuckets", "GET", Target::service, "", list_buckets, "ListAllMyBuckets"},
+    {"AssumeRole", "POST", Target::service, "", assume_role, kSignedInBody},
 };
 
 }  // namespace
@@ -113,14 +143,17 @@ Result<void> check_understood(const Operation& operation, const HttpRequest& req
   const auto knows = [&](const std::string& name) {
     return is_among(name, operation.selectors) || is_among(name, operation.understood);
   };
-  // S3 leaves parameters with "x-" to clients, for their logs.
+  const bool changes = request.method != "GET" && request.method != "HEAD";
   for (const auto& [name, value] : request.query) {
-    if (name.starts_with("x-") || (knows(name) && !is_among(name, kInstructions))) continue;
+    // Amazon adds subresources. A change of one must not become a change of the bucket or the key.
+    const bool may_be_new = changes && value.empty() && operation.selectors.empty();
+    if (knows(name) || !(may_be_new || is_among(name, kSubresources))) continue;
     return not_implemented("the parameter " + encoded(name) + " in this " + request.method);
   }
   for (const auto& [name, value] : request.headers) {
-    if (!is_among(name, kInstructions) || is_among(name, kAlwaysUnderstood) || knows(name))
-      continue;
+    const bool instructs =
+        is_among(name, kInstructions) || (changes && is_among(name, kInstructionsOfChanges));
+    if (!instructs || is_among(name, kAlwaysUnderstood) || knows(name)) continue;
     return not_implemented("the header " + name + " in " + operation.name);
   }
   return {};

@@ -1,7 +1,8 @@
-// GetObject and HeadObject.
+// GetObject, HeadObject and GetObjectAttributes.
 #include "actors/gateway/common/content_headers.h"
 #include "actors/gateway/http/http_time.h"
 #include "actors/gateway/http/ranges.h"
+#include "actors/gateway/s3/formats/parts.h"
 #include "actors/gateway/s3/headers.h"
 #include "actors/gateway/s3/key_content.h"
 #include "actors/gateway/s3/operations.h"
@@ -26,9 +27,64 @@ Result<std::optional<ByteRange>> range_of(const HttpRequest& request, const KeyE
   const bool same = begun.empty() || begun == in_quotes(entry.etag);
   const Selection wanted = selection_of(same ? request.header("range") : "", entry.size);
   if (wanted.kind == RangeKind::unsatisfied) {
-    return fault("InvalidRange", "the object has only " + std::to_string(entry.size) + " bytes");
+    const std::string size = std::to_string(entry.size);
+    Error error = fault("InvalidRange", "the object has only " + size + " bytes");
+    error.cause["xml ActualObjectSize"] = size;
+    error.cause["xml RangeRequested"] = request.header("range");
+    return error;
   }
   return wanted.ranges.size() == 1 ? std::optional(wanted.ranges.front()) : std::nullopt;
+}
+
+// Leaves the checksum of the part in the metadata, in place of that of the object. An object whose
+// parts are not known is its own first part.
+Result<std::optional<ByteRange>> choose_part(const Call& call, KeyView& view,
+                                             HttpResponse& response) {
+  if (call.request.headers.contains("range")) {
+    return fault("InvalidRequest", "a request cannot have both Range and partNumber");
+  }
+  DFS_VALUE(const uint32_t number, call.limit("partNumber", kPartsMax + 1));
+  const std::vector<ObjectPart> parts = parts_of(view);
+  if (number == 0 || number > std::max<size_t>(parts.size(), 1)) {
+    return fault("InvalidPart", "the object has no part " + std::to_string(number));
+  }
+  const ObjectPart part = parts.empty() ? ObjectPart{{0, view.entry.size}} : parts[number - 1];
+  if (!parts.empty()) {
+    response.headers.emplace_back("x-amz-mp-parts-count", std::to_string(parts.size()));
+    for (const Algorithm& algorithm : kAlgorithms) {
+      if (view.metadata.erase(algorithm.header) == 0 || !from_base64(part.checksum)) continue;
+      if (!part.checksum.empty()) view.metadata[algorithm.header] = part.checksum;
+    }
+  }
+  add_checksums(response, view.metadata);
+  if (part.range.length == 0) return std::optional<ByteRange>();
+  return std::optional(ByteRange{part.range.offset, part.range.length});
+}
+
+Result<void> add_parts(Xml& xml, const HttpRequest& request, const KeyView& view) {
+  const std::vector<ObjectPart> parts = parts_of(view);
+  if (parts.empty()) return {};
+  const auto number = [&](const char* name, uint64_t usual) {
+    return request.headers.contains(name) ? whole_number(request.header(name)) : usual;
+  };
+  const std::optional<uint64_t> after = number("x-amz-part-number-marker", 0);
+  const std::optional<uint64_t> most = number("x-amz-max-parts", kListEntriesMax);
+  if (!after || !most) return fault("InvalidArgument", "a limit of the parts is no number");
+  const size_t begin = std::min<uint64_t>(*after, parts.size());
+  const size_t end = begin + std::min<uint64_t>({*most, kListEntriesMax, parts.size() - begin});
+  xml.open("ObjectParts").add("PartsCount", parts.size()).add("PartNumberMarker", *after);
+  xml.add("NextPartNumberMarker", end)
+      .add("MaxParts", *most)
+      .flag("IsTruncated", end < parts.size());
+  for (size_t i = begin; i < end; ++i) {
+    xml.open("Part").add("PartNumber", i + 1).add("Size", parts[i].range.length);
+    for (const Algorithm& each : kAlgorithms) {
+      if (view.metadata.contains(each.header)) xml.unless_empty(each.element, parts[i].checksum);
+    }
+    xml.close();
+  }
+  xml.close();
+  return {};
 }
 
 // Users can write the metadata as extended attributes, so only known names become headers.
@@ -77,12 +133,15 @@ Reply get_object(Call& call) {
     response.status = 304;
     co_return response;
   }
-  DFS_CO_VALUE(const std::optional<ByteRange> part, range_of(request, view.entry));
+  add_expiration(response, call, view.entry, view.metadata, view.content.info.created_ms);
+  const bool by_number = request.query.contains("partNumber");
+  DFS_CO_VALUE(const std::optional<ByteRange> part,
+               by_number ? choose_part(call, view, response) : range_of(request, view.entry));
   const ByteRange range = part.value_or(ByteRange{0, view.entry.size});
   if (part) {
     response.status = 206;
     response.headers.emplace_back("Content-Range", content_range(range, view.entry.size));
-  } else if (lower_case(request.header("x-amz-checksum-mode")) == "enabled") {
+  } else if (!by_number && lower_case(request.header("x-amz-checksum-mode")) == "enabled") {
     add_checksums(response, view.metadata);
   }
   std::vector<SliceView>& slices = view.content.slices;
@@ -93,6 +152,29 @@ Reply get_object(Call& call) {
   response.content_size = range.length;
   response.content =
       std::make_shared<KeyContent>(call, call.name, std::move(view), first.offset, range);
+  co_return response;
+}
+
+Reply get_attributes(Call& call) {
+  const std::string list = call.request.header("x-amz-object-attributes");
+  const std::vector<std::string_view> names = items_of(list, ',');
+  const auto is_wanted = [&](const char* name) { return std::ranges::count(names, name) > 0; };
+  if (names.empty()) co_return fault("InvalidRequest", "x-amz-object-attributes is missing");
+  DFS_AWAIT_VALUE(const KeyView view, open_key(call, call.name));
+  DFS_CO_CHECK(judge_reading(call, "", view.entry));
+  Xml xml("GetObjectAttributesResponse");
+  if (is_wanted("ETag")) xml.add("ETag", view.entry.etag);
+  if (is_wanted("Checksum") && std::ranges::any_of(view.metadata, is_checksum)) {
+    Metadata sums = view.metadata;  // here they have no count of parts
+    for (auto& [name, value] : sums) value = std::string(cut_at(value, '-').first);
+    add_checksums(xml.open("Checksum"), sums);
+    xml.close();
+  }
+  if (is_wanted("ObjectParts")) DFS_CO_CHECK(add_parts(xml, call.request, view));
+  if (is_wanted("StorageClass")) xml.add("StorageClass", "STANDARD");
+  if (is_wanted("ObjectSize")) xml.add("ObjectSize", view.entry.size);
+  HttpResponse response = changed_response({view.entry}, xml_response(xml));
+  response.headers.emplace_back("Last-Modified", http_date(view.entry.modified_ms));
   co_return response;
 }
 

@@ -4,7 +4,7 @@
 
 #include "actors/gateway/http/http_time.h"
 #include "actors/gateway/http/text.h"
-#include "actors/gateway/s3/errors.h"
+#include "actors/gateway/s3/formats/errors.h"
 #include "messages/crypto/hashes.h"
 
 namespace dfs::gateway::s3 {
@@ -12,7 +12,6 @@ namespace dfs::gateway::s3 {
 namespace {
 
 const std::string kSigV4 = "AWS4-HMAC-SHA256";
-constexpr int64_t kSkewMsMax = 15 * 60'000LL;
 constexpr uint64_t kPresignedSecondsMax = 7 * 24 * 3600ULL;
 constexpr size_t kRegionBytesMax = 64;
 constexpr size_t kSignatureDigits = 64;
@@ -77,9 +76,7 @@ Result<int64_t> signing_time(const HttpRequest& request, const SignatureFields& 
   }
   const int64_t age_ms = now_ms - *signed_ms;
   if (age_ms < -kSkewMsMax || (!fields.presigned && age_ms > kSkewMsMax)) {
-    return fault_at(now_ms, "RequestTimeTooSkewed",
-                    "the date of the request is over 15 minutes away from " + iso_time(now_ms) +
-                        "; check the clocks");
+    return too_skewed(now_ms);
   }
   if (!fields.presigned) return *signed_ms;
   const std::optional<uint64_t> lasts = whole_number(request.parameter("X-Amz-Expires"));
@@ -132,32 +129,83 @@ Result<std::string> canonical_request(const HttpRequest& request, const Signatur
          (payload.empty() ? kUnsignedPayload : payload);
 }
 
-}  // namespace
-
-Result<Signed> signature_of(const HttpRequest& request, int64_t now_ms) {
-  DFS_VALUE(const SignatureFields fields, fields_of(request, now_ms));
-  if (fields.algorithm != kSigV4) {
-    return fault("InvalidRequest",
-                 "only Signature Version 4 (AWS4-HMAC-SHA256) is supported; "
-                 "choose it in the client, or set the region zdfs");
-  }
+// All but the time and the text.
+Result<Signed> claim_in(const SignatureFields& fields, const std::string& service) {
   Signed claim;
-  DFS_VALUE(claim.signed_ms, signing_time(request, fields, now_ms));
   const auto [access_key, scope] = cut_at(fields.credential, '/');
   claim.access_key = access_key;
   claim.region = cut_at(cut_at(scope, '/').second, '/').first;
   claim.date = fields.date;
-  claim.scope = fields.date.substr(0, 8) + "/" + claim.region + "/s3/aws4_request";
+  claim.scope = fields.date.substr(0, 8) + "/" + claim.region + "/" + service + "/aws4_request";
   if (scope != claim.scope || claim.region.size() > kRegionBytesMax) {
-    return fields.malformed("the credential is not KEY/DAY/REGION/s3/aws4_request of that date");
+    return fields.malformed("the credential is not KEY/DAY/REGION/" + service +
+                            "/aws4_request of that date");
   }
   if (fields.signature.size() != kSignatureDigits) {
     return fault("SignatureDoesNotMatch", "a signature has 64 hex digits");
   }
-  DFS_VALUE(const std::string canonical, canonical_request(request, fields));
-  claim.text = kSigV4 + "\n" + claim.date + "\n" + claim.scope + "\n" + sha256_hex(canonical);
   claim.signature = fields.signature;
   return claim;
+}
+
+Result<void> check_algorithm(const std::string& algorithm) {
+  if (algorithm == kSigV4) return {};
+  return fault("InvalidRequest", "the signature must be " + kSigV4 + ", or of Version 2");
+}
+
+Result<Signed> signature_for(const std::string& service, const HttpRequest& request,
+                             int64_t now_ms) {
+  DFS_VALUE(const SignatureFields fields, fields_of(request, now_ms));
+  DFS_CHECK(check_algorithm(fields.algorithm));
+  DFS_VALUE(const int64_t signed_ms, signing_time(request, fields, now_ms));
+  DFS_VALUE(Signed claim, claim_in(fields, service));
+  DFS_VALUE(const std::string canonical, canonical_request(request, fields));
+  claim.signed_ms = signed_ms;
+  claim.text = kSigV4 + "\n" + claim.date + "\n" + claim.scope + "\n" + sha256_hex(canonical);
+  claim.session_token = fields.presigned ? request.parameter("X-Amz-Security-Token")
+                                         : request.header(kSessionTokenField);
+  return claim;
+}
+
+}  // namespace
+
+Error too_skewed(int64_t now_ms) {
+  return fault_at(now_ms, "RequestTimeTooSkewed",
+                  "the date of the request is over 15 minutes away from " + iso_time(now_ms) +
+                      "; check the clocks");
+}
+
+bool has_signature(const HttpRequest& request) {
+  return request.headers.contains("authorization") || request.query.contains("X-Amz-Algorithm") ||
+         request.query.contains("AWSAccessKeyId");
+}
+
+Result<Signed> signature_of(const HttpRequest& request, int64_t now_ms) {
+  return signature_for("s3", request, now_ms);
+}
+
+Result<Signed> signature_for_sts(HttpRequest request, std::string_view body, int64_t now_ms) {
+  request.headers["x-amz-content-sha256"] = sha256_hex(body);
+  return signature_for("sts", request, now_ms);
+}
+
+Result<std::optional<Signed>> signature_of_form(const FormFields& fields, int64_t now_ms) {
+  const auto field = [&](const char* name) { return fields.contains(name) ? fields.at(name) : ""; };
+  const bool version2 = !fields.contains("x-amz-credential");
+  Signed claim{field("awsaccesskeyid"), "", "", "", now_ms, "", field("signature"), version2};
+  if (!version2) {
+    DFS_CHECK(check_algorithm(field("x-amz-algorithm")));
+    DFS_VALUE(claim, claim_in({true, "", field("x-amz-credential"), "", field("x-amz-signature"),
+                               field("x-amz-date")},
+                              "s3"));
+    claim.signed_ms = ms_of_iso_time(claim.date).value_or(0);
+  }
+  claim.text = field("policy");
+  claim.session_token = field(kSessionTokenField);
+  const int given = !claim.access_key.empty() + !claim.signature.empty() + !claim.text.empty();
+  if (given == 0) return std::optional<Signed>();
+  if (given == 3) return std::optional(std::move(claim));
+  return fault("InvalidArgument", "a signed form needs an access key, a policy and a signature");
 }
 
 SignatureChain::SignatureChain(const Signed& seed, std::string signing_key)

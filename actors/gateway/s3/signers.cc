@@ -1,39 +1,64 @@
 #include "actors/gateway/s3/signers.h"
 
 #include "actors/client/ask.h"
-#include "actors/gateway/s3/errors.h"
+#include "actors/gateway/s3/formats/errors.h"
 #include "messages/crypto/hashes.h"
 #include "messages/crypto/ticket_text.h"
-#include "messages/doors/access_keys.h"
 
 namespace dfs::gateway::s3 {
+
+namespace {
+
+std::string credential_of(const Signed& claim) {
+  return claim.access_key + "/" + claim.scope + claim.session_token;
+}
+
+}  // namespace
+
+OpenAccessKey Signers::question_for(const Signed& claim) const {
+  return {gateway_key_, claim.access_key, claim.signed_ms, claim.region,
+          claim.text,   claim.signature,  claim.version2,  claim.session_token};
+}
+
+Task<Result<Signers::Opened>> Signers::open(const Signed& claim) {
+  DFS_AWAIT_VALUE(const auto reply, ask_monitor(sessions_.guest()->client, question_for(claim)));
+  DFS_CO_VALUE(const Ticket ticket, unverified_ticket(reply.ticket.bytes));
+  if (ticket.expires_ms <= bus_.wall_ms()) {
+    co_return fault_at(bus_.wall_ms(), "AccessDenied", "the ticket of the access key has expired");
+  }
+  Opened opened{reply.signing_key.bytes,
+                ticket_text(reply.ticket.bytes),
+                std::min(ticket.expires_ms, bus_.wall_ms() + kKeptMs),
+                {nullptr, {}, false, ticket.below, ticket.read_only}};
+  if (reply.until_ms != 0) opened.until_ms = std::min(opened.until_ms, reply.until_ms);
+  if (!reply.policy.empty()) {
+    DFS_CO_VALUE(Policy limit, Policy::parse(reply.policy, ""));
+    opened.signer.limit = std::make_shared<const Policy>(std::move(limit));
+  }
+  co_return opened;
+}
 
 Task<Result<Signer>> Signers::identify(const Signed& claim) {
   if (const char* why = bad_access_key(claim.access_key))
     co_return fault("InvalidAccessKeyId", why);
-  const std::string credential = claim.access_key + "/" + claim.scope;
-  const Opened* known = opened_.find(credential);
+  const std::string credential = credential_of(claim);
+  const Opened* known = claim.version2 ? nullptr : opened_.find(credential);
+  Opened fresh;
   // The heads also get a signature that does not match: the key may have a new secret.
   if (known == nullptr || known->until_ms <= bus_.wall_ms() ||
       !same_secret(s3_signature(known->signing_key, claim.text), claim.signature)) {
-    const OpenAccessKey request{gateway_key_, claim.access_key, claim.signed_ms,
-                                claim.region, claim.text,       claim.signature};
-    DFS_AWAIT_VALUE(const auto reply, ask_monitor(sessions_.guest()->client, request));
-    DFS_CO_VALUE(const Ticket ticket, unverified_ticket(reply.ticket.bytes));
-    if (ticket.expires_ms <= bus_.wall_ms()) {
-      co_return fault_at(bus_.wall_ms(), "AccessDenied",
-                         "the ticket of the access key has expired");
-    }
+    DFS_AWAIT_VALUE(fresh, open(claim));
     forget(claim);
-    known = opened_.remember(credential, {reply.signing_key.bytes, ticket_text(reply.ticket.bytes),
-                                          std::min(ticket.expires_ms, bus_.wall_ms() + kKeptMs)});
+    known = claim.version2 ? &fresh : opened_.remember(credential, fresh);
   }
-  DFS_CO_VALUE(std::shared_ptr<Session> session, sessions_.of_ticket(known->ticket));
-  co_return Signer{std::move(session), SignatureChain(claim, known->signing_key)};
+  Signer signer = known->signer;
+  signer.chain.emplace(claim, known->signing_key);
+  DFS_CO_VALUE(signer.session, sessions_.of_ticket(known->ticket));
+  co_return signer;
 }
 
 void Signers::forget(const Signed& claim) {
-  opened_.forget(claim.access_key + "/" + claim.scope);
+  opened_.forget(credential_of(claim));
 }
 
 }  // namespace dfs::gateway::s3

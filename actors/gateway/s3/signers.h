@@ -3,7 +3,9 @@
 #pragma once
 
 #include "actors/gateway/common/sessions.h"
+#include "actors/gateway/s3/formats/policy.h"
 #include "actors/gateway/s3/signature.h"
+#include "messages/doors/access_keys.h"
 #include "messages/remembered.h"
 
 namespace dfs::gateway::s3 {
@@ -11,6 +13,10 @@ namespace dfs::gateway::s3 {
 struct Signer {
   std::shared_ptr<Session> session;
   std::optional<SignatureChain> chain = {};
+  bool anonymous = false;  // the request has no signature, and the cluster needs one
+  std::string below = {};  // these two as in its ticket
+  bool read_only = false;
+  std::shared_ptr<const Policy> limit = {};  // of a temporary key
 };
 
 class Signers {
@@ -22,6 +28,7 @@ class Signers {
       : bus_(bus), sessions_(sessions), gateway_key_(std::move(gateway_key)) {}
 
   Task<Result<Signer>> identify(const Signed& claim);
+  OpenAccessKey question_for(const Signed& claim) const;
   // The heads have refused the ticket of this signer.
   void forget(const Signed& claim);
 
@@ -30,7 +37,10 @@ class Signers {
     std::string signing_key;
     std::string ticket;  // as text
     int64_t until_ms = 0;
+    Signer signer = {};  // without its session
   };
+
+  Task<Result<Opened>> open(const Signed& claim);
 
   Bus& bus_;
   Sessions& sessions_;

@@ -1,7 +1,11 @@
 // New content for an object or a part: from the body, or from another object.
+#include "actors/gateway/s3/writes.h"
+
 #include "actors/client/memory_files.h"
 #include "actors/client/transfers/upload.h"
 #include "actors/gateway/common/upload_memory.h"
+#include "actors/gateway/s3/access.h"
+#include "actors/gateway/s3/acls.h"
 #include "actors/gateway/s3/binding.h"
 #include "actors/gateway/s3/headers.h"
 #include "actors/gateway/s3/key_content.h"
@@ -36,7 +40,7 @@ std::string hinted_path(const PutKey& put) {
 
 // Stores the body, adds it and its sums to `put`, and sends that.
 Task<Result<KeyChanged>> store(const Call& call, std::shared_ptr<Body> body, PutKey& put) {
-  if (body->size() > kPutBytesMax) {
+  if (body->size() > kPutBytesMax && body->size() != Source::kUnknownSize) {
     co_return fault("EntityTooLarge", "one request stores at most 5 GiB; use a multipart upload");
   }
   std::shared_ptr<Source> source = body;
@@ -66,15 +70,7 @@ Reply store_request(const Call& call, PutKey put, const Algorithm* algorithm) {
   if (algorithm != nullptr && terms.algorithm != algorithm) {
     co_return fault("InvalidRequest", std::string("the checksum must be ") + algorithm->name);
   }
-  // With "Expect: 100-continue", the client then sends no large body in vain.
-  if (terms.size > kWholeBytesMax && put.part == 0) {
-    DFS_AWAIT_OK(call.ask(GetBucket{put.name.bucket, put.name.key}));
-  }
-  DFS_AWAIT_VALUE(KeyChanged changed, store(call, call.body(terms), put));
-  if (changed.entry.version == kNullVersion) changed.entry.version.clear();
-  HttpResponse response = changed_response(changed, {200, {{"ETag", in_quotes(put.etag)}}});
-  add_checksums(response, put.metadata);
-  co_return response;
+  co_return DFS_AWAIT(store_body(call, call.body(terms), std::move(put)));
 }
 
 struct PartTarget {
@@ -91,20 +87,6 @@ Task<Result<PartTarget>> part_target(const Call& call) {
   DFS_AWAIT_VALUE(const PartList list, call.ask(ListParts{put.name, put.upload, kPartsMax, 0}));
   put.encrypted = list.begun.encrypted;
   co_return PartTarget{put, algorithm_named(value_in(list.begun.metadata, kAlgorithmHeader))};
-}
-
-// "/BUCKET/KEY?versionId=ID"
-Result<KeyName> source_name(const Call& call) {
-  const std::string header = call.request.header("x-amz-copy-source");
-  const auto [escaped, query] = cut_at(header, '?');
-  DFS_VALUE(const std::string path, unescaped(escaped));
-  const auto [bucket, key] = cut_at(std::string_view(path).substr(path.starts_with('/')), '/');
-  if (key.empty() || !(query.empty() || query.starts_with("versionId="))) {
-    return fault("InvalidArgument", "x-amz-copy-source is not BUCKET/KEY[?versionId=ID]");
-  }
-  DFS_VALUE(KeyName name, call.key_name(bucket, key));
-  DFS_VALUE(name.version, unescaped(cut_at(query, '=').second));
-  return name;
 }
 
 Result<FileRange> source_range(const HttpRequest& request, uint64_t size) {
@@ -130,11 +112,13 @@ Result<void> inherit_metadata(const HttpRequest& request, const KeyName& from, M
     return fault("InvalidArgument", "a directive is COPY or REPLACE");
   }
   const bool changes = of_headers == "REPLACE" || of_tags == "REPLACE" || put.encrypted ||
-                       request.headers.contains(kAlgorithmHeader);
+                       request.headers.contains(kAlgorithmHeader) ||
+                       request.headers.contains("x-amz-storage-class");
   if (from.path() == put.name.path() && from.version.empty() && !changes) {
     return fault("InvalidRequest", "a copy of an object to itself must replace its metadata");
   }
   const auto is_replaced = [&](const Metadata::value_type& pair) {
+    if (pair.first == kGrantsMetadata) return true;
     return !is_checksum(pair) && (pair.first == kTagsMetadata ? of_tags : of_headers) == "REPLACE";
   };
   source.erase(kUploadMetadata);
@@ -151,11 +135,14 @@ std::string etag_of_copy(const KeyEntry& source, FileRange range, bool is_part) 
   return to_hex(hash_bytes(HashKind::md5, source.etag + encode(range)));
 }
 
-// The bytes pass the gateway only for a new checksum, for encryption, or from many small slices.
-Task<Result<KeyChanged>> share_or_move(const Call& call, KeySource source, const KeyView& view,
-                                       const Algorithm* algorithm, PutKey& put) {
-  const FileRange range = source.range;
-  if (algorithm == nullptr || put.metadata.contains(algorithm->header)) {
+// The bytes pass the gateway only for a new checksum, for encryption, from many small slices, or if
+// reading and writing use the rights of two users.
+Task<Result<KeyChanged>> share_or_move(const Call& call, const Call& reading, FileRange range,
+                                       const KeyView& view, const Algorithm* algorithm,
+                                       PutKey& put) {
+  const KeySource source{reading.name, view.entry.etag, range};
+  const bool has_sum = algorithm == nullptr || put.metadata.contains(algorithm->header);
+  if (has_sum && reading.acting() == call.acting()) {
     PutKey sharing = put;
     sharing.etag = etag_of_copy(view.entry, range, put.part != 0);
     const bool whole = range.length == view.entry.size;
@@ -167,7 +154,7 @@ Task<Result<KeyChanged>> share_or_move(const Call& call, KeySource source, const
     const Error& why = shared.error();
     if (!why.has_reason(reason::kPool) && !why.has_reason(reason::kSlices)) co_return shared;
   }
-  KeyContent content(call, source.name, view, 0, {range.offset, range.length});
+  KeyContent content(reading, source.name, view, 0, {range.offset, range.length});
   const BodyTerms terms{.size = range.length, .algorithm = algorithm};
   const auto body =
       std::make_shared<Body>(call.bus(), terms, std::bind_front(&KeyContent::read, &content));
@@ -177,15 +164,18 @@ Task<Result<KeyChanged>> share_or_move(const Call& call, KeySource source, const
 }
 
 Reply copy_into(const Call& call, PutKey put, const Algorithm* algorithm) {
-  DFS_CO_VALUE(const KeyName from, source_name(call));
-  DFS_AWAIT_VALUE(const KeyView view, open_key(call, from));
+  DFS_CO_VALUE(const KeyName from, copy_source(call));
+  DFS_AWAIT_VALUE(Call reading, call_for(call, from));
+  DFS_CO_CHECK(check_expected_owner(reading, "x-amz-source-expected-bucket-owner"));
+  DFS_AWAIT_OK(authorize(reading, "GetObject"));
+  DFS_AWAIT_VALUE(const KeyView view, open_key(reading, from));
   DFS_CO_CHECK(judge_reading(call, "x-amz-copy-source-", view.entry));
   DFS_CO_VALUE(const FileRange range, source_range(call.request, view.entry.size));
   if (put.part == 0) DFS_CO_CHECK(inherit_metadata(call.request, from, view.metadata, put));
-  const KeySource source{from, view.entry.etag, range};
-  DFS_AWAIT_VALUE(const KeyChanged changed, share_or_move(call, source, view, algorithm, put));
+  DFS_AWAIT_VALUE(const KeyChanged changed,
+                  share_or_move(call, reading, range, view, algorithm, put));
   Xml xml(put.part == 0 ? "CopyObjectResult" : "CopyPartResult");
-  xml.add("LastModified", iso_time(changed.entry.modified_ms));
+  xml.add("LastModified", iso_seconds(changed.entry.modified_ms));
   add_checksums(xml.add("ETag", in_quotes(changed.entry.etag)), put.metadata);
   HttpResponse response = changed_response(changed, xml_response(xml));
   const std::string& version = view.entry.version;
@@ -195,8 +185,22 @@ Reply copy_into(const Call& call, PutKey put, const Algorithm* algorithm) {
 
 }  // namespace
 
+Reply store_body(const Call& call, std::shared_ptr<Body> body, PutKey put) {
+  // With "Expect: 100-continue", the client then sends no large body in vain.
+  if (body->size() > kWholeBytesMax && put.part == 0) {
+    DFS_AWAIT_OK(call.ask(GetBucket{put.name.bucket, put.name.key}));
+  }
+  DFS_AWAIT_VALUE(KeyChanged changed, store(call, std::move(body), put));
+  if (changed.entry.version == kNullVersion) changed.entry.version.clear();
+  HttpResponse response = changed_response(changed, {200, {{"ETag", in_quotes(put.etag)}}});
+  add_checksums(response, put.metadata);
+  if (put.part == 0) add_expiration(response, call, changed.entry, put.metadata);
+  co_return response;
+}
+
 Reply put_object(Call& call) {
   DFS_CO_VALUE(PutKey put, put_by_headers(call));
+  DFS_AWAIT_OK(add_grants(call, put.metadata));
   DFS_CO_VALUE(const Algorithm* algorithm, wanted_algorithm(call.request));
   const bool copies = call.request.headers.contains("x-amz-copy-source");
   co_return DFS_AWAIT((copies ? copy_into : store_request)(call, std::move(put), algorithm));

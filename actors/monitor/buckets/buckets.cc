@@ -73,17 +73,65 @@ Result<void> allow_removing_uploads(VersionedRows& rows, const Bucket& bucket, I
   return {};
 }
 
+// The path in the bucket of one entry that keeps it from being empty. Listings may leave it out.
+Result<std::string> first_in_the_way(Rows& rows, const Bucket& bucket, const Requester& who) {
+  std::string path;
+  for (Found at = bucket; path.size() < kKeyNameBytesMax;) {
+    const std::string prefix = keys::entries(at.ino);
+    DFS_VALUE(std::vector<std::string> first, rows.first_keys(prefix, 2));
+    if (path.empty()) std::erase(first, keys::entry(at.ino, kUploadsDirectory));
+    if (first.empty() || !may(who, at.inode, kMayRead | kMaySearch)) break;
+    DFS_VALUE(const EntryRow entry, rows.require<EntryRow>(first[0]));
+    path += first[0].substr(prefix.size());
+    if (entry.type != FileType::directory)
+      return std::string("the ") + type_word(entry.type) + " " + shown(path);
+    path += '/';
+    at.ino = entry.ino;
+    DFS_VALUE(at.inode, rows.require<InodeRow>(keys::inode(entry.ino)));
+  }
+  return "the directory " + shown(path);
+}
+
 Result<void> remove_bucket(VersionedRows& rows, const Bucket& bucket) {
   DFS_VALUE(const auto uploads, rows.get<EntryRow>(keys::entry(bucket.ino, kUploadsDirectory)));
   if (bucket.inode.entries > (uploads ? 1 : 0)) {
-    return error_at(Code::not_empty, "the bucket is not empty", bucket.path);
+    DFS_VALUE(const std::string entry, first_in_the_way(rows, bucket, rows.requester()));
+    return error_at(Code::not_empty, "the bucket is not empty; it has " + entry, bucket.path);
   }
   if (uploads) DFS_CHECK(allow_removing_uploads(rows, bucket, uploads->ino));
   DFS_CHECK(remove(rows, Remove{bucket.path, true}));
   return {};
 }
 
+// A key for the bucket alone may give grants to its objects, but change no other document.
+Result<void> set_documents(VersionedRows& rows, const ChangeBucket& request) {
+  const Requester& who = rows.requester();
+  if (rows.level() < kBucketRulesLevel) {
+    return Error{Code::unsupported, "this setting needs a newer version on all heads"};
+  }
+  const bool of_objects = request.documents == BucketDocuments{{document::kObjectGrants, "yes"}};
+  DFS_CHECK(check_changes(who, of_objects ? request.bucket + "/key" : request.bucket));
+  DFS_VALUE(Bucket bucket, find_bucket(rows, request.bucket, who));
+  DFS_CHECK(check_bucket_owner(who, bucket, "may not change the bucket"));
+  std::string names;
+  for (const auto& [name, text] : request.documents) {
+    bucket.documents[name] = text;
+    names += (names.empty() ? "" : " ") + name;
+  }
+  std::erase_if(bucket.documents, [](const auto& each) { return each.second.empty(); });
+  if (bucket.has_versions() || !bucket.documents.empty()) {
+    rows.put(bucket_key(bucket.path), BucketRow{bucket.ino, bucket.settings, bucket.documents});
+  } else {
+    rows.erase<BucketRow>(bucket_key(bucket.path));
+  }
+  rows.note(
+      "bucket-set",
+      {{"path", bucket.path}, {"changed", names}, {"public", publicity_of(bucket.documents)}});
+  return {};
+}
+
 Result<void> change_known_bucket(VersionedRows& rows, const ChangeBucket& request) {
+  if (request.action == BucketAction::set_documents) return set_documents(rows, request);
   DFS_CHECK(check_changes(rows.requester(), request.bucket));
   DFS_VALUE(const Bucket bucket, find_bucket(rows, request.bucket, rows.requester()));
   DFS_CHECK(check_bucket_owner(rows.requester(), bucket, "may not change the bucket"));
@@ -102,7 +150,7 @@ Result<void> change_known_bucket(VersionedRows& rows, const ChangeBucket& reques
   const bool keeps_more =
       !bucket.has_versions() || settings.object_lock != bucket.settings.object_lock;
   if (keeps_more) DFS_CHECK(check_may_keep_versions(rows, bucket.path));
-  store_settings(rows, bucket.path, {bucket.ino, settings});
+  store_settings(rows, bucket.path, {bucket.ino, settings, bucket.documents});
   return {};
 }
 
@@ -114,8 +162,9 @@ Result<Bucket> find_bucket(Rows& rows, const std::string& path, const Requester&
   if (!found || found->inode.type != FileType::directory) {
     return because(reason::kBucket, error_at(Code::not_found, "no such bucket", path));
   }
-  DFS_VALUE(const auto row, rows.get<BucketRow>(bucket_key(path)));
-  return Bucket{std::move(*found), path, row ? row->settings : BucketSettings()};
+  DFS_VALUE(auto row, rows.get<BucketRow>(bucket_key(path)));
+  if (!row) return Bucket{std::move(*found), path};
+  return Bucket{std::move(*found), path, row->settings, std::move(row->documents)};
 }
 
 Result<void> check_bucket_owner(const Requester& who, const Bucket& bucket, const char* what) {
@@ -143,7 +192,11 @@ Result<BucketView> get_bucket(Rows& rows, const GetBucket& request, const Reques
   const KeyName name{bucket.path, request.key.empty() ? kUploadsDirectory : request.key};
   if (!request.key.empty()) DFS_CHECK(check_may_put(rows, name.path(), who));
   DFS_VALUE(const bool encrypted, goes_to_encrypted_pool(rows, first_missing(rows, name.path())));
-  return BucketView{bucket.inode.uid, bucket.settings, encrypted};
+  const bool sees_all = request.key.empty() && owns(who, bucket.inode) &&
+                        (who.below.empty() || is_within(bucket.path, who.below));
+  return BucketView{bucket.inode.uid, bucket.settings, encrypted,
+                    sees_all ? bucket.documents : BucketDocuments(),
+                    publicity_of(bucket.documents)};
 }
 
 }  // namespace dfs

@@ -13,6 +13,7 @@ namespace dfs {
 struct Bucket : Found {
   std::string path;
   BucketSettings settings = {};
+  BucketDocuments documents = {};
   bool has_versions() const { return settings.versioning != Versioning::off; }
 };
 Result<Bucket> find_bucket(Rows& rows, const std::string& path, const Requester& who);

@@ -1,4 +1,4 @@
-// Changes the tags or the object lock of a version.
+// Changes the tags, the grants or the object lock of a version.
 #include "actors/monitor/buckets/key_versions.h"
 #include "actors/monitor/buckets/operations.h"
 #include "actors/monitor/tree/operations.h"
@@ -8,13 +8,14 @@ namespace dfs {
 
 namespace {
 
-Result<void> set_tags(VersionedRows& rows, const ChangeKey& request, KeyVersion& version) {
-  version.metadata.erase(kTagsMetadata);
-  if (!request.tags.empty()) version.metadata[kTagsMetadata] = request.tags;
+Result<void> set_text(VersionedRows& rows, const ChangeKey& request, KeyVersion& version) {
+  const char* const name = request.action == KeyAction::set_tags ? kTagsMetadata : kGrantsMetadata;
+  version.metadata.erase(name);
+  if (!request.tags.empty()) version.metadata[name] = request.tags;
   if (!version.latest) return {};
   const std::string path = request.name.path();
   DFS_VALUE(Found file, find(rows, path, rows.requester()));
-  const Xattr tags{std::string(kMetadataPrefix) + kTagsMetadata, {request.tags}};
+  const Xattr tags{std::string(kMetadataPrefix) + name, {request.tags}};
   const XattrAction action = request.tags.empty() ? XattrAction::remove : XattrAction::set;
   Result<void> applied = apply_xattr(rows, std::move(file), path, tags, action);
   return applied.code() == Code::not_found ? Result<void>() : applied;
@@ -61,10 +62,17 @@ Result<KeyChanged> change_key(VersionedRows& rows, const ChangeKey& request) {
   DFS_CHECK(check_changes(who, name.path()));
   DFS_VALUE(const Bucket bucket, find_bucket(rows, name.bucket, who));
   DFS_VALUE(const KeyVersions versions, KeyVersions::load(rows, bucket, name.key, who));
-  const bool tags = request.action == KeyAction::set_tags;
-  const uint32_t rights = !tags && owns(who, bucket.inode) ? 0 : kMayWrite;
+  const bool grants = request.action == KeyAction::set_grants;
+  if (grants && rows.level() < kBucketRulesLevel) {
+    return Error{Code::unsupported, "grants need a newer version on all heads"};
+  }
+  const bool text = grants || request.action == KeyAction::set_tags;
+  const uint32_t rights = !text && owns(who, bucket.inode) ? 0 : kMayWrite;
   DFS_VALUE(KeyVersion version, versions.open(name.version, who, rights));
-  DFS_CHECK(tags ? set_tags(rows, request, version) : set_lock(rows, bucket, request, version));
+  if (grants && !owns(who, version.file->inode)) {
+    DFS_CHECK(check_bucket_owner(who, bucket, "may not change the grants of others in"));
+  }
+  DFS_CHECK(text ? set_text(rows, request, version) : set_lock(rows, bucket, request, version));
   Reasons reasons(rows);
   if (versions.are_kept()) versions.record(rows, reasons, version);
   DFS_CHECK(reasons.settle());

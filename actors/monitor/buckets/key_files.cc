@@ -55,6 +55,10 @@ std::string hex_digits(uint64_t number) {
   return to_hex(bytes);
 }
 
+std::string id_of(const VersionedRows& rows, uint64_t number) {
+  return hex_digits(number) + (rows.level() >= kBucketRulesLevel ? "z" : "");
+}
+
 std::string etag_of(const Found& file) {
   if (!file.inode.etag.empty()) return file.inode.etag;
   if (file.inode.size == 0) return "d41d8cd98f00b204e9800998ecf8427e";  // MD5 of no bytes
@@ -100,8 +104,9 @@ Result<void> check_conditions(const KeyConditions& conditions, const std::option
   };
   const bool matches = conditions.match.empty() || names_file(conditions.match);
   if (matches && !names_file(conditions.none_match)) return {};
-  return because(reason::kCondition,
-                 error_at(Code::conflict, "the condition does not hold for", path));
+  Error error = error_at(Code::conflict, "the condition does not hold for", path);
+  if (!file) error.cause["missing"] = "yes";
+  return because(reason::kCondition, std::move(error));
 }
 
 Result<void> check_encrypts(Rows& rows, const KeyName& name) {
@@ -124,7 +129,14 @@ Result<Metadata> metadata_of(Rows& rows, Ino ino) {
 }
 
 Result<Ino> make_key_directory(VersionedRows& rows, const std::string& path) {
+  const std::string first = first_missing(rows, path + "/key");
   DFS_VALUE(const auto made, make_dir(rows, MakeDir{path, true, 0777, {.umask = kKeyUmask}}));
+  Ino ino = made.ino;
+  for (size_t end = path.size(); end >= first.size(); end = path.rfind('/', end - 1)) {
+    DFS_VALUE(InodeRow inode, rows.require<InodeRow>(keys::inode(ino)));
+    if (std::exchange(inode.stays, false)) rows.put(keys::inode(ino), inode);
+    ino = inode.parent;
+  }
   return made.ino;
 }
 
@@ -157,7 +169,8 @@ Result<Found> write_key_file(VersionedRows& rows, Reasons& reasons, const std::s
 Result<void> prune_directories(VersionedRows& rows, const Bucket& bucket, std::string path) {
   for (path.resize(path.rfind('/')); path != bucket.path; path.resize(path.rfind('/'))) {
     DFS_VALUE(const Found directory, find(rows, path, superuser()));
-    if (directory.inode.entries > 0 || !directory.inode.etag.empty()) break;
+    if (directory.inode.entries > 0 || directory.inode.stays || !directory.inode.etag.empty())
+      break;
     DFS_VALUE(const bool stays, has_own_settings(rows, directory));
     if (stays) break;
     const Result<RemoveReply> removed = remove(rows, Remove{path});

@@ -10,6 +10,8 @@ namespace dfs {
 // The MD5 sum that S3 gave, or a tag whose hyphen tells clients that it is none.
 std::string etag_of(const Found& file);
 std::string hex_digits(uint64_t number);  // 16 of them
+// Of a version or an upload. It ends with a letter, because some clients turn digits into a number.
+std::string id_of(const VersionedRows& rows, uint64_t number);
 // An empty directory is a key, and so is one that S3 has put.
 bool is_directory_key(const InodeRow& inode);
 KeyEntry entry_of(std::string key, const Found& file);

@@ -133,7 +133,7 @@ Result<KeyChanged> begin_upload(VersionedRows& rows, const BeginUpload& request)
   rows.act_with_all_rights();
   DFS_CHECK(end_abandoned_uploads(rows, bucket));
   DFS_CHECK(make_uploads_directory(rows, bucket));
-  const std::string id = hex_digits(rows.index());
+  const std::string id = id_of(rows, rows.index());
   DFS_VALUE(const auto made, make_dir(rows, MakeDir{uploads_path(bucket) + "/" + id, false, 0700}));
   DFS_CHECK(set_metadata(rows, made.ino, {{kBegunMetadata, encode(request)}}));
   return KeyChanged{{.key = name.key, .version = id}, request.encrypted, rows.receipt()};

@@ -183,9 +183,15 @@ Result<KeyEntry> KeyVersions::add(VersionedRows& rows, Reasons& reasons, KeyVers
   if (!are_kept()) return entry(next);
   const bool suspended = bucket_.settings.versioning == Versioning::suspended;
   next.sequence = 2 * rows.index();  // leaves a number for a version of another client
-  next.id = suspended ? kNullVersion : hex_digits(next.sequence);
+  next.id = suspended ? kNullVersion : id_of(rows, next.sequence);
   next.made_ms = rows.time_ms();
-  if (latest_ && latest_->id != next.id) record(rows, reasons, *latest_);
+  if (latest_ && latest_->id != next.id) {
+    KeyVersion former = *latest_;
+    // Lifecycle rules count from this time, so it must not lie before the removal.
+    const bool is_undated = !former.file && !former.recorded;
+    if (is_undated && rows.level() >= kBucketRulesLevel) former.made_ms = rows.time_ms();
+    record(rows, reasons, former);
+  }
   if (suspended) {
     DFS_VALUE(const auto replaced, find(kNullVersion));
     if (replaced) erase(rows, reasons, *replaced);

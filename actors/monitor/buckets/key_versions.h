@@ -65,6 +65,7 @@ Result<std::string> next_versioned_key(Rows& rows, const Bucket& bucket, const s
 Result<void> check_retention_over(const VersionedRows& rows, const KeyName& name,
                                   const ObjectLock& lock, bool bypass);
 // The version that a reader of this name gets.
-Result<KeyVersion> version_to_read(Rows& rows, const KeyName& name, const Requester& who);
+Result<KeyVersion> version_to_read(Rows& rows, const KeyName& name, const Requester& who,
+                                   bool follows_links = true);
 
 }  // namespace dfs

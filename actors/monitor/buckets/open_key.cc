@@ -21,11 +21,12 @@ Result<KeyVersion> file_behind(Rows& rows, const std::string& path, const Reques
 
 }  // namespace
 
-Result<KeyVersion> version_to_read(Rows& rows, const KeyName& name, const Requester& who) {
+Result<KeyVersion> version_to_read(Rows& rows, const KeyName& name, const Requester& who,
+                                   bool follows_links) {
   DFS_CHECK(check_within(who, name.path()));
   DFS_VALUE(const Bucket bucket, find_bucket(rows, name.bucket, who));
   DFS_VALUE(const KeyVersions versions, KeyVersions::load(rows, bucket, name.key, who));
-  if (!versions.file() && name.version.empty() && !name.is_directory()) {
+  if (follows_links && !versions.file() && name.version.empty() && !name.is_directory()) {
     Result<KeyVersion> linked = file_behind(rows, name.path(), who);
     const Code code = linked.code();
     if (!leads_nowhere(code) && code != Code::loop && code != Code::bad_name) return linked;
@@ -36,7 +37,7 @@ Result<KeyVersion> version_to_read(Rows& rows, const KeyName& name, const Reques
 Result<KeyView> open_key(Rows& rows, const ClusterView& cluster, const OpenKey& request,
                          const Requester& who, const Unwrap& unwrap) {
   const KeyName& name = request.name;
-  DFS_VALUE(KeyVersion version, request.at == 0 ? version_to_read(rows, name, who)
+  DFS_VALUE(KeyVersion version, request.at == 0 ? version_to_read(rows, name, who, !request.plain)
                                                 : file_behind(rows, name.path(), who));
   const Found& file = *version.file;
   KeyView view{entry_of(name.key, file), std::move(version.metadata), version.lock};

@@ -65,6 +65,7 @@ struct MonitorSettings {
   Duration mount_lease = std::chrono::seconds(10);
   // Former versions of files, and removed ones, are kept so long. The leader's count.
   Duration history_retention = std::chrono::hours(24);
+  Duration lifecycle_day = std::chrono::hours(24);  // in the rules of buckets; tests shorten it
   // Objects that died are remembered one by one for so long.
   Duration object_retention = std::chrono::hours(7 * 24);
   ReplicaSettings replica;

@@ -51,9 +51,11 @@ void Upkeep::begin() {
   expire_history();
   count_quotas();
   forget_former();
+  lifecycles_.begin();
 }
 
 void Upkeep::stop() {
+  lifecycles_.stop();
   prune_timer_.cancel();
   for (Sweep* sweep : {&trim_, &expiry_, &counting_, &former_, &forgetting_}) sweep->stop();
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/monitor/leader/leadership.h"
+#include "actors/monitor/leader/lifecycles.h"
 #include "actors/monitor/leader/mount_leases.h"
 #include "actors/monitor/leader/sweep.h"
 #include "actors/monitor/leader/uploads.h"
@@ -40,6 +41,7 @@ class Upkeep {
   Sweep counting_;
   Sweep former_;
   Sweep forgetting_;
+  Lifecycles lifecycles_{head_};
 };
 
 }  // namespace dfs

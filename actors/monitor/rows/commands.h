@@ -196,6 +196,18 @@ struct ForgetFormer {
   DFS_MESSAGE(ForgetFormer, limit)
 };
 
+// Removes a version or an upload that a lifecycle rule has ended. It does nothing if the version or
+// the rules have changed since. Answered by KeyChanged.
+struct ExpireKey {
+  std::string bucket;
+  std::string key;
+  std::string version;  // or the id of the upload
+  bool upload = false;
+  std::string state = {};  // of the version, as the leader saw it
+  uint32_t rules = 0;      // the CRC-32C of the lifecycle
+  DFS_MESSAGE(ExpireKey, bucket, key, version, upload, state, rules)
+};
+
 // Space is short: forgets the content of former versions that no snapshot needs, those first that
 // ended first, until objects of `bytes` have died; at most `limit` versions. `after`: those up to
 // this place, which the outcome of the last one told, were looked at. Answered by Yielded.

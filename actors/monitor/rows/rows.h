@@ -75,10 +75,11 @@ struct InodeRow {
   uint64_t appends = 0;     // so many of the latest versions only added bytes at the end
   std::string etag;         // that S3 gave to this content, or to this directory
   uint64_t replaced = 0;    // InodeInfo::replaced
+  bool stays = false;       // of a directory that no put of S3 has made: no delete prunes it
   DFS_FIELDS(type, mode, uid, gid, size, links, entries, parent, created_ms, modified_ms, version,
              fence, crc32c, block_bytes, content, slices, since, since_ms, pool, acl, default_acl,
              encrypted, crc32c_unknown, retention_ms, content_forgotten, mode_known, times_ns, name,
-             accessed_ns, changed_ms, device, sliced, unfinished, appends, etag, replaced)
+             accessed_ns, changed_ms, device, sliced, unfinished, appends, etag, replaced, stays)
 
   // The modification time as POSIX has it; those that no 64 bits can hold become the nearest.
   int64_t modified_ns() const;

@@ -9,7 +9,7 @@ Result<void> move_buckets(VersionedRows& rows, const std::string& from, const st
   const std::string prefix = bucket_key(from);
   DFS_VALUE(const auto found, rows.first_keys(prefix, kBatchMax + 1));
   if (found.size() > kBatchMax) {
-    return error_at(Code::too_large, "the directory has over 4096 buckets with versioning", from);
+    return error_at(Code::too_large, "the directory has over 4096 buckets with settings", from);
   }
   for (const std::string& key : found) {
     // This command may have erased the row, or put the other bucket of an exchange here.

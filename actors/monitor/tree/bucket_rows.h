@@ -8,12 +8,13 @@
 
 namespace dfs {
 
-// Only a bucket with versioning has one.
+// Only a bucket with versioning or documents has one.
 struct BucketRow {
   static constexpr bool kVersioned = false;
   Ino ino = 0;
   BucketSettings settings;
-  DFS_FIELDS(ino, settings)
+  BucketDocuments documents = {};
+  DFS_FIELDS(ino, settings, documents)
 };
 
 // Also the prefix of all buckets below the path.

@@ -1,5 +1,6 @@
 #include "actors/monitor/tree/given.h"
 #include "actors/monitor/tree/operations.h"
+#include "messages/doors/bucket_rules.h"
 
 namespace dfs {
 
@@ -13,6 +14,7 @@ Result<Ino> add_directory(VersionedRows& rows, Ino parent, const std::string& na
   inode.type = FileType::directory;
   inherit(inode, who, *above, mode);
   inode.links = 2;
+  inode.stays = rows.level() >= kBucketRulesLevel;
   inode.parent = parent;
   inode.created_ms = inode.modified_ms = rows.stamp_ms();
   rows.insert(keys::inode(*ino), std::move(inode));

@@ -1,9 +1,9 @@
 // bucket create|list|remove
 
+#include "messages/doors/buckets.h"
 #include "actors/client/ask.h"
 #include "actors/client/list_buckets.h"
 #include "cli/commands.h"
-#include "messages/doors/buckets.h"
 
 namespace dfs::cli {
 
@@ -43,13 +43,19 @@ int show_buckets(Context& context, const BucketOptions& options) {
   const auto found = context.session().run<ListReply>(
       [&](Client& client) { return list_buckets(client, {.root = *root, .limit = SIZE_MAX}); });
   if (!found) return context.fail(*root, found.error());
-  TextTable table({{"BUCKET"}, {"UID", TextTable::Align::right}, {"CREATED"}});
+  TextTable table({{"BUCKET"}, {"UID", TextTable::Align::right}, {"CREATED"}, {"PUBLIC"}});
   for (const auto& [name, info] : found->entries) {
-    table.add({name, std::to_string(info.uid), human_time(info.created_ms)});
+    const GetBucket request{(*root == "/" ? "" : *root) + "/" + name};
+    const auto view = context.session().run<BucketView>(
+        [&](Client& client) { return ask_monitor(client, request); });
+    const std::string publicity = !view                     ? "unknown"
+                                  : view->publicity.empty() ? "no"
+                                                            : view->publicity;
+    table.add({name, std::to_string(info.uid), human_time(info.created_ms), publicity});
     if (!context.json()) continue;
     JsonLine line;
     line.add("bucket", name).add("uid", uint64_t{info.uid}).add("created_ms", info.created_ms);
-    context.print(line.str());
+    context.print(line.add("public", publicity).str());
   }
   const std::string text = table.str();
   if (!context.json()) context.print(text.substr(0, text.size() - 1));

@@ -9,8 +9,13 @@ dfs_test_suite(gateway
   rest/json_test.cc
   rest/routes_test.cc
   s3/body_test.cc
+  s3/formats_test.cc
   s3/recorded_test.cc
   s3/signature_test.cc
   s3/text_test.cc
   ${PROJECT_SOURCE_DIR}/tests/fuzz/s3_chunks.cc  # so that each build compiles and lints it
   LIBS dfs_gateway dfs_posix)
+
+# So that each build compiles and lints it. A program can have only one entry for a fuzzer.
+add_library(dfs_fuzzed_formats OBJECT ${PROJECT_SOURCE_DIR}/tests/fuzz/s3_formats.cc)
+target_link_libraries(dfs_fuzzed_formats PRIVATE dfs_gateway)

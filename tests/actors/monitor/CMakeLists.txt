@@ -6,6 +6,7 @@ dfs_test_suite(monitor
   old_log_test.cc
   ticket_checker_test.cc
   buckets/buckets_test.cc
+  buckets/expiry_test.cc
   buckets/key_versions_test.cc
   buckets/list_keys_test.cc
   cluster/ailing_heads_test.cc

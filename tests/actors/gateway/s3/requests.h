@@ -5,7 +5,7 @@
 
 #include "actors/gateway/http/text.h"
 #include "actors/gateway/s3/body_check.h"
-#include "actors/gateway/s3/errors.h"
+#include "actors/gateway/s3/formats/errors.h"
 
 namespace dfs::gateway::s3 {
 

@@ -1,5 +1,5 @@
 // XML, times and numbers of S3.
-#include "actors/gateway/s3/xml.h"
+#include "actors/gateway/s3/formats/xml.h"
 #include "tests/actors/gateway/s3/requests.h"
 
 namespace dfs::gateway::s3 {

@@ -1,4 +1,4 @@
-#include "actors/gateway/s3/xml.h"
+#include "actors/gateway/s3/formats/xml.h"
 
 #include <expat.h>
 
@@ -6,7 +6,7 @@
 
 #include "actors/gateway/http/http.h"
 #include "actors/gateway/http/text.h"
-#include "actors/gateway/s3/errors.h"
+#include "actors/gateway/s3/formats/errors.h"
 
 namespace dfs::gateway::s3 {
 
@@ -86,11 +86,9 @@ Result<Element> parse_xml(std::string_view text, std::string_view root) {
   return malformed_xml("its root is not " + std::string(cut_at(root, ' ').first));
 }
 
-// Clients expect no namespace in an error.
-Xml::Xml(const char* root) {
-  open(root, std::string_view(root) == "Error"
-                 ? ""
-                 : R"( xmlns="http://s3.amazonaws.com/doc/2006-03-01/")");
+// Clients expect no namespace in an error, and in the answer to a form.
+Xml::Xml(const char* root, const char* space) {
+  open(root, is_among(root, "Error PostResponse") ? "" : " xmlns=\"" + std::string(space) + "\"");
 }
 
 Xml& Xml::open(const char* name, std::string_view attributes) {

@@ -20,6 +20,9 @@ inline Error not_implemented(const std::string& what) {
   return fault("NotImplemented", "ZDFS does not support " + what);
 }
 
+// A cause with this prefix becomes an element of the XML.
+inline constexpr std::string_view kElementCause = "xml ";
+
 // Also for errors of the cluster.
 std::string error_name(const Error& error);
 int error_status(const std::string& name);

@@ -9,6 +9,7 @@
 
 namespace dfs::gateway::s3 {
 
+inline constexpr std::string_view kXmlDeclaration = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n";
 inline constexpr size_t kXmlDepthMax = 8;
 inline constexpr size_t kXmlElementsMax = 65'536;
 
@@ -29,7 +30,7 @@ Error malformed_xml(const std::string& why);
 
 class Xml {
  public:
-  explicit Xml(const char* root);
+  explicit Xml(const char* root, const char* space = "http://s3.amazonaws.com/doc/2006-03-01/");
   Xml& open(const char* name, std::string_view attributes = "");
   Xml& close();
   Xml& text(std::string_view text);
@@ -42,7 +43,7 @@ class Xml {
   std::string finish();  // closes all open elements
 
  private:
-  std::string out_ = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n";
+  std::string out_{kXmlDeclaration};
   std::vector<const char*> open_;
 };
 

@@ -1,4 +1,4 @@
-#include "actors/gateway/s3/errors.h"
+#include "actors/gateway/s3/formats/errors.h"
 #include "messages/reasons.h"
 
 #include <map>
@@ -70,6 +70,7 @@ std::string error_name(const Error& error) {
   if (error.cause.contains("s3")) return error.cause.at("s3");
   // A missing key of a pool must not look like a missing object.
   if (error.cause.contains("key")) return "InternalError";
+  if (error.has_reason(reason::kCondition) && error.cause.contains("missing")) return "NoSuchKey";
   for (const auto& [code, reason, name] : kTranslations) {
     if (code == error.code && (reason == nullptr || error.has_reason(reason))) return name;
   }

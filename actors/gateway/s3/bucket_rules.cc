@@ -1,0 +1,92 @@
+#include "actors/gateway/s3/bucket_rules.h"
+
+#include "actors/client/ask.h"
+#include "actors/gateway/http/text.h"
+#include "messages/crypto/ticket_text.h"
+#include "messages/doors/access_keys.h"
+#include "messages/doors/buckets.h"
+
+namespace dfs::gateway::s3 {
+
+std::string BucketRules::text_of(const char* name) const {
+  const auto found = documents.find(name);
+  return found == documents.end() ? std::string() : found->second;
+}
+
+bool BucketRules::blocks(const char* block) const {
+  return !may_be_public || is_among(block, text_of(document::kPublicBlocks));
+}
+
+Grants BucketRules::in_force(Grants grants) const {
+  if (!has_acls()) return private_grants(uid);
+  if (blocks("IgnorePublicAcls")) std::erase_if(grants, is_public);
+  return grants;
+}
+
+SharedRules no_rules() {
+  static const SharedRules none = std::make_shared<const BucketRules>();
+  return none;
+}
+
+Task<Result<OpenedBucket>> KnownBuckets::open(std::string path) {
+  Client& guest = sessions_.guest()->client;
+  if (!settings_.ticket.empty()) {
+    co_return DFS_AWAIT(ask_monitor(guest, OpenBucket{settings_.ticket, std::move(path)}));
+  }
+  DFS_AWAIT_VALUE(BucketView bucket, ask_monitor(guest, GetBucket{std::move(path)}));
+  co_return OpenedBucket{bucket.uid, std::move(bucket.documents)};
+}
+
+SharedRules KnownBuckets::read(const std::string& path, OpenedBucket bucket) const {
+  BucketRules rules{true, bucket.uid, std::move(bucket.documents), settings_.may_be_public};
+  if (const std::string json = rules.text_of(document::kPolicy); !json.empty()) {
+    rules.policy = Policy::parse(json, path.substr(path.rfind('/') + 1));
+    if (rules.policy && rules.blocks("RestrictPublicBuckets")) {
+      rules.policy->drop_public_statements();
+    }
+  }
+  if (auto cors = parse_xml(rules.text_of(document::kCors), "CORSConfiguration")) {
+    rules.cors = std::move(*cors);
+  }
+  if (auto lifecycle = decode<Lifecycle>(rules.text_of(document::kLifecycle))) {
+    rules.lifecycle = std::move(*lifecycle);
+  }
+  if (const Result<Ticket> ticket = unverified_ticket(bucket.ticket.bytes)) {
+    rules.ticket = ticket_text(bucket.ticket.bytes);
+    rules.ticket_until_ms = ticket->expires_ms;
+  }
+  return std::make_shared<const BucketRules>(std::move(rules));
+}
+
+// Each ticket has a session of its own, so the old one stays while it lasts long enough.
+bool KnownBuckets::still_fit(const BucketRules& rules, const OpenedBucket& bucket) const {
+  if (rules.uid != bucket.uid || rules.documents != bucket.documents) return false;
+  const Result<Ticket> ticket = unverified_ticket(bucket.ticket.bytes);
+  return rules.ticket_until_ms == (ticket ? ticket->expires_ms : 0);
+}
+
+Task<Result<SharedRules>> KnownBuckets::rules_of(std::string path) {
+  const Instant asked = bus_.now();
+  if (const Known* known = known_.find(path); known && asked - known->asked < kKept) {
+    co_return known->rules;
+  }
+  const uint64_t changes = changes_;
+  Result<OpenedBucket> bucket = DFS_AWAIT(open(path));
+  // Heads that do not know the request keep no documents.
+  if (bucket.code() == Code::unsupported) bucket = OpenedBucket();
+  if (bucket.code() == Code::not_found) co_return no_rules();
+  if (!bucket) co_return bucket.error();
+  const Known* const known = known_.find(path);
+  SharedRules rules =
+      known && still_fit(*known->rules, *bucket) ? known->rules : read(path, std::move(*bucket));
+  if (changes != changes_ || (known && known->asked > asked)) co_return rules;
+  known_.forget(path);
+  co_return known_.remember(path, {std::move(rules), asked})->rules;
+}
+
+void KnownBuckets::forget(const std::string& path) {
+  ++changes_;
+  known_.forget(path);
+}
+
+}  // namespace dfs::gateway::s3

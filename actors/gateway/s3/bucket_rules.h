@@ -1,0 +1,66 @@
+// The documents of the buckets in use, ready to be applied. Nearly each request needs them, so the
+// gateway keeps them for a moment.
+#pragma once
+
+#include "actors/gateway/common/sessions.h"
+#include "actors/gateway/s3/formats/grants.h"
+#include "actors/gateway/s3/formats/policy.h"
+#include "actors/gateway/s3/settings.h"
+#include "messages/doors/bucket_rules.h"
+#include "messages/remembered.h"
+
+namespace dfs::gateway::s3 {
+
+inline constexpr const char* kPublicBlocks =
+    "BlockPublicAcls IgnorePublicAcls BlockPublicPolicy RestrictPublicBuckets";
+
+struct BucketRules {
+  std::string text_of(const char* name) const;  // of a document; empty if there is none
+  bool blocks(const char* block) const;
+  bool has_acls() const { return text_of(document::kOwnership) != "BucketOwnerEnforced"; }
+  // Without those that a setting of the bucket cancels.
+  Grants in_force(Grants grants) const;
+
+  bool exists = false;
+  uint32_t uid = 0;
+  BucketDocuments documents = {};
+  bool may_be_public = true;
+  Result<Policy> policy = Policy();  // as it is in force
+  Element cors = {};
+  Lifecycle lifecycle = {};
+  std::string ticket = {};  // of the owner, as text
+  int64_t ticket_until_ms = 0;
+};
+using SharedRules = std::shared_ptr<const BucketRules>;
+SharedRules no_rules();  // of a bucket that does not exist
+
+class KnownBuckets {
+ public:
+  static constexpr size_t kBucketsMax = 1024;
+  static constexpr Duration kKept = std::chrono::seconds(1);
+
+  KnownBuckets(Bus& bus, Sessions& sessions, const Settings& settings)
+      : bus_(bus), sessions_(sessions), settings_(settings) {}
+
+  Task<Result<SharedRules>> rules_of(std::string path);
+  // This gateway has changed the bucket, or the heads have refused the ticket of its owner.
+  void forget(const std::string& path);
+
+ private:
+  struct Known {
+    SharedRules rules;
+    Instant asked;
+  };
+
+  Task<Result<OpenedBucket>> open(std::string path);
+  SharedRules read(const std::string& path, OpenedBucket bucket) const;
+  bool still_fit(const BucketRules& rules, const OpenedBucket& bucket) const;
+
+  Bus& bus_;
+  Sessions& sessions_;
+  const Settings& settings_;
+  Remembered<Known> known_{kBucketsMax};
+  uint64_t changes_ = 0;  // an answer that crossed a change is not kept
+};
+
+}  // namespace dfs::gateway::s3

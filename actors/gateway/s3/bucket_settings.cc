@@ -1,0 +1,219 @@
+// The documents of a bucket, and the settings that are the same for all buckets.
+#include "actors/gateway/s3/acls.h"
+#include "actors/gateway/s3/formats/cors.h"
+#include "actors/gateway/s3/formats/lifecycle.h"
+#include "actors/gateway/s3/operations.h"
+#include "messages/encoding/sparse.h"
+
+namespace dfs::gateway::s3 {
+
+namespace {
+
+// S3 tells of a missing setting by an error, or by an empty document.
+struct Setting {
+  const char* parameter;
+  const char* document;  // nullptr: no bucket has this setting
+  const char* error;
+  const char* root = nullptr;
+  const char* field = nullptr;  // the one that a put may have, with this value
+  const char* value = nullptr;
+};
+constexpr Setting kSettings[] = {
+    {"cors", document::kCors, "NoSuchCORSConfiguration"},
+    {"lifecycle", document::kLifecycle, "NoSuchLifecycleConfiguration"},
+    {"ownershipControls", document::kOwnership, "OwnershipControlsNotFoundError"},
+    {"policy", document::kPolicy, "NoSuchBucketPolicy"},
+    {"publicAccessBlock", document::kPublicBlocks, "NoSuchPublicAccessBlockConfiguration"},
+    {"encryption", nullptr, "ServerSideEncryptionConfigurationNotFoundError"},
+    {"replication", nullptr, "ReplicationConfigurationNotFoundError"},
+    {"website", nullptr, "NoSuchWebsiteConfiguration"},
+    {"accelerate", nullptr, nullptr, "AccelerateConfiguration", "Status", "Suspended"},
+    {"logging", nullptr, nullptr, "BucketLoggingStatus"},
+    {"notification", nullptr, nullptr, "NotificationConfiguration"},
+    {"requestPayment", nullptr, nullptr, "RequestPaymentConfiguration", "Payer", "BucketOwner"},
+};
+
+const Setting& setting_of(const Call& call) {
+  for (const Setting& setting : kSettings) {
+    if (call.operation->selectors == setting.parameter) return setting;
+  }
+  DFS_ASSERT(false);
+  return kSettings[0];
+}
+
+Error missing(const Setting& setting) {
+  return fault(setting.error, "the bucket has no such setting");
+}
+
+Result<void> check_owner(const Call& call) {
+  if (call.lent || call.is_by_owner()) return {};
+  return fault("AccessDenied", "this is only for the owner of the bucket");
+}
+
+Task<Result<std::string>> stored_text(Call& call) {
+  const Setting& setting = setting_of(call);
+  DFS_AWAIT_OK(call.refresh_rules());
+  std::string text = call.rules->text_of(setting.document);
+  if (text.empty()) co_return missing(setting);
+  DFS_CO_CHECK(check_owner(call));
+  co_return text;
+}
+
+Reply store_text(const Call& call, std::string text) {
+  if (text.size() > kDocumentBytesMax) {
+    co_return fault("MaxMessageLengthExceeded", "a setting of a bucket has at most 64 KiB");
+  }
+  const BucketDocuments documents = {{setting_of(call).document, std::move(text)}};
+  DFS_AWAIT_OK(call.set_documents(documents));
+  co_return HttpResponse();
+}
+
+HttpResponse with_type(const char* type, std::string text) {
+  return {200, {{"Content-Type", type}}, std::move(text)};
+}
+
+}  // namespace
+
+Reply get_policy(Call& call) {
+  DFS_AWAIT_VALUE(std::string text, stored_text(call));
+  co_return with_type("application/json", std::move(text));
+}
+
+Reply put_policy(Call& call) {
+  DFS_AWAIT_VALUE(const std::string json, call.read_text(kPolicyBytesMax));
+  DFS_AWAIT_OK(call.refresh_rules());
+  DFS_CO_VALUE(const Policy policy, Policy::parse(json, call.bucket));
+  if (policy.is_public() && call.rules->blocks("BlockPublicPolicy")) {
+    co_return fault("AccessDenied", "the bucket or the administrator blocks public policies");
+  }
+  const BucketDocuments documents = {{document::kPolicy, json},
+                                     {document::kPublicPolicy, policy.is_public() ? "yes" : ""}};
+  DFS_AWAIT_OK(call.set_documents(documents));
+  co_return HttpResponse{204};
+}
+
+Reply get_policy_status(Call& call) {
+  DFS_AWAIT_VALUE(const BucketView bucket, call.refresh_rules());
+  DFS_CO_CHECK(check_owner(call));
+  const bool is_open = call.settings.may_be_public && is_among(bucket.publicity, "policy acl");
+  co_return xml_response(Xml("PolicyStatus").flag("IsPublic", is_open));
+}
+
+Reply get_public_blocks(Call& call) {
+  DFS_AWAIT_OK(stored_text(call));
+  Xml xml("PublicAccessBlockConfiguration");
+  for (const std::string_view block : items_of(kPublicBlocks, ' ')) {
+    const std::string name(block);
+    xml.flag(name.c_str(), call.rules->blocks(name.c_str()));
+  }
+  co_return xml_response(xml);
+}
+
+Reply put_public_blocks(Call& call) {
+  DFS_AWAIT_VALUE(const Element wanted, call.read_xml("PublicAccessBlockConfiguration"));
+  DFS_CO_CHECK(wanted.check_children(kPublicBlocks));
+  std::string text = "on:";  // it is not empty, also if all are off
+  for (const Element& block : wanted.children) {
+    const std::string flag = lower_case(block.text);
+    if (!is_among(flag, "true false")) co_return malformed_xml(block.name + " is true or false");
+    if (flag == "true") text += " " + block.name;
+  }
+  co_return DFS_AWAIT(store_text(call, text));
+}
+
+Reply get_ownership(Call& call) {
+  DFS_AWAIT_VALUE(const std::string name, stored_text(call));
+  co_return xml_response(Xml("OwnershipControls").open("Rule").add("ObjectOwnership", name));
+}
+
+Reply put_ownership(Call& call) {
+  DFS_AWAIT_VALUE(const Element wanted, call.read_xml("OwnershipControls"));
+  const std::string& name = wanted["Rule"]["ObjectOwnership"].text;
+  DFS_CO_CHECK(check_ownership(name));
+  DFS_AWAIT_OK(call.refresh_rules());
+  if (name == "BucketOwnerEnforced" && call.rules->documents.contains(document::kGrants)) {
+    co_return fault("InvalidBucketAclWithObjectOwnership", "first make the bucket's ACL private");
+  }
+  co_return DFS_AWAIT(store_text(call, name));
+}
+
+Reply get_cors(Call& call) {
+  DFS_AWAIT_VALUE(std::string text, stored_text(call));
+  co_return with_type("application/xml", std::move(text));
+}
+
+Reply put_cors(Call& call) {
+  DFS_AWAIT_VALUE(const Element wanted, call.read_xml("CORSConfiguration"));
+  DFS_CO_VALUE(std::string text, cors_text(wanted));
+  co_return DFS_AWAIT(store_text(call, std::move(text)));
+}
+
+Reply get_lifecycle(Call& call) {
+  DFS_AWAIT_OK(stored_text(call));
+  co_return with_type("application/xml", lifecycle_xml(call.rules->lifecycle));
+}
+
+Reply put_lifecycle(Call& call) {
+  DFS_AWAIT_VALUE(const Element wanted,
+                  call.read_xml("LifecycleConfiguration BucketLifecycleConfiguration"));
+  DFS_CO_VALUE(const Lifecycle lifecycle, lifecycle_in(wanted));
+  co_return DFS_AWAIT(store_text(call, sparse_bytes_of(lifecycle)));
+}
+
+Reply get_encryption(Call& call) {
+  DFS_AWAIT_VALUE(const BucketView bucket, call.find_bucket());
+  if (!bucket.encrypted) co_return missing(setting_of(call));
+  Xml xml("ServerSideEncryptionConfiguration");
+  xml.open("Rule").open("ApplyServerSideEncryptionByDefault").add("SSEAlgorithm", "AES256");
+  co_return xml_response(xml);
+}
+
+// The pool decides about encryption. So this accepts only the state that holds.
+Reply put_encryption(Call& call) {
+  DFS_AWAIT_VALUE(const Element wanted, call.read_xml("ServerSideEncryptionConfiguration"));
+  const std::string& cipher =
+      wanted["Rule"]["ApplyServerSideEncryptionByDefault"]["SSEAlgorithm"].text;
+  if (cipher.starts_with("aws:kms")) co_return not_implemented("KMS");
+  if (cipher != "AES256") co_return malformed_xml("SSEAlgorithm is AES256");
+  DFS_AWAIT_VALUE(const BucketView bucket, call.find_bucket());
+  if (bucket.encrypted) co_return HttpResponse();
+  co_return fault("NotImplemented",
+                  "the bucket needs an encrypted pool; give it one with: dfsctl setattr --pool");
+}
+
+Reply delete_setting(Call& call) {
+  const Setting& setting = setting_of(call);
+  DFS_AWAIT_OK(call.refresh_rules());
+  DFS_CO_CHECK(check_owner(call));
+  if (setting.document == nullptr || !call.rules->documents.contains(setting.document)) {
+    co_return HttpResponse{204};
+  }
+  BucketDocuments documents = {{setting.document, ""}};
+  if (documents.contains(document::kPolicy)) documents[document::kPublicPolicy] = "";
+  DFS_AWAIT_OK(call.set_documents(documents));
+  co_return HttpResponse{204};
+}
+
+Reply get_fixed_setting(Call& call) {
+  const Setting& setting = setting_of(call);
+  DFS_AWAIT_OK(call.find_bucket());
+  if (setting.error != nullptr) co_return missing(setting);
+  Xml xml(setting.root);
+  if (call.request.query.contains("requestPayment")) xml.add(setting.field, setting.value);
+  co_return xml_response(xml);
+}
+
+Reply put_fixed_setting(Call& call) {
+  const Setting& setting = setting_of(call);
+  DFS_AWAIT_VALUE(const Element wanted, call.read_xml(setting.root));
+  for (const Element& field : wanted.children) {
+    if (setting.field != nullptr && field.name == setting.field && field.text == setting.value) {
+      continue;
+    }
+    co_return not_implemented("this " + field.name + " in " + wanted.name);
+  }
+  DFS_AWAIT_OK(call.find_bucket());
+  co_return HttpResponse();
+}
+
+}  // namespace dfs::gateway::s3

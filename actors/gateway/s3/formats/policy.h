@@ -1,0 +1,48 @@
+// Policies in the language of Amazon: those of buckets, and those that limit a temporary key.
+#pragma once
+
+#include "actors/gateway/s3/formats/policy_conditions.h"
+
+namespace dfs::gateway::s3 {
+
+inline constexpr size_t kPolicyBytesMax = 20 * 1024;
+
+struct Attempt {
+  std::string action;                // "GetObject"
+  std::string resource;              // "BUCKET" or "BUCKET/KEY"
+  std::optional<uint32_t> uid = {};  // none: the request has no signature
+  Facts facts = {};
+};
+
+enum class Effect : uint8_t { none, allow, deny };
+
+// The names of an element, or of its opposite such as NotAction.
+struct Names {
+  std::vector<std::string> patterns = {};
+  bool negated = false;
+};
+
+struct Statement {
+  Effect effect = Effect::none;
+  Names principals = {};  // "*", or the name or the uid of a user
+  Names actions = {};     // in small letters, without "s3:"
+  Names resources = {};   // without "arn:aws:s3:::"
+  std::vector<Condition> conditions = {};
+};
+
+class Policy {
+ public:
+  // Without a bucket, it is the policy of a temporary key, which names no principals.
+  static Result<Policy> parse(std::string_view json, const std::string& bucket);
+
+  Effect judge(const Attempt& attempt) const;
+  // Whether it allows something to people whom it does not name.
+  bool is_public() const;
+  bool looks_at_stored_tags() const;
+  void drop_public_statements();
+
+ private:
+  std::vector<Statement> statements_;
+};
+
+}  // namespace dfs::gateway::s3

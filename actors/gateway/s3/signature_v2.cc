@@ -1,0 +1,80 @@
+// Signature Version 2. It needs the secret itself, so the heads check each one.
+#include "actors/gateway/http/http_time.h"
+#include "actors/gateway/http/text.h"
+#include "actors/gateway/s3/formats/errors.h"
+#include "actors/gateway/s3/operations.h"
+#include "actors/gateway/s3/signature.h"
+
+namespace dfs::gateway::s3 {
+
+namespace {
+
+// Amazon does not sign the newer subresources. Here each one counts. Else a URL for reading a key
+// could be turned into one for something else.
+std::string canonical_resource(const HttpRequest& request, const std::string& path) {
+  std::string text = encoded_path(path);
+  char separator = '?';
+  for (const auto& [name, value] : request.query) {
+    if (!is_among(name, kSubresources) && !name.starts_with("response-")) continue;
+    text += std::exchange(separator, '&') + name + (value.empty() ? "" : "=" + value);
+  }
+  return text;
+}
+
+std::map<std::string, std::string> amz_headers(const HttpRequest& request) {
+  std::map<std::string, std::string> headers;
+  for (const auto* source : {&request.headers, &request.query}) {
+    for (const auto& [name, value] : *source) {
+      if (lower_case(name).starts_with("x-amz-")) headers[lower_case(name)] = trimmed(value);
+    }
+  }
+  return headers;
+}
+
+// Returns the line that the text to sign has for it.
+Result<std::string> check_time(const HttpRequest& request, bool presigned, int64_t now_ms) {
+  if (presigned) {
+    const std::string expires = request.parameter("Expires");
+    if (whole_number(expires) > static_cast<uint64_t>(now_ms / 1000)) return expires;
+    return fault_at(now_ms, "AccessDenied", "the presigned URL has expired; ask for a new one");
+  }
+  const bool has_own = request.headers.contains("x-amz-date");
+  std::string date = request.header(has_own ? "x-amz-date" : "date");
+  if (date.ends_with(" +0000") || date.ends_with(" -0000")) date.replace(date.size() - 5, 5, "GMT");
+  const std::optional<int64_t> seconds = seconds_of_date(date, now_ms);
+  if (seconds.value_or(-1) < 0) return fault("AccessDenied", "the request needs a valid Date");
+  if (std::abs(now_ms - *seconds * 1000) > kSkewMsMax) return too_skewed(now_ms);
+  return has_own ? "" : request.header("date");
+}
+
+}  // namespace
+
+bool has_signature_v2(const HttpRequest& request) {
+  if (!request.headers.contains("authorization")) return request.query.contains("AWSAccessKeyId");
+  return request.header("authorization").starts_with("AWS ");
+}
+
+Result<Signed> signature_v2_of(const HttpRequest& request, const std::string& path,
+                               int64_t now_ms) {
+  const std::string header = request.header("authorization");
+  const auto [key, signature] = cut_at(cut_at(header, ' ').second, ':');
+  Signed claim{.signed_ms = now_ms, .version2 = true};
+  claim.access_key = header.empty() ? request.parameter("AWSAccessKeyId") : std::string(key);
+  claim.signature = header.empty() ? request.parameter("Signature") : std::string(signature);
+  if (claim.signature.empty()) return fault("InvalidArgument", "the signature is missing");
+  DFS_VALUE(const std::string time, check_time(request, header.empty(), now_ms));
+  claim.text = request.method + "\n" + request.header("content-md5") + "\n" +
+               request.header("content-type") + "\n" + time + "\n";
+  for (const auto& [name, value] : amz_headers(request)) {
+    // A line break in the query could stand for further headers, which the server would not see.
+    if ((name + value).find('\n') != std::string::npos || name.find(':') != name.npos) {
+      return fault("InvalidArgument", "the parameter " + encoded(name) + " does not fit a header");
+    }
+    claim.text += name + ":" + value + "\n";
+    if (name == kSessionTokenField) claim.session_token = value;
+  }
+  claim.text += canonical_resource(request, path);
+  return claim;
+}
+
+}  // namespace dfs::gateway::s3

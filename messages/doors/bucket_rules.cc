@@ -1,0 +1,86 @@
+#include "messages/doors/bucket_rules.h"
+
+#include <algorithm>
+
+#include "messages/doors/buckets.h"
+#include "messages/encoding/hex.h"
+
+namespace dfs {
+
+namespace {
+
+bool has_word(const BucketDocuments& documents, const char* name, const std::string& word) {
+  const auto found = documents.find(name);
+  return found != documents.end() && found->second.find(word) != std::string::npos;
+}
+
+// Tags are stored like the query of a URL.
+std::string tag_text_in(std::string_view text) {
+  std::string plain;
+  for (size_t at = 0; at < text.size(); ++at) {
+    const auto byte = text[at] == '%' ? from_hex(text.substr(at + 1, 2)) : std::nullopt;
+    plain += byte.value_or(std::string(1, text[at]));
+    if (byte) at += 2;
+  }
+  return plain;
+}
+
+}  // namespace
+
+const char* bad_documents(const BucketDocuments& documents) {
+  using namespace document;
+  constexpr std::string_view kNames[] = {kPolicy,       kPublicPolicy, kGrants, kObjectGrants,
+                                         kPublicBlocks, kOwnership,    kCors,   kLifecycle};
+  for (const auto& [name, text] : documents) {
+    if (std::ranges::count(kNames, name) == 0) return "the name of a document is not known";
+    if (text.size() > kDocumentBytesMax) return "a setting of a bucket has at most 64 KiB";
+    if (name != kLifecycle || text.empty()) continue;
+    const Result<Lifecycle> lifecycle = decode<Lifecycle>(text);
+    if (!lifecycle || lifecycle->rules.size() > kLifecycleRulesMax) {
+      return "the lifecycle is not a list of up to 1000 rules";
+    }
+  }
+  return nullptr;
+}
+
+bool lends_rights(const BucketDocuments& documents) {
+  return documents.contains(document::kPolicy) || documents.contains(document::kGrants) ||
+         documents.contains(document::kObjectGrants);
+}
+
+const char* publicity_of(const BucketDocuments& documents) {
+  using namespace document;
+  const auto is_blocked = [&](const char* by) { return has_word(documents, kPublicBlocks, by); };
+  if (documents.contains(kPublicPolicy) && !is_blocked("RestrictPublicBuckets")) return "policy";
+  if (is_blocked("IgnorePublicAcls") || has_word(documents, kOwnership, "Enforced")) return "no";
+  if (has_word(documents, kGrants, kEverybody) || has_word(documents, kGrants, kAllUsers)) {
+    return "acl";
+  }
+  return documents.contains(kObjectGrants) ? "objects" : "no";
+}
+
+bool KeyFilter::fits(const std::string& key, uint64_t size) const {
+  return key.starts_with(prefix) && size >= size_min && (size_below == 0 || size < size_below);
+}
+
+bool KeyFilter::fits_tags(const std::string& text) const {
+  std::map<std::string, std::string> present;
+  for (std::string_view rest = text; !rest.empty();) {
+    const std::string_view pair = rest.substr(0, rest.find('&'));
+    const size_t sign = std::min(pair.find('='), pair.size());
+    present[tag_text_in(pair.substr(0, sign))] =
+        tag_text_in(pair.substr(std::min(sign + 1, pair.size())));
+    rest.remove_prefix(std::min(pair.size() + 1, rest.size()));
+  }
+  return std::ranges::includes(present, tags);
+}
+
+int64_t days_after(int64_t from_ms, uint32_t days, int64_t day_ms) {
+  return ((std::max<int64_t>(from_ms, 0) + day_ms - 1) / day_ms + days) * day_ms;
+}
+
+const char* OpenBucket::invalid() const {
+  return gateway.size() > kNameBytesMax ? "the key is too long" : GetBucket{bucket}.invalid();
+}
+
+}  // namespace dfs
