@@ -80,6 +80,7 @@ dfs_library(dfs_client
   trees/tree_walk.cc
   trees/zip_archive.cc
   trees/zip_format.cc
+  trees/zip_names.cc
   trees/local/attribute_bridge.cc
   trees/local/file_transfers.cc
   trees/local/listing.cc

@@ -48,6 +48,7 @@ std::optional<ZipEntry> ZipArchive::entry_of(const WalkedEntry& walked) const {
   } else {
     entry.mode |= info.type == FileType::link ? S_IFLNK : S_IFREG;
     entry.size = info.type == FileType::link ? info.target.size() : info.size;
+    entry.streamed = info.type == FileType::file && entry.size > 0;
   }
   return entry;
 }
@@ -74,7 +75,7 @@ Result<void> ZipArchive::leave_out(const std::string& name, Code why) {
 void ZipArchive::add_whole(ZipEntry entry, std::string_view content) {
   entry.crc32 = zip_crc32(content);
   checksums_.push_back(entry.crc32);
-  out_.append(zip_local_header(entry)).append(content).append(zip_descriptor(entry));
+  out_.append(zip_local_header(entry)).append(content);
 }
 
 ZipEntry ZipArchive::left_out_entry(std::string& text) const {
@@ -104,7 +105,7 @@ Task<Result<void>> ZipArchive::add_entry(size_t size) {
   std::optional<ZipEntry> entry = entry_of(*walked);
   if (walked->closed) co_return leave_out(entry ? entry->name : "/", walked->closed->code);
   if (!entry) co_return Result<void>();
-  if (walked->info.type != FileType::file || entry->size == 0) {
+  if (!entry->streamed) {
     add_whole(*entry, walked->info.target);
     co_return Result<void>();
   }
@@ -115,7 +116,8 @@ Task<Result<void>> ZipArchive::add_entry(size_t size) {
     co_return leave_out(entry->name, first.code());
   }
   if (!first) co_return first.error();
-  out_.append(zip_local_header(*entry)).append(*first);
+  out_ += zip_local_header(*entry);
+  append_zip_content(out_, *entry, 0, *first);
   entry->crc32 = zip_crc32(*first);
   opened_ = OpenedEntry{walked->path, std::move(*entry), first->size()};
   co_return Result<void>();
@@ -130,10 +132,10 @@ Task<Result<void>> ZipArchive::add_content(size_t size) {
     opened_.reset();
     co_return Result<void>();
   }
-  DFS_AWAIT_VALUE(std::string bytes, read(opened_->path, {opened_->done, length}));
+  DFS_AWAIT_VALUE(const std::string bytes, read(opened_->path, {opened_->done, length}));
   entry.crc32 = zip_crc32(bytes, entry.crc32);
+  append_zip_content(out_, entry, opened_->done, bytes);
   opened_->done += length;
-  out_ = out_.empty() ? std::move(bytes) : out_ + bytes;
   co_return Result<void>();
 }
 
@@ -141,7 +143,8 @@ void ZipArchive::index(ZipEntry entry) {
   entry.crc32 = checksums_.front();
   checksums_.pop_front();
   entry.offset = entries_bytes_;
-  entries_bytes_ += zip_local_header(entry).size() + entry.size + zip_descriptor(entry).size();
+  entries_bytes_ +=
+      zip_local_header(entry).size() + zip_content_size(entry) + zip_descriptor(entry).size();
   const std::string header = zip_central_header(entry);
   out_ += header;
   index_bytes_ += header.size();

@@ -32,6 +32,7 @@ dfs_test_suite(trees
   trees/expand_pattern_test.cc
   trees/glob_test.cc
   trees/tree_walk_test.cc
+  trees/zip_test.cc
   trees/local/file_window_test.cc
   trees/local/sync_plan_test.cc
   LIBS dfs_client)
