@@ -27,6 +27,8 @@ dfs_library(dfs_gateway
   common/paths.cc
   common/sessions.cc
   dav/changes.cc
+  dav/conditions.cc
+  dav/dead_properties.cc
   dav/front.cc
   dav/if_header.cc
   dav/lock_methods.cc
@@ -34,6 +36,7 @@ dfs_library(dfs_gateway
   dav/logins.cc
   dav/properties.cc
   dav/request.cc
+  dav/resource.cc
   dav/xml.cc
   http/conditions.cc
   http/gzip.cc

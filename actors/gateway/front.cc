@@ -88,6 +88,7 @@ Call Front::call_for(std::shared_ptr<HttpRequest> request) {
 }
 
 Answered Front::serve(Match match, std::shared_ptr<HttpRequest> request) {
+  DFS_CO_CHECK(check_no_controls(request->path));  // only WebDAV and S3 take them
   if (match.route == nullptr) {
     if (match.allowed.empty() && !changes(*request)) {
       co_return answer_with_console(*request, read_console_);

@@ -34,6 +34,7 @@ FILES = """
     console transcripts pages mount_options deep_paths released_5b61899 test_script
     s3_policies s3_browsers s3_habits
     gateway_refusals completion tree_links tree_doors s3_metadata mount_differential
+    webdav_rules zip_readers
     mount_chaos mount_leases mount_write_back""".split()
 SYSTEM_PYTHON = "/usr/bin/python3"
 COUNTS = re.compile(r"\d+ passed, \d+ failed")  # the last line of a run

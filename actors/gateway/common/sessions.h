@@ -21,6 +21,8 @@ struct Session {
   std::string user = {};  // empty: nobody is logged in
   bool admin = false;
   uint32_t uid = 0;
+  std::string below = {};   // of a token, as in its ticket
+  bool read_only = false;   // likewise
   bool renewed = false;     // its client renews the ticket, so it lasts as long as it is used
   std::string csrf = {};    // with a cookie: what changing requests show besides
   std::string cookie = {};  // what the browser should keep: it changes with the ticket

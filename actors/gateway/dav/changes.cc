@@ -3,6 +3,8 @@
 #include "actors/client/trees/move.h"
 #include "actors/client/trees/replace.h"
 #include "actors/gateway/common/paths.h"
+#include "actors/gateway/dav/conditions.h"
+#include "actors/gateway/dav/dead_properties.h"
 #include "actors/gateway/dav/request.h"
 #include "actors/gateway/http/text.h"
 #include "messages/encoding/hex.h"
@@ -29,9 +31,12 @@ HttpResponse of_creation(Result<HttpResponse> answer) {
 }
 
 // No byte of content moves. It follows no link at `to` or below it.
-Task<Result<void>> copy_tree(Call call, std::string to, bool deep, bool replace) {
-  DFS_AWAIT_VALUE(const std::string from, call.client().resolve(ResolvePath{call.path}));
-  trees::Copy order{from, to};
+Task<Result<void>> copy_tree(const DavRequest& request, std::string to, bool deep, bool replace) {
+  const Call& call = request.call;
+  trees::Copy order{request.resource.real, to};
+  // The copy has the version for which the conditions hold.
+  if (depends_on_content(request) && !request.is_collection())
+    order.at.index = request.resource.seen;
   order.existing = replace ? trees::Existing::replace : trees::Existing::refuse;
   order.in_place = true;
   order.shallow = !deep;
@@ -41,48 +46,86 @@ Task<Result<void>> copy_tree(Call call, std::string to, bool deep, bool replace)
   co_return DFS_AWAIT(trees::copy(call.client(), order, tracker));
 }
 
-Task<Result<void>> copy_over_tree(Call call, std::string to, bool deep) {
+Task<Result<void>> copy_over_tree(const DavRequest& request, std::string to, bool deep) {
+  const Call& call = request.call;
   const std::string copy = partial_path(to, to_hex(secure_random(8)));
-  Result<void> done = DFS_AWAIT(copy_tree(call, copy, deep, false));
+  Result<void> done = DFS_AWAIT(copy_tree(request, copy, deep, false));
   if (done) done = DFS_AWAIT(trees::move_over(call.client(), copy, to, call.lock));
   if (!done) (void)DFS_AWAIT(trees::discard(call.client(), copy, call.lock));
   co_return done;
 }
 
-Answered copy_or_move(DavRequest& request, bool moves) {
-  const Result<std::string> to = request.path_at(request.header("destination"));
-  if (to.code() == Code::unsupported) co_return refused_with(502, to.error().text);
-  if (!to) co_return Error{Code::invalid, "Destination: " + to.error().text};
+// Through links too. A move of a link over what it leads to would lose the file.
+bool overlap(const Resource& from, const Resource& to) {
+  const Identity target = to.entry();
+  const Identity source = from.content();
+  for (const std::string& one : source.paths) {
+    for (const std::string& other : target.paths) {
+      if (is_within(one, other) || is_within(other, one)) return true;
+    }
+  }
+  return target.ino == source.ino;
+}
+
+bool moves_resource(const DavRequest& request) {
+  return request.call.request->method == "MOVE";
+}
+
+bool takes_members(const DavRequest& request) {
   const std::string depth = lower_case(request.header("depth"));
-  const bool deep = depth.empty() || depth == "infinity" || !request.is_collection();
-  if (!deep && (moves || depth != "0")) co_return Error{Code::invalid, "this Depth is not allowed"};
-  if (is_within(*to, request.path()) || is_within(request.path(), *to)) {
-    co_return refused_with(403, "the destination is the source, or one is inside the other");
+  return depth.empty() || depth == "infinity" || !request.is_collection();
+}
+
+// Returns the refusal, or fills in `destination`.
+Task<Result<std::optional<HttpResponse>>> check_transfer(DavRequest& request,
+                                                         Resource& destination) {
+  using Refusal = std::optional<HttpResponse>;
+  const Result<std::string> to = request.path_at(request.header("destination"));
+  if (to.code() == Code::unsupported) co_return Refusal(refused_with(502, to.error().text));
+  if (!to) co_return Error{Code::invalid, "Destination: " + to.error().text};
+  const bool moves = moves_resource(request);
+  if (!takes_members(request) && (moves || request.header("depth") != "0")) {
+    co_return Error{Code::invalid, "this Depth is not allowed"};
   }
-  DFS_AWAIT_VALUE(const std::optional<InodeInfo> there, find_resource(request.call, *to));
-  if (there && lower_case(request.header("overwrite")) == "f") {
-    co_return refused_with(412, *to + " exists, and Overwrite is F");
+  DFS_AWAIT_VALUE(destination, find_resource(request.session(), *to));
+  if (overlap(request.resource, destination)) {
+    co_return Refusal(
+        refused_with(403, "the destination is the source, or one is inside the other"));
   }
-  if (moves) DFS_CO_CHECK(request.check_tokens(request.path(), {true, true}));
-  DFS_CO_CHECK(request.check_tokens(*to, {true, !there}));
+  if (destination.target && lower_case(request.header("overwrite")) == "f") {
+    co_return Refusal(refused_with(412, *to + " exists, and Overwrite is F"));
+  }
+  if (moves) DFS_CO_CHECK(request.check_tokens(request.resource.entry(), {true, true}));
+  DFS_CO_CHECK(request.check_tokens(destination.entry(), {true, !destination.target}));
+  co_return Refusal();
+}
+
+Answered transfer(DavRequest& request) {
+  Resource destination;
+  DFS_AWAIT_VALUE(std::optional<HttpResponse> refused, check_transfer(request, destination));
+  if (refused) co_return std::move(*refused);
+  const bool moves = moves_resource(request);
+  const bool deep = takes_members(request);
+  const std::string& to = destination.path;
+  const std::optional<InodeInfo>& there = destination.target;
   const Call& call = request.call;
   // A link at the destination is replaced. What it leads to stays as it is.
-  const Result<InodeInfo> named = DFS_AWAIT(call.client().stat(*to));
-  const bool over_link = named && named->type == FileType::link;
+  const bool over_link = destination.is_link;
   const bool of_files =
       there && there->type == FileType::file && !request.is_collection() && (moves || !over_link);
   Result<void> done;
   const bool over_tree = (there || over_link) && !of_files;
   if (moves) {
     // File managers do not copy by themselves after a refusal, as mv(1) does.
-    const Rename names{call.path, *to, of_files};
+    const Rename names{call.path, to, of_files};
     done = DFS_AWAIT(trees::move_across_quotas(call.client(), names, call.lock, over_tree));
   } else {
-    done = DFS_AWAIT(over_tree ? copy_over_tree(call, *to, deep)
-                               : copy_tree(call, *to, deep, of_files));
+    done = DFS_AWAIT(over_tree ? copy_over_tree(request, to, deep)
+                               : copy_tree(request, to, deep, of_files));
   }
   if (!done) co_return of_creation(done.error());
-  if (moves) DFS_AWAIT(request.locks.release_within(request.path()));
+  if (moves) DFS_AWAIT(request.locks.release_within(request.resource.entry()));
+  if (over_tree) DFS_AWAIT(request.locks.release_within(destination.entry(), true));
   co_return HttpResponse{there ? 204 : 201};
 }
 
@@ -90,21 +133,21 @@ Answered copy_or_move(DavRequest& request, bool moves) {
 
 Answered get_resource(DavRequest& request) {
   if (!request.is_collection()) co_return DFS_AWAIT(get_file(request.call));
-  co_return HttpResponse{200,
-                         {{"Content-Type", "text/plain; charset=utf-8"}},
-                         "This is a WebDAV folder. Open its address in a file manager.\n"};
+  co_return HttpResponse{
+      200, {{"Content-Type", "text/plain; charset=utf-8"}}, std::string(kFolderText)};
 }
 
 Answered put_resource(DavRequest& request) {
   if (request.is_collection()) co_return refused_with(405, request.path() + " is a collection");
-  DFS_CO_CHECK(request.check_tokens(request.path(), {.parent = !request.target}));
+  const Resource& resource = request.resource;
+  DFS_CO_CHECK(request.check_tokens(resource.content(), {.parent = !resource.target}));
   co_return of_creation(DFS_AWAIT(put_file(request.call)));
 }
 
 Answered make_collection(DavRequest& request) {
   if (!request.body.empty()) co_return refused_with(415, "MKCOL takes no body");
-  if (request.target) co_return refused_with(405, request.path() + " exists already");
-  DFS_AWAIT_OK(request.check_unlocked(request.path(), {.parent = true}));
+  if (request.resource.target) co_return refused_with(405, request.path() + " exists already");
+  DFS_AWAIT_OK(request.check_unlocked(request.resource.entry(), {.parent = true}));
   co_return of_creation(DFS_AWAIT(make_directory(request.call)));
 }
 
@@ -113,19 +156,21 @@ Answered delete_resource(DavRequest& request) {
   if (request.is_collection() && !depth.empty() && depth != "infinity") {
     co_return Error{Code::invalid, "DELETE of a collection has the Depth infinity"};
   }
-  DFS_CO_CHECK(request.check_tokens(request.path(), {true, true}));
+  DFS_CO_CHECK(request.check_tokens(request.resource.entry(), {true, true}));
   request.call.request->query["recursive"] = "1";
   const HttpResponse response = without_view(DFS_AWAIT(remove_entry(request.call)));
-  if (response.status == 204) DFS_AWAIT(request.locks.release_within(request.path()));
+  if (response.status == 204) DFS_AWAIT(request.locks.release_within(request.resource.entry()));
   co_return response;
 }
 
-Answered copy_resource(DavRequest& request) {
-  return copy_or_move(request, false);
-}
-
-Answered move_resource(DavRequest& request) {
-  return copy_or_move(request, true);
+Answered copy_or_move(DavRequest& request) {
+  if (!depends_on_content(request)) co_return DFS_AWAIT(transfer(request));
+  Resource destination;
+  DFS_AWAIT_VALUE(std::optional<HttpResponse> refused, check_transfer(request, destination));
+  if (refused) co_return std::move(*refused);
+  std::set<std::string> changed{destination.place};
+  if (moves_resource(request)) changed.insert(request.resource.place);
+  co_return DFS_AWAIT(change_under_locks(request, std::move(changed), transfer));
 }
 
 }  // namespace dfs::gateway::dav

@@ -3,9 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include "actors/gateway/common/content_headers.h"
 #include "actors/gateway/common/paths.h"
-#include "actors/gateway/dav/if_header.h"
+#include "actors/gateway/dav/conditions.h"
 
 namespace dfs::gateway::dav {
 
@@ -15,17 +14,18 @@ struct DavMethod {
   std::string_view name;
   Answered (*answer)(DavRequest&);
   bool needs_target = true;
+  bool sees_way = false;  // it also serves the directories above that of a token
 };
 constexpr std::array kDavMethods = {
-    DavMethod{"GET", get_resource},
-    DavMethod{"HEAD", get_resource},
+    DavMethod{"GET", get_resource, true, true},
+    DavMethod{"HEAD", get_resource, true, true},
     DavMethod{"PUT", put_resource, false},
     DavMethod{"DELETE", delete_resource, false},  // a symbolic link may lead to nothing
-    DavMethod{"PROPFIND", find_properties},
+    DavMethod{"PROPFIND", find_properties, true, true},
     DavMethod{"PROPPATCH", patch_properties},
-    DavMethod{"MKCOL", make_collection, false},
-    DavMethod{"COPY", copy_resource},
-    DavMethod{"MOVE", move_resource},
+    DavMethod{"MKCOL", make_collection, false, true},
+    DavMethod{"COPY", copy_or_move},
+    DavMethod{"MOVE", copy_or_move},
     DavMethod{"LOCK", lock_resource, false},
     DavMethod{"UNLOCK", unlock_resource, false},
 };
@@ -39,37 +39,6 @@ std::string allowed_methods() {
   std::string all = "OPTIONS";
   for (const DavMethod& method : kDavMethods) all.append(", ").append(method.name);
   return all;
-}
-
-Task<Result<bool>> list_holds(DavRequest& request, IfList list) {
-  const Result<std::string> path =
-      list.resource.empty() ? request.path() : request.path_at(list.resource);
-  if (!path) co_return false;
-  std::optional<InodeInfo> there = request.target;
-  if (*path != request.path() && std::ranges::any_of(list.conditions, &IfCondition::is_etag)) {
-    DFS_AWAIT_VALUE(there, find_resource(request.call, *path));
-  }
-  const std::vector<LockHandle> locks = request.locks.covering(*path);
-  co_return std::ranges::all_of(list.conditions, [&](const IfCondition& condition) {
-    const auto has_token = [&](const LockHandle& lock) { return lock->token == condition.value; };
-    const bool matches = condition.is_etag ? there && etag_of(*there) == condition.value
-                                           : std::ranges::any_of(locks, has_token);
-    return matches != condition.negated;
-  });
-}
-
-// Also notes the tokens that the request shows.
-Task<Result<bool>> if_header_holds(DavRequest& request) {
-  DFS_CO_VALUE(const std::vector<IfList> lists, parse_if(request.header("if")));
-  bool holds = lists.empty();
-  for (const IfList& list : lists) {
-    for (const IfCondition& condition : list.conditions) {
-      if (!condition.is_etag && !condition.negated) request.tokens.insert(condition.value);
-    }
-    if (holds) continue;
-    DFS_AWAIT_VALUE(holds, list_holds(request, list));
-  }
-  co_return holds;
 }
 
 }  // namespace
@@ -95,12 +64,13 @@ Answered Front::serve(DavRequest& request) {
   DFS_CO_VALUE(call.path, path_below_root(call.request->path));
   DFS_AWAIT_VALUE(call.session, logins_.session_of(call.request));
   call.lock = locks_.options_for(call.session->user);
-  DFS_AWAIT_VALUE(request.target, find_resource(call, call.path));
-  if (method->needs_target && !request.target) {
+  const auto find = method->sees_way ? find_resource_or_way : find_resource;
+  DFS_AWAIT_VALUE(request.resource, find(*call.session, call.path));
+  if (method->needs_target && !request.resource.target) {
     co_return Error{Code::not_found, call.path + ": no such file or directory"};
   }
-  DFS_AWAIT_VALUE(const bool holds, if_header_holds(request));
-  if (!holds) co_return refused_with(412, "the header If does not hold; a lock may have ended");
+  DFS_AWAIT_VALUE(std::optional<HttpResponse> refused, check_conditions(request));
+  if (refused) co_return std::move(*refused);
   co_return DFS_AWAIT(method->answer(request));
 }
 

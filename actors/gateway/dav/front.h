@@ -1,5 +1,5 @@
-// WebDAV of class 2 (RFC 4918) below /dav/: who asks, whether the header If holds, and which method
-// answers.
+// WebDAV of class 2 (RFC 4918) below /dav/: who asks, what the address stands for, and which
+// method answers.
 #pragma once
 
 #include <string>

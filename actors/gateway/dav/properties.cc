@@ -5,8 +5,8 @@
 #include "actors/client/ask.h"
 #include "actors/gateway/common/content_headers.h"
 #include "actors/gateway/common/paths.h"
+#include "actors/gateway/dav/dead_properties.h"
 #include "actors/gateway/dav/request.h"
-#include "actors/gateway/dav/xml.h"
 #include "actors/gateway/http/http_time.h"
 #include "actors/gateway/http/text.h"
 #include "messages/doors/inodes.h"
@@ -17,33 +17,13 @@ namespace {
 
 constexpr size_t kAskedPropertiesMax = 256;
 constexpr size_t kMultistatusPieceBytes = 256 * 1024;
-constexpr std::string_view kLiveProperties =
-    "resourcetype creationdate getlastmodified getcontentlength getcontenttype getetag "
-    "supportedlock lockdiscovery quota-available-bytes quota-used-bytes";
 
-struct StoredProperty {
-  std::string space;
-  std::string local;
-  std::string xml;  // the whole element
-  XmlName name() const { return {space, local}; }
-  DFS_FIELDS(space, local, xml)
-};
-struct StoredProperties {
-  std::vector<StoredProperty> all;
-  DFS_FIELDS(all)
-};
-
-bool is_live(const XmlName& name) {
-  return name.space == "DAV:" && is_among(name.local, kLiveProperties);
-}
-
-// What the user may not read, or another program has spoilt, counts as no properties.
+// What the user may not read counts as no properties.
 Task<Result<StoredProperties>> dead_properties(Client& client, std::string path) {
   const Result<XattrList> found = DFS_AWAIT(client.xattrs({std::move(path), kPropertiesXattr}));
   if (!found && is_retryable(found.code())) co_return found.error();
   if (!found || found->xattrs.empty()) co_return StoredProperties();
-  Result<StoredProperties> stored = decode<StoredProperties>(found->xattrs.front().value.bytes);
-  co_return stored ? std::move(*stored) : StoredProperties();
+  co_return sound_properties(found->xattrs.front().value.bytes);
 }
 
 // One DAV:response. `by_status` has the elements for "200 OK" and others.
@@ -87,18 +67,28 @@ Result<PropertyQuery> property_query(const std::string& body) {
 class Multistatus : public Content {
  public:
   Multistatus(const DavRequest& request, PropertyQuery query)
-      : call_(request.call), locks_(request.locks), query_(std::move(query)) {}
+      : call_(request.call),
+        top_(request.resource),
+        locks_(request.locks),
+        query_(std::move(query)) {}
 
   // Describes the resource itself. With `members`, it checks that they can be listed.
-  Task<Result<void>> begin(InodeInfo info, bool members) {
+  Task<Result<void>> begin(bool members) {
     std::optional<RoomReply> room;
     if (query_.asks_for("quota-available-bytes") || query_.asks_for("quota-used-bytes")) {
-      const Result<RoomReply> told = DFS_AWAIT(ask_monitor(call_.client(), GetRoom{info.ino}));
+      const Result<RoomReply> told =
+          DFS_AWAIT(ask_monitor(call_.client(), GetRoom{top_.target->ino}));
       if (told) room = *told;
     }
-    DFS_AWAIT_OK(describe(call_.path, info, room));
+    DFS_AWAIT_OK(describe(top_, room));
     if (!members) co_return Result<void>();
-    DFS_AWAIT_VALUE(page_, call_.client().list(List{call_.path, ""}));
+    if (top_.on_the_way) {
+      Session& session = *call_.session;
+      DFS_AWAIT_VALUE(const Resource next,
+                      find_resource_or_way(session, next_on_the_way(session, top_.path)));
+      co_return DFS_AWAIT(describe(next, std::nullopt));
+    }
+    DFS_AWAIT_VALUE(page_, call_.client().list(List{top_.real, ""}));
     co_return Result<void>();
   }
 
@@ -107,7 +97,7 @@ class Multistatus : public Content {
       if (described_ < page_.entries.size()) {
         DFS_AWAIT_OK(describe_member(page_.entries[described_++]));
       } else if (page_.more && described_ > 0) {
-        DFS_AWAIT_VALUE(page_, call_.client().list(List{call_.path, page_.entries.back().name}));
+        DFS_AWAIT_VALUE(page_, call_.client().list(List{top_.real, page_.entries.back().name}));
         described_ = 0;
       } else {
         out_ += "</D:multistatus>\n";
@@ -125,19 +115,24 @@ class Multistatus : public Content {
  private:
   // WebDAV has only files and collections. A symbolic link stands for what it leads to.
   Task<Result<void>> describe_member(ListEntry entry) {
-    const std::string path = join_path(call_.path, entry.name);
-    std::optional<InodeInfo> info = std::move(entry.info);
-    if (info->type == FileType::link) {
-      const auto behind = DFS_AWAIT(find_resource(call_, path));
-      if (!behind && is_retryable(behind.code())) co_return behind.error();
-      info = behind ? *behind : std::nullopt;
+    Resource member{join_path(top_.path, entry.name), join_path(top_.real, entry.name)};
+    // A mount can make a path that is too long for a request.
+    if (std::max(member.path.size(), member.place.size()) > kPathBytesMax) co_return Result<void>();
+    if (entry.info.type != FileType::link) {
+      member.target = std::move(entry.info);
+      co_return DFS_AWAIT(describe(std::move(member), std::nullopt));
     }
-    if (!info || is_special(info->type)) co_return Result<void>();
-    co_return DFS_AWAIT(describe(path, *info, std::nullopt));
+    Result<Resource> behind = DFS_AWAIT(find_resource(*call_.session, member.place));
+    if (!behind) co_return is_retryable(behind.code()) ? behind.error() : Result<void>();
+    behind->path = member.path;
+    co_return DFS_AWAIT(describe(std::move(*behind), std::nullopt));
   }
 
-  std::vector<StoredProperty> live_properties(const std::string& path, const InodeInfo& info,
+  std::vector<StoredProperty> live_properties(const Resource& resource,
                                               const std::optional<RoomReply>& room) const {
+    const InodeInfo& info = *resource.target;
+    std::vector<LockHandle> locks;
+    if (!resource.on_the_way) locks = locks_.covering(resource.content());
     std::vector<StoredProperty> all;
     const auto add = [&all](const char* local, const std::string& content) {
       all.push_back({"DAV:", local, XmlName{"DAV:", local}.element(content)});
@@ -151,10 +146,10 @@ class Multistatus : public Content {
     add("creationdate", iso_time(info.created_ms).substr(0, 19) + "Z");
     add("getlastmodified", http_date(info.modified_ms));
     add("supportedlock", lock_entry("exclusive") + lock_entry("shared"));
-    add("lockdiscovery", active_locks(locks_.covering(path), call_.session->bus.now()));
+    add("lockdiscovery", active_locks(locks, resource, call_.session->bus.now()));
     if (is_file) {
       add("getcontentlength", std::to_string(info.size));
-      add("getcontenttype", media_type(path));
+      add("getcontenttype", media_type(resource.path));
       add("getetag", etag_of(info));
     }
     if (room) {
@@ -165,10 +160,12 @@ class Multistatus : public Content {
     return all;
   }
 
-  Task<Result<void>> describe(std::string path, InodeInfo info, std::optional<RoomReply> room) {
-    std::vector<StoredProperty> known = live_properties(path, info, room);
+  Task<Result<void>> describe(Resource resource, std::optional<RoomReply> room) {
+    if (!resource.target || is_special(resource.target->type)) co_return Result<void>();
+    const InodeInfo& info = *resource.target;
+    std::vector<StoredProperty> known = live_properties(resource, room);
     if (info.has_xattrs && (query_.all || !std::ranges::all_of(query_.asked, is_live))) {
-      DFS_AWAIT_VALUE(const StoredProperties dead, dead_properties(call_.client(), path));
+      DFS_AWAIT_VALUE(const StoredProperties dead, dead_properties(call_.client(), resource.real));
       known.insert(known.end(), dead.all.begin(), dead.all.end());
     }
     std::map<std::string, std::string> by_status;
@@ -181,11 +178,12 @@ class Multistatus : public Content {
       by_status["404 Not Found"] += name.element();
     }
     if (by_status.empty()) by_status["200 OK"];
-    out_ += response_element(path, info.type == FileType::directory, by_status);
+    out_ += response_element(resource.path, resource.is_collection(), by_status);
     co_return Result<void>();
   }
 
   const Call call_;
+  const Resource top_;
   const LockTable& locks_;
   const PropertyQuery query_;
   std::string out_ = xml_start("multistatus");
@@ -198,6 +196,7 @@ class Multistatus : public Content {
 struct PropertyPatch {
   StoredProperties properties;
   std::vector<XmlName> named = {};
+  std::map<size_t, const char*> refusals = {};  // a status, by the place in `named`
   std::optional<int64_t> modified_seconds = {};
 
   void apply(const Node& instruction, int64_t now_ms) {
@@ -207,6 +206,11 @@ struct PropertyPatch {
     for (const Node& property : names->children) {
       if (!property.is_element()) continue;
       const XmlName& name = property.name;
+      if (is_live(name)) {
+        refusals[named.size()] = "403 Forbidden";
+      } else if (sets && !fits_in_listing(property)) {
+        refusals[named.size()] = "409 Conflict";
+      }
       named.push_back(name);
       // Windows sets the time of a file in this way.
       if (sets && name == XmlName{"urn:schemas-microsoft-com:", "Win32LastModifiedTime"}) {
@@ -245,13 +249,17 @@ Task<Result<void>> store_patch(DavRequest& request, PropertyPatch patch) {
 }  // namespace
 
 Answered find_properties(DavRequest& request) {
+  if (is_special(request.resource.target->type)) {
+    co_return Error{Code::not_found,
+                    request.path() + " is a special file, which WebDAV does not show"};
+  }
   DFS_CO_VALUE(PropertyQuery query, property_query(request.body));
   const std::string depth = request.header("depth");
   if (request.is_collection() && depth != "0" && depth != "1") {
     co_return xml_response(403, "error", "<D:propfind-finite-depth/>");
   }
   auto content = std::make_shared<Multistatus>(request, std::move(query));
-  DFS_AWAIT_OK(content->begin(*request.target, request.is_collection() && depth == "1"));
+  DFS_AWAIT_OK(content->begin(request.is_collection() && depth == "1"));
   HttpResponse response = xml_response(207, "multistatus", "");
   if (content->has_members()) {
     response.content = std::move(content);
@@ -264,21 +272,20 @@ Answered find_properties(DavRequest& request) {
 
 Answered patch_properties(DavRequest& request) {
   DFS_CO_VALUE(const Node update, parse_document(request.body, "propertyupdate"));
-  DFS_AWAIT_OK(request.check_unlocked(request.path(), {}));
+  DFS_AWAIT_OK(request.check_unlocked(request.resource.content(), {}));
   PropertyPatch patch;
   DFS_AWAIT_VALUE(patch.properties, dead_properties(request.client(), request.path()));
   for (const Node& instruction : update.children) {
     patch.apply(instruction, request.call.session->bus.wall_ms());
   }
   if (patch.named.empty()) co_return Error{Code::invalid, "the propertyupdate names no property"};
-  const bool refused = std::ranges::any_of(patch.named, is_live);
-  if (!refused) DFS_AWAIT_OK(store_patch(request, patch));
+  if (patch.refusals.empty()) DFS_AWAIT_OK(store_patch(request, patch));
+  const char* const otherwise = patch.refusals.empty() ? "200 OK" : "424 Failed Dependency";
   std::map<std::string, std::string> by_status;
-  for (const XmlName& name : patch.named) {
-    const char* const status = !refused        ? "200 OK"
-                               : is_live(name) ? "403 Forbidden"
-                                               : "424 Failed Dependency";
-    by_status[status] += name.element();
+  for (size_t i = 0; i < patch.named.size(); ++i) {
+    const auto refusal = patch.refusals.find(i);
+    by_status[refusal == patch.refusals.end() ? otherwise : refusal->second] +=
+        patch.named[i].element();
   }
   co_return xml_response(207, "multistatus",
                          response_element(request.path(), request.is_collection(), by_status));

@@ -2,7 +2,6 @@
 
 #include "actors/gateway/common/paths.h"
 #include "actors/gateway/http/text.h"
-#include "actors/gateway/rest/pins.h"
 
 namespace dfs::gateway::dav {
 
@@ -14,17 +13,23 @@ std::string host_without_port(std::string_view authority) {
   return lower_case(authority.ends_with(']') ? authority : authority.substr(0, colon));
 }
 
+// It names no address by which another client has reached the file. The asker may not know that.
+const std::string& lock_root(const ActiveLock& lock, const Resource& resource) {
+  if (is_within(resource.path, lock.root)) return lock.root;
+  return is_within(resource.real, lock.path) ? lock.path : resource.path;
+}
+
 }  // namespace
 
-Result<void> DavRequest::check_tokens(const std::string& changed, Reach reach) const {
+Result<void> DavRequest::check_tokens(const Identity& changed, Reach reach) const {
   return locks.check(changed, reach, call.session->user, tokens);
 }
 
-Task<Result<void>> DavRequest::check_unlocked(std::string changed, Reach reach) const {
+Task<Result<void>> DavRequest::check_unlocked(Identity changed, Reach reach) const {
   DFS_CO_CHECK(check_tokens(changed, reach));
   LockOwner owner(client().locks(), call.lock.owner);
   LockWish wish;
-  wish.target.path = std::move(changed);
+  wish.target.path = changed.paths.back();
   DFS_AWAIT_OK(owner.ask(wish));
   co_return Result<void>();
 }
@@ -41,7 +46,7 @@ Result<std::string> DavRequest::path_at(std::string_view address) const {
       return Error{Code::unsupported, "the address is of another server: " + host};
     }
   }
-  DFS_VALUE(const std::string plain, decoded(address));
+  DFS_VALUE(const std::string plain, unescaped(address));
   return path_below_root(plain);
 }
 
@@ -62,15 +67,6 @@ std::string href_of(const std::string& path, bool is_collection) {
   return "<D:href>" + std::string(kDavRoot) + encoded_path(path) + slash + "</D:href>";
 }
 
-Task<Result<std::optional<InodeInfo>>> find_resource(Call call, std::string path) {
-  call.path = std::move(path);
-  const Result<InodeInfo> info = DFS_AWAIT(look_at(call));
-  if (info) co_return std::optional(*info);
-  const Code code = info.code();
-  if (code != Code::not_found && code != Code::not_directory) co_return info.error();
-  co_return std::optional<InodeInfo>();
-}
-
 HttpResponse refused_with(int status, const std::string& text) {
   HttpResponse response = error_response(Error{Code::invalid, text});
   response.status = status;
@@ -88,7 +84,8 @@ HttpResponse xml_response(int status, std::string_view root, const std::string& 
           xml_start(root) + content + "</D:" + std::string(root) + ">\n"};
 }
 
-std::string active_locks(const std::vector<LockHandle>& locks, Instant now) {
+std::string active_locks(const std::vector<LockHandle>& locks, const Resource& resource,
+                         Instant now) {
   std::string all;
   for (const LockHandle& lock : locks) {
     const auto left = std::chrono::ceil<std::chrono::seconds>(lock->ends - now);
@@ -97,7 +94,8 @@ std::string active_locks(const std::vector<LockHandle>& locks, Instant now) {
     all += std::string("</D:lockscope><D:depth>") + (lock->deep ? "infinity" : "0") + "</D:depth>";
     all += lock->owner_xml + "<D:timeout>Second-" + std::to_string(left.count()) + "</D:timeout>";
     all += "<D:locktoken><D:href>" + lock->token + "</D:href></D:locktoken>";
-    all += "<D:lockroot>" + href_of(lock->path, false) + "</D:lockroot></D:activelock>";
+    all += "<D:lockroot>" + href_of(lock_root(*lock, resource), false) + "</D:lockroot>";
+    all += "</D:activelock>";
   }
   return all;
 }

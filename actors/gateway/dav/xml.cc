@@ -80,10 +80,12 @@ class NodeBuilder {
 }  // namespace
 
 // Windows expects the prefix at the elements of DAV:, which the root of each answer declares.
+// The namespace of XML itself has a fixed prefix, and nobody may declare it as the default.
 std::string XmlName::element(const std::string& content, const std::string& attributes) const {
-  const std::string tag = space == "DAV:" ? "D:" + local : local;
+  const std::string prefix = space == "DAV:" ? "D:" : space == kNamespaceOfXml ? "xml:" : "";
+  const std::string tag = prefix + local;
   const std::string start =
-      tag + (space == "DAV:" ? "" : " xmlns=" + quoted_xml(space)) + attributes;
+      tag + (prefix.empty() ? " xmlns=" + quoted_xml(space) : "") + attributes;
   return content.empty() ? "<" + start + "/>" : "<" + start + ">" + content + "</" + tag + ">";
 }
 

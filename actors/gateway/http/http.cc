@@ -153,12 +153,15 @@ Result<std::string> unescaped(std::string_view text) {
 
 Result<std::string> decoded(std::string_view text) {
   DFS_VALUE(std::string out, unescaped(text));
-  const bool plain =
-      std::none_of(out.begin(), out.end(), [](unsigned char c) { return c < 0x20 || c == 0x7f; });
-  if (plain) return out;
-  return Result<std::string>(Code::invalid,
-                             "the address has control characters in it; a path with some is "
-                             "written bytes:/a%0Ab, and its % as %25 in the address");
+  DFS_CHECK(check_no_controls(out));
+  return out;
+}
+
+Result<void> check_no_controls(std::string_view text) {
+  if (std::ranges::none_of(text, [](unsigned char c) { return c < 0x20 || c == 0x7f; })) return {};
+  return Error{Code::invalid,
+               "the address has control characters in it; a path with some is "
+               "written bytes:/a%0Ab, and its % as %25 in the address"};
 }
 
 std::string encoded(std::string_view text) {

@@ -40,8 +40,8 @@ class RequestBody {
 
 struct HttpRequest {
   std::string method;
-  std::string path;  // decoded, with any bytes but control characters
-  std::map<std::string, std::string, std::less<>> query;    // likewise
+  std::string path;                                         // decoded, with any bytes but NUL
+  std::map<std::string, std::string, std::less<>> query;    // by decoded()
   std::map<std::string, std::string, std::less<>> headers;  // by name in lower case
   std::string source;                                       // "10.0.0.7"
   std::shared_ptr<RequestBody> body;
@@ -90,6 +90,8 @@ struct HttpResponse {
 Result<std::string> decoded(std::string_view text);
 // The same, but only NUL is refused.
 Result<std::string> unescaped(std::string_view text);
+// The check of decoded(), for a text without escapes.
+Result<void> check_no_controls(std::string_view text);
 // True of a text that is UTF-8 as in RFC 3629, without control characters.
 bool is_plain_text(std::string_view text);
 // `text` as one segment of a path or a value of a query.

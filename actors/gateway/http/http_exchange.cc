@@ -90,7 +90,7 @@ bool HttpExchange::begin(const char* url, const char* method) {
     body_wanted_ = true;
     wake();
   };
-  Result<std::string> path = decode(url);
+  Result<std::string> path = unescaped(url);
   if (header_bytes_ > kHeaderBytesMax) {
     refuse(MHD_HTTP_REQUEST_HEADER_FIELDS_TOO_LARGE, "the headers are longer than 16 KiB");
   } else if (std::strlen(url) > 3 * kPathBytesMax) {

@@ -1,6 +1,7 @@
 // The texts of WebDAV: the header If, XML with namespaces, and paths.
 #include <doctest/doctest.h>
 
+#include "actors/gateway/dav/dead_properties.h"
 #include "actors/gateway/dav/if_header.h"
 #include "actors/gateway/dav/request.h"
 #include "actors/gateway/dav/xml.h"
@@ -16,6 +17,16 @@ std::string repeated(const std::string& text, size_t times) {
 
 Result<Node> in_prop(const std::string& content, const std::string& attributes = {}) {
   return parse_document("<prop xmlns='DAV:' " + attributes + ">" + content + "</prop>", "prop");
+}
+
+// What a listing gets of these stored properties.
+std::string listed(std::vector<StoredProperty> stored) {
+  std::string all;
+  for (const StoredProperty& each :
+       sound_properties(encode(StoredProperties{std::move(stored)})).all) {
+    all += each.xml;
+  }
+  return all;
 }
 
 }  // namespace
@@ -43,6 +54,37 @@ TEST_SUITE("gateway") {
     CHECK(root->children.front().xml() ==
           R"(<p xmlns="urn:z" xml:lang="de" xmlns:a1="urn:z" a1:a="&quot;">)"
           R"(1 &#60; <b xmlns=""/>2</p>)");
+  }
+
+  TEST_CASE("WebDAV: an element in the namespace of XML keeps its prefix") {
+    const auto root = in_prop("<xml:note>1</xml:note>");
+    REQUIRE(root.ok());
+    CHECK(root->children.front().xml() == "<xml:note>1</xml:note>");
+  }
+
+  TEST_CASE("WebDAV: a listing gets only the sound ones of the stored properties") {
+    const StoredProperty good{"u", "g", R"(<g xmlns="u"><D:href>/a</D:href></g>)"};
+    for (const char* xml :
+         {"", "text", "<n xmlns='u'>", "<n xmlns='u'/><n xmlns='u'/>", "<other xmlns='u'/>",
+          "<n xmlns='u'/></D:prop><D:prop>", "<n xmlns='u'/></D:prop><!--", "<n xmlns='u'>&x;</n>",
+          "<n xmlns='u'>\x01</n>", "<n xmlns='u'>\xff</n>", "<n xmlns='u'><z:a/></n>",
+          "<n xmlns='u'><D:response/></n>", "<n xmlns='u'><a><getetag xmlns='DAV:'/></a></n>",
+          "<n xmlns='u'><a xmlns='a}b'/></n>", "<n xmlns='u' xmlns:z='a b' z:a=''/>"}) {
+      CHECK_MESSAGE(listed({{"u", "n", xml}, good}) == good.xml, xml);
+    }
+    CHECK(listed({{"DAV:", "getcontentlength", "<D:getcontentlength>1</D:getcontentlength>"},
+                  {"DAV:", "href", "<D:href>/dav/other</D:href>"},
+                  {"u", "n/><x", "<n xmlns='u'/>"},
+                  {"", "", "text"}})
+              .empty());
+    CHECK(listed({good, good}) == good.xml);
+    CHECK(listed({{"u", "n", "<n xmlns='u'><!-- a --><![CDATA[<]]></n>"}}) ==
+          R"(<n xmlns="u">&#60;</n>)");
+    const std::string space(1000, 'z');
+    CHECK(listed({{"u", "n",
+                   "<n xmlns='u' xmlns:z='" + space + "'>" + repeated("<z:a/>", 99) + "</n>"}})
+              .empty());
+    CHECK(sound_properties("no msgpack").all.empty());
   }
 
   TEST_CASE("WebDAV: XML that would grow in memory is refused") {
