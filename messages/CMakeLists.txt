@@ -57,6 +57,7 @@ if(NOT DFS_FUZZ)
   target_link_libraries(dfs_signature PUBLIC dfs_messages PRIVATE PkgConfig::SODIUM)
   dfs_library(dfs_ticket
     crypto/password.cc
+    crypto/short_ticket.cc
     crypto/ticket.cc
     crypto/ticket_text.cc)
   target_link_libraries(dfs_ticket PUBLIC dfs_messages dfs_signature PRIVATE PkgConfig::SODIUM)

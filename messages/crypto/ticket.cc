@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "messages/crypto/short_ticket.h"
 #include "messages/reasons.h"
 #include "messages/users.h"
 
@@ -50,6 +51,7 @@ Result<Ticket> unverified_ticket(std::string_view bytes) {
   if (bytes.size() <= kSignatureBytes || bytes.size() > kTicketBytesMax) {
     return Error{Code::malformed, "this is no ticket"};
   }
+  if (const auto whole = expanded_ticket(bytes)) return unverified_ticket(*whole);
   return decode<Ticket>(bytes.substr(0, bytes.size() - kSignatureBytes));
 }
 
@@ -84,6 +86,7 @@ Result<const Ticket*> TicketJudge::judge(std::string_view ticket, int64_t now_ms
 }
 
 Result<Ticket> TicketJudge::verify(std::string_view bytes) const {
+  if (const auto whole = expanded_ticket(bytes)) return verify(*whole);
   const auto malformed = [] { return not_good(reason::kMalformed, "the ticket cannot be read"); };
   auto ticket = unverified_ticket(bytes);
   if (!ticket) return malformed();

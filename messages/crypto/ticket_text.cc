@@ -1,5 +1,6 @@
 #include "messages/crypto/ticket_text.h"
 
+#include "messages/crypto/short_ticket.h"
 #include "messages/types.h"
 
 namespace dfs {
@@ -44,7 +45,8 @@ Result<std::string> ticket_of_text(std::string_view text) {
   if (ticket.empty() || ticket.size() > kTicketBytesMax) {
     return Error{Code::usage, "the ticket is empty or too long"};
   }
-  return ticket;
+  // Heads and nodes of an earlier version know only the long form.
+  return expanded_ticket(ticket).value_or(ticket);
 }
 
 }  // namespace dfs

@@ -14,6 +14,7 @@ dfs_test_suite(messages
   crypto/fence_proof_test.cc
   crypto/grant_test.cc
   crypto/hashes_test.cc
+  crypto/short_ticket_test.cc
   crypto/ticket_test.cc
   doors/buckets_test.cc
   encoding/crc32c_test.cc

@@ -7,6 +7,7 @@
 #include "cli/local/ticket_store.h"
 #include "cli/terminal/passwords.h"
 #include "messages/crypto/hashes.h"
+#include "messages/crypto/short_ticket.h"
 #include "messages/doors/access_keys.h"
 
 namespace dfs::cli {
@@ -98,7 +99,7 @@ int make_token(Context& context, const TokenOptions& options) {
   auto token = context.session().run<TicketReply>(
       [&](Client& client) { return client.add_service_token(request); });
   if (!token) return context.fail("", token.error());
-  const std::string text = ticket_text(token->ticket.bytes);
+  const std::string text = ticket_text(shortened_ticket(token->ticket.bytes));
   if (context.json()) {
     JsonLine line;
     line.add("command", context.command).add("user", token->user);
@@ -108,6 +109,10 @@ int make_token(Context& context, const TokenOptions& options) {
   context.print(text);
   context.say("of " + token->user + ", until " + human_time(token->expires_ms) +
               "; give it to the program as DFS_TICKET");
+  if (text.size() > kShortTokenCharactersMax && !options.for_others) {
+    context.say("the token has " + std::to_string(text.size()) +
+                " characters, and some WebDAV clients take only 255; a shorter --below helps");
+  }
   return context.status();
 }
 
