@@ -59,6 +59,7 @@ const std::vector<IncludeRule> kIncludeRules = {
          kTicketChecker + kSeams + kShared,
      {}},
     {"actors/lock/", Words{"messages/", "actors/replica/", "actors/lock/"} + kSeams + kShared, {}},
+    {"actors/lock/password_forms.", {"actors/lock/"}, {"unictype", "uninorm", "unistr"}},
     {"actors/storage/",
      Words{"messages/", "actors/storage/"} + kTicketChecker + kSeams + kShared,
      {}},
@@ -93,7 +94,8 @@ const std::vector<IncludeRule> kIncludeRules = {
 };
 const Words kLibraries = {"msgpack",    "isa-l",         "zmq",     "spdlog", "CLI",
                           "rocksdb",    "doctest",       "openssl", "sodium", "histedit",
-                          "microhttpd", "fuse_lowlevel", "expat",   "gnutls"};
+                          "microhttpd", "fuse_lowlevel", "expat",   "gnutls", "unictype",
+                          "uninorm",    "unistr"};
 
 Complaints check_includes(const Files& files) {
   Complaints complaints;

@@ -28,7 +28,9 @@ dfs_library(dfs_lock
   lock.cc
   lock_service.cc
   locks.cc
+  password_forms.cc
   password_queue.cc
+  relayed_log_ins.cc
   requests.cc
   reset_password.cc
   sessions.cc
@@ -37,4 +39,4 @@ dfs_library(dfs_lock
   ticket_keys.cc
   tickets.cc
   users.cc)
-target_link_libraries(dfs_lock PUBLIC dfs_bus dfs_fence_proof dfs_lock_machine)
+target_link_libraries(dfs_lock PUBLIC dfs_bus dfs_fence_proof dfs_lock_machine PRIVATE unistring)

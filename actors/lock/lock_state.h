@@ -15,6 +15,7 @@
 #include "actors/lock/lock_machine.h"
 #include "actors/lock/lock_service.h"
 #include "actors/lock/password_queue.h"
+#include "actors/lock/relayed_log_ins.h"
 #include "actors/lock/throttle.h"
 #include "actors/replica/service.h"
 #include "broker/announcer.h"
@@ -93,6 +94,11 @@ struct Lock::State : Service {
   // The entry that set the user's password, when that is `password`; `denied`, or `busy` when the
   // user or the source has to wait, otherwise.
   Task<Result<LogIndex>> check_password(std::string user, std::string password, Envelope origin);
+  // The same for the client of a gateway.
+  Task<Result<LogIndex>> check_relayed(lock::RelayedLogIn who, std::string password);
+  // The same without a wait. The audit gets a failure, with `source`.
+  Task<Result<LogIndex>> compare_password(std::string user, std::string password,
+                                          std::string source);
   // Answers with the ticket that comes of it, which is one of `user`.
   void propose_grant(const Envelope& envelope, std::string user, Type type, std::string body,
                      std::vector<SessionView> ended = {});
@@ -158,6 +164,8 @@ struct Lock::State : Service {
     TicketKeys keys;
     lock::Throttle users{std::chrono::seconds(10)};
     lock::Throttle sources{std::chrono::seconds(60)};
+    lock::RelayedLogIns relayed;
+    std::string guess_salt;  // of the wrong passwords that `relayed` remembers
     lock::Denials denials;
     bool noting = false;  // NoteDenials is on its way into the log
     bool tidying = false;
@@ -175,5 +183,7 @@ struct Lock::State : Service {
 std::string source_of(const Header& header);
 // The refusal of a log-in that comes too soon.
 Error must_wait(Duration wait);
+// The same for the client of a gateway.
+Error relayed_must_wait(Duration wait);
 
 }  // namespace dfs

@@ -1,5 +1,7 @@
 #include "actors/lock/password_queue.h"
 
+#include "actors/lock/password_forms.h"
+
 namespace dfs::lock {
 
 namespace {
@@ -38,13 +40,18 @@ Task<Result<T>> PasswordQueue::in_turn(std::function<Result<T>()> work) {
 Task<Result<PasswordHash>> PasswordQueue::hash(std::string password, std::string salt,
                                                PasswordCost cost) {
   return in_turn<PasswordHash>([password = std::move(password), salt = std::move(salt), cost] {
-    return hash_password(password, salt, cost);
+    return hash_password(normal_password(password), salt, cost);
   });
 }
 
 Task<Result<bool>> PasswordQueue::fits(std::string password, PasswordHash hash) {
   return in_turn<bool>([password = std::move(password), hash = std::move(hash)] {
-    return dfs::fits(password, hash);
+    Result<bool> right = false;
+    for (const std::string& form : password_forms(password)) {
+      right = dfs::fits(form, hash);
+      if (!right || *right) break;
+    }
+    return right;
   });
 }
 

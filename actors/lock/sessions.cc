@@ -3,6 +3,9 @@
 
 #include "actors/lock/lock_state.h"
 #include "actors/lock/operations.h"
+#include "actors/lock/password_forms.h"
+#include "messages/crypto/hashes.h"
+#include "messages/doors/relayed.h"
 #include "messages/reasons.h"
 
 namespace dfs {
@@ -42,6 +45,12 @@ Error must_wait(Duration wait) {
       static_cast<uint32_t>(ms)};
 }
 
+Error relayed_must_wait(Duration wait) {
+  Error error = must_wait(wait);
+  error.code = Code::denied;
+  return error;
+}
+
 uint64_t Lock::State::fresh_session() {
   uint64_t session = 0;
   while (session == 0) session = bus.random();
@@ -53,8 +62,12 @@ void Lock::State::on(const Envelope& envelope, const LogIn& request) {
 }
 
 Task<void> Lock::State::log_in(Envelope origin, LogIn request) {
-  const Result<LogIndex> password =
-      DFS_AWAIT(check_password(request.user, std::move(request.password.bytes), origin));
+  const lock::RelayedLogIn who{source_of(origin.header), relayed_client(origin.header.from),
+                               request.user};
+  Task<Result<LogIndex>> checking =
+      who.client.empty() ? check_password(request.user, std::move(request.password.bytes), origin)
+                         : check_relayed(who, std::move(request.password.bytes));
+  const Result<LogIndex> password = DFS_AWAIT(std::move(checking));
   if (!password) {
     refuse(origin, password.error());
     co_return;
@@ -69,16 +82,43 @@ Task<void> Lock::State::log_in(Envelope origin, LogIn request) {
   propose_grant(origin, command.user, command.kType, encode(command));
 }
 
-// Takes as long for users that there are not.
 Task<Result<LogIndex>> Lock::State::check_password(std::string user, std::string password,
                                                    Envelope origin) {
   const std::string source = source_of(origin.header);
+  // Who changes a password can guess only their own, so others at that source need not wait.
+  const std::string counted = origin.header.type == Type::LogIn ? source : source + " " + user;
   const Duration wait =
-      std::max(reign.users.wait(user, bus.now()), reign.sources.wait(source, bus.now()));
+      std::max(reign.users.wait(user, bus.now()), reign.sources.wait(counted, bus.now()));
   if (wait > Duration::zero()) co_return must_wait(wait);
   const Instant began = bus.now();
   reign.users.attempt(user, began);
-  reign.sources.attempt(source, began);
+  reign.sources.attempt(counted, began);
+  DFS_AWAIT_VALUE(const LogIndex index, compare_password(user, std::move(password), source));
+  reign.users.succeeded(user);
+  reign.sources.give_back(counted, began);
+  co_return index;
+}
+
+Task<Result<LogIndex>> Lock::State::check_relayed(lock::RelayedLogIn who, std::string password) {
+  const Duration wait = reign.relayed.wait(who, bus.now());
+  if (wait > Duration::zero()) co_return relayed_must_wait(wait);
+  DFS_CO_VALUE(const auto row, Rows(table).get<lock::UserRow>(lock::keys::user(who.user)));
+  // A wrong password may become right: with a new user, a new password, or the end of a lock.
+  const std::string state = row && !row->locked ? std::to_string(row->password_index) : "";
+  if (reign.guess_salt.empty()) reign.guess_salt = settings.random_bytes(kSaltBytes);
+  const std::string guess = hash_bytes(HashKind::sha256, reign.guess_salt + state + " " + password);
+  if (reign.relayed.has_failed(who, guess)) co_return wrong_password();
+  reign.relayed.attempt(who, bus.now());
+  const Result<LogIndex> index = DFS_AWAIT(
+      compare_password(who.user, std::move(password), who.client + " via " + who.gateway));
+  if (index) reign.relayed.succeeded(who, bus.now());
+  if (index.code() == Code::denied) reign.relayed.failed(who, guess);
+  co_return index;
+}
+
+// Takes as long for users that there are not.
+Task<Result<LogIndex>> Lock::State::compare_password(std::string user, std::string password,
+                                                     std::string source) {
   Rows rows(table);
   const auto row = rows.get<lock::UserRow>(lock::keys::user(user));
   if (!row) co_return row.error();
@@ -95,8 +135,6 @@ Task<Result<LogIndex>> Lock::State::check_password(std::string user, std::string
     note_denials();
     co_return wrong_password();
   }
-  reign.users.succeeded(user);
-  reign.sources.give_back(source, began);
   co_return (*row)->password_index;
 }
 
@@ -169,7 +207,8 @@ void Lock::State::on(const Envelope& envelope, const ChangePassword& request) {
   const auto asker = asker_of(envelope, true);
   if (!asker) return refuse(envelope, asker.error());
   if (is_narrow(*asker)) return refuse(envelope, must_log_in_for("change the password"));
-  if (request.old_password == request.new_password) {
+  if (lock::normal_password(request.old_password.bytes) ==
+      lock::normal_password(request.new_password.bytes)) {
     return refuse(envelope, Error{Code::invalid, "the new password is the old one"});
   }
   scope.spawn(change_password(origin_of(envelope), request, *asker));

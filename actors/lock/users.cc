@@ -1,6 +1,7 @@
 // What is asked about users. Passwords are hashed on the pool before anything goes into the log.
 #include "actors/lock/lock_state.h"
 #include "actors/lock/operations.h"
+#include "messages/doors/relayed.h"
 
 namespace dfs {
 
@@ -109,9 +110,16 @@ void Lock::State::on(const Envelope& envelope, const GetSignUp& request) {
 // again waits like one that fails to log in.
 void Lock::State::on(const Envelope& envelope, const SignUp& request) {
   const std::string source = source_of(envelope.header);
-  const Duration wait = reign.sources.wait(source, bus.now());
-  if (wait > Duration::zero()) return refuse(envelope, must_wait(wait));
-  reign.sources.attempt(source, bus.now());
+  const lock::RelayedLogIn who{source, relayed_client(envelope.header.from), {}};
+  if (who.client.empty()) {
+    const Duration wait = reign.sources.wait(source, bus.now());
+    if (wait > Duration::zero()) return refuse(envelope, must_wait(wait));
+    reign.sources.attempt(source, bus.now());
+  } else {
+    const Duration wait = reign.relayed.wait(who, bus.now());
+    if (wait > Duration::zero()) return refuse(envelope, relayed_must_wait(wait));
+    reign.relayed.attempt(who, bus.now());
+  }
   scope.spawn(sign_up(origin_of(envelope), request));
 }
 

@@ -11,6 +11,8 @@ dfs_test_suite(lock
   access_keys_test.cc
   shares_test.cc
   lock_test.cc
+  password_forms_test.cc
+  relayed_log_ins_test.cc
   sessions_test.cc
   throttle_test.cc
   upkeep_test.cc
