@@ -39,6 +39,7 @@ dfs_library(dfs_gateway
   dav/resource.cc
   dav/xml.cc
   http/conditions.cc
+  http/forms.cc
   http/gzip.cc
   http/http.cc
   http/http_certificate.cc
@@ -64,8 +65,10 @@ dfs_library(dfs_gateway
   rest/ticket_link_handlers.cc
   rest/transfer_handlers.cc
   rest/trash_handlers.cc
+  rest/tus.cc
   rest/user_handlers.cc
   rest/views.cc
+  rest/visitors.cc
   rest/zip_handlers.cc
   s3/access.cc
   s3/acls.cc

@@ -1,7 +1,9 @@
 #include "actors/gateway/front.h"
 
 #include "actors/gateway/http/gzip.h"
+#include "actors/gateway/http/text.h"
 #include "actors/gateway/metrics.h"
+#include "actors/gateway/rest/tus.h"
 #include "messages/path_text.h"
 
 namespace dfs::gateway {
@@ -24,10 +26,10 @@ bool changes(const HttpRequest& request) {
 // A page of somebody else must not act in the name of who looks at it. Browsers tell where a page
 // is from; programs do not, and need not.
 bool is_foreign(const HttpRequest& request) {
-  const std::string origin = request.header("origin");
+  const std::string origin = lower_case(request.header("origin"));
   const size_t host = origin.find("://");
   if (origin.empty()) return false;
-  return host == origin.npos || origin.substr(host + 3) != request.header("host");
+  return host == origin.npos || origin.substr(host + 3) != lower_case(request.header("host"));
 }
 
 // Answers with secrets are short. So they stay as they are, and their size tells nothing.
@@ -53,10 +55,8 @@ Front::Front(Bus& bus, Traffic& traffic, bool secure, ReadConsole read_console, 
 
 Result<std::shared_ptr<Session>> Front::session_of(const HttpRequest& request,
                                                    Admission admission) {
-  const std::string shown = request.header("authorization");
-  constexpr std::string_view kBearer = "Bearer ";
-  if (shown.starts_with(kBearer)) return sessions_.of_ticket(shown.substr(kBearer.size()));
-  if (!shown.empty()) {
+  if (const auto token = request.authorization("bearer")) return sessions_.of_ticket(*token);
+  if (!request.header("authorization").empty()) {
     return Error{Code::login_needed, "of Authorization only Bearer TICKET is understood"};
   }
   const std::string cookie = request.cookie(kCookieName);
@@ -112,7 +112,6 @@ Answered Front::serve(Match match, std::shared_ptr<HttpRequest> request) {
   call.path = std::move(match.path);
   call.name = std::move(match.name);
   HttpResponse response = response_of(DFS_AWAIT(match.route->answer.flow(call)));
-  if (match.route->tus) response.headers.emplace_back("Tus-Resumable", kTusVersion);
   const std::string& cookie = call.session->cookie;
   if (response.status == 401 && admission != Admission::anybody) {
     sessions_.end(call.session);
@@ -127,10 +126,14 @@ Task<HttpResponse> Front::answer(std::shared_ptr<HttpRequest> request) {
   const Instant begun = bus_.now();
   std::string operation = "other";
   HttpResponse response;
+  const bool tus = is_for_tus(*request);
+  if (tus) override_method(*request);
   if (closed_) {
     response = error_response(Error{Code::stopping, "the gateway stops", {}, 1000});
   } else if (changes(*request) && is_foreign(*request)) {
     response = error_response(Error{Code::denied, "a page of another site asks for this"});
+  } else if (tus && wants_other_tus(*request)) {
+    response = other_tus_refusal();
   } else if (dav::Front::serves(*request)) {
     operation = dav::Front::operation_of(*request);
     response = DFS_AWAIT(dav_.answer(call_for(request)));
@@ -142,6 +145,7 @@ Task<HttpResponse> Front::answer(std::shared_ptr<HttpRequest> request) {
     compress_listing(*request, response);
   }
   traffic_.note(operation, response.status, bus_.now() - begun);
+  if (tus) add_tus_headers(response);
   response.headers.emplace_back("X-Content-Type-Options", "nosniff");
   response.headers.emplace_back("Referrer-Policy", "no-referrer");
   if (response.header("Content-Security-Policy") == nullptr) {

@@ -85,6 +85,34 @@ def a_short_link_opens_one_tree_and_tells_nothing_else(t):
 
 
 @test
+def a_link_with_a_ticket_shows_no_more_than_a_short_one(t):
+    cluster, _, ada = with_users(t, "ada")
+    put(ada, "/home/ada/secret", b"secret")
+    put(ada, "/home/ada/trip/1.txt", b"former")
+    before = ada.api("PUT", "files", "/home/ada/trip/1.txt", b"one").json["receipt"]["index"] - 1
+    cluster.ctl("ln", "-s", "../secret", "/home/ada/trip/out")
+    put(ada, "/home/ada/trip/2.txt.1f.zdfs-part", b"half")
+    put(ada, "/home/ada/trip/tree.1f.zdfs-part/file", b"half")
+    order = {"expires_ms": int(time.time() * 1000) + 3_600_000}
+    long = ada.api("POST", "share", "/home/ada/trip", order, wanted=201).json["url"]
+    visitor = Browser(cluster)
+    heard = [visitor.ask("GET", long + rest, wanted=200) for rest in ("", "/")]
+    for url in (long, link_to(ada, "/home/ada/trip")["url"] + "/files"):
+        check_equal(visitor.ask("GET", f"{url}/1.txt?at={before}").body, b"one", "no past")
+        heard += [visitor.ask("GET", url + rest, None, headers, wanted)
+                  for rest, headers, wanted in (
+                      ("/out", {}, 403), ("/none", {}, 404), ("/2.txt.1f.zdfs-part", {}, 404),
+                      ("/tree.1f.zdfs-part/file", {}, 404), ("/../secret", {}, 400),
+                      ("/1.txt/below", {}, 409), ("/1.txt", {"If-Match": '"0-0"'}, 412),
+                      ("/1.txt", {"Range": "bytes=9-"}, 416))]
+    for answer in heard:
+        text = answer.body.replace(long.encode(), b"")
+        check(not re.search(b"ada|/home|zdfs-part", text), f"{text}")
+    ada.api("PUT", "session", body={"old_password": GOOD_PASSWORD, "new_password": "another one"})
+    wait_until(lambda: visitor.ask("GET", long).status == 404, "the end of the link")
+
+
+@test
 def users_share_trees_with_each_other(t):
     _, _, ada, ben = with_users(t, "ada", "ben")
     plan = "/home/ada/team/plan.txt"

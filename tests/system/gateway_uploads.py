@@ -53,7 +53,7 @@ def an_upload_goes_on_after_its_gateway_died(t):
     check_equal((about["mode"], about["modified_ms"]), ("0600", 10 ** 12), "mode and time")
     check_equal(cluster.names_in("/"), ["film"], "what is left")
     check_equal(len(admin.api("GET", "history", "/film").json["versions"]) > 1, True, "history")
-    admin.ask("HEAD", url, wanted=404)
+    check_equal(offset_of(admin, url), len(content), "the offset of the complete upload")
 
 
 @test

@@ -1,7 +1,10 @@
 #include "actors/gateway/common/sessions.h"
 
+#include "actors/gateway/http/forms.h"
 #include "messages/crypto/hashes.h"
 #include "messages/crypto/ticket_text.h"
+#include "messages/doors/relayed.h"
+#include "messages/reasons.h"
 #include "messages/secure_random.h"
 #include "messages/ticket.h"
 
@@ -24,6 +27,14 @@ ClientSettings settings_of(Session& session, std::string ticket, bool spreads_re
 
 std::string secret_in(const std::string& cookie) {
   return cookie.substr(0, cookie.find('.'));
+}
+
+Result<TicketReply> busy_if_throttled(Result<TicketReply> reply) {
+  if (reply) return reply;
+  Error error = std::move(reply).error();
+  const auto why = error.cause.find("reason");
+  if (why != error.cause.end() && why->second == reason::kThrottled) error.code = Code::busy;
+  return error;
 }
 
 }  // namespace
@@ -53,6 +64,30 @@ Sessions::~Sessions() {
 
 std::string Sessions::fresh_address() {
   return "client/" + ticket_text(secure_random(12));
+}
+
+Result<std::shared_ptr<Session>> Sessions::stranger_at(const std::string& source) {
+  const std::string network = client_network(source);
+  if (network.empty()) return guest_;
+  if (const auto known = strangers_.find(network); known != strangers_.end()) return known->second;
+  if (strangers_.size() >= kStrangersMax) {
+    return Error{Code::busy, "too many people log in at this moment; try again", {}, 5000};
+  }
+  auto session =
+      std::make_shared<Session>(bus_, fresh_address().append(kRelayedMark) + network, "");
+  addresses_.emplace(session->bus.address(), session.get());
+  strangers_.emplace(network, session);
+  return session;
+}
+
+Task<Result<TicketReply>> Sessions::log_in(std::string source, LogIn request) {
+  DFS_CO_VALUE(const std::shared_ptr<Session> stranger, stranger_at(source));
+  co_return busy_if_throttled(DFS_AWAIT(stranger->client.log_in(std::move(request))));
+}
+
+Task<Result<TicketReply>> Sessions::sign_up(std::string source, SignUp request) {
+  DFS_CO_VALUE(const std::shared_ptr<Session> stranger, stranger_at(source));
+  co_return busy_if_throttled(DFS_AWAIT(stranger->client.sign_up(std::move(request))));
 }
 
 Result<std::shared_ptr<Session>> Sessions::add(std::string key, const std::string& ticket) {
@@ -169,6 +204,9 @@ void Sessions::tidy() {
     if (session.use_count() > 1 || !(session->ended || idle)) return false;
     addresses_.erase(session->bus.address());
     return true;
+  });
+  std::erase_if(strangers_, [&](const auto& entry) {
+    return entry.second.use_count() == 1 && addresses_.erase(entry.second->bus.address()) != 0;
   });
   timer_ = bus_.after(kTidyPeriod, [this] { tidy(); });
 }

@@ -39,6 +39,7 @@ std::string session_cookie(const std::string& value, bool secure);
 class Sessions {
  public:
   static constexpr size_t kSessionsMax = 10'000;
+  static constexpr size_t kStrangersMax = 4096;  // clients that log in at the same time
   static constexpr Duration kIdleMax = std::chrono::hours(12);
 
   explicit Sessions(Bus& bus, bool spreads_reads = false);
@@ -46,8 +47,12 @@ class Sessions {
   Sessions(const Sessions&) = delete;
   Sessions& operator=(const Sessions&) = delete;
 
-  // Nobody in particular: for logging in, and for clusters that ask for no tickets.
+  // Nobody in particular: for questions without a ticket, and for clusters that ask for none.
   const std::shared_ptr<Session>& guest() const { return guest_; }
+  // Both ask in the name of the client with the IP address `source`, so that only this client waits
+  // after failures. `busy` when it has to.
+  Task<Result<TicketReply>> log_in(std::string source, LogIn request);
+  Task<Result<TicketReply>> sign_up(std::string source, SignUp request);
   // Begins one and returns what the cookie says. `busy` when there are too many.
   Result<std::string> begin(const TicketReply& ticket);
   // A cookie is a secret, a dot and the ticket. So its session goes on after a restart, and at
@@ -77,12 +82,14 @@ class Sessions {
   Result<std::shared_ptr<Session>> add_renewed(std::string key, const std::string& ticket);
   Result<std::shared_ptr<Session>> add_cookie(const std::string& secret, const std::string& ticket);
   std::shared_ptr<Session> find(const std::string& key);
+  Result<std::shared_ptr<Session>> stranger_at(const std::string& source);
   std::string fresh_address();
   void tidy();
 
   Bus& bus_;
   const bool spreads_reads_;
-  std::map<std::string, std::shared_ptr<Session>, std::less<>> sessions_;  // by what is shown
+  std::map<std::string, std::shared_ptr<Session>, std::less<>> sessions_;   // by what is shown
+  std::map<std::string, std::shared_ptr<Session>, std::less<>> strangers_;  // by their network
   std::map<std::string, Session*, std::less<>> addresses_;
   std::shared_ptr<Session> guest_;
   std::optional<Error> refusal_of_guests_;

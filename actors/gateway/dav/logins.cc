@@ -1,5 +1,6 @@
 #include "actors/gateway/dav/logins.h"
 
+#include "actors/gateway/http/forms.h"
 #include "messages/crypto/hashes.h"
 
 namespace dfs::gateway::dav {
@@ -8,19 +9,20 @@ Task<Result<std::shared_ptr<Session>>> Logins::session_of(std::shared_ptr<HttpRe
   const Result<void> open = DFS_AWAIT(sessions_.check_guests());
   if (open) co_return sessions_.guest();
   if (open.code() != Code::login_needed) co_return open.error();
-  constexpr std::string_view kBearer = "Bearer ";
-  const std::string shown = request->header("authorization");
-  if (shown.starts_with(kBearer)) co_return sessions_.of_ticket(shown.substr(kBearer.size()));
+  if (const auto token = request->authorization("bearer")) co_return sessions_.of_ticket(*token);
   const auto credentials = request->credentials();
   if (!credentials) co_return Error{Code::login_needed, "log in with your user name and password"};
   Result<std::shared_ptr<Session>> of_token = sessions_.of_ticket(credentials->second);
   if (of_token) co_return of_token;
-  co_return DFS_AWAIT(log_in(credentials->first, credentials->second));
+  co_return DFS_AWAIT(log_in(request->source, credentials->first, credentials->second));
 }
 
-// Parallel requests wait for one log-in: the heads would take many for guesses.
-Task<Result<std::shared_ptr<Session>>> Logins::log_in(std::string user, std::string password) {
-  const std::string hash = hash_bytes(HashKind::sha256, salt_ + user + ":" + password);
+// Parallel requests wait for one log-in: the heads would take many for guesses. Each client
+// logs in for itself, or a guesser could try passwords against the sessions here without a limit.
+Task<Result<std::shared_ptr<Session>>> Logins::log_in(std::string source, std::string user,
+                                                      std::string password) {
+  const std::string hash =
+      hash_bytes(HashKind::sha256, salt_ + client_network(source) + " " + user + ":" + password);
   while (under_way_.contains(hash)) DFS_AWAIT(ended_.wait());
   if (std::shared_ptr<Session> session = sessions_.of_password(hash)) co_return session;
   const Error wrong{Code::login_needed, "the user and the password do not fit"};
@@ -35,7 +37,7 @@ Task<Result<std::shared_ptr<Session>>> Logins::log_in(std::string user, std::str
     }
   } turn{*this, hash};
   under_way_.insert(hash);
-  const Result<TicketReply> ticket = DFS_AWAIT(sessions_.guest()->client.log_in(request));
+  const Result<TicketReply> ticket = DFS_AWAIT(sessions_.log_in(source, request));
   if (!ticket) co_return ticket.code() == Code::denied ? wrong : ticket.error();
   co_return sessions_.begin_for_password(hash, *ticket);
 }

@@ -19,7 +19,8 @@ class Logins {
   Task<Result<std::shared_ptr<Session>>> session_of(std::shared_ptr<HttpRequest> request);
 
  private:
-  Task<Result<std::shared_ptr<Session>>> log_in(std::string user, std::string password);
+  Task<Result<std::shared_ptr<Session>>> log_in(std::string source, std::string user,
+                                                std::string password);
 
   Sessions& sessions_;
   const std::string salt_ = secure_random(16);

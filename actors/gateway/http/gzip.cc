@@ -10,13 +10,15 @@
 namespace dfs::gateway {
 
 bool accepts_gzip(const HttpRequest& request) {
-  const std::string codings = request.header("accept-encoding");
+  const std::string codings = lower_case(request.header("accept-encoding"));
+  bool any = false;
   for (const std::string_view item : items_of(codings, ',')) {
     const auto [coding, weight] = cut_at(item, ';');
     const bool refused = !weight.empty() && weight.find_first_of("123456789") == weight.npos;
-    if (trimmed(coding) == "gzip") return !refused;
+    if (is_among(trimmed(coding), "gzip x-gzip")) return !refused;
+    if (trimmed(coding) == "*") any = !refused;
   }
-  return false;
+  return any;
 }
 
 std::string gzipped(std::string_view bytes) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/gateway/http/text.h"
 #include "messages/crypto/hashes.h"
 #include "messages/types.h"
 #include "messages/utf8.h"
@@ -104,11 +105,14 @@ std::string HttpRequest::cookie(std::string_view name) const {
   return {};
 }
 
-std::optional<std::pair<std::string, std::string>> HttpRequest::credentials() const {
-  constexpr std::string_view kBasic = "Basic ";
+std::optional<std::string> HttpRequest::authorization(std::string_view scheme) const {
   const std::string shown = header("authorization");
-  if (!shown.starts_with(kBasic)) return std::nullopt;
-  const std::string both = from_base64(shown.substr(kBasic.size())).value_or("");
+  const auto [name, rest] = cut_at(shown, ' ');
+  return lower_case(name) == scheme ? std::optional(std::string(trimmed(rest))) : std::nullopt;
+}
+
+std::optional<std::pair<std::string, std::string>> HttpRequest::credentials() const {
+  const std::string both = from_base64(authorization("basic").value_or("")).value_or("");
   const size_t colon = both.find(':');
   if (colon == std::string::npos) return std::nullopt;
   return std::pair(both.substr(0, colon), both.substr(colon + 1));

@@ -53,6 +53,8 @@ struct HttpRequest {
   // "1" and "true" are.
   bool flag(std::string_view name) const;
   std::string cookie(std::string_view name) const;
+  // What follows the scheme in Authorization, if that is `scheme`, which is in lower case here.
+  std::optional<std::string> authorization(std::string_view scheme) const;
   // User and password of `Authorization: Basic`.
   std::optional<std::pair<std::string, std::string>> credentials() const;
 };

@@ -7,9 +7,10 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <cstring>
 
+#include "actors/gateway/http/forms.h"
+#include "actors/gateway/http/text.h"
 #include "messages/types.h"
 
 namespace dfs::gateway {
@@ -19,8 +20,8 @@ namespace {
 constexpr size_t kWriteBytes = 128 * 1024;  // handed to a socket at once
 
 // What two parties could read in two ways is read by nobody.
-constexpr std::array<std::string_view, 6> kSingle = {
-    "authorization", "content-length", "cookie", "host", "transfer-encoding", "x-csrf"};
+constexpr std::array<std::string_view, 5> kSingle = {"authorization", "content-length", "cookie",
+                                                     "host", "x-csrf"};
 
 std::string source_of(MHD_Connection* connection) {
   const auto* info = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS);
@@ -46,15 +47,26 @@ void for_each_value(MHD_Connection* connection, MHD_ValueKind kind, Each each) {
   MHD_get_connection_values_n(connection, kind, pass, &each);
 }
 
+// Whether a header went on in a second line (RFC 9112, 5.2). libmicrohttpd 0.9.75 adds that line to
+// the name, in new memory. Only then does the value lie before the name.
+bool was_folded(std::string_view name, std::string_view value) {
+  return std::less<const char*>()(value.data(), name.data());
+}
+
 }  // namespace
 
 void HttpExchange::read_headers() {
   for_each_value(
       connection_, MHD_HEADER_KIND, [this](std::string_view name, std::string_view value) {
         header_bytes_ += name.size() + value.size();
-        std::string key(name);
-        std::transform(key.begin(), key.end(), key.begin(),
-                       [](unsigned char c) { return std::tolower(c); });
+        const std::string key = lower_case(name);
+        if (was_folded(name, value)) {
+          fault_ = Error{Code::invalid, "a header goes on in a second line"};
+        } else if (!is_field(name, value)) {
+          fault_ = Error{Code::invalid, "a header has a character that HTTP does not allow there"};
+        }
+        // Blanks around a value are no part of it. But libmicrohttpd goes by them in this one.
+        if (key != "transfer-encoding") value = trimmed(value);
         const bool single = std::find(kSingle.begin(), kSingle.end(), key) != kSingle.end();
         const auto [known, fresh] = request_->headers.emplace(key, value);
         if (fresh) return;
@@ -74,7 +86,17 @@ void HttpExchange::read_headers() {
                  });
 }
 
-bool HttpExchange::begin(const char* url, const char* method) {
+// The decoded path.
+Result<std::string> HttpExchange::read_target(const char* url) {
+  if (!is_host(request_->header("host"))) {
+    return Result<std::string>(Code::invalid, "the header Host is not HOST or HOST:PORT");
+  }
+  DFS_VALUE(const RequestTarget target, request_target(request_->method, url));
+  if (!target.host.empty()) request_->headers.insert_or_assign("host", target.host);
+  return unescaped(target.path);
+}
+
+bool HttpExchange::begin(const char* url, const char* method, const char* version) {
   request_->method = method;
   request_->source = source_of(connection_);
   read_headers();
@@ -82,6 +104,9 @@ bool HttpExchange::begin(const char* url, const char* method) {
   const bool chunked = request_->headers.contains("transfer-encoding");
   if (chunked && !length.empty()) {
     fault_ = Error{Code::invalid, "there are both Content-Length and Transfer-Encoding"};
+  } else if (chunked) {
+    const auto known = check_transfer_coding(request_->header("transfer-encoding"), version);
+    if (!known) fault_ = known.error();
   }
   // libmicrohttpd has refused what is no number.
   request_->body = std::make_shared<RequestBody>(
@@ -90,13 +115,17 @@ bool HttpExchange::begin(const char* url, const char* method) {
     body_wanted_ = true;
     wake();
   };
-  Result<std::string> path = unescaped(url);
+  Result<std::string> path = read_target(url);
   if (header_bytes_ > kHeaderBytesMax) {
     refuse(MHD_HTTP_REQUEST_HEADER_FIELDS_TOO_LARGE, "the headers are longer than 16 KiB");
   } else if (std::strlen(url) > 3 * kPathBytesMax) {
     refuse(MHD_HTTP_URI_TOO_LONG, "the address is longer than any path can be");
+  } else if (fault_ && fault_->code == Code::unsupported) {
+    refuse(MHD_HTTP_NOT_IMPLEMENTED, fault_->text);
   } else if (!path || fault_) {
     refuse(MHD_HTTP_BAD_REQUEST, path ? fault_->text : path.error().text);
+  } else if (*path == "*") {
+    response_ = HttpResponse{MHD_HTTP_OK};
   } else {
     request_->path = std::move(*path);
     scope_.spawn(run(request_));
@@ -117,14 +146,16 @@ bool HttpExchange::decide() {
 }
 
 void HttpExchange::refuse(int status, const std::string& text) {
+  const Code code = status == MHD_HTTP_NOT_IMPLEMENTED ? Code::unsupported : Code::invalid;
   if (host_.verbatim) {
-    request_->fault = Error{Code::invalid, text};
+    request_->fault = Error{code, text};
     return scope_.spawn(run(request_));
   }
   HttpResponse response;
   response.status = status;
   response.headers = {{"Content-Type", "application/json"}, {"Connection", "close"}};
-  response.body = "{\"error\":\"invalid\",\"text\":" + json_quote(text) + "}\n";
+  response.body =
+      "{\"error\":" + json_quote(name_of(code)) + ",\"text\":" + json_quote(text) + "}\n";
   response_ = std::move(response);
 }
 

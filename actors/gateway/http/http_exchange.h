@@ -38,7 +38,7 @@ class HttpExchange {
   HttpExchange& operator=(const HttpExchange&) = delete;
 
   // The headers are there.
-  bool begin(const char* url, const char* method);
+  bool begin(const char* url, const char* method, const char* version);
   // Again, until it is `decided` whether the client may send the body.
   bool decide();
   bool decided() const { return decided_; }
@@ -54,6 +54,7 @@ class HttpExchange {
 
  private:
   void read_headers();
+  Result<std::string> read_target(const char* url);
   Result<std::string> decode(std::string_view text) const {
     return host_.verbatim ? unescaped(text) : decoded(text);
   }

@@ -80,7 +80,7 @@ struct HttpServer::State {
 };
 
 MHD_Result HttpServer::State::handle(void* state, MHD_Connection* connection, const char* url,
-                                     const char* method, const char*, const char* data,
+                                     const char* method, const char* version, const char* data,
                                      size_t* size, void** exchange) {
   if (*exchange == nullptr) {
     auto& self = *static_cast<State*>(state);
@@ -88,7 +88,7 @@ MHD_Result HttpServer::State::handle(void* state, MHD_Connection* connection, co
     *exchange = begun;
     self.exchanges.insert(begun);
     ++self.host.traffic.under_way;
-    return begun->begin(url, method) ? MHD_YES : MHD_NO;
+    return begun->begin(url, method, version) ? MHD_YES : MHD_NO;
   }
   auto& known = *static_cast<HttpExchange*>(*exchange);
   const bool good = !known.decided() ? known.decide()

@@ -13,8 +13,8 @@ namespace {
 std::optional<uint64_t> number(std::string_view text) {
   uint64_t value = 0;
   const auto [end, error] = std::from_chars(text.begin(), text.end(), value);
-  if (error != std::errc() || end != text.end()) return std::nullopt;
-  return value;
+  if (error == std::errc::invalid_argument || end != text.end()) return std::nullopt;
+  return error == std::errc() ? value : UINT64_MAX;  // any number of digits: RFC 9110, 14.1.1
 }
 
 // "5-9", "5-" or "-5". False when it is none of these; `range` has no bytes beyond the end.

@@ -104,7 +104,6 @@ Answered show_blocks(Call call);
 Answered get_zip(Call call);
 
 // uploads that can be continued
-inline constexpr const char* kTusVersion = "1.0.0";
 Answered describe_uploads(Call call);
 Answered begin_upload(Call call);
 Answered show_upload(Call call);

@@ -3,6 +3,7 @@
 #include "actors/gateway/common/paths.h"
 #include "actors/gateway/rest/handlers.h"
 #include "actors/gateway/rest/views.h"
+#include "actors/gateway/rest/visitors.h"
 #include "messages/crypto/ticket_text.h"
 #include "messages/doors/shares.h"
 #include "messages/path_text.h"
@@ -22,10 +23,6 @@ LinkView link_view(const SharedLink& link) {
           link.has_password,
           link.visits,
           link.visits_max};
-}
-
-Error no_such_link() {
-  return Error{Code::not_found, "this link has ended, or its address is not complete"};
 }
 
 struct Visit {
@@ -52,28 +49,9 @@ Task<Result<Visit>> begin_visit(Call call, std::string password) {
                    "; HttpOnly; SameSite=Lax; Max-Age=" + std::to_string(kVisitMs / 1000) +
                    (call.secure ? "; Secure" : "");
   }
-  const Result<std::string> bytes = ticket_of_text(ticket);
-  const Result<Ticket> known = bytes ? unverified_ticket(*bytes) : bytes.error();
-  if (!known || known->below.empty()) co_return no_such_link();
-  DFS_CO_VALUE(visit.call.session, call.sessions->of_ticket(ticket));
-  if (visit.expires_ms == 0) visit.expires_ms = known->expires_ms;
-  visit.call.visitor = true;
-  visit.call.path =
-      call.path.size() <= 1 ? known->below : join_path(known->below, call.path.substr(1));
+  DFS_CO_VALUE(visit.call, call_of_visitor(call, ticket));
+  if (visit.expires_ms == 0) visit.expires_ms = visit.call.session->expires_ms;
   co_return visit;
-}
-
-// The errors of the cluster name paths, users and addresses. A visitor gets only their meaning.
-HttpResponse discreet(Result<HttpResponse> answer) {
-  HttpResponse response = response_of(std::move(answer));
-  const auto instead = [](Code code, const char* text) { return error_response({code, text}); };
-  if (response.status < 400) return response;
-  if (response.status == 401) return error_response(no_such_link());
-  if (response.status == 403) return instead(Code::denied, "the link does not open this");
-  if (response.status == 404) return instead(Code::not_found, "this is no longer there");
-  if (response.status == 503) return instead(Code::unavailable, "the server is busy; try again");
-  response.body = to_json(ErrorView{"invalid", "the link cannot answer this request", {}}) + "\n";
-  return response;
 }
 
 // Runs `flow` with the session of the link.
@@ -86,7 +64,6 @@ Answered as_visitor(Call call, Answered (*flow)(Visit), std::string password = {
     if (for_visitor) co_return told;
     co_return discreet(told);
   }
-  if (call.path.ends_with(kPartialSuffix)) co_return discreet(HttpResponse{404});
   HttpResponse response = discreet(DFS_AWAIT(flow(*visit)));
   if (!visit->cookie.empty()) response.headers.emplace_back("Set-Cookie", visit->cookie);
   co_return response;
@@ -107,17 +84,11 @@ Answered list_visited(Visit visit) {
   DFS_AWAIT_VALUE(const ListReply page, visit.call.client().list(List{visit.call.path, after}));
   VisitedList list;
   for (const ListEntry& entry : page.entries) {
-    if (entry.name.ends_with(kPartialSuffix)) continue;
+    if (is_hidden_from_visitors(entry.name)) continue;
     list.entries.push_back(visited_entry(entry.name, entry.info));
   }
   if (page.more && !page.entries.empty()) list.next = page.entries.back().name;
   co_return json_response(list);
-}
-
-// A link shows what is there now, and nothing of the past.
-Call without_moment(Call call) {
-  call.request->query.erase("at");
-  return call;
 }
 
 }  // namespace
@@ -156,13 +127,11 @@ Answered list_in_link(Call call) {
 }
 
 Answered get_file_in_link(Call call) {
-  return as_visitor(without_moment(std::move(call)),
-                    [](Visit visit) { return get_file(visit.call); });
+  return as_visitor(std::move(call), [](Visit visit) { return get_file(visit.call); });
 }
 
 Answered get_zip_in_link(Call call) {
-  return as_visitor(without_moment(std::move(call)),
-                    [](Visit visit) { return get_zip(visit.call); });
+  return as_visitor(std::move(call), [](Visit visit) { return get_zip(visit.call); });
 }
 
 }  // namespace dfs::gateway

@@ -59,20 +59,18 @@ constexpr std::array kRoutes = {
         .with(Admission::form),
 
     Route{"OPTIONS", "/api/v1/uploads{path}", DFS_NAMED(describe_uploads),
-          "the version and the extensions of tus", "", nullptr, nullptr, "", "204"}
-        .of_tus(),
+          "the version and the extensions of tus", "", nullptr, nullptr, "", "204"},
     Route{"POST", "/api/v1/uploads{path}", DFS_NAMED(begin_upload),
           "begin an upload that can be continued", "parents", nullptr, nullptr,
-          "Upload-Length X-ZDFS-Mode X-ZDFS-Mtime X-OC-Mtime", "201"}
-        .of_tus(),
-    Route{"GET", "/api/v1/uploads{path}", DFS_NAMED(show_upload), "how much of an upload is stored"}
-        .of_tus(),
+          "Upload-Length Upload-Metadata If-Match If-None-Match If-Unmodified-Since X-ZDFS-Mode "
+          "X-ZDFS-Mtime X-OC-Mtime",
+          "201 412"},
+    Route{"GET", "/api/v1/uploads{path}", DFS_NAMED(show_upload), "how much of an upload is stored",
+          "file length name"},
     Route{"PATCH", "/api/v1/uploads{path}", DFS_NAMED(continue_upload), "add bytes to an upload",
-          "", nullptr, nullptr, "Upload-Offset", "204"}
-        .of_tus(),
-    Route{"DELETE", "/api/v1/uploads{path}", DFS_NAMED(cancel_upload), "give an upload up", "",
-          nullptr, nullptr, "", "204"}
-        .of_tus(),
+          "file length name", nullptr, nullptr, "Upload-Offset", "204 412 415"},
+    Route{"DELETE", "/api/v1/uploads{path}", DFS_NAMED(cancel_upload), "give an upload up",
+          "file length name", nullptr, nullptr, "", "204"},
 
     Route{"GET", "/api/v1/access{path}", DFS_NAMED(show_access),
           "the users with whom this is shared", "", nullptr, schema_of<AccessView>},

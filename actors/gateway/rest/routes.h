@@ -36,16 +36,10 @@ struct Route {
   const char* headers = "";         // of its requests, as `query`
   const char* statuses = "";        // of its answers besides 200 and what every operation has
   Admission admission = Admission::session;
-  bool tus = false;  // all answers of its flow, errors too, name the version of tus
 
   constexpr Route with(Admission other) const {
     Route route = *this;
     route.admission = other;
-    return route;
-  }
-  constexpr Route of_tus() const {
-    Route route = *this;
-    route.tus = true;
     return route;
   }
 };

@@ -66,7 +66,7 @@ Task<void> make_home(const Call& call, const TicketReply& ticket) {
 Answered log_in(Call call) {
   DFS_AWAIT_VALUE(const Credentials who, body_as<Credentials>(call));
   DFS_AWAIT_VALUE(const TicketReply ticket,
-                  call.sessions->guest()->client.log_in(LogIn{who.user, Blob{who.password}}));
+                  call.sessions->log_in(call.request->source, LogIn{who.user, Blob{who.password}}));
   co_return DFS_AWAIT(let_in(call, ticket));
 }
 
@@ -84,7 +84,7 @@ Answered sign_up(Call call) {
   DFS_AWAIT_VALUE(const Credentials who, body_as<Credentials>(call));
   const SignUp request{who.user, Blob{who.password}};
   if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
-  DFS_AWAIT_VALUE(const TicketReply ticket, call.sessions->guest()->client.sign_up(request));
+  DFS_AWAIT_VALUE(const TicketReply ticket, call.sessions->sign_up(call.request->source, request));
   DFS_AWAIT(make_home(call, ticket));
   co_return DFS_AWAIT(let_in(call, ticket));
 }

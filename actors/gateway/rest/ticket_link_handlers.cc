@@ -2,8 +2,8 @@
 #include "actors/gateway/common/paths.h"
 #include "actors/gateway/rest/handlers.h"
 #include "actors/gateway/rest/views.h"
+#include "actors/gateway/rest/visitors.h"
 #include "messages/crypto/ticket_text.h"
-#include "messages/ticket.h"
 #include "messages/users.h"
 
 namespace dfs::gateway {
@@ -17,12 +17,13 @@ Answered shared_directory(Call call, std::string address) {
   while (true) {
     DFS_AWAIT_VALUE(const ListReply page, call.client().list(List{call.path, after}));
     for (const ListEntry& entry : page.entries) {
+      after = entry.name;
+      if (is_hidden_from_visitors(entry.name)) continue;
       std::string name;
       for (const char c : entry.name) {
         name += c == '<' ? "&lt;" : c == '&' ? "&amp;" : std::string(1, c);
       }
       rows += "<li><a href=\"" + address + "/" + encoded(entry.name) + "\">" + name + "</a></li>\n";
-      after = entry.name;
     }
     if (!page.more || page.entries.empty()) break;
   }
@@ -31,6 +32,13 @@ Answered shared_directory(Call call, std::string address) {
   response.body =
       "<!doctype html>\n<meta charset=\"utf-8\"><title>ZDFS</title>\n<ul>\n" + rows + "</ul>\n";
   co_return response;
+}
+
+Answered show_shared(Call call, std::string ticket, std::string address) {
+  DFS_CO_VALUE(call, call_of_visitor(call, ticket));
+  DFS_AWAIT_VALUE(const InodeInfo info, call.client().stat(call.path));
+  co_return DFS_AWAIT(info.type == FileType::directory ? shared_directory(call, address)
+                                                       : get_file(call));
 }
 
 }  // namespace
@@ -52,7 +60,8 @@ Answered share_entry(Call call) {
 
 // "TOKEN/NAME/…": NAME is what was shared.
 Answered get_shared(Call call) {
-  const std::string link = call.path;
+  std::string link = call.path;
+  if (link.ends_with('/')) link.pop_back();
   const std::string token = link.substr(0, link.find('/'));
   const size_t inside = link.find('/', std::min(token.size() + 1, link.size()));
   const std::string below = inside == link.npos ? "" : link.substr(inside);
@@ -63,18 +72,8 @@ Answered get_shared(Call call) {
     const std::string place = below.empty() ? "" : "#/link" + encoded_path(below);
     co_return HttpResponse{303, {{"Location", "/s/" + encoded(token) + place}}};
   }
-  const Result<std::shared_ptr<Session>> session = call.sessions->of_ticket(token);
-  const Result<std::string> ticket = ticket_of_text(token);
-  const Result<Ticket> known = ticket ? unverified_ticket(*ticket) : Result<Ticket>(ticket.error());
-  if (!session || !known || known->below.empty()) {
-    co_return Error{Code::not_found, "this link has ended, or never was"};
-  }
-  call.session = *session;
-  call.path = known->below == "/" && !below.empty() ? below : known->below + below;
-  DFS_AWAIT_VALUE(const InodeInfo info, call.client().stat(call.path));
-  co_return DFS_AWAIT(info.type == FileType::directory
-                          ? shared_directory(call, "/share/" + encoded_path(link))
-                          : get_file(call));
+  call.path = below;
+  co_return discreet(DFS_AWAIT(show_shared(call, token, "/share/" + encoded_path(link))));
 }
 
 }  // namespace dfs::gateway

@@ -4,6 +4,7 @@ dfs_test_suite(gateway
   common/sessions_test.cc
   dav/dav_test.cc
   http/conditions_test.cc
+  http/forms_test.cc
   http/http_test.cc
   http/ranges_test.cc
   rest/json_test.cc

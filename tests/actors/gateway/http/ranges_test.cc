@@ -55,6 +55,7 @@ TEST_SUITE("gateway") {
     CHECK(selected("bytes=0-4", 10) == "0+5");
     CHECK(selected("BYTES=8-", 10) == "8+2");
     CHECK(selected("bytes=8-18446744073709551615", 10) == "8+2");
+    CHECK(selected("bytes=8-99999999999999999999999", 10) == "8+2");
     CHECK(selected("bytes=-3", 10) == "7+3");
     CHECK(selected("bytes=-30", 10) == "0+10");
     CHECK(selected("bytes=0-0, -1", 10) == "0+1 9+1");
