@@ -34,7 +34,8 @@ struct ShortTokens {
 TEST_SUITE("messages") {
   TEST_CASE("a short token fits into a password and is the same ticket") {
     ShortTokens tokens;
-    tokens.ticket.below = "/" + std::string(66, 'p');  // 70 bytes with the name
+    tokens.ticket.below = "/" + std::string(60, 'p');  // 64 bytes with the name
+    tokens.ticket.uid = tokens.ticket.gid = 100'000;
     tokens.ticket.read_only = true;
     const std::string bytes = shortened_ticket(tokens.whole());
     CHECK(ticket_text(bytes).size() <= kShortTokenCharactersMax);
