@@ -31,6 +31,7 @@ def s3_ignores_what_has_no_meaning_and_accepts_what_is_so(t):
     s3.check_content("/box/a b", b"content", headers=idle, query={"12345": ""})
     s3.get("/box//", wanted="404 NoSuchKey")
     s3.delete("/box//", wanted="400 InvalidArgument")
+    check_equal(s3.keys("/box", "/"), [], "the keys with the prefix /")
     s3.copy("box/a+b", "/box/a+b")
     s3.copy("box/a%2Bb", "/box/c")
     listing = s3.get("/box", query={"list-type": 2, "metadata": "true", "prefix": "/c"})

@@ -217,6 +217,7 @@ def only_a_canned_acl_or_a_grant_opens_an_object(t):
     nobody.get("/box/file", wanted=DENIED)
     owner.put("/box", headers={"x-amz-acl": "public-read-write"}, query={"acl": ""})
     nobody.put("/box/gift", b"gift")
+    nobody.get("/box/missing", wanted="404 NoSuchKey")
     nobody.put("/box/gift", headers={"x-amz-object-lock-legal-hold": "ON"}, wanted=DENIED)
     set_policy(owner, statement("Allow", "*", "s3:GetObject"))
     set_blocks(owner, "BlockPublicAcls", "BlockPublicPolicy")

@@ -23,6 +23,8 @@ constexpr Permission kNeeded[] = {
     {"WRITE_ACP", true, "PutObjectAcl PutObjectVersionAcl"},
 };
 
+constexpr const char* kNoObject = "none";
+
 std::string for_version(std::string action) {
   const bool has_two_names = is_among(action, "GetObject DeleteObject") ||
                              action.ends_with("ObjectTagging") || action.ends_with("ObjectAcl");
@@ -56,7 +58,7 @@ Facts facts_of(const Call& call) {
   for (const std::string name : {"prefix", "delimiter", "max-keys"}) {
     if (request.query.contains(name)) facts["s3:" + name] = request.parameter(name);
   }
-  if (facts.contains("s3:prefix")) facts["s3:prefix"] = without_slashes(facts["s3:prefix"]);
+  if (facts.contains("s3:prefix")) facts["s3:prefix"] = prefix_of(request);
   add_tags(facts, kRequestTagFacts, request.header("x-amz-tagging"));
   return facts;
 }
@@ -75,6 +77,7 @@ class Decision {
     add_tags(attempt.facts, kExistingTagFacts, value_in(metadata_, kTagsMetadata));
     DFS_CO_VALUE(const bool allowed, judge(std::move(attempt)));
     if ((allowed || is_granted()) && may_borrow()) co_return DFS_AWAIT(borrow());
+    if (call_.judged == kNoObject && may_list()) co_return fault("NoSuchKey", "no such key");
     co_return call_.signer.anonymous ? refusal("the request has no signature") : Result<void>();
   }
 
@@ -86,6 +89,13 @@ class Decision {
     return call_.signer.anonymous ? std::nullopt : std::optional(call_.signer.session->uid);
   }
 
+  // Such a reader may learn that a key is missing.
+  bool may_list() const {
+    const Grants grants = stored_grants(rules_.text_of(document::kGrants), rules_.uid);
+    return action_ == "GetObject" && may_borrow() &&
+           has_permission(rules_.in_force(grants), "READ", uid());
+  }
+
   bool needs_object() const {
     const bool is_stored = !call_.name.key.empty() && action_ != "PutObject";
     const auto& limit = call_.signer.limit;
@@ -93,7 +103,7 @@ class Decision {
                           (limit && limit->looks_at_stored_tags());
     const bool has_grants = rules_.documents.contains(document::kObjectGrants) && may_borrow() &&
                             needed() != nullptr && needed()->of_object;
-    return is_stored && (has_tags || has_grants);
+    return is_stored && (has_tags || has_grants || may_list());
   }
 
   Task<Result<void>> look_at_object() {
@@ -109,7 +119,9 @@ class Decision {
     if (!view && view.code() != Code::not_found && view.code() != Code::denied) {
       co_return view.error();
     }
-    call_.judged = view ? identity_of(*view) : "none";
+    call_.judged = view                             ? identity_of(*view)
+                   : view.code() == Code::not_found ? kNoObject
+                                                    : "closed";
     if (view) metadata_ = std::move(view->metadata);
     co_return Result<void>();
   }
@@ -121,7 +133,11 @@ class Decision {
     if (bypasses_governance(request)) actions.emplace_back("BypassGovernanceRetention");
     if (action_ != "PutObject") return actions;
     const auto grants = grants_in(request, rules_.uid);
-    if (grants && *grants && std::ranges::any_of(**grants, is_public)) {
+    const auto is_for_others = [&](const Grant& grant) {
+      const std::optional<uint64_t> grantee = whole_number(grant.grantee);
+      return !grantee || (grantee != rules_.uid && grantee != uid());
+    };
+    if (grants && *grants && std::ranges::any_of(**grants, is_for_others)) {
       actions.emplace_back("PutObjectAcl");
     }
     if (request.headers.contains("x-amz-object-lock-mode")) {

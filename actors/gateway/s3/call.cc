@@ -118,6 +118,12 @@ std::string without_slashes(std::string_view key) {
   return std::string(key.substr(std::min(key.find_first_not_of('/'), key.size())));
 }
 
+std::string prefix_of(const HttpRequest& request) {
+  const std::string given = request.parameter("prefix");
+  const std::string prefix = without_slashes(given);
+  return prefix.empty() ? given : prefix;
+}
+
 HttpResponse xml_response(Xml& xml) {
   return {200, {{"Content-Type", "application/xml"}}, xml.finish()};
 }

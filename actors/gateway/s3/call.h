@@ -80,6 +80,8 @@ inline std::string in_quotes(const std::string& etag) {
 std::string iso_seconds(int64_t unix_ms);
 // As with MinIO, the key /a is the key a.
 std::string without_slashes(std::string_view key);
+// Likewise. But "/" stays, and fits no key: a script that deletes below it must not delete all.
+std::string prefix_of(const HttpRequest& request);
 inline std::string name_of_bucket(const KeyName& name) {
   return name.bucket.substr(name.bucket.rfind('/') + 1);
 }

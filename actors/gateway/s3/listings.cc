@@ -11,8 +11,7 @@ class Listing {
   Listing(const Call& call, Listed listed, const char* root)
       : xml(root),
         call_(call),
-        request_{call.name.bucket, listed, without_slashes(parameter("prefix")),
-                 parameter("delimiter")},
+        request_{call.name.bucket, listed, prefix_of(call.request), parameter("delimiter")},
         in_url_form_(parameter("encoding-type") == "url") {}
 
   std::string parameter(const char* name) const { return call_.request.parameter(name); }

@@ -165,9 +165,7 @@ Reply get_attributes(Call& call) {
   Xml xml("GetObjectAttributesResponse");
   if (is_wanted("ETag")) xml.add("ETag", view.entry.etag);
   if (is_wanted("Checksum") && std::ranges::any_of(view.metadata, is_checksum)) {
-    Metadata sums = view.metadata;  // here they have no count of parts
-    for (auto& [name, value] : sums) value = std::string(cut_at(value, '-').first);
-    add_checksums(xml.open("Checksum"), sums);
+    add_checksums(xml.open("Checksum"), view.metadata);
     xml.close();
   }
   if (is_wanted("ObjectParts")) DFS_CO_CHECK(add_parts(xml, call.request, view));

@@ -13,6 +13,7 @@ namespace {
 // could be turned into one for something else.
 std::string canonical_resource(const HttpRequest& request, const std::string& path) {
   std::string text = encoded_path(path);
+  if (text.size() > 1 && text.find('/', 1) == text.npos) text += '/';  // as boto3 signs a bucket
   char separator = '?';
   for (const auto& [name, value] : request.query) {
     if (!is_among(name, kSubresources) && !name.starts_with("response-")) continue;
