@@ -43,7 +43,7 @@ TEST_SUITE("monitor") {
     s3.write("a", "new");
     s3.must(s3.tell<KeyChanged>(due[0]));
     s3.must(s3.tell<KeyChanged>(due[1]));
-    s3.as(s3.kOwner).set_rule({.days = 30});
+    s3.set_rule({.days = 30});
     s3.must(s3.tell<KeyChanged>(due[2]));
     CHECK(s3.read(s3.name("a")) == "new");
     CHECK(s3.view(s3.name("b")).code() == Code::not_found);
