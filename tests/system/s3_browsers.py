@@ -71,7 +71,8 @@ def a_form_stores_only_what_its_policy_allows(t):
                 (form(good | ended, b"x"), DENIED),
                 (form(good | {"policy": ended["policy"]}, b"x"), MISMATCH),
                 (form({"key": "in/a"}, b"x"), DENIED),
-                (form(good | {"x-ignore-a": "a" * 32768}, b"x"), "400 MaxPostPreDataLengthExceeded"),
+                (form(good | {"x-ignore-a": "a" * 32768}, b"x"),
+                 "400 MaxPostPreDataLengthExceeded"),
                 (form(good, b"x" * 99).but(body=form(good, b"x" * 99).body[:-120]),
                  "400 IncompleteBody")):
             s3.another().send(request, outcome)

@@ -52,7 +52,8 @@ def s3_ignores_what_has_no_meaning_and_accepts_what_is_so(t):
     for name in ("live", "ready", "cluster"):
         s3.send(Request("GET", "/minio/health/" + name, {}))
     s3.put("/box", VERSIONING, query={"versioning": ""})
-    for made in (Upload(s3, "/box/big").query["uploadId"], s3.put("/box/c").headers["x-amz-version-id"]):
+    version = s3.put("/box/c").headers["x-amz-version-id"]
+    for made in (Upload(s3, "/box/big").query["uploadId"], version):
         check(made[-1] > "f", f"the id {made} may look like a number")
 
 
@@ -64,7 +65,8 @@ def s3_reads_parts_and_deletes_on_conditions(t):
     s3.copy("box/big", "/box/copy")
     for number, part in enumerate(parts, 1):
         answer = s3.get("/box/copy", query={"partNumber": number}, wanted=206)
-        check((answer.body, answer.headers["x-amz-mp-parts-count"]) == (part, "3"), f"part {number}")
+        check_equal(answer.body, part, f"part {number}")
+        check_equal(answer.headers["x-amz-mp-parts-count"], "3", "the number of parts")
     s3.get("/box/big", query={"partNumber": 4}, wanted="400 InvalidPart")
     told = s3.get("/box/big", {"x-amz-object-attributes": "ObjectParts"}, query={"attributes": ""})
     check_equal(told.all("ObjectParts/Part/Size"), [str(len(part)) for part in parts], "the sizes")
@@ -117,7 +119,8 @@ def lifecycle_rules_remove_what_they_name_and_nothing_else(t):
     ada, s3 = box_of(t, settings="[head]\nlifecycle-day = 1s\n")
     soon = element("Expiration", Days=1)
     for key in ("logs/a/b", "logs.txt", "small", "tagged"):
-        s3.put("/box/" + key, b"1", {"x-amz-tagging": "kind=a%20b" if key == "tagged" else "kind=a"})
+        tags = "kind=a%20b" if key == "tagged" else "kind=a"
+        s3.put("/box/" + key, b"1", {"x-amz-tagging": tags})
     s3.put("/box/large", b"1234")
     ada.ctl("mkdir", "/s3/box/logs/mine")
     Upload(s3, "/box/logs/big")

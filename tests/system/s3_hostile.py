@@ -76,7 +76,8 @@ def signatures(row, s3):
         row(f"signature shortened to {digits} digits", MISMATCH,
             good.but({"authorization": header[:digits - 64]}))
     row("wrong signature of version 2", MISMATCH,
-        good.but({"authorization": f"AWS {s3.access_key}:eA", "x-amz-date": formatdate(usegmt=True)}))
+        good.but({"authorization": f"AWS {s3.access_key}:eA",
+                  "x-amz-date": formatdate(usegmt=True)}))
     row("signature of version 4A", BAD_REQUEST,
         good.but({"authorization": header.replace("HMAC", "ECDSA-P256")}))
     row("signed for another service", "400 AuthorizationHeaderMalformed",

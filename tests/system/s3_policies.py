@@ -94,7 +94,8 @@ def attempts(s3, upload):
         "describe": [sign("GET", "/file", "tagging"), sign("PUT", "/file", "tagging", TAGS),
                      sign("GET", "/file", "acl"), sign("GET", "", "versioning"),
                      sign("GET", "", "location"), sign("GET", "", "policyStatus")],
-        "own": [sign("PUT", "", "versioning", element("VersioningConfiguration", Status="Suspended")),
+        "own": [sign("PUT", "", "versioning",
+                     element("VersioningConfiguration", Status="Suspended")),
                 sign("PUT", "", "tagging", TAGS),
                 sign("PUT", "", "ownershipControls", element(
                     "OwnershipControls", element("Rule", ObjectOwnership="ObjectWriter")))],
@@ -151,7 +152,7 @@ def each_kind_of_caller_gets_what_the_policy_says(t):
     set_policy(scene.other, statement("Allow", "*"), wanted=DENIED)
     scene.eva.ctl("cat", "/s3/box/file", wanted=EXIT_DENIED)
     revoke(scene.eva, scene.other)
-    wait_until(lambda: scene.other.get("/box/file", wanted=None).status == 403, "the end of the key")
+    wait_until(lambda: scene.other.get("/box/file", wanted=None).status == 403, "the key ends")
 
 
 @test
@@ -251,7 +252,8 @@ def a_temporary_key_has_no_more_rights_than_its_maker_and_its_policy(t):
     reader = Temporary(owner, [statement("Allow", None, "s3:GetObject", ["box/file*"])])
     reader.check_content("/box/file", b"content")
     reader.get("/box/file-link", wanted="404 NoSuchKey")
-    for method, path in (("GET", "/box/other"), ("PUT", "/box/file"), ("GET", "/"), ("PUT", "/new")):
+    for method, path in (("GET", "/box/other"), ("PUT", "/box/file"), ("GET", "/"),
+                         ("PUT", "/new")):
         reader.ask(method, path, wanted=DENIED)
     unknown = "403 InvalidAccessKeyId"
     reader.send(assume_role(reader), unknown)
@@ -260,9 +262,10 @@ def a_temporary_key_has_no_more_rights_than_its_maker_and_its_policy(t):
     Temporary(scene.other, [statement("Allow", None)]).get("/box/file", wanted=DENIED)
     changed = assume_role(owner).but(body=b"Action=AssumeRole")
     owner.send(changed, "403 SignatureDoesNotMatch")
-    owner.send(changed.but({"x-amz-content-sha256": sha256(changed.body)}), "403 SignatureDoesNotMatch")
+    owner.send(changed.but({"x-amz-content-sha256": sha256(changed.body)}),
+               "403 SignatureDoesNotMatch")
     owner.send(Request("POST", "/", {}, changed.body), DENIED)
     short = Temporary(owner, seconds=1)
-    wait_until(lambda: short.get("/box/file", wanted=None).outcome == unknown, "the end of its time")
+    wait_until(lambda: short.get("/box/file", wanted=None).outcome == unknown, "its time ends")
     revoke(scene.ada, owner)
     wait_until(lambda: reader.get("/box/file", wanted=None).status == 403, "the end of its maker")

@@ -147,7 +147,8 @@ Result<void> check_understood(const Operation& operation, const HttpRequest& req
   for (const auto& [name, value] : request.query) {
     // Amazon adds subresources. A change of one must not become a change of the bucket or the key.
     const bool may_be_new = changes && value.empty() && operation.selectors.empty();
-    if (knows(name) || !(may_be_new || is_among(name, kSubresources))) continue;
+    const bool is_misplaced = changes && is_among(name, kInstructionsOfChanges);
+    if (!is_misplaced && (knows(name) || !(may_be_new || is_among(name, kSubresources)))) continue;
     return not_implemented("the parameter " + encoded(name) + " in this " + request.method);
   }
   for (const auto& [name, value] : request.headers) {

@@ -100,7 +100,8 @@ TEST_SUITE("messages") {
     auto m = samples::sample<ChangeBucket>();
     check_limit(m, m.bucket, "/abc", "/ab", "a bucket name");
     check_limit(m, m.action, BucketAction::create, BucketAction{0}, "not known");
-    check_limit(m, m.action, BucketAction::set_lock, BucketAction{5}, "not known");
+    check_limit(m, m.action, BucketAction::set_documents, BucketAction{6}, "not known");
+    check_limit(m, m.documents[document::kCors], letters(65'536), letters(65'537), "64 KiB");
     check_limit(m, m.settings.mode, RetentionMode::compliance, RetentionMode{3}, "not known");
     check_limit(m, m.settings.days, 36'500, 36'501, "100 years");
     check_limit(m, m.settings.years, 100, 101, "100 years");
@@ -113,7 +114,7 @@ TEST_SUITE("messages") {
     auto m = samples::sample<ChangeKey>();
     check_limit(m, m.name.version, letters(255), letters(256), "255 bytes");
     check_limit(m, m.action, KeyAction::set_tags, KeyAction{0}, "not known");
-    check_limit(m, m.action, KeyAction::set_legal_hold, KeyAction{4}, "not known");
+    check_limit(m, m.action, KeyAction::set_grants, KeyAction{5}, "not known");
     check_limit(m, m.tags, letters(48 * 1024 - 4), letters(48 * 1024 - 3), "48 KiB");
     check_limit(m, m.lock.mode, RetentionMode::compliance, RetentionMode{3}, "not known");
     check_limit(m, m.lock.mode, RetentionMode::governance, RetentionMode::none, "both a mode");
@@ -189,10 +190,14 @@ TEST_SUITE("messages") {
     check_limit(m, m.below, "", "/..", "'..'");
     OpenAccessKey open;
     check_limit(open, open.access_key, "abc", "ab", "3 to 128");
-    for (std::string* text : {&open.gateway, &open.region, &open.text, &open.signature}) {
+    for (std::string* text : {&open.gateway, &open.region, &open.signature}) {
       check_limit(open, *text, letters(1024), letters(1025), "1024 bytes");
       text->clear();
     }
+    check_limit(open, open.text, letters(32'768), letters(32'769), "32 KiB");
+    IssueTemporaryKey issue{open, 1};
+    check_limit(issue, issue.lasts_ms, kTemporaryMsMax, kTemporaryMsMax + 1, "7 days");
+    check_limit(issue, issue.policy, letters(2048), letters(2049), "2048 bytes");
   }
 }
 

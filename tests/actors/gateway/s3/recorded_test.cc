@@ -65,9 +65,10 @@ TEST_SUITE("gateway") {
     CHECK(operation_in("PUT /b/k?uploadId=1&partNumber=1\nx-amz-copy-source: b/j") ==
           "UploadPartCopy");
     for (const std::string head :
-         {"DELETE /b?policy", "PUT /b?lifecycle", "POST /b", "PATCH /b/k", "GET /b/k?torrent",
-          "PUT /b/k?partNumber=1", "PUT /b/k?versionId=1", "PUT /b/k?if-match=1",
-          "PUT /b/k\nContent-Range: bytes 0-1/9", "PUT /b/k\nx-amz-write-offset-bytes: 1",
+         {"DELETE /b?metrics", "PUT /b?replication", "DELETE /b?newer", "POST /b/k", "PATCH /b/k",
+          "GET /b/k?torrent", "PUT /b/k?partNumber=1", "PUT /b/k?versionId=1",
+          "PUT /b/k?if-match=1", "PUT /b/k\nContent-Range: bytes 0-1/9",
+          "PUT /b/k\nx-amz-write-offset-bytes: 1",
           "PUT /b/k\nx-amz-server-side-encryption-customer-key: a",
           "DELETE /b/k\nIf-None-Match: *"}) {
       CHECK_MESSAGE(operation_in(head) == "NotImplemented", head);

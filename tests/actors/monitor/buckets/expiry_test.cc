@@ -8,6 +8,10 @@ namespace dfs {
 namespace {
 
 struct ExpiringBucket : BucketMachine {
+  ExpiringBucket() {
+    const Member head{.id = 1, .standing = Standing::voter};
+    REQUIRE(tell(ChangeMembers{{head}, 1, kBucketRulesLevel}).ok());
+  }
   void set_rule(LifecycleRule rule) {
     rule.enabled = true;
     const BucketDocuments documents = {{document::kLifecycle, encode(Lifecycle{{rule}})}};
@@ -77,7 +81,7 @@ TEST_SUITE("monitor") {
   }
 
   TEST_CASE("only the owner changes the documents of a bucket, and they end with it") {
-    BucketMachine s3;
+    ExpiringBucket s3;
     const ChangeBucket change{
         s3.bucket, BucketAction::set_documents, {}, {{document::kPolicy, "{}"}}};
     s3.chmod(s3.bucket, 0777);
