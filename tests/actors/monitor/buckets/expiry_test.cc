@@ -9,7 +9,9 @@ namespace {
 
 struct ExpiringBucket : BucketMachine {
   ExpiringBucket() {
-    const Member head{.id = 1, .standing = Standing::voter};
+    Member head;
+    head.id = 1;
+    head.standing = Standing::voter;
     REQUIRE(tell(ChangeMembers{{head}, 1, kBucketRulesLevel}).ok());
   }
   void set_rule(LifecycleRule rule) {
