@@ -60,7 +60,8 @@ struct Member {
 // 2: users and locks are in the monitors' log. 3: mounts, slices, hard links, S3 and shared
 // links. 4: open permits, cached names, nameless new files, whiteouts, and the mark of a put.
 // 5: the archive, and the commands that an operator needs after a loss.
-inline constexpr uint32_t kFeatureLevel = 6;
+// 6: leases and batches of mounts. 7: the documents of buckets, and what follows from them.
+inline constexpr uint32_t kFeatureLevel = 7;
 
 // A log entry: from here on the group has these members.
 struct ChangeMembers {

@@ -287,7 +287,7 @@ constexpr OperationRow kRows[] = {
     log_only<ExpireMount, expire_mount, 3>(),
     log_only<ClearMounts, clear_mounts, 3>(),
     log_only<BreakLeases, break_leases, 6>(),
-    log_only<ExpireKey, expire_key, 6>(),
+    log_only<ExpireKey, expire_key, 7>(),
     log_only<ReleaseIndexes, release_indexes, 3>(),
     log_only<RaiseEpoch, raise_epoch>(),
     log_only<BeginRestore, begin_restore, 5>(),

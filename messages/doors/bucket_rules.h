@@ -12,7 +12,7 @@
 
 namespace dfs {
 
-inline constexpr uint32_t kBucketRulesLevel = 6;
+inline constexpr uint32_t kBucketRulesLevel = 7;
 inline constexpr size_t kDocumentBytesMax = 64 * 1024;
 inline constexpr size_t kLifecycleRulesMax = 1000;
 
