@@ -208,6 +208,8 @@ enum class Type : uint16_t {
   AbortUpload = 353,
   ListParts = 354,
   PartList = 355,
+  ReadKeyEvents = 356,
+  KeyEventPage = 357,
 
   // upload and download: the storage node's part
   WriteBlock = 400,
@@ -299,6 +301,9 @@ enum class Type : uint16_t {
   OpenedBucket = 734,
   IssueTemporaryKey = 735,
   TemporaryKey = 736,
+  ReadTargetEvents = 737,
+  HoldTarget = 738,
+  TargetHeld = 739,
   ResetPassword = 880,
   PasswordReset = 881,
   GetFormerUids = 882,
@@ -428,6 +433,7 @@ enum class Type : uint16_t {
   IssueAccessKey = 1014,
   IssueShare = 1015,
   CountVisit = 1016,
+  KeepTarget = 1017,
   RenumberUsers = 1030,
   // Locks:
   TakeLock = 1050,

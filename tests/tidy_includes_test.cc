@@ -70,7 +70,7 @@ const std::vector<IncludeRule> kIncludeRules = {
      {}},
     {"actors/gateway/http/http_",
      Words{"messages/", "actors/gateway/", "broker/watching.h"} + kSeams,
-     {"microhttpd", "gnutls"}},
+     {"microhttpd", "gnutls", "curl"}},
     {"actors/gateway/s3/checksums.",
      {"messages/", "actors/gateway/s3/", "actors/gateway/http/"},
      {"isa-l"}},
@@ -95,7 +95,7 @@ const std::vector<IncludeRule> kIncludeRules = {
 const Words kLibraries = {"msgpack",    "isa-l",         "zmq",     "spdlog", "CLI",
                           "rocksdb",    "doctest",       "openssl", "sodium", "histedit",
                           "microhttpd", "fuse_lowlevel", "expat",   "gnutls", "unictype",
-                          "uninorm",    "unistr"};
+                          "uninorm",    "unistr",        "curl"};
 
 Complaints check_includes(const Files& files) {
   Complaints complaints;

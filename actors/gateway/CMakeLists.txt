@@ -1,6 +1,7 @@
 pkg_check_modules(MICROHTTPD REQUIRED IMPORTED_TARGET libmicrohttpd)
 pkg_check_modules(GNUTLS REQUIRED IMPORTED_TARGET gnutls)
 pkg_check_modules(EXPAT REQUIRED IMPORTED_TARGET expat)
+pkg_check_modules(CURL REQUIRED libcurl)  # only its headers; http/http_poster.cc loads it
 
 # The files of the console, as a part of the program.
 set(console ${CMAKE_CURRENT_SOURCE_DIR}/console)
@@ -38,12 +39,16 @@ dfs_library(dfs_gateway
   dav/request.cc
   dav/resource.cc
   dav/xml.cc
+  events/records.cc
+  events/sender.cc
+  events/webhooks.cc
   http/conditions.cc
   http/forms.cc
   http/gzip.cc
   http/http.cc
   http/http_certificate.cc
   http/http_exchange.cc
+  http/http_poster.cc
   http/http_server.cc
   http/http_time.cc
   http/ranges.cc
@@ -89,6 +94,7 @@ dfs_library(dfs_gateway
   s3/formats/form_policy.cc
   s3/formats/grants.cc
   s3/formats/lifecycle.cc
+  s3/formats/notification.cc
   s3/formats/parts.cc
   s3/formats/policy.cc
   s3/formats/policy_conditions.cc
@@ -96,8 +102,10 @@ dfs_library(dfs_gateway
   s3/front.cc
   s3/headers.cc
   s3/key_content.cc
+  s3/listener.cc
   s3/listings.cc
   s3/multipart.cc
+  s3/notifications.cc
   s3/object_lock.cc
   s3/operations.cc
   s3/patient_answer.cc

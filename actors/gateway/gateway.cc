@@ -1,6 +1,9 @@
 #include "actors/gateway/gateway.h"
 
+#include <list>
+
 #include "actors/gateway/certificate_watch.h"
+#include "actors/gateway/events/sender.h"
 #include "actors/gateway/front.h"
 #include "actors/gateway/s3/front.h"
 
@@ -11,6 +14,7 @@ namespace {
 gateway::s3::Settings s3_settings(const GatewaySettings& settings) {
   gateway::s3::Settings s3 = settings.s3;
   s3.uses_tls = !settings.http.certificate.empty();
+  for (const auto& [name, webhook] : settings.webhooks) s3.targets.insert(name);
   return s3;
 }
 
@@ -29,6 +33,10 @@ struct Gateway::State {
         first_certificate{settings.http.certificate, settings.http.certificate_key},
         certificates(bus, front.sessions().guest()->client, std::move(settings.read_certificate),
                      [this](const auto& certificate) { use(certificate); }) {
+    for (const auto& [name, webhook] : settings.webhooks) {
+      senders.emplace_back(front.sessions().guest()->client, watching, settings.s3.ticket,
+                           TargetName{settings.s3.root, name}, webhook, traffic.webhooks[name]);
+    }
     if (settings.s3.listen.empty()) return;
     settings.http.listen = settings.s3.listen;
     settings.http.verbatim = true;
@@ -48,7 +56,18 @@ struct Gateway::State {
     DFS_CHECK(server.start());
     if (s3_server) DFS_CHECK(s3_server->start());
     if (secure) certificates.start(server.port());
+    for (gateway::EventSender& sender : senders) DFS_CHECK(sender.start());
     return {};
+  }
+
+  void finish_requests(std::function<void()> finished) {
+    if (!s3_server) return server.finish(std::move(finished));
+    server.finish([this, finished] { s3_server->finish(finished); });
+  }
+
+  static Task<void> stop_sender(gateway::EventSender& sender, std::function<void()> stopped) {
+    DFS_AWAIT(sender.stop());
+    stopped();
   }
 
   gateway::Traffic traffic;
@@ -58,6 +77,8 @@ struct Gateway::State {
   std::optional<gateway::HttpServer> s3_server;
   const gateway::CertificateText first_certificate;
   gateway::CertificateWatch certificates;
+  std::list<gateway::EventSender> senders;
+  TaskScope stopping;
 };
 
 Gateway::Gateway(Bus& bus, Watching& watching, GatewaySettings settings)
@@ -88,8 +109,14 @@ void Gateway::link_down(const Link& link) {
 void Gateway::stop(std::function<void()> stopped) {
   state_->front.close();
   state_->s3.close();
-  if (!state_->s3_server) return state_->server.finish(std::move(stopped));
-  state_->server.finish([this, stopped] { state_->s3_server->finish(stopped); });
+  const auto busy = std::make_shared<size_t>(state_->senders.size() + 1);
+  const auto one_less = [busy, stopped = std::move(stopped)] {
+    if (--*busy == 0) stopped();
+  };
+  for (gateway::EventSender& sender : state_->senders) {
+    state_->stopping.spawn(State::stop_sender(sender, one_less));
+  }
+  state_->finish_requests(one_less);
 }
 
 const std::string& Gateway::address() const {

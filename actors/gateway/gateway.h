@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "actors/gateway/events/webhooks.h"
 #include "actors/gateway/http/http_server.h"
 #include "actors/gateway/s3/settings.h"
 #include "broker/actor.h"
@@ -20,6 +21,7 @@ struct GatewaySettings {
   bool spreads_reads = false;  // see ClientSettings
   // Reads the files of the certificate again, off the actor's thread; empty: it never changes.
   std::function<Result<gateway::CertificateText>()> read_certificate = {};
+  gateway::Webhooks webhooks = {};
 };
 
 class Gateway : public Actor {

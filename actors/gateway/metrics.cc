@@ -134,6 +134,30 @@ Task<std::vector<ActorCounts>> counts_of_all(Client& client) {
   co_return all;
 }
 
+void add_events(MetricText& text, const Traffic& traffic) {
+  size_t listeners = 0;
+  for (const auto& [user, count] : traffic.listeners) listeners += count;
+  text.add("zdfs_gateway_s3_listeners", Kind::gauge,
+           "Clients that listen to the events of a bucket", static_cast<double>(listeners));
+  const auto each = [&](const char* name, Kind kind, const char* help, auto value) {
+    text.begin(name, kind, help);
+    for (const auto& [target, webhook] : traffic.webhooks) {
+      text.add({{"target", target}}, static_cast<double>(std::invoke(value, webhook)));
+    }
+  };
+  using Webhook = Traffic::Webhook;
+  each("zdfs_gateway_webhook_sender", Kind::gauge, "1 while this gateway sends to the webhook",
+       &Webhook::sends);
+  each("zdfs_gateway_webhook_events_total", Kind::counter, "Events that the webhook has taken",
+       &Webhook::events);
+  each("zdfs_gateway_webhook_failures_total", Kind::counter, "Failed attempts to send an event",
+       &Webhook::failures);
+  each("zdfs_gateway_webhook_gaps_total", Kind::counter,
+       "Times that the heads had forgotten events before the webhook got them", &Webhook::gaps);
+  each("zdfs_gateway_webhook_delay_seconds", Kind::gauge, "Age of the event that is on its way",
+       [](const Webhook& webhook) { return static_cast<double>(webhook.delay_ms) / 1000; });
+}
+
 }  // namespace
 
 void MetricText::begin(std::string name, Kind kind, std::string_view help) {
@@ -191,6 +215,7 @@ void add_traffic(MetricText& text, const Traffic& traffic) {
   for (const auto& [code, count] : traffic.s3_errors) {
     text.add({{"code", code}}, static_cast<double>(count));
   }
+  add_events(text, traffic);
   text.begin("zdfs_gateway_request_seconds", Kind::histogram,
              "Time from the headers of a request to those of its answer");
   for (const auto& [operation, known] : traffic.requests) {

@@ -15,6 +15,7 @@ dfs_library(dfs_lock_machine
   sessions_reads.cc
   shares_machine.cc
   take_over.cc
+  targets_machine.cc
   ticket_keys_machine.cc
   tidy_machine.cc
   users_machine.cc)
@@ -35,6 +36,7 @@ dfs_library(dfs_lock
   reset_password.cc
   sessions.cc
   shares.cc
+  targets.cc
   throttle.cc
   ticket_keys.cc
   tickets.cc

@@ -101,6 +101,11 @@ class AccessKeys {
     return bucket;
   }
 
+  Result<void> admit_gateway(const std::string& shown) {
+    DFS_CHECK(check_gateway(shown));
+    return {};
+  }
+
  private:
   static Error refusal(const char* reason, std::string text) {
     return Error{Code::denied, std::move(text), {{"reason", reason}}};
@@ -226,6 +231,11 @@ void Lock::State::on(const Envelope& envelope, const IssueTemporaryKey& request)
     return key;
   };
   read(envelope, request, issue);
+}
+
+Result<void> Lock::State::check_gateway_key(Rows& rows, const std::string& shown) {
+  if (!host.needs_ticket()) return {};
+  return AccessKeys(rows, settings, replica.time_ms()).admit_gateway(shown);
 }
 
 void Lock::State::on(const Envelope& envelope, const OpenBucket& request) {

@@ -8,6 +8,7 @@
 
 #include "messages/crypto/password.h"
 #include "messages/doors/access_keys.h"
+#include "messages/doors/key_events.h"
 #include "messages/doors/shares.h"
 #include "messages/message.h"
 #include "messages/ticket.h"
@@ -158,6 +159,15 @@ struct IssueAccessKey {
   Blob secret;  // wrapped with the key of keys
   bool gateway = false;
   DFS_MESSAGE(IssueAccessKey, token, access_key, secret, gateway)
+};
+
+// A HoldTarget without the key of its gateway. Answered by TargetHeld.
+struct KeepTarget {
+  TargetName target;
+  uint64_t sender = 0;
+  EventPlace place;
+  bool releases = false;
+  DFS_MESSAGE(KeepTarget, target, sender, place, releases)
 };
 
 // A shared link: an access key that no signature opens. Answered by AccessKeyReply.

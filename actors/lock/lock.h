@@ -14,6 +14,7 @@
 #include "broker/actor.h"
 #include "messages/crypto/password.h"
 #include "messages/doors/bucket_rules.h"
+#include "messages/doors/key_events.h"
 #include "messages/endings.h"
 #include "messages/secure_random.h"
 
@@ -55,6 +56,7 @@ struct MonitorFacts {
   std::function<bool()> is_new;
   std::function<std::string()> cluster;                                 // its id
   std::function<Result<OpenedBucket>(const std::string& path)> bucket;  // without a ticket
+  std::function<Result<KeyEventPage>(const ReadTargetEvents&)> target_events;
 };
 
 class Lock : public Actor {

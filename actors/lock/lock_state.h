@@ -108,6 +108,12 @@ struct Lock::State : Service {
   void on(const Envelope& envelope, const OpenAccessKey& request);
   void on(const Envelope& envelope, const IssueTemporaryKey& request);
   void on(const Envelope& envelope, const OpenBucket& request);
+  // A cluster without tickets takes any key.
+  Result<void> check_gateway_key(Rows& rows, const std::string& shown);
+
+  // Targets of events (targets.cc).
+  void on(const Envelope& envelope, const ReadTargetEvents& request);
+  void on(const Envelope& envelope, const HoldTarget& request);
 
   // Shared links (shares.cc).
   void on(const Envelope& envelope, const AddShare& request);

@@ -38,6 +38,10 @@ Result<AccessKeyReply> issue_share(PendingRows& rows, const IssueShare& command)
 Result<Noted> count_visit(PendingRows& rows, const CountVisit& command);
 Error no_such_share();
 
+// Targets of events (targets_machine.cc).
+Result<TargetHeld> keep_target(PendingRows& rows, const KeepTarget& command);
+Result<bool> may_hold_target(Rows& rows, const KeepTarget& command, int64_t now_ms);
+
 // What was refused, and what is over (tidy_machine.cc).
 Result<Noted> note_denials(PendingRows& rows, const NoteDenials& command);
 Result<Tidied> tidy_users(PendingRows& rows, const TidyUsers& command);
@@ -68,6 +72,7 @@ inline constexpr auto kCommands = std::tuple(
     Applied<IssueAccessKey, issue_access_key, 3>(),
     Applied<IssueShare, issue_share, 3>(),
     Applied<CountVisit, count_visit, 3>(),
+    Applied<KeepTarget, keep_target, 7>(),
     Applied<NoteDenials, note_denials>(),
     Applied<AddTicketKey, add_ticket_key>(),
     Applied<TidyUsers, tidy_users>(),

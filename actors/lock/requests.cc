@@ -46,8 +46,8 @@ void Lock::State::receive(Envelope& envelope) {
                AddServiceToken, ListSessions, EndSession, AcquireLock, AwaitLock, RenewLocks,
                ReleaseLock, BreakLock, ListLocks, RotateTicketKey, GetUserNames, AddAccessKey,
                OpenAccessKey, AddShare, ListShares, OpenShare, GetSignUp, ResetPassword,
-               GetFormerUids, NoteCertificate, GetHeadsTime, IssueTemporaryKey, OpenBucket>(
-          *this, envelope);
+               GetFormerUids, NoteCertificate, GetHeadsTime, IssueTemporaryKey, OpenBucket,
+               ReadTargetEvents, HoldTarget>(*this, envelope);
   if (!understood) refuse(envelope, understood.error());
 }
 

@@ -9,6 +9,7 @@
 #include "actors/replica/event_rows.h"
 #include "actors/replica/rows.h"
 #include "messages/crypto/password.h"
+#include "messages/doors/key_events.h"
 #include "messages/ticket.h"
 
 namespace dfs::lock {
@@ -111,6 +112,15 @@ struct MarkRow {
   DFS_FIELDS()
 };
 
+// A target of events. Its name is in the key.
+struct TargetRow {
+  static constexpr bool kVersioned = false;
+  uint64_t sender = 0;
+  int64_t until_ms = 0;  // no other sender gets it before this time of the log
+  EventPlace place;
+  DFS_FIELDS(sender, until_ms, place)
+};
+
 namespace keys {
 
 inline constexpr char kUser = 'u';
@@ -121,6 +131,7 @@ inline constexpr char kExpiry = 'x';
 inline constexpr char kRevocation = 'y';
 inline constexpr char kTicketKey = 'k';
 inline constexpr char kAccessKey = 'c';
+inline constexpr char kTarget = 't';
 
 std::string user(std::string_view name);
 std::string uid(uint32_t uid);

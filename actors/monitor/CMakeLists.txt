@@ -19,7 +19,9 @@ dfs_library(dfs_monitor
   buckets/change_key.cc
   buckets/delete_key.cc
   buckets/expiry.cc
+  buckets/key_events.cc
   buckets/key_files.cc
+  buckets/key_steps.cc
   buckets/key_uploads.cc
   buckets/key_versions.cc
   buckets/list_keys.cc
@@ -124,6 +126,7 @@ dfs_library(dfs_monitor
   tree/count_quotas.cc
   tree/fences.cc
   tree/former_homes.cc
+  tree/former_rules.cc
   tree/given.cc
   tree/list.cc
   tree/make_dir.cc

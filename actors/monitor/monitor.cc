@@ -4,6 +4,7 @@
 #include <bit>
 
 #include "actors/monitor/buckets/buckets.h"
+#include "actors/monitor/buckets/key_events.h"
 #include "actors/monitor/monitor_state.h"
 
 namespace dfs {
@@ -163,6 +164,10 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
       Rows rows(leadership.table);
       DFS_VALUE(Bucket bucket, find_bucket(rows, path, superuser()));
       return OpenedBucket{bucket.inode.uid, std::move(bucket.documents)};
+    };
+    facts.target_events = [this](const ReadTargetEvents& request) {
+      Rows rows(leadership.table);
+      return read_target_events(rows, {replica.applied(), replica.time_ms()}, request);
     };
     lock = std::make_unique<Lock>(bus, replica, machine.lock(), machine.lock_rows(), *settings.lock,
                                   std::move(facts));

@@ -202,6 +202,7 @@ constexpr OperationRow kRows[] = {
     question<OpenKey, &TableQuestions::open_key>(Access::users, kLocalRead),
     question<ListKeys, list_keys>(Access::users, kLocalRead),
     question<ListParts, list_parts>(Access::users),
+    question<ReadKeyEvents, &TableQuestions::read_key_events>(Access::users, kSparesLeases),
     change<ChangeBucket, change_bucket, 3>(Access::users),
     change<PutKey, put_key, 3>(Access::users),
     change<DeleteKey, delete_key, 3>(Access::users),

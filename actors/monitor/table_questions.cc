@@ -1,5 +1,6 @@
 #include "actors/monitor/table_questions.h"
 
+#include "actors/monitor/buckets/key_events.h"
 #include "actors/monitor/buckets/operations.h"
 #include "actors/monitor/content/operations.h"
 #include "actors/monitor/history/operations.h"
@@ -93,6 +94,11 @@ Result<ReadEventsReply> TableQuestions::read_events(Rows& rows, const ReadEvents
 Result<ReadEventsReply> TableQuestions::read_changes(Rows& rows, const ReadChanges& request,
                                                      const Requester& who) {
   return dfs::read_changes(rows, replica_.applied(), request, who);
+}
+
+Result<KeyEventPage> TableQuestions::read_key_events(Rows& rows, const ReadKeyEvents& request,
+                                                     const Requester& who) {
+  return dfs::read_key_events(rows, {replica_.applied(), replica_.time_ms()}, request, who);
 }
 
 Result<FindEntryReply> TableQuestions::find_entry(Rows& rows, const FindEntry& request,

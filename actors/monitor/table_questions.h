@@ -7,6 +7,7 @@
 #include "actors/monitor/secrets/pool_keys.h"
 #include "actors/monitor/tree/ways.h"
 #include "messages/doors/buckets.h"
+#include "messages/doors/key_events.h"
 #include "messages/events.h"
 #include "messages/links.h"
 #include "messages/snapshots.h"
@@ -34,6 +35,8 @@ class TableQuestions {
                                       const Requester& who);
   Result<ReadEventsReply> read_events(Rows& rows, const ReadEvents& request, const Requester& who);
   Result<ReadEventsReply> read_changes(Rows& rows, const ReadChanges& request,
+                                       const Requester& who);
+  Result<KeyEventPage> read_key_events(Rows& rows, const ReadKeyEvents& request,
                                        const Requester& who);
   Result<FindEntryReply> find_entry(Rows& rows, const FindEntry& request, const Requester& who);
   Result<ClusterMap> get_map(Rows& rows, const GetMap& request, const Requester& who);

@@ -123,6 +123,9 @@ class PendingRows : public Rows {
   // Adds an event that tells of this command's change.
   void note(std::string topic, std::map<std::string, std::string> fields);
   const std::vector<Event>& events() const { return events_; }
+  void add_to_event(size_t number, std::string field, std::string value) {
+    events_.at(number).fields.emplace(std::move(field), std::move(value));
+  }
   // Puts this entry onto these event lists (event_rows.h), if it has events.
   void put_on_lists(std::vector<std::string> lists) { lists_ = std::move(lists); }
 

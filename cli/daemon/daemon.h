@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "actors/agent/agent.h"
+#include "actors/gateway/events/webhooks.h"
 #include "actors/gateway/gateway.h"
 #include "actors/lock/former_lock.h"
 #include "actors/monitor/monitor.h"
@@ -73,6 +74,7 @@ struct DaemonOptions {
   // gateway
   gateway::HttpSettings http;
   gateway::s3::Settings s3;
+  gateway::WebhookOptions webhooks;
   std::string tls_certificate;
   std::string tls_key;
   std::string console;  // a directory; empty: what is in the program

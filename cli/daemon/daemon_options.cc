@@ -208,6 +208,9 @@ Result<void> check_gateway(const DaemonOptions& options) {
     return misuse("--tls-certificate and --tls-key go together");
   }
   if (const char* why = bad_path(options.s3.root)) return misuse(std::string("--s3-root: ") + why);
+  if (options.s3.listen.empty() && !options.webhooks.urls.empty()) {
+    return misuse("--s3-webhook needs --s3-listen");
+  }
   if (!options.s3.listen.empty() && options.s3.ticket.empty() &&
       !options.security_options.insecure) {
     return misuse("--s3-listen needs --s3-ticket; make one with: dfsctl token create --gateway");

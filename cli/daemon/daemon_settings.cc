@@ -264,6 +264,12 @@ void add_gateway_settings(Settings& settings, DaemonOptions& options) {
   settings.add("s3-public", s3.may_be_public, "let owners open their buckets to everybody");
   settings.add("s3-cors", s3.cors, "origins whose pages may use S3, or * for all (repeatable)");
   settings.add("s3-access-log", s3.access_log, "log a line for each S3 request");
+  settings.add("s3-webhook", options.webhooks.urls,
+               "NAME=URL: a target for the events of buckets (repeatable)");
+  settings.add("s3-webhook-token", options.webhooks.tokens,
+               "NAME=@FILE: the token that this webhook wants (repeatable)");
+  settings.add("s3-webhook-ca", options.webhooks.authorities,
+               "PEM file with the authorities of https webhooks; without it, those of the system");
 }
 
 void add_common_settings(Settings& settings, DaemonOptions& options) {

@@ -19,13 +19,13 @@ Result<std::string> read_file(const std::string& path) {
   return bytes;
 }
 
-Result<std::string> read_s3_ticket(const std::string& path) {
+Result<std::string> read_secret_line(const std::string& setting, const std::string& path) {
   using std::filesystem::perms;
   DFS_VALUE(const std::string text, read_file(path));
   std::error_code failed;
   const perms mode = std::filesystem::status(path, failed).permissions();
   if ((mode & (perms::group_all | perms::others_all)) != perms::none) {
-    return Error{Code::usage, "other users can read the s3-ticket; run: chmod 600 " + path};
+    return Error{Code::usage, "other users can read the " + setting + "; run: chmod 600 " + path};
   }
   return text.substr(0, text.find_first_of("\r\n", 1));
 }
@@ -47,8 +47,12 @@ Result<std::string> start_gateway(Process& process, const DaemonOptions& options
   settings.s3 = options.s3;
   settings.spreads_reads = options.spread_reads;
   if (options.s3.ticket.starts_with('@')) {
-    DFS_VALUE(settings.s3.ticket, read_s3_ticket(options.s3.ticket.substr(1)));
+    DFS_VALUE(settings.s3.ticket, read_secret_line("s3-ticket", options.s3.ticket.substr(1)));
   }
+  DFS_VALUE(settings.webhooks,
+            gateway::webhooks_in(options.webhooks,
+                                 std::bind_front(read_secret_line, "s3-webhook-token")));
+  if (!options.webhooks.authorities.empty()) DFS_CHECK(read_file(options.webhooks.authorities));
   if (!options.tls_certificate.empty()) {
     settings.read_certificate =
         std::bind_front(read_certificate, options.tls_certificate, options.tls_key);

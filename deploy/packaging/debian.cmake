@@ -15,7 +15,8 @@ set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 set(CPACK_DEBIAN_SERVER_PACKAGE_NAME zdfs-server)
 set(CPACK_DEBIAN_SERVER_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_SERVER_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_SERVER_PACKAGE_DEPENDS "adduser, libssl3")  # messages/crypto/libcrypto.h loads it
+# messages/crypto/libcrypto.h and actors/gateway/http/http_poster.cc load these libraries.
+set(CPACK_DEBIAN_SERVER_PACKAGE_DEPENDS "adduser, libssl3, libcurl3-gnutls, ca-certificates")
 set(CPACK_DEBIAN_SERVER_PACKAGE_RECOMMENDS zdfs-client)
 set(CPACK_DEBIAN_SERVER_DESCRIPTION "daemons of the ZDFS distributed file system
 dfsd runs the heads, storage nodes and agents of a cluster. Installing it

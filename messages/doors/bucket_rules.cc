@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "messages/doors/buckets.h"
+#include "messages/doors/key_events.h"
 #include "messages/encoding/hex.h"
 
 namespace dfs {
@@ -29,11 +30,15 @@ std::string tag_text_in(std::string_view text) {
 
 const char* bad_documents(const BucketDocuments& documents) {
   using namespace document;
-  constexpr std::string_view kNames[] = {kPolicy,       kPublicPolicy, kGrants, kObjectGrants,
-                                         kPublicBlocks, kOwnership,    kCors,   kLifecycle};
+  constexpr std::string_view kNames[] = {kPolicy,       kPublicPolicy, kGrants,
+                                         kObjectGrants, kPublicBlocks, kOwnership,
+                                         kCors,         kLifecycle,    kNotification};
   for (const auto& [name, text] : documents) {
     if (std::ranges::count(kNames, name) == 0) return "the name of a document is not known";
     if (text.size() > kDocumentBytesMax) return "a setting of a bucket has at most 64 KiB";
+    if (name == kNotification && !text.empty() && !decode<EventRules>(text)) {
+      return "the notification is not a list of up to 100 valid rules";
+    }
     if (name != kLifecycle || text.empty()) continue;
     const Result<Lifecycle> lifecycle = decode<Lifecycle>(text);
     if (!lifecycle || lifecycle->rules.size() > kLifecycleRulesMax) {

@@ -1,7 +1,7 @@
 // What an owner has laid down for a bucket: who else may use it, and when its keys expire.
 //
-// The heads keep these settings as named documents. They understand only the lifecycle. Gateways
-// write and obey the others.
+// The heads keep these settings as named documents. They understand only the lifecycle and the
+// notification. Gateways write and obey the others.
 #pragma once
 
 #include <map>
@@ -27,6 +27,7 @@ inline constexpr const char* kPublicBlocks = "public-blocks";  // the names of t
 inline constexpr const char* kOwnership = "ownership";         // "BucketOwnerEnforced"
 inline constexpr const char* kCors = "cors";                   // XML
 inline constexpr const char* kLifecycle = "lifecycle";         // an encoded Lifecycle
+inline constexpr const char* kNotification = "notification";   // encoded EventRules
 }  // namespace document
 
 // The grantees that are no single user.

@@ -18,6 +18,7 @@
 #include "messages/doors/access_keys.h"
 #include "messages/doors/bucket_rules.h"
 #include "messages/doors/buckets.h"
+#include "messages/doors/key_events.h"
 #include "messages/doors/mounts.h"
 #include "messages/doors/shares.h"
 #include "messages/endings.h"

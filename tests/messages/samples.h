@@ -77,6 +77,9 @@ inline void give_special_values(ChangeBucket& request) {
 inline void give_special_values(OpenBucket& request) {
   request.bucket = "/s3/bucket";
 }
+inline void give_special_values(ReadKeyEvents& request) {
+  request.bucket = "/s3/bucket";
+}
 inline void give_special_values(IssueTemporaryKey& request) {
   request.asker.access_key = "backup-key";
 }

@@ -46,6 +46,8 @@ struct HttpRequest {
   std::string source;                                       // "10.0.0.7"
   std::shared_ptr<RequestBody> body;
   std::optional<Error> fault;  // only with HttpSettings::verbatim: why it must be refused
+  // Of a parameter that comes several times, `query` has the last value. Here are the others.
+  std::vector<std::pair<std::string, std::string>> repeated = {};
 
   // Empty when it is not there.
   std::string header(std::string_view name) const;

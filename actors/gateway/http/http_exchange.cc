@@ -79,7 +79,9 @@ void HttpExchange::read_headers() {
                    Result<std::string> key = decode(name);
                    Result<std::string> text = decode(value);
                    if (key && text) {
-                     request_->query.insert_or_assign(std::move(*key), std::move(*text));
+                     const auto [known, is_new] = request_->query.emplace(*key, *text);
+                     if (!is_new)
+                       request_->repeated.emplace_back(*key, std::exchange(known->second, *text));
                    } else {
                      fault_ = key ? text.error() : key.error();
                    }

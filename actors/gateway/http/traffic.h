@@ -16,6 +16,14 @@ struct Traffic {
     std::map<int, uint64_t> by_status = {};
   };
 
+  struct Webhook {
+    uint64_t events = 0;    // that it has taken
+    uint64_t failures = 0;  // of posts
+    uint64_t gaps = 0;      // times that the heads had forgotten its events
+    int64_t delay_ms = 0;   // the age of the event that is on its way
+    bool sends = false;     // this gateway is its sender
+  };
+
   // Answered with `status` when its flow had decided on that; the content comes after it.
   void note(const std::string& operation, int status, Duration elapsed) {
     Requests& known = requests[operation];
@@ -25,6 +33,8 @@ struct Traffic {
 
   std::map<std::string, Requests> requests;   // by operation: "GET /api/v1/files{path}"
   std::map<std::string, uint64_t> s3_errors;  // by code: "NoSuchKey"
+  std::map<std::string, Webhook> webhooks;    // by name
+  std::map<std::string, size_t> listeners;    // to buckets, by user
   uint64_t bytes_received = 0;                // of bodies
   uint64_t bytes_sent = 0;
   size_t connections = 0;           // open

@@ -29,7 +29,6 @@ constexpr Setting kSettings[] = {
     {"website", nullptr, "NoSuchWebsiteConfiguration"},
     {"accelerate", nullptr, nullptr, "AccelerateConfiguration", "Status", "Suspended"},
     {"logging", nullptr, nullptr, "BucketLoggingStatus"},
-    {"notification", nullptr, nullptr, "NotificationConfiguration"},
     {"requestPayment", nullptr, nullptr, "RequestPaymentConfiguration", "Payer", "BucketOwner"},
 };
 

@@ -4,6 +4,7 @@
 #include "actors/client/ask.h"
 #include "actors/gateway/common/file_content.h"
 #include "actors/gateway/http/text.h"
+#include "actors/gateway/http/traffic.h"
 #include "actors/gateway/s3/body.h"
 #include "actors/gateway/s3/bucket_rules.h"
 #include "actors/gateway/s3/formats/errors.h"
@@ -29,6 +30,7 @@ struct Call {
   Sessions& sessions;
   Signers& signers;
   KnownBuckets& buckets;
+  Traffic& traffic;
   Signer signer = {sessions.guest()};
   const Operation* operation = nullptr;
   std::string bucket = {};  // its name

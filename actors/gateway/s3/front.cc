@@ -195,7 +195,7 @@ Task<Result<HttpResponse>> Front::serve(Call& call) {
 Task<HttpResponse> Front::answer(std::shared_ptr<HttpRequest> request) {
   const std::string id = trace_text(bus_.random());
   const auto call = std::make_shared<Call>(
-      Call{*request, settings_, uploads_, downloads_, sessions_, signers_, buckets_});
+      Call{*request, settings_, uploads_, downloads_, sessions_, signers_, buckets_, traffic_});
   const bool copies = request->method == "PUT" && request->headers.contains("x-amz-copy-source") &&
                       request->body->size() == 0;
   Task<HttpResponse> work = answer_call(std::move(request), call, id);

@@ -96,6 +96,11 @@ Reply get_lock(Call& call);
 Reply put_retention(Call& call);
 Reply put_legal_hold(Call& call);
 
+// notifications.cc, listener.cc
+Reply get_notification(Call& call);
+Reply put_notification(Call& call);
+Reply listen_to_bucket(Call& call);
+
 // temporary_keys.cc
 Reply assume_role(Call& call);
 

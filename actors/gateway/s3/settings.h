@@ -1,6 +1,7 @@
 // How a gateway serves S3.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,7 @@ struct Settings {
   bool access_log = false;
   bool may_be_public = true;  // else each bucket has all blocks of public access
   bool uses_tls = false;
+  std::set<std::string> targets = {};  // the names of the webhooks
 };
 
 }  // namespace dfs::gateway::s3

@@ -88,9 +88,14 @@ Result<int64_t> signing_time(const HttpRequest& request, const SignatureFields& 
 }
 
 std::string canonical_query(const HttpRequest& request) {
-  std::map<std::string, std::string> sorted;
-  for (const auto& [name, value] : request.query) sorted[encoded(name)] = encoded(value);
-  sorted.erase("X-Amz-Signature");
+  std::vector<std::pair<std::string, std::string>> sorted;
+  for (const auto& [name, value] : request.query)
+    sorted.emplace_back(encoded(name), encoded(value));
+  for (const auto& [name, value] : request.repeated) {
+    sorted.emplace_back(encoded(name), encoded(value));
+  }
+  std::erase_if(sorted, [](const auto& each) { return each.first == "X-Amz-Signature"; });
+  std::ranges::sort(sorted);
   std::string text;
   for (const auto& [name, value] : sorted) text += (text.empty() ? "" : "&") + name + "=" + value;
   return text;

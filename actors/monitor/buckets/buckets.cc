@@ -3,6 +3,7 @@
 #include "actors/monitor/buckets/key_uploads.h"
 #include "actors/monitor/buckets/operations.h"
 #include "actors/monitor/tree/bucket_rows.h"
+#include "actors/monitor/tree/former_rules.h"
 #include "actors/monitor/tree/operations.h"
 #include "messages/reasons.h"
 
@@ -115,6 +116,7 @@ Result<void> set_documents(VersionedRows& rows, const ChangeBucket& request) {
   DFS_CHECK(check_bucket_owner(who, bucket, "may not change the bucket"));
   std::string names;
   for (const auto& [name, text] : request.documents) {
+    if (name == document::kNotification) DFS_CHECK(keep_former_rules(rows, bucket.path));
     bucket.documents[name] = text;
     names += (names.empty() ? "" : " ") + name;
   }

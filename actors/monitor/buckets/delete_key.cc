@@ -1,4 +1,5 @@
 // Removes a key, or one of its versions.
+#include "actors/monitor/buckets/key_steps.h"
 #include "actors/monitor/buckets/key_versions.h"
 #include "actors/monitor/buckets/operations.h"
 #include "actors/monitor/tree/operations.h"
@@ -25,9 +26,11 @@ class KeyDeletion {
     KeyEntry entry{.key = name.key, .version = name.version};
     if (!versions_.are_kept()) {
       DFS_CHECK(version ? remove_file() : check_may_delete_nothing());
+      if (name.is_directory()) mark_key_event(rows_, path_, "Delete", entry);
     } else if (name.version.empty()) {
       DFS_CHECK(versions_.file() ? remove_file() : check_may_delete_nothing());
       DFS_VALUE(entry, versions_.add(rows_, reasons_, {}));
+      mark_key_event(rows_, path_, "DeleteMarkerCreated", entry);
     } else {
       DFS_CHECK(check_bucket_owner(rows_.requester(), bucket_, "may not delete versions in"));
       if (version) DFS_CHECK(remove_version(*version));
@@ -97,6 +100,7 @@ class KeyDeletion {
     file.inode.set_modified_ns(old.modified_ns());
     rows_.put(keys::inode(file.ino), file.inode);
     version.file = std::move(file);
+    mark_key_event(rows_, path_, "Put", versions_.entry(version));
     versions_.record(rows_, reasons_, version);
     return {};
   }

@@ -1,4 +1,5 @@
 // Gives content to a key or to a part: an upload, a copy, or joined parts.
+#include "actors/monitor/buckets/key_steps.h"
 #include "actors/monitor/buckets/key_uploads.h"
 #include "actors/monitor/buckets/key_versions.h"
 #include "actors/monitor/buckets/operations.h"
@@ -90,6 +91,10 @@ class KeyPut {
     DFS_VALUE(content_, gather_content());
     content_.etag = request_.etag;
     DFS_VALUE(KeyEntry entry, request_.part != 0 ? put_part() : put_version());
+    const char* const how = upload_                   ? "CompleteMultipartUpload"
+                            : request_.copied.empty() ? "Put"
+                                                      : "Copy";
+    if (request_.part == 0) mark_key_event(rows_, path_, how, entry);
     DFS_CHECK(reasons_.settle());
     return KeyChanged{std::move(entry), content_.encrypted || request_.encrypted, rows_.receipt()};
   }

@@ -435,6 +435,7 @@ inline constexpr char kStream = 'J';
 inline constexpr char kBucket = 'K';
 inline constexpr char kKeyVersion = 'V';
 inline constexpr char kNullKeyVersion = 'X';
+inline constexpr char kFormerRules = 'C';
 
 std::string with_u64(char kind, uint64_t id);
 std::string inode(Ino ino);

@@ -1,6 +1,7 @@
 #include "actors/monitor/tree/bucket_rows.h"
 
 #include "actors/monitor/rows/lease_guard.h"
+#include "actors/monitor/tree/former_rules.h"
 #include "actors/monitor/tree/tree.h"
 
 namespace dfs {
@@ -22,6 +23,10 @@ Result<void> move_buckets(VersionedRows& rows, const std::string& from, const st
     }
     if (present && present->ino == row.ino) rows.erase<BucketRow>(key);
     if (!to.empty()) rows.put(bucket_key(to) + key.substr(prefix.size()), row);
+    if (!row.documents.contains(document::kNotification)) continue;
+    const std::string bucket = key.substr(1, key.size() - 2);
+    DFS_CHECK(keep_former_rules(rows, bucket));
+    if (!to.empty()) DFS_CHECK(keep_former_rules(rows, to + bucket.substr(from.size())));
   }
   if (!found.empty() && !to.empty()) LeaseGuard::note_new_rules(rows, to);
   return {};

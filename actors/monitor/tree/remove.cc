@@ -124,7 +124,12 @@ Result<RemoveReply> remove(VersionedRows& rows, const Remove& request) {
   rows.erase<EntryRow>(keys::entry(place->parent, place->name));
   DFS_CHECK(touch_directory(rows, place->parent, -1, directory ? -1 : 0));
   DFS_CHECK(keep_fence(rows, request.path, std::max(inode->fence, *fence), *fence != 0));
-  rows.note("removed", {{"path", request.path}});
+  std::map<std::string, std::string> fields = {{"path", request.path}};
+  if (inode->type != FileType::file && rows.level() >= kBucketRulesLevel) {
+    fields["type"] = type_word(inode->type);
+    if (!empty) fields["recursive"] = "1";
+  }
+  rows.note("removed", std::move(fields));
   rows.involve(inode->uid);
   if (!empty) {
     // Whatever the size of the subtree, it is gone with this one entry; its rows are unreachable

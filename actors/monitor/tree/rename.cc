@@ -73,6 +73,9 @@ Result<void> give_name(VersionedRows& rows, const Rename& paths, const Place& fr
   DFS_CHECK(touch_directory(rows, to.parent, 1, links));
   std::map<std::string, std::string> fields = {{"from", paths.from}, {"to", paths.to}};
   if (exchange) fields["exchange"] = "1";
+  if (moved.type != FileType::file && rows.level() >= kBucketRulesLevel) {
+    fields["type"] = type_word(moved.type);
+  }
   rows.note("file-renamed", std::move(fields));
   if (!from.is_directory()) return replace_name(rows, from, to);
   DFS_CHECK(set_parent(rows, moved.ino, to.parent, paths.from));

@@ -11,6 +11,7 @@ dfs_test_suite(gateway
   rest/routes_test.cc
   s3/body_test.cc
   s3/formats_test.cc
+  s3/notification_test.cc
   s3/recorded_test.cc
   s3/signature_test.cc
   s3/text_test.cc

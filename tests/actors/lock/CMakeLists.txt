@@ -14,6 +14,7 @@ dfs_test_suite(lock
   password_forms_test.cc
   relayed_log_ins_test.cc
   sessions_test.cc
+  targets_test.cc
   throttle_test.cc
   upkeep_test.cc
   users_test.cc

@@ -7,6 +7,7 @@ dfs_test_suite(monitor
   ticket_checker_test.cc
   buckets/buckets_test.cc
   buckets/expiry_test.cc
+  buckets/key_events_test.cc
   buckets/key_versions_test.cc
   buckets/list_keys_test.cc
   cluster/ailing_heads_test.cc
