@@ -68,6 +68,7 @@ struct KeyEvent {
   DFS_FIELDS(place, name, bucket, time_ms, user, size, etag, version, rule)
 };
 
+// Events of keys, and the place at which the reader goes on.
 struct KeyEventPage {
   std::vector<KeyEvent> events;  // may be empty although there are more
   EventPlace next = {};
@@ -103,6 +104,7 @@ struct ReadTargetEvents {
   DFS_MESSAGE(ReadTargetEvents, gateway, target, place)
 };
 
+// Whether the asker may send, and the stored place of the target.
 struct TargetHeld {
   bool held = false;  // else another sender has it
   EventPlace place = {};

@@ -64,7 +64,8 @@ def deletion_of(keys):
 
 
 def query_text(query):
-    return urllib.parse.urlencode(sorted(query.items()), quote_via=urllib.parse.quote)
+    pairs = sorted(query.items(), key=lambda pair: pair[0])
+    return urllib.parse.urlencode(pairs, quote_via=urllib.parse.quote)
 
 
 def date_text(age):

@@ -14,7 +14,7 @@ from s3_policies import DENIED, Scene, set_policy, statement
 from support import check, check_equal, test, wait_until, write_bytes
 from webdav import Dav
 
-ALL = ("s3:ObjectCreated:*", "s3:ObjectRemoved:*")
+ALL = ("s3:ObjectRemoved:*", "s3:ObjectCreated:*")  # not sorted, as mc signs them
 NOTIFICATION = {"notification": ""}
 TOKEN = "a-secret-token"
 
@@ -126,6 +126,10 @@ def check_listeners(scene):
     revoke(scene.eva, key)
     for events in (of_eva, of_nobody):
         check_equal(list(events), [], "the events after the end of the right")
+    more = [listen(owner) for _ in range(31)]
+    listen(owner, wanted="503 SlowDown")
+    owner.put("/box/for all")
+    check_equal({next(events) for events in more}, {"s3:ObjectCreated:Put for all"}, "their events")
 
 
 @test

@@ -69,7 +69,8 @@ class Listener : public Content {
       if (!read && !is_retryable(read.code())) co_return read.error();
       if (read) lines = std::move(*read);
     }
-    co_return Pieces{Payload::of(lines.empty() ? std::string(kPingLine) : std::move(lines))};
+    if (lines.empty()) lines.append(kPingLine);
+    co_return Pieces(1, Payload::of(std::move(lines)));
   }
 
  private:

@@ -87,15 +87,12 @@ Result<int64_t> signing_time(const HttpRequest& request, const SignatureFields& 
   return fault_at(now_ms, "AccessDenied", "the presigned URL has expired; ask for a new one");
 }
 
+// The values of one name keep their order, because the clients of MinIO sign them so.
 std::string canonical_query(const HttpRequest& request) {
-  std::vector<std::pair<std::string, std::string>> sorted;
-  for (const auto& [name, value] : request.query)
-    sorted.emplace_back(encoded(name), encoded(value));
-  for (const auto& [name, value] : request.repeated) {
-    sorted.emplace_back(encoded(name), encoded(value));
-  }
-  std::erase_if(sorted, [](const auto& each) { return each.first == "X-Amz-Signature"; });
-  std::ranges::sort(sorted);
+  std::multimap<std::string, std::string> sorted;
+  for (const auto& [name, value] : request.repeated) sorted.emplace(encoded(name), encoded(value));
+  for (const auto& [name, value] : request.query) sorted.emplace(encoded(name), encoded(value));
+  sorted.erase("X-Amz-Signature");
   std::string text;
   for (const auto& [name, value] : sorted) text += (text.empty() ? "" : "&") + name + "=" + value;
   return text;

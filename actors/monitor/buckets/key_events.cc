@@ -144,21 +144,20 @@ class KeyEventReader {
 
   // Lists the directory as it was, one piece at a time.
   Result<void> add_tree(KeyStep step, const KeyName& top, const Rules& rules, EventPlace place) {
-    std::optional<std::string> prefix;
+    std::vector<std::string> prefixes;
     for (const EventRule& rule : rules) {
       const std::string& own = rule.filter.prefix;
       const bool meets = own.starts_with(top.key) || top.key.starts_with(own);
-      if (meets && rule.filter.has_name(step.name))
-        prefix = prefix ? top.key : std::max(own, top.key);
+      if (meets && rule.filter.has_name(step.name)) prefixes.push_back(std::max(own, top.key));
     }
-    if (!prefix) return {};
+    if (prefixes.empty()) return {};
+    const std::string& prefix = prefixes.size() == 1 ? prefixes[0] : top.key;
     PastRows then(rows_.table(), {state_of(step)}, end_.applied);
     DFS_VALUE(const bool is_known, knows(then, step.path));
     if (!is_known) return {};
     looks_ += kTreeKeysAtOnce;
     const Result<KeyList> list = list_keys(
-        then,
-        {.bucket = top.bucket, .prefix = *prefix, .from = place.key, .limit = kTreeKeysAtOnce},
+        then, {.bucket = top.bucket, .prefix = prefix, .from = place.key, .limit = kTreeKeysAtOnce},
         who_);
     if (list.code() == Code::denied || leads_nowhere(list.code())) return {};
     if (!list) return list.error();

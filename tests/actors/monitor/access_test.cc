@@ -146,7 +146,7 @@ TEST_SUITE("monitor") {
       monitor.from = "client/admin";
       CHECK(request.ask(monitor) != Code::unsupported);
     }
-    CHECK(understood.size() == 100);
+    CHECK(understood.size() == 101);
     for (int number = 0; number <= UINT16_MAX; ++number) {
       const Type type = static_cast<Type>(number);
       REQUIRE_MESSAGE((request_row(type) != nullptr) == kServed.contains(type), number);

@@ -96,6 +96,27 @@ TEST_SUITE("messages") {
     check_limit(begin, begin.name.key, "a", "a/", "is a directory");
   }
 
+  TEST_CASE("key events: filters, targets and rules") {
+    auto read = samples::sample<ReadKeyEvents>();
+    check_limit(read, read.bucket, "/s3/abc", "/s3/ABC", "a bucket name");
+    check_limit(read, read.filter.prefix, letters(1024), letters(1025), "1024 bytes");
+    check_limit(read, read.filter.suffix, letters(1024), letters(1025), "1024 bytes");
+    check_limit(read, read.filter.names.at(0), letters(255), letters(256), "too long");
+    using Names = std::vector<std::string>;
+    check_limit(read, read.filter.names, Names(64), Names(65), "64 names");
+    check_limit(read, read.place.key, letters(8192), letters(8193), "place");
+    auto hold = samples::sample<HoldTarget>();
+    check_limit(hold, hold.target.name, letters(64), letters(65), "a target");
+    check_limit(hold, hold.target.name, "A_b-1", "a/b", "a target");
+    check_limit(hold, hold.gateway, letters(255), letters(256), "too long");
+    check_limit(hold, hold.sender, 1, 0, "sender");
+    auto change = samples::sample<ChangeBucket>();
+    const auto rules = [](size_t count) {
+      return encode(EventRules{std::vector<EventRule>(count, {"id", "hook"})});
+    };
+    check_limit(change, change.documents[document::kNotification], rules(100), rules(101), "100");
+  }
+
   TEST_CASE("ChangeBucket: actions and settings") {
     auto m = samples::sample<ChangeBucket>();
     check_limit(m, m.bucket, "/abc", "/ab", "a bucket name");

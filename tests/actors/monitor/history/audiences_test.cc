@@ -3,6 +3,7 @@
 
 #include <random>
 
+#include "actors/monitor/history/operations.h"
 #include "tests/actors/monitor/machine.h"
 
 namespace dfs {
