@@ -73,6 +73,7 @@ if(NOT DFS_FUZZ)
   # What encrypts, and what keeps keys.
   dfs_library(dfs_cipher
     crypto/cipher.cc
+    crypto/customer_key.cc
     crypto/hashes.cc
     crypto/key_wrap.cc
     crypto/libcrypto.cc)

@@ -383,9 +383,11 @@ struct OpenFile {
   bool stale = false;
   Moment at = {};
   bool slices = false;  // the asker can read a file that is `sliced`; else that is `unsupported`
+  // The asker only looks where the bytes are. Else content with a customer's key is `denied`.
+  bool locates = false;
   using Reply = OpenFileReply;
   const char* invalid() const { return bad_path(path); }
-  DFS_MESSAGE(OpenFile, path, stale, at, slices)
+  DFS_MESSAGE(OpenFile, path, stale, at, slices, locates)
 };
 
 struct CopyFileReply {

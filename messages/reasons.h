@@ -62,6 +62,7 @@ inline constexpr auto kUpload = "upload";          // there is no such multipart
 inline constexpr auto kPart = "part";              // a part is missing or was sent again
 inline constexpr auto kSource = "source";          // the source of a copy has changed
 inline constexpr auto kSlices = "slices";  // the content is too large or too fragmented to share
+inline constexpr auto kCustomerKey = "customer-key";  // only the key of an S3 client opens it
 
 // The cluster.
 inline constexpr auto kNoLeader = "no_leader";  // no head leads

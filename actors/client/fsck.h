@@ -1,7 +1,8 @@
-// Compares the namespace with what the storage nodes hold: first every file, copy by copy, then
-// every node, block by block. Changes nothing, and keeps no more in memory than a page of each
-// directory on the way and of each node. The cluster may be in use meanwhile: what looks wrong is
-// looked at again, and what is explained by a change since is no finding.
+// Compares the namespace with what the storage nodes hold: first every file and each former version
+// in a bucket, copy by copy, then every node, block by block. Changes nothing, and keeps no more in
+// memory than a page of each directory on the way and of each node. The cluster may be in use
+// meanwhile: what looks wrong is looked at again, and what is explained by a change since is no
+// finding.
 #pragma once
 
 #include <functional>
@@ -31,6 +32,7 @@ struct FsckFinding {
   GroupId group = 0;
   std::vector<NodeId> nodes;  // to blame
   std::string text;           // a sentence
+  std::string version = {};   // of a former version in a bucket
 };
 
 struct BlockTally {
@@ -55,6 +57,8 @@ struct FsckSummary {
   BlockTally stray;    // of content that is in another group
   BlockTally dead;     // of objects that died, to be reclaimed
   BlockTally pending;  // of uploads that may be under way, or not judged yet
+
+  uint64_t versions = 0;  // former ones in buckets; `blocks` and the copies include theirs
 };
 
 struct FsckOptions {

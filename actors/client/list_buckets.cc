@@ -1,5 +1,6 @@
 #include "actors/client/list_buckets.h"
 
+#include "actors/client/ask.h"
 #include "messages/doors/buckets.h"
 
 namespace dfs {
@@ -21,6 +22,14 @@ Task<Result<ListReply>> list_buckets(Client& client, BucketQuery query) {
     }
     if (!page->more) co_return buckets;
   }
+}
+
+Task<Result<std::string>> ask_publicity(Client& client, std::string root, std::string bucket) {
+  const GetBucket request{(root == "/" ? "" : root) + "/" + bucket};
+  const Result<BucketView> view = DFS_AWAIT(ask_monitor(client, request));
+  if (!view && is_retryable(view.code())) co_return view.error();
+  if (!view) co_return std::string("unknown");
+  co_return view->publicity.empty() ? std::string("no") : view->publicity;
 }
 
 }  // namespace dfs

@@ -16,5 +16,7 @@ struct BucketQuery {
 };
 // A missing root has no buckets.
 Task<Result<ListReply>> list_buckets(Client& client, BucketQuery query);
+// As publicity_of() tells it; "unknown" if the heads do not describe the bucket to this user.
+Task<Result<std::string>> ask_publicity(Client& client, std::string root, std::string bucket);
 
 }  // namespace dfs

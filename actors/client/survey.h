@@ -8,7 +8,7 @@
 #include "broker/calls.h"
 #include "broker/task.h"
 #include "messages/cluster.h"
-#include "messages/namespace.h"
+#include "messages/doors/buckets.h"
 
 namespace dfs {
 
@@ -61,5 +61,7 @@ Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map,
 // The same for a file that may be sliced: the blocks of all its objects.
 Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map, OpenFileReply opened,
                                 OpenFile request);
+// The same for a version in a bucket.
+Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map, KeyName version);
 
 }  // namespace dfs

@@ -54,6 +54,7 @@ dfs_library(dfs_gateway
   http/ranges.cc
   http/text.cc
   rest/access_handlers.cc
+  rest/bucket_handlers.cc
   rest/cluster_handlers.cc
   rest/event_handlers.cc
   rest/file_handlers.cc
@@ -86,6 +87,7 @@ dfs_library(dfs_gateway
   s3/call.cc
   s3/checksums.cc
   s3/chunks.cc
+  s3/customer_key.cc
   s3/clock_doubt.cc
   s3/deletions.cc
   s3/formats/cors.cc

@@ -45,11 +45,13 @@ void compress_listing(const HttpRequest& request, HttpResponse& response) {
 
 }  // namespace
 
-Front::Front(Bus& bus, Traffic& traffic, bool secure, ReadConsole read_console, bool spreads_reads)
+Front::Front(Bus& bus, Traffic& traffic, bool secure, ReadConsole read_console, bool spreads_reads,
+             std::string buckets_root)
     : bus_(bus),
       traffic_(traffic),
       secure_(secure),
       read_console_(std::move(read_console)),
+      buckets_root_(std::move(buckets_root)),
       sessions_(bus, spreads_reads),
       dav_(bus, sessions_) {}
 
@@ -77,6 +79,7 @@ Call Front::call_for(std::shared_ptr<HttpRequest> request) {
   Call call;
   call.request = std::move(request);
   call.session = sessions_.guest();
+  call.buckets_root = buckets_root_;
   call.sessions = &sessions_;
   call.uploads = &uploads_;
   call.downloads = &downloads_;

@@ -17,7 +17,8 @@ class Front {
   static constexpr int64_t kUploadBytesMax = 80ull << 20;  // that all uploads together may hold
 
   // `secure`: requests come over TLS.
-  Front(Bus& bus, Traffic& traffic, bool secure, ReadConsole read_console, bool spreads_reads);
+  Front(Bus& bus, Traffic& traffic, bool secure, ReadConsole read_console, bool spreads_reads,
+        std::string buckets_root);
 
   Task<HttpResponse> answer(std::shared_ptr<HttpRequest> request);
   // From now on requests are refused as `stopping`.
@@ -35,6 +36,7 @@ class Front {
   Traffic& traffic_;
   const bool secure_;
   const ReadConsole read_console_;
+  const std::string buckets_root_;
   Sessions sessions_;
   TransferMemory uploads_{kUploadBytesMax};
   Downloads downloads_;

@@ -23,7 +23,7 @@ gateway::s3::Settings s3_settings(const GatewaySettings& settings) {
 struct Gateway::State {
   State(Bus& bus, Watching& watching, GatewaySettings settings)
       : front(bus, traffic, !settings.http.certificate.empty(), std::move(settings.console),
-              settings.spreads_reads),
+              settings.spreads_reads, settings.s3.root),
         server(bus, watching, traffic, settings.http,
                [this](std::shared_ptr<gateway::HttpRequest> request) {
                  return front.answer(std::move(request));

@@ -144,6 +144,7 @@ dfs_library(dfs_monitor
   tree/stat.cc
   tree/tree.cc
   tree/under_locks.cc
+  tree/version_use.cc
   tree/versioned_rows.cc
   tree/ways.cc
   tree/xattrs.cc)

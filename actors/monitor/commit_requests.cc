@@ -119,11 +119,16 @@ Result<std::string> Monitor::State::prepare_changes(const CommitChanges& request
 }
 
 Result<std::string> Monitor::State::prepare_put(const PutKey& request) {
+  const bool has_check = !request.key_check.bytes.empty();
+  if (has_check && replica.level() < kBucketRulesLevel) {
+    return Error{Code::unsupported, "SSE-C needs a newer version on all heads"};
+  }
   if (request.stored.empty()) return std::string();
   const CommitFile& content = request.stored.front();
   if (content.content_wrapped) return Error{Code::invalid, "the head sets content_wrapped"};
   const ObjectId object = content.layout.object;
   if (object != 0) DFS_CHECK(grants.check_upload_of(asker, object, content.grant));
+  if (has_check) return std::string();
   DFS_CHECK(pool_keys.check_seal(content));
   DFS_VALUE(std::string wrapped, pool_keys.wrap_content(content));
   if (wrapped.empty()) return wrapped;

@@ -133,7 +133,8 @@ Result<void> TableQuestions::open_sliced(Rows& rows, const OpenFile& request, co
   InodeInfo& info = reply.info;
   if (info.size <= kSmallWriteBytesMax) {
     const ReadSlices all{
-        {kRootIno, request.path}, {}, {0, info.size}, 0, request.stale, request.at};
+        {kRootIno, request.path}, {}, {0, info.size}, 0, request.stale, request.at, 0,
+        request.locates};
     DFS_VALUE(const SliceList slices, slices_for(rows, all, who));
     if (slices.objects.empty() && slices.until >= info.size) {
       std::string& content = reply.content.bytes;

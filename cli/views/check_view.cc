@@ -279,7 +279,8 @@ std::string durability_json(const FileSurvey& file, const HeadList& heads) {
 }
 
 std::string finding_text(const FsckFinding& finding) {
-  const std::string where = finding.path.empty() ? "" : printable(finding.path) + ": ";
+  const std::string version = finding.version.empty() ? "" : ", version " + finding.version;
+  const std::string where = finding.path.empty() ? "" : printable(finding.path) + version + ": ";
   return std::string(name_of(finding.fault)) + "  " + where + finding.text;
 }
 
@@ -290,6 +291,7 @@ std::string finding_json(const FsckFinding& finding) {
   const bool of_block = !finding.path.empty() && finding.fault != FsckFault::wrong_checksum;
   if (of_block) line.add("block", finding.index);
   if (of_block || finding.fault == FsckFault::group) line.add("group", finding.group);
+  if (!finding.version.empty()) line.add("version", finding.version);
   return line.raw("nodes", numbers(finding.nodes)).add("text", finding.text).str();
 }
 
@@ -298,6 +300,9 @@ std::vector<std::string> summary_lines(const FsckSummary& summary) {
   lines.push_back("files    " + counted(summary.files, "file") + " in " +
                   counted(summary.directories, "directory") + ", " +
                   std::to_string(summary.files_inline) + " of them kept with their names");
+  if (summary.versions != 0) {
+    lines.push_back("versions " + counted(summary.versions, "former version") + " in buckets");
+  }
   lines.push_back("blocks   " + counted(summary.blocks, "block") + " of " +
                   human_bytes(summary.bytes) + ", " + std::to_string(summary.copies_good) + " of " +
                   counted(summary.copies_wanted, "copy") + " good");
@@ -318,6 +323,7 @@ std::string summary_json(const FsckSummary& summary) {
   line.add("summary", true).add("findings", summary.findings);
   line.add("directories", summary.directories).add("files", summary.files);
   line.add("files_inline", summary.files_inline);
+  if (summary.versions != 0) line.add("versions", summary.versions);
   line.add("blocks", summary.blocks).add("bytes", summary.bytes);
   line.add("copies_good", summary.copies_good).add("copies_wanted", summary.copies_wanted);
   line.add("nodes", summary.nodes);

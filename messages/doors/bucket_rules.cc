@@ -30,9 +30,9 @@ std::string tag_text_in(std::string_view text) {
 
 const char* bad_documents(const BucketDocuments& documents) {
   using namespace document;
-  constexpr std::string_view kNames[] = {kPolicy,       kPublicPolicy, kGrants,
-                                         kObjectGrants, kPublicBlocks, kOwnership,
-                                         kCors,         kLifecycle,    kNotification};
+  constexpr std::string_view kNames[] = {kPolicy,       kPublicPolicy, kGrants, kObjectGrants,
+                                         kPublicBlocks, kOwnership,    kCors,   kLifecycle,
+                                         kNotification, kEncryption};
   for (const auto& [name, text] : documents) {
     if (std::ranges::count(kNames, name) == 0) return "the name of a document is not known";
     if (text.size() > kDocumentBytesMax) return "a setting of a bucket has at most 64 KiB";

@@ -1,7 +1,7 @@
 // What an owner has laid down for a bucket: who else may use it, and when its keys expire.
 //
-// The heads keep these settings as named documents. They understand only the lifecycle and the
-// notification. Gateways write and obey the others.
+// The heads keep these settings as named documents. They obey only the lifecycle, the notification
+// and the encryption. Gateways obey the others.
 #pragma once
 
 #include <map>
@@ -25,6 +25,7 @@ inline constexpr const char* kGrants = "grants";               // "READ:everybod
 inline constexpr const char* kObjectGrants = "object-grants";  // "yes" once a key has had grants
 inline constexpr const char* kPublicBlocks = "public-blocks";  // the names of those that are on
 inline constexpr const char* kOwnership = "ownership";         // "BucketOwnerEnforced"
+inline constexpr const char* kEncryption = "encryption";       // "AES256"
 inline constexpr const char* kCors = "cors";                   // XML
 inline constexpr const char* kLifecycle = "lifecycle";         // an encoded Lifecycle
 inline constexpr const char* kNotification = "notification";   // encoded EventRules

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "messages/crypto/customer_key.h"
+
 namespace dfs {
 
 namespace {
@@ -124,7 +126,12 @@ const char* PutKey::invalid() const {
   if (etag.empty() || etag.size() > 64 || !has_only(etag, "0123456789abcdef-")) {
     return "an entity tag has 1 to 64 hex digits and hyphens";
   }
+  const bool has_check = !key_check.bytes.empty();
+  if (has_check && key_check.bytes.size() != kKeyCheckBytes) return "the key check is not 88 bytes";
   for (const CommitFile& content : stored) {
+    if (has_check && content.size > 0 && !has_customer_key(content.seal)) {
+      return "the content is not sealed with a customer's key";
+    }
     if (content.path != name.path()) return "the content is for another path";
     if (const char* why = content.invalid()) return why;
   }

@@ -8,6 +8,7 @@
 //              With "condition", the cause `missing` tells that the key has no content.
 //   invalid    "part": it is missing or has changed; "no-lock": the bucket has no object lock
 //   denied     "retention": object lock protects the version
+//              "customer-key": only the key of an S3 client opens the content
 //   too_large  "slices": the content has too many to share them
 #pragma once
 
@@ -33,6 +34,7 @@ using Metadata = std::map<std::string, std::string>;
 inline constexpr const char* kMetadataPrefix = "user.s3.";
 inline constexpr const char* kTagsMetadata = "tags";
 inline constexpr const char* kGrantsMetadata = "grants";
+inline constexpr const char* kKeyCheckMetadata = "key-check";  // of an upload, in hex
 
 // These say what is wrong, or return nullptr.
 const char* bad_bucket(const std::string& name);
@@ -134,19 +136,24 @@ struct KeyView {
   ObjectLock lock = {};
   SliceList content = {};
   Freshness freshness = {};
+  // Only of content with a customer's key (customer_key.h). The seals in `content` have no key
+  // then. `wrapped_keys` has one for each of its objects.
+  Blob key_check = {};
+  std::vector<Blob> wrapped_keys = {};
   const char* invalid() const { return content.invalid(); }
-  DFS_MESSAGE(KeyView, entry, metadata, lock, content, freshness)
+  DFS_MESSAGE(KeyView, entry, metadata, lock, content, freshness, key_check, wrapped_keys)
 };
 // Describes a version, and tells where a range of its bytes is, like ReadSlices. It follows
 // symbolic links.
 struct OpenKey {
   KeyName name;
   FileRange range = {};
-  LogIndex at = 0;     // not 0: the file after this log entry; `version` does not count
-  bool plain = false;  // it follows no symbolic link
+  LogIndex at = 0;                // not 0: the file after this log entry; `version` does not count
+  bool plain = false;             // it follows no symbolic link
+  bool knows_key_checks = false;  // else content with a customer's key is `denied`
   using Reply = KeyView;
   const char* invalid() const;
-  DFS_MESSAGE(OpenKey, name, range, at, plain)
+  DFS_MESSAGE(OpenKey, name, range, at, plain, knows_key_checks)
 };
 
 // Entity tags without quotes, or "*". An empty list is no condition.
@@ -183,10 +190,13 @@ struct PutKey {
   std::vector<CommitFile> stored = {};  // only its fields about content count
   std::vector<KeySource> copied = {};
   Blob joined = {};  // parts of `upload`, which ends; for each its part_name() and its entity tag
+  // The content has a customer's key (customer_key.h). Parts and their join have the check of their
+  // upload. `conflict` with the reason "pool" if only one of a source and its copy has a check.
+  Blob key_check = {};
   using Reply = KeyChanged;
   const char* invalid() const;
   DFS_MESSAGE(PutKey, name, etag, metadata, lock, conditions, encrypted, upload, part, stored,
-              copied, joined)
+              copied, joined, key_check)
 };
 
 // Removes a key, and the directories that puts have made for it. With versioning it adds a delete

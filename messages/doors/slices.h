@@ -76,10 +76,11 @@ struct ReadSlices {
   uint32_t rights = 0;  // that the caller must have by the mode, as for open(2)
   bool stale = false;
   Moment at = {};
-  MountId mount = 0;  // the caller opens it in this session: the reply has a permit for `rights`
+  MountId mount = 0;     // the caller opens it in this session: the reply has a permit for `rights`
+  bool locates = false;  // as in OpenFile
   using Reply = SliceList;
   const char* invalid() const;
-  DFS_MESSAGE(ReadSlices, file, as, range, rights, stale, at, mount)
+  DFS_MESSAGE(ReadSlices, file, as, range, rights, stale, at, mount, locates)
 };
 
 struct SmallFileList {

@@ -15,7 +15,7 @@ async function sees_how_the_cluster_is({ desk, admin }) {
   await page.locator(".chart small").first().waitFor();
   await person.picture("cluster");
   await person.check_access();
-  for (const name of ["Pools", "Tasks", "Locks", "Users"]) {
+  for (const name of ["Pools", "Buckets", "Tasks", "Locks", "Users"]) {
     await person.click(name, "link");
     await page.locator(".view").locator("article, table, .empty").first().waitFor();
     await person.picture(`cluster-${name.toLowerCase()}`);

@@ -238,6 +238,7 @@ export class StandIn {
       "GET heads": () => cluster.heads(),
       "GET tasks": () => ({ tasks: cluster.task_list() }),
       "GET locks": () => ({ locks: cluster.locks() }),
+      "GET buckets": () => ({ root: "/s3", next: "", buckets: cluster.buckets() }),
       "GET agents": () => ({ agents: cluster.agents() }),
       "GET users": () => ({ sign_up: true, users: this.users() }),
       "GET quotas": () => ({ quotas: [] }),

@@ -71,6 +71,11 @@ export class Cluster {
     this.tasks.set(id, task);
   }
 
+  buckets() {
+    return Object.entries({ backups: "no", logos: "objects", photos: "policy", website: "acl" })
+      .map(([name, publicity]) => ({ name, uid: 0, created_ms: Date.UTC(2026, 0), publicity }));
+  }
+
   locks() {
     const lock = (number, path, mode, state, user, label) => ({ lock: number, mode, state, user,
       label, fence: 40 + number, owner: `${user}@desk`, since_ms: Date.now() - 90000 * number,

@@ -94,6 +94,7 @@ inline void give_special_values(PutKey& request) {
   request.stored[0].path = request.name.path();
   request.copied = {};
   request.joined = {};
+  request.key_check.bytes.assign(88, 'c');
 }
 inline void give_special_values(AddAccessKey& request) {
   request.secret.bytes = "a long secret";

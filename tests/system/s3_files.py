@@ -129,6 +129,25 @@ def encrypted_pools_get_no_plain_bytes(cluster, s3):
         check(not content or s3.head(path).get(CIPHER) == "AES256", f"{path} is not encrypted")
 
 
+def quotas_and_fsck_see_former_versions(cluster, s3):
+    s3.put("/kept")
+    s3.put("/kept", element("VersioningConfiguration", Status="Enabled"), query={"versioning": ""})
+    cluster.ctl("quota", "set", "--bytes", "80K", "/s3/kept")
+    former = make_bytes(50_000, 77)
+    version = s3.put("/kept/a", former).headers["x-amz-version-id"]
+    s3.put("/kept/a", former, wanted=OVER_QUOTA)
+    s3.delete("/kept/a")
+    s3.put("/kept/b", former, wanted=OVER_QUOTA)
+    cluster.kill("storage-1")
+    cluster.wait_nodes("down", 1)
+    found = cluster.ctl("--json", "fsck", "/s3/kept", wanted=1).json[0]
+    check_equal([found[name] for name in ("finding", "path", "version")],
+                ["no-copy", "/s3/kept/a", version], "the finding")
+    s3.delete("/kept/a", query={"versionId": version})
+    s3.put("/kept/b", b"x")
+    check_equal(cluster.ctl("--json", "quota", "show", "/s3/kept").report["bytes_used"], 1, "use")
+
+
 @test
 def s3_objects_are_files_with_quotas_and_pools(t):
     cluster = s3_cluster(t)
@@ -137,6 +156,7 @@ def s3_objects_are_files_with_quotas_and_pools(t):
     dfsctl_rest_and_events_agree(cluster, s3)
     quotas_count_parts_once(cluster, s3)
     cluster.ctl("fsck")
+    quotas_and_fsck_see_former_versions(cluster, s3)
 
 
 @test

@@ -191,9 +191,11 @@ def xml_bombs(row, s3, local_file):
 
 def unsupported(row, s3):
     for name, value in {"x-amz-write-offset-bytes": "15", "x-amz-checksum-md6": "eA==",
-                        "x-amz-server-side-encryption": "aws:kms", "content-range": "bytes 0-14/30",
-                        "x-amz-server-side-encryption-customer-key": "eA=="}.items():
+                        "x-amz-server-side-encryption": "aws:kms",
+                        "content-range": "bytes 0-14/30"}.items():
         row(name, UNSUPPORTED, s3.sign("PUT", KEY, NEW, {name: value}))
+    row("SSE-C without its algorithm", BAD_ARGUMENT,
+        s3.sign("PUT", KEY, NEW, {"x-amz-server-side-encryption-customer-key": "eA=="}))
     row("unknown ACL", BAD_ARGUMENT, s3.sign("PUT", KEY, NEW, {"x-amz-acl": "public-ready"}))
     row("unknown storage class", "400 InvalidStorageClass",
         s3.sign("PUT", KEY, NEW, {"x-amz-storage-class": "TAPE"}))

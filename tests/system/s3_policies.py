@@ -2,6 +2,7 @@
 import json
 import urllib.parse
 
+from gateway_client import log_in_administrator
 from people import DENIED as EXIT_DENIED, add_user, administrator
 from s3_client import (S3, Request, Upload, deletion_of, element, revoke, s3_cluster, s3_of, sha256,
                        upload_of)
@@ -75,7 +76,11 @@ class Scene:
         self.owner.put("/box/file", b"content")
 
     def publicity(self):
-        return self.admin.ctl("--json", "bucket", "list").json[0]["public"]
+        listed = self.admin.ctl("--json", "bucket", "list").json[0]
+        shown = log_in_administrator(self.cluster).api("GET", "buckets").json["buckets"][0]
+        check_equal((shown["name"], shown["publicity"]), (listed["bucket"], listed["public"]),
+                    "what the console gets")
+        return listed["public"]
 
 
 def attempts(s3, upload):

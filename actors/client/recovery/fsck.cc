@@ -39,6 +39,13 @@ std::string short_text(const BlockSurvey& block) {
   return out.empty() ? "the group has too few members" : out;
 }
 
+// A file, or a former version in a bucket.
+struct Checked {
+  std::string path;
+  KeyName former = {};
+  bool is_former() const { return !former.version.empty(); }
+};
+
 class Fsck {
  public:
   Fsck(Bus& bus, Calls& calls, FsckOptions options, Duration deadline)
@@ -103,11 +110,41 @@ class Fsck {
         note_failure(entry.path, *entry.closed);
       } else if (entry.directory()) {
         ++summary_.directories;
+        if (GetBucket{entry.path}.invalid() == nullptr) DFS_AWAIT(check_bucket(entry.path));
       } else {
         DFS_AWAIT(until_fewer_than(options_.jobs));
         begin_check(entry.path, entry.info);
       }
     }
+  }
+
+  // Each directory with a fitting name may be a bucket. Only its owner may list its versions.
+  Task<void> check_bucket(std::string path) {
+    const Result<void> listed = DFS_AWAIT(begin_version_checks(path));
+    const Code code = listed.code();
+    if (!listed && code != Code::denied && code != Code::unsupported) {
+      note_failure(path, listed.error());
+    }
+  }
+
+  Task<Result<void>> begin_version_checks(std::string path) {
+    DFS_AWAIT_VALUE(const BucketView bucket, ask(GetBucket{path}));
+    ListKeys request{path, Listed::versions};
+    for (bool more = bucket.settings.versioning != Versioning::off; more && !error_;) {
+      DFS_AWAIT_VALUE(const KeyList page, ask(request));
+      for (const KeyEntry& entry : page.entries) {
+        if (entry.latest || entry.kind != KeyKind::object) continue;
+        DFS_AWAIT(until_fewer_than(options_.jobs));
+        const KeyName version{path, entry.key, entry.version};
+        ++summary_.versions;
+        ++open_;
+        scope_.spawn(check_file({version.path(), version}));
+      }
+      more = page.more;
+      request.from = page.from;
+      request.after_version = page.after_version;
+    }
+    co_return Result<void>();
   }
 
   // Something else, or nothing, has its name now.
@@ -132,31 +169,33 @@ class Fsck {
       return;
     }
     ++open_;
-    scope_.spawn(check_file(path));
+    scope_.spawn(check_file({path}));
   }
 
-  Task<void> check_file(std::string path) {
-    std::optional<FileSurvey> file = DFS_AWAIT(look_at(path));
+  Task<void> check_file(Checked checked) {
+    std::optional<FileSurvey> file = DFS_AWAIT(look_at(checked));
     if (file && !(file->complete() && file->checksum_right && sound(*file))) {
       DFS_AWAIT(sleep(bus_, kAskAgain));
-      file = DFS_AWAIT(look_at(path));
+      file = DFS_AWAIT(look_at(checked));
     }
-    if (file) tell(path, *file);
+    if (file) tell(checked, *file);
     --open_;
     step_.notify();
   }
 
-  // Nothing when the file is gone.
-  Task<std::optional<FileSurvey>> look_at(std::string path) {
-    const OpenFile request{path, false, {}, true};
-    Result<OpenFileReply> opened = DFS_AWAIT(ask(request));
-    if (!opened) {
-      note_failure(path, opened.error());
-      co_return std::nullopt;
-    }
-    Result<FileSurvey> file = DFS_AWAIT(survey(&bus_, &calls_, &map_, std::move(*opened), request));
+  Task<Result<FileSurvey>> survey_of(Checked checked) {
+    if (checked.is_former()) co_return DFS_AWAIT(survey(&bus_, &calls_, &map_, checked.former));
+    const OpenFile request{checked.path, false, {}, true, true};
+    DFS_AWAIT_VALUE(OpenFileReply opened, ask(request));
+    co_return DFS_AWAIT(survey(&bus_, &calls_, &map_, std::move(opened), request));
+  }
+
+  // Nothing when the file is gone. The owner of a bucket may lack the right to read a version.
+  Task<std::optional<FileSurvey>> look_at(Checked checked) {
+    Result<FileSurvey> file = DFS_AWAIT(survey_of(checked));
     if (!file) {
-      note_failure(path, file.error());
+      const bool is_closed = checked.is_former() && file.code() == Code::denied;
+      if (!is_closed) note_failure(checked.path, file.error());
       co_return std::nullopt;
     }
     co_return std::move(*file);
@@ -168,29 +207,30 @@ class Fsck {
     });
   }
 
-  void tell(const std::string& path, const FileSurvey& file) {
+  void tell(const Checked& checked, const FileSurvey& file) {
     for (const BlockSurvey& block : file.blocks) {
       ++summary_.blocks;
       summary_.bytes += block.length;
       summary_.copies_wanted += block.wanted;
       summary_.copies_good += std::min(block.good(), block.wanted);
-      tell_block(path, block);
+      tell_block(checked, block);
     }
-    if (file.blocks.empty()) ++summary_.files_inline;
+    if (file.blocks.empty() && !checked.is_former()) ++summary_.files_inline;
     if (file.checksum_right) return;
     report({FsckFault::wrong_checksum,
-            path,
+            checked.path,
             file.info.object,
             0,
             0,
             {},
-            "the checksums of its blocks do not add up to the one that was recorded with it"});
+            "the checksums of its blocks do not add up to the one that was recorded with it",
+            checked.former.version});
   }
 
-  void tell_block(const std::string& path, const BlockSurvey& block) {
+  void tell_block(const Checked& checked, const BlockSurvey& block) {
     const auto finding = [&](FsckFault fault, std::vector<NodeId> nodes, std::string text) {
-      report({fault, path, block.object, block.index, block.group, std::move(nodes),
-              of_block(block) + " " + std::move(text)});
+      report({fault, checked.path, block.object, block.index, block.group, std::move(nodes),
+              of_block(block) + " " + std::move(text), checked.former.version});
     };
     const std::vector<NodeId> bad = block.nodes_with(CopyState::bad);
     const std::vector<NodeId> wrong = block.nodes_with(CopyState::wrong);

@@ -152,6 +152,19 @@ void survey_blocks(const ClusterMap& map, const OpenFileReply& opened, const Inq
   file.checksum_right = !known || crc == stored_crc;
 }
 
+// Adds the objects of a page that the file has not named before.
+Task<Result<void>> survey_objects(Bus* bus, Calls* calls, const ClusterMap* map,
+                                  const SliceList* page, std::set<ObjectId>* seen,
+                                  FileSurvey* file) {
+  for (const ObjectView& object : page->objects) {
+    if (!seen->insert(object.layout.object).second) continue;
+    DFS_AWAIT_VALUE(const FileSurvey one, survey(bus, calls, map, as_whole_file(*page, object)));
+    file->blocks.insert(file->blocks.end(), one.blocks.begin(), one.blocks.end());
+    file->checksum_right = file->checksum_right && one.checksum_right;
+  }
+  co_return Result<void>();
+}
+
 }  // namespace
 
 const char* name_of(CopyState state) {
@@ -248,20 +261,27 @@ Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map, O
   DFS_AWAIT_VALUE(FileSurvey file, survey(bus, calls, map, std::move(opened)));
   std::set<ObjectId> seen;
   for (uint64_t offset = 0; file.info.sliced && offset < file.info.size;) {
-    const ReadSlices page{place_of(request.path, file.info.ino),
-                          {},
-                          {offset, file.info.size - offset},
-                          0,
-                          request.stale};
+    const ReadSlices page{.file = place_of(request.path, file.info.ino),
+                          .range = {offset, file.info.size - offset},
+                          .stale = request.stale,
+                          .locates = true};
     DFS_AWAIT_VALUE(const Answer<ReadSlices> answer, calls->ask(service_of(page), page));
-    for (const ObjectView& object : answer.message.objects) {
-      if (!seen.insert(object.layout.object).second) continue;
-      DFS_AWAIT_VALUE(const FileSurvey one,
-                      survey(bus, calls, map, as_whole_file(answer.message, object)));
-      file.blocks.insert(file.blocks.end(), one.blocks.begin(), one.blocks.end());
-      file.checksum_right = file.checksum_right && one.checksum_right;
-    }
+    DFS_AWAIT_OK(survey_objects(bus, calls, map, &answer.message, &seen, &file));
     offset = std::max(answer.message.until, offset + 1);
+  }
+  co_return file;
+}
+
+Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map, KeyName version) {
+  FileSurvey file;
+  std::set<ObjectId> seen;
+  for (uint64_t offset = 0; offset == 0 || offset < file.info.size;) {
+    const OpenKey page{version, {offset, kFileBytesMax - offset}, 0, true, true};
+    DFS_AWAIT_VALUE(const Answer<OpenKey> answer, calls->ask(service_of(page), page));
+    const SliceList& slices = answer.message.content;
+    file.info = slices.info;
+    DFS_AWAIT_OK(survey_objects(bus, calls, map, &slices, &seen, &file));
+    offset = std::max(slices.until, offset + 1);
   }
   co_return file;
 }

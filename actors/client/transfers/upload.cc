@@ -88,9 +88,7 @@ Task<Result<TransferReport>> Upload::run() {
   seekable_ = source_->seekable() && size != Source::kUnknownSize;
   content_size_ = seekable_ ? size : 0;
   if (!seekable_) co_return DFS_AWAIT(put_stream());
-  // A rebuild must find each part of a multipart upload, so even a small one gets a block.
-  const bool is_part = hinted_path_ != path_;
-  if (size > (piece_ ? kSmallWriteBytesMax : is_part ? 0 : kInlineBytesMax)) {
+  if (size > inline_bytes_max()) {
     Result<TransferReport> report = DFS_AWAIT(put_seekable(size));
     DFS_AWAIT(notes_.end(report.code()));
     co_return report;
@@ -98,6 +96,13 @@ Task<Result<TransferReport>> Upload::run() {
   DFS_AWAIT_VALUE(std::string content, read_all());
   DFS_AWAIT(transfer_.pace(size));
   co_return DFS_AWAIT(put_inline(std::move(content)));
+}
+
+// A rebuild must find each part of a multipart upload, so even a small one gets a block. The heads
+// must not see content with a customer's key.
+size_t Upload::inline_bytes_max() const {
+  if (piece_) return kSmallWriteBytesMax;
+  return hinted_path_ != path_ || customer_key_ ? 0 : kInlineBytesMax;
 }
 
 // Of a small file.
@@ -147,12 +152,20 @@ Task<Result<TransferReport>> Upload::put_seekable(uint64_t size) {
   co_return DFS_AWAIT(finish());
 }
 
-// The plan says whether the content is to be encrypted.
+// The plan says whether the pool encrypts.
 void Upload::begin_sealing() {
-  if (placement_.wrapped_key().bytes.empty()) return;
-  sealed_.emplace(placement_.key().bytes, placement_.wrapped_key(), placement_.object(),
-                  placement_.block_bytes());
-  sealed_path_ = sealed_->path(hinted_path_, transfer_.bench.random_bytes);
+  const RandomBytes& random = transfer_.bench.random_bytes;
+  const ObjectId object = placement_.object();
+  const bool by_pool = !placement_.wrapped_key().bytes.empty();
+  if (customer_key_) {
+    const std::string key = random(kKeyBytes);  // the heads have seen the key of the plan
+    const Blob wrapped{wrap(*customer_key_, object_key_purpose(object), key, random)};
+    sealed_.emplace(key, wrapped, object, placement_.block_bytes());
+  } else if (by_pool) {
+    sealed_.emplace(placement_.key().bytes, placement_.wrapped_key(), object,
+                    placement_.block_bytes());
+  }
+  if (by_pool) sealed_path_ = sealed_->path(hinted_path_, random);
 }
 
 // Sends the blocks by parallel streams and returns when all are durable.
@@ -261,8 +274,8 @@ FileName Upload::name_for(const Block& first) const {
     hint.ino = piece_->ino;
     hint.file_offset = piece_->file_offset;
   }
-  if (!sealed_) return {hinted_path_, std::move(hint)};
-  hint.seal = sealed_->seal();
+  if (sealed_) hint.seal = sealed_->seal();
+  if (sealed_path_.bytes.empty()) return {hinted_path_, std::move(hint)};
   hint.sealed_path = sealed_path_;
   return {{}, std::move(hint)};
 }

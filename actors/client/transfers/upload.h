@@ -37,6 +37,8 @@ class Upload {
   void make_piece(Piece piece);
   // `commit` sends the content in a PutKey. A rebuild would bring it back as `hinted_path`.
   void make_key(std::string hinted_path, Commit commit);
+  // Only this key will open the content (customer_key.h). It does not leave the process.
+  void use_customer_key(WrappingKey key) { customer_key_ = std::move(key); }
 
   Task<Result<TransferReport>> run();
 
@@ -64,6 +66,7 @@ class Upload {
   Task<Result<TransferReport>> put_inline(std::string content);
   Task<Result<TransferReport>> finish();
   void begin_sealing();
+  size_t inline_bytes_max() const;
 
   Task<Result<void>> begin(uint64_t size);
   Task<Result<std::string>> revive(Unfinished unfinished);
@@ -121,11 +124,12 @@ class Upload {
   size_t left_ = 0;                // blocks not stored yet
   uint64_t kept_block_bytes_ = 0;  // of a stream
   bool seekable_ = false;
-  uint64_t content_size_ = 0;          // of a stream: what was read of it so far
-  uint64_t size_ = 0;                  // as stored
-  std::string ahead_;                  // of a stream: read before it was known how to store it
-  std::optional<SealedParts> sealed_;  // of an encrypted pool
-  Blob sealed_path_;
+  uint64_t content_size_ = 0;  // of a stream: what was read of it so far
+  uint64_t size_ = 0;          // as stored
+  std::string ahead_;          // of a stream: read before it was known how to store it
+  std::optional<WrappingKey> customer_key_;
+  std::optional<SealedParts> sealed_;    // of an encrypted pool, or with a customer's key
+  Blob sealed_path_;                     // empty: nodes may know the path
   std::optional<Result<void>> checked_;  // the source, right behind a read of all of it
   uint32_t blocks_resent_ = 0;
 };

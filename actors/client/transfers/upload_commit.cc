@@ -152,7 +152,8 @@ CommitFile Upload::commit_request() const {
   }
   if (sealed_) {
     request.seal = sealed_->seal();
-    request.seal.crc32c = std::exchange(request.crc32c, sealed_->content_crc());
+    // A checksum would give short content away to those who lack the customer's key.
+    request.seal.crc32c = std::exchange(request.crc32c, customer_key_ ? 0 : sealed_->content_crc());
   }
   request.writes = writes();
   return request;

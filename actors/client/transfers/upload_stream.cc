@@ -15,7 +15,8 @@ Task<Result<TransferReport>> Upload::put_stream() {
   // Whether the content travels inline is known before the plan, which says how to store it.
   DFS_AWAIT_VALUE(const Part beginning, read_source(0, kInlineBytesMax + 1));
   std::string bytes(beginning.payload.view());
-  if (bytes.size() <= kInlineBytesMax) co_return DFS_AWAIT(put_inline(std::move(bytes)));
+  if (bytes.size() <= (customer_key_ ? 0 : kInlineBytesMax))
+    co_return DFS_AWAIT(put_inline(std::move(bytes)));
   ahead_ = std::move(bytes);
   transfer_.not_stalled();
   DFS_AWAIT_OK(placement_.begin(Source::kUnknownSize, kept_block_bytes_));

@@ -1,5 +1,6 @@
 // The cluster, for administrators: one look every two seconds.
 
+import { buckets_view } from "./buckets.js";
 import { fill, h, repeat } from "./dom.js";
 import { heads_and_groups } from "./overview.js";
 import { icon } from "./icons.js";
@@ -13,7 +14,7 @@ import { users_view } from "./users.js";
 
 const look_ms = 2000;
 const views = { overview: heads_and_groups, nodes: nodes_view, pools: pools_view,
-  tasks: tasks_view, locks: locks_view, users: users_view };
+  buckets: buckets_view, tasks: tasks_view, locks: locks_view, users: users_view };
 
 export function cluster_page(main, { place, session, signal }) {
   const name = place.path.slice(1) in views ? place.path.slice(1) : "overview";

@@ -113,6 +113,19 @@ export const cluster_messages = {
   rebalance_text: ["gives every node its fair share", "让各节点数据量均衡"],
   task_told: ["{id}: the cluster does so", "{id}：集群已接受"],
   tasks: ["Tasks", "任务"],
+  // Buckets
+  bucket: ["Bucket", "存储桶"],
+  buckets: ["Buckets", "存储桶"],
+  no_buckets: ["No buckets", "没有存储桶"],
+  no_buckets_text: ["S3 clients and dfsctl bucket create make them.",
+    "可用 S3 客户端或 dfsctl bucket create 创建。"],
+  public_acl: ["public by its ACL", "由 ACL 公开"],
+  public_no: ["private", "私有"],
+  public_objects: ["objects may be public", "对象可能公开"],
+  public_policy: ["public by its policy", "由策略公开"],
+  public_unknown: ["unknown", "未知"],
+  who_gets_in: ["Access", "访问权限"],
+
   // Pools
   copies_to_write: ["Copies needed to write", "写入所需副本数"],
   encrypted: ["encrypted", "已加密"],

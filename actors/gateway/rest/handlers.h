@@ -23,6 +23,7 @@ struct Call {
   std::shared_ptr<Session> session;
   std::string path;  // what the request's path has in place of {path}
   std::string name;  // and in place of any other word in braces
+  std::string buckets_root;
   LockOptions lock = lock_options();
   Sessions* sessions = nullptr;
   TransferMemory* uploads = nullptr;
@@ -136,6 +137,7 @@ Answered list_nodes(Call call);
 Answered list_heads(Call call);
 Answered list_tasks(Call call);
 Answered list_locks(Call call);
+Answered show_buckets(Call call);
 Answered list_agents(Call call);
 Answered create_node(Call call);
 Answered drain_node(Call call);

@@ -135,6 +135,8 @@ constexpr std::array kRoutes = {
           schema_of<ControlTaskReply>},
     Route{"GET", "/api/v1/locks", DFS_NAMED(list_locks), "who holds what, and who waits", "after",
           nullptr, schema_of<LockList>},
+    Route{"GET", "/api/v1/buckets", DFS_NAMED(show_buckets),
+          "the buckets of S3, and which are public", "after", nullptr, schema_of<BucketsView>},
     Route{"GET", "/api/v1/agents", DFS_NAMED(list_agents), "who could start storage nodes", "",
           nullptr, schema_of<AgentList>},
     Route{"GET", "/api/v1/users", DFS_NAMED(list_users),

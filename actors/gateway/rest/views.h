@@ -274,6 +274,20 @@ struct PoolOrder {
   DFS_FIELDS(replicas, min_copies)
 };
 
+struct ListedBucket {
+  std::string name;
+  uint32_t uid = 0;
+  int64_t created_ms = 0;
+  std::string publicity;  // "no", "policy", "acl", "objects" or "unknown"
+  DFS_FIELDS(name, uid, created_ms, publicity)
+};
+struct BucketsView {
+  std::string root;  // their directory
+  std::vector<ListedBucket> buckets;
+  std::string next;  // as in ListView
+  DFS_FIELDS(root, buckets, next)
+};
+
 struct NodesView {
   std::vector<NodeStatus> nodes;
   DFS_FIELDS(nodes)

@@ -24,7 +24,7 @@ constexpr Setting kSettings[] = {
     {"ownershipControls", document::kOwnership, "OwnershipControlsNotFoundError"},
     {"policy", document::kPolicy, "NoSuchBucketPolicy"},
     {"publicAccessBlock", document::kPublicBlocks, "NoSuchPublicAccessBlockConfiguration"},
-    {"encryption", nullptr, "ServerSideEncryptionConfigurationNotFoundError"},
+    {"encryption", document::kEncryption, "ServerSideEncryptionConfigurationNotFoundError"},
     {"replication", nullptr, "ReplicationConfigurationNotFoundError"},
     {"website", nullptr, "NoSuchWebsiteConfiguration"},
     {"accelerate", nullptr, nullptr, "AccelerateConfiguration", "Status", "Suspended"},
@@ -159,15 +159,17 @@ Reply put_lifecycle(Call& call) {
   co_return DFS_AWAIT(store_text(call, sparse_bytes_of(lifecycle)));
 }
 
+// An encrypted pool encrypts also without the setting.
 Reply get_encryption(Call& call) {
-  DFS_AWAIT_VALUE(const BucketView bucket, call.find_bucket());
-  if (!bucket.encrypted) co_return missing(setting_of(call));
+  DFS_AWAIT_VALUE(const BucketView bucket, call.refresh_rules());
+  const bool is_set = call.rules->documents.contains(document::kEncryption);
+  if (!is_set && !bucket.encrypted) co_return missing(setting_of(call));
   Xml xml("ServerSideEncryptionConfiguration");
   xml.open("Rule").open("ApplyServerSideEncryptionByDefault").add("SSEAlgorithm", "AES256");
   co_return xml_response(xml);
 }
 
-// The pool decides about encryption. So this accepts only the state that holds.
+// Only an encrypted pool has a key. With the setting, the heads refuse each put to another pool.
 Reply put_encryption(Call& call) {
   DFS_AWAIT_VALUE(const Element wanted, call.read_xml("ServerSideEncryptionConfiguration"));
   const std::string& cipher =
@@ -175,7 +177,7 @@ Reply put_encryption(Call& call) {
   if (cipher.starts_with("aws:kms")) co_return not_implemented("KMS");
   if (cipher != "AES256") co_return malformed_xml("SSEAlgorithm is AES256");
   DFS_AWAIT_VALUE(const BucketView bucket, call.find_bucket());
-  if (bucket.encrypted) co_return HttpResponse();
+  if (bucket.encrypted) co_return DFS_AWAIT(store_text(call, cipher));
   co_return fault("NotImplemented",
                   "the bucket needs an encrypted pool; give it one with: dfsctl setattr --pool");
 }

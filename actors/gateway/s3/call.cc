@@ -132,7 +132,7 @@ HttpResponse changed_response(const KeyChanged& changed, HttpResponse response) 
   const KeyEntry& entry = changed.entry;
   if (!entry.version.empty()) response.headers.emplace_back("x-amz-version-id", entry.version);
   if (entry.kind == KeyKind::marker) response.headers.emplace_back("x-amz-delete-marker", "true");
-  if (changed.encrypted) response.headers.emplace_back("x-amz-server-side-encryption", "AES256");
+  if (changed.encrypted) response.headers.emplace_back(kCipherHeader, "AES256");
   return response;
 }
 

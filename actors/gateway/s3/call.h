@@ -7,6 +7,7 @@
 #include "actors/gateway/http/traffic.h"
 #include "actors/gateway/s3/body.h"
 #include "actors/gateway/s3/bucket_rules.h"
+#include "actors/gateway/s3/customer_key.h"
 #include "actors/gateway/s3/formats/errors.h"
 #include "actors/gateway/s3/formats/xml.h"
 #include "actors/gateway/s3/settings.h"
@@ -37,6 +38,7 @@ struct Call {
   KeyName name = {};
   SharedRules rules = no_rules();
   std::optional<Signed> claim = {};
+  CustomerKey key = {};                // of the object `name`
   std::shared_ptr<Session> lent = {};  // of the bucket's owner, if the rules lend their rights
   std::string judged = {};  // the object that the rules have looked at; a read must find the same
   std::shared_ptr<TransferMemory::Share> xml_memory = {};

@@ -167,8 +167,10 @@ Task<Result<void>> Front::admit(Call& call) {
   DFS_AWAIT_OK(call.identify(*claim));
   DFS_CO_CHECK(check_expected_owner(call, "x-amz-expected-bucket-owner"));
   if (found->action == kForEachKey) co_return Result<void>();
-  co_return DFS_AWAIT(
+  DFS_AWAIT_OK(
       authorize(call, std::string(found->action == kOwnName ? found->name : found->action)));
+  DFS_CO_VALUE(call.key, CustomerKey::of(request));
+  co_return Result<void>();
 }
 
 Task<Result<HttpResponse>> Front::serve(Call& call) {
@@ -183,6 +185,7 @@ Task<Result<HttpResponse>> Front::serve(Call& call) {
   } else {
     response = admitted.error();
   }
+  if (response) call.key.add_headers(*response);
   if (response.code() != Code::login_needed || settings_.ticket.empty()) co_return response;
   buckets_.forget(call.name.bucket);
   if (call.claim) {

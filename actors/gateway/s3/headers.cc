@@ -110,9 +110,15 @@ Result<PutKey> put_by_headers(const Call& call) {
   if (!kind.empty() && !is_among(kind, kStorageClasses)) {
     return fault("InvalidStorageClass", "ZDFS does not know the storage class " + encoded(kind));
   }
-  const std::string cipher = request.header("x-amz-server-side-encryption");
-  if (!cipher.empty() && cipher != "AES256") return not_implemented("the encryption " + cipher);
-  PutKey put{.name = call.name, .encrypted = !cipher.empty()};
+  const std::string cipher = request.header(kCipherHeader);
+  if (cipher.starts_with("aws:kms")) return not_implemented("KMS");
+  if (!cipher.empty() && cipher != "AES256") {
+    return fault("InvalidArgument", "ZDFS does not know the encryption " + encoded(cipher));
+  }
+  if (call.key && call.name.is_directory()) {
+    return fault("InvalidRequest", "a key that ends with / is a directory, and has no encryption");
+  }
+  PutKey put{.name = call.name, .encrypted = !cipher.empty(), .key_check = call.key.make_check()};
   DFS_VALUE(put.metadata, metadata_in(request));
   DFS_VALUE(put.lock, lock_in(request, call.bus().wall_ms()));
   put.conditions = {etags_in(request.header("if-match")),

@@ -20,7 +20,7 @@ Result<Verdict> judge_reading(const Call& call, const std::string& prefix, const
 // The key may get other content, or be deleted, while this reads.
 class KeyContent : public WindowedContent {
  public:
-  // `opened` has the slices from `known_from` on.
+  // `opened` has passed CustomerKey::open(), and has the slices from `known_from` on.
   KeyContent(const Call& call, KeyName name, KeyView opened, uint64_t known_from, ByteRange range);
 
   // For a Body, in place of next().
@@ -31,6 +31,7 @@ class KeyContent : public WindowedContent {
   Task<Result<SliceList>> ask(FileRange range);
 
   KeyName name_;
+  const CustomerKey key_;
   const InodeInfo info_;
   const LogIndex opened_at_;
   ReadMemory memory_;

@@ -94,11 +94,22 @@ Metadata take_expected_sums(HttpRequest& request) {
   return expected;
 }
 
+// As with Amazon, a request about all parts needs their key only if they have checksums.
+Result<void> open_parts(const CustomerKey& key, PartList& upload) {
+  const auto needs_key = [](const PartView& part) { return has_hidden_sums(part.metadata); };
+  if (!key && std::ranges::none_of(upload.parts, needs_key)) return {};
+  DFS_CHECK(key.verify(key_check_in(upload.begun)));
+  for (PartView& part : upload.parts) key.reveal_sums(part.metadata);
+  return {};
+}
+
 Result<PutKey> join_request(const Call& call, const Element& list, const PartList& upload,
                             const Metadata& expected) {
   DFS_VALUE(const Parts parts, choose_parts(list, upload.parts));
   DFS_VALUE(PutKey put, put_by_headers(call));
   put.metadata = upload.begun.metadata;
+  put.metadata.erase(kKeyCheckMetadata);
+  put.key_check = key_check_in(upload.begun);
   put.lock = upload.begun.lock;
   put.encrypted = put.encrypted || upload.begun.encrypted;
   put.upload = put.metadata[kUploadMetadata] = call.request.parameter("uploadId");
@@ -121,18 +132,20 @@ Result<PutKey> join_request(const Call& call, const Element& list, const PartLis
   put.etag = to_hex(md5.finish()) + "-" + std::to_string(parts.size());
   DFS_CHECK(join_checksums(parts, put.metadata));
   note_parts(put.metadata, places);
-  bind_metadata(put, {put.etag, size, crc_known ? std::optional(crc) : std::nullopt});
   for (const auto& [name, value] : expected) {
     const std::string actual = value_in(put.metadata, name);
     if (value == actual || value == cut_at(actual, '-').first) continue;
     return fault("BadDigest", "the parts do not give this " + name);
   }
+  call.key.hide_sums(put.metadata);
+  bind_metadata(put, {put.etag, size, crc_known ? std::optional(crc) : std::nullopt});
   const std::string announced = call.request.header("x-amz-mp-object-size");
   if (announced.empty() || whole_number(announced) == size) return put;
   return fault("InvalidRequest", "the parts do not add up to x-amz-mp-object-size");
 }
 
-HttpResponse completed(const Call& call, KeyChanged changed, const Metadata& metadata) {
+HttpResponse completed(const Call& call, KeyChanged changed, Metadata metadata) {
+  call.key.reveal_sums(metadata);
   if (changed.entry.version == kNullVersion) changed.entry.version.clear();
   Xml xml("CompleteMultipartUploadResult");
   xml.add("Location", encoded_path(call.request.path)).add("Bucket", call.bucket);
@@ -152,8 +165,10 @@ Reply join_parts(Call& call) {
     upload.parts.insert(upload.parts.end(), page.parts.begin(), page.parts.end());
     upload.more = page.more;
   }
+  DFS_CO_CHECK(open_parts(call.key, upload));
   DFS_CO_VALUE(const PutKey put, join_request(call, list, upload, expected));
-  DFS_AWAIT_VALUE(const KeyChanged changed, call.ask(put));
+  DFS_AWAIT_VALUE(KeyChanged changed, call.ask(put));
+  changed.encrypted = changed.encrypted && put.key_check.bytes.empty();
   co_return completed(call, changed, put.metadata);
 }
 
@@ -163,6 +178,7 @@ Reply create_upload(Call& call) {
   DFS_CO_VALUE(PutKey put, put_by_headers(call));
   DFS_CO_CHECK(choose_checksum(call.request, put.metadata));
   DFS_AWAIT_OK(add_grants(call, put.metadata));
+  if (call.key) put.metadata[kKeyCheckMetadata] = to_hex(put.key_check.bytes);
   DFS_AWAIT_VALUE(KeyChanged begun,
                   call.ask(BeginUpload{put.name, put.metadata, put.lock, put.encrypted}));
   Xml xml("InitiateMultipartUploadResult");
@@ -179,7 +195,8 @@ Reply list_parts(Call& call) {
   if (!call.request.parameter("part-number-marker").empty()) {
     DFS_CO_VALUE(request.after, call.limit("part-number-marker", kPartsMax));
   }
-  DFS_AWAIT_VALUE(const PartList list, call.ask(request));
+  DFS_AWAIT_VALUE(PartList list, call.ask(request));
+  if (call.key) DFS_CO_CHECK(open_parts(call.key, list));
   Xml xml("ListPartsResult");
   xml.add("Bucket", call.bucket).add("Key", call.name.key).add("UploadId", request.upload);
   call.add_user(xml.open("Initiator"), list.uid).close();
@@ -208,7 +225,9 @@ Reply complete_upload(Call& call) {
   const Result<KeyView> view = DFS_AWAIT(open_key(call, call.name));
   if (!view && view.code() != Code::not_found) co_return view.error();
   if (!view || value_in(view->metadata, kUploadMetadata) != upload) co_return response;
-  co_return completed(call, {view->entry, view->content.info.encrypted}, view->metadata);
+  if (call.key) DFS_CO_CHECK(call.key.verify(view->key_check));
+  const bool by_pool = view->content.info.encrypted && view->key_check.bytes.empty();
+  co_return completed(call, {view->entry, by_pool}, view->metadata);
 }
 
 Reply abort_upload(Call& call) {

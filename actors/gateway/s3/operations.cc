@@ -17,35 +17,39 @@ constexpr const char* kAlwaysUnderstood =
     "x-amz-server-side-encryption-bucket-key-enabled";
 
 const std::string kIfTag = "if-match if-none-match ";
-const std::string kIfSource =
+const std::string kOwnKey = "x-amz-server-side-encryption-customer-* ";
+const std::string kOfSource =
     "x-amz-copy-source-if-match x-amz-copy-source-if-none-match "
-    "x-amz-copy-source-if-modified-since x-amz-copy-source-if-unmodified-since ";
+    "x-amz-copy-source-if-modified-since x-amz-copy-source-if-unmodified-since "
+    "x-amz-copy-source-server-side-encryption-customer-* ";
 constexpr const char* kVersion = "versionId";
 constexpr Target kBucket = Target::bucket;
 constexpr Target kObject = Target::object;
 
 // The first row that fits counts.
 const std::vector<Operation> kOperations = {
-    {"ListParts", "GET", kObject, "uploadId", list_parts, "ListMultipartUploadParts"},
+    {"ListParts", "GET", kObject, "uploadId", list_parts, "ListMultipartUploadParts", kOwnKey},
     {"GetObjectTagging", "GET", kObject, "tagging", get_tags, kOwnName, kVersion},
     {"GetObjectAcl", "GET", kObject, "acl", get_acl, kOwnName, kVersion},
     {"GetObjectRetention", "GET", kObject, "retention", get_lock, kOwnName, kVersion},
     {"GetObjectLegalHold", "GET", kObject, "legal-hold", get_lock, kOwnName, kVersion},
-    {"GetObjectAttributes", "GET", kObject, "attributes", get_attributes, "GetObject", kVersion},
-    {"GetObject", "GET", kObject, "", get_object, kOwnName, "versionId partNumber"},
-    {"HeadObject", "HEAD", kObject, "", get_object, "GetObject", "versionId partNumber"},
+    {"GetObjectAttributes", "GET", kObject, "attributes", get_attributes, "GetObject",
+     kOwnKey + kVersion},
+    {"GetObject", "GET", kObject, "", get_object, kOwnName, kOwnKey + "versionId partNumber"},
+    {"HeadObject", "HEAD", kObject, "", get_object, "GetObject", kOwnKey + "versionId partNumber"},
     {"UploadPartCopy", "PUT", kObject, "uploadId x-amz-copy-source", upload_part, "PutObject",
-     kIfSource + "partNumber x-amz-copy-source-range"},
-    {"UploadPart", "PUT", kObject, "uploadId", upload_part, "PutObject", "partNumber"},
+     kOwnKey + kOfSource + "partNumber x-amz-copy-source-range"},
+    {"UploadPart", "PUT", kObject, "uploadId", upload_part, "PutObject", kOwnKey + "partNumber"},
     {"PutObjectTagging", "PUT", kObject, "tagging", set_tags, kOwnName, kVersion},
     {"PutObjectAcl", "PUT", kObject, "acl", put_acl, kOwnName, kVersion},
     {"PutObjectRetention", "PUT", kObject, "retention", put_retention, kOwnName, kVersion},
     {"PutObjectLegalHold", "PUT", kObject, "legal-hold", put_legal_hold, kOwnName, kVersion},
     {"CopyObject", "PUT", kObject, "x-amz-copy-source", put_object, "PutObject",
-     kIfTag + kIfSource},
-    {"PutObject", "PUT", kObject, "", put_object, kOwnName, kIfTag},
-    {"CreateMultipartUpload", "POST", kObject, "uploads", create_upload, "PutObject"},
-    {"CompleteMultipartUpload", "POST", kObject, "uploadId", complete_upload, "PutObject", kIfTag},
+     kOwnKey + kIfTag + kOfSource},
+    {"PutObject", "PUT", kObject, "", put_object, kOwnName, kOwnKey + kIfTag},
+    {"CreateMultipartUpload", "POST", kObject, "uploads", create_upload, "PutObject", kOwnKey},
+    {"CompleteMultipartUpload", "POST", kObject, "uploadId", complete_upload, "PutObject",
+     kOwnKey + kIfTag},
     {"AbortMultipartUpload", "DELETE", kObject, "uploadId", abort_upload},
     {"DeleteObjectTagging", "DELETE", kObject, "tagging", set_tags, kOwnName, kVersion},
     {"DeleteObject", "DELETE", kObject, "", delete_object, kOwnName,
@@ -105,7 +109,7 @@ const std::vector<Operation> kOperations = {
      "PutBucketPublicAccessBlock"},
     {"CreateBucket", "PUT", kBucket, "", create_bucket},
     {"DeleteObjects", "POST", kBucket, "delete", delete_objects, kForEachKey},
-    {"PostObject", "POST", kBucket, "", post_object, kSignedInBody},
+    {"PostObject", "POST", kBucket, "", post_object, kSignedInBody, kOwnKey},
 
     {"DeleteBucketEncryption", "DELETE", kBucket, "encryption", delete_setting,
      "PutEncryptionConfiguration"},

@@ -136,6 +136,7 @@ Reply post_object(Call& call) {
   DFS_CO_CHECK(check_understood(*call.operation, request));
   DFS_CO_CHECK(check_expected_owner(call, "x-amz-expected-bucket-owner"));
   DFS_AWAIT_OK(authorize(call, "PutObject"));
+  DFS_CO_VALUE(call.key, CustomerKey::of(request));
   DFS_CO_VALUE(PutKey put, put_by_headers(call));
   DFS_AWAIT_OK(add_grants(call, put.metadata));
   FormFile file(request.body, std::move(parser), sizes);

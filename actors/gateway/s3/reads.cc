@@ -36,18 +36,21 @@ Result<std::optional<ByteRange>> range_of(const HttpRequest& request, const KeyE
   return wanted.ranges.size() == 1 ? std::optional(wanted.ranges.front()) : std::nullopt;
 }
 
-// Leaves the checksum of the part in the metadata, in place of that of the object. An object whose
-// parts are not known is its own first part.
-Result<std::optional<ByteRange>> choose_part(const Call& call, KeyView& view,
-                                             HttpResponse& response) {
+// 0 if the request names no part. An object whose parts are not known is its own first part.
+Result<uint32_t> part_number(const Call& call, const KeyView& view) {
+  if (!call.request.query.contains("partNumber")) return 0u;
   if (call.request.headers.contains("range")) {
     return fault("InvalidRequest", "a request cannot have both Range and partNumber");
   }
   DFS_VALUE(const uint32_t number, call.limit("partNumber", kPartsMax + 1));
+  if (number > 0 && number <= std::max<size_t>(parts_of(view).size(), 1)) return number;
+  return fault("InvalidPart", "the object has no part " + std::to_string(number));
+}
+
+// Leaves the checksum of the part in the metadata, in place of that of the object.
+Result<std::optional<ByteRange>> choose_part(uint32_t number, KeyView& view,
+                                             HttpResponse& response) {
   const std::vector<ObjectPart> parts = parts_of(view);
-  if (number == 0 || number > std::max<size_t>(parts.size(), 1)) {
-    return fault("InvalidPart", "the object has no part " + std::to_string(number));
-  }
   const ObjectPart part = parts.empty() ? ObjectPart{{0, view.entry.size}} : parts[number - 1];
   if (!parts.empty()) {
     response.headers.emplace_back("x-amz-mp-parts-count", std::to_string(parts.size()));
@@ -122,8 +125,13 @@ Result<Metadata> headers_of(const HttpRequest& request, const KeyView& view) {
 
 Reply get_object(Call& call) {
   const HttpRequest& request = call.request;
+  if (request.headers.contains(kCipherHeader)) {
+    co_return fault("InvalidArgument", std::string("a read takes no header ") + kCipherHeader);
+  }
   const FileRange first = first_range(request);
   DFS_AWAIT_VALUE(KeyView view, open_key(call, call.name, first));
+  DFS_CO_VALUE(const uint32_t number, part_number(call, view));
+  DFS_CO_CHECK(call.key.open(view));
   DFS_CO_VALUE(const Verdict verdict, judge_reading(call, "", view.entry));
   DFS_CO_VALUE(const Metadata headers, headers_of(request, view));
   HttpResponse response = changed_response({view.entry, view.content.info.encrypted});
@@ -134,9 +142,9 @@ Reply get_object(Call& call) {
     co_return response;
   }
   add_expiration(response, call, view.entry, view.metadata, view.content.info.created_ms);
-  const bool by_number = request.query.contains("partNumber");
+  const bool by_number = number != 0;
   DFS_CO_VALUE(const std::optional<ByteRange> part,
-               by_number ? choose_part(call, view, response) : range_of(request, view.entry));
+               by_number ? choose_part(number, view, response) : range_of(request, view.entry));
   const ByteRange range = part.value_or(ByteRange{0, view.entry.size});
   if (part) {
     response.status = 206;
@@ -160,7 +168,8 @@ Reply get_attributes(Call& call) {
   const std::vector<std::string_view> names = items_of(list, ',');
   const auto is_wanted = [&](const char* name) { return std::ranges::count(names, name) > 0; };
   if (names.empty()) co_return fault("InvalidRequest", "x-amz-object-attributes is missing");
-  DFS_AWAIT_VALUE(const KeyView view, open_key(call, call.name));
+  DFS_AWAIT_VALUE(KeyView view, open_key(call, call.name));
+  DFS_CO_CHECK(call.key.open(view));
   DFS_CO_CHECK(judge_reading(call, "", view.entry));
   Xml xml("GetObjectAttributesResponse");
   if (is_wanted("ETag")) xml.add("ETag", view.entry.etag);

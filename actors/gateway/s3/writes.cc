@@ -16,18 +16,26 @@ namespace dfs::gateway::s3 {
 
 namespace {
 
+// The sums of content with a customer's key reach the heads only in a wrap.
+Task<Result<KeyChanged>> send_put(const Call& call, PutKey put, ContentMark content) {
+  if (call.key) content.crc32c.reset();
+  call.key.hide_sums(put.metadata);
+  bind_metadata(put, content);
+  return call.ask(std::move(put));
+}
+
 Task<Result<void>> commit_key(const Call& call, const Body& body, CommitFile stored, PutKey& put,
                               KeyChanged& changed) {
   const BodySums& sums = body.sums();
-  put.etag = to_hex(sums.md5);
+  put.etag = call.key.etag_for(sums.md5);
   if (sums.algorithm != nullptr) {
     std::erase_if(put.metadata, is_checksum);
     put.metadata[sums.algorithm->header] = to_base64(sums.checksum);
     if (put.part == 0) put.metadata[kChecksumTypeHeader] = "FULL_OBJECT";
   }
-  bind_metadata(put, {put.etag, stored.size, stored.crc32c});
+  const ContentMark content{put.etag, stored.size, stored.crc32c};
   put.stored.assign(1, std::move(stored));
-  DFS_AWAIT_VALUE(changed, call.ask(put));
+  DFS_AWAIT_VALUE(changed, send_put(call, put, content));
   co_return Result<void>();
 }
 
@@ -56,6 +64,7 @@ Task<Result<KeyChanged>> store(const Call& call, std::shared_ptr<Body> body, Put
   }
   KeyChanged changed;
   Upload upload(call.client().workbench(), source, put.name.path(), options);
+  if (call.key) upload.use_customer_key(call.key.wrapping_key());
   upload.make_key(hinted_path(put), [&](CommitFile stored) {
     return commit_key(call, *body, std::move(stored), put, changed);
   });
@@ -86,6 +95,8 @@ Task<Result<PartTarget>> part_target(const Call& call) {
   }
   DFS_AWAIT_VALUE(const PartList list, call.ask(ListParts{put.name, put.upload, kPartsMax, 0}));
   put.encrypted = list.begun.encrypted;
+  put.key_check = key_check_in(list.begun);
+  DFS_CO_CHECK(call.key.verify(put.key_check));
   co_return PartTarget{put, algorithm_named(value_in(list.begun.metadata, kAlgorithmHeader))};
 }
 
@@ -112,6 +123,8 @@ Result<void> inherit_metadata(const HttpRequest& request, const KeyName& from, M
     return fault("InvalidArgument", "a directive is COPY or REPLACE");
   }
   const bool changes = of_headers == "REPLACE" || of_tags == "REPLACE" || put.encrypted ||
+                       !put.key_check.bytes.empty() ||
+                       request.headers.contains(std::string(kSourceKeyHeaders) + "key") ||
                        request.headers.contains(kAlgorithmHeader) ||
                        request.headers.contains("x-amz-storage-class");
   if (from.path() == put.name.path() && from.version.empty() && !changes) {
@@ -135,21 +148,21 @@ std::string etag_of_copy(const KeyEntry& source, FileRange range, bool is_part) 
   return to_hex(hash_bytes(HashKind::md5, source.etag + encode(range)));
 }
 
-// The bytes pass the gateway only for a new checksum, for encryption, from many small slices, or if
-// reading and writing use the rights of two users.
+// The bytes pass the gateway only for a new checksum, for another encryption, from many small
+// slices, or if reading and writing use the rights of two users.
 Task<Result<KeyChanged>> share_or_move(const Call& call, const Call& reading, FileRange range,
                                        const KeyView& view, const Algorithm* algorithm,
                                        PutKey& put) {
   const KeySource source{reading.name, view.entry.etag, range};
   const bool has_sum = algorithm == nullptr || put.metadata.contains(algorithm->header);
-  if (has_sum && reading.acting() == call.acting()) {
+  if (has_sum && reading.acting() == call.acting() && reading.key == call.key) {
     PutKey sharing = put;
     sharing.etag = etag_of_copy(view.entry, range, put.part != 0);
     const bool whole = range.length == view.entry.size;
-    bind_metadata(sharing,
-                  {sharing.etag, range.length, whole ? mark_of(view).crc32c : std::nullopt});
+    const ContentMark content{sharing.etag, range.length,
+                              whole ? mark_of(view).crc32c : std::nullopt};
     sharing.copied.push_back(source);
-    Result<KeyChanged> shared = DFS_AWAIT(call.ask(std::move(sharing)));
+    Result<KeyChanged> shared = DFS_AWAIT(send_put(call, std::move(sharing), content));
     if (shared) co_return shared;
     const Error& why = shared.error();
     if (!why.has_reason(reason::kPool) && !why.has_reason(reason::kSlices)) co_return shared;
@@ -168,7 +181,9 @@ Reply copy_into(const Call& call, PutKey put, const Algorithm* algorithm) {
   DFS_AWAIT_VALUE(Call reading, call_for(call, from));
   DFS_CO_CHECK(check_expected_owner(reading, "x-amz-source-expected-bucket-owner"));
   DFS_AWAIT_OK(authorize(reading, "GetObject"));
-  DFS_AWAIT_VALUE(const KeyView view, open_key(reading, from));
+  DFS_CO_VALUE(reading.key, CustomerKey::of(call.request, kSourceKeyHeaders));
+  DFS_AWAIT_VALUE(KeyView view, open_key(reading, from));
+  DFS_CO_CHECK(reading.key.open(view));
   DFS_CO_CHECK(judge_reading(call, "x-amz-copy-source-", view.entry));
   DFS_CO_VALUE(const FileRange range, source_range(call.request, view.entry.size));
   if (put.part == 0) DFS_CO_CHECK(inherit_metadata(call.request, from, view.metadata, put));

@@ -20,8 +20,8 @@ void store_settings(VersionedRows& rows, const std::string& path, const BucketRo
              {"object_lock", settings.object_lock ? "on" : "off"}});
 }
 
-// Versions escape quotas, and locked ones even administrators. So users start them only where an
-// administrator lets them create buckets.
+// Versions can escape quotas, and locked ones even administrators. So users start them only where
+// an administrator lets them create buckets.
 Result<void> check_may_keep_versions(VersionedRows& rows, const std::string& bucket) {
   const Requester& who = rows.requester();
   DFS_VALUE(const Place place, find_place(rows, bucket, who));

@@ -15,6 +15,9 @@ struct Bucket : Found {
   BucketSettings settings = {};
   BucketDocuments documents = {};
   bool has_versions() const { return settings.versioning != Versioning::off; }
+  bool encrypts() const { return documents.contains(document::kEncryption); }
+  // Whether quotas count its former versions.
+  bool counts_versions() const { return inode.stays || inode.by_put; }
 };
 Result<Bucket> find_bucket(Rows& rows, const std::string& path, const Requester& who);
 // `what`: "may not list the versions in".

@@ -73,6 +73,7 @@ Result<KeyChanged> change_key(VersionedRows& rows, const ChangeKey& request) {
     DFS_CHECK(check_bucket_owner(who, bucket, "may not change the grants of others in"));
   }
   DFS_CHECK(text ? set_text(rows, request, version) : set_lock(rows, bucket, request, version));
+  rows.waive_quotas();
   Reasons reasons(rows);
   if (versions.are_kept()) versions.record(rows, reasons, version);
   DFS_CHECK(reasons.settle());

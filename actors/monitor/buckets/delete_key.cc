@@ -72,13 +72,11 @@ class KeyDeletion {
                      error_at(Code::denied, "a legal hold protects this version", path_));
     }
     DFS_CHECK(check_retention_over(rows_, request_.name, version.lock, request_.bypass_governance));
+    // The id of an unrecorded version depends on the one before it.
+    if (!version.latest && versions_.file()) versions_.record(rows_, reasons_, *versions_.latest());
     versions_.erase(rows_, reasons_, version);
     rows_.note("version-removed", {{"path", path_}, {"version", version.id}});
-    if (!version.latest) {
-      // The id of an unrecorded version depends on the one before it.
-      if (versions_.file()) versions_.record(rows_, reasons_, *versions_.latest());
-      return {};
-    }
+    if (!version.latest) return {};
     if (version.file) DFS_CHECK(remove_file());
     DFS_VALUE(auto older, versions_.older_than(version.id, 1));
     if (older.empty() || !older[0].file) return {};
@@ -100,6 +98,7 @@ class KeyDeletion {
     file.inode.set_modified_ns(old.modified_ns());
     rows_.put(keys::inode(file.ino), file.inode);
     version.file = std::move(file);
+    version.latest = true;
     mark_key_event(rows_, path_, "Put", versions_.entry(version));
     versions_.record(rows_, reasons_, version);
     return {};
@@ -121,6 +120,7 @@ Result<KeyChanged> delete_key(VersionedRows& rows, const DeleteKey& request) {
   DFS_CHECK(check_changes(who, request.name.path()));
   DFS_VALUE(const Bucket bucket, find_bucket(rows, request.name.bucket, who));
   DFS_VALUE(const KeyVersions versions, KeyVersions::load(rows, bucket, request.name.key, who));
+  if (rows.level() >= kBucketRulesLevel) rows.waive_quotas();
   return KeyDeletion(rows, request, bucket, versions).run();
 }
 

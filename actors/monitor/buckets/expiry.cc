@@ -3,11 +3,15 @@
 #include "actors/monitor/buckets/key_versions.h"
 #include "actors/monitor/buckets/operations.h"
 #include "actors/monitor/tree/bucket_rows.h"
+#include "actors/monitor/tree/quotas.h"
 #include "messages/encoding/crc32c.h"
 
 namespace dfs {
 
 namespace {
+
+// In the place of a state: the command only makes quotas count a former version.
+constexpr const char* kUncountedState = "uncounted";
 
 std::string text_in(const std::map<std::string, std::string>& texts, const char* name) {
   const auto found = texts.find(name);
@@ -37,6 +41,13 @@ bool is_undated(const KeyVersion& version) {
 Result<bool> hides_nothing(const KeyVersions& versions, const KeyVersion& marker) {
   DFS_VALUE(const auto older, versions.older_than(marker.id, 1));
   return older.empty();
+}
+
+// Only the id of another client's version has a hyphen.
+Result<bool> hides_uncounted(Rows& rows, const Bucket& bucket, const KeyEntry& entry) {
+  if (!entry.latest || entry.version.find('-') == std::string::npos) return false;
+  DFS_VALUE(const auto versions, KeyVersions::load(rows, bucket, entry.key, superuser()));
+  return versions.has_uncounted();
 }
 
 // The heads do not know the groups of an absent user.
@@ -150,13 +161,14 @@ Result<std::vector<ExpireKey>> ExpiryPass::read_page(Rows& rows, const Lifecycle
   std::vector<ExpireKey> expired;
   DFS_VALUE(const BucketRow row, rows.require<BucketRow>(row_));
   const std::string text = text_in(row.documents, document::kLifecycle);
-  if (text.empty()) {
+  next_.bucket = row_.substr(1, row_.size() - 2);
+  DFS_VALUE(const Bucket bucket, find_bucket(rows, next_.bucket, superuser()));
+  DFS_VALUE(const bool has_quotas, any_quota(rows));
+  if (text.empty() && !(has_quotas && bucket.has_versions() && bucket.counts_versions())) {
     leave_bucket();
     return expired;
   }
-  next_.bucket = row_.substr(1, row_.size() - 2);
-  DFS_VALUE(const Lifecycle lifecycle, decode<Lifecycle>(text));
-  DFS_VALUE(const Bucket bucket, find_bucket(rows, next_.bucket, superuser()));
+  DFS_VALUE(const Lifecycle lifecycle, text.empty() ? Lifecycle() : decode<Lifecycle>(text));
   DFS_VALUE(KeyList page, list_keys(rows, next_, superuser()));
   const Judge judge(rows, bucket, lifecycle, clock);
   const bool uploads = next_.listed == Listed::uploads;
@@ -164,6 +176,8 @@ Result<std::vector<ExpireKey>> ExpiryPass::read_page(Rows& rows, const Lifecycle
     ExpireKey command{bucket.path, entry.key, entry.version, uploads, "", crc32c(text)};
     if (!uploads) {
       DFS_VALUE(command.state, judge.judge(entry, newer_));
+      DFS_VALUE(const bool is_uncounted, hides_uncounted(rows, bucket, entry));
+      if (is_uncounted && command.state.empty()) command.state = kUncountedState;
     }
     if (uploads ? judge.ends_upload(entry) : !command.state.empty()) expired.push_back(command);
   }
@@ -182,11 +196,16 @@ Result<KeyChanged> expire_key(VersionedRows& rows, const ExpireKey& command) {
   rows.act_as(owner_of(bucket));
   if (command.upload) return abort_upload(rows, {name, command.version});
   DFS_VALUE(const auto versions, KeyVersions::load(rows, bucket, command.key, superuser()));
+  Reasons reasons(rows);
+  rows.waive_quotas();
+  if (command.state == kUncountedState) {
+    versions.count_former(rows, reasons);
+    return nothing;
+  }
   DFS_VALUE(std::optional<KeyVersion> version, versions.find(command.version));
   if (!version || state_of(*version) != command.state) return nothing;
   if (is_undated(*version)) {
     version->made_ms = rows.time_ms();
-    Reasons reasons(rows);
     versions.record(rows, reasons, *version);
     return nothing;
   }

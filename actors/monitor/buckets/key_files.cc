@@ -134,7 +134,10 @@ Result<Ino> make_key_directory(VersionedRows& rows, const std::string& path) {
   Ino ino = made.ino;
   for (size_t end = path.size(); end >= first.size(); end = path.rfind('/', end - 1)) {
     DFS_VALUE(InodeRow inode, rows.require<InodeRow>(keys::inode(ino)));
-    if (std::exchange(inode.stays, false)) rows.put(keys::inode(ino), inode);
+    if (std::exchange(inode.stays, false)) {
+      inode.by_put = true;
+      rows.put(keys::inode(ino), inode);
+    }
     ino = inode.parent;
   }
   return made.ino;

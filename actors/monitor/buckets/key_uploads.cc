@@ -129,14 +129,16 @@ Result<KeyChanged> begin_upload(VersionedRows& rows, const BeginUpload& request)
   DFS_VALUE(const Bucket bucket, find_bucket(rows, name.bucket, rows.requester()));
   DFS_CHECK(check_may_put(rows, name.path(), rows.requester()));
   if (request.lock != ObjectLock()) DFS_CHECK(check_has_lock(bucket));
-  if (request.encrypted) DFS_CHECK(check_encrypts(rows, name));
+  const bool by_default = bucket.encrypts() && !request.metadata.contains(kKeyCheckMetadata);
+  const bool encrypted = request.encrypted || by_default;
+  if (encrypted) DFS_CHECK(check_encrypts(rows, name));
   rows.act_with_all_rights();
   DFS_CHECK(end_abandoned_uploads(rows, bucket));
   DFS_CHECK(make_uploads_directory(rows, bucket));
   const std::string id = id_of(rows, rows.index());
   DFS_VALUE(const auto made, make_dir(rows, MakeDir{uploads_path(bucket) + "/" + id, false, 0700}));
   DFS_CHECK(set_metadata(rows, made.ino, {{kBegunMetadata, encode(request)}}));
-  return KeyChanged{{.key = name.key, .version = id}, request.encrypted, rows.receipt()};
+  return KeyChanged{{.key = name.key, .version = id}, encrypted, rows.receipt()};
 }
 
 Result<void> end_upload(VersionedRows& rows, const KeyUpload& upload) {

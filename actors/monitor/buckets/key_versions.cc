@@ -15,7 +15,8 @@ struct KeyVersionRow {
   Metadata metadata;
   ObjectLock lock;
   int64_t made_ms = 0;
-  DFS_FIELDS(id, ino, inode, metadata, lock, made_ms)
+  bool counted = false;  // in quotas (version_use.h)
+  DFS_FIELDS(id, ino, inode, metadata, lock, made_ms, counted)
 };
 
 // All other ids begin with their sequence.
@@ -63,6 +64,7 @@ Result<void> KeyVersions::find_latest(const Requester& who) {
         file ? std::to_string(file->ino) + "-" + std::to_string(file->inode.version) : "0";
     latest_ = {hex_digits(sequence) + "-" + content, sequence};
     latest_->made_ms = newest[0].made_ms;
+    overtaken_ = std::move(newest[0]);
   }
   latest_->latest = true;
   if (!file) return {};
@@ -90,6 +92,7 @@ Result<std::vector<KeyVersion>> KeyVersions::recorded_up_to(uint64_t sequence, s
     DFS_VALUE(KeyVersionRow row, decode<KeyVersionRow>(value));
     versions.push_back({row.id, number, {}, std::move(row.metadata), row.lock, row.made_ms});
     versions.back().recorded = true;
+    versions.back().counted = row.counted;
     if (row.ino == 0) continue;
     DFS_VALUE(InodeRow inode, decode<InodeRow>(row.inode.bytes));
     versions.back().file = {row.ino, std::move(inode)};
@@ -163,12 +166,22 @@ void KeyVersions::record(VersionedRows& rows, Reasons& reasons, const KeyVersion
     InodeRow inode = version.file->inode;
     inode.etag = etag_of(*version.file);  // it stays when another inode gets the content
     inode.unfinished = false;
+    row.counted = !version.latest && bucket_.counts_versions();
     row.ino = version.file->ino;
     row.inode.bytes = encode_row(inode);
     if (!version.recorded) reasons.add(inode.slices);
   }
   rows.put(row_key(version.sequence), std::move(row));
   if (version.id == kNullVersion) rows.put(null_key(), NullVersionRow{version.sequence});
+  if (latest_ && version.sequence == latest_->sequence) count_former(rows, reasons);
+}
+
+bool KeyVersions::has_uncounted() const {
+  return bucket_.counts_versions() && overtaken_ && overtaken_->file && !overtaken_->counted;
+}
+
+void KeyVersions::count_former(VersionedRows& rows, Reasons& reasons) const {
+  if (has_uncounted()) record(rows, reasons, *overtaken_);
 }
 
 void KeyVersions::erase(VersionedRows& rows, Reasons& reasons, const KeyVersion& version) const {
@@ -187,6 +200,7 @@ Result<KeyEntry> KeyVersions::add(VersionedRows& rows, Reasons& reasons, KeyVers
   next.made_ms = rows.time_ms();
   if (latest_ && latest_->id != next.id) {
     KeyVersion former = *latest_;
+    former.latest = false;
     // Lifecycle rules count from this time, so it must not lie before the removal.
     const bool is_undated = !former.file && !former.recorded;
     if (is_undated && rows.level() >= kBucketRulesLevel) former.made_ms = rows.time_ms();

@@ -18,6 +18,7 @@ struct KeyVersion {
   int64_t made_ms = 0;
   bool latest = false;    // then `file` is in the tree
   bool recorded = false;  // it has a row
+  bool counted = false;   // by quotas, as a former version
 };
 
 class KeyVersions {
@@ -41,6 +42,9 @@ class KeyVersions {
   // Writes the row of a version. The caller settles `reasons`, here and below.
   void record(VersionedRows& rows, Reasons& reasons, const KeyVersion& version) const;
   void erase(VersionedRows& rows, Reasons& reasons, const KeyVersion& version) const;
+  // Another client has changed the file, and quotas do not count the version before that yet.
+  bool has_uncounted() const;
+  void count_former(VersionedRows& rows, Reasons& reasons) const;
   // Makes `next` the latest version, and gives it its id.
   Result<KeyEntry> add(VersionedRows& rows, Reasons& reasons, KeyVersion next) const;
 
@@ -57,6 +61,7 @@ class KeyVersions {
   const Bucket& bucket_;
   KeyName name_;
   std::optional<KeyVersion> latest_;
+  std::optional<KeyVersion> overtaken_;  // the newest row, if another client has changed the file
 };
 
 // The first key from `from` on that has a recorded version; empty if there is none.

@@ -40,11 +40,18 @@ Result<KeyView> open_key(Rows& rows, const ClusterView& cluster, const OpenKey& 
   DFS_VALUE(KeyVersion version, request.at == 0 ? version_to_read(rows, name, who, !request.plain)
                                                 : file_behind(rows, name.path(), who));
   const Found& file = *version.file;
+  if (!request.knows_key_checks) DFS_CHECK(check_no_customer_key(file.inode, name.path()));
   KeyView view{entry_of(name.key, file), std::move(version.metadata), version.lock};
   view.entry.version = version.id;
   view.entry.latest = version.latest;
   DFS_VALUE(view.content, slices_of(rows, cluster, file, request.range, unwrap));
   view.content.path = name.path();
+  view.key_check = file.inode.key_check;
+  if (view.key_check.bytes.empty()) return view;
+  for (const ObjectView& object : view.content.objects) {
+    DFS_VALUE(ObjectRow row, rows.require<ObjectRow>(keys::object(object.layout.object)));
+    view.wrapped_keys.push_back(std::move(row.seal.key));
+  }
   return view;
 }
 

@@ -8,6 +8,7 @@
 #include "actors/monitor/tree/operations.h"
 #include "actors/monitor/tree/quotas.h"
 #include "messages/encoding/crc32c.h"
+#include "messages/encoding/hex.h"
 #include "messages/reasons.h"
 
 namespace dfs {
@@ -88,24 +89,45 @@ class KeyPut {
     if (!request_.upload.empty()) {
       DFS_VALUE(upload_, find_upload(rows_, bucket_, request_.name, request_.upload, who()));
     }
+    DFS_CHECK(check_key_of_upload(key_check_));
     DFS_VALUE(content_, gather_content());
     content_.etag = request_.etag;
+    content_.key_check = key_check_;
+    // A checksum would give short content away, so the writer tells none.
+    content_.crc32c_unknown |= has_customer_key() && content_.size > 0;
     DFS_VALUE(KeyEntry entry, request_.part != 0 ? put_part() : put_version());
     const char* const how = upload_                   ? "CompleteMultipartUpload"
                             : request_.copied.empty() ? "Put"
                                                       : "Copy";
     if (request_.part == 0) mark_key_event(rows_, path_, how, entry);
     DFS_CHECK(reasons_.settle());
-    return KeyChanged{std::move(entry), content_.encrypted || request_.encrypted, rows_.receipt()};
+    return KeyChanged{std::move(entry), content_.encrypted || must_encrypt(), rows_.receipt()};
   }
 
  private:
   const Requester& who() const { return rows_.requester(); }
 
+  bool has_customer_key() const { return !key_check_.bytes.empty(); }
+  bool must_encrypt() const {
+    return !has_customer_key() && (request_.encrypted || bucket_.encrypts());
+  }
+
+  // All bytes of an object have one key, or none.
+  Result<void> check_key_of_upload(const Blob& check) const {
+    if (!upload_ || rows_.level() < kBucketRulesLevel) return {};
+    const Metadata& begun = upload_->begun.metadata;
+    const auto wanted = begun.find(kKeyCheckMetadata);
+    if (to_hex(check.bytes) == (wanted == begun.end() ? "" : wanted->second)) return {};
+    return because(
+        reason::kPart,
+        error_at(Code::invalid, "a part must have the key (SSE-C) of its upload", path_));
+  }
+
   Result<FileContent> gather_content() {
     if (!request_.stored.empty()) return content_in(request_.stored.front());
     if (!request_.copied.empty()) return copy(request_.copied.front());
     DFS_VALUE(const auto parts, parts_to_join(rows_, *upload_, request_.joined.bytes, who()));
+    for (const InodeRow& part : parts) DFS_CHECK(check_key_of_upload(part.key_check));
     if (parts.size() == 1) return content_in(parts.front());
     JoinedContent joined(rows_, reasons_, kJoinedSlicesMax);
     for (const InodeRow& part : parts) DFS_CHECK(joined.append(part, {0, part.size}));
@@ -120,6 +142,10 @@ class KeyPut {
           reason::kSource,
           error_at(Code::conflict, "the source of the copy has just changed", source.name.path()));
     }
+    if (file.key_check.bytes.empty() == has_customer_key()) {
+      return because(reason::kPool,
+                     error_at(Code::conflict, "the copy needs another encryption", path_));
+    }
     if (source.range.length == file.size && request_.part == 0) return content_in(file);
     JoinedContent cut(rows_, reasons_, kCopiedSlicesMax);
     DFS_CHECK(cut.append(file, source.range));
@@ -128,7 +154,7 @@ class KeyPut {
 
   // The pool of the key decides, also for its parts.
   Result<void> check_encryption() {
-    if (request_.encrypted) DFS_CHECK(check_encrypts(rows_, request_.name));
+    if (must_encrypt()) DFS_CHECK(check_encrypts(rows_, request_.name));
     if (content_.encrypted || content_.size == 0) return {};
     DFS_VALUE(const bool encrypts, goes_to_encrypted_pool(rows_, first_missing(rows_, path_)));
     if (!encrypts) return {};
@@ -203,6 +229,7 @@ class KeyPut {
   const PutKey& request_;
   const Bucket& bucket_;
   const std::string path_;
+  const Blob key_check_ = rows_.level() >= kBucketRulesLevel ? request_.key_check : Blob();
   Reasons reasons_{rows_};
   std::optional<KeyUpload> upload_;
   FileContent content_;

@@ -91,7 +91,8 @@ FileContent content_in(const InodeRow& file) {
           .sliced = file.sliced,
           .type = is_special(file.type) ? file.type : FileType::file,
           .device = file.device,
-          .etag = file.etag};
+          .etag = file.etag,
+          .key_check = file.key_check};
 }
 
 FileContent content_in(const CommitFile& request) {
@@ -117,6 +118,7 @@ void take_content(InodeRow& file, FileContent content) {
   file.slices = std::move(content.slices);
   file.sliced = content.sliced;
   file.etag = std::move(content.etag);
+  file.key_check = std::move(content.key_check);
 }
 
 Result<void> set_metadata(VersionedRows& rows, Ino ino, const Metadata& metadata) {

@@ -40,6 +40,7 @@ struct FileContent {
   uint64_t device = 0;
   std::string etag = {};
   bool edits = false;  // CommitFile::edits
+  Blob key_check = {};
 };
 FileContent content_in(const InodeRow& file);
 FileContent content_in(const CommitFile& request);

@@ -13,6 +13,7 @@ Result<OpenFileReply> open_file(Rows& rows, const ClusterView& cluster, const Op
   DFS_CHECK(check_regular(found->inode.type, request.path));
   DFS_CHECK(check_rights(who, found->inode, kMayRead, request.path));
   DFS_CHECK(check_content_kept(found->inode, request.path));
+  if (!request.locates) DFS_CHECK(check_no_customer_key(found->inode, request.path));
   OpenFileReply reply;
   DFS_VALUE(reply.info, full_info_of(rows, found->ino, found->inode));
   if (reply.info.object == 0) {

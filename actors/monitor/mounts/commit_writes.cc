@@ -43,6 +43,7 @@ class ContentEdit {
   Result<CommitWritesReply> run(uint64_t fence) {
     DFS_CHECK(check_version());
     if (request_.edit != Edit::copy) DFS_CHECK(check_not_replaced(file_));
+    DFS_CHECK(drop_customer_key());
     DFS_CHECK(drop_privileges());
     DFS_CHECK(take_inline_content());
     DFS_CHECK(edit());
@@ -77,6 +78,13 @@ class ContentEdit {
   Result<void> check_not_replaced(const Located& file) const {
     if (file.inode.replaced <= request_.source_replaced) return {};
     return because(reason::kReplaced, error_at(Code::conflict, "a put has replaced", file.path));
+  }
+
+  // A file cannot mix such content with other bytes. It can only lose all of it.
+  Result<void> drop_customer_key() {
+    inode_.key_check = {};
+    if (request_.edit == Edit::resize && ranges_.front().end() == 0) return {};
+    return check_no_customer_key(old_, file_.path);
   }
 
   // The heads cannot tell whether a rewrite brings the same bytes, so it counts as a write here.
@@ -181,6 +189,7 @@ class ContentEdit {
               locate_content(rows_, At{request_.source}, rows_.requester(), kMayRead));
     InodeRow& source = found.inode;
     DFS_CHECK(check_not_replaced(found));
+    DFS_CHECK(check_no_customer_key(source, found.path));
     const uint64_t from = std::min(request_.source_offset, source.size);
     range.length = std::min(range.length, source.size - from);
     if (range.length == 0) return resize(old_.size);

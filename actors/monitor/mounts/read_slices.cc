@@ -5,7 +5,7 @@
 #include "actors/monitor/mounts/inode_paths.h"
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/tree/operations.h"
-#include "messages/key_wrap.h"
+#include "messages/crypto/customer_key.h"
 
 namespace dfs {
 
@@ -54,7 +54,9 @@ class SlicePage {
  private:
   Result<void> add_object(ObjectId id) {
     DFS_VALUE(ObjectRow row, rows_.require<ObjectRow>(keys::object(id)));
-    if (row.seal.cipher != Cipher::none) {
+    if (has_customer_key(row.seal)) {
+      row.seal.key.bytes.assign(kKeyBytes, '\0');
+    } else if (row.seal.cipher != Cipher::none) {
       DFS_VALUE(row.seal.key.bytes, unwrap_(object_key_purpose(id), row.seal.key.bytes));
     }
     for (const GroupId group : row.groups) add_route(group);
@@ -90,6 +92,7 @@ Result<SliceList> read_slices(Rows& rows, const ClusterView& cluster, const Read
   const InodeRow& inode = file.inode;
   DFS_CHECK(check_rights(who, inode, request.rights, file.path));
   DFS_CHECK(check_content_kept(inode, file.path));
+  if (needed != 0 && !request.locates) DFS_CHECK(check_no_customer_key(inode, file.path));
   DFS_VALUE(SliceList list, slices_of(rows, cluster, file, range, unwrap));
   DFS_VALUE(list.info.has_xattrs, has_xattrs(rows, file.ino));
   // Rights of the past give no permit.

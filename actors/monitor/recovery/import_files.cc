@@ -4,6 +4,8 @@
 #include "actors/monitor/content/slice_tree.h"
 #include "actors/monitor/recovery/operations.h"
 #include "actors/monitor/tree/operations.h"
+#include "messages/crypto/customer_key.h"
+#include "messages/doors/bucket_rules.h"
 
 namespace dfs {
 
@@ -122,6 +124,9 @@ Result<void> add_file_at(VersionedRows& rows, const FoundFile& found, const Spot
   inode.crc32c = encrypted ? 0 : found.crc32c;
   inode.crc32c_unknown = encrypted;
   inode.encrypted = encrypted;
+  if (has_customer_key(found.seal) && rows.level() >= kBucketRulesLevel) {
+    inode.key_check = key_check_of(found.layout.object, found.seal);
+  }
   inode.created_ms = found.written_ms;
   inode.modified_ms = found.written_ms;
   inode.version = 1;

@@ -197,7 +197,8 @@ struct ForgetFormer {
 };
 
 // Removes a version or an upload that a lifecycle rule has ended. It does nothing if the version or
-// the rules have changed since. Answered by KeyChanged.
+// the rules have changed since. A special `state` makes quotas count a former version instead
+// (expiry.cc). Answered by KeyChanged.
 struct ExpireKey {
   std::string bucket;
   std::string key;

@@ -76,10 +76,13 @@ struct InodeRow {
   std::string etag;         // that S3 gave to this content, or to this directory
   uint64_t replaced = 0;    // InodeInfo::replaced
   bool stays = false;       // of a directory that no put of S3 has made: no delete prunes it
+  bool by_put = false;      // a put made the directory; it has this or `stays` from level 7 on
+  Blob key_check;           // of content with a customer's key (customer_key.h)
   DFS_FIELDS(type, mode, uid, gid, size, links, entries, parent, created_ms, modified_ms, version,
              fence, crc32c, block_bytes, content, slices, since, since_ms, pool, acl, default_acl,
              encrypted, crc32c_unknown, retention_ms, content_forgotten, mode_known, times_ns, name,
-             accessed_ns, changed_ms, device, sliced, unfinished, appends, etag, replaced, stays)
+             accessed_ns, changed_ms, device, sliced, unfinished, appends, etag, replaced, stays,
+             by_put, key_check)
 
   // The modification time as POSIX has it; those that no 64 bits can hold become the nearest.
   int64_t modified_ns() const;
@@ -436,6 +439,7 @@ inline constexpr char kBucket = 'K';
 inline constexpr char kKeyVersion = 'V';
 inline constexpr char kNullKeyVersion = 'X';
 inline constexpr char kFormerRules = 'C';
+inline constexpr char kVersionUse = 'O';
 
 std::string with_u64(char kind, uint64_t id);
 std::string inode(Ino ino);

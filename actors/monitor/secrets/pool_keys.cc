@@ -4,6 +4,7 @@
 #include <cstdio>
 
 #include "actors/monitor/tree/tree.h"
+#include "messages/crypto/customer_key.h"
 
 namespace dfs {
 
@@ -112,6 +113,10 @@ Result<void> PoolKeys::check_seal(const CommitFile& request) const {
 Result<void> PoolKeys::unwrap_content(Rows& rows, const std::string& path,
                                       OpenFileReply& reply) const {
   if (!reply.info.encrypted) return {};
+  if (has_customer_key(reply.seal)) {
+    reply.seal.key.bytes.assign(kKeyBytes, '\0');
+    return {};
+  }
   const bool is_object = reply.info.object != 0;
   std::string& wrapped = is_object ? reply.seal.key.bytes : reply.content.bytes;
   auto key = pool_key(rows, wrapped_with(wrapped));

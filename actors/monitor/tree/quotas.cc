@@ -50,6 +50,7 @@ class Bill {
   }
 
   Result<void> allow(const QuotaCredit& credit) {
+    if (credit.unlimited) enforced_ = false;
     if (credit.bytes == 0) return {};
     credits_[keys::quota_of_user(credit.uid)] = credit.bytes;
     DFS_VALUE(const auto* const quotas, above(credit.directory));
@@ -80,6 +81,13 @@ class Bill {
     }
     if (after) return add(*after, usage_of(*after));
     return before->type == FileType::directory ? drop_quota(ino) : Result<void>();
+  }
+
+  Result<void> add(Ino directory, uint32_t uid, Usage usage) {
+    owe(keys::quota_of_user(uid), usage);
+    DFS_VALUE(const auto* const quotas, above(directory));
+    for (const Ino each : *quotas) owe(keys::quota_of_directory(each), usage);
+    return {};
   }
 
   Result<void> pay() {
@@ -113,11 +121,7 @@ class Bill {
   }
 
   Result<void> add(const InodeRow& inode, Usage usage) {
-    owe(keys::quota_of_user(inode.uid), usage);
-    const auto quotas = above(inode.parent);
-    if (!quotas) return quotas.error();
-    for (const Ino each : **quotas) owe(keys::quota_of_directory(each), usage);
-    return {};
+    return add(inode.parent, inode.uid, usage);
   }
 
   // Only those quotas counted it that were there when its tree was removed.
@@ -173,10 +177,11 @@ Usage usage_of(const InodeRow& inode) {
 }
 
 Result<void> charge_quotas(VersionedRows& rows, const std::vector<InodeChange>& changes,
-                           const QuotaCredit& credit) {
+                           const VersionUse& versions, const QuotaCredit& credit) {
   Bill bill(rows, changes);
   DFS_CHECK(bill.allow(credit));
   for (const InodeChange& change : changes) DFS_CHECK(bill.take(change));
+  for (const auto& [owner, more] : versions) DFS_CHECK(bill.add(owner.first, owner.second, more));
   return bill.pay();
 }
 

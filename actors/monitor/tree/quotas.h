@@ -23,6 +23,8 @@ struct Usage {
   bool operator==(const Usage&) const = default;
 };
 Usage usage_of(const InodeRow& inode);
+// Of former versions, by their bucket and their owner (version_use.h).
+using VersionUse = std::map<std::pair<Ino, uint32_t>, Usage>;
 
 // An inode before and after a command.
 struct InodeChange {
@@ -36,7 +38,7 @@ struct InodeChange {
 // Counts them. `over_quota` when something grows beyond its limit, `invalid` when a tree would move
 // between quotas.
 Result<void> charge_quotas(VersionedRows& rows, const std::vector<InodeChange>& changes,
-                           const QuotaCredit& credit);
+                           const VersionUse& versions, const QuotaCredit& credit);
 
 // Charges one quota, unless it was set after the log entry `since`.
 Result<void> charge_quota(VersionedRows& rows, const std::string& key, LogIndex since, Usage more,

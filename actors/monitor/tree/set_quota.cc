@@ -1,6 +1,6 @@
 #include "actors/monitor/rows/lease_guard.h"
 #include "actors/monitor/tree/operations.h"
-#include "actors/monitor/tree/quotas.h"
+#include "actors/monitor/tree/version_use.h"
 
 namespace dfs {
 
@@ -105,6 +105,10 @@ Result<SetQuotaReply> set_quota(VersionedRows& rows, const SetQuota& request) {
     if (row.counting) {
       rows.put(keys::uncounted(subject->key, subject->top), UncountedRow{row.since, ""});
     }
+    rows.put(subject->key, row);
+    DFS_VALUE(const Usage versions, version_use_in(rows, subject->key));
+    row.bytes = versions.bytes;
+    row.files = versions.files;
   }
   if (request.set_bytes) row.bytes_max = request.bytes;
   if (request.set_files) row.files_max = request.files;

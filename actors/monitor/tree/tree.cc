@@ -253,6 +253,13 @@ Result<void> check_content_kept(const InodeRow& inode, const std::string& path) 
       path);
 }
 
+Result<void> check_no_customer_key(const InodeRow& inode, const std::string& path) {
+  if (inode.key_check.bytes.empty()) return {};
+  const char* const why =
+      "an S3 client encrypted this with its own key (SSE-C); use S3 and that key";
+  return because(reason::kCustomerKey, error_at(Code::denied, why, path));
+}
+
 std::string first_missing(Rows& rows, const std::string& path) {
   const Result<Place> place = find_place(rows, path, superuser());
   return place.code() == Code::not_found ? place.error().cause.at("at") : path;

@@ -67,6 +67,8 @@ Error not_allowed(const Requester& who, const InodeRow& inode, const std::string
 
 // `expired` when only the content of that former version was forgotten (retention.h).
 Result<void> check_content_kept(const InodeRow& inode, const std::string& path);
+// `denied` for content that only the key of an S3 client opens.
+Result<void> check_no_customer_key(const InodeRow& inode, const std::string& path);
 
 // The first missing directory on the way to `path`; else `path` itself.
 std::string first_missing(Rows& rows, const std::string& path);

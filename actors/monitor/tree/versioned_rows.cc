@@ -4,7 +4,7 @@
 
 #include "actors/monitor/rows/audiences.h"
 #include "actors/monitor/tree/names.h"
-#include "actors/monitor/tree/quotas.h"
+#include "actors/monitor/tree/version_use.h"
 #include "messages/doors/slices.h"
 
 namespace dfs {
@@ -106,6 +106,14 @@ Result<void> VersionedRows::drop_retentions() {
 }
 
 Result<void> VersionedRows::charge_quotas() {
+  VersionUse versions;
+  Result<void> counted;
+  visit_changes(keys::kKeyVersion, [&](auto& key, auto& before, auto& now) {
+    if (before && counted) counted = add_version_use(versions, key, *before, -1);
+    if (now && counted) counted = add_version_use(versions, key, *now, 1);
+  });
+  DFS_CHECK(counted);
+  DFS_CHECK(store_version_use(*this, versions));
   const auto any = any_quota(*this);
   if (!any) return any.error();
   if (!*any) return {};
@@ -128,7 +136,7 @@ Result<void> VersionedRows::charge_quotas() {
     changes.push_back(std::move(change));
   });
   if (failed) return *failed;
-  return dfs::charge_quotas(*this, changes, credit_);
+  return dfs::charge_quotas(*this, changes, versions, credit_);
 }
 
 // Found again by the time of this command, though what was pruned may have ended earlier. When time

@@ -22,6 +22,7 @@ struct QuotaCredit {
   Ino directory = 0;
   uint32_t uid = 0;
   int64_t bytes = 0;
+  bool unlimited = false;
 };
 
 class VersionedRows : public PendingRows {
@@ -107,6 +108,8 @@ class VersionedRows : public PendingRows {
   void credit_quotas(const InodeRow& directory, uint64_t bytes) {
     credit_ = {directory.parent, directory.uid, static_cast<int64_t>(bytes)};
   }
+  // Quotas count what the command changes, but do not refuse it.
+  void waive_quotas() { credit_.unlimited = true; }
   const lock::LockMachine* lock_machine() const { return lock_; }
   const TreeLeases* leases() const { return leases_; }
   uint32_t level() const { return level_; }

@@ -58,6 +58,7 @@ int errno_of(const Error& error) {
     case Code::over_quota:
       return EDQUOT;
     case Code::denied: {
+      if (error.has_reason(reason::kCustomerKey)) return ENOKEY;
       const std::string right = cause_in(error, "right");
       return right == "owner" || right == "administrator" ? EPERM : EACCES;
     }

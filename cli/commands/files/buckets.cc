@@ -44,13 +44,12 @@ int show_buckets(Context& context, const BucketOptions& options) {
       [&](Client& client) { return list_buckets(client, {.root = *root, .limit = SIZE_MAX}); });
   if (!found) return context.fail(*root, found.error());
   TextTable table({{"BUCKET"}, {"UID", TextTable::Align::right}, {"CREATED"}, {"PUBLIC"}});
-  for (const auto& [name, info] : found->entries) {
-    const GetBucket request{(*root == "/" ? "" : *root) + "/" + name};
-    const auto view = context.session().run<BucketView>(
-        [&](Client& client) { return ask_monitor(client, request); });
-    const std::string publicity = !view                     ? "unknown"
-                                  : view->publicity.empty() ? "no"
-                                                            : view->publicity;
+  for (const ListEntry& entry : found->entries) {
+    const auto& [name, info] = entry;
+    const auto told = context.session().run<std::string>(
+        [&](Client& client) { return ask_publicity(client, *root, entry.name); });
+    if (!told) return context.fail(name, told.error());
+    const std::string& publicity = *told;
     table.add({name, std::to_string(info.uid), human_time(info.created_ms), publicity});
     if (!context.json()) continue;
     JsonLine line;

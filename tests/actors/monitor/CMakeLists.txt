@@ -6,10 +6,12 @@ dfs_test_suite(monitor
   old_log_test.cc
   ticket_checker_test.cc
   buckets/buckets_test.cc
+  buckets/customer_keys_test.cc
   buckets/expiry_test.cc
   buckets/key_events_test.cc
   buckets/key_versions_test.cc
   buckets/list_keys_test.cc
+  buckets/version_quotas_test.cc
   cluster/ailing_heads_test.cc
   cluster/balance_test.cc
   cluster/heard_counts_test.cc

@@ -145,6 +145,7 @@ TEST_SUITE("messages") {
 
   TEST_CASE("PutKey: stored and copied content") {
     auto m = samples::sample<PutKey>();
+    m.key_check = {};
     check_limit(m, m.etag, letters(64), letters(65), "an entity tag");
     for (const char* etag : {"", "\"0a\"", "0A"})
       check_limit(m, m.etag, "0a-2", etag, "entity tag");
@@ -158,6 +159,14 @@ TEST_SUITE("messages") {
     check_limit(m, m.copied[0].name.key, "a", "..", "'..'");
     check_limit(m, m.copied[0].range.offset, kFileBytesMax, kFileBytesMax + 1, "1 PiB");
     check_limit(m, m.copied[0].range.length, kFileBytesMax, kFileBytesMax + 1, "1 PiB");
+  }
+
+  TEST_CASE("PutKey: content with a key check has a customer's key") {
+    PutKey m = samples::sample<PutKey>();
+    check_limit(m, m.key_check.bytes, letters(88), letters(87), "88 bytes");
+    m.stored[0].size = 1;
+    m.stored[0].content.bytes = "a";
+    check_limit(m, m.key_check.bytes, "", letters(88), "not sealed");
   }
 
   TEST_CASE("PutKey: 10000 parts fit into one message") {

@@ -3,6 +3,7 @@
 #include <map>
 
 #include "actors/monitor/content/table_objects.h"
+#include "actors/monitor/tree/version_use.h"
 
 namespace dfs::sim {
 
@@ -21,7 +22,8 @@ std::map<std::string, Row> all_rows(Table& table, const std::string& prefix) {
 // As much of the version of an S3 key as names objects. A delete marker has no inode.
 struct KeyContentRow {
   Blob inode;
-  DFS_FIELDS(inode)
+  bool counted = false;
+  DFS_FIELDS(inode, counted)
 };
 
 // As former_content.h says: versions in a row are one reason, unless one holds by itself.
@@ -96,6 +98,23 @@ std::string audit_names(Table& table) {
   return other_names == count_rows(table, {keys::kOtherName}) ? "" : "rows of names that are gone";
 }
 
+std::string audit_version_use(Table& table) {
+  VersionUse found;
+  for (const auto& [key, row] : all_rows<KeyContentRow>(table, {keys::kKeyVersion})) {
+    if (!row.counted) continue;
+    const InodeRow inode = *decode<InodeRow>(row.inode.bytes);
+    Usage& sum = found[{read_u64(key, 1), inode.uid}];
+    sum.bytes += static_cast<int64_t>(inode.size);
+    ++sum.files;
+  }
+  VersionUse stored;
+  for (const auto& [key, row] : all_rows<VersionUseRow>(table, {keys::kVersionUse})) {
+    const auto uid = static_cast<uint32_t>(read_u64(key, 1 + sizeof(Ino)));
+    stored[{read_u64(key, 1), uid}] = {row.bytes, row.files};
+  }
+  return found == stored ? "" : "the sums of former versions are wrong";
+}
+
 }  // namespace
 
 size_t count_rows(Table& table, const std::string& kinds) {
@@ -105,7 +124,7 @@ size_t count_rows(Table& table, const std::string& kinds) {
 }
 
 std::string audit(Table& table) {
-  return audit_objects(table) + audit_names(table);
+  return audit_objects(table) + audit_names(table) + audit_version_use(table);
 }
 
 }  // namespace dfs::sim

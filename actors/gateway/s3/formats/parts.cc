@@ -7,7 +7,6 @@ namespace dfs::gateway::s3 {
 namespace {
 
 constexpr const char* kSizesMetadata = "parts";  // "3x5242880 1x100"
-constexpr const char* kSumsMetadata = "part-sums";
 
 std::vector<std::string_view> words_in(const Metadata& metadata, const char* name) {
   const auto found = metadata.find(name);
@@ -27,7 +26,7 @@ void note_parts(Metadata& metadata, const std::vector<ObjectPart>& parts) {
   }
   if (sizes.size() > kPartsTextBytesMax) return;
   metadata[kSizesMetadata] = sizes;
-  if (!sums.empty() && sums.size() <= kPartsTextBytesMax) metadata[kSumsMetadata] = sums;
+  if (!sums.empty() && sums.size() <= kPartsTextBytesMax) metadata[kPartSumsMetadata] = sums;
 }
 
 // Users can write the metadata as extended attributes, so it must fit the size and the ETag.
@@ -42,7 +41,7 @@ std::vector<ObjectPart> parts_of(const KeyView& view) {
   }
   const bool fits = view.entry.etag.ends_with("-" + std::to_string(parts.size()));
   if (!fits || offset != view.entry.size) return {};
-  const std::vector<std::string_view> sums = words_in(view.metadata, kSumsMetadata);
+  const std::vector<std::string_view> sums = words_in(view.metadata, kPartSumsMetadata);
   for (size_t i = 0; sums.size() == parts.size() && i < sums.size(); ++i)
     parts[i].checksum = sums[i];
   return parts;

@@ -8,6 +8,8 @@ namespace dfs::gateway::s3 {
 inline constexpr size_t kPartsTextBytesMax =
     8 * 1024;  // for the sizes, and again for the checksums
 
+inline constexpr const char* kPartSumsMetadata = "part-sums";
+
 struct ObjectPart {
   FileRange range;
   std::string checksum = {};  // in base64; empty if it is not known

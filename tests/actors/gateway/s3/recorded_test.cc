@@ -69,7 +69,7 @@ TEST_SUITE("gateway") {
           "GET /b/k?torrent", "PUT /b/k?partNumber=1", "PUT /b/k?versionId=1",
           "PUT /b/k?if-match=1", "PUT /b/k\nContent-Range: bytes 0-1/9",
           "PUT /b/k\nx-amz-write-offset-bytes: 1",
-          "PUT /b/k\nx-amz-server-side-encryption-customer-key: a",
+          "PUT /b/k?tagging\nx-amz-server-side-encryption-customer-key: a",
           "DELETE /b/k\nIf-None-Match: *"}) {
       CHECK_MESSAGE(operation_in(head) == "NotImplemented", head);
     }

@@ -16,11 +16,18 @@ struct BucketMachine : Past {
   static constexpr uint32_t kGuest = 2;
 
   // The requests that follow are those of an administrator.
-  BucketMachine() {
+  explicit BucketMachine(uint32_t level = 0) {
+    if (level != 0) raise_level(level);
     REQUIRE(ask(MakeDir{kBucketsRoot, false, 01777, {.set_mode = true}}).ok());
     REQUIRE(as(kOwner).ask(ChangeBucket{bucket}).ok());
     who.reset();
     next_object = tell<ObjectRange>(ReserveObjects{20'000})->first;
+  }
+  void raise_level(uint32_t level) {
+    Member head;
+    head.id = 1;
+    head.standing = Standing::voter;
+    REQUIRE(tell(ChangeMembers{{head}, 1, level}).ok());
   }
   BucketMachine& as(uint32_t uid, const std::string& below = {}) {
     who = user(uid);
@@ -159,7 +166,7 @@ struct BucketMachine : Past {
     age();
     CHECK(live() == 0);
     CHECK(sim::count_rows(*table, {keys::kBucket, keys::kKeyVersion, keys::kNullKeyVersion,
-                                   keys::kSmallBytes}) == 0);
+                                   keys::kVersionUse, keys::kSmallBytes}) == 0);
   }
 
   const std::string bucket = "/s3/bucket";

@@ -8,12 +8,7 @@ namespace dfs {
 namespace {
 
 struct ExpiringBucket : BucketMachine {
-  ExpiringBucket() {
-    Member head;
-    head.id = 1;
-    head.standing = Standing::voter;
-    REQUIRE(tell(ChangeMembers{{head}, 1, kBucketRulesLevel}).ok());
-  }
+  ExpiringBucket() { raise_level(kBucketRulesLevel); }
   void set_rule(LifecycleRule rule) {
     rule.enabled = true;
     const BucketDocuments documents = {{document::kLifecycle, encode(Lifecycle{{rule}})}};
