@@ -11,6 +11,10 @@ BlockKey key_of(const BlockView& block) {
   return {block.object, block.index, block.group};
 }
 
+bool is_down(const NodeView* node) {
+  return node != nullptr && node->state == NodeState::down;
+}
+
 CheckCopies check_of(GroupId group, const std::vector<BlockView>& blocks) {
   CheckCopies check;
   check.group = group;
@@ -125,6 +129,13 @@ Task<void> DeletionProver::offer(GroupId group, std::vector<BlockView> blocks) {
 
 Task<Result<DeletionProver::Witnesses>> DeletionProver::complete_members(GroupId group) {
   using R = Result<Witnesses>;
+  // The monitor would answer `busy` until the deadline, and the other groups would wait behind it.
+  const GroupView* const view = membership_.group(group);
+  if (view != nullptr && std::ranges::any_of(view->members, [&](NodeId member) {
+        return is_down(membership_.node(member));
+      })) {
+    co_return R(Code::busy, "a member of group " + std::to_string(group) + " is down");
+  }
   ConfirmSurplus request{membership_.identity().node, group};
   CallOptions options;
   options.deadline = kMonitorDeadline;
@@ -209,8 +220,7 @@ Task<Result<DeletionProver::Proven>> DeletionProver::prove(const char* why, Grou
 // One element per copy asked about, or none when the member cannot be counted on.
 Task<std::vector<uint8_t>> DeletionProver::ask(FillSource member, Epoch epoch, CheckCopies check) {
   // The deadline for large blocks is long, and the other groups would wait behind it.
-  const NodeView* const node = membership_.node(member.node);
-  if (node != nullptr && node->state == NodeState::down) co_return std::vector<uint8_t>();
+  if (is_down(membership_.node(member.node))) co_return std::vector<uint8_t>();
   const size_t count = check.copies.size();
   CallOptions options;
   options.deadline = time_to_read(check);

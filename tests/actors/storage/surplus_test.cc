@@ -24,6 +24,23 @@ TEST_SUITE("storage") {
     CHECK(nodes.monitor->judged == 3);  // the members had no reason to ask
   }
 
+  TEST_CASE("a node does not wait for the proof of a group with a member that is down") {
+    Surplus nodes;
+    nodes.put_all({1, 2}, 0, 3, kSize);
+    const auto show_as = [&](NodeState state) {
+      for (NodeView& node : nodes.monitor->map.nodes) {
+        if (node.node == 2) node.state = state;
+      }
+      nodes.leave();
+      nodes.wait();
+    };
+    show_as(NodeState::down);
+    CHECK(nodes.monitor->confirmations == 0);
+    CHECK(nodes.kept() == 3);
+    show_as(NodeState::up);
+    CHECK(nodes.kept() == 0);
+  }
+
   TEST_CASE("a copy that one member lacks goes there first") {
     Surplus nodes;
     nodes.put_all({1}, 0, 3, kSize);
