@@ -225,6 +225,7 @@ struct Replica::State : std::enable_shared_from_this<State> {
   bool measuring = false;
   bool has_reserve = false;
   raft::Time reserve_helps_until{};  // it was released a moment before
+  raft::Time gives_way_until{};      // changes without room wait, and are not refused
   uint64_t unmeasured = 0;           // bytes of entries and rows since `space` was seen
   uint64_t unmeasured_max = UINT64_MAX;
 

@@ -15,6 +15,7 @@ constexpr uint64_t kLeastShare = 16;                     // of a small disk
 constexpr uint64_t kReserveShare = 8;                    // likewise
 constexpr uint64_t kNeedsNoReserve = uint64_t{8} << 30;  // of free space
 constexpr Duration kReserveHelps = std::chrono::seconds(10);
+constexpr Duration kLogGivesWay = std::chrono::seconds(5);
 
 uint64_t less(uint64_t bytes, uint64_t taken) {
   return bytes - std::min(bytes, taken);
@@ -111,6 +112,11 @@ void Replica::State::looked_at_space(const DiskSpace& found) {
             {{"directory", settings.directory}, {"free_bytes", found.free_bytes}});
   }
   tell_room();
+  // New rows are in the log and in the table at once. When they use up the room, the members flush
+  // and cut their logs, and a part of the room comes back.
+  if (room_of_majority() != 0 && log.facts().bytes + table_use.unwritten_bytes > least) {
+    gives_way_until = now() + kLogGivesWay;
+  }
   // Entries that are under way still come on top of it, in the log and in the table.
   unmeasured_max = std::max(least, std::min(less(usable_bytes(), least), room_of_majority())) / 4;
   if (!installing) {
@@ -222,6 +228,9 @@ Result<void> Replica::State::room_for(const Command& command) const {
     const uint64_t unsaved = core->log().unstable_bytes();
     if (unsaved <= unmeasured_max && unmeasured <= unmeasured_max) return {};
     return Error{Code::busy, "the disk of this head is nearly full; ask again shortly", {}, 20};
+  }
+  if (!stuck && now() < gives_way_until) {
+    return Error{Code::busy, "the heads shorten their logs; ask again shortly", {}, 100};
   }
   std::string heads;
   std::string directories;

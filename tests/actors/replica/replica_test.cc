@@ -282,6 +282,23 @@ TEST_SUITE("replica") {
     CHECK(head.replica->status().heads.at(0).full.empty());
   }
 
+  TEST_CASE("a writer that has used up the room waits for the cut of the log before a refusal") {
+    Head head;
+    head.settings.room_bytes = 64 << 10;
+    head.disk.capacity_bytes = 64 << 20;
+    REQUIRE(head.start().ok());
+    for (uint64_t i = 1; i <= 200; ++i) head.ask(std::string(500, 'x'), i);
+    head.bus.advance(std::chrono::seconds(2));
+    head.disk.capacity_bytes = head.disk.used_bytes() + 1000;
+    head.bus.advance(std::chrono::seconds(2));
+    const auto early = head.propose("a");
+    head.bus.advance(std::chrono::seconds(5));
+    CHECK(early->outcome.code() == Code::busy);
+    const auto late = head.propose("b");
+    head.bus.advance();
+    CHECK(late->outcome.code() == Code::no_space);
+  }
+
   TEST_CASE("a table without space stops nothing, and goes on when there is some") {
     Head head;
     head.settings.flush_entries = 5;
