@@ -1,11 +1,13 @@
 """What the clients of Amazon and MinIO do without a thought, and lifecycle rules."""
 import email.utils
+import os
 import time
 
+from mounting import Mount
 from people import add_user, administrator
 from s3_client import (PART_BYTES, Answer, Request, Upload, deletion_of, element, s3_cluster, s3_of,
                        upload_of)
-from support import check, check_equal, make_bytes, test, wait_until
+from support import Skipped, check, check_equal, make_bytes, status_field, test, wait_until
 
 VERSIONING = element("VersioningConfiguration", Status="Enabled")
 
@@ -146,3 +148,27 @@ def lifecycle_rules_remove_what_they_name_and_nothing_else(t):
     wait_until(lambda: s3.get("/box", query={"uploads": ""}).all("Upload/Key") == ["big"],
                "the end of an upload")
     check_equal(s3.keys("/box"), ["logs.txt", "logs/mine/", "small"], "the keys that are left")
+
+
+@test
+def a_lifecycle_pass_over_a_million_keys_takes_no_more_memory_at_its_end(t):
+    if not t.full:
+        raise Skipped("needs --full")
+    ada, s3 = box_of(t, settings="[head]\nlifecycle-day = 1s\ntable-memory = 8M\n")
+    mount = Mount(ada.cluster, "write-back")
+    for directory in range(100):
+        os.mkdir(mount / f"s3/box/{directory:02}")
+        for file in range(10_000):
+            os.mknod(mount / f"s3/box/{directory:02}/{file}", 0o644)
+    mount.run(f"chown {s3.get('/').one('Owner/ID')} s3/box/* && sync .", seconds=600)
+    set_rules(s3, "/box", (element("Expiration", Days=1), element("Filter")))
+    head = ada.cluster.pid("head-1")
+    peaks = []
+    for last in range(9, 100, 10):
+        query = {"list-type": 2, "prefix": f"{last:02}/", "max-keys": 2}
+        wait_until(lambda: len(s3.get("/box", query=query).all("Contents/Key")) < 2,
+                   f"the expiry of {query['prefix']}", 900)
+        peaks.append(status_field(head, "VmHWM") // 1024)
+    t.note(f"most MiB of the head after each 100,000 keys: {peaks}")
+    check(peaks[-1] - peaks[1] <= 16, f"the memory grew: {peaks}")
+    wait_until(lambda: all(key.endswith("/") for key in s3.keys("/box")), "the last keys", 60)
