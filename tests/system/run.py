@@ -32,7 +32,7 @@ FILES = """
     homes gateway_sharing gateway_uploads webdav http_conditions mounts mount_calls mount_faults
     mount_paths mount_holders mount_bytes exports mount_programs full_heads head_disks clocks
     console transcripts pages mount_options deep_paths released_5b61899 test_script
-    s3_policies s3_browsers s3_habits s3_events s3_moving s3_encryption
+    s3_policies s3_loopholes s3_browsers s3_habits s3_events s3_moving s3_encryption
     gateway_refusals completion tree_links tree_doors s3_metadata mount_differential
     webdav_rules zip_readers
     mount_chaos mount_leases mount_write_back""".split()

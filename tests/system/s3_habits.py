@@ -160,7 +160,8 @@ def a_lifecycle_pass_over_a_million_keys_takes_no_more_memory_at_its_end(t):
         os.mkdir(mount / f"s3/box/{directory:02}")
         for file in range(10_000):
             os.mknod(mount / f"s3/box/{directory:02}/{file}", 0o644)
-    mount.run(f"chown {s3.get('/').one('Owner/ID')} s3/box/* && sync .", seconds=600)
+    mount.run(f"chown {os.stat(mount / 's3/box').st_uid} s3/box/* && sync .", seconds=600)
+    s3 = s3_of(ada)  # the gateway has closed the idle connection
     set_rules(s3, "/box", (element("Expiration", Days=1), element("Filter")))
     head = ada.cluster.pid("head-1")
     peaks = []

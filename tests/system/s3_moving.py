@@ -41,7 +41,7 @@ def a_bucket_moves_in_with_its_versions_metadata_and_policy(t):
     old.put("/box/a b+c", b"second", {"x-amz-meta-colour": "red", "x-amz-tagging": "a=b%20c"})
     upload_of(old, "/box/large", make_bytes(PART_BYTES), b"end").complete()
     check_equal(move(), "box: 4 versions copied, 0 equal, 0 differences\n", "the first run")
-    check_equal(new.head("/box/large").headers["etag"], old.head("/box/large").headers["etag"],
+    check_equal(new.head("/box/large")["etag"], old.head("/box/large")["etag"],
                 "the ETag of the parts")
     check_equal(new.get("/box/a b+c").headers["x-amz-meta-colour"], "red", "the metadata")
     check_equal(new.get("/box", query={"policy": ""}).body, POLICY, "the policy")

@@ -38,7 +38,18 @@ void add_tags(Facts& facts, std::string_view prefix, const std::string& text) {
   for (const auto& [name, value] : *tags) facts[std::string(prefix) + name] = value;
 }
 
-Facts facts_of(const Call& call) {
+// The beginning of a multipart upload has the headers of the object, and its end has the
+// conditions.
+const char* open_facts_of(const HttpRequest& request) {
+  if (request.query.contains("uploads")) return "s3:if-*";
+  if (!request.query.contains("uploadId")) return "";
+  return request.method == "PUT"
+             ? "s3:x-amz-acl s3:x-amz-grant-* s3:x-amz-s* s3:requestobjecttag/* s3:if-*"
+             : "s3:x-amz-acl s3:x-amz-grant-* s3:x-amz-s* s3:requestobjecttag/*";
+}
+
+// A client can send any header and parameter. They count only where they have an effect.
+Facts facts_of(const Call& call, const std::string& action) {
   const HttpRequest& request = call.request;
   Facts facts = {{"aws:sourceip", request.source},
                  {"aws:securetransport", call.settings.uses_tls ? "true" : "false"},
@@ -51,15 +62,20 @@ Facts facts_of(const Call& call) {
     facts["s3:" + std::string(name)] = request.header(name);
   }
   std::erase_if(facts, [](const auto& fact) { return fact.second.empty(); });
+  if (request.header("if-none-match") != "*") facts.erase("s3:if-none-match");
   // Policies name the source as BUCKET/KEY, however the client has written it.
   if (const auto source = copy_source(call)) {
     facts["s3:x-amz-copy-source"] = name_of_bucket(*source) + "/" + source->key;
   }
-  for (const std::string name : {"prefix", "delimiter", "max-keys"}) {
-    if (request.query.contains(name)) facts["s3:" + name] = request.parameter(name);
+  if (call.name.key.empty() && action.starts_with("List")) {
+    for (const std::string name : {"prefix", "delimiter", "max-keys"}) {
+      if (request.query.contains(name)) facts["s3:" + name] = request.parameter(name);
+    }
+    if (facts.contains("s3:prefix")) facts["s3:prefix"] = prefix_of(request);
   }
-  if (facts.contains("s3:prefix")) facts["s3:prefix"] = prefix_of(request);
-  add_tags(facts, kRequestTagFacts, request.header("x-amz-tagging"));
+  if (is_among(action, "PutObject PutObjectTagging PutObjectVersionTagging")) {
+    add_tags(facts, kRequestTagFacts, request.header("x-amz-tagging"));
+  }
   return facts;
 }
 
@@ -68,12 +84,14 @@ class Decision {
   Decision(Call& call, std::string action)
       : call_(call),
         rules_(*call.rules),
-        action_(call.name.version.empty() ? std::move(action) : for_version(std::move(action))) {}
+        plain_action_(std::move(action)),
+        action_(call.name.version.empty() ? plain_action_ : for_version(plain_action_)) {}
 
   Task<Result<void>> make() {
     if (needs_object()) DFS_AWAIT_OK(look_at_object());
     Attempt attempt{"", call_.bucket + (call_.name.key.empty() ? "" : "/" + call_.name.key), uid(),
-                    facts_of(call_)};
+                    facts_of(call_, action_)};
+    if (action_ == "PutObject") attempt.open_facts = open_facts_of(call_.request);
     add_tags(attempt.facts, kExistingTagFacts, value_in(metadata_, kTagsMetadata));
     DFS_CO_VALUE(const bool allowed, judge(std::move(attempt)));
     if ((allowed || is_granted()) && may_borrow()) co_return DFS_AWAIT(borrow());
@@ -112,9 +130,11 @@ class Decision {
       DFS_CO_VALUE(owner.lent, call_.sessions.of_ticket(rules_.ticket));
     }
     Result<KeyView> view = DFS_AWAIT(open_key(owner, call_.name));
-    // The tags of a key that the owner may not read still count against its writer.
-    if (view.code() == Code::denied && !call_.signer.anonymous) {
-      view = DFS_AWAIT(open_key(call_, call_.name));
+    // The asker may read what the owner may not, and may follow a symbolic link.
+    const bool is_hidden = view.code() == Code::denied || view.code() == Code::not_found;
+    if (is_hidden && owner.lent && !call_.signer.anonymous) {
+      Result<KeyView> own = DFS_AWAIT(open_key(call_, call_.name));
+      if (own.code() != Code::denied) view = std::move(own);
     }
     if (!view && view.code() != Code::not_found && view.code() != Code::denied) {
       co_return view.error();
@@ -131,14 +151,18 @@ class Decision {
     const HttpRequest& request = call_.request;
     std::vector<std::string> actions = {action_};
     if (bypasses_governance(request)) actions.emplace_back("BypassGovernanceRetention");
-    if (action_ != "PutObject") return actions;
-    const auto grants = grants_in(request, rules_.uid);
+    const bool makes_bucket = action_ == "CreateBucket";
+    if (action_ != "PutObject" && !makes_bucket) return actions;
+    const uint32_t owner = makes_bucket ? uid().value_or(kNobodyUid) : rules_.uid;
+    const auto grants = grants_in(request, owner);
     const auto is_for_others = [&](const Grant& grant) {
-      const std::optional<uint64_t> grantee = whole_number(grant.grantee);
-      return !grantee || (grantee != rules_.uid && grantee != uid());
+      return whole_number(grant.grantee) != owner;
     };
     if (grants && *grants && std::ranges::any_of(**grants, is_for_others)) {
-      actions.emplace_back("PutObjectAcl");
+      actions.emplace_back(makes_bucket ? "PutBucketAcl" : "PutObjectAcl");
+    }
+    if (makes_bucket && lower_case(request.header("x-amz-bucket-object-lock-enabled")) == "true") {
+      actions.emplace_back("PutBucketObjectLockConfiguration");
     }
     if (request.headers.contains("x-amz-object-lock-mode")) {
       actions.emplace_back("PutObjectRetention");
@@ -163,6 +187,19 @@ class Decision {
       const Effect effect = mends ? Effect::none : rules_.policy->judge(attempt);
       if (effect == Effect::deny) return refusal("the policy of the bucket denies it");
       allowed = allowed && effect == Effect::allow;
+    }
+    // These need no Allow. But a request must not get around their Deny.
+    std::vector<std::string> implied;
+    if (plain_action_ != action_) implied.push_back(plain_action_);
+    if (action_ == "PutObject" && call_.request.headers.contains("x-amz-tagging")) {
+      implied.emplace_back("PutObjectTagging");
+    }
+    for (const std::string& action : implied) {
+      attempt.action = action;
+      if (rules_.policy->judge(attempt) == Effect::deny ||
+          (call_.signer.limit && call_.signer.limit->judge(attempt) == Effect::deny)) {
+        return refusal("a policy denies s3:" + action);
+      }
     }
     return allowed;
   }
@@ -191,15 +228,28 @@ class Decision {
   bool may_borrow() const {
     const Signer& signer = call_.signer;
     if (rules_.ticket.empty() || call_.is_by_owner()) return false;
+    if (signer.anonymous && !rules_.may_be_public) return false;
     if (signer.read_only && !is_among(call_.request.method, "GET HEAD")) return false;
     return signer.below.empty() || is_within(call_.name.path(), signer.below);
   }
 
-  // The heads will not see the ticket of the asker, so this shows it to them. It may have ended.
-  Task<Result<void>> borrow() {
-    if (!call_.signer.anonymous) {
+  // The heads will not see the ticket of a borrower, so this shows it to them. It may have ended.
+  // Returns whether the asker owns the file, for which the owner of the bucket may have no rights.
+  Task<Result<bool>> show_ticket() const {
+    if (call_.name.key.empty() || action_.starts_with("DeleteObject")) {
       const Result<BucketView> shown = DFS_AWAIT(call_.find_bucket());
       if (!shown && shown.code() != Code::denied) co_return shown.error();
+      co_return false;
+    }
+    const Result<KeyView> own = DFS_AWAIT(call_.ask(OpenKey{call_.name, {}, 0, true, true}));
+    if (own.code() == Code::login_needed || is_retryable(own.code())) co_return own.error();
+    co_return own && own->entry.uid == uid();
+  }
+
+  Task<Result<void>> borrow() {
+    if (!call_.signer.anonymous) {
+      DFS_AWAIT_VALUE(const bool owns_key, show_ticket());
+      if (owns_key) co_return Result<void>();
     }
     DFS_CO_VALUE(call_.lent, call_.sessions.of_ticket(rules_.ticket));
     co_return Result<void>();
@@ -207,6 +257,7 @@ class Decision {
 
   Call& call_;
   const BucketRules& rules_;
+  const std::string plain_action_;  // as for the latest version
   const std::string action_;
   Metadata metadata_;  // of the stored object, if the rules look at it
 };

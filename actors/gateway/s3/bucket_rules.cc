@@ -53,16 +53,20 @@ SharedRules KnownBuckets::read(const std::string& path, OpenedBucket bucket) con
   }
   if (const Result<Ticket> ticket = unverified_ticket(bucket.ticket.bytes)) {
     rules.ticket = ticket_text(bucket.ticket.bytes);
-    rules.ticket_until_ms = ticket->expires_ms;
+    rules.lender = *ticket;
   }
   return std::make_shared<const BucketRules>(std::move(rules));
 }
 
-// Each ticket has a session of its own, so the old one stays while it lasts long enough.
+// Each ticket has a session of its own, so the old one stays while it gives the same rights.
 bool KnownBuckets::still_fit(const BucketRules& rules, const OpenedBucket& bucket) const {
   if (rules.uid != bucket.uid || rules.documents != bucket.documents) return false;
   const Result<Ticket> ticket = unverified_ticket(bucket.ticket.bytes);
-  return rules.ticket_until_ms == (ticket ? ticket->expires_ms : 0);
+  if (!ticket) return rules.ticket.empty();
+  const auto rights = [](const Ticket& of) {
+    return std::tie(of.user, of.role, of.gid, of.groups, of.expires_ms);
+  };
+  return rights(*ticket) == rights(rules.lender);
 }
 
 Task<Result<SharedRules>> KnownBuckets::rules_of(std::string path) {

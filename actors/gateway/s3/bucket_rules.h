@@ -8,6 +8,7 @@
 #include "actors/gateway/s3/settings.h"
 #include "messages/doors/bucket_rules.h"
 #include "messages/remembered.h"
+#include "messages/ticket.h"
 
 namespace dfs::gateway::s3 {
 
@@ -29,7 +30,7 @@ struct BucketRules {
   Element cors = {};
   Lifecycle lifecycle = {};
   std::string ticket = {};  // of the owner, as text
-  int64_t ticket_until_ms = 0;
+  Ticket lender = {};       // what that ticket says
 };
 using SharedRules = std::shared_ptr<const BucketRules>;
 SharedRules no_rules();  // of a bucket that does not exist

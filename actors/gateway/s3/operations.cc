@@ -40,7 +40,7 @@ const std::vector<Operation> kOperations = {
     {"UploadPartCopy", "PUT", kObject, "uploadId x-amz-copy-source", upload_part, "PutObject",
      kOwnKey + kOfSource + "partNumber x-amz-copy-source-range"},
     {"UploadPart", "PUT", kObject, "uploadId", upload_part, "PutObject", kOwnKey + "partNumber"},
-    {"PutObjectTagging", "PUT", kObject, "tagging", set_tags, kOwnName, kVersion},
+    {"PutObjectTagging", "PUT", kObject, "tagging", set_tags, kAfterBody, kVersion},
     {"PutObjectAcl", "PUT", kObject, "acl", put_acl, kOwnName, kVersion},
     {"PutObjectRetention", "PUT", kObject, "retention", put_retention, kOwnName, kVersion},
     {"PutObjectLegalHold", "PUT", kObject, "legal-hold", put_legal_hold, kOwnName, kVersion},
@@ -108,7 +108,7 @@ const std::vector<Operation> kOperations = {
     {"PutPublicAccessBlock", "PUT", kBucket, "publicAccessBlock", put_public_blocks,
      "PutBucketPublicAccessBlock"},
     {"CreateBucket", "PUT", kBucket, "", create_bucket},
-    {"DeleteObjects", "POST", kBucket, "delete", delete_objects, kForEachKey},
+    {"DeleteObjects", "POST", kBucket, "delete", delete_objects, kAfterBody},
     {"PostObject", "POST", kBucket, "", post_object, kSignedInBody, kOwnKey},
 
     {"DeleteBucketEncryption", "DELETE", kBucket, "encryption", delete_setting,

@@ -9,7 +9,7 @@ enum class Target : uint8_t { service, bucket, object };
 
 // In the place of an action.
 inline constexpr std::string_view kOwnName = "";
-inline constexpr std::string_view kForEachKey = "for each key";      // the flow calls authorize()
+inline constexpr std::string_view kAfterBody = "after the body";     // the flow calls authorize()
 inline constexpr std::string_view kSignedInBody = "signed in body";  // and finds the signer
 
 // The parameters that say what a request is about.

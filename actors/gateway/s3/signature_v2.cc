@@ -11,12 +11,29 @@ namespace {
 
 // Amazon does not sign the newer subresources. Here each one counts. Else a URL for reading a key
 // could be turned into one for something else.
-std::string canonical_resource(const HttpRequest& request, const std::string& path) {
+bool is_signed_parameter(std::string_view name) {
+  return is_among(name, kSubresources) || name.starts_with("response-");
+}
+
+// The text to sign does not encode values. So "a&versionId=1" in one could stand for two
+// parameters.
+bool hides_parameter(std::string_view value) {
+  for (size_t at = value.find('&'); at != value.npos; at = value.find('&', at + 1)) {
+    const std::string_view rest = value.substr(at + 1);
+    if (is_signed_parameter(rest.substr(0, rest.find_first_of("=&")))) return true;
+  }
+  return false;
+}
+
+Result<std::string> canonical_resource(const HttpRequest& request, const std::string& path) {
   std::string text = encoded_path(path);
   if (text.size() > 1 && text.find('/', 1) == text.npos) text += '/';  // as boto3 signs a bucket
   char separator = '?';
   for (const auto& [name, value] : request.query) {
-    if (!is_among(name, kSubresources) && !name.starts_with("response-")) continue;
+    if (!is_signed_parameter(name)) continue;
+    if (name.find_first_of("=&") != name.npos || hides_parameter(value)) {
+      return fault("InvalidArgument", "the parameter " + encoded(name) + " looks like several");
+    }
     text += std::exchange(separator, '&') + name + (value.empty() ? "" : "=" + value);
   }
   return text;
@@ -74,7 +91,8 @@ Result<Signed> signature_v2_of(const HttpRequest& request, const std::string& pa
     claim.text += name + ":" + value + "\n";
     if (name == kSessionTokenField) claim.session_token = value;
   }
-  claim.text += canonical_resource(request, path);
+  DFS_VALUE(const std::string resource, canonical_resource(request, path));
+  claim.text += resource;
   return claim;
 }
 

@@ -1,4 +1,5 @@
 // The tags of objects and of buckets.
+#include "actors/gateway/s3/access.h"
 #include "actors/gateway/s3/headers.h"
 #include "actors/gateway/s3/key_content.h"
 #include "actors/gateway/s3/operations.h"
@@ -45,6 +46,10 @@ Reply get_tags(Call& call) {
 
 Reply set_tags(Call& call) {
   DFS_AWAIT_VALUE(const std::string tags, tags_in_request(call));
+  if (call.operation->action == kAfterBody) {
+    call.request.headers["x-amz-tagging"] = tags;  // a policy judges the tags that get stored
+    DFS_AWAIT_OK(authorize(call, "PutObjectTagging"));
+  }
   if (!call.name.key.empty()) {
     DFS_AWAIT_VALUE(const auto changed, call.ask(ChangeKey{call.name, KeyAction::set_tags, tags}));
     co_return changed_response(changed, {call.request.method == "DELETE" ? 204 : 200});

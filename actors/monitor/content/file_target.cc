@@ -163,7 +163,9 @@ Result<FileVersion> set_content(VersionedRows& rows, FileTarget target, FileCont
   inode.touch(rows.time_ms());
   inode.fence = std::max(inode.fence, fence);
   made.left_out = give(rows, given, *asked, created, inode);
-  give_xattrs(rows, given, made.ino);
+  if (given.set_xattrs) {
+    replace_xattrs(rows, made.ino, without_foreign_acl(rows, inode, given.xattrs));
+  }
   made.version = ++inode.version;
   if (created) {
     rows.insert(keys::inode(made.ino), std::move(inode));

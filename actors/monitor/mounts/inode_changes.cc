@@ -277,6 +277,7 @@ Result<InodesChanged> change_inode(VersionedRows& rows, const ChangeInode& reque
 Result<InodesChanged> change_xattr(VersionedRows& rows, const ChangeXattr& request) {
   DFS_CHECK(act_for(rows, request.as));
   DFS_VALUE(const Located found, locate_to_change(rows, At{request.ino}));
+  DFS_CHECK(check_may_set_acl(rows, found.inode, request.xattr.name, found.path));
   DFS_CHECK(apply_xattr(rows, found, found.path, request.xattr, request.action));
   return changed(rows, {found.ino});
 }

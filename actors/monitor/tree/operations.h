@@ -68,6 +68,11 @@ Result<void> finish_all_versions(VersionedRows& rows);
 Result<void> drop_capabilities(VersionedRows& rows, Ino ino);
 // The inode loses its other attributes. Only an administrator changes the privileged ones.
 void replace_xattrs(VersionedRows& rows, Ino ino, std::vector<Xattr> xattrs);
+// Outside of S3, only the owner of a file sets the attribute that has its ACL for S3.
+Result<void> check_may_set_acl(VersionedRows& rows, const InodeRow& inode, const std::string& name,
+                               const std::string& path);
+std::vector<Xattr> without_foreign_acl(VersionedRows& rows, const InodeRow& inode,
+                                       std::vector<Xattr> xattrs);
 // The object is content from now on: its row, with the layout, and the counts.
 Result<void> add_object(VersionedRows& rows, const Layout& layout, ObjectRow object);
 // The object dies now: its row says so, and the counts. It must be content or have no row.

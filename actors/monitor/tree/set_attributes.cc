@@ -132,7 +132,7 @@ Result<bool> set_xattrs(VersionedRows& rows, const SetAttributes& request, bool 
   const XattrRow wanted{request.xattrs, 0, 0};
   const XattrRow had{row->value_or(XattrRow()).xattrs, 0, 0};
   if (same(wanted, had)) return false;
-  replace_xattrs(rows, found.ino, request.xattrs);
+  replace_xattrs(rows, found.ino, without_foreign_acl(rows, found.inode, request.xattrs));
   return true;
 }
 

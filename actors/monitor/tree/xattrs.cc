@@ -3,6 +3,8 @@
 
 #include "actors/monitor/rows/past_rows.h"
 #include "actors/monitor/tree/operations.h"
+#include "messages/doors/bucket_rules.h"
+#include "messages/doors/buckets.h"
 
 namespace dfs {
 
@@ -38,7 +40,26 @@ void store_xattrs(VersionedRows& rows, Ino ino, std::vector<Xattr> xattrs) {
   rows.put(keys::xattrs(ino), XattrRow{std::move(xattrs), 0, 0});
 }
 
+// The ACL of an object lets others read it. So the right to write the file is not enough.
+bool is_foreign_acl(VersionedRows& rows, const InodeRow& inode, const std::string& name) {
+  return rows.level() >= kBucketRulesLevel && !owns(rows.requester(), inode) &&
+         name == std::string(kMetadataPrefix) + kGrantsMetadata;
+}
+
 }  // namespace
+
+Result<void> check_may_set_acl(VersionedRows& rows, const InodeRow& inode, const std::string& name,
+                               const std::string& path) {
+  if (!is_foreign_acl(rows, inode, name)) return {};
+  return not_allowed(rows.requester(), inode, "may not set " + name + " of", "owner", path);
+}
+
+std::vector<Xattr> without_foreign_acl(VersionedRows& rows, const InodeRow& inode,
+                                       std::vector<Xattr> xattrs) {
+  std::erase_if(xattrs,
+                [&](const Xattr& xattr) { return is_foreign_acl(rows, inode, xattr.name); });
+  return xattrs;
+}
 
 Result<bool> has_xattrs(Rows& rows, Ino ino) {
   const auto row = rows.get<XattrRow>(keys::xattrs(ino));
@@ -134,6 +155,7 @@ Result<SetXattrReply> set_xattr(VersionedRows& rows, const SetXattr& request) {
   DFS_CHECK(check_changes(who, request.path));
   DFS_VALUE(Found found, find(rows, request.path, who));
   DFS_CHECK(check_no_link(found.inode.type, request.path));
+  DFS_CHECK(check_may_set_acl(rows, found.inode, request.name, request.path));
   const XattrAction action = request.remove ? XattrAction::remove : XattrAction::set;
   DFS_CHECK(
       apply_xattr(rows, std::move(found), request.path, {request.name, request.value}, action));

@@ -73,7 +73,11 @@ Result<std::string> resource_in(const std::string& text, const std::string& buck
   constexpr std::string_view kS3 = "arn:aws:s3:::";
   if (text == "*") return text;
   DFS_CHECK(check_variables(text));
-  const std::string path = text.starts_with(kS3) ? text.substr(kS3.size()) : "";
+  std::string path = text.starts_with(kS3) ? text.substr(kS3.size()) : "";
+  // The key /a is the key a.
+  if (const size_t slash = path.find('/'); slash != path.npos) {
+    path.erase(slash + 1, std::min(path.find_first_not_of('/', slash), path.size()) - slash - 1);
+  }
   if (!path.empty() && (bucket.empty() || fits_pattern(cut_at(path, '/').first, bucket))) {
     return path;
   }
@@ -154,7 +158,10 @@ bool applies(const Statement& statement, const Attempt& attempt) {
     const std::optional<std::string> plain = with_variables(pattern, attempt.facts);
     return plain && fits_pattern(*plain, attempt.resource);
   };
-  const auto holds = [&](const Condition& condition) { return condition.holds(attempt.facts); };
+  const auto holds = [&](const Condition& condition) {
+    const bool is_open = is_among(condition.key(), attempt.open_facts);
+    return is_open ? statement.effect == Effect::allow : condition.holds(attempt.facts);
+  };
   return has_name(statement.actions, is_action) && has_name(statement.principals, is_asker) &&
          has_name(statement.resources, is_resource) &&
          std::ranges::all_of(statement.conditions, holds);

@@ -12,6 +12,8 @@ struct Attempt {
   std::string resource;              // "BUCKET" or "BUCKET/KEY"
   std::optional<uint32_t> uid = {};  // none: the request has no signature
   Facts facts = {};
+  // Another request of the same upload decides on these facts; as is_among() takes them.
+  std::string_view open_facts = {};
 };
 
 enum class Effect : uint8_t { none, allow, deny };

@@ -25,13 +25,14 @@ constexpr const char* kOtherFacts =
     "aws:sourceip aws:securetransport aws:referer aws:useragent aws:username aws:currenttime "
     "s3:prefix s3:delimiter s3:max-keys s3:versionid";
 constexpr size_t kIpv4InIpv6Bits = 96;
-constexpr size_t kPrivateNetworkBitsMin = 8;
+// As with Amazon, a wider network counts as the public.
+constexpr size_t kNarrowIpv4Bits = 8;
+constexpr size_t kNarrowIpv6Bits = 32;
 
 // An address of IPv4 has its place in IPv6.
 struct Network {
   std::array<uint8_t, 16> address = {};
   size_t bits = 128;
-  size_t given_bits = 0;
 
   bool contains(const Network& host) const {
     for (size_t bit = 0; bit < bits; ++bit) {
@@ -50,7 +51,6 @@ std::optional<Network> network_in(const std::string& text) {
   Network network;
   if (!bits || *bits > 128 - skipped) return std::nullopt;
   if (inet_pton(AF_INET6, host.c_str(), network.address.data()) != 1) return std::nullopt;
-  network.given_bits = *bits;
   network.bits = skipped + *bits;
   return network;
 }
@@ -190,9 +190,9 @@ bool Condition::names_askers() const {
   }
   const auto is_narrow = [](Text value) {
     const Network network = *network_in(value);
-    const bool is_ipv4 = network.bits != network.given_bits;
-    return network.given_bits >= kPrivateNetworkBitsMin &&
-           (is_ipv4 || !network.contains(*network_in("0.0.0.0")));
+    const Network ipv4 = *network_in("0.0.0.0/0");
+    const bool has_ipv4 = ipv4.contains(network) || network.contains(ipv4);
+    return network.bits >= (has_ipv4 ? kIpv4InIpv6Bits + kNarrowIpv4Bits : kNarrowIpv6Bits);
   };
   return key_ == "aws:sourceip" && test_->fits == is_in_network &&
          std::ranges::all_of(values_, is_narrow);

@@ -1,4 +1,4 @@
-// Patterns in which * stands for any text, and ? for one byte.
+// Patterns in which * stands for any text, and ? for one character of UTF-8.
 #pragma once
 
 #include <string_view>
@@ -13,7 +13,11 @@ inline bool fits_pattern(std::string_view pattern, std::string_view text) {
     if (at < pattern.size() && pattern[at] == '*') {
       after_star = ++at;
       star_end = read;
-    } else if (at < pattern.size() && (pattern[at] == '?' || pattern[at] == text[read])) {
+    } else if (at < pattern.size() && pattern[at] == '?') {
+      ++at;
+      ++read;
+      while (read < text.size() && (text[read] & 0xC0) == 0x80) ++read;
+    } else if (at < pattern.size() && pattern[at] == text[read]) {
       ++at;
       ++read;
     } else if (after_star != pattern.npos) {
