@@ -81,7 +81,8 @@ def no_other_spelling_gets_around_a_deny_or_a_signature(t):
     for key in ("sé", "/logs/a", "logs/a"):
         owner.get("/box/" + key, wanted=DENIED)
 
-    owner.put("/box", element("VersioningConfiguration", Status="Enabled"), query={"versioning": ""})
+    enabled = element("VersioningConfiguration", Status="Enabled")
+    owner.put("/box", enabled, query={"versioning": ""})
     old = owner.put("/box/key", b"old").headers["x-amz-version-id"]
     owner.put("/box/key", b"new")
     end = str(int(time.time()) + 600)
@@ -92,7 +93,7 @@ def no_other_spelling_gets_around_a_deny_or_a_signature(t):
     def get(query, wanted):
         url = "/box/key?" + query_text(signed | query)
         return scene.nobody.send(Request("GET", url, {}), wanted)
-    check_equal(get({"response-content-type": "a&b", "versionId": old}, 200).body, b"old", "content")
+    check_equal(get({"response-content-type": "a&b", "versionId": old}, 200).body, b"old", "bytes")
     get({"response-content-type": f"a&b&versionId={old}"}, "400 InvalidArgument")
 
 
