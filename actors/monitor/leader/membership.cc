@@ -114,16 +114,21 @@ void NodeWatch::heartbeat(const Envelope& envelope) {
     const Members::Sign sign = members_.heard(*heartbeat, head_.bus.now(), up);
     if (head_.service.serving() && took != heartbeat->accepts_writes) regrouping_.soon();
     if (head_.service.serving() && sign == Members::Sign::alive) judge_heartbeat(*heartbeat, up);
-  } else if (head_.service.serving() && strangers_.size() < kBatchMax &&
-             strangers_.insert(heartbeat->node).second) {
-    // It will join as soon as it hears that nobody knows it.
+  } else if (head_.service.serving()) {
+    // It will join as soon as a map tells it that nobody knows it.
+    repeat_map(*heartbeat);
+    if (strangers_.size() >= kBatchMax || !strangers_.insert(heartbeat->node).second) return;
     head_.bus.log(Level::warn, "heartbeat of an unknown node", {{"node", heartbeat->node}});
   }
 }
 
 void NodeWatch::judge_heartbeat(const Heartbeat& heartbeat, bool up) {
   if (!up) set_node_state(heartbeat.node, NodeState::up, "its heartbeats are back");
-  // The map is published when it changes, and publishing may lose.
+  repeat_map(heartbeat);
+}
+
+// The map is published when it changes, and publishing may lose.
+void NodeWatch::repeat_map(const Heartbeat& heartbeat) {
   const bool behind = heartbeat.epoch < head_.cluster.map().epoch;
   if (behind && head_.bus.now() - map_published_ >= kMapRepeat) publish_map();
 }

@@ -39,6 +39,7 @@ class NodeWatch {
  private:
   void count_refusal(const Result<Outcome>& outcome);
   void judge_heartbeat(const Heartbeat& heartbeat, bool up);
+  void repeat_map(const Heartbeat& heartbeat);
   void outgrow(Epoch known);
   void check_nodes();
   void set_node_state(NodeId node, NodeState state, std::string reason);

@@ -287,6 +287,17 @@ TEST_CASE("a node that lags behind the map makes it published again") {
   CHECK(maps <= 6);
 }
 
+TEST_CASE("an unknown node gets the map again, because only that makes it join") {
+  TestMonitor test;
+  test.pass(5s);
+  test.bus.published.clear();
+  Heartbeat heartbeat;
+  heartbeat.node = 42;
+  for (int i = 0; i < 3; ++i) test.hear(heartbeat);
+  CHECK(std::count_if(test.bus.published.begin(), test.bus.published.end(),
+                      [](auto& published) { return published.topic == "map"; }) == 1);
+}
+
 TEST_CASE("where nothing is to be waited for, a node is given up when it goes down") {
   MonitorSettings settings = TestStorages::small();
   settings.repair_after = 0s;
