@@ -61,7 +61,8 @@ struct Member {
 // links. 4: open permits, cached names, nameless new files, whiteouts, and the mark of a put.
 // 5: the archive, and the commands that an operator needs after a loss.
 // 6: leases and batches of mounts. 7: the documents of buckets, and what follows from them.
-inline constexpr uint32_t kFeatureLevel = 7;
+// 8: invitations, groups with names, log-ins by LDAP and OpenID Connect, the index of sharing.
+inline constexpr uint32_t kFeatureLevel = 8;
 
 // A log entry: from here on the group has these members.
 struct ChangeMembers {
