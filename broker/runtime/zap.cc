@@ -5,11 +5,13 @@
 
 #include <atomic>
 #include <chrono>
+#include <deque>
 #include <thread>
 #include <utility>
 #include <vector>
 #include <zmq.hpp>
 
+#include "broker/bus.h"
 #include "broker/log.h"
 #include "broker/refusals.h"
 #include "broker/runtime/sockets.h"
@@ -22,32 +24,62 @@ namespace {
 constexpr const char* kEndpoint = "inproc://zeromq.zap.01";
 constexpr int kQuestionsMax = 1000;
 constexpr size_t kCurveKeyBytes = 32;
+// The question about an unknown node stays open for as long as its handshake may take.
+constexpr Duration kHoldMax = std::chrono::seconds(5);
+constexpr long kLookAgainMs = 20;
 
-// The frames of a question.
-enum : size_t { kVersion, kRequest, kDomain, kAddress, kRoutingId, kMechanism, kKey, kFrames };
+// The frames of a question, as a ROUTER receives them.
+enum : size_t {
+  kAsker,
+  kDelimiter,
+  kVersion,
+  kRequest,
+  kDomain,
+  kAddress,
+  kRoutingId,
+  kMechanism,
+  kKey,
+  kFrames
+};
 
-using Question = std::vector<std::string>;
+struct ZapQuestion {
+  std::vector<std::string> frames;
+  Instant asked;
+
+  std::string frame(size_t number) const { return number < frames.size() ? frames[number] : ""; }
+  // Empty if the peer has proved no key.
+  std::string key() const {
+    const bool sound = frames.size() == kFrames && frames[kMechanism] == "CURVE" &&
+                       frames[kKey].size() == kCurveKeyBytes;
+    return sound ? to_hex(frames[kKey]) : std::string();
+  }
+};
 
 }  // namespace
 
 struct ZapHandler::State {
   State(zmq::context_t& context, std::shared_ptr<const KnownKeys> k)
       : known(std::move(k)),
-        socket(make_socket(context, zmq::socket_type::rep, kQuestionsMax)),
+        socket(make_socket(context, zmq::socket_type::router, kQuestionsMax)),
         stop_fd(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)) {
     DFS_ASSERT(stop_fd >= 0);
+    socket.set(zmq::sockopt::router_mandatory, 0);  // a connection may end before its answer
   }
   ~State() { ::close(stop_fd); }
 
   void run();
-  bool answer_one();
-  void answer(const Question& question);
-  void complain(const Question& question, const std::string& peer);
+  bool take_one();
+  void judge(ZapQuestion question);
+  void judge_held();
+  bool is_admitted(const ZapQuestion& question) const;
+  void answer(const ZapQuestion& question, bool good);
+  void complain(const ZapQuestion& question);
 
   const std::shared_ptr<const KnownKeys> known;
   zmq::socket_t socket;
   int stop_fd;
   Result<void> ready;
+  std::deque<ZapQuestion> held;
   std::atomic<uint64_t> admitted = 0;
   std::atomic<uint64_t> refused = 0;
   std::chrono::steady_clock::time_point complained;
@@ -56,66 +88,88 @@ struct ZapHandler::State {
 };
 
 // False when nothing was asked.
-bool ZapHandler::State::answer_one() {
-  Question question;
+bool ZapHandler::State::take_one() {
+  ZapQuestion question{{}, steady_now()};
   zmq::message_t frame;
   if (!socket.recv(frame, zmq::recv_flags::dontwait)) return false;
   while (true) {
-    question.emplace_back(frame.data<char>(), frame.size());
+    question.frames.emplace_back(frame.data<char>(), frame.size());
     if (!frame.more()) break;
     (void)socket.recv(frame, zmq::recv_flags::none);
   }
-  answer(question);
+  judge(std::move(question));
   return true;
 }
 
-void ZapHandler::State::answer(const Question& question) {
-  const bool sound = question.size() == kFrames && question[kMechanism] == "CURVE" &&
-                     question[kKey].size() == kCurveKeyBytes;
-  const std::string key = sound ? to_hex(question[kKey]) : std::string();
-  const std::string peer = known->name_of(key);
-  const bool good = sound && admits(question[kDomain], peer);
+bool ZapHandler::State::is_admitted(const ZapQuestion& question) const {
+  const std::string key = question.key();
+  return !key.empty() && admits(question.frame(kDomain), known->name_of(key));
+}
+
+// A head learns the keys of nodes a moment after its start. A refused node would try again only
+// after the time for a handshake. If all heads restarted within that time, none would hear it.
+void ZapHandler::State::judge(ZapQuestion question) {
+  if (is_admitted(question)) return answer(question, true);
+  ++refused;
+  const std::string key = question.key();
+  if (key.empty() || question.frame(kDomain) != name_of(Audience::nodes)) {
+    ++process_refusals().connections;
+    return answer(question, false);
+  }
+  process_refusals().unknown_connection(key);
+  if (held.size() >= kQuestionsMax) return answer(question, false);
+  held.push_back(std::move(question));
+}
+
+void ZapHandler::State::judge_held() {
+  const Instant now = steady_now();
+  std::erase_if(held, [&](const ZapQuestion& question) {
+    const bool good = is_admitted(question);
+    if (!good && now - question.asked < kHoldMax) return false;
+    answer(question, good);
+    return true;
+  });
+}
+
+// 300 makes the other side try again later, 400 would make it give up for good.
+void ZapHandler::State::answer(const ZapQuestion& question, bool good) {
   if (good) {
     ++admitted;
   } else {
-    ++refused;
-    if (sound && question[kDomain] == name_of(Audience::nodes)) {
-      process_refusals().unknown_connection(key);
-    } else {
-      ++process_refusals().connections;
-    }
-    complain(question, peer);
+    complain(question);
   }
-  // 300 makes the other side try again later, 400 would make it give up for good: a node that joins
-  // is known here a moment after it was told so.
-  const std::string request = question.size() > kRequest ? question[kRequest] : std::string();
-  const std::string answers[] = {"1.0", request, good ? "200" : "300", good ? "" : "not admitted",
-                                 key};
+  const std::string answers[] = {question.frame(kAsker),
+                                 "",
+                                 "1.0",
+                                 question.frame(kRequest),
+                                 good ? "200" : "300",
+                                 good ? "" : "not admitted",
+                                 question.key()};
   for (const std::string& part : answers) {
     socket.send(zmq::buffer(part), zmq::send_flags::sndmore);
   }
   socket.send(zmq::message_t(), zmq::send_flags::none);  // no metadata
 }
 
-void ZapHandler::State::complain(const Question& question, const std::string& peer) {
+void ZapHandler::State::complain(const ZapQuestion& question) {
   ++untold;
   const auto now = std::chrono::steady_clock::now();
   if (complained.time_since_epoch().count() != 0 && now - complained < kComplaintPeriod) return;
   complained = now;
-  const auto part = [&](size_t i) { return i < question.size() ? question[i] : std::string(); };
   log_event(Level::warn, "broker", "connection refused",
-            {{"from", part(kAddress)},
-             {"peer", peer},
-             {"port_for", part(kDomain)},
+            {{"from", question.frame(kAddress)},
+             {"peer", known->name_of(question.key())},
+             {"port_for", question.frame(kDomain)},
              {"count", std::exchange(untold, 0)}});
 }
 
 void ZapHandler::State::run() {
   zmq_pollitem_t items[] = {{nullptr, stop_fd, ZMQ_POLLIN, 0}, {socket.handle(), 0, ZMQ_POLLIN, 0}};
   while (items[0].revents == 0) {
-    if (zmq_poll(items, 2, -1) <= 0) continue;
-    while (items[1].revents != 0 && answer_one()) {
+    if (zmq_poll(items, 2, held.empty() ? -1 : kLookAgainMs) < 0) continue;
+    while (items[1].revents != 0 && take_one()) {
     }
+    judge_held();
   }
   socket.close();
 }

@@ -84,6 +84,7 @@ class ZmqBus : public Bus, public Watching {
     zmq::socket_t* socket = nullptr;
     Link broker = {};
     std::string number = {};  // empty: being looked up
+    std::string key = {};     // of the broker, with which it was connected
   };
   struct Complaint {
     Instant logged;
@@ -188,7 +189,6 @@ class ZmqBus : public Bus, public Watching {
   uint64_t published_;  // sequence of the last publication
   std::unordered_map<Link, Complaint> complaints_;
   LinkTroubles troubles_;
-  std::unordered_map<Link, std::string> news_keys_;  // with which they are connected to brokers
 };
 
 }  // namespace dfs

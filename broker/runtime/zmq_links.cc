@@ -165,9 +165,12 @@ void ZmqBus::note_news(const Link& link, const LinkNews& news) {
 
 // The sockets for news do not find out by themselves which of several keys a broker has now.
 void ZmqBus::follow_key(const Link& broker) {
-  const auto used = news_keys_.find(broker);
   const auto key = key_for(broker, parts_of(broker));
-  if (used != news_keys_.end() && key && *key != used->second) renew_news(broker);
+  const bool outdated = key && std::any_of(news_.begin(), news_.end(), [&](const auto& each) {
+                          const News& news = each.second;
+                          return news.broker == broker && !news.key.empty() && news.key != *key;
+                        });
+  if (outdated) renew_news(broker);
 }
 
 void ZmqBus::renew_news(const Link& broker) {
@@ -220,7 +223,7 @@ void ZmqBus::connect_news(zmq::socket_t& socket, const Link& broker,
 void ZmqBus::connect_news_at(News& news, const std::string& number) {
   if (const auto key = key_for(news.broker, parts_of(news.broker)); key && !key->empty()) {
     connect_encrypted(*news.socket, settings_.security->own, *key);
-    news_keys_[news.broker] = *key;
+    news.key = *key;
   }
   const Result<void> connected = connect_socket(*news.socket, number);
   if (!connected) log(Level::error, "cannot reach broker", {{"why", connected.error().text}});

@@ -213,6 +213,26 @@ TEST_CASE("a port for heads refuses others, until their key is that of a head") 
   CHECK(heard.last().peer == kHeadPeer);
 }
 
+TEST_CASE("a node that connects before its key is known gets in on the same connection") {
+  SecureHead head;
+  Heard heard;
+  const auto server = puppet(*head.context, head.port(Audience::nodes), heard.echo());
+  const auto context = make_context();
+  const auto node = head.guest();
+  Promised<bool> answered;
+  const auto early = puppet(*context, client(node), [&](Puppet& self) {
+    self.on_receive = [&](const Envelope&) { answered.set(true); };
+    CHECK(self.bus.send(server->endpoint(), ping(1)));  // once, and a link never connects again
+    retry(self.bus, [&] {
+      if (head.zap.refused() == 0) return false;
+      head.security->known->set("nodes", {{node->own.public_key, "storage/7"}});
+      return true;
+    });
+  });
+  CHECK(answered.get());
+  CHECK(heard.last().peer == "storage/7");
+}
+
 TEST_CASE("with a wrong key, without one, or with one where none is, one is told so") {
   SecureHead head;
   const auto server = puppet(*head.context, head.port(Audience::all), echo());
