@@ -154,7 +154,7 @@ struct Settings::State {
   CLI::App& app;
   std::vector<std::unique_ptr<Setting>> settings;
   std::vector<Group> groups = {{}};
-  std::string file;
+  std::string named_file;
   bool print = false;
   bool print_page = false;
 
@@ -228,7 +228,7 @@ struct Settings::State {
     return {};
   }
 
-  Result<void> take_file() {
+  Result<void> take_file(const std::string& file) {
     if (file.empty()) return {};
     const auto text = read_text_file(file, plain_settings);
     if (!text) return {Code::usage, "the configuration file " + text.error().text};
@@ -247,7 +247,7 @@ struct Settings::State {
       std::string name = item.fullname();
       std::replace(name.begin(), name.end(), '_', '-');
       Setting* setting = find(name);
-      if (setting == nullptr) return unknown_key(item.fullname());
+      if (setting == nullptr) return unknown_key(file, item.fullname());
       if (setting->source != "default" && setting->source != "file " + file) continue;
       // `10 GB` without quotes is one value all the same.
       std::string value;
@@ -258,7 +258,7 @@ struct Settings::State {
     return {};
   }
 
-  Error unknown_key(const std::string& key) const {
+  Error unknown_key(const std::string& file, const std::string& key) const {
     std::vector<std::string> known;
     for (const auto& setting : settings) known.push_back(setting->name);
     const std::string near = nearest(key, known);
@@ -272,7 +272,8 @@ struct Settings::State {
 
 Settings::Settings(CLI::App& app, const std::string& file_variable)
     : state_(std::make_unique<State>(app)) {
-  app.add_option("--config", state_->file, "File with settings, `key = value` per line (TOML)")
+  app.add_option("--config", state_->named_file,
+                 "File with settings, `key = value` per line (TOML)")
       ->type_name("FILE")
       ->envname(file_variable);
   app.add_flag("--print-config", state_->print,
@@ -396,9 +397,21 @@ void Settings::default_in_words(const std::string& words) {
   state_->settings.back()->default_words = words;
 }
 
+void Settings::take_several_words() {
+  state_->settings.back()->option->expected(1, -1)->allow_extra_args();
+}
+
 Result<void> Settings::complete() {
   DFS_CHECK(state_->take_environment());
-  return state_->take_file();
+  return state_->take_file(state_->named_file);
+}
+
+Result<void> Settings::complete_from(const std::string& file) {
+  return state_->take_file(file);
+}
+
+const std::string& Settings::file() const {
+  return state_->named_file;
 }
 
 std::string Settings::State::page() const {
@@ -430,6 +443,14 @@ std::string Settings::print() const {
   for (const auto& setting : state_->settings) {
     const std::string value = setting->secret ? "\"***\"" : setting->show();
     out += setting->name + " = " + value + "  # " + setting->source + "\n";
+  }
+  return out;
+}
+
+std::string Settings::given() const {
+  std::string out;
+  for (const auto& setting : state_->settings) {
+    if (setting->source != "default") out += setting->name + " = " + setting->show() + "\n";
   }
   return out;
 }

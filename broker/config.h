@@ -79,11 +79,17 @@ class Settings {
   void group(const std::string& title, const std::string& about = "");
   // The default of the setting that was added last, where it depends on the machine.
   void default_in_words(const std::string& words);
+  // The flag of the list that was added last also takes several words: --data /a /b.
+  void take_several_words();
 
   // After the command line is parsed: takes from environment and file what it left open. Fails with
   // `usage`: an unreadable file, a key nobody declared (the text names file, key and the nearest
   // known name), a bad value (the text says where it came from).
   Result<void> complete();
+
+  // After complete(): takes from one more file what is still open. It fails in the same way.
+  Result<void> complete_from(const std::string& file);
+  const std::string& file() const;  // of --config, or of its variable; empty: none
 
   // --print-config, or --print-settings: that is not in --help, and prints a table for each group
   // in Markdown, for the manual.
@@ -92,6 +98,8 @@ class Settings {
   //   block-size = "16M"  # environment DFS_BLOCK_SIZE
   // Secrets are masked.
   std::string print() const;
+  // The settings that were given in any way, as a file. Secrets are in it.
+  std::string given() const;
   // "default", "flag --x", "environment DFS_X" or "file PATH".
   std::string source_of(const std::string& name) const;
 

@@ -217,6 +217,19 @@ Result<KeyPair> init_cluster_keys(const std::string& directory) {
   return made;
 }
 
+Result<void> save_cluster_keys(const std::string& directory, const ClusterKeys& keys) {
+  DFS_CHECK(make_directory(directory));
+  DFS_CHECK(save_key_pair(directory + kClusterSecret, keys.pair));
+  size_t others = 0;
+  for (const std::string& key : keys.public_keys) {
+    const std::string name = key == keys.pair.public_key
+                                 ? kClusterPublic
+                                 : "/other-" + std::to_string(++others) + ".pub";
+    DFS_CHECK(write_new(directory + name, public_text(key), kEverybody));
+  }
+  return {};
+}
+
 Result<ClusterKeys> load_cluster_keys(const std::string& directory) {
   auto pair = load_key_pair(directory + kClusterSecret);
   if (!pair && pair.code() == Code::not_found) {

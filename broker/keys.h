@@ -42,6 +42,8 @@ struct ClusterKeys {
 // Makes them in `directory`. `exists` when there are some: no cluster survives the loss of its
 // keys.
 Result<KeyPair> init_cluster_keys(const std::string& directory);
+// Stores keys that came from another head. `exists` when the directory has some.
+Result<void> save_cluster_keys(const std::string& directory, const ClusterKeys& keys);
 Result<ClusterKeys> load_cluster_keys(const std::string& directory);
 
 // Changing the keys of a cluster while it runs: first next.key and next.pub are made, and next.pub

@@ -48,6 +48,7 @@ target_include_directories(dfs_messages PUBLIC ${CMAKE_CURRENT_BINARY_DIR}/gener
 # Apart from the rest, which needs neither libsodium nor OpenSSL.
 if(NOT DFS_FUZZ)
   dfs_library(dfs_join_token
+    crypto/invitation.cc
     crypto/join_token.cc)
   target_link_libraries(dfs_join_token PUBLIC dfs_messages PRIVATE PkgConfig::SODIUM)
   dfs_library(dfs_random

@@ -118,6 +118,13 @@ enum class JoinRule : uint8_t {
   token = 2,  // whoever shows a token that an administrator made
 };
 
+// What a token gives to the machine that it lets in, besides its place as a storage node.
+enum class Welcome : uint8_t {
+  node = 0,    // nothing
+  server = 1,  // the key for a gateway with S3
+  head = 2,    // that, and the keys of the heads when the cluster needs another head
+};
+
 // Why a node was not let in: cause `reason` of the error `denied`.
 inline constexpr const char* kTokenMissing = "token_missing";
 inline constexpr const char* kTokenUnknown = "token_unknown";
@@ -143,6 +150,7 @@ struct AddJoinToken {
   std::string hash;
   int64_t lasts_ms = 0;
   uint32_t uses = 1;
+  Welcome welcome = Welcome::node;  // more than that needs feature level 8
   using Reply = AddJoinTokenReply;
   const char* invalid() const {
     if (hash.size() != kTokenHashBytes ||
@@ -150,9 +158,10 @@ struct AddJoinToken {
       return "hash is not 64 hex digits";
     }
     if (lasts_ms <= 0 || lasts_ms > kTokenMsMax) return "lasts_ms is not within a year";
+    if (welcome > Welcome::head) return "welcome is unknown";
     return uses == 0 || uses > kBatchMax ? "uses is not 1 to 4096" : nullptr;
   }
-  DFS_MESSAGE(AddJoinToken, hash, lasts_ms, uses)
+  DFS_MESSAGE(AddJoinToken, hash, lasts_ms, uses, welcome)
 };
 
 struct SetJoinRuleReply {
@@ -174,7 +183,8 @@ struct JoinTokenView {
   int64_t expires_ms = 0;
   uint32_t uses = 0;
   uint32_t used = 0;
-  DFS_FIELDS(hash, created_ms, expires_ms, uses, used)
+  Welcome welcome = Welcome::node;
+  DFS_FIELDS(hash, created_ms, expires_ms, uses, used, welcome)
 };
 // Of the refusals those since the answering head leads.
 struct JoinTokenList {

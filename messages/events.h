@@ -11,7 +11,8 @@
 // file-committed, file-renamed, removed, attributes-set, link-made, pool-created, pool-changed,
 // pool-key-rotated, pool-key-exported, pool-key-imported, join-token-made, join-rule-set,
 // grant-key-added, files-rebuilt, rebuild-ended, heads-restored, restore-ended, heads-outdated,
-// file-made, name-added, mount-opened, mount-ended, bucket-set, version-locked, version-removed.
+// file-made, name-added, mount-opened, mount-ended, bucket-set, version-locked, version-removed,
+// head-keys-given.
 // Others: block-corrupt, block-repaired, blocks-reclaimed, disk-full, disk-ok, directory-failed,
 // segment-fenced, storage-recovered, scrub-finished, broker-up, node-failing, node-given-up.
 //

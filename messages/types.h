@@ -80,6 +80,18 @@ enum class Type : uint16_t {
   ListJoinTokens = 149,
   JoinTokenList = 150,
 
+  // membership: servers, and the examination of machines
+  DescribeCluster = 151,
+  ClusterCard = 152,
+  GetServerDuty = 153,
+  ServerDuty = 154,
+  TakeHeadKeys = 155,
+  HeadKeys = 156,
+  ExamineMachine = 157,
+  MachineFacts = 158,
+  ExamineCluster = 159,
+  Examination = 160,
+
   // namespace
   Stat = 200,
   StatReply = 201,
@@ -414,6 +426,7 @@ enum class Type : uint16_t {
   ReleaseIndexes = 963,
   BreakLeases = 964,
   ExpireKey = 965,
+  NoteKeysGiven = 990,
 
   // 1000: commands of the lock actor; never on a socket. Users:
   FoundUsers = 1000,

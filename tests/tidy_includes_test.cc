@@ -53,15 +53,18 @@ const std::vector<IncludeRule> kIncludeRules = {
          kShared,
      {}},
     {"actors/ticket_checker.", Words{"messages/"} + kTicketChecker + kSeams, {}},
+    {"actors/examination.", Words{"messages/"} + kSeams, {}},
     {"actors/hearing.", Words{"messages/"} + kSeams, {}},
     {"actors/monitor/",
-     Words{"messages/", "actors/archive/", "actors/replica/", "actors/lock/", "actors/monitor/"} +
+     Words{"messages/", "actors/archive/", "actors/replica/", "actors/lock/", "actors/monitor/",
+           "actors/examination.h"} +
          kTicketChecker + kSeams + kShared,
      {}},
     {"actors/lock/", Words{"messages/", "actors/replica/", "actors/lock/"} + kSeams + kShared, {}},
     {"actors/lock/password_forms.", {"actors/lock/"}, {"unictype", "uninorm", "unistr"}},
     {"actors/storage/",
-     Words{"messages/", "actors/storage/"} + kTicketChecker + kSeams + kShared,
+     Words{"messages/", "actors/storage/", "actors/examination.h"} + kTicketChecker + kSeams +
+         kShared,
      {}},
     {"actors/client/", Words{"messages/", "actors/client/"} + kSeams + kShared, {}},
     {"actors/gateway/",

@@ -324,6 +324,7 @@ struct Agent::State {
                              .brokers = settings.brokers,
                              .capacity_bytes = request.capacity_bytes,
                              .more = settings.node_settings};
+    node.advertise = advertise_of(node.listen);
     const bool is_new = !keepers.contains(name);
     const auto work = [disk = tools.disk, directory = settings.directory, is_new, node, record,
                        folder = folder_of(name), least = settings.free_bytes_min,
@@ -358,15 +359,31 @@ struct Agent::State {
     co_return true;
   }
 
+  static std::string without_port(const std::string& endpoint) {
+    return endpoint.substr(0, endpoint.rfind(':') + 1);
+  }
+
+  static int64_t port_of(const std::string& endpoint) {
+    int64_t port = 0;
+    std::from_chars(endpoint.data() + endpoint.rfind(':') + 1, endpoint.data() + endpoint.size(),
+                    port);
+    return port;
+  }
+
   std::string listen_of(const std::string& name, uint32_t port) const {
-    const size_t colon = settings.listen.rfind(':');
-    const std::string host = settings.listen.substr(0, colon + 1);
+    const std::string host = without_port(settings.listen);
     if (port != 0) return host + std::to_string(port);
     const uint32_t number = number_in(name);
-    uint32_t base = 0;
-    std::from_chars(settings.listen.data() + colon + 1,
-                    settings.listen.data() + settings.listen.size(), base);
+    const int64_t base = port_of(settings.listen);
     return host + std::to_string(base == 0 || number == 0 ? 0 : base + number - 1);
+  }
+
+  // Each port is published at the same distance as the first.
+  std::string advertise_of(const std::string& listen) const {
+    const std::string& first = settings.advertise;
+    if (!first.starts_with("tcp://")) return first;
+    return without_port(first) +
+           std::to_string(port_of(first) + port_of(listen) - port_of(settings.listen));
   }
 
   Task<Result<CreateNodeReply>> await(Keeper& keeper, Instant until) {

@@ -19,8 +19,9 @@ struct AgentSettings {
   std::string host;       // the agent's name, and the failure domain of its nodes
   std::string rack;
   std::string listen = "tcp://127.0.0.1:0";  // of the nodes; storage-K has port + K - 1 if not 0
-  std::vector<std::string> brokers;          // the nodes are told of them
-  std::string node_settings;                 // further lines for their files of settings
+  std::string advertise = {};        // HOST, or tcp://HOST:PORT in place of `listen`; empty: none
+  std::vector<std::string> brokers;  // the nodes are told of them
+  std::string node_settings;         // further lines for their files of settings
   uint32_t nodes_max = 16;
   uint64_t free_bytes_min = 1ull << 30;  // with less a new node would be full from the start
   Duration start_deadline = std::chrono::seconds(30);  // for a new node to join

@@ -48,6 +48,7 @@ Result<void> add_line(std::string& out, const char* key, const std::string& valu
 Result<std::string> config_text(const std::string& folder, const NodeSettings& settings) {
   std::string out;
   DFS_CHECK(add_line(out, "listen", settings.listen));
+  if (!settings.advertise.empty()) DFS_CHECK(add_line(out, "advertise", settings.advertise));
   std::string brokers;
   for (const std::string& broker : settings.brokers) {
     auto text = quoted(broker);

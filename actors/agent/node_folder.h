@@ -25,6 +25,7 @@ struct NodeSettings {
   std::vector<std::string> brokers;
   uint64_t capacity_bytes = 0;
   std::string more = {};  // further lines
+  std::string advertise = {};
 };
 
 struct NodeRecord {

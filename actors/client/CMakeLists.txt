@@ -18,6 +18,7 @@ dfs_library(dfs_client
   operations/client.cc
   operations/events.cc
   operations/heads.cc
+  operations/invite.cc
   operations/links.cc
   operations/locate.cc
   operations/namespace.cc
@@ -29,6 +30,7 @@ dfs_library(dfs_client
   operations/users.cc
   recovery/assembly.cc
   recovery/backup.cc
+  recovery/diagnosis.cc
   recovery/fsck.cc
   recovery/inventory.cc
   recovery/pieces.cc
@@ -93,7 +95,7 @@ dfs_library(dfs_client
   trees/local/transfer.cc)
 target_link_libraries(dfs_client
   PUBLIC dfs_messages dfs_bus dfs_cipher dfs_posix
-  PRIVATE dfs_ticket)
+  PRIVATE dfs_join_token dfs_ticket)
 
 # The blocking facade: a Client on a thread of its own, over ZeroMQ.
 dfs_library(dfs_session

@@ -26,6 +26,9 @@ std::string day_of(int64_t time_ms) {
                         unsigned{date.day()});
 }
 
+// The key of the gateway of a server has no session, but each ticket must name one.
+constexpr uint64_t kServerSession = INT64_MAX;
+
 struct KnownKey {
   uint64_t number = 0;
   lock::SessionRow session;
@@ -48,8 +51,9 @@ std::string token_purpose(const std::string& access_key) {
 
 class AccessKeys {
  public:
-  AccessKeys(Rows& rows, const LockSettings& settings, int64_t now_ms)
+  AccessKeys(Rows& rows, const LockSettings& settings, const MonitorFacts& host, int64_t now_ms)
       : rows_(rows),
+        host_(host),
         wrapping_(key_of_keys(settings.key_of_keys)),
         random_(settings.random_bytes),
         now_ms_(now_ms) {}
@@ -82,9 +86,9 @@ class AccessKeys {
   }
 
   // An owner who is removed or locked lends nothing.
-  Result<OpenedBucket> open(const OpenBucket& request, const MonitorFacts& host) {
+  Result<OpenedBucket> open(const OpenBucket& request) {
     DFS_VALUE(const KnownKey gateway, check_gateway(request.gateway));
-    DFS_VALUE(OpenedBucket bucket, host.bucket(request.bucket));
+    DFS_VALUE(OpenedBucket bucket, host_.bucket(request.bucket));
     const bool fits = request.bucket.size() <= kTicketPathBytesMax;
     if (!fits || !lends_rights(bucket.documents)) return bucket;
     DFS_VALUE(const auto name, rows_.get<lock::UidRow>(lock::keys::uid(bucket.uid)));
@@ -174,6 +178,11 @@ class AccessKeys {
   }
 
   Result<KnownKey> check_gateway(const std::string& shown) {
+    if (host_.is_server_gateway && host_.is_server_gateway(shown)) {
+      KnownKey of_server{kServerSession, {}, {}};
+      of_server.session.expires_ms = kNoEndMs;
+      return of_server;
+    }
     const std::string name = shown.substr(0, shown.find(':'));
     DFS_VALUE(const std::optional<KnownKey> key, find(name));
     const bool valid = key && key->session.gateway && key->session.expires_ms > now_ms_;
@@ -184,6 +193,7 @@ class AccessKeys {
   }
 
   Rows& rows_;
+  const MonitorFacts& host_;
   const WrappingKey wrapping_;
   const RandomBytes& random_;
   const int64_t now_ms_;
@@ -217,7 +227,8 @@ void Lock::State::on(const Envelope& envelope, const AddAccessKey& request) {
 
 void Lock::State::on(const Envelope& envelope, const OpenAccessKey& request) {
   const auto open = [this, origin = origin_of(envelope)](Rows& rows, const OpenAccessKey& asked) {
-    Result<OpenedAccessKey> opened = AccessKeys(rows, settings, replica.time_ms()).open(asked);
+    Result<OpenedAccessKey> opened =
+        AccessKeys(rows, settings, host, replica.time_ms()).open(asked);
     if (opened.code() == Code::denied) deny(origin, {}, "S3 " + opened.error().cause["reason"]);
     return opened;
   };
@@ -226,7 +237,7 @@ void Lock::State::on(const Envelope& envelope, const OpenAccessKey& request) {
 
 void Lock::State::on(const Envelope& envelope, const IssueTemporaryKey& request) {
   const auto issue = [this, origin = origin_of(envelope)](Rows& rows, const auto& asked) {
-    Result<TemporaryKey> key = AccessKeys(rows, settings, replica.time_ms()).issue(asked);
+    Result<TemporaryKey> key = AccessKeys(rows, settings, host, replica.time_ms()).issue(asked);
     if (key.code() == Code::denied) deny(origin, {}, "S3 " + key.error().cause["reason"]);
     return key;
   };
@@ -235,12 +246,12 @@ void Lock::State::on(const Envelope& envelope, const IssueTemporaryKey& request)
 
 Result<void> Lock::State::check_gateway_key(Rows& rows, const std::string& shown) {
   if (!host.needs_ticket()) return {};
-  return AccessKeys(rows, settings, replica.time_ms()).admit_gateway(shown);
+  return AccessKeys(rows, settings, host, replica.time_ms()).admit_gateway(shown);
 }
 
 void Lock::State::on(const Envelope& envelope, const OpenBucket& request) {
   read(envelope, request, [this](Rows& rows, const OpenBucket& asked) {
-    return AccessKeys(rows, settings, replica.time_ms()).open(asked, host);
+    return AccessKeys(rows, settings, host, replica.time_ms()).open(asked);
   });
 }
 

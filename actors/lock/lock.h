@@ -57,6 +57,7 @@ struct MonitorFacts {
   std::function<std::string()> cluster;                                 // its id
   std::function<Result<OpenedBucket>(const std::string& path)> bucket;  // without a ticket
   std::function<Result<KeyEventPage>(const ReadTargetEvents&)> target_events;
+  std::function<bool(const std::string& key)> is_server_gateway = {};  // by its s3-ticket
 };
 
 class Lock : public Actor {

@@ -13,6 +13,7 @@ dfs_library(dfs_monitor
   operation_table.cc
   rebuild.cc
   requests.cc
+  server_requests.cc
   status.cc
   table_questions.cc
   buckets/buckets.cc
@@ -73,7 +74,9 @@ dfs_library(dfs_monitor
   history/trim_events.cc
   history/yield_history.cc
   leader/denial_log.cc
+  leader/examining.cc
   leader/freeing.cc
+  leader/head_choice.cc
   leader/judge_blocks.cc
   leader/lifecycles.cc
   leader/membership.cc

@@ -76,6 +76,7 @@ CreateCluster new_cluster(const std::string& cluster, bool rebuild,
   command.join_rule = settings.join_rule;
   command.authentication = settings.authentication;
   command.new_users = !settings.has_former_users;
+  command.grows = settings.grows;
   if (settings.authentication == Authentication::required) {
     command.grant_key.bytes = settings.make_grant_key();
   }
@@ -160,6 +161,7 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
     facts.needs_ticket = [this] { return authenticates(); };
     facts.is_new = [this] { return cluster().new_users(); };
     facts.cluster = [this] { return identity.cluster; };
+    facts.is_server_gateway = [this](const std::string& key) { return is_server_gateway(key); };
     facts.bucket = [this](const std::string& path) -> Result<OpenedBucket> {
       Rows rows(leadership.table);
       DFS_VALUE(Bucket bucket, find_bucket(rows, path, superuser()));

@@ -12,6 +12,7 @@
 #include "actors/monitor/cluster/heard_counts.h"
 #include "actors/monitor/cluster/members.h"
 #include "actors/monitor/leader/denial_log.h"
+#include "actors/monitor/leader/head_choice.h"
 #include "actors/monitor/leader/leadership.h"
 #include "actors/monitor/leader/membership.h"
 #include "actors/monitor/leader/mount_leases.h"
@@ -67,6 +68,7 @@ struct Monitor::State : Service {
     Upkeep upkeep;
     DenialLog denials;
     AilmentWatch ailments;
+    HeadChoice head_choice;
   };
 
   State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings settings_);
@@ -144,6 +146,17 @@ struct Monitor::State : Service {
   void on(const Envelope& envelope, const RotatePoolKey& request);
   void on(const Envelope& envelope, const ExportPoolKeys& request);
   void on(const Envelope& envelope, const ImportPoolKeys& request);
+
+  // Servers, and the examination of machines (server_requests.cc).
+  void on(const Envelope& envelope, const AddJoinToken& request);
+  void on(const Envelope& envelope, const GetServerDuty& request);
+  void on(const Envelope& envelope, const TakeHeadKeys& request);
+  void on(const Envelope& envelope, const ExamineMachine& request);
+  void on(const Envelope& envelope, const ExamineCluster& request);
+  Result<ClusterCard> describe_cluster(Rows& rows, const DescribeCluster& request,
+                                       const Requester& who) const;
+  bool is_server_gateway(const std::string& shown) const;  // the key that a gateway shows
+  Task<void> examine_cluster();
 
   // Tasks and nodes (administration.cc).
   void on(const Envelope& envelope, const ControlTask& request);
@@ -227,6 +240,7 @@ struct Monitor::State : Service {
   Members members;
   Agents agents;
   HeardCounts counts;
+  std::vector<Envelope> examination_askers;  // they share the one that is under way
   Grants grants;
   PoolKeys pool_keys;
   TableQuestions questions;

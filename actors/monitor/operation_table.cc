@@ -236,6 +236,13 @@ constexpr OperationRow kRows[] = {
     question<ConfirmSurplus>(Access::cluster),
     change<JudgeBlocks>(Access::cluster_or_admins, kWhileRebuilding),
 
+    // Servers, and the examination of machines.
+    question<DescribeCluster, &State::describe_cluster>(Access::everybody, kSparesLeases),
+    question<GetServerDuty>(Access::nodes),
+    change<TakeHeadKeys>(Access::nodes),
+    question<ExamineMachine>(Access::heads_or_admins, kAnyHead),
+    question<ExamineCluster>(Access::admins),
+
     // Keys.
     change<GetNodePass>(Access::admins, kAnyHead | kWhileRebuilding),
     question<GetGrantKeys>(Access::nodes),
@@ -297,6 +304,7 @@ constexpr OperationRow kRows[] = {
     log_only<AddGrantKey, add_grant_key>(),
     log_only<TurnGrantKey, turn_grant_key>(),
     log_only<NoteDenied, note_denied>(),
+    log_only<NoteKeysGiven, note_keys_given, 8>(),
     log_only<BecomeLeader, become_leader>(),
     log_only<ChangeMembers, change_members>(),
 };

@@ -19,7 +19,9 @@ void Monitor::State::receive(Envelope& envelope) {
   const Type type = envelope.header.type;
   if (is_of_consensus(type)) return receive_consensus(envelope);
   if (calls.pending() > 0 && calls.receive(envelope)) return;
-  if (type == Type::HeadPlace || type == Type::Pong) return;  // came too late
+  if (type == Type::HeadPlace || type == Type::Pong || type == Type::MachineFacts) {
+    return;  // came too late
+  }
   // An error is somebody's answer; answering it could go on for ever.
   if (type == Type::Error) {
     if (begun) (void)replica.receive(envelope);

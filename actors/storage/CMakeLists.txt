@@ -4,6 +4,7 @@ dfs_library(dfs_storage
   copies.cc
   deletion_prover.cc
   directories.cc
+  duty_watch.cc
   filler.cc
   filler_pull.cc
   grant_checker.cc

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/examination.h"
 #include "actors/storage/archive_desk.h"
 #include "actors/storage/copies.h"
 #include "actors/storage/deletion_prover.h"
@@ -43,7 +44,9 @@ constexpr Type kReplies[] = {Type::Error,
                              HintList::kType,
                              ConfirmSurplusReply::kType,
                              JudgeBlocksReply::kType,
-                             GrantKeys::kType};
+                             GrantKeys::kType,
+                             ServerDuty::kType,
+                             HeadKeys::kType};
 
 // A grant decides on these, or nothing: all else is the inside of this node.
 bool is_for_anybody(Type type) {
@@ -196,6 +199,9 @@ struct Storage::State {
     uploads.set_node(membership.identity().node);
     grant_checker.begin();
     if (!is_stopping) reclaimer.begin();
+    if (settings.server.request && duty.size() == 0) {
+      duty.spawn(storage::watch_duty(bus, calls, settings.server));
+    }
   }
 
   void vitals(Heartbeat& heartbeat) {
@@ -267,6 +273,10 @@ struct Storage::State {
     (void)bus.reply(reply_to(request, status));
   }
 
+  void on(const Envelope& request, const ExamineMachine& wanted) {
+    answer_examination(bus, settings.examiner, request, wanted);
+  }
+
   void on(const Envelope& request, const Ping& ping) {
     (void)bus.reply(reply_to(request, Pong{ping.nonce, bus.address()}));
   }
@@ -285,7 +295,8 @@ struct Storage::State {
         is_of_archive(envelope.header.type)
             ? dispatch<ListArchive, ReadArchive, WriteArchive, DropArchive>(archive, envelope)
             : dispatch<WriteBlock, ReadBlock, AbortBlock, ListBlocks, GetDigests, CheckCopies,
-                       ReadHints, FillGroup, ControlScrub, FreeBlocks, Ping>(*this, envelope);
+                       ReadHints, FillGroup, ControlScrub, FreeBlocks, ExamineMachine, Ping>(
+                  *this, envelope);
     if (!handled) refuse(envelope, handled.error());
   }
 
@@ -307,6 +318,7 @@ struct Storage::State {
 
   void stop(std::function<void()> stopped) {
     is_stopping = true;
+    duty.clear();
     filler.stop();
     reclaimer.stop();
     archive.stop();
@@ -338,6 +350,7 @@ struct Storage::State {
   bool is_open = false;
   bool is_stopping = false;
   Bus::TimerId stop_timer = 0;
+  TaskScope duty;  // last: its flow uses the above
 };
 
 Storage::Storage(Bus& bus, Disk& disk, Table& index, StorageSettings settings)

@@ -7,8 +7,10 @@
 #include <vector>
 
 #include "actors/disk.h"
+#include "actors/storage/duty_watch.h"
 #include "actors/table.h"
 #include "broker/actor.h"
+#include "messages/cluster/examination.h"
 #include "messages/secure_random.h"
 
 namespace dfs {
@@ -51,6 +53,8 @@ struct StorageSettings {
   // node goes on asking.
   std::function<void(Error)> refused = {};
   RandomBytes random_bytes = secure_random;  // of which this node's key of grants is made
+  storage::DutyListener server = {};
+  Examiner examiner = {};
 };
 
 class Storage : public Actor {

@@ -35,7 +35,7 @@ struct ActorSettings {
   std::string listen;   // endpoint of a ROUTER to bind, or empty; "tcp://127.0.0.1:*" allowed
   // Further endpoints of the same ROUTER. Actors reach an inproc one by a direct link.
   std::vector<std::string> listen_also;
-  std::string advertise;             // host that peers use, where `listen` is "tcp://*:…"
+  std::string advertise;             // what peers use instead: HOST, or tcp://HOST:PORT
   std::vector<std::string> brokers;  // request endpoints, in order of preference
   size_t pool_threads = 4;           // workers for Bus::run
   size_t pool_jobs_max = 1024;       // waiting or running; more are refused as `busy`

@@ -89,16 +89,34 @@ struct Process::State {
   std::shared_ptr<zmq::context_t> context;
   std::unique_ptr<ZapHandler> zap;
   int stop_fd = -1;
+  int posted_fd = -1;
+  std::mutex posting;
+  std::vector<std::function<void()>> posted;
   std::function<void()> hangup;
   std::vector<std::function<void()>> parts;  // each call destroys one, in reverse order
 
-  void stop_parts() {
-    while (!parts.empty()) {
+  void stop_parts_after(size_t kept) {
+    while (parts.size() > kept) {
       const auto release = std::move(parts.back());
       parts.pop_back();
       release();
     }
+  }
+
+  void stop_parts() {
+    stop_parts_after(0);
     zap.reset();  // when the last port is closed
+  }
+
+  void run_posted() {
+    uint64_t count = 0;
+    (void)!read(posted_fd, &count, sizeof count);
+    std::vector<std::function<void()>> steps;
+    {
+      const std::lock_guard lock(posting);
+      steps.swap(posted);
+    }
+    for (const auto& step : steps) step();
   }
 };
 
@@ -111,10 +129,14 @@ Process::Process(ProcessSettings settings) : state_(std::make_unique<State>(std:
   raise_descriptor_limit();
   state_->log_opened = open_log(state_->settings.log);
   state_->stop_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
-  DFS_ASSERT(state_->stop_fd >= 0);
+  state_->posted_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
+  DFS_ASSERT(state_->stop_fd >= 0 && state_->posted_fd >= 0);
   state_->context = make_context(state_->settings.io_threads);
-  if (const auto& security = state_->settings.security; security && security->served) {
-    state_->zap = std::make_unique<ZapHandler>(*state_->context, security->known);
+  const auto& security = state_->settings.security;
+  const std::shared_ptr<const KnownKeys> known =
+      security && security->served ? security->known : state_->settings.known_keys;
+  if (known) {
+    state_->zap = std::make_unique<ZapHandler>(*state_->context, known);
     DFS_ASSERT(state_->zap->ready().ok());  // nobody else is in this context yet
   }
 }
@@ -123,6 +145,7 @@ Process::~Process() {
   state_->stop_parts();
   state_->context.reset();
   close(state_->stop_fd);
+  close(state_->posted_fd);
   flush_log();
 }
 
@@ -161,11 +184,16 @@ int Process::run() {
   sigaddset(&awaited, SIGHUP);
   const int signal_fd = signalfd(-1, &awaited, SFD_CLOEXEC);
   DFS_ASSERT(signal_fd >= 0);
-  pollfd items[] = {{signal_fd, POLLIN, 0}, {state_->stop_fd, POLLIN, 0}};
+  pollfd items[] = {
+      {signal_fd, POLLIN, 0}, {state_->stop_fd, POLLIN, 0}, {state_->posted_fd, POLLIN, 0}};
   // The signal that ended the wait is taken off before signals get their default action back: from
   // here on the next one ends the process.
   while (true) {
-    if (poll(items, 2, -1) < 0) continue;
+    if (poll(items, 3, -1) < 0) continue;
+    if (items[0].revents == 0 && items[1].revents == 0) {
+      state_->run_posted();
+      continue;
+    }
     signalfd_siginfo info{};
     if ((items[0].revents & POLLIN) != 0) (void)!read(signal_fd, &info, sizeof info);
     if (info.ssi_signo != SIGHUP) break;
@@ -190,6 +218,20 @@ int Process::run() {
 
 void Process::on_hangup(std::function<void()> act) {
   state_->hangup = std::move(act);
+}
+
+void Process::post(std::function<void()> step) {
+  const std::lock_guard lock(state_->posting);
+  state_->posted.push_back(std::move(step));
+  const uint64_t one = 1;
+  (void)!write(state_->posted_fd, &one, sizeof one);
+}
+
+Result<void> Process::start_all_or_none(const std::function<Result<void>()>& start) {
+  const size_t before = state_->parts.size();
+  Result<void> started = start();
+  if (!started) state_->stop_parts_after(before);
+  return started;
 }
 
 void Process::request_stop() {

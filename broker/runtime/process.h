@@ -22,6 +22,8 @@ struct ProcessSettings {
   std::string ready_line;  // printed on stdout when run() begins, if not empty
   // Of all its actors that have none of their own; who may connect is asked for in this process.
   std::shared_ptr<const Security> security;
+  // For a process whose actors each have their own security: who may connect to their ports.
+  std::shared_ptr<const KnownKeys> known_keys;
   Duration stop_deadline = std::chrono::seconds(2);  // of the whole stop; then the process ends
 };
 
@@ -55,6 +57,10 @@ class Process {
   int run();
   // run() calls `act` for each SIGHUP. That signal never ends the process.
   void on_hangup(std::function<void()> act);
+  // From any thread: run() calls `step`, which may start further parts. After the stop: dropped.
+  void post(std::function<void()> step);
+  // Calls `start`. If that fails, it stops the parts that `start` has started.
+  Result<void> start_all_or_none(const std::function<Result<void>()>& start);
   // From any thread: makes run() return.
   void request_stop();
 

@@ -80,7 +80,9 @@ Result<void> ZmqBus::open() {
     DFS_CHECK(bind_socket(router_, endpoint));
     if (endpoint.starts_with("inproc://")) direct_links().listen(endpoint);
   }
-  if (!settings_.advertise.empty() && endpoint_.starts_with("tcp://")) {
+  if (settings_.advertise.starts_with("tcp://")) {
+    endpoint_ = settings_.advertise;
+  } else if (!settings_.advertise.empty() && endpoint_.starts_with("tcp://")) {
     const size_t colon = endpoint_.rfind(':');
     endpoint_ = HostPort{settings_.advertise, endpoint_.substr(colon + 1)}.endpoint();
   }

@@ -14,8 +14,9 @@ dfs_test_suite(messages
   crypto/fence_proof_test.cc
   crypto/grant_test.cc
   crypto/hashes_test.cc
+  crypto/invitation_test.cc
   crypto/short_ticket_test.cc
   crypto/ticket_test.cc
   doors/buckets_test.cc
   encoding/crc32c_test.cc
-  LIBS dfs_messages dfs_cipher dfs_fence_proof dfs_grant dfs_ticket)
+  LIBS dfs_messages dfs_cipher dfs_fence_proof dfs_grant dfs_join_token dfs_ticket)

@@ -17,6 +17,7 @@ Result<Done> create_cluster(VersionedRows& rows, const CreateCluster& request) {
   cluster.authentication = request.authentication;
   cluster.grant_key = request.grant_key;
   cluster.new_users = request.new_users;
+  cluster.grows = request.grows;
   rows.put(keys::cluster(), std::move(cluster));
   rows.put(keys::pool(kDefaultPool), PoolRow{request.replicas, request.min_copies, request.groups});
   for (GroupId group = 0; group < request.groups; ++group) {

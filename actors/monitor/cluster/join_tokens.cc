@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "actors/monitor/cluster/operations.h"
+#include "messages/cluster/servers.h"
 
 namespace dfs {
 
@@ -71,10 +72,13 @@ Result<AddJoinTokenReply> add_join_token(VersionedRows& rows, const AddJoinToken
   auto cluster = rows.require<ClusterRow>(keys::cluster());
   if (!cluster) return cluster.error();
   const int64_t expires_ms = rows.time_ms() + request.lasts_ms;
-  rows.put(key,
-           JoinTokenRow{rows.time_ms(), expires_ms, request.uses, 0, 0, rows.requester().user});
-  rows.note("join-token-made",
-            {{"uses", std::to_string(request.uses)}, {"expires_ms", std::to_string(expires_ms)}});
+  const Welcome welcome = rows.level() < kInvitationsLevel ? Welcome::node : request.welcome;
+  rows.put(key, JoinTokenRow{rows.time_ms(), expires_ms, request.uses, 0, 0, rows.requester().user,
+                             welcome});
+  std::map<std::string, std::string> fields = {{"uses", std::to_string(request.uses)},
+                                               {"expires_ms", std::to_string(expires_ms)}};
+  if (welcome != Welcome::node) fields["invites"] = welcome == Welcome::head ? "head" : "server";
+  rows.note("join-token-made", std::move(fields));
   return AddJoinTokenReply{expires_ms, cluster->join_rule, rows.receipt()};
 }
 
@@ -89,18 +93,18 @@ Result<SetJoinRuleReply> set_join_rule(VersionedRows& rows, const SetJoinRule& r
   return SetJoinRuleReply{rows.receipt()};
 }
 
-Result<std::string> let_in(VersionedRows& rows, JoinRule rule, const std::string& token,
-                           NodeId node) {
+Result<NodeAdmission> let_in(VersionedRows& rows, JoinRule rule, const std::string& token,
+                             NodeId node) {
   const bool needed = rule == JoinRule::token;
   if (token.empty()) {
-    if (!needed) return std::string();
+    if (!needed) return NodeAdmission();
     return not_let_in(kTokenMissing, "this one showed none");
   }
   const std::string key = keys::join_token(token);
   auto row = rows.get<JoinTokenRow>(key);
   if (!row) return row.error();
   if (!*row || is_spent(**row, rows.time_ms())) {
-    if (!needed) return std::string();
+    if (!needed) return NodeAdmission();
     if (!*row) return not_let_in(kTokenUnknown, "that of this one is not known");
     if ((*row)->used >= (*row)->uses) {
       return not_let_in(kTokenUsed, "that of this one was used already, last by storage/" +
@@ -110,9 +114,31 @@ Result<std::string> let_in(VersionedRows& rows, JoinRule rule, const std::string
   }
   ++(*row)->used;
   (*row)->last_node = node;
-  std::string by = (*row)->by;
+  NodeAdmission admission{(*row)->by, (*row)->welcome};
   rows.put(key, std::move(**row));
-  return by;
+  return admission;
+}
+
+Result<void> check_invitation(Rows& rows, const std::string& hash, bool joins, int64_t now_ms) {
+  const auto refusal = [](const char* reason, const std::string& what) {
+    return Error{
+        Code::denied, what + "; make a new one with: dfsctl cluster invite", {{"reason", reason}}};
+  };
+  DFS_VALUE(const auto row, rows.get<JoinTokenRow>(keys::join_token(hash)));
+  if (!row || row->welcome == Welcome::node) {
+    return refusal(kTokenUnknown, "the cluster does not know this invitation");
+  }
+  if (row->expires_ms <= now_ms) return refusal(kTokenExpired, "the invitation has ended");
+  if (!joins || row->used < row->uses) return {};
+  return refusal(kTokenUsed,
+                 "the invitation is used up, last by storage/" + std::to_string(row->last_node));
+}
+
+Result<Done> note_keys_given(VersionedRows& rows, const NoteKeysGiven& request) {
+  const std::string node = std::to_string(request.node);
+  rows.note("head-keys-given",
+            {{"node", node}, {"user", "storage/" + node}, {"source", request.source}});
+  return Done{};
 }
 
 Result<JoinTokenList> unspent_join_tokens(Rows& rows, int64_t now_ms) {
@@ -126,7 +152,7 @@ Result<JoinTokenList> unspent_join_tokens(Rows& rows, int64_t now_ms) {
     const JoinTokenRow& row = token.row;
     if (is_spent(row, now_ms)) continue;
     list.tokens.push_back(
-        {token.key.substr(1), row.created_ms, row.expires_ms, row.uses, row.used});
+        {token.key.substr(1), row.created_ms, row.expires_ms, row.uses, row.used, row.welcome});
   }
   return list;
 }

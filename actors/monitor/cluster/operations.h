@@ -25,6 +25,7 @@ Result<Done> set_lacking(VersionedRows& rows, const SetLacking& request);
 Result<ChangeNodeReply> set_standing(VersionedRows& rows, const SetStanding& request);
 Result<Done> set_task(VersionedRows& rows, const SetTask& request);
 Result<Done> note_denied(VersionedRows& rows, const NoteDenied& request);
+Result<Done> note_keys_given(VersionedRows& rows, const NoteKeysGiven& request);
 
 // Operations of the log itself.
 Result<Done> become_leader(VersionedRows& rows, const BecomeLeader& request);
@@ -36,14 +37,20 @@ Result<Done> change_members(VersionedRows& rows, const ChangeMembers& request);
 Result<ChangeNodeReply> try_removal(Rows& rows, NodeId node);
 // The tokens that can still be used at that time.
 Result<JoinTokenList> unspent_join_tokens(Rows& rows, int64_t now_ms);
+// `denied` with the reason (agents.h), unless the token with this hash is an invitation that has
+// not ended. For a machine that `joins`, it must have a use left too.
+Result<void> check_invitation(Rows& rows, const std::string& hash, bool joins, int64_t now_ms);
 
 // Changes that several operations share.
 
+struct NodeAdmission {
+  std::string by = {};  // who made the token; empty: the node needed none
+  Welcome welcome = Welcome::node;
+};
 // Whether a node that nobody knows may join as `node`, and notes that its token was used. `denied`
 // with the reason (agents.h) unless the rule or the token, whose hash this is, lets it in.
-// Who made the token that was needed; empty: none was.
-Result<std::string> let_in(VersionedRows& rows, JoinRule rule, const std::string& token,
-                           NodeId node);
+Result<NodeAdmission> let_in(VersionedRows& rows, JoinRule rule, const std::string& token,
+                             NodeId node);
 // Takes a node out for good; see ChangeNode for when that is refused.
 Result<ChangeNodeReply> remove_node(VersionedRows& rows, const SetStanding& request);
 

@@ -19,15 +19,16 @@ Error node_was_removed(NodeId node) {
 
 // Whoever knows a node's uuid, which everybody does, must not become that node: another key than it
 // had is taken only with a token, as if it were new.
-Result<void> check_key(VersionedRows& rows, const RegisterNode& request, const NodeRow& row,
-                       NodeId node, std::string& by) {
+Result<void> check_key(VersionedRows& rows, const RegisterNode& request, NodeRow& row, NodeId node,
+                       std::string& by) {
   // Without encryption nobody has a key to show; it is wanted again when encryption is back.
   if (row.key == request.key || request.key.empty()) return {};
   auto cluster = rows.require<ClusterRow>(keys::cluster());
   if (!cluster) return cluster.error();
   const JoinRule rule = row.key.empty() ? cluster->join_rule : JoinRule::token;
   if (auto let = let_in(rows, rule, request.token, node)) {
-    by = std::move(*let);
+    by = std::move(let->by);
+    row.welcome = let->welcome;
     return {};
   }
   return Error{Code::denied,
@@ -86,13 +87,25 @@ Result<NodeId> number_of(VersionedRows& rows, const RegisterNode& request, NodeR
   cluster->last_node = std::max(cluster->last_node, node);
   auto let = let_in(rows, cluster->join_rule, request.token, node);
   if (!let) return let.error();
-  by = std::move(*let);
+  by = std::move(let->by);
+  row.welcome = let->welcome;
   rows.put(keys::cluster(), std::move(*cluster));
   rows.put(keys::node_uuid(uuid), NodeUuidRow{node});
   row.uuid = uuid;
   row.joined_ms = rows.time_ms();
   row.state_ms = rows.time_ms();
   return node;
+}
+
+// Copies are never lowered, so an administrator may have chosen more already.
+Result<void> grow_copies(VersionedRows& rows) {
+  DFS_VALUE(ClusterRow cluster, rows.require<ClusterRow>(keys::cluster()));
+  if (!cluster.grows || cluster.last_node < 2) return {};
+  cluster.grows = false;
+  rows.put(keys::cluster(), std::move(cluster));
+  DFS_VALUE(const PoolRow pool, rows.require<PoolRow>(keys::pool(kDefaultPool)));
+  if (pool.replicas == 1) DFS_CHECK(set_pool(rows, SetPool{kDefaultPool, false, 2}));
+  return {};
 }
 
 }  // namespace
@@ -129,6 +142,7 @@ Result<JoinReply> register_node(VersionedRows& rows, const RegisterNode& request
     auto grown = grow_map_epoch(rows);
     if (!grown) return grown.error();
   }
+  DFS_CHECK(grow_copies(rows));
   auto cluster = rows.require<ClusterRow>(keys::cluster());
   if (!cluster) return cluster.error();
   return JoinReply{*node, cluster->cluster, cluster->map_epoch, request.heartbeat_ms};

@@ -11,7 +11,9 @@
 #include "actors/replica/replica.h"
 #include "messages/agents.h"
 #include "messages/cluster.h"
+#include "messages/cluster/examination.h"
 #include "messages/cluster/requester.h"
+#include "messages/cluster/servers.h"
 #include "messages/crypto/grant.h"
 #include "messages/key_wrap.h"
 
@@ -35,6 +37,7 @@ struct MonitorSettings {
   uint32_t replicas = 2;                // of the default pool; used when the cluster is founded
   uint32_t min_copies = 0;              // 0: one less than replicas, at least 1
   uint32_t groups = 64;                 // a power of two
+  bool grows = false;                   // from one copy to two, when a second node joins
   JoinRule join_rule = JoinRule::open;  // likewise
   Authentication authentication = Authentication::off;  // likewise
   Duration grant_lasts = std::chrono::minutes(10);      // of the right to read or write blocks
@@ -83,6 +86,8 @@ struct MonitorSettings {
   // What fences of locks are proved with (fence_proof.h); the same on every head. Empty: they are
   // believed.
   std::string fence_key = {};
+  HeadKeys head_keys = {};  // for servers that become heads; empty in an insecure cluster
+  Examiner examiner = {};
   RandomBytes random_bytes = secure_random;  // of which keys are made
   // Told of the nodes as this head knows them, now and whenever that changes, on its thread.
   std::function<void(const ClusterMap&)> map_changed = {};

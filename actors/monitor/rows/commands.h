@@ -25,8 +25,9 @@ struct CreateCluster {
   Authentication authentication = Authentication::off;
   Blob grant_key = {};
   bool new_users = false;  // earlier lock actors have none
+  bool grows = false;      // see ClusterRow
   DFS_MESSAGE(CreateCluster, cluster, replicas, min_copies, groups, rebuild, join_rule,
-              authentication, grant_key, new_users)
+              authentication, grant_key, new_users, grows)
 };
 
 // A storage node joined: a new uuid gets a number, a known one its old number back. Answered by
@@ -45,6 +46,13 @@ struct RegisterNode {
   std::string source = {};      // address that it joins from
   DFS_MESSAGE(RegisterNode, uuid, endpoint, host, rack, total_bytes, feature_level, heartbeat_ms,
               number, token, key, source)
+};
+
+// For the audit: the leader hands the keys of the heads to a server.
+struct NoteKeysGiven {
+  NodeId node = 0;
+  std::string source;  // the address that it asks from
+  DFS_MESSAGE(NoteKeysGiven, node, source)
 };
 
 // A key that will be used from `from_ms` on. Answered by RotateGrantKeyReply.

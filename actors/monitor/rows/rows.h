@@ -147,8 +147,9 @@ struct NodeRow {
   uint64_t boot = 0;
   uint64_t losses = 0;
   std::string key = {};
+  Welcome welcome = Welcome::node;  // of the token that let it in
   DFS_FIELDS(uuid, endpoint, host, rack, state, total_bytes, feature_level, joined_ms, state_ms,
-             standing, boot, losses, key)
+             standing, boot, losses, key, welcome)
 };
 
 // An administrator's word that a node is gone for good and that what only it had of these groups is
@@ -221,8 +222,9 @@ struct ClusterRow {
   int64_t grant_drop_ms = 0;
   bool new_users = false;  // they were founded in this log, and not taken over
   uint64_t incarnation = 0;
+  bool grows = false;  // the default pool gets its second copy with the second node
   DFS_FIELDS(cluster, created_ms, map_epoch, last_node, next_object, join_rule, authentication,
-             grant_key, grant_turn_ms, grant_drop_ms, new_users, incarnation)
+             grant_key, grant_turn_ms, grant_drop_ms, new_users, incarnation, grows)
 };
 
 // Lets so many new nodes in. Its hash is in the key; the token itself is known to nobody here.
@@ -234,7 +236,8 @@ struct JoinTokenRow {
   uint32_t used = 0;
   NodeId last_node = 0;  // that it let in
   std::string by;        // who made it
-  DFS_FIELDS(created_ms, expires_ms, uses, used, last_node, by)
+  Welcome welcome = Welcome::node;
+  DFS_FIELDS(created_ms, expires_ms, uses, used, last_node, by, welcome)
 };
 
 // Counts files and directories that exist, removed ones until their rows are pruned.

@@ -17,6 +17,7 @@ dfs_test_suite(monitor
   cluster/heard_counts_test.cc
   cluster/holders_test.cc
   cluster/join_tokens_test.cc
+  cluster/servers_test.cc
   cluster/layout_test.cc
   cluster/nodes_test.cc
   cluster/placement_test.cc

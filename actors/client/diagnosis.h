@@ -1,0 +1,38 @@
+// Finds what goes wrong in real set-ups, and says how to mend it.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "actors/client/client.h"
+#include "messages/cluster/examination.h"
+
+namespace dfs {
+
+struct Symptoms {
+  ClusterStatus status;
+  ClusterMap map;
+  Examination examination;
+  int64_t clock_off_ms = 0;  // of this client against the heads, at least
+  // The caller adds these.
+  std::string version = {};
+  std::vector<std::string> brokers = {};  // in its settings
+  std::vector<std::string> closed = {};   // the endpoints for clients that it cannot reach
+};
+
+enum class Severity : uint8_t { ok, warning, problem };
+
+struct Diagnosis {
+  std::string
+      topic;  // "health", "ports", "clocks", "versions", "copies", "expiry", "archive", "disks"
+  Severity severity = Severity::ok;
+  std::string text;
+  std::string remedy = {};
+};
+
+// For an administrator. It takes some seconds if a machine does not answer.
+Task<Result<Symptoms>> gather_symptoms(Client& client);
+// Each topic has one entry that is `ok`, or one entry for each finding.
+std::vector<Diagnosis> diagnose(const Symptoms& symptoms);
+
+}  // namespace dfs

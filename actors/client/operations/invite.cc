@@ -1,0 +1,32 @@
+#include "actors/client/invite.h"
+
+#include "actors/client/ask.h"
+#include "messages/cluster/servers.h"
+#include "messages/crypto/join_token.h"
+
+namespace dfs {
+
+Task<Result<MadeInvitation>> invite_machines(Client& client, InviteOptions options) {
+  const std::string token = make_join_token();
+  const AddJoinToken request{hash_of_token(token), options.lasts / std::chrono::milliseconds(1),
+                             options.uses, options.allows_head ? Welcome::head : Welcome::server};
+  if (const char* why = request.invalid()) co_return Error{Code::usage, why};
+  // First, because an older leader would take the request for that of a plain token.
+  DFS_AWAIT_VALUE(ClusterCard card, ask_monitor(client, DescribeCluster{}));
+  DFS_AWAIT_VALUE(const AddJoinTokenReply added, ask_monitor(client, request));
+  co_return MadeInvitation{{std::move(card.brokers), std::move(card.cluster_keys), token},
+                           added.expires_ms};
+}
+
+Task<void> keep_finding_heads(Client& client) {
+  constexpr Duration kPeriod = std::chrono::seconds(5);
+  while (true) {
+    const Result<ClusterCard> card = DFS_AWAIT(ask_monitor(client, DescribeCluster{}));
+    if (card) {
+      for (const std::string& broker : card->brokers) client.bus().add_broker(broker);
+    }
+    DFS_AWAIT(sleep(client.bus(), kPeriod));
+  }
+}
+
+}  // namespace dfs

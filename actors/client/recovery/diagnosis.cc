@@ -1,0 +1,236 @@
+#include "actors/client/diagnosis.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <map>
+#include <set>
+
+#include "actors/client/ask.h"
+
+namespace dfs {
+
+namespace {
+
+using Diagnoses = std::vector<Diagnosis>;
+
+constexpr uint64_t kArchiveLateMs = 30'000;
+constexpr int64_t kMsPerHour = 3'600'000;
+constexpr const char* kThisMachine = "this client";
+
+std::string with_and(const std::vector<std::string>& words) {
+  std::string text;
+  for (size_t i = 0; i < words.size(); ++i) {
+    text += (i == 0 ? "" : i + 1 == words.size() ? " and " : ", ") + words[i];
+  }
+  return text;
+}
+
+Diagnosis warning(std::string text, std::string remedy) {
+  return {"", Severity::warning, std::move(text), std::move(remedy)};
+}
+
+Diagnosis problem(std::string text, std::string remedy) {
+  return {"", Severity::problem, std::move(text), std::move(remedy)};
+}
+
+Diagnoses diagnose_health(const Symptoms& symptoms) {
+  Diagnoses found;
+  const ClusterStatus& status = symptoms.status;
+  if (status.health != "ok") {
+    found.push_back(problem("the cluster is " + status.health + ": " + status.reason,
+                            "see dfsctl cluster status and dfsctl tasks"));
+  }
+  const size_t heads = symptoms.map.heads.size();
+  if (heads < 3) {
+    found.push_back(warning(heads == 1 ? "the cluster stops when its only head fails"
+                                       : "the cluster stops when one of its two heads fails",
+                            "add machines until there are three: dfsctl cluster invite"));
+  }
+  if (!status.secure) {
+    found.push_back(
+        warning("the cluster has no keys, so it trusts every client", "see deploy/security.md"));
+  }
+  if (heads > 1 && symptoms.brokers.size() == 1) {
+    found.push_back(warning("this client knows only one of the heads",
+                            "run dfsctl connect again, or name all heads in the setting broker"));
+  }
+  return found;
+}
+
+Diagnoses diagnose_ports(const Symptoms& symptoms) {
+  Diagnoses found;
+  std::map<std::string, std::vector<std::string>> shut_out;  // who, by endpoint
+  for (const std::string& endpoint : symptoms.closed) shut_out[endpoint].emplace_back(kThisMachine);
+  for (const ExaminedMachine& machine : symptoms.examination.machines) {
+    for (const std::string& endpoint : machine.facts.closed)
+      shut_out[endpoint].push_back(machine.name);
+    if (machine.failure.empty() || machine.too_old) continue;
+    found.push_back(
+        problem(machine.name + " at " + machine.endpoint + " does not answer the leading head",
+                "start it, or open its ports in the firewall"));
+  }
+  for (const auto& [endpoint, names] : shut_out) {
+    found.push_back(problem(with_and(names) + " cannot connect to " + endpoint,
+                            "if the daemon there runs, open this TCP port in the firewall, or "
+                            "correct its setting advertise"));
+  }
+  return found;
+}
+
+Diagnoses diagnose_clocks(const Symptoms& symptoms) {
+  Diagnoses found;
+  const auto compare = [&](const std::string& name, int64_t off_ms) {
+    if (std::abs(off_ms) < kClockOffWarnMs) return;
+    found.push_back(problem("the clock of " + name + " is " +
+                                std::to_string((std::abs(off_ms) + 500) / 1000) +
+                                (off_ms > 0 ? " s ahead of" : " s behind") + " the leading head",
+                            "run on each machine: timedatectl set-ntp true"));
+  };
+  for (const ExaminedMachine& machine : symptoms.examination.machines)
+    compare(machine.name, machine.clock_off_ms);
+  compare(kThisMachine, symptoms.clock_off_ms);
+  return found;
+}
+
+Diagnoses diagnose_versions(const Symptoms& symptoms) {
+  std::map<std::string, std::vector<std::string>> names = {{symptoms.version, {kThisMachine}}};
+  for (const ExaminedMachine& machine : symptoms.examination.machines) {
+    if (machine.too_old) names["older than 0.3.0"].push_back(machine.name);
+    if (machine.failure.empty()) names[machine.facts.version].push_back(machine.name);
+  }
+  if (names.size() == 1) return {};
+  std::string text = "the versions differ";
+  for (const auto& [version, each] : names) text += "; " + version + ": " + with_and(each);
+  return {warning(text, "finish the upgrade, one machine after the other")};
+}
+
+// Two labels may hide one machine, so the address counts too.
+bool share_machine(const NodeView& a, const NodeView& b) {
+  const auto address = [](const NodeView& node) {
+    return node.endpoint.substr(0, node.endpoint.rfind(':'));
+  };
+  return a.host == b.host || address(a) == address(b);
+}
+
+Diagnoses diagnose_copies(const Symptoms& symptoms) {
+  Diagnoses found;
+  for (const PoolView& pool : symptoms.map.pools) {
+    if (pool.replicas > 1) continue;
+    found.push_back(
+        warning("the pool " + pool.name + " keeps one copy, so a failed disk loses data",
+                symptoms.map.nodes.size() < 2 ? "add a second machine: dfsctl cluster invite"
+                                              : "raise its copies with: dfsctl pool set"));
+  }
+  std::map<NodeId, const NodeView*> nodes;
+  for (const NodeView& node : symptoms.map.nodes) nodes[node.node] = &node;
+  std::set<NodeId> crowded;
+  for (const GroupView& group : symptoms.map.groups) {
+    for (const NodeId a : group.members) {
+      for (const NodeId b : group.members) {
+        if (a != b && nodes.contains(a) && nodes.contains(b) && share_machine(*nodes[a], *nodes[b]))
+          crowded.insert(a);
+      }
+    }
+  }
+  if (crowded.empty()) return found;
+  std::vector<std::string> names;
+  names.reserve(crowded.size());
+  for (const NodeId node : crowded) names.push_back("storage/" + std::to_string(node));
+  found.push_back(warning("two copies of some blocks are on one machine; see " + with_and(names),
+                          "add a machine, and give all nodes of a machine the same setting host"));
+  return found;
+}
+
+Diagnoses diagnose_expiry(const Symptoms& symptoms) {
+  Diagnoses found;
+  for (const Ending& ending : symptoms.status.endings) {
+    const bool is_certificate = ending.kind == "certificate";
+    const std::string what = "the " + ending.kind + " \"" + ending.name + "\"" +
+                             (ending.user.empty() ? "" : " of " + ending.user);
+    std::string remedy = is_certificate ? "replace its two files; the gateway reads them by itself"
+                                        : "make a new one with: dfsctl token create";
+    const int64_t left_ms = ending.ends_ms - symptoms.status.heads.time_ms;
+    found.push_back(left_ms <= 0 ? problem(what + " has ended", std::move(remedy))
+                                 : warning(what + " ends within " +
+                                               std::to_string(left_ms / kMsPerHour + 1) + " h",
+                                           std::move(remedy)));
+  }
+  return found;
+}
+
+Diagnoses diagnose_archive(const Symptoms& symptoms) {
+  const ArchiveStatus& archive = symptoms.status.archive;
+  if (!archive.kept) {
+    return {warning("the storage nodes keep no archive of the heads",
+                    "set archive = true on all heads")};
+  }
+  if (archive.age_ms >= kArchiveLateMs) {
+    return {
+        problem("the archive of the heads is " + std::to_string(archive.age_ms / 1000) + " s old",
+                "start the storage nodes, and see that they have free space")};
+  }
+  if (archive.nodes.size() >= archive.copies_wanted) return {};
+  return {warning("the archive of the heads has " + std::to_string(archive.nodes.size()) + " of " +
+                      std::to_string(archive.copies_wanted) + " copies",
+                  "wait a minute; if it stays so, start the storage nodes that are down")};
+}
+
+Diagnoses diagnose_disks(const Symptoms& symptoms) {
+  Diagnoses found;
+  for (const ExaminedMachine& machine : symptoms.examination.machines) {
+    for (const std::string& why : machine.facts.unsynced) {
+      found.push_back(
+          problem("a power failure can lose data of " + machine.name + ": " + why,
+                  "move the directory to a real disk, and mount that with write barriers"));
+    }
+  }
+  return found;
+}
+
+struct DiagnosedTopic {
+  const char* name;
+  Diagnoses (*diagnose)(const Symptoms&);
+  const char* good;
+};
+
+constexpr DiagnosedTopic kDiagnosedTopics[] = {
+    {"health", diagnose_health, "the cluster is healthy"},
+    {"ports", diagnose_ports, "each machine reaches the ports of all others"},
+    {"clocks", diagnose_clocks, "the clocks agree within 1 s"},
+    {"versions", diagnose_versions, "all programs have one version"},
+    {"copies", diagnose_copies, "the copies of each block are on different machines"},
+    {"expiry", diagnose_expiry, "no token, key or certificate ends within 7 days"},
+    {"archive", diagnose_archive, "the storage nodes have a fresh archive of the heads"},
+    {"disks", diagnose_disks, "all data directories are on file systems that sync"}};
+
+}  // namespace
+
+Task<Result<Symptoms>> gather_symptoms(Client& client) {
+  Symptoms symptoms;
+  DFS_AWAIT_VALUE(symptoms.examination, ask_monitor(client, ExamineCluster{}));
+  DFS_AWAIT_VALUE(symptoms.map, client.map());
+  const int64_t before_ms = client.bus().wall_ms();
+  DFS_AWAIT_VALUE(symptoms.status, client.status());
+  const int64_t heads_ms = symptoms.status.heads.time_ms;
+  if (heads_ms != 0) {
+    symptoms.clock_off_ms = before_ms > heads_ms
+                                ? before_ms - heads_ms
+                                : std::min<int64_t>(client.bus().wall_ms() - heads_ms, 0);
+  }
+  co_return symptoms;
+}
+
+std::vector<Diagnosis> diagnose(const Symptoms& symptoms) {
+  Diagnoses all;
+  for (const DiagnosedTopic& topic : kDiagnosedTopics) {
+    Diagnoses found = topic.diagnose(symptoms);
+    if (found.empty()) found.push_back({"", Severity::ok, topic.good});
+    for (Diagnosis& each : found) {
+      each.topic = topic.name;
+      all.push_back(std::move(each));
+    }
+  }
+  return all;
+}
+
+}  // namespace dfs

@@ -1,0 +1,144 @@
+// The requests of servers and about them: invitations, duties, and the examination of machines.
+#include <charconv>
+
+#include "actors/examination.h"
+#include "actors/monitor/cluster/operations.h"
+#include "actors/monitor/leader/examining.h"
+#include "actors/monitor/monitor_state.h"
+#include "messages/crypto/hashes.h"
+#include "messages/crypto/join_token.h"
+#include "messages/reasons.h"
+
+namespace dfs {
+
+namespace {
+
+struct Server {
+  NodeId node = 0;
+  NodeRow row;
+};
+
+// `name` is "storage/N". Without keys every peer could claim that name.
+Result<Server> find_server(Rows& rows, const MonitorSettings& settings, std::string_view name) {
+  constexpr std::string_view kPrefix = "storage/";
+  NodeId node = 0;
+  if (name.starts_with(kPrefix)) {
+    std::from_chars(name.data() + kPrefix.size(), name.data() + name.size(), node);
+  }
+  DFS_VALUE(const auto row, rows.get<NodeRow>(keys::node(node)));
+  const bool has_keys = !settings.head_keys.cluster_keys.empty();
+  if (has_keys && row && row->welcome != Welcome::node) return Server{node, *row};
+  return Error{Code::denied,
+               "this storage node did not join with an invitation, so it is no server",
+               {{"reason", reason::kRole}}};
+}
+
+// No row has this key. So it needs no owner, and it ends when the node is removed.
+std::string gateway_key_of(const Server& server, const HeadKeys& keys) {
+  const Blob& secret =
+      keys.sealing_secret.bytes.empty() ? keys.cluster_secret : keys.sealing_secret;
+  return "storage/" + std::to_string(server.node) + ":" +
+         to_hex(hmac_sha256(secret.bytes, "zdfs gateway of a server 1 " + server.row.key));
+}
+
+ClusterCard card_of(const std::vector<Member>& heads, const HeadKeys& keys) {
+  ClusterCard card{{}, keys.cluster_keys};
+  for (const Member& head : heads) card.brokers.push_back(head.broker);
+  return card;
+}
+
+}  // namespace
+
+void Monitor::State::on(const Envelope& envelope, const AddJoinToken& request) {
+  if (request.welcome == Welcome::node) return change(envelope);
+  if (settings.head_keys.cluster_keys.empty()) {
+    return refuse(
+        envelope,
+        Error{Code::invalid,
+              "this cluster has no keys, and servers need them; add nodes with: dfsd storage"});
+  }
+  if (replica.level() >= kInvitationsLevel) return change(envelope);
+  refuse(envelope,
+         Error{Code::invalid, "some heads are too old for invitations; upgrade all heads first"});
+}
+
+Result<ClusterCard> Monitor::State::describe_cluster(Rows& rows, const DescribeCluster& request,
+                                                     const Requester&) const {
+  if (!request.token.empty()) {
+    DFS_CHECK(
+        check_invitation(rows, hash_of_token(request.token), request.joins, replica.time_ms()));
+  }
+  return card_of(replica.members().members, settings.head_keys);
+}
+
+void Monitor::State::on(const Envelope& envelope, const GetServerDuty& request) {
+  read(envelope, request,
+       [this, name = envelope.header.from](Rows& rows,
+                                           const GetServerDuty& asked) -> Result<ServerDuty> {
+         DFS_VALUE(const Server server, find_server(rows, settings, name));
+         const bool may_be_head =
+             server.row.welcome == Welcome::head && server.row.standing == NodeStanding::in;
+         if (asked.willing && may_be_head) {
+           reign->head_choice.offer(server.node, asked.broker, bus.now());
+         } else {
+           reign->head_choice.withdraw(server.node);
+         }
+         const std::vector<Member>& heads = replica.members().members;
+         ServerDuty duty{card_of(heads, settings.head_keys),
+                         {gateway_key_of(server, settings.head_keys)}};
+         for (const Member& head : heads) {
+           if (head.broker == asked.broker) duty.head = head.id;
+           if (head.standing == Standing::voter) ++duty.heads;
+         }
+         duty.be_head = reign->head_choice.is_chosen(server.node, heads, bus.now());
+         duty.replicas = cluster().map().pools.front().replicas;
+         return duty;
+       });
+}
+
+// The log gets the note first, so the keys never leave without a trace.
+void Monitor::State::on(const Envelope& envelope, const TakeHeadKeys&) {
+  Rows rows(table);
+  const Result<Server> server = find_server(rows, settings, envelope.header.from);
+  if (!server) return refuse(envelope, server.error());
+  if (!reign->head_choice.is_chosen(server->node, replica.members().members, bus.now())) {
+    return refuse(envelope, Error{Code::denied,
+                                  "the cluster does not want this server as a head",
+                                  {{"reason", reason::kRole}}});
+  }
+  propose_for(envelope, NoteKeysGiven::kType,
+              encode(NoteKeysGiven{server->node, envelope.header.source}),
+              [this](const Envelope& origin, const Result<Outcome>& outcome) {
+                if (!outcome || outcome->type == Type::Error) return answer(origin, outcome);
+                answer_with(origin, Result<HeadKeys>(settings.head_keys));
+              });
+}
+
+bool Monitor::State::is_server_gateway(const std::string& shown) const {
+  Rows rows(table);
+  const Result<Server> server = find_server(rows, settings, shown);
+  return server && same_secret(gateway_key_of(*server, settings.head_keys), shown);
+}
+
+void Monitor::State::on(const Envelope& envelope, const ExamineMachine& request) {
+  answer_examination(bus, settings.examiner, envelope, request);
+}
+
+void Monitor::State::on(const Envelope& envelope, const ExamineCluster&) {
+  constexpr size_t kWaitingMax = 64;
+  if (examination_askers.size() >= kWaitingMax) {
+    return refuse(envelope, Error{Code::busy, "too many requests wait for the examination"});
+  }
+  examination_askers.push_back(origin_of(envelope));
+  if (examination_askers.size() == 1) scope.spawn(examine_cluster());
+}
+
+Task<void> Monitor::State::examine_cluster() {
+  const Examination all = DFS_AWAIT(examine_machines(
+      bus, calls, settings.examiner, replica.members().members, cluster().map().nodes));
+  for (const Envelope& origin : std::exchange(examination_askers, {})) {
+    answer_with(origin, Result<Examination>(all));
+  }
+}
+
+}  // namespace dfs

@@ -1,0 +1,25 @@
+#include "actors/storage/duty_watch.h"
+
+namespace dfs::storage {
+
+Task<void> watch_duty(Bus& bus, Calls& calls, DutyListener listener) {
+  constexpr Duration kPeriod = std::chrono::seconds(1);
+  HeadKeys keys;  // taken once, so that the audit has one line
+  while (true) {
+    Result<Answer<GetServerDuty>> duty = DFS_AWAIT(calls.ask("monitor", listener.request()));
+    if (duty && duty->message.be_head && keys.cluster_keys.empty()) {
+      Result<Answer<TakeHeadKeys>> taken = DFS_AWAIT(calls.ask("monitor", TakeHeadKeys{}));
+      if (taken) keys = std::move(taken->message);
+      duty->message.be_head = taken.ok();
+    }
+    if (!duty) {
+      listener.heard(duty.error(), {});
+    } else {
+      if (!duty->message.be_head) keys = {};
+      listener.heard(std::move(duty->message), keys);
+    }
+    DFS_AWAIT(sleep(bus, kPeriod));
+  }
+}
+
+}  // namespace dfs::storage

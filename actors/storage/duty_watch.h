@@ -1,0 +1,23 @@
+// For a node that is part of a server: asks the heads what the server shall do. Only the node can
+// ask, because the heads know the server by the address and the key of its node.
+#pragma once
+
+#include <functional>
+
+#include "broker/calls.h"
+#include "broker/task.h"
+#include "messages/cluster/servers.h"
+
+namespace dfs::storage {
+
+// The node calls these on its own thread.
+struct DutyListener {
+  std::function<GetServerDuty()> request = {};  // empty: the node is not part of a server
+  // `keys` is empty unless the duty says `be_head`.
+  std::function<void(Result<ServerDuty> duty, HeadKeys keys)> heard = {};
+};
+
+// Asks every second, and never ends.
+Task<void> watch_duty(Bus& bus, Calls& calls, DutyListener listener);
+
+}  // namespace dfs::storage
