@@ -6,8 +6,11 @@ dfs_library(dfs_cli
   man_pages.cc
   daemon/daemon_options.cc
   daemon/daemon_settings.cc
+  daemon/server_options.cc
   local/broker_doors.cc
+  local/client_file.cc
   local/failures.cc
+  local/introduction.cc
   local/key_file.cc
   local/local_cache.cc
   local/mount_table.cc
@@ -31,6 +34,7 @@ dfs_library(dfs_cli
   terminal/history_file.cc
   terminal/output.cc
   terminal/passwords.cc
+  terminal/programs.cc
   terminal/words.cc
   views/agents_view.cc
   views/check_view.cc
@@ -47,22 +51,31 @@ dfs_library(dfs_cli
   views/user_directory.cc)
 target_link_libraries(dfs_cli
   PUBLIC dfs_broker dfs_client
-  PRIVATE dfs_grant dfs_random dfs_ticket CLI11::CLI11)
+  PRIVATE dfs_grant dfs_join_token dfs_random dfs_session dfs_ticket CLI11::CLI11)
 target_compile_definitions(dfs_cli PRIVATE DFS_VERSION="${PROJECT_VERSION}")
 
 add_executable(dfsd
   daemon/daemon.cc
   daemon/data_directory.cc
   daemon/dfsd.cc
+  daemon/examiner.cc
+  daemon/greeter.cc
   daemon/head_disk.cc
   daemon/init.cc
   daemon/loopback_names.cc
   daemon/lost_password.cc
   daemon/mounts.cc
   daemon/new_disk.cc
+  daemon/own_address.cc
+  daemon/server.cc
+  daemon/server_clients.cc
+  daemon/server_founding.cc
+  daemon/server_home.cc
+  daemon/server_plan.cc
+  daemon/server_setup.cc
   daemon/start_gateway.cc)
 target_link_libraries(dfsd PRIVATE
-  dfs_allocator dfs_cli dfs_agent dfs_gateway dfs_lock dfs_monitor dfs_replica dfs_session
+  dfs_allocator dfs_cli dfs_agent dfs_gateway dfs_join_token dfs_lock dfs_monitor dfs_replica dfs_session
   dfs_storage dfs_disk dfs_broker CLI11::CLI11)
 
 # The client's commands, for its program and for what looks at all of them. The files that include
@@ -91,9 +104,11 @@ dfs_library(dfs_commands
   commands/cluster/backup.cc
   commands/cluster/check.cc
   commands/cluster/cluster.cc
+  commands/cluster/doctor.cc
   commands/cluster/events.cc
   commands/cluster/explain.cc
   commands/cluster/heads.cc
+  commands/cluster/invite.cc
   commands/cluster/keys.cc
   commands/cluster/node_remove.cc
   commands/cluster/nodes.cc
@@ -128,12 +143,12 @@ dfs_library(dfs_commands
   commands/files/watch.cc
   commands/files/zip.cc
   commands/users/audit.cc
+  commands/users/connect.cc
   commands/users/homes.cc
   commands/users/login.cc
   commands/users/tokens.cc
   commands/users/users.cc
   terminal/line_editor.cc
-  terminal/programs.cc
   terminal/screen.cc)
 target_link_libraries(dfs_commands
   PUBLIC dfs_cli dfs_session

@@ -18,7 +18,7 @@ namespace {
 
 constexpr const char* kFooter =
     "Remote paths start at '/', which may be left out. A name that begins with a dash follows --.\n"
-    "Settings are also keys of the --config file (or $DFS_CONFIG) and DFS_ variables.\n"
+    "Settings are also DFS_ variables, and keys of the --config file, $DFS_CONFIG or client.conf.\n"
     "\n"
     "Exit status:\n"
     "  0  done                        4  the cluster does not answer, or not in time\n"
@@ -51,6 +51,7 @@ void add_global_settings(Settings& settings, GlobalOptions& options) {
                         "wait this long for an answer, or for a transfer to move");
   settings.add("jobs", options.jobs, "blocks or files to move at once, 1 to 64");
   settings.add("spread-reads", options.spread_reads, "let all heads answer reads, in turn");
+  settings.add("find-heads", options.find_heads, "also use heads that the cluster gets later");
   settings.add("ticket", options.ticket, "ticket of a service token, or @FILE with it");
   settings.default_in_words("that of dfsctl login");
   settings.add("ticket-dir", options.ticket_directory,

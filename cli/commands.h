@@ -33,6 +33,9 @@ struct GlobalOptions {
   Duration timeout = std::chrono::seconds(30);
   uint32_t jobs = 4;
   bool spread_reads = false;
+  bool find_heads = false;
+  std::string brokers_file =
+      {};              // the file that names the brokers; empty: they came from elsewhere
   std::string ticket;  // as text, or @FILE with that text
   std::string ticket_directory = TicketStore::default_directory();
   std::string log_level = "warn";
@@ -136,6 +139,7 @@ class Context {
   Error explained(Error error);
   Result<std::string> find_ticket();
   void renew_ticket();
+  void find_heads();
   Duration wait_for_brokers();
 
   struct RenewalTarget;  // where a renewed ticket is kept

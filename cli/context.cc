@@ -8,10 +8,12 @@
 #include <iostream>
 #include <mutex>
 
+#include "actors/client/ask.h"
 #include "broker/runtime/trace_notes.h"
 #include "broker/text_file.h"
 #include "cli/commands.h"
 #include "cli/local/broker_doors.h"
+#include "cli/local/client_file.h"
 #include "cli/local/failures.h"
 #include "cli/parsing/time_text.h"
 #include "cli/terminal/colours.h"
@@ -186,9 +188,21 @@ void Context::renew_ticket() {
   if (renewed) (void)keep_ticket(*renewed);
 }
 
+// Each new ticket is an occasion for this. So it costs a command no request, most of the time.
+void Context::find_heads() {
+  if (!options.find_heads || options.brokers_file.empty()) return;
+  const auto card = session().run<ClusterCard>(
+      [](Client& client) { return ask_within(client, DescribeCluster{}, kNamesDeadline); });
+  if (!card || (card->brokers == options.brokers &&
+                card->cluster_keys == options.security_options.cluster_keys))
+    return;
+  if (write_client_file(options.brokers_file, *card, "")) options.brokers = card->brokers;
+}
+
 Result<void> Context::keep_ticket(const TicketReply& session) {
   auto ticket = unverified_ticket(session.ticket.bytes);
   if (!ticket) return ticket.error();
+  if (command != "connect") find_heads();
   StoredTicket stored = stored_ticket(session, ticket->cluster, options.brokers);
   DFS_CHECK(TicketStore(options.ticket_directory).save(stored));
   ticket_ = session.ticket.bytes;

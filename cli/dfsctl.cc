@@ -8,6 +8,7 @@
 #include "broker/log.h"
 #include "broker/runtime/process.h"
 #include "cli/command_line.h"
+#include "cli/local/client_file.h"
 #include "cli/terminal/line_editor.h"
 
 namespace {
@@ -52,7 +53,9 @@ int run(int argc, char** argv) {
   dfs::cli::CommandLine line(context);
   dfs::Settings& settings = line.settings();
   if (const auto over = line.read({argv + 1, argv + argc})) return *over;
-  if (auto complete = settings.complete(); !complete) return misuse(context, complete.error().text);
+  if (auto complete = dfs::cli::complete_client_settings(settings); !complete) {
+    return misuse(context, complete.error().text);
+  }
   if (settings.print_requested()) {
     std::cout << settings.print();
     return dfs::cli::kExitOk;
@@ -65,6 +68,9 @@ int run(int argc, char** argv) {
     return misuse(context, "no broker is known; give --broker tcp://HOST:PORT or --config FILE");
   }
   context.waits_for_brokers = settings.source_of("timeout") != "default";
+  if (const std::string source = settings.source_of("broker"); source.starts_with("file ")) {
+    context.options.brokers_file = source.substr(source.find(' ') + 1);
+  }
   // Every user of the machine sees the arguments of a process.
   const bool shows_ticket = settings.source_of("ticket").starts_with("flag");
   if (shows_ticket && !context.options.ticket.starts_with("@")) {

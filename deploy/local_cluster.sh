@@ -196,8 +196,10 @@ launch() {
     fi
   fi
   # Descriptor 9 is our lock; a daemon must not hold it.
-  setsid "$bin/dfsd" "$(role_of "$each")" --config "$dir/conf/$each.conf" "${begin[@]}" \
-    --ready-file "$dir/run/$each.ready" >>"$dir/log/$each.out" 2>&1 </dev/null 9>&- &
+  # An older dfsd ignores a variable that it does not know, and would refuse such a setting.
+  DFS_GREET=true setsid "$bin/dfsd" "$(role_of "$each")" --config "$dir/conf/$each.conf" \
+    "${begin[@]}" --ready-file "$dir/run/$each.ready" \
+    >>"$dir/log/$each.out" 2>&1 </dev/null 9>&- &
   echo $! >"$dir/run/$each.pid"
   disown
 }

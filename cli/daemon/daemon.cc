@@ -16,16 +16,21 @@
 #include "broker/refusals.h"
 #include "broker/runtime/broker.h"
 #include "broker/runtime/process.h"
+#include "broker/runtime/resolver.h"
 #include "broker/text_file.h"
 #include "broker/whole_file.h"
 #include "cli/daemon/data_directory.h"
+#include "cli/daemon/examiner.h"
+#include "cli/daemon/greeter.h"
 #include "cli/daemon/head_disk.h"
 #include "cli/daemon/loopback_names.h"
 #include "cli/daemon/marker.h"
 #include "cli/daemon/mounts.h"
 #include "cli/daemon/new_disk.h"
+#include "cli/daemon/roles.h"
 #include "cli/daemon/start_gateway.h"
 #include "cli/local/ticket_store.h"
+#include "cli/parsing/endpoints.h"
 #include "cli/parsing/exit_codes.h"
 #include "messages/crypto/fence_proof.h"
 #include "messages/users.h"
@@ -38,18 +43,6 @@ namespace {
 constexpr Duration kStopDeadline = std::chrono::seconds(8);
 constexpr Duration kMonitorStopDeadline = std::chrono::seconds(5);
 constexpr Duration kLockStopDeadline = std::chrono::seconds(2);
-
-ProcessSettings process_settings(Role role, const DaemonOptions& options) {
-  ProcessSettings settings;
-  settings.name = name_of(role);
-  settings.log.file = options.log_file;
-  settings.log.levels = options.log_level;
-  settings.log.file_bytes = options.log_size;
-  settings.log.files = options.log_count;
-  settings.stop_deadline = kStopDeadline;
-  settings.security = options.security;
-  return settings;
-}
 
 constexpr const char* kInproc = "inproc://broker";
 
@@ -154,9 +147,8 @@ LockSettings lock_settings(const DaemonOptions& options) {
   LockSettings settings = options.lock;
   settings.announce_period = options.monitor.heartbeat_period;
   settings.sign_up = options.sign_up == "open";
-  settings.founding = [file = options.first_password_file](const std::string& password) {
-    tell_first_password(file, password);
-  };
+  if (!settings.founding)
+    settings.founding = std::bind_front(tell_first_password, options.first_password_file);
   return settings;
 }
 
@@ -170,7 +162,8 @@ Result<void> start_former_lock(Process& process, const DaemonOptions& options,
   auto opened = open_data_directory(former_locks(options), "lock");
   if (!opened) return std::move(opened).error();
   auto& data = process.keep(std::make_unique<DataDirectory>(std::move(*opened)));
-  const auto known = known_brokers(options.brokers, options.join, options.listen);
+  const auto known =
+      known_brokers(options.brokers, options.join, announced(options, options.listen));
   brokers.insert(brokers.end(), known.begin(), known.end());
   FormerLockSettings settings;
   settings.directory = former_locks(options) + "/log";
@@ -199,6 +192,7 @@ Result<void> start_former_lock(Process& process, const DaemonOptions& options,
   ActorSettings actor;
   actor.address = "lock";
   actor.listen = lock_endpoint(options);
+  if (!options.advertise.empty()) actor.advertise = announced(options, actor.listen);
   actor.brokers = std::move(brokers);
   actor.start_deadline = std::chrono::seconds(60);
   actor.stop_deadline = kLockStopDeadline;
@@ -223,8 +217,8 @@ Result<bool> start_monitor(Process& process, const DaemonOptions& options,
   if (*identity) DFS_CHECK(check_cluster(**identity, options));
   // A head with data only looks for other heads at the brokers to join by.
   const std::vector<std::string> no_joining;
-  const auto known =
-      known_brokers(options.brokers, *identity ? no_joining : options.join, options.listen);
+  const auto known = known_brokers(options.brokers, *identity ? no_joining : options.join,
+                                   announced(options, options.listen));
   brokers.insert(brokers.end(), known.begin(), known.end());
   settings.other_brokers = options.join;
   settings.refused_as_clone = std::move(refused);
@@ -233,6 +227,8 @@ Result<bool> start_monitor(Process& process, const DaemonOptions& options,
   settings.fence_key = fence_key_of(*key_of_keys);
   settings.key_of_keys = std::move(*key_of_keys);
   set_up_archive(options, settings);
+  DFS_VALUE(settings.head_keys, head_keys(options.security_options));
+  settings.examiner = examiner_of({options.data});
   settings.lock = lock_settings(options);
   settings.lock->fence_key = settings.fence_key;
   settings.lock->key_of_keys = settings.key_of_keys;
@@ -245,6 +241,8 @@ Result<bool> start_monitor(Process& process, const DaemonOptions& options,
   actor.address = "monitor";
   actor.counts_period = counts_period(options);
   actor.listen = raft_endpoint(options);
+  if (!options.advertise.empty()) actor.advertise = announced(options, actor.listen);
+  actor.security = options.security;
   actor.brokers = std::move(brokers);
   actor.start_deadline = settings.join_deadline + std::chrono::seconds(30);
   actor.stop_deadline = kMonitorStopDeadline;
@@ -255,12 +253,34 @@ Result<bool> start_monitor(Process& process, const DaemonOptions& options,
   return identity->has_value() && users && !*users;
 }
 
+Result<void> start_head(Process& process, const DaemonOptions& options,
+                        std::function<void(Error)> refused) {
+  DFS_CHECK(start_broker(process, options, true));
+  const std::string broker = announced(options, options.listen);
+  DFS_VALUE(const bool lacks_users,
+            start_monitor(process, options, broker, {kInproc}, std::move(refused)));
+  if (lacks_users && options.may_have_former_locks) {
+    return start_former_lock(process, options, broker, {kInproc});  // on the port of the greeter
+  }
+  if (!options.greet || !options.security) return {};
+  return start_greeter(
+      process, options.listen,
+      [card = ClusterCard{{broker}, options.security->cluster_keys}] { return card; });
+}
+
 // The word that a setting TEXT or @FILE says. The token in a file is spent when the node has
 // joined, so that the file may be gone; another may be there when the heads are new.
 std::string read_token(const std::string& setting) {
   if (!setting.starts_with("@")) return setting;
   const auto token = read_text_file(setting.substr(1), only_word);
   return token ? *token : std::string();
+}
+
+// Only the host, if the system chooses the port.
+std::string advertised_by_node(const DaemonOptions& options) {
+  if (options.advertise.empty()) return {};
+  const Endpoint given = parse_address(options.advertise, 0);
+  return given.port == 0 ? HostPort::of(given.text()).host : given.text();
 }
 
 // Returns the endpoint that others reach the node at. `refused` is called when the cluster wants
@@ -295,12 +315,15 @@ Result<std::string> start_storage(Process& process, const DaemonOptions& options
   }
   settings.refused = std::move(refused);
   if (options.security) settings.key = options.security->own.public_key;
+  settings.examiner = examiner_of(options.directories);
   ActorSettings actor;
   actor.address = "storage";
   actor.counts_period = counts_period(options);
   actor.audience = Audience::all;
   actor.listen = options.listen;
   if (actor.listen.ends_with(":0")) actor.listen.replace(actor.listen.size() - 1, 1, "*");
+  actor.advertise = advertised_by_node(options);
+  actor.security = options.security;
   actor.brokers = options.brokers;
   actor.pool_threads = options.workers;
   auto started = process.start(std::move(actor), [disk, directories, settings](Bus& bus) {
@@ -324,6 +347,7 @@ Result<void> start_agent(Process& process, const DaemonOptions& options,
   settings.refused = std::move(refused);
   settings.listen = options.listen;
   settings.brokers = options.brokers;
+  settings.advertise = advertised_by_node(options);
   if (!options.storage_config.empty()) {
     auto text = read_text_file(options.storage_config, plain_settings);
     if (!text) return Result<void>(Code::usage, text.error().text);
@@ -346,40 +370,6 @@ Result<void> start_agent(Process& process, const DaemonOptions& options,
   return {};
 }
 
-// Starts the parts of `role`; returns where it listens, or empty.
-Result<std::string> start_role(Process& process, Role role, const DaemonOptions& options,
-                               std::function<void(Error)> refused) {
-  switch (role) {
-    case Role::head: {
-      DFS_CHECK(start_broker(process, options, true));
-      const auto lacks_users = start_monitor(process, options, options.listen, {kInproc}, refused);
-      if (!lacks_users) return lacks_users.error();
-      if (*lacks_users) {
-        DFS_CHECK(start_former_lock(process, options, options.listen, {kInproc}));
-      }
-      return options.listen;
-    }
-    case Role::broker:
-      DFS_CHECK(start_broker(process, options, false));
-      return options.listen;
-    case Role::monitor: {
-      const auto started = start_monitor(process, options, options.brokers.front(), {}, refused);
-      return started ? Result<std::string>(std::string()) : started.error();
-    }
-    case Role::lock:
-      DFS_CHECK(start_former_lock(process, options, options.brokers.front(), {}));
-      return std::string();
-    case Role::storage:
-      return start_storage(process, options, std::move(refused));
-    case Role::agent:
-      DFS_CHECK(start_agent(process, options, std::move(refused)));
-      return std::string();
-    case Role::gateway:
-      return start_gateway(process, options);
-  }
-  return Result<std::string>(Code::usage, "no such role");
-}
-
 std::vector<std::string> directories_of(Role role, const DaemonOptions& options) {
   if (role == Role::storage) return options.directories;
   if (role == Role::broker || role == Role::gateway) return {};
@@ -398,13 +388,56 @@ MadeSecurity make_security(Role role, const DaemonOptions& options,
 
 }  // namespace
 
+ProcessSettings process_settings(Role role, const DaemonOptions& options) {
+  ProcessSettings settings;
+  settings.name = name_of(role);
+  settings.log.file = options.log_file;
+  settings.log.levels = options.log_level;
+  settings.log.file_bytes = options.log_size;
+  settings.log.files = options.log_count;
+  settings.stop_deadline = kStopDeadline;
+  settings.security = options.security;
+  return settings;
+}
+
+Result<std::string> start_role(Process& process, Role role, const DaemonOptions& options,
+                               std::function<void(Error)> refused) {
+  switch (role) {
+    case Role::head:
+      DFS_CHECK(start_head(process, options, std::move(refused)));
+      return options.listen;
+    case Role::broker:
+      DFS_CHECK(start_broker(process, options, false));
+      return options.listen;
+    case Role::monitor: {
+      const auto started = start_monitor(process, options, options.brokers.front(), {}, refused);
+      return started ? Result<std::string>(std::string()) : started.error();
+    }
+    case Role::lock:
+      DFS_CHECK(start_former_lock(process, options, options.brokers.front(), {}));
+      return std::string();
+    case Role::storage:
+      return start_storage(process, options, std::move(refused));
+    case Role::agent:
+      DFS_CHECK(start_agent(process, options, std::move(refused)));
+      return std::string();
+    case Role::gateway:
+      return start_gateway(process, options);
+    case Role::server:
+      break;
+  }
+  return Result<std::string>(Code::usage, "no such role");
+}
+
+int fail_daemon(Role role, const Error& error) {
+  std::cerr << "dfsd " << name_of(role) << ": " << error.text << std::endl;
+  // A directory that does not fit the flags is a mistake that a restart will not mend.
+  const bool misfit = error.code == Code::invalid || error.code == Code::exists;
+  return misfit ? kExitUsage : exit_code_of(error.code);
+}
+
 int run_daemon(Role role, DaemonOptions options) {
-  const auto refuse = [role](const Error& error) {
-    std::cerr << "dfsd " << name_of(role) << ": " << error.text << std::endl;
-    // A directory that does not fit the flags is a mistake that a restart will not mend.
-    const bool misfit = error.code == Code::invalid || error.code == Code::exists;
-    return misfit ? kExitUsage : exit_code_of(error.code);
-  };
+  const auto refuse = std::bind_front(fail_daemon, role);
   if (auto reached = check_loopback_names(role, options); !reached) return refuse(reached.error());
   const auto mounted = mounted_of(directories_of(role, options));
   if (!mounted) return refuse(mounted.error());

@@ -17,7 +17,7 @@
 
 namespace dfs::cli {
 
-enum class Role { head, broker, monitor, lock, storage, agent, gateway };
+enum class Role { head, broker, monitor, lock, storage, agent, gateway, server };
 const char* name_of(Role role);
 constexpr bool hosts_broker(Role role) {
   return role == Role::head || role == Role::broker;
@@ -30,6 +30,15 @@ constexpr bool hosts_lock(Role role) {
   return hosts_monitor(role) || role == Role::lock;
 }
 
+// What only a server has. It takes all else from the settings of its roles.
+struct ServerOptions {
+  std::string join;            // an invitation, or @FILE
+  std::string console_listen;  // see default_options()
+  std::string client_config;   // empty: see client_file_of()
+  std::string welcome_file;    // empty: stdout
+  std::string invitation_file;
+};
+
 // Most settings are fields of what the actors are told, which have their defaults.
 struct DaemonOptions {
   // every role
@@ -39,7 +48,8 @@ struct DaemonOptions {
   uint32_t log_count = 4;
   std::string pid_file;
   std::string ready_file;
-  std::string listen;  // see default_options()
+  std::string listen;     // see default_options()
+  std::string advertise;  // HOST[:PORT]; empty: the daemon announces `listen`
   std::vector<std::string> brokers;
   std::string data;  // but of a storage node
 
@@ -50,6 +60,8 @@ struct DaemonOptions {
   uint64_t table_scrub_rate = kTableScrubRateDefault;
   bool bootstrap = false;
   bool archive = true;
+  bool greet = false;
+  bool may_have_former_locks = true;  // false: no earlier release can have made its directory
   std::vector<std::string> join;
   std::string raft_listen;  // empty: see raft_endpoint()
   std::string lock_listen;  // likewise, and of a lock actor by itself; see lock_endpoint()
@@ -80,6 +92,8 @@ struct DaemonOptions {
   std::string console;  // a directory; empty: what is in the program
   bool spread_reads = false;
 
+  ServerOptions server;
+
   // every role; see security_options.h
   SecurityOptions security_options = {};
   std::shared_ptr<Security> security = {};  // what follows from them; run_daemon() makes it
@@ -99,6 +113,10 @@ std::string raft_endpoint(const DaemonOptions& options);
 
 // Where the other heads reach the lock actor: --lock-listen, or one above raft_endpoint().
 std::string lock_endpoint(const DaemonOptions& options);
+
+// What others use in place of `endpoint`, a port of this daemon. `advertise` replaces the host.
+// With a port, it moves all ports by the distance from that of `listen`.
+std::string announced(const DaemonOptions& options, const std::string& endpoint);
 
 // Those of both lists, each once, without `own`.
 std::vector<std::string> known_brokers(const std::vector<std::string>& some,

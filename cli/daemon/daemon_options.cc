@@ -4,6 +4,7 @@
 
 #include "actors/storage/directories.h"
 #include "cli/daemon/daemon.h"
+#include "cli/daemon/server_options.h"
 #include "cli/parsing/endpoints.h"
 
 namespace dfs::cli {
@@ -28,12 +29,33 @@ Result<void> check_endpoint(const std::string& flag, const std::string& endpoint
 }
 
 // What is told to others must be an address, not "all of this machine's".
-Result<void> check_reachable(const std::string& flag, const std::string& endpoint) {
-  const bool any = endpoint.starts_with("tcp://0.0.0.0:") || endpoint.starts_with("tcp://*:") ||
-                   endpoint.starts_with("tcp://[::]");
-  if (!any) return {};
-  return misuse("--" + flag + " " + endpoint +
-                " names no address that others could reach; give this machine's own");
+Result<void> check_reachable(const DaemonOptions& options, const std::string& flag,
+                             const std::string& endpoint) {
+  if (!is_wildcard(endpoint) || !options.advertise.empty()) return {};
+  return misuse(
+      "--" + flag + " " + endpoint +
+      " names no address that others could reach; give this machine's own, or --advertise");
+}
+
+// The port that `advertise` speaks of.
+std::string first_endpoint(const DaemonOptions& options) {
+  return options.listen.empty() ? options.raft_listen : options.listen;
+}
+
+Result<void> check_advertise(Role role, const DaemonOptions& options) {
+  const Endpoint given = parse_address(options.advertise, 0);
+  if (given.port < 0 || is_wildcard(given.text())) {
+    return misuse("--advertise " + options.advertise +
+                  " is not HOST or HOST:PORT with an address that others reach");
+  }
+  if (given.port != 0 && parse_endpoint(first_endpoint(options)).port == 0) {
+    return misuse("--advertise has a port, so --listen needs a fixed port too");
+  }
+  if (hosts_monitor(role) && announced(options, raft_endpoint(options)).empty()) {
+    return misuse("--advertise " + options.advertise +
+                  " leaves no room for the further ports of a head");
+  }
+  return {};
 }
 
 bool contains(const std::vector<std::string>& words, const std::string& word) {
@@ -93,7 +115,7 @@ Result<void> check_raft(const DaemonOptions& options) {
                   " leaves no port above its three for the other heads; give --raft-listen");
   }
   DFS_CHECK(check_endpoint("raft-listen", endpoint, 1, kPortMax));
-  DFS_CHECK(check_reachable("raft-listen", endpoint));
+  DFS_CHECK(check_reachable(options, "raft-listen", endpoint));
   const Endpoint raft = parse_endpoint(endpoint);
   const Endpoint broker = parse_endpoint(options.listen);
   if (raft.host == broker.host && raft.port >= broker.port &&
@@ -114,7 +136,7 @@ Result<void> check_lock(Role role, const DaemonOptions& options) {
                   "--lock-listen");
   }
   DFS_CHECK(check_endpoint("lock-listen", endpoint, 1, kPortMax));
-  DFS_CHECK(check_reachable("lock-listen", endpoint));
+  DFS_CHECK(check_reachable(options, "lock-listen", endpoint));
   if (role != Role::head) return {};
   const Endpoint lock = parse_endpoint(endpoint);
   const Endpoint broker = parse_endpoint(options.listen);
@@ -152,7 +174,7 @@ Result<void> check_monitor(const DaemonOptions& options) {
 }
 
 Result<void> check_storage(const DaemonOptions& options) {
-  DFS_CHECK(check_reachable("listen", options.listen));
+  DFS_CHECK(check_reachable(options, "listen", options.listen));
   DFS_CHECK(check_endpoint("listen", options.listen, 0, kPortMax));
   DFS_CHECK(check_ticket_trust(options.storage.ticket_trust));
   if (options.directories.size() > storage::kDirectoriesMax) {
@@ -184,6 +206,8 @@ const char* name_of(Role role) {
       return "agent";
     case Role::gateway:
       return "gateway";
+    case Role::server:
+      return "server";
   }
   return "unknown";
 }
@@ -191,7 +215,7 @@ const char* name_of(Role role) {
 namespace {
 
 Result<void> check_agent(const DaemonOptions& options) {
-  DFS_CHECK(check_reachable("listen", options.listen));
+  DFS_CHECK(check_reachable(options, "listen", options.listen));
   DFS_CHECK(check_endpoint("listen", options.listen, 0, kPortMax));
   const std::string& host = options.agent.host;
   if (host.empty()) return misuse("--host must not be empty");
@@ -221,6 +245,7 @@ Result<void> check_gateway(const DaemonOptions& options) {
 }  // namespace
 
 Result<void> check_options(Role role, const DaemonOptions& options) {
+  if (role == Role::server) return check_server_options(options);
   const bool has_data =
       role == Role::storage ? !options.directories.empty() : !options.data.empty();
   if (role != Role::broker && role != Role::gateway && !has_data) {
@@ -231,13 +256,14 @@ Result<void> check_options(Role role, const DaemonOptions& options) {
   }
   const int broker_port_max = kPortMax - kBrokerPorts + 1;
   if (hosts_broker(role)) DFS_CHECK(check_endpoint("listen", options.listen, 1, broker_port_max));
-  if (role == Role::head) DFS_CHECK(check_reachable("listen", options.listen));
+  if (role == Role::head) DFS_CHECK(check_reachable(options, "listen", options.listen));
   if (role != Role::broker && role != Role::head && options.brokers.empty()) {
     return misuse("--broker tcp://HOST:PORT is missing");
   }
   for (const auto& broker : options.brokers) {
     DFS_CHECK(check_endpoint("broker", broker, 1, broker_port_max));
   }
+  if (!options.advertise.empty()) DFS_CHECK(check_advertise(role, options));
   if (hosts_monitor(role)) DFS_CHECK(check_monitor(options));
   if (hosts_lock(role)) DFS_CHECK(check_lock(role, options));
   if (role == Role::storage) DFS_CHECK(check_storage(options));
@@ -253,6 +279,14 @@ std::string raft_endpoint(const DaemonOptions& options) {
 std::string lock_endpoint(const DaemonOptions& options) {
   return options.lock_listen.empty() ? lock_endpoint_of(raft_endpoint(options))
                                      : options.lock_listen;
+}
+
+std::string announced(const DaemonOptions& options, const std::string& endpoint) {
+  if (options.advertise.empty()) return endpoint;
+  const Endpoint given = parse_address(options.advertise, 0);
+  const std::string moved = Endpoint{given.host, parse_endpoint(endpoint).port}.text();
+  if (given.port == 0) return moved;
+  return endpoint_after(moved, given.port - parse_endpoint(first_endpoint(options)).port);
 }
 
 std::vector<std::string> known_brokers(const std::vector<std::string>& some,

@@ -40,12 +40,13 @@ void add_consensus_addresses(Settings& settings, Role role, DaemonOptions& optio
   }
 }
 
-void add_membership(Settings& settings, DaemonOptions& options) {
-  settings.add("bootstrap", options.bootstrap,
-               "found a new cluster; only once, for the first head, with an empty data directory");
-  settings.add("join", options.join,
-               "brokers of the cluster that this head joins; later it looks there for heads whose "
-               "addresses have changed (repeatable)");
+void add_advertise(Settings& settings, DaemonOptions& options) {
+  settings.add(
+      "advertise", options.advertise,
+      "HOST[:PORT] that other machines use, if it differs from listen; further ports follow PORT");
+}
+
+void add_restore(Settings& settings, DaemonOptions& options) {
   settings.add(
       "restore", options.monitor.restore,
       "bring back the cluster with this id, after it lost its heads or their majority; see "
@@ -58,6 +59,17 @@ void add_membership(Settings& settings, DaemonOptions& options) {
   settings.add_duration(
       "archive-patience", options.monitor.archive.patience,
       "an older archive makes health degraded, and nodes delete blocks without it");
+}
+
+void add_membership(Settings& settings, DaemonOptions& options) {
+  settings.add("bootstrap", options.bootstrap,
+               "found a new cluster; only once, for the first head, with an empty data directory");
+  settings.add("join", options.join,
+               "brokers of the cluster that this head joins; later it looks there for heads whose "
+               "addresses have changed (repeatable)");
+  settings.add("greet", options.greet,
+               "tell dfsctl connect the cluster's public key, on the port of listen + 4");
+  add_restore(settings, options);
   settings.add("rebuild", options.monitor.rebuild,
                "found the cluster with this id again, when no restore is possible; see dfsctl "
                "rebuild");
@@ -197,13 +209,16 @@ void add_table_scrub(Settings& settings, DaemonOptions& options) {
                     "bytes per second for that; 0: no limit");
 }
 
-void add_storage_settings(Settings& settings, DaemonOptions& options) {
-  StorageSettings& storage = options.storage;
+void add_node_identity(Settings& settings, DaemonOptions& options) {
   settings.add("join-token", options.join_token,
                "TOKEN or @FILE, from dfsctl node token; for the first start, and after a rebuild");
-  settings.add("host", storage.host,
+  settings.add("host", options.storage.host,
                "the machine; copies of a block go to different ones while there are enough");
   settings.default_in_words("the host name");
+}
+
+void add_storage_settings(Settings& settings, Role role, DaemonOptions& options) {
+  StorageSettings& storage = options.storage;
   settings.add("rack", storage.rack, "the rack, likewise");
   settings.add_size("capacity", storage.capacity_bytes,
                     "space to use, in equal parts per directory; 0: all");
@@ -224,9 +239,11 @@ void add_storage_settings(Settings& settings, DaemonOptions& options) {
                         "the node reads and checks all blocks once in this time", {seconds(1)});
   settings.add_size("scrub-rate", storage.scrub_bytes_per_second,
                     "bytes per second for that; 0: no limit");
-  settings.add_duration("ticket-trust", storage.ticket_trust,
-                        "a node that hears nothing about ended log-ins for this long serves no "
-                        "users; 0s: it does; else at least 3s");
+  if (role != Role::server) {  // there the head has a setting of this name
+    settings.add_duration("ticket-trust", storage.ticket_trust,
+                          "a node that hears nothing about ended log-ins for this long serves no "
+                          "users; 0s: it does; else at least 3s");
+  }
   settings.add("data-encryption", options.security_options.data_encryption,
                "encrypt blocks on the network; costs more than half of the throughput");
 }
@@ -242,8 +259,6 @@ void add_agent_settings(Settings& settings, DaemonOptions& options) {
 }
 
 void add_gateway_settings(Settings& settings, DaemonOptions& options) {
-  settings.add("listen", options.listen,
-               "HOST:PORT for browsers and HTTP clients; port 0: a free one");
   settings.add("tls-certificate", options.tls_certificate,
                "PEM file with the certificate and its chain; with it, the gateway speaks HTTPS");
   settings.add("tls-key", options.tls_key, "PEM file with the key of the certificate");
@@ -285,6 +300,43 @@ void add_common_settings(Settings& settings, DaemonOptions& options) {
                "write this file when the daemon is ready; delete it at the end");
 }
 
+void add_server_settings(Settings& settings, DaemonOptions& options) {
+  ServerOptions& server = options.server;
+  settings.add("data", options.directories,
+               "data directories, one per disk, up to 16; the head uses the first");
+  settings.take_several_words();
+  settings.add("join", server.join,
+               "INVITATION or @FILE; without it, the first start founds a new cluster");
+  settings.add("listen", options.listen,
+               "tcp://HOST:PORT; the server takes this port and the next five");
+  add_advertise(settings, options);
+  settings.default_in_words("the address of this machine");
+  settings.add("console-listen", server.console_listen, "HOST:PORT for browsers, REST and WebDAV");
+  settings.add("host", options.storage.host, "the machine; copies of a block go to different ones");
+  settings.default_in_words("NAME@ADDRESS");
+  settings.add("client-config", server.client_config,
+               "the file in which it keeps the settings for dfsctl");
+  settings.default_in_words("where dfsctl looks");
+  settings.add(
+      "welcome-file", server.welcome_file,
+      "write the password and the keys of a new cluster to this file, and do not print them");
+  settings.add("invitation-file", server.invitation_file,
+               "also write the first invitation to this file");
+  settings.group("Its gateway");
+  add_gateway_settings(settings, options);
+  settings.group("Its storage node");
+  add_storage_settings(settings, Role::server, options);
+  settings.group("Its head");
+  add_admitted_agents(settings, options.security_options);
+  add_restore(settings, options);
+  add_users(settings, Role::head, options);
+  add_repair(settings, options.monitor);
+  add_history(settings, options.monitor);
+  add_consensus(settings, options.monitor.replica);
+  add_memory(settings, options);
+  add_common_settings(settings, options);
+}
+
 }  // namespace
 
 DaemonOptions default_options(Role role) {
@@ -297,12 +349,24 @@ DaemonOptions default_options(Role role) {
   if (role == Role::lock) options.lock_listen = "tcp://127.0.0.1:7004";
   options.storage.host = options.agent.host = own_host_name();
   if (role == Role::gateway) options.listen = options.http.listen;
+  if (role == Role::server) {
+    options.listen = "tcp://0.0.0.0:7000";
+    options.server.console_listen = "0.0.0.0:8080";
+    options.s3.listen = "0.0.0.0:9000";
+    options.log_level = "warn";
+    options.storage.host.clear();
+  }
   return options;
 }
 
 void add_settings(Settings& settings, Role role, DaemonOptions& options) {
+  if (role == Role::server) return add_server_settings(settings, options);
   if (hosts_broker(role)) add_broker_settings(settings, options);
-  if (role == Role::gateway) add_gateway_settings(settings, options);
+  if (role == Role::gateway) {
+    settings.add("listen", options.listen,
+                 "HOST:PORT for browsers and HTTP clients; port 0: a free one");
+    add_gateway_settings(settings, options);
+  }
   if (role == Role::storage) {
     settings.add("listen", options.listen, "tcp://HOST:PORT for blocks; port 0: a free one");
     settings.add("data", options.directories,
@@ -314,6 +378,9 @@ void add_settings(Settings& settings, Role role, DaemonOptions& options) {
         "tcp://HOST:PORT for the blocks of the first node; each further node gets the next "
         "port; port 0: free ones");
     settings.add("dir", options.data, "each node gets a folder in this directory");
+  }
+  if (hosts_monitor(role) || role == Role::storage || role == Role::agent) {
+    add_advertise(settings, options);
   }
   add_consensus_addresses(settings, role, options);
   if (role == Role::head) {
@@ -327,7 +394,10 @@ void add_settings(Settings& settings, Role role, DaemonOptions& options) {
   } else {
     add_client_security(settings, options.security_options);
   }
-  if (role == Role::storage) add_storage_settings(settings, options);
+  if (role == Role::storage) {
+    add_node_identity(settings, options);
+    add_storage_settings(settings, role, options);
+  }
   if (role == Role::agent) add_agent_settings(settings, options);
   if (hosts_monitor(role)) add_membership(settings, options);
   if (hosts_monitor(role) || hosts_lock(role)) {

@@ -4,6 +4,7 @@
 #include <CLI/CLI.hpp>
 #include <array>
 #include <cstdio>
+#include <cstring>
 #include <iostream>
 #include <memory>
 #include <vector>
@@ -14,8 +15,11 @@
 #include "cli/daemon/init.h"
 #include "cli/daemon/lost_password.h"
 #include "cli/daemon/new_disk.h"
+#include "cli/daemon/server.h"
+#include "cli/daemon/server_setup.h"
 #include "cli/man_pages.h"
 #include "cli/parsing/exit_codes.h"
+#include "messages/crypto/invitation.h"
 
 namespace {
 
@@ -33,6 +37,16 @@ struct Choice {
 int misuse(const std::string& where, const std::string& text) {
   std::cerr << "dfsd" << where << ": " << text << "; see dfsd" << where << " --help\n";
   return dfs::cli::kExitUsage;
+}
+
+// Every user of the machine can read the arguments of a process.
+void hide_invitations(int argc, char** argv) {
+  for (int i = 1; i < argc; ++i) {
+    char* const found = std::strstr(argv[i], std::string(dfs::kInvitationPrefix).c_str());
+    const bool is_join =
+        std::strncmp(argv[i], "--join=", 7) == 0 || std::strcmp(argv[i - 1], "--join") == 0;
+    if (found != nullptr && is_join) std::memset(found, 'x', std::strlen(found));
+  }
 }
 
 void add_man_command(CLI::App& app, int& status) {
@@ -54,6 +68,10 @@ int main(int argc, char** argv) {
   app.set_version_flag("--version", dfs::cli::version_text("dfsd"));
   app.require_subcommand(0, 1);
   app.footer(
+      "The simplest cluster is one command on each machine. The first prints the invitation.\n"
+      "  dfsd server --data /var/lib/zdfs\n"
+      "  dfsd server --data /var/lib/zdfs --join INVITATION\n"
+      "You can also run the roles apart.\n"
       "A cluster needs one head, better three, and any number of storage nodes. Each of these has\n"
       "--config FILE with what else they need to know: --keys DIR of heads, --cluster-key of all\n"
       "others, or --insecure.\n"
@@ -74,7 +92,8 @@ int main(int argc, char** argv) {
       "Exit status: 0 stopped in order, 1 could not start, 2 wrong usage or the wrong directory,\n"
       "4 not now (a port is taken, nobody answered), 5 the cluster wants no such node,\n"
       "6 what it keeps is damaged.");
-  std::array<Choice, 7> choices = {
+  std::array<Choice, 8> choices = {
+      Choice{Role::server, "storage node, gateway and head in one process", {}, nullptr, {}},
       Choice{Role::head, "broker, monitor and lock actor in one process", {}, nullptr, {}},
       Choice{Role::broker, "passes messages on between clients and services", {}, nullptr, {}},
       Choice{Role::monitor, "keeps the namespace and watches the storage nodes", {}, nullptr, {}},
@@ -92,11 +111,13 @@ int main(int argc, char** argv) {
     names.emplace_back(dfs::cli::name_of(choice.role));
   }
   int status = dfs::cli::kExitOk;  // of what is no role
+  dfs::cli::add_setup_command(app, status);
   dfs::cli::add_key_commands(app, status);
   dfs::cli::add_new_disk_command(app, status);
   dfs::cli::add_password_command(app, status);
   add_man_command(app, status);
   const std::vector<std::string> arguments(argv + 1, argv + argc);
+  hide_invitations(argc, argv);
   try {
     app.parse(std::vector<std::string>(arguments.rbegin(), arguments.rend()));
   } catch (const CLI::ParseError& error) {
@@ -106,7 +127,8 @@ int main(int argc, char** argv) {
     return misuse(where, dfs::cli::parse_error_text(app, error, arguments));
   }
   if (app.get_subcommands().empty()) {
-    return misuse("", "a role is missing: head, broker, monitor, lock, storage, agent or gateway");
+    return misuse(
+        "", "a role is missing: server, head, broker, monitor, lock, storage, agent or gateway");
   }
   for (Choice& choice : choices) {
     if (!choice.app->parsed()) continue;
@@ -123,6 +145,7 @@ int main(int argc, char** argv) {
     }
     dfs::hold_hangups();
     ::umask(077);  // what a daemon keeps or logs is for nobody else on the machine
+    if (choice.role == Role::server) return dfs::cli::run_server(choice.options);
     return dfs::cli::run_daemon(choice.role, choice.options);
   }
   return status;

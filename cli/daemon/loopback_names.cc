@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "broker/runtime/resolver.h"
+#include "cli/parsing/endpoints.h"
 
 namespace dfs::cli {
 
@@ -36,6 +37,10 @@ Result<void> check_listen_name(const std::string& flag, const std::string& endpo
 }  // namespace
 
 Result<void> check_loopback_names(Role role, const DaemonOptions& options) {
+  if (!options.advertise.empty()) {
+    return check_listen_name("advertise", parse_address(options.advertise, 1).text(),
+                             known_brokers(options.brokers, options.join, {}));
+  }
   std::vector<std::string> brokers = known_brokers(options.brokers, options.join, {});
   if (role == Role::head || role == Role::storage || role == Role::agent) {
     DFS_CHECK(check_listen_name("listen", options.listen, brokers));

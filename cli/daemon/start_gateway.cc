@@ -40,7 +40,8 @@ Result<gateway::CertificateText> read_certificate(const std::string& chain,
 
 }  // namespace
 
-Result<std::string> start_gateway(Process& process, const DaemonOptions& options) {
+Result<std::string> start_gateway(Process& process, const DaemonOptions& options,
+                                  BrokerAdder* add_broker) {
   GatewaySettings settings;
   settings.http = options.http;
   settings.http.listen = options.listen;
@@ -69,10 +70,18 @@ Result<std::string> start_gateway(Process& process, const DaemonOptions& options
   ActorSettings actor;
   actor.address = "gateway";
   actor.brokers = options.brokers;
-  auto started = process.start(std::move(actor), [settings](Bus& bus) {
+  actor.security = options.security;
+  const auto its_bus = std::make_shared<Bus*>();
+  auto started = process.start(std::move(actor), [settings, its_bus](Bus& bus) {
+    *its_bus = &bus;
     return std::make_unique<Gateway>(bus, dynamic_cast<Watching&>(bus), settings);
   });
   if (!started) return std::move(started).error();
+  if (add_broker != nullptr) {
+    *add_broker = [thread = *started, bus = *its_bus](const Link& broker) {
+      thread->post([bus, broker](Actor&) { bus->add_broker(broker); });
+    };
+  }
   process.on_hangup([thread = *started] {
     thread->post([](Actor& running) { static_cast<Gateway&>(running).look_at_certificate(); });
   });

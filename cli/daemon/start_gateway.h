@@ -8,7 +8,11 @@
 
 namespace dfs::cli {
 
-// Returns its addresses, as the ready line has them.
-Result<std::string> start_gateway(Process& process, const DaemonOptions& options);
+using BrokerAdder = std::function<void(const Link&)>;
+
+// Returns its addresses, as the ready line has them. It fills `add_broker`, if given, with a
+// function that tells the gateway of a further broker.
+Result<std::string> start_gateway(Process& process, const DaemonOptions& options,
+                                  BrokerAdder* add_broker = nullptr);
 
 }  // namespace dfs::cli

@@ -103,6 +103,30 @@ bool any_accepts(const std::vector<std::string>& endpoints, Duration longest) {
   }
 }
 
+std::vector<std::string> closed_doors(const std::vector<std::string>& endpoints, Duration longest) {
+  std::vector<Connections> attempts(endpoints.size());
+  for (size_t i = 0; i < endpoints.size(); ++i) {
+    const auto numbers =
+        is_numeric(endpoints[i]) ? std::vector{endpoints[i]} : numbers_of(endpoints[i]);
+    if (!numbers) continue;
+    for (const std::string& number : *numbers) begin(number, attempts[i]);
+  }
+  const Instant end = steady_now() + longest;
+  std::vector<std::string> closed;
+  for (size_t i = 0; i < endpoints.size(); ++i) {
+    const auto accepts = [&](const auto& connection) {
+      const auto left = std::chrono::ceil<std::chrono::milliseconds>(end - steady_now()).count();
+      pollfd item{connection->file(), POLLOUT, 0};
+      if (connection->pending() && ::poll(&item, 1, std::max(0, static_cast<int>(left))) > 0)
+        connection->look();
+      return connection->accepted();
+    };
+    if (std::none_of(attempts[i].begin(), attempts[i].end(), accepts))
+      closed.push_back(endpoints[i]);
+  }
+  return closed;
+}
+
 void wait_for_a_door(const std::vector<std::string>& endpoints, Duration longest,
                      const std::function<bool()>& stopped) {
   const Instant end = steady_now() + longest;

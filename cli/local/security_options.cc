@@ -52,6 +52,10 @@ void add_client_security(Settings& settings, SecurityOptions& options) {
 void add_head_security(Settings& settings, SecurityOptions& options) {
   settings.add("insecure", options.insecure, kInsecureHelp);
   settings.add("keys", options.keys, "directory with the cluster's keys, from dfsd init");
+  add_admitted_agents(settings, options);
+}
+
+void add_admitted_agents(Settings& settings, SecurityOptions& options) {
   settings.add("admit", options.admit,
                "agent/HOST=KEY of an agent that may start nodes; dfsd key prints KEY (repeatable)");
 }
@@ -66,7 +70,7 @@ MadeSecurity client_security(const SecurityOptions& options) {
   return security;
 }
 
-MadeSecurity head_security(const SecurityOptions& options) {
+MadeSecurity head_security(const SecurityOptions& options, std::shared_ptr<KnownKeys> known) {
   DFS_CHECK(check_not_both(options.insecure && !options.keys.empty()));
   if (options.insecure) return std::shared_ptr<Security>();
   if (options.keys.empty()) {
@@ -80,6 +84,7 @@ MadeSecurity head_security(const SecurityOptions& options) {
   security->own = keys->pair;
   security->cluster_keys = keys->public_keys;
   security->served = keys->pair;
+  security->known = std::move(known);
   KnownKeys::Names names;
   for (const std::string& entry : options.admit) DFS_CHECK(add_admitted(entry, names));
   for (const std::string& key : keys->public_keys) names[key] = kHeadPeer;
@@ -115,6 +120,18 @@ Result<std::string> sealing_key(const SecurityOptions& options) {
   if (pair) return pair->secret_key;
   if (pair.code() == Code::not_found) return std::string();
   return pair.error();
+}
+
+Result<HeadKeys> head_keys(const SecurityOptions& options) {
+  if (options.keys.empty()) return HeadKeys();
+  DFS_VALUE(const ClusterKeys cluster, load_cluster_keys(options.keys));
+  HeadKeys keys{cluster.public_keys, {cluster.pair.secret_key}};
+  const Result<KeyPair> sealing = load_key_pair(options.keys + kSealingKeyFile);
+  if (sealing.code() == Code::not_found) return keys;
+  if (!sealing) return sealing.error();
+  keys.sealing_public = sealing->public_key;
+  keys.sealing_secret.bytes = sealing->secret_key;
+  return keys;
 }
 
 void learn_nodes(KnownKeys& known, const ClusterMap& map) {

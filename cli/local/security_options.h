@@ -8,6 +8,7 @@
 #include "broker/config.h"
 #include "broker/security.h"
 #include "messages/cluster.h"
+#include "messages/cluster/servers.h"
 
 namespace dfs::cli {
 
@@ -21,12 +22,15 @@ struct SecurityOptions {
 
 void add_client_security(Settings& settings, SecurityOptions& options);
 void add_head_security(Settings& settings, SecurityOptions& options);
+void add_admitted_agents(Settings& settings, SecurityOptions& options);  // a part of that
 
 // Null when `insecure`. Fails with `usage` when something is missing or contradicts itself, and
 // with what is wrong with the files of keys.
 using MadeSecurity = Result<std::shared_ptr<Security>>;
 MadeSecurity client_security(const SecurityOptions& options);
-MadeSecurity head_security(const SecurityOptions& options);
+// It adds the keys of heads and agents to `known`.
+MadeSecurity head_security(const SecurityOptions& options,
+                           std::shared_ptr<KnownKeys> known = std::make_shared<KnownKeys>());
 // `directories` are those of the process, in one of which it keeps its key.
 MadeSecurity node_security(const SecurityOptions& options,
                            const std::vector<std::string>& directories);
@@ -35,6 +39,9 @@ MadeSecurity node_security(const SecurityOptions& options,
 // change when those do. Empty when there is none.
 inline constexpr const char* kSealingKeyFile = "/sealing.key";
 Result<std::string> sealing_key(const SecurityOptions& options);
+
+// The content of the key directory of a head; empty when `insecure`.
+Result<HeadKeys> head_keys(const SecurityOptions& options);
 
 // Makes the keys of the nodes in the map known.
 void learn_nodes(KnownKeys& known, const ClusterMap& map);

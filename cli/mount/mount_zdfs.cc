@@ -9,11 +9,13 @@
 #include <fstream>
 #include <iostream>
 
+#include "actors/client/invite.h"
 #include "actors/mount/fuse_device.h"
 #include "broker/log.h"
 #include "broker/runtime/process.h"
 #include "broker/text_file.h"
 #include "cli/command_line.h"
+#include "cli/local/client_file.h"
 #include "cli/local/mount_table.h"
 #include "cli/mount/mount_arguments.h"
 #include "cli/mount/mount_point.h"
@@ -197,6 +199,9 @@ int serve(Context& context, const MountOptions& options, const SignOfLife& sign)
     session.post([sign, file = abort_file.get()](Client& client) {
       client.scope().spawn(give_signs(client.bus(), sign, file));
     });
+    if (context.options.find_heads) {
+      session.post([](Client& client) { client.scope().spawn(keep_finding_heads(client)); });
+    }
     follow_ticket(context, ending);
   }
   point.detach();
@@ -253,7 +258,9 @@ int run_mount(const std::vector<std::string>& words) {
   }
   const bool has_places = arguments->places.size() == 2;
   if (arguments->remount && has_places) return run_remount(*arguments);
-  if (const auto complete = settings.complete(); !complete) return refuse(complete.error());
+  if (const auto complete = complete_client_settings(settings); !complete) {
+    return refuse(complete.error());
+  }
   if (settings.print_requested()) return context.write(settings.print()) ? kExitOk : kExitFailed;
   if (settings.source_of("ticket").starts_with("flag") &&
       !context.options.ticket.starts_with("@")) {

@@ -7,6 +7,7 @@ import subprocess
 
 from machine import Machine
 from people import Person
+from server_setup import check_setup
 from support import (MIB, ROOT, Failed, Run, Skipped, brokers_of, check, check_equal, key_of,
                      md5_of, test)
 
@@ -133,6 +134,8 @@ def packages_are_installed_and_removed(t):
               f"{role} was enabled")
     for path in ("/var/lib/zdfs", "/etc/zdfs/keys"):
         machine.check_mode(path, "700 zdfs zdfs")
+
+    check_setup(machine, shared)
 
     # What a cluster keeps outlives the package, purged or not.
     as_zdfs = ("runuser", "-u", "zdfs", "--")

@@ -58,7 +58,8 @@ def the_links_of_the_manual_lead_to_a_file_and_a_heading(t: Context) -> None:
     t.note(f"{len(texts)} pages")
 
 
-SETTINGS = {"All daemons": None, "Head": ("dfsd", "head"), "Storage node": ("dfsd", "storage"),
+SETTINGS = {"All daemons": None, "Server": ("dfsd", "server"), "Head": ("dfsd", "head"),
+            "Storage node": ("dfsd", "storage"),
             "Agent": ("dfsd", "agent"), "Gateway": ("dfsd", "gateway"), "dfsctl": ("dfsctl",),
             "mount.zdfs": ("mount.zdfs",)}
 COMMON = "**Process and log.**"  # the last group of each daemon
@@ -80,6 +81,8 @@ def page_of_settings(context: Context, page: str) -> str:
             tables = common
         else:
             tables = printed_settings(context, *command).split(COMMON)[0].strip()
+        if title == "Server":  # the other sections have the settings of its roles
+            tables = tables.split("**Its gateway.**")[0].strip()
         if title == "mount.zdfs":  # it also has all settings of dfsctl
             shared = printed_settings(context, "dfsctl").splitlines()[2:]
             tables = "\n".join(row for row in tables.splitlines() if row not in shared)

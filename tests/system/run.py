@@ -35,7 +35,8 @@ FILES = """
     s3_policies s3_loopholes s3_browsers s3_habits s3_events s3_moving s3_encryption
     gateway_refusals completion tree_links tree_doors s3_metadata mount_differential
     webdav_rules zip_readers
-    mount_chaos mount_leases mount_write_back""".split()
+    mount_chaos mount_leases mount_write_back
+    servers server_troubles""".split()
 SYSTEM_PYTHON = "/usr/bin/python3"
 COUNTS = re.compile(r"\d+ passed, \d+ failed")  # the last line of a run
 WAITING_JOBS = 3
@@ -175,6 +176,7 @@ def main():
     parser.add_argument("--secure", action="store_true",
                         help="clusters have keys and demand tickets, where a test allows it")
     options = parser.parse_args()
+    os.environ["XDG_CONFIG_HOME"] = "/nonexistent"  # dfsctl must not find the user's own cluster
     for name in [options.file] if options.file else FILES:
         importlib.import_module(name)
     patterns = options.patterns + options.only

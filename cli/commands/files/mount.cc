@@ -56,6 +56,7 @@ std::map<std::string, std::string> settings_for_mount(const Context& context) {
       {"DFS_CACHE_DIR", options.cache_directory},
       {"DFS_CACHE_SIZE", std::to_string(options.cache_bytes)},
       {"DFS_SPREAD_READS", options.spread_reads ? "true" : "false"},
+      {"DFS_FIND_HEADS", options.find_heads ? "true" : "false"},
       {"DFS_LOG_LEVEL", options.log_level}};
   if (context.waits_for_brokers) {
     all["DFS_TIMEOUT"] = std::to_string(options.timeout / std::chrono::milliseconds(1)) + "ms";
@@ -89,9 +90,11 @@ int mount_directory(Context& context, const MountChoice& choice) {
   if (!path) return context.fail(choice.path, path.error());
   std::error_code error;
   const std::string directory = std::filesystem::absolute(choice.directory, error);
+  const bool is_made = std::filesystem::create_directory(directory, error);
   const int status =
       run_helper(context, {mount_program(), *path, directory, "-o", with_commas(choice.options)},
                  settings_for_mount(context));
+  if (is_made && status != kExitOk) std::filesystem::remove(directory, error);
   const auto mounted = mount_at(directory);
   return status == kExitOk && mounted ? tell_of_mount(context, "mounted", *mounted) : status;
 }

@@ -1,0 +1,108 @@
+#include "cli/daemon/own_address.h"
+
+#include <ifaddrs.h>
+#include <net/if.h>
+#include <netdb.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <cstring>
+#include <fstream>
+#include <memory>
+
+#include "actors/client/descriptor.h"
+#include "broker/runtime/resolver.h"
+
+namespace dfs::cli {
+
+namespace {
+
+using AddressInfo = std::unique_ptr<addrinfo, void (*)(addrinfo*)>;
+
+AddressInfo look_up_address(const std::string& endpoint, int type) {
+  const HostPort place = HostPort::of(endpoint);
+  addrinfo hints{};
+  hints.ai_socktype = type;
+  addrinfo* found = nullptr;
+  const char* const host = place.host == "*" ? "0.0.0.0" : place.host.c_str();
+  if (::getaddrinfo(host, place.port.c_str(), &hints, &found) != 0) found = nullptr;
+  return {found, ::freeaddrinfo};
+}
+
+std::string address_text(const sockaddr* address, socklen_t size) {
+  std::array<char, NI_MAXHOST> host{};
+  const int failed =
+      ::getnameinfo(address, size, host.data(), host.size(), nullptr, 0, NI_NUMERICHOST);
+  return failed == 0 ? host.data() : "";
+}
+
+// To connect a UDP socket only chooses a route. It sends nothing.
+std::string source_towards(const std::string& endpoint) {
+  const AddressInfo peer = look_up_address(endpoint, SOCK_DGRAM);
+  if (!peer) return {};
+  const Descriptor probe(::socket(peer->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  sockaddr_storage own{};
+  socklen_t size = sizeof own;
+  auto* const generic = reinterpret_cast<sockaddr*>(&own);
+  const bool routed = ::connect(probe.get(), peer->ai_addr, peer->ai_addrlen) == 0 &&
+                      ::getsockname(probe.get(), generic, &size) == 0;
+  return routed ? address_text(generic, size) : std::string();
+}
+
+std::string interface_of_default_route() {
+  std::ifstream routes("/proc/net/route");
+  std::string rest;
+  for (std::string name, destination;
+       routes >> name >> destination && std::getline(routes, rest);) {
+    if (destination == "00000000") return name;
+  }
+  return {};
+}
+
+// Of any interface, if `name` is empty.
+std::string address_of_interface(const std::string& name) {
+  ifaddrs* all = nullptr;
+  if (::getifaddrs(&all) != 0) return {};
+  std::string found;
+  for (const ifaddrs* each = all; each != nullptr && found.empty(); each = each->ifa_next) {
+    const bool fits = each->ifa_addr != nullptr && each->ifa_addr->sa_family == AF_INET &&
+                      (each->ifa_flags & (IFF_UP | IFF_LOOPBACK)) == IFF_UP &&
+                      (name.empty() || name == each->ifa_name);
+    if (fits) found = address_text(each->ifa_addr, sizeof(sockaddr_in));
+  }
+  ::freeifaddrs(all);
+  return found;
+}
+
+}  // namespace
+
+std::string machine_name() {
+  std::array<char, 256> name{};
+  return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "localhost";
+}
+
+std::string own_address(const std::vector<std::string>& peers) {
+  for (const std::string& peer : peers) {
+    if (std::string source = source_towards(peer); !source.empty()) return source;
+  }
+  for (const std::string& name : {interface_of_default_route(), std::string()}) {
+    if (std::string address = address_of_interface(name); !address.empty()) return address;
+  }
+  return "127.0.0.1";
+}
+
+Result<void> check_port_free(const std::string& endpoint, const std::string& setting) {
+  const AddressInfo own = look_up_address(endpoint, SOCK_STREAM);
+  if (!own)
+    return {Code::usage, "--" + setting + ": " + endpoint + " is no address of this machine"};
+  const Descriptor probe(::socket(own->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const int yes = 1;
+  (void)::setsockopt(probe.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
+  if (::bind(probe.get(), own->ai_addr, own->ai_addrlen) == 0) return {};
+  return {Code::unavailable, "cannot listen on " + endpoint + ": " + std::strerror(errno) +
+                                 "; choose another address or port with --" + setting};
+}
+
+}  // namespace dfs::cli

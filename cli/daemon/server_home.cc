@@ -1,0 +1,134 @@
+#include "cli/daemon/server_home.h"
+
+#include <filesystem>
+
+#include "actors/posix_disk.h"
+#include "actors/storage/directories.h"
+#include "broker/keys.h"
+#include "cli/daemon/mounts.h"
+#include "cli/daemon/server_options.h"
+
+namespace dfs::cli {
+
+namespace {
+
+constexpr const char* kServerFolder = "/server";
+constexpr const char* kServerStateFile = "/server/state";
+
+bool is_there(const std::string& path) {
+  std::error_code unknown;
+  return std::filesystem::exists(path, unknown);
+}
+
+bool has_head_in(const std::string& directory) {
+  return is_there(directory + kServerHeadFolder + "/identity");
+}
+
+Result<ServerState> read_server_state(const std::string& path) {
+  DFS_VALUE(const std::string bytes, read_file(*make_posix_disk(), path));
+  Result<ServerState> state = decode<ServerState>(bytes);
+  if (!state) {
+    return Error{Code::corrupt,
+                 path + " is damaged; remove it, and start with --join and a new invitation"};
+  }
+  if (state->format == ServerState().format) return state;
+  return Error{Code::invalid, path + " is of a newer version; install that version"};
+}
+
+}  // namespace
+
+Result<ServerHome> ServerHome::look_at(const std::vector<std::string>& directories) {
+  ServerHome home;
+  std::optional<Error> failure;
+  for (const std::string& directory : directories) {
+    if (is_there(directory + "/role")) {
+      return Error{
+          Code::invalid,
+          directory +
+              " is the data directory of another daemon; give the server a directory of its own"};
+    }
+    if (const Result<void> mounted = check_mounted(directory + kServerFolder); !mounted) {
+      failure = Error{mounted.code(), "data directory " + directory + ": " + mounted.error().text};
+      continue;
+    }
+    home.directories_.push_back(directory);
+    if (home.home_.empty() || has_head_in(directory)) home.home_ = directory;
+    if (!home.is_new_) continue;
+    Result<ServerState> state = read_server_state(directory + kServerStateFile);
+    if (state) home.state_ = std::move(*state);
+    home.is_new_ = !state;
+    if (state.code() == Code::invalid) return state.error();
+    if (!state && state.code() != Code::not_found) failure = state.error();
+  }
+  // The state may be on the disk that is missing. So this must not look like a first start.
+  if (home.directories_.empty() || (home.is_new_ && failure)) return *failure;
+  return home;
+}
+
+bool ServerHome::has_head() const {
+  return has_head_in(home_);
+}
+
+bool ServerHome::has_keys() const {
+  return is_there(home_ + kServerKeysFolder + "/cluster.key");
+}
+
+std::string ServerHome::used_directory() const {
+  for (const std::string& directory : directories_) {
+    const auto text = read_file(*make_posix_disk(), directory + kServerNodeFolder + "/identity");
+    const auto node = text ? storage::parse_identity(*text) : text.error();
+    const bool has_node = node ? !node->cluster.empty() : node.code() != Code::not_found;
+    if (has_node || has_head_in(directory)) return directory;
+  }
+  return {};
+}
+
+Result<void> ServerHome::take() {
+  std::optional<Error> failure;
+  for (const std::string& directory : directories_) {
+    Result<DataDirectory> taken = take_directory(directory + kServerFolder, "server");
+    if (taken) {
+      taken_.emplace_back(directory, std::move(*taken));
+      continue;
+    }
+    // The storage node reports a broken disk, and goes on without it.
+    if (is_new_ || taken.code() == Code::busy) return taken.error();
+    failure = taken.error();
+  }
+  return taken_.empty() ? Result<void>(*failure) : Result<void>();
+}
+
+Result<void> ServerHome::save(ServerState state) {
+  state_ = std::move(state);
+  Result<void> failure;
+  bool is_saved = false;
+  for (const auto& [directory, taken] : taken_) {
+    Result<void> saved =
+        write_file_atomically(*taken.disk, directory + kServerStateFile, encode(state_));
+    is_saved = is_saved || saved.ok();
+    if (!saved) failure = std::move(saved);
+  }
+  return is_saved ? Result<void>() : failure;
+}
+
+Result<void> ServerHome::install(const HeadKeys& keys) {
+  const std::string folder = home_ + kServerKeysFolder;
+  const std::string fresh = folder + ".new";
+  const Result<HeadKeys> present = head_keys({.keys = folder});
+  if (present && encode(*present) == encode(keys)) return {};
+  std::error_code ignored;  // the next step fails too, and says why
+  std::filesystem::remove_all(fresh, ignored);
+  DFS_CHECK(save_cluster_keys(
+      fresh, {{keys.cluster_keys.front(), keys.cluster_secret.bytes}, keys.cluster_keys}));
+  if (!keys.sealing_public.empty()) {
+    DFS_CHECK(
+        save_key_pair(fresh + kSealingKeyFile, {keys.sealing_public, keys.sealing_secret.bytes}));
+  }
+  Disk& disk = *taken_.front().second.disk;
+  DFS_CHECK(disk.sync_directory(fresh));
+  if (is_there(folder)) DFS_CHECK(disk.rename(folder, folder + ".former"));
+  DFS_CHECK(disk.rename(fresh, folder));
+  return disk.sync_directory(home_);
+}
+
+}  // namespace dfs::cli

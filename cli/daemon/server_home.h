@@ -1,0 +1,52 @@
+// The data directories of a server. Each has `storage/`, and `server/state` with what the server
+// knows of its cluster. One of them, the home, has `keys/` and `head/` if the server is a head.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "cli/daemon/data_directory.h"
+#include "messages/cluster/servers.h"
+
+namespace dfs::cli {
+
+// The file is this struct in msgpack.
+struct ServerState {
+  uint32_t format = 1;
+  bool founding = false;  // it founds the cluster, and has not yet told the password
+  ClusterCard card = {};
+  std::string invited_by = {};  // the hash of the token that it joined with
+  Blob gateway_key = {};        // empty: it has not joined yet
+  DFS_FIELDS(format, founding, card, invited_by, gateway_key)
+};
+
+class ServerHome {
+ public:
+  // Reads the state, and writes nothing. It passes over a directory whose disk is missing.
+  static Result<ServerHome> look_at(const std::vector<std::string>& directories);
+
+  bool is_new() const { return is_new_; }
+  const ServerState& state() const { return state_; }
+  const std::string& path() const { return home_; }
+  bool has_head() const;
+  bool has_keys() const;
+  // A directory that has data of a cluster; empty: there is none.
+  std::string used_directory() const;
+
+  // Takes the directories for this process. `busy` if another process has one.
+  Result<void> take();
+  // Durable on return, in at least one directory.
+  Result<void> save(ServerState state);
+  // Durable on return, and never there by half. It keeps other keys that are there as
+  // `keys.former`.
+  Result<void> install(const HeadKeys& keys);
+
+ private:
+  std::vector<std::string> directories_;
+  std::string home_;
+  bool is_new_ = true;
+  ServerState state_;
+  std::vector<std::pair<std::string, DataDirectory>> taken_;
+};
+
+}  // namespace dfs::cli

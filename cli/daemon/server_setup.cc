@@ -1,0 +1,211 @@
+#include "cli/daemon/server_setup.h"
+
+#include <pwd.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <CLI/CLI.hpp>
+#include <cstring>
+#include <filesystem>
+#include <iostream>
+#include <set>
+#include <thread>
+
+#include "actors/posix_disk.h"
+#include "broker/whole_file.h"
+#include "cli/daemon/server_plan.h"
+#include "cli/local/client_file.h"
+#include "cli/local/introduction.h"
+#include "cli/parsing/exit_codes.h"
+#include "cli/terminal/programs.h"
+
+namespace dfs::cli {
+
+namespace {
+
+// deploy/systemd/zdfs-server.service names these too.
+constexpr const char* kServerUnit = "zdfs-server";
+constexpr const char* kServerUser = "zdfs";
+constexpr const char* kServerSettingsFile = "/etc/zdfs/server.conf";
+constexpr const char* kUnitFolder = "/etc/systemd/system/zdfs-server.service.d";
+constexpr const char* kUnitReadyFile = "/run/zdfs/ready";
+constexpr const char* kUnitClientFile = "/run/zdfs/client.conf";
+constexpr const char* kUnitWelcomeFile = "/var/lib/zdfs/welcome";
+constexpr Duration kUnitReadyWithin = std::chrono::minutes(2);
+
+struct SetupWish {
+  DaemonOptions options = default_options(Role::server);
+  std::unique_ptr<Settings> settings;
+};
+
+Error failed_call(const std::string& what) {
+  return Error{Code::local_io, "cannot " + what + ": " + std::strerror(errno)};
+}
+
+Result<int> systemctl(std::vector<std::string> arguments) {
+  arguments.insert(arguments.begin(), "systemctl");
+  arguments.emplace_back("--quiet");
+  DFS_VALUE(const pid_t child, start_program(arguments));
+  return wait_for_program(child, [] { return false; });
+}
+
+Error unit_failure(const std::string& what) {
+  return Error{Code::unavailable, what + "; see: journalctl -u " + kServerUnit};
+}
+
+// The command changes the owner, so it must not take a directory that has other content.
+Result<void> check_directory(const std::string& path, const passwd& user) {
+  if (path.find_first_of("\"\\\n%") != std::string::npos) {
+    return {Code::usage,
+            path + ": a unit of systemd cannot name a path with \", \\, % or a line break"};
+  }
+  struct stat found = {};
+  if (::stat(path.c_str(), &found) != 0 || found.st_uid == user.pw_uid) return {};
+  std::error_code unknown;
+  if (std::filesystem::exists(path + "/server/state", unknown)) return {};
+  for (const auto& entry : std::filesystem::directory_iterator(path, unknown)) {
+    if (entry.path().filename() == "lost+found") continue;
+    return {Code::usage,
+            path + " has other files; give a directory of its own, such as " + path + "/zdfs"};
+  }
+  return {};
+}
+
+// A server that ran by hand has left files of another user.
+Result<void> give_directory(const std::string& path, const passwd& user) {
+  std::error_code error;
+  std::filesystem::create_directories(path, error);
+  if (::chown(path.c_str(), user.pw_uid, user.pw_gid) != 0)
+    return failed_call("give " + path + " to the user zdfs");
+  for (const char* name : {"/server", "/keys", "/head", "/storage", "/client.conf"}) {
+    struct stat found = {};
+    if (::lstat((path + name).c_str(), &found) != 0 || found.st_uid == user.pw_uid ||
+        S_ISLNK(found.st_mode))
+      continue;
+    for (const auto& entry : std::filesystem::recursive_directory_iterator(path + name, error)) {
+      if (::lchown(entry.path().c_str(), user.pw_uid, user.pw_gid) != 0)
+        return failed_call("change the owner of " + entry.path().string());
+    }
+    if (::lchown((path + name).c_str(), user.pw_uid, user.pw_gid) != 0)
+      return failed_call("change the owner of " + path + name);
+  }
+  return {};
+}
+
+// With several disks the server starts although one is missing.
+std::string unit_lines(const std::vector<std::string>& directories) {
+  std::string text = "# dfsd setup wrote this file.\n[Unit]\nAfter=local-fs.target\n";
+  if (directories.size() == 1) text += "RequiresMountsFor=\"" + directories.front() + "\"\n";
+  text += "[Service]\n";
+  for (const std::string& directory : directories) {
+    text += "ReadWritePaths=\"-" + directory + "\"\n";
+    if (directory.starts_with("/home/") || directory.starts_with("/root/"))
+      text += "ProtectHome=no\n";
+  }
+  return text;
+}
+
+std::string settings_text(const SetupWish& wish) {
+  const bool names_data = wish.settings->source_of("data") != "default";
+  return "# The settings of the unit zdfs-server; see dfsd server --help.\n" +
+         wish.settings->given() + (names_data ? "" : "data = [\"/var/lib/zdfs\"]\n");
+}
+
+Result<void> write_setup_files(SetupWish& wish, const passwd& user) {
+  const std::shared_ptr<Disk> disk = make_posix_disk();
+  ::umask(027);  // the settings may have an invitation
+  DFS_CHECK(write_file_atomically(*disk, kServerSettingsFile, settings_text(wish)));
+  if (::chown(kServerSettingsFile, 0, user.pw_gid) != 0 ||
+      ::chmod(kServerSettingsFile, 0640) != 0) {
+    return failed_call(std::string("let the user zdfs read ") + kServerSettingsFile);
+  }
+  ::umask(022);
+  std::error_code ignored;  // the next call fails too; a client.conf that exists stays
+  std::filesystem::create_directories(kUnitFolder, ignored);
+  std::filesystem::create_symlink(kUnitClientFile, kSystemClientFile, ignored);
+  return write_file_atomically(*disk, std::string(kUnitFolder) + "/data.conf",
+                               unit_lines(wish.options.directories));
+}
+
+Result<void> start_unit() {
+  for (const std::vector<std::string>& step : {std::vector<std::string>{"daemon-reload"},
+                                               {"enable", kServerUnit},
+                                               {"restart", kServerUnit}}) {
+    DFS_VALUE(const int status, systemctl(step));
+    if (status != 0)
+      return unit_failure("the settings are written, but systemctl " + step.front() +
+                          " has failed");
+  }
+  for (const Instant end = steady_now() + kUnitReadyWithin; steady_now() < end;) {
+    if (const Result<std::string> ready = read_whole_file(kUnitReadyFile)) {
+      if (const Result<std::string> welcome = read_whole_file(kUnitWelcomeFile)) {
+        std::string text = *welcome;
+        const std::string by_hand = "dfsd server --data DIR";
+        if (const size_t at = text.find(by_hand); at != std::string::npos)
+          text.replace(at, by_hand.size(), "dfsd setup");
+        if (std::cout << text << std::endl) (void)::unlink(kUnitWelcomeFile);
+      }
+      std::cout << *ready << std::flush;
+      return {};
+    }
+    DFS_VALUE(const int status, systemctl({"is-active", kServerUnit}));
+    if (status != 0) return unit_failure("the server has ended");
+    std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  }
+  return unit_failure("the server runs, but it is not ready after 2 min");
+}
+
+Result<void> set_up_server(SetupWish& wish) {
+  DFS_CHECK(wish.settings->complete());
+  if (::geteuid() != 0) return {Code::denied, "this command needs root; run it with sudo"};
+  const passwd* const found = ::getpwnam(kServerUser);
+  if (found == nullptr)
+    return {Code::usage, "the user zdfs is missing; install the package zdfs-server"};
+  const passwd user = *found;
+  // A second run changes only what it names.
+  if (::access(kServerSettingsFile, F_OK) == 0)
+    DFS_CHECK(wish.settings->complete_from(kServerSettingsFile));
+  DaemonOptions& options = wish.options;
+  if (options.directories.empty()) options.directories = {"/var/lib/zdfs"};
+  DFS_CHECK(check_options(Role::server, options));
+  if (options.server.join.starts_with('@')) {  // the user zdfs may not read that file
+    DFS_VALUE(const Invitation invitation, read_invitation(options.server.join));
+    options.server.join = invitation_text(invitation);
+  }
+  DFS_VALUE(const ServerPlan plan, plan_server(options));
+  options.directories = plan.options.directories;  // absolute
+  for (const std::string& directory : options.directories)
+    DFS_CHECK(check_directory(directory, user));
+  ::umask(022);
+  for (const std::string& directory : options.directories)
+    DFS_CHECK(give_directory(directory, user));
+  DFS_CHECK(write_setup_files(wish, user));
+  return start_unit();
+}
+
+}  // namespace
+
+void add_setup_command(CLI::App& app, int& status) {
+  auto* command = app.add_subcommand("setup", "makes this machine a server that systemd runs");
+  auto wish = std::make_shared<SetupWish>();
+  wish->settings = std::make_unique<Settings>(*command, "DFSD_CONFIG");
+  add_settings(*wish->settings, Role::server, wish->options);
+  const std::set<std::string> shown = {"--help", "--data", "--join", "--listen", "--advertise"};
+  for (CLI::Option* option : command->get_options()) {
+    option->group(shown.contains(option->get_name()) ? "Options" : "");
+  }
+  command->footer(
+      "It takes all settings of dfsd server, and writes them to /etc/zdfs/server.conf. It gives "
+      "the\n"
+      "data directories to the user zdfs, and starts the unit zdfs-server.\n"
+      "  sudo dfsd setup\n"
+      "  sudo dfsd setup --data /disk1/zdfs /disk2/zdfs --join zdfs1-…");
+  command->callback([wish, &status] {
+    const Result<void> done = set_up_server(*wish);
+    if (done) return;
+    std::cerr << "dfsd setup: " << done.error().text << std::endl;
+    status = exit_code_of(done.code());
+  });
+}
+
+}  // namespace dfs::cli
