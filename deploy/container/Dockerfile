@@ -1,6 +1,7 @@
 # An image with the daemons and the client, from the Debian packages that this tree makes:
 #
 #   docker build -f deploy/container/Dockerfile -t zdfs .
+#   docker run -v zdfs:/var/lib/zdfs -p 8080:8080 -p 9000:9000 zdfs
 FROM debian:bookworm AS build
 WORKDIR /zdfs
 COPY deploy/packages.sh deploy/packages.sh
@@ -17,6 +18,11 @@ RUN apt-get update && \
     rm -rf /tmp/packages /var/lib/apt/lists/* && \
     install -d -o zdfs -g zdfs /etc/zdfs/public
 COPY deploy/container/first_head.sh /usr/bin/
+COPY deploy/container/server_health.sh /usr/bin/
 USER zdfs
+ENV HOME=/var/lib/zdfs
 VOLUME /var/lib/zdfs
+EXPOSE 7000-7005 8080 9000
+HEALTHCHECK --interval=10s --timeout=5s --start-period=60s CMD ["server_health.sh"]
 ENTRYPOINT ["dfsd"]
+CMD ["server", "--data", "/var/lib/zdfs"]

@@ -1,5 +1,5 @@
 #!/bin/sh
-# The first head of compose.yaml: `dfsd head` with the arguments given. Once in the life of the
+# The first head of separate.yaml: `dfsd head` with the arguments given. Once in the life of the
 # cluster it makes the keys and founds it. That is noted beside the keys and not beside the data, so
 # a head that lost its data never founds a second cluster: it joins the others.
 set -eu

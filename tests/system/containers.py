@@ -1,5 +1,5 @@
-"""deploy/container: compose.yaml is run, by as much of a container engine as it asks for. The image
-is a machine with the packages installed, and with what the last stage of the Dockerfile adds."""
+"""deploy/container: each compose file is run, by as much of a container engine as it needs. The
+image is a machine with the packages installed, and with what the last stage of the Dockerfile adds."""
 import json
 import os
 import re
@@ -26,13 +26,13 @@ def instructions():
 
 
 class Engine:
-    """Containers of the services of compose.yaml."""
+    """Containers of the services of a compose file. They share one network."""
 
-    def __init__(self, t, machine):
+    def __init__(self, t, machine, file):
         import yaml
         self.t, self.machine = t, machine
-        self.services = yaml.safe_load(read_bytes(os.path.join(FOLDER, "compose.yaml")))["services"]
-        self.running = {}
+        self.services = yaml.safe_load(read_bytes(os.path.join(FOLDER, file)))["services"]
+        self.running, self.environment, self.variables = {}, {}, {}
         t.at_end(self.stop)
         addresses = [self.address(name) for name in self.services]
         machine.begin("true", before="; ".join(f"ip address add {a}/24 dev lo" for a in addresses)
@@ -55,6 +55,12 @@ class Engine:
             self.user = rest
         elif word == "ENTRYPOINT":
             self.entrypoint = json.loads(rest)
+        elif word == "CMD":
+            self.command = json.loads(rest)
+        elif word == "ENV":
+            self.environment.update([rest.split("=")])
+        elif word == "HEALTHCHECK":
+            self.probe = ["CMD", *json.loads(rest.partition(" CMD ")[2])]
 
     def address(self, name):
         return self.services[name]["networks"]["cluster"]["ipv4_address"]
@@ -71,8 +77,9 @@ class Engine:
             script += [f"mkdir -p {root}/volumes", f"[ -d {kept} ] || cp -a {root}{path} {kept}",
                        f"mount --bind {kept} {root}{path}"]
             script += [f"mount -o remount,bind,ro {root}{path}"] * (mode == ["ro"])
+        variables = self.environment | service.get("environment", {}) | self.variables.get(name, {})
         return self.machine.begin(*command, user=self.user, before="\n".join(script),
-                                  environment=service["environment"])
+                                  environment=variables)
 
     def up(self, name):
         service = self.services[name]
@@ -80,10 +87,10 @@ class Engine:
             check_equal(wanted, {"condition": "service_healthy"}, "what is waited for")
             self.wait_healthy(other)
         self.running[name] = self.begin(name, *service.get("entrypoint", self.entrypoint),
-                                        *service["command"])
+                                        *service.get("command", self.command))
 
     def wait_healthy(self, name):
-        kind, *probe = self.services[name]["healthcheck"]["test"]
+        kind, *probe = self.services[name].get("healthcheck", {"test": self.probe})["test"]
         check_equal(kind, "CMD", "kind of health check")
         probe = [word.replace("$$", "$") for word in probe]
 
@@ -101,8 +108,7 @@ class Engine:
             run.wait()
 
 
-@test
-def the_containers_make_a_cluster(t):
+def engine_for(t, file):
     for stage in instructions():
         for word, rest in stage:
             if word == "COPY" and not rest.startswith("--from"):
@@ -115,7 +121,34 @@ def the_containers_make_a_cluster(t):
     machine = Machine(t, shared)
     machine.run("dpkg", "--install", *(f"/run/shared/{os.path.basename(path)}"
                                        for path in found.values()))
-    engine = Engine(t, machine)
+    return Engine(t, machine, file), shared
+
+
+@test
+def the_containers_of_servers_make_a_cluster(t):
+    engine, _ = engine_for(t, "compose.yaml")
+    check_equal(engine.services["server-1"]["ports"], ["8080:8080", "9000:9000"], "published ports")
+    for number, name in enumerate(engine.services):  # in one network, each needs its own ports
+        engine.variables[name] = {
+            "DFS_LISTEN": f"tcp://{engine.address(name)}:7000",
+            "DFS_CONSOLE_LISTEN": f"0.0.0.0:{8080 + number}",
+            "DFS_S3_LISTEN": f"0.0.0.0:{9000 + number}"}
+    check_equal(engine.services["server-1"]["command"][:3], engine.command, "the image's command")
+    for _ in range(2):
+        for name in engine.services:
+            engine.up(name)
+        for name in engine.services:
+            engine.wait_healthy(name)
+        wait_until(lambda: "has 3 heads and keeps 2" in engine.running["server-1"].out, "growth")
+        engine.begin("server-1", "dfsctl", "put", "/usr/bin/dfsctl", "/file").finish()
+        check_equal(engine.begin("server-1", "id", "-un").finish().out, "zdfs\n", "the user")
+        engine.stop()
+    check(engine.begin("server-1", "server_health.sh").wait() != 0, "a dead server is healthy")
+
+
+@test
+def the_containers_make_a_cluster(t):
+    engine, shared = engine_for(t, "separate.yaml")
     for name in engine.services:
         engine.up(name)
     for name in engine.services:
