@@ -45,7 +45,8 @@ for file in "${files[@]}"; do
   case $file in
     *.py)
       check "$file" flake8 --max-line-length 100 "$file"
-      [[ $file == tests/* ]] || check "$file" mypy --strict --cache-dir=/dev/null "$file"
+      [[ $file == tests/* ]] ||
+        check "$file" mypy --strict --follow-imports=silent --cache-dir=/dev/null "$file"
       ;;
     *.js | *.mjs)
       if [[ -x $eslint ]]; then

@@ -1,13 +1,9 @@
 #!/usr/bin/python3
 """A client of ZDFS in one file, over the protocol that messages/README.md describes.
 
-    from zdfs import Client
-    client = Client(["tcp://127.0.0.1:7000"], cluster_key="7d3f…")
+    client = zdfs.Client(["tcp://127.0.0.1:7000"], cluster_key="7d3f…")
     client.login("ada", "correct horse battery")
-    with open("holiday.mkv", "rb") as file:
-        client.put(file, "/films/holiday.mkv")
-    for entry in client.listdir("/films"):
-        print(entry["info"]["size"], entry["name"])
+    client.put(b"content", "/home/ada/notes.txt")
 
 Answers are dicts with the field names of the protocol. A client belongs to one thread. It needs the
 packages python3-zmq, python3-msgpack and python3-crc32c. `zdfs.py --help` tells of the program."""
@@ -21,29 +17,29 @@ import io
 import itertools
 import json
 import os
-import random
+import re
+import secrets
 import sys
 import time
 import tomllib
-from typing import Any, BinaryIO, Iterator
+from typing import Any, BinaryIO, Callable, Iterator
 
 import msgpack
 import zmq
 from crc32c import crc32c
 
+__version__ = "0.3.0"
 PART_BYTES = 1 << 20  # in which blocks travel
 INLINE_BYTES = 4096  # of a file that needs no blocks
 FILE_BYTES_MAX = 1 << 50
 WINDOW = 4  # parts sent ahead of their answers
 ATTEMPTS = 8  # to store one block
-SILENCE = 3.0  # seconds after which somebody else is asked
-WRITE_SILENCE = 15.0  # likewise, for what has to reach several disks
+SILENCE, WRITE_SILENCE = 3.0, 15.0  # seconds until another server is asked; likewise for disks
 UNKNOWN = 2**64 - 1  # size of a stream
 
-ERROR, LOG_IN, RENEW_TICKET = 1, 701, 703
-STAT, LIST, MAKE_DIR, RENAME, REMOVE = 200, 202, 204, 206, 208
-PLAN, COMMIT, RENEW, READ_SLICES = 300, 302, 306, 320
-WRITE, READ, READ_EVENTS = 400, 402, 501
+ERROR, STAT, LIST, MAKE_DIR, RENAME, REMOVE, LOG_IN = 1, 200, 202, 204, 206, 208, 701
+PLAN, COMMIT, RENEW, READ_SLICES, WRITE, READ = 300, 302, 306, 320, 400, 402
+READ_EVENTS, RENEW_TICKET = 501, 703
 
 
 class Error(Exception):
@@ -94,9 +90,8 @@ class Client:
         keys = [cluster_key] if isinstance(cluster_key, str) else cluster_key
         self.brokers = [f"{broker}#{key or 'plain'}" for key in keys for broker in brokers]
         self.ticket, self.timeout = ticket, timeout
-        self.name = f"client/{random.getrandbits(64):016x}"
-        self._context = zmq.Context()
-        self._keys = zmq.curve_keypair()
+        self.name = f"client/{secrets.randbits(64):016x}"
+        self._context, self._keys = zmq.Context(), zmq.curve_keypair()
         self._sockets: dict[str, zmq.Socket] = {}
         self._answers: dict[int, Any] = {}  # by request; None while there is none
         self._silent: set[int] = set()  # nodes that once did not answer
@@ -114,8 +109,7 @@ class Client:
 
     def renew_ticket(self) -> dict:
         """Makes a log-in last longer; it ends `lasts_ms` after the answer that told so."""
-        reply = self.ask(RENEW_TICKET, "lock")
-        self.ticket = reply["ticket"]
+        self.ticket = (reply := self.ask(RENEW_TICKET, "lock"))["ticket"]
         return reply
 
     def stat(self, path: str) -> dict:
@@ -124,12 +118,10 @@ class Client:
 
     def listdir(self, path: str) -> Iterator[dict]:
         """The entries of a directory in the order of their names, each with `name` and `info`."""
-        after, more = "", True
-        while more:
-            page = self.ask(LIST, path=path, after=after)
+        yield from (page := self.ask(LIST, path=path, after=""))["entries"]
+        while page["more"]:
+            page = self.ask(LIST, path=path, after=page["entries"][-1]["name"])
             yield from page["entries"]
-            more = page["more"]
-            after = page["entries"][-1]["name"] if more else ""
 
     def mkdir(self, path: str, parents: bool = False) -> None:
         """Makes a directory; with `parents` also those above it, and one that is there is fine."""
@@ -150,9 +142,7 @@ class Client:
         news = self._context.socket(zmq.SUB)
         news.subscribe(b"event/" + prefix.encode())
         for broker in self.brokers:
-            address, _, key = broker.partition("#")
-            host, _, port = address.rpartition(":")
-            self._connect(news, f"{host}:{int(port) + 2}#{key}")
+            self._connect(news, re.sub(r"\d+(?=#)", lambda port: str(int(port[0]) + 2), broker))
         with contextlib.closing(news):
             while True:
                 page = self.ask(READ_EVENTS, since=since, prefix=prefix)
@@ -181,7 +171,11 @@ class Client:
             size = len(start) + file.seek(0, io.SEEK_END) - here
             file.seek(here)
         upload = _Upload(self, path, mode, size, block_bytes)
-        return self.ask(COMMIT, **commit, **upload.store(file, start))
+        block = start + file.read(upload.block_bytes - len(start))
+        while block:
+            upload.add(block, *upload.store(self, upload.size // upload.block_bytes, block))
+            block = file.read(upload.block_bytes) if len(block) == upload.block_bytes else b""
+        return self.ask(COMMIT, **commit, **upload.fields())
 
     def get(self, path: str, sink: BinaryIO) -> dict:
         """Writes the content to `sink` and returns what stat() does. After an error, what `sink`
@@ -257,7 +251,7 @@ class Client:
     def ask(self, kind: int, service: str = "monitor", **body: Any) -> dict:
         """One request of the protocol, by its number. It is repeated under the same id, through
         one broker after the other, and so done once at most."""
-        request, deadline = random.getrandbits(63) + 1, time.monotonic() + self.timeout
+        request, deadline = secrets.randbits(63) + 1, time.monotonic() + self.timeout
         while True:
             try:
                 self._send(self.brokers[0], service, kind, body, request=request)
@@ -283,7 +277,7 @@ class Client:
         if endpoint not in self._sockets:
             self._sockets[endpoint] = self._context.socket(zmq.DEALER)
             self._connect(self._sockets[endpoint], endpoint)
-        request = request or random.getrandbits(63) + 1
+        request = request or secrets.randbits(63) + 1
         # Block traffic shows grants; a ticket is for services alone.
         ticket = b"" if to.startswith("storage/") else self.ticket
         header = [1, kind, request, 0, int(WRITE_SILENCE * 1000), self.name, to, ticket]
@@ -316,24 +310,18 @@ class _Upload:
     """The blocks of one put, on their way to storage nodes."""
 
     def __init__(self, client: Client, path: str, mode: int, size: int, block_bytes: int):
-        self.client, self.path = client, path
+        self.client, self.path, self.size, self.crc = client, path, 0, 0
         self.plan = client.ask(PLAN, path=path, size=size, block_bytes=block_bytes)
         self.block_bytes, self.grant = self.plan["block_bytes"], self.plan["grant"]
         self.hint = {"size": size, "block_bytes": self.block_bytes, "mode": mode,
                      "written_ms": time.time_ns() // 1_000_000}
-        self.size = self.crc = 0
+        self.renewed = time.monotonic()
         self.overrides: list[dict] = []
         self.writes: dict[int, dict] = {}  # by group
         self.avoided: set[int] = set()  # nodes that failed
-        self.renewed = time.monotonic()
 
-    def store(self, file: BinaryIO, start: bytes) -> dict:
-        """Stores `start` and what follows it in `file`. Returns the fields for the commit."""
-        block = start + file.read(self.block_bytes - len(start))
-        while block:
-            self._store_block(self.size // self.block_bytes, block)
-            self.size, self.crc = self.size + len(block), crc32c(block, self.crc)
-            block = file.read(self.block_bytes) if len(block) == self.block_bytes else b""
+    def fields(self) -> dict:
+        """What the commit says about the blocks that were added."""
         layout = {"object": self.plan["object"], "block_bytes": self.block_bytes,
                   "groups": [route["group"] for route in self.plan["groups"]],
                   "overrides": self.overrides}
@@ -341,14 +329,14 @@ class _Upload:
         return {"size": self.size, "crc32c": self.crc, "grant": self.grant, "layout": layout,
                 "writes": writes}
 
-    def _store_block(self, index: int, block: bytes) -> None:
-        planned = route = self.plan["groups"][index % len(self.plan["groups"])]
+    def store(self, sender: Client, index: int, block: bytes) -> tuple[dict, set[int]]:
+        """Stores a block over the sockets of `sender`. Returns its route and who holds it."""
+        route = self.plan["groups"][index % len(self.plan["groups"])]
         for attempt in itertools.count(1):
             chain = [{"node": m["node"], "endpoint": m["endpoint"]} for m in route["members"]
                      if m["up"] and not m["leaving"] and m["node"] not in self.avoided]
             try:
-                nodes = self._write(route, chain, index, block)
-                break
+                return route, self._write(sender, route, chain, index, block)
             except Error as error:
                 denied = isinstance(error, Denied) and error.cause.get("reason") != "expired"
                 if denied or attempt == ATTEMPTS:
@@ -360,42 +348,46 @@ class _Upload:
                                     block_bytes=self.block_bytes, object=self.plan["object"],
                                     avoid=sorted(self.avoided))
             self.grant, route = again["grant"], again["groups"][index % len(again["groups"])]
-        group = route["group"]
-        if group != planned["group"]:
+
+    def add(self, block: bytes, route: dict, nodes: set[int]) -> None:
+        """Makes a stored block the next one of the file."""
+        index, group = self.size // self.block_bytes, route["group"]
+        self.size, self.crc = self.size + len(block), crc32c(block, self.crc)
+        if group != self.plan["groups"][index % len(self.plan["groups"])]["group"]:
             self.overrides.append({"index": index, "group": group})
         write = self.writes.setdefault(
             group, {"group": group, "epoch": route["epoch"], "nodes": nodes})
         write["epoch"] = min(write["epoch"], route["epoch"])
         write["nodes"] &= nodes
 
-    def _write(self, route: dict, chain: list[dict], index: int, block: bytes) -> set[int]:
+    def _write(self, sender: Client, route: dict, chain: list, index: int, block: bytes) -> set:
         """Sends the block to the first of the chain, which hands it on; returns who holds it."""
         if not chain:
             raise Unavailable(200, f"no node of group {route['group']} can be written to")
         endpoint, to = chain[0]["endpoint"], f"storage/{chain[0]['node']}"
         body = {"object": self.plan["object"], "index": index, "group": route["group"],
-                "epoch": route["epoch"], "upload": random.getrandbits(63) + 1,
+                "epoch": route["epoch"], "upload": secrets.randbits(63) + 1,
                 "capacity": len(block), "chain": chain[1:]}
         if index == 0:  # of which the namespace can be made anew when all heads are lost
             body |= {"path_hint": self.path, "file_hint": self.hint}
         waiting: list[int] = []
         try:
             for offset in range(0, len(block), PART_BYTES):
-                self._renew()
+                self.renew()
                 part, last = block[offset:offset + PART_BYTES], offset + PART_BYTES >= len(block)
                 message = body | {"offset": offset, "last": last, "crc32c": crc32c(part),
                                   "grant": self.grant}
-                waiting.append(self.client._send(endpoint, to, WRITE, message, part))
+                waiting.append(sender._send(endpoint, to, WRITE, message, part))
                 while len(waiting) >= WINDOW or (last and waiting):
-                    reply, _ = self.client._wait(endpoint, waiting.pop(0), WRITE_SILENCE)
+                    reply, _ = sender._wait(endpoint, waiting.pop(0), WRITE_SILENCE)
         finally:
             for request in waiting:
-                del self.client._answers[request]
+                del sender._answers[request]
         if not reply["durable"] or reply["crc32c"] != crc32c(block):
             raise Corrupt(401, f"{self.path}: block {index} was not stored as it was sent")
         return set(reply["nodes"])
 
-    def _renew(self) -> None:
+    def renew(self) -> None:
         """Tells that the upload goes on, in time: one that is silent is given up."""
         if time.monotonic() - self.renewed < self.plan["lease_ms"] / 3000:
             return
@@ -406,13 +398,22 @@ class _Upload:
         self.renewed = time.monotonic()
 
 
+def _settings(config: str | None, needed: bool = True) -> dict:
+    home = os.environ.get("XDG_CONFIG_HOME") or os.path.expanduser("~/.config")
+    usual = filter(os.path.exists, [f"{home}/zdfs/client.conf", "/etc/zdfs/client.conf"])
+    if not (path := config or os.environ.get("DFS_CONFIG") or next(usual, None)) and needed:
+        raise Error(602, "no cluster is known; run dfsctl connect ADDRESS, or set DFS_CONFIG")
+    with open(path or os.devnull, encoding="utf-8-sig") as file:
+        try:
+            return tomllib.loads(file.read())
+        except ValueError as error:
+            raise Error(602, f'{path}: {error}; write each setting as key = "value"') from None
+
+
 def connect(config: str | None = None, user: str | None = None) -> Client:
-    """A client with the settings of dfsctl in `config`, or in the file that DFS_CONFIG names.
+    """A client with the settings of dfsctl: in `config`, $DFS_CONFIG, ~/.config/zdfs or /etc/zdfs.
     `user` logs in on the terminal; else DFS_TICKET has a ticket of `dfsctl token create`."""
-    if not (path := config or os.environ.get("DFS_CONFIG")):
-        raise Error(602, "no cluster is known; give --config FILE or set DFS_CONFIG, as for dfsctl")
-    with open(path, "rb") as file:
-        settings = tomllib.load(file)
+    settings = _settings(config)
     brokers = settings.get("broker", "tcp://127.0.0.1:7000")
     client = Client([brokers] if isinstance(brokers, str) else brokers,
                     settings.get("cluster-key", ""),
@@ -457,8 +458,7 @@ def _list(client: Client, path: str) -> None:
 
 def _watch(client: Client, since: str) -> None:
     for _, events in client.watch(int(since)):
-        for event in events:
-            print(json.dumps(event), flush=True)
+        print(*map(json.dumps, events), sep="\n", flush=True)
 
 
 COMMANDS = {  # name: what it does, of which arguments, for people
@@ -474,10 +474,11 @@ COMMANDS = {  # name: what it does, of which arguments, for people
 }
 
 
-def main() -> None:
-    """The command line."""
+def main(connect: Callable[[str | None, str | None], Client] = connect) -> None:
+    sys.stdout.reconfigure(errors="surrogateescape")
     parser = argparse.ArgumentParser(description="Files of a ZDFS cluster, without dfsctl.")
-    parser.add_argument("--config", help="settings of dfsctl; $DFS_CONFIG unless given")
+    parser.add_argument("--version", action="version", version=f"zdfs.py {__version__}")
+    parser.add_argument("--config", help="settings of dfsctl; by default those that dfsctl finds")
     parser.add_argument("--user", help="log in as this user; else $DFS_TICKET says who asks")
     commands = parser.add_subparsers(required=True, metavar="COMMAND", dest="command")
     for name, (_, words, about) in COMMANDS.items():
@@ -496,5 +497,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    sys.stdout.reconfigure(errors="surrogateescape")
     main()

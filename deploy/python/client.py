@@ -1,0 +1,81 @@
+"""The client that programs use: that of zdfs.py with threads, file objects and parallel transfers.
+"""
+from __future__ import annotations
+
+import io
+import os
+from typing import Any, BinaryIO
+
+from . import zdfs as core
+from .files import open_file
+from .lines import Fields, SharedClient
+from .transfers import Draft, Version
+
+COPY_FILE = 216
+
+
+class Client(SharedClient):
+    """A connection to a cluster; any of its `brokers` will do. `cluster_key` is the line in
+    cluster.pub, or several; without one nothing is encrypted. `ticket` says who asks, unless
+    login() does. Requests are repeated for up to `timeout` seconds. Each transfer keeps `jobs`
+    blocks or parts under way.
+
+    Threads and forked processes may share a client. A pickled client contains its ticket."""
+
+    def __enter__(self) -> Client:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def open(self, path: str | os.PathLike[str], mode: str = "r", buffering: int = -1,
+             encoding: str | None = None, errors: str | None = None, newline: str | None = None,
+             *, stream: bool = False) -> Any:
+        """A file object, like that of the built-in open(). Text is UTF-8 by default.
+
+        A reader fetches what it needs, and keeps the version that it opened. A writer works on a
+        local copy, and close() stores that in one step. After an exception in a `with` block, the
+        file stays as it was. The modes a and r+ end with Conflict if the file changed meanwhile.
+        With `stream`, the modes w and x need no local copy, and cannot seek."""
+        return open_file(self, os.fspath(path), mode, buffering, encoding, errors, newline, stream)
+
+    def put(self, source: BinaryIO | bytes, path: str, mode: int = 0o644, block_bytes: int = 0,
+            expected_version: int = core.UNKNOWN, modified_ns: int | None = None) -> Fields:
+        """Makes a file of what `source` has, or gives it that as new content, all at once. On
+        return it is on stable storage. With `expected_version` Conflict unless the file has that
+        one, and with 0 Exists when there is one. `mode` is that of a new file."""
+        file = io.BytesIO(source) if isinstance(source, (bytes, bytearray, memoryview)) else source
+        draft = Draft(self, path, mode, _size_of(file), block_bytes)
+        try:
+            while data := file.read(core.PART_BYTES):
+                draft.write(data)
+            given = {} if modified_ns is None else {"set_modified": True,
+                                                    "modified_ns": modified_ns}
+            return draft.commit(expected_version, given=given)
+        finally:
+            draft.discard()
+
+    def get(self, path: str, sink: BinaryIO) -> Fields:
+        """Writes the content that the file has now to `sink`, and returns what stat() does. After
+        an error, what `sink` got is only the beginning, or not the file's."""
+        version = Version(self, path)
+        for data in version.parts(0, version.size):
+            sink.write(data)
+        return version.info
+
+    def copy(self, source: str, target: str) -> None:
+        """Gives the file `target` the content of `source`. No byte travels."""
+        self.ask(COPY_FILE, **{"from": source, "to": target})
+
+
+def _size_of(file: BinaryIO) -> int:
+    """What is left to read. It helps the cluster to place the blocks."""
+    if not hasattr(file, "seekable") or not file.seekable():
+        return core.UNKNOWN
+    here = file.tell()
+    try:
+        return max(0, file.seek(0, io.SEEK_END) - here)
+    except OSError:  # files of /proc have no end
+        return core.UNKNOWN
+    finally:
+        file.seek(here)

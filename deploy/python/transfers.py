@@ -1,0 +1,228 @@
+"""Reads and writes of content, with several parts or blocks under way at once."""
+from __future__ import annotations
+
+import collections
+import functools
+import os
+import threading
+import weakref
+from concurrent.futures import Future
+from typing import Any, Callable, Iterator, TypeVar
+
+from crc32c import crc32c  # type: ignore
+
+from . import zdfs as core
+from .lines import Fields, SharedClient, in_order
+
+T = TypeVar("T")
+
+RESOLVE_PATH, FINISH_VERSION = 220, 324
+UNSUPPORTED, NOT_DIRECTORY, IS_DIRECTORY, CONFLICT, IS_LINK, CORRUPT = 102, 302, 303, 307, 320, 401
+FILE, DIRECTORY, LINK = 1, 2, 3
+
+
+def resolved(client: SharedClient, path: str) -> str:
+    """The same place without symbolic links. Its last names may be missing."""
+    return str(client.ask(RESOLVE_PATH, path=path)["path"])
+
+
+def following(client: SharedClient, path: str, call: Callable[[str], T]) -> T:
+    """call(path), and again with the resolved path if a symbolic link is in the way."""
+    try:
+        return call(path)
+    except core.Error as error:
+        if error.code != IS_LINK:
+            raise
+    return call(resolved(client, path))
+
+
+class Version:
+    """The content that a file has now. It stays readable while the history keeps it, also when
+    the file is changed, moved or removed. Several threads may read at once."""
+
+    def __init__(self, client: SharedClient, path: str):
+        self._client, self._path = client, path
+        self._at: Fields = {}  # now, until the file has changed
+        page = self._ask(0)
+        self._moment = page["freshness"]["applied"]
+        if page["info"]["unfinished"]:  # else its writer would go on under the same number
+            self._moment = client.ask(FINISH_VERSION, file={"path": path})["receipt"]["index"]
+            self._at = {"index": self._moment}
+            page = self._ask(0)
+        self.info: Fields = page["info"]
+        self.size: int = self.info["size"]
+        self._known = 0, page  # a page of slices, and the offset where it begins
+
+    def read(self, begin: int, end: int) -> bytes:
+        """The bytes from `begin` up to `end`, or up to the end of the file."""
+        return b"".join(self.parts(begin, end))
+
+    def parts(self, begin: int, end: int) -> Iterator[bytes]:
+        """The same in pieces of at most 1 MiB."""
+        end, done, crc, failed_at = min(end, self.size), begin, 0, None
+        checks = begin == 0 and end == self.size and self.info["crc32c_known"]
+        while done < end:
+            first, page = self._known
+            if done == failed_at or not first <= done < page["until"]:
+                self._known = done, (page := self._page(done))
+            until = min(end, page["until"])
+            works = self._works(page, done, until)
+            alone = until - done <= core.PART_BYTES or self._client.jobs == 1
+            try:
+                for data in ((work() for work in works) if alone
+                             else in_order(self._client._begin, works, self._client.jobs)):
+                    done += len(data)
+                    crc = crc32c(data, crc) if checks else 0
+                    yield data
+            except core.Error:  # groups have moved, or a grant has expired
+                if failed_at == done:
+                    raise
+                failed_at = done
+        if checks and crc != self.info["crc32c"]:
+            raise core.Corrupt(CORRUPT, f"{self._path}: the content does not match its checksum")
+
+    def _ask(self, offset: int) -> Fields:
+        page = self._client.ask(core.READ_SLICES, file={"path": self._path}, rights=os.R_OK,
+                                range={"offset": offset, "length": core.FILE_BYTES_MAX - offset},
+                                at=self._at)
+        if page["info"]["encrypted"]:
+            raise core.Error(UNSUPPORTED, f"{self._path} is in an encrypted pool; read it with "
+                                          "dfsctl, a mount or S3")
+        return page
+
+    def _page(self, offset: int) -> Fields:
+        if not self._at:
+            try:
+                page = self._ask(offset)
+                if all(page["info"][field] == self.info[field] for field in ("ino", "version")):
+                    return page
+            except core.Unavailable:
+                raise
+            except core.Error:  # the name is gone, or belongs to something else
+                pass
+            self._at = {"index": self._moment}
+        return self._ask(offset)
+
+    def _works(self, page: Fields, done: int, end: int) -> Iterator[Callable[[], bytes]]:
+        """One call for each piece of a range. Bytes in no slice are zeros."""
+        for piece in [*page["slices"], {"range": {"offset": end, "length": 0}}]:
+            begin = min(piece["range"]["offset"], end)
+            until = min(begin + piece["range"]["length"], end)
+            while done < until:
+                skip = done - begin
+                if skip < 0:
+                    length = min(-skip, core.PART_BYTES)
+                    yield functools.partial(bytes, length)
+                elif piece["object"] == 0:
+                    length = until - done
+                    yield functools.partial(bytes, piece["bytes"][skip:skip + length])
+                else:
+                    in_part = (piece["object_offset"] + skip) % core.PART_BYTES
+                    length = min(until - done, core.PART_BYTES - in_part)
+                    cut = piece | {"range": {"offset": begin, "length": skip + length}}
+                    yield functools.partial(self._client._read_part, page, cut, skip)
+                done += length
+
+
+def _keep_alive(upload: weakref.ref[core._Upload], ended: threading.Event, pause: float) -> None:
+    """The cluster gives a silent upload up, and a writer may compute for long between writes."""
+    while not ended.wait(pause) and (alive := upload()):
+        try:
+            alive.renew()
+        except core.Error:  # the writer meets a lasting error with its next block
+            pass
+        del alive
+
+
+class Draft:
+    """The next content of a file. Its blocks leave as they fill, and commit() makes it visible.
+
+    It holds up to `jobs` + 1 blocks in memory. After an error it takes no further call."""
+
+    def __init__(self, client: SharedClient, path: str, mode: int = 0o644,
+                 size: int = core.UNKNOWN, block_bytes: int = 0):
+        self._client, self._path, self._mode = client, path, mode
+        self._size_hint, self._block_bytes = size, block_bytes
+        self._buffer = bytearray()
+        self._upload: core._Upload | None = None
+        self._blocks = 0  # that have left
+        self._running: collections.deque[tuple[bytes, Future[Any]]] = collections.deque()
+        self._ended, self._pid = threading.Event(), os.getpid()
+
+    @property
+    def is_open(self) -> bool:
+        """Not after commit(), discard() or an error, and not in a forked child."""
+        return not self._ended.is_set() and self._pid == os.getpid()
+
+    def write(self, data: bytes | bytearray | memoryview) -> int:
+        """Adds bytes at the end. Returns their number."""
+        self._check_open()
+        view = memoryview(data).cast("B")
+        try:
+            for offset in range(0, len(view), core.PART_BYTES):
+                self._buffer += view[offset:offset + core.PART_BYTES]
+                if self._upload is None and len(self._buffer) > core.INLINE_BYTES:
+                    self._upload = self._plan()
+                if self._upload and len(self._buffer) >= self._upload.block_bytes:
+                    self._send_block(self._upload)
+        except BaseException:
+            self.discard()
+            raise
+        return len(view)
+
+    def commit(self, expected_version: int = core.UNKNOWN, **more: Any) -> Fields:
+        """Returns when the content is on stable storage. `more` has fields of CommitFile."""
+        self._check_open()
+        try:
+            if upload := self._upload:
+                while self._buffer:
+                    self._send_block(upload)
+                self._wait_for_blocks(upload, 0)
+                more |= upload.fields()
+            else:
+                content = bytes(self._buffer)
+                more |= {"size": len(content), "crc32c": crc32c(content), "content": content}
+            return self._client.ask(core.COMMIT, path=self._path, mode=self._mode,
+                                    expected_version=expected_version, **more)
+        finally:
+            self.discard()
+
+    def discard(self) -> None:
+        """Leaves the file as it is. The cluster frees the blocks when the upload has ended."""
+        if self.is_open:
+            self._ended.set()
+            while self._running:
+                self._running.pop()[1].cancel()
+            self._buffer, self._upload = bytearray(), None
+
+    def _check_open(self) -> None:
+        if not self.is_open:
+            raise ValueError(f"{self._path}: this write has ended, or belongs to another process")
+
+    def _plan(self) -> core._Upload:
+        upload = core._Upload(self._client, self._path, self._mode, self._size_hint,
+                              self._block_bytes)
+        if lease_ms := upload.plan["lease_ms"]:
+            keeper = threading.Thread(target=_keep_alive, name="zdfs-upload", daemon=True,
+                                      args=(weakref.ref(upload), self._ended, lease_ms / 8000))
+            try:
+                keeper.start()
+            except RuntimeError:  # the interpreter ends, so the commit follows at once
+                pass
+        return upload
+
+    def _send_block(self, upload: core._Upload) -> None:
+        self._wait_for_blocks(upload, self._client.jobs - 1)
+        block, index = bytes(memoryview(self._buffer)[:upload.block_bytes]), self._blocks
+        del self._buffer[:len(block)]
+        self._blocks += 1
+
+        def store() -> Any:
+            with self._client._line() as line:
+                return upload.store(line, index, block)
+        self._running.append((block, self._client._begin(store)))
+
+    def _wait_for_blocks(self, upload: core._Upload, left: int) -> None:
+        while len(self._running) > left:
+            block, stored = self._running.popleft()
+            upload.add(block, *stored.result())
