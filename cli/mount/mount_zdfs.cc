@@ -241,6 +241,7 @@ int run_mount(const std::vector<std::string>& words) {
   MountOptions options;
   CLI::App app("Mounts a directory of a ZDFS cluster.", "mount.zdfs zdfs:/PATH DIR");
   app.footer(kMountFooter);
+  app.set_version_flag("--version", version_text("mount.zdfs"));
   Settings settings(app);
   add_global_settings(settings, context.options);
   add_mount_settings(settings, options);

@@ -52,13 +52,37 @@ install(TARGETS mount.zdfs DESTINATION sbin COMPONENT client)
 # The mount table has the type fuse.zdfs. For a remount, mount(8) looks for this helper.
 file(CREATE_LINK mount.zdfs ${CMAKE_CURRENT_BINARY_DIR}/mount.fuse.zdfs SYMBOLIC)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/mount.fuse.zdfs DESTINATION sbin COMPONENT client)
-install(FILES ../python/zdfs.py DESTINATION lib/python3/dist-packages COMPONENT client)
 install(CODE "set(program \"$<TARGET_FILE:dfsd>\")" COMPONENT server)
 install(SCRIPT install_documents.cmake COMPONENT server)
 install(CODE "set(program \"$<TARGET_FILE:dfsctl>\")" COMPONENT client)
 install(SCRIPT install_documents.cmake COMPONENT client)
 
+# --- the package for Python, with the entry point by which fsspec finds zdfs:// -------------------
+
+set(python lib/python3/dist-packages)
+file(GLOB modules CONFIGURE_DEPENDS ../python/*.py)
+install(FILES ${modules} DESTINATION ${python}/zdfs COMPONENT client)
+file(CONFIGURE OUTPUT dist-info/METADATA
+  CONTENT "Metadata-Version: 2.1\nName: zdfs\nVersion: ${PROJECT_VERSION}\n")
+file(CONFIGURE OUTPUT dist-info/entry_points.txt
+  CONTENT "[fsspec.specs]\nzdfs = zdfs.filesystem:ZDFSFileSystem\n")
+install(DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/dist-info/
+  DESTINATION ${python}/zdfs-${PROJECT_VERSION}.dist-info COMPONENT client)
+
+# --- the manual, the alert rules and the dashboard ------------------------------------------------
+
+# A machine may have either package alone, so each has the manual.
+foreach(component IN ITEMS server client)
+  install(CODE "set(source \"${PROJECT_SOURCE_DIR}\")
+set(target \"\${CMAKE_INSTALL_PREFIX}/share/doc/zdfs-${component}/manual\")" COMPONENT ${component})
+  install(SCRIPT install_manual.cmake COMPONENT ${component})
+endforeach()
+install(FILES ../grafana/alerts.yml ../grafana/dashboard.json
+  DESTINATION share/zdfs/grafana COMPONENT server)
+
 # Only for packages: these belong to the machine, wherever the programs are installed.
+set(DFS_MAINTAINER "ZDFS maintainers <maintainers@zdfs.invalid>" CACHE STRING
+  "Who makes the Debian packages: NAME <ADDRESS>")
 file(GLOB settings ../systemd/*.conf)
 file(GLOB units ../systemd/*.service)
 install(FILES ${settings} DESTINATION /etc/zdfs COMPONENT server EXCLUDE_FROM_ALL)
@@ -67,6 +91,10 @@ foreach(component IN ITEMS server client dev)
   install(FILES ${PROJECT_SOURCE_DIR}/LICENSE RENAME copyright
     DESTINATION share/doc/zdfs-${component}
     COMPONENT ${component} EXCLUDE_FROM_ALL)
+  install(CODE "set(package zdfs-${component})
+set(version ${PROJECT_VERSION})
+set(maintainer \"${DFS_MAINTAINER}\")" COMPONENT ${component} EXCLUDE_FROM_ALL)
+  install(SCRIPT install_changelog.cmake COMPONENT ${component} EXCLUDE_FROM_ALL)
 endforeach()
 
 include(debian.cmake)

@@ -1,7 +1,7 @@
 # The Debian packages: `cpack --config BUILD/CPackConfig.cmake -B DIRECTORY`.
 set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_VERSION ${PROJECT_VERSION})
-set(CPACK_PACKAGE_CONTACT "ZDFS maintainers <zdfs@localhost>")
+set(CPACK_PACKAGE_CONTACT "${DFS_MAINTAINER}")
 set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
 set(CPACK_STRIP_FILES ON)
 set(CPACK_COMPONENTS_ALL server client dev)
@@ -30,6 +30,8 @@ set(CPACK_DEBIAN_CLIENT_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_CLIENT_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_CLIENT_PACKAGE_DEPENDS "python3, libssl3, fuse3")
 set(CPACK_DEBIAN_CLIENT_PACKAGE_RECOMMENDS "python3-zmq, python3-msgpack, python3-crc32c")
+set(CPACK_DEBIAN_CLIENT_PACKAGE_SUGGESTS python3-fsspec)
+set(CPACK_DEBIAN_CLIENT_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_SOURCE_DIR}/client/prerm)
 set(CPACK_DEBIAN_CLIENT_DESCRIPTION "client of the ZDFS distributed file system
 dfsctl with its manual pages and completions; mount.zdfs, which mounts a
 cluster; and zdfs, a client for Python.")

@@ -5,7 +5,9 @@ import collections
 import contextlib
 import copyreg
 import os
+import sys
 import time
+import weakref
 from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Any, Callable, Generator, Iterable, Iterator, TypeVar
 
@@ -28,6 +30,14 @@ for _kind in (core.Error, *core.Error.__subclasses__()):
     copyreg.pickle(_kind, _reduce_error)
 
 
+def _close(pid: int, idle: list[core.Client], pool: ThreadPoolExecutor) -> None:
+    if pid == os.getpid():
+        pool.shutdown(wait=False)
+        with contextlib.suppress(IndexError):
+            while True:
+                idle.pop().close()
+
+
 class _Process:
     """What a client has in one process. A fork inherits neither threads nor usable sockets."""
 
@@ -35,15 +45,9 @@ class _Process:
         self.pid = os.getpid()
         self.idle: list[core.Client] = []
         self.pool = ThreadPoolExecutor(JOBS_MAX, "zdfs")
-
-    def close(self) -> None:
-        if self.pid != os.getpid():
-            return
-        self.pool.shutdown(wait=False)
-        while self.idle:
-            self.idle.pop().close()
-
-    __del__ = close
+        # This keeps the lines from the garbage collector. It would hide their sockets from pyzmq,
+        # which then waits for them for ever.
+        self.close = weakref.finalize(self, _close, self.pid, self.idle, self.pool)
 
 
 class SharedClient(core.Client):
@@ -154,7 +158,7 @@ class SharedClient(core.Client):
         try:
             yield line
         finally:
-            if len(process.idle) < JOBS_MAX and process is self._process:
+            if len(process.idle) < JOBS_MAX and process.close.alive and not sys.is_finalizing():
                 process.idle.append(line)
             else:
                 line.close()

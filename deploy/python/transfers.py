@@ -2,8 +2,10 @@
 from __future__ import annotations
 
 import collections
+import contextlib
 import functools
 import os
+import sys
 import threading
 import weakref
 from concurrent.futures import Future
@@ -202,13 +204,11 @@ class Draft:
     def _plan(self) -> core._Upload:
         upload = core._Upload(self._client, self._path, self._mode, self._size_hint,
                               self._block_bytes)
-        if lease_ms := upload.plan["lease_ms"]:
+        if (lease_ms := upload.plan["lease_ms"]) and not sys.is_finalizing():
             keeper = threading.Thread(target=_keep_alive, name="zdfs-upload", daemon=True,
                                       args=(weakref.ref(upload), self._ended, lease_ms / 8000))
-            try:
+            with contextlib.suppress(RuntimeError):  # the interpreter ends: the commit follows
                 keeper.start()
-            except RuntimeError:  # the interpreter ends, so the commit follows at once
-                pass
         return upload
 
     def _send_block(self, upload: core._Upload) -> None:

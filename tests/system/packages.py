@@ -8,12 +8,16 @@ import subprocess
 from machine import Machine
 from people import Person
 from support import (MIB, ROOT, Failed, Run, Skipped, brokers_of, check, check_equal, key_of,
-                     md5_of, test)
+                     md5_of, read_bytes, test)
 
 EXAMPLE = os.path.join(ROOT, "tests", "example")
 DOCUMENTS = {"bash-completion/completions/dfsctl", "zsh/vendor-completions/_dfsctl",
              "fish/vendor_completions.d/dfsctl.fish", "man/man1/dfsctl-put.1.gz",
-             "man/man8/dfsd.8.gz"}
+             "man/man8/dfsd.8.gz", "doc/zdfs-server/manual/deploy/upgrading.md",
+             "doc/zdfs-client/manual/README.md", "doc/zdfs-client/manual/cli/mount.md",
+             "doc/zdfs-dev/changelog.gz", "zdfs/grafana/alerts.yml", "zdfs/grafana/dashboard.json"}
+FINDS_FILE_SYSTEM = """from importlib.metadata import entry_points
+print(entry_points(group="fsspec.specs")["zdfs"].value)"""
 
 
 def run(*command, directory=None):
@@ -126,6 +130,9 @@ def packages_are_installed_and_removed(t):
     needs = run("dpkg-deb", "--field", found["zdfs-client"], "Depends")
     check({"fuse3", "libfuse3-3"} <= set(re.split(r"[,\s]+", needs)), f"the client needs {needs}")
     machine.run("/usr/bin/python3", "-c", "import zdfs; zdfs.Client(['tcp://127.0.0.1:1']).close()")
+    entry_point = machine.run("/usr/bin/python3", "-c", FINDS_FILE_SYSTEM).strip()
+    check(f'zdfs = "{entry_point}"' in read_bytes(f"{ROOT}/deploy/python/pyproject.toml").decode(),
+          f"pip and the package have different entry points: {entry_point}")
     machine.run("systemd-analyze", "verify", "/lib/systemd/system/zdfs-head.service")
     for role in ("head", "storage", "agent"):
         machine.run("dfsd", role, "--config", f"/etc/zdfs/{role}.conf", "--print-config")
@@ -144,7 +151,8 @@ def packages_are_installed_and_removed(t):
     said = machine.run("dpkg", "--purge", *found)
     check("/var/lib/zdfs is kept" in said, f"what purging says: {said}")
     for path in ("/usr/bin/dfsd", "/usr/bin/dfsctl", "/usr/lib/libzdfs.a", "/etc/zdfs/head.conf",
-                 "/usr/share/man/man8/dfsd.8.gz", "/usr/include/zdfs", "/usr/sbin/mount.zdfs"):
+                 "/usr/share/man/man8/dfsd.8.gz", "/usr/include/zdfs", "/usr/sbin/mount.zdfs",
+                 "/usr/lib/python3/dist-packages/zdfs"):
         check(not machine.has(path), f"{path} is left")
     check(machine.has("/var/lib/zdfs/block"), "data was deleted")
     check(machine.has("/etc/zdfs/keys/cluster.key"), "keys were deleted")
@@ -172,9 +180,29 @@ def packages_bring_all_that_a_fresh_machine_needs(t):
     machine.run("/sbin/mount.zdfs", "--help")
     machine.run("/usr/bin/python3", "-c", "import zdfs")
     machine.run("apt-get", "purge", "--yes", *found)
-    if shutil.which("lintian"):
-        said = subprocess.run(["lintian", "--fail-on", "none", *found.values()], check=False,
-                              capture_output=True, text=True, timeout=600).stdout
-        # Changes are told by the history of the source, and there is no address for mail.
-        errors = re.findall(r"^E: (?!.*(?:no-changelog|bogus-mail-host)).*", said, re.M)
-        check_equal(errors, [], "errors that lintian finds")
+
+
+@test
+def lintian_finds_no_error_in_the_packages(t):
+    if not t.full:
+        raise Skipped("takes a minute, with --full")
+    if shutil.which("lintian") is None:
+        raise Skipped("needs lintian")
+    found = packages_in(t, t.path("packages"))
+    done = subprocess.run(["lintian", "--fail-on", "error", *found.values()], check=False,
+                          capture_output=True, text=True, timeout=900)
+    check_equal(re.findall(r"^E: .*", done.stdout, re.M), [], "errors that lintian finds")
+    check(done.returncode == 0, f"lintian ended with {done.returncode}: {done.stderr}")
+
+
+@test
+def all_programs_and_the_manual_name_one_release(t):
+    def text_of(path):
+        return read_bytes(os.path.join(ROOT, path)).decode()
+
+    version = re.search(r"project\(zdfs VERSION (\S+)", text_of("CMakeLists.txt")).group(1)
+    for program in ("dfsd", "dfsctl", "mount.zdfs"):
+        check_equal(run(f"{t.bin}/{program}", "--version").split()[:2], [program, version], program)
+    check_equal(run("/usr/bin/python3", f"{ROOT}/deploy/python/zdfs.py", "--version").split(),
+                ["zdfs.py", version], "the Python client")
+    check(f"| {version} |" in text_of("deploy/upgrading.md"), "upgrading.md lacks this release")

@@ -37,7 +37,7 @@ def client_of(t, cluster, **options):
     return client
 
 
-def run(t, *command, environment=None, wanted=0, seconds=300):
+def run(t, *command, environment=None, wanted=0, seconds=120):
     """`wanted` is the exit status, or None for any."""
     ran = Run(list(command), t.directory, environment)
     t.at_end(ran.end)
@@ -55,7 +55,7 @@ def copy_of_source(t):
 
 def installed(t, name, source, python=PYTHON):
     """The interpreter of a new virtual environment that has the package from `source`."""
-    if Run([python, "-c", "import pip, setuptools, wheel, fsspec"], t.directory).wait() != 0:
+    if Run([python, "-c", "import setuptools, wheel, fsspec, pip"], t.directory).wait() != 0:
         raise Skipped("needs python3-pip, python3-setuptools, python3-wheel and python3-fsspec")
     run(t, python, "-m", "venv", "--without-pip", "--system-site-packages", t.path(name))
     python = t.path(f"{name}/bin/python")
@@ -94,13 +94,11 @@ def pip_installs_the_python_package_from_a_folder_and_from_git(t):
 def the_python_client_finds_the_settings_and_the_log_in_of_dfsctl(t):
     cluster = t.cluster(storages=1, replicas=1, secure=True)
     alone = shutil.copy(f"{SOURCE}/zdfs.py", t.path("zdfs.py"))
-    os.mkdir(t.path("site"))
-    os.symlink(SOURCE, t.path("site/zdfs"))
-    home = {"HOME": t.path("home"), "PYTHONDONTWRITEBYTECODE": "1"}
+    home = {"HOME": t.path("home")}
 
     def stat(wanted=0, single=False, **variables):
         program = [alone] if single else ["-P", "-m", "zdfs"]
-        environment = home | variables | ({} if single else {"PYTHONPATH": t.path("site")})
+        environment = variables | (home if single else with_package(t, home))
         return run(t, PYTHON, *program, "stat", "/", environment=environment, wanted=wanted).err
 
     def settings(folder, text):
@@ -274,6 +272,40 @@ def threads_forks_and_pickles_share_a_python_client(t):
     check_equal((type(loaded), loaded.code, str(loaded)), (type(error), 300, str(error)), "error")
 
 
+FORGETS = """
+import gc, os, sys, zdfs
+client = zdfs.connect()
+client.itself = client
+client.stat("/")
+del client
+gc.collect()
+client = zdfs.connect()
+client.itself = client
+small, large = client.open("/small", "w"), client.open("/large", "wb")
+small.write("text")
+large.write(bytes(5000))
+if os.fork() == 0:
+    sys.exit(client.stat("/")["type"] - 2)
+sys.exit(os.wait()[1])
+"""
+
+
+def with_package(t, environment):
+    if not os.path.exists(t.path("site")):
+        os.mkdir(t.path("site"))
+        os.symlink(SOURCE, t.path("site/zdfs"))
+    return environment | {"PYTHONPATH": t.path("site"), "PYTHONDONTWRITEBYTECODE": "1"}
+
+
+@test
+def a_python_program_that_closes_nothing_ends_and_has_its_files(t):
+    cluster = t.cluster(storages=1, replicas=1)
+    ran = run(t, PYTHON, "-c", FORGETS, environment=with_package(t, cluster.environment))
+    check_equal(ran.err, "", "what it says")
+    check_equal([cluster.get_bytes("/small"), cluster.get_bytes("/large")], [b"text", bytes(5000)],
+                "the files")
+
+
 def meets(kind, name, count):
     """Makes the first `count` calls of a method wait for each other. Returns the undoing."""
     barrier, plain, calls = threading.Barrier(count, timeout=60), getattr(kind, name), []
@@ -317,10 +349,8 @@ def examples():
 @test
 def the_examples_of_the_python_page_run(t):
     cluster = t.cluster(storages=1, replicas=1)
-    os.mkdir(t.path("site"))
-    os.symlink(SOURCE, t.path("site/zdfs"))
     write_bytes(t.path("holiday.mkv"), make_bytes(5000))
     plain = [each for each in examples() if not re.search("fsspec|pandas", each)]
     check(plain, "the page has no example")
-    run(t, "env", "-C", t.directory, PYTHON, "-Bc", "\n".join(plain),
-        environment=cluster.environment | {"PYTHONPATH": t.path("site")})
+    run(t, "env", "-C", t.directory, PYTHON, "-c", "\n".join(plain),
+        environment=with_package(t, cluster.environment))

@@ -35,6 +35,7 @@ FILES = """
     s3_policies s3_loopholes s3_browsers s3_habits s3_events s3_moving s3_encryption
     gateway_refusals completion tree_links tree_doors s3_metadata mount_differential
     webdav_rules zip_readers
+    python_package python_fsspec rolling_upgrade
     mount_chaos mount_leases mount_write_back""".split()
 SYSTEM_PYTHON = "/usr/bin/python3"
 COUNTS = re.compile(r"\d+ passed, \d+ failed")  # the last line of a run

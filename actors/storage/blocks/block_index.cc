@@ -161,7 +161,7 @@ Result<void> check_index_format(Table& table) {
   if (format == kIndexFormat) return {};
   const char* advice = format > kIndexFormat
                            ? "start the newer program on this directory"
-                           : "start version 25df456 once on this directory: it converts the index";
+                           : "start release 0.1.0 once on this directory: it converts the index";
   return {Code::unsupported, "the block index has format " + std::to_string(format) +
                                  ", but this program reads format " + std::to_string(kIndexFormat) +
                                  "; " + advice};

@@ -1,0 +1,12 @@
+# Copies the pages below `source` to `target`. They keep their folders, so their links work.
+cmake_policy(VERSION 3.25)
+set(pages README.md)
+foreach(folder IN ITEMS actors broker cli deploy messages tests)
+  file(GLOB_RECURSE found RELATIVE ${source} ${source}/${folder}/*.md)
+  list(APPEND pages ${found})
+endforeach()
+list(FILTER pages EXCLUDE REGEX "/(build|node_modules|\\.[^/]+)/")
+foreach(page IN LISTS pages)
+  get_filename_component(folder ${page} DIRECTORY)
+  file(INSTALL ${source}/${page} DESTINATION ${target}/${folder} MESSAGE_NEVER)
+endforeach()

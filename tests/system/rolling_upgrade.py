@@ -1,0 +1,245 @@
+"""An upgrade from release 0.2.0 as deploy/upgrading.md describes it, one daemon after the other,
+while a mount and S3 are in use. $DFS_OLD_BIN has the old programs; --full builds them."""
+import contextlib
+import fcntl
+import os
+import random
+import re
+import shutil
+import subprocess
+import threading
+import traceback
+
+from mounting import Mount, need_fuse, token_for_others
+from s3_client import PART_BYTES, S3, s3_cluster, upload_of
+from support import (MIB, ROOT, Failed, Skipped, check, check_equal, read_bytes, test, wait_until,
+                     write_bytes)
+
+RELEASE, OLD_LEVEL = "5b61899", 3
+SIZES = (0, 100, 5000, 70_000, MIB + 3)  # in the heads, and on storage nodes
+NAMES = 12  # that one load writes again and again
+ROUNDS = 2  # of each load after each step
+
+
+def old_programs(t):
+    if os.environ.get("DFS_OLD_BIN"):
+        return os.path.abspath(os.environ["DFS_OLD_BIN"])
+    if not t.full:
+        raise Skipped(f"needs the programs of {RELEASE} in DFS_OLD_BIN, or --full to build them")
+    if subprocess.run(["git", "-C", ROOT, "cat-file", "-e", RELEASE], capture_output=True,
+                      check=False).returncode != 0:
+        raise Skipped(f"needs {RELEASE} in the history")
+    folder = os.path.join(ROOT, "build", RELEASE)
+    os.makedirs(folder, exist_ok=True)
+    script = f"""set -eo pipefail
+        if [ ! -d source ]; then
+          mkdir -p unpacked
+          git -C "$0" archive {RELEASE} | tar -x -C unpacked
+          mv unpacked source
+        fi
+        cmake -S source -B . -G Ninja -DCMAKE_UNITY_BUILD=ON -DCMAKE_UNITY_BUILD_BATCH_SIZE=24
+        ninja -j2 dfsd dfsctl mount.zdfs"""
+    with open(f"{folder}/lock", "wb") as lock:  # two tests need the same build
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        built = subprocess.run(["bash", "-c", script, ROOT], cwd=folder, capture_output=True,
+                               text=True, timeout=3600, check=False)
+    check(built.returncode == 0, f"the build of {RELEASE}: {built.stdout[-2000:]}{built.stderr}")
+    return f"{folder}/bin"
+
+
+class Load(threading.Thread):
+    """Calls round() until it is stopped. It repeats no call: the first failure ends it."""
+
+    def __init__(self, t, folder):
+        super().__init__(daemon=True)
+        self.folder, self.dice = folder, random.Random(folder)
+        self.files = {}  # what each name in the folder must have
+        self.rounds, self.failure, self.stopping = 0, None, threading.Event()
+        t.at_end(self.stopping.set)
+
+    def run(self):
+        try:
+            while not self.stopping.wait(0.05):
+                self.round(f"file-{self.dice.randrange(NAMES)}",
+                           self.dice.randbytes(self.dice.choice(SIZES)))
+                self.rounds += 1
+        except Exception:  # pylint: disable=broad-except
+            self.failure = traceback.format_exc()
+
+    def reached(self, rounds):
+        if self.failure:
+            raise Failed(f"a call in {self.folder} failed: {self.failure}")
+        return self.rounds >= rounds
+
+    def stop(self):
+        self.stopping.set()
+        self.join(120)
+        check(self.reached(0) and not self.is_alive(), f"a call in {self.folder} hangs")
+
+
+class MountLoad(Load):
+    """Also keeps one file open and locked from its start to its end."""
+
+    def __init__(self, t, mount, folder):
+        super().__init__(t, folder)
+        self.local = mount / folder[1:]
+        os.mkdir(self.local)
+        self.files["log"] = b""
+
+    def run(self):
+        with open(f"{self.local}/log", "ab", buffering=0) as self.log:
+            fcntl.flock(self.log, fcntl.LOCK_EX)
+            super().run()
+
+    def round(self, name, data):
+        os.mkdir(f"{self.local}/work")
+        os.rename(write_bytes(f"{self.local}/work/new", data), f"{self.local}/{name}")
+        os.rmdir(f"{self.local}/work")
+        with open(f"{self.local}/{name}", "r+b") as file:
+            file.seek(len(data) // 2)
+            file.write(patch := self.dice.randbytes(3000))
+        self.files[name] = data[:len(data) // 2] + patch + data[len(data) // 2 + len(patch):]
+        self.log.write(line := f"{self.rounds}\n".encode())
+        os.fsync(self.log.fileno())
+        self.files["log"] += line
+        other = self.dice.choice(sorted(self.files))
+        check(read_bytes(f"{self.local}/{other}") == self.files[other], f"{other} has other bytes")
+        check_equal(sorted(os.listdir(self.local)), sorted(self.files), "names")
+
+
+class S3Load(Load):
+    """Takes the gateways in turn, as a load balancer does."""
+
+    def __init__(self, t, cluster):
+        super().__init__(t, "/s3/bucket")
+        key = cluster.ctl("--json", "token", "create", "--s3").report
+        self.gateways = {name: S3(cluster.s3_url(name), key["access_key"], key["secret"])
+                         for name in cluster.names if name.startswith("gateway-")}
+        self.busy = threading.Lock()
+        self.pick().put("/bucket")
+        # One gateway begins this upload before the upgrade, and another ends it afterwards.
+        self.first_part = self.dice.randbytes(PART_BYTES)
+        self.upload = upload_of(self.pick(), "/bucket/parts", self.first_part)
+
+    def pick(self):
+        return self.gateways[self.dice.choice(sorted(self.gateways))]
+
+    @contextlib.contextmanager
+    def without(self, name):
+        with self.busy:
+            client = self.gateways.pop(name)
+            client.connection.close()
+        yield
+        with self.busy:
+            self.gateways[name] = client
+
+    def round(self, name, data):
+        with self.busy:
+            for client in self.gateways.values():
+                client.connection.close()  # the gateway ends connections that were idle for long
+            if self.rounds % 3 == 0:
+                upload_of(self.pick(), "/bucket/new", data or b"part").complete()
+            else:
+                self.pick().put("/bucket/new", data or b"part")
+            self.pick().copy("/bucket/new", f"/bucket/{name}")
+            self.pick().delete("/bucket/new")
+            self.files[name] = data or b"part"
+            other = self.dice.choice(sorted(self.files))
+            self.pick().check_content(f"/bucket/{other}", self.files[other])
+            check_equal(self.pick().keys("/bucket"), sorted(self.files), "keys")
+
+    def complete_upload(self):
+        self.upload.s3 = self.pick().another()
+        self.upload.put(2, b"last")
+        self.upload.complete()
+        self.files["parts"] = self.first_part + b"last"
+
+
+def go_on(loads, after):
+    wanted = [load.rounds + ROUNDS for load in loads]
+    wait_until(lambda: all([load.reached(rounds) for load, rounds in zip(loads, wanted)]),
+               f"calls after {after}", 120)
+
+
+def wait_for_health(cluster):
+    cluster.wait_nodes("up", 3, 120)
+    wait_until(lambda: cluster.status()["health"] == "ok", "a healthy cluster", 120)
+
+
+def levels(cluster):
+    return [head["level"] for head in cluster.ctl("--json", "head", "list").report["heads"]]
+
+
+def upgrade(t, leader_first):
+    need_fuse()
+    new, t.bin = t.bin, old_programs(t)
+    cluster = s3_cluster(t, heads=3, storages=3, replicas=2, gateways=2, agents=1)
+    check_equal(levels(cluster), [OLD_LEVEL] * 3, f"the feature levels in {t.bin}")
+    old_mount = Mount(cluster, token_for_others(cluster))
+    loads = [MountLoad(t, old_mount, "/old-mount"), s3 := S3Load(t, cluster)]
+    for load in loads:
+        load.start()
+    go_on(loads, "the start")
+    t.bin = new  # the packages are installed, so dfsctl is the new one
+
+    def restart(name):
+        cluster.stop(name)
+        go_on(loads, f"the stop of {name}")
+        cluster.script("start", name, "--bin", new)
+        check(os.path.samefile(f"/proc/{cluster.pid(name)}/exe", f"{new}/dfsd"), f"{name} is old")
+        if name.startswith("head-"):
+            cluster.wait_heads(3, 120)
+        wait_for_health(cluster)
+        go_on(loads, f"the start of {name}")
+
+    heads = [name for name in cluster.names if name.startswith("head-")]
+    while heads:
+        leader = cluster.leader()
+        restart(name := max(heads, key=lambda each: (each == leader) == leader_first))
+        heads.remove(name)
+        if leader_first and len(heads) == 2:  # a new head leads old ones
+            cluster.ctl("head", "transfer", str(cluster.head_number(name)))
+            go_on(loads, "the transfer of the lead")
+    for name in cluster.names:
+        if name.startswith("gateway-"):
+            with s3.without(name):
+                restart(name)
+        elif not name.startswith("head-"):
+            restart(name)
+
+    source = read_bytes(f"{ROOT}/messages/raft.h").decode()
+    level = int(re.search(r"kFeatureLevel = (\d+)", source).group(1))
+    wait_until(lambda: levels(cluster) == [level] * 3, f"feature level {level} on all heads")
+    new_mount = Mount(cluster, token_for_others(cluster))
+    loads.append(MountLoad(t, new_mount, "/new-mount"))
+    loads[-1].start()
+    go_on(loads, "the new mount")
+    for load in loads:
+        load.stop()
+    s3.complete_upload()
+    # The heads take a policy only when the log has raised the level of the cluster.
+    s3.pick().put("/bucket", POLICY, query={"policy": ""}, wanted=204)
+    for load in loads:
+        cluster.ctl("get", "-r", load.folder, t.path("got"))
+        for folder in (t.path("got"), old_mount / load.folder[1:], new_mount / load.folder[1:]):
+            check_equal(sorted(os.listdir(folder)), sorted(load.files), f"names in {folder}")
+            for name, data in load.files.items():
+                check(read_bytes(f"{folder}/{name}") == data, f"{folder}/{name} has other bytes")
+        shutil.rmtree(t.path("got"))
+    cluster.ctl("fsck")
+    check_equal(cluster.ended(), [], "processes that have ended")
+    t.note(f"{sum(load.rounds for load in loads)} rounds")
+
+
+POLICY = """{"Version": "2012-10-17", "Statement": [{"Effect": "Deny", "Principal": "*",
+    "Action": "s3:DeleteObject", "Resource": "arn:aws:s3:::bucket/*"}]}"""
+
+
+@test
+def no_call_fails_in_an_upgrade_with_the_leader_first(t):
+    upgrade(t, leader_first=True)
+
+
+@test
+def no_call_fails_in_an_upgrade_with_the_leader_last(t):
+    upgrade(t, leader_first=False)
