@@ -179,6 +179,7 @@ struct Agent::State {
       return give_way("another agent has run as host " + settings.host + " for longer, in " +
                       other.directory);
     }
+    if (!lives && other.directory == settings.directory) return;  // ours, before a restart
     if (bus.now() < say_again) return;
     say_again = bus.now() + kSayAgain;
     bus.log(Level::error, "another agent has the same --host; give each its own",

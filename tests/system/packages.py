@@ -185,7 +185,7 @@ def packages_bring_all_that_a_fresh_machine_needs(t):
 @test
 def lintian_finds_no_error_in_the_packages(t):
     if not t.full:
-        raise Skipped("takes a minute, with --full")
+        raise Skipped("takes minutes, with --full")
     if shutil.which("lintian") is None:
         raise Skipped("needs lintian")
     found = packages_in(t, t.path("packages"))

@@ -99,6 +99,16 @@ def fsspec_handles_trees_links_and_errors(t):
     refusal(FileExistsError, fs.mkdir, "/tree")
     refusal(NotADirectoryError, fs.rmdir, "/tree/a/10.csv")
 
+    remove = fs.client.remove
+
+    def remove_small_trees(path, recursive=False):
+        if recursive and path == "/tree":
+            raise package().Error(101, "the heads would have to check too many entries")
+        remove(path, recursive)
+    fs.client.remove = remove_small_trees
+    fs.rm("/tree", recursive=True)
+    check(not cluster.exists("/tree"), "a large tree is left")
+
     cluster.kill("head-1")
     fs.client.timeout = 0.1
     refusal(package().Unavailable, fs.exists, "/tree")  # it must not look like a missing file

@@ -147,12 +147,15 @@ def the_python_client_keeps_its_log_in_and_its_upload_alive(t):
     client.ticket = b""
     client.stat("/home/ada")  # it logs in again
     content = make_bytes(17 * MIB)
+    client.put(content[:MIB], "/home/ada/early")
+    early = client.open("/home/ada/early", "rb")
     with client.open("/home/ada/slow", "wb", stream=True) as file:
         file.write(content)
         ends = time.monotonic() + 7
         wait_until(lambda: time.monotonic() > ends, "the end of the first lease")
         file.write(b"end")
     check(client.read("/home/ada/slow") == content + b"end", "the file has other bytes")
+    check(early.read() == content[:MIB], "other bytes after the end of a grant")
 
 
 @test
@@ -265,6 +268,11 @@ def threads_forks_and_pickles_share_a_python_client(t):
         fork.join(120)
         check_equal(fork.exitcode, 0, "the exit status of a fork")
     check_equal(len(cluster.names_in("/many")), 110, "directories")
+    whole_pages = client.ask
+    client.ask = lambda kind, **body: whole_pages(kind, limit=7, **body)
+    check_equal([entry["name"] for entry in client.listdir("/many")], cluster.names_in("/many"),
+                "a list of many pages")
+    del client.ask
     check(not cluster.exists("/unfinished"), "a fork has stored the file of its parent")
     unfinished.discard()
     error = refusal(package().NotFound, client.stat, "/none")
@@ -339,6 +347,7 @@ def python_transfers_run_in_parallel_and_outlive_a_node(t):
     client.put(content, "/second", block_bytes=MIB)
     client.copy("/second", "/third")
     check(cluster.get_bytes("/third") == content, "other bytes were put with a dead node")
+    check("/file" in str(next(client.watch(prefix="file-committed"))), "the first event")
 
 
 def examples():

@@ -162,8 +162,12 @@ def go_on(loads, after):
 
 
 def wait_for_health(cluster):
+    """Old storage nodes cannot keep the archive, so the status may complain about that."""
+    def healthy():
+        status = cluster.status()
+        return status["health"] == "ok" or status["reason"].startswith("the archive of the heads")
     cluster.wait_nodes("up", 3, 120)
-    wait_until(lambda: cluster.status()["health"] == "ok", "a healthy cluster", 120)
+    wait_until(healthy, "a healthy cluster", 120)
 
 
 def levels(cluster):
@@ -227,6 +231,11 @@ def upgrade(t, leader_first):
                 check(read_bytes(f"{folder}/{name}") == data, f"{folder}/{name} has other bytes")
         shutil.rmtree(t.path("got"))
     cluster.ctl("fsck")
+    wait_until(lambda: cluster.status()["archive"]["nodes"], "a node that keeps the archive", 120)
+    wait_until(lambda: cluster.status()["health"] == "ok", "a healthy cluster", 120)
+    for name in cluster.names:
+        log = read_bytes(f"{cluster.directory}/log/{name}.log").decode(errors="replace")
+        check_equal(re.findall(r"^\S+ error .*", log, re.M), [], f"errors in the log of {name}")
     check_equal(cluster.ended(), [], "processes that have ended")
     t.note(f"{sum(load.rounds for load in loads)} rounds")
 

@@ -462,7 +462,11 @@ TEST_CASE("a second agent of the same host is complained about") {
   AgentBeat own = test.beat();
   test.agent->observe("heartbeat/agent/h1", envelope_of(own));
   CHECK(complaints() == 0);
-  own.boot ^= 1;
+  own.boot ^= 1;  // the last beat before a restart, which each broker repeats
+  test.agent->observe("heartbeat/agent/h1", envelope_of(own));
+  test.agent->observe("heartbeat/agent/h1", envelope_of(own));
+  CHECK(complaints() == 0);
+  own.directory = "/other";
   test.agent->observe("heartbeat/agent/h1", envelope_of(own));
   test.agent->observe("heartbeat/agent/h1", envelope_of(own));
   CHECK(complaints() == 1);
