@@ -32,12 +32,12 @@ def old_programs(t):
     folder = os.path.join(ROOT, "build", RELEASE)
     os.makedirs(folder, exist_ok=True)
     script = f"""set -eo pipefail
-        if [ ! -d source ]; then
+        if [ ! -d src ]; then
           mkdir -p unpacked
           git -C "$0" archive {RELEASE} | tar -x -C unpacked
-          mv unpacked source
+          mv unpacked src
         fi
-        cmake -S source -B . -G Ninja -DCMAKE_UNITY_BUILD=ON -DCMAKE_UNITY_BUILD_BATCH_SIZE=24
+        cmake -S src -B . -G Ninja -DCMAKE_UNITY_BUILD=ON -DCMAKE_UNITY_BUILD_BATCH_SIZE=24
         ninja -j2 dfsd dfsctl mount.zdfs"""
     with open(f"{folder}/lock", "wb") as lock:  # two tests need the same build
         fcntl.flock(lock, fcntl.LOCK_EX)
