@@ -36,7 +36,7 @@ FILES = """
     gateway_refusals completion tree_links tree_doors s3_metadata mount_differential
     webdav_rules zip_readers
     mount_chaos mount_leases mount_write_back
-    servers server_troubles""".split()
+    servers server_troubles python_package python_fsspec rolling_upgrade""".split()
 SYSTEM_PYTHON = "/usr/bin/python3"
 COUNTS = re.compile(r"\d+ passed, \d+ failed")  # the last line of a run
 WAITING_JOBS = 3
