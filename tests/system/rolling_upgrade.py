@@ -221,8 +221,9 @@ def upgrade(t, leader_first):
     for load in loads:
         load.stop()
     s3.complete_upload()
-    # The heads take a policy only when the log has raised the level of the cluster.
+    # The heads take a policy and an invitation only when the log has raised the level of the cluster.
     s3.pick().put("/bucket", POLICY, query={"policy": ""}, wanted=204)
+    cluster.ctl("cluster", "invite")
     for load in loads:
         cluster.ctl("get", "-r", load.folder, t.path("got"))
         for folder in (t.path("got"), old_mount / load.folder[1:], new_mount / load.folder[1:]):
