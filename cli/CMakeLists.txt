@@ -120,6 +120,7 @@ dfs_library(dfs_commands
   commands/files/rewrite.cc
   commands/files/rights.cc
   commands/files/rm.cc
+  commands/files/shared.cc
   commands/files/snapshots.cc
   commands/files/sync.cc
   commands/files/transfer.cc

@@ -414,6 +414,13 @@ enum class Type : uint16_t {
   ReleaseIndexes = 963,
   BreakLeases = 964,
   ExpireKey = 965,
+  IndexSharing = 976,
+
+  // what others have shared with a user; the newest events
+  ListShared = 977,
+  SharedList = 978,
+  ReadActivity = 979,
+  ActivityPage = 980,
 
   // 1000: commands of the lock actor; never on a socket. Users:
   FoundUsers = 1000,

@@ -6,6 +6,7 @@ dfs_library(dfs_client
   journal.cc
   list_buckets.cc
   list_leases.cc
+  list_shared.cc
   local_attributes.cc
   local_files.cc
   locks.cc

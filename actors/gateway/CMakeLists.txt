@@ -51,6 +51,8 @@ dfs_library(dfs_gateway
   http/http_poster.cc
   http/http_server.cc
   http/http_time.cc
+  http/networks.cc
+  http/proxies.cc
   http/ranges.cc
   http/text.cc
   rest/access_handlers.cc

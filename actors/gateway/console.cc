@@ -1,5 +1,6 @@
 #include "actors/gateway/console.h"
 
+#include <algorithm>
 #include <array>
 #include <map>
 #include <span>
@@ -51,6 +52,20 @@ struct Asset {
 };
 using Assets = std::map<std::string, Asset>;  // by path
 
+void replace_each(std::string& text, const std::string& old, const std::string& fresh) {
+  for (size_t at = 0; (at = text.find(old, at)) != std::string::npos; at += fresh.size()) {
+    text.replace(at, old.size(), fresh);
+  }
+}
+
+// The page names its files relative to the top of the gateway, so it works under each sub-path.
+std::string page_at(const std::string& path, std::string page) {
+  std::string up;
+  for (auto depth = std::ranges::count(path, '/'); depth > 1; --depth) up += "../";
+  if (!up.empty()) replace_each(page, "\"./", '"' + up);
+  return page;
+}
+
 // Each file names only those before it, so its hash covers theirs.
 Result<Assets> make_assets() {
   Assets assets;
@@ -58,10 +73,9 @@ Result<Assets> make_assets() {
   for (const std::string path : {"/icon.svg", "/style.css", "/main.js", kIndexPage}) {
     DFS_VALUE(std::string content, path.ends_with(".js") ? bundle(path, read_compiled_console)
                                                          : read_compiled_console(path));
+    const std::string start = path == kIndexPage ? "\"." : "\"";
     for (const auto& [old, fresh] : renamed) {
-      for (size_t at = 0; (at = content.find('"' + old + '"', at)) != std::string::npos; ++at) {
-        content.replace(at + 1, old.size(), fresh);
-      }
+      replace_each(content, start + old + '"', start + fresh + '"');
     }
     Asset asset(std::move(content));
     renamed[path] = path == kIndexPage ? path : "/assets/" + asset.hash + path;
@@ -101,16 +115,20 @@ Result<std::string> read_compiled_console(const std::string& path) {
 Result<HttpResponse> answer_with_console(const HttpRequest& request,
                                          const ReadConsole& from_directory) {
   // The page of a shared link is the console too. It says so if the link is damaged.
-  const bool is_page = request.path == "/" || request.path.starts_with("/s/");
-  const std::string path = is_page ? kIndexPage : request.path;
+  const bool is_link = request.path.starts_with("/s/");
+  const std::string path = is_link || request.path == "/" ? kIndexPage : request.path;
   if (!from_directory) {
     static const Result<Assets> assets = make_assets();
     if (!assets) return assets.error();
     const auto found = assets->find(path);
+    if (is_link) {
+      return answer_with_asset(request, path, Asset(page_at(request.path, found->second.plain)));
+    }
     if (found != assets->end()) return answer_with_asset(request, path, found->second);
   }
   DFS_VALUE(std::string content,
             from_directory ? from_directory(path) : read_compiled_console(path));
+  if (is_link) content = page_at(request.path, std::move(content));
   return answer_with_asset(request, path, Asset(std::move(content)));
 }
 

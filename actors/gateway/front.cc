@@ -29,7 +29,16 @@ bool is_foreign(const HttpRequest& request) {
   const std::string origin = lower_case(request.header("origin"));
   const size_t host = origin.find("://");
   if (origin.empty()) return false;
-  return host == origin.npos || origin.substr(host + 3) != lower_case(request.header("host"));
+  if (host == origin.npos) return true;
+  const std::string site = origin.substr(host + 3);
+  return site != lower_case(request.header("host")) &&
+         (site.empty() || site != lower_case(request.forwarded_host));
+}
+
+Error foreign_page() {
+  return {Code::denied,
+          "a page of another site asks for this: Origin does not fit the header Host. A proxy must "
+          "pass Host on, or send X-Forwarded-Host and be named by the setting trusted-proxy"};
 }
 
 // Answers with secrets are short. So they stay as they are, and their size tells nothing.
@@ -45,11 +54,10 @@ void compress_listing(const HttpRequest& request, HttpResponse& response) {
 
 }  // namespace
 
-Front::Front(Bus& bus, Traffic& traffic, bool secure, ReadConsole read_console, bool spreads_reads,
+Front::Front(Bus& bus, Traffic& traffic, ReadConsole read_console, bool spreads_reads,
              std::string buckets_root)
     : bus_(bus),
       traffic_(traffic),
-      secure_(secure),
       read_console_(std::move(read_console)),
       buckets_root_(std::move(buckets_root)),
       sessions_(bus, spreads_reads),
@@ -86,7 +94,7 @@ Call Front::call_for(std::shared_ptr<HttpRequest> request) {
   call.read_metrics = [this](Client& client) {
     return collect_metrics(client, traffic_, sessions_.size(), downloads_.under_way);
   };
-  call.secure = secure_;
+  call.secure = call.request->secure;
   return call;
 }
 
@@ -120,7 +128,7 @@ Answered Front::serve(Match match, std::shared_ptr<HttpRequest> request) {
     sessions_.end(call.session);
   } else if (!cookie.empty() && cookie != request->cookie(kCookieName) &&
              response.header("Set-Cookie") == nullptr) {
-    response.headers.emplace_back("Set-Cookie", session_cookie(cookie, secure_));
+    response.headers.emplace_back("Set-Cookie", session_cookie(cookie, *request));
   }
   co_return response;
 }
@@ -130,11 +138,15 @@ Task<HttpResponse> Front::answer(std::shared_ptr<HttpRequest> request) {
   std::string operation = "other";
   HttpResponse response;
   const bool tus = is_for_tus(*request);
+  // WebDAV clients ask the top with OPTIONS, and follow no redirect.
+  if (request->path.empty() && changes(*request)) request->path = "/";
   if (tus) override_method(*request);
   if (closed_) {
     response = error_response(Error{Code::stopping, "the gateway stops", {}, 1000});
+  } else if (request->path.empty()) {  // the page names its files relative to the last slash
+    response = HttpResponse{308, {{"Location", request->prefix + "/"}}};
   } else if (changes(*request) && is_foreign(*request)) {
-    response = error_response(Error{Code::denied, "a page of another site asks for this"});
+    response = error_response(foreign_page());
   } else if (tus && wants_other_tus(*request)) {
     response = other_tus_refusal();
   } else if (dav::Front::serves(*request)) {

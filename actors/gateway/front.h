@@ -16,8 +16,7 @@ class Front {
  public:
   static constexpr int64_t kUploadBytesMax = 80ull << 20;  // that all uploads together may hold
 
-  // `secure`: requests come over TLS.
-  Front(Bus& bus, Traffic& traffic, bool secure, ReadConsole read_console, bool spreads_reads,
+  Front(Bus& bus, Traffic& traffic, ReadConsole read_console, bool spreads_reads,
         std::string buckets_root);
 
   Task<HttpResponse> answer(std::shared_ptr<HttpRequest> request);
@@ -34,7 +33,6 @@ class Front {
 
   Bus& bus_;
   Traffic& traffic_;
-  const bool secure_;
   const ReadConsole read_console_;
   const std::string buckets_root_;
   Sessions sessions_;

@@ -13,7 +13,6 @@ namespace {
 
 gateway::s3::Settings s3_settings(const GatewaySettings& settings) {
   gateway::s3::Settings s3 = settings.s3;
-  s3.uses_tls = !settings.http.certificate.empty();
   for (const auto& [name, webhook] : settings.webhooks) s3.targets.insert(name);
   return s3;
 }
@@ -22,8 +21,7 @@ gateway::s3::Settings s3_settings(const GatewaySettings& settings) {
 
 struct Gateway::State {
   State(Bus& bus, Watching& watching, GatewaySettings settings)
-      : front(bus, traffic, !settings.http.certificate.empty(), std::move(settings.console),
-              settings.spreads_reads, settings.s3.root),
+      : front(bus, traffic, std::move(settings.console), settings.spreads_reads, settings.s3.root),
         server(bus, watching, traffic, settings.http,
                [this](std::shared_ptr<gateway::HttpRequest> request) {
                  return front.answer(std::move(request));

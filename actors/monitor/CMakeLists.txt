@@ -98,6 +98,7 @@ dfs_library(dfs_monitor
   mounts/inode_reads.cc
   mounts/lease_changes.cc
   mounts/list_leases.cc
+  mounts/list_shared.cc
   mounts/mount_sessions.cc
   mounts/nameless.cc
   mounts/read_slices.cc
@@ -140,6 +141,7 @@ dfs_library(dfs_monitor
   tree/set_attributes.cc
   tree/set_quota.cc
   tree/shared_changes.cc
+  tree/sharing_index.cc
   tree/show_fence.cc
   tree/stat.cc
   tree/tree.cc

@@ -154,6 +154,7 @@ constexpr OperationRow kRows[] = {
     question<ResolvePath, &TableQuestions::resolve_path>(Access::users, kAnyHead | kLocalRead),
     question<GetXattrs, &TableQuestions::get_xattrs>(Access::users, kAnyHead | kLocalRead),
     question<GetHistory, &TableQuestions::history>(Access::users),
+    question<ListShared, list_shared>(Access::users, kSparesLeases),
     change<MakeDir, make_dir>(Access::users, kLeavesDirectories),
     change<MakeLink, make_link>(Access::users, kLeavesDirectories),
     change<Rename, rename>(Access::users),
@@ -217,6 +218,7 @@ constexpr OperationRow kRows[] = {
     question<ListQuotas, list_quotas>(Access::users),
     change<SetQuota, set_quota>(Access::admins),
     question<ReadChanges, &TableQuestions::read_changes>(Access::users, kAnyHead | kSparesLeases),
+    question<ReadActivity, &TableQuestions::read_activity>(Access::users, kSparesLeases),
     question<FindEntry, &TableQuestions::find_entry>(Access::users, kAnyHead),
     question<ReadEvents, &TableQuestions::read_events>(Access::admins, kAnyHead),
 
@@ -285,6 +287,7 @@ constexpr OperationRow kRows[] = {
     log_only<YieldHistory, yield_history, 2>(),
     log_only<CountQuotas, count_quotas>(),
     log_only<IndexNames, index_names, 3>(),
+    log_only<IndexSharing, index_sharing, 8>(),
     log_only<ExpireMount, expire_mount, 3>(),
     log_only<ClearMounts, clear_mounts, 3>(),
     log_only<BreakLeases, break_leases, 6>(),

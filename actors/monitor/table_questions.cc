@@ -96,6 +96,11 @@ Result<ReadEventsReply> TableQuestions::read_changes(Rows& rows, const ReadChang
   return dfs::read_changes(rows, replica_.applied(), request, who);
 }
 
+Result<ActivityPage> TableQuestions::read_activity(Rows& rows, const ReadActivity& request,
+                                                   const Requester& who) {
+  return dfs::read_activity(rows, replica_.applied(), request, who);
+}
+
 Result<KeyEventPage> TableQuestions::read_key_events(Rows& rows, const ReadKeyEvents& request,
                                                      const Requester& who) {
   return dfs::read_key_events(rows, {replica_.applied(), replica_.time_ms()}, request, who);

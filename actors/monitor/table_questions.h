@@ -6,6 +6,7 @@
 #include "actors/monitor/secrets/grants.h"
 #include "actors/monitor/secrets/pool_keys.h"
 #include "actors/monitor/tree/ways.h"
+#include "messages/doors/activity.h"
 #include "messages/doors/buckets.h"
 #include "messages/doors/key_events.h"
 #include "messages/events.h"
@@ -36,6 +37,7 @@ class TableQuestions {
   Result<ReadEventsReply> read_events(Rows& rows, const ReadEvents& request, const Requester& who);
   Result<ReadEventsReply> read_changes(Rows& rows, const ReadChanges& request,
                                        const Requester& who);
+  Result<ActivityPage> read_activity(Rows& rows, const ReadActivity& request, const Requester& who);
   Result<KeyEventPage> read_key_events(Rows& rows, const ReadKeyEvents& request,
                                        const Requester& who);
   Result<FindEntryReply> find_entry(Rows& rows, const FindEntry& request, const Requester& who);

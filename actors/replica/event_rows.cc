@@ -38,6 +38,7 @@ namespace {
 constexpr size_t kPageBytes = 512 << 10;  // paths may be long
 constexpr size_t kRowsVisited = 8192;     // a page of rare topics may be empty, but comes soon
 constexpr size_t kListedAtOnce = 1024;    // entries of one list, for one page
+constexpr size_t kStretchesMax = 16;      // that one page of the last events tries
 // Rows that are counted anew at each look, before the count is worth a log entry.
 constexpr uint64_t kUncountedMax = 4096;
 
@@ -121,6 +122,7 @@ class EventPager {
 
   // Of the entries in [from, until).
   Result<void> add_all(LogIndex from, LogIndex until) {
+    if (until > choice_.until) until = choice_.until + 1;
     if (from >= until) return {};
     Result<void> decoded;
     DFS_CHECK(
@@ -134,7 +136,7 @@ class EventPager {
   // Of the entries from `from` on that the chosen lists have.
   Result<void> add_listed(LogIndex from) {
     std::set<LogIndex> entries;
-    LogIndex complete = UINT64_MAX;  // up to this entry, all lists were read
+    LogIndex complete = choice_.until;  // up to this entry, all lists were read
     for (const std::string& list : choice_.lists) {
       size_t count = 0;
       const auto take = [&](std::string_view key, std::string_view) {
@@ -150,7 +152,7 @@ class EventPager {
       if (index > complete || reply_.more) break;
       DFS_CHECK(add_all(index, index + 1));
     }
-    if (!reply_.more && complete != UINT64_MAX) end_after(complete);
+    if (!reply_.more && complete != choice_.until) end_after(complete);
     return {};
   }
 
@@ -224,6 +226,37 @@ Result<ReadEventsReply> read_events(Rows& rows, LogIndex applied, const ReadEven
   DFS_CHECK(pager.add_all(from, by_lists ? retention.listed_from : UINT64_MAX));
   if (by_lists && !reply.more) DFS_CHECK(pager.add_listed(std::max(from, retention.listed_from)));
   return reply;
+}
+
+// A table reads only forward. So this reads stretches of the log, each before the last one. A
+// stretch grows while events are rare, and shrinks when it has more than the page takes.
+Result<ReadEventsReply> read_last_events(Rows& rows, uint32_t limit, EventChoice choice) {
+  DFS_VALUE(const RetentionRow retention, retention_of(rows));
+  choice.over_gaps = true;
+  ReadEventsReply page;
+  page.first_kept = retention.first_kept;
+  const LogIndex end = choice.until;
+  LogIndex length = limit;
+  for (size_t tries = 0; choice.until >= page.first_kept && page.events.size() < limit; ++tries) {
+    if (tries >= kStretchesMax && choice.until < end) break;
+    length = std::min(length, choice.until - page.first_kept + 1);
+    const ReadEvents request{choice.until - length,
+                             limit - static_cast<uint32_t>(page.events.size())};
+    DFS_VALUE(ReadEventsReply stretch, read_events(rows, choice.until, request, choice));
+    if (stretch.more && length > 1) {
+      length /= 2;
+      continue;
+    }
+    std::move(stretch.events.rbegin(), stretch.events.rend(), std::back_inserter(page.events));
+    choice.until -= length;
+    for (const LostEntries& lost : retention.lost) {
+      if (choice.until > lost.after && choice.until < lost.before) choice.until = lost.after;
+    }
+    length *= 2;
+  }
+  page.more = choice.until >= page.first_kept;
+  page.next = page.more ? choice.until : 0;
+  return page;
 }
 
 Result<bool> has_event_lists(Rows& rows) {

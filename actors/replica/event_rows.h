@@ -67,11 +67,16 @@ struct EventChoice {
   std::function<bool(const EventRow&)> wanted;
   std::vector<std::string> lists = {};  // entries on none of them are not read; empty: all are
   bool over_gaps = false;               // a `since` that is forgotten or lost is no error
+  LogIndex until = UINT64_MAX;          // later entries are not read
 };
 // The same with only the chosen events.
 Result<ReadEventsReply> read_events(Rows& rows, LogIndex applied, const ReadEvents& request,
                                     const EventChoice& choice,
                                     const std::string& actor = kLogActor);
+
+// About `limit` of the last chosen events up to `choice.until`, the newest first. `next` is the
+// `until` of the page before, or 0.
+Result<ReadEventsReply> read_last_events(Rows& rows, uint32_t limit, EventChoice choice);
 
 Result<bool> has_event_lists(Rows& rows);
 // From this command on, each command must put its entry onto all lists that want it.

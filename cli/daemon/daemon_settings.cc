@@ -247,6 +247,11 @@ void add_gateway_settings(Settings& settings, DaemonOptions& options) {
   settings.add("tls-certificate", options.tls_certificate,
                "PEM file with the certificate and its chain; with it, the gateway speaks HTTPS");
   settings.add("tls-key", options.tls_key, "PEM file with the key of the certificate");
+  settings.add("trusted-proxy", options.http.proxies.trusted,
+               "IP address or network of a reverse proxy whose X-Forwarded headers count "
+               "(repeatable)");
+  settings.add("path-prefix", options.http.proxies.path_prefix,
+               "the sub-path under which a proxy serves the gateway, such as /files");
   settings.add("connections-max", options.http.connections_max,
                "most connections at a time; the gateway refuses more", {1});
   settings.add_duration("idle-timeout", options.http.idle_timeout,

@@ -41,6 +41,7 @@ Result<gateway::CertificateText> read_certificate(const std::string& chain,
 }  // namespace
 
 Result<std::string> start_gateway(Process& process, const DaemonOptions& options) {
+  DFS_CHECK(gateway::check_proxy_settings(options.http.proxies));
   GatewaySettings settings;
   settings.http = options.http;
   settings.http.listen = options.listen;

@@ -35,7 +35,7 @@ export class Desk {
   // A person of their own, with cookies of their own. What goes wrong in the page is kept.
   async person(name, { url = this.url, ...options } = {}) {
     const context = await this.browser.newContext({ viewport: { width: 1200, height: 800 },
-      locale: "en-GB", acceptDownloads: true, ...options });
+      locale: "en-GB", acceptDownloads: true, ignoreHTTPSErrors: true, ...options });
     context.setDefaultTimeout(wait_ms);
     if (this.is_firefox && options.colorScheme) {
       await context.addInitScript((theme) => window.origin === "null" || // sandboxed, or blank

@@ -63,9 +63,17 @@ async function works_in_a_large_folder({ desk, user, home, scratch }) {
   figure(`${many} entries: longest pause ${await longest()} ms`);
   await person.picture("large-folder");
 
+  // The live events never come, so the page must have the newest ones without them.
+  dfsctl("mkdir", `${home}/the-newest`);
+  await page.route(/\/events\?/, () => {});
   await person.click("Activity", "link");
-  await person.text(/The newest 100 of/);
-  await page.waitForTimeout(many / 10);
+  await person.text("The newest 100 events");
+  assert.match(await page.locator(".events li").first().innerText(), /the-newest created/);
+  await person.click("Show older events");
+  await person.text("The newest 200 events");
+  const lines = await page.locator(".events li span").allInnerTexts();
+  assert.equal(new Set(lines).size, 200);
+  await person.picture("activity-older");
   figure(`activity: longest pause ${await longest()} ms`);
   await person.leave();
 }

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { dfsctl, names_in_zip, with_cluster } from "./furnish.mjs";
+import { dfsctl, names_in_zip, odd_name, rest_as, with_cluster } from "./furnish.mjs";
 import { record_film } from "./samples.mjs";
 
 const phone = { viewport: { width: 375, height: 720 }, colorScheme: "dark" };
@@ -76,13 +76,13 @@ async function a_stranger_plays_a_film({ desk, home, api }) {
   const links = [];
   for (const kind of ["link", "share"]) {
     links.push((await (await api("POST", kind, `${home}/sea.webm`, in_an_hour())).json()).url);
-    await page.goto(desk.url + links.at(-1));
+    await page.goto(new URL(links.at(-1), desk.url).href);
     await page.getByRole("heading", { name: "sea.webm" }).waitFor();
     assert.equal(await plays(), 300);
   }
   await stranger.picture("link-film");
   await stranger.check_access();
-  await page.goto(`${desk.url}${links[0]}/files`, { waitUntil: "commit" });
+  await page.goto(`${new URL(links[0], desk.url)}/files`, { waitUntil: "commit" });
   // The page that the browser builds runs no script, so it has no events.
   for (let i = 0; await page.locator("video").evaluate((film) => film.videoWidth) !== 300; i += 1) {
     assert.ok(i < 300, "the film loads");
@@ -112,5 +112,44 @@ async function shares_a_folder_with_another_user({ desk, user, home }) {
   await owner.leave();
 }
 
+async function finds_what_another_user_has_shared({ desk, admin, user }) {
+  const person = await desk.person(user);
+  const { page } = person;
+  await person.click("Shared with me", "link");
+  await person.text("Nothing is shared with you");
+
+  const owner = await rest_as(desk.url, admin);
+  const folder = `/office-${Date.now().toString(36)}`;
+  const share = (name, right) => owner("POST", "access", `${folder}/${name}`,
+    JSON.stringify({ user: user.split(":")[0], right }));
+  for (const name of ["plans/2027/spring.txt", odd_name, "secret.txt"]) {
+    await owner("PUT", "files", `${folder}/${name}`, "From the office\n");
+  }
+  dfsctl("chmod", "700", folder);
+  await share("plans", "write");
+  await share(odd_name, "read");
+  await page.reload();
+  await person.row("plans").getByText("read and change").waitFor();
+  await person.row(odd_name).getByText("admin").waitFor();
+  assert.equal(await page.locator("tbody tr").count(), 2);
+  await person.picture("shared-with-me");
+  await person.check_access();
+  await person.click(odd_name, "link");
+  await page.locator("pre", { hasText: "From the office" }).waitFor();
+  await person.picture("shared-file");
+  await person.click("Close");
+  await person.click("plans", "link");
+  await person.row("2027").waitFor();
+
+  await share("plans", "none");
+  await page.setViewportSize(phone.viewport);
+  await person.click("Shared with me", "link");
+  await person.row(odd_name).waitFor();
+  assert.equal(await page.locator("tbody tr").count(), 1);
+  await person.picture("shared-with-me-phone");
+  await share(odd_name, "none");
+  await person.leave();
+}
+
 export default with_cluster(sends_a_folder_to_a_stranger, a_stranger_plays_a_film,
-  shares_a_folder_with_another_user);
+  shares_a_folder_with_another_user, finds_what_another_user_has_shared);

@@ -1,7 +1,7 @@
 // Uploads that meet trouble on the way.
 
 import assert from "node:assert/strict";
-import { createHash } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { mkdir, truncate, utimes, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -91,5 +91,28 @@ async function pauses_and_retries({ desk, user, scratch }, stand_in) {
   await person.leave();
 }
 
+// One proxy answers 413 to a body over 1 MiB, the other cuts the connection.
+async function uploads_through_proxies_that_refuse_large_bodies({ desk, user, home, scratch,
+  api }) {
+  for (const [i, url] of process.env.ZDFS_NARROW_URLS.split(" ").entries()) {
+    const files = new Map([[`narrow ${i} whole.bin`, randomBytes(1.5 * 2 ** 20)],
+      [`narrow ${i} pieces.bin`, randomBytes(5 * 2 ** 20 + 1)]]);
+    for (const [name, content] of files) await writeFile(join(scratch, name), content);
+    const person = await desk.person(user, { url });
+    await person.page.goto(`${url}/#/files${home}`);
+    await person.row("trip").waitFor();
+    await person.drop([...files.keys()].map((name) => join(scratch, name)));
+    await person.page.getByText(/^2 files uploaded/).waitFor({ timeout: 120000 });
+    for (const [name, content] of files) {
+      const stored = await api("GET", "files", `${home}/${name}`);
+      assert.ok(content.equals(Buffer.from(await stored.arrayBuffer())), name);
+      await api("DELETE", "files", `${home}/${name}`);
+    }
+    await person.leave();
+  }
+}
+uploads_through_proxies_that_refuse_large_bodies.needs = "ZDFS_NARROW_URLS";
+
 export default [uploads_a_large_file_and_gets_it_back, pauses_and_retries,
+  uploads_through_proxies_that_refuse_large_bodies,
   ...with_cluster(keeps_both_files_of_one_name_and_their_times)];

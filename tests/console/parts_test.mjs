@@ -149,3 +149,39 @@ test("uploads go on after a pause, and three at once", async () => {
   await new Promise(setImmediate);
   assert.equal(queue.summary().done, 4);
 });
+
+test("the limit of bodies halves, has a floor, and ends after a minute", async () => {
+  const { BodyLimit, body_bytes_min } = await part("body_limit.js");
+  let now = 0;
+  const limit = new BodyLimit(() => now);
+  limit.narrow(body_bytes_min);
+  assert.equal(limit.bytes(), Infinity);
+  limit.narrow(2 ** 21);
+  limit.narrow(2 ** 26);
+  assert.equal(limit.bytes(), 2 ** 20);
+  limit.narrow(body_bytes_min + 1);
+  now = 59999;
+  assert.equal(limit.bytes(), body_bytes_min);
+  now = 60000;
+  assert.equal(limit.bytes(), Infinity);
+});
+
+test("the feed skips a long backlog, and has no gap when it reads older events", async () => {
+  const { ActivityFeed } = await part("activity_feed.js");
+  let last = 1000;
+  const feed = new ActivityFeed(async (until = last) => ({ until, next: Math.max(until - 100, 0),
+    events: Array.from({ length: Math.min(until, 100) }, (_, i) => ({ index: until - i })) }));
+  const is_unbroken = () => feed.events.every(({ index }, i) => index === feed.next + 1 + i) &&
+    feed.events.at(-1).index === last;
+  assert.equal(await feed.resume(), 1000);
+  last = 1050;
+  assert.equal(await feed.resume("1000"), "1000");
+  last = 900000;
+  assert.equal(await feed.resume("1000"), last);
+  assert.ok(is_unbroken());
+  for (let i = 0; i < 5000; i += 1) feed.add({ index: last += 1 });
+  assert.ok(is_unbroken() && feed.events.length <= 2000);
+  const before = feed.events.length;
+  await feed.extend(() => false);
+  assert.ok(is_unbroken() && feed.events.length === before + 2000);
+});

@@ -95,6 +95,8 @@ export class StandIn {
     if (key === "DELETE session") return this.sessions.delete(cookie) && {};
     if (key === "GET session") return user;
     if (key === "GET events") return this.follow(request, response, query, user);
+    if (key === "GET activity") return this.activity(query, user);
+    if (key === "GET shared") return { entries: [], next: "", indexing: false };
     if (key === "GET files") return this.send(request, response, path, query, user);
     return this.of_files(key, path, query, body, user) || this.of_cluster(key, path, body, user);
   }
@@ -157,6 +159,12 @@ export class StandIn {
       "Content-Disposition": download ? "attachment" : "inline",
       "Content-Security-Policy": "sandbox", "X-Content-Type-Options": "nosniff" });
     response.end(part);
+  }
+
+  activity({ until = this.files.index }, user) {
+    const events = this.files.events.filter((event) => event.index <= Number(until) &&
+      (user.admin || event.fields.path)).reverse();
+    return { events: events.slice(0, 100), until: Number(until), next: events[100]?.index ?? 0 };
   }
 
   follow(request, response, { since, path = "/" }, user) {

@@ -47,9 +47,9 @@ void Session::keep_in_cookie(const std::string& ticket) {
   cookie = secret_in(cookie) + "." + ticket_text(ticket);
 }
 
-std::string session_cookie(const std::string& value, bool secure) {
-  return "zdfs=" + value + "; Path=/; HttpOnly; SameSite=Strict" + (secure ? "; Secure" : "") +
-         (value.empty() ? "; Max-Age=0" : "");
+std::string session_cookie(const std::string& value, const HttpRequest& request) {
+  return "zdfs=" + value + "; Path=" + request.prefix + "/; HttpOnly; SameSite=Strict" +
+         (request.secure ? "; Secure" : "") + (value.empty() ? "; Max-Age=0" : "");
 }
 
 Sessions::Sessions(Bus& bus, bool spreads_reads) : bus_(bus), spreads_reads_(spreads_reads) {

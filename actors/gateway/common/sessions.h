@@ -10,6 +10,7 @@
 
 #include "actors/client/client.h"
 #include "actors/gateway/common/client_bus.h"
+#include "actors/gateway/http/http.h"
 
 namespace dfs::gateway {
 
@@ -34,7 +35,7 @@ struct Session {
 };
 
 // The value of Set-Cookie. An empty `value` removes the cookie.
-std::string session_cookie(const std::string& value, bool secure);
+std::string session_cookie(const std::string& value, const HttpRequest& request);
 
 class Sessions {
  public:

@@ -1,9 +1,10 @@
 // Requests to /api/v1. What the cluster refuses is thrown as a Refusal with its own words.
 
 import { encoded } from "./paths.js";
+import { site } from "./site.js";
 import { t } from "./text.js";
 
-const root = "/api/v1";
+const root = `${site}/api/v1`;
 const answer_ms_max = 60000; // of requests without content; the cluster gives up earlier
 let csrf = "";
 let is_admin = false;

@@ -4,9 +4,10 @@ import { address, get, post, use_session } from "./api.js";
 import { h } from "./dom.js";
 import { looks } from "./frame.js";
 import { change_password, new_password_fields } from "./password.js";
+import { logo_address } from "./site.js";
 import { t } from "./text.js";
 
-const logo = () => h("img", { src: "/icon.svg", alt: "", width: "48", height: "48" });
+const logo = () => h("img", { src: logo_address, alt: "", width: "48", height: "48" });
 
 export function door(enter, sign_up) {
   const main = h("main", { class: "door" });

@@ -27,11 +27,13 @@ async function* lines_of(response) {
 
 // Calls `heard(event)` until `signal` ends it. After a break it goes on where it was.
 // Nobody listens while the page is hidden: each connection is one of six that a browser has.
-export function follow(query, heard, signal, connected = () => {}) {
+// Before each connection, `resume(since)` may choose another place to go on from.
+export function follow(query, heard, signal, { connected = () => {}, resume } = {}) {
   let listening = null;
   let since = query.since;
 
   async function read(ended) {
+    if (resume) since = await resume(since, ended);
     const response = await fetch(address("events", "", { ...query, since, follow: 1 }),
       { signal: ended });
     if (!response.ok) return;

@@ -6,6 +6,7 @@ import { icon } from "./icons.js";
 import { menu_button } from "./menu.js";
 import { ask_for_password } from "./password.js";
 import { link_to } from "./router.js";
+import { logo_address } from "./site.js";
 import { choose_language, language, languages, t } from "./text.js";
 import { is_dark, switch_theme } from "./theme.js";
 import { toast } from "./toast.js";
@@ -17,9 +18,10 @@ export function frame(session, { redraw, renewed, logged_out }) {
   return h("header", { class: "bar" },
     h("a", { class: "skip", href: "#main", onclick: skip }, t("skip")),
     h("a", { class: "brand", href: home },
-      h("img", { src: "/icon.svg", alt: "", width: "28", height: "28" }), h("b", {}, "ZDFS")),
+      h("img", { src: logo_address, alt: "", width: "28", height: "28" }), h("b", {}, "ZDFS")),
     h("nav", { "aria-label": t("pages") },
       link("files", "folder"),
+      !session.insecure && link("shared", "people"),
       !session.insecure && link("links", "link"),
       link("trash", "trash"),
       session.admin && link("cluster", "cluster"),

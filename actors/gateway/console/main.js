@@ -6,6 +6,7 @@ import { door } from "./door.js";
 import { frame } from "./frame.js";
 import { icon } from "./icons.js";
 import { link_to, place_of } from "./router.js";
+import { page_path } from "./site.js";
 import { choose_language, language, t } from "./text.js";
 import { apply_theme } from "./theme.js";
 import { uploads } from "./uploads.js";
@@ -15,11 +16,12 @@ import { activity_page } from "./activity.js";
 import { cluster_page } from "./cluster.js";
 import { files_page } from "./files.js";
 import { links_page } from "./links.js";
+import { shared_page } from "./shared.js";
 import { trash_page } from "./trash.js";
 import { start_visit } from "./visit.js";
 
 const pages = { files: files_page, links: links_page, trash: trash_page, cluster: cluster_page,
-  activity: activity_page };
+  activity: activity_page, shared: shared_page };
 const again_ms = 2000;
 let sign_up = false; // whether strangers may create an account
 let uploader = null; // whose uploads are in the queue
@@ -116,7 +118,7 @@ for (const name of ["dragover", "drop"]) {
 
 apply_theme();
 choose_language(language());
-if (location.pathname.startsWith("/s/")) {
+if (page_path().startsWith("/s/")) {
   start_visit();
 } else {
   window.addEventListener("hashchange", show);

@@ -86,5 +86,6 @@ export const event_messages = {
   event_uploaded: ["{to} stored", "已保存 {to}"],
   event_version_locked: ["The protection of a version of {path} changed", "{path} 某个版本的保护已更改"],
   event_version_removed: ["A version of {path} was removed for good", "{path} 的一个版本已永久删除"],
-  newest_of: ["The newest {shown} of {n} events", "{n} 条动态中最新的 {shown} 条"],
+  newest_events: ["The newest event|The newest {n} events", "最新的 {n} 条动态"],
+  show_older: ["Show older events", "显示更早的动态"],
 };

@@ -1,6 +1,7 @@
 // Sends one file: a small one in one request, a large one in pieces that can be continued.
 
 import { Refusal, address, ask, get, headers_of, post, refusal_of } from "./api.js";
+import { BodyLimit, body_bytes_min, is_cut, is_too_large } from "./body_limit.js";
 import { t } from "./text.js";
 
 const mib = 2 ** 20;
@@ -8,23 +9,41 @@ const whole_bytes_max = 2 * mib;
 const piece_bytes = { least: mib / 4, most: 64 * mib };
 const piece_ms = 4000; // a piece should take about so long
 const silence_ms_max = 45000; // after a closed lid, a connection may be dead without a word
+const limit = new BodyLimit();
 
 const time_of = (file) => ({ "X-ZDFS-Mtime": (file.lastModified / 1000).toFixed(3) });
 
 export async function send(item, progress, signal) {
   if (item.folder) return post(address("mkdir", item.path, { parents: 1 }));
   try {
-    const large = item.file.size > whole_bytes_max;
-    return await (large ? send_in_pieces : send_whole)(item, progress, signal);
-  } catch (refusal) {
-    // The browser reports a file that it cannot read like a network that is down.
-    if (refusal.status === 0) {
-      await item.file.slice(0, 1).arrayBuffer().catch(() => {
-        throw new Error(t("file_unreadable"));
-      });
+    const { size } = item.file;
+    if (size > Math.min(whole_bytes_max, limit.bytes())) {
+      return await send_in_pieces(item, progress, signal);
     }
-    throw refusal;
+    return await send_whole(item, progress, signal).catch(async (refusal) => {
+      await check_worth_less(item, size, refusal, signal);
+      progress(0);
+      return send_in_pieces(item, progress, signal, size);
+    });
+  } catch (refusal) {
+    if (refusal.status === 0) await check_readable(item);
+    throw is_too_large(refusal) ? new Error(t("proxy_refuses")) : refusal;
   }
+}
+
+// The browser reports a file that it cannot read like a network that is down.
+const check_readable = ({ file }) => file.slice(0, 1).arrayBuffer().catch(() => {
+  throw new Error(t("file_unreadable"));
+});
+
+// Throws the refusal of a body of `size` bytes, unless a smaller body may get through.
+async function check_worth_less(item, size, refusal, signal) {
+  const of_proxy = is_too_large(refusal) || is_cut(refusal);
+  if (!of_proxy || signal.aborted) throw refusal;
+  await check_readable(item);
+  if (size > body_bytes_min) return;
+  limit.forget(); // the size was not the cause
+  throw refusal;
 }
 
 export function give_up({ location }) {
@@ -38,7 +57,8 @@ async function send_whole({ path, file }, progress, signal) {
 }
 
 // The same name, size and time lead to the same upload, also after a reload of the page.
-async function send_in_pieces(item, progress, signal) {
+// `refused`: the size of the last body, if it did not get through.
+async function send_in_pieces(item, progress, signal, refused = 0) {
   const { path, file } = item;
   if (item.sent === file.size && await has_arrived(item, signal)) return {};
   const begun = await transmit("POST", address("uploads", path, { parents: 1 }),
@@ -47,13 +67,20 @@ async function send_in_pieces(item, progress, signal) {
   });
   // One may have the right to change a file, and none to add another beside it.
   if (!begun) return send_whole(item, progress, signal);
+  limit.narrow(refused); // the gateway answers, so the size was the cause
   item.location = begun.getResponseHeader("Location");
   let answer = begun;
   let copies = Infinity;
   let size = whole_bytes_max;
   for (let offset; (offset = Number(answer.getResponseHeader("Upload-Offset"))) < file.size;) {
     const began = performance.now();
-    answer = await send_piece(item, offset, size, progress, signal);
+    size = Math.min(size, limit.bytes(), file.size - offset);
+    try {
+      answer = await send_piece(item, offset, size, progress, signal);
+    } catch (refusal) {
+      await check_worth_less(item, size, refusal, signal);
+      return send_in_pieces(item, progress, signal, size);
+    }
     copies = Math.min(copies, Number(answer.getResponseHeader("X-ZDFS-Copies") ?? Infinity));
     size = performance.now() - began < piece_ms ? Math.min(size * 2, piece_bytes.most)
       : Math.max(size / 2, piece_bytes.least);

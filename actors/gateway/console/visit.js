@@ -6,11 +6,12 @@ import { h } from "./dom.js";
 import { empty } from "./empty.js";
 import { looks } from "./frame.js";
 import { is_folder } from "./listing.js";
+import { logo_address, page_path, site } from "./site.js";
 import { t } from "./text.js";
 import { shared_file, shared_folder } from "./visit_content.js";
 
 // Mail programs take a full stop or a bracket after a link for a part of it.
-const base = () => `/s/${/^[\w-]*/.exec(location.pathname.slice(3))[0] || "-"}`;
+const base = () => `${site}/s/${/^[\w-]*/.exec(page_path().slice(3))[0] || "-"}`;
 const url_of = (kind, path, query) => address_in(base(), kind, path, query);
 
 export function start_visit() {
@@ -22,7 +23,7 @@ export function start_visit() {
     stop = new AbortController();
     document.body.replaceChildren(
       h("header", { class: "bar" }, h("span", { class: "brand" },
-        h("img", { src: "/icon.svg", alt: "", width: "28", height: "28" }), h("b", {}, "ZDFS")),
+        h("img", { src: logo_address, alt: "", width: "28", height: "28" }), h("b", {}, "ZDFS")),
       looks(draw)),
       h("main", { class: "visit" }, content(stop.signal)));
     document.querySelector("input")?.focus();

@@ -26,8 +26,9 @@ Instant end_of_lock(const DavRequest& request) {
   return request.call.session->bus.now() + std::chrono::seconds(seconds);
 }
 
-HttpResponse lock_response(int status, const LockHandle& lock, const Resource& resource) {
-  const std::string found = active_locks({lock}, resource, lock->session->bus.now());
+HttpResponse lock_response(int status, const LockHandle& lock, const DavRequest& request) {
+  const std::string found =
+      active_locks(*request.call.request, {lock}, request.resource, lock->session->bus.now());
   return xml_response(status, "prop", "<D:lockdiscovery>" + found + "</D:lockdiscovery>");
 }
 
@@ -46,7 +47,7 @@ Result<HttpResponse> refresh_lock(DavRequest& request) {
     if (lock->session->user != request.session().user) break;
     DFS_CHECK(check_may_hold(request.session(), lock->path));
     lock->ends = end_of_lock(request);
-    return lock_response(200, lock, request.resource);
+    return lock_response(200, lock, request);
   }
   return refused_with(412, "the header If names no lock of yours on " + request.path());
 }
@@ -86,7 +87,7 @@ Answered make_locked_file(DavRequest& request, LockHandle lock) {
   if (made.code() == Code::not_found) co_return refused_with(409, made.error().text);
   if (!made) co_return made.error();
   request.locks.bind(lock, made->info.ino);
-  co_return lock_response(201, lock, request.resource);
+  co_return lock_response(201, lock, request);
 }
 
 // Another client may have changed the file before the cluster granted the lock.
@@ -95,7 +96,7 @@ Answered confirm_lock(DavRequest& request, LockHandle lock) {
     DFS_AWAIT_VALUE(std::optional<HttpResponse> refused, check_conditions_again(request));
     if (refused) co_return std::move(*refused);
   }
-  co_return lock_response(200, lock, request.resource);
+  co_return lock_response(200, lock, request);
 }
 
 }  // namespace

@@ -27,9 +27,10 @@ Task<Result<StoredProperties>> dead_properties(Client& client, std::string path)
 }
 
 // One DAV:response. `by_status` has the elements for "200 OK" and others.
-std::string response_element(const std::string& path, bool is_collection,
+std::string response_element(const HttpRequest& request, const std::string& path,
+                             bool is_collection,
                              const std::map<std::string, std::string>& by_status) {
-  std::string out = "<D:response>" + href_of(path, is_collection);
+  std::string out = "<D:response>" + href_of(request, path, is_collection);
   for (const auto& [status, elements] : by_status) {
     out += "<D:propstat><D:prop>" + elements + "</D:prop><D:status>HTTP/1.1 " + status +
            "</D:status></D:propstat>";
@@ -146,7 +147,7 @@ class Multistatus : public Content {
     add("creationdate", iso_time(info.created_ms).substr(0, 19) + "Z");
     add("getlastmodified", http_date(info.modified_ms));
     add("supportedlock", lock_entry("exclusive") + lock_entry("shared"));
-    add("lockdiscovery", active_locks(locks, resource, call_.session->bus.now()));
+    add("lockdiscovery", active_locks(*call_.request, locks, resource, call_.session->bus.now()));
     if (is_file) {
       add("getcontentlength", std::to_string(info.size));
       add("getcontenttype", media_type(resource.path));
@@ -178,7 +179,7 @@ class Multistatus : public Content {
       by_status["404 Not Found"] += name.element();
     }
     if (by_status.empty()) by_status["200 OK"];
-    out_ += response_element(resource.path, resource.is_collection(), by_status);
+    out_ += response_element(*call_.request, resource.path, resource.is_collection(), by_status);
     co_return Result<void>();
   }
 
@@ -287,8 +288,9 @@ Answered patch_properties(DavRequest& request) {
     by_status[refusal == patch.refusals.end() ? otherwise : refusal->second] +=
         patch.named[i].element();
   }
-  co_return xml_response(207, "multistatus",
-                         response_element(request.path(), request.is_collection(), by_status));
+  co_return xml_response(
+      207, "multistatus",
+      response_element(*request.call.request, request.path(), request.is_collection(), by_status));
 }
 
 }  // namespace dfs::gateway::dav

@@ -42,12 +42,18 @@ Result<std::string> DavRequest::path_at(std::string_view address) const {
     address.remove_prefix(authority.size());
     const std::string host = host_without_port(authority.substr(authority.find('@') + 1));
     if (host != host_without_port(header("host")) &&
-        host != host_without_port(header("x-forwarded-host"))) {
-      return Error{Code::unsupported, "the address is of another server: " + host};
+        host != host_without_port(call.request->forwarded_host)) {
+      return Error{
+          Code::unsupported,
+          "the address is of another server: " + host +
+              "; a proxy must pass the header Host on, or be named by the setting trusted-proxy"};
     }
   }
   DFS_VALUE(const std::string plain, unescaped(address));
-  return path_below_root(plain);
+  // Some proxies remove their prefix from Destination too.
+  const std::string& prefix = call.request->prefix;
+  const bool has_prefix = is_within(plain, prefix + std::string(kDavRoot));
+  return path_below_root(std::string_view(plain).substr(has_prefix ? prefix.size() : 0));
 }
 
 Result<std::string> path_below_root(std::string_view decoded_path) {
@@ -62,9 +68,10 @@ Result<std::string> path_below_root(std::string_view decoded_path) {
   return path;
 }
 
-std::string href_of(const std::string& path, bool is_collection) {
+std::string href_of(const HttpRequest& request, const std::string& path, bool is_collection) {
   const char* const slash = is_collection && path != "/" ? "/" : "";
-  return "<D:href>" + std::string(kDavRoot) + encoded_path(path) + slash + "</D:href>";
+  return "<D:href>" + request.prefix + std::string(kDavRoot) + encoded_path(path) + slash +
+         "</D:href>";
 }
 
 HttpResponse refused_with(int status, const std::string& text) {
@@ -84,8 +91,8 @@ HttpResponse xml_response(int status, std::string_view root, const std::string& 
           xml_start(root) + content + "</D:" + std::string(root) + ">\n"};
 }
 
-std::string active_locks(const std::vector<LockHandle>& locks, const Resource& resource,
-                         Instant now) {
+std::string active_locks(const HttpRequest& request, const std::vector<LockHandle>& locks,
+                         const Resource& resource, Instant now) {
   std::string all;
   for (const LockHandle& lock : locks) {
     const auto left = std::chrono::ceil<std::chrono::seconds>(lock->ends - now);
@@ -94,7 +101,7 @@ std::string active_locks(const std::vector<LockHandle>& locks, const Resource& r
     all += std::string("</D:lockscope><D:depth>") + (lock->deep ? "infinity" : "0") + "</D:depth>";
     all += lock->owner_xml + "<D:timeout>Second-" + std::to_string(left.count()) + "</D:timeout>";
     all += "<D:locktoken><D:href>" + lock->token + "</D:href></D:locktoken>";
-    all += "<D:lockroot>" + href_of(lock_root(*lock, resource), false) + "</D:lockroot>";
+    all += "<D:lockroot>" + href_of(request, lock_root(*lock, resource), false) + "</D:lockroot>";
     all += "</D:activelock>";
   }
   return all;

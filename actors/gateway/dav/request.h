@@ -37,7 +37,7 @@ struct DavRequest {
 // "/a" of "/dav/a/".
 Result<std::string> path_below_root(std::string_view decoded_path);
 // The element DAV:href for a path.
-std::string href_of(const std::string& path, bool is_collection);
+std::string href_of(const HttpRequest& request, const std::string& path, bool is_collection);
 
 // An error for which WebDAV has another status than REST.
 HttpResponse refused_with(int status, const std::string& text);
@@ -45,8 +45,8 @@ HttpResponse refused_with(int status, const std::string& text);
 std::string xml_start(std::string_view root);
 HttpResponse xml_response(int status, std::string_view root, const std::string& content);
 // The content of DAV:lockdiscovery of `resource`.
-std::string active_locks(const std::vector<LockHandle>& locks, const Resource& resource,
-                         Instant now);
+std::string active_locks(const HttpRequest& request, const std::vector<LockHandle>& locks,
+                         const Resource& resource, Instant now);
 
 Answered find_properties(DavRequest& request);
 Answered patch_properties(DavRequest& request);

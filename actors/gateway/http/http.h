@@ -48,6 +48,10 @@ struct HttpRequest {
   std::optional<Error> fault;  // only with HttpSettings::verbatim: why it must be refused
   // Of a parameter that comes several times, `query` has the last value. Here are the others.
   std::vector<std::pair<std::string, std::string>> repeated = {};
+  // What the client sees, also behind a proxy (proxies.h).
+  bool secure = false;              // it uses TLS
+  std::string prefix = {};          // "/files": its addresses have this before `path`
+  std::string forwarded_host = {};  // the host in its addresses, if a trusted proxy tells it
 
   // Empty when it is not there.
   std::string header(std::string_view name) const;

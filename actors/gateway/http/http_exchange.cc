@@ -101,6 +101,7 @@ Result<std::string> HttpExchange::read_target(const char* url) {
 bool HttpExchange::begin(const char* url, const char* method, const char* version) {
   request_->method = method;
   request_->source = source_of(connection_);
+  request_->secure = host_.secure;
   read_headers();
   const std::string length = request_->header("content-length");
   const bool chunked = request_->headers.contains("transfer-encoding");
@@ -130,7 +131,9 @@ bool HttpExchange::begin(const char* url, const char* method, const char* versio
     response_ = HttpResponse{MHD_HTTP_OK};
   } else {
     request_->path = std::move(*path);
-    scope_.spawn(run(request_));
+    const Result<void> unwrapped = host_.proxies.unwrap(*request_);
+    if (unwrapped) scope_.spawn(run(request_));
+    if (!unwrapped) refuse(MHD_HTTP_BAD_REQUEST, unwrapped.error().text);
   }
   return decide();
 }

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "actors/gateway/http/http.h"
+#include "actors/gateway/http/proxies.h"
 #include "actors/gateway/http/traffic.h"
 
 struct MHD_Connection;
@@ -22,6 +23,8 @@ struct HttpHost {
   std::function<Task<HttpResponse>(std::shared_ptr<HttpRequest>)> answer;
   std::function<void()> goes_on;  // called when a connection that rested does no longer
   bool verbatim = false;          // as in HttpSettings
+  bool secure = false;            // the server speaks TLS
+  Proxies proxies;
 };
 
 // The server calls these in their order, and one again that made the connection rest. False: the

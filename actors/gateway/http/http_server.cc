@@ -48,7 +48,13 @@ struct HttpServer::State {
       : bus(b),
         watching(w),
         settings(std::move(s)),
-        host{b, t, std::move(a), [this] { serve_soon(); }, settings.verbatim} {}
+        host{b,
+             t,
+             std::move(a),
+             [this] { serve_soon(); },
+             settings.verbatim,
+             !settings.certificate.empty(),
+             Proxies(settings.proxies, !settings.verbatim)} {}
   ~State();
 
   Result<void> start();

@@ -7,6 +7,7 @@
 
 #include "actors/gateway/http/http.h"
 #include "actors/gateway/http/http_certificate.h"
+#include "actors/gateway/http/proxies.h"
 #include "actors/gateway/http/traffic.h"
 #include "broker/watching.h"
 
@@ -21,6 +22,7 @@ struct HttpSettings {
   Duration idle_timeout = std::chrono::seconds(60);
   // For S3: addresses may have control characters, and the flow itself refuses bad requests.
   bool verbatim = false;
+  ProxySettings proxies = {};
 };
 
 class HttpServer {

@@ -1,8 +1,10 @@
 // Shows and changes with which users a file or a tree is shared.
+#include "actors/client/list_shared.h"
 #include "actors/client/trees/access_lists.h"
 #include "actors/client/trees/sharing.h"
 #include "actors/gateway/rest/handlers.h"
 #include "actors/gateway/rest/views.h"
+#include "messages/encoding/hex.h"
 
 namespace dfs::gateway {
 
@@ -47,6 +49,22 @@ Answered change_access(Call call) {
                   trees::share_tree(client, root, known.names.front().uid, rights));
   DFS_AWAIT_VALUE(AccessView view, access_view(client, root));
   view.skipped = skipped;
+  co_return json_response(view);
+}
+
+Answered list_shared_with_me(Call call) {
+  const std::string after = call.request->parameter("after");
+  DFS_CO_VALUE(const uint64_t limit,
+               number_of(*call.request, "limit", kSharedEntriesMax, kSharedEntriesMax));
+  const ListShared request{Blob{from_hex(after).value_or("?")}, static_cast<uint32_t>(limit)};
+  if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
+  DFS_AWAIT_VALUE(SharedPage page, list_shared(call.client(), request));
+  SharedView view{{}, to_hex(page.list.next.bytes), page.list.indexing};
+  for (const SharedEntry& entry : page.list.entries) {
+    const InodeInfo& info = entry.info;
+    view.entries.push_back({entry.path, type_word(info.type), info.size, info.modified_ms, info.uid,
+                            page.owners[info.uid], right_of(entry)});
+  }
   co_return json_response(view);
 }
 

@@ -3,7 +3,9 @@
 #include <deque>
 #include <optional>
 
+#include "actors/client/ask.h"
 #include "actors/gateway/rest/handlers.h"
+#include "messages/doors/activity.h"
 #include "messages/events.h"
 #include "messages/path_text.h"
 
@@ -115,16 +117,22 @@ Task<Result<LogIndex>> start_of(Call call) {
   co_return found.index;
 }
 
+// Empty: the request names none.
+Result<std::string> path_of_events(const HttpRequest& request) {
+  DFS_VALUE(std::string path, path_of_text(request.parameter("path")));
+  if (const char* why = path.empty() ? nullptr : bad_path(path)) {
+    return Error{Code::bad_name, path + ": " + why};
+  }
+  return path;
+}
+
 }  // namespace
 
 // Everybody is told of what they may read; administrators also of nodes, heads and tasks, unless
 // they ask for a path.
 Answered follow_events(Call call) {
   DFS_AWAIT_VALUE(const LogIndex since, start_of(call));
-  DFS_CO_VALUE(const std::string path, path_of_text(call.request->parameter("path")));
-  if (const char* why = path.empty() ? nullptr : bad_path(path)) {
-    co_return Error{Code::bad_name, path + ": " + why};
-  }
+  DFS_CO_VALUE(const std::string path, path_of_events(*call.request));
   const bool follow = call.request->parameter("follow") != "0";
   auto content = std::make_shared<EventContent>(call.session, follow);
   const bool all = path.empty() && (call.session->admin || call.session->user.empty());
@@ -137,9 +145,20 @@ Answered follow_events(Call call) {
   DFS_AWAIT_OK(all ? content->begin(everything) : content->begin(below));
   HttpResponse response;
   response.headers = {{"Content-Type", "text/event-stream"}, {"Cache-Control", "no-store"}};
+  response.headers.emplace_back("X-Accel-Buffering", "no");  // else nginx holds events back
   response.content = std::move(content);
   response.content_size = Content::kUnknownSize;
   co_return response;
+}
+
+Answered list_activity(Call call) {
+  DFS_CO_VALUE(const std::string path, path_of_events(*call.request));
+  DFS_CO_VALUE(const uint64_t until, number_of(*call.request, "until", 0, UINT64_MAX));
+  DFS_CO_VALUE(const uint64_t limit, number_of(*call.request, "limit", kActivityMax, kActivityMax));
+  const ReadActivity request{path.empty() ? "/" : path, until, static_cast<uint32_t>(limit),
+                             call.request->flag("own"), path.empty()};
+  if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
+  co_return answer_of(DFS_AWAIT(ask_within(call.client(), request, Duration::zero())));
 }
 
 }  // namespace dfs::gateway

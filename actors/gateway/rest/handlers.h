@@ -114,6 +114,7 @@ Answered cancel_upload(Call call);
 // sharing: with users, by a link, and by a link that is a ticket
 Answered show_access(Call call);
 Answered change_access(Call call);
+Answered list_shared_with_me(Call call);
 Answered make_link(Call call);
 Answered list_links(Call call);
 Answered end_link(Call call);
@@ -130,6 +131,7 @@ Answered restore_entry(Call call);
 Answered list_trash(Call call);
 Answered forget_entry(Call call);
 Answered follow_events(Call call);
+Answered list_activity(Call call);
 
 // the cluster
 Answered show_cluster(Call call);

@@ -14,9 +14,9 @@ namespace {
 
 constexpr std::string_view kVisitCookie = "zdfs-visit";
 
-LinkView link_view(const SharedLink& link) {
+LinkView link_view(const Call& call, const SharedLink& link) {
   return {std::to_string(link.session),
-          "/s/" + link.code,
+          call.request->prefix + "/s/" + link.code,
           link.path,
           link.made_ms,
           link.expires_ms,
@@ -45,7 +45,7 @@ Task<Result<Visit>> begin_visit(Call call, std::string password) {
     ticket = ticket_text(opened.ticket.bytes);
     visit.expires_ms = opened.expires_ms;
     visit.cookie = std::string(kVisitCookie) + "=" + ticket_text(opened.visit.bytes) +
-                   "; Path=/s/" + encoded(call.name) +
+                   "; Path=" + call.request->prefix + "/s/" + encoded(call.name) +
                    "; HttpOnly; SameSite=Lax; Max-Age=" + std::to_string(kVisitMs / 1000) +
                    (call.secure ? "; Secure" : "");
   }
@@ -102,13 +102,13 @@ Answered make_link(Call call) {
                          order.visits_max};
   if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
   DFS_AWAIT_VALUE(const SharedLink link, ask_within(call.client(), request, Duration::zero()));
-  co_return json_response(link_view(link), 201);
+  co_return json_response(link_view(call, link), 201);
 }
 
 Answered list_links(Call call) {
   DFS_AWAIT_VALUE(const ShareList list, ask_within(call.client(), ListShares(), Duration::zero()));
   LinksView view;
-  for (const SharedLink& link : list.links) view.links.push_back(link_view(link));
+  for (const SharedLink& link : list.links) view.links.push_back(link_view(call, link));
   co_return json_response(view);
 }
 

@@ -80,17 +80,20 @@ std::string described_path(std::string path) {
 
 }  // namespace
 
-Answered describe_interface(Call) {
+Answered describe_interface(Call call) {
   std::map<std::string, std::string> paths;
   for (const Route& route : routes()) {
     std::string& methods = paths[described_path(route.path)];
     methods +=
         (methods.empty() ? "\"" : ",\"") + lower_case(route.method) + "\":" + operation_of(route);
   }
+  const std::string top = call.request->prefix.empty() ? "/" : call.request->prefix;
   HttpResponse response;
   response.headers = {{"Content-Type", "application/json"}};
   response.body = R"({"openapi":"3.0.3","info":{"title":"ZDFS","version":"1"},)"
-                  R"("servers":[{"url":"/","description":"this gateway"}],)"
+                  R"("servers":[{"url":)" +
+                  json_quote(top) +
+                  R"(,"description":"this gateway"}],)"
                   R"("components":{"securitySchemes":{)"
                   R"("cookie":{"type":"apiKey","in":"cookie","name":"zdfs"},)"
                   R"("ticket":{"type":"http","scheme":"bearer"}}},)"

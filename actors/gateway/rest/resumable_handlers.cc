@@ -273,7 +273,8 @@ Answered begin_upload(Call call) {
   const Result<PartialFile> file = DFS_AWAIT(std::move(making));
   if (!file) co_return refusal(file.error(), *pin);
   HttpResponse response = tus_response(201, file->offset());
-  response.headers.emplace_back("Location", upload_location(partial, terms, file->info.ino));
+  response.headers.emplace_back(
+      "Location", call.request->prefix + upload_location(partial, terms, file->info.ino));
   co_return response;
 }
 

@@ -3,6 +3,7 @@
 #include <array>
 
 #include "messages/cluster/space.h"
+#include "messages/doors/activity.h"
 
 namespace dfs::gateway {
 
@@ -77,6 +78,9 @@ constexpr std::array kRoutes = {
     Route{"POST", "/api/v1/access{path}", DFS_NAMED(change_access),
           "share this and all below it with a user", "", schema_of<AccessOrder>,
           schema_of<AccessView>},
+    Route{"GET", "/api/v1/shared", DFS_NAMED(list_shared_with_me),
+          "what other users have shared with this one", "after limit", nullptr,
+          schema_of<SharedView>},
     Route{"POST", "/api/v1/link{path}", DFS_NAMED(make_link), "make a short link for others", "",
           schema_of<LinkOrder>, schema_of<LinkView>, "", "201"},
     Route{"GET", "/api/v1/links", DFS_NAMED(list_links), "one's own short links", "", nullptr,
@@ -113,6 +117,8 @@ constexpr std::array kRoutes = {
         .with(Admission::anybody),
     Route{"GET", "/api/v1/events", DFS_NAMED(follow_events), "what happens, as server-sent events",
           "since path follow own"},
+    Route{"GET", "/api/v1/activity", DFS_NAMED(list_activity), "what happened, the newest first",
+          "until limit path own", nullptr, schema_of<ActivityPage>},
 
     Route{"GET", "/api/v1/cluster", DFS_NAMED(show_cluster), "the state of the cluster", "",
           nullptr, schema_of<ClusterStatus>},

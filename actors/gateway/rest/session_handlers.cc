@@ -35,7 +35,7 @@ Answered let_in(Call call, TicketReply ticket) {
   view.must_change = ticket.must_change;
   if (!view.must_change) view.home = DFS_AWAIT(find_home(session));
   HttpResponse response = json_response(view);
-  response.headers.emplace_back("Set-Cookie", session_cookie(cookie, call.secure));
+  response.headers.emplace_back("Set-Cookie", session_cookie(cookie, *call.request));
   co_return response;
 }
 
@@ -118,7 +118,7 @@ Answered log_out(Call call) {
     if (!reply && reply.code() != Code::login_needed) response = error_response(reply.error());
   }
   // Also after a failure: the ticket in the cookie would begin the session again.
-  response.headers.emplace_back("Set-Cookie", session_cookie("", call.secure));
+  response.headers.emplace_back("Set-Cookie", session_cookie("", *call.request));
   co_return response;
 }
 

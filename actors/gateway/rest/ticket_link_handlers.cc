@@ -55,7 +55,9 @@ Answered share_entry(Call call) {
   DFS_AWAIT_VALUE(const TicketReply token, call.client().add_service_token(request));
   const std::string name = call.path == "/" ? "files" : encoded(name_in(call.path));
   co_return json_response(
-      ShareView{"/share/" + ticket_text(token.ticket.bytes) + "/" + name, token.expires_ms}, 201);
+      ShareView{call.request->prefix + "/share/" + ticket_text(token.ticket.bytes) + "/" + name,
+                token.expires_ms},
+      201);
 }
 
 // "TOKEN/NAME/…": NAME is what was shared.
@@ -70,10 +72,12 @@ Answered get_shared(Call call) {
                           call.request->headers.contains("upgrade-insecure-requests");
   if (for_person && !token.empty() && !call.request->flag("download")) {
     const std::string place = below.empty() ? "" : "#/link" + encoded_path(below);
-    co_return HttpResponse{303, {{"Location", "/s/" + encoded(token) + place}}};
+    co_return HttpResponse{303,
+                           {{"Location", call.request->prefix + "/s/" + encoded(token) + place}}};
   }
   call.path = below;
-  co_return discreet(DFS_AWAIT(show_shared(call, token, "/share/" + encoded_path(link))));
+  const std::string address = call.request->prefix + "/share/" + encoded_path(link);
+  co_return discreet(DFS_AWAIT(show_shared(call, token, address)));
 }
 
 }  // namespace dfs::gateway

@@ -225,6 +225,23 @@ struct AccessView {
   DFS_FIELDS(users, way, skipped)
 };
 
+struct SharedEntryView {
+  std::string path;
+  std::string type;
+  uint64_t size = 0;
+  int64_t modified_ms = 0;
+  uint32_t uid = 0;
+  std::string owner;  // empty if no user has that uid
+  std::string right;  // "read", "write" or "write-only"
+  DFS_FIELDS(path, type, size, modified_ms, uid, owner, right)
+};
+struct SharedView {
+  std::vector<SharedEntryView> entries;  // may be empty although there are more
+  std::string next;                      // `after` of the next page; empty: that was all
+  bool indexing = false;  // the heads still build their index; entries may be missing
+  DFS_FIELDS(entries, next, indexing)
+};
+
 struct TrashedView {
   std::string path;
   std::string type;

@@ -52,7 +52,7 @@ const char* open_facts_of(const HttpRequest& request) {
 Facts facts_of(const Call& call, const std::string& action) {
   const HttpRequest& request = call.request;
   Facts facts = {{"aws:sourceip", request.source},
-                 {"aws:securetransport", call.settings.uses_tls ? "true" : "false"},
+                 {"aws:securetransport", request.secure ? "true" : "false"},
                  {"aws:currenttime", iso_time(call.bus().wall_ms())},
                  {"aws:referer", request.header("referer")},
                  {"aws:useragent", request.header("user-agent")},

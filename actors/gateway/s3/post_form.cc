@@ -108,7 +108,7 @@ HttpResponse as_the_form_wants(const Call& call, const FormFields& fields, HttpR
   }
   const std::string& path = call.request.path;
   const std::string location =
-      (call.settings.uses_tls ? "https://" : "http://") + call.request.header("host") +
+      (call.request.secure ? "https://" : "http://") + call.request.header("host") +
       encoded_path(path + (path.ends_with('/') ? "" : "/") + call.name.key);
   response.headers.emplace_back("Location", location);
   const std::string status = value_in(fields, "success_action_status");

@@ -14,8 +14,7 @@ struct Settings {
   std::string ticket = {};  // of the gateway; empty: it compares no signatures
   std::vector<std::string> cors = {};
   bool access_log = false;
-  bool may_be_public = true;  // else each bucket has all blocks of public access
-  bool uses_tls = false;
+  bool may_be_public = true;           // else each bucket has all blocks of public access
   std::set<std::string> targets = {};  // the names of the webhooks
 };
 

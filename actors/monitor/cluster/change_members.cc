@@ -2,6 +2,7 @@
 
 #include "actors/monitor/cluster/operations.h"
 #include "actors/monitor/tree/operations.h"
+#include "actors/monitor/tree/sharing_index.h"
 
 namespace dfs {
 
@@ -48,6 +49,9 @@ Result<Done> change_members(VersionedRows& rows, const ChangeMembers& request) {
   if (!before) return before.error();
   if (*before && same(**before, heads)) return Done{};
   if (*before) note_removed(rows, **before, heads);
+  if (heads.level >= kSharingLevel && before->value_or(HeadsRow()).level < kSharingLevel) {
+    DFS_CHECK(begin_sharing_index(rows));
+  }
   rows.put(keys::heads(), std::move(heads));
   // The founder is a head before there is a cluster.
   auto cluster = rows.get<ClusterRow>(keys::cluster());

@@ -4,6 +4,7 @@
 #include "actors/monitor/rows/commands.h"
 #include "actors/monitor/tree/versioned_rows.h"
 #include "messages/cluster/space.h"
+#include "messages/doors/activity.h"
 #include "messages/events.h"
 #include "messages/snapshots.h"
 
@@ -26,6 +27,8 @@ Result<HistoryList> history(Rows& rows, Rows& then, const GetHistory& request,
 // What happened at a path and below it, as far as `who` may know of it.
 Result<ReadEventsReply> read_changes(Rows& rows, LogIndex applied, const ReadChanges& request,
                                      const Requester& who);
+Result<ActivityPage> read_activity(Rows& rows, LogIndex applied, const ReadActivity& request,
+                                   const Requester& who);
 Result<SnapshotList> list_snapshots(Rows& rows, const ListSnapshots& request, LogIndex last,
                                     const Requester& who);
 // Whether expire_history() has anything to do at the time `now_ms`.

@@ -96,4 +96,28 @@ Result<ReadEventsReply> read_changes(Rows& rows, LogIndex applied, const ReadCha
   return page;
 }
 
+Result<ActivityPage> read_activity(Rows& rows, LogIndex applied, const ReadActivity& request,
+                                   const Requester& who) {
+  DFS_CHECK(check_within(who, request.path));
+  const bool sees_all = who.admin && who.below.empty();
+  const ReadChanges changes{.path = request.path, .own = request.own};
+  const auto wanted = [&](const EventRow& row) {
+    if (sees_all && request.all) return true;
+    return (sees_all || is_change(row.topic)) && concerns(row.topic, row.fields, request.path);
+  };
+  const LogIndex until = request.until == 0 ? applied : std::min(request.until, applied);
+  const EventChoice choice{wanted, lists_of_reader(who, changes), true, until};
+  DFS_VALUE(ReadEventsReply last, read_last_events(rows, request.limit, choice));
+  ActivityPage page{std::move(last.events), until, last.next};
+  if (sees_all) return page;
+  // The rights of then are known from this entry on.
+  DFS_VALUE(const auto kept, rows.get<KeptRow>(keys::kept()));
+  const LogIndex known = kept.value_or(KeptRow()).history_index;
+  if (page.next < known) page.next = 0;
+  Discretion discretion(rows, applied, changes, who);
+  std::erase_if(page.events,
+                [&](Event& event) { return event.index < known || !discretion.tell(event); });
+  return page;
+}
+
 }  // namespace dfs

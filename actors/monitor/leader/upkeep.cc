@@ -5,6 +5,7 @@
 #include "actors/monitor/history/forgetting.h"
 #include "actors/monitor/history/operations.h"
 #include "actors/monitor/history/retention.h"
+#include "actors/monitor/tree/sharing_index.h"
 
 namespace dfs {
 
@@ -43,7 +44,8 @@ Upkeep::Upkeep(const Leadership& head, const UploadKeeper& uploads, const MountL
       expiry_(head, [this] { expire_history(); }),
       counting_(head, [this] { count_quotas(); }),
       former_(head, [this] { forget_former(); }),
-      forgetting_(head, [this] { forget_objects(); }) {}
+      forgetting_(head, [this] { forget_objects(); }),
+      sharing_(head, [this] { index_sharing(); }) {}
 
 void Upkeep::begin() {
   prune_orphans();
@@ -51,6 +53,7 @@ void Upkeep::begin() {
   expire_history();
   count_quotas();
   forget_former();
+  index_sharing();
   lifecycles_.begin();
 }
 
@@ -58,6 +61,7 @@ void Upkeep::stop() {
   lifecycles_.stop();
   prune_timer_.cancel();
   for (Sweep* sweep : {&trim_, &expiry_, &counting_, &former_, &forgetting_}) sweep->stop();
+  sharing_.stop();
 }
 
 // One batch after the other until no removed directory is left.
@@ -145,6 +149,15 @@ void Upkeep::forget_former() {
   if (former_.running()) return;
   if (!any_row(head_.table, keys::kForgetting)) return;
   former_.propose(ForgetFormer());
+}
+
+// One batch after the other until the index has the shares from before an upgrade.
+void Upkeep::index_sharing() {
+  if (!head_.works()) return;
+  sharing_.look_after(kSoon);
+  if (sharing_.running()) return;
+  const std::string backlog = keys::sharing_backlog();
+  if (any_row(head_.table, backlog, after_prefix(backlog))) sharing_.propose(IndexSharing());
 }
 
 void Upkeep::forget_objects() {

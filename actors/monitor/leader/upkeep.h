@@ -27,6 +27,7 @@ class Upkeep {
 
  private:
   void trim_events();
+  void index_sharing();
   Result<LogIndex> events_to_trim();
 
   const Leadership& head_;
@@ -41,6 +42,7 @@ class Upkeep {
   Sweep counting_;
   Sweep former_;
   Sweep forgetting_;
+  Sweep sharing_;
   Lifecycles lifecycles_{head_};
 };
 

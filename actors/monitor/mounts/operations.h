@@ -10,6 +10,7 @@
 #include "actors/monitor/tree/tree.h"
 #include "actors/monitor/tree/versioned_rows.h"
 #include "messages/doors/mounts.h"
+#include "messages/doors/shared.h"
 #include "messages/heads.h"
 #include "messages/xattrs.h"
 
@@ -46,6 +47,7 @@ Result<RoomReply> get_room(Rows& rows, const GetRoom& request, const Requester& 
 Result<FileLockReply> test_file_lock(Rows& rows, const TestFileLock& request, const Requester& who);
 Result<RenewMountReply> news_for(Rows& rows, const RenewMount& request, const Requester& who);
 Result<MountList> list_mounts(Rows& rows, const ListMounts& request, const Requester& who);
+Result<SharedList> list_shared(Rows& rows, const ListShared& request, const Requester& who);
 Result<LeaseList> list_leases(Rows& rows, const TreeLeases& leases, const ListLeases& request,
                               const Requester& who);
 // Opens a secret that is wrapped with the key of a pool.

@@ -296,6 +296,12 @@ struct IndexNames {
   DFS_MESSAGE(IndexNames, limit)
 };
 
+// Adds at most `limit` more inodes to the index of sharing (sharing_index.h). Answered by Pruned.
+struct IndexSharing {
+  uint32_t limit = 1024;
+  DFS_MESSAGE(IndexSharing, limit)
+};
+
 // Ends the session of a mount whose lease ran out.
 struct ExpireMount {
   uint64_t mount = 0;

@@ -107,15 +107,27 @@ Result<void> drop_name(VersionedRows& rows, const Place& place) {
   return {};
 }
 
-Result<bool> begin_name_index(VersionedRows& rows) {
+Result<void> require_name_index(VersionedRows& rows) {
   DFS_VALUE(TreeRow tree, rows.require<TreeRow>(keys::tree()));
-  if (!std::exchange(tree.names, true)) {
-    rows.put(keys::tree(), tree);
-    rows.put(unindexed_key(), UnindexedRow{Blob{std::string(1, keys::kEntry)}});
+  if (std::exchange(tree.names, true)) return {};
+  rows.put(keys::tree(), tree);
+  rows.put(unindexed_key(), UnindexedRow{Blob{std::string(1, keys::kEntry)}});
+  return {};
+}
+
+Result<bool> is_indexing_names(Rows& rows) {
+  DFS_VALUE(const auto left, rows.get<UnindexedRow>(unindexed_key()));
+  return left.has_value();
+}
+
+Result<bool> begin_name_index(VersionedRows& rows) {
+  DFS_VALUE(const TreeRow tree, rows.require<TreeRow>(keys::tree()));
+  if (!tree.names) {
+    DFS_CHECK(require_name_index(rows));
     DFS_CHECK(index_names(rows, IndexNames()));
   }
-  DFS_VALUE(const auto left, rows.get<UnindexedRow>(unindexed_key()));
-  return !left.has_value();
+  DFS_VALUE(const bool indexing, is_indexing_names(rows));
+  return !indexing;
 }
 
 Result<Pruned> index_names(VersionedRows& rows, const IndexNames& request) {

@@ -1,8 +1,8 @@
 // The names of an inode. Its row has the first name, where quotas count it. Each further name of a
 // file is a row of its own.
 //
-// Only mounts need the way from an inode up to the root. So inodes learn their names when the first
-// mount opens: new ones at once, and the existing ones by IndexNames.
+// Only mounts and the index of sharing need the way from an inode up to the root. So inodes learn
+// their names with the first mount or share: new ones at once, and the existing ones by IndexNames.
 #pragma once
 
 #include <string>
@@ -26,5 +26,8 @@ Result<void> drop_name(VersionedRows& rows, const Place& place);  // the inode e
 
 // Starts to index the names, if that has not begun. True when all inodes know theirs.
 Result<bool> begin_name_index(VersionedRows& rows);
+// The same for a command that has changed entries. It leaves all the work to IndexNames.
+Result<void> require_name_index(VersionedRows& rows);
+Result<bool> is_indexing_names(Rows& rows);
 
 }  // namespace dfs

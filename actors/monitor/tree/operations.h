@@ -28,6 +28,7 @@ Result<SetQuotaReply> set_quota(VersionedRows& rows, const SetQuota& request);
 Result<Pruned> prune_orphans(VersionedRows& rows, const PruneOrphans& request);
 Result<Pruned> count_quotas(VersionedRows& rows, const CountQuotas& request);
 Result<Pruned> index_names(VersionedRows& rows, const IndexNames& request);
+Result<Pruned> index_sharing(VersionedRows& rows, const IndexSharing& request);
 
 // Questions.
 Result<StatReply> stat(Rows& rows, const Stat& request, const Requester& who);

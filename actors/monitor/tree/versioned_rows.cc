@@ -4,6 +4,7 @@
 
 #include "actors/monitor/rows/audiences.h"
 #include "actors/monitor/tree/names.h"
+#include "actors/monitor/tree/sharing_index.h"
 #include "actors/monitor/tree/version_use.h"
 #include "messages/doors/slices.h"
 
@@ -50,6 +51,7 @@ bool VersionedRows::has_new_content(const std::string& key) const {
 Result<void> VersionedRows::settle() {
   if (!has_steps()) DFS_CHECK(set_parents(placed_entries()));
   DFS_CHECK(drop_retentions());
+  if (level_ >= kSharingLevel) DFS_CHECK(index_shares());
   DFS_CHECK(charge_quotas());
   involve(requester_.uid);
   DFS_CHECK(list_for_audience(*this, level_, involved_));
@@ -103,6 +105,16 @@ Result<void> VersionedRows::drop_retentions() {
   });
   for (const Ino each : gone) erase<RetentionTimeRow>(keys::retention(each));
   return {};
+}
+
+Result<void> VersionedRows::index_shares() {
+  std::vector<SharingChange> changes;
+  Result<void> noted;
+  visit_changes(keys::kInode, [&](auto& key, auto& before, auto& now) {
+    if (noted) noted = note_sharing_change(changes, read_u64(key, 1), before, now);
+  });
+  DFS_CHECK(noted);
+  return update_sharing_index(*this, changes);
 }
 
 Result<void> VersionedRows::charge_quotas() {

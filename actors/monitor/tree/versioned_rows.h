@@ -134,6 +134,7 @@ class VersionedRows : public PendingRows {
   Placed placed_entries() const;
   Result<void> set_parents(const Placed& placed);
   Result<void> drop_retentions();
+  Result<void> index_shares();
   Result<void> charge_quotas();
   template <Fielded R>
   R stamped(R row) const {

@@ -6,6 +6,7 @@ dfs_test_suite(gateway
   http/conditions_test.cc
   http/forms_test.cc
   http/http_test.cc
+  http/proxies_test.cc
   http/ranges_test.cc
   rest/json_test.cc
   rest/routes_test.cc

@@ -43,6 +43,12 @@ TEST_SUITE("gateway") {
     }
   }
 
+  TEST_CASE("the page names its files relative to itself") {
+    CHECK(console_at("/").body.find("src=\"./assets/") != std::string::npos);
+    CHECK(console_at("/s/code").body.find("src=\"../assets/") != std::string::npos);
+    CHECK(console_at("/s/code/").body.find("href=\"../../api/") != std::string::npos);
+  }
+
   TEST_CASE("the page names its script by content, and both are compressed on request") {
     HttpResponse page = console_at("/");
     REQUIRE_MESSAGE(page.status == 200, page.body);

@@ -25,6 +25,7 @@ dfs_test_suite(monitor
   content/commit_file_test.cc
   content/copy_files_test.cc
   content/objects_test.cc
+  history/activity_test.cc
   history/audiences_test.cc
   history/changes_test.cc
   history/events_test.cc
@@ -53,6 +54,7 @@ dfs_test_suite(monitor
   tree/namespace_test.cc
   tree/permissions_test.cc
   tree/quotas_test.cc
+  tree/sharing_index_test.cc
   tree/under_locks_test.cc
   tree/ways_test.cc
   tree/xattrs_test.cc

@@ -46,7 +46,7 @@ const std::set<Type> kServed = {
     Type::BeginUpload,    Type::AbortUpload,    Type::GreetHead,      Type::NodeReport,
     Type::ReadBackup,     Type::CheckArchive,   Type::RestoreHeads,   Type::NoteMissing,
     Type::ReadSmallFiles, Type::ListLeases,     Type::TakeLease,      Type::ReturnLeases,
-    Type::CommitChanges,  Type::ReadKeyEvents};
+    Type::CommitChanges,  Type::ReadKeyEvents,  Type::ListShared,     Type::ReadActivity};
 
 // Those for which no ticket helps.
 bool is_of_members(Access access) {

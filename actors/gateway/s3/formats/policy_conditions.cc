@@ -1,10 +1,8 @@
 #include "actors/gateway/s3/formats/policy_conditions.h"
 
-#include <arpa/inet.h>
-
 #include <algorithm>
-#include <array>
 
+#include "actors/gateway/http/networks.h"
 #include "actors/gateway/http/text.h"
 #include "actors/gateway/s3/formats/errors.h"
 #include "actors/gateway/s3/formats/wildcards.h"
@@ -24,36 +22,9 @@ constexpr std::string_view kUserNameVariable = "${aws:username}";
 constexpr const char* kOtherFacts =
     "aws:sourceip aws:securetransport aws:referer aws:useragent aws:username aws:currenttime "
     "s3:prefix s3:delimiter s3:max-keys s3:versionid";
-constexpr size_t kIpv4InIpv6Bits = 96;
 // As with Amazon, a wider network counts as the public.
 constexpr size_t kNarrowIpv4Bits = 8;
 constexpr size_t kNarrowIpv6Bits = 32;
-
-// An address of IPv4 has its place in IPv6.
-struct Network {
-  std::array<uint8_t, 16> address = {};
-  size_t bits = 128;
-
-  bool contains(const Network& host) const {
-    for (size_t bit = 0; bit < bits; ++bit) {
-      if (((address[bit / 8] ^ host.address[bit / 8]) & (0x80 >> bit % 8)) != 0) return false;
-    }
-    return true;
-  }
-};
-
-std::optional<Network> network_in(const std::string& text) {
-  const auto [address, length] = cut_at(text, '/');
-  const bool is_ipv4 = address.find(':') == address.npos;
-  const std::string host = (is_ipv4 ? "::ffff:" : "") + std::string(cut_at(address, '%').first);
-  const size_t skipped = is_ipv4 ? kIpv4InIpv6Bits : 0;
-  const std::optional<uint64_t> bits = text == address ? 128 - skipped : whole_number(length);
-  Network network;
-  if (!bits || *bits > 128 - skipped) return std::nullopt;
-  if (inet_pton(AF_INET6, host.c_str(), network.address.data()) != 1) return std::nullopt;
-  network.bits = skipped + *bits;
-  return network;
-}
 
 using Text = const std::string&;
 

@@ -4,21 +4,11 @@
 #include <random>
 
 #include "actors/monitor/history/operations.h"
+#include "tests/actors/monitor/counting_table.h"
 #include "tests/actors/monitor/machine.h"
 
 namespace dfs {
 namespace {
-
-class ScanCountingTable : public MemTable {
- public:
-  Result<void> scan(std::string_view from, std::string_view until, const Visit& visit) override {
-    return MemTable::scan(from, until, [&](std::string_view key, std::string_view value) {
-      ++scanned;
-      return visit(key, value);
-    });
-  }
-  size_t scanned = 0;
-};
 
 using ToldEvents = std::vector<std::string>;
 
