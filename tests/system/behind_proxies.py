@@ -2,6 +2,7 @@
 import http.client
 import os
 import re
+import socket
 import ssl
 import subprocess
 import urllib.parse
@@ -11,7 +12,7 @@ from gateway_client import SECONDS, Browser, basic
 from people import GOOD_PASSWORD
 from proxies import PREFIX, Caddy, Nginx, gateway_settings
 from support import MIB, Skipped, check, check_equal, make_bytes, test
-from webdav import LOCK, cluster_with_ada, pass_litmus
+from webdav import LOCK, cluster_with_ada, run
 
 ODD = "/home/ada/50% #1? a+b é"
 CLIENT = "127.0.0.9"  # no trusted proxy
@@ -46,7 +47,8 @@ def use_the_console(cluster, proxy):
     check(ada.ask("GET", PREFIX).headers["location"].endswith(PREFIX + "/"), "the last slash")
     open_page(ada, PREFIX + "/")
     password = {"user": "ada", "password": GOOD_PASSWORD}
-    ada.api("POST", "session", body=password, headers={"Origin": "https://a.example"}, wanted=403)
+    Visitor(cluster, proxy).api("POST", "session", body=password, wanted=403,
+                                headers={"Origin": "https://a.example"})
     cookie = ada.api("POST", "session", body=password).headers["set-cookie"]
     check("; Path=/files/;" in cookie and "; Secure" in cookie, cookie.split(";", 1)[1])
     ada.log_in("ada", GOOD_PASSWORD)
@@ -76,7 +78,8 @@ def use_the_console(cluster, proxy):
     as_person = {"Accept": "text/html", "Upgrade-Insecure-Requests": "1"}
     open_page(stranger, stranger.ask("GET", long, None, as_person, 303).headers["location"])
     ada.api("DELETE", "files", ODD)
-    check("; Path=/files/;" in ada.api("DELETE", "session").headers["set-cookie"], "the log-out")
+    cookie = ada.api("DELETE", "session", wanted=204).headers["set-cookie"]
+    check("; Path=/files/;" in cookie, cookie)
 
 
 def use_webdav(cluster, proxy):
@@ -110,7 +113,7 @@ def use_s3(admin, proxy):
     except ImportError:
         raise Skipped("needs boto3") from None
     key = admin.ctl("--json", "token", "create", "--s3").report
-    s3 = boto3.session.Session(key["access_key"], key["secret_key"], region_name="zdfs").client(
+    s3 = boto3.session.Session(key["access_key"], key["secret"], region_name="zdfs").client(
         "s3", endpoint_url=proxy.s3_url, verify=proxy.certificate)
     where = {"Bucket": proxy.name, "Key": "50% a+b/é?"}
     content = make_bytes(2 * MIB)
@@ -135,11 +138,15 @@ POLICY = """{"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Princip
 @test
 def the_page_of_proxies_works_with_nginx_and_caddy(t):
     cluster, admin, _ = cluster_with_ada(t, storages=1, s3=True, settings=gateway_settings())
-    for kind in (Nginx, Caddy):
-        proxy = kind(t, cluster)
+    proxies = [Nginx(t, cluster), Caddy(t, cluster)]
+    for proxy in proxies:
         use_the_console(cluster, proxy)
         use_webdav(cluster, proxy)
         use_s3(admin, proxy)
+    told = run(t, "litmus", proxies[0].url + "/dav/home/ada/", "ada", GOOD_PASSWORD)
+    counts = re.findall(r"of (\d+) tests run: \1 passed", told)  # with TLS, it skips one test
+    check(len(counts) == 5 and "WARNING" not in told, told)
+    t.note(f"litmus: {sum(map(int, counts))} passed")
 
     # Without the proxy, the same headers change nothing.
     direct = Browser(cluster)
@@ -155,17 +162,12 @@ def the_page_of_proxies_works_with_nginx_and_caddy(t):
 
 
 @test
-def litmus_passes_behind_nginx(t):
-    if not t.full:
-        raise Skipped("needs --full")
-    cluster, _, _ = cluster_with_ada(t, storages=1, settings=gateway_settings())
-    pass_litmus(t, Nginx(t, cluster).url + "/dav/home/ada/")
-
-
-@test
 def wrong_settings_for_a_proxy_are_refused(t):
+    silent = socket.create_server(("127.0.0.1", 0))
+    t.at_end(silent.close)
+    broker = f"tcp://127.0.0.1:{silent.getsockname()[1]}"
     for name, value in (("--trusted-proxy", "proxy.example"), ("--path-prefix", "/dav")):
         done = subprocess.run([os.path.join(t.bin, "dfsd"), "gateway", "--insecure", name, value,
-                               "--broker", "ipc://" + t.path("none"), "--listen", "127.0.0.1:0"],
+                               "--broker", broker, "--listen", "127.0.0.1:0"],
                               capture_output=True, text=True, timeout=SECONDS, check=False)
         check(done.returncode == 2 and name in done.stderr, done.stderr)

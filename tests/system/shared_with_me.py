@@ -2,7 +2,7 @@
 from gateway_client import Browser
 from people import GOOD_PASSWORD, Person, add_user, administrator
 from released_5b61899 import kept, open_cluster
-from support import check, check_equal, test, wait_until
+from support import check_equal, test, wait_until
 
 
 def shared_with(browser):
@@ -21,7 +21,7 @@ def users_find_what_is_shared_with_them_and_what_happened_last(t):
     admin = administrator(cluster)
     people = [add_user(admin, name, home=True) for name in ("ada", "ben")]
     ada, ben = (Browser(cluster).log_in(each.name, GOOD_PASSWORD) for each in people)
-    check("no other user" in people[1].ctl("shared").out, "an empty list")
+    check_equal(people[1].ctl("shared").out, "", "an empty list")
     for name in ("work/deep/plan", "letter", "diary"):
         ada.api("PUT", "files", "/home/ada/" + name, b"text", wanted=201, parents=1)
     ada.api("POST", "access", "/home/ada/work", {"user": "ben", "right": "write"})

@@ -48,7 +48,7 @@ int show_shared(Context& context) {
     context.print(text.substr(0, text.size() - 1));
   }
   if (all->list.indexing) {
-    context.remark("the heads still build their index, so the list may lack entries; ask again");
+    context.warn("the heads still build their index, so the list may lack entries; ask again");
   }
   return context.status();
 }
