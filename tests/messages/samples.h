@@ -106,6 +106,9 @@ inline void give_special_values(AddShare& request) {
 inline void give_special_values(OpenShare& request) {
   request.code = "Tq3v-8Zk_1mWb5XyA0cD";
 }
+inline void give_special_values(ListShared& request) {
+  request.after.bytes = std::string(kSharedPlaceBytes, 'u');
+}
 inline void give_special_values(ReadArchive& request) {
   request.name = "0-1.base";
 }

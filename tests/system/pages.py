@@ -127,7 +127,7 @@ def the_page_of_commands_has_each_with_an_example(t: Context) -> None:
 
 def is_sent(number: int) -> bool:
     """Whether the message is ever on a socket, and not in logs alone."""
-    return number < 680 or 700 <= number < 900
+    return number < 680 or 700 <= number < 900 or 977 <= number < 990
 
 
 ROW = re.compile(r"^\| (\d+) \| \[`(\w+)`\].*?\| (.*?) \| (.*?) \| .*? \| (.*) \|\n", re.M)
