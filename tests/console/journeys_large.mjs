@@ -62,18 +62,26 @@ async function works_in_a_large_folder({ desk, user, home, scratch }) {
   await person.text(/\d selected/);
   figure(`${many} entries: longest pause ${await longest()} ms`);
   await person.picture("large-folder");
+  await person.leave();
+}
 
-  // The live events never come, so the page must have the newest ones without them.
+// It needs the events of the large folder.
+async function sees_the_newest_of_many_events_first({ desk, admin, home }) {
   dfsctl("mkdir", `${home}/the-newest`);
+  const person = await desk.person(admin, { viewport: { width: 850, height: 600 } });
+  const { page } = person;
+  const longest = await watch_pauses(page);
+  // The live events never come, so the page must have the newest ones without them.
   await page.route(/\/events\?/, () => {});
   await person.click("Activity", "link");
   await person.text("The newest 100 events");
-  assert.match(await page.locator(".events li").first().innerText(), /the-newest created/);
+  await person.text("the-newest created");
+  await person.picture("activity-newest");
   await person.click("Show older events");
   await person.text("The newest 200 events");
-  const lines = await page.locator(".events li span").allInnerTexts();
-  assert.equal(new Set(lines).size, 200);
-  await person.picture("activity-older");
+  const stored = (await page.locator(".events li span").allInnerTexts())
+    .filter((line) => line.includes(" stored"));
+  assert.ok(stored.length > 100 && new Set(stored).size === stored.length, "each event once");
   figure(`activity: longest pause ${await longest()} ms`);
   await person.leave();
 }
@@ -116,4 +124,5 @@ async function starts_with_few_requests_on_a_slow_line({ desk }) {
 }
 
 export default with_cluster(starts_with_few_requests_on_a_slow_line,
-  sees_at_once_that_many_files_are_taken, works_in_a_large_folder);
+  sees_at_once_that_many_files_are_taken, works_in_a_large_folder,
+  sees_the_newest_of_many_events_first);

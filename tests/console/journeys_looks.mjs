@@ -60,7 +60,8 @@ async function has_more_pages_in_the_dark_on_a_telephone_in_chinese({ desk, admi
   const person = await desk.person(admin, { viewport: { width: 375, height: 720 },
     colorScheme: "dark" });
   await person.click("中文");
-  await goes_around(person, "all", { trash: "/trash", links: "/links", users: "/cluster/users" });
+  await goes_around(person, "all", { trash: "/trash", links: "/links", shared: "/shared",
+    users: "/cluster/users" });
   await person.go("/files");
   await person.row("home").focus();
   await person.page.keyboard.press("Space");

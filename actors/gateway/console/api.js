@@ -17,7 +17,9 @@ function words_for(status, body) {
 }
 
 export class Refusal extends Error {
-  constructor(status, body) {
+  constructor(answered, body) {
+    // A proxy answers so when it does not reach the gateway.
+    const status = [502, 504].includes(answered) && !body?.text ? 0 : answered;
     super(words_for(status, body));
     this.status = status; // of HTTP; 0: nobody answered
     this.name = body?.error ?? "unavailable";

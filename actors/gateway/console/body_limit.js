@@ -29,6 +29,5 @@ export class BodyLimit {
   }
 }
 
-// The gateway names its errors. A proxy sends a page of its own, or nothing.
-export const is_too_large = ({ status, name }) => status === 413 && name === "unavailable";
-export const is_cut = ({ status }) => status === 0 || status === 502;
+// Whether a proxy has refused the body. The gateway would name its error.
+export const is_too_large = ({ status, name }) => status === 413 && name !== "too_large";

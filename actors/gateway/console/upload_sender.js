@@ -1,7 +1,7 @@
 // Sends one file: a small one in one request, a large one in pieces that can be continued.
 
 import { Refusal, address, ask, get, headers_of, post, refusal_of } from "./api.js";
-import { BodyLimit, body_bytes_min, is_cut, is_too_large } from "./body_limit.js";
+import { BodyLimit, body_bytes_min, is_too_large } from "./body_limit.js";
 import { t } from "./text.js";
 
 const mib = 2 ** 20;
@@ -26,7 +26,10 @@ export async function send(item, progress, signal) {
       return send_in_pieces(item, progress, signal, size);
     });
   } catch (refusal) {
-    if (refusal.status === 0) await check_readable(item);
+    if (refusal.status === 0) {
+      limit.forget(); // no size gets through, so the size was not the cause
+      await check_readable(item);
+    }
     throw is_too_large(refusal) ? new Error(t("proxy_refuses")) : refusal;
   }
 }
@@ -38,12 +41,9 @@ const check_readable = ({ file }) => file.slice(0, 1).arrayBuffer().catch(() => 
 
 // Throws the refusal of a body of `size` bytes, unless a smaller body may get through.
 async function check_worth_less(item, size, refusal, signal) {
-  const of_proxy = is_too_large(refusal) || is_cut(refusal);
-  if (!of_proxy || signal.aborted) throw refusal;
+  const of_proxy = is_too_large(refusal) || refusal.status === 0;
+  if (!of_proxy || signal.aborted || size <= body_bytes_min) throw refusal;
   await check_readable(item);
-  if (size > body_bytes_min) return;
-  limit.forget(); // the size was not the cause
-  throw refusal;
 }
 
 export function give_up({ location }) {
