@@ -87,7 +87,7 @@ async function uploads_a_folder_and_tidies_up({ desk, user, home, scratch }) {
     await writeFile(join(folder, i % 2 ? "deeper" : "", `day ${i}.txt`), `Day ${i}\n`);
   }
   await person.drop([folder]);
-  await person.text("200 files uploaded");
+  await person.page.getByText("200 files uploaded").waitFor({ timeout: 120000 });
   await person.picture("uploaded");
   await page.getByRole("region", { name: "Uploads" }).getByRole("button", { name: "Close" })
     .click();

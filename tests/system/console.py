@@ -36,9 +36,10 @@ def travel(t, browser):
             ZDFS_HOME="/home/ben", ZDFS_BIG_MIB="1024" if t.full else "64",
             ZDFS_CLUSTER=cluster.directory, ZDFS_BROWSER=browser,
             ZDFS_MANY="50000" if t.full else "2500", ZDFS_DFSCTL=os.path.join(t.bin, "dfsctl"))
-    run_journeys(t, environment)
+    # These come first, because a later journey leaves a link behind.
     direct = dict(environment, ZDFS_URL="{}://{}:{}".format(*address_of(cluster)))
     run_journeys(t, direct, "sends_a_folder|uploads_a_large_file")
+    run_journeys(t, environment)
 
 
 def run_journeys(t, environment, names=""):
