@@ -394,6 +394,12 @@ enum class Type : uint16_t {
   NoteMissing = 866,
   NoteMissingReply = 867,
 
+  // what others have shared with a user; the newest events
+  ListShared = 870,
+  SharedList = 871,
+  ReadActivity = 872,
+  ActivityPage = 873,
+
   // 900: commands in the monitor's log; never on a socket
   CreateCluster = 900,
   RegisterNode = 901,
@@ -426,7 +432,8 @@ enum class Type : uint16_t {
   ReleaseIndexes = 963,
   BreakLeases = 964,
   ExpireKey = 965,
-  NoteKeysGiven = 990,
+  IndexSharing = 976,
+  NoteKeysGiven = 977,
 
   // 1000: commands of the lock actor; never on a socket. Users:
   FoundUsers = 1000,

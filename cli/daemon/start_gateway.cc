@@ -42,6 +42,7 @@ Result<gateway::CertificateText> read_certificate(const std::string& chain,
 
 Result<std::string> start_gateway(Process& process, const DaemonOptions& options,
                                   BrokerAdder* add_broker) {
+  DFS_CHECK(gateway::check_proxy_settings(options.http.proxies));
   GatewaySettings settings;
   settings.http = options.http;
   settings.http.listen = options.listen;

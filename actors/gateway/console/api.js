@@ -1,9 +1,10 @@
 // Requests to /api/v1. What the cluster refuses is thrown as a Refusal with its own words.
 
 import { encoded } from "./paths.js";
+import { site } from "./site.js";
 import { t } from "./text.js";
 
-const root = "/api/v1";
+const root = `${site}/api/v1`;
 const answer_ms_max = 60000; // of requests without content; the cluster gives up earlier
 let csrf = "";
 let is_admin = false;
@@ -16,7 +17,9 @@ function words_for(status, body) {
 }
 
 export class Refusal extends Error {
-  constructor(status, body) {
+  constructor(answered, body) {
+    // A proxy answers so when it does not reach the gateway.
+    const status = [502, 504].includes(answered) && !body?.text ? 0 : answered;
     super(words_for(status, body));
     this.status = status; // of HTTP; 0: nobody answered
     this.name = body?.error ?? "unavailable";
