@@ -6,6 +6,7 @@ dfs_library(dfs_cli
   man_pages.cc
   daemon/daemon_options.cc
   daemon/daemon_settings.cc
+  daemon/outside_settings.cc
   local/broker_doors.cc
   local/failures.cc
   local/key_file.cc
@@ -25,7 +26,9 @@ dfs_library(dfs_cli
   parsing/moment.cc
   parsing/paths.cc
   parsing/rights_text.cc
+  parsing/sheet.cc
   parsing/time_text.cc
+  parsing/user_sheet.cc
   parsing/watch.cc
   terminal/colours.cc
   terminal/history_file.cc
@@ -47,7 +50,7 @@ dfs_library(dfs_cli
   views/user_directory.cc)
 target_link_libraries(dfs_cli
   PUBLIC dfs_broker dfs_client
-  PRIVATE dfs_grant dfs_random dfs_ticket CLI11::CLI11)
+  PRIVATE dfs_grant dfs_random dfs_ticket CLI11::CLI11 csv)
 target_compile_definitions(dfs_cli PRIVATE DFS_VERSION="${PROJECT_VERSION}")
 
 add_executable(dfsd
@@ -60,10 +63,12 @@ add_executable(dfsd
   daemon/lost_password.cc
   daemon/mounts.cc
   daemon/new_disk.cc
+  daemon/open_outside.cc
   daemon/start_gateway.cc)
 target_link_libraries(dfsd PRIVATE
   dfs_allocator dfs_cli dfs_agent dfs_gateway dfs_lock dfs_monitor dfs_replica dfs_session
   dfs_storage dfs_disk dfs_broker CLI11::CLI11)
+target_link_libraries(dfsd PRIVATE dfs_outside)
 
 # The client's commands, for its program and for what looks at all of them. The files that include
 # CLI11 come first, so that one unit of a joined build compiles it.
@@ -128,7 +133,9 @@ dfs_library(dfs_commands
   commands/files/watch.cc
   commands/files/zip.cc
   commands/users/audit.cc
+  commands/users/groups.cc
   commands/users/homes.cc
+  commands/users/import.cc
   commands/users/login.cc
   commands/users/tokens.cc
   commands/users/users.cc

@@ -115,6 +115,10 @@ class Context {
 
   // What the numbers in the namespace mean, and the other way round; asked for when needed.
   UserDirectory& users();
+  // The name, or the number as text. Without a ticket it asks nothing.
+  std::string owner_name(uint32_t uid);
+  // add_info(), with the names of the owner and the group.
+  JsonLine& add_entry_to(JsonLine& line, const InodeInfo& info);
 
   Result<StatReply> look_at(const std::string& path, Moment moment);
   Result<InodeInfo> stat(const std::string& path);

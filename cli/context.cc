@@ -373,6 +373,15 @@ UserDirectory& Context::users() {
   return *users_;
 }
 
+std::string Context::owner_name(uint32_t uid) {
+  return ticket().empty() ? std::to_string(uid) : users().user(uid);
+}
+
+JsonLine& Context::add_entry_to(JsonLine& line, const InodeInfo& info) {
+  add_info(line, info).add("owner", owner_name(info.uid));
+  return line.add("group", ticket().empty() ? std::to_string(info.gid) : users().group(info.gid));
+}
+
 Result<InodeInfo> Context::stat(const std::string& path) {
   return stat(path, at);
 }

@@ -12,6 +12,7 @@ build=(
   librocksdb-dev libisal-dev libssl-dev libsodium-dev libjemalloc-dev libunistring-dev
   libedit-dev libmicrohttpd-dev libgnutls28-dev libexpat1-dev libfuse3-dev fuse3
   libcurl4-gnutls-dev python3
+  libldap-dev libjose-dev libjansson-dev libcsv-dev
   dpkg-dev file
 )
 tests=(
@@ -20,6 +21,7 @@ tests=(
   prometheus flake8 mypy shellcheck clang-tidy lld git zstd openssl attr fio
   samba smbclient nfs-ganesha nfs-ganesha-vfs libnfs-utils
   awscli s3cmd rclone restic python3-boto3 litmus cadaver davfs2 unzip systemd zsh fish
+  slapd ldap-utils
 )
 
 wanted=("${build[@]}")

@@ -21,7 +21,8 @@ dfs_library(dfs_messages
   doors/slices.cc
   encoding/crc32c.cc
   encoding/names.cc
-  encoding/sparse.cc)
+  encoding/sparse.cc
+  teams/groups.cc)
 target_link_libraries(dfs_messages PRIVATE isal)
 if(DFS_SANITIZE)
   # Without optimisation, msgpack takes a sixth of the time of the tests.

@@ -35,6 +35,11 @@ inline constexpr auto kRights = "rights";  // the mode or the access list forbid
 inline constexpr auto kLock = "lock";      // the lock belongs to another owner
 inline constexpr auto kFence = "fence";    // the proof of the lock is not valid
 
+// Log-ins by LDAP and OpenID Connect (`denied`).
+inline constexpr auto kProviderAway = "provider-away";  // the heads cannot ask the server
+inline constexpr auto kAnswer = "answer";      // the provider's answer is forged, used or too old
+inline constexpr auto kIdentity = "identity";  // the person is known there, but may not come in
+
 // Names, content and mounts.
 inline constexpr auto kStale = "stale";           // the inode was removed
 inline constexpr auto kNames = "names";           // a name on the way now means another inode

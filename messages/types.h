@@ -312,6 +312,13 @@ enum class Type : uint16_t {
   CertificateNoted = 885,
   GetHeadsTime = 886,
   HeadsTime = 887,
+  ChangeGroup = 888,
+  GroupReply = 889,
+  ListGroups = 890,
+  GroupList = 891,
+  BeginOidcLogIn = 892,
+  OidcLogInBegun = 893,
+  FinishOidcLogIn = 894,
 
   // locks
   AcquireLock = 750,
@@ -434,6 +441,8 @@ enum class Type : uint16_t {
   IssueShare = 1015,
   CountVisit = 1016,
   KeepTarget = 1017,
+  EditGroup = 1018,
+  AdmitUser = 1019,
   RenumberUsers = 1030,
   // Locks:
   TakeLock = 1050,

@@ -15,6 +15,19 @@ bool is_digit(char c) {
   return c >= '0' && c <= '9';
 }
 
+bool is_made_of(std::string_view text, std::string_view marks) {
+  return !text.empty() && std::ranges::all_of(text, [&](char c) {
+    return is_letter(c) || is_digit(c) || marks.find(c) != marks.npos;
+  });
+}
+
+const char* bad_mail_address(std::string_view name) {
+  const size_t at = name.find('@');
+  const bool good = is_made_of(name.substr(0, 1), "_") && is_made_of(name.substr(0, at), "-_.+'") &&
+                    is_made_of(name.substr(at + 1), "-.");
+  return good ? nullptr : "the name has '@', but is no e-mail address such as ada@example.org";
+}
+
 const char* bad_log_in(const std::string& user, const std::string& password) {
   if (const char* why = bad_user(user)) return why;
   return password.size() > kPasswordBytesMax ? "the password is longer than 1024 bytes" : nullptr;
@@ -30,11 +43,21 @@ const char* bad_new_user(const std::string& user, const std::string& password) {
 const char* bad_user(const std::string& name) {
   if (name.empty()) return "the name is empty";
   if (name.size() > kUserBytesMax) return "the name is longer than 64 bytes";
+  if (is_mail_address(name)) return bad_mail_address(name);
   if (!is_letter(name[0]) && name[0] != '_') return "the name does not begin with a letter or '_'";
-  const bool good = std::all_of(name.begin(), name.end(), [](char c) {
-    return is_letter(c) || is_digit(c) || c == '-' || c == '_' || c == '.';
-  });
+  const bool good = is_made_of(name, "-_.");
   return good ? nullptr : "the name has other characters than letters, digits, '-', '_' and '.'";
+}
+
+std::string folded_name(std::string name) {
+  for (char& c : name) {
+    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+  }
+  return name;
+}
+
+std::string normal_user(std::string name) {
+  return is_mail_address(name) ? folded_name(std::move(name)) : name;
 }
 
 const char* bad_password(const std::string& password) {

@@ -40,9 +40,20 @@ inline constexpr size_t kPasswordBytesMin = 8;
 inline constexpr size_t kPasswordBytesMax = 1024;
 inline constexpr size_t kUsersMax = 100'000;
 
-// Says why `name` cannot be a user's or a group's, or returns nullptr: a letter or '_', then
-// letters, digits, '-', '_' and '.', at most 64 bytes.
+// Where a user logs in who has no password here.
+inline constexpr const char* kLdapSource = "ldap";
+inline constexpr const char* kOidcSource = "oidc";
+
+// Says why `name` cannot be a user's, or returns nullptr: a letter or '_', then letters, digits,
+// '-', '_' and '.'; or an e-mail address. At most 64 bytes.
 const char* bad_user(const std::string& name);
+inline bool is_mail_address(const std::string& name) {
+  return name.find('@') != name.npos;
+}
+// `name` with small letters in the place of A to Z.
+std::string folded_name(std::string name);
+// The name as the heads keep it: the letter case of an e-mail address does not count.
+std::string normal_user(std::string name);
 const char* bad_password(const std::string& password);
 
 struct SessionView {
@@ -73,7 +84,9 @@ struct TicketReply {
   bool must_change = false;  // the password is a first one: nothing else is allowed before
   Receipt receipt;
   std::vector<SessionView> ended = {};  // after ChangePassword: the tokens, keys and links
-  DFS_MESSAGE(TicketReply, ticket, user, role, expires_ms, lasts_ms, must_change, receipt, ended)
+  std::string source = {};              // of a log-in, as in UserView
+  DFS_MESSAGE(TicketReply, ticket, user, role, expires_ms, lasts_ms, must_change, receipt, ended,
+              source)
 };
 
 // Errors: `denied`, sign-up is closed; `exists`; `invalid`.
@@ -85,6 +98,8 @@ struct SignUp {
   DFS_MESSAGE(SignUp, user, password)
 };
 // Errors: `denied`, the user and the password do not fit, or the user is locked; `busy`.
+// The heads ask their LDAP directory about a name that no local user has. Then `denied` may have
+// the reason "identity" or "provider-away".
 struct LogIn {
   std::string user;
   Blob password;
@@ -125,11 +140,13 @@ struct UserView {
   bool locked = false;
   bool must_change = false;
   int64_t created_ms = 0;
-  int64_t login_ms = 0;   // the last one that succeeded; 0: none
-  uint32_t failures = 0;  // since then
-  uint32_t sessions = 0;  // that go on
+  int64_t login_ms = 0;                       // the last one that succeeded; 0: none
+  uint32_t failures = 0;                      // since then
+  uint32_t sessions = 0;                      // that go on
+  std::string source = {};                    // kLdapSource or kOidcSource; empty: a local user
+  std::vector<std::string> group_names = {};  // of `groups`; the number where there is no name
   DFS_FIELDS(user, uid, gid, groups, role, locked, must_change, created_ms, login_ms, failures,
-             sessions)
+             sessions, source, group_names)
 };
 struct UserReply {
   UserView user;
@@ -221,7 +238,8 @@ struct SetSignUp {
 };
 struct SignUpState {
   bool open = false;
-  DFS_MESSAGE(SignUpState, open)
+  std::string provider = {};  // of OpenID Connect, its name for people; empty: there is none
+  DFS_MESSAGE(SignUpState, open, provider)
 };
 // Tells whether strangers may sign up. It needs no ticket.
 struct GetSignUp {

@@ -60,6 +60,13 @@ const std::vector<IncludeRule> kIncludeRules = {
      {}},
     {"actors/lock/", Words{"messages/", "actors/replica/", "actors/lock/"} + kSeams + kShared, {}},
     {"actors/lock/password_forms.", {"actors/lock/"}, {"unictype", "uninorm", "unistr"}},
+    {"actors/lock/outside/ldap_", {"messages/", "actors/lock/outside/"}, {"ldap"}},
+    {"actors/lock/outside/id_token.", {"messages/", "actors/lock/outside/"}, {"jose", "jansson"}},
+    {"actors/lock/outside/json.", {}, {"jansson"}},
+    {"actors/lock/outside/web_request.",
+     {"messages/", "actors/lock/outside/", "actors/libcurl.h"},
+     {}},
+    {"actors/libcurl.", {"messages/"}, {"curl"}},
     {"actors/storage/",
      Words{"messages/", "actors/storage/"} + kTicketChecker + kSeams + kShared,
      {}},
@@ -69,8 +76,8 @@ const std::vector<IncludeRule> kIncludeRules = {
          kShared,
      {}},
     {"actors/gateway/http/http_",
-     Words{"messages/", "actors/gateway/", "broker/watching.h"} + kSeams,
-     {"microhttpd", "gnutls", "curl"}},
+     Words{"messages/", "actors/gateway/", "actors/libcurl.h", "broker/watching.h"} + kSeams,
+     {"microhttpd", "gnutls"}},
     {"actors/gateway/s3/checksums.",
      {"messages/", "actors/gateway/s3/", "actors/gateway/http/"},
      {"isa-l"}},
@@ -90,12 +97,14 @@ const std::vector<IncludeRule> kIncludeRules = {
      {"zmq"}},
     {"cli/", {"messages/", "broker/", "actors/", "cli/"}, {"zmq", "spdlog", "CLI"}},
     {"cli/terminal/line_editor.", {"cli/"}, {"histedit"}},
+    {"cli/parsing/sheet.", {"messages/", "cli/"}, {"csv"}},
     {"tests/", {""}, {""}},
 };
-const Words kLibraries = {"msgpack",    "isa-l",         "zmq",     "spdlog", "CLI",
-                          "rocksdb",    "doctest",       "openssl", "sodium", "histedit",
-                          "microhttpd", "fuse_lowlevel", "expat",   "gnutls", "unictype",
-                          "uninorm",    "unistr",        "curl"};
+const Words kLibraries = {
+    "msgpack", "isa-l",   "zmq",      "spdlog",   "CLI",        "rocksdb",
+    "doctest", "openssl", "sodium",   "histedit", "microhttpd", "fuse_lowlevel",
+    "expat",   "gnutls",  "unictype", "uninorm",  "unistr",     "curl",
+    "ldap",    "jose",    "jansson",  "csv"};
 
 Complaints check_includes(const Files& files) {
   Complaints complaints;

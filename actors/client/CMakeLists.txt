@@ -2,6 +2,7 @@
 dfs_library(dfs_client
   deep_paths.cc
   descriptor.cc
+  groups.cc
   homes.cc
   journal.cc
   list_buckets.cc
@@ -9,7 +10,9 @@ dfs_library(dfs_client
   local_attributes.cc
   local_files.cc
   locks.cc
+  owner_names.cc
   paths.cc
+  user_import.cc
   cache/cache_eviction.cc
   cache/cluster_name.cc
   cache/disk_cache.cc

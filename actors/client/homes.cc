@@ -32,15 +32,6 @@ Task<Result<std::string>> move_former_home(Client& client, std::string user, boo
   co_return std::string();
 }
 
-Task<Result<std::optional<UserView>>> find_user(Client& client, std::string name) {
-  // The list begins after the name that is just before this one.
-  ListUsers request{name + std::string(1, '\x7f'), 1};
-  --request.after[name.size() - 1];
-  DFS_AWAIT_VALUE(const UserList list, client.users(request));
-  if (list.users.empty() || list.users.front().user != name) co_return std::optional<UserView>();
-  co_return std::optional(list.users.front());
-}
-
 Task<Result<bool>> lacks_home(Client& client, UserView user) {
   const Result<InodeInfo> there = DFS_AWAIT(client.stat(home_of(user.user)));
   if (there.code() == Code::not_found) co_return true;
@@ -61,6 +52,15 @@ Task<bool> is_unused_home(Client& client, std::string name, InodeInfo info) {
 }
 
 }  // namespace
+
+Task<Result<std::optional<UserView>>> find_user(Client& client, std::string name) {
+  // The list begins after the name that is just before this one.
+  ListUsers request{name + std::string(1, '\x7f'), 1};
+  --request.after[name.size() - 1];
+  DFS_AWAIT_VALUE(const UserList list, client.users(request));
+  if (list.users.empty() || list.users.front().user != name) co_return std::optional<UserView>();
+  co_return std::optional(list.users.front());
+}
 
 Task<Result<Home>> provide_home(Client& client, UserView user) {
   Home home;
@@ -86,7 +86,17 @@ Task<Result<Home>> claim_home(Client& client, std::string user) {
   co_return home;
 }
 
+Task<Result<std::string>> claim_missing_home(Client& client, TicketReply session) {
+  if (session.source.empty()) co_return std::string();
+  DFS_CO_VALUE(const Ticket own, unverified_ticket(session.ticket.bytes));
+  const Result<InodeInfo> there = DFS_AWAIT(client.stat(home_of(session.user)));
+  if (there && there->uid == own.uid) co_return std::string();
+  DFS_AWAIT_VALUE(Home home, claim_home(client, session.user));
+  co_return std::move(home.path);
+}
+
 Task<Result<Invited>> invite_user(Client& client, AddUser request, bool also_used) {
+  request.user = normal_user(request.user);
   Result<UserReply> added = DFS_AWAIT(client.add_user(request));
   if (added) co_return Invited{std::move(*added)};
   if (added.code() != Code::exists) co_return added.error();

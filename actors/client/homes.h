@@ -1,9 +1,11 @@
 // Adds users with their homes. Each flow has several steps, and can be repeated after a failure.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "actors/client/client.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -12,10 +14,27 @@ struct Home {
   std::string former = {};  // where the home of a removed user of that name is now, if it moved
 };
 
+// `name` is a valid one. An ordinary user finds only their own.
+Task<Result<std::optional<UserView>>> find_user(Client& client, std::string name);
+
 // For an administrator. Errors: `exists`, another user owns the path (cause `owner`).
 Task<Result<Home>> provide_home(Client& client, UserView user);
 // For the user who is logged in. Errors: `exists`, also for a home of their own.
 Task<Result<Home>> claim_home(Client& client, std::string user);
+
+// After a log-in: makes the home of a user from a directory or a provider, if it is missing.
+// Returns the path of a new home, or an empty text.
+Task<Result<std::string>> claim_missing_home(Client& client, TicketReply session);
+
+// The heads say `denied` when their directory or provider is away, so that the client does not ask
+// again and again. For a person it is `unavailable`.
+template <class T>
+Result<T> unavailable_if_away(Result<T> reply) {
+  if (!reply && reply.error().has_reason(reason::kProviderAway)) {
+    reply.error().code = Code::unavailable;
+  }
+  return reply;
+}
 
 struct Invited {
   UserReply reply;

@@ -58,6 +58,7 @@ dfs_library(dfs_gateway
   rest/cluster_handlers.cc
   rest/event_handlers.cc
   rest/file_handlers.cc
+  rest/group_handlers.cc
   rest/handlers.cc
   rest/json.cc
   rest/link_handlers.cc

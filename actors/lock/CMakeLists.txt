@@ -16,6 +16,8 @@ dfs_library(dfs_lock_machine
   shares_machine.cc
   take_over.cc
   targets_machine.cc
+  teams/admit_machine.cc
+  teams/groups_machine.cc
   ticket_keys_machine.cc
   tidy_machine.cc
   users_machine.cc)
@@ -29,6 +31,7 @@ dfs_library(dfs_lock
   lock.cc
   lock_service.cc
   locks.cc
+  outside/questions.cc
   password_forms.cc
   password_queue.cc
   relayed_log_ins.cc
@@ -37,8 +40,22 @@ dfs_library(dfs_lock
   sessions.cc
   shares.cc
   targets.cc
+  teams/groups.cc
+  teams/outside_log_ins.cc
   throttle.cc
   ticket_keys.cc
   tickets.cc
   users.cc)
 target_link_libraries(dfs_lock PUBLIC dfs_bus dfs_fence_proof dfs_lock_machine PRIVATE unistring)
+
+# The clients of LDAP and OpenID Connect. Only dfsd links them.
+pkg_check_modules(OUTSIDE REQUIRED IMPORTED_TARGET ldap lber jose jansson)
+pkg_check_modules(CURL REQUIRED libcurl)  # only its headers; ../libcurl.h loads it
+dfs_library(dfs_outside
+  outside/id_token.cc
+  outside/ldap_directory.cc
+  outside/oidc_provider.cc
+  outside/web_request.cc)
+target_include_directories(dfs_outside PRIVATE ${CURL_INCLUDE_DIRS})
+target_link_libraries(dfs_outside PUBLIC dfs_messages PkgConfig::OUTSIDE
+  PRIVATE dfs_cipher dfs_ticket Threads::Threads ${CMAKE_DL_LIBS})

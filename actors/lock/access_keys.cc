@@ -193,12 +193,13 @@ class AccessKeys {
 
 void Lock::State::on(const Envelope& envelope, const AddAccessKey& request) {
   auto asker = asker_of(envelope);
-  if (asker && (request.gateway || (!request.user.empty() && request.user != asker->user))) {
+  if (asker &&
+      (request.gateway || (!request.user.empty() && normal_user(request.user) != asker->user))) {
     asker = admin_of(envelope);
   }
   if (!asker) return refuse(envelope, asker.error());
   const lock::IssueAccessKey command{
-      .token = {.user = request.user.empty() ? asker->user : request.user,
+      .token = {.user = request.user.empty() ? asker->user : normal_user(request.user),
                 .label = request.label,
                 .below = request.below,
                 .read_only = request.read_only,

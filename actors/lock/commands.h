@@ -11,6 +11,7 @@
 #include "messages/doors/key_events.h"
 #include "messages/doors/shares.h"
 #include "messages/message.h"
+#include "messages/teams/groups.h"
 #include "messages/ticket.h"
 #include "messages/users.h"
 
@@ -87,6 +88,31 @@ struct DeleteUser {
   std::string user;
   Origin origin;
   DFS_MESSAGE(DeleteUser, user, origin)
+};
+
+// Answered by GroupReply.
+struct EditGroup {
+  ChangeGroup change;
+  Origin origin;
+  DFS_MESSAGE(EditGroup, change, origin)
+};
+
+// A directory or a provider has vouched for this person. The command makes the user and the groups
+// that are missing, sets role and groups, and begins a session. Answered by Granted.
+struct AdmitUser {
+  std::string user;
+  std::string source;   // kLdapSource or kOidcSource
+  std::string subject;  // what the provider calls the person for ever; empty: the name counts
+  std::vector<std::string> groups;
+  Role role = Role::user;
+  uint64_t answer = 0;  // stands for the provider's answer, which works once; 0: there is none
+  uint64_t session = 0;
+  int64_t lasts_ms = 0;
+  int64_t renewed_ms = 0;  // for so long the session may go on
+  std::string from;
+  int64_t now_ms = 0;
+  DFS_MESSAGE(AdmitUser, user, source, subject, groups, role, answer, session, lasts_ms, renewed_ms,
+              from, now_ms)
 };
 
 // Answered by SetSignUpReply.

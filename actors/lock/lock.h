@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/lock/lock_machine.h"
+#include "actors/lock/outside/outside.h"
 #include "actors/replica/replica.h"
 #include "actors/table.h"
 #include "broker/actor.h"
@@ -44,6 +45,7 @@ struct LockSettings {
   // they are not.
   std::string fence_key = {};
   std::string key_of_keys = {};  // wraps the secrets of access keys; the same on every head
+  lock::OutsideLogIns outside = {};
 };
 
 // `invalid` when they make no sense.
@@ -57,6 +59,8 @@ struct MonitorFacts {
   std::function<std::string()> cluster;                                 // its id
   std::function<Result<OpenedBucket>(const std::string& path)> bucket;  // without a ticket
   std::function<Result<KeyEventPage>(const ReadTargetEvents&)> target_events;
+  // Called before a log-in makes a user. It makes /home, or says why the cluster takes no changes.
+  std::function<Result<void>()> prepare_user;
 };
 
 class Lock : public Actor {

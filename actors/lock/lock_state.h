@@ -14,6 +14,7 @@
 #include "actors/lock/lock.h"
 #include "actors/lock/lock_machine.h"
 #include "actors/lock/lock_service.h"
+#include "actors/lock/outside/questions.h"
 #include "actors/lock/password_queue.h"
 #include "actors/lock/relayed_log_ins.h"
 #include "actors/lock/throttle.h"
@@ -22,6 +23,8 @@
 #include "broker/task.h"
 #include "messages/events.h"
 #include "messages/heads.h"
+#include "messages/teams/groups.h"
+#include "messages/teams/oidc.h"
 #include "messages/user_names.h"
 #include "messages/users.h"
 
@@ -80,6 +83,25 @@ struct Lock::State : Service {
   Task<void> change_user(Envelope origin, ChangeUser request, std::string by);
   Task<void> sign_up(Envelope origin, SignUp request);
   Task<Result<PasswordHash>> hash_of(std::string password);
+  Result<void> check_new_name(const std::string& name) const;
+
+  // Groups (teams/groups.cc).
+  void on(const Envelope& envelope, const ChangeGroup& request);
+  void on(const Envelope& envelope, const ListGroups& request);
+
+  // Log-ins by LDAP and OpenID Connect (teams/outside_log_ins.cc).
+  bool asks_directory(const std::string& user);
+  Task<void> log_in_by_directory(Envelope origin, LogIn request);
+  void on(const Envelope& envelope, const BeginOidcLogIn& request);
+  void on(const Envelope& envelope, const FinishOidcLogIn& request);
+  Task<void> begin_oidc(Envelope origin);
+  Task<void> finish_oidc(Envelope origin, FinishOidcLogIn request);
+  Task<lock::Vouched> ask_provider(Envelope origin, FinishOidcLogIn request);
+  // Asks the server with `question`, unless `user` or the source has to wait after failures.
+  Task<lock::Vouched> ask_outside(Envelope origin, std::string user, lock::OutsideServer& server,
+                                  std::function<lock::Vouched()> question);
+  void admit(const Envelope& origin, const lock::Vouched& person, const char* source,
+             uint64_t answer_number = 0);
 
   // Sessions (sessions.cc).
   void on(const Envelope& envelope, const LogIn& request);
@@ -162,6 +184,9 @@ struct Lock::State : Service {
   lock::PasswordQueue passwords;
   lock::LockService locks;
   lock::Endings endings;
+  lock::OutsideServer directory_server{bus};
+  lock::OutsideServer provider_server{bus};
+  lock::RepeatedLogIns repeated{bus};
 
   // What a leader keeps in memory. It begins afresh with each reign, and ends with it.
   struct Reign {
@@ -187,6 +212,8 @@ struct Lock::State : Service {
 
 // Where a request came from, as far as is known.
 std::string source_of(const Header& header);
+// The same whatever was wrong, so a stranger does not learn who has an account here.
+Error wrong_password();
 // The refusal of a log-in that comes too soon.
 Error must_wait(Duration wait);
 // The same for the client of a gateway.

@@ -17,6 +17,9 @@ namespace dfs::lock {
 // of their own.
 inline constexpr int64_t kSessionMsMax = 30 * 24 * 3'600'000LL;
 
+// The feature level of named groups, outside users, and e-mail addresses as names.
+inline constexpr uint32_t kTeamsLevel = 8;
+
 // Users (users_machine.cc).
 Result<Noted> found_users(PendingRows& rows, const FoundUsers& command);
 Result<UserReply> create_user(PendingRows& rows, const CreateUser& command);
@@ -24,6 +27,10 @@ Result<Granted> enroll_user(PendingRows& rows, const EnrollUser& command);
 Result<UserReply> edit_user(PendingRows& rows, const EditUser& command);
 Result<UserReply> delete_user(PendingRows& rows, const DeleteUser& command);
 Result<SetSignUpReply> open_sign_up(PendingRows& rows, const OpenSignUp& command);
+
+// Groups and outside users (teams/).
+Result<GroupReply> edit_group(PendingRows& rows, const EditGroup& command);
+Result<Granted> admit_user(PendingRows& rows, const AdmitUser& command);
 
 // Sessions (sessions_machine.cc).
 Result<Granted> begin_session(PendingRows& rows, const BeginSession& command);
@@ -73,6 +80,8 @@ inline constexpr auto kCommands = std::tuple(
     Applied<IssueShare, issue_share, 3>(),
     Applied<CountVisit, count_visit, 3>(),
     Applied<KeepTarget, keep_target, 7>(),
+    Applied<EditGroup, edit_group, kTeamsLevel>(),
+    Applied<AdmitUser, admit_user, kTeamsLevel>(),
     Applied<NoteDenials, note_denials>(),
     Applied<AddTicketKey, add_ticket_key>(),
     Applied<TidyUsers, tidy_users>(),
@@ -83,6 +92,8 @@ inline constexpr auto kCommands = std::tuple(
 // Questions, answered from the rows alone.
 Result<UserList> list_users(Rows& rows, const ListUsers& request, const Ticket& asker);
 Result<UserNames> user_names(Rows& rows, const GetUserNames& request);
+Result<GroupList> list_groups(Rows& rows, const ListGroups& request, const Ticket& asker);
+Result<std::vector<GroupName>> group_names(Rows& rows, const GetUserNames& request);
 Result<FormerUids> former_uids(Rows& rows, const std::string& name);
 Result<SessionList> list_sessions(Rows& rows, const ListSessions& request, const Ticket& asker);
 Result<TicketKeys> ticket_keys(Rows& rows);
@@ -125,7 +136,15 @@ Result<std::vector<SessionView>> tokens_of(Rows& rows, const std::string& name, 
 // Whether users and sessions of others are shown: to administrators, but not by a token of theirs
 // that is for one directory.
 bool sees_everybody(const Ticket& asker);
-UserView view_of(const std::string& name, const UserRow& user);
+UserView view_of(Rows& rows, const std::string& name, const UserRow& user);
+// Adds the rows of a user. With kNobodyUid the user gets the next number.
+Result<UserRow> insert_user(PendingRows& rows, const std::string& name, UserRow user);
+Result<UserRow> existing_user(PendingRows& rows, const std::string& name);
+// A number that no user and no group has had: `wanted`, or the next one for kNobodyUid.
+Result<uint32_t> unused_number(PendingRows& rows, UsersRow& all, uint32_t wanted);
+Result<UserGroupRow> insert_group(PendingRows& rows, UserGroupRow group, const Origin& origin);
+// The name of a named group or of a user's private group; empty if there is none.
+Result<std::string> name_of_group(Rows& rows, uint32_t gid);
 std::map<std::string, std::string> told(const std::string& user, const Origin& origin);
 
 }  // namespace dfs::lock

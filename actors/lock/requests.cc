@@ -47,7 +47,8 @@ void Lock::State::receive(Envelope& envelope) {
                ReleaseLock, BreakLock, ListLocks, RotateTicketKey, GetUserNames, AddAccessKey,
                OpenAccessKey, AddShare, ListShares, OpenShare, GetSignUp, ResetPassword,
                GetFormerUids, NoteCertificate, GetHeadsTime, IssueTemporaryKey, OpenBucket,
-               ReadTargetEvents, HoldTarget>(*this, envelope);
+               ReadTargetEvents, HoldTarget, ChangeGroup, ListGroups, BeginOidcLogIn,
+               FinishOidcLogIn>(*this, envelope);
   if (!understood) refuse(envelope, understood.error());
 }
 

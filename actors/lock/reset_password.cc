@@ -13,13 +13,13 @@ constexpr size_t kAdministratorsNamed = 10;
 
 Result<void> check_administrator(Rows& rows, const std::string& name) {
   DFS_VALUE(const auto user, rows.get<lock::UserRow>(lock::keys::user(name)));
-  if (user && user->role == Role::admin) return {};
+  if (user && user->role == Role::admin && user->source.empty()) return {};
   std::string names;
   size_t count = 0;
   const std::string prefix = lock::keys::user("");
   DFS_CHECK(rows.scan(prefix, after_prefix(prefix), [&](auto key, auto value) {
     const auto other = decode<lock::UserRow>(value);
-    if (!other || other->role != Role::admin) return true;
+    if (!other || other->role != Role::admin || !other->source.empty()) return true;
     names += (count++ == 0 ? "" : ", ") + std::string(key.substr(prefix.size()));
     return count < kAdministratorsNamed;
   }));
@@ -40,6 +40,7 @@ void Lock::State::on(const Envelope& envelope, const ResetPassword& request) {
 }
 
 Task<void> Lock::State::reset_password(Envelope origin, ResetPassword request) {
+  request.user = normal_user(request.user);
   Result<PasswordHash> hash = DFS_AWAIT(hash_of(request.password.bytes));
   Rows rows(table);
   const Result<void> known = check_administrator(rows, request.user);

@@ -1,5 +1,7 @@
 #include "actors/lock/rows.h"
 
+#include "messages/users.h"
+
 namespace dfs::lock::keys {
 
 namespace {
@@ -32,6 +34,15 @@ std::string user(std::string_view name) {
 }
 std::string uid(uint32_t uid) {
   return with_u32(std::string(1, kUid), uid);
+}
+std::string user_group(const std::string& name) {
+  return with_text(kUserGroup, folded_name(name));
+}
+std::string gid(uint32_t gid) {
+  return with_u32(std::string(1, kGid), gid);
+}
+std::string subject(std::string_view subject) {
+  return with_text(kSubject, subject);
 }
 std::string session(uint64_t session) {
   return with_u64(std::string(1, kSession), session);

@@ -27,8 +27,33 @@ struct UserRow {
   uint32_t sessions = 0;  // that have a row
   PasswordHash password;
   LogIndex password_index = 0;  // of the entry that set it
+  std::string source = {};      // these two as in AdmitUser; empty: a local user
+  std::string subject = {};
+  std::vector<uint32_t> outside_groups = {};  // those of `groups` that the last log-in gave
+  std::vector<uint64_t> answers = {};         // of the latest log-ins
   DFS_FIELDS(uid, gid, groups, role, locked, must_change, created_ms, login_ms, failures, sessions,
-             password, password_index)
+             password, password_index, source, subject, outside_groups, answers)
+};
+
+// The user whom a provider knows by the subject in the key.
+struct SubjectRow {
+  std::string user;
+  DFS_FIELDS(user)
+};
+
+// A group with a name. The key has that name in small letters.
+struct UserGroupRow {
+  std::string name;
+  uint32_t gid = 0;
+  std::string source;
+  int64_t created_ms = 0;
+  DFS_FIELDS(name, gid, source, created_ms)
+};
+
+// A number that a named group has. It stays, without the name, when the group is removed.
+struct GidRow {
+  std::string group;
+  DFS_FIELDS(group)
 };
 
 // A uid that was given out. Nobody else ever gets it.
@@ -61,8 +86,9 @@ struct SessionRow {
   bool gateway = false;
   // Of a shared link. Then `access_key` is the name of its code, and `secret` the wrapped code.
   std::vector<ShareTerms> share = {};
+  int64_t renewed_ms = 0;  // as in AdmitUser; 0: kSessionMsMax
   DFS_FIELDS(user, token, label, source, below, read_only, began_ms, expires_ms, issued_ms, others,
-             access_key, secret, gateway, share)
+             access_key, secret, gateway, share, renewed_ms)
 };
 
 // The session of the access key whose name is in the key.
@@ -93,10 +119,11 @@ struct UsersRow {
   uint32_t key = 0;      // that tickets are signed with
   uint32_t next_uid = 0;
   uint32_t users = 0;
-  uint32_t admins = 0;  // that are not locked
+  uint32_t admins = 0;  // local ones that are not locked
   uint32_t revocations = 0;
   bool sign_up = false;
-  DFS_FIELDS(cluster, version, key, next_uid, users, admins, revocations, sign_up)
+  uint32_t groups = 0;
+  DFS_FIELDS(cluster, version, key, next_uid, users, admins, revocations, sign_up, groups)
 };
 
 // Numbers of locks, fences, events and versions are those of the log entries, and so much more:
@@ -132,9 +159,15 @@ inline constexpr char kRevocation = 'y';
 inline constexpr char kTicketKey = 'k';
 inline constexpr char kAccessKey = 'c';
 inline constexpr char kTarget = 't';
+inline constexpr char kUserGroup = 'g';
+inline constexpr char kGid = 'd';
+inline constexpr char kSubject = 'b';
 
 std::string user(std::string_view name);
 std::string uid(uint32_t uid);
+std::string user_group(const std::string& name);
+std::string gid(uint32_t gid);
+std::string subject(std::string_view subject);
 std::string session(uint64_t session);
 std::string sessions_of(std::string_view user);  // the prefix of their marks
 std::string session_of(std::string_view user, uint64_t session);

@@ -12,13 +12,6 @@ namespace dfs {
 
 namespace {
 
-// The same whatever was wrong: nobody learns who has an account here.
-Error wrong_password() {
-  return Error{Code::denied,
-               "the user and the password do not fit, or the user is locked",
-               {{"reason", reason::kPassword}}};
-}
-
 Error must_log_in_for(const char* what) {
   return Error{Code::denied,
                std::string("with a service token nobody can ") + what + "; log in",
@@ -35,6 +28,12 @@ bool is_administrator(Table& table, const std::string& name) {
 }
 
 }  // namespace
+
+Error wrong_password() {
+  return Error{Code::denied,
+               "the user and the password do not fit, or the user is locked",
+               {{"reason", reason::kPassword}}};
+}
 
 Error must_wait(Duration wait) {
   const auto ms = std::chrono::ceil<std::chrono::milliseconds>(wait).count();
@@ -62,6 +61,11 @@ void Lock::State::on(const Envelope& envelope, const LogIn& request) {
 }
 
 Task<void> Lock::State::log_in(Envelope origin, LogIn request) {
+  request.user = normal_user(request.user);
+  if (asks_directory(request.user)) {
+    DFS_AWAIT(log_in_by_directory(std::move(origin), std::move(request)));
+    co_return;
+  }
   const lock::RelayedLogIn who{source_of(origin.header), relayed_client(origin.header.from),
                                request.user};
   Task<Result<LogIndex>> checking =
@@ -123,14 +127,14 @@ Task<Result<LogIndex>> Lock::State::compare_password(std::string user, std::stri
   const auto row = rows.get<lock::UserRow>(lock::keys::user(user));
   if (!row) co_return row.error();
   PasswordHash known;
-  if (*row) {
+  if (*row && (*row)->source.empty()) {
     known = (*row)->password;
   } else {
     known = {Blob{std::string(kSaltBytes, 's')}, Blob{std::string(kPasswordHashBytes, '\0')},
              settings.password_cost.passes, settings.password_cost.memory_bytes};
   }
   DFS_AWAIT_VALUE(const bool right, passwords.fits(std::move(password), std::move(known)));
-  if (!right || !*row || (*row)->locked) {
+  if (!right || !*row || (*row)->locked || !(*row)->source.empty()) {
     reign.denials.add("login-failed", user, source, "log-in");
     note_denials();
     co_return wrong_password();
@@ -156,6 +160,8 @@ void Lock::State::propose_grant(const Envelope& envelope, std::string user, Type
                   const int64_t left = reply->expires_ms - replica.time_ms();
                   reply->lasts_ms = static_cast<uint32_t>(std::clamp<int64_t>(left, 0, UINT32_MAX));
                   reply->ended = ended;
+                  const auto row = rows.get<lock::UserRow>(lock::keys::user(user));
+                  if (row && *row) reply->source = (*row)->source;
                 }
                 answer_with(origin, reply);
               });
@@ -207,6 +213,11 @@ void Lock::State::on(const Envelope& envelope, const ChangePassword& request) {
   const auto asker = asker_of(envelope, true);
   if (!asker) return refuse(envelope, asker.error());
   if (is_narrow(*asker)) return refuse(envelope, must_log_in_for("change the password"));
+  const auto row = Rows(table).get<lock::UserRow>(lock::keys::user(asker->user));
+  if (row && *row && !(*row)->source.empty()) {
+    return refuse(envelope, Error{Code::invalid, "you log in by " + (*row)->source +
+                                                     "; change your password there"});
+  }
   if (lock::normal_password(request.old_password.bytes) ==
       lock::normal_password(request.new_password.bytes)) {
     return refuse(envelope, Error{Code::invalid, "the new password is the old one"});
@@ -246,13 +257,14 @@ Task<void> Lock::State::change_password(Envelope origin, ChangePassword request,
 void Lock::State::on(const Envelope& envelope, const AddServiceToken& request) {
   const auto asker = asker_of(envelope);
   if (!asker) return refuse(envelope, asker.error());
-  if (!request.user.empty() && request.user != asker->user && asker->role != Role::admin) {
+  if (!request.user.empty() && normal_user(request.user) != asker->user &&
+      asker->role != Role::admin) {
     deny(envelope, asker->user, "a token for somebody else");
     return refuse(envelope, Error{Code::denied,
                                   "only administrators make service tokens for others",
                                   {{"reason", reason::kRole}}});
   }
-  const std::string owner = request.user.empty() ? asker->user : request.user;
+  const std::string owner = request.user.empty() ? asker->user : normal_user(request.user);
   if (request.others != ForOthers::none &&
       (asker->role != Role::admin || !is_administrator(table, owner))) {
     deny(envelope, asker->user, "a token for a mount");

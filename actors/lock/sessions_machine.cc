@@ -137,7 +137,8 @@ Result<Granted> grant(PendingRows& rows, const UserRow& user, uint64_t number, S
 }
 
 int64_t end_of(const SessionRow& session, int64_t expires_ms) {
-  return std::min(expires_ms, session.token ? kNoEndMs : session.began_ms + kSessionMsMax);
+  const int64_t longest_ms = session.renewed_ms == 0 ? kSessionMsMax : session.renewed_ms;
+  return std::min(expires_ms, session.token ? kNoEndMs : session.began_ms + longest_ms);
 }
 
 std::optional<UserRow> user_who_may(const Result<std::optional<UserRow>>& row) {

@@ -6,7 +6,7 @@
 namespace dfs::lock {
 
 Result<SessionList> list_sessions(Rows& rows, const ListSessions& request, const Ticket& asker) {
-  const std::string wanted = request.user.empty() ? asker.user : request.user;
+  const std::string wanted = request.user.empty() ? asker.user : normal_user(request.user);
   if (wanted != asker.user && !sees_everybody(asker)) {
     return Error{Code::denied, "only administrators see the sessions of others"};
   }

@@ -10,9 +10,18 @@ Task<Result<PasswordHash>> Lock::State::hash_of(std::string password) {
                         settings.password_cost);
 }
 
+// A head of an earlier version cannot sign a ticket for an e-mail address.
+Result<void> Lock::State::check_new_name(const std::string& name) const {
+  if (!is_mail_address(name) || replica.level() >= lock::kTeamsLevel) return {};
+  return {Code::unsupported,
+          "some heads run an earlier version, which takes no e-mail address as a name; upgrade all "
+          "heads first"};
+}
+
 void Lock::State::on(const Envelope& envelope, const AddUser& request) {
   const auto admin = admin_of(envelope);
   if (!admin) return refuse(envelope, admin.error());
+  if (auto fit = check_new_name(request.user); !fit) return refuse(envelope, fit.error());
   scope.spawn(add_user(origin_of(envelope), request, admin->user));
 }
 
@@ -23,7 +32,7 @@ Task<void> Lock::State::add_user(Envelope origin, AddUser request, std::string b
     co_return;
   }
   lock::CreateUser command;
-  command.user = request.user;
+  command.user = normal_user(request.user);
   command.password = std::move(*hash);
   command.role = request.role;
   command.must_change = request.must_change;
@@ -49,7 +58,7 @@ Task<void> Lock::State::change_user(Envelope origin, ChangeUser request, std::st
     }
     command.password = std::move(*hash);
   }
-  command.user = request.user;
+  command.user = normal_user(request.user);
   command.set_role = request.set_role;
   command.role = request.role;
   command.set_locked = request.set_locked;
@@ -64,7 +73,8 @@ Task<void> Lock::State::change_user(Envelope origin, ChangeUser request, std::st
 void Lock::State::on(const Envelope& envelope, const RemoveUser& request) {
   const auto admin = admin_of(envelope);
   if (!admin) return refuse(envelope, admin.error());
-  const lock::DeleteUser command{request.user, {admin->user, source_of(envelope.header)}};
+  const lock::DeleteUser command{normal_user(request.user),
+                                 {admin->user, source_of(envelope.header)}};
   propose_for(envelope, command.kType, encode(command),
               [this](const Envelope& asker, const Result<Outcome>& o) { answer(asker, o); });
 }
@@ -100,15 +110,17 @@ void Lock::State::on(const Envelope& envelope, const GetFormerUids& request) {
 }
 
 void Lock::State::on(const Envelope& envelope, const GetSignUp& request) {
-  read(envelope, request, [](Rows& rows, const GetSignUp&) -> Result<SignUpState> {
+  read(envelope, request, [this](Rows& rows, const GetSignUp&) -> Result<SignUpState> {
     DFS_VALUE(const auto all, rows.require<lock::UsersRow>(lock::keys::users()));
-    return SignUpState{all.sign_up};
+    return SignUpState{all.sign_up,
+                       settings.outside.provider ? settings.outside.provider_name : ""};
   });
 }
 
 // Hashing takes time that strangers must not have for nothing: a source that signs up again and
 // again waits like one that fails to log in.
 void Lock::State::on(const Envelope& envelope, const SignUp& request) {
+  if (auto fit = check_new_name(request.user); !fit) return refuse(envelope, fit.error());
   const std::string source = source_of(envelope.header);
   const lock::RelayedLogIn who{source, relayed_client(envelope.header.from), {}};
   if (who.client.empty()) {
@@ -130,12 +142,12 @@ Task<void> Lock::State::sign_up(Envelope origin, SignUp request) {
     co_return;
   }
   lock::EnrollUser command;
-  command.user = request.user;
+  command.user = normal_user(request.user);
   command.password = std::move(*hash);
   command.session = fresh_session();
   command.lasts_ms = ticket_ms();
   command.now_ms = replica.time_ms();
-  command.origin = {request.user, source_of(origin.header)};
+  command.origin = {command.user, source_of(origin.header)};
   propose_grant(origin, command.user, command.kType, encode(command));
 }
 

@@ -9,63 +9,28 @@ namespace {
 
 constexpr uint32_t kFirstUid = 1000;
 
+// Only a local administrator can log in while the directory is away.
 bool is_live_admin(const UserRow& user) {
-  return user.role == Role::admin && !user.locked;
+  return user.role == Role::admin && !user.locked && user.source.empty();
 }
 
 Error no_such_user(const std::string& name) {
   return Error{Code::not_found, "there is no user " + name};
 }
 
-Result<UserRow> existing_user(PendingRows& rows, const std::string& name) {
-  auto row = rows.get<UserRow>(keys::user(name));
-  if (!row) return row.error();
-  if (!*row) return no_such_user(name);
-  return std::move(**row);
+// The user or the group that has this number, or had it; empty if it is unused.
+Result<std::string> holder_of(PendingRows& rows, uint32_t number) {
+  DFS_VALUE(const auto user, rows.get<UidRow>(keys::uid(number)));
+  if (user) return user->user;
+  DFS_VALUE(const auto group, rows.get<GidRow>(keys::gid(number)));
+  if (!group) return std::string();
+  return group->group.empty() ? "a removed group" : "the group " + group->group;
 }
 
-// The next one that nobody has, or had.
-Result<uint32_t> free_uid(PendingRows& rows, UsersRow& all) {
-  while (true) {
-    const uint32_t uid = all.next_uid++;
-    if (uid == kNobodyUid) continue;
-    auto taken = rows.get<UidRow>(keys::uid(uid));
-    if (!taken) return taken.error();
-    if (!*taken) return uid;
-  }
-}
-
-// Adds the user's rows; `user` needs its uid, unless the next one is wanted.
-Result<UserRow> add(PendingRows& rows, const std::string& name, UserRow user) {
-  auto all = rows.require<UsersRow>(keys::users());
-  if (!all) return all.error();
-  auto there = rows.get<UserRow>(keys::user(name));
-  if (!there) return there.error();
-  if (*there) return Error{Code::exists, "there is a user " + name + " already"};
-  if (all->users >= kUsersMax) {
-    return Error{Code::no_space, "there are " + std::to_string(kUsersMax) + " users already"};
-  }
-  if (user.uid == kNobodyUid) {
-    auto uid = free_uid(rows, *all);
-    if (!uid) return uid.error();
-    user.uid = *uid;
-  } else {
-    auto taken = rows.get<UidRow>(keys::uid(user.uid));
-    if (!taken) return taken.error();
-    if (*taken) {
-      return Error{Code::exists, "uid " + std::to_string(user.uid) + " belongs, or belonged, to " +
-                                     (*taken)->user + "; choose another, or none"};
-    }
-  }
-  user.gid = user.uid;
-  user.created_ms = rows.time_ms();
-  user.password_index = rows.index();
-  ++all->users;
-  all->admins += is_live_admin(user) ? 1 : 0;
-  rows.put(keys::users(), *all);
-  rows.put(keys::uid(user.uid), UidRow{name});
-  rows.put(keys::user(name), user);
-  return user;
+Result<void> check_local(const std::string& name, const UserRow& user, const EditUser& command) {
+  if (user.source.empty() || (!command.set_role && command.password.empty())) return {};
+  return {Code::invalid, name + " logs in by " + user.source + "; change the " +
+                             (command.set_role ? "role" : "password") + " there"};
 }
 
 // A cluster that nobody can administer could not be helped any more.
@@ -93,11 +58,56 @@ std::string changes_of(const EditUser& command) {
 
 }  // namespace
 
+Result<UserRow> existing_user(PendingRows& rows, const std::string& name) {
+  auto row = rows.get<UserRow>(keys::user(name));
+  if (!row) return row.error();
+  if (!*row) return no_such_user(name);
+  return std::move(**row);
+}
+
+Result<uint32_t> unused_number(PendingRows& rows, UsersRow& all, uint32_t wanted) {
+  while (true) {
+    const uint32_t number = wanted == kNobodyUid ? all.next_uid++ : wanted;
+    if (number == kNobodyUid) continue;
+    DFS_VALUE(const std::string holder, holder_of(rows, number));
+    if (holder.empty()) return number;
+    if (wanted == kNobodyUid) continue;
+    return Error{Code::exists, "uid " + std::to_string(number) + " belongs, or belonged, to " +
+                                   holder + "; choose another, or none"};
+  }
+}
+
+Result<UserRow> insert_user(PendingRows& rows, const std::string& name, UserRow user) {
+  auto all = rows.require<UsersRow>(keys::users());
+  if (!all) return all.error();
+  auto there = rows.get<UserRow>(keys::user(name));
+  if (!there) return there.error();
+  if (*there) return Error{Code::exists, "there is a user " + name + " already"};
+  // The private group has the user's name. A directory may have a group for each of its users.
+  DFS_VALUE(const auto group, rows.get<UserGroupRow>(keys::user_group(name)));
+  if (group && user.source.empty()) {
+    return Error{Code::exists, "a group has the name " + group->name + "; choose another"};
+  }
+  if (all->users >= kUsersMax) {
+    return Error{Code::no_space, "there are " + std::to_string(kUsersMax) + " users already"};
+  }
+  DFS_VALUE(user.uid, unused_number(rows, *all, user.uid));
+  user.gid = user.uid;
+  user.created_ms = rows.time_ms();
+  user.password_index = rows.index();
+  ++all->users;
+  all->admins += is_live_admin(user) ? 1 : 0;
+  rows.put(keys::users(), *all);
+  rows.put(keys::uid(user.uid), UidRow{name});
+  rows.put(keys::user(name), user);
+  return user;
+}
+
 bool sees_everybody(const Ticket& asker) {
   return asker.role == Role::admin && asker.below.empty();
 }
 
-UserView view_of(const std::string& name, const UserRow& user) {
+UserView view_of(Rows& rows, const std::string& name, const UserRow& user) {
   UserView view;
   view.user = name;
   view.uid = user.uid;
@@ -110,6 +120,11 @@ UserView view_of(const std::string& name, const UserRow& user) {
   view.login_ms = user.login_ms;
   view.failures = static_cast<uint32_t>(std::min<uint64_t>(user.failures, UINT32_MAX));
   view.sessions = user.sessions;
+  view.source = user.source;
+  for (const uint32_t gid : user.groups) {
+    const Result<std::string> group = name_of_group(rows, gid);
+    view.group_names.push_back(group && !group->empty() ? *group : std::to_string(gid));
+  }
   return view;
 }
 
@@ -137,7 +152,7 @@ Result<Noted> found_users(PendingRows& rows, const FoundUsers& command) {
   admin.role = Role::admin;
   admin.must_change = true;
   admin.password = command.password;
-  auto added = add(rows, kAdminName, std::move(admin));
+  auto added = insert_user(rows, kAdminName, std::move(admin));
   if (!added) return added.error();
   rows.note("user-added", told(kAdminName, {}));
   return Noted{};
@@ -149,13 +164,13 @@ Result<UserReply> create_user(PendingRows& rows, const CreateUser& command) {
   user.role = command.role;
   user.must_change = command.must_change;
   user.password = command.password;
-  auto added = add(rows, command.user, std::move(user));
+  auto added = insert_user(rows, command.user, std::move(user));
   if (!added) return added.error();
   auto fields = told(command.user, command.origin);
   fields["role"] = name_of(command.role);
   fields["uid"] = std::to_string(added->uid);
   rows.note("user-added", std::move(fields));
-  return UserReply{view_of(command.user, *added), rows.receipt()};
+  return UserReply{view_of(rows, command.user, *added), rows.receipt()};
 }
 
 Result<Granted> enroll_user(PendingRows& rows, const EnrollUser& command) {
@@ -168,7 +183,7 @@ Result<Granted> enroll_user(PendingRows& rows, const EnrollUser& command) {
   }
   UserRow user;
   user.password = command.password;
-  auto added = add(rows, command.user, std::move(user));
+  auto added = insert_user(rows, command.user, std::move(user));
   if (!added) return added.error();
   auto fields = told(command.user, Origin{command.user, command.origin.source});
   fields["uid"] = std::to_string(added->uid);
@@ -182,10 +197,15 @@ Result<Granted> enroll_user(PendingRows& rows, const EnrollUser& command) {
 Result<UserReply> edit_user(PendingRows& rows, const EditUser& command) {
   auto user = existing_user(rows, command.user);
   if (!user) return user.error();
+  DFS_CHECK(check_local(command.user, *user, command));
   const bool was_admin = is_live_admin(*user);
   if (command.set_role) user->role = command.role;
   if (command.set_locked) user->locked = command.locked;
-  if (command.set_groups) user->groups = command.groups;
+  if (command.set_groups) {
+    user->groups = command.groups;
+    std::erase_if(user->outside_groups,
+                  [&](uint32_t gid) { return std::ranges::count(command.groups, gid) == 0; });
+  }
   if (!command.password.empty()) {
     user->password = command.password;
     user->password_index = rows.index();
@@ -198,7 +218,7 @@ Result<UserReply> edit_user(PendingRows& rows, const EditUser& command) {
   auto fields = told(command.user, command.origin);
   fields["what"] = changes_of(command);
   rows.note("user-changed", std::move(fields));
-  return UserReply{view_of(command.user, *user), rows.receipt()};
+  return UserReply{view_of(rows, command.user, *user), rows.receipt()};
 }
 
 Result<UserReply> delete_user(PendingRows& rows, const DeleteUser& command) {
@@ -211,8 +231,9 @@ Result<UserReply> delete_user(PendingRows& rows, const DeleteUser& command) {
   --all->users;
   rows.put(keys::users(), *all);
   rows.erase(keys::user(command.user));
+  if (!user->subject.empty()) rows.erase(keys::subject(user->subject));
   rows.note("user-removed", told(command.user, command.origin));
-  return UserReply{view_of(command.user, *user), rows.receipt()};
+  return UserReply{view_of(rows, command.user, *user), rows.receipt()};
 }
 
 Result<SetSignUpReply> open_sign_up(PendingRows& rows, const OpenSignUp& command) {
@@ -234,12 +255,13 @@ Result<UserList> list_users(Rows& rows, const ListUsers& request, const Ticket& 
   UserList list;
   list.sign_up = all->sign_up;
   std::optional<Error> failed;
+  size_t name_bytes = 0;  // of groups; a page must fit into one message
   const bool everybody = sees_everybody(asker);
   const std::string own = keys::user(asker.user);
   const std::string from = everybody ? keys::user(request.after) + '\0' : own;
   const std::string until = everybody ? after_prefix(std::string(1, keys::kUser)) : own + '\0';
   DFS_CHECK(rows.scan(from, until, [&](auto key, auto value) {
-    if (list.users.size() >= request.limit) {
+    if (list.users.size() >= request.limit || name_bytes > kBodyBytesMax / 4) {
       list.more = true;
       return false;
     }
@@ -248,7 +270,8 @@ Result<UserList> list_users(Rows& rows, const ListUsers& request, const Ticket& 
       failed = user.error();
       return false;
     }
-    list.users.push_back(view_of(std::string(key.substr(1)), *user));
+    list.users.push_back(view_of(rows, std::string(key.substr(1)), *user));
+    for (const std::string& group : list.users.back().group_names) name_bytes += group.size() + 8;
     return true;
   }));
   if (failed) return *failed;
@@ -282,10 +305,14 @@ Result<UserNames> user_names(Rows& rows, const GetUserNames& request) {
     const auto holder = rows.get<UidRow>(keys::uid(uid));
     if (!holder) return holder.error();
     if (*holder) DFS_CHECK(add((*holder)->user));
+    DFS_VALUE(const auto group, rows.get<GidRow>(keys::gid(uid)));
+    const bool lives = !found.names.empty() && found.names.back().uid == uid;
+    if ((*holder && !lives) || (group && group->group.empty())) found.retired.push_back(uid);
   }
   for (const std::string& name : request.users) {
-    if (bad_user(name) == nullptr) DFS_CHECK(add(name));
+    if (bad_user(name) == nullptr) DFS_CHECK(add(normal_user(name)));
   }
+  DFS_VALUE(found.groups, group_names(rows, request));
   return found;
 }
 

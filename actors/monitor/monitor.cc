@@ -169,6 +169,11 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
       Rows rows(leadership.table);
       return read_target_events(rows, {replica.applied(), replica.time_ms()}, request);
     };
+    facts.prepare_user = [this]() -> Result<void> {
+      if (!recovery_text().empty()) return recovery_refusal();
+      propose(MakeDir{"/home", false, 0755}, [](const Result<Outcome>&) {});
+      return {};
+    };
     lock = std::make_unique<Lock>(bus, replica, machine.lock(), machine.lock_rows(), *settings.lock,
                                   std::move(facts));
   }

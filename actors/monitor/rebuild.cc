@@ -7,12 +7,13 @@ namespace {
 
 // Those who only log in can still look at an old copy.
 bool changes_users_or_locks(Type type) {
-  constexpr Type kLooking[] = {Type::Ping,          Type::ListHeads,    Type::GetTicketKeys,
-                               Type::LogIn,         Type::RenewTicket,  Type::ListUsers,
-                               Type::ListLocks,     Type::GetUserNames, Type::ListSessions,
-                               Type::ReadEvents,    Type::GetSignUp,    Type::ListShares,
-                               Type::OpenAccessKey, Type::GetHeadsTime, Type::NoteCertificate,
-                               Type::GetFormerUids, Type::OpenBucket,   Type::IssueTemporaryKey};
+  constexpr Type kLooking[] = {Type::Ping,          Type::ListHeads,      Type::GetTicketKeys,
+                               Type::LogIn,         Type::RenewTicket,    Type::ListUsers,
+                               Type::ListLocks,     Type::GetUserNames,   Type::ListSessions,
+                               Type::ReadEvents,    Type::GetSignUp,      Type::ListShares,
+                               Type::OpenAccessKey, Type::GetHeadsTime,   Type::NoteCertificate,
+                               Type::GetFormerUids, Type::OpenBucket,     Type::IssueTemporaryKey,
+                               Type::ListGroups,    Type::BeginOidcLogIn, Type::FinishOidcLogIn};
   return std::ranges::count(kLooking, type) == 0;
 }
 

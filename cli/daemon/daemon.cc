@@ -215,6 +215,7 @@ Result<bool> start_monitor(Process& process, const DaemonOptions& options,
                            const std::string& broker, std::vector<std::string> brokers,
                            std::function<void(Error)> refused) {
   MonitorSettings settings = monitor_settings(options, broker);
+  DFS_VALUE(const lock::OutsideLogIns outside, open_outside(options.outside));
   auto opened = open_head_directory(options, settings.replica);
   if (!opened) return std::move(opened).error();
   auto& data = process.keep(std::make_unique<DataDirectory>(std::move(*opened)));
@@ -234,6 +235,7 @@ Result<bool> start_monitor(Process& process, const DaemonOptions& options,
   settings.key_of_keys = std::move(*key_of_keys);
   set_up_archive(options, settings);
   settings.lock = lock_settings(options);
+  settings.lock->outside = outside;
   settings.lock->fence_key = settings.fence_key;
   settings.lock->key_of_keys = settings.key_of_keys;
   const auto former = data.disk->exists(former_locks(options) + "/log/identity");
@@ -243,6 +245,7 @@ Result<bool> start_monitor(Process& process, const DaemonOptions& options,
   if (!users && !data.table->damage()) return users.error();  // the replica deals with damage
   ActorSettings actor;
   actor.address = "monitor";
+  actor.pool_threads += outside.threads();  // a silent server must not hold up the log
   actor.counts_period = counts_period(options);
   actor.listen = raft_endpoint(options);
   actor.brokers = std::move(brokers);

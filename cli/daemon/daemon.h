@@ -13,6 +13,7 @@
 #include "actors/rocks_table.h"
 #include "actors/storage/storage.h"
 #include "broker/config.h"
+#include "cli/daemon/outside_settings.h"
 #include "cli/local/security_options.h"
 
 namespace dfs::cli {
@@ -60,6 +61,7 @@ struct DaemonOptions {
   LockSettings lock;
   std::string sign_up = "closed";
   std::string first_password_file;  // empty: stdout
+  OutsideOptions outside;
 
   // storage
   StorageSettings storage;

@@ -335,6 +335,7 @@ void add_settings(Settings& settings, Role role, DaemonOptions& options) {
     add_users(settings, role, options);
   }
   if (hosts_monitor(role)) {
+    add_outside_settings(settings, options.outside);
     add_repair(settings, options.monitor);
     add_history(settings, options.monitor);
     add_consensus(settings, options.monitor.replica);

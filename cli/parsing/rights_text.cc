@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "messages/teams/groups.h"
+
 namespace dfs::cli {
 
 namespace {
@@ -26,15 +28,15 @@ constexpr uint32_t kSticky = 01000;
 constexpr const char* kNoOwner = "no owner is named; write USER, USER:GROUP, USER: or :GROUP";
 
 // `text` is no number.
-Result<UserName> find_user(std::string_view text, const FindUser& find) {
+Result<UserName> find_user(std::string_view text, const FindOwner& find) {
   const bool number = !text.empty() && (text[0] == '-' || (text[0] >= '0' && text[0] <= '9'));
-  if (number || text.empty()) {
+  if ((number && text.find('@') == text.npos) || text.empty()) {
     return misused("'" + std::string(text) + "' is neither a user nor a number");
   }
-  return find(std::string(text));
+  return find.user(std::string(text));
 }
 
-Result<uint32_t> parse_user(std::string_view text, const FindUser& find) {
+Result<uint32_t> parse_user(std::string_view text, const FindOwner& find) {
   auto number = parse_id(text);
   if (number) return number;
   const auto found = find_user(text, find);
@@ -143,7 +145,7 @@ Result<uint32_t> parse_rights(std::string_view text, bool runs) {
 }
 
 // With `rights` they must be there, else they need not.
-Result<AclEntry> parse_entry(std::string_view text, const FindUser& find, bool runs,
+Result<AclEntry> parse_entry(std::string_view text, const FindOwner& find, bool runs,
                              bool with_rights) {
   const std::string whole(text);
   const std::string_view word = take_until(text, ':');
@@ -178,7 +180,7 @@ void add_mask(std::vector<AclEntry>& acl) {
   if (named) acl.push_back({AclTag::mask, 0, together});
 }
 
-Result<AccessLists> parse_entries(std::string_view text, const FindUser& find, bool runs,
+Result<AccessLists> parse_entries(std::string_view text, const FindOwner& find, bool runs,
                                   bool with_rights) {
   AccessLists lists;
   while (!text.empty()) {
@@ -226,7 +228,7 @@ Result<uint32_t> parse_id(std::string_view text) {
   return misused("'" + std::string(text) + "' is no number of a user or group");
 }
 
-Result<Owners> parse_owners(std::string_view text, const FindUser& find) {
+Result<Owners> parse_owners(std::string_view text, const FindOwner& find) {
   Owners owners;
   const bool two = text.find(':') != std::string_view::npos;
   const std::string_view user = take_until(text, ':');
@@ -256,19 +258,19 @@ Result<Owners> parse_owners(std::string_view text, const FindUser& find) {
   return owners;
 }
 
-Result<uint32_t> parse_group(std::string_view text, const FindUser& find) {
+Result<uint32_t> parse_group(std::string_view text, const FindOwner& find) {
   auto number = parse_id(text);
   if (number) return number;
-  const auto found = find_user(text, find);
-  if (!found) return found.error();
-  return found->gid;
+  const std::string name(text);
+  if (bad_group(name) != nullptr) return misused("'" + name + "' is neither a group nor a number");
+  return find.group(name);
 }
 
-Result<AccessLists> parse_access_entries(std::string_view text, const FindUser& find, bool runs) {
+Result<AccessLists> parse_access_entries(std::string_view text, const FindOwner& find, bool runs) {
   return parse_entries(text, find, runs, true);
 }
 
-Result<AccessLists> parse_entry_names(std::string_view text, const FindUser& find) {
+Result<AccessLists> parse_entry_names(std::string_view text, const FindOwner& find) {
   auto names = parse_entries(text, find, false, false);
   if (!names) return names;
   for (const std::vector<AclEntry>* entries : {&names->access, &names->standard}) {
@@ -284,7 +286,7 @@ Result<AccessLists> parse_entry_names(std::string_view text, const FindUser& fin
   return names;
 }
 
-Result<AccessLists> parse_access_lists(std::string_view text, const FindUser& find, bool runs) {
+Result<AccessLists> parse_access_lists(std::string_view text, const FindOwner& find, bool runs) {
   if (text == "none") return AccessLists{true, {}, true, {}};
   auto lists = parse_access_entries(text, find, runs);
   if (!lists) return lists;

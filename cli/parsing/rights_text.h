@@ -19,17 +19,20 @@ namespace dfs::cli {
 Result<uint32_t> changed_mode(std::string_view text, FileType type, uint32_t mode,
                               uint32_t umask = 0);
 
-// "1000", "1000:100", ":100", "ada", "ada:100", ":ada", and "ada:": of her and her own group. Whose
-// name it is tells `find`.
+// "1000", "1000:100", ":100", "ada", "ada:100", ":staff", and "ada:": of her and her own group.
+// Whose name it is tells `find`.
 struct Owners {
   bool user = false;
   uint32_t uid = 0;
   bool group = false;
   uint32_t gid = 0;
 };
-using FindUser = std::function<Result<UserName>(const std::string& name)>;
-Result<Owners> parse_owners(std::string_view text, const FindUser& find);
-Result<uint32_t> parse_group(std::string_view text, const FindUser& find);
+struct FindOwner {
+  std::function<Result<UserName>(const std::string& name)> user;
+  std::function<Result<uint32_t>(const std::string& name)> group;
+};
+Result<Owners> parse_owners(std::string_view text, const FindOwner& find);
+Result<uint32_t> parse_group(std::string_view text, const FindOwner& find);
 Result<uint32_t> parse_id(std::string_view text);
 
 // As setfacl(1) writes them, with names or numbers:
@@ -42,12 +45,12 @@ struct AccessLists {
   std::vector<AclEntry> standard;  // the default one
 };
 // Some entries, such as are added to a list. X is x where `runs`, as for directories and programs.
-Result<AccessLists> parse_access_entries(std::string_view text, const FindUser& find,
+Result<AccessLists> parse_access_entries(std::string_view text, const FindOwner& find,
                                          bool runs = true);
 // The users and groups of entries that are to go: "u:ada,d:g:team"; rights behind them say nothing.
-Result<AccessLists> parse_entry_names(std::string_view text, const FindUser& find);
+Result<AccessLists> parse_entry_names(std::string_view text, const FindOwner& find);
 // Whole lists. A mask that is needed and missing is what the group's class has together.
-Result<AccessLists> parse_access_lists(std::string_view text, const FindUser& find,
+Result<AccessLists> parse_access_lists(std::string_view text, const FindOwner& find,
                                        bool runs = true);
 // `acl` with these entries in the place of those of the same user or group. The mask is made anew,
 // unless one is among them.

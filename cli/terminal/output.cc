@@ -218,6 +218,18 @@ JsonLine& JsonLine::raw(std::string_view key, std::string_view json) {
   return *this;
 }
 
+std::string json_texts(const std::vector<std::string>& texts) {
+  std::string list;
+  for (const std::string& text : texts) list += (list.empty() ? "" : ",") + json_quote(text);
+  return "[" + list + "]";
+}
+
+std::string comma_list(const std::vector<std::string>& texts) {
+  std::string list;
+  for (const std::string& text : texts) list += (list.empty() ? "" : ", ") + text;
+  return list;
+}
+
 JsonLine& add_info(JsonLine& line, const InodeInfo& info) {
   line.add("type", name_of(info.type)).add("ino", info.ino).add("size", info.size);
   line.add("mode", formatted("%04o", info.mode)).add("uid", info.uid).add("gid", info.gid);

@@ -52,6 +52,9 @@ class JsonLine {
   std::string body_;
 };
 
+std::string json_texts(const std::vector<std::string>& texts);  // ["a","b"]
+std::string comma_list(const std::vector<std::string>& texts);  // "a, b"
+
 // The fields of an inode that every command shows in the same way.
 JsonLine& add_info(JsonLine& line, const InodeInfo& info);
 

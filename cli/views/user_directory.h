@@ -11,7 +11,7 @@
 
 namespace dfs::cli {
 
-// Each number and name is asked for once. A group has the name of the user whose own it is.
+// Each number and name is asked for once. A private group has the name of its user.
 class UserDirectory {
  public:
   using Ask = std::function<Result<UserNames>(const GetUserNames& request)>;
@@ -23,6 +23,7 @@ class UserDirectory {
 
   // By name. `not_found`, or why it could not be asked.
   Result<UserName> find(const std::string& name);
+  Result<uint32_t> find_group(const std::string& name);
 
  private:
   void look_up(uint32_t id);

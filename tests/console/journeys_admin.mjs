@@ -111,7 +111,7 @@ async function manages_users_pools_and_locks({ desk, admin }) {
   await page.keyboard.press("Enter");
   await act("Quota", { "Space in GiB": "2" });
   await row.getByText("of 2.00 GiB").waitFor();
-  await act("Role and groups", { "Group numbers": "100, 200" });
+  await act("Role and groups", { "Groups, with commas": "100, 200" });
   await row.getByText("100, 200").waitFor();
   await act("New first password", { "First password": "a second one 2" });
   await act("Lock", {}, "Lock");

@@ -23,6 +23,10 @@ if ! grep -qs '"version": "1.64.1"' "$out/node_modules/playwright-core/package.j
   npm install --prefix "$out" --no-audit --no-fund --silent playwright-core@1.64.1 axe-core@4.14.1 \
     eslint@9.9.1 globals@17.15.1
 fi
+# The provider for log-ins by OpenID Connect. Its next major version needs Node 22.
+if ! grep -qs '"version": "8.8.1"' "$out/node_modules/oidc-provider/package.json"; then
+  npm install --prefix "$out" --no-audit --no-fund --silent oidc-provider@8.8.1
+fi
 
 [ "${1:-}" != --install ] || exit 0
 

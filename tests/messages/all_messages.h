@@ -38,6 +38,8 @@
 #include "messages/small_files.h"
 #include "messages/snapshots.h"
 #include "messages/tasks.h"
+#include "messages/teams/groups.h"
+#include "messages/teams/oidc.h"
 #include "messages/user_names.h"
 #include "messages/users.h"
 #include "messages/xattrs.h"

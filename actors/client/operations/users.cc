@@ -1,6 +1,7 @@
 // Who may come in: asked of the lock actor.
 #include <utility>
 
+#include "actors/client/homes.h"
 #include "actors/client/operations/client_state.h"
 
 namespace dfs {
@@ -53,7 +54,7 @@ Task<Result<TicketReply>> Client::sign_up(SignUp request) {
   return state_->ask_service(kLockService, std::move(request));
 }
 Task<Result<TicketReply>> Client::log_in(LogIn request) {
-  return state_->ask_service(kLockService, std::move(request));
+  co_return unavailable_if_away(DFS_AWAIT(state_->ask_service(kLockService, std::move(request))));
 }
 Task<Result<TicketReply>> Client::renew_ticket() {
   return state_->ask_service(kLockService, RenewTicket{});

@@ -1,5 +1,7 @@
 #include "actors/gateway/common/sessions.h"
 
+#include "actors/client/ask.h"
+#include "actors/client/homes.h"
 #include "actors/gateway/http/forms.h"
 #include "messages/crypto/hashes.h"
 #include "messages/crypto/ticket_text.h"
@@ -82,7 +84,24 @@ Result<std::shared_ptr<Session>> Sessions::stranger_at(const std::string& source
 
 Task<Result<TicketReply>> Sessions::log_in(std::string source, LogIn request) {
   DFS_CO_VALUE(const std::shared_ptr<Session> stranger, stranger_at(source));
-  co_return busy_if_throttled(DFS_AWAIT(stranger->client.log_in(std::move(request))));
+  const Result<TicketReply> ticket = DFS_AWAIT(stranger->client.log_in(std::move(request)));
+  co_return DFS_AWAIT(with_home(busy_if_throttled(ticket)));
+}
+
+Task<Result<TicketReply>> Sessions::finish_oidc(std::string source, FinishOidcLogIn request) {
+  DFS_CO_VALUE(const std::shared_ptr<Session> stranger, stranger_at(source));
+  const Result<TicketReply> ticket = DFS_AWAIT(ask_monitor(stranger->client, std::move(request)));
+  co_return DFS_AWAIT(with_home(busy_if_throttled(unavailable_if_away(ticket))));
+}
+
+// A user without a home is logged in all the same, and the next log-in tries again.
+Task<Result<TicketReply>> Sessions::with_home(Result<TicketReply> ticket) {
+  if (!ticket || ticket->source.empty()) co_return ticket;
+  DFS_CO_VALUE(const std::shared_ptr<Session> own,
+               add("home " + fresh_address(), ticket->ticket.bytes));
+  (void)DFS_AWAIT(claim_missing_home(own->client, *ticket));
+  end(own);
+  co_return ticket;
 }
 
 Task<Result<TicketReply>> Sessions::sign_up(std::string source, SignUp request) {

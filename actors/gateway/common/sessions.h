@@ -9,13 +9,16 @@
 #include <string>
 
 #include "actors/client/client.h"
+#include "actors/client/owner_names.h"
 #include "actors/gateway/common/client_bus.h"
+#include "messages/teams/oidc.h"
 
 namespace dfs::gateway {
 
 struct Session {
   Session(Bus& shared, std::string address, std::string ticket, bool spreads_reads = false);
   void keep_in_cookie(const std::string& ticket);
+  OwnerNames owner_names() { return {client, user, uid}; }
 
   ClientBus bus;
   std::string user = {};  // empty: nobody is logged in
@@ -53,6 +56,7 @@ class Sessions {
   // after failures. `busy` when it has to.
   Task<Result<TicketReply>> log_in(std::string source, LogIn request);
   Task<Result<TicketReply>> sign_up(std::string source, SignUp request);
+  Task<Result<TicketReply>> finish_oidc(std::string source, FinishOidcLogIn request);
   // Begins one and returns what the cookie says. `busy` when there are too many.
   Result<std::string> begin(const TicketReply& ticket);
   // A cookie is a secret, a dot and the ticket. So its session goes on after a restart, and at
@@ -83,6 +87,7 @@ class Sessions {
   Result<std::shared_ptr<Session>> add_cookie(const std::string& secret, const std::string& ticket);
   std::shared_ptr<Session> find(const std::string& key);
   Result<std::shared_ptr<Session>> stranger_at(const std::string& source);
+  Task<Result<TicketReply>> with_home(Result<TicketReply> ticket);
   std::string fresh_address();
   void tidy();
 

@@ -4,11 +4,12 @@ import { address, get, post, use_session } from "./api.js";
 import { h } from "./dom.js";
 import { looks } from "./frame.js";
 import { change_password, new_password_fields } from "./password.js";
+import { leave_for_provider } from "./provider.js";
 import { t } from "./text.js";
 
 const logo = () => h("img", { src: "/icon.svg", alt: "", width: "48", height: "48" });
 
-export function door(enter, sign_up) {
+export function door(enter, sign_up, provider) {
   const main = h("main", { class: "door" });
   let is_new = false;
 
@@ -23,15 +24,18 @@ export function door(enter, sign_up) {
       return draw();
     };
     main.replaceChildren(looks(draw), first ? change_form(first, enter)
-      : form_of(is_new, go_on, sign_up && change));
+      : form_of(is_new, go_on, sign_up && change, provider));
     main.querySelector("input").focus();
   }
   queueMicrotask(draw);
   return main;
 }
 
-function form_of(is_new, go_on, change) {
-  const refused = h("p", { class: "refused", role: "alert" });
+function form_of(is_new, go_on, change, provider) {
+  const refused = h("p", { class: "refused", role: "alert" }, provider.refusal);
+  const go_outside = () => leave_for_provider().catch(({ message }) => {
+    refused.textContent = message;
+  });
   const button = h("button", { class: "primary" }, t(is_new ? "sign_up" : "log_in"));
   const field = (name, type, complete, text) => h("label", {}, h("span", {}, text),
     h("input", { name, type, autocomplete: complete, required: true, autocapitalize: "none",
@@ -42,6 +46,8 @@ function form_of(is_new, go_on, change) {
     field("password", "password", is_new ? "new-password" : "current-password", t("password")),
     is_new && field("again", "password", "new-password", t("password_again")),
     refused, button,
+    !is_new && Boolean(provider.name) && h("button", { type: "button", onclick: go_outside },
+      t("log_in_with", { name: provider.name })),
     change && h("button", { type: "button", class: "quiet", onclick: change },
       t(is_new ? "have_account" : "no_account")));
 

@@ -27,12 +27,12 @@ export function frame(session, { redraw, renewed, logged_out }) {
     looks(redraw),
     session.insecure ? h("span", { class: "who", title: t("insecure_text") }, t("insecure"))
       : menu_button({ label: session.user, icon: "user", class: "quiet who" }, () => [
-        { text: t("change_password"), icon: "lock", run: async () => {
+        !session.source && { text: t("change_password"), icon: "lock", run: async () => {
           const changed = await ask_for_password();
           if (changed) renewed(changed);
         } },
         { text: t("log_out"), icon: "logout", run: () => log_out(logged_out) },
-      ]));
+      ].filter(Boolean)));
 }
 
 function skip(event) {

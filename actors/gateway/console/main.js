@@ -5,6 +5,7 @@ import { fill, h } from "./dom.js";
 import { door } from "./door.js";
 import { frame } from "./frame.js";
 import { icon } from "./icons.js";
+import { return_from_provider } from "./provider.js";
 import { link_to, place_of } from "./router.js";
 import { choose_language, language, t } from "./text.js";
 import { apply_theme } from "./theme.js";
@@ -22,13 +23,16 @@ const pages = { files: files_page, links: links_page, trash: trash_page, cluster
   activity: activity_page };
 const again_ms = 2000;
 let sign_up = false; // whether strangers may create an account
+let provider = { name: "", refusal: "" }; // of OpenID Connect
 let uploader = null; // whose uploads are in the queue
 let session = null;
 let shown = null; // the page on the screen: {place, update, leave}
 
 async function start() {
   try {
+    const refusal = await return_from_provider();
     const found = await get(address("welcome"));
+    provider = { name: found.provider, refusal };
     sign_up = found.sign_up;
     if (found.logged_in) enter(found.session);
     else welcome();
@@ -44,7 +48,8 @@ function welcome() {
   leave();
   session = null;
   use_session(null, () => {});
-  document.body.replaceChildren(door(enter, sign_up), toasts());
+  document.body.replaceChildren(door(enter, sign_up, provider), toasts());
+  provider = { ...provider, refusal: "" };
 }
 
 // Uploads wait while their owner logs in again. Nobody else inherits them.

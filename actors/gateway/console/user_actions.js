@@ -17,6 +17,15 @@ export const add_user = () => ask_for({ title: t("add_user"), text: t("add_user_
     role_field("user")],
   send: ({ user, password, role }) => put(url_of(user), { password, role }) });
 
+const items_of = (text) => text.split(",").map((item) => item.trim()).filter(Boolean);
+
+export const add_group = () => ask_for({ title: t("add_group"), text: t("add_group_text"),
+  button: t("add_group"),
+  fields: [text_field("group", t("group_name")),
+    field(t("group_members"), h("input", { name: "users" }))],
+  send: ({ group, users }) =>
+    put(address(`groups/${encodeURIComponent(group)}`), { users: items_of(users) }) });
+
 export function turn_sign_up(open) {
   const key = open ? "open_sign_up" : "close_sign_up";
   return ask_for({ title: t(key), text: t(`${key}_text`), button: t(key),
@@ -24,7 +33,8 @@ export function turn_sign_up(open) {
 }
 
 // For a menu.
-export function actions_on_user({ user, uid, role, locked, groups }, quota, changed) {
+export function actions_on_user(person, quota, changed) {
+  const { user, uid, role, locked, source, groups, group_names = groups } = person;
   const action = (key, picture, form) => ({ text: t(key), icon: picture, danger: form.danger,
     run: () => ask_for({ title: `${t(key)}: ${user}`, button: t(form.fields ? "save" : key),
       text: `${t(`${key}_text`)} ${t("ends_sessions")}`, ...form }).then(changed) });
@@ -32,21 +42,22 @@ export function actions_on_user({ user, uid, role, locked, groups }, quota, chan
     h("input", { type: "number", name, min: 0, step, value: value || undefined });
   return [
     action("role_and_groups", "user", {
-      fields: [role_field(name_in("person", role)), field(t("group_numbers"),
-        h("input", { name: "groups", value: groups.join(", "), pattern: "[0-9, ]*" }))],
+      fields: [!source && role_field(name_in("person", role)), field(t("group_list"),
+        h("input", { name: "groups", value: group_names.join(", ") }))],
       send: (fields) => patch(url_of(user), { role: fields.role, set_groups: true,
-        groups: (fields.groups.match(/\d+/g) ?? []).map(Number) }) }),
+        group_names: items_of(fields.groups) }) }),
     action("quota", "cluster", { text: t("quota_text"),
       fields: [field(t("quota_gib"), limit("space", quota?.bytes / gib, "any")),
         field(t("quota_files"), limit("files", quota?.files, 1))],
       send: ({ space, files }) => (quota || space > 0 || files > 0) &&
         put(address("quotas"), { uid, bytes: Math.ceil(space * gib), files: Number(files) }) }),
-    action("new_first_password", "edit", { fields: text_field("password", t("first_password")),
+    !source && action("new_first_password", "edit", {
+      fields: text_field("password", t("first_password")),
       send: ({ password }) => patch(url_of(user), { password }) }),
     locked ? action("unlock_user", "lock", { text: t("unlock_user_text"),
       send: () => patch(url_of(user), { state: "open" }) })
       : action("lock_user", "lock", { send: () => patch(url_of(user), { state: "locked" }) }),
     action("remove", "trash", { danger: true, text: t("remove_user_text"),
       send: () => remove(url_of(user)) }),
-  ];
+  ].filter(Boolean);
 }

@@ -8,7 +8,7 @@ import { menu_button } from "./menu.js";
 import { name_in, pill } from "./names.js";
 import { table } from "./table.js";
 import { t } from "./text.js";
-import { actions_on_user, add_user, turn_sign_up } from "./user_actions.js";
+import { actions_on_user, add_group, add_user, turn_sign_up } from "./user_actions.js";
 
 export async function users_view(signal, again) {
   const [{ users, more, sign_up }, { quotas }] = await Promise.all(
@@ -18,22 +18,24 @@ export async function users_view(signal, again) {
     h("div", { class: "tools" },
       h("button", { class: "primary", onclick: () => add_user().then(again) }, icon("plus"),
         t("add_user")),
+      h("button", { onclick: () => add_group().then(again) }, t("add_group")),
       h("button", { onclick: () => turn_sign_up(!sign_up).then(again) },
         t(sign_up ? "close_sign_up" : "open_sign_up"))),
     h("p", { class: "faint" }, t(sign_up ? "sign_up_open" : "sign_up_closed")),
     table(t("users"), [
-      [t("user"), (user) => h("b", {}, user.user)],
+      [t("user"), (user) => [h("b", {}, user.user),
+        Boolean(user.source) && h("span", { class: "faint" }, ` ${user.source.toUpperCase()}`)]],
       [t("role"), (user) => t(`is_${name_in("person", user.role)}`)],
       [t("user_number"), (user) => user.uid],
-      [t("groups_word"), (user) => user.groups.join(", ") || "–"],
+      [t("groups_word"), (user) => (user.group_names ?? user.groups).join(", ") || "–"],
       [t("quota"), (user) => quota_text(quota_of(user))],
       [t("sessions"), (user) => user.sessions],
       [t("last_login"), (user) => moment(user.login_ms)],
       [t("state"), (user) => user.locked && pill("locked")],
       [t("actions"), (user) => menu_button({ label: t("more_about", { name: user.user }),
         icon: "more", quiet: true }, () => actions_on_user(user, quota_of(user), again))],
-    ], users, (user) => [user.user, user.role, user.locked, user.groups, quota_of(user)?.bytes,
-      quota_of(user)?.files]),
+    ], users, (user) => [user.user, user.role, user.locked, user.group_names,
+      quota_of(user)?.bytes, quota_of(user)?.files]),
     more && h("p", { class: "faint" }, t("users_first", { n: users.length })),
   ];
 }

@@ -70,7 +70,8 @@ class Multistatus : public Content {
       : call_(request.call),
         top_(request.resource),
         locks_(request.locks),
-        query_(std::move(query)) {}
+        query_(std::move(query)),
+        names_(call_.session->owner_names()) {}
 
   // Describes the resource itself. With `members`, it checks that they can be listed.
   Task<Result<void>> begin(bool members) {
@@ -160,14 +161,31 @@ class Multistatus : public Content {
     return all;
   }
 
+  // As in RFC 3744, a client must ask for these two by name. A value that a client has set stays.
+  void add_owners(std::vector<StoredProperty>& known, const InodeInfo& info) const {
+    const auto add = [&](const char* local, const std::string& text) {
+      const XmlName name{"DAV:", local};
+      if (std::ranges::count(known, name, &StoredProperty::name) > 0) return;
+      known.push_back({"DAV:", local, name.element(xml_text(text))});
+    };
+    add("owner", names_.user(info.uid));
+    add("group", names_.group(info.gid));
+  }
+
   Task<Result<void>> describe(Resource resource, std::optional<RoomReply> room) {
     if (!resource.target || is_special(resource.target->type)) co_return Result<void>();
     const InodeInfo& info = *resource.target;
     std::vector<StoredProperty> known = live_properties(resource, room);
+    const bool named = query_.asks_for("owner") || query_.asks_for("group");
+    if (named) {
+      names_.want(info);
+      DFS_AWAIT(names_.learn());
+    }
     if (info.has_xattrs && (query_.all || !std::ranges::all_of(query_.asked, is_live))) {
       DFS_AWAIT_VALUE(const StoredProperties dead, dead_properties(call_.client(), resource.real));
       known.insert(known.end(), dead.all.begin(), dead.all.end());
     }
+    if (named) add_owners(known, info);
     std::map<std::string, std::string> by_status;
     for (const StoredProperty& each : known) {
       if (!query_.all && std::ranges::count(query_.asked, each.name()) == 0) continue;
@@ -186,6 +204,7 @@ class Multistatus : public Content {
   const Resource top_;
   const LockTable& locks_;
   const PropertyQuery query_;
+  OwnerNames names_;
   std::string out_ = xml_start("multistatus");
   ListReply page_;
   size_t described_ = 0;  // entries of the page

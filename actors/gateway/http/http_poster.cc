@@ -1,29 +1,15 @@
 #include "actors/gateway/http/http_poster.h"
 
-#include <curl/curl.h>
-#include <dlfcn.h>
 #include <sys/epoll.h>
 #include <unistd.h>
 
 #include <array>
 
-// The function `name` of libcurl. Only a gateway with a webhook loads that library and the many
-// that it needs. So the other daemons start as fast as without it.
-#define DFS_CURL(name)                                         \
-  ([] {                                                        \
-    static void* const address = dlsym(curl_library(), #name); \
-    DFS_ASSERT(address != nullptr);                            \
-    return reinterpret_cast<decltype(&name)>(address);         \
-  }())
+#include "actors/libcurl.h"
 
 namespace dfs::gateway {
 
 namespace {
-
-void* curl_library() {
-  static void* const library = dlopen("libcurl-gnutls.so.4", RTLD_NOW | RTLD_LOCAL);
-  return library;
-}
 
 size_t drop_answer(char*, size_t size, size_t count, void*) {
   return size * count;

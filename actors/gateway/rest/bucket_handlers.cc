@@ -14,6 +14,10 @@ Answered show_buckets(Call call) {
     view.buckets.push_back(
         {entry.name, entry.info.uid, entry.info.created_ms, std::move(publicity)});
   }
+  OwnerNames names = call.session->owner_names();
+  for (const ListedBucket& entry : view.buckets) names.want_user(entry.uid);
+  DFS_AWAIT(names.learn());
+  for (ListedBucket& entry : view.buckets) entry.owner = names.user(entry.uid);
   co_return json_response(view);
 }
 

@@ -25,7 +25,8 @@ Task<Result<MoveOrder>> move_order(Call call) {
 // The answer to a change: what is at `path` now.
 Answered changed(Call call, std::string path, Receipt receipt, int status) {
   DFS_AWAIT_VALUE(const InodeInfo info, call.client().stat(path));
-  co_return json_response(ChangeView{view_of(path, info), receipt, 0}, status);
+  const EntryView entry = DFS_AWAIT(named_view_of(path, info, call.session->owner_names()));
+  co_return json_response(ChangeView{entry, receipt, 0}, status);
 }
 
 // The heads have refused to copy a file, because the source or the target is a directory.
@@ -49,7 +50,9 @@ Answered copy_directory(Call call, MoveOrder order, Moment at, Error refused) {
 Answered stat_entry(Call call) {
   DFS_CO_VALUE(const Moment at, moment_of(*call.request));
   DFS_AWAIT_VALUE(const StatReply reply, call.client().stat(Stat{call.path, false, at}));
-  co_return json_response(view_of(call.path, reply.info));
+  const EntryView entry =
+      DFS_AWAIT(named_view_of(call.path, reply.info, call.session->owner_names()));
+  co_return json_response(entry);
 }
 
 Answered list_directory(Call call) {
@@ -60,9 +63,12 @@ Answered list_directory(Call call) {
   const List request{call.path, after, static_cast<uint32_t>(limit), false, at};
   if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
   DFS_AWAIT_VALUE(const ListReply reply, call.client().list(request));
+  OwnerNames names = call.session->owner_names();
+  for (const ListEntry& entry : reply.entries) names.want(entry.info);
+  DFS_AWAIT(names.learn());
   ListView view;
   for (const ListEntry& entry : reply.entries) {
-    view.entries.push_back(view_of(join_path(call.path, entry.name), entry.info));
+    view.entries.push_back(view_of(join_path(call.path, entry.name), entry.info, names));
   }
   if (reply.more && !reply.entries.empty()) view.next = reply.entries.back().name;
   co_return json_response(view);

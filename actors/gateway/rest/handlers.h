@@ -88,6 +88,8 @@ Answered change_password(Call call);
 Answered log_out(Call call);
 Answered sign_up(Call call);
 Answered show_welcome(Call call);
+Answered begin_oidc(Call call);
+Answered finish_oidc(Call call);
 
 // names
 Answered stat_entry(Call call);
@@ -153,6 +155,10 @@ Answered name_users(Call call);
 Answered add_user(Call call);
 Answered change_user(Call call);
 Answered remove_user(Call call);
+Answered list_groups(Call call);
+Answered add_group(Call call);
+Answered change_group(Call call);
+Answered remove_group(Call call);
 Answered set_sign_up(Call call);
 Answered list_quotas(Call call);
 Answered set_quota(Call call);

@@ -99,6 +99,10 @@ Answered find_entries(Call call) {
     view.entries.push_back(
         {entry.path, known.type, known.size, known.mode, known.uid, known.modified_ms});
   }
+  OwnerNames names = call.session->owner_names();
+  for (const FoundEntry& entry : view.entries) names.want_user(entry.uid);
+  DFS_AWAIT(names.learn());
+  for (FoundEntry& entry : view.entries) entry.owner = names.user(entry.uid);
   co_return json_response(view);
 }
 

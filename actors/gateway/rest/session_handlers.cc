@@ -33,6 +33,7 @@ Answered let_in(Call call, TicketReply ticket) {
   const std::shared_ptr<Session> session = call.sessions->of_cookie(cookie);
   SessionView view = view_of(*session);
   view.must_change = ticket.must_change;
+  view.source = ticket.source;
   if (!view.must_change) view.home = DFS_AWAIT(find_home(session));
   HttpResponse response = json_response(view);
   response.headers.emplace_back("Set-Cookie", session_cookie(cookie, call.secure));
@@ -46,7 +47,8 @@ Task<Result<SessionView>> check_session(Call call) {
     DFS_AWAIT_OK(call.sessions->check_guests());
     view.insecure = view.admin = true;
   } else {
-    DFS_AWAIT_OK(call.client().users(ListUsers{"", 1}));
+    DFS_AWAIT_VALUE(const std::optional<UserView> own, find_user(call.client(), view.user));
+    if (own) view.source = own->source;
     view.home = DFS_AWAIT(find_home(call.session));
   }
   co_return view;
@@ -67,6 +69,18 @@ Answered log_in(Call call) {
   DFS_AWAIT_VALUE(const Credentials who, body_as<Credentials>(call));
   DFS_AWAIT_VALUE(const TicketReply ticket,
                   call.sessions->log_in(call.request->source, LogIn{who.user, Blob{who.password}}));
+  co_return DFS_AWAIT(let_in(call, ticket));
+}
+
+Answered begin_oidc(Call call) {
+  Client& guest = call.sessions->guest()->client;
+  co_return answer_of(unavailable_if_away(DFS_AWAIT(ask_monitor(guest, BeginOidcLogIn()))));
+}
+
+Answered finish_oidc(Call call) {
+  DFS_AWAIT_VALUE(const FinishOidcLogIn answer, body_as<FinishOidcLogIn>(call));
+  DFS_AWAIT_VALUE(const TicketReply ticket,
+                  call.sessions->finish_oidc(call.request->source, answer));
   co_return DFS_AWAIT(let_in(call, ticket));
 }
 
@@ -103,6 +117,7 @@ Answered show_welcome(Call call) {
   }
   WelcomeView view;
   view.sign_up = !sign_up || sign_up->open;  // older heads do not tell
+  if (sign_up) view.provider = sign_up->provider;
   const Result<SessionView> session = DFS_AWAIT(check_session(call));
   if (!session && is_retryable(session.code())) co_return session.error();
   view.logged_in = session.ok();

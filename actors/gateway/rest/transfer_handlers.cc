@@ -191,7 +191,8 @@ Answered put_file(Call call) {
   // Of what was stored, also when another client has replaced it already.
   const bool same = info && info->ino == report->info.ino && info->version == report->info.version;
   const InodeInfo& made = same ? *info : report->info;
-  const ChangeView view{view_of(call.path, made), report->receipt, report->copies_min};
+  const EntryView entry = DFS_AWAIT(named_view_of(call.path, made, call.session->owner_names()));
+  const ChangeView view{entry, report->receipt, report->copies_min};
   HttpResponse response = json_response(view, report->info.version == 1 ? 201 : 200);
   response.headers.emplace_back("ETag", etag_of(made));
   const bool timed = given.attributes.set_modified && (report->left_out & kTimeLeftOut) == 0;

@@ -1,4 +1,5 @@
 // Users and quotas. The heads judge who may see and change them.
+#include "actors/client/groups.h"
 #include "actors/client/homes.h"
 #include "actors/gateway/http/text.h"
 #include "actors/gateway/rest/handlers.h"
@@ -26,12 +27,17 @@ Answered name_users(Call call) {
     DFS_CO_VALUE(const uint64_t uid, number_in(std::string(text), "uids", UINT32_MAX));
     request.uids.push_back(static_cast<uint32_t>(uid));
   }
+  const std::string gids = call.request->parameter("gids");
+  for (const std::string_view text : items_of(gids, ',')) {
+    DFS_CO_VALUE(const uint64_t gid, number_in(std::string(text), "gids", UINT32_MAX));
+    request.gids.push_back(static_cast<uint32_t>(gid));
+  }
   co_return answer_of(DFS_AWAIT(call.client().user_names(request)));
 }
 
 Answered add_user(Call call) {
   DFS_AWAIT_VALUE(const UserOrder order, body_as<UserOrder>(call));
-  if (!order.state.empty() || order.set_groups) {
+  if (!order.state.empty() || order.set_groups || !order.group_names.empty()) {
     co_return Error{Code::invalid, "a new user has only password and role; PATCH sets the rest"};
   }
   const AddUser request{call.name, Blob{order.password}, role_in(order)};
@@ -44,13 +50,15 @@ Answered add_user(Call call) {
 
 Answered change_user(Call call) {
   DFS_AWAIT_VALUE(const UserOrder order, body_as<UserOrder>(call));
+  DFS_AWAIT_VALUE(std::vector<uint32_t> groups, group_numbers(call.client(), order.group_names));
+  groups.insert(groups.begin(), order.groups.begin(), order.groups.end());
   const ChangeUser request{.user = call.name,
                            .set_role = !order.role.empty(),
                            .role = role_in(order),
                            .set_locked = !order.state.empty(),
                            .locked = order.state == "locked",
-                           .set_groups = order.set_groups,
-                           .groups = order.groups,
+                           .set_groups = order.set_groups || !order.group_names.empty(),
+                           .groups = groups,
                            .password = {order.password}};
   if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
   co_return answer_of(DFS_AWAIT(call.client().change_user(request)));

@@ -39,4 +39,17 @@ EntryView view_of(const std::string& path, const InodeInfo& info) {
   return view;
 }
 
+EntryView view_of(const std::string& path, const InodeInfo& info, const OwnerNames& names) {
+  EntryView view = view_of(path, info);
+  view.owner = names.user(info.uid);
+  view.group = names.group(info.gid);
+  return view;
+}
+
+Task<EntryView> named_view_of(std::string path, InodeInfo info, OwnerNames names) {
+  names.want(info);
+  DFS_AWAIT(names.learn());
+  co_return view_of(path, info, names);
+}
+
 }  // namespace dfs::gateway

@@ -6,11 +6,14 @@
 #include <string>
 #include <vector>
 
+#include "actors/client/owner_names.h"
 #include "messages/agents.h"
 #include "messages/cluster.h"
 #include "messages/namespace.h"
 #include "messages/quotas.h"
 #include "messages/tasks.h"
+#include "messages/teams/groups.h"
+#include "messages/teams/oidc.h"
 #include "messages/users.h"
 
 namespace dfs::gateway {
@@ -31,15 +34,17 @@ struct SessionView {
   bool insecure = false;     // everybody may do everything
   bool must_change = false;  // nothing but a new password is allowed
   std::string home;          // the user's own directory; empty: there is none
-  DFS_FIELDS(user, admin, uid, csrf, expires, insecure, must_change, home)
+  std::string source;        // "ldap" or "oidc": the password is not changed here
+  DFS_FIELDS(user, admin, uid, csrf, expires, insecure, must_change, home, source)
 };
 
 // What the first page must know.
 struct WelcomeView {
   bool sign_up = false;  // strangers may create an account
   bool logged_in = false;
-  SessionView session;  // if so
-  DFS_FIELDS(sign_up, logged_in, session)
+  SessionView session;   // if so
+  std::string provider;  // of OpenID Connect, for the button; empty: there is none
+  DFS_FIELDS(sign_up, logged_in, session, provider)
 };
 
 struct NewPassword {
@@ -72,10 +77,15 @@ struct EntryView {
   std::string etag;          // of a file
   uint32_t modified_ns = 0;  // what modified_ms leaves out: 0 to 999,999
   std::string path = {};     // whole; `name` is its end
+  std::string owner = {};    // these two are names, or numbers as text
+  std::string group = {};
   DFS_FIELDS(name, type, size, mode, uid, gid, created_ms, modified_ms, version, crc32c, ino,
-             encrypted, target, etag, modified_ns, path)
+             encrypted, target, etag, modified_ns, path, owner, group)
 };
 EntryView view_of(const std::string& path, const InodeInfo& info);
+// The same with the names of the owner and the group.
+EntryView view_of(const std::string& path, const InodeInfo& info, const OwnerNames& names);
+Task<EntryView> named_view_of(std::string path, InodeInfo info, OwnerNames names);
 
 struct ListView {
   std::vector<EntryView> entries;
@@ -142,7 +152,8 @@ struct FoundEntry {
   std::string mode;
   uint32_t uid = 0;
   int64_t modified_ms = 0;
-  DFS_FIELDS(path, type, size, mode, uid, modified_ms)
+  std::string owner = {};
+  DFS_FIELDS(path, type, size, mode, uid, modified_ms, owner)
 };
 struct FoundView {
   std::vector<FoundEntry> entries;
@@ -246,12 +257,28 @@ struct UserOrder {
   std::string state;     // "locked" or "open"
   bool set_groups = false;
   std::vector<uint32_t> groups;
+  std::vector<std::string> group_names;  // more groups, by name or number
   const char* invalid() const {
     if (!role.empty() && role != "user" && role != "admin") return "role is not user or admin";
     const bool known = state.empty() || state == "locked" || state == "open";
     return known ? nullptr : "state is not locked or open";
   }
-  DFS_FIELDS(password, role, state, set_groups, groups)
+  DFS_FIELDS(password, role, state, set_groups, groups, group_names)
+};
+struct NewGroupOrder {
+  std::vector<std::string> users;
+  uint32_t gid = kNobodyUid;  // kNobodyUid: the next number
+  DFS_FIELDS(users, gid)
+};
+struct GroupOrder {
+  std::string name;              // a new one
+  std::vector<std::string> add;  // these two are names of users
+  std::vector<std::string> remove;
+  const char* invalid() const {
+    const int given = (name.empty() ? 0 : 1) + (add.empty() ? 0 : 1) + (remove.empty() ? 0 : 1);
+    return given == 1 ? nullptr : "give exactly one of name, add and remove";
+  }
+  DFS_FIELDS(name, add, remove)
 };
 struct SignUpOrder {
   bool open = false;
@@ -279,7 +306,8 @@ struct ListedBucket {
   uint32_t uid = 0;
   int64_t created_ms = 0;
   std::string publicity;  // "no", "policy", "acl", "objects" or "unknown"
-  DFS_FIELDS(name, uid, created_ms, publicity)
+  std::string owner = {};
+  DFS_FIELDS(name, uid, created_ms, publicity, owner)
 };
 struct BucketsView {
   std::string root;  // their directory

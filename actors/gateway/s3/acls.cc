@@ -114,8 +114,9 @@ Reply get_acl(Call& call) {
   DFS_AWAIT_VALUE(const StoredList list, stored_list(call));
   const Grants grants = call.rules->in_force(stored_grants(list.text, list.owner));
   DFS_AWAIT_VALUE(UserNamesById users, users_in(call, grants));
+  const OwnerNames names = DFS_AWAIT(call.names_of(std::vector<uint32_t>(1, list.owner)));
   Xml xml("AccessControlPolicy");
-  call.add_user(xml.open("Owner"), list.owner).close().open("AccessControlList");
+  add_owner(xml.open("Owner"), list.owner, names).close().open("AccessControlList");
   for (const auto& [permission, grantee] : grants) {
     const char* const group = uri_of_group(grantee);
     xml.open("Grant").open("Grantee",

@@ -21,7 +21,9 @@ Reply list_buckets(Call& call) {
   if (!asker.admin && !asker.user.empty()) query.owner = asker.uid;
   DFS_AWAIT_VALUE(const ListReply found, dfs::list_buckets(call.client(), query));
   Xml xml("ListAllMyBucketsResult");
-  call.add_user(xml.open("Owner"), asker.uid).close().open("Buckets");
+  add_owner(xml.open("Owner"), asker.uid, call.signer.session->owner_names())
+      .close()
+      .open("Buckets");
   for (const ListEntry& bucket : found.entries) {
     xml.open("Bucket").add("Name", bucket.name);
     xml.add("CreationDate", iso_seconds(bucket.info.created_ms)).close();

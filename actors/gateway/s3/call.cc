@@ -104,10 +104,15 @@ Task<Result<Element>> Call::read_xml(const char* root) {
   co_return std::move(*parsed);
 }
 
-Xml& Call::add_user(Xml& xml, uint32_t uid) const {
-  const Session& asker = session();
-  const bool known = uid == asker.uid && !asker.user.empty();
-  return xml.add("ID", uid).add("DisplayName", known ? asker.user : std::to_string(uid));
+Task<OwnerNames> Call::names_of(std::vector<uint32_t> uids) const {
+  OwnerNames names = signer.session->owner_names();
+  for (const uint32_t uid : uids) names.want_user(uid);
+  if (!signer.anonymous) DFS_AWAIT(names.learn());
+  co_return names;
+}
+
+Xml& add_owner(Xml& xml, uint32_t uid, const OwnerNames& names) {
+  return xml.add("ID", uid).add("DisplayName", names.user(uid));
 }
 
 std::string iso_seconds(int64_t unix_ms) {

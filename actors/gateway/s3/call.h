@@ -68,9 +68,12 @@ struct Call {
   Task<Result<std::string>> read_text(size_t most) const;
   // Reads the body. `root` has the names that its root may have.
   Task<Result<Element>> read_xml(const char* root);
-  // Adds ID and DisplayName.
-  Xml& add_user(Xml& xml, uint32_t uid) const;
+  // The names of these users. A request without a signature learns none.
+  Task<OwnerNames> names_of(std::vector<uint32_t> uids) const;
 };
+
+// Adds ID and DisplayName.
+Xml& add_owner(Xml& xml, uint32_t uid, const OwnerNames& names);
 
 using Reply = Task<Result<HttpResponse>>;
 

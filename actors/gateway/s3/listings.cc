@@ -43,18 +43,23 @@ class Listing {
     co_return Result<void>();
   }
 
-  HttpResponse finish(bool with_owners) {
+  Reply finish(bool with_owners) {
+    std::vector<uint32_t> uids;
+    for (const KeyEntry& entry : entries) {
+      if (with_owners && entry.kind != KeyKind::prefix) uids.push_back(entry.uid);
+    }
+    const OwnerNames names = DFS_AWAIT(call_.names_of(uids));
     for (const KeyEntry& entry : entries) {
       if (entry.kind == KeyKind::prefix) continue;
-      request_.listed == Listed::uploads ? open_upload(entry) : open_object(entry);
-      if (with_owners) call_.add_user(xml.open("Owner"), entry.uid).close();
+      request_.listed == Listed::uploads ? open_upload(entry, names) : open_object(entry);
+      if (with_owners) add_owner(xml.open("Owner"), entry.uid, names).close();
       xml.close();
     }
     for (const KeyEntry& entry : entries) {
       if (entry.kind != KeyKind::prefix) continue;
       xml.open("CommonPrefixes").add("Prefix", shown(entry.key)).close();
     }
-    return xml_response(xml);
+    co_return xml_response(xml);
   }
 
   Xml xml;
@@ -86,10 +91,10 @@ class Listing {
     xml.add("ETag", in_quotes(entry.etag)).add("Size", entry.size).add("StorageClass", "STANDARD");
   }
 
-  void open_upload(const KeyEntry& entry) {
+  void open_upload(const KeyEntry& entry, const OwnerNames& names) {
     xml.open("Upload").add("Key", shown(entry.key)).add("UploadId", entry.version);
     xml.add("Initiated", iso_seconds(entry.modified_ms)).add("StorageClass", "STANDARD");
-    call_.add_user(xml.open("Initiator"), entry.uid).close();
+    add_owner(xml.open("Initiator"), entry.uid, names).close();
   }
 
   const Call& call_;
@@ -113,7 +118,7 @@ Reply list_with_ids(Listing listing, IdMarker marker) {
     const KeyEntry& last = listing.entries.back();
     listing.xml.add("NextKeyMarker", listing.shown(last.key)).add(marker.next, last.version);
   }
-  co_return listing.finish(true);
+  co_return DFS_AWAIT(listing.finish(true));
 }
 
 }  // namespace
@@ -123,7 +128,7 @@ Reply list_objects(Call& call) {
   DFS_AWAIT_OK(listing.fetch(listing.parameter("marker")));
   listing.xml.add("Marker", listing.shown(listing.parameter("marker")));
   if (listing.more) listing.xml.add("NextMarker", listing.shown(listing.entries.back().key));
-  co_return listing.finish(true);
+  co_return DFS_AWAIT(listing.finish(true));
 }
 
 Reply list_objects_v2(Call& call) {
@@ -138,7 +143,7 @@ Reply list_objects_v2(Call& call) {
   xml.add("KeyCount", listing.entries.size()).unless_empty("StartAfter", listing.shown(start));
   if (call.request.query.contains("continuation-token")) xml.add("ContinuationToken", token);
   if (listing.more) xml.add("NextContinuationToken", to_base64(listing.entries.back().key));
-  co_return listing.finish(lower_case(listing.parameter("fetch-owner")) == "true");
+  co_return DFS_AWAIT(listing.finish(lower_case(listing.parameter("fetch-owner")) == "true"));
 }
 
 Reply list_versions(Call& call) {

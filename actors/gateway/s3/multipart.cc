@@ -197,10 +197,11 @@ Reply list_parts(Call& call) {
   }
   DFS_AWAIT_VALUE(PartList list, call.ask(request));
   if (call.key) DFS_CO_CHECK(open_parts(call.key, list));
+  const OwnerNames names = DFS_AWAIT(call.names_of(std::vector<uint32_t>(1, list.uid)));
   Xml xml("ListPartsResult");
   xml.add("Bucket", call.bucket).add("Key", call.name.key).add("UploadId", request.upload);
-  call.add_user(xml.open("Initiator"), list.uid).close();
-  call.add_user(xml.open("Owner"), list.uid).close().add("StorageClass", "STANDARD");
+  add_owner(xml.open("Initiator"), list.uid, names).close();
+  add_owner(xml.open("Owner"), list.uid, names).close().add("StorageClass", "STANDARD");
   xml.unless_empty("ChecksumAlgorithm", value_in(list.begun.metadata, kAlgorithmHeader));
   add_checksums(xml, list.begun.metadata);
   xml.add("PartNumberMarker", request.after).add("MaxParts", request.limit);

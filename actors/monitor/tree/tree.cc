@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "actors/lock/rows.h"
 #include "actors/monitor/rows/object_kinds.h"
+#include "actors/monitor/tree/former_homes.h"
 #include "actors/monitor/tree/ways.h"
 #include "messages/reasons.h"
 #include "messages/users.h"
@@ -97,6 +99,11 @@ Result<std::string> home_of(Rows& rows, Ino directory, const Requester& who,
   if (!path.starts_with(kHomes) || path.find('/', kHomes.size()) != path.npos) return std::string();
   std::string name = path.substr(kHomes.size());
   if (bad_user(name) != nullptr) return std::string();
+  // Earlier versions took no e-mail address as a name. Their log entries must keep their results.
+  if (is_mail_address(name)) {
+    DFS_VALUE(const auto user, rows.get<lock::UserRow>(kLockRows + lock::keys::user(name)));
+    if (!user) return std::string();
+  }
   auto homes = rows.require<InodeRow>(keys::inode(directory));
   if (!homes) return homes.error();
   return homes->uid == kAdminUid ? name : std::string();

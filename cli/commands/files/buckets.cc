@@ -43,18 +43,19 @@ int show_buckets(Context& context, const BucketOptions& options) {
   const auto found = context.session().run<ListReply>(
       [&](Client& client) { return list_buckets(client, {.root = *root, .limit = SIZE_MAX}); });
   if (!found) return context.fail(*root, found.error());
-  TextTable table({{"BUCKET"}, {"UID", TextTable::Align::right}, {"CREATED"}, {"PUBLIC"}});
+  TextTable table({{"BUCKET"}, {"OWNER"}, {"CREATED"}, {"PUBLIC"}});
   for (const ListEntry& entry : found->entries) {
     const auto& [name, info] = entry;
     const auto told = context.session().run<std::string>(
         [&](Client& client) { return ask_publicity(client, *root, entry.name); });
     if (!told) return context.fail(name, told.error());
     const std::string& publicity = *told;
-    table.add({name, std::to_string(info.uid), human_time(info.created_ms), publicity});
+    const std::string owner = context.owner_name(info.uid);
+    table.add({name, owner, human_time(info.created_ms), publicity});
     if (!context.json()) continue;
     JsonLine line;
     line.add("bucket", name).add("uid", uint64_t{info.uid}).add("created_ms", info.created_ms);
-    context.print(line.add("public", publicity).str());
+    context.print(line.add("public", publicity).add("owner", owner).str());
   }
   const std::string text = table.str();
   if (!context.json()) context.print(text.substr(0, text.size() - 1));

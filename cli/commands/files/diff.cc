@@ -60,7 +60,7 @@ class Differ {
       const auto add = [&](const char* key, const std::optional<InodeInfo>& info) {
         if (!info) return;
         JsonLine side;
-        line.raw(key, add_info(side, *info).str());
+        line.raw(key, context_.add_entry_to(side, *info).str());
       };
       add("before", sides.before);
       add("after", sides.after);

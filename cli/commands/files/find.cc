@@ -25,7 +25,7 @@ std::function<bool(const WalkedEntry&)> kept_by(const trees::GlobFilter& filter,
 std::string json_of(Context& context, const WalkedEntry& found) {
   JsonLine line;
   line.add("name", found.name()).add("path", found.path).add("depth", found.depth);
-  return context.add_freshness_to(add_info(line, found.info)).str();
+  return context.add_freshness_to(context.add_entry_to(line, found.info)).str();
 }
 
 // Runs `one` for each of the paths, patterns expanded.

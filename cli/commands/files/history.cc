@@ -22,7 +22,7 @@ std::string what_happened(const PastVersion* before, const PastVersion& version)
   return before->info.version != info.version ? "new content" : "attributes changed";
 }
 
-std::string version_json(const std::string& path, const PastVersion& version) {
+std::string version_json(Context& context, const std::string& path, const PastVersion& version) {
   JsonLine line;
   line.add("path", path).add("since", version.since);
   line.add("since_time", machine_time(version.since_ms)).add("since_ms", version.since_ms);
@@ -30,7 +30,7 @@ std::string version_json(const std::string& path, const PastVersion& version) {
     line.add("until", version.until);
     line.add("until_time", machine_time(version.until_ms)).add("until_ms", version.until_ms);
   }
-  return add_info(line, version.info).str();
+  return context.add_entry_to(line, version.info).str();
 }
 
 class HistoryTable {
@@ -83,7 +83,7 @@ int show_history(Context& context, const std::vector<std::string>& paths) {
                                      [&](const PastVersion& one) { versions.push_back(one); });
     });
     for (const PastVersion& version : versions) {
-      context.json() ? context.print(version_json(*path, version)) : table.add(version);
+      context.json() ? context.print(version_json(context, *path, version)) : table.add(version);
     }
     if (!last) {
       context.fail(*path, last.error());

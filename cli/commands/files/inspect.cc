@@ -192,7 +192,7 @@ void stat_one(Context& context, const StatOptions& options, const std::string& t
   const Places places(std::move(located));
   if (context.json()) {
     JsonLine line;
-    add_info(line.add("path", *path).add("name", base_name(*path)), *info);
+    context.add_entry_to(line.add("path", *path).add("name", base_name(*path)), *info);
     line.raw("xattrs", json_of(reply->xattrs));
     context.add_freshness_to(line);
     if (locate) {

@@ -85,7 +85,7 @@ bool Listing::print(const std::string& path, const std::string& name, const Inod
   if (context_.json()) {
     JsonLine line;
     line.add("name", name).add("path", path);
-    return lines_.print(context_.add_freshness_to(add_info(line, info)).str());
+    return lines_.print(context_.add_freshness_to(context_.add_entry_to(line, info)).str());
   }
   const bool slash = decorate_ && info.type == FileType::directory && name != "/";
   std::string shown = (decorate_ ? printable(name) : name) + (slash ? "/" : "");

@@ -27,8 +27,9 @@ Result<std::string> choose_subject(Context& context, const QuotaOptions& options
     if (path) request.path = *path;
     return path;
   }
-  const auto owners = parse_owners(
-      options.user, [&](const std::string& name) { return context.users().find(name); });
+  const FindOwner find{[&](const std::string& name) { return context.users().find(name); },
+                       [&](const std::string& name) { return context.users().find_group(name); }};
+  const auto owners = parse_owners(options.user, find);
   if (!owners) return owners.error();
   if (!owners->user || owners->group) {
     return Result<std::string>(Code::usage, "--user takes a single user, by name or number");
@@ -104,8 +105,13 @@ class QuotaTable {
 
   void add(const QuotaView& quota) {
     ++count_;
-    if (context_.json()) return context_.print(to_json(quota));
     const bool user = quota.path.empty();
+    if (context_.json()) {
+      std::string line = to_json(quota);
+      if (user)
+        line.insert(line.size() - 1, ",\"user\":" + json_quote(context_.owner_name(quota.uid)));
+      return context_.print(line);
+    }
     table_.add({user ? "user " + context_.users().user(quota.uid) : Context::shown(quota.path),
                 human_bytes(quota.bytes_used), quota.bytes == 0 ? "-" : human_bytes(quota.bytes),
                 std::to_string(quota.files_used),

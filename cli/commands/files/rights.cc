@@ -106,8 +106,9 @@ int change_owners(Context& context, const RightsOptions& options, const Result<O
   });
 }
 
-FindUser finder(Context& context) {
-  return [&context](const std::string& name) { return context.users().find(name); };
+FindOwner finder(Context& context) {
+  return {[&context](const std::string& name) { return context.users().find(name); },
+          [&context](const std::string& name) { return context.users().find_group(name); }};
 }
 
 int change_group(Context& context, const RightsOptions& options) {
@@ -137,7 +138,7 @@ struct ReadLists {
 };
 
 int set_acl(Context& context, const RightsOptions& options) {
-  const FindUser find = finder(context);
+  const FindOwner find = finder(context);
   const ReadLists lists{parse_access_lists(options.what, find, true),
                         parse_access_lists(options.what, find, false)};
   if (!lists.running) return context.fail("", lists.running.error());
@@ -157,7 +158,7 @@ std::vector<AclEntry> access_list(const StatReply& reply) {
 }
 
 int add_to_acl(Context& context, const RightsOptions& options) {
-  const FindUser find = finder(context);
+  const FindOwner find = finder(context);
   const ReadLists added{parse_access_entries(options.what, find, true),
                         parse_access_entries(options.what, find, false)};
   if (!added.running) return context.fail("", added.running.error());
@@ -208,7 +209,7 @@ void print_acl(Context& context, const std::string& path, const StatReply& reply
   if (context.json()) {
     JsonLine line;
     line.add("path", path);
-    context.print(add_info(line, info).raw("stat", to_json(reply)).str());
+    context.print(context.add_entry_to(line, info).raw("stat", to_json(reply)).str());
     return;
   }
   context.print("# path: " + context.shown(path));

@@ -112,7 +112,11 @@ int log_in(Context& context, const LoginOptions& options, bool sign_up) {
   }
   if (!session) return context.fail("", session.error());
   if (sign_up) return welcome(context, options, *session);
-  return take(context, *session, options.print_ticket);
+  if (session->source.empty()) return take(context, *session, options.print_ticket);
+  const auto home = run_as<std::string>(
+      context, *session, [&](Client& client) { return claim_missing_home(client, *session); });
+  if (!home) context.say(why_no_home(session->user, home.error()));
+  return take(context, *session, options.print_ticket, home ? *home : std::string());
 }
 
 int log_out(Context& context, const LoginOptions& options) {
@@ -163,6 +167,9 @@ int who_am_i(Context& context) {
   }
   std::string line = ticket->user + ", " + name_of(ticket->role) + ", uid " +
                      std::to_string(ticket->uid) + ", gid " + std::to_string(ticket->gid);
+  std::vector<std::string> groups;
+  for (const uint32_t gid : ticket->groups) groups.push_back(context.users().group(gid));
+  if (!groups.empty()) line += ", in " + printable(comma_list(groups));
   if (!ticket->below.empty()) line += ", only below " + Context::shown(ticket->below);
   if (ticket->read_only) line += ", only to read";
   context.print(line + ", until " + human_time(ticket->expires_ms));

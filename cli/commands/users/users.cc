@@ -1,11 +1,11 @@
 // user list|add|remove|role|groups|lock|unlock|password|sign-up
 
+#include "actors/client/groups.h"
 #include "cli/commands.h"
 #include "cli/commands/users/homes.h"
 #include "cli/local/ticket_store.h"
 #include "cli/terminal/passwords.h"
 #include "cli/views/tokens_view.h"
-#include "messages/secure_random.h"
 #include "messages/ticket.h"
 
 namespace dfs::cli {
@@ -18,7 +18,7 @@ struct UserOptions {
   std::string user;
   std::string password_file;
   std::string role;
-  std::vector<uint32_t> groups;
+  std::vector<std::string> groups;
   bool admin = false;
   bool home = false;
   bool no_home = false;
@@ -28,14 +28,17 @@ struct UserOptions {
 };
 
 std::string groups_text(const UserView& user) {
-  std::string text = std::to_string(user.gid);
-  for (const uint32_t group : user.groups) text += "," + std::to_string(group);
+  std::string text = user.user;
+  for (size_t i = 0; i < user.groups.size(); ++i) {
+    const bool named = i < user.group_names.size();  // heads of an earlier version tell no names
+    text += "," + (named ? printable(user.group_names[i]) : std::to_string(user.groups[i]));
+  }
   return text;
 }
 
 std::string state_text(const UserView& user) {
   if (user.locked) return "locked";
-  return user.must_change ? "first password" : "";
+  return user.must_change ? "first password" : user.source;
 }
 
 int list_users(Context& context) {
@@ -75,16 +78,6 @@ int list_users(Context& context) {
   return context.status();
 }
 
-// 100 bits that can be read aloud.
-std::string made_up_password() {
-  constexpr std::string_view kLetters = "abcdefghijkmnpqrstuvwxyz23456789";
-  std::string password;
-  for (const char byte : secure_random(20)) {
-    password.push_back(kLetters[static_cast<unsigned char>(byte) % kLetters.size()]);
-  }
-  return password;
-}
-
 struct FirstPassword {
   std::string text;
   bool made_up = false;
@@ -113,6 +106,27 @@ int tell(Context& context, const Result<UserReply>& reply, const std::string& wh
   return context.status();
 }
 
+Result<std::vector<uint32_t>> gids_of(Context& context, const UserOptions& options) {
+  return context.session().run<std::vector<uint32_t>>(
+      [&](Client& client) { return group_numbers(client, options.groups); });
+}
+
+// Puts a user who was just added into the groups.
+Result<UserReply> with_groups(Context& context, Result<UserReply> added,
+                              const std::vector<uint32_t>& gids) {
+  if (!added || gids.empty()) return added;
+  ChangeUser request;
+  request.user = added->user.user;
+  request.set_groups = true;
+  request.groups = gids;
+  auto changed =
+      context.session().run<UserReply>([&](Client& client) { return client.change_user(request); });
+  if (changed) return changed;
+  context.say(request.user + " has no groups yet; set them with: dfsctl user groups");
+  context.fail("", changed.error());
+  return added;
+}
+
 int add_user(Context& context, const UserOptions& options) {
   auto password = first_password(options);
   if (!password) return context.fail("", password.error());
@@ -122,10 +136,14 @@ int add_user(Context& context, const UserOptions& options) {
   request.role = options.admin ? UserRole::admin : UserRole::user;
   request.uid = options.uid;
   if (const char* why = request.invalid()) return context.fail("", Error{Code::usage, why});
+  const auto gids = gids_of(context, options);
+  if (!gids) return context.fail("", gids.error());
   if (options.service) password->made_up = false;  // nobody learns it
   if (options.service || options.no_home) {
-    const auto reply =
-        context.session().run<UserReply>([&](Client& client) { return client.add_user(request); });
+    const auto reply = with_groups(context, context.session().run<UserReply>([&](Client& client) {
+      return client.add_user(request);
+    }),
+                                   *gids);
     if (!reply) return context.fail("", reply.error());
     return tell(context, reply, "is added, uid " + std::to_string(reply->user.uid), *password);
   }
@@ -134,7 +152,8 @@ int add_user(Context& context, const UserOptions& options) {
   if (!added) return context.fail("", added.error());
   const UserView& user = added->reply.user;
   if (added->has_password) {
-    tell(context, added->reply, "is added, uid " + std::to_string(user.uid), *password);
+    tell(context, with_groups(context, added->reply, *gids),
+         "is added, uid " + std::to_string(user.uid), *password);
   } else {
     tell(context, added->reply, "was there already, and keeps their password");
   }
@@ -190,7 +209,9 @@ int set_groups(Context& context, const UserOptions& options) {
   ChangeUser request;
   request.user = options.user;
   request.set_groups = true;
-  request.groups = options.groups;
+  const auto gids = gids_of(context, options);
+  if (!gids) return context.fail("", gids.error());
+  request.groups = *gids;
   return change(context, request, "has other groups now");
 }
 
@@ -239,6 +260,9 @@ void declare_user_commands(Command dfsctl) {
   const Option home = add.flag("--home", options.home, "make the home also if the user is there");
   add.flag("--no-home", options.no_home, "make no directory in /home").excludes(home);
   add.option("--uid", options.uid, "the number; else the next one");
+  add.option("--groups", options.groups, "names or numbers, with commas")
+      .repeatable()
+      .delimiter(',');
   const Option password = add_first_password(add, options);
   add.flag("--service", options.service, "an owner of tokens: no password and no home")
       .excludes(home)
@@ -253,8 +277,10 @@ void declare_user_commands(Command dfsctl) {
       .required()
       .one_of({"user", "admin"});
   Command groups =
-      user.add("groups", "say which groups a user is in", {"dfsctl user groups ada 1001,1002"});
-  groups.option("group", on_user(groups, set_groups).groups, "numbers; none: only the user's own")
+      user.add("groups", "say which groups a user is in", {"dfsctl user groups ada staff,lab"});
+  groups
+      .option("group", on_user(groups, set_groups).groups,
+              "names or numbers; none: only the user's own")
       .delimiter(',');
   on_user(user.add("lock", "let a user log in no more", {"dfsctl user lock ada"}), set_locked,
           true);

@@ -15,7 +15,8 @@ dfs_test_suite(lock
   relayed_log_ins_test.cc
   sessions_test.cc
   targets_test.cc
+  teams_test.cc
   throttle_test.cc
   upkeep_test.cc
   users_test.cc
-  LIBS dfs_lock dfs_disk dfs_sim_disk)
+  LIBS dfs_lock dfs_outside dfs_disk dfs_sim_disk)

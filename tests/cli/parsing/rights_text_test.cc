@@ -11,10 +11,18 @@ uint32_t changed(const char* text, uint32_t mode, FileType type = FileType::file
   return *result;
 }
 
-Result<UserName> find(const std::string& name) {
+Result<UserName> user_named(const std::string& name) {
   if (name == "ada") return UserName{"ada", 1001, 1002};
   return Error{Code::not_found, "nobody", {}, 0};
 }
+
+Result<uint32_t> group_named(const std::string& name) {
+  if (name == "3d lab") return 1500u;
+  DFS_VALUE(const UserName user, user_named(name));
+  return user.gid;
+}
+
+const FindOwner find{user_named, group_named};
 
 }  // namespace
 

@@ -40,12 +40,12 @@ Result<uint32_t> local_number(Owner kind, const std::string& name) {
 
 }  // namespace
 
-Task<std::vector<UserName>> OwnerNumbers::ask(GetUserNames request) {
-  if (unanswered_) co_return std::vector<UserName>();
+Task<UserNames> OwnerNumbers::ask(GetUserNames request) {
+  if (unanswered_) co_return UserNames();
   Result<UserNames> answer = DFS_AWAIT(client_.user_names(request, kNamesDeadline));
-  if (answer) co_return std::move(answer->names);
+  if (answer) co_return std::move(*answer);
   unanswered_ = answer.code() != Code::malformed;  // that is about one name
-  co_return std::vector<UserName>();
+  co_return UserNames();
 }
 
 Task<uint32_t> OwnerNumbers::number_there(Owner kind, uint32_t id) {
@@ -54,8 +54,10 @@ Task<uint32_t> OwnerNumbers::number_there(Owner kind, uint32_t id) {
   if (!name) co_return id;
   GetUserNames request;
   request.users.push_back(*name);
-  const std::vector<UserName> users = DFS_AWAIT(ask(request));
-  for (const UserName& user : users) {
+  if (kind == Owner::group) request.groups.push_back(*name);
+  const UserNames found = DFS_AWAIT(ask(request));
+  if (!found.groups.empty()) co_return found.groups.front().gid;
+  for (const UserName& user : found.names) {
     if (user.user == *name) co_return kind == Owner::user ? user.uid : user.gid;
   }
   co_return id;
@@ -64,14 +66,16 @@ Task<uint32_t> OwnerNumbers::number_there(Owner kind, uint32_t id) {
 Task<uint32_t> OwnerNumbers::number_here(Owner kind, uint32_t id) {
   GetUserNames request;
   request.uids.push_back(id);
-  const std::vector<UserName> users = DFS_AWAIT(ask(request));
-  for (const UserName& user : users) {
-    if (user.uid != id || (kind == Owner::group && user.gid != id)) continue;
-    const auto look_up = [kind, name = user.user] { return local_number(kind, name); };
-    const Result<uint32_t> number = DFS_AWAIT(on_pool<uint32_t>(client_.bus(), look_up));
-    if (number) co_return *number;
+  if (kind == Owner::group) request.gids.push_back(id);
+  const UserNames found = DFS_AWAIT(ask(request));
+  std::string name = found.groups.empty() ? "" : found.groups.front().group;
+  for (const UserName& user : found.names) {
+    if (user.uid == id && (kind == Owner::user || user.gid == id)) name = user.user;
   }
-  co_return id;
+  if (name.empty()) co_return id;
+  const auto look_up = [kind, name] { return local_number(kind, name); };
+  const Result<uint32_t> number = DFS_AWAIT(on_pool<uint32_t>(client_.bus(), look_up));
+  co_return number ? *number : id;
 }
 
 Task<uint32_t> OwnerNumbers::translate(Owner kind, uint32_t id, bool to_cluster) {

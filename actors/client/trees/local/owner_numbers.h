@@ -10,7 +10,7 @@ namespace dfs::trees {
 
 enum class Owner : uint8_t { user, group };
 
-// Looks each number up once. In the cluster, a group has the name of the user whose own it is.
+// Looks each number up once. In the cluster, a private group has the name of its user.
 class OwnerNumbers {
  public:
   explicit OwnerNumbers(Client& client) : client_(client) {}
@@ -22,7 +22,7 @@ class OwnerNumbers {
  private:
   Task<uint32_t> number_there(Owner kind, uint32_t id);
   Task<uint32_t> number_here(Owner kind, uint32_t id);
-  Task<std::vector<UserName>> ask(GetUserNames request);
+  Task<UserNames> ask(GetUserNames request);
 
   Client& client_;
   std::map<std::tuple<Owner, uint32_t, bool>, uint32_t> known_;

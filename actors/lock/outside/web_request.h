@@ -1,0 +1,37 @@
+// One blocking HTTP request, with libcurl. It follows no redirection.
+#pragma once
+
+#include <chrono>
+#include <string>
+
+#include "messages/result.h"
+
+namespace dfs::lock {
+
+struct WebRequest {
+  std::string url;
+  std::string form = {};           // not empty: a POST
+  std::string authorization = {};  // the value of that header
+  std::string authorities = {};    // a file; empty: those of the system
+  std::chrono::milliseconds timeout = {};
+};
+struct WebAnswer {
+  static constexpr size_t kBytesMax = 1 << 20;
+  long status = 0;
+  std::string body;
+};
+
+// `unavailable` if no whole answer came.
+Result<WebAnswer> send_web_request(const WebRequest& request);
+
+struct WebAddress {
+  bool secure = false;    // https
+  bool loopback = false;  // it stays on this machine
+};
+// `invalid` unless it is http:// or https:// with a host, and without a user and a fragment.
+Result<WebAddress> parse_web_address(const std::string& url);
+
+// `text` as a value in a query or a form.
+std::string form_value(const std::string& text);
+
+}  // namespace dfs::lock

@@ -1,0 +1,77 @@
+// Makes the clients of LDAP and OpenID Connect from the settings of a head.
+#include "broker/text_file.h"
+#include "cli/daemon/outside_settings.h"
+
+namespace dfs::cli {
+
+namespace {
+
+constexpr size_t kProviderNameBytesMax = 64;
+
+Result<std::string> read_setting_file(const std::string& setting, const std::string& path) {
+  Result<std::string> text = read_text_file(path);
+  if (!text) return Error{Code::usage, "--" + setting + ": " + text.error().text};
+  return text;
+}
+
+// The first line of the file; empty if the setting names no file.
+Result<std::string> first_line_of_setting(const std::string& setting, const std::string& path) {
+  if (path.empty()) return std::string();
+  DFS_VALUE(const std::string text, read_setting_file(setting, path));
+  std::string line = text.substr(0, text.find('\n'));
+  if (!line.empty()) return line;
+  return Error{Code::usage, "--" + setting + ": the first line of " + path + " is empty"};
+}
+
+Result<void> check_authorities(const std::string& setting, const std::string& path) {
+  if (path.empty()) return {};
+  DFS_VALUE(const std::string text, read_setting_file(setting, path));
+  if (text.find("-----BEGIN CERTIFICATE-----") != text.npos) return {};
+  return {Code::usage, "--" + setting + ": " + path + " has no certificate in the PEM format"};
+}
+
+Result<void> open_ldap(OutsideOptions& options) {
+  lock::LdapSettings& ldap = options.ldap;
+  if (ldap.urls.empty()) {
+    const std::string given = ldap.user_base + ldap.group_base + ldap.bind_dn + ldap.admin_group +
+                              ldap.user_group + ldap.authorities + options.ldap_password_file;
+    if (given.empty()) return {};
+    return {Code::usage, "the settings of LDAP need --ldap-url, the address of the directory"};
+  }
+  DFS_CHECK(check_authorities("ldap-ca-file", ldap.authorities));
+  DFS_VALUE(ldap.bind_password,
+            first_line_of_setting("ldap-bind-password-file", options.ldap_password_file));
+  DFS_VALUE(options.log_ins.directory, lock::open_ldap_directory(ldap));
+  return {};
+}
+
+Result<void> open_oidc(OutsideOptions& options) {
+  lock::OidcSettings& oidc = options.oidc;
+  if (oidc.issuer.empty()) {
+    const std::string given = oidc.client_id + oidc.redirect + oidc.admin_group + oidc.user_group +
+                              oidc.authorities + options.oidc_secret_file;
+    if (given.empty()) return {};
+    return {Code::usage,
+            "the settings of OpenID Connect need --oidc-issuer, the provider's address"};
+  }
+  const std::string& label = options.log_ins.provider_name;
+  if (label.empty() || label.size() > kProviderNameBytesMax) {
+    return {Code::usage, "--oidc-label must have 1 to 64 bytes"};
+  }
+  DFS_CHECK(check_authorities("oidc-ca-file", oidc.authorities));
+  DFS_VALUE(oidc.client_secret,
+            first_line_of_setting("oidc-client-secret-file", options.oidc_secret_file));
+  DFS_VALUE(options.log_ins.provider, lock::open_oidc_provider(oidc));
+  options.log_ins.console = oidc.redirect;
+  return {};
+}
+
+}  // namespace
+
+Result<lock::OutsideLogIns> open_outside(OutsideOptions options) {
+  DFS_CHECK(open_ldap(options));
+  DFS_CHECK(open_oidc(options));
+  return std::move(options.log_ins);
+}
+
+}  // namespace dfs::cli

@@ -1,0 +1,69 @@
+#include "cli/daemon/outside_settings.h"
+
+namespace dfs::cli {
+
+namespace {
+
+constexpr Limits<Duration> kOutsideTimeout = {std::chrono::milliseconds(100),
+                                              std::chrono::seconds(60)};
+
+void add_ldap_settings(Settings& settings, OutsideOptions& options) {
+  lock::LdapSettings& ldap = options.ldap;
+  settings.add("ldap-url", ldap.urls,
+               "ldap://HOST or ldaps://HOST of the directory; up to three servers (repeatable)");
+  settings.add("ldap-starttls", ldap.starttls,
+               "demand StartTLS from ldap:// servers; without it, passwords travel unencrypted");
+  settings.add("ldap-ca-file", ldap.authorities,
+               "trust these certificates for the directory, and not those of the system");
+  settings.add("ldap-bind-dn", ldap.bind_dn,
+               "the account that searches the directory; unless given, searches are anonymous");
+  settings.add("ldap-bind-password-file", options.ldap_password_file, "file with its password");
+  settings.add("ldap-user-base", ldap.user_base, "the users are below this DN");
+  settings.add("ldap-user-filter", ldap.user_filter, "finds the entry for the name {user}");
+  settings.add("ldap-name-attribute", ldap.name_attribute, "gives a user the name in the cluster");
+  settings.add("ldap-group-base", ldap.group_base,
+               "the groups are below this DN; unless given, memberOf names a user's groups");
+  settings.add("ldap-group-filter", ldap.group_filter, "finds the groups of {dn} or {user} there");
+  settings.add("ldap-admin-group", ldap.admin_group, "DN of the group of the administrators");
+  settings.add("ldap-user-group", ldap.user_group,
+               "DN of the group that may log in; unless given, all users may");
+  settings.add_duration("ldap-timeout", ldap.timeout, "each server has this long for one log-in",
+                        kOutsideTimeout);
+}
+
+void add_oidc_settings(Settings& settings, OutsideOptions& options) {
+  lock::OidcSettings& oidc = options.oidc;
+  settings.add("oidc-issuer", oidc.issuer, "https://… of the provider, exactly as its tokens say");
+  settings.add("oidc-client-id", oidc.client_id, "the name of this cluster at the provider");
+  settings.add("oidc-client-secret-file", options.oidc_secret_file,
+               "file with the client's secret; a public client has none");
+  settings.add("oidc-redirect", oidc.redirect,
+               "the full public address of the console, such as https://example.org/files/");
+  settings.add("oidc-ca-file", oidc.authorities,
+               "trust these certificates for the provider, and not those of the system");
+  settings.add("oidc-scope", oidc.scopes, "scopes besides openid (repeatable)");
+  settings.add("oidc-name-claim", oidc.name_claim, "gives a user the name in the cluster");
+  settings.add("oidc-groups-claim", oidc.groups_claim,
+               "has the groups; a dot leads into an object");
+  settings.add("oidc-admin-group", oidc.admin_group, "the group of the administrators");
+  settings.add("oidc-user-group", oidc.user_group,
+               "the group that may log in; unless given, all users of the provider may");
+  settings.add("oidc-label", options.log_ins.provider_name,
+               "the console's button says \"Log in with\" and this text");
+  settings.add_duration("oidc-timeout", oidc.timeout, "the provider has this long for one log-in",
+                        kOutsideTimeout);
+}
+
+}  // namespace
+
+void add_outside_settings(Settings& settings, OutsideOptions& options) {
+  settings.group("LDAP and OpenID Connect",
+                 "Give all heads the same values. [Log-ins](log_ins.md) has examples.");
+  add_ldap_settings(settings, options);
+  add_oidc_settings(settings, options);
+  settings.add_duration("outside-login-lasts", options.log_ins.log_in_lasts,
+                        "after this time, a user of the directory or the provider logs in again",
+                        {std::chrono::seconds(1), std::chrono::hours(30 * 24)});
+}
+
+}  // namespace dfs::cli

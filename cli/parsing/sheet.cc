@@ -1,0 +1,110 @@
+#include "cli/parsing/sheet.h"
+
+#include <csv.h>
+#include <iconv.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace dfs::cli {
+
+namespace {
+
+using namespace std::string_view_literals;
+
+Error unreadable_sheet(const std::string& why) {
+  return Error{Code::usage, why + "; save it as \"CSV UTF-8\""};
+}
+
+// Null for an encoding of single bytes.
+const char* wide_encoding_of(std::string_view bytes) {
+  if (bytes.starts_with("\xff\xfe\0\0"sv)) return "UTF-32LE";
+  if (bytes.starts_with("\0\0\xfe\xff"sv)) return "UTF-32BE";
+  if (bytes.starts_with("\xff\xfe")) return "UTF-16LE";
+  if (bytes.starts_with("\xfe\xff")) return "UTF-16BE";
+  if (bytes.size() < 2 || (bytes[0] == '\0') == (bytes[1] == '\0')) return nullptr;
+  return bytes[0] == '\0' ? "UTF-16BE" : "UTF-16LE";
+}
+
+Result<std::string> utf8_from(const char* encoding, std::string bytes) {
+  iconv_t converter = iconv_open("UTF-8", encoding);
+  if (reinterpret_cast<intptr_t>(converter) == -1) {
+    return unreadable_sheet(std::string("this machine cannot read ") + encoding);
+  }
+  std::string text(2 * bytes.size(), '\0');
+  char* in = bytes.data();
+  char* out = text.data();
+  size_t in_left = bytes.size();
+  size_t out_left = text.size();
+  iconv(converter, &in, &in_left, &out, &out_left);
+  iconv_close(converter);
+  if (in_left > 0) return unreadable_sheet(std::string("the file is damaged ") + encoding);
+  text.resize(text.size() - out_left);
+  return text;
+}
+
+struct SheetReader {
+  Sheet sheet;
+  SheetRow row;
+
+  static void on_cell(void* bytes, size_t size, void* self) {
+    const char* const text = size == 0 ? "" : static_cast<const char*>(bytes);
+    static_cast<SheetReader*>(self)->row.emplace_back(text, size);
+  }
+  static void on_row(int, void* self) {
+    auto* const reader = static_cast<SheetReader*>(self);
+    reader->sheet.rows.push_back(std::exchange(reader->row, {}));
+  }
+};
+
+}  // namespace
+
+Result<std::string> sheet_text(std::string_view bytes) {
+  if (bytes.starts_with("PK\3\4") || bytes.starts_with("\xd0\xcf\x11\xe0")) {
+    return unreadable_sheet("the file is a workbook or an archive");
+  }
+  std::string decoded;
+  if (const char* encoding = wide_encoding_of(bytes)) {
+    DFS_VALUE(decoded, utf8_from(encoding, std::string(bytes)));
+    bytes = decoded;
+  }
+  if (bytes.find('\0') != bytes.npos) return unreadable_sheet("the file is no text");
+  while (bytes.starts_with("\xef\xbb\xbf")) bytes.remove_prefix(3);
+  if (bytes.ends_with('\x1a')) bytes.remove_suffix(1);  // the end of a file in DOS
+  std::string text;
+  text.reserve(bytes.size());
+  for (size_t at = 0; at < bytes.size(); ++at) {
+    if (bytes.substr(at, 2) != "\r\n") text += bytes[at] == '\r' ? '\n' : bytes[at];
+  }
+  return text;
+}
+
+Sheet parse_sheet(std::string_view text, char separator) {
+  SheetReader reader;
+  csv_parser parser{};
+  csv_init(&parser, CSV_REPALL_NL | CSV_STRICT_FINI);
+  csv_set_delim(&parser, static_cast<unsigned char>(separator));
+  csv_set_space_func(&parser, [](unsigned char c) { return static_cast<int>(c == ' '); });
+  csv_parse(&parser, text.data(), text.size(), SheetReader::on_cell, SheetReader::on_row, &reader);
+  // Only now: a title may have a stray quote, but no cell may stay open.
+  csv_set_opts(&parser, CSV_STRICT | CSV_STRICT_FINI);
+  reader.sheet.open_quote =
+      csv_fini(&parser, SheetReader::on_cell, SheetReader::on_row, &reader) != 0;
+  csv_free(&parser);
+  return std::move(reader.sheet);
+}
+
+std::string trimmed_cell(std::string_view cell) {
+  constexpr std::string_view kSpaces[] = {" ",      "\t",     "\n",     "\u00a0",
+                                          "\u200b", "\u202f", "\u3000", "\ufeff"};
+  for (size_t before = 0; before != cell.size();) {
+    before = cell.size();
+    for (const std::string_view space : kSpaces) {
+      if (cell.starts_with(space)) cell.remove_prefix(space.size());
+      if (cell.ends_with(space)) cell.remove_suffix(space.size());
+    }
+  }
+  return std::string(cell);
+}
+
+}  // namespace dfs::cli
