@@ -1,4 +1,6 @@
 // Makes the clients of LDAP and OpenID Connect from the settings of a head.
+#include <filesystem>
+
 #include "broker/text_file.h"
 #include "cli/daemon/outside_settings.h"
 
@@ -19,8 +21,14 @@ Result<std::string> first_line_of_setting(const std::string& setting, const std:
   if (path.empty()) return std::string();
   DFS_VALUE(const std::string text, read_setting_file(setting, path));
   std::string line = text.substr(0, text.find('\n'));
-  if (!line.empty()) return line;
-  return Error{Code::usage, "--" + setting + ": the first line of " + path + " is empty"};
+  if (line.empty()) {
+    return Error{Code::usage, "--" + setting + ": the first line of " + path + " is empty"};
+  }
+  using std::filesystem::perms;
+  std::error_code failed;
+  const perms mode = std::filesystem::status(path, failed).permissions();
+  if ((mode & (perms::group_all | perms::others_all)) == perms::none) return line;
+  return Error{Code::usage, "other users can read the " + setting + "; run: chmod 600 " + path};
 }
 
 Result<void> check_authorities(const std::string& setting, const std::string& path) {

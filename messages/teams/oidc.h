@@ -21,7 +21,7 @@ struct OidcLogInBegun {
   std::string secret;   // the browser keeps it until then, and shows it to no other site
   DFS_MESSAGE(OidcLogInBegun, url, console, secret)
 };
-// Begins a log-in at the provider; it changes nothing. Errors: `unsupported`, the heads know no
+// Begins a log-in at the provider; it changes nothing. Errors: `not_found`, the heads know no
 // provider; `denied` with the reason "provider-away".
 struct BeginOidcLogIn {
   using Reply = OidcLogInBegun;

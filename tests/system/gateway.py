@@ -126,12 +126,15 @@ ASKED_ELSEWHERE = {"post /api/v1/session", "put /api/v1/session", "delete /api/v
                    "post /api/v1/users", "delete /api/v1/files/{path}", "get /api/v1/events",
                    "post /api/v1/nodes/{node}/remove", "delete /api/v1/locks/{lock}",
                    "get /api/v1/uploads/{path}", "post /api/v1/uploads/{path}",
-                   "patch /api/v1/uploads/{path}", "delete /api/v1/uploads/{path}"}
+                   "patch /api/v1/uploads/{path}", "delete /api/v1/uploads/{path}",
+                   "post /api/v1/oidc/begin", "post /api/v1/oidc/finish"}
 SOON = {"expires_ms": int(time.time() * 1000) + 86_400_000}
 BODIES = {"/api/v1/link/{path}": SOON, "/s/{code}/visit": {"password": ""},
           "/api/v1/zip/{path}": "name=f", "/api/v1/sign-up": {"open": True},
           "/api/v1/access/{path}": {"user": "admin", "right": "read"},
           "/api/v1/users/{user}": {"password": GOOD_PASSWORD},
+          "/api/v1/groups/{group}": {"users": []},
+          "patch /api/v1/groups/{group}": {"name": "Staff"},
           "/api/v1/quotas": {"path": "/d", "files": 100},
           "/api/v1/pools/{pool}": {"min_copies": 1},
           "/api/v1/move": {"from": "/d/moving", "to": "/d/moved"},
@@ -159,7 +162,7 @@ def the_description_of_the_interface_is_what_answers(t):
     admin.api("PUT", "files", "/d/old", b"content", wanted=201)
     ended, link = (admin.api("POST", "link", "/", SOON, wanted=201).json for _ in range(2))
     words = {"path": "d/f", "node": "1", "user": "eva", "pool": "default", "id": ended["id"],
-             "code": link["url"].removeprefix("/s/")}
+             "code": link["url"].removeprefix("/s/"), "group": "staff"}
     good, refused = 0, []
     description = admin.api("GET", "openapi.json").json
     names = [each["operationId"] for methods in description["paths"].values()
@@ -173,8 +176,8 @@ def the_description_of_the_interface_is_what_answers(t):
             target = TARGETS.get(key, path).format(**words)
             if target.endswith("at="):
                 target += str(made)
-            answer = admin.ask(method.upper(), target,
-                               None if method in ("get", "delete") else BODIES.get(path))
+            body = None if method in ("get", "delete") else BODIES.get(key, BODIES.get(path))
+            answer = admin.ask(method.upper(), target, body)
             check(answer.status not in (405, 500, 501), f"{key}: {answer.status} {answer.body}")
             good += answer.status < 300
             if answer.status >= 300:

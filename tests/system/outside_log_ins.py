@@ -39,8 +39,8 @@ def people_of_a_directory_log_in(t):
         + group_entry("staff", "Ada (Countess) *", "ben") + group_entry("a:b", "ben")
         + f"dn: cn=lab,{GROUPS}\nobjectClass: posixGroup\ngidNumber: 5\nmemberUid: Ada\n")
     settings = directory.settings() | {"ldap-user-filter": "(|(uid={user})(mail={user}))"}
-    cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True, settings="[head]\n" + "".join(
-        f'{name} = "{value}"\n' for name, value in settings.items()))
+    text = "[head]\n" + "".join(f'{name} = "{value}"\n' for name, value in settings.items())
+    cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True, settings=text)
     admin = administrator(cluster)
     ada = member(cluster, "ADA")
     for wrong in ("another password", "the reader's password"):
@@ -200,6 +200,8 @@ def a_person_logs_in_at_the_provider_in_a_browser(t):
 def a_head_refuses_settings_of_log_ins_that_cannot_work(t):
     here = f"127.0.0.1:{held_port(t)}"
     empty = write_bytes(t.path("empty"), b"\n")
+    public = write_bytes(t.path("public"), b"a secret")
+    os.chmod(public, 0o644)
     ldap = {"ldap-url": f"ldap://{here}", "ldap-user-base": PEOPLE}
     oidc = {"oidc-issuer": f"https://{here}", "oidc-client-id": "zdfs",
             "oidc-redirect": f"https://{here}/files/"}
@@ -222,6 +224,7 @@ def a_head_refuses_settings_of_log_ins_that_cannot_work(t):
             ("is no address", oidc | {"oidc-redirect": "/files/"}),
             ("'/' at its end", oidc | {"oidc-redirect": f"https://{here}/files"}),
             ("--oidc-client-secret-file", oidc | {"oidc-client-secret-file": t.path("missing")}),
+            ("chmod 600", oidc | {"oidc-client-secret-file": public}),
             ("1 to 64 bytes", oidc | {"oidc-label": "x" * 65})):
         flags = [word for name, value in settings.items() for word in (f"--{name}", value)]
         done = subprocess.run(

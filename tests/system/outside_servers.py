@@ -29,6 +29,11 @@ def held_port(t):
     return holder.getsockname()[1]
 
 
+def private_file(path, content):
+    os.chmod(write_bytes(path, content), 0o600)
+    return path
+
+
 def certificate(t, name):
     """The file of a certificate for 127.0.0.1; its key is beside it, with the ending .key."""
     path = t.path(name)
@@ -72,7 +77,7 @@ class Directory:
         self.authority = certificate(t, "directory.pem")
         self.url = f"ldap://127.0.0.1:{held_port(t)}"
         self.tls_url = f"ldaps://127.0.0.1:{held_port(t)}"
-        self.password_file = write_bytes(t.path("reader"), b"the reader's password\r\n")
+        self.password_file = private_file(t.path("reader"), b"the reader's password\r\n")
         os.mkdir(t.path("directory"))
         settings = [
             *(f"include /etc/ldap/schema/{name}.schema"
@@ -128,7 +133,7 @@ class Provider:
         self.console = console
         self.people = people
         self.state = t.path("provider.json")
-        self.secret_file = write_bytes(t.path("client-secret"), b"a secret: 100%\n")
+        self.secret_file = private_file(t.path("client-secret"), b"a secret: 100%\n")
         self.tell()
         script = os.path.join(ROOT, "tests", "console", "provider.mjs")
         run = Run(["node", script, MODULES, self.state, console], t.directory)

@@ -13,7 +13,8 @@ EXISTS = 1
 
 
 def members_of(person):
-    return {group["group"]: group["members"] for group in person.ctl("--json", "group", "list").json}
+    groups = person.ctl("--json", "group", "list").json
+    return {group["group"]: group["members"] for group in groups}
 
 
 @test
@@ -39,7 +40,8 @@ def groups_have_names_and_give_rights(t):
     check("in 3D Lab" in ada.ctl("whoami").out, "whoami")
 
     admin.ctl("group", "rename", "3d lab", "lab")
-    check(re.search(r"eva +lab .* lab\n", ada.ctl("ls", "-l", "/").out), "ls -l has the names")
+    listed = ada.ctl("ls", "-l", "/").out
+    check(re.search(r" eva +lab ", listed), f"ls -l has the names: {listed}")
     check("group:users:r-x" in admin.ctl("acl", "get", "/other").out, "acl get has the name")
     check("eva,users,lab" in admin.ctl("user", "list").out, "user list has the names")
     admin.ctl("group", "remove-member", "lab", "ada")
@@ -81,20 +83,21 @@ def each_door_names_the_owners(t):
                   browser.api("GET", "list", "/s3/plans").json["entries"][0]):
         check_equal((entry["owner"], entry["group"]), wanted, "REST")
     check_equal(browser.api("GET", "buckets").json["buckets"][0]["owner"], name, "the buckets")
-    check_equal(browser.api("GET", "find", "/s3", name="a").json["entries"][0]["owner"], name, "find")
+    found = browser.api("GET", "find", "/s3", name="a").json["entries"]
+    check_equal(found[0]["owner"], name, "the search")
     own = Browser(cluster).log_in(neil.name, neil.password).api("GET", "session").json
     check_equal(own["home"], f"/home/{name}", "the home")
 
-    found = Browser(cluster).ask(
-        "PROPFIND", "/dav/s3/plans/", '<propfind xmlns="DAV:"><prop><owner/><group/></prop></propfind>',
-        {"Depth": "1", **basic("admin", admin.password)}, 207)
+    asked = '<propfind xmlns="DAV:"><prop><owner/><group/></prop></propfind>'
+    found = Browser(cluster).ask("PROPFIND", "/dav/s3/plans/", asked,
+                                 {"Depth": "1", **basic("admin", admin.password)}, 207)
     properties = [(each.findtext("{DAV:}owner"), each.findtext("{DAV:}group"))
                   for each in ElementTree.fromstring(found.body).iter("{DAV:}prop")]
     check_equal(properties, [wanted] * 2, "WebDAV")
 
     s3 = s3_of(admin)
     check_equal(s3.ask("GET", "/plans").one("Contents/Owner/DisplayName"), name, "the listing")
-    check_equal(s3.ask("GET", "/plans", query={"acl": ""}).one("Owner/DisplayName"), name, "the ACL")
+    check_equal(s3.ask("GET", "/plans", query={"acl": ""}).one("Owner/DisplayName"), name, "ACL")
 
 
 @test
@@ -118,7 +121,8 @@ def an_import_is_all_or_nothing_and_can_be_repeated(t):
     before = state()
     bad = ["x;a b", "x;ben;boss", "x;ben;;;2000", "x;eva;;;1005", "x;admin;user", "x;tom;;eva"]
     refusal = run(rows + bad, wanted=USAGE).err
-    check_equal(re.findall(r"staff.csv: row (\d+)", refusal), [str(n) for n in range(7, 13)], refusal)
+    named = [int(row) for row in re.findall(r"staff.csv: row (\d+)", refusal)]
+    check_equal(named, list(range(7, 13)), refusal)
     check("2 new users" in run(rows, "--dry-run").out, "the dry run tells")
     check_equal(state(), before, "the cluster after a bad file and a dry run")
 

@@ -75,7 +75,8 @@ function row_of(view, entry, index, in_reach) {
     entry.path && h("small", {}, folder_of(entry.path))),
   h("td", { class: "size" }, is_folder(entry) || is_special(entry) ? "–" : bytes(entry.size)),
   h("td", { class: "modified_ms", title: moment(entry.modified_ms) }, when(entry.modified_ms)),
-  h("td", { class: "owner" }, owner_name(entry.uid)),
+  h("td", { class: "owner", title: entry.group && t("of_group", { name: entry.group }) },
+    owner_name(entry.uid)),
   h("td", { class: "end" }, h("button", { class: "quiet", "data-do": "menu", tabindex: "-1",
     "aria-haspopup": "menu", "aria-label": t("more_about", { name: entry.name }) }, icon("more"))));
 }

@@ -30,11 +30,12 @@ let shown = null; // the page on the screen: {place, update, leave}
 
 async function start() {
   try {
-    const refusal = await return_from_provider();
+    const returned = await return_from_provider();
     const found = await get(address("welcome"));
-    provider = { name: found.provider, refusal };
+    provider = { name: found.provider, refusal: returned.refusal };
     sign_up = found.sign_up;
-    if (found.logged_in) enter(found.session);
+    // The page has preloaded that answer, so it is older than a log-in at the provider.
+    if (returned.session || found.logged_in) enter(returned.session ?? found.session);
     else welcome();
   } catch (refusal) {
     const title = t(refusal.status === 503 ? "cluster_away" : "no_connection_title");

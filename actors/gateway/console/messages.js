@@ -47,6 +47,7 @@ export const messages = {
   go_on: ["Continue", "继续"],
   have_account: ["I have an account", "我已有账户"],
   log_in: ["Log in", "登录"],
+  of_group: ["Group: {name}", "组：{name}"],
   log_in_with: ["Log in with {name}", "使用 {name} 登录"],
   provider_away: ["The log-in server does not answer. Try again later, or ask an administrator.",
     "登录服务器没有响应。请稍后重试，或联系管理员。"],

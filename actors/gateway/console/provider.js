@@ -21,24 +21,21 @@ export async function leave_for_provider() {
   location.assign(url);
 }
 
-// Finishes a log-in, if the address has an answer. Returns why that failed, or an empty text.
+// Finishes a log-in, if the address has an answer. Returns the new `session`, or a `refusal`.
 export async function return_from_provider() {
-  if (!is_pending) return "";
+  if (!is_pending) return {};
   is_pending = false;
   const begun = JSON.parse(sessionStorage.getItem(key));
   sessionStorage.removeItem(key);
   history.replaceState(null, "", location.pathname + (begun?.place ?? location.hash));
-  try {
-    if (is_sent_here) await leave_for_provider();
-    else if (!begun) return t("provider_unasked");
-    else if (query.has("error")) {
-      return t("provider_refused", { why: query.get("error_description") ?? query.get("error") });
-    } else {
-      await post(address("oidc/finish"),
-        { code: query.get("code") ?? "", state: query.get("state") ?? "", secret: begun.secret });
-    }
-    return "";
-  } catch (refusal) {
-    return refusal.message;
+  const failed = ({ message }) => ({ refusal: message });
+  if (is_sent_here) return leave_for_provider().then(() => ({}), failed);
+  if (!begun) return { refusal: t("provider_unasked") };
+  if (query.has("error")) {
+    const why = query.get("error_description") ?? query.get("error");
+    return { refusal: t("provider_refused", { why }) };
   }
+  const answer = { code: query.get("code") ?? "", state: query.get("state") ?? "" };
+  return post(address("oidc/finish"), { ...answer, secret: begun.secret })
+    .then((session) => ({ session }), failed);
 }

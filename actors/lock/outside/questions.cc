@@ -4,6 +4,8 @@ namespace dfs::lock {
 
 namespace {
 
+constexpr Duration kAbsenceToldEach = std::chrono::seconds(10);
+
 Error too_many_log_ins() {
   return Error{Code::busy, "many log in at this moment; ask again", {}, 500};
 }
@@ -32,7 +34,10 @@ Task<Result<void>> OutsideServer::ask(std::function<Result<void>()> question) {
   if (!*answer && answer->error().has_reason(reason::kProviderAway)) {
     ++absences_;
     absence_ = answer->error();
-    bus_.log(Level::warn, "a log-in server is away", {{"error", absence_.text}});
+    if (!told_ || bus_.now() - *told_ >= kAbsenceToldEach) {
+      told_ = bus_.now();
+      bus_.log(Level::warn, "a log-in server is away", {{"error", absence_.text}});
+    }
   }
   co_return *answer;
 }

@@ -27,7 +27,8 @@ class OutsideServer {
   size_t running_ = 0;
   size_t waiting_ = 0;
   uint64_t absences_ = 0;
-  Error absence_;  // the latest
+  Error absence_;                // the latest
+  std::optional<Instant> told_;  // in the log
   Signal turn_over_;
   Bus::TimerId wake_timer_ = 0;
 };

@@ -39,7 +39,7 @@ Result<lock::OidcTies> oidc_ties(Table& table, const std::string& secret, int64_
 }
 
 Error no_provider() {
-  return Error{Code::unsupported,
+  return Error{Code::not_found,
                "this cluster has no log-in by OpenID Connect; log in with a password"};
 }
 

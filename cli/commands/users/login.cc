@@ -161,14 +161,16 @@ int who_am_i(Context& context) {
   }
   auto ticket = unverified_ticket(bytes);
   if (!ticket) return context.fail("", ticket.error());
+  std::vector<std::string> groups;
+  groups.reserve(ticket->groups.size());
+  for (const uint32_t gid : ticket->groups) groups.push_back(context.users().group(gid));
   if (context.json()) {
-    context.print(to_json(*ticket));
+    std::string fields = to_json(*ticket);
+    context.print(fields.insert(fields.size() - 1, ",\"group_names\":" + json_texts(groups)));
     return context.status();
   }
   std::string line = ticket->user + ", " + name_of(ticket->role) + ", uid " +
                      std::to_string(ticket->uid) + ", gid " + std::to_string(ticket->gid);
-  std::vector<std::string> groups;
-  for (const uint32_t gid : ticket->groups) groups.push_back(context.users().group(gid));
   if (!groups.empty()) line += ", in " + printable(comma_list(groups));
   if (!ticket->below.empty()) line += ", only below " + Context::shown(ticket->below);
   if (ticket->read_only) line += ", only to read";

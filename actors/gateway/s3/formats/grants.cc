@@ -23,7 +23,7 @@ Result<void> add_grant(Grants& grants, const std::string& permission, std::strin
                  "an ACL has up to 100 grants of " + std::string(kPermissions));
   }
   if (kind == "emailaddress") {
-    return fault("UnresolvableGrantByEmailAddress", "users have no addresses; name them by uid");
+    return fault("UnresolvableGrantByEmailAddress", "a grant names a user by uid, not by address");
   }
   std::string grantee;
   if (const auto uid = whole_number(name); kind == "id" && uid && *uid <= UINT32_MAX) {
