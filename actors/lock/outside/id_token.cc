@@ -9,6 +9,7 @@ extern "C" {
 
 #include "actors/lock/outside/outside.h"
 #include "messages/crypto/hashes.h"
+#include "messages/reasons.h"
 
 namespace dfs::lock {
 

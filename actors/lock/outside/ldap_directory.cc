@@ -13,6 +13,7 @@
 #include <thread>
 
 #include "messages/encoding/hex.h"
+#include "messages/reasons.h"
 #include "messages/users.h"
 
 namespace dfs::lock {

@@ -8,6 +8,7 @@
 #include "actors/lock/outside/web_request.h"
 #include "messages/crypto/hashes.h"
 #include "messages/crypto/ticket_text.h"
+#include "messages/reasons.h"
 
 namespace dfs::lock {
 

@@ -7,7 +7,6 @@
 #include <string>
 #include <vector>
 
-#include "messages/reasons.h"
 #include "messages/result.h"
 
 namespace dfs::lock {

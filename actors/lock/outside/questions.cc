@@ -1,5 +1,7 @@
 #include "actors/lock/outside/questions.h"
 
+#include "messages/reasons.h"
+
 namespace dfs::lock {
 
 namespace {

@@ -3,6 +3,7 @@
 
 #include "actors/lock/operations.h"
 #include "actors/lock/outside/outside.h"
+#include "messages/reasons.h"
 
 namespace dfs::lock {
 

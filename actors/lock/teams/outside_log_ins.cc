@@ -8,6 +8,7 @@
 #include "messages/crypto/hashes.h"
 #include "messages/crypto/ticket_text.h"
 #include "messages/doors/relayed.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 

@@ -1,5 +1,7 @@
 #include "actors/lock/outside/ldap_directory.h"
 #include "actors/lock/outside/questions.h"
+#include "messages/reasons.h"
+#include "messages/teams/oidc.h"
 #include "tests/actors/lock/machine.h"
 #include "tests/actors/lock/test_lock.h"
 
