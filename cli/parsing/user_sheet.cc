@@ -75,15 +75,20 @@ Result<void> bad_cell(const std::string& cell, const std::string& why) {
   return {Code::usage, "\"" + cell.substr(0, kNameBytesMax) + "\": " + why};
 }
 
+bool is_word_of(const std::string& cell, std::initializer_list<std::string_view> words) {
+  return std::ranges::count(words, folded_name(cell)) > 0;
+}
+
+bool is_formula_error(const std::string& cell) {
+  return is_word_of(cell, {"#n/a", "#ref!", "#value!", "#name?", "#div/0!", "#num!", "#null!"});
+}
+
 Result<void> read_role(ImportedUser& user, const std::string& cell, SheetColumn column) {
-  const std::string word = folded_name(cell);
-  const auto is_one_of = [&](std::initializer_list<std::string_view> words) {
-    return std::ranges::count(words, word) > 0;
-  };
   const bool asks = column == SheetColumn::admin;
-  const bool admin =
-      asks ? is_one_of({"yes", "y", "true", "1", "x"}) : is_one_of({"admin", "administrator"});
-  if (!admin && !(asks ? is_one_of({"no", "n", "false", "0"}) : word == "user")) {
+  const bool admin = asks ? is_word_of(cell, {"yes", "y", "true", "1", "x"})
+                          : is_word_of(cell, {"admin", "administrator"});
+  if (!admin &&
+      !(asks ? is_word_of(cell, {"no", "n", "false", "0"}) : is_word_of(cell, {"user"}))) {
     return bad_cell(cell, asks ? "write yes or no for admin" : "the role is not user or admin");
   }
   const dfs::Role role = admin ? dfs::Role::admin : dfs::Role::user;
@@ -108,18 +113,24 @@ Result<void> read_cell(ImportedUser& user, const std::string& whole, SheetColumn
   const std::string cell = trimmed_cell(whole);
   if (cell.empty() || column == SheetColumn::other) return {};
   if (!is_utf8(cell)) return {Code::usage, "a cell is not UTF-8; save the file as \"CSV UTF-8\""};
+  if (is_formula_error(cell)) return bad_cell(cell, "a formula of the spreadsheet has failed");
   if (column == SheetColumn::groups) return read_groups(user, cell);
   if (column == SheetColumn::password) {
     if (const char* why = bad_password(whole)) return {Code::usage, why};
     user.password = whole;
   } else if (column == SheetColumn::uid) {
-    const auto [end, error] = std::from_chars(cell.data(), cell.data() + cell.size(), user.uid);
-    const bool whole_number = error == std::errc() && end == cell.data() + cell.size();
+    // Some programs write 1001.0. But 1.000 may mean a thousand.
+    const char* const last = cell.data() + cell.size() - (cell.ends_with(".0") ? 2 : 0);
+    const auto [end, error] = std::from_chars(cell.data(), last, user.uid);
+    const bool whole_number = error == std::errc() && end == last;
     if (!whole_number || user.uid == kNobodyUid || user.uid == UINT32_MAX) {
       return bad_cell(cell, "a uid has only digits, is below 4294967295 and is not 65534");
     }
   } else if (column == SheetColumn::user) {
     if (const char* why = bad_user(cell)) return bad_cell(cell, why);
+    if (is_word_of(cell, {"total", "totals", "subtotal", "sum"})) {
+      return bad_cell(cell, "this looks like a row of sums; delete it, or use: dfsctl user add");
+    }
     user.user = cell;
   } else {
     return read_role(user, cell, column);
@@ -133,7 +144,7 @@ bool is_blank(const SheetRow& row) {
 
 // An empty row, a comment, or the header again.
 bool has_no_user(const SheetRow& row, const SheetRow& header) {
-  return is_blank(row) || row.front().starts_with('#') || row == header;
+  return is_blank(row) || row.front().starts_with("# ") || row == header;
 }
 
 // Whether the column "name" could have log-in names, and not only full names.

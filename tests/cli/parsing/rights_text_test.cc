@@ -27,6 +27,12 @@ const FindOwner find{user_named, group_named};
 }  // namespace
 
 TEST_SUITE("cli") {
+  TEST_CASE("the name of a group may begin with a digit and have spaces") {
+    CHECK(parse_owners("ada:3d lab", find)->gid == 1500);
+    CHECK(parse_access_entries("g:3d lab:r-x", find)->access.front().id == 1500);
+    CHECK(parse_owners("3d lab", find).code() == Code::usage);
+  }
+
   TEST_CASE("a mode is written in octal digits, or as a change") {
     CHECK(changed("640", 0) == 0640);
     CHECK(changed("0", 0777) == 0);

@@ -44,6 +44,7 @@ TEST_SUITE("cli") {
         "User\n\n,Name,Email,Role,Group,Group\n,Ada L.,ada ,admin,a,b\n# left\n,Eva M.,\u00a0eva"};
     for (const std::string& form : forms) CHECK(sheet_summary(form) == "ada!+a+b eva ");
     CHECK(sheet_summary(std::string(kTitleRowsMax, '\n') + "user\nada") == "ada ");
+    CHECK(sheet_summary("#,user,uid\n#1,ada,1001.0") == "ada ");
   }
 
   TEST_CASE("a list of users that could be misread is refused with its cause") {
@@ -60,6 +61,8 @@ TEST_SUITE("cli") {
         {"user,groups\nada,B\xfcro", "2: a cell is not UTF-8"},
         {"user;uid\nada;1.001", "a uid has only digits"},
         {"user,password\nada,short", "shorter than 8"},
+        {"user\n#N/A", "a formula"},
+        {"user\nada\nTotal", "a row of sums"},
         {"user,role\n,admin", "name of the user is missing"}};
     for (const auto& file : files) {
       const std::string told = sheet_summary(file.first);
