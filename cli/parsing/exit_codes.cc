@@ -58,6 +58,8 @@ std::string hint_for(const Error& error, const std::string& command, const std::
     case Code::not_found:
       if (command == "put" || command == "mkdir" || command == "touch")
         return "try dfsctl mkdir -p " + above;
+      if (command.starts_with("user ") || command.starts_with("group "))
+        return "try dfsctl user list";
       return "try dfsctl ls " + above;
     case Code::exists:
       return command == "mkdir" ? "" : "try another name, or remove it first";
