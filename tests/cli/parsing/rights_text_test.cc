@@ -11,14 +11,28 @@ uint32_t changed(const char* text, uint32_t mode, FileType type = FileType::file
   return *result;
 }
 
-Result<UserName> find(const std::string& name) {
+Result<UserName> user_named(const std::string& name) {
   if (name == "ada") return UserName{"ada", 1001, 1002};
   return Error{Code::not_found, "nobody", {}, 0};
 }
 
+Result<uint32_t> group_named(const std::string& name) {
+  if (name == "3d lab") return 1500u;
+  DFS_VALUE(const UserName user, user_named(name));
+  return user.gid;
+}
+
+const FindOwner find{user_named, group_named};
+
 }  // namespace
 
 TEST_SUITE("cli") {
+  TEST_CASE("the name of a group may begin with a digit and have spaces") {
+    CHECK(parse_owners("ada:3d lab", find)->gid == 1500);
+    CHECK(parse_access_entries("g:3d lab:r-x", find)->access.front().id == 1500);
+    CHECK(parse_owners("3d lab", find).code() == Code::usage);
+  }
+
   TEST_CASE("a mode is written in octal digits, or as a change") {
     CHECK(changed("640", 0) == 0640);
     CHECK(changed("0", 0777) == 0);
