@@ -111,7 +111,11 @@ void Router::turn_away(const Envelope& envelope, Error error) {
   }
   if (!complained_ || bus_.now() - *complained_ >= kComplaintPeriod) {
     complained_ = bus_.now();
-    bus_.log(Level::warn, "message turned away",
+    // A node that has just joined, or a head that has just started, is no reason for alarm.
+    const bool is_early = error.code == Code::unavailable &&
+                          envelope.header.from.starts_with("storage/") &&
+                          !places_.contains(envelope.header.from);
+    bus_.log(is_early ? Level::info : Level::warn, "message turned away",
              {{"peer", envelope.peer},
               {"source", envelope.header.source},
               {"claims", envelope.header.from},

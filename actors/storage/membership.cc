@@ -284,6 +284,8 @@ void Membership::adopt(ClusterMap map) {
   if (self != nullptr && self->uuid == identity().uuid && self->endpoint == bus_.endpoint()) return;
   bus_.log(Level::warn, "the map does not show this node; joining again",
            {{"epoch", uint64_t{epoch()}}});
+  // Brokers with keys pass nothing on in the name of a node that the map does not have.
+  if (self == nullptr && !settings_.key.empty()) bus_.set_address("storage");
   joining_ = true;
   scope_.spawn(keep_joining());
 }

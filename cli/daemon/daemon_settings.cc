@@ -335,6 +335,7 @@ void add_server_settings(Settings& settings, DaemonOptions& options) {
   add_admitted_agents(settings, options.security_options);
   add_restore(settings, options);
   add_users(settings, Role::head, options);
+  add_outside_settings(settings, options.outside);
   add_repair(settings, options.monitor);
   add_history(settings, options.monitor);
   add_consensus(settings, options.monitor.replica);

@@ -14,6 +14,7 @@
 
 #include "actors/client/descriptor.h"
 #include "broker/runtime/resolver.h"
+#include "cli/local/broker_doors.h"
 
 namespace dfs::cli {
 
@@ -49,6 +50,12 @@ std::string source_towards(const std::string& endpoint) {
   const bool routed = ::connect(probe.get(), peer->ai_addr, peer->ai_addrlen) == 0 &&
                       ::getsockname(probe.get(), generic, &size) == 0;
   return routed ? address_text(generic, size) : std::string();
+}
+
+bool bind_probe(const Descriptor& probe, const addrinfo& own) {
+  const int yes = 1;
+  (void)::setsockopt(probe.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
+  return ::bind(probe.get(), own.ai_addr, own.ai_addrlen) == 0;
 }
 
 std::string interface_of_default_route() {
@@ -98,11 +105,17 @@ Result<void> check_port_free(const std::string& endpoint, const std::string& set
   if (!own)
     return {Code::usage, "--" + setting + ": " + endpoint + " is no address of this machine"};
   const Descriptor probe(::socket(own->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  const int yes = 1;
-  (void)::setsockopt(probe.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
-  if (::bind(probe.get(), own->ai_addr, own->ai_addrlen) == 0) return {};
+  if (bind_probe(probe, *own)) return {};
   return {Code::unavailable, "cannot listen on " + endpoint + ": " + std::strerror(errno) +
                                  "; choose another address or port with --" + setting};
+}
+
+bool reaches_itself(const std::string& endpoint, const std::string& announced) {
+  const AddressInfo own = look_up_address(endpoint, SOCK_STREAM);
+  if (!own) return false;
+  const Descriptor probe(::socket(own->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  return bind_probe(probe, *own) && ::listen(probe.get(), 1) == 0 &&
+         closed_doors({announced}, std::chrono::seconds(5)).empty();
 }
 
 }  // namespace dfs::cli

@@ -17,4 +17,7 @@ std::string own_address(const std::vector<std::string>& peers);
 // `unavailable` if a listener cannot have tcp://HOST:PORT. The text names `setting`.
 Result<void> check_port_free(const std::string& endpoint, const std::string& setting);
 
+// Listens on `endpoint` for a moment, and says whether a connection to `announced` succeeds then.
+bool reaches_itself(const std::string& endpoint, const std::string& announced);
+
 }  // namespace dfs::cli

@@ -30,7 +30,8 @@ std::string shape_text(const ServerDuty& duty) {
   std::string text = "the cluster has " + counted(duty.heads, "head") + " and keeps " +
                      counted(duty.replicas, "copy") + " of each block";
   if (duty.replicas == 1) return text + "; a second machine brings two copies, a third three heads";
-  return duty.heads < kGrownHeads ? text + "; with three machines it gets three heads" : text;
+  return duty.heads < kGrownHeads ? text + "; it gets three heads when three machines may be heads"
+                                  : text;
 }
 
 // It runs on the main thread. The actors reach it through Process::post().
@@ -53,6 +54,7 @@ class OneServer {
   Result<void> open_doors();
   Result<void> tell_welcome(const std::string& console, const std::string& s3);
   void stop_for(Error why);
+  void tell_client_file(const TicketReply* log_in);
   void lose_node(Error why);
   Result<void> follow(const ServerDuty& duty, const HeadKeys& keys);
   void become_head(const ServerDuty& duty, const HeadKeys& keys);
@@ -100,6 +102,7 @@ Result<void> OneServer::start() {
     token_ = founded_->own_token;
   }
   learn({options_.brokers, options_.security_options.cluster_keys});
+  if (restores) tell_client_file(nullptr);  // for dfsctl restore-heads
   DFS_CHECK(start_greeter(process_, options_.listen, [this] {
     const std::lock_guard lock(shared_);
     return card_;
@@ -124,13 +127,22 @@ void OneServer::stop_for(Error why) {
 
 // The cluster may need the head, also to make the invitation that brings the node back.
 void OneServer::lose_node(Error why) {
+  // The node's own text has advice for dfsd storage.
+  const std::string reason = why.cause["reason"];
+  const std::string rejoin =
+      "start the server with --join and a new invitation of dfsctl cluster invite";
+  if (reason == kNodeRemoved) {
+    why.text =
+        "its storage node was removed from the cluster; to use the disks again, delete each folder "
+        "storage, and " +
+        rejoin;
+  } else if (reason.starts_with("token_")) {
+    why.text = "its storage node is new and has no valid invitation; " + rejoin;
+  }
   if (!has_head_) return stop_for(std::move(why));
   if (has_lost_node_.exchange(true)) return;
-  log_event(Level::error, "server", "the cluster refuses its storage node; its head goes on",
-            {{"why", why.text},
-             {"what_to_do",
-              "stop the server, delete each folder storage, and start it with --join and a new "
-              "invitation"}});
+  log_event(Level::error, "server", "the cluster refuses its node; its head goes on",
+            {{"why", why.text}});
 }
 
 Result<void> OneServer::start_head(bool founds) {
@@ -189,16 +201,21 @@ Result<void> OneServer::open_doors() {
   const size_t mark = addresses.find(" s3=");
   const std::string console = url_of(addresses.substr(0, mark));
   const std::string s3 = mark == std::string::npos ? "" : url_of(addresses.substr(mark + 4));
-  const std::string file = publish_client_settings(options_, home_.path(), card_,
-                                                   founded_ ? &founded_->log_in : nullptr);
+  const std::optional<TicketReply> log_in =
+      founded_ ? std::optional(founded_->log_in) : std::nullopt;
   DFS_CHECK(tell_welcome(console, s3));
-  if (!file.empty())
-    std::cout << "dfsctl on this machine needs: export DFS_CONFIG=" << file << '\n';
+  tell_client_file(log_in ? &*log_in : nullptr);
   const std::string line = "ready role=server listen=" + own_broker() + " console=" + console +
                            (s3.empty() ? "" : " s3=" + s3) +
                            " fingerprint=" + fingerprint_of(card_.cluster_keys.front());
   std::cout << line << std::endl;
   return options_.ready_file.empty() ? Result<void>() : ready_.write(options_.ready_file, line);
+}
+
+void OneServer::tell_client_file(const TicketReply* log_in) {
+  const std::string file = publish_client_settings(options_, home_.path(), card_, log_in);
+  if (!file.empty())
+    std::cout << "dfsctl on this machine needs: export DFS_CONFIG=" << file << std::endl;
 }
 
 // The state changes last. So a crash before that gives a new password, and not an unknown one.
@@ -232,6 +249,7 @@ Result<void> OneServer::follow(const ServerDuty& duty, const HeadKeys& keys) {
   const bool has_other_key = add_broker_ && state.gateway_key != duty.gateway_key;
   state.card = duty.card;
   state.gateway_key = duty.gateway_key;
+  state.is_only_head = has_head_ && duty.head != 0 && duty.card.brokers.size() == 1;
   if (encode(card_) != encode(duty.card)) {
     learn(duty.card);
     for (const std::string& broker : duty.card.brokers) {

@@ -24,6 +24,11 @@ bool has_head_in(const std::string& directory) {
   return is_there(directory + kServerHeadFolder + "/identity");
 }
 
+Result<storage::Identity> node_in(const std::string& folder) {
+  DFS_VALUE(const std::string text, read_file(*make_posix_disk(), folder + "/identity"));
+  return storage::parse_identity(text);
+}
+
 Result<ServerState> read_server_state(const std::string& path) {
   DFS_VALUE(const std::string bytes, read_file(*make_posix_disk(), path));
   Result<ServerState> state = decode<ServerState>(bytes);
@@ -75,10 +80,26 @@ bool ServerHome::has_keys() const {
 
 std::string ServerHome::used_directory() const {
   for (const std::string& directory : directories_) {
-    const auto text = read_file(*make_posix_disk(), directory + kServerNodeFolder + "/identity");
-    const auto node = text ? storage::parse_identity(*text) : text.error();
+    const Result<storage::Identity> node = node_in(directory + kServerNodeFolder);
     const bool has_node = node ? !node->cluster.empty() : node.code() != Code::not_found;
     if (has_node || has_head_in(directory)) return directory;
+  }
+  return {};
+}
+
+std::string ServerHome::forgotten_directory() const {
+  std::map<std::string, std::string> left;  // paths, by the id of the directory
+  std::vector<std::string> given;
+  for (const std::string& directory : directories_) {
+    const Result<storage::Identity> node = node_in(directory + kServerNodeFolder);
+    if (!node) continue;
+    left.insert(node->siblings.begin(), node->siblings.end());
+    given.push_back(node->directory);
+  }
+  for (const std::string& id : given) left.erase(id);
+  for (const auto& [id, path] : left) {
+    const Result<storage::Identity> there = node_in(path);
+    if (there && there->directory == id) return std::filesystem::path(path).parent_path();
   }
   return {};
 }

@@ -17,7 +17,8 @@ struct ServerState {
   ClusterCard card = {};
   std::string invited_by = {};  // the hash of the token that it joined with
   Blob gateway_key = {};        // empty: it has not joined yet
-  DFS_FIELDS(format, founding, card, invited_by, gateway_key)
+  bool is_only_head = false;
+  DFS_FIELDS(format, founding, card, invited_by, gateway_key, is_only_head)
 };
 
 class ServerHome {
@@ -32,6 +33,8 @@ class ServerHome {
   bool has_keys() const;
   // A directory that has data of a cluster; empty: there is none.
   std::string used_directory() const;
+  // A data directory that still has blocks of this node, but was not given; empty: there is none.
+  std::string forgotten_directory() const;
 
   // Takes the directories for this process. `busy` if another process has one.
   Result<void> take();

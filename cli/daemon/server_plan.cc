@@ -29,7 +29,8 @@ Result<void> check_ports(const DaemonOptions& options) {
 // The invitation may stay in the settings of a member. It then only names further brokers.
 Result<void> take_invitation(ServerPlan& plan) {
   ServerState& state = plan.state;
-  const bool is_member = state.founding || !state.gateway_key.bytes.empty();
+  const bool is_member = state.founding || !state.gateway_key.bytes.empty() ||
+                         (plan.home.has_head() && !plan.home.is_new());
   const std::string& given = plan.options.server.join;
   const Result<Invitation> invitation = read_invitation(given);
   if (!invitation) return is_member && given.starts_with('@') ? Result<void>() : invitation.error();
@@ -62,6 +63,20 @@ Result<void> check_founding(const ServerPlan& plan) {
   return {};
 }
 
+// A server that starts without these would look healthy, and serve nothing or too little.
+Result<void> check_whole(const ServerHome& home, bool restores) {
+  if (const std::string left = home.forgotten_directory(); !left.empty()) {
+    return {Code::usage,
+            left +
+                " has blocks of this server too; add it to --data. To give its blocks up, delete " +
+                left + kServerNodeFolder};
+  }
+  if (!home.state().is_only_head || home.has_head() || restores) return {};
+  return {Code::not_found,
+          "this machine has the only head of the cluster, but no data directory has the folder "
+          "head; mount its disk, or restore the head with --restore"};
+}
+
 Result<void> choose_address(ServerPlan& plan) {
   DaemonOptions& options = plan.options;
   if (options.advertise.empty()) {
@@ -73,6 +88,11 @@ Result<void> choose_address(ServerPlan& plan) {
     options.storage.host = machine_name() + "@" + HostPort::of(broker).host;
   options.brokers = plan.state.card.brokers;
   DFS_CHECK(check_loopback_names(Role::server, options));
+  // A head that the others cannot reach would keep the cluster from growing.
+  if (plan.home.is_new() && !reaches_itself(options.listen, broker)) {
+    return {Code::unavailable, "this machine does not reach itself at " + broker +
+                                   "; correct --advertise, or publish the ports there"};
+  }
   if (plan.state.founding) options.brokers.clear();
   if (plan.state.founding || plan.home.has_head() || plan.home.has_keys())
     options.brokers = known_brokers({broker}, options.brokers, {});
@@ -96,6 +116,7 @@ Result<ServerPlan> plan_server(DaemonOptions options) {
     return Error{Code::usage, "a restore needs the keys of the cluster; copy them to " +
                                   plan.home.path() + kServerKeysFolder};
   }
+  DFS_CHECK(check_whole(plan.home, restores));
   if (plan.home.is_new()) DFS_CHECK(check_ports(plan.options));
   if (!plan.options.server.join.empty()) {
     DFS_CHECK(take_invitation(plan));

@@ -32,6 +32,8 @@ def a_wrong_invitation_or_fingerprint_is_refused_and_changes_nothing(t):
         check(not os.path.exists(newcomer.data), f"a directory after: {words}")
         if invitation.startswith("zdfs1-") and invitation != used:
             check_says(newcomer.ctl("connect", invitation, wanted=status).err, words)
+    astray = newcomer.refused("--join", good, "--advertise", f"{stranger.address}:7100", wanted=4)
+    check_says(astray, "does not reach itself")
     check_equal(len(first.status()["nodes"]), 2, "nodes")
 
     password = ("--password-file", newcomer.file("password", welcome["password"].encode()))

@@ -146,6 +146,7 @@ def a_server_comes_back_with_a_new_address_and_without_its_first_disk(t):
 
     lost = first.heads()[third.address]
     third.stop()
+    check(f"{disks[0]} has blocks" in third.refused(wanted=2), "a start without the second disk")
     shutil.rmtree(f"{third.data}/head")
     shutil.rmtree(f"{third.data}/keys")
     shutil.rmtree(f"{third.data}/server")
@@ -172,6 +173,44 @@ def the_only_head_goes_on_when_its_node_is_lost(t):
 
 
 @test
+def a_server_ends_when_its_node_is_removed(t):
+    first, second, leaving = Farm(t, "a", "b", "c").hosts
+    grown(first, second)
+    leaving.start("--join", first.invite("--no-head"))
+    first.ctl("node", "drain", "3")
+    wait_until(lambda: first.begin("dfsctl", "node", "remove", "3").wait() == 0, "the removal", 90)
+    check("delete each folder storage" in leaving.server.finish(5).err, leaving.server.err)
+
+
+@test
+def a_new_machine_takes_the_place_of_the_only_head(t):
+    first, second = Farm(t, "a", "b").hosts
+    welcome = grown(first, second)
+    content = make_bytes(MIB)
+    first.wait_healthy(heads=1, nodes=2)
+    first.ctl("put", "--copies", "all", first.file("file", content), "/")
+    cluster, applied = first.status()["cluster"], first.status()["applied"]
+    wait_until(lambda: (archive := first.status()["archive"])["index"] >= applied
+               and archive["age_ms"] == 0 and len(archive["nodes"]) == 2, "two fresh archives")
+    first.stop()
+    for name in ("head", "storage", "server"):
+        shutil.rmtree(f"{first.data}/{name}")
+    shutil.rmtree(f"{first.home}/.config")
+    first.server = first.begin("dfsd", "server", "--data", first.data, "--restore", cluster)
+    wait_until(lambda: os.path.exists(f"{first.home}/.config/zdfs/client.conf"), "the settings")
+    run = first.begin("dfsctl", "restore-heads", "--nodes", "1")
+    if run.wait() != 0:  # it wants a word, because the lost node has not reported
+        word = read_bytes(re.search(r"(/\S*confirm\S*?)[.,;:]?\s", run.out + run.err)[1]).decode()
+        first.ctl("restore-heads", "--nodes", "1", "--confirm", word.strip(), wanted=8)
+    invitation = first.invite()
+    first.stop()
+    first.start("--join", invitation)
+    first.ctl("get", "/file", f"{first.home}/got")
+    check_equal(read_bytes(f"{first.home}/got"), content, "the file")
+    first.s3(welcome, first, "PUT", "/bucket")
+
+
+@test
 def a_server_restores_the_heads_from_its_own_node(t):
     server, = Farm(t, "a").hosts
     grown(server)
@@ -182,6 +221,7 @@ def a_server_restores_the_heads_from_its_own_node(t):
     cluster = server.status()["cluster"]
     server.stop()
     shutil.rmtree(f"{server.data}/head")
+    check("the only head" in server.refused(wanted=3), "a start without the head")
     server.start("--restore", cluster)
     server.ctl("restore-heads", "--nodes", "1")
     server.stop()

@@ -25,6 +25,10 @@ std::string with_and(const std::vector<std::string>& words) {
   return text;
 }
 
+std::string address_in(const std::string& endpoint) {
+  return endpoint.substr(0, endpoint.rfind(':'));
+}
+
 Diagnosis warning(std::string text, std::string remedy) {
   return {"", Severity::warning, std::move(text), std::move(remedy)};
 }
@@ -42,9 +46,10 @@ Diagnoses diagnose_health(const Symptoms& symptoms) {
   }
   const size_t heads = symptoms.map.heads.size();
   if (heads < 3) {
-    found.push_back(warning(heads == 1 ? "the cluster stops when its only head fails"
-                                       : "the cluster stops when one of its two heads fails",
-                            "add machines until there are three: dfsctl cluster invite"));
+    found.push_back(
+        warning(heads == 1 ? "the cluster stops when its only head fails"
+                           : "the cluster stops when one of its two heads fails",
+                "add machines that may be heads, until there are three: dfsctl cluster invite"));
   }
   if (!status.secure) {
     found.push_back(
@@ -60,16 +65,20 @@ Diagnoses diagnose_health(const Symptoms& symptoms) {
 Diagnoses diagnose_ports(const Symptoms& symptoms) {
   Diagnoses found;
   std::map<std::string, std::vector<std::string>> shut_out;  // who, by endpoint
+  std::map<std::string, bool> answers;                       // whether any daemon does, by address
   for (const std::string& endpoint : symptoms.closed) shut_out[endpoint].emplace_back(kThisMachine);
   for (const ExaminedMachine& machine : symptoms.examination.machines) {
     for (const std::string& endpoint : machine.facts.closed)
       shut_out[endpoint].push_back(machine.name);
+    answers[address_in(machine.endpoint)] |= machine.failure.empty() || machine.too_old;
     if (machine.failure.empty() || machine.too_old) continue;
     found.push_back(
         problem(machine.name + " at " + machine.endpoint + " does not answer the leading head",
-                "start it, or open its ports in the firewall"));
+                "start it, open its ports in the firewall, or correct its setting advertise"));
   }
   for (const auto& [endpoint, names] : shut_out) {
+    const auto known = answers.find(address_in(endpoint));
+    if (known != answers.end() && !known->second) continue;  // the whole machine is reported
     found.push_back(problem(with_and(names) + " cannot connect to " + endpoint,
                             "if the daemon there runs, open this TCP port in the firewall, or "
                             "correct its setting advertise"));
@@ -106,10 +115,7 @@ Diagnoses diagnose_versions(const Symptoms& symptoms) {
 
 // Two labels may hide one machine, so the address counts too.
 bool share_machine(const NodeView& a, const NodeView& b) {
-  const auto address = [](const NodeView& node) {
-    return node.endpoint.substr(0, node.endpoint.rfind(':'));
-  };
-  return a.host == b.host || address(a) == address(b);
+  return a.host == b.host || address_in(a.endpoint) == address_in(b.endpoint);
 }
 
 Diagnoses diagnose_copies(const Symptoms& symptoms) {

@@ -108,7 +108,9 @@ void print_restored(Context& context, const RestoreSummary& summary, bool dry_ru
                   " that could not become files; their blocks stay on the nodes");
   }
   if (state.phase == RestorePhase::loaded) {
-    context.print("the cluster works again, with one head; add others with dfsd head --join");
+    context.print(
+        "the cluster works again, with one head; add others with dfsd head --join, or let servers "
+        "join");
   }
 }
 
