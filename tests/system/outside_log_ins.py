@@ -116,9 +116,10 @@ def a_directory_that_is_away_refuses_and_changes_nothing(t):
     check_equal(users_of(cluster)["ada"], ("ldap", 1, ["staff"]), "ada")
 
 
-def cluster_with_provider(t):
-    cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True)
-    provider = Provider(t, "{}://{}:{}/".format(*address_of(cluster)), {
+def cluster_with_provider(t, prefix=""):
+    settings = f'[gateway]\npath-prefix = "{prefix}"\n' if prefix else ""
+    cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True, settings=settings)
+    provider = Provider(t, "{}://{}:{}{}/".format(*address_of(cluster), prefix), {
         "1": {"preferred_username": "Ada", "groups": ["/staff", "storage-admins"]},
         "2": {"preferred_username": "admin"}, "3": {"preferred_username": "ada"},
         "4": {"preferred_username": "../x", "email": "Eva@example.org", "email_verified": True},
@@ -189,7 +190,7 @@ def only_a_true_answer_of_the_provider_logs_in(t):
 def a_person_logs_in_at_the_provider_in_a_browser(t):
     if not shutil.which("chromium-headless-shell"):
         raise Skipped("there is no browser; tests/console/run.sh installs one")
-    _, provider = cluster_with_provider(t)
+    _, provider = cluster_with_provider(t, "/files")
     script = os.path.join(ROOT, "tests", "console", "provider_journey.mjs")
     run = Run(["node", script, MODULES, provider.console], t.directory)
     t.at_end(run.end)

@@ -188,7 +188,7 @@ def a_new_machine_takes_the_place_of_the_only_head(t):
     welcome = grown(first, second)
     content = make_bytes(MIB)
     first.wait_healthy(heads=1, nodes=2)
-    first.ctl("put", "--copies", "all", first.file("file", content), "/")
+    first.ctl("put", "--durability", "all", first.file("file", content), "/")
     cluster, applied = first.status()["cluster"], first.status()["applied"]
     wait_until(lambda: (archive := first.status()["archive"])["index"] >= applied
                and archive["age_ms"] == 0 and len(archive["nodes"]) == 2, "two fresh archives")
@@ -198,10 +198,10 @@ def a_new_machine_takes_the_place_of_the_only_head(t):
     shutil.rmtree(f"{first.home}/.config")
     first.server = first.begin("dfsd", "server", "--data", first.data, "--restore", cluster)
     wait_until(lambda: os.path.exists(f"{first.home}/.config/zdfs/client.conf"), "the settings")
-    run = first.begin("dfsctl", "restore-heads", "--nodes", "1")
-    if run.wait() != 0:  # it wants a word, because the lost node has not reported
-        word = read_bytes(re.search(r"(/\S*confirm\S*?)[.,;:]?\s", run.out + run.err)[1]).decode()
-        first.ctl("restore-heads", "--nodes", "1", "--confirm", word.strip(), wanted=8)
+    restore = ("restore-heads", "--nodes", "1")
+    check("--confirm" in first.ctl(*restore, wanted=5).err, "it knows that a node is missing")
+    first.ctl(*restore, "--confirm", read_bytes(f"{first.data}/head/restoring").decode().strip(),
+              wanted=8)
     invitation = first.invite()
     first.stop()
     first.start("--join", invitation)
