@@ -97,7 +97,7 @@ def a_client_of_the_first_machine_finds_the_later_heads(t):
     terminal.end()
     mounted, log = f"{client.home}/zdfs", f"{client.home}/mount.log"
     t.at_end(lambda: subprocess.run(["fusermount3", "-uzq", mounted], check=False))
-    client.ctl("mount", "/", mounted, "-o", f"log-level=info,log-file={log}")
+    client.ctl("mount", "--mkdir", "/", mounted, "-o", f"log-level=info,log-file={log}")
     for host in (second, third):
         host.start("--join", welcome["invitation"])
     client.wait_healthy(heads=3, nodes=3)

@@ -26,6 +26,7 @@ struct MountChoice {
   std::vector<std::string> options;
   bool all = false;
   bool lazy = false;
+  bool makes_directory = false;
 };
 
 std::string with_commas(const std::vector<std::string>& words) {
@@ -90,7 +91,8 @@ int mount_directory(Context& context, const MountChoice& choice) {
   if (!path) return context.fail(choice.path, path.error());
   std::error_code error;
   const std::string directory = std::filesystem::absolute(choice.directory, error);
-  const bool is_made = std::filesystem::create_directory(directory, error);
+  const bool is_made =
+      choice.makes_directory && std::filesystem::create_directories(directory, error);
   const int status =
       run_helper(context, {mount_program(), *path, directory, "-o", with_commas(choice.options)},
                  settings_for_mount(context));
@@ -243,6 +245,7 @@ void declare_mount_commands(Command dfsctl) {
   mount.option("DIR", wanted.directory, "a directory of this machine");
   mount.option("-o,--options", wanted.options, "as for mount.zdfs --help, with commas")
       .repeatable();
+  mount.flag("--mkdir", wanted.makes_directory, "make the local directory if it is missing");
   Command list = mount
                      .add("list", "show the mounts of this machine, and who waits for them",
                           {"dfsctl mount list"})
