@@ -10,7 +10,9 @@
 #include "messages/cluster.h"
 #include "messages/cluster/archive.h"
 #include "messages/cluster/backup.h"
+#include "messages/cluster/examination.h"
 #include "messages/cluster/passes.h"
+#include "messages/cluster/servers.h"
 #include "messages/cluster/space.h"
 #include "messages/cluster/traces.h"
 #include "messages/counts.h"
@@ -58,8 +60,6 @@ void for_each_type(Visitor& visit) {
   using namespace lock;
 #define DFS_TYPE(name) \
   if constexpr (is_sent(Type::name) == sent) visit.template operator()<name>();
-#include "messages/cluster/examination.h"
-#include "messages/cluster/servers.h"
 #include "messages/type_list.inc"
 #undef DFS_TYPE
 }

@@ -221,7 +221,7 @@ def upgrade(t, leader_first):
     for load in loads:
         load.stop()
     s3.complete_upload()
-    # The heads take a policy and an invitation only when the log has raised the level of the cluster.
+    # The heads take a policy and an invitation only after the cluster has raised its level.
     s3.pick().put("/bucket", POLICY, query={"policy": ""}, wanted=204)
     cluster.ctl("cluster", "invite")
     for load in loads:

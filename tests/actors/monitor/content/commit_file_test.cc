@@ -1,5 +1,6 @@
 #include "actors/monitor/rows/read_ahead.h"
 #include "messages/small_files.h"
+#include "messages/tasks.h"
 #include "tests/actors/monitor/machine.h"
 
 using namespace dfs;
