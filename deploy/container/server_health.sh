@@ -1,6 +1,7 @@
 #!/bin/bash
-# The health check of the image: whether the gateway of dfsd server reaches its cluster. It reads the
-# port from DFS_CONSOLE_LISTEN. With DFS_TLS_CERTIFICATE, it checks only that the port is open.
+# The health check of the image: whether the gateway of dfsd server reaches its cluster.
+# The port is that of DFS_CONSOLE_LISTEN.
+# With DFS_TLS_CERTIFICATE, it checks only that the port is open.
 set -eu
 port=${DFS_CONSOLE_LISTEN:-8080}
 exec 3<>"/dev/tcp/127.0.0.1/${port##*:}"

@@ -1,5 +1,5 @@
 """deploy/container: each compose file is run, by as much of a container engine as it needs. The
-image is a machine with the packages installed, and with what the last stage of the Dockerfile adds."""
+image is a machine with the packages, and with what the last stage of the Dockerfile adds."""
 import json
 import os
 import re
