@@ -1,5 +1,6 @@
 #include "tests/sim/mounts/programs.h"
 
+#include "actors/client/ask.h"
 #include "tests/sim/cluster.h"
 #include "tests/sim/content.h"
 
@@ -142,7 +143,10 @@ MountWorker::Done MountWorker::work_alone(Mounted& mounted) {
     *file = {file->name, now};
     if (file == &removed || !random_.chance(0.1)) continue;
     const std::string snapshot = unique_word();
-    DFS_AWAIT_OK(client.create_snapshot(snapshot, kMountedDirectory));
+    // A lease may delay this for 5 s, which can be more than the deadline of the client. So it gets
+    // the patience of a mount, as the other calls do.
+    DFS_AWAIT_OK(ask_within(client, CreateSnapshot{snapshot, kMountedDirectory},
+                            2 * options_.request_deadline));
     promises_.files.push_back({file->name, now, {}, snapshot});
   }
   if (file != &removed) mounted.own = file;
