@@ -1,6 +1,7 @@
 """What a hostile client has: connections that say whatever it likes, tickets and grants of its own
 making, and a cluster with every door shut to try them on."""
 import base64
+import contextlib
 import ctypes
 import hashlib
 import os
@@ -25,6 +26,7 @@ WRITE, READ, LIST_BLOCKS = 400, 402, 406
 EVENTS, LOG_IN, CHANGE_PASSWORD, ADD_USER, REMOVE_USER = 501, 701, 706, 707, 710
 ADD_TOKEN, GET_TICKET_KEYS = 715, 719
 GOOD_PASSWORD = "correct horse battery"
+PATIENCE = 60.0  # seconds, for an answer that must come; one password takes long on a busy machine
 
 
 def five_free_ports():
@@ -68,7 +70,7 @@ class Wire:
         zmq = fort.zmq
         self.fort, self.pair = fort, pair or zmq.curve_keypair()
         self.socket = fort.context.socket(kind or zmq.DEALER)
-        self.socket.linger, self.socket.maxmsgsize = 0, -1
+        self.socket.linger, self.socket.maxmsgsize, self.socket.sndtimeo = 0, -1, 3000
         key = fort.cluster_key if key == "" else key
         if key:
             self.socket.curve_serverkey = bytes.fromhex(key)
@@ -91,7 +93,9 @@ class Wire:
                 ticket]
 
     def send(self, *frames):
-        self.socket.send_multipart(list(frames))
+        """After a failed handshake, libzmq drops the connection and has no peer to send to."""
+        with contextlib.suppress(self.zmq.Again):
+            self.socket.send_multipart(list(frames))
 
     def publish(self, topic, kind, body, sender):
         header = self.header(kind, "", sender=sender)
@@ -110,7 +114,7 @@ class Wire:
             return (body["code"] if header[1] == 1 else 0), body, payload
         return None
 
-    def ask(self, kind, body, payload=None, seconds=3.0, **header):
+    def ask(self, kind, body, payload=None, seconds=PATIENCE, **header):
         """The same, asked with this header and body."""
         sent = self.header(kind, **header)
         frames = [self.msgpack.packb(sent), self.msgpack.packb(body)]

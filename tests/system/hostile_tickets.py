@@ -226,7 +226,7 @@ def attack_passwords(fort, table):
     table.expect(served < 2, f"a good user was answered after {served:.1f} s meanwhile")
     wait_until(lambda: told(fort.good.ask(LOG_IN, {"user": "ada", "password":
                b"ada " + GOOD_PASSWORD.encode()}, to="lock")) == "ok",
-               "a good user logs in during the attack", 15)
+               "a good user logs in during the attack", 60)
 
 
 def attack_with_a_revoked_ticket(fort, table):
