@@ -41,6 +41,7 @@ FILES = """
 SYSTEM_PYTHON = "/usr/bin/python3"
 COUNTS = re.compile(r"\d+ passed, \d+ failed")  # the last line of a run
 WAITING_JOBS = 3
+HANGS_AFTER = 20 * 60  # seconds of one test; there is no limit with --full
 LINES_REPEATED = 12  # from the start of what a failed test had printed, and from its end
 
 
@@ -57,6 +58,7 @@ def run_one(function, options):
     context = support.Context(options.bin, options.full, options.secure)
     problem = skipped = None
     try:
+        signal.alarm(0 if options.full else HANGS_AFTER)
         function(context)
     except support.Skipped as reason:
         skipped = str(reason)
@@ -65,6 +67,7 @@ def run_one(function, options):
     except Exception:  # pylint: disable=broad-except
         problem = traceback.format_exc()
     finally:
+        signal.alarm(0)
         log_lines = context.logs() if problem else []
         try:
             context.close(options.keep)
@@ -159,6 +162,10 @@ def interrupt(_signal, _frame):
     raise KeyboardInterrupt
 
 
+def end_hanging_test(_signal, _frame):
+    raise TimeoutError(f"the test still runs after {HANGS_AFTER} s")
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", default="build/release/bin", help="folder of dfsd and dfsctl")
@@ -194,6 +201,7 @@ def main():
             parser.error(f"no {program} in {options.bin}; build first or give --bin")
     for each in (signal.SIGINT, signal.SIGTERM):
         signal.signal(each, interrupt)
+    signal.signal(signal.SIGALRM, end_hanging_test)
     outcomes = (run_in_processes(tests, options) if options.jobs > 1
                 else [run_one(function, options) for function in tests])
     passed, failed, skipped = map(outcomes.count, ("PASS", "FAIL", "SKIP"))
