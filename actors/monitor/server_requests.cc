@@ -72,6 +72,14 @@ Result<ClusterCard> Monitor::State::describe_cluster(Rows& rows, const DescribeC
 }
 
 void Monitor::State::on(const Envelope& envelope, const GetServerDuty& request) {
+  // The first answer lets the founder say that it is ready. By then the groups must have its node.
+  const ClusterMap& map = cluster().map();
+  if (map.nodes.size() == 1 && map.groups.front().members.empty()) {
+    reign->regrouping.hurry();
+    if (reign->regrouping.proposing()) {
+      return refuse(envelope, Error{Code::busy, "the groups are getting their nodes", {}, 20});
+    }
+  }
   read(envelope, request,
        [this, name = envelope.header.from](Rows& rows,
                                            const GetServerDuty& asked) -> Result<ServerDuty> {

@@ -84,6 +84,15 @@ TEST_SUITE("monitor") {
     CHECK(monitor.map().pools.front().min_copies == 1);
   }
 
+  TEST_CASE("servers: the founder gets its duty only when the groups have its node") {
+    InvitingMonitor monitor;
+    const NodeId founder = monitor.add(monitor.invite(Welcome::head));
+    CHECK(monitor.duty_of(founder).code() == Code::busy);
+    monitor.pass(1s);
+    CHECK(monitor.duty_of(founder).ok());
+    CHECK(monitor.map().groups.front().members == std::vector<NodeId>{founder});
+  }
+
   TEST_CASE("servers: the keys of the heads go only to those that complete three heads") {
     InvitingMonitor monitor;
     const NodeId plain = monitor.add(monitor.invite(Welcome::node));
