@@ -62,7 +62,8 @@ struct Member {
 // 5: the archive, and the commands that an operator needs after a loss.
 // 6: leases and batches of mounts. 7: the documents of buckets, and what follows from them.
 // 8: invitations, groups with names, log-ins by LDAP and OpenID Connect, the index of sharing.
-inline constexpr uint32_t kFeatureLevel = 8;
+// 9: packs, and the joined changes of a gateway.
+inline constexpr uint32_t kFeatureLevel = 9;
 
 // A log entry: from here on the group has these members.
 struct ChangeMembers {
