@@ -291,6 +291,7 @@ class BlockStore {
   RestingSpace resting_{segments_};
   TableCache tables_;
   RecentParts recent_parts_;
+  PageSumCache page_sums_;
   Digests digests_;
   ScrubRow scrub_;
   uint64_t bad_ = 0;

@@ -30,6 +30,7 @@ std::shared_ptr<ReadJob> BlockStore::read_job(const BlockKey& key, const BlockRo
 void BlockStore::read_done(ReadJob& job) {
   Segment* segment = segments_.find(job.row.segment);
   if (segment == nullptr || segment->nonce != job.place.nonce) return;
+  if (job.pages) page_sums_.insert(job.first_chunk(), *job.pages);
   if (job.file != nullptr) {
     segments_.touch_reader(*segment, job.file, settings_.open_readers_max);
   }
@@ -76,6 +77,7 @@ void BlockStore::start_read(WaitingRead read) {
   job->buffer = buffers_.take();
   job->offset = read.offset;
   job->length = std::min(read.length, block_length - read.offset);
+  if (const PageSums* known = page_sums_.find(job->first_chunk())) job->pages = *known;
   // Most large parts are read once. Only a second read is worth their place in the page cache.
   job->direct = job->length >= kDirectBytesMin &&
                 !recent_parts_.note(job->row.segment, job->row.data_offset() + job->offset);

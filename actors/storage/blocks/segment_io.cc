@@ -291,6 +291,40 @@ Error damaged_near(ReadJob& job, uint64_t at) {
                              std::to_string(at) + "; another replica may have it"};
 }
 
+// Whether the range is a small part of one chunk, and the block has more chunks. A small block is
+// soon read as a whole.
+bool reads_few_pages(const ReadJob& job) {
+  return job.length <= kChunkBytes / 2 && job.row.length > kChunkBytes &&
+         job.offset / kChunkBytes == (job.offset + job.length - 1) / kChunkBytes;
+}
+
+// Reads only the pages of the range. False if that fails: then the whole chunk decides.
+bool read_known_pages(ReadJob& job) {
+  if (!job.pages || job.pages->chunk != (*job.table)[job.offset / kChunkBytes]) return false;
+  const uint64_t first = job.offset / kAlignment * kAlignment;
+  const uint64_t last = std::min(round_up(job.offset + job.length, kAlignment), job.row.length);
+  uint8_t* const bytes = job.buffer.get();
+  const auto read = job.file->read_at(job.row.data_offset() + first, bytes, last - first);
+  if (!read || *read != last - first) return false;
+  for (uint64_t at = first; at < last; at += kAlignment) {
+    const uint32_t page = crc32c(bytes + (at - first), std::min(kAlignment, last - at));
+    if (page != job.pages->pages[at % kChunkBytes / kAlignment]) return false;
+  }
+  const uint8_t* const data = bytes + (job.offset - first);
+  job.crc32c = crc32c(data, job.length);
+  job.payload = Payload(std::move(job.buffer), data, job.length);
+  return true;
+}
+
+// Of a chunk that has passed its check.
+PageSums sum_pages(const uint8_t* chunk, uint64_t size, uint32_t crc) {
+  PageSums sums{crc};
+  for (uint64_t at = 0; at < size; at += kAlignment) {
+    sums.pages[at / kAlignment] = crc32c(chunk + at, std::min(kAlignment, size - at));
+  }
+  return sums;
+}
+
 }  // namespace
 
 Result<ExtentHeader> read_header(Disk& disk, ReadJob& job) {
@@ -314,6 +348,7 @@ Result<void> load_table(Disk& disk, ReadJob& job) {
 
 Result<void> read_range(Disk& disk, ReadJob& job) {
   DFS_CHECK(load_table(disk, job));
+  if (reads_few_pages(job) && read_known_pages(job)) return {};
   const uint64_t first = job.offset / kChunkBytes * kChunkBytes;
   const uint64_t end = job.offset + job.length;
   const uint64_t last = std::min(round_up(end, kChunkBytes), job.row.length);
@@ -329,6 +364,7 @@ Result<void> read_range(Disk& disk, ReadJob& job) {
     if (chunk != (*job.table)[at / kChunkBytes]) return damaged_near(job, at);
     crc = crc32c_combine(crc, chunk, size);
   }
+  if (reads_few_pages(job)) job.pages = sum_pages(buffer.get(), last - first, crc);
   const uint8_t* data = buffer.get() + (job.offset - first);
   const bool whole_chunks = first == job.offset && last == end;
   job.crc32c = whole_chunks ? crc : crc32c(data, job.length);

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/storage/blocks/buffer_pool.h"
+#include "actors/storage/blocks/page_sums.h"
 #include "actors/storage/blocks/segment_format.h"
 #include "messages/payload.h"
 
@@ -77,10 +78,16 @@ struct ReadJob {
   uint64_t offset = 0;
   uint64_t length = 0;  // [offset, offset + length) lies in the block
   bool direct = false;  // read_range() bypasses the page cache
+  // Of the chunk that has the whole range, if they are known. read_range() sets or replaces them.
+  std::optional<PageSums> pages;
   // the outcome
   Payload payload;
   uint32_t crc32c = 0;
   bool damaged = false;  // the block's bytes are lost, as opposed to a disk that is out of reach
+
+  Place first_chunk() const {
+    return {place.segment, place.nonce, row.data_offset() + offset / kChunkBytes * kChunkBytes};
+  }
 };
 
 // The header of the block as it is on the disk: whose it must be, and where. `job.buffer` is not

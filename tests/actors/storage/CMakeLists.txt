@@ -18,6 +18,7 @@ dfs_test_suite(storage
   blocks/crash_test.cc
   blocks/direct_reads_test.cc
   blocks/holes_test.cc
+  blocks/page_reads_test.cc
   blocks/reuse_test.cc
   blocks/segment_format_test.cc
   blocks/small_blocks_test.cc
