@@ -20,7 +20,9 @@ namespace dfs {
 struct GrantKeys {
   Blob keys;          // that verify grants, one after the other; empty: blocks need none
   Blob warrant = {};  // (grant.h) for the key that was shown; empty: none was
-  DFS_MESSAGE(GrantKeys, keys, warrant)
+  // (grant.h) The secrets of the asker, one for each of `keys`. Empty if links are not encrypted.
+  Blob tag_keys = {};
+  DFS_MESSAGE(GrantKeys, keys, warrant, tag_keys)
 };
 // Of storage nodes alone.
 struct GetGrantKeys {

@@ -51,7 +51,7 @@ Result<OpenFileReply> TableQuestions::open_file(Rows& rows, const OpenFile& requ
   if (!reply) return reply;
   DFS_CHECK(reply->info.sliced ? open_sliced(rows, request, who, *reply)
                                : pool_keys_.unwrap_content(rows, request.path, *reply));
-  reply->grant = grants_.make(reply->info.object, BlockRight::read, who);
+  reply->grant = grants_.make_to_read(reply->layout, who, reply->routes);
   return reply;
 }
 
@@ -167,7 +167,7 @@ Unwrap TableQuestions::unwrapper(Rows& rows) const {
 
 void TableQuestions::grant_reading(SliceList& slices, const Requester& who) {
   for (ObjectView& object : slices.objects) {
-    object.grant = grants_.make(object.layout.object, BlockRight::read, who);
+    object.grant = grants_.make_to_read(object.layout, who, slices.routes);
   }
 }
 

@@ -66,6 +66,7 @@ Result<Grant> GrantChecker::check(std::string_view shown, ObjectId object, Block
     return Error{Code::unavailable, "this node joins its cluster; ask again in a moment", {}, 100};
   }
   judge_.learn(membership_.grant_keys());
+  judge_.learn_tag_keys(membership_.tag_keys());
   auto grant = judge_.check(shown, object, right, membership_.identity().node, bus_.wall_ms());
   if (!grant) return counted(grant.error());
   if (grant->holder != 0 && hearing_.is_stale(bus_.now())) {

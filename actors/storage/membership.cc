@@ -212,7 +212,8 @@ std::string Membership::pass() {
   return own_grant(0, BlockRight::inside);
 }
 
-void Membership::take_keys(std::string keys, Blob warrant) {
+void Membership::take_keys(std::string keys, Blob warrant, Blob tag_keys) {
+  tag_keys_ = std::move(tag_keys.bytes);
   grant_keys_ = std::move(keys);
   warrant_ = std::move(warrant);
   own_grants_.clear();
@@ -245,7 +246,8 @@ Task<void> Membership::keep_grant_keys() {
     Result<Answer<GetGrantKeys>> answer =
         DFS_AWAIT(calls_.ask<GetGrantKeys>("monitor", std::move(request), std::move(options)));
     if (!answer || !are_grant_keys(answer->message.keys.bytes)) continue;
-    take_keys(std::move(answer->message.keys.bytes), std::move(answer->message.warrant));
+    GrantKeys& told = answer->message;
+    take_keys(std::move(told.keys.bytes), std::move(told.warrant), std::move(told.tag_keys));
   }
 }
 

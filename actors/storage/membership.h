@@ -57,6 +57,7 @@ class Membership {
   // That verify grants (messages/crypto/grant.h): empty before the node has joined, and where no
   // grants are needed.
   const std::string& grant_keys() const { return grant_keys_; }
+  const std::string& tag_keys() const { return tag_keys_; }  // empty until a head has told them
   // To read the object's blocks from another node, and to ask it for all else.
   Blob grant_to_read(ObjectId object);
   std::string pass();
@@ -94,7 +95,7 @@ class Membership {
   Task<Result<void>> accept(JoinReply reply);
   Task<void> fetch_map();
   Task<void> keep_grant_keys();
-  void take_keys(std::string keys, Blob warrant);
+  void take_keys(std::string keys, Blob warrant, Blob tag_keys = {});
   std::string own_grant(ObjectId object, BlockRight right);
   void adopt(ClusterMap map);
   void beat();
@@ -110,6 +111,7 @@ class Membership {
   uint64_t boot_ = 0;
   uint64_t sequence_ = 0;
   std::string grant_keys_;
+  std::string tag_keys_;
   // What this node signs with, since it started, and the word of a head that it may.
   const GrantSigner signer_;
   Blob warrant_;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <utility>
 
 #include "messages/reasons.h"
 #include "messages/secure_random.h"
@@ -17,6 +18,24 @@ namespace {
 // A signature of something else with the same key must not pass for one of these.
 constexpr std::string_view kGrantContext = "zdfs grant 2:";
 constexpr std::string_view kWarrantContext = "zdfs warrant 1:";
+constexpr std::string_view kTagKeyContext = "zdfs tag key 1:";
+constexpr size_t kGrantTagBytes = 16;
+
+const unsigned char* unsigned_bytes(std::string_view text) {
+  return reinterpret_cast<const unsigned char*>(text.data());
+}
+
+// BLAKE2b.
+std::string keyed_hash(std::string_view key, std::string_view bytes, size_t size) {
+  std::string hash(size, '\0');
+  crypto_generichash(reinterpret_cast<unsigned char*>(hash.data()), size, unsigned_bytes(bytes),
+                     bytes.size(), unsigned_bytes(key), key.size());
+  return hash;
+}
+
+std::string tag_key_of(std::string_view grant_key, NodeId node) {
+  return keyed_hash(grant_key, std::string(kTagKeyContext) + std::to_string(node), kGrantKeyBytes);
+}
 
 Error refusal(const char* reason, std::string text) {
   return Error{Code::denied, std::move(text), {{"reason", reason}}};
@@ -58,7 +77,7 @@ uint64_t holder_of(std::string_view user) {
   return std::max<uint64_t>(std::bit_cast<uint64_t>(hash), 1);
 }
 
-GrantSigner::GrantSigner(std::string_view keys) {
+GrantSigner::GrantSigner(std::string_view keys) : keys_(keys) {
   DFS_ASSERT(are_grant_keys(keys));
   for (size_t at = 0; at < keys.size(); at += kGrantKeyBytes) {
     SignKeys pair = make_sign_keys(keys.substr(at, kGrantKeyBytes));
@@ -74,6 +93,25 @@ std::string GrantSigner::sign(const Grant& grant) const {
   return bytes;
 }
 
+std::string GrantSigner::tag_keys(NodeId node) const {
+  std::string all;
+  for (size_t at = 0; at < keys_.size(); at += kGrantKeyBytes) {
+    all += tag_key_of(std::string_view(keys_).substr(at, kGrantKeyBytes), node);
+  }
+  return all;
+}
+
+std::string GrantSigner::sign(Grant grant, std::span<const NodeId> nodes) const {
+  DFS_ASSERT(nodes.size() <= kGrantTagsMax && grant.warrant.bytes.empty());
+  grant.tags = {};
+  const std::string fields = encode(grant);
+  const std::string_view key = std::string_view(keys_).substr(0, kGrantKeyBytes);
+  for (const NodeId node : nodes) {
+    grant.tags.bytes += keyed_hash(tag_key_of(key, node), fields, kGrantTagBytes);
+  }
+  return sign(grant);
+}
+
 std::string GrantSigner::sign(const Warrant& warrant) const {
   std::string bytes = signed_fields(warrant, kWarrantContext, secret_);
   DFS_ASSERT(bytes.size() <= kWarrantBytesMax);
@@ -84,8 +122,24 @@ void GrantJudge::learn(std::string verify_keys) {
   DFS_ASSERT(are_grant_keys(verify_keys));
   if (verify_keys == verify_keys_) return;
   verify_keys_ = std::move(verify_keys);
+  tag_keys_.clear();
   grants_.clear();
   warrants_.clear();
+}
+
+// A field of a later version is missing from the bytes that this hashes. Then no tag fits.
+bool GrantJudge::has_own_tag(Grant grant) const {
+  const std::string tags = std::exchange(grant.tags.bytes, {});
+  if (tags.empty() || tag_keys_.empty()) return false;
+  const std::string fields = encode(grant);
+  for (size_t key = 0; key + kGrantKeyBytes <= tag_keys_.size(); key += kGrantKeyBytes) {
+    const std::string own =
+        keyed_hash(std::string_view(tag_keys_).substr(key, kGrantKeyBytes), fields, kGrantTagBytes);
+    for (size_t at = 0; at + kGrantTagBytes <= tags.size(); at += kGrantTagBytes) {
+      if (sodium_memcmp(own.data(), tags.data() + at, kGrantTagBytes) == 0) return true;
+    }
+  }
+  return false;
 }
 
 bool GrantJudge::is_of_head(std::string_view context, std::string_view fields,
@@ -115,7 +169,7 @@ Result<Grant> GrantJudge::verify(std::string_view bytes) {
   auto grant = decode<Grant>(fields);
   if (!grant) return forged();
   if (grant->warrant.bytes.empty()) {
-    if (!is_of_head(kGrantContext, fields, signature)) return forged();
+    if (!has_own_tag(*grant) && !is_of_head(kGrantContext, fields, signature)) return forged();
     return grant;
   }
   const auto warrant = open_warrant(grant->warrant.bytes);

@@ -8,12 +8,18 @@
 // two, one after the other in one string: grants are made with the first, and good when they were
 // made with either.
 //
+// Verifying a signature is dear. So a grant also has a tag for each node that will probably see it:
+// a keyed hash of its other fields. The heads derive the tag key of a node from their own key, and
+// tell it to that node alone. A node takes a grant with its own tag without the signature. It can
+// therefore forge grants only for itself. Without a fitting tag, the signature decides.
+//
 // What storage nodes ask of each other, to make copies anew, each signs for itself, with a key of
 // its own. Such a grant has a warrant in it: the word of a head that the key is this node's, signed
 // likewise. With a warrant blocks are read and compared, never written, and no node is controlled.
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,6 +35,7 @@ inline constexpr size_t kGrantKeyBytes = kSeedBytes;  // what a key of heads is 
 inline constexpr size_t kGrantKeysMax = 2;
 inline constexpr size_t kWarrantBytesMax = 192;
 inline constexpr size_t kGrantBytesMax = 448;  // of a whole grant, with a warrant
+inline constexpr size_t kGrantTagsMax = 6;
 static_assert(kGrantKeyBytes == kVerifyKeyBytes);
 
 enum class BlockRight : uint8_t {
@@ -48,9 +55,10 @@ struct Grant {
   uint64_t holder = 0;  // holder_of() the user
   uint64_t session = 0;
   int64_t since_ms = 0;
+  Blob tags = {};     // one after the other
   Blob warrant = {};  // of the node that made it; empty: a head did
   bool operator==(const Grant&) const = default;
-  DFS_FIELDS(object, right, uid, node, expires_ms, serial, holder, session, since_ms, warrant)
+  DFS_FIELDS(object, right, uid, node, expires_ms, serial, holder, session, since_ms, tags, warrant)
 };
 
 // A head says that this is the key of a storage node.
@@ -81,10 +89,16 @@ class GrantSigner {
   // What verifies them, in the same order.
   const std::string& verify_keys() const { return verify_keys_; }
 
+  // The secrets that verify the tags for this node, in the same order.
+  std::string tag_keys(NodeId node) const;
+
   std::string sign(const Grant& grant) const;
+  // With tags for at most kGrantTagsMax nodes. The grant has no warrant.
+  std::string sign(Grant grant, std::span<const NodeId> nodes) const;
   std::string sign(const Warrant& warrant) const;
 
  private:
+  std::string keys_;
   std::string secret_;  // of the first
   std::string verify_keys_;
 };
@@ -96,6 +110,8 @@ class GrantJudge {
 
   // Of the heads (GrantSigner::verify_keys()); from now on no others count.
   void learn(std::string verify_keys);
+  // Of this node (GrantSigner::tag_keys()), or none. They belong to the keys that it learned last.
+  void learn_tag_keys(std::string_view tag_keys) { tag_keys_ = tag_keys; }
   bool knows_keys() const { return !verify_keys_.empty(); }
 
   // What was made here need not be verified.
@@ -111,11 +127,13 @@ class GrantJudge {
 
  private:
   Result<Grant> verify(std::string_view bytes);
+  bool has_own_tag(Grant grant) const;
   bool is_of_head(std::string_view context, std::string_view fields,
                   std::string_view signature) const;
   Result<Warrant> open_warrant(std::string_view bytes);
 
   std::string verify_keys_;
+  std::string tag_keys_;
   Remembered<Grant> grants_{kRememberedMax};
   Remembered<Warrant> warrants_{kRememberedMax};
 };

@@ -38,7 +38,8 @@ def attack_blocks(fort, table):
     check_equal(reads(good)(), "ok", "a good grant")
     check_equal(reads(smith.grant(object=where["object"]))(), "ok", "a grant as the smith makes it")
     past = smith.grant(object=where["object"], expires_ms=now - 60_000)
-    bent = good[:-1] + bytes([good[-1] ^ 1])
+    untagged = smith.grant(object=where["object"])  # so its signature decides
+    bent = untagged[:-1] + bytes([untagged[-1] ^ 1])
     other = fort.must(PLAN, {"path": "/other", "size": 1}, fort.bob)
     fields = fort.msgpack.unpackb(good[:-64])
     table.row("block without a grant", "denied (missing)", node, reads(b""))
@@ -46,7 +47,8 @@ def attack_blocks(fort, table):
               reads(b"\xc1" * 60))
     table.row("grant with another bit", "denied (forged)", node, reads(bent))
     for field, value in (("object", where["object"] + 1), ("right", 2), ("uid", 0), ("node", 1),
-                         ("expires_ms", now + 99 * 3600_000), ("serial", 1)):
+                         ("expires_ms", now + 99 * 3600_000), ("serial", 1),
+                         ("tags", bytes(len(fields["tags"])))):
         changed = fort.msgpack.packb(dict(fields, **{field: value})) + good[-64:]
         table.row(f"grant with another `{field}`", ("denied (forged)", "denied (object)"), node,
                   reads(changed))

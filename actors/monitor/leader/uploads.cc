@@ -94,7 +94,7 @@ void UploadKeeper::plan_now(const Envelope& envelope, const PlanFile& request,
         envelope, Error{Code::busy, "too many uploads are under way; try again", {}, 1000});
   }
   reply.lease_ms = lease_ms();
-  reply.grant = grants_.make(reply.object, BlockRight::write, who);
+  reply.grant = grants_.make(reply.object, BlockRight::write, who, *groups);
   reply.block_bytes = block_bytes;
   reply.replicas = pool->replicas;
   reply.min_copies = pool->min_copies;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 
 #include "actors/monitor/rows/cluster_view.h"
@@ -18,7 +19,11 @@ class Grants {
 
   bool needed() const { return cluster_.authentication() == Authentication::required; }
   // The right to the blocks of an object, or the pass for object 0; empty where none is needed.
-  Blob make(ObjectId object, BlockRight right, const Requester& who);
+  // The nodes of `routes` will find it cheap to verify.
+  Blob make(ObjectId object, BlockRight right, const Requester& who,
+            std::span<const GroupRoute> routes = {});
+  // The same for reading. A reader gets the same grant for a while, which saves the signature.
+  Blob make_to_read(const Layout& layout, const Requester& who, std::span<const GroupRoute> routes);
   // The grant shows that the upload of the object is theirs.
   Result<void> check_upload_of(const Requester& who, ObjectId object, const Blob& grant);
   // Nobody writes to what is content, not even who wrote it.
@@ -27,6 +32,11 @@ class Grants {
   GrantKeys keys_for(NodeId node, const Blob& verify_key);
 
  private:
+  static constexpr size_t kReusedMax = 16'384;
+  struct Made {
+    Blob grant;
+    int64_t at_ms = 0;  // by the clock that its expiry follows
+  };
   struct Desk {
     explicit Desk(const std::string& its_keys) : keys(its_keys), signer(its_keys) {
       judge.learn(signer.verify_keys());
@@ -34,6 +44,7 @@ class Grants {
     std::string keys;
     GrantSigner signer;
     GrantJudge judge;
+    Remembered<Made> for_reading{kReusedMax};  // by object and reader
   };
   // With the keys that the log has now; there are some.
   Desk& desk();

@@ -104,6 +104,49 @@ TEST_SUITE("messages") {
     }
   }
 
+  TEST_CASE("a node takes its own tag in place of the signature, and no other") {
+    Heads heads;
+    const std::vector<NodeId> nodes = {3, 4};
+    const std::string grant = heads.signer.sign(to_write(5), nodes);
+    const size_t fields = grant.size() - kSignatureBytes;
+    const std::string only_tags = with_bit(grant, fields * 8);
+    CHECK(heads.reason(grant).empty());  // it has no tag key yet
+    CHECK(heads.reason(only_tags) == "forged");
+    heads.judge.learn_tag_keys(heads.signer.tag_keys(9));
+    CHECK(heads.reason(only_tags) == "forged");
+    heads.judge.learn_tag_keys(heads.signer.tag_keys(3));
+    CHECK(heads.reason(only_tags).empty());
+
+    const Grant tagged = *decode<Grant>(std::string_view(grant).substr(0, fields));
+    const auto reason_with = [&](auto change) {
+      Grant changed = tagged;
+      change(changed);
+      return heads.reason(encode(changed) + grant.substr(fields));
+    };
+    CHECK(reason_with([](Grant& its) { ++its.object; }) == "forged");
+    CHECK(reason_with([](Grant& its) { ++its.expires_ms; }) == "forged");
+    CHECK(reason_with([](Grant& its) { ++its.session; }) == "forged");
+    CHECK(reason_with([](Grant& its) { its.right = BlockRight::read; }) == "forged");
+    CHECK(reason_with([](Grant& its) { its.tags.bytes.erase(0, 16); }) == "forged");
+  }
+
+  TEST_CASE(
+      "the tag key of a node makes no grant for another, and ends with the key of the heads") {
+    Heads heads;
+    const std::vector<NodeId> nodes = {3, 4, 5, 6, 7, 8};
+    heads.judge.learn_tag_keys(heads.signer.tag_keys(3));
+    CHECK(heads.signer.tag_keys(3) != heads.signer.tag_keys(4));
+    CHECK(heads.reason(GrantSigner(heads.signer.tag_keys(4)).sign(to_write(5), nodes)) == "forged");
+
+    Grant longest{UINT64_MAX, BlockRight::write, UINT32_MAX, UINT32_MAX, INT64_MAX,
+                  UINT64_MAX, UINT64_MAX,        UINT64_MAX, INT64_MAX};
+    CHECK(heads.signer.sign(longest, nodes).size() <= kGrantBytesMax);
+    const std::string grant = heads.signer.sign(to_write(5), nodes);
+    CHECK(heads.reason(grant).empty());
+    heads.judge.learn(GrantSigner(make_grant_key()).verify_keys());
+    CHECK(heads.reason(grant) == "forged");
+  }
+
   TEST_CASE("what is no grant is refused for what it is") {
     Heads heads;
     CHECK(heads.reason("") == "missing");

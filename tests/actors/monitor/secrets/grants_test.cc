@@ -41,6 +41,58 @@ TEST_SUITE("monitor") {
     CHECK(reading->right == BlockRight::read);
   }
 
+  TEST_CASE("a reader gets the same grant for a while, and another reader never gets it") {
+    GuardedMonitor monitor;
+    monitor.open_root();
+    monitor.join_nodes(2);
+    const PlanFile plan = plan_of("/f", 1);
+    const auto planned = monitor.as_ada().ask(plan);
+    REQUIRE(planned.ok());
+    CommitFile commit = commit_of(plan, *planned);
+    commit.grant = planned->grant;
+    REQUIRE(monitor.code(commit) == Code::ok);
+    const auto grant_now = [&] { return monitor.ask(OpenFile{"/f"})->grant.bytes; };
+    const Ticket ada = monitor.ticket_of("ada", 1);
+    monitor.as(ada);
+    const std::string first = grant_now();
+    monitor.pass(30s);
+    CHECK(grant_now() == first);
+    Ticket other_log_in = ada;
+    other_log_in.session = 2;
+    monitor.as(other_log_in);
+    CHECK(monitor.opened({grant_now()})->session == 2);
+    monitor.as_admin();
+    CHECK(monitor.opened({grant_now()})->uid == 0);
+    monitor.as(ada).pass(10s);
+    CHECK(monitor.opened({grant_now()})->expires_ms == monitor.bus.wall_ms() + 600'000);
+  }
+
+  TEST_CASE("only a node with a key of its own gets a tag key, and grants have its tag") {
+    GuardedMonitor monitor;
+    monitor.open_root();
+    monitor.join_nodes(1);
+    Join join;
+    join.uuid = std::string(32, '2');
+    join.endpoint = "tcp://127.0.0.1:7002";
+    join.total_bytes = 1'000'000;
+    join.key = std::string(64, 'a');
+    REQUIRE(monitor.ask(join).ok());
+    monitor.nodes[2].boot = 1;
+    monitor.pass(1s);
+    monitor.from = "storage/1";
+    CHECK(monitor.ask(GetGrantKeys())->tag_keys.bytes.empty());
+    monitor.from = "storage/2";
+    const auto told = monitor.ask(GetGrantKeys());
+    REQUIRE(told.ok());
+    GrantJudge node;
+    node.learn(told->keys.bytes);
+    node.learn_tag_keys(told->tag_keys.bytes);
+    Blob grant = monitor.as_ada().ask(plan_of("/f", 1))->grant;
+    grant.bytes.back() ^= 1;  // of the signature
+    CHECK(node.open(grant.bytes).ok());
+    CHECK_FALSE(monitor.opened(grant).ok());
+  }
+
   // As on a virtual machine that goes on after a pause.
   TEST_CASE("nodes can use their grants when all clocks were just set forward") {
     GuardedMonitor monitor;
