@@ -14,6 +14,7 @@ dfs_library(dfs_messages
   doors/bucket_rules.cc
   doors/buckets.cc
   doors/inodes.cc
+  doors/joined.cc
   doors/key_events.cc
   doors/mounts.cc
   doors/rights.cc

@@ -223,6 +223,10 @@ enum class Type : uint16_t {
   ReadKeyEvents = 356,
   KeyEventPage = 357,
 
+  // changes that wait at the same time
+  JoinChanges = 380,
+  ChangesJoined = 381,
+
   // upload and download: the storage node's part
   WriteBlock = 400,
   WriteBlockReply = 401,

@@ -45,6 +45,7 @@ dfs_library(dfs_client
   transfers/block_reader.cc
   transfers/block_writer.cc
   transfers/cache_fill.cc
+  transfers/change_joiner.cc
   transfers/download.cc
   transfers/download_cache.cc
   transfers/download_check.cc

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/client/client.h"
+#include "messages/doors/joined.h"
 
 namespace dfs {
 
@@ -30,6 +31,7 @@ struct Question {
   std::string* path = nullptr;
   bool stale = false;
   Moment at = {};
+  std::string (*joinable)(const void* request) = nullptr;  // its joinable_path(), if it has one
 };
 
 namespace detail {
@@ -51,6 +53,9 @@ Task<Result<typename R::Reply>> ask(Client& client, std::string service, R reque
                     read_reply<typename R::Reply>,
                     &reply};
   question.deadline = deadline;
+  if constexpr (requires { joinable_path(request); }) {
+    question.joinable = [](const void* own) { return joinable_path(*static_cast<const R*>(own)); };
+  }
   if constexpr (requires { reply.receipt.index; }) question.changed_at = &reply.receipt.index;
   if constexpr (requires { question.path = &request.path; }) {
     if (links == Links::followed) question.path = &request.path;

@@ -217,6 +217,8 @@ struct ClientSettings {
   bool trusts_events = false;
   // Sends stats, lists and opens to all heads in turn. The answers stay linearizable.
   bool spreads_reads = false;
+  // Puts and deletions of keys that wait at the same time share a log entry.
+  bool joins_changes = false;
 };
 
 class Client : public Actor {

@@ -5,6 +5,8 @@ dfs_library(dfs_monitor
   authority.cc
   commit_requests.cc
   heads.cc
+  joined_entry.cc
+  joined_requests.cc
   key_requests.cc
   lease_requests.cc
   monitor.cc

@@ -3,11 +3,13 @@
 #include <utility>
 
 #include "actors/lock/rows.h"
+#include "actors/monitor/joined_entry.h"
 #include "actors/monitor/monitor.h"
 #include "actors/monitor/operation_table.h"
 #include "actors/monitor/tree/former_homes.h"
 #include "actors/monitor/tree/versioned_rows.h"
 #include "actors/replica/perform.h"
+#include "messages/doors/joined.h"
 
 namespace dfs {
 
@@ -36,13 +38,14 @@ Result<bool> knows_users(Table& table) {
 }
 
 bool MonitorMachine::knows(Type type) const {
-  return entry_row(type) != nullptr || lock_.knows(type);
+  return entry_row(type) != nullptr || type == Type::JoinChanges || lock_.knows(type);
 }
 
 uint32_t MonitorMachine::level_of(Type type) const {
   if (lock_.knows(type)) return lock_.level_of(type);
   if (const OperationRow* const row = entry_row(type)) return row->level;
-  return request_row(type) != nullptr ? 1 : 0;
+  const OperationRow* const row = request_row(type);
+  return row != nullptr ? row->level : 0;
 }
 
 Outcome MonitorMachine::apply_for_lock(const Command& command, Batch& batch) {
@@ -56,6 +59,7 @@ Outcome MonitorMachine::apply_for_lock(const Command& command, Batch& batch) {
 Outcome MonitorMachine::apply_row(const OperationRow& row, const Command& command, Table& table,
                                   Batch& batch) {
   VersionedRows rows(table, command, cluster_.voters(), &lock_, cluster_.level(), &leases_);
+  if (!joined_.empty()) rows.follow_changes(joined_events_);
   return row.apply(command, rows, batch, events_);
 }
 
@@ -81,16 +85,53 @@ Outcome MonitorMachine::apply_guarded(const OperationRow& row, const Command& co
   return outcome;
 }
 
-Outcome MonitorMachine::apply(const Command& command, Table& table, Batch& batch) {
-  if (lock_.knows(command.type)) return apply_for_lock(command, batch);
+Outcome MonitorMachine::apply_change(const Command& command, Table& table, Batch& batch) {
   events_.clear();
   const OperationRow* const row = entry_row(command.type);
   if (row == nullptr) return not_understood(command);
-  const size_t before = batch.changes().size();
   // The leader's own commands touch no row that a mount relies on.
   const bool is_guarded = !leases_.empty() && row->serve != nullptr;
-  Outcome outcome = is_guarded ? apply_guarded(*row, command, table, batch)
-                               : apply_row(*row, command, table, batch);
+  return is_guarded ? apply_guarded(*row, command, table, batch)
+                    : apply_row(*row, command, table, batch);
+}
+
+Outcome MonitorMachine::apply_joined(const Command& command, Table& table, Batch& batch) {
+  Result<JoinChanges> request = decode<JoinChanges>(command.body);
+  if (!request) return refusal_of(request.error());
+  JoinedEntry entry(table);
+  ChangesJoined reply;
+  for (JoinedChange& change : request->changes) {
+    JoinedReply& answer = reply.replies.emplace_back();
+    if (change.type == Type::None) continue;
+    Command one{command.index,
+                command.term,
+                command.time_ms,
+                change.type,
+                std::move(change.request.bytes),
+                command.client,
+                command.request,
+                change.trace,
+                command.requester};
+    Batch changes;
+    Outcome outcome = apply_change(one, entry, changes);
+    if (outcome.broken) return outcome;
+    if (outcome.type == Type::Error || !entry.take(changes, events_)) continue;
+    answer = {outcome.type, {std::move(outcome.body)}};
+    joined_.push_back({std::move(one), std::move(events_)});
+    joined_events_ = entry.events();
+  }
+  events_.clear();
+  conflicts_.clear();  // such a change comes again alone, and recalls the lease then
+  entry.finish(batch);
+  return outcome_of(reply);
+}
+
+Outcome MonitorMachine::apply(const Command& command, Table& table, Batch& batch) {
+  if (lock_.knows(command.type)) return apply_for_lock(command, batch);
+  joined_.clear();
+  const size_t before = batch.changes().size();
+  Outcome outcome = command.type == Type::JoinChanges ? apply_joined(command, table, batch)
+                                                      : apply_change(command, table, batch);
   for (size_t i = before; i < batch.changes().size(); ++i) {
     const auto& [key, value] = batch.changes()[i];
     if (key[0] == keys::kLease)
@@ -121,6 +162,9 @@ void MonitorMachine::applied(const Command& command, const Outcome& outcome) {
     DFS_ASSERT(reloaded.ok());
   }
   if (outcome.type == Type::Error || !listener_) return;
+  for (const JoinedPart& part : std::exchange(joined_, {})) {
+    listener_(Change{part.command, part.events, false});
+  }
   listener_(Change{command, events_, cluster_.map().epoch != epoch});
 }
 

@@ -39,7 +39,7 @@ class MonitorMachine : public StateMachine {
   lock::LockMachine& lock() { return lock_; }
   Table& lock_rows() { return lock_rows_; }
 
-  // Called for each command that was applied with success.
+  // Called for each command that was applied with success, and for each of its joined changes.
   struct Change {
     const Command& command;
     const std::vector<Event>& events;
@@ -51,10 +51,17 @@ class MonitorMachine : public StateMachine {
   std::function<void(const std::vector<LeaseConflict>& conflicts)> on_conflicts;
 
  private:
+  struct JoinedPart {
+    Command command;
+    std::vector<Event> events;
+  };
+
   Outcome apply_for_lock(const Command& command, Batch& batch);
   Outcome apply_row(const OperationRow& row, const Command& command, Table& table, Batch& batch);
   Outcome apply_guarded(const OperationRow& row, const Command& command, Table& table,
                         Batch& batch);
+  Outcome apply_change(const Command& command, Table& table, Batch& batch);
+  Outcome apply_joined(const Command& command, Table& table, Batch& batch);
   Result<void> load_cluster(Table& table);
 
   Table& table_;
@@ -67,7 +74,9 @@ class MonitorMachine : public StateMachine {
   std::vector<LeaseConflict> conflicts_;  // likewise
   bool cluster_changed_ = false;          // by what was applied since cluster_ was loaded
   std::vector<std::pair<GroupId, std::string>> groups_changed_;  // likewise; their rows
-  std::vector<Event> events_;  // of the command that was applied last
+  std::vector<Event> events_;       // of the command that was applied last
+  std::vector<JoinedPart> joined_;  // likewise: those of its joined changes that were applied
+  uint32_t joined_events_ = 0;      // of those
   Listener listener_;
 };
 

@@ -38,6 +38,7 @@
 #include "broker/task.h"
 #include "messages/cluster/passes.h"
 #include "messages/crypto/hand_over.h"
+#include "messages/doors/joined.h"
 #include "messages/events.h"
 #include "messages/grant_keys.h"
 #include "messages/heads.h"
@@ -124,6 +125,9 @@ struct Monitor::State : Service {
   Result<std::string> prepare_changes(const CommitChanges& request);
   Result<std::string> prepare_put(const PutKey& request);
   void commit(const Envelope& envelope, Result<std::string> prepared);
+
+  // Several changes in one log entry (joined_requests.cc).
+  void on(const Envelope& envelope, const JoinChanges& request);
 
   // Who may ask (authority.cc).
   bool authenticates() const { return cluster().authentication() == Authentication::required; }

@@ -208,6 +208,7 @@ constexpr OperationRow kRows[] = {
     change<PutKey, put_key, 3>(Access::users),
     change<DeleteKey, delete_key, 3>(Access::users),
     change<ChangeKey, change_key, 3>(Access::users),
+    change<JoinChanges, nullptr, 9>(Access::users),  // MonitorMachine applies each of its changes
     change<BeginUpload, begin_upload, 3>(Access::users),
     change<AbortUpload, abort_upload, 3>(Access::users),
 

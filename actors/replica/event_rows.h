@@ -18,7 +18,7 @@ struct EventRow {
   int64_t time_ms = 0;
   uint64_t trace = 0;
   std::map<std::string, std::string> fields;
-  std::vector<std::string> lists = {};  // that have the entry; only in its first event
+  std::vector<std::string> lists = {};  // that have the entry; only in the first event of a change
   DFS_FIELDS(topic, time_ms, trace, fields, lists)
 };
 

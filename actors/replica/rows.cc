@@ -145,7 +145,7 @@ void PendingRows::commit(Batch& batch) {
     const Event& event = events_[number];
     const EventRow row{event.topic, event.time_ms, event.trace, event.fields,
                        std::exchange(lists_, {})};
-    batch.put(keys::event(event.index, number), encode_row(row));
+    batch.put(keys::event(event.index, first_event_ + number), encode_row(row));
     for (const std::string& list : row.lists) {
       batch.put(keys::listed_entry(list, event.index), encode_row(ListedRow()));
     }

@@ -126,6 +126,8 @@ class PendingRows : public Rows {
   void add_to_event(size_t number, std::string field, std::string value) {
     events_.at(number).fields.emplace(std::move(field), std::move(value));
   }
+  // Earlier changes of the same log entry have so many events.
+  void number_events_from(uint32_t first) { first_event_ = first; }
   // Puts this entry onto these event lists (event_rows.h), if it has events.
   void put_on_lists(std::vector<std::string> lists) { lists_ = std::move(lists); }
 
@@ -179,6 +181,7 @@ class PendingRows : public Rows {
   const uint32_t voters_;
   const char* const actor_;
   std::vector<Event> events_;
+  uint32_t first_event_ = 0;
   std::vector<std::string> lists_;
   std::map<std::string, Pending, std::less<>> pending_;
 };

@@ -47,10 +47,20 @@ struct SpaceJob {
   }
 };
 
+// As much of JoinChanges as tells whether it makes room.
+struct JoinedRemovals {
+  bool removes = false;
+  DFS_FIELDS(removes)
+};
+
 // What a cluster does of its own accord, and what makes room: short entries, which the log has
 // space for when the disk has none.
 bool goes_on_without_room(const Command& command) {
   constexpr Type kForgetHistory{252};
+  if (command.type == Type::JoinChanges) {
+    const auto joined = decode<JoinedRemovals>(command.body);
+    return joined && joined->removes;
+  }
   return command.client.empty() || command.type >= Type::CreateCluster ||
          command.type == kForgetHistory || command.type == Type::Remove ||
          command.type == Type::DeleteKey || command.type == Type::AbortUpload ||

@@ -21,6 +21,7 @@
 #include "messages/doors/activity.h"
 #include "messages/doors/bucket_rules.h"
 #include "messages/doors/buckets.h"
+#include "messages/doors/joined.h"
 #include "messages/doors/key_events.h"
 #include "messages/doors/mounts.h"
 #include "messages/doors/shared.h"

@@ -185,6 +185,7 @@ Process& Cluster::add_client(const std::string& name) {
     settings.deadline = options_.request_deadline;
     settings.random_bytes = bytes_of(bus);
     settings.spreads_reads = options_.spread_reads;
+    settings.joins_changes = true;
     return std::make_unique<Client>(bus, settings);
   };
   return world_.add(std::move(client));

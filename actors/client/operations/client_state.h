@@ -45,6 +45,7 @@ struct Client::State {
             settings.deadline,
             settings.cache,
             cluster_name,
+            joiner,
             opened.get()};
   }
 
@@ -146,6 +147,7 @@ struct Client::State {
   ClientSettings settings;
   Calls calls;
   ClusterName cluster_name{bus, calls};
+  ChangeJoiner joiner{bus, calls, settings.joins_changes};
   std::unique_ptr<OpenedFiles> opened;  // null: every open asks
   PartBuffers buffers;
   std::vector<std::function<void(const Event&)>> listeners;

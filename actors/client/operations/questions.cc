@@ -11,7 +11,10 @@ Task<Result<void>> Client::State::ask_once(const Question& question) {
   CallOptions options;
   options.deadline = question.deadline != Duration::zero() ? question.deadline : settings.deadline;
   const uint64_t trace = options.trace = bus.random();
-  const Result<Envelope> reply = DFS_AWAIT(calls.ask(std::move(request), std::move(options)));
+  const bool may_join = question.joinable != nullptr && question.deadline == Duration::zero();
+  std::string path = may_join ? question.joinable(question.request) : std::string();
+  const Result<Envelope> reply =
+      DFS_AWAIT(joiner.ask(std::move(request), std::move(path), std::move(options)));
   if (!reply) co_return traced(reply.error(), trace);
   const Result<void> read = question.read_reply(*reply, question.reply);
   if (!read) co_return traced(read.error(), trace);

@@ -9,6 +9,7 @@
 #include "actors/client/cache/cluster_name.h"
 #include "actors/client/cache/opened_files.h"
 #include "actors/client/locks.h"
+#include "actors/client/transfers/change_joiner.h"
 #include "actors/client/transfers/node_health.h"
 #include "actors/client/transfers/part_buffers.h"
 #include "actors/client/transfers/spare_plan.h"
@@ -29,6 +30,7 @@ struct Workbench {
   Duration ask_deadline;
   std::shared_ptr<DiskCache> cache;  // or null
   ClusterName& cluster_name;
+  ChangeJoiner& joiner;
   OpenedFiles* opened = nullptr;  // or null: every open asks
 };
 
@@ -130,10 +132,13 @@ class Transfer {
     call.deadline = bench.ask_deadline;
     call.trace = options.trace;
     const std::string service = service_of(request);
-    Result<Answer<R>> answer =
-        DFS_AWAIT(bench.calls.ask<R>(service, std::move(request), std::move(call)));
-    if (answer) note_change(bench.opened, service, answer->message);
-    co_return answer;
+    std::string path;
+    if constexpr (requires { joinable_path(request); }) path = joinable_path(request);
+    DFS_AWAIT_VALUE(Envelope reply, bench.joiner.ask(envelope_of(request, service), std::move(path),
+                                                     std::move(call)));
+    DFS_CO_VALUE(auto message, reply_as<typename R::Reply>(reply));
+    note_change(bench.opened, service, message);
+    co_return Answer<R>{std::move(message), std::move(reply.payload)};
   }
 
   TransferReport report();  // with the fields that are known here

@@ -21,6 +21,7 @@ ClientSettings settings_of(Session& session, std::string ticket, bool spreads_re
   ClientSettings settings;
   settings.ticket = std::move(ticket);
   settings.spreads_reads = spreads_reads;
+  settings.joins_changes = true;
   settings.ticket_renewed = [&session](const TicketReply& renewed) {
     if (!session.cookie.empty()) session.keep_in_cookie(renewed.ticket.bytes);
   };

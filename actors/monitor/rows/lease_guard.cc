@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "messages/doors/rights.h"
 #include "messages/reasons.h"
 
 namespace dfs {

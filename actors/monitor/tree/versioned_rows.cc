@@ -18,6 +18,17 @@ struct OwnRetention {
   DFS_FIELDS(retention_ms)
 };
 
+// As much of a versioned row as tells which log entry made it.
+struct MadeBy {
+  LogIndex since = 0;
+  DFS_FIELDS(since)
+};
+
+bool is_made_by(const std::string& row, LogIndex index) {
+  const auto made = decode<MadeBy>(row);
+  return made && made->since == index;
+}
+
 }  // namespace
 
 Requester requester_in(const Command& command) {
@@ -155,7 +166,7 @@ Result<void> VersionedRows::charge_quotas() {
 // went back, history before a later time may be forgotten already, and nobody looks there again.
 void VersionedRows::ending(const std::string& key, std::string before, Batch& batch) {
   const auto end = ends_.find(key);
-  if (end == ends_.end()) return;
+  if (end == ends_.end() || (follows_ && is_made_by(before, index()))) return;
   if (end->second.amended) before = std::move(*end->second.amended);
   const std::string history = keys::history(key, end->second.index);
   batch.put(history, encode_row(HistoryRow{end->second.time_ms, Blob{std::move(before)},

@@ -93,6 +93,13 @@ class VersionedRows : public PendingRows {
   // An earlier step gave the inode its content. History will not keep those objects alive.
   bool has_new_content(const std::string& key) const;
 
+  // The table has other changes of the same log entry, with so many events (joined_entry.h).
+  // History gets no value that they have made.
+  void follow_changes(uint32_t events) {
+    follows_ = true;
+    number_events_from(events);
+  }
+
   // Adds an event that tells of this command's change, and on whose behalf it was.
   void note(std::string topic, std::map<std::string, std::string> fields);
   // The events of this command are this user's own too (audiences.h).
@@ -166,6 +173,7 @@ class VersionedRows : public PendingRows {
   const uint32_t level_;
   const TreeLeases* const leases_;
   std::map<std::string, End, std::less<>> ends_;  // of the former values of versioned rows
+  bool follows_ = false;
   int64_t stamp_ms_ = 0;
   Ino new_ino_ = 0;
   Placed placed_;             // by this step

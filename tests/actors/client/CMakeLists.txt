@@ -17,6 +17,7 @@ dfs_test_suite(client
   recovery/diagnosis_test.cc
   recovery/fsck_test.cc
   transfers/block_queue_test.cc
+  transfers/change_joiner_test.cc
   transfers/durability_test.cc
   transfers/encrypted_test.cc
   transfers/get_test.cc

@@ -1,6 +1,7 @@
 dfs_test_suite(monitor
   access_test.cc
   heads_test.cc
+  joined_test.cc
   levels_test.cc
   monitor_test.cc
   old_log_test.cc

@@ -46,7 +46,8 @@ const std::set<Type> kServed = {
     Type::BeginUpload,    Type::AbortUpload,    Type::GreetHead,      Type::NodeReport,
     Type::ReadBackup,     Type::CheckArchive,   Type::RestoreHeads,   Type::NoteMissing,
     Type::ReadSmallFiles, Type::ListLeases,     Type::TakeLease,      Type::ReturnLeases,
-    Type::CommitChanges,  Type::ReadKeyEvents,  Type::ListShared,     Type::ReadActivity};
+    Type::CommitChanges,  Type::ReadKeyEvents,  Type::ListShared,     Type::ReadActivity,
+    Type::JoinChanges};
 const std::set<Type> kServedForServers = {Type::DescribeCluster, Type::GetServerDuty,
                                           Type::TakeHeadKeys, Type::ExamineMachine,
                                           Type::ExamineCluster};
@@ -63,6 +64,7 @@ R request_of() {
   if constexpr (requires { request.path; }) request.path = "/x";
   if constexpr (requires { request.subtree; }) request.fence = 1;
   if constexpr (std::is_same_v<R, CommitFiles>) request.files = {{.path = "/x"}};
+  if constexpr (std::is_same_v<R, JoinChanges>) request.changes.resize(1);
   if constexpr (std::is_same_v<R, CopyFiles>) request.copies = {{"/x", "/y"}};
   if constexpr (requires { request.target = "y"; }) request.target = "y";
   if constexpr (std::is_same_v<R, GetServerDuty>) request.broker = "tcp://x:7000";
@@ -150,7 +152,7 @@ TEST_SUITE("monitor") {
       monitor.from = "client/admin";
       CHECK(request.ask(monitor) != Code::unsupported);
     }
-    CHECK(understood.size() == 108);
+    CHECK(understood.size() == 109);
     for (int number = 0; number <= UINT16_MAX; ++number) {
       const Type type = static_cast<Type>(number);
       const bool is_listed = kServed.contains(type) || kServedForServers.contains(type);

@@ -58,7 +58,8 @@ Task<void> BucketWorker::run() {
 }
 
 BucketWorker::Done BucketWorker::one_operation() {
-  const uint64_t kind = random_.below(12);
+  const uint64_t kind = random_.below(13);
+  if (kind == 12) return put_together();
   if (kind < 4) return put_conditionally();
   if (kind < 7) return kind == 4 && !joined_.empty() ? delete_joined() : join_parts();
   if (kind == 7 || promises_.locked.empty()) return put_locked();
@@ -101,6 +102,37 @@ BucketWorker::Done BucketWorker::put_conditionally() {
   if (!stored && stored.code() != Code::conflict) co_return stored.error();
   noted.end = stored ? ConditionalPut::End::won : ConditionalPut::End::lost;
   co_return Result<void>();
+}
+
+// No other put has this key. So its condition fails only if the put is applied twice.
+Task<void> BucketWorker::put_new_key(Together& together) {
+  PutKey put;
+  put.etag = unique_etag();
+  put.name = {kPlainBucket, std::to_string(random_.below(4)) + "/together/" + put.etag};
+  put.conditions.none_match.push_back("*");
+  PromisedKey promised{put.name, put.etag, some_bytes()};
+  promised.bytes.resize(std::min(promised.bytes.size(), together.bytes_max));
+  const Result<KeyChanged> stored = DFS_AWAIT(store(put, promised.bytes));
+  if (stored.code() == Code::conflict || (stored && stored->entry.etag != put.etag)) {
+    findings_.fault("the put of " + put.name.key + " was applied twice, or got another's answer");
+  }
+  if (stored) {
+    promises_.joined[put.name.key] = std::move(promised);
+    joined_.push_back(put.name.key);
+  } else {
+    together.outcome = stored.error();
+  }
+  --together.under_way;
+}
+
+// Most of these puts share a log entry.
+BucketWorker::Done BucketWorker::put_together() {
+  constexpr size_t kPuts = 6;
+  Together together{kPuts, random_.chance(0.5) ? kInlineBytesMax : SIZE_MAX};
+  TaskScope puts;
+  for (size_t i = 0; i < kPuts; ++i) puts.spawn(put_new_key(together));
+  while (together.under_way > 0) DFS_AWAIT(sleep(client().bus(), std::chrono::milliseconds(10)));
+  co_return together.outcome;
 }
 
 // Returns the bytes of the part.

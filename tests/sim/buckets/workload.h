@@ -23,10 +23,17 @@ class BucketWorker {
 
  private:
   using Done = Task<Result<void>>;
+  struct Together {
+    size_t under_way = 0;
+    size_t bytes_max = 0;  // of each put
+    Result<void> outcome = {};
+  };
 
   Task<void> run();
   Done one_operation();
   Done put_conditionally();
+  Done put_together();
+  Task<void> put_new_key(Together& together);
   Done join_parts();
   Task<Result<std::string>> put_part(PutKey put, bool copies);
   Done delete_joined();

@@ -1,0 +1,27 @@
+#include "messages/doors/joined.h"
+
+#include "messages/doors/buckets.h"
+#include "messages/namespace.h"
+
+namespace dfs {
+
+std::string joinable_path(const CommitFile& request) {
+  return request.fence == 0 ? request.path : std::string();
+}
+
+std::string joinable_path(const PutKey& request) {
+  const bool is_plain = !request.stored.empty() && request.upload.empty();
+  return is_plain && !request.name.is_directory() ? request.name.path() : std::string();
+}
+
+std::string joinable_path(const DeleteKey& request) {
+  const KeyName& name = request.name;
+  return name.version.empty() && !name.is_directory() ? name.path() : std::string();
+}
+
+const char* JoinChanges::invalid() const {
+  if (changes.empty() || changes.size() > kJoinedChangesMax) return "changes are not 1 to 64";
+  return nullptr;
+}
+
+}  // namespace dfs
