@@ -25,6 +25,7 @@ dfs_library(dfs_gateway
   metrics.cc
   common/content_headers.cc
   common/file_content.cc
+  common/hot_objects.cc
   common/paths.cc
   common/sessions.cc
   dav/changes.cc

@@ -55,12 +55,13 @@ void compress_listing(const HttpRequest& request, HttpResponse& response) {
 }  // namespace
 
 Front::Front(Bus& bus, Traffic& traffic, ReadConsole read_console, bool spreads_reads,
-             std::string buckets_root)
+             std::string buckets_root, uint64_t hot_bytes)
     : bus_(bus),
       traffic_(traffic),
       read_console_(std::move(read_console)),
       buckets_root_(std::move(buckets_root)),
       sessions_(bus, spreads_reads),
+      downloads_{HotObjects(hot_bytes)},
       dav_(bus, sessions_) {}
 
 Result<std::shared_ptr<Session>> Front::session_of(const HttpRequest& request,
@@ -92,7 +93,7 @@ Call Front::call_for(std::shared_ptr<HttpRequest> request) {
   call.uploads = &uploads_;
   call.downloads = &downloads_;
   call.read_metrics = [this](Client& client) {
-    return collect_metrics(client, traffic_, sessions_.size(), downloads_.under_way);
+    return collect_metrics(client, traffic_, sessions_.size(), downloads_);
   };
   call.secure = call.request->secure;
   return call;

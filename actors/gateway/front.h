@@ -17,7 +17,7 @@ class Front {
   static constexpr int64_t kUploadBytesMax = 80ull << 20;  // that all uploads together may hold
 
   Front(Bus& bus, Traffic& traffic, ReadConsole read_console, bool spreads_reads,
-        std::string buckets_root);
+        std::string buckets_root, uint64_t hot_bytes);
 
   Task<HttpResponse> answer(std::shared_ptr<HttpRequest> request);
   // From now on requests are refused as `stopping`.

@@ -21,7 +21,8 @@ gateway::s3::Settings s3_settings(const GatewaySettings& settings) {
 
 struct Gateway::State {
   State(Bus& bus, Watching& watching, GatewaySettings settings)
-      : front(bus, traffic, std::move(settings.console), settings.spreads_reads, settings.s3.root),
+      : front(bus, traffic, std::move(settings.console), settings.spreads_reads, settings.s3.root,
+              settings.hot_bytes),
         server(bus, watching, traffic, settings.http,
                [this](std::shared_ptr<gateway::HttpRequest> request) {
                  return front.answer(std::move(request));

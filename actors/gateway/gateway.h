@@ -22,6 +22,7 @@ struct GatewaySettings {
   // Reads the files of the certificate again, off the actor's thread; empty: it never changes.
   std::function<Result<gateway::CertificateText>()> read_certificate = {};
   gateway::Webhooks webhooks = {};
+  uint64_t hot_bytes = 0;  // for the content of files that are read often
 };
 
 class Gateway : public Actor {

@@ -327,13 +327,20 @@ void add_tasks(MetricText& text, const TaskList& tasks) {
 }
 
 Task<std::string> collect_metrics(Client& client, const Traffic& traffic, size_t sessions,
-                                  size_t downloads) {
+                                  const Downloads& downloads) {
   MetricText text;
   add_traffic(text, traffic);
   text.add("zdfs_gateway_sessions", Kind::gauge, "People and programs that are logged in",
            static_cast<double>(sessions));
   text.add("zdfs_gateway_downloads", Kind::gauge, "Files that are being sent",
-           static_cast<double>(downloads));
+           static_cast<double>(downloads.under_way));
+  text.add("zdfs_gateway_hot_bytes", Kind::gauge, "Memory with files that are read often",
+           static_cast<double>(downloads.hot.bytes()));
+  text.add("zdfs_gateway_hot_hits_total", Kind::counter, "Downloads from that memory",
+           static_cast<double>(downloads.hot.hits()));
+  text.add("zdfs_gateway_hot_misses_total", Kind::counter,
+           "Downloads that were small enough for it, and came from the nodes",
+           static_cast<double>(downloads.hot.misses()));
   const Result<ClusterStatus> status = DFS_AWAIT(client.status(true, kMetricsWaitMax));
   text.add("zdfs_cluster_visible", Kind::gauge,
            "1 when a head answered and the request showed that it may see this", status ? 1 : 0);

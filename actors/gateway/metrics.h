@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "actors/client/client.h"
+#include "actors/gateway/common/file_content.h"
 #include "actors/gateway/http/traffic.h"
 #include "messages/cluster.h"
 #include "messages/counts.h"
@@ -40,6 +41,6 @@ void add_tasks(MetricText& text, const TaskList& tasks);
 // The metrics of the gateway, and those of the cluster if `client` may see them: with the ticket of
 // an administrator, or in a cluster without tickets.
 Task<std::string> collect_metrics(Client& client, const Traffic& traffic, size_t sessions,
-                                  size_t downloads);
+                                  const Downloads& downloads);
 
 }  // namespace dfs::gateway

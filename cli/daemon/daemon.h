@@ -93,6 +93,7 @@ struct DaemonOptions {
   std::string tls_key;
   std::string console;  // a directory; empty: what is in the program
   bool spread_reads = false;
+  uint64_t hot_memory = 64 << 20;
 
   ServerOptions server;
 

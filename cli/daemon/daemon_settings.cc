@@ -275,6 +275,8 @@ void add_gateway_settings(Settings& settings, DaemonOptions& options) {
                "directory with the files of the web console, for its developers; the gateway reads "
                "them again for each request");
   settings.add("spread-reads", options.spread_reads, "let all heads answer reads, in turn");
+  settings.add_size("hot-memory", options.hot_memory,
+                    "memory for files of up to 4 MiB that are read often; 0 keeps none");
   gateway::s3::Settings& s3 = options.s3;
   settings.add("s3-listen", s3.listen, "HOST:PORT for S3 clients; without it, S3 is off");
   settings.add("s3-ticket", s3.ticket,

@@ -34,7 +34,7 @@ FILES = """
     console transcripts pages mount_options deep_paths released_5b61899 test_script
     s3_policies s3_loopholes s3_browsers s3_habits s3_events s3_moving s3_encryption
     gateway_refusals completion tree_links tree_doors s3_metadata mount_differential
-    behind_proxies shared_with_me
+    behind_proxies shared_with_me busy_gateways
     webdav_rules zip_readers
     mount_chaos mount_leases mount_write_back
     servers server_troubles python_package python_fsspec rolling_upgrade""".split()

@@ -1,6 +1,7 @@
 #include "actors/gateway/common/file_content.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace dfs::gateway {
 
@@ -66,13 +67,40 @@ Task<std::shared_ptr<TransferMemory::Share>> Downloads::take_memory(Bus& bus, ui
   return fetching.take(bus, bytes, bytes);
 }
 
+void WindowedContent::may_be_hot(const InodeInfo& info) {
+  hot_name_ = downloads_.hot.name_of(info);
+  is_whole_ = offset_ == 0 && end_ == info.size;
+}
+
+// The range, if the gateway has it.
+Payload WindowedContent::begin_hot() {
+  if (std::exchange(begun_, true) || hot_name_.empty()) return {};
+  const Payload all = downloads_.hot.find(hot_name_);
+  if (!all.empty()) return all.slice(offset_, end_ - offset_);
+  if (is_whole_) hot_copy_ = downloads_.hot.admit(hot_name_, end_);
+  return {};
+}
+
+void WindowedContent::copy_hot(const Result<Pieces>& window) {
+  if (!window) hot_copy_.reset();
+  if (hot_copy_ == nullptr) return;
+  for (const Payload& piece : *window) hot_copy_->append(piece.view());
+  if (hot_copy_->size() == end_) downloads_.hot.keep(hot_name_, std::exchange(hot_copy_, nullptr));
+}
+
 Task<Result<Pieces>> WindowedContent::next() {
   if (offset_ == end_) co_return Pieces();
+  if (const Payload hot = begin_hot(); !hot.empty()) {
+    offset_ = end_;
+    co_return Pieces(1, hot);
+  }
   const uint64_t window = downloads_.window_bytes();
   const uint64_t length = std::min(window - offset_ % window, end_ - offset_);
   const auto share = DFS_AWAIT(downloads_.take_memory(session_->bus, length));
   offset_ += length;
-  co_return DFS_AWAIT(fetch({offset_ - length, length}));
+  Result<Pieces> pieces = DFS_AWAIT(fetch({offset_ - length, length}));
+  copy_hot(pieces);
+  co_return pieces;
 }
 
 Task<Result<Pieces>> FileContent::fetch(ByteRange window) {

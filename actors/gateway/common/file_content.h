@@ -4,6 +4,7 @@
 #include <memory>
 #include <string>
 
+#include "actors/gateway/common/hot_objects.h"
 #include "actors/gateway/common/sessions.h"
 #include "actors/gateway/common/transfer_memory.h"
 #include "actors/gateway/http/http.h"
@@ -12,6 +13,7 @@ namespace dfs::gateway {
 
 // What all downloads of a gateway have in common.
 struct Downloads {
+  HotObjects hot;
   size_t under_way = 0;                  // by which their windows get smaller
   TransferMemory fetching{16ull << 20};  // for windows on their way from the nodes
 
@@ -28,17 +30,25 @@ class WindowedContent : public Content {
   ~WindowedContent() override;
   Task<Result<Pieces>> next() override;
   bool ahead() const override { return downloads_.read_ahead(); }
+  // The heads have just let the reader open this file. So its bytes may come from HotObjects.
+  void may_be_hot(const InodeInfo& info);
 
  protected:
   Session& session() const { return *session_; }
 
  private:
   virtual Task<Result<Pieces>> fetch(ByteRange window) = 0;
+  Payload begin_hot();
+  void copy_hot(const Result<Pieces>& window);
 
   std::shared_ptr<Session> session_;
   uint64_t offset_;
   const uint64_t end_;
   Downloads& downloads_;
+  std::string hot_name_;  // empty: the content is never kept
+  bool is_whole_ = false;
+  bool begun_ = false;
+  HotObjects::Buffer hot_copy_;  // of the windows so far, or null
 };
 
 // Each window is a get of its own. All read the state after one log entry, so the file may be

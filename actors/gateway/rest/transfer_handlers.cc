@@ -158,10 +158,13 @@ Answered get_file(Call call) {
       return std::make_shared<SmallContent>(bytes.substr(range.offset, range.length));
     };
   } else {
-    if (at.is_now()) at.index = file.freshness.applied;
-    open = [session = call.session, path = call.path, at = at,
+    const bool is_now = at.is_now();  // another moment may mean other content for each window
+    if (is_now) at.index = file.freshness.applied;
+    open = [session = call.session, path = call.path, at = at, info = info, is_now,
             downloads = call.downloads](const ByteRange& range) {
-      return std::make_shared<FileContent>(session, path, at, range, *downloads);
+      auto content = std::make_shared<FileContent>(session, path, at, range, *downloads);
+      if (is_now) content->may_be_hot(info);
+      return content;
     };
   }
   answer_ranges(response, selection, info.size, call.session->bus, open);

@@ -70,6 +70,7 @@ KeyContent::KeyContent(const Call& call, KeyName name, KeyView opened, uint64_t 
       reader_(call.client().workbench(), {}, memory_,
               [this](FileRange next) { return ask(next); }) {
   name_.version = opened.entry.version;
+  if (!key_) may_be_hot(info_);  // the gateway keeps nothing that needs the key of a customer
   reader_.learn(known_from, std::move(opened.content));
 }
 

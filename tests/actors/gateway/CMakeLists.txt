@@ -1,6 +1,7 @@
 dfs_test_suite(gateway
   console_test.cc
   metrics_test.cc
+  common/hot_objects_test.cc
   common/sessions_test.cc
   dav/dav_test.cc
   http/conditions_test.cc

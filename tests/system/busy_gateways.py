@@ -1,0 +1,109 @@
+"""A gateway joins the changes that wait at the same time, and keeps hot objects in memory."""
+import collections
+import concurrent.futures
+import time
+
+from gateway_client import Browser, log_in_administrator
+from people import administrator
+from s3_client import etag_of, metric, s3_cluster, s3_of
+from support import MIB, check, check_equal, make_bytes, test
+
+WRITERS = 16
+
+
+def at_once(work):
+    with concurrent.futures.ThreadPoolExecutor(WRITERS) as pool:
+        return list(pool.map(work, range(WRITERS)))
+
+
+def sharing_an_entry(cluster, directory):
+    """The largest number of events in the directory that one log entry has."""
+    events = cluster.ctl("--json", "events", "--since", "0", "--no-follow").json
+    entries = collections.Counter(event["index"] for event in events
+                                  if event["fields"].get("path", "").startswith(directory + "/"))
+    return max(entries.values(), default=0)
+
+
+def repeat_until_joined(cluster, directory, work):
+    """The load decides which changes meet. `work` takes the round and the writer."""
+    deadline, turn = time.monotonic() + 90, 0
+    while sharing_an_entry(cluster, directory) < 2:
+        check(time.monotonic() < deadline, f"no changes in {directory} have shared a log entry")
+        at_once(lambda writer: work(turn, writer))
+        turn += 1
+
+
+@test
+def changes_that_wait_together_share_a_log_entry_and_keep_their_answers(t):
+    cluster = s3_cluster(t)
+    person = administrator(cluster)
+    s3 = s3_of(person)
+    s3.put("/bucket")
+    s3.put("/bucket/taken", b"first")
+
+    def by_s3(turn, writer):
+        own, path = s3.another(), f"/bucket/{turn}-{writer}"
+        if writer % 4 == 0:
+            own.put("/bucket/taken", b"x", {"if-none-match": "*"}, wanted="412 PreconditionFailed")
+        content = make_bytes(16_384 if writer % 2 else 100, writer)
+        check_equal(own.put(path, content).headers["etag"], etag_of(content), "the ETag")
+        own.check_content(path, content)
+    repeat_until_joined(cluster, "/s3/bucket", by_s3)
+    s3.another().check_content("/bucket/taken", b"first")
+
+    ticket = {"Authorization": "Bearer " + person.ctl("token", "create").out.strip()}
+    for door, target in (("rest", "/api/v1/files/rest"), ("dav", "/dav/dav")):
+        def put(turn, writer):
+            own, path = Browser(cluster), f"{target}/{turn}-{writer}"
+            own.ask("PUT", path, path.encode(), ticket, wanted=201)
+            check_equal(own.ask("GET", path, None, ticket).body, path.encode(), "the content")
+        cluster.ctl("mkdir", "/" + door)
+        repeat_until_joined(cluster, "/" + door, put)
+
+
+@test
+def joined_puts_are_applied_once_when_the_leader_dies(t):
+    cluster = s3_cluster(t, heads=3)
+    s3 = s3_of(administrator(cluster))
+    s3.put("/bucket")
+    s3.put("/bucket", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>",
+           query={"versioning": ""})
+    leader, count = cluster.leader(), 20
+
+    def write(writer):
+        own, versions = s3.another(), []
+        for number in range(count):
+            if (writer, number) == (0, count // 2):
+                cluster.kill_at_once([leader])
+            versions.append(own.put(f"/bucket/{writer}-{number}", b"x").headers["x-amz-version-id"])
+        return versions
+    told = sorted(version for versions in at_once(write) for version in versions)
+    listed = s3.another().get("/bucket", query={"versions": ""}).all("Version/VersionId")
+    check_equal(sorted(listed), told, "the versions")
+
+
+@test
+def hot_objects_come_from_memory_and_the_heads_still_decide(t):
+    cluster = s3_cluster(t)
+    person = administrator(cluster)
+    s3, admin = s3_of(person), log_in_administrator(cluster)
+    first, second = make_bytes(MIB + 5, 1), make_bytes(MIB + 5, 2)
+    s3.put("/bucket")
+    s3.put("/bucket/hot", first)
+    for _ in range(3):
+        s3.check_content("/bucket/hot", first)
+    check_equal(metric(admin, "zdfs_gateway_hot_hits_total"), 1, "hits")
+
+    s3.put("/bucket/hot", second)
+    for _ in range(2):
+        check_equal(admin.api("GET", "files", "/s3/bucket/hot").body, second, "the new content")
+    cluster.kill("storage-1")
+    s3.check_content("/bucket/hot", second)
+    s3.check_content("/bucket/hot", second[7:MIB], headers={"range": f"bytes=7-{MIB - 1}"},
+                     wanted=206)
+    check_equal(admin.api("GET", "files", "/s3/bucket/hot").body, second, "the content by REST")
+
+    cluster.ctl("mkdir", "/s3/other")
+    s3_of(person, "--below", "/s3/other").get("/bucket/hot", wanted="403 AccessDenied")
+    cluster.ctl("rm", "/s3/bucket/hot")
+    s3.get("/bucket/hot", wanted="404 NoSuchKey")
