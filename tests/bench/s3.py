@@ -1,133 +1,63 @@
 #!/usr/bin/env python3
-"""Measures S3 beside REST, by turns, through one gateway of a secure cluster.
+"""Measures S3 through one gateway of a secure cluster, by turns: beside REST, and beside an older
+build, MinIO, SeaweedFS and Garage.
 
-Each figure is the median of its rounds; one more round warms up. The load costs little: curl moves
-the large bodies, and small requests are signed before the clock starts.
+Each figure is the median of its rounds; one more round warms up.
 """
 import argparse
-import collections
+import contextlib
+import functools
 import json
 import os
 import re
-import selectors
-import socket
-import statistics
-import subprocess
 import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "system"))
 from gateway_client import log_in_administrator  # noqa: E402
-from people import administrator  # noqa: E402
-from s3_client import PART_BYTES, SECONDS, Request, Upload, s3_cluster, s3_of  # noqa: E402
-from support import MIB, Context, Failed, check, check_equal  # noqa: E402
+from s3_client import PART_BYTES, Request, Upload  # noqa: E402
+from s3_load import CONNECTIONS, by_turns, curl, request_rate  # noqa: E402
+from s3_stores import BUCKET, LARGE, Zdfs, start_peers  # noqa: E402
+from support import MIB, Context, check_equal  # noqa: E402
 
-CONNECTIONS = 16
 PARTS_AT_ONCE = 8
 PAGE = os.urandom(4096)
 FILES = "/api/v1/files/s3"
-LENGTH = re.compile(rb"content-length: (\d+)", re.I)
-
-
-def curl(*arguments):
-    """Seconds. What comes is dropped."""
-    begun = time.perf_counter()
-    subprocess.run(["curl", "--no-progress-meter", "--fail", "--fail-early", "--noproxy", "*",
-                    *arguments], stdout=subprocess.DEVNULL, check=True)
-    return time.perf_counter() - begun
-
-
-def is_whole(answer):
-    end = answer.find(b"\r\n\r\n")
-    if end < 0:
-        return False
-    if not answer.startswith(b"HTTP/1.1 20"):
-        raise Failed(f"the gateway answers {answer[:800]}")
-    length = LENGTH.search(answer, 0, end)
-    return len(answer) >= end + 4 + (int(length[1]) if length else 0)
-
-
-def request_rate(address, requests):
-    """Per second. Each connection has one request under way, which fits into its buffer."""
-    unsent = [each.but({"content-length": len(each.body)}).head() + each.body for each in requests]
-    unsent.reverse()
-    count = len(unsent)
-    heard = {socket.create_connection(address): b"" for _ in range(min(CONNECTIONS, count))}
-    with selectors.DefaultSelector() as selector:
-        begun = time.perf_counter()
-        for connection in heard:
-            connection.setblocking(False)
-            selector.register(connection, selectors.EVENT_READ)
-            connection.sendall(unsent.pop())
-        while heard:
-            ready = selector.select(SECONDS)
-            check(ready, "the gateway does not answer")
-            for key, _ in ready:
-                connection = key.fileobj
-                piece = connection.recv(65536)
-                check(piece, "the gateway has ended a connection")
-                heard[connection] += piece
-                if not is_whole(heard[connection]):
-                    continue
-                if unsent:
-                    heard[connection] = b""
-                    connection.sendall(unsent.pop())
-                else:
-                    del heard[connection]
-                    selector.unregister(connection)
-                    connection.close()
-        return count / (time.perf_counter() - begun)
+COMPARED_KIB = (4, 16, 100, 1024)
+ROUND_KIB_MAX = 128 * 1024  # of the objects of one size in a round
+HOT_OBJECTS = 16
+OWN, OLD = "ZDFS", "ZDFS, old"
 
 
 class Bench:
     def __init__(self, context, options):
         self.context, self.options = context, options
-        self.cluster = s3_cluster(context, heads=options.heads, storages=4, replicas=2)
-        self.s3 = s3_of(administrator(self.cluster))
+        self.store = Zdfs(context, options.heads)
+        self.cluster, self.s3 = self.store.cluster, self.store.s3
         self.rest = log_in_administrator(self.cluster)
         self.rest_headers = {"host": "{}:{}".format(*self.rest.address),
                              "cookie": self.rest.cookie, "x-csrf": self.rest.csrf}
-        self.s3.put("/bench")
         self.verdicts = []
 
     def by_turns(self, title, subjects, after=None):
-        """Each subject takes the number of the round. Prints and returns the medians."""
-        figures, order = collections.defaultdict(list), list(subjects)
-        for number in range(self.options.rounds + 1):
-            for name in order:
-                self.s3.connection.close()  # the gateway may have ended them as idle
-                self.rest.connection.close()
-                figures[name].append(subjects[name](number))
-                if after:
-                    after()
-            order.reverse()
-        medians = []
-        for name, (_, *values) in figures.items():
-            medians.append(statistics.median(values))
-            print(f"{title:36} {name:14} {medians[-1]:9.0f}  "
-                  f"({min(values):.0f} to {max(values):.0f})", flush=True)
-        return medians
+        def after_turn(_):
+            self.s3.connection.close()  # the gateway may end them as idle
+            self.rest.connection.close()
+            if after:
+                after()
+        return by_turns(title, subjects, self.options.rounds, after_turn).values()
 
     def judge(self, what, value, target, at_most=False):
         met = value <= target if at_most else value >= target
-        self.verdicts.append(f"{'met' if met else 'MISSED':7}{what:44} {value:9.2f}  "
+        self.verdicts.append(f"{'met' if met else 'MISSED':7}{what:64} {value:9.2f}  "
                              f"(at {'most' if at_most else 'least'} {target})")
 
-    def remove_large(self):
-        """Waits until it is pruned, so that the next turn does not pay for that."""
-        self.cluster.ctl("rm", "/s3/bench/large")
-        self.cluster.ctl("history", "forget", "/")
-        applied, before = self.cluster.status()["applied"], -1
-        while applied != before:
-            time.sleep(1)
-            applied, before = self.cluster.status()["applied"], applied
-
     def presigned(self, method, query=None):
-        return self.s3.url + self.s3.presign(method, "/bench/large", query).target
+        return self.s3.url + self.s3.presign(method, LARGE, query).target
 
     def seconds_in_parts(self, part):
         begun = time.perf_counter()
-        upload = Upload(self.s3, "/bench/large")
+        upload = Upload(self.s3, LARGE)
         words = ["--parallel", "--parallel-immediate"]
         for number in range(1, PARTS_AT_ONCE + 1):
             words += ["-T", part, self.presigned("PUT", upload.part_query(number))]
@@ -147,7 +77,8 @@ class Bench:
         rest, s3, parts = self.by_turns(f"PUT of {mib} MiB, MiB/s", {
             "REST": lambda _: mib / curl("-T", source, *by_rest),
             "S3": lambda _: mib / curl("-T", source, self.presigned("PUT")),
-            "S3, in parts": lambda _: mib / self.seconds_in_parts(part)}, self.remove_large)
+            "S3, in parts": lambda _: mib / self.seconds_in_parts(part)},
+            self.store.remove_large)
         self.judge("large PUT, share of REST", s3 / rest, 0.8)
         self.judge("eight parts at once, share of one stream", parts / s3, 1.0)
         curl("-T", source, self.presigned("PUT"))
@@ -157,7 +88,7 @@ class Bench:
             "REST": lambda _: mib / curl(*by_rest),
             "S3": lambda _: mib / curl(self.presigned("GET"))})
         self.judge("large GET, share of REST", s3 / rest, 0.95)
-        self.remove_large()
+        self.store.remove_large()
 
     def small_requests(self, method, body, target):
         numbers = range(self.options.small)
@@ -219,17 +150,74 @@ class Bench:
         ms, = self.by_turns(f"Complete of {count} parts, ms", {"S3": self.ms_to_complete})
         self.judge("seconds to complete", ms / 1000, 0.5, at_most=True)
 
+    def compare(self, stores, title, measure, over_old=None, after=lambda name: None):
+        """`measure` takes the client of a store and the number of the round."""
+        subjects = {name: functools.partial(measure, store.s3) for name, store in stores.items()}
+        medians = by_turns(title, subjects, self.options.rounds, after)
+        own, old, work = medians.pop(OWN), medians.pop(OLD, None), title.rpartition(",")[0]
+        if old and over_old:
+            self.judge(f"{work}, times the old build", own / old, over_old)
+        if medians:
+            best = max(medians, key=medians.get)
+            self.judge(f"{work}, times {best}", own / medians[best], 1.3)
+
+    def compare_small(self, stores, kib):
+        count, body = min(self.options.small, ROUND_KIB_MAX // kib), os.urandom(kib * 1024)
+
+        def rate(method, objects, s3, turn):
+            def request(number):
+                # Garage would store equal bodies only once.
+                own = b"%8d%8d" % (turn, number) + body[16:] if method == "PUT" else b""
+                return s3.sign(method, f"{BUCKET}/{kib}-{turn}-{number % objects}", own)
+            return request_rate(s3.address, map(request, range(count)))
+        what = f"of {kib} KiB, {CONNECTIONS} connections, /s"
+        self.compare(stores, f"PUT {what}", functools.partial(rate, "PUT", count),
+                     over_old=2 if kib == 16 else None)
+        self.compare(stores, f"GET {what}", functools.partial(rate, "GET", count))
+        self.compare(stores, f"hot GET {what}", functools.partial(rate, "GET", HOT_OBJECTS))
+
+    def compare_large(self, stores):
+        mib = self.options.mib
+
+        def rate(method, s3, turn):
+            source = [] if method == "GET" else ["-T", self.context.source(mib * MIB, turn)]
+            return mib / curl(*source, s3.url + s3.presign(method, LARGE).target)
+        self.compare(stores, f"PUT of {mib} MiB, MiB/s", functools.partial(rate, "PUT"),
+                     after=lambda name: stores[name].remove_large())
+        for store in stores.values():
+            rate("PUT", store.s3, self.options.rounds + 1)
+        self.compare(stores, f"GET of {mib} MiB, MiB/s", functools.partial(rate, "GET"))
+        self.store.remove_large()
+
+    def stores(self):
+        """The other stores run only during this measure."""
+        with contextlib.ExitStack() as stack:
+            others = Context(self.options.old_bin or self.options.bin, False)
+            stack.callback(others.close, False)
+            stores = {OWN: self.store}
+            if self.options.old_bin:
+                stores[OLD] = Zdfs(others, self.options.heads)
+            stores |= start_peers(others)
+            for kib in self.options.kib or COMPARED_KIB:
+                self.compare_small(stores, kib)
+            if not self.options.kib:
+                self.compare_large(stores)
+
 
 def main():
     measures = {each.__name__: each
-                for each in (Bench.large, Bench.small, Bench.listing, Bench.complete)}
+                for each in (Bench.large, Bench.small, Bench.stores, Bench.listing,
+                             Bench.complete)}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", default="build/release/bin")
+    parser.add_argument("--old-bin", help="another build, which `stores` measures too")
+    parser.add_argument("--kib", type=int, action="append",
+                        help="`stores` measures only objects of this size; repeatable")
     parser.add_argument("--heads", type=int, default=3)
     parser.add_argument("--only", action="append", choices=measures, help="repeatable")
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--mib", type=int, default=1024, help="of the large object; at least 40")
-    parser.add_argument("--small", type=int, default=5000, help="objects of 4 KiB in a round")
+    parser.add_argument("--small", type=int, default=5000, help="small objects in a round")
     parser.add_argument("--keys", type=int, default=100_000, help="in the listing")
     parser.add_argument("--parts", type=int, default=1000, help="each takes 10 MiB of disk")
     options = parser.parse_args()

@@ -2,8 +2,9 @@
 """Compares two builds at small changes and at trees. Each has three heads, and they take turns.
 
     versus.py OLD_BIN NEW_BIN
+    versus.py OLD_BIN NEW_BIN --put-kib 16 --put-kib 100
 
-Both folders need dfsd, dfsctl and dfs_bench.
+Both folders need dfsd and dfsctl. Without --put-kib, they also need dfs_bench.
 """
 import argparse
 import os
@@ -16,7 +17,6 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 import support  # noqa: E402
 
 COMMANDS = 50  # of each kind in a round
-TREE_FILES = 10_000
 LOCKS = 5_000
 
 
@@ -43,7 +43,7 @@ class Build:
 
     def trees(self, tree: str, number: int) -> None:
         there, here = f"/tree-{number}", self.context.path(f"got-{number}")
-        self.time_ms(f"put -r of {TREE_FILES} files", "put", "-r", tree, there)
+        self.time_ms("put -r of the tree", "put", "-r", tree, there)
         self.time_ms("get -r of them", "get", "-r", there, here)
         self.time_ms("sync to the cluster", "sync", tree, f"zdfs:/synced-{number}")
         self.time_ms("sync from the cluster", "sync", "zdfs:" + there, here + "-synced")
@@ -57,12 +57,21 @@ class Build:
         self.figures["lock operation, 16 clients, µs"].append(1e6 / (2 * run.report["per_second"]))
 
 
-def compare(builds: list[Build], rounds: int, file_bytes: int) -> None:
-    tree = builds[0].context.path("tree")
+def make_tree(tree: str, files: int, file_bytes: int) -> str:
     os.mkdir(tree)
-    for number in range(TREE_FILES):
+    for number in range(files):
         support.write_bytes(f"{tree}/{number}", support.make_bytes(file_bytes, number))
     os.sync()
+    return tree
+
+
+def measure_puts(builds: list[Build], rounds: int, tree: str, kib: int) -> None:
+    for number in range(rounds):
+        for build in builds if number % 2 else reversed(builds):
+            build.time_ms(f"put -r of {kib} KiB files", "put", "-r", tree, f"/{kib}-{number}")
+
+
+def measure_all(builds: list[Build], rounds: int, tree: str) -> None:
     for _ in range(rounds * COMMANDS):
         for build in builds:
             build.small_changes(f"{tree}/0")
@@ -70,6 +79,9 @@ def compare(builds: list[Build], rounds: int, file_bytes: int) -> None:
         for build in builds if number % 2 else reversed(builds):
             build.trees(tree, number)
             build.locks()
+
+
+def print_medians(builds: list[Build]) -> None:
     print(f"{'medians':<32} {'old':>9} {'new':>9} {'old / new':>9}")
     for label in builds[0].figures:
         old, new = (statistics.median(build.figures[label]) for build in builds)
@@ -81,10 +93,20 @@ def main() -> None:
     parser.add_argument("bins", nargs=2, metavar="BIN")
     parser.add_argument("--runs", type=int, default=7)
     parser.add_argument("--bytes", type=int, default=1000, help="of each file")
+    parser.add_argument("--files", type=int, default=10_000, help="in the tree")
+    parser.add_argument("--put-kib", type=int, action="append", default=[], metavar="KIB",
+                        help="measures only put -r, with files of this size; repeatable")
     options = parser.parse_args()
     contexts = [support.Context(folder, full=False) for folder in options.bins]
     try:
-        compare([Build(context) for context in contexts], options.runs, options.bytes)
+        builds = [Build(context) for context in contexts]
+        for kib in options.put_kib:
+            tree = make_tree(contexts[0].path(f"tree-{kib}"), options.files, kib * 1024)
+            measure_puts(builds, options.runs, tree, kib)
+        if not options.put_kib:
+            tree = make_tree(contexts[0].path("tree"), options.files, options.bytes)
+            measure_all(builds, options.runs, tree)
+        print_medians(builds)
     finally:
         for context in contexts:
             context.close(keep=False)
