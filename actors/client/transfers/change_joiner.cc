@@ -85,8 +85,8 @@ Task<void> ChangeJoiner::send(Waiting waiting) {
   CallOptions options;
   options.deadline = waiting.deadline;
   options.trace = waiting.request.changes.front().trace;
-  const Result<Envelope> answer =
-      DFS_AWAIT(ask_in_turn(envelope_of(waiting.request, "monitor"), std::move(options)));
+  Envelope request = envelope_of(waiting.request, "monitor");
+  const Result<Envelope> answer = DFS_AWAIT(ask_in_turn(std::move(request), std::move(options)));
   Result<ChangesJoined> joined = answer ? reply_as<ChangesJoined>(*answer) : answer.error();
   if (joined && joined->replies.size() != waiting.answers.size()) {
     joined = Error{Code::malformed, "the heads have not answered each of the joined changes"};

@@ -134,8 +134,9 @@ class Transfer {
     const std::string service = service_of(request);
     std::string path;
     if constexpr (requires { joinable_path(request); }) path = joinable_path(request);
-    DFS_AWAIT_VALUE(Envelope reply, bench.joiner.ask(envelope_of(request, service), std::move(path),
-                                                     std::move(call)));
+    Envelope encoded = envelope_of(request, service);
+    DFS_AWAIT_VALUE(Envelope reply,
+                    bench.joiner.ask(std::move(encoded), std::move(path), std::move(call)));
     DFS_CO_VALUE(auto message, reply_as<typename R::Reply>(reply));
     note_change(bench.opened, service, message);
     co_return Answer<R>{std::move(message), std::move(reply.payload)};

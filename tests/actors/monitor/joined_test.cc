@@ -3,6 +3,7 @@
 
 #include "actors/monitor/buckets/key_events.h"
 #include "actors/monitor/joined_entry.h"
+#include "messages/grant_keys.h"
 #include "tests/actors/monitor/buckets/bucket_machine.h"
 #include "tests/actors/monitor/guarded_monitor.h"
 
@@ -152,7 +153,8 @@ TEST_SUITE("monitor") {
     CHECK(scanned("k", "", 9) == "k0n k3n k4n k5o k6n k9n ");
     CHECK(scanned("k1", "k9", 9) == "k3n k4n k5o k6n ");
     CHECK(scanned("k", "", 3) == "k0n k3n k4n ");
-    const Event large{.fields = {{"path", std::string(kBatchEventBytesMax, 'p')}}};
+    Event large;
+    large.fields["path"].assign(kBatchEventBytesMax, 'p');
     CHECK_FALSE(entry.take(Batch(), {large}));
   }
 
