@@ -116,6 +116,7 @@ dfs_library(dfs_commands
   commands/cluster/keys.cc
   commands/cluster/node_remove.cc
   commands/cluster/nodes.cc
+  commands/cluster/packs.cc
   commands/cluster/pools.cc
   commands/cluster/rebuild.cc
   commands/cluster/tasks.cc

@@ -121,6 +121,7 @@ Context::~Context() = default;
 Session& Context::session() {
   if (!session_) {
     SessionSettings settings;
+    settings.writes_packs = true;
     settings.brokers = options.brokers;
     settings.deadline = wait_for_brokers();
     settings.pool_threads = std::max<size_t>(4, options.jobs);

@@ -17,6 +17,7 @@ dfs_library(dfs_messages
   doors/joined.cc
   doors/key_events.cc
   doors/mounts.cc
+  doors/packs.cc
   doors/rights.cc
   doors/shares.cc
   doors/slices.cc
@@ -79,7 +80,8 @@ if(NOT DFS_FUZZ)
     crypto/customer_key.cc
     crypto/hashes.cc
     crypto/key_wrap.cc
-    crypto/libcrypto.cc)
+    crypto/libcrypto.cc
+    crypto/pack.cc)
   target_include_directories(dfs_cipher PUBLIC ${OPENSSL_INCLUDE_DIR})
   target_link_libraries(dfs_cipher PUBLIC dfs_messages dfs_random
     PRIVATE ${CMAKE_DL_LIBS} PkgConfig::SODIUM)

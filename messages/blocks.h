@@ -42,6 +42,8 @@ struct FileHint {
   // Where the object lies in its file, if it is not the whole content.
   static constexpr uint64_t kWhole = UINT64_MAX;
   static constexpr uint64_t kScattered = UINT64_MAX - 1;  // in several places
+  // It is a pack (doors/packs.h). `sealed_path` then has StoredPack::key.
+  static constexpr uint64_t kPack = UINT64_MAX - 2;
   uint64_t file_offset = kWhole;
   bool operator==(const FileHint&) const = default;
   DFS_FIELDS(size, block_bytes, mode, written_ms, seal, sealed_path, ino, file_offset)

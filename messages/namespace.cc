@@ -157,7 +157,7 @@ const char* CommitFile::invalid() const {
   if (const char* why = given.invalid()) return why;
   if (layout.object == 0) {
     const size_t wrap = content_wrapped ? kWrapBytes : 0;
-    if (content.bytes.size() > kInlineBytesMax + wrap) return "inline content is over 4 KiB";
+    if (content.bytes.size() > kSmallWriteBytesMax + wrap) return "the content is over 64 KiB";
     if (content.bytes.size() != size + wrap) return "size is not that of the inline content";
     if (seal.cipher != Cipher::none) return "a seal, and no object";
     return nullptr;

@@ -3,6 +3,7 @@
 //   Stat, List, MakeDir, Rename, Remove, SetAttributes, CopyFile, GetHistory: one reply or Error.
 //   put:  PlanFile → PlanFileReply, blocks to storage (blocks.h), CommitFile → CommitFileReply.
 //         A file of at most kInlineBytesMax bytes travels inside CommitFile, without PlanFile.
+//         In a cluster with packs (doors/packs.h), the limit is kSmallWriteBytesMax.
 //         PlanFile with `object` set asks for other groups for the same object, after a failure.
 //   get:  OpenFile → OpenFileReply, blocks from storage.
 //
@@ -308,6 +309,9 @@ struct PlanFile {
   Ino in = 0;  // not 0: the object is for CommitWrites (slices.h), and `path` begins at this inode
   Caller as = {};        // with `in`
   bool parents = false;  // the commit will make missing directories (PutKey)
+  // The object is a pack. `path` is one of its files; with `in`, it is a directory above them.
+  bool pack = false;
+  std::string pool = {};  // of a pack of an administrator or a head, in place of `path`
   using Reply = PlanFileReply;
   const char* invalid() const {
     if (!key.bytes.empty() && key.bytes.size() != kKeyBytes) return "key is not of 32 bytes";
@@ -319,7 +323,7 @@ struct PlanFile {
     return bad_path(path);
   }
   DFS_MESSAGE(PlanFile, path, size, block_bytes, object, avoid, copies, grant, key, under, in, as,
-              parents)
+              parents, pack, pool)
 };
 
 // Who acknowledged the blocks of one group: the nodes that hold every one of them.
@@ -373,10 +377,11 @@ struct OpenFileReply {
   Layout layout;
   std::vector<GroupRoute> routes;  // of every group the layout and its overrides name
   Freshness freshness = {};
-  Blob grant = {};  // to read the object's blocks (grant.h); empty where none is needed
-  Seal seal = {};   // of the object, with its key as it is: not wrapped
+  Blob grant = {};   // to read the object's blocks (grant.h); empty where none is needed
+  Seal seal = {};    // of the object, with its key as it is: not wrapped
+  Blob slices = {};  // with OpenFile::packs, of a small sliced file: its encoded SliceList
   const char* invalid() const;
-  DFS_MESSAGE(OpenFileReply, info, content, layout, routes, freshness, grant, seal)
+  DFS_MESSAGE(OpenFileReply, info, content, layout, routes, freshness, grant, seal, slices)
 };
 struct OpenFile {
   std::string path;
@@ -385,9 +390,11 @@ struct OpenFile {
   bool slices = false;  // the asker can read a file that is `sliced`; else that is `unsupported`
   // The asker only looks where the bytes are. Else content with a customer's key is `denied`.
   bool locates = false;
+  // The asker reads packs. Else the head fetches their bytes, and answers `busy` until it has them.
+  bool packs = false;
   using Reply = OpenFileReply;
   const char* invalid() const { return bad_path(path); }
-  DFS_MESSAGE(OpenFile, path, stale, at, slices, locates)
+  DFS_MESSAGE(OpenFile, path, stale, at, slices, locates, packs)
 };
 
 struct CopyFileReply {

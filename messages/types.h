@@ -19,8 +19,9 @@ inline constexpr size_t kAddressBytesMax = 255;  // header fields `from` and `to
 inline constexpr size_t kTicketBytesMax = 1024;
 inline constexpr size_t kSourceBytesMax = 64;  // header field `source`
 inline constexpr size_t kListEntriesMax = 1000;
-inline constexpr size_t kBatchMax = 4096;        // elements of any list in a body
-inline constexpr size_t kInlineBytesMax = 4096;  // file content carried inside CommitFile
+inline constexpr size_t kBatchMax = 4096;                 // elements of any list in a body
+inline constexpr size_t kInlineBytesMax = 4096;           // file content that an inode can hold
+inline constexpr size_t kSmallWriteBytesMax = 64 * 1024;  // travel inside a commit
 inline constexpr size_t kNestingMax = 16;
 inline constexpr uint64_t kFileBytesMax = uint64_t{1} << 50;
 
@@ -222,6 +223,12 @@ enum class Type : uint16_t {
   PartList = 355,
   ReadKeyEvents = 356,
   KeyEventPage = 357,
+
+  // packs
+  GetPacking = 360,
+  Packing = 361,
+  StartPacking = 362,
+  CommitPack = 363,
 
   // changes that wait at the same time
   JoinChanges = 380,
@@ -443,6 +450,8 @@ enum class Type : uint16_t {
   ReleaseIndexes = 963,
   BreakLeases = 964,
   ExpireKey = 965,
+  PackObjects = 966,
+  QueueSmallObjects = 967,
   IndexSharing = 976,
   NoteKeysGiven = 977,
 

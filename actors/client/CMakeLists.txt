@@ -12,6 +12,7 @@ dfs_library(dfs_client
   local_files.cc
   locks.cc
   owner_names.cc
+  pack_store.cc
   paths.cc
   user_import.cc
   cache/cache_eviction.cc
@@ -46,11 +47,14 @@ dfs_library(dfs_client
   transfers/block_writer.cc
   transfers/cache_fill.cc
   transfers/change_joiner.cc
+  transfers/client_packs.cc
   transfers/download.cc
   transfers/download_cache.cc
   transfers/download_check.cc
+  transfers/member_read.cc
   transfers/node_health.cc
   transfers/notes.cc
+  transfers/pack_writer.cc
   transfers/part_buffers.cc
   transfers/part_cache.cc
   transfers/placement.cc
@@ -93,6 +97,7 @@ dfs_library(dfs_client
   trees/local/listing.cc
   trees/local/local_target.cc
   trees/local/mover.cc
+  trees/local/pack_batches.cc
   trees/local/owner_numbers.cc
   trees/local/sides.cc
   trees/local/sync.cc

@@ -219,6 +219,8 @@ struct ClientSettings {
   bool spreads_reads = false;
   // Puts and deletions of keys that wait at the same time share a log entry.
   bool joins_changes = false;
+  // In a cluster with packs, small files go into packs. Else each one above 4 KiB is an object.
+  bool writes_packs = false;
 };
 
 class Client : public Actor {
@@ -239,6 +241,10 @@ class Client : public Actor {
   // itself, which also follows links and waits for locks. `crc32c` need not be set.
   Task<Result<std::vector<TransferReport>>> put_small(std::vector<SmallFile> files,
                                                       LockOptions lock);
+  // The same for up to kPackedFilesMax files of one pool, as one pack (messages/doors/packs.h). No
+  // file is empty, and all together have about kPackBytes.
+  Task<Result<std::vector<TransferReport>>> put_packed(std::vector<SmallFile> files,
+                                                       TransferOptions options);
   Task<Result<TransferReport>> get(std::string path, std::shared_ptr<Sink> sink,
                                    TransferOptions options);
   // Both make a new version, at once and whole, out of the one that is there, or of nothing.

@@ -35,6 +35,7 @@ ClientSettings client_settings(const SessionSettings& settings) {
   client.cache = settings.cache;
   client.trusts_events = settings.trusts_events;
   client.spreads_reads = settings.spreads_reads;
+  client.writes_packs = settings.writes_packs;
   return client;
 }
 

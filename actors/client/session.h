@@ -29,6 +29,7 @@ struct SessionSettings {
   bool trusts_events = false;                     // likewise
   bool spreads_reads = false;                     // likewise
   bool as_head = false;  // its address is that of a head; `security` must have the key of the heads
+  bool writes_packs = false;  // see ClientSettings
 };
 
 // Any thread may call any method, several at once. The constructor does not connect to anything

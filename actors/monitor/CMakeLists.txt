@@ -9,6 +9,7 @@ dfs_library(dfs_monitor
   joined_requests.cc
   key_requests.cc
   lease_requests.cc
+  member_relay.cc
   monitor.cc
   monitor_machine.cc
   news.cc
@@ -61,6 +62,7 @@ dfs_library(dfs_monitor
   content/forget_objects.cc
   content/make_link.cc
   content/open_file.cc
+  content/packs.cc
   content/reserve_objects.cc
   content/slice_tree.cc
   content/table_objects.cc
@@ -83,6 +85,8 @@ dfs_library(dfs_monitor
   leader/lifecycles.cc
   leader/membership.cc
   leader/mount_leases.cc
+  leader/pack_draft.cc
+  leader/packer.cc
   leader/rebalance.cc
   leader/recalls.cc
   leader/regrouping.cc
@@ -106,6 +110,7 @@ dfs_library(dfs_monitor
   mounts/list_shared.cc
   mounts/mount_sessions.cc
   mounts/nameless.cc
+  mounts/queue_small_objects.cc
   mounts/read_slices.cc
   mounts/streams.cc
   recovery/archiving.cc
@@ -158,4 +163,4 @@ dfs_library(dfs_monitor
 target_link_libraries(dfs_monitor
   PUBLIC dfs_messages dfs_archive dfs_bus dfs_cipher dfs_fence_proof dfs_grant dfs_lock dfs_replica
     dfs_ticket_checker
-  PRIVATE dfs_join_token)
+  PRIVATE dfs_client dfs_join_token)

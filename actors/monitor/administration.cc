@@ -23,6 +23,7 @@ void Monitor::State::begin_repairs() {
 Result<TaskList> Monitor::State::list_tasks(Rows&, const ListTasks&, const Requester&) const {
   TaskList list;
   if (reign->repairs) list.tasks = reign->repairs->tasks();
+  for (TaskView& task : reign->packer.tasks()) list.tasks.push_back(std::move(task));
   if (list.tasks.size() > kBatchMax) list.tasks.resize(kBatchMax);
   return list;
 }

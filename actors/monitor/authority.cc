@@ -24,6 +24,7 @@ bool is_entitled(Access access, const Envelope& envelope) {
     case Access::cluster_or_admins:
       return is_of_cluster(envelope);
     case Access::heads_or_admins:
+    case Access::heads_or_users:
       return is_of_head(envelope);
     case Access::nodes:
       return envelope.header.from.starts_with("storage/");
@@ -56,7 +57,7 @@ Result<void> Monitor::State::judge_asker(const Envelope& envelope, const Operati
   if (!who) return who.error();
   asker = std::move(*who);
   asker_is_cluster = false;
-  if (row.access == Access::users) return {};
+  if (row.access == Access::users || row.access == Access::heads_or_users) return {};
   return check_administrator(asker, row.has(kQuestion));
 }
 

@@ -2,6 +2,7 @@
 // of encrypted pools.
 #include <algorithm>
 
+#include "actors/monitor/content/packs.h"
 #include "actors/monitor/monitor_state.h"
 #include "actors/monitor/mounts/inode_paths.h"
 #include "actors/monitor/mounts/operations.h"
@@ -63,6 +64,36 @@ void Monitor::State::on(const Envelope& envelope, const CommitChanges& request) 
   commit(envelope, prepare_changes(request));
 }
 
+void Monitor::State::on(const Envelope& envelope, const CommitPack& request) {
+  const Result<void> good = check_pack(request.pack);
+  good ? change(envelope) : refuse(envelope, good.error());
+}
+
+Result<void> Monitor::State::check_packs_on() {
+  Rows rows(table);
+  DFS_VALUE(const PackingRow packing, packing_of(rows));
+  if (packing.state.on && replica.level() >= kPacksLevel) return {};
+  return Error{Code::unsupported, "this cluster does not use packs; see dfsctl packs on"};
+}
+
+Result<void> Monitor::State::check_pack(const StoredPack& pack) {
+  DFS_CHECK(check_packs_on());
+  if (const char* const why = pack.invalid()) return Error{Code::malformed, why};
+  DFS_CHECK(grants.check_upload_of(asker, pack.object.layout.object, pack.object.grant));
+  if (!pack.is_encrypted()) return {};
+  CommitFile sealed = upload_of(pack);
+  sealed.seal.cipher = Cipher::aes_256_gcm;
+  sealed.seal.key = pack.key;
+  return pool_keys.check_seal(sealed);
+}
+
+// Without packs, the heads would keep a whole file of this size for ever.
+Result<void> Monitor::State::check_inline(const CommitFile& request) {
+  const size_t bytes = request.content.bytes.size();
+  if (bytes > kInlineBytesMax) DFS_CHECK(check_packs_on());
+  return bytes > kTinyBytesMax ? reign->packer.check_room() : Result<void>();
+}
+
 void Monitor::State::commit(const Envelope& envelope, Result<std::string> prepared) {
   if (!prepared) return refuse(envelope, prepared.error());
   if (prepared->empty()) return change(envelope);
@@ -75,12 +106,15 @@ Result<std::string> Monitor::State::prepare_file(const CommitFile& request) {
   if (request.content_wrapped) {
     return Error{Code::invalid, "content_wrapped is filled in by the head"};
   }
+  DFS_CHECK(check_inline(request));
   DFS_CHECK(pool_keys.check_seal(request));
   return pool_keys.wrap_content(request);
 }
 
 Result<std::string> Monitor::State::prepare_writes(const CommitWrites& request) {
   DFS_CHECK(check_content(request));
+  if (request.pack_offset != 0) return Error{Code::invalid, "only a batch has a pack"};
+  if (request.content.bytes.size() > kTinyBytesMax) DFS_CHECK(reign->packer.check_room());
   for (const StoredObject& object : request.objects) {
     DFS_CHECK(grants.check_upload_of(asker, object.layout.object, object.grant));
     DFS_CHECK(pool_keys.check_seal(upload_in(request, request.file.path)));
@@ -94,6 +128,9 @@ Result<std::string> Monitor::State::prepare_writes(const CommitWrites& request) 
 
 // A file that the batch makes belongs to the pool of the nearest directory that exists already.
 Result<std::string> Monitor::State::prepare_changes(const CommitChanges& request) {
+  if (request.packs.size() > 1) return Error{Code::invalid, "a batch has one pack at most"};
+  for (const StoredPack& pack : request.packs) DFS_CHECK(check_pack(pack));
+  bool has_room = false;
   const bool may_wrap = any_encrypted_pool(cluster()) != nullptr;
   std::map<Ino, Ino> made_in;
   const auto existing = [&](Ino ino) { return made_in.contains(ino) ? made_in[ino] : ino; };
@@ -108,6 +145,12 @@ Result<std::string> Monitor::State::prepare_changes(const CommitChanges& request
     if (change.type != Type::CommitWrites) continue;
     DFS_VALUE(CommitWrites writes, decode<CommitWrites>(change.request.bytes));
     DFS_CHECK(check_content(writes));
+    if (writes.pack_offset != 0 && request.packs.empty()) {
+      return Error{Code::invalid, "a change names a pack, and the batch has none"};
+    }
+    if (writes.content.bytes.size() > kTinyBytesMax && !std::exchange(has_room, true)) {
+      DFS_CHECK(reign->packer.check_room());
+    }
     if (!may_wrap || writes.content.bytes.empty()) continue;
     const PoolView pool = pool_at(table, cluster(), {existing(writes.file.in)}, asker);
     DFS_VALUE(const bool wrapped, wrap_writes(pool_keys, pool, writes));
@@ -128,6 +171,7 @@ Result<std::string> Monitor::State::prepare_put(const PutKey& request) {
   if (content.content_wrapped) return Error{Code::invalid, "the head sets content_wrapped"};
   const ObjectId object = content.layout.object;
   if (object != 0) DFS_CHECK(grants.check_upload_of(asker, object, content.grant));
+  DFS_CHECK(check_inline(content));
   if (has_check) return std::string();
   DFS_CHECK(pool_keys.check_seal(content));
   DFS_VALUE(std::string wrapped, pool_keys.wrap_content(content));

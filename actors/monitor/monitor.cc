@@ -51,6 +51,9 @@ Result<void> check(const MonitorSettings& settings) {
       settings.mount_lease > std::chrono::minutes(1)) {
     return R(Code::invalid, "the setting mount_lease is not between a second and a minute");
   }
+  if (settings.pack_after < Duration::zero() || settings.unpacked_bytes_max < kPackBytesMax) {
+    return R(Code::invalid, "pack_after must not be below zero, unpacked_max not below 8 MiB");
+  }
   if (settings.grant_lasts < std::chrono::seconds(1)) {
     return R(Code::invalid, "the setting grant_lasts is less than a second");
   }
@@ -77,6 +80,7 @@ CreateCluster new_cluster(const std::string& cluster, bool rebuild,
   command.authentication = settings.authentication;
   command.new_users = !settings.has_former_users;
   command.grows = settings.grows;
+  command.packs = settings.packs;
   if (settings.authentication == Authentication::required) {
     command.grant_key.bytes = settings.make_grant_key();
   }
@@ -110,6 +114,7 @@ Monitor::State::Reign::Reign(State& state)
               space, recalls),
       mounts(state.leadership, recalls, std::bind_front(&State::room, &state)),
       upkeep(state.leadership, uploads, mounts),
+      packer(state.leadership, state.pack_store, state.grants, state.pool_keys),
       denials(state.leadership) {}
 
 void Monitor::State::Reign::stop() {
@@ -124,6 +129,7 @@ void Monitor::State::Reign::stop() {
   recalls.stop();
   mounts.stop();
   upkeep.stop();
+  packer.stop();
   denials.stop();
 }
 
@@ -147,7 +153,9 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
       ticket_checker(bus_, calls, settings.ticket_trust),
       grants(bus_, replica, cluster(), settings.grant_lasts),
       pool_keys(table_, cluster(), settings.key_of_keys, settings.random_bytes),
-      questions(replica, cluster(), machine.ways(), grants, pool_keys),
+      pack_store(bus_, calls, settings.random_bytes),
+      relay(bus_, pack_store),
+      questions(replica, cluster(), machine.ways(), grants, pool_keys, relay),
       head_start({bus_, disk_, table_, calls, finder, settings, identity, machinery_of(settings),
                   [this] { report_ready({}); }}),
       leadership{bus_, calls, table_, replica, *this, cluster(), members, settings, stopping} {
@@ -281,6 +289,7 @@ void Monitor::State::begin_work() {
   reign->uploads.reserve_objects();
   reign->regrouping.soon();
   reign->upkeep.forget_objects();
+  reign->packer.begin();
   begin_repairs();
   reign->space.begin();
 }
@@ -299,6 +308,7 @@ void Monitor::State::stop(std::function<void()> stopped) {
   announcer.reset();
   reign->stop();
   scope.clear();  // first: a flow may wait inside the restorer
+  relay.stop();
   head_start.stop();
   finder.stop();
   const Error error{Code::stopping, "the monitor is shutting down"};

@@ -16,12 +16,14 @@
 #include "actors/monitor/leader/leadership.h"
 #include "actors/monitor/leader/membership.h"
 #include "actors/monitor/leader/mount_leases.h"
+#include "actors/monitor/leader/packer.h"
 #include "actors/monitor/leader/recalls.h"
 #include "actors/monitor/leader/regrouping.h"
 #include "actors/monitor/leader/repairs.h"
 #include "actors/monitor/leader/space.h"
 #include "actors/monitor/leader/upkeep.h"
 #include "actors/monitor/leader/uploads.h"
+#include "actors/monitor/member_relay.h"
 #include "actors/monitor/monitor.h"
 #include "actors/monitor/monitor_machine.h"
 #include "actors/monitor/operation_table.h"
@@ -67,6 +69,7 @@ struct Monitor::State : Service {
     UploadKeeper uploads;
     MountLeases mounts;
     Upkeep upkeep;
+    Packer packer;
     DenialLog denials;
     AilmentWatch ailments;
     HeadChoice head_choice;
@@ -119,6 +122,10 @@ struct Monitor::State : Service {
   void on(const Envelope& envelope, const CommitWrites& request);
   void on(const Envelope& envelope, const PutKey& request);
   void on(const Envelope& envelope, const CommitChanges& request);
+  void on(const Envelope& envelope, const CommitPack& request);
+  Result<void> check_packs_on();
+  Result<void> check_pack(const StoredPack& pack);
+  Result<void> check_inline(const CommitFile& request);
   // These return the request as the log is to have it; empty when that is just as it came.
   Result<std::string> prepare_file(const CommitFile& request);
   Result<std::string> prepare_writes(const CommitWrites& request);
@@ -247,6 +254,8 @@ struct Monitor::State : Service {
   std::vector<Envelope> examination_askers;  // they share the one that is under way
   Grants grants;
   PoolKeys pool_keys;
+  PackStore pack_store;
+  MemberRelay relay;
   TableQuestions questions;
   HeadStart head_start;
   const Leadership leadership;

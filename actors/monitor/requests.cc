@@ -1,3 +1,5 @@
+#include <algorithm>
+
 #include "actors/monitor/monitor_state.h"
 #include "actors/monitor/mounts/operations.h"
 
@@ -13,22 +15,28 @@ struct GroupName {
   DFS_FIELDS(group)
 };
 
+// The head has asked for it, and has given up.
+bool is_late_answer(Type type) {
+  constexpr Type kAnswers[] = {
+      Type::HeadPlace,       Type::Pong,           Type::MachineFacts,  Type::ArchiveFiles,
+      Type::ArchiveBytes,    Type::ArchiveChanged, Type::PlanFileReply, Type::RenewUploadsReply,
+      Type::WriteBlockReply, Type::ReadBlockReply, Type::PartUnderWay};
+  return std::ranges::find(kAnswers, type) != std::end(kAnswers);
+}
+
 }  // namespace
 
 void Monitor::State::receive(Envelope& envelope) {
   const Type type = envelope.header.type;
   if (is_of_consensus(type)) return receive_consensus(envelope);
-  if (calls.pending() > 0 && calls.receive(envelope)) return;
-  if (type == Type::HeadPlace || type == Type::Pong || type == Type::MachineFacts) {
-    return;  // came too late
-  }
+  const OperationRow* const row = request_row(type);
+  // The packer asks its own head. Such a request has the number of a pending call.
+  if (row == nullptr && calls.pending() > 0 && calls.receive(envelope)) return;
+  if (is_late_answer(type)) return;
   // An error is somebody's answer; answering it could go on for ever.
   if (type == Type::Error) {
     if (begun) (void)replica.receive(envelope);
     return;
-  }
-  if (type == Type::ArchiveFiles || type == Type::ArchiveBytes || type == Type::ArchiveChanged) {
-    return;  // an answer that came too late
   }
   if (head_start.restorer() != nullptr && !begun) return head_start.restorer()->receive(envelope);
   if (!is_of_own_incarnation(envelope)) return;
@@ -39,7 +47,6 @@ void Monitor::State::receive(Envelope& envelope) {
   if (stopping) {
     return refuse(envelope, Error{Code::stopping, "the monitor is shutting down; ask again"});
   }
-  const OperationRow* const row = request_row(type);
   const bool is_for_any_head = row != nullptr && row->has(kAnyHead);
   if (!serving() && !is_for_any_head && !reads_locally(envelope)) {
     return refuse(envelope, not_serving());
@@ -128,7 +135,8 @@ void Monitor::State::on(const Envelope& envelope, const CommitFiles& request) {
   for (const SmallFile& file : request.files) {
     if (!has_fence(envelope, file.path, request.fence, request.fence_proof)) return;
   }
-  change(envelope);
+  const Result<void> room = reign->packer.check_room();
+  room ? change(envelope) : refuse(envelope, room.error());
 }
 
 void Monitor::State::on(const Envelope& envelope, const CopyFile& request) {

@@ -12,6 +12,19 @@
 
 namespace dfs {
 
+namespace {
+
+// Of a file whose slices all have their bytes.
+std::string bytes_in(const SliceList& file) {
+  std::string content(file.info.size, '\0');
+  for (const SliceView& slice : file.slices) {
+    content.replace(slice.range.offset, slice.range.length, slice.bytes.bytes);
+  }
+  return content;
+}
+
+}  // namespace
+
 Result<StatReply> TableQuestions::stat(Rows& rows, const Stat& request, const Requester& who) {
   WalkedRows now(rows.table(), ways_);
   return answer_at(now, request.at, request.path, replica_.applied(),
@@ -59,13 +72,14 @@ Result<SliceList> TableQuestions::read_slices(Rows& rows, const ReadSlices& requ
                                               const Requester& who) {
   Result<SliceList> slices = slices_for(rows, request, who);
   if (slices) grant_reading(*slices, who);
+  if (slices && !request.packs && !request.locates) DFS_CHECK(relay_.put_bytes_in(*slices));
   return slices;
 }
 
 Result<SmallFileList> TableQuestions::read_small_files(Rows& rows, const ReadSmallFiles& request,
                                                        const Requester& who) {
   DFS_VALUE(SmallFileList list,
-            dfs::read_small_files(rows, cluster_, request, who, unwrapper(rows)));
+            dfs::read_small_files(rows, cluster_, request, who, pool_keys_.unwrapper(rows)));
   for (SliceList& file : list.files) grant_reading(file, who);
   return list;
 }
@@ -73,11 +87,12 @@ Result<SmallFileList> TableQuestions::read_small_files(Rows& rows, const ReadSma
 Result<KeyView> TableQuestions::open_key(Rows& rows, const OpenKey& request, const Requester& who) {
   WalkedRows now(rows.table(), ways_);
   const auto open = [&](Rows& then) {
-    return dfs::open_key(then, cluster_, request, who, unwrapper(rows));
+    return dfs::open_key(then, cluster_, request, who, pool_keys_.unwrapper(rows));
   };
   Result<KeyView> view =
       answer_at(now, {request.at}, request.name.path(), replica_.applied(), open);
   if (view) grant_reading(view->content, who);
+  if (view && !request.packs) DFS_CHECK(relay_.put_bytes_in(view->content));
   return view;
 }
 
@@ -117,7 +132,7 @@ Result<ClusterMap> TableQuestions::get_map(Rows&, const GetMap&, const Requester
 
 Result<SliceList> TableQuestions::slices_for(Rows& rows, const ReadSlices& request,
                                              const Requester& who) {
-  const Unwrap open = unwrapper(rows);
+  const Unwrap open = pool_keys_.unwrapper(rows);
   if (request.file.in != kRootIno && !request.at.is_now()) {
     // A permit does not tell since when its holder may read. So the rights of then decide.
     Requester reader = who;
@@ -136,33 +151,28 @@ Result<SliceList> TableQuestions::slices_for(Rows& rows, const ReadSlices& reque
 Result<void> TableQuestions::open_sliced(Rows& rows, const OpenFile& request, const Requester& who,
                                          OpenFileReply& reply) {
   InodeInfo& info = reply.info;
-  if (info.size <= kSmallWriteBytesMax) {
+  const bool needs_relay = !request.packs && !request.slices;
+  const bool has_packs = replica_.level() >= kPacksLevel && (request.packs || needs_relay);
+  if (info.size <= (has_packs ? kPackedFileBytesMax : kSmallWriteBytesMax)) {
     const ReadSlices all{
         {kRootIno, request.path}, {}, {0, info.size}, 0, request.stale, request.at, 0,
         request.locates};
-    DFS_VALUE(const SliceList slices, slices_for(rows, all, who));
-    if (slices.objects.empty() && slices.until >= info.size) {
-      std::string& content = reply.content.bytes;
-      content.resize(info.size);
-      for (const SliceView& slice : slices.slices) {
-        content.replace(slice.range.offset, slice.range.length, slice.bytes.bytes);
-      }
+    DFS_VALUE(SliceList slices, slices_for(rows, all, who));
+    grant_reading(slices, who);
+    if (needs_relay) DFS_CHECK(relay_.put_bytes_in(slices, kPackedFileBytesMax));
+    const bool is_small = needs_relay || info.size <= kSmallWriteBytesMax;
+    if (is_small && slices.objects.empty() && slices.until >= info.size) {
+      reply.content.bytes = bytes_in(slices);
       info.sliced = false;
       return {};
     }
+    if (request.packs) reply.slices.bytes = encode(slices);
   }
   if (request.slices) return {};
   return error_at(Code::unsupported,
                   "the file was written in parts, and this client reads whole objects only; use a "
                   "newer client",
                   request.path);
-}
-
-Unwrap TableQuestions::unwrapper(Rows& rows) const {
-  return [this, &rows](const auto& purpose, const auto& wrapped) -> Result<std::string> {
-    DFS_VALUE(const WrappingKey key, pool_keys_.pool_key(rows, wrapped_with(wrapped)));
-    return unwrap(key, purpose, wrapped);
-  };
 }
 
 void TableQuestions::grant_reading(SliceList& slices, const Requester& who) {

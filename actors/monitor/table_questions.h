@@ -2,6 +2,7 @@
 // None of them uses the memory of a leader, so a follower can answer them.
 #pragma once
 
+#include "actors/monitor/member_relay.h"
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/secrets/grants.h"
 #include "actors/monitor/secrets/pool_keys.h"
@@ -18,8 +19,13 @@ namespace dfs {
 class TableQuestions {
  public:
   TableQuestions(const Replica& replica, const ClusterView& cluster, Ways& ways, Grants& grants,
-                 const PoolKeys& pool_keys)
-      : replica_(replica), cluster_(cluster), ways_(ways), grants_(grants), pool_keys_(pool_keys) {}
+                 const PoolKeys& pool_keys, MemberRelay& relay)
+      : replica_(replica),
+        cluster_(cluster),
+        ways_(ways),
+        grants_(grants),
+        pool_keys_(pool_keys),
+        relay_(relay) {}
 
   Result<StatReply> stat(Rows& rows, const Stat& request, const Requester& who);
   Result<ListReply> list(Rows& rows, const List& request, const Requester& who);
@@ -47,7 +53,6 @@ class TableQuestions {
   Result<SliceList> slices_for(Rows& rows, const ReadSlices& request, const Requester& who);
   Result<void> open_sliced(Rows& rows, const OpenFile& request, const Requester& who,
                            OpenFileReply& reply);
-  Unwrap unwrapper(Rows& rows) const;
   void grant_reading(SliceList& slices, const Requester& who);
 
   const Replica& replica_;
@@ -55,6 +60,7 @@ class TableQuestions {
   Ways& ways_;
   Grants& grants_;
   const PoolKeys& pool_keys_;
+  MemberRelay& relay_;
 };
 
 }  // namespace dfs

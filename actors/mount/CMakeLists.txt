@@ -21,6 +21,7 @@ dfs_library(dfs_mount
   xattrs.cc
   heads/answers.cc
   heads/change_queue.cc
+  heads/change_queue_batches.cc
   heads/errors.cc
   heads/foresight.cc
   heads/heads.cc

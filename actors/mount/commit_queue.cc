@@ -399,10 +399,17 @@ Task<Result<CommitWritesReply>> CommitQueue::commit(Pointer change) {
   } else if (request.has_bytes()) {
     request.ranges = change->bytes.ranges();
   }
-  if (change->bytes.bytes() <= kSmallWriteBytesMax) {
+  const bool is_small = change->bytes.bytes() <= kSmallWriteBytesMax;
+  // The first content of a file may join the pack of a batch.
+  const bool may_join_pack = change->bytes.bytes() <= kPackedFileBytesMax &&
+                             common_.heads.queue.makes_packs() && file_.committed().size == 0 &&
+                             changes_.front() == change;
+  if (is_small || may_join_pack) {
     for (const auto& [offset, piece] : change->bytes.all()) request.content.bytes += piece.view();
     request.crc32c = crc32c(request.content.bytes);
-    co_return DFS_AWAIT(send(change, request));
+    Result<CommitWritesReply> reply = DFS_AWAIT(send(change, request));
+    if (is_small || reply.code() != Code::stale_map) co_return reply;
+    request.content = {};
   }
   // Uploads that wait for their turn leave room for those that they wait for.
   while (all.uploads >= (changes_.front() == change ? kUploadsMax : kUploadsMax / 2)) {

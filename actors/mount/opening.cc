@@ -51,7 +51,8 @@ Task<Result<HandlePointer>> FileSystem::open_node(Who who, Node node, OpenMode m
                            .as = who.as,
                            .range = {0, mode.read ? kSmallWriteBytesMax : 0},
                            .rights = (mode.read ? R_OK : 0u) | (mode.write ? W_OK : 0u),
-                           .mount = common_.session.id()};
+                           .mount = common_.session.id(),
+                           .packs = true};
   const Instant asked = common_.bus.now();
   Result<SliceList> list = DFS_AWAIT(ask_by_path(who.pid, {ino}, request));
   // The file lost its name after the kernel had found it. It counts as opened before that.

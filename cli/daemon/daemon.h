@@ -40,6 +40,12 @@ struct ServerOptions {
   std::string invitation_file;
 };
 
+inline MonitorSettings with_packs() {
+  MonitorSettings settings;
+  settings.packs = true;
+  return settings;
+}
+
 // Most settings are fields of what the actors are told, which have their defaults.
 struct DaemonOptions {
   // every role
@@ -55,7 +61,7 @@ struct DaemonOptions {
   std::string data;  // but of a storage node
 
   // head and monitor
-  MonitorSettings monitor;
+  MonitorSettings monitor = with_packs();
   uint64_t table_memory = kTableMemoryDefault;
   Duration table_scrub_period = kTableScrubPeriodDefault;
   uint64_t table_scrub_rate = kTableScrubRateDefault;

@@ -5,6 +5,7 @@
 #include <array>
 
 #include "cli/daemon/daemon.h"
+#include "messages/doors/packs.h"
 
 namespace dfs::cli {
 
@@ -169,6 +170,13 @@ void add_history(Settings& settings, MonitorSettings& monitor) {
                         "events that are older go earlier", {seconds(1)});
   settings.add_duration("mount-lease", monitor.mount_lease,
                         "a mount loses its locks when it is silent for this long");
+  settings.add("packs", monitor.packs,
+               "a new cluster stores small files in packs; for an older one see dfsctl packs on");
+  settings.add_duration("pack-after", monitor.pack_after,
+                        "the heads keep a small file for this long; then it moves into a pack");
+  settings.add_size("unpacked-max", monitor.unpacked_bytes_max,
+                    "writers of small files wait while the heads hold this much that is not packed",
+                    {kPackBytesMax});
   settings.add_duration("upload-lease", monitor.upload_lease,
                         "an upload ends when its writer is silent for this long; the same on every "
                         "head",

@@ -7,7 +7,7 @@
 
 #include <vector>
 
-#include "messages/doors/slices.h"
+#include "messages/doors/packs.h"
 
 namespace dfs {
 
@@ -22,7 +22,7 @@ inline constexpr uint64_t kInodeRangeSize = 4096;
 // One of these requests:
 // - MakeInode with a name, AddName, RemoveName or ChangeInode;
 // - MoveName of anything but a directory, without exchange and whiteout;
-// - CommitWrites that writes, appends or resizes, without an object.
+// - CommitWrites that writes, appends or resizes, without an object; its bytes may be in the pack.
 struct QueuedChange {
   Type type = Type::None;
   Blob request = {};
@@ -56,9 +56,10 @@ struct CommitChanges {
   StreamId stream = 0;  // 0: begins a stream in the session of `holder`, without changes
   uint64_t number = 0;  // from 1
   std::vector<QueuedChange> changes = {};
+  std::vector<StoredPack> packs = {};  // one at most; from feature level 9 on
   using Reply = ChangesCommitted;
   const char* invalid() const;
-  DFS_MESSAGE(CommitChanges, holder, stream, number, changes)
+  DFS_MESSAGE(CommitChanges, holder, stream, number, changes, packs)
 };
 
 }  // namespace dfs

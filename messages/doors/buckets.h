@@ -151,9 +151,10 @@ struct OpenKey {
   LogIndex at = 0;                // not 0: the file after this log entry; `version` does not count
   bool plain = false;             // it follows no symbolic link
   bool knows_key_checks = false;  // else content with a customer's key is `denied`
+  bool packs = false;             // as in OpenFile
   using Reply = KeyView;
   const char* invalid() const;
-  DFS_MESSAGE(OpenKey, name, range, at, plain, knows_key_checks)
+  DFS_MESSAGE(OpenKey, name, range, at, plain, knows_key_checks, packs)
 };
 
 // Entity tags without quotes, or "*". An empty list is no condition.

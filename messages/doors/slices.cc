@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "messages/blocks.h"
+
 namespace dfs {
 
 namespace {
@@ -18,6 +20,18 @@ const char* bad_object(const ObjectView& object) {
   return object.layout.invalid();
 }
 
+bool lies_within(const FileRange& range, uint64_t size) {
+  return range.offset <= size && range.length <= size - range.offset;
+}
+
+const char* bad_member(const SliceView& slice, const ObjectView& pack) {
+  const PackMember& member = slice.member;
+  if (member.key.bytes.size() != kKeyBytes) return "the key of a member is no key";
+  const bool fits = member.length <= kMemberBytesMax && lies_within(member.stored(), pack.size) &&
+                    lies_within({slice.object_offset, slice.range.length}, member.length);
+  return fits ? nullptr : "a slice ends behind its member, or a member behind its pack";
+}
+
 const char* bad_slice(const SliceView& slice, const std::vector<ObjectView>& objects) {
   if (slice.object == 0) {
     return slice.bytes.bytes.size() == slice.range.length ? nullptr : "a slice lacks its bytes";
@@ -26,9 +40,10 @@ const char* bad_slice(const SliceView& slice, const std::vector<ObjectView>& obj
     return each.layout.object == slice.object;
   });
   if (object == objects.end()) return "a slice names an object that is not described";
+  if (slice.is_packed()) return bad_member(slice, *object);
   const bool sealed = object->seal.cipher != Cipher::none;
   const uint64_t size = sealed ? content_bytes(object->size) : object->size;
-  const bool fits = slice.object_offset <= size && slice.range.length <= size - slice.object_offset;
+  const bool fits = lies_within({slice.object_offset, slice.range.length}, size);
   return fits ? nullptr : "a slice ends behind its object";
 }
 
@@ -36,6 +51,9 @@ const char* bad_bytes(const CommitWrites& request) {
   const size_t content = request.content.bytes.size();
   if (!request.has_bytes()) {
     return content == 0 && request.objects.empty() ? nullptr : "this edit takes no bytes";
+  }
+  if (request.is_packed()) {
+    return request.bytes() <= kMemberBytesMax ? nullptr : "a member of a pack is over 1 MiB";
   }
   if (request.objects.empty()) {
     if (request.bytes() > kSmallWriteBytesMax) return "the content is over 64 KiB";
@@ -49,6 +67,12 @@ const char* bad_bytes(const CommitWrites& request) {
 }
 
 }  // namespace
+
+uint64_t hinted_offset(const std::vector<FileRange>& ranges, uint64_t file_size) {
+  if (ranges.size() > 1) return FileHint::kScattered;
+  return ranges[0].offset == 0 && ranges[0].length >= file_size ? FileHint::kWhole
+                                                                : ranges[0].offset;
+}
 
 const char* SliceList::invalid() const {
   for (const ObjectView& object : objects) {

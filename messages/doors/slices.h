@@ -18,9 +18,9 @@
 
 namespace dfs {
 
-inline constexpr size_t kSmallWriteBytesMax = 64 * 1024;  // travel inside the commit
-inline constexpr size_t kWritesMax = 512;                 // ranges of one commit
-inline constexpr uint64_t kChunkBytes = 4 << 20;          // the unit in which writers defragment
+inline constexpr size_t kMemberBytesMax = 1 << 20;  // of a small object in a pack (packs.h)
+inline constexpr size_t kWritesMax = 512;           // ranges of one commit
+inline constexpr uint64_t kChunkBytes = 4 << 20;    // the unit in which writers defragment
 inline constexpr int64_t kUnfinishedMsMax = 600'000;
 inline constexpr int64_t kWriterClockMs = 60'000;  // how far a writer's time may be from the log's
 inline constexpr size_t kAttributeChangesMax = 4;  // that travel with one commit
@@ -35,6 +35,9 @@ struct FileRange {
   DFS_FIELDS(offset, length)
 };
 
+// FileHint::file_offset for an object with these ranges of a file that had this size.
+uint64_t hinted_offset(const std::vector<FileRange>& ranges, uint64_t file_size);
+
 // An object on storage nodes, as a reader needs it.
 struct ObjectView {
   Layout layout;
@@ -44,12 +47,22 @@ struct ObjectView {
   Blob grant = {};
   DFS_FIELDS(layout, size, crc32c, seal, grant)
 };
+// A small object in a pack (packs.h).
+struct PackMember {
+  uint64_t offset = 0;  // in the pack; 0: there is no member
+  uint64_t length = 0;  // without its tag
+  Blob key = {};
+  FileRange stored() const { return {offset, length + kTagBytes}; }
+  DFS_FIELDS(offset, length, key)
+};
 struct SliceView {
   FileRange range;
   ObjectId object = 0;  // 0: the heads keep the bytes, and `bytes` has them
   uint64_t object_offset = 0;
   Blob bytes = {};
-  DFS_FIELDS(range, object, object_offset, bytes)
+  PackMember member = {};  // if `object` is a pack; `object_offset` then counts inside the member
+  bool is_packed() const { return member.offset != 0; }
+  DFS_FIELDS(range, object, object_offset, bytes, member)
 };
 
 // All slices from the offset that was asked for up to `until`, in order.
@@ -78,9 +91,10 @@ struct ReadSlices {
   Moment at = {};
   MountId mount = 0;     // the caller opens it in this session: the reply has a permit for `rights`
   bool locates = false;  // as in OpenFile
+  bool packs = false;    // likewise
   using Reply = SliceList;
   const char* invalid() const;
-  DFS_MESSAGE(ReadSlices, file, as, range, rights, stale, at, mount, locates)
+  DFS_MESSAGE(ReadSlices, file, as, range, rights, stale, at, mount, locates, packs)
 };
 
 struct SmallFileList {
@@ -93,12 +107,13 @@ struct SmallFileList {
 struct ReadSmallFiles {
   std::vector<Ino> inos;
   Caller as = {};
-  MountId mount = 0;  // as in ReadSlices
+  MountId mount = 0;   // as in ReadSlices
+  bool packs = false;  // the asker reads packs; else the answer leaves out packed files
   using Reply = SmallFileList;
   const char* invalid() const {
     return inos.size() > kSmallFilesAheadMax ? "there are more than 256 files" : as.invalid();
   }
-  DFS_MESSAGE(ReadSmallFiles, inos, as, mount)
+  DFS_MESSAGE(ReadSmallFiles, inos, as, mount, packs)
 };
 
 // An upload whose blocks are durable; the fields are those of CommitFile.
@@ -155,13 +170,16 @@ struct CommitWrites {
   // From feature level 6 on, these follow in the same entry. Their `at` and `as` are not used.
   std::vector<ChangeInode> then = {};
   int64_t then_ms = 0;  // their time, by the rule of `written_ms`
+  // In a batch, without content and objects: the bytes are the member at this offset of its pack.
+  uint64_t pack_offset = 0;
   using Reply = CommitWritesReply;
   bool has_bytes() const { return edit <= Edit::rewrite; }
+  bool is_packed() const { return pack_offset != 0 && content.bytes.empty() && objects.empty(); }
   uint64_t bytes() const;  // of all ranges
   const char* invalid() const;
   DFS_MESSAGE(CommitWrites, file, as, edit, ranges, content, objects, crc32c, content_wrapped,
               source, source_offset, mount, version, amends, unfinished, written_ms, under,
-              source_replaced, then, then_ms)
+              source_replaced, then, then_ms, pack_offset)
 };
 
 // Finishes the present version of a file, so that it stays readable while the writer goes on. Every

@@ -1,84 +1,105 @@
-"""Trees of small files, and a directory with very many."""
+#!/usr/bin/env python3
+"""Measures the space that many small files take on the heads and on the storage nodes.
+
+It writes the files through a mount, and as many through S3. Then it removes a random 90 %.
+"""
+import argparse
+import concurrent.futures
 import os
-import shutil
+import random
 import subprocess
+import sys
 import time
+from collections.abc import Callable
 
-import support
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "system"))
+from mounting import Mount, token_for_others  # noqa: E402
+from packing import packing, packs_of, wait_packed  # noqa: E402
+from people import administrator  # noqa: E402
+from s3 import request_rate  # noqa: E402
+from s3_client import s3_cluster, s3_of  # noqa: E402
+from support import Cluster, Context, check, read_bytes, write_bytes  # noqa: E402
 
-FOLDERS = 100
-
-
-def run(bench):
-    bench.cluster = bench.context.cluster(heads=3, storages=3, replicas=2)
-    trees(bench)
-    large_directory(bench)
-    bench.finish_cluster()
-
-
-def trees(bench):
-    """Files of 4 KiB, FOLDERS folders of them, in and out."""
-    count = bench.options.small * 10
-    source = os.path.join(bench.context.memory, "tree")
-    back = os.path.join(bench.context.memory, "back")
-    for number in range(count):
-        folder = os.path.join(source, str(number % FOLDERS))
-        os.makedirs(folder, exist_ok=True)
-        with open(os.path.join(folder, str(number)), "wb") as file:
-            file.write(os.urandom(4096))
-    for round_number in range(bench.options.runs + 1):
-        put = bench.transfer("put", "-r", source, "/tree").run.report
-        get = bench.transfer("get", "-r", "--no-cache", "/tree", back).run.report
-        shutil.rmtree(back)
-        bench.cluster.ctl("rm", "-r", "/tree")
-        bench.wait_calm()
-        if round_number > 0:
-            bench.results.add("put -r, files of 4 KiB", put["files_per_second"], "/s")
-            bench.results.add("get -r, files of 4 KiB", get["files_per_second"], "/s")
-    shutil.rmtree(source)
+SIZE = 16 * 1024
+PER_DIRECTORY = 1000
+WRITERS = 16
+WAIT = 300.0  # seconds until a figure counts
+RANDOM = os.urandom(1 << 24)
 
 
-def large_directory(bench):
-    count = bench.options.small * 500
-    bench.cluster.ctl("mkdir", "/many")
-    bench.program("dfs_bench", ",".join(support.brokers_of(bench.cluster)), "create", "/many",
-                  "--count", count, "--clients", 16, "--bytes", 0)
-    for round_number in range(bench.options.runs + 1):
-        for command in ("ls", "find"):
-            first, seconds, peak_kib, lines = listed(bench.cluster, command, "/many")
-            # find names the directory too.
-            if lines not in (count, count + 1):
-                raise support.Failed(f"{command} printed {lines} of {count} entries")
-            if round_number > 0:
-                label = f"{command} of a large directory"
-                bench.results.add(f"{label}: first line", first, "s")
-                bench.results.add(label, count / seconds, "/s")
-                bench.results.add(f"{label}: peak memory of the client", peak_kib / 1024, "MiB")
+def content_of(name: str) -> bytes:
+    start = random.Random(name).randrange(len(RANDOM) - SIZE)
+    return RANDOM[start:start + SIZE]
 
 
-def listed(cluster, *arguments):
-    """Seconds to the first line and to the last, memory, and how many lines there were."""
-    command = [os.path.join(cluster.context.bin, "dfsctl"), *arguments]
+def on_disk(cluster: Cluster, name: str, part: str) -> int:
+    path = os.path.join(cluster.directory, "data", name, part)
+    return int(subprocess.run(["du", "-sB1", path], capture_output=True,
+                              check=False).stdout.split()[0])
+
+
+def settle(what: str, figure: Callable[[], float], limit: float) -> bool:
+    """Prints the figure when it is within its limit, or when the time is over."""
     begun = time.monotonic()
-    with subprocess.Popen(command, stdout=subprocess.PIPE, env=cluster.environment) as child:
-        lines = child.stdout.read(1).count(b"\n")
-        first = time.monotonic() - begun
-        while piece := child.stdout.read(1 << 20):
-            lines += piece.count(b"\n")
-        _, status, usage = os.wait4(child.pid, 0)
-        child.returncode = os.waitstatus_to_exitcode(status)
-    if child.returncode != 0:
-        raise support.Failed(f"{arguments} ended with {child.returncode}")
-    return first, time.monotonic() - begun, usage.ru_maxrss, lines
+    while (value := figure()) > limit and time.monotonic() - begun < WAIT:
+        time.sleep(5)
+    print(f"{what}: {value:.2f} after {time.monotonic() - begun:.0f} s (limit {limit})", flush=True)
+    return value <= limit
 
 
-def verdicts(results):
-    if "put -r, files of 4 KiB" not in results.samples:
-        return
-    for name, floor in (("put -r, files of 4 KiB", 4000), ("get -r, files of 4 KiB", 4000),
-                        ("find of a large directory", 100000)):
-        yield f"{name}, of {floor}/s", results.median(name) / floor, 1
-    yield ("ls of a large directory: first line, 1 s over it",
-           1 / results.median("ls of a large directory: first line"), 1)
-    yield ("ls of a large directory: 100 MiB over its memory",
-           100 / results.median("ls of a large directory: peak memory of the client"), 1)
+def measure(context: Context, options: argparse.Namespace) -> bool:
+    cluster = s3_cluster(context, prepare=packing("1m"), heads=options.heads)
+    s3 = s3_of(administrator(cluster))
+    s3.put("/box")
+    mount = Mount(cluster, token_for_others(cluster), path="/s3/box")
+    names = {door: [f"{door}/{number // PER_DIRECTORY}/{number}" for number in range(options.files)]
+             for door in ("mount", "s3")}
+    begun = time.monotonic()
+    for name in names["mount"][::PER_DIRECTORY]:
+        os.makedirs(os.path.dirname(mount / name))
+    with concurrent.futures.ThreadPoolExecutor(WRITERS) as pool:
+        list(pool.map(lambda name: write_bytes(mount / name, content_of(name)), names["mount"]))
+    print(f"mount: {options.files / (time.monotonic() - begun):.0f} files/s", flush=True)
+    begun = time.monotonic()
+    for first in range(0, options.files, PER_DIRECTORY):
+        request_rate(s3.address, [s3.sign("PUT", f"/box/{name}", content_of(name))
+                                  for name in names["s3"][first:first + PER_DIRECTORY]])
+    print(f"S3: {options.files / (time.monotonic() - begun):.0f} files/s", flush=True)
+
+    everything = names["mount"] + names["s3"]
+    heads = [name for name in cluster.names if name.startswith("head")]
+    small = settle("bytes of the largest table of a head, for each file",
+                   lambda: max(on_disk(cluster, head, "table") for head in heads) / len(everything),
+                   1024)
+    print(wait_packed(cluster, WAIT), flush=True)
+
+    random.shuffle(everything)
+    live, dead = everything[:len(everything) // 10], everything[len(everything) // 10:]
+    with concurrent.futures.ThreadPoolExecutor(WRITERS) as pool:
+        list(pool.map(lambda name: os.unlink(mount / name), dead))
+    cluster.ctl("history", "forget", "/", seconds=WAIT)
+    tight = settle("bytes of the node's blocks, for each live byte",
+                   lambda: cluster.status()["nodes"][0]["heartbeat"]["used_bytes"] /
+                   (len(live) * SIZE), 2.2)
+    print(packs_of(cluster), flush=True)
+    for name in live:
+        check(read_bytes(mount / name) == content_of(name), f"{name} has other bytes")
+    print(f"{len(live)} files have their bytes")
+    return small and tight
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--bin", default="build/release/bin", help="folder of dfsd and dfsctl")
+    parser.add_argument("--files", type=int, default=200_000, help="for each of the two doors")
+    parser.add_argument("--heads", type=int, default=1)
+    options = parser.parse_args()
+    context = Context(options.bin, False)
+    try:
+        return 0 if measure(context, options) else 1
+    finally:
+        context.close(False)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -61,6 +61,7 @@ void for_each_type(Visitor& visit) {
   using namespace lock;
 #define DFS_TYPE(name) \
   if constexpr (is_sent(Type::name) == sent) visit.template operator()<name>();
+#include "messages/doors/packs.h"
 #include "messages/type_list.inc"
 #undef DFS_TYPE
 }

@@ -71,6 +71,19 @@ TEST_SUITE("messages") {
     CHECK(reason<ListQuotas>([](auto& m) { m.path = "/.."; }) == why);
   }
 
+  TEST_CASE("CommitPack: 1 to 256 files of up to 1 MiB, in a pack of up to 8 MiB") {
+    CHECK(reason<CommitPack>([](auto& m) { m.files.resize(256, m.files[0]); }).empty());
+    CHECK(reason<CommitPack>([](auto& m) { m.files.resize(257, m.files[0]); }) ==
+          "not between 1 and 256 files");
+    CHECK(reason<CommitPack>([](auto& m) { m.files[0].size = 1 << 20; }).empty());
+    CHECK(reason<CommitPack>([](auto& m) { m.files[0].size = (1 << 20) + 1; }) ==
+          "a file is empty or over 1 MiB");
+    CHECK(reason<CommitPack>([](auto& m) { m.pack.size = 8 << 20; }).empty());
+    CHECK(reason<CommitPack>([](auto& m) { m.pack.size = (8 << 20) + 1; }) ==
+          "the pack is empty or over 8 MiB");
+    CHECK(reason<CommitPack>([](auto& m) { m.pack.key.bytes.pop_back(); }) == "the key is no key");
+  }
+
   TEST_CASE("CommitFiles: 1 to 32 small files") {
     CHECK(reason<CommitFiles>([](auto& m) { m.files.resize(32, m.files[0]); }).empty());
     CHECK(reason<CommitFiles>([](auto& m) { m.files.resize(33, m.files[0]); }) ==
@@ -266,8 +279,9 @@ TEST_SUITE("messages") {
     };
     CHECK(check([&](auto& m) { resize(m, 0); }) == "");
     CHECK(check([&](auto& m) { resize(m, kInlineBytesMax); }) == "");
-    CHECK(check([&](auto& m) { resize(m, kInlineBytesMax + 1); }) ==
-          "inline content is over 4 KiB");
+    CHECK(check([&](auto& m) { resize(m, kSmallWriteBytesMax); }) == "");
+    CHECK(check([&](auto& m) { resize(m, kSmallWriteBytesMax + 1); }) ==
+          "the content is over 64 KiB");
     CHECK(check([](auto& m) { m.size += 1; }) == "size is not that of the inline content");
     CHECK(check([](auto& m) { m.layout = samples::sample<CommitFile>().layout; }) ==
           "both a layout and inline content");

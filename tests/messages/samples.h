@@ -54,6 +54,7 @@ inline void give_special_values(ReadSlices& request) {
 }
 inline void give_special_values(SliceList& list) {
   list.until = 4096;
+  list.slices.at(0).member = {};
   list.objects = {{Layout{1, kBlockBytesMin, {1}, {}}, 4096}};
 }
 // It has an object or content, never both.
@@ -67,6 +68,19 @@ inline void give_special_values(SmallFileList& list) {
 }
 inline void give_special_values(ReturnLeases& request) {
   request.leases.at(0).locks.at(0).until = 4096;
+}
+inline void give_special_values(StoredPack& pack) {
+  pack = {{Layout{1, kBlockBytesMin, {1}, {}}}, 4096, 7, Blob{std::string(kKeyBytes, 'k')}};
+}
+inline void give_special_values(CommitPack& request) {
+  give_special_values(request.pack);
+  request.files = {{"/photos/note", 100, 1000, 7}};
+}
+inline void give_special_values(CommitChanges& request) {
+  give_special_values(request.packs.at(0));
+}
+inline void give_special_values(PackObjects& request) {
+  give_special_values(request.pack);
 }
 inline void give_special_values(KeyView& view) {
   give_special_values(view.content);

@@ -118,6 +118,8 @@ void Cluster::add_head(uint32_t number) {
     settings.mount_lease = options_.mount_lease;
     settings.history_retention = options_.history_retention;
     settings.object_retention = options_.object_retention;
+    settings.packs = options_.packs;
+    settings.pack_after = options_.pack_after;
     settings.random_bytes = bytes_of(bus);
     settings.replica.segment_bytes = options_.log_segment_bytes;
     settings.replica.log_bytes_kept = options_.log_bytes_kept;
@@ -186,6 +188,7 @@ Process& Cluster::add_client(const std::string& name) {
     settings.random_bytes = bytes_of(bus);
     settings.spreads_reads = options_.spread_reads;
     settings.joins_changes = true;
+    settings.writes_packs = options_.packs;
     return std::make_unique<Client>(bus, settings);
   };
   return world_.add(std::move(client));

@@ -21,6 +21,12 @@ void draw_periods(Options& options, Random& random) {
   options.scrub_period = some_seconds(5, 15);
 }
 
+void draw_packs(Options& options) {
+  Random random(options.seed ^ 0x9ac5ull);
+  options.packs = options.seed % 2 == 1;
+  options.pack_after = milliseconds(random.between(0, 3000));
+}
+
 }  // namespace
 
 Options draw_options(uint64_t seed) {
@@ -158,6 +164,7 @@ Options draw_mount_options(uint64_t seed) {
   options.clients = 1;
   options.operations = 5;
   options.lock_clients = 0;
+  draw_packs(options);
   options.mounts = static_cast<uint32_t>(random.between(2, 3));
   options.lock_operations = static_cast<uint32_t>(random.between(20, 60));
   if (!options.faulty() || options.harm_one_mount) return options;
@@ -174,6 +181,7 @@ Options draw_bucket_options(uint64_t seed) {
   options.clients = 1;
   options.operations = 5;
   options.lock_clients = 0;
+  draw_packs(options);
   options.gateways = static_cast<uint32_t>(random.between(2, 3));
   options.lock_operations = static_cast<uint32_t>(random.between(20, 50));
   options.history_retention = milliseconds(random.between(0, 5000));
@@ -213,7 +221,8 @@ std::string Options::describe() const {
   std::string text = std::to_string(heads) + " heads, " + std::to_string(storages) + " storages, " +
                      std::to_string(replicas) + " replicas, " + std::to_string(groups) +
                      " groups, " + std::to_string(clients) + " clients, " +
-                     std::to_string(lock_clients) + " that lock; faults:";
+                     std::to_string(lock_clients) + " that lock" + (packs ? ", packs" : "") +
+                     "; faults:";
   const auto add = [&text](bool on, const char* name) {
     if (on) text.append(" ").append(name);
   };

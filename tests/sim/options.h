@@ -53,6 +53,8 @@ struct Options {
   Duration reuse_period = std::chrono::seconds(20);
   Duration scrub_period = std::chrono::seconds(10);
   archive::Settings archive = {.kept = true, .tells_nodes = true};
+  bool packs = false;
+  Duration pack_after = std::chrono::seconds(1);
 
   NetworkOptions network;
   PoolTiming pool;

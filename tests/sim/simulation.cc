@@ -3,6 +3,7 @@
 #include <memory>
 #include <vector>
 
+#include "actors/monitor/rows/pack_rows.h"
 #include "tests/sim/buckets/workload.h"
 #include "tests/sim/checkers.h"
 #include "tests/sim/cluster.h"
@@ -161,6 +162,7 @@ class Simulation {
     if (!mounts_.empty()) end_mounts();
     if (!gateways_.empty()) end_buckets();
     world_.run_for(seconds(5));
+    if (options_.packs) await_packer();
     return findings_.good() && settle() && checkers_.wait_until_unlocked();
   }
 
@@ -178,6 +180,25 @@ class Simulation {
       if (leader != nullptr && count_rows(leader->table(), held) == 0) return;
     }
     findings_.fault("the heads still hold something for mounts that are dead");
+  }
+
+  void await_packer() {
+    for (int waited = 0; waited < 120 && findings_.good(); ++waited) {
+      world_.run_for(seconds(1));
+      if (cluster_.leader() == nullptr) continue;
+      Rows rows(cluster_.leader()->table());
+      const Packing state = packing_of(rows)->state;
+      if (state.waiting == 0 && state.to_rewrite == 0) return;
+    }
+    if (findings_.good()) findings_.fault("the packer does not finish its work");
+  }
+
+  void check_packs_sometimes() {
+    Process* const leader = cluster_.leader();
+    if (!options_.packs || leader == nullptr || world_.now() < next_audit_) return;
+    next_audit_ = world_.now() + seconds(2);
+    const std::string wrong = audit_packs(leader->table());
+    if (!wrong.empty()) findings_.fault(wrong);
   }
 
   void check_mounts() {
@@ -265,6 +286,7 @@ class Simulation {
         done = done && gateway->done();
       }
       if (done) return true;
+      check_packs_sometimes();
       const std::string failure = cluster_.revive();
       if (!failure.empty()) findings_.fault(failure);
       world_.run_for(milliseconds(50));
@@ -299,6 +321,7 @@ class Simulation {
 
   const Options options_;
   Findings findings_;
+  Duration next_audit_ = {};
   Counter counter_;
   MountPromises promises_;
   LeaseChecker leases_{findings_};

@@ -135,7 +135,10 @@ class Cluster:
         self.directory = directory
         self.runs = []
         # What their environment has besides. A password hash of full strength takes 0.1 s.
-        self.of_processes = {} if context.full else {"DFS_PASSWORD_MEMORY": "1M"}
+        # The packer would add log entries and blocks at a moment that no test expects.
+        self.of_processes = {"DFS_PACK_AFTER": "1h"}
+        if not context.full:
+            self.of_processes["DFS_PASSWORD_MEMORY"] = "1M"
         self.secure = False
         self.node_conf = os.path.join(directory, "node.conf")  # of storage nodes and agents
         self.environment = dict(os.environ, DFS_CONFIG=os.path.join(directory, "client.conf"),

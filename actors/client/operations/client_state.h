@@ -8,6 +8,7 @@
 #include "actors/client/client.h"
 #include "actors/client/locks.h"
 #include "actors/client/operations/next_content.h"
+#include "actors/client/transfers/client_packs.h"
 #include "actors/client/transfers/part_buffers.h"
 #include "actors/client/transfers/transfer.h"
 #include "messages/cluster/traces.h"
@@ -46,7 +47,8 @@ struct Client::State {
             settings.cache,
             cluster_name,
             joiner,
-            opened.get()};
+            opened.get(),
+            &packs};
   }
 
   // The reply of the heads, without the envelope around it.
@@ -155,6 +157,7 @@ struct Client::State {
   Signal event_news;             // it grew, or it is time to look whether a publication was lost
   SparePlan spare_plan{calls, bus, settings.random_bytes};
   Locks locks;
+  ClientPacks packs{bus, calls, settings.writes_packs, settings.deadline};
   bool is_administrator = true;
   Bus::TimerId ticket_timer = 0;
   std::string pass;

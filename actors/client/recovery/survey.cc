@@ -264,7 +264,8 @@ Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map, O
     const ReadSlices page{.file = place_of(request.path, file.info.ino),
                           .range = {offset, file.info.size - offset},
                           .stale = request.stale,
-                          .locates = true};
+                          .locates = true,
+                          .packs = true};
     DFS_AWAIT_VALUE(const Answer<ReadSlices> answer, calls->ask(service_of(page), page));
     DFS_AWAIT_OK(survey_objects(bus, calls, map, &answer.message, &seen, &file));
     offset = std::max(answer.message.until, offset + 1);
@@ -276,7 +277,7 @@ Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map, K
   FileSurvey file;
   std::set<ObjectId> seen;
   for (uint64_t offset = 0; offset == 0 || offset < file.info.size;) {
-    const OpenKey page{version, {offset, kFileBytesMax - offset}, 0, true, true};
+    const OpenKey page{version, {offset, kFileBytesMax - offset}, 0, true, true, true};
     DFS_AWAIT_VALUE(const Answer<OpenKey> answer, calls->ask(service_of(page), page));
     const SliceList& slices = answer.message.content;
     file.info = slices.info;

@@ -437,8 +437,8 @@ Task<Result<void>> BlockReader::reopen() {
   }
   reopening_ = true;
   ++opens_;
-  const Result<Answer<OpenFile>> answer = DFS_AWAIT(
-      transfer_.ask_monitor(OpenFile{path_, transfer_.options.stale, transfer_.options.at, true}));
+  const Result<Answer<OpenFile>> answer = DFS_AWAIT(transfer_.ask_monitor(
+      OpenFile{path_, transfer_.options.stale, transfer_.options.at, true, false, true}));
   reopening_ = false;
   if (answer && answer->message.layout.object == layout_.object) begin(answer->message);
   reopened_.notify();

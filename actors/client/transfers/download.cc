@@ -91,7 +91,7 @@ Task<Result<TransferReport>> Download::fetch() {
     co_return DFS_AWAIT(take_content({content, crc32c(content.view())}, content.size() == stored_));
   }
   const std::shared_ptr<CacheLook> look = DFS_AWAIT(choose_cache(!opened.grant.bytes.empty()));
-  if (!info_.sliced && wanted_stored_ > 0 && stored_ <= kSmallFileBytes) {
+  if (wanted_stored_ > 0 && stored_ <= kSmallFileBytes) {
     DFS_AWAIT_OK(begin_reading(opened));
     co_return DFS_AWAIT(fetch_small(look));
   }

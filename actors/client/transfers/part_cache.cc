@@ -51,6 +51,12 @@ void PartCache::drop(const std::shared_ptr<Fetch>& fetch) {
   bytes_ -= kPartBytes;
 }
 
+void PartCache::drop_all() {
+  parts_.clear();
+  order_.clear();
+  bytes_ = 0;
+}
+
 std::shared_ptr<PartCache::Fetch> PartCache::start(const std::shared_ptr<RemoteObject>& object,
                                                    FileRange range, bool kept) {
   auto fetch = std::make_shared<Fetch>();

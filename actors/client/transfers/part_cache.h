@@ -31,6 +31,9 @@ class PartCache {
                                bool in_order);
   // Starts to fetch a part. False if the memory is full of parts that readers still want.
   bool read_ahead(const std::shared_ptr<RemoteObject>& object, FileRange part);
+  // The next reader fetches these bytes again.
+  void drop(const std::shared_ptr<Fetch>& fetch);
+  void drop_all();
 
   // Waits until all fetches are over. Fails if an object could not be pinned.
   Task<Result<void>> finish();
@@ -41,7 +44,6 @@ class PartCache {
                                bool kept);
   Task<void> load(std::shared_ptr<RemoteObject> object, std::shared_ptr<Fetch> fetch);
   bool make_room();
-  void drop(const std::shared_ptr<Fetch>& fetch);
 
   Bus& bus_;
   const uint64_t bytes_max_;

@@ -52,23 +52,30 @@ uint32_t copies_at(CopyLevel level, const PlanFileReply& plan) {
 
 }  // namespace
 
+PlanFile Placement::request_for_target() const {
+  PlanFile request;
+  request.path = path_;
+  request.in = pack_ ? pack_->directory : in_;
+  request.as = as_;
+  request.parents = parents_;
+  request.pack = pack_.has_value();
+  if (pack_) request.pool = pack_->pool;
+  return request;
+}
+
 // How many copies a level means is known with the plan. When that is more than what its groups can
 // take, choose() asks for others.
 Task<Result<void>> Placement::begin(uint64_t size, uint64_t block_bytes) {
   asked_size_ = size;
-  PlanFile request;
-  request.path = path_;
-  request.in = in_;
-  request.as = as_;
-  request.parents = parents_;
+  PlanFile request = request_for_target();
   request.size = size;
   request.block_bytes = block_bytes;
-  request.key.bytes = transfer_.bench.random_bytes(kKeyBytes);
+  request.key = pack_ ? pack_->key : Blob{transfer_.bench.random_bytes(kKeyBytes)};
   request.under.heeded = transfer_.options.lock.take;
   request.under.owner = transfer_.options.lock.owner;
   SparePlan& spare = transfer_.bench.spare_plan;
   PlanFileReply fresh;
-  if (auto plan = spare.take(request)) {
+  if (auto plan = pack_ ? std::nullopt : spare.take(request)) {
     fresh = std::move(*plan);
     fresh.locked = false;  // it was made for another path
   } else {
@@ -76,7 +83,7 @@ Task<Result<void>> Placement::begin(uint64_t size, uint64_t block_bytes) {
     fresh = std::move(answer.message);
   }
   key_ = request.key;
-  spare.used(request, fresh, transfer_.bench.ask_deadline);
+  if (!pack_) spare.used(request, fresh, transfer_.bench.ask_deadline);
   if (const char* why = follow(std::move(fresh))) co_return Result<void>(Code::malformed, why);
   co_return Result<void>();
 }
@@ -238,11 +245,7 @@ Task<Result<void>> Placement::plan_again() {
   planning_ = true;
   transfer_.bench.spare_plan.drop();  // what is wrong with this plan is likely wrong with that one
   planned_at_ = {transfer_.health.changes(), changes_};
-  PlanFile request;
-  request.path = path_;
-  request.in = in_;
-  request.as = as_;
-  request.parents = parents_;
+  PlanFile request = request_for_target();
   request.size = asked_size_;
   request.block_bytes = plan_.block_bytes;
   request.object = plan_.object;

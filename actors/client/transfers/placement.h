@@ -16,6 +16,13 @@ struct BlockTarget {
   std::vector<GroupMember> chain;
 };
 
+// How to plan the upload of a pack; see PlanFile.
+struct PackPlanning {
+  Blob key;
+  Ino directory = 0;
+  std::string pool;
+};
+
 class Placement {
  public:
   Placement(Transfer& transfer, std::string path) : transfer_(transfer), path_(std::move(path)) {}
@@ -25,6 +32,8 @@ class Placement {
     in_ = in;
     as_ = std::move(as);
   }
+  void plan_pack(PackPlanning pack) { pack_ = std::move(pack); }
+  bool is_pack() const { return pack_.has_value(); }
 
   // Asks for an object and its groups. `size` may be Source::kUnknownSize. Fails, after the
   // transfer's deadline, when no group can take as many copies as the transfer's level wants.
@@ -67,6 +76,7 @@ class Placement {
   std::vector<GroupId> home_groups() const;
 
  private:
+  PlanFile request_for_target() const;
   const GroupRoute* known(GroupId group) const;  // nullptr when stale
   std::vector<GroupMember> live_members(const GroupRoute& route) const;
   bool whole(const GroupRoute& route) const;
@@ -83,6 +93,7 @@ class Placement {
   Ino in_ = 0;  // as PlanFile has them
   Caller as_;
   bool parents_ = false;
+  std::optional<PackPlanning> pack_;
   uint64_t asked_size_ = 0;
   Blob key_;
   PlanFileReply plan_;

@@ -1,5 +1,6 @@
 #include "actors/client/transfers/slice_reader.h"
 
+#include "actors/client/transfers/client_packs.h"
 #include "broker/backoff.h"
 
 namespace dfs {
@@ -25,8 +26,9 @@ Payload zero_bytes(size_t size) {
 }  // namespace
 
 SliceRun SliceRun::slice(uint64_t offset, uint64_t size) const {
-  return {size, object, object_offset + offset, bytes.empty() ? bytes : bytes.slice(offset, size),
-          object_end};
+  return {
+      size,       object, object_offset + offset, bytes.empty() ? bytes : bytes.slice(offset, size),
+      object_end, member};
 }
 
 void SliceReader::forget() {
@@ -66,9 +68,11 @@ void SliceReader::learn(uint64_t offset, SliceList list) {
   for (SliceView& slice : list.slices) {
     weight += kSliceWeight + slice.bytes.bytes.size();
     const uint64_t length = slice.range.length;
-    known_.put(slice.range.offset,
-               {length, objects[slice.object], slice.object_offset,
-                Payload::of(std::move(slice.bytes.bytes)), slice.object_offset + length});
+    std::shared_ptr<const PackMember> member;
+    if (slice.is_packed()) member = std::make_shared<PackMember>(std::move(slice.member));
+    known_.put(slice.range.offset, {length, objects[slice.object], slice.object_offset,
+                                    Payload::of(std::move(slice.bytes.bytes)),
+                                    slice.object_offset + length, std::move(member)});
   }
   weight_ += weight;
   memory_.slice_bytes += weight;
@@ -91,6 +95,17 @@ Task<Result<std::vector<SliceRun>>> SliceReader::runs(FileRange range) {
   }
 }
 
+// A reader that asks for certain copies, or pins what it reads, must fetch for itself.
+MemberRead SliceReader::read_member(const SliceRun& run) {
+  const bool is_special =
+      options_.from != 0 || options_.copy != 0 || options_.cache == CacheUse::pin;
+  if (is_special || bench_.packs == nullptr) {
+    return {bench_.bus, memory_.parts, run.object, *run.member, false};
+  }
+  const bool is_large = run.member->length > kSmallWriteBytesMax;
+  return bench_.packs->read(run.object, *run.member, is_large && run.length < run.member->length);
+}
+
 Task<Result<std::vector<Payload>>> SliceReader::fetch(std::vector<SliceRun> runs, bool in_order) {
   struct Awaited {
     size_t piece;
@@ -99,7 +114,18 @@ Task<Result<std::vector<Payload>>> SliceReader::fetch(std::vector<SliceRun> runs
   };
   std::vector<Payload> pieces;
   std::vector<Awaited> awaited;
+  struct AwaitedMember {
+    size_t piece;
+    FileRange range;
+    MemberRead read;
+  };
+  std::vector<AwaitedMember> members;
   for (SliceRun& run : runs) {
+    if (run.member != nullptr) {
+      members.push_back({pieces.size(), {run.object_offset, run.length}, read_member(run)});
+      pieces.emplace_back();
+      continue;
+    }
     while (run.length > 0) {
       uint64_t length = std::min<uint64_t>(run.length, kPartBytes);
       if (run.object != nullptr) {
@@ -119,6 +145,10 @@ Task<Result<std::vector<Payload>>> SliceReader::fetch(std::vector<SliceRun> runs
     if (!bytes) co_return bytes.error();
     pieces[each.piece] =
         bytes->slice(each.range.offset - each.fetch->range.offset, each.range.length);
+  }
+  for (AwaitedMember& each : members) {
+    DFS_AWAIT_VALUE(const Payload content, each.read.content());
+    pieces[each.piece] = content.slice(each.range.offset, each.range.length);
   }
   co_return pieces;
 }
@@ -155,7 +185,8 @@ Task<uint64_t> SliceReader::read_ahead(FileRange range) {
     const auto next = DFS_AWAIT(runs({offset, range.end() - offset}));
     if (!next) break;  // the read itself reports it
     for (const SliceRun& run : *next) {
-      const bool pays = run.object && run.object_end - run.object_offset >= kLongSliceBytes;
+      const bool pays =
+          run.object && !run.member && run.object_end - run.object_offset >= kLongSliceBytes;
       for (uint64_t at = run.object_offset; pays && at < run.object_offset + run.length;) {
         const FileRange part = run.object->part_at(at);
         if (!memory_.parts.read_ahead(run.object, part)) co_return offset + at - run.object_offset;

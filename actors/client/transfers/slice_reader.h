@@ -6,7 +6,7 @@
 #include <memory>
 #include <vector>
 
-#include "actors/client/transfers/part_cache.h"
+#include "actors/client/transfers/member_read.h"
 #include "actors/client/transfers/range_map.h"
 
 namespace dfs {
@@ -17,7 +17,8 @@ struct SliceRun {
   std::shared_ptr<RemoteObject> object = {};
   uint64_t object_offset = 0;
   Payload bytes = {};
-  uint64_t object_end = 0;  // of the slice that this is cut from
+  uint64_t object_end = 0;                        // of the slice that this is cut from
+  std::shared_ptr<const PackMember> member = {};  // if the object is a pack; offsets count in it
 
   bool is_hole() const { return object == nullptr && bytes.empty(); }
   uint64_t size() const { return length; }
@@ -63,6 +64,7 @@ class SliceReader {
 
  private:
   Task<Result<std::vector<Payload>>> fetch(std::vector<SliceRun> runs, bool in_order);
+  MemberRead read_member(const SliceRun& run);
   void forget();
 
   const Workbench bench_;

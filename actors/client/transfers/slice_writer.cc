@@ -17,12 +17,6 @@ Task<Result<void>> commit_piece(CommitWrites request, CommitFile stored, const S
   co_return Result<void>();
 }
 
-uint64_t hinted_offset(const std::vector<FileRange>& ranges, uint64_t file_size) {
-  if (ranges.size() > 1) return FileHint::kScattered;
-  return ranges[0].offset == 0 && ranges[0].length >= file_size ? FileHint::kWhole
-                                                                : ranges[0].offset;
-}
-
 }  // namespace
 
 Task<Result<CommitWritesReply>> write_slices(Workbench bench, std::shared_ptr<Source> source,

@@ -15,7 +15,6 @@ TransferOptions for_objects(TransferOptions options, bool cached) {
   return options;
 }
 
-// On the pool.
 Result<Part> join_into_part(const std::vector<Payload>& pieces, uint64_t offset, Sink* sink) {
   Part part{pieces.front()};
   if (pieces.size() > 1) {
@@ -41,7 +40,7 @@ Task<Result<OpenFileReply>> open_deep(Transfer& transfer, OpenFile request) {
 
 Task<Result<OpenFileReply>> open_to_read(Transfer& transfer, OpenFile request) {
   if (is_deep(request.path)) co_return DFS_AWAIT(open_deep(transfer, std::move(request)));
-  request.slices = true;
+  request.slices = request.packs = true;
   DFS_AWAIT_VALUE(Answer<OpenFile> first, transfer.ask_monitor(request));
   const InodeInfo& info = first.message.info;
   const bool may_change = info.unfinished && (info.sliced || info.object != 0);
@@ -65,13 +64,22 @@ SlicedContent::SlicedContent(Transfer& transfer, std::string path, const OpenFil
       at_(transfer.options.at),
       memory_(transfer.bench.bus, kSlicedGetBytes),
       reader_(transfer.bench, for_objects(transfer.options, cached), memory_,
-              [this](FileRange range) { return ask(range); }) {}
+              [this](FileRange range) { return ask(range); }) {
+  if (opened.slices.bytes.empty()) return;
+  if (Result<SliceList> known = decode<SliceList>(opened.slices.bytes);
+      known && !known->invalid()) {
+    reader_.learn(0, std::move(*known));
+  }
+}
 
 // The present needs no history. Only when the file has changed, it asks for the past.
 Task<Result<SliceList>> SlicedContent::ask(FileRange range) {
   while (true) {
-    const ReadSlices request{place_of(path_, info_.ino), {}, range, 0,
-                             transfer_.options.stale,    at_};
+    const ReadSlices request{.file = place_of(path_, info_.ino),
+                             .range = range,
+                             .stale = transfer_.options.stale,
+                             .at = at_,
+                             .packs = true};
     Result<Answer<ReadSlices>> answer = DFS_AWAIT(transfer_.ask_monitor(request));
     const InodeInfo& info = answer ? answer->message.info : info_;
     if (answer && info.ino == info_.ino && info.version == info_.version) {
@@ -104,6 +112,9 @@ Task<Result<Part>> SlicedContent::fetch(BlockRange range, std::shared_ptr<Sink> 
   if (!pieces) co_return pieces.error();
   if (transfer_.bench.bus.now() - begun > Transfer::kPartIsFast) on_way.moved(0);  // a slow line
   on_way.arrived();
+  if (sink == nullptr && range.length <= kSmallWriteBytesMax) {
+    co_return join_into_part(*pieces, range.file_offset, nullptr);  // quicker than the pool
+  }
   const auto part = std::make_shared<Result<Part>>(Part());
   DFS_AWAIT_OK(transfer_.on_pool([part, all = std::move(*pieces), range, sink] {
     *part = join_into_part(all, range.file_offset, sink.get());

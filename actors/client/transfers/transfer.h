@@ -19,6 +19,8 @@
 
 namespace dfs {
 
+class ClientPacks;
+
 // What flows of the client work with.
 struct Workbench {
   Bus& bus;
@@ -32,6 +34,7 @@ struct Workbench {
   ClusterName& cluster_name;
   ChangeJoiner& joiner;
   OpenedFiles* opened = nullptr;  // or null: every open asks
+  ClientPacks* packs = nullptr;   // or null: each reader fetches for itself
 };
 
 // Tells what is remembered of opened files of a change of the namespace. Locks and users are in a

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/client/transfers/client_packs.h"
 #include "broker/backoff.h"
 #include "messages/doors/slices.h"
 #include "messages/encoding/crc32c.h"
@@ -82,13 +83,23 @@ void Upload::make_key(std::string hinted_path, Commit commit) {
   commit_ = std::move(commit);
 }
 
+void Upload::make_pack(PackPlanning pack, Commit commit) {
+  placement_.plan_pack(std::move(pack));
+  commit_ = std::move(commit);
+}
+
+const Blob& Upload::pack_key() const {
+  return placement_.wrapped_key().bytes.empty() ? placement_.key() : placement_.wrapped_key();
+}
+
 Task<Result<TransferReport>> Upload::run() {
   const uint64_t size = source_->size();
   transfer_.total_bytes = size;
   seekable_ = source_->seekable() && size != Source::kUnknownSize;
   content_size_ = seekable_ ? size : 0;
   if (!seekable_) co_return DFS_AWAIT(put_stream());
-  if (size > inline_bytes_max()) {
+  DFS_AWAIT_VALUE(const size_t inline_max, inline_bytes_max(size));
+  if (size > inline_max) {
     Result<TransferReport> report = DFS_AWAIT(put_seekable(size));
     DFS_AWAIT(notes_.end(report.code()));
     co_return report;
@@ -100,9 +111,16 @@ Task<Result<TransferReport>> Upload::run() {
 
 // A rebuild must find each part of a multipart upload, so even a small one gets a block. The heads
 // must not see content with a customer's key.
-size_t Upload::inline_bytes_max() const {
-  if (piece_) return kSmallWriteBytesMax;
-  return hinted_path_ != path_ || customer_key_ ? 0 : kInlineBytesMax;
+// Only a content on the storage nodes has copies that the options can count or verify.
+Task<Result<size_t>> Upload::inline_bytes_max(uint64_t size) {
+  if (piece_) co_return kSmallWriteBytesMax;
+  if (hinted_path_ != path_ || customer_key_ || placement_.is_pack()) co_return size_t{0};
+  const TransferOptions& options = transfer_.options;
+  const bool may_wait_for_pack = size > kInlineBytesMax && size <= kSmallWriteBytesMax &&
+                                 !options.verify && options.copies == CopyLevel::standard;
+  if (!may_wait_for_pack || transfer_.bench.packs == nullptr) co_return kInlineBytesMax;
+  DFS_AWAIT_VALUE(const bool packs, transfer_.bench.packs->are_on());
+  co_return packs ? kSmallWriteBytesMax : kInlineBytesMax;
 }
 
 // Of a small file.
@@ -154,6 +172,7 @@ Task<Result<TransferReport>> Upload::put_seekable(uint64_t size) {
 
 // The plan says whether the pool encrypts.
 void Upload::begin_sealing() {
+  if (placement_.is_pack()) return;  // its members are sealed already
   const RandomBytes& random = transfer_.bench.random_bytes;
   const ObjectId object = placement_.object();
   const bool by_pool = !placement_.wrapped_key().bytes.empty();
@@ -273,6 +292,11 @@ FileName Upload::name_for(const Block& first) const {
   if (piece_) {
     hint.ino = piece_->ino;
     hint.file_offset = piece_->file_offset;
+  }
+  if (placement_.is_pack()) {
+    hint.file_offset = FileHint::kPack;
+    hint.sealed_path = pack_key();
+    return {{}, std::move(hint)};
   }
   if (sealed_) hint.seal = sealed_->seal();
   if (sealed_path_.bytes.empty()) return {hinted_path_, std::move(hint)};

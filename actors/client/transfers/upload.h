@@ -37,6 +37,9 @@ class Upload {
   void make_piece(Piece piece);
   // `commit` sends the content in a PutKey. A rebuild would bring it back as `hinted_path`.
   void make_key(std::string hinted_path, Commit commit);
+  // The source is a sealed pack, and `commit` names its members (pack_writer.h).
+  void make_pack(PackPlanning pack, Commit commit);
+  const Blob& pack_key() const;  // as StoredPack has it
   // Only this key will open the content (customer_key.h). It does not leave the process.
   void use_customer_key(WrappingKey key) { customer_key_ = std::move(key); }
 
@@ -66,7 +69,7 @@ class Upload {
   Task<Result<TransferReport>> put_inline(std::string content);
   Task<Result<TransferReport>> finish();
   void begin_sealing();
-  size_t inline_bytes_max() const;
+  Task<Result<size_t>> inline_bytes_max(uint64_t size);
 
   Task<Result<void>> begin(uint64_t size);
   Task<Result<std::string>> revive(Unfinished unfinished);

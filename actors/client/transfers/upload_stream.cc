@@ -13,9 +13,11 @@ Task<Result<TransferReport>> Upload::put_stream() {
   if (block_bytes == 0) block_bytes = kBlockBytesDefault;
   kept_block_bytes_ = std::min(block_bytes, kStreamBlockBytesMax);
   // Whether the content travels inline is known before the plan, which says how to store it.
-  DFS_AWAIT_VALUE(const Part beginning, read_source(0, kInlineBytesMax + 1));
+  DFS_AWAIT_VALUE(const Part beginning, read_source(0, kSmallWriteBytesMax + 1));
   std::string bytes(beginning.payload.view());
-  if (bytes.size() <= (customer_key_ ? 0 : kInlineBytesMax))
+  DFS_AWAIT_VALUE(const size_t inline_max, inline_bytes_max(bytes.size()));
+  // A part of a multipart upload that comes as a stream may be tiny.
+  if (bytes.size() <= (customer_key_ ? 0 : std::max(inline_max, kInlineBytesMax)))
     co_return DFS_AWAIT(put_inline(std::move(bytes)));
   ahead_ = std::move(bytes);
   transfer_.not_stalled();

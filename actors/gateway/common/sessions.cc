@@ -22,6 +22,7 @@ ClientSettings settings_of(Session& session, std::string ticket, bool spreads_re
   settings.ticket = std::move(ticket);
   settings.spreads_reads = spreads_reads;
   settings.joins_changes = true;
+  settings.writes_packs = true;
   settings.ticket_renewed = [&session](const TicketReply& renewed) {
     if (!session.cookie.empty()) session.keep_in_cookie(renewed.ticket.bytes);
   };

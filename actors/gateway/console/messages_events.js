@@ -67,6 +67,7 @@ export const event_messages = {
   event_node_lacking: ["Node {node} lacks copies and fetches them", "节点 {node} 缺少副本，正在获取"],
   event_node_out: ["Other nodes take the place of node {node}", "其他节点正在接替节点 {node}"],
   event_other: ["The cluster reports: {what}", "集群报告：{what}"],
+  event_packs_turned_on: ["Small files now go into packs", "小文件现在存入打包对象"],
   event_pool_changed: ["The pool {pool} was changed", "存储池 {pool} 已更改"],
   event_pool_created: ["The pool {pool} was created", "已创建存储池 {pool}"],
   event_pool_key_exported: ["The keys of the pool {pool} were exported", "已导出存储池 {pool} 的密钥"],

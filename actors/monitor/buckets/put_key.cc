@@ -4,6 +4,7 @@
 #include "actors/monitor/buckets/key_versions.h"
 #include "actors/monitor/buckets/operations.h"
 #include "actors/monitor/content/operations.h"
+#include "actors/monitor/content/packs.h"
 #include "actors/monitor/content/slice_tree.h"
 #include "actors/monitor/tree/operations.h"
 #include "actors/monitor/tree/quotas.h"
@@ -23,13 +24,14 @@ constexpr size_t kJoinedSlicesMax = 65'536;
 // Content that shares the objects of other files.
 class JoinedContent {
  public:
-  JoinedContent(VersionedRows& rows, Reasons& reasons, size_t slices_max)
-      : rows_(rows), reasons_(reasons), slices_max_(slices_max) {}
+  JoinedContent(VersionedRows& rows, Reasons& reasons, size_t slices_max, std::string path)
+      : rows_(rows), reasons_(reasons), slices_max_(slices_max), path_(std::move(path)) {}
 
   Result<void> append(InodeRow file, FileRange range) {
     if (!file.content.bytes.empty()) {
       DFS_VALUE(const ObjectId id, reasons_.make_small_object({file.content, file.encrypted}));
       file.slices = {{0, file.size, id, 0}};
+      DFS_CHECK(queue_piece(id));
     }
     const auto add = [&](Slice slice) {
       slice.file_offset += content_.size - range.offset;
@@ -58,6 +60,12 @@ class JoinedContent {
   }
 
  private:
+  // The caller reports what is wrong with the path.
+  Result<void> queue_piece(ObjectId id) {
+    const Result<std::string> pool = pool_for(rows_, first_missing(rows_, path_));
+    return pool ? queue_for_packing(rows_, id, *pool, {}) : Result<void>();
+  }
+
   // A multipart copy cuts an object into ranges. Here they become one slice again.
   void add_slice(const Slice& slice) {
     std::vector<Slice>& slices = content_.slices;
@@ -75,6 +83,7 @@ class JoinedContent {
   VersionedRows& rows_;
   Reasons& reasons_;
   const size_t slices_max_;
+  const std::string path_;
   size_t visited_ = 0;
   bool has_plain_bytes_ = false;
   FileContent content_;
@@ -129,7 +138,7 @@ class KeyPut {
     DFS_VALUE(const auto parts, parts_to_join(rows_, *upload_, request_.joined.bytes, who()));
     for (const InodeRow& part : parts) DFS_CHECK(check_key_of_upload(part.key_check));
     if (parts.size() == 1) return content_in(parts.front());
-    JoinedContent joined(rows_, reasons_, kJoinedSlicesMax);
+    JoinedContent joined(rows_, reasons_, kJoinedSlicesMax, path_);
     for (const InodeRow& part : parts) DFS_CHECK(joined.append(part, {0, part.size}));
     return joined.finish();
   }
@@ -147,7 +156,7 @@ class KeyPut {
                      error_at(Code::conflict, "the copy needs another encryption", path_));
     }
     if (source.range.length == file.size && request_.part == 0) return content_in(file);
-    JoinedContent cut(rows_, reasons_, kCopiedSlicesMax);
+    JoinedContent cut(rows_, reasons_, kCopiedSlicesMax, path_);
     DFS_CHECK(cut.append(file, source.range));
     return cut.finish();
   }
@@ -163,8 +172,10 @@ class KeyPut {
   }
 
   Result<Found> write(const std::string& path) {
+    DFS_VALUE(const ObjectId spilled, spill_content(rows_, reasons_, content_));
     DFS_VALUE(Found file, write_key_file(rows_, reasons_, path, content_, request_.metadata));
     DFS_CHECK(check_encryption());
+    DFS_CHECK(queue_whole_file(rows_, spilled, path, file.ino));
     for (const CommitFile& stored : request_.stored) {
       if (stored.layout.object == 0) continue;
       DFS_CHECK(accept_object(rows_, stored, file.ino));

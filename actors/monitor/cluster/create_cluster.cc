@@ -1,4 +1,5 @@
 #include "actors/monitor/cluster/operations.h"
+#include "actors/monitor/rows/pack_rows.h"
 #include "actors/monitor/rows/recovery_rows.h"
 
 namespace dfs {
@@ -29,6 +30,7 @@ Result<Done> create_cluster(VersionedRows& rows, const CreateCluster& request) {
     content.unknown_below = UINT64_MAX;
     rows.put(keys::content(), content);
   }
+  if (request.packs) rows.put(keys::kPacking, PackingRow{{.on = true}});
   InodeRow root;
   root.type = FileType::directory;
   root.mode = 0755;

@@ -2,6 +2,7 @@
 
 #include "actors/monitor/cluster/holders.h"
 #include "actors/monitor/cluster/operations.h"
+#include "actors/monitor/rows/pack_rows.h"
 
 namespace dfs {
 
@@ -89,7 +90,7 @@ Result<void> abort_drain(VersionedRows& rows, NodeId node) {
 Result<void> check(VersionedRows& rows, const ControlTask& request, bool active) {
   const bool start = request.action == TaskAction::start;
   const bool abort = request.action == TaskAction::abort;
-  if (request.id == "repair") {
+  if (request.id == "repair" || (request.id == kRepackTask && rows.level() >= kPacksLevel)) {
     if (start || abort) return no_such_action(request.id, "pause, resume, limit");
     return {};
   }
@@ -103,7 +104,7 @@ Result<void> check(VersionedRows& rows, const ControlTask& request, bool active)
     return Error{Code::not_found,
                  "no task " + request.id +
                      " is controlled here; those that are: repair, "
-                     "rebalance, drain/N",
+                     "rebalance, repack, drain/N",
                  {{"task", request.id}}};
   }
   auto row = rows.get<NodeRow>(keys::node(node));

@@ -93,6 +93,10 @@ struct MonitorSettings {
   std::function<void(const ClusterMap&)> map_changed = {};
   // Told, on the monitor's thread, that its replica has stopped for good. The process should end.
   std::function<void(const Error&)> failed = {};
+  bool packs = false;  // of a new cluster (packs.md)
+  // The heads keep the bytes of a small file for so long. A half-dead pack waits as long.
+  Duration pack_after = std::chrono::minutes(1);
+  uint64_t unpacked_bytes_max = 1 << 30;  // then writers of small files wait for the packer
 };
 
 }  // namespace dfs

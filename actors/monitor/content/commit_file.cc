@@ -6,9 +6,11 @@
 #include "actors/monitor/cluster/holders.h"
 #include "actors/monitor/content/file_target.h"
 #include "actors/monitor/content/operations.h"
+#include "actors/monitor/content/packs.h"
 #include "actors/monitor/rows/read_ahead.h"
 #include "actors/monitor/tree/operations.h"
 #include "actors/monitor/tree/under_locks.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -75,19 +77,6 @@ Error must_be_sealed(const CommitFile& request) {
                    " is not encrypted, and goes where files are: its pool was changed meanwhile; "
                    "put it again",
                {{"path", request.path}}};
-}
-
-// Content that comes bare stays out of encrypted pools: that of the path, and those of its blocks
-// (check_and_use_groups). The plan may be of a time when the pool was another one.
-// `plain` has the directories that have passed this check in the same command.
-Result<void> check_pool(VersionedRows& rows, const CommitFile& request, Ino directory,
-                        std::set<Ino>& plain) {
-  if (!is_bare(request) || plain.contains(directory)) return {};
-  const auto encrypted = goes_to_encrypted_pool(rows, request.path);
-  if (!encrypted) return encrypted.error();
-  if (*encrypted) return must_be_sealed(request);
-  plain.insert(directory);
-  return {};
 }
 
 // Accepts the blocks of one group when enough of the nodes that acknowledged them still count.
@@ -217,38 +206,94 @@ Result<void> put_object(VersionedRows& rows, const CommitFile& request, Ino ino)
   return add_object(rows, request.layout, std::move(object));
 }
 
-Result<CommitFileReply> commit_one(VersionedRows& rows, const CommitFile& request,
-                                   std::set<Ino>& plain) {
-  const auto fence = pass_locks(rows, request.under, {{request.path}}, request.fence);
-  if (!fence) return fence.error();
-  auto target =
-      find_target(rows, request.path, *fence, request.expected_version, request.expected_ino);
-  if (!target) return target.error();
-  DFS_CHECK(check_pool(rows, request, target->place.parent, plain));
-  if (request.layout.object != 0) {
-    DFS_CHECK(check_object(rows, request));
-    DFS_CHECK(check_and_use_groups(rows, request));
+// One command that gives files their content.
+class FileCommits {
+ public:
+  explicit FileCommits(VersionedRows& rows, NewPack* pack = nullptr) : rows_(rows), pack_(pack) {}
+
+  // `pack_offset`: the content is this member of the pack.
+  Result<CommitFileReply> commit(const CommitFile& request, uint64_t pack_offset = 0) {
+    DFS_VALUE(const uint64_t fence,
+              pass_locks(rows_, request.under, {{request.path}}, request.fence));
+    DFS_VALUE(FileTarget target, find_target(rows_, request.path, fence, request.expected_version,
+                                             request.expected_ino));
+    DFS_CHECK(check_pool(request, target.place.parent));
+    if (request.layout.object != 0) {
+      DFS_CHECK(check_object(rows_, request));
+      DFS_CHECK(check_and_use_groups(rows_, request));
+    }
+    const bool created = target.is_new();
+    FileContent content = content_in(request);
+    Reasons reasons(rows_);
+    if (pack_ != nullptr) {
+      DFS_VALUE(const ObjectId member, reasons.make_member(*pack_, {pack_offset, request.size}));
+      content.slices = {{0, request.size, member, 0}};
+      content.sliced = true;
+    }
+    DFS_VALUE(const ObjectId spilled, spill_content(rows_, reasons, content));
+    if (content.sliced) reasons.add(content.slices);
+    DFS_VALUE(const FileVersion made, set_content(rows_, std::move(target), std::move(content),
+                                                  request.mode, request.given, fence));
+    DFS_CHECK(queue_whole_file(rows_, spilled, request.path, made.ino));
+    DFS_CHECK(reasons.settle());
+    if (request.layout.object != 0) DFS_CHECK(put_object(rows_, request, made.ino));
+    rows_.note("file-committed", {{"path", request.path},
+                                  {"ino", std::to_string(made.ino)},
+                                  {"size", std::to_string(request.size)},
+                                  {"version", std::to_string(made.version)}});
+    return CommitFileReply{made.ino, made.version, created, rows_.receipt(), made.left_out};
   }
-  const bool created = target->is_new();
-  auto made = set_content(rows, std::move(*target), content_in(request), request.mode,
-                          request.given, *fence);
-  if (!made) return made.error();
-  if (request.layout.object != 0) DFS_CHECK(put_object(rows, request, made->ino));
-  rows.note("file-committed", {{"path", request.path},
-                               {"ino", std::to_string(made->ino)},
-                               {"size", std::to_string(request.size)},
-                               {"version", std::to_string(made->version)}});
-  return CommitFileReply{made->ino, made->version, created, rows.receipt(), made->left_out};
+
+ private:
+  // Content that comes bare stays out of encrypted pools: that of the path, and those of its blocks
+  // (check_and_use_groups). The plan may be of a time when the pool was another one.
+  Result<void> check_pool(const CommitFile& request, Ino directory) {
+    if ((pack_ == nullptr && !is_bare(request)) || checked_.contains(directory)) return {};
+    if (pack_ != nullptr) {
+      DFS_CHECK(check_pool_of_pack(request.path));
+    } else {
+      DFS_VALUE(const bool encrypted, goes_to_encrypted_pool(rows_, request.path));
+      if (encrypted) return must_be_sealed(request);
+    }
+    checked_.insert(directory);
+    return {};
+  }
+
+  // The plan of a pack names only one of its files.
+  Result<void> check_pool_of_pack(const std::string& path) {
+    DFS_VALUE(const std::string name, pool_for(rows_, path));
+    DFS_VALUE(const auto pool, rows_.get<PoolRow>(keys::pool(name.empty() ? kDefaultPool : name)));
+    if (pool.value_or(PoolRow()).id == pack_->pool()) return {};
+    return because(reason::kPool,
+                   error_at(Code::conflict, "the pack is in another pool than", path));
+  }
+
+  VersionedRows& rows_;
+  NewPack* const pack_;
+  std::set<Ino> checked_;  // the directories that have passed check_pool()
+};
+
+template <class File>
+CommitFile commit_of(const File& file, const UnderLocks& under) {
+  CommitFile one;
+  one.path = file.path;
+  one.crc32c = file.crc32c;
+  one.mode = file.mode;
+  one.given = file.given;
+  one.under = under;
+  return one;
 }
 
-std::string_view directory_of(const SmallFile& file) {
+template <class File>
+std::string_view directory_of(const File& file) {
   return std::string_view(file.path).substr(0, std::max(file.path.rfind('/'), size_t{1}));
 }
 
 // Each file needs its entry and its fence. Two scans fetch them for all `files` of one directory.
-Result<void> read_siblings_ahead(VersionedRows& rows, std::span<const SmallFile> files) {
+template <class File>
+Result<void> read_siblings_ahead(VersionedRows& rows, std::span<const File> files) {
   if (files.size() < kWorthReadingAhead) return {};
-  const auto [first, last] = std::ranges::minmax_element(files, {}, &SmallFile::path);
+  const auto [first, last] = std::ranges::minmax_element(files, {}, &File::path);
   const size_t slash = first->path.rfind('/');
   const auto directory = find_place(rows, std::string(directory_of(*first)), rows.requester());
   if (!directory || !directory->is_directory()) return {};  // the first commit tells why
@@ -257,7 +302,8 @@ Result<void> read_siblings_ahead(VersionedRows& rows, std::span<const SmallFile>
   return rows.read_ahead(keys::fence(first->path), keys::fence(last->path) + '\0', files.size());
 }
 
-Result<void> read_files_ahead(VersionedRows& rows, std::span<const SmallFile> files) {
+template <class File>
+Result<void> read_files_ahead(VersionedRows& rows, std::span<const File> files) {
   while (!files.empty()) {
     size_t count = 1;
     while (count < files.size() && directory_of(files[count]) == directory_of(files[0])) ++count;
@@ -276,29 +322,38 @@ Result<void> accept_object(VersionedRows& rows, const CommitFile& upload, Ino in
 }
 
 Result<CommitFileReply> commit_file(VersionedRows& rows, const CommitFile& request) {
-  std::set<Ino> plain;
-  return commit_one(rows, request, plain);
+  return FileCommits(rows).commit(request);
 }
 
 Result<CommitFilesReply> commit_files(VersionedRows& rows, const CommitFiles& request) {
-  DFS_CHECK(read_files_ahead(rows, request.files));
-  std::set<Ino> plain;
-  CommitFilesReply reply;
+  DFS_CHECK(read_files_ahead(rows, std::span(request.files)));
+  FileCommits commits(rows);
+  CommitFilesReply reply{{}, rows.receipt()};
   for (const SmallFile& file : request.files) {
-    CommitFile one;
-    one.path = file.path;
+    CommitFile one = commit_of(file, request.under);
     one.size = file.content.bytes.size();
-    one.crc32c = file.crc32c;
-    one.mode = file.mode;
     one.content = file.content;
-    one.given = file.given;
     one.fence = request.fence;
-    one.under = request.under;
-    const auto made = commit_one(rows, one, plain);
-    if (!made) return made.error();
-    reply.files.push_back({made->ino, made->version, made->created, made->left_out});
+    DFS_VALUE(const CommitFileReply made, commits.commit(one));
+    reply.files.push_back({made.ino, made.version, made.created, made.left_out});
   }
-  reply.receipt = rows.receipt();
+  return reply;
+}
+
+Result<CommitFilesReply> commit_pack(VersionedRows& rows, const CommitPack& request) {
+  DFS_CHECK(read_files_ahead(rows, std::span(request.files)));
+  NewPack pack(rows, request.pack);
+  DFS_CHECK(pack.accept());
+  FileCommits commits(rows, &pack);
+  CommitFilesReply reply{{}, rows.receipt()};
+  for (const PackedFile& file : request.files) {
+    CommitFile one = commit_of(file, request.under);
+    one.size = file.size;
+    one.content_wrapped = pack.is_encrypted();
+    DFS_VALUE(const CommitFileReply made, commits.commit(one, file.pack_offset));
+    reply.files.push_back({made.ino, made.version, made.created, made.left_out});
+  }
+  DFS_CHECK(pack.finish());
   return reply;
 }
 

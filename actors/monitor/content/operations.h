@@ -13,6 +13,9 @@ namespace dfs {
 // Operations.
 Result<CommitFileReply> commit_file(VersionedRows& rows, const CommitFile& request);
 Result<CommitFilesReply> commit_files(VersionedRows& rows, const CommitFiles& request);
+Result<CommitFilesReply> commit_pack(VersionedRows& rows, const CommitPack& request);
+Result<Done> pack_objects(VersionedRows& rows, const PackObjects& request);
+Result<Packing> start_packing(VersionedRows& rows, const StartPacking& request);
 Result<CopyFileReply> copy_file(VersionedRows& rows, const CopyFile& request);
 Result<CopyFilesReply> copy_files(VersionedRows& rows, const CopyFiles& request);
 Result<MakeLinkReply> make_link(VersionedRows& rows, const MakeLink& request);
@@ -22,6 +25,7 @@ Result<Done> declare_dead(VersionedRows& rows, const DeclareDead& request);
 Result<Pruned> forget_objects(VersionedRows& rows, const ForgetObjects& request);
 
 // Questions.
+Result<Packing> get_packing(Rows& rows, const GetPacking& request, const Requester& who);
 Result<OpenFileReply> open_file(Rows& rows, const ClusterView& cluster, const OpenFile& request,
                                 const Requester& who);
 

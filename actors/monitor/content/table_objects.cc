@@ -1,6 +1,7 @@
 #include "actors/monitor/content/table_objects.h"
 
 #include "actors/monitor/content/operations.h"
+#include "actors/monitor/content/packs.h"
 #include "actors/monitor/tree/operations.h"
 
 namespace dfs {
@@ -23,7 +24,13 @@ Result<ObjectId> Reasons::make(ObjectId kind, ObjectRow row) {
 
 Result<ObjectId> Reasons::make_small_object(SmallBytesRow bytes) {
   DFS_VALUE(const ObjectId id, make(kSmallObjectBit, ObjectRow()));
-  rows_.insert(keys::with_u64(keys::kSmallBytes, id), std::move(bytes));
+  rows_.insert(keys::small_bytes(id), std::move(bytes));
+  return id;
+}
+
+Result<ObjectId> Reasons::make_member(NewPack& pack, const FileRange& place) {
+  DFS_VALUE(const ObjectId id, make(kSmallObjectBit, ObjectRow()));
+  DFS_CHECK(pack.take(id, ObjectRow(), place));
   return id;
 }
 
@@ -62,7 +69,7 @@ Result<void> Reasons::settle() {
 
 Result<void> Reasons::end(ObjectId id, ObjectRow row) {
   if (is_small_object(id)) {
-    rows_.erase<SmallBytesRow>(keys::with_u64(keys::kSmallBytes, id));
+    DFS_CHECK(release_bytes(rows_, id, row, for_good_));
   } else if (!is_index(id)) {
     return end_object(rows_, id, std::move(row));
   } else if (indexes_left_ == 0) {

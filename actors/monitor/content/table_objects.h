@@ -1,8 +1,9 @@
 // Objects that live in the table and not on storage nodes, and the count that keeps objects alive.
 //
-// A small object has the bytes of a small write. An index has slices of other objects, and is one
-// reason for each of them to live. Neither kind ever changes. So versions, snapshots and copies
-// share them like any object, and need not know what they are.
+// A small object has the bytes of a small write, until they move into a pack (packs.h). An index
+// has slices of other objects, and is one reason for each of them to live. Neither kind ever
+// changes. So versions, snapshots and copies share them like any object, and need not know what
+// they are.
 #pragma once
 
 #include <functional>
@@ -11,17 +12,12 @@
 #include <vector>
 
 #include "actors/monitor/rows/object_kinds.h"
+#include "actors/monitor/rows/pack_rows.h"
 #include "actors/monitor/tree/versioned_rows.h"
 
 namespace dfs {
 
-// Apart from the ObjectRow, whose count changes often.
-struct SmallBytesRow {
-  static constexpr bool kVersioned = false;
-  Blob bytes;
-  bool wrapped = false;  // with the key of its pool
-  DFS_FIELDS(bytes, wrapped)
-};
+class NewPack;
 
 std::set<ObjectId> objects_in(const std::vector<Slice>& slices);
 
@@ -33,6 +29,7 @@ class Reasons {
 
   // These die in settle() unless they get a reason.
   Result<ObjectId> make_small_object(SmallBytesRow bytes);
+  Result<ObjectId> make_member(NewPack& pack, const FileRange& place);
   Result<ObjectId> make_index(std::vector<Slice> slices);
 
   // One reason for each different object.
@@ -42,6 +39,8 @@ class Reasons {
 
   // A command releases only so many dead indexes. ReleaseIndexes does the rest later.
   void allow_indexes(size_t more) { indexes_left_ += more; }
+  // The bytes of the small objects that die must leave their packs too.
+  void forget_for_good() { for_good_ = true; }
   Result<void> settle();
 
  private:
@@ -52,6 +51,7 @@ class Reasons {
   // The highest number first: an index is younger than all that it names.
   std::map<ObjectId, int64_t, std::greater<>> changes_;
   size_t indexes_left_ = 32;
+  bool for_good_ = false;
 };
 
 }  // namespace dfs

@@ -59,7 +59,9 @@ struct Directory {
 class Forgetting {
  public:
   Forgetting(VersionedRows& rows, LogIndex index, ForgettingRow row, uint32_t limit)
-      : rows_(rows), index_(index), row_(std::move(row)), limit_(limit) {}
+      : rows_(rows), index_(index), row_(std::move(row)), limit_(limit) {
+    contents_.forget_for_good();
+  }
 
   void add(Directory directory) { left_.push_back(std::move(directory)); }
 

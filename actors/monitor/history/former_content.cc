@@ -4,6 +4,18 @@
 
 namespace dfs {
 
+namespace {
+
+// Of a pack only the live members count, because the packer frees the rest.
+Result<uint64_t> live_bytes(Rows& rows) {
+  DFS_VALUE(const auto content, rows.get<ContentRow>(keys::content()));
+  DFS_VALUE(const PackingRow packing, packing_of(rows));
+  return content.value_or(ContentRow()).live_bytes - packing.state.pack_bytes +
+         packing.state.member_bytes;
+}
+
+}  // namespace
+
 Result<LogIndex> last_end(VersionedRows& rows, const std::string& key) {
   LogIndex low = 0;
   LogIndex high = rows.index();
@@ -42,18 +54,16 @@ Result<void> FormerContent::release(const std::string& history, const HistoryRow
 
 Result<uint64_t> FormerContent::forget(const std::string& history, HistoryRow row,
                                        InodeRow version) {
-  const auto before = rows_.get<ContentRow>(keys::content());
-  if (!before) return before.error();
+  DFS_VALUE(const uint64_t before, live_bytes(rows_));
   DFS_CHECK(release(history, row, version));
-  const auto after = rows_.get<ContentRow>(keys::content());
-  if (!after) return after.error();
+  DFS_VALUE(const uint64_t after, live_bytes(rows_));
   version.slices.clear();
   version.content.bytes.clear();
   version.content_forgotten = true;
   row.value.bytes = encode_row(version);
   row.holds = false;
   rows_.put(history, std::move(row));
-  return before->value_or(ContentRow()).live_bytes - after->value_or(ContentRow()).live_bytes;
+  return before - after;
 }
 
 // As if it went, and the version itself were a new reason.

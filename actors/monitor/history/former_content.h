@@ -25,6 +25,9 @@ class FormerContent {
   // Its turn has come, and it stays.
   Result<void> hold(const std::string& history, HistoryRow row, const InodeRow& version);
 
+  // For a user who wants the bytes gone, and not only their space.
+  void forget_for_good() { reasons_.forget_for_good(); }
+
  private:
   Result<std::optional<InodeRow>> next_version(const std::string& history);
 

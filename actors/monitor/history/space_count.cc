@@ -1,7 +1,7 @@
 #include "actors/monitor/history/space_count.h"
 
 #include <algorithm>
-#include <set>
+#include <map>
 
 #include "actors/monitor/content/table_objects.h"
 
@@ -133,30 +133,34 @@ Result<void> SpaceCount::count_key_version(const std::string& key, const std::st
 }
 
 // An object takes its whole size, however little of it a sliced file still names. Of a small
-// object only those bytes count, because its size is only in the row with its content.
+// object only those bytes count, because its row need not have its size.
 void SpaceCount::count_slices(const std::vector<Slice>& slices, bool sliced, uint64_t holder) {
-  std::set<ObjectId> small;  // first seen here
+  std::map<ObjectId, uint64_t> small;  // first seen here, with the bytes that the slices name
   for (const Slice& slice : slices) {
     const bool fresh = seen_.insert(slice.object);
     if (is_small_object(slice.object)) {
-      if (fresh) small.insert(slice.object);
-      if (small.contains(slice.object)) add(slice.length, holder, Place::heads);
+      if (fresh || small.contains(slice.object)) small[slice.object] += slice.length;
       continue;
     }
     if (!fresh) continue;
     if (sliced) {
-      unread_.emplace_back(slice.object, holder);
+      unread_.push_back({slice.object, holder});
     } else {
       add(slice.length, holder);
     }
   }
+  for (const auto& [object, bytes] : small) unread_.push_back({object, holder, bytes});
 }
 
 Result<void> SpaceCount::count_unread() {
-  const auto [id, holder] = unread_.back();
+  const auto [id, holder, named] = unread_.back();
   unread_.pop_back();
   DFS_VALUE(const auto object, rows_.get<ObjectRow>(keys::object(id)));
   if (!object) return {};  // it died meanwhile
+  if (is_small_object(id)) {
+    add(named, holder, object->pack != 0 ? Place::nodes : Place::heads);
+    return {};
+  }
   add(object->size, holder);
   count_slices(object->slices, true, holder);
   return {};

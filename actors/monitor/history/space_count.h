@@ -64,8 +64,13 @@ class SpaceCount {
   size_t read_ = 0;    // rows, by this step
   std::unique_ptr<Pins> pins_;
   Objects seen_;
-  std::vector<std::pair<ObjectId, uint64_t>> unread_;  // of sliced files, each with its holder
-  std::unordered_map<Ino, Ino> parents_;               // of directories
+  struct Unread {
+    ObjectId object = 0;
+    uint64_t holder = 0;
+    uint64_t named = 0;  // of a small object: the bytes that the slices name
+  };
+  std::vector<Unread> unread_;                // the objects of sliced files
+  std::unordered_map<Ino, Ino> parents_;      // of directories
   std::unordered_map<Ino, uint64_t> bytes_;   // of files in a directory, then with all below
   std::map<LogIndex, uint64_t> by_snapshot_;  // that it alone needs, or first
   std::vector<Unnamed> unnamed_;

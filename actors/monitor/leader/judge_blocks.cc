@@ -90,6 +90,15 @@ void UploadKeeper::applied(const Command& command) {
   } else if (command.type == Type::PutKey) {
     const auto put = decode<PutKey>(command.body);
     if (put && !put->stored.empty()) leases_.end(put->stored[0].layout.object);
+  } else if (command.type == Type::CommitPack) {
+    const auto commit = decode<CommitPack>(command.body);
+    if (commit) leases_.end(commit->pack.object.layout.object);
+  } else if (command.type == Type::PackObjects) {
+    const auto moves = decode<PackObjects>(command.body);
+    if (moves) leases_.end(moves->pack.object.layout.object);
+  } else if (command.type == Type::CommitChanges) {
+    const auto batch = decode<CommitChanges>(command.body);
+    if (batch && !batch->packs.empty()) leases_.end(batch->packs[0].object.layout.object);
   }
 }
 

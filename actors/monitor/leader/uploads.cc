@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/monitor/access.h"
 #include "actors/monitor/cluster/placement.h"
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/inode_paths.h"
@@ -74,7 +75,8 @@ void UploadKeeper::plan_now(const Envelope& envelope, const PlanFile& request,
   PlanFileReply reply;
   Rows plain(head_.table);
   GuardedRows guarded(plain, recalls_.leases());
-  auto pool = pool_of_plan(guarded.rows, request, who, reply.path);
+  // No queued change of a mount alters a pool, so the plan of a pack recalls no lease.
+  auto pool = pool_of_plan(request.pack ? plain : guarded.rows, request, who, reply.path);
   if (const Result<void> free = recalls_.judge(guarded); !free) pool = free.error();
   if (!pool) return head_.service.refuse(envelope, pool.error());
   auto groups = choose_groups(request, *pool, block_bytes);
@@ -110,6 +112,7 @@ Result<PoolView> UploadKeeper::pool_of_plan(Rows& rows, const PlanFile& request,
     DFS_CHECK(grants_.check_upload_of(who, request.object, request.grant));
     DFS_CHECK(grants_.check_not_content(rows, request.object));
   }
+  if (request.pack) return pool_of_pack(rows, request, who);
   if (request.in == 0) {
     PlanFile first = request;
     if (request.parents) first.path = first_missing(rows, request.path);
@@ -123,6 +126,26 @@ Result<PoolView> UploadKeeper::pool_of_plan(Rows& rows, const PlanFile& request,
   DFS_VALUE(const std::string pool, pool_of_file(rows, file));
   if (file.inode.links > 0 && file.path.size() <= kPathBytesMax) path = file.path;
   return head_.cluster.pool_or_default(pool);
+}
+
+// The commit checks the rights for each file.
+Result<PoolView> UploadKeeper::pool_of_pack(Rows& rows, const PlanFile& request,
+                                            const Requester& who) {
+  if (!request.pool.empty()) {
+    DFS_CHECK(check_administrator(who, false));
+    return head_.cluster.pool_or_default(request.pool);
+  }
+  if (request.in == 0) {
+    PlanFile first = request;
+    first.size = 0;
+    DFS_CHECK(check_target(rows, first, who));
+    DFS_VALUE(const std::string pool, pool_for(rows, request.path));
+    return head_.cluster.pool_or_default(pool);
+  }
+  DFS_VALUE(const Located above, locate(rows, At{request.in}, with_all_rights(who)));
+  DFS_CHECK(check_changes(who, above.path));
+  DFS_VALUE(const std::string inherited, pool_of_file(rows, above));
+  return head_.cluster.pool_or_default(above.inode.pool.empty() ? inherited : above.inode.pool);
 }
 
 Result<void> UploadKeeper::check_target(Rows& rows, const PlanFile& request, const Requester& who) {

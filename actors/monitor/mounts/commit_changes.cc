@@ -1,6 +1,6 @@
 // Applies a batch of a write-back mount (messages/doors/batches.h). Each change is one of the usual
 // operations, so rights, quotas and events work as without a batch.
-#include "actors/monitor/content/table_objects.h"
+#include "actors/monitor/content/packs.h"
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/mount_sessions.h"
 #include "actors/monitor/mounts/operations.h"
@@ -26,8 +26,14 @@ bool is_one_name(const At& at) {
 
 class BatchRun {
  public:
-  BatchRun(VersionedRows& rows, StreamRow& stream, ChangesCommitted& reply, bool is_late)
-      : rows_(rows), sender_(rows.requester()), stream_(stream), reply_(reply), is_late_(is_late) {}
+  BatchRun(VersionedRows& rows, StreamRow& stream, ChangesCommitted& reply, bool is_late,
+           NewPack* pack)
+      : rows_(rows),
+        sender_(rows.requester()),
+        stream_(stream),
+        reply_(reply),
+        is_late_(is_late),
+        pack_(pack) {}
 
   Result<void> apply(const QueuedChange& change) {
     rows_.act_as(sender_);
@@ -91,7 +97,7 @@ class BatchRun {
         request.edit == Edit::write || request.edit == Edit::append || request.edit == Edit::resize;
     if (!is_plain || !request.objects.empty()) return not_queued();
     if (!request.then.empty()) DFS_CHECK(check_unchanged(request.file.in, change));
-    DFS_CHECK(commit_writes(rows_, request));
+    DFS_CHECK(commit_writes_of_batch(rows_, request, pack_));
     return {};
   }
 
@@ -155,7 +161,8 @@ class BatchRun {
   const Requester sender_;
   StreamRow& stream_;
   ChangesCommitted& reply_;
-  const bool is_late_;  // the heads have broken the leases of the sender, or ended its session
+  const bool is_late_;   // the heads have broken the leases of the sender, or ended its session
+  NewPack* const pack_;  // or null
   size_t events_counted_ = 0;
   size_t event_bytes_ = 0;
 };
@@ -166,13 +173,19 @@ Result<void> apply_all(VersionedRows& rows, const CommitChanges& request, Stream
     return Error{Code::expired, "the heads have lost an earlier batch of this mount"};
   }
   DFS_VALUE(const auto session, rows.get<MountRow>(mount_key(stream.mount)));
-  BatchRun batch(rows, stream, reply, !session || rows.time_ms() < session->barred_until_ms);
+  std::optional<NewPack> pack;
+  if (!request.packs.empty() && rows.level() >= kPacksLevel) {
+    DFS_CHECK(pack.emplace(rows, request.packs.front()).accept());
+  }
+  BatchRun batch(rows, stream, reply, !session || rows.time_ms() < session->barred_until_ms,
+                 pack ? &*pack : nullptr);
   for (size_t i = 0; i < request.changes.size(); ++i) {
     Result<void> applied = batch.apply(request.changes[i]);
     if (applied) continue;
     applied.error().cause["change"] = std::to_string(i);
     return applied;
   }
+  if (pack) DFS_CHECK(pack->finish());
   stream.applied = request.number;
   if (request.holder.mount != 0) stream.mount = request.holder.mount;
   return {};

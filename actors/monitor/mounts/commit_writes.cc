@@ -4,6 +4,7 @@
 
 #include "actors/monitor/content/file_target.h"
 #include "actors/monitor/content/operations.h"
+#include "actors/monitor/content/packs.h"
 #include "actors/monitor/content/slice_tree.h"
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/inode_paths.h"
@@ -12,6 +13,7 @@
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/tree/operations.h"
 #include "actors/monitor/tree/under_locks.h"
+#include "messages/blocks.h"
 #include "messages/encoding/crc32c.h"
 #include "messages/reasons.h"
 
@@ -31,8 +33,9 @@ uint32_t crc_with_zeros(uint32_t crc, uint64_t zeros) {
 
 class ContentEdit {
  public:
-  ContentEdit(VersionedRows& rows, const CommitWrites& request, const Located& file)
+  ContentEdit(VersionedRows& rows, const CommitWrites& request, const Located& file, NewPack* pack)
       : rows_(rows),
+        pack_(pack),
         request_(request),
         file_(file),
         old_(file.inode),
@@ -94,10 +97,29 @@ class ContentEdit {
     return drop_capabilities(rows_, file_.ino);
   }
 
+  Result<std::string> pool() {
+    if (!pool_) {
+      DFS_VALUE(pool_, pool_of_file(rows_, file_));
+    }
+    return *pool_;
+  }
+
+  // `file_offset` as in FileHint.
+  Result<ObjectId> make_small(SmallBytesRow bytes, uint64_t file_offset) {
+    const bool is_tiny = bytes.size() <= kTinyBytesMax;
+    DFS_VALUE(const ObjectId id, reasons_.make_small_object(std::move(bytes)));
+    if (is_tiny) return id;
+    DFS_VALUE(const std::string name, pool());
+    DFS_CHECK(queue_for_packing(
+        rows_, id, name,
+        {.path = file_.path, .ino = file_.ino, .mode = old_.mode, .file_offset = file_offset}));
+    return id;
+  }
+
   Result<void> take_inline_content() {
     if (old_.content.bytes.empty()) return {};
     DFS_VALUE(const ObjectId id,
-              reasons_.make_small_object({std::exchange(inode_.content, {}), old_.encrypted}));
+              make_small({std::exchange(inode_.content, {}), old_.encrypted}, 0));
     return tree_->write({0, old_.size, id, 0});
   }
 
@@ -140,18 +162,24 @@ class ContentEdit {
     const bool had_bytes = !old_.slices.empty() || !old_.content.bytes.empty();
     inode_.encrypted = encrypted && (old_.encrypted || !had_bytes || replaces_all);
     if (encrypted) return {};
-    DFS_VALUE(const std::string name, pool_of_file(rows_, file_));
-    DFS_VALUE(const auto pool, rows_.get<PoolRow>(keys::pool(name.empty() ? kDefaultPool : name)));
-    if (!pool || pool->key == 0) return {};
+    DFS_VALUE(const std::string name, pool());
+    DFS_VALUE(const auto row, rows_.get<PoolRow>(keys::pool(name.empty() ? kDefaultPool : name)));
+    if (!row || row->key == 0) return {};
     Error error = error_at(Code::conflict, "plain bytes stay out of an encrypted pool", file_.path);
     error.cause["reason"] = reason::kPool;
     return error;
   }
 
   Result<ObjectId> take_object(bool replaces_all) {
+    if (request_.is_packed()) {
+      if (pack_ == nullptr) return Error{Code::invalid, "the commit has no pack for its bytes"};
+      DFS_CHECK(take_bytes(pack_->is_encrypted(), replaces_all));
+      return reasons_.make_member(*pack_, {request_.pack_offset, request_.bytes()});
+    }
     if (request_.objects.empty()) {
       DFS_CHECK(take_bytes(request_.content_wrapped, replaces_all));
-      return reasons_.make_small_object({request_.content, request_.content_wrapped});
+      return make_small({request_.content, request_.content_wrapped},
+                        hinted_offset(ranges_, old_.size));
     }
     const CommitFile upload = upload_in(request_, file_.path);
     DFS_CHECK(take_bytes(upload.seal.cipher != Cipher::none, replaces_all));
@@ -196,7 +224,8 @@ class ContentEdit {
     const bool all = range.offset == 0 && range.length == source.size && source.size >= old_.size;
     one_object_ = all && !source.sliced && !source.slices.empty();
     if (!source.content.bytes.empty()) {
-      DFS_VALUE(const ObjectId id, reasons_.make_small_object({source.content, source.encrypted}));
+      DFS_VALUE(const ObjectId id, make_small({source.content, source.encrypted},
+                                              all ? FileHint::kWhole : FileHint::kScattered));
       source.slices = {{0, source.size, id, 0}};
     }
     if (!source.slices.empty()) DFS_CHECK(take_bytes(source.encrypted, all));
@@ -305,6 +334,8 @@ class ContentEdit {
   }
 
   VersionedRows& rows_;
+  NewPack* const pack_;  // of the batch; or null
+  std::optional<std::string> pool_;
   const CommitWrites& request_;
   const Located& file_;
   const InodeRow& old_;
@@ -357,6 +388,11 @@ CommitFile upload_in(const CommitWrites& request, const std::string& path) {
 }
 
 Result<CommitWritesReply> commit_writes(VersionedRows& rows, const CommitWrites& request) {
+  return commit_writes_of_batch(rows, request, nullptr);
+}
+
+Result<CommitWritesReply> commit_writes_of_batch(VersionedRows& rows, const CommitWrites& request,
+                                                 NewPack* pack) {
   // A batch outlives its session, and has no writes that were made under a lock.
   if (request.mount != 0 && !rows.has_steps()) {
     DFS_CHECK(session_of(rows, request.mount, rows.requester()));
@@ -364,7 +400,7 @@ Result<CommitWritesReply> commit_writes(VersionedRows& rows, const CommitWrites&
   DFS_CHECK(act_for(rows, request.as));
   DFS_VALUE(const Located file, locate_content(rows, request.file, rows.requester(), kMayWrite));
   DFS_VALUE(const uint64_t fence, pass_locks(rows, request.under, {{file.path}}, 0));
-  DFS_VALUE(CommitWritesReply reply, ContentEdit(rows, request, file).run(fence));
+  DFS_VALUE(CommitWritesReply reply, ContentEdit(rows, request, file, pack).run(fence));
   if (request.then.empty() || rows.level() < kLeasesLevel) return reply;
   DFS_VALUE(reply.info, change_attributes(rows, request, file.ino));
   return reply;

@@ -25,6 +25,7 @@ Result<InodesChanged> change_inode(VersionedRows& rows, const ChangeInode& reque
 Result<InodesChanged> change_xattr(VersionedRows& rows, const ChangeXattr& request);
 Result<InodesChanged> finish_version(VersionedRows& rows, const FinishVersion& request);
 Result<CommitWritesReply> commit_writes(VersionedRows& rows, const CommitWrites& request);
+Result<Pruned> queue_small_objects(VersionedRows& rows, const QueueSmallObjects& request);
 Result<OpenMountReply> open_mount(VersionedRows& rows, const OpenMount& request);
 Result<MountChanged> close_mount(VersionedRows& rows, const CloseMount& request);
 Result<MountChanged> keep_file(VersionedRows& rows, const KeepFile& request);
@@ -59,6 +60,14 @@ Result<SliceList> read_slices(Rows& rows, const ClusterView& cluster, const Read
 Result<SmallFileList> read_small_files(Rows& rows, const ClusterView& cluster,
                                        const ReadSmallFiles& request, const Requester& who,
                                        const Unwrap& unwrap);
+class NewPack;
+// `pack` has the bytes of packed writes; it may be null.
+Result<CommitWritesReply> commit_writes_of_batch(VersionedRows& rows, const CommitWrites& request,
+                                                 NewPack* pack);
+// A pack as if it were a file with one slice.
+Result<SliceList> slices_of_pack(Rows& rows, const ClusterView& cluster, ObjectId pack);
+// The key that seals the members.
+Result<std::string> key_of_pack(Rows& rows, ObjectId pack, const Unwrap& unwrap);
 // The same for a file that the caller has found and checked.
 Result<SliceList> slices_of(Rows& rows, const ClusterView& cluster, const Found& file,
                             const FileRange& range, const Unwrap& unwrap);

@@ -1,3 +1,5 @@
+#include <algorithm>
+#include <map>
 #include <set>
 
 #include "actors/monitor/content/slice_tree.h"
@@ -6,6 +8,7 @@
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/tree/operations.h"
 #include "messages/crypto/customer_key.h"
+#include "messages/crypto/pack.h"
 
 namespace dfs {
 
@@ -32,9 +35,8 @@ class SlicePage {
 
   Result<void> add(const Slice& slice) {
     if (is_small_object(slice.object)) {
-      const std::string key = keys::with_u64(keys::kSmallBytes, slice.object);
-      DFS_VALUE(SmallBytesRow row, rows_.require<SmallBytesRow>(key));
-      return add_bytes(slice, std::move(row));
+      DFS_VALUE(auto row, rows_.get<SmallBytesRow>(keys::small_bytes(slice.object)));
+      return row ? add_bytes(slice, std::move(*row)) : add_member(slice);
     }
     list_.slices.push_back({{slice.file_offset, slice.length}, slice.object, slice.object_offset});
     return objects_.insert(slice.object).second ? add_object(slice.object) : Result<void>();
@@ -52,6 +54,21 @@ class SlicePage {
   }
 
  private:
+  // A grant opens the whole pack. So the reader gets only the key of this member.
+  Result<void> add_member(const Slice& slice) {
+    DFS_VALUE(const ObjectRow row, rows_.require<ObjectRow>(keys::object(slice.object)));
+    if (objects_.insert(row.pack).second) {
+      DFS_VALUE(pack_keys_[row.pack], key_of_pack(rows_, row.pack, unwrap_));
+      DFS_CHECK(add_object(row.pack));
+    }
+    list_.slices.push_back({{slice.file_offset, slice.length},
+                            row.pack,
+                            slice.object_offset,
+                            {},
+                            member_at(pack_keys_[row.pack], row.pack_offset, row.size)});
+    return {};
+  }
+
   Result<void> add_object(ObjectId id) {
     DFS_VALUE(ObjectRow row, rows_.require<ObjectRow>(keys::object(id)));
     if (has_customer_key(row.seal)) {
@@ -79,6 +96,7 @@ class SlicePage {
   SliceList& list_;
   std::set<ObjectId> objects_;
   std::set<GroupId> groups_;
+  std::map<ObjectId, std::string> pack_keys_;
   size_t bytes_ = 0;
 };
 
@@ -113,6 +131,7 @@ Result<SmallFileList> read_small_files(Rows& rows, const ClusterView& cluster,
     Result<SliceList> file = read_slices(rows, cluster, one, who, unwrap);
     if (file.code() == Code::corrupt || file.code() == Code::io_error) return file.error();
     if (!file || file->info.size > kSmallWriteBytesMax) continue;
+    if (!request.packs && std::ranges::any_of(file->slices, &SliceView::is_packed)) continue;
     // A reader names the path only in its errors, and needs it only for objects on the nodes.
     if (file->objects.empty()) file->path.clear();
     bytes += encode(*file).size() + file->objects.size() * kGrantBytes;
@@ -120,6 +139,21 @@ Result<SmallFileList> read_small_files(Rows& rows, const ClusterView& cluster,
     reply.files.push_back(std::move(*file));
   }
   return reply;
+}
+
+Result<std::string> key_of_pack(Rows& rows, ObjectId pack, const Unwrap& unwrap) {
+  DFS_VALUE(PackRow row, rows.require<PackRow>(keys::pack(pack)));
+  if (!row.is_encrypted()) return std::move(row.key.bytes);
+  return unwrap(object_key_purpose(pack), row.key.bytes);
+}
+
+Result<SliceList> slices_of_pack(Rows& rows, const ClusterView& cluster, ObjectId pack) {
+  DFS_VALUE(const ObjectRow row, rows.require<ObjectRow>(keys::object(pack)));
+  SliceList list{.info = {}, .until = UINT64_MAX, .path = "pack " + std::to_string(pack)};
+  list.info.size = row.size;
+  const Unwrap unused;
+  DFS_CHECK(SlicePage(rows, cluster, unused, list).add({0, row.size, pack, 0}));
+  return list;
 }
 
 Result<SliceList> slices_of(Rows& rows, const ClusterView& cluster, const Found& file,

@@ -9,6 +9,7 @@
 #include "messages/cluster.h"
 #include "messages/cluster/requester.h"
 #include "messages/doors/leases.h"
+#include "messages/doors/packs.h"
 #include "messages/ids.h"
 #include "messages/message.h"
 
@@ -26,8 +27,9 @@ struct CreateCluster {
   Blob grant_key = {};
   bool new_users = false;  // earlier lock actors have none
   bool grows = false;      // see ClusterRow
+  bool packs = false;
   DFS_MESSAGE(CreateCluster, cluster, replicas, min_copies, groups, rebuild, join_rule,
-              authentication, grant_key, new_users, grows)
+              authentication, grant_key, new_users, grows, packs)
 };
 
 // A storage node joined: a new uuid gets a number, a known one its old number back. Answered by
@@ -332,6 +334,25 @@ struct ClearMounts {
 struct ReleaseIndexes {
   uint32_t limit = 32;
   DFS_MESSAGE(ReleaseIndexes, limit)
+};
+
+struct PackMove {
+  ObjectId object = 0;
+  ObjectId from = 0;  // a pack; 0: the heads
+  uint64_t pack_offset = 0;
+  DFS_FIELDS(object, from, pack_offset)
+};
+// The packer has copied these small objects into a new pack. Those that have died or moved
+// meanwhile stay as they are.
+struct PackObjects {
+  StoredPack pack;
+  std::vector<PackMove> moves;  // in the order of their offsets
+  DFS_MESSAGE(PackObjects, pack, moves)
+};
+// Finds small objects from before StartPacking, and lets them wait for a pack.
+struct QueueSmallObjects {
+  uint32_t limit = 256;  // of the rows that it looks at
+  DFS_MESSAGE(QueueSmallObjects, limit)
 };
 
 // The outcome of a command that has nothing to tell.

@@ -127,8 +127,12 @@ struct ObjectRow {
   // Whose content it became by copying, besides: so many times versions of a file began to name it.
   uint64_t copies = 0;
   std::vector<Slice> slices;  // of an index
+  // A small object has a `size` once it waits for a pack or is in one (content/packs.h).
+  PoolId pool = 0;  // while it waits
+  ObjectId pack = 0;
+  uint64_t pack_offset = 0;
   DFS_FIELDS(state, ino, size, crc32c, block_bytes, groups, overrides, created_ms, died_ms, seal,
-             copies, slices)
+             copies, slices, pool, pack, pack_offset)
 };
 
 struct NodeRow {

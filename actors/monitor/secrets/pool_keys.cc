@@ -133,6 +133,13 @@ Result<void> PoolKeys::unwrap_content(Rows& rows, const std::string& path,
   return {};
 }
 
+Unwrap PoolKeys::unwrapper(Rows& rows) const {
+  return [this, &rows](const auto& purpose, const auto& wrapped) -> Result<std::string> {
+    DFS_VALUE(const WrappingKey key, pool_key(rows, wrapped_with(wrapped)));
+    return unwrap(key, purpose, wrapped);
+  };
+}
+
 Result<PoolKeyList> PoolKeys::export_keys(Rows& rows, const ExportPoolKeys& request) const {
   PoolKeyList list;
   const PoolView* const wanted = cluster_.pool_named(request.pool);

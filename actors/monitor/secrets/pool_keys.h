@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/rows/cluster_view.h"
 #include "messages/key_wrap.h"
 #include "messages/pool_keys.h"
@@ -30,6 +31,7 @@ class PoolKeys {
   Result<void> unwrap_content(Rows& rows, const std::string& path, OpenFileReply& reply) const;
 
   // The caller fills in the cluster.
+  Unwrap unwrapper(Rows& rows) const;  // opens what any pool key has wrapped
   Result<PoolKeyList> export_keys(Rows& rows, const ExportPoolKeys& request) const;
   // The request as the log is to have it. Bare keys come in, and go no further.
   Result<ImportPoolKeys> keep_imported(const ImportPoolKeys& request) const;

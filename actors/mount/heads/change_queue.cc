@@ -3,15 +3,12 @@
 #include <algorithm>
 #include <set>
 
-#include "messages/encoding/sparse.h"
+#include "actors/client/transfers/client_packs.h"
 
 namespace dfs::mount {
 
 namespace {
 
-// With the margins, a batch stays within the limits of the heads, also when they wrap its bytes.
-constexpr size_t kBatchBytesMax = kBodyBytesMax / 4 * 3;
-constexpr size_t kBatchPathBytesMax = kBatchEventBytesMax / 4 * 3;
 constexpr size_t kChangeOverhead = 256;
 constexpr size_t kAttributesBytes = 512 + 2 * kAclEntriesMax * 32;
 constexpr Duration kBatchDelay = std::chrono::milliseconds(250);
@@ -28,6 +25,8 @@ bool same_user(const Caller& a, const Caller& b) {
 Task<bool> ChangeQueue::open() {
   if (bus_.now() < opens_after_) co_return is_open();
   opens_after_ = bus_.now() + kOpenAgain;
+  const Result<bool> packs = DFS_AWAIT(session_.client().workbench().packs->are_on());
+  has_packs_ = packs && *packs;
   const Result<ChangesCommitted> reply = DFS_AWAIT(session_.ask(CommitChanges{holder()}));
   if (reply && !is_open()) {
     stream_ = reply->stream;
@@ -104,9 +103,9 @@ Task<void> ChangeQueue::reach(Number number) {
 }
 
 bool ChangeQueue::is_due() const {
-  return !empty() &&
-         (wanted_ > applied() || size() >= kBatchChangesMax || bytes_ >= kBatchBytesMax ||
-          bus_.now() - queued_.front().since >= kBatchDelay);
+  return !empty() && (wanted_ > applied() || size() >= kBatchChangesMax ||
+                      bytes_ >= (makes_packs() ? kPackBytes : kBatchBytesMax) ||
+                      bus_.now() - queued_.front().since >= kBatchDelay);
 }
 
 void ChangeQueue::send_if_due() {
@@ -119,34 +118,10 @@ void ChangeQueue::send_if_due() {
   });
 }
 
-// History keeps what a file had before the entry that removes it. An open that has found the file
-// reads that. So a batch does not both change a file and remove it.
-CommitChanges ChangeQueue::next_batch() {
-  CommitChanges batch{{}, stream_, batches_ + 1};
-  size_t bytes = 0;
-  size_t event_bytes = 0;
-  std::set<Ino> changed;
-  for (Waiting& next : queued_) {
-    if (next.ends_victim && changed.contains(next.change.victim)) break;
-    changed.insert(next.touched.front());
-    bytes += next.bytes;
-    event_bytes += next.event_bytes;
-    const bool fits = bytes <= kBatchBytesMax && event_bytes <= kBatchPathBytesMax &&
-                      batch.changes.size() < kBatchChangesMax;
-    if (!fits && !batch.changes.empty()) break;
-    if (next.writes) next.change.request.bytes = sparse_bytes_of(*next.writes);
-    next.writes.reset();
-    Blob request = std::move(next.change.request);
-    batch.changes.emplace_back(next.change).request = std::move(request);
-  }
-  sent_ = batch.changes.size();
-  return batch;
-}
-
 Task<void> ChangeQueue::send() {
   sending_ = true;
   while (is_due()) {
-    const Result<ChangesCommitted> reply = DFS_AWAIT(commit(next_batch()));
+    const Result<ChangesCommitted> reply = DFS_AWAIT(send_batch());
     reply ? confirm(*reply) : lose_all(reply.error());
     changed_.notify();
   }
@@ -162,7 +137,8 @@ Task<Result<ChangesCommitted>> ChangeQueue::commit(CommitChanges batch) {
     Result<ChangesCommitted> reply = DFS_AWAIT(session_.ask(batch, {}, number));
     if (reply.code() == Code::login_needed) {
       DFS_AWAIT(sleep(bus_, kTicketPause));
-    } else if (!is_retryable(reply.code())) {
+    } else if (!is_retryable(reply.code()) ||
+               (reply.code() == Code::stale_map && !batch.packs.empty())) {
       co_return reply;
     }
   }

@@ -7,6 +7,7 @@
 #include <optional>
 #include <unordered_map>
 
+#include "actors/client/pack_store.h"
 #include "actors/mount/heads/mount_session.h"
 
 namespace dfs::mount {
@@ -20,6 +21,10 @@ struct PendingChange {
   uint32_t uid = 0;         // for a permit: as the Caller names it
   uint32_t acting_uid = 0;  // and as the heads see it
   bool ends_victim = false;
+  // Of writes whose bytes may go into a pack: a directory of their pool that the heads know.
+  Ino pool_directory = 0;
+  uint64_t file_offset = 0;  // as in FileHint
+  uint32_t mode = 0;
   bool is_of_inode() const {  // its attributes or content, and not a name
     return change.type == Type::ChangeInode || change.type == Type::CommitWrites;
   }
@@ -29,7 +34,7 @@ class ChangeQueue {
  public:
   using Number = uint64_t;  // of a change, from 1
   static constexpr size_t kChangesMax = 1024;
-  static constexpr size_t kBytesMax = 4 << 20;
+  static constexpr size_t kBytesMax = 8 << 20;
   static constexpr Duration kAgeMax = std::chrono::seconds(1);  // then calls wait
 
   ChangeQueue(Bus& bus, MountSession& session) : bus_(bus), session_(session) {}
@@ -39,6 +44,8 @@ class ChangeQueue {
   Task<bool> open();
   StreamId stream() const { return stream_; }
   void session_ended();
+  // Writes of up to kPackedFileBytesMax may join the queue. Else the limit is kSmallWriteBytesMax.
+  bool makes_packs() const { return has_packs_ && bus_.now() >= packs_after_; }
 
   bool has_room() const;
   Task<void> make_room();
@@ -68,6 +75,10 @@ class ChangeQueue {
   std::function<void(const std::vector<Ino>& touched)> on_lost;
 
  private:
+  // With the margins, a batch stays within the limits of the heads, also when they wrap its bytes.
+  static constexpr size_t kBatchBytesMax = kBodyBytesMax / 4 * 3;
+  static constexpr size_t kBatchPathBytesMax = kBatchEventBytesMax / 4 * 3;
+
   struct Waiting : PendingChange {
     Instant since;
     size_t bytes = 0;
@@ -75,7 +86,18 @@ class ChangeQueue {
   Number applied() const { return last_ - queued_.size(); }
   bool is_due() const;
   void send_if_due();
-  CommitChanges next_batch();
+  // The first so many changes, and those of them whose bytes go into its pack.
+  struct Batch {
+    size_t changes = 0;
+    std::vector<size_t> packed = {};
+    bool needs_pack = false;  // some bytes cannot travel in the commit
+  };
+  Batch next_batch(bool with_pack) const;
+  CommitChanges request_for(const Batch& batch, const WrittenPack* pack) const;
+  Task<Result<ChangesCommitted>> send_batch();
+  PackOrder order_for(const Batch& batch) const;
+  Task<Result<void>> commit_with_pack(const Batch& batch, WrittenPack pack,
+                                      std::optional<Result<ChangesCommitted>>& reply);
   Task<void> send();
   Task<Result<ChangesCommitted>> commit(CommitChanges batch);
   void confirm(const ChangesCommitted& reply);
@@ -96,6 +118,8 @@ class ChangeQueue {
   std::vector<InodeRange> numbers_;
   Ino last_made_ = 0;
   Instant opens_after_;
+  bool has_packs_ = false;  // the cluster has
+  Instant packs_after_;     // the upload of a pack has failed
   Result<void> state_;
   Signal changed_;
   Bus::TimerId timer_ = 0;

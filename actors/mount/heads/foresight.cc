@@ -56,7 +56,8 @@ std::optional<std::string> content_after(const CachedInode& file, const CommitWr
                                          uint64_t size) {
   const SliceList* const known = file.content();
   const bool has_all = known != nullptr && known->objects.empty() && known->until == UINT64_MAX;
-  if (!has_all && file.info.size > 0 && size > 0) return std::nullopt;
+  if ((!has_all && file.info.size > 0 && size > 0) || size > kSmallWriteBytesMax)
+    return std::nullopt;
   std::string content(has_all ? file.info.size : 0, '\0');
   for (size_t i = 0; has_all && i < known->slices.size(); ++i) {
     const SliceView& slice = known->slices[i];
@@ -71,6 +72,13 @@ std::optional<std::string> content_after(const CachedInode& file, const CommitWr
     taken += range.length;
   }
   return content;
+}
+
+bool is_first_content_for_pack(const CommitWrites& request, const InodeInfo& file) {
+  const size_t bytes = request.content.bytes.size();
+  return file.size == 0 && bytes > kSmallWriteBytesMax && bytes <= kPackedFileBytesMax &&
+         (request.edit == Edit::write || request.edit == Edit::append) &&
+         request.ranges.size() == 1 && request.ranges.front() == FileRange{0, bytes};
 }
 
 }  // namespace
@@ -154,6 +162,16 @@ bool Foresight::has_room(uint32_t owner, uint64_t bytes) {
   }
   const RoomReply& left = room->second.left;
   return left.bytes_free >= kBytesLeftMin + bytes && left.files_free >= kFilesLeftMin;
+}
+
+// Only the heads give a directory a pool or a lease, so they know it.
+Ino Foresight::pool_directory_of(const CachedInode& file) {
+  const Ino top = inquiry_.lease().lease.ino;
+  for (const CachedInode* at = &file; at != nullptr && at->info.ino != top && !at->names.empty();) {
+    if (!at->info.pool.empty()) return at->info.ino;
+    at = memory_.tree.find(at->names.front().directory);
+  }
+  return top;
 }
 
 std::string Foresight::pool_of(const CachedInode& directory) const {
@@ -327,12 +345,14 @@ Foresight::Changed Foresight::of(ChangeInode& request) {
 // drops set-id bits and some extended attributes, by rules that only the heads have.
 std::optional<Foreseen<CommitWritesReply>> Foresight::of(CommitWrites& request) {
   CachedInode* const file = request.file.path == "/" ? inquiry_.inode(request.file.in) : nullptr;
-  if (file == nullptr || who_.read_only || request.invalid() != nullptr) return std::nullopt;
+  if (file == nullptr || who_.read_only) return std::nullopt;
   InodeInfo info = file->info;
+  const bool is_member = is_first_content_for_pack(request, info) && memory_.queue.makes_packs();
+  if (!is_member && request.invalid() != nullptr) return std::nullopt;
   const std::optional<uint64_t> size = size_after(request, info.size);
   const bool is_small =
-      size &&
-      (*size == 0 || (std::max(*size, info.size) <= kSmallWriteBytesMax && info.holes == 0));
+      size && (*size == 0 || is_member ||
+               (std::max(*size, info.size) <= kSmallWriteBytesMax && info.holes == 0));
   const bool is_plain = info.type == FileType::file && !info.has_xattrs &&
                         (info.mode & (kSetUid | kSetGid)) == 0 && request.objects.empty() &&
                         request.then.empty() && request.version == UINT64_MAX &&
@@ -349,6 +369,10 @@ std::optional<Foreseen<CommitWritesReply>> Foresight::of(CommitWrites& request) 
   if (pending.path.size() > kPathBytesMax) return std::nullopt;
   FileRange range = request.ranges.front();
   if (request.edit == Edit::append) range.offset = info.size;
+  pending.pool_directory = pool_directory_of(*file);
+  pending.file_offset =
+      hinted_offset(request.ranges.size() > 1 ? request.ranges : std::vector{range}, info.size);
+  pending.mode = info.mode;
   request.as = bare(std::move(request.as));
   request.version = info.version++;
   info.size = *size;

@@ -56,6 +56,7 @@ class Foresight {
   bool may_end(const Place& place);
   bool has_room(uint32_t owner, uint64_t bytes);
   std::string pool_of(const CachedInode& directory) const;
+  Ino pool_directory_of(const CachedInode& file);
   InodeInfo touched(const CachedInode& directory, int64_t more_links) const;
   InodeInfo without_name(const CachedInode& inode) const;
   Foreseen<InodesChanged> finish(std::vector<InodeInfo> inodes, std::string path);

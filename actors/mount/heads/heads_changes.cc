@@ -159,6 +159,11 @@ Task<Result<typename R::Reply>> Heads::change(R request, Duration deadline, uint
       if (reply) co_return std::move(*reply);
     }
   }
+  if constexpr (std::is_same_v<R, CommitWrites>) {
+    if (request.content.bytes.size() > kSmallWriteBytesMax) {
+      co_return Error{Code::stale_map, "the queue did not take these bytes; upload them"};
+    }
+  }
   const NameIn subject = subjects_of(request).front();
   wishes_.note(subject.directory, !subject.name.empty(), request.as);
   co_return DFS_AWAIT(send(std::move(request), deadline, number));

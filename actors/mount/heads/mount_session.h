@@ -37,6 +37,7 @@ class MountSession {
   bool lives(MountId mount) const { return mount == id() && !reopening_; }  // as far as is known
   const OpenMountReply& opened() const { return opened_; }
   const MountSettings& settings() const { return settings_; }
+  Client& client() { return client_; }
   LogIndex known_index() const { return known_index_; }  // no answer has told of a later entry
   uint64_t requests() const { return requests_; }        // without renewals
   uint64_t fresh_request() { return client_.calls().fresh_request(); }

@@ -104,7 +104,7 @@ int control_task(Context& context, const TaskOptions& options, TaskAction action
 
 void add_task_options(Command command, TaskAction action) {
   TaskOptions& options = command.runs(control_task, action);
-  command.option("TASK", options.id, "its name: repair, rebalance, drain/7").required();
+  command.option("TASK", options.id, "its name: repair, rebalance, repack, drain/7").required();
   if (action != TaskAction::limit) return;
   command.option("RATE", options.rate, "bytes per second and node, such as 50M; none: no limit")
       .required();

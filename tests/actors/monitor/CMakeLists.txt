@@ -27,6 +27,7 @@ dfs_test_suite(monitor
   content/commit_file_test.cc
   content/copy_files_test.cc
   content/objects_test.cc
+  content/packs_test.cc
   history/activity_test.cc
   history/audiences_test.cc
   history/changes_test.cc

@@ -51,6 +51,7 @@ const std::set<Type> kServed = {
 const std::set<Type> kServedForServers = {Type::DescribeCluster, Type::GetServerDuty,
                                           Type::TakeHeadKeys, Type::ExamineMachine,
                                           Type::ExamineCluster};
+const std::set<Type> kServedForPacks = {Type::CommitPack, Type::GetPacking, Type::StartPacking};
 
 // Those for which no ticket helps.
 bool is_of_members(Access access) {
@@ -116,7 +117,9 @@ TEST_SUITE("monitor") {
     for (const ServedRequest& request : served_requests()) {
       CAPTURE(request.name);
       const Access access = request.access;
-      if (access == Access::everybody || access == Access::users) continue;
+      if (access == Access::everybody || access == Access::users ||
+          access == Access::heads_or_users)
+        continue;
       CHECK(request.ask(monitor.as_ada()) == Code::denied);
       if (is_of_members(access)) {
         CHECK(request.ask(monitor.as_admin()) == Code::denied);
@@ -152,10 +155,11 @@ TEST_SUITE("monitor") {
       monitor.from = "client/admin";
       CHECK(request.ask(monitor) != Code::unsupported);
     }
-    CHECK(understood.size() == 109);
+    CHECK(understood.size() == 112);
     for (int number = 0; number <= UINT16_MAX; ++number) {
       const Type type = static_cast<Type>(number);
-      const bool is_listed = kServed.contains(type) || kServedForServers.contains(type);
+      const bool is_listed = kServed.contains(type) || kServedForServers.contains(type) ||
+                             kServedForPacks.contains(type);
       REQUIRE_MESSAGE((request_row(type) != nullptr) == is_listed, number);
     }
     CHECK(monitor.code(LogIn()) == Code::unsupported);

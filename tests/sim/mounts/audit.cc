@@ -1,5 +1,6 @@
 #include "tests/sim/mounts/audit.h"
 
+#include <algorithm>
 #include <map>
 
 #include "actors/monitor/content/table_objects.h"
@@ -56,6 +57,8 @@ std::map<ObjectId, uint64_t> count_reasons(Table& table) {
     if (row.inode.bytes.empty()) continue;
     for (const ObjectId id : objects_in(decode<InodeRow>(row.inode.bytes)->slices)) ++reasons[id];
   }
+  for (const auto& [key, row] : all_rows<PackRow>(table, keys::kPacks))
+    ++reasons[read_u64(key, key.size() - sizeof(ObjectId))];
   for (const auto& [key, row] : all_rows<MarkRow>(table, {keys::kDeadIndex}))
     ++reasons[read_u64(key, 1)];
   return reasons;
@@ -72,7 +75,7 @@ std::string audit_objects(Table& table) {
              " reasons and has " + std::to_string(reasons[id]);
     }
     reasons.erase(id);
-    small += is_small_object(id) ? 1 : 0;
+    small += is_small_object(id) && row.pack == 0 ? 1 : 0;
   }
   if (!reasons.empty())
     return "object " + std::to_string(reasons.begin()->first) + " is in use and gone";
@@ -123,8 +126,54 @@ size_t count_rows(Table& table, const std::string& kinds) {
   return count;
 }
 
+std::string audit_packs(Table& table) {
+  Rows rows(table);
+  Packing found;
+  std::map<ObjectId, PackRow> members;
+  for (const auto& [key, row] : all_rows<ObjectRow>(table, {keys::kObject})) {
+    const ObjectId id = read_u64(key, 1);
+    if (!is_small_object(id)) continue;
+    const std::string name = "small object " + std::to_string(id);
+    const bool on_heads = rows.get<SmallBytesRow>(keys::small_bytes(id))->has_value();
+    if (on_heads == (row.pack != 0)) return name + " has its bytes twice, or not at all";
+    const bool waits = rows.get<WaitingRow>(keys::waiting(row.pool, id))->has_value();
+    if (waits != (on_heads && row.size != 0)) return name + " waits wrongly";
+    found.waiting += waits ? 1 : 0;
+    found.waiting_bytes += waits ? row.size : 0;
+    if (on_heads) continue;
+    const auto all = *rows.get<PackMembersRow>(keys::pack_members(row.pack));
+    if (!all || std::ranges::count(all->objects, id) != 1) return name + " is not in its pack";
+    ++members[row.pack].members;
+    members[row.pack].live_bytes += row.size + kTagBytes;
+    ++found.members;
+    found.member_bytes += row.size;
+  }
+  for (const auto& [id, counted] : members) {
+    const std::string name = "pack " + std::to_string(id);
+    const auto pack = *rows.get<PackRow>(keys::pack(id));
+    const auto object = *rows.get<ObjectRow>(keys::object(id));
+    if (!pack || !object || object->state != ObjectState::live) return name + " is in use and gone";
+    if (pack->members != counted.members || pack->live_bytes != counted.live_bytes) {
+      return name + " counts its members wrongly";
+    }
+    if (2 * pack->live_bytes <= pack->room && !pack->marked) return name + " is half dead";
+    ++found.packs;
+    found.pack_bytes += object->size;
+    found.to_rewrite += pack->marked ? 1 : 0;
+  }
+  if (found.packs != all_rows<MarkRow>(table, keys::kPacks).size()) return "a pack has no member";
+  if (found.to_rewrite != all_rows<MarkRow>(table, keys::kRewrites).size() ||
+      found.waiting != all_rows<MarkRow>(table, keys::kWaiting).size()) {
+    return "the packer has work for something that is gone";
+  }
+  const Packing stored = packing_of(rows)->state;
+  found.on = stored.on;
+  found.searching = stored.searching;
+  return encode(found) == encode(stored) ? "" : "the counts of packs are wrong";
+}
+
 std::string audit(Table& table) {
-  return audit_objects(table) + audit_names(table) + audit_version_use(table);
+  return audit_objects(table) + audit_names(table) + audit_version_use(table) + audit_packs(table);
 }
 
 }  // namespace dfs::sim

@@ -28,16 +28,27 @@ struct TinyFile {
 };
 using TinyFiles = std::vector<TinyFile>;
 
-Result<TinyFiles> read_tiny(const std::vector<std::string>& paths, SourceOptions how) {
+// A file, and how many bytes it may have.
+using BoundedFile = std::pair<std::string, uint64_t>;
+
+Result<std::string> whole_content(Source& source, const BoundedFile& file) {
+  const Error changed{Code::local_changed, file.first + " has grown or changed"};
+  if (source.size() > file.second) return changed;
+  if (const std::string* const known = source.content()) return *known;
+  std::string content(source.size(), '\0');
+  DFS_VALUE(const size_t got, source.read(0, content.data(), content.size()));
+  if (got != content.size()) return changed;
+  DFS_CHECK(source.unchanged());
+  return content;
+}
+
+Result<TinyFiles> read_together(const std::vector<BoundedFile>& wanted, SourceOptions how) {
   TinyFiles files;
-  files.reserve(paths.size());
-  for (const std::string& path : paths) {
-    DFS_VALUE(LocalSource opened, open_local(path, how));
-    const std::string* const content = opened.source->content();
-    if (content == nullptr || content->size() > kInlineBytesMax) {
-      return {Code::local_changed, path + " has grown or changed"};
-    }
-    files.push_back({{*content}, std::move(opened.attributes), opened.unkept});
+  files.reserve(wanted.size());
+  for (const BoundedFile& file : wanted) {
+    DFS_VALUE(LocalSource opened, open_local(file.first, how));
+    DFS_VALUE(std::string content, whole_content(*opened.source, file));
+    files.push_back({{std::move(content)}, std::move(opened.attributes), opened.unkept});
   }
   return files;
 }
@@ -115,12 +126,13 @@ Task<Result<TransferReport>> FileTransfers::put(const Move& move, TransferOption
 }
 
 Task<Result<std::vector<TransferReport>>> FileTransfers::put_together(
-    std::span<const Move* const> moves) {
-  std::vector<std::string> paths;
+    std::span<const Move* const> moves, const TransferOptions* pack) {
+  std::vector<BoundedFile> paths;
   paths.reserve(moves.size());
-  for (const Move* move : moves) paths.push_back(move->local);
+  for (const Move* move : moves)
+    paths.emplace_back(move->local, pack ? move->bytes : kInlineBytesMax);
   const SourceOptions how{attributes_.choice.all, order_.may_change};
-  auto read = [paths = std::move(paths), how] { return read_tiny(paths, how); };
+  auto read = [paths = std::move(paths), how] { return read_together(paths, how); };
   DFS_AWAIT_VALUE(TinyFiles tiny, on_pool<TinyFiles>(job_.client.bus(), std::move(read)));
   std::vector<SmallFile> files;
   files.reserve(moves.size());
@@ -129,8 +141,10 @@ Task<Result<std::vector<TransferReport>>> FileTransfers::put_together(
     files.push_back(
         {moves[i]->remote, 0, told.mode, std::move(tiny[i].content), std::move(told.given)});
   }
-  DFS_AWAIT_VALUE(std::vector<TransferReport> reports,
-                  job_.client.put_small(std::move(files), order_.transfer.lock));
+  Client& client = job_.client;
+  auto putting = pack ? client.put_packed(std::move(files), *pack)
+                      : client.put_small(std::move(files), order_.transfer.lock);
+  DFS_AWAIT_VALUE(std::vector<TransferReport> reports, std::move(putting));
   for (size_t i = 0; i < moves.size(); ++i) {
     attributes_.count(tiny[i].unkept);
     attributes_.count(reports[i]);

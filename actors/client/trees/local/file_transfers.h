@@ -26,8 +26,10 @@ class FileTransfers {
 
   // False if the order asks for more than put_together() does.
   bool puts_together() const { return order_.transfer.rate == nullptr && !order_.transfer.verify; }
-  // Puts tiny files in one step: all of them, or none.
-  Task<Result<std::vector<TransferReport>>> put_together(std::span<const Move* const> moves);
+  // Puts files in one step: all of them, or none. With `pack`, they go into one pack, which is
+  // uploaded with these options. Without it, they must be tiny.
+  Task<Result<std::vector<TransferReport>>> put_together(std::span<const Move* const> moves,
+                                                         const TransferOptions* pack);
 
  private:
   Task<Result<void>> remove_if_link(std::string path);

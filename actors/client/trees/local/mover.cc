@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/client/transfers/client_packs.h"
 #include "actors/client/trees/crew.h"
 
 namespace dfs::trees {
@@ -14,6 +15,7 @@ constexpr size_t kSmallMax = 64;
 constexpr size_t kQuickPerJob = 32;
 constexpr size_t kQuickMax = 128;    // half of the unfinished blocks that a node takes
 constexpr size_t kTogetherMax = 16;  // steps under way, each of kFilesPerCommitMax files
+constexpr size_t kPacksAtOnce = 4;
 
 const Move& take_first(std::deque<const Move*>& queue) {
   const Move& move = *queue.front();
@@ -30,12 +32,15 @@ Task<void> Mover::run(std::vector<Move> moves, bool in_tree) {
   const size_t workers = std::min<size_t>(job_.jobs, moves.size());
   // Files and blocks at once together stay within `jobs`, and so does the memory that they need.
   options_.jobs = std::max(1u, job_.jobs / static_cast<uint32_t>(workers));
-  const bool joins = in_tree && up_ && files_.puts_together();
+  joins_ = in_tree && up_ && files_.puts_together();
+  MoveBatch packable;
   for (const Move& move : moves) {
-    const bool tiny = joins && move.bytes <= kInlineBytesMax;
-    (tiny ? tiny_ : move.bytes <= kSmallBytes ? small_ : large_).push_back(&move);
+    joins_&& fits_into_pack(move) ? packable.push_back(&move) : enqueue(move);
   }
-  if (!tiny_.empty()) {
+  DFS_AWAIT(put_packs(std::move(packable)));
+  // Each queue keeps the order of the tree.
+  for (Queue* queue : {&tiny_, &small_, &large_}) std::ranges::sort(*queue);
+  if (!tiny_.empty() && !job_.over()) {
     // Whatever keeps the first ones from going together most likely does so with all.
     const std::vector<const Move*> first = take_tiny();
     const bool together = DFS_AWAIT(move_together(first));
@@ -49,6 +54,38 @@ Task<void> Mover::run(std::vector<Move> moves, bool in_tree) {
   for (size_t i = 0; i < workers; ++i) crew.start(work());
   if (!small_.empty()) crew.start(work_on_small(workers));
   DFS_AWAIT(crew.join());
+}
+
+void Mover::enqueue(const Move& move) {
+  const bool tiny = joins_ && move.bytes <= kInlineBytesMax;
+  (tiny ? tiny_ : move.bytes <= kSmallBytes ? small_ : large_).push_back(&move);
+}
+
+// What does not go into a pack joins the queues.
+Task<void> Mover::put_packs(MoveBatch moves) {
+  Result<Packing> packing = Packing();
+  if (is_worth_a_pack(moves)) packing = DFS_AWAIT(job_.client.workbench().packs->ask());
+  if (!packing || !packing->on) {
+    for (const Move* move : moves) enqueue(*move);
+    co_return;
+  }
+  std::deque<MoveBatch> batches = batches_for_packs(moves, packing->many_pools);
+  Crew crew(job_.client.bus());
+  for (size_t i = 0; i < std::min<size_t>(kPacksAtOnce, job_.jobs); ++i) {
+    crew.start(work_on_packs(batches));
+  }
+  DFS_AWAIT(crew.join());
+}
+
+Task<void> Mover::work_on_packs(std::deque<MoveBatch>& batches) {
+  while (!job_.over() && !batches.empty()) {
+    const MoveBatch batch = std::move(batches.front());
+    batches.pop_front();
+    bool packed = false;
+    if (is_worth_a_pack(batch)) packed = DFS_AWAIT(move_together(batch, true));
+    if (packed) continue;
+    for (const Move* move : batch) enqueue(*move);
+  }
 }
 
 std::vector<const Move*> Mover::take_tiny() {
@@ -118,9 +155,12 @@ Task<void> Mover::move_one(const Move& move) {
   DFS_AWAIT(job_.keep_pace());
 }
 
-Task<bool> Mover::move_together(const std::vector<const Move*>& moves) {
+Task<bool> Mover::move_together(const MoveBatch& moves, bool packed) {
   const Instant begun = job_.now();
-  Result<std::vector<TransferReport>> reports = DFS_AWAIT(files_.put_together(moves));
+  TransferOptions of_pack = options_;
+  of_pack.progress = nullptr;
+  Result<std::vector<TransferReport>> reports =
+      DFS_AWAIT(files_.put_together(moves, packed ? &of_pack : nullptr));
   // Where no head answers, each by itself would fail the same way.
   if (!reports && !reports.error().cause.contains("service")) co_return false;
   for (size_t i = 0; i < moves.size(); ++i) {

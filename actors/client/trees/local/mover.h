@@ -6,6 +6,7 @@
 
 #include "actors/client/trees/local/file_transfers.h"
 #include "actors/client/trees/local/file_window.h"
+#include "actors/client/trees/local/pack_batches.h"
 
 namespace dfs::trees {
 
@@ -23,13 +24,16 @@ class Mover {
   using Queue = std::deque<const Move*>;
 
   std::vector<const Move*> take_tiny();
+  void enqueue(const Move& move);
+  Task<void> put_packs(MoveBatch moves);
+  Task<void> work_on_packs(std::deque<MoveBatch>& batches);
   Task<void> work();
   Task<void> work_on_small(size_t workers);
   Task<void> work_together();
   Task<void> move_in_window(const Move& move, FileWindow& window);
   Task<void> move_one(const Move& move);
   // False: not all of them could go in one step, and none did.
-  Task<bool> move_together(const std::vector<const Move*>& moves);
+  Task<bool> move_together(const MoveBatch& moves, bool packed = false);
   void settle(const Move& move, Result<TransferReport> outcome, Instant begun);
   void show(uint64_t total_bytes) const;
 
@@ -38,7 +42,8 @@ class Mover {
   TransferOptions options_;
   const bool up_;  // from this machine to the cluster
   bool in_tree_ = false;
-  Queue tiny_;  // several go in one step
+  bool joins_ = false;  // several files may go in one step
+  Queue tiny_;          // several go in one step
   Queue small_;
   Queue large_;
   uint64_t bytes_shown_ = 0;  // of whole files, and of those under way

@@ -1,0 +1,63 @@
+#include "actors/client/pack_store.h"
+
+#include "actors/client/transfers/pack_writer.h"
+#include "actors/client/transfers/slice_reader.h"
+
+namespace dfs {
+
+namespace {
+
+constexpr Duration kPackStoreDeadline = std::chrono::seconds(10);
+
+Task<Result<SliceList>> no_more_slices() {
+  co_return Error{Code::unavailable, "the list of slices is not complete"};
+}
+
+}  // namespace
+
+struct PackStore::Tools {
+  Workbench bench() {
+    return {bus,     calls,        buffers, spare_plan, locks, random_bytes, kPackStoreDeadline,
+            nullptr, cluster_name, joiner};
+  }
+
+  Bus& bus;
+  Calls& calls;
+  const RandomBytes& random_bytes;
+  PartBuffers buffers = {};
+  SparePlan spare_plan{calls, bus, random_bytes};
+  Locks locks{bus, calls, kPackStoreDeadline};
+  ClusterName cluster_name{bus, calls};
+  ChangeJoiner joiner{bus, calls, false};
+};
+
+PackStore::PackStore(Bus& bus, Calls& calls, const RandomBytes& random_bytes)
+    : tools_(new Tools{bus, calls, random_bytes}) {}
+
+PackStore::~PackStore() = default;
+
+Task<Result<void>> PackStore::write(PackOrder order) {
+  TransferOptions options;
+  options.deadline = kPackStoreDeadline;
+  DFS_AWAIT_OK(write_pack(tools_->bench(), std::move(order), std::move(options)));
+  co_return Result<void>();
+}
+
+Task<Result<std::string>> PackStore::read(SliceList file) {
+  TransferOptions options;
+  options.deadline = Duration::zero();  // each copy gets one try
+  ReadMemory memory(tools_->bus, kPartBytes);
+  SliceReader reader(tools_->bench(), std::move(options), memory,
+                     [](FileRange) { return no_more_slices(); });
+  const FileRange all{0, file.info.size};
+  reader.learn(0, std::move(file));
+  const Result<std::vector<Payload>> pieces = DFS_AWAIT(reader.read(all, false));
+  DFS_AWAIT(sleep(tools_->bus, Duration::zero()));  // not on the stack of a flow of `memory`
+  if (!pieces) co_return pieces.error();
+  std::string bytes;
+  bytes.reserve(all.length);
+  for (const Payload& piece : *pieces) bytes += piece.view();
+  co_return bytes;
+}
+
+}  // namespace dfs

@@ -1,0 +1,47 @@
+// Writes and reads packs (messages/doors/packs.h) for an actor that has no Client: a head.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "broker/calls.h"
+#include "broker/task.h"
+#include "messages/crypto/pack.h"
+#include "messages/key_wrap.h"
+
+namespace dfs {
+
+struct WrittenPack {
+  StoredPack stored;
+  std::vector<uint64_t> offsets;  // of the members, in the order of the items
+};
+
+struct PackOrder {
+  std::vector<PackItem> items;
+  // One of these says which pool gets the pack, as in PlanFile.
+  std::string path = "/";
+  Ino directory = 0;
+  std::string pool = {};
+  // Called when the pack is durable, and again after it has returned `stale_map`.
+  std::function<Task<Result<void>>(WrittenPack)> commit = {};
+};
+
+class PackStore {
+ public:
+  PackStore(Bus& bus, Calls& calls, const RandomBytes& random_bytes);
+  ~PackStore();
+  PackStore(const PackStore&) = delete;
+  PackStore& operator=(const PackStore&) = delete;
+
+  Task<Result<void>> write(PackOrder order);
+  // All bytes of a file whose slices the list has, with their grants. It never asks the heads.
+  Task<Result<std::string>> read(SliceList file);
+
+ private:
+  struct Tools;
+  const std::unique_ptr<Tools> tools_;
+};
+
+}  // namespace dfs

@@ -1,0 +1,25 @@
+// Reads one member of a pack (messages/crypto/pack.h).
+#pragma once
+
+#include <vector>
+
+#include "actors/client/transfers/part_cache.h"
+
+namespace dfs {
+
+class MemberRead {
+ public:
+  // Starts to fetch. With `whole_parts`, the cache keeps the bytes of the neighbours too.
+  MemberRead(Bus& bus, PartCache& parts, const std::shared_ptr<RemoteObject>& pack,
+             PackMember member, bool whole_parts);
+
+  Task<Result<Payload>> content();
+
+ private:
+  Bus& bus_;
+  PartCache& parts_;
+  PackMember member_;
+  std::vector<std::pair<FileRange, std::shared_ptr<PartCache::Fetch>>> pieces_;
+};
+
+}  // namespace dfs

@@ -1,0 +1,227 @@
+#include "actors/monitor/content/packs.h"
+
+#include "actors/monitor/content/operations.h"
+#include "actors/monitor/tree/operations.h"
+#include "messages/key_wrap.h"
+
+namespace dfs {
+
+namespace {
+
+template <class Change>
+Result<void> change_counts(VersionedRows& rows, Change change) {
+  DFS_VALUE(PackingRow packing, packing_of(rows));
+  change(packing.state);
+  rows.put(keys::kPacking, packing);
+  return {};
+}
+
+// Encrypted bytes stay in the pool of their key, also when their file has moved.
+Result<PoolId> pool_of_bytes(VersionedRows& rows, const SmallBytesRow& bytes,
+                             const std::string& name) {
+  if (bytes.wrapped) {
+    DFS_VALUE(const auto key,
+              rows.get<PoolKeyRow>(keys::pool_key(wrapped_with(bytes.bytes.bytes))));
+    if (key) return key->pool;
+  }
+  if (name.empty()) return PoolId{0};
+  DFS_VALUE(const auto pool, rows.get<PoolRow>(keys::pool(name)));
+  return pool ? pool->id : PoolId{0};
+}
+
+Result<void> end_pack(VersionedRows& rows, ObjectId id, const PackRow& pack) {
+  DFS_VALUE(ObjectRow object, rows.require<ObjectRow>(keys::object(id)));
+  DFS_CHECK(change_counts(rows, [&](Packing& counts) {
+    --counts.packs;
+    counts.pack_bytes -= object.size;
+    counts.to_rewrite -= pack.marked ? 1 : 0;
+  }));
+  rows.erase<PackRow>(keys::pack(id));
+  rows.erase<PackMembersRow>(keys::pack_members(id));
+  if (pack.marked) rows.erase<RewriteRow>(keys::rewrite(id));
+  return end_object(rows, id, std::move(object));
+}
+
+// Stores the row of a pack that has lost a member.
+Result<void> judge_pack(VersionedRows& rows, ObjectId id, PackRow pack, bool for_good) {
+  if (pack.members == 0) return end_pack(rows, id, pack);
+  const bool is_half_dead = pack.room > 0 && 2 * pack.live_bytes <= pack.room;
+  if ((is_half_dead || for_good) && !std::exchange(pack.marked, true)) {
+    rows.insert(keys::rewrite(id), RewriteRow{rows.time_ms()});
+    DFS_CHECK(change_counts(rows, [](Packing& counts) { ++counts.to_rewrite; }));
+  }
+  rows.put(keys::pack(id), std::move(pack));
+  return {};
+}
+
+// The packer has seen the object a moment ago.
+Result<bool> move_into(VersionedRows& rows, NewPack& pack, const PackMove& move) {
+  DFS_VALUE(auto row, rows.get<ObjectRow>(keys::object(move.object)));
+  if (!row || row->pack != move.from) return false;
+  DFS_CHECK(release_bytes(rows, move.object, *row, false));
+  const FileRange place{move.pack_offset, row->size};
+  DFS_CHECK(pack.take(move.object, std::move(*row), place));
+  return true;
+}
+
+}  // namespace
+
+Result<bool> packs_are_on(VersionedRows& rows) {
+  if (rows.level() < kPacksLevel) return false;
+  DFS_VALUE(const PackingRow packing, packing_of(rows));
+  return packing.state.on;
+}
+
+Result<void> queue_for_packing(VersionedRows& rows, ObjectId id, const std::string& pool,
+                               PackEntry entry) {
+  DFS_VALUE(const bool on, packs_are_on(rows));
+  if (!on) return {};
+  DFS_VALUE(ObjectRow row, rows.require<ObjectRow>(keys::object(id)));
+  if (row.size != 0) return {};
+  DFS_VALUE(const auto bytes, rows.require<SmallBytesRow>(keys::small_bytes(id)));
+  if (bytes.size() <= kTinyBytesMax) return {};
+  row.size = entry.length = bytes.size();
+  DFS_VALUE(row.pool, pool_of_bytes(rows, bytes, pool));
+  if (entry.path.size() > kPathBytesMax) entry.path.clear();
+  if (entry.written_ms == 0) entry.written_ms = rows.time_ms();
+  rows.insert(keys::waiting(row.pool, id), WaitingRow{std::move(entry)});
+  rows.put(keys::object(id), row);
+  return change_counts(rows, [&](Packing& counts) {
+    ++counts.waiting;
+    counts.waiting_bytes += row.size;
+  });
+}
+
+Result<ObjectId> spill_content(VersionedRows& rows, Reasons& reasons, FileContent& content) {
+  if (content.bytes.bytes.empty() || content.size <= kTinyBytesMax) return ObjectId{0};
+  DFS_VALUE(const bool on, packs_are_on(rows));
+  if (!on && content.size <= kInlineBytesMax) return ObjectId{0};
+  DFS_VALUE(const ObjectId id,
+            reasons.make_small_object({std::exchange(content.bytes, {}), content.encrypted}));
+  content.slices = {{0, content.size, id, 0}};
+  content.sliced = true;
+  return id;
+}
+
+Result<void> queue_whole_file(VersionedRows& rows, ObjectId id, const std::string& path, Ino ino) {
+  if (id == 0) return {};
+  DFS_VALUE(const std::string pool, pool_for(rows, path));
+  DFS_VALUE(const InodeRow file, rows.require<InodeRow>(keys::inode(ino)));
+  return queue_for_packing(rows, id, pool, {.path = path, .ino = ino, .mode = file.mode});
+}
+
+Result<void> release_bytes(VersionedRows& rows, ObjectId id, const ObjectRow& row, bool for_good) {
+  if (row.pack == 0) {
+    rows.erase<SmallBytesRow>(keys::small_bytes(id));
+    if (row.size == 0) return {};
+    rows.erase<WaitingRow>(keys::waiting(row.pool, id));
+    return change_counts(rows, [&](Packing& counts) {
+      --counts.waiting;
+      counts.waiting_bytes -= row.size;
+    });
+  }
+  DFS_CHECK(change_counts(rows, [&](Packing& counts) {
+    --counts.members;
+    counts.member_bytes -= row.size;
+  }));
+  DFS_VALUE(PackRow pack, rows.require<PackRow>(keys::pack(row.pack)));
+  --pack.members;
+  pack.live_bytes -= row.size + kTagBytes;
+  return judge_pack(rows, row.pack, std::move(pack), for_good);
+}
+
+CommitFile upload_of(const StoredPack& pack) {
+  CommitFile upload;
+  upload.path = "a pack";
+  upload.size = pack.size;
+  upload.crc32c = pack.crc32c;
+  upload.layout = pack.object.layout;
+  upload.writes = pack.object.writes;
+  upload.copies = pack.object.copies;
+  upload.content_wrapped = pack.is_encrypted();
+  return upload;
+}
+
+// The pack counts one member more until finish(). So it outlives a member that the same command
+// replaces.
+Result<void> NewPack::accept() {
+  if (const char* const why = stored_.invalid()) return Error{Code::malformed, why};
+  DFS_CHECK(accept_object(rows_, upload_of(stored_), 0));
+  DFS_VALUE(const GroupRow group,
+            rows_.require<GroupRow>(keys::group(stored_.object.layout.group_of(0))));
+  pool_ = group.pool;
+  rows_.insert(keys::pack(id()), PackRow{stored_.key, pool_, 1});
+  return change_counts(rows_, [&](Packing& counts) {
+    ++counts.packs;
+    counts.pack_bytes += stored_.size;
+  });
+}
+
+Result<void> NewPack::take(ObjectId member, ObjectRow row, const FileRange& place) {
+  if (place.offset < end_ || place.offset > stored_.size ||
+      place.length + kTagBytes > stored_.size - place.offset ||
+      members_.objects.size() == kPackMembersMax) {
+    return Error{Code::invalid, "the members of a pack overlap, end behind it, or are too many"};
+  }
+  if (members_.objects.empty()) first_offset_ = place.offset;
+  members_.objects.push_back(member);
+  end_ = place.end() + kTagBytes;
+  row.size = place.length;
+  row.pool = 0;
+  row.pack = id();
+  row.pack_offset = place.offset;
+  rows_.put(keys::object(member), std::move(row));
+  DFS_VALUE(PackRow pack, rows_.require<PackRow>(keys::pack(id())));
+  ++pack.members;
+  pack.live_bytes += place.length + kTagBytes;
+  rows_.put(keys::pack(id()), std::move(pack));
+  return change_counts(rows_, [&](Packing& counts) {
+    ++counts.members;
+    counts.member_bytes += place.length;
+  });
+}
+
+Result<void> NewPack::finish(bool for_good) {
+  DFS_VALUE(PackRow pack, rows_.require<PackRow>(keys::pack(id())));
+  --pack.members;
+  pack.room = stored_.size - first_offset_;
+  rows_.insert(keys::pack_members(id()), std::move(members_));
+  return judge_pack(rows_, id(), std::move(pack), for_good);
+}
+
+// A member that died during the copy may have been forgotten for good. So the new pack must not
+// keep its bytes.
+Result<Done> pack_objects(VersionedRows& rows, const PackObjects& request) {
+  NewPack pack(rows, request.pack);
+  DFS_CHECK(pack.accept());
+  bool has_dead = false;
+  for (const PackMove& move : request.moves) {
+    DFS_VALUE(const bool moved, move_into(rows, pack, move));
+    has_dead = has_dead || !moved;
+  }
+  DFS_CHECK(pack.finish(has_dead));
+  return Done{};
+}
+
+Result<Packing> start_packing(VersionedRows& rows, const StartPacking&) {
+  DFS_VALUE(PackingRow packing, packing_of(rows));
+  if (packing.state.on) return packing.state;
+  packing.state.on = packing.state.searching = true;
+  rows.put(keys::kPacking, packing);
+  rows.note("packs-turned-on", {});
+  return packing.state;
+}
+
+Result<Packing> get_packing(Rows& rows, const GetPacking&, const Requester& who) {
+  DFS_VALUE(const auto heads, rows.get<HeadsRow>(keys::heads()));
+  if (!heads || heads->level < kPacksLevel) return Packing();
+  DFS_VALUE(const PackingRow packing, packing_of(rows));
+  Packing told = who.admin && who.below.empty() ? packing.state : Packing{packing.state.on};
+  size_t pools = 0;
+  const std::string prefix(1, keys::kPool);
+  DFS_CHECK(rows.scan(prefix, after_prefix(prefix), [&](auto, auto) { return ++pools < 2; }));
+  told.many_pools = pools > 1;
+  return told;
+}
+
+}  // namespace dfs

@@ -1,0 +1,52 @@
+// What the packer puts into its next pack. These functions only read the table.
+#pragma once
+
+#include <vector>
+
+#include "actors/monitor/mounts/operations.h"
+#include "actors/monitor/rows/commands.h"
+#include "actors/monitor/rows/pack_rows.h"
+#include "messages/crypto/pack.h"
+
+namespace dfs {
+
+struct PackDraft {
+  void add(PackMove move, PackItem item);
+  bool is_full() const { return bytes >= kPackBytes || moves.size() >= kPackMembersMax; }
+
+  PoolId pool = 0;
+  std::vector<PackMove> moves = {};
+  std::vector<PackItem> items = {};  // one for each move
+  uint64_t bytes = 0;
+};
+
+// The small objects of a pool that wait on the heads, from the number `next` on. The draft is empty
+// unless the first one was written before `due_ms`. It advances `next`.
+Result<PackDraft> draft_of_waiting(Rows& rows, PoolId pool, ObjectId& next, int64_t due_ms,
+                                   const Unwrap& unwrap);
+
+// A pack whose live members move.
+struct OldPack {
+  struct Member {
+    ObjectId object = 0;
+    FileRange place;  // without its tag
+  };
+  ObjectId id = 0;
+  PoolId pool = 0;
+  std::vector<Member> members;  // that live
+};
+
+// The next packs of one pool that were marked before `due_ms`, from the number `next` on. Their
+// live members fill about one new pack. It advances `next`.
+Result<std::vector<OldPack>> packs_to_rewrite(Rows& rows, ObjectId& next, int64_t due_ms);
+
+// Opens the live members of a pack, and adds them to the draft. It leaves out what the key does not
+// open, and then returns false. It is slow, so it belongs on the pool.
+bool add_members(PackDraft& draft, const OldPack& old, std::string_view key,
+                 std::string_view bytes);
+
+// Gives each entry the path that its file has now. Programs often write a file and then rename it.
+// Inodes know their names only in a cluster with a mount or a share.
+void refresh_paths(Rows& rows, PackDraft& draft);
+
+}  // namespace dfs
