@@ -170,8 +170,12 @@ add_executable(dfsctl dfsctl.cc)
 target_link_libraries(dfsctl PRIVATE dfs_all_commands)
 
 add_executable(mount.zdfs
+  mount/keeper_link.cc
+  mount/kept_memory.cc
+  mount/mount_keeper.cc
   mount/mount_point.cc
-  mount/mount_watchdog.cc
+  mount/mount_will.cc
+  mount/mount_worker.cc
   mount/mount_zdfs.cc)
 target_link_libraries(mount.zdfs PRIVATE dfs_commands dfs_fuse CLI11::CLI11)
 add_dependencies(dfsctl mount.zdfs)

@@ -78,6 +78,7 @@ class Context {
   Session& session();
   // The ticket that requests carry: that of the options, else the one that was kept; empty: none.
   const std::string& ticket();
+  void use_ticket(std::string ticket) { ticket_ = std::move(ticket); }  // before the first request
   // Keeps what a log-in gave for the commands to come, or forgets it. `local_io`.
   Result<void> keep_ticket(const TicketReply& session);
   Result<void> drop_ticket();

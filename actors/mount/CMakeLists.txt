@@ -32,7 +32,13 @@ dfs_library(dfs_mount
   heads/loader.cc
   heads/mount_session.cc
   heads/own_changes.cc
-  heads/tree_cache.cc)
+  heads/tree_cache.cc
+  kept/commit_notes.cc
+  kept/kernel_calls.cc
+  kept/notebook.cc
+  kept/once_only.cc
+  kept/queue_notes.cc
+  kept/takeover.cc)
 target_link_libraries(dfs_mount PUBLIC dfs_client)
 
 pkg_check_modules(FUSE REQUIRED IMPORTED_TARGET fuse3>=3.14)
@@ -41,5 +47,6 @@ dfs_library(dfs_fuse
   fuse_device.cc
   fuse_names.cc
   fuse_notices.cc
+  fuse_takeover.cc
   processes.cc)
 target_link_libraries(dfs_fuse PUBLIC dfs_mount PRIVATE PkgConfig::FUSE)

@@ -1,9 +1,8 @@
 #include "actors/mount/commit_queue.h"
 
-#include <cstring>
-
 #include "actors/client/transfers/slice_writer.h"
 #include "actors/mount/mounted_file.h"
+#include "actors/mount/written_source.h"
 #include "broker/backoff.h"
 #include "messages/encoding/crc32c.h"
 #include "messages/reasons.h"
@@ -26,40 +25,8 @@ constexpr Duration kSecondHalf = milliseconds(20);
 
 constexpr Duration kHeldBack = milliseconds(50);
 
-// The heads remember their answers for a limited time and number. Within the first of these times
-// they remember for certain; the second is safe as long as the session lives.
+// The heads remember their answers for a limited time and number. So long they do for certain.
 constexpr Duration kSurelyRemembered = std::chrono::seconds(2);
-constexpr Duration kRemembered = std::chrono::minutes(2);
-
-// The ranges of a change, one after the other.
-class WrittenSource : public Source {
- public:
-  explicit WrittenSource(const RangeMap<Payload>& bytes) {
-    for (const auto& [offset, piece] : bytes.all()) joined_.put(joined_.bytes(), piece);
-  }
-  uint64_t size() const override { return joined_.bytes(); }
-  bool seekable() const override { return true; }
-  Result<size_t> read(uint64_t offset, void* out, size_t size) override {
-    size_t got = 0;
-    joined_.visit({offset, size}, [&](uint64_t, const Payload& piece) {
-      std::memcpy(static_cast<char*>(out) + got, piece.data(), piece.size());
-      got += piece.size();
-      return true;
-    });
-    return got;
-  }
-  Payload shared(uint64_t offset, size_t size) const override {
-    Payload first;
-    joined_.visit({offset, size}, [&](uint64_t, Payload piece) {
-      first = std::move(piece);
-      return false;
-    });
-    return first.size() == size ? first : Payload();
-  }
-
- private:
-  RangeMap<Payload> joined_;
-};
 
 bool is_of_program(Edit edit) {
   return edit == Edit::write || edit == Edit::append;
@@ -113,7 +80,9 @@ bool CommitQueue::counts(const Queued& change) const {
 }
 
 Result<void> CommitQueue::take_unreported() {
-  return std::exchange(failures_reported_, failures_) == failures_ ? Result<void>() : failure_;
+  if (std::exchange(failures_reported_, failures_) == failures_) return {};
+  file_.note();
+  return failure_;
 }
 
 void CommitQueue::add_to(InodeInfo& info) const {
@@ -150,7 +119,9 @@ void CommitQueue::hold_back(ChangeInode change, const InodeInfo& after) {
   last->has_time = last->has_time || change.given.set_modified;
   last->request.then_ms = after.changed_ms;
   last->request.then.emplace_back(std::move(change)).as = {};
-  if (std::exchange(last->attributes, after)) return;
+  const bool has_timer = std::exchange(last->attributes, after).has_value();
+  note(*last);
+  if (has_timer) return;
   common_.bus.after(kHeldBack, [this, file = file_.weak_from_this(), held = std::weak_ptr(last)] {
     const Pointer waiting = held.lock();
     if (!file.expired() && waiting && waiting->collecting) start_commit();
@@ -234,11 +205,14 @@ Task<Result<void>> CommitQueue::write(Caller as, WriteCall call) {
   last_write_ = common_.bus.now();
 
   Queued& change = *changes_.back();
-  change.bytes.put(call.append ? change.bytes.bytes() : offset, std::move(call.bytes));
-  change.request.written_ms = change.request.then_ms = common_.bus.wall_ms();
+  if (change.bytes.empty()) note(change);
+  const WriteNote noted{change.cause, call.append ? change.bytes.bytes() : offset,
+                        common_.bus.wall_ms()};
+  if (change.note) change.write_notes.push_back(common_.session.notebook.write(noted, call.bytes));
+  common_.heads.once.applied(call.cause);
+  add_write(change, noted.offset, std::move(call.bytes), noted.ms);
   if (change.runs == 0 || offset != change.last_end) ++change.runs;
   change.last_end = offset + length;
-  for (uint64_t* sum : {&change.memory, &memory_, &all.bytes}) *sum += length + kWriteOverhead;
   const bool half =
       call.append && call.cached && length < kPageBytes && (call.offset + length) % kPageBytes == 0;
   change.unfinished_call = half && !second_half ? last_write_ + kSecondHalf : Instant();
@@ -246,6 +220,24 @@ Task<Result<void>> CommitQueue::write(Caller as, WriteCall call) {
   const bool full = change.bytes.bytes() >= block || change.memory >= 2 * block;
   if (change.unfinished_call == Instant() && (full || change.runs >= kWritesMax)) start_commit();
   co_return Result<void>();
+}
+
+void CommitQueue::add_write(Queued& change, uint64_t offset, Payload bytes, int64_t ms) {
+  const uint64_t memory = bytes.size() + kWriteOverhead;
+  for (uint64_t* sum : {&change.memory, &memory_, &common_.writes.bytes}) *sum += memory;
+  change.bytes.put(offset, std::move(bytes));
+  change.request.written_ms = ms;
+  change.request.then_ms = std::max(change.request.then_ms, ms);
+}
+
+void CommitQueue::remove_first() {
+  Queued& change = *changes_.front();
+  memory_ -= change.memory;
+  common_.writes.bytes -= change.memory;
+  common_.heads.once.forget(change.cause);
+  change.note = {};
+  change.write_notes.clear();
+  changes_.pop_front();
 }
 
 void CommitQueue::start_commit() {
@@ -320,9 +312,7 @@ Task<void> CommitQueue::run(Pointer change, std::shared_ptr<MountedFile>) {
   // A failure may come at once. Whoever started this flow must not find the queue changed then.
   if (!reply) DFS_AWAIT(sleep(common_.bus, Duration::zero()));
   DFS_AWAIT(await_turn(change));
-  changes_.pop_front();
-  memory_ -= change->memory;
-  common_.writes.bytes -= change->memory;
+  remove_first();
   if (edit == Edit::rewrite) rewriting_.erase(chunk);
   if (reply) {
     for (const uint64_t each : reply->urgent) rewrite(each);
@@ -349,6 +339,7 @@ void CommitQueue::report_loss(const Queued& change, const Error& error) {
   if (!is_behind_loss(change)) {
     ++failures_;
     failure_ = error;
+    file_.note();
     start_commit();  // it fails, and later writes must not join it
     file_.pages.drop();
   }
@@ -468,7 +459,8 @@ Task<Result<CommitWritesReply>> CommitQueue::send(Pointer change, CommitWrites r
   for (bool kept = false; change->lock_losses == file_.lock_losses; may_queue = false) {
     request.mount = session.id();
     const Instant sent = common_.bus.now();
-    reply = DFS_AWAIT(common_.heads.commit(request, kRemembered, number, may_queue));
+    reply = DFS_AWAIT(
+        common_.heads.commit(request, OnceOnly::kRemembered, number, may_queue, change->cause));
     if (reply || reply.code() == Code::stale_map) break;
     if (common_.bus.now() - sent > kSurelyRemembered) request.version = version;
     if (is_retryable(reply.code())) continue;

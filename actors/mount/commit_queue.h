@@ -22,6 +22,7 @@ struct WriteCall {
   uint32_t pid = 0;
   uint64_t replaced = UINT64_MAX;  // CommitWrites::source_replaced
   bool of_mapping = false;         // the kernel writes dirty pages
+  Cause cause = 0;
 };
 
 class CommitQueue {
@@ -61,6 +62,13 @@ class CommitQueue {
   // The failure, unless a program has heard of it already.
   Result<void> take_unreported();
 
+  // For a successor, in this order (kept/commit_notes.cc).
+  void note_failures(FileNote& noted) const;
+  void inherit(const FileNote& noted);
+  void inherit(Inherited<CommitNote> commit, std::vector<Inherited<WriteNote>> writes);
+  void drop_applied();
+  void start_inherited();
+
  private:
   struct Queued {
     CommitWrites request;
@@ -78,12 +86,18 @@ class CommitQueue {
     std::optional<InodeInfo> attributes;  // after `request.then`
     bool has_time = false;                // one of those sets the modification time
     std::optional<Result<CommitWritesReply>> outcome;
+    Cause cause = 0;  // 0 for an edit, whose call a successor repeats
+    Note note;
+    std::vector<Note> write_notes;
   };
   using Pointer = std::shared_ptr<Queued>;
 
   bool is_behind_loss(const Queued& change) const;
   bool counts(const Queued& change) const;
   Pointer push(CommitWrites request);
+  void add_write(Queued& change, uint64_t offset, Payload bytes, int64_t ms);
+  void remove_first();
+  void note(Queued& change);
   bool has(Edit edit) const;
   bool is_collecting() const { return !empty() && changes_.back()->collecting; }
   void rewrite(uint64_t chunk);

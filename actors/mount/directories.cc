@@ -68,6 +68,35 @@ void DirectoryReader::continue_after(const Listing& listing) {
   end_ = names_.size();
 }
 
+void DirectoryReader::keep(uint64_t number) {
+  number_ = number;
+  note_ = common_.session.notebook.write(DirectoryNote{number, ino_, as_, fills_kernel()});
+  note_names(0);
+}
+
+// From that position to the end.
+void DirectoryReader::note_names(uint64_t first) {
+  if (!note_) return;
+  page_notes_.erase(page_notes_.lower_bound(first), page_notes_.end());
+  for (; first < end_; first += kPageEntries) {
+    const auto from = names_.end() - static_cast<ptrdiff_t>(end_ - first);
+    const auto until = from + std::min<ptrdiff_t>(kPageEntries, names_.end() - from);
+    page_notes_[first] = common_.session.notebook.write(PageNote{number_, first, {from, until}});
+  }
+  while (!page_notes_.empty() && end_ - page_notes_.begin()->first > kNamesRemembered) {
+    page_notes_.erase(page_notes_.begin());
+  }
+}
+
+// A page may begin inside the one before.
+void DirectoryReader::inherit(Inherited<PageNote> page) {
+  const PageNote& was = page.value;
+  if (was.first < end_) go_back(was.first);
+  names_.insert(names_.end(), was.names.begin(), was.names.end());
+  end_ = was.first + was.names.size();
+  page_notes_[was.first] = std::move(page.note);
+}
+
 // A position from too long ago is counted again from the beginning.
 void DirectoryReader::go_back(uint64_t position) {
   const bool remembered = end_ - position < names_.size();
@@ -88,6 +117,7 @@ Task<Result<std::span<const ListEntry>>> DirectoryReader::read(uint64_t position
     for (const ListEntry& entry : reply->entries) names_.push_back(entry.name);
     while (names_.size() > kNamesRemembered) names_.pop_front();
     end_ += reply->entries.size();
+    note_names(end_ - reply->entries.size());
     more_ = reply->more;
     page.entries = std::move(reply->entries);
     page.as_of.index = reply->freshness.applied;

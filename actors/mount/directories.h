@@ -60,12 +60,17 @@ class DirectoryReader {
   std::function<void()> stops_filling;
   bool kernel_keeps = false;
 
+  // The kernel gets the reader under this number. A successor finds it from now on.
+  void keep(uint64_t number);
+  void inherit(Inherited<PageNote> page);
+
   // The entries from that position on, good until the next call. None: the end.
   Task<Result<std::span<const ListEntry>>> read(uint64_t position);
   const DirectoryPage& page() const { return page_; }
 
  private:
   void go_back(uint64_t position);
+  void note_names(uint64_t first);
 
   MountCommon& common_;
   const NamesAhead& ahead_;
@@ -75,6 +80,9 @@ class DirectoryReader {
   uint64_t end_ = 0;  // the position behind the page
   bool more_ = true;
   std::deque<std::string> names_;  // the last ones before end_, for seekdir(3)
+  uint64_t number_ = 0;
+  Note note_;
+  std::map<uint64_t, Note> page_notes_;  // of names_, by their first position
 };
 
 }  // namespace dfs::mount

@@ -24,6 +24,28 @@ FileHandle::FileHandle(MountCommon& common, FileLocks& locks, std::shared_ptr<Mo
       lock_losses_(file_->lock_losses),
       failures_told_(file_->commits.failures()) {
   file_->opened_by(as_, mode_.read);
+  count_in();
+}
+
+FileHandle::FileHandle(MountCommon& common, FileLocks& locks, std::shared_ptr<MountedFile> file,
+                       Inherited<HandleNote> noted,
+                       std::function<void(const std::shared_ptr<MountedFile>&)> closed)
+    : bypasses_pages(noted.value.bypasses_pages),
+      common_(common),
+      locks_(locks),
+      file_(std::move(file)),
+      generation_(file_->generation_at(noted.value.node)),
+      as_(noted.value.as),
+      mode_{noted.value.reads, noted.value.writes},
+      closed_(std::move(closed)),
+      lock_losses_(noted.value.lock_losses),
+      failures_told_(noted.value.failures_told),
+      number_(noted.value.handle),
+      note_(std::move(noted.note)) {
+  count_in();
+}
+
+void FileHandle::count_in() {
   ++file_->handles;
   if (mode_.read) ++generation_->readers;
   if (mode_.read && mode_.write) ++file_->pages.mappable;
@@ -35,10 +57,23 @@ FileHandle::~FileHandle() {
   if (has_created_) file_->commits.creator.reset();
   if (mode_.read) --generation_->readers;
   if (mode_.read && mode_.write) --file_->pages.mappable;
-  for (const auto& [owner, flock] : lock_owners_) locks_.release(file_, owner, flock);
+  for (const auto& [owner, note] : lock_owners_) locks_.release(file_, owner.first, owner.second);
   if (mode_.write && --file_->writers == 0) file_->commits.start_commit();
   --file_->handles;
+  lock_owners_.clear();
+  note_ = {};  // before that of the file
   closed_(file_);
+}
+
+void FileHandle::keep(uint64_t number) {
+  number_ = number;
+  note_ = common_.session.notebook.write(HandleNote{number, generation_->node, as_, mode_.read,
+                                                    mode_.write, bypasses_pages, lock_losses_,
+                                                    failures_told_});
+}
+
+void FileHandle::inherit(Inherited<LockOwnerNote> owner) {
+  lock_owners_[{owner.value.owner, owner.value.flock}] = std::move(owner.note);
 }
 
 void FileHandle::note_creation() {
@@ -200,6 +235,7 @@ Task<Result<void>> FileHandle::report_failure(bool ends) {
   DFS_AWAIT(file_->settle());
   if (ends) {
     failures_told_ = commits.failures();
+    keep(number_);
     (void)commits.take_unreported();
   }
   co_return commits.failure();
@@ -222,7 +258,9 @@ Task<Result<void>> FileHandle::close(uint64_t lock_owner, uint32_t pid) {
   lock_owners_.erase({lock_owner, false});
   locks_.release(file_, lock_owner, false);
   if (mode_.write) DFS_AWAIT(file_->commits.flush(file_->writers == 1));
-  for (const auto& [owner, flock] : lock_owners_) locks_.mark_closing(file_, owner, flock);
+  for (const auto& [owner, note] : lock_owners_) {
+    locks_.mark_closing(file_, owner.first, owner.second);
+  }
   DFS_AWAIT(locks_.drain(file_->ino()));
   if (!mode_.write) co_return Result<void>();
   if (failures_told_ == file_->commits.failures())
@@ -238,7 +276,9 @@ Task<Result<FileLock>> FileHandle::test_lock(FileLock lock) {
 
 Task<Result<void>> FileHandle::set_lock(FileLock lock, std::function<void(bool)> sleeps) {
   if (!is_usable()) co_return posix_error(EIO);
-  lock_owners_.emplace(lock.owner, lock.flock);
+  Note& noted = lock_owners_[{lock.owner, lock.flock}];
+  if (!noted)
+    noted = common_.session.notebook.write(LockOwnerNote{number_, lock.owner, lock.flock});
   co_return DFS_AWAIT(sleeps ? locks_.wait(file_, as_, lock, sleeps)
                              : locks_.set(file_, as_, lock));
 }

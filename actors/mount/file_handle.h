@@ -1,8 +1,8 @@
 // One open(2) of a regular file.
 #pragma once
 
+#include <map>
 #include <memory>
-#include <set>
 
 #include "actors/mount/file_locks.h"
 
@@ -19,6 +19,9 @@ class FileHandle {
   // `closed` is called at its end.
   FileHandle(MountCommon& common, FileLocks& locks, std::shared_ptr<MountedFile> file, Caller as,
              OpenMode mode, std::function<void(const std::shared_ptr<MountedFile>&)> closed);
+  FileHandle(MountCommon& common, FileLocks& locks, std::shared_ptr<MountedFile> file,
+             Inherited<HandleNote> noted,
+             std::function<void(const std::shared_ptr<MountedFile>&)> closed);
   ~FileHandle();
   FileHandle(const FileHandle&) = delete;
   FileHandle& operator=(const FileHandle&) = delete;
@@ -42,6 +45,9 @@ class FileHandle {
   Task<Result<void>> set_lock(FileLock lock, std::function<void(bool)> sleeps = {});
 
   void note_creation();  // this open has made the file
+  // The kernel gets the handle under this number. A successor finds it from now on.
+  void keep(uint64_t number);
+  void inherit(Inherited<LockOwnerNote> owner);
 
   bool bypasses_pages = false;  // the kernel sends its writes directly
 
@@ -58,6 +64,7 @@ class FileHandle {
   bool follow_stream(const FileRange& range);
   // Null unless the handle reads, and a put has replaced that content.
   ReplacedContent* replaced() const { return mode_.read ? generation_->replaced.get() : nullptr; }
+  void count_in();
   bool is_usable();
   Result<void> check_change(bool shortens = false);
   void note_change();
@@ -78,7 +85,9 @@ class FileHandle {
   std::optional<uint64_t> displaced_end_;  // the kernel's size, after an append that went elsewhere
   size_t appends_in_doubt_ = 0;
   Signal doubt_ended_;
-  std::set<std::pair<uint64_t, bool>> lock_owners_;  // each with FileLock::flock
+  std::map<std::pair<uint64_t, bool>, Note> lock_owners_;  // each with FileLock::flock
+  uint64_t number_ = 0;
+  Note note_;
   const std::shared_ptr<Stream> stream_ = std::make_shared<Stream>();
 };
 using HandlePointer = std::unique_ptr<FileHandle>;

@@ -49,19 +49,57 @@ std::shared_ptr<FileLocks::LockCall> FileLocks::enqueue(const FilePointer& file,
   locked.file = file;
   file->has_locks = true;
   auto call = std::make_shared<LockCall>(std::move(wanted));
+  call->note =
+      common_.session.notebook.write(LockCallNote{file->ino(), call->as, call->lock, call->marks});
   locked.calls.push_back(call);
   if (locked.calls.size() == 1) common_.background.spawn(serve(locked));
   return call;
 }
 
+void FileLocks::note(LockedFile& locked) {
+  Notebook& notebook = common_.session.notebook;
+  if (notebook.is_open()) locked.note = notebook.write(LocksNote{locked.file->ino(), locked.held});
+}
+
+void FileLocks::inherit(const std::map<Ino, FilePointer>& files) {
+  Notebook& notebook = common_.session.notebook;
+  for (auto& noted : notebook.inherit<LocksNote>()) {
+    LockedFile& locked = files_[noted.value.ino];
+    locked.held = std::move(noted.value.held);
+    locked.marked = common_.bus.now();
+    locked.note = std::move(noted.note);
+  }
+  for (auto& noted : notebook.inherit<LockCallNote>()) {
+    const LockCallNote& was = noted.value;
+    files_[was.ino].calls.push_back(std::make_shared<LockCall>(
+        LockCall{was.as, was.lock, was.marks, {}, std::move(noted.note)}));
+  }
+  for (auto& [ino, locked] : files_) {
+    locked.file = files.at(ino);
+    locked.file->has_locks = true;
+  }
+}
+
+void FileLocks::start_inherited() {
+  for (auto at = files_.begin(); at != files_.end();) {
+    const Ino ino = at->first;
+    LockedFile& locked = at->second;
+    if (!locked.calls.empty() && !locked.is_served) common_.background.spawn(serve(locked));
+    at = files_.upper_bound(ino);
+  }
+}
+
 // One call after the other, each to its end: a release must not overtake what it releases.
 Task<void> FileLocks::serve(LockedFile& locked) {
+  locked.is_served = true;
   for (bool more = true; more;) {
     const std::shared_ptr<LockCall> call = locked.calls.front();
     Result<FileLock> blocker = DFS_AWAIT(send(locked, *call));
     call->blocker.emplace(std::move(blocker));
     locked.calls.pop_front();
-    more = !locked.calls.empty();
+    call->note = {};
+    note(locked);
+    more = locked.is_served = !locked.calls.empty();
     locked.file->has_locks = more || !locked.held.empty();
     if (!locked.file->has_locks) files_.erase(locked.file->ino());
     changed_.notify();
@@ -266,6 +304,7 @@ void FileLocks::session_ended() {
   for (auto& [ino, locked] : files_) {
     if (locked.held.empty()) continue;
     locked.held.clear();
+    note(locked);
     locked.file->has_locks = !locked.calls.empty();
     locked.file->lose_handles();
     common_.bus.log(Level::error, "locks were lost; open handles of the file fail", {{"ino", ino}});

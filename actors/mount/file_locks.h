@@ -40,12 +40,17 @@ class FileLocks {
   // Nothing while a request about them is under way.
   std::optional<std::vector<FileLock>> held_on(Ino ino) const;
 
+  // Takes the locks and calls of a predecessor. The calls start once the leases are known.
+  void inherit(const std::map<Ino, FilePointer>& files);
+  void start_inherited();
+
  private:
   struct LockCall {
     Caller as;
     FileLock lock;
     bool marks = false;  // SetFileLock::marks
     std::optional<Result<FileLock>> blocker = {};
+    Note note = {};
   };
   struct LockedFile {
     FilePointer file;
@@ -53,6 +58,8 @@ class FileLocks {
     std::deque<std::shared_ptr<LockCall>> calls;
     std::optional<Instant> marked;
     bool asks = false;  // SetFileLock is under way
+    bool is_served = false;
+    Note note;  // of `held`
   };
   struct LockSleeper {
     Ino ino;
@@ -60,6 +67,7 @@ class FileLocks {
   };
 
   std::shared_ptr<LockCall> enqueue(const FilePointer& file, LockCall call);
+  void note(LockedFile& locked);
   bool may_hold(Ino ino, uint64_t owner, bool flock) const;
   Task<Result<FileLock>> find_blocker(FilePointer file, Caller as, FileLock lock);
   Task<Result<FileLock>> attempt(FilePointer file, Caller as, FileLock lock);

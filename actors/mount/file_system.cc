@@ -7,6 +7,7 @@ namespace dfs::mount {
 namespace {
 
 constexpr Duration kTick = std::chrono::milliseconds(250);
+constexpr uint64_t kTicksPerTrim = 4;
 constexpr Duration kRenewPeriod = std::chrono::seconds(1);
 // After a put, readers get their content from history, as of the last answer about the file. So
 // that answer must stay younger than the history.
@@ -115,11 +116,15 @@ void FileSystem::note_loss(Ino ino) {
 }
 
 Task<void> FileSystem::tick() {
-  while (true) {
+  for (uint64_t ticks = 0;;) {
     DFS_AWAIT(sleep(common_.bus, kTick));
     locks_.tick();
     common_.heads.tick();
     long_caches_.tick();
+    if (++ticks % kTicksPerTrim == 0) {
+      common_.session.note();
+      common_.session.notebook.trim();
+    }
     for (auto at = files_.begin(); at != files_.end();) {
       const FilePointer file = at->second;
       file->commits.tick();
@@ -200,6 +205,7 @@ InodeView FileSystem::learn(const InodesChanged& changed, Instant asked) {
       if (file == nullptr && known == nullptr) continue;
       now = file ? file->committed() : known->info;
       now.links = 0;
+      if (file == nullptr && kernel_names_.has(now.ino)) kernel_names_.note_removed(now);
     }
     first = learn(now, {changed.receipt.index, asked});
   }
@@ -279,8 +285,8 @@ Subjects FileSystem::path_or_descriptor(Ino ino) {
 
 Task<Result<void>> FileSystem::check_access(Who who, Ino ino, uint32_t rights) {
   const Instant asked = common_.bus.now();
-  DFS_AWAIT_VALUE(const StatReply reply, ask_by_path(who.pid, path_or_descriptor(ino),
-                                                     LookUp{{ino}, who.as, rights}, ino));
+  DFS_AWAIT_VALUE(const StatReply reply,
+                  ask_by_path(who, path_or_descriptor(ino), LookUp{{ino}, who.as, rights}, ino));
   learn(reply.info, as_of(reply.freshness, asked));
   // Not even an administrator executes a file that has no such bit.
   const bool executes = (rights & S_IXOTH) != 0 && reply.info.type != FileType::directory;
@@ -316,13 +322,14 @@ Task<Result<InodeView>> FileSystem::change(Who who, ChangeInode request) {
   }
   const Instant asked = common_.bus.now();
   const Result<InodesChanged> reply =
-      DFS_AWAIT(ask_by_path(who.pid, path_or_descriptor(ino), request, ino));
+      DFS_AWAIT(ask_by_path(who, path_or_descriptor(ino), request, ino));
   if (reply) co_return learn(*reply, asked);
   // The heads keep no removed directory or link. Only this machine can still see it.
   KnownInode* const known = common_.attributes.find(ino);
   const bool removed = known != nullptr && known->info.links == 0 && !find_file(ino);
   if (!is_stale(reply.error()) || !removed) co_return reply.error();
   apply_change(request, common_.bus.wall_ms(), known->info);
+  kernel_names_.note_removed(known->info);
   co_return view_of(*known);
 }
 

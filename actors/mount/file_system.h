@@ -2,7 +2,8 @@
 //
 // The caller may destroy the flow of a call at any time. Accepted writes and releases of locks then
 // go on in the background. The session and attributes are in file_system.cc, names in
-// names.cc, the opening of files in opening.cc, extended attributes in xattrs.cc.
+// names.cc, the opening of files in opening.cc, extended attributes in xattrs.cc, and the start of
+// a successor in kept/takeover.cc.
 #pragma once
 
 #include <map>
@@ -29,6 +30,12 @@ struct CreatedFile {
   HandlePointer handle;
 };
 
+// By the kernel's numbers for them.
+struct InheritedHandles {
+  std::map<uint64_t, HandlePointer> files;
+  std::map<uint64_t, std::unique_ptr<DirectoryReader>> directories;
+};
+
 // What open(2) does if the name of a new file is taken.
 enum class IfTaken : uint8_t { fail, open, truncate };
 
@@ -47,6 +54,10 @@ class FileSystem {
   ~FileSystem();  // after all handles
 
   Task<Result<void>> start();
+  // A successor calls these two in place of start(). The first reads the notebook. The second
+  // finishes the predecessor's requests, and calls `ready` when calls may come.
+  InheritedHandles inherit(uint32_t restarts);
+  void take_over(std::function<void()> ready);
   // Commits all writes and ends the session. Fails if writes are left after the patience.
   Task<Result<void>> stop();
   MountCommon& common() { return common_; }
@@ -106,15 +117,28 @@ class FileSystem {
     request.as.permit = file->permit_of(request.as);
     co_return DFS_AWAIT(file->ask(std::move(request)));
   }
+  // A change that would fail the second time applies once for its call.
+  template <Request R>
+  Task<Result<typename R::Reply>> ask_for(Cause call, Ino about, R request) {
+    if constexpr (requires { common_.heads.ask(request, call); }) {
+      const FilePointer file = find_file(about);
+      if (!file) return common_.heads.ask(std::move(request), call);
+      request.as.permit = file->permit_of(request.as);
+      return file->ask(std::move(request), call);
+    } else {
+      return ask_about(about, std::move(request));
+    }
+  }
   // For a call by path. `about` is for ask_about(); 0: none.
   template <Request R>
-  Task<Result<typename R::Reply>> ask_by_path(uint32_t pid, Subjects subjects, R request,
+  Task<Result<typename R::Reply>> ask_by_path(Who who, Subjects subjects, R request,
                                               Ino about = 0) {
+    const uint32_t pid = who.pid;
     const FilePointer file = find_file(subjects.inode);
     if (file && file->commits.holds_attributes()) DFS_AWAIT(file->commits.flush());
     request.as.cached = checks_.way_of(pid, subjects);
     while (true) {
-      Result<typename R::Reply> reply = DFS_AWAIT(ask_about(about, request));
+      Result<typename R::Reply> reply = DFS_AWAIT(ask_for(who.call, about, request));
       if (reply || !names_are_outdated(reply.error())) {
         checks_.call_ended(pid);
         co_return reply;
@@ -136,7 +160,7 @@ class FileSystem {
   void note_size(const InodeView& view);
   InodeView with_name(InodeView view, Ino directory, const std::string& name);
   Task<Result<StatReply>> ask_name(Who who, Ino directory, std::string name);
-  Task<Result<InodesChanged>> make_inode(uint32_t pid, MakeInode request);
+  Task<Result<InodesChanged>> make_inode(Who who, MakeInode request);
   Task<Result<void>> commit_before_naming(Ino ino);
   Task<Result<void>> set_acl(Who who, ChangeXattr request);
 
@@ -145,22 +169,36 @@ class FileSystem {
   Task<Result<HandlePointer>> open_node(Who who, Node node, OpenMode mode);
   Task<Result<CreatedFile>> open_taken(Who who, At at, OpenMode mode, bool truncates);
   void retire_if_unused(const FilePointer& file);
-  Task<void> release_kept(MountId mount, Ino ino);
+  Task<void> release_kept(MountId mount, Ino ino, Note note);
   Task<void> tick();
   void note_loss(Ino ino);
   Task<void> renew();
   Task<Result<Duration>> renew_once();
   Task<void> refresh(FilePointer file, bool unnamed);
 
+  void inherit_files();
+  std::map<uint64_t, HandlePointer> inherit_handles();
+  std::map<uint64_t, std::unique_ptr<DirectoryReader>> inherit_directories();
+  Task<void> catch_up(std::function<void()> ready);
+  Task<void> keep_session_alive();
+  Task<void> look_at_each(std::map<Ino, Caller>& inodes, size_t& running, Signal& ended);
+  Task<void> look_at_inherited(Ino ino, Caller as);
+
+  struct Loss {
+    Error error;
+    Note note;
+  };
+
   MountCommon common_;
   NamesAhead listings_{common_};
-  KernelNames kernel_names_{common_.bus};
+  KernelNames kernel_names_{common_.bus, &common_.session.notebook};
   NameChecks checks_{common_, kernel_names_};
   LongCaches long_caches_{common_, kernel_names_};
   FileLocks locks_{common_};
   std::map<Ino, FilePointer> files_;
   std::set<Ino> refreshing_;
-  std::map<Ino, Error> unreported_;  // losses of closed files that no program has heard of
+  std::map<Ino, Caller> inherited_directories_;
+  std::map<Ino, Loss> unreported_;  // losses of closed files that no program has heard of
   FreeRoom room_{common_};
   Instant renewed_;
   Ino next_renewed_ = 0;

@@ -21,14 +21,15 @@ FileRange range_of(off_t offset, uint64_t length) {
 
 // The appends of a log bypass the kernel's pages, where readers would find them at a wrong place.
 // That way allows no shared mapping, and it leaves security.capability to the mount.
-fuse_file_info keep_handle(FuseDevice& device, HandlePointer handle, int flags) {
+fuse_file_info keep_handle(const FuseCall& call, HandlePointer handle, int flags) {
   handle->bypasses_pages = (flags & (O_ACCMODE | O_APPEND)) == (O_WRONLY | O_APPEND) &&
                            !handle->file().committed().has_xattrs;
   fuse_file_info opened{};
-  opened.fh = ++device.last_handle;
+  opened.fh = call.id;
   opened.keep_cache = handle->file().pages.trusted;
   opened.direct_io = handle->bypasses_pages;
-  device.files[opened.fh] = std::move(handle);
+  handle->keep(opened.fh);
+  call.device.files[opened.fh] = std::move(handle);
   return opened;
 }
 
@@ -36,7 +37,7 @@ Answered open_file(FuseCall call, fuse_file_info* file) {
   const int flags = file->flags;
   DFS_AWAIT_VALUE(HandlePointer handle,
                   call.system.open(call.who(), call.node, open_mode_of(flags)));
-  const fuse_file_info opened = keep_handle(call.device, std::move(handle), flags);
+  const fuse_file_info opened = keep_handle(call, std::move(handle), flags);
   co_return sent(fuse_reply_open(call.request, &opened));
 }
 
@@ -55,12 +56,15 @@ Answered create_file(FuseCall call, const char* name, mode_t mode, fuse_file_inf
   DFS_AWAIT_VALUE(CreatedFile made,
                   call.system.create(who, request, open_mode_of(flags), if_taken(flags)));
   const fuse_entry_param entry = call.entry_of(made.view);
-  const fuse_file_info opened = keep_handle(call.device, std::move(made.handle), flags);
+  const fuse_file_info opened = keep_handle(call, std::move(made.handle), flags);
   co_return sent(fuse_reply_create(call.request, &entry, &opened));
 }
 
+// A successor may repeat a read that has its answer. So the kernel may release the handle
+// meanwhile.
 Answered read_bytes(FuseCall call, size_t size, off_t offset, fuse_file_info* file) {
-  DFS_AWAIT_VALUE(std::vector<Payload> pieces, call.handle(file).read(range_of(offset, size)));
+  const std::shared_ptr<FileHandle> handle = call.device.files.at(file->fh);
+  DFS_AWAIT_VALUE(std::vector<Payload> pieces, handle->read(range_of(offset, size)));
   if (pieces.size() > kPiecesMax) {
     std::string all;
     for (const Payload& piece : pieces) all += piece.view();
@@ -80,15 +84,17 @@ Answered write_bytes(FuseCall call, const char* bytes, size_t size, off_t offset
   const bool drops_set_id =
       (call.argument<fuse_write_in>().write_flags & FUSE_WRITE_KILL_SUIDGID) != 0;
   const bool append = (file->flags & O_APPEND) != 0 && file->writepage == 0;
-  WriteCall write{static_cast<uint64_t>(offset), call.device.take_bytes(bytes, size), append,
-                  (file->flags & O_DIRECT) == 0,
+  MountCommon& common = call.system.common();
+  WriteCall write{static_cast<uint64_t>(offset), common.session.notebook.share({bytes, size}),
+                  append, (file->flags & O_DIRECT) == 0,
                   static_cast<uint32_t>(fuse_req_ctx(call.request)->pid)};
   write.of_mapping = file->writepage != 0;
+  write.cause = call.id;
   const bool syncs = handle.bypasses_pages && (file->flags & O_DSYNC) != 0;
   if (drops_set_id && (handle.file().committed().mode & (S_ISUID | S_ISGID)) != 0) {
     DFS_AWAIT_OK(call.system.drop_set_id(call.who(), call.ino));
   }
-  DFS_AWAIT_OK(handle.write(std::move(write)));
+  if (!common.heads.once.was_applied(call.id)) DFS_AWAIT_OK(handle.write(std::move(write)));
   if (syncs) DFS_AWAIT_OK(handle.sync());
   co_return sent(fuse_reply_write(call.request, size));
 }

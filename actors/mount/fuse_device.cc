@@ -12,7 +12,6 @@ namespace dfs::mount {
 
 namespace {
 
-constexpr size_t kMessageBytes = kPartBytes + 4096;
 constexpr size_t kMessagesPerTurn = 16;
 constexpr Duration kStopPause = std::chrono::milliseconds(1);
 
@@ -36,12 +35,14 @@ void agree_on_features(void* user, fuse_conn_info* connection) {
 }
 
 ssize_t write_to_kernel(int descriptor, iovec* parts, int count, void* user) {
-  const bool answers = static_cast<fuse_out_header*>(parts[0].iov_base)->unique != 0;
-  if (answers && count == 2) {
-    const uint32_t more = std::exchange(static_cast<FuseDevice*>(user)->more_features, 0);
+  const bool is_notice = static_cast<fuse_out_header*>(parts[0].iov_base)->unique == 0;
+  if (is_notice) return ::writev(descriptor, parts, count);
+  FuseDevice& device = *static_cast<FuseDevice*>(user);
+  if (count == 2) {
+    const uint32_t more = std::exchange(device.more_features, 0);
     if (more != 0) static_cast<fuse_init_out*>(parts[1].iov_base)->flags |= more;
   }
-  return ::writev(descriptor, parts, count);
+  return device.answer(descriptor, {parts, static_cast<size_t>(count)});
 }
 
 ssize_t read_from_kernel(int descriptor, void* buffer, size_t size, void*) {
@@ -60,7 +61,7 @@ FuseCall::FuseCall(fuse_req_t its_request, fuse_ino_t its_node)
 
 Who FuseCall::who() const {
   const fuse_ctx& context = *fuse_req_ctx(request);
-  Who who{{}, static_cast<uint32_t>(context.pid)};
+  Who who{{}, static_cast<uint32_t>(context.pid), id};
   if (!device.serves_all_users) return who;
   who.as = {true, context.uid, context.gid};
   const bool heads_judge = system.common().session.opened().others == ForOthers::not_root;
@@ -79,13 +80,17 @@ void FuseCall::start(const char* what, Answered flow) const {
   device.calls.start(id, {what, pid, ino, fail}, std::move(flow));
 }
 
-FuseDevice::FuseDevice(Client& client, Watching& watching, MountSettings settings,
+FuseDevice::FuseDevice(Client& client, Watching& watching, MountSettings settings, Keeping keeping,
                        std::function<void()> unmounted)
     : system(client, *this, settings),
       calls(client.bus(), settings.patience, state_of_program),
       bus_(client.bus()),
       watching_(watching),
-      unmounted_(std::move(unmounted)) {}
+      unmounted_(std::move(unmounted)),
+      keeping_(std::move(keeping)) {
+  system.common().session.notebook.open(keeping_.memory.subspan(KernelCalls::kInboxBytes));
+  kernel_calls_.open(keeping_.memory.first(KernelCalls::kInboxBytes));
+}
 
 FuseDevice::~FuseDevice() {
   watching_.unwatch(descriptor_);
@@ -96,7 +101,11 @@ FuseDevice::~FuseDevice() {
 }
 
 Task<Result<void>> FuseDevice::mount(Attachment attachment) {
-  DFS_AWAIT_OK(system.start());
+  if (keeping_.restarts > 0) {
+    inherit();
+  } else {
+    DFS_AWAIT_OK(system.start());
+  }
   const OpenMountReply& opened = system.common().session.opened();
   serves_all_users = ::geteuid() == 0 && opened.others != ForOthers::none;
   if (!serves_all_users && opened.others != ForOthers::none && opened.uid == kNobodyUid) {
@@ -106,6 +115,13 @@ Task<Result<void>> FuseDevice::mount(Attachment attachment) {
     system.uids = {::geteuid(), opened.uid};
     system.gids = {::getegid(), opened.gid};
   }
+  kernel_checks_rights = serves_all_users || attachment.kernel_checks_rights;
+  DFS_CO_CHECK(connect(attachment));
+  if (takes_over_) take_over();
+  co_return Result<void>();
+}
+
+Result<void> FuseDevice::connect(const Attachment& attachment) {
   fuse_lowlevel_ops operations{};
   operations.init = agree_on_features;
   add_name_calls(operations);
@@ -118,19 +134,21 @@ Task<Result<void>> FuseDevice::mount(Attachment attachment) {
   fuse_args arguments = FUSE_ARGS_INIT(attachment.only_owner_and_root ? 2 : 1, words.data());
   fuse_session* const session = fuse_session_new(&arguments, &operations, sizeof operations, this);
   fuse_opt_free_args(&arguments);
-  if (session == nullptr) co_return Error{Code::local_io, "libfuse cannot start a session"};
+  if (session == nullptr) return Error{Code::local_io, "libfuse cannot start a session"};
   session_.reset(session, fuse_session_destroy);
-  kernel_checks_rights = serves_all_users || attachment.kernel_checks_rights;
-  const Result<int> attached = attachment.attach({opened.read_only, serves_all_users});
-  if (!attached) co_return attached.error();
-  descriptor_ = *attached;
+  const bool read_only = system.common().session.opened().read_only;
+  DFS_VALUE(descriptor_, attachment.attach({read_only, serves_all_users}));
+  if (descriptor_ < 0) {
+    session_.reset();
+    return {};
+  }
   const fuse_custom_io io{write_to_kernel, read_from_kernel, nullptr, nullptr};
   if (fuse_session_custom_io(session, &io, descriptor_) != 0 ||
       ::fcntl(descriptor_, F_SETFL, O_NONBLOCK) != 0) {
-    co_return Error{Code::local_io, "/dev/fuse cannot be set up"};
+    return Error{Code::local_io, "/dev/fuse cannot be set up"};
   }
   watching_.watch(descriptor_, [this] { receive(); });
-  co_return Result<void>();
+  return {};
 }
 
 Task<Result<void>> FuseDevice::stop() {
@@ -148,31 +166,50 @@ Task<Result<void>> FuseDevice::stop() {
 
 void FuseDevice::receive() {
   for (size_t i = 0; i < kMessagesPerTurn; ++i) {
-    if (!buffer_) buffer_.reset(new char[kMessageBytes]);
-    const ssize_t size = ::read(descriptor_, buffer_.get(), kMessageBytes);
+    const ssize_t size =
+        kernel_calls_.receive(descriptor_, [this](std::span<char> message) { serve(message); });
     if (size < 0 && (errno == EAGAIN || errno == EINTR || errno == ENOENT)) return;
     if (size <= 0) {
       watching_.unwatch(std::exchange(descriptor_, -1));
       return unmounted_();
     }
-    const std::shared_ptr<char[]> message = buffer_;
-    auto* const header = reinterpret_cast<fuse_in_header*>(message.get());
-    if (header->opcode == FUSE_INTERRUPT) {
-      calls.interrupt(reinterpret_cast<const fuse_interrupt_in*>(header + 1)->unique);
-      continue;
-    }
-    // libfuse 3.14 does not know this request. It is a create with the name "/".
-    if (header->opcode == FUSE_TMPFILE) header->opcode = FUSE_CREATE;
-    fuse_buf received{};
-    received.size = static_cast<size_t>(size);
-    received.mem = message.get();
-    fuse_session_process_buf(session_.get(), &received);
   }
 }
 
-Payload FuseDevice::take_bytes(const char* bytes, size_t size) {
-  if (size < kPartBytes / 8 * 7) return Payload::of(std::string(bytes, size));
-  return {std::exchange(buffer_, nullptr), reinterpret_cast<const uint8_t*>(bytes), size};
+void FuseDevice::serve(std::span<char> message) {
+  if (hold_back(message)) return;
+  const fuse_in_header header = *reinterpret_cast<const fuse_in_header*>(message.data());
+  if (kernel_calls_.try_call(header.unique, [&] { begin(message); })) return;
+  bus_.log(Level::error, "a call has ended two workers, and fails",
+           {{"opcode", header.opcode}, {"ino", ino_in(node_of(header.nodeid))}});
+  refuse(header.unique, EIO);
+}
+
+void FuseDevice::begin(std::span<char> message) {
+  auto* const header = reinterpret_cast<fuse_in_header*>(message.data());
+  if (header->opcode == FUSE_INTERRUPT) {
+    return calls.interrupt(reinterpret_cast<const fuse_interrupt_in*>(header + 1)->unique);
+  }
+  // libfuse 3.14 does not know this request. It is a create with the name "/".
+  if (header->opcode == FUSE_TMPFILE) header->opcode = FUSE_CREATE;
+  fuse_buf received{};
+  received.size = message.size();
+  received.mem = message.data();
+  message_ = message.data();
+  fuse_session_process_buf(session_.get(), &received);
+}
+
+ssize_t FuseDevice::answer(int descriptor, std::span<const iovec> parts) {
+  const auto& header = *static_cast<const fuse_out_header*>(parts.front().iov_base);
+  if (is_mute_) return header.len;
+  system.common().heads.once.forget(header.unique);
+  return kernel_calls_.answer(descriptor, parts);
+}
+
+void FuseDevice::refuse(uint64_t id, int error) {
+  fuse_out_header header{sizeof header, -error, id};
+  const iovec part{&header, sizeof header};
+  answer(descriptor_, {&part, 1});
 }
 
 std::string FuseDevice::status() {
@@ -185,6 +222,9 @@ std::string FuseDevice::status() {
     status.waits.push_back({call.what, call.pid, call.ino, waited / std::chrono::milliseconds(1)});
   }
   status.write_back = common.settings.write_back;
+  status.version = keeping_.version;
+  status.restarts = keeping_.restarts;
+  status.keeper = keeping_.keeper;
   status.requests = common.session.requests();
   status.queued_changes = common.heads.queue.size();
   if (const Result<void>& state = common.heads.queue.state(); !state) {

@@ -7,6 +7,7 @@
 
 #include "actors/mount/attachment.h"
 #include "actors/mount/file_system.h"
+#include "actors/mount/kept/kernel_calls.h"
 #include "actors/mount/waiting_calls.h"
 #include "broker/watching.h"
 
@@ -18,7 +19,7 @@ namespace dfs::mount {
 class FuseDevice : public Kernel {
  public:
   // `unmounted` is called when the kernel has ended the connection.
-  FuseDevice(Client& client, Watching& watching, MountSettings settings,
+  FuseDevice(Client& client, Watching& watching, MountSettings settings, Keeping keeping,
              std::function<void()> unmounted);
   ~FuseDevice() override;
 
@@ -42,23 +43,33 @@ class FuseDevice : public Kernel {
   // The kernel calls the root 1, whichever directory that is.
   uint64_t id_of(Node node) const { return node == system.root() ? kRootIno : node; }
   Node node_of(uint64_t id) const { return id == kRootIno ? system.root() : id; }
-  // The bytes of the write that is being received. A large one keeps the buffer that it came in.
-  Payload take_bytes(const char* bytes, size_t size);
-  const char* message() const { return buffer_.get(); }  // that is being received
+  const char* message() const { return message_; }  // that is being received
+  ssize_t answer(int descriptor, std::span<const iovec> parts);
   std::string status();
 
   // False: a personal mount. It acts as the user of the ticket, and the heads check rights.
   bool serves_all_users = false;
   bool kernel_checks_rights = false;
   FileSystem system;
-  uint64_t last_handle = 0;
-  std::map<uint64_t, HandlePointer> files;
+  // Both by the number of the call that opened them.
+  std::map<uint64_t, std::shared_ptr<FileHandle>> files;
   std::map<uint64_t, std::unique_ptr<DirectoryReader>> directories;
   WaitingCalls calls;
   uint32_t more_features = 0;  // for the answer to the kernel's first message
 
  private:
+  Result<void> connect(const Attachment& attachment);
   void receive();
+  void serve(std::span<char> message);
+  void begin(std::span<char> message);
+  void refuse(uint64_t id, int error);
+
+  // These are in fuse_takeover.cc.
+  void inherit();
+  void take_over();
+  bool hold_back(std::span<const char> message);
+  void repeat(uint64_t id);
+
   Task<void> drop_listing_now(Ino directory);
   Task<void> notify(size_t& running, size_t limit, std::function<void(fuse_session*)> notice);
 
@@ -67,7 +78,13 @@ class FuseDevice : public Kernel {
   const std::function<void()> unmounted_;
   std::shared_ptr<fuse_session> session_;  // shared with notices on the pool
   int descriptor_ = -1;                    // while it is watched
-  std::shared_ptr<char[]> buffer_;
+  const Keeping keeping_;
+  KernelCalls kernel_calls_{system.common().session.notebook};
+  const char* message_ = nullptr;
+  bool takes_over_ = false;
+  bool is_mute_ = false;
+  std::vector<uint64_t> held_back_;  // until the end of the takeover
+  Signal taken_over_;
   size_t page_notices_ = 0;
   size_t append_notices_ = 0;
   size_t name_notices_ = 0;

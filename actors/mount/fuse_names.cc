@@ -166,9 +166,10 @@ Answered get_room(FuseCall call) {
 Answered open_directory(FuseCall call, fuse_file_info*) {
   DFS_AWAIT_VALUE(auto reader, call.system.open_directory(call.who(), call.ino));
   fuse_file_info opened{};
-  opened.fh = ++call.device.last_handle;
+  opened.fh = call.id;
   opened.cache_readdir = reader->fills_kernel();
   opened.keep_cache = reader->kernel_keeps;
+  reader->keep(opened.fh);
   call.device.directories[opened.fh] = std::move(reader);
   co_return sent(fuse_reply_open(call.request, &opened));
 }

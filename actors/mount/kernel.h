@@ -29,6 +29,7 @@ constexpr Node next_generation(Node node) {
 struct Who {
   Caller as = {};
   uint32_t pid = 0;
+  uint64_t call = 0;  // the kernel's number for it, which stays when a successor repeats it
 };
 
 // What a request of the kernel does not tell of the system call behind it.

@@ -44,6 +44,39 @@ void KernelNames::unlist(Ino ino, const Inode& inode) {
   }
 }
 
+void KernelNames::note(Ino ino, Name& name) {
+  if (notebook_ == nullptr || !notebook_->is_open()) return;
+  const int64_t until = name.expires.time_since_epoch().count();
+  name.note =
+      notebook_->write(NameNote{name.directory, name.text, ino, until, inodes_.at(ino).is_file});
+}
+
+void KernelNames::note_removed(const InodeInfo& info) {
+  if (notebook_ == nullptr || !notebook_->is_open() || !has_room(info.ino)) return;
+  inodes_[info.ino].removed = notebook_->write(RemovedNote{info});
+}
+
+// The number of answers is lost. So the kernel's next `forget` of an inode counts for all of them.
+std::vector<Ino> KernelNames::inherit() {
+  std::vector<Ino> files;
+  for (auto& noted : notebook_->inherit<NameNote>()) {
+    NameNote& was = noted.value;
+    Inode& inode = inodes_[was.ino];
+    inode.answers = 1;
+    inode.is_file = was.file;
+    present_[key_of(was.in, was.name)] = was.ino;
+    inode.names.push_back({was.in,
+                           std::move(was.name),
+                           true,
+                           {},
+                           Instant(Duration(was.until)),
+                           {},
+                           std::move(noted.note)});
+    if (was.file && is_suspect(inode.names.back())) files.push_back(was.ino);
+  }
+  return files;
+}
+
 // A full table drops the inodes whose names have expired.
 bool KernelNames::has_room(Ino ino) {
   if (inodes_.size() < kInodesMax || inodes_.contains(ino)) return true;
@@ -77,6 +110,7 @@ Duration KernelNames::add(Ino directory, const std::string& text, const InodeInf
   if (!has_room(info.ino)) return {};
   Inode& inode = inodes_[info.ino];
   ++inode.answers;
+  inode.is_file = info.type == FileType::file;
   // The kernel has one name for a directory.
   for (const Name& other : inode.names) {
     if (info.type == FileType::directory && other.present) drop(other.directory, other.text);
@@ -88,10 +122,12 @@ Duration KernelNames::add(Ino directory, const std::string& text, const InodeInf
   }
   name->present = true;
   present_[key_of(directory, text)] = info.ino;
-  if (lasts == Duration::zero()) return lasts;
-  name->given = bus_.now();
-  name->expires = bus_.now() + lasts;
-  name->spared.clear();
+  if (lasts != Duration::zero()) {
+    name->given = bus_.now();
+    name->expires = bus_.now() + lasts;
+    name->spared.clear();
+  }
+  note(info.ino, *name);
   return lasts;
 }
 
@@ -116,6 +152,7 @@ bool KernelNames::drop(Ino directory, const std::string& text) {
   if (name == nullptr) return false;
   present_.erase(listed);
   name->present = false;
+  name->note = {};
   name->expires = std::min(name->expires, bus_.now());
   return true;
 }
@@ -136,6 +173,7 @@ void KernelNames::place(Ino ino, Name name, const At& at) {
   name.directory = at.in;
   name.text = last_name(at);
   present_[key_of(at.in, name.text)] = ino;
+  note(ino, name);
   Name* const former = name_of({at.in, name.text, ino});
   (former != nullptr ? *former : inodes_.at(ino).names.emplace_back()) = std::move(name);
 }
@@ -263,7 +301,9 @@ bool KernelNames::spare(uint32_t pid, const CachedName& wanted) {
 
 void KernelNames::expired(const CachedName& wanted, Instant asked) {
   Name* const name = name_of(wanted);
-  if (name != nullptr && name->given < asked) name->expires = std::min(name->expires, bus_.now());
+  if (name == nullptr || name->given >= asked) return;
+  name->expires = std::min(name->expires, bus_.now());
+  if (name->present) note(wanted.ino, *name);
 }
 
 }  // namespace dfs::mount

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/mount/heads/tree_cache.h"
+#include "actors/mount/kept/notes.h"
 #include "actors/mount/kernel.h"
 #include "broker/bus.h"
 #include "messages/doors/inodes.h"
@@ -25,7 +26,13 @@ class KernelNames {
   // So long the kernel must not cache a name that another machine has changed.
   static constexpr Duration kContended = std::chrono::seconds(2);
 
-  explicit KernelNames(const Bus& bus) : bus_(bus) {}
+  explicit KernelNames(const Bus& bus, Notebook* notebook = nullptr)
+      : bus_(bus), notebook_(notebook) {}
+
+  // Takes the names of a predecessor. Returns the regular files among them.
+  std::vector<Ino> inherit();
+  // The inode is gone. A successor gets its attributes, until the kernel forgets it.
+  void note_removed(const InodeInfo& info);
 
   // False if the kernel must ask before each use of the name. It follows symbolic links and opens
   // special files without a request, so nothing could check their names later.
@@ -46,6 +53,7 @@ class KernelNames {
   Ino parent_of(Ino ino) const;  // likewise
   std::optional<NameIn> name_of_inode(Ino ino) const;
   Trail trail_of(Ino directory, std::string name) const;  // as far as the names are known
+  bool has(Ino ino) const { return inodes_.contains(ino); }
   bool is_cached(Ino ino) const;
   bool has_cached_alias(const CachedName& name) const;
   bool may_be_below(Ino ino, Ino directory, Ino root) const;
@@ -70,10 +78,13 @@ class KernelNames {
     Instant given = {};
     Instant expires = Instant::min();
     std::vector<uint32_t> spared = {};  // threads
+    Note note = {};                     // while it is present
   };
   struct Inode {
     uint64_t answers = 0;
     std::vector<Name> names;
+    bool is_file = false;
+    Note removed;
   };
   using Key = std::pair<Ino, size_t>;  // the directory, and the hash of the name
   struct KeyHash {
@@ -85,11 +96,13 @@ class KernelNames {
   bool is_suspect(const Name& name) const { return bus_.now() < name.expires + kLateCalls; }
   bool is_on_way(uint32_t pid, const Name& name) const;
   bool has_room(Ino ino);
+  void note(Ino ino, Name& name);
   std::pair<Ino, Name> take(const At& at);
   void place(Ino ino, Name name, const At& at);
   void unlist(Ino ino, const Inode& inode);
 
   const Bus& bus_;
+  Notebook* const notebook_;
   std::unordered_map<Ino, Inode> inodes_;
   std::unordered_map<Key, Ino, KeyHash> present_;
   std::map<Key, Instant> contended_;  // until then

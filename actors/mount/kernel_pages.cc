@@ -31,6 +31,12 @@ void KernelPages::begin_generation() {
   read_until_ = 0;
 }
 
+void KernelPages::inherit(bool has_appends) {
+  too_short_ = file_.attributes().size > believed_size;
+  read_until_ = UINT64_MAX;
+  appended_ = has_appends;
+}
+
 KeptPages KernelPages::kept() const {
   const InodeInfo& info = file_.committed();
   return {node_, trusted ? info.version : 0, read_until_, too_short_ ? 0 : info.size};

@@ -45,6 +45,10 @@ class KernelPages {
     uint64_t number_;
   };
 
+  // For a successor: the kernel may have any page, and this size at least.
+  void inherit(bool has_appends);
+  uint64_t believed_size = 0;
+
   void note_truncation() { read_until_ = 0; }
   // The kernel has put an append where it believes that the file ends, but the log chooses the
   // place. Readers must not find it there. `cached`: the bytes went through the kernel's pages.

@@ -31,6 +31,10 @@ class LongCaches {
   // The names that the kernel has kept from an earlier listing. Null: it must drop what it has.
   const Listing* kept_listing(Ino directory);
 
+  // For what a predecessor has left in the kernel.
+  void take_back(Ino ino);
+  void continue_listing(Ino directory) { listings_.insert(directory); }
+
   void tick();
 
  private:
@@ -40,7 +44,6 @@ class LongCaches {
   };
   bool is_allowed() const;
   bool has_room();
-  void take_back(Ino ino);
   Task<void> drop_attributes(std::vector<Ino> inos);
   Task<void> expire_names();
 

@@ -42,8 +42,11 @@ struct MountStatus {
   uint64_t queued_changes = 0;
   std::string failure = {};  // why the mount takes no changes
   std::vector<HeldView> leases = {};
+  std::string version = {};  // of that process
+  uint32_t restarts = 0;     // after crashes and for upgrades
+  uint32_t keeper = 0;       // the process that lasts as long as the mount
   DFS_FIELDS(pid, mount, connected, open_files, uncommitted_bytes, waits, write_back, requests,
-             queued_changes, failure, leases)
+             queued_changes, failure, leases, version, restarts, keeper)
 };
 
 }  // namespace dfs::mount

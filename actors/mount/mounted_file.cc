@@ -22,6 +22,63 @@ MountedFile::MountedFile(MountCommon& common, Node node, const KnownInode& known
   slices.changed(info_.version);
 }
 
+MountedFile::MountedFile(MountCommon& common, Inherited<FileNote> noted)
+    : MountedFile(common, noted.value.present.node,
+                  {noted.value.present.info, {noted.value.present.index, {}}}) {
+  const FileNote& was = noted.value;
+  reader = was.reader;
+  lock_losses = was.lock_losses;
+  kept_by_ = was.kept_by;
+  for (const NotedPermit& each : was.permits) permits_[each.uid] = each.permit;
+  for (const NotedGeneration& each : was.earlier) {
+    auto content =
+        std::make_shared<ReplacedContent>(common, with_permit(reader), each.info, each.index);
+    inherited_.push_back(std::make_shared<Generation>(Generation{each.node, 0, content}));
+    earlier_.push_back(inherited_.back());
+  }
+  commits.inherit(was);
+  note_ = std::move(noted.note);
+}
+
+void MountedFile::note() {
+  Notebook& notebook = common_.session.notebook;
+  if (!notebook.is_open() || is_retired_) return;
+  FileNote noted{{generation_->node, info_, index_}, {}, reader, {}, kept_by_, lock_losses};
+  for (const std::weak_ptr<Generation>& each : earlier_) {
+    const std::shared_ptr<Generation> old = each.lock();
+    if (old) noted.earlier.push_back({old->node, old->replaced->info(), old->replaced->index()});
+  }
+  for (const auto& [uid, permit] : permits_) noted.permits.push_back({uid, permit});
+  commits.note_failures(noted);
+  note_ = notebook.write(noted);
+}
+
+Note MountedFile::retire() {
+  is_retired_ = true;
+  return std::move(note_);
+}
+
+// The commits of the predecessor have raised the version. The kernel knows of their size.
+void MountedFile::catch_up(const InodeInfo& info, AsOf as_of) {
+  inherited_.clear();
+  if (info.replaced > replaced_ && generation_->readers > 0) begin_generation();
+  info_ = info;
+  index_ = as_of.index;
+  slices.changed(info.version);
+  pages.inherit(commits.appends());
+  note();
+}
+
+std::shared_ptr<Generation> MountedFile::generation_at(Node node) const {
+  const auto found = std::ranges::find(inherited_, node, &Generation::node);
+  return found == inherited_.end() ? generation_ : *found;
+}
+
+void MountedFile::note_kept(MountId mount) {
+  kept_by_ = mount;
+  note();
+}
+
 InodeInfo MountedFile::attributes() const {
   InodeInfo info = info_;
   commits.add_to(info);
@@ -48,6 +105,7 @@ void MountedFile::begin_generation() {
       std::make_shared<ReplacedContent>(common_, with_permit(reader), info_, index_);
   pages.begin_generation();
   generation_ = std::make_shared<Generation>(Generation{pages.node()});
+  note();
 }
 
 void MountedFile::learn(const InodeInfo& info, AsOf as_of) {
@@ -64,6 +122,7 @@ void MountedFile::learn(const InodeInfo& info, AsOf as_of) {
   info_ = info;
   index_ = as_of.index;
   if (!written) return;
+  note();
   slices.changed(info.version);
   pages.drop(longer);
 }
@@ -80,6 +139,7 @@ void MountedFile::end_commit(const CommitWrites& request, const Result<CommitWri
     slices.changed(reply->info.version, ranges);
     if (!rewrite) ++info_.version;  // learn() takes any further step for another machine's
     learn(reply->info, {reply->receipt.index, asked});
+    note();
   }
   if (const auto heard = std::exchange(heard_, {})) learn(heard->info, heard->as_of);
   ++commits_ended_;
@@ -99,10 +159,12 @@ Task<void> MountedFile::commit_all() {
 
 void MountedFile::opened_by(const Caller& as, bool reads) {
   if (handles == 0 || reads) reader = as;
-  if (as.permit.mount == 0) return;
-  OpenPermit& permit = permits_[as.uid];
-  const bool writes = (as.permit.rights & S_IWOTH) != 0;
-  if (writes || permit.mount != as.permit.mount) permit = as.permit;
+  if (as.permit.mount != 0) {
+    OpenPermit& permit = permits_[as.uid];
+    const bool writes = (as.permit.rights & S_IWOTH) != 0;
+    if (writes || permit.mount != as.permit.mount) permit = as.permit;
+  }
+  note();
 }
 
 OpenPermit MountedFile::permit_of(const Caller& as) const {
@@ -117,11 +179,14 @@ Caller MountedFile::with_permit(Caller as) const {
 
 void MountedFile::note_applied(LogIndex index, uint32_t uid, const OpenPermit& permit) {
   index_ = std::max(index_, index);
-  if (permit.mount != 0) permits_[uid] = permit;
+  if (permit.mount == 0) return;
+  permits_[uid] = permit;
+  note();
 }
 
 void MountedFile::lose_handles() {
   ++lock_losses;
+  note();
   commits.start_commit();  // it fails, and later writes must not join it
   pages.drop();
 }
@@ -146,7 +211,7 @@ Task<Result<void>> MountedFile::keep() {
     } else if (reply->again) {
       DFS_AWAIT(sleep(common_.bus, kPrunePause));
     } else {
-      kept_by_ = mount;
+      note_kept(mount);
       co_return Result<void>();
     }
   }

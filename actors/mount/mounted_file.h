@@ -21,11 +21,13 @@ struct Generation {
 class MountedFile : public std::enable_shared_from_this<MountedFile> {
  public:
   MountedFile(MountCommon& common, Node node, const KnownInode& known);
+  MountedFile(MountCommon& common, Inherited<FileNote> noted);
 
   Ino ino() const { return info_.ino; }
   const InodeInfo& committed() const { return info_; }
   InodeInfo attributes() const;  // with the writes that are not committed yet
   const std::shared_ptr<Generation>& generation() const { return generation_; }
+  std::shared_ptr<Generation> generation_at(Node node) const;  // for the handles of a predecessor
   // What programs still read through an earlier node; null if there is none.
   const ReplacedContent* replaced_at(Node node) const;
 
@@ -47,12 +49,12 @@ class MountedFile : public std::enable_shared_from_this<MountedFile> {
   Task<Result<void>> keep();
   MountId kept_by() const { return kept_by_; }
   // A request about this file, repeated after keep() if the file has no name any more.
-  template <Request R>
-  Task<Result<typename R::Reply>> ask(R request) {
-    Result<typename R::Reply> reply = DFS_AWAIT(common_.heads.ask(request));
+  template <Request R, class... More>
+  Task<Result<typename R::Reply>> ask(R request, More... more) {
+    Result<typename R::Reply> reply = DFS_AWAIT(common_.heads.ask(request, more...));
     if (reply || !is_stale(reply.error())) co_return reply;
     DFS_AWAIT_OK(keep());
-    co_return DFS_AWAIT(common_.heads.ask(std::move(request)));
+    co_return DFS_AWAIT(common_.heads.ask(std::move(request), more...));
   }
   OpenPermit permit_of(const Caller& as) const;
   // The permit for a file that the queue has made comes after the open.
@@ -63,7 +65,14 @@ class MountedFile : public std::enable_shared_from_this<MountedFile> {
   void end_commit(const CommitWrites& request, const Result<CommitWritesReply>& reply,
                   Instant asked);
 
-  void note_kept(MountId mount) { kept_by_ = mount; }  // the heads made it without a name
+  void note_kept(MountId mount);  // the heads keep it without a name
+
+  // Brings the note for a successor up to date.
+  void note();
+  // The file is closed and has no work. It notes nothing more.
+  Note retire();
+  // The first answer that a successor gets about the file.
+  void catch_up(const InodeInfo& info, AsOf as_of);
 
   // The heads have applied a queued change of the file. The permit may be empty.
   void note_applied(LogIndex index, uint32_t uid, const OpenPermit& permit);
@@ -99,6 +108,9 @@ class MountedFile : public std::enable_shared_from_this<MountedFile> {
   uint64_t commits_ended_ = 0;
   std::optional<KnownInode> heard_;  // during the commit
   MountId kept_by_ = 0;
+  std::vector<std::shared_ptr<Generation>> inherited_;  // until catch_up()
+  Note note_;
+  bool is_retired_ = false;
   Signal changed_;
 };
 

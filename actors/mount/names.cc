@@ -84,24 +84,24 @@ Task<Result<InodeView>> FileSystem::look_up_node(Who who, Node node, bool parent
   co_return view;
 }
 
-Task<Result<InodesChanged>> FileSystem::make_inode(uint32_t pid, MakeInode request) {
+Task<Result<InodesChanged>> FileSystem::make_inode(Who who, MakeInode request) {
   if (is_too_long(request.at)) co_return posix_error(ENAMETOOLONG);
   const Subjects subjects = request.nameless ? Subjects{request.at.in} : Subjects{0, {request.at}};
-  Result<InodesChanged> reply = DFS_AWAIT(ask_by_path(pid, subjects, std::move(request)));
+  Result<InodesChanged> reply = DFS_AWAIT(ask_by_path(who, subjects, std::move(request)));
   listings_.forget();
   co_return reply;
 }
 
 Task<Result<InodeView>> FileSystem::make(Who who, MakeInode request) {
   const Instant asked = common_.bus.now();
-  DFS_AWAIT_VALUE(const InodesChanged reply, make_inode(who.pid, request));
+  DFS_AWAIT_VALUE(const InodesChanged reply, make_inode(who, request));
   co_return with_name(learn(reply, asked), request.at.in, request.at.path.substr(1));
 }
 
 // A new name often publishes a file or a directory. It must not be durable before the content is.
 // `ino` is 0 if the mount does not know what gets the name.
 Task<Result<void>> FileSystem::commit_before_naming(Ino ino) {
-  if (auto loss = unreported_.extract(ino)) co_return std::move(loss.mapped());
+  if (auto loss = unreported_.extract(ino)) co_return std::move(loss.mapped().error);
   const KnownInode* const known = common_.attributes.find(ino);
   const bool is_tree = known == nullptr || known->info.type == FileType::directory;
   std::vector<FilePointer> named;
@@ -126,7 +126,7 @@ Task<Result<InodeView>> FileSystem::link(Who who, Ino ino, At at) {
   DFS_AWAIT_OK(commit_before_naming(ino));
   const Instant asked = common_.bus.now();
   const Result<InodesChanged> reply =
-      DFS_AWAIT(ask_by_path(who.pid, {ino, {at}}, AddName{{ino}, at, who.as}));
+      DFS_AWAIT(ask_by_path(who, {ino, {at}}, AddName{{ino}, at, who.as}));
   listings_.forget();
   if (!reply) co_return reply.error();
   co_return with_name(learn(*reply, asked), at.in, at.path.substr(1));
@@ -143,7 +143,7 @@ Task<Result<void>> FileSystem::move(Who who, MoveName request) {
   if (request.exchange) DFS_AWAIT_OK(commit_before_naming(kernel_names_.find(request.to)));
   const Instant asked = common_.bus.now();
   const Result<InodesChanged> reply =
-      DFS_AWAIT(ask_by_path(who.pid, {0, {request.from, request.to}}, request));
+      DFS_AWAIT(ask_by_path(who, {0, {request.from, request.to}}, request));
   listings_.forget();
   if (reply.code() == Code::not_found && !is_stale(reply.error())) {
     for (const At& at : {request.from, request.to}) kernel_names_.drop(at.in, at.path.substr(1));
@@ -158,7 +158,7 @@ Task<Result<void>> FileSystem::remove(Who who, At at, bool directory) {
   if (is_too_long(at)) co_return posix_error(ENAMETOOLONG);
   const Instant asked = common_.bus.now();
   const Result<InodesChanged> reply =
-      DFS_AWAIT(ask_by_path(who.pid, {0, {at}}, RemoveName{at, who.as, directory}));
+      DFS_AWAIT(ask_by_path(who, {0, {at}}, RemoveName{at, who.as, directory}));
   listings_.forget();
   if (reply.code() == Code::not_found && !is_stale(reply.error())) {
     kernel_names_.drop(at.in, at.path.substr(1));
@@ -175,7 +175,7 @@ Task<Result<std::unique_ptr<DirectoryReader>>> FileSystem::open_directory(Who wh
   if (ino != root()) {
     const Instant asked = common_.bus.now();
     const LookUp request{{ino}, who.as, R_OK, common_.session.id()};
-    Result<StatReply> reply = DFS_AWAIT(ask_by_path(who.pid, {ino}, request));
+    Result<StatReply> reply = DFS_AWAIT(ask_by_path(who, {ino}, request));
     const KnownInode* const known = common_.attributes.find(ino);
     const bool removed = known != nullptr && known->info.links == 0;  // it opens, and is empty
     if (!reply && !(removed && is_stale(reply.error()))) co_return reply.error();

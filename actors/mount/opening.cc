@@ -30,16 +30,21 @@ void FileSystem::retire_if_unused(const FilePointer& file) {
   if (file->handles > 0 || file->commits.has_work() || file->pages.drops()) return;
   if (locks_.has_work(ino) || refreshing_.contains(ino)) return;
   if (KnownInode* const known = common_.attributes.find(ino)) known->kept = file->pages.kept();
-  if (file->kept_by() != 0) common_.background.spawn(release_kept(file->kept_by(), ino));
   if (const Result<void> loss = file->commits.take_unreported(); !loss) {
     if (unreported_.size() == kUnreportedMax) unreported_.erase(unreported_.begin());
-    unreported_.insert_or_assign(ino, loss.error());
+    unreported_.insert_or_assign(ino, Loss{loss.error(), common_.session.notebook.write(LossNote{
+                                                             ino, NotedError::of(loss.error())})});
+  }
+  Note note = file->retire();
+  if (file->kept_by() != 0) {
+    common_.background.spawn(release_kept(file->kept_by(), ino, std::move(note)));
   }
   files_.erase(ino);
 }
 
-// It fails only if the session has ended, which releases the file too.
-Task<void> FileSystem::release_kept(MountId mount, Ino ino) {
+// It fails only if the session has ended, which releases the file too. With the note of the
+// file, a successor repeats it.
+Task<void> FileSystem::release_kept(MountId mount, Ino ino, Note) {
   (void)DFS_AWAIT(common_.session.ask_until_answered(ReleaseFile{mount, ino}));
 }
 
@@ -54,7 +59,7 @@ Task<Result<HandlePointer>> FileSystem::open_node(Who who, Node node, OpenMode m
                            .mount = common_.session.id(),
                            .packs = true};
   const Instant asked = common_.bus.now();
-  Result<SliceList> list = DFS_AWAIT(ask_by_path(who.pid, {ino}, request));
+  Result<SliceList> list = DFS_AWAIT(ask_by_path(who, {ino}, request));
   // The file lost its name after the kernel had found it. It counts as opened before that.
   HandlePointer keeper;
   if (!list && is_stale(list.error()) && common_.attributes.find(ino) != nullptr) {
@@ -127,7 +132,7 @@ Task<Result<CreatedFile>> FileSystem::create(Who who, MakeInode request, OpenMod
   while (true) {
     request.mount = common_.session.id();
     const Instant asked = common_.bus.now();
-    Result<InodesChanged> reply = DFS_AWAIT(make_inode(who.pid, request));
+    Result<InodesChanged> reply = DFS_AWAIT(make_inode(who, request));
     if (reply.code() == Code::fenced) {
       DFS_AWAIT_OK(common_.session.replace(request.mount));
       continue;

@@ -172,6 +172,17 @@ ProgramState state_of_program(uint32_t pid) {
   return has_memory || is_kernel_thread(status) ? ProgramState::running : ProgramState::exiting;
 }
 
+// It is the 52nd field. The second is a name in parentheses.
+int exit_status_of_program(uint32_t pid) {
+  std::string line;
+  std::getline(std::ifstream("/proc/" + std::to_string(pid) + "/stat"), line);
+  std::istringstream fields(line.substr(line.rfind(')') + 1));
+  std::string field;
+  for (int number = 3; number <= 52; ++number) fields >> field;
+  const auto status = static_cast<int>(std::strtol(field.c_str(), nullptr, 10));
+  return fields && status != 0 ? status : SIGKILL;
+}
+
 std::vector<uint32_t> groups_of_program(uint32_t pid) {
   std::istringstream line(status_of(pid)["Groups"]);
   std::vector<uint32_t> groups;

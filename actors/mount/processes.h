@@ -11,6 +11,8 @@
 namespace dfs::mount {
 
 ProgramState state_of_program(uint32_t pid);
+// Of a child that is exiting, as wait(2) will tell it.
+int exit_status_of_program(uint32_t pid);
 std::vector<uint32_t> groups_of_program(uint32_t pid);
 // Nothing if the thread has not begun to sleep yet. It may block, so it belongs on the pool.
 std::optional<SystemCall> call_of_program(uint32_t pid, const Trail& trail);

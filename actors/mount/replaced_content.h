@@ -12,6 +12,7 @@ class ReplacedContent {
   ReplacedContent(MountCommon& common, Caller reader, InodeInfo info, LogIndex index);
 
   const InodeInfo& info() const { return info_; }
+  LogIndex index() const { return index_; }
   bool is_lost() const { return lost_; }
   // ESTALE if history no longer has the content.
   Task<Result<std::vector<Payload>>> read(FileRange range, bool in_order);

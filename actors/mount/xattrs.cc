@@ -96,7 +96,7 @@ Task<Result<void>> FileSystem::set_xattr(Who who, ChangeXattr request) {
   if (bad_xattr(request.xattr.name) != nullptr) co_return posix_error(EOPNOTSUPP);
   const Instant asked = common_.bus.now();
   DFS_AWAIT_VALUE(const InodesChanged reply,
-                  ask_by_path(who.pid, path_or_descriptor(request.ino), request, request.ino));
+                  ask_by_path(who, path_or_descriptor(request.ino), request, request.ino));
   learn(reply, asked);
   co_return Result<void>();
 }

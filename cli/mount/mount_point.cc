@@ -128,7 +128,14 @@ mount::Attachment MountPoint::attachment() {
           [this](const mount::MountTerms& terms) { return attach(terms); }};
 }
 
+void MountPoint::inherit(Descriptor connection, dev_t device) {
+  connection_ = std::move(connection);
+  device_ = device;
+  is_inherited_ = true;
+}
+
 Result<int> MountPoint::attach(const mount::MountTerms& terms) {
+  if (is_inherited_) return connection_.is_open() ? copy_of_connection() : -1;
   if (!terms.serves_all_users && options_.allow_other && (options_.flags & MS_NOSUID) == 0) {
     return Error{Code::usage,
                  "with allow_other and suid, other users could make programs that run as you; "
@@ -145,6 +152,10 @@ Result<int> MountPoint::attach(const mount::MountTerms& terms) {
   }
   DFS_VALUE(connection_, mount_connection(request));
   device_ = device_behind(open_place(directory_));
+  return copy_of_connection();
+}
+
+Result<int> MountPoint::copy_of_connection() const {
   const int copy = ::fcntl(connection_.get(), F_DUPFD_CLOEXEC, 0);
   if (copy < 0) return local_error("cannot use", "/dev/fuse", errno);
   return copy;

@@ -18,6 +18,11 @@ class MountPoint {
   MountPoint(std::string path, std::string directory, KernelOptions options)
       : path_(std::move(path)), directory_(std::move(directory)), options_(std::move(options)) {}
 
+  // A successor continues this connection, and mounts nothing. It is not open if it has ended.
+  void inherit(Descriptor connection, dev_t device);
+  int connection() const { return connection_.get(); }
+  dev_t device_number() const { return device_; }
+
   // For FuseDevice::mount(), which must end before this object does.
   mount::Attachment attachment();
   // Unmounts lazily, but only if the directory still shows this mount. The device must go on to
@@ -31,6 +36,7 @@ class MountPoint {
 
  private:
   Result<int> attach(const mount::MountTerms& terms);
+  Result<int> copy_of_connection() const;
   bool is_connected() const;
 
   const std::string path_;
@@ -38,6 +44,7 @@ class MountPoint {
   const KernelOptions options_;
   Descriptor connection_;
   dev_t device_ = 0;
+  bool is_inherited_ = false;
 };
 
 // Gives the mount at `directory` other flags. `suid` and `dev` stay, unless an option names them.

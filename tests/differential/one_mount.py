@@ -107,14 +107,14 @@ class OneMountTrial(Comparison):
 class OneMount(Mode):
     name = "one-mount"
 
-    def __init__(self, t: Context, *options: str) -> None:
-        self._rig = Rig(t, t.cluster(storages=1, replicas=1), *options)
-        self._has_tmpfile = has_tmpfile(self._rig.mounts["A"].directory)
+    def __init__(self, t: Context, *options: str, program: str | None = None) -> None:
+        self.rig = Rig(t, t.cluster(storages=1, replicas=1), *options, program=program)
+        self._has_tmpfile = has_tmpfile(self.rig.mounts["A"].directory)
         if not self._has_tmpfile:
             t.note("without O_TMPFILE, which this mount or kernel lacks")
 
     def trial(self) -> OneMountTrial:
-        return OneMountTrial(self._rig, self._has_tmpfile)
+        return OneMountTrial(self.rig, self._has_tmpfile)
 
 
 def has_tmpfile(directory: str) -> bool:

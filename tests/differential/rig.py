@@ -25,12 +25,12 @@ class Rig:
     """Each program gets a new folder below `top`, and a local twin of that folder."""
 
     def __init__(self, t: Context, cluster: Cluster, *options: str, top: str = "/",
-                 doors: tuple[str, ...] = ()) -> None:
+                 doors: tuple[str, ...] = (), program: str | None = None) -> None:
         self._context, self.cluster, self._top = t, cluster, top
         self.mounted = {name: self._worker() for name in OPTIONS}
         self.local = {name: self._worker() for name in (*MACHINES, *doors)}
         ticket = [token_for_others(cluster)] if cluster.secure else []
-        self.mounts = {name: Mount(cluster, *own, *options, *ticket, path=top)
+        self.mounts = {name: Mount(cluster, *own, *options, *ticket, path=top, program=program)
                        for name, own in OPTIONS.items()}
         self._numbers = itertools.count(1)
 

@@ -79,7 +79,7 @@ class ChaosCluster:
         for name, run in (self.workers | self.cluster.processes).items():
             check(run.running(), f"{name} has ended with {run.code}: {run.err[-2000:]}")
         for name, mount in self.mounts.items():
-            check(is_alive(mount.pid), f"the mount {name} has ended by itself")
+            check(is_alive(mount.keeper), f"the mount {name} has ended by itself")
 
     def clear_mark(self, worker, what):
         path = f"{self.folder}/{worker}.{what}"
@@ -107,8 +107,10 @@ class ChaosCluster:
         with contextlib.ExitStack() as repairs:
             for victim, kind in faults.items():
                 host = leader if victim == LEADER else victim
-                pid = cluster.pid(leader) if victim == LEADER else self.mounts[victim].pid
-                if kind == "freeze":
+                if kind == "freeze" and victim != LEADER:
+                    repairs.enter_context(self.mounts[victim].frozen())
+                elif kind == "freeze":
+                    pid = cluster.pid(leader)
                     os.kill(pid, signal.SIGSTOP)
                     repairs.callback(os.kill, pid, signal.SIGCONT)
                 elif kind == "cut":

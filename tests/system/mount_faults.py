@@ -68,7 +68,7 @@ def mounted_programs_are_released_when_the_mount_freezes(t):
     mount, data = Mount(cluster, "patience=5s"), make_bytes(5 * MIB)
     write_bytes(mount / "f", data)
     os.kill(mount.pid, signal.SIGSTOP)
-    cluster.begin_shell(f"cat {mount / 'f'}").finish(1)
+    cluster.begin_shell(f"cmp {mount / 'f'} {write_bytes(t.path('f'), data)}").finish()
     check(cluster.get_bytes("/f") == data, "the closed file")
 
 

@@ -194,12 +194,14 @@ def end_old_mount(machine, uid, how, newer):
     """A program keeps the old mount alive after a lazy umount. Then its process gets a signal."""
     machine.run("mount.zdfs zdfs:/ m -o $O,patience=5s", uid=uid)
     old = machine.listed(uid)["status"]["pid"]
-    watchdog = status_field(old, "PPid")
+    keeper = status_field(old, "PPid")
     holder = machine.begin("cd m; echo in; exec sleep infinity", uid)
     wait_until(lambda: "in" in holder.out, "a program in the old mount")
     machine.run(f"dfsctl umount --lazy m; {newer}; echo text > m/f", uid=uid)
     os.kill(old, how)
-    wait_until(lambda: not is_alive(old) and not is_alive(watchdog), "the end of the old mount")
+    if how == signal.SIGSTOP:  # its successor then ends the mount
+        os.kill(keeper, signal.SIGTERM)
+    wait_until(lambda: not is_alive(old) and not is_alive(keeper), "the end of the old mount")
     check_equal(machine.run("cat m/f", uid=uid).out, "text\n", f"{newer} after {how.name}")
     holder.end()
 

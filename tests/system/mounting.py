@@ -1,12 +1,14 @@
 """Mounts for tests and measurements. Each ends with its test, whatever state it is in."""
 import contextlib
 import errno
+import glob
 import os
 import random
 import signal
 import subprocess
 
-from support import Failed, Run, Skipped, check_equal, is_alive, wait_until, write_bytes
+from support import (Failed, Run, Skipped, check_equal, is_alive, read_bytes, status_field,
+                     wait_until, write_bytes)
 
 
 def need_fuse():
@@ -31,10 +33,26 @@ def token_for_others(cluster, *flags):
     return "ticket=@" + write_bytes(path, token.encode())
 
 
-class Mount:
-    """`mount / "a"` is the local path of a. `prefix` goes before the command."""
+def children_of(parent):
+    found = []
+    for name in glob.glob("/proc/[0-9]*/stat"):
+        with contextlib.suppress(OSError, IndexError):
+            if int(read_bytes(name).rpartition(b")")[2].split()[1]) == parent:
+                found.append(int(name.split("/")[2]))
+    return found
 
-    def __init__(self, cluster, *options, path="/", prefix=()):
+
+def send(pids, number):
+    for pid in pids:
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(pid, number)
+
+
+class Mount:
+    """`mount / "a"` is the local path of a. `prefix` goes before the command. `program` is a
+    mount.zdfs that runs in place of dfsctl."""
+
+    def __init__(self, cluster, *options, path="/", prefix=(), program=None):
         need_fuse()
         self.cluster = cluster
         context = cluster.context
@@ -42,13 +60,25 @@ class Mount:
         name = f"mount-{random.getrandbits(32):x}"
         self.directory = context.path(name)
         os.mkdir(self.directory)
-        self.pid = None
+        self.keeper = None
         context.at_end(self.end)
         log = os.path.join(cluster.directory, "log", name + ".log")
-        Run([*prefix, os.path.join(context.bin, "dfsctl"), "mount", path, self.directory,
+        command = [program] if program else [os.path.join(context.bin, "dfsctl"), "mount"]
+        Run([*prefix, *command, path, self.directory,
              "-o", ",".join([f"log-file={log}", *options])],
             context.directory, cluster.environment).finish()
-        self.pid = self.listed()["status"]["pid"]
+        status = self.listed()["status"]
+        # In an earlier release, the parent of the worker only watches it.
+        self.keeper = status.get("keeper") or status_field(status["pid"], "PPid")
+
+    def workers(self):
+        """The children of the keeper that are alive."""
+        return [pid for pid in children_of(self.keeper) if is_alive(pid)]
+
+    @property
+    def pid(self):
+        """The worker."""
+        return wait_until(self.workers, "a worker")[-1]
 
     def __truediv__(self, name):
         return os.path.join(self.directory, name)
@@ -65,17 +95,30 @@ class Mount:
 
     @contextlib.contextmanager
     def frozen(self):
-        os.kill(self.pid, signal.SIGSTOP)
+        """Like a machine that stands still: the keeper does too."""
+        keeper = self.keeper
+        send([keeper], signal.SIGSTOP)
+        workers = self.workers()
+        send(workers, signal.SIGSTOP)
         try:
             yield
         finally:
-            os.kill(self.pid, signal.SIGCONT)
+            send([*workers, keeper], signal.SIGCONT)
 
     def kill(self):
-        pid, self.pid = self.pid, None
-        if pid is not None and is_alive(pid):
-            os.kill(pid, signal.SIGKILL)
-            wait_until(lambda: not is_alive(pid), "the end of the mount")
+        """Like a crash of the machine: no successor comes."""
+        keeper = self.keeper
+        if keeper is None or not is_alive(keeper):
+            return
+        send([keeper], signal.SIGSTOP)
+        workers, self.keeper = self.workers(), None
+        send(workers, signal.SIGKILL)
+        for name in glob.glob(f"/proc/{keeper}/fd/*"):  # a thread may wait for its own mount
+            with contextlib.suppress(OSError):
+                if os.readlink(name).endswith("/abort"):
+                    write_bytes(name, b"1")
+        send([keeper], signal.SIGKILL)
+        wait_until(lambda: not any(map(is_alive, [keeper, *workers])), "the end of the mount")
 
     def end(self):
         self.kill()

@@ -9,7 +9,7 @@ import time
 from gateway_client import address_of, log_in_administrator
 from mounting import Mount
 from s3_client import metric, s3_cluster
-from support import (Cluster, Context, check, check_equal, read_bytes, status_field, test,
+from support import (Cluster, Context, check, check_equal, read_bytes, test,
                      wait_until)
 
 DAY = 86400
@@ -84,10 +84,11 @@ def sighup_ends_no_daemon(t: Context) -> None:
 @test
 def sighup_ends_no_mount_in_the_background(t: Context) -> None:
     mount = Mount(t.cluster(storages=1, replicas=1))
-    for pid in (status_field(mount.pid, "PPid"), mount.pid):  # its watchdog, and its worker
+    worker = mount.pid
+    for pid in (mount.keeper, worker):
         os.kill(pid, signal.SIGHUP)
     mount.run("echo still here > file; cat file")
-    check_equal(mount.listed()["status"]["pid"], mount.pid, "the process of the mount")
+    check_equal(mount.listed()["status"]["pid"], worker, "the process of the mount")
 
 
 @test

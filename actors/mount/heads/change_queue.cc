@@ -32,6 +32,7 @@ Task<bool> ChangeQueue::open() {
     stream_ = reply->stream;
     batches_ = last_made_ = 0;
     numbers_ = reply->numbers;
+    note_stream();
   }
   co_return is_open();
 }
@@ -39,6 +40,7 @@ Task<bool> ChangeQueue::open() {
 // The heads forget an idle stream a day after its session.
 void ChangeQueue::session_ended() {
   if (empty()) stream_ = 0;
+  note_stream();
 }
 
 bool ChangeQueue::has_room() const {
@@ -69,6 +71,7 @@ void ChangeQueue::push(PendingChange change) {
   }
   bytes_ += bytes;
   queued_.push_back({std::move(change), bus_.now(), bytes});
+  note(queued_.back());
   send_if_due();
 }
 
@@ -87,6 +90,7 @@ bool ChangeQueue::join(const ChangeInode& change, int64_t time_ms, size_t event_
   last.bytes += bytes;
   bytes_ += bytes;
   last.event_bytes += event_bytes;
+  note(last);
   return true;
 }
 
@@ -131,10 +135,9 @@ Task<void> ChangeQueue::send() {
 
 // Only the word of the heads on the batch itself ends this. A new ticket may come at any time.
 Task<Result<ChangesCommitted>> ChangeQueue::commit(CommitChanges batch) {
-  const uint64_t number = session_.fresh_request();
   while (true) {
     batch.holder = holder();
-    Result<ChangesCommitted> reply = DFS_AWAIT(session_.ask(batch, {}, number));
+    Result<ChangesCommitted> reply = DFS_AWAIT(session_.ask(batch, {}, sent_as_));
     if (reply.code() == Code::login_needed) {
       DFS_AWAIT(sleep(bus_, kTicketPause));
     } else if (!is_retryable(reply.code()) ||
@@ -154,6 +157,7 @@ void ChangeQueue::confirm(const ChangesCommitted& reply) {
       changed.insert(each.touched.begin(), each.touched.end());
     } else if (each.is_of_inode() && changed.contains(each.touched.front())) {
       each.change.victim_version = reply.receipt.index;
+      note(each);
     }
   }
   for (; sent_ > 0; --sent_) {
@@ -167,6 +171,7 @@ void ChangeQueue::confirm(const ChangesCommitted& reply) {
     // The margin is for the time of the writes behind a commit.
     on_applied(done, reply, std::abs(reply.time_ms - done.change.time_ms) < kWriterClockMs / 4 * 3);
   }
+  note_stream();
 }
 
 void ChangeQueue::lose_all(const Error& error) {
@@ -183,6 +188,7 @@ void ChangeQueue::lose_all(const Error& error) {
   bytes_ = sent_ = 0;
   stream_ = 0;
   opens_after_ = {};
+  note_stream();
   on_lost(touched);
 }
 

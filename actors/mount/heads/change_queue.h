@@ -67,7 +67,14 @@ class ChangeQueue {
 
   // After a refusal, the mount takes no change until resume().
   const Result<void>& state() const { return state_; }
-  void resume() { state_ = {}; }
+  void resume() {
+    state_ = {};
+    note_stream();
+  }
+
+  // Takes the queue of a predecessor. Its first batch is the one that may be at the heads.
+  void inherit();
+  Task<void> send_inherited() { return reach(last_); }
 
   std::function<LeaseHolder()> holder;
   // `has_own_time`: the heads have stored the time that the change named.
@@ -82,7 +89,11 @@ class ChangeQueue {
   struct Waiting : PendingChange {
     Instant since;
     size_t bytes = 0;
+    uint64_t place = 0;
+    Note note = {};
   };
+  void note(Waiting& each);  // these two and inherit() are in kept/queue_notes.cc
+  void note_stream();
   Number applied() const { return last_ - queued_.size(); }
   bool is_due() const;
   void send_if_due();
@@ -111,7 +122,9 @@ class ChangeQueue {
   Number last_ = 0;
   Number wanted_ = 0;
   Number before_all_ = 0;
-  size_t sent_ = 0;  // the first so many are at the heads
+  size_t sent_ = 0;       // the first so many are at the heads
+  uint64_t sent_as_ = 0;  // the number of that request
+  Note stream_note_;
   bool sending_ = false;
   StreamId stream_ = 0;
   uint64_t batches_ = 0;

@@ -24,6 +24,7 @@ Heads::Heads(Bus& bus, MountSession& session)
       queue(bus, session),
       leases(bus, session, tree, queue),
       memory{bus, session, tree, leases, queue},
+      once(bus, session),
       turns_(bus),
       loader_(memory, turns_),
       wishes_(memory) {
@@ -126,6 +127,8 @@ Task<Result<MountChanged>> Heads::ask(KeepFile request) {
 
 Task<Result<FileLockReply>> Heads::ask_until_answered(SetFileLock request) {
   const uint64_t number = memory.session.fresh_request();
+  request.as.holder = leases.holder();
+  const Note sent = once.sending(0, request, number);
   while (true) {
     Result<FileLockReply> reply = DFS_AWAIT(loader_.ask(request, Loader::kEverything, number));
     if (!is_retryable(reply.code())) co_return reply;

@@ -6,6 +6,7 @@
 #include "actors/mount/heads/foresight.h"
 #include "actors/mount/heads/lease_wishes.h"
 #include "actors/mount/heads/loader.h"
+#include "actors/mount/kept/once_only.h"
 
 namespace dfs::mount {
 
@@ -26,16 +27,16 @@ class Heads {
   Task<Result<FileLockReply>> ask_until_answered(SetFileLock request);
   Task<Result<RenewMountReply>> renew(RenewMount request, Duration deadline);
 
-  // Changes (heads_changes.cc).
-  Task<Result<InodesChanged>> ask(MakeInode request);
-  Task<Result<InodesChanged>> ask(AddName request);
-  Task<Result<InodesChanged>> ask(RemoveName request);
-  Task<Result<InodesChanged>> ask(MoveName request);
+  // Changes (heads_changes.cc). One that has applied for its cause only gives its reply again.
+  Task<Result<InodesChanged>> ask(MakeInode request, Cause cause = 0);
+  Task<Result<InodesChanged>> ask(AddName request, Cause cause = 0);
+  Task<Result<InodesChanged>> ask(RemoveName request, Cause cause = 0);
+  Task<Result<InodesChanged>> ask(MoveName request, Cause cause = 0);
   Task<Result<InodesChanged>> ask(ChangeInode request);
-  Task<Result<InodesChanged>> ask(ChangeXattr request);
+  Task<Result<InodesChanged>> ask(ChangeXattr request, Cause cause = 0);
   // As MountSession::ask().
   Task<Result<CommitWritesReply>> commit(CommitWrites request, Duration deadline, uint64_t number,
-                                         bool may_queue);
+                                         bool may_queue, Cause cause = 0);
   // Waits until all earlier changes are durable.
   Task<Result<void>> barrier();
   // For a change that the caller holds back: the attributes that `file` will have. Nothing unless a
@@ -54,6 +55,7 @@ class Heads {
   ChangeQueue queue;
   HeldLeases leases;
   Memory memory;
+  OnceOnly once;
   std::function<bool(Ino)> is_open;
   // Gives a writer the permit of its open file. That of a queued file comes only with its batch.
   std::function<void(Ino, Caller&)> add_permit;
@@ -70,14 +72,15 @@ class Heads {
   Task<std::optional<Result<typename R::Reply>>> recall(const R& request);
 
   template <Request R>
-  Task<Result<typename R::Reply>> change(R request, Duration deadline = {}, uint64_t number = 0,
-                                         bool may_queue = true);
+  Task<Result<typename R::Reply>> change(R request, Cause cause, Duration deadline = {},
+                                         uint64_t number = 0, bool may_queue = true);
   template <Request R>
-  Task<std::optional<typename R::Reply>> try_to_queue(const R& request);
+  Task<std::optional<typename R::Reply>> try_to_queue(const R& request, Cause cause);
   template <Request R>
-  void enqueue(const R& request, Foreseen<typename R::Reply>& foreseen, HeldLease& lease);
+  void enqueue(const R& request, Foreseen<typename R::Reply>& foreseen, HeldLease& lease,
+               Cause cause);
   template <Request R>
-  Task<Result<typename R::Reply>> send(R request, Duration deadline, uint64_t number);
+  Task<Result<typename R::Reply>> send(R request, Cause cause, Duration deadline, uint64_t number);
   void note_applied(const PendingChange& change, const ChangesCommitted& reply, bool has_own_time);
 
   std::optional<InodesChanged> find_needless(ChangeInode request);

@@ -68,7 +68,8 @@ SliceList slices_with(std::string content) {
 }  // namespace
 
 template <Request R>
-void Heads::enqueue(const R& request, Foreseen<typename R::Reply>& foreseen, HeldLease& lease) {
+void Heads::enqueue(const R& request, Foreseen<typename R::Reply>& foreseen, HeldLease& lease,
+                    Cause cause) {
   lease.written = memory.bus.now();
   leases.spend_room(foreseen.bytes, foreseen.files);
   PendingChange& pending = foreseen.pending;
@@ -91,13 +92,14 @@ void Heads::enqueue(const R& request, Foreseen<typename R::Reply>& foreseen, Hel
   if constexpr (std::is_same_v<R, ChangeInode>) {
     if (queue.join(request, pending.change.time_ms, pending.event_bytes)) return;
   }
+  once.applied(cause, foreseen.reply);
   queue.push(std::move(pending));
   if (foreseen.precedes_all) queue.precede_all();
 }
 
 // Each wait may change everything, so the check begins again after it.
 template <Request R>
-Task<std::optional<typename R::Reply>> Heads::try_to_queue(const R& request) {
+Task<std::optional<typename R::Reply>> Heads::try_to_queue(const R& request, Cause cause) {
   std::optional<Lack> last;
   for (size_t loads = 0; loads < kQueueLoadsMax && queue.state();) {
     if (queue.empty() && !last) tree.trim();
@@ -120,7 +122,7 @@ Task<std::optional<typename R::Reply>> Heads::try_to_queue(const R& request) {
     } else if (!turns_.may_queue()) {
       DFS_AWAIT(turns_.wait_to_queue());
     } else {
-      enqueue(queued, *foreseen, inquiry.lease());
+      enqueue(queued, *foreseen, inquiry.lease(), cause);
       co_return std::move(foreseen->reply);
     }
   }
@@ -128,7 +130,8 @@ Task<std::optional<typename R::Reply>> Heads::try_to_queue(const R& request) {
 }
 
 template <Request R>
-Task<Result<typename R::Reply>> Heads::send(R request, Duration deadline, uint64_t number) {
+Task<Result<typename R::Reply>> Heads::send(R request, Cause cause, Duration deadline,
+                                            uint64_t number) {
   DFS_AWAIT(leases.give_back(leases_in_the_way(leases, request)));
   DFS_AWAIT(turns_.wait_to_ask());
   const Turns::Turn turn = turns_.asking();
@@ -141,9 +144,15 @@ Task<Result<typename R::Reply>> Heads::send(R request, Duration deadline, uint64
   const TreeCache::Marks marks(tree, subjects_of(request));
   OwnChange own(memory);
   Doubt doubt(leases);
+  if (number == 0) number = memory.session.fresh_request();
+  const Note sent = once.sending(cause, request, number);
   Result<typename R::Reply> reply = DFS_AWAIT(memory.session.ask(request, deadline, number));
-  if (!is_retryable(reply.code()) || reply.code() == Code::stale_map) doubt.end();
+  if (!is_retryable(reply.code()) || reply.code() == Code::stale_map) {
+    doubt.end();
+    once.forget(cause);
+  }
   if (!reply) co_return reply;
+  once.applied(cause, *reply);
   last_change_ = std::max(last_change_, reply->receipt.index);
   own.apply(request, *reply);
   leases.spend_room(bytes_at_most(*reply), 1);
@@ -151,11 +160,14 @@ Task<Result<typename R::Reply>> Heads::send(R request, Duration deadline, uint64
 }
 
 template <Request R>
-Task<Result<typename R::Reply>> Heads::change(R request, Duration deadline, uint64_t number,
-                                              bool may_queue) {
+Task<Result<typename R::Reply>> Heads::change(R request, Cause cause, Duration deadline,
+                                              uint64_t number, bool may_queue) {
+  if constexpr (!std::is_same_v<R, CommitWrites>) {
+    if (std::optional<InodesChanged> reply = once.reply_to(cause)) co_return std::move(*reply);
+  }
   if constexpr (!std::is_same_v<R, ChangeXattr>) {
     if (may_queue && memory.session.settings().write_back && !leases.all().empty()) {
-      std::optional<typename R::Reply> reply = DFS_AWAIT(try_to_queue(request));
+      std::optional<typename R::Reply> reply = DFS_AWAIT(try_to_queue(request, cause));
       if (reply) co_return std::move(*reply);
     }
   }
@@ -166,32 +178,32 @@ Task<Result<typename R::Reply>> Heads::change(R request, Duration deadline, uint
   }
   const NameIn subject = subjects_of(request).front();
   wishes_.note(subject.directory, !subject.name.empty(), request.as);
-  co_return DFS_AWAIT(send(std::move(request), deadline, number));
+  co_return DFS_AWAIT(send(std::move(request), cause, deadline, number));
 }
 
-Task<Result<InodesChanged>> Heads::ask(MakeInode request) {
-  return change(std::move(request));
+Task<Result<InodesChanged>> Heads::ask(MakeInode request, Cause cause) {
+  return change(std::move(request), cause);
 }
-Task<Result<InodesChanged>> Heads::ask(AddName request) {
-  return change(std::move(request));
+Task<Result<InodesChanged>> Heads::ask(AddName request, Cause cause) {
+  return change(std::move(request), cause);
 }
-Task<Result<InodesChanged>> Heads::ask(RemoveName request) {
-  return change(std::move(request));
+Task<Result<InodesChanged>> Heads::ask(RemoveName request, Cause cause) {
+  return change(std::move(request), cause);
 }
-Task<Result<InodesChanged>> Heads::ask(MoveName request) {
-  return change(std::move(request));
+Task<Result<InodesChanged>> Heads::ask(MoveName request, Cause cause) {
+  return change(std::move(request), cause);
 }
 Task<Result<InodesChanged>> Heads::ask(ChangeInode request) {
   if (std::optional<InodesChanged> reply = find_needless(request)) co_return std::move(*reply);
-  co_return DFS_AWAIT(change(std::move(request)));
+  co_return DFS_AWAIT(change(std::move(request), 0));
 }
-Task<Result<InodesChanged>> Heads::ask(ChangeXattr request) {
-  return change(std::move(request));
+Task<Result<InodesChanged>> Heads::ask(ChangeXattr request, Cause cause) {
+  return change(std::move(request), cause);
 }
 
 Task<Result<CommitWritesReply>> Heads::commit(CommitWrites request, Duration deadline,
-                                              uint64_t number, bool may_queue) {
-  return change(std::move(request), deadline, number, may_queue);
+                                              uint64_t number, bool may_queue, Cause cause) {
+  return change(std::move(request), cause, deadline, number, may_queue);
 }
 
 Task<Result<void>> Heads::barrier() {

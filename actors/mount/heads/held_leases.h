@@ -80,6 +80,8 @@ class HeldLeases {
   Task<void> settle_locks(Ino file);
   // The mount cannot tell what became of one of its changes. So its memory may be wrong.
   void doubt();
+  // The epochs of a successor come after all those of its predecessors.
+  void begin_epochs_after(uint32_t restarts) { epoch_ = uint64_t{restarts} << 32; }
   void session_ended();
   void tick();
   void stop() { trusted_until_ = {}; }

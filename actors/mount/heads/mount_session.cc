@@ -37,11 +37,25 @@ Task<Result<void>> MountSession::open() {
                       "(dfsctl --json head list shows their feature levels)"};
     }
     opened_ = std::move(*reply);
+    note();
     if (id() != 0) co_return Result<void>();
     if (!told) bus.log(Level::warn, "waiting: the heads index all names for the first mount");
     DFS_AWAIT(sleep(bus, kIndexPause));
   }
   co_return Error{Code::timeout, "the heads still index all names for the first mount; try later"};
+}
+
+void MountSession::note() {
+  note_ = notebook.write(SessionNote{opened_, client_.bus().address(), client_.bus().brokers()});
+}
+
+void MountSession::inherit() {
+  for (auto& noted : notebook.inherit<SessionNote>()) {
+    opened_ = std::move(noted.value.opened);
+    client_.bus().set_address(std::move(noted.value.address));
+    for (const Link& broker : noted.value.brokers) client_.bus().add_broker(broker);
+    note_ = std::move(noted.note);
+  }
 }
 
 Task<void> MountSession::reopen() {
@@ -55,6 +69,7 @@ Task<void> MountSession::reopen() {
     reply = DFS_AWAIT(ask_until_answered(request));
   }
   if (reply) opened_.mount = reply->mount;
+  note();
   reopened_ = reply ? Result<void>() : reply.error();
   reopening_ = false;
   changed_.notify();

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "actors/client/client.h"
+#include "actors/mount/kept/notes.h"
 #include "messages/doors/mounts.h"
 
 namespace dfs::mount {
@@ -32,6 +33,11 @@ class MountSession {
   // The heads have ended this session: calls `on_end` and opens another. Many may call it at once.
   Task<Result<void>> replace(MountId ended);
   std::function<void()> on_end;
+  void inherit();  // in place of open(): continues the session of a predecessor
+  void note();     // for a successor
+
+  // Each request commits it first. So a successor knows of all that the heads may have done.
+  Notebook notebook;
 
   MountId id() const { return opened_.mount; }
   bool lives(MountId mount) const { return mount == id() && !reopening_; }  // as far as is known
@@ -45,6 +51,7 @@ class MountSession {
   // The same `number` marks a repetition of a request.
   template <Request R>
   Task<Result<typename R::Reply>> ask(R request, Duration deadline = {}, uint64_t number = 0) {
+    notebook.commit();
     CallOptions options;
     options.deadline = deadline != Duration::zero() ? deadline : settings_.patience;
     options.request = number;
@@ -83,6 +90,7 @@ class MountSession {
   Client& client_;
   const MountSettings& settings_;
   OpenMountReply opened_;
+  Note note_;
   LogIndex known_index_ = 0;
   uint64_t requests_ = 0;
   bool reopening_ = false;

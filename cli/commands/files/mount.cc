@@ -117,9 +117,10 @@ Error no_mount() {
 int unmount_directory(Context& context, const MountChoice& choice) {
   const auto mounted = mount_at(choice.directory);
   if (!mounted) return context.fail(choice.directory, no_mount());
-  // The process commits what is left after the kernel lets go. Wait for its end.
+  // The worker commits what is left after the kernel lets go. Its keeper ends after it.
   const auto status = choice.lazy ? mount::MountStatus() : status_of_mount(*mounted);
-  const long process = status ? ::syscall(SYS_pidfd_open, status->pid, 0) : -1;
+  long process = status ? ::syscall(SYS_pidfd_open, status->keeper, 0) : -1;
+  if (status && process < 0) process = ::syscall(SYS_pidfd_open, status->pid, 0);
   const int failed =
       run_helper(context, {"fusermount3", choice.lazy ? "-uz" : "-u", mounted->directory}, {});
   pollfd end{static_cast<int>(process), POLLIN, 0};
@@ -199,7 +200,13 @@ int list_cluster_mounts(Context& context) {
 int list_mounts_here(Context& context, const MountChoice& choice) {
   if (choice.all) return list_cluster_mounts(context);
   constexpr auto kRight = TextTable::Align::right;
-  TextTable table({{"DIRECTORY"}, {"PATH"}, {"STATE"}, {"OPEN", kRight}, {"UNCOMMITTED", kRight}});
+  TextTable table({{"DIRECTORY"},
+                   {"PATH"},
+                   {"STATE"},
+                   {"OPEN", kRight},
+                   {"UNCOMMITTED", kRight},
+                   {"VERSION"},
+                   {"RESTARTS", kRight}});
   std::string waits;
   const auto named = mount_at(choice.directory);
   if (!choice.directory.empty() && !named) return context.fail(choice.directory, no_mount());
@@ -214,7 +221,9 @@ int list_mounts_here(Context& context, const MountChoice& choice) {
     line.add("directory", mounted.directory).add("path", mounted.path).add("state", state);
     if (context.json()) context.print(line.raw("status", to_json(status)).str());
     table.add({printable(mounted.directory), printable(mounted.path), state,
-               std::to_string(status.open_files), human_bytes(status.uncommitted_bytes)});
+               std::to_string(status.open_files), human_bytes(status.uncommitted_bytes),
+               status.version.empty() ? "-" : printable(status.version),
+               status.version.empty() ? "-" : std::to_string(status.restarts)});
     if (!status.failure.empty()) {
       waits += printable(mounted.directory) + ": " + printable(status.failure) +
                "; read the log of the mount, then run dfsctl mount resume\n";

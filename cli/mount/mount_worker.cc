@@ -1,0 +1,249 @@
+#include "cli/mount/mount_worker.h"
+
+#include <fcntl.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <fstream>
+#include <iostream>
+
+#include "actors/client/invite.h"
+#include "actors/mount/fuse_device.h"
+#include "broker/log.h"
+#include "broker/text_file.h"
+#include "cli/local/client_file.h"
+#include "cli/mount/keeper_link.h"
+#include "cli/mount/kept_memory.h"
+#include "cli/mount/mount_point.h"
+#include "cli/mount/mount_will.h"
+#include "messages/crypto/ticket_text.h"
+#include "messages/ticket.h"
+
+namespace dfs::cli {
+
+namespace {
+
+// What the keeper gives a worker at its start.
+struct Start {
+  int socket = -1;
+  Descriptor memory;
+  Descriptor connection;
+  Briefing briefing;
+};
+
+Result<Start> hear_start(int socket) {
+  std::optional<Said> memory = hear(socket);
+  std::optional<Said> briefed = memory ? hear(socket) : std::nullopt;
+  if (!briefed) return Error{Code::usage, "only the keeper of a mount starts a successor"};
+  DFS_VALUE(Briefing briefing, decode<Briefing>(briefed->text));
+  return Start{socket, std::move(memory->descriptor), std::move(briefed->descriptor),
+               std::move(briefing)};
+}
+
+// The disk cache has a file open for each object that is being read.
+void allow_many_files() {
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
+  limit.rlim_cur = limit.rlim_max;
+  ::setrlimit(RLIMIT_NOFILE, &limit);
+}
+
+// Only root may. The stat(2) waits for the first exchange with the kernel, which resets the value.
+void read_ahead_further(const std::string& directory, const MountPoint& point) {
+  struct stat ignored {};
+  if (::stat(directory.c_str(), &ignored) != 0) return;
+  std::ofstream("/sys/class/bdi/" + point.device() + "/read_ahead_kb") << 2 * kPartBytes / 1024;
+}
+
+Task<Result<void>> end_device(std::unique_ptr<mount::FuseDevice>& device) {
+  Result<void> stopped = DFS_AWAIT(device->stop());
+  DFS_AWAIT(sleep(device->system.common().bus, Duration::zero()));  // off the stack of its flows
+  device.reset();
+  co_return stopped;
+}
+
+Result<std::string> ticket_on_disk(const GlobalOptions& options) {
+  if (options.ticket.starts_with("@")) {
+    DFS_VALUE(const std::string text, read_text_file(options.ticket.substr(1), only_word));
+    return ticket_of_text(text);
+  }
+  DFS_VALUE(const auto stored, TicketStore(options.ticket_directory).find(options.brokers));
+  return stored && options.ticket.empty() ? stored->ticket.bytes : std::string();
+}
+
+bool is_of_same_user(const std::string& ticket, const std::string& other) {
+  const auto first = unverified_ticket(ticket);
+  const auto next = unverified_ticket(other);
+  return first && next && next->user == first->user && next->others == first->others;
+}
+
+Task<void> give_signs(Bus& bus, int socket) {
+  while (true) {
+    say(socket, Word::alive);
+    DFS_AWAIT(sleep(bus, std::chrono::milliseconds(500)));
+  }
+}
+
+class Worker {
+ public:
+  Worker(Context& context, const MountOptions& options, Start start)
+      : context_(context),
+        options_(options),
+        start_(std::move(start)),
+        point_(options.settings.path, options.settings.directory, options.kernel) {}
+
+  void continue_with(dev_t device) { point_.inherit(std::move(start_.connection), device); }
+
+  int run() {
+    pthread_sigmask(SIG_BLOCK, &ending_, nullptr);
+    allow_many_files();
+    // The session gets a thread for each job. Notices to the kernel may block four of them.
+    if (context_.options.jobs < 6) context_.options.jobs = 6;
+    Session& session = context_.session();
+    if (!session.ready()) return refuse_mount(session.ready().error());
+    ticket_ = context_.ticket();
+    Result<void> served = session.run<void>([this](Client& client) { return mount(client); });
+    if (!served && !is_first()) leave_to_successor(served.error());
+    if (served && is_first()) served = introduce_mount();
+    if (served) serve();
+    point_.detach();
+    say(start_.socket, Word::ending);
+    const Result<void> stopped =
+        device_ ? session.run<void>([this](Client&) { return end_device(device_); })
+                : Result<void>();
+    if (!stopped) log_event(Level::error, "mount", "unmounted", {{"why", stopped.error().text}});
+    flush_log();
+    if (!served) return refuse_mount(served.error());
+    return stopped ? kExitOk : exit_code_of(stopped.code());
+  }
+
+ private:
+  bool is_first() const { return start_.briefing.restarts == 0; }
+
+  Task<Result<void>> mount(Client& client) {
+    DFS_CO_VALUE(const std::span<char> memory, take_kept_memory(start_.memory));
+    const Briefing& briefing = start_.briefing;
+    device_ = std::make_unique<mount::FuseDevice>(
+        client, dynamic_cast<Watching&>(client.bus()), options_.settings,
+        mount::Keeping{memory, briefing.restarts, briefing.keeper, version_number()},
+        [] { ::kill(::getpid(), SIGTERM); });
+    co_return DFS_AWAIT(device_->mount(point_.attachment()));
+  }
+
+  // It must neither unmount nor change the notes.
+  [[noreturn]] static void leave_to_successor(const Error& error) {
+    log_event(Level::error, "mount", "cannot continue the mount", {{"why", error.text}});
+    flush_log();
+    std::_Exit(exit_code_of(error.code));
+  }
+
+  Result<void> introduce_mount() {
+    DFS_CHECK(open_log({options_.log_file, context_.options.log_level}));
+    read_ahead_further(options_.settings.directory, point_);
+    leave_will();
+    say(start_.socket, Word::connection, {}, point_.connection());
+    say(start_.socket, Word::abort_file, {}, point_.open_abort_file().get());
+    std::string& program = start_.briefing.program;
+    if (program.starts_with(options_.settings.directory + "/")) {
+      program.clear();
+      say(start_.socket, Word::no_upgrades);
+    }
+    if (!options_.foreground) leave_terminal();
+    return {};
+  }
+
+  void leave_will() const {
+    const Will will{context_.options, options_, ticket_, point_.device_number()};
+    say(start_.socket, Word::will, encode_will(will));
+  }
+
+  // Until a signal comes.
+  void serve() {
+    context_.session().post([this](Client& client) {
+      client.scope().spawn(give_signs(client.bus(), start_.socket));
+      if (context_.options.find_heads) client.scope().spawn(keep_finding_heads(client));
+    });
+    const timespec period{1, 0};
+    while (sigtimedwait(&ending_, nullptr, &period) < 0) {
+      follow_ticket();
+      follow_program();
+    }
+  }
+
+  // A mount outlives its tickets. It takes each new one of the same user.
+  void follow_ticket() {
+    const Result<std::string> found = ticket_on_disk(context_.options);
+    if (!found || *found == ticket_ || !is_of_same_user(ticket_, *found)) return;
+    ticket_ = *found;
+    leave_will();
+    context_.session().post([ticket = ticket_](Client& client) { client.set_ticket(ticket); });
+  }
+
+  // A new file counts when it has stayed the same for two looks. The upgrade is then like a crash,
+  // but between two steps of the client's thread. Without a keeper, no successor would come.
+  void follow_program() {
+    const Briefing& briefing = start_.briefing;
+    if (briefing.program.empty() || ::getppid() != static_cast<pid_t>(briefing.keeper)) return;
+    const std::string stamp = stamp_of(briefing.program);
+    if (std::exchange(last_stamp_, stamp) != stamp || stamp.empty() || stamp == briefing.stamp) {
+      return;
+    }
+    log_event(Level::warn, "mount", "the worker ends for an upgrade",
+              {{"program", briefing.program}});
+    flush_log();
+    context_.session().post([](Client&) { ::kill(::getpid(), SIGKILL); });
+  }
+
+  Context& context_;
+  const MountOptions& options_;
+  Start start_;
+  MountPoint point_;
+  const sigset_t ending_ = ending_signals(options_.foreground);
+  std::unique_ptr<mount::FuseDevice> device_;
+  std::string ticket_;
+  std::string last_stamp_;
+};
+
+// The ticket on the disk may be newer than that of the will. It may also be another user's, or
+// gone.
+void choose_ticket(Context& context, const std::string& last) {
+  const Result<std::string> found = ticket_on_disk(context.options);
+  if (found && (*found == last || is_of_same_user(last, *found))) return;
+  context.use_ticket(last);
+}
+
+}  // namespace
+
+int refuse_mount(const Error& error) {
+  std::cerr << "mount.zdfs: " << printable(error.text) << std::endl;
+  return exit_code_of(error.code);
+}
+
+int run_first_worker(Context& context, const MountOptions& options, int socket) {
+  Result<Start> start = hear_start(socket);
+  return start ? Worker(context, options, std::move(*start)).run() : refuse_mount(start.error());
+}
+
+int run_successor() {
+  ::prctl(PR_SET_NAME, "mount.zdfs");
+  ::fcntl(kKeeperSocket, F_SETFD, FD_CLOEXEC);
+  Result<Start> start = hear_start(kKeeperSocket);
+  const Result<Will> will = start ? decode_will(start->briefing.will) : start.error();
+  if (!will) return refuse_mount(will.error());
+  Context context;
+  context.command = "mount";
+  context.options = will->global;
+  choose_ticket(context, will->ticket);
+  (void)open_log({will->options.log_file, context.options.log_level});  // the mount matters more
+  log_event(Level::warn, "mount", "a new worker continues the mount",
+            {{"why", start->briefing.why},
+             {"version", version_number()},
+             {"restarts", start->briefing.restarts}});
+  Worker worker(context, will->options, std::move(*start));
+  worker.continue_with(will->device);
+  return worker.run();
+}
+
+}  // namespace dfs::cli
