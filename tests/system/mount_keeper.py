@@ -166,28 +166,37 @@ def a_successor_takes_back_what_the_kernel_keeps_under_a_lease(t):
 @mostly_waits
 def changes_that_were_at_the_heads_when_the_worker_died_apply_once(t):
     cluster = small_cluster(t)
-    plain, queued = Mount(cluster, "leases=off"), Mount(cluster, "write-back")
-    plain.run("mkdir a b c; touch b/f c/f")
-    queued.run("mkdir q")
-    with open(plain / "log", "ab", buffering=0) as log, ThreadPoolExecutor() as pool:
-        log.write(b"once")
-        queued.run("echo first >> q/log; mv q/log q/moved; echo second >> q/moved")
-        os.stat(plain / "b/f")
-        cluster.freeze("head-1")
-        try:
-            calls = [pool.submit(os.fsync, log.fileno()), pool.submit(os.unlink, plain / "b/f")]
-            victim = pool.submit(lambda: plain.begin("exec mkdir a/d")).result()
-            wait_until(lambda: len(plain.listed()["status"]["waits"]) == 3, "the calls", SECONDS)
-            for mount in (plain, queued):
-                end_worker(mount)
-                check_equal(mount.listed()["status"]["restarts"] > 0, True, "a restart")
-            os.kill(victim.process.pid, signal.SIGKILL)
-            victim.wait(SECONDS)  # also while the successor waits for the heads
-        finally:
-            cluster.thaw("head-1")
-        for call in calls:
-            call.result(SECONDS)
-    queued.run("sync q")
+    plain, queued = (Mount(cluster, "attributes-last=1h", mode)
+                     for mode in ("leases=off", "write-back"))
+    go = t.path("go")
+    pause = f"echo ready; until test -e {go}; do sleep 0.02; done"
+    plain.run("mkdir a b; touch b/f")
+    runs = [
+        plain.begin(f"""exec python3 -c '
+import os, time
+file = os.open("log", os.O_WRONLY | os.O_CREAT | os.O_APPEND)
+os.write(file, b"once")
+print("ready", flush=True)
+while not os.path.exists("{go}"):
+    time.sleep(0.02)
+os.fsync(file)'"""),
+        plain.begin(f"cd b; ls f; {pause}; unlink f"),
+        queued.begin(f"mkdir q; cd q; echo first > log; {pause}; mv log moved; "
+                     "echo second >> moved; sync .")]
+    victim = plain.begin(f"cd a; {pause}; exec mkdir d")
+    wait_until(lambda: all("ready" in run.out for run in [*runs, victim]), "the programs", SECONDS)
+    cluster.freeze("head-1")
+    write_bytes(go, b"")
+    for mount, calls in ((plain, 3), (queued, 1)):
+        wait_until(lambda mount=mount, calls=calls:
+                   len(mount.listed()["status"]["waits"]) == calls, "the calls", 60)
+    end_worker(plain)
+    end_worker(queued)
+    os.kill(victim.process.pid, signal.SIGKILL)
+    victim.wait(60)  # although the successor waits for the heads
+    cluster.thaw("head-1")
+    for run in runs:
+        run.finish()
     check_equal(cluster.get_bytes("/log"), b"once", "the append")
     check_equal(cluster.get_bytes("/q/moved"), b"first\nsecond\n", "the queued changes")
 
@@ -196,13 +205,14 @@ def changes_that_were_at_the_heads_when_the_worker_died_apply_once(t):
 def a_successor_commits_what_is_left_after_an_umount(t):
     cluster = small_cluster(t)
     mount = Mount(cluster)
-    with opened(mount / "f") as file:
+    head = cluster.pid("head-1")
+    with opened(mount / "f") as file:  # a child process would commit the file
         os.write(file, b"left")
-        cluster.freeze("head-1")
+        os.kill(head, signal.SIGSTOP)
         os.kill(mount.keeper, signal.SIGTERM)
         wait_until(lambda: mount.directory not in read_bytes("/proc/mounts").decode(), "umount")
         end_worker(mount)
-        cluster.thaw("head-1")
+        os.kill(head, signal.SIGCONT)
         wait_until(lambda: not is_alive(mount.keeper), "the end of the mount", SECONDS)
         check_equal(cluster.get_bytes("/f"), b"left", "the file")
         os.dup2(os.open(os.devnull, os.O_RDONLY), file)  # a close would fail

@@ -6,6 +6,7 @@ dfs_test_suite(mount
   leases_test.cc
   mount_session_test.cc
   names_test.cc
+  notebook_test.cc
   program_paths_test.cc
   sessions_test.cc
   tree_cache_test.cc
