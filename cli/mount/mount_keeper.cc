@@ -74,10 +74,12 @@ class Keeper {
       if (!is_mounted_ || (is_ending_ && end.status && WIFEXITED(*end.status) && has_served_)) {
         return end.status ? exit_status_in(*end.status) : kExitFailed;
       }
+      if (is_ending_) send_byte(abort_file_);
       briefing_.why = end.why;
-      if (new_program_.is_open()) {
+      if (new_program_.is_open() && !end.is_crash) {
+        briefing_.stamp.clear();  // the new program has not had its chance
+      } else if (new_program_.is_open()) {
         briefing_.why = "the installed program cannot continue this mount, so the earlier one does";
-        if (!end.is_crash) briefing_.stamp.clear();  // it has not had its chance
       } else if (end.is_crash && is_one_crash_too_many()) {
         send_byte(abort_file_);
         connection_ = Descriptor();
@@ -143,7 +145,7 @@ class Keeper {
     for (Duration silence{};;) {
       if (::poll(polled.data(), polled.size(), kLookPause.count()) <= 0) {
         silence += kLookPause;
-        if (has_died()) return find_cause_of_death();
+        if (!is_ending_ && has_died()) return find_cause_of_death();
         if (!is_mounted_ || silence < kSilenceMin) continue;
         if (has_stopped(worker_)) return kill_worker({"the worker was stopped"});
         if (silence < (has_served_ ? silence_max_ : kSilenceMax)) continue;

@@ -151,6 +151,28 @@ def the_successor_of_a_stopped_worker_has_its_locks_writes_and_directories(t):
 
 
 @test
+@mostly_waits
+def a_successor_returns_a_lease_on_locks_that_the_heads_have_broken(t):
+    cluster = small_cluster(t)
+    mount, other = Mount(cluster), Mount(cluster, "leases=off")
+    write_bytes(other / "f", b"")
+    with opened(mount / "f") as here, opened(other / "f") as there:
+        fcntl.lockf(here, fcntl.LOCK_EX, 1, 0)
+        with mount.frozen():
+            with contextlib.suppress(BlockingIOError):  # the broken lease locks the whole file
+                fcntl.lockf(there, fcntl.LOCK_EX | fcntl.LOCK_NB, 1, 1)
+            os.kill(mount.pid, signal.SIGKILL)
+
+        def gets_another_byte():
+            with contextlib.suppress(BlockingIOError):
+                return fcntl.lockf(there, fcntl.LOCK_EX | fcntl.LOCK_NB, 1, 1) is None
+            return False
+        wait_until(gets_another_byte, "a lock beside the held one", 60)
+        with fails_with(errno.EAGAIN):
+            fcntl.lockf(there, fcntl.LOCK_EX | fcntl.LOCK_NB, 1, 0)
+
+
+@test
 def a_successor_takes_back_what_the_kernel_keeps_under_a_lease(t):
     cluster = small_cluster(t)
     mount = Mount(cluster)

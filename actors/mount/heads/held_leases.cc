@@ -103,6 +103,21 @@ void HeldLeases::add(LeaseGrant grant, const LeaseHolder& asked_as) {
   if (!of_locks) tree_.pin(lease.ino);
   held_[lease.ino] = {lease, std::move(grant.way), lease.kind, is_overtaken,
                       false, bus_.now(),           bus_.now()};
+  note(held_[lease.ino]);
+}
+
+void HeldLeases::note(HeldLease& held) {
+  if (held.lease.kind == LeaseKind::locks)
+    held.note = session_.notebook.write(LeaseNote{held.lease});
+}
+
+void HeldLeases::add_unusable(const Lease& lease) {
+  if (!held_.contains(lease.ino)) note(held_[lease.ino] = {lease});
+}
+
+void HeldLeases::inherit(uint32_t restarts) {
+  epoch_ = uint64_t{restarts} << 32;
+  for (const auto& noted : session_.notebook.inherit<LeaseNote>()) add_unusable(noted.value.lease);
 }
 
 HeldLeases::Sent HeldLeases::prepare(RenewMount& request) const {
@@ -145,7 +160,7 @@ void HeldLeases::hear(const RenewMountReply& reply, const Sent& sent) {
   std::map<Ino, const LeaseNews*> told;
   for (const LeaseNews& news : reply.leases) {
     told[news.lease.ino] = &news;
-    held_.try_emplace(news.lease.ino, HeldLease{news.lease});  // its grant got lost, or was late
+    add_unusable(news.lease);
   }
   std::vector<Return> returns;
   for (auto& [ino, held] : held_) {

@@ -28,6 +28,7 @@ struct HeldLease {
   Instant written = {};
   std::vector<Requester> admitted = {};  // the heads have let them pass the way
   std::map<uint32_t, Room> rooms = {};
+  Note note = {};  // of a lease on locks
 };
 
 // A directory on the way to a lease. Other clients change its times, so renewals bring them.
@@ -80,8 +81,10 @@ class HeldLeases {
   Task<void> settle_locks(Ino file);
   // The mount cannot tell what became of one of its changes. So its memory may be wrong.
   void doubt();
-  // The epochs of a successor come after all those of its predecessors.
-  void begin_epochs_after(uint32_t restarts) { epoch_ = uint64_t{restarts} << 32; }
+  // A successor returns all leases. Its epochs come after those of its predecessors.
+  void inherit(uint32_t restarts);
+  // The mount has it without using it, because its grant got lost or was late.
+  void add_unusable(const Lease& lease);
   void session_ended();
   void tick();
   void stop() { trusted_until_ = {}; }
@@ -95,6 +98,7 @@ class HeldLeases {
     bool keeps_read = false;
   };
   void hear_of(HeldLease& held, const LeaseNews& news, std::vector<Return>& returns);
+  void note(HeldLease& held);
   void let_go(HeldLease& held, bool keeps_memory);
   void start_return(const std::vector<Return>& returns);
   Task<void> send_return(ReturnLeases request, ChangeQueue::Number after);

@@ -31,6 +31,7 @@ enum class NoteKind : uint8_t {
   name = 18,
   removed = 19,
   lock_owner = 20,
+  lease = 21,
 };
 
 // What a change is made for: a call of the kernel, or a commit of writes. 0: it may apply twice.
@@ -177,6 +178,11 @@ struct LocksNote {
   Ino ino = 0;
   std::vector<FileLock> held = {};
   DFS_NOTE(locks, ino, held)
+};
+// A lease on locks. After a break, renewals do not tell of it, but it locks the whole file.
+struct LeaseNote {
+  Lease lease = {};
+  DFS_NOTE(lease, lease)
 };
 struct LockCallNote {
   Ino ino = 0;

@@ -47,13 +47,15 @@ Task<void> OnceOnly::repeat(SentNote sent) {
   while (request) {
     if constexpr (std::is_same_v<R, CommitWrites>) {
       if (std::chrono::milliseconds(bus_.wall_ms() - sent.sent_ms) >= kRemembered) {
-        request->version = std::min(request->version, version_of_(request->file.in));
+        request->version = std::min(request->version, settling_.version_of(request->file.in));
       }
       if (request->version != UINT64_MAX) in_doubt_.insert(sent.cause);
     }
     const Result<typename R::Reply> reply =
         DFS_AWAIT(session_.ask(*request, kRemembered, sent.number));
-    if constexpr (!std::is_same_v<R, SetFileLock>) {
+    if constexpr (std::is_same_v<R, SetFileLock>) {
+      if (reply && reply->lease.kind == LeaseKind::locks) settling_.granted(reply->lease);
+    } else {
       if (reply && causes_.contains(sent.cause)) applied(sent.cause, *reply);
     }
     if (reply.code() == Code::login_needed) {
@@ -64,7 +66,7 @@ Task<void> OnceOnly::repeat(SentNote sent) {
   }
 }
 
-Task<void> OnceOnly::settle(std::function<uint64_t(Ino)> version_of) {
+Task<void> OnceOnly::settle(Settling settling) {
   using Repeat = Task<void> (OnceOnly::*)(SentNote);
   static const std::map<Type, Repeat> kRepeats = {
       {Type::MakeInode, &OnceOnly::repeat<MakeInode>},
@@ -75,7 +77,7 @@ Task<void> OnceOnly::settle(std::function<uint64_t(Ino)> version_of) {
       {Type::ChangeXattr, &OnceOnly::repeat<ChangeXattr>},
       {Type::CommitWrites, &OnceOnly::repeat<CommitWrites>},
       {Type::SetFileLock, &OnceOnly::repeat<SetFileLock>}};
-  version_of_ = std::move(version_of);
+  settling_ = std::move(settling);
   for (Inherited<SentNote>& sent : unsettled_) {
     const Cause cause = sent.value.cause;
     DFS_AWAIT((this->*kRepeats.at(sent.value.type))(std::move(sent.value)));

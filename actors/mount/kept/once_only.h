@@ -31,8 +31,11 @@ class OnceOnly {
 
   // The rest is for a successor.
   void inherit();
-  // `version_of` tells the version that a file had before its commit.
-  Task<void> settle(std::function<uint64_t(Ino)> version_of);
+  struct Settling {
+    std::function<uint64_t(Ino)> version_of;  // that a file had before its commit
+    std::function<void(const Lease&)> granted;
+  };
+  Task<void> settle(Settling settling);
   bool was_applied(Cause cause) const;
   std::optional<InodesChanged> reply_to(Cause cause) const;
   // The heads may have applied the commit, and forgotten that.
@@ -53,7 +56,7 @@ class OnceOnly {
   std::unordered_map<Cause, Known> causes_;
   std::vector<Inherited<SentNote>> unsettled_;
   std::set<Cause> in_doubt_;
-  std::function<uint64_t(Ino)> version_of_;
+  Settling settling_;
 };
 
 }  // namespace dfs::mount

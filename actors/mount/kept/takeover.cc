@@ -14,7 +14,7 @@ InheritedHandles FileSystem::inherit(uint32_t restarts) {
   common_.session.inherit();
   common_.attributes.keep_always(root());
   learn(common_.session.opened().root, {});
-  heads.leases.begin_epochs_after(restarts);
+  heads.leases.inherit(restarts);
   heads.once.inherit();
   heads.queue.inherit();
   for (const Ino ino : kernel_names_.inherit()) long_caches_.take_back(ino);
@@ -91,9 +91,8 @@ void FileSystem::take_over(std::function<void()> ready) {
 Task<void> FileSystem::keep_session_alive() {
   while (true) {
     const RenewMount request{common_.session.id()};
-    if (DFS_AWAIT(common_.session.ask(request, 20 * kTakeoverPause)).ok()) {
-      renewed_ = common_.bus.now();
-    }
+    const auto reply = DFS_AWAIT(common_.session.ask(request, 20 * kTakeoverPause));
+    if (reply) renewed_ = common_.bus.now();
     DFS_AWAIT(sleep(common_.bus, kTakeoverPause));
   }
 }
@@ -127,10 +126,13 @@ Task<void> FileSystem::catch_up(std::function<void()> ready) {
   TaskScope helpers;
   renewed_ = common_.bus.now();
   helpers.spawn(keep_session_alive());
-  DFS_AWAIT(heads.once.settle([&files](Ino ino) {
-    const auto file = files.find(ino);
-    return file == files.end() ? UINT64_MAX : file->second->committed().version;
-  }));
+  OnceOnly::Settling settling;
+  settling.version_of = [this](Ino ino) {
+    const FilePointer file = find_file(ino);
+    return file ? file->committed().version : UINT64_MAX;
+  };
+  settling.granted = [&heads](const Lease& lease) { heads.leases.add_unusable(lease); };
+  DFS_AWAIT(heads.once.settle(settling));
   DFS_AWAIT(heads.queue.send_inherited());
 
   std::map<Ino, Caller> inodes = std::exchange(inherited_directories_, {});
@@ -143,7 +145,7 @@ Task<void> FileSystem::catch_up(std::function<void()> ready) {
   for (size_t i = 0; i < kLookUpsAtOnce; ++i) helpers.spawn(look_at_each(inodes, running, ended));
   while (running > 0) DFS_AWAIT(ended.wait());
 
-  // This returns all leases. One on locks gets the locks that programs hold.
+  // From this renewal on, the mount returns all leases, with the locks that programs hold.
   while (true) {
     const Result<Duration> renewal = DFS_AWAIT(renew_once());
     if (renewal) break;
