@@ -16,6 +16,7 @@ namespace {
 
 // Enough for the largest number of waiting calls, each with the largest write.
 constexpr uint64_t kSpareBytes = uint64_t{32} << 30;
+constexpr time_t kDyingSecondsMax = 5;
 constexpr size_t kPreambleBytes = 64 * 1024;
 
 struct Preamble {
@@ -38,6 +39,19 @@ void begin_memory(Preamble& preamble) {
   pthread_mutex_init(&preamble.user, &kind);
   pthread_mutexattr_destroy(&kind);
   preamble.format = mount::kKeptFormat;
+}
+
+// A process that dumps its core keeps the lock until all its threads have left the kernel. It runs
+// no more code, so the wait has a limit.
+void become_user(Preamble& preamble) {
+  timespec end{};
+  ::clock_gettime(CLOCK_REALTIME, &end);
+  end.tv_sec += kDyingSecondsMax;
+  const int outcome = pthread_mutex_timedlock(&preamble.user, &end);
+  if (outcome == EOWNERDEAD) pthread_mutex_consistent(&preamble.user);
+  if (outcome == 0 || outcome == EOWNERDEAD) return;
+  begin_memory(preamble);
+  pthread_mutex_lock(&preamble.user);
 }
 
 }  // namespace
@@ -71,7 +85,7 @@ Result<std::span<char>> take_kept_memory(const Descriptor& memory) {
   if (preamble.format != mount::kKeptFormat) {
     return Error{Code::unsupported, "this version cannot continue the mount; mount it again"};
   }
-  if (pthread_mutex_lock(&preamble.user) == EOWNERDEAD) pthread_mutex_consistent(&preamble.user);
+  become_user(preamble);
   return std::span(static_cast<char*>(start), size).subspan(kPreambleBytes);
 }
 

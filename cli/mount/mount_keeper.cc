@@ -30,7 +30,7 @@ constexpr milliseconds kLookPause(200);
 // A worker that is silent and not stopped may only be slow. So each one doubles the time.
 constexpr Duration kSilenceMin = seconds(3);
 constexpr Duration kSilenceMax = seconds(60);
-constexpr size_t kCrashesMax = 5;  // in a minute
+constexpr size_t kCrashesMax = 5;  // in a minute, or at the start of workers
 
 // Who is gone needs no byte.
 void send_byte(const Descriptor& to) {
@@ -194,8 +194,9 @@ class Keeper {
   // A thread of a dead worker may wait in the kernel for an answer that only the successor gives.
   // Until then, the process keeps its socket.
   bool has_died() const {
+    const mount::ProgramState state = mount::state_of_program(static_cast<uint32_t>(worker_));
     return is_mounted_ &&
-           mount::state_of_program(static_cast<uint32_t>(worker_)) == mount::ProgramState::exiting;
+           (state == mount::ProgramState::exiting || state == mount::ProgramState::told_to_end);
   }
 
   Ending find_cause_of_death() {
@@ -220,7 +221,7 @@ class Keeper {
 
   bool is_one_crash_too_many() {
     crashes_.push_back(steady_now());
-    while (crashes_.back() - crashes_.front() > minutes(1)) crashes_.pop_front();
+    while (has_served_ && crashes_.back() - crashes_.front() > minutes(1)) crashes_.pop_front();
     return crashes_.size() >= kCrashesMax;
   }
 

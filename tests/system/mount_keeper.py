@@ -277,6 +277,7 @@ def torment(t, mount, program, work):
             work(rounds)
         kills.result()
     status = mount.listed()["status"]
+    check("was silent" not in read_bytes(mount.log).decode(), "the keeper has missed a death")
     mode = "write-back" if status["write_back"] else "default"
     t.note(f"{mode}: {status['restarts']} restarts in {rounds} rounds")
 

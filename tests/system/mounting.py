@@ -62,10 +62,10 @@ class Mount:
         os.mkdir(self.directory)
         self.keeper = None
         context.at_end(self.end)
-        log = os.path.join(cluster.directory, "log", name + ".log")
+        self.log = os.path.join(cluster.directory, "log", name + ".log")
         command = [program] if program else [os.path.join(context.bin, "dfsctl"), "mount"]
         Run([*prefix, *command, path, self.directory,
-             "-o", ",".join([f"log-file={log}", *options])],
+             "-o", ",".join([f"log-file={self.log}", *options])],
             context.directory, cluster.environment).finish()
         status = self.listed()["status"]
         # In an earlier release, the parent of the worker only watches it.
