@@ -162,6 +162,7 @@ class FileSystem {
   Task<Result<StatReply>> ask_name(Who who, Ino directory, std::string name);
   Task<Result<InodesChanged>> make_inode(Who who, MakeInode request);
   Task<Result<void>> commit_before_naming(Ino ino);
+  Task<void> note_victim(Who who, At at);
   Task<Result<void>> set_acl(Who who, ChangeXattr request);
 
   FilePointer find_file(Ino ino) const;

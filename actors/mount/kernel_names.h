@@ -31,7 +31,8 @@ class KernelNames {
 
   // Takes the names of a predecessor. Returns the regular files among them.
   std::vector<Ino> inherit();
-  // The inode is gone. A successor gets its attributes, until the kernel forgets it.
+  // The inode is gone, or about to go. A successor gets its attributes, until the kernel forgets
+  // it.
   void note_removed(const InodeInfo& info);
 
   // False if the kernel must ask before each use of the name. It follows symbolic links and opens

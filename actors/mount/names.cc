@@ -132,6 +132,16 @@ Task<Result<InodeView>> FileSystem::link(Who who, Ino ino, At at) {
   co_return with_name(learn(*reply, asked), at.in, at.path.substr(1));
 }
 
+// A program may hold the inode by O_PATH, and call fstat(2) after the removal. The reply of the
+// heads has no attributes then, and a successor may be the one that gets it.
+Task<void> FileSystem::note_victim(Who who, At at) {
+  const Ino ino = kernel_names_.find(at);
+  if (ino == 0 || !common_.session.notebook.is_open()) co_return;
+  if (common_.attributes.find(ino) == nullptr) (void)DFS_AWAIT(present_attributes(who, ino));
+  if (const KnownInode* known = common_.attributes.find(ino))
+    kernel_names_.note_removed(known->info);
+}
+
 Task<Result<void>> FileSystem::move(Who who, MoveName request) {
   if (is_too_long(request.to)) co_return posix_error(ENAMETOOLONG);
   // The kernel asks for this only if its cached source is another inode than the target that it has
@@ -141,6 +151,7 @@ Task<Result<void>> FileSystem::move(Who who, MoveName request) {
   }
   DFS_AWAIT_OK(commit_before_naming(kernel_names_.find(request.from)));
   if (request.exchange) DFS_AWAIT_OK(commit_before_naming(kernel_names_.find(request.to)));
+  if (!request.exchange) DFS_AWAIT(note_victim(who, request.to));
   const Instant asked = common_.bus.now();
   const Result<InodesChanged> reply =
       DFS_AWAIT(ask_by_path(who, {0, {request.from, request.to}}, request));
@@ -156,6 +167,7 @@ Task<Result<void>> FileSystem::move(Who who, MoveName request) {
 
 Task<Result<void>> FileSystem::remove(Who who, At at, bool directory) {
   if (is_too_long(at)) co_return posix_error(ENAMETOOLONG);
+  DFS_AWAIT(note_victim(who, at));
   const Instant asked = common_.bus.now();
   const Result<InodesChanged> reply =
       DFS_AWAIT(ask_by_path(who, {0, {at}}, RemoveName{at, who.as, directory}));

@@ -35,6 +35,9 @@ void FileSystem::retire_if_unused(const FilePointer& file) {
     unreported_.insert_or_assign(ino, Loss{loss.error(), common_.session.notebook.write(LossNote{
                                                              ino, NotedError::of(loss.error())})});
   }
+  if (file->committed().links == 0 && kernel_names_.has(ino)) {
+    kernel_names_.note_removed(file->committed());
+  }
   Note note = file->retire();
   if (file->kept_by() != 0) {
     common_.background.spawn(release_kept(file->kept_by(), ino, std::move(note)));

@@ -133,6 +133,8 @@ def the_successor_of_a_stopped_worker_has_its_locks_writes_and_directories(t):
         gone = os.open(mount / "gone", os.O_RDONLY)
         t.at_end(lambda: os.close(gone))
         os.rmdir(mount / "gone")
+        path_only = os.open(write_bytes(mount / "path-only", b"12345"), os.O_PATH)
+        t.at_end(lambda: os.close(path_only))
         seen = [next(listing).name]
         os.unlink(mount / f"d/{names[0]}")
         cluster.put_bytes(b"replaced", "/d/z")
@@ -143,6 +145,9 @@ def the_successor_of_a_stopped_worker_has_its_locks_writes_and_directories(t):
         check_equal(seen + [entry.name for entry in listing], [*names, "z"], "the listing")
         check_equal(reader.read(), b"old\n", "the content from before the put")
         check_equal(os.fstat(gone).st_nlink, 0, "the links of the removed directory")
+        os.unlink(mount / "path-only")
+        end_worker(mount)
+        check_equal(os.fstat(path_only).st_size, 5, "the size of the removed file")
         with fails_with(errno.EAGAIN):
             fcntl.flock(rival, fcntl.LOCK_EX | fcntl.LOCK_NB)
         fcntl.flock(held, fcntl.LOCK_UN)

@@ -216,7 +216,7 @@ struct NameNote {
   bool file = true;
   DFS_NOTE(name, in, name, ino, until, file)
 };
-// The kernel still has this inode, and the heads do not.
+// The kernel still has this inode, and the heads may not.
 struct RemovedNote {
   InodeInfo info = {};
   DFS_NOTE(removed, info)
