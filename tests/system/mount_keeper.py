@@ -34,7 +34,7 @@ def end_worker(mount, how=signal.SIGKILL):
     """Returns when a successor runs."""
     worker = mount.pid
     os.kill(worker, how)
-    wait_until(lambda: mount.workers() not in ([], [worker]), "a successor", SECONDS)
+    wait_until(lambda: worker not in (mount.workers() or [worker]), "a successor", SECONDS)
 
 
 def own_program(t):
@@ -202,10 +202,11 @@ def changes_that_were_at_the_heads_when_the_worker_died_apply_once(t):
         plain.begin(f"""exec python3 -c '
 import os, time
 file = os.open("log", os.O_WRONLY | os.O_CREAT | os.O_APPEND)
-os.write(file, b"once")
+os.write(file, b"on")
 print("ready", flush=True)
 while not os.path.exists("{go}"):
     time.sleep(0.02)
+os.write(file, b"ce")
 os.fsync(file)'"""),
         plain.begin(f"cd b; ls f; {pause}; unlink f"),
         queued.begin(f"mkdir q; cd q; echo first > log; {pause}; mv log moved; "
@@ -216,7 +217,7 @@ os.fsync(file)'"""),
     write_bytes(go, b"")
     for mount, calls in ((plain, 3), (queued, 1)):
         wait_until(lambda mount=mount, calls=calls:
-                   len(mount.listed()["status"]["waits"]) == calls, "the calls", 60)
+                   len(mount.listed()["status"]["waits"]) >= calls, "the calls", 60)
     end_worker(plain)
     end_worker(queued)
     os.kill(victim.process.pid, signal.SIGKILL)
