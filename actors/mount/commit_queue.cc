@@ -396,11 +396,11 @@ Task<Result<CommitWritesReply>> CommitQueue::commit(Pointer change) {
                              common_.heads.queue.makes_packs() && file_.committed().size == 0 &&
                              changes_.front() == change;
   if (is_small || may_join_pack) {
-    for (const auto& [offset, piece] : change->bytes.all()) request.content.bytes += piece.view();
-    request.crc32c = crc32c(request.content.bytes);
-    Result<CommitWritesReply> reply = DFS_AWAIT(send(change, request));
+    CommitWrites whole = request;
+    for (const auto& [offset, piece] : change->bytes.all()) whole.content.bytes += piece.view();
+    whole.crc32c = crc32c(whole.content.bytes);
+    Result<CommitWritesReply> reply = DFS_AWAIT(send(change, std::move(whole)));
     if (is_small || reply.code() != Code::stale_map) co_return reply;
-    request.content = {};
   }
   // Uploads that wait for their turn leave room for those that they wait for.
   while (all.uploads >= (changes_.front() == change ? kUploadsMax : kUploadsMax / 2)) {

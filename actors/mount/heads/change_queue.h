@@ -100,10 +100,12 @@ class ChangeQueue {
   // The first so many changes, and those of them whose bytes go into its pack.
   struct Batch {
     size_t changes = 0;
+    bool with_pack = false;  // small writes may join the pack too
     std::vector<size_t> packed = {};
     bool needs_pack = false;  // some bytes cannot travel in the commit
   };
-  Batch next_batch(bool with_pack) const;
+  Batch next_batch(bool with_pack, size_t changes_max = kBatchChangesMax) const;
+  void begin_sending(const Batch& batch);
   CommitChanges request_for(const Batch& batch, const WrittenPack* pack) const;
   Task<Result<ChangesCommitted>> send_batch();
   PackOrder order_for(const Batch& batch) const;
@@ -124,6 +126,7 @@ class ChangeQueue {
   Number before_all_ = 0;
   size_t sent_ = 0;       // the first so many are at the heads
   uint64_t sent_as_ = 0;  // the number of that request
+  bool sent_with_pack_ = false;
   Note stream_note_;
   bool sending_ = false;
   StreamId stream_ = 0;

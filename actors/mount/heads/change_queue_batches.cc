@@ -24,8 +24,8 @@ size_t content_bytes_of(const PendingChange& change) {
 
 // History keeps what a file had before the entry that removes it. An open that has found the file
 // reads that. So a batch does not both change a file and remove it.
-ChangeQueue::Batch ChangeQueue::next_batch(bool with_pack) const {
-  Batch batch;
+ChangeQueue::Batch ChangeQueue::next_batch(bool with_pack, size_t changes_max) const {
+  Batch batch{.with_pack = with_pack};
   size_t bytes = 0;
   size_t event_bytes = 0;
   size_t pack_bytes = 0;
@@ -41,7 +41,7 @@ ChangeQueue::Batch ChangeQueue::next_batch(bool with_pack) const {
     bytes += next.bytes - (is_packed ? content : 0);
     event_bytes += next.event_bytes;
     const bool fits = bytes <= kBatchBytesMax && event_bytes <= kBatchPathBytesMax &&
-                      batch.changes < kBatchChangesMax && pack_bytes < kPackBytes &&
+                      batch.changes < changes_max && pack_bytes < kPackBytes &&
                       (is_packed || !is_large);
     if (!fits && batch.changes > 0) break;
     if (is_packed) {
@@ -52,7 +52,7 @@ ChangeQueue::Batch ChangeQueue::next_batch(bool with_pack) const {
     ++batch.changes;
   }
   const bool is_too_small = !batch.packed.empty() && pack_bytes <= kSmallWriteBytesMax;
-  return is_too_small ? next_batch(false) : batch;
+  return is_too_small ? next_batch(false, changes_max) : batch;
 }
 
 CommitChanges ChangeQueue::request_for(const Batch& batch, const WrittenPack* pack) const {
@@ -86,31 +86,42 @@ PackOrder ChangeQueue::order_for(const Batch& batch) const {
 
 Task<Result<void>> ChangeQueue::commit_with_pack(const Batch& batch, WrittenPack pack,
                                                  std::optional<Result<ChangesCommitted>>& reply) {
+  if (reply) begin_sending(batch);  // the heads remember their refusal by its number
   Result<ChangesCommitted> answer = DFS_AWAIT(commit(request_for(batch, &pack)));
   reply.emplace(std::move(answer));
   if (!*reply) co_return reply->error();
   co_return Result<void>();
 }
 
+void ChangeQueue::begin_sending(const Batch& batch) {
+  sent_ = batch.changes;
+  sent_with_pack_ = batch.with_pack;
+  sent_as_ = session_.fresh_request();
+  note_stream();
+}
+
 // Once a commit was sent, the heads may have applied it. From then on the batch keeps its changes.
+// So does the batch of a predecessor.
 Task<Result<ChangesCommitted>> ChangeQueue::send_batch() {
-  Batch batch = next_batch(makes_packs());
+  const bool is_inherited = sent_ != 0;
+  Batch batch = is_inherited ? next_batch(sent_with_pack_, sent_) : next_batch(makes_packs());
+  if (!is_inherited) begin_sending(batch);
   std::optional<Result<ChangesCommitted>> reply;
+  const auto may_go_without_pack = [&] { return !batch.needs_pack && !reply && !is_inherited; };
   for (uint32_t refusals = 0; !batch.packed.empty();) {
-    sent_ = batch.changes;
-    const bool may_give_up = !batch.needs_pack && !reply;
     PackOrder order = order_for(batch);
     order.commit = [&](WrittenPack pack) {
       return commit_with_pack(batch, std::move(pack), reply);
     };
     TransferOptions options;
-    if (may_give_up) options.deadline = kNeedlessPackWaits;
+    if (may_go_without_pack()) options.deadline = kNeedlessPackWaits;
     const Result<TransferReport> written =
         DFS_AWAIT(write_pack(session_.client().workbench(), std::move(order), std::move(options)));
     if (reply && (*reply || reply->error().cause.contains("change"))) co_return std::move(*reply);
     packs_after_ = bus_.now() + kPacksPause;
-    if (!batch.needs_pack && !reply) {
+    if (may_go_without_pack()) {
       batch = next_batch(false);
+      begin_sending(batch);
       continue;
     }
     const Code code = written.code();
@@ -119,7 +130,6 @@ Task<Result<ChangesCommitted>> ChangeQueue::send_batch() {
     if (!may_pass && ++refusals == kPackRefusalsMax) co_return written.error();
     DFS_AWAIT(sleep(bus_, kPackAgain));
   }
-  sent_ = batch.changes;
   co_return DFS_AWAIT(commit(request_for(batch, nullptr)));
 }
 

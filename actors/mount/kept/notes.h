@@ -85,7 +85,10 @@ struct StreamNote {
   std::vector<InodeRange> numbers = {};
   Ino last_made = 0;
   std::string failure = {};
-  DFS_NOTE(stream, stream, batches, sent, number, numbers, last_made, failure)
+  bool has_packs = false;
+  bool sent_with_pack = false;
+  DFS_NOTE(stream, stream, batches, sent, number, numbers, last_made, failure, has_packs,
+           sent_with_pack)
 };
 
 // A PendingChange.
@@ -99,7 +102,12 @@ struct QueuedNote {
   uint32_t uid = 0;
   uint32_t acting_uid = 0;
   bool ends_victim = false;
-  DFS_NOTE(queued, place, change, touched, path, bytes, event_bytes, uid, acting_uid, ends_victim)
+  Ino pool_directory = 0;
+  uint64_t file_offset = 0;
+  uint32_t mode = 0;
+  Blob member = {};  // the content of writes, if it is too large for their request
+  DFS_NOTE(queued, place, change, touched, path, bytes, event_bytes, uid, acting_uid, ends_victim,
+           pool_directory, file_offset, mode, member)
 };
 
 struct NotedGeneration {
