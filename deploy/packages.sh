@@ -16,7 +16,7 @@ build=(
   dpkg-dev file
 )
 tests=(
-  python3-zmq python3-msgpack python3-crc32c python3-yaml
+  python3-zmq python3-msgpack python3-crc32c python3-cryptography python3-yaml
   python3-fsspec python3-pip python3-setuptools python3-wheel lintian
   iproute2 man-db patch rsync acl wget curl xfsprogs btrfs-progs tshark clang libclang-rt-14-dev
   prometheus flake8 mypy shellcheck clang-tidy lld git zstd openssl attr fio

@@ -9,6 +9,7 @@ dfs_library(dfs_messages
   path_text.cc
   result.cc
   users.cc
+  cluster/found_packs.cc
   cluster/rebuild.cc
   doors/access_keys.cc
   doors/bucket_rules.cc

@@ -108,7 +108,13 @@ struct FoundFile {
   Seal seal = {};  // of an encrypted object; then `size` and `crc32c` are of what is stored
   uint64_t file_offset = 0;  // of the object in its file
   ObjectId onto = 0;         // not 0: it is written over the file that this object was imported as
-  DFS_FIELDS(path, name, size, crc32c, mode, written_ms, layout, seal, file_offset, onto)
+  // Not 0: `layout` is that of an imported pack (cluster/found_packs.h), and the bytes are this
+  // member of it, counted from 1.
+  uint32_t member = 0;
+  uint32_t onto_member = 0;       // likewise, of `onto`
+  std::string lost_name() const;  // in /lost+found: "1f.holiday.mkv"; of a member "1f-7.notes.txt"
+  DFS_FIELDS(path, name, size, crc32c, mode, written_ms, layout, seal, file_offset, onto, member,
+             onto_member)
 };
 // Where file i of the request is now: at its path, or, when it had none or something else is there,
 // in /lost+found.

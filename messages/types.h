@@ -229,6 +229,11 @@ enum class Type : uint16_t {
   Packing = 361,
   StartPacking = 362,
   CommitPack = 363,
+  OpenPack = 364,
+  OpenedPack = 365,
+  ImportPack = 366,
+  PackImported = 367,
+  ReleasePack = 368,
 
   // changes that wait at the same time
   JoinChanges = 380,

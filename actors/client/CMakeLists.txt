@@ -38,6 +38,8 @@ dfs_library(dfs_client
   recovery/diagnosis.cc
   recovery/fsck.cc
   recovery/inventory.cc
+  recovery/members.cc
+  recovery/pack_import.cc
   recovery/pieces.cc
   recovery/rebuild.cc
   recovery/restore_heads.cc

@@ -9,6 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "messages/cluster/found_packs.h"
+#include "messages/crypto/pack.h"
 #include "messages/rebuild.h"
 
 namespace dfs {
@@ -41,18 +43,27 @@ struct AssembledFile {
   std::vector<FoundFile> pieces = {};  // later objects that are written over it, in order
 };
 
-// Steps of Assembly::assemble() for files that were written in parts, which are in the order of
-// their objects (pieces.cc). All pieces of an inode get its last path; each joins the latest
-// content of that path; and no such file is certain.
+// Steps of Assembly::assemble() for packs (members.cc). Each entry of a table becomes a file. Of a
+// member that the packer has copied, the newest good copy stays. The packer numbers a pack long
+// after its members were written, so their times say which content is newer.
+AssembledFile member_of(const AssembledFile& pack, const PackEntry& entry, uint32_t member);
+void drop_copied_members(std::vector<AssembledFile>& files);
+void order_by_writing(std::vector<AssembledFile>& files);
+
+// Steps of Assembly::assemble() for files that were written in parts (pieces.cc). All pieces of an
+// inode get its last path, in the order of their objects. Each joins the latest content of that
+// path, in the order of writing. No such file is certain.
 void name_pieces(std::vector<AssembledFile>& files);
 void join_pieces(std::vector<AssembledFile>& files);
 void doubt_pieces(std::vector<AssembledFile>& files);
 
 struct Assembled {
-  std::vector<AssembledFile> files;   // by object
-  std::vector<ObjectId> unplaceable;  // empty, or too scattered for a layout to say where they are
-  std::vector<FoundGroup> groups;     // by number
-  Epoch epoch = 0;                    // of the newest block whose header was read
+  std::vector<AssembledFile> files;    // by object
+  std::vector<ObjectId> unplaceable;   // empty, or too scattered for a layout to say where they are
+  std::vector<ImportPack> packs;       // by object; they have no files of their own
+  std::vector<ObjectId> packs_unread;  // no copy gave the table, or no key opened it
+  std::vector<FoundGroup> groups;      // by number
+  Epoch epoch = 0;                     // of the newest block whose header was read
   ObjectId highest = 0;
   uint64_t blocks = 0;
   uint64_t copies = 0;
@@ -70,6 +81,13 @@ struct ChosenBlock {
 };
 using ChosenBlocks = std::map<uint32_t, ChosenBlock>;
 
+// A pack whose table is to be read.
+struct WantedTable {
+  ObjectId object = 0;
+  Blob key;                                        // as StoredPack has it
+  std::vector<std::pair<NodeId, GroupId>> copies;  // of its first block; the good ones first
+};
+
 class Assembly {
  public:
   void add(NodeId node, const BlockView& block);
@@ -78,6 +96,11 @@ class Assembly {
   void has_file(ObjectId object) { objects_[object].known = true; }
   // First blocks to ask each node for, because no copy has told yet: each copy is named once.
   std::map<NodeId, std::vector<BlockName>> hints_wanted();
+  // When all hints are there.
+  std::vector<WantedTable> tables_wanted() const;
+  void add(ObjectId pack, std::vector<PlacedEntry> table) {
+    objects_[pack].table = std::move(table);
+  }
 
   Assembled assemble() const;
 
@@ -95,6 +118,8 @@ class Assembly {
     std::map<uint32_t, std::vector<Copy>> blocks;
     HintView hint;  // with a path once one was found
     bool known = false;
+    std::vector<PlacedEntry> table;  // of a pack
+    bool is_pack() const { return hint.file.file_offset == FileHint::kPack; }
   };
   // Per group and node: how many of the group's blocks it has.
   struct Holding {

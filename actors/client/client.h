@@ -191,6 +191,7 @@ struct BlockLocation {
   GroupId group = 0;
   uint64_t length = 0;
   std::vector<NodeId> nodes;  // hold it, checksum equal
+  ObjectId pack = 0;          // not 0: the block is this pack, which other files share
 };
 
 // What an operation does about symbolic links in its way. Refused, with `is_link`, they lead nobody

@@ -1,8 +1,8 @@
 // Compares the namespace with what the storage nodes hold: first every file and each former version
 // in a bucket, copy by copy, then every node, block by block. Changes nothing, and keeps no more in
-// memory than a page of each directory on the way and of each node. The cluster may be in use
-// meanwhile: what looks wrong is looked at again, and what is explained by a change since is no
-// finding.
+// memory than a page of each directory on the way and of each node, and a survey of each pack. The
+// cluster may be in use meanwhile: what looks wrong is looked at again, and what is explained by a
+// change since is no finding.
 #pragma once
 
 #include <functional>
@@ -58,7 +58,9 @@ struct FsckSummary {
   BlockTally dead;     // of objects that died, to be reclaimed
   BlockTally pending;  // of uploads that may be under way, or not judged yet
 
-  uint64_t versions = 0;  // former ones in buckets; `blocks` and the copies include theirs
+  uint64_t versions = 0;      // former ones in buckets; `blocks` and the copies include theirs
+  uint64_t files_packed = 0;  // of `files`; they have bytes in packs
+  uint64_t packs = 0;         // `blocks` and the copies count each of them once
 };
 
 struct FsckOptions {

@@ -16,7 +16,7 @@ namespace dfs {
 
 struct InventoryOptions {
   std::vector<NodeView> nodes;
-  std::vector<PoolKeyView> keys = {};  // to read the paths of encrypted files
+  std::vector<PoolKeyView> keys = {};  // to read the paths and packs of encrypted files
   // The monitor has its files, and so many groups. Only the objects that it does not know become
   // files, and dead blocks do not count.
   std::optional<size_t> known_groups = {};

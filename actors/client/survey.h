@@ -2,6 +2,8 @@
 // Nothing is read but the nodes' lists of blocks.
 #pragma once
 
+#include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -36,6 +38,7 @@ struct BlockSurvey {
   uint32_t wanted = 0;           // copies, by the pool
   std::vector<CopyView> copies;  // one for each holder of the group: members, then leaving ones
   ObjectId object = 0;           // a sliced file has several
+  bool packed = false;           // the object is a pack, so other files share the block
 
   uint32_t good() const;
   std::vector<NodeId> nodes_with(CopyState state) const;
@@ -48,10 +51,32 @@ struct FileSurvey {
   // The blocks' checksums together are the file's. Not known while a block has no good copy.
   bool checksum_right = true;
   Freshness freshness;
+  bool confirmed = false;  // a second look has seen all its faults already (PackSurveys)
 
   bool complete() const;        // every block has as many good copies as wanted
+  bool is_faultless() const;    // complete, no copy is bad or wrong, and the checksum is right
   uint32_t copies_min() const;  // good ones, of any block
   int64_t verified_ms() const;  // the oldest of all good copies; 0: unknown, or inline
+};
+
+// Remembers the surveys of packs, so that their files need not ask the nodes again. A pack with a
+// fault gets one more survey, when a file asks for it after `pause`.
+class PackSurveys {
+ public:
+  explicit PackSurveys(Duration pause) : pause_(pause) {}
+
+  Task<Result<FileSurvey>> of(Bus* bus, Calls* calls, const ClusterMap* map, OpenFileReply pack);
+
+ private:
+  struct Known {
+    std::optional<FileSurvey> survey;
+    Instant surveyed;
+    bool running = false;
+  };
+
+  const Duration pause_;
+  std::map<ObjectId, Known> packs_;
+  Signal ended_;
 };
 
 // Asks every holder of the file's groups that is up. `map` tells the pools. All that is pointed to
@@ -60,8 +85,9 @@ Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map,
                                 OpenFileReply opened);
 // The same for a file that may be sliced: the blocks of all its objects.
 Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map, OpenFileReply opened,
-                                OpenFile request);
+                                OpenFile request, PackSurveys* packs = nullptr);
 // The same for a version in a bucket.
-Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map, KeyName version);
+Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map, KeyName version,
+                                PackSurveys* packs = nullptr);
 
 }  // namespace dfs

@@ -118,6 +118,7 @@ dfs_library(dfs_monitor
   recovery/end_rebuild.cc
   recovery/import_files.cc
   recovery/import_groups.cc
+  recovery/import_packs.cc
   recovery/incarnations.cc
   recovery/new_incarnation.cc
   recovery/raise_epoch.cc

@@ -38,6 +38,7 @@
 #include "broker/announcer.h"
 #include "broker/calls.h"
 #include "broker/task.h"
+#include "messages/cluster/found_packs.h"
 #include "messages/cluster/passes.h"
 #include "messages/crypto/hand_over.h"
 #include "messages/doors/joined.h"
@@ -151,6 +152,7 @@ struct Monitor::State : Service {
 
   // Passes and keys (key_requests.cc).
   void on(const Envelope& envelope, const GetNodePass& request);
+  void on(const Envelope& envelope, const OpenPack& request);
   void on(const Envelope& envelope, const GetGrantKeys& request);
   void on(const Envelope& envelope, const RotateGrantKey& request);
   void on(const Envelope& envelope, const SetPool& request);

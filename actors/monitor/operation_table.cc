@@ -276,6 +276,9 @@ constexpr OperationRow kRows[] = {
     question<GetRebuild, &State::rebuild_status>(Access::admins),
     change<ImportGroups, import_groups>(Access::admins, kWhileRebuilding),
     change<ImportFiles, import_files>(Access::admins, kWhileRebuilding),
+    change<OpenPack>(Access::admins, kWhileRebuilding),
+    change<ImportPack, import_pack, kPacksLevel>(Access::admins, kWhileRebuilding),
+    change<ReleasePack, release_pack, kPacksLevel>(Access::admins, kWhileRebuilding),
     change<EndRebuild, end_rebuild>(Access::admins, kWhileRebuilding),
 
     // Only in the log.

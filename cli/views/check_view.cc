@@ -150,7 +150,8 @@ std::string space_table(const ClusterStatus& status) {
 }
 
 std::vector<std::string> space_notes(const ClusterStatus& status,
-                                     const std::optional<SpaceReport>& report) {
+                                     const std::optional<SpaceReport>& report,
+                                     const Packing& packing) {
   const ContentCounts& content = status.content;
   std::vector<std::string> notes;
   const uint64_t small = report ? small_bytes(*report) : 0;
@@ -168,6 +169,11 @@ std::vector<std::string> space_notes(const ClusterStatus& status,
         " is only in former versions and removed files; dfsctl history forget frees it");
     notes.push_back("kept     " + human_bytes(report->snapshots + report->small_snapshots) +
                     " is only in snapshots" + largest_of(report->largest_snapshots, ", most in "));
+  }
+  if (packing.packs != 0) {
+    notes.push_back("packs    " + human_bytes(packing.pack_bytes) + " of the content is in " +
+                    counted(packing.packs, "pack") + "; small files use " +
+                    human_bytes(packing.member_bytes) + " of that, see dfsctl packs");
   }
   if (status.archive.kept) {
     notes.push_back("archive  " + human_bytes(status.archive.bytes) +
@@ -187,7 +193,8 @@ std::vector<std::string> space_notes(const ClusterStatus& status,
   return notes;
 }
 
-std::string space_json(const ClusterStatus& status, const std::optional<SpaceReport>& report) {
+std::string space_json(const ClusterStatus& status, const std::optional<SpaceReport>& report,
+                       const Packing& packing) {
   std::string nodes = "[";
   for (const NodeStatus& node : status.nodes) {
     JsonLine line;
@@ -201,6 +208,10 @@ std::string space_json(const ClusterStatus& status, const std::optional<SpaceRep
   line.add("objects_dead", status.content.dead);
   line.add("objects_dead_bytes", status.content.dead_bytes);
   line.add("archive_bytes", status.archive.bytes);
+  if (packing.packs != 0) {
+    line.add("packs", packing.packs).add("packs_bytes", packing.pack_bytes);
+    line.add("packs_used_bytes", packing.member_bytes);
+  }
   if (report) {
     line.add("files_bytes", report->files + report->small_files);
     line.add("former_bytes", report->former + report->small_former);
@@ -300,6 +311,10 @@ std::vector<std::string> summary_lines(const FsckSummary& summary) {
   lines.push_back("files    " + counted(summary.files, "file") + " in " +
                   counted(summary.directories, "directory") + ", " +
                   std::to_string(summary.files_inline) + " of them kept with their names");
+  if (summary.packs != 0) {
+    lines.push_back("packs    " + counted(summary.packs, "pack") + " with bytes of " +
+                    counted(summary.files_packed, "file"));
+  }
   if (summary.versions != 0) {
     lines.push_back("versions " + counted(summary.versions, "former version") + " in buckets");
   }
@@ -323,6 +338,8 @@ std::string summary_json(const FsckSummary& summary) {
   line.add("summary", true).add("findings", summary.findings);
   line.add("directories", summary.directories).add("files", summary.files);
   line.add("files_inline", summary.files_inline);
+  if (summary.packs != 0)
+    line.add("packs", summary.packs).add("files_packed", summary.files_packed);
   if (summary.versions != 0) line.add("versions", summary.versions);
   line.add("blocks", summary.blocks).add("bytes", summary.bytes);
   line.add("copies_good", summary.copies_good).add("copies_wanted", summary.copies_wanted);

@@ -10,6 +10,7 @@
 #include "cli/terminal/output.h"
 #include "messages/cluster.h"
 #include "messages/cluster/space.h"
+#include "messages/doors/packs.h"
 
 namespace dfs::cli {
 
@@ -18,8 +19,10 @@ std::string space_table(const ClusterStatus& status);
 // What is stored, who needs it, and what waits to be reclaimed. Without `report` nobody knows who
 // needs it.
 std::vector<std::string> space_notes(const ClusterStatus& status,
-                                     const std::optional<SpaceReport>& report = {});
-std::string space_json(const ClusterStatus& status, const std::optional<SpaceReport>& report = {});
+                                     const std::optional<SpaceReport>& report = {},
+                                     const Packing& packing = {});
+std::string space_json(const ClusterStatus& status, const std::optional<SpaceReport>& report = {},
+                       const Packing& packing = {});
 
 // What the heads promise of every change that they acknowledged.
 std::string metadata_text(const HeadList& heads);

@@ -13,7 +13,7 @@ from typing import Any, Callable, Iterator, TypeVar
 
 from crc32c import crc32c  # type: ignore
 
-from . import zdfs as core
+from . import packs, zdfs as core
 from .lines import Fields, SharedClient, in_order
 
 T = TypeVar("T")
@@ -76,7 +76,7 @@ class Version:
                     done += len(data)
                     crc = crc32c(data, crc) if checks else 0
                     yield data
-            except core.Error:  # groups have moved, or a grant has expired
+            except core.Error:  # groups have moved, a grant has expired, or a pack was rewritten
                 if failed_at == done:
                     raise
                 failed_at = done
@@ -86,7 +86,7 @@ class Version:
     def _ask(self, offset: int) -> Fields:
         page = self._client.ask(core.READ_SLICES, file={"path": self._path}, rights=os.R_OK,
                                 range={"offset": offset, "length": core.FILE_BYTES_MAX - offset},
-                                at=self._at)
+                                at=self._at, packs=packs.CAN_DECRYPT)
         if page["info"]["encrypted"]:
             raise core.Error(UNSUPPORTED, f"{self._path} is in an encrypted pool; read it with "
                                           "dfsctl, a mount or S3")
@@ -118,6 +118,10 @@ class Version:
                 elif piece["object"] == 0:
                     length = until - done
                     yield functools.partial(bytes, piece["bytes"][skip:skip + length])
+                elif packs.is_packed(piece):
+                    length = until - done
+                    yield functools.partial(packs.read_packed, self._client, page, piece, skip,
+                                            length)
                 else:
                     in_part = (piece["object_offset"] + skip) % core.PART_BYTES
                     length = min(until - done, core.PART_BYTES - in_part)

@@ -257,7 +257,7 @@ class Client:
                 self._send(self.brokers[0], service, kind, body, request=request)
                 return self._wait(self.brokers[0], request)[0]
             except Unavailable as error:
-                pause = max(error.wait_ms / 1000, 0.1)
+                pause = error.wait_ms / 1000 or 0.1
                 if error.code == STALE_MAP or time.monotonic() + pause > deadline:
                     raise
                 self.brokers.append(self.brokers.pop(0))

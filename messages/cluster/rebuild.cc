@@ -1,6 +1,7 @@
 #include "messages/rebuild.h"
 
 #include <algorithm>
+#include <cstdio>
 
 namespace dfs {
 
@@ -35,6 +36,13 @@ const char* invalid_file(const FoundFile& found) {
 }
 
 }  // namespace
+
+std::string FoundFile::lost_name() const {
+  char number[17];
+  std::snprintf(number, sizeof number, "%llx", static_cast<unsigned long long>(layout.object));
+  return number + (member == 0 ? "" : "-" + std::to_string(member)) +
+         (name.empty() ? "" : "." + name);
+}
 
 const char* ImportGroups::invalid() const {
   if (groups.size() > kImportGroupsMax) return "more than 1000 groups";

@@ -11,6 +11,7 @@
 #include "messages/cluster/archive.h"
 #include "messages/cluster/backup.h"
 #include "messages/cluster/examination.h"
+#include "messages/cluster/found_packs.h"
 #include "messages/cluster/passes.h"
 #include "messages/cluster/servers.h"
 #include "messages/cluster/space.h"
@@ -24,6 +25,7 @@
 #include "messages/doors/joined.h"
 #include "messages/doors/key_events.h"
 #include "messages/doors/mounts.h"
+#include "messages/doors/packs.h"
 #include "messages/doors/shared.h"
 #include "messages/doors/shares.h"
 #include "messages/endings.h"
@@ -61,7 +63,6 @@ void for_each_type(Visitor& visit) {
   using namespace lock;
 #define DFS_TYPE(name) \
   if constexpr (is_sent(Type::name) == sent) visit.template operator()<name>();
-#include "messages/doors/packs.h"
 #include "messages/type_list.inc"
 #undef DFS_TYPE
 }

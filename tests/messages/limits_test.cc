@@ -84,6 +84,17 @@ TEST_SUITE("messages") {
     CHECK(reason<CommitPack>([](auto& m) { m.pack.key.bytes.pop_back(); }) == "the key is no key");
   }
 
+  TEST_CASE("ImportPack: up to 1024 members of up to 1 MiB") {
+    CHECK(reason<ImportPack>([](auto& m) { m.members.resize(1024, {1, 1 << 20}); }).empty());
+    CHECK(reason<ImportPack>([](auto& m) {
+            m.members.resize(1025, {1, 1});
+          }) == "more than 1024 members");
+    CHECK(reason<ImportPack>([](auto& m) { m.members[0].length = (1 << 20) + 1; }) ==
+          "a member is empty or over 1 MiB");
+    CHECK(reason<ImportPack>([](auto& m) { m.highest_ino = kFoundInoMax + 1; }) ==
+          "highest_ino is above 2^46");
+  }
+
   TEST_CASE("CommitFiles: 1 to 32 small files") {
     CHECK(reason<CommitFiles>([](auto& m) { m.files.resize(32, m.files[0]); }).empty());
     CHECK(reason<CommitFiles>([](auto& m) { m.files.resize(33, m.files[0]); }) ==

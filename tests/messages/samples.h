@@ -82,6 +82,12 @@ inline void give_special_values(CommitChanges& request) {
 inline void give_special_values(PackObjects& request) {
   give_special_values(request.pack);
 }
+inline void give_special_values(OpenPack& request) {
+  request.key.bytes.assign(kKeyBytes, 'k');
+}
+inline void give_special_values(ImportPack& request) {
+  give_special_values(request.pack);
+}
 inline void give_special_values(KeyView& view) {
   give_special_values(view.content);
 }

@@ -41,7 +41,8 @@ Task<Result<std::vector<BlockLocation>>> Client::locate(std::string path, bool s
   for (const BlockSurvey& block : file.blocks) {
     std::vector<NodeId> nodes = block.nodes_with(CopyState::good);
     std::sort(nodes.begin(), nodes.end());
-    locations.push_back({block.index, block.group, block.length, std::move(nodes)});
+    locations.push_back({block.index, block.group, block.length, std::move(nodes),
+                         block.packed ? block.object : 0});
   }
   co_return std::move(locations);
 }

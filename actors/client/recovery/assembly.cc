@@ -120,7 +120,7 @@ bool ends_open(const FileHint& hint, const ChosenBlocks& blocks, uint64_t block_
 std::pair<Guess, std::string> judged(const AssembledFile& file, const Sum& sum,
                                      const FileHint& hint, bool has_first, bool open_end) {
   const uint64_t wanted = file.blocks + file.blocks_missing;
-  if (file.path.empty()) {
+  if (file.path.empty() && hint.file_offset != FileHint::kPack) {
     return {Guess::no_path, has_first ? "its first block does not say whose it is"
                                       : "its first block, which has its path, is on no node"};
   }
@@ -181,25 +181,32 @@ AssembledFile file_of(ObjectId id, const HintView& hint, const ChosenBlocks& blo
   return file;
 }
 
+// "object 31", or "member 7 of pack 31"
+std::string object_text(const AssembledFile& file) {
+  const std::string object = std::to_string(file.found.layout.object);
+  if (file.found.member == 0) return "object " + object;
+  return "member " + std::to_string(file.found.member) + " of pack " + object;
+}
+
 // Of the files of one path the newest that is whole has it.
 void share_paths(std::vector<AssembledFile>& files) {
   struct Newest {
-    ObjectId any = 0;
-    ObjectId whole = 0;
+    const AssembledFile* any = nullptr;
+    const AssembledFile* whole = nullptr;
   };
   std::map<std::string, Newest> newest;
   for (const AssembledFile& file : files) {
     if (file.path.empty()) continue;
     Newest& of_path = newest[file.path];
-    of_path.any = file.found.layout.object;
-    if (file.guess == Guess::none) of_path.whole = of_path.any;
+    of_path.any = &file;
+    if (file.guess == Guess::none) of_path.whole = &file;
   }
   for (AssembledFile& file : files) {
     if (file.guess != Guess::none) continue;
     const Newest& of_path = newest[file.path];
-    if (file.found.layout.object != of_path.whole) {
+    if (&file != of_path.whole) {
       file.guess = Guess::older;
-      file.text = "object " + std::to_string(of_path.whole) + " is newer and has its path";
+      file.text = object_text(*of_path.whole) + " is newer and has its path";
     } else if (file.path == kLostAndFound) {
       file.guess = Guess::no_path;
       file.text = "a directory has its path: the one for what was lost";
@@ -207,9 +214,29 @@ void share_paths(std::vector<AssembledFile>& files) {
       file.found.path = file.path;
       if (of_path.any == of_path.whole) continue;
       file.guess = Guess::newer;
-      file.text = "object " + std::to_string(of_path.any) +
+      file.text = object_text(*of_path.any) +
                   " of the same path is newer and not whole: it may have replaced this one or not";
     }
+  }
+}
+
+// A client wrote the table, so it may be wrong.
+void add_pack(const AssembledFile& pack, const Blob& key, const std::vector<PlacedEntry>& table,
+              Assembled& out) {
+  const FoundFile& found = pack.found;
+  ImportPack import{{{}, found.size, found.crc32c, key}};
+  import.pack.object.layout = found.layout;
+  for (const PlacedEntry& placed : table) {
+    import.members.push_back({placed.offset, placed.entry.length});
+  }
+  if (table.empty() || import.invalid() != nullptr ||
+      import.members.back().end() + kTagBytes > found.size) {
+    return out.packs_unread.push_back(found.layout.object);
+  }
+  out.packs.push_back(std::move(import));
+  uint32_t member = 0;
+  for (const PlacedEntry& placed : table) {
+    out.files.push_back(member_of(pack, placed.entry, ++member));
   }
 }
 
@@ -260,6 +287,11 @@ void Assembly::add(NodeId, const HintView& hint) {
   const auto object = objects_.find(hint.object);
   if (object == objects_.end() || hint.index != 0) return;
   HintView& known = object->second.hint;
+  if (object->second.is_pack()) return;
+  if (hint.file.file_offset == FileHint::kPack) {
+    known = hint;
+    return;
+  }
   // Without its pool's key an encrypted file has no path, but it can be kept for when the key is
   // there.
   if (hint.path.empty() && known.path.empty() && hint.file.seal.cipher != Cipher::none) {
@@ -275,7 +307,8 @@ std::map<NodeId, std::vector<BlockName>> Assembly::hints_wanted() {
   std::map<NodeId, std::vector<BlockName>> wanted;
   for (auto& [id, object] : objects_) {
     const auto first = object.blocks.find(0);
-    if (object.known || !object.hint.path.empty() || first == object.blocks.end()) continue;
+    const bool has_told = !object.hint.path.empty() || object.is_pack();
+    if (object.known || has_told || first == object.blocks.end()) continue;
     std::vector<Copy>& copies = first->second;
     for (size_t i = 0; i < copies.size(); ++i) {
       Copy& copy = copies[(id + i) % copies.size()];
@@ -284,6 +317,20 @@ std::map<NodeId, std::vector<BlockName>> Assembly::hints_wanted() {
       wanted[copy.node].push_back({id, 0, copy.group});
       break;
     }
+  }
+  return wanted;
+}
+
+std::vector<WantedTable> Assembly::tables_wanted() const {
+  std::vector<WantedTable> wanted;
+  for (const auto& [id, object] : objects_) {
+    if (object.known || !object.is_pack()) continue;
+    WantedTable& table = wanted.emplace_back(WantedTable{id, object.hint.file.sealed_path, {}});
+    std::vector<Copy> copies = object.blocks.at(0);
+    const auto first = copies.begin() + static_cast<ptrdiff_t>(id % copies.size());
+    std::rotate(copies.begin(), first, copies.end());  // spreads the reads over the nodes
+    std::stable_partition(copies.begin(), copies.end(), [](const Copy& c) { return !c.bad; });
+    for (const Copy& copy : copies) table.copies.emplace_back(copy.node, copy.group);
   }
   return wanted;
 }
@@ -376,14 +423,26 @@ Assembled Assembly::assemble() const {
     AssembledFile file = file_of(id, object.hint, blocks, first_written_ms(object));
     if (file.found.layout.object == 0 || file.found.size == 0) {
       out.unplaceable.push_back(id);
+    } else if (object.is_pack()) {
+      add_pack(file, object.hint.file.sealed_path, object.table, out);
     } else {
       out.files.push_back(std::move(file));
     }
   }
+  Ino highest_ino = 0;
+  for (const AssembledFile& file : out.files) {
+    if (file.ino <= kFoundInoMax) highest_ino = std::max(highest_ino, file.ino);
+  }
+  for (ImportPack& pack : out.packs) pack.highest_ino = highest_ino;
   name_pieces(out.files);
+  drop_copied_members(out.files);
+  order_by_writing(out.files);
   join_pieces(out.files);
   share_paths(out.files);
   doubt_pieces(out.files);
+  std::ranges::sort(out.files, {}, [](const AssembledFile& file) {
+    return std::pair(file.found.layout.object, file.found.member);
+  });
   out.groups = found_groups(holdings);
   return out;
 }

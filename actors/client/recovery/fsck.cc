@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
+#include <set>
 
 #include "actors/client/deep_paths.h"
 #include "actors/client/operations/client_state.h"
@@ -26,7 +27,9 @@ std::string names_of(const std::vector<NodeId>& nodes) {
 }
 
 std::string of_block(const BlockSurvey& block) {
-  return "block " + std::to_string(block.index) + " in group " + std::to_string(block.group);
+  const std::string name = block.packed ? "its pack " + std::to_string(block.object)
+                                        : "block " + std::to_string(block.index);
+  return name + " in group " + std::to_string(block.group);
 }
 
 // "storage/3 is silent, storage/4 lacks it": every holder without a good copy.
@@ -174,7 +177,7 @@ class Fsck {
 
   Task<void> check_file(Checked checked) {
     std::optional<FileSurvey> file = DFS_AWAIT(look_at(checked));
-    if (file && !(file->complete() && file->checksum_right && sound(*file))) {
+    if (file && !file->is_faultless() && !file->confirmed) {
       DFS_AWAIT(sleep(bus_, kAskAgain));
       file = DFS_AWAIT(look_at(checked));
     }
@@ -184,10 +187,11 @@ class Fsck {
   }
 
   Task<Result<FileSurvey>> survey_of(Checked checked) {
-    if (checked.is_former()) co_return DFS_AWAIT(survey(&bus_, &calls_, &map_, checked.former));
+    if (checked.is_former())
+      co_return DFS_AWAIT(survey(&bus_, &calls_, &map_, checked.former, &packs_));
     const OpenFile request{checked.path, false, {}, true, true};
     DFS_AWAIT_VALUE(OpenFileReply opened, ask(request));
-    co_return DFS_AWAIT(survey(&bus_, &calls_, &map_, std::move(opened), request));
+    co_return DFS_AWAIT(survey(&bus_, &calls_, &map_, std::move(opened), request, &packs_));
   }
 
   // Nothing when the file is gone. The owner of a bucket may lack the right to read a version.
@@ -201,20 +205,22 @@ class Fsck {
     co_return std::move(*file);
   }
 
-  static bool sound(const FileSurvey& file) {
-    return std::all_of(file.blocks.begin(), file.blocks.end(), [](const BlockSurvey& block) {
-      return block.nodes_with(CopyState::bad).empty() && block.nodes_with(CopyState::wrong).empty();
-    });
+  void count_block(const BlockSurvey& block) {
+    if (block.packed && !packs_counted_.insert(block.object).second) return;
+    summary_.packs = packs_counted_.size();
+    ++summary_.blocks;
+    summary_.bytes += block.length;
+    summary_.copies_wanted += block.wanted;
+    summary_.copies_good += std::min(block.good(), block.wanted);
   }
 
   void tell(const Checked& checked, const FileSurvey& file) {
     for (const BlockSurvey& block : file.blocks) {
-      ++summary_.blocks;
-      summary_.bytes += block.length;
-      summary_.copies_wanted += block.wanted;
-      summary_.copies_good += std::min(block.good(), block.wanted);
+      count_block(block);
       tell_block(checked, block);
     }
+    const bool packed = std::ranges::any_of(file.blocks, &BlockSurvey::packed);
+    if (packed && !checked.is_former()) ++summary_.files_packed;
     if (file.blocks.empty() && !checked.is_former()) ++summary_.files_inline;
     if (file.checksum_right) return;
     report({FsckFault::wrong_checksum,
@@ -360,6 +366,8 @@ class Fsck {
   FsckOptions options_;
   const Duration deadline_;
   ClusterMap map_;
+  PackSurveys packs_{kAskAgain};
+  std::set<ObjectId> packs_counted_;
   FsckSummary summary_;
   std::optional<Error> error_;
   size_t unchecked_ = 0;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/client/transfers/node_health.h"
+#include "actors/client/trees/crew.h"
 #include "messages/key_wrap.h"
 
 namespace dfs {
@@ -23,6 +24,7 @@ class Inventory {
       if (wanted_.empty()) break;
       DFS_AWAIT_OK(on_nodes([this](const NodeView& node) { return read(node); }));
     }
+    DFS_AWAIT_OK(read_tables());
     co_return assembly_.assemble();
   }
 
@@ -30,20 +32,22 @@ class Inventory {
   static constexpr Duration kAnswerDeadline = std::chrono::seconds(20);
   static constexpr Duration kRetryPause = std::chrono::milliseconds(500);
   static constexpr uint32_t kAttempts = 3;  // of one question to one node
+  static constexpr size_t kTablesAtOnce = 16;
+  static constexpr uint64_t kFirstTableBytes = 64 * 1024;
 
   void tell(const char* phase) {
     if (options_.progress) options_.progress(phase, copies_);
   }
 
   template <Request R>
-  Task<Result<typename R::Reply>> ask_node(NodeView node, R request) {
+  Task<Result<Answer<R>>> ask_node(NodeView node, R request) {
     const std::string address = storage_address(node.node);
     for (uint32_t attempt = 1;; ++attempt) {
       CallOptions options;
       options.deadline = kAnswerDeadline;
       Result<Answer<R>> answer =
           DFS_AWAIT(calls_.call<R>(node.endpoint, address, request, std::move(options)));
-      if (answer) co_return std::move(answer->message);
+      if (answer) co_return std::move(answer);
       if (!is_retryable(answer.code()) || attempt == kAttempts) {
         Error error = std::move(answer).error();
         error.text = address + " at " + node.endpoint +
@@ -81,7 +85,8 @@ class Inventory {
     ListBlocks request;
     request.limit = std::min<uint32_t>(request.limit, kVerdictsMax);
     while (!error_) {
-      DFS_AWAIT_VALUE(const ListBlocksReply page, ask_node(node, request));
+      DFS_AWAIT_VALUE(const Answer<ListBlocks> answer, ask_node(node, request));
+      const ListBlocksReply& page = answer.message;
       if (options_.known_groups) {
         DFS_AWAIT_OK(add_judged(node.node, page.blocks));
       } else {
@@ -123,24 +128,78 @@ class Inventory {
       const size_t end = std::min(blocks.size(), begin + kHintsMax);
       request.blocks.assign(blocks.begin() + static_cast<ptrdiff_t>(begin),
                             blocks.begin() + static_cast<ptrdiff_t>(end));
-      DFS_AWAIT_VALUE(const HintList list, ask_node(node, std::move(request)));
-      for (const HintView& hint : list.hints) assembly_.add(node.node, with_path(hint));
+      DFS_AWAIT_VALUE(const Answer<ReadHints> list, ask_node(node, std::move(request)));
+      for (const HintView& hint : list.message.hints) assembly_.add(node.node, with_path(hint));
     }
     co_return Result<void>();
   }
 
+  Task<Result<void>> read_tables() {
+    trees::Crew crew(bus_);
+    for (WantedTable& wanted : assembly_.tables_wanted()) {
+      while (crew.running() >= kTablesAtOnce) DFS_AWAIT(crew.await_one());
+      if (error_) break;
+      ++open_;
+      crew.start(count_end(read_table(std::move(wanted))));
+    }
+    DFS_AWAIT(crew.join());
+    if (error_) co_return *error_;
+    co_return Result<void>();
+  }
+
+  // A pack stays without a table if no key opens it, or if no copy has it.
+  Task<Result<void>> read_table(WantedTable wanted) {
+    const OpenPack request{wanted.object, wanted.key};
+    if (request.invalid() != nullptr) co_return Result<void>();
+    DFS_AWAIT_VALUE(const Answer<OpenPack> opened, calls_.ask("monitor", request));
+    std::string key = opened.message.key.bytes;
+    if (key.empty()) key = unwrapped(wanted.object, wanted.key.bytes);
+    for (const auto& copy : wanted.copies) {
+      if (key.empty()) break;
+      const NodeView node = *std::ranges::find(options_.nodes, copy.first, &NodeView::node);
+      const ReadBlock part{wanted.object, 0, copy.second, 0, 0, false, opened.message.grant};
+      const Result<std::string> bytes = DFS_AWAIT(beginning_of_pack(node, part));
+      if (is_retryable(bytes.code()) || bytes.code() == Code::denied) co_return bytes.error();
+      if (!bytes) continue;
+      Result<std::vector<PlacedEntry>> table = open_table(key, *bytes);
+      if (!table) continue;
+      assembly_.add(wanted.object, std::move(*table));
+      break;
+    }
+    co_return Result<void>();
+  }
+
+  // At least up to the end of its table.
+  Task<Result<std::string>> beginning_of_pack(NodeView node, ReadBlock part) {
+    std::string bytes;
+    for (uint64_t end = kFirstTableBytes; bytes.size() < end;) {
+      part.offset = bytes.size();
+      part.length = static_cast<uint32_t>(
+          std::min<uint64_t>(end - part.offset, kPartBytes - part.offset % kPartBytes));
+      DFS_AWAIT_VALUE(const Answer<ReadBlock> answer, ask_node(node, part));
+      bytes += answer.payload.view();
+      DFS_CO_VALUE(end, end_of_table(bytes));
+      if (answer.payload.size() < part.length) break;
+    }
+    co_return bytes;
+  }
+
+  // The key of an object. Empty if the options lack the key of its pool.
+  std::string unwrapped(ObjectId object, const std::string& wrapped) const {
+    for (const PoolKeyView& pool : options_.keys) {
+      if (pool.id != wrapped_with(wrapped)) continue;
+      auto key = unwrap({pool.id, pool.key.bytes}, object_key_purpose(object), wrapped);
+      if (key) return std::move(*key);
+    }
+    return {};
+  }
+
   // An encrypted path is read when its pool's key is known.
   HintView with_path(HintView hint) const {
-    const std::string& wrapped = hint.file.seal.key.bytes;
-    const KeyId id = wrapped_with(wrapped);
-    for (const PoolKeyView& pool : options_.keys) {
-      if (pool.id != id || hint.file.sealed_path.bytes.empty()) continue;
-      const auto key = unwrap({id, pool.key.bytes}, object_key_purpose(hint.object), wrapped);
-      if (!key) continue;
-      auto path =
-          unwrap(key_of_paths(*key), path_purpose(hint.object), hint.file.sealed_path.bytes);
-      if (path) hint.path = std::move(*path);
-    }
+    const std::string key = unwrapped(hint.object, hint.file.seal.key.bytes);
+    if (key.empty()) return hint;
+    auto path = unwrap(key_of_paths(key), path_purpose(hint.object), hint.file.sealed_path.bytes);
+    if (path) hint.path = std::move(*path);
     return hint;
   }
 

@@ -36,6 +36,7 @@ void join_pieces(std::vector<AssembledFile>& files) {
     first->blocks += file.blocks;
     first->bytes += file.bytes;
     file.found.onto = first->found.layout.object;
+    file.found.onto_member = first->found.member;
     first->pieces.push_back(file.found);
   }
   std::erase_if(files, [](const AssembledFile& file) { return file.found.onto != 0; });
@@ -43,9 +44,13 @@ void join_pieces(std::vector<AssembledFile>& files) {
 
 void doubt_pieces(std::vector<AssembledFile>& files) {
   for (AssembledFile& file : files) {
-    if (file.guess != Guess::none || file.ino == 0) continue;
+    // The heads name the inode of a member also if `put` has written it in one step.
+    const bool is_one_member =
+        file.found.member != 0 && file.file_offset == FileHint::kWhole && file.pieces.empty();
+    if (file.guess != Guess::none || file.ino == 0 || is_one_member) continue;
     file.guess = Guess::pieces;
-    file.text = "it was written in parts: small writes and truncations were lost with the heads";
+    file.text =
+        "it was written in parts: truncations and the small writes that were in no pack were lost";
   }
 }
 

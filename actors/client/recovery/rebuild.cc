@@ -1,10 +1,10 @@
 #include "actors/client/rebuild.h"
 
 #include <algorithm>
-#include <cstdio>
 
 #include "actors/client/inventory.h"
 #include "actors/client/operations/client_state.h"
+#include "actors/client/recovery/pack_import.h"
 
 namespace dfs {
 
@@ -12,14 +12,6 @@ namespace {
 
 constexpr Duration kLookAgain = std::chrono::milliseconds(500);
 constexpr size_t kBatchBytesMax = kBodyBytesMax / 2;  // of files in one request
-
-std::string lost_path(const AssembledFile& file) {
-  char number[20];
-  std::snprintf(number, sizeof number, "%llx",
-                static_cast<unsigned long long>(file.found.layout.object));
-  return std::string(kLostAndFound) + "/" + number +
-         (file.found.name.empty() ? "" : "." + file.found.name);
-}
 
 class Rebuild {
  public:
@@ -102,6 +94,8 @@ class Rebuild {
     summary_.copies_bad = assembled.copies_bad;
     summary_.groups = assembled.groups.size();
     summary_.unplaceable = assembled.unplaceable.size();
+    summary_.packs = assembled.packs.size();
+    summary_.packs_unread = assembled.packs_unread.size();
     for (const AssembledFile& file : assembled.files) {
       const bool certain = file.guess == Guess::none;
       ++(certain ? summary_.certain : summary_.guessed);
@@ -118,7 +112,8 @@ class Rebuild {
 
   void tell_all(const Assembled& assembled) {
     for (const AssembledFile& file : assembled.files) {
-      tell(file, file.found.path.empty() ? lost_path(file) : file.found.path);
+      const FoundFile& found = file.found;
+      tell(file, found.path.empty() ? kLostAndFound + ("/" + found.lost_name()) : found.path);
     }
   }
 
@@ -137,6 +132,7 @@ class Rebuild {
       request.keys = options_.keys;
       DFS_AWAIT_OK(ask(std::move(request)));
     }
+    DFS_AWAIT_OK(import_packs(&calls_, &assembled, deadline_));
     // What has a path first: nothing that is lost is to take a place that a path needs.
     for (const bool lost : {false, true}) {
       DFS_AWAIT_OK(import_files(assembled, lost));
@@ -144,6 +140,7 @@ class Rebuild {
     for (const AssembledFile& file : assembled.files) {
       for (const FoundFile& piece : file.pieces) DFS_AWAIT_OK(ask(ImportFiles{{piece}}));
     }
+    DFS_AWAIT_OK(release_packs(&calls_, &assembled, deadline_));
     DFS_AWAIT_OK(ask(EndRebuild{assembled.highest}));
     co_return Result<void>();
   }

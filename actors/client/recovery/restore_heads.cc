@@ -1,10 +1,12 @@
 #include "actors/client/recovery/restore_heads.h"
 
 #include <algorithm>
+#include <set>
 
 #include "actors/client/ask.h"
 #include "actors/client/inventory.h"
 #include "actors/client/operations/client_state.h"
+#include "actors/client/recovery/pack_import.h"
 
 namespace dfs {
 
@@ -26,8 +28,13 @@ class HeadsRestore {
     DFS_AWAIT_VALUE(const Assembled assembled, look_at_nodes());
     DFS_AWAIT_OK(import_groups(assembled));
     DFS_AWAIT_OK(check_files());
-    for (const AssembledFile& file : assembled.files) DFS_AWAIT_OK(import_file(file));
-    summary_.unplaceable += assembled.unplaceable.size();
+    DFS_AWAIT_OK(import_packs(&client_.calls(), &assembled, kImportDeadline));
+    for (const AssembledFile& file : assembled.files) {
+      DFS_AWAIT_VALUE(const bool restored, is_restored(file));
+      if (!restored) DFS_AWAIT_OK(import_file(file));
+    }
+    DFS_AWAIT_OK(release_packs(&client_.calls(), &assembled, kImportDeadline));
+    summary_.unplaceable += assembled.unplaceable.size() + assembled.packs_unread.size();
     DFS_AWAIT_OK(ask_monitor(client_, EndRebuild{assembled.highest}));
     co_return summary_;
   }
@@ -35,6 +42,7 @@ class HeadsRestore {
  private:
   static constexpr Duration kPollPause = std::chrono::milliseconds(100);
   static constexpr Duration kNodesJoin = std::chrono::seconds(15);
+  static constexpr Duration kImportDeadline = std::chrono::seconds(30);
 
   void tell(const std::string& phase) {
     if (options_.progress && std::exchange(phase_, phase) != phase) options_.progress(phase);
@@ -101,6 +109,23 @@ class HeadsRestore {
     co_return Result<void>();
   }
 
+  // In the lost seconds the packer may have copied bytes that the restored state has elsewhere.
+  Task<Result<bool>> is_restored(const AssembledFile& file) {
+    const FoundFile& found = file.found;
+    if (found.member == 0 || file.path.empty() || missing_.contains(file.path)) co_return false;
+    const Stat request{file.path, false};
+    const Result<Answer<Stat>> answer = DFS_AWAIT(client_.calls().ask("monitor", request));
+    if (is_retryable(answer.code())) co_return answer.error();
+    if (!answer) co_return false;
+    const InodeInfo& info = answer->message.info;
+    if (file.file_offset == FileHint::kWhole && file.pieces.empty() && info.crc32c_known) {
+      co_return info.size == found.size&& info.crc32c == found.crc32c;
+    }
+    const FoundFile& last = file.pieces.empty() ? found : file.pieces.back();
+    const bool is_packed = std::ranges::all_of(file.pieces, &FoundFile::member);
+    co_return is_packed&& info.ino == file.ino&& last.written_ms <= info.modified_ms;
+  }
+
   // Nobody knows whose the file was, so only administrators may read it.
   Task<Result<void>> import_file(const AssembledFile& file) {
     ImportFiles request{{file.found}};
@@ -127,16 +152,15 @@ class HeadsRestore {
   Task<Result<void>> check_files() {
     tell("checking the files");
     std::vector<std::string> paths;
-    std::string last;
     FsckOptions check;
     check.files_only = true;
     check.found = [&](const FsckFinding& finding) {
       const bool is_found = finding.path.starts_with(std::string(kLostAndFound) + "/");
-      if (finding.fault != FsckFault::no_copy || is_found || finding.path == last) return;
-      last = finding.path;
+      if (finding.fault != FsckFault::no_copy || is_found) return;
+      if (!missing_.insert(finding.path).second) return;
       ++summary_.missing;
-      if (paths.size() < kListEntriesMax) paths.push_back(last);
-      if (options_.missing) options_.missing(last);
+      if (paths.size() < kListEntriesMax) paths.push_back(finding.path);
+      if (options_.missing) options_.missing(finding.path);
     };
     DFS_AWAIT_VALUE(const FsckSummary checked, client_.fsck(check));
     summary_.files = checked.files;
@@ -152,6 +176,7 @@ class HeadsRestore {
   Client& client_;
   const RestoreOptions options_;
   std::string phase_;
+  std::set<std::string> missing_;  // the paths of the files that lack blocks
   RestoreSummary summary_;
 };
 

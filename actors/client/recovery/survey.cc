@@ -152,13 +152,28 @@ void survey_blocks(const ClusterMap& map, const OpenFileReply& opened, const Inq
   file.checksum_right = !known || crc == stored_crc;
 }
 
+bool is_pack_in(const SliceList& page, ObjectId object) {
+  return std::ranges::any_of(page.slices, [&](const SliceView& slice) {
+    return slice.object == object && slice.is_packed();
+  });
+}
+
 // Adds the objects of a page that the file has not named before.
-Task<Result<void>> survey_objects(Bus* bus, Calls* calls, const ClusterMap* map,
+Task<Result<void>> survey_objects(Bus* bus, Calls* calls, const ClusterMap* map, PackSurveys* packs,
                                   const SliceList* page, std::set<ObjectId>* seen,
                                   FileSurvey* file) {
   for (const ObjectView& object : page->objects) {
     if (!seen->insert(object.layout.object).second) continue;
-    DFS_AWAIT_VALUE(const FileSurvey one, survey(bus, calls, map, as_whole_file(*page, object)));
+    const bool packed = is_pack_in(*page, object.layout.object);
+    OpenFileReply whole = as_whole_file(*page, object);
+    Task<Result<FileSurvey>> look = packed && packs != nullptr
+                                        ? packs->of(bus, calls, map, std::move(whole))
+                                        : survey(bus, calls, map, std::move(whole));
+    DFS_AWAIT_VALUE(FileSurvey one, std::move(look));
+    if (!one.is_faultless()) {
+      file->confirmed = one.confirmed && (file->confirmed || file->is_faultless());
+    }
+    for (BlockSurvey& block : one.blocks) block.packed = packed;
     file->blocks.insert(file->blocks.end(), one.blocks.begin(), one.blocks.end());
     file->checksum_right = file->checksum_right && one.checksum_right;
   }
@@ -211,6 +226,13 @@ bool FileSurvey::complete() const {
                      [](const BlockSurvey& block) { return block.good() >= block.wanted; });
 }
 
+bool FileSurvey::is_faultless() const {
+  return complete() && checksum_right && std::ranges::all_of(blocks, [](const BlockSurvey& block) {
+           return block.nodes_with(CopyState::bad).empty() &&
+                  block.nodes_with(CopyState::wrong).empty();
+         });
+}
+
 uint32_t FileSurvey::copies_min() const {
   uint32_t least = blocks.empty() ? 0 : UINT32_MAX;
   for (const BlockSurvey& block : blocks) least = std::min(least, block.good());
@@ -224,6 +246,26 @@ int64_t FileSurvey::verified_ms() const {
     if (verified != 0) oldest = oldest == 0 ? verified : std::min(oldest, verified);
   }
   return oldest;
+}
+
+Task<Result<FileSurvey>> PackSurveys::of(Bus* bus, Calls* calls, const ClusterMap* map,
+                                         OpenFileReply pack) {
+  Known& known = packs_[pack.layout.object];
+  while (known.running) DFS_AWAIT(ended_.wait());
+  if (known.survey && (known.survey->confirmed || known.survey->is_faultless() ||
+                       bus->now() < known.surveyed + pause_)) {
+    co_return *known.survey;
+  }
+  known.running = true;
+  Result<FileSurvey> found = DFS_AWAIT(survey(bus, calls, map, std::move(pack)));
+  known.running = false;
+  known.surveyed = bus->now();
+  if (found) {
+    found->confirmed = known.survey.has_value();
+    known.survey = *found;
+  }
+  ended_.notify();
+  co_return found;
 }
 
 Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map,
@@ -257,7 +299,7 @@ Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map,
 }
 
 Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map, OpenFileReply opened,
-                                OpenFile request) {
+                                OpenFile request, PackSurveys* packs) {
   DFS_AWAIT_VALUE(FileSurvey file, survey(bus, calls, map, std::move(opened)));
   std::set<ObjectId> seen;
   for (uint64_t offset = 0; file.info.sliced && offset < file.info.size;) {
@@ -267,13 +309,14 @@ Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map, O
                           .locates = true,
                           .packs = true};
     DFS_AWAIT_VALUE(const Answer<ReadSlices> answer, calls->ask(service_of(page), page));
-    DFS_AWAIT_OK(survey_objects(bus, calls, map, &answer.message, &seen, &file));
+    DFS_AWAIT_OK(survey_objects(bus, calls, map, packs, &answer.message, &seen, &file));
     offset = std::max(answer.message.until, offset + 1);
   }
   co_return file;
 }
 
-Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map, KeyName version) {
+Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map, KeyName version,
+                                PackSurveys* packs) {
   FileSurvey file;
   std::set<ObjectId> seen;
   for (uint64_t offset = 0; offset == 0 || offset < file.info.size;) {
@@ -281,7 +324,7 @@ Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map, K
     DFS_AWAIT_VALUE(const Answer<OpenKey> answer, calls->ask(service_of(page), page));
     const SliceList& slices = answer.message.content;
     file.info = slices.info;
-    DFS_AWAIT_OK(survey_objects(bus, calls, map, &slices, &seen, &file));
+    DFS_AWAIT_OK(survey_objects(bus, calls, map, packs, &slices, &seen, &file));
     offset = std::max(slices.until, offset + 1);
   }
   co_return file;

@@ -46,7 +46,7 @@ Result<void> end_pack(VersionedRows& rows, ObjectId id, const PackRow& pack) {
 Result<void> judge_pack(VersionedRows& rows, ObjectId id, PackRow pack, bool for_good) {
   if (pack.members == 0) return end_pack(rows, id, pack);
   const bool is_half_dead = pack.room > 0 && 2 * pack.live_bytes <= pack.room;
-  if ((is_half_dead || for_good) && !std::exchange(pack.marked, true)) {
+  if ((is_half_dead || for_good) && !pack.stays && !std::exchange(pack.marked, true)) {
     rows.insert(keys::rewrite(id), RewriteRow{rows.time_ms()});
     DFS_CHECK(change_counts(rows, [](Packing& counts) { ++counts.to_rewrite; }));
   }
@@ -147,6 +147,19 @@ CommitFile upload_of(const StoredPack& pack) {
 Result<void> NewPack::accept() {
   if (const char* const why = stored_.invalid()) return Error{Code::malformed, why};
   DFS_CHECK(accept_object(rows_, upload_of(stored_), 0));
+  return add_row();
+}
+
+Result<void> NewPack::accept_found() {
+  ObjectRow object;
+  object.size = stored_.size;
+  object.crc32c = stored_.crc32c;
+  object.created_ms = rows_.time_ms();
+  DFS_CHECK(add_object(rows_, stored_.object.layout, std::move(object)));
+  return add_row();
+}
+
+Result<void> NewPack::add_row() {
   DFS_VALUE(const GroupRow group,
             rows_.require<GroupRow>(keys::group(stored_.object.layout.group_of(0))));
   pool_ = group.pool;

@@ -35,6 +35,7 @@ class NewPack {
   NewPack(VersionedRows& rows, const StoredPack& stored) : rows_(rows), stored_(stored) {}
 
   Result<void> accept();
+  Result<void> accept_found();  // by a rebuild, so without an upload
   bool is_encrypted() const { return stored_.is_encrypted(); }
   PoolId pool() const { return pool_; }
   // Writes the row of a small object whose bytes are at this place. The places must rise.
@@ -43,6 +44,7 @@ class NewPack {
   Result<void> finish(bool for_good = false);
 
  private:
+  Result<void> add_row();
   ObjectId id() const { return stored_.object.layout.object; }
 
   VersionedRows& rows_;

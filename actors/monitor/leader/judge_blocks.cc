@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "actors/monitor/leader/uploads.h"
+#include "actors/monitor/rows/pack_rows.h"
 #include "messages/doors/buckets.h"
 #include "messages/doors/mounts.h"
 
@@ -50,6 +51,13 @@ BlockVerdict verdict_of(const ObjectRow& object, const BlockName& block) {
   const GroupId home = layout.group_of(block.index);
   if (home == block.group) return {Verdict::live, 0};
   return {Verdict::stray, home};
+}
+
+// A restore that begins again must read the table of such a pack again.
+Result<bool> is_being_imported(Rows& rows, const ClusterView& cluster, ObjectId pack) {
+  if (!cluster.rebuilding()) return false;
+  DFS_VALUE(const auto found, rows.get<FoundPackRow>(keys::found_pack(pack)));
+  return found.has_value();
 }
 
 }  // namespace
@@ -115,7 +123,8 @@ Result<JudgeBlocksReply> UploadKeeper::judge_blocks(Rows& rows, const JudgeBlock
     if (!object) return object.error();
     BlockVerdict verdict;
     if (*object) {
-      verdict = verdict_of(**object, block);
+      DFS_VALUE(const bool unfinished, is_being_imported(rows, head_.cluster, block.object));
+      if (!unfinished) verdict = verdict_of(**object, block);
     } else if (block.object != 0 && judge->settled(block.object)) {
       verdict = {Verdict::dead, 0};
     } else if (request.node != 0 && judge->handed_out(block.object) && given_up(block.object)) {

@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <cstdio>
 
 #include "actors/monitor/content/slice_tree.h"
 #include "actors/monitor/recovery/operations.h"
@@ -12,12 +11,6 @@ namespace dfs {
 namespace {
 
 constexpr size_t kSpareBytes = 16;  // of a name, for what makes it different from another
-
-std::string hex(ObjectId object) {
-  char text[17];
-  std::snprintf(text, sizeof text, "%llx", static_cast<unsigned long long>(object));
-  return text;
-}
 
 // The entry `name` of a directory, which is made if it is not there; nothing when it is a file.
 Result<std::optional<Ino>> directory_in(VersionedRows& rows, Ino parent, const std::string& name,
@@ -59,7 +52,7 @@ Result<std::optional<Spot>> spot_at(VersionedRows& rows, const std::string& path
   return std::optional<Spot>(std::move(spot));
 }
 
-// "1f.holiday.mkv". A character of several bytes is cut off whole.
+// A character of several bytes is cut off whole.
 Result<Spot> lost_spot(VersionedRows& rows, const FoundFile& found, Recovery recovery) {
   // A restored cluster has users, and it may have a file of that name.
   const uint32_t mode = recovery == Recovery::restore ? 0700 : 0755;
@@ -69,8 +62,7 @@ Result<Spot> lost_spot(VersionedRows& rows, const FoundFile& found, Recovery rec
     above = kLostAndFound + ("." + std::to_string(i));
     DFS_VALUE(directory, directory_in(rows, kRootIno, above.substr(1), mode));
   }
-  Spot spot{*directory, hex(found.layout.object), ""};
-  if (!found.name.empty()) spot.name += "." + found.name;
+  Spot spot{*directory, found.lost_name(), ""};
   if (spot.name.size() > kNameBytesMax - kSpareBytes) {
     size_t end = kNameBytesMax - kSpareBytes;
     while ((static_cast<unsigned char>(spot.name[end]) & 0xc0) == 0x80) --end;
@@ -88,66 +80,89 @@ Result<Spot> lost_spot(VersionedRows& rows, const FoundFile& found, Recovery rec
   return spot;
 }
 
-Result<void> check_groups(VersionedRows& rows, const Layout& layout) {
-  std::vector<GroupId> groups = layout.groups;
-  for (const Override& each : layout.overrides) groups.push_back(each.group);
-  std::sort(groups.begin(), groups.end());
-  groups.erase(std::unique(groups.begin(), groups.end()), groups.end());
-  for (const GroupId group : groups) {
-    auto row = rows.get<GroupRow>(keys::group(group));
-    if (!row) return row.error();
-    if (*row) continue;
-    return Error{Code::invalid, "object " + std::to_string(layout.object) + " names group " +
-                                    std::to_string(group) + ", which was not imported"};
-  }
-  return {};
+// The bytes of a found file.
+struct FoundBytes {
+  Slice slice;
+  bool encrypted = false;
+};
+
+// The file that an object or a member has gone into; 0: none yet. Nothing: it cannot go into one.
+Result<std::optional<Ino>> taker_of(VersionedRows& rows, ObjectId object, uint32_t member) {
+  DFS_VALUE(const auto row, rows.get<ObjectRow>(keys::object(object)));
+  if (member == 0 && !row) return std::optional<Ino>(0);
+  if (member == 0) return row->ino != 0 ? std::optional(row->ino) : std::nullopt;
+  DFS_VALUE(const auto pack, rows.get<FoundPackRow>(keys::found_pack(object)));
+  if (row && !pack) return std::optional<Ino>();
+  if (pack && member <= pack->members.size()) return std::optional(pack->members[member - 1].ino);
+  return Error{Code::invalid, "member " + std::to_string(member) + " of pack " +
+                                  std::to_string(object) + " was not imported"};
 }
 
-Result<void> add_found_object(VersionedRows& rows, const FoundFile& found, Ino ino) {
+// Both give the bytes one more reason to live.
+Result<FoundBytes> take_object(VersionedRows& rows, const FoundFile& found, Ino ino) {
+  const bool encrypted = found.seal.cipher != Cipher::none;
   ObjectRow object;
   object.ino = ino;
   object.size = found.size;
   object.crc32c = found.crc32c;
-  if (found.seal.cipher != Cipher::none) object.seal = {found.seal.cipher, found.seal.key, 0};
+  if (encrypted) object.seal = {found.seal.cipher, found.seal.key, 0};
   object.created_ms = found.written_ms;
-  return add_object(rows, found.layout, std::move(object));
+  DFS_CHECK(add_object(rows, found.layout, std::move(object)));
+  const uint64_t size = encrypted ? content_bytes(found.size) : found.size;
+  return FoundBytes{{found.file_offset, size, found.layout.object, 0}, encrypted};
+}
+
+Result<FoundBytes> take_member(VersionedRows& rows, const FoundFile& found, Ino ino) {
+  const ObjectId id = found.layout.object;
+  DFS_VALUE(FoundPackRow all, rows.require<FoundPackRow>(keys::found_pack(id)));
+  const ObjectId member = all.members[found.member - 1].object;
+  all.members[found.member - 1].ino = ino;
+  rows.put(keys::found_pack(id), std::move(all));
+  DFS_VALUE(const PackRow pack, rows.require<PackRow>(keys::pack(id)));
+  DFS_VALUE(const ObjectRow object, rows.require<ObjectRow>(keys::object(member)));
+  const Slice slice{found.file_offset, object.size, member, 0};
+  Reasons reasons(rows);
+  reasons.add({slice});
+  DFS_CHECK(reasons.settle());
+  rows.waive_quotas();  // a member that no file takes would die
+  return FoundBytes{slice, pack.is_encrypted()};
+}
+
+Result<FoundBytes> take_found(VersionedRows& rows, const FoundFile& found, Ino ino) {
+  return found.member != 0 ? take_member(rows, found, ino) : take_object(rows, found, ino);
 }
 
 Result<void> add_file_at(VersionedRows& rows, const FoundFile& found, const Spot& spot) {
-  auto ino = next_ino(rows);
-  if (!ino) return ino.error();
+  DFS_VALUE(const Ino ino, next_ino(rows));
+  DFS_VALUE(const FoundBytes bytes, take_found(rows, found, ino));
+  const bool is_sealed = found.seal.cipher != Cipher::none;
   InodeRow inode;
   inode.type = FileType::file;
   inode.mode = found.mode;
-  const bool encrypted = found.seal.cipher != Cipher::none;
-  inode.size = encrypted ? content_bytes(found.size) : found.size;
-  inode.crc32c = encrypted ? 0 : found.crc32c;
-  inode.crc32c_unknown = encrypted;
-  inode.encrypted = encrypted;
+  inode.size = bytes.slice.end();
+  inode.crc32c = is_sealed ? 0 : found.crc32c;
+  inode.crc32c_unknown = is_sealed || found.file_offset != 0;
+  inode.encrypted = bytes.encrypted;
   if (has_customer_key(found.seal) && rows.level() >= kBucketRulesLevel) {
     inode.key_check = key_check_of(found.layout.object, found.seal);
   }
   inode.created_ms = found.written_ms;
   inode.modified_ms = found.written_ms;
   inode.version = 1;
-  inode.block_bytes = found.layout.block_bytes;
-  inode.slices.push_back({found.file_offset, inode.size, found.layout.object, 0});
-  inode.size += found.file_offset;
-  if (found.file_offset != 0) inode.sliced = inode.crc32c_unknown = true;
-  rows.insert(keys::inode(*ino), std::move(inode));
-  rows.put(keys::entry(spot.parent, spot.name), EntryRow{*ino, FileType::file, 0, 0});
+  inode.block_bytes = found.member != 0 ? 0 : found.layout.block_bytes;
+  inode.slices = {bytes.slice};
+  inode.sliced = found.member != 0 || found.file_offset != 0;
+  rows.insert(keys::inode(ino), std::move(inode));
+  rows.put(keys::entry(spot.parent, spot.name), EntryRow{ino, FileType::file, 0, 0});
   DFS_CHECK(touch_directory(rows, spot.parent, 1, 0));
-  DFS_CHECK(count(rows, 1, 0));
-  return add_found_object(rows, found, *ino);
+  return count(rows, 1, 0);
 }
 
-// Writes the object over a file that was imported before.
+// Writes the bytes over a file that was imported before.
 Result<void> add_piece(VersionedRows& rows, const FoundFile& found, Ino ino) {
   DFS_VALUE(InodeRow inode, rows.require<InodeRow>(keys::inode(ino)));
-  DFS_CHECK(add_found_object(rows, found, ino));
-  const bool encrypted = found.seal.cipher != Cipher::none;
-  const Slice slice{found.file_offset, encrypted ? content_bytes(found.size) : found.size,
-                    found.layout.object, 0};
+  DFS_VALUE(const FoundBytes bytes, take_found(rows, found, ino));
+  const Slice& slice = bytes.slice;
   Reasons reasons(rows);
   reasons.drop(slice.object);
   reasons.drop(inode.slices);
@@ -157,7 +172,7 @@ Result<void> add_piece(VersionedRows& rows, const FoundFile& found, Ino ino) {
   reasons.add(inode.slices);
   inode.size = std::max(inode.size, slice.end());
   inode.sliced = inode.crc32c_unknown = true;
-  inode.encrypted = inode.encrypted && encrypted;
+  inode.encrypted = inode.encrypted && bytes.encrypted;
   inode.modified_ms = found.written_ms;
   rows.amend(keys::inode(ino), inode);
   return reasons.settle();
@@ -176,6 +191,21 @@ Result<Spot> spot_for(VersionedRows& rows, const FoundFile& found, RebuildRow& r
 
 }  // namespace
 
+Result<void> check_imported_groups(VersionedRows& rows, const Layout& layout) {
+  std::vector<GroupId> groups = layout.groups;
+  for (const Override& each : layout.overrides) groups.push_back(each.group);
+  std::sort(groups.begin(), groups.end());
+  groups.erase(std::unique(groups.begin(), groups.end()), groups.end());
+  for (const GroupId group : groups) {
+    auto row = rows.get<GroupRow>(keys::group(group));
+    if (!row) return row.error();
+    if (*row) continue;
+    return Error{Code::invalid, "object " + std::to_string(layout.object) + " names group " +
+                                    std::to_string(group) + ", which was not imported"};
+  }
+  return {};
+}
+
 Result<ImportFilesReply> import_files(VersionedRows& rows, const ImportFiles& request) {
   auto rebuild = active_rebuild(rows);
   if (!rebuild) return rebuild.error();
@@ -184,15 +214,14 @@ Result<ImportFilesReply> import_files(VersionedRows& rows, const ImportFiles& re
   ImportFilesReply reply;
   for (const FoundFile& found : request.files) {
     const ObjectId id = found.layout.object;
-    auto object = rows.get<ObjectRow>(keys::object(id));
-    if (!object) return object.error();
+    DFS_VALUE(const std::optional<Ino> taker, taker_of(rows, id, found.member));
     reply.paths.emplace_back();
-    if (*object) continue;
-    DFS_CHECK(check_groups(rows, found.layout));
+    if (taker != Ino{0}) continue;
+    DFS_CHECK(check_imported_groups(rows, found.layout));
     cluster->next_object = std::max(cluster->next_object, id + 1);
-    DFS_VALUE(const auto first, rows.get<ObjectRow>(keys::object(found.onto)));
-    if (first && first->ino != 0) {
-      DFS_CHECK(add_piece(rows, found, first->ino));
+    DFS_VALUE(const std::optional<Ino> first, taker_of(rows, found.onto, found.onto_member));
+    if (first.value_or(0) != 0) {
+      DFS_CHECK(add_piece(rows, found, *first));
       reply.paths.back() = found.path;
       continue;
     }

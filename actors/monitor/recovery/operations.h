@@ -5,6 +5,7 @@
 #include "actors/monitor/rows/recovery_rows.h"
 #include "actors/monitor/tree/versioned_rows.h"
 #include "messages/cluster/archive.h"
+#include "messages/cluster/found_packs.h"
 #include "messages/rebuild.h"
 
 namespace dfs {
@@ -12,6 +13,8 @@ namespace dfs {
 // Operations of the client that rebuilds.
 Result<ImportGroupsReply> import_groups(VersionedRows& rows, const ImportGroups& request);
 Result<ImportFilesReply> import_files(VersionedRows& rows, const ImportFiles& request);
+Result<PackImported> import_pack(VersionedRows& rows, const ImportPack& request);
+Result<PackImported> release_pack(VersionedRows& rows, const ReleasePack& request);
 Result<EndRebuildReply> end_rebuild(VersionedRows& rows, const EndRebuild& request);
 Result<NoteMissingReply> note_missing(VersionedRows& rows, const NoteMissing& request);
 
@@ -25,5 +28,7 @@ Result<Done> raise_incarnation(VersionedRows& rows, const RaiseIncarnation& requ
 
 // `invalid` unless the cluster is being rebuilt.
 Result<RebuildRow> active_rebuild(Rows& rows);
+// `invalid` if the layout names a group that does not exist.
+Result<void> check_imported_groups(VersionedRows& rows, const Layout& layout);
 
 }  // namespace dfs

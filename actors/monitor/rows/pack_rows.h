@@ -46,8 +46,9 @@ struct PackRow {
   uint64_t live_bytes = 0;  // of those, with their tags
   uint64_t room = 0;        // the bytes behind its table
   bool marked = false;      // it has a RewriteRow
+  bool stays = false;       // the packer never rewrites it
   bool is_encrypted() const { return key.bytes.size() != kKeyBytes; }
-  DFS_FIELDS(key, pool, members, live_bytes, room, marked)
+  DFS_FIELDS(key, pool, members, live_bytes, room, marked, stays)
 };
 
 // All members that a pack ever had. It is apart from the PackRow, whose counts change often.
@@ -62,6 +63,18 @@ struct RewriteRow {
   static constexpr bool kVersioned = false;
   int64_t marked_ms = 0;
   DFS_FIELDS(marked_ms)
+};
+
+struct FoundMember {
+  ObjectId object = 0;
+  Ino ino = 0;  // of the file that has taken it
+  DFS_FIELDS(object, ino)
+};
+// A pack between ImportPack and ReleasePack.
+struct FoundPackRow {
+  static constexpr bool kVersioned = false;
+  std::vector<FoundMember> members;
+  DFS_FIELDS(members)
 };
 
 namespace keys {
@@ -89,6 +102,9 @@ inline std::string pack(ObjectId pack) {
 }
 inline std::string pack_members(ObjectId pack) {
   return numbered("small-members/", pack);
+}
+inline std::string found_pack(ObjectId pack) {
+  return numbered("small-found/", pack);
 }
 inline std::string rewrite(ObjectId pack) {
   return numbered(kRewrites, pack);

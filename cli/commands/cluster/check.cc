@@ -15,18 +15,22 @@ int df(Context& context) {
   if (!status) return context.fail("", status.error());
   context.note(status->freshness);
   std::optional<SpaceReport> report;
+  Packing packing;
   if (!context.stale) {
-    // Heads of an earlier version do not know it.
+    // Heads of an earlier version do not know these.
     auto counted = context.session().run<SpaceReport>(
         [](Client& client) { return ask_monitor(client, GetSpace()); });
     if (counted) report = std::move(*counted);
+    const auto packs = context.session().run<Packing>(
+        [](Client& client) { return ask_monitor(client, GetPacking()); });
+    if (packs) packing = *packs;
   }
   if (context.json()) {
-    context.print(space_json(*status, report));
+    context.print(space_json(*status, report, packing));
     return context.status();
   }
   context.print(space_table(*status));
-  for (const std::string& line : space_notes(*status, report)) context.print(line);
+  for (const std::string& line : space_notes(*status, report, packing)) context.print(line);
   return context.status();
 }
 

@@ -83,6 +83,12 @@ int explain_path(Context& context, const ClusterMap& map, const std::string& tex
         context.session().run<FileSurvey>([&](Client& client) { return client.survey(*path); });
     if (!file) return context.fail(*path, file.error());
     for (const BlockSurvey& block : file->blocks) groups.insert(block.group);
+    const auto packs =
+        static_cast<uint64_t>(std::ranges::count_if(file->blocks, &BlockSurvey::packed));
+    if (packs != 0 && !context.json()) {
+      context.print(Context::shown(*path) + " shares " + counted(packs, "pack") +
+                    " with other small files; see dfsctl stat --blocks");
+    }
   }
   return show(context, *path, explain_groups(map, groups),
               "all is well: its " + counted(groups.size(), "group") +

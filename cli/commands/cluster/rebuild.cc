@@ -27,13 +27,12 @@ constexpr const char* kRebuildNotes =
     "     join-token = \"@FILE\" names; they look there until they are let in. A node without\n"
     "     that setting is started with --join-token\n"
     "  4. dfsctl rebuild --nodes N, for all N of them\n"
-    "Every file comes back whose content is on the nodes, under the path it was written to. What "
-    "is\n"
-    "not certain goes to /lost+found. What only the heads had does not come back: files of at "
-    "most\n"
-    "4 KiB, empty directories, names given by mv, removals whose blocks were still there, pools.\n"
-    "Files of encrypted pools have their paths with --keys FILE; without, they are in /lost+found\n"
-    "and can be read once dfsctl pool import-key gave the keys back.\n"
+    "Every file comes back whose content is on the nodes, under the path it was written to. What\n"
+    "is not certain goes to /lost+found. What only the heads had does not come back: small files\n"
+    "that were in no pack, empty directories, names given by mv, removals whose blocks were still\n"
+    "there, pools.\n"
+    "Files of encrypted pools need --keys FILE. Without it, their packs stay unread. Their other\n"
+    "files are in /lost+found, and can be read once dfsctl pool import-key gave the keys back.\n"
     "Exit status 0 when all is certain, 8 when some of it is a guess.";
 
 std::string certainty(const AssembledFile& file) {
@@ -46,6 +45,7 @@ void print_file(Context& context, const AssembledFile& file, const std::string& 
     line.add("path", path).add("written_to", file.path).add("certainty", certainty(file));
     line.add("why", name_of(file.guess)).add("text", file.text);
     line.add("object", file.found.layout.object).add("size", file.found.size);
+    if (file.found.member != 0) line.add("member", file.found.member);
     line.add("bytes", file.bytes).add("blocks", file.blocks);
     line.add("blocks_missing", file.blocks_missing).add("crc32c", hex32(file.found.crc32c));
     return context.print(line.str());
@@ -68,6 +68,7 @@ void print_summary(Context& context, const RebuildCommand& command, const Rebuil
     line.add("certain_bytes", sum.certain_bytes).add("guessed", sum.guessed);
     line.add("guessed_bytes", sum.guessed_bytes).add("lost_and_found", sum.lost);
     line.add("unplaceable", sum.unplaceable).add("imported", sum.imported);
+    line.add("packs", sum.packs).add("packs_unread", sum.packs_unread);
     return context.print(line.str());
   }
   context.print("nodes    " + counted(sum.nodes, "storage node") + " with " +
@@ -82,9 +83,14 @@ void print_summary(Context& context, const RebuildCommand& command, const Rebuil
     context.print("left     " + counted(sum.unplaceable, "object") +
                   " that no file can be made of; the blocks stay where they are");
   }
-  context.print(
-      "gone     files of at most 4 KiB, empty directories, later names, pools: only the "
-      "heads had them");
+  if (sum.packs_unread > 0) {
+    context.print("left     " + counted(sum.packs_unread, "pack") +
+                  " of small files: damaged, or encrypted and --keys lacks the key; the blocks "
+                  "stay where they are");
+  }
+  context.print(std::string("gone     ") +
+                (sum.packs > 0 ? "small files that were in no pack" : "files of at most 4 KiB") +
+                ", empty directories, later names, pools: only the heads had them");
   context.print(command.dry_run
                     ? "nothing was changed"
                     : "the cluster works again; copies that are missing are being made: "
@@ -160,7 +166,8 @@ int rebuild(Context& context, const RebuildCommand& command) {
   warn_of_failed_directories(context);
   print_summary(context, command, *summary);
   if (context.status() != kExitOk) return context.status();
-  return summary->guessed + summary->unplaceable + displaced == 0 ? kExitOk : kExitGuessed;
+  const uint64_t left = summary->unplaceable + summary->packs_unread;
+  return summary->guessed + left + displaced == 0 ? kExitOk : kExitGuessed;
 }
 
 void declare_rebuild_command(Command dfsctl) {

@@ -58,6 +58,7 @@ std::string places_json(const Places& places) {
   for (const BlockLocation& block : places.blocks) {
     JsonLine line;
     line.add("index", block.index).add("length", block.length).add("group", block.group);
+    if (block.pack != 0) line.add("pack", block.pack);
     line.raw("nodes", "[" + numbers(block.nodes, ",") + "]");
     out += (out.size() > 1 ? "," : "") + line.str();
   }
@@ -82,9 +83,10 @@ std::string places_tables(const Places& places) {
                     {"COPIES", Align::right},
                     {"NODES"}});
   for (const BlockLocation& block : places.blocks) {
-    blocks.add({std::to_string(block.index), human_bytes(block.length), std::to_string(block.group),
-                std::to_string(block.nodes.size()),
-                block.nodes.empty() ? "none" : numbers(block.nodes, " ")});
+    blocks.add(
+        {block.pack != 0 ? "pack " + std::to_string(block.pack) : std::to_string(block.index),
+         human_bytes(block.length), std::to_string(block.group), std::to_string(block.nodes.size()),
+         block.nodes.empty() ? "none" : numbers(block.nodes, " ")});
   }
   TextTable nodes({{"NODE", Align::right}, {"BLOCKS", Align::right}, {"BYTES", Align::right}});
   for (const auto& [node, share] : places.shares) {

@@ -51,7 +51,8 @@ const std::set<Type> kServed = {
 const std::set<Type> kServedForServers = {Type::DescribeCluster, Type::GetServerDuty,
                                           Type::TakeHeadKeys, Type::ExamineMachine,
                                           Type::ExamineCluster};
-const std::set<Type> kServedForPacks = {Type::CommitPack, Type::GetPacking, Type::StartPacking};
+const std::set<Type> kServedForPacks = {Type::CommitPack, Type::GetPacking, Type::StartPacking,
+                                        Type::OpenPack,   Type::ImportPack, Type::ReleasePack};
 
 // Those for which no ticket helps.
 bool is_of_members(Access access) {

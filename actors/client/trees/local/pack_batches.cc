@@ -17,7 +17,7 @@ std::string_view remote_directory(const Move* move) {
 }  // namespace
 
 bool fits_into_pack(const Move& move) {
-  return move.bytes > kTinyBytesMax && move.bytes <= kPackedFileBytesMax && !move.over_link;
+  return move.bytes > kTinyBytesMax && move.bytes <= kPackedFileBytesMax;
 }
 
 bool is_worth_a_pack(const MoveBatch& batch) {

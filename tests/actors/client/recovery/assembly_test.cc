@@ -52,6 +52,20 @@ struct Past {
     hint(object, path, whole * kMib + tail);
   }
 
+  // Each member has 1000 bytes.
+  void pack(ObjectId object, std::vector<PackEntry> entries, bool bad = false) {
+    uint64_t offset = 100;
+    for (PackEntry& entry : entries) {
+      entry.length = 1000;
+      tables[object].push_back({offset, entry});
+      offset += entry.length + kTagBytes;
+    }
+    block(object, 0, 0, offset, {1, 2}, 7, bad);
+    hint(object, "", offset);
+    hints[object].file.file_offset = FileHint::kPack;
+    hints[object].file.sealed_path.bytes.assign(kKeyBytes, 'k');
+  }
+
   Assembled assemble() {
     Assembly assembly;
     for (const Put& put : puts) assembly.add(put.node, put.block);
@@ -67,11 +81,15 @@ struct Past {
         }
       }
     }
+    for (const WantedTable& wanted : assembly.tables_wanted()) {
+      assembly.add(wanted.object, tables[wanted.object]);
+    }
     return assembly.assemble();
   }
 
   std::vector<Put> puts;
   std::map<ObjectId, HintView> hints;
+  std::map<ObjectId, std::vector<PlacedEntry>> tables;
   std::set<std::pair<ObjectId, NodeId>> mute;  // copies whose headers cannot be read
   size_t asked = 0;
 };
@@ -326,6 +344,83 @@ TEST_CASE("copies that stayed behind in another group make nobody a holder there
   CHECK(only(assembled).found.layout.groups == std::vector<GroupId>{5});
   REQUIRE(assembled.groups.size() == 1);
   CHECK(assembled.groups[0].group == 5);
+}
+
+TEST_CASE("the time of a member decides against another object, and not the number of its pack") {
+  Past past;
+  past.file(1, "/grown", 1, 5);  // these two were written at 5000
+  past.file(2, "/shrunk", 1, 5);
+  past.pack(3, {{.path = "/grown", .ino = 7, .written_ms = 4999},
+                {.path = "/shrunk", .ino = 8, .written_ms = 5001}});
+  const Assembled assembled = past.assemble();
+  std::vector<std::string> paths;
+  for (const AssembledFile& file : assembled.files) paths.push_back(file.found.path);
+  CHECK(paths == std::vector<std::string>{"/grown", "", "", "/shrunk"});
+  CHECK(assembled.files[1].text == "member 2 of pack 3 is newer and has its path");
+  CHECK(assembled.files[2].found.lost_name() == "3-1.grown");
+  CHECK(assembled.files[3].guess == Guess::none);
+  REQUIRE(assembled.packs.size() == 1);
+  CHECK(assembled.packs[0].highest_ino == 8);
+  CHECK(past.asked == 3);
+}
+
+TEST_CASE("a member of two packs counts once, with its last path and its newest good copy") {
+  Past past;
+  bool damaged = false;
+  SUBCASE("both are good") {}
+  SUBCASE("the newer one is damaged") {
+    damaged = true;
+  }
+  past.pack(1, {{.path = "/before", .ino = 7, .written_ms = 10}});
+  past.pack(2, {{.path = "/after", .ino = 7, .written_ms = 10}}, damaged);
+  const Assembled assembled = past.assemble();
+  CHECK(only(assembled).found.path == "/after");
+  CHECK(only(assembled).found.layout.object == (damaged ? 1 : 2));
+  CHECK(assembled.packs.size() == 2);
+}
+
+TEST_CASE("equal files of two paths are no copies of one member") {
+  Past past;
+  past.pack(1, {{.path = "/a", .written_ms = 10}});
+  past.pack(2, {{.path = "/b", .written_ms = 10}});
+  CHECK(past.assemble().files.size() == 2);
+}
+
+TEST_CASE("packed pieces join their file in the order of their writing") {
+  Past past;
+  past.pack(1, {{.path = "/f", .ino = 7, .written_ms = 30, .file_offset = 500}});
+  past.pack(2, {{.path = "/f", .ino = 7, .written_ms = 10},
+                {.path = "/f", .ino = 7, .written_ms = 20, .file_offset = 1000}});
+  const Assembled assembled = past.assemble();
+  const AssembledFile& file = only(assembled);
+  CHECK(file.guess == Guess::pieces);
+  REQUIRE(file.pieces.size() == 2);
+  CHECK(file.pieces[0].file_offset == 1000);
+  CHECK(file.pieces[1].file_offset == 500);
+  CHECK(std::pair(file.pieces[1].onto, file.pieces[1].onto_member) == std::pair(ObjectId{2}, 1u));
+}
+
+TEST_CASE("a pack without a usable table becomes no file") {
+  Past past;
+  past.pack(1, {{.path = "/f"}});
+  SUBCASE("no table") {
+    past.tables.clear();
+  }
+  SUBCASE("a member ends behind the pack") {
+    ++past.tables[1][0].entry.length;
+  }
+  const Assembled assembled = past.assemble();
+  CHECK(assembled.files.empty());
+  CHECK(assembled.packs.empty());
+  CHECK(assembled.packs_unread == std::vector<ObjectId>{1});
+}
+
+TEST_CASE("a member with a bad path is lost and found") {
+  Past past;
+  past.pack(1, {{.path = "/a/../b"}});
+  const Assembled assembled = past.assemble();
+  CHECK(only(assembled).guess == Guess::no_path);
+  CHECK(ImportFiles{{only(assembled).found}}.invalid() == nullptr);
 }
 
 TEST_SUITE_END();

@@ -2,6 +2,8 @@
 #include "messages/rebuild.h"
 
 #include "actors/monitor/cluster/holders.h"
+#include "actors/monitor/rows/pack_rows.h"
+#include "messages/cluster/found_packs.h"
 #include "tests/actors/monitor/machine.h"
 #include "tests/actors/monitor/test_monitor.h"
 
@@ -303,6 +305,47 @@ TEST_CASE("the end is once, and nothing of before is ever taken for dead") {
   late.layout = {62, kBlockBytesMin, {3}, {}};
   late.writes = {{3, ruin.group(3).epoch, {1, 2}}};
   CHECK(ruin.ask(late).code() == Code::expired);
+}
+
+TEST_CASE("a rebuild holds each member of a pack until it lets go, however often it begins") {
+  Ruin ruin;
+  const ChangeMembers level{{Member{.id = 1, .standing = Standing::voter}}, 1, kPacksLevel};
+  REQUIRE(ruin.apply(level).type != Type::Error);
+  REQUIRE(ruin.import(3, {{1, true}}).ok());
+  const auto member = [](const char* path, uint32_t number, uint32_t onto = 0) {
+    FoundFile found = Ruin::file(path, 40);
+    found.member = number;
+    found.onto = onto == 0 ? 0 : 40;
+    found.onto_member = onto;
+    return found;
+  };
+  const auto counts = [&] {
+    Rows rows(*ruin.table);
+    return packing_of(rows)->state;
+  };
+  CHECK(ruin.import({member("/f", 1)}).code() == Code::invalid);
+  const StoredPack pack{{member("", 0).layout}, 5000, 77, Blob{std::string(kKeyBytes, 'k')}};
+  const ImportPack import{pack, {{100, 900}, {1100, 900}, {2100, 900}, {3100, 900}}, 70};
+  for (const uint32_t imported : {1u, 0u}) {
+    REQUIRE(ruin.ask(import).ok());
+    // The pieces cover the first member, and one covers the other.
+    const auto reply = ruin.import({member("/f", 1), member("", 2, 1), member("", 3, 1)});
+    REQUIRE(reply.ok());
+    CHECK(reply->imported == imported);
+    CHECK(counts().members == 4);
+  }
+  CHECK(ruin.import({member("/g", 5)}).code() == Code::invalid);
+  CHECK(ruin.open("/f")->info.ino == 71);
+  for (int i = 0; i < 2; ++i) {
+    REQUIRE(ruin.ask(ReleasePack{40}).ok());
+    REQUIRE(ruin.ask(import).ok());
+    CHECK(ruin.import({member("/g", 4)})->imported == 0);
+    const Packing now = counts();
+    CHECK(std::vector{now.packs, now.members, now.member_bytes, now.to_rewrite} ==
+          std::vector<uint64_t>{1, 1, 900, 1});
+  }
+  REQUIRE(ruin.ask(EndRebuild{40}).ok());
+  CHECK(ruin.ask(import).code() == Code::invalid);
 }
 
 TEST_CASE("a cluster that is not being rebuilt takes no imports") {
