@@ -1,6 +1,7 @@
 # Runs over any Bus; knows nothing of FUSE.
 dfs_library(dfs_mount
   attribute_cache.cc
+  commit_notes.cc
   commit_queue.cc
   common.cc
   directories.cc
@@ -17,6 +18,7 @@ dfs_library(dfs_mount
   opening.cc
   program_paths.cc
   replaced_content.cc
+  takeover.cc
   waiting_calls.cc
   xattrs.cc
   heads/answers.cc
@@ -31,14 +33,12 @@ dfs_library(dfs_mount
   heads/lease_wishes.cc
   heads/loader.cc
   heads/mount_session.cc
+  heads/once_only.cc
   heads/own_changes.cc
+  heads/queue_notes.cc
   heads/tree_cache.cc
-  kept/commit_notes.cc
   kept/kernel_calls.cc
-  kept/notebook.cc
-  kept/once_only.cc
-  kept/queue_notes.cc
-  kept/takeover.cc)
+  kept/notebook.cc)
 target_link_libraries(dfs_mount PUBLIC dfs_client)
 
 pkg_check_modules(FUSE REQUIRED IMPORTED_TARGET fuse3>=3.14)

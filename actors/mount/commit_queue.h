@@ -62,7 +62,7 @@ class CommitQueue {
   // The failure, unless a program has heard of it already.
   Result<void> take_unreported();
 
-  // For a successor, in this order (kept/commit_notes.cc).
+  // For a successor, in this order (commit_notes.cc).
   void note_failures(FileNote& noted) const;
   void inherit(const FileNote& noted);
   void inherit(Inherited<CommitNote> commit, std::vector<Inherited<WriteNote>> writes);

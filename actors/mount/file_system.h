@@ -3,7 +3,7 @@
 // The caller may destroy the flow of a call at any time. Accepted writes and releases of locks then
 // go on in the background. The session and attributes are in file_system.cc, names in
 // names.cc, the opening of files in opening.cc, extended attributes in xattrs.cc, and the start of
-// a successor in kept/takeover.cc.
+// a successor in takeover.cc.
 #pragma once
 
 #include <map>

@@ -92,7 +92,7 @@ class ChangeQueue {
     uint64_t place = 0;
     Note note = {};
   };
-  void note(Waiting& each);  // these two and inherit() are in kept/queue_notes.cc
+  void note(Waiting& each);  // these two and inherit() are in heads/queue_notes.cc
   void note_stream();
   Number applied() const { return last_ - queued_.size(); }
   bool is_due() const;

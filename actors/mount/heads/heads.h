@@ -6,7 +6,7 @@
 #include "actors/mount/heads/foresight.h"
 #include "actors/mount/heads/lease_wishes.h"
 #include "actors/mount/heads/loader.h"
-#include "actors/mount/kept/once_only.h"
+#include "actors/mount/heads/once_only.h"
 
 namespace dfs::mount {
 

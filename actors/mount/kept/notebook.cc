@@ -22,9 +22,12 @@ struct Notebook::SlabHead {
 
 // Its text follows it.
 struct NoteSlot {
-  uint64_t written;   // 0: it has no note, but it may have shared bytes
-  uint64_t erased;    // 0: not yet
-  uint64_t bytes_at;  // the shared bytes of the note, counted from the first slab
+  uint64_t written;  // 0: it has no note, but it may have shared bytes
+  uint64_t erased;   // 0: not yet
+  union {
+    uint64_t bytes_at;  // the shared bytes of the note, counted from the first slab
+    NoteSlot* below;    // in the stack of returned slots
+  };
   uint32_t bytes;
   uint32_t text_bytes : 24;
   uint32_t kind : 8;
@@ -185,17 +188,19 @@ void Notebook::commit() {
 
 Payload Notebook::own(NoteSlot& slot) const {
   const auto give_back = [returned = returned_](NoteSlot* its) {
-    const std::scoped_lock lock(returned->mutex);
-    returned->slots.push_back(its);
+    NoteSlot* top = returned->load();
+    do {
+      its->below = top;
+    } while (!returned->compare_exchange_weak(top, its));
   };
   return {std::shared_ptr<NoteSlot>(&slot, give_back),
           reinterpret_cast<const uint8_t*>(slot.text()), slot.text_bytes};
 }
 
 void Notebook::collect_returned() {
-  const std::scoped_lock lock(returned_->mutex);
-  for (NoteSlot* const slot : returned_->slots) free(*slot);
-  returned_->slots.clear();
+  for (NoteSlot* slot = returned_->exchange(nullptr); slot != nullptr; slot = slot->below) {
+    free(*slot);
+  }
 }
 
 Payload Notebook::share(std::string_view bytes) {

@@ -2,9 +2,9 @@
 // then finds the notes exactly as they were at the last commit().
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <set>
 #include <span>
 #include <unordered_map>
@@ -101,11 +101,8 @@ class Notebook {
     std::vector<NoteSlot*> free;
     bool was_empty = false;  // since the last trim()
   };
-  // Any thread may be the last owner of shared bytes.
-  struct Returned {
-    std::mutex mutex;
-    std::vector<NoteSlot*> slots;
-  };
+  // The top of a stack of slots. Any thread may be the last owner of shared bytes, and push one.
+  using Returned = std::atomic<NoteSlot*>;
 
   SlabHead& head_of(size_t slab) const;
   NoteSlot& slot_at(size_t slab, size_t number) const;

@@ -1,4 +1,4 @@
-#include "actors/mount/kept/once_only.h"
+#include "actors/mount/heads/once_only.h"
 
 namespace dfs::mount {
 
