@@ -182,7 +182,8 @@ class FileSystem {
   std::map<uint64_t, std::unique_ptr<DirectoryReader>> inherit_directories();
   Task<void> catch_up(std::function<void()> ready);
   Task<void> keep_session_alive();
-  Task<void> look_at_each(std::map<Ino, Caller>& inodes, size_t& running, Signal& ended);
+  struct Looking;
+  Task<void> look_at_each(Looking& looking);
   Task<void> look_at_inherited(Ino ino, Caller as);
 
   struct Loss {

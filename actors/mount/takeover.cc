@@ -33,7 +33,8 @@ InheritedHandles FileSystem::inherit(uint32_t restarts) {
 void FileSystem::inherit_files() {
   Notebook& notebook = common_.session.notebook;
   for (auto& file : notebook.inherit<FileNote>()) {
-    files_[file.value.present.info.ino] = std::make_shared<MountedFile>(common_, std::move(file));
+    const Ino ino = file.value.present.info.ino;
+    files_[ino] = std::make_shared<MountedFile>(common_, std::move(file));
   }
   std::map<Cause, std::vector<Inherited<WriteNote>>> writes;
   for (auto& write : notebook.inherit<WriteNote>()) {
@@ -112,17 +113,24 @@ Task<void> FileSystem::look_at_inherited(Ino ino, Caller as) {
   if (file && file->committed().links == 0 && file->kept_by() == 0) (void)DFS_AWAIT(file->keep());
 }
 
-Task<void> FileSystem::look_at_each(std::map<Ino, Caller>& inodes, size_t& running, Signal& ended) {
-  while (!inodes.empty()) {
-    const auto next = inodes.extract(inodes.begin());
+struct FileSystem::Looking {
+  std::map<Ino, Caller> left;
+  size_t flows = kLookUpsAtOnce;
+  Signal ended = {};
+};
+
+Task<void> FileSystem::look_at_each(Looking& looking) {
+  while (!looking.left.empty()) {
+    const auto next = looking.left.extract(looking.left.begin());
     DFS_AWAIT(look_at_inherited(next.key(), next.mapped()));
   }
-  if (--running == 0) ended.notify();
+  if (--looking.flows == 0) looking.ended.notify();
 }
 
 Task<void> FileSystem::catch_up(std::function<void()> ready) {
   Heads& heads = common_.heads;
   const std::map<Ino, FilePointer> files = files_;
+  Looking looking{std::exchange(inherited_directories_, {})};
   TaskScope helpers;
   renewed_ = common_.bus.now();
   helpers.spawn(keep_session_alive());
@@ -135,15 +143,12 @@ Task<void> FileSystem::catch_up(std::function<void()> ready) {
   DFS_AWAIT(heads.once.settle(settling));
   DFS_AWAIT(heads.queue.send_inherited());
 
-  std::map<Ino, Caller> inodes = std::exchange(inherited_directories_, {});
   for (const auto& [ino, file] : files) {
     file->commits.drop_applied();
-    inodes[ino] = file->reader;
+    looking.left[ino] = file->reader;
   }
-  size_t running = kLookUpsAtOnce;
-  Signal ended;
-  for (size_t i = 0; i < kLookUpsAtOnce; ++i) helpers.spawn(look_at_each(inodes, running, ended));
-  while (running > 0) DFS_AWAIT(ended.wait());
+  for (size_t i = 0; i < kLookUpsAtOnce; ++i) helpers.spawn(look_at_each(looking));
+  while (looking.flows > 0) DFS_AWAIT(looking.ended.wait());
 
   // From this renewal on, the mount returns all leases, with the locks that programs hold.
   while (true) {

@@ -8,8 +8,9 @@ constexpr Duration kNewTicketPause = std::chrono::seconds(1);
 
 Note OnceOnly::sending(const SentNote& sent) {
   Note note = session_.notebook.write(sent);
-  if (sent.cause != 0) causes_[sent.cause] = {std::move(note)};
-  return note;
+  if (sent.cause == 0) return note;
+  causes_[sent.cause] = {std::move(note)};
+  return {};
 }
 
 void OnceOnly::keep(const OutcomeNote& outcome) {
