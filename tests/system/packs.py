@@ -5,6 +5,7 @@ import time
 import zipfile
 
 from encrypted import SECRET, found_in, secret_bytes
+from mount_keeper import end_worker, small_cluster
 from mounting import Mount, token_for_others
 from packing import packing, packs_of, wait_packed, write_files
 from people import administrator
@@ -79,6 +80,21 @@ def put_r_and_write_back_write_packs_themselves(t):
     old = files["f0001"]
     check(cluster.get_bytes("/put/f0001") == old[:500_000] + b"changed" + old[500_007:600_000],
           "a packed file has other bytes after a write")
+
+
+@test
+def a_successor_writes_the_packs_of_a_killed_worker(t):
+    cluster = small_cluster(t)
+    files = write_files(t.path("tree"), [*[16 * KIB] * 30, *[300 * KIB] * 10, LARGEST])
+    mount = Mount(cluster, "write-back")
+    for number in range(40 if t.full else 4):
+        copying = mount.begin(f"cp -r {t.path('tree')} {number}")
+        time.sleep(number % 4 * 0.02)  # so that the kills hit different steps
+        end_worker(mount)
+        copying.finish()
+        end_worker(mount)
+        mount.run("sync .")
+        check_tree(t, cluster, f"/{number}", files)
 
 
 @test
