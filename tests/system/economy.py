@@ -53,7 +53,7 @@ def commands_make_few_requests_and_log_entries(t):
 @test
 def a_head_with_little_table_memory_moves_small_files_to_its_disk(t):
     """The default write buffer would hold all of these 6 MiB."""
-    cluster = t.cluster(storages=1, settings="[head]\ntable-memory = 8M\n")
+    cluster = t.cluster(storages=1, settings="[head]\ntable-memory = 8M\npacks = false\n")
     source, back = Path(t.path("source")), Path(t.path("back"))
     source.mkdir()
     files = {str(number): make_bytes(4096, number) for number in range(1536)}

@@ -5,6 +5,7 @@ import time
 from encrypted import SECRET, found_in, secret_bytes
 from gateway_client import log_in_administrator
 from mounting import Mount, need_fuse, token_for_others
+from packing import packing, packs_of
 from people import DENIED as EXIT_DENIED, add_user, administrator
 from rebuild import replace_heads
 from s3_client import (PART_BYTES, S3, Upload, deletion_of, element, etag_of, revoke, s3_cluster,
@@ -132,8 +133,8 @@ def encrypted_pools_get_no_plain_bytes(cluster, s3):
 def quotas_and_fsck_see_former_versions(cluster, s3):
     s3.put("/kept")
     s3.put("/kept", element("VersioningConfiguration", Status="Enabled"), query={"versioning": ""})
-    cluster.ctl("quota", "set", "--bytes", "80K", "/s3/kept")
-    former = make_bytes(50_000, 77)
+    cluster.ctl("quota", "set", "--bytes", "100K", "/s3/kept")
+    former = make_bytes(70_000, 77)
     version = s3.put("/kept/a", former).headers["x-amz-version-id"]
     s3.put("/kept/a", former, wanted=OVER_QUOTA)
     s3.delete("/kept/a")
@@ -315,7 +316,12 @@ def forget_history(cluster, live):
     cluster.put_bytes(make_bytes(50_000), "/passing")
     cluster.ctl("rm", "/passing")
     cluster.ctl("history", "forget", "/")
-    wait_until(lambda: cluster.status()["content"]["live"] == live, f"{live} objects are left", 60)
+
+    def objects():
+        small = packs_of(cluster)
+        whole = cluster.status()["content"]["live"] - small["packs"]
+        return whole + small["waiting"] + small["members"]
+    wait_until(lambda: objects() == live, f"{live} objects are left", 60)
 
 
 def versions_stay_until_they_are_deleted(cluster, s3):
@@ -384,7 +390,7 @@ def locked_versions_survive_dfsctl(cluster, s3):
 
 @test
 def s3_versions_stay_and_locks_hold_against_administrators(t):
-    cluster = s3_cluster(t)
+    cluster = s3_cluster(t, prepare=packing())
     s3 = s3_of(administrator(cluster))
     versions_stay_until_they_are_deleted(cluster, s3)
     cluster.ctl("bucket", "create", "--object-lock", "vault")
