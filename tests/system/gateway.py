@@ -228,7 +228,7 @@ def promtool(*arguments, data=b""):
 def the_metrics_count_reads_and_changes_of_heads_and_nodes(t):
     cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True)
     admin = log_in_administrator(cluster)
-    cluster.put_bytes(bytes(10_000), "/file")
+    cluster.put_bytes(bytes(100_000), "/file")
     cluster.get_bytes("/file")
     for request_type, actor in (("CommitFile", "monitor/1"), ("OpenFile", "monitor/1"),
                                 ("WriteBlock", "storage/1"), ("ReadBlock", "storage/1")):

@@ -160,7 +160,7 @@ def a_head_on_a_mount_point_catches_up_by_a_snapshot_under_load(t):
 def with_files_on_disk(t, heads, settings=""):
     """Returns the cluster, and the content of /first, which is in a file of each head's table."""
     cluster = t.cluster(heads=heads, storages=1, replicas=1,
-                        settings="[head]\ntable-memory = 8M\n" + settings)
+                        settings="[head]\ntable-memory = 8M\npacks = false\n" + settings)
     source = t.path("files")
     os.mkdir(source)
     for number in range(800):
