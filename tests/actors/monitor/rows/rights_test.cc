@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <random>
 
+#include "actors/monitor/rows/rows.h"
 #include "messages/doors/rights.h"
 
 namespace dfs {
