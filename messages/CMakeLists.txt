@@ -9,11 +9,11 @@ dfs_library(dfs_messages
   path_text.cc
   result.cc
   users.cc
-  cluster/found_packs.cc
   cluster/rebuild.cc
   doors/access_keys.cc
   doors/bucket_rules.cc
   doors/buckets.cc
+  doors/found_packs.cc
   doors/inodes.cc
   doors/joined.cc
   doors/key_events.cc
@@ -82,7 +82,7 @@ if(NOT DFS_FUZZ)
     crypto/hashes.cc
     crypto/key_wrap.cc
     crypto/libcrypto.cc
-    crypto/pack.cc)
+    doors/pack_format.cc)
   target_include_directories(dfs_cipher PUBLIC ${OPENSSL_INCLUDE_DIR})
   target_link_libraries(dfs_cipher PUBLIC dfs_messages dfs_random
     PRIVATE ${CMAKE_DL_LIBS} PkgConfig::SODIUM)

@@ -7,6 +7,7 @@
 // not pass for another.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -43,5 +44,9 @@ std::string path_purpose(ObjectId object);
 WrappingKey key_of_paths(std::string_view object_key);
 WrappingKey key_of_keys(std::string_view secret);
 WrappingKey key_of_archive(std::string_view secret);
+
+// Opens a secret that is wrapped with the key of a pool.
+using Unwrap =
+    std::function<Result<std::string>(const std::string& purpose, const std::string& wrapped)>;
 
 }  // namespace dfs

@@ -108,7 +108,7 @@ struct FoundFile {
   Seal seal = {};  // of an encrypted object; then `size` and `crc32c` are of what is stored
   uint64_t file_offset = 0;  // of the object in its file
   ObjectId onto = 0;         // not 0: it is written over the file that this object was imported as
-  // Not 0: `layout` is that of an imported pack (cluster/found_packs.h), and the bytes are this
+  // Not 0: `layout` is that of an imported pack (doors/found_packs.h), and the bytes are this
   // member of it, counted from 1.
   uint32_t member = 0;
   uint32_t onto_member = 0;       // likewise, of `onto`

@@ -57,7 +57,7 @@ const std::vector<IncludeRule> kIncludeRules = {
     {"actors/hearing.", Words{"messages/"} + kSeams, {}},
     {"actors/monitor/",
      Words{"messages/", "actors/archive/", "actors/replica/", "actors/lock/", "actors/monitor/",
-           "actors/examination.h"} +
+           "actors/examination.h", "actors/client/pack_store.h"} +
          kTicketChecker + kSeams + kShared,
      {}},
     {"actors/lock/", Words{"messages/", "actors/replica/", "actors/lock/"} + kSeams + kShared, {}},

@@ -12,7 +12,6 @@ dfs_library(dfs_client
   local_files.cc
   locks.cc
   owner_names.cc
-  pack_store.cc
   paths.cc
   user_import.cc
   cache/cache_eviction.cc
@@ -56,6 +55,7 @@ dfs_library(dfs_client
   transfers/member_read.cc
   transfers/node_health.cc
   transfers/notes.cc
+  transfers/pack_store.cc
   transfers/pack_writer.cc
   transfers/part_buffers.cc
   transfers/part_cache.cc

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "messages/cluster/found_packs.h"
-#include "messages/crypto/pack.h"
+#include "messages/doors/found_packs.h"
+#include "messages/doors/pack_format.h"
 #include "messages/rebuild.h"
 
 namespace dfs {

@@ -8,7 +8,7 @@
 
 #include "broker/calls.h"
 #include "broker/task.h"
-#include "messages/crypto/pack.h"
+#include "messages/doors/pack_format.h"
 #include "messages/key_wrap.h"
 
 namespace dfs {

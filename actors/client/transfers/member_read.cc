@@ -1,6 +1,6 @@
 #include "actors/client/transfers/member_read.h"
 
-#include "messages/crypto/pack.h"
+#include "messages/doors/pack_format.h"
 
 namespace dfs {
 

@@ -1,7 +1,6 @@
 #include "actors/client/transfers/pack_writer.h"
 
 #include "actors/client/transfers/upload.h"
-#include "actors/client/trees/local/on_pool.h"
 
 namespace dfs {
 
@@ -23,14 +22,24 @@ class PackSource : public Source {
   const Payload bytes_;
 };
 
+Task<Result<SealedPack>> seal_on_pool(Workbench bench, std::string key,
+                                      std::vector<PackItem> items) {
+  struct Job {
+    std::string key;
+    std::vector<PackItem> items;
+    SealedPack pack = {};
+  };
+  const auto job = std::make_shared<Job>(Job{std::move(key), std::move(items)});
+  Transfer transfer(std::move(bench), {});
+  DFS_AWAIT_OK(transfer.on_pool([job] { job->pack = seal_pack(job->key, job->items); }));
+  co_return std::move(job->pack);
+}
+
 }  // namespace
 
 Task<Result<TransferReport>> write_pack(Workbench bench, PackOrder order, TransferOptions options) {
   const std::string key = bench.random_bytes(kKeyBytes);
-  const auto items = std::make_shared<std::vector<PackItem>>(std::move(order.items));
-  const auto seal = [key, items]() -> Result<SealedPack> { return seal_pack(key, *items); };
-  DFS_AWAIT_VALUE(SealedPack pack, trees::on_pool<SealedPack>(bench.bus, seal));
-  items->clear();
+  DFS_AWAIT_VALUE(SealedPack pack, seal_on_pool(bench, key, std::move(order.items)));
   options.lock = {};
   options.resume = {};
   options.block_bytes = kPackBytesMax;

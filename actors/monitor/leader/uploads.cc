@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
-#include "actors/monitor/access.h"
 #include "actors/monitor/cluster/placement.h"
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/inode_paths.h"
 #include "actors/monitor/tree/quotas.h"
 #include "actors/monitor/tree/tree.h"
 #include "actors/monitor/tree/under_locks.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -132,7 +132,9 @@ Result<PoolView> UploadKeeper::pool_of_plan(Rows& rows, const PlanFile& request,
 Result<PoolView> UploadKeeper::pool_of_pack(Rows& rows, const PlanFile& request,
                                             const Requester& who) {
   if (!request.pool.empty()) {
-    DFS_CHECK(check_administrator(who, false));
+    if (!who.admin || who.read_only || !who.below.empty()) {
+      return because(reason::kRole, {Code::denied, "only heads and administrators name a pool"});
+    }
     return head_.cluster.pool_or_default(request.pool);
   }
   if (request.in == 0) {

@@ -12,6 +12,7 @@
 #include "messages/doors/mounts.h"
 #include "messages/doors/shared.h"
 #include "messages/heads.h"
+#include "messages/key_wrap.h"
 #include "messages/xattrs.h"
 
 namespace dfs {
@@ -51,9 +52,6 @@ Result<MountList> list_mounts(Rows& rows, const ListMounts& request, const Reque
 Result<SharedList> list_shared(Rows& rows, const ListShared& request, const Requester& who);
 Result<LeaseList> list_leases(Rows& rows, const TreeLeases& leases, const ListLeases& request,
                               const Requester& who);
-// Opens a secret that is wrapped with the key of a pool.
-using Unwrap =
-    std::function<Result<std::string>(const std::string& purpose, const std::string& wrapped)>;
 // The objects of the answer have no grants yet.
 Result<SliceList> read_slices(Rows& rows, const ClusterView& cluster, const ReadSlices& request,
                               const Requester& who, const Unwrap& unwrap);

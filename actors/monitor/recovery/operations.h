@@ -5,7 +5,7 @@
 #include "actors/monitor/rows/recovery_rows.h"
 #include "actors/monitor/tree/versioned_rows.h"
 #include "messages/cluster/archive.h"
-#include "messages/cluster/found_packs.h"
+#include "messages/doors/found_packs.h"
 #include "messages/rebuild.h"
 
 namespace dfs {

@@ -4,7 +4,6 @@
 
 #include <string>
 
-#include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/rows/cluster_view.h"
 #include "messages/key_wrap.h"
 #include "messages/pool_keys.h"

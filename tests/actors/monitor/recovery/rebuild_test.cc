@@ -3,7 +3,7 @@
 
 #include "actors/monitor/cluster/holders.h"
 #include "actors/monitor/rows/pack_rows.h"
-#include "messages/cluster/found_packs.h"
+#include "messages/doors/found_packs.h"
 #include "tests/actors/monitor/machine.h"
 #include "tests/actors/monitor/test_monitor.h"
 

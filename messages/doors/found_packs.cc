@@ -1,4 +1,4 @@
-#include "messages/cluster/found_packs.h"
+#include "messages/doors/found_packs.h"
 
 namespace dfs {
 
