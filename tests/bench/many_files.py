@@ -38,10 +38,10 @@ def on_disk(cluster: Cluster, name: str, part: str) -> int:
                               check=False).stdout.split()[0])
 
 
-def settle(what: str, figure: Callable[[], float], limit: float) -> bool:
+def settle(what: str, figure: Callable[[], float], limit: float, wait: float = WAIT) -> bool:
     """Prints the figure when it is within its limit, or when the time is over."""
     begun = time.monotonic()
-    while (value := figure()) > limit and time.monotonic() - begun < WAIT:
+    while (value := figure()) > limit and time.monotonic() - begun < wait:
         time.sleep(5)
     print(f"{what}: {value:.2f} after {time.monotonic() - begun:.0f} s (limit {limit})", flush=True)
     return value <= limit
@@ -78,9 +78,10 @@ def measure(context: Context, options: argparse.Namespace) -> bool:
     with concurrent.futures.ThreadPoolExecutor(WRITERS) as pool:
         list(pool.map(lambda name: os.unlink(mount / name), dead))
     cluster.ctl("history", "forget", "/", seconds=WAIT)
-    tight = settle("bytes of the node's blocks, for each live byte",
-                   lambda: cluster.status()["nodes"][0]["heartbeat"]["used_bytes"] /
-                   (len(live) * SIZE), 2.2)
+    # A node keeps freed space for five minutes.
+    tight = settle("bytes of the node's segments, for each live byte",
+                   lambda: on_disk(cluster, "storage-1", "segments") / (len(live) * SIZE), 2.2,
+                   3 * WAIT)
     print(packs_of(cluster), flush=True)
     for name in live:
         check(read_bytes(mount / name) == content_of(name), f"{name} has other bytes")
