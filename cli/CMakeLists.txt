@@ -60,6 +60,7 @@ target_compile_definitions(dfs_cli PRIVATE DFS_VERSION="${PROJECT_VERSION}")
 add_executable(dfsd
   daemon/daemon.cc
   daemon/data_directory.cc
+  daemon/directory_classes.cc
   daemon/dfsd.cc
   daemon/examiner.cc
   daemon/greeter.cc

@@ -14,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "messages/cluster/disk_classes.h"
 #include "messages/endings.h"
 #include "messages/heads.h"
 #include "messages/ids.h"
@@ -74,6 +75,7 @@ struct Join {
   std::string key = {};    // the public key of the connection it joins on; empty: no encryption
   Blob verify_key = {};    // of what it signs for other nodes (grant.h); empty: nothing
   uint64_t boot = 0;       // as in its heartbeats; 0: not told, and nobody checks for a clone
+  std::vector<ClassSize> classes = {};  // of its data directories, by name
   using Reply = JoinReply;
   const char* invalid() const {
     if (uuid.size() != 32 || uuid.find_first_not_of("0123456789abcdef") != std::string::npos) {
@@ -83,10 +85,11 @@ struct Join {
     if (host.size() > kNameBytesMax || rack.size() > kNameBytesMax) return "host or rack is long";
     if (token.size() > kNameBytesMax) return "token is long";
     if (!key.empty() && !is_public_key(key)) return "key is not 64 hex digits";
+    if (const char* why = bad_classes(classes)) return why;
     return bad_node_key(verify_key);
   }
   DFS_MESSAGE(Join, uuid, cluster, endpoint, host, rack, total_bytes, used_bytes, feature_level,
-              node, token, key, verify_key, boot)
+              node, token, key, verify_key, boot, classes)
 };
 
 // Background work of a storage node's own.
@@ -121,9 +124,10 @@ struct Heartbeat {
   uint64_t denied = 0;             // requests refused for want of a right, since the start
   // Blocks of groups that the node has left, of which no member has shown a good copy yet.
   uint64_t blocks_stranded = 0;
+  std::vector<ClassSpace> classes = {};  // by name
   DFS_MESSAGE(Heartbeat, node, boot, sequence, epoch, total_bytes, used_bytes, blocks, jobs_queued,
               bytes_written, bytes_read, accepts_writes, blocks_bad, directories,
-              directories_failed, losses, jobs, denied, blocks_stranded)
+              directories_failed, losses, jobs, denied, blocks_stranded, classes)
 
   // Then it takes no writes, but it is not full.
   bool all_disks_failed() const {
@@ -151,7 +155,13 @@ struct NodeView {
   uint64_t total_bytes = 0;
   NodeStanding standing = NodeStanding::in;
   std::string key = {};  // that it shows when it connects; empty: it joined without encryption
-  DFS_FIELDS(node, uuid, endpoint, host, rack, state, total_bytes, standing, key)
+  std::vector<ClassSize> classes = {};  // of its working data directories, by name
+  DFS_FIELDS(node, uuid, endpoint, host, rack, state, total_bytes, standing, key, classes)
+
+  // Every node has the empty class.
+  bool has_class(std::string_view name) const {
+    return name.empty() || find_class(classes, name) != nullptr;
+  }
 };
 
 // A member that may lack blocks which the group promised to keep, since log entry `since`.

@@ -440,6 +440,7 @@ enum class Type : uint16_t {
   DeclareDead = 913,
   ForgetObjects = 914,
   NoteDenied = 915,
+  SetClasses = 919,
   RaiseEpoch = 920,
   BeginRestore = 921,
   NoteOutdated = 922,

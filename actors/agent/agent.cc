@@ -326,6 +326,7 @@ struct Agent::State {
                              .capacity_bytes = request.capacity_bytes,
                              .more = settings.node_settings};
     node.advertise = advertise_of(node.listen);
+    node.disk_class = settings.disk_class;
     const bool is_new = !keepers.contains(name);
     const auto work = [disk = tools.disk, directory = settings.directory, is_new, node, record,
                        folder = folder_of(name), least = settings.free_bytes_min,

@@ -18,6 +18,7 @@ struct AgentSettings {
   std::string program;    // dfsd
   std::string host;       // the agent's name, and the failure domain of its nodes
   std::string rack;
+  std::string disk_class = {};               // of its new nodes; empty: that of their device
   std::string listen = "tcp://127.0.0.1:0";  // of the nodes; storage-K has port + K - 1 if not 0
   std::string advertise = {};        // HOST, or tcp://HOST:PORT in place of `listen`; empty: none
   std::vector<std::string> brokers;  // the nodes are told of them

@@ -59,6 +59,7 @@ Result<std::string> config_text(const std::string& folder, const NodeSettings& s
   DFS_CHECK(add_line(out, "data", folder + "/data"));
   DFS_CHECK(add_line(out, "host", settings.host));
   if (!settings.rack.empty()) DFS_CHECK(add_line(out, "rack", settings.rack));
+  if (!settings.disk_class.empty()) DFS_CHECK(add_line(out, "class", settings.disk_class));
   if (settings.capacity_bytes != 0) {
     out += "capacity = \"" + std::to_string(settings.capacity_bytes) + "\"\n";
   }

@@ -26,6 +26,7 @@ struct NodeSettings {
   uint64_t capacity_bytes = 0;
   std::string more = {};  // further lines
   std::string advertise = {};
+  std::string disk_class = {};
 };
 
 struct NodeRecord {

@@ -35,6 +35,7 @@ dfs_library(dfs_monitor
   cluster/ailing_heads.cc
   cluster/balance.cc
   cluster/change_members.cc
+  cluster/class_view.cc
   cluster/create_cluster.cc
   cluster/head_finder.cc
   cluster/heard_counts.cc
@@ -48,6 +49,7 @@ dfs_library(dfs_monitor
   cluster/placement.cc
   cluster/register_node.cc
   cluster/remove_node.cc
+  cluster/set_classes.cc
   cluster/set_filled.cc
   cluster/set_groups.cc
   cluster/set_lacking.cc

@@ -93,7 +93,8 @@ Task<void> Membership::keep_joining() {
               .token = shows_token ? token_ : std::string(),
               .key = settings_.key,
               .verify_key = {signer_.verify_keys()},
-              .boot = boot_};
+              .boot = boot_,
+              .classes = sizes_of(vitals.classes)};
     CallOptions options;
     options.deadline = kAskDeadline;
     Result<Answer<Join>> answer =
@@ -300,6 +301,12 @@ const GroupView* Membership::group(GroupId group) const {
 const NodeView* Membership::node(NodeId node) const {
   const auto found = nodes_.find(node);
   return found == nodes_.end() ? nullptr : &map_.nodes[found->second];
+}
+
+std::string Membership::class_of(GroupId number) const {
+  const GroupView* const view = group(number);
+  if (view == nullptr || view->pool >= map_.pools.size()) return {};
+  return map_.pools[view->pool].disk_class;
 }
 
 Result<void> Membership::check_place(NodeId number, const std::string& endpoint) {

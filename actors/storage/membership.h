@@ -68,6 +68,8 @@ class Membership {
   // Null when the map has no such group. Valid until the map changes.
   const GroupView* group(GroupId group) const;
   const NodeView* node(NodeId node) const;
+  // The class of disks that the group's pool names; empty: none, or the map has no such group.
+  std::string class_of(GroupId group) const;
   // Where grants are needed: whether the map says that `node` is at `endpoint`, the key included,
   // so that nobody sends this node wherever they like. Else `stale_map`, or `busy` before the first
   // map; and the map is fetched, for the asker may know a newer one.

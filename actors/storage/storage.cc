@@ -117,7 +117,7 @@ struct Storage::State {
              .memory_bytes_max = s.memory_bytes_max,
              .upload_idle_max = s.upload_idle_max,
              .forward_deadline = s.forward_deadline},
-            [this](GroupId group, Epoch epoch) { return membership.admit(group, epoch); },
+            [this](GroupId group, Epoch epoch) { return admit(group, epoch); },
             [this](const ChainNode& next) {
               return membership.check_place(next.node, next.endpoint);
             }),
@@ -142,12 +142,21 @@ struct Storage::State {
             },
             [this] { return pacer.busy(); }) {
     calls.set_pass([this] { return membership.pass(); });
+    store.place_by([this](GroupId group) { return membership.class_of(group); });
     // Old writes end first: who asks from here on is told that this node knows the map.
     membership.on_map([this] { uploads.map_changed(); });
     membership.on_map([this] { reclaimer.map_changed(); });
   }
 
   ~State() { bus.cancel(stop_timer); }
+
+  // Only the map tells which directories a block may go to.
+  Result<void> admit(GroupId group, Epoch epoch) {
+    DFS_CHECK(membership.admit(group, epoch));
+    const GroupView* const known = membership.group(group);
+    if (!store.has_several_classes() || (known != nullptr && known->epoch >= epoch)) return {};
+    return Error{Code::busy, "this node does not know that map yet; ask again in a moment", {}, 20};
+  }
 
   void open(std::function<void(Result<void>)> ready) {
     membership.open([this, ready = std::move(ready)](Result<void> opened) {
@@ -215,6 +224,7 @@ struct Storage::State {
     heartbeat.losses = store.losses();
     heartbeat.total_bytes = stats.total_bytes;
     heartbeat.used_bytes = stats.used_bytes;
+    heartbeat.classes = all.classes;
     heartbeat.blocks = stats.blocks;
     heartbeat.jobs_queued = stats.jobs;
     heartbeat.bytes_written = stats.bytes_written;

@@ -1,6 +1,7 @@
 #include "actors/storage/volumes.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <tuple>
 
@@ -9,8 +10,9 @@ namespace dfs::storage {
 namespace {
 
 // A write's id is its store's, with the number of the directory in the lowest bits.
-constexpr BlockStore::WriteId kUnplaced = 0;  // no directory took it
-constexpr uint64_t kFreeSteps = 64;           // how finely free space is told apart
+constexpr BlockStore::WriteId kUnplaced = 0;    // no directory took it
+constexpr BlockStore::WriteId kWrongClass = 1;  // no directory has the class of its pool
+constexpr uint64_t kFreeSteps = 64;             // how finely free space is told apart
 
 void add(RecoveryReport& sum, const RecoveryReport& one) {
   sum.segments += one.segments;
@@ -115,6 +117,7 @@ Volumes::Volumes(Bus& bus, Disk& disk, std::vector<Directory> directories,
   for (size_t i = 0; i < directories.size(); ++i) {
     Volume& volume = volumes_[i];
     volume.path = directories[i].path;
+    volume.disk_class = directories[i].disk_class;
     if (directories[i].failure || directories[i].index == nullptr) {
       volume.failure = directories[i].failure.value_or(Error{Code::io_error, "it has no index"});
       continue;
@@ -263,13 +266,21 @@ Volumes::Volume* Volumes::volume_of(const BlockKey& key) {
 
 // Where the block is, good or bad, or another attempt at it is under way; else where most is free.
 // Directories about equally free, as those of one disk are, take turns by what they hold.
-Volumes::Volume* Volumes::volume_for(const BlockSpec& spec) {
-  if (Volume* volume = volume_of(spec.key)) return volume;
+Volumes::Volume* Volumes::volume_for(const BlockKey& key, const std::string& disk_class) {
+  const auto suits = [&](const Volume& volume) {
+    return disk_class.empty() || volume.disk_class == disk_class;
+  };
+  if (Volume* volume = volume_of(key)) {
+    if (suits(*volume)) return volume;
+    // volume_of() names the only directory without a look.
+    if (const auto row = volume->store->find(key); row && row->has_value()) return volume;
+  }
   Volume* best = nullptr;
   std::tuple<bool, uint64_t, uint64_t> best_worth;
   for (Volume& volume : volumes_) {
     if (!volume.usable()) continue;
-    if (volume.store->is_writing(spec.key)) return &volume;
+    if (volume.store->is_writing(key)) return &volume;
+    if (!suits(volume)) continue;
     const BlockStoreStats stats = volume.store->stats();
     const uint64_t free = stats.total_bytes - std::min(stats.used_bytes, stats.total_bytes);
     const std::tuple worth(stats.accepts_writes, free / (stats.total_bytes / kFreeSteps + 1),
@@ -281,14 +292,25 @@ Volumes::Volume* Volumes::volume_for(const BlockSpec& spec) {
   return best;
 }
 
+bool Volumes::has_several_classes() const {
+  return std::any_of(volumes_.begin(), volumes_.end(), [this](const Volume& volume) {
+    return volume.disk_class != volumes_.front().disk_class;
+  });
+}
+
 Volumes::WriteId Volumes::begin(BlockSpec spec) {
-  Volume* volume = volume_for(spec);
-  if (volume == nullptr) return kUnplaced;
+  const std::string disk_class = class_of_ ? class_of_(spec.key.group) : std::string();
+  Volume* volume = volume_for(spec.key, disk_class);
+  if (volume == nullptr) return disk_class.empty() ? kUnplaced : kWrongClass;
   const size_t number = number_of(*volume);
   return volume->store->begin(std::move(spec)) * kDirectoriesMax + number;
 }
 
 void Volumes::write(WriteId id, Part part, std::function<void(Result<Written>)> done) {
+  if (id == kWrongClass) {
+    return done(Error{Code::io_error,
+                      "this node has no working data directory of the class that the pool names"});
+  }
   Volume& volume = volumes_[id % kDirectoriesMax];
   if (id == kUnplaced || volume.store == nullptr) {
     return done(Error{Code::io_error, "no data directory of this node can be written to"});
@@ -297,7 +319,7 @@ void Volumes::write(WriteId id, Part part, std::function<void(Result<Written>)> 
 }
 
 void Volumes::abandon(WriteId id) {
-  if (id == kUnplaced) return;
+  if (id == kUnplaced || id == kWrongClass) return;
   volumes_[id % kDirectoriesMax].store->abandon(id / kDirectoriesMax);
 }
 
@@ -444,13 +466,19 @@ void Volumes::refresh_space() {
 
 VolumesStats Volumes::stats() const {
   VolumesStats stats;
+  std::map<std::string, BlockStoreStats> classes;
   for (const Volume& volume : volumes_) {
     ++stats.directories;
-    if (volume.usable()) {
-      add(stats.sum, volume.store->stats());
-    } else {
+    if (!volume.usable()) {
       ++stats.failed;
+      continue;
     }
+    const BlockStoreStats own = volume.store->stats();
+    add(stats.sum, own);
+    if (!volume.disk_class.empty()) add(classes[volume.disk_class], own);
+  }
+  for (const auto& [name, sum] : classes) {
+    stats.classes.push_back({name, sum.total_bytes, sum.used_bytes, sum.accepts_writes});
   }
   return stats;
 }

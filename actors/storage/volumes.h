@@ -9,6 +9,7 @@
 
 #include "actors/storage/blocks/block_store.h"
 #include "actors/storage/directories.h"
+#include "messages/cluster/disk_classes.h"
 
 namespace dfs::storage {
 
@@ -16,12 +17,14 @@ struct Directory {
   std::string path;
   Table* index = nullptr;        // below `path`; null when it could not be opened
   std::optional<Error> failure;  // why the directory cannot be used
+  std::string disk_class = {};   // empty: only pools without a class use it
 };
 
 struct VolumesStats {
   BlockStoreStats sum;  // over the directories in use
   uint32_t directories = 0;
   uint32_t failed = 0;
+  std::vector<ClassSpace> classes = {};  // of the directories in use, by name
 };
 
 // The contracts are those of BlockStore. What a failed directory held is as if it had never been
@@ -42,6 +45,12 @@ class Volumes {
   // Before open(): a directory that is not to be used, and one that the node had and is not given.
   void exclude(const std::string& path, const Error& error);
   void note_gone(const std::string& path);
+
+  // Tells the class that the pool of a group names; empty: none. A new block goes only into a
+  // directory of that class. Without such a directory its write fails with `io_error`.
+  using ClassOf = std::function<std::string(GroupId)>;
+  void place_by(ClassOf class_of) { class_of_ = std::move(class_of); }
+  bool has_several_classes() const;
 
   using WriteId = BlockStore::WriteId;
   WriteId begin(BlockSpec spec);
@@ -84,6 +93,7 @@ class Volumes {
  private:
   struct Volume {
     std::string path;
+    std::string disk_class;
     Table* index = nullptr;
     std::unique_ptr<BlockStore> store;  // null: it could not even be opened
     std::optional<Error> failure;
@@ -95,13 +105,14 @@ class Volumes {
   void opened(std::vector<Result<RecoveryReport>> reports,
               std::function<void(Result<RecoveryReport>)> done);
   Volume* volume_of(const BlockKey& key);  // which has it, good or bad, or null
-  Volume* volume_for(const BlockSpec& spec);
+  Volume* volume_for(const BlockKey& key, const std::string& disk_class);
   size_t number_of(const Volume& volume) const;
   template <class Each>
   void on_each(const Each& each);
 
   Bus& bus_;
   const Notify notify_;
+  ClassOf class_of_;
   std::vector<Volume> volumes_;
   uint64_t directories_lost_ = 0;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);  // outcomes that come too late

@@ -20,6 +20,7 @@
 #include "broker/text_file.h"
 #include "broker/whole_file.h"
 #include "cli/daemon/data_directory.h"
+#include "cli/daemon/directory_classes.h"
 #include "cli/daemon/examiner.h"
 #include "cli/daemon/greeter.h"
 #include "cli/daemon/head_disk.h"
@@ -295,10 +296,11 @@ Result<std::string> start_storage(Process& process, const DaemonOptions& options
   std::optional<Error> failure;
   for (const std::string& path : options.directories) {
     auto opened = open_data_directory(path, "storage");
+    const std::string disk_class = class_of_directory(options.classes, path);
     if (opened) {
       auto& data = process.keep(std::make_unique<DataDirectory>(std::move(*opened)));
       disk = data.disk.get();
-      directories.push_back({path, data.table.get(), std::nullopt});
+      directories.push_back({path, data.table.get(), std::nullopt, disk_class});
       continue;
     }
     // A broken disk costs its blocks; what is wrong about the directory itself is for a person.
@@ -308,7 +310,7 @@ Result<std::string> start_storage(Process& process, const DaemonOptions& options
       return std::move(opened).error();
     }
     failure = opened.error();
-    directories.push_back({path, nullptr, opened.error()});
+    directories.push_back({path, nullptr, opened.error(), disk_class});
   }
   if (disk == nullptr) return *failure;
   StorageSettings settings = options.storage;

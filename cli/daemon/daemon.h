@@ -84,6 +84,7 @@ struct DaemonOptions {
   // storage
   StorageSettings storage;
   std::vector<std::string> directories;
+  std::vector<std::string> classes;  // see directory_classes.h
   uint32_t workers = 4;
   std::string join_token;  // or @FILE
 

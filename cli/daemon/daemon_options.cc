@@ -4,8 +4,10 @@
 
 #include "actors/storage/directories.h"
 #include "cli/daemon/daemon.h"
+#include "cli/daemon/directory_classes.h"
 #include "cli/daemon/server_options.h"
 #include "cli/parsing/endpoints.h"
+#include "messages/cluster/disk_classes.h"
 
 namespace dfs::cli {
 
@@ -185,7 +187,7 @@ Result<void> check_storage(const DaemonOptions& options) {
       return misuse("--data " + directory + " is given twice");
     }
   }
-  return {};
+  return check_class_choices(options.classes, options.directories);
 }
 
 }  // namespace
@@ -220,6 +222,10 @@ Result<void> check_agent(const DaemonOptions& options) {
   const std::string& host = options.agent.host;
   if (host.empty()) return misuse("--host must not be empty");
   if (host.size() > kHostBytesMax) return misuse("--host is longer than 200 bytes");
+  const std::string& disk_class = options.agent.disk_class;
+  if (const char* why = bad_class(disk_class); why != nullptr && !disk_class.empty()) {
+    return misuse("--class " + disk_class + ": " + why);
+  }
   return {};
 }
 

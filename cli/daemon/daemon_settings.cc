@@ -228,6 +228,9 @@ void add_node_identity(Settings& settings, DaemonOptions& options) {
 void add_storage_settings(Settings& settings, Role role, DaemonOptions& options) {
   StorageSettings& storage = options.storage;
   settings.add("rack", storage.rack, "the rack, likewise");
+  settings.add("class", options.classes,
+               "CLASS of all data directories, or DIR=CLASS (repeatable); a pool may name one");
+  settings.default_in_words("ssd, hdd or other, by the device");
   settings.add_size("capacity", storage.capacity_bytes,
                     "space to use, in equal parts per directory; 0: all");
   settings.add("full-percent", storage.full_percent,
@@ -260,6 +263,8 @@ void add_agent_settings(Settings& settings, DaemonOptions& options) {
   settings.add("host", options.agent.host, "name of the agent, and host of its nodes");
   settings.default_in_words("the host name");
   settings.add("rack", options.agent.rack, "rack of its nodes");
+  settings.add("class", options.agent.disk_class, "class of the disks of its new nodes");
+  settings.default_in_words("ssd, hdd or other, by the device");
   settings.add("nodes-max", options.agent.nodes_max, "most storage nodes on this machine",
                {1, kNodesMax});
   settings.add("storage-config", options.storage_config,

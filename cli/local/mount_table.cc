@@ -22,6 +22,18 @@ std::string without_octal_escapes(const std::string& field) {
   return text;
 }
 
+// Empty if nothing is mounted there. The last of several mounts at one place hides the others.
+std::vector<std::string> fields_of_mount(const std::string& mount_point) {
+  std::vector<std::string> last;
+  std::ifstream table("/proc/self/mountinfo");
+  for (std::string line; std::getline(table, line);) {
+    std::istringstream words(line);
+    const std::vector<std::string> fields(std::istream_iterator<std::string>(words), {});
+    if (fields.size() >= 10 && without_octal_escapes(fields[4]) == mount_point) last = fields;
+  }
+  return last;
+}
+
 }  // namespace
 
 std::string path_of_source(const std::string& source) {
@@ -46,17 +58,13 @@ std::vector<LocalMount> local_mounts() {
 }
 
 bool is_whole_file_system(const std::string& mount_point) {
-  bool whole = false;
-  std::ifstream table("/proc/self/mountinfo");
-  for (std::string line; std::getline(table, line);) {
-    std::istringstream words(line);
-    const std::vector<std::string> fields(std::istream_iterator<std::string>(words), {});
-    // The last of several mounts at one place hides the others.
-    if (fields.size() >= 10 && without_octal_escapes(fields[4]) == mount_point) {
-      whole = fields[3] == "/";
-    }
-  }
-  return whole;
+  const std::vector<std::string> fields = fields_of_mount(mount_point);
+  return !fields.empty() && fields[3] == "/";
+}
+
+std::string source_of_mount(const std::string& mount_point) {
+  const std::vector<std::string> fields = fields_of_mount(mount_point);
+  return fields.empty() ? "" : without_octal_escapes(fields[fields.size() - 2]);
 }
 
 std::optional<LocalMount> mount_at(const std::string& directory) {

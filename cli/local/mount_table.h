@@ -27,5 +27,7 @@ std::optional<LocalMount> mount_at(const std::string& directory);
 
 // Whether the root of a file system is mounted there, and not one of its directories.
 bool is_whole_file_system(const std::string& mount_point);
+// What is mounted there, such as "/dev/sda1"; empty if it is no mount point.
+std::string source_of_mount(const std::string& mount_point);
 
 }  // namespace dfs::cli

@@ -42,7 +42,8 @@ std::string node_table(const ClusterStatus& status) {
                    {"BAD", Align::right},
                    {"GROUPS", Align::right},
                    {"QUEUE", Align::right},
-                   {"HEARD", Align::right}});
+                   {"HEARD", Align::right},
+                   {"CLASS"}});
   for (const NodeStatus& node : status.nodes) {
     const Heartbeat& beat = node.heartbeat;
     const uint64_t total = beat.total_bytes != 0 ? beat.total_bytes : node.view.total_bytes;
@@ -52,7 +53,8 @@ std::string node_table(const ClusterStatus& status) {
                heard ? share_of(beat.used_bytes, total) : "-", std::to_string(beat.blocks),
                std::to_string(beat.blocks_bad), std::to_string(node.groups),
                std::to_string(beat.jobs_queued),
-               human_duration(std::chrono::milliseconds(node.silent_ms)) + " ago"});
+               human_duration(std::chrono::milliseconds(node.silent_ms)) + " ago",
+               node.view.classes.empty() ? "-" : printable(class_names(node.view.classes))});
   }
   return table.str();
 }

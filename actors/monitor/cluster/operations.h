@@ -18,6 +18,7 @@ Result<ControlTaskReply> control_task(VersionedRows& rows, const ControlTask& re
 Result<Done> create_cluster(VersionedRows& rows, const CreateCluster& request);
 Result<JoinReply> register_node(VersionedRows& rows, const RegisterNode& request);
 Result<Done> set_node_state(VersionedRows& rows, const SetNodeState& request);
+Result<Done> set_classes(VersionedRows& rows, const SetClasses& request);
 Result<Done> set_groups(VersionedRows& rows, const SetGroups& request);
 Result<Done> move_groups(VersionedRows& rows, const MoveGroups& request);
 Result<Done> set_filled(VersionedRows& rows, const SetFilled& request);

@@ -121,6 +121,7 @@ Result<JoinReply> register_node(VersionedRows& rows, const RegisterNode& request
   row.host = request.host;
   row.rack = request.rack;
   row.total_bytes = request.total_bytes;
+  if (rows.level() >= kCodesLevel) row.classes = request.classes;
   row.feature_level = request.feature_level;
   if (!request.key.empty()) row.key = request.key;
   if (row.state != NodeState::up) row.state_ms = rows.time_ms();

@@ -24,6 +24,16 @@ bool is_sent_by(const Join& request, const NodeView* node) {
   return node != nullptr && node->uuid == request.uuid && node->key == request.key;
 }
 
+// Whether the node, or one of its classes, became full or has room again.
+bool takes_other_writes(const Heartbeat* before, const Heartbeat& now) {
+  if (now.accepts_writes != (before == nullptr || before->accepts_writes)) return true;
+  return std::any_of(now.classes.begin(), now.classes.end(), [&](const ClassSpace& disks) {
+    const ClassSpace* const were =
+        before != nullptr ? find_class(before->classes, disks.name) : nullptr;
+    return disks.accepts_writes != (were == nullptr || were->accepts_writes);
+  });
+}
+
 }  // namespace
 
 NodeWatch::NodeWatch(const Leadership& head, Members& members, Grants& grants,
@@ -67,6 +77,7 @@ void NodeWatch::join(const Envelope& envelope, const Join& request) {
   node.total_bytes = request.total_bytes;
   node.feature_level = request.feature_level;
   node.number = request.node;
+  node.classes = request.classes;
   if (!request.token.empty()) node.token = hash_of_token(request.token);
   node.key = request.key;
   node.source = envelope.header.source;
@@ -110,9 +121,9 @@ void NodeWatch::heartbeat(const Envelope& envelope) {
   const NodeView* node = head_.cluster.node(heartbeat->node);
   if (node != nullptr) {
     const bool up = node->state == NodeState::up;
-    const bool took = members_.accepts_writes(heartbeat->node);
+    const bool turned = takes_other_writes(members_.last(heartbeat->node), *heartbeat);
     const Members::Sign sign = members_.heard(*heartbeat, head_.bus.now(), up);
-    if (head_.service.serving() && took != heartbeat->accepts_writes) regrouping_.soon();
+    if (head_.service.serving() && turned) regrouping_.soon();
     if (head_.service.serving() && sign == Members::Sign::alive) judge_heartbeat(*heartbeat, up);
   } else if (head_.service.serving()) {
     // It will join as soon as a map tells it that nobody knows it.
@@ -125,6 +136,21 @@ void NodeWatch::heartbeat(const Envelope& envelope) {
 void NodeWatch::judge_heartbeat(const Heartbeat& heartbeat, bool up) {
   if (!up) set_node_state(heartbeat.node, NodeState::up, "its heartbeats are back");
   repeat_map(heartbeat);
+  follow_classes(heartbeat);
+}
+
+// The last disk of a class may fail. And a node may have joined before the heads knew classes.
+void NodeWatch::follow_classes(const Heartbeat& heartbeat) {
+  const NodeView* const node = head_.cluster.node(heartbeat.node);
+  if (node == nullptr || head_.stopping || head_.cluster.level() < kCodesLevel) return;
+  const SetClasses command{node->node, sizes_of(heartbeat.classes)};
+  if (class_names(command.classes) == class_names(node->classes)) return;
+  if (bad_classes(command.classes) != nullptr || !reclassing_.insert(command.node).second) return;
+  head_.service.propose(command, [this, number = command.node](const Result<Outcome>& outcome) {
+    reclassing_.erase(number);
+    if (!outcome) return head_.command_failed("SetClasses", outcome.error());
+    regrouping_.soon();
+  });
 }
 
 // The map is published when it changes, and publishing may lose.

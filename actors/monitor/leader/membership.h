@@ -39,6 +39,7 @@ class NodeWatch {
  private:
   void count_refusal(const Result<Outcome>& outcome);
   void judge_heartbeat(const Heartbeat& heartbeat, bool up);
+  void follow_classes(const Heartbeat& heartbeat);
   void repeat_map(const Heartbeat& heartbeat);
   void outgrow(Epoch known);
   void check_nodes();
@@ -54,6 +55,7 @@ class NodeWatch {
   Instant last_check_;
   Instant map_published_;
   std::set<NodeId> changing_;                 // a change of state is on its way into the log
+  std::set<NodeId> reclassing_;               // their classes are on their way into the log
   std::set<NodeId> joining_;                  // their Join is on its way into the log
   std::set<NodeId> strangers_;                // unknown nodes whose heartbeats were logged once
   std::map<std::string, uint64_t> refusals_;  // of nodes that wanted to join, by reason

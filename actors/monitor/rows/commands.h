@@ -46,8 +46,16 @@ struct RegisterNode {
   std::string token;            // hash of the one it showed; empty: none
   std::string key = {};         // of its connections; empty: they are not encrypted
   std::string source = {};      // address that it joins from
+  std::vector<ClassSize> classes = {};
   DFS_MESSAGE(RegisterNode, uuid, endpoint, host, rack, total_bytes, feature_level, heartbeat_ms,
-              number, token, key, source)
+              number, token, key, source, classes)
+};
+
+// The heartbeats of a node tell other classes of disks than its row has.
+struct SetClasses {
+  NodeId node = 0;
+  std::vector<ClassSize> classes;
+  DFS_MESSAGE(SetClasses, node, classes)
 };
 
 // For the audit: the leader hands the keys of the heads to a server.

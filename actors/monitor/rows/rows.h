@@ -152,8 +152,9 @@ struct NodeRow {
   uint64_t losses = 0;
   std::string key = {};
   Welcome welcome = Welcome::node;  // of the token that let it in
+  std::vector<ClassSize> classes = {};
   DFS_FIELDS(uuid, endpoint, host, rack, state, total_bytes, feature_level, joined_ms, state_ms,
-             standing, boot, losses, key, welcome)
+             standing, boot, losses, key, welcome, classes)
 };
 
 // An administrator's word that a node is gone for good and that what only it had of these groups is

@@ -109,6 +109,7 @@ struct Addition {
   std::string directory;
   std::string host;
   std::string rack;
+  std::string disk_class;
   std::string listen = "tcp://127.0.0.1:0";
   std::string capacity;
   std::string token;
@@ -128,6 +129,10 @@ Result<agent::NodeSettings> settings_of(const Context& context, const Addition& 
                                .rack = wanted.rack,
                                .listen = wanted.listen,
                                .brokers = context.options.brokers};
+  if (!wanted.disk_class.empty()) {
+    if (const char* why = bad_class(wanted.disk_class)) return Error{Code::usage, why};
+    settings.disk_class = wanted.disk_class;
+  }
   if (settings.host.empty()) {
     char name[256] = {};
     if (::gethostname(name, sizeof name - 1) == 0) settings.host = name;
@@ -314,6 +319,7 @@ void declare_agent_commands(Command node) {
   adding.option("--dir", addition.directory, "where it keeps everything").required();
   adding.option("--host", addition.host, "the machine's name; else its own");
   adding.option("--rack", addition.rack, "that it is in");
+  adding.option("--class", addition.disk_class, "of its disk, such as ssd; else the device tells");
   adding.option("--listen", addition.listen, "tcp://HOST:PORT for blocks; this machine's");
   adding.option("--capacity", addition.capacity, "most it may use, such as 500G");
   adding.option("--join-token", addition.token, "TOKEN or @FILE; else one is made");

@@ -89,6 +89,11 @@ int show_node(Context& context, NodeId number) {
                 std::to_string(beat.blocks_bad) + " damaged");
   context.print("disks    " + std::to_string(beat.directories) + ", " +
                 std::to_string(beat.directories_failed) + " failed");
+  for (const ClassSpace& disks : beat.classes) {
+    context.print("class    " + printable(disks.name) + ", " + human_bytes(disks.used_bytes) +
+                  " of " + human_bytes(disks.total_bytes) + " used" +
+                  (disks.accepts_writes ? "" : ", full"));
+  }
   context.print("groups   " + std::to_string(duties.complete) + " complete, " +
                 std::to_string(duties.lacking) + " being filled, " +
                 std::to_string(duties.leaving) + " being left");
