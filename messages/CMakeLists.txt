@@ -25,6 +25,9 @@ dfs_library(dfs_messages
   encoding/crc32c.cc
   encoding/names.cc
   encoding/sparse.cc
+  erasure/cells.cc
+  erasure/parity.cc
+  erasure/redundancy.cc
   teams/groups.cc)
 target_link_libraries(dfs_messages PRIVATE isal)
 if(DFS_SANITIZE)

@@ -19,6 +19,7 @@
 
 #include "messages/ids.h"
 #include "messages/message.h"
+#include "messages/redundancy.h"
 #include "messages/seal.h"
 
 namespace dfs {
@@ -82,6 +83,7 @@ struct WriteBlock {
   FileHint file_hint = {};       // likewise, what else is known of it
   Blob grant = {};               // to write
   bool wants_under_way = false;  // the sender understands PartUnderWay, and waits for it
+  ShardHint shard = {};          // with the last part of a shard
   using Reply = WriteBlockReply;
   const char* invalid() const {
     if (object == 0) return "object is 0";
@@ -92,10 +94,10 @@ struct WriteBlock {
     if (file_hint.sealed_path.bytes.size() > kWrappedBytesMax) return "sealed_path is too long";
     if (!path_hint.empty() && !file_hint.sealed_path.bytes.empty()) return "two paths";
     if (const char* why = file_hint.seal.invalid()) return why;
-    return nullptr;
+    return shard.invalid();
   }
   DFS_MESSAGE(WriteBlock, object, index, group, epoch, upload, capacity, offset, last, crc32c,
-              chain, path_hint, file_hint, grant, wants_under_way)
+              chain, path_hint, file_hint, grant, wants_under_way, shard)
 };
 
 // No reply, but a word ahead of it, under the request's number: this node has the part, and bytes

@@ -173,8 +173,10 @@ struct GroupView {
   PoolId pool = 0;
   std::vector<NodeId> leaving = {};
   std::vector<Lack> lacking = {};  // by node; members and leaving ones
-  DFS_FIELDS(group, epoch, members, used, pool, leaving, lacking)
+  uint32_t slot = 0;               // in a coded pool: its place in its band
+  DFS_FIELDS(group, epoch, members, used, pool, leaving, lacking, slot)
 
+  GroupId band() const { return group - slot; }  // the first slot
   bool has_member(NodeId node) const {
     return std::find(members.begin(), members.end(), node) != members.end();
   }
@@ -195,7 +197,9 @@ struct PoolView {
   uint32_t groups = 64;     // a power of two
   PoolId id = 0;
   bool encrypted = false;  // new files are (seal.h)
-  DFS_FIELDS(name, replicas, min_copies, groups, id, encrypted)
+  ErasureCode code = {};   // with it, `replicas` is its parity + 1, and `groups` counts bands
+  Redundancy redundancy() const { return {replicas, code}; }
+  DFS_FIELDS(name, replicas, min_copies, groups, id, encrypted, code)
 };
 
 // A head of the cluster. Its broker is as good as any other.

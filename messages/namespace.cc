@@ -125,6 +125,7 @@ const char* Layout::invalid() const {
   if (std::adjacent_find(overrides.begin(), overrides.end(), unordered) != overrides.end()) {
     return "the overrides are not in the order of their blocks";
   }
+  if (const char* why = code.invalid()) return why;
   return bad_block_bytes(block_bytes);
 }
 
@@ -135,6 +136,22 @@ GroupId Layout::group_of(uint32_t index) const {
   return groups[index % groups.size()];
 }
 
+std::vector<GroupId> Layout::named_groups() const {
+  std::vector<GroupId> named = groups;
+  for (const Override& override : overrides) named.push_back(override.group);
+  std::sort(named.begin(), named.end());
+  named.erase(std::unique(named.begin(), named.end()), named.end());
+  return named;
+}
+
+std::vector<GroupId> Layout::all_groups() const {
+  std::vector<GroupId> all;
+  for (const GroupId first : named_groups()) {
+    for (uint32_t slot = 0; slot < code.slots(); ++slot) all.push_back(first + slot);
+  }
+  return all;
+}
+
 const char* PlanFileReply::invalid() const {
   if (object == 0) return "object is 0";
   const size_t wrapped = wrapped_key.bytes.size();
@@ -142,6 +159,7 @@ const char* PlanFileReply::invalid() const {
   if (groups.empty() || groups.size() > kLayoutGroupsMax) {
     return "the plan has no groups or more than 64";
   }
+  if (const char* why = code.invalid()) return why;
   return bad_block_bytes(block_bytes);
 }
 

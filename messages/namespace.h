@@ -32,6 +32,7 @@
 #include "messages/ids.h"
 #include "messages/inode_info.h"
 #include "messages/message.h"
+#include "messages/redundancy.h"
 #include "messages/seal.h"
 
 namespace dfs {
@@ -246,6 +247,8 @@ struct Remove {
 };
 
 // Where the blocks of an object are. Block i is in groups[i % groups.size()] unless overridden.
+// With a code, that group is the first slot of a band, and shard s is in the group s places after
+// it.
 struct Override {
   uint32_t index = 0;
   GroupId group = 0;
@@ -256,10 +259,13 @@ struct Layout {
   uint64_t block_bytes = 0;
   std::vector<GroupId> groups;
   std::vector<Override> overrides;  // by index
-  DFS_FIELDS(object, block_bytes, groups, overrides)
+  ErasureCode code = {};
+  DFS_FIELDS(object, block_bytes, groups, overrides, code)
 
   const char* invalid() const;
-  GroupId group_of(uint32_t index) const;  // of a valid layout
+  GroupId group_of(uint32_t index) const;     // of a valid layout
+  std::vector<GroupId> named_groups() const;  // each once, in order; each has a route
+  std::vector<GroupId> all_groups() const;    // likewise, with all slots of the bands
 };
 
 // A group with all a client needs to reach it.
@@ -269,8 +275,11 @@ struct GroupMember {
   bool up = true;
   bool complete = true;  // has every acknowledged block; ask others first when not
   bool leaving = false;  // to be read, and not to be written
-  DFS_FIELDS(node, endpoint, up, complete, leaving)
+  uint32_t slot = 0;     // in a band
+  Epoch epoch = 0;       // of that slot
+  DFS_FIELDS(node, endpoint, up, complete, leaving, slot, epoch)
 };
+// The route of a band has the holders of all its slots, and the newest of their epochs.
 struct GroupRoute {
   GroupId group = 0;
   Epoch epoch = 0;
@@ -290,9 +299,11 @@ struct PlanFileReply {
   Blob wrapped_key = {};  // PlanFile's, for CommitFile and the first block; empty: do not encrypt
   bool locked = false;    // somebody else has a lock that the commit will have to wait for
   std::string path = {};  // with PlanFile::in: where the file is now
+  ErasureCode code = {};
+  Redundancy redundancy() const { return {replicas, code}; }
   const char* invalid() const;
   DFS_MESSAGE(PlanFileReply, object, block_bytes, replicas, min_copies, groups, lease_ms, grant,
-              wrapped_key, locked, path)
+              wrapped_key, locked, path, code)
 };
 // Opens an upload. Nothing is logged; an object that is never committed is never seen.
 // `unsupported` without a key when the file would go to an encrypted pool.
@@ -312,6 +323,7 @@ struct PlanFile {
   // The object is a pack. `path` is one of its files; with `in`, it is a directory above them.
   bool pack = false;
   std::string pool = {};  // of a pack of an administrator or a head, in place of `path`
+  bool codes = false;     // the writer can make shards; else a coded pool is `unsupported`
   using Reply = PlanFileReply;
   const char* invalid() const {
     if (!key.bytes.empty() && key.bytes.size() != kKeyBytes) return "key is not of 32 bytes";
@@ -323,10 +335,11 @@ struct PlanFile {
     return bad_path(path);
   }
   DFS_MESSAGE(PlanFile, path, size, block_bytes, object, avoid, copies, grant, key, under, in, as,
-              parents, pack, pool)
+              parents, pack, pool, codes)
 };
 
-// Who acknowledged the blocks of one group: the nodes that hold every one of them.
+// Who acknowledged the blocks of one group: the nodes that hold every one of them. For a band,
+// `nodes` has one entry for each slot, 0 if no node has them all, and `epoch` is that of the route.
 struct GroupWrites {
   GroupId group = 0;
   Epoch epoch = 0;
@@ -392,9 +405,10 @@ struct OpenFile {
   bool locates = false;
   // The asker reads packs. Else the head fetches their bytes, and answers `busy` until it has them.
   bool packs = false;
+  bool codes = false;  // the asker reads shards; else a coded object is `unsupported`
   using Reply = OpenFileReply;
   const char* invalid() const { return bad_path(path); }
-  DFS_MESSAGE(OpenFile, path, stale, at, slices, locates, packs)
+  DFS_MESSAGE(OpenFile, path, stale, at, slices, locates, packs, codes)
 };
 
 struct CopyFileReply {

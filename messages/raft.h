@@ -63,7 +63,8 @@ struct Member {
 // 6: leases and batches of mounts. 7: the documents of buckets, and what follows from them.
 // 8: invitations, groups with names, log-ins by LDAP and OpenID Connect, the index of sharing.
 // 9: packs, and the joined changes of a gateway.
-inline constexpr uint32_t kFeatureLevel = 9;
+// 10: erasure-coded pools, classes of disks, and moves between pools.
+inline constexpr uint32_t kFeatureLevel = 10;
 
 // A log entry: from here on the group has these members.
 struct ChangeMembers {

@@ -40,14 +40,15 @@ struct HintView {
   std::string path;    // empty: the header names none
   FileHint file;
   Epoch epoch = 0;  // of the group when the block was written
-  DFS_FIELDS(object, index, group, found, path, file, epoch)
+  ShardHint shard = {};
+  DFS_FIELDS(object, index, group, found, path, file, epoch, shard)
 };
 // In the order asked.
 struct HintList {
   std::vector<HintView> hints;
   DFS_MESSAGE(HintList, hints)
 };
-// Hints are with the first blocks of files; other blocks have none.
+// Only the first block of a file tells of the file. Each shard tells of its block.
 struct ReadHints {
   std::vector<BlockName> blocks;
   using Reply = HintList;
@@ -80,7 +81,9 @@ struct GroupHolder {
 struct FoundGroup {
   GroupId group = 0;
   std::vector<GroupHolder> holders;  // the first ones become members
-  DFS_FIELDS(group, holders)
+  ErasureCode code = {};             // of a slot; that may have no holders
+  uint32_t slot = 0;
+  DFS_FIELDS(group, holders, code, slot)
 };
 struct ImportGroupsReply {
   uint32_t imported = 0;  // the others were there
@@ -88,6 +91,7 @@ struct ImportGroupsReply {
   DFS_MESSAGE(ImportGroupsReply, imported, receipt)
 };
 // Makes groups of what was found, and as many more as a group's number needs, in the default pool.
+// Bands go to one pool for each code.
 // `invalid` unless the cluster is being rebuilt, and for nodes that have not joined.
 struct ImportGroups {
   std::vector<FoundGroup> groups;

@@ -14,6 +14,7 @@
 
 #include "messages/ids.h"
 #include "messages/message.h"
+#include "messages/redundancy.h"
 
 namespace dfs {
 
@@ -26,8 +27,16 @@ struct Digest {
   uint64_t bytes = 0;
   uint64_t sum_a = 0;
   uint64_t sum_b = 0;
-  bool operator==(const Digest&) const = default;
-  DFS_FIELDS(group, blocks, bytes, sum_a, sum_b)
+  uint64_t sum_shape = 0;  // over object, index and length: equal in all complete slots of a band
+  // Older nodes send no shape, so it does not count here.
+  bool operator==(const Digest& other) const {
+    return group == other.group && blocks == other.blocks && bytes == other.bytes &&
+           sum_a == other.sum_a && sum_b == other.sum_b;
+  }
+  bool has_shape_of(const Digest& other) const {
+    return blocks == other.blocks && bytes == other.bytes && sum_shape == other.sum_shape;
+  }
+  DFS_FIELDS(group, blocks, bytes, sum_a, sum_b, sum_shape)
 };
 
 struct DigestList {
@@ -77,7 +86,8 @@ struct FillSource {
   NodeId node = 0;
   std::string endpoint;
   bool complete = true;
-  DFS_FIELDS(node, endpoint, complete)
+  uint32_t slot = 0;  // of a sibling
+  DFS_FIELDS(node, endpoint, complete, slot)
 };
 
 enum class FillState : uint8_t {
@@ -108,21 +118,24 @@ inline constexpr uint32_t kFillWaitMsMax = 10'000;
 // "Hold every block that the sources hold." Idempotent: the first begins it, the same again tells
 // how far it is, one with a newer epoch or other sources begins it anew. A fill that nobody asked
 // about for a while is given up; what it has copied stays.
+// A slot also gets the shards that it can compute from its `siblings`.
 // `done` is answered until a request with a newer as_of begins it again.
 struct FillGroup {
   GroupId group = 0;
   Epoch epoch = 0;     // of the group; the node gets the map first when it knows an older one
   LogIndex as_of = 0;  // the monitor's log when it asked
   std::vector<FillSource> sources;
-  uint64_t bytes_per_second = 0;  // of the node, over all its fills; 0: no limit
-  uint32_t wait_ms = 0;           // answer when the fill has ended, or after so long
+  uint64_t bytes_per_second = 0;          // of the node, over all its fills; 0: no limit
+  uint32_t wait_ms = 0;                   // answer when the fill has ended, or after so long
+  std::vector<FillSource> siblings = {};  // the holders of the other slots of its band
   using Reply = FillGroupReply;
   const char* invalid() const {
-    if (sources.empty()) return "there is no source";
+    if (sources.empty() && siblings.empty()) return "there is no source";
+    if (siblings.size() > kBatchMax) return "more than 4096 siblings";
     if (wait_ms > kFillWaitMsMax) return "wait_ms is above 10000";
     return sources.size() > kBatchMax ? "more than 4096 sources" : nullptr;
   }
-  DFS_MESSAGE(FillGroup, group, epoch, as_of, sources, bytes_per_second, wait_ms)
+  DFS_MESSAGE(FillGroup, group, epoch, as_of, sources, bytes_per_second, wait_ms, siblings)
 };
 
 // Members that are complete, of a group at `epoch`, which the asking node is no part of.

@@ -127,16 +127,18 @@ struct SetPool {
   uint32_t groups = 0;      // 0: as it is; 64 for a new pool
   bool encrypted = false;   // new files are from now on; nothing takes that back
   KeptKey kept = {};        // its key; filled in by the head, and refused from anybody else
+  ErasureCode code = {};    // of a new pool, in place of `replicas`
   using Reply = SetPoolReply;
   const char* invalid() const {
     if (name.empty() || name.size() > kNameBytesMax) return "name is empty or long";
     if (replicas > kReplicasMax) return "replicas is over 3";
+    if (const char* why = code.invalid()) return why;
     if (groups != 0 && (groups > 4096 || (groups & (groups - 1)) != 0)) {
       return "groups is not a power of two up to 4096";
     }
     return nullptr;
   }
-  DFS_MESSAGE(SetPool, name, create, replicas, min_copies, groups, encrypted, kept)
+  DFS_MESSAGE(SetPool, name, create, replicas, min_copies, groups, encrypted, kept, code)
 };
 
 }  // namespace dfs

@@ -9,7 +9,9 @@ namespace {
 
 const char* invalid_group(const FoundGroup& found) {
   if (found.group >= kBatchMax) return "a group's number is not below 4096";
-  if (found.holders.empty()) return "a group has no holders";
+  if (const char* why = found.code.invalid()) return why;
+  if (found.slot >= found.code.slots() || found.slot > found.group) return "a slot has no band";
+  if (found.holders.empty() && !found.code.is_set()) return "a group has no holders";
   for (size_t i = 0; i < found.holders.size(); ++i) {
     for (size_t j = 0; j < i; ++j) {
       if (found.holders[i].node == found.holders[j].node) return "a group names a holder twice";

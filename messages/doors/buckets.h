@@ -152,9 +152,10 @@ struct OpenKey {
   bool plain = false;             // it follows no symbolic link
   bool knows_key_checks = false;  // else content with a customer's key is `denied`
   bool packs = false;             // as in OpenFile
+  bool codes = false;             // likewise
   using Reply = KeyView;
   const char* invalid() const;
-  DFS_MESSAGE(OpenKey, name, range, at, plain, knows_key_checks, packs)
+  DFS_MESSAGE(OpenKey, name, range, at, plain, knows_key_checks, packs, codes)
 };
 
 // Entity tags without quotes, or "*". An empty list is no condition.

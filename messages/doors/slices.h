@@ -92,9 +92,10 @@ struct ReadSlices {
   MountId mount = 0;     // the caller opens it in this session: the reply has a permit for `rights`
   bool locates = false;  // as in OpenFile
   bool packs = false;    // likewise
+  bool codes = false;    // likewise
   using Reply = SliceList;
   const char* invalid() const;
-  DFS_MESSAGE(ReadSlices, file, as, range, rights, stale, at, mount, locates, packs)
+  DFS_MESSAGE(ReadSlices, file, as, range, rights, stale, at, mount, locates, packs, codes)
 };
 
 struct SmallFileList {
@@ -109,11 +110,12 @@ struct ReadSmallFiles {
   Caller as = {};
   MountId mount = 0;   // as in ReadSlices
   bool packs = false;  // the asker reads packs; else the answer leaves out packed files
+  bool codes = false;  // likewise, for files with coded objects
   using Reply = SmallFileList;
   const char* invalid() const {
     return inos.size() > kSmallFilesAheadMax ? "there are more than 256 files" : as.invalid();
   }
-  DFS_MESSAGE(ReadSmallFiles, inos, as, mount, packs)
+  DFS_MESSAGE(ReadSmallFiles, inos, as, mount, packs, codes)
 };
 
 // An upload whose blocks are durable; the fields are those of CommitFile.

@@ -134,17 +134,25 @@ struct MoveGroups {
   DFS_MESSAGE(MoveGroups, moves, reason)
 };
 
+struct SlotHolder {
+  uint32_t slot = 0;
+  NodeId node = 0;
+  bool operator==(const SlotHolder&) const = default;
+  DFS_FIELDS(slot, node)
+};
 // The node holds all that `sources` held as of log entry `as_of`. Ignored when it has lacked
 // something anew since, and when neither one of the sources is complete nor all other holders are
 // among them. When no member lacks anything any more, the leaving ones are dropped. `unreadable`:
-// blocks of which all copies are damaged, for the reader of the log.
+// blocks of which all copies are damaged, for the reader of the log. For a slot, complete
+// `siblings` in `data` slots count too, and "all other holders" means those of the whole band.
 struct GroupFilled {
   GroupId group = 0;
   NodeId node = 0;
   LogIndex as_of = 0;
   std::vector<NodeId> sources;
   uint64_t unreadable = 0;
-  DFS_FIELDS(group, node, as_of, sources, unreadable)
+  std::vector<SlotHolder> siblings = {};
+  DFS_FIELDS(group, node, as_of, sources, unreadable, siblings)
 };
 struct SetFilled {
   std::vector<GroupFilled> filled;

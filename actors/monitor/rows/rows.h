@@ -131,8 +131,11 @@ struct ObjectRow {
   PoolId pool = 0;  // while it waits
   ObjectId pack = 0;
   uint64_t pack_offset = 0;
+  ErasureCode code = {};
   DFS_FIELDS(state, ino, size, crc32c, block_bytes, groups, overrides, created_ms, died_ms, seal,
-             copies, slices, pool, pack, pack_offset)
+             copies, slices, pool, pack, pack_offset, code)
+
+  Layout layout(ObjectId id) const { return {id, block_bytes, groups, overrides, code}; }
 };
 
 struct NodeRow {
@@ -182,8 +185,10 @@ struct PoolRow {
   uint32_t min_copies = 1;
   uint32_t groups = 64;
   PoolId id = 0;
-  KeyId key = 0;  // of its new files; 0: they are not encrypted
-  DFS_FIELDS(replicas, min_copies, groups, id, key)
+  KeyId key = 0;          // of its new files; 0: they are not encrypted
+  ErasureCode code = {};  // as in PoolView; it never changes
+  Redundancy redundancy() const { return {replicas, code}; }
+  DFS_FIELDS(replicas, min_copies, groups, id, key, code)
 };
 
 // A key that a pool has or had. Its id is in the key of the row.
@@ -205,7 +210,8 @@ struct GroupRow {
   PoolId pool = 0;
   std::vector<NodeId> leaving;
   std::vector<Lack> lacking;  // by node
-  DFS_FIELDS(epoch, fenced, members, used, pool, leaving, lacking)
+  uint32_t slot = 0;          // in a coded pool: its place in its band
+  DFS_FIELDS(epoch, fenced, members, used, pool, leaving, lacking, slot)
 };
 
 struct ClusterRow {
