@@ -206,10 +206,11 @@ struct PoolView {
   uint32_t min_copies = 1;  // fewer live members than this: no write
   uint32_t groups = 64;     // a power of two
   PoolId id = 0;
-  bool encrypted = false;  // new files are (seal.h)
-  ErasureCode code = {};   // with it, `replicas` is its parity + 1, and `groups` counts bands
+  bool encrypted = false;       // new files are (seal.h)
+  ErasureCode code = {};        // with it, `replicas` is its parity + 1, and `groups` counts bands
+  std::string disk_class = {};  // its blocks are only on such disks; empty: on all
   Redundancy redundancy() const { return {replicas, code}; }
-  DFS_FIELDS(name, replicas, min_copies, groups, id, encrypted, code)
+  DFS_FIELDS(name, replicas, min_copies, groups, id, encrypted, code, disk_class)
 };
 
 // A head of the cluster. Its broker is as good as any other.

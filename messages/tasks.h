@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "messages/cluster/disk_classes.h"
 #include "messages/ids.h"
 #include "messages/message.h"
 #include "messages/namespace.h"
@@ -121,13 +122,14 @@ struct SetPoolReply {
 // Creates a pool, or changes one: its number of groups can be doubled, its copies raised.
 struct SetPool {
   std::string name;
-  bool create = false;      // `exists` when there is one already; else `not_found` without one
-  uint32_t replicas = 0;    // 0: as it is; 2 for a new pool
-  uint32_t min_copies = 0;  // 0: as it is; one less than replicas, at least 1, for a new pool
-  uint32_t groups = 0;      // 0: as it is; 64 for a new pool
-  bool encrypted = false;   // new files are from now on; nothing takes that back
-  KeptKey kept = {};        // its key; filled in by the head, and refused from anybody else
-  ErasureCode code = {};    // of a new pool, in place of `replicas`
+  bool create = false;          // `exists` when there is one already; else `not_found` without one
+  uint32_t replicas = 0;        // 0: as it is; 2 for a new pool
+  uint32_t min_copies = 0;      // 0: as it is; one less than replicas, at least 1, for a new pool
+  uint32_t groups = 0;          // 0: as it is; 64 for a new pool
+  bool encrypted = false;       // new files are from now on; nothing takes that back
+  KeptKey kept = {};            // its key; filled in by the head, and refused from anybody else
+  ErasureCode code = {};        // of a new pool, in place of `replicas`
+  std::string disk_class = {};  // empty: as it is; "any", as for a new pool: every disk
   using Reply = SetPoolReply;
   const char* invalid() const {
     if (name.empty() || name.size() > kNameBytesMax) return "name is empty or long";
@@ -136,9 +138,11 @@ struct SetPool {
     if (groups != 0 && (groups > 4096 || (groups & (groups - 1)) != 0)) {
       return "groups is not a power of two up to 4096";
     }
-    return nullptr;
+    return names_class() ? bad_class(disk_class) : nullptr;
   }
-  DFS_MESSAGE(SetPool, name, create, replicas, min_copies, groups, encrypted, kept, code)
+  bool names_class() const { return !disk_class.empty() && disk_class != kAnyClass; }
+  DFS_MESSAGE(SetPool, name, create, replicas, min_copies, groups, encrypted, kept, code,
+              disk_class)
 };
 
 }  // namespace dfs

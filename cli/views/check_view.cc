@@ -1,6 +1,7 @@
 #include "cli/views/check_view.h"
 
 #include <algorithm>
+#include <map>
 
 #include "cli/views/nodes_view.h"
 
@@ -37,6 +38,25 @@ Space space_of(const ClusterStatus& status) {
     all.bad += one.bad;
   }
   return all;
+}
+
+// Of the nodes that are up, by name.
+std::vector<ClassSpace> classes_of(const ClusterStatus& status) {
+  std::map<std::string, ClassSpace> sums;
+  for (const NodeStatus& node : status.nodes) {
+    if (node.view.state != NodeState::up) continue;
+    for (const ClassSpace& disks : node.heartbeat.classes) {
+      const auto [sum, is_first] = sums.try_emplace(disks.name, disks);
+      if (is_first) continue;
+      sum->second.total_bytes += disks.total_bytes;
+      sum->second.used_bytes += disks.used_bytes;
+      sum->second.accepts_writes |= disks.accepts_writes;
+    }
+  }
+  std::vector<ClassSpace> classes;
+  classes.reserve(sums.size());
+  for (const auto& [name, sum] : sums) classes.push_back(sum);
+  return classes;
 }
 
 uint64_t small_bytes(const SpaceReport& report) {
@@ -154,6 +174,12 @@ std::vector<std::string> space_notes(const ClusterStatus& status,
                                      const Packing& packing) {
   const ContentCounts& content = status.content;
   std::vector<std::string> notes;
+  if (const std::vector<ClassSpace> classes = classes_of(status); classes.size() > 1) {
+    for (const ClassSpace& disks : classes) {
+      notes.push_back("class    " + printable(disks.name) + ": " + human_bytes(disks.free_bytes()) +
+                      " of " + human_bytes(disks.total_bytes) + " free on the nodes that are up");
+    }
+  }
   const uint64_t small = report ? small_bytes(*report) : 0;
   notes.push_back("content  " + counted(status.files, "file") + " in " +
                   counted(status.directories, "directory") + "; " +
@@ -226,6 +252,11 @@ std::string space_json(const ClusterStatus& status, const std::optional<SpaceRep
     const Limit limit = limit_of(status);
     line.add("limit", limit.by).add("limit_bytes", limit.bytes);
   }
+  std::string classes;
+  for (const ClassSpace& disks : classes_of(status)) {
+    classes += (classes.empty() ? "" : ",") + to_json(disks);
+  }
+  if (!classes.empty()) line.raw("classes", "[" + classes + "]");
   return line.raw("nodes", nodes + "]").str();
 }
 

@@ -3,6 +3,7 @@ dfs_test_suite(cli
   commands/event_start_test.cc
   commands/walking_test.cc
   daemon/daemon_options_test.cc
+  daemon/directory_classes_test.cc
   local/broker_doors_test.cc
   local/failures_test.cc
   local/key_file_test.cc

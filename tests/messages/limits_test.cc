@@ -249,6 +249,9 @@ TEST_SUITE("messages") {
     CHECK(reason<Join>([](auto& m) { m.host = m.rack = std::string(255, 'h'); }) == "");
     CHECK(reason<Join>([](auto& m) { m.host = std::string(256, 'h'); }) == "host or rack is long");
     CHECK(reason<Join>([](auto& m) { m.rack = std::string(256, 'r'); }) == "host or rack is long");
+    CHECK(reason<Join>([](auto& m) { m.classes.assign(16, {std::string(32, 's')}); }) == "");
+    CHECK(reason<Join>([](auto& m) { m.classes.assign(17, {"ssd"}); }) == "more than 16 classes");
+    CHECK(reason<Join>([](auto& m) { m.classes = {{std::string(33, 's')}}; }) != "");
     CHECK(reason<Join>([](auto& m) { m.token = std::string(255, 't'); }) == "");
     CHECK(reason<Join>([](auto& m) { m.token = std::string(256, 't'); }) == "token is long");
   }

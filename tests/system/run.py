@@ -22,7 +22,7 @@ import support
 FILES = """
     transfers names odd_names moments habits saved_files membership faults crashes commands
     given_attributes python_client packages containers heads head_members head_events hosts
-    new_machines new_disks
+    new_machines new_disks disk_classes
     spread_reads slow_lines addresses power repair durability economy resume rebuild released
     archive restore_pages rest_page
     node_create hostile locks capture rights secure separate secrets_kept users encrypted history

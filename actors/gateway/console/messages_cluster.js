@@ -67,6 +67,7 @@ export const cluster_messages = {
   create: ["Create", "创建"],
   create_node: ["Create node", "创建节点"],
   create_text: ["A new storage node joins and gets its share of the data.", "新的存储节点将加入并分担数据。"],
+  class_used_of: ["Class {name}: {used} of {total}", "类别 {name}：{used} / {total}"],
   damaged: ["Damaged", "损坏"],
   drain: ["Drain", "迁出"],
   drain_done: ["Node {node} hands over what it has", "节点 {node} 正在移交数据"],
@@ -127,7 +128,9 @@ export const cluster_messages = {
   who_gets_in: ["Access", "访问权限"],
 
   // Pools
+  any_class: ["all", "全部"],
   copies_to_write: ["Copies needed to write", "写入所需副本数"],
+  disk_class: ["Disks", "磁盘"],
   encrypted: ["encrypted", "已加密"],
   pool: ["Pool", "存储池"],
   pool_text: ["More copies take more space, and the nodes start to make them now. " +

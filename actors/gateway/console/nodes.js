@@ -59,6 +59,8 @@ function card(node, again) {
     h("p", { class: "faint", title: view.endpoint }, view.host),
     space_bar(heartbeat.used_bytes, total),
     h("p", {}, t("used_of", { used: bytes(heartbeat.used_bytes), total: bytes(total) })),
+    (heartbeat.classes ?? []).map((disks) => h("p", { class: "faint" }, t("class_used_of", {
+      name: disks.name, used: bytes(disks.used_bytes), total: bytes(disks.total_bytes) }))),
     chart(t("traffic"), both),
     h("dl", {}, fact("blocks_word", number(heartbeat.blocks)), fact("groups_word", node.groups),
       fact("queue", heartbeat.jobs_queued), fact("heard", duration(node.silent_ms)),

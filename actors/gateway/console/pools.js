@@ -16,6 +16,7 @@ export async function pools_view(signal, again) {
     [t("copies"), ({ replicas }) => [replicas, " ",
       h("small", {}, t("copies_mean", { n: replicas - 1 }))]],
     [t("copies_to_write"), (pool) => pool.min_copies],
+    [t("disk_class"), (pool) => pool.disk_class || t("any_class")],
     [t("groups_word"), (pool) => pool.groups],
     [t("actions"), (pool) => h("button", { "aria-label": `${t("change")}: ${pool.name}`,
       onclick: () => change(pool, again) }, t("change"))],

@@ -63,7 +63,8 @@ Answered break_lock(Call call) {
 
 Answered change_pool(Call call) {
   DFS_AWAIT_VALUE(const PoolOrder order, body_as<PoolOrder>(call));
-  const SetPool request{call.name, false, order.replicas, order.min_copies};
+  SetPool request{call.name, false, order.replicas, order.min_copies};
+  request.disk_class = order.disk_class;
   co_return answer_of(DFS_AWAIT(call.client().set_pool(request)));
 }
 

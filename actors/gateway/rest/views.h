@@ -315,7 +315,8 @@ struct QuotasView {
 struct PoolOrder {
   uint32_t replicas = 0;  // 0: as it is
   uint32_t min_copies = 0;
-  DFS_FIELDS(replicas, min_copies)
+  std::string disk_class = {};  // empty: as it is; "any": every disk
+  DFS_FIELDS(replicas, min_copies, disk_class)
 };
 
 struct ListedBucket {

@@ -186,10 +186,11 @@ struct PoolRow {
   uint32_t min_copies = 1;
   uint32_t groups = 64;
   PoolId id = 0;
-  KeyId key = 0;          // of its new files; 0: they are not encrypted
-  ErasureCode code = {};  // as in PoolView; it never changes
+  KeyId key = 0;                // of its new files; 0: they are not encrypted
+  ErasureCode code = {};        // as in PoolView; it never changes
+  std::string disk_class = {};  // empty: every disk
   Redundancy redundancy() const { return {replicas, code}; }
-  DFS_FIELDS(replicas, min_copies, groups, id, key, code)
+  DFS_FIELDS(replicas, min_copies, groups, id, key, code, disk_class)
 };
 
 // A key that a pool has or had. Its id is in the key of the row.

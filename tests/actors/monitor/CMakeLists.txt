@@ -36,6 +36,7 @@ dfs_test_suite(monitor
   history/history_test.cc
   history/past_test.cc
   history/snapshots_test.cc
+  leader/classes_test.cc
   leader/failed_fills_test.cc
   leader/membership_test.cc
   leader/plan_test.cc

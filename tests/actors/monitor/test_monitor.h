@@ -104,15 +104,18 @@ struct TestMonitor {
     uint64_t blocks = 0;
     uint64_t blocks_bad = 0;
     uint32_t directories_failed = 0;
+    std::vector<ClassSpace> classes = {};
   };
-  Result<JoinReply> join(char uuid, const std::string& cluster = {}) {
+  Result<JoinReply> join(char uuid, const std::string& cluster = {},
+                         const std::vector<ClassSpace>& classes = {}) {
     Join request;
     request.uuid = std::string(32, uuid);
     request.endpoint = std::string("tcp://127.0.0.1:700") + uuid;
     request.cluster = cluster;
     request.total_bytes = 1'000'000;
+    request.classes = sizes_of(classes);
     auto reply = ask(request);
-    if (reply) nodes[reply->node] = NodeSim{bus.random() | 1};
+    if (reply) nodes[reply->node] = NodeSim{.boot = bus.random() | 1, .classes = classes};
     return reply;
   }
   void beat(NodeId node) {
@@ -128,6 +131,7 @@ struct TestMonitor {
     heartbeat.blocks = state.blocks;
     heartbeat.blocks_bad = state.blocks_bad;
     heartbeat.directories_failed = state.directories_failed;
+    heartbeat.classes = state.classes;
     hear(heartbeat);
   }
   void hear(const Heartbeat& heartbeat) { hear(heartbeat, heartbeat.node); }

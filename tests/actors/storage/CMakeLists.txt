@@ -12,6 +12,7 @@ dfs_test_suite(storage
   storage_test.cc
   surplus_test.cc
   uploads_test.cc
+  classes_test.cc
   volumes_test.cc
   blocks/bad_block_test.cc
   blocks/block_store_test.cc

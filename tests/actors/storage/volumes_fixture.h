@@ -29,6 +29,7 @@ struct VolumesFixture {
       directories.push_back({path(i), tables[i].get(), std::nullopt});
       if (i == missing)
         directories.back() = {path(i), nullptr, Error{Code::io_error, "gone", {}, 0}};
+      if (i < classes.size()) directories.back().disk_class = classes[i];
     }
     volumes = std::make_unique<Volumes>(
         *bus, disk, directories, settings,
@@ -113,7 +114,8 @@ struct VolumesFixture {
   BlockStoreSettings settings;
   sim::SimDisk disk;
   std::vector<std::unique_ptr<MemTable>> tables;
-  size_t missing = SIZE_MAX;  // this directory is not there at the next start
+  std::vector<std::string> classes;  // of the directories, at the next start
+  size_t missing = SIZE_MAX;         // this directory is not there at the next start
   Duration bus_time{};
   std::unique_ptr<FakeBus> bus;
   std::unique_ptr<Volumes> volumes;
