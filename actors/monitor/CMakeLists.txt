@@ -34,6 +34,8 @@ dfs_library(dfs_monitor
   cluster/agents.cc
   cluster/ailing_heads.cc
   cluster/balance.cc
+  cluster/band_rows.cc
+  cluster/bands.cc
   cluster/change_members.cc
   cluster/create_cluster.cc
   cluster/head_finder.cc

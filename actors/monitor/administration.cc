@@ -98,18 +98,18 @@ Result<ConfirmSurplusReply> Monitor::State::confirm_surplus(const ConfirmSurplus
     return Error{Code::invalid, "storage/" + std::to_string(request.node) + " is needed in " +
                                     name + "; it must keep what it holds"};
   }
-  const PoolView& pool = cluster().pool_of(*group);
+  const uint32_t wanted = cluster().pool_of(*group).redundancy().group_members();
   if (cluster().rebuilding()) {
     return Error{Code::busy, "the cluster is being rebuilt; ask again later", {}, 10'000};
   }
   const auto wait = [&](const std::string& why) {
     return Error{Code::busy, name + " is not whole: " + why + "; ask again later", {}, 10'000};
   };
-  if (group->members.size() < pool.replicas) {
+  if (group->members.size() < wanted) {
     return wait("it has " + std::to_string(group->members.size()) + " of " +
-                std::to_string(pool.replicas) + " members");
+                std::to_string(wanted) + " members");
   }
-  ConfirmSurplusReply reply{group->epoch, pool.replicas, {}};
+  ConfirmSurplusReply reply{group->epoch, wanted, {}};
   for (const NodeId member : group->members) {
     const std::string its = "storage/" + std::to_string(member);
     const NodeView* const node = cluster().node(member);

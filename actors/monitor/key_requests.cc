@@ -69,6 +69,10 @@ void Monitor::State::on(const Envelope& envelope, const RotateGrantKey&) {
 
 void Monitor::State::on(const Envelope& envelope, const SetPool& request) {
   if (request.kept.id != 0) return refuse(envelope, only_heads("kept"));
+  if (request.code.is_set() && replica.level() < kCodesLevel) {
+    return refuse(envelope,
+                  {Code::unsupported, "a code needs newer heads; upgrade all heads first"});
+  }
   if (!request.encrypted) return change(envelope);
   SetPool with_key = request;
   with_key.kept = pool_keys.make_pool_key();

@@ -10,13 +10,18 @@ namespace {
 void count_groups(const ClusterView& cluster, ClusterStatus& status) {
   for (const GroupView& group : cluster.map().groups) {
     const PoolView& pool = cluster.pool_of(group);
-    const auto up =
-        static_cast<size_t>(std::count_if(group.members.begin(), group.members.end(),
-                                          [&](NodeId node) { return cluster.is_up(node); }));
-    const bool complete = group.lacking.empty() && group.leaving.empty();
-    if (up == group.members.size() && up >= pool.replicas && complete) {
+    size_t up = 0;
+    bool whole = true;
+    for (const GroupView& slot : cluster.band_of(group)) {
+      for (const NodeId node : slot.members) {
+        up += cluster.is_up(node) ? 1 : 0;
+        whole = whole && cluster.is_up(node);
+      }
+      whole = whole && slot.lacking.empty() && slot.leaving.empty();
+    }
+    if (whole && up >= pool.redundancy().nodes()) {
       ++status.groups_healthy;
-    } else if (up >= pool.min_copies) {
+    } else if (pool.redundancy().copies_on(up) >= pool.min_copies) {
       ++status.groups_degraded;
     } else {
       ++status.groups_down;
@@ -35,7 +40,7 @@ std::string repairs_of(const ClusterView& cluster) {
   std::vector<GroupId> lost;
   for (const GroupView& group : cluster.map().groups) {
     repaired += group.lacking.empty() && group.leaving.empty() ? 0 : 1;
-    if (!group.used) continue;
+    if (!group.used || group.slot != 0) continue;
     const size_t complete = Repairs::complete_live(cluster, group);
     if (complete == 0) lost.push_back(group.group);
     if (complete == 1 && cluster.pool_of(group).replicas > 1) single.push_back(group.group);

@@ -14,6 +14,18 @@ namespace dfs {
 
 namespace {
 
+// Such a client would take the first shard for the block, with valid checksums.
+Error reader_is_old(const std::string& path) {
+  return error_at(Code::unsupported,
+                  "the file has an erasure code, and this client reads only copies; use a newer "
+                  "client, or a gateway",
+                  path);
+}
+
+}  // namespace
+
+namespace {
+
 // Of a file whose slices all have their bytes.
 std::string bytes_in(const SliceList& file) {
   std::string content(file.info.size, '\0');
@@ -62,6 +74,7 @@ Result<OpenFileReply> TableQuestions::open_file(Rows& rows, const OpenFile& requ
   const auto open = [&](Rows& then) { return dfs::open_file(then, cluster_, request, who); };
   Result<OpenFileReply> reply = answer_at(now, request.at, request.path, replica_.applied(), open);
   if (!reply) return reply;
+  if (reply->layout.code.is_set() && !request.codes) return reader_is_old(request.path);
   DFS_CHECK(reply->info.sliced ? open_sliced(rows, request, who, *reply)
                                : pool_keys_.unwrap_content(rows, request.path, *reply));
   reply->grant = grants_.make_to_read(reply->layout, who, reply->routes);
@@ -73,6 +86,7 @@ Result<SliceList> TableQuestions::read_slices(Rows& rows, const ReadSlices& requ
   Result<SliceList> slices = slices_for(rows, request, who);
   if (slices) grant_reading(*slices, who);
   if (slices && !request.packs && !request.locates) DFS_CHECK(relay_.put_bytes_in(*slices));
+  if (slices && slices->has_coded_objects() && !request.codes) return reader_is_old(slices->path);
   return slices;
 }
 
@@ -93,6 +107,9 @@ Result<KeyView> TableQuestions::open_key(Rows& rows, const OpenKey& request, con
       answer_at(now, {request.at}, request.name.path(), replica_.applied(), open);
   if (view) grant_reading(view->content, who);
   if (view && !request.packs) DFS_CHECK(relay_.put_bytes_in(view->content));
+  if (view && view->content.has_coded_objects() && !request.codes) {
+    return reader_is_old(request.name.path());
+  }
   return view;
 }
 
@@ -166,6 +183,7 @@ Result<void> TableQuestions::open_sliced(Rows& rows, const OpenFile& request, co
       info.sliced = false;
       return {};
     }
+    if (slices.has_coded_objects() && !request.codes) return reader_is_old(request.path);
     if (request.packs) reply.slices.bytes = encode(slices);
   }
   if (request.slices) return {};

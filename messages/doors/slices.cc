@@ -74,6 +74,11 @@ uint64_t hinted_offset(const std::vector<FileRange>& ranges, uint64_t file_size)
                                                                 : ranges[0].offset;
 }
 
+bool SliceList::has_coded_objects() const {
+  return std::ranges::any_of(objects,
+                             [](const ObjectView& view) { return view.layout.code.is_set(); });
+}
+
 const char* SliceList::invalid() const {
   for (const ObjectView& object : objects) {
     if (const char* why = bad_object(object)) return why;

@@ -76,6 +76,7 @@ struct SliceList {
   Ino parent = 0;
   Freshness freshness = {};
   OpenPermit permit = {};  // for a request that names a mount
+  bool has_coded_objects() const;
   const char* invalid() const;
   DFS_MESSAGE(SliceList, info, until, slices, objects, routes, path, parent, freshness, permit)
 };

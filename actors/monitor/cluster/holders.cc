@@ -108,7 +108,7 @@ Result<bool> finish_move(VersionedRows& rows, GroupId id, GroupRow& group, Epoch
   GroupRow after = group;
   after.leaving.clear();
   drop_foreign_lacks(after);
-  if (!may_replace(id, group, after, pool->replicas)) return false;
+  if (!may_replace(id, group, after, pool->redundancy().group_members())) return false;
   if (map_epoch == 0) {
     auto grown = grow_map_epoch(rows);
     if (!grown) return grown.error();

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <set>
 
+#include "actors/monitor/cluster/band_rows.h"
 #include "actors/monitor/cluster/holders.h"
 #include "actors/monitor/cluster/moves.h"
 #include "actors/monitor/cluster/operations.h"
@@ -22,6 +23,20 @@ Result<bool> are_nodes(VersionedRows& rows, const std::vector<NodeId>& members) 
   return true;
 }
 
+// A command moves a group once.
+Result<std::vector<GroupMembers>> possible_moves(VersionedRows& rows, const MoveGroups& request) {
+  std::vector<GroupMembers> moves;
+  std::set<GroupId> moved;
+  for (const GroupMove& move : request.moves) {
+    DFS_VALUE(const auto group, rows.get<GroupRow>(keys::group(move.group)));
+    if (!group || group->epoch != move.epoch || group->members == move.members) continue;
+    DFS_VALUE(const bool known, are_nodes(rows, move.members));
+    if (known && moved.insert(move.group).second) moves.push_back({move.group, move.members});
+  }
+  DFS_CHECK(keep_slots_apart(rows, moves));
+  return moves;
+}
+
 }  // namespace
 
 void move_to(GroupRow& group, const std::vector<NodeId>& members, LogIndex index) {
@@ -40,19 +55,14 @@ void move_to(GroupRow& group, const std::vector<NodeId>& members, LogIndex index
 Result<Done> move_groups(VersionedRows& rows, const MoveGroups& request) {
   Epoch epoch = 0;  // of the map, grown with the first group that changes
   size_t changed = 0;
-  for (const GroupMove& move : request.moves) {
-    auto row = rows.get<GroupRow>(keys::group(move.group));
-    if (!row) return row.error();
-    if (!*row || (*row)->epoch != move.epoch || (*row)->members == move.members) continue;
-    auto known = are_nodes(rows, move.members);
-    if (!known) return known.error();
-    if (!*known) continue;
+  DFS_VALUE(const std::vector<GroupMembers> moves, possible_moves(rows, request));
+  for (const GroupMembers& move : moves) {
     if (epoch == 0) {
       auto grown = grow_map_epoch(rows);
       if (!grown) return grown.error();
       epoch = *grown;
     }
-    GroupRow& group = **row;
+    DFS_VALUE(GroupRow group, rows.require<GroupRow>(keys::group(move.group)));
     move_to(group, move.members, rows.index());
     group.epoch = epoch;
     // A move back to nodes that lack nothing is over at once.

@@ -20,6 +20,7 @@ struct PlacedGroup {
   GroupId id = 0;
   size_t width = 0;             // members it can have
   bool free = false;            // it may change
+  bool is_band = false;         // its members must be on different hosts
   std::vector<size_t> members;  // indices of nodes, chain order
   bool has(size_t node) const {
     return std::find(members.begin(), members.end(), node) != members.end();
@@ -44,7 +45,7 @@ uint64_t mixed(uint64_t a, uint64_t b) {
 class Placement {
  public:
   Placement(const std::vector<PlacementNode>& nodes, const std::vector<GroupView>& groups,
-            const PoolWidths& widths, PlacementOf which)
+            const PoolWidths& widths, PlacementOf which, const std::set<PoolId>& coded)
       : which_(which) {
     for (const PlacementNode& node : nodes) nodes_.push_back({node});
     const auto usable = std::count_if(nodes.begin(), nodes.end(),
@@ -54,7 +55,10 @@ class Placement {
       const size_t wanted = widths.at(view.pool < widths.size() ? view.pool : 0);
       PlacedGroup& group = groups_.emplace_back();
       group.id = view.group;
-      group.width = std::min(wanted, static_cast<size_t>(usable));
+      group.is_band = coded.contains(view.pool);
+      // A band with data wants each slot filled, also while another member is down.
+      group.width =
+          group.is_band && view.used ? wanted : std::min(wanted, static_cast<size_t>(usable));
       group.free = view.used != (which == PlacementOf::unused);
       for (const NodeId member : view.members) keep(group, view.used, member);
     }
@@ -90,7 +94,8 @@ class Placement {
                                     [&](const PlacedNode& node) { return node.is.node == id; });
     if (found == nodes_.end()) return;
     if (!used && (!found->is.usable || group.members.size() >= group.width)) return;
-    insert(group, static_cast<size_t>(found - nodes_.begin()));
+    const auto node = static_cast<size_t>(found - nodes_.begin());
+    if (used || !group.is_band || shared(group, node).hosts == 0) insert(group, node);
   }
 
   void insert(PlacedGroup& group, size_t node) {
@@ -200,6 +205,7 @@ class Placement {
       const int filled = static_cast<int>(node.copies * 8 / std::max(node.fair, 1.0));
       const Choice choice{shared(group, i, without), filled, pairs_with(group, i, without),
                           mixed(group.id, node.is.node)};
+      if (group.is_band && choice.shared.hosts > 0) continue;
       if (best && *best <= choice) continue;
       best = choice;
       chosen = i;
@@ -306,8 +312,8 @@ class Placement {
 
 std::vector<GroupMembers> placement(const std::vector<PlacementNode>& nodes,
                                     const std::vector<GroupView>& groups, const PoolWidths& widths,
-                                    PlacementOf which) {
-  return Placement(nodes, groups, widths, which).decide(groups);
+                                    PlacementOf which, const std::set<PoolId>& coded) {
+  return Placement(nodes, groups, widths, which, coded).decide(groups);
 }
 
 }  // namespace dfs

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -37,10 +38,12 @@ using PoolWidths = std::vector<uint32_t>;
 // nodes as its pool wants (all usable ones when there are fewer): on distinct hosts, and then
 // racks, as far as there are enough; with each node's share, and its share of chain heads,
 // proportional to its capacity; and so that the other copies of what one node holds are spread over
-// all others, which then share the work of replacing it. As little changes as that allows.
+// all others, which then share the work of replacing it. As little changes as that allows. In the
+// pools that are `coded`, a group rather stays short of members than gets two on one host.
 std::vector<GroupMembers> placement(const std::vector<PlacementNode>& nodes,
                                     const std::vector<GroupView>& groups, const PoolWidths& widths,
-                                    PlacementOf which = PlacementOf::unused);
+                                    PlacementOf which = PlacementOf::unused,
+                                    const std::set<PoolId>& coded = {});
 
 // A node as a target of new blocks.
 struct TargetNode {

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "actors/monitor/cluster/band_rows.h"
 #include "actors/monitor/cluster/operations.h"
 #include "actors/monitor/rows/recovery_rows.h"
 #include "actors/monitor/tree/operations.h"
@@ -112,6 +113,7 @@ Result<void> grow_copies(VersionedRows& rows) {
 
 Result<JoinReply> register_node(VersionedRows& rows, const RegisterNode& request) {
   NodeRow row;
+  DFS_CHECK(check_level_of_node(rows, request.feature_level));
   DFS_CHECK(check_unique(rows, request.key, request.uuid));
   std::string by;
   auto node = number_of(rows, request, row, by);

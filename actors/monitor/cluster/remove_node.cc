@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "actors/monitor/cluster/band_rows.h"
 #include "actors/monitor/cluster/groups_of.h"
 #include "actors/monitor/cluster/operations.h"
 #include "actors/monitor/tree/operations.h"
@@ -30,10 +31,14 @@ Result<Removal> removal_of(Rows& rows, NodeId node, const LossRow* accepted) {
     std::erase(after.leaving, node);
     drop_foreign_lacks(after);
     const auto pool = pool_of(rows, before.pool);
-    if (!pool) {
-      failed = pool.error();
-    } else if (may_replace(id, before, after, pool->replicas)) {
+    // Where the other slots can restore the shards, waiting for the repair loses nothing.
+    const Result<bool> restorable = can_be_restored(rows, id, before);
+    if (!pool || !restorable) {
+      failed = pool ? restorable.error() : pool.error();
+    } else if (may_replace(id, before, after, pool->redundancy().group_members())) {
       removal.changed.emplace_back(id, std::move(after));
+    } else if (*restorable) {
+      removal.needing.push_back(id);
     } else if (accepted != nullptr && may_give_up(id, before, after, node, *accepted)) {
       removal.changed.emplace_back(id, std::move(after));
       removal.given_up.push_back(id);
@@ -55,7 +60,8 @@ Result<std::string> some_blocks_of(Rows& rows, const std::vector<GroupId>& group
     const auto object = decode<ObjectRow>(value);
     if (!object || object->state != ObjectState::live) return ++visited < kObjectsVisited;
     for (size_t i = 0; i < object->groups.size(); ++i) {
-      if (std::find(groups.begin(), groups.end(), object->groups[i]) == groups.end()) continue;
+      const auto has_it = [&](GroupId id) { return id - object->groups[i] < object->code.slots(); };
+      if (std::ranges::none_of(groups, has_it)) continue;
       if (i * object->block_bytes >= object->size) break;
       named +=
           (named.empty() ? "" : ", ") + std::to_string(read_u64(key, 1)) + ":" + std::to_string(i);

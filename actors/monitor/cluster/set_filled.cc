@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "actors/monitor/cluster/band_rows.h"
 #include "actors/monitor/cluster/holders.h"
 #include "actors/monitor/cluster/operations.h"
 #include "actors/monitor/tree/operations.h"
@@ -8,15 +9,21 @@ namespace dfs {
 
 namespace {
 
-// Whether what these nodes held together was all that the group ever acknowledged, as far as it
-// can be known: one of them had everything, or nobody else has anything.
-bool suffices(const GroupRow& group, const GroupFilled& filled) {
+// Whether what these nodes held together was all that the band ever acknowledged, as far as it can
+// be known: one of them had everything, or nobody else has anything. A complete sibling is enough,
+// because it lists all blocks; the fill has restored each, or has counted it as unreadable.
+bool suffices(const std::vector<GroupRow>& band, uint32_t own_slot, const GroupFilled& filled) {
   bool all = true;
-  for (const NodeId node : holders(group)) {
-    if (node == filled.node) continue;
-    const bool source = includes(filled.sources, node);
-    if (source && is_complete(group, node)) return true;
-    all = all && source;
+  for (const GroupRow& slot : band) {
+    for (const NodeId node : holders(slot)) {
+      const bool own = slot.slot == own_slot;
+      if (own && node == filled.node) continue;
+      const bool source =
+          own ? includes(filled.sources, node)
+              : std::ranges::count(filled.siblings, SlotHolder{slot.slot, node}) > 0;
+      if (source && is_complete(slot, node)) return true;
+      all = all && source;
+    }
   }
   return all;
 }
@@ -33,7 +40,8 @@ Result<Done> set_filled(VersionedRows& rows, const SetFilled& request) {
     const auto lack = std::find_if(group.lacking.begin(), group.lacking.end(),
                                    [&](const Lack& its) { return its.node == filled.node; });
     if (lack == group.lacking.end() || lack->since > filled.as_of) continue;
-    if (!suffices(group, filled)) continue;
+    DFS_VALUE(const std::vector<GroupRow> band, band_of(rows, filled.group, group));
+    if (!suffices(band, group.slot, filled)) continue;
     group.lacking.erase(lack);
     if (epoch == 0) {
       auto grown = grow_map_epoch(rows);

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "actors/monitor/cluster/band_rows.h"
 #include "actors/monitor/cluster/operations.h"
 #include "actors/monitor/secrets/operations.h"
 #include "actors/monitor/tree/operations.h"
@@ -25,11 +26,28 @@ Result<uint32_t> count_rows(VersionedRows& rows, char kind) {
   return count;
 }
 
+// The blocks of a pool must have one shape, so only a new pool gets a code.
+Result<void> take_code(const SetPool& request, PoolRow& pool) {
+  if (request.code.is_set() && !request.create && request.code != pool.code) {
+    return refused(request, Code::invalid,
+                   "cannot change its code; create another pool, and use: dfsctl pool move");
+  }
+  if (request.code.is_set()) pool.code = request.code;
+  if (!pool.code.is_set()) return {};
+  pool.replicas = pool.code.parity + 1;
+  if (request.replicas == 0 || request.replicas == pool.replicas) return {};
+  return refused(request, Code::invalid,
+                 "has the code " + pool.code.text() + ", which is as safe as " +
+                     std::to_string(pool.replicas) +
+                     " copies; it takes no other number of replicas");
+}
+
 // What the pool is to be. Copies and groups are only ever added: to take some away would need proof
 // for each block, and a layout names its groups for ever.
 Result<PoolRow> wanted(const SetPool& request, const PoolRow& before) {
   PoolRow after = before;
   if (request.replicas != 0) after.replicas = request.replicas;
+  DFS_CHECK(take_code(request, after));
   if (request.groups != 0) after.groups = request.groups;
   if (request.min_copies != 0) {
     after.min_copies = request.min_copies;
@@ -55,7 +73,9 @@ Result<PoolRow> wanted(const SetPool& request, const PoolRow& before) {
 
 // New groups are numbered after the last one of all pools and wait for nodes, like those of a new
 // cluster. Old files stay where they are: their layouts name their groups.
-Result<void> add_groups(VersionedRows& rows, const SetPool& request, PoolId pool, uint32_t count) {
+Result<void> add_groups(VersionedRows& rows, const SetPool& request, const PoolRow& pool,
+                        uint32_t bands) {
+  const uint32_t count = bands * pool.code.slots();
   auto there = count_rows(rows, keys::kGroup);
   if (!there) return there.error();
   if (count > kBatchMax - std::min<size_t>(*there, kBatchMax)) {
@@ -65,7 +85,8 @@ Result<void> add_groups(VersionedRows& rows, const SetPool& request, PoolId pool
   }
   for (GroupId group = *there; group < *there + count; ++group) {
     GroupRow row;
-    row.pool = pool;
+    row.pool = pool.id;
+    row.slot = (group - *there) % pool.code.slots();
     rows.put(keys::group(group), std::move(row));
   }
   return {};
@@ -86,7 +107,9 @@ Result<PoolRow> pool_before(VersionedRows& rows, const SetPool& request) {
 
 }  // namespace
 
-Result<SetPoolReply> set_pool(VersionedRows& rows, const SetPool& request) {
+Result<SetPoolReply> set_pool(VersionedRows& rows, const SetPool& asked) {
+  SetPool request = asked;
+  if (rows.level() < kCodesLevel) request.code = {};
   if (const char* why = bad_name(request.name); why != nullptr) {
     return refused(request, Code::invalid, std::string("cannot be named so: ") + why);
   }
@@ -94,17 +117,19 @@ Result<SetPoolReply> set_pool(VersionedRows& rows, const SetPool& request) {
   if (!before) return before.error();
   auto after = wanted(request, *before);
   if (!after) return after.error();
+  if (after->code != before->code) DFS_CHECK(check_nodes_for(rows, after->code));
   const uint32_t added = request.create ? after->groups : after->groups - before->groups;
-  DFS_CHECK(add_groups(rows, request, after->id, added));
+  DFS_CHECK(add_groups(rows, request, *after, added));
   const PoolId id = after->id;
   if (!request.create && same(*before, *after)) return SetPoolReply{id, rows.receipt()};
   if (after->key != before->key) add_pool_key(rows, request.kept, id);
-  rows.note(request.create ? "pool-created" : "pool-changed",
-            {{"pool", request.name},
-             {"replicas", std::to_string(after->replicas)},
-             {"min_copies", std::to_string(after->min_copies)},
-             {"groups", std::to_string(after->groups)},
-             {"encrypted", after->key != 0 ? "yes" : "no"}});
+  std::map<std::string, std::string> fields = {{"pool", request.name},
+                                               {"replicas", std::to_string(after->replicas)},
+                                               {"min_copies", std::to_string(after->min_copies)},
+                                               {"groups", std::to_string(after->groups)},
+                                               {"encrypted", after->key != 0 ? "yes" : "no"}};
+  if (after->code.is_set()) fields["code"] = after->code.text();
+  rows.note(request.create ? "pool-created" : "pool-changed", std::move(fields));
   rows.put(keys::pool(request.name), std::move(*after));
   auto grown = grow_map_epoch(rows);
   if (!grown) return grown.error();

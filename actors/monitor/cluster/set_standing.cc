@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "actors/monitor/cluster/band_rows.h"
 #include "actors/monitor/cluster/groups_of.h"
 #include "actors/monitor/cluster/moves.h"
 #include "actors/monitor/cluster/operations.h"
@@ -49,6 +50,9 @@ Result<void> take_back(VersionedRows& rows, NodeId node, Epoch epoch) {
     } else if (members.size() < kReplicasMax) {
       members.push_back(node);  // they are complete, and too few
     }
+    std::vector<GroupMembers> change{{id, members}};
+    DFS_CHECK(keep_slots_apart(rows, change));
+    if (change.empty()) continue;
     move_to(group, members, rows.index());
     group.epoch = epoch;
     auto finished = finish_move(rows, id, group, epoch);

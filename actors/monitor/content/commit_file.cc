@@ -3,6 +3,7 @@
 #include <set>
 #include <span>
 
+#include "actors/monitor/cluster/band_rows.h"
 #include "actors/monitor/cluster/holders.h"
 #include "actors/monitor/content/file_target.h"
 #include "actors/monitor/content/operations.h"
@@ -112,6 +113,47 @@ bool mark_lacking(VersionedRows& rows, const GroupWrites& writes, GroupRow& grou
   return news;
 }
 
+// The slots of a band count as the members of a group do. One that does not count lacks the blocks.
+Result<bool> use_band(VersionedRows& rows, const CommitFile& request, const GroupWrites& writes,
+                      const GroupRow& first, const PoolRow& pool) {
+  DFS_VALUE(std::vector<GroupRow> band, band_of(rows, writes.group, first));
+  if (writes.nodes.size() != band.size()) {
+    return invalid_layout(request, "it does not name one node for each slot of a band");
+  }
+  const Epoch newest = std::ranges::max(band, {}, &GroupRow::epoch).epoch;
+  const auto counts = [&](const GroupRow& slot) {
+    return writes.epoch >= slot.fenced && writes.epoch <= newest &&
+           is_holder(slot, writes.nodes[slot.slot]);
+  };
+  const auto shards = static_cast<uint32_t>(std::ranges::count_if(band, counts));
+  const uint32_t needed = pool.redundancy().nodes_for(std::max(pool.min_copies, request.copies));
+  if (shards < needed) {
+    return stale(request, writes.group, first,
+                 std::to_string(shards) + " slots of its band have the shards, and " +
+                     std::to_string(needed) + " are needed");
+  }
+  bool news = false;
+  for (GroupRow& slot : band) {
+    GroupWrites own{writes.group + slot.slot, writes.epoch, {}};
+    if (counts(slot)) own.nodes.push_back(writes.nodes[slot.slot]);
+    news = mark_lacking(rows, own, slot) || news;
+    slot.used = true;
+    rows.put(keys::group(own.group), slot);
+  }
+  return news;
+}
+
+// True when a holder lacks blocks that was complete before.
+Result<bool> use_group(VersionedRows& rows, const CommitFile& request, const GroupWrites& writes,
+                       GroupRow group, const PoolRow& pool) {
+  if (pool.code.is_set()) return use_band(rows, request, writes, group, pool);
+  DFS_CHECK(check_group(request, writes, group, pool));
+  const bool news = mark_lacking(rows, writes, group);
+  group.used = true;
+  rows.put(keys::group(writes.group), std::move(group));
+  return news;
+}
+
 // Pools are stored by name. Most groups are in the default pool, which needs no scan.
 Result<PoolRow> pool_of_group(VersionedRows& rows, const GroupRow& group) {
   DFS_VALUE(auto usual, rows.get<PoolRow>(keys::pool(kDefaultPool)));
@@ -146,14 +188,13 @@ Result<void> check_and_use_groups(VersionedRows& rows, const CommitFile& request
       pool = std::move(*its);
     }
     if (pool->key != 0 && is_bare(request)) return must_be_sealed(request);
-    const auto counts = check_group(request, *write->second, group, *pool);
-    if (!counts) {
-      add_refusal(refused, counts.error());
-      continue;
+    if (pool->code != code_of(rows, request.layout) || group.slot != 0) {
+      return invalid_layout(request, name + " does not suit its code");
     }
-    news = mark_lacking(rows, *write->second, group) || news;
-    group.used = true;
-    rows.put(keys::group(id), std::move(group));
+    const Result<bool> lacks = use_group(rows, request, *write->second, std::move(group), *pool);
+    if (!lacks && lacks.code() != Code::stale_map) return lacks.error();
+    if (!lacks) add_refusal(refused, lacks.error());
+    news = news || (lacks && *lacks);
   }
   if (refused) return *refused;
   for (const GroupId id : request.layout.groups) {

@@ -1,5 +1,3 @@
-#include <set>
-
 #include "actors/monitor/content/operations.h"
 #include "actors/monitor/tree/tree.h"
 
@@ -22,13 +20,12 @@ Result<OpenFileReply> open_file(Rows& rows, const ClusterView& cluster, const Op
   }
   auto object = rows.require<ObjectRow>(keys::object(reply.info.object));
   if (!object) return object.error();
-  reply.layout = Layout{reply.info.object, object->block_bytes, std::move(object->groups),
-                        std::move(object->overrides)};
+  reply.layout = object->layout(reply.info.object);
   reply.seal = std::move(object->seal);
   reply.seal.crc32c = object->crc32c;
-  std::set<GroupId> groups(reply.layout.groups.begin(), reply.layout.groups.end());
-  for (const Override& override : reply.layout.overrides) groups.insert(override.group);
-  for (const GroupId group : groups) reply.routes.push_back(cluster.route(group));
+  for (const GroupId group : reply.layout.named_groups()) {
+    reply.routes.push_back(cluster.route(group));
+  }
   return reply;
 }
 

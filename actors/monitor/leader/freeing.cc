@@ -70,11 +70,7 @@ Result<bool> Freeing::queue_dead(int64_t until_ms) {
     const auto row = rows.get<ObjectRow>(keys::object(object));
     if (!row) return row.error();
     if (!*row || (*row)->state != ObjectState::dead) continue;
-    std::vector<GroupId> groups = (*row)->groups;
-    for (const Override& override : (*row)->overrides) groups.push_back(override.group);
-    std::sort(groups.begin(), groups.end());
-    groups.erase(std::unique(groups.begin(), groups.end()), groups.end());
-    queue(object, groups);
+    queue(object, (*row)->layout(object).all_groups());
   }
   return dead.size() == kDeadAtOnce;
 }

@@ -42,13 +42,18 @@ class Judge {
 
 // A block past the end of its object is none that a commit of ours could have left: nothing is
 // certain about it.
-BlockVerdict verdict_of(const ObjectRow& object, const BlockName& block) {
+BlockVerdict verdict_of(const ClusterView& cluster, const ObjectRow& object,
+                        const BlockName& block) {
   if (object.state == ObjectState::dead) return {Verdict::dead, 0};
-  const Layout layout{block.object, object.block_bytes, object.groups, object.overrides};
   const bool inside = object.block_bytes != 0 && !object.groups.empty() &&
                       block.index <= (std::max<uint64_t>(object.size, 1) - 1) / object.block_bytes;
   if (!inside) return {Verdict::pending, 0};
-  const GroupId home = layout.group_of(block.index);
+  // Shards of zeros are equal in all slots. So only the same slot can stand in for a shard.
+  const GroupView* const group = cluster.group(block.group);
+  const ErasureCode code = group == nullptr ? ErasureCode() : cluster.pool_of(*group).code;
+  if (code != object.code) return {Verdict::pending, 0};
+  const uint32_t slot = group == nullptr ? 0 : group->slot;
+  const GroupId home = object.layout(block.object).group_of(block.index) + slot;
   if (home == block.group) return {Verdict::live, 0};
   return {Verdict::stray, home};
 }
@@ -124,7 +129,7 @@ Result<JudgeBlocksReply> UploadKeeper::judge_blocks(Rows& rows, const JudgeBlock
     BlockVerdict verdict;
     if (*object) {
       DFS_VALUE(const bool unfinished, is_being_imported(rows, head_.cluster, block.object));
-      if (!unfinished) verdict = verdict_of(**object, block);
+      if (!unfinished) verdict = verdict_of(head_.cluster, **object, block);
     } else if (block.object != 0 && judge->settled(block.object)) {
       verdict = {Verdict::dead, 0};
     } else if (request.node != 0 && judge->handed_out(block.object) && given_up(block.object)) {

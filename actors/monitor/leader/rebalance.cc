@@ -94,7 +94,8 @@ std::vector<BalanceGroup> Repairs::groups_to_balance() const {
 std::vector<GroupMove> Repairs::moves_to_balance(const BalanceGoal& goal, size_t most) const {
   std::vector<GroupMove> moves;
   const std::vector<GroupView>& map = world_.cluster.map().groups;
-  for (GroupMembers& change : balance(nodes_to_balance(), groups_to_balance(), goal, most)) {
+  const std::vector<BalanceGroup> groups = join_bands(map, groups_to_balance());
+  for (GroupMembers& change : split_bands(map, balance(nodes_to_balance(), groups, goal, most))) {
     moves.push_back({change.group, map[change.group].epoch, std::move(change.members)});
   }
   return moves;

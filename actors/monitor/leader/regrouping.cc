@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/monitor/cluster/placement.h"
+#include "actors/monitor/cluster/bands.h"
 
 namespace dfs {
 
@@ -36,9 +36,10 @@ std::vector<GroupView> Regrouping::groups_to_place() const {
   std::vector<GroupView> groups = head_.cluster.map().groups;
   if (!uploading_()) return groups;
   for (GroupView& group : groups) {
-    const auto plan = planned_.find(group.group);
+    const auto plan = planned_.find(group.band());
     if (plan == planned_.end() || head_.bus.now() - plan->second >= kUploadLasts) continue;
-    if (group.members.size() >= head_.cluster.pool_of(group).replicas) group.used = true;
+    const Redundancy redundancy = head_.cluster.pool_of(group).redundancy();
+    if (group.members.size() >= redundancy.group_members()) group.used = true;
   }
   return groups;
 }
@@ -53,8 +54,7 @@ void Regrouping::regroup() {
     return now - planned.second >= kUploadLasts;
   });
   again_ = planned_.empty() ? Instant::max() : head_.bus.now() + kUploadsEnd;
-  PoolWidths widths;
-  for (const PoolView& pool : head_.cluster.map().pools) widths.push_back(pool.replicas);
+  const std::vector<PoolView>& pools = head_.cluster.map().pools;
   std::vector<PlacementNode> nodes;
   uint32_t takers = 0;
   for (const NodeView& node : head_.cluster.map().nodes) {
@@ -63,11 +63,12 @@ void Regrouping::regroup() {
     takers += usable && head_.members.accepts_writes(node.node) ? 1 : 0;
   }
   // Groups without data leave full nodes, unless too few are left.
-  const bool enough = takers >= *std::max_element(widths.begin(), widths.end());
+  const bool enough = std::ranges::all_of(
+      pools, [&](const PoolView& pool) { return takers >= pool.redundancy().group_members(); });
   for (PlacementNode& node : nodes) {
     node.usable = node.usable && (!enough || head_.members.accepts_writes(node.node));
   }
-  SetGroups command{placement(nodes, groups_to_place(), widths)};
+  SetGroups command{place_groups(nodes, groups_to_place(), pools, PlacementOf::unused)};
   if (command.groups.empty()) return;
   proposing_ = true;
   head_.bus.log(Level::info, "groups change", {{"groups", command.groups.size()}});

@@ -12,19 +12,27 @@ constexpr Duration kDigestAnswer = std::chrono::seconds(5);
 // a loss that nobody noticed.
 constexpr Duration kSecondLook = std::chrono::seconds(10);
 
+// The slots of a band have different bytes of the same blocks.
 bool agree(const std::map<NodeId, Digest>& digests) {
-  return std::all_of(digests.begin(), digests.end(),
-                     [&](const auto& entry) { return entry.second == digests.begin()->second; });
+  return std::all_of(digests.begin(), digests.end(), [&](const auto& entry) {
+    const Digest& first = digests.begin()->second;
+    const Digest& its = entry.second;
+    return its.group == first.group ? its == first : its.has_shape_of(first);
+  });
 }
 
 }  // namespace
 
-// Groups with several complete members that are live, and nothing under way.
+bool Repairs::is_quiet(const GroupView& group) const {
+  return std::ranges::none_of(world_.cluster.band_of(group), is_moving);
+}
+
+// Groups and bands with several complete members that are live, and nothing under way.
 std::vector<GroupId> Repairs::comparable() const {
   std::vector<GroupId> groups;
   for (const GroupView& group : world_.cluster.map().groups) {
-    const bool quiet = group.lacking.empty() && group.leaving.empty();
-    if (group.used && quiet && complete_live(world_.cluster, group) > 1) {
+    if (group.slot == 0 && group.used && is_quiet(group) &&
+        complete_live(world_.cluster, group) > 1) {
       groups.push_back(group.group);
     }
   }
@@ -36,8 +44,10 @@ Task<Repairs::Digests> Repairs::look(std::vector<GroupId> groups) {
   for (const GroupId id : groups) {
     const GroupView* const group = world_.cluster.group(id);
     if (group == nullptr) continue;
-    for (const NodeId member : group->members) {
-      if (world_.cluster.is_up(member)) requests[member].groups.push_back(id);
+    for (const GroupView& slot : world_.cluster.band_of(*group)) {
+      for (const NodeId member : slot.members) {
+        if (world_.cluster.is_up(member)) requests[member].groups.push_back(slot.group);
+      }
     }
   }
   Digests digests;
@@ -52,7 +62,11 @@ Task<Repairs::Digests> Repairs::look(std::vector<GroupId> groups) {
     const Result<Answer<GetDigests>> answer =
         DFS_AWAIT(world_.calls.call(node->endpoint, address, question, std::move(options)));
     if (!answer || answer->message.digests.size() != asked.size()) continue;
-    for (size_t i = 0; i < asked.size(); ++i) digests[asked[i]][id] = answer->message.digests[i];
+    for (size_t i = 0; i < asked.size(); ++i) {
+      Digest& digest = digests[world_.cluster.group(asked[i])->band()][id];
+      digest = answer->message.digests[i];
+      digest.group = asked[i];
+    }
   }
   co_return digests;
 }
@@ -77,7 +91,7 @@ void Repairs::judge(const Digests& before, const Digests& now) {
   std::map<NodeId, SetLacking> lacking;
   for (const auto& [id, digests] : now) {
     const GroupView* const group = world_.cluster.group(id);
-    const bool quiet = group != nullptr && group->lacking.empty() && group->leaving.empty();
+    const bool quiet = group != nullptr && is_quiet(*group);
     if (!quiet || agree(digests) || before.at(id) != digests) continue;
     const auto by_blocks = [](const auto& a, const auto& b) {
       return a.second.blocks < b.second.blocks;
@@ -86,7 +100,7 @@ void Repairs::judge(const Digests& before, const Digests& now) {
     const bool unclear = least->second.blocks == most->second.blocks;
     for (const auto& [node, digest] : digests) {
       if (!unclear && digest.blocks == most->second.blocks) continue;
-      lacking[node].groups.push_back(id);
+      lacking[node].groups.push_back(digest.group);
     }
   }
   for (auto& [node, command] : lacking) {

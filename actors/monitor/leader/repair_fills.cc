@@ -17,11 +17,18 @@ constexpr Duration kAfterFailure = seconds(3);
 constexpr Duration kAfterNothing = seconds(30);  // it did what it could, and that does not count
 constexpr Duration kPauseMax = std::chrono::minutes(10);  // each pause is twice the one before
 
-bool same_places(const std::vector<FillSource>& some, const std::vector<FillSource>& others) {
-  return std::equal(some.begin(), some.end(), others.begin(), others.end(),
-                    [](const FillSource& a, const FillSource& b) {
-                      return a.node == b.node && a.endpoint == b.endpoint;
-                    });
+// The holders of the own slot, then those of the others.
+std::vector<FillSource> all_sources(const FillGroup& request) {
+  std::vector<FillSource> all = request.sources;
+  all.insert(all.end(), request.siblings.begin(), request.siblings.end());
+  return all;
+}
+
+bool same_places(const FillGroup& one, const FillGroup& other) {
+  return std::ranges::equal(
+      all_sources(one), all_sources(other), [](const FillSource& a, const FillSource& b) {
+        return a.node == b.node && a.endpoint == b.endpoint && a.slot == b.slot;
+      });
 }
 
 std::vector<NodeId> nodes_of(const std::vector<FillSource>& sources) {
@@ -35,12 +42,9 @@ bool any_complete(const std::vector<FillSource>& sources) {
                      [](const FillSource& source) { return source.complete; });
 }
 
-size_t holders_of(const GroupView& group) {
-  return group.members.size() + group.leaving.size();
-}
-
-bool has_all_others(const GroupView& group, const std::vector<FillSource>& sources) {
-  return sources.size() + 1 == holders_of(group);
+// A fill reads the siblings only if no holder of its own slot has everything.
+std::vector<FillSource> likely_sources(const FillGroup& request) {
+  return any_complete(request.sources) ? request.sources : all_sources(request);
 }
 
 }  // namespace
@@ -77,37 +81,58 @@ bool Repairs::refresh(const Key& key, Fill& fill) {
   if (!world_.cluster.is_up(key.second)) return false;
   fill.task = task_of(*group);
   if (paused(fill.task)) return false;
-  std::vector<FillSource> sources = sources_for(*group, key.second);
-  if (sources.empty()) return false;
+  FillGroup fresh = sources_for(*group, key.second);
+  if (!is_worth_a_try(*group, fresh)) return false;
   FillGroup& request = fill.request;
   // One of those who had everything when it began must still be believed to.
+  const std::vector<FillSource> before = all_sources(request);
+  const auto band = world_.cluster.band_of(*group);
   const bool as_good =
-      !any_complete(request.sources) ||
-      std::any_of(request.sources.begin(), request.sources.end(), [&](const FillSource& source) {
-        return source.complete && !group->lacks(source.node);
+      !any_complete(before) || std::ranges::any_of(before, [&](const FillSource& source) {
+        return source.complete && !band[source.slot].lacks(source.node);
       });
-  const bool kept =
-      request.epoch == group->epoch && same_places(request.sources, sources) && as_good;
+  const bool kept = request.epoch == group->epoch && same_places(request, fresh) && as_good;
   if (kept && request.as_of != 0) return true;
+  request = std::move(fresh);
   request.group = key.first;
   request.epoch = group->epoch;
   request.as_of = world_.applied();
-  request.sources = std::move(sources);
-  fill.counts = any_complete(request.sources) || has_all_others(*group, request.sources);
+  fill.counts = any_complete(all_sources(request)) || has_all_others(*group, request);
   fill.last = FillGroupReply();
   return true;
 }
 
-std::vector<FillSource> Repairs::sources_for(const GroupView& group, NodeId node) const {
-  std::vector<FillSource> sources;
-  const auto add = [&](NodeId holder) {
-    const NodeView* const view = world_.cluster.node(holder);
-    if (holder == node || view == nullptr || view->state != NodeState::up) return;
-    sources.push_back({holder, view->endpoint, !group.lacks(holder)});
-  };
-  for (const NodeId member : group.members) add(member);
-  for (const NodeId leaving : group.leaving) add(leaving);
-  return sources;
+// A request with the other live holders of the band, and nothing else.
+FillGroup Repairs::sources_for(const GroupView& group, NodeId node) const {
+  FillGroup request;
+  for (const GroupView& slot : world_.cluster.band_of(group)) {
+    const bool own = slot.slot == group.slot;
+    const auto add = [&](NodeId holder) {
+      const NodeView* const view = world_.cluster.node(holder);
+      if ((own && holder == node) || view == nullptr || view->state != NodeState::up) return;
+      (own ? request.sources : request.siblings)
+          .push_back({holder, view->endpoint, !slot.lacks(holder), slot.slot});
+    };
+    for (const NodeId member : slot.members) add(member);
+    for (const NodeId leaving : slot.leaving) add(leaving);
+  }
+  return request;
+}
+
+bool Repairs::has_all_others(const GroupView& group, const FillGroup& request) const {
+  size_t holders = 0;
+  for (const GroupView& slot : world_.cluster.band_of(group)) {
+    holders += slot.members.size() + slot.leaving.size();
+  }
+  return request.sources.size() + request.siblings.size() + 1 == holders;
+}
+
+// Too few siblings restore nothing. Then the fill waits, unless no other holder can come back.
+bool Repairs::is_worth_a_try(const GroupView& group, const FillGroup& request) const {
+  if (!request.sources.empty() || request.siblings.empty()) return !request.sources.empty();
+  std::set<uint32_t> slots;
+  for (const FillSource& sibling : request.siblings) slots.insert(sibling.slot);
+  return slots.size() >= world_.cluster.pool_of(group).code.data || has_all_others(group, request);
 }
 
 uint64_t Repairs::blocks_bad_of(const std::vector<NodeId>& nodes) const {
@@ -118,12 +143,12 @@ uint64_t Repairs::blocks_bad_of(const std::vector<NodeId>& nodes) const {
   return blocks;
 }
 
-bool Repairs::may_wait(const Key& key, const std::vector<FillSource>& sources) const {
+bool Repairs::may_wait(const Key& key, const FillGroup& request) const {
   const auto parked = parked_.find(key);
   if (parked == parked_.end() || world_.bus.now() >= parked->second.until) return false;
   // The block that stopped the fill may be mended, or its file deleted.
   if (blocks_bad_of(parked->second.sources) < parked->second.blocks_bad) return false;
-  return parked->second.sources == nodes_of(sources) &&
+  return parked->second.sources == nodes_of(all_sources(request)) &&
          parked->second.epoch == world_.cluster.group(key.first)->epoch;
 }
 
@@ -135,9 +160,9 @@ std::vector<Repairs::Wanted> Repairs::fills_wanted() const {
       const Key key{group.group, lack.node};
       if (!group.has_member(lack.node) || !world_.cluster.is_up(lack.node)) continue;
       if (fills_.contains(key) || paused(task_of(group))) continue;
-      const std::vector<FillSource> sources = sources_for(group, lack.node);
-      const bool alone = holders_of(group) == 1;
-      if ((sources.empty() && !alone) || may_wait(key, sources)) continue;
+      const FillGroup request = sources_for(group, lack.node);
+      const bool alone = has_all_others(group, {});
+      if ((!is_worth_a_try(group, request) && !alone) || may_wait(key, request)) continue;
       wanted.push_back({complete_live(world_.cluster, group), key});
     }
   }
@@ -151,19 +176,19 @@ void Repairs::begin_fills() {
   std::map<NodeId, size_t> reading;  // fills that read from each node
   const auto count = [&](const Key& key, const FillGroup& request) {
     ++filled[key.second];
-    for (const FillSource& source : request.sources) ++reading[source.node];
+    for (const FillSource& source : likely_sources(request)) ++reading[source.node];
   };
   for (const auto& [key, fill] : fills_) count(key, fill.request);
   for (const Wanted& wanted : fills_wanted()) {
     const GroupView& group = *world_.cluster.group(wanted.key.first);
-    if (holders_of(group) == 1) {
+    if (has_all_others(group, {})) {
       // Nobody else ever had these blocks; there is nothing to wait for.
       if (proposed_.contains("filled")) continue;
       filled_.push_back({group.group, wanted.key.second, world_.applied(), {}, 0});
       continue;
     }
     if (filled[wanted.key.second] >= most) continue;
-    const std::vector<FillSource> sources = sources_for(group, wanted.key.second);
+    const std::vector<FillSource> sources = likely_sources(sources_for(group, wanted.key.second));
     const bool busy = std::any_of(sources.begin(), sources.end(), [&](const FillSource& source) {
       return reading[source.node] >= 2 * most;
     });
@@ -240,7 +265,7 @@ void Repairs::take_progress(Fill& fill, const FillGroupReply& reply) {
 void Repairs::take_done(const Key& key, Fill& fill, const FillGroupReply& reply) {
   const GroupView* const group = world_.cluster.group(key.first);
   // A block that no source could give may be on a holder that was not asked.
-  const bool all = group != nullptr && has_all_others(*group, fill.request.sources);
+  const bool all = group != nullptr && has_all_others(*group, fill.request);
   const bool counts = fill.counts && (reply.blocks_unreadable == 0 || all);
   if (!counts) return park(key, kAfterNothing, reply.why);
   if (reply.blocks_unreadable > 0) {
@@ -251,14 +276,18 @@ void Repairs::take_done(const Key& key, Fill& fill, const FillGroupReply& reply)
                     {"why", reply.why}});
   }
   fill.finishing = true;
-  filled_.push_back({key.first, key.second, reply.as_of, nodes_of(fill.request.sources),
-                     reply.blocks_unreadable});
+  GroupFilled filled{key.first, key.second, reply.as_of, nodes_of(fill.request.sources),
+                     reply.blocks_unreadable};
+  for (const FillSource& sibling : fill.request.siblings) {
+    filled.siblings.push_back({sibling.slot, sibling.node});
+  }
+  filled_.push_back(std::move(filled));
   report_filled();
 }
 
 void Repairs::park(const Key& key, Duration pause, const std::string& why) {
   const auto found = fills_.find(key);
-  std::vector<NodeId> sources = nodes_of(found->second.request.sources);
+  std::vector<NodeId> sources = nodes_of(all_sources(found->second.request));
   const Epoch epoch = found->second.request.epoch;
   fills_.erase(found);
   Parked& parked = parked_[key];

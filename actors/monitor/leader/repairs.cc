@@ -12,6 +12,10 @@ constexpr Duration kTick = std::chrono::milliseconds(400);
 // Groups under way, per node that can take copies: enough to keep every node's fills busy, and few
 // enough that what was begun is soon done.
 constexpr size_t kMovingPerNode = 8;
+// A repair of shards reads many times what it writes. So a band that can lose so many more nodes
+// waits so many times longer for a node to come back.
+constexpr size_t kSpareNodes = 2;
+constexpr int kPatienceOfBands = 10;
 
 }  // namespace
 
@@ -46,9 +50,15 @@ void Repairs::tick() {
 }
 
 size_t Repairs::complete_live(const ClusterView& cluster, const GroupView& group) {
-  const auto counts = [&](NodeId node) { return cluster.is_up(node) && !group.lacks(node); };
-  return static_cast<size_t>(std::count_if(group.members.begin(), group.members.end(), counts) +
-                             std::count_if(group.leaving.begin(), group.leaving.end(), counts));
+  const Redundancy redundancy = cluster.pool_of(group).redundancy();
+  size_t nodes = 0;
+  for (const GroupView& slot : cluster.band_of(group)) {
+    const auto counts = [&](NodeId node) { return cluster.is_up(node) && !slot.lacks(node); };
+    const auto holders = static_cast<size_t>(std::ranges::count_if(slot.members, counts) +
+                                             std::ranges::count_if(slot.leaving, counts));
+    nodes += redundancy.is_coded() ? std::min<size_t>(holders, 1) : holders;
+  }
+  return redundancy.copies_on(nodes);
 }
 
 // ---- nodes
@@ -119,15 +129,21 @@ std::vector<PlacementNode> Repairs::candidates() const {
   return nodes;
 }
 
-PoolWidths Repairs::widths() const {
-  PoolWidths widths;
-  for (const PoolView& pool : world_.cluster.map().pools) widths.push_back(pool.replicas);
-  return widths;
+// Of a slot whose member is down.
+bool Repairs::can_wait(const GroupView& group) const {
+  if (!world_.cluster.pool_of(group).code.is_set() || group.members.empty()) return false;
+  const NodeView* const node = world_.cluster.node(group.members.front());
+  const auto down = down_since_.find(group.members.front());
+  return node != nullptr && node->standing == NodeStanding::out && down != down_since_.end() &&
+         world_.bus.now() - down->second < kPatienceOfBands * world_.settings.repair_after &&
+         complete_live(world_.cluster, group) > kSpareNodes;
 }
 
 // Whether the group has too few members, or some that are not to stay.
 bool Repairs::is_wanting(const GroupView& group) const {
-  if (group.members.size() < world_.cluster.pool_of(group).replicas) return true;
+  if (group.members.size() < world_.cluster.pool_of(group).redundancy().group_members()) {
+    return true;
+  }
   return std::any_of(group.members.begin(), group.members.end(), [&](NodeId member) {
     const NodeView* const node = world_.cluster.node(member);
     return node == nullptr || node->standing != NodeStanding::in;
@@ -142,11 +158,12 @@ std::vector<GroupMove> Repairs::moves_wanted() const {
   });
   std::vector<GroupMove> moves;
   if (!any) return moves;
-  for (GroupMembers& change : placement(candidates(), groups, widths(), PlacementOf::wanting)) {
+  for (GroupMembers& change :
+       place_groups(candidates(), groups, world_.cluster.map().pools, PlacementOf::wanting)) {
     const GroupView& group = groups[change.group];
     const bool gains = change.members.size() > group.members.size();
     const bool waits_for_nodes = group.members.empty() && !group.used;
-    if (waits_for_nodes || (gains && paused("repair"))) continue;
+    if (waits_for_nodes || (gains && paused("repair")) || can_wait(group)) continue;
     moves.push_back({change.group, group.epoch, std::move(change.members)});
   }
   std::stable_sort(moves.begin(), moves.end(), [&](const GroupMove& a, const GroupMove& b) {

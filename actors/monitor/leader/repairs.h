@@ -11,9 +11,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/monitor/cluster/balance.h"
+#include "actors/monitor/cluster/bands.h"
 #include "actors/monitor/cluster/members.h"
-#include "actors/monitor/cluster/placement.h"
 #include "actors/monitor/cluster/settings.h"
 #include "actors/monitor/rows/cluster_view.h"
 #include "actors/monitor/rows/commands.h"
@@ -55,7 +54,7 @@ class Repairs {
   // What a rebalance would move.
   std::vector<PlannedMove> plan() const;
 
-  // Live holders of a group that have every block.
+  // The live and complete copies of a group, or of its band.
   static size_t complete_live(const ClusterView& cluster, const GroupView& group);
 
  private:
@@ -96,7 +95,7 @@ class Repairs {
 
   // Moves (repairs.cc).
   std::vector<PlacementNode> candidates() const;
-  PoolWidths widths() const;
+  bool can_wait(const GroupView& group) const;
   bool is_wanting(const GroupView& group) const;
   std::vector<GroupMove> moves_wanted() const;
   void move_groups();
@@ -127,9 +126,11 @@ class Repairs {
   bool refresh(const Key& key, Fill& fill);
   std::vector<Wanted> fills_wanted() const;
   void begin_fills();
-  std::vector<FillSource> sources_for(const GroupView& group, NodeId node) const;
+  FillGroup sources_for(const GroupView& group, NodeId node) const;
+  bool has_all_others(const GroupView& group, const FillGroup& request) const;
+  bool is_worth_a_try(const GroupView& group, const FillGroup& request) const;
   uint64_t blocks_bad_of(const std::vector<NodeId>& nodes) const;
-  bool may_wait(const Key& key, const std::vector<FillSource>& sources) const;
+  bool may_wait(const Key& key, const FillGroup& request) const;
   Task<void> ask(Key key);
   void take_answer(const Key& key, Fill& fill, const Result<Answer<FillGroup>>& answer);
   void take_progress(Fill& fill, const FillGroupReply& reply);
@@ -139,7 +140,8 @@ class Repairs {
   void report_filled();
 
   // Digests (repair_digests.cc).
-  using Digests = std::map<GroupId, std::map<NodeId, Digest>>;
+  using Digests = std::map<GroupId, std::map<NodeId, Digest>>;  // by band
+  bool is_quiet(const GroupView& group) const;
   Task<void> compare_digests();
   Task<Digests> look(std::vector<GroupId> groups);
   std::vector<GroupId> comparable() const;

@@ -2,12 +2,13 @@
 
 #include <algorithm>
 
-#include "actors/monitor/cluster/placement.h"
+#include "actors/monitor/cluster/bands.h"
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/inode_paths.h"
 #include "actors/monitor/tree/quotas.h"
 #include "actors/monitor/tree/tree.h"
 #include "actors/monitor/tree/under_locks.h"
+#include "messages/erasure/cells.h"
 #include "messages/reasons.h"
 
 namespace dfs {
@@ -17,6 +18,14 @@ namespace {
 constexpr uint64_t kObjectsReserved = 4096;
 constexpr size_t kWaitingPlansMax = 4096;
 constexpr uint64_t kHintMax = 1ull << 62;  // what a writer says of the size may be anything
+constexpr uint64_t kBandsPlanned = 16;     // the route of a band is long
+
+Error writer_is_old(const PoolView& pool) {
+  return Error{Code::unsupported,
+               "the pool " + shown(pool.name) + " has an erasure code, and this client writes " +
+                   "only copies; use a newer client, or a gateway",
+               {{"pool", pool.name}}};
+}
 
 }  // namespace
 
@@ -70,8 +79,6 @@ void UploadKeeper::refuse_waiting_plans(const Error& error) {
 
 void UploadKeeper::plan_now(const Envelope& envelope, const PlanFile& request,
                             const Requester& who) {
-  const uint64_t block_bytes =
-      request.block_bytes != 0 ? request.block_bytes : head_.settings.block_bytes;
   PlanFileReply reply;
   Rows plain(head_.table);
   GuardedRows guarded(plain, recalls_.leases());
@@ -79,6 +86,12 @@ void UploadKeeper::plan_now(const Envelope& envelope, const PlanFile& request,
   auto pool = pool_of_plan(request.pack ? plain : guarded.rows, request, who, reply.path);
   if (const Result<void> free = recalls_.judge(guarded); !free) pool = free.error();
   if (!pool) return head_.service.refuse(envelope, pool.error());
+  if (pool->code.is_set() && !request.codes) {
+    return head_.service.refuse(envelope, writer_is_old(*pool));
+  }
+  uint64_t block_bytes = head_.settings.block_bytes;
+  if (pool->code.is_set()) block_bytes = coded_block_bytes(pool->code, block_bytes);
+  if (request.block_bytes != 0) block_bytes = request.block_bytes;
   auto groups = choose_groups(request, *pool, block_bytes);
   if (groups.code() == Code::no_space) return space_.refuse_full(envelope, groups.error(), who);
   if (!groups) return head_.service.refuse(envelope, groups.error());
@@ -99,6 +112,7 @@ void UploadKeeper::plan_now(const Envelope& envelope, const PlanFile& request,
   reply.grant = grants_.make(reply.object, BlockRight::write, who, *groups);
   reply.block_bytes = block_bytes;
   reply.replicas = pool->replicas;
+  reply.code = pool->code;
   reply.min_copies = pool->min_copies;
   reply.groups = std::move(*groups);
   reply.locked = !check_free(locks_.locks(), request.under, {{request.path}}, who.user);
@@ -190,17 +204,20 @@ Result<std::vector<GroupRoute>> UploadKeeper::choose_groups(const PlanFile& requ
   for (const GroupView& group : map.groups) {
     if (map.pools.size() > 1 && group.pool == pool.id) of_pool.push_back(group);
   }
+  if (pool.code.is_set()) of_pool = join_bands(of_pool);
   const std::vector<GroupView>& groups = map.pools.size() > 1 ? of_pool : map.groups;
   const uint32_t copies = std::max(pool.min_copies, request.copies);
+  const uint32_t nodes = pool.redundancy().nodes_for(copies);
   LayoutRequest layout;
   layout.blocks = request.size / block_bytes + (request.size % block_bytes != 0 ? 1 : 0);
-  layout.replicas = pool.replicas;
-  layout.min_copies = copies;
+  if (pool.code.is_set()) layout.blocks = std::min(layout.blocks, kBandsPlanned);
+  layout.replicas = pool.redundancy().nodes();
+  layout.min_copies = nodes;
   layout.avoid = request.avoid;
   std::vector<GroupRoute> routes;
   const auto chosen = choose_layout(targets, groups, layout, [this] { return head_.bus.random(); });
   for (const GroupId group : chosen) {
-    routes.push_back(route_for(group, request, copies));
+    routes.push_back(route_for(group, request, nodes));
     regrouping_.note_plan(group);
   }
   if (routes.empty()) return nowhere_to_write(pool, copies);
@@ -209,29 +226,29 @@ Result<std::vector<GroupRoute>> UploadKeeper::choose_groups(const PlanFile& requ
 
 // Members only: who is leaving gets no new blocks. The nodes the client should not write to are not
 // flagged up, unless too little would be left.
-GroupRoute UploadKeeper::route_for(GroupId group, const PlanFile& request, uint32_t copies) const {
+GroupRoute UploadKeeper::route_for(GroupId group, const PlanFile& request, uint32_t nodes) const {
   std::vector<NodeId> shun;
   for (const NodeView& node : head_.cluster.map().nodes) {
     if (!head_.members.accepts_writes(node.node)) shun.push_back(node.node);
   }
   std::vector<NodeId> shun_all = shun;
   shun_all.insert(shun_all.end(), request.avoid.begin(), request.avoid.end());
-  const auto route_without = [&](const std::vector<NodeId>& nodes) {
-    GroupRoute route = head_.cluster.route(group, nodes);
+  const auto route_without = [&](const std::vector<NodeId>& shunned) {
+    GroupRoute route = head_.cluster.route(group, shunned);
     std::erase_if(route.members, [](const GroupMember& member) { return member.leaving; });
     return route;
   };
   GroupRoute route = route_without(shun_all);
   const auto live = std::count_if(route.members.begin(), route.members.end(),
                                   [](const GroupMember& member) { return member.up; });
-  if (static_cast<uint64_t>(live) >= copies) return route;
+  if (static_cast<uint64_t>(live) >= nodes) return route;
   return route_without(shun);
 }
 
 Error UploadKeeper::nowhere_to_write(const PoolView& pool, uint32_t copies) const {
   const ClusterMap& map = head_.cluster.map();
-  const std::string needed = std::to_string(copies);
-  Error error{Code::too_few_nodes, "", {{"min_copies", needed}}};
+  const uint32_t needed = pool.redundancy().nodes_for(copies);
+  Error error{Code::too_few_nodes, "", {{"min_copies", std::to_string(copies)}}};
   if (map.nodes.empty()) {
     error.text = "no storage node has joined this cluster yet; start one with: dfsd storage";
     return error;
@@ -251,10 +268,10 @@ Error UploadKeeper::nowhere_to_write(const PoolView& pool, uint32_t copies) cons
     states += "storage/" + std::to_string(node.node) + " at " + node.endpoint + " is " + state;
     error.cause["storage/" + std::to_string(node.node)] = state;
   }
-  error.text = "no group of storage nodes has " + needed + (copies == 1 ? " node" : " nodes") +
-               " that take data: " + states;
+  error.text = "no group of storage nodes has " + std::to_string(needed) +
+               (needed == 1 ? " node" : " nodes") + " that take data: " + states;
   if (pool.id != 0) error.cause["pool"] = pool.name;
-  if (full > 0 && up >= copies) {
+  if (full > 0 && up >= needed) {
     error.code = Code::no_space;
   } else {
     error.text += "; start the nodes that are down, or add new ones";

@@ -71,7 +71,7 @@ class UploadKeeper {
   Result<void> check_target(Rows& rows, const PlanFile& request, const Requester& who);
   Result<std::vector<GroupRoute>> choose_groups(const PlanFile& request, const PoolView& pool,
                                                 uint64_t block_bytes);
-  GroupRoute route_for(GroupId group, const PlanFile& request, uint32_t copies) const;
+  GroupRoute route_for(GroupId group, const PlanFile& request, uint32_t nodes) const;
   Error nowhere_to_write(const PoolView& pool, uint32_t copies) const;
 
   // Leases (judge_blocks.cc).

@@ -61,8 +61,8 @@ Result<RoomReply> get_room(Rows& rows, const GetRoom& request, const Requester& 
   if (!found.inode.pool.empty()) name = found.inode.pool;
   DFS_VALUE(const auto pool, rows.get<PoolRow>(keys::pool(name.empty() ? kDefaultPool : name)));
   DFS_VALUE(const TreeRow tree, rows.require<TreeRow>(keys::tree()));
-  const uint32_t copies = pool.value_or(PoolRow()).replicas;
-  RoomReply room{raw.bytes / copies, raw.bytes_free / copies,
+  const Redundancy redundancy = pool.value_or(PoolRow()).redundancy();
+  RoomReply room{redundancy.content_in(raw.bytes), redundancy.content_in(raw.bytes_free),
                  tree.files + tree.directories + kFreeInodes, kFreeInodes};
   if (heads.table_bytes != 0) {
     DFS_VALUE(const auto content, rows.get<ContentRow>(keys::content()));

@@ -76,9 +76,8 @@ class SlicePage {
     } else if (row.seal.cipher != Cipher::none) {
       DFS_VALUE(row.seal.key.bytes, unwrap_(object_key_purpose(id), row.seal.key.bytes));
     }
-    for (const GroupId group : row.groups) add_route(group);
-    for (const Override& override : row.overrides) add_route(override.group);
-    Layout layout{id, row.block_bytes, std::move(row.groups), std::move(row.overrides)};
+    Layout layout = row.layout(id);
+    for (const GroupId group : layout.named_groups()) add_route(group);
     list_.objects.push_back({std::move(layout), row.size, row.crc32c, std::move(row.seal)});
     bytes_ += encode(list_.objects.back()).size();
     return {};
@@ -132,6 +131,7 @@ Result<SmallFileList> read_small_files(Rows& rows, const ClusterView& cluster,
     if (file.code() == Code::corrupt || file.code() == Code::io_error) return file.error();
     if (!file || file->info.size > kSmallWriteBytesMax) continue;
     if (!request.packs && std::ranges::any_of(file->slices, &SliceView::is_packed)) continue;
+    if (!request.codes && file->has_coded_objects()) continue;
     // A reader names the path only in its errors, and needs it only for objects on the nodes.
     if (file->objects.empty()) file->path.clear();
     bytes += encode(*file).size() + file->objects.size() * kGrantBytes;

@@ -192,11 +192,7 @@ Result<Spot> spot_for(VersionedRows& rows, const FoundFile& found, RebuildRow& r
 }  // namespace
 
 Result<void> check_imported_groups(VersionedRows& rows, const Layout& layout) {
-  std::vector<GroupId> groups = layout.groups;
-  for (const Override& each : layout.overrides) groups.push_back(each.group);
-  std::sort(groups.begin(), groups.end());
-  groups.erase(std::unique(groups.begin(), groups.end()), groups.end());
-  for (const GroupId group : groups) {
+  for (const GroupId group : layout.all_groups()) {
     auto row = rows.get<GroupRow>(keys::group(group));
     if (!row) return row.error();
     if (*row) continue;

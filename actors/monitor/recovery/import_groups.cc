@@ -12,7 +12,7 @@ Error refused(const std::string& why) {
 }
 
 // Blocks name their groups, and a group's number says how many there must have been. Which of them
-// were of another pool no block tells: all are of the default one.
+// were of another pool no block tells: all are of the default one, until a band claims them.
 Result<void> make_groups_up_to(VersionedRows& rows, GroupId last) {
   auto pool = rows.require<PoolRow>(keys::pool(kDefaultPool));
   if (!pool) return pool.error();
@@ -24,6 +24,29 @@ Result<void> make_groups_up_to(VersionedRows& rows, GroupId last) {
     rows.put(keys::group(group), GroupRow{});
   }
   rows.put(keys::pool(kDefaultPool), std::move(*pool));
+  return {};
+}
+
+// No shard tells the name of its pool. So each code gets one pool, such as "code-4+2".
+Result<void> make_band(VersionedRows& rows, const FoundGroup& found) {
+  const std::string name = "code-" + found.code.text();
+  const GroupId first = found.group - found.slot;
+  DFS_VALUE(const auto known, rows.get<PoolRow>(keys::pool(name)));
+  DFS_VALUE(const auto pools, rows.first_keys(std::string(1, keys::kPool), kBatchMax));
+  PoolRow pool = known.value_or(PoolRow{found.code.parity + 1, found.code.parity, 0,
+                                        static_cast<PoolId>(pools.size()), 0, found.code});
+  DFS_VALUE(const GroupRow own, rows.require<GroupRow>(keys::group(found.group)));
+  if (own.pool == pool.id && own.slot == found.slot) return {};
+  for (uint32_t slot = 0; slot < found.code.slots(); ++slot) {
+    DFS_VALUE(GroupRow group, rows.require<GroupRow>(keys::group(first + slot)));
+    if (group.used) return refused("group " + std::to_string(first + slot) + " has two shapes");
+    group.pool = pool.id;
+    group.slot = slot;
+    group.used = true;
+    rows.put(keys::group(first + slot), std::move(group));
+  }
+  ++pool.groups;
+  rows.put(keys::pool(name), std::move(pool));
   return {};
 }
 
@@ -86,7 +109,9 @@ Result<ImportGroupsReply> import_groups(VersionedRows& rows, const ImportGroups&
   auto rebuild = active_rebuild(rows);
   if (!rebuild) return rebuild.error();
   GroupId last = 0;
-  for (const FoundGroup& found : request.groups) last = std::max(last, found.group);
+  for (const FoundGroup& found : request.groups) {
+    last = std::max(last, found.group - found.slot + found.code.slots() - 1);
+  }
   const bool restores = rebuild->kind == Recovery::restore;
   if (!restores) DFS_CHECK(make_groups_up_to(rows, last));
   auto cluster = rows.require<ClusterRow>(keys::cluster());
@@ -97,18 +122,25 @@ Result<ImportGroupsReply> import_groups(VersionedRows& rows, const ImportGroups&
   ImportGroupsReply reply;
   for (const FoundGroup& found : request.groups) {
     DFS_CHECK(check_nodes(rows, found));
+    if (!restores && found.code.is_set()) DFS_CHECK(make_band(rows, found));
     DFS_VALUE(const auto before, rows.get<GroupRow>(keys::group(found.group)));
     if (!before) return refused("there is no group " + std::to_string(found.group));
     DFS_VALUE(const PoolRow pool, pool_of(rows, before->pool));
-    GroupRow group = restores ? with_found_blocks(*before, found, pool.replicas, rows.index())
-                              : with_holders(*before, found, pool.replicas, rows.index());
+    if (pool.code != found.code || before->slot != found.slot) {
+      return refused("group " + std::to_string(found.group) + " has two shapes");
+    }
+    const uint32_t members = pool.redundancy().group_members();
+    GroupRow group = restores ? with_found_blocks(*before, found, members, rows.index())
+                              : with_holders(*before, found, members, rows.index());
     group.epoch = epoch;
     group.fenced = epoch;  // who wrote before the heads were lost wrote for others
     // Members that hold everything need nobody to be kept beside them.
     auto finished = finish_move(rows, found.group, group, epoch);
     if (!finished) return finished.error();
     rows.put(keys::group(found.group), std::move(group));
-    if (!before->used) ++reply.imported;
+    if (!before->used || holders(*before).size() < std::min<size_t>(found.holders.size(), 1)) {
+      ++reply.imported;
+    }
   }
   rebuild->groups += reply.imported;
   rows.put(keys::rebuild(), *rebuild);

@@ -34,7 +34,7 @@ Result<void> load_pools(Rows& rows, ClusterMap& map) {
       return false;
     }
     map.pools.push_back({std::string(key.substr(1)), row->replicas, row->min_copies, row->groups,
-                         row->id, row->key != 0});
+                         row->id, row->key != 0, row->code});
     return true;
   }));
   if (failed) return *failed;
@@ -63,7 +63,7 @@ Result<ClusterView> ClusterView::load(Rows& rows) {
   }));
   DFS_CHECK(each_row<GroupRow>(rows, keys::kGroup, [&](GroupId group, const GroupRow& row) {
     map.groups.push_back(
-        {group, row.epoch, row.members, row.used, row.pool, row.leaving, row.lacking});
+        {group, row.epoch, row.members, row.used, row.pool, row.leaving, row.lacking, row.slot});
   }));
   auto heads = rows.get<HeadsRow>(keys::heads());
   if (!heads) return heads.error();
@@ -85,7 +85,8 @@ Result<ClusterView> ClusterView::load(Rows& rows) {
 
 void ClusterView::set_group(GroupId id, const GroupRow& row) {
   DFS_ASSERT(id < map_.groups.size());
-  map_.groups[id] = {id, row.epoch, row.members, row.used, row.pool, row.leaving, row.lacking};
+  map_.groups[id] = {id,       row.epoch,   row.members, row.used,
+                     row.pool, row.leaving, row.lacking, row.slot};
 }
 
 const NodeView* ClusterView::node(NodeId id) const {
@@ -102,6 +103,10 @@ const NodeView* ClusterView::node_of_uuid(const std::string& uuid) const {
 // Groups are numbered from 0 without gaps.
 const GroupView* ClusterView::group(GroupId id) const {
   return id < map_.groups.size() ? &map_.groups[id] : nullptr;
+}
+
+std::span<const GroupView> ClusterView::band_of(const GroupView& group) const {
+  return std::span(map_.groups).subspan(group.band(), pool_of(group).code.slots());
 }
 
 const PoolView& ClusterView::pool(PoolId id) const {
@@ -131,16 +136,18 @@ GroupRoute ClusterView::route(GroupId id, const std::vector<NodeId>& shun) const
   route.group = id;
   const GroupView* view = group(id);
   if (view == nullptr) return route;
-  route.epoch = view->epoch;
-  const auto add = [&](NodeId holder, bool leaving) {
+  const auto add = [&](const GroupView& slot, NodeId holder, bool leaving) {
     const NodeView* known = node(holder);
     if (known == nullptr) return;
     const bool shunned = std::find(shun.begin(), shun.end(), holder) != shun.end();
-    route.members.push_back(
-        {holder, known->endpoint, is_up(holder) && !shunned, !view->lacks(holder), leaving});
+    route.members.push_back({holder, known->endpoint, is_up(holder) && !shunned,
+                             !slot.lacks(holder), leaving, slot.slot, slot.epoch});
   };
-  for (const NodeId member : view->members) add(member, false);
-  for (const NodeId member : view->leaving) add(member, true);
+  for (const GroupView& slot : band_of(*view)) {
+    route.epoch = std::max(route.epoch, slot.epoch);
+    for (const NodeId member : slot.members) add(slot, member, false);
+    for (const NodeId member : slot.leaving) add(slot, member, true);
+  }
   return route;
 }
 

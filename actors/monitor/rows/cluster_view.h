@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <unordered_map>
 #include <vector>
 
@@ -37,12 +38,15 @@ class ClusterView {
   const NodeView* node(NodeId id) const;
   const NodeView* node_of_uuid(const std::string& uuid) const;
   const GroupView* group(GroupId id) const;
+  // All slots of the band of a group. A group with copies is a band of one slot.
+  std::span<const GroupView> band_of(const GroupView& group) const;
   const PoolView& pool(PoolId id) const;  // the default one when there is none of that number
   const PoolView& pool_of(const GroupView& group) const { return pool(group.pool); }
   const PoolView* pool_named(const std::string& name) const;
   const PoolView& pool_or_default(const std::string& name) const;
   bool is_up(NodeId id) const;
-  // All a client needs to reach a group; nodes in `shun` are not flagged up.
+  // All a client needs to reach a group, or the band that begins there; nodes in `shun` are not
+  // flagged up.
   GroupRoute route(GroupId id, const std::vector<NodeId>& shun = {}) const;
 
  private:

@@ -76,6 +76,8 @@ std::vector<Xattr> without_foreign_acl(VersionedRows& rows, const InodeRow& inod
                                        std::vector<Xattr> xattrs);
 // The object is content from now on: its row, with the layout, and the counts.
 Result<void> add_object(VersionedRows& rows, const Layout& layout, ObjectRow object);
+// Older heads ignore the code of a layout, and all heads must make the same of an entry.
+ErasureCode code_of(const VersionedRows& rows, const Layout& layout);
 // The object dies now: its row says so, and the counts. It must be content or have no row.
 Result<void> end_object(VersionedRows& rows, ObjectId id, std::optional<ObjectRow> object);
 // Makes the cluster map's next epoch; the state machine tells everyone about it.

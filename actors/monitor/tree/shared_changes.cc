@@ -38,6 +38,10 @@ Result<Ino> next_ino(VersionedRows& rows) {
   return ino;
 }
 
+ErasureCode code_of(const VersionedRows& rows, const Layout& layout) {
+  return rows.level() >= kCodesLevel ? layout.code : ErasureCode();
+}
+
 Result<void> add_object(VersionedRows& rows, const Layout& layout, ObjectRow object) {
   auto found = rows.get<ContentRow>(keys::content());
   if (!found) return found.error();
@@ -48,6 +52,7 @@ Result<void> add_object(VersionedRows& rows, const Layout& layout, ObjectRow obj
   object.block_bytes = layout.block_bytes;
   object.groups = layout.groups;
   object.overrides = layout.overrides;
+  object.code = code_of(rows, layout);
   rows.put(keys::object(layout.object), std::move(object));
   return {};
 }
