@@ -73,6 +73,10 @@ void Monitor::State::on(const Envelope& envelope, const SetPool& request) {
     return refuse(envelope,
                   {Code::unsupported, "a code needs newer heads; upgrade all heads first"});
   }
+  if (request.names_class() && replica.level() < kCodesLevel) {
+    return refuse(envelope,
+                  {Code::unsupported, "a class needs newer heads; upgrade all heads first"});
+  }
   if (!request.encrypted) return change(envelope);
   SetPool with_key = request;
   with_key.kept = pool_keys.make_pool_key();

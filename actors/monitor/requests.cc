@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "actors/monitor/cluster/class_view.h"
 #include "actors/monitor/monitor_state.h"
 #include "actors/monitor/mounts/operations.h"
 
@@ -97,14 +98,18 @@ void Monitor::State::on(const Envelope& envelope, const GetSpace&) {
 }
 
 Result<RoomReply> Monitor::State::room(Rows& rows, const GetRoom& request, const Requester& who) {
-  RoomReply raw;
-  for (const NodeView& node : cluster().map().nodes) {
-    if (node.state != NodeState::up) continue;
-    const Heartbeat* const heartbeat = members.last(node.node);
-    raw.bytes += heartbeat != nullptr ? heartbeat->total_bytes : 0;
-    raw.bytes_free += members.free_bytes(node.node).value_or(0);
-  }
-  return get_room(rows, request, who, raw, replica.status());
+  const auto raw_room = [this](const std::string& disk_class) {
+    const ClassView disks(cluster(), members, disk_class);
+    RoomReply raw;
+    for (const NodeView& node : cluster().map().nodes) {
+      const std::optional<ClassSpace> space = disks.space(node.node);
+      if (node.state != NodeState::up || !space) continue;
+      raw.bytes += space->total_bytes;
+      raw.bytes_free += space->free_bytes();
+    }
+    return raw;
+  };
+  return get_room(rows, request, who, raw_room, replica.status());
 }
 
 // Agents are in no log, and whoever leads has heard the same of them as any other head.

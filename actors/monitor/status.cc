@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "actors/monitor/cluster/class_view.h"
 #include "actors/monitor/cluster/holders.h"
 #include "actors/monitor/monitor_state.h"
 
@@ -125,6 +126,8 @@ std::string Monitor::State::health(ClusterStatus& status) const {
                               ") than copies asked for (" +
                               std::to_string(cluster().pool(0).replicas) + ")");
   }
+  for (const std::string& trouble : class_troubles(cluster(), members))
+    append(status.reason, trouble);
   if (status.groups_degraded > 0) {
     append(status.reason, of_all(status.groups_degraded, map.groups.size()) +
                               " have fewer live and complete copies than asked for");

@@ -54,7 +54,7 @@ def holders(cluster):
 def classes_a_pool_keeps_its_blocks_on_its_disks(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, settings=SETTINGS)
     one = Machine(t, cluster, "one").start("fast")
-    refusal = cluster.ctl("pool", "create", "quick", "--class", "fast", wanted=1).err
+    refusal = cluster.ctl("pool", "create", "quick", "--class", "fast", wanted=4).err
     check("needs 2 nodes with disks of class fast" in refusal and "--class" in refusal, refusal)
     two = Machine(t, cluster, "two").start("fast")
     cluster.ctl("pool", "create", "quick", "--class", "fast", "--groups", "4")

@@ -1,4 +1,6 @@
 // What an administrator asks for: nodes, pools, and work in the background.
+#include <algorithm>
+
 #include "actors/client/operations/client_state.h"
 #include "actors/client/transfers/node_health.h"
 
@@ -24,7 +26,17 @@ Task<Result<ChangeNodeReply>> Client::change_node(ChangeNode request) {
 }
 
 Task<Result<SetPoolReply>> Client::set_pool(SetPool request) {
-  return state_->ask(std::move(request));
+  if (request.names_class() && request.invalid() == nullptr) {
+    // Older heads would ignore the class. Their map has none.
+    DFS_AWAIT_VALUE(const ClusterMap known, map());
+    if (std::ranges::all_of(known.nodes,
+                            [](const NodeView& node) { return node.classes.empty(); })) {
+      co_return Error{Code::unsupported,
+                      "no storage node has a class of disks; start nodes, or upgrade all heads "
+                      "and the nodes"};
+    }
+  }
+  co_return DFS_AWAIT(state_->ask(std::move(request)));
 }
 
 Task<Result<RotatePoolKeyReply>> Client::rotate_pool_key(std::string pool) {

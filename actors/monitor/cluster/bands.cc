@@ -92,14 +92,18 @@ std::vector<GroupMembers> split_bands(const std::vector<GroupView>& groups,
 
 std::vector<GroupMembers> place_groups(const std::vector<PlacementNode>& nodes,
                                        const std::vector<GroupView>& groups,
-                                       const std::vector<PoolView>& pools, PlacementOf which) {
+                                       const std::vector<PoolView>& pools, PlacementOf which,
+                                       const std::string& disk_class) {
   PoolWidths widths;
   std::set<PoolId> coded;
   for (const PoolView& pool : pools) {
     widths.push_back(pool.redundancy().nodes());
     if (pool.code.is_set()) coded.insert(pool.id);
   }
-  return split_bands(groups, placement(nodes, join_bands(groups), widths, which, coded));
+  std::vector<GroupView> joined = join_bands(groups);
+  std::erase_if(joined,
+                [&](const GroupView& group) { return pools[group.pool].disk_class != disk_class; });
+  return split_bands(groups, placement(nodes, joined, widths, which, coded));
 }
 
 }  // namespace dfs

@@ -19,9 +19,10 @@ std::vector<BalanceGroup> join_bands(const std::vector<GroupView>& groups,
 std::vector<GroupMembers> split_bands(const std::vector<GroupView>& groups,
                                       std::vector<GroupMembers> changes);
 
-// placement() for all groups of a map.
+// placement() for the pools that name this class of disks. `groups` has all groups of the map.
 std::vector<GroupMembers> place_groups(const std::vector<PlacementNode>& nodes,
                                        const std::vector<GroupView>& groups,
-                                       const std::vector<PoolView>& pools, PlacementOf which);
+                                       const std::vector<PoolView>& pools, PlacementOf which,
+                                       const std::string& disk_class = {});
 
 }  // namespace dfs

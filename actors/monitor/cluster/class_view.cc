@@ -1,7 +1,6 @@
 #include "actors/monitor/cluster/class_view.h"
 
 #include <algorithm>
-#include <iterator>
 #include <set>
 
 namespace dfs {
@@ -17,13 +16,6 @@ std::vector<ClassView> ClassView::all(const ClusterView& cluster, const Members&
 
 bool ClassView::includes(const GroupView& group) const {
   return cluster_.pool_of(group).disk_class == name_;
-}
-
-std::vector<GroupView> ClassView::groups_among(const std::vector<GroupView>& groups) const {
-  std::vector<GroupView> own;
-  std::copy_if(groups.begin(), groups.end(), std::back_inserter(own),
-               [this](const GroupView& group) { return includes(group); });
-  return own;
 }
 
 bool ClassView::is_on(const NodeView& node) const {
@@ -46,6 +38,12 @@ std::optional<ClassSpace> ClassView::space(NodeId node) const {
   return disks != nullptr ? *disks : ClassSpace{name_, 0, 0, false};
 }
 
+std::optional<uint64_t> ClassView::free_bytes(NodeId node) const {
+  const std::optional<ClassSpace> disks = space(node);
+  if (!disks) return std::nullopt;
+  return disks->free_bytes();
+}
+
 bool ClassView::accepts_writes(NodeId node) const {
   if (!members_.accepts_writes(node)) return false;
   if (name_.empty()) return true;
@@ -62,10 +60,10 @@ std::vector<std::string> class_troubles(const ClusterView& cluster, const Member
     const auto nodes = static_cast<size_t>(
         std::count_if(map.nodes.begin(), map.nodes.end(),
                       [&](const NodeView& node) { return node.has_class(pool.disk_class); }));
-    if (nodes >= pool.replicas) continue;
+    if (nodes >= pool.redundancy().nodes()) continue;
     troubles.push_back("fewer storage nodes have disks of class " + pool.disk_class + " (" +
                        std::to_string(nodes) + ") than pool " + pool.name + " needs (" +
-                       std::to_string(pool.replicas) + ")");
+                       std::to_string(pool.redundancy().nodes()) + ")");
   }
   for (const ClassView& disks : ClassView::all(cluster, members)) {
     for (const NodeView& node : map.nodes) {

@@ -19,13 +19,13 @@ class ClassView {
 
   const std::string& name() const { return name_; }
   bool includes(const GroupView& group) const;
-  std::vector<GroupView> groups_among(const std::vector<GroupView>& groups) const;
 
   // By the map.
   bool is_on(const NodeView& node) const;
   uint64_t size(const NodeView& node) const;
-  // By the last heartbeat. A node that has not told yet has no space, and takes writes.
+  // By the last heartbeat. Of a node that has not told yet, no space is known, and it takes writes.
   std::optional<ClassSpace> space(NodeId node) const;
+  std::optional<uint64_t> free_bytes(NodeId node) const;
   bool accepts_writes(NodeId node) const;
 
  private:

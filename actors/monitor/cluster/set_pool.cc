@@ -1,7 +1,9 @@
 #include <algorithm>
+#include <set>
 
 #include "actors/monitor/cluster/band_rows.h"
 #include "actors/monitor/cluster/operations.h"
+#include "actors/monitor/rows/cluster_view.h"
 #include "actors/monitor/secrets/operations.h"
 #include "actors/monitor/tree/operations.h"
 
@@ -48,6 +50,8 @@ Result<PoolRow> wanted(const SetPool& request, const PoolRow& before) {
   PoolRow after = before;
   if (request.replicas != 0) after.replicas = request.replicas;
   DFS_CHECK(take_code(request, after));
+  if (!request.disk_class.empty())
+    after.disk_class = request.names_class() ? request.disk_class : "";
   if (request.groups != 0) after.groups = request.groups;
   if (request.min_copies != 0) {
     after.min_copies = request.min_copies;
@@ -92,6 +96,56 @@ Result<void> add_groups(VersionedRows& rows, const SetPool& request, const PoolR
   return {};
 }
 
+// Copies need a node each, and shards a host each.
+Result<void> check_class(const ClusterMap& map, const SetPool& request, const PoolRow& pool) {
+  std::set<std::string> places;
+  std::set<std::string> classes;
+  for (const NodeView& node : map.nodes) {
+    for (const ClassSize& each : node.classes) classes.insert(each.name);
+    if (node.standing != NodeStanding::in || !node.has_class(pool.disk_class)) continue;
+    const bool by_host = pool.code.is_set() && !node.host.empty();
+    places.insert(by_host ? node.host : "/" + std::to_string(node.node));
+  }
+  const uint32_t needed = pool.redundancy().nodes();
+  if (places.size() >= needed) return {};
+  const char* const unit = pool.code.is_set() ? " hosts" : needed == 1 ? " node" : " nodes";
+  std::string why = "needs " + std::to_string(needed) + unit + " with disks of class " +
+                    pool.disk_class + ", and the cluster has " + std::to_string(places.size()) +
+                    "; add such disks, give directories that class with dfsd --class, or choose "
+                    "among the classes there are:";
+  for (const std::string& name : classes) why += " " + name;
+  return refused(request, Code::too_few_nodes, why + " any");
+}
+
+// Blocks never move between the directories of a node, so only an empty pool gets another class.
+// With a new epoch of its groups, a node takes no block of them before it knows that class.
+Result<void> renew_empty_groups(VersionedRows& rows, const ClusterMap& map, const SetPool& request,
+                                PoolId pool, Epoch epoch) {
+  for (const GroupView& group : map.groups) {
+    if (group.pool != pool) continue;
+    if (group.used) {
+      return refused(request, Code::conflict,
+                     "has held data, so it cannot move to other disks; create a pool with that "
+                     "class, and use: dfsctl pool move");
+    }
+    DFS_VALUE(GroupRow row, rows.require<GroupRow>(keys::group(group.group)));
+    row.epoch = row.fenced = epoch;
+    rows.put(keys::group(group.group), std::move(row));
+  }
+  return {};
+}
+
+// For a pool that names a class.
+Result<void> take_class(VersionedRows& rows, const SetPool& request, const PoolRow& before,
+                        const PoolRow& after) {
+  const bool is_new = after.disk_class != before.disk_class;
+  if (!is_new && after.replicas == before.replicas) return {};
+  DFS_VALUE(const ClusterView cluster, ClusterView::load(rows));
+  const ClusterMap& map = cluster.map();
+  if (is_new) DFS_CHECK(renew_empty_groups(rows, map, request, after.id, map.epoch + 1));
+  return check_class(map, request, after);
+}
+
 Result<PoolRow> pool_before(VersionedRows& rows, const SetPool& request) {
   auto there = rows.get<PoolRow>(keys::pool(request.name));
   if (!there) return there.error();
@@ -110,6 +164,7 @@ Result<PoolRow> pool_before(VersionedRows& rows, const SetPool& request) {
 Result<SetPoolReply> set_pool(VersionedRows& rows, const SetPool& asked) {
   SetPool request = asked;
   if (rows.level() < kCodesLevel) request.code = {};
+  if (rows.level() < kCodesLevel) request.disk_class.clear();
   if (const char* why = bad_name(request.name); why != nullptr) {
     return refused(request, Code::invalid, std::string("cannot be named so: ") + why);
   }
@@ -117,6 +172,7 @@ Result<SetPoolReply> set_pool(VersionedRows& rows, const SetPool& asked) {
   if (!before) return before.error();
   auto after = wanted(request, *before);
   if (!after) return after.error();
+  if (!after->disk_class.empty()) DFS_CHECK(take_class(rows, request, *before, *after));
   if (after->code != before->code) DFS_CHECK(check_nodes_for(rows, after->code));
   const uint32_t added = request.create ? after->groups : after->groups - before->groups;
   DFS_CHECK(add_groups(rows, request, *after, added));
@@ -129,6 +185,7 @@ Result<SetPoolReply> set_pool(VersionedRows& rows, const SetPool& asked) {
                                                {"groups", std::to_string(after->groups)},
                                                {"encrypted", after->key != 0 ? "yes" : "no"}};
   if (after->code.is_set()) fields["code"] = after->code.text();
+  if (after->disk_class != before->disk_class) fields["class"] = request.disk_class;
   rows.note(request.create ? "pool-created" : "pool-changed", std::move(fields));
   rows.put(keys::pool(request.name), std::move(*after));
   auto grown = grow_map_epoch(rows);

@@ -31,10 +31,7 @@ Task<void> Repairs::measure() {
         node->endpoint, "storage/" + std::to_string(id), GetDigests(), std::move(options)));
     if (!answer) continue;
     Held held;
-    for (const Digest& digest : answer->message.digests) {
-      held.groups[digest.group] = digest.bytes;
-      held.bytes += digest.bytes;
-    }
+    for (const Digest& digest : answer->message.digests) held[digest.group] = digest.bytes;
     held_[id] = std::move(held);
   }
   std::erase_if(held_,
@@ -48,35 +45,46 @@ uint64_t Repairs::bytes_of(const GroupView& group) const {
   uint64_t bytes = 0;
   for (const auto& [node, held] : held_) {
     if (!group.holds(node) || group.lacks(node)) continue;
-    const auto found = held.groups.find(group.group);
-    if (found != held.groups.end()) bytes = std::max(bytes, found->second);
+    const auto found = held.find(group.group);
+    if (found != held.end()) bytes = std::max(bytes, found->second);
   }
   return bytes;
 }
 
+// What a node holds for the pools of a class.
+uint64_t Repairs::bytes_on(NodeId node, const ClassView& disks) const {
+  const auto held = held_.find(node);
+  if (held == held_.end()) return 0;
+  uint64_t sum = 0;
+  for (const auto& [id, bytes] : held->second) {
+    const GroupView* const group = world_.cluster.group(id);
+    if (group != nullptr ? disks.includes(*group) : disks.name().empty()) sum += bytes;
+  }
+  return sum;
+}
+
 // Those that are there to stay. What the others have is the work of repairs and drains.
-std::vector<BalanceNode> Repairs::nodes_to_balance() const {
+std::vector<BalanceNode> Repairs::nodes_to_balance(const ClassView& disks) const {
   std::vector<BalanceNode> nodes;
   for (const NodeView& view : world_.cluster.map().nodes) {
     if (view.state != NodeState::up || view.standing != NodeStanding::in) continue;
+    if (!disks.is_on(view)) continue;
     BalanceNode& node = nodes.emplace_back();
     node.node = view.node;
     node.host = view.host;
     node.rack = view.rack;
-    node.takes = world_.members.accepts_writes(view.node);
-    const Heartbeat* const heartbeat = world_.members.last(view.node);
-    const bool told = heartbeat != nullptr && heartbeat->total_bytes != 0;
-    node.total = told ? heartbeat->total_bytes : view.total_bytes;
-    const uint64_t used = told ? heartbeat->used_bytes : 0;
-    const auto held = held_.find(view.node);
-    node.others = used - std::min(used, held != held_.end() ? held->second.bytes : 0);
+    node.takes = disks.accepts_writes(view.node);
+    const ClassSpace space = disks.space(view.node).value_or(ClassSpace{{}, disks.size(view)});
+    node.total = space.total_bytes;
+    node.others = space.used_bytes - std::min(space.used_bytes, bytes_on(view.node, disks));
   }
   return nodes;
 }
 
-std::vector<BalanceGroup> Repairs::groups_to_balance() const {
+std::vector<BalanceGroup> Repairs::groups_to_balance(const ClassView& disks) const {
   std::vector<BalanceGroup> groups;
   for (const GroupView& view : world_.cluster.map().groups) {
+    if (!disks.includes(view)) continue;
     BalanceGroup& group = groups.emplace_back();
     group.group = view.group;
     group.pool = view.pool;
@@ -84,19 +92,23 @@ std::vector<BalanceGroup> Repairs::groups_to_balance() const {
     group.bytes = bytes_of(view);
     group.free = view.used && !is_moving(view) && !is_wanting(view);
     for (const NodeId member : view.members) {
-      const bool full = !world_.members.accepts_writes(member);
+      const bool full = !disks.accepts_writes(member);
       if (full && parked_.contains({view.group, member})) group.hopeless.push_back(member);
     }
   }
   return groups;
 }
 
+// Each class may have `most` moves, so that none waits for another.
 std::vector<GroupMove> Repairs::moves_to_balance(const BalanceGoal& goal, size_t most) const {
   std::vector<GroupMove> moves;
   const std::vector<GroupView>& map = world_.cluster.map().groups;
-  const std::vector<BalanceGroup> groups = join_bands(map, groups_to_balance());
-  for (GroupMembers& change : split_bands(map, balance(nodes_to_balance(), groups, goal, most))) {
-    moves.push_back({change.group, map[change.group].epoch, std::move(change.members)});
+  for (const ClassView& disks : ClassView::all(world_.cluster, world_.members)) {
+    const std::vector<BalanceGroup> groups = join_bands(map, groups_to_balance(disks));
+    const std::vector<BalanceNode> nodes = nodes_to_balance(disks);
+    for (GroupMembers& change : split_bands(map, balance(nodes, groups, goal, most))) {
+      moves.push_back({change.group, map[change.group].epoch, std::move(change.members)});
+    }
   }
   return moves;
 }

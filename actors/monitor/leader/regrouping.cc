@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/monitor/cluster/bands.h"
+#include "actors/monitor/cluster/class_view.h"
 
 namespace dfs {
 
@@ -14,6 +15,25 @@ constexpr Duration kRegroupAgain = std::chrono::seconds(1);  // after a failure
 // An upload that takes longer may have to write some blocks again when nodes join meanwhile.
 constexpr Duration kUploadLasts = std::chrono::minutes(10);
 constexpr Duration kUploadsEnd = std::chrono::seconds(30);  // then some may have
+
+// Groups without data leave full nodes, unless too few are left.
+std::vector<PlacementNode> nodes_for_unused(const ClusterMap& map, const ClassView& disks) {
+  std::vector<PlacementNode> nodes;
+  uint32_t takers = 0;
+  for (const NodeView& node : map.nodes) {
+    const bool usable =
+        node.state == NodeState::up && node.standing == NodeStanding::in && disks.is_on(node);
+    nodes.push_back({node.node, node.host, disks.size(node), usable, node.rack});
+    takers += usable && disks.accepts_writes(node.node) ? 1 : 0;
+  }
+  const bool enough = std::ranges::all_of(map.pools, [&](const PoolView& pool) {
+    return pool.disk_class != disks.name() || takers >= pool.redundancy().group_members();
+  });
+  for (PlacementNode& node : nodes) {
+    node.usable = node.usable && (!enough || disks.accepts_writes(node.node));
+  }
+  return nodes;
+}
 
 }  // namespace
 
@@ -54,21 +74,14 @@ void Regrouping::regroup() {
     return now - planned.second >= kUploadLasts;
   });
   again_ = planned_.empty() ? Instant::max() : head_.bus.now() + kUploadsEnd;
-  const std::vector<PoolView>& pools = head_.cluster.map().pools;
-  std::vector<PlacementNode> nodes;
-  uint32_t takers = 0;
-  for (const NodeView& node : head_.cluster.map().nodes) {
-    const bool usable = node.state == NodeState::up && node.standing == NodeStanding::in;
-    nodes.push_back({node.node, node.host, node.total_bytes, usable, node.rack});
-    takers += usable && head_.members.accepts_writes(node.node) ? 1 : 0;
+  const std::vector<GroupView> groups = groups_to_place();
+  SetGroups command;
+  for (const ClassView& disks : ClassView::all(head_.cluster, head_.members)) {
+    const std::vector<GroupMembers> changes =
+        place_groups(nodes_for_unused(head_.cluster.map(), disks), groups,
+                     head_.cluster.map().pools, PlacementOf::unused, disks.name());
+    command.groups.insert(command.groups.end(), changes.begin(), changes.end());
   }
-  // Groups without data leave full nodes, unless too few are left.
-  const bool enough = std::ranges::all_of(
-      pools, [&](const PoolView& pool) { return takers >= pool.redundancy().group_members(); });
-  for (PlacementNode& node : nodes) {
-    node.usable = node.usable && (!enough || head_.members.accepts_writes(node.node));
-  }
-  SetGroups command{place_groups(nodes, groups_to_place(), pools, PlacementOf::unused)};
   if (command.groups.empty()) return;
   proposing_ = true;
   head_.bus.log(Level::info, "groups change", {{"groups", command.groups.size()}});

@@ -50,7 +50,8 @@ std::string Repairs::task_of(const GroupView& group) const {
     const NodeView* const node = world_.cluster.node(leaving);
     if (node != nullptr && node->standing == NodeStanding::draining) return drain_of(leaving);
     all_well = all_well && node != nullptr && node->state == NodeState::up &&
-               node->standing == NodeStanding::in && !group.lacks(leaving);
+               node->standing == NodeStanding::in && !group.lacks(leaving) &&
+               node->has_class(world_.cluster.pool_of(group).disk_class);
   }
   return all_well ? "rebalance" : "repair";
 }

@@ -111,17 +111,18 @@ void Repairs::look_for_losses() {
 
 // ---- moves
 
-std::vector<PlacementNode> Repairs::candidates() const {
+std::vector<PlacementNode> Repairs::candidates(const ClassView& disks) const {
   std::vector<PlacementNode> nodes;
   for (const NodeView& node : world_.cluster.map().nodes) {
     PlacementNode& candidate = nodes.emplace_back();
     candidate.node = node.node;
     candidate.host = node.host;
     candidate.rack = node.rack;
-    candidate.capacity = node.total_bytes;
+    candidate.capacity = disks.size(node);
     candidate.usable = node.state == NodeState::up && node.standing == NodeStanding::in &&
-                       world_.members.accepts_writes(node.node);
-    const bool out = node.standing == NodeStanding::out && !paused("repair");
+                       disks.accepts_writes(node.node);
+    const bool out =
+        (node.standing == NodeStanding::out || !disks.is_on(node)) && !paused("repair");
     const bool drains =
         node.standing == NodeStanding::draining && !paused("drain/" + std::to_string(node.node));
     candidate.to_be_emptied = out || drains;
@@ -146,8 +147,19 @@ bool Repairs::is_wanting(const GroupView& group) const {
   }
   return std::any_of(group.members.begin(), group.members.end(), [&](NodeId member) {
     const NodeView* const node = world_.cluster.node(member);
-    return node == nullptr || node->standing != NodeStanding::in;
+    return node == nullptr || node->standing != NodeStanding::in ||
+           !node->has_class(world_.cluster.pool_of(group).disk_class);
   });
+}
+
+std::vector<GroupMembers> Repairs::members_wanted(const std::vector<GroupView>& groups) const {
+  std::vector<GroupMembers> all;
+  for (const ClassView& disks : ClassView::all(world_.cluster, world_.members)) {
+    const std::vector<GroupMembers> changes = place_groups(
+        candidates(disks), groups, world_.cluster.map().pools, PlacementOf::wanting, disks.name());
+    all.insert(all.end(), changes.begin(), changes.end());
+  }
+  return all;
 }
 
 // Most endangered first.
@@ -158,8 +170,7 @@ std::vector<GroupMove> Repairs::moves_wanted() const {
   });
   std::vector<GroupMove> moves;
   if (!any) return moves;
-  for (GroupMembers& change :
-       place_groups(candidates(), groups, world_.cluster.map().pools, PlacementOf::wanting)) {
+  for (GroupMembers& change : members_wanted(groups)) {
     const GroupView& group = groups[change.group];
     const bool gains = change.members.size() > group.members.size();
     const bool waits_for_nodes = group.members.empty() && !group.used;
@@ -174,7 +185,7 @@ std::vector<GroupMove> Repairs::moves_wanted() const {
 }
 
 size_t Repairs::moving_max() const {
-  const std::vector<PlacementNode> nodes = candidates();
+  const std::vector<PlacementNode> nodes = candidates({world_.cluster, world_.members, ""});
   const auto usable = std::count_if(nodes.begin(), nodes.end(),
                                     [](const PlacementNode& node) { return node.usable; });
   return kMovingPerNode * std::max<size_t>(1, static_cast<size_t>(usable));

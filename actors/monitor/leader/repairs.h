@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "actors/monitor/cluster/bands.h"
+#include "actors/monitor/cluster/class_view.h"
 #include "actors/monitor/cluster/members.h"
 #include "actors/monitor/cluster/settings.h"
 #include "actors/monitor/rows/cluster_view.h"
@@ -94,7 +95,8 @@ class Repairs {
   void look_for_losses();
 
   // Moves (repairs.cc).
-  std::vector<PlacementNode> candidates() const;
+  std::vector<PlacementNode> candidates(const ClassView& disks) const;
+  std::vector<GroupMembers> members_wanted(const std::vector<GroupView>& groups) const;
   bool can_wait(const GroupView& group) const;
   bool is_wanting(const GroupView& group) const;
   std::vector<GroupMove> moves_wanted() const;
@@ -103,16 +105,14 @@ class Repairs {
   static bool is_moving(const GroupView& group);
 
   // Shares (rebalance.cc).
-  struct Held {
-    std::map<GroupId, uint64_t> groups;  // bytes
-    uint64_t bytes = 0;
-  };
+  using Held = std::map<GroupId, uint64_t>;  // bytes
   void rebalance();
   Task<void> measure();
   bool is_repairing() const;
   uint64_t bytes_of(const GroupView& group) const;
-  std::vector<BalanceNode> nodes_to_balance() const;
-  std::vector<BalanceGroup> groups_to_balance() const;
+  uint64_t bytes_on(NodeId node, const ClassView& disks) const;
+  std::vector<BalanceNode> nodes_to_balance(const ClassView& disks) const;
+  std::vector<BalanceGroup> groups_to_balance(const ClassView& disks) const;
   std::vector<GroupMove> moves_to_balance(const BalanceGoal& goal, size_t most) const;
 
   // Fills (repair_fills.cc).

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/monitor/cluster/bands.h"
+#include "actors/monitor/cluster/class_view.h"
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/inode_paths.h"
 #include "actors/monitor/tree/quotas.h"
@@ -190,14 +191,15 @@ Result<std::vector<GroupRoute>> UploadKeeper::choose_groups(const PlanFile& requ
   const ClusterMap& map = head_.cluster.map();
   // A node that has not told yet counts like the emptiest that has: to take its whole size for free
   // would send it everything.
+  const ClassView disks(head_.cluster, head_.members, pool.disk_class);
   uint64_t most_free = 1;
   for (const NodeView& node : map.nodes) {
-    most_free = std::max(most_free, head_.members.free_bytes(node.node).value_or(0));
+    most_free = std::max(most_free, disks.free_bytes(node.node).value_or(0));
   }
   std::vector<TargetNode> targets;
   for (const NodeView& node : map.nodes) {
-    const bool live = node.state == NodeState::up && head_.members.accepts_writes(node.node);
-    targets.push_back({node.node, live, head_.members.free_bytes(node.node).value_or(most_free),
+    const bool live = node.state == NodeState::up && disks.accepts_writes(node.node);
+    targets.push_back({node.node, live, disks.free_bytes(node.node).value_or(most_free),
                        node.standing == NodeStanding::in});
   }
   std::vector<GroupView> of_pool;
@@ -227,9 +229,11 @@ Result<std::vector<GroupRoute>> UploadKeeper::choose_groups(const PlanFile& requ
 // Members only: who is leaving gets no new blocks. The nodes the client should not write to are not
 // flagged up, unless too little would be left.
 GroupRoute UploadKeeper::route_for(GroupId group, const PlanFile& request, uint32_t nodes) const {
+  const PoolView& pool = head_.cluster.pool_of(*head_.cluster.group(group));
+  const ClassView disks(head_.cluster, head_.members, pool.disk_class);
   std::vector<NodeId> shun;
   for (const NodeView& node : head_.cluster.map().nodes) {
-    if (!head_.members.accepts_writes(node.node)) shun.push_back(node.node);
+    if (!disks.accepts_writes(node.node)) shun.push_back(node.node);
   }
   std::vector<NodeId> shun_all = shun;
   shun_all.insert(shun_all.end(), request.avoid.begin(), request.avoid.end());
@@ -253,15 +257,20 @@ Error UploadKeeper::nowhere_to_write(const PoolView& pool, uint32_t copies) cons
     error.text = "no storage node has joined this cluster yet; start one with: dfsd storage";
     return error;
   }
+  const ClassView disks(head_.cluster, head_.members, pool.disk_class);
+  const std::string of_class = pool.disk_class.empty() ? "" : " of class " + pool.disk_class;
   std::string states;
   size_t up = 0;
   size_t full = 0;
   for (const NodeView& node : map.nodes) {
     const bool is_up = node.state == NodeState::up;
-    const bool takes = head_.members.accepts_writes(node.node);
+    const bool takes = disks.accepts_writes(node.node);
     const Heartbeat* const beat = head_.members.last(node.node);
-    const bool failed = beat != nullptr && beat->all_disks_failed();
-    const std::string state = !is_up ? "down" : failed ? "without a disk" : takes ? "up" : "full";
+    const bool failed = !disks.is_on(node) || (beat != nullptr && beat->all_disks_failed());
+    const std::string state = !is_up   ? "down"
+                              : failed ? "without a disk" + of_class
+                              : takes  ? "up"
+                                       : "full";
     up += is_up && !failed ? 1 : 0;
     full += is_up && !failed && !takes ? 1 : 0;
     if (!states.empty()) states += ", ";
@@ -269,7 +278,8 @@ Error UploadKeeper::nowhere_to_write(const PoolView& pool, uint32_t copies) cons
     error.cause["storage/" + std::to_string(node.node)] = state;
   }
   error.text = "no group of storage nodes has " + std::to_string(needed) +
-               (needed == 1 ? " node" : " nodes") + " that take data: " + states;
+               (needed == 1 ? " node" : " nodes") + " that take data" +
+               (of_class.empty() ? "" : " on disks" + of_class) + ": " + states;
   if (pool.id != 0) error.cause["pool"] = pool.name;
   if (full > 0 && up >= needed) {
     error.code = Code::no_space;

@@ -54,13 +54,14 @@ Result<XattrList> read_xattrs(Rows& rows, const ReadXattrs& request, const Reque
   return list;
 }
 
-Result<RoomReply> get_room(Rows& rows, const GetRoom& request, const Requester& who, RoomReply raw,
-                           const HeadList& heads) {
+Result<RoomReply> get_room(Rows& rows, const GetRoom& request, const Requester& who,
+                           const RawRoom& raw_room, const HeadList& heads) {
   DFS_VALUE(const Located found, locate(rows, At{request.ino}, who));
   DFS_VALUE(std::string name, pool_of_file(rows, found));
   if (!found.inode.pool.empty()) name = found.inode.pool;
   DFS_VALUE(const auto pool, rows.get<PoolRow>(keys::pool(name.empty() ? kDefaultPool : name)));
   DFS_VALUE(const TreeRow tree, rows.require<TreeRow>(keys::tree()));
+  const RoomReply raw = raw_room(pool.value_or(PoolRow()).disk_class);
   const Redundancy redundancy = pool.value_or(PoolRow()).redundancy();
   RoomReply room{redundancy.content_in(raw.bytes), redundancy.content_in(raw.bytes_free),
                  tree.files + tree.directories + kFreeInodes, kFreeInodes};

@@ -43,9 +43,11 @@ Result<Pruned> clear_mounts(VersionedRows& rows, const ClearMounts& request);
 Result<StatReply> look_up(Rows& rows, const LookUp& request, const Requester& who);
 Result<ListReply> read_directory(Rows& rows, const ReadDirectory& request, const Requester& who);
 Result<XattrList> read_xattrs(Rows& rows, const ReadXattrs& request, const Requester& who);
-// `raw`: the space of all nodes, before it is divided by the copies. `heads` tells their room.
-Result<RoomReply> get_room(Rows& rows, const GetRoom& request, const Requester& who, RoomReply raw,
-                           const HeadList& heads);
+// The space of all disks of a class, before it is divided by the copies.
+using RawRoom = std::function<RoomReply(const std::string& disk_class)>;
+// `heads` tells their room.
+Result<RoomReply> get_room(Rows& rows, const GetRoom& request, const Requester& who,
+                           const RawRoom& raw_room, const HeadList& heads);
 Result<FileLockReply> test_file_lock(Rows& rows, const TestFileLock& request, const Requester& who);
 Result<RenewMountReply> news_for(Rows& rows, const RenewMount& request, const Requester& who);
 Result<MountList> list_mounts(Rows& rows, const ListMounts& request, const Requester& who);

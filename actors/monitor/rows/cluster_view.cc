@@ -34,7 +34,7 @@ Result<void> load_pools(Rows& rows, ClusterMap& map) {
       return false;
     }
     map.pools.push_back({std::string(key.substr(1)), row->replicas, row->min_copies, row->groups,
-                         row->id, row->key != 0, row->code});
+                         row->id, row->key != 0, row->code, row->disk_class});
     return true;
   }));
   if (failed) return *failed;

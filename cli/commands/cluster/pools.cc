@@ -20,10 +20,12 @@ int list_pools(Context& context) {
                    {"COPIES", Align::right},
                    {"TO WRITE", Align::right},
                    {"GROUPS", Align::right},
-                   {"ENCRYPTED"}});
+                   {"ENCRYPTED"},
+                   {"CLASS"}});
   for (const PoolView& pool : map->pools) {
     table.add({printable(pool.name), std::to_string(pool.replicas), std::to_string(pool.min_copies),
-               std::to_string(pool.groups), pool.encrypted ? "yes" : "no"});
+               std::to_string(pool.groups), pool.encrypted ? "yes" : "no",
+               printable(pool.disk_class.empty() ? std::string(kAnyClass) : pool.disk_class)});
   }
   std::string text = table.str();
   text.pop_back();
@@ -170,6 +172,7 @@ void add_pool_options(Command command, bool create) {
       .whole_number(1);
   command.option("--groups", pool.groups, "placement groups, a power of two; may be doubled")
       .whole_number(1);
+  command.option("--class", pool.disk_class, "use only such disks, for example ssd; or any");
   command.flag("--encrypted", pool.encrypted,
                "clients encrypt what they put from now on; nothing takes that back");
 }

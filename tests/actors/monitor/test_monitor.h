@@ -113,6 +113,7 @@ struct TestMonitor {
     request.endpoint = std::string("tcp://127.0.0.1:700") + uuid;
     request.cluster = cluster;
     request.total_bytes = 1'000'000;
+    request.feature_level = kShardsLevel;
     request.classes = sizes_of(classes);
     auto reply = ask(request);
     if (reply) nodes[reply->node] = NodeSim{.boot = bus.random() | 1, .classes = classes};

@@ -91,12 +91,25 @@ TEST_CASE("a pool with a class is placed by the space of that class, another one
 TEST_CASE("a class that too few nodes have is refused, also for more copies") {
   ClassedCluster test({{kSsd}, {kSsd}, {kHdd}});
   const auto refused = test.ask(pool_on("cold", "hdd"));
-  REQUIRE(refused.code() == Code::invalid);
+  REQUIRE(refused.code() == Code::too_few_nodes);
   CHECK(refused.error().text.find("needs 2 nodes with disks of class hdd, and the cluster has 1") !=
         std::string::npos);
-  CHECK(test.ask(pool_on("cold", "tape")).code() == Code::invalid);
-  CHECK(test.ask(SetPool{"fast", false, 3}).code() == Code::invalid);
+  CHECK(test.ask(pool_on("cold", "tape")).code() == Code::too_few_nodes);
+  CHECK(test.ask(SetPool{"fast", false, 3}).code() == Code::too_few_nodes);
   CHECK(test.map().pools.size() == 2);
+}
+
+TEST_CASE("the bands of a coded pool lie on the hosts of its class") {
+  ClassedCluster test({{kSsd}, {kSsd}, {kHdd}, {kHdd, kSsd}, {kHdd}});
+  SetPool cold = pool_on("cold", "hdd");
+  cold.code = {3, 1};
+  const auto refused = test.ask(cold);
+  REQUIRE(refused.code() == Code::too_few_nodes);
+  CHECK(refused.error().text.find("needs 4 hosts with disks of class hdd") != std::string::npos);
+  cold.code = {2, 1};
+  REQUIRE(test.ask(cold).ok());
+  test.run(1s);
+  CHECK(test.seats(2) == std::map<NodeId, int>{{3, 16}, {4, 16}, {5, 16}});
 }
 
 TEST_CASE("a pool takes another class only while it is empty, and may always give up its class") {
