@@ -6,6 +6,7 @@ dfs_library(dfs_cli
   man_pages.cc
   daemon/daemon_options.cc
   daemon/daemon_settings.cc
+  daemon/directory_classes.cc
   daemon/outside_settings.cc
   daemon/server_options.cc
   local/broker_doors.cc
@@ -60,7 +61,6 @@ target_compile_definitions(dfs_cli PRIVATE DFS_VERSION="${PROJECT_VERSION}")
 add_executable(dfsd
   daemon/daemon.cc
   daemon/data_directory.cc
-  daemon/directory_classes.cc
   daemon/dfsd.cc
   daemon/examiner.cc
   daemon/greeter.cc

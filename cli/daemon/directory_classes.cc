@@ -8,7 +8,6 @@
 #include <fstream>
 #include <set>
 
-#include "cli/daemon/mounts.h"
 #include "cli/local/mount_table.h"
 #include "messages/cluster/disk_classes.h"
 
@@ -39,12 +38,20 @@ struct ClassChoice {
   bool fits(const std::string& directory) const { return as_prefix(directory).starts_with(prefix); }
 };
 
+// The source of the nearest mount at or above the directory.
+std::string source_below(const std::string& directory) {
+  std::error_code unknown;
+  std::filesystem::path place = std::filesystem::canonical(directory, unknown);
+  while (place.has_relative_path() && source_of_mount(place).empty()) place = place.parent_path();
+  return source_of_mount(place);
+}
+
 // 0 if there is none. Btrfs gives its files a number that is no device; its mount names one.
 dev_t block_device_of(const std::string& directory) {
   struct stat found = {};
   if (::stat(directory.c_str(), &found) != 0) return 0;
   if (major(found.st_dev) != 0) return found.st_dev;
-  const std::string source = source_of_mount(mount_of(directory));
+  const std::string source = source_below(directory);
   const bool is_device =
       source.starts_with("/dev/") && ::stat(source.c_str(), &found) == 0 && S_ISBLK(found.st_mode);
   return is_device ? found.st_rdev : 0;

@@ -1,12 +1,12 @@
 // Pools that name a class of disks use only the nodes, and the space, of that class.
-#include "messages/doors/inodes.h"
+#include "messages/doors/mounts.h"
 #include "tests/actors/monitor/storages.h"
 
 using namespace dfs;
 
 namespace {
 
-using Nodes = std::set<NodeId>;
+using NodeSet = std::set<NodeId>;
 
 const ClassSpace kSsd{"ssd", 100'000};
 const ClassSpace kHdd{"hdd", 900'000};
@@ -54,15 +54,15 @@ struct ClassedCluster : TestStorages {
     }
     return seats;
   }
-  Nodes holders(PoolId pool = 1) {
-    Nodes all;
+  NodeSet holders(PoolId pool = 1) {
+    NodeSet all;
     for (const auto& [node, count] : seats(pool)) all.insert(node);
     return all;
   }
-  Nodes written_by(const std::string& path) {
+  NodeSet written_by(const std::string& path) {
     const auto plan = ask(plan_of(path, 16));
     REQUIRE(plan.ok());
-    Nodes all;
+    NodeSet all;
     for (const GroupRoute& route : plan->groups) {
       for (const GroupMember& member : route.members) {
         if (member.up) all.insert(member.node);
@@ -83,8 +83,8 @@ TEST_CASE("a pool with a class is placed by the space of that class, another one
   const ClassSpace twice{"ssd", 200'000};
   ClassedCluster test({{kHdd, kSsd}, {kHdd, kSsd}, {twice}, {kHdd}, {}});
   CHECK(test.seats() == std::map<NodeId, int>{{1, 8}, {2, 8}, {3, 16}});
-  CHECK(test.written_by("/fast/file") == Nodes{1, 2, 3});
-  CHECK(test.holders(0) == Nodes{1, 2, 3, 4, 5});
+  CHECK(test.written_by("/fast/file") == NodeSet{1, 2, 3});
+  CHECK(test.holders(0) == NodeSet{1, 2, 3, 4, 5});
   CHECK(test.ask(GetStatus())->health == "ok");
 }
 
@@ -116,7 +116,7 @@ TEST_CASE("a pool takes another class only while it is empty, and may always giv
   ClassedCluster test({{kSsd}, {kSsd}, {kHdd}, {kHdd}});
   REQUIRE(test.ask(pool_on("default", "hdd", false)).ok());
   test.run(1s);
-  CHECK(test.holders(0) == Nodes{3, 4});
+  CHECK(test.holders(0) == NodeSet{3, 4});
   test.fill_fast();
   CHECK(test.ask(pool_on("fast", "hdd", false)).code() == Code::conflict);
   CHECK(test.ask(pool_on("fast", "ssd", false)).ok());
@@ -131,20 +131,21 @@ TEST_CASE("a full class stops only its own pools") {
   test.fill_fast();
   test.nodes[1].classes[1].accepts_writes = false;
   test.run(1s);
-  CHECK(test.written_by("/fast/new") == Nodes{2, 3});
+  CHECK(test.written_by("/fast/new") == NodeSet{2, 3});
   CHECK(test.says("storage/1 at tcp://127.0.0.1:7001 has no room on its disks of class ssd"));
   for (const NodeId node : {2, 3}) test.nodes[node].classes[1].accepts_writes = false;
   test.run(1s);
   CHECK(test.ask(plan_of("/fast/new", 1)).code() == Code::no_space);
-  CHECK(test.written_by("/new") == Nodes{1, 2, 3});
+  CHECK(test.written_by("/new") == NodeSet{1, 2, 3});
 }
 
 TEST_CASE("the room of a directory is that of its class") {
   ClassedCluster test({{kHdd, kSsd}, {kHdd, kSsd}, {kHdd}});
   test.nodes[1].classes[1].used_bytes = 40'000;
+  REQUIRE(test.ask(OpenMount{{kRootIno}}).ok());  // from now on, the heads find inodes by number
   test.run(1s);
   const auto room = test.ask(GetRoom{test.ask(Stat{"/fast"})->info.ino});
-  REQUIRE(room.ok());
+  REQUIRE_MESSAGE(room.ok(), room.error().describe());
   CHECK(room->bytes == 100'000);
   CHECK(room->bytes_free == 80'000);
   CHECK(test.ask(GetRoom{test.ask(Stat{"/"})->info.ino})->bytes == 1'500'000);
@@ -154,9 +155,9 @@ TEST_CASE("a repair and a drain stay within the class") {
   ClassedCluster test({{kSsd}, {kSsd}, {kSsd}, {kSsd}, {kHdd}});
   test.fill_fast();
   test.nodes[1].beats = false;
-  CHECK(test.run_until([&] { return test.holders() == Nodes{2, 3, 4} && test.whole(2); }));
+  CHECK(test.run_until([&] { return test.holders() == NodeSet{2, 3, 4} && test.whole(2); }));
   REQUIRE(test.ask(ChangeNode{2, NodeAction::drain}).ok());
-  CHECK(test.run_until([&] { return test.holders() == Nodes{3, 4} && test.whole(2); }));
+  CHECK(test.run_until([&] { return test.holders() == NodeSet{3, 4} && test.whole(2); }));
 }
 
 TEST_CASE("a rebalance gives a share only to new nodes of the class, and then rests") {
@@ -165,7 +166,7 @@ TEST_CASE("a rebalance gives a share only to new nodes of the class, and then re
   test.add({kHdd});
   test.add({kHdd, kSsd});
   test.run(30s);
-  CHECK(test.holders() == Nodes{1, 2, 4});
+  CHECK(test.holders() == NodeSet{1, 2, 4});
   CHECK(test.seats()[4] >= 10);
   const size_t fills = test.began.size();
   test.run(30s);
@@ -179,12 +180,12 @@ TEST_CASE("a node that loses a class keeps its groups until another node has tha
   test.run(5s);
   CHECK(class_names(test.map().nodes[0].classes) == "hdd");
   CHECK(test.events("node-classes-changed").size() == 1);
-  CHECK(test.holders() == Nodes{1, 2});
-  CHECK(test.written_by("/fast/new") == Nodes{2});
+  CHECK(test.holders() == NodeSet{1, 2});
+  CHECK(test.written_by("/fast/new") == NodeSet{2});
   CHECK(test.says("fewer storage nodes have disks of class ssd (1) than pool fast needs (2)"));
   test.nodes[3].classes = {kHdd, kSsd};
-  CHECK(test.run_until([&] { return test.holders() == Nodes{2, 3} && test.whole(2); }));
-  CHECK(test.holders(0) == Nodes{1, 2, 3});
+  CHECK(test.run_until([&] { return test.holders() == NodeSet{2, 3} && test.whole(2); }));
+  CHECK(test.holders(0) == NodeSet{1, 2, 3});
 }
 
 TEST_SUITE_END();
