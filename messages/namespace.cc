@@ -160,6 +160,11 @@ const char* PlanFileReply::invalid() const {
     return "the plan has no groups or more than 64";
   }
   if (const char* why = code.invalid()) return why;
+  for (const GroupRoute& route : groups) {
+    for (const GroupMember& member : route.members) {
+      if (member.slot >= code.slots()) return "the plan names a slot that its code lacks";
+    }
+  }
   return bad_block_bytes(block_bytes);
 }
 

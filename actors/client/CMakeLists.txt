@@ -45,7 +45,9 @@ dfs_library(dfs_client
   recovery/survey.cc
   transfers/block_queue.cc
   transfers/block_reader.cc
+  transfers/block_reader_band.cc
   transfers/block_writer.cc
+  transfers/block_writer_band.cc
   transfers/cache_fill.cc
   transfers/change_joiner.cc
   transfers/client_packs.cc

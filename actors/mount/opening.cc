@@ -60,7 +60,8 @@ Task<Result<HandlePointer>> FileSystem::open_node(Who who, Node node, OpenMode m
                            .range = {0, mode.read ? kSmallWriteBytesMax : 0},
                            .rights = (mode.read ? R_OK : 0u) | (mode.write ? W_OK : 0u),
                            .mount = common_.session.id(),
-                           .packs = true};
+                           .packs = true,
+                           .codes = true};
   const Instant asked = common_.bus.now();
   Result<SliceList> list = DFS_AWAIT(ask_by_path(who, {ino}, request));
   // The file lost its name after the kernel had found it. It counts as opened before that.

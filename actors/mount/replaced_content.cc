@@ -11,8 +11,12 @@ ReplacedContent::ReplacedContent(MountCommon& common, Caller reader, InodeInfo i
       index_(index) {}
 
 Task<Result<SliceList>> ReplacedContent::ask_slices(FileRange range) {
-  const ReadSlices request{
-      .file = {info_.ino}, .as = reader_, .range = range, .at = {index_}, .packs = true};
+  const ReadSlices request{.file = {info_.ino},
+                           .as = reader_,
+                           .range = range,
+                           .at = {index_},
+                           .packs = true,
+                           .codes = true};
   Result<SliceList> list = DFS_AWAIT(common_.session.ask(request));
   lost_ = list ? list->info.replaced != info_.replaced
                : list.code() == Code::expired || list.code() == Code::not_found ||

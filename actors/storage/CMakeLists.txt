@@ -7,6 +7,7 @@ dfs_library(dfs_storage
   duty_watch.cc
   filler.cc
   filler_pull.cc
+  filler_shards.cc
   grant_checker.cc
   membership.cc
   pacer.cc

@@ -134,6 +134,7 @@ void Copies::on(const Envelope& request, const ReadHints& wanted) {
       hint.path = std::move(headers[i]->path_hint);
       hint.file = headers[i]->file_hint;
       hint.epoch = headers[i]->epoch;
+      hint.shard = std::move(headers[i]->shard);
     }
     (void)bus_.reply(reply_to(asker, list));
   });

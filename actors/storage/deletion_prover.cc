@@ -168,7 +168,7 @@ Result<DeletionProver::Witnesses> DeletionProver::fellow_members(GroupId number)
   Witnesses witnesses;
   witnesses.epoch = group->epoch;
   for (const PoolView& pool : membership_.map().pools) {
-    if (pool.id == group->pool) witnesses.replicas = pool.replicas;
+    if (pool.id == group->pool) witnesses.replicas = pool.redundancy().group_members();
   }
   for (const NodeId member : group->members) {
     if (member == membership_.identity().node) {

@@ -58,8 +58,10 @@ size_t Filler::running() const {
 bool Filler::begins_anew(const Fill& fill, const FillGroup& wanted) {
   if (wanted.epoch != fill.request.epoch) return true;
   const auto places = [](const FillGroup& request) {
-    std::set<std::pair<NodeId, std::string>> places;
-    for (const FillSource& source : request.sources) places.emplace(source.node, source.endpoint);
+    std::set<std::tuple<NodeId, std::string, uint32_t>> places;
+    for (const auto* holders : {&request.sources, &request.siblings}) {
+      for (const FillSource& its : *holders) places.emplace(its.node, its.endpoint, its.slot);
+    }
     return places;
   };
   if (places(wanted) != places(fill.request)) return true;
@@ -171,9 +173,18 @@ Task<void> Filler::run(Fill& fill) {
   begin_waiting();
 }
 
+// To copy a shard costs less than to compute it.
 Task<Result<void>> Filler::fill_group(Fill& fill) {
-  using R = Result<void>;
   DFS_AWAIT_OK(wait_for_map(fill));
+  DFS_AWAIT_OK(copy_from_sources(fill));
+  const bool has_all =
+      fill.unreadable.empty() && std::ranges::any_of(fill.request.sources, &FillSource::complete);
+  if (has_all || fill.request.siblings.empty()) co_return Result<void>();
+  co_return DFS_AWAIT(restore_from_siblings(fill));
+}
+
+Task<Result<void>> Filler::copy_from_sources(Fill& fill) {
+  using R = Result<void>;
   for (int round = 1; round <= kRoundsMax; ++round) {
     uint64_t missing = 0;
     fill.vanished = 0;
@@ -216,8 +227,9 @@ Task<Result<void>> Filler::wait_for_map(Fill& fill) {
 
 // Nobody makes this node pull from where no node is, whatever pass they show.
 Result<void> Filler::check_sources(const Fill& fill) const {
-  for (const FillSource& source : fill.request.sources) {
-    DFS_CHECK(membership_.check_place(source.node, source.endpoint));
+  for (const auto* holders : {&fill.request.sources, &fill.request.siblings}) {
+    for (const FillSource& its : *holders)
+      DFS_CHECK(membership_.check_place(its.node, its.endpoint));
   }
   return {};
 }
@@ -233,14 +245,14 @@ Result<void> Filler::check_epoch(const Fill& fill) const {
 }
 
 // What the source holds, once it knows the epoch as well.
-Task<Result<DigestList>> Filler::digest_of(Fill& fill, FillSource source) {
+Task<Result<DigestList>> Filler::digest_of(Fill& fill, FillSource source, GroupId group) {
   using R = Result<DigestList>;
   const Instant began = bus_.now();
   while (true) {
     CallOptions options;
     options.deadline = settings_.source_deadline;
     GetDigests request;
-    request.groups = {fill.request.group};
+    request.groups = {group};
     Result<Answer<GetDigests>> answer = DFS_AWAIT(calls_.call<GetDigests>(
         source.endpoint, name_of(source), std::move(request), std::move(options)));
     if (!answer) {
@@ -249,7 +261,7 @@ Task<Result<DigestList>> Filler::digest_of(Fill& fill, FillSource source) {
       co_return error;
     }
     const DigestList& list = answer->message;
-    if (list.digests.size() != 1 || list.digests[0].group != fill.request.group) {
+    if (list.digests.size() != 1 || list.digests[0].group != group) {
       co_return R(Code::malformed, name_of(source) + " told the digest of something else");
     }
     if (list.epoch >= fill.request.epoch) co_return list;
@@ -263,7 +275,8 @@ Task<Result<DigestList>> Filler::digest_of(Fill& fill, FillSource source) {
 
 // How many blocks of a source were missing here. Those that could be had are here afterwards.
 Task<Result<uint64_t>> Filler::compare(Fill& fill, size_t source) {
-  DFS_AWAIT_VALUE(const DigestList told, digest_of(fill, fill.request.sources[source]));
+  DFS_AWAIT_VALUE(const DigestList told,
+                  digest_of(fill, fill.request.sources[source], fill.request.group));
   const Digest& theirs = told.digests.front();
   const Result<void> same = check_epoch(fill);
   if (!same) co_return same.error();
@@ -285,7 +298,7 @@ Task<Result<uint64_t>> Filler::compare_lists(Fill& fill, size_t source) {
   ListBlocks request;
   request.group = fill.request.group;
   while (true) {
-    DFS_AWAIT_VALUE(const ListBlocksReply page, list(fill, fill.request.sources[source], request));
+    DFS_AWAIT_VALUE(const ListBlocksReply page, list(fill.request.sources[source], request));
     for (const BlockView& block : page.blocks) {
       const Result<void> unchanged = check_epoch(fill);
       if (!unchanged) co_return unchanged.error();
@@ -296,31 +309,26 @@ Task<Result<uint64_t>> Filler::compare_lists(Fill& fill, size_t source) {
       }
       if (fill.unreadable.contains(key)) continue;
       ++missing;
-      const uint64_t cost = Flight::cost(block.length);
-      while (memory_bytes_ > 0 && memory_bytes_ + cost > memory_bytes_max()) {
-        DFS_AWAIT(landed_.wait());
-      }
+      while (!has_room_for(Flight::cost(block.length))) DFS_AWAIT(landed_.wait());
       if (fill.failure) co_return *fill.failure;
       ++fill.progress.blocks_total;
       fill.progress.bytes_total += block.length;
       fill.scope.spawn(pull(fill, block, source));
     }
     if (!page.more || page.blocks.empty()) break;
-    const BlockView& last = page.blocks.back();
-    request.after_group = last.group;
-    request.after_object = last.object;
-    request.after_index = last.index;
+    go_behind(page.blocks.back(), request);
   }
   if (fill.progress.blocks_done == 0) fill.progress.blocks_same = same;
   co_return missing;
 }
 
-Task<Result<ListBlocksReply>> Filler::list(Fill& fill, FillSource source, ListBlocks request) {
+Task<Result<ListBlocksReply>> Filler::list(FillSource source, ListBlocks request) {
   using R = Result<ListBlocksReply>;
   CallOptions options;
   options.deadline = settings_.source_deadline;
   const BlockKey after{request.after_object, request.after_index, request.after_group};
   const bool first = request.after_index == UINT32_MAX;
+  const GroupId group = request.group;
   Result<Answer<ListBlocks>> answer = DFS_AWAIT(calls_.call<ListBlocks>(
       source.endpoint, name_of(source), std::move(request), std::move(options)));
   if (!answer) {
@@ -333,8 +341,7 @@ Task<Result<ListBlocksReply>> Filler::list(Fill& fill, FillSource source, ListBl
   bool any = !first;
   for (const BlockView& block : answer->message.blocks) {
     const BlockKey key{block.object, block.index, block.group};
-    if (block.group != fill.request.group || (any && key <= last) ||
-        block.length > kBlockBytesMax) {
+    if (block.group != group || (any && key <= last) || block.length > kBlockBytesMax) {
       co_return R(Code::malformed, name_of(source) + " lists blocks out of order");
     }
     last = key;

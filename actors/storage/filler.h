@@ -1,5 +1,6 @@
 // Makes this node hold what other holders of a group hold: compares digests, lists where they
-// differ, and pulls what is missing or bad here.
+// differ, and pulls what is missing or bad here. A slot of a band computes the rest from its
+// siblings.
 //
 // A fill is asked for by the monitor, again and again while it runs (FillGroup, messages/repair.h).
 // It remembers nothing that matters: begun anew, by whomever and on whatever node restarted, it
@@ -64,17 +65,21 @@ class Filler {
     Instant polled;
     std::optional<Envelope> asker;  // waits for the end, or for the timer
     Bus::TimerId answer_timer = 0;
-    bool told = false;               // that it failed
-    std::optional<Error> failure;    // of a pull, that ends the fill
-    size_t pulling = 0;              // blocks on their way
-    uint64_t turn = 0;               // spreads the pulls over the sources
-    std::set<BlockKey> unreadable;   // no source has a good copy
+    bool told = false;                // that it failed
+    std::optional<Error> failure;     // of a pull, that ends the fill
+    size_t pulling = 0;               // blocks on their way
+    uint64_t turn = 0;                // spreads the pulls over the sources
+    std::set<BlockKey> unreadable;    // no source has a good copy
+    std::set<BlockKey> unrestorable;  // of those: the siblings have too few shards
+    GroupId band = 0;                 // of a slot
+    ErasureCode code;
     std::optional<Error> unsettled;  // of one that may be had, or is not what it seems
     uint64_t vanished = 0;           // in this round: listed, but nobody had them any more
     TaskScope scope;                 // last: its flows use all of the above
   };
   class Flight;   // a block on its way
   class Writing;  // into the own store
+  struct Restoration;
   // What came of an attempt to copy a block.
   enum class Trouble { none, source, other_content, own };
   struct Copied {
@@ -91,18 +96,33 @@ class Filler {
   // Flows; a fill outlives those in its scope.
   Task<void> run(Fill& fill);
   Task<Result<void>> fill_group(Fill& fill);
+  Task<Result<void>> copy_from_sources(Fill& fill);
   Task<Result<void>> wait_for_map(Fill& fill);
-  Task<Result<DigestList>> digest_of(Fill& fill, FillSource source);
+  Task<Result<DigestList>> digest_of(Fill& fill, FillSource source, GroupId group);
   Task<Result<uint64_t>> compare(Fill& fill, size_t source);
   Task<Result<uint64_t>> compare_lists(Fill& fill, size_t source);
-  Task<Result<ListBlocksReply>> list(Fill& fill, FillSource source, ListBlocks request);
+  Task<Result<ListBlocksReply>> list(FillSource source, ListBlocks request);
   Task<void> pull(Fill& fill, BlockView block, size_t lister);
   Task<void> take_offered(BlockView block, FillSource source);
   Task<Copied> copy(Epoch epoch, BlockView block, FillSource source);
+  Task<Result<Part>> read_part(FillSource source, BlockKey key, uint64_t length, uint64_t offset);
   Task<Result<HintView>> hint_of(BlockKey key, FillSource source);
   template <Request R>
   Task<Result<Answer<R>>> ask(FillSource source, R request);
 
+  // filler_shards.cc
+  Task<Result<void>> restore_from_siblings(Fill& fill);
+  Task<Result<void>> restore_listed(Fill& fill, FillSource sibling, GroupId group);
+  Task<Result<std::vector<Verdict>>> verdicts_on(std::vector<BlockView> blocks);
+  Task<void> restore(Fill& fill, BlockView block);
+  Task<Result<HintView>> hint_of_siblings(Restoration& shard);
+  Task<Copied> compute(Epoch epoch, Restoration& shard);
+  Task<Result<Part>> compute_part(Restoration& shard, uint64_t offset);
+  Task<void> read_sibling(Restoration& shard, FillSource sibling, uint64_t offset);
+
+  bool has_room_for(uint64_t bytes) const {
+    return memory_bytes_ == 0 || memory_bytes_ + bytes <= memory_bytes_max();
+  }
   static Copied own_trouble(const Error& error, const FillSource& source, const BlockKey& key);
   Result<void> check_epoch(const Fill& fill) const;
   Result<void> check_sources(const Fill& fill) const;

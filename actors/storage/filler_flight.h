@@ -11,15 +11,23 @@ inline std::string name_of(const FillSource& source) {
   return "storage/" + std::to_string(source.node);
 }
 
+inline void go_behind(const BlockView& block, ListBlocks& request) {
+  request.after_group = block.group;
+  request.after_object = block.object;
+  request.after_index = block.index;
+}
+
 // Holds memory for one block. While one part is being written here the next one comes.
 class Filler::Flight {
  public:
   static constexpr uint64_t kLeast = 256 * 1024;  // so that small blocks are many, not countless
-  static uint64_t cost(uint64_t length) {
-    return std::clamp<uint64_t>(length, kLeast, 2 * kPartBytes);
+  // A shard also needs one part of each of its `sources`.
+  static uint64_t cost(uint64_t length, uint32_t sources = 0) {
+    return std::clamp<uint64_t>(length, kLeast, 2 * kPartBytes) +
+           sources * std::min<uint64_t>(length, kPartBytes);
   }
-  Flight(Filler& filler, Fill& fill, uint64_t length)
-      : filler_(filler), fill_(fill), cost_(cost(length)) {
+  Flight(Filler& filler, Fill& fill, uint64_t length, uint32_t sources = 0)
+      : filler_(filler), fill_(fill), cost_(cost(length, sources)) {
     filler_.memory_bytes_ += cost_;
     filler_.memory_bytes_peak_ = std::max(filler_.memory_bytes_peak_, filler_.memory_bytes_);
     ++fill_.pulling;
@@ -46,14 +54,23 @@ class Filler::Writing {
   Writing& operator=(const Writing&) = delete;
   ~Writing() { store_.abandon(id_); }
 
-  void give(Part part) {
+  // Waits for the part before. After the last part it waits until the block is durable.
+  Task<Result<void>> add(Part part) {
+    const bool ends = part.last;
+    if (last_ != nullptr) DFS_AWAIT_OK(written());
     last_ = std::make_unique<Completion<Result<Written>>>();
     store_.write(id_, std::move(part), last_->fire());
+    if (ends) DFS_AWAIT_OK(written());
+    co_return Result<void>();
   }
-  bool given() const { return last_ != nullptr; }
-  Completion<Result<Written>>& last() { return *last_; }  // to be awaited once
 
  private:
+  Task<Result<void>> written() {
+    Completion<Result<Written>>& completion = *last_;
+    const Result<Written> outcome = co_await completion;
+    co_return outcome ? Result<void>() : outcome.error();
+  }
+
   Volumes& store_;
   const Volumes::WriteId id_;
   std::unique_ptr<Completion<Result<Written>>> last_;

@@ -70,7 +70,8 @@ Task<void> Filler::take_offered(BlockView block, FillSource source) {
 Task<Filler::Copied> Filler::copy(Epoch epoch, BlockView block, FillSource source) {
   const BlockKey key{block.object, block.index, block.group};
   HintView hint;
-  if (key.index == 0) {
+  const GroupView* const group = membership_.group(key.group);
+  if (key.index == 0 || (group != nullptr && membership_.code_of(*group).is_set())) {
     Result<HintView> told = DFS_AWAIT(hint_of(key, source));
     if (!told) co_return Copied{Trouble::source, std::move(told).error()};
     hint = std::move(*told);
@@ -88,25 +89,9 @@ Task<Filler::Copied> Filler::copy(Epoch epoch, BlockView block, FillSource sourc
     const uint64_t size = std::min<uint64_t>(kPartBytes, block.length - offset);
     Part part;
     if (size > 0) {
-      DFS_AWAIT(pacer_.take(size));
-      ReadBlock request{key.object,
-                        key.index,
-                        key.group,
-                        offset,
-                        static_cast<uint32_t>(size),
-                        true,
-                        membership_.grant_to_read(key.object)};
-      Result<Answer<ReadBlock>> answer = DFS_AWAIT(ask(source, std::move(request)));
-      if (!answer) {
-        co_return Copied{Trouble::source,
-                         error_of(answer.code(), source, key, answer.error().text)};
-      }
-      if (answer->payload.size() != size || answer->message.block_length != block.length) {
-        co_return Copied{Trouble::source,
-                         error_of(Code::malformed, source, key, "it sent another length")};
-      }
-      part.payload = std::move(answer->payload);
-      part.crc32c = answer->message.crc32c;
+      Result<Part> read = DFS_AWAIT(read_part(source, key, block.length, offset));
+      if (!read) co_return Copied{Trouble::source, read.error()};
+      part = std::move(*read);
     }
     crc = crc32c_combine(crc, part.crc32c, size);
     part.offset = offset;
@@ -116,18 +101,26 @@ Task<Filler::Copied> Filler::copy(Epoch epoch, BlockView block, FillSource sourc
       co_return Copied{Trouble::source,
                        error_of(Code::invalid, source, key, "it is not what was listed")};
     }
-    if (writing.given()) {
-      Completion<Result<Written>>& before = writing.last();
-      const Result<Written> written = co_await before;
-      if (!written) co_return own_trouble(written.error(), source, key);
-    }
-    writing.give(std::move(part));
+    if (last) part.shard = hint.shard;
+    const Result<void> taken = DFS_AWAIT(writing.add(std::move(part)));
+    if (!taken) co_return own_trouble(taken.error(), source, key);
   }
-  Completion<Result<Written>>& end = writing.last();
-  const Result<Written> written = co_await end;
-  if (!written) co_return own_trouble(written.error(), source, key);
-  DFS_ASSERT(written->durable && written->crc32c == block.crc32c);
   co_return Copied{};
+}
+
+// The part at `offset` of a block that has `length` bytes.
+Task<Result<Part>> Filler::read_part(FillSource source, BlockKey key, uint64_t length,
+                                     uint64_t offset) {
+  const auto size = static_cast<uint32_t>(std::min<uint64_t>(kPartBytes, length - offset));
+  DFS_AWAIT(pacer_.take(size));
+  ReadBlock request{
+      key.object, key.index, key.group, offset, size, true, membership_.grant_to_read(key.object)};
+  Result<Answer<ReadBlock>> answer = DFS_AWAIT(ask(source, std::move(request)));
+  if (!answer) co_return error_of(answer.code(), source, key, answer.error().text);
+  if (answer->payload.size() != size || answer->message.block_length != length) {
+    co_return error_of(Code::malformed, source, key, "it sent another length");
+  }
+  co_return Part{offset, std::move(answer->payload), answer->message.crc32c};
 }
 
 // Why the own store did not take it: the source's doing, or this node's.

@@ -67,6 +67,9 @@ class Membership {
   Epoch epoch() const { return map_.epoch; }
   // Null when the map has no such group. Valid until the map changes.
   const GroupView* group(GroupId group) const;
+  ErasureCode code_of(const GroupView& group) const {
+    return group.pool < map_.pools.size() ? map_.pools[group.pool].code : ErasureCode();
+  }
   const NodeView* node(NodeId node) const;
   // Where grants are needed: whether the map says that `node` is at `endpoint`, the key included,
   // so that nobody sends this node wherever they like. Else `stale_map`, or `busy` before the first

@@ -81,7 +81,7 @@ void Uploads::on(const Envelope& request, const WriteBlock& part, std::optional<
     state.forwarded = state.told = bus_.now();
     scope_.spawn(forward(attempt, part, request.payload, request.header.trace));
   }
-  store_.write(attempt->write, {part.offset, request.payload, part.crc32c, part.last},
+  store_.write(attempt->write, {part.offset, request.payload, part.crc32c, part.last, part.shard},
                [this, attempt, offset = part.offset](Result<Written> written) {
                  own_written(attempt, offset, std::move(written));
                });

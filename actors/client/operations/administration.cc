@@ -24,7 +24,15 @@ Task<Result<ChangeNodeReply>> Client::change_node(ChangeNode request) {
 }
 
 Task<Result<SetPoolReply>> Client::set_pool(SetPool request) {
-  return state_->ask(std::move(request));
+  if (request.code.is_set()) {
+    // An older head would ignore the code, and make a pool with copies.
+    DFS_AWAIT_VALUE(const ClusterStatus cluster, state_->ask(GetStatus()));
+    for (const HeadStatus& head : cluster.heads.heads) {
+      if (head.head != cluster.heads.leader || head.level >= kCodesLevel) continue;
+      co_return Error{Code::unsupported, "a code needs newer heads; upgrade all heads first"};
+    }
+  }
+  co_return DFS_AWAIT(state_->ask(std::move(request)));
 }
 
 Task<Result<RotatePoolKeyReply>> Client::rotate_pool_key(std::string pool) {

@@ -307,7 +307,8 @@ Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map, O
                           .range = {offset, file.info.size - offset},
                           .stale = request.stale,
                           .locates = true,
-                          .packs = true};
+                          .packs = true,
+                          .codes = true};
     DFS_AWAIT_VALUE(const Answer<ReadSlices> answer, calls->ask(service_of(page), page));
     DFS_AWAIT_OK(survey_objects(bus, calls, map, packs, &answer.message, &seen, &file));
     offset = std::max(answer.message.until, offset + 1);
@@ -320,7 +321,7 @@ Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map, K
   FileSurvey file;
   std::set<ObjectId> seen;
   for (uint64_t offset = 0; offset == 0 || offset < file.info.size;) {
-    const OpenKey page{version, {offset, kFileBytesMax - offset}, 0, true, true, true};
+    const OpenKey page{version, {offset, kFileBytesMax - offset}, 0, true, true, true, true};
     DFS_AWAIT_VALUE(const Answer<OpenKey> answer, calls->ask(service_of(page), page));
     const SliceList& slices = answer.message.content;
     file.info = slices.info;

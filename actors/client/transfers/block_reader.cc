@@ -10,39 +10,6 @@ namespace dfs {
 
 using std::chrono::milliseconds;
 
-// The replicas asked for one range. Requests that were given up stay in the race: a late answer is
-// as good as another.
-struct BlockReader::Race {
-  struct Entry {
-    NodeId node = 0;
-    Link link;
-    Instant sent{};         // or when bytes of the answer moved last
-    bool open = true;       // no answer yet
-    bool given_up = false;  // silent for too long; not waited for
-  };
-  struct Over {
-    RacePointer race;
-    ~Over() {
-      race->over = true;
-      race->arrivals.clear();
-    }
-  };
-  std::vector<Entry> entries;
-  std::deque<Arrival> arrivals;
-  std::map<NodeId, Error> failures;
-  bool over = false;
-  Signal changed;
-
-  bool open_at(NodeId node) const {
-    return std::any_of(entries.begin(), entries.end(),
-                       [&](const Entry& entry) { return entry.node == node && entry.open; });
-  }
-  bool waiting() const {
-    return std::any_of(entries.begin(), entries.end(),
-                       [](const Entry& entry) { return entry.open && !entry.given_up; });
-  }
-};
-
 namespace {
 
 constexpr Backoff kReadPauses(milliseconds(50), milliseconds(1000));
@@ -57,6 +24,8 @@ bool has_no_good_copy(Code code) {
 
 void BlockReader::begin(const OpenFileReply& opened) {
   layout_ = opened.layout;
+  stored_bytes_ =
+      opened.seal.cipher == Cipher::none ? opened.info.size : sealed_bytes(opened.info.size);
   if (opened.seal.cipher != Cipher::none) {
     cipher_ =
         std::make_shared<PartCipher>(opened.seal.cipher, opened.seal.key.bytes, layout_.object);
@@ -116,10 +85,16 @@ Task<Result<Part>> BlockReader::fetch_once(BlockRange range) {
   co_return no_good_replica(range, *race);
 }
 
-// Asks the replicas one after the other, the next one when those before failed or are silent.
-// Fails with `unavailable` when none is left to wait for.
 Task<Result<Part>> BlockReader::round(BlockRange range, RacePointer race,
                                       std::shared_ptr<Sink> sink) {
+  return layout_.code.is_set() ? round_of_band(range, std::move(race), std::move(sink))
+                               : round_of_copies(range, std::move(race), std::move(sink));
+}
+
+// Asks the replicas one after the other, the next one when those before failed or are silent.
+// Fails with `unavailable` when none is left to wait for.
+Task<Result<Part>> BlockReader::round_of_copies(BlockRange range, RacePointer race,
+                                                std::shared_ptr<Sink> sink) {
   const std::vector<GroupMember> order = order_of(range);
   size_t next = 0;
   while (true) {
@@ -178,7 +153,7 @@ std::vector<GroupMember> BlockReader::one_copy(std::vector<GroupMember> members)
   std::erase_if(members, [](const GroupMember& member) {
     return !member.up || !member.complete || member.leaving;
   });
-  if (members.empty()) return {};
+  if (members.empty() || layout_.code.is_set()) return members;
   return {members[(transfer_.options.copy - 1) % members.size()]};
 }
 
@@ -186,7 +161,7 @@ Task<void> BlockReader::ask(BlockRange range, RacePointer race, size_t entry, Gr
   ReadBlock request;
   request.object = layout_.object;
   request.index = range.block;
-  request.group = layout_.group_of(range.block);
+  request.group = layout_.group_of(range.block) + member.slot;
   request.offset = range.offset;
   request.length = range.length;
   request.grant = grant_;
@@ -211,7 +186,8 @@ Task<void> BlockReader::ask(BlockRange range, RacePointer race, size_t entry, Gr
     transfer_.health.heard(member.node);
     transfer_.health.forgive(member.node);
     if (!race->over) {
-      race->arrivals.push_back({member.node, answer->message.crc32c, std::move(answer->payload)});
+      race->arrivals.push_back(
+          {member.node, answer->message.crc32c, std::move(answer->payload), entry});
     }
   } else {
     const Error& error = answer.error();
@@ -377,13 +353,15 @@ Task<void> BlockReader::confirm_silence(NodeId node, Link link) {
 }
 
 bool BlockReader::hedge_due(const Race& race) const {
+  return std::all_of(race.entries.begin(), race.entries.end(),
+                     [&](const Race::Entry& entry) { return !entry.open || is_overdue(entry); });
+}
+
+bool BlockReader::is_overdue(const Race::Entry& entry) const {
   const Instant now = transfer_.bench.bus.now();
-  return std::all_of(race.entries.begin(), race.entries.end(), [&](const Race::Entry& entry) {
-    if (!entry.open) return true;
-    const Instant heard = std::max(entry.sent, transfer_.health.last_heard(entry.node));
-    const Duration hedge_after = transfer_.options.hedge_after + transfer_.patience(entry.link);
-    return now - heard >= hedge_after || now - entry.sent >= 2 * hedge_after;
-  });
+  const Instant heard = std::max(entry.sent, transfer_.health.last_heard(entry.node));
+  const Duration hedge_after = transfer_.options.hedge_after + transfer_.patience(entry.link);
+  return now - heard >= hedge_after || now - entry.sent >= 2 * hedge_after;
 }
 
 void BlockReader::report_corrupt(const BlockRange& range, NodeId node, const std::string& why) {
@@ -438,7 +416,7 @@ Task<Result<void>> BlockReader::reopen() {
   reopening_ = true;
   ++opens_;
   const Result<Answer<OpenFile>> answer = DFS_AWAIT(transfer_.ask_monitor(
-      OpenFile{path_, transfer_.options.stale, transfer_.options.at, true, false, true}));
+      OpenFile{path_, transfer_.options.stale, transfer_.options.at, true, false, true, true}));
   reopening_ = false;
   if (answer && answer->message.layout.object == layout_.object) begin(answer->message);
   reopened_.notify();
@@ -460,7 +438,8 @@ Error BlockReader::no_good_replica(const BlockRange& range, const Race& race) co
   if (all_bad) error.code = Code::corrupt;
   if (nodes.empty()) nodes = "its group has no members";
   error.text = "block " + std::to_string(range.block) + " of " + path_ +
-               " has no good replica: " + nodes +
+               (layout_.code.is_set() ? " has too few good shards: " : " has no good replica: ") +
+               nodes +
                (all_bad ? "; restore it from another copy of the file"
                         : "; start these nodes, or see `cluster status`");
   error.cause = {{"block", to_string(BlockId{layout_.object, range.block})}};

@@ -1,6 +1,7 @@
-// Reads ranges of blocks from whichever replica gives good bytes first.
+// Reads ranges of blocks from whichever replica gives good bytes first, or from shards.
 #pragma once
 
+#include <algorithm>
 #include <deque>
 #include <map>
 #include <memory>
@@ -49,11 +50,48 @@ class BlockReader {
  private:
   struct Race;
   struct Acceptance;
+  struct Piece;
+  class Restoring;
   using RacePointer = std::shared_ptr<Race>;
   struct Arrival {
     NodeId node = 0;
     uint32_t crc = 0;
     Payload payload;
+    size_t entry = 0;  // of the race
+  };
+  // The replicas asked for one range. Requests that were given up stay in the race: a late answer
+  // is as good as another.
+  struct Race {
+    struct Entry {
+      NodeId node = 0;
+      Link link;
+      Instant sent{};    // or when bytes of the answer moved last
+      size_t piece = 0;  // of a coded block
+      uint32_t slot = 0;
+      bool open = true;       // no answer yet
+      bool given_up = false;  // silent for too long; not waited for
+    };
+    struct Over {
+      RacePointer race;
+      ~Over() {
+        race->over = true;
+        race->arrivals.clear();
+      }
+    };
+    std::vector<Entry> entries;
+    std::deque<Arrival> arrivals;
+    std::map<NodeId, Error> failures;
+    bool over = false;
+    Signal changed;
+
+    bool open_at(NodeId node) const {
+      return std::any_of(entries.begin(), entries.end(),
+                         [&](const Entry& entry) { return entry.node == node && entry.open; });
+    }
+    bool waiting() const {
+      return std::any_of(entries.begin(), entries.end(),
+                         [](const Entry& entry) { return entry.open && !entry.given_up; });
+    }
   };
 
   uint32_t part_of(const BlockRange& range) const;
@@ -61,16 +99,29 @@ class BlockReader {
   std::vector<GroupMember> order_of(const BlockRange& range) const;
   std::vector<GroupMember> one_copy(std::vector<GroupMember> members) const;
   Task<Result<Part>> round(BlockRange range, RacePointer race, std::shared_ptr<Sink> sink);
+  Task<Result<Part>> round_of_copies(BlockRange range, RacePointer race,
+                                     std::shared_ptr<Sink> sink);
   Task<void> ask(BlockRange range, RacePointer race, size_t entry, GroupMember member);
   Task<Result<Part>> accept(BlockRange range, Arrival arrival, std::shared_ptr<Sink> sink);
   Task<void> wait_a_little(RacePointer race);
   void judge_silence(Race& race);
   Task<void> confirm_silence(NodeId node, Link link);
   bool hedge_due(const Race& race) const;
+  bool is_overdue(const Race::Entry& entry) const;
   void report_corrupt(const BlockRange& range, NodeId node, const std::string& why);
   Task<Result<void>> reopen();
   Task<Result<bool>> renew_grant(RacePointer race, uint32_t opens, uint32_t* renewals);
   Error no_good_replica(const BlockRange& range, const Race& race) const;
+
+  // block_reader_band.cc
+  Task<Result<Part>> round_of_band(BlockRange range, RacePointer race, std::shared_ptr<Sink> sink);
+  std::vector<Piece> pieces_of(const BlockRange& range) const;
+  void keep_one_way(Piece& piece) const;
+  bool is_doubtful(uint32_t block, const GroupMember& member) const;
+  std::optional<GroupMember> next_for(uint32_t block, Piece& piece, size_t number,
+                                      const Race& race) const;
+  void take_shard(const BlockRange& range, Race& race, Piece& piece, Arrival arrival);
+  Task<Result<Part>> join(BlockRange range, std::vector<Piece> pieces, std::shared_ptr<Sink> sink);
 
   Transfer& transfer_;
   std::string path_;
@@ -78,6 +129,9 @@ class BlockReader {
   CacheFill* fill_ = nullptr;
   uint64_t bytes_cached_ = 0;
   Layout layout_;
+  uint64_t stored_bytes_ = 0;  // of the object
+  uint64_t restoring_bytes_ = 0;
+  Signal restored_;
   std::shared_ptr<const PartCipher> cipher_;  // of an encrypted file
   Blob grant_;
   std::map<GroupId, GroupRoute> routes_;

@@ -8,24 +8,6 @@
 
 namespace dfs {
 
-struct BlockWriter::Attempt {
-  std::shared_ptr<Block> block;
-  BlockTarget target;
-  WriteBlock head;              // what all parts have in common
-  uint32_t slots = 0;           // of the transfer's, for parts read or unacknowledged
-  uint32_t in_window = 0;       // the same, of the stream's window
-  uint32_t unacknowledged = 0;  // parts on their way
-  uint64_t acknowledged_bytes = 0;
-  Instant last_activity{};  // acknowledgement, or sending after a time of nothing on its way
-  bool called_off = false;
-  bool probed = false;  // its nodes were asked for a sign of life since
-  std::optional<Error> error;
-  std::optional<WriteBlockReply> receipt;
-  Signal changed;
-
-  bool closed() const { return error.has_value() || receipt.has_value(); }
-};
-
 namespace {
 
 // The node an error names, or 0. "7" and "storage/7" mean the same.
@@ -48,37 +30,53 @@ std::optional<Error> what_is_wrong(const WriteBlockReply& receipt, uint64_t leng
 
 }  // namespace
 
-Task<Result<WriteBlockReply>> BlockWriter::write(std::shared_ptr<Block> block, BlockTarget target,
-                                                 ObjectToWrite object, FileName name) {
+BlockWriter::AttemptPointer BlockWriter::Attempts::begin(const std::shared_ptr<Block>& block,
+                                                         BlockTarget target,
+                                                         const ObjectToWrite& object,
+                                                         const FileName& name) {
   auto attempt = std::make_shared<Attempt>();
   attempt->block = block;
+  attempt->window = block->window;
   attempt->target = std::move(target);
   WriteBlock& head = attempt->head;
   head.object = object.object;
-  head.grant = std::move(object.grant);
+  head.grant = object.grant;
   head.index = block->index;
   head.group = attempt->target.group;
   head.epoch = attempt->target.epoch;
-  while (head.upload == 0) head.upload = transfer_.bench.bus.random();
+  while (head.upload == 0) head.upload = writer_.transfer_.bench.bus.random();
   head.capacity = block->length;
   if (block->index == 0) {
-    head.path_hint = std::move(name.path);
+    head.path_hint = name.path;
     head.file_hint = name.hint;
   }
   for (size_t i = 1; i < attempt->target.chain.size(); ++i) {
     head.chain.push_back({attempt->target.chain[i].node, attempt->target.chain[i].endpoint});
   }
-  running_.push_back(attempt);
-  struct Leave {
-    BlockWriter& writer;
-    AttemptPointer attempt;
-    ~Leave() {
-      std::erase(writer.running_, attempt);
-      writer.leave_window(*attempt, attempt->in_window);
-      writer.transfer_.give_slots(std::exchange(attempt->slots, 0));
-    }
-  } leave{*this, attempt};
+  writer_.running_.push_back(attempt);
+  all.push_back(attempt);
+  return attempt;
+}
 
+BlockWriter::Attempts::~Attempts() {
+  for (const AttemptPointer& attempt : all) std::erase(writer_.running_, attempt);
+  for (const AttemptPointer& attempt : all) {
+    writer_.leave_window(*attempt, attempt->in_window);
+    writer_.transfer_.give_slots(std::exchange(attempt->slots, 0));
+  }
+}
+
+Task<Result<WriteBlockReply>> BlockWriter::write(std::shared_ptr<Block> block, BlockTarget target,
+                                                 ObjectToWrite object, FileName name) {
+  const auto way = target.code.is_set() ? &BlockWriter::write_band : &BlockWriter::write_chain;
+  return (this->*way)(std::move(block), std::move(target), std::move(object), std::move(name));
+}
+
+Task<Result<WriteBlockReply>> BlockWriter::write_chain(std::shared_ptr<Block> block,
+                                                       BlockTarget target, ObjectToWrite object,
+                                                       FileName name) {
+  Attempts attempts(*this);
+  const AttemptPointer attempt = attempts.begin(block, std::move(target), object, name);
   uint32_t crc = 0;
   for (uint64_t offset = 0; offset < block->length; offset += kPartBytes) {
     const bool last = offset + kPartBytes >= block->length;
@@ -88,24 +86,38 @@ Task<Result<WriteBlockReply>> BlockWriter::write(std::shared_ptr<Block> block, B
     if (!part) fail(*attempt, std::move(part).error());
     if (attempt->error) break;
     crc = crc32c_combine(crc, part->crc, part->payload.size());
-    WriteBlock message = attempt->head;
-    message.offset = offset;
-    message.last = last;
-    message.crc32c = part->crc;
-    transfer_.scope.spawn(send_part(attempt, std::move(message), std::move(part->payload)));
+    send(attempt, offset, std::move(*part));
   }
   if (!attempt->error && block->on_all_sent) std::exchange(block->on_all_sent, nullptr)();
-  while (!attempt->closed()) DFS_AWAIT(attempt->changed.wait());
-  if (!attempt->error) attempt->error = what_is_wrong(*attempt->receipt, block->length, crc);
+  DFS_AWAIT(until_closed(attempt, crc));
   if (!attempt->error) co_return std::move(*attempt->receipt);
   blame(*attempt, *attempt->error);
   call_off(*attempt);
-  co_return std::move(*attempt->error);
+  co_return *attempt->error;
+}
+
+void BlockWriter::send(const AttemptPointer& attempt, uint64_t offset, Part part, ShardHint shard) {
+  WriteBlock message = attempt->head;
+  message.offset = offset;
+  message.last = offset + kPartBytes >= message.capacity;
+  message.crc32c = part.crc;
+  message.shard = std::move(shard);
+  transfer_.scope.spawn(send_part(attempt, std::move(message), std::move(part.payload)));
+}
+
+// A receipt for other bytes than were sent is a failure.
+Task<void> BlockWriter::until_closed(AttemptPointer attempt, uint32_t crc) {
+  while (!attempt->closed()) DFS_AWAIT(attempt->changed.wait());
+  if (attempt->error) co_return;
+  std::optional<Error> wrong = what_is_wrong(*attempt->receipt, attempt->head.capacity, crc);
+  if (!wrong) co_return;
+  attempt->receipt.reset();
+  fail(*attempt, std::move(*wrong));
 }
 
 // Waits for room for one more part; false when the attempt failed meanwhile.
 Task<bool> BlockWriter::enter_window(AttemptPointer attempt, bool last) {
-  const std::shared_ptr<SendWindow> window = attempt->block->window;
+  const std::shared_ptr<SendWindow> window = attempt->window;
   while (!last && !attempt->error && window->used >= transfer_.options.window_parts) {
     DFS_AWAIT(window->changed.wait());
   }
@@ -124,8 +136,8 @@ Task<bool> BlockWriter::enter_window(AttemptPointer attempt, bool last) {
 void BlockWriter::leave_window(Attempt& attempt, uint32_t parts) {
   if (parts == 0) return;
   attempt.in_window -= parts;
-  attempt.block->window->used -= parts;
-  attempt.block->window->changed.notify();
+  attempt.window->used -= parts;
+  attempt.window->changed.notify();
 }
 
 Task<void> BlockWriter::send_part(AttemptPointer attempt, WriteBlock part, Payload payload) {
@@ -179,7 +191,8 @@ void BlockWriter::acknowledged(Attempt& attempt, const WriteBlock& part, uint64_
   attempt.acknowledged_bytes += length;
   // A block sent again counts from where it got before.
   Block& block = *attempt.block;
-  const uint64_t fresh = std::max(attempt.acknowledged_bytes, block.counted) - block.counted;
+  const uint64_t reached = std::min(attempt.acknowledged_bytes * attempt.weight, block.length);
+  const uint64_t fresh = std::max(reached, block.counted) - block.counted;
   block.counted += fresh;
   transfer_.progressed(fresh);
   if (part.last && !reply.durable) {
@@ -196,9 +209,25 @@ void BlockWriter::acknowledged(Attempt& attempt, const WriteBlock& part, uint64_
 void BlockWriter::fail(Attempt& attempt, Error error) {
   if (attempt.closed()) return;
   attempt.error = std::move(error);
+  // All shards fail before any flow wakes, because the woken flow ends their attempts.
+  std::vector<AttemptPointer> others;
+  if (attempt.band != nullptr) {
+    attempt.band->failed = &attempt;
+    for (const auto& shard : attempt.band->shards) {
+      const AttemptPointer other = shard.lock();
+      if (other == nullptr || other->closed()) continue;
+      other->error = attempt.error;
+      others.push_back(other);
+    }
+  }
+  release(attempt);
+  for (const AttemptPointer& other : others) release(*other);
+}
+
+void BlockWriter::release(Attempt& attempt) {
   transfer_.give_slots(std::exchange(attempt.slots, 0));
   leave_window(attempt, attempt.in_window);
-  attempt.block->window->changed.notify();
+  attempt.window->changed.notify();
   attempt.changed.notify();
 }
 

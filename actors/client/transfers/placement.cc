@@ -58,6 +58,7 @@ PlanFile Placement::request_for_target() const {
   request.in = pack_ ? pack_->directory : in_;
   request.as = as_;
   request.parents = parents_;
+  request.codes = true;
   request.pack = pack_.has_value();
   if (pack_) request.pool = pack_->pool;
   return request;
@@ -165,6 +166,11 @@ void Placement::mark_stale(GroupId group) {
   ++changes_;
 }
 
+uint32_t Placement::copies_on(const std::vector<NodeId>& nodes) const {
+  return plan_.redundancy().copies_on(nodes.size() -
+                                      static_cast<size_t>(std::ranges::count(nodes, 0)));
+}
+
 std::vector<GroupId> Placement::home_groups() const {
   std::vector<GroupId> groups;
   for (const GroupRoute& route : plan_.groups) groups.push_back(route.group);
@@ -193,12 +199,12 @@ bool Placement::whole(const GroupRoute& route) const {
   const auto up = std::count_if(route.members.begin(), route.members.end(),
                                 [](const GroupMember& m) { return m.up && !m.leaving; });
   const size_t live = live_members(route).size();
-  return live == static_cast<size_t>(up) && live >= min_copies_;
+  return live == static_cast<size_t>(up) && live >= min_nodes();
 }
 
 BlockTarget Placement::target_of(const GroupRoute& route, uint32_t index) {
   if (route.group != home(index)) away_.insert(index);
-  return {route.group, route.epoch, live_members(route)};
+  return {route.group, route.epoch, live_members(route), plan_.code};
 }
 
 std::optional<BlockTarget> Placement::pick_whole(uint32_t index, const std::set<GroupId>& shunned) {
@@ -225,7 +231,7 @@ std::optional<BlockTarget> Placement::pick_what_is_left(uint32_t index) {
   const GroupRoute* best = known(home(index));
   size_t most = best == nullptr ? 0 : live_members(*best).size();
   // Home first: it needs no override.
-  if (most < min_copies_ && (away_.contains(index) || away_.size() < kOverridesMax)) {
+  if (most < min_nodes() && (away_.contains(index) || away_.size() < kOverridesMax)) {
     for (const auto& [group, unused] : routes_) {
       const GroupRoute* route = known(group);
       if (route == nullptr || live_members(*route).size() <= most) continue;
@@ -233,7 +239,7 @@ std::optional<BlockTarget> Placement::pick_what_is_left(uint32_t index) {
       most = live_members(*route).size();
     }
   }
-  if (best == nullptr || most < min_copies_) return std::nullopt;
+  if (best == nullptr || most < min_nodes()) return std::nullopt;
   return target_of(*best, index);
 }
 
@@ -254,6 +260,9 @@ Task<Result<void>> Placement::plan_again() {
   request.grant = plan_.grant;
   Result<Answer<PlanFile>> answer = DFS_AWAIT(ask_for_plan(std::move(request)));
   planning_ = false;
+  if (answer && answer->message.code != plan_.code) {
+    answer = Error{Code::conflict, "the pool of " + path_ + " has changed meanwhile; put it again"};
+  }
   if (answer) {
     plan_.grant = std::move(answer->message.grant);
     const bool nothing_since = planned_at_.second == changes_;

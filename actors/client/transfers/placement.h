@@ -9,11 +9,12 @@
 
 namespace dfs {
 
-// A group and those of its members that will be written, in chain order.
+// A group and those of its members that will be written, in chain order. With a code it is a band.
 struct BlockTarget {
   GroupId group = 0;
   Epoch epoch = 0;
   std::vector<GroupMember> chain;
+  ErasureCode code = {};
 };
 
 // How to plan the upload of a pack; see PlanFile.
@@ -67,6 +68,8 @@ class Placement {
   void renew_grant(Blob grant) { plan_.grant = std::move(grant); }
   uint32_t min_copies() const { return min_copies_; }  // of each block
   uint32_t replicas() const { return plan_.replicas; }
+  // What a block on these nodes is worth. A band has 0 in place of a node that lacks it.
+  uint32_t copies_on(const std::vector<NodeId>& nodes) const;
   // As PlanFile and CommitFile want it said; 0: the pool's own.
   uint32_t copies_asked() const {
     return transfer_.options.copies == CopyLevel::standard ? 0 : min_copies_;
@@ -77,6 +80,7 @@ class Placement {
 
  private:
   PlanFile request_for_target() const;
+  size_t min_nodes() const { return plan_.redundancy().nodes_for(min_copies_); }
   const GroupRoute* known(GroupId group) const;  // nullptr when stale
   std::vector<GroupMember> live_members(const GroupRoute& route) const;
   bool whole(const GroupRoute& route) const;

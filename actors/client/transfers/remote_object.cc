@@ -9,10 +9,9 @@ OpenFileReply as_whole_file(const SliceList& list, const ObjectView& view) {
   file.info.object = view.layout.object;
   file.info.size = view.seal.cipher == Cipher::none ? view.size : content_bytes(view.size);
   file.info.crc32c = file.seal.crc32c = view.crc32c;
-  std::set<GroupId> groups(view.layout.groups.begin(), view.layout.groups.end());
-  for (const Override& override : view.layout.overrides) groups.insert(override.group);
+  const std::vector<GroupId> groups = view.layout.named_groups();
   for (const GroupRoute& route : list.routes) {
-    if (groups.contains(route.group)) file.routes.push_back(route);
+    if (std::ranges::binary_search(groups, route.group)) file.routes.push_back(route);
   }
   return file;
 }

@@ -40,7 +40,7 @@ Task<Result<OpenFileReply>> open_deep(Transfer& transfer, OpenFile request) {
 
 Task<Result<OpenFileReply>> open_to_read(Transfer& transfer, OpenFile request) {
   if (is_deep(request.path)) co_return DFS_AWAIT(open_deep(transfer, std::move(request)));
-  request.slices = request.packs = true;
+  request.slices = request.packs = request.codes = true;
   DFS_AWAIT_VALUE(Answer<OpenFile> first, transfer.ask_monitor(request));
   const InodeInfo& info = first.message.info;
   const bool may_change = info.unfinished && (info.sliced || info.object != 0);
@@ -79,7 +79,8 @@ Task<Result<SliceList>> SlicedContent::ask(FileRange range) {
                              .range = range,
                              .stale = transfer_.options.stale,
                              .at = at_,
-                             .packs = true};
+                             .packs = true,
+                             .codes = true};
     Result<Answer<ReadSlices>> answer = DFS_AWAIT(transfer_.ask_monitor(request));
     const InodeInfo& info = answer ? answer->message.info : info_;
     if (answer && info.ino == info_.ino && info.version == info_.version) {

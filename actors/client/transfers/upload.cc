@@ -189,8 +189,10 @@ void Upload::begin_sealing() {
 
 // Sends the blocks by parallel streams and returns when all are durable.
 Task<Result<void>> Upload::send_blocks(std::vector<uint32_t> indices) {
+  // Each stream of a coded block holds one row, beside its parts in flight.
+  const size_t rows_max = Transfer::kPartsInFlightMax / placement_.plan().code.slots();
   const auto streams = static_cast<uint32_t>(
-      std::min<size_t>(transfer_.options.jobs, std::max<size_t>(indices.size(), 1)));
+      std::min({size_t{transfer_.options.jobs}, std::max<size_t>(indices.size(), 1), rows_max}));
   left_ = indices.size();
   queue_ = BlockQueue(std::move(indices), streams);
   lanes_.clear();
@@ -264,7 +266,7 @@ Task<Result<void>> Upload::store(std::shared_ptr<Block> block) {
     Stored stored{target.group, target.epoch, 0, block->length, {}};
     Result<WriteBlockReply> receipt = DFS_AWAIT(writer_.write(
         block, std::move(target), {placement_.object(), placement_.grant()}, name_for(*block)));
-    if (receipt && receipt->nodes.size() >= placement_.min_copies()) {
+    if (receipt && placement_.copies_on(receipt->nodes) >= placement_.min_copies()) {
       stored.crc = receipt->crc32c;
       stored.nodes = std::move(receipt->nodes);
       if (attempt > 1) ++blocks_resent_;

@@ -144,6 +144,7 @@ CommitFile Upload::commit_request() const {
   request.layout.object = placement_.object();
   request.layout.block_bytes = placement_.block_bytes();
   request.layout.groups = placement_.home_groups();
+  request.layout.code = placement_.plan().code;
   for (uint32_t i = 0; i < stored_.size(); ++i) {
     request.crc32c = crc32c_combine(request.crc32c, stored_[i].crc, stored_[i].length);
     if (stored_[i].group != placement_.home(i)) {
@@ -171,6 +172,12 @@ std::vector<GroupWrites> Upload::writes() const {
       continue;
     }
     writes.epoch = std::min(writes.epoch, block.epoch);
+    if (placement_.plan().code.is_set()) {
+      for (size_t slot = 0; slot < writes.nodes.size(); ++slot) {
+        if (writes.nodes[slot] != block.nodes[slot]) writes.nodes[slot] = 0;
+      }
+      continue;
+    }
     std::erase_if(writes.nodes, [&](NodeId node) {
       return std::find(block.nodes.begin(), block.nodes.end(), node) == block.nodes.end();
     });
@@ -184,7 +191,7 @@ std::vector<GroupWrites> Upload::writes() const {
 std::set<GroupId> Upload::thin_groups() const {
   std::set<GroupId> thin;
   for (const GroupWrites& writes : writes()) {
-    if (writes.nodes.size() < placement_.min_copies()) thin.insert(writes.group);
+    if (placement_.copies_on(writes.nodes) < placement_.min_copies()) thin.insert(writes.group);
   }
   return thin;
 }
@@ -226,7 +233,7 @@ TransferReport Upload::report_of(const CommitFileReply& reply, InodeInfo info) {
   report.copies_min = reply.receipt.replicas;  // of inline content, which is metadata
   report.copies_wanted = stored_.empty() ? reply.receipt.replicas : placement_.replicas();
   for (size_t i = 0; i < stored_.size(); ++i) {
-    const auto copies = static_cast<uint32_t>(stored_[i].nodes.size());
+    const uint32_t copies = placement_.copies_on(stored_[i].nodes);
     report.copies_min = i == 0 ? copies : std::min(report.copies_min, copies);
   }
   return report;

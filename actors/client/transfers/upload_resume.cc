@@ -77,6 +77,8 @@ Task<Result<std::string>> Upload::revive(Unfinished unfinished) {
 std::vector<uint32_t> Upload::missing_blocks() {
   for (BlockDone& block : taken_) {
     if (block.index >= stored_.size() || block.length != length_of(block.index)) continue;
+    const ErasureCode& code = placement_.plan().code;
+    if (code.is_set() && block.nodes.size() != code.slots()) continue;
     bytes_resumed_ += block.length;
     stored_[block.index] = {block.group, block.epoch, block.crc32c, block.length,
                             std::move(block.nodes)};

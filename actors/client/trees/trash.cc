@@ -119,7 +119,8 @@ class TrashReader {
       if (!entry) co_return std::optional<InodeInfo>();
       if (!root) root = entry->info;
       if (entry->info.type != FileType::file || entry->info.size == 0) continue;
-      const auto file = DFS_AWAIT(client_.open(OpenFile{entry->path, false, at, true, true}));
+      const auto file =
+          DFS_AWAIT(client_.open(OpenFile{entry->path, false, at, true, true, false, true}));
       if (file) co_return root;
       if (is_retryable(file.code())) co_return file.error();
       forgotten = true;

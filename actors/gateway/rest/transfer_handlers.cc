@@ -135,7 +135,9 @@ class SmallContent : public Content {
 
 Answered get_file(Call call) {
   DFS_CO_VALUE(Moment at, moment_of(*call.request));
-  DFS_AWAIT_VALUE(OpenFileReply file, call.client().open(OpenFile{call.path, false, at, true}));
+  DFS_AWAIT_VALUE(
+      OpenFileReply file,
+      call.client().open(OpenFile{.path = call.path, .at = at, .slices = true, .codes = true}));
   const InodeInfo& info = file.info;
   const int64_t now_ms = call.session->bus.wall_ms();
   HttpResponse response;

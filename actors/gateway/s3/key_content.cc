@@ -13,7 +13,7 @@ constexpr uint64_t kReadMemoryBytes = kPartBytes;
 
 Task<Result<KeyView>> open_finished(const Call& call, KeyName name, FileRange range) {
   // Rules go by the name of a key, so no link may lead to another one.
-  OpenKey request{std::move(name), range, 0, call.lent || call.signer.limit, true, true};
+  OpenKey request{std::move(name), range, 0, call.lent || call.signer.limit, true, true, true};
   Result<KeyView> view = DFS_AWAIT(call.ask(request));
   if (!view && view.error().has_reason(reason::kMarker) && !request.name.version.empty()) {
     view.error().cause["s3"] = "MethodNotAllowed";
@@ -76,7 +76,7 @@ KeyContent::KeyContent(const Call& call, KeyName name, KeyView opened, uint64_t 
 
 // The present needs no history. Only when the key has changed, it asks for the past.
 Task<Result<SliceList>> KeyContent::ask(FileRange range) {
-  for (OpenKey request{name_, range, 0, false, true, true};; request.at = opened_at_) {
+  for (OpenKey request{name_, range, 0, false, true, true, true};; request.at = opened_at_) {
     Result<KeyView> view = DFS_AWAIT(ask_monitor(session().client, request));
     if (!view && (request.at != 0 || is_retryable(view.code()))) co_return view.error();
     if (view && view->content.info.ino == info_.ino &&

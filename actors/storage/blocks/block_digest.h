@@ -27,6 +27,11 @@ constexpr uint64_t digest_mix(uint64_t seed, const BlockKey& key, uint64_t lengt
 inline constexpr uint64_t kDigestSeedA = 0x9e3779b97f4a7c15ull;
 inline constexpr uint64_t kDigestSeedB = 0xd1b54a32d192ed03ull;
 
+// The same for what all shards of a block have in common.
+constexpr uint64_t shape_mix(const BlockKey& key, uint64_t length) {
+  return digest_mix(kDigestSeedA, {key.object, key.index, 0}, length, 0);
+}
+
 class Digests {
  public:
   void add(const BlockKey& key, uint64_t length, uint32_t crc) {
@@ -36,6 +41,7 @@ class Digests {
     digest.bytes += length;
     digest.sum_a += digest_mix(kDigestSeedA, key, length, crc);
     digest.sum_b += digest_mix(kDigestSeedB, key, length, crc);
+    digest.sum_shape += shape_mix(key, length);
   }
   // Of a block that was added.
   void take(const BlockKey& key, uint64_t length, uint32_t crc) {
@@ -49,6 +55,7 @@ class Digests {
     digest.bytes -= length;
     digest.sum_a -= digest_mix(kDigestSeedA, key, length, crc);
     digest.sum_b -= digest_mix(kDigestSeedB, key, length, crc);
+    digest.sum_shape -= shape_mix(key, length);
   }
   // All zeros but the number when nothing is held of the group.
   Digest of(GroupId group) const {
@@ -74,6 +81,7 @@ inline Digest sum(Digest a, const Digest& b) {
   a.bytes += b.bytes;
   a.sum_a += b.sum_a;
   a.sum_b += b.sum_b;
+  a.sum_shape += b.sum_shape;
   return a;
 }
 

@@ -146,6 +146,7 @@ void BlockStore::write(WriteId id, Part part, Done done) {
 void BlockStore::submit(const WritePtr& write, Part part, Done done) {
   const uint64_t offset = part.offset;
   const bool whole = part.last && offset == 0;
+  if (part.last) write->extent->shard = std::move(part.shard);
   if (whole && is_small(*write)) return submit_small(write, std::move(part), std::move(done));
   write->pending.emplace(offset, std::move(done));
   write->sealed = whole;

@@ -52,6 +52,7 @@ struct Part {
   Payload payload;
   uint32_t crc32c = 0;
   bool last = false;
+  ShardHint shard = {};  // with the last part of a shard
 };
 
 struct Written {

@@ -93,8 +93,9 @@ struct ExtentHeader {
   int64_t created_ms = 0;
   std::string path_hint;
   FileHint file_hint;
+  ShardHint shard = {};
   DFS_FIELDS(cluster, segment, nonce, offset, object, index, group, epoch, length, capacity, crc32c,
-             created_ms, path_hint, file_hint)
+             created_ms, path_hint, file_hint, shard)
 
   BlockKey key() const { return {object, index, group}; }
   Place place() const { return {segment, nonce, offset}; }

@@ -80,6 +80,7 @@ ExtentHeader header_of(const Extent& extent, uint64_t length, uint32_t crc) {
   header.created_ms = extent.created_ms;
   header.path_hint = extent.path_hint;
   header.file_hint = extent.file_hint;
+  header.shard = extent.shard;
   return header;
 }
 

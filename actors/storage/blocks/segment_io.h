@@ -14,8 +14,8 @@
 
 namespace dfs::storage {
 
-// A block that is being written. All but `table` is fixed from the start; each part fills its own
-// entries of the table, and finish_extent() reads them when all parts are done.
+// A block that is being written. All but `table` and `shard` is fixed from the start; each part
+// fills its own entries of the table, and finish_extent() reads them when all parts are done.
 struct Extent {
   BlockKey key;
   Place place;
@@ -28,6 +28,7 @@ struct Extent {
   int64_t created_ms = 0;
   std::shared_ptr<File> file;
   ChunkTable table;
+  ShardHint shard;  // set before the last part goes to the pool
 };
 
 struct NewSegment {
