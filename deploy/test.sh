@@ -159,9 +159,9 @@ simulated+=',*/actors/raft/*'
 simulations() {
   local seeds=(--seeds 1..100) sanitized=({locks,cluster,mounts,buckets,archive}:1 group:5)
   if [[ $mode == nightly ]]; then
-    seeds=(--seeds 1..2000) sanitized=({locks,cluster,mounts,buckets,archive}:20 group:100)
+    seeds=(--seeds 1..2000) sanitized=({locks,cluster,mounts,buckets,archive,codes}:20 group:100)
   fi
-  for kind in group locks cluster mounts buckets archive; do
+  for kind in group locks cluster mounts buckets archive codes; do
     lines "simulator-$kind" nice -n 19 "$bin/dfs_sim" --kind "$kind" "${seeds[@]}"
   done
   [[ $mode != quick ]] || return 0

@@ -33,6 +33,7 @@ dfs_library(dfs_client
   operations/small_files.cc
   operations/users.cc
   recovery/assembly.cc
+  recovery/assembly_shards.cc
   recovery/backup.cc
   recovery/diagnosis.cc
   recovery/fsck.cc

@@ -78,6 +78,7 @@ struct ChosenBlock {
   uint32_t crc32c = 0;
   bool good = false;
   bool differing = false;
+  ErasureCode code = {};  // with it, `group` is a band
 };
 using ChosenBlocks = std::map<uint32_t, ChosenBlock>;
 
@@ -86,15 +87,18 @@ struct WantedTable {
   ObjectId object = 0;
   Blob key;                                        // as StoredPack has it
   std::vector<std::pair<NodeId, GroupId>> copies;  // of its first block; the good ones first
+  ChosenBlock block = {};                          // that one
 };
 
 class Assembly {
  public:
   void add(NodeId node, const BlockView& block);
   void add(NodeId node, const HintView& hint);
+  void add_band(GroupId first, ErasureCode code);  // that the monitor knows
   // The monitor knows the object. Its blocks count for their groups, and make no file.
   void has_file(ObjectId object) { objects_[object].known = true; }
-  // First blocks to ask each node for, because no copy has told yet: each copy is named once.
+  // First blocks and shards to ask each node for, because no copy has told yet. Each copy is named
+  // once.
   std::map<NodeId, std::vector<BlockName>> hints_wanted();
   // When all hints are there.
   std::vector<WantedTable> tables_wanted() const;
@@ -118,7 +122,9 @@ class Assembly {
     std::map<uint32_t, std::vector<Copy>> blocks;
     HintView hint;  // with a path once one was found
     bool known = false;
-    std::vector<PlacedEntry> table;  // of a pack
+    std::vector<PlacedEntry> table;        // of a pack
+    std::map<uint32_t, ShardHint> shards;  // by block
+    bool has_header = false;               // some header was read
     bool is_pack() const { return hint.file.file_offset == FileHint::kPack; }
   };
   // Per group and node: how many of the group's blocks it has.
@@ -128,12 +134,26 @@ class Assembly {
   };
 
   static ChosenBlock choose(const std::vector<Copy>& copies);
-  static ChosenBlocks choose_all(const Object& object);
+  ChosenBlocks choose_all(const Object& object) const;
   static int64_t first_written_ms(const Object& object);
-  static void hold(const Object& object, const ChosenBlocks& blocks,
-                   std::map<GroupId, Holding>& holdings);
-  static std::vector<FoundGroup> found_groups(const std::map<GroupId, Holding>& holdings);
+  void hold(const Object& object, const ChosenBlocks& blocks,
+            std::map<GroupId, Holding>& holdings) const;
+  std::vector<FoundGroup> found_groups(const std::map<GroupId, Holding>& holdings) const;
 
+  // assembly_shards.cc
+  struct Slot {
+    ErasureCode code;
+    uint32_t slot = 0;
+  };
+  void add_shard(Object& object, const HintView& hint);
+  ErasureCode code_of(const Object& object) const;
+  bool wants_shard_hint(const Object& object, uint32_t index, const Copy& copy) const;
+  std::optional<uint32_t> good_slot(const Object& object, uint32_t index, const Copy& copy) const;
+  ChosenBlock choose_band(const Object& object, uint32_t index, ErasureCode code) const;
+  void hold_shards(const Object& object, uint32_t index, const ChosenBlock& chosen,
+                   std::map<GroupId, Holding>& holdings) const;
+
+  std::map<GroupId, Slot> slots_;
   std::map<ObjectId, Object> objects_;
   Epoch epoch_ = 0;
 };

@@ -190,8 +190,11 @@ struct BlockLocation {
   uint32_t index = 0;
   GroupId group = 0;
   uint64_t length = 0;
-  std::vector<NodeId> nodes;  // hold it, checksum equal
-  ObjectId pack = 0;          // not 0: the block is this pack, which other files share
+  std::vector<NodeId> nodes;   // hold it, checksum equal
+  ObjectId pack = 0;           // not 0: the block is this pack, which other files share
+  ErasureCode code = {};       // with it, `nodes` have shards
+  uint32_t copies = 0;         // what they are worth
+  uint64_t stored_length = 0;  // on each of them
 };
 
 // What an operation does about symbolic links in its way. Refused, with `is_link`, they lead nobody

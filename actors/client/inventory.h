@@ -21,6 +21,7 @@ struct InventoryOptions {
   // files, and dead blocks do not count.
   std::optional<size_t> known_groups = {};
   std::function<void(const char* phase, uint64_t copies)> progress = {};
+  std::map<GroupId, ErasureCode> known_bands = {};  // with `known_groups`, by their first slots
 };
 
 // `calls` must outlive the flow. Fails when a node cannot be listed to its end.

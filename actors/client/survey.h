@@ -1,5 +1,5 @@
 // What the storage nodes really hold of a file, against what the monitor's record of it promises.
-// Nothing is read but the nodes' lists of blocks.
+// Nothing is read but the nodes' lists of blocks, and the headers of some shards.
 #pragma once
 
 #include <map>
@@ -28,6 +28,7 @@ struct CopyView {
   NodeId node = 0;
   CopyState state = CopyState::good;
   int64_t verified_ms = 0;  // of a good one: when all its bytes were last seen to be right
+  uint32_t slot = 0;        // of a shard
 };
 
 struct BlockSurvey {
@@ -39,8 +40,11 @@ struct BlockSurvey {
   std::vector<CopyView> copies;  // one for each holder of the group: members, then leaving ones
   ObjectId object = 0;           // a sliced file has several
   bool packed = false;           // the object is a pack, so other files share the block
+  ErasureCode code = {};         // with it, `group` is a band, and `copies` are shards
 
-  uint32_t good() const;
+  uint32_t good() const;  // copies, or what the good shards are worth
+  uint32_t good_shards() const;
+  uint64_t stored_length() const;  // on each node
   std::vector<NodeId> nodes_with(CopyState state) const;
   int64_t verified_ms() const;  // the oldest of the good copies; 0: unknown
 };

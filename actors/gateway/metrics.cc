@@ -272,6 +272,14 @@ void add_cluster(MetricText& text, const ClusterStatus& status) {
   text.add({{"state", "healthy"}}, status.groups_healthy);
   text.add({{"state", "degraded"}}, status.groups_degraded);
   text.add({{"state", "down"}}, status.groups_down);
+  text.begin("zdfs_pool_nodes", Kind::gauge,
+             "Nodes of one block: that store it, and that a read and a write need");
+  for (const PoolView& pool : status.pools) {
+    const Redundancy redundancy = pool.redundancy();
+    text.add({{"pool", pool.name}, {"to", "store"}}, redundancy.nodes());
+    text.add({{"pool", pool.name}, {"to", "read"}}, redundancy.nodes_to_read());
+    text.add({{"pool", pool.name}, {"to", "write"}}, redundancy.nodes_for(pool.min_copies));
+  }
   counter("zdfs_denied_total", "Requests that the answering head refused for want of a right",
           status.denied);
   counter("zdfs_refused_connections_total", "Connections of unknown keys",

@@ -104,6 +104,9 @@ uint64_t voters(const HeadList& heads) {
 
 std::string copies_text(const BlockSurvey& block) {
   std::string out = std::to_string(block.good()) + " of " + counted(block.wanted, "copy");
+  if (block.code.is_set()) {
+    out = std::to_string(block.good_shards()) + " of " + counted(block.code.slots(), "shard");
+  }
   for (const CopyView& copy : block.copies) {
     if (copy.state == CopyState::good) continue;
     out += ", storage/" + std::to_string(copy.node) + " " + name_of(copy.state);
@@ -246,6 +249,13 @@ std::vector<std::string> durability_lines(const FileSurvey& file, const HeadList
   for (const BlockSurvey& block : file.blocks) wanted = std::max(wanted, block.wanted);
   lines.push_back("copies    at least " + std::to_string(file.copies_min()) + " of " +
                   std::to_string(wanted) + " of every block, each synced before it counted");
+  const auto coded =
+      std::ranges::find_if(file.blocks, [](const auto& its) { return its.code.is_set(); });
+  if (coded != file.blocks.end()) {
+    lines.push_back("code      " + coded->code.text() + ", so " +
+                    counted(coded->code.slots(), "shard") + " count as " +
+                    counted(coded->code.parity + 1, "copy"));
+  }
   const int64_t verified = file.verified_ms();
   lines.push_back("verified  " +
                   (verified == 0 ? "not known when" : "every copy since " + human_time(verified)));

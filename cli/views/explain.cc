@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <span>
 
 #include "cli/terminal/output.h"
 
@@ -27,11 +28,31 @@ std::string names_of(const std::vector<NodeId>& nodes) {
   return text;
 }
 
-uint32_t replicas_of(const ClusterMap& map, const GroupView& group) {
+Redundancy redundancy_of(const ClusterMap& map, const GroupView& group) {
   for (const PoolView& pool : map.pools) {
-    if (pool.id == group.pool) return pool.replicas;
+    if (pool.id == group.pool) return pool.redundancy();
   }
-  return 0;
+  return {0, {}};
+}
+
+// "3 copies", "6 shards"
+std::string pieces_of(const Redundancy& redundancy) {
+  return counted(redundancy.nodes(), redundancy.is_coded() ? "shard" : "copy");
+}
+
+// The group, or all slots of its band.
+std::span<const GroupView> slots_of(const ClusterMap& map, const GroupView& group) {
+  const Redundancy redundancy = redundancy_of(map, group);
+  if (!redundancy.is_coded()) return {&group, 1};
+  return std::span(map.groups).subspan(group.band(), redundancy.nodes());
+}
+
+std::vector<NodeId> members_of(const ClusterMap& map, const GroupView& group) {
+  std::vector<NodeId> members;
+  for (const GroupView& slot : slots_of(map, group)) {
+    members.insert(members.end(), slot.members.begin(), slot.members.end());
+  }
+  return members;
 }
 
 // Nodes that may be given copies.
@@ -50,38 +71,41 @@ using Label = std::string NodeView::*;
 void explain_domain(const ClusterMap& map, const GroupView& group, const char* domain, Label label,
                     std::vector<Reason>& reasons) {
   std::map<std::string, std::vector<NodeId>> members;
-  for (const NodeId member : group.members) {
+  for (const NodeId member : members_of(map, group)) {
     const NodeView* const node = find(map, member);
     if (node != nullptr && !(node->*label).empty()) members[node->*label].push_back(member);
   }
   std::set<std::string> there;
   for (const NodeView* const node : takers(map)) there.insert(node->*label);
-  const uint32_t replicas = replicas_of(map, group);
+  const Redundancy redundancy = redundancy_of(map, group);
+  // A band survives the loss of a rack that has no more shards than the code has parity.
+  const size_t harmless = label == &NodeView::rack ? std::max(redundancy.code().parity, 1u) : 1;
   for (const auto& [name, nodes] : members) {
-    if (nodes.size() < 2) continue;
-    const bool must = there.size() < replicas;
+    if (nodes.size() <= harmless) continue;
+    const bool must = there.size() < redundancy.nodes();
     const std::string why = must ? "the nodes that take data are on " +
                                        counted(there.size(), domain) + ", fewer than the " +
-                                       counted(replicas, "copy") +
-                                       " of the pool; add nodes elsewhere"
+                                       pieces_of(redundancy) + " of the pool; add nodes elsewhere"
                                  : "they were chosen before there was another " +
                                        std::string(domain) + "; dfsctl rebalance moves one of them";
-    reasons.push_back(
-        {std::string("same-") + domain, group.group, nodes,
-         names_of(nodes) + " are both on " + domain + " " + printable(name) + ": " + why});
+    reasons.push_back({std::string("same-") + domain, group.group, nodes,
+                       names_of(nodes) + (nodes.size() == 2 ? " are both on " : " are all on ") +
+                           domain + " " + printable(name) + ": " + why});
   }
 }
 
 void explain_shortage(const ClusterMap& map, const GroupView& group, std::vector<Reason>& reasons) {
-  const uint32_t replicas = replicas_of(map, group);
-  if (group.members.size() >= replicas) return;
+  const Redundancy redundancy = redundancy_of(map, group);
+  const std::vector<NodeId> members = members_of(map, group);
+  if (members.size() >= redundancy.nodes()) return;
   const size_t nodes = takers(map).size();
-  const std::string why = nodes < replicas
-                              ? "only " + counted(nodes, "node") + " can take data; add nodes"
-                              : "a node is about to be given to it; watch dfsctl tasks";
-  reasons.push_back({"short", group.group, group.members,
-                     "only " + counted(group.members.size(), "node") + " for the " +
-                         counted(replicas, "copy") + " of the pool: " + why});
+  std::string why = nodes < redundancy.nodes()
+                        ? "only " + counted(nodes, "node") + " can take data; add nodes"
+                        : "a node is about to be given to it; watch dfsctl tasks";
+  if (redundancy.is_coded()) why += ". Each shard needs a host of its own";
+  reasons.push_back({"short", group.group, members,
+                     "only " + counted(members.size(), "node") + " for the " +
+                         pieces_of(redundancy) + " of the pool: " + why});
 }
 
 // Holders that are down while there is data to hold. Whoever may lack blocks is no whole copy.
@@ -89,31 +113,29 @@ void explain_silence(const ClusterMap& map, const GroupView& group, std::vector<
   if (!group.used) return;
   std::vector<NodeId> down;
   uint32_t copies = 0;
-  std::vector<NodeId> holders = group.members;
-  holders.insert(holders.end(), group.leaving.begin(), group.leaving.end());
-  for (const NodeId holder : holders) {
-    const NodeView* const node = find(map, holder);
-    const bool up = node != nullptr && node->state == NodeState::up;
-    if (!up) down.push_back(holder);
-    if (up && !group.lacks(holder)) ++copies;
+  const Redundancy redundancy = redundancy_of(map, group);
+  for (const GroupView& slot : slots_of(map, group)) {
+    std::vector<NodeId> holders = slot.members;
+    holders.insert(holders.end(), slot.leaving.begin(), slot.leaving.end());
+    uint32_t whole = 0;
+    for (const NodeId holder : holders) {
+      const NodeView* const node = find(map, holder);
+      const bool up = node != nullptr && node->state == NodeState::up;
+      if (!up) down.push_back(holder);
+      if (up && !slot.lacks(holder)) ++whole;
+    }
+    copies += std::min(whole, redundancy.group_members());
   }
-  const uint32_t replicas = replicas_of(map, group);
-  if (down.empty() || copies >= replicas) return;
+  if (down.empty() || copies >= redundancy.nodes()) return;
   const std::string count = copies == 0 ? "none" : std::to_string(copies);
-  reasons.push_back({"few-copies", group.group, down,
-                     "too few copies: " + count + " of " + std::to_string(replicas) +
-                         " can be read, " + names_of(down) +
-                         (down.size() == 1 ? " is down" : " are down")});
+  std::string text = std::string(redundancy.is_coded() ? "too few shards: " : "too few copies: ") +
+                     count + " of " + std::to_string(redundancy.nodes()) + " can be read, " +
+                     names_of(down) + (down.size() == 1 ? " is down" : " are down");
+  if (redundancy.is_coded()) text += "; a read needs " + std::to_string(redundancy.nodes_to_read());
+  reasons.push_back({"few-copies", group.group, down, std::move(text)});
 }
 
-}  // namespace
-
-std::vector<Reason> explain_group(const ClusterMap& map, const GroupView& group) {
-  std::vector<Reason> reasons;
-  explain_silence(map, group, reasons);
-  explain_shortage(map, group, reasons);
-  explain_domain(map, group, "host", &NodeView::host, reasons);
-  explain_domain(map, group, "rack", &NodeView::rack, reasons);
+void explain_moves(const ClusterMap& map, const GroupView& group, std::vector<Reason>& reasons) {
   for (const Lack& lack : group.lacking) {
     const NodeView* const node = find(map, lack.node);
     const bool up = node != nullptr && node->state == NodeState::up;
@@ -131,6 +153,17 @@ std::vector<Reason> explain_group(const ClusterMap& map, const GroupView& group)
                        {node},
                        name_of(node) + " leaves as soon as all members have every block"});
   }
+}
+
+}  // namespace
+
+std::vector<Reason> explain_group(const ClusterMap& map, const GroupView& group) {
+  std::vector<Reason> reasons;
+  explain_silence(map, group, reasons);
+  explain_shortage(map, group, reasons);
+  explain_domain(map, group, "host", &NodeView::host, reasons);
+  explain_domain(map, group, "rack", &NodeView::rack, reasons);
+  for (const GroupView& slot : slots_of(map, group)) explain_moves(map, slot, reasons);
   return reasons;
 }
 
@@ -169,7 +202,7 @@ std::vector<Reason> explain_groups(const ClusterMap& map, const std::set<GroupId
 std::vector<Reason> explain_node(const ClusterMap& map, NodeId node) {
   std::set<GroupId> groups;
   for (const GroupView& group : map.groups) {
-    if (group.holds(node)) groups.insert(group.group);
+    if (group.holds(node)) groups.insert(group.band());
   }
   std::vector<Reason> reasons;
   for (Reason& reason : explain_groups(map, groups)) {

@@ -3,6 +3,9 @@
 #include <algorithm>
 
 #include "actors/raft/group_time.h"
+#include "messages/encoding/crc32c.h"
+#include "messages/erasure/cells.h"
+#include "messages/erasure/parity.h"
 #include "tests/sim/network.h"
 #include "tests/sim/sim_bus.h"
 
@@ -25,6 +28,26 @@ bool is_well_but_for_media(const ClusterStatus& status) {
   }
   return std::none_of(status.nodes.begin(), status.nodes.end(),
                       [](const NodeStatus& node) { return node.heartbeat.all_disks_failed(); });
+}
+
+// The checksum of a block, or those of its shards.
+std::vector<uint32_t> stored_crcs(const Content& content, uint64_t offset, uint64_t length,
+                                  ErasureCode code) {
+  if (!code.is_set()) return {content.crc32c(offset, length)};
+  const Cells cells(code, length);
+  std::vector<std::vector<uint8_t>> shards(code.slots(),
+                                           std::vector<uint8_t>(cells.shard_length()));
+  for (const CellRange& range : cells.of_range(0, length)) {
+    content.fill(offset, &shards[range.slot][range.offset], range.length);
+    offset += range.length;
+  }
+  std::vector<uint8_t*> bytes;
+  for (auto& shard : shards) bytes.push_back(shard.data());
+  const std::vector<const uint8_t*> data(bytes.begin(), bytes.begin() + code.data);
+  compute_parity(code, data, std::span(bytes).subspan(code.data), cells.shard_length());
+  std::vector<uint32_t> crcs;
+  for (const auto& shard : shards) crcs.push_back(crc32c(shard.data(), shard.size()));
+  return crcs;
 }
 
 }  // namespace
@@ -86,10 +109,31 @@ Task<void> Checkers::ask_health(bool* healthy, std::string* why) {
   const bool heads_healthy = status->heads.leader != 0 &&
                              static_cast<size_t>(voters) == cluster_.monitors().size() &&
                              status->heads.heads.size() == cluster_.monitors().size();
+  uint32_t groups = 0;
+  for (const PoolView& pool : status->pools) groups += pool.groups * pool.code.slots();
   *healthy = heads_healthy && static_cast<size_t>(up) == cluster_.storages_in_service() &&
              status->nodes.size() == cluster_.storages_in_service() &&
-             is_well_but_for_media(*status) &&
-             status->groups_healthy == status->pools.front().groups;
+             is_well_but_for_media(*status) && status->groups_healthy == groups;
+}
+
+bool Checkers::make_coded_pool() {
+  if (!options_.code.is_set()) return true;
+  return drive(ask_for_pool(), "making the pool") && findings_.good() &&
+         wait_until_healthy(seconds(60));
+}
+
+// The network may lose an answer.
+Task<void> Checkers::ask_for_pool() {
+  Client& client = Cluster::client(cluster_.checker());
+  const SetPool pool{
+      .name = "coded", .create = true, .groups = options_.groups, .code = options_.code};
+  const SetAttributes root{.path = "/", .set_pool = true, .pool = pool.name};
+  Result<SetPoolReply> made = DFS_AWAIT(client.set_pool(pool));
+  while (made.code() == Code::timeout) made = DFS_AWAIT(client.set_pool(pool));
+  if (!made && made.code() != Code::exists) findings_.fault("no pool: " + made.error().describe());
+  Result<SetAttributesReply> set = DFS_AWAIT(client.set_attributes(root));
+  while (set.code() == Code::timeout) set = DFS_AWAIT(client.set_attributes(root));
+  if (!set) findings_.fault("the root has no pool: " + set.error().describe());
 }
 
 // ---- locks
@@ -306,7 +350,8 @@ Task<void> Checkers::ask_holders(Holders* holders) {
 }
 
 Task<void> Checkers::check_copies_of(Checked file, const Holders* holders) {
-  Task<Result<OpenFileReply>> opening = Cluster::client(cluster_.checker()).open(file.path);
+  const OpenFile request{.path = file.path, .codes = true};
+  Task<Result<OpenFileReply>> opening = Cluster::client(cluster_.checker()).open(request);
   Result<OpenFileReply> opened = co_await opening;
   if (!opened) {
     findings_.fault("open of " + file.path + ": " + opened.error().describe());
@@ -317,14 +362,18 @@ Task<void> Checkers::check_copies_of(Checked file, const Holders* holders) {
   uint64_t offset = 0;
   for (uint32_t index = 0; offset < file.entry.content.size; ++index) {
     const uint64_t length = std::min(layout.block_bytes, file.entry.content.size - offset);
-    const uint32_t crc = file.entry.content.crc32c(offset, length);
-    const auto found = holders->find({layout.object, index, layout.group_of(index)});
-    size_t copies = 0;
-    if (found != holders->end()) {
+    const std::vector<uint32_t> crcs = stored_crcs(file.entry.content, offset, length, layout.code);
+    const uint64_t stored =
+        layout.code.is_set() ? Cells(layout.code, length).shard_length() : length;
+    size_t nodes = 0;
+    for (uint32_t slot = 0; slot < crcs.size(); ++slot) {
+      const auto found = holders->find({layout.object, index, layout.group_of(index) + slot});
+      if (found == holders->end()) continue;
       for (const BlockView& block : found->second) {
-        copies += block.length == length && block.crc32c == crc ? 1 : 0;
+        nodes += block.length == stored && block.crc32c == crcs[slot] ? 1 : 0;
       }
     }
+    const size_t copies = Redundancy(0, layout.code).copies_on(nodes);
     ++findings_.blocks_checked;
     const size_t promised = std::max(file.entry.copies, 1u);
     if (copies < promised) {

@@ -16,6 +16,8 @@ class Checkers {
 
   // True when every node is up and every group has all its members; waits for it.
   bool wait_until_healthy(Duration limit);
+  // Gives all files to a coded pool, if the options ask for one. The cluster must be healthy.
+  bool make_coded_pool();
   // True when nobody has a lock any more, since leases have run out; waits for it.
   bool wait_until_unlocked();
 
@@ -45,6 +47,7 @@ class Checkers {
   // Runs a flow on the checker's client to its end.
   bool drive(Task<void> flow, const char* what);
   Task<void> ask_health(bool* healthy, std::string* why);
+  Task<void> ask_for_pool();
   Task<void> ask_locks(bool* none, std::string* why);
   Task<void> walk(std::string directory, Infos* infos);
   Task<void> ask_counter(const Counter* counter);

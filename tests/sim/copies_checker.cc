@@ -32,6 +32,14 @@ std::string to_text(const Copy& copy) {
   return "block " + storage::to_string(copy.key) + " on " + copy.node->name();
 }
 
+std::vector<BlockKey> keys_of(ObjectId id, const ObjectRow& object, uint32_t index) {
+  std::vector<BlockKey> keys;
+  for (uint32_t slot = 0; slot < object.code.slots(); ++slot) {
+    keys.push_back({id, index, home_of(id, object, index) + slot});
+  }
+  return keys;
+}
+
 CopiesChecker::CopiesChecker(World& world, Cluster& cluster, Findings& findings)
     : world_(world), findings_(findings) {
   records_.committed = [this](ObjectId id, const ObjectRow& object) { committed(id, object); };
@@ -172,6 +180,25 @@ size_t CopiesChecker::count(const BlockKey& key, const std::vector<NodeId>& node
       std::count_if(nodes.begin(), nodes.end(), [&](NodeId id) { return all.contains(node(id)); }));
 }
 
+size_t CopiesChecker::slots_with(const BlockKey& key, const Process* without) const {
+  std::set<GroupId> slots;
+  const GroupId first = key.group - records_.slot(key.group);
+  for (GroupId group = first; group < first + records_.redundancy(first).code().slots(); ++group) {
+    for (const Node& node : nodes_) {
+      const auto found = node.blocks.find({key.object, key.index, group});
+      if (node.process == without || found == node.blocks.end() || found->second.row.bad) continue;
+      if (!harmed_.contains(place_of(found->second))) slots.insert(group);
+    }
+  }
+  return slots.size();
+}
+
+// The same slot of the group or band that the object names.
+BlockKey CopiesChecker::home_key(const BlockKey& key, const ObjectRow& object) const {
+  if (key.index >= blocks_of(object)) return key;
+  return {key.object, key.index, home_of(key.object, object, key.index) + records_.slot(key.group)};
+}
+
 size_t CopiesChecker::lost_lately(const BlockKey& key) const {
   const auto found = lost_.find(key);
   if (found == lost_.end()) return 0;
@@ -225,10 +252,7 @@ void CopiesChecker::deleted(const Node& node, const Copy& copy) {
   if (object == records_.live().end()) {
     return fault(to_text(copy) + " was deleted, and no log says that its object is dead");
   }
-  BlockKey home = key;
-  if (key.index < blocks_of(object->second)) {
-    home.group = home_of(key.object, object->second, key.index);
-  }
+  const BlockKey home = home_key(key, object->second);
   Holders left = holders(home);
   if (home == key) left.erase(node.process);
   const size_t needed = records_.replicas(home.group);
@@ -252,7 +276,7 @@ void CopiesChecker::regrouped(GroupId group, const GroupRow& before, const Group
   const size_t needed = records_.replicas(group);
   for (const auto& [id, object] : records_.live()) {
     for (uint32_t index = 0; index < blocks_of(object); ++index) {
-      if (home_of(id, object, index) != group) continue;
+      if (home_of(id, object, index) + after.slot != group) continue;
       const BlockKey key{id, index, group};
       const size_t had = count(key, old_ones);
       const size_t has = count(key, new_ones);
@@ -268,8 +292,14 @@ void CopiesChecker::committed(ObjectId id, const ObjectRow& object) {
   for (uint32_t index = 0; index < blocks_of(object); ++index) {
     const GroupId group = home_of(id, object, index);
     const BlockKey key{id, index, group};
-    const size_t copies = count(key, holders_of(records_.groups().at(group)));
-    if (copies + lost_lately(key) >= records_.min_copies(group)) continue;
+    size_t copies = 0;
+    size_t lost = 0;
+    for (const BlockKey& its : keys_of(id, object, index)) {
+      copies += std::min<size_t>(count(its, holders_of(records_.groups().at(its.group))),
+                                 object.code.is_set() ? 1 : SIZE_MAX);
+      lost += lost_lately(its);
+    }
+    if (copies + lost >= records_.redundancy(group).nodes_for(records_.min_copies(group))) continue;
     fault("block " + storage::to_string(key) + " was acknowledged with " + std::to_string(copies) +
           " copies in its group");
   }
@@ -292,13 +322,7 @@ bool CopiesChecker::damaged(const Copy& copy) const {
 
 bool CopiesChecker::may_lose(const Copy& copy) const {
   if (records_.is_dead(copy.key.object)) return true;
-  for (const Node& node : nodes_) {
-    if (node.process == copy.node) continue;
-    const auto found = node.blocks.find(copy.key);
-    if (found == node.blocks.end() || found->second.row.bad) continue;
-    if (!harmed_.contains(place_of(found->second))) return true;
-  }
-  return false;
+  return slots_with(copy.key, copy.node) >= records_.redundancy(copy.key.group).nodes_to_read();
 }
 
 bool CopiesChecker::may_lose(const Process& process, std::optional<size_t> directory) const {
@@ -337,15 +361,13 @@ std::string CopiesChecker::fault_of(const Copy& copy) const {
 
 std::string CopiesChecker::unsettled(ObjectId id, const ObjectRow& object) const {
   for (uint32_t index = 0; index < blocks_of(object); ++index) {
-    const GroupId group = home_of(id, object, index);
-    const BlockKey key{id, index, group};
-    const Holders holding = holders(key);
-    const std::vector<NodeId>& members = records_.groups().at(group).members;
-    const size_t wanted = std::min<size_t>(records_.replicas(group), members.size());
-    if (count(key, members) < wanted) {
+    for (const BlockKey& key : keys_of(id, object, index)) {
+      const std::vector<NodeId>& members = records_.groups().at(key.group).members;
+      const size_t wanted = std::min<size_t>(records_.replicas(key.group), members.size());
+      if (count(key, members) >= wanted) continue;
       return "block " + storage::to_string(key) + " has " + std::to_string(count(key, members)) +
              " copies on the " + std::to_string(members.size()) + " members of its group, and " +
-             std::to_string(holding.size()) + " in all";
+             std::to_string(holders(key).size()) + " in all";
     }
   }
   return {};
@@ -358,8 +380,7 @@ std::string CopiesChecker::needless(const Copy& copy) const {
   if (damaged(copy)) return to_text(copy) + " is damaged and nobody noticed";
   const auto object = records_.live().find(key.object);
   if (object == records_.live().end()) return to_text(copy) + " is of no live object";
-  if (key.index >= blocks_of(object->second) ||
-      home_of(key.object, object->second, key.index) != key.group) {
+  if (key.index >= blocks_of(object->second) || home_key(key, object->second) != key) {
     return to_text(copy) + " is not where its object has it";
   }
   const NodeId id = records_.node_at(copy.node->settings().listen);
@@ -389,12 +410,26 @@ std::string CopiesChecker::unsettled() const {
 bool CopiesChecker::all_within_reach() const {
   for (const auto& [id, object] : records_.live()) {
     for (uint32_t index = 0; index < blocks_of(object); ++index) {
-      const BlockKey key{id, index, home_of(id, object, index)};
-      const auto& group = records_.groups().at(key.group);
-      if (count(key, group.members) + count(key, group.leaving) == 0) return false;
+      const auto reached =
+          std::ranges::count_if(keys_of(id, object, index), [&](const BlockKey& key) {
+            return count(key, holders_of(records_.groups().at(key.group))) > 0;
+          });
+      if (reached < std::max(object.code.data, 1u)) return false;
     }
   }
   return true;
+}
+
+void CopiesChecker::check_shards() {
+  for (const auto& [id, object] : records_.live()) {
+    for (uint32_t index = 0; object.code.is_set() && index < blocks_of(object); ++index) {
+      const BlockKey key{id, index, home_of(id, object, index)};
+      const size_t shards = slots_with(key, nullptr);
+      if (shards >= object.code.data) continue;
+      return fault("block " + storage::to_string(key) + " has only " + std::to_string(shards) +
+                   " shards");
+    }
+  }
 }
 
 void CopiesChecker::check_contents() {

@@ -53,6 +53,8 @@ class CopiesChecker {
   std::string unsettled() const;
   // Whether each live block has a good copy on a node where clients look for it.
   bool all_within_reach() const;
+  // No acknowledged block has fewer shards than a read needs.
+  void check_shards();
   // Reads every copy.
   void check_contents();
 
@@ -84,6 +86,9 @@ class CopiesChecker {
   // With copies that are whole for all that the nodes know.
   Holders holders(const BlockKey& key) const;
   size_t count(const BlockKey& key, const std::vector<NodeId>& nodes) const;
+  // Slots of the same band with an unharmed shard of this block, on other nodes than `without`.
+  size_t slots_with(const BlockKey& key, const Process* without) const;
+  BlockKey home_key(const BlockKey& key, const ObjectRow& object) const;
   size_t lost_lately(const BlockKey& key) const;
   std::string unsettled(ObjectId id, const ObjectRow& object) const;
   std::string needless(const Copy& copy) const;
@@ -104,5 +109,7 @@ class CopiesChecker {
 };
 
 std::string to_text(const Copy& copy);
+// Where a block belongs: one key, or one for each of its shards.
+std::vector<BlockKey> keys_of(ObjectId id, const ObjectRow& object, uint32_t index);
 
 }  // namespace dfs::sim

@@ -19,7 +19,7 @@ using dfs::sim::Findings;
 using dfs::sim::GroupReport;
 using dfs::sim::Report;
 
-enum class Kind { cluster, group, locks, mounts, buckets, archive };
+enum class Kind { cluster, group, locks, mounts, buckets, archive, codes };
 enum class Repeat { none, some, all };
 
 constexpr uint64_t kRepeatEvery = 10;  // seeds, of which one runs twice
@@ -85,8 +85,25 @@ Run run_group(uint64_t seed, bool verbose) {
   return {std::move(report.findings), report.trace_hash, report.options.describe(), counts};
 }
 
+// Most seeds have plain clients. The others take turns.
+Run run_with_code(uint64_t seed, bool verbose) {
+  using dfs::sim::with_code;
+  switch (seed % 7) {
+    case 1:
+      return run_cluster(with_code(dfs::sim::draw_mount_options(seed)), verbose);
+    case 3:
+      return run_cluster(with_code(dfs::sim::draw_bucket_options(seed)), verbose);
+    case 5:
+      return run_of(dfs::sim::simulate_loss_of_heads(
+          with_code(dfs::sim::draw_archive_options(seed)), verbose));
+    default:
+      return run_cluster(with_code(dfs::sim::draw_options(seed)), verbose);
+  }
+}
+
 Run run(Kind kind, uint64_t seed, bool verbose) {
   if (kind == Kind::group) return run_group(seed, verbose);
+  if (kind == Kind::codes) return run_with_code(seed, verbose);
   if (kind == Kind::archive) {
     return run_of(dfs::sim::simulate_loss_of_heads(dfs::sim::draw_archive_options(seed), verbose));
   }
@@ -156,13 +173,14 @@ int main(int argc, char** argv) {
                  "cluster: heads, storage nodes and clients; group: replicas of a state machine "
                  "alone, which is quicker; locks: a cluster with little else; mounts: a cluster "
                  "with mounts; buckets: a cluster with the requests of S3; archive: a cluster that "
-                 "loses its heads (default: cluster)")
+                 "loses its heads; codes: these clusters with a coded pool (default: cluster)")
       ->transform(CLI::CheckedTransformer(std::map<std::string, Kind>{{"cluster", Kind::cluster},
                                                                       {"group", Kind::group},
                                                                       {"locks", Kind::locks},
                                                                       {"mounts", Kind::mounts},
                                                                       {"buckets", Kind::buckets},
-                                                                      {"archive", Kind::archive}}));
+                                                                      {"archive", Kind::archive},
+                                                                      {"codes", Kind::codes}}));
   CLI::Option* const seed = app.add_option("--seed", settings.first, "a single seed");
   app.add_option("--seeds", seeds, "several: FIRST..LAST, or how many (default: 1..50)");
   app.add_option("--jobs", settings.jobs, "seeds to run at the same time")
@@ -186,6 +204,7 @@ int main(int argc, char** argv) {
   if (settings.kind == Kind::mounts) kind_name = "mounts";
   if (settings.kind == Kind::buckets) kind_name = "buckets";
   if (settings.kind == Kind::archive) kind_name = "archive";
+  if (settings.kind == Kind::codes) kind_name = "codes";
 
   std::signal(SIGABRT, on_abort);
   std::mutex printing;

@@ -188,6 +188,21 @@ Options draw_bucket_options(uint64_t seed) {
   return options;
 }
 
+Options with_code(Options options) {
+  Random random(options.seed ^ 0xc0de5ull);
+  options.code.data = static_cast<uint32_t>(random.between(2, 4));
+  // With more parity, a repair waits longer for a lost disk than a run lasts.
+  options.code.parity = static_cast<uint32_t>(random.between(1, options.lose_disks ? 2 : 3));
+  const auto spare = static_cast<uint32_t>(random.between(options.lose_one_storage ? 1 : 0, 2));
+  options.storages = options.code.slots() + spare;
+  options.late_storages = std::min(options.late_storages, spare);
+  options.groups = std::min(options.groups, 16u);
+  options.file_bytes_max = std::max(options.file_bytes_max, (options.code.data + 1ul) << 20);
+  options.operations = options.operations < 1000 ? options.operations / 2 : options.operations;
+  options.faults_from_start = false;
+  return options;
+}
+
 void lose_one_head(Options& options) {
   options.lose_one_head = true;
   options.heads = std::max(options.heads, 3u);
@@ -222,7 +237,7 @@ std::string Options::describe() const {
                      std::to_string(replicas) + " replicas, " + std::to_string(groups) +
                      " groups, " + std::to_string(clients) + " clients, " +
                      std::to_string(lock_clients) + " that lock" + (packs ? ", packs" : "") +
-                     "; faults:";
+                     (code.is_set() ? ", code " + code.text() : "") + "; faults:";
   const auto add = [&text](bool on, const char* name) {
     if (on) text.append(" ").append(name);
   };

@@ -22,6 +22,7 @@ struct Options {
   uint32_t racks = 1;
   uint32_t replicas = 2;
   uint32_t groups = 16;
+  ErasureCode code = {};  // of a second pool, which then gets all files
   uint32_t clients = 2;
   uint32_t lock_clients = 0;      // besides those: take locks, and change files under them
   uint32_t mounts = 0;            // besides those: machines with a mount
@@ -115,6 +116,8 @@ Options draw_lock_options(uint64_t seed);
 Options draw_mount_options(uint64_t seed);
 // Users of buckets in the place of most clients, and a short history.
 Options draw_bucket_options(uint64_t seed);
+// One of the other kinds of clusters, with a coded pool.
+Options with_code(Options options);
 // Many deletions and many bases, and no harm that destroys a copy.
 Options draw_archive_options(uint64_t seed);
 // Set lose_one_storage or lose_one_head and make it survivable.

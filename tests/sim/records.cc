@@ -28,7 +28,7 @@ uint32_t blocks_of(const ObjectRow& object) {
 }
 
 GroupId home_of(ObjectId id, const ObjectRow& object, uint32_t index) {
-  return Layout{id, object.block_bytes, object.groups, object.overrides}.group_of(index);
+  return object.layout(id).group_of(index);
 }
 
 void Records::take(const Batch& batch) {
@@ -93,11 +93,10 @@ bool Records::is_dead(ObjectId object) const {
   return died_.contains(object) || (object < settled_ && !live_.contains(object));
 }
 
-uint32_t Records::replicas(GroupId group) const {
+Redundancy Records::redundancy(GroupId group) const {
   const auto found = groups_.find(group);
-  if (found == groups_.end()) return 0;
-  const auto pool = pools_.find(found->second.pool);
-  return pool == pools_.end() ? 0 : pool->second.replicas;
+  const auto pool = found == groups_.end() ? pools_.end() : pools_.find(found->second.pool);
+  return pool == pools_.end() ? Redundancy(0, {}) : pool->second.redundancy();
 }
 
 uint32_t Records::min_copies(GroupId group) const {

@@ -25,7 +25,9 @@ class Records {
   const std::map<ObjectId, ObjectRow>& live() const { return live_; }
   bool is_dead(ObjectId object) const;
   const std::map<GroupId, GroupRow>& groups() const { return groups_; }
-  uint32_t replicas(GroupId group) const;
+  Redundancy redundancy(GroupId group) const;
+  uint32_t replicas(GroupId group) const { return redundancy(group).group_members(); }
+  uint32_t slot(GroupId group) const { return groups_.at(group).slot; }
   uint32_t min_copies(GroupId group) const;
   // The newest node that listens there, or 0.
   NodeId node_at(const std::string& endpoint) const;

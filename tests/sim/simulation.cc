@@ -110,7 +110,7 @@ class Simulation {
     cluster_.start_all();
     if (options_.faults_from_start) {
       nemesis_.begin();
-    } else if (!checkers_.wait_until_healthy(seconds(60))) {
+    } else if (!checkers_.wait_until_healthy(seconds(60)) || !checkers_.make_coded_pool()) {
       return false;
     }
 
@@ -287,6 +287,7 @@ class Simulation {
       }
       if (done) return true;
       check_packs_sometimes();
+      if (options_.code.is_set()) copies_.check_shards();
       const std::string failure = cluster_.revive();
       if (!failure.empty()) findings_.fault(failure);
       world_.run_for(milliseconds(50));

@@ -42,7 +42,8 @@ Task<Result<std::vector<BlockLocation>>> Client::locate(std::string path, bool s
     std::vector<NodeId> nodes = block.nodes_with(CopyState::good);
     std::sort(nodes.begin(), nodes.end());
     locations.push_back({block.index, block.group, block.length, std::move(nodes),
-                         block.packed ? block.object : 0});
+                         block.packed ? block.object : 0, block.code, block.good(),
+                         block.stored_length()});
   }
   co_return std::move(locations);
 }

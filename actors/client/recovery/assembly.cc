@@ -92,6 +92,7 @@ struct Sum {
   uint64_t damaged = 0;
   uint64_t differing = 0;
   bool fitting = true;  // the lengths
+  bool coded = false;
   uint64_t bytes = 0;
   uint32_t crc32c = 0;
 };
@@ -100,6 +101,7 @@ Sum sum_of(const ChosenBlocks& blocks, uint64_t block_bytes) {
   const uint32_t last = blocks.rbegin()->first;
   for (const auto& [index, block] : blocks) {
     sum.damaged += block.good ? 0 : 1;
+    sum.coded = block.code.is_set();
     sum.differing += block.differing ? 1 : 0;
     const bool fits = index == last ? block.length <= block_bytes : block.length == block_bytes;
     sum.fitting = sum.fitting && fits;
@@ -130,7 +132,8 @@ std::pair<Guess, std::string> judged(const AssembledFile& file, const Sum& sum,
                                 (file.blocks_missing == 1 ? " is" : " are") + " on no node"};
   }
   if (sum.damaged > 0) {
-    return {Guess::damaged, counted(sum.damaged, "block") + " of it with damaged copies only"};
+    const char* const how = sum.coded ? "too few good shards" : "damaged copies only";
+    return {Guess::damaged, counted(sum.damaged, "block") + " of it with " + how};
   }
   if (sum.differing > 0) {
     return {Guess::differing,
@@ -178,6 +181,7 @@ AssembledFile file_of(ObjectId id, const HintView& hint, const ChosenBlocks& blo
   std::vector<std::optional<GroupId>> groups(last + 1);
   for (const auto& [index, block] : blocks) groups[index] = block.group;
   if (auto layout = layout_of(id, block_bytes, groups)) found.layout = std::move(*layout);
+  found.layout.code = blocks.begin()->second.code;
   return file;
 }
 
@@ -285,7 +289,10 @@ void Assembly::add(NodeId, const HintView& hint) {
   if (!hint.found) return;
   epoch_ = std::max(epoch_, hint.epoch);
   const auto object = objects_.find(hint.object);
-  if (object == objects_.end() || hint.index != 0) return;
+  if (object == objects_.end()) return;
+  object->second.has_header = true;
+  add_shard(object->second, hint);
+  if (hint.index != 0) return;
   HintView& known = object->second.hint;
   if (object->second.is_pack()) return;
   if (hint.file.file_offset == FileHint::kPack) {
@@ -306,16 +313,21 @@ void Assembly::add(NodeId, const HintView& hint) {
 std::map<NodeId, std::vector<BlockName>> Assembly::hints_wanted() {
   std::map<NodeId, std::vector<BlockName>> wanted;
   for (auto& [id, object] : objects_) {
-    const auto first = object.blocks.find(0);
+    if (object.known) continue;
     const bool has_told = !object.hint.path.empty() || object.is_pack();
-    if (object.known || has_told || first == object.blocks.end()) continue;
-    std::vector<Copy>& copies = first->second;
-    for (size_t i = 0; i < copies.size(); ++i) {
-      Copy& copy = copies[(id + i) % copies.size()];
-      if (copy.asked) continue;
-      copy.asked = true;
-      wanted[copy.node].push_back({id, 0, copy.group});
-      break;
+    const bool is_coded = code_of(object).is_set();
+    for (auto& [index, copies] : object.blocks) {
+      // Without a first block, any header tells whether the object is coded.
+      const bool is_open =
+          index == 0 ? !has_told : !object.has_header && index == object.blocks.begin()->first;
+      for (size_t i = 0; i < copies.size(); ++i) {
+        Copy& copy = copies[(id + i) % copies.size()];
+        if (copy.asked || !(is_open || (is_coded && wants_shard_hint(object, index, copy))))
+          continue;
+        copy.asked = true;
+        wanted[copy.node].push_back({id, index, copy.group});
+        break;
+      }
     }
   }
   return wanted;
@@ -331,6 +343,7 @@ std::vector<WantedTable> Assembly::tables_wanted() const {
     std::rotate(copies.begin(), first, copies.end());  // spreads the reads over the nodes
     std::stable_partition(copies.begin(), copies.end(), [](const Copy& c) { return !c.bad; });
     for (const Copy& copy : copies) table.copies.emplace_back(copy.node, copy.group);
+    table.block = choose_all(object).at(0);
   }
   return wanted;
 }
@@ -360,15 +373,22 @@ ChosenBlock Assembly::choose(const std::vector<Copy>& copies) {
   return chosen;
 }
 
-ChosenBlocks Assembly::choose_all(const Object& object) {
+ChosenBlocks Assembly::choose_all(const Object& object) const {
+  const ErasureCode code = code_of(object);
   ChosenBlocks blocks;
-  for (const auto& [index, copies] : object.blocks) blocks.emplace(index, choose(copies));
+  for (const auto& [index, copies] : object.blocks) {
+    blocks.emplace(index, code.is_set() ? choose_band(object, index, code) : choose(copies));
+  }
   return blocks;
 }
 
 void Assembly::hold(const Object& object, const ChosenBlocks& blocks,
-                    std::map<GroupId, Holding>& holdings) {
+                    std::map<GroupId, Holding>& holdings) const {
   for (const auto& [index, chosen] : blocks) {
+    if (chosen.code.is_set()) {
+      hold_shards(object, index, chosen, holdings);
+      continue;
+    }
     Holding& holding = holdings[chosen.group];
     holding.blocks += chosen.good ? 1 : 0;
     for (const Copy& copy : object.blocks.at(index)) {
@@ -389,11 +409,15 @@ int64_t Assembly::first_written_ms(const Object& object) {
 }
 
 // Who has most becomes a member first.
-std::vector<FoundGroup> Assembly::found_groups(const std::map<GroupId, Holding>& holdings) {
+std::vector<FoundGroup> Assembly::found_groups(const std::map<GroupId, Holding>& holdings) const {
   std::vector<FoundGroup> groups;
   for (const auto& [group, holding] : holdings) {
     FoundGroup& found = groups.emplace_back();
     found.group = group;
+    if (const auto place = slots_.find(group); place != slots_.end()) {
+      found.code = place->second.code;
+      found.slot = place->second.slot;
+    }
     std::vector<std::pair<NodeId, uint64_t>> nodes(holding.nodes.begin(), holding.nodes.end());
     std::sort(nodes.begin(), nodes.end(), [g = group](const auto& a, const auto& b) {
       if (a.second != b.second) return a.second > b.second;

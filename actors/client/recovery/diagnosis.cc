@@ -130,9 +130,13 @@ Diagnoses diagnose_copies(const Symptoms& symptoms) {
   std::map<NodeId, const NodeView*> nodes;
   for (const NodeView& node : symptoms.map.nodes) nodes[node.node] = &node;
   std::set<NodeId> crowded;
+  std::map<GroupId, std::vector<NodeId>> bands;
   for (const GroupView& group : symptoms.map.groups) {
-    for (const NodeId a : group.members) {
-      for (const NodeId b : group.members) {
+    for (const NodeId member : group.members) bands[group.band()].push_back(member);
+  }
+  for (const auto& [first, members] : bands) {
+    for (const NodeId a : members) {
+      for (const NodeId b : members) {
         if (a != b && nodes.contains(a) && nodes.contains(b) && share_machine(*nodes[a], *nodes[b]))
           crowded.insert(a);
       }

@@ -250,6 +250,13 @@ class Fsck {
     for (const CopyView& copy : block.copies) {
       if (copy.state != CopyState::good) without.push_back(copy.node);
     }
+    if (block.code.is_set()) {
+      const std::string have = "has " + std::to_string(block.good_shards()) + " of " +
+                               std::to_string(block.code.slots()) + " shards";
+      const std::string need = ", and needs " + std::to_string(block.code.data) + " to be read";
+      return finding(block.good() == 0 ? FsckFault::no_copy : FsckFault::too_few_copies, without,
+                     have + (block.good() == 0 ? need : "") + ": " + short_text(block));
+    }
     if (block.good() == 0) {
       finding(FsckFault::no_copy, without, "has no good copy: " + short_text(block));
     } else {
@@ -270,7 +277,8 @@ class Fsck {
         report({FsckFault::group, "", 0, 0, group.group, lacking,
                 name + ": " + names_of(lacking) + " may lack blocks"});
       }
-      if (group.members.size() >= pool.replicas) continue;
+      const uint32_t wanted = pool.redundancy().group_members();
+      if (group.members.size() >= wanted) continue;
       report({FsckFault::group,
               "",
               0,
@@ -278,7 +286,7 @@ class Fsck {
               group.group,
               {},
               name + " has " + std::to_string(group.members.size()) + " members of the " +
-                  std::to_string(pool.replicas) + " that its pool asks for"});
+                  std::to_string(wanted) + " that its pool asks for"});
     }
   }
 

@@ -4,6 +4,8 @@
 
 #include "actors/client/transfers/node_health.h"
 #include "actors/client/trees/crew.h"
+#include "messages/erasure/cells.h"
+#include "messages/erasure/parity.h"
 #include "messages/key_wrap.h"
 
 namespace dfs {
@@ -16,6 +18,7 @@ class Inventory {
       : bus_(bus), calls_(calls), options_(std::move(options)) {}
 
   Task<Result<Assembled>> take() {
+    for (const auto& [first, code] : options_.known_bands) assembly_.add_band(first, code);
     tell("listing");
     DFS_AWAIT_OK(on_nodes([this](const NodeView& node) { return list(node); }));
     tell("reading names");
@@ -158,7 +161,7 @@ class Inventory {
       if (key.empty()) break;
       const NodeView node = *std::ranges::find(options_.nodes, copy.first, &NodeView::node);
       const ReadBlock part{wanted.object, 0, copy.second, 0, 0, false, opened.message.grant};
-      const Result<std::string> bytes = DFS_AWAIT(beginning_of_pack(node, part));
+      const Result<std::string> bytes = DFS_AWAIT(beginning_of_pack(node, part, &wanted));
       if (is_retryable(bytes.code()) || bytes.code() == Code::denied) co_return bytes.error();
       if (!bytes) continue;
       Result<std::vector<PlacedEntry>> table = open_table(key, *bytes);
@@ -170,16 +173,54 @@ class Inventory {
   }
 
   // At least up to the end of its table.
-  Task<Result<std::string>> beginning_of_pack(NodeView node, ReadBlock part) {
+  Task<Result<std::string>> beginning_of_pack(NodeView node, ReadBlock part,
+                                              const WantedTable* pack) {
     std::string bytes;
     for (uint64_t end = kFirstTableBytes; bytes.size() < end;) {
       part.offset = bytes.size();
       part.length = static_cast<uint32_t>(
           std::min<uint64_t>(end - part.offset, kPartBytes - part.offset % kPartBytes));
-      DFS_AWAIT_VALUE(const Answer<ReadBlock> answer, ask_node(node, part));
-      bytes += answer.payload.view();
+      Task<Result<std::string>> read =
+          pack->block.code.is_set() ? read_shards(part, pack) : read_copy(node, part);
+      DFS_AWAIT_VALUE(const std::string more, std::move(read));
+      bytes += more;
       DFS_CO_VALUE(end, end_of_table(bytes));
-      if (answer.payload.size() < part.length) break;
+      if (more.size() < part.length) break;
+    }
+    co_return bytes;
+  }
+
+  Task<Result<std::string>> read_copy(NodeView node, ReadBlock part) {
+    DFS_AWAIT_VALUE(const Answer<ReadBlock> answer, ask_node(node, part));
+    co_return std::string(answer.payload.view());
+  }
+
+  // A table is small, so this decodes each piece from the first shards that answer.
+  Task<Result<std::string>> read_shards(ReadBlock part, const WantedTable* pack) {
+    const ChosenBlock& block = pack->block;
+    std::string bytes;
+    const std::vector<CellRange> pieces =
+        Cells(block.code, block.length).of_range(part.offset, part.length);
+    for (const CellRange& piece : pieces) {
+      std::map<uint32_t, std::string> shards;
+      for (const auto& copy : pack->copies) {
+        const uint32_t slot = copy.second - block.group;
+        if (slot >= block.code.slots() || shards.size() == block.code.data) continue;
+        const NodeView node = *std::ranges::find(options_.nodes, copy.first, &NodeView::node);
+        const ReadBlock cell{part.object,  0,     copy.second, piece.offset,
+                             piece.length, false, part.grant};
+        Result<std::string> got = DFS_AWAIT(read_copy(node, cell));
+        if (is_retryable(got.code()) || got.code() == Code::denied) co_return got;
+        if (got && got->size() == piece.length) shards[slot] = std::move(*got);
+      }
+      if (shards.size() < block.code.data) co_return Error{Code::corrupt, "too few shards"};
+      std::vector<ShardBytes> known;
+      for (const auto& [slot, its] : shards) {
+        known.push_back({slot, reinterpret_cast<const uint8_t*>(its.data())});
+      }
+      std::vector<uint8_t> restored(piece.length);
+      restore_shard(block.code, known, piece.slot, restored.data(), restored.size());
+      bytes.append(restored.begin(), restored.end());
     }
     co_return bytes;
   }

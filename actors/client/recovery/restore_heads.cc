@@ -95,7 +95,11 @@ class HeadsRestore {
     DFS_AWAIT_VALUE(std::vector<NodeView> nodes, await_nodes());
     DFS_AWAIT_VALUE(const ClusterMap map, client_.map());
     tell("listing the blocks of the nodes");
-    co_return DFS_AWAIT(client_.inventory({std::move(nodes), {}, map.groups.size()}));
+    InventoryOptions options{std::move(nodes), {}, map.groups.size()};
+    for (const GroupView& group : map.groups) {
+      if (group.slot == 1) options.known_bands[group.band()] = map.pools[group.pool].code;
+    }
+    co_return DFS_AWAIT(client_.inventory(std::move(options)));
   }
 
   Task<Result<void>> import_groups(const Assembled& assembled) {

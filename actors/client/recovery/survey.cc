@@ -10,6 +10,8 @@
 #include "actors/client/transfers/remote_object.h"
 #include "messages/blocks.h"
 #include "messages/encoding/crc32c.h"
+#include "messages/erasure/cells.h"
+#include "messages/rebuild.h"
 
 namespace dfs {
 
@@ -21,15 +23,42 @@ constexpr Duration kSurveyDeadline = std::chrono::seconds(5);
 struct Inquiry {
   GroupMember member;
   std::set<GroupId> groups;
+  std::set<GroupId> telling;  // of those: the slots whose headers are read
   bool answered = false;
   std::map<std::pair<uint32_t, GroupId>, BlockView> blocks;  // by index and group
 };
 
 struct Inquiries {
   std::map<NodeId, Inquiry> nodes;
+  std::map<uint32_t, ShardHint> shards;  // by block
   size_t open = 0;
   Signal step;
 };
+
+// The header of one shard has the checksums of the block and of all its shards.
+Task<void> read_headers(Calls* calls, const Inquiry* inquiry, Inquiries* all) {
+  std::vector<BlockName> names;
+  for (const auto& [place, block] : inquiry->blocks) {
+    if (inquiry->telling.contains(block.group))
+      names.push_back({block.object, block.index, block.group});
+  }
+  while (!names.empty()) {
+    const auto first = names.end() - static_cast<ptrdiff_t>(std::min(names.size(), kHintsMax));
+    ReadHints request;
+    request.blocks.assign(first, names.end());
+    names.erase(first, names.end());
+    CallOptions options;
+    options.deadline = kSurveyDeadline;
+    const Result<Answer<ReadHints>> answer = DFS_AWAIT(
+        calls->call<ReadHints>(inquiry->member.endpoint, storage_address(inquiry->member.node),
+                               request, std::move(options)));
+    if (!answer) break;
+    for (const HintView& hint : answer->message.hints) {
+      if (hint.shard.code.is_set() && hint.shard.invalid() == nullptr)
+        all->shards[hint.index] = hint.shard;
+    }
+  }
+}
 
 Task<void> inquire(Calls* calls, ObjectId object, Inquiry* inquiry, Inquiries* all) {
   inquiry->answered = inquiry->member.up;
@@ -55,6 +84,7 @@ Task<void> inquire(Calls* calls, ObjectId object, Inquiry* inquiry, Inquiries* a
       request.after_group = last.group;
     }
   }
+  if (inquiry->answered) DFS_AWAIT(read_headers(calls, inquiry, all));
   --all->open;
   all->step.notify();
 }
@@ -81,16 +111,18 @@ uint32_t agreed_crc(const std::vector<const BlockView*>& candidates,
   return best;
 }
 
-CopyView judge(const BlockSurvey& block, const GroupMember& member, const Inquiry& inquiry) {
-  CopyView view{member.node, CopyState::good, 0};
-  const BlockView* copy = copy_of(inquiry, block.index, block.group);
+// `crc`: what the copy must have, if that is known.
+CopyView judge(const BlockSurvey& block, const GroupMember& member, const Inquiry& inquiry,
+               std::optional<uint32_t> crc) {
+  CopyView view{member.node, CopyState::good, 0, member.slot};
+  const BlockView* copy = copy_of(inquiry, block.index, block.group + member.slot);
   if (!inquiry.answered) {
     view.state = CopyState::silent;
   } else if (copy == nullptr) {
     view.state = member.complete ? CopyState::missing : CopyState::filling;
   } else if (copy->bad) {
     view.state = CopyState::bad;
-  } else if (copy->length != block.length || copy->crc32c != block.crc32c) {
+  } else if (copy->length != block.stored_length() || copy->crc32c != crc.value_or(copy->crc32c)) {
     view.state = CopyState::wrong;
   } else {
     view.verified_ms = std::max(copy->verified_ms, copy->created_ms);
@@ -104,10 +136,23 @@ uint32_t replicas_of(const ClusterMap& map, GroupId group) {
   return map.pools.empty() ? 0 : map.pools.front().replicas;
 }
 
+BlockSurvey survey_band(BlockSurvey block, const GroupRoute& route, const Inquiries& inquiries) {
+  const auto hint = inquiries.shards.find(block.index);
+  const bool told = hint != inquiries.shards.end() && hint->second.code == block.code;
+  if (told) block.crc32c = hint->second.block_crc32c;
+  for (const GroupMember& member : route.members) {
+    if (member.slot >= block.code.slots()) continue;
+    const auto crc = told ? std::optional(hint->second.crcs[member.slot]) : std::nullopt;
+    block.copies.push_back(judge(block, member, inquiries.nodes.at(member.node), crc));
+  }
+  return block;
+}
+
 BlockSurvey survey_block(const BlockSurvey& asked, const GroupRoute* route,
                          const Inquiries& inquiries, std::optional<uint32_t> recorded) {
   BlockSurvey block = asked;
   if (route == nullptr) return block;
+  if (block.code.is_set()) return survey_band(block, *route, inquiries);
   std::vector<const BlockView*> candidates;
   for (const GroupMember& member : route->members) {
     const Inquiry& inquiry = inquiries.nodes.at(member.node);
@@ -118,7 +163,7 @@ BlockSurvey survey_block(const BlockSurvey& asked, const GroupRoute* route,
   }
   block.crc32c = agreed_crc(candidates, recorded);
   for (const GroupMember& member : route->members) {
-    block.copies.push_back(judge(block, member, inquiries.nodes.at(member.node)));
+    block.copies.push_back(judge(block, member, inquiries.nodes.at(member.node), block.crc32c));
   }
   return block;
 }
@@ -141,12 +186,14 @@ void survey_blocks(const ClusterMap& map, const OpenFileReply& opened, const Inq
     asked.group = opened.layout.group_of(asked.index);
     asked.length = std::min(block_bytes, size - offset);
     asked.wanted = replicas_of(map, asked.group);
+    asked.code = opened.layout.code;
     const auto route = routes.find(asked.group);
     std::optional<uint32_t> recorded;
     if (size <= block_bytes) recorded = stored_crc;
     file.blocks.push_back(
         survey_block(asked, route == routes.end() ? nullptr : route->second, inquiries, recorded));
     known = known && file.blocks.back().good() > 0;
+    known = known && (!asked.code.is_set() || inquiries.shards.contains(asked.index));
     crc = crc32c_combine(crc, file.blocks.back().crc32c, asked.length);
   }
   file.checksum_right = !known || crc == stored_crc;
@@ -201,7 +248,20 @@ const char* name_of(CopyState state) {
 }
 
 uint32_t BlockSurvey::good() const {
-  return static_cast<uint32_t>(nodes_with(CopyState::good).size());
+  return Redundancy(wanted, code)
+      .copies_on(code.is_set() ? good_shards() : nodes_with(CopyState::good).size());
+}
+
+uint32_t BlockSurvey::good_shards() const {
+  std::set<uint32_t> slots;
+  for (const CopyView& copy : copies) {
+    if (copy.state == CopyState::good) slots.insert(copy.slot);
+  }
+  return static_cast<uint32_t>(slots.size());
+}
+
+uint64_t BlockSurvey::stored_length() const {
+  return code.is_set() ? Cells(code, length).shard_length() : length;
 }
 
 std::vector<NodeId> BlockSurvey::nodes_with(CopyState state) const {
@@ -280,8 +340,13 @@ Task<Result<FileSurvey>> survey(Bus* bus, Calls* calls, const ClusterMap* map,
   Inquiries inquiries;
   for (const GroupRoute& route : opened.routes) {
     for (const GroupMember& member : route.members) {
-      inquiries.nodes[member.node].member = member;
-      inquiries.nodes[member.node].groups.insert(route.group);
+      Inquiry& inquiry = inquiries.nodes[member.node];
+      inquiry.member = member;
+      inquiry.groups.insert(route.group + member.slot);
+      // A block that can be read has a shard in one of these slots.
+      const ErasureCode& code = opened.layout.code;
+      if (code.is_set() && member.slot <= code.parity)
+        inquiry.telling.insert(route.group + member.slot);
     }
   }
   {

@@ -10,6 +10,8 @@ export const cluster_messages = {
   archive_means: ["{n} node keeps the data of the heads|{n} nodes keep the data of the heads",
     "{n} 个节点保存主节点的数据"],
   cluster: ["Cluster", "集群"],
+  code_means: ["shards of each block, so {n} node may fail|"
+    + "shards of each block, so {n} nodes may fail", "每个块的分片数，可承受 {n} 个节点故障"],
   copies: ["Copies", "副本"],
   copies_mean: ["of each file, so {n} node may fail|of each file, so {n} nodes may fail",
     "每个文件的副本数，可承受 {n} 个节点故障"],

@@ -13,8 +13,9 @@ export async function pools_view(signal, again) {
   return table(t("pools"), [
     [t("pool"), (pool) => [h("b", {}, pool.name), " ",
       pool.encrypted && h("span", { class: "pill good" }, t("encrypted"))]],
-    [t("copies"), ({ replicas }) => [replicas, " ",
-      h("small", {}, t("copies_mean", { n: replicas - 1 }))]],
+    [t("copies"), ({ replicas, code }) => code.data
+      ? [`${code.data}+${code.parity} `, h("small", {}, t("code_means", { n: code.parity }))]
+      : [replicas, " ", h("small", {}, t("copies_mean", { n: replicas - 1 }))]],
     [t("copies_to_write"), (pool) => pool.min_copies],
     [t("groups_word"), (pool) => pool.groups],
     [t("actions"), (pool) => h("button", { "aria-label": `${t("change")}: ${pool.name}`,
@@ -23,12 +24,14 @@ export async function pools_view(signal, again) {
 }
 
 async function change(pool, again) {
-  const count = (name, min) => h("input", { type: "number", name, min, max: copies_max,
-    required: true, value: pool[name] });
+  // A code fixes the number of copies.
+  const coded = pool.code.data > 0;
+  const count = (name, min) => h("input", { type: "number", name, min,
+    max: coded ? pool.replicas : copies_max, required: true, value: pool[name] });
   await ask_for({ title: `${t("pool")}: ${pool.name}`, text: t("pool_text"), button: t("save"),
-    fields: [field(t("copies"), count("replicas", pool.replicas)),
+    fields: [...coded ? [] : [field(t("copies"), count("replicas", pool.replicas))],
       field(t("copies_to_write"), count("min_copies", 1))],
     send: ({ replicas, min_copies }) => patch(address(`pools/${encodeURIComponent(pool.name)}`),
-      { replicas: Number(replicas), min_copies: Number(min_copies) }) });
+      { replicas: Number(replicas ?? 0), min_copies: Number(min_copies) }) });
   again();
 }

@@ -38,11 +38,12 @@ std::string blocks_json(const FileSurvey& file) {
     for (const NodeId node : block.nodes_with(CopyState::good)) {
       nodes += (nodes.empty() ? "" : ",") + std::to_string(node);
       ++shares[node].blocks;
-      shares[node].bytes += block.length;
+      shares[node].bytes += block.stored_length();
     }
     blocks += (blocks.empty() ? "{" : ",{") + field("index", std::to_string(block.index)) + "," +
               field("group", std::to_string(block.group)) + "," +
               field("length", std::to_string(block.length)) + "," +
+              (block.code.is_set() ? field("code", '"' + block.code.text() + '"') + "," : "") +
               field("nodes", "[" + nodes + "]") + "}";
   }
   std::string nodes;

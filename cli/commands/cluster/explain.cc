@@ -76,8 +76,8 @@ int explain_path(Context& context, const ClusterMap& map, const std::string& tex
     context.print(Context::shown(*path) + " is small: it is kept with its name, on every head");
     return context.status();
   }
-  std::set<GroupId> groups(layout.groups.begin(), layout.groups.end());
-  for (const Override& override : layout.overrides) groups.insert(override.group);
+  const std::vector<GroupId> named = layout.named_groups();
+  std::set<GroupId> groups(named.begin(), named.end());
   if (opened->info.sliced) {
     const auto file =
         context.session().run<FileSurvey>([&](Client& client) { return client.survey(*path); });

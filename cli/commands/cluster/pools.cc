@@ -16,14 +16,21 @@ int list_pools(Context& context) {
     return context.status();
   }
   using Align = TextTable::Align;
-  TextTable table({{"POOL"},
-                   {"COPIES", Align::right},
-                   {"TO WRITE", Align::right},
-                   {"GROUPS", Align::right},
-                   {"ENCRYPTED"}});
+  const bool coded =
+      std::ranges::any_of(map->pools, [](const PoolView& its) { return its.code.is_set(); });
+  std::vector<TextTable::Column> columns = {{"POOL"},
+                                            {"COPIES", Align::right},
+                                            {"TO WRITE", Align::right},
+                                            {"GROUPS", Align::right},
+                                            {"ENCRYPTED"}};
+  if (coded) columns.push_back({"CODE"});
+  TextTable table(columns);
   for (const PoolView& pool : map->pools) {
-    table.add({printable(pool.name), std::to_string(pool.replicas), std::to_string(pool.min_copies),
-               std::to_string(pool.groups), pool.encrypted ? "yes" : "no"});
+    std::vector<std::string> row = {printable(pool.name), std::to_string(pool.replicas),
+                                    std::to_string(pool.min_copies), std::to_string(pool.groups),
+                                    pool.encrypted ? "yes" : "no"};
+    if (coded) row.push_back(pool.code.is_set() ? pool.code.text() : "-");
+    table.add(std::move(row));
   }
   std::string text = table.str();
   text.pop_back();
@@ -31,7 +38,18 @@ int list_pools(Context& context) {
   return context.status();
 }
 
-int set_pool(Context& context, const SetPool& request) {
+struct PoolOptions {
+  SetPool request;
+  std::string code;
+};
+
+int set_pool(Context& context, const PoolOptions& options) {
+  SetPool request = options.request;
+  if (!options.code.empty()) {
+    const Result<ErasureCode> code = parse_code(options.code);
+    if (!code) return context.fail("--code", Error{Code::usage, code.error().text});
+    request.code = *code;
+  }
   auto reply =
       context.session().run<SetPoolReply>([&](Client& client) { return client.set_pool(request); });
   if (!reply) return context.fail(request.name, reply.error());
@@ -162,10 +180,15 @@ int set_attributes(Context& context, const Attributes& wanted) {
 }
 
 void add_pool_options(Command command, bool create) {
-  SetPool& pool = command.runs(set_pool);
+  PoolOptions& options = command.runs(set_pool);
+  SetPool& pool = options.request;
   pool.create = create;
   command.option("NAME", pool.name, "of the pool").required();
   command.option("--replicas", pool.replicas, "copies of each block, 1 to 3").whole_number(1);
+  if (create) {
+    command.option("--code", options.code,
+                   "shards in place of copies, such as 4+2: data and parity");
+  }
   command.option("--min-copies", pool.min_copies, "fewer live nodes take no new blocks")
       .whole_number(1);
   command.option("--groups", pool.groups, "placement groups, a power of two; may be doubled")
@@ -197,7 +220,9 @@ void declare_pool_commands(Command dfsctl) {
       dfsctl.add_group("pool", "how many copies there are, and of what", {"dfsctl pool list"});
   pool.add("list", "every pool", {"dfsctl pool list"}).runs(list_pools);
   add_pool_options(
-      pool.add("create", "make a new pool", {"dfsctl pool create scratch --replicas 2"}), true);
+      pool.add("create", "make a new pool",
+               {"dfsctl pool create scratch --replicas 2", "dfsctl pool create cold --code 4+2"}),
+      true);
   add_pool_options(pool.add("set", "change a pool; raised copies are made in the background",
                             {"dfsctl pool set default --replicas 3"}),
                    false);

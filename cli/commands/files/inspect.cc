@@ -35,10 +35,10 @@ struct Places {
   explicit Places(std::vector<BlockLocation> located) : blocks(std::move(located)) {
     copies_min = blocks.empty() ? 0 : SIZE_MAX;
     for (const BlockLocation& block : blocks) {
-      copies_min = std::min(copies_min, block.nodes.size());
+      copies_min = std::min<size_t>(copies_min, block.copies);
       for (const NodeId node : block.nodes) {
         shares[node].blocks += 1;
-        shares[node].bytes += block.length;
+        shares[node].bytes += block.stored_length;
       }
     }
   }
@@ -59,6 +59,7 @@ std::string places_json(const Places& places) {
     JsonLine line;
     line.add("index", block.index).add("length", block.length).add("group", block.group);
     if (block.pack != 0) line.add("pack", block.pack);
+    if (block.code.is_set()) line.add("code", block.code.text());
     line.raw("nodes", "[" + numbers(block.nodes, ",") + "]");
     out += (out.size() > 1 ? "," : "") + line.str();
   }
@@ -85,7 +86,8 @@ std::string places_tables(const Places& places) {
   for (const BlockLocation& block : places.blocks) {
     blocks.add(
         {block.pack != 0 ? "pack " + std::to_string(block.pack) : std::to_string(block.index),
-         human_bytes(block.length), std::to_string(block.group), std::to_string(block.nodes.size()),
+         human_bytes(block.length), std::to_string(block.group),
+         std::to_string(block.copies) + (block.code.is_set() ? " (" + block.code.text() + ")" : ""),
          block.nodes.empty() ? "none" : numbers(block.nodes, " ")});
   }
   TextTable nodes({{"NODE", Align::right}, {"BLOCKS", Align::right}, {"BYTES", Align::right}});

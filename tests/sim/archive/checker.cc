@@ -122,7 +122,9 @@ void ArchiveChecker::check_blocks(Table& table) {
   for (const auto& [id, object] : named.live()) {
     for (uint32_t index = 0; index < blocks_of(object); ++index) {
       const BlockKey key{id, index, home_of(id, object, index)};
-      if (present.contains(key)) continue;
+      const auto there = std::ranges::count_if(
+          keys_of(id, object, index), [&](const BlockKey& its) { return present.contains(its); });
+      if (there >= std::max(object.code.data, 1u)) continue;
       return findings_.fault("the archive names block " + storage::to_string(key) +
                              ", which no node has");
     }

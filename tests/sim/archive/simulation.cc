@@ -100,9 +100,8 @@ class LossOfHeads {
 
   bool work() {
     cluster_.start_all();
-    if (!Checkers(world_, cluster_, options_, findings_).wait_until_healthy(seconds(60))) {
-      return false;
-    }
+    Checkers checkers(world_, cluster_, options_, findings_);
+    if (!checkers.wait_until_healthy(seconds(60)) || !checkers.make_coded_pool()) return false;
     for (const auto& worker : workers_) worker->assign(options_.operations);
     const bool calm = !options_.faulty();
     work_for(seconds(3), calm);

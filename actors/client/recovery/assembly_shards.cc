@@ -1,0 +1,84 @@
+// What an assembly makes of shards. A list does not tell a shard from a block; only a header does.
+#include <algorithm>
+
+#include "actors/client/assembly.h"
+
+namespace dfs {
+
+void Assembly::add_band(GroupId first, ErasureCode code) {
+  for (uint32_t slot = 0; slot < code.slots(); ++slot) slots_[first + slot] = {code, slot};
+}
+
+void Assembly::add_shard(Object& object, const HintView& hint) {
+  const ShardHint& shard = hint.shard;
+  if (!shard.code.is_set() || shard.invalid() != nullptr || shard.slot > hint.group) return;
+  add_band(hint.group - shard.slot, shard.code);
+  object.shards[hint.index] = shard;
+}
+
+ErasureCode Assembly::code_of(const Object& object) const {
+  for (const auto& [index, copies] : object.blocks) {
+    for (const Copy& copy : copies) {
+      if (const auto slot = slots_.find(copy.group); slot != slots_.end()) return slot->second.code;
+    }
+  }
+  return {};
+}
+
+// One header of each block has its length and checksum, and one of each band has its place.
+bool Assembly::wants_shard_hint(const Object& object, uint32_t index, const Copy& copy) const {
+  return !object.shards.contains(index) || !slots_.contains(copy.group);
+}
+
+std::optional<uint32_t> Assembly::good_slot(const Object& object, uint32_t index,
+                                            const Copy& copy) const {
+  const auto place = slots_.find(copy.group);
+  if (copy.bad || place == slots_.end()) return {};
+  const auto hint = object.shards.find(index);
+  const uint32_t slot = place->second.slot;
+  const bool fits = hint == object.shards.end() || (hint->second.code == place->second.code &&
+                                                    hint->second.crcs[slot] == copy.crc32c);
+  return fits ? std::optional(slot) : std::nullopt;
+}
+
+// The block is in the band with most good shards. A failed attempt may have left some in another.
+ChosenBlock Assembly::choose_band(const Object& object, uint32_t index, ErasureCode code) const {
+  const std::vector<Copy>& copies = object.blocks.at(index);
+  std::map<GroupId, std::set<uint32_t>> bands;
+  for (const Copy& copy : copies) {
+    const auto place = slots_.find(copy.group);
+    if (place == slots_.end() || place->second.code != code) continue;
+    std::set<uint32_t>& good = bands[copy.group - place->second.slot];
+    if (const auto slot = good_slot(object, index, copy)) good.insert(*slot);
+  }
+  ChosenBlock chosen{.length = copies.front().length * code.data, .code = code};
+  if (bands.empty()) {
+    const auto any =
+        std::ranges::find(slots_, code, [](const auto& its) { return its.second.code; });
+    chosen.group = any->first;  // no shard is there, so every reader will fail
+    return chosen;
+  }
+  const auto best =
+      std::ranges::max_element(bands, {}, [](const auto& band) { return band.second.size(); });
+  const auto hint = object.shards.find(index);
+  chosen.group = best->first;
+  chosen.good = best->second.size() >= code.data && (object.known || hint != object.shards.end());
+  if (hint == object.shards.end()) return chosen;
+  chosen.length = hint->second.block_length;
+  chosen.crc32c = hint->second.block_crc32c;
+  return chosen;
+}
+
+void Assembly::hold_shards(const Object& object, uint32_t index, const ChosenBlock& chosen,
+                           std::map<GroupId, Holding>& holdings) const {
+  for (uint32_t slot = 0; slot < chosen.code.slots(); ++slot) {
+    Holding& holding = holdings[chosen.group + slot];
+    holding.blocks += chosen.good ? 1 : 0;
+    for (const Copy& copy : object.blocks.at(index)) {
+      if (copy.group != chosen.group + slot) continue;
+      holding.nodes[copy.node] += chosen.good && good_slot(object, index, copy) ? 1 : 0;
+    }
+  }
+}
+
+}  // namespace dfs
