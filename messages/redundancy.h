@@ -54,9 +54,8 @@ class Redundancy {
   }
   uint32_t nodes_for(uint32_t copies) const { return std::max(copies, 1u) + nodes_to_read() - 1; }
 
-  // How much content fits into so much disk space; and the reverse.
+  // How much content fits into so much disk space.
   uint64_t content_in(uint64_t space) const { return space / nodes() * nodes_to_read(); }
-  uint64_t space_for(uint64_t content) const { return content / nodes_to_read() * nodes(); }
 
  private:
   uint32_t replicas_;

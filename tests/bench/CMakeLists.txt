@@ -9,6 +9,9 @@ target_link_libraries(dfs_limits PRIVATE cppzmq Threads::Threads)
 add_executable(dfs_index_open index_open.cc)
 target_link_libraries(dfs_index_open PRIVATE dfs_storage)
 
+add_executable(dfs_code_rate code_rate.cc)
+target_link_libraries(dfs_code_rate PRIVATE dfs_messages)
+
 # Measured by mount.py.
 pkg_check_modules(FUSE REQUIRED IMPORTED_TARGET fuse3)
 add_executable(dfs_null_fs null_fs.cc)

@@ -104,10 +104,12 @@ class Peer(Store):
 class MinIO(Peer):
     """One process with erasure coding 2+2. It syncs its data."""
     program = "minio"
+    drives = NODES
 
     def start(self) -> None:
         self.serve("server", "--quiet", f"--address={HOST}:{self.port}",
-                   *(self.folder(f"disk-{node}") for node in range(NODES)),
+                   *(self.folder(f"disk-{node}") for node in range(self.drives)),
+                   MINIO_STORAGE_CLASS_STANDARD="EC:2",
                    MINIO_ROOT_USER=self.s3.access_key, MINIO_ROOT_PASSWORD=self.s3.secret,
                    MINIO_SITE_REGION=REGION, MINIO_UPDATE="off", MINIO_BROWSER="off",
                    MINIO_CALLHOME_ENABLE="off",

@@ -3,7 +3,7 @@ import errno
 import os
 import random
 
-from support import Context
+from support import Cluster, Context
 
 from .comparison import Comparison
 from .generator import DIRECTORY, FILE, NAMES, USERS, Calls, Generator, Move
@@ -107,8 +107,9 @@ class OneMountTrial(Comparison):
 class OneMount(Mode):
     name = "one-mount"
 
-    def __init__(self, t: Context, *options: str, program: str | None = None) -> None:
-        self.rig = Rig(t, t.cluster(storages=1, replicas=1), *options, program=program)
+    def __init__(self, t: Context, *options: str, program: str | None = None,
+                 cluster: Cluster | None = None) -> None:
+        self.rig = Rig(t, cluster or t.cluster(storages=1, replicas=1), *options, program=program)
         self._has_tmpfile = has_tmpfile(self.rig.mounts["A"].directory)
         if not self._has_tmpfile:
             t.note("without O_TMPFILE, which this mount or kernel lacks")

@@ -19,4 +19,5 @@ dfs_test_suite(messages
   crypto/ticket_test.cc
   doors/buckets_test.cc
   encoding/crc32c_test.cc
+  erasure_test.cc
   LIBS dfs_messages dfs_cipher dfs_fence_proof dfs_grant dfs_join_token dfs_ticket)

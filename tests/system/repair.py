@@ -54,7 +54,8 @@ class Files:
 def is_whole(cluster, without=()):
     """Every group in use has all its members, up and complete, and nobody is on the way."""
     described = cluster.map()
-    replicas = {pool["id"]: pool["replicas"] for pool in described["pools"]}
+    replicas = {pool["id"]: 1 if pool.get("code", {}).get("data") else pool["replicas"]
+                for pool in described["pools"]}
     up = {node["node"] for node in described["nodes"] if node["state"] == 1}
     for group in described["groups"]:
         members = set(group["members"])

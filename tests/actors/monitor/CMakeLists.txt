@@ -15,6 +15,7 @@ dfs_test_suite(monitor
   buckets/version_quotas_test.cc
   cluster/ailing_heads_test.cc
   cluster/balance_test.cc
+  cluster/bands_test.cc
   cluster/heard_counts_test.cc
   cluster/holders_test.cc
   cluster/join_tokens_test.cc

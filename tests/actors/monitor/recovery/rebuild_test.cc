@@ -488,4 +488,20 @@ TEST_CASE("a rebuild that has ended leaves a cluster as any other, also after a 
   CHECK(test.ask(MakeDir{"/e"}).ok());
 }
 
+TEST_CASE("a rebuild makes one pool for each code that it finds") {
+  Ruin test;
+  ImportGroups request;
+  request.groups = {{9, {{1, true}}, {2, 1}, 0}, {10, {}, {2, 1}, 1}, {11, {{3, true}}, {2, 1}, 2}};
+  for (int round = 0; round < 2; ++round) REQUIRE(test.ask(request).ok());
+  const ClusterView& cluster = test.machine.cluster();
+  REQUIRE(cluster.map().pools.size() == 2);
+  for (GroupId slot = 0; slot < 3; ++slot) {
+    CHECK(cluster.pool_of(test.group(9 + slot)).name == "code-2+1");
+    CHECK((test.group(9 + slot).slot == slot && test.group(9 + slot).used));
+  }
+  CHECK((cluster.pool(1).code == ErasureCode{2, 1} && cluster.pool(1).groups == 1));
+  CHECK((test.group(8).pool == 0 && test.group(12).pool == 0));
+  CHECK(test.import(10, {{2, true}}).code() == Code::invalid);  // as a group with copies
+}
+
 TEST_SUITE_END();
