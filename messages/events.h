@@ -9,7 +9,7 @@
 // node-in, node-draining, node-drained, node-removed, node-lacking, loss-accepted, groups-changed,
 // group-filled, group-moved, blocks-unreadable, task-began, task-done, directory-made,
 // file-committed, file-renamed, removed, attributes-set, link-made, pool-created, pool-changed,
-// packs-turned-on,
+// packs-turned-on, move-ordered, move-done, move-rule-set, move-rule-removed,
 // pool-key-rotated, pool-key-exported, pool-key-imported, join-token-made, join-rule-set,
 // grant-key-added, files-rebuilt, rebuild-ended, heads-restored, restore-ended, heads-outdated,
 // file-made, name-added, mount-opened, mount-ended, bucket-set, version-locked, version-removed,

@@ -322,8 +322,10 @@ struct PlanFile {
   bool parents = false;  // the commit will make missing directories (PutKey)
   // The object is a pack. `path` is one of its files; with `in`, it is a directory above them.
   bool pack = false;
-  std::string pool = {};  // of a pack of an administrator or a head, in place of `path`
-  bool codes = false;     // the writer can make shards; else a coded pool is `unsupported`
+  // Of a pack or a move, in place of `path`. With `parents`, it is the pool of a storage class.
+  std::string pool = {};
+  bool codes = false;  // the writer can make shards; else a coded pool is `unsupported`
+  bool moves = false;  // `object` is content, and the leader moves it to `pool`
   using Reply = PlanFileReply;
   const char* invalid() const {
     if (!key.bytes.empty() && key.bytes.size() != kKeyBytes) return "key is not of 32 bytes";
@@ -335,7 +337,7 @@ struct PlanFile {
     return bad_path(path);
   }
   DFS_MESSAGE(PlanFile, path, size, block_bytes, object, avoid, copies, grant, key, under, in, as,
-              parents, pack, pool, codes)
+              parents, pack, pool, codes, moves)
 };
 
 // Who acknowledged the blocks of one group: the nodes that hold every one of them. For a band,

@@ -36,6 +36,8 @@ enum class Verdict : uint8_t {
   pending = 2,  // an upload that may still be under way, or nothing certain yet
   dead = 3,     // declared dead in the log: to be removed
   stray = 4,    // of live content, whose layout has this block in another group, `home`
+  // Its object is in another pool. It may come back, so the verdict ends when the block is written.
+  moved = 5,
 };
 
 struct BlockName {

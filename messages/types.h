@@ -377,6 +377,11 @@ enum class Type : uint16_t {
   TaskList = 801,
   ControlTask = 802,
   ControlTaskReply = 803,
+  MovePath = 810,
+  SetMoveRule = 811,
+  MoveAccepted = 812,
+  ListMoves = 813,
+  MoveList = 814,
 
   // rebuild
   GetRebuild = 820,
@@ -457,6 +462,9 @@ enum class Type : uint16_t {
   ExpireKey = 965,
   PackObjects = 966,
   QueueSmallObjects = 967,
+  BeginMoves = 970,
+  FinishMove = 971,
+  NoteMove = 972,
   IndexSharing = 976,
   NoteKeysGiven = 977,
 

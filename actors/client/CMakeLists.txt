@@ -27,6 +27,7 @@ dfs_library(dfs_client
   operations/locate.cc
   operations/namespace.cc
   operations/next_content.cc
+  operations/object_copy.cc
   operations/questions.cc
   operations/rewrite.cc
   operations/session_ticket.cc

@@ -1,4 +1,5 @@
-// Writes and reads packs (messages/doors/packs.h) for an actor that has no Client: a head.
+// Writes and reads packs (messages/doors/packs.h), and copies objects, for an actor that has no
+// Client: a head.
 #pragma once
 
 #include <functional>
@@ -6,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/client/object_copy.h"
 #include "broker/calls.h"
 #include "broker/task.h"
 #include "messages/doors/pack_format.h"
@@ -38,6 +40,7 @@ class PackStore {
   Task<Result<void>> write(PackOrder order);
   // All bytes of a file whose slices the list has, with their grants. It never asks the heads.
   Task<Result<std::string>> read(SliceList file);
+  Task<Result<void>> copy(ObjectCopy order);
 
  private:
   struct Tools;

@@ -63,6 +63,7 @@ dfs_library(dfs_monitor
   content/file_target.cc
   content/forget_objects.cc
   content/make_link.cc
+  content/object_pools.cc
   content/open_file.cc
   content/packs.cc
   content/reserve_objects.cc
@@ -79,6 +80,7 @@ dfs_library(dfs_monitor
   history/space_count.cc
   history/trim_events.cc
   history/yield_history.cc
+  leader/carrier.cc
   leader/denial_log.cc
   leader/examining.cc
   leader/freeing.cc
@@ -87,6 +89,7 @@ dfs_library(dfs_monitor
   leader/lifecycles.cc
   leader/membership.cc
   leader/mount_leases.cc
+  leader/mover.cc
   leader/pack_draft.cc
   leader/packer.cc
   leader/rebalance.cc
@@ -115,6 +118,10 @@ dfs_library(dfs_monitor
   mounts/queue_small_objects.cc
   mounts/read_slices.cc
   mounts/streams.cc
+  moves/move_objects.cc
+  moves/move_orders.cc
+  moves/move_queue.cc
+  moves/move_walk.cc
   recovery/archiving.cc
   recovery/beginning.cc
   recovery/end_rebuild.cc

@@ -24,6 +24,7 @@ Result<TaskList> Monitor::State::list_tasks(Rows&, const ListTasks&, const Reque
   TaskList list;
   if (reign->repairs) list.tasks = reign->repairs->tasks();
   for (TaskView& task : reign->packer.tasks()) list.tasks.push_back(std::move(task));
+  if (auto task = reign->mover.task()) list.tasks.push_back(std::move(*task));
   if (list.tasks.size() > kBatchMax) list.tasks.resize(kBatchMax);
   return list;
 }

@@ -82,7 +82,7 @@ void Monitor::State::on(const Envelope& envelope, const JudgeBlocks& request) {
   };
   answer_for_deletion(envelope, judge, [node = request.node](const JudgeBlocksReply& reply) {
     return node != 0 && std::ranges::any_of(reply.verdicts, [](const BlockVerdict& each) {
-             return each.verdict == Verdict::dead || each.verdict == Verdict::stray;
+             return each.verdict != Verdict::live && each.verdict != Verdict::pending;
            });
   });
 }

@@ -115,6 +115,7 @@ Monitor::State::Reign::Reign(State& state)
       mounts(state.leadership, recalls, std::bind_front(&State::room, &state)),
       upkeep(state.leadership, uploads, mounts),
       packer(state.leadership, state.pack_store, state.grants, state.pool_keys),
+      mover(state.leadership, state.pack_store, state.grants, packer, space),
       denials(state.leadership) {}
 
 void Monitor::State::Reign::stop() {
@@ -129,6 +130,7 @@ void Monitor::State::Reign::stop() {
   recalls.stop();
   mounts.stop();
   upkeep.stop();
+  mover.stop();
   packer.stop();
   denials.stop();
 }
@@ -290,6 +292,7 @@ void Monitor::State::begin_work() {
   reign->regrouping.soon();
   reign->upkeep.forget_objects();
   reign->packer.begin();
+  reign->mover.begin();
   begin_repairs();
   reign->space.begin();
 }

@@ -16,6 +16,7 @@
 #include "actors/monitor/leader/leadership.h"
 #include "actors/monitor/leader/membership.h"
 #include "actors/monitor/leader/mount_leases.h"
+#include "actors/monitor/leader/mover.h"
 #include "actors/monitor/leader/packer.h"
 #include "actors/monitor/leader/recalls.h"
 #include "actors/monitor/leader/regrouping.h"
@@ -71,6 +72,7 @@ struct Monitor::State : Service {
     MountLeases mounts;
     Upkeep upkeep;
     Packer packer;
+    Mover mover;
     DenialLog denials;
     AilmentWatch ailments;
     HeadChoice head_choice;

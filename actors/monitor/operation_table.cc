@@ -17,6 +17,7 @@
 #include "actors/monitor/monitor_state.h"
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/operations.h"
+#include "actors/monitor/moves/operations.h"
 #include "actors/monitor/recovery/operations.h"
 #include "actors/monitor/secrets/operations.h"
 #include "actors/monitor/tree/operations.h"
@@ -237,6 +238,9 @@ constexpr OperationRow kRows[] = {
     change<ControlTask, control_task>(Access::admins),
     change<ChangeNode>(Access::admins),
     change<SetPool, set_pool>(Access::admins),
+    change<MovePath, move_path, kCodesLevel>(Access::admins),
+    change<SetMoveRule, set_move_rule, kCodesLevel>(Access::admins),
+    question<ListMoves, list_moves>(Access::users, kSparesLeases),
     change<AddJoinToken, add_join_token>(Access::admins, kWhileRebuilding),
     change<SetJoinRule, set_join_rule>(Access::admins, kWhileRebuilding),
     question<ConfirmSurplus>(Access::cluster),
@@ -309,6 +313,9 @@ constexpr OperationRow kRows[] = {
     log_only<ReleaseIndexes, release_indexes, 3>(),
     log_only<PackObjects, pack_objects, kPacksLevel>(),
     log_only<QueueSmallObjects, queue_small_objects, kPacksLevel>(),
+    log_only<BeginMoves, begin_moves, kCodesLevel>(kLeavesDirectories),
+    log_only<FinishMove, finish_move, kCodesLevel>(kLeavesDirectories),
+    log_only<NoteMove, note_move, kCodesLevel>(kLeavesDirectories),
     log_only<RaiseEpoch, raise_epoch>(),
     log_only<BeginRestore, begin_restore, 5>(),
     log_only<NoteOutdated, note_outdated, 5>(),

@@ -54,8 +54,12 @@ Task<Result<DeletionProver::Judged>> DeletionProver::judge(std::vector<BlockView
   using R = Result<Judged>;
   JudgeBlocks request;
   request.node = membership_.identity().node;
+  const auto untouched = std::make_shared<Untouched>();
+  std::erase_if(questions_, [](const auto& question) { return question.expired(); });
+  questions_.push_back(untouched);
   for (const BlockView& block : blocks) {
     request.blocks.push_back({block.object, block.index, block.group});
+    untouched->emplace(block.group, block.object);
   }
   CallOptions options;
   options.deadline = kMonitorDeadline;
@@ -67,9 +71,12 @@ Task<Result<DeletionProver::Judged>> DeletionProver::judge(std::vector<BlockView
                                      " blocks and was asked about " +
                                      std::to_string(blocks.size()));
   }
-  Judged judged{{{}, 0, DeletionProof("dead")}, {}, {}};
+  Judged judged{{{}, 0, DeletionProof("dead")}, {}, {}, untouched};
   for (size_t i = 0; i < blocks.size(); ++i) {
     switch (verdicts[i].verdict) {
+      case Verdict::moved:
+        if (!judged.still_holds(key_of(blocks[i]))) break;
+        [[fallthrough]];
       case Verdict::dead:
         judged.dead.keys.push_back(key_of(blocks[i]));
         judged.dead.bytes += blocks[i].length;
@@ -87,6 +94,15 @@ Task<Result<DeletionProver::Judged>> DeletionProver::judge(std::vector<BlockView
     }
   }
   co_return judged;
+}
+
+void DeletionProver::touch(GroupId group, ObjectId object) {
+  for (const std::weak_ptr<Untouched>& question : questions_) {
+    const std::shared_ptr<Untouched> open = question.lock();
+    if (open == nullptr) continue;
+    open->erase(open->lower_bound({group, object}),
+                open->upper_bound({group, object == 0 ? UINT64_MAX : object}));
+  }
 }
 
 Task<Result<DeletionProver::Proven>> DeletionProver::surplus(GroupId group,

@@ -7,13 +7,19 @@
 //            very block on stable storage, and have just read all of it to be sure.
 //   stray    The block is live, but its object's layout has it in another group, its home; there it
 //            is proven as if it were surplus.
+//   moved    The block's object has left this pool for another.
+//
+// An object may move back into a group, and a write then accepts the block that is still here. So
+// the verdicts stray and moved end when a write or a fill for the block arrives after the question.
 //
 // A bad copy is replaced, and then freed, by the engine itself. Whoever does not answer in time,
 // knows an older map, or holds other content counts as if it had nothing.
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "actors/storage/blocks/deletion_proof.h"
@@ -36,10 +42,16 @@ class DeletionProver {
     // Blocks of which no member has a good copy; nothing when a member did not answer.
     std::optional<uint64_t> nowhere = {};
   };
+  // The groups and objects of one question that have got no write and no fill since.
+  using Untouched = std::set<std::pair<GroupId, ObjectId>>;
   struct Judged {
-    Proven dead;
+    Proven dead;  // and moved
     std::vector<BlockView> live;
     std::map<GroupId, std::vector<BlockView>> strays;  // by home
+    std::shared_ptr<const Untouched> untouched;
+    bool still_holds(const BlockKey& key) const {
+      return untouched->contains({key.group, key.object});
+    }
   };
 
   static constexpr Duration kMonitorDeadline = std::chrono::seconds(10);
@@ -56,6 +68,8 @@ class DeletionProver {
   static std::vector<std::vector<BlockView>> pieces(std::vector<BlockView> blocks);
   // What the monitor says of at most kVerdictsMax blocks. Those it is not certain of are left out.
   Task<Result<Judged>> judge(std::vector<BlockView> blocks);
+  // A write arrives for this object; with 0, a fill for the whole group.
+  void touch(GroupId group, ObjectId object);
   // Which of at most kCopyChecksMax live blocks of one group are surplus here. `invalid` when this
   // node is a member of the group or leaves it; `busy` while the members are not complete;
   // `stale_map` when this node and the monitor do not know the same epoch of the group.
@@ -85,6 +99,7 @@ class DeletionProver {
   Calls& calls_;
   Membership& membership_;
   Verifier& verifier_;
+  std::vector<std::weak_ptr<Untouched>> questions_;
 };
 
 }  // namespace dfs::storage

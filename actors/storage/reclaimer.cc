@@ -219,6 +219,8 @@ Task<Result<void>> Reclaimer::look_at(std::vector<BlockView> blocks) {
     const GroupId home = strays.first;
     for (std::vector<BlockView>& piece : DeletionProver::pieces(std::move(strays.second))) {
       Result<DeletionProver::Proven> proven = DFS_AWAIT(prover_.stray(home, std::move(piece)));
+      const auto holds = [&](const BlockKey& key) { return judged.still_holds(key); };
+      if (proven && !std::ranges::all_of(proven->keys, holds)) continue;
       DFS_AWAIT(try_remove(std::move(proven)));
     }
   }

@@ -247,6 +247,7 @@ struct Storage::State {
     std::optional<uint32_t> uid;
     if (!is_granted(request, part, BlockRight::write, &uid)) return;
     pacer.foreground();
+    prover.touch(part.group, part.object);
     uploads.on(request, part, uid);
   }
   void on(const Envelope& request, const AbortBlock& abort) {
@@ -262,6 +263,7 @@ struct Storage::State {
 
   void on(const Envelope& request, const FillGroup& wanted) {
     if (is_stopping) return refuse(request, {Code::stopping, "this node is shutting down"});
+    prover.touch(wanted.group, 0);
     filler.on(request, wanted);
   }
 

@@ -52,6 +52,17 @@ struct KeyFilter {
   DFS_FIELDS(prefix, tags, size_min, size_below)
 };
 
+// Moves a version to the pool of a storage class.
+struct Transition {
+  bool former = false;  // it is for former versions, which age from the time of their successor
+  uint32_t days = 0;    // may be 0
+  int64_t date_ms = 0;  // not 0: in place of `days`
+  uint32_t kept = 0;    // the newest so many former versions stay
+  std::string storage_class = {};
+  std::string pool = {};
+  DFS_FIELDS(former, days, date_ms, kept, storage_class, pool)
+};
+
 // A number that is 0 asks for nothing.
 struct LifecycleRule {
   std::string id = {};
@@ -64,8 +75,9 @@ struct LifecycleRule {
   uint32_t former_days = 0;   // a version expires so long after it got a successor
   uint32_t former_kept = 0;   // but not the newest so many former versions
   uint32_t upload_days = 0;
+  std::vector<Transition> transitions = {};
   DFS_FIELDS(id, enabled, filter, bare_prefix, days, date_ms, lone_markers, former_days,
-             former_kept, upload_days)
+             former_kept, upload_days, transitions)
 };
 struct Lifecycle {
   std::vector<LifecycleRule> rules = {};

@@ -72,6 +72,15 @@ std::string common_prefix(const std::string& key, const std::string& prefix,
   return at == key.npos ? std::string() : key.substr(0, at + delimiter.size());
 }
 
+std::string storage_class_of(const std::string& pool) {
+  std::string name = pool.empty() ? kStandardClass : pool;
+  for (char& c : name) {
+    if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
+    if ((c < 'A' || c > 'Z') && (c < '0' || c > '9')) c = '_';
+  }
+  return name;
+}
+
 std::string part_name(uint32_t part) {
   const std::string digits = std::to_string(part);
   return std::string(kPartNameBytes - std::min(kPartNameBytes, digits.size()), '0') + digits;

@@ -35,6 +35,8 @@ inline constexpr const char* kMetadataPrefix = "user.s3.";
 inline constexpr const char* kTagsMetadata = "tags";
 inline constexpr const char* kGrantsMetadata = "grants";
 inline constexpr const char* kKeyCheckMetadata = "key-check";  // of an upload, in hex
+inline constexpr const char* kPoolMetadata = "pool";           // of an upload with a storage class
+inline constexpr const char* kStandardClass = "STANDARD";
 
 // These say what is wrong, or return nullptr.
 const char* bad_bucket(const std::string& name);
@@ -43,6 +45,8 @@ const char* bad_key(const std::string& key);
 std::string common_prefix(const std::string& key, const std::string& prefix,
                           const std::string& delimiter);
 std::string part_name(uint32_t part);  // "00001"
+// The name of a pool in S3: "cold-2" is COLD_2. No pool is STANDARD.
+std::string storage_class_of(const std::string& pool);
 
 enum class Versioning : uint8_t { off = 0, enabled = 1, suspended = 2 };
 enum class RetentionMode : uint8_t { none = 0, governance = 1, compliance = 2 };
@@ -72,15 +76,17 @@ struct BucketView {
   bool encrypted = false;          // new content goes to an encrypted pool
   BucketDocuments documents = {};  // only for the owner and administrators
   std::string publicity = {};      // publicity_of() them
-  DFS_MESSAGE(BucketView, uid, settings, encrypted, documents, publicity)
+  std::string class_pool = {};     // of the storage class in the question, if a pool has that name
+  DFS_MESSAGE(BucketView, uid, settings, encrypted, documents, publicity, class_pool)
 };
 // Describes a bucket. With `key`, it checks that the asker may write that key.
 struct GetBucket {
   std::string bucket;  // its path
   std::string key = {};
+  std::string storage_class = {};  // `conflict` if the encryption of its pool does not fit
   using Reply = BucketView;
   const char* invalid() const;
-  DFS_MESSAGE(GetBucket, bucket, key)
+  DFS_MESSAGE(GetBucket, bucket, key, storage_class)
 };
 
 enum class BucketAction : uint8_t {
@@ -127,7 +133,8 @@ struct KeyEntry {
   uint32_t uid = 0;
   std::string version = {};  // empty in a bucket without versioning; of an upload its id
   bool latest = true;
-  DFS_FIELDS(key, kind, size, modified_ms, etag, uid, version, latest)
+  std::string pool = {};  // of its storage class; empty: STANDARD
+  DFS_FIELDS(key, kind, size, modified_ms, etag, uid, version, latest, pool)
 };
 
 struct KeyView {
@@ -195,10 +202,12 @@ struct PutKey {
   // The content has a customer's key (customer_key.h). Parts and their join have the check of their
   // upload. `conflict` with the reason "pool" if only one of a source and its copy has a check.
   Blob key_check = {};
+  // Of its storage class; empty: STANDARD. A source of another class is a `conflict` ("pool").
+  std::string pool = {};
   using Reply = KeyChanged;
   const char* invalid() const;
   DFS_MESSAGE(PutKey, name, etag, metadata, lock, conditions, encrypted, upload, part, stored,
-              copied, joined, key_check)
+              copied, joined, key_check, pool)
 };
 
 // Removes a key, and the directories that puts have made for it. With versioning it adds a delete

@@ -345,6 +345,7 @@ class Fsck {
       case Verdict::stray:
         return summary_.stray;
       case Verdict::dead:
+      case Verdict::moved:
         return summary_.dead;
       case Verdict::pending:
         break;

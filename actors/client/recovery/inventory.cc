@@ -113,7 +113,7 @@ class Inventory {
     const std::vector<BlockVerdict>& verdicts = answer.message.verdicts;
     for (size_t i = 0; i < std::min(blocks.size(), verdicts.size()); ++i) {
       const Verdict verdict = verdicts[i].verdict;
-      if (verdict == Verdict::dead || verdict == Verdict::stray) continue;
+      if (verdict != Verdict::live && verdict != Verdict::pending) continue;
       if (blocks[i].group >= *options_.known_groups) continue;
       assembly_.add(node, blocks[i]);
       if (verdict == Verdict::live) assembly_.has_file(blocks[i].object);

@@ -43,6 +43,10 @@ Task<Result<void>> PackStore::write(PackOrder order) {
   co_return Result<void>();
 }
 
+Task<Result<void>> PackStore::copy(ObjectCopy order) {
+  return copy_object(tools_->bench(), std::move(order));
+}
+
 Task<Result<std::string>> PackStore::read(SliceList file) {
   TransferOptions options;
   options.deadline = Duration::zero();  // each copy gets one try

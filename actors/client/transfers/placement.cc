@@ -59,7 +59,14 @@ PlanFile Placement::request_for_target() const {
   request.as = as_;
   request.parents = parents_;
   request.pack = pack_.has_value();
-  if (pack_) request.pool = pack_->pool;
+  request.pool = pack_ ? pack_->pool : pool_;
+  if (move_) {
+    request.path = "/";
+    request.moves = true;
+    request.object = move_->object;
+    request.grant = move_->grant;
+    request.pool = move_->pool;
+  }
   return request;
 }
 
@@ -75,7 +82,8 @@ Task<Result<void>> Placement::begin(uint64_t size, uint64_t block_bytes) {
   request.under.owner = transfer_.options.lock.owner;
   SparePlan& spare = transfer_.bench.spare_plan;
   PlanFileReply fresh;
-  if (auto plan = pack_ ? std::nullopt : spare.take(request)) {
+  const bool is_usual = !pack_ && request.pool.empty();
+  if (auto plan = is_usual ? spare.take(request) : std::nullopt) {
     fresh = std::move(*plan);
     fresh.locked = false;  // it was made for another path
   } else {
@@ -83,7 +91,7 @@ Task<Result<void>> Placement::begin(uint64_t size, uint64_t block_bytes) {
     fresh = std::move(answer.message);
   }
   key_ = request.key;
-  if (!pack_) spare.used(request, fresh, transfer_.bench.ask_deadline);
+  if (is_usual) spare.used(request, fresh, transfer_.bench.ask_deadline);
   if (const char* why = follow(std::move(fresh))) co_return Result<void>(Code::malformed, why);
   co_return Result<void>();
 }

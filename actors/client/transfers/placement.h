@@ -23,6 +23,13 @@ struct PackPlanning {
   std::string pool;
 };
 
+// How to plan the copy of an object that moves to another pool.
+struct MovePlanning {
+  ObjectId object = 0;
+  Blob grant;
+  std::string pool;
+};
+
 class Placement {
  public:
   Placement(Transfer& transfer, std::string path) : transfer_(transfer), path_(std::move(path)) {}
@@ -34,6 +41,8 @@ class Placement {
   }
   void plan_pack(PackPlanning pack) { pack_ = std::move(pack); }
   bool is_pack() const { return pack_.has_value(); }
+  void plan_move(MovePlanning move) { move_ = std::move(move); }
+  void name_pool(std::string pool) { pool_ = std::move(pool); }  // of a storage class
 
   // Asks for an object and its groups. `size` may be Source::kUnknownSize. Fails, after the
   // transfer's deadline, when no group can take as many copies as the transfer's level wants.
@@ -94,6 +103,8 @@ class Placement {
   Caller as_;
   bool parents_ = false;
   std::optional<PackPlanning> pack_;
+  std::optional<MovePlanning> move_;
+  std::string pool_;
   uint64_t asked_size_ = 0;
   Blob key_;
   PlanFileReply plan_;

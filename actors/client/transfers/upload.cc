@@ -77,9 +77,16 @@ void Upload::make_piece(Piece piece) {
   piece_ = std::move(piece);
 }
 
-void Upload::make_key(std::string hinted_path, Commit commit) {
+void Upload::make_key(std::string hinted_path, Commit commit, std::string pool) {
+  placement_.name_pool(std::move(pool));
   placement_.allow_missing_parents();
   hinted_path_ = std::move(hinted_path);
+  commit_ = std::move(commit);
+}
+
+void Upload::make_move(MovePlanning move, FileName name, Commit commit) {
+  placement_.plan_move(std::move(move));
+  moved_name_ = std::move(name);
   commit_ = std::move(commit);
 }
 
@@ -114,7 +121,8 @@ Task<Result<TransferReport>> Upload::run() {
 // Only a content on the storage nodes has copies that the options can count or verify.
 Task<Result<size_t>> Upload::inline_bytes_max(uint64_t size) {
   if (piece_) co_return kSmallWriteBytesMax;
-  if (hinted_path_ != path_ || customer_key_ || placement_.is_pack()) co_return size_t{0};
+  if (hinted_path_ != path_ || customer_key_ || placement_.is_pack() || moved_name_)
+    co_return size_t{0};
   const TransferOptions& options = transfer_.options;
   const bool may_wait_for_pack = size > kInlineBytesMax && size <= kSmallWriteBytesMax &&
                                  !options.verify && options.copies == CopyLevel::standard;
@@ -283,6 +291,7 @@ Task<Result<void>> Upload::store(std::shared_ptr<Block> block) {
 
 // The size of a stream is not known yet, unless its end is in the first block.
 FileName Upload::name_for(const Block& first) const {
+  if (moved_name_) return *moved_name_;
   const bool whole = first.length < placement_.block_bytes();
   FileHint hint;
   hint.size = seekable_ ? size_ : whole ? first.length : Source::kUnknownSize;

@@ -36,7 +36,10 @@ class Upload {
   };
   void make_piece(Piece piece);
   // `commit` sends the content in a PutKey. A rebuild would bring it back as `hinted_path`.
-  void make_key(std::string hinted_path, Commit commit);
+  // `pool` is that of its storage class.
+  void make_key(std::string hinted_path, Commit commit, std::string pool = {});
+  // The source has the stored bytes of an object, whose first block tells `name` (object_copy.h).
+  void make_move(MovePlanning move, FileName name, Commit commit);
   // The source is a sealed pack, and `commit` names its members (pack_writer.h).
   void make_pack(PackPlanning pack, Commit commit);
   const Blob& pack_key() const;  // as StoredPack has it
@@ -114,6 +117,7 @@ class Upload {
   std::string path_;
   std::string hinted_path_ = path_;
   std::optional<Piece> piece_;
+  std::optional<FileName> moved_name_;
   Commit commit_;  // empty: the upload sends CommitFile
   Placement placement_;
   BlockWriter writer_;

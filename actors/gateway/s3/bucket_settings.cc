@@ -2,6 +2,7 @@
 #include "actors/gateway/s3/acls.h"
 #include "actors/gateway/s3/formats/cors.h"
 #include "actors/gateway/s3/formats/lifecycle.h"
+#include "actors/gateway/s3/headers.h"
 #include "actors/gateway/s3/operations.h"
 #include "messages/encoding/sparse.h"
 
@@ -155,7 +156,17 @@ Reply get_lifecycle(Call& call) {
 Reply put_lifecycle(Call& call) {
   DFS_AWAIT_VALUE(const Element wanted,
                   call.read_xml("LifecycleConfiguration BucketLifecycleConfiguration"));
-  DFS_CO_VALUE(const Lifecycle lifecycle, lifecycle_in(wanted));
+  DFS_CO_VALUE(Lifecycle lifecycle, lifecycle_in(wanted));
+  std::map<std::string, std::string> pools;  // by class
+  for (LifecycleRule& rule : lifecycle.rules) {
+    for (Transition& transition : rule.transitions) {
+      std::string& pool = pools[transition.storage_class];
+      if (pool.empty()) {
+        DFS_AWAIT_VALUE(pool, pool_of_class(call, transition.storage_class, true));
+      }
+      transition.pool = pool;
+    }
+  }
   co_return DFS_AWAIT(store_text(call, sparse_bytes_of(lifecycle)));
 }
 

@@ -1,6 +1,7 @@
 #include "actors/gateway/s3/headers.h"
 
 #include "actors/gateway/s3/formats/lifecycle.h"
+#include "messages/reasons.h"
 #include "messages/utf8.h"
 
 namespace dfs::gateway::s3 {
@@ -8,9 +9,9 @@ namespace dfs::gateway::s3 {
 namespace {
 
 constexpr size_t kUserMetadataBytesMax = 2048;
-// ZDFS stores each of them as STANDARD.
-constexpr const char* kStorageClasses =
-    "STANDARD REDUCED_REDUNDANCY STANDARD_IA ONEZONE_IA INTELLIGENT_TIERING GLACIER GLACIER_IR "
+// Without a pool of that name, ZDFS stores each of them as STANDARD.
+constexpr const char* kAmazonClasses =
+    "REDUCED_REDUNDANCY STANDARD_IA ONEZONE_IA INTELLIGENT_TIERING GLACIER GLACIER_IR "
     "DEEP_ARCHIVE";
 constexpr std::string_view kUserMetadata = "x-amz-meta-";
 
@@ -106,10 +107,6 @@ Result<PutKey> put_by_headers(const Call& call) {
     return fault("KeyTooLongError", "a key has at most 1024 bytes");
   }
   if (!is_utf8(call.name.key)) return fault("InvalidURI", "a key must be UTF-8");
-  const std::string kind = request.header("x-amz-storage-class");
-  if (!kind.empty() && !is_among(kind, kStorageClasses)) {
-    return fault("InvalidStorageClass", "ZDFS does not know the storage class " + encoded(kind));
-  }
   const std::string cipher = request.header(kCipherHeader);
   if (cipher.starts_with("aws:kms")) return not_implemented("KMS");
   if (!cipher.empty() && cipher != "AES256") {
@@ -124,6 +121,30 @@ Result<PutKey> put_by_headers(const Call& call) {
   put.conditions = {etags_in(request.header("if-match")),
                     etags_in(request.header("if-none-match"))};
   return put;
+}
+
+Task<Result<std::string>> pool_of_class(const Call& call, std::string storage_class,
+                                        bool is_needed) {
+  const bool is_standard =
+      storage_class.empty() || storage_class_of(storage_class) == kStandardClass;
+  if (!is_standard && storage_class.size() <= kNameBytesMax) {
+    GetBucket request{call.name.bucket, call.name.is_directory() ? "" : call.name.key,
+                      storage_class};
+    const Result<BucketView> bucket = DFS_AWAIT(call.ask(std::move(request)));
+    if (!bucket && !bucket.error().has_reason(reason::kPool)) co_return bucket.error();
+    if (!bucket) co_return fault("InvalidStorageClass", bucket.error().text);
+    if (!bucket->class_pool.empty()) co_return bucket->class_pool;
+  }
+  if (!is_needed && (is_standard || is_among(storage_class, kAmazonClasses)))
+    co_return std::string();
+  co_return fault("InvalidStorageClass", "no pool has the name of the storage class " +
+                                             encoded(storage_class) + "; see dfsctl pool list");
+}
+
+Task<Result<void>> add_storage_class(const Call& call, PutKey& put) {
+  std::string name = call.request.header(kStorageClassHeader);
+  DFS_AWAIT_VALUE(put.pool, pool_of_class(call, std::move(name), false));
+  co_return Result<void>();
 }
 
 std::vector<std::string> etags_in(std::string_view list) {

@@ -9,6 +9,7 @@ namespace dfs::gateway::s3 {
 inline constexpr const char* kUploadMetadata = "upload";  // the id of the upload that made it
 inline constexpr const char* kChecksumTypeHeader = "x-amz-checksum-type";
 inline constexpr const char* kAlgorithmHeader = "x-amz-checksum-algorithm";
+inline constexpr const char* kStorageClassHeader = "x-amz-storage-class";
 inline constexpr const char* kContentHeaders =
     "cache-control content-disposition content-encoding content-language content-type expires";
 
@@ -22,6 +23,10 @@ std::string tags_text(const Tags& tags);
 
 // For the name of the call: metadata, tags, object lock, encryption and conditions.
 Result<PutKey> put_by_headers(const Call& call);
+// The pool that has the name of a class. Unless one `is_needed`, it may be empty: the usual pool.
+Task<Result<std::string>> pool_of_class(const Call& call, std::string storage_class,
+                                        bool is_needed);
+Task<Result<void>> add_storage_class(const Call& call, PutKey& put);
 // Entity tags with or without quotes.
 std::vector<std::string> etags_in(std::string_view list);
 bool bypasses_governance(const HttpRequest& request);

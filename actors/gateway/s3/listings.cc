@@ -88,12 +88,14 @@ class Listing {
     if (versions) xml.add("VersionId", entry.version).flag("IsLatest", entry.latest);
     xml.add("LastModified", iso_seconds(entry.modified_ms));
     if (marker) return;
-    xml.add("ETag", in_quotes(entry.etag)).add("Size", entry.size).add("StorageClass", "STANDARD");
+    xml.add("ETag", in_quotes(entry.etag)).add("Size", entry.size);
+    xml.add("StorageClass", storage_class_of(entry.pool));
   }
 
   void open_upload(const KeyEntry& entry, const OwnerNames& names) {
     xml.open("Upload").add("Key", shown(entry.key)).add("UploadId", entry.version);
-    xml.add("Initiated", iso_seconds(entry.modified_ms)).add("StorageClass", "STANDARD");
+    xml.add("Initiated", iso_seconds(entry.modified_ms));
+    xml.add("StorageClass", storage_class_of(entry.pool));
     add_owner(xml.open("Initiator"), entry.uid, names).close();
   }
 

@@ -109,6 +109,7 @@ Result<PutKey> join_request(const Call& call, const Element& list, const PartLis
   DFS_VALUE(PutKey put, put_by_headers(call));
   put.metadata = upload.begun.metadata;
   put.metadata.erase(kKeyCheckMetadata);
+  put.metadata.erase(kPoolMetadata);
   put.key_check = key_check_in(upload.begun);
   put.lock = upload.begun.lock;
   put.encrypted = put.encrypted || upload.begun.encrypted;
@@ -178,7 +179,9 @@ Reply create_upload(Call& call) {
   DFS_CO_VALUE(PutKey put, put_by_headers(call));
   DFS_CO_CHECK(choose_checksum(call.request, put.metadata));
   DFS_AWAIT_OK(add_grants(call, put.metadata));
+  DFS_AWAIT_OK(add_storage_class(call, put));
   if (call.key) put.metadata[kKeyCheckMetadata] = to_hex(put.key_check.bytes);
+  if (!put.pool.empty()) put.metadata[kPoolMetadata] = put.pool;
   DFS_AWAIT_VALUE(KeyChanged begun,
                   call.ask(BeginUpload{put.name, put.metadata, put.lock, put.encrypted}));
   Xml xml("InitiateMultipartUploadResult");
@@ -201,7 +204,8 @@ Reply list_parts(Call& call) {
   Xml xml("ListPartsResult");
   xml.add("Bucket", call.bucket).add("Key", call.name.key).add("UploadId", request.upload);
   add_owner(xml.open("Initiator"), list.uid, names).close();
-  add_owner(xml.open("Owner"), list.uid, names).close().add("StorageClass", "STANDARD");
+  add_owner(xml.open("Owner"), list.uid, names).close();
+  xml.add("StorageClass", storage_class_of(value_in(list.begun.metadata, kPoolMetadata)));
   xml.unless_empty("ChecksumAlgorithm", value_in(list.begun.metadata, kAlgorithmHeader));
   add_checksums(xml, list.begun.metadata);
   xml.add("PartNumberMarker", request.after).add("MaxParts", request.limit);

@@ -139,6 +139,7 @@ Reply post_object(Call& call) {
   DFS_CO_VALUE(call.key, CustomerKey::of(request));
   DFS_CO_VALUE(PutKey put, put_by_headers(call));
   DFS_AWAIT_OK(add_grants(call, put.metadata));
+  DFS_AWAIT_OK(add_storage_class(call, put));
   FormFile file(request.body, std::move(parser), sizes);
   DFS_CO_VALUE(BodyTerms terms, sums_of(request));
   DFS_AWAIT_VALUE(terms.size, file.measure());

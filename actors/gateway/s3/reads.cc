@@ -107,6 +107,7 @@ Result<Metadata> headers_of(const HttpRequest& request, const KeyView& view) {
   }
   const size_t tags = items_of(value_in(view.metadata, kTagsMetadata), '&').size();
   if (tags > 0) headers["x-amz-tagging-count"] = std::to_string(tags);
+  if (!view.entry.pool.empty()) headers[kStorageClassHeader] = storage_class_of(view.entry.pool);
   if (view.lock.legal_hold) headers["x-amz-object-lock-legal-hold"] = "ON";
   if (view.lock.mode != RetentionMode::none) {
     headers["x-amz-object-lock-mode"] = mode_word(view.lock.mode);
@@ -178,7 +179,7 @@ Reply get_attributes(Call& call) {
     xml.close();
   }
   if (is_wanted("ObjectParts")) DFS_CO_CHECK(add_parts(xml, call.request, view));
-  if (is_wanted("StorageClass")) xml.add("StorageClass", "STANDARD");
+  if (is_wanted("StorageClass")) xml.add("StorageClass", storage_class_of(view.entry.pool));
   if (is_wanted("ObjectSize")) xml.add("ObjectSize", view.entry.size);
   HttpResponse response = changed_response({view.entry}, xml_response(xml));
   response.headers.emplace_back("Last-Modified", http_date(view.entry.modified_ms));

@@ -65,9 +65,10 @@ Task<Result<KeyChanged>> store(const Call& call, std::shared_ptr<Body> body, Put
   KeyChanged changed;
   Upload upload(call.client().workbench(), source, put.name.path(), options);
   if (call.key) upload.use_customer_key(call.key.wrapping_key());
-  upload.make_key(hinted_path(put), [&](CommitFile stored) {
+  const auto commit = [&](CommitFile stored) {
     return commit_key(call, *body, std::move(stored), put, changed);
-  });
+  };
+  upload.make_key(hinted_path(put), commit, put.pool);
   DFS_AWAIT_OK(upload.run());
   co_return changed;
 }
@@ -95,6 +96,7 @@ Task<Result<PartTarget>> part_target(const Call& call) {
   }
   DFS_AWAIT_VALUE(const PartList list, call.ask(ListParts{put.name, put.upload, kPartsMax, 0}));
   put.encrypted = list.begun.encrypted;
+  put.pool = value_in(list.begun.metadata, kPoolMetadata);
   put.key_check = key_check_in(list.begun);
   DFS_CO_CHECK(call.key.verify(put.key_check));
   co_return PartTarget{put, algorithm_named(value_in(list.begun.metadata, kAlgorithmHeader))};
@@ -126,7 +128,7 @@ Result<void> inherit_metadata(const HttpRequest& request, const KeyName& from, M
                        !put.key_check.bytes.empty() ||
                        request.headers.contains(std::string(kSourceKeyHeaders) + "key") ||
                        request.headers.contains(kAlgorithmHeader) ||
-                       request.headers.contains("x-amz-storage-class");
+                       request.headers.contains(kStorageClassHeader);
   if (from.path() == put.name.path() && from.version.empty() && !changes) {
     return fault("InvalidRequest", "a copy of an object to itself must replace its metadata");
   }
@@ -148,8 +150,8 @@ std::string etag_of_copy(const KeyEntry& source, FileRange range, bool is_part) 
   return to_hex(hash_bytes(HashKind::md5, source.etag + encode(range)));
 }
 
-// The bytes pass the gateway only for a new checksum, for another encryption, from many small
-// slices, or if reading and writing use the rights of two users.
+// The bytes pass the gateway only for a new checksum, for another encryption or storage class,
+// from many small slices, or if reading and writing use the rights of two users.
 Task<Result<KeyChanged>> share_or_move(const Call& call, const Call& reading, FileRange range,
                                        const KeyView& view, const Algorithm* algorithm,
                                        PutKey& put) {
@@ -216,6 +218,7 @@ Reply store_body(const Call& call, std::shared_ptr<Body> body, PutKey put) {
 Reply put_object(Call& call) {
   DFS_CO_VALUE(PutKey put, put_by_headers(call));
   DFS_AWAIT_OK(add_grants(call, put.metadata));
+  DFS_AWAIT_OK(add_storage_class(call, put));
   DFS_CO_VALUE(const Algorithm* algorithm, wanted_algorithm(call.request));
   const bool copies = call.request.headers.contains("x-amz-copy-source");
   co_return DFS_AWAIT((copies ? copy_into : store_request)(call, std::move(put), algorithm));

@@ -2,6 +2,7 @@
 
 #include "actors/monitor/buckets/key_uploads.h"
 #include "actors/monitor/buckets/operations.h"
+#include "actors/monitor/content/object_pools.h"
 #include "actors/monitor/tree/bucket_rows.h"
 #include "actors/monitor/tree/former_rules.h"
 #include "actors/monitor/tree/operations.h"
@@ -156,6 +157,22 @@ Result<void> change_known_bucket(VersionedRows& rows, const ChangeBucket& reques
   return {};
 }
 
+// Empty if no pool has the name of that class.
+Result<std::string> pool_of_class(Rows& rows, const std::string& storage_class,
+                                  const KeyName& name) {
+  if (storage_class.empty()) return std::string();
+  DFS_VALUE(const auto heads, rows.get<HeadsRow>(keys::heads()));
+  if (!heads || heads->level < kCodesLevel) return std::string();
+  DFS_VALUE(const auto pools, rows.first_keys(std::string(1, keys::kPool), kBatchMax));
+  for (const std::string& key : pools) {
+    const std::string pool = key.substr(1);
+    if (storage_class_of(pool) != storage_class_of(storage_class)) continue;
+    DFS_CHECK(other_pool_for(rows, name.path(), pool));
+    return pool;
+  }
+  return std::string();
+}
+
 }  // namespace
 
 Result<Bucket> find_bucket(Rows& rows, const std::string& path, const Requester& who) {
@@ -196,9 +213,13 @@ Result<BucketView> get_bucket(Rows& rows, const GetBucket& request, const Reques
   DFS_VALUE(const bool encrypted, goes_to_encrypted_pool(rows, first_missing(rows, name.path())));
   const bool sees_all = request.key.empty() && owns(who, bucket.inode) &&
                         (who.below.empty() || is_within(bucket.path, who.below));
-  return BucketView{bucket.inode.uid, bucket.settings, encrypted,
+  DFS_VALUE(std::string pool, pool_of_class(rows, request.storage_class, name));
+  return BucketView{bucket.inode.uid,
+                    bucket.settings,
+                    encrypted,
                     sees_all ? bucket.documents : BucketDocuments(),
-                    publicity_of(bucket.documents)};
+                    publicity_of(bucket.documents),
+                    std::move(pool)};
 }
 
 }  // namespace dfs

@@ -64,8 +64,10 @@ Requester owner_of(const Bucket& bucket) {
 
 class ExpiryPass::Judge {
  public:
-  Judge(Rows& rows, const Bucket& bucket, const Lifecycle& lifecycle, const LifecycleClock& clock)
-      : rows_(rows), bucket_(bucket), lifecycle_(lifecycle), clock_(clock) {}
+  // `cold` gets the versions that transitions want to move. It may be null.
+  Judge(Rows& rows, const Bucket& bucket, const Lifecycle& lifecycle, const LifecycleClock& clock,
+        std::vector<ColdFile>* cold)
+      : rows_(rows), bucket_(bucket), lifecycle_(lifecycle), clock_(clock), cold_(cold) {}
 
   bool ends_upload(const KeyEntry& upload) const {
     return any_rule(upload.key, [&](const LifecycleRule& rule) {
@@ -81,6 +83,7 @@ class ExpiryPass::Judge {
     if (!version) return std::string();
     if (newer.key != entry.key || version->latest) newer = {entry.key, clock_.now_ms};
     DFS_VALUE(const bool due, is_due(entry.key, versions, *version, newer));
+    if (cold_ != nullptr && !due && version->file) find_transition(entry.key, *version, newer);
     // The row of another client's version has no time of its own.
     const bool is_foreign = !version->recorded || version->id.find('-') != std::string::npos;
     newer.made_ms = version->file && is_foreign ? version->file->inode.since_ms : version->made_ms;
@@ -98,6 +101,31 @@ class ExpiryPass::Judge {
 
   bool is_over(int64_t from_ms, uint32_t days) const {
     return days > 0 && days_after(from_ms, days, clock_.day_ms) <= clock_.now_ms;
+  }
+
+  // The last transition that is due wins. A version that is in the pool of a later one stays there.
+  void find_transition(const std::string& key, const KeyVersion& version,
+                       const Newer& newer) const {
+    const InodeRow& inode = version.file->inode;
+    const int64_t from_ms = version.latest ? born_ms(inode) : newer.made_ms;
+    ColdFile file{0, inode.slices};
+    int64_t last_ms = INT64_MIN;
+    for (const LifecycleRule& rule : lifecycle_.rules) {
+      if (!rule.enabled || !rule.filter.fits(key, inode.size)) continue;
+      if (!rule.filter.fits_tags(text_in(version.metadata, kTagsMetadata))) continue;
+      for (const Transition& each : rule.transitions) {
+        if (each.former == version.latest || newer.former < each.kept) continue;
+        const int64_t due_ms =
+            each.date_ms != 0 ? each.date_ms : days_after(from_ms, each.days, clock_.day_ms);
+        if (due_ms > clock_.now_ms) {
+          file.colder.push_back(each.pool);
+        } else if (due_ms >= last_ms) {
+          last_ms = due_ms;
+          file.pool = each.pool;
+        }
+      }
+    }
+    if (!file.pool.empty() && !file.slices.empty()) cold_->push_back(std::move(file));
   }
 
   Result<bool> is_due(const std::string& key, const KeyVersions& versions,
@@ -132,7 +160,14 @@ class ExpiryPass::Judge {
   const Bucket& bucket_;
   const Lifecycle& lifecycle_;
   const LifecycleClock& clock_;
+  std::vector<ColdFile>* const cold_;
 };
+
+ExpiryPass ExpiryPass::for_transitions() {
+  ExpiryPass pass;
+  pass.finds_cold_ = true;
+  return pass;
+}
 
 void ExpiryPass::leave_bucket() {
   row_ += '\0';
@@ -169,8 +204,13 @@ Result<std::vector<ExpireKey>> ExpiryPass::read_page(Rows& rows, const Lifecycle
     return expired;
   }
   DFS_VALUE(const Lifecycle lifecycle, text.empty() ? Lifecycle() : decode<Lifecycle>(text));
+  const auto moves = [](const LifecycleRule& rule) { return !rule.transitions.empty(); };
+  if (finds_cold_ && std::ranges::none_of(lifecycle.rules, moves)) {
+    leave_bucket();
+    return expired;
+  }
   DFS_VALUE(KeyList page, list_keys(rows, next_, superuser()));
-  const Judge judge(rows, bucket, lifecycle, clock);
+  const Judge judge(rows, bucket, lifecycle, clock, finds_cold_ ? &cold_ : nullptr);
   const bool uploads = next_.listed == Listed::uploads;
   for (const KeyEntry& entry : page.entries) {
     ExpireKey command{bucket.path, entry.key, entry.version, uploads, "", crc32c(text)};

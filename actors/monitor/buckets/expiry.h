@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/monitor/content/object_pools.h"
 #include "actors/monitor/rows/commands.h"
 #include "actors/monitor/tree/versioned_rows.h"
 #include "messages/doors/buckets.h"
@@ -20,6 +21,10 @@ struct LifecycleClock {
 class ExpiryPass {
  public:
   static constexpr uint32_t kPageEntries = 128;
+
+  // This pass finds what transitions want to move. The caller ignores what has expired.
+  static ExpiryPass for_transitions();
+  std::vector<ColdFile> take_cold_files() { return std::exchange(cold_, {}); }
 
   bool has_ended() const { return ended_; }
   // After a failure, the pass goes on with the next bucket.
@@ -41,6 +46,8 @@ class ExpiryPass {
   ListKeys next_{.bucket = {}, .listed = Listed::versions, .limit = kPageEntries};
   Newer newer_;
   bool ended_ = false;
+  bool finds_cold_ = false;
+  std::vector<ColdFile> cold_;
 };
 
 Result<KeyChanged> expire_key(VersionedRows& rows, const ExpireKey& command);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/monitor/rows/move_rows.h"
 #include "actors/monitor/tree/operations.h"
 #include "messages/crypto/hashes.h"
 #include "messages/reasons.h"
@@ -43,7 +44,8 @@ Result<bool> has_own_settings(Rows& rows, const Found& directory) {
   DFS_VALUE(const InodeRow above, rows.require<InodeRow>(keys::inode(inode.parent)));
   DFS_VALUE(const auto quota, rows.get<QuotaRow>(keys::quota_of_directory(directory.ino)));
   DFS_VALUE(const bool xattrs, has_xattrs(rows, directory.ino));
-  return quota || xattrs || has_own_rights(inode, above) || !inode.pool.empty() ||
+  DFS_VALUE(const auto rule, rows.get<MoveRuleRow>(keys::move_rule(directory.ino)));
+  return quota || xattrs || rule || has_own_rights(inode, above) || !inode.pool.empty() ||
          inode.retention_ms != 0;
 }
 

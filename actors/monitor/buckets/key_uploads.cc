@@ -209,6 +209,8 @@ Result<KeyList> list_uploads(Rows& rows, const Bucket& bucket, const ListKeys& r
     KeyEntry entry{common_prefix(key, request.prefix, request.delimiter), KeyKind::prefix};
     if (entry.key.empty()) {
       entry = {key, KeyKind::object, 0, upload->inode.created_ms, "", upload->inode.uid, id};
+      const auto pool = upload->begun.metadata.find(kPoolMetadata);
+      if (pool != upload->begun.metadata.end()) entry.pool = pool->second;
     }
     sorted[{entry.key, entry.version}] = entry;
   }

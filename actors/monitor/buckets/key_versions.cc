@@ -39,6 +39,16 @@ std::string KeyVersions::row_key(uint64_t sequence) const {
   return key;
 }
 
+Result<RecordedVersion> recorded_version(std::string_view row_key, std::string_view value) {
+  constexpr size_t kAround = 1 + sizeof(uint64_t);  // the bytes before the key, and behind it
+  DFS_VALUE(const KeyVersionRow row, decode<KeyVersionRow>(value));
+  RecordedVersion version{read_u64(row_key, 1),
+                          std::string(row_key.substr(kAround, row_key.size() - 2 * kAround))};
+  if (row.ino == 0) return version;
+  DFS_VALUE(version.file, decode<InodeRow>(row.inode.bytes));
+  return version;
+}
+
 std::string KeyVersions::null_key() const {
   return keys::with_u64(keys::kNullKeyVersion, bucket_.ino) + name_.key;
 }

@@ -64,6 +64,14 @@ class KeyVersions {
   std::optional<KeyVersion> overtaken_;  // the newest row, if another client has changed the file
 };
 
+// What a row with the kind keys::kKeyVersion says. A delete marker has an empty file.
+struct RecordedVersion {
+  Ino bucket = 0;
+  std::string key;
+  InodeRow file = {};
+};
+Result<RecordedVersion> recorded_version(std::string_view row_key, std::string_view value);
+
 // The first key from `from` on that has a recorded version; empty if there is none.
 Result<std::string> next_versioned_key(Rows& rows, const Bucket& bucket, const std::string& from);
 // `denied` while a retention protects the version. `bypass` lifts that of the mode governance.

@@ -5,6 +5,7 @@
 #include "actors/monitor/buckets/key_uploads.h"
 #include "actors/monitor/buckets/key_versions.h"
 #include "actors/monitor/buckets/operations.h"
+#include "actors/monitor/content/object_pools.h"
 #include "actors/monitor/rows/read_ahead.h"
 
 namespace dfs {
@@ -27,10 +28,13 @@ class KeyWalk {
     KeyList list = page_.take();
     DFS_CHECK(read_inodes_ahead(rows_, inos_));
     auto ino = inos_.begin();
+    ChosenPools pools(rows_);
     for (KeyEntry& entry : list.entries) {
       if (entry.kind == KeyKind::prefix) continue;
       DFS_VALUE(InodeRow inode, rows_.require<InodeRow>(keys::inode(*ino)));
+      DFS_VALUE(std::string pool, pools.of(inode, bucket_.path + "/" + entry.key));
       entry = entry_of(std::move(entry.key), {*ino++, std::move(inode)});
+      entry.pool = std::move(pool);
     }
     return list;
   }
@@ -175,13 +179,17 @@ Result<KeyEntry> next_recorded(Rows& rows, const Bucket& bucket, const ListKeys&
 }
 
 Result<void> add_versions(Rows& rows, const Bucket& bucket, const ListKeys& request,
-                          const std::string& key, KeyPage& page) {
+                          const std::string& key, ChosenPools& pools, KeyPage& page) {
   DFS_VALUE(const KeyVersions versions, KeyVersions::load(rows, bucket, key, superuser()));
   const std::string after = key == request.from ? request.after_version : "";
   DFS_VALUE(auto older, versions.older_than(after, page.room() + 1));
   for (KeyVersion& version : older) {
     if (version.id.empty()) version.id = kNullVersion;
-    page.add(versions.entry(version));
+    KeyEntry entry = versions.entry(version);
+    if (version.file) {
+      DFS_VALUE(entry.pool, pools.of(version.file->inode, bucket.path + "/" + key));
+    }
+    page.add(std::move(entry));
   }
   return {};
 }
@@ -193,6 +201,7 @@ Result<KeyList> list_versions(Rows& rows, const Bucket& bucket, const ListKeys& 
     DFS_CHECK(check_bucket_owner(who, bucket, "may not list the versions in"));
   }
   KeyPage page(request);
+  ChosenPools pools(rows);
   DFS_VALUE(const KeyList files, KeyWalk(rows, bucket, request, who).run());
   DFS_VALUE(KeyEntry recorded, next_recorded(rows, bucket, request, page.from()));
   for (auto file = files.entries.begin(); !page.has_ended();) {
@@ -207,7 +216,7 @@ Result<KeyList> list_versions(Rows& rows, const Bucket& bucket, const ListKeys& 
     if (next.kind == KeyKind::prefix) {
       page.add(next);
     } else {
-      DFS_CHECK(add_versions(rows, bucket, request, next.key, page));
+      DFS_CHECK(add_versions(rows, bucket, request, next.key, pools, page));
     }
   }
   if (files.more) page.end_at(files.from);

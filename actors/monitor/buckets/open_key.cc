@@ -1,5 +1,6 @@
 #include "actors/monitor/buckets/key_versions.h"
 #include "actors/monitor/buckets/operations.h"
+#include "actors/monitor/content/object_pools.h"
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/tree/operations.h"
 
@@ -44,6 +45,7 @@ Result<KeyView> open_key(Rows& rows, const ClusterView& cluster, const OpenKey& 
   KeyView view{entry_of(name.key, file), std::move(version.metadata), version.lock};
   view.entry.version = version.id;
   view.entry.latest = version.latest;
+  DFS_VALUE(view.entry.pool, ChosenPools(rows).of(file.inode, name.path()));
   DFS_VALUE(view.content, slices_of(rows, cluster, file, request.range, unwrap));
   view.content.path = name.path();
   view.key_check = file.inode.key_check;

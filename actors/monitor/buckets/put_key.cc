@@ -3,6 +3,7 @@
 #include "actors/monitor/buckets/key_uploads.h"
 #include "actors/monitor/buckets/key_versions.h"
 #include "actors/monitor/buckets/operations.h"
+#include "actors/monitor/content/object_pools.h"
 #include "actors/monitor/content/operations.h"
 #include "actors/monitor/content/packs.h"
 #include "actors/monitor/content/slice_tree.h"
@@ -155,10 +156,33 @@ class KeyPut {
       return because(reason::kPool,
                      error_at(Code::conflict, "the copy needs another encryption", path_));
     }
+    DFS_CHECK(check_class_of_source(file));
     if (source.range.length == file.size && request_.part == 0) return content_in(file);
     JoinedContent cut(rows_, reasons_, kCopiedSlicesMax, path_);
     DFS_CHECK(cut.append(file, source.range));
     return cut.finish();
+  }
+
+  // A copy shares the objects of its source, and so their pool.
+  Result<void> check_class_of_source(const InodeRow& file) const {
+    if (rows_.level() < kCodesLevel || file.size == 0) return {};
+    ChosenPools pools(rows_);
+    DFS_VALUE(const std::string has, pools.of(file, path_));
+    DFS_VALUE(const std::string wanted, pools.unless_usual(pool_, path_));
+    if (has == wanted) return {};
+    return because(reason::kPool,
+                   error_at(Code::conflict, "the copy needs another storage class", path_));
+  }
+
+  // An upload is in the pool of its class already. A small object gets there with its pack.
+  Result<void> place(ObjectId id) {
+    if (id == 0 || pool_.empty()) return {};
+    DFS_VALUE(const PoolRow pool, other_pool_for(rows_, path_, pool_));
+    DFS_VALUE(ObjectRow row, rows_.require<ObjectRow>(keys::object(id)));
+    if (is_small_object(id)) DFS_CHECK(place_small_object(rows_, id, row, pool.id));
+    mark_placed(rows_, row);
+    rows_.put(keys::object(id), std::move(row));
+    return {};
   }
 
   // The pool of the key decides, also for its parts.
@@ -172,13 +196,15 @@ class KeyPut {
   }
 
   Result<Found> write(const std::string& path) {
-    DFS_VALUE(const ObjectId spilled, spill_content(rows_, reasons_, content_));
+    DFS_VALUE(const ObjectId spilled, spill_content(rows_, reasons_, content_, !pool_.empty()));
     DFS_VALUE(Found file, write_key_file(rows_, reasons_, path, content_, request_.metadata));
     DFS_CHECK(check_encryption());
+    DFS_CHECK(place(spilled));
     DFS_CHECK(queue_whole_file(rows_, spilled, path, file.ino));
     for (const CommitFile& stored : request_.stored) {
       if (stored.layout.object == 0) continue;
       DFS_CHECK(accept_object(rows_, stored, file.ino));
+      DFS_CHECK(place(stored.layout.object));
       reasons_.drop(stored.layout.object);
     }
     return file;
@@ -241,6 +267,7 @@ class KeyPut {
   const Bucket& bucket_;
   const std::string path_;
   const Blob key_check_ = rows_.level() >= kBucketRulesLevel ? request_.key_check : Blob();
+  const std::string pool_ = rows_.level() >= kCodesLevel ? request_.pool : "";
   Reasons reasons_{rows_};
   std::optional<KeyUpload> upload_;
   FileContent content_;

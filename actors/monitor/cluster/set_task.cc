@@ -2,7 +2,7 @@
 
 #include "actors/monitor/cluster/holders.h"
 #include "actors/monitor/cluster/operations.h"
-#include "actors/monitor/rows/pack_rows.h"
+#include "actors/monitor/rows/move_rows.h"
 
 namespace dfs {
 
@@ -86,12 +86,26 @@ Result<void> abort_drain(VersionedRows& rows, NodeId node) {
   return {};
 }
 
+Result<void> abort_moves(VersionedRows& rows) {
+  DFS_VALUE(auto all, rows_with_prefix<MoveOrderRow>(rows, keys::kMoveOrders));
+  for (MoveOrderRow& row : all) {
+    if (row.order.state != MoveState::open) continue;
+    row.order.state = MoveState::aborted;
+    rows.put(keys::move_order(row.order.number), row);
+  }
+  return {};
+}
+
 // Says whether the task may be so controlled.
 Result<void> check(VersionedRows& rows, const ControlTask& request, bool active) {
   const bool start = request.action == TaskAction::start;
   const bool abort = request.action == TaskAction::abort;
   if (request.id == "repair" || (request.id == kRepackTask && rows.level() >= kPacksLevel)) {
     if (start || abort) return no_such_action(request.id, "pause, resume, limit");
+    return {};
+  }
+  if (request.id == kMoveTask && rows.level() >= kCodesLevel) {
+    if (start) return no_such_action(request.id, "pause, resume, abort, limit");
     return {};
   }
   if (request.id == "rebalance") {
@@ -104,7 +118,7 @@ Result<void> check(VersionedRows& rows, const ControlTask& request, bool active)
     return Error{Code::not_found,
                  "no task " + request.id +
                      " is controlled here; those that are: repair, "
-                     "rebalance, repack, drain/N",
+                     "rebalance, repack, move, drain/N",
                  {{"task", request.id}}};
   }
   auto row = rows.get<NodeRow>(keys::node(node));
@@ -131,6 +145,7 @@ Result<ControlTaskReply> control_task(VersionedRows& rows, const ControlTask& re
     rows.note("task-done", {{"id", request.id}, {"reason", "it was aborted"}});
   }
   rows.put(key, task);
+  if (request.action == TaskAction::abort && request.id == kMoveTask) DFS_CHECK(abort_moves(rows));
   if (request.action != TaskAction::abort || drained_node(request.id) == 0) return reply;
   DFS_CHECK(abort_drain(rows, drained_node(request.id)));
   return reply;

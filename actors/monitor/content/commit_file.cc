@@ -362,6 +362,10 @@ Result<void> accept_object(VersionedRows& rows, const CommitFile& upload, Ino in
   return put_object(rows, upload, ino);
 }
 
+Result<void> accept_blocks(VersionedRows& rows, const CommitFile& upload) {
+  return check_and_use_groups(rows, upload);
+}
+
 Result<CommitFileReply> commit_file(VersionedRows& rows, const CommitFile& request) {
   return FileCommits(rows).commit(request);
 }

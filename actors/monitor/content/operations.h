@@ -33,5 +33,7 @@ Result<OpenFileReply> open_file(Rows& rows, const ClusterView& cluster, const Op
 
 // Checks the upload of a commit as CommitFile does, and makes it an object of that inode.
 Result<void> accept_object(VersionedRows& rows, const CommitFile& upload, Ino ino);
+// Only the checks of its blocks. Their groups are in use from now on.
+Result<void> accept_blocks(VersionedRows& rows, const CommitFile& upload);
 
 }  // namespace dfs

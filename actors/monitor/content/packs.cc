@@ -1,5 +1,6 @@
 #include "actors/monitor/content/packs.h"
 
+#include "actors/monitor/content/object_pools.h"
 #include "actors/monitor/content/operations.h"
 #include "actors/monitor/tree/operations.h"
 #include "messages/key_wrap.h"
@@ -55,9 +56,15 @@ Result<void> judge_pack(VersionedRows& rows, ObjectId id, PackRow pack, bool for
 }
 
 // The packer has seen the object a moment ago.
-Result<bool> move_into(VersionedRows& rows, NewPack& pack, const PackMove& move) {
+Result<bool> move_into(VersionedRows& rows, NewPack& pack, const PackMove& move,
+                       bool changes_pool) {
   DFS_VALUE(auto row, rows.get<ObjectRow>(keys::object(move.object)));
   if (!row || row->pack != move.from) return false;
+  if (row->placed && row->pack == 0 && row->pool != pack.pool()) return false;
+  if (changes_pool) {
+    DFS_VALUE(const PackRow former, rows.require<PackRow>(keys::pack(move.from)));
+    mark_moved(rows, *row, former.pool);
+  }
   DFS_CHECK(release_bytes(rows, move.object, *row, false));
   const FileRange place{move.pack_offset, row->size};
   DFS_CHECK(pack.take(move.object, std::move(*row), place));
@@ -81,7 +88,9 @@ Result<void> queue_for_packing(VersionedRows& rows, ObjectId id, const std::stri
   DFS_VALUE(const auto bytes, rows.require<SmallBytesRow>(keys::small_bytes(id)));
   if (bytes.size() <= kTinyBytesMax) return {};
   row.size = entry.length = bytes.size();
-  DFS_VALUE(row.pool, pool_of_bytes(rows, bytes, pool));
+  if (!row.placed) {
+    DFS_VALUE(row.pool, pool_of_bytes(rows, bytes, pool));
+  }
   if (entry.path.size() > kPathBytesMax) entry.path.clear();
   if (entry.written_ms == 0) entry.written_ms = rows.time_ms();
   rows.insert(keys::waiting(row.pool, id), WaitingRow{std::move(entry)});
@@ -92,10 +101,11 @@ Result<void> queue_for_packing(VersionedRows& rows, ObjectId id, const std::stri
   });
 }
 
-Result<ObjectId> spill_content(VersionedRows& rows, Reasons& reasons, FileContent& content) {
-  if (content.bytes.bytes.empty() || content.size <= kTinyBytesMax) return ObjectId{0};
+Result<ObjectId> spill_content(VersionedRows& rows, Reasons& reasons, FileContent& content,
+                               bool always) {
+  if (content.bytes.bytes.empty() || (content.size <= kTinyBytesMax && !always)) return ObjectId{0};
   DFS_VALUE(const bool on, packs_are_on(rows));
-  if (!on && content.size <= kInlineBytesMax) return ObjectId{0};
+  if (!on && content.size <= kInlineBytesMax && !always) return ObjectId{0};
   DFS_VALUE(const ObjectId id,
             reasons.make_small_object({std::exchange(content.bytes, {}), content.encrypted}));
   content.slices = {{0, content.size, id, 0}};
@@ -209,7 +219,7 @@ Result<Done> pack_objects(VersionedRows& rows, const PackObjects& request) {
   DFS_CHECK(pack.accept());
   bool has_dead = false;
   for (const PackMove& move : request.moves) {
-    DFS_VALUE(const bool moved, move_into(rows, pack, move));
+    DFS_VALUE(const bool moved, move_into(rows, pack, move, request.changes_pool));
     has_dead = has_dead || !moved;
   }
   DFS_CHECK(pack.finish(has_dead));

@@ -18,7 +18,9 @@ Result<void> queue_for_packing(VersionedRows& rows, ObjectId id, const std::stri
                                PackEntry entry);
 
 // Moves content that is too large for an inode into a small object. Returns that object, or 0.
-Result<ObjectId> spill_content(VersionedRows& rows, Reasons& reasons, FileContent& content);
+// `always`: also if it would fit.
+Result<ObjectId> spill_content(VersionedRows& rows, Reasons& reasons, FileContent& content,
+                               bool always = false);
 // queue_for_packing() for what spill_content() has returned, once the file exists.
 Result<void> queue_whole_file(VersionedRows& rows, ObjectId id, const std::string& path, Ino ino);
 

@@ -29,13 +29,15 @@ class Freeing {
   // Of those that died a moment ago, and from now on.
   void begin();
 
+  // The holders of these groups will ask about their blocks of the object.
+  void queue(ObjectId object, const std::vector<GroupId>& groups);
+
   // Nodes free blocks now, or did until a moment ago: their next heartbeats tell of more room.
   bool makes_room() const;
 
  private:
   void look();
   Result<bool> queue_dead(int64_t until_ms);
-  void queue(ObjectId object, const std::vector<GroupId>& groups);
   Task<void> tell(NodeId node);
 
   Bus& bus_;

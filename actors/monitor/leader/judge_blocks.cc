@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "actors/monitor/leader/uploads.h"
-#include "actors/monitor/rows/pack_rows.h"
+#include "actors/monitor/rows/move_rows.h"
 #include "messages/doors/buckets.h"
 #include "messages/doors/mounts.h"
 
@@ -58,6 +58,20 @@ BlockVerdict verdict_of(const ClusterView& cluster, const ObjectRow& object,
   return {Verdict::stray, home};
 }
 
+// Of a block outside of its object's pool, if a move has brought or left it there.
+Result<std::optional<Verdict>> verdict_of_move(Rows& rows, const ClusterView& cluster,
+                                               const ObjectRow& object, const BlockName& block) {
+  const std::optional<Verdict> none;
+  if (object.state == ObjectState::dead || object.visited.empty()) return none;
+  const GroupView* const group = cluster.group(block.group);
+  if (group == nullptr || std::ranges::count(object.visited, group->pool) == 0) return none;
+  DFS_VALUE(const std::vector<ObjectMove> moves, moves_under_way(rows));
+  const bool arrives = std::ranges::count(moves, ObjectMove{block.object, group->pool}) > 0;
+  const GroupView* const home = cluster.group(object.layout(block.object).group_of(block.index));
+  if (arrives || home == nullptr) return std::optional(Verdict::pending);
+  return home->pool == group->pool ? none : std::optional(Verdict::moved);
+}
+
 // A restore that begins again must read the table of such a pack again.
 Result<bool> is_being_imported(Rows& rows, const ClusterView& cluster, ObjectId pack) {
   if (!cluster.rebuilding()) return false;
@@ -109,6 +123,9 @@ void UploadKeeper::applied(const Command& command) {
   } else if (command.type == Type::PackObjects) {
     const auto moves = decode<PackObjects>(command.body);
     if (moves) leases_.end(moves->pack.object.layout.object);
+  } else if (command.type == Type::FinishMove) {
+    const auto move = decode<FinishMove>(command.body);
+    if (move) leases_.end(move->stored.layout.object);
   } else if (command.type == Type::CommitChanges) {
     const auto batch = decode<CommitChanges>(command.body);
     if (batch && !batch->packs.empty()) leases_.end(batch->packs[0].object.layout.object);
@@ -130,6 +147,8 @@ Result<JudgeBlocksReply> UploadKeeper::judge_blocks(Rows& rows, const JudgeBlock
     if (*object) {
       DFS_VALUE(const bool unfinished, is_being_imported(rows, head_.cluster, block.object));
       if (!unfinished) verdict = verdict_of(head_.cluster, **object, block);
+      DFS_VALUE(const auto of_move, verdict_of_move(rows, head_.cluster, **object, block));
+      if (of_move) verdict = {*of_move, 0};
     } else if (block.object != 0 && judge->settled(block.object)) {
       verdict = {Verdict::dead, 0};
     } else if (request.node != 0 && judge->handed_out(block.object) && given_up(block.object)) {

@@ -91,6 +91,18 @@ Result<std::vector<OldPack>> packs_to_rewrite(Rows& rows, ObjectId& next, int64_
   return packs;
 }
 
+Result<std::vector<OldPack>> packs_of_members(Rows& rows, const std::vector<ObjectId>& members,
+                                              PoolId pool) {
+  std::vector<OldPack> packs;
+  for (const ObjectId member : members) {
+    DFS_VALUE(const auto row, rows.get<ObjectRow>(keys::object(member)));
+    if (!row || row->pack == 0) continue;
+    if (packs.empty() || packs.back().id != row->pack) packs.push_back({row->pack, pool, {}});
+    packs.back().members.push_back({member, {row->pack_offset, row->size}});
+  }
+  return packs;
+}
+
 // A client wrote the table, so only the rows say where the members are.
 bool add_members(PackDraft& draft, const OldPack& old, std::string_view key,
                  std::string_view bytes) {

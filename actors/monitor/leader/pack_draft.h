@@ -18,6 +18,7 @@ struct PackDraft {
   std::vector<PackMove> moves = {};
   std::vector<PackItem> items = {};  // one for each move
   uint64_t bytes = 0;
+  bool changes_pool = false;  // as in PackObjects
 };
 
 // The small objects of a pool that wait on the heads, from the number `next` on. The draft is empty
@@ -39,6 +40,10 @@ struct OldPack {
 // The next packs of one pool that were marked before `due_ms`, from the number `next` on. Their
 // live members fill about one new pack. It advances `next`.
 Result<std::vector<OldPack>> packs_to_rewrite(Rows& rows, ObjectId& next, int64_t due_ms);
+
+// The present packs of these small objects, as if they were in `pool`. It leaves out the dead.
+Result<std::vector<OldPack>> packs_of_members(Rows& rows, const std::vector<ObjectId>& members,
+                                              PoolId pool);
 
 // Opens the live members of a pack, and adds them to the draft. It leaves out what the key does not
 // open, and then returns false. It is slow, so it belongs on the pool.

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/monitor/leader/proposal.h"
+
 namespace dfs {
 
 namespace {
@@ -135,7 +137,7 @@ Task<Result<void>> Packer::rewrite_marked() {
     if (packs.empty()) break;
     const Instant begun = head_.bus.now();
     const uint64_t before = rewriting_.bytes_done;
-    const Result<void> rewritten = DFS_AWAIT(rewrite(std::move(packs)));
+    const Result<void> rewritten = DFS_AWAIT(rewrite(std::move(packs), false));
     if (!rewritten) outcome = rewritten;
     // An administrator may change the limit during the wait.
     for (uint64_t limit = 0; (limit = repack_settings().bytes_per_second) != 0;) {
@@ -148,9 +150,17 @@ Task<Result<void>> Packer::rewrite_marked() {
   co_return outcome;
 }
 
+Task<Result<void>> Packer::move_members(PoolId pool, std::vector<ObjectId> members) {
+  Rows rows(head_.table);
+  DFS_CO_VALUE(std::vector<OldPack> packs, packs_of_members(rows, members, pool));
+  if (packs.empty()) co_return Result<void>();
+  co_return DFS_AWAIT(rewrite(std::move(packs), true));
+}
+
 // A pack that cannot be read stays marked. The others go on without it.
-Task<Result<void>> Packer::rewrite(std::vector<OldPack> packs) {
+Task<Result<void>> Packer::rewrite(std::vector<OldPack> packs, bool changes_pool) {
   const auto draft = std::make_shared<PackDraft>(PackDraft{packs.front().pool});
+  draft->changes_pool = changes_pool;
   Result<void> outcome;
   for (OldPack& old : packs) {
     const Result<void> read = DFS_AWAIT(read_into(draft, std::move(old)));
@@ -169,7 +179,7 @@ Task<Result<void>> Packer::read_into(std::shared_ptr<PackDraft> draft, OldPack o
   DFS_CO_VALUE(SliceList whole, slices_of_pack(rows, head_.cluster, id));
   whole.objects.front().grant = grants_.make(id, BlockRight::read, superuser());
   DFS_AWAIT_VALUE(std::string bytes, store_.read(std::move(whole)));
-  rewriting_.bytes_done += bytes.size();
+  if (!draft->changes_pool) rewriting_.bytes_done += bytes.size();
   const auto opens_all = std::make_shared<bool>();
   std::function<void()> open = [=, old = std::move(old), key = std::move(key),
                                 bytes = std::move(bytes)] {
@@ -185,29 +195,15 @@ Task<Result<void>> Packer::store(PackDraft draft) {
   Rows rows(head_.table);
   refresh_paths(rows, draft);
   PackOrder order{.items = std::move(draft.items), .pool = head_.cluster.pool(draft.pool).name};
-  order.commit = [this, &draft](WrittenPack pack) { return commit(draft.moves, std::move(pack)); };
+  order.commit = [this, &draft](WrittenPack pack) { return commit(draft, std::move(pack)); };
   co_return DFS_AWAIT(store_.write(std::move(order)));
 }
 
-Task<Result<void>> Packer::commit(std::vector<PackMove> moves, WrittenPack pack) {
-  struct Proposal {
-    std::optional<Result<Outcome>> outcome;
-    Signal decided;
-  };
-  for (size_t i = 0; i < moves.size(); ++i) moves[i].pack_offset = pack.offsets[i];
-  pack.stored.object.grant = {};
-  const auto proposal = std::make_shared<Proposal>();
-  head_.service.propose(PackObjects{std::move(pack.stored), std::move(moves)},
-                        [proposal](Result<Outcome> outcome) {
-                          proposal->outcome.emplace(std::move(outcome));
-                          proposal->decided.notify();
-                        });
-  while (!proposal->outcome) DFS_AWAIT(proposal->decided.wait());
-  DFS_AWAIT(sleep(head_.bus, Duration::zero()));  // not on the stack of the replica
-  DFS_CO_VALUE(const Outcome outcome, std::move(*proposal->outcome));
-  if (outcome.type != Type::Error) co_return Result<void>();
-  DFS_CO_VALUE(const ErrorReply refusal, decode<ErrorReply>(outcome.body));
-  co_return refusal.to_error();
+Task<Result<void>> Packer::commit(const PackDraft& draft, WrittenPack pack) {
+  PackObjects command{std::move(pack.stored), draft.moves, draft.changes_pool};
+  for (size_t i = 0; i < command.moves.size(); ++i) command.moves[i].pack_offset = pack.offsets[i];
+  command.pack.object.grant = {};
+  return apply_command(head_, std::move(command));
 }
 
 }  // namespace dfs

@@ -26,6 +26,8 @@ class Packer {
   // `busy` while the heads keep too many bytes that wait for a pack.
   Result<void> check_room() const;
   std::vector<TaskView> tasks() const;
+  // Copies members of packs into one new pack of another pool. They must fit into it.
+  Task<Result<void>> move_members(PoolId pool, std::vector<ObjectId> members);
 
  private:
   // One of the two kinds of work. It runs in passes.
@@ -44,10 +46,10 @@ class Packer {
   Task<Result<void>> pack_waiting();
   Task<Result<void>> pack_waiting_in(PoolId pool);
   Task<Result<void>> rewrite_marked();
-  Task<Result<void>> rewrite(std::vector<OldPack> packs);
+  Task<Result<void>> rewrite(std::vector<OldPack> packs, bool changes_pool);
   Task<Result<void>> read_into(std::shared_ptr<PackDraft> draft, OldPack old);
   Task<Result<void>> store(PackDraft draft);
-  Task<Result<void>> commit(std::vector<PackMove> moves, WrittenPack pack);
+  Task<Result<void>> commit(const PackDraft& draft, WrittenPack pack);
 
   const Leadership& head_;
   PackStore& store_;

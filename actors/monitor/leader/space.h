@@ -23,6 +23,10 @@ class SpaceKeeper {
   void begin();
   // Nodes hear no more of objects that died.
   void stop_freeing() { freeing_.reset(); }
+  // Of a layout that an object has left.
+  void free_blocks(const Layout& layout) {
+    if (freeing_ != nullptr) freeing_->queue(layout.object, layout.all_groups());
+  }
   void stop();
   void refuse_waiting(const Error& error);
 

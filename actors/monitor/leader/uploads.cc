@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/monitor/cluster/bands.h"
+#include "actors/monitor/content/object_pools.h"
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/inode_paths.h"
 #include "actors/monitor/tree/quotas.h"
@@ -124,6 +125,7 @@ Result<PoolView> UploadKeeper::pool_of_plan(Rows& rows, const PlanFile& request,
                                             const Requester& who, std::string& path) {
   if (request.object != 0) {
     DFS_CHECK(grants_.check_upload_of(who, request.object, request.grant));
+    if (request.moves) return pool_of_move(rows, request, who);
     DFS_CHECK(grants_.check_not_content(rows, request.object));
   }
   if (request.pack) return pool_of_pack(rows, request, who);
@@ -131,6 +133,10 @@ Result<PoolView> UploadKeeper::pool_of_plan(Rows& rows, const PlanFile& request,
     PlanFile first = request;
     if (request.parents) first.path = first_missing(rows, request.path);
     DFS_CHECK(check_target(rows, first, who));
+    if (request.parents && !request.pool.empty()) {
+      DFS_CHECK(other_pool_for(rows, request.path, request.pool));
+      return head_.cluster.pool_or_default(request.pool);
+    }
     DFS_VALUE(const std::string pool, pool_for(rows, first_missing(rows, request.path)));
     return head_.cluster.pool_or_default(pool);
   }
@@ -140,6 +146,17 @@ Result<PoolView> UploadKeeper::pool_of_plan(Rows& rows, const PlanFile& request,
   DFS_VALUE(const std::string pool, pool_of_file(rows, file));
   if (file.inode.links > 0 && file.path.size() <= kPathBytesMax) path = file.path;
   return head_.cluster.pool_or_default(pool);
+}
+
+Result<PoolView> UploadKeeper::pool_of_move(Rows& rows, const PlanFile& request,
+                                            const Requester& who) {
+  if (!who.admin || who.read_only || !who.below.empty()) {
+    return because(reason::kRole, {Code::denied, "only heads move objects"});
+  }
+  const PoolView& pool = head_.cluster.pool_or_default(request.pool);
+  DFS_VALUE(const std::vector<ObjectMove> moves, moves_under_way(rows));
+  if (std::ranges::count(moves, ObjectMove{request.object, pool.id}) > 0) return pool;
+  return Error{Code::conflict, "no move of the object to that pool is under way"};
 }
 
 // The commit checks the rights for each file.

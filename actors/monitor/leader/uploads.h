@@ -68,6 +68,7 @@ class UploadKeeper {
   Result<PoolView> pool_of_plan(Rows& rows, const PlanFile& request, const Requester& who,
                                 std::string& path);
   Result<PoolView> pool_of_pack(Rows& rows, const PlanFile& request, const Requester& who);
+  Result<PoolView> pool_of_move(Rows& rows, const PlanFile& request, const Requester& who);
   Result<void> check_target(Rows& rows, const PlanFile& request, const Requester& who);
   Result<std::vector<GroupRoute>> choose_groups(const PlanFile& request, const PoolView& pool,
                                                 uint64_t block_bytes);

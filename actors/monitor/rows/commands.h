@@ -355,7 +355,8 @@ struct PackMove {
 struct PackObjects {
   StoredPack pack;
   std::vector<PackMove> moves;  // in the order of their offsets
-  DFS_MESSAGE(PackObjects, pack, moves)
+  bool changes_pool = false;    // the task "move" brings them from packs of other pools
+  DFS_MESSAGE(PackObjects, pack, moves, changes_pool)
 };
 // Finds small objects from before StartPacking, and lets them wait for a pack.
 struct QueueSmallObjects {

@@ -111,7 +111,7 @@ struct XattrRow {
 
 enum class ObjectState : uint8_t { live = 1, dead = 2 };
 
-// The immutable bytes of one upload. Written once; only its state changes, when it dies.
+// The immutable bytes of one upload. Its layout changes when it moves to another pool (moves.md).
 struct ObjectRow {
   static constexpr bool kVersioned = false;
   ObjectState state = ObjectState::live;
@@ -132,8 +132,11 @@ struct ObjectRow {
   ObjectId pack = 0;
   uint64_t pack_offset = 0;
   ErasureCode code = {};
+  bool placed = false;               // a move or a storage class has chosen its pool
+  std::vector<PoolId> visited = {};  // pools that may have blocks which a move has left behind
+  std::vector<PoolId> left = {};     // pools that it has moved out of
   DFS_FIELDS(state, ino, size, crc32c, block_bytes, groups, overrides, created_ms, died_ms, seal,
-             copies, slices, pool, pack, pack_offset, code)
+             copies, slices, pool, pack, pack_offset, code, placed, visited, left)
 
   Layout layout(ObjectId id) const { return {id, block_bytes, groups, overrides, code}; }
 };

@@ -2,6 +2,7 @@
 
 #include "broker/config.h"
 #include "cli/commands.h"
+#include "cli/commands/cluster/moves.h"
 #include "cli/local/key_file.h"
 
 namespace dfs::cli {
@@ -108,6 +109,7 @@ struct Attributes {
   std::string path;
   std::string pool;
   std::string retention;
+  MoveRuleOptions move;
 };
 
 // What holds for a directory, after a change of it or when asked.
@@ -117,10 +119,14 @@ int show_attributes(Context& context, const std::string& path) {
   if (!reply) return context.fail(path, reply.error());
   const std::string& pool = reply->info.pool;
   const uint64_t retention_ms = reply->retention_ms;
+  const Result<std::optional<MoveRule>> rule = move_rule_of(context, path);
+  if (!rule) return context.fail(path, rule.error());
   if (context.json()) {
     JsonLine line;
     line.add("command", context.command).add("path", path).add("pool", pool);
-    context.print(line.add("retention_ms", retention_ms).str());
+    line.add("retention_ms", retention_ms);
+    if (*rule) line.add("move_to", (*rule)->pool).add("move_after_ms", (*rule)->after_ms);
+    context.print(line.str());
     return context.status();
   }
   context.print("new files below " + Context::shown(path) + " go " +
@@ -130,6 +136,7 @@ int show_attributes(Context& context, const std::string& path) {
                 (retention_ms == 0
                      ? std::string("as the directory above says")
                      : "for " + human_duration(std::chrono::milliseconds(retention_ms))));
+  if (*rule) context.print(describe(**rule));
   return context.status();
 }
 
@@ -153,10 +160,16 @@ int set_attributes(Context& context, const Attributes& wanted) {
     }
     request.retention_ms = static_cast<uint64_t>(*retention / std::chrono::milliseconds(1));
   }
+  const Result<std::optional<SetMoveRule>> rule = move_rule_in(wanted.move, *path);
+  if (!rule) return context.fail("", rule.error());
   if (request.set_pool || request.set_retention) {
     auto reply = context.session().run<SetAttributesReply>(
         [&](Client& client) { return client.set_attributes(request); });
     if (!reply) return context.fail(*path, reply.error());
+  }
+  if (*rule) {
+    const Result<void> set = send_move_rule(context, **rule);
+    if (!set) return context.fail(*path, set.error());
   }
   return show_attributes(context, *path);
 }
@@ -205,11 +218,13 @@ void declare_pool_commands(Command dfsctl) {
 
   Command attributes =
       dfsctl.add("setattr", "change, or show, what holds for a directory",
-                 {"dfsctl setattr --pool scratch /tmp", "dfsctl setattr --retention 1h /tmp"});
+                 {"dfsctl setattr --pool scratch /tmp", "dfsctl setattr --retention 1h /tmp",
+                  "dfsctl setattr --move-to cold --move-after 30d /projects"});
   Attributes& wanted = attributes.runs(set_attributes);
   attributes.option("--pool", wanted.pool, "where new files below it go, or inherit");
   attributes.option("--retention", wanted.retention,
                     "how long content of former versions is kept, such as 7d, or inherit");
+  add_move_rule_options(attributes, wanted.move);
   attributes.option("PATH", wanted.path, "the directory").required();
 }
 const Registration kPoolCommands(Section::cluster, {"pool", "setattr"}, declare_pool_commands);

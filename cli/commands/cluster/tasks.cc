@@ -3,6 +3,7 @@
 #include "broker/config.h"
 #include "cli/commands.h"
 #include "cli/views/nodes_view.h"
+#include "messages/cluster/moves.h"
 
 namespace dfs::cli {
 
@@ -56,7 +57,8 @@ int control(Context& context, const ControlTask& request) {
       context.print(request.id + " may move " +
                     (request.bytes_per_second == 0
                          ? std::string("as much as it can")
-                         : human_bytes(request.bytes_per_second) + "/s per node"));
+                         : human_bytes(request.bytes_per_second) +
+                               (request.id == kMoveTask ? "/s" : "/s per node")));
       break;
     default:
       context.print(request.id + " goes on");
@@ -104,7 +106,8 @@ int control_task(Context& context, const TaskOptions& options, TaskAction action
 
 void add_task_options(Command command, TaskAction action) {
   TaskOptions& options = command.runs(control_task, action);
-  command.option("TASK", options.id, "its name: repair, rebalance, repack, drain/7").required();
+  command.option("TASK", options.id, "its name: repair, rebalance, repack, move, drain/7")
+      .required();
   if (action != TaskAction::limit) return;
   command.option("RATE", options.rate, "bytes per second and node, such as 50M; none: no limit")
       .required();

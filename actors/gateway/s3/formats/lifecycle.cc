@@ -17,7 +17,9 @@ constexpr size_t kRuleIdBytesMax = 255;
 Result<void> check_single_fields(const Element& element, std::string_view names) {
   DFS_CHECK(element.check_children(names));
   for (const Element& child : element.children) {
-    if (child.name == "Tag" || &element[child.name] == &child) continue;
+    if (is_among(child.name, "Tag Transition NoncurrentVersionTransition") ||
+        &element[child.name] == &child)
+      continue;
     return malformed_xml(child.name + " is repeated in " + element.name);
   }
   return {};
@@ -71,10 +73,35 @@ Result<void> read_expiration(const Element& element, LifecycleRule& rule) {
   return fault("InvalidArgument", "Date is a midnight in UTC, and does not go with Days");
 }
 
+Result<Transition> transition_in(const Element& element) {
+  Transition transition{.former = element.name != "Transition",
+                        .storage_class = std::string(trimmed(element["StorageClass"].text))};
+  DFS_CHECK(check_single_fields(element, transition.former
+                                             ? "NoncurrentDays NewerNoncurrentVersions StorageClass"
+                                             : "Days Date StorageClass"));
+  const Element& days = element[transition.former ? "NoncurrentDays" : "Days"];
+  const Element& date = element["Date"];
+  if (transition.storage_class.empty() || days.exists() == date.exists()) {
+    return malformed_xml(element.name + " needs a StorageClass, and either days or a date");
+  }
+  DFS_VALUE(transition.kept, count_in(element["NewerNoncurrentVersions"]));
+  if (date.exists()) {
+    transition.date_ms = ms_of_iso_time(date.text).value_or(0);
+    if (transition.date_ms > 0 && transition.date_ms % kDayMs == 0) return transition;
+    return fault("InvalidArgument", "Date is a midnight in UTC");
+  }
+  const std::optional<uint64_t> count = whole_number(trimmed(days.text));
+  if (!count || *count > INT32_MAX)
+    return fault("InvalidArgument", days.name + " must be a number");
+  transition.days = static_cast<uint32_t>(*count);
+  return transition;
+}
+
 Result<LifecycleRule> rule_in(const Element& element) {
-  DFS_CHECK(check_single_fields(element,
-                                "ID Status Prefix Filter Expiration NoncurrentVersionExpiration "
-                                "AbortIncompleteMultipartUpload"));
+  DFS_CHECK(
+      check_single_fields(element,
+                          "ID Status Prefix Filter Expiration NoncurrentVersionExpiration "
+                          "AbortIncompleteMultipartUpload Transition NoncurrentVersionTransition"));
   const std::string& status = element["Status"].text;
   if (!is_among(status, "Enabled Disabled")) return malformed_xml("Status is Enabled or Disabled");
   LifecycleRule rule{element["ID"].text,
@@ -97,8 +124,13 @@ Result<LifecycleRule> rule_in(const Element& element) {
   if (rule.upload_days > 0 && (!filter.tags.empty() || filter.size_min + filter.size_below > 0)) {
     return fault("InvalidRequest", "a rule for unfinished uploads filters only by prefix");
   }
-  if (element["Expiration"].exists() || rule.former_days + rule.upload_days > 0) return rule;
-  return fault("InvalidRequest", "a rule must end objects, former versions or uploads");
+  for (const Element& child : element.children) {
+    if (!child.name.ends_with("Transition")) continue;
+    DFS_VALUE(rule.transitions.emplace_back(), transition_in(child));
+  }
+  const bool ends = element["Expiration"].exists() || rule.former_days + rule.upload_days > 0;
+  if (ends || !rule.transitions.empty()) return rule;
+  return fault("InvalidRequest", "a rule must end or move objects, former versions or uploads");
 }
 
 void write_filter(Xml& xml, const KeyFilter& filter) {
@@ -116,7 +148,19 @@ void write_filter(Xml& xml, const KeyFilter& filter) {
   xml.close();
 }
 
+void write_transition(Xml& xml, const Transition& transition) {
+  xml.open(transition.former ? "NoncurrentVersionTransition" : "Transition");
+  if (transition.date_ms > 0) {
+    xml.add("Date", iso_time(transition.date_ms));
+  } else {
+    xml.add(transition.former ? "NoncurrentDays" : "Days", transition.days);
+  }
+  if (transition.kept > 0) xml.add("NewerNoncurrentVersions", transition.kept);
+  xml.add("StorageClass", transition.storage_class).close();
+}
+
 void write_actions(Xml& xml, const LifecycleRule& rule) {
+  for (const Transition& transition : rule.transitions) write_transition(xml, transition);
   if (rule.days > 0 || rule.date_ms > 0 || rule.lone_markers) {
     xml.open("Expiration");
     if (rule.days > 0) xml.add("Days", rule.days);

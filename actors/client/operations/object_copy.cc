@@ -1,0 +1,102 @@
+#include "actors/client/object_copy.h"
+
+#include "actors/client/transfers/slice_reader.h"
+#include "actors/client/transfers/upload.h"
+#include "messages/cluster.h"
+#include "messages/rebuild.h"
+
+namespace dfs {
+
+namespace {
+
+constexpr uint32_t kCopyJobs = 2;
+constexpr Duration kCopyDeadline = std::chrono::seconds(30);  // without any progress
+constexpr Duration kHintDeadline = std::chrono::seconds(5);
+
+// The reader and the order outlive the upload.
+class StoredBytes : public Source {
+ public:
+  StoredBytes(SliceReader& reader, const ObjectCopy& order, const ObjectView& object)
+      : reader_(reader), order_(order), size_(object.size), block_(object.layout.block_bytes) {}
+
+  uint64_t size() const override { return size_; }
+  bool seekable() const override { return true; }
+  Result<size_t> read(uint64_t, void*, size_t) override { return size_t{0}; }
+
+  // With any other code, the upload would blame its own nodes and try again.
+  Task<Result<std::string>> fetch(uint64_t offset, size_t size) override {
+    Result<std::string> bytes = DFS_AWAIT(gather(offset, size));
+    if (!bytes) co_return Error{Code::conflict, bytes.error().text};
+    co_return bytes;
+  }
+
+ private:
+  Task<Result<std::string>> gather(uint64_t offset, size_t size) {
+    if (offset % block_ == 0) DFS_AWAIT_OK(order_.before_block(std::min(block_, size_ - offset)));
+    const FileRange range{offset, size};
+    DFS_AWAIT_VALUE(const std::vector<Payload> pieces, reader_.read(range, true));
+    std::string bytes;
+    bytes.reserve(size);
+    for (const Payload& piece : pieces) bytes += piece.view();
+    co_return bytes;
+  }
+
+  SliceReader& reader_;
+  const ObjectCopy& order_;
+  const uint64_t size_;
+  const uint64_t block_;
+};
+
+// A rebuild needs what the first block says of its file. Only the old block has the sealed path.
+Task<Result<FileName>> name_in_first_block(Calls* calls, SliceList list) {
+  const Layout& layout = list.objects.front().layout;
+  for (const GroupRoute& route : list.routes) {
+    if (route.group != layout.group_of(0)) continue;
+    for (const GroupMember& member : route.members) {
+      if (!member.up) continue;
+      ReadHints request;
+      request.blocks.push_back({layout.object, 0, route.group + member.slot});
+      CallOptions call;
+      call.deadline = kHintDeadline;
+      const Result<Answer<ReadHints>> answer = DFS_AWAIT(
+          calls->call(member.endpoint, storage_address(member.node), request, std::move(call)));
+      if (!answer || answer->message.hints.empty()) continue;
+      const HintView& hint = answer->message.hints.front();
+      if (hint.found) co_return FileName{hint.path, hint.file};
+    }
+  }
+  co_return Error{Code::unavailable,
+                  "no node gives the first block of " + list.path + "; see dfsctl cluster status"};
+}
+
+Task<Result<SliceList>> locate_again(const ObjectCopy* order) {
+  co_return order->locate();
+}
+
+}  // namespace
+
+Task<Result<void>> copy_object(Workbench bench, ObjectCopy order) {
+  DFS_CO_VALUE(const SliceList list, order.locate());
+  const ObjectView& object = list.objects.front();
+  DFS_AWAIT_VALUE(FileName name, name_in_first_block(&bench.calls, list));
+  name.hint.size = object.size;
+  name.hint.block_bytes = object.layout.block_bytes;
+  if (name.hint.written_ms == 0) name.hint.written_ms = order.created_ms;
+  TransferOptions options;
+  options.deadline = kCopyDeadline;
+  options.jobs = kCopyJobs;
+  options.block_bytes = object.layout.block_bytes;
+  options.copies = CopyLevel::all;  // the old copies will go
+  options.lock = {};
+  options.resume = {};
+  ReadMemory memory(bench.bus, kPartBytes);
+  SliceReader reader(bench, options, memory, [&](FileRange) { return locate_again(&order); });
+  Upload upload(bench, std::make_shared<StoredBytes>(reader, order, object), list.path, options);
+  upload.make_move({object.layout.object, order.grant, order.pool}, std::move(name), order.commit);
+  const Result<TransferReport> report = DFS_AWAIT(upload.run());
+  DFS_AWAIT(sleep(bench.bus, Duration::zero()));  // not on the stack of a flow of `memory`
+  if (!report) co_return report.error();
+  co_return Result<void>();
+}
+
+}  // namespace dfs

@@ -1,0 +1,97 @@
+// An object keeps its number when it moves. Only its layout changes.
+#include <algorithm>
+
+#include "actors/monitor/content/object_pools.h"
+#include "actors/monitor/content/operations.h"
+#include "actors/monitor/moves/operations.h"
+#include "actors/monitor/rows/object_kinds.h"
+
+namespace dfs {
+
+namespace {
+
+void add_visited(ObjectRow& row, PoolId pool) {
+  if (std::ranges::count(row.visited, pool) == 0) row.visited.push_back(pool);
+}
+
+Error move_refused(Code code, ObjectId object, const std::string& why) {
+  return Error{code, "object " + std::to_string(object) + " does not move: " + why};
+}
+
+Result<std::set<PoolId>> pools_of_layout(Rows& rows, const Layout& layout) {
+  std::set<PoolId> pools;
+  for (const GroupId id : layout.named_groups()) {
+    DFS_VALUE(const auto group, rows.get<GroupRow>(keys::group(id)));
+    if (!group) return move_refused(Code::invalid, layout.object, "a group does not exist");
+    pools.insert(group->pool);
+  }
+  return pools;
+}
+
+// Only the blocks of a move that is under way were safe from deletion.
+Result<void> end_move_under_way(VersionedRows& rows, const Layout& layout) {
+  DFS_VALUE(const std::set<PoolId> pools, pools_of_layout(rows, layout));
+  DFS_VALUE(std::vector<ObjectMove> moves, moves_under_way(rows));
+  if (pools.size() != 1 || std::erase(moves, ObjectMove{layout.object, *pools.begin()}) == 0) {
+    return move_refused(Code::conflict, layout.object, "no move to that pool is under way");
+  }
+  rows.put(keys::kMoving, MovingRow{std::move(moves)});
+  return {};
+}
+
+}  // namespace
+
+// The leader has checked a moment ago that the pools may take the objects.
+Result<Done> begin_moves(VersionedRows& rows, const BeginMoves& command) {
+  MovingRow moving;
+  for (const ObjectMove& move : command.moves) {
+    const std::string key = keys::object(move.object);
+    DFS_VALUE(auto row, rows.get<ObjectRow>(key));
+    if (!row || row->state != ObjectState::live || row->pack != 0) continue;
+    if (is_small_object(move.object)) {
+      mark_moved(rows, *row, row->pool);
+      DFS_CHECK(place_small_object(rows, move.object, *row, move.pool));
+    } else {
+      add_visited(*row, move.pool);
+      moving.moves.push_back(move);
+    }
+    rows.put(key, std::move(*row));
+  }
+  rows.put(keys::kMoving, std::move(moving));
+  return Done{};
+}
+
+Result<Done> finish_move(VersionedRows& rows, const FinishMove& command) {
+  const Layout& layout = command.stored.layout;
+  const ObjectId id = layout.object;
+  if (const char* why = layout.invalid()) return move_refused(Code::invalid, id, why);
+  DFS_VALUE(auto row, rows.get<ObjectRow>(keys::object(id)));
+  if (!row || row->state != ObjectState::live) {
+    return move_refused(Code::not_found, id, "it has died");
+  }
+  if (command.size != row->size || command.crc32c != row->crc32c ||
+      layout.block_bytes != row->block_bytes) {
+    return move_refused(Code::corrupt, id, "the copy has other bytes; dfsctl fsck names the file");
+  }
+  DFS_CHECK(end_move_under_way(rows, layout));
+  CommitFile upload;
+  upload.path = "object " + std::to_string(id);
+  upload.size = command.size;
+  upload.layout = layout;
+  upload.writes = command.stored.writes;
+  upload.copies = command.stored.copies;
+  upload.content_wrapped = row->seal.cipher != Cipher::none;
+  DFS_CHECK(accept_blocks(rows, upload));
+  DFS_VALUE(const std::set<PoolId> former, pools_of_layout(rows, row->layout(id)));
+  for (const PoolId pool : former) {
+    add_visited(*row, pool);
+    mark_moved(rows, *row, pool);
+  }
+  row->groups = layout.groups;
+  row->overrides = layout.overrides;
+  row->code = layout.code;
+  rows.put(keys::object(id), std::move(*row));
+  return Done{};
+}
+
+}  // namespace dfs

@@ -1,0 +1,182 @@
+#include "actors/monitor/moves/move_walk.h"
+
+#include <algorithm>
+
+#include "actors/monitor/buckets/key_versions.h"
+#include "actors/monitor/history/former_content.h"
+#include "actors/monitor/tree/bucket_rows.h"
+
+namespace dfs {
+
+namespace {
+
+constexpr size_t kRemovedDirectoriesMax = 1 << 20;
+
+// The directories above an inode and the inode itself, the root first.
+Result<std::vector<Ino>> way_down_to(Rows& rows, Ino ino) {
+  std::vector<Ino> way;
+  while (ino != 0) {
+    DFS_VALUE(const auto inode, rows.get<InodeRow>(keys::inode(ino)));
+    way.push_back(ino);
+    ino = inode && ino != kRootIno ? inode->parent : 0;
+  }
+  std::ranges::reverse(way);
+  return way;
+}
+
+// Goes on with the names of a key, as far as they exist.
+Result<void> extend_way(Rows& rows, std::vector<Ino>& way, std::string_view key) {
+  for (size_t begin = 0, end = 0; end != std::string_view::npos; begin = end + 1) {
+    end = key.find('/', begin);
+    const std::string row = keys::entry(way.back(), key.substr(begin, end - begin));
+    DFS_VALUE(const auto entry, rows.get<EntryRow>(row));
+    if (!entry) break;
+    way.push_back(entry->ino);
+  }
+  return {};
+}
+
+}  // namespace
+
+MoveWalk::MoveWalk(const MoveOrderRow& order)
+    : root_(order.ino),
+      pool_(order.order.pool),
+      before_ms_(order.before_ms),
+      follows_directories_(pool_.empty()) {}
+
+MoveWalk::MoveWalk(const MoveRuleRow& rule, int64_t now_ms)
+    : root_(rule.ino),
+      pool_(rule.rule.pool),
+      before_ms_(now_ms - static_cast<int64_t>(rule.rule.after_ms)),
+      is_rule_(true) {}
+
+Result<std::vector<ColdFile>> MoveWalk::next_page(Rows& rows) {
+  rows_read_ = 0;
+  if (!std::exchange(begun_, true)) DFS_CHECK(begin(rows));
+  while (!stack_.empty() && rows_read_ < kPageRows) {
+    Range range = std::move(stack_.back());
+    stack_.pop_back();
+    DFS_CHECK(read(rows, std::move(range)));
+  }
+  return std::exchange(page_, {});
+}
+
+Result<void> MoveWalk::begin(Rows& rows) {
+  DFS_VALUE(const auto root, rows.get<InodeRow>(keys::inode(root_)));
+  if (!root) return {};
+  DFS_VALUE(way_, way_down_to(rows, root_));
+  for (size_t i = 0; follows_directories_ && i < way_.size(); ++i) {
+    DFS_VALUE(auto pool, pool_below(rows, way_[i], pool_));
+    pool_ = pool.value_or("");
+  }
+  stack_.push_back({Kind::buckets, std::string(1, keys::kBucket)});
+  return visit(rows, root_, root->type, pool_);
+}
+
+// The rest of the range lies on the stack below what its rows add.
+Result<void> MoveWalk::read(Rows& rows, Range range) {
+  std::vector<std::pair<std::string, std::string>> found;
+  DFS_CHECK(rows.scan(range.next, after_prefix(range.prefix), [&](auto key, auto value) {
+    found.emplace_back(key, value);
+    return found.size() < kPageRows;
+  }));
+  rows_read_ += 1 + found.size();
+  if (found.size() == kPageRows) {
+    range.next = found.back().first + '\0';
+    stack_.push_back(range);
+  }
+  for (const auto& [key, value] : found) DFS_CHECK(visit_row(rows, range, key, value));
+  return {};
+}
+
+Result<void> MoveWalk::visit_row(Rows& rows, const Range& range, std::string_view key,
+                                 std::string_view value) {
+  if (range.kind == Kind::buckets) return visit_bucket(rows, value);
+  if (range.kind == Kind::key_versions) return visit_version(rows, key, value);
+  if (range.kind == Kind::entries) {
+    DFS_VALUE(const EntryRow entry, decode<EntryRow>(value));
+    return visit(rows, entry.ino, entry.type, range.pool);
+  }
+  DFS_VALUE(const HistoryRow former, decode<HistoryRow>(value));
+  if (range.kind == Kind::former_entries) {
+    DFS_VALUE(const EntryRow entry, decode<EntryRow>(former.value.bytes));
+    return visit_removed(rows, entry, range.pool);
+  }
+  DFS_VALUE(InodeRow version, version_in(former));
+  add(0, std::move(version), range.pool);
+  return {};
+}
+
+Result<void> MoveWalk::visit(Rows& rows, Ino ino, FileType type, const std::string& pool) {
+  if (type == FileType::file) {
+    DFS_VALUE(auto file, rows.get<InodeRow>(keys::inode(ino)));
+    if (file) add(ino, std::move(*file), pool);
+    stack_.push_back({Kind::former_inodes, keys::history_of(keys::inode(ino)), pool});
+  } else if (type == FileType::directory) {
+    DFS_VALUE(const auto below, pool_below(rows, ino, pool));
+    if (!below) return {};
+    stack_.push_back({Kind::former_entries, keys::kHistory + keys::entries(ino), *below});
+    stack_.push_back({Kind::entries, keys::entries(ino), *below});
+  }
+  return {};
+}
+
+// What still has a name belongs to the directory of that name.
+Result<void> MoveWalk::visit_removed(Rows& rows, const EntryRow& entry, const std::string& pool) {
+  DFS_VALUE(const auto inode, rows.get<InodeRow>(keys::inode(entry.ino)));
+  DFS_VALUE(const auto orphan, rows.get<OrphanRow>(keys::orphan(entry.ino)));
+  if (inode && inode->links > 0 && !orphan) return {};
+  if (entry.type == FileType::directory &&
+      (removed_.size() == kRemovedDirectoriesMax || !removed_.insert(entry.ino).second)) {
+    return {};
+  }
+  return visit(rows, entry.ino, entry.type, pool);
+}
+
+Result<void> MoveWalk::visit_bucket(Rows& rows, std::string_view value) {
+  DFS_VALUE(const BucketRow bucket, decode<BucketRow>(value));
+  if (bucket.settings.versioning == Versioning::off) return {};
+  DFS_VALUE(const std::vector<Ino> way, way_down_to(rows, bucket.ino));
+  if (std::ranges::count(way, root_) + std::ranges::count(way_, bucket.ino) > 0) {
+    stack_.push_back({Kind::key_versions, keys::with_u64(keys::kKeyVersion, bucket.ino)});
+  }
+  return {};
+}
+
+// The directories of the key decide, as for its file.
+Result<void> MoveWalk::visit_version(Rows& rows, std::string_view key, std::string_view value) {
+  DFS_VALUE(RecordedVersion version, recorded_version(key, value));
+  if (version.file.slices.empty()) return {};
+  DFS_VALUE(std::vector<Ino> way, way_down_to(rows, version.bucket));
+  DFS_CHECK(extend_way(rows, way, version.key));
+  auto step = std::ranges::find(way, root_);
+  if (step == way.end()) return {};
+  std::optional<std::string> pool = pool_;
+  for (; pool && step != way.end(); ++step) {
+    DFS_VALUE(pool, pool_below(rows, *step, *pool));
+  }
+  if (pool) add(0, std::move(version.file), *pool);
+  return {};
+}
+
+Result<std::optional<std::string>> MoveWalk::pool_below(Rows& rows, Ino directory,
+                                                        std::string above) const {
+  if (is_rule_ && directory != root_) {
+    DFS_VALUE(const auto nearer, rows.get<MoveRuleRow>(keys::move_rule(directory)));
+    if (nearer) return std::optional<std::string>();
+  }
+  if (follows_directories_) {
+    DFS_VALUE(const auto inode, rows.get<InodeRow>(keys::inode(directory)));
+    if (inode && !inode->pool.empty()) above = inode->pool;
+  }
+  return std::optional(std::move(above));
+}
+
+// `cp -a` gives a new file an old time. Its age begins with its arrival.
+void MoveWalk::add(Ino ino, InodeRow file, const std::string& pool) {
+  if (file.slices.empty() || file.content_forgotten) return;
+  if (std::max(file.modified_ms, file.created_ms) > before_ms_) return;
+  page_.push_back({ino, std::move(file.slices), pool});
+}
+
+}  // namespace dfs

@@ -1,0 +1,20 @@
+// Orders and rules for moves between pools, and the move of one object (moves.md).
+#pragma once
+
+#include "actors/monitor/rows/commands.h"
+#include "actors/monitor/rows/move_rows.h"
+#include "actors/monitor/tree/versioned_rows.h"
+
+namespace dfs {
+
+// Operations.
+Result<MoveAccepted> move_path(VersionedRows& rows, const MovePath& request);
+Result<MoveAccepted> set_move_rule(VersionedRows& rows, const SetMoveRule& request);
+Result<Done> note_move(VersionedRows& rows, const NoteMove& command);
+Result<Done> begin_moves(VersionedRows& rows, const BeginMoves& command);
+Result<Done> finish_move(VersionedRows& rows, const FinishMove& command);
+
+// Questions.
+Result<MoveList> list_moves(Rows& rows, const ListMoves& request, const Requester& who);
+
+}  // namespace dfs
