@@ -20,7 +20,7 @@ bool is_late_answer(Type type) {
   constexpr Type kAnswers[] = {
       Type::HeadPlace,       Type::Pong,           Type::MachineFacts,  Type::ArchiveFiles,
       Type::ArchiveBytes,    Type::ArchiveChanged, Type::PlanFileReply, Type::RenewUploadsReply,
-      Type::WriteBlockReply, Type::ReadBlockReply, Type::PartUnderWay};
+      Type::WriteBlockReply, Type::ReadBlockReply, Type::PartUnderWay,  Type::HintList};
   return std::ranges::find(kAnswers, type) != std::end(kAnswers);
 }
 

@@ -164,6 +164,17 @@ TEST_SUITE("messages") {
     CHECK(reason<GetXattrs>([](auto& m) { m.name = ""; }).empty());
   }
 
+  TEST_CASE("moves: the name of a pool and the age have limits") {
+    CHECK(reason<MovePath>([](auto& m) { m.older_ms = kMoveAgeMsMax; }).empty());
+    CHECK(reason<MovePath>([](auto& m) { m.older_ms = kMoveAgeMsMax + 1; }) ==
+          "the age is over 1000 years");
+    CHECK(reason<SetMoveRule>([](auto& m) { m.pool.assign(255, 'p'); }).empty());
+    CHECK(reason<SetMoveRule>([](auto& m) { m.pool.assign(256, 'p'); }) ==
+          "the name of the pool is too long");
+    CHECK(reason<ListMoves>([](auto& m) { m.path.clear(); }).empty());
+    CHECK_FALSE(reason<ListMoves>([](auto& m) { m.path = "/.."; }).empty());
+  }
+
   TEST_CASE("names of snapshots, limits of quotas and retentions") {
     const std::string why = "the name of a snapshot has 1 to 255 bytes";
     CHECK(reason<CreateSnapshot>([](auto& m) { m.name = std::string(255, 's'); }).empty());

@@ -82,6 +82,9 @@ inline void give_special_values(CommitChanges& request) {
 inline void give_special_values(PackObjects& request) {
   give_special_values(request.pack);
 }
+inline void give_special_values(FinishMove& request) {
+  request.stored = {Layout{1, kBlockBytesMin, {1}, {}}};
+}
 inline void give_special_values(OpenPack& request) {
   request.key.bytes.assign(kKeyBytes, 'k');
 }

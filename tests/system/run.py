@@ -37,6 +37,7 @@ FILES = """
     behind_proxies shared_with_me busy_gateways
     webdav_rules zip_readers
     mount_chaos mount_leases mount_write_back mount_keeper packs packs_recovery python_packs
+    cold_data
     servers server_troubles python_package python_fsspec rolling_upgrade""".split()
 SYSTEM_PYTHON = "/usr/bin/python3"
 COUNTS = re.compile(r"\d+ passed, \d+ failed")  # the last line of a run

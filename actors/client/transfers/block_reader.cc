@@ -50,9 +50,15 @@ Task<Result<Part>> BlockReader::fetch(BlockRange range, std::shared_ptr<Sink> si
   Backoff backoff = kReadPauses;
   uint32_t renewals = 0;
   while (true) {
+    if (moved_ != nullptr) co_return DFS_AWAIT(moved_->fetch(range, std::move(sink)));
     const uint32_t opens = opens_;
     Result<Part> part = DFS_AWAIT(round(range, race, sink));
-    if (part || part.code() >= Code::local_io) co_return part;
+    if (part.code() >= Code::local_io) co_return part;
+    Result<void> judged;
+    if (!race->missing.empty()) judged = DFS_AWAIT(judge_missing(range, race));
+    if (part) co_return part;
+    if (!judged && !is_retryable(judged.code())) co_return judged.error();
+    if (moved_ != nullptr) continue;
     DFS_AWAIT_VALUE(const bool renewed, renew_grant(race, opens, &renewals));
     if (renewed) continue;
     const bool definite =
@@ -197,6 +203,8 @@ Task<void> BlockReader::ask(BlockRange range, RacePointer race, size_t entry, Gr
       const bool known_to_lack = !member.complete || member.leaving || may_be_dead_;
       if (error.code == Code::no_such_block && known_to_lack) {
         bad_.emplace(range.block, member.node);
+      } else if (error.code == Code::no_such_block) {
+        if (!bad_.contains({range.block, member.node})) race->missing[member.node] = error.text;
       } else {
         report_corrupt(range, member.node, error.text);
       }
@@ -408,6 +416,24 @@ Task<Result<bool>> BlockReader::renew_grant(RacePointer race, uint32_t opens, ui
   co_return true;
 }
 
+// A missing block is no damage if its object has moved.
+Task<Result<void>> BlockReader::judge_missing(BlockRange range, RacePointer race) {
+  Result<void> fresh;
+  if (moved_ == nullptr) fresh = DFS_AWAIT(reopen());
+  for (const auto& [node, why] : std::exchange(race->missing, {})) {
+    if (fresh && moved_ == nullptr) report_corrupt(range, node, why);
+  }
+  co_return fresh;
+}
+
+void BlockReader::follow(const OpenFileReply& opened) {
+  if (same(opened.layout, layout_)) return begin(opened);
+  if (moved_ != nullptr) return;
+  moved_ = std::make_unique<BlockReader>(transfer_, path_);
+  moved_->begin(opened);
+  moved_->use_cache(cached_, fill_);
+}
+
 Task<Result<void>> BlockReader::reopen() {
   if (reopening_) {
     while (reopening_) DFS_AWAIT(reopened_.wait());
@@ -418,7 +444,7 @@ Task<Result<void>> BlockReader::reopen() {
   const Result<Answer<OpenFile>> answer = DFS_AWAIT(transfer_.ask_monitor(
       OpenFile{path_, transfer_.options.stale, transfer_.options.at, true, false, true, true}));
   reopening_ = false;
-  if (answer && answer->message.layout.object == layout_.object) begin(answer->message);
+  if (answer && answer->message.layout.object == layout_.object) follow(answer->message);
   reopened_.notify();
   if (!answer) co_return answer.error();
   if (answer->message.layout.object != layout_.object) {

@@ -43,9 +43,9 @@ class BlockReader {
   // The same with one attempt at each replica, and without a question to the heads.
   Task<Result<Part>> fetch_once(BlockRange range);
 
-  uint64_t bytes_cached() const { return bytes_cached_; }
-  uint32_t hedged() const { return hedged_; }
-  uint32_t failed_over() const { return failed_over_; }
+  uint64_t bytes_cached() const { return bytes_cached_ + (moved_ ? moved_->bytes_cached() : 0); }
+  uint32_t hedged() const { return hedged_ + (moved_ ? moved_->hedged() : 0); }
+  uint32_t failed_over() const { return failed_over_ + (moved_ ? moved_->failed_over() : 0); }
 
  private:
   struct Race;
@@ -81,6 +81,7 @@ class BlockReader {
     std::vector<Entry> entries;
     std::deque<Arrival> arrivals;
     std::map<NodeId, Error> failures;
+    std::map<NodeId, std::string> missing;  // what nodes said that should have the block
     bool over = false;
     Signal changed;
 
@@ -109,7 +110,9 @@ class BlockReader {
   bool hedge_due(const Race& race) const;
   bool is_overdue(const Race::Entry& entry) const;
   void report_corrupt(const BlockRange& range, NodeId node, const std::string& why);
+  Task<Result<void>> judge_missing(BlockRange range, RacePointer race);
   Task<Result<void>> reopen();
+  void follow(const OpenFileReply& opened);
   Task<Result<bool>> renew_grant(RacePointer race, uint32_t opens, uint32_t* renewals);
   Error no_good_replica(const BlockRange& range, const Race& race) const;
 
@@ -141,6 +144,8 @@ class BlockReader {
   bool reopening_ = false;                     // one flow asks, the others wait
   Signal reopened_;
   bool may_be_dead_ = false;  // then a missing block is no sign of damage
+  // It reads the object after a move to another pool. Rounds under way keep their layout.
+  std::unique_ptr<BlockReader> moved_;
   uint32_t hedged_ = 0;
   uint32_t failed_over_ = 0;
 };

@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "actors/monitor/leader/uploads.h"
-#include "actors/monitor/rows/move_rows.h"
+#include "actors/monitor/moves/operations.h"
 #include "messages/doors/buckets.h"
 #include "messages/doors/mounts.h"
 
@@ -56,20 +56,6 @@ BlockVerdict verdict_of(const ClusterView& cluster, const ObjectRow& object,
   const GroupId home = object.layout(block.object).group_of(block.index) + slot;
   if (home == block.group) return {Verdict::live, 0};
   return {Verdict::stray, home};
-}
-
-// Of a block outside of its object's pool, if a move has brought or left it there.
-Result<std::optional<Verdict>> verdict_of_move(Rows& rows, const ClusterView& cluster,
-                                               const ObjectRow& object, const BlockName& block) {
-  const std::optional<Verdict> none;
-  if (object.state == ObjectState::dead || object.visited.empty()) return none;
-  const GroupView* const group = cluster.group(block.group);
-  if (group == nullptr || std::ranges::count(object.visited, group->pool) == 0) return none;
-  DFS_VALUE(const std::vector<ObjectMove> moves, moves_under_way(rows));
-  const bool arrives = std::ranges::count(moves, ObjectMove{block.object, group->pool}) > 0;
-  const GroupView* const home = cluster.group(object.layout(block.object).group_of(block.index));
-  if (arrives || home == nullptr) return std::optional(Verdict::pending);
-  return home->pool == group->pool ? none : std::optional(Verdict::moved);
 }
 
 // A restore that begins again must read the table of such a pack again.

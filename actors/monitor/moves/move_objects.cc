@@ -61,6 +61,19 @@ Result<Done> begin_moves(VersionedRows& rows, const BeginMoves& command) {
   return Done{};
 }
 
+Result<std::optional<Verdict>> verdict_of_move(Rows& rows, const ClusterView& cluster,
+                                               const ObjectRow& object, const BlockName& block) {
+  const std::optional<Verdict> none;
+  if (object.state == ObjectState::dead || object.visited.empty()) return none;
+  const GroupView* const group = cluster.group(block.group);
+  if (group == nullptr || std::ranges::count(object.visited, group->pool) == 0) return none;
+  DFS_VALUE(const std::vector<ObjectMove> moves, moves_under_way(rows));
+  const bool arrives = std::ranges::count(moves, ObjectMove{block.object, group->pool}) > 0;
+  const GroupView* const home = cluster.group(object.layout(block.object).group_of(block.index));
+  if (arrives || home == nullptr) return std::optional(Verdict::pending);
+  return home->pool == group->pool ? none : std::optional(Verdict::moved);
+}
+
 Result<Done> finish_move(VersionedRows& rows, const FinishMove& command) {
   const Layout& layout = command.stored.layout;
   const ObjectId id = layout.object;

@@ -1,9 +1,11 @@
 // Orders and rules for moves between pools, and the move of one object (moves.md).
 #pragma once
 
+#include "actors/monitor/rows/cluster_view.h"
 #include "actors/monitor/rows/commands.h"
 #include "actors/monitor/rows/move_rows.h"
 #include "actors/monitor/tree/versioned_rows.h"
+#include "messages/reclaim.h"
 
 namespace dfs {
 
@@ -16,5 +18,9 @@ Result<Done> finish_move(VersionedRows& rows, const FinishMove& command);
 
 // Questions.
 Result<MoveList> list_moves(Rows& rows, const ListMoves& request, const Requester& who);
+
+// Of a block outside of its object's pool, if a move has brought or left it there.
+Result<std::optional<Verdict>> verdict_of_move(Rows& rows, const ClusterView& cluster,
+                                               const ObjectRow& object, const BlockName& block);
 
 }  // namespace dfs

@@ -44,6 +44,7 @@ dfs_test_suite(monitor
   leader/repairs_test.cc
   leader/space_test.cc
   leader/uploads_test.cc
+  moves/moves_test.cc
   recovery/beginning_test.cc
   recovery/rebuild_test.cc
   rows/past_rows_test.cc

@@ -53,6 +53,7 @@ const std::set<Type> kServedForServers = {Type::DescribeCluster, Type::GetServer
                                           Type::ExamineCluster};
 const std::set<Type> kServedForPacks = {Type::CommitPack, Type::GetPacking, Type::StartPacking,
                                         Type::OpenPack,   Type::ImportPack, Type::ReleasePack};
+const std::set<Type> kServedForMoves = {Type::MovePath, Type::SetMoveRule, Type::ListMoves};
 
 // Those for which no ticket helps.
 bool is_of_members(Access access) {
@@ -160,7 +161,7 @@ TEST_SUITE("monitor") {
     for (int number = 0; number <= UINT16_MAX; ++number) {
       const Type type = static_cast<Type>(number);
       const bool is_listed = kServed.contains(type) || kServedForServers.contains(type) ||
-                             kServedForPacks.contains(type);
+                             kServedForPacks.contains(type) || kServedForMoves.contains(type);
       REQUIRE_MESSAGE((request_row(type) != nullptr) == is_listed, number);
     }
     CHECK(monitor.code(LogIn()) == Code::unsupported);

@@ -72,6 +72,7 @@ class FakeMonitor : public Actor {
     JudgeBlocksReply reply;
     for (const BlockName& block : asked.blocks) reply.verdicts.push_back(judge(block));
     judged += asked.blocks.size();
+    if (holds_verdicts) return held_verdicts.push_back(reply_to(request, reply));
     (void)bus.reply(reply_to(request, reply));
   }
   void on(const Envelope& request, const ConfirmSurplus& asked) {
@@ -105,6 +106,8 @@ class FakeMonitor : public Actor {
   };
   std::function<Result<ConfirmSurplusReply>(NodeId, GroupId)> confirm =
       [this](NodeId node, GroupId group) { return all_complete(node, group); };
+  bool holds_verdicts = false;
+  std::vector<Envelope> held_verdicts;
   size_t judged = 0;
   size_t confirmations = 0;
   std::vector<Event> events;

@@ -103,6 +103,24 @@ TEST_SUITE("gateway") {
     }
   }
 
+  TEST_CASE("S3: transitions come back as they were given, or are refused") {
+    const std::string cold = "<StorageClass>COLD</StorageClass>";
+    const Lifecycle given = *lifecycle_with(
+        "<Transition><Days>0</Days>" + cold + "</Transition>" +
+        "<Transition><Date>2030-01-01T00:00:00Z</Date>" + cold + "</Transition>" +
+        "<NoncurrentVersionTransition><NoncurrentDays>3</NoncurrentDays>" + cold +
+        "<NewerNoncurrentVersions>2</NewerNoncurrentVersions></NoncurrentVersionTransition>");
+    REQUIRE(given.rules.at(0).transitions.size() == 3);
+    CHECK(same(given.rules[0].transitions[2], Transition{true, 3, 0, 2, "COLD"}));
+    const Element again = *parse_xml(lifecycle_xml(given), "LifecycleConfiguration");
+    CHECK(encode(*lifecycle_in(again)) == encode(given));
+    for (const char* when : {"", "<Days>-1</Days>", "<Date>2030-01-01T01:00:00Z</Date>",
+                             "<Days>1</Days><Date>2030-01-01T00:00:00Z</Date>",
+                             "<NoncurrentDays>1</NoncurrentDays>"}) {
+      CHECK_MESSAGE(!lifecycle_with("<Transition>" + cold + when + "</Transition>"), when);
+    }
+  }
+
   TEST_CASE("S3: lifecycle rules come back as they were given, or are refused") {
     const Lifecycle given = *lifecycle_with(
         "<Filter><And><Prefix>a&amp;</Prefix><Tag><Key>k</Key><Value>v</Value></Tag>"
