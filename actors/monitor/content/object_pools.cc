@@ -41,7 +41,7 @@ Result<PoolRow> pool_like(Rows& rows, const std::string& usual, const std::strin
   }
   if ((pool->key != 0) == (like && like->key != 0)) return *pool;
   return because(reason::kPool,
-                 {Code::conflict,
+                 {Code::invalid,
                   "only one of the pools " + shown(own) + " and " + shown(name) +
                       " is encrypted, so content cannot move between them; choose another pool",
                   {{"pool", name}}});

@@ -28,7 +28,7 @@ class MoveQueue {
   static constexpr size_t kMembersMax = 16'384;
 
   // A rule brings no object back to a pool that it has left. So two rules never fight over a shared
-  // object, and an order has the last word.
+  // object, and what an order has moved back stays.
   explicit MoveQueue(bool for_rules) : for_rules_(for_rules) {}
 
   void add(std::vector<ColdFile> files);

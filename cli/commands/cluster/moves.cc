@@ -70,10 +70,10 @@ int report_move(Context& context, const MoveOrder& order) {
     context.print("moved " + counted(order.objects, "object") + ", " + human_bytes(order.bytes));
   }
   if (order.state == MoveState::aborted) {
-    return context.fail(order.path, {Code::conflict, "an administrator has aborted the move"});
+    return context.fail(order.path, {Code::invalid, "an administrator has aborted the move"});
   }
   if (!order.refused) return context.status();
-  return context.fail(order.path, {Code::conflict, remark_of(order) + "; put them again"});
+  return context.fail(order.path, {Code::invalid, remark_of(order) + "; put them again"});
 }
 
 struct MoveOptions {

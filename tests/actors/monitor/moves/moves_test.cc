@@ -192,8 +192,8 @@ TEST_SUITE("monitor") {
     }
     CHECK(machine.by_order({"/a/d"}) == MovingMachine::Wanted{{upper, "cold"}, {lower, "ice"}});
     CHECK(machine.refused);
-    CHECK(machine.ask(MovePath{"/a/d", "safe"}).code() == Code::conflict);
-    CHECK(machine.ask(SetMoveRule{"/a/d/safe", "cold"}).code() == Code::conflict);
+    CHECK(machine.ask(MovePath{"/a/d", "safe"}).code() == Code::invalid);
+    CHECK(machine.ask(SetMoveRule{"/a/d/safe", "cold"}).code() == Code::invalid);
     CHECK(machine.ask(MovePath{"/a/d", "tape"}).code() == Code::not_found);
   }
 
