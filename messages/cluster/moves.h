@@ -49,7 +49,7 @@ inline const char* bad_move(const std::string& path, const std::string& pool, ui
 }
 
 // Orders that the content at and below a path moves to a pool, with its former versions.
-// `not_found`; `conflict` if only one of the path's pool and that pool is encrypted; `too_large`.
+// `not_found`; `invalid` if only one of the path's pool and that pool is encrypted; `too_large`.
 struct MovePath {
   std::string path;
   std::string pool = {};  // as in MoveOrder

@@ -83,7 +83,7 @@ struct BucketView {
 struct GetBucket {
   std::string bucket;  // its path
   std::string key = {};
-  std::string storage_class = {};  // `conflict` if the encryption of its pool does not fit
+  std::string storage_class = {};  // `invalid` ("pool") if the encryption of its pool differs
   using Reply = BucketView;
   const char* invalid() const;
   DFS_MESSAGE(GetBucket, bucket, key, storage_class)

@@ -22,7 +22,7 @@ struct ColdFile {
 // Nothing for an index, and for a small object that stays on the heads for good.
 Result<std::optional<PoolId>> pool_of_object(Rows& rows, ObjectId id, const ObjectRow& row);
 
-// The pool with this name, for content at `path`. `not_found`; `conflict` with the reason "pool" if
+// The pool with this name, for content at `path`. `not_found`; `invalid` with the reason "pool" if
 // only one of it and the usual pool of that path is encrypted.
 Result<PoolRow> other_pool_for(Rows& rows, const std::string& path, const std::string& name);
 Result<PoolRow> pool_like(Rows& rows, const std::string& usual, const std::string& name);

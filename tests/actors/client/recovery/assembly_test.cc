@@ -103,6 +103,36 @@ const AssembledFile& only(const Assembled& assembled) {
 
 TEST_SUITE_BEGIN("client");
 
+TEST_CASE("an object that was moving to a code comes back from the pool that has all blocks") {
+  constexpr ErasureCode kCode{2, 1};
+  constexpr GroupId kBand = 10;
+  for (const bool has_arrived : {false, true}) {
+    Past past;
+    for (uint32_t index = 0; index < 2; ++index) {
+      if (index == 0 || !has_arrived) past.block(1, index, 0, kMib);
+      for (uint32_t slot = 0; slot < kCode.slots() && (index == 0 || has_arrived); ++slot) {
+        past.block(1, index, kBand + slot, kMib / 2, {slot + 1},
+                   5);  // equal, as shards of zeros are
+      }
+    }
+    Assembly assembly;
+    for (const Past::Put& put : past.puts) assembly.add(put.node, put.block);
+    for (auto wanted = assembly.hints_wanted(); !wanted.empty(); wanted = assembly.hints_wanted()) {
+      for (const auto& [node, blocks] : wanted) {
+        for (const BlockName& name : blocks) {
+          HintView hint{1, name.index, name.group, true, "/f", {2 * kMib, kMib}};
+          if (name.group >= kBand) hint.shard = {kCode, name.group - kBand, kMib, 7, {5, 5, 5}};
+          assembly.add(node, hint);
+        }
+      }
+    }
+    const Assembled assembled = assembly.assemble();
+    CHECK(only(assembled).guess == Guess::none);
+    CHECK(only(assembled).found.layout.code == (has_arrived ? kCode : ErasureCode()));
+    CHECK(only(assembled).found.layout.groups == std::vector<GroupId>{has_arrived ? kBand : 0});
+  }
+}
+
 TEST_CASE("a whole file has its path, size, mode, time and the checksum of all its bytes") {
   Past past;
   const std::string bytes(2 * kMib + 5, 'x');
