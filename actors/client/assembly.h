@@ -122,9 +122,9 @@ class Assembly {
     std::map<uint32_t, std::vector<Copy>> blocks;
     HintView hint;  // with a path once one was found
     bool known = false;
-    std::vector<PlacedEntry> table;        // of a pack
-    std::map<uint32_t, ShardHint> shards;  // by block
-    bool has_header = false;               // some header was read
+    std::vector<PlacedEntry> table;                                // of a pack
+    std::map<std::pair<uint32_t, ErasureCode>, ShardHint> shards;  // by block and code
+    bool has_header = false;                                       // some header was read
     bool is_pack() const { return hint.file.file_offset == FileHint::kPack; }
   };
   // Per group and node: how many of the group's blocks it has.
@@ -135,6 +135,7 @@ class Assembly {
 
   static ChosenBlock choose(const std::vector<Copy>& copies);
   ChosenBlocks choose_all(const Object& object) const;
+  ChosenBlocks choose_with(const Object& object, ErasureCode code) const;
   static int64_t first_written_ms(const Object& object);
   void hold(const Object& object, const ChosenBlocks& blocks,
             std::map<GroupId, Holding>& holdings) const;
@@ -146,7 +147,8 @@ class Assembly {
     uint32_t slot = 0;
   };
   void add_shard(Object& object, const HintView& hint);
-  ErasureCode code_of(const Object& object) const;
+  std::optional<ErasureCode> code_of(GroupId group) const;  // nothing: no header has told
+  std::set<ErasureCode> codes_of(const Object& object) const;
   bool wants_shard_hint(const Object& object, uint32_t index, const Copy& copy) const;
   std::optional<uint32_t> good_slot(const Object& object, uint32_t index, const Copy& copy) const;
   ChosenBlock choose_band(const Object& object, uint32_t index, ErasureCode code) const;
@@ -154,6 +156,7 @@ class Assembly {
                    std::map<GroupId, Holding>& holdings) const;
 
   std::map<GroupId, Slot> slots_;
+  std::set<GroupId> plain_;  // groups with copies
   std::map<ObjectId, Object> objects_;
   Epoch epoch_ = 0;
 };

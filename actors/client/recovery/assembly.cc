@@ -315,15 +315,13 @@ std::map<NodeId, std::vector<BlockName>> Assembly::hints_wanted() {
   for (auto& [id, object] : objects_) {
     if (object.known) continue;
     const bool has_told = !object.hint.path.empty() || object.is_pack();
-    const bool is_coded = code_of(object).is_set();
     for (auto& [index, copies] : object.blocks) {
       // Without a first block, any header tells whether the object is coded.
       const bool is_open =
           index == 0 ? !has_told : !object.has_header && index == object.blocks.begin()->first;
       for (size_t i = 0; i < copies.size(); ++i) {
         Copy& copy = copies[(id + i) % copies.size()];
-        if (copy.asked || !(is_open || (is_coded && wants_shard_hint(object, index, copy))))
-          continue;
+        if (copy.asked || !(is_open || wants_shard_hint(object, index, copy))) continue;
         copy.asked = true;
         wanted[copy.node].push_back({id, index, copy.group});
         break;
@@ -373,11 +371,29 @@ ChosenBlock Assembly::choose(const std::vector<Copy>& copies) {
   return chosen;
 }
 
+// A move leaves all blocks in the old pool until the new one has them all.
 ChosenBlocks Assembly::choose_all(const Object& object) const {
-  const ErasureCode code = code_of(object);
+  const auto good = [](const ChosenBlocks& blocks) {
+    return std::ranges::count_if(blocks, [](const auto& block) { return block.second.good; });
+  };
+  ChosenBlocks best;
+  for (const ErasureCode code : codes_of(object)) {
+    ChosenBlocks blocks = choose_with(object, code);
+    if (best.empty() || good(blocks) > good(best)) best = std::move(blocks);
+  }
+  return best;
+}
+
+ChosenBlocks Assembly::choose_with(const Object& object, ErasureCode code) const {
   ChosenBlocks blocks;
-  for (const auto& [index, copies] : object.blocks) {
-    blocks.emplace(index, code.is_set() ? choose_band(object, index, code) : choose(copies));
+  for (const auto& [index, all] : object.blocks) {
+    if (code.is_set()) {
+      blocks.emplace(index, choose_band(object, index, code));
+      continue;
+    }
+    std::vector<Copy> copies = all;
+    std::erase_if(copies, [&](const Copy& copy) { return slots_.contains(copy.group); });
+    if (!copies.empty()) blocks.emplace(index, choose(copies));
   }
   return blocks;
 }

@@ -11,33 +11,46 @@ void Assembly::add_band(GroupId first, ErasureCode code) {
 
 void Assembly::add_shard(Object& object, const HintView& hint) {
   const ShardHint& shard = hint.shard;
+  if (!shard.code.is_set()) plain_.insert(hint.group);
   if (!shard.code.is_set() || shard.invalid() != nullptr || shard.slot > hint.group) return;
   add_band(hint.group - shard.slot, shard.code);
-  object.shards[hint.index] = shard;
+  object.shards[{hint.index, shard.code}] = shard;
 }
 
-ErasureCode Assembly::code_of(const Object& object) const {
+std::optional<ErasureCode> Assembly::code_of(GroupId group) const {
+  if (const auto slot = slots_.find(group); slot != slots_.end()) return slot->second.code;
+  return plain_.contains(group) ? std::optional(ErasureCode()) : std::nullopt;
+}
+
+// An object has several while it moves between pools. Copies have the empty code.
+std::set<ErasureCode> Assembly::codes_of(const Object& object) const {
+  std::set<ErasureCode> codes;
   for (const auto& [index, copies] : object.blocks) {
     for (const Copy& copy : copies) {
-      if (const auto slot = slots_.find(copy.group); slot != slots_.end()) return slot->second.code;
+      if (const auto code = code_of(copy.group)) codes.insert(*code);
     }
   }
-  return {};
+  if (codes.empty()) codes.emplace();
+  return codes;
 }
 
-// One header of each block has its length and checksum, and one of each band has its place.
+// One header of each block has its length and checksum, and one of each band has its place. A block
+// in several groups may be both copies and shards.
 bool Assembly::wants_shard_hint(const Object& object, uint32_t index, const Copy& copy) const {
-  return !object.shards.contains(index) || !slots_.contains(copy.group);
+  if (const auto code = code_of(copy.group)) {
+    return code->is_set() && !object.shards.contains({index, *code});
+  }
+  const auto is_elsewhere = [&](const Copy& other) { return other.group != copy.group; };
+  return !object.shards.empty() || std::ranges::any_of(object.blocks.at(index), is_elsewhere);
 }
 
 std::optional<uint32_t> Assembly::good_slot(const Object& object, uint32_t index,
                                             const Copy& copy) const {
   const auto place = slots_.find(copy.group);
   if (copy.bad || place == slots_.end()) return {};
-  const auto hint = object.shards.find(index);
+  const auto hint = object.shards.find({index, place->second.code});
   const uint32_t slot = place->second.slot;
-  const bool fits = hint == object.shards.end() || (hint->second.code == place->second.code &&
-                                                    hint->second.crcs[slot] == copy.crc32c);
+  const bool fits = hint == object.shards.end() || hint->second.crcs[slot] == copy.crc32c;
   return fits ? std::optional(slot) : std::nullopt;
 }
 
@@ -60,7 +73,7 @@ ChosenBlock Assembly::choose_band(const Object& object, uint32_t index, ErasureC
   }
   const auto best =
       std::ranges::max_element(bands, {}, [](const auto& band) { return band.second.size(); });
-  const auto hint = object.shards.find(index);
+  const auto hint = object.shards.find({index, code});
   chosen.group = best->first;
   chosen.good = best->second.size() >= code.data && (object.known || hint != object.shards.end());
   if (hint == object.shards.end()) return chosen;

@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "actors/monitor/leader/uploads.h"
-#include "actors/monitor/rows/pack_rows.h"
+#include "actors/monitor/moves/operations.h"
 #include "messages/doors/buckets.h"
 #include "messages/doors/mounts.h"
 
@@ -109,6 +109,9 @@ void UploadKeeper::applied(const Command& command) {
   } else if (command.type == Type::PackObjects) {
     const auto moves = decode<PackObjects>(command.body);
     if (moves) leases_.end(moves->pack.object.layout.object);
+  } else if (command.type == Type::FinishMove) {
+    const auto move = decode<FinishMove>(command.body);
+    if (move) leases_.end(move->stored.layout.object);
   } else if (command.type == Type::CommitChanges) {
     const auto batch = decode<CommitChanges>(command.body);
     if (batch && !batch->packs.empty()) leases_.end(batch->packs[0].object.layout.object);
@@ -130,6 +133,8 @@ Result<JudgeBlocksReply> UploadKeeper::judge_blocks(Rows& rows, const JudgeBlock
     if (*object) {
       DFS_VALUE(const bool unfinished, is_being_imported(rows, head_.cluster, block.object));
       if (!unfinished) verdict = verdict_of(head_.cluster, **object, block);
+      DFS_VALUE(const auto of_move, verdict_of_move(rows, head_.cluster, **object, block));
+      if (of_move) verdict = {*of_move, 0};
     } else if (block.object != 0 && judge->settled(block.object)) {
       verdict = {Verdict::dead, 0};
     } else if (request.node != 0 && judge->handed_out(block.object) && given_up(block.object)) {
