@@ -34,7 +34,7 @@ Result<void> load_pools(Rows& rows, ClusterMap& map) {
       return false;
     }
     map.pools.push_back({std::string(key.substr(1)), row->replicas, row->min_copies, row->groups,
-                         row->id, row->key != 0, row->code});
+                         row->id, row->key != 0, row->code, row->disk_class});
     return true;
   }));
   if (failed) return *failed;
@@ -59,7 +59,7 @@ Result<ClusterView> ClusterView::load(Rows& rows) {
   DFS_CHECK(load_pools(rows, map));
   DFS_CHECK(each_row<NodeRow>(rows, keys::kNode, [&](NodeId node, const NodeRow& row) {
     map.nodes.push_back({node, row.uuid, row.endpoint, row.host, row.rack, row.state,
-                         row.total_bytes, row.standing, row.key});
+                         row.total_bytes, row.standing, row.key, row.classes});
   }));
   DFS_CHECK(each_row<GroupRow>(rows, keys::kGroup, [&](GroupId group, const GroupRow& row) {
     map.groups.push_back(

@@ -158,8 +158,9 @@ struct NodeRow {
   uint64_t losses = 0;
   std::string key = {};
   Welcome welcome = Welcome::node;  // of the token that let it in
+  std::vector<ClassSize> classes = {};
   DFS_FIELDS(uuid, endpoint, host, rack, state, total_bytes, feature_level, joined_ms, state_ms,
-             standing, boot, losses, key, welcome)
+             standing, boot, losses, key, welcome, classes)
 };
 
 // An administrator's word that a node is gone for good and that what only it had of these groups is
@@ -188,10 +189,11 @@ struct PoolRow {
   uint32_t min_copies = 1;
   uint32_t groups = 64;
   PoolId id = 0;
-  KeyId key = 0;          // of its new files; 0: they are not encrypted
-  ErasureCode code = {};  // as in PoolView; it never changes
+  KeyId key = 0;                // of its new files; 0: they are not encrypted
+  ErasureCode code = {};        // as in PoolView; it never changes
+  std::string disk_class = {};  // empty: every disk
   Redundancy redundancy() const { return {replicas, code}; }
-  DFS_FIELDS(replicas, min_copies, groups, id, key, code)
+  DFS_FIELDS(replicas, min_copies, groups, id, key, code, disk_class)
 };
 
 // A key that a pool has or had. Its id is in the key of the row.
