@@ -52,6 +52,7 @@ dfs_library(dfs_client
   transfers/download.cc
   transfers/download_cache.cc
   transfers/download_check.cc
+  transfers/joined_packs.cc
   transfers/member_read.cc
   transfers/node_health.cc
   transfers/notes.cc

@@ -26,6 +26,7 @@ struct PackOrder {
   std::string pool = {};
   // Called when the pack is durable, and again after it has returned `stale_map`.
   std::function<Task<Result<void>>(WrittenPack)> commit = {};
+  bool makes_parents = false;  // the directories above `path` may be missing, as those of a key
 };
 
 class PackStore {

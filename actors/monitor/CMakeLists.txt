@@ -60,6 +60,7 @@ dfs_library(dfs_monitor
   content/declare_dead.cc
   content/file_target.cc
   content/forget_objects.cc
+  content/joined_pack.cc
   content/make_link.cc
   content/open_file.cc
   content/packs.cc

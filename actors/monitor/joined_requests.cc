@@ -31,6 +31,11 @@ Result<std::string> prepare_joined(Monitor::State& head, const JoinedChange& cha
   return Error{Code::invalid, "this change needs a log entry of its own"};
 }
 
+bool is_good_pack(Monitor::State& head, const JoinedChange& change) {
+  const Result<CommitPack> commit = decode<CommitPack>(change.request.bytes);
+  return commit && head.check_pack(commit->pack);
+}
+
 }  // namespace
 
 // The entry goes into the log even if no change is left. So a repetition gets the same answer.
@@ -53,6 +58,11 @@ void Monitor::State::on(const Envelope& envelope, const JoinChanges& request) {
     logged = {change.type,
               {prepared->empty() ? change.request.bytes : std::move(*prepared)},
               change.trace};
+  }
+  if (const JoinedChange& last = request.changes.back(); last.type == Type::CommitPack) {
+    entry.changes.back() = last;
+    // Without their pack, the puts would store empty files.
+    if (!is_good_pack(*this, last)) std::ranges::fill(entry.changes, JoinedChange());
   }
   change_with(envelope, JoinChanges::kType, encode(entry));
 }

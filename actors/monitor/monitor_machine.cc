@@ -20,6 +20,16 @@ bool is_of_cluster(std::string_view key) {
          key[0] == keys::kNode || key[0] == keys::kPool;
 }
 
+template <auto Operation>
+Outcome apply_to_pack(const Command& command, VersionedRows& rows, Batch& batch,
+                      std::vector<Event>& events) {
+  return perform<VersionedRows, CommitPack>(Operation, command, rows, batch, events);
+}
+
+// What comes before or after the joined changes that have a pack.
+template <auto Operation>
+constexpr OperationRow kPackStep{.apply = apply_to_pack<Operation>};
+
 }  // namespace
 
 archive::Machinery machinery_of(const MonitorSettings& settings) {
@@ -60,6 +70,7 @@ Outcome MonitorMachine::apply_row(const OperationRow& row, const Command& comman
                                   Batch& batch) {
   VersionedRows rows(table, command, cluster_.voters(), &lock_, cluster_.level(), &leases_);
   if (!joined_.empty()) rows.follow_changes(joined_events_);
+  if (joined_pack_) rows.set_joined_pack(&*joined_pack_);
   return row.apply(command, rows, batch, events_);
 }
 
@@ -85,9 +96,9 @@ Outcome MonitorMachine::apply_guarded(const OperationRow& row, const Command& co
   return outcome;
 }
 
-Outcome MonitorMachine::apply_change(const Command& command, Table& table, Batch& batch) {
+Outcome MonitorMachine::apply_change(const OperationRow* row, const Command& command, Table& table,
+                                     Batch& batch) {
   events_.clear();
-  const OperationRow* const row = entry_row(command.type);
   if (row == nullptr) return not_understood(command);
   // The leader's own commands touch no row that a mount relies on.
   const bool is_guarded = !leases_.empty() && row->serve != nullptr;
@@ -95,33 +106,53 @@ Outcome MonitorMachine::apply_change(const Command& command, Table& table, Batch
                     : apply_row(*row, command, table, batch);
 }
 
+// An error means that the entry has left the change out.
+Outcome MonitorMachine::apply_part(const OperationRow* row, const Command& command,
+                                   JoinedChange change, JoinedEntry& entry) {
+  Command one{command.index,
+              command.term,
+              command.time_ms,
+              change.type,
+              std::move(change.request.bytes),
+              command.client,
+              command.request,
+              change.trace,
+              command.requester};
+  Batch changes;
+  Outcome outcome = apply_change(row, one, entry, changes);
+  conflicts_.clear();  // such a change comes again alone, and recalls the lease then
+  std::vector<Event> events = std::exchange(events_, {});
+  if (outcome.type == Type::Error) return outcome;
+  if (!entry.take(changes, events)) return refusal_of({Code::conflict, "it needs its own entry"});
+  joined_.push_back({std::move(one), std::move(events)});
+  joined_events_ = entry.events();
+  return outcome;
+}
+
 Outcome MonitorMachine::apply_joined(const Command& command, Table& table, Batch& batch) {
   Result<JoinChanges> request = decode<JoinChanges>(command.body);
   if (!request) return refusal_of(request.error());
+  std::vector<JoinedChange>& changes = request->changes;
   JoinedEntry entry(table);
-  ChangesJoined reply;
-  for (JoinedChange& change : request->changes) {
-    JoinedReply& answer = reply.replies.emplace_back();
-    if (change.type == Type::None) continue;
-    Command one{command.index,
-                command.term,
-                command.time_ms,
-                change.type,
-                std::move(change.request.bytes),
-                command.client,
-                command.request,
-                change.trace,
-                command.requester};
-    Batch changes;
-    Outcome outcome = apply_change(one, entry, changes);
-    if (outcome.broken) return outcome;
-    if (outcome.type == Type::Error || !entry.take(changes, events_)) continue;
-    answer = {outcome.type, {std::move(outcome.body)}};
-    joined_.push_back({std::move(one), std::move(events_)});
-    joined_events_ = entry.events();
+  ChangesJoined reply{std::vector<JoinedReply>(changes.size())};
+  if (changes.back().type == Type::CommitPack) {
+    joined_pack_.emplace();
+    Outcome opened = apply_part(&kPackStep<open_joined_pack>, command, changes.back(), entry);
+    // Without their pack, the puts would store empty files.
+    if (opened.type == Type::Error) return opened.broken ? opened : outcome_of(reply);
   }
-  events_.clear();
-  conflicts_.clear();  // such a change comes again alone, and recalls the lease then
+  for (size_t i = 0; i < changes.size() - (joined_pack_ ? 1 : 0); ++i) {
+    if (changes[i].type == Type::None) continue;
+    const OperationRow* const row = entry_row(changes[i].type);
+    Outcome outcome = apply_part(row, command, std::move(changes[i]), entry);
+    if (outcome.broken) return outcome;
+    if (outcome.type != Type::Error) reply.replies[i] = {outcome.type, {std::move(outcome.body)}};
+  }
+  if (joined_pack_) {
+    Outcome closed = apply_part(&kPackStep<close_joined_pack>, command, changes.back(), entry);
+    if (closed.type == Type::Error) return closed;
+    reply.replies.back() = {closed.type, {std::move(closed.body)}};
+  }
   entry.finish(batch);
   return outcome_of(reply);
 }
@@ -130,8 +161,10 @@ Outcome MonitorMachine::apply(const Command& command, Table& table, Batch& batch
   if (lock_.knows(command.type)) return apply_for_lock(command, batch);
   joined_.clear();
   const size_t before = batch.changes().size();
-  Outcome outcome = command.type == Type::JoinChanges ? apply_joined(command, table, batch)
-                                                      : apply_change(command, table, batch);
+  Outcome outcome = command.type == Type::JoinChanges
+                        ? apply_joined(command, table, batch)
+                        : apply_change(entry_row(command.type), command, table, batch);
+  joined_pack_.reset();
   for (size_t i = before; i < batch.changes().size(); ++i) {
     const auto& [key, value] = batch.changes()[i];
     if (key[0] == keys::kLease)

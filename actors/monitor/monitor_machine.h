@@ -4,11 +4,13 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <vector>
 
 #include "actors/archive/checker.h"
 #include "actors/lock/lock_machine.h"
 #include "actors/monitor/cluster/settings.h"
+#include "actors/monitor/content/joined_pack.h"
 #include "actors/monitor/rows/cluster_view.h"
 #include "actors/monitor/rows/lease_guard.h"
 #include "actors/monitor/tree/ways.h"
@@ -18,6 +20,8 @@
 
 namespace dfs {
 
+class JoinedEntry;
+struct JoinedChange;
 struct OperationRow;
 
 class MonitorMachine : public StateMachine {
@@ -60,7 +64,9 @@ class MonitorMachine : public StateMachine {
   Outcome apply_row(const OperationRow& row, const Command& command, Table& table, Batch& batch);
   Outcome apply_guarded(const OperationRow& row, const Command& command, Table& table,
                         Batch& batch);
-  Outcome apply_change(const Command& command, Table& table, Batch& batch);
+  Outcome apply_change(const OperationRow* row, const Command& command, Table& table, Batch& batch);
+  Outcome apply_part(const OperationRow* row, const Command& command, JoinedChange change,
+                     JoinedEntry& entry);
   Outcome apply_joined(const Command& command, Table& table, Batch& batch);
   Result<void> load_cluster(Table& table);
 
@@ -77,6 +83,7 @@ class MonitorMachine : public StateMachine {
   std::vector<Event> events_;       // of the command that was applied last
   std::vector<JoinedPart> joined_;  // likewise: those of its joined changes that were applied
   uint32_t joined_events_ = 0;      // of those
+  std::optional<JoinedPack> joined_pack_;  // while its entry is applied
   Listener listener_;
 };
 

@@ -20,8 +20,9 @@ std::string joinable_path(const DeleteKey& request) {
 }
 
 const char* JoinChanges::invalid() const {
-  if (changes.empty() || changes.size() > kJoinedChangesMax) return "changes are not 1 to 64";
-  return nullptr;
+  const size_t packs = !changes.empty() && changes.back().type == Type::CommitPack ? 1 : 0;
+  const size_t count = changes.size() - packs;
+  return count == 0 || count > kJoinedChangesMax ? "changes are not 1 to 64" : nullptr;
 }
 
 }  // namespace dfs

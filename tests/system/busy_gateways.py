@@ -1,9 +1,12 @@
 """A gateway joins the changes that wait at the same time, and keeps hot objects in memory."""
 import collections
 import concurrent.futures
+import functools
 import time
 
+from encrypted import SECRET, found_in, secret_bytes
 from gateway_client import Browser, log_in_administrator
+from packing import packing, packs_of
 from people import administrator
 from s3_client import etag_of, metric, s3_cluster, s3_of
 from support import MIB, check, check_equal, make_bytes, test
@@ -80,6 +83,41 @@ def joined_puts_are_applied_once_when_the_leader_dies(t):
     told = sorted(version for versions in at_once(write) for version in versions)
     listed = s3.another().get("/bucket", query={"versions": ""}).all("Version/VersionId")
     check_equal(sorted(listed), told, "the versions")
+
+
+@test
+def joined_puts_go_straight_into_packs_of_their_pool_or_else_to_the_heads(t):
+    cluster = s3_cluster(t, prepare=packing("1h"))
+    s3 = s3_of(administrator(cluster))
+    s3.put("/bucket")
+    cluster.ctl("pool", "create", "safe", "--replicas", "1", "--encrypted")
+    cluster.ctl("mkdir", "-m", "777", "/s3/bucket/safe")
+    cluster.ctl("setattr", "--pool", "safe", "/s3/bucket/safe")
+    written = {}
+
+    def put(directory, turn, writer):
+        path = f"/bucket/{directory}/{turn}/{writer}"
+        written[path] = secret_bytes(40_000, len(written))
+        s3.another().put(path, written[path])
+
+    def put_until_packed(directories):
+        deadline, members = time.monotonic() + 90, packs_of(cluster)["members"]
+        while packs_of(cluster)["members"] == members:
+            check(time.monotonic() < deadline, f"no puts in {directories} have shared a pack")
+            turn = len(written)
+            at_once(lambda writer: put(directories[writer % len(directories)], turn, writer))
+
+    put_until_packed(["safe"])
+    check_equal(found_in(cluster, "", (SECRET,)), set(), "what is readable on the disks")
+    put_until_packed(["safe", "plain"])
+    state = packs_of(cluster)
+    check_equal(state["to_rewrite"], 0, "packs with a member that the heads have refused")
+    check_equal(state["members"] + state["waiting"], len(written), "small objects")
+    cluster.freeze("storage-1")
+    repeat_until_joined(cluster, "/s3/bucket/late", functools.partial(put, "late"))
+    cluster.thaw("storage-1")
+    for path, content in written.items():
+        s3.another().check_content(path, content)
 
 
 @test

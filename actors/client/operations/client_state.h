@@ -9,6 +9,7 @@
 #include "actors/client/locks.h"
 #include "actors/client/operations/next_content.h"
 #include "actors/client/transfers/client_packs.h"
+#include "actors/client/transfers/joined_packs.h"
 #include "actors/client/transfers/part_buffers.h"
 #include "actors/client/transfers/transfer.h"
 #include "messages/cluster/traces.h"
@@ -149,7 +150,9 @@ struct Client::State {
   ClientSettings settings;
   Calls calls;
   ClusterName cluster_name{bus, calls};
-  ChangeJoiner joiner{bus, calls, settings.joins_changes};
+  JoinedPacks joined_packs{[this] { return workbench(); }};
+  ChangeJoiner joiner{bus, calls, settings.joins_changes,
+                      std::bind_front(&JoinedPacks::pack, &joined_packs)};
   std::unique_ptr<OpenedFiles> opened;  // null: every open asks
   PartBuffers buffers;
   std::vector<std::function<void(const Event&)>> listeners;

@@ -26,8 +26,9 @@ ChangeJoiner::Waiting& ChangeJoiner::waiting_with(const Envelope& request) {
 
 bool ChangeJoiner::may_wait(const Envelope& request, const std::string& path) {
   if (refused_ && bus_.now() - *refused_ < kAskAgain) return false;
-  return turns_.size() >= kUnderWayMax && request.body.size() <= kJoinedBytesMax &&
-         !waiting_with(request).paths.contains(path);
+  const Waiting& queue = waiting_with(request);
+  const bool is_busy = turns_.size() >= kUnderWayMax || (&queue == &puts_ && !large_turns_.empty());
+  return is_busy && request.body.size() <= kJoinedBytesMax && !queue.paths.contains(path);
 }
 
 Task<Result<Envelope>> ChangeJoiner::ask(Envelope request, std::string path, CallOptions options) {
@@ -54,16 +55,18 @@ Task<Result<Envelope>> ChangeJoiner::ask_joined(Envelope request, std::string pa
 }
 
 Task<Result<Envelope>> ChangeJoiner::ask_in_turn(Envelope request, CallOptions options) {
-  const uint64_t turn = begin_turn();
+  const uint64_t turn = begin_turn(false);
   Result<Envelope> reply = DFS_AWAIT(calls_.ask(std::move(request), std::move(options)));
   end_turn(turn);
   co_return reply;
 }
 
 // The timer also ends the turn of a flow that was destroyed.
-uint64_t ChangeJoiner::begin_turn() {
+uint64_t ChangeJoiner::begin_turn(bool is_large) {
   const uint64_t turn = ++last_turn_;
-  turns_.emplace(turn, bus_.after(kWaitMax, [this, turn] { end_turn(turn); }));
+  if (is_large) large_turns_.insert(turn);
+  const Duration lasts = is_large ? kLargeWaitMax : kWaitMax;
+  turns_.emplace(turn, bus_.after(lasts, [this, turn] { end_turn(turn); }));
   return turn;
 }
 
@@ -71,7 +74,8 @@ void ChangeJoiner::end_turn(uint64_t turn) {
   const auto ended = turns_.extract(turn);
   if (!ended) return;
   bus_.cancel(ended.mapped());
-  send_waiting(puts_);
+  large_turns_.erase(turn);
+  if (large_turns_.empty()) send_waiting(puts_);
   send_waiting(removals_);
 }
 
@@ -85,10 +89,13 @@ Task<void> ChangeJoiner::send(Waiting waiting) {
   CallOptions options;
   options.deadline = waiting.deadline;
   options.trace = waiting.request.changes.front().trace;
+  const uint64_t turn = begin_turn(waiting.bytes >= kLargeBytes);
+  if (pack_) waiting.request = DFS_AWAIT(pack_(std::move(waiting.request)));
   Envelope request = envelope_of(waiting.request, "monitor");
-  const Result<Envelope> answer = DFS_AWAIT(ask_in_turn(std::move(request), std::move(options)));
+  const Result<Envelope> answer = DFS_AWAIT(calls_.ask(std::move(request), std::move(options)));
+  end_turn(turn);
   Result<ChangesJoined> joined = answer ? reply_as<ChangesJoined>(*answer) : answer.error();
-  if (joined && joined->replies.size() != waiting.answers.size()) {
+  if (joined && joined->replies.size() != waiting.request.changes.size()) {
     joined = Error{Code::malformed, "the heads have not answered each of the joined changes"};
   }
   // After any other error, the heads may have applied all. So no change may go again.

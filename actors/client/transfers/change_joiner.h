@@ -2,6 +2,7 @@
 // (messages/doors/joined.h). Each change still gets its own answer.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -20,10 +21,18 @@ class ChangeJoiner {
   static constexpr size_t kUnderWayMax = 2;
   // ... and a request counts only so long. It may wait for the lease of a mount, for example.
   static constexpr Duration kWaitMax = std::chrono::milliseconds(10);
+  // A request with so many bytes may become a pack. Fewer and larger packs cost less, so puts wait
+  // even for one such request, and longer.
+  static constexpr size_t kLargeBytes = 48 * 1024;
+  static constexpr Duration kLargeWaitMax = std::chrono::milliseconds(30);
   // After heads have said that they cannot join changes.
   static constexpr Duration kAskAgain = std::chrono::minutes(1);
 
-  ChangeJoiner(Bus& bus, Calls& calls, bool joins) : bus_(bus), calls_(calls), joins_(joins) {}
+  // May move the content of the changes into a pack (joined_packs.h).
+  using Pack = std::function<Task<JoinChanges>(JoinChanges)>;
+
+  ChangeJoiner(Bus& bus, Calls& calls, bool joins, Pack pack = {})
+      : bus_(bus), calls_(calls), joins_(joins), pack_(std::move(pack)) {}
   ~ChangeJoiner();
   ChangeJoiner(const ChangeJoiner&) = delete;
   ChangeJoiner& operator=(const ChangeJoiner&) = delete;
@@ -46,7 +55,7 @@ class ChangeJoiner {
   Waiting& waiting_with(const Envelope& request);
   bool may_wait(const Envelope& request, const std::string& path);
   Task<Result<Envelope>> ask_in_turn(Envelope request, CallOptions options);
-  uint64_t begin_turn();
+  uint64_t begin_turn(bool is_large);
   void end_turn(uint64_t turn);
   void send_waiting(Waiting& queue);
   Task<void> send(Waiting waiting);
@@ -54,9 +63,11 @@ class ChangeJoiner {
   Bus& bus_;
   Calls& calls_;
   const bool joins_;  // else each request goes alone
+  const Pack pack_;
   Waiting puts_;
   Waiting removals_;                        // apart, because heads with a full disk take only these
   std::map<uint64_t, Bus::TimerId> turns_;  // of the requests that count as under way
+  std::set<uint64_t> large_turns_;          // among those
   uint64_t last_turn_ = 0;
   std::optional<Instant> refused_;
   TaskScope scope_;  // last: its flows use all of the above

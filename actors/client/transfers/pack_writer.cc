@@ -45,6 +45,7 @@ Task<Result<TransferReport>> write_pack(Workbench bench, PackOrder order, Transf
   options.block_bytes = kPackBytesMax;
   Upload upload(bench, std::make_shared<PackSource>(std::move(pack.bytes)), order.path,
                 std::move(options));
+  if (order.makes_parents) upload.make_key(order.path, {});
   upload.make_pack({Blob{key}, order.directory, order.pool}, [&](CommitFile stored) {
     const StoredObject object{stored.layout, stored.writes, stored.copies, stored.grant, {}};
     return order.commit({{object, stored.size, stored.crc32c, upload.pack_key()}, pack.offsets});

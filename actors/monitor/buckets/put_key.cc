@@ -3,6 +3,7 @@
 #include "actors/monitor/buckets/key_uploads.h"
 #include "actors/monitor/buckets/key_versions.h"
 #include "actors/monitor/buckets/operations.h"
+#include "actors/monitor/content/joined_pack.h"
 #include "actors/monitor/content/operations.h"
 #include "actors/monitor/content/packs.h"
 #include "actors/monitor/content/slice_tree.h"
@@ -133,7 +134,7 @@ class KeyPut {
   }
 
   Result<FileContent> gather_content() {
-    if (!request_.stored.empty()) return content_in(request_.stored.front());
+    if (!request_.stored.empty()) return content_for(rows_, request_.stored.front());
     if (!request_.copied.empty()) return copy(request_.copied.front());
     DFS_VALUE(const auto parts, parts_to_join(rows_, *upload_, request_.joined.bytes, who()));
     for (const InodeRow& part : parts) DFS_CHECK(check_key_of_upload(part.key_check));

@@ -5,12 +5,12 @@
 
 #include "actors/monitor/cluster/holders.h"
 #include "actors/monitor/content/file_target.h"
+#include "actors/monitor/content/joined_pack.h"
 #include "actors/monitor/content/operations.h"
 #include "actors/monitor/content/packs.h"
 #include "actors/monitor/rows/read_ahead.h"
 #include "actors/monitor/tree/operations.h"
 #include "actors/monitor/tree/under_locks.h"
-#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -223,7 +223,8 @@ class FileCommits {
       DFS_CHECK(check_and_use_groups(rows_, request));
     }
     const bool created = target.is_new();
-    FileContent content = content_in(request);
+    DFS_VALUE(FileContent content, content_for(rows_, request));
+    const uint64_t size = content.size;
     Reasons reasons(rows_);
     if (pack_ != nullptr) {
       DFS_VALUE(const ObjectId member, reasons.make_member(*pack_, {pack_offset, request.size}));
@@ -239,7 +240,7 @@ class FileCommits {
     if (request.layout.object != 0) DFS_CHECK(put_object(rows_, request, made.ino));
     rows_.note("file-committed", {{"path", request.path},
                                   {"ino", std::to_string(made.ino)},
-                                  {"size", std::to_string(request.size)},
+                                  {"size", std::to_string(size)},
                                   {"version", std::to_string(made.version)}});
     return CommitFileReply{made.ino, made.version, created, rows_.receipt(), made.left_out};
   }
@@ -250,22 +251,13 @@ class FileCommits {
   Result<void> check_pool(const CommitFile& request, Ino directory) {
     if ((pack_ == nullptr && !is_bare(request)) || checked_.contains(directory)) return {};
     if (pack_ != nullptr) {
-      DFS_CHECK(check_pool_of_pack(request.path));
+      DFS_CHECK(check_pool_of_pack(rows_, request.path, pack_->pool()));
     } else {
       DFS_VALUE(const bool encrypted, goes_to_encrypted_pool(rows_, request.path));
       if (encrypted) return must_be_sealed(request);
     }
     checked_.insert(directory);
     return {};
-  }
-
-  // The plan of a pack names only one of its files.
-  Result<void> check_pool_of_pack(const std::string& path) {
-    DFS_VALUE(const std::string name, pool_for(rows_, path));
-    DFS_VALUE(const auto pool, rows_.get<PoolRow>(keys::pool(name.empty() ? kDefaultPool : name)));
-    if (pool.value_or(PoolRow()).id == pack_->pool()) return {};
-    return because(reason::kPool,
-                   error_at(Code::conflict, "the pack is in another pool than", path));
   }
 
   VersionedRows& rows_;

@@ -3,6 +3,7 @@
 #include "actors/monitor/content/operations.h"
 #include "actors/monitor/tree/operations.h"
 #include "messages/key_wrap.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -128,6 +129,14 @@ Result<void> release_bytes(VersionedRows& rows, ObjectId id, const ObjectRow& ro
   --pack.members;
   pack.live_bytes -= row.size + kTagBytes;
   return judge_pack(rows, row.pack, std::move(pack), for_good);
+}
+
+// The plan of a pack names only one of its files.
+Result<void> check_pool_of_pack(VersionedRows& rows, const std::string& path, PoolId pool) {
+  DFS_VALUE(const std::string name, pool_for(rows, path));
+  DFS_VALUE(const auto row, rows.get<PoolRow>(keys::pool(name.empty() ? kDefaultPool : name)));
+  if (row.value_or(PoolRow()).id == pool) return {};
+  return because(reason::kPool, error_at(Code::conflict, "the pack is in another pool than", path));
 }
 
 CommitFile upload_of(const StoredPack& pack) {

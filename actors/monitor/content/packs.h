@@ -26,6 +26,9 @@ Result<void> queue_whole_file(VersionedRows& rows, ObjectId id, const std::strin
 // the packer must rewrite that pack, however full it is.
 Result<void> release_bytes(VersionedRows& rows, ObjectId id, const ObjectRow& row, bool for_good);
 
+// `conflict` unless new files at `path` belong to the pool of the pack.
+Result<void> check_pool_of_pack(VersionedRows& rows, const std::string& path, PoolId pool);
+
 // The upload of a pack, in the form that accept_object() and the checks of keys take.
 CommitFile upload_of(const StoredPack& pack);
 

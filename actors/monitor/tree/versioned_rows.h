@@ -14,6 +14,7 @@
 namespace dfs {
 
 class TreeLeases;
+struct JoinedPack;
 
 // Who asked for the command. The cluster itself may do anything; who cannot be read may do nothing.
 Requester requester_in(const Command& command);
@@ -99,6 +100,9 @@ class VersionedRows : public PendingRows {
     follows_ = true;
     number_events_from(events);
   }
+  // The pack that came with the joined changes (content/joined_pack.h), or null.
+  void set_joined_pack(JoinedPack* pack) { joined_pack_ = pack; }
+  JoinedPack* joined_pack() const { return joined_pack_; }
 
   // Adds an event that tells of this command's change, and on whose behalf it was.
   void note(std::string topic, std::map<std::string, std::string> fields);
@@ -174,6 +178,7 @@ class VersionedRows : public PendingRows {
   const TreeLeases* const leases_;
   std::map<std::string, End, std::less<>> ends_;  // of the former values of versioned rows
   bool follows_ = false;
+  JoinedPack* joined_pack_ = nullptr;
   int64_t stamp_ms_ = 0;
   Ino new_ino_ = 0;
   Placed placed_;             // by this step

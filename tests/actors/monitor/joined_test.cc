@@ -3,7 +3,9 @@
 
 #include "actors/monitor/buckets/key_events.h"
 #include "actors/monitor/joined_entry.h"
+#include "actors/monitor/rows/pack_rows.h"
 #include "messages/grant_keys.h"
+#include "messages/tasks.h"
 #include "tests/actors/monitor/buckets/bucket_machine.h"
 #include "tests/actors/monitor/guarded_monitor.h"
 
@@ -37,6 +39,33 @@ struct JoiningMachine : BucketMachine {
   template <class... R>
   std::string join(const R&... requests) {
     return applied_of(ask(joining(requests...)));
+  }
+};
+
+constexpr size_t kJoinedMember = 1000;
+
+// Its storage nodes have no bytes of packs.
+struct PackJoiningMachine : JoiningMachine {
+  PackJoiningMachine() {
+    who.reset();
+    must(ask(StartPacking{}));
+    as(kOwner);
+  }
+  CommitPack pack_for(const Words& keys) {
+    const CommitFile upload = content("pack", std::string(keys.size() * 2 * kJoinedMember, 'p'));
+    CommitPack pack{{{upload.layout, upload.writes}, upload.size, 0, {std::string(kKeyBytes, 0)}}};
+    for (const std::string& key : keys) {
+      pack.files.push_back(
+          {path(key), 8 + pack.files.size() * 2 * kJoinedMember, kJoinedMember, 7});
+    }
+    return pack;
+  }
+  // "packs members to_rewrite"
+  std::string counts() {
+    Rows rows(*table);
+    const Packing state = must(packing_of(rows)).state;
+    return std::to_string(state.packs) + " " + std::to_string(state.members) + " " +
+           std::to_string(state.to_rewrite);
   }
 };
 
@@ -131,6 +160,66 @@ TEST_SUITE("monitor") {
     s3.age();
   }
 
+  TEST_CASE("joined changes: a put without content takes the member of its path") {
+    PackJoiningMachine s3;
+    const CommitPack pack = s3.pack_for({"d/a", "b"});
+    REQUIRE(s3.join(s3.content("b", ""), s3.put_of("c", "own"), s3.put_of("d/a", ""), pack) ==
+            "yyyy");
+    CHECK(s3.counts() == "1 2 0");
+    CHECK(s3.read(s3.name("c")) == "own");
+    for (const PackedFile& file : pack.files) {
+      Rows rows(*s3.table);
+      const ReadSlices request{.file = {kRootIno, file.path}, .range = {0, 9}, .packs = true};
+      const SliceList list =
+          s3.must(read_slices(rows, s3.machine.cluster(), request, s3.asker(), {}));
+      CHECK(list.info.size == kJoinedMember);
+      CHECK(list.info.crc32c == file.crc32c);
+      CHECK(list.slices.at(0).member.offset == file.pack_offset);
+    }
+    for (const char* key : {"d/a", "b", "c"}) REQUIRE(s3.erase(key) == Code::ok);
+    s3.check_nothing_stays();
+    CHECK(s3.counts() == "0 0 0");
+  }
+
+  TEST_CASE("joined changes: the member of a refused put dies, and must leave its pack") {
+    PackJoiningMachine s3;
+    s3.write("there", "abc");
+    PutKey conditional = s3.put_of("there", "");
+    conditional.conditions.none_match = {"*"};
+    CHECK(s3.join(conditional, s3.pack_for({"there"})) == "ny");
+    CHECK(s3.join(s3.put_of("twice", "own"), s3.pack_for({"twice"})) == "ny");
+    CHECK(s3.counts() == "0 0 0");
+    CHECK(s3.join(s3.put_of("a", ""), conditional, s3.put_of("b", ""),
+                  s3.pack_for({"a", "there", "b"})) == "ynyy");
+    CHECK(s3.counts() == "1 2 1");
+    CHECK(s3.read(s3.name("there")) == "abc");
+    s3.age();
+  }
+
+  TEST_CASE("joined changes: a member stays out of a directory of another pool") {
+    PackJoiningMachine s3;
+    s3.write("other/a", "abc");
+    s3.who.reset();
+    s3.must(s3.ask(SetPool{.name = "other", .create = true}));
+    s3.must(s3.ask(SetAttributes{.path = s3.path("other"), .set_pool = true, .pool = "other"}));
+    CHECK(s3.join(s3.put_of("other/new/b", ""), s3.content("other/c", ""), s3.put_of("d", ""),
+                  s3.pack_for({"other/new/b", "other/c", "d"})) == "nnyy");
+  }
+
+  TEST_CASE("joined changes: none is applied if their pack is refused") {
+    PackJoiningMachine s3;
+    CommitPack unwritten = s3.pack_for({"a"});
+    unwritten.pack.object.writes.front().nodes = {99};
+    CHECK(s3.join(s3.put_of("a", ""), unwritten) == "nn");
+    CHECK(s3.join(s3.put_of("a", ""), s3.pack_for({"a", "a"})) == "nn");
+    CHECK(s3.all_keys().empty());
+    CHECK(s3.counts() == "0 0 0");
+
+    TestMonitor without_packs;
+    const JoinChanges request = joining(inline_file("/a", ""), s3.pack_for({"a"}));
+    CHECK(applied_of(without_packs.ask(request)) == "nn");
+  }
+
   TEST_CASE("joined changes: a scan sees the rows of the earlier ones") {
     MemTable table;
     Batch stored;
@@ -220,7 +309,9 @@ TEST_SUITE("monitor") {
       request.changes.push_back(joining(inline_file("/" + std::to_string(i), "x")).changes[0]);
     }
     CHECK(applied_of(monitor.ask(request)) == std::string(kJoinedChangesMax, 'y'));
-    request.changes.push_back(request.changes.front());
+    request.changes.push_back({Type::CommitPack});
+    CHECK(applied_of(monitor.ask(request)) == std::string(kJoinedChangesMax + 1, 'n'));
+    request.changes.back() = request.changes.front();
     CHECK(monitor.ask(request).code() == Code::malformed);
 
     request.changes = {{Type::PutKey, {std::string(kJoinedBytesMax, 'x')}}};

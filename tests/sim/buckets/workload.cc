@@ -125,9 +125,9 @@ Task<void> BucketWorker::put_new_key(Together& together) {
   --together.under_way;
 }
 
-// Most of these puts share a log entry.
+// Most of these puts share a log entry, and often a pack.
 BucketWorker::Done BucketWorker::put_together() {
-  constexpr size_t kPuts = 6;
+  constexpr size_t kPuts = 10;
   Together together{kPuts, random_.chance(0.5) ? kInlineBytesMax : SIZE_MAX};
   TaskScope puts;
   for (size_t i = 0; i < kPuts; ++i) puts.spawn(put_new_key(together));

@@ -111,6 +111,21 @@ TEST_SUITE("client") {
     CHECK(busy.sizes() == JoinedSizes{1});
   }
 
+  TEST_CASE("joiner: puts wait even for one large request, but not for long") {
+    BusyJoiner busy;
+    for (const char* path : {"/a", "/b"})
+      busy.ask(path, Type::PutKey, ChangeJoiner::kLargeBytes / 2);
+    busy.answer(busy.under_way[0], ChangesJoined());
+    busy.ask("/c");
+    busy.answer(busy.under_way[1], ChangesJoined());
+    busy.ask("/d");
+    busy.ask("/e", Type::DeleteKey);
+    busy.bus.advance(ChangeJoiner::kLargeWaitMax - std::chrono::milliseconds(1));
+    CHECK(busy.sizes() == JoinedSizes{2, 1});
+    busy.bus.advance(std::chrono::milliseconds(1));
+    CHECK(busy.sizes() == JoinedSizes{2, 1, 2});
+  }
+
   TEST_CASE("joiner: a request is full by number or by bytes") {
     BusyJoiner busy;
     for (size_t i = 0; i < kJoinedChangesMax; ++i) busy.ask("/" + std::to_string(i));
