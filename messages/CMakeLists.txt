@@ -1,5 +1,4 @@
 dfs_library(dfs_messages
-  clocks.cc
   codec.cc
   envelope.cc
   field_list.cc
@@ -8,7 +7,7 @@ dfs_library(dfs_messages
   namespace.cc
   path_text.cc
   result.cc
-  users.cc
+  cluster/clocks.cc
   cluster/rebuild.cc
   doors/access_keys.cc
   doors/bucket_rules.cc
@@ -28,7 +27,8 @@ dfs_library(dfs_messages
   erasure/cells.cc
   erasure/parity.cc
   erasure/redundancy.cc
-  teams/groups.cc)
+  teams/groups.cc
+  teams/users.cc)
 target_link_libraries(dfs_messages PRIVATE isal)
 if(DFS_SANITIZE)
   # Without optimisation, msgpack takes a sixth of the time of the tests.

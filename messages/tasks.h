@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "messages/cluster/disk_classes.h"
+#include "messages/disk_classes.h"
 #include "messages/ids.h"
 #include "messages/message.h"
 #include "messages/namespace.h"

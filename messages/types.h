@@ -24,7 +24,6 @@ inline constexpr size_t kInlineBytesMax = 4096;           // file content that a
 inline constexpr size_t kSmallWriteBytesMax = 64 * 1024;  // travel inside a commit
 inline constexpr size_t kNestingMax = 16;
 inline constexpr uint64_t kFileBytesMax = uint64_t{1} << 50;
-
 inline constexpr uint64_t kBlockBytesMin = 1ull << 20;
 inline constexpr uint64_t kBlockBytesMax = 128ull << 20;
 inline constexpr uint64_t kBlockBytesDefault = 16ull << 20;

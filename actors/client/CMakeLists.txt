@@ -33,6 +33,7 @@ dfs_library(dfs_client
   operations/session_ticket.cc
   operations/small_files.cc
   operations/users.cc
+  operations/verify_put.cc
   recovery/assembly.cc
   recovery/assembly_shards.cc
   recovery/backup.cc
@@ -56,6 +57,7 @@ dfs_library(dfs_client
   transfers/download.cc
   transfers/download_cache.cc
   transfers/download_check.cc
+  transfers/joined_packs.cc
   transfers/member_read.cc
   transfers/node_health.cc
   transfers/notes.cc
@@ -75,7 +77,6 @@ dfs_library(dfs_client
   transfers/upload_commit.cc
   transfers/upload_resume.cc
   transfers/upload_stream.cc
-  transfers/verify_put.cc
   trees/access_lists.cc
   trees/attributes.cc
   trees/cluster_target.cc

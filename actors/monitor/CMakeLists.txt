@@ -64,6 +64,7 @@ dfs_library(dfs_monitor
   content/declare_dead.cc
   content/file_target.cc
   content/forget_objects.cc
+  content/joined_pack.cc
   content/make_link.cc
   content/object_pools.cc
   content/open_file.cc

@@ -137,15 +137,17 @@ Task<void> Filler::restore(Fill& fill, BlockView block) {
   const BlockKey key{block.object, block.index, block.group};
   Restoration shard{key, block.length, fill.band, fill.code, fill.request.siblings};
   const Flight flight(*this, fill, block.length, shard.code.data);
-  std::ranges::rotate(shard.siblings, shard.siblings.begin() +
-                                          static_cast<long>(fill.turn++ % shard.siblings.size()));
-  std::ranges::stable_partition(shard.siblings, &FillSource::complete);
+  std::vector<FillSource>& order = shard.siblings;
+  std::rotate(order.begin(), order.begin() + static_cast<long>(fill.turn++ % order.size()),
+              order.end());
+  std::stable_partition(order.begin(), order.end(), [](const auto& its) { return its.complete; });
   const Copied copied = DFS_AWAIT(compute(fill.request.epoch, shard));
   if (copied.trouble == Trouble::none) {
     ++fill.progress.blocks_done;
     fill.progress.bytes_done += block.length;
     fill.unreadable.erase(key);
     fill.progress.blocks_unreadable = static_cast<uint32_t>(fill.unreadable.size());
+    if (fill.unreadable.empty()) fill.progress.why.clear();
     co_return;
   }
   if (copied.trouble == Trouble::own) {

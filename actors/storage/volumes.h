@@ -9,7 +9,7 @@
 
 #include "actors/storage/blocks/block_store.h"
 #include "actors/storage/directories.h"
-#include "messages/cluster/disk_classes.h"
+#include "messages/disk_classes.h"
 
 namespace dfs::storage {
 

@@ -10,7 +10,7 @@
 
 #include "cli/daemon/mounts.h"
 #include "cli/local/mount_table.h"
-#include "messages/cluster/disk_classes.h"
+#include "messages/disk_classes.h"
 
 namespace dfs::cli {
 

@@ -1,9 +1,9 @@
 #include "actors/client/client.h"
 
 #include "actors/client/operations/client_state.h"
+#include "actors/client/operations/verify_put.h"
 #include "actors/client/transfers/download.h"
 #include "actors/client/transfers/upload.h"
-#include "actors/client/transfers/verify_put.h"
 
 namespace dfs {
 

@@ -1,4 +1,4 @@
-#include "actors/client/transfers/verify_put.h"
+#include "actors/client/operations/verify_put.h"
 
 #include <algorithm>
 
