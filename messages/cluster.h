@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-#include "messages/cluster/disk_classes.h"
+#include "messages/disk_classes.h"
 #include "messages/endings.h"
 #include "messages/heads.h"
 #include "messages/ids.h"

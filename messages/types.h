@@ -24,7 +24,6 @@ inline constexpr size_t kInlineBytesMax = 4096;           // file content that a
 inline constexpr size_t kSmallWriteBytesMax = 64 * 1024;  // travel inside a commit
 inline constexpr size_t kNestingMax = 16;
 inline constexpr uint64_t kFileBytesMax = uint64_t{1} << 50;
-
 inline constexpr uint64_t kBlockBytesMin = 1ull << 20;
 inline constexpr uint64_t kBlockBytesMax = 128ull << 20;
 inline constexpr uint64_t kBlockBytesDefault = 16ull << 20;
@@ -377,6 +376,11 @@ enum class Type : uint16_t {
   TaskList = 801,
   ControlTask = 802,
   ControlTaskReply = 803,
+  MovePath = 810,
+  SetMoveRule = 811,
+  MoveAccepted = 812,
+  ListMoves = 813,
+  MoveList = 814,
 
   // rebuild
   GetRebuild = 820,
@@ -458,6 +462,9 @@ enum class Type : uint16_t {
   ExpireKey = 965,
   PackObjects = 966,
   QueueSmallObjects = 967,
+  BeginMoves = 970,
+  FinishMove = 971,
+  NoteMove = 972,
   IndexSharing = 976,
   NoteKeysGiven = 977,
 

@@ -27,12 +27,15 @@ dfs_library(dfs_client
   operations/locate.cc
   operations/namespace.cc
   operations/next_content.cc
+  operations/object_copy.cc
   operations/questions.cc
   operations/rewrite.cc
   operations/session_ticket.cc
   operations/small_files.cc
   operations/users.cc
+  operations/verify_put.cc
   recovery/assembly.cc
+  recovery/assembly_shards.cc
   recovery/backup.cc
   recovery/diagnosis.cc
   recovery/fsck.cc
@@ -45,13 +48,16 @@ dfs_library(dfs_client
   recovery/survey.cc
   transfers/block_queue.cc
   transfers/block_reader.cc
+  transfers/block_reader_band.cc
   transfers/block_writer.cc
+  transfers/block_writer_band.cc
   transfers/cache_fill.cc
   transfers/change_joiner.cc
   transfers/client_packs.cc
   transfers/download.cc
   transfers/download_cache.cc
   transfers/download_check.cc
+  transfers/joined_packs.cc
   transfers/member_read.cc
   transfers/node_health.cc
   transfers/notes.cc
@@ -71,7 +77,6 @@ dfs_library(dfs_client
   transfers/upload_commit.cc
   transfers/upload_resume.cc
   transfers/upload_stream.cc
-  transfers/verify_put.cc
   trees/access_lists.cc
   trees/attributes.cc
   trees/cluster_target.cc

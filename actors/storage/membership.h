@@ -67,6 +67,9 @@ class Membership {
   Epoch epoch() const { return map_.epoch; }
   // Null when the map has no such group. Valid until the map changes.
   const GroupView* group(GroupId group) const;
+  ErasureCode code_of(const GroupView& group) const {
+    return group.pool < map_.pools.size() ? map_.pools[group.pool].code : ErasureCode();
+  }
   const NodeView* node(NodeId node) const;
   // The class of disks that the group's pool names; empty: none, or the map has no such group.
   std::string class_of(GroupId group) const;

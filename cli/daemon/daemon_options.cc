@@ -7,7 +7,7 @@
 #include "cli/daemon/directory_classes.h"
 #include "cli/daemon/server_options.h"
 #include "cli/parsing/endpoints.h"
-#include "messages/cluster/disk_classes.h"
+#include "messages/disk_classes.h"
 
 namespace dfs::cli {
 

@@ -9,7 +9,7 @@
 #include <set>
 
 #include "cli/local/mount_table.h"
-#include "messages/cluster/disk_classes.h"
+#include "messages/disk_classes.h"
 
 namespace dfs::cli {
 

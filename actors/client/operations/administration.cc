@@ -26,6 +26,14 @@ Task<Result<ChangeNodeReply>> Client::change_node(ChangeNode request) {
 }
 
 Task<Result<SetPoolReply>> Client::set_pool(SetPool request) {
+  if (request.code.is_set()) {
+    // An older head would ignore the code, and make a pool with copies.
+    DFS_AWAIT_VALUE(const ClusterStatus cluster, state_->ask(GetStatus()));
+    for (const HeadStatus& head : cluster.heads.heads) {
+      if (head.head != cluster.heads.leader || head.level >= kCodesLevel) continue;
+      co_return Error{Code::unsupported, "a code needs newer heads; upgrade all heads first"};
+    }
+  }
   if (request.names_class() && request.invalid() == nullptr) {
     // Older heads would ignore the class. Their map has none.
     DFS_AWAIT_VALUE(const ClusterMap known, map());

@@ -9,17 +9,25 @@
 
 namespace dfs {
 
-// A group and those of its members that will be written, in chain order.
+// A group and those of its members that will be written, in chain order. With a code it is a band.
 struct BlockTarget {
   GroupId group = 0;
   Epoch epoch = 0;
   std::vector<GroupMember> chain;
+  ErasureCode code = {};
 };
 
 // How to plan the upload of a pack; see PlanFile.
 struct PackPlanning {
   Blob key;
   Ino directory = 0;
+  std::string pool;
+};
+
+// How to plan the copy of an object that moves to another pool.
+struct MovePlanning {
+  ObjectId object = 0;
+  Blob grant;
   std::string pool;
 };
 
@@ -34,6 +42,8 @@ class Placement {
   }
   void plan_pack(PackPlanning pack) { pack_ = std::move(pack); }
   bool is_pack() const { return pack_.has_value(); }
+  void plan_move(MovePlanning move) { move_ = std::move(move); }
+  void name_pool(std::string pool) { pool_ = std::move(pool); }  // of a storage class
 
   // Asks for an object and its groups. `size` may be Source::kUnknownSize. Fails, after the
   // transfer's deadline, when no group can take as many copies as the transfer's level wants.
@@ -67,6 +77,8 @@ class Placement {
   void renew_grant(Blob grant) { plan_.grant = std::move(grant); }
   uint32_t min_copies() const { return min_copies_; }  // of each block
   uint32_t replicas() const { return plan_.replicas; }
+  // What a block on these nodes is worth. A band has 0 in place of a node that lacks it.
+  uint32_t copies_on(const std::vector<NodeId>& nodes) const;
   // As PlanFile and CommitFile want it said; 0: the pool's own.
   uint32_t copies_asked() const {
     return transfer_.options.copies == CopyLevel::standard ? 0 : min_copies_;
@@ -77,6 +89,7 @@ class Placement {
 
  private:
   PlanFile request_for_target() const;
+  size_t min_nodes() const { return plan_.redundancy().nodes_for(min_copies_); }
   const GroupRoute* known(GroupId group) const;  // nullptr when stale
   std::vector<GroupMember> live_members(const GroupRoute& route) const;
   bool whole(const GroupRoute& route) const;
@@ -94,6 +107,8 @@ class Placement {
   Caller as_;
   bool parents_ = false;
   std::optional<PackPlanning> pack_;
+  std::optional<MovePlanning> move_;
+  std::string pool_;
   uint64_t asked_size_ = 0;
   Blob key_;
   PlanFileReply plan_;

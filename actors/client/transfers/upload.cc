@@ -77,9 +77,16 @@ void Upload::make_piece(Piece piece) {
   piece_ = std::move(piece);
 }
 
-void Upload::make_key(std::string hinted_path, Commit commit) {
+void Upload::make_key(std::string hinted_path, Commit commit, std::string pool) {
+  placement_.name_pool(std::move(pool));
   placement_.allow_missing_parents();
   hinted_path_ = std::move(hinted_path);
+  commit_ = std::move(commit);
+}
+
+void Upload::make_move(MovePlanning move, FileName name, Commit commit) {
+  placement_.plan_move(std::move(move));
+  moved_name_ = std::move(name);
   commit_ = std::move(commit);
 }
 
@@ -114,7 +121,8 @@ Task<Result<TransferReport>> Upload::run() {
 // Only a content on the storage nodes has copies that the options can count or verify.
 Task<Result<size_t>> Upload::inline_bytes_max(uint64_t size) {
   if (piece_) co_return kSmallWriteBytesMax;
-  if (hinted_path_ != path_ || customer_key_ || placement_.is_pack()) co_return size_t{0};
+  if (hinted_path_ != path_ || customer_key_ || placement_.is_pack() || moved_name_)
+    co_return size_t{0};
   const TransferOptions& options = transfer_.options;
   const bool may_wait_for_pack = size > kInlineBytesMax && size <= kSmallWriteBytesMax &&
                                  !options.verify && options.copies == CopyLevel::standard;
@@ -189,8 +197,10 @@ void Upload::begin_sealing() {
 
 // Sends the blocks by parallel streams and returns when all are durable.
 Task<Result<void>> Upload::send_blocks(std::vector<uint32_t> indices) {
+  // Each stream of a coded block holds one row, beside its parts in flight.
+  const size_t rows_max = Transfer::kPartsInFlightMax / placement_.plan().code.slots();
   const auto streams = static_cast<uint32_t>(
-      std::min<size_t>(transfer_.options.jobs, std::max<size_t>(indices.size(), 1)));
+      std::min({size_t{transfer_.options.jobs}, std::max<size_t>(indices.size(), 1), rows_max}));
   left_ = indices.size();
   queue_ = BlockQueue(std::move(indices), streams);
   lanes_.clear();
@@ -264,7 +274,7 @@ Task<Result<void>> Upload::store(std::shared_ptr<Block> block) {
     Stored stored{target.group, target.epoch, 0, block->length, {}};
     Result<WriteBlockReply> receipt = DFS_AWAIT(writer_.write(
         block, std::move(target), {placement_.object(), placement_.grant()}, name_for(*block)));
-    if (receipt && receipt->nodes.size() >= placement_.min_copies()) {
+    if (receipt && placement_.copies_on(receipt->nodes) >= placement_.min_copies()) {
       stored.crc = receipt->crc32c;
       stored.nodes = std::move(receipt->nodes);
       if (attempt > 1) ++blocks_resent_;
@@ -283,6 +293,7 @@ Task<Result<void>> Upload::store(std::shared_ptr<Block> block) {
 
 // The size of a stream is not known yet, unless its end is in the first block.
 FileName Upload::name_for(const Block& first) const {
+  if (moved_name_) return *moved_name_;
   const bool whole = first.length < placement_.block_bytes();
   FileHint hint;
   hint.size = seekable_ ? size_ : whole ? first.length : Source::kUnknownSize;

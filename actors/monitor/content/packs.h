@@ -18,13 +18,18 @@ Result<void> queue_for_packing(VersionedRows& rows, ObjectId id, const std::stri
                                PackEntry entry);
 
 // Moves content that is too large for an inode into a small object. Returns that object, or 0.
-Result<ObjectId> spill_content(VersionedRows& rows, Reasons& reasons, FileContent& content);
+// `always`: also if it would fit.
+Result<ObjectId> spill_content(VersionedRows& rows, Reasons& reasons, FileContent& content,
+                               bool always = false);
 // queue_for_packing() for what spill_content() has returned, once the file exists.
 Result<void> queue_whole_file(VersionedRows& rows, ObjectId id, const std::string& path, Ino ino);
 
 // Removes the bytes of a small object from the heads or from the count of their pack. `for_good`:
 // the packer must rewrite that pack, however full it is.
 Result<void> release_bytes(VersionedRows& rows, ObjectId id, const ObjectRow& row, bool for_good);
+
+// `conflict` unless new files at `path` belong to the pool of the pack.
+Result<void> check_pool_of_pack(VersionedRows& rows, const std::string& path, PoolId pool);
 
 // The upload of a pack, in the form that accept_object() and the checks of keys take.
 CommitFile upload_of(const StoredPack& pack);

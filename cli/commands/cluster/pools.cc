@@ -2,6 +2,7 @@
 
 #include "broker/config.h"
 #include "cli/commands.h"
+#include "cli/commands/cluster/moves.h"
 #include "cli/local/key_file.h"
 
 namespace dfs::cli {
@@ -16,16 +17,26 @@ int list_pools(Context& context) {
     return context.status();
   }
   using Align = TextTable::Align;
-  TextTable table({{"POOL"},
-                   {"COPIES", Align::right},
-                   {"TO WRITE", Align::right},
-                   {"GROUPS", Align::right},
-                   {"ENCRYPTED"},
-                   {"CLASS"}});
+  const bool coded =
+      std::ranges::any_of(map->pools, [](const PoolView& its) { return its.code.is_set(); });
+  std::vector<TextTable::Column> columns = {{"POOL"},
+                                            {"COPIES", Align::right},
+                                            {"TO WRITE", Align::right},
+                                            {"GROUPS", Align::right},
+                                            {"ENCRYPTED"},
+                                            {"CLASS"}};
+  if (coded) columns.push_back({"CODE"});
+  TextTable table(columns);
   for (const PoolView& pool : map->pools) {
-    table.add({printable(pool.name), std::to_string(pool.replicas), std::to_string(pool.min_copies),
-               std::to_string(pool.groups), pool.encrypted ? "yes" : "no",
-               printable(pool.disk_class.empty() ? std::string(kAnyClass) : pool.disk_class)});
+    std::vector<std::string> row = {
+        printable(pool.name),
+        std::to_string(pool.replicas),
+        std::to_string(pool.min_copies),
+        std::to_string(pool.groups),
+        pool.encrypted ? "yes" : "no",
+        printable(pool.disk_class.empty() ? std::string(kAnyClass) : pool.disk_class)};
+    if (coded) row.push_back(pool.code.is_set() ? pool.code.text() : "-");
+    table.add(std::move(row));
   }
   std::string text = table.str();
   text.pop_back();
@@ -33,7 +44,18 @@ int list_pools(Context& context) {
   return context.status();
 }
 
-int set_pool(Context& context, const SetPool& request) {
+struct PoolOptions {
+  SetPool request;
+  std::string code;
+};
+
+int set_pool(Context& context, const PoolOptions& options) {
+  SetPool request = options.request;
+  if (!options.code.empty()) {
+    const Result<ErasureCode> code = parse_code(options.code);
+    if (!code) return context.fail("--code", Error{Code::usage, code.error().text});
+    request.code = *code;
+  }
   auto reply =
       context.session().run<SetPoolReply>([&](Client& client) { return client.set_pool(request); });
   if (!reply) return context.fail(request.name, reply.error());
@@ -110,6 +132,7 @@ struct Attributes {
   std::string path;
   std::string pool;
   std::string retention;
+  MoveRuleOptions move;
 };
 
 // What holds for a directory, after a change of it or when asked.
@@ -119,10 +142,14 @@ int show_attributes(Context& context, const std::string& path) {
   if (!reply) return context.fail(path, reply.error());
   const std::string& pool = reply->info.pool;
   const uint64_t retention_ms = reply->retention_ms;
+  const Result<std::optional<MoveRule>> rule = move_rule_of(context, path);
+  if (!rule) return context.fail(path, rule.error());
   if (context.json()) {
     JsonLine line;
     line.add("command", context.command).add("path", path).add("pool", pool);
-    context.print(line.add("retention_ms", retention_ms).str());
+    line.add("retention_ms", retention_ms);
+    if (*rule) line.add("move_to", (*rule)->pool).add("move_after_ms", (*rule)->after_ms);
+    context.print(line.str());
     return context.status();
   }
   context.print("new files below " + Context::shown(path) + " go " +
@@ -132,6 +159,7 @@ int show_attributes(Context& context, const std::string& path) {
                 (retention_ms == 0
                      ? std::string("as the directory above says")
                      : "for " + human_duration(std::chrono::milliseconds(retention_ms))));
+  if (*rule) context.print(describe(**rule));
   return context.status();
 }
 
@@ -155,19 +183,30 @@ int set_attributes(Context& context, const Attributes& wanted) {
     }
     request.retention_ms = static_cast<uint64_t>(*retention / std::chrono::milliseconds(1));
   }
+  const Result<std::optional<SetMoveRule>> rule = move_rule_in(wanted.move, *path);
+  if (!rule) return context.fail("", rule.error());
   if (request.set_pool || request.set_retention) {
     auto reply = context.session().run<SetAttributesReply>(
         [&](Client& client) { return client.set_attributes(request); });
     if (!reply) return context.fail(*path, reply.error());
   }
+  if (*rule) {
+    const Result<void> set = send_move_rule(context, **rule);
+    if (!set) return context.fail(*path, set.error());
+  }
   return show_attributes(context, *path);
 }
 
 void add_pool_options(Command command, bool create) {
-  SetPool& pool = command.runs(set_pool);
+  PoolOptions& options = command.runs(set_pool);
+  SetPool& pool = options.request;
   pool.create = create;
   command.option("NAME", pool.name, "of the pool").required();
   command.option("--replicas", pool.replicas, "copies of each block, 1 to 3").whole_number(1);
+  if (create) {
+    command.option("--code", options.code,
+                   "shards in place of copies, such as 4+2: data and parity");
+  }
   command.option("--min-copies", pool.min_copies, "fewer live nodes take no new blocks")
       .whole_number(1);
   command.option("--groups", pool.groups, "placement groups, a power of two; may be doubled")
@@ -200,7 +239,9 @@ void declare_pool_commands(Command dfsctl) {
       dfsctl.add_group("pool", "how many copies there are, and of what", {"dfsctl pool list"});
   pool.add("list", "every pool", {"dfsctl pool list"}).runs(list_pools);
   add_pool_options(
-      pool.add("create", "make a new pool", {"dfsctl pool create scratch --replicas 2"}), true);
+      pool.add("create", "make a new pool",
+               {"dfsctl pool create scratch --replicas 2", "dfsctl pool create cold --code 4+2"}),
+      true);
   add_pool_options(pool.add("set", "change a pool; raised copies are made in the background",
                             {"dfsctl pool set default --replicas 3"}),
                    false);
@@ -208,11 +249,13 @@ void declare_pool_commands(Command dfsctl) {
 
   Command attributes =
       dfsctl.add("setattr", "change, or show, what holds for a directory",
-                 {"dfsctl setattr --pool scratch /tmp", "dfsctl setattr --retention 1h /tmp"});
+                 {"dfsctl setattr --pool scratch /tmp", "dfsctl setattr --retention 1h /tmp",
+                  "dfsctl setattr --move-to cold --move-after 30d /projects"});
   Attributes& wanted = attributes.runs(set_attributes);
   attributes.option("--pool", wanted.pool, "where new files below it go, or inherit");
   attributes.option("--retention", wanted.retention,
                     "how long content of former versions is kept, such as 7d, or inherit");
+  add_move_rule_options(attributes, wanted.move);
   attributes.option("PATH", wanted.path, "the directory").required();
 }
 const Registration kPoolCommands(Section::cluster, {"pool", "setattr"}, declare_pool_commands);
