@@ -234,7 +234,8 @@ TEST_SUITE("monitor") {
     REQUIRE(machine.remove("/0", true) == Code::ok);
     machine.prune();
     CHECK(machine.ask(SetMoveRule{"/" + std::to_string(kMoveRulesMax), "cold"}).ok());
-    CHECK(machine.as(5).moves("/1").rules.at(0).pool == "ice");
+    machine.as(5);
+    CHECK(machine.moves("/1").rules.at(0).pool == "ice");
     Rows rows(*machine.table);
     CHECK(list_moves(rows, {}, machine.asker()).code() == Code::denied);
   }
