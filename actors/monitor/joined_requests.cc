@@ -60,9 +60,8 @@ void Monitor::State::on(const Envelope& envelope, const JoinChanges& request) {
               change.trace};
   }
   if (const JoinedChange& last = request.changes.back(); last.type == Type::CommitPack) {
-    entry.changes.back() = last;
-    // Without their pack, the puts would store empty files.
-    if (!is_good_pack(*this, last)) std::ranges::fill(entry.changes, JoinedChange());
+    // An empty pack cannot be opened, so the entry leaves out all changes.
+    entry.changes.back() = is_good_pack(*this, last) ? last : JoinedChange{Type::CommitPack};
   }
   change_with(envelope, JoinChanges::kType, encode(entry));
 }

@@ -151,7 +151,6 @@ Outcome MonitorMachine::apply_joined(const Command& command, Table& table, Batch
   if (joined_pack_) {
     Outcome closed = apply_part(&kPackStep<close_joined_pack>, command, changes.back(), entry);
     if (closed.type == Type::Error) return closed;
-    reply.replies.back() = {closed.type, {std::move(closed.body)}};
   }
   entry.finish(batch);
   return outcome_of(reply);

@@ -89,11 +89,28 @@ Task<void> ChangeJoiner::send(Waiting waiting) {
   CallOptions options;
   options.deadline = waiting.deadline;
   options.trace = waiting.request.changes.front().trace;
-  const uint64_t turn = begin_turn(waiting.bytes >= kLargeBytes);
+  const bool is_large = waiting.bytes >= kLargeBytes;
+  const uint64_t turn = begin_turn(is_large);
   if (pack_) waiting.request = DFS_AWAIT(pack_(std::move(waiting.request)));
   Envelope request = envelope_of(waiting.request, "monitor");
   const Result<Envelope> answer = DFS_AWAIT(calls_.ask(std::move(request), std::move(options)));
+  const size_t expected = puts_.answers.size() + waiting.answers.size();
+  if (!is_large) end_turn(turn);
+  answer_each(waiting, answer);
+  if (!is_large) co_return;
+  DFS_AWAIT(gather_puts(expected));
   end_turn(turn);
+}
+
+Task<void> ChangeJoiner::gather_puts(size_t expected) {
+  for (int step = 0; step < kGatherStepsMax && puts_.answers.size() < expected; ++step) {
+    const size_t before = puts_.answers.size();
+    DFS_AWAIT(sleep(bus_, kGatherStep));
+    if (puts_.answers.size() <= before) break;
+  }
+}
+
+void ChangeJoiner::answer_each(Waiting& waiting, const Result<Envelope>& answer) {
   Result<ChangesJoined> joined = answer ? reply_as<ChangesJoined>(*answer) : answer.error();
   if (joined && joined->replies.size() != waiting.request.changes.size()) {
     joined = Error{Code::malformed, "the heads have not answered each of the joined changes"};

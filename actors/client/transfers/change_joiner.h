@@ -24,7 +24,11 @@ class ChangeJoiner {
   // A request with so many bytes may become a pack. Fewer and larger packs cost less, so puts wait
   // even for one such request, and longer.
   static constexpr size_t kLargeBytes = 48 * 1024;
-  static constexpr Duration kLargeWaitMax = std::chrono::milliseconds(30);
+  static constexpr Duration kLargeWaitMax = std::chrono::milliseconds(100);
+  // Its writers often come back at once. So the next one waits for them, in steps that each bring a
+  // put.
+  static constexpr Duration kGatherStep = std::chrono::milliseconds(1);
+  static constexpr int kGatherStepsMax = 8;
   // After heads have said that they cannot join changes.
   static constexpr Duration kAskAgain = std::chrono::minutes(1);
 
@@ -59,6 +63,8 @@ class ChangeJoiner {
   void end_turn(uint64_t turn);
   void send_waiting(Waiting& queue);
   Task<void> send(Waiting waiting);
+  void answer_each(Waiting& waiting, const Result<Envelope>& answer);
+  Task<void> gather_puts(size_t expected);
 
   Bus& bus_;
   Calls& calls_;

@@ -164,7 +164,7 @@ TEST_SUITE("monitor") {
     PackJoiningMachine s3;
     const CommitPack pack = s3.pack_for({"d/a", "b"});
     REQUIRE(s3.join(s3.content("b", ""), s3.put_of("c", "own"), s3.put_of("d/a", ""), pack) ==
-            "yyyy");
+            "yyyn");
     CHECK(s3.counts() == "1 2 0");
     CHECK(s3.read(s3.name("c")) == "own");
     for (const PackedFile& file : pack.files) {
@@ -186,11 +186,11 @@ TEST_SUITE("monitor") {
     s3.write("there", "abc");
     PutKey conditional = s3.put_of("there", "");
     conditional.conditions.none_match = {"*"};
-    CHECK(s3.join(conditional, s3.pack_for({"there"})) == "ny");
-    CHECK(s3.join(s3.put_of("twice", "own"), s3.pack_for({"twice"})) == "ny");
+    CHECK(s3.join(conditional, s3.pack_for({"there"})) == "nn");
+    CHECK(s3.join(s3.put_of("twice", "own"), s3.pack_for({"twice"})) == "nn");
     CHECK(s3.counts() == "0 0 0");
     CHECK(s3.join(s3.put_of("a", ""), conditional, s3.put_of("b", ""),
-                  s3.pack_for({"a", "there", "b"})) == "ynyy");
+                  s3.pack_for({"a", "there", "b"})) == "ynyn");
     CHECK(s3.counts() == "1 2 1");
     CHECK(s3.read(s3.name("there")) == "abc");
     s3.age();
@@ -203,7 +203,7 @@ TEST_SUITE("monitor") {
     s3.must(s3.ask(SetPool{.name = "other", .create = true}));
     s3.must(s3.ask(SetAttributes{.path = s3.path("other"), .set_pool = true, .pool = "other"}));
     CHECK(s3.join(s3.put_of("other/new/b", ""), s3.content("other/c", ""), s3.put_of("d", ""),
-                  s3.pack_for({"other/new/b", "other/c", "d"})) == "nnyy");
+                  s3.pack_for({"other/new/b", "other/c", "d"})) == "nnyn");
   }
 
   TEST_CASE("joined changes: none is applied if their pack is refused") {

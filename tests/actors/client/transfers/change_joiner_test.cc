@@ -126,6 +126,27 @@ TEST_SUITE("client") {
     CHECK(busy.sizes() == JoinedSizes{2, 1, 2});
   }
 
+  TEST_CASE("joiner: after a large request, the next one waits while its writers come back") {
+    const auto sent_after = [](int writers, int returning) {
+      BusyJoiner busy;
+      for (int i = 0; i < writers; ++i) busy.ask("/" + std::to_string(i), Type::PutKey, 30'000);
+      for (const FakeBus::Sent& sent : busy.under_way) busy.answer(sent, ChangesJoined());
+      busy.ask("/waits");
+      busy.answer(busy.bus.take_sent().at(0),
+                  ChangesJoined{std::vector<JoinedReply>(writers, {Type::KeyChanged})});
+      int steps = 0;
+      for (; busy.bus.sent.empty() && steps < 99; ++steps) {
+        if (steps < returning) busy.ask("/" + std::to_string(steps));
+        busy.bus.advance(ChangeJoiner::kGatherStep);
+      }
+      return steps;
+    };
+    CHECK(sent_after(3, 0) == 1);
+    CHECK(sent_after(5, 2) == 3);
+    CHECK(sent_after(3, 3) == 3);
+    CHECK(sent_after(12, 12) == ChangeJoiner::kGatherStepsMax);
+  }
+
   TEST_CASE("joiner: a request is full by number or by bytes") {
     BusyJoiner busy;
     for (size_t i = 0; i < kJoinedChangesMax; ++i) busy.ask("/" + std::to_string(i));
