@@ -44,6 +44,8 @@ struct ChangesJoined {
 // Applies requests that have a joinable_path() in one log entry, each by itself. A change is left
 // out if it fails, or if an earlier one has changed the same file. The sender then sends it alone,
 // and learns why. `unsupported` below feature level 9.
+// One more change, the last, may be a CommitPack. A put without content then gets the member of its
+// path. If the heads refuse the pack, they leave out all changes. The pack itself gets no reply.
 struct JoinChanges {
   std::vector<JoinedChange> changes = {};
   bool removes = false;  // the leader sets it: all changes are DeleteKey, which a full disk takes

@@ -1,15 +1,16 @@
 """A gateway joins the changes that wait at the same time, and keeps hot objects in memory."""
 import collections
 import concurrent.futures
-import functools
+import contextlib
+import socket
 import time
 
 from encrypted import SECRET, found_in, secret_bytes
 from gateway_client import Browser, log_in_administrator
 from packing import packing, packs_of
 from people import administrator
-from s3_client import etag_of, metric, s3_cluster, s3_of
-from support import MIB, check, check_equal, make_bytes, test
+from s3_client import SECONDS, etag_of, metric, s3_cluster, s3_of
+from support import MIB, check, check_equal, make_bytes, test, wait_until
 
 WRITERS = 16
 
@@ -17,6 +18,20 @@ WRITERS = 16
 def at_once(work):
     with concurrent.futures.ThreadPoolExecutor(WRITERS) as pool:
         return list(pool.map(work, range(WRITERS)))
+
+
+def put_together(cluster, s3, contents):
+    """The gateway finds all these requests at once."""
+    with contextlib.ExitStack() as stack:
+        cluster.freeze("gateway-1")
+        lines = [stack.enter_context(socket.create_connection(s3.address, SECONDS))
+                 for _ in contents]
+        for line, (path, content) in zip(lines, contents.items()):
+            request = s3.sign("PUT", path, content).but({"content-length": len(content)})
+            line.sendall(request.head() + content)
+        cluster.thaw("gateway-1")
+        for line in lines:
+            check_equal(line.recv(12, socket.MSG_WAITALL), b"HTTP/1.1 200", "the answer")
 
 
 def sharing_an_entry(cluster, directory):
@@ -78,7 +93,10 @@ def joined_puts_are_applied_once_when_the_leader_dies(t):
         for number in range(count):
             if (writer, number) == (0, count // 2):
                 cluster.kill_at_once([leader])
-            versions.append(own.put(f"/bucket/{writer}-{number}", b"x").headers["x-amz-version-id"])
+            content = make_bytes(16_384, writer) if writer % 2 else b"x"
+            stored = own.put(f"/bucket/{writer}-{number}", content)
+            versions.append(stored.headers["x-amz-version-id"])
+        own.check_content(f"/bucket/{writer}-{count // 2}", content)
         return versions
     told = sorted(version for versions in at_once(write) for version in versions)
     listed = s3.another().get("/bucket", query={"versions": ""}).all("Version/VersionId")
@@ -95,29 +113,26 @@ def joined_puts_go_straight_into_packs_of_their_pool_or_else_to_the_heads(t):
     cluster.ctl("setattr", "--pool", "safe", "/s3/bucket/safe")
     written = {}
 
-    def put(directory, turn, writer):
-        path = f"/bucket/{directory}/{turn}/{writer}"
-        written[path] = secret_bytes(40_000, len(written))
-        s3.another().put(path, written[path])
+    def put_into(*directories):
+        turn = len(written)
+        contents = {f"/bucket/{directories[number % len(directories)]}/{turn}/{number}":
+                    secret_bytes(40_000, turn + number) for number in range(WRITERS)}
+        put_together(cluster, s3, contents)
+        written.update(contents)
+        return packs_of(cluster)["members"]
 
-    def put_until_packed(directories):
-        deadline, members = time.monotonic() + 90, packs_of(cluster)["members"]
-        while packs_of(cluster)["members"] == members:
-            check(time.monotonic() < deadline, f"no puts in {directories} have shared a pack")
-            turn = len(written)
-            at_once(lambda writer: put(directories[writer % len(directories)], turn, writer))
-
-    put_until_packed(["safe"])
+    members = wait_until(lambda: put_into("safe"), "a pack", 120)
     check_equal(found_in(cluster, "", (SECRET,)), set(), "what is readable on the disks")
-    put_until_packed(["safe", "plain"])
+    wait_until(lambda: put_into("safe", "plain") > members, "a pack beside another pool", 120)
     state = packs_of(cluster)
     check_equal(state["to_rewrite"], 0, "packs with a member that the heads have refused")
     check_equal(state["members"] + state["waiting"], len(written), "small objects")
     cluster.freeze("storage-1")
-    repeat_until_joined(cluster, "/s3/bucket/late", functools.partial(put, "late"))
+    check_equal(put_into("late"), state["members"], "members while the node is silent")
     cluster.thaw("storage-1")
+    reader = s3.another()
     for path, content in written.items():
-        s3.another().check_content(path, content)
+        reader.check_content(path, content)
 
 
 @test
