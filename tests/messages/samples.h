@@ -26,6 +26,10 @@ void make_up(const std::string& name, T& value) {
     value = is_path ? "/" + name : name;
   } else if constexpr (std::is_same_v<T, Blob>) {
     value.bytes = name;
+  } else if constexpr (std::is_same_v<T, ErasureCode>) {
+    value = {2, 1};
+  } else if constexpr (std::is_same_v<T, ShardHint>) {
+    value = {{2, 1}, 1, 5000, 7, {1, 2, 3}};
   } else if constexpr (Fielded<T>) {
     T::each_field(value, [](const char* field_name, auto& field) { make_up(field_name, field); });
   } else if constexpr (detail::IsVector<T>::value) {

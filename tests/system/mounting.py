@@ -1,5 +1,6 @@
 """Mounts for tests and measurements. Each ends with its test, whatever state it is in."""
 import contextlib
+import ctypes
 import errno
 import glob
 import os
@@ -9,6 +10,8 @@ import subprocess
 
 from support import (Failed, Run, Skipped, check_equal, is_alive, read_bytes, status_field,
                      wait_until, write_bytes)
+
+MNT_FORCE = 1
 
 
 def need_fuse():
@@ -119,6 +122,15 @@ class Mount:
                     write_bytes(name, b"1")
         send([keeper], signal.SIGKILL)
         wait_until(lambda: not any(map(is_alive, [keeper, *workers])), "the end of the mount")
+        if any(status_field(worker, "Threads") > 1 for worker in workers):
+            self.abort()
+
+    def abort(self):
+        """For a machine without /sys/fs/fuse/connections. The open place keeps it mounted."""
+        with contextlib.suppress(OSError):
+            place = os.open(self.directory, os.O_PATH)
+            ctypes.CDLL(None).umount2(self.directory.encode(), MNT_FORCE)
+            os.close(place)
 
     def end(self):
         self.kill()

@@ -111,9 +111,9 @@ uint32_t agreed_crc(const std::vector<const BlockView*>& candidates,
   return best;
 }
 
-// `crc`: what the copy must have, if that is known.
+// `crc`: what the copy must have, or null if that is not known.
 CopyView judge(const BlockSurvey& block, const GroupMember& member, const Inquiry& inquiry,
-               std::optional<uint32_t> crc) {
+               const uint32_t* crc) {
   CopyView view{member.node, CopyState::good, 0, member.slot};
   const BlockView* copy = copy_of(inquiry, block.index, block.group + member.slot);
   if (!inquiry.answered) {
@@ -122,7 +122,7 @@ CopyView judge(const BlockSurvey& block, const GroupMember& member, const Inquir
     view.state = member.complete ? CopyState::missing : CopyState::filling;
   } else if (copy->bad) {
     view.state = CopyState::bad;
-  } else if (copy->length != block.stored_length() || copy->crc32c != crc.value_or(copy->crc32c)) {
+  } else if (copy->length != block.stored_length() || (crc != nullptr && copy->crc32c != *crc)) {
     view.state = CopyState::wrong;
   } else {
     view.verified_ms = std::max(copy->verified_ms, copy->created_ms);
@@ -142,7 +142,7 @@ BlockSurvey survey_band(BlockSurvey block, const GroupRoute& route, const Inquir
   if (told) block.crc32c = hint->second.block_crc32c;
   for (const GroupMember& member : route.members) {
     if (member.slot >= block.code.slots()) continue;
-    const auto crc = told ? std::optional(hint->second.crcs[member.slot]) : std::nullopt;
+    const uint32_t* const crc = told ? &hint->second.crcs[member.slot] : nullptr;
     block.copies.push_back(judge(block, member, inquiries.nodes.at(member.node), crc));
   }
   return block;
@@ -163,7 +163,7 @@ BlockSurvey survey_block(const BlockSurvey& asked, const GroupRoute* route,
   }
   block.crc32c = agreed_crc(candidates, recorded);
   for (const GroupMember& member : route->members) {
-    block.copies.push_back(judge(block, member, inquiries.nodes.at(member.node), block.crc32c));
+    block.copies.push_back(judge(block, member, inquiries.nodes.at(member.node), &block.crc32c));
   }
   return block;
 }

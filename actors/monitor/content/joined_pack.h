@@ -6,6 +6,7 @@
 #include <string>
 
 #include "actors/monitor/content/file_target.h"
+#include "actors/monitor/rows/commands.h"
 #include "messages/doors/packs.h"
 
 namespace dfs {

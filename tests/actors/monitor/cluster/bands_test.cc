@@ -2,6 +2,7 @@
 #include "actors/monitor/cluster/bands.h"
 
 #include "messages/doors/buckets.h"
+#include "messages/doors/mounts.h"
 #include "messages/reclaim.h"
 #include "tests/actors/monitor/machine.h"
 #include "tests/actors/monitor/storages.h"
@@ -330,6 +331,7 @@ TEST_CASE("the slots of a band are compared by the shape of their blocks") {
 
 TEST_CASE("the room of a coded pool follows its code") {
   Coded test(6);
+  REQUIRE(test.ask(OpenMount{{kRootIno}}).ok());  // then the heads find inodes by number
   const auto cold = test.ask(GetRoom{test.ask(Stat{"/cold"})->info.ino});
   const auto plain = test.ask(GetRoom{kRootIno});
   CHECK(cold->bytes == 4'000'000);
