@@ -262,10 +262,10 @@ await_heads() {
 # state of before, so it must have heard them too.
 await_nodes() {
   local tries=200 up='"state":1'
-  [[ ! -e $dir/established ]] || up+='[^}]*},"heartbeat":{"node":[1-9]'
+  [[ ! -e $dir/established ]] || up+='([^{}]|[{][^{}]*[}])*[}],"heartbeat":[{]"node":[1-9]'
   while ((tries-- > 0)); do
     (($("$bin/dfsctl" --config "$dir/client.conf" --json cluster status 2>/dev/null |
-      grep -o "$up" | wc -l) >= $1)) && return 0
+      grep -oE "$up" | wc -l) >= $1)) && return 0
     sleep 0.05
   done
   echo "local_cluster.sh: fewer than $1 storage nodes have joined; see $dir/log" >&2

@@ -33,7 +33,7 @@ def every_door_writes_and_reads_coded_files(t):
     ada = add_user(administrator(cluster), "ada")
     s3, dav, rest = s3_of(ada), Dav(cluster, "ada"), log_in_administrator(cluster)
     mount = Mount(cluster, token_for_others(cluster), "attributes-last=0")
-    s3.put("/b")
+    s3.put("/box")
     writers = {
         "s3": lambda path, data: s3.put(path.removeprefix("/s3"), data),
         "dav": lambda path, data: dav.do("PUT", path, 201, data),
@@ -50,7 +50,7 @@ def every_door_writes_and_reads_coded_files(t):
 
     def write_by_each_door(label):
         for door, write in writers.items():
-            for bucket, size in (("b", 20 * KIB), ("b", 5 * MIB + 3), ("secret", MIB + 77)):
+            for bucket, size in (("box", 20 * KIB), ("box", 5 * MIB + 3), ("secret", MIB + 77)):
                 path = f"/s3/{bucket}/{label}-{door}-{size}"
                 files[path] = make_bytes(size, len(files))
                 write(path, files[path])
@@ -61,7 +61,7 @@ def every_door_writes_and_reads_coded_files(t):
     wait_packed(cluster)
     check_equal([path for path in files if not is_coded(cluster, path)], [], "files without a code")
     cluster.ctl("snapshot", "create", "before", "/s3")
-    changed = f"/s3/b/calm-mount-{5 * MIB + 3}"
+    changed = f"/s3/box/calm-mount-{5 * MIB + 3}"
     former = files[changed]
     dead = kill_two(cluster)
     with open(mount / changed[1:], "r+b") as file:

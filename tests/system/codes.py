@@ -140,7 +140,7 @@ def the_shards_of_a_lost_disk_and_damaged_shards_are_made_anew(t):
 @mostly_waits
 def files_of_zeros_survive_a_reclaim_and_a_drain(t):
     cluster = coded_cluster(t, SETTINGS)
-    files = {f"/zeros-{size}": bytes(size) for size in (20_000, 4 * MIB, 9 * MIB)}
+    files = {f"/zeros-{size}": bytes(size) for size in (200_000, 4 * MIB, 9 * MIB)}
     for name, data in files.items():
         cluster.put_bytes(data, name, "--block-size", "4M")
     cluster.put_bytes(bytes(4 * MIB), "/gone")

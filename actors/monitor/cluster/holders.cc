@@ -101,14 +101,19 @@ Result<void> may_give_up(GroupId id, const GroupRow& before, const GroupRow& aft
 }
 
 Result<bool> finish_move(VersionedRows& rows, GroupId id, GroupRow& group, Epoch& map_epoch) {
+  if (group.leaving.empty()) return false;
+  DFS_VALUE(const PoolRow pool, pool_of(rows, group.pool));
+  return finish_move(rows, id, group, map_epoch, pool.redundancy().group_members());
+}
+
+Result<bool> finish_move(VersionedRows& rows, GroupId id, GroupRow& group, Epoch& map_epoch,
+                         uint32_t replicas) {
   const bool filled = complete_ones(group, group.members) == group.members.size();
   if (group.leaving.empty() || !filled) return false;
-  auto pool = pool_of(rows, group.pool);
-  if (!pool) return pool.error();
   GroupRow after = group;
   after.leaving.clear();
   drop_foreign_lacks(after);
-  if (!may_replace(id, group, after, pool->redundancy().group_members())) return false;
+  if (!may_replace(id, group, after, replicas)) return false;
   if (map_epoch == 0) {
     auto grown = grow_map_epoch(rows);
     if (!grown) return grown.error();

@@ -27,16 +27,16 @@ Result<void> make_groups_up_to(VersionedRows& rows, GroupId last) {
   return {};
 }
 
-// No shard tells the name of its pool. So each code gets one pool, such as "code-4+2".
-Result<void> make_band(VersionedRows& rows, const FoundGroup& found) {
+// No shard tells the name of its pool. So each code gets one pool, such as "code-4+2". A scan does
+// not see what this command has written, so `pools` counts them.
+Result<PoolRow> make_band(VersionedRows& rows, const FoundGroup& found, PoolId& pools) {
   const std::string name = "code-" + found.code.text();
   const GroupId first = found.group - found.slot;
   DFS_VALUE(const auto known, rows.get<PoolRow>(keys::pool(name)));
-  DFS_VALUE(const auto pools, rows.first_keys(std::string(1, keys::kPool), kBatchMax));
-  PoolRow pool = known.value_or(PoolRow{found.code.parity + 1, found.code.parity, 0,
-                                        static_cast<PoolId>(pools.size()), 0, found.code});
+  PoolRow pool =
+      known ? *known : PoolRow{found.code.parity + 1, found.code.parity, 0, pools++, 0, found.code};
   DFS_VALUE(const GroupRow own, rows.require<GroupRow>(keys::group(found.group)));
-  if (own.pool == pool.id && own.slot == found.slot) return {};
+  if (own.pool == pool.id && own.slot == found.slot) return pool;
   for (uint32_t slot = 0; slot < found.code.slots(); ++slot) {
     DFS_VALUE(GroupRow group, rows.require<GroupRow>(keys::group(first + slot)));
     if (group.used) return refused("group " + std::to_string(first + slot) + " has two shapes");
@@ -46,8 +46,8 @@ Result<void> make_band(VersionedRows& rows, const FoundGroup& found) {
     rows.put(keys::group(first + slot), std::move(group));
   }
   ++pool.groups;
-  rows.put(keys::pool(name), std::move(pool));
-  return {};
+  rows.put(keys::pool(name), pool);
+  return pool;
 }
 
 // Holders that an earlier, interrupted import knew of and this one does not are down at the moment.
@@ -119,13 +119,18 @@ Result<ImportGroupsReply> import_groups(VersionedRows& rows, const ImportGroups&
   cluster->map_epoch = std::max(cluster->map_epoch, request.above) + 1;
   Epoch epoch = cluster->map_epoch;
   rows.put(keys::cluster(), std::move(*cluster));
+  DFS_VALUE(const auto names, rows.first_keys(std::string(1, keys::kPool), kBatchMax));
+  auto pools = static_cast<PoolId>(names.size());
   ImportGroupsReply reply;
   for (const FoundGroup& found : request.groups) {
     DFS_CHECK(check_nodes(rows, found));
-    if (!restores && found.code.is_set()) DFS_CHECK(make_band(rows, found));
+    std::optional<PoolRow> coded;
+    if (!restores && found.code.is_set()) {
+      DFS_VALUE(coded, make_band(rows, found, pools));
+    }
     DFS_VALUE(const auto before, rows.get<GroupRow>(keys::group(found.group)));
     if (!before) return refused("there is no group " + std::to_string(found.group));
-    DFS_VALUE(const PoolRow pool, pool_of(rows, before->pool));
+    DFS_VALUE(const PoolRow pool, coded ? Result<PoolRow>(*coded) : pool_of(rows, before->pool));
     if (pool.code != found.code || before->slot != found.slot) {
       return refused("group " + std::to_string(found.group) + " has two shapes");
     }
@@ -135,7 +140,7 @@ Result<ImportGroupsReply> import_groups(VersionedRows& rows, const ImportGroups&
     group.epoch = epoch;
     group.fenced = epoch;  // who wrote before the heads were lost wrote for others
     // Members that hold everything need nobody to be kept beside them.
-    auto finished = finish_move(rows, found.group, group, epoch);
+    auto finished = finish_move(rows, found.group, group, epoch, members);
     if (!finished) return finished.error();
     rows.put(keys::group(found.group), std::move(group));
     if (!before->used || holders(*before).size() < std::min<size_t>(found.holders.size(), 1)) {

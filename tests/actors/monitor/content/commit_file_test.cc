@@ -223,12 +223,14 @@ TEST_CASE("a removal and a commit may expect a version, and an inode") {
   CHECK(remove("/d", UINT64_MAX, directory).ok());
 }
 
-TEST_CASE("inline content has at most 4 KiB") {
+TEST_CASE("an inode holds at most 4 KiB, and a commit carries at most 64 KiB") {
   TestMachine machine;
   CHECK(machine.put("/empty", "").ok());
   CHECK(machine.put("/most", std::string(kInlineBytesMax, '\0')).ok());
-  CHECK(machine.put("/more", std::string(kInlineBytesMax + 1, 'x')).code() == Code::malformed);
   CHECK(machine.open("/most")->content.bytes.size() == kInlineBytesMax);
+  CHECK(machine.put("/more", std::string(kInlineBytesMax + 1, 'x')).ok());
+  CHECK(machine.stat("/more")->sliced);
+  CHECK(machine.put("/much", std::string(kSmallWriteBytesMax + 1, 'x')).code() == Code::malformed);
 }
 
 TEST_CASE("a file of blocks keeps its layout and marks its groups used") {

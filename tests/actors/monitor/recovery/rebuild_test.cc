@@ -386,10 +386,15 @@ TEST_CASE("a rebuild that has ended leaves a cluster as any other, also after a 
 TEST_CASE("a rebuild makes one pool for each code that it finds") {
   Ruin test;
   ImportGroups request;
-  request.groups = {{9, {{1, true}}, {2, 1}, 0}, {10, {}, {2, 1}, 1}, {11, {{3, true}}, {2, 1}, 2}};
+  request.groups = {{9, {{1, true}}, {2, 1}, 0},
+                    {10, {}, {2, 1}, 1},
+                    {11, {{3, true}, {2, true}}, {2, 1}, 2},
+                    {20, {{1, true}}, {3, 1}, 0}};
   for (int round = 0; round < 2; ++round) REQUIRE(test.ask(request).ok());
   const ClusterView& cluster = test.machine.cluster();
-  REQUIRE(cluster.map().pools.size() == 2);
+  REQUIRE(cluster.map().pools.size() == 3);
+  CHECK(cluster.pool_of(test.group(23)).name == "code-3+1");
+  CHECK(test.group(11).leaving.empty());
   for (GroupId slot = 0; slot < 3; ++slot) {
     CHECK(cluster.pool_of(test.group(9 + slot)).name == "code-2+1");
     CHECK((test.group(9 + slot).slot == slot && test.group(9 + slot).used));
