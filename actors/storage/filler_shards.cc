@@ -104,7 +104,7 @@ Task<Result<void>> Filler::restore_listed(Fill& fill, FillSource sibling, GroupI
     });
     DFS_AWAIT_VALUE(const std::vector<Verdict> verdicts, verdicts_on(page.blocks));
     for (size_t i = 0; i < verdicts.size(); ++i) {
-      if (verdicts[i] == Verdict::dead || verdicts[i] == Verdict::stray) continue;
+      if (verdicts[i] != Verdict::live && verdicts[i] != Verdict::pending) continue;
       const BlockView& block = page.blocks[i];
       while (!has_room_for(Flight::cost(block.length, fill.code.data))) DFS_AWAIT(landed_.wait());
       DFS_CO_CHECK(check_epoch(fill));
