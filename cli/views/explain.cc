@@ -128,9 +128,10 @@ void explain_silence(const ClusterMap& map, const GroupView& group, std::vector<
   }
   if (down.empty() || copies >= redundancy.nodes()) return;
   const std::string count = copies == 0 ? "none" : std::to_string(copies);
-  std::string text = std::string(redundancy.is_coded() ? "too few shards: " : "too few copies: ") +
-                     count + " of " + std::to_string(redundancy.nodes()) + " can be read, " +
-                     names_of(down) + (down.size() == 1 ? " is down" : " are down");
+  std::string text =
+      std::string(redundancy.is_coded() ? "shards are missing: " : "too few copies: ") + count +
+      " of " + std::to_string(redundancy.nodes()) + " can be read, " + names_of(down) +
+      (down.size() == 1 ? " is down" : " are down");
   if (redundancy.is_coded()) text += "; a read needs " + std::to_string(redundancy.nodes_to_read());
   reasons.push_back({"few-copies", group.group, down, std::move(text)});
 }

@@ -58,7 +58,7 @@ def a_coded_pool_is_read_and_written_while_two_nodes_are_killed(t):
         check_equal(md5_of(t.path("got")), md5_of(source), f"MD5 of {name}")
     check_files(cluster, files)
     cluster.wait_nodes("down", 2)
-    check("too few shards" in cluster.ctl("explain", "/calm").out, "explain names no shards")
+    check("shards are missing" in cluster.ctl("explain", "/calm").out, "explain names no shards")
     check_equal({line["finding"] for line in findings(cluster)} - {"group"}, {"too-few-copies"},
                 "findings")
     check(max(peaks) < CLIENT_KIB_MAX, f"the client took {peaks} KiB")

@@ -99,6 +99,18 @@ class SlicePage {
   size_t bytes_ = 0;
 };
 
+// Else such a mount would truncate the file, and then fail to write the new content.
+Result<void> check_old_writer(Rows& rows, const ClusterView& cluster, const Located& file) {
+  const auto is_coded = [](const PoolView& pool) { return pool.code.is_set(); };
+  if (std::ranges::none_of(cluster.map().pools, is_coded)) return {};
+  DFS_VALUE(const std::string pool, pool_of_file(rows, file));
+  if (!is_coded(cluster.pool_or_default(pool))) return {};
+  return error_at(
+      Code::unsupported,
+      "the pool has an erasure code, and this client writes only copies; use a newer client",
+      file.path);
+}
+
 }  // namespace
 
 Result<SliceList> read_slices(Rows& rows, const ClusterView& cluster, const ReadSlices& request,
@@ -109,6 +121,9 @@ Result<SliceList> read_slices(Rows& rows, const ClusterView& cluster, const Read
   const InodeRow& inode = file.inode;
   DFS_CHECK(check_rights(who, inode, request.rights, file.path));
   DFS_CHECK(check_content_kept(inode, file.path));
+  if ((request.rights & kMayWrite) != 0 && !request.codes) {
+    DFS_CHECK(check_old_writer(rows, cluster, file));
+  }
   if (needed != 0 && !request.locates) DFS_CHECK(check_no_customer_key(inode, file.path));
   DFS_VALUE(SliceList list, slices_of(rows, cluster, file, range, unwrap));
   DFS_VALUE(list.info.has_xattrs, has_xattrs(rows, file.ino));

@@ -193,6 +193,11 @@ class Recovery {
     if (header.code() == Code::unsupported) {
       return {Code::unsupported, path + " was " + header.error().text};
     }
+    // It may have blocks whose rows a crash has lost. Perhaps the next start can read it.
+    if (!read && !live_.contains(number)) {
+      ++out_.report.unreadable;
+      return {};
+    }
     if (!header || header->segment != number) {
       // Creation syncs the header before any block goes in; without blocks nothing is lost.
       if (!live_.contains(number)) return remove(number, path);

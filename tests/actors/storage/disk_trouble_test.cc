@@ -169,6 +169,19 @@ TEST_SUITE("storage") {
     CHECK(recovered->report.found == 1);
   }
 
+  TEST_CASE("a segment whose header cannot be read stays, although the index has lost its blocks") {
+    StoreFixture f;
+    REQUIRE(f.start());
+    REQUIRE(f.put(kSickKey, "x"));
+    f.disk.restart();
+    f.table = MemTable();
+    f.disk.spoil(f.segment(1), 0, kAlignment);
+    const auto report = f.start();
+    REQUIRE(report);
+    CHECK(report->unreadable == 1);
+    CHECK(f.disk.holds(f.segment(1)));
+  }
+
   TEST_CASE("a place that cannot be read costs the block there, and the node says so") {
     StoreFixture f;
     REQUIRE(f.start());

@@ -174,6 +174,7 @@ TEST_CASE("a client that knows no codes gets no shard and no band") {
   CHECK(test.ask(slices).code() == Code::unsupported);
   OpenKey key{.name = {"/cold", "f"}, .range = {0, 10}, .packs = true};
   CHECK(test.ask(key).code() == Code::unsupported);
+  CHECK(test.ask(ReadSlices{.file = slices.file, .rights = kMayWrite}).code() == Code::unsupported);
   slices.codes = key.codes = true;
   CHECK(test.ask(slices)->has_coded_objects());
   CHECK(test.ask(key)->content.has_coded_objects());
