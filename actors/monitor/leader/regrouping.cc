@@ -58,8 +58,9 @@ std::vector<GroupView> Regrouping::groups_to_place() const {
   for (GroupView& group : groups) {
     const auto plan = planned_.find(group.band());
     if (plan == planned_.end() || head_.bus.now() - plan->second >= kUploadLasts) continue;
-    const Redundancy redundancy = head_.cluster.pool_of(group).redundancy();
-    if (group.members.size() >= redundancy.group_members()) group.used = true;
+    const uint32_t wanted = head_.cluster.pool_of(group).redundancy().group_members();
+    const auto is_full = [&](const GroupView& slot) { return slot.members.size() >= wanted; };
+    if (std::ranges::all_of(head_.cluster.band_of(group), is_full)) group.used = true;
   }
   return groups;
 }
