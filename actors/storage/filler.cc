@@ -176,11 +176,13 @@ Task<void> Filler::run(Fill& fill) {
 // To copy a shard costs less than to compute it.
 Task<Result<void>> Filler::fill_group(Fill& fill) {
   DFS_AWAIT_OK(wait_for_map(fill));
-  DFS_AWAIT_OK(copy_from_sources(fill));
+  const Result<void> copied = DFS_AWAIT(copy_from_sources(fill));
   const bool has_all =
       fill.unreadable.empty() && std::ranges::any_of(fill.request.sources, &FillSource::complete);
-  if (has_all || fill.request.siblings.empty()) co_return Result<void>();
-  co_return DFS_AWAIT(restore_from_siblings(fill));
+  if (has_all || fill.request.siblings.empty() || (!copied && !fill.unsettled)) co_return copied;
+  DFS_AWAIT_OK(restore_from_siblings(fill));
+  if (fill.unsettled && !fill.unreadable.empty()) co_return *fill.unsettled;
+  co_return Result<void>();
 }
 
 Task<Result<void>> Filler::copy_from_sources(Fill& fill) {

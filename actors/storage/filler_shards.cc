@@ -158,8 +158,8 @@ Task<void> Filler::restore(Fill& fill, BlockView block) {
   const std::vector<BlockView> one{block};
   const Result<std::vector<Verdict>> verdicts = DFS_AWAIT(verdicts_on(one));
   if (verdicts && verdicts->front() != Verdict::live) co_return;
-  if (!verdicts || copied.error.code != Code::corrupt) {
-    fill.failure = verdicts ? copied.error : verdicts.error();
+  if (!verdicts) {
+    fill.failure = verdicts.error();
     co_return;
   }
   fill.unrestorable.insert(key);
