@@ -51,7 +51,8 @@ def measure(context: Context, options: argparse.Namespace) -> bool:
     cluster = s3_cluster(context, prepare=packing("1m"), heads=options.heads)
     s3 = s3_of(administrator(cluster))
     s3.put("/box")
-    mount = Mount(cluster, token_for_others(cluster), path="/s3/box")
+    mount = Mount(cluster, token_for_others(cluster), *["write-back"] * options.write_back,
+                  path="/s3/box")
     names = {door: [f"{door}/{number // PER_DIRECTORY}/{number}" for number in range(options.files)]
              for door in ("mount", "s3")}
     begun = time.monotonic()
@@ -77,6 +78,7 @@ def measure(context: Context, options: argparse.Namespace) -> bool:
     live, dead = everything[:len(everything) // 10], everything[len(everything) // 10:]
     with concurrent.futures.ThreadPoolExecutor(WRITERS) as pool:
         list(pool.map(lambda name: os.unlink(mount / name), dead))
+    mount.run("sync -f .", seconds=WAIT)
     cluster.ctl("history", "forget", "/", seconds=WAIT)
     # A node keeps freed space for five minutes.
     tight = settle("bytes of the node's segments, for each live byte",
@@ -94,6 +96,7 @@ def main() -> int:
     parser.add_argument("--bin", default="build/release/bin", help="folder of dfsd and dfsctl")
     parser.add_argument("--files", type=int, default=200_000, help="for each of the two doors")
     parser.add_argument("--heads", type=int, default=1)
+    parser.add_argument("--write-back", action="store_true", help="the mode of the mount")
     options = parser.parse_args()
     context = Context(options.bin, False)
     try:
