@@ -62,6 +62,7 @@ std::string hint_for(const Error& error, const std::string& command, const std::
         return "try dfsctl user list";
       return "try dfsctl ls " + above;
     case Code::exists:
+      if (command == "pool create") return "try another name; dfsctl pool list shows all";
       return command == "mkdir" ? "" : "try another name, or remove it first";
     case Code::is_directory:
       return command == "put" || command == "get" ? "try -r" : "";

@@ -1,7 +1,10 @@
 #include "tests/sim/administrator.h"
 
+#include <algorithm>
 #include <utility>
 
+#include "actors/client/ask.h"
+#include "messages/cluster/moves.h"
 #include "tests/sim/world.h"
 
 namespace dfs::sim {
@@ -175,6 +178,26 @@ Task<void> Administrator::ask_rebalance() {
   const Result<ControlTaskReply> asked = co_await asking;
   world_.trace("operator", "rebalance", asked ? asked->plan.size() : 0,
                asked ? "" : asked.error().describe());
+}
+
+// An order may come while the one before is still open.
+Task<void> Administrator::order_moves() {
+  for (size_t orders = 0; active_ && orders < kMoveOrdersMax / 2; ++orders) {
+    DFS_AWAIT(sleep(client().bus(), random_.between(kPause, milliseconds(8'000))));
+    const MovePath order{"/", orders % 2 == 0 ? "default" : "coded"};
+    const Result<MoveAccepted> asked = DFS_AWAIT(ask_monitor(client(), order));
+    world_.trace("operator", "move", orders, asked ? order.pool : asked.error().describe());
+  }
+  bool have_ended = false;
+  while (!have_ended) {
+    DFS_AWAIT(sleep(client().bus(), kPause));
+    have_ended = DFS_AWAIT(have_moves_ended());
+  }
+}
+
+Task<bool> Administrator::have_moves_ended() {
+  const Result<MoveList> list = DFS_AWAIT(ask_monitor(client(), ListMoves{}));
+  co_return list&& std::ranges::count(list->orders, MoveState::open, &MoveOrder::state) == 0;
 }
 
 void Administrator::control_scrub() {

@@ -21,6 +21,8 @@ class Administrator {
   void add_storage();  // one of those that were to come later
   void rebalance();
   void control_scrub();
+  // Orders one move between the two pools after the other.
+  void keep_moving() { begin(order_moves()); }
   // Its disk was lost: the node that it was is removed as soon as nobody counts on it.
   void lose_disk();
   // From here on only what was begun is ended.
@@ -32,6 +34,8 @@ class Administrator {
   Task<void> remove(NodeId node);
   Task<void> undrain(NodeId node);
   Task<void> ask_rebalance();
+  Task<void> order_moves();
+  Task<bool> have_moves_ended();
   Task<void> ask_scrub(Process* storage, NodeId node, ScrubAction action);
   // Whether the node is gone: removed now, or before.
   Task<bool> try_remove(NodeId node);

@@ -375,7 +375,8 @@ Task<void> Checkers::check_copies_of(Checked file, const Holders* holders) {
     }
     const size_t copies = Redundancy(0, layout.code).copies_on(nodes);
     ++findings_.blocks_checked;
-    const size_t promised = std::max(file.entry.copies, 1u);
+    size_t promised = std::max(file.entry.copies, 1u);
+    if (options_.moves && !layout.code.is_set()) promised = options_.replicas;
     if (copies < promised) {
       findings_.fault("block " + std::to_string(index) + " of " + file.path + " (object " +
                       std::to_string(layout.object) + ", group " +

@@ -257,6 +257,8 @@ void CopiesChecker::deleted(const Node& node, const Copy& copy) {
   if (object == records_.live().end()) {
     return fault(to_text(copy) + " was deleted, and no log says that its object is dead");
   }
+  // If a move to this pool ends later, committed() counts what is left.
+  if (records_.pool(key.group) != records_.pool(home_of(key.object, object->second, 0))) return;
   const BlockKey home = home_key(key, object->second);
   Holders left = holders(home);
   if (home == key) left.erase(node.process);

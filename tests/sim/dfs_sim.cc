@@ -60,11 +60,12 @@ Run run_of(Report report) {
                 "%4.0f s simulated, %" PRIu64 " operations (%" PRIu64 " unknown), %" PRIu64
                 " harms, %" PRIu64 " leaders, %" PRIu64 " snapshots, %" PRIu64
                 " copies harmed, %" PRIu64 " deleted, %" PRIu64 " holders dropped, %" PRIu64
-                " files and %" PRIu64 " blocks checked, %" PRIu64 " locks, %" PRIu64 " undecided",
+                " moved, %" PRIu64 " files and %" PRIu64 " blocks checked, %" PRIu64
+                " locks, %" PRIu64 " undecided",
                 std::chrono::duration<double>(report.simulated).count(), found.operations,
                 found.unknown, report.harms, report.leaders, report.snapshots, report.copies_harmed,
-                report.copies_deleted, report.holders_dropped, found.files_checked,
-                found.blocks_checked, report.locks, report.undecided);
+                report.copies_deleted, report.holders_dropped, report.objects_moved,
+                found.files_checked, found.blocks_checked, report.locks, report.undecided);
   return {std::move(report.findings), report.trace_hash, report.options.describe(), counts};
 }
 

@@ -19,6 +19,7 @@ class Nemesis {
           Random random, std::function<void(Process&)> disk_replaced);
 
   void begin();
+  void keep_moving() { administrator_.keep_moving(); }
   // Heals the network and the disks, thaws and starts every process; no harm is done afterwards.
   // What the operator began still comes to its end.
   void end();

@@ -199,6 +199,7 @@ Options with_code(Options options) {
   options.groups = std::min(options.groups, 16u);
   options.file_bytes_max = std::max(options.file_bytes_max, (options.code.data + 1ul) << 20);
   options.operations = options.operations < 1000 ? options.operations / 2 : options.operations;
+  options.moves = random.chance(0.5);
   options.faults_from_start = false;
   return options;
 }
@@ -237,7 +238,8 @@ std::string Options::describe() const {
                      std::to_string(replicas) + " replicas, " + std::to_string(groups) +
                      " groups, " + std::to_string(clients) + " clients, " +
                      std::to_string(lock_clients) + " that lock" + (packs ? ", packs" : "") +
-                     (code.is_set() ? ", code " + code.text() : "") + "; faults:";
+                     (code.is_set() ? ", code " + code.text() : "") + (moves ? ", moves" : "") +
+                     "; faults:";
   const auto add = [&text](bool on, const char* name) {
     if (on) text.append(" ").append(name);
   };

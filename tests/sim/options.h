@@ -23,6 +23,7 @@ struct Options {
   uint32_t replicas = 2;
   uint32_t groups = 16;
   ErasureCode code = {};  // of a second pool, which then gets all files
+  bool moves = false;     // the operator sends the files back and forth between both pools
   uint32_t clients = 2;
   uint32_t lock_clients = 0;      // besides those: take locks, and change files under them
   uint32_t mounts = 0;            // besides those: machines with a mount

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/monitor/content/table_objects.h"
+#include "actors/replica/replica_rows.h"
 
 namespace dfs::sim {
 
@@ -32,6 +33,9 @@ GroupId home_of(ObjectId id, const ObjectRow& object, uint32_t index) {
 }
 
 void Records::take(const Batch& batch) {
+  for (const auto& [key, value] : batch.changes()) {
+    if (value && key == kAppliedKey) take(key, *value);
+  }
   // Groups first: what is committed was written to the groups of before.
   for (const auto& [key, value] : batch.changes()) {
     if (value && is_key(key, keys::kGroup, 4)) take(key, *value);
@@ -49,7 +53,9 @@ void Records::take_all(Table& table) {
 }
 
 void Records::take(std::string_view key, std::string_view value) {
-  if (is_key(key, keys::kObject, 8)) {
+  if (key == kAppliedKey) {  // a scan finds it first
+    teller_at_ = row_of<AppliedRow>(value).index;
+  } else if (is_key(key, keys::kObject, 8)) {
     take_object(read_u64(key, 1), row_of<ObjectRow>(value));
   } else if (is_key(key, keys::kGroup, 4)) {
     take_group(read_u32(key, 1), row_of<GroupRow>(value));
@@ -65,7 +71,7 @@ void Records::take(std::string_view key, std::string_view value) {
   }
 }
 
-// A head that lags behind may tell of an object as it was before it died.
+// A head that lags behind may tell of an object as it was before it died or moved.
 void Records::take_object(ObjectId object, ObjectRow row) {
   if (is_small_object(object) || is_index(object)) return;  // it has no blocks
   if (row.state == ObjectState::dead) {
@@ -74,8 +80,14 @@ void Records::take_object(ObjectId object, ObjectRow row) {
     return;
   }
   if (is_dead(object)) return;
+  const auto known = live_.find(object);
+  const bool has_moved =
+      known != live_.end() && !same(known->second.layout(object), row.layout(object));
+  if (has_moved && teller_at_ <= seen_at_[object]) return;
+  seen_at_[object] = std::max(seen_at_[object], teller_at_);
+  objects_moved_ += has_moved ? 1 : 0;
   const auto [found, added] = live_.insert_or_assign(object, std::move(row));
-  if (added && committed) committed(object, found->second);
+  if ((added || has_moved) && committed) committed(object, found->second);
 }
 
 void Records::take_group(GroupId group, GroupRow row) {

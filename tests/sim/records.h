@@ -17,18 +17,20 @@ class Records {
   void take(const Batch& batch);
   void take_all(Table& table);
 
-  // Told as the first head applies it.
+  // Told as the first head applies it. An object is committed again when it has moved.
   std::function<void(ObjectId, const ObjectRow&)> committed;
   std::function<void(GroupId, const GroupRow& before, const GroupRow& after)> regrouped;
 
   // By id; those that became content and did not die.
   const std::map<ObjectId, ObjectRow>& live() const { return live_; }
   bool is_dead(ObjectId object) const;
+  uint64_t objects_moved() const { return objects_moved_; }
   const std::map<GroupId, GroupRow>& groups() const { return groups_; }
   Redundancy redundancy(GroupId group) const;
   uint32_t replicas(GroupId group) const { return redundancy(group).group_members(); }
   uint32_t slot(GroupId group) const { return groups_.at(group).slot; }
   uint32_t min_copies(GroupId group) const;
+  PoolId pool(GroupId group) const { return groups_.at(group).pool; }
   // The newest node that listens there, or 0.
   NodeId node_at(const std::string& endpoint) const;
   // Where the node listens, or nothing when another took its place there.
@@ -41,6 +43,9 @@ class Records {
 
   std::map<ObjectId, ObjectRow> live_;
   std::map<ObjectId, bool> died_;
+  std::map<ObjectId, LogIndex> seen_at_;  // the newest entry after which a head told of it
+  LogIndex teller_at_ = 0;                // what the head that tells now has applied
+  uint64_t objects_moved_ = 0;
   std::map<GroupId, GroupRow> groups_;
   std::map<PoolId, PoolRow> pools_;
   std::map<std::string, NodeId> node_at_;

@@ -97,6 +97,7 @@ class Simulation {
     report.copies_harmed = copies_.copies_harmed();
     report.copies_deleted = copies_.copies_deleted();
     report.holders_dropped = copies_.holders_dropped();
+    report.objects_moved = copies_.records().objects_moved();
     report.leaders = raft_checker_.leaders();
     report.snapshots = raft_checker_.snapshots();
     report.undecided = shared_.undecided() + lock_checker_.undecided();
@@ -132,6 +133,7 @@ class Simulation {
       gateway->assign(options_.lock_operations);
     }
     if (!options_.faults_from_start) nemesis_.begin();
+    if (options_.moves) nemesis_.keep_moving();
     work(seconds(600));
     if (!findings_.good()) return false;
 

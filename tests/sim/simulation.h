@@ -20,6 +20,7 @@ struct Report {
   uint64_t copies_harmed = 0;
   uint64_t copies_deleted = 0;
   uint64_t holders_dropped = 0;  // out of groups
+  uint64_t objects_moved = 0;    // to another pool
   uint64_t leaders = 0;          // terms that had one
   uint64_t snapshots = 0;        // offered to heads
   uint64_t undecided = 0;        // files and locks whose history took too long to check

@@ -4,8 +4,8 @@ import random
 import shutil
 import time
 
-from coding import (SETTINGS, add_coded_pool, bring_back, bytes_on_disks, coded_cluster, kill_two,
-                    sum_of_heartbeats)
+from coding import (PATIENT, SETTINGS, add_coded_pool, bring_back, bytes_on_disks, coded_cluster,
+                    kill_two, sum_of_heartbeats)
 from crashes import check_alive, with_drivers
 from marks import mostly_waits
 from packing import packing, wait_packed, write_files
@@ -134,6 +134,13 @@ def the_shards_of_a_lost_disk_and_damaged_shards_are_made_anew(t):
     files.verify()
     check_files(cluster, small)
     t.note(f"the repair read {read / written:.3f} times the {written // MIB} MiB that it wrote")
+
+
+@test
+def a_put_is_verified_before_the_heads_know_of_a_dead_node(t):
+    cluster = add_coded_pool(t.cluster(storages=6, settings=PATIENT))
+    cluster.kill("storage-3")
+    cluster.put_bytes(make_bytes(9 * MIB, 1), "/checked", "--verify", "--timeout", "3s")
 
 
 @test

@@ -159,7 +159,8 @@ std::vector<GroupMember> BlockReader::one_copy(std::vector<GroupMember> members)
   std::erase_if(members, [](const GroupMember& member) {
     return !member.up || !member.complete || member.leaving;
   });
-  if (members.empty() || layout_.code.is_set()) return members;
+  if (members.empty()) return members;
+  if (layout_.code.is_set()) return without_failed(std::move(members));
   return {members[(transfer_.options.copy - 1) % members.size()]};
 }
 

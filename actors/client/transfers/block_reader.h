@@ -99,6 +99,7 @@ class BlockReader {
   Task<Result<Part>> from_cache(BlockRange range, std::shared_ptr<Sink> sink);
   std::vector<GroupMember> order_of(const BlockRange& range) const;
   std::vector<GroupMember> one_copy(std::vector<GroupMember> members) const;
+  std::vector<GroupMember> without_failed(std::vector<GroupMember> members) const;
   Task<Result<Part>> round(BlockRange range, RacePointer race, std::shared_ptr<Sink> sink);
   Task<Result<Part>> round_of_copies(BlockRange range, RacePointer race,
                                      std::shared_ptr<Sink> sink);

@@ -74,6 +74,14 @@ std::vector<BlockReader::Piece> BlockReader::pieces_of(const BlockRange& range) 
   return pieces;
 }
 
+// The heads may not know yet that the put has left out a dead node.
+std::vector<GroupMember> BlockReader::without_failed(std::vector<GroupMember> members) const {
+  std::vector<GroupMember> left = members;
+  std::erase_if(left, [&](const auto& member) { return transfer_.health.failed(member.node); });
+  const uint32_t needed = Redundancy(0, layout_.code).nodes_for(transfer_.options.copy);
+  return left.size() >= needed ? left : members;
+}
+
 // "Copy" 1 is the data shards. Each further copy uses one parity shard in place of the wanted one.
 void BlockReader::keep_one_way(Piece& piece) const {
   const uint32_t copy = transfer_.options.copy;

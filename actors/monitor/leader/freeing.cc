@@ -50,9 +50,12 @@ void Freeing::look() {
   const Result<bool> more = queue_dead(std::max<int64_t>(time_ms_() - kSettledMs, 0));
   if (!more) bus_.log(Level::warn, "dead objects", {{"error", more.error().describe()}});
   timer_ = bus_.after(more && *more ? kLookOn : kLook, [this] { look(); });
+  // For a node that is down, tell() erases the queue before spawn() returns.
+  std::vector<NodeId> due;
   for (const auto& [node, objects] : queues_) {
-    if (!objects.empty() && told_.insert(node).second) scope_.spawn(tell(node));
+    if (!objects.empty() && told_.insert(node).second) due.push_back(node);
   }
+  for (const NodeId node : due) scope_.spawn(tell(node));
 }
 
 // Whether there are more.

@@ -172,8 +172,9 @@ Result<PoolView> UploadKeeper::pool_of_pack(Rows& rows, const PlanFile& request,
   if (request.in == 0) {
     PlanFile first = request;
     first.size = 0;
+    if (request.parents) first.path = first_missing(rows, request.path);
     DFS_CHECK(check_target(rows, first, who));
-    DFS_VALUE(const std::string pool, pool_for(rows, request.path));
+    DFS_VALUE(const std::string pool, pool_for(rows, first.path));
     return head_.cluster.pool_or_default(pool);
   }
   DFS_VALUE(const Located above, locate(rows, At{request.in}, with_all_rights(who)));

@@ -277,6 +277,16 @@ TEST_SUITE("monitor") {
     CHECK(applied_of(monitor.as_ada().ask(joining(upload, inline_file("/b", "y")))) == "yn");
   }
 
+  TEST_CASE("joined changes: their pack is planned before the directories of a key exist") {
+    TestMonitor monitor;
+    monitor.join_nodes(2);
+    PlanFile plan = plan_of("/new/prefix/key", 1);
+    plan.pack = true;
+    CHECK(monitor.ask(plan).code() == Code::not_found);
+    plan.parents = true;
+    CHECK(monitor.ask(plan).code() == Code::ok);
+  }
+
   TEST_CASE("joined changes: they need their feature level") {
     MonitorSettings settings;
     settings.replica.level = kJoinedLevel - 1;

@@ -10,6 +10,7 @@
 #include "messages/doors/access_keys.h"
 #include "tests/sim/cluster.h"
 #include "tests/sim/content.h"
+#include "messages/reasons.h"
 
 namespace dfs::sim {
 
@@ -146,7 +147,11 @@ Task<Result<std::string>> BucketWorker::put_part(PutKey put, bool copies) {
   const uint64_t offset = random_.below(source.bytes.size());
   bytes = source.bytes.substr(offset, bytes.size());
   put.copied.push_back({source.name, source.etag, {offset, bytes.size()}});
-  DFS_AWAIT_OK(ask_monitor(client(), put));
+  const Result<KeyChanged> shared = DFS_AWAIT(ask_monitor(client(), put));
+  if (shared) co_return bytes;
+  if (!shared.error().has_reason(reason::kPool)) co_return shared.error();
+  put.copied.clear();  // the source has moved, so a gateway sends the bytes
+  DFS_AWAIT_OK(store(put, bytes));
   co_return bytes;
 }
 
