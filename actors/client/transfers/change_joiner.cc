@@ -47,7 +47,8 @@ Task<Result<Envelope>> ChangeJoiner::ask_joined(Envelope request, std::string pa
     queue.paths.insert(std::move(path));
     queue.bytes += request.body.size();
     queue.deadline = std::max(queue.deadline, options.deadline);
-    if (queue.answers.size() == kJoinedChangesMax) send_waiting(queue);
+    const bool all_are_back = &queue == &puts_ && queue.answers.size() == expected_puts_;
+    if (queue.answers.size() == kJoinedChangesMax || all_are_back) send_waiting(queue);
     Joined joined = co_await answered;
     if (joined) co_return std::move(*joined);
   }
@@ -81,6 +82,7 @@ void ChangeJoiner::end_turn(uint64_t turn) {
 
 void ChangeJoiner::send_waiting(Waiting& queue) {
   Waiting waiting = std::exchange(queue, {});
+  if (&queue == &puts_) expected_puts_ = 0;
   if (waiting.answers.size() == 1) waiting.answers.front()(std::nullopt);
   if (waiting.answers.size() > 1) scope_.spawn(send(std::move(waiting)));
 }
@@ -94,20 +96,21 @@ Task<void> ChangeJoiner::send(Waiting waiting) {
   if (pack_) waiting.request = DFS_AWAIT(pack_(std::move(waiting.request)));
   Envelope request = envelope_of(waiting.request, "monitor");
   const Result<Envelope> answer = DFS_AWAIT(calls_.ask(std::move(request), std::move(options)));
-  const size_t expected = puts_.answers.size() + waiting.answers.size();
+  if (is_large) expected_puts_ = puts_.answers.size() + waiting.answers.size();
   if (!is_large) end_turn(turn);
   answer_each(waiting, answer);
   if (!is_large) co_return;
-  DFS_AWAIT(gather_puts(expected));
+  DFS_AWAIT(gather_puts());
   end_turn(turn);
 }
 
-Task<void> ChangeJoiner::gather_puts(size_t expected) {
-  for (int step = 0; step < kGatherStepsMax && puts_.answers.size() < expected; ++step) {
+Task<void> ChangeJoiner::gather_puts() {
+  for (int step = 0; step < kGatherStepsMax && expected_puts_ != 0; ++step) {
     const size_t before = puts_.answers.size();
     DFS_AWAIT(sleep(bus_, kGatherStep));
     if (puts_.answers.size() <= before) break;
   }
+  expected_puts_ = 0;
 }
 
 void ChangeJoiner::answer_each(Waiting& waiting, const Result<Envelope>& answer) {

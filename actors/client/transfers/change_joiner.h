@@ -64,7 +64,7 @@ class ChangeJoiner {
   void send_waiting(Waiting& queue);
   Task<void> send(Waiting waiting);
   void answer_each(Waiting& waiting, const Result<Envelope>& answer);
-  Task<void> gather_puts(size_t expected);
+  Task<void> gather_puts();
 
   Bus& bus_;
   Calls& calls_;
@@ -75,6 +75,7 @@ class ChangeJoiner {
   std::map<uint64_t, Bus::TimerId> turns_;  // of the requests that count as under way
   std::set<uint64_t> large_turns_;          // among those
   uint64_t last_turn_ = 0;
+  size_t expected_puts_ = 0;  // while the writers of a large request come back
   std::optional<Instant> refused_;
   TaskScope scope_;  // last: its flows use all of the above
 };

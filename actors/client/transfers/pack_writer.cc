@@ -6,24 +6,28 @@ namespace dfs {
 
 namespace {
 
-// The upload sends its parts without a copy.
+constexpr size_t kSealedHereBytes = 512 << 10;  // the way to the pool and back would take longer
+
+// The upload sends its one part without a copy.
 class PackSource : public Source {
  public:
-  explicit PackSource(std::string bytes) : bytes_(Payload::of(std::move(bytes))) {}
+  explicit PackSource(std::string bytes) : bytes_(std::move(bytes)) {}
 
   uint64_t size() const override { return bytes_.size(); }
   bool seekable() const override { return true; }
-  Payload shared(uint64_t offset, size_t size) const override { return bytes_.slice(offset, size); }
+  const std::string* content() const override { return &bytes_; }
   Result<size_t> read(uint64_t offset, void* out, size_t size) override {
-    return bytes_.view().copy(static_cast<char*>(out), size, offset);
+    return bytes_.copy(static_cast<char*>(out), size, offset);
   }
 
  private:
-  const Payload bytes_;
+  const std::string bytes_;
 };
 
-Task<Result<SealedPack>> seal_on_pool(Workbench bench, std::string key,
-                                      std::vector<PackItem> items) {
+Task<Result<SealedPack>> seal(Workbench bench, std::string key, std::vector<PackItem> items) {
+  size_t bytes = 0;
+  for (const PackItem& item : items) bytes += item.bytes.size();
+  if (bytes <= kSealedHereBytes) co_return seal_pack(key, items);
   struct Job {
     std::string key;
     std::vector<PackItem> items;
@@ -38,8 +42,9 @@ Task<Result<SealedPack>> seal_on_pool(Workbench bench, std::string key,
 }  // namespace
 
 Task<Result<TransferReport>> write_pack(Workbench bench, PackOrder order, TransferOptions options) {
-  const std::string key = bench.random_bytes(kKeyBytes);
-  DFS_AWAIT_VALUE(SealedPack pack, seal_on_pool(bench, key, std::move(order.items)));
+  const std::string key =
+      order.makes_parents ? bench.spare_plan.key_for_pack() : bench.random_bytes(kKeyBytes);
+  DFS_AWAIT_VALUE(SealedPack pack, seal(bench, key, std::move(order.items)));
   options.lock = {};
   options.resume = {};
   options.block_bytes = kPackBytesMax;

@@ -83,7 +83,8 @@ Task<Result<void>> Placement::begin(uint64_t size, uint64_t block_bytes) {
   request.under.owner = transfer_.options.lock.owner;
   SparePlan& spare = transfer_.bench.spare_plan;
   PlanFileReply fresh;
-  const bool is_usual = !pack_ && request.pool.empty();
+  // Only the packs of joined puts come one by one.
+  const bool is_usual = (!pack_ || parents_) && request.pool.empty();
   if (auto plan = is_usual ? spare.take(request) : std::nullopt) {
     fresh = std::move(*plan);
     fresh.locked = false;  // it was made for another path

@@ -21,16 +21,23 @@ bool of_one_block(const PlanFile& file, const PlanFileReply& plan) {
 
 bool SparePlan::in_a_row(const PlanFile& file) const {
   return file.in == 0 && last_.in == 0 && bus_.now() < last_until_ &&
-         file.block_bytes == last_.block_bytes &&
+         file.block_bytes == last_.block_bytes && file.pack == last_.pack &&
          directory_of(file.path) == directory_of(last_.path);
 }
 
 std::optional<PlanFileReply> SparePlan::take(PlanFile& wanted) {
   const bool good =
       plan_ && bus_.now() < until_ && in_a_row(wanted) && of_one_block(wanted, *plan_);
-  if (!good) return std::nullopt;
+  const bool has_its_key = !wanted.pack || wanted.key.bytes == key_.bytes;
+  if (key_is_out_ && !(good && has_its_key)) plan_.reset();
+  if (!good || !has_its_key) return std::nullopt;
   wanted.key = std::exchange(key_, {});
   return std::exchange(plan_, std::nullopt);
+}
+
+std::string SparePlan::key_for_pack() {
+  const bool has_key = plan_ && last_.pack && !std::exchange(key_is_out_, true);
+  return has_key ? key_.bytes : random_(kKeyBytes);
 }
 
 void SparePlan::used(const PlanFile& file, const PlanFileReply& plan, Duration deadline) {
@@ -63,6 +70,7 @@ Task<void> SparePlan::ask(PlanFile next, Duration deadline, uint64_t round) {
   if (!answer || round != round_) co_return;
   plan_ = std::move(answer->message);
   key_ = std::move(key);
+  key_is_out_ = false;
   // Most of its lease is for the upload itself.
   const Duration lease = std::chrono::milliseconds(plan_->lease_ms);
   until_ = asked + (lease > Duration::zero() ? std::min<Duration>(kLife, lease / 8) : kLife);

@@ -19,8 +19,10 @@ class SparePlan {
       : calls_(calls), bus_(bus), random_(random) {}
 
   // The plan that `wanted` would be answered, when it is here. It was asked for with another key,
-  // which `wanted` gets.
+  // which `wanted` gets. A pack is sealed before it is planned, so it must have that key already.
   std::optional<PlanFileReply> take(PlanFile& wanted);
+  // The key of the spare plan, or a new one. Two calls never return the same key.
+  std::string key_for_pack();
 
   // `plan` is about to be used for a file. When files come in a row the one for the next is asked
   // for.
@@ -37,8 +39,9 @@ class SparePlan {
   Bus& bus_;
   const RandomBytes& random_;
   std::optional<PlanFileReply> plan_;
-  Blob key_;         // that it was asked for with
-  Instant until_{};  // plan_ is good
+  Blob key_;                 // that it was asked for with
+  bool key_is_out_ = false;  // key_for_pack() has returned it
+  Instant until_{};          // plan_ is good
   bool asking_ = false;
   uint64_t round_ = 0;  // grows when plans on their way are of no use any more
   PlanFile last_;       // the last file planned

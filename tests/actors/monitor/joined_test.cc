@@ -278,13 +278,13 @@ TEST_SUITE("monitor") {
   }
 
   TEST_CASE("joined changes: their pack is planned before the directories of a key exist") {
-    TestMonitor monitor;
+    GuardedMonitor monitor;
     monitor.join_nodes(2);
     PlanFile plan = plan_of("/new/prefix/key", 1);
     plan.pack = true;
-    CHECK(monitor.ask(plan).code() == Code::not_found);
+    CHECK(monitor.as_admin().ask(plan).code() == Code::not_found);
     plan.parents = true;
-    CHECK(monitor.ask(plan).code() == Code::ok);
+    CHECK(monitor.as_admin().ask(plan).code() == Code::ok);
   }
 
   TEST_CASE("joined changes: they need their feature level") {

@@ -137,13 +137,14 @@ TEST_SUITE("client") {
       int steps = 0;
       for (; busy.bus.sent.empty() && steps < 99; ++steps) {
         if (steps < returning) busy.ask("/" + std::to_string(steps));
+        if (!busy.bus.sent.empty()) break;
         busy.bus.advance(ChangeJoiner::kGatherStep);
       }
       return steps;
     };
     CHECK(sent_after(3, 0) == 1);
     CHECK(sent_after(5, 2) == 3);
-    CHECK(sent_after(3, 3) == 3);
+    CHECK(sent_after(3, 3) == 2);
     CHECK(sent_after(12, 12) == ChangeJoiner::kGatherStepsMax);
   }
 

@@ -1,5 +1,6 @@
 #include <doctest/doctest.h>
 
+#include "actors/client/transfers/pack_writer.h"
 #include "tests/actors/client/fake_cluster.h"
 
 namespace dfs {
@@ -30,6 +31,21 @@ class RestlessSource : public MemorySource {
   int asked = 0;
 };
 
+// The key of each pack, by its object.
+using PackKeys = std::map<ObjectId, std::string>;
+
+Task<Result<void>> note_key(PackKeys* keys, WrittenPack pack) {
+  keys->emplace(pack.stored.object.layout.object, pack.stored.key.bytes);
+  co_return Result<void>();
+}
+
+Task<Result<TransferReport>> write_joined_pack(FakeCluster& cluster, PackKeys* keys) {
+  PackOrder order{{{PackEntry{.path = "/d/a"}, kSmall}}, "/d/a"};
+  order.commit = std::bind_front(note_key, keys);
+  order.makes_parents = true;
+  return write_pack(cluster.client.workbench(), std::move(order), {});
+}
+
 }  // namespace
 
 TEST_SUITE("client") {
@@ -51,6 +67,24 @@ TEST_SUITE("client") {
     CHECK(cluster.plans.size() == 21);
     CHECK(objects.size() == 20);
     for (uint32_t i = 0; i < 20; ++i) CHECK(cluster.get({}, name("/d", i)) == kSmall);
+  }
+
+  TEST_CASE("a pack of joined puts is planned ahead, and has the key of its own plan") {
+    FakeCluster cluster;
+    PackKeys keys;
+    const auto write = [&] { REQUIRE(cluster.run(write_joined_pack(cluster, &keys)).ok()); };
+    for (int i = 0; i < 4; ++i) write();
+    CHECK(cluster.plans.size() == 5);
+    // Another pack is being sealed with the key of the spare plan.
+    const std::string taken = cluster.client.workbench().spare_plan.key_for_pack();
+    CHECK(taken == cluster.plans.back().key.bytes);
+    for (int i = 0; i < 2; ++i) write();
+    REQUIRE(keys.size() == 6);
+    const ObjectId first = keys.begin()->first;
+    for (const auto& [object, key] : keys) {
+      CHECK(key == cluster.plans.at(object - first).key.bytes);
+      CHECK(key != taken);
+    }
   }
 
   TEST_CASE("one file now and then, or here and there, is planned alone") {
