@@ -4,8 +4,8 @@ import random
 import shutil
 import time
 
-from coding import (PATIENT, SETTINGS, add_coded_pool, bring_back, bytes_on_disks, coded_cluster,
-                    kill_two, sum_of_heartbeats)
+from coding import (SETTINGS, add_coded_pool, bring_back, bytes_on_disks, coded_cluster, kill_two,
+                    sum_of_heartbeats)
 from crashes import check_alive, with_drivers
 from marks import mostly_waits
 from packing import packing, wait_packed, write_files
@@ -138,9 +138,13 @@ def the_shards_of_a_lost_disk_and_damaged_shards_are_made_anew(t):
 
 @test
 def a_put_is_verified_before_the_heads_know_of_a_dead_node(t):
-    cluster = add_coded_pool(t.cluster(storages=6, settings=PATIENT))
-    cluster.kill("storage-3")
-    cluster.put_bytes(make_bytes(9 * MIB, 1), "/checked", "--verify", "--timeout", "3s")
+    cluster = add_coded_pool(t.cluster(storages=6, settings='[head]\ndown-after = "1h"\n'))
+    put = cluster.begin("put", t.source(24 * MIB), "/checked", "--verify", "--block-size", "1MiB",
+                        "--bwlimit", "12M", "--timeout", "5s")
+    put.wait_io("rchar", 12 * MIB)
+    with put.paused():  # the node stays a complete member of the bands that are written
+        cluster.kill("storage-3")
+    put.finish()
 
 
 @test
