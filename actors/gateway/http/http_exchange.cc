@@ -17,7 +17,14 @@ namespace dfs::gateway {
 
 namespace {
 
-constexpr size_t kWriteBytes = 128 * 1024;  // handed to a socket at once
+// The bytes that a socket gets at once. Each answer keeps a buffer of that size, so only a long one
+// with memory to spare gets a large buffer.
+size_t write_bytes(const HttpResponse& response) {
+  const bool is_long =
+      response.content_size != Content::kUnknownSize && response.content_size >= 8 << 20;
+  const bool has_memory = response.content != nullptr && response.content->ahead();
+  return is_long && has_memory ? 512 << 10 : 128 << 10;
+}
 
 // What two parties could read in two ways is read by nobody.
 constexpr std::array<std::string_view, 5> kSingle = {"authorization", "content-length", "cookie",
@@ -224,7 +231,8 @@ bool HttpExchange::queue() {
     const auto read = [](void* self, uint64_t, char* out, size_t room) {
       return static_cast<HttpExchange*>(self)->write(out, room);
     };
-    response = MHD_create_response_from_callback(size, kWriteBytes, read, this, nullptr);
+    response =
+        MHD_create_response_from_callback(size, write_bytes(*response_), read, this, nullptr);
     if (!silent) scope_.spawn(pump());
   } else {
     response = MHD_create_response_from_buffer(response_->body.size(), response_->body.data(),
