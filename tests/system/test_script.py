@@ -47,4 +47,4 @@ def test_sh_counts_skipped_tests_and_says_why(t):
                  "  lint: the history is short",
                  "  system: a_mount: needs root",
                  "  unit: a clock: no namespaces",
-                 "15 passed, 0 failed, 4 skipped"], "the end")
+                 "16 passed, 0 failed, 4 skipped"], "the end")

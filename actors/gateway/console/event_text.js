@@ -11,7 +11,7 @@ const kinds = [
   ["files", /^(snapshot-|history-|quota-|bucket-|version-)/],
   ["nodes", /^(node-|group-|groups-|block|disk-|storage-|segment-)/],
   ["rights", /^(denied|join-|grant-|pool-key)/],
-  ["tasks", /^(task-|scrub-|rebuild-|restore-|loss-)/],
+  ["tasks", /^(task-|move-|scrub-|rebuild-|restore-|loss-)/],
 ];
 
 export const kind_of_event = ({ topic }) =>
