@@ -9,9 +9,9 @@ namespace dfs {
 
 namespace {
 
-// Whether what these nodes held together was all that the band ever acknowledged, as far as it can
-// be known: one of them had everything, or nobody else has anything. A complete sibling is enough,
-// because it lists all blocks; the fill has restored each, or has counted it as unreadable.
+// Whether the fill has seen all that the band has acknowledged: one of its sources is complete, or
+// it has asked every holder. A complete sibling is enough, because it lists all blocks. The fill
+// has restored each of them, or has counted it as unreadable.
 bool suffices(const std::vector<GroupRow>& band, uint32_t own_slot, const GroupFilled& filled) {
   bool all = true;
   for (const GroupRow& slot : band) {
