@@ -2,6 +2,7 @@
 import contextlib
 import errno
 import os
+import random
 
 from encrypted import SECRET, found_in
 from leasing import (ATTEMPTS, GIT, LONG_SESSIONS, attributes_in, check_entries, counter,
@@ -323,9 +324,12 @@ def make_and_find(t, directories, files, *options):
         os.mkdir(mount / f"top/{directory}")
         for file in range(files):
             os.mknod(mount / f"top/{directory}/{file}-of-{directory}", 0o644)
-    found = mount.run("find top -type f -size 0 -printf '%P\\n'", seconds=3600).out.split()
     wanted = {f"{directory}/{file}-of-{directory}"
               for directory in range(directories) for file in range(files)}
+    for name in random.Random(1).sample(sorted(wanted), 400):  # most directories are not in memory
+        os.rename(mount / f"top/{name}", mount / f"top/{name}-renamed")
+        wanted ^= {name, f"{name}-renamed"}
+    found = mount.run("find top -type f -size 0 -printf '%P\\n'", seconds=3600).out.split()
     check_equal((len(found), set(found) ^ wanted), (len(wanted), set()), "count and wrong names")
     mount.run("sync .")
     check_equal(len(mount.cluster.names_in("/top/0")), files, "names in the cluster")

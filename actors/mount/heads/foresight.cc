@@ -11,6 +11,7 @@ namespace {
 constexpr int64_t kNsPerMs = 1'000'000;
 constexpr size_t kEventBytes = 256;  // besides paths
 constexpr size_t kQueuedLinksMax = 16;
+constexpr uint32_t kLookUpsPerChange = 8;  // the cost of a change that goes alone
 constexpr Duration kRoomLasts = std::chrono::seconds(1);
 // Other clients take room too, and a refusal loses the queue.
 constexpr uint64_t kBytesLeftMin = 64 << 20;
@@ -116,8 +117,10 @@ std::optional<Foresight::Place> Foresight::place_at(const At& at) {
   if (bad_name(name) != nullptr || who_.read_only) return std::nullopt;
   Place place;
   place.directory = inquiry_.directory(at.in, kMayWrite | kMaySearch);
-  if (place.directory == nullptr || !inquiry_.knows_all_names(*place.directory))
+  if (place.directory == nullptr || place.directory->listing->pays(kLookUpsPerChange) ||
+      !inquiry_.knows_all_names(*place.directory)) {
     return std::nullopt;
+  }
   place.lease = &inquiry_.lease();
   place.path = inquiry_.path_of(*place.directory) + at.path;
   const std::optional<Ino> entry = inquiry_.entry(*place.directory, name);

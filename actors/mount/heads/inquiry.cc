@@ -100,7 +100,7 @@ std::optional<Ino> Inquiry::entry(CachedInode& directory, const std::string& nam
     return found->second;
   }
   if (listing.knows(name)) return 0;
-  if (listing.misses++ % kMissesPerPage == 0 && may_list(directory)) {
+  if (!listing.pays(1) && listing.misses++ % kMissesPerPage == 0 && may_list(directory)) {
     lack({Lack::Kind::page, directory.info.ino});
   }
   return std::nullopt;

@@ -8,6 +8,7 @@ namespace {
 
 // With the shares of the containers and of malloc.
 constexpr size_t kInodeBytes = sizeof(CachedInode) + 48;
+constexpr size_t kNamesPerLookUp = 8;  // so many names of a page cost about as much as one request
 constexpr size_t kListingBytes = sizeof(Listing) + 16;
 constexpr size_t kNameBytes = 144;
 constexpr size_t kWatchedMax = 4096;
@@ -208,7 +209,13 @@ void TreeCache::trim() {
   std::ranges::sort(directories);
   for (const auto& [used, ino] : directories) {
     if (bytes_ <= bytes_max_ / 4 * 3) break;
-    if (CachedInode* const directory = find(ino)) forget_names_in(*directory);
+    CachedInode* const directory = find(ino);
+    if (directory == nullptr) continue;
+    Listing& listing = *directory->listing;
+    const auto price = static_cast<uint32_t>(listing.names.size() / kNamesPerLookUp);
+    const uint32_t owed = std::max(listing.owed, price);
+    forget_names_in(*directory);
+    listing.owed = owed;
   }
 }
 

@@ -2,6 +2,7 @@
 // no other client changes it, and the mount applies its own changes.
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <list>
 #include <map>
@@ -25,6 +26,12 @@ inline NameIn name_in(const At& at) {
 
 struct Listing {
   bool knows(const std::string& name) const { return complete || name <= until; }
+  // True while requests go to the heads in place of a page. This one counts as `look_ups`.
+  bool pays(uint32_t look_ups) {
+    if (complete || owed == 0) return false;
+    owed -= std::min(owed, look_ups);
+    return true;
+  }
 
   std::map<std::string, Ino> names;
   LogIndex since = 0;
@@ -33,6 +40,7 @@ struct Listing {
   bool too_large = false;
   bool in_kernel = false;  // the kernel may keep these names
   uint32_t misses = 0;     // look-ups behind `until`
+  uint32_t owed = 0;       // look-ups that go to the heads before the next page
   uint32_t reads = 0;      // of small files, since the last read-ahead
   uint64_t used = 0;
 };
@@ -125,6 +133,7 @@ class TreeCache {
   void change_extras(CachedInode& inode, const std::function<void(InodeExtras&)>& change);
   void forget_names_in(CachedInode& directory);
   // Forgets the directories that were used longest ago. No queued change may wait.
+  // Each of them owes look-ups for its names, so random access does not load it again and again.
   void trim();
 
   void note_change(Ino ino);

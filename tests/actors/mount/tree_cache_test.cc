@@ -33,6 +33,11 @@ TEST_CASE("tree cache: it stays within its memory, and keeps the directories in 
   }
   CHECK(tree.find(1001) != nullptr);
   CHECK(tree.find(2001) == nullptr);
+  CHECK_FALSE(tree.find(1000)->listing->pays(1));
+  Listing& forgotten = *tree.find(2000)->listing;
+  CHECK(forgotten.pays(100 / 8 - 1));
+  CHECK(forgotten.pays(4));
+  CHECK_FALSE(forgotten.pays(1));
   tree.forget_names_in(*tree.find(kTop));
   CHECK(tree.bytes() == empty);
   CHECK(TreeCache(size_t{1} << 30).directory_names_max() == TreeCache::kDirectoryNamesMax);
