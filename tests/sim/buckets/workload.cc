@@ -8,9 +8,9 @@
 #include "actors/monitor/content/slice_tree.h"
 #include "messages/cluster/space.h"
 #include "messages/doors/access_keys.h"
+#include "messages/reasons.h"
 #include "tests/sim/cluster.h"
 #include "tests/sim/content.h"
-#include "messages/reasons.h"
 
 namespace dfs::sim {
 
