@@ -32,6 +32,18 @@ bool is_kernel_thread(std::map<std::string, std::string>& status) {
   return std::strtoul(status["PPid"].c_str(), nullptr, 10) == 2;
 }
 
+uint64_t signals_in(const std::string& field) {
+  return std::strtoull(field.c_str(), nullptr, 16);
+}
+
+uint64_t pending_signals(std::map<std::string, std::string>& status) {
+  return signals_in(status["SigPnd"]) | signals_in(status["ShdPnd"]);
+}
+
+constexpr uint64_t bit_of(int signal) {
+  return uint64_t{1} << (signal - 1);
+}
+
 // The headers of Debian 12 do not have these yet. They are the same on all processors.
 constexpr long kFchmodat2 = 452;
 constexpr long kSetxattrat = 463;
@@ -157,19 +169,21 @@ SystemCall kind_of(long number, const Arguments& arguments) {
 ProgramState state_of_program(uint32_t pid) {
   std::map<std::string, std::string> status = status_of(pid);
   if (status.empty()) return ProgramState::unknown;
-  const auto mask = [&](const char* name) {
-    return std::strtoull(status[name].c_str(), nullptr, 16);
-  };
-  const uint64_t pending = (mask("SigPnd") | mask("ShdPnd")) & ~mask("SigBlk");
+  const uint64_t pending = pending_signals(status) & ~signals_in(status["SigBlk"]);
   // The kernel turns most fatal signals into SIGKILL. A handler for SIGTERM wants to finish its
   // work.
   uint64_t ending = 0;
-  for (const int number : {SIGKILL, SIGTERM, SIGHUP, SIGQUIT, SIGABRT})
-    ending |= 1u << (number - 1);
-  ending = (ending & ~mask("SigCgt")) | 1u << (SIGINT - 1);
+  for (const int number : {SIGKILL, SIGTERM, SIGHUP, SIGQUIT, SIGABRT}) ending |= bit_of(number);
+  ending = (ending & ~signals_in(status["SigCgt"])) | bit_of(SIGINT);
   if ((pending & ending) != 0) return ProgramState::told_to_end;
   const bool has_memory = status.contains("VmSize");
   return has_memory || is_kernel_thread(status) ? ProgramState::running : ProgramState::exiting;
+}
+
+bool is_dying(uint32_t pid) {
+  std::map<std::string, std::string> status = status_of(pid);
+  if (status.empty()) return false;
+  return !status.contains("VmSize") || (pending_signals(status) & bit_of(SIGKILL)) != 0;
 }
 
 // It is the 52nd field. The second is a name in parentheses.

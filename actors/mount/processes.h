@@ -11,6 +11,9 @@
 namespace dfs::mount {
 
 ProgramState state_of_program(uint32_t pid);
+// No thread of it runs code again. A signal other than SIGKILL does not count: the process may be
+// stopped, or wait for that signal.
+bool is_dying(uint32_t pid);
 // Of a child that is exiting, as wait(2) will tell it.
 int exit_status_of_program(uint32_t pid);
 std::vector<uint32_t> groups_of_program(uint32_t pid);

@@ -193,11 +193,7 @@ class Keeper {
 
   // A thread of a dead worker may wait in the kernel for an answer that only the successor gives.
   // Until then, the process keeps its socket.
-  bool has_died() const {
-    const mount::ProgramState state = mount::state_of_program(static_cast<uint32_t>(worker_));
-    return is_mounted_ &&
-           (state == mount::ProgramState::exiting || state == mount::ProgramState::told_to_end);
-  }
+  bool has_died() const { return is_mounted_ && mount::is_dying(static_cast<uint32_t>(worker_)); }
 
   Ending find_cause_of_death() {
     dying_.push_back(worker_);

@@ -248,6 +248,21 @@ def a_successor_commits_what_is_left_after_an_umount(t):
 
 @test
 @mostly_waits
+def no_successor_runs_beside_a_worker_that_has_not_taken_its_signal_yet(t):
+    mount = Mount(small_cluster(t))
+    write_bytes(mount / "f", b"kept")
+    worker = mount.pid
+    os.kill(worker, signal.SIGSTOP)
+    t.at_end(lambda: is_alive(worker) and os.kill(worker, signal.SIGKILL))
+    wait_until(lambda: b"State:\tT" in read_bytes(f"/proc/{worker}/status"), "the worker stops")
+    os.kill(worker, signal.SIGQUIT)  # it stays pending
+    check_equal(read_bytes(mount / "f"), b"kept", "the file")
+    check_equal(mount.listed()["status"]["restarts"], 1, "the restarts")
+    wait_until(lambda: not is_alive(worker), "the end of the old worker")
+
+
+@test
+@mostly_waits
 def a_mount_survives_a_bad_program_and_four_crashes_but_not_five(t):
     program = own_program(t)
     mount = Mount(small_cluster(t), program=program)
