@@ -1,10 +1,12 @@
 """A server dies, freezes or comes back while files move: the user does not notice."""
 import fcntl
+import functools
 import os
 import re
 import signal
 import threading
 
+from repair import wait_whole
 from support import (MIB, alone, check, check_equal, make_bytes, md5_of, read_bytes, test,
                      wait_until)
 
@@ -93,19 +95,29 @@ def the_client_chooses_the_server_to_read_from(t):
     cluster = t.cluster(storages=2, replicas=2)
     data = make_bytes(20 * MIB)
     cluster.put_bytes(data, "/file", "--block-size", "1M")
+    wait_whole(cluster)
+
+    def undisturbed_get(node):
+        """The bytes that each node read for it. None if a node was so slow that the client also
+        asked the other one."""
+        before = node_bytes(cluster)
+        report = cluster.ctl("--json", "get", "--from", str(node), "/file", t.path("out")).report
+        check_equal(read_bytes(t.path("out")), data, f"content from node {node}")
+        after = node_bytes(cluster)
+        if report["reads_hedged"] + report["reads_failed_over"] > 0:
+            return None
+        return {name: after[name] - before[name] for name in after}
 
     for chosen, other in (("storage-1", "storage-2"), ("storage-2", "storage-1")):
-        before = node_bytes(cluster)
-        number = cluster.node_of(chosen)
-        cluster.ctl("get", "--from", str(number), "/file", t.path("out"))
-        check_equal(read_bytes(t.path("out")), data, f"content from {chosen}")
-        wait_until(lambda: node_bytes(cluster)[chosen] - before[chosen] >= 20 * MIB,
-                   f"{chosen} tells that it was read")
-        check_equal(node_bytes(cluster)[other], before[other], f"bytes read from {other}")
+        get = functools.partial(undisturbed_get, cluster.node_of(chosen))
+        check_equal(wait_until(get, "a get that no slow node disturbs", 120),
+                    {chosen: 20 * MIB, other: 0}, "the bytes that the nodes read")
     cluster.ctl("get", "--from", "99", "/file", t.path("out"))
 
 
 def node_bytes(cluster):
+    for _ in range(2):  # the first new heartbeat may have been on its way already
+        cluster.wait_nodes("up", 2)
     return {n["view"]["host"]: n["heartbeat"]["bytes_read"] for n in cluster.status()["nodes"]}
 
 
