@@ -164,6 +164,8 @@ Options draw_mount_options(uint64_t seed) {
   options.clients = 1;
   options.operations = 5;
   options.lock_clients = 0;
+  // A lease may delay any request for 5 s.
+  options.request_deadline = std::max<Duration>(options.request_deadline, std::chrono::seconds(6));
   draw_packs(options);
   options.mounts = static_cast<uint32_t>(random.between(2, 3));
   options.lock_operations = static_cast<uint32_t>(random.between(20, 60));

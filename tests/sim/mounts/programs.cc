@@ -143,10 +143,7 @@ MountWorker::Done MountWorker::work_alone(Mounted& mounted) {
     *file = {file->name, now};
     if (file == &removed || !random_.chance(0.1)) continue;
     const std::string snapshot = unique_word();
-    // A lease may delay this for 5 s, which can be more than the deadline of the client. So it gets
-    // the patience of a mount, as the other calls do.
-    DFS_AWAIT_OK(ask_within(client, CreateSnapshot{snapshot, kMountedDirectory},
-                            2 * options_.request_deadline));
+    DFS_AWAIT_OK(ask_monitor(client, CreateSnapshot{snapshot, kMountedDirectory}));
     promises_.files.push_back({file->name, now, {}, snapshot});
   }
   if (file != &removed) mounted.own = file;
