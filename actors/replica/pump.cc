@@ -13,6 +13,10 @@ constexpr Duration kSpaceRetry = std::chrono::milliseconds(200);
 constexpr Duration kGather = std::chrono::milliseconds(1);
 constexpr LogIndex kGatherEntries = 256;
 
+// New entries bring a follower the commit of the former ones. The leader waits for the follower's
+// log and not for its table. So the follower has this time to save and answer before it applies.
+constexpr Duration kAnswerFirst = std::chrono::milliseconds(3);
+
 }  // namespace
 
 // What the core wants to be on disk. Parts that were written are taken out, so that a repetition
@@ -92,6 +96,8 @@ void Replica::State::step(const Envelope& envelope, raft::Message message) {
   core->step(now(), std::move(message));
   if (offer) consider_table(std::move(*offer));
   if (promised && core->role() != raft::Role::leader && !fresh_after) fresh_after = promised;
+  const bool save_begins = core->role() != raft::Role::leader && !saving && core->has_save();
+  if (save_begins && !applying_later && applied.index < core->commit()) apply_later(kAnswerFirst);
   pump();
 }
 
