@@ -13,6 +13,8 @@
 namespace dfs {
 namespace {
 
+constexpr size_t kRoomAfterBytes = 2048;
+
 // msgpack::packer writes to anything with write(); this one appends to a string.
 struct Appender {
   std::string& out;
@@ -62,6 +64,8 @@ void Writer::str(std::string_view value) {
   });
 }
 void Writer::bin(std::string_view value) {
+  // Else the next field would move all these bytes again.
+  if (value.size() > kRoomAfterBytes) out_.reserve(out_.size() + value.size() + kRoomAfterBytes);
   pack(out_, [=](auto& p) {
     p.pack_bin(static_cast<uint32_t>(value.size()));
     p.pack_bin_body(value.data(), static_cast<uint32_t>(value.size()));

@@ -21,11 +21,8 @@ bool is_default(const T& value, const T& standard) {
   }
 }
 
-}  // namespace detail
-
-// Only the fields of `value` itself are left out. Structs inside it are written in full.
-template <Fielded T>
-void write_sparse(Writer& out, const T& value) {
+template <Fielded T, class WriteField>
+void write_without_defaults(Writer& out, const T& value, WriteField write_field) {
   static const T standard;
   std::array<const void*, 48> standards;
   size_t fields = 0;
@@ -45,8 +42,16 @@ void write_sparse(Writer& out, const T& value) {
   T::each_field(value, [&](std::string_view name, const auto& field) {
     if (!written[i++]) return;
     out.str(name);
-    write_value(out, field);
+    write_field(field);
   });
+}
+
+}  // namespace detail
+
+// Only the fields of `value` itself are left out. Structs inside it are written in full.
+template <Fielded T>
+void write_sparse(Writer& out, const T& value) {
+  detail::write_without_defaults(out, value, [&](const auto& field) { write_value(out, field); });
 }
 
 template <Fielded T>
@@ -62,5 +67,9 @@ struct ListReply;
 std::string encode_sparse(const ListReply& reply);
 // The `info` of each entry has only `ino` and `type`.
 std::string encode_names(const ListReply& reply);
+
+// The put and its `stored` are sparse.
+struct PutKey;
+std::string encode_sparse(const PutKey& put);
 
 }  // namespace dfs

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "messages/doors/buckets.h"
 #include "messages/encoding/sparse.h"
 #include "messages/types.h"
 #include "tests/messages/samples.h"
@@ -196,6 +197,15 @@ TEST_SUITE("messages") {
     const Result<ListReply> decoded = decode<ListReply>(sparse);
     REQUIRE(decoded);
     CHECK(same(*decoded, reply));
+  }
+
+  TEST_CASE("a sparse put of a key decodes like the full one, and has no field with its default") {
+    PutKey put;
+    samples::make_up("put", put);
+    CHECK(same(*decode<PutKey>(encode_sparse(put)), put));
+    put = {.etag = "e"};
+    put.stored.emplace_back().size = 5;
+    CHECK(json_of(encode_sparse(put)) == R"({"etag":"e","stored":[{"size":5}]})");
   }
 }
 

@@ -34,8 +34,9 @@ Task<Result<void>> commit_key(const Call& call, const Body& body, CommitFile sto
     if (put.part == 0) put.metadata[kChecksumTypeHeader] = "FULL_OBJECT";
   }
   const ContentMark content{put.etag, stored.size, stored.crc32c};
-  put.stored.assign(1, std::move(stored));
-  DFS_AWAIT_VALUE(changed, send_put(call, put, content));
+  PutKey sent = put;
+  sent.stored.push_back(std::move(stored));
+  DFS_AWAIT_VALUE(changed, send_put(call, std::move(sent), content));
   co_return Result<void>();
 }
 
