@@ -1,6 +1,7 @@
 #include "messages/doors/joined.h"
 
 #include "messages/doors/buckets.h"
+#include "messages/encoding/sparse.h"
 #include "messages/namespace.h"
 
 namespace dfs {
@@ -17,6 +18,24 @@ std::string joinable_path(const PutKey& request) {
 std::string joinable_path(const DeleteKey& request) {
   const KeyName& name = request.name;
   return name.version.empty() && !name.is_directory() ? name.path() : std::string();
+}
+
+std::string encode_sparse(const CommitFile& put) {
+  return sparse_bytes_of(put);
+}
+
+std::string encode_sparse(const PutKey& put) {
+  std::string out;
+  Writer writer(out);
+  write_sparse(writer, put, [&]<class F>(const F& field) {
+    if constexpr (std::same_as<F, std::vector<CommitFile>>) {
+      writer.array(field.size());
+      for (const CommitFile& stored : field) write_sparse(writer, stored);
+    } else {
+      write_value(writer, field);
+    }
+  });
+  return out;
 }
 
 const char* JoinChanges::invalid() const {

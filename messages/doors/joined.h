@@ -25,6 +25,11 @@ std::string joinable_path(const CommitFile& request);
 std::string joinable_path(const PutKey& request);
 std::string joinable_path(const DeleteKey& request);
 
+// Leaves out the fields that have their defaults, also in `stored` (encoding/sparse.h). The leader
+// decodes each put three times.
+std::string encode_sparse(const CommitFile& put);
+std::string encode_sparse(const PutKey& put);
+
 struct JoinedChange {
   Type type = Type::None;  // in the log, None stands for a change that the leader has refused
   Blob request = {};

@@ -1,6 +1,5 @@
 #include "messages/encoding/sparse.h"
 
-#include "messages/doors/buckets.h"
 #include "messages/namespace.h"
 
 namespace dfs {
@@ -43,20 +42,6 @@ std::string encode_sparse(const ListReply& reply) {
 
 std::string encode_names(const ListReply& reply) {
   return encode_list(reply, write_identity);
-}
-
-std::string encode_sparse(const PutKey& put) {
-  std::string out;
-  Writer writer(out);
-  detail::write_without_defaults(writer, put, [&]<class F>(const F& field) {
-    if constexpr (std::same_as<F, std::vector<CommitFile>>) {
-      writer.array(field.size());
-      for (const CommitFile& stored : field) write_sparse(writer, stored);
-    } else {
-      write_value(writer, field);
-    }
-  });
-  return out;
 }
 
 }  // namespace dfs

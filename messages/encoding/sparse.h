@@ -21,8 +21,11 @@ bool is_default(const T& value, const T& standard) {
   }
 }
 
+}  // namespace detail
+
+// `write_field` writes the value of each field that is not left out.
 template <Fielded T, class WriteField>
-void write_without_defaults(Writer& out, const T& value, WriteField write_field) {
+void write_sparse(Writer& out, const T& value, WriteField write_field) {
   static const T standard;
   std::array<const void*, 48> standards;
   size_t fields = 0;
@@ -46,12 +49,10 @@ void write_without_defaults(Writer& out, const T& value, WriteField write_field)
   });
 }
 
-}  // namespace detail
-
 // Only the fields of `value` itself are left out. Structs inside it are written in full.
 template <Fielded T>
 void write_sparse(Writer& out, const T& value) {
-  detail::write_without_defaults(out, value, [&](const auto& field) { write_value(out, field); });
+  write_sparse(out, value, [&](const auto& field) { write_value(out, field); });
 }
 
 template <Fielded T>
@@ -67,9 +68,5 @@ struct ListReply;
 std::string encode_sparse(const ListReply& reply);
 // The `info` of each entry has only `ino` and `type`.
 std::string encode_names(const ListReply& reply);
-
-// The put and its `stored` are sparse.
-struct PutKey;
-std::string encode_sparse(const PutKey& put);
 
 }  // namespace dfs

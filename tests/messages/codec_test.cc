@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "messages/doors/buckets.h"
+#include "messages/doors/joined.h"
 #include "messages/encoding/sparse.h"
 #include "messages/types.h"
 #include "tests/messages/samples.h"
@@ -202,7 +203,9 @@ TEST_SUITE("messages") {
   TEST_CASE("a sparse put of a key decodes like the full one, and has no field with its default") {
     PutKey put;
     samples::make_up("put", put);
-    CHECK(same(*decode<PutKey>(encode_sparse(put)), put));
+    PutKey decoded;  // decode() would refuse a put that has all its fields
+    REQUIRE(detail::decode_fields(encode_sparse(put), &decoded, detail::list_fields<PutKey>));
+    CHECK(same(decoded, put));
     put = {.etag = "e"};
     put.stored.emplace_back().size = 5;
     CHECK(json_of(encode_sparse(put)) == R"({"etag":"e","stored":[{"size":5}]})");

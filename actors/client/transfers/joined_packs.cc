@@ -5,7 +5,6 @@
 #include "actors/client/transfers/client_packs.h"
 #include "actors/client/transfers/pack_writer.h"
 #include "messages/doors/buckets.h"
-#include "messages/encoding/sparse.h"
 
 namespace dfs {
 
@@ -30,14 +29,6 @@ CommitFile* commit_in(PutKey& put) {
   return put.stored.empty() ? nullptr : &put.stored.front();
 }
 
-// The leader decodes each put three times, and most fields have their defaults.
-std::string encode_emptied(const CommitFile& put) {
-  return sparse_bytes_of(put);
-}
-std::string encode_emptied(const PutKey& put) {
-  return encode_sparse(put);
-}
-
 template <Request R>
 void add_packable(const JoinChanges& request, size_t change, std::vector<PackablePut>& puts) {
   if (request.changes[change].type != R::kType) return;
@@ -47,7 +38,7 @@ void add_packable(const JoinChanges& request, size_t change, std::vector<Packabl
   PackedFile file{commit->path, 0, std::exchange(commit->size, 0), std::exchange(commit->crc32c, 0),
                   commit->mode};
   std::string bytes = std::exchange(commit->content.bytes, {});
-  puts.push_back({change, encode_emptied(*put), std::move(file), std::move(bytes)});
+  puts.push_back({change, encode_sparse(*put), std::move(file), std::move(bytes)});
 }
 
 std::vector<PackablePut> packable_puts(const JoinChanges& request) {

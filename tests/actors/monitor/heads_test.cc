@@ -387,7 +387,7 @@ TEST_CASE("events come once and in order, whoever leads and however often it cha
   TestHead& follower = heads.follower();
   heads.run(500ms);
   const auto again = heads.ask(follower, ReadEvents{0, kEventsMax, "", true});
-  REQUIRE(again.ok());
+  REQUIRE_MESSAGE(again.ok(), again.error().describe());
   REQUIRE(again->events.size() == events.size());
   for (size_t i = 0; i < events.size(); ++i) CHECK(same(again->events[i], events[i]));
 }
