@@ -385,7 +385,7 @@ TEST_CASE("events come once and in order, whoever leads and however often it cha
   CHECK(std::set<std::string>(terms.begin(), terms.end()).size() == terms.size());
   // Any head tells the same.
   TestHead& follower = heads.follower();
-  heads.run(500ms);
+  REQUIRE(heads.run_until([&] { return follower.monitor->replica().applied() >= last; }));
   const auto again = heads.ask(follower, ReadEvents{0, kEventsMax, "", true});
   REQUIRE_MESSAGE(again.ok(), again.error().describe());
   REQUIRE(again->events.size() == events.size());
