@@ -64,7 +64,9 @@ struct Member {
 // 8: invitations, groups with names, log-ins by LDAP and OpenID Connect, the index of sharing.
 // 9: packs, and the joined changes of a gateway.
 // 10: erasure-coded pools, classes of disks, and moves between pools.
-inline constexpr uint32_t kFeatureLevel = 10;
+// 11: jobs that keep all copies, the ages of keys, and restores that find what has moved.
+inline constexpr uint32_t kSafeJobsLevel = 11;
+inline constexpr uint32_t kFeatureLevel = 11;
 
 // A log entry: from here on the group has these members.
 struct ChangeMembers {
