@@ -157,11 +157,12 @@ asan=$root/build/asan/bin
 simulated='*tests/sim/*,*tests/messages/*,*/actors/monitor/*,*/actors/mount/*,*/actors/replica/*'
 simulated+=',*/actors/raft/*'
 simulations() {
-  local seeds=(--seeds 1..100) sanitized=({locks,cluster,mounts,buckets,archive}:1 group:5)
+  local seeds=(--seeds 1..100) sanitized=({locks,cluster,mounts,buckets,archive,everything}:1 group:5)
   if [[ $mode == nightly ]]; then
-    seeds=(--seeds 1..2000) sanitized=({locks,cluster,mounts,buckets,archive,codes}:20 group:100)
+    seeds=(--seeds 1..2000)
+    sanitized=({locks,cluster,mounts,buckets,archive,codes,everything}:20 group:100)
   fi
-  for kind in group locks cluster mounts buckets archive codes; do
+  for kind in group locks cluster mounts buckets archive codes everything; do
     lines "simulator-$kind" nice -n 19 "$bin/dfs_sim" --kind "$kind" "${seeds[@]}"
   done
   [[ $mode != quick ]] || return 0

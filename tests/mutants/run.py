@@ -39,6 +39,7 @@ SUITES = [
     ("test_storage", "test_storage", ["--abort-after=1"]),
     ("test_locks", "test_locks", ["--abort-after=1"]),
     ("test_client", "test_client", ["--abort-after=1"]),
+    ("dfs_sim, everything", "dfs_sim", ["--kind", "everything", "--seeds", "1..100", "--once"]),
     ("dfs_sim, codes", "dfs_sim", ["--kind", "codes", "--seeds", "1..100", "--once"]),
     ("dfs_sim, archive", "dfs_sim", ["--kind", "archive", "--seeds", "1..100", "--once"]),
     ("dfs_sim, buckets", "dfs_sim", ["--kind", "buckets", "--seeds", "1..100", "--once"]),
@@ -195,7 +196,7 @@ def try_one(workshop, suite, sound, mutant, verdict):
 
 
 def show(name, verdict, suite, seconds, said):
-    print(f"{name:<32} {verdict:<8} {suite:<16} {seconds:6.1f} s  {said}", flush=True)
+    print(f"{name:<32} {verdict:<8} {suite:<19} {seconds:6.1f} s  {said}", flush=True)
 
 
 def run_all(mutants, suites, jobs):

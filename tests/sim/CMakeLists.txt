@@ -75,9 +75,26 @@ target_link_libraries(dfs_simulation PUBLIC
   dfs_raft_checker dfs_linearizability dfs_router dfs_monitor dfs_lock dfs_storage dfs_mount
   dfs_audit)
 
+# The same cluster with all features and jobs at once.
+dfs_library(dfs_everything_simulation
+  everything/auditor.cc
+  everything/client_door.cc
+  everything/disaster.cc
+  everything/ending.cc
+  everything/ledger.cc
+  everything/mount_door.cc
+  everything/operator.cc
+  everything/s3_door.cc
+  everything/safety_watch.cc
+  everything/scenario.cc
+  everything/set_up.cc
+  everything/simulation.cc
+  everything/user.cc)
+target_link_libraries(dfs_everything_simulation PUBLIC dfs_simulation)
+
 add_executable(dfs_sim dfs_sim.cc)
 target_link_libraries(dfs_sim PRIVATE
-  dfs_simulation dfs_group_simulation CLI11::CLI11 Threads::Threads)
+  dfs_everything_simulation dfs_group_simulation CLI11::CLI11 Threads::Threads)
 add_test(NAME sim COMMAND dfs_sim)
 set_tests_properties(sim PROPERTIES LABELS sim)
 
@@ -88,6 +105,10 @@ dfs_test_suite(sim
 dfs_test_suite(sim_trees
   trees_test.cc
   LIBS dfs_simulation)
+dfs_test_suite(sim_everything
+  everything/ledger_test.cc
+  everything/simulation_test.cc
+  LIBS dfs_everything_simulation)
 dfs_test_suite(sim_group
   group/simulation_test.cc
   LIBS dfs_group_simulation)

@@ -117,16 +117,16 @@ void Administrator::renew(NodeId node) {
   storage->start();
 }
 
-void Administrator::lose_disk() {
-  Process* const storage = random_.pick(cluster_.storages());
+bool Administrator::lose_disk(Process* storage) {
   const NodeId node = id_of(*storage);
-  if (changing_ || node == 0 || !media_.lose_disk(*storage)) return;
+  if (changing_ || node == 0 || !media_.lose_disk(*storage)) return false;
   changing_ = true;
   diskless_ = storage;
   world_.after(random_.between(milliseconds(1), milliseconds(20'000)), [storage] {
     if (!storage->running()) storage->start();
   });
   begin(remove(node));
+  return true;
 }
 
 Task<void> Administrator::remove(NodeId node) {

@@ -24,7 +24,8 @@ class Administrator {
   // Orders one move between the two pools after the other.
   void keep_moving() { begin(order_moves()); }
   // Its disk was lost: the node that it was is removed as soon as nobody counts on it.
-  void lose_disk();
+  void lose_disk() { lose_disk(random_.pick(cluster_.storages())); }
+  bool lose_disk(Process* storage);  // false: that would be too much harm now
   // From here on only what was begun is ended.
   void end();
   bool idle() const { return tasks_ == 0; }

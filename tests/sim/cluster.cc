@@ -108,6 +108,11 @@ void Cluster::add_head(uint32_t number) {
     settings.found = founds(process, number);
     settings.join = !settings.found;
     if (number == 1) settings.restore = restores;
+    if (number == 1) settings.restore_from = restores_from;
+    if (options_.log_ins) {
+      settings.authentication = Authentication::required;
+      settings.make_grant_key = [&bus] { return bytes_of(bus)(kGrantKeyBytes); };
+    }
     settings.archive = options_.archive;
     settings.broker = "sim://" + broker_name;
     settings.replicas = options_.replicas;
@@ -120,6 +125,7 @@ void Cluster::add_head(uint32_t number) {
     settings.object_retention = options_.object_retention;
     settings.packs = options_.packs;
     settings.pack_after = options_.pack_after;
+    settings.lifecycle_day = options_.lifecycle_day;
     settings.random_bytes = bytes_of(bus);
     settings.replica.segment_bytes = options_.log_segment_bytes;
     settings.replica.log_bytes_kept = options_.log_bytes_kept;
@@ -129,6 +135,7 @@ void Cluster::add_head(uint32_t number) {
     settings.lock->lock_lease = options_.lock_lease;
     settings.lock->password_cost = kCheapestPasswordCost;
     settings.lock->random_bytes = bytes_of(bus);
+    settings.lock->founding = [this](const std::string& password) { first_password = password; };
     process.table().room = [&process] { return process.disk().has_room(); };
     return std::make_unique<Monitor>(bus, process.disk(), process.table(), settings);
   };
@@ -154,7 +161,8 @@ void Cluster::add_storage(uint32_t number) {
     settings.host = name;
     settings.rack = numbered("rack", 1 + number % options_.racks);
     settings.segment_bytes = options_.segment_bytes;
-    settings.capacity_bytes = 16ull << 30;
+    settings.capacity_bytes = options_.capacity_bytes;
+    settings.full_percent = options_.full_percent;
     settings.reclaim_period = options_.reclaim_period;
     settings.reclaim_grace = options_.reclaim_grace;
     settings.reuse_period = options_.reuse_period;
@@ -163,6 +171,7 @@ void Cluster::add_storage(uint32_t number) {
     std::vector<storage::Directory> directories;
     for (size_t i = 0; i < process.tables(); ++i) {
       directories.push_back({storage_directory(i), &process.table(i), std::nullopt});
+      if (!options_.disk_classes.empty()) directories.back().disk_class = options_.disk_classes[i];
     }
     return std::make_unique<Storage>(bus, process.disk(), std::move(directories), settings);
   };

@@ -39,6 +39,8 @@ class Cluster {
   void replace_disk(Process& monitor);
   // Not empty: the first head starts with --restore, for the cluster of this id.
   std::string restores;
+  std::string restores_from;   // likewise with --restore-from, for this file on its disk
+  std::string first_password;  // of the administrator, once the cluster is founded
   const std::vector<Process*>& brokers() const { return brokers_; }
   const std::vector<Process*>& storages() const { return storages_; }
   const std::vector<Process*>& clients() const { return clients_; }

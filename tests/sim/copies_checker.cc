@@ -94,6 +94,13 @@ Process* CopiesChecker::node(NodeId id) const {
 
 // ---- what the nodes hold
 
+void CopiesChecker::begin_from(Process& head) {
+  for (const Node& node : nodes_) after_event(*node.process);
+  const auto committed = std::exchange(records_.committed, nullptr);
+  records_.take_all(head.table());
+  records_.committed = committed;
+}
+
 void CopiesChecker::after_event(Process& process) {
   Node* const node = find(process);
   if (node == nullptr || !process.ready() || node->incarnation == process.incarnation()) return;
@@ -148,6 +155,7 @@ void CopiesChecker::index_changed(Process& process, size_t directory, const Batc
       }
       node.blocks[key] = copy;
     } else if (!starting && known != node.blocks.end() && known->second.directory == directory) {
+      if (deleting) deleting(known->second);
       deleted(node, known->second);
       node.blocks.erase(key);
     }
@@ -177,6 +185,20 @@ CopiesChecker::Holders CopiesChecker::holders(const BlockKey& key) const {
     if (found != node.blocks.end() && !found->second.row.bad) holders.insert(node.process);
   }
   return holders;
+}
+
+std::vector<Process*> CopiesChecker::nodes_with(const BlockKey& key) const {
+  const Holders all = holders(key);
+  std::vector<Process*> nodes;
+  for (const Node& node : nodes_) {
+    if (all.contains(node.process)) nodes.push_back(node.process);
+  }
+  return nodes;
+}
+
+bool CopiesChecker::has_lost_copy(const BlockKey& key, Duration after) const {
+  const auto found = lost_.find(key);
+  return found != lost_.end() && found->second.back() > after;
 }
 
 size_t CopiesChecker::count(const BlockKey& key, const std::vector<NodeId>& nodes) const {

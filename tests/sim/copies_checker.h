@@ -36,6 +36,8 @@ class CopiesChecker {
   CopiesChecker(const CopiesChecker&) = delete;
   CopiesChecker& operator=(const CopiesChecker&) = delete;
 
+  // For a cluster that has a past: it takes over what this head and the nodes have now.
+  void begin_from(Process& head);
   void after_event(Process& process);
   // Its tables are others now. What it held was lost, and nobody of ours is to blame.
   void disk_replaced(Process& process, std::optional<size_t> directory = std::nullopt);
@@ -58,7 +60,12 @@ class CopiesChecker {
   // Reads every copy.
   void check_contents();
 
+  // The nodes with a copy that is whole for all that they know.
+  std::vector<Process*> nodes_with(const BlockKey& key) const;
+  bool has_lost_copy(const BlockKey& key, Duration after) const;
+
   std::function<void(const Batch&)> applied;  // by any head
+  std::function<void(const Copy&)> deleting;  // the node still counts as a holder
   const Records& records() const { return records_; }
   // The process of a node, or nullptr when its disk was lost.
   Process* node(NodeId node) const;

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "tests/sim/archive/simulation.h"
+#include "tests/sim/everything/simulation.h"
 #include "tests/sim/group/simulation.h"
 #include "tests/sim/simulation.h"
 
@@ -19,7 +20,11 @@ using dfs::sim::Findings;
 using dfs::sim::GroupReport;
 using dfs::sim::Report;
 
-enum class Kind { cluster, group, locks, mounts, buckets, archive, codes };
+enum class Kind { cluster, group, locks, mounts, buckets, archive, codes, everything };
+const std::map<std::string, Kind> kKinds = {
+    {"cluster", Kind::cluster}, {"group", Kind::group},          {"locks", Kind::locks},
+    {"mounts", Kind::mounts},   {"buckets", Kind::buckets},      {"archive", Kind::archive},
+    {"codes", Kind::codes},     {"everything", Kind::everything}};
 enum class Repeat { none, some, all };
 
 constexpr uint64_t kRepeatEvery = 10;  // seeds, of which one runs twice
@@ -102,7 +107,21 @@ Run run_with_code(uint64_t seed, bool verbose) {
   }
 }
 
+Run run_everything(uint64_t seed, bool verbose) {
+  const auto scenario = dfs::sim::everything::draw_scenario(seed);
+  Report report = dfs::sim::everything::simulate(scenario, verbose);
+  const Findings& found = report.findings;
+  char counts[256];
+  std::snprintf(counts, sizeof counts,
+                "%4.0f s simulated, %" PRIu64 " operations (%" PRIu64 " refused, %" PRIu64
+                " unknown), %" PRIu64 " harms, %" PRIu64 " promises checked",
+                std::chrono::duration<double>(report.simulated).count(), found.operations,
+                found.refused, found.unknown, report.harms, found.files_checked);
+  return {std::move(report.findings), report.trace_hash, scenario.describe(), counts};
+}
+
 Run run(Kind kind, uint64_t seed, bool verbose) {
+  if (kind == Kind::everything) return run_everything(seed, verbose);
   if (kind == Kind::group) return run_group(seed, verbose);
   if (kind == Kind::codes) return run_with_code(seed, verbose);
   if (kind == Kind::archive) {
@@ -129,7 +148,13 @@ std::string text_of(uint64_t seed, const Run& run) {
   return text;
 }
 
-bool run_seed(const Settings& settings, uint64_t seed, std::mutex& printing) {
+// What the threads share.
+struct Output {
+  std::mutex mutex;
+  dfs::sim::Tally tally;  // of all seeds
+};
+
+bool run_seed(const Settings& settings, uint64_t seed, Output& output) {
   current_seed = seed;
   Run first = run(settings.kind, seed, settings.verbose);
   const bool twice = settings.repeat == Repeat::all ||
@@ -140,7 +165,8 @@ bool run_seed(const Settings& settings, uint64_t seed, std::mutex& printing) {
     first.findings.fault("the same seed gave another history the second time");
   }
   const std::string text = text_of(seed, first);
-  const std::lock_guard lock(printing);
+  const std::lock_guard lock(output.mutex);
+  for (const auto& [name, count] : first.findings.tally) output.tally[name] += count;
   std::fputs(text.c_str(), stdout);
   std::fflush(stdout);
   return first.findings.good();
@@ -174,14 +200,9 @@ int main(int argc, char** argv) {
                  "cluster: heads, storage nodes and clients; group: replicas of a state machine "
                  "alone, which is quicker; locks: a cluster with little else; mounts: a cluster "
                  "with mounts; buckets: a cluster with the requests of S3; archive: a cluster that "
-                 "loses its heads; codes: these clusters with a coded pool (default: cluster)")
-      ->transform(CLI::CheckedTransformer(std::map<std::string, Kind>{{"cluster", Kind::cluster},
-                                                                      {"group", Kind::group},
-                                                                      {"locks", Kind::locks},
-                                                                      {"mounts", Kind::mounts},
-                                                                      {"buckets", Kind::buckets},
-                                                                      {"archive", Kind::archive},
-                                                                      {"codes", Kind::codes}}));
+                 "loses its heads; codes: these clusters with a coded pool; everything: all "
+                 "features and jobs at once (default: cluster)")
+      ->transform(CLI::CheckedTransformer(kKinds));
   CLI::Option* const seed = app.add_option("--seed", settings.first, "a single seed");
   app.add_option("--seeds", seeds, "several: FIRST..LAST, or how many (default: 1..50)");
   app.add_option("--jobs", settings.jobs, "seeds to run at the same time")
@@ -200,26 +221,26 @@ int main(int argc, char** argv) {
     return 2;
   }
   if (settings.verbose) settings.jobs = 1;
-  if (settings.kind == Kind::group) kind_name = "group";
-  if (settings.kind == Kind::locks) kind_name = "locks";
-  if (settings.kind == Kind::mounts) kind_name = "mounts";
-  if (settings.kind == Kind::buckets) kind_name = "buckets";
-  if (settings.kind == Kind::archive) kind_name = "archive";
-  if (settings.kind == Kind::codes) kind_name = "codes";
+  for (const auto& [name, kind] : kKinds) {
+    if (kind == settings.kind) kind_name = name.c_str();
+  }
 
   std::signal(SIGABRT, on_abort);
-  std::mutex printing;
+  Output output;
   std::atomic<uint64_t> next = settings.first;
   std::atomic<uint64_t> failed = 0;
   const auto work = [&] {
     for (uint64_t i = next++; i <= settings.last; i = next++) {
-      if (!run_seed(settings, i, printing)) ++failed;
+      if (!run_seed(settings, i, output)) ++failed;
     }
   };
   std::vector<std::thread> threads;
   for (unsigned i = 1; i < settings.jobs; ++i) threads.emplace_back(work);
   work();
   for (std::thread& thread : threads) thread.join();
+  for (const auto& [name, times] : output.tally) {
+    std::printf("%10" PRIu64 "  %s\n", times, name.c_str());
+  }
   const uint64_t count = settings.last - settings.first + 1;
   std::printf("%" PRIu64 " passed, %" PRIu64 " failed\n", count - failed, failed.load());
   return failed == 0 ? 0 : 1;

@@ -20,6 +20,7 @@ class Nemesis {
 
   void begin();
   void keep_moving() { administrator_.keep_moving(); }
+  bool lose_disk(Process& storage) { return active_ && administrator_.lose_disk(&storage); }
   // Heals the network and the disks, thaws and starts every process; no harm is done afterwards.
   // What the operator began still comes to its end.
   void end();

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "actors/monitor/monitor.h"
 #include "actors/storage/storage.h"
@@ -17,8 +18,12 @@ struct Options {
 
   uint32_t heads = 1;  // each a broker and a monitor with its lock actor, on one machine
   uint32_t storages = 3;
-  uint32_t late_storages = 0;  // of those, join later
-  uint32_t directories = 1;    // of each storage node
+  uint32_t late_storages = 0;                  // of those, join later
+  uint32_t directories = 1;                    // of each storage node
+  std::vector<std::string> disk_classes = {};  // of those directories; empty: they have none
+  uint64_t capacity_bytes = 16ull << 30;       // of each storage node
+  uint32_t full_percent = 95;
+  bool log_ins = false;  // each request needs a ticket
   uint32_t racks = 1;
   uint32_t replicas = 2;
   uint32_t groups = 16;
@@ -57,6 +62,7 @@ struct Options {
   archive::Settings archive = {.kept = true, .tells_nodes = true};
   bool packs = false;
   Duration pack_after = std::chrono::seconds(1);
+  Duration lifecycle_day = std::chrono::hours(24);
 
   NetworkOptions network;
   PoolTiming pool;

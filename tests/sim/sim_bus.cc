@@ -149,6 +149,7 @@ void SimBus::log(Level level, std::string_view event, std::initializer_list<LogF
     line.append(" ").append(field.key).append("=").append(field.value);
   }
   world_.trace("log", process_.name(), static_cast<uint64_t>(level), line);
+  if (world_.on_log) world_.on_log(level, event);
 }
 
 }  // namespace dfs::sim

@@ -66,6 +66,9 @@ class World {
   // For checkers: called after each event, with the process that it was of, or nullptr.
   std::function<void(Process*)> after_event;
 
+  // Called for each line that an actor logs.
+  std::function<void(Level, std::string_view event)> on_log;
+
   // The process whose actor is being called right now, or nullptr.
   const Process* running() const { return running_; }
 

@@ -1,0 +1,140 @@
+#include "tests/sim/everything/ending.h"
+
+#include "actors/client/memory_files.h"
+#include "messages/cluster/moves.h"
+#include "messages/cluster/space.h"
+#include "messages/doors/packs.h"
+#include "tests/sim/everything/disaster.h"
+#include "tests/sim/everything/set_up.h"
+
+namespace dfs::sim::everything {
+
+namespace {
+
+constexpr Duration kEndsWithin = std::chrono::minutes(3);
+
+// Repeats the flow until it succeeds. It returns the last error when the time is over.
+Done eventually(Stage& stage, std::function<Done()> attempt) {
+  const Duration end = stage.world.now() + kEndsWithin;
+  while (true) {
+    const Result<void> done = DFS_AWAIT(attempt());
+    if (done || stage.world.now() >= end || !stage.findings.good()) co_return done;
+    DFS_AWAIT(sleep(stage.client().bus(), std::chrono::seconds(1)));
+  }
+}
+
+Done forget_all_history(Stage& stage) {
+  Ledger::Claim claim(stage.ledger, {});
+  stage.ledger.will_forget_history(claim);
+  DFS_AWAIT_OK(ask_monitor(stage.client(), ForgetHistory{"/"}));
+  claim.end(Ledger::End::done);
+  co_return Result<void>();
+}
+
+Done put_zeros(Client& client, std::string path, uint64_t bytes) {
+  const auto zeros = std::make_shared<MemorySource>(std::string(bytes, '\0'));
+  DFS_AWAIT_OK(client.put(zeros, path, impatient()));
+  co_return Result<void>();
+}
+
+Done expect_no_work(Client& client) {
+  DFS_AWAIT_VALUE(const TaskList list, client.tasks());
+  for (const TaskView& task : list.tasks) {
+    const bool rests = task.kind == "reclaim" && task.state == TaskState::waiting;
+    if (task.state == TaskState::done || rests || task.kind == "scrub") continue;
+    co_return Error{Code::busy, "a task has unfinished work: " + to_json(task)};
+  }
+  DFS_AWAIT_VALUE(const MoveList moves, ask_monitor(client, ListMoves{}));
+  for (const MoveOrder& order : moves.orders) {
+    if (order.state != MoveState::open) continue;
+    co_return Error{Code::busy, "a move is open: " + to_json(order)};
+  }
+  DFS_AWAIT_VALUE(const Packing packing, ask_monitor(client, GetPacking{}));
+  if (packing.waiting == 0 && packing.to_rewrite == 0) co_return Result<void>();
+  co_return Error{Code::busy, "the packer has work: " + to_json(packing)};
+}
+
+Done remove_everything(Stage& stage) {
+  Client& client = stage.client();
+  DFS_AWAIT_VALUE(const SnapshotList list, client.snapshots(0));
+  for (const SnapshotView& each : list.snapshots) DFS_AWAIT_OK(client.delete_snapshot(each.name));
+  DFS_AWAIT_VALUE(const std::vector<KeyName> versions, list_versions(client, kVersioned));
+  for (auto name = versions.rbegin(); name != versions.rend(); ++name) {
+    DFS_AWAIT_OK(ask_monitor(client, DeleteKey{*name}));
+  }
+  DFS_AWAIT_VALUE(const ListReply top, client.list("/", "", kListEntriesMax));
+  for (const ListEntry& entry : top.entries) DFS_AWAIT_OK(client.remove("/" + entry.name, true));
+  co_return Result<void>();
+}
+
+// The files that dead mounts had open become history only when their sessions end.
+Done expect_no_blocks(Stage& stage) {
+  DFS_AWAIT_OK(forget_all_history(stage));
+  DFS_AWAIT_VALUE(const ClusterStatus status, stage.client().status());
+  for (const NodeStatus& node : status.nodes) {
+    if (node.heartbeat.blocks == 0) continue;
+    co_return Error{Code::busy, "storage/" + std::to_string(node.view.node) + " still has " +
+                                    std::to_string(node.heartbeat.blocks) + " blocks"};
+  }
+  co_return Result<void>();
+}
+
+}  // namespace
+
+Done release_tasks(Stage& stage) {
+  for (const char* task : kSteeredTasks) {
+    DFS_AWAIT_OK(stage.client().control_task({task, TaskAction::resume}));
+    DFS_AWAIT_OK(stage.client().control_task({task, TaskAction::limit}));
+  }
+  co_return Result<void>();
+}
+
+// The cluster counts as full when it still refuses after a pause. Else dead blocks of the users
+// make room by chance.
+Done thin_out_full_cluster(Stage& stage) {
+  for (int round = 0; round < 3; ++round) {
+    DFS_AWAIT_OK(forget_all_history(stage));
+    DFS_AWAIT(sleep(stage.client().bus(), std::chrono::seconds(3)));
+    DFS_AWAIT_VALUE(const bool is_full, add_ballast(stage, 4 * stage.options.capacity_bytes));
+    if (!is_full) co_return Error{Code::invalid, "the cluster takes more than its capacity"};
+  }
+  uint64_t freed = 0;
+  size_t seen = 0;
+  const auto is_ballast = [](const Promise& promise) {
+    return promise.kind == Promise::Kind::name && promise.content &&
+           is_within(promise.path(), kBallast);
+  };
+  for (const PromisePointer& file : stage.ledger.promises(is_ballast)) {
+    if (seen++ % 10 == 0) continue;
+    stage.ledger.drop(file);
+    freed += file->content->choices.front().size();
+    DFS_AWAIT_OK(stage.client().remove(file->path(), false));
+  }
+  DFS_AWAIT_OK(forget_all_history(stage));
+  const std::string large = std::string(kBallast) + "/large";
+  DFS_AWAIT_OK(eventually(stage, [&] { return put_zeros(stage.client(), large, freed / 4); }));
+  DFS_AWAIT_OK(stage.client().remove(large, false));
+  stage.count("endings: a full cluster has room again");
+  co_return DFS_AWAIT(forget_all_history(stage));
+}
+
+Done await_end_of_jobs(Stage& stage) {
+  DFS_AWAIT_OK(eventually(stage, [&] { return expect_no_work(stage.client()); }));
+  DFS_AWAIT_VALUE(const MoveList moves, ask_monitor(stage.client(), ListMoves{}));
+  for (const MoveOrder& order : moves.orders) {
+    stage.count(order.state == MoveState::done ? "jobs: an order is done"
+                                               : "jobs: an order is aborted");
+  }
+  co_return Result<void>();
+}
+
+// A rule may add a delete marker meanwhile.
+Done empty_cluster(Stage& stage) {
+  stage.ledger.give_up([](const Promise&) { return true; });
+  DFS_AWAIT_OK(eventually(stage, [&] { return remove_everything(stage); }));
+  DFS_AWAIT_OK(eventually(stage, [&] { return expect_no_blocks(stage); }));
+  stage.count("endings: all space is back");
+  co_return Result<void>();
+}
+
+}  // namespace dfs::sim::everything
