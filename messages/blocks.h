@@ -84,6 +84,7 @@ struct WriteBlock {
   Blob grant = {};               // to write
   bool wants_under_way = false;  // the sender understands PartUnderWay, and waits for it
   ShardHint shard = {};          // with the last part of a shard
+  bool frees = false;            // as in PlanFile; it counts only with the grant of a head
   using Reply = WriteBlockReply;
   const char* invalid() const {
     if (object == 0) return "object is 0";
@@ -97,7 +98,7 @@ struct WriteBlock {
     return shard.invalid();
   }
   DFS_MESSAGE(WriteBlock, object, index, group, epoch, upload, capacity, offset, last, crc32c,
-              chain, path_hint, file_hint, grant, wants_under_way, shard)
+              chain, path_hint, file_hint, grant, wants_under_way, shard, frees)
 };
 
 // No reply, but a word ahead of it, under the request's number: this node has the part, and bytes

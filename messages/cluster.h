@@ -125,9 +125,10 @@ struct Heartbeat {
   // Blocks of groups that the node has left, of which no member has shown a good copy yet.
   uint64_t blocks_stranded = 0;
   std::vector<ClassSpace> classes = {};  // by name
+  KeptSpace kept = {};
   DFS_MESSAGE(Heartbeat, node, boot, sequence, epoch, total_bytes, used_bytes, blocks, jobs_queued,
               bytes_written, bytes_read, accepts_writes, blocks_bad, directories,
-              directories_failed, losses, jobs, denied, blocks_stranded, classes)
+              directories_failed, losses, jobs, denied, blocks_stranded, classes, kept)
 
   // Then it takes no writes, but it is not full.
   bool all_disks_failed() const {

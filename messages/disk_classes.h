@@ -33,13 +33,21 @@ struct ClassSize {
   DFS_FIELDS(name, total_bytes)
 };
 
+// The part of the free space that writers do not get.
+struct KeptSpace {
+  uint64_t for_repairs = 0;  // work that frees space may use it too
+  uint64_t for_node = 0;     // no block gets it
+  DFS_FIELDS(for_repairs, for_node)
+};
+
 // The same directories in a heartbeat.
 struct ClassSpace {
   std::string name;
   uint64_t total_bytes = 0;
   uint64_t used_bytes = 0;
   bool accepts_writes = true;
-  DFS_FIELDS(name, total_bytes, used_bytes, accepts_writes)
+  KeptSpace kept = {};
+  DFS_FIELDS(name, total_bytes, used_bytes, accepts_writes, kept)
 
   uint64_t free_bytes() const { return total_bytes - std::min(used_bytes, total_bytes); }
 };

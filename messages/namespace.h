@@ -324,8 +324,10 @@ struct PlanFile {
   bool pack = false;
   // Of a pack or a move, in place of `path`. With `parents`, it is the pool of a storage class.
   std::string pool = {};
-  bool codes = false;  // the writer can make shards; else a coded pool is `unsupported`
-  bool moves = false;  // `object` is content, and the leader moves it to `pool`
+  bool codes = false;     // the writer can make shards; else a coded pool is `unsupported`
+  bool moves = false;     // `object` is content, and the leader moves it to `pool`
+  bool replaces = false;  // the bytes exist already, and their old copies will go
+  bool frees = false;     // they then take less space, so a head may use the room for repairs
   using Reply = PlanFileReply;
   const char* invalid() const {
     if (!key.bytes.empty() && key.bytes.size() != kKeyBytes) return "key is not of 32 bytes";
@@ -337,7 +339,7 @@ struct PlanFile {
     return bad_path(path);
   }
   DFS_MESSAGE(PlanFile, path, size, block_bytes, object, avoid, copies, grant, key, under, in, as,
-              parents, pack, pool, codes, moves)
+              parents, pack, pool, codes, moves, replaces, frees)
 };
 
 // Who acknowledged the blocks of one group: the nodes that hold every one of them. For a band,

@@ -36,7 +36,8 @@ enum class Verdict : uint8_t {
   pending = 2,  // an upload that may still be under way, or nothing certain yet
   dead = 3,     // declared dead in the log: to be removed
   stray = 4,    // of live content, whose layout has this block in another group, `home`
-  // Its object is in another pool. It may come back, so the verdict ends when the block is written.
+  // Its object is in another pool, and `home` has the block there. The object may come back, so the
+  // verdict ends when the block is written.
   moved = 5,
 };
 
@@ -48,8 +49,9 @@ struct BlockName {
 };
 struct BlockVerdict {
   Verdict verdict = Verdict::pending;
-  GroupId home = 0;  // of a stray
-  DFS_FIELDS(verdict, home)
+  GroupId home = 0;    // of a stray, and of a moved block
+  uint32_t slots = 0;  // of a moved block: its home is so many groups, from `home` on
+  DFS_FIELDS(verdict, home, slots)
 };
 
 inline constexpr size_t kVerdictsMax = 1000;
@@ -65,11 +67,13 @@ struct JudgeBlocksReply {
 struct JudgeBlocks {
   NodeId node = 0;
   std::vector<BlockName> blocks;
+  // The node deletes a moved block only with a proof. Other nodes get `pending` for such a block.
+  bool proves_moves = false;
   using Reply = JudgeBlocksReply;
   const char* invalid() const {
     return blocks.size() > kVerdictsMax ? "more than 1000 blocks" : nullptr;
   }
-  DFS_MESSAGE(JudgeBlocks, node, blocks)
+  DFS_MESSAGE(JudgeBlocks, node, blocks, proves_moves)
 };
 
 }  // namespace dfs

@@ -75,11 +75,12 @@ struct CheckCopiesReply {
 struct CheckCopies {
   GroupId group = 0;
   std::vector<CopyCheck> copies;
+  bool shards = false;  // the copies describe whole blocks, and the node holds a shard of each
   using Reply = CheckCopiesReply;
   const char* invalid() const {
     return copies.size() > kCopyChecksMax ? "more than 1000 copies" : nullptr;
   }
-  DFS_MESSAGE(CheckCopies, group, copies)
+  DFS_MESSAGE(CheckCopies, group, copies, shards)
 };
 
 struct FillSource {

@@ -32,9 +32,17 @@ struct TaskView {
   uint64_t limit = 0;             // bytes per second and node; 0: none
   int64_t eta_ms = -1;            // -1: unknown
   int64_t began_ms = 0;
-  std::string text;  // what it does, or why it waits or failed
+  std::string text;          // what it does, or why it waits or failed
+  std::string trouble = {};  // why it cannot go on; `text` has it too
+  // Of a job of the leader (cluster/jobs.h). A new leader counts from 0.
+  bool idle = false;         // it has nothing to do now
+  int64_t last_pass_ms = 0;  // when its last pass ended; 0: none has
+  uint64_t failures = 0;     // passes that left something out
+  uint64_t deleted = 0;      // JobKind::deletes says what it counts
+  uint64_t deleted_bytes = 0;
   DFS_FIELDS(id, kind, state, groups_left, blocks_done, bytes_done, bytes_total, bytes_per_second,
-             limit, eta_ms, began_ms, text)
+             limit, eta_ms, began_ms, text, trouble, idle, last_pass_ms, failures, deleted,
+             deleted_bytes)
 };
 
 struct TaskList {
@@ -42,8 +50,9 @@ struct TaskList {
   DFS_MESSAGE(TaskList, tasks)
 };
 struct ListTasks {
+  bool idle = false;  // also the jobs of the leader that are idle
   using Reply = TaskList;
-  DFS_MESSAGE(ListTasks)
+  DFS_MESSAGE(ListTasks, idle)
 };
 
 enum class TaskAction : uint8_t {

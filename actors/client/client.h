@@ -310,6 +310,7 @@ class Client : public Actor {
 
   // Nodes, pools and tasks (tasks.h).
   Task<Result<TaskList>> tasks();
+  Task<Result<TaskList>> tasks_and_idle_jobs();
   Task<Result<ControlTaskReply>> control_task(ControlTask request);
   Task<Result<ChangeNodeReply>> change_node(NodeId node, NodeAction action);
   Task<Result<ChangeNodeReply>> change_node(ChangeNode request);

@@ -10,6 +10,10 @@ Task<Result<TaskList>> Client::tasks() {
   return state_->ask(ListTasks{});
 }
 
+Task<Result<TaskList>> Client::tasks_and_idle_jobs() {
+  return state_->ask(ListTasks{.idle = true});
+}
+
 Task<Result<ControlTaskReply>> Client::control_task(ControlTask request) {
   return state_->ask(std::move(request));
 }

@@ -1,6 +1,7 @@
 // The rows of small objects and packs (packs.md).
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,12 @@ struct SmallBytesRow {
   DFS_FIELDS(bytes, wrapped)
 };
 
+struct PoolBacklog {
+  PoolId pool = 0;
+  uint64_t bytes = 0;
+  DFS_FIELDS(pool, bytes)
+};
+
 struct PackingRow {
   static constexpr bool kVersioned = false;
   Packing state;
@@ -27,7 +34,14 @@ struct PackingRow {
   Ino next_ino = 0;  // UINT64_MAX: all files are done
   uint64_t next_offset = 0;
   ObjectId next_object = 0;
-  DFS_FIELDS(state, next_ino, next_offset, next_object)
+  // The waiting bytes by pool. It lacks those that were queued below kSafeJobsLevel.
+  std::vector<PoolBacklog> backlogs = {};
+  DFS_FIELDS(state, next_ino, next_offset, next_object, backlogs)
+
+  uint64_t backlog_of(PoolId pool) const {
+    const auto found = std::ranges::find(backlogs, pool, &PoolBacklog::pool);
+    return found == backlogs.end() ? 0 : found->bytes;
+  }
 };
 
 // A small object that waits for a pack. Its pool and its number are in the key.

@@ -136,8 +136,9 @@ struct ObjectRow {
   bool placed = false;               // a move or a storage class has chosen its pool
   std::vector<PoolId> visited = {};  // pools that may have blocks which a move has left behind
   std::vector<PoolId> left = {};     // pools that it has moved out of
+  std::vector<ObjectId> former_packs = {};  // of those pools; they may still have its bytes
   DFS_FIELDS(state, ino, size, crc32c, block_bytes, groups, overrides, created_ms, died_ms, seal,
-             copies, slices, pool, pack, pack_offset, code, placed, visited, left)
+             copies, slices, pool, pack, pack_offset, code, placed, visited, left, former_packs)
 
   Layout layout(ObjectId id) const { return {id, block_bytes, groups, overrides, code}; }
 };
@@ -307,7 +308,8 @@ struct SnapshotRow {
 struct RetentionTimeRow {
   static constexpr bool kVersioned = false;
   int64_t retention_ms = 0;
-  DFS_FIELDS(retention_ms)
+  uint32_t uid = 0;  // who gave it
+  DFS_FIELDS(retention_ms, uid)
 };
 
 // The log entry of the snapshot whose name is in the key.
