@@ -17,6 +17,7 @@ struct ObjectCopy {
   std::string pool;
   Blob grant;              // to write
   int64_t created_ms = 0;  // for a first block that does not tell its time
+  bool frees = false;      // as in PlanFile
   // Awaited with the length of each block, before its first byte moves. An error ends the copy.
   std::function<Task<Result<void>>(uint64_t)> before_block;
   // Called when all copies of the blocks are durable, and again after it has returned `stale_map`.

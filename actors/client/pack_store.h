@@ -29,6 +29,9 @@ struct PackOrder {
   // Called when the pack is durable, and again after it has returned `stale_map`.
   std::function<Task<Result<void>>(WrittenPack)> commit = {};
   bool makes_parents = false;  // the directories above `path` may be missing, as those of a key
+  bool replaces = false;       // these two are as in PlanFile
+  bool frees = false;
+  std::function<void(ObjectId)> failed = {};  // the nodes may have blocks of this upload
 };
 
 class PackStore {

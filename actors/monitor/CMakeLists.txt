@@ -69,6 +69,7 @@ dfs_library(dfs_monitor
   content/object_pools.cc
   content/open_file.cc
   content/packs.cc
+  content/replacement.cc
   content/reserve_objects.cc
   content/slice_tree.cc
   content/table_objects.cc

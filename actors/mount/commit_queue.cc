@@ -11,6 +11,8 @@ namespace dfs::mount {
 
 namespace {
 
+// A rewrite needs all copies. While a node is away, each try would read its chunk in vain.
+constexpr Duration kRewritesPause = std::chrono::seconds(10);
 using std::chrono::milliseconds;
 
 constexpr uint64_t kWriteOverhead = 192;  // bytes of memory besides its own
@@ -292,7 +294,7 @@ void CommitQueue::tick() {
 // It goes in front of the writes that still collect.
 void CommitQueue::rewrite(uint64_t chunk) {
   fragmented_.erase(chunk);
-  if (!rewriting_.insert(chunk).second) return;
+  if (common_.bus.now() < rewrites_from_ || !rewriting_.insert(chunk).second) return;
   const Pointer change = std::make_shared<Queued>();
   change->request = {{file_.ino()}, writer_, Edit::rewrite, {{chunk, kChunkBytes}}};
   change->lock_losses = file_.lock_losses;
@@ -314,6 +316,9 @@ Task<void> CommitQueue::run(Pointer change, std::shared_ptr<MountedFile>) {
   DFS_AWAIT(await_turn(change));
   remove_first();
   if (edit == Edit::rewrite) rewriting_.erase(chunk);
+  if (edit == Edit::rewrite && reply.code() == Code::too_few_nodes) {
+    rewrites_from_ = common_.bus.now() + kRewritesPause;
+  }
   if (reply) {
     for (const uint64_t each : reply->urgent) rewrite(each);
     for (const uint64_t each : reply->fragmented) {

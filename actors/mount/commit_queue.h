@@ -118,6 +118,7 @@ class CommitQueue {
   Instant last_write_;
   std::set<uint64_t> fragmented_;  // chunks
   std::set<uint64_t> rewriting_;
+  Instant rewrites_from_ = {};
   uint64_t failures_ = 0;
   uint64_t failures_reported_ = 0;
   Error failure_;

@@ -86,12 +86,12 @@ Task<Result<void>> copy_object(Workbench bench, ObjectCopy order) {
   options.deadline = kCopyDeadline;
   options.jobs = kCopyJobs;
   options.block_bytes = object.layout.block_bytes;
-  options.copies = CopyLevel::all;  // the old copies will go
   options.lock = {};
   options.resume = {};
   ReadMemory memory(bench.bus, kPartBytes);
   SliceReader reader(bench, options, memory, [&](FileRange) { return locate_again(&order); });
   Upload upload(bench, std::make_shared<StoredBytes>(reader, order, object), list.path, options);
+  upload.make_replacement(order.frees);
   upload.make_move({object.layout.object, order.grant, order.pool}, std::move(name), order.commit);
   const Result<TransferReport> report = DFS_AWAIT(upload.run());
   DFS_AWAIT(sleep(bench.bus, Duration::zero()));  // not on the stack of a flow of `memory`

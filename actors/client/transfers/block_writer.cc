@@ -41,6 +41,7 @@ BlockWriter::AttemptPointer BlockWriter::Attempts::begin(const std::shared_ptr<B
   WriteBlock& head = attempt->head;
   head.object = object.object;
   head.grant = object.grant;
+  head.frees = object.frees;
   head.index = block->index;
   head.group = attempt->target.group;
   head.epoch = attempt->target.epoch;

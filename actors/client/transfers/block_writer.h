@@ -28,6 +28,7 @@ struct SendWindow {
 struct ObjectToWrite {
   ObjectId object = 0;
   Blob grant;
+  bool frees = false;  // as in WriteBlock
 };
 
 // What the first block says of its file.

@@ -51,11 +51,14 @@ Task<Result<TransferReport>> write_pack(Workbench bench, PackOrder order, Transf
   Upload upload(bench, std::make_shared<PackSource>(std::move(pack.bytes)), order.path,
                 std::move(options));
   if (order.makes_parents) upload.make_key(order.path, {});
+  if (order.replaces) upload.make_replacement(order.frees);
   upload.make_pack({Blob{key}, order.directory, order.pool}, [&](CommitFile stored) {
     const StoredObject object{stored.layout, stored.writes, stored.copies, stored.grant, {}};
     return order.commit({{object, stored.size, stored.crc32c, upload.pack_key()}, pack.offsets});
   });
-  co_return DFS_AWAIT(upload.run());
+  Result<TransferReport> report = DFS_AWAIT(upload.run());
+  if (!report && order.failed && upload.object() != 0) order.failed(upload.object());
+  co_return report;
 }
 
 }  // namespace dfs

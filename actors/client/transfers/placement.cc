@@ -59,6 +59,8 @@ PlanFile Placement::request_for_target() const {
   request.as = as_;
   request.parents = parents_;
   request.codes = true;
+  request.replaces = replaces_;
+  request.frees = frees_;
   request.pack = pack_.has_value();
   request.pool = pack_ ? pack_->pool : pool_;
   if (move_) {
@@ -84,7 +86,7 @@ Task<Result<void>> Placement::begin(uint64_t size, uint64_t block_bytes) {
   SparePlan& spare = transfer_.bench.spare_plan;
   PlanFileReply fresh;
   // Only the packs of joined puts come one by one.
-  const bool is_usual = (!pack_ || parents_) && request.pool.empty();
+  const bool is_usual = (!pack_ || parents_) && request.pool.empty() && !replaces_;
   if (auto plan = is_usual ? spare.take(request) : std::nullopt) {
     fresh = std::move(*plan);
     fresh.locked = false;  // it was made for another path
@@ -102,7 +104,7 @@ Task<Result<void>> Placement::begin(uint64_t size, uint64_t block_bytes) {
 Task<Result<Answer<PlanFile>>> Placement::ask_for_plan(PlanFile request) {
   while (true) {
     Result<Answer<PlanFile>> answer = DFS_AWAIT(transfer_.ask_monitor(request));
-    if (answer || !makes_room(answer.error())) co_return answer;
+    if (answer || replaces_ || !makes_room(answer.error())) co_return answer;
     if (transfer_.failed() || transfer_.out_of_time()) co_return answer;
     tell_of_wait(answer.error());
     const uint32_t pause_ms = std::clamp(answer.error().retry_after_ms, 100u, 2000u);
@@ -146,7 +148,8 @@ Task<Result<BlockTarget>> Placement::choose(uint32_t index, std::set<GroupId> sh
     if (planned_at_ != std::pair(transfer_.health.changes(), changes_)) {
       asked = DFS_AWAIT(plan_again());
       if (asked) continue;
-      if (!may_pass(asked.code())) co_return asked.error();
+      // The old copies are safe, so a replacement does not wait for nodes.
+      if (replaces_ || !may_pass(asked.code())) co_return asked.error();
     }
     if (auto target = pick_what_is_left(index)) co_return std::move(*target);
     if (transfer_.out_of_time()) {

@@ -43,6 +43,12 @@ class Placement {
   void plan_pack(PackPlanning pack) { pack_ = std::move(pack); }
   bool is_pack() const { return pack_.has_value(); }
   void plan_move(MovePlanning move) { move_ = std::move(move); }
+  // The old copies of the bytes will go, so the heads want all copies. `frees` is as in PlanFile.
+  void plan_replacement(bool frees) {
+    replaces_ = true;
+    frees_ = frees;
+  }
+  bool frees() const { return frees_; }
   void name_pool(std::string pool) { pool_ = std::move(pool); }  // of a storage class
 
   // Asks for an object and its groups. `size` may be Source::kUnknownSize. Fails, after the
@@ -81,7 +87,7 @@ class Placement {
   uint32_t copies_on(const std::vector<NodeId>& nodes) const;
   // As PlanFile and CommitFile want it said; 0: the pool's own.
   uint32_t copies_asked() const {
-    return transfer_.options.copies == CopyLevel::standard ? 0 : min_copies_;
+    return transfer_.options.copies == CopyLevel::standard && !replaces_ ? 0 : min_copies_;
   }
   Duration lease() const { return std::chrono::milliseconds(plan_.lease_ms); }  // 0: there is none
   GroupId home(uint32_t index) const { return plan_.groups[index % plan_.groups.size()].group; }
@@ -106,6 +112,8 @@ class Placement {
   Ino in_ = 0;  // as PlanFile has them
   Caller as_;
   bool parents_ = false;
+  bool replaces_ = false;
+  bool frees_ = false;
   std::optional<PackPlanning> pack_;
   std::optional<MovePlanning> move_;
   std::string pool_;

@@ -27,6 +27,7 @@ Task<Result<CommitWritesReply>> write_slices(Workbench bench, std::shared_ptr<So
   options.lock = {};
   options.resume = {};
   Upload upload(bench, std::move(source), request.file.path, std::move(options));
+  if (request.edit == Edit::rewrite) upload.make_replacement(false);
   upload.make_piece(
       {request.file.in, request.as, file.ino, hinted_offset(request.ranges, file.size),
        [&](CommitFile stored) { return commit_piece(request, std::move(stored), send, reply); }});

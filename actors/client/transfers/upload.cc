@@ -272,8 +272,9 @@ Task<Result<void>> Upload::store(std::shared_ptr<Block> block) {
     if (pause > Duration::zero()) DFS_AWAIT(sleep(transfer_.bench.bus, pause));
     DFS_AWAIT_VALUE(BlockTarget target, placement_.choose(block->index, block->shunned));
     Stored stored{target.group, target.epoch, 0, block->length, {}};
-    Result<WriteBlockReply> receipt = DFS_AWAIT(writer_.write(
-        block, std::move(target), {placement_.object(), placement_.grant()}, name_for(*block)));
+    const ObjectToWrite object{placement_.object(), placement_.grant(), placement_.frees()};
+    Result<WriteBlockReply> receipt =
+        DFS_AWAIT(writer_.write(block, std::move(target), object, name_for(*block)));
     if (receipt && placement_.copies_on(receipt->nodes) >= placement_.min_copies()) {
       stored.crc = receipt->crc32c;
       stored.nodes = std::move(receipt->nodes);

@@ -42,7 +42,10 @@ class Upload {
   void make_move(MovePlanning move, FileName name, Commit commit);
   // The source is a sealed pack, and `commit` names its members (pack_writer.h).
   void make_pack(PackPlanning pack, Commit commit);
-  const Blob& pack_key() const;  // as StoredPack has it
+  // The bytes exist already, and the commit ends their old copies. `frees` is as in PlanFile.
+  void make_replacement(bool frees) { placement_.plan_replacement(frees); }
+  ObjectId object() const { return placement_.object(); }  // 0: there is no plan
+  const Blob& pack_key() const;                            // as StoredPack has it
   // Only this key will open the content (customer_key.h). It does not leave the process.
   void use_customer_key(WrappingKey key) { customer_key_ = std::move(key); }
 

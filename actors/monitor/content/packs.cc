@@ -2,6 +2,7 @@
 
 #include "actors/monitor/content/object_pools.h"
 #include "actors/monitor/content/operations.h"
+#include "actors/monitor/content/replacement.h"
 #include "actors/monitor/tree/operations.h"
 #include "messages/key_wrap.h"
 #include "messages/reasons.h"
@@ -169,6 +170,14 @@ Result<void> NewPack::accept() {
   return add_row();
 }
 
+Result<void> NewPack::accept_replacement() {
+  if (const char* const why = stored_.invalid()) return Error{Code::malformed, why};
+  DFS_VALUE(const CommitFile upload,
+            with_all_copies(rows_, upload_of(stored_), Replacement::repack));
+  DFS_CHECK(accept_object(rows_, upload, 0));
+  return add_row();
+}
+
 Result<void> NewPack::accept_found() {
   ObjectRow object;
   object.size = stored_.size;
@@ -225,7 +234,7 @@ Result<void> NewPack::finish(bool for_good) {
 // keep its bytes.
 Result<Done> pack_objects(VersionedRows& rows, const PackObjects& request) {
   NewPack pack(rows, request.pack);
-  DFS_CHECK(pack.accept());
+  DFS_CHECK(pack.accept_replacement());
   bool has_dead = false;
   for (const PackMove& move : request.moves) {
     DFS_VALUE(const bool moved, move_into(rows, pack, move, request.changes_pool));

@@ -40,7 +40,8 @@ class NewPack {
   NewPack(VersionedRows& rows, const StoredPack& stored) : rows_(rows), stored_(stored) {}
 
   Result<void> accept();
-  Result<void> accept_found();  // by a rebuild, so without an upload
+  Result<void> accept_replacement();  // its members exist already
+  Result<void> accept_found();        // by a rebuild, so without an upload
   bool is_encrypted() const { return stored_.is_encrypted(); }
   PoolId pool() const { return pool_; }
   // Writes the row of a small object whose bytes are at this place. The places must rise.

@@ -195,6 +195,7 @@ Task<Result<void>> Packer::store(PackDraft draft) {
   Rows rows(head_.table);
   refresh_paths(rows, draft);
   PackOrder order{.items = std::move(draft.items), .pool = head_.cluster.pool(draft.pool).name};
+  order.replaces = true;
   order.commit = [this, &draft](WrittenPack pack) { return commit(draft, std::move(pack)); };
   co_return DFS_AWAIT(store_.write(std::move(order)));
 }

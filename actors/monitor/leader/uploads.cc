@@ -5,6 +5,7 @@
 #include "actors/monitor/cluster/bands.h"
 #include "actors/monitor/cluster/class_view.h"
 #include "actors/monitor/content/object_pools.h"
+#include "actors/monitor/content/replacement.h"
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/inode_paths.h"
 #include "actors/monitor/tree/quotas.h"
@@ -90,6 +91,10 @@ void UploadKeeper::plan_now(const Envelope& envelope, const PlanFile& request,
   if (!pool) return head_.service.refuse(envelope, pool.error());
   if (pool->code.is_set() && !request.codes) {
     return head_.service.refuse(envelope, writer_is_old(*pool));
+  }
+  if (request.replaces) {
+    const Replacement kind = request.moves ? Replacement::move : Replacement::repack;
+    pool->min_copies = copies_to_replace(head_.cluster, *pool, kind);
   }
   uint64_t block_bytes = head_.settings.block_bytes;
   if (pool->code.is_set()) block_bytes = coded_block_bytes(pool->code, block_bytes);

@@ -5,6 +5,7 @@
 #include "actors/monitor/content/file_target.h"
 #include "actors/monitor/content/operations.h"
 #include "actors/monitor/content/packs.h"
+#include "actors/monitor/content/replacement.h"
 #include "actors/monitor/content/slice_tree.h"
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/inode_paths.h"
@@ -181,7 +182,10 @@ class ContentEdit {
       return make_small({request_.content, request_.content_wrapped},
                         hinted_offset(ranges_, old_.size));
     }
-    const CommitFile upload = upload_in(request_, file_.path);
+    CommitFile upload = upload_in(request_, file_.path);
+    if (request_.edit == Edit::rewrite) {
+      DFS_VALUE(upload, with_all_copies(rows_, std::move(upload), Replacement::repack));
+    }
     DFS_CHECK(take_bytes(upload.seal.cipher != Cipher::none, replaces_all));
     DFS_CHECK(accept_object(rows_, upload, file_.ino));
     reasons_.drop(upload.layout.object);

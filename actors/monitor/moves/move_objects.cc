@@ -3,6 +3,7 @@
 
 #include "actors/monitor/content/object_pools.h"
 #include "actors/monitor/content/operations.h"
+#include "actors/monitor/content/replacement.h"
 #include "actors/monitor/moves/operations.h"
 #include "actors/monitor/rows/object_kinds.h"
 
@@ -94,6 +95,7 @@ Result<Done> finish_move(VersionedRows& rows, const FinishMove& command) {
   upload.writes = command.stored.writes;
   upload.copies = command.stored.copies;
   upload.content_wrapped = row->seal.cipher != Cipher::none;
+  DFS_VALUE(upload, with_all_copies(rows, std::move(upload), Replacement::move));
   DFS_CHECK(accept_blocks(rows, upload));
   DFS_VALUE(const std::set<PoolId> former, pools_of_layout(rows, row->layout(id)));
   for (const PoolId pool : former) {
