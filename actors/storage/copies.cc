@@ -99,13 +99,13 @@ Task<void> Copies::vouch(Envelope asker, CheckCopies check) {
   // Of the map under which the copies are looked at: a newer one would promise too much.
   CheckCopiesReply reply;
   reply.epoch = membership_.epoch();
-  for (const CopyCheck& copy : check.copies) {
-    const BlockKey key{copy.object, copy.index, check.group};
-    const bool right = DFS_AWAIT(verifier_.verify(key, copy.length, copy.crc32c, until));
+  for (size_t i = 0; i < check.copies.size(); ++i) {
+    const bool right = DFS_AWAIT(verifier_.vouch(check, i, until));
     if (bus_.now() >= until) co_return;  // nobody waits for the answer any more
     reply.good.push_back(right ? 1 : 0);
   }
   (void)bus_.reply(reply_to(asker, reply));
+  if (check.shards) co_return;  // the asker has no shard to offer
   for (size_t i = 0; i < reply.good.size(); ++i) {
     const CopyCheck& copy = check.copies[i];
     if (reply.good[i] == 1) continue;

@@ -54,6 +54,7 @@ Task<Result<DeletionProver::Judged>> DeletionProver::judge(std::vector<BlockView
   using R = Result<Judged>;
   JudgeBlocks request;
   request.node = membership_.identity().node;
+  request.proves_moves = true;
   const auto untouched = std::make_shared<Untouched>();
   std::erase_if(questions_, [](const auto& question) { return question.expired(); });
   questions_.push_back(untouched);
@@ -71,12 +72,15 @@ Task<Result<DeletionProver::Judged>> DeletionProver::judge(std::vector<BlockView
                                      " blocks and was asked about " +
                                      std::to_string(blocks.size()));
   }
-  Judged judged{{{}, 0, DeletionProof("dead")}, {}, {}, untouched};
+  Judged judged{{{}, 0, DeletionProof("dead")}, {}, {}, {}, untouched};
   for (size_t i = 0; i < blocks.size(); ++i) {
     switch (verdicts[i].verdict) {
       case Verdict::moved:
-        if (!judged.still_holds(key_of(blocks[i]))) break;
-        [[fallthrough]];
+        // Older heads name no home.
+        if (verdicts[i].slots != 0 && verdicts[i].slots <= kSlotsMax) {
+          judged.moved[{verdicts[i].home, verdicts[i].slots}].push_back(blocks[i]);
+        }
+        break;
       case Verdict::dead:
         judged.dead.keys.push_back(key_of(blocks[i]));
         judged.dead.bytes += blocks[i].length;
@@ -117,12 +121,41 @@ Task<Result<DeletionProver::Proven>> DeletionProver::surplus(GroupId group,
 
 Task<Result<DeletionProver::Proven>> DeletionProver::stray(GroupId home,
                                                            std::vector<BlockView> blocks) {
-  Result<Witnesses> witnesses = fellow_members(home);
-  if (!membership_.holds(home)) {
-    witnesses = DFS_AWAIT(complete_members(home));
+  DFS_AWAIT_VALUE(Witnesses witnesses, witnesses_of(home));
+  co_return DFS_AWAIT(prove("stray", home, std::move(witnesses), std::move(blocks)));
+}
+
+// A move keeps the size of the blocks. So a block has the same length and checksum in every pool.
+Task<Result<DeletionProver::Proven>> DeletionProver::moved(Home home,
+                                                           std::vector<BlockView> blocks) {
+  const std::vector<BlockView> whole = DFS_AWAIT(verifier_.whole_blocks(blocks));
+  std::vector<bool> held(blocks.size(), true);
+  std::vector<Epoch> epochs;
+  for (uint32_t slot = 0; slot < home.slots; ++slot) {
+    DFS_AWAIT_VALUE(const Witnesses witnesses, witnesses_of(home.first + slot));
+    CheckCopies check = check_of(home.first + slot, whole);
+    check.shards = home.slots > 1;
+    DFS_AWAIT_VALUE(const Votes votes, count(witnesses, std::move(check)));
+    for (size_t i = 0; i < held.size(); ++i) {
+      held[i] = held[i] && votes.copies[i] >= witnesses.replicas;
+    }
+    epochs.push_back(witnesses.epoch);
   }
-  if (!witnesses) co_return std::move(witnesses).error();
-  co_return DFS_AWAIT(prove("stray", home, std::move(*witnesses), std::move(blocks)));
+  for (uint32_t slot = 0; slot < home.slots; ++slot) {
+    DFS_CO_CHECK(check_epoch(home.first + slot, epochs[slot]));
+  }
+  Proven proven{{}, 0, DeletionProof("moved")};
+  for (size_t i = 0; i < blocks.size(); ++i) {
+    if (!held[i]) continue;
+    proven.keys.push_back(key_of(blocks[i]));
+    proven.bytes += blocks[i].length;
+  }
+  co_return proven;
+}
+
+Task<Result<DeletionProver::Witnesses>> DeletionProver::witnesses_of(GroupId home) {
+  if (membership_.holds(home)) co_return fellow_members(home);
+  co_return DFS_AWAIT(complete_members(home));
 }
 
 Task<void> DeletionProver::offer(GroupId group, std::vector<BlockView> blocks) {
@@ -203,34 +236,35 @@ Result<DeletionProver::Witnesses> DeletionProver::fellow_members(GroupId number)
 Task<Result<DeletionProver::Proven>> DeletionProver::prove(const char* why, GroupId group,
                                                            Witnesses witnesses,
                                                            std::vector<BlockView> blocks) {
-  const CheckCopies check = check_of(group, blocks);
-  std::vector<uint32_t> copies(blocks.size(), 0);
-  bool all_answered = true;
-  for (const FillSource& member : witnesses.members) {
-    const std::vector<uint8_t> good = DFS_AWAIT(ask(member, witnesses.epoch, check));
-    all_answered = all_answered && !good.empty();
-    for (size_t i = 0; i < good.size(); ++i) copies[i] += good[i] == 1 ? 1 : 0;
-  }
-  const Instant until = bus_.now() + time_to_read(check);
-  for (size_t i = 0; witnesses.self && i < blocks.size(); ++i) {
-    if (copies[i] + 1 != witnesses.replicas) continue;  // the own one makes no difference
-    const BlockKey own{blocks[i].object, blocks[i].index, group};
-    const bool right = DFS_AWAIT(verifier_.verify(own, blocks[i].length, blocks[i].crc32c, until));
-    copies[i] += right ? 1 : 0;
-  }
-  // Copies that others count on must not be counted twice: who has become a member meanwhile keeps
-  // what it has.
-  const Result<void> unchanged = check_epoch(group, witnesses.epoch);
-  if (!unchanged) co_return unchanged.error();
+  DFS_AWAIT_VALUE(const Votes votes, count(witnesses, check_of(group, blocks)));
   Proven proven{{}, 0, DeletionProof(why)};
-  if (all_answered) proven.nowhere = std::count(copies.begin(), copies.end(), 0u);
+  if (votes.all_answered) proven.nowhere = std::ranges::count(votes.copies, 0u);
   for (size_t i = 0; i < blocks.size(); ++i) {
     const BlockView& block = blocks[i];
-    if (copies[i] < witnesses.replicas) continue;
+    if (votes.copies[i] < witnesses.replicas) continue;
     proven.keys.push_back(key_of(block));
     proven.bytes += block.length;
   }
   co_return proven;
+}
+
+Task<Result<DeletionProver::Votes>> DeletionProver::count(Witnesses witnesses, CheckCopies check) {
+  Votes votes{std::vector<uint32_t>(check.copies.size(), 0)};
+  for (const FillSource& member : witnesses.members) {
+    const std::vector<uint8_t> good = DFS_AWAIT(ask(member, witnesses.epoch, check));
+    votes.all_answered = votes.all_answered && !good.empty();
+    for (size_t i = 0; i < good.size(); ++i) votes.copies[i] += good[i] == 1 ? 1 : 0;
+  }
+  const Instant until = bus_.now() + time_to_read(check);
+  for (size_t i = 0; witnesses.self && i < check.copies.size(); ++i) {
+    if (votes.copies[i] + 1 != witnesses.replicas) continue;  // the own one makes no difference
+    const bool right = DFS_AWAIT(verifier_.vouch(check, i, until));
+    votes.copies[i] += right ? 1 : 0;
+  }
+  // Copies that others count on must not be counted twice: who has become a member meanwhile keeps
+  // what it has.
+  DFS_CO_CHECK(check_epoch(check.group, witnesses.epoch));
+  co_return votes;
 }
 
 // One element per copy asked about, or none when the member cannot be counted on.

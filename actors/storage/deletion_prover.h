@@ -7,7 +7,9 @@
 //            very block on stable storage, and have just read all of it to be sure.
 //   stray    The block is live, but its object's layout has it in another group, its home; there it
 //            is proven as if it were surplus.
-//   moved    The block's object has left this pool for another.
+//   moved    The block's object is in another pool. There it is proven like a stray, and every slot
+//            of a band must vouch for its shard. The heads may be wrong about that place: a restore
+//            can have taken them back to a time before the last move.
 //
 // An object may move back into a group, and a write then accepts the block that is still here. So
 // the verdicts stray and moved end when a write or a fill for the block arrives after the question.
@@ -44,10 +46,17 @@ class DeletionProver {
   };
   // The groups and objects of one question that have got no write and no fill since.
   using Untouched = std::set<std::pair<GroupId, ObjectId>>;
+  // A group with copies, or the slots of a band.
+  struct Home {
+    GroupId first = 0;
+    uint32_t slots = 1;
+    auto operator<=>(const Home&) const = default;
+  };
   struct Judged {
-    Proven dead;  // and moved
+    Proven dead;
     std::vector<BlockView> live;
     std::map<GroupId, std::vector<BlockView>> strays;  // by home
+    std::map<Home, std::vector<BlockView>> moved;
     std::shared_ptr<const Untouched> untouched;
     bool still_holds(const BlockKey& key) const {
       return untouched->contains({key.group, key.object});
@@ -77,6 +86,8 @@ class DeletionProver {
   // Which of at most kCopyChecksMax strays are held at their home. Errors as above, but for
   // `invalid`.
   Task<Result<Proven>> stray(GroupId home, std::vector<BlockView> blocks);
+  // The same for blocks or shards whose object is in another pool.
+  Task<Result<Proven>> moved(Home home, std::vector<BlockView> blocks);
   // Shows at most kCopyChecksMax blocks of a group to those members that have damaged blocks. They
   // fetch what they lack. This proves nothing, so the members need not be complete.
   Task<void> offer(GroupId group, std::vector<BlockView> blocks);
@@ -88,10 +99,17 @@ class DeletionProver {
     std::vector<FillSource> members;  // others than this node
     bool self = false;                // this node's own copy in the group counts as well
   };
+  // How many witnesses vouch for each copy of a check.
+  struct Votes {
+    std::vector<uint32_t> copies;
+    bool all_answered = true;
+  };
+  Task<Result<Witnesses>> witnesses_of(GroupId home);
   Task<Result<Witnesses>> complete_members(GroupId group);
   Result<Witnesses> fellow_members(GroupId group) const;
   Task<Result<Proven>> prove(const char* why, GroupId group, Witnesses witnesses,
                              std::vector<BlockView> blocks);
+  Task<Result<Votes>> count(Witnesses witnesses, CheckCopies check);
   Task<std::vector<uint8_t>> ask(FillSource member, Epoch epoch, CheckCopies check);
   Result<void> check_epoch(GroupId group, Epoch epoch) const;
 

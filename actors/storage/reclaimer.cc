@@ -7,6 +7,9 @@ namespace dfs::storage {
 namespace {
 
 constexpr Duration kSoonMost = std::chrono::seconds(4);  // after a change of the map
+// A later pass over all blocks finds what is beyond these limits.
+constexpr size_t kLeftoversMax = 65'536;
+constexpr uint32_t kLeftoverTries = 8;  // with a pause of 1 s, 2 s, 4 s, …
 
 }  // namespace
 
@@ -64,7 +67,8 @@ void Reclaimer::stop() {
   bus_.cancel(timer_);
   scope_.clear();
   removing_.clear();
-  running_ = false;
+  leftovers_.clear();
+  running_ = frees_leftovers_ = false;
 }
 
 Duration Reclaimer::jitter(Duration most) {
@@ -121,38 +125,9 @@ void Reclaimer::on(const Envelope& request, const FreeBlocks& wanted) {
   scope_.spawn(free(origin_of(request), wanted.objects));
 }
 
-// What one group has of one object lies together: nothing else is read.
 Task<void> Reclaimer::free(Envelope asked, std::vector<DeadObject> objects) {
   const uint64_t before = removed_;
-  std::vector<BlockView> blocks;
-  Result<void> freed;
-  for (const DeadObject& dead : objects) {
-    for (const GroupId group : dead.groups) {
-      ListBlocks request;
-      request.object = dead.object;
-      request.group = group;
-      request.limit = kBatch;
-      for (bool more = dead.object != 0; more && freed;) {
-        Result<ListBlocksReply> page = store_.list(request);
-        if (!page) {
-          freed = page.error();
-          break;
-        }
-        more = page->more && !page->blocks.empty();
-        if (more) {
-          request.after_object = page->blocks.back().object;
-          request.after_index = page->blocks.back().index;
-          request.after_group = page->blocks.back().group;
-        }
-        blocks.insert(blocks.end(), page->blocks.begin(), page->blocks.end());
-        if (blocks.size() < kBatch) continue;
-        freed = DFS_AWAIT(free_dead(std::exchange(blocks, {})));
-      }
-    }
-  }
-  if (freed && !blocks.empty()) {
-    freed = DFS_AWAIT(free_dead(std::move(blocks)));
-  }
+  const Result<void> freed = DFS_AWAIT(look_at_objects(std::move(objects), &Reclaimer::free_dead));
   if (freed) {
     (void)bus_.reply(reply_to(asked, FreeBlocksReply{removed_ - before}));
   } else {
@@ -160,15 +135,96 @@ Task<void> Reclaimer::free(Envelope asked, std::vector<DeadObject> objects) {
   }
 }
 
-Task<Result<void>> Reclaimer::free_dead(std::vector<BlockView> blocks) {
-  while (!blocks.empty()) {
-    const size_t count = std::min<size_t>(blocks.size(), kBatch);
-    std::vector<BlockView> some(blocks.end() - static_cast<long>(count), blocks.end());
-    blocks.resize(blocks.size() - count);
-    DFS_AWAIT_VALUE(DeletionProver::Judged judged, prover_.judge(std::move(some)));
-    DFS_AWAIT_OK(remove(std::move(judged.dead)));
+// What one group has of one object lies together: nothing else is read. `look` gets at most kBatch
+// blocks at once.
+Task<Result<void>> Reclaimer::look_at_objects(std::vector<DeadObject> objects, Look look) {
+  std::vector<BlockView> blocks;
+  for (const DeadObject& dead : objects) {
+    for (const GroupId group : dead.groups) {
+      ListBlocks request;
+      request.object = dead.object;
+      request.group = group;
+      for (bool more = dead.object != 0; more;) {
+        request.limit = kBatch - static_cast<uint32_t>(blocks.size());
+        DFS_CO_VALUE(const ListBlocksReply page, store_.list(request));
+        more = page.more && !page.blocks.empty();
+        if (more) {
+          request.after_object = page.blocks.back().object;
+          request.after_index = page.blocks.back().index;
+          request.after_group = page.blocks.back().group;
+        }
+        blocks.insert(blocks.end(), page.blocks.begin(), page.blocks.end());
+        if (blocks.size() == kBatch) DFS_AWAIT_OK((this->*look)(std::exchange(blocks, {})));
+      }
+    }
   }
+  if (!blocks.empty()) DFS_AWAIT_OK((this->*look)(std::move(blocks)));
   co_return Result<void>();
+}
+
+Task<Result<void>> Reclaimer::free_dead(std::vector<BlockView> blocks) {
+  DFS_AWAIT_VALUE(DeletionProver::Judged judged, prover_.judge(std::move(blocks)));
+  DFS_AWAIT_OK(remove(std::move(judged.dead)));
+  queue_leftovers(judged);
+  co_return Result<void>();
+}
+
+void Reclaimer::queue_leftovers(const DeletionProver::Judged& judged) {
+  std::map<ObjectId, std::set<GroupId>> places;
+  for (const auto& [home, blocks] : judged.moved) {
+    for (const BlockView& block : blocks) places[block.object].insert(block.group);
+  }
+  for (const auto& [object, groups] : places) {
+    if (leftovers_.size() == kLeftoversMax) break;
+    leftovers_.push_back({{object, {groups.begin(), groups.end()}}});
+  }
+  if (!leftovers_.empty() && !std::exchange(frees_leftovers_, true)) scope_.spawn(free_leftovers());
+}
+
+// An object whose home cannot vouch for it now delays no other.
+Task<void> Reclaimer::free_leftovers() {
+  while (!leftovers_.empty()) {
+    const auto next = std::ranges::find_if(
+        leftovers_, [now = bus_.now()](const Leftover& each) { return each.due <= now; });
+    if (next == leftovers_.end()) {
+      DFS_AWAIT(sleep(bus_, kBusyPause));
+      continue;
+    }
+    Leftover leftover = std::move(*next);
+    leftovers_.erase(next);
+    const Result<void> freed =
+        DFS_AWAIT(look_at_objects({leftover.blocks}, &Reclaimer::free_moved));
+    if (freed || leftover.tries == kLeftoverTries) continue;
+    leftover.due = bus_.now() + std::chrono::seconds(1 << leftover.tries++);
+    leftovers_.push_back(std::move(leftover));
+  }
+  frees_leftovers_ = false;
+}
+
+Task<Result<void>> Reclaimer::free_moved(std::vector<BlockView> blocks) {
+  DFS_AWAIT_VALUE(DeletionProver::Judged judged, prover_.judge(std::move(blocks)));
+  DFS_AWAIT_OK(remove(std::move(judged.dead)));
+  const bool all = DFS_AWAIT(remove_moved(judged));
+  if (all) co_return Result<void>();
+  co_return Error{Code::busy, "the home of an object does not vouch for all its blocks"};
+}
+
+// False if some stay.
+Task<bool> Reclaimer::remove_moved(const DeletionProver::Judged& judged) {
+  bool all = true;
+  for (const auto& moved : judged.moved) {
+    for (std::vector<BlockView>& piece : DeletionProver::pieces(moved.second)) {
+      const size_t asked = piece.size();
+      Result<DeletionProver::Proven> proven =
+          DFS_AWAIT(prover_.moved(moved.first, std::move(piece)));
+      const auto holds = [&](const BlockKey& key) { return judged.still_holds(key); };
+      const bool stands = proven && std::ranges::all_of(proven->keys, holds);
+      all = all && stands && proven->keys.size() == asked;
+      if (!stands) break;
+      DFS_AWAIT(try_remove(std::move(proven)));
+    }
+  }
+  co_return all;
 }
 
 Task<Result<void>> Reclaimer::go_through(Scope scope) {
@@ -213,8 +269,10 @@ Task<Result<void>> Reclaimer::look_at(std::vector<BlockView> blocks) {
   DFS_AWAIT_VALUE(DeletionProver::Judged judged, prover_.judge(std::move(blocks)));
   size_t certain = judged.dead.keys.size() + judged.live.size();
   for (const auto& [home, strays] : judged.strays) certain += strays.size();
-  if (certain < count) left_over_ = true;
+  for (const auto& [home, moved] : judged.moved) certain += moved.size();
   DFS_AWAIT_OK(remove(std::move(judged.dead)));
+  const bool all_moved_went = DFS_AWAIT(remove_moved(judged));
+  if (certain < count || !all_moved_went) left_over_ = true;
   for (auto& strays : judged.strays) {
     const GroupId home = strays.first;
     for (std::vector<BlockView>& piece : DeletionProver::pieces(std::move(strays.second))) {

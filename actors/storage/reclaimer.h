@@ -1,7 +1,8 @@
 // Goes through the blocks of this node and removes those that the prover has proven to be needless:
-// of dead objects, strays, and surplus copies of groups that moved away.
+// of dead objects, of objects in other pools, strays, and surplus copies of groups that moved away.
 #pragma once
 
+#include <deque>
 #include <functional>
 #include <optional>
 #include <set>
@@ -35,7 +36,8 @@ class Reclaimer {
   void begin();
   // Looks soon after at the groups that this node is no part of any more.
   void map_changed();
-  // Looks at once at the blocks of objects that died, and answers how many were freed.
+  // Looks at once at the blocks of objects that died, and answers how many were freed. Blocks of
+  // objects that have moved need a proof, which takes time. They go after the answer.
   void on(const Envelope& request, const FreeBlocks& wanted);
   void stop();
 
@@ -47,6 +49,14 @@ class Reclaimer {
 
  private:
   enum class Scope { all, moved };  // `moved`: only groups that this node is no part of
+  // An object that the heads have named, and that has left blocks here.
+  struct Leftover {
+    DeadObject blocks;
+    uint32_t tries = 0;
+    Instant due = {};
+  };
+  using Look = Task<Result<void>> (Reclaimer::*)(std::vector<BlockView>);
+
   void note_left_groups();
   void look_soon();
   void schedule();
@@ -58,7 +68,12 @@ class Reclaimer {
   Task<Result<void>> remove(DeletionProver::Proven proven);
   Task<void> try_remove(Result<DeletionProver::Proven> proven);
   Task<void> free(Envelope asked, std::vector<DeadObject> objects);
+  Task<Result<void>> look_at_objects(std::vector<DeadObject> objects, Look look);
   Task<Result<void>> free_dead(std::vector<BlockView> blocks);
+  void queue_leftovers(const DeletionProver::Judged& judged);
+  Task<void> free_leftovers();
+  Task<Result<void>> free_moved(std::vector<BlockView> blocks);
+  Task<bool> remove_moved(const DeletionProver::Judged& judged);
   bool is_old(const BlockView& block) const;
 
   Bus& bus_;
@@ -77,6 +92,8 @@ class Reclaimer {
   std::multiset<GroupId> removing_;
   bool left_over_ = false;         // in this pass: something could not be proven yet
   std::set<GroupId> handed_over_;  // groups that this node was seen to leave, or that were counted
+  std::deque<Leftover> leftovers_;
+  bool frees_leftovers_ = false;
   StrandedBlocks stranded_;
   uint64_t stranded_before_ = 0;  // after the pass before
   uint64_t bytes_seen_ = 0;

@@ -33,6 +33,39 @@ Task<bool> Verifier::verify(BlockKey key, uint64_t length, uint32_t crc32c, Inst
   co_return right&& store_.has_good(key, length, crc32c);
 }
 
+Task<bool> Verifier::vouch(const CheckCopies& check, size_t number, Instant until) {
+  const CopyCheck copy = check.copies[number];
+  const BlockKey key{copy.object, copy.index, check.group};
+  if (!check.shards) co_return DFS_AWAIT(verify(key, copy.length, copy.crc32c, until));
+  const Volumes::Headers headers = DFS_AWAIT(headers_of({key}));
+  const Result<std::optional<BlockRow>> row = store_.find(key);
+  if (!headers.front() || !row || !row->has_value()) co_return false;
+  const ShardHint& shard = headers.front()->shard;
+  if (!shard.code.is_set() || shard.invalid() != nullptr) co_return false;
+  if (shard.block_length != copy.length || shard.block_crc32c != copy.crc32c) co_return false;
+  co_return DFS_AWAIT(verify(key, (*row)->length, shard.crcs[shard.slot], until));
+}
+
+Task<std::vector<BlockView>> Verifier::whole_blocks(std::vector<BlockView> blocks) {
+  std::vector<BlockKey> keys;
+  keys.reserve(blocks.size());
+  for (const BlockView& block : blocks) keys.push_back({block.object, block.index, block.group});
+  const Volumes::Headers headers = DFS_AWAIT(headers_of(std::move(keys)));
+  for (size_t i = 0; i < blocks.size(); ++i) {
+    if (!headers[i] || !headers[i]->shard.code.is_set()) continue;
+    blocks[i].length = headers[i]->shard.block_length;
+    blocks[i].crc32c = headers[i]->shard.block_crc32c;
+  }
+  co_return blocks;
+}
+
+Task<Volumes::Headers> Verifier::headers_of(std::vector<BlockKey> keys) {
+  Completion<Volumes::Headers> read;
+  store_.headers(keys, read.fire());
+  Volumes::Headers headers = co_await read;
+  co_return headers;
+}
+
 Task<bool> Verifier::read_all(BlockKey key, Instant until) {
   BlockStore* store = store_.holder_of(key);
   if (store == nullptr) co_return false;

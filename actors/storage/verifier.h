@@ -5,6 +5,7 @@
 #include "actors/storage/pacer.h"
 #include "actors/storage/volumes.h"
 #include "broker/task.h"
+#include "messages/repair.h"
 
 namespace dfs::storage {
 
@@ -20,10 +21,16 @@ class Verifier {
   // every byte of it was right when it was read from the disk, after the call and before `until`.
   // A copy found damaged is flagged as the scrub does it. Goes at the pace of repair.
   Task<bool> verify(BlockKey key, uint64_t length, uint32_t crc32c, Instant until);
+  // verify() for one copy of a check. It may ask for the shard of a block.
+  Task<bool> vouch(const CheckCopies& check, size_t number, Instant until);
+  // The same blocks of this node, but each shard has the length and checksum of its whole block. If
+  // its header cannot be read, it keeps its own. No other pool has such a block.
+  Task<std::vector<BlockView>> whole_blocks(std::vector<BlockView> blocks);
 
   size_t verifying() const { return verifying_; }
 
  private:
+  Task<Volumes::Headers> headers_of(std::vector<BlockKey> keys);
   Task<bool> read_all(BlockKey key, Instant until);
 
   Bus& bus_;

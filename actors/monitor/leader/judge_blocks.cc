@@ -134,7 +134,9 @@ Result<JudgeBlocksReply> UploadKeeper::judge_blocks(Rows& rows, const JudgeBlock
       DFS_VALUE(const bool unfinished, is_being_imported(rows, head_.cluster, block.object));
       if (!unfinished) verdict = verdict_of(head_.cluster, **object, block);
       DFS_VALUE(const auto of_move, verdict_of_move(rows, head_.cluster, **object, block));
-      if (of_move) verdict = {*of_move, 0};
+      if (of_move) verdict = *of_move;
+      const bool deletes_blindly = request.node != 0 && !request.proves_moves;
+      if (verdict.verdict == Verdict::moved && deletes_blindly) verdict = {Verdict::pending};
     } else if (block.object != 0 && judge->settled(block.object)) {
       verdict = {Verdict::dead, 0};
     } else if (request.node != 0 && judge->handed_out(block.object) && given_up(block.object)) {

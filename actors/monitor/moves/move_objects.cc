@@ -62,17 +62,20 @@ Result<Done> begin_moves(VersionedRows& rows, const BeginMoves& command) {
   return Done{};
 }
 
-Result<std::optional<Verdict>> verdict_of_move(Rows& rows, const ClusterView& cluster,
-                                               const ObjectRow& object, const BlockName& block) {
-  const std::optional<Verdict> none;
+// The verdict condemns nothing. It names the place where the node must find the bytes first.
+Result<std::optional<BlockVerdict>> verdict_of_move(Rows& rows, const ClusterView& cluster,
+                                                    const ObjectRow& object,
+                                                    const BlockName& block) {
+  const std::optional<BlockVerdict> none;
   if (object.state == ObjectState::dead || object.visited.empty()) return none;
   const GroupView* const group = cluster.group(block.group);
   if (group == nullptr || std::ranges::count(object.visited, group->pool) == 0) return none;
   DFS_VALUE(const std::vector<ObjectMove> moves, moves_under_way(rows));
   const bool arrives = std::ranges::count(moves, ObjectMove{block.object, group->pool}) > 0;
   const GroupView* const home = cluster.group(object.layout(block.object).group_of(block.index));
-  if (arrives || home == nullptr) return std::optional(Verdict::pending);
-  return home->pool == group->pool ? none : std::optional(Verdict::moved);
+  if (arrives || home == nullptr) return std::optional(BlockVerdict{Verdict::pending});
+  if (home->pool == group->pool) return none;
+  return std::optional(BlockVerdict{Verdict::moved, home->group, object.code.slots()});
 }
 
 Result<Done> finish_move(VersionedRows& rows, const FinishMove& command) {

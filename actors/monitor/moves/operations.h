@@ -20,7 +20,8 @@ Result<Done> finish_move(VersionedRows& rows, const FinishMove& command);
 Result<MoveList> list_moves(Rows& rows, const ListMoves& request, const Requester& who);
 
 // Of a block outside of its object's pool, if a move has brought or left it there.
-Result<std::optional<Verdict>> verdict_of_move(Rows& rows, const ClusterView& cluster,
-                                               const ObjectRow& object, const BlockName& block);
+Result<std::optional<BlockVerdict>> verdict_of_move(Rows& rows, const ClusterView& cluster,
+                                                    const ObjectRow& object,
+                                                    const BlockName& block);
 
 }  // namespace dfs

@@ -6,7 +6,7 @@ namespace dfs::storage {
 
 class DeletionProof {
  public:
-  const char* why() const { return why_; }  // for the log: "dead", "surplus", "stray"
+  const char* why() const { return why_; }  // for the log: "dead", "surplus", "stray", "moved"
 
  private:
   friend class DeletionProver;
