@@ -49,6 +49,7 @@ dfs_library(dfs_monitor
   cluster/node_clones.cc
   cluster/note_denied.cc
   cluster/placement.cc
+  cluster/pool_room.cc
   cluster/register_node.cc
   cluster/remove_node.cc
   cluster/set_classes.cc
@@ -84,18 +85,27 @@ dfs_library(dfs_monitor
   history/space_count.cc
   history/trim_events.cc
   history/yield_history.cc
-  leader/carrier.cc
+  jobs/carrier.cc
+  jobs/history_yield.cc
+  jobs/job.cc
+  jobs/job_runner.cc
+  jobs/leader_jobs.cc
+  jobs/lifecycles.cc
+  jobs/mover.cc
+  jobs/pack_copier.cc
+  jobs/pack_draft.cc
+  jobs/packer.cc
+  jobs/proposal.cc
+  jobs/repacker.cc
+  jobs/sweep.cc
+  jobs/upkeep.cc
   leader/denial_log.cc
   leader/examining.cc
   leader/freeing.cc
   leader/head_choice.cc
   leader/judge_blocks.cc
-  leader/lifecycles.cc
   leader/membership.cc
   leader/mount_leases.cc
-  leader/mover.cc
-  leader/pack_draft.cc
-  leader/packer.cc
   leader/rebalance.cc
   leader/recalls.cc
   leader/regrouping.cc
@@ -104,8 +114,6 @@ dfs_library(dfs_monitor
   leader/repair_tasks.cc
   leader/repairs.cc
   leader/space.cc
-  leader/sweep.cc
-  leader/upkeep.cc
   leader/uploads.cc
   mounts/callers.cc
   mounts/commit_changes.cc

@@ -20,11 +20,11 @@ void Monitor::State::begin_repairs() {
   reign->repairs->begin();
 }
 
-Result<TaskList> Monitor::State::list_tasks(Rows&, const ListTasks&, const Requester&) const {
+Result<TaskList> Monitor::State::list_tasks(Rows&, const ListTasks& request,
+                                            const Requester&) const {
   TaskList list;
   if (reign->repairs) list.tasks = reign->repairs->tasks();
-  for (TaskView& task : reign->packer.tasks()) list.tasks.push_back(std::move(task));
-  if (auto task = reign->mover.task()) list.tasks.push_back(std::move(*task));
+  for (TaskView& task : reign->jobs.tasks(request.idle)) list.tasks.push_back(std::move(task));
   if (list.tasks.size() > kBatchMax) list.tasks.resize(kBatchMax);
   return list;
 }

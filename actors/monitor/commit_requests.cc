@@ -1,6 +1,7 @@
 // Before content goes into the log, the head checks the grant of its upload, and wraps the bytes
 // of encrypted pools.
 #include <algorithm>
+#include <set>
 
 #include "actors/monitor/content/packs.h"
 #include "actors/monitor/monitor_state.h"
@@ -24,13 +25,17 @@ const PoolView* any_encrypted_pool(const ClusterView& cluster) {
   return found == pools.end() ? nullptr : &*found;
 }
 
-// Of a file, or of the new files of a directory. The log entry says what is wrong with a missing
-// file. That entry must not have the bytes in clear either.
-PoolView pool_at(Table& table, const ClusterView& cluster, const At& at, const Requester& asker) {
+// Of a file, or of the new files of a directory.
+Result<std::string> name_of_pool_at(Table& table, const At& at, const Requester& asker) {
   Rows rows(table);
-  const Result<Located> found = locate(rows, at, with_all_rights(asker));
-  Result<std::string> name = found ? pool_of_file(rows, *found) : found.error();
-  if (found && !found->inode.pool.empty()) name = found->inode.pool;
+  DFS_VALUE(const Located found, locate(rows, at, with_all_rights(asker)));
+  return found.inode.pool.empty() ? pool_of_file(rows, found) : found.inode.pool;
+}
+
+// The log entry says what is wrong with a missing file. That entry must not have the bytes in clear
+// either.
+PoolView pool_at(Table& table, const ClusterView& cluster, const At& at, const Requester& asker) {
+  const Result<std::string> name = name_of_pool_at(table, at, asker);
   return name ? cluster.pool_or_default(*name) : *any_encrypted_pool(cluster);
 }
 
@@ -88,10 +93,27 @@ Result<void> Monitor::State::check_pack(const StoredPack& pack) {
 }
 
 // Without packs, the heads would keep a whole file of this size for ever.
-Result<void> Monitor::State::check_inline(const CommitFile& request) {
+Result<void> Monitor::State::check_inline(const CommitFile& request, const std::string& path,
+                                          const std::string& pool) {
   const size_t bytes = request.content.bytes.size();
   if (bytes > kInlineBytesMax) DFS_CHECK(check_packs_on());
-  return bytes > kTinyBytesMax ? reign->packer.check_room() : Result<void>();
+  return bytes > kTinyBytesMax ? check_room_for(path, pool) : Result<void>();
+}
+
+// For content that will wait on the heads. `pool` is that of its storage class.
+Result<void> Monitor::State::check_room_for(const std::string& path, const std::string& pool) {
+  return reign->jobs.check_room_on_heads([&] {
+    Rows rows(table);
+    const auto name = pool.empty() ? pool_for(rows, first_missing(rows, path)) : pool;
+    return cluster().pool_or_default(name ? *name : "").id;
+  });
+}
+
+Result<void> Monitor::State::check_room_for(const At& file) {
+  return reign->jobs.check_room_on_heads([&] {
+    const Result<std::string> name = name_of_pool_at(table, file, asker);
+    return cluster().pool_or_default(name ? *name : "").id;
+  });
 }
 
 void Monitor::State::commit(const Envelope& envelope, Result<std::string> prepared) {
@@ -106,7 +128,7 @@ Result<std::string> Monitor::State::prepare_file(const CommitFile& request) {
   if (request.content_wrapped) {
     return Error{Code::invalid, "content_wrapped is filled in by the head"};
   }
-  DFS_CHECK(check_inline(request));
+  DFS_CHECK(check_inline(request, request.path));
   DFS_CHECK(pool_keys.check_seal(request));
   return pool_keys.wrap_content(request);
 }
@@ -114,7 +136,7 @@ Result<std::string> Monitor::State::prepare_file(const CommitFile& request) {
 Result<std::string> Monitor::State::prepare_writes(const CommitWrites& request) {
   DFS_CHECK(check_content(request));
   if (request.pack_offset != 0) return Error{Code::invalid, "only a batch has a pack"};
-  if (request.content.bytes.size() > kTinyBytesMax) DFS_CHECK(reign->packer.check_room());
+  if (request.content.bytes.size() > kTinyBytesMax) DFS_CHECK(check_room_for(request.file));
   for (const StoredObject& object : request.objects) {
     DFS_CHECK(grants.check_upload_of(asker, object.layout.object, object.grant));
     DFS_CHECK(pool_keys.check_seal(upload_in(request, request.file.path)));
@@ -130,14 +152,14 @@ Result<std::string> Monitor::State::prepare_writes(const CommitWrites& request) 
 Result<std::string> Monitor::State::prepare_changes(const CommitChanges& request) {
   if (request.packs.size() > 1) return Error{Code::invalid, "a batch has one pack at most"};
   for (const StoredPack& pack : request.packs) DFS_CHECK(check_pack(pack));
-  bool has_room = false;
+  std::set<Ino> with_room;
   const bool may_wrap = any_encrypted_pool(cluster()) != nullptr;
   std::map<Ino, Ino> made_in;
   const auto existing = [&](Ino ino) { return made_in.contains(ino) ? made_in[ino] : ino; };
   std::optional<CommitChanges> prepared;
   for (size_t i = 0; i < request.changes.size(); ++i) {
     const QueuedChange& change = request.changes[i];
-    if (change.type == Type::MakeInode && may_wrap) {
+    if (change.type == Type::MakeInode && (may_wrap || cluster().map().pools.size() > 1)) {
       DFS_VALUE(const MakeInode made, decode<MakeInode>(change.request.bytes));
       const Ino directory = existing(made.at.in);
       made_in[change.ino] = directory;
@@ -148,11 +170,12 @@ Result<std::string> Monitor::State::prepare_changes(const CommitChanges& request
     if (writes.pack_offset != 0 && request.packs.empty()) {
       return Error{Code::invalid, "a change names a pack, and the batch has none"};
     }
-    if (writes.content.bytes.size() > kTinyBytesMax && !std::exchange(has_room, true)) {
-      DFS_CHECK(reign->packer.check_room());
+    const At place{existing(writes.file.in)};
+    if (writes.content.bytes.size() > kTinyBytesMax && with_room.insert(place.in).second) {
+      DFS_CHECK(check_room_for(place));
     }
     if (!may_wrap || writes.content.bytes.empty()) continue;
-    const PoolView pool = pool_at(table, cluster(), {existing(writes.file.in)}, asker);
+    const PoolView pool = pool_at(table, cluster(), place, asker);
     DFS_VALUE(const bool wrapped, wrap_writes(pool_keys, pool, writes));
     if (!wrapped) continue;
     if (!prepared) prepared = request;
@@ -171,7 +194,7 @@ Result<std::string> Monitor::State::prepare_put(const PutKey& request) {
   if (content.content_wrapped) return Error{Code::invalid, "the head sets content_wrapped"};
   const ObjectId object = content.layout.object;
   if (object != 0) DFS_CHECK(grants.check_upload_of(asker, object, content.grant));
-  DFS_CHECK(check_inline(content));
+  DFS_CHECK(check_inline(content, request.name.path(), request.pool));
   if (has_check) return std::string();
   DFS_CHECK(pool_keys.check_seal(content));
   DFS_VALUE(std::string wrapped, pool_keys.wrap_content(content));

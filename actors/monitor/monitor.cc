@@ -100,22 +100,19 @@ Monitor::State::Reign::Reign(State& state)
             outcome ? uploads.retry_waiting_plans() : uploads.refuse_waiting_plans(outcome.error());
           }),
       nodes(state.leadership, state.members, state.grants, regrouping,
-            {[this, &state] {
-               upkeep.turn_grant_key();
-               state.watch_ailments();
-             },
+            {[&state] { state.watch_ailments(); },
              [this] {
                if (repairs) repairs->give_up_nodes();
              }}),
-      space(state.leadership),
+      space(state.leadership,
+            [this](uint64_t former_bytes) { return jobs.make_room(former_bytes); }),
       recalls(state.leadership, state.machine.leases(), state.machine.ways(), state.lease_counts,
               [this](MountId mount) { mounts.answer_renewal(mount); }),
       uploads(state.leadership, state.grants, state.pool_keys, state.machine.lock(), regrouping,
               space, recalls),
       mounts(state.leadership, recalls, std::bind_front(&State::room, &state)),
-      upkeep(state.leadership, uploads, mounts),
-      packer(state.leadership, state.pack_store, state.grants, state.pool_keys),
-      mover(state.leadership, state.pack_store, state.grants, packer, space),
+      jobs({state.leadership, state.pack_store, state.grants, state.pool_keys, uploads, space,
+            mounts}),
       denials(state.leadership) {}
 
 void Monitor::State::Reign::stop() {
@@ -129,9 +126,7 @@ void Monitor::State::Reign::stop() {
   uploads.stop();
   recalls.stop();
   mounts.stop();
-  upkeep.stop();
-  mover.stop();
-  packer.stop();
+  jobs.stop();
   denials.stop();
 }
 
@@ -271,7 +266,7 @@ void Monitor::State::serve() {
   reign->nodes.begin();
   reign->uploads.begin();
   reign->mounts.begin();
-  reign->upkeep.begin();
+  reign->jobs.begin();
   if (!cluster().rebuilding()) begin_work();
   reign->nodes.publish_map();
   if (leader_event) publish_event(*leader_event);
@@ -290,11 +285,9 @@ void Monitor::State::begin_work() {
   reign->archiving->begin_work();
   reign->uploads.reserve_objects();
   reign->regrouping.soon();
-  reign->upkeep.forget_objects();
-  reign->packer.begin();
-  reign->mover.begin();
   begin_repairs();
   reign->space.begin();
+  reign->jobs.begin_work();
 }
 
 void Monitor::State::follow() {

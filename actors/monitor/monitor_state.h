@@ -11,18 +11,16 @@
 #include "actors/monitor/cluster/head_finder.h"
 #include "actors/monitor/cluster/heard_counts.h"
 #include "actors/monitor/cluster/members.h"
+#include "actors/monitor/jobs/leader_jobs.h"
 #include "actors/monitor/leader/denial_log.h"
 #include "actors/monitor/leader/head_choice.h"
 #include "actors/monitor/leader/leadership.h"
 #include "actors/monitor/leader/membership.h"
 #include "actors/monitor/leader/mount_leases.h"
-#include "actors/monitor/leader/mover.h"
-#include "actors/monitor/leader/packer.h"
 #include "actors/monitor/leader/recalls.h"
 #include "actors/monitor/leader/regrouping.h"
 #include "actors/monitor/leader/repairs.h"
 #include "actors/monitor/leader/space.h"
-#include "actors/monitor/leader/upkeep.h"
 #include "actors/monitor/leader/uploads.h"
 #include "actors/monitor/member_relay.h"
 #include "actors/monitor/monitor.h"
@@ -70,9 +68,7 @@ struct Monitor::State : Service {
     Recalls recalls;
     UploadKeeper uploads;
     MountLeases mounts;
-    Upkeep upkeep;
-    Packer packer;
-    Mover mover;
+    LeaderJobs jobs;
     DenialLog denials;
     AilmentWatch ailments;
     HeadChoice head_choice;
@@ -128,7 +124,10 @@ struct Monitor::State : Service {
   void on(const Envelope& envelope, const CommitPack& request);
   Result<void> check_packs_on();
   Result<void> check_pack(const StoredPack& pack);
-  Result<void> check_inline(const CommitFile& request);
+  Result<void> check_inline(const CommitFile& request, const std::string& path,
+                            const std::string& pool = {});
+  Result<void> check_room_for(const std::string& path, const std::string& pool = {});
+  Result<void> check_room_for(const At& file);
   // These return the request as the log is to have it; empty when that is just as it came.
   Result<std::string> prepare_file(const CommitFile& request);
   Result<std::string> prepare_writes(const CommitWrites& request);

@@ -1,20 +1,6 @@
-#include <algorithm>
-
 #include "actors/monitor/monitor_state.h"
 
 namespace dfs {
-
-namespace {
-
-bool may_remove_tree(const MonitorMachine::Change& change) {
-  const Type type = change.command.type;
-  if (type == Type::RemoveName || type == Type::DeleteKey || type == Type::CommitChanges)
-    return false;
-  return std::any_of(change.events.begin(), change.events.end(),
-                     [](const Event& event) { return event.topic == "removed"; });
-}
-
-}  // namespace
 
 // Every head sees every change; the one that leads tells the world.
 void Monitor::State::applied(const MonitorMachine::Change& change) {
@@ -23,16 +9,10 @@ void Monitor::State::applied(const MonitorMachine::Change& change) {
   if (change.command.type == Type::CommitChanges) ++lease_counts.batches;
   if (!serving()) return;
   for (const Event& event : change.events) publish_event(event);
-  if (may_remove_tree(change)) reign->upkeep.prune_orphans();
   reign->uploads.applied(change.command);
   reign->mounts.applied(change.command);
+  reign->jobs.applied(change.command, change.events);
   const Type type = change.command.type;
-  if (type == Type::SetQuota) reign->upkeep.count_quotas();
-  if (type == Type::ForgetHistory) reign->upkeep.forget_former();
-  if (type == Type::DeleteSnapshot) {
-    reign->space.snapshot_deleted();
-    reign->upkeep.expire_history();
-  }
   if (type == Type::EndRebuild && !reign->repairs && !stopping) begin_work();
   if (type == Type::SetPool || type == Type::SetStanding) reign->regrouping.soon();
   if (change.map_changed) reign->nodes.publish_map();

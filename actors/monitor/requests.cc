@@ -139,9 +139,12 @@ void Monitor::State::on(const Envelope& envelope, const ShowFence& request) {
 void Monitor::State::on(const Envelope& envelope, const CommitFiles& request) {
   for (const SmallFile& file : request.files) {
     if (!has_fence(envelope, file.path, request.fence, request.fence_proof)) return;
+    if (file.content.bytes.size() <= kTinyBytesMax) continue;
+    if (const Result<void> room = check_room_for(file.path); !room) {
+      return refuse(envelope, room.error());
+    }
   }
-  const Result<void> room = reign->packer.check_room();
-  room ? change(envelope) : refuse(envelope, room.error());
+  change(envelope);
 }
 
 void Monitor::State::on(const Envelope& envelope, const CopyFile& request) {

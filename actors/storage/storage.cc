@@ -224,6 +224,7 @@ struct Storage::State {
     heartbeat.losses = store.losses();
     heartbeat.total_bytes = stats.total_bytes;
     heartbeat.used_bytes = stats.used_bytes;
+    heartbeat.kept = stats.kept;
     heartbeat.classes = all.classes;
     heartbeat.blocks = stats.blocks;
     heartbeat.jobs_queued = stats.jobs;

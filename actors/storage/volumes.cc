@@ -39,6 +39,8 @@ void add(BlockStoreStats& sum, const BlockStoreStats& one) {
   sum.bytes_written += one.bytes_written;
   sum.bytes_read += one.bytes_read;
   sum.syncs += one.syncs;
+  sum.kept.for_repairs += one.kept.for_repairs;
+  sum.kept.for_node += one.kept.for_node;
   sum.accepts_writes = sum.accepts_writes || one.accepts_writes;
 }
 
@@ -478,7 +480,7 @@ VolumesStats Volumes::stats() const {
     if (!volume.disk_class.empty()) add(classes[volume.disk_class], own);
   }
   for (const auto& [name, sum] : classes) {
-    stats.classes.push_back({name, sum.total_bytes, sum.used_bytes, sum.accepts_writes});
+    stats.classes.push_back({name, sum.total_bytes, sum.used_bytes, sum.accepts_writes, sum.kept});
   }
   return stats;
 }

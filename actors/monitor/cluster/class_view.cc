@@ -32,7 +32,7 @@ std::optional<ClassSpace> ClassView::space(NodeId node) const {
   const Heartbeat* const beat = members_.last(node);
   if (beat == nullptr || beat->total_bytes == 0) return std::nullopt;
   if (name_.empty()) {
-    return ClassSpace{name_, beat->total_bytes, beat->used_bytes, beat->accepts_writes};
+    return ClassSpace{name_, beat->total_bytes, beat->used_bytes, beat->accepts_writes, beat->kept};
   }
   const ClassSpace* const disks = find_class(beat->classes, name_);
   return disks != nullptr ? *disks : ClassSpace{name_, 0, 0, false};

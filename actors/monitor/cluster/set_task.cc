@@ -3,6 +3,8 @@
 #include "actors/monitor/cluster/holders.h"
 #include "actors/monitor/cluster/operations.h"
 #include "actors/monitor/rows/move_rows.h"
+#include "messages/cluster/jobs.h"
+#include "messages/raft.h"
 
 namespace dfs {
 
@@ -107,6 +109,12 @@ Result<void> check(VersionedRows& rows, const ControlTask& request, bool active)
   if (request.id == kMoveTask && rows.level() >= kCodesLevel) {
     if (start) return no_such_action(request.id, "pause, resume, abort, limit");
     return {};
+  }
+  const JobKind* const kind = rows.level() >= kSafeJobsLevel ? job::named(request.id) : nullptr;
+  if (kind != nullptr) {
+    const bool limit = request.action == TaskAction::limit;
+    if (!start && !abort && (!limit || kind->moves_bytes)) return {};
+    return no_such_action(request.id, kind->moves_bytes ? "pause, resume, limit" : "pause, resume");
   }
   if (request.id == "rebalance") {
     const bool can_wait = begins_by_itself(rows, request.id) && !abort;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/monitor/content/packs.h"
 #include "actors/monitor/rows/object_kinds.h"
 #include "actors/monitor/tree/tree.h"
 #include "messages/reasons.h"
@@ -67,6 +68,9 @@ Result<void> place_small_object(VersionedRows& rows, ObjectId id, ObjectRow& row
     DFS_VALUE(WaitingRow waiting, rows.require<WaitingRow>(keys::waiting(row.pool, id)));
     rows.erase<WaitingRow>(keys::waiting(row.pool, id));
     rows.put(keys::waiting(pool, id), std::move(waiting));
+    DFS_CHECK(count_waiting(rows, row, false));
+    row.pool = pool;
+    DFS_CHECK(count_waiting(rows, row, true));
   }
   row.pool = pool;
   mark_placed(rows, row);

@@ -1,5 +1,7 @@
 #include "actors/monitor/content/packs.h"
 
+#include <algorithm>
+
 #include "actors/monitor/content/object_pools.h"
 #include "actors/monitor/content/operations.h"
 #include "actors/monitor/content/replacement.h"
@@ -57,6 +59,23 @@ Result<void> judge_pack(VersionedRows& rows, ObjectId id, PackRow pack, bool for
   return {};
 }
 
+Result<void> mark_former_pack(VersionedRows& rows, ObjectId id) {
+  DFS_VALUE(auto pack, rows.get<PackRow>(keys::pack(id)));
+  return pack ? judge_pack(rows, id, std::move(*pack), true) : Result<void>();
+}
+
+// A member that moves to another pool leaves its bytes in a pack that may live on. The row names
+// such packs, so that `history forget` finds them.
+Result<void> remember_pack(VersionedRows& rows, ObjectRow& row) {
+  constexpr size_t kFormerPacksMax = 4;
+  if (rows.level() < kSafeJobsLevel) return {};
+  row.former_packs.push_back(row.pack);
+  if (row.former_packs.size() <= kFormerPacksMax) return {};
+  const ObjectId oldest = row.former_packs.front();
+  row.former_packs.erase(row.former_packs.begin());
+  return mark_former_pack(rows, oldest);
+}
+
 // The packer has seen the object a moment ago.
 Result<bool> move_into(VersionedRows& rows, NewPack& pack, const PackMove& move,
                        bool changes_pool) {
@@ -66,6 +85,7 @@ Result<bool> move_into(VersionedRows& rows, NewPack& pack, const PackMove& move,
   if (changes_pool) {
     DFS_VALUE(const PackRow former, rows.require<PackRow>(keys::pack(move.from)));
     mark_moved(rows, *row, former.pool);
+    DFS_CHECK(remember_pack(rows, *row));
   }
   DFS_CHECK(release_bytes(rows, move.object, *row, false));
   const FileRange place{move.pack_offset, row->size};
@@ -97,10 +117,24 @@ Result<void> queue_for_packing(VersionedRows& rows, ObjectId id, const std::stri
   if (entry.written_ms == 0) entry.written_ms = rows.time_ms();
   rows.insert(keys::waiting(row.pool, id), WaitingRow{std::move(entry)});
   rows.put(keys::object(id), row);
-  return change_counts(rows, [&](Packing& counts) {
-    ++counts.waiting;
-    counts.waiting_bytes += row.size;
-  });
+  return count_waiting(rows, row, true);
+}
+
+Result<void> count_waiting(VersionedRows& rows, const ObjectRow& row, bool arrives) {
+  DFS_VALUE(PackingRow packing, packing_of(rows));
+  const auto change = [&](uint64_t& count, uint64_t by) {
+    count = arrives ? count + by : count - std::min(count, by);
+  };
+  change(packing.state.waiting, 1);
+  change(packing.state.waiting_bytes, row.size);
+  if (rows.level() >= kSafeJobsLevel) {
+    std::vector<PoolBacklog>& all = packing.backlogs;
+    const auto own = std::ranges::find(all, row.pool, &PoolBacklog::pool);
+    change(own != all.end() ? own->bytes : all.emplace_back(PoolBacklog{row.pool}).bytes, row.size);
+    std::erase_if(all, [](const PoolBacklog& each) { return each.bytes == 0; });
+  }
+  rows.put(keys::kPacking, std::move(packing));
+  return {};
 }
 
 Result<ObjectId> spill_content(VersionedRows& rows, Reasons& reasons, FileContent& content,
@@ -127,10 +161,10 @@ Result<void> release_bytes(VersionedRows& rows, ObjectId id, const ObjectRow& ro
     rows.erase<SmallBytesRow>(keys::small_bytes(id));
     if (row.size == 0) return {};
     rows.erase<WaitingRow>(keys::waiting(row.pool, id));
-    return change_counts(rows, [&](Packing& counts) {
-      --counts.waiting;
-      counts.waiting_bytes -= row.size;
-    });
+    return count_waiting(rows, row, false);
+  }
+  if (for_good) {
+    for (const ObjectId former : row.former_packs) DFS_CHECK(mark_former_pack(rows, former));
   }
   DFS_CHECK(change_counts(rows, [&](Packing& counts) {
     --counts.members;

@@ -16,6 +16,8 @@ Result<bool> packs_are_on(VersionedRows& rows);
 // is the name of the pool of its file; empty: the default one.
 Result<void> queue_for_packing(VersionedRows& rows, ObjectId id, const std::string& pool,
                                PackEntry entry);
+// A small object begins or ends to wait in the pool of its row.
+Result<void> count_waiting(VersionedRows& rows, const ObjectRow& row, bool arrives);
 
 // Moves content that is too large for an inode into a small object. Returns that object, or 0.
 // `always`: also if it would fit.
@@ -25,7 +27,7 @@ Result<ObjectId> spill_content(VersionedRows& rows, Reasons& reasons, FileConten
 Result<void> queue_whole_file(VersionedRows& rows, ObjectId id, const std::string& path, Ino ino);
 
 // Removes the bytes of a small object from the heads or from the count of their pack. `for_good`:
-// the packer must rewrite that pack, however full it is.
+// the packer must rewrite each pack that has these bytes, however full it is.
 Result<void> release_bytes(VersionedRows& rows, ObjectId id, const ObjectRow& row, bool for_good);
 
 // `conflict` unless new files at `path` belong to the pool of the pack.

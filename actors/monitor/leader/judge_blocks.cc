@@ -157,6 +157,16 @@ bool UploadKeeper::given_up(ObjectId object) const {
          !still_ours(next_ids_);
 }
 
+// If a commit of the upload is on its way, the log decides between the two.
+void UploadKeeper::give_up(ObjectId object, PoolId pool) {
+  leases_.end(object);
+  head_.service.propose(DeclareDead{{object}},
+                        [this, object, pool](const Result<Outcome>& outcome) {
+                          if (!outcome) return head_.command_failed("DeclareDead", outcome.error());
+                          space_.free_blocks_in_pool(object, pool);
+                        });
+}
+
 void UploadKeeper::declare_dead() {
   if (!head_.works() || declaring_ || doomed_.empty()) return;
   DeclareDead command;

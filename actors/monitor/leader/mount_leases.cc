@@ -25,11 +25,6 @@ bool is_on_way(const TreeLeases::Found& leases, Ino directory, const Requester& 
 
 }  // namespace
 
-void MountLeases::stop() {
-  timer_.cancel();
-  sweep_.stop();
-}
-
 void MountLeases::refuse_waiting(const Error& error) {
   for (const auto& [mount, waiting] : std::exchange(waiting_, {})) {
     head_.service.refuse(waiting.renewal.envelope, error);
@@ -95,14 +90,12 @@ Result<RenewMountReply> MountLeases::news_of(Rows& rows, const Renewal& renewal)
 
 void MountLeases::applied(const Command& command) {
   if (command.type == Type::OpenMount) leases_.renew(command.index);
-  if (command.type == Type::OpenMount || command.type == Type::CloseMount) sweep();
 }
 
 void MountLeases::tick() {
   timer_.set(head_.settings.mount_lease / kLeaseTicks, [this] { tick(); });
   leases_.tick();
   recalls_.tidy();
-  sweep();
   if (!leases_.complete()) return;
   const auto sessions = Rows(head_.table).first_keys(std::string(1, keys::kMount), kMountsMax);
   if (!sessions) return;
@@ -114,13 +107,6 @@ void MountLeases::tick() {
       if (!outcome) head_.command_failed("ExpireMount", outcome.error());
     });
   }
-}
-
-void MountLeases::sweep() {
-  if (!head_.works() || sweep_.running()) return;
-  if (any_row(head_.table, keys::kUnindexed)) return sweep_.propose(IndexNames());
-  if (any_row(head_.table, keys::kEndedMount)) return sweep_.propose(ClearMounts());
-  if (any_row(head_.table, keys::kDeadIndex)) sweep_.propose(ReleaseIndexes());
 }
 
 }  // namespace dfs

@@ -1,4 +1,4 @@
-// The leases of mount sessions. The leader ends a session that is silent, and clears up after it.
+// The leases of mount sessions. The leader ends a session that is silent.
 #pragma once
 
 #include <map>
@@ -7,7 +7,6 @@
 #include "actors/leases.h"
 #include "actors/monitor/leader/leadership.h"
 #include "actors/monitor/leader/recalls.h"
-#include "actors/monitor/leader/sweep.h"
 #include "messages/doors/mounts.h"
 
 namespace dfs {
@@ -16,14 +15,10 @@ class MountLeases {
  public:
   using AskRoom = std::function<Result<RoomReply>(Rows&, const GetRoom&, const Requester&)>;
   MountLeases(const Leadership& head, Recalls& recalls, AskRoom ask_room)
-      : head_(head),
-        recalls_(recalls),
-        ask_room_(std::move(ask_room)),
-        timer_(head.bus),
-        sweep_(head, [this] { sweep(); }) {}
+      : head_(head), recalls_(recalls), ask_room_(std::move(ask_room)), timer_(head.bus) {}
 
   void begin() { tick(); }
-  void stop();
+  void stop() { timer_.cancel(); }
   void refuse_waiting(const Error& error);
 
   // Linearizable like any read: a leader that was deposed without its knowledge renews nothing.
@@ -50,7 +45,6 @@ class MountLeases {
   void answer(const Renewal& renewal);
   Result<RenewMountReply> news_of(Rows& rows, const Renewal& renewal);
   void tick();
-  void sweep();
 
   const Leadership& head_;
   Recalls& recalls_;
@@ -59,7 +53,6 @@ class MountLeases {
   std::set<MountId> expiring_;  // ExpireMount is on its way into the log
   std::map<MountId, WaitingRenewal> waiting_;
   JobTimer timer_;
-  Sweep sweep_;
 };
 
 }  // namespace dfs

@@ -1,10 +1,8 @@
 #include "actors/monitor/leader/space.h"
 
 #include <algorithm>
-#include <cstdio>
 
-#include "actors/monitor/leader/sweep.h"
-#include "actors/monitor/rows/commands.h"
+#include "actors/monitor/cluster/pool_room.h"
 #include "actors/monitor/tree/tree.h"
 
 namespace dfs {
@@ -15,22 +13,6 @@ constexpr size_t kRowsCounted = 1000;
 constexpr Duration kCountPause = std::chrono::milliseconds(5);
 constexpr int kRest = 20;  // times as long as a count takes it is good enough, while the log grows
 constexpr Duration kPatience = std::chrono::seconds(2);  // then the last count must do
-
-constexpr Duration kYieldCheck = std::chrono::seconds(1);
-constexpr Duration kYieldPause = std::chrono::seconds(5);  // until the nodes have freed the blocks
-constexpr Duration kFreedWithin = std::chrono::seconds(30);
-constexpr uint32_t kYieldMore = 2;  // percent, so that it is not done at once
-
-std::string amount(uint64_t bytes) {
-  constexpr const char* kUnits[] = {"B", "KiB", "MiB", "GiB", "TiB", "PiB"};
-  size_t unit = 0;
-  auto value = static_cast<double>(bytes);
-  for (; value >= 1024 && unit + 1 < std::size(kUnits); ++unit) value /= 1024;
-  char text[32];
-  std::snprintf(text, sizeof text, value < 10 && unit > 0 ? "%.1f %s" : "%.0f %s", value,
-                kUnits[unit]);
-  return text;
-}
 
 struct Help {
   uint64_t bytes = 0;
@@ -65,7 +47,6 @@ std::vector<Help> help_in(const SpaceReport& report, bool admin) {
 }  // namespace
 
 void SpaceKeeper::begin() {
-  yield_history();
   freeing_ = std::make_unique<Freeing>(head_.bus, head_.calls, head_.table, head_.cluster,
                                        [this] { return head_.replica.time_ms(); });
   freeing_->begin();
@@ -75,7 +56,14 @@ void SpaceKeeper::stop() {
   stop_freeing();
   count_timer_.cancel();
   patience_.cancel();
-  yield_timer_.cancel();
+}
+
+void SpaceKeeper::free_blocks_in_pool(ObjectId object, PoolId pool) {
+  std::vector<GroupId> groups;
+  for (const GroupView& group : head_.cluster.map().groups) {
+    if (group.pool == pool) groups.push_back(group.group);
+  }
+  free_blocks(object, groups);
 }
 
 void SpaceKeeper::tell_report(const Envelope& envelope) {
@@ -139,8 +127,7 @@ void SpaceKeeper::refuse_full(const Envelope& envelope, Error error, const Reque
   const bool admin = who.admin && who.below.empty();
   with_count(envelope, [this, full = std::move(error), admin](const Envelope& asked) {
     Error error = full;
-    if (makes_room()) {
-      yield_history();
+    if (relief_(report_.former) || nodes_free_blocks()) {
       return head_.service.refuse(
           asked, Error{Code::no_space,
                        "the storage nodes are full, and former versions are being freed "
@@ -154,83 +141,6 @@ void SpaceKeeper::refuse_full(const Envelope& envelope, Error error, const Reque
     error.cause["former_bytes"] = std::to_string(report_.former);
     head_.service.refuse(asked, error);
   });
-}
-
-// Whether a writer should wait: there is more that can be forgotten, or nodes free blocks of what
-// died, or did a moment ago and have not told of the room yet.
-bool SpaceKeeper::makes_room() const {
-  if (freeing_ != nullptr && freeing_->makes_room()) return true;
-  if (yielding_) return true;
-  if (yielded_ != Instant() && head_.bus.now() - yielded_ < kYieldPause) return true;
-  const auto now = room();
-  return head_.settings.yield_percent != 0 && now && is_short(*now) && report_.former > 0;
-}
-
-bool SpaceKeeper::is_short(const Room& now) const {
-  return now.free < now.total / 100 * head_.settings.yield_percent;
-}
-
-// Of all nodes that are up; nothing while one has not told.
-std::optional<SpaceKeeper::Room> SpaceKeeper::room() const {
-  Room room;
-  for (const NodeView& node : head_.cluster.map().nodes) {
-    if (node.state != NodeState::up) continue;
-    const Heartbeat* const heartbeat = head_.members.last(node.node);
-    if (heartbeat == nullptr || heartbeat->total_bytes == 0) return std::nullopt;
-    room.total += heartbeat->total_bytes;
-    room.free += head_.members.free_bytes(node.node).value_or(0);
-  }
-  if (room.total == 0) return std::nullopt;
-  return room;
-}
-
-// When space is short, the oldest former versions go before their time: some, and more when that
-// did not help.
-void SpaceKeeper::yield_history() {
-  if (!head_.works()) return;
-  yield_timer_.set(kYieldCheck, [this] { yield_history(); });
-  const auto now = room();
-  if (head_.settings.yield_percent == 0 || yielding_ || !now) return;
-  if (!is_short(*now)) {
-    yielded_up_to_.bytes.clear();
-    yield_left_ = 0;
-    return;
-  }
-  if (head_.bus.now() < yield_again_) return;
-  // How much is missing shows when the nodes have freed what died. They may be at it for ever.
-  const bool frees = freeing_ != nullptr && freeing_->makes_room() && yielded_ != Instant() &&
-                     head_.bus.now() - yielded_ < kFreedWithin;
-  if (yield_left_ == 0 && frees) return;
-  if (yield_left_ == 0) {
-    const uint64_t enough = now->total / 100 * (head_.settings.yield_percent + kYieldMore);
-    yield_left_ = std::max<uint64_t>(1, (enough - now->free) / head_.cluster.pool(0).replicas);
-  }
-  YieldHistory command;
-  command.bytes = yield_left_;
-  command.after = yielded_up_to_;
-  command.free_percent = static_cast<uint32_t>(now->free * 100 / now->total);
-  if (!any_history_after(command.after.bytes)) return;
-  yielding_ = true;
-  head_.service.propose(command, [this](const Result<Outcome>& outcome) {
-    yielding_ = false;
-    if (!outcome) return head_.command_failed("YieldHistory", outcome.error());
-    const auto yielded = decode<Yielded>(outcome->body);
-    if (!yielded) return;
-    yielded_up_to_ = yielded->after;
-    yield_left_ -= std::min(yield_left_, yielded->bytes);
-    if (yielded->bytes > 0) {
-      yielded_ = head_.bus.now();
-      head_.bus.log(Level::warn, "old versions make room", {{"bytes", yielded->bytes}});
-    }
-    if (yield_left_ > 0 && yielded->more) return yield_history();
-    yield_left_ = 0;
-    yield_again_ = head_.bus.now() + kYieldPause;
-  });
-}
-
-bool SpaceKeeper::any_history_after(const std::string& key) {
-  const std::string prefix(1, keys::kHistoryByTime);
-  return any_row(head_.table, std::max(prefix, key + '\0'), after_prefix(prefix));
 }
 
 }  // namespace dfs

@@ -1,5 +1,5 @@
-// What takes the nodes' space, and how it comes back: the count, what the leader does by itself
-// when space is short, and what a writer is told then.
+// What takes the nodes' space, and how it comes back: the count, the word to the nodes about blocks
+// that may go, and what a writer is told when space is short.
 #pragma once
 
 #include <functional>
@@ -16,17 +16,23 @@ namespace dfs {
 
 class SpaceKeeper {
  public:
-  explicit SpaceKeeper(const Leadership& head)
-      : head_(head), count_timer_(head.bus), patience_(head.bus), yield_timer_(head.bus) {}
+  // Whether a job makes room soon, if former versions hold so many bytes.
+  using Relief = std::function<bool(uint64_t former_bytes)>;
+  SpaceKeeper(const Leadership& head, Relief relief)
+      : head_(head), relief_(std::move(relief)), count_timer_(head.bus), patience_(head.bus) {}
 
   // When the cluster knows its objects.
   void begin();
   // Nodes hear no more of objects that died.
   void stop_freeing() { freeing_.reset(); }
-  // Of a layout that an object has left.
-  void free_blocks(const Layout& layout) {
-    if (freeing_ != nullptr) freeing_->queue(layout.object, layout.all_groups());
+  // The holders of these groups will ask whether their blocks of the object may go.
+  void free_blocks(ObjectId object, const std::vector<GroupId>& groups) {
+    if (freeing_ != nullptr) freeing_->queue(object, groups);
   }
+  // The same for an upload that has failed. Any group of its pool may have blocks.
+  void free_blocks_in_pool(ObjectId object, PoolId pool);
+  // They do so now, or did a moment ago and have not told of the room yet.
+  bool nodes_free_blocks() const { return freeing_ != nullptr && freeing_->makes_room(); }
   void stop();
   void refuse_waiting(const Error& error);
 
@@ -34,26 +40,16 @@ class SpaceKeeper {
   void tell_report(const Envelope& envelope);
   // A writer for whom there is no room learns what would make some.
   void refuse_full(const Envelope& envelope, Error error, const Requester& who);
-  // What the snapshot kept may go now.
-  void snapshot_deleted() { yielded_up_to_.bytes.clear(); }
 
  private:
-  struct Room {
-    uint64_t total = 0;
-    uint64_t free = 0;
-  };
   using Answerer = std::function<void(const Envelope& asked)>;
 
   void with_count(const Envelope& envelope, Answerer answer);
   void go_on_counting();
   void answer_waiting();
-  std::optional<Room> room() const;
-  bool is_short(const Room& now) const;
-  bool makes_room() const;
-  void yield_history();
-  bool any_history_after(const std::string& key);
 
   const Leadership& head_;
+  const Relief relief_;
   std::unique_ptr<Freeing> freeing_;
 
   std::unique_ptr<SpaceCount> count_;  // under way
@@ -66,13 +62,6 @@ class SpaceKeeper {
   Duration took_{};
   std::vector<std::pair<Envelope, Answerer>> waiting_;  // for a count
   JobTimer patience_;
-
-  JobTimer yield_timer_;
-  bool yielding_ = false;  // YieldHistory is on its way into the log
-  Instant yield_again_;
-  Instant yielded_;          // when that last freed something
-  uint64_t yield_left_ = 0;  // bytes of one copy that are still to be freed
-  Blob yielded_up_to_;       // YieldHistory::after
 };
 
 }  // namespace dfs

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/monitor/cluster/bands.h"
-#include "actors/monitor/cluster/class_view.h"
+#include "actors/monitor/cluster/pool_room.h"
 #include "actors/monitor/content/object_pools.h"
 #include "actors/monitor/content/replacement.h"
 #include "actors/monitor/mounts/callers.h"
@@ -100,7 +100,8 @@ void UploadKeeper::plan_now(const Envelope& envelope, const PlanFile& request,
   if (pool->code.is_set()) block_bytes = coded_block_bytes(pool->code, block_bytes);
   if (request.block_bytes != 0) block_bytes = request.block_bytes;
   auto groups = choose_groups(request, *pool, block_bytes);
-  if (groups.code() == Code::no_space) return space_.refuse_full(envelope, groups.error(), who);
+  if (groups.code() == Code::no_space && !request.replaces)
+    return space_.refuse_full(envelope, groups.error(), who);
   if (!groups) return head_.service.refuse(envelope, groups.error());
   reply.object = request.object;
   if (reply.object == 0) {
@@ -129,6 +130,9 @@ void UploadKeeper::plan_now(const Envelope& envelope, const PlanFile& request,
 // What CommitFile would refuse anyway is refused before gigabytes are sent.
 Result<PoolView> UploadKeeper::pool_of_plan(Rows& rows, const PlanFile& request,
                                             const Requester& who, std::string& path) {
+  if (request.frees && !who.admin) {
+    return because(reason::kRole, {Code::denied, "only heads use the room for repairs"});
+  }
   if (request.object != 0) {
     DFS_CHECK(grants_.check_upload_of(who, request.object, request.grant));
     if (request.moves) return pool_of_move(rows, request, who);
@@ -219,9 +223,10 @@ Result<std::vector<GroupRoute>> UploadKeeper::choose_groups(const PlanFile& requ
   for (const NodeView& node : map.nodes) {
     most_free = std::max(most_free, disks.free_bytes(node.node).value_or(0));
   }
+  const std::vector<NodeId> full = nodes_without_room(request, pool, block_bytes);
   std::vector<TargetNode> targets;
   for (const NodeView& node : map.nodes) {
-    const bool live = node.state == NodeState::up && disks.accepts_writes(node.node);
+    const bool live = node.state == NodeState::up && std::ranges::count(full, node.node) == 0;
     targets.push_back({node.node, live, disks.free_bytes(node.node).value_or(most_free),
                        node.standing == NodeStanding::in});
   }
@@ -242,22 +247,27 @@ Result<std::vector<GroupRoute>> UploadKeeper::choose_groups(const PlanFile& requ
   std::vector<GroupRoute> routes;
   const auto chosen = choose_layout(targets, groups, layout, [this] { return head_.bus.random(); });
   for (const GroupId group : chosen) {
-    routes.push_back(route_for(group, request, nodes));
+    routes.push_back(route_for(group, request, nodes, full));
     regrouping_.note_plan(group);
   }
-  if (routes.empty()) return nowhere_to_write(pool, copies);
+  if (routes.empty()) return nowhere_to_write(pool, copies, full);
   return routes;
+}
+
+std::vector<NodeId> UploadKeeper::nodes_without_room(const PlanFile& request, const PoolView& pool,
+                                                     uint64_t block_bytes) const {
+  const PoolRoom room(head_.cluster, head_.members, pool, request.frees);
+  std::vector<NodeId> full;
+  for (const NodeView& node : head_.cluster.map().nodes) {
+    if (!room.takes(node.node, std::min(request.size, block_bytes))) full.push_back(node.node);
+  }
+  return full;
 }
 
 // Members only: who is leaving gets no new blocks. The nodes the client should not write to are not
 // flagged up, unless too little would be left.
-GroupRoute UploadKeeper::route_for(GroupId group, const PlanFile& request, uint32_t nodes) const {
-  const PoolView& pool = head_.cluster.pool_of(*head_.cluster.group(group));
-  const ClassView disks(head_.cluster, head_.members, pool.disk_class);
-  std::vector<NodeId> shun;
-  for (const NodeView& node : head_.cluster.map().nodes) {
-    if (!disks.accepts_writes(node.node)) shun.push_back(node.node);
-  }
+GroupRoute UploadKeeper::route_for(GroupId group, const PlanFile& request, uint32_t nodes,
+                                   const std::vector<NodeId>& shun) const {
   std::vector<NodeId> shun_all = shun;
   shun_all.insert(shun_all.end(), request.avoid.begin(), request.avoid.end());
   const auto route_without = [&](const std::vector<NodeId>& shunned) {
@@ -272,7 +282,8 @@ GroupRoute UploadKeeper::route_for(GroupId group, const PlanFile& request, uint3
   return route_without(shun);
 }
 
-Error UploadKeeper::nowhere_to_write(const PoolView& pool, uint32_t copies) const {
+Error UploadKeeper::nowhere_to_write(const PoolView& pool, uint32_t copies,
+                                     const std::vector<NodeId>& without_room) const {
   const ClusterMap& map = head_.cluster.map();
   const uint32_t needed = pool.redundancy().nodes_for(copies);
   Error error{Code::too_few_nodes, "", {{"min_copies", std::to_string(copies)}}};
@@ -287,7 +298,7 @@ Error UploadKeeper::nowhere_to_write(const PoolView& pool, uint32_t copies) cons
   size_t full = 0;
   for (const NodeView& node : map.nodes) {
     const bool is_up = node.state == NodeState::up;
-    const bool takes = disks.accepts_writes(node.node);
+    const bool takes = std::ranges::count(without_room, node.node) == 0;
     const Heartbeat* const beat = head_.members.last(node.node);
     const bool failed = !disks.is_on(node) || (beat != nullptr && beat->all_disks_failed());
     const std::string state = !is_up   ? "down"

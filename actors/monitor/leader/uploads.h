@@ -48,6 +48,8 @@ class UploadKeeper {
   Result<RenewUploadsReply> renew(Rows& rows, const RenewUploads& request, const Requester& who);
   // A commit ends the lease of its upload.
   void applied(const Command& command);
+  // An upload of the leader's own has failed. The nodes free its blocks at once.
+  void give_up(ObjectId object, PoolId pool);
   bool any() const { return !leases_.empty(); }
 
   Result<JudgeBlocksReply> judge_blocks(Rows& rows, const JudgeBlocks& request);
@@ -72,8 +74,12 @@ class UploadKeeper {
   Result<void> check_target(Rows& rows, const PlanFile& request, const Requester& who);
   Result<std::vector<GroupRoute>> choose_groups(const PlanFile& request, const PoolView& pool,
                                                 uint64_t block_bytes);
-  GroupRoute route_for(GroupId group, const PlanFile& request, uint32_t nodes) const;
-  Error nowhere_to_write(const PoolView& pool, uint32_t copies) const;
+  std::vector<NodeId> nodes_without_room(const PlanFile& request, const PoolView& pool,
+                                         uint64_t block_bytes) const;
+  GroupRoute route_for(GroupId group, const PlanFile& request, uint32_t nodes,
+                       const std::vector<NodeId>& shun) const;
+  Error nowhere_to_write(const PoolView& pool, uint32_t copies,
+                         const std::vector<NodeId>& without_room) const;
 
   // Leases (judge_blocks.cc).
   bool given_up(ObjectId object) const;

@@ -21,6 +21,7 @@
 #include "actors/storage/blocks/table_cache.h"
 #include "broker/bus.h"
 #include "messages/blocks.h"
+#include "messages/disk_classes.h"
 
 namespace dfs::storage {
 
@@ -34,7 +35,7 @@ struct BlockStoreSettings {
   size_t open_readers_max = 256;
   size_t reads_max = 64;            // buffers of reads under way and of payloads not yet sent
   size_t reads_waiting_max = 4096;  // for a buffer
-  uint32_t full_percent = 95;       // of the space in use: then only repairs are taken
+  uint32_t full_percent = 95;       // of the space in use: the rest is the room for repairs
   Duration reuse_period = {};       // the space of removed blocks may rest so long
 };
 
@@ -43,7 +44,7 @@ struct BlockSpec {
   Epoch epoch = 0;
   uint64_t capacity = 0;
   std::string path_hint;
-  bool repair = false;  // makes good what is missing; goes in when the disk is full for others
+  bool repair = false;  // it repairs or frees space, so it goes in when the disk is full for others
   FileHint file_hint = {};
 };
 
@@ -78,6 +79,7 @@ struct BlockStoreStats {
   uint64_t bytes_read = 0;
   uint64_t syncs = 0;
   bool accepts_writes = false;
+  KeptSpace kept;
 };
 
 // What the node should tell the world: `topic` of an Event and its fields.

@@ -64,7 +64,7 @@ uint64_t BlockStore::capacity() const {
 }
 
 // What new extents may still take. Repairs may go on where others must stop: they bring back what
-// was here, or what a dead node had, and wait for nobody's decision.
+// was here, or what a dead node had, and wait for nobody's decision. So may work that frees space.
 uint64_t BlockStore::available_bytes(bool repair) const {
   const uint64_t kept = capacity() / 100 * (100 - std::min(settings_.full_percent, 100u));
   const uint64_t reserve = repair ? reserve_bytes() : std::max(reserve_bytes(), kept);
@@ -438,6 +438,9 @@ BlockStoreStats BlockStore::stats() const {
   stats.bytes_read = bytes_read_;
   stats.syncs = syncs_;
   stats.accepts_writes = !full_ && !failure_;
+  const uint64_t free = minus(stats.total_bytes, stats.used_bytes);
+  stats.kept.for_repairs = available_bytes(true) - available_bytes(false);
+  stats.kept.for_node = minus(free, available_bytes(true) + resting_.bytes());
   return stats;
 }
 

@@ -1,7 +1,7 @@
 // Small objects on their way into packs, and out of them.
 #include <doctest/doctest.h>
 
-#include "actors/monitor/leader/pack_draft.h"
+#include "actors/monitor/jobs/pack_draft.h"
 #include "messages/tasks.h"
 #include "tests/actors/monitor/past_walk.h"
 

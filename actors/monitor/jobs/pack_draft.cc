@@ -1,4 +1,4 @@
-#include "actors/monitor/leader/pack_draft.h"
+#include "actors/monitor/jobs/pack_draft.h"
 
 #include <map>
 
@@ -10,6 +10,8 @@ namespace dfs {
 namespace {
 
 constexpr size_t kOldPacksMax = 16;  // for one new pack
+constexpr size_t kMarksAtOnce = 256;
+constexpr uint64_t kPackEntryBytes = 256;  // about so much of a pack's table is for one member
 
 // The number at the end of a key.
 uint64_t number_in(std::string_view key) {
@@ -22,8 +24,9 @@ Result<std::string> waiting_bytes(Rows& rows, ObjectId id, const Unwrap& unwrap)
   return unwrap(std::string(kContentPurpose), row.bytes.bytes);
 }
 
-Result<OldPack> old_pack(Rows& rows, ObjectId id, PoolId pool) {
-  OldPack pack{id, pool, {}};
+Result<OldPack> old_pack(Rows& rows, ObjectId id) {
+  DFS_VALUE(const ObjectRow object, rows.require<ObjectRow>(keys::object(id)));
+  OldPack pack{id, {}, object.size};
   DFS_VALUE(const auto all, rows.require<PackMembersRow>(keys::pack_members(id)));
   for (const ObjectId member : all.objects) {
     DFS_VALUE(const auto row, rows.get<ObjectRow>(keys::object(member)));
@@ -68,36 +71,49 @@ Result<PackDraft> draft_of_waiting(Rows& rows, PoolId pool, ObjectId& next, int6
   return draft;
 }
 
-Result<std::vector<OldPack>> packs_to_rewrite(Rows& rows, ObjectId& next, int64_t due_ms) {
-  std::vector<ObjectId> due;
+Result<Rewrites> packs_to_rewrite(Rows& rows, ObjectId& next, const RewriteChoice& choice) {
+  std::vector<std::pair<ObjectId, bool>> marked;  // and whether it is due
   const auto take = [&](std::string_view key, std::string_view value) {
     const Result<RewriteRow> row = decode<RewriteRow>(value);
-    if (row && row->marked_ms <= due_ms) due.push_back(number_in(key));
-    return due.size() < kOldPacksMax;
+    marked.emplace_back(number_in(key), row && row->marked_ms <= choice.due_ms);
+    return marked.size() < kMarksAtOnce;
   };
   DFS_CHECK(rows.scan(keys::rewrite(next), after_prefix(keys::kRewrites), take));
-  std::vector<OldPack> packs;
+  Rewrites found{.more = marked.size() == kMarksAtOnce};
   uint64_t bytes = 0;
   uint64_t members = 0;
-  for (const ObjectId id : due) {
+  for (const auto& [id, is_due] : marked) {
+    next = id + 1;
+    if (!is_due) continue;
     DFS_VALUE(const PackRow row, rows.require<PackRow>(keys::pack(id)));
+    if (row.pool != choice.pool) continue;
+    const auto fits = [&](uint64_t live_bytes, uint64_t count) {
+      return live_bytes + count * kPackEntryBytes <= choice.room;
+    };
+    if (!fits(row.live_bytes, row.members)) {
+      found.too_large = true;
+      continue;
+    }
     bytes += row.live_bytes;
     members += row.members;
-    const bool fits = bytes <= kPackBytes && members <= kPackMembersMax;
-    if (!packs.empty() && (!fits || row.pool != packs.front().pool)) break;
-    next = id + 1;
-    DFS_VALUE(packs.emplace_back(), old_pack(rows, id, row.pool));
+    const bool joins = fits(bytes, members) && bytes <= kPackBytes && members <= kPackMembersMax &&
+                       found.packs.size() < kOldPacksMax;
+    if (!found.packs.empty() && !joins) {
+      next = id;
+      found.more = true;
+      break;
+    }
+    DFS_VALUE(found.packs.emplace_back(), old_pack(rows, id));
   }
-  return packs;
+  return found;
 }
 
-Result<std::vector<OldPack>> packs_of_members(Rows& rows, const std::vector<ObjectId>& members,
-                                              PoolId pool) {
+Result<std::vector<OldPack>> packs_of_members(Rows& rows, const std::vector<ObjectId>& members) {
   std::vector<OldPack> packs;
   for (const ObjectId member : members) {
     DFS_VALUE(const auto row, rows.get<ObjectRow>(keys::object(member)));
     if (!row || row->pack == 0) continue;
-    if (packs.empty() || packs.back().id != row->pack) packs.push_back({row->pack, pool, {}});
+    if (packs.empty() || packs.back().id != row->pack) packs.push_back({row->pack});
     packs.back().members.push_back({member, {row->pack_offset, row->size}});
   }
   return packs;

@@ -19,6 +19,7 @@ struct PackDraft {
   std::vector<PackItem> items = {};  // one for each move
   uint64_t bytes = 0;
   bool changes_pool = false;  // as in PackObjects
+  bool frees = false;         // as in PlanFile
 };
 
 // The small objects of a pool that wait on the heads, from the number `next` on. The draft is empty
@@ -33,17 +34,25 @@ struct OldPack {
     FileRange place;  // without its tag
   };
   ObjectId id = 0;
-  PoolId pool = 0;
-  std::vector<Member> members;  // that live
+  std::vector<Member> members = {};  // that live
+  uint64_t bytes = 0;                // of the whole pack, if it is marked
 };
 
-// The next packs of one pool that were marked before `due_ms`, from the number `next` on. Their
-// live members fill about one new pack. It advances `next`.
-Result<std::vector<OldPack>> packs_to_rewrite(Rows& rows, ObjectId& next, int64_t due_ms);
+struct RewriteChoice {
+  PoolId pool = 0;
+  int64_t due_ms = INT64_MAX;  // packs that were marked later wait
+  uint64_t room = UINT64_MAX;  // for the new pack
+};
+struct Rewrites {
+  std::vector<OldPack> packs = {};  // their live members fill about one new pack
+  bool too_large = false;           // a pack is left out, because there is no room for its members
+  bool more = false;                // the search has not reached the last marked pack
+};
+// The next marked packs, from the number `next` on. It advances `next`.
+Result<Rewrites> packs_to_rewrite(Rows& rows, ObjectId& next, const RewriteChoice& choice);
 
-// The present packs of these small objects, as if they were in `pool`. It leaves out the dead.
-Result<std::vector<OldPack>> packs_of_members(Rows& rows, const std::vector<ObjectId>& members,
-                                              PoolId pool);
+// The present packs of these small objects. It leaves out the dead.
+Result<std::vector<OldPack>> packs_of_members(Rows& rows, const std::vector<ObjectId>& members);
 
 // Opens the live members of a pack, and adds them to the draft. It leaves out what the key does not
 // open, and then returns false. It is slow, so it belongs on the pool.

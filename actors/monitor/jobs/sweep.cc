@@ -1,4 +1,4 @@
-#include "actors/monitor/leader/sweep.h"
+#include "actors/monitor/jobs/sweep.h"
 
 #include "actors/monitor/rows/commands.h"
 
@@ -18,11 +18,14 @@ bool any_row(Table& table, char kind) {
   return any_row(table, prefix, after_prefix(prefix));
 }
 
-void Sweep::finish(const char* name, uint64_t limit, const Result<Outcome>& outcome) {
-  running_ = false;
-  if (!outcome) return head_.command_failed(name, outcome.error());
-  const auto pruned = decode<Pruned>(outcome->body);
-  if (pruned && (pruned->more || pruned->rows >= limit)) look_after(kPause);
+SweepStep no_batch() {
+  co_return JobStep();
+}
+
+SweepStep await_batch(Proposal proposal, uint64_t limit) {
+  DFS_AWAIT_VALUE(const std::string answer, proposal.answer());
+  DFS_CO_VALUE(const Pruned pruned, decode<Pruned>(answer));
+  co_return JobStep{pruned.more || pruned.rows >= limit, pruned.rows};
 }
 
 }  // namespace dfs

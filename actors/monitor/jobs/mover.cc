@@ -1,0 +1,183 @@
+#include "actors/monitor/jobs/mover.h"
+
+#include <algorithm>
+
+#include "actors/monitor/jobs/lifecycles.h"
+#include "actors/monitor/jobs/proposal.h"
+
+namespace dfs {
+
+namespace {
+
+constexpr Duration kMoveRetryMin = std::chrono::seconds(2);
+constexpr Duration kMoveRetryMaxLeast = std::chrono::seconds(10);  // else the period of the rules
+constexpr size_t kTroubleBytesMax = 512;
+
+// Where an object is after its batch.
+enum class Arrival { arrived, died, stayed };
+
+Result<Arrival> arrival_of(Rows& rows, const ObjectMove& move) {
+  DFS_VALUE(const auto row, rows.get<ObjectRow>(keys::object(move.object)));
+  if (!row || row->state != ObjectState::live) return Arrival::died;
+  DFS_VALUE(const auto pool, pool_of_object(rows, move.object, *row));
+  return pool == move.pool ? Arrival::arrived : Arrival::stayed;
+}
+
+}  // namespace
+
+JobPace Mover::pace() const {
+  const Duration period = rule_period(head_);
+  return {.rest = head_.replica.doubts_time() ? std::min(period, kMoveRetryMin) : period,
+          .retry = {kMoveRetryMin, std::max(period, kMoveRetryMaxLeast)}};
+}
+
+// If the table cannot be read, there is nothing that the mover could do.
+std::vector<MoveOrderRow> Mover::open_orders() const {
+  Rows rows(head_.table);
+  auto all = rows_with_prefix<MoveOrderRow>(rows, keys::kMoveOrders);
+  if (!all) return {};
+  std::erase_if(*all, [](const MoveOrderRow& row) { return row.order.state != MoveState::open; });
+  return std::move(*all);
+}
+
+std::optional<MoveOrderRow> Mover::open_order(JobLane lane) const {
+  auto row = Rows(head_.table).get<MoveOrderRow>(keys::move_order(lane));
+  if (!row || !*row || (*row)->order.state != MoveState::open) return std::nullopt;
+  return std::move(*row);
+}
+
+std::vector<JobLane> Mover::lanes() const {
+  std::vector<JobLane> lanes;
+  for (const MoveOrderRow& row : open_orders()) lanes.push_back(row.order.number);
+  lanes.push_back(kRules);
+  return lanes;
+}
+
+JobState Mover::state() const {
+  const std::vector<MoveOrderRow> orders = open_orders();
+  if (orders.empty()) {
+    return {passes_.contains(kRules) && passes_.at(kRules).has_worked, "cold files, by rules"};
+  }
+  const auto is_last = [&](const MoveOrderRow& row) { return row.order.number == last_lane_; };
+  const auto last = std::ranges::find_if(orders, is_last);
+  const MoveOrder& order = (last != orders.end() ? *last : orders.front()).order;
+  std::string text = order.path + (order.pool.empty() ? "" : " to pool " + order.pool);
+  if (orders.size() > 1) text += ", and " + std::to_string(orders.size() - 1) + " more";
+  return {true, std::move(text)};
+}
+
+Task<Result<JobStep>> Mover::step(JobLane lane, JobGate& gate) {
+  DFS_AWAIT_OK(carrier_.give_up_rest());
+  last_lane_ = lane;
+  std::erase_if(passes_,
+                [&](auto& each) { return each.first != kRules && !open_order(each.first); });
+  DFS_CO_VALUE(Pass* const pass, lane == kRules ? pass_of_rules() : pass_of_order(lane));
+  if (pass == nullptr) co_return JobStep();
+  MoveBatch batch = pass->queue.take(pass->has_found_all());
+  if (!batch.items.empty()) co_return DFS_AWAIT(carry(pass, std::move(batch), &gate));
+  if (!pass->has_found_all()) {
+    const Result<void> found = find_more(*pass);
+    if (!found) pass->trouble = found.error().text;
+    co_return JobStep{.more = true, .outcome = found};
+  }
+  // An order stays open until a pass leaves nothing out.
+  MoveOrder progress;
+  if (pass->trouble.empty()) progress.state = MoveState::done;
+  const Result<void> noted = DFS_AWAIT(note(pass, std::move(progress)));
+  passes_.erase(lane);
+  co_return JobStep{.outcome = noted};
+}
+
+// Null if the order has ended.
+Mover::Pass* Mover::pass_of_order(JobLane lane) {
+  const std::optional<MoveOrderRow> order = open_order(lane);
+  if (!order) return nullptr;
+  const auto [pass, is_new] = passes_.try_emplace(lane, lane);
+  if (is_new) pass->second.walks.emplace_back(*order);
+  return &pass->second;
+}
+
+// Null if no rule can act now. A change of the rules ends the pass, and begins the next one.
+Result<Mover::Pass*> Mover::pass_of_rules() {
+  Rows rows(head_.table);
+  DFS_VALUE(const auto rules, rows_with_prefix<MoveRuleRow>(rows, keys::kMoveRules));
+  LogIndex seen = 0;
+  for (const MoveRuleRow& row : rules) seen += row.since;
+  const bool can_act = !head_.replica.doubts_time() && head_.cluster.map().pools.size() > 1 &&
+                       head_.replica.level() >= kCodesLevel;
+  if (std::exchange(rules_seen_, seen) != seen || !can_act) passes_.erase(kRules);
+  if (!can_act) return static_cast<Pass*>(nullptr);
+  const auto [found, is_new] = passes_.try_emplace(kRules, kRules);
+  Pass& pass = found->second;
+  if (!is_new) return &pass;
+  pass.transitions = ExpiryPass::for_transitions();
+  for (const MoveRuleRow& row : rules) {
+    if (!row.rule.pool.empty()) pass.walks.emplace_back(row, head_.replica.time_ms());
+  }
+  return &pass;
+}
+
+Result<void> Mover::find_more(Pass& pass) {
+  Rows rows(head_.table);
+  if (!pass.queue.has_files() && !pass.walks.empty()) {
+    Result<std::vector<ColdFile>> page = pass.walks.back().next_page(rows);
+    if (pass.walks.back().has_ended()) pass.walks.pop_back();
+    if (!page) return page.error();
+    pass.queue.add(std::move(*page));
+  } else if (!pass.queue.has_files()) {
+    const auto page = pass.transitions->next_page(rows, lifecycle_clock(head_));
+    pass.queue.add(pass.transitions->take_cold_files());
+    if (pass.transitions->has_ended()) pass.transitions.reset();
+    if (!page) return page.error();
+  }
+  return pass.queue.examine(rows, head_.cluster);
+}
+
+// The table tells what has moved. The failure of an object that has died means nothing.
+Task<JobStep> Mover::carry(Pass* pass, MoveBatch batch, JobGate* gate) {
+  pass->has_worked = true;
+  const Carrier::Gate before_bytes = std::bind_front(&Mover::pass_gate, this, pass->lane, gate);
+  const Result<void> carried = DFS_AWAIT(carrier_.carry(batch, before_bytes));
+  if (pass->lane != kRules && !open_order(pass->lane)) co_return JobStep();
+  Rows rows(head_.table);
+  JobStep done{true};
+  for (const MoveBatch::Item& item : batch.items) {
+    const Result<Arrival> arrival = arrival_of(rows, item.move);
+    if (!arrival || *arrival == Arrival::stayed) {
+      done.outcome = carried ? Error{Code::conflict, "some content has changed its place meanwhile"}
+                             : carried.error();
+    } else if (*arrival == Arrival::arrived) {
+      ++done.deleted;
+      done.deleted_bytes += item.bytes;
+    }
+  }
+  const bool is_news = done.deleted > 0 || pass->trouble.empty();
+  if (!done.outcome) pass->trouble = done.outcome.error().text;
+  if (!is_news) co_return done;
+  MoveOrder progress;
+  progress.objects = done.deleted;
+  progress.bytes = done.deleted_bytes;
+  const Result<void> noted = DFS_AWAIT(note(pass, std::move(progress)));
+  if (!noted) done.outcome = noted;
+  co_return done;
+}
+
+Task<Result<void>> Mover::pass_gate(JobLane lane, JobGate* gate, uint64_t bytes) {
+  const std::function<bool()> is_aborted = [this, lane] {
+    return lane != kRules && !open_order(lane);
+  };
+  const bool goes_on = DFS_AWAIT(gate->pass(bytes, is_aborted));
+  if (goes_on) co_return Result<void>();
+  co_return Error{Code::conflict, "the move was aborted"};
+}
+
+Task<Result<void>> Mover::note(const Pass* pass, MoveOrder progress) {
+  if (pass->lane == kRules) co_return Result<void>();
+  NoteMove command{std::move(progress)};
+  command.progress.number = pass->lane;
+  command.progress.refused = pass->queue.has_refused();
+  command.progress.trouble = pass->trouble.substr(0, kTroubleBytesMax);
+  co_return DFS_AWAIT(apply_command(head_, std::move(command)));
+}
+
+}  // namespace dfs

@@ -1,0 +1,57 @@
+// The job "move": it carries out orders, the rules of directories, and the transitions of buckets
+// (moves.md). Each open order has a lane, and the rules have the last one. A new leader begins each
+// pass anew, and skips what has moved.
+#pragma once
+
+#include <map>
+#include <optional>
+
+#include "actors/monitor/buckets/expiry.h"
+#include "actors/monitor/jobs/carrier.h"
+#include "actors/monitor/moves/move_walk.h"
+
+namespace dfs {
+
+class Mover final : public LeaderJob {
+ public:
+  static constexpr JobLane kRules = 0;  // the lane of an order is its number
+
+  Mover(const Leadership& head, Carrier& carrier)
+      : LeaderJob(job::kMove), head_(head), carrier_(carrier) {}
+
+  JobPace pace() const override;
+  std::vector<JobLane> lanes() const override;
+  Task<Result<JobStep>> step(JobLane lane, JobGate& gate) override;
+  JobState state() const override;
+
+ private:
+  // One walk over the files of an order, or over those of all rules.
+  struct Pass {
+    explicit Pass(JobLane number) : lane(number), queue(number == kRules) {}
+    bool has_found_all() const { return walks.empty() && !transitions && !queue.has_files(); }
+
+    const JobLane lane;
+    std::vector<MoveWalk> walks;
+    std::optional<ExpiryPass> transitions;
+    MoveQueue queue;
+    bool has_worked = false;
+    std::string trouble;  // the last failure
+  };
+
+  std::vector<MoveOrderRow> open_orders() const;
+  std::optional<MoveOrderRow> open_order(JobLane lane) const;
+  Pass* pass_of_order(JobLane lane);
+  Result<Pass*> pass_of_rules();
+  Result<void> find_more(Pass& pass);
+  Task<JobStep> carry(Pass* pass, MoveBatch batch, JobGate* gate);
+  Task<Result<void>> pass_gate(JobLane lane, JobGate* gate, uint64_t bytes);
+  Task<Result<void>> note(const Pass* pass, MoveOrder progress);
+
+  const Leadership& head_;
+  Carrier& carrier_;
+  std::map<JobLane, Pass> passes_;
+  JobLane last_lane_ = kRules;
+  LogIndex rules_seen_ = 0;  // changes with each rule
+};
+
+}  // namespace dfs

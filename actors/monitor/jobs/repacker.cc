@@ -1,0 +1,59 @@
+#include "actors/monitor/jobs/repacker.h"
+
+#include <algorithm>
+
+#include "actors/monitor/cluster/pool_room.h"
+
+namespace dfs {
+
+JobPace Repacker::pace() const {
+  JobPace pace = pace_of_packs(head_, std::chrono::seconds(5));
+  pace.pause = JobPace().pause;  // a step may only skip the packs of other pools
+  return pace;
+}
+
+JobState Repacker::state() const {
+  const uint64_t marked = packing_now(head_).state.to_rewrite;
+  return {marked > 0, "packs to rewrite: " + std::to_string(marked)};
+}
+
+Task<Result<JobStep>> Repacker::step(JobLane lane, JobGate& gate) {
+  const auto id = static_cast<PoolId>(lane);
+  ObjectId next = std::exchange(next_[id], 0);
+  if (packing_now(head_).state.to_rewrite == 0) co_return JobStep();
+  const PoolView pool = head_.cluster.pool(id);
+  const PoolRoom room(head_.cluster, head_.members, pool, true);
+  // More members may die soon, but a full node cannot wait for that.
+  const int64_t due_ms = room.has_full_node() ? INT64_MAX : packs_due_ms(head_);
+  Rows rows(head_.table);
+  DFS_CO_VALUE(const Rewrites found,
+               packs_to_rewrite(rows, next, {id, due_ms, room.largest_block()}));
+  JobStep done{found.more};
+  if (found.too_large) {
+    done.outcome =
+        Error{Code::no_space, "the pool " + pool.name +
+                                  " lacks space for a new pack; remove large files, or add disks"};
+  }
+  if (!found.packs.empty()) {
+    const PackDraft draft{.pool = id, .frees = true};
+    const Result<void> copied = DFS_AWAIT(copier_.copy(found.packs, draft, &gate));
+    if (!copied) done.outcome = copied;
+    count_ended(found.packs, done);
+    // A pool that takes no pack now would make the job read all marked packs in vain.
+    if (copied.code() == Code::too_few_nodes) done.more = false;
+  }
+  if (done.more) next_[id] = next;
+  co_return done;
+}
+
+void Repacker::count_ended(const std::vector<OldPack>& packs, JobStep& step) const {
+  Rows rows(head_.table);
+  for (const OldPack& pack : packs) {
+    const auto row = rows.get<PackRow>(keys::pack(pack.id));
+    if (!row || *row) continue;
+    ++step.deleted;
+    step.deleted_bytes += pack.bytes;
+  }
+}
+
+}  // namespace dfs
