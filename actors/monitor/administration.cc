@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "actors/monitor/cluster/operations.h"
+#include "actors/monitor/cluster/shortage.h"
 #include "actors/monitor/monitor_state.h"
 
 namespace dfs {
@@ -60,14 +61,16 @@ Result<void> Monitor::State::check_others_undamaged(NodeId node) const {
     if (other.node == node || told == nullptr) continue;
     if (told->blocks_bad == 0 && told->directories_failed == 0) continue;
     const std::string damaged = "storage/" + std::to_string(other.node);
-    return Error{
-        Code::conflict,
-        name + " cannot be removed yet: " + damaged +
-            " has damaged blocks or lost a directory, and " + name +
-            " is not known to be empty: it may have the last good copy. Let it run until it "
-            "has no blocks, or see what would be lost with: dfsctl node remove " +
-            std::to_string(node) + " --accept-loss",
-        {{"node", std::to_string(node)}, {"damaged", std::to_string(other.node)}}};
+    const char* const wait =
+        leaving->state == NodeState::up ? "Let it run" : "Start it, and let it run";
+    return Error{Code::conflict,
+                 name + " cannot be removed yet: " + damaged +
+                     " has damaged blocks or lost a directory, and " + name +
+                     " is not known to be empty: it may have the last good copy. " + wait +
+                     " until it "
+                     "has no blocks, or see what would be lost with: dfsctl node remove " +
+                     std::to_string(node) + " --accept-loss",
+                 {{"node", std::to_string(node)}, {"damaged", std::to_string(other.node)}}};
   }
   return {};
 }
@@ -88,7 +91,26 @@ void Monitor::State::on(const Envelope& envelope, const ChangeNode& request) {
   change.reason = "an administrator asked for it";
   change.accept_loss = request.accept_loss;
   change.accepted = request.accepted;
-  change_with(envelope, SetStanding::kType, encode(change));
+  propose_for(envelope, SetStanding::kType, encode(change),
+              [this, node = request.node](const Envelope& origin, const Result<Outcome>& outcome) {
+                const auto error = outcome && outcome->type == Type::Error
+                                       ? decode<ErrorReply>(outcome->body)
+                                       : Error{Code::invalid, ""};
+                if (!error) return answer(origin, outcome);
+                refuse(origin, with_advice(error->to_error(), node));
+              });
+}
+
+// The advice needs the heartbeats, which the log does not have. It replaces that of the log entry.
+Error Monitor::State::with_advice(Error refusal, NodeId number) {
+  const NodeView* const node = cluster().node(number);
+  if (node == nullptr || !refusal.cause.contains("groups")) return refusal;
+  Rows rows(table);
+  const Result<ChangeNodeReply> tried = try_removal(rows, number);
+  if (!tried) return refusal;
+  refusal.text = refusal.text.substr(0, refusal.text.find(';')) + "; " +
+                 advice_for_removal(cluster(), members, *node, !tried->losing.empty());
+  return refusal;
 }
 
 Result<ConfirmSurplusReply> Monitor::State::confirm_surplus(const ConfirmSurplus& request) const {

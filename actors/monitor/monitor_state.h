@@ -175,6 +175,7 @@ struct Monitor::State : Service {
   // Tasks and nodes (administration.cc).
   void on(const Envelope& envelope, const ControlTask& request);
   void on(const Envelope& envelope, const ChangeNode& request);
+  Error with_advice(Error refusal, NodeId number);
   Result<void> check_others_undamaged(NodeId node) const;
   Result<ConfirmSurplusReply> confirm_surplus(const ConfirmSurplus& request) const;
   Result<TaskList> list_tasks(Rows& rows, const ListTasks& request, const Requester& who) const;

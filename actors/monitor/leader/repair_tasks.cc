@@ -1,6 +1,7 @@
 // Repairs: what is under way, for those who look, pause and limit.
 #include <algorithm>
 
+#include "actors/monitor/cluster/shortage.h"
 #include "actors/monitor/leader/repairs.h"
 #include "actors/monitor/tree/versioned_rows.h"
 
@@ -146,6 +147,18 @@ void Repairs::count_left(TaskView& view) const {
   }
 }
 
+// Of a drain, or of the repair after nodes were given up.
+std::string Repairs::shortage_of(const std::string& id) const {
+  for (const NodeView& node : world_.cluster.map().nodes) {
+    const bool is_its =
+        id == "repair" ? node.standing == NodeStanding::out : id == drain_of(node.node);
+    if (!is_its) continue;
+    std::string shortage = shortage_without(world_.cluster, world_.members, node.node);
+    if (!shortage.empty()) return shortage;
+  }
+  return {};
+}
+
 TaskView Repairs::view_of(const std::string& id) const {
   const TaskRow& row = task(id);
   TaskView view;
@@ -178,6 +191,11 @@ TaskView Repairs::view_of(const std::string& id) const {
     view.text = "waits for nodes that are down, or for nodes to take the copies";
   } else {
     view.text = std::to_string(filling) + " groups are being filled now";
+  }
+  if (view.groups_left > 0) view.trouble = shortage_of(id);
+  if (!view.trouble.empty()) {
+    view.text = (view.state == TaskState::waiting ? "" : view.text + "; ") +
+                "it cannot end: " + view.trouble;
   }
   const std::string parked = why_parked(id);
   if (view.groups_left > 0 && !parked.empty()) view.text += "; " + parked;

@@ -156,6 +156,7 @@ class Repairs {
   void set_active(const std::string& id, bool active);
   void begin_and_end_tasks();
   uint64_t bytes_about(const GroupView& group) const;
+  std::string shortage_of(const std::string& id) const;
   TaskView view_of(const std::string& id) const;
   void count_left(TaskView& view) const;
   void add_jobs(std::vector<TaskView>& views) const;

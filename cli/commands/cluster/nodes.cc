@@ -108,6 +108,16 @@ int show_node(Context& context, NodeId number) {
   return context.status();
 }
 
+// The drain has begun, so a failure of this question is none of the command.
+void tell_shortage(Context& context, NodeId number) {
+  const auto tasks = context.session().run<TaskList>([](Client& client) { return client.tasks(); });
+  if (!tasks) return;
+  for (const TaskView& task : tasks->tasks) {
+    if (task.id != "drain/" + std::to_string(number) || task.trouble.empty()) continue;
+    context.print("the drain cannot end yet: " + printable(task.trouble));
+  }
+}
+
 int change_node(Context& context, NodeId number, NodeAction action) {
   auto node = find_node(context, number);
   if (!node) return context.fail("", node.error());
@@ -126,6 +136,7 @@ int change_node(Context& context, NodeId number, NodeAction action) {
       context.print(name + " hands over " + counted(changed->groups_left, "group") +
                     "; watch it with: dfsctl tasks; when it is empty: dfsctl node remove " +
                     std::to_string(number));
+      tell_shortage(context, number);
       break;
     case NodeAction::undrain:
       context.print(name + " keeps what it has and takes new data again");
