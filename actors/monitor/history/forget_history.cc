@@ -7,6 +7,7 @@
 #include "actors/monitor/rows/past_rows.h"
 #include "actors/monitor/tree/moments.h"
 #include "actors/monitor/tree/tree.h"
+#include "actors/monitor/tree/user_shares.h"
 
 namespace dfs {
 
@@ -291,7 +292,12 @@ Result<void> check_not_too_many(VersionedRows& rows) {
   size_t count = 0;
   const std::string prefix(1, keys::kForgetting);
   DFS_CHECK(rows.scan(prefix, after_prefix(prefix), [&](auto, auto) { return ++count > 0; }));
-  if (count < kForgettingMax) return {};
+  if (count < kForgettingMax) {
+    const Result<void> share = check_share_of_user<ForgettingRow>(
+        rows, {keys::kForgetting, kForgettingMax, "", ""}, count,
+        [&](const ForgettingRow& row) { return row.uid == rows.requester().uid; });
+    if (share.code() != Code::too_large) return share;
+  }
   return Error{Code::busy,
                "the former versions of " + std::to_string(count) +
                    " trees are being forgotten already; try again when some of that is done",

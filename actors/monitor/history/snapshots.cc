@@ -4,6 +4,7 @@
 #include "actors/monitor/rows/lease_guard.h"
 #include "actors/monitor/tree/moments.h"
 #include "actors/monitor/tree/operations.h"
+#include "actors/monitor/tree/user_shares.h"
 #include "messages/reasons.h"
 
 namespace dfs {
@@ -22,7 +23,7 @@ Result<size_t> count_snapshots(Rows& rows) {
   return count;
 }
 
-Result<void> check_name(Rows& rows, const std::string& name) {
+Result<void> check_name(VersionedRows& rows, const std::string& name) {
   auto named = rows.get<SnapshotNameRow>(keys::snapshot_name(name));
   if (!named) return named.error();
   if (*named) {
@@ -32,7 +33,12 @@ Result<void> check_name(Rows& rows, const std::string& name) {
   }
   const auto count = count_snapshots(rows);
   if (!count) return count.error();
-  if (*count < kSnapshotsMax) return {};
+  if (*count < kSnapshotsMax) {
+    return check_share_of_user<SnapshotRow>(
+        rows, {keys::kSnapshot, kSnapshotsMax, "snapshots", "delete one that is not needed"},
+        *count,
+        [&](const SnapshotRow& row) { return !row.deleted && row.by_uid == rows.requester().uid; });
+  }
   return Error{Code::too_large,
                "there are " + std::to_string(kSnapshotsMax) +
                    " snapshots, which is the most that there may be; delete one that is not needed",

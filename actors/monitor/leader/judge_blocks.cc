@@ -83,7 +83,7 @@ Result<RenewUploadsReply> UploadKeeper::renew(Rows& rows, const RenewUploads& re
     if (*object && (*object)->state == ObjectState::live) continue;
     if (*object || judge->settled(id) || !judge->handed_out(id) || doomed_.contains(id)) {
       reply.lost.push_back(id);
-    } else if (!leases_.renew(id)) {
+    } else if (!leases_.renew(id, who)) {
       return Error{Code::busy, "too many uploads are under way; try again", {}, 1000};
     } else if (grants_.needed()) {
       reply.grants.back() = grants_.make(id, BlockRight::write, who);

@@ -196,10 +196,12 @@ void Repairs::move_groups() {
   std::vector<GroupMove> moves = moves_wanted();
   if (moves.empty()) return;
   const std::vector<GroupView>& groups = world_.cluster.map().groups;
-  // Those that wait for a node that is down keep nobody busy.
+  // Those that wait for a node that is down or full keep nobody busy. Else one pool could take all
+  // places for ever.
   const auto is_busy = [this](const GroupView& group) {
     return std::any_of(group.lacking.begin(), group.lacking.end(), [&](const Lack& lack) {
-      return group.has_member(lack.node) && world_.cluster.is_up(lack.node);
+      return group.has_member(lack.node) && world_.cluster.is_up(lack.node) &&
+             !parked_.contains({group.group, lack.node});
     });
   };
   auto moving = static_cast<size_t>(std::count_if(groups.begin(), groups.end(), is_busy));

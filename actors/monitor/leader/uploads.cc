@@ -112,7 +112,7 @@ void UploadKeeper::plan_now(const Envelope& envelope, const PlanFile& request,
     if (--ids_.count == 0) ids_ = std::exchange(next_ids_, {});
     reserve_objects();
   }
-  if (!leases_.renew(reply.object)) {
+  if (!leases_.renew(reply.object, who)) {
     return head_.service.refuse(
         envelope, Error{Code::busy, "too many uploads are under way; try again", {}, 1000});
   }

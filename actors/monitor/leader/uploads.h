@@ -7,12 +7,12 @@
 #include <string>
 #include <vector>
 
-#include "actors/leases.h"
 #include "actors/lock/lock_machine.h"
 #include "actors/monitor/leader/leadership.h"
 #include "actors/monitor/leader/recalls.h"
 #include "actors/monitor/leader/regrouping.h"
 #include "actors/monitor/leader/space.h"
+#include "actors/monitor/leader/upload_leases.h"
 #include "actors/monitor/rows/commands.h"
 #include "actors/monitor/secrets/grants.h"
 #include "actors/monitor/secrets/pool_keys.h"
@@ -98,7 +98,7 @@ class UploadKeeper {
   ObjectRange next_ids_;  // after those
   bool reserving_ = false;
   std::deque<WaitingPlan> waiting_plans_;  // for ids or for groups
-  Leases<ObjectId> leases_;
+  UploadLeases leases_;
   JobTimer timer_;
   std::set<ObjectId> doomed_;  // to be declared dead: on their way into the log, or about to be
   bool declaring_ = false;

@@ -7,6 +7,7 @@
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/mounts/streams.h"
 #include "actors/monitor/tree/names.h"
+#include "actors/monitor/tree/user_shares.h"
 #include "messages/reasons.h"
 
 namespace dfs {
@@ -26,7 +27,12 @@ Result<void> count_mounts(VersionedRows& rows, int64_t more) {
   DFS_VALUE(TreeRow tree, rows.require<TreeRow>(keys::tree()));
   tree.mounts += static_cast<uint64_t>(more);
   rows.put(keys::tree(), tree);
-  if (tree.mounts <= kMountsMax) return {};
+  if (more < 0) return {};
+  if (tree.mounts <= kMountsMax) {
+    return check_share_of_user<MountRow>(
+        rows, {keys::kMount, kMountsMax, "mounts", "unmount one"}, tree.mounts - 1,
+        [&](const MountRow& row) { return row.user == rows.requester().user; });
+  }
   return Error{Code::too_large, "the cluster has " + std::to_string(kMountsMax) +
                                     " mounts already; dfsctl mount list --all shows them"};
 }

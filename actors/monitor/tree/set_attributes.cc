@@ -3,6 +3,7 @@
 
 #include "actors/monitor/tree/given.h"
 #include "actors/monitor/tree/operations.h"
+#include "actors/monitor/tree/user_shares.h"
 
 namespace dfs {
 
@@ -57,7 +58,13 @@ Result<void> note_retention(VersionedRows& rows, Ino directory, uint64_t retenti
                      " directories with a retention, which is the most that there may be",
                  {{"limit", std::to_string(kRetentionsMax)}}};
   }
-  rows.put(key, RetentionTimeRow{static_cast<int64_t>(retention_ms)});
+  const uint32_t uid = rows.level() >= kSafeJobsLevel ? rows.requester().uid : 0;
+  if (!known) {
+    DFS_CHECK(check_share_of_user<RetentionTimeRow>(
+        rows, {keys::kRetention, kRetentionsMax, "retentions", "give one to a common directory"},
+        others->size(), [&](const RetentionTimeRow& row) { return row.uid == uid; }));
+  }
+  rows.put(key, RetentionTimeRow{static_cast<int64_t>(retention_ms), uid});
   return {};
 }
 
