@@ -323,7 +323,7 @@ void add_tasks(MetricText& text, const TaskList& tasks) {
   const auto each = [&](const char* name, Kind kind, const char* help, auto value) {
     text.begin(name, kind, help);
     for (const TaskView& task : tasks.tasks) {
-      text.add({{"task", task.id}}, static_cast<double>(value(task)));
+      if (!task.idle) text.add({{"task", task.id}}, static_cast<double>(value(task)));
     }
   };
   each("zdfs_task_done_bytes", Kind::gauge, "Bytes that the task has done",
@@ -332,6 +332,30 @@ void add_tasks(MetricText& text, const TaskList& tasks) {
        [](const TaskView& task) { return task.bytes_total; });
   each("zdfs_task_groups_left", Kind::gauge, "Groups that it still has to look after",
        [](const TaskView& task) { return task.groups_left; });
+}
+
+// The label is not "job", because Prometheus sets that one itself.
+void add_jobs(MetricText& text, const TaskList& tasks) {
+  const auto each = [&](const char* name, Kind kind, const char* help, auto value) {
+    text.begin(name, kind, help);
+    for (const TaskView& task : tasks.tasks) {
+      if (job::named(task.id) == nullptr) continue;
+      text.add({{"task", task.id}}, static_cast<double>(value(task)));
+    }
+  };
+  each("zdfs_job_last_pass_timestamp_seconds", Kind::gauge,
+       "When the last pass of the job ended; 0: none has under this leader",
+       [](const TaskView& task) { return task.last_pass_ms / 1000; });
+  each("zdfs_job_paused", Kind::gauge, "1 while an administrator has paused it",
+       [](const TaskView& task) { return task.state == TaskState::paused; });
+  each("zdfs_job_failing", Kind::gauge, "1 while it leaves work out; dfsctl tasks says why",
+       [](const TaskView& task) { return !task.trouble.empty(); });
+  each("zdfs_job_failures_total", Kind::counter, "Passes that left work out",
+       [](const TaskView& task) { return task.failures; });
+  each("zdfs_job_deleted_total", Kind::counter, "Versions, packs, objects or rows that it deleted",
+       [](const TaskView& task) { return task.deleted; });
+  each("zdfs_job_deleted_bytes_total", Kind::counter, "Bytes that it deleted, as far as it knows",
+       [](const TaskView& task) { return task.deleted_bytes; });
 }
 
 Task<std::string> collect_metrics(Client& client, const Traffic& traffic, size_t sessions,
@@ -354,8 +378,9 @@ Task<std::string> collect_metrics(Client& client, const Traffic& traffic, size_t
            "1 when a head answered and the request showed that it may see this", status ? 1 : 0);
   if (status) {
     add_cluster(text, *status);
-    const Result<TaskList> tasks = DFS_AWAIT(client.tasks());
+    const Result<TaskList> tasks = DFS_AWAIT(client.tasks_and_idle_jobs());
     if (tasks) add_tasks(text, *tasks);
+    if (tasks) add_jobs(text, *tasks);
     const std::vector<ActorCounts> counts = DFS_AWAIT(counts_of_all(client));
     add_counts(text, counts);
   }

@@ -10,6 +10,7 @@
 #include "actors/gateway/common/file_content.h"
 #include "actors/gateway/http/traffic.h"
 #include "messages/cluster.h"
+#include "messages/cluster/jobs.h"
 #include "messages/counts.h"
 #include "messages/tasks.h"
 
@@ -37,6 +38,7 @@ void add_traffic(MetricText& text, const Traffic& traffic);
 void add_cluster(MetricText& text, const ClusterStatus& status);
 void add_counts(MetricText& text, const std::vector<ActorCounts>& actors);
 void add_tasks(MetricText& text, const TaskList& tasks);
+void add_jobs(MetricText& text, const TaskList& tasks);
 
 // The metrics of the gateway, and those of the cluster if `client` may see them: with the ticket of
 // an administrator, or in a cluster without tickets.

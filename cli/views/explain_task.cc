@@ -4,6 +4,7 @@
 #include <array>
 
 #include "cli/terminal/output.h"
+#include "cli/views/nodes_view.h"
 
 namespace dfs::cli {
 
@@ -65,7 +66,8 @@ std::vector<std::string> state_of(const TaskView& task) {
       std::vector<std::string> lines = {progress_of(task)};
       if (task.limit != 0) {
         lines.push_back("it may move " + human_bytes(task.limit) +
-                        "/s per node; without a limit: dfsctl tasks limit " + task.id + " none");
+                        (job::named(task.id) != nullptr ? "/s" : "/s per node") +
+                        "; without a limit: dfsctl tasks limit " + task.id + " none");
       }
       return lines;
     }
@@ -73,6 +75,7 @@ std::vector<std::string> state_of(const TaskView& task) {
       if (task.kind == "scrub") return {"it was paused; go on with: dfsctl scrub start"};
       return {"it was paused; go on with: dfsctl tasks resume " + task.id};
     case TaskState::waiting:
+      if (!task.trouble.empty()) return {"it goes on by itself when that is mended"};
       if (can_be_controlled(task)) return {"it waits; look for what is down: dfsctl node list"};
       return {"it waits for its next turn; nothing need be done"};
     case TaskState::done:
@@ -83,13 +86,29 @@ std::vector<std::string> state_of(const TaskView& task) {
   return {};
 }
 
+std::vector<std::string> explain_job(const JobKind& kind, const TaskView* task) {
+  std::vector<std::string> lines = {std::string(kind.id) + " " + kind.purpose};
+  if (task == nullptr) {
+    lines.emplace_back("the leading head does not tell of it now; see dfsctl cluster status");
+    return lines;
+  }
+  if (!task->text.empty()) lines.push_back("now: " + task->text);
+  if (kind.deletes != nullptr) {
+    lines.push_back("under this leader it has deleted " + deleted_text(kind, *task));
+  }
+  if (task->state == TaskState::running && !kind.moves_bytes) return lines;
+  for (std::string& line : state_of(*task)) lines.push_back(std::move(line));
+  return lines;
+}
+
 }  // namespace
 
 bool is_task(const std::string& id) {
-  return kind_of(id) != nullptr;
+  return kind_of(id) != nullptr || job::named(id) != nullptr;
 }
 
 std::vector<std::string> explain_task(const std::string& id, const TaskView* task) {
+  if (const JobKind* const of_leader = job::named(id)) return explain_job(*of_leader, task);
   const Kind* const kind = kind_of(id);
   if (kind == nullptr) return {};
   std::vector<std::string> lines = {id + " " + kind->purpose};

@@ -76,6 +76,7 @@ const char* name_of(TaskState state) {
 }
 
 bool rests(const TaskView& task) {
+  if (task.idle) return true;
   return task.state == TaskState::waiting && (task.kind == "scrub" || task.kind == "reclaim");
 }
 
@@ -99,6 +100,28 @@ std::string task_table(const std::vector<TaskView>& tasks) {
                rate(task.bytes_per_second), rate(task.limit), left, printable(task.text)});
   }
   return table.str();
+}
+
+std::string job_table(const std::vector<TaskView>& tasks, int64_t now_ms) {
+  TextTable table(
+      {{"JOB"}, {"STATE"}, {"LAST PASS", Align::right}, {"FAILED", Align::right}, {"DELETED"}});
+  bool any = false;
+  for (const TaskView& task : tasks) {
+    const JobKind* const kind = job::named(task.id);
+    if (kind == nullptr) continue;
+    any = true;
+    const auto age = std::chrono::milliseconds(std::max<int64_t>(now_ms - task.last_pass_ms, 0));
+    table.add({kind->id, task.idle ? "idle" : name_of(task.state),
+               task.last_pass_ms == 0 ? "-" : human_duration(age) + " ago",
+               std::to_string(task.failures), task.deleted == 0 ? "-" : deleted_text(*kind, task)});
+  }
+  return any ? table.str() : "";
+}
+
+std::string deleted_text(const JobKind& kind, const TaskView& task) {
+  if (kind.deletes == nullptr) return "nothing";
+  return counted(task.deleted, kind.deletes) +
+         (task.deleted_bytes == 0 ? "" : ", " + human_bytes(task.deleted_bytes));
 }
 
 std::string loss_confirmation(NodeId node, const std::vector<GroupId>& groups) {

@@ -6,6 +6,7 @@
 
 #include "cli/terminal/output.h"
 #include "messages/cluster.h"
+#include "messages/cluster/jobs.h"
 #include "messages/tasks.h"
 
 namespace dfs::cli {
@@ -23,6 +24,9 @@ const char* name_of(TaskState state);
 bool rests(const TaskView& task);
 // One row per task.
 std::string task_table(const std::vector<TaskView>& tasks);
+// The jobs of the leader among the tasks, with their last pass. Empty if there is none.
+std::string job_table(const std::vector<TaskView>& tasks, int64_t now_ms);
+std::string deleted_text(const JobKind& kind, const TaskView& task);  // "3 versions, 12 MiB"
 // One row per planned move of a copy.
 // What must be said to accept that these groups lose what only the node has: "5-3-0a1b2c3d". It
 // changes with them, so nobody accepts more than was shown.

@@ -144,6 +144,13 @@ groups:
         annotations:
           summary: "Storage node {{ $labels.node }} on {{ $labels.host }} is {{ $value | humanizePercentage }} full."
           action: Add a storage node now, or remove files and their history.
+      - alert: ZdfsJobFails
+        expr: zdfs_job_failing == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The job {{ $labels.task }} has left work out for an hour."
+          action: dfsctl tasks says why.
       - alert: ZdfsClockOff
         expr: abs(zdfs_head_clock_off_seconds) > 1
         for: 1m

@@ -16,7 +16,7 @@ struct JobKind {
 
 namespace job {
 
-inline constexpr JobKind kPack{"pack", "small file on the heads", true,
+inline constexpr JobKind kPack{"pack", "unpacked file", true,
                                "moves small files from the heads into packs on the storage nodes"};
 inline constexpr JobKind kRepack{"repack", "old pack", true,
                                  "rewrites packs that are half dead, or that hold forgotten bytes"};

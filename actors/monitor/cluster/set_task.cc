@@ -123,11 +123,13 @@ Result<void> check(VersionedRows& rows, const ControlTask& request, bool active)
   }
   const NodeId node = drained_node(request.id);
   if (node == 0) {
-    return Error{Code::not_found,
-                 "no task " + request.id +
-                     " is controlled here; those that are: repair, "
-                     "rebalance, repack, move, drain/N",
-                 {{"task", request.id}}};
+    return Error{
+        Code::not_found,
+        "no task " + request.id +
+            " is controlled here; those that are: repair, "
+            "rebalance, repack, move, drain/N" +
+            (rows.level() >= kSafeJobsLevel ? ", and the jobs that dfsctl tasks lists" : ""),
+        {{"task", request.id}}};
   }
   auto row = rows.get<NodeRow>(keys::node(node));
   if (!row) return row.error();

@@ -123,7 +123,8 @@ int explain_storage(Context& context, const ClusterMap& map, NodeId number) {
 }
 
 int show_task(Context& context, const std::string& id) {
-  auto tasks = context.session().run<TaskList>([](Client& client) { return client.tasks(); });
+  auto tasks =
+      context.session().run<TaskList>([](Client& client) { return client.tasks_and_idle_jobs(); });
   if (!tasks) return context.fail(id, tasks.error());
   const auto named = [&](const TaskView& task) { return task.id == id; };
   const auto found = std::find_if(tasks->tasks.begin(), tasks->tasks.end(), named);

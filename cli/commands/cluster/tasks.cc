@@ -2,29 +2,34 @@
 
 #include "broker/config.h"
 #include "cli/commands.h"
+#include "cli/parsing/time_text.h"
 #include "cli/views/nodes_view.h"
-#include "messages/cluster/moves.h"
+#include "messages/cluster/jobs.h"
 
 namespace dfs::cli {
 
 namespace {
 
 int list_tasks(Context& context, bool all) {
-  auto tasks = context.session().run<TaskList>([](Client& client) { return client.tasks(); });
+  auto tasks =
+      context.session().run<TaskList>([](Client& client) { return client.tasks_and_idle_jobs(); });
   if (!tasks) return context.fail("", tasks.error());
-  if (!all) std::erase_if(tasks->tasks, rests);
+  std::vector<TaskView> shown = tasks->tasks;
+  if (!all) std::erase_if(shown, rests);
   if (context.json()) {
-    for (const TaskView& task : tasks->tasks) context.print(to_json(task));
+    for (const TaskView& task : shown) context.print(to_json(task));
     return context.status();
   }
-  if (tasks->tasks.empty()) {
-    context.print(all ? "nothing runs in the background"
-                      : "nothing runs in the background; --all shows what waits for its next turn");
-    return context.status();
+  std::erase_if(shown, [](const TaskView& task) { return task.idle; });
+  std::string text = task_table(shown);
+  if (shown.empty()) {
+    text = all ? "nothing runs in the background\n"
+               : "nothing runs in the background; --all shows what waits for its next turn\n";
   }
-  std::string table = task_table(tasks->tasks);
-  table.pop_back();
-  context.print(table);
+  const std::string jobs = job_table(tasks->tasks, wall_ms());
+  if (!jobs.empty()) text += "\n" + jobs;
+  text.pop_back();
+  context.print(text);
   return context.status();
 }
 
@@ -58,7 +63,7 @@ int control(Context& context, const ControlTask& request) {
                     (request.bytes_per_second == 0
                          ? std::string("as much as it can")
                          : human_bytes(request.bytes_per_second) +
-                               (request.id == kMoveTask ? "/s" : "/s per node")));
+                               (job::named(request.id) != nullptr ? "/s" : "/s per node")));
       break;
     default:
       context.print(request.id + " goes on");
@@ -106,7 +111,7 @@ int control_task(Context& context, const TaskOptions& options, TaskAction action
 
 void add_task_options(Command command, TaskAction action) {
   TaskOptions& options = command.runs(control_task, action);
-  command.option("TASK", options.id, "its name: repair, rebalance, repack, move, drain/7")
+  command.option("TASK", options.id, "its name: repair, rebalance, drain/7, or a job such as move")
       .required();
   if (action != TaskAction::limit) return;
   command.option("RATE", options.rate, "bytes per second and node, such as 50M; none: no limit")
