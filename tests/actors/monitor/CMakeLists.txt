@@ -23,6 +23,7 @@ dfs_test_suite(monitor
   cluster/layout_test.cc
   cluster/nodes_test.cc
   cluster/placement_test.cc
+  cluster/pool_room_test.cc
   cluster/pools_test.cc
   cluster/standing_test.cc
   content/commit_file_test.cc
@@ -37,6 +38,7 @@ dfs_test_suite(monitor
   history/history_test.cc
   history/past_test.cc
   history/snapshots_test.cc
+  jobs/job_runner_test.cc
   leader/classes_test.cc
   leader/failed_fills_test.cc
   leader/membership_test.cc
@@ -49,6 +51,7 @@ dfs_test_suite(monitor
   moves/moves_test.cc
   recovery/beginning_test.cc
   recovery/rebuild_test.cc
+  rows/fair_share_test.cc
   rows/past_rows_test.cc
   rows/rights_test.cc
   secrets/encrypted_pools_test.cc

@@ -6,6 +6,7 @@ dfs_test_suite(storage
   filler_turns_test.cc
   grant_checker_test.cc
   membership_test.cc
+  moved_test.cc
   pacer_test.cc
   reclaimer_test.cc
   scrubber_test.cc

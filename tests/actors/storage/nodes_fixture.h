@@ -231,6 +231,7 @@ struct Nodes {
       part.last = offset == bytes.size();
       part.path_hint = path_hint;
       part.file_hint = file_hint;
+      if (part.last) part.shard = shard;
       auto answer = ask(to, part, payload);
       if (!answer) return answer.error();
     } while (offset < bytes.size());
@@ -298,6 +299,7 @@ struct Nodes {
   uint64_t uploads = 0;
   std::string path_hint;  // of all that put() writes
   FileHint file_hint;
+  ShardHint shard;
 };
 
 }  // namespace dfs

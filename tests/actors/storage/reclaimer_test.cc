@@ -42,24 +42,6 @@ TEST_SUITE("storage") {
     CHECK(nodes.blocks(1).size() == 2);
   }
 
-  TEST_CASE("the verdict moved does not hold for a block that was written since the question") {
-    Nodes nodes(1, quick);
-    nodes.set_group({1});
-    REQUIRE(nodes.put(1, 2, noise(50, kSize)));
-    REQUIRE(nodes.put(1, 3, noise(51, kSize)));
-    FakeMonitor& monitor = *nodes.monitor;
-    monitor.judge = [](const BlockName&) { return BlockVerdict{Verdict::moved, 0}; };
-    monitor.holds_verdicts = true;
-    for (int i = 0; i < 100 && monitor.judged < 2; ++i) nodes.world.run_for(milliseconds(100));
-    REQUIRE(monitor.judged == 2);
-    REQUIRE(nodes.put(1, 3, noise(51, kSize)));  // the object comes back
-    for (Envelope& reply : monitor.held_verdicts) REQUIRE(monitor.bus.reply(std::move(reply)));
-    nodes.world.run_for(seconds(1));
-    const auto left = nodes.blocks(1);
-    REQUIRE(left.size() == 1);
-    CHECK(left[0].object == 3);
-  }
-
   TEST_CASE("nobody is asked about a block before its grace time has passed") {
     Nodes nodes(1, [](StorageSettings& settings) {
       settings.reclaim_period = seconds(2);

@@ -12,9 +12,8 @@ constexpr size_t kMember = 1000;
 
 // It plays the packer and the storage nodes.
 struct PackingMachine : Past {
-  explicit PackingMachine(bool on = true) {
-    REQUIRE(
-        tell(ChangeMembers{{Member{.id = 1, .standing = Standing::voter}}, 1, kPacksLevel}).ok());
+  explicit PackingMachine(bool on = true, uint32_t level = kPacksLevel) {
+    REQUIRE(tell(ChangeMembers{{Member{.id = 1, .standing = Standing::voter}}, 1, level}).ok());
     if (on) REQUIRE(ask(StartPacking{}).ok());
   }
   Packing state() {
@@ -35,8 +34,8 @@ struct PackingMachine : Past {
     Rows rows(*table);
     ObjectId next = 0;
     PackDraft draft;
-    const Result<std::vector<OldPack>> packs = packs_to_rewrite(rows, next, INT64_MAX);
-    for (const OldPack& old : *packs) {
+    const Result<Rewrites> found = packs_to_rewrite(rows, next, {});
+    for (const OldPack& old : found->packs) {
       REQUIRE(add_members(draft, old, *key_of_pack(rows, old.id, {}), nodes[old.id]));
     }
     return draft;
@@ -47,17 +46,39 @@ struct PackingMachine : Past {
     SealedPack sealed = seal_pack(key, items);
     offsets = sealed.offsets;
     nodes[id] = sealed.bytes;
-    return {{Layout{id, kPackBytesMax, {0}, {}}, {{0, group(0).epoch, {1}}}},
+    return {{Layout{id, kPackBytesMax, {target}, {}}, {{target, group(target).epoch, writers}}},
             sealed.bytes.size(),
             0,
             Blob{key}};
   }
-  ObjectId store(PackDraft draft) {
+  Result<ObjectId> try_to_store(PackDraft draft) {
     std::vector<uint64_t> offsets;
     const StoredPack pack = upload(draft.items, offsets);
     for (size_t i = 0; i < offsets.size(); ++i) draft.moves[i].pack_offset = offsets[i];
-    REQUIRE(tell(PackObjects{pack, draft.moves}).ok());
+    DFS_CHECK(tell(PackObjects{pack, draft.moves, draft.changes_pool}));
     return pack.object.layout.object;
+  }
+  ObjectId store(PackDraft draft) {
+    const Result<ObjectId> pack = try_to_store(std::move(draft));
+    REQUIRE(pack.ok());
+    return *pack;
+  }
+  // The next packs go into this new pool.
+  PoolId add_pool(const std::string& name) {
+    const PoolId pool = ask(SetPool{name, true, 1, 1, 1})->id;
+    target = std::ranges::find(machine.cluster().map().groups, pool, &GroupView::pool)->group;
+    REQUIRE(tell(SetGroups{{{target, {1}}}}).ok());
+    return pool;
+  }
+  ObjectId member_of(const std::string& path) {
+    return Rows(*table).require<InodeRow>(keys::inode(stat(path)->ino))->slices.at(0).object;
+  }
+  void move_member(const std::string& path) {
+    Rows rows(*table);
+    const OldPack old = packs_of_members(rows, {member_of(path)})->at(0);
+    PackDraft draft{.changes_pool = true};
+    REQUIRE(add_members(draft, old, *key_of_pack(rows, old.id, {}), nodes[old.id]));
+    store(std::move(draft));
   }
   CommitPack commit_of(const std::string& names) {
     std::vector<PackItem> items;
@@ -85,6 +106,8 @@ struct PackingMachine : Past {
   }
 
   std::map<ObjectId, std::string> nodes;
+  GroupId target = 0;
+  std::vector<NodeId> writers = {1};
 };
 
 }  // namespace
@@ -158,6 +181,83 @@ TEST_SUITE("monitor") {
     REQUIRE(machine.ask(ForgetHistory{"/a"}).ok());
     CHECK(machine.state().to_rewrite == 1);
     CHECK(machine.marked().moves.size() == 3);
+  }
+
+  TEST_CASE("packs: history forget also marks the packs that a member has moved out of") {
+    PackingMachine machine(true, kSafeJobsLevel);
+    REQUIRE(machine.ask(machine.commit_of("abcd")).ok());
+    machine.add_pool("cold");
+    machine.move_member("/a");
+    machine.add_pool("ice");
+    machine.move_member("/a");
+    CHECK(machine.state().to_rewrite == 0);
+    REQUIRE(machine.remove("/a") == Code::ok);
+    REQUIRE(machine.ask(ForgetHistory{"/a"}).ok());
+    CHECK(machine.state().to_rewrite == 1);
+    CHECK(machine.marked().moves.size() == 3);
+  }
+
+  TEST_CASE("packs: a row names four former packs; the packer rewrites an earlier one at once") {
+    PackingMachine machine(true, kSafeJobsLevel);
+    REQUIRE(machine.ask(machine.commit_of("abcd")).ok());
+    for (int moves = 1; moves <= 5; ++moves) {
+      machine.add_pool("pool" + std::to_string(moves));
+      machine.move_member("/a");
+      CHECK(machine.state().to_rewrite == (moves == 5 ? 1 : 0));
+    }
+  }
+
+  TEST_CASE("packs: the packer frees old bytes only for a pack with all copies") {
+    PackingMachine machine(true, kSafeJobsLevel);
+    machine.join('2', "tcp://host:2");
+    REQUIRE(machine.tell(SetGroups{{{0, {1, 2}}}}).ok());
+    REQUIRE(machine.ask(machine.commit_of("abcd")).ok());  // a user's own write needs one copy
+    REQUIRE(machine.remove("/a") == Code::ok);
+    REQUIRE(machine.ask(ForgetHistory{"/a"}).ok());
+    machine.put_files("e");
+    CHECK(machine.try_to_store(machine.marked()).code() == Code::stale_map);
+    CHECK(machine.try_to_store(machine.waiting()).code() == Code::stale_map);
+    CHECK(machine.state().to_rewrite + machine.state().waiting == 2);
+    machine.writers = {1, 2};
+    machine.store(machine.marked());
+    machine.store(machine.waiting());
+    CHECK(machine.state().to_rewrite + machine.state().waiting == 0);
+  }
+
+  TEST_CASE("packs: a rewrite takes the packs of its pool that fit into the room") {
+    PackingMachine machine(true, kSafeJobsLevel);
+    REQUIRE(machine.ask(machine.commit_of("abcdef")).ok());
+    REQUIRE(machine.ask(machine.commit_of("gh")).ok());
+    REQUIRE(machine.ask(machine.commit_of("ij")).ok());
+    for (const char* path : {"/a", "/g", "/i"}) REQUIRE(machine.remove(path) == Code::ok);
+    REQUIRE(machine.ask(ForgetHistory{"/"}).ok());
+    Rows rows(*machine.table);
+    ObjectId next = 0;
+    CHECK(packs_to_rewrite(rows, next, {.pool = 1})->packs.empty());
+    next = 0;
+    CHECK(packs_to_rewrite(rows, next, {})->packs.size() == 3);
+    next = 0;
+    const Rewrites first = *packs_to_rewrite(rows, next, {.room = 2 * kMember});
+    CHECK((first.packs.size() == 1 && first.too_large && first.more));
+    const Rewrites second = *packs_to_rewrite(rows, next, {.room = 2 * kMember});
+    CHECK((second.packs.size() == 1 && !second.too_large && !second.more));
+  }
+
+  TEST_CASE("packs: each pool has its own count of waiting bytes") {
+    PackingMachine machine(true, kSafeJobsLevel);
+    const auto backlog = [&](PoolId pool) {
+      Rows rows(*machine.table);
+      return packing_of(rows)->backlog_of(pool);
+    };
+    machine.put_files("abc");
+    const PoolId cold = machine.add_pool("cold");
+    REQUIRE(machine.tell(BeginMoves{{{machine.member_of("/a"), cold}}}).ok());
+    CHECK(backlog(0) == 2 * kMember);
+    CHECK(backlog(cold) == kMember);
+    machine.target = 0;
+    machine.store(machine.waiting());
+    CHECK(backlog(0) == 0);
+    CHECK(machine.state().waiting_bytes == kMember);
   }
 
   TEST_CASE("packs: a member that dies or moves during the copy stays out of the new pack") {

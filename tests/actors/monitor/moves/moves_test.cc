@@ -15,7 +15,7 @@ namespace {
 struct MovingMachine : BucketMachine {
   using Wanted = std::map<ObjectId, std::string>;
 
-  MovingMachine() : BucketMachine(kCodesLevel) {
+  explicit MovingMachine(uint32_t level = kCodesLevel) : BucketMachine(level) {
     for (const std::string pool : {"cold", "ice", "safe"}) {
       SetPool request{pool, true, 1, 1, 1, pool == "safe"};
       if (request.encrypted) request.kept = {7, Blob{std::string(kKeyBytes, 'k')}};
@@ -45,7 +45,11 @@ struct MovingMachine : BucketMachine {
   }
   std::optional<Verdict> verdict(ObjectId id, const std::string& pool) {
     Rows rows(*table);
-    return must(verdict_of_move(rows, machine.cluster(), *object(id), {id, 0, group_of(pool)}));
+    const std::optional<BlockVerdict> found =
+        must(verdict_of_move(rows, machine.cluster(), *object(id), {id, 0, group_of(pool)}));
+    if (!found) return std::nullopt;
+    if (found->verdict == Verdict::moved) CHECK(found->home == object(id)->groups.front());
+    return found->verdict;
   }
 
   void drain(MoveQueue& queue, std::vector<ColdFile> files, Wanted& wanted) {
@@ -138,6 +142,15 @@ TEST_SUITE("monitor") {
     machine.must(machine.tell(BeginMoves{}));
     CHECK(machine.verdict(id, "default") == Verdict::moved);
     CHECK(machine.tell(machine.copy_to(id, "default")).code() == Code::conflict);
+  }
+
+  TEST_CASE("moves: the log wants all copies, whatever the mover asks for") {
+    MovingMachine machine(kSafeJobsLevel);
+    const ObjectId id = machine.add_file("/d/f");
+    machine.move(id, "cold");
+    machine.begin(id, "default");
+    CHECK(machine.tell(machine.copy_to(id, "default")).code() == Code::stale_map);
+    CHECK(machine.object(id)->groups == std::vector{machine.group_of("cold")});
   }
 
   TEST_CASE("moves: the log refuses other bytes, another pool, too few copies and the dead") {

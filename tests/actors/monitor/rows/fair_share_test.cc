@@ -1,0 +1,88 @@
+// No user uses up a limit of the whole cluster.
+#include "actors/monitor/rows/fair_share.h"
+
+#include "actors/monitor/leader/upload_leases.h"
+#include "messages/doors/mounts.h"
+#include "messages/snapshots.h"
+#include "tests/actors/monitor/past_walk.h"
+
+namespace dfs {
+namespace {
+
+struct SharingMachine : Past {
+  SharingMachine() {
+    const Member head{.id = 1, .standing = Standing::voter};
+    REQUIRE(tell(ChangeMembers{{head}, 1, kSafeJobsLevel}).ok());
+    REQUIRE(ask(MakeDir{"/all", false, 0777}).ok());
+    REQUIRE(give("/all", 0777, 0) == Code::ok);
+  }
+  // How often this user can do it, in a new directory each time.
+  size_t times(const Requester& by, const std::function<Code(const std::string&)>& take) {
+    who = by;
+    for (size_t count = 0;; ++count) {
+      const std::string name = "d" + std::to_string(index);
+      REQUIRE(make_dir("/all/" + name).ok());
+      const Code code = take(name);
+      if (code == Code::ok) continue;
+      CHECK(code == Code::too_large);
+      return count;
+    }
+  }
+  void check_shares(size_t most, const std::function<Code(const std::string&)>& take) {
+    const size_t first = times(user(1001), take);
+    CHECK(first == most * 3 / 4);
+    const size_t second = times(user(1002), take);
+    CHECK(second == (3 * (most - first) + 3) / 4);
+    CHECK(first + second + times(superuser(), take) == most);
+  }
+};
+
+}  // namespace
+
+TEST_SUITE("monitor") {
+  TEST_CASE("shares: a user gets three quarters of the snapshots that are left") {
+    SharingMachine machine;
+    machine.check_shares(kSnapshotsMax, [&](const std::string& name) {
+      CreateSnapshot request;
+      request.name = name;
+      request.path = "/all/" + name;
+      return machine.ask(request).code();
+    });
+  }
+
+  TEST_CASE("shares: a user gets three quarters of the retentions that are left") {
+    SharingMachine machine;
+    machine.check_shares(1000, [&](const std::string& name) {
+      SetAttributes request;
+      request.path = "/all/" + name;
+      request.set_retention = true;
+      request.retention_ms = 1000;
+      return machine.ask(request).code();
+    });
+  }
+
+  TEST_CASE("shares: a user gets three quarters of the mounts that are left") {
+    SharingMachine machine;
+    machine.who = user(1001);
+    size_t mounts = 0;
+    while (machine.ask(OpenMount{}).ok()) ++mounts;
+    CHECK(mounts == kMountsMax * 3 / 4);
+    machine.who = user(1002);
+    CHECK(machine.ask(OpenMount{}).ok());
+  }
+
+  TEST_CASE("shares: a user gets three quarters of the uploads, and gets ended ones back") {
+    UploadLeases leases(8);
+    ObjectId next = 1;
+    while (leases.renew(next, user(1001))) ++next;
+    CHECK(next == 7);
+    CHECK(leases.renew(1, user(1001)));
+    CHECK(leases.renew(100, user(1002)));
+    CHECK(leases.renew(101, superuser()));
+    CHECK(!leases.renew(102, superuser()));
+    for (uint32_t tick = 0; tick <= kLeaseTicks; ++tick) leases.tick();
+    CHECK(leases.renew(next, user(1001)));
+  }
+}
+
+}  // namespace dfs
