@@ -1,10 +1,10 @@
 #include "messages/doors/bucket_rules.h"
 
 #include <algorithm>
+#include <charconv>
 
 #include "messages/doors/buckets.h"
 #include "messages/doors/key_events.h"
-#include "messages/encoding/hex.h"
 
 namespace dfs {
 
@@ -15,15 +15,27 @@ bool has_word(const BucketDocuments& documents, const char* name, const std::str
   return found != documents.end() && found->second.find(word) != std::string::npos;
 }
 
-// Tags are stored like the query of a URL.
+// Tags are stored like the query of a URL. Users may also write that attribute themselves.
 std::string tag_text_in(std::string_view text) {
   std::string plain;
   for (size_t at = 0; at < text.size(); ++at) {
-    const auto byte = text[at] == '%' ? from_hex(text.substr(at + 1, 2)) : std::nullopt;
-    plain += byte.value_or(std::string(1, text[at]));
-    if (byte) at += 2;
+    const std::string_view digits = text.substr(at + 1, 2);
+    const char* const end = digits.data() + digits.size();
+    uint8_t byte = 0;
+    if (text[at] == '%' && digits.size() == 2 &&
+        std::from_chars(digits.data(), end, byte, 16).ptr == end) {
+      plain += static_cast<char>(byte);
+      at += 2;
+    } else {
+      plain += text[at] == '+' ? ' ' : text[at];
+    }
   }
   return plain;
+}
+
+std::string_view without_blanks(std::string_view text) {
+  text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
+  return text.substr(0, text.find_last_not_of(" \t") + 1);
 }
 
 }  // namespace
@@ -64,18 +76,25 @@ const char* publicity_of(const BucketDocuments& documents) {
   return documents.contains(kObjectGrants) ? "objects" : "no";
 }
 
+bool KeyFilter::fits_prefix(std::string_view key) const {
+  const size_t slashes = prefix.find_first_not_of('/');
+  if (slashes == std::string::npos) return prefix.empty();
+  return key.starts_with(std::string_view(prefix).substr(slashes));
+}
+
 bool KeyFilter::fits(const std::string& key, uint64_t size) const {
-  return key.starts_with(prefix) && size >= size_min && (size_below == 0 || size < size_below);
+  return fits_prefix(key) && size >= size_min && (size_below == 0 || size < size_below);
 }
 
 bool KeyFilter::fits_tags(const std::string& text) const {
   std::map<std::string, std::string> present;
   for (std::string_view rest = text; !rest.empty();) {
-    const std::string_view pair = rest.substr(0, rest.find('&'));
+    const size_t size = std::min(rest.find('&'), rest.size());
+    const std::string_view pair = without_blanks(rest.substr(0, size));
     const size_t sign = std::min(pair.find('='), pair.size());
     present[tag_text_in(pair.substr(0, sign))] =
         tag_text_in(pair.substr(std::min(sign + 1, pair.size())));
-    rest.remove_prefix(std::min(pair.size() + 1, rest.size()));
+    rest.remove_prefix(std::min(size + 1, rest.size()));
   }
   return std::ranges::includes(present, tags);
 }

@@ -6,6 +6,7 @@
 
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "messages/message.h"
@@ -46,7 +47,9 @@ struct KeyFilter {
   std::string prefix = {};
   std::map<std::string, std::string> tags = {};
   uint64_t size_min = 0;
-  uint64_t size_below = 0;                                 // 0: no limit
+  uint64_t size_below = 0;  // 0: no limit
+  // As in a listing, the prefix /a is the prefix a, and a prefix of only slashes fits no key.
+  bool fits_prefix(std::string_view key) const;
   bool fits(const std::string& key, uint64_t size) const;  // it does not look at the tags
   bool fits_tags(const std::string& text) const;           // as the metadata has them
   DFS_FIELDS(prefix, tags, size_min, size_below)
@@ -73,7 +76,7 @@ struct LifecycleRule {
   int64_t date_ms = 0;
   bool lone_markers = false;  // a delete marker expires when it hides no version
   uint32_t former_days = 0;   // a version expires so long after it got a successor
-  uint32_t former_kept = 0;   // but not the newest so many former versions
+  uint32_t former_kept = 0;   // but not the newest so many; without days, all others at once
   uint32_t upload_days = 0;
   std::vector<Transition> transitions = {};
   DFS_FIELDS(id, enabled, filter, bare_prefix, days, date_ms, lone_markers, former_days,

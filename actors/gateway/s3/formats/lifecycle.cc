@@ -13,13 +13,31 @@ namespace {
 
 constexpr size_t kRuleIdBytesMax = 255;
 
+constexpr const char* kFieldsWithFields =
+    "Filter And Tag Expiration NoncurrentVersionExpiration AbortIncompleteMultipartUpload "
+    "Transition NoncurrentVersionTransition";
+
+// An element has either fields or a text. What is ignored in a filter would widen the rule.
+Result<void> check_shape(const Element& element, bool has_fields) {
+  if (element.has_attributes) return malformed_xml(element.name + " takes no attributes");
+  if (has_fields && !trimmed(element.text).empty()) {
+    return malformed_xml(element.name + " takes only elements, but it has a text" +
+                         (is_among(element.name, "Filter And") ? "; put it into Prefix" : ""));
+  }
+  if (!has_fields && !element.children.empty()) {
+    return malformed_xml(element.name + " takes only a text, but it has elements");
+  }
+  return {};
+}
+
 // A repeated field would otherwise count for nothing, and the rule could remove too much.
 Result<void> check_single_fields(const Element& element, std::string_view names) {
   DFS_CHECK(element.check_children(names));
   for (const Element& child : element.children) {
-    if (is_among(child.name, "Tag Transition NoncurrentVersionTransition") ||
-        &element[child.name] == &child)
-      continue;
+    DFS_CHECK(check_shape(child, is_among(child.name, kFieldsWithFields)));
+    const bool may_repeat =
+        child.name.ends_with("Transition") || (child.name == "Tag" && element.name == "And");
+    if (may_repeat || &element[child.name] == &child) continue;
     return malformed_xml(child.name + " is repeated in " + element.name);
   }
   return {};
@@ -48,14 +66,17 @@ Result<void> read_filter(const Element& element, KeyFilter& filter) {
       if (!filter.prefix.empty()) return malformed_xml("a rule has two prefixes");
       filter.prefix = field.text;
     } else if (field.name == "Tag") {
+      DFS_CHECK(check_single_fields(field, "Key Value"));
       if (field["Key"].text.empty() ||
           !filter.tags.emplace(field["Key"].text, field["Value"].text).second) {
         return fault("InvalidRequest", "each tag of a filter needs a name of its own");
       }
     } else if (field.name == "ObjectSizeGreaterThan") {
+      if (filter.size_min > 0) return malformed_xml("a rule has two lower limits of size");
       DFS_VALUE(const uint64_t size, size_in(field));
       filter.size_min = size + 1;
     } else if (field.name == "ObjectSizeLessThan") {
+      if (filter.size_below > 0) return malformed_xml("a rule has two upper limits of size");
       DFS_VALUE(filter.size_below, size_in(field));
       if (filter.size_below == 0) return fault("InvalidArgument", "no size is less than 0");
     }
@@ -66,7 +87,12 @@ Result<void> read_filter(const Element& element, KeyFilter& filter) {
 Result<void> read_expiration(const Element& element, LifecycleRule& rule) {
   DFS_CHECK(check_single_fields(element, "Days Date ExpiredObjectDeleteMarker"));
   DFS_VALUE(rule.days, count_in(element["Days"]));
-  rule.lone_markers = element["ExpiredObjectDeleteMarker"].text == "true";
+  const Element& markers = element["ExpiredObjectDeleteMarker"];
+  const std::string flag = lower_case(trimmed(markers.text));
+  if (markers.exists() && !is_among(flag, "true false")) {
+    return malformed_xml(markers.name + " is true or false");
+  }
+  rule.lone_markers = flag == "true";
   if (!element["Date"].exists()) return {};
   rule.date_ms = ms_of_iso_time(element["Date"].text).value_or(0);
   if (rule.date_ms > 0 && rule.date_ms % kDayMs == 0 && rule.days == 0) return {};
@@ -81,10 +107,12 @@ Result<Transition> transition_in(const Element& element) {
                                              : "Days Date StorageClass"));
   const Element& days = element[transition.former ? "NoncurrentDays" : "Days"];
   const Element& date = element["Date"];
-  if (transition.storage_class.empty() || days.exists() == date.exists()) {
+  DFS_VALUE(transition.kept, count_in(element["NewerNoncurrentVersions"]));
+  const bool only_counts = transition.kept > 0 && !days.exists();
+  if (transition.storage_class.empty() || (days.exists() == date.exists() && !only_counts)) {
     return malformed_xml(element.name + " needs a StorageClass, and either days or a date");
   }
-  DFS_VALUE(transition.kept, count_in(element["NewerNoncurrentVersions"]));
+  if (only_counts) return transition;
   if (date.exists()) {
     transition.date_ms = ms_of_iso_time(date.text).value_or(0);
     if (transition.date_ms > 0 && transition.date_ms % kDayMs == 0) return transition;
@@ -95,6 +123,10 @@ Result<Transition> transition_in(const Element& element) {
     return fault("InvalidArgument", days.name + " must be a number");
   transition.days = static_cast<uint32_t>(*count);
   return transition;
+}
+
+bool ends_former(const LifecycleRule& rule) {
+  return rule.former_days > 0 || rule.former_kept > 0;
 }
 
 Result<LifecycleRule> rule_in(const Element& element) {
@@ -114,9 +146,6 @@ Result<LifecycleRule> rule_in(const Element& element) {
   DFS_CHECK(check_single_fields(former, "NoncurrentDays NewerNoncurrentVersions"));
   DFS_VALUE(rule.former_days, count_in(former["NoncurrentDays"]));
   DFS_VALUE(rule.former_kept, count_in(former["NewerNoncurrentVersions"]));
-  if (rule.former_kept > 0 && rule.former_days == 0) {
-    return fault("InvalidRequest", "NewerNoncurrentVersions needs NoncurrentDays");
-  }
   const Element& uploads = element["AbortIncompleteMultipartUpload"];
   DFS_CHECK(check_single_fields(uploads, "DaysAfterInitiation"));
   DFS_VALUE(rule.upload_days, count_in(uploads["DaysAfterInitiation"]));
@@ -128,7 +157,7 @@ Result<LifecycleRule> rule_in(const Element& element) {
     if (!child.name.ends_with("Transition")) continue;
     DFS_VALUE(rule.transitions.emplace_back(), transition_in(child));
   }
-  const bool ends = element["Expiration"].exists() || rule.former_days + rule.upload_days > 0;
+  const bool ends = element["Expiration"].exists() || ends_former(rule) || rule.upload_days > 0;
   if (ends || !rule.transitions.empty()) return rule;
   return fault("InvalidRequest", "a rule must end or move objects, former versions or uploads");
 }
@@ -168,8 +197,9 @@ void write_actions(Xml& xml, const LifecycleRule& rule) {
     if (rule.lone_markers) xml.flag("ExpiredObjectDeleteMarker", true);
     xml.close();
   }
-  if (rule.former_days > 0) {
-    xml.open("NoncurrentVersionExpiration").add("NoncurrentDays", rule.former_days);
+  if (ends_former(rule)) {
+    xml.open("NoncurrentVersionExpiration");
+    if (rule.former_days > 0) xml.add("NoncurrentDays", rule.former_days);
     if (rule.former_kept > 0) xml.add("NewerNoncurrentVersions", rule.former_kept);
     xml.close();
   }
@@ -181,11 +211,15 @@ void write_actions(Xml& xml, const LifecycleRule& rule) {
 
 Result<Lifecycle> lifecycle_in(const Element& configuration) {
   DFS_CHECK(configuration.check_children("Rule"));
+  if (!trimmed(configuration.text).empty()) {
+    return malformed_xml("it has a text between its rules");
+  }
   const size_t count = configuration.children.size();
   if (count == 0 || count > kLifecycleRulesMax) return malformed_xml("it has 1 to 1000 rules");
   Lifecycle lifecycle;
   std::set<std::string> ids;
   for (const Element& element : configuration.children) {
+    DFS_CHECK(check_shape(element, true));
     DFS_VALUE(LifecycleRule rule, rule_in(element));
     if (rule.id.empty()) rule.id = "unnamed-" + std::to_string(ids.size() + 1);
     if (rule.id.size() > kRuleIdBytesMax || !ids.insert(rule.id).second) {
@@ -214,6 +248,7 @@ std::string lifecycle_xml(const Lifecycle& lifecycle) {
 std::string expiration_of(const Lifecycle& lifecycle, const std::string& key, uint64_t size,
                           const std::string& tags, int64_t born_ms) {
   std::string header;
+  if (key.ends_with('/')) return header;  // directories stay
   int64_t first_ms = INT64_MAX;
   for (const LifecycleRule& rule : lifecycle.rules) {
     const int64_t end_ms = rule.days > 0 ? days_after(born_ms, rule.days) : rule.date_ms;

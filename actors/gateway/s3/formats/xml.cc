@@ -27,13 +27,16 @@ class TreeBuilder {
   }
 
  private:
-  static void begin(void* builder, const char* full_name, const char**) {
+  static void begin(void* builder, const char* full_name, const char** attributes) {
     auto& self = *static_cast<TreeBuilder*>(builder);
     const std::string_view name = full_name;
     if (self.open_.size() > kXmlDepthMax || ++self.elements_ > kXmlElementsMax) {
       self.refuse("it has too many elements or levels");
     }
     self.open_.push_back({std::string(name.substr(name.find(':') + 1))});
+    for (const char** each = attributes; *each != nullptr; each += 2) {
+      if (!is_among(*each, "xmlns xmlns:*")) self.open_.back().has_attributes = true;
+    }
   }
   static void end(void* builder, const char*) {
     std::vector<Element>& open = static_cast<TreeBuilder*>(builder)->open_;

@@ -17,6 +17,7 @@ struct Element {
   std::string name;  // without the prefix of a namespace; empty: the element is missing
   std::string text = {};
   std::vector<Element> children = {};
+  bool has_attributes = false;  // besides those that declare a namespace
 
   bool exists() const { return !name.empty(); }
   const Element& operator[](std::string_view child) const;  // the first with that name

@@ -141,6 +141,40 @@ TEST_SUITE("gateway") {
     CHECK(days_after(kDayMs + 1, 1) == 3 * kDayMs);
   }
 
+  TEST_CASE("S3: a lifecycle rule that is not understood in full is refused") {
+    const std::string soon = "<Expiration><Days>1</Days></Expiration>";
+    const std::string tag = "<Tag><Key>k</Key><Value>v</Value></Tag>";
+    const std::string small = "<ObjectSizeLessThan>5</ObjectSizeLessThan>";
+    const std::string large = "<ObjectSizeGreaterThan>5</ObjectSizeGreaterThan>";
+    for (const std::string& filter : std::vector<std::string>{
+             "logs/", "<And>logs/</And>", "logs/" + tag, "<Prefix><Value>a</Value></Prefix>",
+             "<Prefix value='a'/>", "<Tag><Key>k</Key>v</Tag>", "<Tag><Key>k</Key><V>v</V></Tag>",
+             "<Tag><Key>k</Key><Key>l</Key></Tag>", tag + "<Tag><Key>l</Key></Tag>",
+             "<And><And/></And>", small + "<And>" + small + "</And>",
+             large + "<And>" + large + "</And>"}) {
+      CHECK_MESSAGE(!lifecycle_with(soon + "<Filter>" + filter + "</Filter>"), filter);
+    }
+    for (const std::string& rule : std::vector<std::string>{
+             soon + "logs/", soon + "<Filter prefix='a'/>", "<Expiration>1</Expiration>",
+             "<Expiration><ExpiredObjectDeleteMarker>1d</ExpiredObjectDeleteMarker></"
+             "Expiration>"}) {
+      CHECK_MESSAGE(!lifecycle_with(rule), rule);
+    }
+    CHECK(lifecycle_with(soon + "<Filter xmlns='x'>\n <And>\t" + tag +
+                         "<Tag><Key>l</Key></Tag></And>\r\n</Filter>"));
+  }
+
+  TEST_CASE("S3: a count of former versions needs no days") {
+    const std::string three = "<NewerNoncurrentVersions>3</NewerNoncurrentVersions>";
+    const std::string expiry =
+        "<NoncurrentVersionExpiration>" + three + "</NoncurrentVersionExpiration>";
+    CHECK(lifecycle_xml(*lifecycle_with(expiry)).find(expiry) != std::string::npos);
+    const Lifecycle moving =
+        *lifecycle_with("<NoncurrentVersionTransition><StorageClass>COLD</StorageClass>" + three +
+                        "</NoncurrentVersionTransition>");
+    CHECK(same(moving.rules.at(0).transitions.at(0), Transition{true, 0, 0, 3, "COLD"}));
+  }
+
   TEST_CASE("S3: an object knows its parts, unless their list is too long") {
     for (const bool alike : {true, false}) {
       std::vector<ObjectPart> parts;
