@@ -31,6 +31,7 @@ dfs_library(dfs_monitor
   buckets/list_keys.cc
   buckets/open_key.cc
   buckets/put_key.cc
+  buckets/rule_owner.cc
   cluster/agents.cc
   cluster/ailing_heads.cc
   cluster/balance.cc

@@ -147,8 +147,9 @@ struct KeyView {
   // then. `wrapped_keys` has one for each of its objects.
   Blob key_check = {};
   std::vector<Blob> wrapped_keys = {};
+  int64_t born_ms = 0;  // lifecycle rules count the age of the latest version from it; 0: not told
   const char* invalid() const { return content.invalid(); }
-  DFS_MESSAGE(KeyView, entry, metadata, lock, content, freshness, key_check, wrapped_keys)
+  DFS_MESSAGE(KeyView, entry, metadata, lock, content, freshness, key_check, wrapped_keys, born_ms)
 };
 // Describes a version, and tells where a range of its bytes is, like ReadSlices. It follows
 // symbolic links.

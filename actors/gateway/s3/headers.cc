@@ -173,11 +173,11 @@ Result<KeyName> copy_source(const Call& call) {
 }
 
 void add_expiration(HttpResponse& response, const Call& call, const KeyEntry& entry,
-                    const Metadata& metadata, int64_t created_ms) {
+                    const Metadata& metadata, int64_t born_ms) {
   if (call.rules->lifecycle.rules.empty() || !entry.latest) return;
   const std::string header =
       expiration_of(call.rules->lifecycle, call.name.key, entry.size,
-                    value_in(metadata, kTagsMetadata), std::max(entry.modified_ms, created_ms));
+                    value_in(metadata, kTagsMetadata), born_ms != 0 ? born_ms : entry.modified_ms);
   if (!header.empty()) response.headers.emplace_back("x-amz-expiration", header);
 }
 

@@ -32,9 +32,9 @@ std::vector<std::string> etags_in(std::string_view list);
 bool bypasses_governance(const HttpRequest& request);
 // The key that x-amz-copy-source names.
 Result<KeyName> copy_source(const Call& call);
-// Adds x-amz-expiration if a lifecycle rule will end the key.
+// Adds x-amz-expiration if a lifecycle rule will end the key. `born_ms` is that of KeyView.
 void add_expiration(HttpResponse& response, const Call& call, const KeyEntry& entry,
-                    const Metadata& metadata, int64_t created_ms = 0);
+                    const Metadata& metadata, int64_t born_ms = 0);
 // nullptr if the request names none.
 Result<const Algorithm*> wanted_algorithm(const HttpRequest& request);
 

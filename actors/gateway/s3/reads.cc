@@ -142,7 +142,7 @@ Reply get_object(Call& call) {
     response.status = 304;
     co_return response;
   }
-  add_expiration(response, call, view.entry, view.metadata, view.content.info.created_ms);
+  add_expiration(response, call, view.entry, view.metadata, view.born_ms);
   const bool by_number = number != 0;
   DFS_CO_VALUE(const std::optional<ByteRange> part,
                by_number ? choose_part(number, view, response) : range_of(request, view.entry));

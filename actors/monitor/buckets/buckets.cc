@@ -6,6 +6,7 @@
 #include "actors/monitor/tree/bucket_rows.h"
 #include "actors/monitor/tree/former_rules.h"
 #include "actors/monitor/tree/operations.h"
+#include "messages/raft.h"
 #include "messages/reasons.h"
 
 namespace dfs {
@@ -118,12 +119,16 @@ Result<void> set_documents(VersionedRows& rows, const ChangeBucket& request) {
   std::string names;
   for (const auto& [name, text] : request.documents) {
     if (name == document::kNotification) DFS_CHECK(keep_former_rules(rows, bucket.path));
+    if (name == document::kLifecycle) {
+      bucket.rules_belong = !text.empty() && rows.level() >= kSafeJobsLevel;
+    }
     bucket.documents[name] = text;
     names += (names.empty() ? "" : " ") + name;
   }
   std::erase_if(bucket.documents, [](const auto& each) { return each.second.empty(); });
   if (bucket.has_versions() || !bucket.documents.empty()) {
-    rows.put(bucket_key(bucket.path), BucketRow{bucket.ino, bucket.settings, bucket.documents});
+    rows.put(bucket_key(bucket.path),
+             BucketRow{bucket.ino, bucket.settings, bucket.documents, bucket.rules_belong});
   } else {
     rows.erase<BucketRow>(bucket_key(bucket.path));
   }
@@ -153,7 +158,7 @@ Result<void> change_known_bucket(VersionedRows& rows, const ChangeBucket& reques
   const bool keeps_more =
       !bucket.has_versions() || settings.object_lock != bucket.settings.object_lock;
   if (keeps_more) DFS_CHECK(check_may_keep_versions(rows, bucket.path));
-  store_settings(rows, bucket.path, {bucket.ino, settings, bucket.documents});
+  store_settings(rows, bucket.path, {bucket.ino, settings, bucket.documents, bucket.rules_belong});
   return {};
 }
 
@@ -183,7 +188,8 @@ Result<Bucket> find_bucket(Rows& rows, const std::string& path, const Requester&
   }
   DFS_VALUE(auto row, rows.get<BucketRow>(bucket_key(path)));
   if (!row) return Bucket{std::move(*found), path};
-  return Bucket{std::move(*found), path, row->settings, std::move(row->documents)};
+  return Bucket{std::move(*found), path, row->settings, std::move(row->documents),
+                row->rules_belong};
 }
 
 Result<void> check_bucket_owner(const Requester& who, const Bucket& bucket, const char* what) {

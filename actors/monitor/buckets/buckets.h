@@ -14,6 +14,7 @@ struct Bucket : Found {
   std::string path;
   BucketSettings settings = {};
   BucketDocuments documents = {};
+  bool rules_belong = false;  // as in BucketRow
   bool has_versions() const { return settings.versioning != Versioning::off; }
   bool encrypts() const { return documents.contains(document::kEncryption); }
   // Whether quotas count its former versions.

@@ -19,7 +19,7 @@ class KeyDeletion {
         versions_(versions),
         path_(request.name.path()) {}
 
-  Result<KeyChanged> run() {
+  Result<KeyChanged> run(Pruning pruning) {
     const KeyName& name = request_.name;
     DFS_VALUE(const auto version, versions_.find(name.version));
     DFS_CHECK(check_conditions(request_.conditions, version ? version->file : std::nullopt, path_));
@@ -36,7 +36,7 @@ class KeyDeletion {
       if (version) DFS_CHECK(remove_version(*version));
       if (version) entry = versions_.entry(*version);
     }
-    if (removed_) DFS_CHECK(prune_directories(rows_, bucket_, path_));
+    if (removed_) DFS_CHECK(prune_directories(rows_, bucket_, path_, pruning));
     DFS_CHECK(reasons_.settle());
     return KeyChanged{std::move(entry), false, rows_.receipt()};
   }
@@ -99,6 +99,7 @@ class KeyDeletion {
     rows_.put(keys::inode(file.ino), file.inode);
     version.file = std::move(file);
     version.latest = true;
+    version.replaced_ms = 0;
     mark_key_event(rows_, path_, "Put", versions_.entry(version));
     versions_.record(rows_, reasons_, version);
     return {};
@@ -116,12 +117,17 @@ class KeyDeletion {
 }  // namespace
 
 Result<KeyChanged> delete_key(VersionedRows& rows, const DeleteKey& request) {
+  return delete_and_prune(rows, request, Pruning::unless_by_mkdir);
+}
+
+Result<KeyChanged> delete_and_prune(VersionedRows& rows, const DeleteKey& request,
+                                    Pruning pruning) {
   const Requester& who = rows.requester();
   DFS_CHECK(check_changes(who, request.name.path()));
   DFS_VALUE(const Bucket bucket, find_bucket(rows, request.name.bucket, who));
   DFS_VALUE(const KeyVersions versions, KeyVersions::load(rows, bucket, request.name.key, who));
   if (rows.level() >= kBucketRulesLevel) rows.waive_quotas();
-  return KeyDeletion(rows, request, bucket, versions).run();
+  return KeyDeletion(rows, request, bucket, versions).run(pruning);
 }
 
 }  // namespace dfs

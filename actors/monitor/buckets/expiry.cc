@@ -2,16 +2,24 @@
 
 #include "actors/monitor/buckets/key_versions.h"
 #include "actors/monitor/buckets/operations.h"
+#include "actors/monitor/buckets/rule_owner.h"
 #include "actors/monitor/tree/bucket_rows.h"
 #include "actors/monitor/tree/quotas.h"
 #include "messages/encoding/crc32c.h"
+#include "messages/raft.h"
 
 namespace dfs {
 
 namespace {
 
-// In the place of a state: the command only makes quotas count a former version.
+// In the place of a state: the command only makes quotas count a former version, or also notes when
+// another client replaced it.
 constexpr const char* kUncountedState = "uncounted";
+constexpr const char* kUndatedState = "undated";
+
+// A command counts the newer versions again, up to these limits. Amazon keeps at most 100.
+constexpr uint32_t kRecountedMax = 1024;
+constexpr uint32_t kRecountedRowsMax = 8192;
 
 std::string text_in(const std::map<std::string, std::string>& texts, const char* name) {
   const auto found = texts.find(name);
@@ -28,11 +36,6 @@ std::string state_of(const KeyVersion& version) {
          std::to_string(crc32c(text_in(version.metadata, kTagsMetadata)));
 }
 
-// `cp -a` gives a new file an old time. The file must not expire at once.
-int64_t born_ms(const InodeRow& inode) {
-  return std::max(inode.modified_ms, inode.created_ms);
-}
-
 // Another client has removed the file, and nobody has noted when.
 bool is_undated(const KeyVersion& version) {
   return !version.file && !version.recorded;
@@ -44,20 +47,36 @@ Result<bool> hides_nothing(const KeyVersions& versions, const KeyVersion& marker
 }
 
 // Only the id of another client's version has a hyphen.
-Result<bool> hides_uncounted(Rows& rows, const Bucket& bucket, const KeyEntry& entry) {
-  if (!entry.latest || entry.version.find('-') == std::string::npos) return false;
-  DFS_VALUE(const auto versions, KeyVersions::load(rows, bucket, entry.key, superuser()));
-  return versions.has_uncounted();
+bool is_foreign(const std::string& id) {
+  return id.find('-') != std::string::npos;
 }
 
-// The heads do not know the groups of an absent user.
-Requester owner_of(const Bucket& bucket) {
-  Requester owner;
-  owner.uid = bucket.inode.uid;
-  owner.gid = bucket.inode.gid;
-  owner.admin = owner.uid == kAdminUid;
-  owner.rules = kRulesNow;
-  return owner;
+// Whether so many former versions with content are newer than this one. It reads a limited number
+// of rows, and says no if these are mostly delete markers.
+Result<bool> has_newer(const KeyVersions& versions, const KeyVersion& version, uint32_t kept) {
+  uint32_t missing = std::min(kept, kRecountedMax);
+  std::string after = versions.latest()->id;
+  for (uint32_t read = 0; missing > 0 && read < kRecountedRowsMax;) {
+    DFS_VALUE(const auto older, versions.older_than(after, missing));
+    if (older.empty() || older.back().sequence <= version.sequence) return false;
+    for (const KeyVersion& each : older) missing -= each.file ? 1 : 0;
+    read += static_cast<uint32_t>(older.size());
+    after = older.back().id;
+  }
+  return missing == 0;
+}
+
+// Checks what the state of a version does not tell: its age, its place among the others, and the
+// rights of the owner.
+Result<bool> is_still_due(Rows& rows, const ExpireKey& command, const RuleOwner& owner,
+                          const KeyVersions& versions, const KeyVersion& version) {
+  const bool takes_file = version.latest && version.file;
+  DFS_VALUE(const bool allowed, owner.may_end(command.key, takes_file));
+  if (!allowed || version.replaced_ms > command.from_ms) return false;
+  if (!takes_file) return has_newer(versions, version, command.kept);
+  const std::string path = KeyName{command.bucket, command.key}.path();
+  DFS_VALUE(const int64_t from_ms, born_ms(rows, path, version.file->inode));
+  return from_ms <= command.from_ms;
 }
 
 }  // namespace
@@ -65,9 +84,15 @@ Requester owner_of(const Bucket& bucket) {
 class ExpiryPass::Judge {
  public:
   // `cold` gets the versions that transitions want to move. It may be null.
-  Judge(Rows& rows, const Bucket& bucket, const Lifecycle& lifecycle, const LifecycleClock& clock,
-        std::vector<ColdFile>* cold)
-      : rows_(rows), bucket_(bucket), lifecycle_(lifecycle), clock_(clock), cold_(cold) {}
+  Judge(Rows& rows, const Bucket& bucket, const RuleOwner& owner, const Lifecycle& lifecycle,
+        const LifecycleClock& clock, bool notes_dates, std::vector<ColdFile>* cold)
+      : rows_(rows),
+        bucket_(bucket),
+        owner_(owner),
+        lifecycle_(lifecycle),
+        clock_(clock),
+        notes_dates_(notes_dates),
+        cold_(cold) {}
 
   bool ends_upload(const KeyEntry& upload) const {
     return any_rule(upload.key, [&](const LifecycleRule& rule) {
@@ -75,48 +100,98 @@ class ExpiryPass::Judge {
     });
   }
 
-  // The state of the version if it has expired, or needs a date. Else an empty text.
-  Result<std::string> judge(const KeyEntry& entry, Newer& newer) const {
-    if (!any_rule(entry.key, [](const LifecycleRule&) { return true; })) return std::string();
+  // Gives the command a state if the version has expired, or if its key needs a note.
+  Result<void> judge(const KeyEntry& entry, Newer& newer, ExpireKey& command) const {
+    // A directory is no content. It may carry a quota, rights, or the access key of a program.
+    const bool has_rule =
+        !entry.key.ends_with('/') && any_rule(entry.key, [](const LifecycleRule&) { return true; });
+    const bool hides_former = entry.latest && is_foreign(entry.version);
+    if (!has_rule && !hides_former) return {};
     DFS_VALUE(const auto versions, KeyVersions::load(rows_, bucket_, entry.key, superuser()));
+    if (hides_former && versions.has_uncounted()) command.state = kUncountedState;
+    if (!has_rule) return {};
+    if (hides_former && notes_dates_ && versions.has_undated()) command.state = kUndatedState;
     DFS_VALUE(const auto version, versions.find(entry.version));
-    if (!version) return std::string();
+    if (!version) return {};
     if (newer.key != entry.key || version->latest) newer = {entry.key, clock_.now_ms};
-    DFS_VALUE(const bool due, is_due(entry.key, versions, *version, newer));
-    if (cold_ != nullptr && !due && version->file) find_transition(entry.key, *version, newer);
-    // The row of another client's version has no time of its own.
-    const bool is_foreign = !version->recorded || version->id.find('-') != std::string::npos;
-    newer.made_ms = version->file && is_foreign ? version->file->inode.since_ms : version->made_ms;
-    if (is_undated(*version)) newer.made_ms = clock_.now_ms;
+    DFS_VALUE(const int64_t from_ms, ages_from(entry.key, *version, newer));
+    const Aged aged{entry.key, *version, from_ms, newer.former};
+    DFS_CHECK(decide(versions, aged, command));
+    // The row of another client's version has no time of its own. The time of a newer one is safe.
+    if (version->recorded && !is_foreign(version->id)) {
+      newer.made_ms = version->made_ms;
+    } else if (version->latest) {
+      newer.made_ms = from_ms;
+    }
     if (version->file && !version->latest) ++newer.former;
-    return due ? state_of(*version) : std::string();
+    return {};
   }
 
  private:
+  struct Aged {
+    const std::string& key;
+    const KeyVersion& version;
+    int64_t from_ms = 0;
+    uint32_t newer = 0;  // former versions with content
+  };
+
   bool any_rule(const std::string& key, const auto& holds) const {
     return std::ranges::any_of(lifecycle_.rules, [&](const LifecycleRule& rule) {
-      return rule.enabled && key.starts_with(rule.filter.prefix) && holds(rule);
+      return rule.enabled && rule.filter.fits_prefix(key) && holds(rule);
     });
+  }
+
+  static bool fits(const LifecycleRule& rule, const Aged& aged) {
+    const KeyVersion& version = aged.version;
+    return rule.enabled &&
+           rule.filter.fits(aged.key, version.file ? version.file->inode.size : 0) &&
+           rule.filter.fits_tags(text_in(version.metadata, kTagsMetadata));
   }
 
   bool is_over(int64_t from_ms, uint32_t days) const {
     return days > 0 && days_after(from_ms, days, clock_.day_ms) <= clock_.now_ms;
   }
 
+  Result<int64_t> ages_from(const std::string& key, const KeyVersion& version,
+                            const Newer& newer) const {
+    if (!version.latest) return version.replaced_ms != 0 ? version.replaced_ms : newer.made_ms;
+    if (!version.file) return is_undated(version) ? clock_.now_ms : version.made_ms;
+    return born_ms(rows_, KeyName{bucket_.path, key}.path(), version.file->inode);
+  }
+
+  Result<void> decide(const KeyVersions& versions, const Aged& aged, ExpireKey& command) const {
+    const KeyVersion& version = aged.version;
+    if (is_undated(version)) {
+      command.state = state_of(version);
+      return {};
+    }
+    const std::optional<uint32_t> kept = version.latest ? std::nullopt : ends_former(aged);
+    DFS_VALUE(const bool ends, version.latest ? ends_latest(versions, aged) : kept.has_value());
+    std::optional<ColdFile> cold = ends ? std::nullopt : transition_of(aged);
+    if (!ends && !cold) return {};
+    DFS_VALUE(const bool allowed, owner_.may_end(aged.key, version.latest && version.file));
+    if (!allowed) return {};
+    if (cold) {
+      cold_->push_back(std::move(*cold));
+      return {};
+    }
+    command.state = state_of(version);
+    command.from_ms = aged.from_ms;
+    command.kept = kept.value_or(0);
+    return {};
+  }
+
   // The last transition that is due wins. A version that is in the pool of a later one stays there.
-  void find_transition(const std::string& key, const KeyVersion& version,
-                       const Newer& newer) const {
-    const InodeRow& inode = version.file->inode;
-    const int64_t from_ms = version.latest ? born_ms(inode) : newer.made_ms;
-    ColdFile file{0, inode.slices};
+  std::optional<ColdFile> transition_of(const Aged& aged) const {
+    if (cold_ == nullptr || !aged.version.file) return std::nullopt;
+    ColdFile file{0, aged.version.file->inode.slices};
     int64_t last_ms = INT64_MIN;
     for (const LifecycleRule& rule : lifecycle_.rules) {
-      if (!rule.enabled || !rule.filter.fits(key, inode.size)) continue;
-      if (!rule.filter.fits_tags(text_in(version.metadata, kTagsMetadata))) continue;
+      if (!fits(rule, aged)) continue;
       for (const Transition& each : rule.transitions) {
-        if (each.former == version.latest || newer.former < each.kept) continue;
+        if (each.former == aged.version.latest || aged.newer < each.kept) continue;
         const int64_t due_ms =
-            each.date_ms != 0 ? each.date_ms : days_after(from_ms, each.days, clock_.day_ms);
+            each.date_ms != 0 ? each.date_ms : days_after(aged.from_ms, each.days, clock_.day_ms);
         if (due_ms > clock_.now_ms) {
           file.colder.push_back(each.pool);
         } else if (due_ms >= last_ms) {
@@ -125,41 +200,40 @@ class ExpiryPass::Judge {
         }
       }
     }
-    if (!file.pool.empty() && !file.slices.empty()) cold_->push_back(std::move(file));
+    if (file.pool.empty() || file.slices.empty()) return std::nullopt;
+    return file;
   }
 
-  Result<bool> is_due(const std::string& key, const KeyVersions& versions,
-                      const KeyVersion& version, const Newer& newer) const {
-    if (is_undated(version)) return true;
-    const auto fits = [&](const LifecycleRule& rule) {
-      return rule.filter.fits(key, version.file ? version.file->inode.size : 0) &&
-             rule.filter.fits_tags(text_in(version.metadata, kTagsMetadata));
-    };
-    if (!version.latest) {
-      if (version.lock.legal_hold || version.lock.until_ms > clock_.now_ms) return false;
-      return any_rule(key, [&](const LifecycleRule& rule) {
-        return is_over(newer.made_ms, rule.former_days) && newer.former >= rule.former_kept &&
-               fits(rule);
-      });
+  // If rules end the version: the fewest newer versions that one of them keeps.
+  std::optional<uint32_t> ends_former(const Aged& aged) const {
+    const ObjectLock& lock = aged.version.lock;
+    if (lock.legal_hold || lock.until_ms > clock_.now_ms) return std::nullopt;
+    std::optional<uint32_t> kept;
+    for (const LifecycleRule& rule : lifecycle_.rules) {
+      const bool is_old =
+          rule.former_days > 0 ? is_over(aged.from_ms, rule.former_days) : rule.former_kept > 0;
+      if (!is_old || aged.newer < rule.former_kept || !fits(rule, aged)) continue;
+      kept = std::min(kept.value_or(UINT32_MAX), rule.former_kept);
     }
-    if (!version.file) {
-      DFS_VALUE(const bool is_alone, hides_nothing(versions, version));
-      return is_alone && any_rule(key, [&](const LifecycleRule& rule) {
-               return (rule.lone_markers || is_over(version.made_ms, rule.days)) && fits(rule);
-             });
-    }
-    const InodeRow& inode = version.file->inode;
-    if (inode.type == FileType::directory && inode.etag.empty()) return false;  // by mkdir
-    return any_rule(key, [&](const LifecycleRule& rule) {
-      const bool has_date = rule.date_ms > 0 && rule.date_ms <= clock_.now_ms;
-      return (has_date || is_over(born_ms(inode), rule.days)) && fits(rule);
+    return kept;
+  }
+
+  Result<bool> ends_latest(const KeyVersions& versions, const Aged& aged) const {
+    const bool is_marker = !aged.version.file;
+    const bool ends = any_rule(aged.key, [&](const LifecycleRule& rule) {
+      const bool at_any_age =
+          is_marker ? rule.lone_markers : rule.date_ms > 0 && rule.date_ms <= clock_.now_ms;
+      return (at_any_age || is_over(aged.from_ms, rule.days)) && fits(rule, aged);
     });
+    return ends && is_marker ? hides_nothing(versions, aged.version) : ends;
   }
 
   Rows& rows_;
   const Bucket& bucket_;
+  const RuleOwner& owner_;
   const Lifecycle& lifecycle_;
   const LifecycleClock& clock_;
+  const bool notes_dates_;  // the feature level allows it
   std::vector<ColdFile>* const cold_;
 };
 
@@ -199,26 +273,27 @@ Result<std::vector<ExpireKey>> ExpiryPass::read_page(Rows& rows, const Lifecycle
   next_.bucket = row_.substr(1, row_.size() - 2);
   DFS_VALUE(const Bucket bucket, find_bucket(rows, next_.bucket, superuser()));
   DFS_VALUE(const bool has_quotas, any_quota(rows));
-  if (text.empty() && !(has_quotas && bucket.has_versions() && bucket.counts_versions())) {
+  DFS_VALUE(const RuleOwner owner, RuleOwner::load(rows, bucket));
+  DFS_VALUE(const bool has_rules, owner.has_rules());
+  if (!has_rules && !(has_quotas && bucket.has_versions() && bucket.counts_versions())) {
     leave_bucket();
     return expired;
   }
-  DFS_VALUE(const Lifecycle lifecycle, text.empty() ? Lifecycle() : decode<Lifecycle>(text));
+  DFS_VALUE(const Lifecycle lifecycle, has_rules ? decode<Lifecycle>(text) : Lifecycle());
   const auto moves = [](const LifecycleRule& rule) { return !rule.transitions.empty(); };
   if (finds_cold_ && std::ranges::none_of(lifecycle.rules, moves)) {
     leave_bucket();
     return expired;
   }
   DFS_VALUE(KeyList page, list_keys(rows, next_, superuser()));
-  const Judge judge(rows, bucket, lifecycle, clock, finds_cold_ ? &cold_ : nullptr);
+  DFS_VALUE(const auto heads, rows.get<HeadsRow>(keys::heads()));
+  const bool notes_dates = heads && heads->level >= kSafeJobsLevel;
+  const Judge judge(rows, bucket, owner, lifecycle, clock, notes_dates,
+                    finds_cold_ ? &cold_ : nullptr);
   const bool uploads = next_.listed == Listed::uploads;
   for (const KeyEntry& entry : page.entries) {
     ExpireKey command{bucket.path, entry.key, entry.version, uploads, "", crc32c(text)};
-    if (!uploads) {
-      DFS_VALUE(command.state, judge.judge(entry, newer_));
-      DFS_VALUE(const bool is_uncounted, hides_uncounted(rows, bucket, entry));
-      if (is_uncounted && command.state.empty()) command.state = kUncountedState;
-    }
+    if (!uploads) DFS_CHECK(judge.judge(entry, newer_, command));
     if (uploads ? judge.ends_upload(entry) : !command.state.empty()) expired.push_back(command);
   }
   next_.from = page.more ? std::move(page.from) : "";
@@ -230,12 +305,18 @@ Result<std::vector<ExpireKey>> ExpiryPass::read_page(Rows& rows, const Lifecycle
 
 Result<KeyChanged> expire_key(VersionedRows& rows, const ExpireKey& command) {
   const KeyChanged nothing{{}, false, rows.receipt()};
-  DFS_VALUE(const Bucket bucket, find_bucket(rows, command.bucket, superuser()));
-  if (crc32c(text_in(bucket.documents, document::kLifecycle)) != command.rules) return nothing;
+  const bool checks_all = rows.level() >= kSafeJobsLevel;
+  const Result<Bucket> bucket = find_bucket(rows, command.bucket, superuser());
+  if (checks_all && bucket.code() == Code::not_found) return nothing;
+  if (!bucket) return bucket.error();
+  if (crc32c(text_in(bucket->documents, document::kLifecycle)) != command.rules) return nothing;
+  DFS_VALUE(const RuleOwner owner, RuleOwner::load(rows, *bucket));
+  DFS_VALUE(const bool has_rules, owner.has_rules());
+  if (checks_all && !has_rules && command.state != kUncountedState) return nothing;
   KeyName name{command.bucket, command.key};
-  rows.act_as(owner_of(bucket));
+  rows.act_as(owner_of(*bucket));
   if (command.upload) return abort_upload(rows, {name, command.version});
-  DFS_VALUE(const auto versions, KeyVersions::load(rows, bucket, command.key, superuser()));
+  DFS_VALUE(const auto versions, KeyVersions::load(rows, *bucket, command.key, superuser()));
   Reasons reasons(rows);
   rows.waive_quotas();
   if (command.state == kUncountedState) {
@@ -243,6 +324,12 @@ Result<KeyChanged> expire_key(VersionedRows& rows, const ExpireKey& command) {
     return nothing;
   }
   DFS_VALUE(std::optional<KeyVersion> version, versions.find(command.version));
+  // Another client may have replaced the version again since the look.
+  const bool needs_date = checks_all && version && !version->latest && versions.has_undated();
+  if (command.state == kUndatedState || needs_date) {
+    versions.date_former(rows, reasons);
+    return nothing;
+  }
   if (!version || state_of(*version) != command.state) return nothing;
   if (is_undated(*version)) {
     version->made_ms = rows.time_ms();
@@ -254,7 +341,10 @@ Result<KeyChanged> expire_key(VersionedRows& rows, const ExpireKey& command) {
     if (!is_alone) return nothing;
   }
   if (!version->latest || !version->file) name.version = command.version;
-  return delete_key(rows, {name});
+  if (!checks_all) return delete_key(rows, {name});
+  DFS_VALUE(const bool is_due, is_still_due(rows, command, owner, versions, *version));
+  if (!is_due) return nothing;
+  return delete_and_prune(rows, {name}, Pruning::only_by_put);
 }
 
 }  // namespace dfs

@@ -50,6 +50,7 @@ class ExpiryPass {
   std::vector<ColdFile> cold_;
 };
 
+// The entry in the reply has a key only if the command has deleted something.
 Result<KeyChanged> expire_key(VersionedRows& rows, const ExpireKey& command);
 
 }  // namespace dfs

@@ -76,6 +76,13 @@ KeyEntry entry_of(std::string key, const Found& file) {
   return {std::move(key), KeyKind::object, inode.size, inode.modified_ms, etag_of(file), inode.uid};
 }
 
+// A user may make a file younger with `touch`, but neither older nor younger than that call.
+Result<int64_t> born_ms(Rows& rows, const std::string& path, const InodeRow& file) {
+  DFS_VALUE(const int64_t here_ms, named_ms(rows, path));
+  const int64_t touched_ms = std::min(file.modified_ms, std::max(file.since_ms, file.changed_ms));
+  return std::max({here_ms, file.content_ms(), touched_ms});
+}
+
 bool leads_nowhere(Code code) {
   return code == Code::not_found || code == Code::not_directory || code == Code::is_link;
 }
@@ -171,11 +178,13 @@ Result<Found> write_key_file(VersionedRows& rows, Reasons& reasons, const std::s
   return Found{made.ino, std::move(inode)};
 }
 
-Result<void> prune_directories(VersionedRows& rows, const Bucket& bucket, std::string path) {
+Result<void> prune_directories(VersionedRows& rows, const Bucket& bucket, std::string path,
+                               Pruning pruning) {
   for (path.resize(path.rfind('/')); path != bucket.path; path.resize(path.rfind('/'))) {
     DFS_VALUE(const Found directory, find(rows, path, superuser()));
     if (directory.inode.entries > 0 || directory.inode.stays || !directory.inode.etag.empty())
       break;
+    if (pruning == Pruning::only_by_put && !directory.inode.by_put) break;
     DFS_VALUE(const bool stays, has_own_settings(rows, directory));
     if (stays) break;
     const Result<RemoveReply> removed = remove(rows, Remove{path});

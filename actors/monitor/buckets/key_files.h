@@ -15,6 +15,8 @@ std::string id_of(const VersionedRows& rows, uint64_t number);
 // An empty directory is a key, and so is one that S3 has put.
 bool is_directory_key(const InodeRow& inode);
 KeyEntry entry_of(std::string key, const Found& file);
+// When this content got this path. Lifecycle rules count the age of a key from it.
+Result<int64_t> born_ms(Rows& rows, const std::string& path, const InodeRow& file);
 
 // Whether this error of a walk means that no key is there.
 bool leads_nowhere(Code code);
@@ -33,7 +35,10 @@ Result<Ino> make_key_directory(VersionedRows& rows, const std::string& path);
 // Makes or replaces the file. The caller settles `reasons`.
 Result<Found> write_key_file(VersionedRows& rows, Reasons& reasons, const std::string& path,
                              FileContent content, const Metadata& metadata);
+// Old directories do not tell who made them. A delete prunes those too, a lifecycle rule does not.
+enum class Pruning : uint8_t { unless_by_mkdir, only_by_put };
 // Removes the empty directories above `path`, as far as they only stood for a prefix of keys.
-Result<void> prune_directories(VersionedRows& rows, const Bucket& bucket, std::string path);
+Result<void> prune_directories(VersionedRows& rows, const Bucket& bucket, std::string path,
+                               Pruning pruning);
 
 }  // namespace dfs

@@ -1,4 +1,5 @@
 #include "actors/monitor/buckets/key_versions.h"
+#include "messages/raft.h"
 #include "messages/reasons.h"
 
 #include <charconv>
@@ -16,7 +17,8 @@ struct KeyVersionRow {
   ObjectLock lock;
   int64_t made_ms = 0;
   bool counted = false;  // in quotas (version_use.h)
-  DFS_FIELDS(id, ino, inode, metadata, lock, made_ms, counted)
+  int64_t replaced_ms = 0;
+  DFS_FIELDS(id, ino, inode, metadata, lock, made_ms, counted, replaced_ms)
 };
 
 // All other ids begin with their sequence.
@@ -66,7 +68,7 @@ Result<void> KeyVersions::find_latest(const Requester& who) {
   if (newest.empty() && !file) return {};
   if (newest.empty()) {
     latest_ = {bucket_.has_versions() ? kNullVersion : "", 1};
-  } else if (same_content(newest[0].file, file)) {
+  } else if (same_content(newest[0].file, file) && newest[0].replaced_ms == 0) {
     latest_ = std::move(newest[0]);
   } else {
     const uint64_t sequence = newest[0].sequence + 1;
@@ -75,6 +77,9 @@ Result<void> KeyVersions::find_latest(const Requester& who) {
     latest_ = {hex_digits(sequence) + "-" + content, sequence};
     latest_->made_ms = newest[0].made_ms;
     overtaken_ = std::move(newest[0]);
+    if (file) {
+      DFS_VALUE(overtaken_ms_, born_ms(rows_, name_.path(), file->inode));
+    }
   }
   latest_->latest = true;
   if (!file) return {};
@@ -103,6 +108,7 @@ Result<std::vector<KeyVersion>> KeyVersions::recorded_up_to(uint64_t sequence, s
     versions.push_back({row.id, number, {}, std::move(row.metadata), row.lock, row.made_ms});
     versions.back().recorded = true;
     versions.back().counted = row.counted;
+    versions.back().replaced_ms = row.replaced_ms;
     if (row.ino == 0) continue;
     DFS_VALUE(InodeRow inode, decode<InodeRow>(row.inode.bytes));
     versions.back().file = {row.ino, std::move(inode)};
@@ -177,13 +183,14 @@ void KeyVersions::record(VersionedRows& rows, Reasons& reasons, const KeyVersion
     inode.etag = etag_of(*version.file);  // it stays when another inode gets the content
     inode.unfinished = false;
     row.counted = !version.latest && bucket_.counts_versions();
+    row.replaced_ms = version.replaced_ms;
     row.ino = version.file->ino;
     row.inode.bytes = encode_row(inode);
     if (!version.recorded) reasons.add(inode.slices);
   }
   rows.put(row_key(version.sequence), std::move(row));
   if (version.id == kNullVersion) rows.put(null_key(), NullVersionRow{version.sequence});
-  if (latest_ && version.sequence == latest_->sequence) count_former(rows, reasons);
+  if (latest_ && version.sequence == latest_->sequence) date_former(rows, reasons);
 }
 
 bool KeyVersions::has_uncounted() const {
@@ -192,6 +199,18 @@ bool KeyVersions::has_uncounted() const {
 
 void KeyVersions::count_former(VersionedRows& rows, Reasons& reasons) const {
   if (has_uncounted()) record(rows, reasons, *overtaken_);
+}
+
+bool KeyVersions::has_undated() const {
+  return overtaken_ && overtaken_->file && overtaken_->replaced_ms == 0;
+}
+
+// From now on the version stays a former one, even if its file comes back.
+void KeyVersions::date_former(VersionedRows& rows, Reasons& reasons) const {
+  if (!has_undated() || rows.level() < kSafeJobsLevel) return count_former(rows, reasons);
+  KeyVersion former = *overtaken_;
+  former.replaced_ms = overtaken_ms_ != 0 ? overtaken_ms_ : rows.time_ms();
+  record(rows, reasons, former);
 }
 
 void KeyVersions::erase(VersionedRows& rows, Reasons& reasons, const KeyVersion& version) const {
@@ -214,6 +233,7 @@ Result<KeyEntry> KeyVersions::add(VersionedRows& rows, Reasons& reasons, KeyVers
     // Lifecycle rules count from this time, so it must not lie before the removal.
     const bool is_undated = !former.file && !former.recorded;
     if (is_undated && rows.level() >= kBucketRulesLevel) former.made_ms = rows.time_ms();
+    if (rows.level() >= kSafeJobsLevel) former.replaced_ms = rows.time_ms();
     record(rows, reasons, former);
   }
   if (suspended) {

@@ -16,9 +16,11 @@ struct KeyVersion {
   Metadata metadata = {};
   ObjectLock lock = {};
   int64_t made_ms = 0;
-  bool latest = false;    // then `file` is in the tree
-  bool recorded = false;  // it has a row
-  bool counted = false;   // by quotas, as a former version
+  bool latest = false;      // then `file` is in the tree
+  bool recorded = false;    // it has a row
+  bool counted = false;     // by quotas, as a former version
+  int64_t replaced_ms = 0;  // of a former version with content; 0: nobody has noted it
+  int64_t born_ms = 0;      // as in KeyView; only version_to_read() tells it
 };
 
 class KeyVersions {
@@ -45,6 +47,9 @@ class KeyVersions {
   // Another client has changed the file, and quotas do not count the version before that yet.
   bool has_uncounted() const;
   void count_former(VersionedRows& rows, Reasons& reasons) const;
+  // The same, and nobody has noted when. The note also makes quotas count that version.
+  bool has_undated() const;
+  void date_former(VersionedRows& rows, Reasons& reasons) const;
   // Makes `next` the latest version, and gives it its id.
   Result<KeyEntry> add(VersionedRows& rows, Reasons& reasons, KeyVersion next) const;
 
@@ -62,6 +67,7 @@ class KeyVersions {
   KeyName name_;
   std::optional<KeyVersion> latest_;
   std::optional<KeyVersion> overtaken_;  // the newest row, if another client has changed the file
+  int64_t overtaken_ms_ = 0;  // it was replaced by then; 0: the file is gone, so only now is sure
 };
 
 // What a row with the kind keys::kKeyVersion says. A delete marker has an empty file.

@@ -32,7 +32,11 @@ Result<KeyVersion> version_to_read(Rows& rows, const KeyName& name, const Reques
     const Code code = linked.code();
     if (!leads_nowhere(code) && code != Code::loop && code != Code::bad_name) return linked;
   }
-  return versions.open(name.version, who, kMayRead);
+  DFS_VALUE(KeyVersion version, versions.open(name.version, who, kMayRead));
+  if (version.latest && bucket.documents.contains(document::kLifecycle)) {
+    DFS_VALUE(version.born_ms, born_ms(rows, name.path(), version.file->inode));
+  }
+  return version;
 }
 
 Result<KeyView> open_key(Rows& rows, const ClusterView& cluster, const OpenKey& request,
@@ -45,6 +49,7 @@ Result<KeyView> open_key(Rows& rows, const ClusterView& cluster, const OpenKey& 
   KeyView view{entry_of(name.key, file), std::move(version.metadata), version.lock};
   view.entry.version = version.id;
   view.entry.latest = version.latest;
+  view.born_ms = version.born_ms;
   DFS_VALUE(view.entry.pool, ChosenPools(rows).of(file.inode, name.path()));
   DFS_VALUE(view.content, slices_of(rows, cluster, file, request.range, unwrap));
   view.content.path = name.path();

@@ -1,6 +1,7 @@
 // The operations and questions of S3.
 #pragma once
 
+#include "actors/monitor/buckets/key_files.h"
 #include "actors/monitor/mounts/operations.h"
 #include "messages/doors/buckets.h"
 
@@ -10,6 +11,7 @@ namespace dfs {
 Result<BucketChanged> change_bucket(VersionedRows& rows, const ChangeBucket& request);
 Result<KeyChanged> put_key(VersionedRows& rows, const PutKey& request);
 Result<KeyChanged> delete_key(VersionedRows& rows, const DeleteKey& request);
+Result<KeyChanged> delete_and_prune(VersionedRows& rows, const DeleteKey& request, Pruning pruning);
 Result<KeyChanged> change_key(VersionedRows& rows, const ChangeKey& request);
 Result<KeyChanged> begin_upload(VersionedRows& rows, const BeginUpload& request);
 Result<KeyChanged> abort_upload(VersionedRows& rows, const AbortUpload& request);

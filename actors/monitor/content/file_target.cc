@@ -161,6 +161,7 @@ Result<FileVersion> set_content(VersionedRows& rows, FileTarget target, FileCont
   take_content(inode, std::move(content));
   inode.appends = 0;
   inode.touch(rows.time_ms());
+  rows.date_content(inode);
   inode.fence = std::max(inode.fence, fence);
   made.left_out = give(rows, given, *asked, created, inode);
   if (given.set_xattrs) {

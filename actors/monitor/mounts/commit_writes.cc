@@ -276,8 +276,7 @@ class ContentEdit {
     } else {
       rows_.erase<InodeRow>(key);
       rows_.let_former_hold(key);
-      inode_.since = rows_.index();
-      inode_.since_ms = rows_.time_ms();
+      rows_.date_version(inode_);
     }
     rows_.amend(key, inode_);
     reasons_.add(inode_.slices);
@@ -289,6 +288,7 @@ class ContentEdit {
     const bool plausible = request_.written_ms > now_ms - kWriterClockMs &&
                            request_.written_ms < now_ms + kWriterClockMs;
     inode_.touch(plausible ? request_.written_ms : now_ms);
+    rows_.date_content(inode_);
     inode_.changed_ms = std::max(inode_.modified_ms, inode_.changed_ms);
     const bool appended = request_.has_bytes() && ranges_.front().offset >= old_.size;
     inode_.appends = appended ? old_.appends + 1 : 0;
@@ -370,6 +370,7 @@ Result<InodeInfo> change_attributes(VersionedRows& rows, const CommitWrites& req
   if (amended) {
     inode.since = committed.since;
     inode.since_ms = committed.since_ms;
+    inode.written_ms = committed.written_ms;
     rows.keep_version(key);
     rows.amend(key, inode);
   }

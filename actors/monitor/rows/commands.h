@@ -223,8 +223,8 @@ struct ForgetFormer {
 };
 
 // Removes a version or an upload that a lifecycle rule has ended. It does nothing if the version or
-// the rules have changed since. A special `state` makes quotas count a former version instead
-// (expiry.cc). Answered by KeyChanged.
+// the rules have changed since. A special `state` makes it count or date a former version instead
+// (expiry.cc). Answered by KeyChanged, whose entry has a key only if something was deleted.
 struct ExpireKey {
   std::string bucket;
   std::string key;
@@ -232,7 +232,9 @@ struct ExpireKey {
   bool upload = false;
   std::string state = {};  // of the version, as the leader saw it
   uint32_t rules = 0;      // the CRC-32C of the lifecycle
-  DFS_MESSAGE(ExpireKey, bucket, key, version, upload, state, rules)
+  int64_t from_ms = 0;     // the age of the version counts from this time
+  uint32_t kept = 0;       // so many newer former versions must exist
+  DFS_MESSAGE(ExpireKey, bucket, key, version, upload, state, rules, from_ms, kept)
 };
 
 // Space is short: forgets the content of former versions that no snapshot needs, those first that

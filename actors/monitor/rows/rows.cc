@@ -28,6 +28,10 @@ void InodeRow::touch(int64_t time_ms) {
   times_ns &= ~kModifiedBits;
 }
 
+int64_t InodeRow::content_ms() const {
+  return written_ms != 0 ? written_ms : std::max(since_ms, changed_ms);
+}
+
 }  // namespace dfs
 
 namespace dfs::keys {

@@ -79,18 +79,22 @@ struct InodeRow {
   bool stays = false;       // of a directory that no put of S3 has made: no delete prunes it
   bool by_put = false;      // a put made the directory; it has this or `stays` from level 7 on
   Blob key_check;           // of content with a customer's key (customer_key.h)
+  int64_t written_ms = 0;   // when the file got its content; 0: with the last change of this row
   DFS_FIELDS(type, mode, uid, gid, size, links, entries, parent, created_ms, modified_ms, version,
              fence, crc32c, block_bytes, content, slices, since, since_ms, pool, acl, default_acl,
              encrypted, crc32c_unknown, retention_ms, content_forgotten, mode_known, times_ns, name,
              accessed_ns, changed_ms, device, sliced, unfinished, appends, etag, replaced, stays,
-             by_put, key_check)
+             by_put, key_check, written_ms)
 
   // The modification time as POSIX has it; those that no 64 bits can hold become the nearest.
   int64_t modified_ns() const;
   void set_modified_ns(int64_t ns);
   void touch(int64_t time_ms);  // it becomes the time of a change, by the log's clock
+  // When the file got its content, by the log's clock. No user can set this time.
+  int64_t content_ms() const;
 };
 
+// Only a new name writes this row. So `since_ms` tells when the inode got the name.
 struct EntryRow {
   static constexpr bool kVersioned = true;
   Ino ino = 0;

@@ -228,6 +228,21 @@ Result<Found> find(Rows& rows, const std::string& path, const Requester& who) {
   return Found{ino, std::move(*inode)};
 }
 
+Result<int64_t> named_ms(Rows& rows, const std::string& path) {
+  int64_t youngest_ms = 0;
+  Ino directory = kRootIno;
+  for (size_t begin = 1; begin < path.size();) {
+    const size_t end = std::min(path.find('/', begin), path.size());
+    const std::string key = keys::entry(directory, path.substr(begin, end - begin));
+    DFS_VALUE(const auto entry, rows.get<EntryRow>(key));
+    if (!entry) return no_such_path(path);
+    youngest_ms = std::max(youngest_ms, entry->since_ms);
+    directory = entry->ino;
+    begin = end + 1;
+  }
+  return youngest_ms;
+}
+
 Result<void> check_no_link(FileType type, const std::string& path) {
   if (type != FileType::link) return {};
   Error error = error_at(Code::is_link, "a symbolic link", path);

@@ -37,6 +37,8 @@ inline bool may_write(const Requester& who, const Found& file) {
 }
 // What is at `path`; `not_found` when nothing is, `denied` as find_place().
 Result<Found> find(Rows& rows, const std::string& path, const Requester& who);
+// When the inode got this path: the time of the youngest name in it. Or `not_found`.
+Result<int64_t> named_ms(Rows& rows, const std::string& path);
 // For what works on what a symbolic link leads to: `is_link` when that is what stands at `path`.
 Result<void> check_no_link(FileType type, const std::string& path);
 

@@ -7,6 +7,7 @@
 #include "actors/monitor/tree/sharing_index.h"
 #include "actors/monitor/tree/version_use.h"
 #include "messages/doors/slices.h"
+#include "messages/raft.h"
 
 namespace dfs {
 
@@ -40,6 +41,19 @@ Requester requester_in(const Command& command) {
 void VersionedRows::note(std::string topic, std::map<std::string, std::string> fields) {
   if (!requester_.user.empty()) fields.emplace("by", requester_.user);
   PendingRows::note(std::move(topic), std::move(fields));
+}
+
+void VersionedRows::date_content(InodeRow& file) const {
+  if (level_ >= kSafeJobsLevel) file.written_ms = time_ms();
+}
+
+// Most files never change again. Their rows need no second time.
+void VersionedRows::date_version(InodeRow& inode) const {
+  if (level_ >= kSafeJobsLevel && inode.type == FileType::file) {
+    inode.written_ms = inode.content_ms() < time_ms() ? inode.content_ms() : 0;
+  }
+  inode.since = index();
+  inode.since_ms = time_ms();
 }
 
 void VersionedRows::begin_step(int64_t stamp_ms, Ino new_ino) {

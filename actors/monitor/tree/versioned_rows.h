@@ -70,6 +70,11 @@ class VersionedRows : public PendingRows {
     PendingRows::erase(key);
   }
 
+  // The file gets new content with this command.
+  void date_content(InodeRow& file) const;
+  // This command makes a new version of the row. The time of its content stays.
+  void date_version(InodeRow& inode) const;
+
   // Changes or erases the present version of an inode. History gets nothing.
   void amend(const std::string& key, const InodeRow& row) { PendingRows::put(key, row); }
   void discard(const std::string& key) { PendingRows::erase(key); }
@@ -149,13 +154,13 @@ class VersionedRows : public PendingRows {
   Result<void> charge_quotas();
   template <Fielded R>
   R stamped(R row) const {
-    if constexpr (R::kVersioned) {
-      row.since = command_.index;
-      row.since_ms = command_.time_ms;
-    }
     if constexpr (std::is_same_v<R, InodeRow>) {
+      date_version(row);
       row.changed_ms = stamp_ms_;
       row.unfinished = false;
+    } else if constexpr (R::kVersioned) {
+      row.since = command_.index;
+      row.since_ms = command_.time_ms;
     }
     return row;
   }

@@ -8,6 +8,8 @@ dfs_test_suite(monitor
   ticket_checker_test.cc
   buckets/buckets_test.cc
   buckets/customer_keys_test.cc
+  buckets/expiry_ages_test.cc
+  buckets/expiry_places_test.cc
   buckets/expiry_test.cc
   buckets/key_events_test.cc
   buckets/key_versions_test.cc

@@ -2,33 +2,9 @@
 
 #include <doctest/doctest.h>
 
-#include "tests/actors/monitor/buckets/bucket_machine.h"
+#include "tests/actors/monitor/buckets/expiring_bucket.h"
 
 namespace dfs {
-namespace {
-
-struct ExpiringBucket : BucketMachine {
-  ExpiringBucket() { raise_level(kBucketRulesLevel); }
-  void set_rule(LifecycleRule rule) {
-    rule.enabled = true;
-    const BucketDocuments documents = {{document::kLifecycle, encode(Lifecycle{{rule}})}};
-    must(ask(ChangeBucket{bucket, BucketAction::set_documents, {}, documents}));
-  }
-  // What a pass finds so many days after `from_ms`.
-  std::vector<ExpireKey> due(int64_t from_ms, int64_t days) {
-    std::vector<ExpireKey> all;
-    Rows rows(*table);
-    for (ExpiryPass pass; !pass.has_ended();) {
-      const auto page = must(pass.next_page(rows, {from_ms + days * kDayMs}));
-      CHECK(page.size() <= ExpiryPass::kPageEntries);
-      all.insert(all.end(), page.begin(), page.end());
-    }
-    return all;
-  }
-  int64_t time_of(const KeyName& key) { return must(view(key)).entry.modified_ms; }
-};
-
-}  // namespace
 
 TEST_SUITE("monitor") {
   TEST_CASE(
@@ -62,6 +38,40 @@ TEST_SUITE("monitor") {
     REQUIRE(due.size() == 2);
     CHECK(due[0].version == versions[1].version);
     CHECK(due[1].version == versions[0].version);
+  }
+
+  TEST_CASE("lifecycle: a count without days keeps so many former versions, and the locked ones") {
+    ExpiringBucket s3;
+    s3.enable_lock();
+    const KeyName held = s3.write("a", "0", {.legal_hold = true});
+    std::vector<KeyName> versions;
+    for (int i = 0; i < 5; ++i) versions.push_back(s3.write("a", "x"));
+    s3.set_rule({.former_kept = 2});
+    const std::vector<ExpireKey> due = s3.due(s3.time_ms, 0);
+    REQUIRE(due.size() == 2);
+    // The version of the first command is now among the newest two.
+    s3.must(s3.ask(DeleteKey{versions[3]}));
+    CHECK(!s3.deletes(due[0]));
+    CHECK(s3.deletes(due[1]));
+    CHECK(s3.expire_after(100).empty());
+    for (const KeyName& kept : {held, versions[1], versions[2], versions[4]}) CHECK(s3.view(kept));
+  }
+
+  TEST_CASE("lifecycle: a filter fits each spelling of its tags and its prefix") {
+    const KeyFilter filter{"/logs/", {{"app:keep", "a b/\xC3\xBC+"}, {"empty", ""}}};
+    for (const char* tags :
+         {"app%3Akeep=a%20b%2F%C3%BC%2B&empty=", "empty&app%3akeep=a+b%2f%c3%bc%2b",
+          "x=%&app:keep=a b/\xC3\xBC%2B & empty="}) {
+      CHECK_MESSAGE(filter.fits_tags(tags), tags);
+    }
+    for (const char* tags : {"", "app:keep=a+b/%C3%BC%2B",
+                             "app:keep=a+b/%C3%BC+&empty=", "app%253Akeep=a+b/%C3%BC%2B&empty="}) {
+      CHECK_MESSAGE(!filter.fits_tags(tags), tags);
+    }
+    CHECK(filter.fits_prefix("logs/a"));
+    CHECK(!filter.fits_prefix("logs"));
+    CHECK(!KeyFilter{"/"}.fits_prefix("logs/a"));
+    CHECK(!KeyFilter{"a+b"}.fits_prefix("a b"));
   }
 
   TEST_CASE("lifecycle: the age of a removed file counts from the pass that finds it") {

@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include "actors/monitor/jobs/pack_draft.h"
+#include "actors/monitor/rows/move_rows.h"
 #include "messages/tasks.h"
 #include "tests/actors/monitor/past_walk.h"
 
