@@ -10,6 +10,7 @@
 #pragma once
 
 #include <algorithm>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -221,12 +222,28 @@ struct HeadView {
   DFS_FIELDS(id, broker)
 };
 
+// The numbers of groups and pools have gaps: those of each incarnation begin at a multiple of this.
+inline constexpr uint32_t kNumbersPerIncarnation = 10'000;
+inline constexpr GroupId kGroupNumbersMax = 1 << 30;
+inline constexpr uint32_t kPoolGapsLevel = 3;  // of a storage node that expects gaps between pools
+
+// These search a list that is in the order of the numbers. Null if it lacks the number.
+inline const GroupView* find_group(std::span<const GroupView> groups, GroupId id) {
+  if (id < groups.size() && groups[id].group == id) return &groups[id];
+  const auto found = std::ranges::lower_bound(groups, id, {}, &GroupView::group);
+  return found != groups.end() && found->group == id ? &*found : nullptr;
+}
+inline const PoolView* find_pool(std::span<const PoolView> pools, PoolId id) {
+  const auto found = std::ranges::lower_bound(pools, id, {}, &PoolView::id);
+  return found != pools.end() && found->id == id ? &*found : nullptr;
+}
+
 struct ClusterMap {
   std::string cluster;
   Epoch epoch = 0;
-  std::vector<PoolView> pools;  // by id, without gaps; the first is the default one
+  std::vector<PoolView> pools;  // by id; the first is the default one
   std::vector<NodeView> nodes;
-  std::vector<GroupView> groups;  // by number, without gaps
+  std::vector<GroupView> groups;  // by number; the slots of a band follow each other
   std::vector<HeadView> heads = {};
   DFS_MESSAGE(ClusterMap, cluster, epoch, pools, nodes, groups, heads)
 };

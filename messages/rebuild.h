@@ -4,6 +4,7 @@
 //   anyone → storage/N:  ReadHints → HintList
 //   anyone → monitor:    GetRebuild → RebuildStatus
 //   client → monitor:    ImportGroups → ImportGroupsReply, as often as needed, then
+//                        AdoptLayouts → LayoutsAdopted, in a restore, then
 //                        ImportFiles → ImportFilesReply, likewise, then
 //                        EndRebuild → EndRebuildReply
 //
@@ -16,6 +17,7 @@
 #include <vector>
 
 #include "messages/blocks.h"
+#include "messages/cluster.h"
 #include "messages/ids.h"
 #include "messages/message.h"
 #include "messages/namespace.h"
@@ -43,19 +45,27 @@ struct HintView {
   ShardHint shard = {};
   DFS_FIELDS(object, index, group, found, path, file, epoch, shard)
 };
+// A pool as a node remembers it, with those of its groups that have blocks on the node.
+struct PoolHint {
+  PoolView pool;
+  std::vector<GroupId> groups = {};
+  DFS_FIELDS(pool, groups)
+};
 // In the order asked.
 struct HintList {
   std::vector<HintView> hints;
-  DFS_MESSAGE(HintList, hints)
+  std::vector<PoolHint> pools = {};
+  DFS_MESSAGE(HintList, hints, pools)
 };
 // Only the first block of a file tells of the file. Each shard tells of its block.
 struct ReadHints {
   std::vector<BlockName> blocks;
+  bool pools = false;  // the answer has them too
   using Reply = HintList;
   const char* invalid() const {
     return blocks.size() > kHintsMax ? "more than 200 blocks" : nullptr;
   }
-  DFS_MESSAGE(ReadHints, blocks)
+  DFS_MESSAGE(ReadHints, blocks, pools)
 };
 
 struct RebuildStatus {
@@ -83,22 +93,51 @@ struct FoundGroup {
   std::vector<GroupHolder> holders;  // the first ones become members
   ErasureCode code = {};             // of a slot; that may have no holders
   uint32_t slot = 0;
-  DFS_FIELDS(group, holders, code, slot)
+  // For a group that the heads lack: its pool, which they make if needed. Without a name, copies go
+  // to the default pool, and bands to one pool for each code.
+  PoolView pool = {};
+  DFS_FIELDS(group, holders, code, slot, pool)
 };
 struct ImportGroupsReply {
   uint32_t imported = 0;  // the others were there
   Receipt receipt;
-  DFS_MESSAGE(ImportGroupsReply, imported, receipt)
+  std::vector<GroupId> refused = {};  // they have another shape, or the cluster has 4096 groups
+  DFS_MESSAGE(ImportGroupsReply, imported, receipt, refused)
 };
-// Makes groups of what was found, and as many more as a group's number needs, in the default pool.
-// Bands go to one pool for each code.
+// Makes groups of what was found. A rebuild also fills the gaps between low numbers with groups of
+// the default pool.
 // `invalid` unless the cluster is being rebuilt, and for nodes that have not joined.
 struct ImportGroups {
   std::vector<FoundGroup> groups;
-  Epoch above = 0;  // of any block found; the groups' epochs are above it
+  Epoch above = 0;                 // of any block found; the groups' epochs are above it
+  std::string default_class = {};  // in a rebuild: the class of disks of the default pool
+  KeptKey kept = {};               // the head fills it in, for one new pool that is encrypted
   using Reply = ImportGroupsReply;
   const char* invalid() const;
-  DFS_MESSAGE(ImportGroups, groups, above)
+  DFS_MESSAGE(ImportGroups, groups, above, default_class, kept)
+};
+
+// Blocks of an object that the heads know, in other groups than its row says.
+struct FoundLayout {
+  ObjectId object = 0;
+  std::vector<Layout> layout = {};  // at most one, which has all blocks; none: the row stays right
+  uint64_t size = 0;                // of those blocks together
+  uint32_t crc32c = 0;
+  std::vector<GroupId> leftovers = {};  // other groups that have blocks of it
+  DFS_FIELDS(object, layout, size, crc32c, leftovers)
+};
+// The heads have the layouts.
+struct LayoutsAdopted {
+  std::vector<ObjectId> refused;  // their size, checksum or groups do not fit
+  Receipt receipt = {};
+  DFS_MESSAGE(LayoutsAdopted, refused, receipt)
+};
+// Tells a restore where objects have moved since its state. The nodes free the leftovers later.
+struct AdoptLayouts {
+  std::vector<FoundLayout> objects;
+  using Reply = LayoutsAdopted;
+  const char* invalid() const;
+  DFS_MESSAGE(AdoptLayouts, objects)
 };
 
 struct FoundFile {

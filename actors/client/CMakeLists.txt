@@ -35,14 +35,20 @@ dfs_library(dfs_client
   operations/users.cc
   operations/verify_put.cc
   recovery/assembly.cc
+  recovery/assembly_restore.cc
   recovery/assembly_shards.cc
   recovery/backup.cc
+  recovery/describe.cc
   recovery/diagnosis.cc
+  recovery/former_check.cc
   recovery/fsck.cc
+  recovery/group_shapes.cc
+  recovery/importer.cc
   recovery/inventory.cc
+  recovery/known_members.cc
   recovery/members.cc
-  recovery/pack_import.cc
   recovery/pieces.cc
+  recovery/pool_names.cc
   recovery/rebuild.cc
   recovery/restore_heads.cc
   recovery/survey.cc

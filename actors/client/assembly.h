@@ -9,6 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "actors/client/recovery/group_shapes.h"
+#include "messages/cluster/holdings.h"
 #include "messages/doors/found_packs.h"
 #include "messages/doors/pack_format.h"
 #include "messages/rebuild.h"
@@ -57,6 +59,13 @@ void name_pieces(std::vector<AssembledFile>& files);
 void join_pieces(std::vector<AssembledFile>& files);
 void doubt_pieces(std::vector<AssembledFile>& files);
 
+// Blocks that stay on the nodes, and that no file gets.
+struct LeftObject {
+  ObjectId object = 0;
+  std::string why;
+  DFS_FIELDS(object, why)
+};
+
 struct Assembled {
   std::vector<AssembledFile> files;    // by object
   std::vector<ObjectId> unplaceable;   // empty, or too scattered for a layout to say where they are
@@ -68,6 +77,11 @@ struct Assembled {
   uint64_t blocks = 0;
   uint64_t copies = 0;
   uint64_t copies_bad = 0;
+  std::vector<LeftObject> odd = {};  // some or all of their blocks fit no group
+  std::string default_class = {};    // of the default pool, as the nodes remember it
+  // Only in a restore: the objects with blocks outside of their layouts.
+  std::vector<FoundLayout> moved = {};      // that the table knows
+  std::vector<FoundLayout> leftovers = {};  // of `files`
 };
 
 // What a block is, by most of its good copies; by most of the damaged ones when there are no
@@ -79,8 +93,14 @@ struct ChosenBlock {
   bool good = false;
   bool differing = false;
   ErasureCode code = {};  // with it, `group` is a band
+  uint32_t copies = 0;    // good ones, or what the good shards are worth
 };
 using ChosenBlocks = std::map<uint32_t, ChosenBlock>;
+uint32_t fewest_copies(const ChosenBlocks& blocks);
+
+// The file of one object. There must be a block.
+AssembledFile assemble_file(ObjectId id, const HintView& hint, const ChosenBlocks& blocks,
+                            int64_t written_ms);
 
 // A pack whose table is to be read.
 struct WantedTable {
@@ -94,16 +114,24 @@ class Assembly {
  public:
   void add(NodeId node, const BlockView& block);
   void add(NodeId node, const HintView& hint);
+  void add(const PoolHint& hint);
+  // For a restore: the map of its table, before all else; and the row of an object that has blocks
+  // outside of its layout, after those blocks.
+  void add(const ClusterMap& map);
+  void add(const ObjectFacts& facts);
   void add_band(GroupId first, ErasureCode code);  // that the monitor knows
   // The monitor knows the object. Its blocks count for their groups, and make no file.
   void has_file(ObjectId object) { objects_[object].known = true; }
   // First blocks and shards to ask each node for, because no copy has told yet. Each copy is named
   // once.
   std::map<NodeId, std::vector<BlockName>> hints_wanted();
-  // When all hints are there.
+  // When all hints are there: first this, then the tables.
+  void drop_odd_copies();
   std::vector<WantedTable> tables_wanted() const;
-  void add(ObjectId pack, std::vector<PlacedEntry> table) {
+  // `members` as known_members() returns them.
+  void add(ObjectId pack, std::vector<PlacedEntry> table, std::vector<ObjectFacts> members = {}) {
     objects_[pack].table = std::move(table);
+    objects_[pack].members = std::move(members);
   }
 
   Assembled assemble() const;
@@ -122,9 +150,12 @@ class Assembly {
     std::map<uint32_t, std::vector<Copy>> blocks;
     HintView hint;  // with a path once one was found
     bool known = false;
-    std::vector<PlacedEntry> table;                                // of a pack
-    std::map<std::pair<uint32_t, ErasureCode>, ShardHint> shards;  // by block and code
-    bool has_header = false;                                       // some header was read
+    std::vector<PlacedEntry> table;                                     // of a pack
+    std::map<std::pair<uint32_t, ErasureCode>, ShardHint> shards;       // by block and code
+    bool has_header = false;                                            // some header was read
+    std::map<std::pair<uint32_t, GroupId>, GroupShapes::Shape> shapes;  // as its headers say
+    std::optional<ObjectFacts> row;    // of a known one that may have moved
+    std::vector<ObjectFacts> members;  // of a pack
     bool is_pack() const { return hint.file.file_offset == FileHint::kPack; }
   };
   // Per group and node: how many of the group's blocks it has.
@@ -142,21 +173,33 @@ class Assembly {
   std::vector<FoundGroup> found_groups(const std::map<GroupId, Holding>& holdings) const;
 
   // assembly_shards.cc
-  struct Slot {
-    ErasureCode code;
-    uint32_t slot = 0;
-  };
   void add_shard(Object& object, const HintView& hint);
   std::optional<ErasureCode> code_of(GroupId group) const;  // nothing: no header has told
   std::set<ErasureCode> codes_of(const Object& object) const;
+  std::optional<GroupShapes::Shape> slot_of(GroupId group) const;  // nothing: no slot of a band
+  bool has_odd_header(const Object& object) const;
   bool wants_shard_hint(const Object& object, uint32_t index, const Copy& copy) const;
   std::optional<uint32_t> good_slot(const Object& object, uint32_t index, const Copy& copy) const;
   ChosenBlock choose_band(const Object& object, uint32_t index, ErasureCode code) const;
   void hold_shards(const Object& object, uint32_t index, const ChosenBlock& chosen,
                    std::map<GroupId, Holding>& holdings) const;
 
-  std::map<GroupId, Slot> slots_;
-  std::set<GroupId> plain_;  // groups with copies
+  // assembly_restore.cc
+  template <class Keeps>
+  static Object part_of(const Object& object, Keeps keeps);
+  std::vector<ChosenBlocks> homes_of(const Object& object) const;
+  ChosenBlocks follow(const Object& object, Assembled& out) const;
+  static std::vector<GroupId> leftovers_of(const Object& object, const Layout& layout);
+  void hold_leftovers(const Object& object, std::map<GroupId, Holding>& holdings) const;
+  void unpack(std::vector<AssembledFile> packs, const std::map<ObjectId, uint32_t>& copies,
+              Assembled& out) const;
+
+  GroupShapes shapes_;
+  bool has_table_ = false;
+  std::set<GroupId> known_groups_;
+  std::map<GroupId, PoolView> pools_;
+  std::string default_class_;
+  std::map<ObjectId, std::string> odd_;
   std::map<ObjectId, Object> objects_;
   Epoch epoch_ = 0;
 };

@@ -1,15 +1,17 @@
 // Compares the namespace with what the storage nodes hold: first every file and each former version
-// in a bucket, copy by copy, then every node, block by block. Changes nothing, and keeps no more in
-// memory than a page of each directory on the way and of each node, and a survey of each pack. The
-// cluster may be in use meanwhile: what looks wrong is looked at again, and what is explained by a
-// change since is no finding.
+// in a bucket, copy by copy, then what only history and snapshots keep, then every node, block by
+// block. Changes nothing. It keeps in memory a page of each directory on the way and of each node,
+// a survey of each pack, and the number of each object. The cluster may be in use meanwhile: what
+// looks wrong is looked at again, and what is explained by a change since is no finding.
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "actors/client/survey.h"
+#include "messages/cluster/holdings.h"
 
 namespace dfs {
 
@@ -30,9 +32,10 @@ struct FsckFinding {
   ObjectId object = 0;
   uint32_t index = 0;  // of a block's
   GroupId group = 0;
-  std::vector<NodeId> nodes;  // to blame
-  std::string text;           // a sentence
-  std::string version = {};   // of a former version in a bucket
+  std::vector<NodeId> nodes;              // to blame
+  std::string text;                       // a sentence
+  std::string version = {};               // of a former version in a bucket
+  std::optional<FormerFile> former = {};  // only history or a snapshot has this content
 };
 
 struct BlockTally {
@@ -61,6 +64,7 @@ struct FsckSummary {
   uint64_t versions = 0;      // former ones in buckets; `blocks` and the copies include theirs
   uint64_t files_packed = 0;  // of `files`; they have bytes in packs
   uint64_t packs = 0;         // `blocks` and the copies count each of them once
+  uint64_t former = 0;  // contents that history and snapshots keep; `blocks` leaves theirs out
 };
 
 struct FsckOptions {

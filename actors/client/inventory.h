@@ -22,6 +22,9 @@ struct InventoryOptions {
   std::optional<size_t> known_groups = {};
   std::function<void(const char* phase, uint64_t copies)> progress = {};
   std::map<GroupId, ErasureCode> known_bands = {};  // with `known_groups`, by their first slots
+  // In place of those two. The inventory then also takes the blocks of other groups, and follows
+  // what has moved.
+  std::optional<ClusterMap> restored = {};
 };
 
 // `calls` must outlive the flow. Fails when a node cannot be listed to its end.

@@ -32,6 +32,7 @@ struct PackOrder {
   bool replaces = false;       // these two are as in PlanFile
   bool frees = false;
   std::function<void(ObjectId)> failed = {};  // the nodes may have blocks of this upload
+  KeyId pool_key = 0;                         // as in PlanFile
 };
 
 class PackStore {

@@ -28,11 +28,12 @@ struct RebuildSummary {
   uint64_t certain_bytes = 0;
   uint64_t guessed = 0;  // files that are not certain
   uint64_t guessed_bytes = 0;
-  uint64_t lost = 0;          // of all files, those that went to /lost+found
-  uint64_t unplaceable = 0;   // objects that no file could be made of; their blocks stay
-  uint64_t imported = 0;      // files, by this run; the others were there
-  uint64_t packs = 0;         // whose tables were read
-  uint64_t packs_unread = 0;  // their files do not come back; their blocks stay
+  uint64_t lost = 0;                  // of all files, those that went to /lost+found
+  uint64_t unplaceable = 0;           // objects that no file could be made of; their blocks stay
+  uint64_t imported = 0;              // files, by this run; the others were there
+  uint64_t packs = 0;                 // whose tables were read
+  uint64_t packs_unread = 0;          // their files do not come back; their blocks stay
+  std::vector<LeftObject> left = {};  // names the unplaceable objects and the unread packs
 };
 
 struct RebuildOptions {

@@ -49,6 +49,7 @@ dfs_library(dfs_monitor
   cluster/move_groups.cc
   cluster/node_clones.cc
   cluster/note_denied.cc
+  cluster/numbers.cc
   cluster/placement.cc
   cluster/pool_room.cc
   cluster/register_node.cc
@@ -136,13 +137,17 @@ dfs_library(dfs_monitor
   moves/move_orders.cc
   moves/move_queue.cc
   moves/move_walk.cc
+  recovery/adopt_layouts.cc
   recovery/archiving.cc
   recovery/beginning.cc
+  recovery/describe_objects.cc
   recovery/end_rebuild.cc
+  recovery/found_pools.cc
   recovery/import_files.cc
   recovery/import_groups.cc
   recovery/import_packs.cc
   recovery/incarnations.cc
+  recovery/list_former.cc
   recovery/new_incarnation.cc
   recovery/raise_epoch.cc
   recovery/restorer.cc

@@ -4,6 +4,19 @@
 
 namespace dfs {
 
+namespace {
+
+// Until a restore has taken what it finds, any block may be the last one of some file.
+Result<JudgeBlocksReply> condemning_none(Result<JudgeBlocksReply> reply) {
+  if (!reply) return reply;
+  for (BlockVerdict& each : reply->verdicts) {
+    if (each.verdict != Verdict::live) each = {};
+  }
+  return reply;
+}
+
+}  // namespace
+
 uint64_t Monitor::State::incarnation() const {
   return std::max(identity.incarnation, cluster().incarnation());
 }
@@ -78,7 +91,10 @@ void Monitor::State::answer_for_deletion(const Envelope& envelope, Make make, De
 void Monitor::State::on(const Envelope& envelope, const JudgeBlocks& request) {
   const auto judge = [this, request] {
     Rows rows(table);
-    return reign->uploads.judge_blocks(rows, request);
+    if (request.node == 0 || !cluster().rebuilding()) {
+      return reign->uploads.judge_blocks(rows, request);
+    }
+    return condemning_none(reign->uploads.judge_blocks(rows, {0, request.blocks}));
   };
   answer_for_deletion(envelope, judge, [node = request.node](const JudgeBlocksReply& reply) {
     return node != 0 && std::ranges::any_of(reply.verdicts, [](const BlockVerdict& each) {

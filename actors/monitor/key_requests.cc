@@ -90,6 +90,15 @@ void Monitor::State::on(const Envelope& envelope, const RotatePoolKey& request) 
   change_with(envelope, RotatePoolKey::kType, encode(with_key));
 }
 
+void Monitor::State::on(const Envelope& envelope, const ImportGroups& request) {
+  if (request.kept.id != 0) return refuse(envelope, only_heads("kept"));
+  const auto needs_key = [](const FoundGroup& found) { return found.pool.encrypted; };
+  if (std::ranges::none_of(request.groups, needs_key)) return change(envelope);
+  ImportGroups with_key = request;
+  with_key.kept = pool_keys.make_pool_key();
+  change_with(envelope, ImportGroups::kType, encode(with_key));
+}
+
 // Logged first: nobody gets keys without a trace.
 void Monitor::State::on(const Envelope& envelope, const ExportPoolKeys& request) {
   propose_for(envelope, ExportPoolKeys::kType, envelope.body,

@@ -37,6 +37,7 @@
 #include "broker/announcer.h"
 #include "broker/calls.h"
 #include "broker/task.h"
+#include "messages/cluster/holdings.h"
 #include "messages/cluster/passes.h"
 #include "messages/crypto/hand_over.h"
 #include "messages/doors/found_packs.h"
@@ -160,6 +161,7 @@ struct Monitor::State : Service {
   void on(const Envelope& envelope, const RotatePoolKey& request);
   void on(const Envelope& envelope, const ExportPoolKeys& request);
   void on(const Envelope& envelope, const ImportPoolKeys& request);
+  void on(const Envelope& envelope, const ImportGroups& request);
 
   // Servers, and the examination of machines (server_requests.cc).
   void on(const Envelope& envelope, const AddJoinToken& request);
@@ -182,6 +184,9 @@ struct Monitor::State : Service {
   void begin_repairs();
 
   // Rebuilding (rebuild.cc).
+  Result<FormerList> former_files(Rows& rows, const ListFormer& request, const Requester&) const;
+  Result<ObjectFactsList> object_facts(Rows& rows, const DescribeObjects& request,
+                                       const Requester&) const;
   Result<RebuildStatus> rebuild_status(Rows& rows, const GetRebuild& request,
                                        const Requester& who) const;
   bool is_refused_for_rebuild(const Envelope& envelope);

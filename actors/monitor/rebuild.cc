@@ -1,5 +1,6 @@
 // What the leader does, and leaves alone, while its cluster is being rebuilt or restored.
 #include "actors/monitor/monitor_state.h"
+#include "actors/monitor/recovery/holdings.h"
 
 namespace dfs {
 
@@ -70,18 +71,36 @@ bool Monitor::State::is_refused_as_doubtful(const Envelope& envelope) {
   return true;
 }
 
-// Health is not "ok" while a file that lacked blocks after a restore is still there.
+// Health is not "ok" while a file that lacked blocks after a restore is still there, or in a
+// snapshot.
 Result<std::string> Monitor::State::missing_text(Rows& rows) const {
   DFS_VALUE(const auto missing, rows.get<MissingRow>(keys::kMissing));
   size_t left = 0;
   if (!missing) return std::string();
+  Pins pins(rows);
+  if (!missing->files.empty()) DFS_CHECK(pins.load());
   for (const MissingFile& file : missing->files) {
+    if (!file.row.bytes.empty()) {
+      DFS_VALUE(const bool is_kept, is_kept_by_snapshot(rows, pins, file.row.bytes));
+      left += is_kept ? 1 : 0;
+      continue;
+    }
     DFS_VALUE(const auto inode, rows.get<InodeRow>(keys::inode(file.ino)));
     left += inode && inode->version == file.version ? 1 : 0;
   }
   if (left == 0) return std::string();
   return std::to_string(left) + (left == 1 ? " file lacks" : " files lack") +
          " blocks since the restore; dfsctl restore-heads lists them";
+}
+
+Result<FormerList> Monitor::State::former_files(Rows& rows, const ListFormer& request,
+                                                const Requester&) const {
+  return list_former(rows, replica.applied(), request);
+}
+
+Result<ObjectFactsList> Monitor::State::object_facts(Rows& rows, const DescribeObjects& request,
+                                                     const Requester&) const {
+  return describe_objects(rows, cluster(), settings.archive.secret, request);
 }
 
 Result<RebuildStatus> Monitor::State::rebuild_status(Rows& rows, const GetRebuild&,

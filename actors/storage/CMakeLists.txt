@@ -11,6 +11,7 @@ dfs_library(dfs_storage
   grant_checker.cc
   membership.cc
   pacer.cc
+  pool_memory.cc
   reclaimer.cc
   scrubber.cc
   storage.cc

@@ -117,13 +117,14 @@ Task<void> Copies::vouch(Envelope asker, CheckCopies check) {
   }
 }
 
-void Copies::on(const Envelope& request, const ReadHints& wanted) {
+void Copies::on(const Envelope& request, const ReadHints& wanted, std::vector<PoolHint> pools) {
   std::vector<BlockKey> keys;
   for (const BlockName& block : wanted.blocks) {
     keys.push_back({block.object, block.index, block.group});
   }
-  store_.headers(keys, [this, asker = origin_of(request), keys](Volumes::Headers headers) {
-    HintList list;
+  store_.headers(keys, [this, asker = origin_of(request), keys,
+                        pools = std::move(pools)](Volumes::Headers headers) {
+    HintList list{{}, pools};
     for (size_t i = 0; i < keys.size(); ++i) {
       HintView& hint = list.hints.emplace_back();
       hint.object = keys[i].object;

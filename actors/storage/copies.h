@@ -46,7 +46,7 @@ class Copies {
   void on(const Envelope& request, const ListBlocks& list);
   void on(const Envelope& request, const GetDigests& wanted);
   void on(const Envelope& request, const CheckCopies& check);
-  void on(const Envelope& request, const ReadHints& wanted);
+  void on(const Envelope& request, const ReadHints& wanted, std::vector<PoolHint> pools);
 
   size_t foreground_reads() const { return foreground_; }
   size_t background_reads() const { return background_; }

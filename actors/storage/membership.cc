@@ -89,7 +89,7 @@ Task<void> Membership::keep_joining() {
               .rack = settings_.rack,
               .total_bytes = vitals.total_bytes,
               .used_bytes = vitals.used_bytes,
-              .feature_level = kShardsLevel,
+              .feature_level = kPoolGapsLevel,
               .node = identity().node,
               .token = shows_token ? token_ : std::string(),
               .key = settings_.key,
@@ -306,8 +306,8 @@ const NodeView* Membership::node(NodeId node) const {
 
 std::string Membership::class_of(GroupId number) const {
   const GroupView* const view = group(number);
-  if (view == nullptr || view->pool >= map_.pools.size()) return {};
-  return map_.pools[view->pool].disk_class;
+  const PoolView* const pool = view == nullptr ? nullptr : find_pool(map_.pools, view->pool);
+  return pool == nullptr ? std::string() : pool->disk_class;
 }
 
 Result<void> Membership::check_place(NodeId number, const std::string& endpoint) {

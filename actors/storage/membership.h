@@ -68,7 +68,8 @@ class Membership {
   // Null when the map has no such group. Valid until the map changes.
   const GroupView* group(GroupId group) const;
   ErasureCode code_of(const GroupView& group) const {
-    return group.pool < map_.pools.size() ? map_.pools[group.pool].code : ErasureCode();
+    const PoolView* const pool = find_pool(map_.pools, group.pool);
+    return pool == nullptr ? ErasureCode() : pool->code;
   }
   const NodeView* node(NodeId node) const;
   // The class of disks that the group's pool names; empty: none, or the map has no such group.

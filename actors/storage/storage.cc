@@ -10,6 +10,7 @@
 #include "actors/storage/grant_checker.h"
 #include "actors/storage/membership.h"
 #include "actors/storage/pacer.h"
+#include "actors/storage/pool_memory.h"
 #include "actors/storage/reclaimer.h"
 #include "actors/storage/scrubber.h"
 #include "actors/storage/uploads.h"
@@ -121,6 +122,7 @@ struct Storage::State {
             [this](const ChainNode& next) {
               return membership.check_place(next.node, next.endpoint);
             }),
+        pools(b, disk, store, membership),
         pacer(b),
         verifier(b, store, pacer),
         copies(
@@ -146,6 +148,7 @@ struct Storage::State {
     // Old writes end first: who asks from here on is told that this node knows the map.
     membership.on_map([this] { uploads.map_changed(); });
     membership.on_map([this] { reclaimer.map_changed(); });
+    membership.on_map([this] { pools.map_changed(); });
   }
 
   ~State() { bus.cancel(stop_timer); }
@@ -175,6 +178,7 @@ struct Storage::State {
         is_open = true;
         scrubber.begin();
         archive.begin();
+        pools.begin();
         ready({});
         membership.join();
       });
@@ -270,7 +274,9 @@ struct Storage::State {
   void on(const Envelope& request, const ListBlocks& list) { copies.on(request, list); }
   void on(const Envelope& request, const GetDigests& wanted) { copies.on(request, wanted); }
   void on(const Envelope& request, const CheckCopies& check) { copies.on(request, check); }
-  void on(const Envelope& request, const ReadHints& wanted) { copies.on(request, wanted); }
+  void on(const Envelope& request, const ReadHints& wanted) {
+    copies.on(request, wanted, wanted.pools ? pools.hints() : std::vector<PoolHint>());
+  }
 
   void on(const Envelope& request, const FillGroup& wanted) {
     if (is_stopping) return refuse(request, {Code::stopping, "this node is shutting down"});
@@ -335,6 +341,7 @@ struct Storage::State {
     filler.stop();
     reclaimer.stop();
     archive.stop();
+    pools.stop();
     if (!is_open) return stopped();
     scrubber.stop();
     const auto flush = [this, stopped = std::move(stopped), begun = std::make_shared<bool>()] {
@@ -353,6 +360,7 @@ struct Storage::State {
   storage::GrantChecker grant_checker;
   storage::ArchiveDesk archive;
   storage::Uploads uploads;
+  storage::PoolMemory pools;
   storage::Pacer pacer;
   storage::Verifier verifier;
   storage::Copies copies;

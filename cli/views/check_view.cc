@@ -330,10 +330,38 @@ std::string durability_json(const FileSurvey& file, const HeadList& heads) {
   return line.raw("blocks_short", blocks + "]").str();
 }
 
+std::string keeper_text(const FsckFinding& finding) {
+  if (!finding.version.empty()) return ", version " + finding.version;
+  if (!finding.former) return "";
+  if (!finding.former->snapshot.empty())
+    return ", in snapshot " + printable(finding.former->snapshot);
+  return ", version " + std::to_string(finding.former->version) + " in history";
+}
+
+void add_keeper(JsonLine& line, const FsckFinding& finding) {
+  if (!finding.version.empty()) line.add("version", finding.version);
+  if (!finding.former) return;
+  const FormerFile& former = *finding.former;
+  line.add("kept_by", former.snapshot.empty() ? "history" : "snapshot");
+  if (!former.snapshot.empty()) line.add("snapshot", former.snapshot);
+  line.add("file_version", former.version);
+}
+
 std::string finding_text(const FsckFinding& finding) {
-  const std::string version = finding.version.empty() ? "" : ", version " + finding.version;
-  const std::string where = finding.path.empty() ? "" : printable(finding.path) + version + ": ";
+  const std::string where =
+      finding.path.empty() ? "" : printable(finding.path) + keeper_text(finding) + ": ";
   return std::string(name_of(finding.fault)) + "  " + where + finding.text;
+}
+
+std::string left_json(const std::vector<LeftObject>& left) {
+  std::vector<std::string> each;
+  each.reserve(left.size());
+  for (const LeftObject& object : left) each.push_back(to_json(object));
+  return "[" + joined(each, ",") + "]";
+}
+
+std::string left_text(const LeftObject& left) {
+  return "object " + std::to_string(left.object) + " stays on the nodes: " + left.why;
 }
 
 std::string finding_json(const FsckFinding& finding) {
@@ -343,7 +371,7 @@ std::string finding_json(const FsckFinding& finding) {
   const bool of_block = !finding.path.empty() && finding.fault != FsckFault::wrong_checksum;
   if (of_block) line.add("block", finding.index);
   if (of_block || finding.fault == FsckFault::group) line.add("group", finding.group);
-  if (!finding.version.empty()) line.add("version", finding.version);
+  add_keeper(line, finding);
   return line.raw("nodes", numbers(finding.nodes)).add("text", finding.text).str();
 }
 
@@ -358,6 +386,9 @@ std::vector<std::string> summary_lines(const FsckSummary& summary) {
   }
   if (summary.versions != 0) {
     lines.push_back("versions " + counted(summary.versions, "former version") + " in buckets");
+  }
+  if (summary.former != 0) {
+    lines.push_back("former   " + counted(summary.former, "version") + " in history and snapshots");
   }
   lines.push_back("blocks   " + counted(summary.blocks, "block") + " of " +
                   human_bytes(summary.bytes) + ", " + std::to_string(summary.copies_good) + " of " +
@@ -382,6 +413,7 @@ std::string summary_json(const FsckSummary& summary) {
   if (summary.packs != 0)
     line.add("packs", summary.packs).add("files_packed", summary.files_packed);
   if (summary.versions != 0) line.add("versions", summary.versions);
+  if (summary.former != 0) line.add("former", summary.former);
   line.add("blocks", summary.blocks).add("bytes", summary.bytes);
   line.add("copies_good", summary.copies_good).add("copies_wanted", summary.copies_wanted);
   line.add("nodes", summary.nodes);

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/client/assembly.h"
 #include "actors/client/fsck.h"
 #include "actors/client/survey.h"
 #include "cli/terminal/output.h"
@@ -34,5 +35,13 @@ std::string finding_text(const FsckFinding& finding);
 std::string finding_json(const FsckFinding& finding);
 std::vector<std::string> summary_lines(const FsckSummary& summary);
 std::string summary_json(const FsckSummary& summary);
+
+// What follows the path of former content, such as ", in snapshot monday"; and the same as fields.
+std::string keeper_text(const FsckFinding& finding);
+void add_keeper(JsonLine& line, const FsckFinding& finding);
+
+// What a rebuild or a restore could not take.
+std::string left_text(const LeftObject& left);
+std::string left_json(const std::vector<LeftObject>& left);
 
 }  // namespace dfs::cli

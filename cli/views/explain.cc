@@ -44,7 +44,7 @@ std::string pieces_of(const Redundancy& redundancy) {
 std::span<const GroupView> slots_of(const ClusterMap& map, const GroupView& group) {
   const Redundancy redundancy = redundancy_of(map, group);
   if (!redundancy.is_coded()) return {&group, 1};
-  return std::span(map.groups).subspan(group.band(), redundancy.nodes());
+  return {find_group(map.groups, group.band()), redundancy.nodes()};
 }
 
 std::vector<NodeId> members_of(const ClusterMap& map, const GroupView& group) {

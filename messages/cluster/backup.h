@@ -88,7 +88,8 @@ struct RestoreHeads {
 struct MissingFile {
   Ino ino = 0;
   uint64_t version = 0;
-  DFS_FIELDS(ino, version)
+  Blob row = {};  // in place of these, for content of a snapshot: FormerFile::row
+  DFS_FIELDS(ino, version, row)
 };
 // The heads have the list.
 struct NoteMissingReply {

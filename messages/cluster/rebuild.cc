@@ -7,8 +7,20 @@ namespace dfs {
 
 namespace {
 
+const char* invalid_pool(const PoolView& pool) {
+  if (const char* why = bad_name(pool.name)) return why;
+  if (pool.min_copies == 0 || pool.min_copies > pool.replicas ||
+      pool.replicas > (pool.code.is_set() ? kParityShardsMax + 1 : kReplicasMax)) {
+    return "a pool has too few or too many copies";
+  }
+  return pool.disk_class.empty() ? nullptr : bad_class(pool.disk_class);
+}
+
 const char* invalid_group(const FoundGroup& found) {
-  if (found.group >= kBatchMax) return "a group's number is not below 4096";
+  if (found.group >= kGroupNumbersMax) return "a group's number is not below 2^30";
+  if (!found.pool.name.empty()) {
+    if (const char* why = invalid_pool(found.pool)) return why;
+  }
   if (const char* why = found.code.invalid()) return why;
   if (found.slot >= found.code.slots() || found.slot > found.group) return "a slot has no band";
   if (found.holders.empty() && !found.code.is_set()) return "a group has no holders";
@@ -50,6 +62,15 @@ const char* ImportGroups::invalid() const {
   if (groups.size() > kImportGroupsMax) return "more than 1000 groups";
   for (const FoundGroup& found : groups) {
     if (const char* why = invalid_group(found)) return why;
+  }
+  return default_class.empty() ? nullptr : bad_class(default_class);
+}
+
+const char* AdoptLayouts::invalid() const {
+  if (objects.size() > kImportFilesMax) return "more than 200 objects";
+  for (const FoundLayout& found : objects) {
+    if (found.layout.size() > 1) return "an object has two layouts";
+    if (const char* why = found.layout.empty() ? nullptr : found.layout[0].invalid()) return why;
   }
   return nullptr;
 }

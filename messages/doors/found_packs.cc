@@ -10,6 +10,7 @@ const char* OpenPack::invalid() const {
 
 const char* ImportPack::invalid() const {
   if (members.size() > kPackMembersMax) return "more than 1024 members";
+  if (adopted.size() > members.size()) return "more members are adopted than there are";
   for (const FileRange& member : members) {
     if (member.length == 0 || member.length > kMemberBytesMax) {
       return "a member is empty or over 1 MiB";

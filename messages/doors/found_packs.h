@@ -38,9 +38,12 @@ struct ImportPack {
   std::vector<FileRange> members = {};  // all that its table has, in order
   // In the tables of all packs. New files get higher numbers, so no table names a wrong file.
   Ino highest_ino = 0;
+  // In a restore, for each member: the small object whose own pack is gone, and whose bytes it has;
+  // else 0. It may be empty.
+  std::vector<ObjectId> adopted = {};
   using Reply = PackImported;
   const char* invalid() const;
-  DFS_MESSAGE(ImportPack, pack, members, highest_ino)
+  DFS_MESSAGE(ImportPack, pack, members, highest_ino, adopted)
 };
 // Ends the members that no file has taken. A repetition changes nothing.
 struct ReleasePack {

@@ -75,6 +75,16 @@ Result<std::string> open_member(const PackMember& member, std::string_view store
                                   " of a pack are not those that were sealed there"};
 }
 
+uint64_t proof_of_member(std::string_view secret, ObjectId member) {
+  std::string claim = "zdfs proof of a member";
+  append_big_endian(claim, member, 8);
+  uint64_t proof = 0;
+  for (const char byte : hmac_sha256(secret, claim).substr(0, sizeof proof)) {
+    proof = proof << 8 | static_cast<uint8_t>(byte);
+  }
+  return proof;
+}
+
 Result<uint64_t> end_of_table(std::string_view header) {
   if (header.size() < kPackHeaderBytes || !header.starts_with(kPackMagic)) return not_a_pack();
   uint64_t length = 0;

@@ -41,6 +41,10 @@ PackMember member_at(std::string_view pack_key, uint64_t offset, uint64_t length
 // `stored` has the range PackMember::stored() of the pack. `corrupt` if the tag is wrong.
 Result<std::string> open_member(const PackMember& member, std::string_view stored);
 
+// PackEntry::proof. Clients write tables too, but only the heads have the secret, and no user can
+// open a table of theirs.
+uint64_t proof_of_member(std::string_view secret, ObjectId member);
+
 // Where the table ends, by the first kPackHeaderBytes of a pack.
 Result<uint64_t> end_of_table(std::string_view header);
 // `beginning` has the pack at least up to the end of its table.

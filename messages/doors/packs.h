@@ -32,7 +32,10 @@ struct PackEntry {
   int64_t written_ms = 0;
   uint64_t file_offset = UINT64_MAX;  // as in FileHint; the default means the whole file
   uint32_t crc32c = 0;
-  DFS_FIELDS(length, path, ino, mode, written_ms, file_offset, crc32c)
+  // Only the packer knows these. With them, a restore finds a member whose former pack is gone.
+  ObjectId object = 0;
+  uint64_t proof = 0;  // that a head has written `object`
+  DFS_FIELDS(length, path, ino, mode, written_ms, file_offset, crc32c, object, proof)
 };
 
 // A pack whose blocks are durable.

@@ -95,6 +95,13 @@ TEST_SUITE("messages") {
           "highest_ino is above 2^46");
   }
 
+  TEST_CASE("the requests of a restore and of fsck have limits") {
+    CHECK(reason<AdoptLayouts>([](auto& m) { m.objects.resize(201); }) == "more than 200 objects");
+    CHECK(reason<DescribeObjects>([](auto& m) { m.objects.resize(257); }) ==
+          "more than 256 objects");
+    CHECK(reason<ListFormer>([](auto& m) { m.from.bytes.resize(65); }) == "a row is over 64 bytes");
+  }
+
   TEST_CASE("CommitFiles: 1 to 32 small files") {
     CHECK(reason<CommitFiles>([](auto& m) { m.files.resize(32, m.files[0]); }).empty());
     CHECK(reason<CommitFiles>([](auto& m) { m.files.resize(33, m.files[0]); }) ==

@@ -95,6 +95,9 @@ inline void give_special_values(OpenPack& request) {
 inline void give_special_values(ImportPack& request) {
   give_special_values(request.pack);
 }
+inline void give_special_values(AdoptLayouts& request) {
+  request.objects.at(0).layout = {Layout{1, kBlockBytesMin, {1}, {}}};
+}
 inline void give_special_values(KeyView& view) {
   give_special_values(view.content);
 }

@@ -27,7 +27,8 @@ def pools_of(cluster, *paths):
     layout = cluster.map()
     names = {pool["id"]: pool["name"] for pool in layout["pools"]}
     blocks = [block for path in paths for block in cluster.blocks(path)["blocks"]]
-    return {names[layout["groups"][block["group"]]["pool"]] for block in blocks}
+    pools = {group["group"]: group["pool"] for group in layout["groups"]}
+    return {names[pools[block["group"]]] for block in blocks}
 
 
 def move(cluster, path, pool, **options):

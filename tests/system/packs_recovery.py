@@ -270,10 +270,11 @@ def a_restore_from_a_backup_finds_the_members_of_later_packs(t):
     start_restoring(t, cluster, "--restore-from", t.path("backup"))
     told = restore_heads(cluster, wanted=UNCERTAIN).json[:-1]
     check_equal(sorted(line["missing"] for line in told if "missing" in line),
-                [f"/d/{name}" for name in sorted(files)], "the files of the deleted pack")
+                ["/d/f0003"], "the file that was forgotten")
     cluster.ctl("get", "-r", "/lost+found", t.path("found"))
     found = {line["written_to"]: read_bytes(t.path("found/" + os.path.basename(line["found"])))
              for line in told if "found" in line}
-    check(found == {"/later": later, **{f"/d/{name}": data for name, data in left.items()}},
-          f"other files or bytes were found: {sorted(found)}")
+    check(found == {"/later": later}, f"other files or bytes were found: {sorted(found)}")
+    for name, data in left.items():
+        check(cluster.get_bytes(f"/d/{name}") == data, f"{name} has other bytes")
     check(cluster.get_bytes("/waiting") == waiting, "a file that waited has other bytes")

@@ -9,7 +9,8 @@ namespace dfs {
 
 namespace {
 
-constexpr uint64_t kBlocksMax = 1 << 26;  // of one object; 64 TiB of the smallest blocks
+constexpr ObjectId kUploadsEnd = ObjectId{1} << 46;  // higher numbers are of objects in the table
+constexpr uint64_t kBlocksMax = 1 << 26;             // of one object; 64 TiB of the smallest blocks
 
 std::string counted(uint64_t count, const char* what) {
   return std::to_string(count) + " " + what + (count == 1 ? "" : "s");
@@ -150,41 +151,6 @@ std::pair<Guess, std::string> judged(const AssembledFile& file, const Sum& sum,
   return {Guess::none, ""};
 }
 
-AssembledFile file_of(ObjectId id, const HintView& hint, const ChosenBlocks& blocks,
-                      int64_t written_ms) {
-  const uint64_t block_bytes = block_bytes_of(hint.file, blocks);
-  const Sum sum = sum_of(blocks, block_bytes);
-  const uint64_t last = blocks.rbegin()->first;
-  const bool size_known = hint.file.size != UINT64_MAX;
-  AssembledFile file;
-  file.path = hint.path;
-  file.ino = hint.file.ino;
-  file.file_offset = hint.file.file_offset;
-  file.blocks = blocks.size();
-  file.bytes = sum.bytes;
-  uint64_t wanted = last + 1;
-  if (size_known) {
-    wanted = std::max(wanted,
-                      hint.file.size / block_bytes + (hint.file.size % block_bytes != 0 ? 1 : 0));
-  }
-  file.blocks_missing = wanted - blocks.size();
-  FoundFile& found = file.found;
-  found.size = last * block_bytes + blocks.rbegin()->second.length;
-  found.crc32c = file.blocks_missing == 0 ? sum.crc32c : 0;
-  found.seal = hint.file.seal;
-  found.mode = hint.file.mode != 0 ? hint.file.mode : 0644;
-  found.written_ms = written_ms;
-  if (!hint.path.empty()) found.name = base_name(hint.path);
-  std::tie(file.guess, file.text) =
-      judged(file, sum, hint.file, blocks.contains(0), ends_open(hint.file, blocks, block_bytes));
-  if (last >= kBlocksMax) return file;
-  std::vector<std::optional<GroupId>> groups(last + 1);
-  for (const auto& [index, block] : blocks) groups[index] = block.group;
-  if (auto layout = layout_of(id, block_bytes, groups)) found.layout = std::move(*layout);
-  found.layout.code = blocks.begin()->second.code;
-  return file;
-}
-
 // "object 31", or "member 7 of pack 31"
 std::string object_text(const AssembledFile& file) {
   const std::string object = std::to_string(file.found.layout.object);
@@ -224,27 +190,42 @@ void share_paths(std::vector<AssembledFile>& files) {
   }
 }
 
-// A client wrote the table, so it may be wrong.
-void add_pack(const AssembledFile& pack, const Blob& key, const std::vector<PlacedEntry>& table,
-              Assembled& out) {
-  const FoundFile& found = pack.found;
-  ImportPack import{{{}, found.size, found.crc32c, key}};
-  import.pack.object.layout = found.layout;
-  for (const PlacedEntry& placed : table) {
-    import.members.push_back({placed.offset, placed.entry.length});
-  }
-  if (table.empty() || import.invalid() != nullptr ||
-      import.members.back().end() + kTagBytes > found.size) {
-    return out.packs_unread.push_back(found.layout.object);
-  }
-  out.packs.push_back(std::move(import));
-  uint32_t member = 0;
-  for (const PlacedEntry& placed : table) {
-    out.files.push_back(member_of(pack, placed.entry, ++member));
-  }
-}
-
 }  // namespace
+
+AssembledFile assemble_file(ObjectId id, const HintView& hint, const ChosenBlocks& blocks,
+                            int64_t written_ms) {
+  const uint64_t block_bytes = block_bytes_of(hint.file, blocks);
+  const Sum sum = sum_of(blocks, block_bytes);
+  const uint64_t last = blocks.rbegin()->first;
+  const bool size_known = hint.file.size != UINT64_MAX;
+  AssembledFile file;
+  file.path = hint.path;
+  file.ino = hint.file.ino;
+  file.file_offset = hint.file.file_offset;
+  file.blocks = blocks.size();
+  file.bytes = sum.bytes;
+  uint64_t wanted = last + 1;
+  if (size_known) {
+    wanted = std::max(wanted,
+                      hint.file.size / block_bytes + (hint.file.size % block_bytes != 0 ? 1 : 0));
+  }
+  file.blocks_missing = wanted - blocks.size();
+  FoundFile& found = file.found;
+  found.size = last * block_bytes + blocks.rbegin()->second.length;
+  found.crc32c = file.blocks_missing == 0 ? sum.crc32c : 0;
+  found.seal = hint.file.seal;
+  found.mode = hint.file.mode != 0 ? hint.file.mode : 0644;
+  found.written_ms = written_ms;
+  if (!hint.path.empty()) found.name = base_name(hint.path);
+  std::tie(file.guess, file.text) =
+      judged(file, sum, hint.file, blocks.contains(0), ends_open(hint.file, blocks, block_bytes));
+  if (last >= kBlocksMax) return file;
+  std::vector<std::optional<GroupId>> groups(last + 1);
+  for (const auto& [index, block] : blocks) groups[index] = block.group;
+  if (auto layout = layout_of(id, block_bytes, groups)) found.layout = std::move(*layout);
+  found.layout.code = blocks.begin()->second.code;
+  return file;
+}
 
 const char* name_of(Guess guess) {
   switch (guess) {
@@ -273,6 +254,10 @@ const char* name_of(Guess guess) {
 }
 
 void Assembly::add(NodeId node, const BlockView& block) {
+  if (block.object == 0 || block.object >= kUploadsEnd || block.group >= kGroupNumbersMax) {
+    odd_[block.object] = "no head has given out its number, or that of its group";
+    return;
+  }
   std::vector<Copy>& copies = objects_[block.object].blocks[block.index];
   for (Copy& copy : copies) {
     if (copy.node != node || copy.group != block.group) continue;
@@ -313,15 +298,18 @@ void Assembly::add(NodeId, const HintView& hint) {
 std::map<NodeId, std::vector<BlockName>> Assembly::hints_wanted() {
   std::map<NodeId, std::vector<BlockName>> wanted;
   for (auto& [id, object] : objects_) {
-    if (object.known) continue;
+    if (object.known && !object.row) continue;
     const bool has_told = !object.hint.path.empty() || object.is_pack();
+    const bool is_odd = has_odd_header(object);
     for (auto& [index, copies] : object.blocks) {
       // Without a first block, any header tells whether the object is coded.
       const bool is_open =
           index == 0 ? !has_told : !object.has_header && index == object.blocks.begin()->first;
       for (size_t i = 0; i < copies.size(); ++i) {
         Copy& copy = copies[(id + i) % copies.size()];
-        if (copy.asked || !(is_open || wants_shard_hint(object, index, copy))) continue;
+        const bool is_in_doubt = is_odd && !object.shapes.contains({index, copy.group});
+        if (copy.asked || !(is_open || is_in_doubt || wants_shard_hint(object, index, copy)))
+          continue;
         copy.asked = true;
         wanted[copy.node].push_back({id, index, copy.group});
         break;
@@ -334,14 +322,14 @@ std::map<NodeId, std::vector<BlockName>> Assembly::hints_wanted() {
 std::vector<WantedTable> Assembly::tables_wanted() const {
   std::vector<WantedTable> wanted;
   for (const auto& [id, object] : objects_) {
-    if (object.known || !object.is_pack()) continue;
+    if (object.known || !object.is_pack() || !object.blocks.contains(0)) continue;
     WantedTable& table = wanted.emplace_back(WantedTable{id, object.hint.file.sealed_path, {}});
     std::vector<Copy> copies = object.blocks.at(0);
     const auto first = copies.begin() + static_cast<ptrdiff_t>(id % copies.size());
     std::rotate(copies.begin(), first, copies.end());  // spreads the reads over the nodes
     std::stable_partition(copies.begin(), copies.end(), [](const Copy& c) { return !c.bad; });
     for (const Copy& copy : copies) table.copies.emplace_back(copy.node, copy.group);
-    table.block = choose_all(object).at(0);
+    table.block = choose_all(object)[0];
   }
   return wanted;
 }
@@ -368,6 +356,7 @@ ChosenBlock Assembly::choose(const std::vector<Copy>& copies) {
   const auto home = std::max_element(groups.begin(), groups.end(),
                                      [](auto& a, auto& b) { return a.second < b.second; });
   chosen.group = home->first;
+  chosen.copies = static_cast<uint32_t>(home->second);
   return chosen;
 }
 
@@ -392,7 +381,7 @@ ChosenBlocks Assembly::choose_with(const Object& object, ErasureCode code) const
       continue;
     }
     std::vector<Copy> copies = all;
-    std::erase_if(copies, [&](const Copy& copy) { return slots_.contains(copy.group); });
+    std::erase_if(copies, [&](const Copy& copy) { return slot_of(copy.group).has_value(); });
     if (!copies.empty()) blocks.emplace(index, choose(copies));
   }
   return blocks;
@@ -430,9 +419,14 @@ std::vector<FoundGroup> Assembly::found_groups(const std::map<GroupId, Holding>&
   for (const auto& [group, holding] : holdings) {
     FoundGroup& found = groups.emplace_back();
     found.group = group;
-    if (const auto place = slots_.find(group); place != slots_.end()) {
-      found.code = place->second.code;
-      found.slot = place->second.slot;
+    if (const auto place = slot_of(group)) {
+      found.code = place->code;
+      found.slot = place->slot;
+    }
+    // A slot without blocks is in no node's list.
+    for (uint32_t slot = 0; slot < found.code.slots(); ++slot) {
+      const auto pool = pools_.find(group - found.slot + slot);
+      if (pool != pools_.end() && pool->second.code == found.code) found.pool = pool->second;
     }
     std::vector<std::pair<NodeId, uint64_t>> nodes(holding.nodes.begin(), holding.nodes.end());
     std::sort(nodes.begin(), nodes.end(), [g = group](const auto& a, const auto& b) {
@@ -449,7 +443,10 @@ std::vector<FoundGroup> Assembly::found_groups(const std::map<GroupId, Holding>&
 Assembled Assembly::assemble() const {
   Assembled out;
   out.epoch = epoch_;
+  out.default_class = default_class_;
   std::map<GroupId, Holding> holdings;
+  std::map<ObjectId, uint32_t> copies_of;
+  std::vector<AssembledFile> packs;
   for (const auto& [id, object] : objects_) {
     out.highest = std::max(out.highest, id);
     out.blocks += object.blocks.size();
@@ -457,18 +454,28 @@ Assembled Assembly::assemble() const {
       out.copies += copies.size();
       for (const Copy& copy : copies) out.copies_bad += copy.bad ? 1 : 0;
     }
-    const ChosenBlocks blocks = choose_all(object);
+    const ChosenBlocks blocks = object.row ? follow(object, out) : choose_all(object);
     hold(object, blocks, holdings);
-    if (object.known) continue;
-    AssembledFile file = file_of(id, object.hint, blocks, first_written_ms(object));
+    if (has_table_) hold_leftovers(object, holdings);
+    copies_of[id] = fewest_copies(blocks);
+    if (object.known || blocks.empty()) continue;
+    AssembledFile file = assemble_file(id, object.hint, blocks, first_written_ms(object));
     if (file.found.layout.object == 0 || file.found.size == 0) {
       out.unplaceable.push_back(id);
-    } else if (object.is_pack()) {
-      add_pack(file, object.hint.file.sealed_path, object.table, out);
-    } else {
-      out.files.push_back(std::move(file));
+      continue;
     }
+    std::vector<GroupId> others = leftovers_of(object, file.found.layout);
+    if (has_table_ && !others.empty() && file.blocks_missing == 0 && copies_of[id] > 0) {
+      out.leftovers.push_back({.object = id, .leftovers = std::move(others)});
+    }
+    (object.is_pack() ? packs : out.files).push_back(std::move(file));
   }
+  for (const auto& [id, why] : odd_) out.odd.push_back({id, why});
+  unpack(std::move(packs), copies_of, out);
+  const auto place = [](const AssembledFile& file) {
+    return std::pair(file.found.layout.object, file.found.member);
+  };
+  std::ranges::sort(out.files, {}, place);
   Ino highest_ino = 0;
   for (const AssembledFile& file : out.files) {
     if (file.ino <= kFoundInoMax) highest_ino = std::max(highest_ino, file.ino);
@@ -480,9 +487,7 @@ Assembled Assembly::assemble() const {
   join_pieces(out.files);
   share_paths(out.files);
   doubt_pieces(out.files);
-  std::ranges::sort(out.files, {}, [](const AssembledFile& file) {
-    return std::pair(file.found.layout.object, file.found.member);
-  });
+  std::ranges::sort(out.files, {}, place);
   out.groups = found_groups(holdings);
   return out;
 }

@@ -7,6 +7,7 @@
 
 #include "actors/client/deep_paths.h"
 #include "actors/client/operations/client_state.h"
+#include "actors/client/recovery/former_check.h"
 #include "actors/client/transfers/node_health.h"
 #include "actors/client/trees/tree_walk.h"
 #include "messages/blocks.h"
@@ -42,10 +43,11 @@ std::string short_text(const BlockSurvey& block) {
   return out.empty() ? "the group has too few members" : out;
 }
 
-// A file, or a former version in a bucket.
+// A file, a former version in a bucket, or other former content.
 struct Checked {
   std::string path;
   KeyName former = {};
+  std::optional<FormerFile> kept = {};  // by history or by a snapshot
   bool is_former() const { return !former.version.empty(); }
 };
 
@@ -62,6 +64,7 @@ class Fsck {
     DFS_AWAIT_VALUE(const StatReply top, ask(Stat{options_.path, false}));
     DFS_AWAIT(walk({options_.path, top.info}));
     DFS_AWAIT(until_fewer_than(1));
+    if (!error_) DFS_AWAIT(check_former(top.info.ino));
     if (!error_ && options_.path == "/" && !options_.files_only) {
       judge_groups();
       for (const NodeView& node : map_.nodes) {
@@ -150,6 +153,16 @@ class Fsck {
     co_return Result<void>();
   }
 
+  Task<void> check_former(Ino below) {
+    const FormerCheck::Tell tell = [this](const FormerFile& file, const FileSurvey& object) {
+      tell_faults({file.path, {}, file}, object);
+    };
+    FormerCheck check(bus_, calls_, map_, present_, options_.jobs, tell);
+    const Result<uint64_t> files = DFS_AWAIT(check.run(below));
+    if (!files) error_ = files.error();
+    summary_.former = files ? *files : 0;
+  }
+
   // Something else, or nothing, has its name now.
   static bool is_gone(Code code) {
     return code == Code::not_found || code == Code::is_directory || code == Code::not_directory ||
@@ -217,11 +230,17 @@ class Fsck {
   void tell(const Checked& checked, const FileSurvey& file) {
     for (const BlockSurvey& block : file.blocks) {
       count_block(block);
-      tell_block(checked, block);
+      present_.all.insert(block.object);
+      if (block.packed && block.good() == 0) present_.lost_packs.insert(block.object);
     }
     const bool packed = std::ranges::any_of(file.blocks, &BlockSurvey::packed);
     if (packed && !checked.is_former()) ++summary_.files_packed;
     if (file.blocks.empty() && !checked.is_former()) ++summary_.files_inline;
+    tell_faults(checked, file);
+  }
+
+  void tell_faults(const Checked& checked, const FileSurvey& file) {
+    for (const BlockSurvey& block : file.blocks) tell_block(checked, block);
     if (file.checksum_right) return;
     report({FsckFault::wrong_checksum,
             checked.path,
@@ -230,13 +249,14 @@ class Fsck {
             0,
             {},
             "the checksums of its blocks do not add up to the one that was recorded with it",
-            checked.former.version});
+            checked.former.version,
+            checked.kept});
   }
 
   void tell_block(const Checked& checked, const BlockSurvey& block) {
     const auto finding = [&](FsckFault fault, std::vector<NodeId> nodes, std::string text) {
       report({fault, checked.path, block.object, block.index, block.group, std::move(nodes),
-              of_block(block) + " " + std::move(text), checked.former.version});
+              of_block(block) + " " + std::move(text), checked.former.version, checked.kept});
     };
     const std::vector<NodeId> bad = block.nodes_with(CopyState::bad);
     const std::vector<NodeId> wrong = block.nodes_with(CopyState::wrong);
@@ -269,7 +289,8 @@ class Fsck {
   void judge_groups() {
     for (const GroupView& group : map_.groups) {
       if (!group.used) continue;
-      const PoolView& pool = map_.pools[group.pool < map_.pools.size() ? group.pool : 0];
+      const PoolView* const own = find_pool(map_.pools, group.pool);
+      const PoolView& pool = own != nullptr ? *own : map_.pools.front();
       std::vector<NodeId> lacking;
       for (const Lack& lack : group.lacking) lacking.push_back(lack.node);
       const std::string name = "group " + std::to_string(group.group);
@@ -347,8 +368,8 @@ class Fsck {
   BlockTally& tally_of(NodeId node, GroupId group, Verdict verdict) {
     switch (verdict) {
       case Verdict::live: {
-        const bool belongs = group < map_.groups.size() && map_.groups[group].holds(node);
-        return belongs ? summary_.live : summary_.surplus;
+        const GroupView* const view = find_group(map_.groups, group);
+        return view != nullptr && view->holds(node) ? summary_.live : summary_.surplus;
       }
       case Verdict::stray:
         return summary_.stray;
@@ -377,6 +398,7 @@ class Fsck {
   ClusterMap map_;
   PackSurveys packs_{kAskAgain};
   std::set<ObjectId> packs_counted_;
+  PresentObjects present_;
   FsckSummary summary_;
   std::optional<Error> error_;
   size_t unchecked_ = 0;

@@ -1,7 +1,10 @@
 #include "actors/client/inventory.h"
 
 #include <algorithm>
+#include <set>
 
+#include "actors/client/recovery/describe.h"
+#include "actors/client/recovery/known_members.h"
 #include "actors/client/transfers/node_health.h"
 #include "actors/client/trees/crew.h"
 #include "messages/erasure/cells.h"
@@ -19,14 +22,20 @@ class Inventory {
 
   Task<Result<Assembled>> take() {
     for (const auto& [first, code] : options_.known_bands) assembly_.add_band(first, code);
+    if (options_.restored) assembly_.add(*options_.restored);
     tell("listing");
     DFS_AWAIT_OK(on_nodes([this](const NodeView& node) { return list(node); }));
+    DFS_AWAIT_VALUE(const ObjectFactsList rows,
+                    describe_all(&calls_, std::vector(astray_.begin(), astray_.end())));
+    for (const ObjectFacts& facts : rows.objects) assembly_.add(facts);
     tell("reading names");
+    for (const NodeView& node : options_.nodes) DFS_AWAIT_OK(read_pools(node));
     while (true) {
       wanted_ = assembly_.hints_wanted();
       if (wanted_.empty()) break;
       DFS_AWAIT_OK(on_nodes([this](const NodeView& node) { return read(node); }));
     }
+    assembly_.drop_odd_copies();
     DFS_AWAIT_OK(read_tables());
     co_return assembly_.assemble();
   }
@@ -90,7 +99,7 @@ class Inventory {
     while (!error_) {
       DFS_AWAIT_VALUE(const Answer<ListBlocks> answer, ask_node(node, request));
       const ListBlocksReply& page = answer.message;
-      if (options_.known_groups) {
+      if (options_.known_groups || options_.restored) {
         DFS_AWAIT_OK(add_judged(node.node, page.blocks));
       } else {
         for (const BlockView& block : page.blocks) assembly_.add(node.node, block);
@@ -106,7 +115,7 @@ class Inventory {
     co_return Result<void>();
   }
 
-  // A block of a group that the monitor does not know stays on its node, and no file has it.
+  // A block that the table takes for a leftover may be in use again.
   Task<Result<void>> add_judged(NodeId node, std::vector<BlockView> blocks) {
     JudgeBlocks request;
     for (const BlockView& block : blocks) {
@@ -116,11 +125,23 @@ class Inventory {
     const std::vector<BlockVerdict>& verdicts = answer.message.verdicts;
     for (size_t i = 0; i < std::min(blocks.size(), verdicts.size()); ++i) {
       const Verdict verdict = verdicts[i].verdict;
-      if (verdict != Verdict::live && verdict != Verdict::pending) continue;
-      if (blocks[i].group >= *options_.known_groups) continue;
+      if (verdict == Verdict::dead) continue;
+      if (options_.restored) {
+        if (verdict != Verdict::live) astray_.insert(blocks[i].object);
+      } else if (verdict == Verdict::stray || verdict == Verdict::moved ||
+                 blocks[i].group >= *options_.known_groups) {
+        continue;
+      }
       assembly_.add(node, blocks[i]);
       if (verdict == Verdict::live) assembly_.has_file(blocks[i].object);
     }
+    co_return Result<void>();
+  }
+
+  Task<Result<void>> read_pools(NodeView node) {
+    const ReadHints request{{}, true};
+    DFS_AWAIT_VALUE(const Answer<ReadHints> list, ask_node(node, request));
+    for (const PoolHint& hint : list.message.pools) assembly_.add(hint);
     co_return Result<void>();
   }
 
@@ -166,7 +187,11 @@ class Inventory {
       if (!bytes) continue;
       Result<std::vector<PlacedEntry>> table = open_table(key, *bytes);
       if (!table) continue;
-      assembly_.add(wanted.object, std::move(*table));
+      std::vector<ObjectFacts> members;
+      if (options_.restored) {
+        DFS_AWAIT_VALUE(members, known_members(&calls_, &*table));
+      }
+      assembly_.add(wanted.object, std::move(*table), std::move(members));
       break;
     }
     co_return Result<void>();
@@ -248,6 +273,7 @@ class Inventory {
   Calls& calls_;
   const InventoryOptions options_;
   std::map<NodeId, std::vector<BlockName>> wanted_;
+  std::set<ObjectId> astray_;  // they have blocks that the table does not expect
   Assembly assembly_;
   uint64_t copies_ = 0;
   std::optional<Error> error_;

@@ -4,7 +4,8 @@
 
 #include "actors/client/inventory.h"
 #include "actors/client/operations/client_state.h"
-#include "actors/client/recovery/pack_import.h"
+#include "actors/client/recovery/importer.h"
+#include "actors/client/recovery/pool_names.h"
 
 namespace dfs {
 
@@ -26,13 +27,17 @@ class Rebuild {
       summary_.copies = copies;
       phase(name);
     };
-    DFS_AWAIT_VALUE(const Assembled assembled, take_inventory(&bus_, &calls_, wanted));
+    DFS_AWAIT_VALUE(Assembled assembled, take_inventory(&bus_, &calls_, wanted));
+    choose_pools_of_rebuild(assembled);
+    importer_.emplace(calls_, assembled, deadline_);
     count(assembled);
+    count_left();
     if (options_.dry_run) {
       tell_all(assembled);
       co_return summary_;
     }
     DFS_AWAIT_OK(import(assembled));
+    count_left();
     phase("done");
     co_return summary_;
   }
@@ -93,7 +98,6 @@ class Rebuild {
     summary_.copies = assembled.copies;
     summary_.copies_bad = assembled.copies_bad;
     summary_.groups = assembled.groups.size();
-    summary_.unplaceable = assembled.unplaceable.size();
     summary_.packs = assembled.packs.size();
     summary_.packs_unread = assembled.packs_unread.size();
     for (const AssembledFile& file : assembled.files) {
@@ -101,6 +105,11 @@ class Rebuild {
       ++(certain ? summary_.certain : summary_.guessed);
       (certain ? summary_.certain_bytes : summary_.guessed_bytes) += file.bytes;
     }
+  }
+
+  void count_left() {
+    summary_.left = importer_->left();
+    summary_.unplaceable = summary_.left.size() - summary_.packs_unread;
   }
 
   void tell(const AssembledFile& file, const std::string& path) {
@@ -119,34 +128,26 @@ class Rebuild {
 
   Task<Result<void>> import(const Assembled& assembled) {
     phase("importing");
-    for (size_t begin = 0; begin < assembled.groups.size(); begin += kImportGroupsMax) {
-      ImportGroups request;
-      request.above = assembled.epoch;
-      const size_t end = std::min(assembled.groups.size(), begin + kImportGroupsMax);
-      request.groups.assign(assembled.groups.begin() + static_cast<ptrdiff_t>(begin),
-                            assembled.groups.begin() + static_cast<ptrdiff_t>(end));
-      DFS_AWAIT_OK(ask(std::move(request)));
-    }
+    DFS_AWAIT_OK(importer_->import_groups(assembled.epoch, assembled.default_class));
     if (!options_.keys.empty()) {
       ImportPoolKeys request;
       request.keys = options_.keys;
       DFS_AWAIT_OK(ask(std::move(request)));
     }
-    DFS_AWAIT_OK(import_packs(&calls_, &assembled, deadline_));
+    DFS_AWAIT_OK(importer_->import_packs());
     // What has a path first: nothing that is lost is to take a place that a path needs.
     for (const bool lost : {false, true}) {
       DFS_AWAIT_OK(import_files(assembled, lost));
     }
     for (const AssembledFile& file : assembled.files) {
-      for (const FoundFile& piece : file.pieces) DFS_AWAIT_OK(ask(ImportFiles{{piece}}));
+      for (const FoundFile& piece : file.pieces) DFS_AWAIT_OK(importer_->import_file(piece));
     }
-    DFS_AWAIT_OK(release_packs(&calls_, &assembled, deadline_));
+    DFS_AWAIT_OK(importer_->release_packs());
     DFS_AWAIT_OK(ask(EndRebuild{assembled.highest}));
     co_return Result<void>();
   }
 
   Task<Result<void>> import_files(const Assembled& assembled, bool lost) {
-    ImportFiles request;
     std::vector<const AssembledFile*> files;
     size_t bytes = 0;
     for (size_t i = 0; i <= assembled.files.size(); ++i) {
@@ -156,20 +157,37 @@ class Rebuild {
       const size_t size = end ? 0 : encode(assembled.files[i].found).size();
       const bool full = files.size() == kImportFilesMax || bytes + size > kBatchBytesMax;
       if (!files.empty() && (end || full)) {
-        DFS_AWAIT_VALUE(const ImportFilesReply reply, ask(std::exchange(request, {})));
-        if (reply.paths.size() != files.size()) {
-          co_return Error{Code::malformed, "the monitor told of another number of files"};
-        }
-        summary_.imported += reply.imported;
-        for (size_t k = 0; k < files.size(); ++k) tell(*files[k], reply.paths[k]);
+        DFS_AWAIT_OK(import_batch(files));
         if (options_.progress) options_.progress(summary_);
         files.clear();
         bytes = 0;
       }
       if (end) break;
-      request.files.push_back(assembled.files[i].found);
       files.push_back(&assembled.files[i]);
       bytes += size;
+    }
+    co_return Result<void>();
+  }
+
+  // If the heads refuse the batch, each file goes alone.
+  Task<Result<void>> import_batch(std::vector<const AssembledFile*> files) {
+    ImportFiles request;
+    for (const AssembledFile* file : files) request.files.push_back(file->found);
+    const Result<ImportFilesReply> reply = DFS_AWAIT(ask(std::move(request)));
+    if (!reply && !Importer::is_refusal(reply.code())) co_return reply.error();
+    if (reply && reply->paths.size() != files.size()) {
+      co_return Error{Code::malformed, "the monitor told of another number of files"};
+    }
+    if (reply) summary_.imported += reply->imported;
+    for (size_t i = 0; i < files.size(); ++i) {
+      if (reply) {
+        tell(*files[i], reply->paths[i]);
+        continue;
+      }
+      DFS_AWAIT_VALUE(const auto alone, importer_->import_file(files[i]->found));
+      if (!alone) continue;
+      summary_.imported += alone->imported;
+      tell(*files[i], alone->paths.front());
     }
     co_return Result<void>();
   }
@@ -179,6 +197,7 @@ class Rebuild {
   const RebuildOptions options_;
   const Duration deadline_;
   std::vector<NodeView> nodes_;
+  std::optional<Importer> importer_;  // while run() has the assembly
   RebuildSummary summary_;
 };
 

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 
 #include "actors/client/ask.h"
 #include "actors/client/inventory.h"
 #include "actors/client/operations/client_state.h"
-#include "actors/client/recovery/pack_import.h"
+#include "actors/client/recovery/importer.h"
+#include "actors/client/recovery/pool_names.h"
 
 namespace dfs {
 
@@ -26,15 +28,22 @@ class HeadsRestore {
       co_return summary_;
     }
     DFS_AWAIT_VALUE(const Assembled assembled, look_at_nodes());
-    DFS_AWAIT_OK(import_groups(assembled));
+    Importer importer(client_.calls(), assembled, kImportDeadline);
+    DFS_AWAIT_OK(importer.import_groups(0, ""));
+    DFS_AWAIT_VALUE(summary_.moved, importer.adopt_layouts(assembled.moved));
+    DFS_AWAIT_OK(importer.import_packs());
+    for (const ImportPack& pack : assembled.packs) {
+      for (const ObjectId member : pack.adopted) summary_.moved += member != 0 ? 1 : 0;
+    }
     DFS_AWAIT_OK(check_files());
-    DFS_AWAIT_OK(import_packs(&client_.calls(), &assembled, kImportDeadline));
     for (const AssembledFile& file : assembled.files) {
       DFS_AWAIT_VALUE(const bool restored, is_restored(file));
-      if (!restored) DFS_AWAIT_OK(import_file(file));
+      if (!restored) DFS_AWAIT_OK(import_file(&importer, &file));
     }
-    DFS_AWAIT_OK(release_packs(&client_.calls(), &assembled, kImportDeadline));
-    summary_.unplaceable += assembled.unplaceable.size() + assembled.packs_unread.size();
+    DFS_AWAIT_OK(importer.adopt_layouts(assembled.leftovers));
+    DFS_AWAIT_OK(importer.release_packs());
+    summary_.left = importer.left();
+    summary_.unplaceable = summary_.left.size();
     DFS_AWAIT_OK(ask_monitor(client_, EndRebuild{assembled.highest}));
     co_return summary_;
   }
@@ -93,24 +102,20 @@ class HeadsRestore {
 
   Task<Result<Assembled>> look_at_nodes() {
     DFS_AWAIT_VALUE(std::vector<NodeView> nodes, await_nodes());
+    // A table of an earlier version gets its feature level first. This waits for that.
+    const Result<LayoutsAdopted> can_adopt = DFS_AWAIT(ask_monitor(client_, AdoptLayouts()));
+    if (!can_adopt && can_adopt.code() != Code::unsupported) co_return can_adopt.error();
     DFS_AWAIT_VALUE(const ClusterMap map, client_.map());
     tell("listing the blocks of the nodes");
     InventoryOptions options{std::move(nodes), {}, map.groups.size()};
+    if (can_adopt) options.restored = map;
     for (const GroupView& group : map.groups) {
-      if (group.slot == 1) options.known_bands[group.band()] = map.pools[group.pool].code;
+      if (group.slot == 1)
+        options.known_bands[group.band()] = find_pool(map.pools, group.pool)->code;
     }
-    co_return DFS_AWAIT(client_.inventory(std::move(options)));
-  }
-
-  Task<Result<void>> import_groups(const Assembled& assembled) {
-    ImportGroups request;
-    for (const FoundGroup& group : assembled.groups) {
-      request.groups.push_back(group);
-      if (request.groups.size() < kImportGroupsMax && &group != &assembled.groups.back()) continue;
-      DFS_AWAIT_OK(ask_monitor(client_, request));
-      request.groups.clear();
-    }
-    co_return Result<void>();
+    DFS_AWAIT_VALUE(Assembled assembled, client_.inventory(std::move(options)));
+    choose_pools_of_restore(assembled, map);
+    co_return assembled;
   }
 
   // In the lost seconds the packer may have copied bytes that the restored state has elsewhere.
@@ -131,36 +136,43 @@ class HeadsRestore {
   }
 
   // Nobody knows whose the file was, so only administrators may read it.
-  Task<Result<void>> import_file(const AssembledFile& file) {
-    ImportFiles request{{file.found}};
-    request.files.insert(request.files.end(), file.pieces.begin(), file.pieces.end());
-    for (FoundFile& each : request.files) {
-      each.path.clear();
-      each.mode = 0600;
-    }
-    for (const FoundFile& each : request.files) {
-      const Result<ImportFilesReply> reply = DFS_AWAIT(ask_monitor(client_, ImportFiles{{each}}));
-      if (reply.code() == Code::over_quota) {
-        ++summary_.unplaceable;
-        break;
-      }
-      if (!reply) co_return reply.error();
+  Task<Result<void>> import_file(Importer* importer, const AssembledFile* file) {
+    std::vector<FoundFile> parts{file->found};
+    parts.insert(parts.end(), file->pieces.begin(), file->pieces.end());
+    for (FoundFile& part : parts) {
+      part.path.clear();
+      part.mode = 0600;
+      DFS_AWAIT_VALUE(const auto reply, importer->import_file(part));
+      if (!reply) break;
       if (reply->imported == 0) continue;
       ++summary_.found;
-      if (options_.found) options_.found(reply->paths.front(), file.path);
+      if (options_.found) options_.found(reply->paths.front(), file->path);
     }
     co_return Result<void>();
+  }
+
+  void note_former(const FsckFinding& finding, NoteMissing& request) {
+    const FormerFile former = finding.former.value_or(FormerFile());
+    if (!missing_former_.emplace(finding.path, finding.version, former.row.bytes).second) return;
+    ++summary_.missing;
+    ++summary_.missing_former;
+    if (!former.snapshot.empty() && request.files.size() < kListEntriesMax) {
+      request.files.push_back({.row = former.row});
+    }
+    if (options_.missing_former) options_.missing_former(finding);
   }
 
   // What is lost and found may be an upload that never ended. It does not count as damage.
   Task<Result<void>> check_files() {
     tell("checking the files");
     std::vector<std::string> paths;
+    NoteMissing request;
     FsckOptions check;
     check.files_only = true;
     check.found = [&](const FsckFinding& finding) {
       const bool is_found = finding.path.starts_with(std::string(kLostAndFound) + "/");
       if (finding.fault != FsckFault::no_copy || is_found) return;
+      if (finding.former || !finding.version.empty()) return note_former(finding, request);
       if (!missing_.insert(finding.path).second) return;
       ++summary_.missing;
       if (paths.size() < kListEntriesMax) paths.push_back(finding.path);
@@ -168,7 +180,7 @@ class HeadsRestore {
     };
     DFS_AWAIT_VALUE(const FsckSummary checked, client_.fsck(check));
     summary_.files = checked.files;
-    NoteMissing request;
+    request.files.resize(std::min(request.files.size(), kListEntriesMax - paths.size()));
     for (const std::string& path : paths) {
       const Result<StatReply> file = DFS_AWAIT(ask_monitor(client_, Stat{path, false}));
       if (file) request.files.push_back({file->info.ino, file->info.version});
@@ -181,6 +193,7 @@ class HeadsRestore {
   const RestoreOptions options_;
   std::string phase_;
   std::set<std::string> missing_;  // the paths of the files that lack blocks
+  std::set<std::tuple<std::string, std::string, std::string>> missing_former_;
   RestoreSummary summary_;
 };
 

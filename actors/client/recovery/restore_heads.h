@@ -7,7 +7,9 @@
 #include <string>
 #include <vector>
 
+#include "actors/client/assembly.h"
 #include "actors/client/client.h"
+#include "actors/client/fsck.h"
 #include "messages/cluster/backup.h"
 
 namespace dfs {
@@ -22,14 +24,19 @@ struct RestoreOptions {
   // A file in /lost+found, and the path that its writer gave it.
   std::function<void(const std::string& path, const std::string& written_to)> found = {};
   std::function<void(const std::string& path)> missing = {};  // a file that lacks blocks
+  // The same for a former version in a bucket, and for what only history or a snapshot keeps.
+  std::function<void(const FsckFinding&)> missing_former = {};
 };
 
 struct RestoreSummary {
   RestoreState state;
-  uint64_t files = 0;  // that were checked
-  uint64_t missing = 0;
+  uint64_t files = 0;    // that were checked
+  uint64_t missing = 0;  // with `missing_former`
   uint64_t found = 0;
   uint64_t unplaceable = 0;  // unknown objects that could not become files; their blocks stay
+  uint64_t missing_former = 0;
+  uint64_t moved = 0;  // objects and members of packs that were found in another place
+  std::vector<LeftObject> left = {};  // names the unplaceable ones
 };
 
 Task<Result<RestoreSummary>> restore_heads(Client& client, RestoreOptions options);

@@ -131,8 +131,9 @@ CopyView judge(const BlockSurvey& block, const GroupMember& member, const Inquir
 }
 
 uint32_t replicas_of(const ClusterMap& map, GroupId group) {
-  const PoolId pool = group < map.groups.size() ? map.groups[group].pool : 0;
-  if (pool < map.pools.size()) return map.pools[pool].replicas;
+  const GroupView* const view = find_group(map.groups, group);
+  const PoolView* const pool = find_pool(map.pools, view == nullptr ? 0 : view->pool);
+  if (pool != nullptr) return pool->replicas;
   return map.pools.empty() ? 0 : map.pools.front().replicas;
 }
 

@@ -52,7 +52,8 @@ Task<Result<TransferReport>> write_pack(Workbench bench, PackOrder order, Transf
                 std::move(options));
   if (order.makes_parents) upload.make_key(order.path, {});
   if (order.replaces) upload.make_replacement(order.frees);
-  upload.make_pack({Blob{key}, order.directory, order.pool}, [&](CommitFile stored) {
+  upload.make_pack({Blob{key}, order.directory, order.pool, order.pool_key}, [&](CommitFile
+                                                                                     stored) {
     const StoredObject object{stored.layout, stored.writes, stored.copies, stored.grant, {}};
     return order.commit({{object, stored.size, stored.crc32c, upload.pack_key()}, pack.offsets});
   });

@@ -63,6 +63,7 @@ PlanFile Placement::request_for_target() const {
   request.frees = frees_;
   request.pack = pack_.has_value();
   request.pool = pack_ ? pack_->pool : pool_;
+  request.pool_key = pack_ ? pack_->pool_key : 0;
   if (move_) {
     request.path = "/";
     request.moves = true;

@@ -22,6 +22,7 @@ struct PackPlanning {
   Blob key;
   Ino directory = 0;
   std::string pool;
+  KeyId pool_key = 0;
 };
 
 // How to plan the copy of an object that moves to another pool.

@@ -101,10 +101,15 @@ Result<void> check_nodes_for(Rows& rows, ErasureCode code) {
 }
 
 Result<void> check_level_of_node(Rows& rows, uint32_t feature_level) {
-  if (feature_level >= kShardsLevel) return {};
+  if (feature_level >= kPoolGapsLevel) return {};
   DFS_VALUE(const ClusterView cluster, ClusterView::load(rows));
   for (const PoolView& pool : cluster.map().pools) {
-    if (!pool.code.is_set()) continue;
+    if (pool.id >= cluster.map().pools.size()) {
+      return Error{Code::unsupported,
+                   "this node is too old for the pools that were made since a restore; upgrade it",
+                   {{"pool", pool.name}}};
+    }
+    if (feature_level >= kShardsLevel || !pool.code.is_set()) continue;
     return Error{Code::unsupported,
                  "this node is too old for a cluster with erasure-coded pools; upgrade it",
                  {{"pool", pool.name}}};

@@ -12,7 +12,8 @@ void append(std::vector<T>& all, const std::vector<T>& more) {
   all.insert(all.end(), more.begin(), more.end());
 }
 
-std::span<const GroupView> slots_from(const std::vector<GroupView>& groups, GroupId first) {
+std::span<const GroupView> slots_from(const std::vector<GroupView>& groups, GroupId band) {
+  const auto first = static_cast<size_t>(find_group(groups, band) - groups.data());
   size_t count = 1;
   while (first + count < groups.size() && groups[first + count].slot != 0) ++count;
   return std::span(groups).subspan(first, count);
@@ -58,7 +59,7 @@ std::vector<BalanceGroup> join_bands(const std::vector<GroupView>& groups,
                                      std::vector<BalanceGroup> of_each) {
   std::vector<BalanceGroup> joined;
   for (BalanceGroup& group : of_each) {
-    if (groups[group.group].slot == 0) {
+    if (find_group(groups, group.group)->slot == 0) {
       joined.push_back(std::move(group));
       continue;
     }
@@ -97,10 +98,14 @@ std::vector<GroupMembers> place_groups(const std::vector<PlacementNode>& nodes,
   PoolWidths widths;
   std::set<PoolId> coded;
   for (const PoolView& pool : pools) {
+    if (pool.code.is_set()) coded.insert(static_cast<PoolId>(widths.size()));
     widths.push_back(pool.redundancy().nodes());
-    if (pool.code.is_set()) coded.insert(pool.id);
   }
   std::vector<GroupView> joined = join_bands(groups);
+  // placement() wants the place of each pool in the list, because the numbers have gaps.
+  for (GroupView& group : joined) {
+    group.pool = static_cast<PoolId>(find_pool(pools, group.pool) - pools.data());
+  }
   std::erase_if(joined,
                 [&](const GroupView& group) { return pools[group.pool].disk_class != disk_class; });
   return split_bands(groups, placement(nodes, joined, widths, which, coded));

@@ -2,6 +2,7 @@
 #include <set>
 
 #include "actors/monitor/cluster/band_rows.h"
+#include "actors/monitor/cluster/numbers.h"
 #include "actors/monitor/cluster/operations.h"
 #include "actors/monitor/rows/cluster_view.h"
 #include "actors/monitor/secrets/operations.h"
@@ -16,16 +17,6 @@ constexpr uint32_t kGroupsDefault = 64;
 
 Error refused(const SetPool& request, Code code, const std::string& why) {
   return Error{code, "pool " + shown(request.name) + " " + why, {{"pool", request.name}}};
-}
-
-Result<uint32_t> count_rows(VersionedRows& rows, char kind) {
-  uint32_t count = 0;
-  const std::string prefix(1, kind);
-  DFS_CHECK(rows.scan(prefix, after_prefix(prefix), [&](auto, auto) {
-    ++count;
-    return true;
-  }));
-  return count;
 }
 
 // The blocks of a pool must have one shape, so only a new pool gets a code.
@@ -80,17 +71,18 @@ Result<PoolRow> wanted(const SetPool& request, const PoolRow& before) {
 Result<void> add_groups(VersionedRows& rows, const SetPool& request, const PoolRow& pool,
                         uint32_t bands) {
   const uint32_t count = bands * pool.code.slots();
-  auto there = count_rows(rows, keys::kGroup);
-  if (!there) return there.error();
-  if (count > kBatchMax - std::min<size_t>(*there, kBatchMax)) {
+  DFS_VALUE(const ClusterView cluster, ClusterView::load(rows));
+  const size_t there = cluster.map().groups.size();
+  if (count > kBatchMax - std::min(there, kBatchMax)) {
     return refused(request, Code::invalid,
-                   "would make it " + std::to_string(*there + count) +
+                   "would make it " + std::to_string(there + count) +
                        " groups in the cluster; there can be at most " + std::to_string(kBatchMax));
   }
-  for (GroupId group = *there; group < *there + count; ++group) {
+  const GroupId first = next_group_number(rows, cluster);
+  for (GroupId group = first; group < first + count; ++group) {
     GroupRow row;
     row.pool = pool.id;
-    row.slot = (group - *there) % pool.code.slots();
+    row.slot = (group - first) % pool.code.slots();
     rows.put(keys::group(group), std::move(row));
   }
   return {};
@@ -154,9 +146,9 @@ Result<PoolRow> pool_before(VersionedRows& rows, const SetPool& request) {
     return refused(request, Code::not_found, "does not exist; dfsctl pool create makes one");
   }
   if (*there) return refused(request, Code::exists, "exists already");
-  auto pools = count_rows(rows, keys::kPool);
-  if (!pools) return pools.error();
-  return PoolRow{kReplicasDefault, 1, kGroupsDefault, *pools};
+  DFS_VALUE(const ClusterView cluster, ClusterView::load(rows));
+  DFS_VALUE(const PoolId id, next_pool_number(rows, cluster));
+  return PoolRow{kReplicasDefault, 1, kGroupsDefault, id};
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 #include "actors/monitor/jobs/pack_copier.h"
 
 #include <algorithm>
+#include <map>
 
 #include "actors/monitor/jobs/proposal.h"
 
@@ -24,14 +25,24 @@ PackingRow packing_now(const Leadership& head) {
   return row ? std::move(*row) : PackingRow();
 }
 
+// A member keeps the key of its first pool, as an object does. A backup may know no later key.
 Task<Result<void>> PackCopier::copy(std::vector<OldPack> packs, PackDraft draft, JobGate* gate) {
-  const auto shared = std::make_shared<PackDraft>(std::move(draft));
-  Result<void> outcome;
+  std::map<KeyId, std::vector<OldPack>> by_key;
   for (OldPack& old : packs) {
-    const Result<void> read = DFS_AWAIT(read_into(shared, std::move(old), gate));
-    if (!read) outcome = read;
+    DFS_CO_VALUE(const auto row, Rows(head_.table).get<PackRow>(keys::pack(old.id)));
+    if (!row) continue;
+    by_key[row->is_encrypted() ? wrapped_with(row->key.bytes) : 0].push_back(std::move(old));
   }
-  if (!shared->moves.empty()) DFS_AWAIT_OK(write(std::move(*shared)));
+  Result<void> outcome;
+  for (auto& of_key : by_key) {
+    const auto shared = std::make_shared<PackDraft>(draft);
+    shared->pool_key = of_key.first;
+    for (OldPack& old : of_key.second) {
+      const Result<void> read = DFS_AWAIT(read_into(shared, std::move(old), gate));
+      if (!read) outcome = read;
+    }
+    if (!shared->moves.empty()) DFS_AWAIT_OK(write(std::move(*shared)));
+  }
   co_return outcome;
 }
 
@@ -60,9 +71,11 @@ Task<Result<void>> PackCopier::read_into(std::shared_ptr<PackDraft> draft, OldPa
 Task<Result<void>> PackCopier::write(PackDraft draft) {
   Rows rows(head_.table);
   refresh_paths(rows, draft);
+  name_members(draft, head_.settings.archive.secret);
   PackOrder order{.items = std::move(draft.items), .pool = head_.cluster.pool(draft.pool).name};
   order.replaces = true;
   order.frees = draft.frees;
+  order.pool_key = draft.pool_key;
   order.commit = [this, &draft](WrittenPack pack) { return commit(draft, std::move(pack)); };
   order.failed = [this, &draft](ObjectId pack) { uploads_.give_up(pack, draft.pool); };
   co_return DFS_AWAIT(store_.write(std::move(order)));

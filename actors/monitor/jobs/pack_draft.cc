@@ -139,6 +139,14 @@ bool add_members(PackDraft& draft, const OldPack& old, std::string_view key,
   return opens_all;
 }
 
+void name_members(PackDraft& draft, std::string_view secret) {
+  for (size_t i = 0; i < draft.items.size(); ++i) {
+    PackEntry& entry = draft.items[i].entry;
+    entry.object = draft.moves[i].object;
+    entry.proof = proof_of_member(secret, entry.object);
+  }
+}
+
 void refresh_paths(Rows& rows, PackDraft& draft) {
   size_t path_bytes = 0;
   for (PackItem& item : draft.items) {

@@ -19,7 +19,8 @@ struct PackDraft {
   std::vector<PackItem> items = {};  // one for each move
   uint64_t bytes = 0;
   bool changes_pool = false;  // as in PackObjects
-  bool frees = false;         // as in PlanFile
+  bool frees = false;         // these two are as in PlanFile
+  KeyId pool_key = 0;
 };
 
 // The small objects of a pool that wait on the heads, from the number `next` on. The draft is empty
@@ -62,5 +63,7 @@ bool add_members(PackDraft& draft, const OldPack& old, std::string_view key,
 // Gives each entry the path that its file has now. Programs often write a file and then rename it.
 // Inodes know their names only in a cluster with a mount or a share.
 void refresh_paths(Rows& rows, PackDraft& draft);
+// Lets the table say which object each member is, for a restore. `secret` is that of the archive.
+void name_members(PackDraft& draft, std::string_view secret);
 
 }  // namespace dfs

@@ -107,7 +107,8 @@ std::vector<GroupMove> Repairs::moves_to_balance(const BalanceGoal& goal, size_t
     const std::vector<BalanceGroup> groups = join_bands(map, groups_to_balance(disks));
     const std::vector<BalanceNode> nodes = nodes_to_balance(disks);
     for (GroupMembers& change : split_bands(map, balance(nodes, groups, goal, most))) {
-      moves.push_back({change.group, map[change.group].epoch, std::move(change.members)});
+      moves.push_back(
+          {change.group, find_group(map, change.group)->epoch, std::move(change.members)});
     }
   }
   return moves;

@@ -171,15 +171,15 @@ std::vector<GroupMove> Repairs::moves_wanted() const {
   std::vector<GroupMove> moves;
   if (!any) return moves;
   for (GroupMembers& change : members_wanted(groups)) {
-    const GroupView& group = groups[change.group];
+    const GroupView& group = *find_group(groups, change.group);
     const bool gains = change.members.size() > group.members.size();
     const bool waits_for_nodes = group.members.empty() && !group.used;
     if (waits_for_nodes || (gains && paused("repair")) || can_wait(group)) continue;
     moves.push_back({change.group, group.epoch, std::move(change.members)});
   }
   std::stable_sort(moves.begin(), moves.end(), [&](const GroupMove& a, const GroupMove& b) {
-    return complete_live(world_.cluster, groups[a.group]) <
-           complete_live(world_.cluster, groups[b.group]);
+    return complete_live(world_.cluster, *find_group(groups, a.group)) <
+           complete_live(world_.cluster, *find_group(groups, b.group));
   });
   return moves;
 }
@@ -208,7 +208,7 @@ void Repairs::move_groups() {
   const size_t most = moving_max();
   // One that is under way already, to a node that is no good any more, may always go on elsewhere.
   std::erase_if(moves, [&](const GroupMove& move) {
-    return !is_moving(groups[move.group]) && moving++ >= most;
+    return !is_moving(*find_group(groups, move.group)) && moving++ >= most;
   });
   if (moves.empty()) return;
   proposed_.insert("moves");

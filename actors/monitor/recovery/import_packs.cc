@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "actors/monitor/cluster/holders.h"
+#include "actors/monitor/content/object_pools.h"
 #include "actors/monitor/content/packs.h"
 #include "actors/monitor/recovery/operations.h"
+#include "actors/monitor/rows/object_kinds.h"
 #include "actors/monitor/tree/operations.h"
 
 namespace dfs {
@@ -30,6 +32,23 @@ Result<void> keep_encrypted(VersionedRows& rows, ObjectId id) {
   return {};
 }
 
+// The packer has copied this member into the found pack, and its former pack is gone. False if the
+// object is no such member.
+Result<bool> adopt_member(VersionedRows& rows, NewPack& pack, const ImportPack& request, size_t i) {
+  if (i >= request.adopted.size() || rows.level() < kSafeJobsLevel) return false;
+  const ObjectId id = request.adopted[i];
+  const FileRange& place = request.members[i];
+  if (!is_small_object(id)) return false;
+  DFS_VALUE(auto row, rows.get<ObjectRow>(keys::object(id)));
+  if (!row || row->size != place.length) return false;
+  if (row->pack == 0 || row->pack == request.pack.object.layout.object) return false;
+  DFS_VALUE(const PackRow former, rows.require<PackRow>(keys::pack(row->pack)));
+  if (former.pool != pack.pool()) mark_moved(rows, *row, former.pool);
+  DFS_CHECK(release_bytes(rows, id, *row, false));
+  DFS_CHECK(pack.take(id, std::move(*row), place));
+  return true;
+}
+
 }  // namespace
 
 Result<PackImported> import_pack(VersionedRows& rows, const ImportPack& request) {
@@ -44,10 +63,13 @@ Result<PackImported> import_pack(VersionedRows& rows, const ImportPack& request)
   DFS_CHECK(keep_encrypted(rows, layout.object));
   Reasons reasons(rows);
   FoundPackRow found;
-  for (const FileRange& place : request.members) {
-    DFS_VALUE(const ObjectId member, reasons.make_member(pack, place));
+  for (size_t i = 0; i < request.members.size(); ++i) {
+    const FileRange& place = request.members[i];
+    DFS_VALUE(const bool adopted, adopt_member(rows, pack, request, i));
+    DFS_VALUE(const ObjectId member,
+              adopted ? Result<ObjectId>(request.adopted[i]) : reasons.make_member(pack, place));
     reasons.add({{0, place.length, member, 0}});
-    found.members.push_back({member});
+    found.members.push_back({member, adopted ? kRootIno : 0});  // no found file takes it then
   }
   DFS_CHECK(reasons.settle());
   DFS_CHECK(pack.finish());

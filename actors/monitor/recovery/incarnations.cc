@@ -70,7 +70,11 @@ Result<Done> raise_incarnation(VersionedRows& rows, const RaiseIncarnation& requ
 }
 
 Result<NoteMissingReply> note_missing(VersionedRows& rows, const NoteMissing& request) {
-  rows.put(keys::kMissing, MissingRow{request.files});
+  MissingRow missing{request.files};
+  if (rows.level() < kSafeJobsLevel) {
+    for (MissingFile& file : missing.files) file.row = {};
+  }
+  rows.put(keys::kMissing, std::move(missing));
   return NoteMissingReply();
 }
 

@@ -12,6 +12,7 @@ namespace dfs {
 
 // Operations of the client that rebuilds.
 Result<ImportGroupsReply> import_groups(VersionedRows& rows, const ImportGroups& request);
+Result<LayoutsAdopted> adopt_layouts(VersionedRows& rows, const AdoptLayouts& request);
 Result<ImportFilesReply> import_files(VersionedRows& rows, const ImportFiles& request);
 Result<PackImported> import_pack(VersionedRows& rows, const ImportPack& request);
 Result<PackImported> release_pack(VersionedRows& rows, const ReleasePack& request);

@@ -84,9 +84,10 @@ Result<ClusterView> ClusterView::load(Rows& rows) {
 }
 
 void ClusterView::set_group(GroupId id, const GroupRow& row) {
-  DFS_ASSERT(id < map_.groups.size());
-  map_.groups[id] = {id,       row.epoch,   row.members, row.used,
-                     row.pool, row.leaving, row.lacking, row.slot};
+  const GroupView* const known = group(id);
+  DFS_ASSERT(known != nullptr);
+  map_.groups[static_cast<size_t>(known - map_.groups.data())] = {
+      id, row.epoch, row.members, row.used, row.pool, row.leaving, row.lacking, row.slot};
 }
 
 const NodeView* ClusterView::node(NodeId id) const {
@@ -100,19 +101,19 @@ const NodeView* ClusterView::node_of_uuid(const std::string& uuid) const {
   return found == map_.nodes.end() ? nullptr : &*found;
 }
 
-// Groups are numbered from 0 without gaps.
 const GroupView* ClusterView::group(GroupId id) const {
-  return id < map_.groups.size() ? &map_.groups[id] : nullptr;
+  return find_group(map_.groups, id);
 }
 
 std::span<const GroupView> ClusterView::band_of(const GroupView& group) const {
-  return std::span(map_.groups).subspan(group.band(), pool_of(group).code.slots());
+  return {find_group(map_.groups, group.band()), pool_of(group).code.slots()};
 }
 
 const PoolView& ClusterView::pool(PoolId id) const {
   static const PoolView none;
   if (map_.pools.empty()) return none;
-  return id < map_.pools.size() ? map_.pools[id] : map_.pools.front();
+  const PoolView* const found = find_pool(map_.pools, id);
+  return found != nullptr ? *found : map_.pools.front();
 }
 
 const PoolView* ClusterView::pool_named(const std::string& name) const {

@@ -69,7 +69,9 @@ Result<Blob> PoolKeys::wrap_key(const PlanFile& request, const PoolView& pool,
                  {{"pool", pool.name}}};
   }
   Rows rows(table_);
-  const auto key = key_of(rows, pool);
+  // Only heads and administrators may name the pool of a pack.
+  const bool names_key = request.pack && !request.pool.empty() && request.pool_key != 0;
+  const auto key = names_key ? pool_key(rows, request.pool_key) : key_of(rows, pool);
   if (!key) return key.error();
   return Blob{wrap(*key, object_key_purpose(object), request.key.bytes, random_bytes_)};
 }

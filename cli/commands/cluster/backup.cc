@@ -4,6 +4,7 @@
 #include "actors/client/recovery/restore_heads.h"
 #include "actors/posix_disk.h"
 #include "cli/commands.h"
+#include "cli/views/check_view.h"
 
 namespace dfs::cli {
 
@@ -34,7 +35,7 @@ constexpr const char* kRestoreNotes =
     "the\n"
     "restored state does not know become files in /lost+found. You can repeat this command. On a\n"
     "cluster that works, it only checks the files again.\n"
-    "Exit status 8: files lack blocks, or a newer state may exist.";
+    "Exit status 8: files or former versions lack blocks, or a newer state may exist.";
 
 std::string moment_text(LogIndex index, int64_t time_ms) {
   return "log entry " + std::to_string(index) + " of " + human_time(time_ms);
@@ -90,6 +91,7 @@ void print_state(Context& context, const RestoreState& state) {
 
 void print_restored(Context& context, const RestoreSummary& summary, bool dry_run) {
   const RestoreState& state = summary.state;
+  for (const LeftObject& left : summary.left) context.warn(left_text(left));
   if (context.json()) {
     JsonLine line;
     line.add("summary", true).add("dry_run", dry_run);
@@ -98,11 +100,21 @@ void print_restored(Context& context, const RestoreSummary& summary, bool dry_ru
     line.add("incarnation", state.incarnation).add("warnings", state.warnings.size());
     line.add("files", summary.files).add("missing", summary.missing);
     line.add("lost_and_found", summary.found).add("unplaceable", summary.unplaceable);
+    line.add("missing_former", summary.missing_former).add("moved", summary.moved);
+    line.raw("left", left_json(summary.left));
     return context.print(line.str());
   }
   if (dry_run) return context.print("nothing was changed");
   context.print("checked  " + counted(summary.files, "file") + ", " +
-                std::to_string(summary.missing) + " with missing blocks");
+                std::to_string(summary.missing - summary.missing_former) + " with missing blocks");
+  if (summary.missing_former > 0) {
+    context.print("former   " + counted(summary.missing_former, "version") +
+                  " with missing blocks in snapshots, history or buckets");
+  }
+  if (summary.moved > 0) {
+    context.print("moved    " + counted(summary.moved, "object") +
+                  " found in another pool or pack");
+  }
   if (summary.unplaceable > 0) {
     context.print("left     " + counted(summary.unplaceable, "unknown object") +
                   " that could not become files; their blocks stay on the nodes");
@@ -139,6 +151,13 @@ int restore(Context& context, const RestoreOptions& given) {
   options.missing = [&](const std::string& path) {
     context.print(context.json() ? JsonLine().add("missing", path).str()
                                  : "missing  " + context.shown(path));
+  };
+  options.missing_former = [&](const FsckFinding& finding) {
+    JsonLine line;
+    add_keeper(line.add("missing", finding.path), finding);
+    context.print(context.json()
+                      ? line.str()
+                      : "missing  " + context.shown(finding.path) + keeper_text(finding));
   };
   auto summary = context.session().run<RestoreSummary>(
       [&](Client& client) { return restore_heads(client, options); });

@@ -101,7 +101,8 @@ void show(Context& context, const Removal& removal, const ChangeNodeReply& refus
                           " of files have no good copy elsewhere "
                           "and would be lost:");
   for (size_t i = 0; i < blocks.size() && i < kFindingsShown; ++i) {
-    context.print("  " + printable(blocks[i].path) + ": " + blocks[i].text);
+    context.print("  " + printable(blocks[i].path) + keeper_text(blocks[i]) + ": " +
+                  blocks[i].text);
   }
   if (blocks.size() > kFindingsShown) {
     context.print("  and " + std::to_string(blocks.size() - kFindingsShown) +

@@ -30,7 +30,7 @@ constexpr const char* kRebuildNotes =
     "Every file comes back whose content is on the nodes, under the path it was written to. What\n"
     "is not certain goes to /lost+found. What only the heads had does not come back: small files\n"
     "that were in no pack, empty directories, names given by mv, removals whose blocks were still\n"
-    "there, pools.\n"
+    "there, pools without a class of disks.\n"
     "Files of encrypted pools need --keys FILE. Without it, their packs stay unread. Their other\n"
     "files are in /lost+found, and can be read once dfsctl pool import-key gave the keys back.\n"
     "Exit status 0 when all is certain, 8 when some of it is a guess.";
@@ -60,6 +60,7 @@ void print_file(Context& context, const AssembledFile& file, const std::string& 
 }
 
 void print_summary(Context& context, const RebuildCommand& command, const RebuildSummary& sum) {
+  for (const LeftObject& left : sum.left) context.warn(left_text(left));
   if (context.json()) {
     JsonLine line;
     line.add("summary", true).add("dry_run", command.dry_run).add("nodes", sum.nodes);
@@ -69,6 +70,7 @@ void print_summary(Context& context, const RebuildCommand& command, const Rebuil
     line.add("guessed_bytes", sum.guessed_bytes).add("lost_and_found", sum.lost);
     line.add("unplaceable", sum.unplaceable).add("imported", sum.imported);
     line.add("packs", sum.packs).add("packs_unread", sum.packs_unread);
+    line.raw("left", left_json(sum.left));
     return context.print(line.str());
   }
   context.print("nodes    " + counted(sum.nodes, "storage node") + " with " +
@@ -90,7 +92,7 @@ void print_summary(Context& context, const RebuildCommand& command, const Rebuil
   }
   context.print(std::string("gone     ") +
                 (sum.packs > 0 ? "small files that were in no pack" : "files of at most 4 KiB") +
-                ", empty directories, later names, pools: only the heads had them");
+                ", empty directories, later names, most pools: only the heads had them");
   context.print(command.dry_run
                     ? "nothing was changed"
                     : "the cluster works again; copies that are missing are being made: "

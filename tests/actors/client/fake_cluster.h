@@ -471,7 +471,7 @@ class FakeCluster {
       status.cluster = cluster.name;
       answer(status);
     }
-
+    void on(const Envelope&, const ListFormer&) { answer(FormerList()); }
     void on(const Envelope&, const JudgeBlocks& judge) {
       CHECK(judge.node == 0);
       JudgeBlocksReply reply;
@@ -488,7 +488,7 @@ class FakeCluster {
     note_commit(sent);
     MonitorSide side{*this, sent};
     (void)dispatch<PlanFile, CommitFile, CommitFiles, CopyFiles, RenewUploads, OpenFile, Stat, List,
-                   GetMap, GetStatus, JudgeBlocks, ResolvePath>(side, sent.envelope);
+                   GetMap, GetStatus, JudgeBlocks, ResolvePath, ListFormer>(side, sent.envelope);
   }
 
   uint32_t replicas_;

@@ -51,8 +51,10 @@ const std::set<Type> kServed = {
 const std::set<Type> kServedForServers = {Type::DescribeCluster, Type::GetServerDuty,
                                           Type::TakeHeadKeys, Type::ExamineMachine,
                                           Type::ExamineCluster};
-const std::set<Type> kServedForPacks = {Type::CommitPack, Type::GetPacking, Type::StartPacking,
-                                        Type::OpenPack,   Type::ImportPack, Type::ReleasePack};
+const std::set<Type> kServedForPacks = {
+    Type::CommitPack,   Type::GetPacking, Type::StartPacking,
+    Type::OpenPack,     Type::ImportPack, Type::ReleasePack,
+    Type::AdoptLayouts, Type::ListFormer, Type::DescribeObjects};
 const std::set<Type> kServedForMoves = {Type::MovePath, Type::SetMoveRule, Type::ListMoves};
 
 // Those for which no ticket helps.

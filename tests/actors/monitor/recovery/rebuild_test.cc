@@ -61,7 +61,8 @@ TEST_CASE("a group of a high number makes all groups before it") {
   CHECK(ruin.machine.cluster().map().groups.size() == 32);
   CHECK(ruin.machine.cluster().map().pools.at(0).groups == 32);
   CHECK_FALSE(ruin.group(19).used);
-  CHECK(ruin.import(5000, {{1, true}}).code() == Code::malformed);
+  CHECK(ruin.import(5000, {{1, true}}).code() == Code::invalid);  // these heads know no gaps
+  CHECK(ruin.import(kGroupNumbersMax, {{1, true}}).code() == Code::malformed);
 }
 
 TEST_CASE("groups of nodes that have not joined are refused, and nothing of the request is done") {
@@ -326,6 +327,15 @@ TEST_CASE("while it rebuilds, no group is placed, nothing judged dead and no sur
     test.pass(3s);
   }
   CHECK(test.ask(ConfirmSurplus{1, 3}).code() == Code::busy);
+}
+
+TEST_CASE("while it rebuilds, no node hears that a block of a known object is a stray") {
+  TestMonitor test(rebuilding());
+  REQUIRE(test.join('1', test.settings.rebuild).ok());
+  REQUIRE(test.ask(ImportGroups{{{3, {{1, true}}}}}).ok());
+  REQUIRE(test.ask(ImportFiles{{Ruin::file("/f", 41)}}).ok());
+  CHECK(test.ask(JudgeBlocks{0, {{41, 0, 4}}})->verdicts.at(0).verdict == Verdict::stray);
+  CHECK(test.ask(JudgeBlocks{1, {{41, 0, 4}}})->verdicts.at(0).verdict == Verdict::pending);
 }
 
 TEST_CASE("a plain new head refuses the nodes of the old cluster") {
