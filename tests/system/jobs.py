@@ -143,10 +143,9 @@ def tasks_and_metrics_tell_what_a_lifecycle_rule_has_deleted(t):
     wait_until(lambda: job(cluster, "lifecycle")["deleted"] == 3, "that the rule deletes the keys")
     check_equal(s3.keys("/box"), [], "the keys that are left")
     shown = cluster.ctl("tasks").out
-    check(re.search(r"^lifecycle .* ago .* 3 versions, 15 B", shown, re.M), shown)
+    check(re.search(r"^lifecycle .* ago .* 3 versions$", shown, re.M), shown)
     check("deleted 3 versions" in cluster.ctl("explain", "lifecycle").out, "explain")
     metrics = log_in_administrator(ada.cluster).ask("GET", "/metrics", wanted=200).body.decode()
     for wanted in ('zdfs_job_deleted_total{task="lifecycle"} 3',
-                   'zdfs_job_deleted_bytes_total{task="lifecycle"} 15',
                    'zdfs_job_last_pass_timestamp_seconds{task="history"} 1'):
         check(wanted in metrics, f"the metrics lack {wanted}")

@@ -42,19 +42,26 @@ bool PoolRoom::takes(NodeId node, uint64_t block_bytes) const {
   return room_of(node) > block_bytes / pool_.redundancy().nodes_to_read();
 }
 
-uint64_t PoolRoom::largest_block() const {
-  uint64_t largest = 0;
+Result<uint64_t> PoolRoom::largest_block(uint32_t copies) const {
+  const Redundancy redundancy = pool_.redundancy();
+  std::optional<uint64_t> largest;
   for (const GroupView& group : cluster_.map().groups) {
-    if (group.pool != pool_.id || group.slot != 0 || group.members.empty()) continue;
+    if (group.pool != pool_.id || group.slot != 0) continue;
     uint64_t least = kUnknownRoom;
+    uint32_t up = 0;
     for (const GroupView& slot : cluster_.band_of(group)) {
       for (const NodeId member : slot.members) {
-        if (cluster_.is_up(member)) least = std::min(least, room_of(member));
+        if (!cluster_.is_up(member)) continue;
+        least = std::min(least, room_of(member));
+        ++up;
       }
     }
-    largest = std::max(largest, least);
+    if (up >= redundancy.nodes_for(copies)) largest = std::max(largest.value_or(0), least);
   }
-  return largest * pool_.redundancy().nodes_to_read();
+  if (largest) return *largest * redundancy.nodes_to_read();
+  return Error{Code::too_few_nodes,
+               "each group of the pool " + pool_.name +
+                   " lacks a node, or has one that is down; see dfsctl node list"};
 }
 
 // A node gets at most one copy or shard of each block.

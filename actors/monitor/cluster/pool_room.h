@@ -17,8 +17,8 @@ class PoolRoom {
 
   // Whether the node takes its copy or shard of such a block.
   bool takes(NodeId node, uint64_t block_bytes) const;
-  // The largest block that the live members of some group take.
-  uint64_t largest_block() const;
+  // The largest block that some group takes with so many copies. `too_few_nodes` if none is up.
+  Result<uint64_t> largest_block(uint32_t copies) const;
   // Whether all copies or shards of so much content fit. `too_few_nodes` or `no_space`.
   Result<void> check_fits(uint64_t bytes) const;
   bool has_full_node() const;

@@ -30,11 +30,7 @@ void JobRunner::wake(const JobKind& kind, JobLane lane) {
   }
 }
 
-void JobRunner::settings_changed() {
-  for (Slot& slot : slots_) look(slot);
-}
-
-void JobRunner::retry_failed() {
+void JobRunner::look_again() {
   for (Slot& slot : slots_) {
     for (auto& [number, lane] : slot.lanes) {
       if (lane.trouble.empty()) continue;

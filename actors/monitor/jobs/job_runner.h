@@ -21,9 +21,9 @@ class JobRunner {
 
   // The lane has new work, so its rest or its wait ends. It does nothing if the job does not run.
   void wake(const JobKind& kind, JobLane lane = 0);
-  void settings_changed();
-  // Something has happened that may help: all lanes that have failed try again.
-  void retry_failed();
+  // The settings or the nodes have changed. That may help, so lanes that have failed try again
+  // soon.
+  void look_again();
 
   std::string trouble_of(const JobKind& kind, JobLane lane) const;
   std::vector<TaskView> tasks(bool with_idle) const;

@@ -65,10 +65,9 @@ void LeaderJobs::applied(const Command& command, const std::vector<Event>& event
     case Type::SetMoveRule:
       return runner_.wake(job::kMove, Mover::kRules);
     case Type::ControlTask:
-      return runner_.settings_changed();
     case Type::RegisterNode:
     case Type::SetNodeState:
-      return runner_.retry_failed();
+      return runner_.look_again();
     default:
       break;
   }

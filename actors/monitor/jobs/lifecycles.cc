@@ -45,9 +45,7 @@ Task<Result<JobStep>> Lifecycles::step(JobLane, JobGate&) {
     // A refusal is no failure. A lock or a lease may protect the version, or it has gone.
     if (!outcome || outcome->type != KeyChanged::kType) continue;
     const Result<KeyChanged> changed = decode<KeyChanged>(outcome->body);
-    if (!changed || changed->entry.key.empty()) continue;
-    ++done.deleted;
-    done.deleted_bytes += changed->entry.size;
+    if (changed && !changed->entry.key.empty()) ++done.deleted;
   }
   co_return done;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/monitor/cluster/pool_room.h"
+#include "actors/monitor/content/replacement.h"
 
 namespace dfs {
 
@@ -25,9 +26,12 @@ Task<Result<JobStep>> Repacker::step(JobLane lane, JobGate& gate) {
   const PoolRoom room(head_.cluster, head_.members, pool, true);
   // More members may die soon, but a full node cannot wait for that.
   const int64_t due_ms = room.has_full_node() ? INT64_MAX : packs_due_ms(head_);
+  const Result<uint64_t> largest =
+      room.largest_block(copies_to_replace(head_.cluster, pool, Replacement::repack));
   Rows rows(head_.table);
   DFS_CO_VALUE(const Rewrites found,
-               packs_to_rewrite(rows, next, {id, due_ms, room.largest_block()}));
+               packs_to_rewrite(rows, next, {id, due_ms, largest ? *largest : 0}));
+  if (found.too_large && !largest) co_return largest.error();
   JobStep done{found.more};
   if (found.too_large) {
     done.outcome =
@@ -39,8 +43,6 @@ Task<Result<JobStep>> Repacker::step(JobLane lane, JobGate& gate) {
     const Result<void> copied = DFS_AWAIT(copier_.copy(found.packs, draft, &gate));
     if (!copied) done.outcome = copied;
     count_ended(found.packs, done);
-    // A pool that takes no pack now would make the job read all marked packs in vain.
-    if (copied.code() == Code::too_few_nodes) done.more = false;
   }
   if (done.more) next_[id] = next;
   co_return done;

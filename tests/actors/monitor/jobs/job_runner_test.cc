@@ -44,7 +44,7 @@ struct RunnerBench {
     Batch batch;
     batch.put(keys::task(job::kRepack.id), encode(settings));
     REQUIRE(table.write(batch, Durability::later).ok());
-    runner.settings_changed();
+    runner.look_again();
   }
   TaskView view() const { return runner.tasks(true).at(0); }
   size_t steps_within(Duration time) {
@@ -101,7 +101,7 @@ TEST_SUITE("monitor") {
     CHECK(bench.runner.trouble_of(job::kRepack, 0) == "no room");
     CHECK(bench.steps_within(1s) == 1);
     bench.job.failing.clear();
-    bench.runner.retry_failed();
+    bench.runner.look_again();
     CHECK(bench.steps_within(1s) == 1);
     CHECK(bench.view().idle);
   }
