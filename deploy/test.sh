@@ -157,7 +157,8 @@ asan=$root/build/asan/bin
 simulated='*tests/sim/*,*tests/messages/*,*/actors/monitor/*,*/actors/mount/*,*/actors/replica/*'
 simulated+=',*/actors/raft/*'
 simulations() {
-  local seeds=(--seeds 1..100) sanitized=({locks,cluster,mounts,buckets,archive,everything}:1 group:5)
+  local seeds=(--seeds 1..100)
+  local sanitized=({locks,cluster,mounts,buckets,archive,everything}:1 group:5)
   if [[ $mode == nightly ]]; then
     seeds=(--seeds 1..2000)
     sanitized=({locks,cluster,mounts,buckets,archive,codes,everything}:20 group:100)
