@@ -38,7 +38,7 @@ FILES = """
     webdav_rules zip_readers
     mount_chaos mount_leases mount_write_back mount_keeper packs packs_recovery python_packs
     servers server_troubles python_package python_fsspec rolling_upgrade
-    codes code_doors cold_data jobs""".split()
+    codes code_doors cold_data jobs restore_moves""".split()
 SYSTEM_PYTHON = "/usr/bin/python3"
 COUNTS = re.compile(r"\d+ passed, \d+ failed")  # the last line of a run
 WAITING_JOBS = 3

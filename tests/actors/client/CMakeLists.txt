@@ -16,6 +16,7 @@ dfs_test_suite(client
   recovery/assembly_test.cc
   recovery/diagnosis_test.cc
   recovery/fsck_test.cc
+  recovery/moved_content_test.cc
   transfers/block_queue_test.cc
   transfers/change_joiner_test.cc
   transfers/durability_test.cc
