@@ -342,12 +342,14 @@ TEST_SUITE("storage") {
   }
 
   TEST_CASE("a node that restarts in the middle pulls only what it has not yet") {
-    Nodes nodes(2);
+    Nodes nodes(2, at_most_eight_blocks);
     nodes.set_group({1, 2});
     nodes.put_all({1}, 0, 30, kPartBytes);
     Traffic traffic(nodes);
     (void)nodes.ask(2, nodes.fill_request({1}));
     nodes.world.run_until([&] { return traffic.bytes >= 15 * kPartBytes; }, seconds(20));
+    // The disk may be slower than the network.
+    for (int i = 0; i < 1000 && nodes.blocks(2).empty(); ++i) nodes.world.run_for(milliseconds(1));
     nodes.node(2).kill(sim::Crash::machine);
     nodes.world.run_for(milliseconds(50));
     nodes.node(2).start();
