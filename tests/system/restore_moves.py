@@ -90,6 +90,30 @@ def a_restore_follows_objects_and_members_into_known_and_unknown_pools(t):
 
 @test
 @mostly_waits
+def a_backup_from_before_a_rebuild_gives_no_file_the_bytes_of_another(t):
+    """The rebuild numbers the small objects anew, and all files have one length."""
+    cluster = t.cluster(packing(), storages=2, replicas=2, secure=False, settings=SETTINGS)
+
+    def of_one_length(_, number):
+        return make_bytes(20_000, number)
+    put_tree(t, cluster, "/gone", 2, of_one_length)
+    cluster.ctl("rm", "-r", "/gone")
+    cluster.ctl("history", "forget", "/")
+    files = put_tree(t, cluster, "/d", 8, of_one_length)
+    await_no_leftovers(cluster)
+    cluster.ctl("head", "backup", t.path("backup"))
+
+    replace_heads(t, cluster, cluster.status()["cluster"])
+    cluster.begin("rebuild", "--nodes", "2").wait()
+    add_pool(cluster, "other")
+    move(cluster, "/d", "other")
+    await_no_leftovers(cluster)
+    check_equal(restore_backup(t, cluster)[-1]["missing"], 0, "the missing files")
+    check_tree(t, cluster, "/d", files)
+
+
+@test
+@mostly_waits
 def a_restore_and_fsck_name_what_only_snapshots_and_history_have_lost(t):
     cluster = t.cluster(packing(), storages=1, replicas=1, secure=False, settings=SETTINGS)
     files = put_tree(t, cluster, "/d", 6)

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "actors/monitor/content/member_secret.h"
 #include "actors/monitor/jobs/proposal.h"
 
 namespace dfs {
@@ -71,7 +72,8 @@ Task<Result<void>> PackCopier::read_into(std::shared_ptr<PackDraft> draft, OldPa
 Task<Result<void>> PackCopier::write(PackDraft draft) {
   Rows rows(head_.table);
   refresh_paths(rows, draft);
-  name_members(draft, head_.settings.archive.secret);
+  DFS_CO_VALUE(const std::string secret, member_secret(rows, head_.settings.archive.secret));
+  name_members(draft, secret);
   PackOrder order{.items = std::move(draft.items), .pool = head_.cluster.pool(draft.pool).name};
   order.replaces = true;
   order.frees = draft.frees;

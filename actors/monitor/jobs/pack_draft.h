@@ -63,7 +63,7 @@ bool add_members(PackDraft& draft, const OldPack& old, std::string_view key,
 // Gives each entry the path that its file has now. Programs often write a file and then rename it.
 // Inodes know their names only in a cluster with a mount or a share.
 void refresh_paths(Rows& rows, PackDraft& draft);
-// Lets the table say which object each member is, for a restore. `secret` is that of the archive.
+// Lets the table say which object each member is, for a restore. `secret` is member_secret().
 void name_members(PackDraft& draft, std::string_view secret);
 
 }  // namespace dfs

@@ -1,5 +1,6 @@
 #include <set>
 
+#include "actors/monitor/content/member_secret.h"
 #include "actors/monitor/content/table_objects.h"
 #include "actors/monitor/recovery/holdings.h"
 #include "messages/doors/pack_format.h"
@@ -40,7 +41,9 @@ bool is_one_small_object(const InodeRow& file) {
 }  // namespace
 
 Result<ObjectFactsList> describe_objects(Rows& rows, const ClusterView& cluster,
-                                         std::string_view secret, const DescribeObjects& request) {
+                                         std::string_view archive_secret,
+                                         const DescribeObjects& request) {
+  DFS_VALUE(const std::string secret, member_secret(rows, std::string(archive_secret)));
   ObjectFactsList list;
   for (const Ino ino : request.files) {
     DFS_VALUE(const auto file, rows.get<InodeRow>(keys::inode(ino)));
