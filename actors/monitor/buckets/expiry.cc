@@ -13,9 +13,10 @@ namespace dfs {
 namespace {
 
 // In the place of a state: the command only makes quotas count a former version, or also notes when
-// another client replaced it.
+// another client replaced it, or that its file is back.
 constexpr const char* kUncountedState = "uncounted";
 constexpr const char* kUndatedState = "undated";
+constexpr const char* kReturnedState = "returned";
 
 // A command counts the newer versions again, up to these limits. Amazon keeps at most 100.
 constexpr uint32_t kRecountedMax = 1024;
@@ -110,7 +111,11 @@ class ExpiryPass::Judge {
     DFS_VALUE(const auto versions, KeyVersions::load(rows_, bucket_, entry.key, superuser()));
     if (hides_former && versions.has_uncounted()) command.state = kUncountedState;
     if (!has_rule) return {};
-    if (hides_former && notes_dates_ && versions.has_undated()) command.state = kUndatedState;
+    if (hides_former && notes_dates_) {
+      DFS_VALUE(const bool has_returned, versions.has_returned());
+      if (versions.has_undated()) command.state = kUndatedState;
+      if (has_returned) command.state = kReturnedState;
+    }
     DFS_VALUE(const auto version, versions.find(entry.version));
     if (!version) return {};
     if (newer.key != entry.key || version->latest) newer = {entry.key, clock_.now_ms};
@@ -321,6 +326,12 @@ Result<KeyChanged> expire_key(VersionedRows& rows, const ExpireKey& command) {
   rows.waive_quotas();
   if (command.state == kUncountedState) {
     versions.count_former(rows, reasons);
+    return nothing;
+  }
+  if (command.state == kReturnedState) {
+    DFS_VALUE(const bool has_returned, versions.has_returned());
+    if (has_returned) versions.record(rows, reasons, *versions.latest());
+    DFS_CHECK(reasons.settle());
     return nothing;
   }
   DFS_VALUE(std::optional<KeyVersion> version, versions.find(command.version));

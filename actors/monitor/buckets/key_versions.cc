@@ -32,6 +32,11 @@ bool same_content(const std::optional<Found>& a, const std::optional<Found>& b) 
   return a && b ? a->ino == b->ino && a->inode.version == b->inode.version : !a && !b;
 }
 
+// An undelete gives the same bytes to another inode.
+bool same_bytes(const InodeRow& a, const InodeRow& b) {
+  return a.size == b.size && a.content == b.content && a.slices == b.slices;
+}
+
 }  // namespace
 
 // The newest version comes first.
@@ -211,6 +216,15 @@ void KeyVersions::date_former(VersionedRows& rows, Reasons& reasons) const {
   KeyVersion former = *overtaken_;
   former.replaced_ms = overtaken_ms_ != 0 ? overtaken_ms_ : rows.time_ms();
   record(rows, reasons, former);
+}
+
+// The note of a removal may lie between the two.
+Result<bool> KeyVersions::has_returned() const {
+  if (!file() || !overtaken_) return false;
+  DFS_VALUE(const std::vector<KeyVersion> newest, recorded_up_to(UINT64_MAX, 2));
+  return std::ranges::any_of(newest, [&](const KeyVersion& former) {
+    return former.file && same_bytes(former.file->inode, latest_->file->inode);
+  });
 }
 
 void KeyVersions::erase(VersionedRows& rows, Reasons& reasons, const KeyVersion& version) const {

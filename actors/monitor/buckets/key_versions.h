@@ -50,6 +50,9 @@ class KeyVersions {
   // The same, and nobody has noted when. The note also makes quotas count that version.
   bool has_undated() const;
   void date_former(VersionedRows& rows, Reasons& reasons) const;
+  // Another client has brought back the content of a former version. The file needs a row of its
+  // own. Else that content would end by the old date after the next removal.
+  Result<bool> has_returned() const;
   // Makes `next` the latest version, and gives it its id.
   Result<KeyEntry> add(VersionedRows& rows, Reasons& reasons, KeyVersion next) const;
 

@@ -180,6 +180,26 @@ TEST_SUITE("monitor") {
     CHECK(s3.read(returned) == "1");
   }
 
+  TEST_CASE("lifecycle: content that comes back and goes again is kept from its second removal") {
+    for (const bool is_copied : {false, true}) {
+      ExpiringBucket s3;
+      s3.keep_versions();
+      s3.set_rule({.filter = {"a"}, .former_days = 10});
+      s3.write("a", "1");
+      s3.move(s3.path("a"), s3.path("b"));
+      for (const int days : {1, 1}) CHECK(s3.expire_after(days).empty());
+      if (is_copied) s3.must(s3.copy_whole(s3.path("b"), s3.path("a")));
+      if (!is_copied) s3.move(s3.path("b"), s3.path("a"));
+      CHECK(s3.expire_after(5).empty());
+      const KeyName returned = s3.name("a", s3.must(s3.view(s3.name("a"))).entry.version);
+      s3.must(s3.ask(Remove{s3.path("a")}));
+      CHECK(s3.expire_after(1).empty());
+      CHECK(s3.expire_after(9).size() == 1);
+      CHECK(s3.read(returned) == "1");
+      CHECK(s3.expire_after(3).size() == 1);
+    }
+  }
+
   TEST_CASE("lifecycle: what gets its name between the look and the command stays") {
     for (const bool is_former : {false, true}) {
       BucketWithOldFiles s3(kSafeJobsLevel, is_former);
