@@ -312,7 +312,7 @@ Error UploadKeeper::nowhere_to_write(const PoolView& pool, uint32_t copies,
     error.cause["storage/" + std::to_string(node.node)] = state;
   }
   error.text = "no group of storage nodes has " + std::to_string(needed) +
-               (needed == 1 ? " node" : " nodes") + " that take data" +
+               (needed == 1 ? " node that takes data" : " nodes that take data") +
                (of_class.empty() ? "" : " on disks" + of_class) + ": " + states;
   if (pool.id != 0) error.cause["pool"] = pool.name;
   if (full > 0 && up >= needed) {

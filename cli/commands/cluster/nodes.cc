@@ -136,6 +136,9 @@ int change_node(Context& context, NodeId number, NodeAction action) {
       context.print(name + " hands over " + counted(changed->groups_left, "group") +
                     "; watch it with: dfsctl tasks; when it is empty: dfsctl node remove " +
                     std::to_string(number));
+      if (node->view.state != NodeState::up) {
+        context.print(name + " is down, so other nodes must have its blocks; start it if you can");
+      }
       tell_shortage(context, number);
       break;
     case NodeAction::undrain:
