@@ -2,7 +2,9 @@
 #include "messages/raft.h"
 #include "messages/reasons.h"
 
+#include <algorithm>
 #include <charconv>
+#include <tuple>
 
 namespace dfs {
 
@@ -34,7 +36,11 @@ bool same_content(const std::optional<Found>& a, const std::optional<Found>& b) 
 
 // An undelete gives the same bytes to another inode.
 bool same_bytes(const InodeRow& a, const InodeRow& b) {
-  return a.size == b.size && a.content == b.content && a.slices == b.slices;
+  const auto place = [](const Slice& slice) {
+    return std::tie(slice.file_offset, slice.length, slice.object, slice.object_offset);
+  };
+  return a.size == b.size && a.content == b.content &&
+         std::ranges::equal(a.slices, b.slices, {}, place, place);
 }
 
 }  // namespace
