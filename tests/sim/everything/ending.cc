@@ -1,6 +1,7 @@
 #include "tests/sim/everything/ending.h"
 
 #include "actors/client/memory_files.h"
+#include "messages/cluster/jobs.h"
 #include "messages/cluster/moves.h"
 #include "messages/cluster/space.h"
 #include "messages/doors/packs.h"
@@ -82,9 +83,13 @@ Done expect_no_blocks(Stage& stage) {
 }  // namespace
 
 Done release_tasks(Stage& stage) {
-  for (const char* task : kSteeredTasks) {
-    DFS_AWAIT_OK(stage.client().control_task({task, TaskAction::resume}));
-    DFS_AWAIT_OK(stage.client().control_task({task, TaskAction::limit}));
+  DFS_AWAIT_VALUE(const TaskList list, ask_monitor(stage.client(), ListTasks{.idle = true}));
+  for (const TaskView& task : list.tasks) {
+    if (job::named(task.id) == nullptr) continue;
+    if (task.state == TaskState::paused) {
+      DFS_AWAIT_OK(stage.client().control_task({task.id, TaskAction::resume}));
+    }
+    if (task.limit != 0) DFS_AWAIT_OK(stage.client().control_task({task.id, TaskAction::limit}));
   }
   co_return Result<void>();
 }
@@ -134,6 +139,10 @@ Done empty_cluster(Stage& stage) {
   DFS_AWAIT_OK(eventually(stage, [&] { return remove_everything(stage); }));
   DFS_AWAIT_OK(eventually(stage, [&] { return expect_no_blocks(stage); }));
   stage.count("endings: all space is back");
+  DFS_AWAIT_VALUE(const TaskList list, ask_monitor(stage.client(), ListTasks{.idle = true}));
+  for (const TaskView& task : list.tasks) {
+    if (task.deleted > 0) stage.count("deleted by the last leader: " + task.id, task.deleted);
+  }
   co_return Result<void>();
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/client/recovery/backup.h"
+#include "messages/cluster/jobs.h"
 #include "messages/cluster/moves.h"
 #include "messages/cluster/space.h"
 
@@ -107,8 +108,11 @@ Done Operator::make_late_pool() {
 }
 
 Done Operator::steer_task() {
-  const std::string task = kSteeredTasks[random_.below(std::size(kSteeredTasks))];
-  if (random_.chance(0.5)) {
+  const bool is_any = random_.chance(0.4);
+  const JobKind* kind = random_.pick(job::kAll);
+  while (!is_any && !kind->moves_bytes) kind = random_.pick(job::kAll);
+  const std::string task = kind->id;
+  if (kind->moves_bytes && random_.chance(0.5)) {
     const uint64_t limit = random_.chance(0.5) ? 0 : random_.between(50'000, 500'000);
     co_return DFS_AWAIT(ask(ControlTask{task, TaskAction::limit, limit}));
   }

@@ -6,9 +6,6 @@
 
 namespace dfs::sim::everything {
 
-// The ids of the tasks that the operator pauses and limits.
-inline constexpr const char* kSteeredTasks[] = {"move", "repack"};
-
 class Operator {
  public:
   Operator(Stage& stage, Random random) : stage_(stage), random_(random) {}
