@@ -61,6 +61,9 @@ bool Disaster::restore() {
   stage_.count("restores: from the " + done->state.source);
   stage_.count("restores: a file is in /lost+found", done->found);
   stage_.count("restores: a changed file is missing", missing_.size());
+  stage_.count("restores: moved content is found", done->moved);
+  for (const LeftObject& left : done->left) stage_.left_alone.insert(left.object);
+  stage_.count("restores: an object is left alone", done->left.size());
   stage_.ledger.go_back_to(done->state.time_ms);
   const auto is_missed = [this](const Promise& promise) {
     return promise.kind == Promise::Kind::name && promise.is_certain() &&
@@ -68,9 +71,11 @@ bool Disaster::restore() {
   };
   for (const PromisePointer& promise : stage_.ledger.promises(is_missed)) {
     stage_.findings.fault("the restore misses " + promise->path() + ", which nobody has changed");
+    return false;
   }
-  if (!from_backup_ && !missing_.empty()) {
-    stage_.findings.fault("a restore from the archive misses " + *missing_.begin());
+  if (!from_backup_ && done->missing > 0) {
+    stage_.findings.fault("a restore from the archive misses " +
+                          (missing_.empty() ? "former content" : *missing_.begin()));
   }
   for (Process* head : cluster.monitors()) head->out_of_service = false;
   cluster.start_all();

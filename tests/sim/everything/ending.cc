@@ -1,6 +1,7 @@
 #include "tests/sim/everything/ending.h"
 
 #include "actors/client/memory_files.h"
+#include "actors/storage/blocks/block_index.h"
 #include "messages/cluster/jobs.h"
 #include "messages/cluster/moves.h"
 #include "messages/cluster/space.h"
@@ -68,15 +69,22 @@ Done remove_everything(Stage& stage) {
   co_return Result<void>();
 }
 
+Result<void> check_is_empty(const Stage& stage, Process& node) {
+  Result<void> verdict;
+  const auto look = [&](const storage::BlockKey& key, const storage::BlockRow&) {
+    if (stage.left_alone.contains(key.object)) return true;
+    verdict = Error{Code::busy, node.name() + " still has block " + storage::to_string(key)};
+    return false;
+  };
+  for (size_t i = 0; i < node.tables(); ++i)
+    DFS_CHECK(storage::scan_blocks(node.table(i), {}, look));
+  return verdict;
+}
+
 // The files that dead mounts had open become history only when their sessions end.
 Done expect_no_blocks(Stage& stage) {
   DFS_AWAIT_OK(forget_all_history(stage));
-  DFS_AWAIT_VALUE(const ClusterStatus status, stage.client().status());
-  for (const NodeStatus& node : status.nodes) {
-    if (node.heartbeat.blocks == 0) continue;
-    co_return Error{Code::busy, "storage/" + std::to_string(node.view.node) + " still has " +
-                                    std::to_string(node.heartbeat.blocks) + " blocks"};
-  }
+  for (Process* node : stage.cluster.storages()) DFS_CO_CHECK(check_is_empty(stage, *node));
   co_return Result<void>();
 }
 

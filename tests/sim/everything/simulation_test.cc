@@ -3,9 +3,86 @@
 
 #include <doctest/doctest.h>
 
+#include <set>
+
 namespace dfs::sim::everything {
 
+namespace {
+
+Report check_scenario(const Scenario& scenario) {
+  CAPTURE(scenario.options.seed);
+  CAPTURE(scenario.describe());
+  Report report = simulate(scenario);
+  for (const std::string& fault : report.findings.faults) FAIL_CHECK(fault);
+  return report;
+}
+
+// Each seed has a part of what is rare, so a few of them have it all.
+Scenario crowded_scenario(uint64_t seed) {
+  const uint64_t turn = seed % 3;
+  for (uint64_t drawn = seed * 1000;; ++drawn) {
+    Scenario scenario = draw_scenario(drawn);
+    const bool fits = turn == 0   ? scenario.nearly_full && scenario.quota_bytes > 0
+                      : turn == 1 ? scenario.rescues == std::vector{Rescue::backup}
+                                  : scenario.rescues == std::vector{Rescue::archive} &&
+                                        scenario.loses_moved_copy && scenario.options.log_ins;
+    if (!fits) continue;
+    scenario.move_rules = turn == 0;
+    scenario.move_orders = turn == 1;
+    scenario.transitions = turn == 2;
+    return scenario;
+  }
+}
+
+}  // namespace
+
 TEST_SUITE("sim") {
+  TEST_CASE("with everything on, each job and each rare path runs, and nothing is lost") {
+    std::set<std::string> unseen = {
+        "checked: a directory",
+        "checked: a file",
+        "checked: a file in history",
+        "checked: a file of a snapshot",
+        "checked: a version",
+        "endings: a full cluster has room again",
+        "endings: all space is back",
+        "expired: a file",
+        "expired: a version",
+        "harms: a disk is lost right after a move",
+        "jobs: a node deletes a moved block",
+        "jobs: a small file is packed",
+        "jobs: a small file is rewritten",
+        "jobs: a small file moves",
+        "jobs: an object moves, with orders alone",
+        "jobs: an object moves, with rules alone",
+        "jobs: an object moves, with transitions alone",
+        "jobs: an order is aborted",
+        "jobs: an order is done",
+        "operator: forget history",
+        "refused: no_space",
+        "refused: over_quota",
+        "renamed: a bucket",
+        "renamed: into the buckets",
+        "renamed: out of the buckets",
+        "restores: from the archive",
+        "restores: from the backup",
+        "restores: moved content is found",
+        "through: S3",
+        "through: a token with --below",
+        "through: dfsctl",
+        "through: mount",
+        "through: write-back mount",
+        "users: make a hard link",
+    };
+    for (uint64_t seed = 1; seed <= 40 && !unseen.empty(); ++seed) {
+      const Report report = check_scenario(crowded_scenario(seed));
+      for (const auto& [name, times] : report.findings.tally) {
+        if (times > 0) unseen.erase(name);
+      }
+    }
+    for (const std::string& name : unseen) FAIL_CHECK("it never happened: " << name);
+  }
+
   TEST_CASE("with everything on, a seed gives the same history each time") {
     const Scenario scenario = draw_scenario(6);
     CHECK(simulate(scenario).trace_hash == simulate(scenario).trace_hash);

@@ -3,6 +3,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 
 #include "tests/sim/cluster.h"
 #include "tests/sim/everything/ledger.h"
@@ -59,7 +60,8 @@ struct Stage {
   Ledger ledger;  // the flows that end with the world still use it
   World world;
   Cluster cluster;
-  std::string ticket;  // of the administrator; empty without log-ins
+  std::set<ObjectId> left_alone;  // a restore has told that their blocks stay
+  std::string ticket;             // of the administrator; empty without log-ins
 
  private:
   static int64_t in_ms(Duration time) { return time / std::chrono::milliseconds(1); }
