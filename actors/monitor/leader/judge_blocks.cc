@@ -3,6 +3,7 @@
 
 #include "actors/monitor/leader/uploads.h"
 #include "actors/monitor/moves/operations.h"
+#include "actors/monitor/rows/settled_rows.h"
 #include "messages/doors/buckets.h"
 #include "messages/doors/mounts.h"
 
@@ -20,24 +21,31 @@ class Judge {
     if (!cluster) return cluster.error();
     auto content = rows.get<ContentRow>(keys::content());
     if (!content) return content.error();
-    return Judge(rows, cluster->next_object, content->value_or(ContentRow()));
+    DFS_VALUE(const auto before, rows.get<SettledBeforeRow>(keys::kSettledBefore));
+    return Judge(rows, cluster->next_object, content->value_or(ContentRow()),
+                 before.value_or(SettledBeforeRow()));
   }
 
   // Nothing: no row knows the object.
   Result<std::optional<ObjectRow>> find(ObjectId id) {
     return rows_.get<ObjectRow>(keys::object(id));
   }
-  bool settled(ObjectId id) const { return id >= unknown_ && id < settled_; }
+  bool settled(ObjectId id) const { return id >= unknown_ ? id < settled_ : before_.has(id); }
   bool handed_out(ObjectId id) const { return id >= unknown_ && id != 0 && id < next_; }
 
  private:
-  Judge(Rows& rows, ObjectId next, const ContentRow& content)
-      : rows_(rows), next_(next), settled_(content.settled), unknown_(content.unknown_below) {}
+  Judge(Rows& rows, ObjectId next, const ContentRow& content, SettledBeforeRow before)
+      : rows_(rows),
+        next_(next),
+        settled_(content.settled),
+        unknown_(content.unknown_below),
+        before_(std::move(before)) {}
 
   Rows& rows_;
   ObjectId next_;
   ObjectId settled_;
   ObjectId unknown_;  // below it, what has no row is nobody's knowledge
+  SettledBeforeRow before_;
 };
 
 // A block past the end of its object is none that a commit of ours could have left: nothing is

@@ -1,9 +1,25 @@
 #include <algorithm>
 
 #include "actors/monitor/recovery/operations.h"
+#include "actors/monitor/rows/settled_rows.h"
 #include "actors/monitor/tree/operations.h"
+#include "messages/raft.h"
 
 namespace dfs {
+
+namespace {
+
+// The restore has passed over the blocks of these objects, so the nodes must still free them.
+Result<void> keep_settled(VersionedRows& rows, const ContentRow& counts) {
+  if (rows.level() < kSafeJobsLevel || counts.settled <= counts.unknown_below) return {};
+  DFS_VALUE(const auto found, rows.get<SettledBeforeRow>(keys::kSettledBefore));
+  SettledBeforeRow row = found.value_or(SettledBeforeRow());
+  row.ranges.push_back({counts.unknown_below, counts.settled - counts.unknown_below});
+  rows.put(keys::kSettledBefore, std::move(row));
+  return {};
+}
+
+}  // namespace
 
 Result<RebuildRow> active_rebuild(Rows& rows) {
   auto row = rows.get<RebuildRow>(keys::rebuild());
@@ -35,6 +51,7 @@ Result<EndRebuildReply> end_rebuild(VersionedRows& rows, const EndRebuild& reque
   auto content = rows.get<ContentRow>(keys::content());
   if (!content) return content.error();
   ContentRow counts = content->value_or(ContentRow());
+  DFS_CHECK(keep_settled(rows, counts));
   counts.unknown_below = cluster->next_object;
   rows.put(keys::content(), counts);
   rows.put(keys::cluster(), std::move(*cluster));

@@ -1,5 +1,6 @@
 // What the operations of a restore take from the nodes, and what they tell of former content.
 #include "actors/monitor/recovery/holdings.h"
+#include "actors/monitor/rows/settled_rows.h"
 #include "messages/rebuild.h"
 #include "tests/actors/monitor/machine.h"
 
@@ -58,6 +59,17 @@ TEST_SUITE("monitor") {
       CHECK(cluster.pool_of(*cluster.group(30'002)).name == "b");
       CHECK(cluster.pool_named("b")->id == (node_level == kPoolGapsLevel ? 30'001 : 2));
     }
+  }
+
+  TEST_CASE("a restore keeps what its state had settled, and nothing that came later") {
+    Restored test;
+    test.apply(ForgetObjects{.below = test.object + 1});
+    test.begin();
+    REQUIRE(test.ask(EndRebuild{}).ok());
+    const auto settled = Rows(*test.table).require<SettledBeforeRow>(keys::kSettledBefore);
+    REQUIRE(settled.ok());
+    CHECK(settled->has(test.object));
+    CHECK_FALSE(settled->has(test.object + 1));
   }
 
   TEST_CASE("a restore makes the groups that it finds, and refuses only those that do not fit") {
