@@ -51,7 +51,17 @@ bool Disaster::restore() {
   stage_.world.run_for(std::chrono::seconds(2));
   RestoreOptions options{.nodes = stage_.options.storages};
   options.missing = [this](const std::string& path) { missing_.insert(path); };
-  const Result<RestoreSummary> done = stage_.await(restore_heads(stage_.client(), options));
+  int64_t state_ms = 0;
+  options.loaded = [&](const RestoreState& state) {
+    state_ms = state_ms != 0 ? state_ms : state.time_ms;
+  };
+  Result<RestoreSummary> done = stage_.await(restore_heads(stage_.client(), options));
+  // It says "run this again" while a node still joins.
+  for (int again = 0; again < 2 && done.code() == Code::unavailable; ++again) {
+    stage_.count("restores: the command runs again");
+    stage_.world.run_for(std::chrono::seconds(2));
+    done = stage_.await(restore_heads(stage_.client(), options));
+  }
   cluster.restores = cluster.restores_from = "";
   if (!done) {
     stage_.findings.fault("the restore fails: " + done.error().describe());
@@ -64,7 +74,7 @@ bool Disaster::restore() {
   stage_.count("restores: moved content is found", done->moved);
   for (const LeftObject& left : done->left) stage_.left_alone.insert(left.object);
   stage_.count("restores: an object is left alone", done->left.size());
-  stage_.ledger.go_back_to(done->state.time_ms);
+  stage_.ledger.go_back_to(state_ms);
   const auto is_missed = [this](const Promise& promise) {
     return promise.kind == Promise::Kind::name && promise.is_certain() &&
            missing_.contains(promise.path());
@@ -83,15 +93,18 @@ bool Disaster::restore() {
 }
 
 Done Disaster::clear_rubble() {
-  if (!from_backup_) co_return Result<void>();
+  // A node may have begun to delete what is in /lost+found now.
+  missing_.insert(kLostAndFound);
   for (const std::string& path : missing_) {
     Ledger::Claim claim(stage_.ledger, {path});
     stage_.ledger.will_remove(claim, path);
-    const Result<RemoveReply> removed = DFS_AWAIT(stage_.client().remove(path, false));
+    const Result<RemoveReply> removed = DFS_AWAIT(stage_.client().remove(path, true));
     if (!removed && removed.code() != Code::not_found) co_return removed.error();
   }
-  DFS_AWAIT_OK(delete_unpromised_snapshots());
-  DFS_AWAIT_OK(delete_unpromised_versions());
+  if (from_backup_) {
+    DFS_AWAIT_OK(delete_unpromised_snapshots());
+    DFS_AWAIT_OK(delete_unpromised_versions());
+  }
   Ledger::Claim claim(stage_.ledger, {});
   stage_.ledger.will_forget_history(claim);
   DFS_AWAIT_OK(ask_monitor(stage_.client(), ForgetHistory{"/"}));

@@ -13,7 +13,7 @@ Duration some_ms(Random& random, uint64_t low, uint64_t high) {
 // Few nodes and few groups, so that a node that is away matters to most blocks.
 void draw_machines(Scenario& scenario, Random& random) {
   Options& options = scenario.options;
-  options.heads = random.chance(0.5) ? 1 : 3;
+  options.heads = random.chance(0.6) ? 1 : 3;
   options.storages = static_cast<uint32_t>(scenario.nearly_full ? 3 : random.between(3, 5));
   options.late_storages = 0;
   options.replicas = static_cast<uint32_t>(random.between(2, 3));
@@ -35,7 +35,7 @@ void draw_pace(Scenario& scenario, Random& random) {
   Options& options = scenario.options;
   options.packs = scenario.nearly_full || random.chance(0.9);
   options.pack_after = some_ms(random, 0, 2000);
-  options.lifecycle_day = some_ms(random, 3000, 6000);
+  options.lifecycle_day = some_ms(random, 2500, 4500);
   options.history_retention = some_ms(random, 200, random.chance(0.7) ? 3000 : 30'000);
   options.reclaim_period = some_ms(random, 1000, 4000);
   options.reclaim_grace = some_ms(random, 1000, 3000);
@@ -68,6 +68,8 @@ void draw_harms(Scenario& scenario, Random& random) {
   while (scenario.rescues.size() < 2 && random.chance(0.45)) {
     scenario.rescues.push_back(random.chance(0.6) ? Rescue::backup : Rescue::archive);
   }
+  // After a restore, the heads must remember a dead object until each node has asked about it.
+  if (!scenario.rescues.empty()) options.object_retention += std::chrono::minutes(1);
   scenario.loses_moved_copy = !scenario.nearly_full && random.chance(0.5);
 }
 
@@ -119,7 +121,7 @@ Scenario draw_scenario(uint64_t seed) {
   scenario.move_orders = random.chance(0.7);
   scenario.move_rules = random.chance(0.6);
   scenario.transitions = random.chance(0.6);
-  scenario.work = some_ms(random, 24'000, 36'000) / (1 + scenario.rescues.size());
+  scenario.work = some_ms(random, 16'000, 22'000) / (1 + scenario.rescues.size());
   return scenario;
 }
 
