@@ -129,8 +129,8 @@ Result<Uploads::AttemptPtr> Uploads::new_attempt(const Envelope& request, const 
   attempt->grant = part.grant;
   attempt->touched = bus_.now();
   const bool frees = part.frees && uid.value_or(kAdminUid) == kAdminUid;
-  attempt->write =
-      store_.begin({key.block, part.epoch, part.capacity, part.path_hint, frees, part.file_hint});
+  attempt->write = store_.begin(
+      {key.block, part.epoch, part.capacity, part.path_hint, frees, part.file_hint, frees});
   attempts_.emplace(key, attempt);
   if (watch_timer_ == 0) watch_timer_ = bus_.after(kWatchPeriod, [this] { watch(); });
   return attempt;

@@ -46,6 +46,7 @@ struct BlockSpec {
   std::string path_hint;
   bool repair = false;  // it repairs or frees space, so it goes in when the disk is full for others
   FileHint file_hint = {};
+  bool frees = false;  // with `repair`: larger blocks go for it, so it may take the last room
 };
 
 struct Part {

@@ -10,6 +10,11 @@ namespace {
 constexpr uint64_t kReserveMax = 1ull << 30;
 constexpr uint64_t kReservePart = 64;  // of the whole is never given to blocks
 
+// Repairs leave this part of their room to work that frees space. Else a node that they have filled
+// could never rewrite a pack.
+constexpr uint64_t kFreeingPart = 4;
+constexpr uint64_t kFreeingMax = 6ull << 20;  // a new pack fits
+
 // A head on the same disk refuses changes when it has less than its `head-room`.
 constexpr uint64_t kHeadRoom = 128ull << 20;
 constexpr uint64_t kHeadRoomPart = 16;  // of a small disk
@@ -109,7 +114,12 @@ Result<void> BlockStore::place(const WritePtr& write) {
   const uint32_t header = header_bytes(spec.path_hint.size() + hint.sealed_path.bytes.size() +
                                        hint.seal.key.bytes.size());
   write->extent_bytes = extent_bytes(header, spec.capacity);
-  const uint64_t available = available_bytes(spec.repair);
+  uint64_t available = available_bytes(spec.repair);
+  if (spec.repair && !spec.frees) {
+    const uint64_t kept = capacity() / 100 * (100 - std::min(settings_.full_percent, 100u));
+    available =
+        minus(available, std::min(kFreeingMax, minus(kept, reserve_bytes()) / kFreeingPart));
+  }
   if (write->extent_bytes > available) {
     refused(write->extent_bytes, spec.repair);
     return no_space(write->extent_bytes, available);

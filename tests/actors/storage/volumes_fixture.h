@@ -54,13 +54,15 @@ struct VolumesFixture {
     for (int i = 0; i < 200; ++i) bus->advance();
   }
 
-  Result<Written> put(const BlockKey& key, const std::string& bytes, bool repair = false) {
+  Result<Written> put(const BlockKey& key, const std::string& bytes, bool repair = false,
+                      bool frees = false) {
     Result<Written> outcome(Code::timeout, "write() did not answer");
     BlockSpec spec;
     spec.key = key;
     spec.epoch = 1;
     spec.capacity = bytes.size();
     spec.repair = repair;
+    spec.frees = frees;
     const auto id = volumes->begin(spec);
     for (uint64_t offset = 0;; offset += kPartBytes) {
       Part next = StoreFixture::part(bytes, offset);

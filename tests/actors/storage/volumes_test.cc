@@ -245,7 +245,9 @@ TEST_SUITE("storage") {
     uint32_t more = 0;
     while (more < 100 && f.put({5, more, 1}, content(more, kPartBytes), true)) ++more;
     CHECK(more < 15);
-    std::vector<BlockKey> keys;
+    // Repairs have left room for a new pack.
+    REQUIRE(f.put({6, 0, 1}, content(0, 4 * kPartBytes), true, true));
+    std::vector<BlockKey> keys = {{6, 0, 1}};
     for (uint32_t i = 0; i < 40; ++i) keys.push_back({4, i, 1});
     for (uint32_t i = 0; i < more; ++i) keys.push_back({5, i, 1});
     for (uint32_t i = 0; i < 5; ++i) keys.push_back({3, i, 1});

@@ -83,6 +83,10 @@ TEST_SUITE("sim") {
     for (const std::string& name : unseen) FAIL_CHECK("it never happened: " << name);
   }
 
+  TEST_CASE("with everything on, seeds that found a fault find none any more") {
+    check_scenario(draw_scenario(135));  // repairs took the room that a new pack needs
+  }
+
   TEST_CASE("with everything on, a seed gives the same history each time") {
     const Scenario scenario = draw_scenario(6);
     CHECK(simulate(scenario).trace_hash == simulate(scenario).trace_hash);
