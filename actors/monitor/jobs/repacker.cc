@@ -40,7 +40,15 @@ Task<Result<JobStep>> Repacker::step(JobLane lane, JobGate& gate) {
   }
   if (!found.packs.empty()) {
     const PackDraft draft{.pool = id, .frees = true};
-    const Result<void> copied = DFS_AWAIT(copier_.copy(found.packs, draft, &gate));
+    const bool is_tight = room.has_full_node() && found.packs.size() > 1;
+    Result<void> copied = DFS_AWAIT(copier_.copy(found.packs, draft, &gate));
+    // A node tells the sum of its directories, but a pack must fit into one of them.
+    if (!copied && is_tight) {
+      copied = {};
+      for (size_t i = 0; copied && i < found.packs.size(); ++i) {
+        copied = DFS_AWAIT(copier_.copy({found.packs[i]}, draft, &gate));
+      }
+    }
     if (!copied) done.outcome = copied;
     count_ended(found.packs, done);
   }
