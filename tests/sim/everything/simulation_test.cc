@@ -3,6 +3,7 @@
 
 #include <doctest/doctest.h>
 
+#include <cstdlib>
 #include <set>
 
 namespace dfs::sim::everything {
@@ -38,6 +39,10 @@ Scenario crowded_scenario(uint64_t seed) {
 
 TEST_SUITE("sim") {
   TEST_CASE("with everything on, each job and each rare path runs, and nothing is lost") {
+    if (std::getenv("DFS_SOAK") == nullptr) {
+      MESSAGE("skipped: it takes many minutes with sanitizers; test.sh --nightly runs it");
+      return;
+    }
     std::set<std::string> unseen = {
         "checked: a directory",
         "checked: a file",
