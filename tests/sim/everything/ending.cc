@@ -2,7 +2,6 @@
 
 #include "actors/client/memory_files.h"
 #include "actors/storage/blocks/block_index.h"
-#include "messages/cluster/jobs.h"
 #include "messages/cluster/moves.h"
 #include "messages/cluster/space.h"
 #include "messages/doors/packs.h"
@@ -93,7 +92,6 @@ Done expect_no_blocks(Stage& stage) {
 Done release_tasks(Stage& stage) {
   DFS_AWAIT_VALUE(const TaskList list, ask_monitor(stage.client(), ListTasks{.idle = true}));
   for (const TaskView& task : list.tasks) {
-    if (job::named(task.id) == nullptr) continue;
     if (task.state == TaskState::paused) {
       DFS_AWAIT_OK(stage.client().control_task({task.id, TaskAction::resume}));
     }
