@@ -40,11 +40,11 @@ def last_lines(t, stand_ins):
 
 @test
 def test_sh_counts_skipped_tests_and_says_why(t):
-    check_equal(last_lines(t, ALL_RUN), ["24 passed, 0 failed, 0 skipped"], "the end")
+    check_equal(last_lines(t, ALL_RUN), ["25 passed, 0 failed, 0 skipped"], "the end")
     check_equal(last_lines(t, ALL_RUN | SOME_CANNOT),
                 ["skipped:",
                  "  console: there is no browser, see /build/test-logs/browser.log",
                  "  lint: the history is short",
                  "  system: a_mount: needs root",
                  "  unit: a clock: no namespaces",
-                 "16 passed, 0 failed, 4 skipped"], "the end")
+                 "17 passed, 0 failed, 4 skipped"], "the end")

@@ -38,6 +38,7 @@ LOOKS = re.compile(
     r"dfsctl (cluster status|node list|tasks|explain|events|fsck|head list|quota show)\b")
 UNIT = r"(?: ?(?:[KMGT]i)?B(?:/s)?| ?(?:ms|min|s|h|d)\b)?"
 VARYING = (
+    (re.compile(r"  \d+ reads? from another copy"), ""),  # a node was slow for a moment
     (re.compile(r"\b(?=[0-9a-f]*\d)[0-9a-f]{8,}\b"), "#"),  # checksums and identities
     (re.compile(r"\d{4}-\d\d-\d\d[ T][\d:.+]+"), "#"),
     (re.compile(r"\d+(?:[.:]\d+)*" + UNIT), "#"),
