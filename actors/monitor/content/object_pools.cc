@@ -4,6 +4,7 @@
 
 #include "actors/monitor/content/packs.h"
 #include "actors/monitor/rows/object_kinds.h"
+#include "actors/monitor/rows/stored_forms.h"
 #include "actors/monitor/tree/tree.h"
 #include "messages/reasons.h"
 
@@ -67,7 +68,7 @@ Result<void> place_small_object(VersionedRows& rows, ObjectId id, ObjectRow& row
   if (row.size != 0) {
     DFS_VALUE(WaitingRow waiting, rows.require<WaitingRow>(keys::waiting(row.pool, id)));
     rows.erase<WaitingRow>(keys::waiting(row.pool, id));
-    rows.put(keys::waiting(pool, id), std::move(waiting));
+    rows.put(keys::waiting(pool, id), StoredWaitingRow::of(std::move(waiting.entry)));
     DFS_CHECK(count_waiting(rows, row, false));
     row.pool = pool;
     DFS_CHECK(count_waiting(rows, row, true));

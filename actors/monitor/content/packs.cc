@@ -5,6 +5,7 @@
 #include "actors/monitor/content/object_pools.h"
 #include "actors/monitor/content/operations.h"
 #include "actors/monitor/content/replacement.h"
+#include "actors/monitor/rows/stored_forms.h"
 #include "actors/monitor/tree/operations.h"
 #include "messages/key_wrap.h"
 #include "messages/reasons.h"
@@ -115,7 +116,7 @@ Result<void> queue_for_packing(VersionedRows& rows, ObjectId id, const std::stri
   }
   if (entry.path.size() > kPathBytesMax) entry.path.clear();
   if (entry.written_ms == 0) entry.written_ms = rows.time_ms();
-  rows.insert(keys::waiting(row.pool, id), WaitingRow{std::move(entry)});
+  rows.insert(keys::waiting(row.pool, id), StoredWaitingRow::of(std::move(entry)));
   rows.put(keys::object(id), row);
   return count_waiting(rows, row, true);
 }

@@ -3,6 +3,7 @@
 
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/recovery/operations.h"
+#include "actors/monitor/rows/stored_forms.h"
 
 namespace dfs {
 
@@ -70,11 +71,11 @@ Result<Done> raise_incarnation(VersionedRows& rows, const RaiseIncarnation& requ
 }
 
 Result<NoteMissingReply> note_missing(VersionedRows& rows, const NoteMissing& request) {
-  MissingRow missing{request.files};
   if (rows.level() < kSafeJobsLevel) {
-    for (MissingFile& file : missing.files) file.row = {};
+    rows.put(keys::kMissing, StoredMissingRow::of(request.files));
+  } else {
+    rows.put(keys::kMissing, MissingRow{request.files});
   }
-  rows.put(keys::kMissing, std::move(missing));
   return NoteMissingReply();
 }
 

@@ -196,7 +196,8 @@ TEST_SUITE("monitor") {
       CHECK(s3.expire_after(1).empty());
       CHECK(s3.expire_after(9).size() == 1);
       CHECK(s3.read(returned) == "1");
-      CHECK(s3.expire_after(3).size() == 1);
+      CHECK(s3.expire_after(3).size() == 2);  // with the note of the first removal
+      CHECK(s3.view(returned).code() == Code::not_found);
     }
   }
 

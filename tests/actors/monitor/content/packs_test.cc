@@ -138,6 +138,19 @@ TEST_SUITE("monitor") {
     CHECK(table->back().entry.path == "/renamed");
   }
 
+  TEST_CASE("packs: a waiting row has the fields of 0.3.0, so an old log gives the same hash") {
+    PackingMachine test;
+    test.put_files("a");
+    std::string row;
+    const auto take = [&](std::string_view, std::string_view value) {
+      row = value;
+      return false;
+    };
+    const std::string prefix = keys::waiting_in(0);
+    REQUIRE(Rows(*test.table).scan(prefix, after_prefix(prefix), take).ok());
+    CHECK(row.starts_with("\x81\xa5\x65ntry\x87"));  // "entry" is a map of seven fields
+  }
+
   TEST_CASE("packs: the key of one member opens neither its neighbour nor the table") {
     PackingMachine machine;
     REQUIRE(machine.ask(machine.commit_of("ab")).ok());
