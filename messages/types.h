@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "messages/encoding/limits.h"
+#include "messages/limits/protocol.h"
 
 namespace dfs {
 

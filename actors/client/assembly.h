@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/client/recovery/group_shapes.h"
+#include "actors/client/group_shapes.h"
 #include "messages/cluster/holdings.h"
 #include "messages/doors/found_packs.h"
 #include "messages/doors/pack_format.h"

@@ -1,4 +1,4 @@
-#include "actors/client/recovery/group_shapes.h"
+#include "actors/client/group_shapes.h"
 
 #include <algorithm>
 
