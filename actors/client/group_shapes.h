@@ -23,7 +23,7 @@ class GroupShapes {
 
   // A group with copies, or a band, began at `first` in this epoch.
   void claim(GroupId first, ErasureCode code, Epoch epoch);
-  std::optional<Shape> of(GroupId group) const;  // nothing: nobody has told
+  std::optional<Shape> of(GroupId group) const;  // nothing: no block names it
   GroupId any_band(ErasureCode code) const;      // there must be one
 
  private:

@@ -19,7 +19,7 @@ struct KeyVersion {
   bool latest = false;      // then `file` is in the tree
   bool recorded = false;    // it has a row
   bool counted = false;     // by quotas, as a former version
-  int64_t replaced_ms = 0;  // of a former version with content; 0: nobody has noted it
+  int64_t replaced_ms = 0;  // of a former version with content; 0: the row lacks the time
   int64_t born_ms = 0;      // as in KeyView; only version_to_read() tells it
 };
 
@@ -47,7 +47,7 @@ class KeyVersions {
   // Another client has changed the file, and quotas do not count the version before that yet.
   bool has_uncounted() const;
   void count_former(VersionedRows& rows, Reasons& reasons) const;
-  // The same, and nobody has noted when. The note also makes quotas count that version.
+  // The same, and its row lacks the time. The note also makes quotas count that version.
   bool has_undated() const;
   void date_former(VersionedRows& rows, Reasons& reasons) const;
   // Another client has brought back the content of a former version. The file needs a row of its

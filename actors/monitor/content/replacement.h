@@ -1,4 +1,4 @@
-// Work that nobody waits for never makes data less safe. New bytes replace old ones only when they
+// Background work never makes data less safe. New bytes replace old ones only when they
 // have all copies or shards of their pool, however low `min_copies` is. The first packing, the
 // rewrite of a pack or of a fragmented file, and each move ask here: for the plan, and in the log.
 #pragma once

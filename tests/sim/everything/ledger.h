@@ -68,7 +68,7 @@ class Ledger {
  public:
   enum class End { done, refused, unknown };
 
-  // One operation, from its request to its answer. Meanwhile nobody else uses these paths, what is
+  // One operation, from its request to its answer. Meanwhile other users avoid these paths, what is
   // below them, or other names of their files.
   class Claim {
    public:

@@ -1,4 +1,4 @@
-// Somebody who works at random in the one tree, through one door.
+// A user who works at random in the one tree, through one door.
 #pragma once
 
 #include "tests/sim/everything/door.h"
