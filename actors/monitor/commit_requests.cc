@@ -7,6 +7,7 @@
 #include "actors/monitor/monitor_state.h"
 #include "actors/monitor/mounts/inode_paths.h"
 #include "actors/monitor/mounts/operations.h"
+#include "messages/doors/pack_format.h"
 #include "messages/encoding/crc32c.h"
 
 namespace dfs {
@@ -70,8 +71,7 @@ void Monitor::State::on(const Envelope& envelope, const CommitChanges& request) 
 }
 
 void Monitor::State::on(const Envelope& envelope, const CommitPack& request) {
-  const Result<void> good = check_pack(request.pack);
-  good ? change(envelope) : refuse(envelope, good.error());
+  commit(envelope, prepare_packed_files(request));
 }
 
 Result<void> Monitor::State::check_packs_on() {
@@ -81,15 +81,22 @@ Result<void> Monitor::State::check_packs_on() {
   return Error{Code::unsupported, "this cluster does not use packs; see dfsctl packs on"};
 }
 
-Result<void> Monitor::State::check_pack(const StoredPack& pack) {
+Result<bool> Monitor::State::prepare_pack(StoredPack& pack) {
   DFS_CHECK(check_packs_on());
   if (const char* const why = pack.invalid()) return Error{Code::malformed, why};
   DFS_CHECK(grants.check_upload_of(asker, pack.object.layout.object, pack.object.grant));
-  if (!pack.is_encrypted()) return {};
+  DFS_VALUE(const bool changed, end_transit(settings.transit_key(), pack));
+  if (!pack.is_encrypted()) return changed;
   CommitFile sealed = upload_of(pack);
   sealed.seal.cipher = Cipher::aes_256_gcm;
   sealed.seal.key = pack.key;
-  return pool_keys.check_seal(sealed);
+  DFS_CHECK(pool_keys.check_seal(sealed));
+  return false;
+}
+
+Result<std::string> Monitor::State::prepare_packed_files(CommitPack request) {
+  DFS_VALUE(const bool changed, prepare_pack(request.pack));
+  return changed ? encode(request) : std::string();
 }
 
 // Without packs, the heads would keep a whole file of this size for ever.
@@ -151,12 +158,15 @@ Result<std::string> Monitor::State::prepare_writes(const CommitWrites& request) 
 // A file that the batch makes belongs to the pool of the nearest directory that exists already.
 Result<std::string> Monitor::State::prepare_changes(const CommitChanges& request) {
   if (request.packs.size() > 1) return Error{Code::invalid, "a batch has one pack at most"};
-  for (const StoredPack& pack : request.packs) DFS_CHECK(check_pack(pack));
+  std::optional<CommitChanges> prepared;
+  for (StoredPack pack : request.packs) {
+    DFS_VALUE(const bool changed, prepare_pack(pack));
+    if (changed) prepared.emplace(request).packs = {std::move(pack)};
+  }
   std::set<Ino> with_room;
   const bool may_wrap = any_encrypted_pool(cluster()) != nullptr;
   std::map<Ino, Ino> made_in;
   const auto existing = [&](Ino ino) { return made_in.contains(ino) ? made_in[ino] : ino; };
-  std::optional<CommitChanges> prepared;
   for (size_t i = 0; i < request.changes.size(); ++i) {
     const QueuedChange& change = request.changes[i];
     if (change.type == Type::MakeInode && (may_wrap || cluster().map().pools.size() > 1)) {

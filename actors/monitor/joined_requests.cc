@@ -31,9 +31,14 @@ Result<std::string> prepare_joined(Monitor::State& head, const JoinedChange& cha
   return Error{Code::invalid, "this change needs a log entry of its own"};
 }
 
-bool is_good_pack(Monitor::State& head, const JoinedChange& change) {
-  const Result<CommitPack> commit = decode<CommitPack>(change.request.bytes);
-  return commit && head.check_pack(commit->pack);
+// An empty pack cannot be opened, so the entry leaves out all changes after a bad one.
+JoinedChange prepare_joined_pack(Monitor::State& head, JoinedChange change) {
+  Result<CommitPack> commit = decode<CommitPack>(change.request.bytes);
+  if (!commit) return {Type::CommitPack};
+  Result<std::string> prepared = head.prepare_packed_files(std::move(*commit));
+  if (!prepared) return {Type::CommitPack};
+  if (!prepared->empty()) change.request.bytes = std::move(*prepared);
+  return change;
 }
 
 }  // namespace
@@ -60,8 +65,7 @@ void Monitor::State::on(const Envelope& envelope, const JoinChanges& request) {
               change.trace};
   }
   if (const JoinedChange& last = request.changes.back(); last.type == Type::CommitPack) {
-    // An empty pack cannot be opened, so the entry leaves out all changes.
-    entry.changes.back() = is_good_pack(*this, last) ? last : JoinedChange{Type::CommitPack};
+    entry.changes.back() = prepare_joined_pack(*this, last);
   }
   change_with(envelope, JoinChanges::kType, encode(entry));
 }

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "actors/monitor/monitor_state.h"
+#include "messages/doors/pack_format.h"
 #include "messages/reasons.h"
 #include "messages/ticket.h"
 
@@ -40,7 +41,10 @@ void Monitor::State::on(const Envelope& envelope, const GetNodePass&) {
 // The grant opens any object. It gives an administrator no more than all files do.
 void Monitor::State::on(const Envelope& envelope, const OpenPack& request) {
   OpenedPack reply{grants.make(request.object, BlockRight::read, asker), request.key};
-  if (request.key.bytes.size() != kKeyBytes) {
+  if (is_in_transit(request.key)) {
+    const Result<Blob> key = out_of_transit(settings.transit_key(), request.object, request.key);
+    reply.key = key ? *key : Blob();
+  } else if (request.key.bytes.size() != kKeyBytes) {
     Rows rows(table);
     const Result<std::string> key =
         pool_keys.unwrapper(rows)(object_key_purpose(request.object), request.key.bytes);
@@ -49,11 +53,20 @@ void Monitor::State::on(const Envelope& envelope, const OpenPack& request) {
   answer_with(envelope, Result<OpenedPack>(std::move(reply)));
 }
 
+void Monitor::State::on(const Envelope& envelope, const ImportPack& request) {
+  ImportPack prepared = request;
+  const Result<bool> changed = end_transit(settings.transit_key(), prepared.pack);
+  if (!changed) return refuse(envelope, changed.error());
+  *changed ? change_with(envelope, ImportPack::kType, encode(prepared)) : change(envelope);
+}
+
 void Monitor::State::on(const Envelope& envelope, const GetGrantKeys& request) {
   const auto node = node_of(envelope.header.from);
   if (!node) return refuse(envelope, node.error());
   read(envelope, request, [this, node = *node](Rows&, const GetGrantKeys& asked) {
-    return Result<GrantKeys>(grants.keys_for(node, asked.verify_key));
+    GrantKeys told = grants.keys_for(node, asked.verify_key);
+    told.transit_key.bytes = settings.transit_key();
+    return Result<GrantKeys>(std::move(told));
   });
 }
 

@@ -124,7 +124,8 @@ struct Monitor::State : Service {
   void on(const Envelope& envelope, const CommitChanges& request);
   void on(const Envelope& envelope, const CommitPack& request);
   Result<void> check_packs_on();
-  Result<void> check_pack(const StoredPack& pack);
+  // Checks the pack. Returns whether it has changed its key into the form for the log.
+  Result<bool> prepare_pack(StoredPack& pack);
   Result<void> check_inline(const CommitFile& request, const std::string& path,
                             const std::string& pool = {});
   Result<void> check_room_for(const std::string& path, const std::string& pool = {});
@@ -133,6 +134,7 @@ struct Monitor::State : Service {
   Result<std::string> prepare_file(const CommitFile& request);
   Result<std::string> prepare_writes(const CommitWrites& request);
   Result<std::string> prepare_changes(const CommitChanges& request);
+  Result<std::string> prepare_packed_files(CommitPack request);
   Result<std::string> prepare_put(const PutKey& request);
   void commit(const Envelope& envelope, Result<std::string> prepared);
 
@@ -155,6 +157,7 @@ struct Monitor::State : Service {
   // Passes and keys (key_requests.cc).
   void on(const Envelope& envelope, const GetNodePass& request);
   void on(const Envelope& envelope, const OpenPack& request);
+  void on(const Envelope& envelope, const ImportPack& request);
   void on(const Envelope& envelope, const GetGrantKeys& request);
   void on(const Envelope& envelope, const RotateGrantKey& request);
   void on(const Envelope& envelope, const SetPool& request);

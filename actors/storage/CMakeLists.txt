@@ -11,6 +11,7 @@ dfs_library(dfs_storage
   grant_checker.cc
   membership.cc
   pacer.cc
+  pack_keys.cc
   pool_memory.cc
   reclaimer.cc
   scrubber.cc

@@ -133,7 +133,10 @@ void Copies::on(const Envelope& request, const ReadHints& wanted, std::vector<Po
       hint.found = headers[i].has_value();
       if (!hint.found) continue;
       hint.path = std::move(headers[i]->path_hint);
-      hint.file = headers[i]->file_hint;
+      Result<FileHint> file =
+          membership_.pack_keys().for_network(hint.object, headers[i]->file_hint);
+      if (!file) return (void)bus_.reply(reply_to(asker, ErrorReply::of(file.error())));
+      hint.file = std::move(*file);
       hint.epoch = headers[i]->epoch;
       hint.shard = std::move(headers[i]->shard);
     }

@@ -151,7 +151,9 @@ Task<Result<HintView>> Filler::hint_of(BlockKey key, FillSource source) {
   if (hints.size() != 1 || !hints.front().found || hints.front().path.size() > kPathBytesMax) {
     co_return error_of(Code::no_such_block, source, key, "its header could not be read");
   }
-  co_return std::move(hints.front());
+  HintView& hint = hints.front();
+  DFS_CO_VALUE(hint.file, membership_.pack_keys().for_disk(key.object, hint.file));
+  co_return std::move(hint);
 }
 
 template <Request R>

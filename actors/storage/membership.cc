@@ -17,6 +17,8 @@ constexpr Duration kAskDeadline = std::chrono::seconds(10);
 constexpr Duration kSayAgain = std::chrono::minutes(1);
 constexpr Duration kOwnGrantLasts = std::chrono::minutes(1);  // made anew with each warrant
 constexpr size_t kOwnGrantsMax = 1024;
+constexpr Duration kTransitKeyDeadline = std::chrono::seconds(1);
+constexpr Duration kTransitKeyPause = std::chrono::milliseconds(100);
 constexpr Duration kKeyPause = std::chrono::seconds(4);  // between looks at the keys of grants
 
 std::string reason_of(const Error& error) {
@@ -175,6 +177,7 @@ Task<Result<void>> Membership::accept(JoinReply reply) {
     co_return Error{Code::malformed, "the keys of grants have another length"};
   }
   take_keys(std::move(reply.grant_keys.bytes), std::move(reply.warrant));
+  pack_keys_.forget();  // the heads of a rebuild may have another one
   const bool subscribes = identity().node == 0 && !settings_.key.empty();
   if (reply.cluster != identity().cluster || reply.node != identity().node ||
       needs_grants != identity().needs_grants) {
@@ -199,7 +202,9 @@ Task<Result<void>> Membership::accept(JoinReply reply) {
   bus_.log(Level::info, "joined",
            {{"node", uint64_t{identity().node}}, {"cluster", identity().cluster}});
   joined_callback_();
-  if (needs_grants && !std::exchange(keeps_keys_, true)) scope_.spawn(keep_grant_keys());
+  const bool needs_keys = needs_grants || pack_keys_.waits();
+  if (needs_keys && !std::exchange(keeps_keys_, true)) scope_.spawn(keep_grant_keys());
+  if (pack_keys_.waits() && !awaits_transit_key_) scope_.spawn(await_transit_key());
   bus_.cancel(heartbeat_timer_);
   beat();
   if (epoch() < reply.epoch || reply.epoch == 0) want_map();
@@ -241,16 +246,30 @@ std::string Membership::own_grant(ObjectId object, BlockRight right) {
 Task<void> Membership::keep_grant_keys() {
   while (true) {
     DFS_AWAIT(sleep(bus_, kKeyPause));
-    if (!identity().needs_grants) continue;
-    CallOptions options;
-    options.deadline = kAskDeadline;
-    GetGrantKeys request{{signer_.verify_keys()}};
-    Result<Answer<GetGrantKeys>> answer =
-        DFS_AWAIT(calls_.ask<GetGrantKeys>("monitor", std::move(request), std::move(options)));
-    if (!answer || !are_grant_keys(answer->message.keys.bytes)) continue;
-    GrantKeys& told = answer->message;
-    take_keys(std::move(told.keys.bytes), std::move(told.warrant), std::move(told.tag_keys));
+    if (identity().needs_grants || !settings_.key.empty()) DFS_AWAIT(fetch_keys(kAskDeadline));
   }
+}
+
+Task<void> Membership::await_transit_key() {
+  awaits_transit_key_ = true;
+  while (pack_keys_.waits()) {
+    DFS_AWAIT(fetch_keys(kTransitKeyDeadline));
+    if (pack_keys_.waits()) DFS_AWAIT(sleep(bus_, kTransitKeyPause));
+  }
+  awaits_transit_key_ = false;
+}
+
+Task<void> Membership::fetch_keys(Duration deadline) {
+  CallOptions options;
+  options.deadline = deadline;
+  GetGrantKeys request{{signer_.verify_keys()}};
+  Result<Answer<GetGrantKeys>> answer =
+      DFS_AWAIT(calls_.ask<GetGrantKeys>("monitor", std::move(request), std::move(options)));
+  if (!answer) co_return;
+  GrantKeys& told = answer->message;
+  pack_keys_.learn(std::move(told.transit_key.bytes));
+  if (!are_grant_keys(told.keys.bytes)) co_return;
+  take_keys(std::move(told.keys.bytes), std::move(told.warrant), std::move(told.tag_keys));
 }
 
 void Membership::beat() {

@@ -11,6 +11,7 @@
 
 #include "actors/disk.h"
 #include "actors/storage/directories.h"
+#include "actors/storage/pack_keys.h"
 #include "broker/announcer.h"
 #include "broker/calls.h"
 #include "broker/task.h"
@@ -61,6 +62,7 @@ class Membership {
   // To read the object's blocks from another node, and to ask it for all else.
   Blob grant_to_read(ObjectId object);
   std::string pass();
+  const PackKeys& pack_keys() const { return pack_keys_; }
 
   // The newest map this node has heard of; epoch 0 and empty before the first.
   const ClusterMap& map() const { return map_; }
@@ -101,6 +103,8 @@ class Membership {
   Task<Result<void>> accept(JoinReply reply);
   Task<void> fetch_map();
   Task<void> keep_grant_keys();
+  Task<void> await_transit_key();
+  Task<void> fetch_keys(Duration deadline);
   void take_keys(std::string keys, Blob warrant, Blob tag_keys = {});
   std::string own_grant(ObjectId object, BlockRight right);
   void adopt(ClusterMap map);
@@ -122,10 +126,12 @@ class Membership {
   const GrantSigner signer_;
   Blob warrant_;
   std::unordered_map<ObjectId, std::string> own_grants_;  // with this warrant; 0: the pass
+  PackKeys pack_keys_{!settings_.key.empty(), settings_.random_bytes};
   bool joined_ = false;
   bool joining_ = false;
   bool fetching_ = false;
   bool keeps_keys_ = false;
+  bool awaits_transit_key_ = false;
   ClusterMap map_;
   std::map<GroupId, size_t> groups_;  // place in map_.groups
   std::map<NodeId, size_t> nodes_;    // place in map_.nodes

@@ -113,7 +113,7 @@ struct Storage::State {
             b, calls, disk, membership, [this] { return store.usable_paths(); }, s.key,
             s.random_bytes(kArchiveSecretBytesMax)),
         uploads(
-            b, calls, store,
+            b, calls, store, membership.pack_keys(),
             {.writes_max = s.writes_max,
              .memory_bytes_max = s.memory_bytes_max,
              .upload_idle_max = s.upload_idle_max,

@@ -25,11 +25,12 @@ WriteBlockReply taken(const WriteBlock& part) {
 
 }  // namespace
 
-Uploads::Uploads(Bus& bus, Calls& calls, Volumes& store, UploadSettings settings, Admit admit,
-                 Known known)
+Uploads::Uploads(Bus& bus, Calls& calls, Volumes& store, const PackKeys& pack_keys,
+                 UploadSettings settings, Admit admit, Known known)
     : bus_(bus),
       calls_(calls),
       store_(store),
+      pack_keys_(pack_keys),
       settings_(std::move(settings)),
       admit_(std::move(admit)),
       known_(std::move(known)) {}
@@ -108,6 +109,7 @@ Result<Uploads::AttemptPtr> Uploads::new_attempt(const Envelope& request, const 
   for (const ChainNode& next : part.chain) {
     if (auto known = known_(next); !known) return known.error();
   }
+  DFS_VALUE(FileHint hint, pack_keys_.for_disk(part.object, part.file_hint));
   const Key key{{part.object, part.index, part.group}, part.upload};
   // A sender has one attempt at a block: a new one means that it gave up the old.
   std::vector<AttemptPtr> replaced;
@@ -130,7 +132,7 @@ Result<Uploads::AttemptPtr> Uploads::new_attempt(const Envelope& request, const 
   attempt->touched = bus_.now();
   const bool frees = part.frees && uid.value_or(kAdminUid) == kAdminUid;
   attempt->write = store_.begin(
-      {key.block, part.epoch, part.capacity, part.path_hint, frees, part.file_hint, frees});
+      {key.block, part.epoch, part.capacity, part.path_hint, frees, std::move(hint), frees});
   attempts_.emplace(key, attempt);
   if (watch_timer_ == 0) watch_timer_ = bus_.after(kWatchPeriod, [this] { watch(); });
   return attempt;

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/storage/pack_keys.h"
 #include "actors/storage/volumes.h"
 #include "broker/calls.h"
 #include "broker/task.h"
@@ -29,8 +30,8 @@ class Uploads {
   using Admit = std::function<Result<void>(GroupId, Epoch)>;
   // `known` says whether a node of a chain is where the writer says.
   using Known = std::function<Result<void>(const ChainNode&)>;
-  Uploads(Bus& bus, Calls& calls, Volumes& store, UploadSettings settings, Admit admit,
-          Known known);
+  Uploads(Bus& bus, Calls& calls, Volumes& store, const PackKeys& pack_keys,
+          UploadSettings settings, Admit admit, Known known);
   ~Uploads();
   Uploads(const Uploads&) = delete;
   Uploads& operator=(const Uploads&) = delete;
@@ -105,6 +106,7 @@ class Uploads {
   Bus& bus_;
   Calls& calls_;
   Volumes& store_;
+  const PackKeys& pack_keys_;
   const UploadSettings settings_;
   const Admit admit_;
   const Known known_;

@@ -4,6 +4,7 @@
 #include "messages/crypto/cipher.h"
 #include "messages/crypto/hashes.h"
 #include "messages/encoding/crc32c.h"
+#include "messages/key_wrap.h"
 
 namespace dfs {
 
@@ -83,6 +84,36 @@ uint64_t proof_of_member(std::string_view secret, ObjectId member) {
     proof = proof << 8 | static_cast<uint8_t>(byte);
   }
   return proof;
+}
+
+std::string transit_key_of(std::string_view secret) {
+  return secret.empty() ? std::string() : hmac_sha256(secret, "zdfs transit key of packs 1");
+}
+
+// No key of a pool has the id 0.
+bool is_in_transit(const Blob& pack_key) {
+  return pack_key.bytes.size() == kWrapBytes + kKeyBytes && wrapped_with(pack_key.bytes) == 0;
+}
+
+Blob into_transit(const std::string& transit_key, ObjectId pack, const Blob& bare,
+                  const RandomBytes& random) {
+  return {wrap({0, transit_key}, object_key_purpose(pack), bare.bytes, random)};
+}
+
+Result<Blob> out_of_transit(const std::string& transit_key, ObjectId pack, const Blob& wrapped) {
+  if (transit_key.size() == kKeyBytes) {
+    Result<std::string> bare = unwrap({0, transit_key}, object_key_purpose(pack), wrapped.bytes);
+    if (bare) return Blob{std::move(*bare)};
+  }
+  return Error{Code::corrupt,
+               "the key of the pack is not the one that was planned for it; give every head the "
+               "same sealing.key"};
+}
+
+Result<bool> end_transit(const std::string& transit_key, StoredPack& pack) {
+  if (!is_in_transit(pack.key)) return false;
+  DFS_VALUE(pack.key, out_of_transit(transit_key, pack.object.layout.object, pack.key));
+  return true;
 }
 
 Result<uint64_t> end_of_table(std::string_view header) {

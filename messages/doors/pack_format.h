@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "messages/doors/packs.h"
+#include "messages/secure_random.h"
 
 namespace dfs {
 
@@ -44,6 +45,18 @@ Result<std::string> open_member(const PackMember& member, std::string_view store
 // PackEntry::proof. Clients write tables too, but only the heads have the secret, and no user can
 // open a table of theirs.
 uint64_t proof_of_member(std::string_view secret, ObjectId member);
+
+// The data port may be plain. So in a cluster with keys, the key of a pack passes it only wrapped:
+// with the key of an encrypted pool, or else with the transit key, which heads and nodes have.
+inline constexpr uint32_t kTransitLevel = 11;
+std::string transit_key_of(std::string_view secret);  // empty if `secret` is
+bool is_in_transit(const Blob& pack_key);
+Blob into_transit(const std::string& transit_key, ObjectId pack, const Blob& bare,
+                  const RandomBytes& random);
+// `corrupt` if another transit key has wrapped it, or if it belongs to another pack.
+Result<Blob> out_of_transit(const std::string& transit_key, ObjectId pack, const Blob& wrapped);
+// Gives the pack the key that the log is to have. False if it has that already.
+Result<bool> end_transit(const std::string& transit_key, StoredPack& pack);
 
 // Where the table ends, by the first kPackHeaderBytes of a pack.
 Result<uint64_t> end_of_table(std::string_view header);

@@ -178,19 +178,18 @@ def only_administrators_see_the_key_of_a_pack(t):
     name = {"object": pack["layout"]["object"], "index": 0, "group": route["group"]}
     admins_pass = wire.ask(GET_NODE_PASS, {}, ticket=admin.ticket())[1]["pass"]
     [hint] = wire.ask(READ_HINTS, {"blocks": [name]}, ticket=admins_pass, **node)[1]["hints"]
-    key = hint["file"]["sealed_path"]
+    opening = {"object": name["object"], "key": hint["file"]["sealed_path"]}
+    key = wire.ask(OPEN_PACK, opening, ticket=admin.ticket())[1]["key"]
     check_equal(len(key), 32, "bytes of the key that an administrator sees")
 
     listed = wire.ask(LIST_BLOCKS, {}, ticket=admins_pass, **node)
     check_equal(len(listed[1]["blocks"]), 1, "blocks in the list of the node")
-    check(key not in wire.msgpack.packb([page, listed]), "the key is in the slices or in the list")
+    check(key not in wire.msgpack.packb([page, listed, hint]), "the key is in another answer")
     for shown in (b"", ada.ticket(), pack["grant"]):
         code = wire.code(READ_HINTS, {"blocks": [name]}, ticket=shown, **node)
         check_equal(code, DENIED, "hints without a pass")
     check_equal(wire.code(GET_NODE_PASS, {}), DENIED, "a pass for ada")
-    opening = {"object": name["object"], "key": key}
     check_equal(wire.code(OPEN_PACK, opening), DENIED, "OpenPack by ada")
-    check_equal(wire.code(OPEN_PACK, opening, ticket=admin.ticket()), OK, "OpenPack by admin")
     ada.ctl("rebuild", "--dry-run", wanted=5)
     check_equal(admin.ctl("--json", "rebuild", "--dry-run").json[-1]["certain"], 10, "a dry run")
 

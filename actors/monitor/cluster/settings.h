@@ -15,6 +15,7 @@
 #include "messages/cluster/requester.h"
 #include "messages/cluster/servers.h"
 #include "messages/crypto/grant.h"
+#include "messages/doors/pack_format.h"
 #include "messages/key_wrap.h"
 
 namespace dfs {
@@ -97,6 +98,9 @@ struct MonitorSettings {
   // The heads keep the bytes of a small file for so long. A half-dead pack waits as long.
   Duration pack_after = std::chrono::minutes(1);
   uint64_t unpacked_bytes_max = 1 << 30;  // then writers of small files wait for the packer
+
+  // Of packs (pack_format.h). Without encrypted links, no node could learn it in secret.
+  std::string transit_key() const { return secure ? transit_key_of(archive.secret) : ""; }
 };
 
 }  // namespace dfs

@@ -87,7 +87,8 @@ Task<Result<void>> PackCopier::commit(const PackDraft& draft, WrittenPack pack) 
   PackObjects command{std::move(pack.stored), draft.moves, draft.changes_pool};
   for (size_t i = 0; i < command.moves.size(); ++i) command.moves[i].pack_offset = pack.offsets[i];
   command.pack.object.grant = {};
-  return apply_command(head_, std::move(command));
+  DFS_CO_CHECK(end_transit(head_.settings.transit_key(), command.pack));
+  co_return DFS_AWAIT(apply_command(head_, std::move(command)));
 }
 
 }  // namespace dfs

@@ -23,6 +23,15 @@ constexpr size_t kWaitingPlansMax = 4096;
 constexpr uint64_t kHintMax = 1ull << 62;  // what a writer says of the size may be anything
 constexpr uint64_t kBandsPlanned = 16;     // the route of a band is long
 
+// The writer shows this to the nodes in place of the bare key, as it does in an encrypted pool.
+Blob key_for_transit(const Leadership& head, const PlanFile& request, ObjectId pack) {
+  const std::string transit_key = head.settings.transit_key();
+  if (transit_key.empty() || request.key.bytes.empty() || head.replica.level() < kTransitLevel) {
+    return {};
+  }
+  return into_transit(transit_key, pack, request.key, head.settings.random_bytes);
+}
+
 Error writer_is_old(const PoolView& pool) {
   return Error{Code::unsupported,
                "the pool " + shown(pool.name) + " has an erasure code, and this client writes " +
@@ -108,6 +117,8 @@ void UploadKeeper::plan_now(const Envelope& envelope, const PlanFile& request,
     auto wrapped = pool_keys_.wrap_key(request, *pool, ids_.first);
     if (!wrapped) return head_.service.refuse(envelope, wrapped.error());
     reply.wrapped_key = std::move(*wrapped);
+    if (request.pack && !pool->encrypted)
+      reply.wrapped_key = key_for_transit(head_, request, ids_.first);
     reply.object = ids_.first++;
     if (--ids_.count == 0) ids_ = std::exchange(next_ids_, {});
     reserve_objects();

@@ -8,6 +8,7 @@ dfs_test_suite(storage
   membership_test.cc
   moved_test.cc
   pacer_test.cc
+  pack_keys_test.cc
   pool_memory_test.cc
   reclaimer_test.cc
   scrubber_test.cc
