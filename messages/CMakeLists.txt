@@ -18,10 +18,12 @@ dfs_library(dfs_messages
   doors/key_events.cc
   doors/mounts.cc
   doors/packs.cc
+  doors/principals.cc
   doors/rights.cc
   doors/shares.cc
   doors/slices.cc
   encoding/crc32c.cc
+  encoding/json.cc
   encoding/names.cc
   encoding/sparse.cc
   erasure/cells.cc

@@ -63,7 +63,6 @@ dfs_library(dfs_gateway
   rest/file_handlers.cc
   rest/group_handlers.cc
   rest/handlers.cc
-  rest/json.cc
   rest/link_handlers.cc
   rest/look_handlers.cc
   rest/past_handlers.cc
@@ -102,8 +101,6 @@ dfs_library(dfs_gateway
   s3/formats/lifecycle.cc
   s3/formats/notification.cc
   s3/formats/parts.cc
-  s3/formats/policy.cc
-  s3/formats/policy_conditions.cc
   s3/formats/xml.cc
   s3/front.cc
   s3/headers.cc
@@ -115,8 +112,13 @@ dfs_library(dfs_gateway
   s3/object_lock.cc
   s3/operations.cc
   s3/patient_answer.cc
+  s3/policies/conditions.cc
+  s3/policies/intent.cc
+  s3/policies/policy.cc
+  s3/policies/ruling.cc
   s3/post_form.cc
   s3/reads.cc
+  s3/request_facts.cc
   s3/signature.cc
   s3/signature_v2.cc
   s3/signers.cc

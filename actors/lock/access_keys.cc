@@ -97,6 +97,7 @@ class AccessKeys {
     if (!owner || owner->uid != bucket.uid || owner->locked) return bucket;
     lock::SessionRow session;
     session.user = name->user;
+    session.token = true;  // so it holds while the owner must change the password
     session.below = request.bucket;
     session.issued_ms = now_ms_;
     session.expires_ms = gateway.session.expires_ms;

@@ -25,6 +25,7 @@ dfs_library(dfs_monitor
   buckets/expiry.cc
   buckets/key_events.cc
   buckets/key_files.cc
+  buckets/key_labels.cc
   buckets/key_steps.cc
   buckets/key_uploads.cc
   buckets/key_versions.cc
@@ -172,6 +173,7 @@ dfs_library(dfs_monitor
   tree/make_dir.cc
   tree/moments.cc
   tree/names.cc
+  tree/policy_principals.cc
   tree/prune_orphans.cc
   tree/quotas.cc
   tree/remove.cc

@@ -5,6 +5,7 @@
 
 #include "actors/client/local_attributes.h"
 #include "actors/mount/file_system.h"
+#include "messages/doors/buckets.h"
 
 namespace dfs::mount {
 
@@ -94,6 +95,9 @@ Task<Result<void>> FileSystem::set_acl(Who who, ChangeXattr request) {
 Task<Result<void>> FileSystem::set_xattr(Who who, ChangeXattr request) {
   if (is_acl(request.xattr.name)) co_return DFS_AWAIT(set_acl(who, request));
   if (bad_xattr(request.xattr.name) != nullptr) co_return posix_error(EOPNOTSUPP);
+  // The metadata of S3 ends with the next commit, so the earlier writes come first.
+  const FilePointer file = find_file(request.ino);
+  if (file && request.xattr.name.starts_with(kMetadataPrefix)) DFS_AWAIT(file->commit_all());
   const Instant asked = common_.bus.now();
   DFS_AWAIT_VALUE(const InodesChanged reply,
                   ask_by_path(who, path_or_descriptor(request.ino), request, request.ino));

@@ -22,6 +22,7 @@ using BucketDocuments = std::map<std::string, std::string>;
 namespace document {
 inline constexpr const char* kPolicy = "policy";               // JSON
 inline constexpr const char* kPublicPolicy = "public-policy";  // "yes" if it lets everybody in
+inline constexpr const char* kPrincipals = "principals";       // only heads set it: principals.h
 inline constexpr const char* kGrants = "grants";               // "READ:everybody WRITE:1001"
 inline constexpr const char* kObjectGrants = "object-grants";  // "yes" once a key has had grants
 inline constexpr const char* kPublicBlocks = "public-blocks";  // the names of those that are on

@@ -21,6 +21,8 @@
 
 namespace dfs {
 
+// From this level on, tags and grants end with their content, whichever door wrote it.
+inline constexpr uint32_t kLabelsLevel = 11;
 inline constexpr size_t kKeyNameBytesMax = 1024;  // of a new key
 inline constexpr uint32_t kPartsMax = 10'000;
 inline constexpr size_t kUploadsMax = 10'000;  // unfinished, in one bucket
@@ -34,6 +36,7 @@ using Metadata = std::map<std::string, std::string>;
 inline constexpr const char* kMetadataPrefix = "user.s3.";
 inline constexpr const char* kTagsMetadata = "tags";
 inline constexpr const char* kGrantsMetadata = "grants";
+inline constexpr const char* kLabeledMetadata = "labeled";     // the content that got these two
 inline constexpr const char* kKeyCheckMetadata = "key-check";  // of an upload, in hex
 inline constexpr const char* kPoolMetadata = "pool";           // of an upload with a storage class
 inline constexpr const char* kStandardClass = "STANDARD";
@@ -77,7 +80,9 @@ struct BucketView {
   BucketDocuments documents = {};  // only for the owner and administrators
   std::string publicity = {};      // publicity_of() them
   std::string class_pool = {};     // of the storage class in the question, if a pool has that name
-  DFS_MESSAGE(BucketView, uid, settings, encrypted, documents, publicity, class_pool)
+  bool binds_principals = false;   // the heads bind the names in a policy to ids
+  DFS_MESSAGE(BucketView, uid, settings, encrypted, documents, publicity, class_pool,
+              binds_principals)
 };
 // Describes a bucket. With `key`, it checks that the asker may write that key.
 struct GetBucket {

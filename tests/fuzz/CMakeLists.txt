@@ -27,14 +27,15 @@ add_executable(fuzz_s3_formats
   s3_formats.cc
   ${PROJECT_SOURCE_DIR}/actors/gateway/http/http.cc
   ${PROJECT_SOURCE_DIR}/actors/gateway/http/http_time.cc
+  ${PROJECT_SOURCE_DIR}/actors/gateway/http/networks.cc
   ${PROJECT_SOURCE_DIR}/actors/gateway/http/text.cc
-  ${PROJECT_SOURCE_DIR}/actors/gateway/rest/json.cc
   ${PROJECT_SOURCE_DIR}/actors/gateway/s3/formats/errors.cc
   ${PROJECT_SOURCE_DIR}/actors/gateway/s3/formats/form.cc
   ${PROJECT_SOURCE_DIR}/actors/gateway/s3/formats/form_policy.cc
-  ${PROJECT_SOURCE_DIR}/actors/gateway/s3/formats/policy.cc
-  ${PROJECT_SOURCE_DIR}/actors/gateway/s3/formats/policy_conditions.cc)
-target_link_libraries(fuzz_s3_formats PRIVATE dfs_messages)
+  ${PROJECT_SOURCE_DIR}/actors/gateway/s3/policies/conditions.cc
+  ${PROJECT_SOURCE_DIR}/actors/gateway/s3/policies/policy.cc
+  ${PROJECT_SOURCE_DIR}/messages/crypto/hashes.cc)
+target_link_libraries(fuzz_s3_formats PRIVATE dfs_messages sodium)
 # The linker drops the functions that need OpenSSL, which the fuzzer never calls.
 target_compile_options(fuzz_s3_formats PRIVATE -ffunction-sections)
 target_link_options(fuzz_s3_formats PRIVATE -fsanitize=fuzzer -fuse-ld=lld -Wl,--gc-sections)

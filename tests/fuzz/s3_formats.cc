@@ -1,6 +1,6 @@
 // Any bytes as a policy, as the policy of a form, and as a form. The first byte chooses.
 #include "actors/gateway/s3/formats/form_policy.h"
-#include "actors/gateway/s3/formats/policy.h"
+#include "actors/gateway/s3/policies/policy.h"
 
 namespace {
 

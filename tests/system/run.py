@@ -36,6 +36,7 @@ FILES = """
     gateway_refusals completion tree_links tree_doors s3_metadata mount_differential
     behind_proxies shared_with_me busy_gateways
     webdav_rules zip_readers
+    s3_effects packs_on_the_wire
     mount_chaos mount_leases mount_write_back mount_keeper packs packs_recovery python_packs
     servers server_troubles python_package python_fsspec rolling_upgrade
     codes code_doors cold_data jobs restore_moves""".split()

@@ -4,12 +4,10 @@
 #include <string>
 #include <string_view>
 
+#include "messages/encoding/json.h"
 #include "messages/message.h"
 
 namespace dfs::gateway {
-
-// The msgpack of one JSON value (RFC 8259). `malformed` says at which byte it is none.
-Result<std::string> msgpack_of(std::string_view json);
 
 // `malformed` also when a field has the wrong type, or for what T::invalid() says.
 template <Fielded T>

@@ -3,11 +3,15 @@
 #pragma once
 
 #include "actors/gateway/s3/call.h"
+#include "actors/gateway/s3/policies/intent.h"
 
 namespace dfs::gateway::s3 {
 
-// `action` is that of a policy without "s3:", as for the latest version. It sets `call.lent`.
-Task<Result<void>> authorize(Call& call, std::string action);
+// `action` is that of a policy without "s3:", as for the latest version. It sets `call.lent`. A
+// flow calls it again when it has learned more of its intent.
+Task<Result<void>> authorize(Call& call, std::string action, Intent intent = {});
+// The same for a part of an upload, or for its end. They give an object what the upload has got.
+Task<Result<void>> authorize_upload(Call& call, std::string source = {});
 // The same asker, for another key. It needs authorize() before it may be used.
 Task<Result<Call>> call_for(const Call& call, KeyName name);
 // Checks x-amz-expected-bucket-owner, or another header of that kind.

@@ -1,6 +1,7 @@
 // GetBucketAcl, PutBucketAcl, GetObjectAcl and PutObjectAcl.
 #include "actors/gateway/s3/acls.h"
 
+#include "actors/gateway/s3/access.h"
 #include "actors/gateway/s3/headers.h"
 #include "actors/gateway/s3/key_content.h"
 #include "actors/gateway/s3/operations.h"
@@ -58,6 +59,18 @@ Task<Result<std::string>> admit_for_object(const Call& call, const Grants& grant
   co_return bound_to(call.name.path(), text);
 }
 
+// A canned ACL gives full control to the owner of the object, who is known only after the judgment.
+Grants grants_for_owner(const WantedAcl& acl, uint32_t owner) {
+  return acl.canned.empty() ? acl.grants : *canned_grants(acl.canned, owner);
+}
+
+Task<Result<std::optional<Grants>>> grants_in_body(Call& call, bool is_needed) {
+  if (!is_needed && call.request.body->size() == 0) co_return std::optional<Grants>();
+  DFS_AWAIT_VALUE(const Element wanted, call.read_xml("AccessControlPolicy"));
+  DFS_CO_VALUE(Grants grants, grants_in(wanted));
+  co_return std::optional(std::move(grants));
+}
+
 struct StoredList {
   uint32_t owner = 0;
   std::string text = {};
@@ -77,11 +90,10 @@ Task<Result<StoredList>> stored_list(Call& call) {
 
 }  // namespace
 
-Task<Result<void>> add_grants(const Call& call, Metadata& metadata) {
+Task<Result<void>> add_grants(const Call& call, WantedAcl acl, Metadata& metadata) {
   const uint32_t owner = call.session().uid;
-  DFS_CO_VALUE(const std::optional<Grants> grants, grants_in(call.request, owner));
-  if (!grants) co_return Result<void>();
-  DFS_AWAIT_VALUE(const std::string text, admit_for_object(call, *grants, owner));
+  const Grants grants = grants_for_owner(acl, owner);
+  DFS_AWAIT_VALUE(const std::string text, admit_for_object(call, grants, owner));
   if (!text.empty()) metadata[kGrantsMetadata] = text;
   co_return Result<void>();
 }
@@ -92,19 +104,18 @@ Result<void> check_ownership(const std::string& name) {
                "the ownership is BucketOwnerEnforced, BucketOwnerPreferred or ObjectWriter");
 }
 
-Task<Result<BucketDocuments>> first_documents(const Call& call) {
+Task<Result<BucketDocuments>> first_documents(const Call& call, std::optional<WantedAcl> acl) {
   BucketRules rules{.may_be_public = call.settings.may_be_public};
   if (const std::string name = call.request.header("x-amz-object-ownership"); !name.empty()) {
     DFS_CO_CHECK(check_ownership(name));
     rules.documents[document::kOwnership] = name;
   }
   const uint32_t owner = call.session().uid;
-  DFS_CO_VALUE(const std::optional<Grants> grants, grants_in(call.request, owner));
-  if (!grants || *grants == private_grants(owner)) co_return rules.documents;
+  if (!acl || acl->grants == private_grants(owner)) co_return rules.documents;
   if (!rules.has_acls()) {
     co_return fault("InvalidBucketAclWithObjectOwnership", "BucketOwnerEnforced turns ACLs off");
   }
-  DFS_AWAIT_VALUE(rules.documents[document::kGrants], admit(call, rules, *grants, owner));
+  DFS_AWAIT_VALUE(rules.documents[document::kGrants], admit(call, rules, acl->grants, owner));
   co_return rules.documents;
 }
 
@@ -129,24 +140,24 @@ Reply get_acl(Call& call) {
 }
 
 Reply put_acl(Call& call) {
+  Intent intent;
+  DFS_CO_VALUE(intent.acl, acl_in_headers(call.request, call.rules->uid));
+  DFS_AWAIT_VALUE(const std::optional<Grants> in_body, grants_in_body(call, !intent.acl));
+  if (!intent.acl) intent.acl = WantedAcl{*in_body, call.rules->uid};
+  DFS_AWAIT_OK(authorize(call, call.operation->name, intent));
   DFS_AWAIT_VALUE(const StoredList list, stored_list(call));
-  DFS_CO_VALUE(std::optional<Grants> grants, grants_in(call.request, list.owner));
-  if (!grants || call.request.body->size() > 0) {
-    DFS_AWAIT_VALUE(const Element wanted, call.read_xml("AccessControlPolicy"));
-    DFS_CO_VALUE(Grants in_body, grants_in(wanted));
-    if (grants && *grants != in_body) {
-      co_return fault("UnexpectedContent", "the headers and the body have different ACLs");
-    }
-    grants = std::move(in_body);
+  const Grants grants = grants_for_owner(*intent.acl, list.owner);
+  if (in_body && *in_body != grants) {
+    co_return fault("UnexpectedContent", "the headers and the body have different ACLs");
   }
-  if (grants_text(*grants, list.owner) == list.text) co_return HttpResponse();
+  if (grants_text(grants, list.owner) == list.text) co_return HttpResponse();
   if (call.name.key.empty()) {
     BucketDocuments documents;
-    DFS_AWAIT_VALUE(documents[document::kGrants], admit(call, *call.rules, *grants, list.owner));
+    DFS_AWAIT_VALUE(documents[document::kGrants], admit(call, *call.rules, grants, list.owner));
     DFS_AWAIT_OK(call.set_documents(documents));
     co_return HttpResponse();
   }
-  DFS_AWAIT_VALUE(const std::string text, admit_for_object(call, *grants, list.owner));
+  DFS_AWAIT_VALUE(const std::string text, admit_for_object(call, grants, list.owner));
   DFS_AWAIT_VALUE(const auto changed, call.ask(ChangeKey{call.name, KeyAction::set_grants, text}));
   co_return changed_response(changed);
 }

@@ -40,7 +40,12 @@ Task<Result<OpenedBucket>> KnownBuckets::open(std::string path) {
 SharedRules KnownBuckets::read(const std::string& path, OpenedBucket bucket) const {
   BucketRules rules{true, bucket.uid, std::move(bucket.documents), settings_.may_be_public};
   if (const std::string json = rules.text_of(document::kPolicy); !json.empty()) {
-    rules.policy = Policy::parse(json, path.substr(path.rfind('/') + 1));
+    if (const std::string ids = rules.text_of(document::kPrincipals); !ids.empty()) {
+      const Result<BoundPrincipals> bound = decode<BoundPrincipals>(ids);
+      rules.principals = bound ? *bound : BoundPrincipals();
+    }
+    rules.policy = Policy::parse(json, path.substr(path.rfind('/') + 1),
+                                 rules.principals ? &*rules.principals : nullptr);
     if (rules.policy && rules.blocks("RestrictPublicBuckets")) {
       rules.policy->drop_public_statements();
     }

@@ -4,7 +4,7 @@
 
 #include "actors/gateway/common/sessions.h"
 #include "actors/gateway/s3/formats/grants.h"
-#include "actors/gateway/s3/formats/policy.h"
+#include "actors/gateway/s3/policies/policy.h"
 #include "actors/gateway/s3/settings.h"
 #include "messages/doors/bucket_rules.h"
 #include "messages/remembered.h"
@@ -19,6 +19,7 @@ struct BucketRules {
   std::string text_of(const char* name) const;  // of a document; empty if there is none
   bool blocks(const char* block) const;
   bool has_acls() const { return text_of(document::kOwnership) != "BucketOwnerEnforced"; }
+  bool names_groups() const { return policy && policy->names_groups(); }
   // Without those that a setting of the bucket cancels.
   Grants in_force(Grants grants) const;
 
@@ -27,6 +28,7 @@ struct BucketRules {
   BucketDocuments documents = {};
   bool may_be_public = true;
   Result<Policy> policy = Policy();  // as it is in force
+  std::optional<BoundPrincipals> principals = {};
   Element cors = {};
   Lifecycle lifecycle = {};
   std::string ticket = {};  // of the owner, as text

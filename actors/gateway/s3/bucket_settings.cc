@@ -1,10 +1,13 @@
 // The documents of a bucket, and the settings that are the same for all buckets.
+#include <span>
+
 #include "actors/gateway/s3/acls.h"
 #include "actors/gateway/s3/formats/cors.h"
 #include "actors/gateway/s3/formats/lifecycle.h"
 #include "actors/gateway/s3/headers.h"
 #include "actors/gateway/s3/operations.h"
 #include "messages/encoding/sparse.h"
+#include "messages/user_names.h"
 
 namespace dfs::gateway::s3 {
 
@@ -68,6 +71,42 @@ Reply store_text(const Call& call, std::string text) {
   co_return HttpResponse();
 }
 
+// Empty if that user or group is gone.
+std::string present_name(const UserNames& names, bool is_group, uint32_t id) {
+  const auto user = std::ranges::find(names.names, id, &UserName::uid);
+  const auto group = std::ranges::find(names.groups, id, &GroupName::gid);
+  if (is_group) return group == names.groups.end() ? "" : group->group;
+  return user == names.names.end() ? "" : user->user;
+}
+
+// An owner edits this text and stores it again. So each name in it must still mean the same id: a
+// renamed principal gets its new name, and a removed one its number.
+Task<Result<std::string>> with_present_names(const Call& call, std::string policy) {
+  if (!call.rules->principals || call.session().user.empty()) co_return policy;
+  const BoundPrincipals& bound = *call.rules->principals;
+  const std::vector<Mention> mentions = mentions_in(policy);
+  std::map<std::string, Principal> others;
+  for (size_t begin = 0; begin < mentions.size(); begin += GetUserNames::kMax) {
+    const auto page =
+        std::span(mentions).subspan(begin, std::min(GetUserNames::kMax, mentions.size() - begin));
+    GetUserNames request;
+    for (const Mention& each : page) {
+      const std::optional<uint32_t> id = bound.id_of(each.principal);
+      if (id) (each.principal.is_group() ? request.gids : request.uids).push_back(*id);
+    }
+    DFS_AWAIT_VALUE(const UserNames names, call.client().user_names(request));
+    for (const Mention& each : page) {
+      const Principal& written = each.principal;
+      const std::optional<uint32_t> id = bound.id_of(written);
+      if (!id || id == id_as_name(written)) continue;
+      const std::string name = present_name(names, written.is_group(), *id);
+      if (folded_name(name) == folded_name(written.name)) continue;
+      others[written.arn()] = {written.kind, name.empty() ? std::to_string(*id) : name};
+    }
+  }
+  co_return with_principals(policy, others);
+}
+
 HttpResponse with_type(const char* type, std::string text) {
   return {200, {{"Content-Type", type}}, std::move(text)};
 }
@@ -75,14 +114,18 @@ HttpResponse with_type(const char* type, std::string text) {
 }  // namespace
 
 Reply get_policy(Call& call) {
-  DFS_AWAIT_VALUE(std::string text, stored_text(call));
+  DFS_AWAIT_VALUE(const std::string stored, stored_text(call));
+  DFS_AWAIT_VALUE(std::string text, with_present_names(call, stored));
   co_return with_type("application/json", std::move(text));
 }
 
 Reply put_policy(Call& call) {
   DFS_AWAIT_VALUE(const std::string json, call.read_text(kPolicyBytesMax));
-  DFS_AWAIT_OK(call.refresh_rules());
+  DFS_AWAIT_VALUE(const BucketView bucket, call.refresh_rules());
   DFS_CO_VALUE(const Policy policy, Policy::parse(json, call.bucket));
+  if (policy.names_groups() && !bucket.binds_principals) {
+    co_return fault("NotImplemented", "a group as a principal needs a newer version on all heads");
+  }
   if (policy.is_public() && call.rules->blocks("BlockPublicPolicy")) {
     co_return fault("AccessDenied", "the bucket or the administrator blocks public policies");
   }

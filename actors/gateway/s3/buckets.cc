@@ -1,6 +1,8 @@
 // Buckets, and their versioning.
 #include "actors/client/list_buckets.h"
+#include "actors/gateway/s3/access.h"
 #include "actors/gateway/s3/acls.h"
+#include "actors/gateway/s3/headers.h"
 #include "actors/gateway/s3/operations.h"
 #include "messages/reasons.h"
 
@@ -34,12 +36,15 @@ Reply list_buckets(Call& call) {
 }
 
 Reply create_bucket(Call& call) {
-  DFS_AWAIT_VALUE(const BucketDocuments documents, first_documents(call));
+  const bool locks = lower_case(call.request.header("x-amz-bucket-object-lock-enabled")) == "true";
+  Intent intent{.locks_bucket = locks};
+  DFS_CO_VALUE(intent.acl, acl_in_headers(call.request, call.signer.session->uid));
+  DFS_AWAIT_OK(authorize(call, "CreateBucket", intent));
+  DFS_AWAIT_VALUE(const BucketDocuments documents, first_documents(call, intent.acl));
   if (call.request.body->size() > 0) {
     DFS_AWAIT_VALUE(const Element wanted, call.read_xml("CreateBucketConfiguration"));
     DFS_CO_CHECK(wanted.check_children("LocationConstraint"));  // every region is this cluster
   }
-  const bool locks = lower_case(call.request.header("x-amz-bucket-object-lock-enabled")) == "true";
   const ChangeBucket request{call.name.bucket, BucketAction::create, {.object_lock = locks}};
   const Result<void> made = DFS_AWAIT(call.change_bucket(request));
   if (made && !documents.empty()) DFS_AWAIT_OK(call.set_documents(documents));

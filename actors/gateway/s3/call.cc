@@ -24,7 +24,7 @@ Task<Result<void>> Call::identify(std::optional<Signed> signature) {
   claim = std::move(signature);
   signer.anonymous = !claim;
   if (claim) {
-    DFS_AWAIT_VALUE(signer, signers.identify(*claim));
+    DFS_AWAIT_VALUE(signer, signers.identify(*claim, rules->names_groups()));
   }
   co_return Result<void>();
 }

@@ -21,8 +21,9 @@ struct Expected {
 };
 
 // As with Amazon, a key that is missing is no failure, whatever the conditions are.
-Task<Result<KeyChanged>> delete_if(const Call& call, Expected expected) {
+Task<Result<KeyChanged>> delete_if(Call& call, Expected expected) {
   DeleteKey request{call.name, {etags_in(expected.etags)}, bypasses_governance(call.request)};
+  DFS_AWAIT_OK(authorize(call, "DeleteObject", {.bypasses_governance = request.bypass_governance}));
   const KeyChanged nothing{{call.name.key}};
   if (!expected.size.empty() || !expected.time.empty()) {
     const Result<KeyView> view = DFS_AWAIT(open_key(call, call.name));
@@ -50,7 +51,6 @@ Task<Result<KeyChanged>> delete_named(const Call& call, const Element& object) {
                      object["VersionId"].text};
   if (const char* why = name.invalid()) co_return fault("InvalidArgument", why);
   DFS_AWAIT_VALUE(Call one, call_for(call, name));
-  DFS_AWAIT_OK(authorize(one, "DeleteObject"));
   const Expected expected{object["ETag"].text, object["Size"].text,
                           object["LastModifiedTime"].text};
   co_return DFS_AWAIT(delete_if(one, expected));

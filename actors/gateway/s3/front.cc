@@ -166,7 +166,7 @@ Task<Result<void>> Front::admit(Call& call) {
   if (!claim) co_return claim.error();
   DFS_AWAIT_OK(call.identify(*claim));
   DFS_CO_CHECK(check_expected_owner(call, "x-amz-expected-bucket-owner"));
-  if (found->action == kAfterBody) co_return Result<void>();
+  if (found->action == kByFlow) co_return Result<void>();
   DFS_AWAIT_OK(
       authorize(call, std::string(found->action == kOwnName ? found->name : found->action)));
   DFS_CO_VALUE(call.key, CustomerKey::of(request));

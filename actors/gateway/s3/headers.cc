@@ -40,8 +40,6 @@ Result<Metadata> metadata_in(const HttpRequest& request) {
     }
   }
   if (bytes > kUserMetadataBytesMax) return fault("MetadataTooLarge", "metadata has 2 KiB at most");
-  DFS_VALUE(const Tags tags, tags_in(request.header("x-amz-tagging"), kObjectTagsMax));
-  if (!tags.empty()) metadata[kTagsMetadata] = tags_text(tags);
   return metadata;
 }
 
@@ -101,6 +99,31 @@ std::string tags_text(const Tags& tags) {
   return text;
 }
 
+Tags stored_tags(const Metadata& metadata) {
+  Result<Tags> tags = tags_in(value_in(metadata, kTagsMetadata), SIZE_MAX);
+  return tags ? std::move(*tags) : Tags();
+}
+
+Result<Intent> intent_in_headers(const Call& call) {
+  const HttpRequest& request = call.request;
+  Intent intent;
+  DFS_VALUE(intent.tags, tags_in(request.header("x-amz-tagging"), kObjectTagsMax));
+  DFS_VALUE(intent.acl, acl_in_headers(request, call.rules->uid));
+  DFS_VALUE(intent.lock, lock_in(request, call.bus().wall_ms()));
+  intent.sets_legal_hold = !request.header("x-amz-object-lock-legal-hold").empty();
+  intent.storage_class = request.header(kStorageClassHeader);
+  intent.cipher = request.header(kCipherHeader);
+  intent.customer_cipher = request.header(std::string(kKeyHeaders) + "algorithm");
+  return intent;
+}
+
+Result<std::optional<WantedAcl>> acl_in_headers(const HttpRequest& request, uint32_t owner) {
+  DFS_VALUE(std::optional<Grants> grants, grants_in(request, owner));
+  if (!grants) return std::optional<WantedAcl>();
+  const std::string canned = request.header("x-amz-acl");
+  return std::optional(WantedAcl{std::move(*grants), owner, canned, canned.empty()});
+}
+
 Result<PutKey> put_by_headers(const Call& call) {
   const HttpRequest& request = call.request;
   if (call.name.key.size() > kKeyNameBytesMax) {
@@ -117,7 +140,6 @@ Result<PutKey> put_by_headers(const Call& call) {
   }
   PutKey put{.name = call.name, .encrypted = !cipher.empty(), .key_check = call.key.make_check()};
   DFS_VALUE(put.metadata, metadata_in(request));
-  DFS_VALUE(put.lock, lock_in(request, call.bus().wall_ms()));
   put.conditions = {etags_in(request.header("if-match")),
                     etags_in(request.header("if-none-match"))};
   return put;
@@ -139,12 +161,6 @@ Task<Result<std::string>> pool_of_class(const Call& call, std::string storage_cl
     co_return std::string();
   co_return fault("InvalidStorageClass", "no pool has the name of the storage class " +
                                              encoded(storage_class) + "; see dfsctl pool list");
-}
-
-Task<Result<void>> add_storage_class(const Call& call, PutKey& put) {
-  std::string name = call.request.header(kStorageClassHeader);
-  DFS_AWAIT_VALUE(put.pool, pool_of_class(call, std::move(name), false));
-  co_return Result<void>();
 }
 
 std::vector<std::string> etags_in(std::string_view list) {
@@ -186,10 +202,6 @@ Result<const Algorithm*> wanted_algorithm(const HttpRequest& request) {
   const Algorithm* const algorithm = algorithm_named(name);
   if (algorithm == nullptr && !name.empty()) return not_implemented("the checksum " + name);
   return algorithm;
-}
-
-const char* mode_word(RetentionMode mode) {
-  return mode == RetentionMode::compliance ? "COMPLIANCE" : "GOVERNANCE";
 }
 
 RetentionMode mode_named(const std::string& word) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/gateway/s3/call.h"
+#include "actors/gateway/s3/policies/intent.h"
 
 namespace dfs::gateway::s3 {
 
@@ -13,20 +14,23 @@ inline constexpr const char* kStorageClassHeader = "x-amz-storage-class";
 inline constexpr const char* kContentHeaders =
     "cache-control content-disposition content-encoding content-language content-type expires";
 
-using Tags = std::map<std::string, std::string>;
 inline constexpr size_t kObjectTagsMax = 10;
 Result<void> add_tag(Tags& tags, const std::string& name, const std::string& value, size_t most);
 // Like the query of a URL.
 Result<Tags> tags_in(std::string_view text, size_t most);
 Result<Tags> tags_in(const Element& tagging, size_t most);
 std::string tags_text(const Tags& tags);
+// Users can also write them as an attribute. A text that makes no sense has none.
+Tags stored_tags(const Metadata& metadata);
 
-// For the name of the call: metadata, tags, object lock, encryption and conditions.
+// What the headers ask for a new object: tags, ACL, object lock, class and encryption.
+Result<Intent> intent_in_headers(const Call& call);
+Result<std::optional<WantedAcl>> acl_in_headers(const HttpRequest& request, uint32_t owner);
+// For the name of the call: metadata, encryption and conditions.
 Result<PutKey> put_by_headers(const Call& call);
 // The pool that has the name of a class. Unless one `is_needed`, it may be empty: the usual pool.
 Task<Result<std::string>> pool_of_class(const Call& call, std::string storage_class,
                                         bool is_needed);
-Task<Result<void>> add_storage_class(const Call& call, PutKey& put);
 // Entity tags with or without quotes.
 std::vector<std::string> etags_in(std::string_view list);
 bool bypasses_governance(const HttpRequest& request);
@@ -38,7 +42,6 @@ void add_expiration(HttpResponse& response, const Call& call, const KeyEntry& en
 // nullptr if the request names none.
 Result<const Algorithm*> wanted_algorithm(const HttpRequest& request);
 
-const char* mode_word(RetentionMode mode);
 RetentionMode mode_named(const std::string& word);  // none if it is no mode
 Result<ObjectLock> retention_of(RetentionMode mode, const std::string& until, int64_t now_ms);
 

@@ -19,12 +19,16 @@ constexpr const char* kPingLine = "{\"Records\":null}\n";
 
 // The rules of a bucket must allow both actions, because events show keys.
 Task<Result<void>> authorize_listener(Call& call) {
-  call.lent = {};
   DFS_AWAIT_OK(authorize(call, "ListenBucketNotification"));
-  const bool is_lent = std::exchange(call.lent, {}) != nullptr;
+  const bool is_lent = call.lent != nullptr;
   DFS_AWAIT_OK(authorize(call, "ListBucket"));
   if (!is_lent) call.lent = {};
   co_return Result<void>();
+}
+
+// It shows whether the rights of the files allow a listing.
+ListKeys first_key_of(const ReadKeyEvents& query) {
+  return {query.bucket, Listed::keys, query.filter.prefix, "/", "", "", 1};
 }
 
 Result<EventFilter> filter_in_query(const HttpRequest& request) {
@@ -48,6 +52,7 @@ class Listener : public Content {
         query_(std::move(query)),
         ping_(ping) {
     call_.signer = call.signer;
+    call_.operation = call.operation;
     call_.bucket = call.bucket;
     call_.name = call.name;
     call_.claim = call.claim;
@@ -74,13 +79,19 @@ class Listener : public Content {
   }
 
  private:
-  // The key may have ended, or the policy may have changed.
+  // The key may have ended, or the policy or the rights of the files may have changed.
   Task<Result<void>> authorize_again() {
     const Instant now = call_.bus().now();
-    if (now < allowed_until_) co_return Result<void>();
-    DFS_AWAIT_VALUE(call_.rules, call_.buckets.rules_of(call_.name.bucket));
+    DFS_AWAIT_VALUE(const SharedRules rules, call_.buckets.rules_of(call_.name.bucket));
+    if (rules == call_.rules && now < allowed_until_) co_return Result<void>();
+    call_.rules = rules;
+    allowed_until_ = {};
     DFS_AWAIT_OK(call_.identify(call_.claim));
     DFS_AWAIT_OK(authorize_listener(call_));
+    // A listener still hears of the last keys of a bucket that is gone.
+    const auto listed =
+        DFS_AWAIT(ask_within(call_.client(), first_key_of(query_), kListenerLookMax));
+    if (!listed && listed.code() != Code::not_found) co_return listed.error();
     allowed_until_ = now + KnownBuckets::kKept;
     co_return Result<void>();
   }
@@ -93,6 +104,11 @@ class Listener : public Content {
                       {{"user", user_}, {"bucket", call_.bucket}, {"why", page.lost}});
       co_return Error{Code::expired, page.lost};
     }
+    // The right may have ended while the heads read. The next look then has the rights that are
+    // left.
+    const std::shared_ptr<Session> reader = call_.acting();
+    DFS_AWAIT_OK(authorize_again());
+    if (reader != call_.acting()) co_return std::string();
     query_.place = page.next;
     more_ = page.more;
     std::string lines;
@@ -125,22 +141,19 @@ Result<void> check_room_for_listener(const Call& call) {
 }  // namespace
 
 Reply listen_to_bucket(Call& call) {
-  // A policy may allow listings only with these. Events would not obey them.
-  call.request.query.erase("delimiter");
-  call.request.query.erase("max-keys");
   DFS_AWAIT_OK(authorize_listener(call));
   DFS_CO_VALUE(EventFilter filter, filter_in_query(call.request));
   DFS_CO_VALUE(const uint32_t ping, call.limit("ping", kPingSecondsMax));
-  const ListKeys first{call.name.bucket, Listed::keys, filter.prefix, "/", "", "", 1};
-  DFS_AWAIT_OK(call.ask(first));
+  ReadKeyEvents query{call.name.bucket, std::move(filter)};
+  DFS_AWAIT_OK(call.ask(first_key_of(query)));
   DFS_AWAIT_VALUE(const FindEntryReply now, call.ask(FindEntry{}));
+  query.place = {now.index + 1};
   DFS_CO_CHECK(check_room_for_listener(call));
   HttpResponse response{200,
                         {{"Content-Type", "text/event-stream"}, {"Cache-Control", "no-store"}}};
   response.headers.emplace_back("X-Accel-Buffering", "no");
-  response.content = std::make_shared<Listener>(
-      call, ReadKeyEvents{call.name.bucket, std::move(filter), {now.index + 1}},
-      std::chrono::seconds(std::max(ping, 1u)));
+  response.content =
+      std::make_shared<Listener>(call, std::move(query), std::chrono::seconds(std::max(ping, 1u)));
   response.content_size = Content::kUnknownSize;
   co_return response;
 }

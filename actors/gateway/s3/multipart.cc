@@ -1,10 +1,11 @@
 // The beginning and the end of multipart uploads. writes.cc stores the parts.
-#include "actors/gateway/s3/acls.h"
+#include "actors/gateway/s3/access.h"
 #include "actors/gateway/s3/binding.h"
 #include "actors/gateway/s3/formats/parts.h"
 #include "actors/gateway/s3/headers.h"
 #include "actors/gateway/s3/key_content.h"
 #include "actors/gateway/s3/operations.h"
+#include "actors/gateway/s3/writes.h"
 #include "messages/encoding/crc32c.h"
 #include "messages/reasons.h"
 
@@ -176,10 +177,10 @@ Reply join_parts(Call& call) {
 }  // namespace
 
 Reply create_upload(Call& call) {
-  DFS_CO_VALUE(PutKey put, put_by_headers(call));
+  DFS_CO_VALUE(Intent intent, intent_in_headers(call));
+  intent.open_facts = "s3:if-* s3:x-amz-copy-source";  // the end and the parts have these
+  DFS_AWAIT_VALUE(PutKey put, admit_put(call, std::move(intent)));
   DFS_CO_CHECK(choose_checksum(call.request, put.metadata));
-  DFS_AWAIT_OK(add_grants(call, put.metadata));
-  DFS_AWAIT_OK(add_storage_class(call, put));
   if (call.key) put.metadata[kKeyCheckMetadata] = to_hex(put.key_check.bytes);
   if (!put.pool.empty()) put.metadata[kPoolMetadata] = put.pool;
   DFS_AWAIT_VALUE(KeyChanged begun,
@@ -223,6 +224,7 @@ Reply list_parts(Call& call) {
 
 // A client that lost the answer asks again, and gets the same.
 Reply complete_upload(Call& call) {
+  DFS_AWAIT_OK(authorize_upload(call));
   Result<HttpResponse> response = DFS_AWAIT(join_parts(call));
   const std::string upload = call.request.parameter("uploadId");
   if (response || !response.error().has_reason(reason::kUpload) || upload.empty())

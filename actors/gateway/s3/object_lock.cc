@@ -1,4 +1,5 @@
 // Object lock: the default of a bucket, and retention and legal hold of a version.
+#include "actors/gateway/s3/access.h"
 #include "actors/gateway/s3/headers.h"
 #include "actors/gateway/s3/key_content.h"
 #include "actors/gateway/s3/operations.h"
@@ -79,6 +80,8 @@ Reply put_retention(Call& call) {
     DFS_CO_VALUE(request.lock,
                  retention_of(mode, wanted["RetainUntilDate"].text, call.bus().wall_ms()));
   }
+  const Intent intent{.lock = request.lock, .bypasses_governance = request.bypass_governance};
+  DFS_AWAIT_OK(authorize(call, "PutObjectRetention", intent));
   DFS_AWAIT_VALUE(const KeyChanged changed, call.ask(request));
   co_return changed_response(changed);
 }
@@ -88,6 +91,8 @@ Reply put_legal_hold(Call& call) {
   const std::string& status = wanted["Status"].text;
   if (!is_among(status, "ON OFF")) co_return malformed_xml("Status is ON or OFF");
   const ChangeKey request{call.name, KeyAction::set_legal_hold, "", {.legal_hold = status == "ON"}};
+  DFS_AWAIT_OK(
+      authorize(call, "PutObjectLegalHold", {.lock = request.lock, .sets_legal_hold = true}));
   DFS_AWAIT_VALUE(const KeyChanged changed, call.ask(request));
   co_return changed_response(changed);
 }

@@ -9,8 +9,8 @@ enum class Target : uint8_t { service, bucket, object };
 
 // In the place of an action.
 inline constexpr std::string_view kOwnName = "";
-inline constexpr std::string_view kAfterBody = "after the body";     // the flow calls authorize()
-inline constexpr std::string_view kSignedInBody = "signed in body";  // and finds the signer
+inline constexpr std::string_view kByFlow = "by the flow";  // it calls authorize() with its intent
+inline constexpr std::string_view kSignedInBody = "signed in body";  // it also finds the signer
 
 // The parameters that say what a request is about.
 inline constexpr const char* kSubresources =
@@ -73,7 +73,9 @@ Reply get_object(Call& call);
 Reply get_attributes(Call& call);
 Reply post_object(Call& call);
 Reply put_object(Call& call);
+Reply copy_object(Call& call);
 Reply upload_part(Call& call);
+Reply copy_part(Call& call);
 Reply delete_object(Call& call);
 Reply delete_objects(Call& call);
 

@@ -1,7 +1,6 @@
 // PostObject: a form of a browser uploads one file. The fields take the place of the headers.
 #include "actors/gateway/common/upload_memory.h"
 #include "actors/gateway/s3/access.h"
-#include "actors/gateway/s3/acls.h"
 #include "actors/gateway/s3/formats/form_policy.h"
 #include "actors/gateway/s3/headers.h"
 #include "actors/gateway/s3/operations.h"
@@ -135,11 +134,8 @@ Reply post_object(Call& call) {
   DFS_CO_CHECK(replace_headers(request, head.fields));
   DFS_CO_CHECK(check_understood(*call.operation, request));
   DFS_CO_CHECK(check_expected_owner(call, "x-amz-expected-bucket-owner"));
-  DFS_AWAIT_OK(authorize(call, "PutObject"));
-  DFS_CO_VALUE(call.key, CustomerKey::of(request));
-  DFS_CO_VALUE(PutKey put, put_by_headers(call));
-  DFS_AWAIT_OK(add_grants(call, put.metadata));
-  DFS_AWAIT_OK(add_storage_class(call, put));
+  DFS_CO_VALUE(Intent intent, intent_in_headers(call));
+  DFS_AWAIT_VALUE(PutKey put, admit_put(call, std::move(intent)));
   FormFile file(request.body, std::move(parser), sizes);
   DFS_CO_VALUE(BodyTerms terms, sums_of(request));
   DFS_AWAIT_VALUE(terms.size, file.measure());

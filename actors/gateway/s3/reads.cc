@@ -129,6 +129,10 @@ Reply get_object(Call& call) {
   if (request.headers.contains(kCipherHeader)) {
     co_return fault("InvalidArgument", std::string("a read takes no header ") + kCipherHeader);
   }
+  const auto sets_header = [](const auto& each) { return each.first.starts_with("response-"); };
+  if (call.signer.anonymous && std::ranges::any_of(request.query, sets_header)) {
+    co_return fault("InvalidRequest", "only a signed request may have response-* parameters");
+  }
   const FileRange first = first_range(request);
   DFS_AWAIT_VALUE(KeyView view, open_key(call, call.name, first));
   DFS_CO_VALUE(const uint32_t number, part_number(call, view));

@@ -21,6 +21,7 @@ OpenAccessKey Signers::question_for(const Signed& claim) const {
 }
 
 Task<Result<Signers::Opened>> Signers::open(const Signed& claim) {
+  const Instant asked = bus_.now();
   DFS_AWAIT_VALUE(const auto reply, ask_monitor(sessions_.guest()->client, question_for(claim)));
   DFS_CO_VALUE(const Ticket ticket, unverified_ticket(reply.ticket.bytes));
   if (ticket.expires_ms <= bus_.wall_ms()) {
@@ -29,7 +30,10 @@ Task<Result<Signers::Opened>> Signers::open(const Signed& claim) {
   Opened opened{reply.signing_key.bytes,
                 ticket_text(reply.ticket.bytes),
                 std::min(ticket.expires_ms, bus_.wall_ms() + kKeptMs),
-                {nullptr, {}, false, ticket.below, ticket.read_only}};
+                {nullptr, {}, false, ticket.below, ticket.read_only},
+                asked};
+  opened.signer.gids = ticket.groups;
+  opened.signer.gids.push_back(ticket.gid);
   if (reply.until_ms != 0) opened.until_ms = std::min(opened.until_ms, reply.until_ms);
   if (!reply.policy.empty()) {
     DFS_CO_VALUE(Policy limit, Policy::parse(reply.policy, ""));
@@ -38,7 +42,7 @@ Task<Result<Signers::Opened>> Signers::open(const Signed& claim) {
   co_return opened;
 }
 
-Task<Result<Signer>> Signers::identify(const Signed& claim) {
+Task<Result<Signer>> Signers::identify(const Signed& claim, bool by_groups) {
   if (const char* why = bad_access_key(claim.access_key))
     co_return fault("InvalidAccessKeyId", why);
   const std::string credential = credential_of(claim);
@@ -46,6 +50,7 @@ Task<Result<Signer>> Signers::identify(const Signed& claim) {
   Opened fresh;
   // The heads also get a signature that does not match: the key may have a new secret.
   if (known == nullptr || known->until_ms <= bus_.wall_ms() ||
+      (by_groups && bus_.now() - known->asked >= kGroupsKept) ||
       !same_secret(s3_signature(known->signing_key, claim.text), claim.signature)) {
     DFS_AWAIT_VALUE(fresh, open(claim));
     forget(claim);
@@ -55,6 +60,21 @@ Task<Result<Signer>> Signers::identify(const Signed& claim) {
   signer.chain.emplace(claim, known->signing_key);
   DFS_CO_VALUE(signer.session, sessions_.of_ticket(known->ticket));
   co_return signer;
+}
+
+// An administrator opens all keys anyway.
+Task<Result<int64_t>> Signers::name_taken_over_ms(std::shared_ptr<Session> user) {
+  if (user->admin) co_return int64_t{0};
+  const std::string key = std::to_string(user->uid) + " " + user->user;
+  if (const int64_t* known = taken_over_ms_.find(key)) co_return *known;
+  DFS_AWAIT_VALUE(const FormerUids former, ask_monitor(user->client, GetFormerUids{user->user}));
+  int64_t since_ms = 0;
+  if (!former.uids.empty()) {
+    DFS_AWAIT_VALUE(const UserList own, ask_monitor(user->client, ListUsers{"", 1}));
+    since_ms = own.users.empty() ? INT64_MAX : own.users.front().created_ms;
+  }
+  taken_over_ms_.forget(key);
+  co_return *taken_over_ms_.remember(key, since_ms);
 }
 
 void Signers::forget(const Signed& claim) {

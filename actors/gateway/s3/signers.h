@@ -3,7 +3,7 @@
 #pragma once
 
 #include "actors/gateway/common/sessions.h"
-#include "actors/gateway/s3/formats/policy.h"
+#include "actors/gateway/s3/policies/policy.h"
 #include "actors/gateway/s3/signature.h"
 #include "messages/doors/access_keys.h"
 #include "messages/remembered.h"
@@ -17,17 +17,22 @@ struct Signer {
   std::string below = {};  // these two as in its ticket
   bool read_only = false;
   std::shared_ptr<const Policy> limit = {};  // of a temporary key
+  std::vector<uint32_t> gids = {};
 };
 
 class Signers {
  public:
   static constexpr size_t kKeysMax = 10'000;
   static constexpr int64_t kKeptMs = 3'600'000;
+  static constexpr Duration kGroupsKept = std::chrono::seconds(1);
 
   Signers(Bus& bus, Sessions& sessions, std::string gateway_key)
       : bus_(bus), sessions_(sessions), gateway_key_(std::move(gateway_key)) {}
 
-  Task<Result<Signer>> identify(const Signed& claim);
+  // A ticket stays valid when its user joins a group. So `by_groups` takes only a recent one.
+  Task<Result<Signer>> identify(const Signed& claim, bool by_groups = false);
+  // When this user got a name that another one had before; 0 if nobody had it.
+  Task<Result<int64_t>> name_taken_over_ms(std::shared_ptr<Session> user);
   OpenAccessKey question_for(const Signed& claim) const;
   // The heads have refused the ticket of this signer.
   void forget(const Signed& claim);
@@ -38,6 +43,7 @@ class Signers {
     std::string ticket;  // as text
     int64_t until_ms = 0;
     Signer signer = {};  // without its session
+    Instant asked = {};
   };
 
   Task<Result<Opened>> open(const Signed& claim);
@@ -45,7 +51,8 @@ class Signers {
   Bus& bus_;
   Sessions& sessions_;
   const std::string gateway_key_;
-  Remembered<Opened> opened_{kKeysMax};  // by access key and scope
+  Remembered<Opened> opened_{kKeysMax};          // by access key and scope
+  Remembered<int64_t> taken_over_ms_{kKeysMax};  // by uid and name
 };
 
 }  // namespace dfs::gateway::s3

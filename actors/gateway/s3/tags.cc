@@ -19,12 +19,11 @@ Task<Result<std::string>> tags_of_bucket(const Call& call) {
   co_return fault("NoSuchTagSet", "the bucket has no tags");
 }
 
-Task<Result<std::string>> tags_in_request(Call& call) {
-  if (call.request.method == "DELETE") co_return std::string();
+Task<Result<Tags>> tags_in_request(Call& call) {
+  if (call.request.method == "DELETE") co_return Tags();
   DFS_AWAIT_VALUE(const Element wanted, call.read_xml("Tagging"));
   const size_t most = call.name.key.empty() ? kBucketTagsMax : kObjectTagsMax;
-  DFS_CO_VALUE(const Tags tags, tags_in(wanted, most));
-  co_return tags_text(tags);
+  co_return tags_in(wanted, most);
 }
 
 }  // namespace
@@ -45,11 +44,11 @@ Reply get_tags(Call& call) {
 }
 
 Reply set_tags(Call& call) {
-  DFS_AWAIT_VALUE(const std::string tags, tags_in_request(call));
-  if (call.operation->action == kAfterBody) {
-    call.request.headers["x-amz-tagging"] = tags;  // a policy judges the tags that get stored
-    DFS_AWAIT_OK(authorize(call, "PutObjectTagging"));
+  DFS_AWAIT_VALUE(const Tags wanted, tags_in_request(call));
+  if (call.operation->action == kByFlow) {
+    DFS_AWAIT_OK(authorize(call, "PutObjectTagging", {.tags = wanted}));
   }
+  const std::string tags = tags_text(wanted);
   if (!call.name.key.empty()) {
     DFS_AWAIT_VALUE(const auto changed, call.ask(ChangeKey{call.name, KeyAction::set_tags, tags}));
     co_return changed_response(changed, {call.request.method == "DELETE" ? 204 : 200});

@@ -116,7 +116,8 @@ Result<FileRange> source_range(const HttpRequest& request, uint64_t size) {
   return fault("InvalidRange", "the source has only " + std::to_string(size) + " bytes");
 }
 
-// Completes the metadata of the request with that of the source.
+// Completes the metadata of the request with that of the source. The intent has decided on the
+// tags and the grants.
 Result<void> inherit_metadata(const HttpRequest& request, const KeyName& from, Metadata source,
                               PutKey& put) {
   const std::string of_headers = request.header("x-amz-metadata-directive");
@@ -134,8 +135,8 @@ Result<void> inherit_metadata(const HttpRequest& request, const KeyName& from, M
     return fault("InvalidRequest", "a copy of an object to itself must replace its metadata");
   }
   const auto is_replaced = [&](const Metadata::value_type& pair) {
-    if (pair.first == kGrantsMetadata) return true;
-    return !is_checksum(pair) && (pair.first == kTagsMetadata ? of_tags : of_headers) == "REPLACE";
+    if (pair.first == kGrantsMetadata || pair.first == kTagsMetadata) return true;
+    return !is_checksum(pair) && of_headers == "REPLACE";
   };
   source.erase(kUploadMetadata);
   std::erase_if(source, is_replaced);
@@ -179,7 +180,14 @@ Task<Result<KeyChanged>> share_or_move(const Call& call, const Call& reading, Fi
   co_return moved;
 }
 
-Reply copy_into(const Call& call, PutKey put, const Algorithm* algorithm) {
+struct CopySource {
+  Call reading;
+  KeyView view;
+  // Policies name it so, however the client has written it.
+  std::string name() const { return reading.bucket + "/" + reading.name.key; }
+};
+
+Task<Result<CopySource>> open_source(const Call& call) {
   DFS_CO_VALUE(const KeyName from, copy_source(call));
   DFS_AWAIT_VALUE(Call reading, call_for(call, from));
   DFS_CO_CHECK(check_expected_owner(reading, "x-amz-source-expected-bucket-owner"));
@@ -187,9 +195,16 @@ Reply copy_into(const Call& call, PutKey put, const Algorithm* algorithm) {
   DFS_CO_VALUE(reading.key, CustomerKey::of(call.request, kSourceKeyHeaders));
   DFS_AWAIT_VALUE(KeyView view, open_key(reading, from));
   DFS_CO_CHECK(reading.key.open(view));
+  co_return CopySource{std::move(reading), std::move(view)};
+}
+
+Reply copy_into(const Call& call, const CopySource& source, PutKey put,
+                const Algorithm* algorithm) {
+  const Call& reading = source.reading;
+  const KeyView& view = source.view;
   DFS_CO_CHECK(judge_reading(call, "x-amz-copy-source-", view.entry));
   DFS_CO_VALUE(const FileRange range, source_range(call.request, view.entry.size));
-  if (put.part == 0) DFS_CO_CHECK(inherit_metadata(call.request, from, view.metadata, put));
+  if (put.part == 0) DFS_CO_CHECK(inherit_metadata(call.request, reading.name, view.metadata, put));
   DFS_AWAIT_VALUE(const KeyChanged changed,
                   share_or_move(call, reading, range, view, algorithm, put));
   Xml xml(put.part == 0 ? "CopyObjectResult" : "CopyPartResult");
@@ -216,19 +231,52 @@ Reply store_body(const Call& call, std::shared_ptr<Body> body, PutKey put) {
   co_return response;
 }
 
-Reply put_object(Call& call) {
+Task<Result<PutKey>> admit_put(Call& call, Intent intent) {
+  DFS_AWAIT_OK(authorize(call, "PutObject", intent));
+  DFS_CO_VALUE(call.key, CustomerKey::of(call.request));
   DFS_CO_VALUE(PutKey put, put_by_headers(call));
-  DFS_AWAIT_OK(add_grants(call, put.metadata));
-  DFS_AWAIT_OK(add_storage_class(call, put));
+  DFS_AWAIT_VALUE(put.pool, pool_of_class(call, *intent.storage_class, false));
+  intent.class_lacks_pool = put.pool.empty() && !intent.storage_class->empty();
+  if (intent.class_lacks_pool) DFS_AWAIT_OK(authorize(call, "PutObject", intent));
+  put.lock = intent.lock;
+  if (!intent.tags->empty()) put.metadata[kTagsMetadata] = tags_text(*intent.tags);
+  if (intent.acl) DFS_AWAIT_OK(add_grants(call, *intent.acl, put.metadata));
+  co_return put;
+}
+
+Reply put_object(Call& call) {
+  DFS_CO_VALUE(Intent intent, intent_in_headers(call));
+  DFS_AWAIT_VALUE(PutKey put, admit_put(call, std::move(intent)));
   DFS_CO_VALUE(const Algorithm* algorithm, wanted_algorithm(call.request));
-  const bool copies = call.request.headers.contains("x-amz-copy-source");
-  co_return DFS_AWAIT((copies ? copy_into : store_request)(call, std::move(put), algorithm));
+  co_return DFS_AWAIT(store_request(call, std::move(put), algorithm));
+}
+
+Reply copy_object(Call& call) {
+  DFS_CO_VALUE(Intent intent, intent_in_headers(call));
+  DFS_AWAIT_VALUE(CopySource source, open_source(call));
+  intent.source = source.name();
+  intent.metadata_directive = call.request.header("x-amz-metadata-directive");
+  if (call.request.header("x-amz-tagging-directive") != "REPLACE") {
+    intent.tags = stored_tags(source.view.metadata);
+    if (!intent.tags->empty())
+      DFS_AWAIT_OK(authorize(source.reading, "GetObject", {.reads_tags = true}));
+  }
+  DFS_AWAIT_VALUE(PutKey put, admit_put(call, std::move(intent)));
+  DFS_CO_VALUE(const Algorithm* algorithm, wanted_algorithm(call.request));
+  co_return DFS_AWAIT(copy_into(call, source, std::move(put), algorithm));
 }
 
 Reply upload_part(Call& call) {
+  DFS_AWAIT_OK(authorize_upload(call));
   DFS_AWAIT_VALUE(const PartTarget part, part_target(call));
-  const bool copies = call.request.headers.contains("x-amz-copy-source");
-  co_return DFS_AWAIT((copies ? copy_into : store_request)(call, part.put, part.algorithm));
+  co_return DFS_AWAIT(store_request(call, part.put, part.algorithm));
+}
+
+Reply copy_part(Call& call) {
+  DFS_AWAIT_VALUE(const CopySource source, open_source(call));
+  DFS_AWAIT_OK(authorize_upload(call, source.name()));
+  DFS_AWAIT_VALUE(const PartTarget part, part_target(call));
+  co_return DFS_AWAIT(copy_into(call, source, part.put, part.algorithm));
 }
 
 }  // namespace dfs::gateway::s3

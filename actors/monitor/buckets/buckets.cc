@@ -6,6 +6,8 @@
 #include "actors/monitor/tree/bucket_rows.h"
 #include "actors/monitor/tree/former_rules.h"
 #include "actors/monitor/tree/operations.h"
+#include "actors/monitor/tree/policy_principals.h"
+#include "messages/doors/principals.h"
 #include "messages/raft.h"
 #include "messages/reasons.h"
 
@@ -126,6 +128,9 @@ Result<void> set_documents(VersionedRows& rows, const ChangeBucket& request) {
     names += (names.empty() ? "" : " ") + name;
   }
   std::erase_if(bucket.documents, [](const auto& each) { return each.second.empty(); });
+  if (request.documents.contains(document::kPolicy)) {
+    DFS_CHECK(bind_new_policy(rows, bucket.documents));
+  }
   if (bucket.has_versions() || !bucket.documents.empty()) {
     rows.put(bucket_key(bucket.path),
              BucketRow{bucket.ino, bucket.settings, bucket.documents, bucket.rules_belong});
@@ -220,12 +225,14 @@ Result<BucketView> get_bucket(Rows& rows, const GetBucket& request, const Reques
   const bool sees_all = request.key.empty() && owns(who, bucket.inode) &&
                         (who.below.empty() || is_within(bucket.path, who.below));
   DFS_VALUE(std::string pool, pool_of_class(rows, request.storage_class, name));
+  DFS_VALUE(const auto heads, rows.get<HeadsRow>(keys::heads()));
   return BucketView{bucket.inode.uid,
                     bucket.settings,
                     encrypted,
                     sees_all ? bucket.documents : BucketDocuments(),
                     publicity_of(bucket.documents),
-                    std::move(pool)};
+                    std::move(pool),
+                    heads && heads->level >= kPrincipalsLevel};
 }
 
 }  // namespace dfs

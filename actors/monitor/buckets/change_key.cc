@@ -1,4 +1,5 @@
 // Changes the tags, the grants or the object lock of a version.
+#include "actors/monitor/buckets/key_labels.h"
 #include "actors/monitor/buckets/key_versions.h"
 #include "actors/monitor/buckets/operations.h"
 #include "actors/monitor/tree/operations.h"
@@ -14,11 +15,12 @@ Result<void> set_text(VersionedRows& rows, const ChangeKey& request, KeyVersion&
   if (!request.tags.empty()) version.metadata[name] = request.tags;
   if (!version.latest) return {};
   const std::string path = request.name.path();
-  DFS_VALUE(Found file, find(rows, path, rows.requester()));
+  DFS_VALUE(const Found file, find(rows, path, rows.requester()));
   const Xattr tags{std::string(kMetadataPrefix) + name, {request.tags}};
   const XattrAction action = request.tags.empty() ? XattrAction::remove : XattrAction::set;
-  Result<void> applied = apply_xattr(rows, std::move(file), path, tags, action);
-  return applied.code() == Code::not_found ? Result<void>() : applied;
+  Result<void> applied = apply_xattr(rows, file, path, tags, action);
+  if (!applied && applied.code() != Code::not_found) return applied;
+  return attach_labels(rows, file, version.metadata);
 }
 
 // Every writer may make the protection stronger. Only the owner of the bucket may weaken it.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/monitor/buckets/key_labels.h"
 #include "actors/monitor/rows/move_rows.h"
 #include "actors/monitor/tree/operations.h"
 #include "messages/crypto/hashes.h"
@@ -175,7 +176,9 @@ Result<Found> write_key_file(VersionedRows& rows, Reasons& reasons, const std::s
                                {"ino", std::to_string(made.ino)},
                                {"size", std::to_string(inode.size)},
                                {"version", std::to_string(made.version)}});
-  return Found{made.ino, std::move(inode)};
+  Found file{made.ino, std::move(inode)};
+  DFS_CHECK(attach_labels(rows, file, metadata));
+  return file;
 }
 
 Result<void> prune_directories(VersionedRows& rows, const Bucket& bucket, std::string path,

@@ -1,4 +1,5 @@
 #include "actors/monitor/buckets/key_versions.h"
+#include "actors/monitor/buckets/key_labels.h"
 #include "messages/raft.h"
 #include "messages/reasons.h"
 
@@ -96,7 +97,7 @@ Result<void> KeyVersions::find_latest(const Requester& who) {
   if (!file) return {};
   // Object lock also covers the time and the metadata, which may hold the key to the content.
   if (latest_->lock == ObjectLock()) {
-    DFS_VALUE(latest_->metadata, metadata_of(rows_, file->ino));
+    DFS_VALUE(latest_->metadata, metadata_of_key(rows_, *file));
   } else {
     file->inode.set_modified_ns(latest_->file->inode.modified_ns());
   }

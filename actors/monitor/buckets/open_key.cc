@@ -1,3 +1,4 @@
+#include "actors/monitor/buckets/key_labels.h"
 #include "actors/monitor/buckets/key_versions.h"
 #include "actors/monitor/buckets/operations.h"
 #include "actors/monitor/content/object_pools.h"
@@ -16,7 +17,7 @@ Result<KeyVersion> file_behind(Rows& rows, const std::string& path, const Reques
   if (file.inode.type != FileType::file) return no_such_path(path);
   DFS_CHECK(check_rights(who, file.inode, kMayRead, path));
   DFS_CHECK(check_content_kept(file.inode, path));
-  DFS_VALUE(Metadata metadata, metadata_of(rows, file.ino));
+  DFS_VALUE(Metadata metadata, metadata_of_key(rows, file));
   return KeyVersion{.file = std::move(file), .metadata = std::move(metadata), .latest = true};
 }
 

@@ -2,7 +2,9 @@
 
 #include "actors/monitor/cluster/operations.h"
 #include "actors/monitor/tree/operations.h"
+#include "actors/monitor/tree/policy_principals.h"
 #include "actors/monitor/tree/sharing_index.h"
+#include "messages/doors/principals.h"
 
 namespace dfs {
 
@@ -49,9 +51,10 @@ Result<Done> change_members(VersionedRows& rows, const ChangeMembers& request) {
   if (!before) return before.error();
   if (*before && same(**before, heads)) return Done{};
   if (*before) note_removed(rows, **before, heads);
-  if (heads.level >= kSharingLevel && before->value_or(HeadsRow()).level < kSharingLevel) {
-    DFS_CHECK(begin_sharing_index(rows));
-  }
+  const uint32_t former_level = before->value_or(HeadsRow()).level;
+  const auto reaches = [&](uint32_t level) { return heads.level >= level && former_level < level; };
+  if (reaches(kSharingLevel)) DFS_CHECK(begin_sharing_index(rows));
+  if (reaches(kPrincipalsLevel)) DFS_CHECK(bind_stored_policies(rows));
   rows.put(keys::heads(), std::move(heads));
   // The founder is a head before there is a cluster.
   auto cluster = rows.get<ClusterRow>(keys::cluster());

@@ -134,7 +134,18 @@ Result<void> set_metadata(VersionedRows& rows, Ino ino, const Metadata& metadata
 }
 
 Result<void> drop_etag(VersionedRows& rows, Ino ino, InodeRow& file) {
-  return std::exchange(file.etag, {}).empty() ? Result<void>() : set_metadata(rows, ino, {});
+  if (!std::exchange(file.etag, {}).empty()) return set_metadata(rows, ino, {});
+  if (rows.level() < kLabelsLevel) return {};
+  DFS_VALUE(auto row, rows.get<XattrRow>(keys::xattrs(ino)));
+  const auto is_label = [](const Xattr& xattr) {
+    if (!xattr.name.starts_with(kMetadataPrefix)) return false;
+    const std::string name = xattr.name.substr(std::string_view(kMetadataPrefix).size());
+    return name == kTagsMetadata || name == kGrantsMetadata || name == kLabeledMetadata;
+  };
+  if (row && std::erase_if(row->xattrs, is_label) > 0) {
+    replace_xattrs(rows, ino, std::move(row->xattrs));
+  }
+  return {};
 }
 
 Result<FileVersion> set_content(VersionedRows& rows, FileTarget target, FileContent content,

@@ -47,7 +47,8 @@ FileContent content_in(const CommitFile& request);
 void take_content(InodeRow& file, FileContent content);
 // Sets the metadata of S3. Leaves the other extended attributes as they are.
 Result<void> set_metadata(VersionedRows& rows, Ino ino, const Metadata& metadata);
-// The entity tag and the metadata of S3 end with the content that they describe.
+// The entity tag and the metadata of S3 end with the content that they describe. A file from
+// another door has no such tag. It loses only its tags and its grants.
 Result<void> drop_etag(VersionedRows& rows, Ino ino, InodeRow& file);
 
 struct FileVersion {

@@ -4,6 +4,7 @@
 
 #include "actors/monitor/cluster/numbers.h"
 #include "actors/monitor/secrets/operations.h"
+#include "actors/monitor/tree/tree.h"
 
 namespace dfs {
 

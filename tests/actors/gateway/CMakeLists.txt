@@ -14,6 +14,7 @@ dfs_test_suite(gateway
   s3/body_test.cc
   s3/formats_test.cc
   s3/notification_test.cc
+  s3/policies_test.cc
   s3/recorded_test.cc
   s3/signature_test.cc
   s3/text_test.cc

@@ -12,8 +12,10 @@ dfs_test_suite(monitor
   buckets/expiry_places_test.cc
   buckets/expiry_test.cc
   buckets/key_events_test.cc
+  buckets/key_labels_test.cc
   buckets/key_versions_test.cc
   buckets/list_keys_test.cc
+  buckets/principals_test.cc
   buckets/version_quotas_test.cc
   cluster/ailing_heads_test.cc
   cluster/balance_test.cc

@@ -5,8 +5,9 @@
 
 #include "actors/gateway/http/http.h"
 #include "actors/gateway/http/text.h"
-#include "actors/gateway/rest/json.h"
 #include "actors/gateway/s3/formats/errors.h"
+#include "messages/codec.h"
+#include "messages/encoding/json.h"
 
 namespace dfs::gateway::s3 {
 

@@ -11,8 +11,6 @@ namespace dfs::gateway::s3 {
 
 namespace {
 
-constexpr const char* kFullControl = "FULL_CONTROL";
-constexpr const char* kPermissions = "READ WRITE READ_ACP WRITE_ACP FULL_CONTROL";
 constexpr const char* kNoGrants = "none";
 
 // `kind`: "id", "uri" or "emailaddress".
@@ -39,6 +37,16 @@ Result<void> add_grant(Grants& grants, const std::string& permission, std::strin
   return {};
 }
 
+std::string mark_of_path(const std::string& path) {
+  return to_hex(hash_bytes(HashKind::sha256, path)).substr(0, 16) + " ";
+}
+
+}  // namespace
+
+Grants private_grants(uint32_t owner) {
+  return {{kFullControl, std::to_string(owner)}};
+}
+
 Result<Grants> canned_grants(const std::string& name, uint32_t owner) {
   Grants grants;
   if (name == "public-read" || name == "public-read-write") grants.push_back({"READ", kEverybody});
@@ -51,22 +59,16 @@ Result<Grants> canned_grants(const std::string& name, uint32_t owner) {
   return grants;
 }
 
-std::string mark_of_path(const std::string& path) {
-  return to_hex(hash_bytes(HashKind::sha256, path)).substr(0, 16) + " ";
-}
-
-}  // namespace
-
-Grants private_grants(uint32_t owner) {
-  return {{kFullControl, std::to_string(owner)}};
+std::string header_of_permission(std::string_view permission) {
+  std::string header = "x-amz-grant-" + lower_case(permission);
+  std::ranges::replace(header, '_', '-');
+  return header;
 }
 
 Result<std::optional<Grants>> grants_in(const HttpRequest& request, uint32_t owner) {
   Grants grants;
   for (const std::string_view permission : items_of(kPermissions, ' ')) {
-    std::string header = "x-amz-grant-" + lower_case(permission);
-    std::ranges::replace(header, '_', '-');
-    std::string list = request.header(header);
+    std::string list = request.header(header_of_permission(permission));
     std::erase(list, '"');
     for (const std::string_view item : items_of(list, ',')) {
       const auto [kind, name] = cut_at(item, '=');

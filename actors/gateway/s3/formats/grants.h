@@ -9,6 +9,8 @@
 namespace dfs::gateway::s3 {
 
 inline constexpr size_t kGrantsMax = 100;
+inline constexpr const char* kFullControl = "FULL_CONTROL";
+inline constexpr const char* kPermissions = "READ WRITE READ_ACP WRITE_ACP FULL_CONTROL";
 
 struct Grant {
   std::string permission;  // "READ"
@@ -18,6 +20,8 @@ struct Grant {
 using Grants = std::vector<Grant>;
 
 Grants private_grants(uint32_t owner);
+Result<Grants> canned_grants(const std::string& name, uint32_t owner);
+std::string header_of_permission(std::string_view permission);  // "x-amz-grant-read-acp"
 // From x-amz-acl or x-amz-grant-*. Nothing if the request has neither.
 Result<std::optional<Grants>> grants_in(const HttpRequest& request, uint32_t owner);
 Result<Grants> grants_in(const Element& policy);

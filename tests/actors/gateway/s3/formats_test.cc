@@ -4,25 +4,10 @@
 #include "actors/gateway/s3/formats/form.h"
 #include "actors/gateway/s3/formats/lifecycle.h"
 #include "actors/gateway/s3/formats/parts.h"
-#include "actors/gateway/s3/formats/policy.h"
 #include "actors/gateway/s3/formats/wildcards.h"
 
 namespace dfs::gateway::s3 {
 namespace {
-
-// One statement that lets everybody read, with further fields.
-Result<Policy> reading_policy(const std::string& more, const std::string& resource = "box/*") {
-  return Policy::parse(R"({"Statement":{"Effect":"Allow","Principal":"*","Action":"s3:Get*",)"
-                       R"("Resource":"arn:aws:s3:::)" +
-                           resource + "\"" + more + "}}",
-                       "box");
-}
-
-bool condition_holds(const std::string& condition, const Facts& facts) {
-  const Result<Policy> policy = reading_policy(",\"Condition\":{" + condition + "}");
-  REQUIRE_MESSAGE(policy, condition);
-  return policy->judge({"GetObject", "box/a", {}, facts}) == Effect::allow;
-}
 
 Result<Lifecycle> lifecycle_with(const std::string& rule) {
   DFS_VALUE(const Element root,
@@ -40,51 +25,6 @@ TEST_SUITE("gateway") {
     for (const char* pattern : {"", "a", "b*", "*.tx", "a/??.txt", "a/b.txt?"}) {
       CHECK_MESSAGE(!fits_pattern(pattern, "a/b.txt"), pattern);
     }
-  }
-
-  TEST_CASE("S3: the conditions of a policy") {
-    const std::string network = R"("IpAddress":{"aws:SourceIp":["10.1.16.0/20","fd00::/8"]})";
-    CHECK(condition_holds(network, {{"aws:sourceip", "10.1.31.255"}}));
-    CHECK(condition_holds(network, {{"aws:sourceip", "::ffff:10.1.16.1"}}));
-    CHECK(condition_holds(network, {{"aws:sourceip", "fd12::1"}}));
-    CHECK(!condition_holds(network, {{"aws:sourceip", "10.1.32.0"}}));
-    CHECK(!condition_holds(network, {}));
-    CHECK(condition_holds(R"("StringNotLike":{"aws:Referer":"a*"})", {}));
-    CHECK(condition_holds(R"("StringLikeIfExists":{"aws:Referer":"a*"})", {}));
-    CHECK(!condition_holds(R"("Null":{"aws:Referer":false})", {}));
-    CHECK(condition_holds(R"("NumericLessThan":{"s3:max-keys":10})", {{"s3:max-keys", "9"}}));
-    CHECK(!condition_holds(R"("NumericLessThan":{"s3:max-keys":10})", {{"s3:max-keys", "x"}}));
-    const Policy homes = *reading_policy("", "box/${aws:username}/*");
-    CHECK(homes.judge({"GetObject", "box/ada/a", 1, {{kUserNameFact, "ada"}}}) == Effect::allow);
-    CHECK(homes.judge({"GetObject", "box/eva/a", 1, {{kUserNameFact, "ada"}}}) == Effect::none);
-    CHECK(homes.judge({"GetObject", "box/${aws:username}/a"}) == Effect::none);
-  }
-
-  TEST_CASE("S3: a policy is public unless a condition names its askers") {
-    const auto is_public = [](const std::string& condition) {
-      return reading_policy(",\"Condition\":{" + condition + "}")->is_public();
-    };
-    CHECK(!is_public(R"("IpAddress":{"aws:SourceIp":"10.0.0.0/8"})"));
-    CHECK(!is_public(R"("StringEquals":{"aws:username":"ada"})"));
-    CHECK(is_public(R"("IpAddress":{"aws:SourceIp":["10.0.0.0/8","0.0.0.0/1"]})"));
-    CHECK(is_public(R"("IpAddress":{"aws:SourceIp":"::/64"})"));
-    CHECK(is_public(R"("NotIpAddress":{"aws:SourceIp":"10.0.0.0/8"})"));
-    CHECK(is_public(R"("StringEquals":{"aws:Referer":"secret"})"));
-  }
-
-  TEST_CASE("S3: a policy that is not understood in full is refused") {
-    for (const char* more :
-         {R"(,"Conditions":{})", R"(,"Action":"s3:*")", R"(,"NotAction":"s3:*")",
-          R"(,"Condition":{"ArnLike":{"aws:Referer":"a"}})", R"(,"Condition":{"Bool":{}})",
-          R"(,"Condition":{"Bool":{"aws:MultiFactorAuthPresent":true}})",
-          R"(,"Condition":{"IpAddress":{"aws:SourceIp":"10.0.0.0/33"}})",
-          R"(,"Condition":{"StringLike":{"s3:prefix":"${aws:userid}"}})"}) {
-      CHECK_MESSAGE(!reading_policy(more), more);
-    }
-    CHECK(!reading_policy("", "other/*"));
-    const std::string empty = R"({"Statement":[]})";
-    CHECK(Policy::parse(empty + std::string(kPolicyBytesMax - empty.size(), ' '), "box"));
-    CHECK(!Policy::parse(empty + std::string(kPolicyBytesMax - empty.size() + 1, ' '), "box"));
   }
 
   TEST_CASE("S3: the file of a form is the same wherever its pieces end") {

@@ -97,7 +97,9 @@ TEST_SUITE("monitor") {
     s3.must(s3.as(s3.kOwner).ask(change));
     REQUIRE(s3.set_versioning(Versioning::enabled) == Code::ok);
     Rows rows(*s3.table);
-    CHECK(s3.must(get_bucket(rows, {s3.bucket}, s3.asker())).documents == change.documents);
+    BucketDocuments stored = s3.must(get_bucket(rows, {s3.bucket}, s3.asker())).documents;
+    CHECK(stored.erase(document::kPrincipals) == 1);
+    CHECK(stored == change.documents);
     CHECK(s3.must(get_bucket(rows, {s3.bucket}, s3.as(s3.kGuest).asker())).documents.empty());
     s3.must(s3.as(s3.kOwner).ask(ChangeBucket{s3.bucket, BucketAction::remove}));
     s3.must(s3.ask(ChangeBucket{s3.bucket}));

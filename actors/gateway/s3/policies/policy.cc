@@ -1,10 +1,11 @@
-#include "actors/gateway/s3/formats/policy.h"
+#include "actors/gateway/s3/policies/policy.h"
 
 #include <algorithm>
 
 #include "actors/gateway/http/text.h"
-#include "actors/gateway/rest/json.h"
 #include "actors/gateway/s3/formats/wildcards.h"
+#include "messages/encoding/json.h"
+#include "messages/users.h"
 
 namespace dfs::gateway::s3 {
 
@@ -46,20 +47,6 @@ Result<void> check_fields(Value object, std::string_view names) {
     if (object.index_of(name) != i) return malformed_policy("the field " + name + " is repeated");
   }
   return {};
-}
-
-// "arn:aws:iam:::user/ada", "arn:aws:iam::1001:root", "ada" or "1001"
-Result<std::string> user_in(const std::string& text) {
-  constexpr std::string_view kIam = "arn:aws:iam::";
-  std::string_view user = text;
-  if (text.starts_with(kIam)) {
-    const auto [account, name] = cut_at(user.substr(kIam.size()), ':');
-    user = name == "root" ? account : name.starts_with("user/") ? name.substr(5) : "";
-  }
-  if (text == "*" || (!user.empty() && user.find_first_of("*?:/") == user.npos)) {
-    return std::string(user);
-  }
-  return malformed_policy("the principal " + text + " is neither * nor a user");
 }
 
 Result<std::string> action_in(const std::string& text) {
@@ -104,7 +91,26 @@ Result<Names> names_in(Value statement, const std::string& field, const auto& re
   return names;
 }
 
-Result<std::vector<Condition>> conditions_in(Value tests) {
+Result<Principals> principals_in(Value statement, const BoundPrincipals* bound) {
+  const auto as_it_is = [](const std::string& text) { return Result<std::string>(text); };
+  DFS_VALUE(const Names names, names_in(statement, "Principal", as_it_is));
+  Principals all{.negated = names.negated};
+  for (const std::string& text : names.patterns) {
+    if (text == "*") {
+      all.everybody = true;
+      continue;
+    }
+    const std::optional<Principal> one = principal_in(text);
+    if (!one) return malformed_policy("the principal " + text + " is not *, a user or a group");
+    all.has_group = all.has_group || one->is_group();
+    const std::optional<uint32_t> id = bound ? bound->id_of(*one) : id_as_name(*one);
+    if (id) (one->is_group() ? all.gids : all.uids).push_back(*id);
+    if (!id && !bound && !one->is_group()) all.names.push_back(normal_user(one->name));
+  }
+  return all;
+}
+
+Result<std::vector<Condition>> conditions_in(Value tests, const BoundPrincipals* bound) {
   std::vector<Condition> conditions;
   if (!tests.present()) return conditions;
   DFS_CHECK(check_fields(tests, "*"));
@@ -114,23 +120,24 @@ Result<std::vector<Condition>> conditions_in(Value tests) {
     if (keys.size() == 0) return malformed_policy("a condition names no key");
     for (size_t k = 0; k < keys.size(); ++k) {
       const std::string key = text_of(keys.key_at(k));
-      DFS_VALUE(Texts values, texts_in(keys.value_at(k), key));
+      DFS_VALUE(const Texts values, texts_in(keys.value_at(k), key));
       DFS_VALUE(conditions.emplace_back(),
-                Condition::make(text_of(tests.key_at(i)), key, std::move(values)));
+                Condition::make(text_of(tests.key_at(i)), key, values, bound));
     }
   }
   return conditions;
 }
 
-Result<Statement> statement_in(Value value, const std::string& bucket) {
+Result<Statement> statement_in(Value value, const std::string& bucket,
+                               const BoundPrincipals* bound) {
   const std::string fields = "Sid Effect Action NotAction Resource NotResource Condition";
   DFS_CHECK(check_fields(value, bucket.empty() ? fields : fields + " Principal NotPrincipal"));
   std::string_view effect;
   value.find("Effect").as_str(effect);
   if (effect != "Allow" && effect != "Deny") return malformed_policy("Effect is Allow or Deny");
-  Statement statement{effect == "Allow" ? Effect::allow : Effect::deny, {{"*"}}};
+  Statement statement{effect == "Allow" ? Effect::allow : Effect::deny, {.everybody = true}};
   if (!bucket.empty()) {
-    DFS_VALUE(statement.principals, names_in(value, "Principal", user_in));
+    DFS_VALUE(statement.principals, principals_in(value, bound));
   }
   if (statement.principals.negated && statement.effect == Effect::allow) {
     return malformed_policy("NotPrincipal goes only with Deny");
@@ -138,7 +145,7 @@ Result<Statement> statement_in(Value value, const std::string& bucket) {
   const auto in_bucket = [&](const std::string& text) { return resource_in(text, bucket); };
   DFS_VALUE(statement.actions, names_in(value, "Action", action_in));
   DFS_VALUE(statement.resources, names_in(value, "Resource", in_bucket));
-  DFS_VALUE(statement.conditions, conditions_in(value.find("Condition")));
+  DFS_VALUE(statement.conditions, conditions_in(value.find("Condition"), bound));
   return statement;
 }
 
@@ -146,13 +153,19 @@ bool has_name(const Names& names, const auto& fits) {
   return std::ranges::any_of(names.patterns, fits) != names.negated;
 }
 
+bool has_asker(const Principals& principals, const Attempt& attempt) {
+  const auto name = attempt.facts.find(kUserNameFact);
+  const auto is_named = [&](uint32_t gid) { return std::ranges::count(principals.gids, gid) > 0; };
+  const bool is_one = principals.everybody ||
+                      (attempt.uid && std::ranges::count(principals.uids, *attempt.uid) > 0) ||
+                      std::ranges::any_of(attempt.gids, is_named) ||
+                      (name != attempt.facts.end() &&
+                       std::ranges::count(principals.names, name->second.values.front()) > 0);
+  return is_one != principals.negated;
+}
+
 bool applies(const Statement& statement, const Attempt& attempt) {
   const std::string action = lower_case(attempt.action);
-  const auto is_asker = [&](const std::string& name) {
-    const auto user = attempt.facts.find(kUserNameFact);
-    return name == "*" || (attempt.uid && name == std::to_string(*attempt.uid)) ||
-           (user != attempt.facts.end() && name == user->second);
-  };
   const auto is_action = [&](const std::string& pattern) { return fits_pattern(pattern, action); };
   const auto is_resource = [&](const std::string& pattern) {
     const std::optional<std::string> plain = with_variables(pattern, attempt.facts);
@@ -160,22 +173,23 @@ bool applies(const Statement& statement, const Attempt& attempt) {
   };
   const auto holds = [&](const Condition& condition) {
     const bool is_open = is_among(condition.key(), attempt.open_facts);
-    return is_open ? statement.effect == Effect::allow : condition.holds(attempt.facts);
+    return is_open ? statement.effect == Effect::allow
+                   : condition.holds(attempt.facts, statement.effect);
   };
-  return has_name(statement.actions, is_action) && has_name(statement.principals, is_asker) &&
+  return has_name(statement.actions, is_action) && has_asker(statement.principals, attempt) &&
          has_name(statement.resources, is_resource) &&
          std::ranges::all_of(statement.conditions, holds);
 }
 
 bool lets_everybody_in(const Statement& statement) {
-  return statement.effect == Effect::allow &&
-         std::ranges::count(statement.principals.patterns, "*") > 0 &&
+  return statement.effect == Effect::allow && statement.principals.everybody &&
          std::ranges::none_of(statement.conditions, &Condition::names_askers);
 }
 
 }  // namespace
 
-Result<Policy> Policy::parse(std::string_view json, const std::string& bucket) {
+Result<Policy> Policy::parse(std::string_view json, const std::string& bucket,
+                             const BoundPrincipals* bound) {
   if (json.size() > kPolicyBytesMax) return malformed_policy("it has more than 20 KiB");
   const Result<std::string> bytes = msgpack_of(json);
   if (!bytes) return malformed_policy(bytes.error().text);
@@ -189,7 +203,7 @@ Result<Policy> Policy::parse(std::string_view json, const std::string& bucket) {
   }
   Policy policy;
   for (const Value statement : list_in(root.find("Statement"))) {
-    DFS_VALUE(policy.statements_.emplace_back(), statement_in(statement, bucket));
+    DFS_VALUE(policy.statements_.emplace_back(), statement_in(statement, bucket, bound));
   }
   return policy;
 }
@@ -212,6 +226,20 @@ bool Policy::looks_at_stored_tags() const {
   };
   return std::ranges::any_of(statements_, [&](const Statement& statement) {
     return std::ranges::any_of(statement.conditions, names_tag);
+  });
+}
+
+bool Policy::names_groups() const {
+  return std::ranges::any_of(
+      statements_, [](const Statement& statement) { return statement.principals.has_group; });
+}
+
+bool Policy::has_variable(std::string_view variable) const {
+  const auto is_in_text = [&](const std::string& text) { return text.find(variable) != text.npos; };
+  const auto is_in_condition = [&](const Condition& each) { return each.has_variable(variable); };
+  return std::ranges::any_of(statements_, [&](const Statement& statement) {
+    return std::ranges::any_of(statement.resources.patterns, is_in_text) ||
+           std::ranges::any_of(statement.conditions, is_in_condition);
   });
 }
 

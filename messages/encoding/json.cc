@@ -1,11 +1,14 @@
-#include "actors/gateway/rest/json.h"
+#include "messages/encoding/json.h"
 
+#include <algorithm>
 #include <charconv>
 #include <cmath>
 
-#include "actors/gateway/http/http.h"
+#include "messages/codec.h"
+#include "messages/types.h"
+#include "messages/utf8.h"
 
-namespace dfs::gateway {
+namespace dfs {
 
 namespace {
 
@@ -30,9 +33,14 @@ void append_utf8(std::string& out, uint32_t point) {
   }
 }
 
-class Parser {
+bool is_printable(std::string_view text) {
+  const auto is_control = [](unsigned char byte) { return byte < 0x20 || byte == 0x7f; };
+  return is_utf8(text) && std::ranges::none_of(text, is_control);
+}
+
+class JsonParser {
  public:
-  explicit Parser(std::string_view text) : text_(text) {}
+  explicit JsonParser(std::string_view text) : text_(text) {}
 
   Result<std::string> run() {
     std::string out;
@@ -136,7 +144,7 @@ class Parser {
         out.push_back(text_[at_++]);
       }
     }
-    if (at_ == text_.size() || !is_plain_text(text_.substr(begin, at_ - begin))) return false;
+    if (at_ == text_.size() || !is_printable(text_.substr(begin, at_ - begin))) return false;
     ++at_;
     return true;
   }
@@ -171,7 +179,7 @@ class Parser {
 }  // namespace
 
 Result<std::string> msgpack_of(std::string_view json) {
-  return Parser(json).run();
+  return JsonParser(json).run();
 }
 
-}  // namespace dfs::gateway
+}  // namespace dfs

@@ -1,7 +1,7 @@
 // Policies in the language of Amazon: those of buckets, and those that limit a temporary key.
 #pragma once
 
-#include "actors/gateway/s3/formats/policy_conditions.h"
+#include "actors/gateway/s3/policies/conditions.h"
 
 namespace dfs::gateway::s3 {
 
@@ -14,9 +14,8 @@ struct Attempt {
   Facts facts = {};
   // Another request of the same upload decides on these facts; as is_among() takes them.
   std::string_view open_facts = {};
+  std::vector<uint32_t> gids = {};  // of all groups of the asker
 };
-
-enum class Effect : uint8_t { none, allow, deny };
 
 // The names of an element, or of its opposite such as NotAction.
 struct Names {
@@ -24,23 +23,36 @@ struct Names {
   bool negated = false;
 };
 
+struct Principals {
+  bool everybody = false;
+  std::vector<uint32_t> uids = {};
+  std::vector<uint32_t> gids = {};
+  std::vector<std::string> names = {};  // of users, while the heads bind no names
+  bool has_group = false;               // also one that means nobody
+  bool negated = false;
+};
+
 struct Statement {
   Effect effect = Effect::none;
-  Names principals = {};  // "*", or the name or the uid of a user
-  Names actions = {};     // in small letters, without "s3:"
-  Names resources = {};   // without "arn:aws:s3:::"
+  Principals principals = {};
+  Names actions = {};    // in small letters, without "s3:"
+  Names resources = {};  // without "arn:aws:s3:::"
   std::vector<Condition> conditions = {};
 };
 
 class Policy {
  public:
   // Without a bucket, it is the policy of a temporary key, which names no principals.
-  static Result<Policy> parse(std::string_view json, const std::string& bucket);
+  // `bound` is missing only before the policy is stored, or below kPrincipalsLevel.
+  static Result<Policy> parse(std::string_view json, const std::string& bucket,
+                              const BoundPrincipals* bound = nullptr);
 
   Effect judge(const Attempt& attempt) const;
   // Whether it allows something to people whom it does not name.
   bool is_public() const;
   bool looks_at_stored_tags() const;
+  bool names_groups() const;
+  bool has_variable(std::string_view variable) const;
   void drop_public_statements();
 
  private:

@@ -1,0 +1,75 @@
+#include "actors/gateway/s3/policies/ruling.h"
+
+#include <algorithm>
+
+#include "actors/gateway/http/text.h"
+#include "actors/gateway/s3/formats/errors.h"
+#include "messages/doors/rights.h"
+
+namespace dfs::gateway::s3 {
+
+namespace {
+
+constexpr Permission kNeeded[] = {
+    {"READ", false, "ListBucket ListBucketVersions ListBucketMultipartUploads"},
+    {"WRITE", false, "PutObject DeleteObject AbortMultipartUpload ListMultipartUploadParts"},
+    {"READ_ACP", false, "GetBucketAcl"},
+    {"READ", true, "GetObject GetObjectVersion"},
+    {"READ_ACP", true, "GetObjectAcl GetObjectVersionAcl"},
+    {"WRITE_ACP", true, "PutObjectAcl PutObjectVersionAcl"},
+};
+
+}  // namespace
+
+Error access_denied(const Actions& actions, const std::string& why) {
+  return fault("AccessDenied", "s3:" + actions.needed.front() + " is not allowed: " + why);
+}
+
+// No policy can lock the owner out of the policy itself.
+Result<bool> is_allowed(const PoliciesInForce& policies, const Actions& actions, Attempt attempt) {
+  const bool mends = actions.needed.front().ends_with("BucketPolicy") && policies.asker_owns_bucket;
+  if (!policies.of_bucket && !mends) return access_denied(actions, policies.of_bucket.error().text);
+  bool allowed = true;
+  for (const std::string& action : actions.needed) {
+    attempt.action = action;
+    if (policies.of_key && policies.of_key->judge(attempt) != Effect::allow) {
+      return access_denied(actions, "the policy of the temporary key does not allow s3:" + action);
+    }
+    const Effect effect = mends ? Effect::none : policies.of_bucket->judge(attempt);
+    if (effect == Effect::deny) {
+      return access_denied(actions, "the policy of the bucket denies s3:" + action);
+    }
+    allowed = allowed && effect == Effect::allow;
+  }
+  for (const std::string& action : actions.implied) {
+    attempt.action = action;
+    if (policies.of_bucket->judge(attempt) == Effect::deny ||
+        (policies.of_key && policies.of_key->judge(attempt) == Effect::deny)) {
+      return access_denied(actions, "a policy denies s3:" + action);
+    }
+  }
+  return allowed;
+}
+
+// The right to write covers the tags of a new object, unless tags open objects in this bucket.
+const Permission* permission_for(const Actions& actions, const PoliciesInForce& policies) {
+  const bool tags_matter = policies.of_bucket && policies.of_bucket->looks_at_stored_tags();
+  const auto is_beyond_lists = [&](const std::string& action) {
+    return action.ends_with("Retention") || action.ends_with("LegalHold") ||
+           (tags_matter && action == "PutObjectTagging");
+  };
+  if (std::ranges::any_of(actions.needed, is_beyond_lists)) return nullptr;
+  const auto found = std::ranges::find_if(kNeeded, [&](const Permission& each) {
+    return is_among(actions.needed.front(), each.actions);
+  });
+  return found == std::end(kNeeded) ? nullptr : found;
+}
+
+bool may_borrow(const Borrower& borrower, std::string_view method, const std::string& path,
+                bool may_be_public) {
+  if (borrower.anonymous && !may_be_public) return false;
+  if (borrower.read_only && !is_among(method, "GET HEAD")) return false;
+  return borrower.below.empty() || dfs::is_within(path, borrower.below);
+}
+
+}  // namespace dfs::gateway::s3

@@ -1,0 +1,37 @@
+// How policies and access lists decide on a request together, as pure functions.
+#pragma once
+
+#include "actors/gateway/s3/policies/intent.h"
+#include "actors/gateway/s3/policies/policy.h"
+
+namespace dfs::gateway::s3 {
+
+struct PoliciesInForce {
+  const Result<Policy>& of_bucket;
+  const Policy* of_key = nullptr;  // a temporary key may have one
+  bool asker_owns_bucket = false;
+};
+
+Error access_denied(const Actions& actions, const std::string& why);
+// Whether the policy of the bucket allows all that the request needs. An error refuses the request,
+// whatever rights the asker has otherwise.
+Result<bool> is_allowed(const PoliciesInForce& policies, const Actions& actions, Attempt attempt);
+
+struct Permission {
+  const char* name;
+  bool of_object;
+  const char* actions;
+};
+// What an access list must grant for these actions; nullptr if no list can allow them.
+const Permission* permission_for(const Actions& actions, const PoliciesInForce& policies);
+
+// Somebody who would act with the rights of the bucket's owner.
+struct Borrower {
+  bool anonymous = false;
+  bool read_only = false;  // these two of the access key, which keeps its limits
+  std::string below = {};
+};
+bool may_borrow(const Borrower& borrower, std::string_view method, const std::string& path,
+                bool may_be_public);
+
+}  // namespace dfs::gateway::s3

@@ -1,0 +1,138 @@
+#include "actors/monitor/tree/policy_principals.h"
+
+#include <map>
+#include <optional>
+
+#include "actors/lock/rows.h"
+#include "actors/monitor/tree/bucket_rows.h"
+#include "actors/monitor/tree/former_homes.h"
+#include "messages/doors/principals.h"
+#include "messages/users.h"
+
+namespace dfs {
+
+namespace {
+
+// The ids that a name may mean. A good name has one.
+using Meanings = std::vector<uint32_t>;
+
+class PrincipalFinder {
+ public:
+  explicit PrincipalFinder(Rows& rows) : rows_(rows) {}
+
+  // A number also means a removed user or group. Nobody gets that number again.
+  Result<Meanings> find(const Principal& principal) {
+    const std::optional<uint32_t> number = id_as_name(principal);
+    DFS_VALUE(const bool is_given,
+              number ? is_given_out(*number, principal.is_group()) : Result<bool>(false));
+    if (is_given && principal.kind == PrincipalKind::account) return Meanings{*number};
+    DFS_VALUE(Meanings named,
+              principal.is_group() ? groups_named(principal.name) : users_named(principal.name));
+    if (is_given && named != Meanings{*number}) named.push_back(*number);
+    return named;
+  }
+
+ private:
+  Result<bool> is_given_out(uint32_t number, bool also_to_group) {
+    DFS_VALUE(const auto user, rows_.get<lock::UidRow>(kLockRows + lock::keys::uid(number)));
+    DFS_VALUE(const auto group, rows_.get<lock::GidRow>(kLockRows + lock::keys::gid(number)));
+    return user || (group && also_to_group);
+  }
+
+  // The private group of a user has the name and the number of that user.
+  Result<Meanings> groups_named(const std::string& name) {
+    DFS_VALUE(const auto group,
+              rows_.get<lock::UserGroupRow>(kLockRows + lock::keys::user_group(name)));
+    if (group) return Meanings{group->gid};
+    return users_named(name);
+  }
+
+  // Two local users may differ only in the case of their letters. Then the exact name decides.
+  Result<Meanings> users_named(const std::string& name) {
+    DFS_VALUE(const auto exact, rows_.get<lock::UserRow>(key_of(normal_user(name))));
+    if (exact) return Meanings{exact->uid};
+    DFS_CHECK(learn_names());
+    Meanings found;
+    for (const std::string& alike : (*by_folded_name_)[folded_name(name)]) {
+      DFS_VALUE(const auto user, rows_.require<lock::UserRow>(key_of(alike)));
+      found.push_back(user.uid);
+    }
+    return found;
+  }
+
+  Result<void> learn_names() {
+    if (by_folded_name_) return {};
+    by_folded_name_.emplace();
+    const std::string prefix = key_of("");
+    return rows_.scan(prefix, after_prefix(prefix), [&](std::string_view key, auto) {
+      const std::string name(key.substr(prefix.size()));
+      (*by_folded_name_)[folded_name(name)].push_back(name);
+      return true;
+    });
+  }
+
+  static std::string key_of(const std::string& user) { return kLockRows + lock::keys::user(user); }
+
+  Rows& rows_;
+  std::optional<std::map<std::string, std::vector<std::string>>> by_folded_name_;
+};
+
+// A policy from another store may let one of its accounts in. That opens nothing here.
+bool is_foreign_account(const Mention& mention) {
+  return mention.is_allowed && mention.principal.kind == PrincipalKind::account &&
+         !id_as_name(mention.principal);
+}
+
+Error unclear_principal(const Principal& principal, const Meanings& meanings) {
+  const std::string kind = principal.is_group() ? "group" : "user";
+  const std::string why =
+      meanings.empty()
+          ? "there is no such " + kind + "; see dfsctl " + kind + " list"
+          : "that fits several " + kind + "s; write the exact name, or " + "arn:aws:iam::UID:root";
+  return {Code::invalid,
+          "the policy names " + shown(principal.name) + ", but " + why,
+          {{"s3", "MalformedPolicy"}}};
+}
+
+enum class Unclear : uint8_t { is_refused, means_nobody };
+
+Result<void> bind_policy(PrincipalFinder& finder, int64_t now_ms, Unclear unclear,
+                         BucketDocuments& documents) {
+  documents.erase(document::kPrincipals);
+  const auto policy = documents.find(document::kPolicy);
+  if (policy == documents.end()) return {};
+  BoundPrincipals bound{{}, now_ms};
+  for (const Mention& mention : mentions_in(policy->second)) {
+    DFS_VALUE(const Meanings meanings, finder.find(mention.principal));
+    if (meanings.size() == 1) {
+      bound.ids[mention.principal.arn()] = std::to_string(meanings.front());
+    } else if (unclear == Unclear::is_refused &&
+               !(meanings.empty() && is_foreign_account(mention))) {
+      return unclear_principal(mention.principal, meanings);
+    }
+  }
+  documents[document::kPrincipals] = encode_row(bound);
+  return {};
+}
+
+}  // namespace
+
+Result<void> bind_new_policy(VersionedRows& rows, BucketDocuments& documents) {
+  if (rows.level() < kPrincipalsLevel) return {};
+  PrincipalFinder finder(rows);
+  return bind_policy(finder, rows.time_ms(), Unclear::is_refused, documents);
+}
+
+Result<void> bind_stored_policies(VersionedRows& rows) {
+  PrincipalFinder finder(rows);
+  DFS_VALUE(const auto all, rows.first_keys(std::string(1, keys::kBucket), SIZE_MAX));
+  for (const std::string& key : all) {
+    DFS_VALUE(BucketRow row, rows.require<BucketRow>(key));
+    if (!row.documents.contains(document::kPolicy)) continue;
+    DFS_CHECK(bind_policy(finder, rows.time_ms(), Unclear::means_nobody, row.documents));
+    rows.put(key, std::move(row));
+  }
+  return {};
+}
+
+}  // namespace dfs

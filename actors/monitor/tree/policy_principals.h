@@ -1,0 +1,17 @@
+// Binds the names in the policy of a bucket to the ids of users and groups
+// (messages/doors/principals.h).
+#pragma once
+
+#include "actors/monitor/tree/versioned_rows.h"
+#include "messages/doors/bucket_rules.h"
+
+namespace dfs {
+
+// `documents` have got a new policy, or have lost theirs. `invalid` if a name means nobody, or
+// several users.
+Result<void> bind_new_policy(VersionedRows& rows, BucketDocuments& documents);
+// For the entry that raises the level. No name can change before that entry, so it binds all
+// policies at once. A name that means nobody stays so.
+Result<void> bind_stored_policies(VersionedRows& rows);
+
+}  // namespace dfs

@@ -1,0 +1,14 @@
+// Reads JSON (RFC 8259). Document (codec.h) parses the result.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "messages/result.h"
+
+namespace dfs {
+
+// The msgpack of one JSON value. `malformed` says at which byte it is none.
+Result<std::string> msgpack_of(std::string_view json);
+
+}  // namespace dfs
