@@ -13,6 +13,7 @@
 #include <csignal>
 #include <cstring>
 
+#include "broker/proc_folder.h"
 #include "broker/whole_file.h"
 
 namespace dfs {
@@ -20,14 +21,15 @@ namespace dfs {
 namespace {
 
 // A file of the process in /proc. It is empty if the process has ended, even during the read.
-std::string proc(int64_t pid, const char* what) {
-  auto bytes = read_whole_file("/proc/" + std::to_string(pid) + "/" + what);
+std::string proc(const std::string& folder, const char* what) {
+  if (folder.empty()) return {};
+  auto bytes = read_whole_file(folder + "/" + what);
   return bytes ? std::move(*bytes) : std::string();
 }
 
 // The start time of a live process. A zombie has ended.
 std::optional<uint64_t> started_at(int64_t pid) {
-  const std::string stat = proc(pid, "stat");
+  const std::string stat = proc(proc_folder_of(pid), "stat");
   // "pid (name) state …": the name may hold anything, parentheses too.
   const size_t after_name = stat.rfind(')');
   if (after_name == std::string::npos || after_name + 2 >= stat.size()) return std::nullopt;
@@ -46,15 +48,14 @@ std::optional<uint64_t> started_at(int64_t pid) {
   return started;
 }
 
-bool is_of_this_user(int64_t pid) {
+bool is_of_this_user(const std::string& folder) {
   struct stat status {};
-  const std::string folder = "/proc/" + std::to_string(pid);
   return ::stat(folder.c_str(), &status) == 0 && status.st_uid == ::geteuid();
 }
 
-std::vector<std::string> arguments_of(int64_t pid) {
+std::vector<std::string> arguments_of(const std::string& folder) {
   std::vector<std::string> words;
-  const std::string line = proc(pid, "cmdline");
+  const std::string line = proc(folder, "cmdline");
   for (size_t at = 0; at < line.size();) {
     const size_t end = std::min(line.find('\0', at), line.size());
     words.push_back(line.substr(at, end - at));
@@ -145,16 +146,15 @@ class PosixLauncher : public Launcher {
     }
     std::optional<ProcessId> found;
     while (const dirent* const entry = ::readdir(all)) {
-      const std::string_view name = entry->d_name;
-      int64_t pid = 0;
-      const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), pid);
-      if (error != std::errc() || end != name.data() + name.size()) continue;
-      if (!is_of_this_user(pid)) continue;
-      const std::vector<std::string> has = arguments_of(pid);
+      const std::string name = entry->d_name;
+      const std::string folder = "/proc/" + name;
+      if (name.find_first_not_of("0123456789") != name.npos || !is_of_this_user(folder)) continue;
+      const std::vector<std::string> has = arguments_of(folder);
       if (has.size() < arguments.size() ||
           !std::equal(arguments.begin(), arguments.end(), has.begin())) {
         continue;
       }
+      const int64_t pid = pid_of_proc_folder(folder);
       const std::optional<uint64_t> started = started_at(pid);
       if (started) found = ProcessId{pid, *started};
       if (found) break;

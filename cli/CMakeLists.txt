@@ -174,10 +174,12 @@ target_link_libraries(dfsctl PRIVATE dfs_all_commands)
 add_executable(mount.zdfs
   mount/keeper_link.cc
   mount/kept_memory.cc
+  mount/libraries.cc
   mount/mount_keeper.cc
   mount/mount_point.cc
   mount/mount_will.cc
   mount/mount_worker.cc
   mount/mount_zdfs.cc)
 target_link_libraries(mount.zdfs PRIVATE dfs_commands dfs_fuse CLI11::CLI11)
+target_link_options(mount.zdfs PRIVATE LINKER:-z,now)  # see mount/libraries.h
 add_dependencies(dfsctl mount.zdfs)

@@ -22,6 +22,7 @@ has_state() {
 # Lines "PID FOLDER" of the storage nodes that our agents started; they outlive their agents.
 agent_nodes() {
   local conf file pid
+  [[ /proc/self -ef /proc/$BASHPID ]] || return 0 # /proc has the numbers of another namespace
   for conf in "$dir"/data/agent-*/*/node.conf; do
     [[ -e $conf ]] || continue
     for file in $(grep -lzxF -- "$conf" /proc/[0-9]*/cmdline 2>/dev/null); do

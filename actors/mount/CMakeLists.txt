@@ -49,4 +49,4 @@ dfs_library(dfs_fuse
   fuse_notices.cc
   fuse_takeover.cc
   processes.cc)
-target_link_libraries(dfs_fuse PUBLIC dfs_mount PRIVATE PkgConfig::FUSE)
+target_link_libraries(dfs_fuse PUBLIC dfs_mount PRIVATE dfs_whole_file PkgConfig::FUSE)

@@ -236,7 +236,7 @@ void CommitQueue::remove_first() {
   Queued& change = *changes_.front();
   memory_ -= change.memory;
   common_.writes.bytes -= change.memory;
-  common_.heads.once.forget(change.cause);
+  if (!change.has_caller) common_.heads.once.forget(change.cause);
   change.note = {};
   change.write_notes.clear();
   changes_.pop_front();
@@ -248,7 +248,8 @@ void CommitQueue::start_commit() {
   common_.background.spawn(run(changes_.back(), file_.shared_from_this()));
 }
 
-Task<Result<CommitWritesReply>> CommitQueue::edit(CommitWrites request) {
+Task<Result<CommitWritesReply>> CommitQueue::edit(CommitWrites request, Cause cause) {
+  if (common_.heads.once.is_in_doubt(cause)) co_return posix_error(EIO);  // rather than twice
   const FileRange range = request.ranges.front();
   if (range.length > kFileBytesMax || range.offset > kFileBytesMax - range.length) {
     co_return posix_error(EFBIG);
@@ -261,6 +262,8 @@ Task<Result<CommitWritesReply>> CommitQueue::edit(CommitWrites request) {
   last_write_ = common_.bus.now();
   const Pointer change = push(std::move(request));
   change->failures = failures;
+  change->cause = cause;
+  const Calling calling(*change);
   common_.background.spawn(run(change, file_.shared_from_this()));
   while (!change->outcome) DFS_AWAIT(changed_.wait());
   co_return *change->outcome;

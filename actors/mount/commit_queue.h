@@ -32,7 +32,7 @@ class CommitQueue {
   // Takes the bytes. It waits only for memory.
   Task<Result<void>> write(Caller as, WriteCall call);
   // Commits an edit without bytes, after all earlier changes.
-  Task<Result<CommitWritesReply>> edit(CommitWrites request);
+  Task<Result<CommitWritesReply>> edit(CommitWrites request, Cause cause);
   // Waits until all earlier writes are durable, or lost. `finish` ends the version in history.
   Task<void> flush(bool finish = false);
   void start_commit();
@@ -86,11 +86,17 @@ class CommitQueue {
     std::optional<InodeInfo> attributes;  // after `request.then`
     bool has_time = false;                // one of those sets the modification time
     std::optional<Result<CommitWritesReply>> outcome;
-    Cause cause = 0;  // 0 for an edit, whose call a successor repeats
+    Cause cause = 0;
+    bool has_caller = false;  // the call of an edit waits for it, and its answer ends the cause
     Note note;
     std::vector<Note> write_notes;
   };
   using Pointer = std::shared_ptr<Queued>;
+  struct Calling {
+    explicit Calling(Queued& its_change) : change(its_change) { change.has_caller = true; }
+    ~Calling() { change.has_caller = false; }
+    Queued& change;
+  };
 
   bool is_behind_loss(const Queued& change) const;
   bool counts(const Queued& change) const;

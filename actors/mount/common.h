@@ -45,6 +45,7 @@ struct MountCommon {
   MountSession session{client, settings};
   Heads heads{bus, session};
   AttributeCache attributes;
+  std::multiset<Ino> open_directories;
   // The last quarter is for attributes, directories and messages.
   WriteMemory writes{settings.memory_bytes / 2, heads.tree};
   ReadMemory reads{bus, settings.memory_bytes / 4};

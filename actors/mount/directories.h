@@ -47,8 +47,11 @@ class NamesAhead {
 class DirectoryReader {
  public:
   DirectoryReader(MountCommon& common, const NamesAhead& ahead, Ino ino, Caller as)
-      : common_(common), ahead_(ahead), ino_(ino), as_(std::move(as)) {}
+      : common_(common), ahead_(ahead), ino_(ino), as_(std::move(as)) {
+    common_.open_directories.insert(ino_);
+  }
   ~DirectoryReader() {
+    common_.open_directories.erase(common_.open_directories.find(ino_));
     if (stops_filling) stops_filling();
   }
   DirectoryReader(const DirectoryReader&) = delete;

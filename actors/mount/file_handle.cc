@@ -172,10 +172,25 @@ Task<bool> FileHandle::is_append(const WriteCall& call) {
   co_return true;
 }
 
+// Where a write bypasses the pages, they go twice: a dirty page must not overwrite the new bytes,
+// and a reader may fetch the old ones meanwhile. An append needs less, see hide_append().
 Task<Result<void>> FileHandle::write(WriteCall call) {
-  if (call.append) call.append = DFS_AWAIT(is_append(call));
+  const FileRange range{call.offset, call.bytes.size()};
+  const bool is_repeated = common_.heads.once.was_applied(call.cause);
+  if (call.append && !is_repeated) call.append = DFS_AWAIT(is_append(call));
+  const bool drops_pages = bypasses_pages && !call.of_mapping &&
+                           (is_repeated || !call.append || generation_ != file_->generation());
+  if (drops_pages && !call.append) DFS_AWAIT(file_->pages.drop_bypassed(generation_->node, range));
+  if (!is_repeated) DFS_AWAIT_OK(take(std::move(call)));
+  if (drops_pages) DFS_AWAIT(file_->pages.drop_bypassed(generation_->node, range));
+  co_return Result<void>();
+}
+
+Task<Result<void>> FileHandle::take(WriteCall call) {
   const bool append = call.append;
+  std::optional<KernelPages::DirtyWrite> dirty;
   if (call.of_mapping) {
+    dirty.emplace(file_->pages);
     // A mapping makes no file longer. The kernel may not know that another machine has cut it.
     const uint64_t size = file_->attributes().size;
     const uint64_t inside = size - std::min(size, call.offset);
@@ -197,18 +212,22 @@ Task<Result<void>> FileHandle::write(WriteCall call) {
   co_return taken;
 }
 
-Task<Result<void>> FileHandle::edit(Edit edit, FileRange range) {
+Task<Result<void>> FileHandle::edit(Edit edit, FileRange range, Cause call) {
+  const Cause cause = cause_of(call, edit == Edit::extend ? CallStep::extension : CallStep::edit);
+  if (common_.heads.once.was_applied(cause)) co_return Result<void>();
   const uint64_t size = file_->attributes().size;
   DFS_CO_CHECK(check_change(edit == Edit::resize && range.end() <= size));
-  DFS_AWAIT_OK(file_->commits.edit({{}, as_, edit, {range}}));
+  DFS_AWAIT_OK(file_->commits.edit({{}, as_, edit, {range}}, cause));
   if (edit == Edit::resize && range.end() != size) file_->pages.note_truncation();
   note_change();
   co_return Result<void>();
 }
 
 // After EOPNOTSUPP the kernel copies the bytes itself.
-Task<Result<uint64_t>> FileHandle::copy(FileHandle& source, uint64_t source_offset,
-                                        FileRange range) {
+Task<Result<uint64_t>> FileHandle::copy(FileHandle& source, uint64_t source_offset, FileRange range,
+                                        Cause call) {
+  const Cause cause = cause_of(call, CallStep::edit);
+  if (common_.heads.once.was_applied(cause)) co_return common_.heads.once.copied_by(cause);
   DFS_AWAIT(source.file_->commits.flush());
   if (!source.is_usable()) co_return posix_error(EIO);
   DFS_CO_CHECK(check_change());
@@ -217,7 +236,7 @@ Task<Result<uint64_t>> FileHandle::copy(FileHandle& source, uint64_t source_offs
   request.source = source.file_->ino();
   request.source_offset = source_offset;
   request.source_replaced = source.file_->committed().replaced;
-  const Result<CommitWritesReply> reply = DFS_AWAIT(file_->commits.edit(request));
+  const Result<CommitWritesReply> reply = DFS_AWAIT(file_->commits.edit(request, cause));
   if (reply) {
     note_change();
     co_return reply->range.length;
@@ -266,8 +285,8 @@ Task<Result<void>> FileHandle::close(uint64_t lock_owner, uint32_t pid) {
   if (failures_told_ == file_->commits.failures())
     co_return file_->commits.take_refused_attributes();
   const SystemCall call = DFS_AWAIT(common_.kernel.call_of(pid));
-  const bool heard = call == SystemCall::close || call == SystemCall::unknown;
-  co_return DFS_AWAIT(report_failure(heard && last_writer_.value_or(pid) == pid));
+  co_return DFS_AWAIT(
+      report_failure(call == SystemCall::close && last_writer_.value_or(pid) == pid));
 }
 
 Task<Result<FileLock>> FileHandle::test_lock(FileLock lock) {

@@ -33,9 +33,10 @@ class FileHandle {
   Task<Result<std::vector<Payload>>> read(FileRange range);
   Task<Result<uint64_t>> seek(uint64_t offset, bool data);
   Task<Result<void>> write(WriteCall call);
-  // Resizes, extends or punches.
-  Task<Result<void>> edit(Edit edit, FileRange range);
-  Task<Result<uint64_t>> copy(FileHandle& source, uint64_t source_offset, FileRange range);
+  // Resizes, extends or punches. Like a copy, it applies once for its call.
+  Task<Result<void>> edit(Edit edit, FileRange range, Cause call = 0);
+  Task<Result<uint64_t>> copy(FileHandle& source, uint64_t source_offset, FileRange range,
+                              Cause call = 0);
   // fsync(2) and close(2). Each handle hears once of writes that were lost.
   Task<Result<void>> sync();
   Task<Result<void>> close(uint64_t lock_owner, uint32_t pid = 0);
@@ -69,6 +70,7 @@ class FileHandle {
   Result<void> check_change(bool shortens = false);
   void note_change();
   Task<bool> is_append(const WriteCall& call);
+  Task<Result<void>> take(WriteCall call);
   Task<Result<void>> report_failure(bool ends);
 
   MountCommon& common_;

@@ -277,16 +277,21 @@ void FileSystem::note_size(const InodeView& view) {
   }
 }
 
-Subjects FileSystem::path_or_descriptor(Ino ino) {
+// The mount sees no open of a special file. Nor does it see O_PATH, which is enough for fchdir(2).
+Subjects FileSystem::path_or_descriptor(Ino ino, bool is_change) {
   const KnownInode* const known = common_.attributes.find(ino);
-  const bool is_file = known != nullptr && known->info.type == FileType::file;
-  return {.inode = ino, .maybe_by_descriptor = true, .likely_open = !is_file || find_file(ino)};
+  const FilePointer file = find_file(ino);
+  const auto is = [&](FileType type) { return known != nullptr && known->info.type == type; };
+  const bool is_closed = is(FileType::file) ? !file || file->handles == 0
+                                            : is(FileType::directory) && is_change &&
+                                                  !common_.open_directories.contains(ino);
+  return {.inode = ino, .maybe_by_descriptor = true, .likely_open = !is_closed};
 }
 
 Task<Result<void>> FileSystem::check_access(Who who, Ino ino, uint32_t rights) {
   const Instant asked = common_.bus.now();
-  DFS_AWAIT_VALUE(const StatReply reply,
-                  ask_by_path(who, path_or_descriptor(ino), LookUp{{ino}, who.as, rights}, ino));
+  DFS_AWAIT_VALUE(const StatReply reply, ask_by_path(who, path_or_descriptor(ino, false),
+                                                     LookUp{{ino}, who.as, rights}, ino));
   learn(reply.info, as_of(reply.freshness, asked));
   // Not even an administrator executes a file that has no such bit.
   const bool executes = (rights & S_IXOTH) != 0 && reply.info.type != FileType::directory;
@@ -309,6 +314,7 @@ std::optional<InodeView> FileSystem::hold_back(const Who& who, ChangeInode reque
   request.as.cached = checks_.way_of(who.pid, {file->ino()});
   const std::optional<InodeInfo> after = common_.heads.foresee(request, file->attributes());
   if (!after) return std::nullopt;
+  common_.heads.once.applied(who.call);
   file->commits.hold_back(std::move(request), *after);
   return InodeView{file->attributes(), file->pages.node()};
 }
@@ -316,6 +322,7 @@ std::optional<InodeView> FileSystem::hold_back(const Who& who, ChangeInode reque
 // Earlier writes come first: their commit would set the modification time again.
 Task<Result<InodeView>> FileSystem::change(Who who, ChangeInode request) {
   const Ino ino = request.at.in;
+  if (common_.heads.once.was_applied(who.call)) co_return DFS_AWAIT(present_attributes(who, ino));
   if (std::optional<InodeView> view = hold_back(who, request)) co_return std::move(*view);
   if (const FilePointer file = find_file(ino)) {
     DFS_AWAIT(request.given.set_modified ? file->commit_all() : file->commits.flush());
@@ -333,7 +340,8 @@ Task<Result<InodeView>> FileSystem::change(Who who, ChangeInode request) {
   co_return view_of(*known);
 }
 
-Task<Result<void>> FileSystem::drop_set_id(Who who, Ino ino) {
+Task<Result<void>> FileSystem::drop_set_id(Who who, Ino ino, CallStep step) {
+  who.call = cause_of(who.call, step);
   DFS_AWAIT_VALUE(const InodeView view, present_attributes(who, ino));
   const uint32_t mode = view.info.mode;
   if (without_set_id(mode) == mode) co_return Result<void>();
@@ -349,8 +357,14 @@ Task<Result<void>> FileSystem::prepare_empty_change(Who who, Ino ino) {
     co_return Result<void>();
   }
   const SystemCall call = DFS_AWAIT(common_.kernel.call_of(who.pid));
-  if (call != SystemCall::chown && call != SystemCall::fchown) co_return Result<void>();
-  if (who.as.named && who.as.uid != 0 && who.as.uid != info.uid) co_return posix_error(EPERM);
+  const bool is_stranger = who.as.named && who.as.uid != 0 && who.as.uid != info.uid;
+  // Besides chown(2), only a write causes such a change. In doubt the bits go.
+  const FilePointer file = find_file(ino);
+  const bool is_chown = call == SystemCall::unknown
+                            ? !is_stranger || !file || file->writers == 0
+                            : call == SystemCall::chown || call == SystemCall::fchown;
+  if (!is_chown) co_return Result<void>();
+  if (is_stranger) co_return posix_error(EPERM);
   co_return DFS_AWAIT(drop_set_id(who, ino));
 }
 

@@ -81,7 +81,7 @@ class FileSystem {
   Task<Result<RoomReply>> room(Who who, Ino ino);
   Task<Result<InodeView>> change(Who who, ChangeInode request);
   // Before a write, a truncation or a change of the owner.
-  Task<Result<void>> drop_set_id(Who who, Ino ino);
+  Task<Result<void>> drop_set_id(Who who, Ino ino, CallStep step = CallStep::set_id);
   // For a change without fields. That of chown(2) with -1 for owner and group drops the bits too.
   Task<Result<void>> prepare_empty_change(Who who, Ino ino);
 
@@ -149,7 +149,7 @@ class FileSystem {
     }
   }
   // For a call that may come by path or by descriptor.
-  Subjects path_or_descriptor(Ino ino);
+  Subjects path_or_descriptor(Ino ino, bool is_change = true);
 
   InodeView learn(const InodeInfo& info, AsOf as_of);
   InodeView learn(const InodesChanged& changed, Instant asked);

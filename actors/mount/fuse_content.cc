@@ -77,6 +77,17 @@ Answered read_bytes(FuseCall call, size_t size, off_t offset, fuse_file_info* fi
   co_return sent(fuse_reply_iov(call.request, parts.data(), static_cast<int>(parts.size())));
 }
 
+// The kernel does this before a write, but Linux 6.1 does not if the write bypasses its pages.
+Task<Result<void>> drop_capabilities(FuseCall call) {
+  Who who = call.who();
+  const std::string name(kCapabilities);
+  const Result<std::string> found = DFS_AWAIT(call.system.get_xattr(who, call.ino, name));
+  if (!found) co_return Result<void>();
+  who.call = cause_of(call.id, CallStep::capabilities);
+  const ChangeXattr removal{call.ino, who.as, {name, {}}, XattrAction::remove};
+  co_return DFS_AWAIT(call.system.set_xattr(who, removal));
+}
+
 // After a write with O_SYNC the kernel calls fsync by itself, unless the write bypassed its pages.
 Answered write_bytes(FuseCall call, const char* bytes, size_t size, off_t offset,
                      fuse_file_info* file) {
@@ -94,7 +105,10 @@ Answered write_bytes(FuseCall call, const char* bytes, size_t size, off_t offset
   if (drops_set_id && (handle.file().committed().mode & (S_ISUID | S_ISGID)) != 0) {
     DFS_AWAIT_OK(call.system.drop_set_id(call.who(), call.ino));
   }
-  if (!common.heads.once.was_applied(call.id)) DFS_AWAIT_OK(handle.write(std::move(write)));
+  if (handle.bypasses_pages && handle.file().committed().has_xattrs) {
+    DFS_AWAIT_OK(drop_capabilities(call));
+  }
+  DFS_AWAIT_OK(handle.write(std::move(write)));
   if (syncs) DFS_AWAIT_OK(handle.sync());
   co_return sent(fuse_reply_write(call.request, size));
 }
@@ -130,9 +144,9 @@ Answered allocate(FuseCall call, int mode, off_t offset, off_t length, fuse_file
   FileHandle& handle = call.handle(file);
   const FileRange range = range_of(offset, static_cast<uint64_t>(length));
   DFS_AWAIT_OK(drop_set_id_unless_root(call, call.ino));
-  if ((mode & kZeroes) != 0) DFS_AWAIT_OK(handle.edit(Edit::punch, range));
+  if ((mode & kZeroes) != 0) DFS_AWAIT_OK(handle.edit(Edit::punch, range, call.id));
   if ((mode & FALLOC_FL_KEEP_SIZE) == 0 && range.end() > handle.file().attributes().size) {
-    DFS_AWAIT_OK(handle.edit(Edit::extend, range));
+    DFS_AWAIT_OK(handle.edit(Edit::extend, range, call.id));
   }
   co_return call.answer({});
 }
@@ -144,7 +158,8 @@ Answered copy_range(FuseCall call, off_t from, fuse_file_info* source_file, fuse
   constexpr uint64_t kAnswerMax = UINT32_MAX / kChunkBytes * kChunkBytes;  // it has 32 bits
   const FileRange range = range_of(to, std::min<uint64_t>(length, kAnswerMax));
   DFS_AWAIT_OK(drop_set_id_unless_root(call, target.file().ino()));
-  DFS_AWAIT_VALUE(const uint64_t copied, target.copy(source, static_cast<uint64_t>(from), range));
+  DFS_AWAIT_VALUE(const uint64_t copied,
+                  target.copy(source, static_cast<uint64_t>(from), range, call.id));
   co_return sent(fuse_reply_write(call.request, copied));
 }
 

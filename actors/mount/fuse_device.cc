@@ -7,6 +7,7 @@
 #include "actors/mount/fuse_call.h"
 #include "actors/mount/mount_status.h"
 #include "actors/mount/processes.h"
+#include "broker/proc_folder.h"
 
 namespace dfs::mount {
 
@@ -14,6 +15,17 @@ namespace {
 
 constexpr size_t kMessagesPerTurn = 16;
 constexpr Duration kStopPause = std::chrono::milliseconds(1);
+
+constexpr uint64_t kHasExpireOnly = uint64_t{1} << 35;  // early headers of Debian 12 lack it
+
+// The greeting of an older kernel is shorter.
+uint64_t features_in(const char* greeting) {
+  const size_t size = reinterpret_cast<const fuse_in_header*>(greeting)->len;
+  fuse_init_in offer{};
+  std::memcpy(&offer, greeting + sizeof(fuse_in_header),
+              std::min(sizeof offer, size - sizeof(fuse_in_header)));
+  return uint64_t{offer.flags2} << 32 | offer.flags;
+}
 
 void agree_on_features(void* user, fuse_conn_info* connection) {
   FuseDevice& device = *static_cast<FuseDevice*>(user);
@@ -29,9 +41,9 @@ void agree_on_features(void* user, fuse_conn_info* connection) {
   connection->max_background = 256;
   connection->congestion_threshold = 192;
   // libfuse 3.14 does not pass these on. The second saves a question before each write.
-  fuse_init_in offered;
-  std::memcpy(&offered, device.message() + sizeof(fuse_in_header), sizeof offered);
-  device.more_features = offered.flags & (FUSE_PARALLEL_DIROPS | FUSE_HANDLE_KILLPRIV_V2);
+  const uint64_t offered = features_in(device.message());
+  device.more_features = offered & (FUSE_PARALLEL_DIROPS | FUSE_HANDLE_KILLPRIV_V2);
+  device.can_expire_names = (offered & kHasExpireOnly) != 0;
 }
 
 ssize_t write_to_kernel(int descriptor, iovec* parts, int count, void* user) {
@@ -202,7 +214,7 @@ void FuseDevice::begin(std::span<char> message) {
 ssize_t FuseDevice::answer(int descriptor, std::span<const iovec> parts) {
   const auto& header = *static_cast<const fuse_out_header*>(parts.front().iov_base);
   if (is_mute_) return header.len;
-  system.common().heads.once.forget(header.unique);
+  system.common().heads.once.forget_call(header.unique);
   return kernel_calls_.answer(descriptor, parts);
 }
 
@@ -225,6 +237,7 @@ std::string FuseDevice::status() {
   status.version = keeping_.version;
   status.restarts = keeping_.restarts;
   status.keeper = keeping_.keeper;
+  status.pid_namespace = own_pid_namespace();
   status.requests = common.session.requests();
   status.queued_changes = common.heads.queue.size();
   if (const Result<void>& state = common.heads.queue.state(); !state) {

@@ -88,13 +88,13 @@ Answered set_attributes(FuseCall call, struct stat* wanted, int fields, fuse_fil
   }
   const bool resizes = (fields & FUSE_SET_ATTR_SIZE) != 0;
   if (resizes) {
-    DFS_AWAIT_OK(handle ? handle->edit(Edit::resize, {size, 0})
+    DFS_AWAIT_OK(handle ? handle->edit(Edit::resize, {size, 0}, call.id)
                         : call.system.truncate(call.who(), call.node, size));
   }
   if (!resizes || change.given.set_mode) DFS_AWAIT_OK(call.system.change(call.who(), change));
   // The answer may show bits that another machine has just set.
   if (drops_set_id && !change.given.set_mode) {
-    DFS_AWAIT_OK(call.system.drop_set_id(call.who(), call.ino));
+    DFS_AWAIT_OK(call.system.drop_set_id(call.who(), call.ino, CallStep::set_id_again));
   }
   co_return DFS_AWAIT(get_attributes(call, nullptr));
 }

@@ -19,8 +19,8 @@ constexpr size_t kNameNoticesMax = 1;
 constexpr Duration kNoticePause = std::chrono::milliseconds(1);
 constexpr int kLooksAtProgramMax = 1000;
 
-// The function of libfuse for this has other arguments in each version. A kernel before 6.2 ignores
-// the flag, and drops the name.
+// The function of libfuse for this has other arguments in each version. A kernel that does not know
+// the flag ignores it.
 void send_expiry(fuse_session* session, uint64_t directory, std::string name) {
   fuse_notify_inval_entry_out entry{directory, static_cast<uint32_t>(name.size()),
                                     FUSE_EXPIRE_ONLY};

@@ -72,6 +72,10 @@ class Kernel {
   // `trail`: of the name that the thread looks up.
   virtual Task<SystemCall> call_of(uint32_t pid, Trail trail = {}) = 0;
   virtual std::vector<uint32_t> groups_of(uint32_t pid) = 0;
+
+  // False: expire_names() acts as drop_name(). That detaches a mount on the name, and an open file
+  // looks deleted in /proc.
+  bool can_expire_names = true;
 };
 
 }  // namespace dfs::mount

@@ -10,6 +10,7 @@ namespace {
 // append there, but a drop waits for the writer.
 constexpr Duration kLockedPageWait = std::chrono::milliseconds(500);
 constexpr Duration kReadPause = std::chrono::milliseconds(1);
+constexpr Duration kDirtyWritesPause = std::chrono::milliseconds(1);
 
 uint64_t page_of(uint64_t offset) {
   return offset / kPageBytes * kPageBytes;
@@ -92,6 +93,19 @@ Task<void> KernelPages::collect_dirty(uint64_t offset) {
   DFS_AWAIT(common_.wait_at_most(common_.settings.patience,
                                  common_.kernel.drop_pages(node_, {offset, 0})));
   if (reads == reads_) read_until_ = std::min(read_until_, page_of(offset));
+  DFS_AWAIT(await_dirty_writes());
+}
+
+// Linux 6.1 calls a page clean as soon as it has a copy to write, as after munmap(2). So a drop
+// does not wait for these writes. The kernel sends them without a pause, but only so many at once.
+Task<void> KernelPages::await_dirty_writes() {
+  const Instant end = common_.bus.now() + common_.settings.patience;
+  for (uint64_t ended = dirty_writes_awaited_;
+       ended != dirty_writes_begun_ && common_.bus.now() < end;) {
+    ended = dirty_writes_ended_;
+    DFS_AWAIT(sleep(common_.bus, kDirtyWritesPause));
+  }
+  dirty_writes_awaited_ = dirty_writes_ended_;
 }
 
 KernelPages::Read::Read(KernelPages& pages, const FileRange& range)
@@ -106,7 +120,8 @@ Task<void> KernelPages::Read::follow_earlier_reads() const {
 
 Task<void> KernelPages::hide_append(FileRange range, bool cached, bool has_readers) {
   appended_ = true;
-  if (!has_readers) co_return;
+  // A page that the append has bypassed would give zeros to a later reader.
+  if (!has_readers && cached) co_return;
   const uint64_t first = page_of(range.offset);
   // The kernel ends a request at a page that it has neither read nor filled.
   const bool filled = cached && (range.end() > first + kPageBytes || range.length == kPageBytes);
@@ -115,6 +130,10 @@ Task<void> KernelPages::hide_append(FileRange range, bool cached, bool has_reade
   const FileRange pages{first, cached ? std::max(kPageBytes, page_of(range.end()) - first) : 0};
   const Duration limit = cached ? kLockedPageWait : common_.settings.patience;
   DFS_AWAIT(common_.wait_at_most(limit, common_.kernel.drop_appended(node_, pages)));
+}
+
+Task<void> KernelPages::drop_bypassed(Node node, FileRange range) {
+  return common_.wait_at_most(common_.settings.patience, common_.kernel.drop_appended(node, range));
 }
 
 }  // namespace dfs::mount

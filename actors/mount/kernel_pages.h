@@ -28,6 +28,18 @@ class KernelPages {
   // notice for that alone, so the kernel drops the clean pages too.
   Task<void> collect_dirty(uint64_t offset = 0);
 
+  // The kernel writes dirty pages, until the mount has taken them.
+  class DirtyWrite {
+   public:
+    explicit DirtyWrite(KernelPages& pages) : pages_(pages) { ++pages_.dirty_writes_begun_; }
+    ~DirtyWrite() { ++pages_.dirty_writes_ended_; }
+    DirtyWrite(const DirtyWrite&) = delete;
+    DirtyWrite& operator=(const DirtyWrite&) = delete;
+
+   private:
+    KernelPages& pages_;
+  };
+
   // A read of the kernel, until its answer.
   class Read {
    public:
@@ -53,6 +65,8 @@ class KernelPages {
   // The kernel has put an append where it believes that the file ends, but the log chooses the
   // place. Readers must not find it there. `cached`: the bytes went through the kernel's pages.
   Task<void> hide_append(FileRange range, bool cached, bool has_readers);
+  // For a write that bypasses the pages of `node`. Linux 6.1 leaves them as they are.
+  Task<void> drop_bypassed(Node node, FileRange range);
 
   // False while the kernel may still have pages from before the first open.
   bool trusted = false;
@@ -61,6 +75,7 @@ class KernelPages {
  private:
   Task<void> tell_kernel(std::shared_ptr<MountedFile> file);
   Task<void> grow(uint64_t size);
+  Task<void> await_dirty_writes();
 
   MountCommon& common_;
   MountedFile& file_;
@@ -74,6 +89,9 @@ class KernelPages {
   // The end of a mount may cancel a read after its file is gone.
   std::shared_ptr<std::set<uint64_t>> running_reads_ = std::make_shared<std::set<uint64_t>>();
   uint64_t read_until_ = 0;
+  uint64_t dirty_writes_begun_ = 0;
+  uint64_t dirty_writes_ended_ = 0;
+  uint64_t dirty_writes_awaited_ = 0;
   Signal dropped_;
 };
 

@@ -40,6 +40,7 @@ bool LongCaches::has_room() {
 
 bool LongCaches::lend(Ino directory, const std::string& name, const InodeInfo& info) {
   if (info.type != FileType::file || info.links != 1 || !is_allowed()) return false;
+  if (!common_.kernel.can_expire_names) return false;
   CachedInode* const file = common_.heads.covered(info.ino);
   if (file == nullptr || !same(file->info, info)) return false;
   const NameIn& own = file->names.front();

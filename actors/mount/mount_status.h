@@ -42,11 +42,12 @@ struct MountStatus {
   uint64_t queued_changes = 0;
   std::string failure = {};  // why the mount takes no changes
   std::vector<HeldView> leases = {};
-  std::string version = {};  // of that process
-  uint32_t restarts = 0;     // after crashes and for upgrades
-  uint32_t keeper = 0;       // the process that lasts as long as the mount
+  std::string version = {};    // of that process
+  uint32_t restarts = 0;       // after crashes and for upgrades
+  uint32_t keeper = 0;         // the process that lasts as long as the mount
+  uint64_t pid_namespace = 0;  // of all these process numbers; 0: not known
   DFS_FIELDS(pid, mount, connected, open_files, uncommitted_bytes, waits, write_back, requests,
-             queued_changes, failure, leases, version, restarts, keeper)
+             queued_changes, failure, leases, version, restarts, keeper, pid_namespace)
 };
 
 }  // namespace dfs::mount

@@ -48,19 +48,28 @@ Task<Result<std::vector<CachedName>>> NameChecks::judge(uint32_t pid, Subjects s
 
 Task<Result<std::vector<CachedName>>> NameChecks::judge_look_up(uint32_t pid, Ino subject,
                                                                 Trail trail, bool known,
-                                                                std::vector<CachedName> sent,
-                                                                Error error) {
-  const SystemCall call = DFS_AWAIT(common_.kernel.call_of(pid, std::move(trail)));
+                                                                LookUp request, Error error) {
+  const std::vector<CachedName> outdated = refused_of(std::exchange(request.as.cached, {}), error);
+  SystemCall call = DFS_AWAIT(common_.kernel.call_of(pid, std::move(trail)));
+  if (call == SystemCall::unknown) {
+    // No later request would check the way to a symbolic link or a special file.
+    const Result<StatReply> found = DFS_AWAIT(common_.heads.ask(request));
+    if (found && found->info.type != FileType::file && found->info.type != FileType::directory) {
+      call = SystemCall::other;
+    }
+  }
   // The kernel does not repeat mkdir(2) and its relatives if their last look-up fails. So that
   // look-up finds nothing, and the request to make the name gets the ESTALE.
   if (call == SystemCall::makes_name) co_return posix_error(ENOENT);
   if (call == SystemCall::unknown || call == SystemCall::not_repeated) {
-    for (const CachedName& each : refused_of(sent, error)) common_.background.spawn(expire(each));
+    for (const CachedName& each : outdated) {
+      DFS_AWAIT(common_.wait_at_most(kExpiryWait, expire(each)));
+    }
     co_return std::vector<CachedName>();
   }
   // After any error the kernel drops a name that it had, and asks again. Only that error counts.
   if (known) co_return posix_error(ESTALE);
-  co_return DFS_AWAIT(refuse(pid, {subject}, refused_of(sent, error)));
+  co_return DFS_AWAIT(refuse(pid, {subject}, outdated));
 }
 
 Task<Result<std::vector<CachedName>>> NameChecks::refuse(uint32_t pid, Subjects subjects,
@@ -108,6 +117,12 @@ Task<void> NameChecks::expire_names_of(Ino ino) {
   for (const CachedName& name : names) {
     DFS_AWAIT(common_.wait_at_most(kExpiryWait, expire(name)));
   }
+}
+
+// Linux 6.1 keeps the name after such an error, and later kernels drop it.
+void NameChecks::note_missing(const At& at) {
+  const CachedName name{at.in, at.path.substr(1), names_.find(at)};
+  if (names_.drop(name.directory, name.name)) common_.background.spawn(expire(name));
 }
 
 Task<void> NameChecks::expire(CachedName name) {

@@ -35,8 +35,7 @@ class NameChecks {
                                               std::vector<CachedName> sent, Error error);
   // The same for the look-up at the end of `trail`. `known`: the kernel had the name in its cache.
   Task<Result<std::vector<CachedName>>> judge_look_up(uint32_t pid, Ino subject, Trail trail,
-                                                      bool known, std::vector<CachedName> sent,
-                                                      Error error);
+                                                      bool known, LookUp request, Error error);
   // The thread has looked this name up. In a second try, its path passes no other name of the
   // inode.
   void looked_up(uint32_t pid, const CachedName& name);
@@ -44,6 +43,8 @@ class NameChecks {
   Task<void> make_way_for(uint32_t pid, CachedName name);
   bool tries_again(uint32_t pid) const { return trying_again_.contains(pid); }
   void call_ended(uint32_t pid) { trying_again_.erase(pid); }
+  // A removal or a rename with this name fails with ENOENT.
+  void note_missing(const At& at);
   // The kernel looks up each name of the inode again before it uses it.
   Task<void> expire_names_of(Ino ino);
 

@@ -46,7 +46,7 @@ Task<Result<StatReply>> FileSystem::ask_name(Who who, Ino directory, std::string
     if (!outdated) co_return reply;
     DFS_AWAIT_VALUE(request.as.cached,
                     checks_.judge_look_up(who.pid, subject, kernel_names_.trail_of(directory, name),
-                                          known, request.as.cached, reply.error()));
+                                          known, request, reply.error()));
   }
 }
 
@@ -157,7 +157,7 @@ Task<Result<void>> FileSystem::move(Who who, MoveName request) {
       DFS_AWAIT(ask_by_path(who, {0, {request.from, request.to}}, request));
   listings_.forget();
   if (reply.code() == Code::not_found && !is_stale(reply.error())) {
-    for (const At& at : {request.from, request.to}) kernel_names_.drop(at.in, at.path.substr(1));
+    for (const At& at : {request.from, request.to}) checks_.note_missing(at);
   }
   if (!reply) co_return reply.error();
   learn(*reply, asked);
@@ -172,9 +172,7 @@ Task<Result<void>> FileSystem::remove(Who who, At at, bool directory) {
   const Result<InodesChanged> reply =
       DFS_AWAIT(ask_by_path(who, {0, {at}}, RemoveName{at, who.as, directory}));
   listings_.forget();
-  if (reply.code() == Code::not_found && !is_stale(reply.error())) {
-    kernel_names_.drop(at.in, at.path.substr(1));
-  }
+  if (reply.code() == Code::not_found && !is_stale(reply.error())) checks_.note_missing(at);
   if (!reply) co_return reply.error();
   learn(*reply, asked);
   kernel_names_.remove(at);

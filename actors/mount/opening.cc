@@ -95,9 +95,10 @@ Task<Result<HandlePointer>> FileSystem::open(Who who, Node node, OpenMode mode) 
 
 // It must not wait for the kernel's pages: the kernel writes none of them during a truncation.
 Task<Result<void>> FileSystem::truncate(Who who, Node node, uint64_t size) {
+  if (common_.heads.once.was_applied(cause_of(who.call, CallStep::edit))) co_return Result<void>();
   DFS_AWAIT_VALUE(const HandlePointer handle, open_node(who, node, {false, true}));
   const bool trusted = handle->file().pages.trusted;
-  const Result<void> resized = DFS_AWAIT(handle->edit(Edit::resize, {size, 0}));
+  const Result<void> resized = DFS_AWAIT(handle->edit(Edit::resize, {size, 0}, who.call));
   // No open of the kernel has dropped older pages.
   if (!trusted && handle->file().handles == 1) handle->file().pages.trusted = false;
   co_return resized;

@@ -13,23 +13,29 @@
 #include <sstream>
 
 #include "actors/mount/program_paths.h"
+#include "broker/proc_folder.h"
 #include "messages/caller.h"
 
 namespace dfs::mount {
 
 namespace {
 
+// Empty if /proc does not show the thread. A request has the number 0 if its thread is outside the
+// namespace of the mount.
+std::string folder_of_program(uint32_t pid) {
+  static const bool has_own_numbers = proc_has_own_numbers();
+  return has_own_numbers && pid != 0 ? "/proc/" + std::to_string(pid) : proc_folder_of(pid);
+}
+
 std::map<std::string, std::string> status_of(uint32_t pid) {
   std::map<std::string, std::string> fields;
-  std::ifstream file("/proc/" + std::to_string(pid) + "/status");
+  const std::string process = folder_of_program(pid);
+  if (process.empty()) return fields;
+  std::ifstream file(process + "/status");
   for (std::string name, value; std::getline(file, name, ':') && std::getline(file, value);) {
     fields[name] = value;
   }
   return fields;
-}
-
-bool is_kernel_thread(std::map<std::string, std::string>& status) {
-  return std::strtoul(status["PPid"].c_str(), nullptr, 10) == 2;
 }
 
 uint64_t signals_in(const std::string& field) {
@@ -42,6 +48,11 @@ uint64_t pending_signals(std::map<std::string, std::string>& status) {
 
 constexpr uint64_t bit_of(int signal) {
   return uint64_t{1} << (signal - 1);
+}
+
+// No program can ignore this signal.
+bool is_kernel_thread(std::map<std::string, std::string>& status) {
+  return (signals_in(status["SigIgn"]) & bit_of(SIGSTOP)) != 0;
 }
 
 // The headers of Debian 12 do not have these yet. They are the same on all processors.
@@ -99,8 +110,8 @@ std::string directory_of(const std::string& process, int descriptor) {
   return std::filesystem::read_symlink(process + link, unknown);
 }
 
-ProgramPath path_in(uint32_t pid, const Arguments& arguments, size_t at, bool after_directory) {
-  const std::string process = "/proc/" + std::to_string(pid);
+ProgramPath path_in(const std::string& process, const Arguments& arguments, size_t at,
+                    bool after_directory) {
   const int start = after_directory ? static_cast<int>(arguments[at - 1]) : AT_FDCWD;
   return {directory_of(process, start), text_at(process, arguments[at])};
 }
@@ -189,7 +200,8 @@ bool is_dying(uint32_t pid) {
 // It is the 52nd field. The second is a name in parentheses.
 int exit_status_of_program(uint32_t pid) {
   std::string line;
-  std::getline(std::ifstream("/proc/" + std::to_string(pid) + "/stat"), line);
+  const std::string process = folder_of_program(pid);
+  if (!process.empty()) std::getline(std::ifstream(process + "/stat"), line);
   std::istringstream fields(line.substr(line.rfind(')') + 1));
   std::string field;
   for (int number = 3; number <= 52; ++number) fields >> field;
@@ -205,9 +217,11 @@ std::vector<uint32_t> groups_of_program(uint32_t pid) {
 }
 
 std::optional<SystemCall> call_of_program(uint32_t pid, const Trail& trail) {
+  const std::string process = folder_of_program(pid);
+  if (process.empty()) return SystemCall::unknown;
   std::map<std::string, std::string> status = status_of(pid);
   if (is_kernel_thread(status)) return SystemCall::not_repeated;
-  std::ifstream file("/proc/" + std::to_string(pid) + "/syscall");
+  std::ifstream file(process + "/syscall");
   std::string number;
   if (file >> number && number == "running") return std::nullopt;
   Arguments arguments{};
@@ -216,7 +230,9 @@ std::optional<SystemCall> call_of_program(uint32_t pid, const Trail& trail) {
   const long call = std::strtol(number.c_str(), nullptr, 10);
   const std::optional<PathArguments> paths = paths_of(call);
   if (!paths || trail.empty()) return kind_of(call, arguments);
-  const auto path = [&](size_t at) { return path_in(pid, arguments, at, paths->after_directory); };
+  const auto path = [&](size_t at) {
+    return path_in(process, arguments, at, paths->after_directory);
+  };
   return place_look_up(trail, path(paths->made),
                        paths->linked ? path(*paths->linked) : ProgramPath());
 }

@@ -1,5 +1,6 @@
 // What /proc says of the programs that call. Most files there take locks that a program may hold
-// while it waits for this mount. /proc/PID/status takes none.
+// while it waits for this mount. /proc/PID/status takes none. Where /proc does not show a
+// process, its state and its call are unknown, it has no groups, and it is not dying.
 #pragma once
 
 #include <optional>

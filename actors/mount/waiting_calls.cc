@@ -56,9 +56,10 @@ int WaitingCalls::reason_to_end(const WaitingCall& call) const {
   if (waited >= patience_) return EIO;
   if (waited < kGrace) return 0;
   const ProgramState state = state_of_(call.pid);
-  const bool ends = state == ProgramState::told_to_end ||
-                    (state == ProgramState::unknown && call.interrupted) ||
-                    (state == ProgramState::exiting && waited >= kExitGrace);
+  // The kernel tells only of the first signal, and not which one it is.
+  const bool may_be_dying =
+      state == ProgramState::exiting || (state == ProgramState::unknown && call.interrupted);
+  const bool ends = state == ProgramState::told_to_end || (may_be_dying && waited >= kExitGrace);
   return ends ? EINTR : 0;
 }
 

@@ -70,9 +70,10 @@ Task<Result<std::string>> FileSystem::list_xattrs(Who who, Ino ino) {
 }
 
 Task<Result<void>> FileSystem::set_acl(Who who, ChangeXattr request) {
-  const std::optional<std::vector<AclEntry>> acl = request.action == XattrAction::remove
-                                                       ? std::vector<AclEntry>()
-                                                       : acl_of_kernel(request.xattr.value.bytes);
+  // A removal has no value. Linux 6.1 also passes an empty value on, which means the same.
+  const std::string& value = request.xattr.value.bytes;
+  const std::optional<std::vector<AclEntry>> acl =
+      value.empty() ? std::vector<AclEntry>() : acl_of_kernel(value);
   if (!acl) co_return posix_error(EINVAL);
   if (acl->size() > kAclEntriesMax) co_return posix_error(ENOSPC);
   const Caller& as = request.as;

@@ -10,6 +10,8 @@
 #include <map>
 #include <set>
 
+#include "broker/proc_folder.h"
+
 namespace dfs::cli {
 
 namespace {
@@ -232,7 +234,9 @@ void recover_trust(const std::vector<std::string>& command, const std::string& d
 }
 
 std::vector<std::string> calling_mount_command() {
-  std::ifstream file("/proc/" + std::to_string(::getppid()) + "/cmdline");
+  const std::string parent = proc_folder_of(::getppid());
+  if (parent.empty()) return {};
+  std::ifstream file(parent + "/cmdline");
   std::vector<std::string> command;
   for (std::string word; std::getline(file, word, '\0');) command.push_back(word);
   if (command.empty() || std::filesystem::path(command[0]).filename() != "mount") return {};

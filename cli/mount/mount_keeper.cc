@@ -2,12 +2,14 @@
 
 #include <fcntl.h>
 #include <poll.h>
+#include <sys/auxv.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <array>
+#include <bit>
 #include <deque>
 #include <filesystem>
 #include <iostream>
@@ -52,6 +54,12 @@ bool has_stopped(pid_t child) {
   return info.si_pid == child;
 }
 
+// The /proc of a container does not show a process that has only entered its mounts.
+const char* own_file() {
+  if (::access("/proc/self/exe", F_OK) == 0) return "/proc/self/exe";
+  return std::bit_cast<const char*>(::getauxval(AT_EXECFN));
+}
+
 class Keeper {
  public:
   // `starter` waits for a byte that says that the mount is there.
@@ -59,9 +67,10 @@ class Keeper {
       : settings_(settings), memory_(std::move(memory)), starter_(std::move(starter)) {
     std::error_code error;
     briefing_.keeper = static_cast<uint32_t>(::getpid());
-    briefing_.program = std::filesystem::read_symlink("/proc/self/exe", error);
-    briefing_.stamp = stamp_of("/proc/self/exe");
-    program_ = Descriptor(::open("/proc/self/exe", O_PATH | O_CLOEXEC));
+    const char* const own = own_file();
+    briefing_.program = std::filesystem::canonical(own, error);
+    briefing_.stamp = stamp_of(own);
+    program_ = Descriptor(::open(own, O_PATH | O_CLOEXEC));
     const sigset_t ending = ending_signals(settings.foreground);
     sigprocmask(SIG_BLOCK, &ending, nullptr);
     signals_ = Descriptor(::signalfd(-1, &ending, SFD_CLOEXEC));

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <poll.h>
+#include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
@@ -9,6 +10,7 @@
 
 #include <array>
 #include <cstring>
+#include <iostream>
 
 #include "cli/local/mount_table.h"
 #include "cli/terminal/programs.h"
@@ -43,11 +45,32 @@ Descriptor open_place(const std::string& directory) {
   return Descriptor(::open(directory.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
 }
 
-bool run_fusermount(std::vector<std::string> words,
-                    const std::map<std::string, std::string>& variables = {}) {
+// Returns the first line that it has printed as an error.
+Result<std::string> run_fusermount(std::vector<std::string> words,
+                                   const std::map<std::string, std::string>& variables = {}) {
   words.insert(words.begin(), "fusermount3");
+  const Descriptor errors(::memfd_create("fusermount3", MFD_CLOEXEC));
+  const Descriptor own_errors(::fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0));
+  if (own_errors.is_open()) ::dup2(errors.get(), STDERR_FILENO);
   const Result<pid_t> child = start_program(words, variables);
-  return child && wait_for_program(*child, [] { return false; }) == 0;
+  ::dup2(own_errors.get(), STDERR_FILENO);
+  if (!child) return child.error();
+  wait_for_program(*child, [] { return false; });
+  std::array<char, 1024> text{};
+  [[maybe_unused]] const ssize_t size = ::pread(errors.get(), text.data(), text.size() - 1, 0);
+  return std::string(text.data(), std::strcspn(text.data(), "\n"));
+}
+
+// fusermount3 3.14 does not know nosymfollow, for example.
+std::string remedy_for(const std::string& complaint) {
+  if (complaint.find("unknown option") != std::string::npos) {
+    return "this fusermount3 cannot set that option for a user; leave it out, or mount as root";
+  }
+  if (complaint.find("allow_other") != std::string::npos) {
+    return "to let others in, /etc/fuse.conf needs user_allow_other";
+  }
+  return "a user needs /dev/fuse, fusermount3 (package fuse3) and the right to write to the "
+         "directory";
 }
 
 Descriptor receive_descriptor(int socket) {
@@ -91,16 +114,17 @@ Result<Descriptor> mount_as_user(const KernelRequest& request) {
   }
   const Descriptor ours(ends[0]);
   const Descriptor theirs(ends[1]);
-  run_fusermount({"-o", options_for_fusermount(request), "--", request.directory},
-                 {{"_FUSE_COMMFD", std::to_string(theirs.get())}});
+  const Result<std::string> said =
+      run_fusermount({"-o", options_for_fusermount(request), "--", request.directory},
+                     {{"_FUSE_COMMFD", std::to_string(theirs.get())}});
+  const std::string complaint = said ? *said : said.error().text;
   Descriptor connection = receive_descriptor(ours.get());
-  if (connection.is_open()) return connection;
-  const bool shares = request.more.find("allow_other") != std::string::npos;
-  return Error{Code::local_io,
-               "the kernel does not mount " + request.directory +
-                   "; a mount needs /dev/fuse, and a user needs fusermount3 (package fuse3) and "
-                   "the right to write to the directory" +
-                   (shares ? "; to let others in, /etc/fuse.conf needs user_allow_other" : "")};
+  if (!connection.is_open()) {
+    return Error{Code::local_io, "cannot mount " + request.directory + ": " + complaint + "; " +
+                                     remedy_for(complaint)};
+  }
+  if (!complaint.empty()) std::cerr << complaint << std::endl;  // a warning
+  return connection;
 }
 
 Result<Descriptor> mount_connection(const KernelRequest& request) {
@@ -170,9 +194,10 @@ bool MountPoint::is_connected() const {
 void MountPoint::detach() {
   const Descriptor place = open_place(directory_);
   const bool is_own = device_ != 0 && device_behind(place) == device_ && is_connected();
-  const std::string held = "/proc/self/fd/" + std::to_string(place.get());
+  const bool is_in_proc = ::access("/proc/self/fd", F_OK) == 0;
+  const std::string held = is_in_proc ? "/proc/self/fd/" + std::to_string(place.get()) : directory_;
   if (is_own && ::umount2(held.c_str(), MNT_DETACH) != 0 && errno == EPERM) {
-    run_fusermount({"-uzq", "--", directory_});
+    (void)run_fusermount({"-uzq", "--", directory_});
   }
   connection_ = Descriptor();
 }

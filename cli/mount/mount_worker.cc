@@ -16,6 +16,7 @@
 #include "cli/local/client_file.h"
 #include "cli/mount/keeper_link.h"
 #include "cli/mount/kept_memory.h"
+#include "cli/mount/libraries.h"
 #include "cli/mount/mount_point.h"
 #include "cli/mount/mount_will.h"
 #include "messages/crypto/ticket_text.h"
@@ -98,6 +99,7 @@ class Worker {
 
   int run() {
     pthread_sigmask(SIG_BLOCK, &ending_, nullptr);
+    load_all_libraries();
     allow_many_files();
     // The session gets a thread for each job. Notices to the kernel may block four of them.
     if (context_.options.jobs < 6) context_.options.jobs = 6;

@@ -229,6 +229,58 @@ os.fsync(file)'"""),
     check_equal(cluster.get_bytes("/q/moved"), b"first\nsecond\n", "the queued changes")
 
 
+def die_before_the_answer(t, mount, call, has_applied, undo):
+    """The heads apply the call while the worker stands still. Another machine then undoes it.
+    Returns the result of the call. None: the thawed head was not ready for the request."""
+    cluster, go = mount.cluster, t.path(f"go-{random.getrandbits(32):x}")
+    run = mount.begin(f"""exec python3 -c '
+import os, time
+file = os.open("f", os.O_RDWR)
+print("ready", flush=True)
+while not os.path.exists("{go}"):
+    time.sleep(0.02)
+print(os.{call})'""")
+    wait_until(lambda: "ready" in run.out, "the program", SECONDS)
+    cluster.freeze("head-1")
+    write_bytes(go, b"")
+    wait_until(lambda: mount.listed()["status"]["waits"], "the call", 60)
+    with mount.frozen():
+        cluster.thaw("head-1")
+        is_undone = False
+        with contextlib.suppress(Failed):
+            is_undone = wait_until(has_applied, "the change", 3)
+        if is_undone:
+            undo()
+            os.kill(mount.pid, signal.SIGKILL)
+    result = run.finish().out.split()[-1]
+    if not is_undone:
+        undo()
+    return result if is_undone else None
+
+
+@test
+@mostly_waits
+def a_successor_repeats_no_change_that_another_machine_has_undone(t):
+    cluster = small_cluster(t)
+    mount, other = (Mount(cluster, "leases=off", f"attributes-last={lasts}")
+                    for lasts in ("1h", "0"))
+
+    def state():
+        return read_bytes(other / "f"), os.stat(other / "f").st_mode & 0o777
+
+    def undo():
+        os.chmod(write_bytes(other / "f", b"0123456789"), 0o644)
+
+    undo()
+    first = state()
+    for call, result in (("ftruncate(file, 2)", "None"), ("posix_fallocate(file, 0, 20)", "None"),
+                         ("copy_file_range(file, file, 3, 0, 5)", "3"),
+                         ("fchmod(file, 0o600)", "None")):
+        got = wait_until(lambda call=call: die_before_the_answer(
+            t, mount, call, lambda: state() != first, undo), f"a death in {call}", SECONDS)
+        check_equal((got, state()), (result, first), f"the result of {call}, and the file")
+
+
 @test
 def a_successor_commits_what_is_left_after_an_umount(t):
     cluster = small_cluster(t)

@@ -86,6 +86,17 @@ def the_source_of_a_mount_is_no_local_path(t):
     check_equal(machine.listed()["path"], "/films", "the path of an older mount")
 
 
+@test
+def a_worker_loads_its_libraries_at_its_start(t):
+    machine = Machine(t)
+    machine.run("""echo 'hosts: files [UNAVAIL=return] compat' > nsswitch.conf
+        mount --bind nsswitch.conf /etc/nsswitch.conf; mount.zdfs zdfs:/ m -o $O""")
+    mapped = read_bytes(f"/proc/{machine.listed()['status']['pid']}/maps").decode()
+    machine.run("dfsctl umount m")
+    for library in ("libcrypto", "libnss_compat"):
+        check(library in mapped, f"the worker has not loaded {library}")
+
+
 def mount_twice_and_remount(machine, kind):
     for source, more, present, absent in (("zdfs:/", "suid,dev", "", "nosuid nodev"),
                                           ("/", "defaults", "nosuid nodev", "")):
@@ -138,6 +149,12 @@ def mount_options_reach_the_kernel(t):
     machine.check_options("the mount of a user", "noexec nosuid nodev", "allow_other")
     check("only root" in machine.run("mount.zdfs / m -o remount,ro", 1, NOBODY).err, "a remount")
     machine.run("dfsctl umount m", uid=NOBODY)
+    tried = machine.begin("mount.zdfs zdfs:/ m -o $O,nosymfollow", NOBODY)
+    if tried.wait() == 0:  # it depends on the version of fusermount3
+        machine.check_options("the mount of a user", "nosymfollow")
+        machine.run("dfsctl umount m", uid=NOBODY)
+    else:
+        check("nosymfollow'; this fusermount3 cannot" in tried.err, tried.err)
     machine.run("""mount.zdfs -f zdfs:/ m -o $O,'context="system_u:object_r:nfs_t:s0:c1,c2"'""")
     told = machine.run("mount.zdfs -o entry_timeout=2,attr_timeout=0.25 --print-config").out
     check("250ms" in told, f"the shortest timeout in {told}")

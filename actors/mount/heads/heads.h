@@ -32,7 +32,7 @@ class Heads {
   Task<Result<InodesChanged>> ask(AddName request, Cause cause = 0);
   Task<Result<InodesChanged>> ask(RemoveName request, Cause cause = 0);
   Task<Result<InodesChanged>> ask(MoveName request, Cause cause = 0);
-  Task<Result<InodesChanged>> ask(ChangeInode request);
+  Task<Result<InodesChanged>> ask(ChangeInode request, Cause cause = 0);
   Task<Result<InodesChanged>> ask(ChangeXattr request, Cause cause = 0);
   // As MountSession::ask().
   Task<Result<CommitWritesReply>> commit(CommitWrites request, Duration deadline, uint64_t number,

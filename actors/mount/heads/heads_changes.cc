@@ -89,10 +89,10 @@ void Heads::enqueue(const R& request, Foreseen<typename R::Reply>& foreseen, Hel
       }
     });
   }
+  once.applied(cause, foreseen.reply);
   if constexpr (std::is_same_v<R, ChangeInode>) {
     if (queue.join(request, pending.change.time_ms, pending.event_bytes)) return;
   }
-  once.applied(cause, foreseen.reply);
   queue.push(std::move(pending));
   if (foreseen.precedes_all) queue.precede_all();
 }
@@ -193,9 +193,9 @@ Task<Result<InodesChanged>> Heads::ask(RemoveName request, Cause cause) {
 Task<Result<InodesChanged>> Heads::ask(MoveName request, Cause cause) {
   return change(std::move(request), cause);
 }
-Task<Result<InodesChanged>> Heads::ask(ChangeInode request) {
+Task<Result<InodesChanged>> Heads::ask(ChangeInode request, Cause cause) {
   if (std::optional<InodesChanged> reply = find_needless(request)) co_return std::move(*reply);
-  co_return DFS_AWAIT(change(std::move(request), 0));
+  co_return DFS_AWAIT(change(std::move(request), cause));
 }
 Task<Result<InodesChanged>> Heads::ask(ChangeXattr request, Cause cause) {
   return change(std::move(request), cause);

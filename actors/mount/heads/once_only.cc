@@ -21,6 +21,16 @@ void OnceOnly::applied(Cause cause, const InodesChanged& reply) {
   if (cause != 0) keep({cause, Blob{sparse_bytes_of(reply)}});
 }
 
+void OnceOnly::forget_call(Cause call) {
+  for (uint8_t step = 0; step <= static_cast<uint8_t>(kLastCallStep); ++step) {
+    forget(cause_of(call, static_cast<CallStep>(step)));
+  }
+}
+
+uint64_t OnceOnly::copied_by(Cause cause) const {
+  return decode<OutcomeNote>(causes_.at(cause).note.text())->copied;
+}
+
 bool OnceOnly::was_applied(Cause cause) const {
   const auto found = causes_.find(cause);
   return found != causes_.end() && found->second.applied;

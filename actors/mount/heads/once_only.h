@@ -24,10 +24,13 @@ class OnceOnly {
     return sending({cause, R::kType, Blob{sparse_bytes_of(request)}, number, bus_.wall_ms()});
   }
   void applied(Cause cause, const InodesChanged& reply);
-  void applied(Cause cause, const CommitWritesReply&) { applied(cause); }
+  void applied(Cause cause, const CommitWritesReply& reply) {
+    keep({cause, {}, reply.range.length});
+  }
   void applied(Cause cause) { keep({cause}); }
-  // The call is answered, or the commit has ended.
+  // The change has failed, or the commit has ended.
   void forget(Cause cause) { causes_.erase(cause); }
+  void forget_call(Cause call);  // it has its answer
 
   // The rest is for a successor.
   void inherit();
@@ -38,6 +41,7 @@ class OnceOnly {
   Task<void> settle(Settling settling);
   bool was_applied(Cause cause) const;
   std::optional<InodesChanged> reply_to(Cause cause) const;
+  uint64_t copied_by(Cause cause) const;  // which was applied
   // The heads may have applied the commit, and forgotten that.
   bool is_in_doubt(Cause cause) const { return in_doubt_.contains(cause); }
 

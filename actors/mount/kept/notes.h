@@ -38,6 +38,14 @@ enum class NoteKind : uint8_t {
 using Cause = uint64_t;
 inline constexpr Cause kCauseOfCommit = Cause{1} << 63;  // the numbers of calls lack this bit
 
+// A call may make several changes. Each has a cause of its own.
+enum class CallStep : uint8_t { own, set_id, capabilities, edit, extension, set_id_again };
+inline constexpr CallStep kLastCallStep = CallStep::set_id_again;
+constexpr Cause cause_of(Cause call, CallStep step) {
+  constexpr int kStepShift = 60;
+  return call == 0 ? 0 : call | static_cast<Cause>(step) << kStepShift;
+}
+
 #define DFS_NOTE(kind, ...)                         \
   static constexpr NoteKind kKind = NoteKind::kind; \
   DFS_FIELDS(__VA_ARGS__)
@@ -62,8 +70,9 @@ struct SentNote {
 // The change has taken effect.
 struct OutcomeNote {
   Cause cause = 0;
-  Blob reply = {};  // InodesChanged, or empty
-  DFS_NOTE(outcome, cause, reply)
+  Blob reply = {};      // InodesChanged, or empty
+  uint64_t copied = 0;  // bytes, by copy_file_range(2)
+  DFS_NOTE(outcome, cause, reply, copied)
 };
 
 struct NotedError {

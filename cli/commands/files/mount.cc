@@ -10,6 +10,7 @@
 #include "actors/client/ask.h"
 #include "actors/client/list_leases.h"
 #include "actors/mount/mount_status.h"
+#include "broker/proc_folder.h"
 #include "cli/commands.h"
 #include "cli/local/mount_table.h"
 #include "cli/terminal/programs.h"
@@ -101,13 +102,27 @@ int mount_directory(Context& context, const MountChoice& choice) {
   return status == kExitOk && mounted ? tell_of_mount(context, "mounted", *mounted) : status;
 }
 
+// The mount may run in another container than this program. A process that is out of sight gets 0.
+mount::MountStatus with_own_pids(mount::MountStatus status) {
+  if (status.pid_namespace == 0) return status;
+  const auto translate = [&](uint32_t& pid) {
+    pid = static_cast<uint32_t>(own_pid_for(status.pid_namespace, pid));
+  };
+  translate(status.pid);
+  translate(status.keeper);
+  for (mount::WaitView& wait : status.waits) translate(wait.pid);
+  return status;
+}
+
 // The text of an error is the state of the mount.
 Result<mount::MountStatus> status_of_mount(const LocalMount& mount) {
   std::string bytes(kXattrBytesMax, '\0');
   const ssize_t size =
       ::getxattr(mount.directory.c_str(), mount::kStatusXattr, bytes.data(), bytes.size());
   if (size < 0) return Error{Code::local_io, errno == EACCES ? "private" : "dead"};
-  return decode<mount::MountStatus>(std::string_view(bytes.data(), static_cast<size_t>(size)));
+  bytes.resize(static_cast<size_t>(size));
+  DFS_VALUE(mount::MountStatus status, decode<mount::MountStatus>(bytes));
+  return with_own_pids(std::move(status));
 }
 
 Error no_mount() {

@@ -48,6 +48,12 @@ TEST_CASE_FIXTURE(StuckCall, "waiting calls: a program that exits gets time to c
   check_ends(WaitingCalls::kExitGrace, EINTR);
 }
 
+TEST_CASE_FIXTURE(StuckCall, "waiting calls: an unknown signal leaves time for an election") {
+  state = ProgramState::unknown;
+  calls.interrupt(1);
+  check_ends(WaitingCalls::kExitGrace, EINTR);
+}
+
 TEST_CASE_FIXTURE(StuckCall, "waiting calls: only a signal ends the wait for a lock") {
   calls.set_sleeps(1, true);
   bus.advance(2 * kTestPatience);
