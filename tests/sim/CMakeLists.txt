@@ -59,9 +59,12 @@ dfs_library(dfs_simulation
   locks/workload.cc
   medium_harms.cc
   model.cc
+  mounts/keeper.cc
+  mounts/kept_memory.cc
   mounts/lease_checker.cc
   mounts/programs.cc
   mounts/promises.cc
+  mounts/system_calls.cc
   mounts/tree_program.cc
   nemesis.cc
   options.cc

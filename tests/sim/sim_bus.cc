@@ -72,6 +72,7 @@ Bus::TimerId SimBus::after(Duration delay, std::function<void()> fire) {
 
 Result<void> SimBus::send(const Link& link, Envelope envelope) {
   if (envelope.header.from.empty()) envelope.header.from = address_;
+  if (may_send && !may_send(envelope)) return {};
   return world_.network().send(process_, link, std::move(envelope));
 }
 

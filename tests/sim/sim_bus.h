@@ -42,6 +42,9 @@ class SimBus : public Bus {
   size_t jobs_max() const { return jobs_max_; }  // the most that were ever waiting or running
   size_t timers() const { return timers_.size(); }
 
+  // Sees each message before it leaves. False: the message is lost.
+  std::function<bool(Envelope&)> may_send;
+
   // Forgets every timer and job; what they own is destroyed while the bus still works.
   void clear();
 

@@ -55,17 +55,18 @@ class Simulation {
     }
     for (Process* machine : cluster_.mounts()) {
       mounts_.push_back(std::make_unique<MountWorker>(*machine, options_, world_.random().fork(),
-                                                      promises_, leases_, findings_));
+                                                      promises_, stage_));
     }
     for (Process* gateway : cluster_.gateways()) {
       gateways_.push_back(std::make_unique<BucketWorker>(*gateway, options_, world_.random().fork(),
                                                          buckets_, findings_));
     }
-    if (!mounts_.empty()) copies_.applied = [this](const Batch& batch) { leases_.take(batch); };
+    if (!mounts_.empty())
+      copies_.applied = [this](const Batch& batch) { stage_.leases.take(batch); };
     world_.after_event = [this](Process* process) {
       if (process == nullptr) return;
       copies_.after_event(*process);
-      leases_.after_event(*process);
+      stage_.leases.after_event(*process);
       if (!cluster_.is_monitor(*process)) return;
       if (const Replica* const head = Cluster::replica(*process)) {
         raft_checker_.after_event(*process, *head);
@@ -73,7 +74,7 @@ class Simulation {
     };
     world_.network().on_send = [this](Process& from, const Envelope& envelope) {
       if (!cluster_.is_monitor(from)) return;
-      if (options_.harm_one_mount) leases_.sent(envelope, world_.now(), nemesis_.harms());
+      if (options_.harm_one_mount) stage_.leases.sent(envelope, world_.now(), nemesis_.harms());
       if (const Replica* const head = Cluster::replica(from)) {
         raft_checker_.sent(from, *head, envelope);
       }
@@ -327,7 +328,7 @@ class Simulation {
   Duration next_audit_ = {};
   Counter counter_;
   MountPromises promises_;
-  LeaseChecker leases_{findings_};
+  MountStage stage_{findings_};
   BucketPromises buckets_;
   World world_;
   Cluster cluster_;

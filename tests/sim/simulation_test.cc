@@ -53,6 +53,26 @@ TEST_SUITE("sim") {
     for (uint64_t seed = 1; seed <= histories(20); ++seed) check_seed(seed);
   }
 
+  TEST_CASE("programs on a mount notice no death of its worker") {
+    Tally tally;
+    for (uint64_t seed = 1; seed <= histories(20); ++seed) {
+      Options options;
+      options.seed = seed;
+      options.clients = 1;
+      options.operations = 1;
+      options.mounts = 3;
+      options.lock_operations = 15;
+      options.request_deadline = std::chrono::seconds(20);
+      CAPTURE(seed);
+      const Findings findings = simulate(options).findings;
+      for (const std::string& fault : findings.faults) FAIL_CHECK(fault);
+      CHECK(findings.unknown == 0);
+      for (const auto& [event, count] : findings.tally) tally[event] += count;
+    }
+    CHECK(tally["a worker dies"] > 0);
+    CHECK(tally["a successor repeats a call"] > 0);
+  }
+
   TEST_CASE("a seed gives the same history each time") {
     const Options options = draw_options(1);
     CHECK(simulate(options).trace_hash == simulate(options).trace_hash);

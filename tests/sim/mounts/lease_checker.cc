@@ -85,7 +85,9 @@ void LeaseChecker::apply(const Batch& batch, const std::string& client) {
     if (key.size() < 1 + sizeof(Ino)) continue;
     const uint64_t number = read_u64(key, 1);
     if (key[0] == keys::kInode) {
+      const InodeInfo before = info_of(number, inodes_[number]);
       value ? void(inodes_[number] = *decode<InodeRow>(*value)) : void(inodes_.erase(number));
+      if (value && visible(before) != visible(info_of(number, inodes_[number]))) ++changes_[number];
     } else if (key[0] == keys::kEntry) {
       const std::pair name(number, key.substr(1 + sizeof(Ino)));
       value ? void(entries_[name] = decode<EntryRow>(*value)->ino) : void(entries_.erase(name));

@@ -27,6 +27,9 @@ class LeaseChecker {
   // How often a write lease of this client has ended without its word.
   uint64_t write_leases_lost(const std::string& address) { return lost_[address]; }
 
+  // How many entries have changed what programs see of the inode.
+  uint64_t changes_of(Ino ino) { return changes_[ino]; }
+
   // Progress. The heads have sent this answer; `harms` counts the faults so far.
   void sent(const Envelope& answer, Duration now, uint64_t harms);
 
@@ -48,6 +51,7 @@ class LeaseChecker {
   Findings& findings_;
   LogIndex index_ = 0;
   std::map<Ino, InodeRow> inodes_;
+  std::map<Ino, uint64_t> changes_;
   std::map<std::pair<Ino, std::string>, Ino> entries_;
   std::map<Key, LeaseRow> leases_;
   std::map<MountId, std::string> clients_;  // that opened the sessions

@@ -33,41 +33,6 @@ class PageCache : public mount::Kernel {
     ++drops_;
   }
 
-  // open(2), with O_CREAT for a writer.
-  Task<Result<mount::HandlePointer>> open(mount::FileSystem& system, std::string name,
-                                          mount::OpenMode mode) {
-    Result<mount::HandlePointer> handle = mount::posix_error(ESTALE);
-    for (int tries = 0; tries < 2 && !handle; ++tries) {
-      const auto found = DFS_AWAIT(system.look_up({}, system.root(), name));
-      if (!found && (found.code() != Code::not_found || !mode.write)) co_return found.error();
-      if (found) {
-        handle = DFS_AWAIT(system.open({}, found->node, mode));
-        continue;
-      }
-      auto made =
-          DFS_AWAIT(system.create({}, {{system.root(), "/" + name}}, mode, mount::IfTaken::open));
-      if (!made) handle = made.error();
-      if (made) handle = std::move(made->handle);
-    }
-    if (handle && !(*handle)->file().pages.trusted) forget((*handle)->file().ino());
-    co_return std::move(handle);
-  }
-
-  // mkdir(2) or rmdir(2). The kernel repeats the call once after ESTALE.
-  Task<Result<void>> set_directory(mount::FileSystem& system, At at, bool makes) {
-    Result<void> outcome = mount::posix_error(ESTALE);
-    for (int tries = 0; tries < 2 && !outcome && mount::errno_of(outcome.error()) == ESTALE;
-         ++tries) {
-      if (makes) {
-        const auto made = DFS_AWAIT(system.make({}, {at, {}, FileType::directory}));
-        outcome = made ? Result<void>() : made.error();
-      } else {
-        outcome = DFS_AWAIT(system.remove({}, at, true));
-      }
-    }
-    co_return outcome;
-  }
-
   Task<Result<std::string>> read(mount::FileHandle& handle, FileRange range) {
     const Ino ino = handle.file().ino();
     const std::pair key(range.offset, range.length);

@@ -51,17 +51,13 @@ Task<void> MountWorker::run(Client& client) {
   settings.leases = settings.write_back || random_.chance(0.9);
   if (random_.chance(0.3)) settings.attributes_last = {};
   if (settings.write_back && random_.chance(0.3)) settings.memory_bytes = 64 << 10;
-  Mounted mounted(client, settings);
-  checker_.watch(process_, &mounted.system.common().heads);
-  const struct Watched {
-    LeaseChecker& checker;  // the worker may end before its process
-    Process& process;
-    ~Watched() { checker.watch(process, nullptr); }
-  } watched{checker_, process_};
+  const double mortality = random_.chance(0.7) ? 0.02 * random_.unit() : 0;
+  SimKeeper keeper(process_, settings, mortality, random_.fork(), stage_);
+  Mounted mounted{{keeper, findings_}};
   for (Result<void> started = mount::posix_error(EIO); !started;) {
     DFS_AWAIT(sleep(client.bus(), std::chrono::milliseconds(100)));
     (void)DFS_AWAIT(client.make_dir(kMountedDirectory, true));
-    started = DFS_AWAIT(mounted.system.start());
+    started = DFS_AWAIT(keeper.start());
   }
   while (true) {
     DFS_AWAIT(sleep(client.bus(), left_ == 0 ? std::chrono::milliseconds(200)
@@ -81,6 +77,7 @@ MountWorker::Done MountWorker::one_program(Mounted& mounted) {
   if (!common.heads.queue.state()) mounted.tree = nullptr;
   common.heads.queue.resume();
   if (random_.chance(0.3)) return random_.chance(0.7) ? work_in_tree(mounted) : visit_tree(mounted);
+  if (random_.chance(0.2)) return change_once(mounted);
   // The other programs rely on a close, which is not durable with write-back.
   if (common.settings.write_back) {
     return random_.chance(0.7) ? work_in_tree(mounted) : count_under_lock(mounted);
@@ -98,7 +95,7 @@ MountWorker::Done MountWorker::work_in_tree(Mounted& mounted) {
   if (tree == nullptr || tree->states.size() > 300) {
     tree = &promises_.trees.emplace_back(PromisedTree{"tree." + unique_word(), bus.address()});
   }
-  TreeProgram program(mounted.system, mounted.kernel, random_, *tree, findings_);
+  TreeProgram program(mounted.system, random_, *tree, findings_);
   if (!tree->exists) DFS_AWAIT_OK(program.make_top());
   for (uint64_t steps = random_.between(1, 20); steps > 0; --steps) {
     DFS_AWAIT_OK(program.step());
@@ -115,7 +112,7 @@ MountWorker::Done MountWorker::visit_tree(Mounted& mounted) {
   PromisedTree& tree = trees[trees.size() - 1 - random_.below(std::min<size_t>(trees.size(), 4))];
   if (!tree.exists) co_return Result<void>();
   const std::string guest = random_.chance(0.3) ? unique_word() : "";
-  co_return DFS_AWAIT(visit(mounted.system.common().client, tree, checker_, guest, findings_));
+  co_return DFS_AWAIT(visit(mounted.system.common().client, tree, stage_.leases, guest, findings_));
 }
 
 // After a failure the file is left as it is, and only its confirmed bytes are checked.
@@ -123,7 +120,7 @@ MountWorker::Done MountWorker::work_alone(Mounted& mounted) {
   PromisedFile* file = std::exchange(mounted.own, nullptr);
   if (file == nullptr) file = &promises_.files.emplace_back(PromisedFile{unique_word()});
   std::string now = file->durable;
-  DFS_AWAIT_VALUE(const auto handle, mounted.kernel.open(mounted.system, file->name, kReadWrite));
+  DFS_AWAIT_VALUE(const auto handle, mounted.system.open(file->name, kReadWrite));
   Client& client = mounted.system.common().client;
   PromisedFile removed{file->name};
   if (random_.chance(0.15)) {
@@ -131,15 +128,15 @@ MountWorker::Done MountWorker::work_alone(Mounted& mounted) {
     DFS_AWAIT_OK(client.remove(kMountedDirectory + ("/" + file->name), false));
   }
   for (uint64_t steps = random_.between(1, 8); steps > 0; --steps) {
-    DFS_AWAIT_OK(change(mounted, *handle, *file, now));
+    DFS_AWAIT_OK(change(*handle, *file, now));
     const FileRange range{random_.below(now.size() + 10), random_.between(1, kOwnBytesMax)};
-    const uint64_t failures = handle->file().commits.failures();
-    DFS_AWAIT_VALUE(const std::string read, mounted.kernel.read(*handle, range));
-    if (failures > 0 || handle->file().commits.failures() > 0) DFS_AWAIT_OK(handle->sync());
+    DFS_AWAIT_VALUE(const std::string read, handle->read(range));
+    DFS_AWAIT_VALUE(const uint64_t losses, handle->losses());
+    if (losses > 0) DFS_AWAIT_OK(handle->sync());
     if (read != part_of(now, range))
       findings_.fault(file->name + " reads other bytes than were written");
     if (steps > 1 && random_.chance(0.6)) continue;
-    DFS_AWAIT_OK(steps > 1 ? handle->sync() : handle->close(0));
+    DFS_AWAIT_OK(steps > 1 ? handle->sync() : handle->close());
     *file = {file->name, now};
     if (file == &removed || !random_.chance(0.1)) continue;
     const std::string snapshot = unique_word();
@@ -150,8 +147,7 @@ MountWorker::Done MountWorker::work_alone(Mounted& mounted) {
   co_return Result<void>();
 }
 
-MountWorker::Done MountWorker::change(Mounted& mounted, mount::FileHandle& handle,
-                                      PromisedFile& file, std::string& now) {
+MountWorker::Done MountWorker::change(OpenedFile& handle, PromisedFile& file, std::string& now) {
   const uint64_t kind = random_.below(10);
   const bool scatters = kind == 3;
   for (uint64_t count = scatters ? random_.between(20, 150) : 1; count > 0; --count) {
@@ -159,7 +155,6 @@ MountWorker::Done MountWorker::change(Mounted& mounted, mount::FileHandle& handl
     const FileRange range{kind == 4 ? now.size() : random_.below(kOwnBytesMax),
                           random_.between(1, longest)};
     file.touched.emplace_back(range.offset, kind == 0 ? UINT64_MAX : range.end());
-    mounted.kernel.forget(handle.file().ino());
     if (kind == 0) {
       DFS_AWAIT_OK(handle.edit(Edit::resize, {range.offset, 0}));
       now.resize(range.offset);
@@ -168,14 +163,63 @@ MountWorker::Done MountWorker::change(Mounted& mounted, mount::FileHandle& handl
       write_into(now, range.offset, std::string(part_of(now, range).size(), '\0'));
     } else if (kind == 2) {
       const uint64_t from = random_.below(now.size());
-      DFS_AWAIT_VALUE(const uint64_t copied, handle.copy(handle, from, range));
+      DFS_AWAIT_VALUE(const uint64_t copied, handle.copy(from, range));
       write_into(now, range.offset, part_of(now, {from, copied}));
     } else {
       std::string bytes(range.length, '\0');
       Content{random_.next()}.fill(0, reinterpret_cast<uint8_t*>(bytes.data()), bytes.size());
-      DFS_AWAIT_OK(mounted.kernel.write(handle, range.offset, bytes, kind == 4));
+      DFS_AWAIT_OK(handle.write(range.offset, bytes, kind == 4));
       write_into(now, range.offset, bytes);
     }
+  }
+  co_return Result<void>();
+}
+
+// A change that applies twice may undo the work of another machine. This program needs no such
+// machine: it counts the entries of the log.
+MountWorker::Done MountWorker::change_once(Mounted& mounted) {
+  SystemCalls& system = mounted.system;
+  const std::string name = "/once." + unique_word();
+  DFS_AWAIT_VALUE(const mount::InodeView directory,
+                  system.make({{system.root(), name}, {}, FileType::directory, 0755}));
+  const At at{directory.info.ino, "/file"};
+  DFS_AWAIT_VALUE(const Opened file,
+                  system.create({at, {}, FileType::file, 0644}, kReadWrite, mount::IfTaken::fail));
+  for (uint64_t steps = random_.between(1, 4); steps > 0; --steps) {
+    if (random_.chance(0.6)) DFS_AWAIT_OK(file->write(0, std::string(100, 'a')));
+    DFS_AWAIT_OK(file->sync());
+    const uint64_t before = stage_.leases.changes_of(file->ino());
+    DFS_AWAIT_OK(one_change(mounted, *file, at));
+    DFS_AWAIT_OK(file->sync());
+    if (stage_.leases.changes_of(file->ino()) > before + 1) {
+      findings_.fault("a change of " + name + at.path + " applies twice");
+    }
+  }
+  co_return Result<void>();
+}
+
+MountWorker::Done MountWorker::one_change(Mounted& mounted, OpenedFile& file, At at) {
+  SystemCalls& system = mounted.system;
+  const FileRange range{random_.chance(0.5) ? 0 : random_.below(200), random_.between(1, 50)};
+  DFS_AWAIT_VALUE(const uint64_t size, file.size());
+  system.keeper().aim_at_next_call();
+  const uint64_t kind = random_.below(9);
+  if (kind == 0) DFS_AWAIT_OK(file.edit(Edit::resize, {range.offset, 0}));
+  if (kind == 1) DFS_AWAIT_OK(system.truncate(file.ino(), range.offset));
+  if (kind == 2) DFS_AWAIT_OK(system.create({at}, kReadWrite, mount::IfTaken::truncate));
+  if (kind == 3) DFS_AWAIT_OK(file.edit(Edit::punch, range));
+  if (kind == 4) DFS_AWAIT_OK(file.edit(Edit::extend, range));
+  if (kind == 5) {
+    DFS_AWAIT_VALUE(const uint64_t copied, file.copy(0, range));
+    if (copied != std::min(size, range.length)) findings_.fault("a copy tells a wrong length");
+  }
+  if (kind == 6) {
+    DFS_AWAIT_OK(system.set_xattr({file.ino(), {}, {"user.word", Blob{unique_word()}}}));
+  }
+  if (kind >= 7) {
+    const GivenAttributes given{.set_mode = true, .set_modified = random_.chance(0.5)};
+    const auto mode = static_cast<uint32_t>(0600 + random_.below(0100));
+    DFS_AWAIT_OK(system.change({{file.ino()}, {}, given, mode}));
   }
   co_return Result<void>();
 }
@@ -189,16 +233,15 @@ MountWorker::Done MountWorker::use_slot(Mounted& mounted) {
   const History::Id id =
       history.begin("slot " + std::to_string(slot), writes ? "write " + word : "read",
                     writes ? becomes(word) : nullptr, writes);
-  DFS_AWAIT_VALUE(auto handle, mounted.kernel.open(mounted.system, "slots", kReadWrite));
+  DFS_AWAIT_VALUE(auto handle, mounted.system.open("slots", kReadWrite));
   if (writes) {
     std::string bytes = word;
     bytes.resize(random_.chance(0.2) ? kAboveSmall : 64);
-    DFS_AWAIT_OK(mounted.kernel.write(*handle, slot * kAboveSmall, bytes));
-    DFS_AWAIT_OK(handle->close(0));
+    DFS_AWAIT_OK(handle->write(slot * kAboveSmall, bytes));
+    DFS_AWAIT_OK(handle->close());
     history.end(id, "done", becomes(word));
   } else {
-    DFS_AWAIT_VALUE(const std::string bytes,
-                    mounted.kernel.read(*handle, {slot * kAboveSmall, 64}));
+    DFS_AWAIT_VALUE(const std::string bytes, handle->read({slot * kAboveSmall, 64}));
     const std::string seen = bytes.substr(0, bytes.find('\0'));
     history.end(id, seen, turns(seen, seen));
   }
@@ -213,7 +256,7 @@ MountWorker::Done MountWorker::use_flag(Mounted& mounted) {
   const State after = makes ? "there" : "";
   const History::Id id =
       promises_.shared.begin("flag", makes ? "mkdir" : "rmdir", becomes(after), true);
-  const Result<void> outcome = DFS_AWAIT(mounted.kernel.set_directory(mounted.system, flag, makes));
+  const Result<void> outcome = DFS_AWAIT(mounted.system.set_directory(flag, makes));
   if (!outcome && outcome.code() != (makes ? Code::exists : Code::not_found)) co_return outcome;
   promises_.shared.end(id, name_of(outcome.code()),
                        turns(outcome.ok() == makes ? "" : "there", after));
@@ -222,19 +265,19 @@ MountWorker::Done MountWorker::use_flag(Mounted& mounted) {
 
 // The release of the lock has to commit the write: the program syncs only afterwards.
 MountWorker::Done MountWorker::count_under_lock(Mounted& mounted) {
-  mount::HandlePointer handle = std::move(mounted.counter);
+  Opened handle = std::move(mounted.counter);
   if (!handle) {
-    DFS_AWAIT_VALUE(handle, mounted.kernel.open(mounted.system, "counter", kReadWrite));
+    DFS_AWAIT_VALUE(handle, mounted.system.open("counter", kReadWrite));
   }
   FileLock lock{.owner = ++words_, .mode = FileLockMode::exclusive};
   Bus& bus = mounted.system.common().bus;
-  DFS_AWAIT_OK(handle->set_lock(lock, [](bool) {}));
-  DFS_AWAIT_VALUE(const std::string before, mounted.kernel.read(*handle, {0, 20}));
+  DFS_AWAIT_OK(handle->lock(lock));
+  DFS_AWAIT_VALUE(const std::string before, handle->read({0, 20}));
   const uint64_t value = std::stoull("0" + before) + 1;
-  DFS_AWAIT_OK(mounted.kernel.write(*handle, 0, std::to_string(value)));
+  DFS_AWAIT_OK(handle->write(0, std::to_string(value)));
   DFS_AWAIT(sleep(bus, random_.between(Duration(0), 2 * options_.pause_max)));
   lock.mode = FileLockMode::none;
-  const Result<void> released = DFS_AWAIT(handle->set_lock(lock));
+  const Result<void> released = DFS_AWAIT(handle->lock(lock));
   DFS_AWAIT(sleep(bus, random_.between(Duration(0), options_.pause_max)));
   DFS_AWAIT_OK(handle->sync());
   if (!promises_.counted.insert(value).second) {
@@ -245,11 +288,12 @@ MountWorker::Done MountWorker::count_under_lock(Mounted& mounted) {
 }
 
 MountWorker::Done MountWorker::append_line(Mounted& mounted) {
-  DFS_AWAIT_VALUE(const auto handle, mounted.kernel.open(mounted.system, "log", {false, true}));
+  DFS_AWAIT_VALUE(const auto handle, mounted.system.open("log", {false, true}));
   const std::string line = unique_word() + std::string(random_.chance(0.1) ? kAboveSmall : 0, ' ');
-  DFS_AWAIT_OK(mounted.kernel.write(*handle, handle->file().attributes().size, line + "\n", true));
+  DFS_AWAIT_VALUE(const uint64_t end, handle->size());
+  DFS_AWAIT_OK(handle->write(end, line + "\n", true));
   DFS_AWAIT(sleep(mounted.system.common().bus, random_.between(Duration(0), options_.pause_max)));
-  DFS_AWAIT_OK(handle->close(0));
+  DFS_AWAIT_OK(handle->close());
   promises_.lines.insert(line);
   co_return Result<void>();
 }

@@ -10,13 +10,13 @@ namespace dfs::sim {
 class MountWorker {
  public:
   MountWorker(Process& process, const Options& options, Random random, MountPromises& promises,
-              LeaseChecker& checker, Findings& findings)
+              MountStage& stage)
       : process_(process),
         options_(options),
         random_(random),
         promises_(promises),
-        checker_(checker),
-        findings_(findings) {}
+        stage_(stage),
+        findings_(stage.findings) {}
 
   void assign(uint32_t operations) { left_ = operations; }
   void poll();  // mounts again after a kill
@@ -27,12 +27,9 @@ class MountWorker {
   using Done = Task<Result<void>>;
   // All of it dies with the process.
   struct Mounted {
-    Mounted(Client& client, const mount::MountSettings& settings)
-        : kernel(client.bus()), system(client, kernel, settings) {}
-    PageCache kernel;
-    mount::FileSystem system;
-    mount::HandlePointer counter;  // these stay open, so their caches can go out of date
-    mount::HandlePointer slots;
+    SystemCalls system;
+    Opened counter = {};  // these stay open, so their caches can go out of date
+    Opened slots = {};
     PromisedFile* own = nullptr;
     PromisedTree* tree = nullptr;
   };
@@ -42,7 +39,9 @@ class MountWorker {
   Done work_in_tree(Mounted& mounted);
   Done visit_tree(Mounted& mounted);
   Done work_alone(Mounted& mounted);
-  Done change(Mounted& mounted, mount::FileHandle& handle, PromisedFile& file, std::string& now);
+  Done change(OpenedFile& handle, PromisedFile& file, std::string& now);
+  Done change_once(Mounted& mounted);
+  Done one_change(Mounted& mounted, OpenedFile& file, At at);
   Done use_slot(Mounted& mounted);
   Done use_flag(Mounted& mounted);
   Done count_under_lock(Mounted& mounted);
@@ -53,7 +52,7 @@ class MountWorker {
   const Options& options_;
   Random random_;
   MountPromises& promises_;
-  LeaseChecker& checker_;
+  MountStage& stage_;
   Findings& findings_;
   uint32_t left_ = 0;
   uint64_t incarnation_ = 0;

@@ -52,7 +52,7 @@ Task<Result<mount::InodeView>> TreeProgram::find(std::string path) {
   mount::InodeView view{{system_.root()}};
   for (size_t begin = 1; begin < path.size();) {
     const size_t end = std::min(path.find('/', begin), path.size());
-    DFS_AWAIT_VALUE(view, system_.look_up({}, view.info.ino, path.substr(begin, end - begin)));
+    DFS_AWAIT_VALUE(view, system_.look_up(view.info.ino, path.substr(begin, end - begin)));
     begin = end + 1;
   }
   co_return view;
@@ -81,9 +81,8 @@ std::string TreeProgram::new_path() {
 // A tree that another client has made gets its lease only after some requests.
 TreeProgram::Done TreeProgram::make_top() {
   if (random_.chance(0.3)) {
-    DFS_AWAIT_OK(
-        system_.make({}, {{system_.root(), "/" + tree_.name}, {}, FileType::directory, 0755}));
-    DFS_AWAIT_OK(system_.common().heads.barrier());
+    DFS_AWAIT_OK(system_.make({{system_.root(), "/" + tree_.name}, {}, FileType::directory, 0755}));
+    DFS_AWAIT_OK(system_.sync());
   } else {
     DFS_AWAIT_OK(system_.common().client.make_dir(kMountedDirectory + ("/" + tree_.name), false));
   }
@@ -126,7 +125,7 @@ TreeProgram::Done TreeProgram::make_directory() {
   const std::string path = new_path();
   DFS_AWAIT_VALUE(const At at, place_of(path));
   announce([&](TreeState& state) { state[path] = {0, 0755}; });
-  DFS_AWAIT_OK(system_.make({}, {at, {}, FileType::directory, 0755}));
+  DFS_AWAIT_OK(system_.make({at, {}, FileType::directory, 0755}));
   returned();
   co_return Result<void>();
 }
@@ -134,17 +133,16 @@ TreeProgram::Done TreeProgram::make_directory() {
 TreeProgram::Done TreeProgram::write_file(std::string path, bool is_new) {
   if (path == "?") co_return Result<void>();
   constexpr mount::OpenMode kWrite{false, true};
-  mount::HandlePointer handle;
+  Opened handle;
   if (is_new) {
     DFS_AWAIT_VALUE(const At at, place_of(path));
     announce([&](TreeState& state) { state[path] = {tree_.states.size(), 0600}; });
-    DFS_AWAIT_VALUE(mount::CreatedFile made, system_.create({}, {at, {}, FileType::file, 0600},
-                                                            kWrite, mount::IfTaken::fail));
-    handle = std::move(made.handle);
+    DFS_AWAIT_VALUE(handle,
+                    system_.create({at, {}, FileType::file, 0600}, kWrite, mount::IfTaken::fail));
     returned();
   } else {
     DFS_AWAIT_VALUE(const mount::InodeView file, find(path));
-    DFS_AWAIT_VALUE(handle, system_.open({}, file.node, kWrite));
+    DFS_AWAIT_VALUE(handle, system_.open(file.node, kWrite));
   }
   const auto change = [&](auto how) {
     announce([&](TreeState& state) { change_file(state, path, how); });
@@ -152,7 +150,6 @@ TreeProgram::Done TreeProgram::write_file(std::string path, bool is_new) {
   if (!is_new && random_.chance(0.5)) {
     const uint64_t size = random_.chance(0.7) ? 0 : tree_.states.back().at(path).content.size() / 2;
     change([&](TreeEntry& entry) { entry.content.resize(size); });
-    kernel_.forget(handle->file().ino());
     DFS_AWAIT_OK(handle->edit(Edit::resize, {size, 0}));
     returned();
   }
@@ -162,19 +159,20 @@ TreeProgram::Done TreeProgram::write_file(std::string path, bool is_new) {
   const std::string bytes(random_.chance(0.03) ? most : random_.below(300),
                           static_cast<char>('a' + random_.below(26)));
   change([&](TreeEntry& entry) { entry.content += bytes; });
-  const uint64_t failures = handle->file().commits.failures();
+  DFS_AWAIT_VALUE(const uint64_t losses, handle->losses());
   bool is_refused = false;
-  DFS_AWAIT_OK(kernel_.write(*handle, end, bytes, random_.chance(0.3)));
+  DFS_AWAIT_OK(handle->write(end, bytes, random_.chance(0.3)));
   for (uint64_t times = random_.below(3); times > 0; --times) {
     const auto mode = static_cast<uint32_t>(0600 + random_.below(0100));
     change([&](TreeEntry& entry) { entry.mode = mode; });
     const GivenAttributes given{.set_mode = true, .set_modified = random_.chance(0.5)};
-    DFS_AWAIT_OK(system_.change({}, {{handle->file().ino()}, {}, given, mode}));
+    DFS_AWAIT_OK(system_.change({{handle->ino()}, {}, given, mode}));
     // Full disks may have refused the bytes. The mode holds, and close must report the loss.
-    is_refused = handle->file().commits.failures() != failures;
+    DFS_AWAIT_VALUE(const uint64_t losses_now, handle->losses());
+    is_refused = losses_now != losses;
     if (is_refused) change([&](TreeEntry& entry) { entry.content.resize(end); });
   }
-  DFS_AWAIT_OK(handle->close(0));
+  DFS_AWAIT_OK(handle->close());
   if (is_refused) findings_.fault("close hides that " + tree_.name + path + " has lost bytes");
   returned();
   co_return Result<void>();
@@ -194,8 +192,8 @@ TreeProgram::Done TreeProgram::link_or_move(bool links) {
     state[to] = state.at(from);
     if (!links) state.erase(from);
   });
-  if (links) DFS_AWAIT_OK(system_.link({}, file.info.ino, target));
-  if (!links) DFS_AWAIT_OK(system_.move({}, {source, target}));
+  if (links) DFS_AWAIT_OK(system_.link(file.info.ino, target));
+  if (!links) DFS_AWAIT_OK(system_.move({source, target}));
   returned();
   co_return Result<void>();
 }
@@ -211,7 +209,7 @@ TreeProgram::Done TreeProgram::move_directory() {
       state[is_within(path, from) ? to + path.substr(from.size()) : path] = entry;
     }
   });
-  DFS_AWAIT_OK(system_.move({}, {source, target}));
+  DFS_AWAIT_OK(system_.move({source, target}));
   returned();
   co_return Result<void>();
 }
@@ -221,7 +219,7 @@ TreeProgram::Done TreeProgram::remove(bool directory) {
   if (path == "?" || !names_in(tree_.states.back(), path).empty()) co_return Result<void>();
   DFS_AWAIT_VALUE(const At at, place_of(path));
   announce([&](TreeState& state) { state.erase(path); });
-  DFS_AWAIT_OK(system_.remove({}, at, directory));
+  DFS_AWAIT_OK(system_.remove(at, directory));
   returned();
   co_return Result<void>();
 }
@@ -234,7 +232,7 @@ TreeProgram::Done TreeProgram::change_mode() {
   announce([&](TreeState& state) {
     change_file(state, path, [&](TreeEntry& entry) { entry.mode = mode; });
   });
-  DFS_AWAIT_OK(system_.change({}, {{inode.info.ino}, {}, {.set_mode = true}, mode}));
+  DFS_AWAIT_OK(system_.change({{inode.info.ino}, {}, {.set_mode = true}, mode}));
   returned();
   co_return Result<void>();
 }
@@ -243,9 +241,9 @@ TreeProgram::Done TreeProgram::read_file() {
   const std::string path = some_path(false);
   if (path == "?") co_return Result<void>();
   DFS_AWAIT_VALUE(const mount::InodeView file, find(path));
-  DFS_AWAIT_VALUE(const auto handle, system_.open({}, file.node, {true, false}));
-  kernel_.forget(file.info.ino);
-  DFS_AWAIT_VALUE(const std::string bytes, kernel_.read(*handle, {0, 1 << 20}));
+  DFS_AWAIT_VALUE(const auto handle, system_.open(file.node, {true, false}));
+  system_.keeper().kernel.forget(file.info.ino);
+  DFS_AWAIT_VALUE(const std::string bytes, handle->read({0, 1 << 20}));
   DFS_CO_CHECK(system_.common().heads.queue.state());
   const TreeEntry& wanted = tree_.states.back().at(path);
   if (bytes != wanted.content || file.info.mode != wanted.mode) {
@@ -259,15 +257,10 @@ TreeProgram::Done TreeProgram::list_directory() {
   std::set<std::string> wanted = path.empty() ? tree_.guests : std::set<std::string>();
   wanted.merge(names_in(tree_.states.back(), path));
   DFS_AWAIT_VALUE(const mount::InodeView directory, find(path));
-  DFS_AWAIT_VALUE(const auto reader, system_.open_directory({}, directory.info.ino));
+  DFS_AWAIT_VALUE(const std::vector<std::string> names, system_.list(directory.info.ino));
   bool has_others = false;
-  for (uint64_t position = 0;;) {
-    DFS_AWAIT_VALUE(const std::span<const ListEntry> page, reader->read(position));
-    if (page.empty()) break;
-    position += page.size();
-    for (const ListEntry& entry : page) {
-      has_others = has_others || (wanted.erase(entry.name) == 0 && !entry.name.starts_with(kGuest));
-    }
+  for (const std::string& name : names) {
+    has_others = has_others || (wanted.erase(name) == 0 && !name.starts_with(kGuest));
   }
   DFS_CO_CHECK(system_.common().heads.queue.state());
   if (has_others || !wanted.empty())
@@ -276,7 +269,7 @@ TreeProgram::Done TreeProgram::list_directory() {
 }
 
 TreeProgram::Done TreeProgram::sync() {
-  DFS_AWAIT_OK(system_.common().heads.barrier());
+  DFS_AWAIT_OK(system_.sync());
   tree_.durable = tree_.returned;
   co_return Result<void>();
 }

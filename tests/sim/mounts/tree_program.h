@@ -1,18 +1,16 @@
 // A program that works in a tree of its own, and visitors who look at it from other machines.
 #pragma once
 
-#include "tests/sim/mounts/lease_checker.h"
-#include "tests/sim/mounts/page_cache.h"
 #include "tests/sim/mounts/promises.h"
+#include "tests/sim/mounts/system_calls.h"
 
 namespace dfs::sim {
 
 class TreeProgram {
  public:
   using Done = Task<Result<void>>;
-  TreeProgram(mount::FileSystem& system, PageCache& kernel, Random& random, PromisedTree& tree,
-              Findings& findings)
-      : system_(system), kernel_(kernel), random_(random), tree_(tree), findings_(findings) {}
+  TreeProgram(SystemCalls& system, Random& random, PromisedTree& tree, Findings& findings)
+      : system_(system), random_(random), tree_(tree), findings_(findings) {}
 
   Done make_top();
   // After a failure, nobody knows the state of the tree. The program must not go on then.
@@ -37,8 +35,7 @@ class TreeProgram {
   Done list_directory();
   Done sync();
 
-  mount::FileSystem& system_;
-  PageCache& kernel_;
+  SystemCalls& system_;
   Random& random_;
   PromisedTree& tree_;
   Findings& findings_;
