@@ -22,7 +22,7 @@ tests=(
   prometheus flake8 mypy shellcheck clang-tidy lld git zstd openssl attr fio
   samba smbclient nfs-ganesha nfs-ganesha-vfs libnfs-utils
   awscli s3cmd rclone restic python3-boto3 litmus cadaver davfs2 unzip systemd zsh fish
-  socat nginx caddy slapd ldap-utils
+  socat nginx caddy slapd ldap-utils user-mode-linux busybox-static e2fsprogs
 )
 
 wanted=("${build[@]}")

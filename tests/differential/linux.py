@@ -6,6 +6,7 @@ import os
 import struct
 
 PAGE_BYTES = mmap.PAGESIZE
+SHOWS_SYSTEM_CALLS = os.path.exists("/proc/self/syscall")  # user-mode Linux does not
 AT_FDCWD = -100
 AT_SYMLINK_FOLLOW = 0x400
 OPEN_FLAGS = {name[2:]: getattr(os, name) for name in dir(os) if name.startswith("O_")}

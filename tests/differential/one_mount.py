@@ -108,8 +108,9 @@ class OneMount(Mode):
     name = "one-mount"
 
     def __init__(self, t: Context, *options: str, program: str | None = None,
-                 cluster: Cluster | None = None) -> None:
-        self.rig = Rig(t, cluster or t.cluster(storages=1, replicas=1), *options, program=program)
+                 cluster: Cluster | None = None, top: str = "/") -> None:
+        self.rig = Rig(t, cluster or t.cluster(storages=1, replicas=1), *options, top=top,
+                       program=program)
         self._has_tmpfile = has_tmpfile(self.rig.mounts["A"].directory)
         if not self._has_tmpfile:
             t.note("without O_TMPFILE, which this mount or kernel lacks")

@@ -3,6 +3,7 @@ import functools
 import itertools
 import os
 import subprocess
+import tempfile
 
 from loop_disk import LoopDisk
 from mounting import Mount, token_for_others
@@ -43,9 +44,11 @@ class Rig:
     def local_top(self) -> str:
         """A folder on ext4. Other file systems lack some calls, or count links differently."""
         t = self._context
-        if subprocess.check_output(["stat", "-f", "-c", "%t", t.directory]).strip() == EXT4_MAGIC:
-            return str(t.directory)
-        return str(LoopDisk(t, t.path("ext4"), 512 * MIB).path)
+        top = tempfile.mkdtemp(dir=t.directory)  # a test may have several rigs
+        os.chmod(top, 0o755)
+        if subprocess.check_output(["stat", "-f", "-c", "%t", top]).strip() == EXT4_MAGIC:
+            return top
+        return str(LoopDisk(t, os.path.join(top, os.path.basename(top)), 512 * MIB).path)
 
     def new_name(self) -> str:
         return f"program-{next(self._numbers)}"

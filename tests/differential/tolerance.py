@@ -3,7 +3,8 @@ import dataclasses
 from typing import Any
 
 from .calls import MAPPING_BYTES
-from .program import Call
+from .linux import SHOWS_SYSTEM_CALLS
+from .program import ROOT_USER, Call
 from .reference import Reference
 from .results import RECENT, Error, Status
 
@@ -26,11 +27,20 @@ class Tolerance:
             return bool(abs(call["offset"] - call["at"]) >= call["size"])  # no overlap
         if "SEEK_DATA" in call.words():  # each file system has its own offsets in a directory
             return handles[call["fd"]].is_file
+        if not SHOWS_SYSTEM_CALLS and self._looks_like_a_write(call):
+            return False
         if "xattr" in call.name and (subject := self._reference.subject(call)):
             kept = any(each.ino == subject.st_ino and (each.readable or each.writable)
                        for each in handles.values())
             return subject.st_nlink > 0 or kept  # cli/mount.md
         return True
+
+    def _looks_like_a_write(self, call: Call) -> bool:
+        """Before a write, the kernel sends the same request as for a chown that changes no id."""
+        if call.name != "chown" or (call["uid"], call["gid"]) != (-1, -1):
+            return False
+        subject = self._reference.subject(call)
+        return subject is not None and call.user not in (ROOT_USER, subject.st_uid)
 
     def note(self, call: Call, wanted: Any) -> None:
         """Learns of a call that the reference has made."""

@@ -9,6 +9,7 @@ from support import Context
 from .comparison import Comparison
 from .doors import BUCKET, DOORS, Doors, means_the_same
 from .generator import DIRECTORY, FILE, NAMES, WHOLE, Calls, Generator, Move
+from .linux import SHOWS_SYSTEM_CALLS
 from .program import Call
 from .promises import Promise, Promises
 from .reference import Reference
@@ -17,6 +18,7 @@ from .rig import MACHINES, Rig
 from .runner import Mode
 
 MOVES = 70
+CHANGE_ATTRIBUTES = {"chmod", "chown", "utimes", "setxattr", "removexattr"}
 
 
 def is_error_of_cached_name(call: Call, got: Any, wanted: Any) -> bool:
@@ -177,7 +179,14 @@ class TwoMountsTrial(Comparison):
     def admits(self, call: Call) -> bool:
         if call.by in DOORS and not means_the_same(call, self.reference):
             return False
+        if not SHOWS_SYSTEM_CALLS and self._may_pass_for_call_on_descriptor(call):
+            return False
         return super().admits(call) and self._promises.allows(call)
+
+    def _may_pass_for_call_on_descriptor(self, call: Call) -> bool:
+        """The old name may lead to any open file of the machine."""
+        has_open = any(each.machine == call.by for each in self.reference.handles.values())
+        return call.name in CHANGE_ATTRIBUTES and "path" in call.arguments and has_open
 
     def in_local_folder(self, call: Call) -> Any:
         return self._promises.perform(call)
@@ -203,6 +212,8 @@ class TwoMountsTrial(Comparison):
         got, wanted = self.on_both(call)
         if is_error_of_cached_name(call, got, wanted) or is_exchange_with_itself(call, got, wanted):
             return
+        if not SHOWS_SYSTEM_CALLS and call.paths() and isinstance(got, Error) and got != wanted:
+            got = self.in_cluster(call)  # the error may come from a directory that has moved
         if promise is Promise.OLD_CONTENT:
             self._expect_old_content(call, got)
         elif promise is Promise.SAME or promise is Promise.NO_ERROR and isinstance(got, Error):

@@ -38,6 +38,7 @@ FILES = """
     webdav_rules zip_readers
     s3_effects packs_on_the_wire
     mount_chaos mount_leases mount_write_back mount_keeper packs packs_recovery python_packs
+    mount_kernels mount_containers mount_shutdown
     servers server_troubles python_package python_fsspec rolling_upgrade
     codes code_doors cold_data jobs restore_moves""".split()
 SYSTEM_PYTHON = "/usr/bin/python3"

@@ -12,6 +12,7 @@ ALL_RUN = {
     "deploy/packages.sh": "",
     "bin/cmake": "",
     "tests/console/run.sh": "echo 2 passed, 0 failed",
+    "tests/differential/old_kernel.sh": "echo 1 passed, 0 failed",
     "tests/lint.sh": "echo 4 passed, 0 failed",
     "build/release/bin/dfs_sim": "echo 1 passed, 0 failed",
     "build/release/bin/dfs_tests": UNITS % "true",
@@ -19,6 +20,7 @@ ALL_RUN = {
 }
 SOME_CANNOT = {
     "tests/console/run.sh": "exit 1",
+    "tests/differential/old_kernel.sh": "echo old_kernel.sh: needs root >&2; exit 2",
     "tests/lint.sh": "echo lint.sh: the history is short >&2; exit 1",
     "build/release/bin/dfs_tests":
         UNITS % "echo 'TEST CASE:  a clock'; echo 'a.cc:5: MESSAGE: skipped: no namespaces'",
@@ -40,11 +42,12 @@ def last_lines(t, stand_ins):
 
 @test
 def test_sh_counts_skipped_tests_and_says_why(t):
-    check_equal(last_lines(t, ALL_RUN), ["25 passed, 0 failed, 0 skipped"], "the end")
+    check_equal(last_lines(t, ALL_RUN), ["26 passed, 0 failed, 0 skipped"], "the end")
     check_equal(last_lines(t, ALL_RUN | SOME_CANNOT),
                 ["skipped:",
                  "  console: there is no browser, see /build/test-logs/browser.log",
                  "  lint: the history is short",
+                 "  old-kernel: needs root",
                  "  system: a_mount: needs root",
                  "  unit: a clock: no namespaces",
-                 "17 passed, 0 failed, 4 skipped"], "the end")
+                 "17 passed, 0 failed, 5 skipped"], "the end")

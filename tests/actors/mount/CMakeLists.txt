@@ -5,6 +5,7 @@ dfs_test_suite(mount
   kernel_names_test.cc
   leases_test.cc
   mount_session_test.cc
+  name_checks_test.cc
   names_test.cc
   notebook_test.cc
   program_paths_test.cc
