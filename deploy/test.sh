@@ -194,7 +194,7 @@ else
   skip console "there is no browser, see $logs/browser.log"
 fi
 # Linux 6.1 is the oldest kernel that the manual names.
-old_kernel=(python3 tests/system/run.py --bin "$bin" --file mount_kernels)
+old_kernel=(/usr/bin/python3 tests/system/run.py --bin "$bin" --file mount_kernels)
 [[ $mode != nightly ]] || old_kernel+=(--full)
 if why=$(tests/differential/old_kernel.sh --possible 2>&1); then
   lines old-kernel tests/differential/old_kernel.sh "${old_kernel[@]}" mount_kernels

@@ -21,6 +21,7 @@ for program in linux.uml busybox mkfs.ext4 ip; do
   command -v "$program" >/dev/null ||
     refuse "needs $program (packages user-mode-linux, busybox-static, e2fsprogs and iproute2)"
 done
+unshare --pid --fork true 2>/dev/null || refuse "needs a namespace of process numbers"
 [[ $1 != --possible ]] || exit 0
 
 # The command line of a kernel takes no spaces, so this folder ignores $TMPDIR.
@@ -67,8 +68,12 @@ END
 } >"$work/init"
 chmod 700 "$work/init"
 
-# At its end, the kernel kills its whole process group. Its memory is a file in $TMPDIR.
-TMPDIR=$work setsid timeout -s KILL "${OLD_KERNEL_SECONDS:-3600}" linux.uml mem=2G quiet \
+# - Each program of the kernel is a process here. They all end with their namespace.
+# - They run in turns, which is twice as fast on one processor: the one that this script has now.
+# - The memory of the kernel is a file in $TMPDIR.
+processor=$(awk '{ print $39 }' /proc/self/stat)
+TMPDIR=$work setsid taskset -c "$processor" unshare --pid --fork --kill-child \
+  timeout --foreground -s KILL "${OLD_KERNEL_SECONDS:-3600}" linux.uml mem=2G quiet \
   uml_dir="$work" ubda="$work/disk" root=/dev/root rootfstype=hostfs rw init="$work/init" \
   con=null con0=null,fd:1 </dev/null >"$work/console" 2>&1 &
 kernel=$!

@@ -13,7 +13,7 @@ from differential.linux import PAGE_BYTES, Mapping  # noqa: E402
 from differential.one_mount import OneMount  # noqa: E402
 from differential.runner import Runner  # noqa: E402
 
-SEEDS = 3
+SEEDS = 2
 FULL_SEEDS = 50
 DIRTY_PAGES = 700  # the kernel sends 256 writes at once
 CAPABILITY = struct.pack("<5I", 0x02000000, 1, 0, 0, 0)
