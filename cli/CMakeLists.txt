@@ -29,6 +29,7 @@ dfs_library(dfs_cli
   parsing/help_topics.cc
   parsing/moment.cc
   parsing/paths.cc
+  parsing/people_file.cc
   parsing/rights_text.cc
   parsing/sheet.cc
   parsing/time_text.cc
@@ -152,6 +153,7 @@ dfs_library(dfs_commands
   commands/files/zip.cc
   commands/users/audit.cc
   commands/users/connect.cc
+  commands/users/export.cc
   commands/users/groups.cc
   commands/users/homes.cc
   commands/users/import.cc

@@ -19,6 +19,7 @@
 #include "cli/local/ticket_store.h"
 #include "cli/parsing/exit_codes.h"
 #include "cli/parsing/paths.h"
+#include "cli/parsing/rights_text.h"
 #include "cli/terminal/output.h"
 #include "cli/views/heads_view.h"
 #include "cli/views/user_directory.h"
@@ -119,6 +120,7 @@ class Context {
 
   // What the numbers in the namespace mean, and the other way round; asked for when needed.
   UserDirectory& users();
+  FindOwner owner_finder();  // the same, for the parsers of owners and access lists
   // The name, or the number as text. Without a ticket it asks nothing.
   std::string owner_name(uint32_t uid);
   // add_info(), with the names of the owner and the group.

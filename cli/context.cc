@@ -388,6 +388,14 @@ UserDirectory& Context::users() {
   return *users_;
 }
 
+FindOwner Context::owner_finder() {
+  return {[this](const std::string& name) { return users().find(name); },
+          [this](const std::string& name) { return users().find_group(name); },
+          [this](const std::string& digits, uint32_t number) -> Result<uint32_t> {
+            return ticket().empty() ? number : users().meant_uid(digits, number);
+          }};
+}
+
 std::string Context::owner_name(uint32_t uid) {
   return ticket().empty() ? std::to_string(uid) : users().user(uid);
 }

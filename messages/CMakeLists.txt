@@ -30,6 +30,7 @@ dfs_library(dfs_messages
   erasure/parity.cc
   erasure/redundancy.cc
   teams/groups.cc
+  teams/people.cc
   teams/users.cc)
 target_link_libraries(dfs_messages PRIVATE isal)
 if(DFS_SANITIZE)

@@ -324,6 +324,10 @@ enum class Type : uint16_t {
   BeginOidcLogIn = 892,
   OidcLogInBegun = 893,
   FinishOidcLogIn = 894,
+  ExportPeople = 895,
+  PeoplePage = 896,
+  ImportPeople = 897,
+  PeopleImported = 898,
 
   // locks
   AcquireLock = 750,
@@ -475,6 +479,8 @@ enum class Type : uint16_t {
   KeepTarget = 1017,
   EditGroup = 1018,
   AdmitUser = 1019,
+  FollowPerson = 1020,
+  PlacePeople = 1021,
   RenumberUsers = 1030,
   // Locks:
   TakeLock = 1050,

@@ -44,9 +44,15 @@ inline constexpr size_t kUsersMax = 100'000;
 inline constexpr const char* kLdapSource = "ldap";
 inline constexpr const char* kOidcSource = "oidc";
 
-// Says why `name` cannot be a user's, or returns nullptr: a letter or '_', then letters, digits,
-// '-', '_' and '.'; or an e-mail address. At most 64 bytes.
+// Says why `source` and `id` name no outside identity, or returns nullptr. Both may be empty.
+const char* bad_source(const std::string& source, const std::string& id);
+
+// Says why `name` cannot be a local user's, or returns nullptr: a letter or '_', then letters,
+// digits, '-', '_' and '.'; or an e-mail address. At most 64 bytes.
 const char* bad_user(const std::string& name);
+// The same for any user. The name of an outside user may also begin with a digit, and may have
+// letters beyond ASCII.
+const char* bad_any_user(const std::string& name);
 inline bool is_mail_address(const std::string& name) {
   return name.find('@') != name.npos;
 }
@@ -131,6 +137,7 @@ struct ChangePassword {
   DFS_MESSAGE(ChangePassword, old_password, new_password)
 };
 
+// The heads remember replies in their table. So a new field here would change its hash.
 struct UserView {
   std::string user;
   uint32_t uid = 0;
@@ -153,16 +160,19 @@ struct UserReply {
   Receipt receipt;
   DFS_MESSAGE(UserReply, user, receipt)
 };
-// Errors: `exists` (the name or the uid), `no_space` (kUsersMax).
+// Adds a local user, or an outside user before the first log-in. Errors: `exists` (the name, the
+// uid or the id), `no_space` (kUsersMax).
 struct AddUser {
   std::string user;
   Blob password;
   Role role = Role::user;
   bool must_change = true;
   uint32_t uid = kNobodyUid;  // kNobodyUid: the next one, from 1000 on
+  std::string source = {};    // as in UserView; such a user has no password and no role here
+  std::string id = {};        // as in OutsideUser; empty: the first person with this name
   using Reply = UserReply;
   const char* invalid() const;
-  DFS_MESSAGE(AddUser, user, password, role, must_change, uid)
+  DFS_MESSAGE(AddUser, user, password, role, must_change, uid, source, id)
 };
 // Changes what is given; all sessions of the user end. Errors: `not_found`; `invalid`, nobody would
 // be an administrator any more who can log in.
@@ -175,15 +185,22 @@ struct ChangeUser {
   bool set_groups = false;
   std::vector<uint32_t> groups;
   Blob password;  // not empty: a new one, to be changed at the next log-in
+  // A new name comes alone. The user keeps access keys and shared links.
+  std::string new_name = {};
+  bool moves_home = false;  // their paths below /home/NAME follow the new name
+  // So does a new outside identity. These two are as in AddUser.
+  std::string source = {};
+  std::string id = {};
   using Reply = UserReply;
   const char* invalid() const;
-  DFS_MESSAGE(ChangeUser, user, set_role, role, set_locked, locked, set_groups, groups, password)
+  DFS_MESSAGE(ChangeUser, user, set_role, role, set_locked, locked, set_groups, groups, password,
+              new_name, moves_home, source, id)
 };
 // Their sessions end; their files stay, with their uid, which nobody gets again.
 struct RemoveUser {
   std::string user;
   using Reply = UserReply;
-  const char* invalid() const { return bad_user(user); }
+  const char* invalid() const { return bad_any_user(user); }
   DFS_MESSAGE(RemoveUser, user)
 };
 struct PasswordReset {
@@ -208,24 +225,35 @@ struct FormerUids {
 struct GetFormerUids {
   std::string user;
   using Reply = FormerUids;
-  const char* invalid() const { return bad_user(user); }
+  const char* invalid() const { return bad_any_user(user); }
   DFS_MESSAGE(GetFormerUids, user)
 };
+// What the heads know of a user of a directory or a provider.
+struct OutsideUser {
+  std::string user;
+  std::string id;             // entryUUID, objectGUID or sub; empty: the name counts so far
+  std::string name;           // there, if it is another one
+  uint32_t uid = kNobodyUid;  // likewise
+  bool left = false;          // the source no longer lets the person in
+  DFS_FIELDS(user, id, name, uid, left)
+};
 struct UserList {
-  std::vector<UserView> users;  // by name
-  bool more = false;            // ask again with `after` = the last name
-  bool sign_up = false;         // open
-  DFS_MESSAGE(UserList, users, more, sign_up)
+  std::vector<UserView> users;            // by name
+  bool more = false;                      // ask again with `after` = the last name
+  bool sign_up = false;                   // open
+  std::vector<OutsideUser> outside = {};  // for those of `users` who have a source
+  DFS_MESSAGE(UserList, users, more, sign_up, outside)
 };
 // Whoever is no administrator is told of themselves alone.
 struct ListUsers {
   std::string after;
   uint32_t limit = kListEntriesMax;
+  std::string from = {};  // in place of `after`: the list begins with this name
   using Reply = UserList;
   const char* invalid() const {
     return limit == 0 || limit > kListEntriesMax ? "limit is not between 1 and 1000" : nullptr;
   }
-  DFS_MESSAGE(ListUsers, after, limit)
+  DFS_MESSAGE(ListUsers, after, limit, from)
 };
 struct SetSignUpReply {
   Receipt receipt;

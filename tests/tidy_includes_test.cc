@@ -64,6 +64,7 @@ const std::vector<IncludeRule> kIncludeRules = {
     {"actors/lock/", Words{"messages/", "actors/replica/", "actors/lock/"} + kSeams + kShared, {}},
     {"actors/lock/password_forms.", {"actors/lock/"}, {"unictype", "uninorm", "unistr"}},
     {"actors/lock/outside/ldap_", {"messages/", "actors/lock/outside/"}, {"ldap"}},
+    {"actors/lock/outside/name_forms.", {"actors/lock/outside/"}, {"uninorm"}},
     {"actors/lock/outside/id_token.", {"messages/", "actors/lock/outside/"}, {"jose", "jansson"}},
     {"actors/lock/outside/json.", {}, {"jansson"}},
     {"actors/lock/outside/web_request.",

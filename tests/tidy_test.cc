@@ -47,7 +47,7 @@ const std::vector<Exception> kActorExceptions = {
      words_of("zmq std::mutex std::condition_variable std::promise std::future random_device"),
      "blocking code waits here for flows that run on the client's thread"},
     {"actors/client/local_files.", {"std::mutex"}, "threads of the pool write into one file"},
-    {"actors/lock/outside/ldap_directory.",
+    {"actors/lock/outside/ldap_",
      words_of("std::thread std::mutex std::condition_variable steady_clock"),
      "it runs on the pool, and cuts the connection to a silent server"},
     {"actors/lock/outside/oidc_provider.", words_of("std::mutex steady_clock"),

@@ -13,6 +13,7 @@ dfs_library(dfs_client
   locks.cc
   owner_names.cc
   paths.cc
+  people_records.cc
   user_import.cc
   cache/cache_eviction.cc
   cache/cluster_name.cc

@@ -10,7 +10,7 @@ namespace dfs {
 template <Request R>
 std::string service_of(const R& request) {
   if constexpr (R::kType >= Type::SignUp && R::kType <= Type::LockList) return "lock";
-  if constexpr (R::kType >= Type::ResetPassword && R::kType <= Type::FinishOidcLogIn) return "lock";
+  if constexpr (R::kType >= Type::ResetPassword && R::kType <= Type::ImportPeople) return "lock";
   if constexpr (requires { request.stale; }) {
     if (request.stale) return "monitor-replica";
   }

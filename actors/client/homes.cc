@@ -44,19 +44,49 @@ Task<Result<bool>> lacks_home(Client& client, UserView user) {
 }
 
 Task<bool> is_unused_home(Client& client, std::string name, InodeInfo info) {
-  if (info.type != FileType::directory || bad_user(name) != nullptr) co_return false;
+  if (info.type != FileType::directory || bad_any_user(name) != nullptr) co_return false;
   const auto user = DFS_AWAIT(find_user(client, name));
   if (!user || !*user || (*user)->uid != info.uid) co_return false;
   const Result<ListReply> content = DFS_AWAIT(client.list(home_of(name), "", 1));
   co_return content && content->entries.empty();
 }
 
+// The owner of the home with this name, if there is one.
+Task<Result<std::optional<uint32_t>>> owner_of_home(Client& client, std::string name) {
+  const Result<InodeInfo> there = DFS_AWAIT(client.stat(home_of(name)));
+  if (there) co_return std::optional(there->uid);
+  if (there.code() != Code::not_found && there.code() != Code::not_directory) {
+    co_return there.error();
+  }
+  co_return std::optional<uint32_t>();
+}
+
+// Returns where the home is now.
+Task<Result<Home>> move_home(Client& client, UserView user, std::string new_name) {
+  Home home;
+  DFS_AWAIT_VALUE(const std::optional<uint32_t> at_old, owner_of_home(client, user.user));
+  DFS_AWAIT_VALUE(const std::optional<uint32_t> at_new, owner_of_home(client, new_name));
+  const bool moves = at_old == user.uid;
+  if (at_new && at_new != user.uid) {
+    DFS_AWAIT_VALUE(home.former, move_former_home(client, new_name, false));
+  }
+  if (moves && at_new && home.former.empty()) {
+    co_return Error{Code::exists, home_of(new_name) + " is there already; move it away first"};
+  }
+  if (moves) DFS_AWAIT_OK(client.rename(home_of(user.user), home_of(new_name), false));
+  if (moves || at_new == user.uid) home.path = home_of(new_name);
+  co_return home;
+}
+
 }  // namespace
 
 Task<Result<std::optional<UserView>>> find_user(Client& client, std::string name) {
-  // The list begins after the name that is just before this one.
-  ListUsers request{name + std::string(1, '\x7f'), 1};
-  --request.after[name.size() - 1];
+  ListUsers request{{}, 1, name};
+  if (bad_user(name) == nullptr) {
+    // Heads of an earlier version begin after the name that is just before this one.
+    request.after = name + '\x7f';
+    --request.after[name.size() - 1];
+  }
   DFS_AWAIT_VALUE(const UserList list, client.users(request));
   if (list.users.empty() || list.users.front().user != name) co_return std::optional<UserView>();
   co_return std::optional(list.users.front());
@@ -102,11 +132,13 @@ Task<Result<Invited>> invite_user(Client& client, AddUser request, bool also_use
   if (added.code() != Code::exists) co_return added.error();
   DFS_AWAIT_VALUE(const std::optional<UserView> user, find_user(client, request.user));
   if (!user || user->role != request.role || user->locked ||
+      (!request.source.empty() && user->source != request.source) ||
       (request.uid != kNobodyUid && request.uid != user->uid)) {
     co_return added.error();
   }
   DFS_AWAIT_VALUE(const bool unfinished, lacks_home(client, *user));
   if (!unfinished) co_return added.error();
+  if (!request.source.empty()) co_return Invited{{*user, {}}, false};
   if (!user->must_change || user->login_ms != 0 || user->sessions != 0) {
     if (also_used) co_return Invited{{*user, {}}, false};
     added.error().text += "; to make only the home, run: dfsctl user add --home " + request.user;
@@ -117,6 +149,26 @@ Task<Result<Invited>> invite_user(Client& client, AddUser request, bool also_use
   again.password = request.password;
   DFS_AWAIT_VALUE(UserReply changed, client.change_user(again));
   co_return Invited{std::move(changed)};
+}
+
+Task<Result<RenamedUser>> rename_user(Client& client, std::string name, std::string new_name) {
+  ChangeUser request;
+  request.user = normal_user(name);
+  request.new_name = normal_user(new_name);
+  DFS_AWAIT_VALUE(const std::optional<UserView> user, find_user(client, request.user));
+  DFS_AWAIT_VALUE(const std::optional<UserView> other, find_user(client, request.new_name));
+  // Where the heads will refuse, no home moves, and they say why.
+  RenamedUser renamed;
+  if (user && !other && (!user->source.empty() || bad_user(request.new_name) == nullptr)) {
+    DFS_AWAIT_VALUE(renamed.home, move_home(client, *user, request.new_name));
+  }
+  request.moves_home = !renamed.home.path.empty();
+  Result<UserReply> reply = DFS_AWAIT(client.change_user(request));
+  if (!reply && request.moves_home && !is_retryable(reply.code())) {
+    (void)DFS_AWAIT(client.rename(renamed.home.path, home_of(request.user), false));
+  }
+  DFS_CO_VALUE(renamed.reply, std::move(reply));
+  co_return renamed;
 }
 
 Task<Result<MakeDirReply>> accept_unused_home(Client& client, MakeDir request, Error exists) {

@@ -1,4 +1,5 @@
-// Adds users with their homes. Each flow has several steps, and can be repeated after a failure.
+// Adds and renames users with their homes. Each flow has several steps, and can be repeated after a
+// failure.
 #pragma once
 
 #include <optional>
@@ -44,6 +45,13 @@ struct Invited {
 // followed, this call succeeds too. It sets the password again, unless somebody has used the
 // account. Such an account needs `also_used`. Other users who are there give `exists`.
 Task<Result<Invited>> invite_user(Client& client, AddUser request, bool also_used);
+
+struct RenamedUser {
+  UserReply reply;
+  Home home = {};  // its path is empty if the user has none
+};
+// Gives the user and the home a new name. The home moves first, so the call can be repeated.
+Task<Result<RenamedUser>> rename_user(Client& client, std::string name, std::string new_name);
 
 // Scripts add a user and then make the home themselves. So for an administrator, `mkdir` accepts an
 // empty home, and a /home that has only empty homes. It sets a mode that was asked for, and keeps

@@ -20,9 +20,11 @@ std::string name_or_number(const std::map<uint32_t, std::string>& names, uint32_
 
 }  // namespace
 
-OwnerNames::OwnerNames(Client& client, const std::string& user, uint32_t uid)
+OwnerNames::OwnerNames(Client& client, const std::string& user, uint32_t uid, uint32_t gid)
     : client_(client), may_ask_(!user.empty()) {
-  if (may_ask_ && uid != kNobodyUid) users_[uid] = groups_[uid] = user;
+  if (!may_ask_ || uid == kNobodyUid) return;
+  users_[uid] = user;
+  if (gid == uid) groups_[gid] = user;
 }
 
 void OwnerNames::want_user(uint32_t uid) {

@@ -13,7 +13,7 @@ class OwnerNames {
  public:
   // The asker's own name needs no question. Without a name the asker has no ticket, and asks
   // nothing.
-  OwnerNames(Client& client, const std::string& user, uint32_t uid);
+  OwnerNames(Client& client, const std::string& user, uint32_t uid, uint32_t gid);
 
   void want_user(uint32_t uid);
   void want(const InodeInfo& info);

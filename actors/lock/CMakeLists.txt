@@ -18,6 +18,10 @@ dfs_library(dfs_lock_machine
   targets_machine.cc
   teams/admit_machine.cc
   teams/groups_machine.cc
+  teams/outside_groups.cc
+  teams/outside_numbers.cc
+  teams/outside_users.cc
+  teams/records.cc
   ticket_keys_machine.cc
   tidy_machine.cc
   users_machine.cc)
@@ -31,6 +35,7 @@ dfs_library(dfs_lock
   lock.cc
   lock_service.cc
   locks.cc
+  outside/name_forms.cc
   outside/questions.cc
   password_forms.cc
   password_queue.cc
@@ -40,6 +45,9 @@ dfs_library(dfs_lock
   sessions.cc
   shares.cc
   targets.cc
+  teams/admission.cc
+  teams/exports.cc
+  teams/following.cc
   teams/groups.cc
   teams/outside_log_ins.cc
   throttle.cc
@@ -53,7 +61,9 @@ pkg_check_modules(OUTSIDE REQUIRED IMPORTED_TARGET ldap lber jose jansson)
 pkg_check_modules(CURL REQUIRED libcurl)  # only its headers; ../libcurl.h loads it
 dfs_library(dfs_outside
   outside/id_token.cc
+  outside/ldap_connection.cc
   outside/ldap_directory.cc
+  outside/ldap_people.cc
   outside/oidc_provider.cc
   outside/web_request.cc)
 target_include_directories(dfs_outside PRIVATE ${CURL_INCLUDE_DIRS})

@@ -85,7 +85,7 @@ class AccessKeys {
     return key;
   }
 
-  // An owner who is removed or locked lends nothing.
+  // An owner who is removed or locked, or who has left, lends nothing.
   Result<OpenedBucket> open(const OpenBucket& request) {
     DFS_VALUE(const KnownKey gateway, check_gateway(request.gateway));
     DFS_VALUE(OpenedBucket bucket, host_.bucket(request.bucket));
@@ -94,7 +94,7 @@ class AccessKeys {
     DFS_VALUE(const auto name, rows_.get<lock::UidRow>(lock::keys::uid(bucket.uid)));
     if (!name) return bucket;
     DFS_VALUE(const auto owner, rows_.get<lock::UserRow>(lock::keys::user(name->user)));
-    if (!owner || owner->uid != bucket.uid || owner->locked) return bucket;
+    if (!owner || owner->uid != bucket.uid || owner->locked || owner->left) return bucket;
     lock::SessionRow session;
     session.user = name->user;
     session.token = true;  // so it holds while the owner must change the password
@@ -223,8 +223,10 @@ void Lock::State::on(const Envelope& envelope, const AddAccessKey& request) {
       .secret = {wrap(key_of_keys(settings.key_of_keys), secret_purpose(request.access_key),
                       request.secret.bytes, settings.random_bytes)},
       .gateway = request.gateway};
-  propose_for(envelope, command.kType, encode(command),
-              [this](const Envelope& origin, const Result<Outcome>& o) { answer(origin, o); });
+  when_confirmed(envelope, command.token, [this, command](const Envelope& confirmed) {
+    propose_for(confirmed, command.kType, encode(command),
+                [this](const Envelope& origin, const Result<Outcome>& o) { answer(origin, o); });
+  });
 }
 
 void Lock::State::on(const Envelope& envelope, const OpenAccessKey& request) {

@@ -6,12 +6,14 @@
 #include <string>
 #include <vector>
 
+#include "actors/lock/outside/person.h"
 #include "messages/crypto/password.h"
 #include "messages/doors/access_keys.h"
 #include "messages/doors/key_events.h"
 #include "messages/doors/shares.h"
 #include "messages/message.h"
 #include "messages/teams/groups.h"
+#include "messages/teams/people.h"
 #include "messages/ticket.h"
 #include "messages/users.h"
 
@@ -42,7 +44,11 @@ struct CreateUser {
   bool must_change = true;
   uint32_t uid = kNobodyUid;  // kNobodyUid: the next one
   Origin origin;
-  DFS_MESSAGE(CreateUser, user, password, role, must_change, uid, origin)
+  std::string source = {};  // these three as in Person, for an outside user
+  std::string subject = {};
+  bool far_numbers = false;
+  DFS_MESSAGE(CreateUser, user, password, role, must_change, uid, origin, source, subject,
+              far_numbers)
 };
 
 // What the leader signs a ticket from: the outcome of every command that begins a session or goes
@@ -79,8 +85,12 @@ struct EditUser {
   std::vector<uint32_t> groups;
   PasswordHash password;  // empty: stays
   Origin origin;
+  std::string new_name = {};  // these two as in ChangeUser
+  bool moves_home = false;
+  std::string source = {};  // these two as in Person
+  std::string subject = {};
   DFS_MESSAGE(EditUser, user, set_role, role, set_locked, locked, set_groups, groups, password,
-              origin)
+              origin, new_name, moves_home, source, subject)
 };
 
 // Answered by UserReply.
@@ -111,8 +121,27 @@ struct AdmitUser {
   int64_t renewed_ms = 0;  // for so long the session may go on
   std::string from;
   int64_t now_ms = 0;
+  // From kPeopleLevel on it has one element, which takes the place of subject, groups and role.
+  std::vector<Person> person = {};
   DFS_MESSAGE(AdmitUser, user, source, subject, groups, role, answer, session, lasts_ms, renewed_ms,
-              from, now_ms)
+              from, now_ms, person)
+};
+
+// The source has said something new about a user, without a log-in. The command does nothing if
+// the row has taken a later word meanwhile. Answered by Noted.
+struct FollowPerson {
+  std::string user;
+  uint32_t uid = kNobodyUid;  // these two are those of the row, before the leader asked
+  LogIndex told_index = 0;
+  Person person;
+  DFS_MESSAGE(FollowPerson, user, uid, told_index, person)
+};
+
+// Adds the records of an import. Answered by PeopleImported.
+struct PlacePeople {
+  std::vector<PeopleRecord> records;
+  Origin origin;
+  DFS_MESSAGE(PlacePeople, records, origin)
 };
 
 // Answered by SetSignUpReply.

@@ -55,6 +55,7 @@ void Lock::State::cancel_timers() {
   bus.cancel(reign.publish_timer);
   bus.cancel(reign.denials_timer);
   bus.cancel(reign.tidy_timer);
+  bus.cancel(reign.follow_timer);
 }
 
 void Lock::State::start() {
@@ -137,6 +138,7 @@ void Lock::State::serve() {
   reign.announcer = std::make_unique<Announcer>(bus, settings.announce_period);
   reign.announcer->begin(kLockService, replica.term());
   tidy();
+  if (settings.outside.directory) follow_directory_after(Duration::zero());
 }
 
 void Lock::State::follow() {

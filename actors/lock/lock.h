@@ -62,6 +62,7 @@ struct MonitorFacts {
   std::function<bool(const std::string& key)> is_server_gateway = {};  // by its s3-ticket
   // Called before a log-in makes a user. It makes /home, or says why the cluster takes no changes.
   std::function<Result<void>()> prepare_user;
+  std::function<bool()> is_recovering = {};  // then the users stay as they are
 };
 
 class Lock : public Actor {

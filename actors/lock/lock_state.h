@@ -84,10 +84,15 @@ struct Lock::State : Service {
   Task<void> sign_up(Envelope origin, SignUp request);
   Task<Result<PasswordHash>> hash_of(std::string password);
   Result<void> check_new_name(const std::string& name) const;
+  Result<void> check_people_level() const;
 
   // Groups (teams/groups.cc).
   void on(const Envelope& envelope, const ChangeGroup& request);
   void on(const Envelope& envelope, const ListGroups& request);
+
+  // Users and groups for another cluster (teams/exports.cc).
+  void on(const Envelope& envelope, const ExportPeople& request);
+  void on(const Envelope& envelope, const ImportPeople& request);
 
   // Log-ins by LDAP and OpenID Connect (teams/outside_log_ins.cc).
   bool asks_directory(const std::string& user);
@@ -102,6 +107,19 @@ struct Lock::State : Service {
                                   std::function<lock::Vouched()> question);
   void admit(const Envelope& origin, const lock::Vouched& person, const char* source,
              uint64_t answer_number = 0);
+
+  // Following the directory (teams/following.cc).
+  bool may_follow() const;
+  void follow_directory_after(Duration pause);
+  Task<void> follow_directory();
+  Task<Result<void>> follow_users(std::vector<std::string> names);
+  Task<Result<void>> log_if_news(lock::FollowPerson command);
+  Task<void> follow_leaver(lock::Person person);
+  // Asks the directory about these users, if they are its people. An absent one refuses nobody.
+  Task<Result<void>> confirm_users(std::vector<std::string> names);
+  // Calls `then` unless the directory speaks against the maker or the owner of the token.
+  void when_confirmed(const Envelope& envelope, const lock::IssueToken& token,
+                      std::function<void(const Envelope&)> then);
 
   // Sessions (sessions.cc).
   void on(const Envelope& envelope, const LogIn& request);
@@ -204,6 +222,8 @@ struct Lock::State : Service {
     Bus::TimerId publish_timer = 0;
     Bus::TimerId denials_timer = 0;
     Bus::TimerId tidy_timer = 0;
+    Bus::TimerId follow_timer = 0;
+    lock::Witnesses witnesses;
   };
   Reign reign;
 

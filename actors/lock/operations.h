@@ -19,6 +19,9 @@ inline constexpr int64_t kSessionMsMax = 30 * 24 * 3'600'000LL;
 
 // The feature level of named groups, outside users, and e-mail addresses as names.
 inline constexpr uint32_t kTeamsLevel = 8;
+// The feature level of ids and numbers from outside, of new names for users, and of imports. The
+// leader writes the fields that came with it only from then on.
+inline constexpr uint32_t kPeopleLevel = 11;
 
 // Users (users_machine.cc).
 Result<Noted> found_users(PendingRows& rows, const FoundUsers& command);
@@ -31,6 +34,13 @@ Result<SetSignUpReply> open_sign_up(PendingRows& rows, const OpenSignUp& command
 // Groups and outside users (teams/).
 Result<GroupReply> edit_group(PendingRows& rows, const EditGroup& command);
 Result<Granted> admit_user(PendingRows& rows, const AdmitUser& command);
+Result<Noted> follow_person(PendingRows& rows, const FollowPerson& command);
+Result<PeopleImported> place_people(PendingRows& rows, const PlacePeople& command);
+// Gives `user` the numbers that are wanted, and new ones for kNobodyUid. Errors: `exists`.
+Result<void> number_outside_user(PendingRows& rows, UserRow& user, const Person& wanted);
+// Makes the user that person, or with an empty `subject` the next one who has the name.
+Result<void> bind_user(PendingRows& rows, const std::string& name, UserRow& user,
+                       const std::string& subject);
 
 // Sessions (sessions_machine.cc).
 Result<Granted> begin_session(PendingRows& rows, const BeginSession& command);
@@ -82,6 +92,8 @@ inline constexpr auto kCommands = std::tuple(
     Applied<KeepTarget, keep_target, 7>(),
     Applied<EditGroup, edit_group, kTeamsLevel>(),
     Applied<AdmitUser, admit_user, kTeamsLevel>(),
+    Applied<FollowPerson, follow_person, kPeopleLevel>(),
+    Applied<PlacePeople, place_people, kPeopleLevel>(),
     Applied<NoteDenials, note_denials>(),
     Applied<AddTicketKey, add_ticket_key>(),
     Applied<TidyUsers, tidy_users>(),
@@ -130,6 +142,8 @@ void erase_session(PendingRows& rows, uint64_t number, const SessionRow& session
 // All sessions of the user end, and so do their tickets. Errors: `busy`, when very many ended.
 enum class By { user, admin };
 Result<void> end_all(PendingRows& rows, const std::string& name, UserRow& user, By by);
+// The user has a new name. Access keys and shared links go on under it; all other sessions end.
+Result<void> rename_sessions(PendingRows& rows, const EditUser& command, UserRow& user);
 // What end_all() would end now, without the log-ins (sessions_reads.cc).
 Result<std::vector<SessionView>> tokens_of(Rows& rows, const std::string& name, By by);
 
@@ -139,6 +153,9 @@ bool sees_everybody(const Ticket& asker);
 UserView view_of(Rows& rows, const std::string& name, const UserRow& user);
 // Adds the rows of a user. With kNobodyUid the user gets the next number.
 Result<UserRow> insert_user(PendingRows& rows, const std::string& name, UserRow user);
+// The same in two steps, for a user who gets the numbers in between.
+Result<void> check_new_user(PendingRows& rows, const std::string& name, const UserRow& user);
+Result<UserRow> store_new_user(PendingRows& rows, const std::string& name, UserRow user);
 Result<UserRow> existing_user(PendingRows& rows, const std::string& name);
 // A number that no user and no group has had: `wanted`, or the next one for kNobodyUid.
 Result<uint32_t> unused_number(PendingRows& rows, UsersRow& all, uint32_t wanted);

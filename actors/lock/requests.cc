@@ -48,7 +48,7 @@ void Lock::State::receive(Envelope& envelope) {
                OpenAccessKey, AddShare, ListShares, OpenShare, GetSignUp, ResetPassword,
                GetFormerUids, NoteCertificate, GetHeadsTime, IssueTemporaryKey, OpenBucket,
                ReadTargetEvents, HoldTarget, ChangeGroup, ListGroups, BeginOidcLogIn,
-               FinishOidcLogIn>(*this, envelope);
+               FinishOidcLogIn, ExportPeople, ImportPeople>(*this, envelope);
   if (!understood) refuse(envelope, understood.error());
 }
 

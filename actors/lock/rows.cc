@@ -44,6 +44,9 @@ std::string gid(uint32_t gid) {
 std::string subject(std::string_view subject) {
   return with_text(kSubject, subject);
 }
+std::string group_id(std::string_view id) {
+  return with_text(kGroupId, id);
+}
 std::string session(uint64_t session) {
   return with_u64(std::string(1, kSession), session);
 }

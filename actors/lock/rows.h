@@ -27,15 +27,21 @@ struct UserRow {
   uint32_t sessions = 0;  // that have a row
   PasswordHash password;
   LogIndex password_index = 0;  // of the entry that set it
-  std::string source = {};      // these two as in AdmitUser; empty: a local user
+  std::string source = {};      // these two as in Person; empty: a local user
   std::string subject = {};
-  std::vector<uint32_t> outside_groups = {};  // those of `groups` that the last log-in gave
+  std::vector<uint32_t> outside_groups = {};  // those of `groups` that the source gave
   std::vector<uint64_t> answers = {};         // of the latest log-ins
+  bool awaited = false;     // an administrator has given this user to the next person with the name
+  bool left = false;        // as in Person
+  LogIndex told_index = 0;  // of the last entry that took the word of the source, from level 11 on
+  std::string outside_name = {};  // these two as in OutsideUser
+  uint32_t outside_uid = kNobodyUid;
   DFS_FIELDS(uid, gid, groups, role, locked, must_change, created_ms, login_ms, failures, sessions,
-             password, password_index, source, subject, outside_groups, answers)
+             password, password_index, source, subject, outside_groups, answers, awaited, left,
+             told_index, outside_name, outside_uid)
 };
 
-// The user whom a provider knows by the subject in the key.
+// The user whom a directory or a provider knows by the subject in the key.
 struct SubjectRow {
   std::string user;
   DFS_FIELDS(user)
@@ -47,19 +53,34 @@ struct UserGroupRow {
   uint32_t gid = 0;
   std::string source;
   int64_t created_ms = 0;
-  DFS_FIELDS(name, gid, source, created_ms)
+  std::vector<std::string> ids = {};  // at most one of each kind (outside/person.h)
+  bool exclusive = false;             // it was made for its ids; no other group joins it by name
+  bool outside_gid = false;           // as in GidRow
+  std::string outside_name = {};      // in the directory, when the heads last looked
+  DFS_FIELDS(name, gid, source, created_ms, ids, exclusive, outside_gid, outside_name)
 };
 
-// A number that a named group has. It stays, without the name, when the group is removed.
+// The group that has the id in the key.
+struct GroupIdRow {
+  uint32_t gid = 0;
+  DFS_FIELDS(gid)
+};
+
+// A number that a group has, unless that is a private one. It stays, without the name, when the
+// group is removed.
 struct GidRow {
   std::string group;
-  DFS_FIELDS(group)
+  bool outside_gid = false;  // a source gave it, and may give it to users as their first group
+  std::vector<std::string> ids = {};  // of the removed group, which alone may have it again
+  DFS_FIELDS(group, outside_gid, ids)
 };
 
 // A uid that was given out. Nobody else ever gets it.
 struct UidRow {
   std::string user;
-  DFS_FIELDS(user)
+  bool without_group = false;  // no private group has this number
+  std::string subject = {};    // of the removed user, who alone may have it again
+  DFS_FIELDS(user, without_group, subject)
 };
 
 // What a shared link has besides its token.
@@ -162,12 +183,14 @@ inline constexpr char kTarget = 't';
 inline constexpr char kUserGroup = 'g';
 inline constexpr char kGid = 'd';
 inline constexpr char kSubject = 'b';
+inline constexpr char kGroupId = 'e';
 
 std::string user(std::string_view name);
 std::string uid(uint32_t uid);
 std::string user_group(const std::string& name);
 std::string gid(uint32_t gid);
 std::string subject(std::string_view subject);
+std::string group_id(std::string_view id);
 std::string session(uint64_t session);
 std::string sessions_of(std::string_view user);  // the prefix of their marks
 std::string session_of(std::string_view user, uint64_t session);

@@ -127,14 +127,15 @@ Task<Result<LogIndex>> Lock::State::compare_password(std::string user, std::stri
   const auto row = rows.get<lock::UserRow>(lock::keys::user(user));
   if (!row) co_return row.error();
   PasswordHash known;
-  if (*row && (*row)->source.empty()) {
+  const bool has_password = *row && !(*row)->password.empty();
+  if (has_password) {
     known = (*row)->password;
   } else {
     known = {Blob{std::string(kSaltBytes, 's')}, Blob{std::string(kPasswordHashBytes, '\0')},
              settings.password_cost.passes, settings.password_cost.memory_bytes};
   }
   DFS_AWAIT_VALUE(const bool right, passwords.fits(std::move(password), std::move(known)));
-  if (!right || !*row || (*row)->locked || !(*row)->source.empty()) {
+  if (!right || !has_password || (*row)->locked) {
     reign.denials.add("login-failed", user, source, "log-in");
     note_denials();
     co_return wrong_password();
@@ -284,7 +285,9 @@ void Lock::State::on(const Envelope& envelope, const AddServiceToken& request) {
   command.now_ms = replica.time_ms();
   command.by_session = asker->session;
   command.origin = {asker->user, source_of(envelope.header)};
-  propose_grant(envelope, command.user, command.kType, encode(command));
+  when_confirmed(envelope, command, [this, command](const Envelope& confirmed) {
+    propose_grant(confirmed, command.user, command.kType, encode(command));
+  });
 }
 
 }  // namespace dfs

@@ -142,7 +142,7 @@ int64_t end_of(const SessionRow& session, int64_t expires_ms) {
 }
 
 std::optional<UserRow> user_who_may(const Result<std::optional<UserRow>>& row) {
-  if (!row || !*row || (*row)->locked) return std::nullopt;
+  if (!row || !*row || (*row)->locked || (*row)->left) return std::nullopt;
   return **row;
 }
 
@@ -247,6 +247,30 @@ Result<void> end_all(PendingRows& rows, const std::string& name, UserRow& user, 
   RevocationRow revoked;
   for (const Mark& mark : *sessions) add_to(revoked, tickets_of(rows, mark.row));
   return revoke_all(rows, name, *before, revoked, by);
+}
+
+// A ticket has the name, and the next user of that name must not share it. So all tickets end.
+// Gateways fetch new ones for keys and links.
+Result<void> rename_sessions(PendingRows& rows, const EditUser& command, UserRow& user) {
+  DFS_VALUE(std::vector<Mark> sessions, sessions_of(rows, command.user));
+  if (sessions.empty()) return {};
+  DFS_VALUE(const Ended before, ended_of(rows, command.user));
+  const std::string home = "/home/" + command.user;
+  RevocationRow revoked;
+  user.sessions = 0;
+  for (Mark& mark : sessions) {
+    SessionRow& session = mark.row;
+    add_to(revoked, tickets_of(rows, session));
+    erase_session(rows, mark.number, session);
+    session.user = command.new_name;
+    if (command.moves_home && (session.below + "/").starts_with(home + "/")) {
+      session.below = "/home/" + command.new_name + session.below.substr(home.size());
+    }
+    if (session.access_key.empty() || session.below.size() > kTicketPathBytesMax) continue;
+    ++user.sessions;
+    DFS_CHECK(grant(rows, user, mark.number, session, session.issued_ms));
+  }
+  return revoke_all(rows, command.user, before, revoked, By::admin);
 }
 
 Result<Granted> begin_session(PendingRows& rows, const BeginSession& command) {

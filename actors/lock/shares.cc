@@ -105,6 +105,9 @@ void Lock::State::on(const Envelope& envelope, const AddShare& request) {
 }
 
 Task<void> Lock::State::add_share(Envelope origin, AddShare request, Ticket asker) {
+  const std::vector<std::string> owners(1, asker.user);
+  const Result<void> confirmed = DFS_AWAIT(confirm_users(owners));
+  if (!confirmed) co_return refuse(origin, confirmed.error());
   lock::IssueShare command;
   if (!request.password.bytes.empty()) {
     Result<PasswordHash> hash = DFS_AWAIT(hash_of(request.password.bytes));

@@ -1,6 +1,7 @@
 // What is asked about users. Passwords are hashed on the pool before anything goes into the log.
 #include "actors/lock/lock_state.h"
 #include "actors/lock/operations.h"
+#include "actors/lock/outside/name_forms.h"
 #include "messages/doors/relayed.h"
 
 namespace dfs {
@@ -18,6 +19,12 @@ Result<void> Lock::State::check_new_name(const std::string& name) const {
           "heads first"};
 }
 
+Result<void> Lock::State::check_people_level() const {
+  if (replica.level() >= lock::kPeopleLevel) return {};
+  return {Code::unsupported,
+          "some heads run an earlier version, which cannot do that; upgrade all heads first"};
+}
+
 void Lock::State::on(const Envelope& envelope, const AddUser& request) {
   const auto admin = admin_of(envelope);
   if (!admin) return refuse(envelope, admin.error());
@@ -26,14 +33,23 @@ void Lock::State::on(const Envelope& envelope, const AddUser& request) {
 }
 
 Task<void> Lock::State::add_user(Envelope origin, AddUser request, std::string by) {
-  Result<PasswordHash> hash = DFS_AWAIT(hash_of(request.password.bytes));
-  if (!hash) {
-    refuse(origin, hash.error());
-    co_return;
-  }
   lock::CreateUser command;
-  command.user = normal_user(request.user);
-  command.password = std::move(*hash);
+  if (request.source.empty()) {
+    Result<PasswordHash> hash = DFS_AWAIT(hash_of(request.password.bytes));
+    if (!hash) co_return refuse(origin, hash.error());
+    command.user = normal_user(request.user);
+    command.password = std::move(*hash);
+  } else {
+    if (auto fit = check_people_level(); !fit) co_return refuse(origin, fit.error());
+    Result<std::string> subject = settings.outside.subject_of(request.source, request.id);
+    if (!subject) co_return refuse(origin, subject.error());
+    command.user = lock::normal_outside_name(request.user);
+    if (const char* why = bad_any_user(command.user))
+      co_return refuse(origin, {Code::invalid, why});
+    command.source = request.source;
+    command.subject = std::move(*subject);
+    command.far_numbers = settings.outside.far_numbers;
+  }
   command.role = request.role;
   command.must_change = request.must_change;
   command.uid = request.uid;
@@ -50,6 +66,15 @@ void Lock::State::on(const Envelope& envelope, const ChangeUser& request) {
 
 Task<void> Lock::State::change_user(Envelope origin, ChangeUser request, std::string by) {
   lock::EditUser command;
+  if (!request.new_name.empty() || !request.source.empty()) {
+    if (auto fit = check_people_level(); !fit) co_return refuse(origin, fit.error());
+    Result<std::string> subject = settings.outside.subject_of(request.source, request.id);
+    if (!subject) co_return refuse(origin, subject.error());
+    command.new_name = normal_user(request.new_name);
+    command.moves_home = request.moves_home;
+    command.source = request.source;
+    command.subject = std::move(*subject);
+  }
   if (!request.password.bytes.empty()) {
     Result<PasswordHash> hash = DFS_AWAIT(hash_of(request.password.bytes));
     if (!hash) {

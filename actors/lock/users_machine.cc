@@ -24,7 +24,8 @@ Result<std::string> holder_of(PendingRows& rows, uint32_t number) {
   if (user) return user->user;
   DFS_VALUE(const auto group, rows.get<GidRow>(keys::gid(number)));
   if (!group) return std::string();
-  return group->group.empty() ? "a removed group" : "the group " + group->group;
+  if (!group->group.empty()) return "the group " + group->group;
+  return std::string(group->outside_gid ? "a group of outside users" : "a removed group");
 }
 
 Result<void> check_local(const std::string& name, const UserRow& user, const EditUser& command) {
@@ -53,7 +54,52 @@ std::string changes_of(const EditUser& command) {
   if (command.set_locked) add(command.locked ? "locked" : "unlocked");
   if (command.set_groups) add("groups");
   if (!command.password.empty()) add("password");
+  if (!command.source.empty()) add("source " + command.source);
   return what;
+}
+
+// The private group has the user's name. A directory may have a group for each of its users.
+Result<void> check_user_name(PendingRows& rows, const std::string& name, const UserRow& user) {
+  DFS_VALUE(const auto there, rows.get<UserRow>(keys::user(name)));
+  if (there) return {Code::exists, "there is a user " + name + " already"};
+  DFS_VALUE(const auto group, rows.get<UserGroupRow>(keys::user_group(name)));
+  if (!group || !user.source.empty()) return {};
+  return {Code::exists, "a group has the name " + group->name + "; choose another"};
+}
+
+Result<UserRow> insert_awaited_user(PendingRows& rows, const CreateUser& command) {
+  UserRow user;
+  user.source = command.source;
+  DFS_CHECK(check_new_user(rows, command.user, user));
+  DFS_CHECK(bind_user(rows, command.user, user, command.subject));
+  Person wanted{command.user};
+  wanted.uid = command.uid;
+  wanted.far_numbers = command.far_numbers;
+  DFS_CHECK(number_outside_user(rows, user, wanted));
+  return store_new_user(rows, command.user, std::move(user));
+}
+
+Result<UserReply> rename_user(PendingRows& rows, const EditUser& command, UserRow user) {
+  const std::string& name = command.new_name;
+  if (const char* why = user.source.empty() ? bad_user(name) : nullptr) {
+    return Error{Code::invalid, why};
+  }
+  DFS_CHECK(check_user_name(rows, name, user));
+  DFS_CHECK(rename_sessions(rows, command, user));
+  DFS_VALUE(UidRow number, rows.require<UidRow>(keys::uid(user.uid)));
+  number.user = name;
+  rows.put(keys::uid(user.uid), number);
+  if (!user.subject.empty()) {
+    rows.put(keys::subject(user.subject), SubjectRow{name});
+    if (user.outside_name.empty()) user.outside_name = command.user;
+    if (user.outside_name == name) user.outside_name.clear();
+  }
+  rows.erase(keys::user(command.user));
+  rows.put(keys::user(name), user);
+  auto fields = told(name, command.origin);
+  fields["what"] = "renamed from " + command.user;
+  rows.note("user-changed", std::move(fields));
+  return UserReply{view_of(rows, name, user), rows.receipt()};
 }
 
 }  // namespace
@@ -77,30 +123,33 @@ Result<uint32_t> unused_number(PendingRows& rows, UsersRow& all, uint32_t wanted
   }
 }
 
-Result<UserRow> insert_user(PendingRows& rows, const std::string& name, UserRow user) {
-  auto all = rows.require<UsersRow>(keys::users());
-  if (!all) return all.error();
-  auto there = rows.get<UserRow>(keys::user(name));
-  if (!there) return there.error();
-  if (*there) return Error{Code::exists, "there is a user " + name + " already"};
-  // The private group has the user's name. A directory may have a group for each of its users.
-  DFS_VALUE(const auto group, rows.get<UserGroupRow>(keys::user_group(name)));
-  if (group && user.source.empty()) {
-    return Error{Code::exists, "a group has the name " + group->name + "; choose another"};
-  }
-  if (all->users >= kUsersMax) {
-    return Error{Code::no_space, "there are " + std::to_string(kUsersMax) + " users already"};
-  }
-  DFS_VALUE(user.uid, unused_number(rows, *all, user.uid));
-  user.gid = user.uid;
+Result<void> check_new_user(PendingRows& rows, const std::string& name, const UserRow& user) {
+  DFS_VALUE(const UsersRow all, rows.require<UsersRow>(keys::users()));
+  DFS_CHECK(check_user_name(rows, name, user));
+  if (all.users < kUsersMax) return {};
+  return {Code::no_space, "there are " + std::to_string(kUsersMax) + " users already"};
+}
+
+Result<UserRow> store_new_user(PendingRows& rows, const std::string& name, UserRow user) {
+  DFS_VALUE(UsersRow all, rows.require<UsersRow>(keys::users()));
+  DFS_VALUE(const auto group, rows.get<GidRow>(keys::gid(user.uid)));
   user.created_ms = rows.time_ms();
   user.password_index = rows.index();
-  ++all->users;
-  all->admins += is_live_admin(user) ? 1 : 0;
-  rows.put(keys::users(), *all);
-  rows.put(keys::uid(user.uid), UidRow{name});
+  ++all.users;
+  all.admins += is_live_admin(user) ? 1 : 0;
+  rows.put(keys::users(), all);
+  rows.put(keys::uid(user.uid), UidRow{name, user.gid != user.uid || group.has_value()});
   rows.put(keys::user(name), user);
   return user;
+}
+
+Result<UserRow> insert_user(PendingRows& rows, const std::string& name, UserRow user) {
+  DFS_CHECK(check_new_user(rows, name, user));
+  DFS_VALUE(UsersRow all, rows.require<UsersRow>(keys::users()));
+  DFS_VALUE(user.uid, unused_number(rows, all, user.uid));
+  user.gid = user.uid;
+  rows.put(keys::users(), all);
+  return store_new_user(rows, name, std::move(user));
 }
 
 bool sees_everybody(const Ticket& asker) {
@@ -164,7 +213,8 @@ Result<UserReply> create_user(PendingRows& rows, const CreateUser& command) {
   user.role = command.role;
   user.must_change = command.must_change;
   user.password = command.password;
-  auto added = insert_user(rows, command.user, std::move(user));
+  auto added = command.source.empty() ? insert_user(rows, command.user, std::move(user))
+                                      : insert_awaited_user(rows, command);
   if (!added) return added.error();
   auto fields = told(command.user, command.origin);
   fields["role"] = name_of(command.role);
@@ -197,6 +247,7 @@ Result<Granted> enroll_user(PendingRows& rows, const EnrollUser& command) {
 Result<UserReply> edit_user(PendingRows& rows, const EditUser& command) {
   auto user = existing_user(rows, command.user);
   if (!user) return user.error();
+  if (!command.new_name.empty()) return rename_user(rows, command, std::move(*user));
   DFS_CHECK(check_local(command.user, *user, command));
   const bool was_admin = is_live_admin(*user);
   if (command.set_role) user->role = command.role;
@@ -211,6 +262,10 @@ Result<UserReply> edit_user(PendingRows& rows, const EditUser& command) {
     user->password_index = rows.index();
     user->must_change = true;
     user->failures = 0;
+  }
+  if (!command.source.empty()) {
+    user->source = command.source;
+    DFS_CHECK(bind_user(rows, command.user, *user, command.subject));
   }
   DFS_CHECK(count_admin(rows, was_admin, is_live_admin(*user)));
   DFS_CHECK(end_all(rows, command.user, *user, By::admin));
@@ -232,6 +287,11 @@ Result<UserReply> delete_user(PendingRows& rows, const DeleteUser& command) {
   rows.put(keys::users(), *all);
   rows.erase(keys::user(command.user));
   if (!user->subject.empty()) rows.erase(keys::subject(user->subject));
+  if (user->told_index != 0) {
+    DFS_VALUE(UidRow number, rows.require<UidRow>(keys::uid(user->uid)));
+    number.subject = user->subject;
+    rows.put(keys::uid(user->uid), number);
+  }
   rows.note("user-removed", told(command.user, command.origin));
   return UserReply{view_of(rows, command.user, *user), rows.receipt()};
 }
@@ -255,10 +315,11 @@ Result<UserList> list_users(Rows& rows, const ListUsers& request, const Ticket& 
   UserList list;
   list.sign_up = all->sign_up;
   std::optional<Error> failed;
-  size_t name_bytes = 0;  // of groups; a page must fit into one message
+  size_t name_bytes = 0;  // of groups and ids; a page must fit into one message
   const bool everybody = sees_everybody(asker);
   const std::string own = keys::user(asker.user);
-  const std::string from = everybody ? keys::user(request.after) + '\0' : own;
+  const std::string first = keys::user(request.from.empty() ? request.after + '\0' : request.from);
+  const std::string from = everybody ? first : own;
   const std::string until = everybody ? after_prefix(std::string(1, keys::kUser)) : own + '\0';
   DFS_CHECK(rows.scan(from, until, [&](auto key, auto value) {
     if (list.users.size() >= request.limit || name_bytes > kBodyBytesMax / 4) {
@@ -272,6 +333,10 @@ Result<UserList> list_users(Rows& rows, const ListUsers& request, const Ticket& 
     }
     list.users.push_back(view_of(rows, std::string(key.substr(1)), *user));
     for (const std::string& group : list.users.back().group_names) name_bytes += group.size() + 8;
+    if (user->source.empty()) return true;
+    list.outside.push_back({list.users.back().user, value_of_id(user->subject), user->outside_name,
+                            user->outside_uid, user->left});
+    name_bytes += user->subject.size() + 3 * kUserBytesMax;
     return true;
   }));
   if (failed) return *failed;
@@ -295,22 +360,24 @@ Result<FormerUids> former_uids(Rows& rows, const std::string& name) {
 
 Result<UserNames> user_names(Rows& rows, const GetUserNames& request) {
   UserNames found;
-  const auto add = [&](const std::string& name) -> Result<void> {
+  const auto add = [&](const std::string& name, std::optional<uint32_t> uid) -> Result<void> {
     const auto user = rows.get<UserRow>(keys::user(name));
     if (!user) return user.error();
-    if (*user) found.names.push_back({name, (*user)->uid, (*user)->gid});
+    // Another user may have the name of a removed one.
+    if (!*user || uid.value_or((*user)->uid) != (*user)->uid) return {};
+    found.names.push_back({name, (*user)->uid, (*user)->gid});
     return {};
   };
   for (const uint32_t uid : request.uids) {
     const auto holder = rows.get<UidRow>(keys::uid(uid));
     if (!holder) return holder.error();
-    if (*holder) DFS_CHECK(add((*holder)->user));
+    if (*holder) DFS_CHECK(add((*holder)->user, uid));
     DFS_VALUE(const auto group, rows.get<GidRow>(keys::gid(uid)));
     const bool lives = !found.names.empty() && found.names.back().uid == uid;
-    if ((*holder && !lives) || (group && group->group.empty())) found.retired.push_back(uid);
+    if (!lives && (*holder || (group && group->group.empty()))) found.retired.push_back(uid);
   }
   for (const std::string& name : request.users) {
-    if (bad_user(name) == nullptr) DFS_CHECK(add(normal_user(name)));
+    if (bad_any_user(name) == nullptr) DFS_CHECK(add(normal_user(name), {}));
   }
   DFS_VALUE(found.groups, group_names(rows, request));
   return found;

@@ -176,6 +176,7 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
       Rows rows(leadership.table);
       return read_target_events(rows, {replica.applied(), replica.time_ms()}, request);
     };
+    facts.is_recovering = [this] { return !recovery_text().empty(); };
     facts.prepare_user = [this]() -> Result<void> {
       if (!recovery_text().empty()) return recovery_refusal();
       propose(MakeDir{"/home", false, 0755}, [](const Result<Outcome>&) {});

@@ -14,7 +14,8 @@ bool changes_users_or_locks(Type type) {
                                Type::ReadEvents,    Type::GetSignUp,      Type::ListShares,
                                Type::OpenAccessKey, Type::GetHeadsTime,   Type::NoteCertificate,
                                Type::GetFormerUids, Type::OpenBucket,     Type::IssueTemporaryKey,
-                               Type::ListGroups,    Type::BeginOidcLogIn, Type::FinishOidcLogIn};
+                               Type::ListGroups,    Type::BeginOidcLogIn, Type::FinishOidcLogIn,
+                               Type::ExportPeople};
   return std::ranges::count(kLooking, type) == 0;
 }
 

@@ -50,6 +50,7 @@ Result<void> open_ldap(OutsideOptions& options) {
   DFS_VALUE(ldap.bind_password,
             first_line_of_setting("ldap-bind-password-file", options.ldap_password_file));
   DFS_VALUE(options.log_ins.directory, lock::open_ldap_directory(ldap));
+  options.log_ins.far_numbers |= !(ldap.uid_attribute + ldap.gid_attribute).empty();
   return {};
 }
 
@@ -71,6 +72,8 @@ Result<void> open_oidc(OutsideOptions& options) {
             first_line_of_setting("oidc-client-secret-file", options.oidc_secret_file));
   DFS_VALUE(options.log_ins.provider, lock::open_oidc_provider(oidc));
   options.log_ins.console = oidc.redirect;
+  options.log_ins.issuer = oidc.issuer;
+  options.log_ins.far_numbers |= !(oidc.uid_claim + oidc.gid_claim).empty();
   return {};
 }
 

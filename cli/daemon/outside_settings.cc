@@ -21,14 +21,25 @@ void add_ldap_settings(Settings& settings, OutsideOptions& options) {
   settings.add("ldap-user-base", ldap.user_base, "the users are below this DN");
   settings.add("ldap-user-filter", ldap.user_filter, "finds the entry for the name {user}");
   settings.add("ldap-name-attribute", ldap.name_attribute, "gives a user the name in the cluster");
+  settings.add("ldap-id-attribute", ldap.id_attributes,
+               "identifies a user or a group for ever; the first one that it has (repeatable)");
+  settings.add("ldap-uid-attribute", ldap.uid_attribute,
+               "gives a new user the uid; empty: the cluster chooses it");
+  settings.add("ldap-gid-attribute", ldap.gid_attribute,
+               "gives users and new groups the gid; empty: the cluster chooses it");
   settings.add("ldap-group-base", ldap.group_base,
                "the groups are below this DN; unless given, memberOf names a user's groups");
   settings.add("ldap-group-filter", ldap.group_filter, "finds the groups of {dn} or {user} there");
+  settings.add("ldap-nested-groups", ldap.nested_groups,
+               "the members of a group are also in the groups that contain it");
   settings.add("ldap-admin-group", ldap.admin_group, "DN of the group of the administrators");
   settings.add("ldap-user-group", ldap.user_group,
                "DN of the group that may log in; unless given, all users may");
   settings.add_duration("ldap-timeout", ldap.timeout, "each server has this long for one log-in",
                         kOutsideTimeout);
+  settings.add_duration("ldap-follow-period", options.log_ins.follow_period,
+                        "after this time, the heads ask the directory about all its users again",
+                        {std::chrono::milliseconds(100), std::chrono::hours(30 * 24)});
 }
 
 void add_oidc_settings(Settings& settings, OutsideOptions& options) {
@@ -45,6 +56,9 @@ void add_oidc_settings(Settings& settings, OutsideOptions& options) {
   settings.add("oidc-name-claim", oidc.name_claim, "gives a user the name in the cluster");
   settings.add("oidc-groups-claim", oidc.groups_claim,
                "has the groups; a dot leads into an object");
+  settings.add("oidc-uid-claim", oidc.uid_claim,
+               "gives a new user the uid; unless given, the cluster chooses it");
+  settings.add("oidc-gid-claim", oidc.gid_claim, "gives a user the gid");
   settings.add("oidc-admin-group", oidc.admin_group, "the group of the administrators");
   settings.add("oidc-user-group", oidc.user_group,
                "the group that may log in; unless given, all users of the provider may");

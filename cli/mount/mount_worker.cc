@@ -77,7 +77,8 @@ Result<std::string> ticket_on_disk(const GlobalOptions& options) {
 bool is_of_same_user(const std::string& ticket, const std::string& other) {
   const auto first = unverified_ticket(ticket);
   const auto next = unverified_ticket(other);
-  return first && next && next->user == first->user && next->others == first->others;
+  return first && next && next->user == first->user && next->uid == first->uid &&
+         next->others == first->others;
 }
 
 Task<void> give_signs(Bus& bus, int socket) {

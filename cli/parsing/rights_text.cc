@@ -27,18 +27,20 @@ constexpr uint32_t kSticky = 01000;
 
 constexpr const char* kNoOwner = "no owner is named; write USER, USER:GROUP, USER: or :GROUP";
 
-// `text` is no number.
+// `text` is no number. Only the name of an outside user or an e-mail address begins with a digit.
 Result<UserName> find_user(std::string_view text, const FindOwner& find) {
-  const bool number = !text.empty() && (text[0] == '-' || (text[0] >= '0' && text[0] <= '9'));
-  if ((number && text.find('@') == text.npos) || text.empty()) {
-    return misused("'" + std::string(text) + "' is neither a user nor a number");
-  }
-  return find.user(std::string(text));
+  const std::string name(text);
+  const Error neither = misused("'" + name + "' is neither a user nor a number");
+  if (name.empty() || name[0] == '-') return neither;
+  Result<UserName> found = find.user(name);
+  const bool odd = name[0] >= '0' && name[0] <= '9' && !is_mail_address(name);
+  if (odd && !found && !is_retryable(found.code())) return neither;
+  return found;
 }
 
 Result<uint32_t> parse_user(std::string_view text, const FindOwner& find) {
   auto number = parse_id(text);
-  if (number) return number;
+  if (number) return find.meant ? find.meant(std::string(text), *number) : number;
   const auto found = find_user(text, find);
   if (!found) return found.error();
   return found->uid;
@@ -236,8 +238,8 @@ Result<Owners> parse_owners(std::string_view text, const FindOwner& find) {
   bool own_group = false;
   if (!user.empty()) {
     owners.user = true;
-    if (const auto uid = parse_id(user)) {
-      owners.uid = *uid;
+    if (parse_id(user)) {
+      DFS_VALUE(owners.uid, parse_user(user, find));
     } else {
       const auto found = find_user(user, find);
       if (!found) return found.error();

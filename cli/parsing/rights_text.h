@@ -30,6 +30,8 @@ struct Owners {
 struct FindOwner {
   std::function<Result<UserName>(const std::string& name)> user;
   std::function<Result<uint32_t>(const std::string& name)> group;
+  // The user whom these digits mean. Without it, they mean `number`.
+  std::function<Result<uint32_t>(const std::string& digits, uint32_t number)> meant = {};
 };
 Result<Owners> parse_owners(std::string_view text, const FindOwner& find);
 Result<uint32_t> parse_group(std::string_view text, const FindOwner& find);

@@ -1,5 +1,7 @@
 #include "cli/views/user_directory.h"
 
+#include <algorithm>
+
 #include "messages/users.h"
 
 namespace dfs::cli {
@@ -42,12 +44,29 @@ Result<UserName> UserDirectory::find(const std::string& name) {
   return Error{Code::not_found, "there is no user " + name + "; dfsctl user list shows them"};
 }
 
+Result<uint32_t> UserDirectory::meant_uid(const std::string& digits, uint32_t number) {
+  if (bad_any_user(digits) != nullptr) return number;
+  GetUserNames request;
+  request.uids = {number};
+  request.users = {digits};
+  const Result<UserNames> answer = ask_(request);
+  if (!answer) return number;
+  const auto named = std::ranges::find(answer->names, digits, &UserName::user);
+  if (named == answer->names.end()) return number;
+  const auto numbered = std::ranges::find(answer->names, number, &UserName::uid);
+  if (numbered == answer->names.end() || named->uid == number) return named->uid;
+  return Error{Code::usage, digits + " is the name of one user and the uid of another; write " +
+                                std::to_string(named->uid) + " or " + numbered->user};
+}
+
 Result<uint32_t> UserDirectory::find_group(const std::string& name) {
   GetUserNames request;
   request.users = request.groups = {name};
   DFS_VALUE(const UserNames answer, ask_(request));
   if (!answer.groups.empty()) return answer.groups.front().gid;
-  if (!answer.names.empty()) return answer.names.front().gid;  // of heads of an earlier version
+  for (const UserName& user : answer.names) {
+    if (user.gid == user.uid) return user.gid;  // heads of an earlier version tell no groups
+  }
   return Error{Code::not_found, "there is no group " + name + "; dfsctl group list shows them"};
 }
 

@@ -24,6 +24,8 @@ class UserDirectory {
   // By name. `not_found`, or why it could not be asked.
   Result<UserName> find(const std::string& name);
   Result<uint32_t> find_group(const std::string& name);
+  // Digits may be the name of an outside user. Else they mean `number`. `usage` if both are users.
+  Result<uint32_t> meant_uid(const std::string& digits, uint32_t number);
 
  private:
   void look_up(uint32_t id);

@@ -30,7 +30,7 @@ const char* name_of(Role role) {
 
 const char* Ticket::invalid() const {
   if (cluster.empty() || cluster.size() > 64) return "the cluster is missing or long";
-  if (const char* why = bad_user(user)) return why;
+  if (const char* why = bad_any_user(user)) return why;
   if (groups.size() > kGroupsOfUserMax) return "more than 64 groups";
   if (session == 0) return "the session is missing";
   if (expires_ms < issued_ms) return "it ends before it begins";

@@ -22,13 +22,16 @@ const char* bad_group(const std::string& name) {
 }
 
 const char* ChangeGroup::invalid() const {
-  if (action < GroupAction::add || action > GroupAction::remove_members) {
+  if (action < GroupAction::add || action > GroupAction::bind) {
     return "the action is not known";
   }
   if (const char* why = bad_group(group)) return why;
   if (users.size() > kListEntriesMax) return "more than 1000 users";
   for (const std::string& user : users) {
-    if (const char* why = bad_user(user)) return why;
+    if (const char* why = bad_any_user(user)) return why;
+  }
+  if (action == GroupAction::bind) {
+    return source.empty() ? "the source is missing" : bad_source(source, id);
   }
   if (action >= GroupAction::add_members && users.empty()) return "the users are missing";
   return action == GroupAction::rename ? bad_group(new_name) : nullptr;

@@ -4,7 +4,8 @@
 //   with a ticket → lock:  ListGroups → GroupList
 //
 // Files and tickets have only the number of a group. Users and groups take their numbers from one
-// sequence, and the heads never give a number out twice. The letter case of a name does not count.
+// sequence or from a directory. The heads never give a number to a second user or a second group.
+// The letter case of a name does not count.
 // A user who gains a group has it from the next log-in on. A user who loses one loses all sessions.
 //
 // Events in the audit: group-added, group-changed, group-removed.
@@ -47,6 +48,7 @@ enum class GroupAction : uint8_t {
   remove = 3,
   add_members = 4,
   remove_members = 5,
+  bind = 6,  // the group is another group of a directory or a provider from now on
 };
 
 // Makes, renames or removes a group, or changes its members. Errors: `exists`, a group or a user
@@ -58,9 +60,11 @@ struct ChangeGroup {
   std::vector<std::string> users = {};  // of add, add_members and remove_members; at most 1000
   std::string new_name = {};            // of rename
   uint32_t gid = kNobodyUid;            // of add; kNobodyUid: the next number
+  std::string source = {};              // of bind
+  std::string id = {};                  // of bind; empty: the first group there with this name
   using Reply = GroupReply;
   const char* invalid() const;
-  DFS_MESSAGE(ChangeGroup, action, group, users, new_name, gid)
+  DFS_MESSAGE(ChangeGroup, action, group, users, new_name, gid, source, id)
 };
 
 struct GroupList {

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "messages/utf8.h"
+
 namespace dfs {
 
 namespace {
@@ -28,8 +30,32 @@ const char* bad_mail_address(std::string_view name) {
   return good ? nullptr : "the name has '@', but is no e-mail address such as ada@example.org";
 }
 
+// Controls, spaces, punctuation, marks of direction and the like. They could fake another name.
+bool is_sign(std::string_view character) {
+  constexpr std::pair<std::string_view, std::string_view> kSigns[] = {
+      {"\xc2\x80", "\u00bf"}, {"\u034f", "\u034f"},        {"\u061c", "\u061c"},
+      {"\u115f", "\u1160"},   {"\u1680", "\u1680"},        {"\u180b", "\u180f"},
+      {"\u2000", "\u2bff"},   {"\u3000", "\u3003"},        {"\u3164", "\u3164"},
+      {"\ue000", "\uf8ff"},   {"\ufe00", "\ufe6f"},        {"\ufeff", "\uff65"},
+      {"\uffa0", "\uffff"},   {"\U000e0000", "\U0010ffff"}};
+  return std::ranges::any_of(kSigns, [&](const auto& range) {
+    return character >= range.first && character <= range.second;
+  });
+}
+
+// `name` with an 'a' in the place of each letter beyond ASCII. Other bytes stay.
+std::string with_plain_letters(std::string_view name) {
+  std::string plain;
+  while (!name.empty()) {
+    const size_t length = std::max<size_t>(utf8_length(name, 0), 1);
+    plain += length > 1 && !is_sign(name.substr(0, length)) ? 'a' : name.front();
+    name.remove_prefix(length);
+  }
+  return plain;
+}
+
 const char* bad_log_in(const std::string& user, const std::string& password) {
-  if (const char* why = bad_user(user)) return why;
+  if (const char* why = bad_any_user(user)) return why;
   return password.size() > kPasswordBytesMax ? "the password is longer than 1024 bytes" : nullptr;
 }
 
@@ -47,6 +73,20 @@ const char* bad_user(const std::string& name) {
   if (!is_letter(name[0]) && name[0] != '_') return "the name does not begin with a letter or '_'";
   const bool good = is_made_of(name, "-_.");
   return good ? nullptr : "the name has other characters than letters, digits, '-', '_' and '.'";
+}
+
+const char* bad_any_user(const std::string& name) {
+  const char* const why = bad_user(name);
+  if (why == nullptr || name.empty() || name.size() > kUserBytesMax) return why;
+  std::string plain = with_plain_letters(name);
+  if (is_digit(plain.front())) plain.front() = 'a';
+  return bad_user(plain);
+}
+
+const char* bad_source(const std::string& source, const std::string& id) {
+  if (source.empty()) return id.empty() ? nullptr : "an id needs a source";
+  if (source != kLdapSource && source != kOidcSource) return "the source is not ldap or oidc";
+  return id.size() > kNameBytesMax ? "the id is longer than 255 bytes" : nullptr;
 }
 
 std::string folded_name(std::string name) {
@@ -83,6 +123,11 @@ const char* ChangePassword::invalid() const {
 }
 
 const char* AddUser::invalid() const {
+  if (const char* why = bad_source(source, id)) return why;
+  if (!source.empty()) {
+    if (!password.bytes.empty()) return "an outside user has no password here";
+    return role == Role::user ? bad_any_user(user) : "an outside user has the role from there";
+  }
   if (const char* why = bad_new_user(user, password.bytes)) return why;
   if (role != Role::user && role != Role::admin) return "the role is not known";
   return nullptr;
@@ -93,19 +138,22 @@ const char* ResetPassword::invalid() const {
 }
 
 const char* ChangeUser::invalid() const {
-  if (const char* why = bad_user(user)) return why;
+  if (const char* why = bad_any_user(user)) return why;
+  if (const char* why = bad_source(source, id)) return why;
   if (set_role && role != Role::user && role != Role::admin) return "the role is not known";
   if (groups.size() > kGroupsOfUserMax) return "more than 64 groups";
-  if (!set_role && !set_locked && !set_groups && password.bytes.empty()) {
-    return "nothing is to be changed";
-  }
+  const bool edits = set_role || set_locked || set_groups || !password.bytes.empty();
+  const int kinds = (edits ? 1 : 0) + (new_name.empty() ? 0 : 1) + (source.empty() ? 0 : 1);
+  if (kinds == 0) return "nothing is to be changed";
+  if (kinds > 1) return "a new name or a new source comes without other changes";
+  if (!new_name.empty()) return bad_any_user(new_name);
   return password.bytes.empty() ? nullptr : bad_password(password.bytes);
 }
 
 const char* AddServiceToken::invalid() const {
   if (others > ForOthers::not_root) return "others is not known";
   if (!user.empty()) {
-    if (const char* why = bad_user(user)) return why;
+    if (const char* why = bad_any_user(user)) return why;
   }
   if (label.size() > kNameBytesMax) return "the label is longer than 255 bytes";
   if (lasts_ms <= 0 || lasts_ms > kTokenMsMax) return "it lasts no time, or more than a year";

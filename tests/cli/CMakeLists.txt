@@ -18,6 +18,7 @@ dfs_test_suite(cli
   parsing/moment_test.cc
   parsing/paths_test.cc
   parsing/rights_text_test.cc
+  parsing/people_file_test.cc
   parsing/user_sheet_test.cc
   parsing/watch_test.cc
   shell/completion_test.cc

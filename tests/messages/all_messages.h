@@ -50,6 +50,7 @@
 #include "messages/tasks.h"
 #include "messages/teams/groups.h"
 #include "messages/teams/oidc.h"
+#include "messages/teams/people.h"
 #include "messages/user_names.h"
 #include "messages/users.h"
 #include "messages/xattrs.h"

@@ -49,7 +49,10 @@ void check_vector(const samples::MessageKind& kind, const std::string& name,
 
 // Further vectors, for messages whose fields exclude each other.
 std::map<std::string, std::string> variant_vectors() {
-  return {{"CommitFile.inline", encode(samples::inline_file())},
+  return {{"AddUser.outside", encode(samples::outside_user())},
+          {"ChangeUser.renamed", encode(samples::renamed_user())},
+          {"ChangeUser.bound", encode(samples::bound_user())},
+          {"CommitFile.inline", encode(samples::inline_file())},
           {"PutKey.copied", encode(samples::copied_key())},
           {"PutKey.joined", encode(samples::joined_key())}};
 }
@@ -119,8 +122,10 @@ TEST_SUITE("messages") {
   }
 
   TEST_CASE("a sample leaves no field at its default, so that its vector shows every field") {
-    const std::set<std::string> excluded_by_others = {"CommitFile.content", "CommitWrites.content",
-                                                      "PutKey.copied", "PutKey.joined"};
+    const std::set<std::string> excluded_by_others = {
+        "CommitFile.content",  "CommitWrites.content", "PutKey.copied",
+        "PutKey.joined",       "AddUser.source",       "AddUser.id",
+        "ChangeUser.new_name", "ChangeUser.source",    "ChangeUser.id"};
     for (const auto& kind : samples::all_kinds()) {
       for (size_t i = 0; i < kind.fields.size(); ++i) {
         const std::string name = kind.name + "." + kind.fields[i].name;

@@ -130,6 +130,25 @@ inline void give_special_values(AddAccessKey& request) {
   request.secret.bytes = "a long secret";
   request.below = "/s3";
 }
+// outside_user(), renamed_user() and bound_user() have the other fields of these two.
+inline void give_special_values(AddUser& request) {
+  request.source = request.id = "";
+}
+inline void give_special_values(ChangeUser& request) {
+  request.new_name = request.source = request.id = "";
+}
+inline void give_special_values(PeopleRecord& record) {
+  record.source = kLdapSource;
+}
+inline void give_special_values(PeoplePage& page) {
+  give_special_values(page.records.at(0));
+}
+inline void give_special_values(ImportPeople& request) {
+  give_special_values(request.records.at(0));
+}
+inline void give_special_values(lock::PlacePeople& command) {
+  give_special_values(command.records.at(0));
+}
 inline void give_special_values(AddShare& request) {
   request.code = "Tq3v-8Zk_1mWb5XyA0cD";
 }
@@ -220,6 +239,25 @@ inline PutKey joined_key() {
           .etag = "0a-1",
           .upload = "upload",
           .joined = {part_name(1) + std::string(kPartEtagBytes, 'e')}};
+}
+
+inline AddUser outside_user() {
+  return {"ada", {}, Role::user, true, 5001, kLdapSource, "id"};
+}
+
+inline ChangeUser renamed_user() {
+  ChangeUser request;
+  request.user = "ada";
+  request.new_name = "lovelace";
+  return request;
+}
+
+inline ChangeUser bound_user() {
+  ChangeUser request;
+  request.user = "ada";
+  request.source = kLdapSource;
+  request.id = "id";
+  return request;
 }
 
 }  // namespace dfs::samples

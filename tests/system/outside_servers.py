@@ -70,7 +70,8 @@ def group_entry(cn, *members):
 class Directory:
     """It demands TLS, and takes a bind with an empty password as anonymous, as some servers do."""
 
-    def __init__(self, t):
+    def __init__(self, t, *more):
+        """`more`: further lines of slapd.conf, for its database."""
         program = shutil.which("slapd", path="/usr/sbin:" + os.environ["PATH"])
         if not program or not shutil.which("ldapmodify"):
             raise Skipped("needs slapd and ldap-utils")
@@ -83,10 +84,11 @@ class Directory:
             *(f"include /etc/ldap/schema/{name}.schema"
               for name in ("core", "cosine", "inetorgperson", "nis")),
             "modulepath /usr/lib/ldap", "moduleload back_mdb", "moduleload memberof",
+            "moduleload ppolicy",
             "allow bind_anon_dn", "security tls=1", f"TLSCertificateFile {self.authority}",
             f"TLSCertificateKeyFile {self.authority}.key", "database mdb", "dbnosync",
             f"directory {t.path('directory')}", f"suffix {BASE}", f"rootdn {READER}",
-            'rootpw "the reader\'s password"', "overlay memberof"]
+            'rootpw "the reader\'s password"', "overlay memberof", *more]
         config = write_bytes(t.path("slapd.conf"), "\n".join(settings).encode() + b"\n")
         self.run = Run([program, "-d", "0", "-f", config, "-h", f"{self.url} {self.tls_url}"],
                        t.directory)
@@ -101,12 +103,30 @@ class Directory:
         with socket.socket() as probe:
             return probe.connect_ex(("127.0.0.1", int(self.tls_url.rsplit(":", 1)[1]))) == 0
 
-    def change(self, ldif):
+    def _run(self, program, *arguments, ldif=""):
         done = subprocess.run(
-            ["ldapmodify", "-a", "-x", "-H", self.tls_url, "-D", READER, "-w",
-             "the reader's password"], input=ldif, text=True, capture_output=True, check=False,
+            [program, "-x", "-H", self.tls_url, "-D", READER, "-w", "the reader's password",
+             *arguments], input=ldif, encoding="utf-8", capture_output=True, check=False,
             env=dict(os.environ, LDAPTLS_CACERT=self.authority))
         check(done.returncode == 0, done.stderr)
+        return done.stdout
+
+    def change(self, ldif):
+        self._run("ldapmodify", "-a", ldif=ldif)
+
+    def modify(self, dn, how, attribute, *values):
+        """`how` is add, delete or replace."""
+        self.change(f"dn: {dn}\nchangetype: modify\n{how}: {attribute}\n"
+                    + "".join(f"{attribute}: {value}\n" for value in values))
+
+    def rename(self, dn, first_part):
+        self.change(f"dn: {dn}\nchangetype: modrdn\nnewrdn: {first_part}\ndeleteoldrdn: 1\n")
+
+    def delete(self, dn):
+        self.change(f"dn: {dn}\nchangetype: delete\n")
+
+    def id_of(self, dn):
+        return self._run("ldapsearch", "-LLL", "-s", "base", "-b", dn, "entryUUID").split()[-1]
 
     def settings(self):
         return {"ldap-url": self.url, "ldap-ca-file": self.authority, "ldap-bind-dn": READER,

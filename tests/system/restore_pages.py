@@ -6,7 +6,7 @@ import re
 import shutil
 
 from restoring import await_archive, await_health, burn_heads, data_of
-from support import MIB, ROOT, check_equal, make_bytes, read_bytes, test, wait_until
+from support import MIB, ROOT, check, check_equal, make_bytes, read_bytes, test, wait_until
 
 
 def run_block(t, cluster, page, name, cluster_id=""):
@@ -70,7 +70,13 @@ def the_pages_restore_heads_from_the_nodes_from_a_disk_and_from_a_backup(t):
 @test
 def the_pages_copy_all_files_to_another_site_and_back(t):
     first = filled_cluster(t, storages=1, replicas=1)
-    first.ctl("user", "add", "--uid", "1001", "ada")
+    # This machine has other accounts with the name `daemon` and with the uid 2.
+    for uid, name in (("1001", "ada"), ("1000", "gone"), ("1500", "daemon"), ("2", "eva")):
+        first.ctl("user", "add", "--uid", uid, name)
+    first.ctl("user", "add", "--uid", "1", "--source", "ldap", "--id", "7", "jürgen")
+    first.ctl("user", "remove", "gone")
+    first.ctl("group", "add", "R&D \"1\"", "ada", "jürgen")
+    first.ctl("chown", ":R&D \"1\"", "/project")
     run_block(t, first, "backup.md", "copy")
     first.ctl("rm", "/small")
     first.put_bytes(b"small", "/small")
@@ -79,5 +85,16 @@ def the_pages_copy_all_files_to_another_site_and_back(t):
     run_block(t, second, "backup.md", "copy-back")
     check_files(second)
     check_equal(second.ctl("--json", "stat", "/home/ada").report["uid"], 1001, "the owner")
+    for folder in ("/", "/home"):
+        check_equal(*([(entry["name"], entry["owner"], entry["group"])
+                       for entry in each.ctl("--json", "ls", folder).json]
+                      for each in (second, first)), "the owners")
+    check_equal(*(each.ctl("user", "export").out for each in (second, first)), "the people")
+    check_equal(second.ctl("--json", "user", "add", "next").report["uid"], 1003, "the next uid")
+    again = second.ctl("user", "import", t.path("backup/users.csv")).out
+    check_equal(again, "0 new users, 0 new groups, 0 reserved numbers\n", "a second import")
+    second.ctl("user", "rename", "ada", "lovelace")
+    refusal = second.ctl("user", "import", t.path("backup/users.csv"), wanted=2).err
+    check("uid 1001 belongs to the user lovelace" in refusal, refusal)
     check_equal(*(each.ctl("--json", "stat", "/project/empty").report["mode"]
                   for each in (first, second)), "the mode")

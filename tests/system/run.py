@@ -28,7 +28,7 @@ FILES = """
     node_create hostile locks capture rights secure separate secrets_kept users encrypted history
     snapshots space file_commands links trees modes cache shell self_description event_replay
     event_tap gateway gateway_faults gateway_hostile s3_programs s3_hostile s3_protocol s3_files
-    passwords renewals gateway_log_ins http_forms teams outside_log_ins
+    passwords renewals gateway_log_ins http_forms teams outside_log_ins outside_entries people_walk
     homes gateway_sharing gateway_uploads webdav http_conditions mounts mount_calls mount_faults
     mount_paths mount_holders mount_bytes exports mount_programs full_heads head_disks clocks
     console transcripts pages mount_options deep_paths released_5b61899 test_script

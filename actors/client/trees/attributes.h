@@ -11,6 +11,7 @@ class Job;
 struct AttributeChoice {
   bool all = false;       // owner, group, lists and extended attributes as well
   bool replaced = false;  // what is there already gets the mode too
+  bool numeric = false;   // owners keep their numbers, whatever names these have on each side
 
   bool sets_mode() const { return all || replaced; }
 };

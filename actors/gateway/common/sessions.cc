@@ -120,6 +120,7 @@ Result<std::shared_ptr<Session>> Sessions::add(std::string key, const std::strin
     session->user = known->user;
     session->admin = known->role == Role::admin;
     session->uid = known->uid;
+    session->gid = known->gid;
     session->below = known->below;
     session->read_only = known->read_only;
     session->expires_ms = known->expires_ms;

@@ -19,12 +19,13 @@ namespace dfs::gateway {
 struct Session {
   Session(Bus& shared, std::string address, std::string ticket, bool spreads_reads = false);
   void keep_in_cookie(const std::string& ticket);
-  OwnerNames owner_names() { return {client, user, uid}; }
+  OwnerNames owner_names() { return {client, user, uid, gid}; }
 
   ClientBus bus;
   std::string user = {};  // empty: nobody is logged in
   bool admin = false;
   uint32_t uid = 0;
+  uint32_t gid = 0;
   std::string below = {};   // of a token, as in its ticket
   bool read_only = false;   // likewise
   bool renewed = false;     // its client renews the ticket, so it lasts as long as it is used

@@ -11,8 +11,9 @@ import { t } from "./text.js";
 import { actions_on_user, add_group, add_user, turn_sign_up } from "./user_actions.js";
 
 export async function users_view(signal, again) {
-  const [{ users, more, sign_up }, { quotas }] = await Promise.all(
+  const [{ users, more, sign_up, outside = [] }, { quotas }] = await Promise.all(
     [get(address("users"), signal), get(address("quotas"), signal)]);
+  const has_left = ({ user }) => outside.some((each) => each.user === user && each.left);
   const quota_of = ({ uid }) => quotas.find((quota) => !quota.path && quota.uid === uid);
   return [
     h("div", { class: "tools" },
@@ -31,10 +32,10 @@ export async function users_view(signal, again) {
       [t("quota"), (user) => quota_text(quota_of(user))],
       [t("sessions"), (user) => user.sessions],
       [t("last_login"), (user) => moment(user.login_ms)],
-      [t("state"), (user) => user.locked && pill("locked")],
+      [t("state"), (user) => (user.locked ? pill("locked") : has_left(user) && pill("left"))],
       [t("actions"), (user) => menu_button({ label: t("more_about", { name: user.user }),
         icon: "more", quiet: true }, () => actions_on_user(user, quota_of(user), again))],
-    ], users, (user) => [user.user, user.role, user.locked, user.group_names,
+    ], users, (user) => [user.user, user.role, user.locked, has_left(user), user.group_names,
       quota_of(user)?.bytes, quota_of(user)?.files]),
     more && h("p", { class: "faint" }, t("users_first", { n: users.length })),
   ];

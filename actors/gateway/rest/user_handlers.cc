@@ -37,7 +37,8 @@ Answered name_users(Call call) {
 
 Answered add_user(Call call) {
   DFS_AWAIT_VALUE(const UserOrder order, body_as<UserOrder>(call));
-  if (!order.state.empty() || order.set_groups || !order.group_names.empty()) {
+  if (!order.state.empty() || order.set_groups || !order.group_names.empty() ||
+      !order.name.empty()) {
     co_return Error{Code::invalid, "a new user has only password and role; PATCH sets the rest"};
   }
   const AddUser request{call.name, Blob{order.password}, role_in(order)};
@@ -59,9 +60,12 @@ Answered change_user(Call call) {
                            .locked = order.state == "locked",
                            .set_groups = order.set_groups || !order.group_names.empty(),
                            .groups = groups,
-                           .password = {order.password}};
+                           .password = {order.password},
+                           .new_name = order.name};
   if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
-  co_return answer_of(DFS_AWAIT(call.client().change_user(request)));
+  if (order.name.empty()) co_return answer_of(DFS_AWAIT(call.client().change_user(request)));
+  DFS_AWAIT_VALUE(const RenamedUser renamed, rename_user(call.client(), call.name, order.name));
+  co_return json_response(renamed.reply);
 }
 
 Answered remove_user(Call call) {

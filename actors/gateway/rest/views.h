@@ -224,7 +224,7 @@ struct AccessOrder {
     if (right != "read" && right != "write" && right != "none") {
       return "right is none of read, write, none";
     }
-    return bad_user(user);
+    return bad_any_user(user);
   }
   DFS_FIELDS(user, right)
 };
@@ -275,12 +275,13 @@ struct UserOrder {
   bool set_groups = false;
   std::vector<uint32_t> groups;
   std::vector<std::string> group_names;  // more groups, by name or number
+  std::string name;                      // a new one; it comes without other changes
   const char* invalid() const {
     if (!role.empty() && role != "user" && role != "admin") return "role is not user or admin";
     const bool known = state.empty() || state == "locked" || state == "open";
     return known ? nullptr : "state is not locked or open";
   }
-  DFS_FIELDS(password, role, state, set_groups, groups, group_names)
+  DFS_FIELDS(password, role, state, set_groups, groups, group_names, name)
 };
 struct NewGroupOrder {
   std::vector<std::string> users;

@@ -1,4 +1,4 @@
-// Checks passwords at an LDAP directory (RFC 4511), with libldap.
+// Checks passwords and finds people at an LDAP directory (RFC 4511), with libldap.
 #pragma once
 
 #include "actors/lock/outside/outside.h"
@@ -15,8 +15,12 @@ struct LdapSettings {
   std::string user_base;
   std::string user_filter = "(uid={user})";
   std::string name_attribute = "uid";
+  std::vector<std::string> id_attributes = {"entryUUID", "objectGUID"};  // the first that it has
+  std::string uid_attribute = "uidNumber";  // empty: the directory gives no numbers
+  std::string gid_attribute = "gidNumber";
   std::string group_base;  // empty: the attribute memberOf has the groups
   std::string group_filter = "(|(member={dn})(uniqueMember={dn})(memberUid={user}))";
+  bool nested_groups = true;
   std::string admin_group;                                     // a DN
   std::string user_group;                                      // likewise
   std::chrono::nanoseconds timeout = std::chrono::seconds(3);  // for each server

@@ -35,10 +35,48 @@ Result<void> check_private_line(const std::string& url) {
 
 // A claim by its name, or by a path such as realm_access.roles.
 const json_t* claim_at(const json_t* claims, const std::string& path) {
+  if (path.empty()) return nullptr;
   const json_t* const whole = json_object_get(claims, path.c_str());
   const size_t dot = path.find('.');
   if (whole != nullptr || dot == path.npos) return whole;
   return claim_at(json_object_get(claims, path.substr(0, dot).c_str()), path.substr(dot + 1));
+}
+
+// An empty path wants no claim.
+bool lacks(const json_t* claims, const std::string& path) {
+  const json_t* const claim = claim_at(claims, path);
+  return !path.empty() && (claim == nullptr || json_is_null(claim));
+}
+
+// Aggregated and distributed claims (Core 1.0, section 5.6.2). Entra ID may also say "hasgroups".
+bool is_elsewhere(const json_t* claims, const std::string& path) {
+  const json_t* const names = json_object_get(claims, "_claim_names");
+  const json_t* const has_groups = json_object_get(claims, "hasgroups");
+  return json_object_get(names, path.c_str()) != nullptr ||
+         json_object_get(names, path.substr(0, path.find('.')).c_str()) != nullptr ||
+         (path == "groups" && (json_is_true(has_groups) || json_text(has_groups) == "true"));
+}
+
+// Also inside objects that both have.
+void add_missing_claims(json_t* claims, json_t* more) {
+  for (void* at = json_object_iter(more); at != nullptr; at = json_object_iter_next(more, at)) {
+    json_t* const own = json_object_get(claims, json_object_iter_key(at));
+    json_t* const other = json_object_iter_value(at);
+    if (own == nullptr || json_is_null(own)) {
+      json_object_set(claims, json_object_iter_key(at), other);
+    } else if (json_is_object(own) && json_is_object(other)) {
+      add_missing_claims(own, other);
+    }
+  }
+}
+
+// Providers write a number as such, as a text, or as a list of one.
+uint32_t number_in_claim(const json_t* claims, const std::string& path) {
+  const json_t* claim = claim_at(claims, path);
+  if (json_array_size(claim) == 1) claim = json_array_get(claim, 0);
+  if (claim == nullptr || json_is_null(claim)) return kNobodyUid;
+  if (json_is_integer(claim)) return outside_number(std::to_string(json_integer_value(claim)));
+  return json_is_string(claim) ? outside_number(json_text(claim)) : kBadNumber;
 }
 
 // Of a list, or of one string.
@@ -81,17 +119,16 @@ class OidcProvider : public IdentityProvider {
     const IdTokenTerms terms{settings_.issuer, settings_.client_id, ties.nonce, now_ms};
     DFS_VALUE(const Json claims,
               verified_claims(json_text(tokens.get(), "id_token"), keys.get(), terms));
-    const bool complete = claim_at(claims.get(), settings_.name_claim) != nullptr &&
-                          claim_at(claims.get(), settings_.groups_claim) != nullptr;
-    if (complete || at.user_info.empty()) return person_of(claims.get());
+    if (at.user_info.empty() || !lacks_a_claim(claims.get())) return person_of(claims.get(), {});
     const std::string bearer = "Bearer " + json_text(tokens.get(), "access_token");
-    DFS_VALUE(const Json more, fetch({at.user_info, "", bearer}, end));
-    if (json_text(more.get(), "sub") != json_text(claims.get(), "sub")) {
+    const Result<Json> more = fetch({at.user_info, "", bearer}, end);
+    if (!more) return person_of(claims.get(), more.error());
+    if (json_text(more->get(), "sub") != json_text(claims.get(), "sub")) {
       return outside_refusal(reason::kAnswer,
                              "the provider's user info is about another person; log in again");
     }
-    json_object_update_missing(claims.get(), more.get());
-    return person_of(claims.get());
+    add_missing_claims(claims.get(), more->get());
+    return person_of(claims.get(), {});
   }
 
  private:
@@ -166,30 +203,68 @@ class OidcProvider : public IdentityProvider {
     return request;
   }
 
-  Vouched person_of(const json_t* claims) const {
+  bool lacks_a_claim(const json_t* claims) const {
+    return lacks(claims, settings_.name_claim) || lacks(claims, settings_.groups_claim) ||
+           lacks(claims, settings_.uid_claim) || lacks(claims, settings_.gid_claim);
+  }
+
+  // `no_user_info`: why the user info has not filled the gaps.
+  Vouched person_of(const json_t* claims, const std::optional<Error>& no_user_info) const {
+    const auto doubt_about = [&](const std::string& claim) -> std::string {
+      if (!lacks(claims, claim)) return {};
+      if (is_elsewhere(claims, claim))
+        return "the provider keeps the claim " + claim + " elsewhere";
+      return no_user_info ? no_user_info->text : "";
+    };
     Person person{json_text(claim_at(claims, settings_.name_claim)),
                   settings_.issuer + " " + json_text(claims, "sub")};
-    if (person.name.empty()) {
-      return outside_refusal(reason::kIdentity, "the provider tells no " + settings_.name_claim +
-                                                    " of you; an administrator must check "
-                                                    "oidc-name-claim and oidc-scope");
-    }
     const json_t* const verified = json_object_get(claims, "email_verified");
     if (settings_.name_claim == "email" &&
         (json_is_false(verified) || json_text(verified) == "false")) {
       return outside_refusal(reason::kIdentity,
                              "the provider has not verified your e-mail address; do that first");
     }
-    for (const std::string& group : texts_in(claim_at(claims, settings_.groups_claim))) {
-      person.groups.push_back(without_root(group));
+    person.uid = number_in_claim(claims, settings_.uid_claim);
+    person.gid = number_in_claim(claims, settings_.gid_claim);
+    // A uid never changes, so a new user must not begin with a wrong one.
+    person.lack = doubt_about(settings_.uid_claim);
+    if (person.lack.empty()) person.lack = doubt_about(settings_.gid_claim);
+    if (!person.name.empty()) {
+      person.names.push_back(person.name);
+    } else if (no_user_info) {
+      person.lack = no_user_info->text;
+    } else {
+      person.lack = "the provider tells no " + settings_.name_claim +
+                    " of you, so oidc-name-claim or oidc-scope may be wrong";
+    }
+    take_groups(person, claims, doubt_about(settings_.groups_claim));
+    return person;
+  }
+
+  void take_groups(Person& person, const json_t* claims, std::string doubt) const {
+    const json_t* const claim =
+        lacks(claims, settings_.groups_claim) ? nullptr : claim_at(claims, settings_.groups_claim);
+    if (claim != nullptr && !json_is_array(claim) && !json_is_string(claim)) {
+      doubt = "the claim " + settings_.groups_claim + " is no list of names";
+    }
+    if (!doubt.empty()) {
+      person.knows_groups = false;
+      if (!settings_.user_group.empty()) person.lack = doubt;
+      person.remark = std::move(doubt);
+      return;
+    }
+    for (const std::string& path : texts_in(claim)) {
+      const std::string name = without_root(path);
+      person.groups.push_back({name, claimed_group_id(name)});
     }
     const auto is_in = [&](const std::string& group) {
-      return !group.empty() && std::ranges::count(person.groups, without_root(group)) > 0;
+      return !group.empty() &&
+             std::ranges::count(person.groups, without_root(group), &OutsideGroup::name) > 0;
     };
     person.admin = is_in(settings_.admin_group);
-    if (person.admin || settings_.user_group.empty() || is_in(settings_.user_group)) return person;
-    return outside_refusal(reason::kIdentity, "only members of the group " + settings_.user_group +
-                                                  " may log in here; ask an administrator");
+    person.left = !person.admin && !settings_.user_group.empty() && !is_in(settings_.user_group);
+    if (!person.left) return;
+    person.remark = "only members of the group " + settings_.user_group + " may log in here";
   }
 
   const OidcSettings settings_;

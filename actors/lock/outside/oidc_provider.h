@@ -15,6 +15,8 @@ struct OidcSettings {
   std::vector<std::string> scopes = {"profile", "email"};  // besides openid
   std::string name_claim = "preferred_username";
   std::string groups_claim = "groups";
+  std::string uid_claim;  // empty: the provider gives no numbers
+  std::string gid_claim;
   std::string admin_group;
   std::string user_group;
   std::chrono::nanoseconds timeout = std::chrono::seconds(5);  // of all requests of one log-in

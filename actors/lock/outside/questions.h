@@ -1,6 +1,7 @@
 // Questions to outside servers wait for their turn, and run on the pool.
 #pragma once
 
+#include <deque>
 #include <map>
 #include <optional>
 
@@ -31,6 +32,22 @@ class OutsideServer {
   std::optional<Instant> told_;  // in the log
   Signal turn_over_;
   Bus::TimerId wake_timer_ = 0;
+};
+
+// The users of the directory who logged in last. If it shows none of them, it may be incomplete.
+class Witnesses {
+ public:
+  static constexpr size_t kMax = 16;
+
+  void add(const std::string& name) {
+    std::erase(names_, name);
+    names_.push_front(name);
+    if (names_.size() > kMax) names_.pop_back();
+  }
+  const std::deque<std::string>& names() const { return names_; }
+
+ private:
+  std::deque<std::string> names_;
 };
 
 // A client repeats a request that takes long. The server must get the question only once: it counts

@@ -1,8 +1,8 @@
 // The log-in of a person for whom a directory or a provider has vouched.
 #include <algorithm>
 
-#include "actors/lock/operations.h"
 #include "actors/lock/outside/outside.h"
+#include "actors/lock/teams/team_rows.h"
 #include "messages/reasons.h"
 
 namespace dfs::lock {
@@ -10,6 +10,8 @@ namespace dfs::lock {
 namespace {
 
 constexpr size_t kAnswersKept = 8;
+
+// These three apply a command from below kPeopleLevel, which knows people and groups by name.
 
 // The user of that person; a new one at the first log-in.
 Result<UserRow> admitted_user(PendingRows& rows, const AdmitUser& command) {
@@ -52,36 +54,17 @@ Result<std::vector<uint32_t>> admitted_groups(PendingRows& rows, const AdmitUser
   return gids;
 }
 
-// Groups that an administrator has given stay.
-Result<void> follow_outside(PendingRows& rows, const AdmitUser& command, UserRow& user,
-                            bool fresh) {
-  DFS_VALUE(const std::vector<uint32_t> outside, admitted_groups(rows, command));
-  const size_t lost = std::erase_if(user.groups, [&](uint32_t gid) {
-    return std::ranges::count(user.outside_groups, gid) > 0 &&
-           std::ranges::count(outside, gid) == 0;
-  });
-  const size_t kept = user.groups.size();
-  for (const uint32_t gid : outside) {
-    if (std::ranges::count(user.groups, gid) == 0) user.groups.push_back(gid);
-  }
-  if (user.groups.size() > kGroupsOfUserMax) {
-    return outside_refusal(reason::kIdentity,
-                           command.user + " would be in more than 64 groups; ask an administrator");
-  }
-  user.outside_groups = outside;
-  const bool other_role = std::exchange(user.role, command.role) != command.role;
-  if (lost > 0 || other_role) DFS_CHECK(end_all(rows, command.user, user, By::admin));
-  if (fresh || (lost == 0 && !other_role && kept == user.groups.size())) return {};
-  auto fields = told(command.user, {command.source, command.from});
-  fields["what"] = other_role ? std::string("role ") + name_of(command.role) : "groups";
-  rows.note("user-changed", std::move(fields));
-  return {};
+Result<void> follow_by_name(PendingRows& rows, const AdmitUser& command, UserRow& user) {
+  DFS_VALUE(const std::vector<uint32_t> groups, admitted_groups(rows, command));
+  return set_outside_rights(rows, command.user, user, {user.gid, groups, command.role},
+                            {command.source, command.from}, user.login_ms == 0);
 }
 
 }  // namespace
 
 Result<Granted> admit_user(PendingRows& rows, const AdmitUser& command) {
-  DFS_VALUE(UserRow user, admitted_user(rows, command));
+  const bool by_name = command.person.empty();
+  DFS_VALUE(UserRow user, by_name ? admitted_user(rows, command) : admitted_person(rows, command));
   if (command.answer != 0) {
     if (std::ranges::count(user.answers, command.answer) > 0) {
       return outside_refusal(reason::kAnswer,
@@ -90,7 +73,7 @@ Result<Granted> admit_user(PendingRows& rows, const AdmitUser& command) {
     if (user.answers.size() == kAnswersKept) user.answers.erase(user.answers.begin());
     user.answers.push_back(command.answer);
   }
-  DFS_CHECK(follow_outside(rows, command, user, user.login_ms == 0));
+  if (by_name) DFS_CHECK(follow_by_name(rows, command, user));
   user.login_ms = time_of(rows, command.now_ms);
   user.failures = 0;
   SessionRow session;

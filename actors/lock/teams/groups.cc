@@ -7,6 +7,9 @@ namespace dfs {
 void Lock::State::on(const Envelope& envelope, const ChangeGroup& request) {
   const auto admin = admin_of(envelope);
   if (!admin) return refuse(envelope, admin.error());
+  if (request.action == GroupAction::bind) {
+    if (auto fit = check_people_level(); !fit) return refuse(envelope, fit.error());
+  }
   const lock::EditGroup command{request, {admin->user, source_of(envelope.header)}};
   propose_for(envelope, command.kType, encode(command),
               [this](const Envelope& asker, const Result<Outcome>& o) { answer(asker, o); });

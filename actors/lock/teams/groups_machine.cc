@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <set>
 
-#include "actors/lock/operations.h"
+#include "actors/lock/teams/team_rows.h"
 
 namespace dfs::lock {
 
@@ -38,34 +38,6 @@ Result<UserGroupRow> existing_group(Rows& rows, const std::string& name) {
   DFS_VALUE(auto group, rows.get<UserGroupRow>(keys::user_group(name)));
   if (!group) return no_such_group(name);
   return std::move(*group);
-}
-
-// `own_gid`: that of the group which wants the name.
-Result<void> check_group_name(Rows& rows, const std::string& name, uint32_t own_gid) {
-  DFS_VALUE(const auto group, rows.get<UserGroupRow>(keys::user_group(name)));
-  if (group && group->gid != own_gid) {
-    return {Code::exists, "there is a group " + group->name + " already"};
-  }
-  for (const std::string& form : {name, folded_name(name)}) {
-    DFS_VALUE(const auto user, rows.get<UserRow>(keys::user(form)));
-    if (user) return {Code::exists, "the private group of the user " + form + " has this name"};
-  }
-  return {};
-}
-
-void note_group(PendingRows& rows, const char* topic, const UserGroupRow& group,
-                const Origin& origin, const std::string& what = {}) {
-  std::map<std::string, std::string> fields = {{"group", group.name},
-                                               {"gid", std::to_string(group.gid)},
-                                               {"by", origin.user},
-                                               {"source", origin.source}};
-  if (!what.empty()) fields["what"] = what;
-  rows.note(topic, std::move(fields));
-}
-
-void put_group(PendingRows& rows, const UserGroupRow& group) {
-  rows.put(keys::user_group(group.name), group);
-  rows.put(keys::gid(group.gid), GidRow{group.name});
 }
 
 // Returns whether the user was no member before.
@@ -112,10 +84,7 @@ Result<GroupReply> change_members(PendingRows& rows, const UserGroupRow& group,
 
 Result<GroupReply> rename_group(PendingRows& rows, UserGroupRow group, const EditGroup& command) {
   DFS_CHECK(check_group_name(rows, command.change.new_name, group.gid));
-  rows.erase(keys::user_group(group.name));
-  const std::string former = std::exchange(group.name, command.change.new_name);
-  put_group(rows, group);
-  note_group(rows, "group-changed", group, command.origin, "renamed from " + former);
+  give_name(rows, group, command.change.new_name, command.origin);
   return GroupReply{group_view(group), {}, rows.receipt()};
 }
 
@@ -130,7 +99,9 @@ Result<GroupReply> remove_group(PendingRows& rows, const UserGroupRow& group,
   --all.groups;
   rows.put(keys::users(), all);
   rows.erase(keys::user_group(group.name));
-  rows.put(keys::gid(group.gid), GidRow());
+  for (const std::string& id : group.ids) rows.erase(keys::group_id(id));
+  rows.put(keys::gid(group.gid),
+           group.outside_gid && !group.ids.empty() ? GidRow{{}, true, group.ids} : GidRow());
   note_group(rows, "group-removed", group, origin);
   members.resize(std::min(members.size(), kListEntriesMax));
   return GroupReply{group_view(group), std::move(members), rows.receipt()};
@@ -163,20 +134,66 @@ Result<void> find_groups(Rows& rows, const ListGroups& request, const Ticket& as
 
 }  // namespace
 
+Result<void> check_group_name(Rows& rows, const std::string& name, uint32_t own_gid) {
+  DFS_VALUE(const auto group, rows.get<UserGroupRow>(keys::user_group(name)));
+  if (group && group->gid != own_gid) {
+    return {Code::exists, "there is a group " + group->name + " already"};
+  }
+  for (const std::string& form : {name, folded_name(name)}) {
+    DFS_VALUE(const auto user, rows.get<UserRow>(keys::user(form)));
+    if (user) return {Code::exists, "the private group of the user " + form + " has this name"};
+  }
+  return {};
+}
+
+void note_group(PendingRows& rows, const char* topic, const UserGroupRow& group,
+                const Origin& origin, const std::string& what) {
+  std::map<std::string, std::string> fields = {{"group", group.name},
+                                               {"gid", std::to_string(group.gid)},
+                                               {"by", origin.user},
+                                               {"source", origin.source}};
+  if (!what.empty()) fields["what"] = what;
+  rows.note(topic, std::move(fields));
+}
+
+void put_group(PendingRows& rows, const UserGroupRow& group) {
+  rows.put(keys::user_group(group.name), group);
+  rows.put(keys::gid(group.gid), GidRow{group.name, group.outside_gid});
+}
+
+void give_name(PendingRows& rows, UserGroupRow& group, const std::string& name,
+               const Origin& origin) {
+  rows.erase(keys::user_group(group.name));
+  const std::string former = std::exchange(group.name, name);
+  put_group(rows, group);
+  note_group(rows, "group-changed", group, origin, "renamed from " + former);
+}
+
+Result<void> check_room_for_group(Rows& rows) {
+  DFS_VALUE(const UsersRow all, rows.require<UsersRow>(keys::users()));
+  if (all.groups < kUserGroupsMax) return {};
+  return {Code::no_space, "there are 100000 groups already; remove one"};
+}
+
+Result<void> store_new_group(PendingRows& rows, UserGroupRow& group, const Origin& origin) {
+  DFS_VALUE(UsersRow all, rows.require<UsersRow>(keys::users()));
+  ++all.groups;
+  rows.put(keys::users(), all);
+  group.created_ms = rows.time_ms();
+  put_group(rows, group);
+  note_group(rows, "group-added", group, origin);
+  return {};
+}
+
 Result<UserGroupRow> insert_group(PendingRows& rows, UserGroupRow group, const Origin& origin) {
   DFS_CHECK(check_group_name(rows, group.name, kNobodyUid));
+  DFS_CHECK(check_room_for_group(rows));
   DFS_VALUE(UsersRow all, rows.require<UsersRow>(keys::users()));
-  if (all.groups >= kUserGroupsMax) {
-    return Error{Code::no_space, "there are 100000 groups already; remove one"};
-  }
   Result<uint32_t> gid = unused_number(rows, all, group.gid);
   if (gid.code() == Code::exists) gid.error().text.front() = 'g';  // "uid" becomes "gid"
   DFS_VALUE(group.gid, std::move(gid));
-  group.created_ms = rows.time_ms();
-  ++all.groups;
   rows.put(keys::users(), all);
-  put_group(rows, group);
-  note_group(rows, "group-added", group, origin);
+  DFS_CHECK(store_new_group(rows, group, origin));
   return group;
 }
 
@@ -190,7 +207,9 @@ Result<GroupReply> edit_group(PendingRows& rows, const EditGroup& command) {
   DFS_VALUE(const UserGroupRow group, existing_group(rows, change.group));
   if (change.action == GroupAction::rename) return rename_group(rows, group, command);
   if (change.action == GroupAction::remove) return remove_group(rows, group, command.origin);
-  return change_members(rows, group, command);
+  if (change.action != GroupAction::bind) return change_members(rows, group, command);
+  DFS_CHECK(bind_group(rows, group, command));
+  return GroupReply{group_view(group), {}, rows.receipt()};
 }
 
 Result<GroupList> list_groups(Rows& rows, const ListGroups& request, const Ticket& asker) {
@@ -217,7 +236,7 @@ Result<GroupList> list_groups(Rows& rows, const ListGroups& request, const Ticke
 
 Result<std::string> name_of_group(Rows& rows, uint32_t gid) {
   DFS_VALUE(const auto named, rows.get<GidRow>(keys::gid(gid)));
-  if (named) return named->group;
+  if (named && !named->group.empty()) return named->group;
   DFS_VALUE(const auto holder, rows.get<UidRow>(keys::uid(gid)));
   if (!holder) return std::string();
   DFS_VALUE(const auto user, rows.get<UserRow>(keys::user(holder->user)));
@@ -235,7 +254,10 @@ Result<std::vector<GroupName>> group_names(Rows& rows, const GetUserNames& reque
     DFS_VALUE(const auto group, rows.get<UserGroupRow>(keys::user_group(name)));
     DFS_VALUE(const auto user, rows.get<UserRow>(keys::user(normal_user(name))));
     if (group) found.push_back({group->name, group->gid});
-    if (!group && user) found.push_back({normal_user(name), user->gid});
+    if (group || !user) continue;
+    // The first group of an outside user may be that of many.
+    DFS_VALUE(const std::string own, name_of_group(rows, user->gid));
+    if (own == normal_user(name)) found.push_back({normal_user(name), user->gid});
   }
   return found;
 }

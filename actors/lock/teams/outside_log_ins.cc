@@ -1,10 +1,10 @@
 // Log-ins by LDAP and by OpenID Connect. The leader asks the outside server; the log gets the
 // result.
 #include <charconv>
-#include <set>
 
 #include "actors/lock/lock_state.h"
-#include "actors/lock/operations.h"
+#include "actors/lock/outside/name_forms.h"
+#include "actors/lock/teams/admission.h"
 #include "messages/crypto/hashes.h"
 #include "messages/crypto/ticket_text.h"
 #include "messages/doors/relayed.h"
@@ -44,36 +44,6 @@ Error no_provider() {
                "this cluster has no log-in by OpenID Connect; log in with a password"};
 }
 
-// The groups that can have their name here, each once.
-std::vector<std::string> usable_groups(Bus& bus, const lock::Person& person) {
-  std::vector<std::string> usable;
-  std::set<std::string> seen;
-  for (const std::string& name : person.groups) {
-    if (const char* why = bad_group(name)) {
-      bus.log(Level::info, "a log-in leaves a group out",
-              {{"user", person.name}, {"group", name.substr(0, kNameBytesMax)}, {"why", why}});
-    } else if (seen.insert(folded_name(name)).second) {
-      usable.push_back(name);
-    }
-  }
-  return usable;
-}
-
-// The name of the person's user. It stays when the name at the provider changes.
-Result<std::string> user_of(Table& table, const lock::Person& person) {
-  if (!person.subject.empty()) {
-    DFS_VALUE(const auto known,
-              Rows(table).get<lock::SubjectRow>(lock::keys::subject(person.subject)));
-    if (known) return known->user;
-  }
-  if (const char* why = bad_user(person.name)) {
-    return lock::outside_refusal(
-        reason::kIdentity,
-        std::string("your name cannot be that of a user here: ") + why + "; ask an administrator");
-  }
-  return folded_name(person.name);
-}
-
 }  // namespace
 
 bool Lock::State::asks_directory(const std::string& user) {
@@ -105,10 +75,15 @@ Task<lock::Vouched> Lock::State::ask_outside(Envelope origin, std::string user,
     reign.sources.attempt(who.gateway, began);
   }
   const auto person = std::make_shared<lock::Person>();
-  const Result<void> asked = DFS_AWAIT(server.ask([person, question]() -> Result<void> {
+  Result<void> asked = DFS_AWAIT(server.ask([person, question]() -> Result<void> {
     DFS_VALUE(*person, question());
     return {};
   }));
+  if (asked && person->left) {
+    const char* const source = &server == &directory_server ? kLdapSource : kOidcSource;
+    DFS_AWAIT(follow_leaver(lock::normal_person(*person, source, settings.outside)));
+    asked = lock::outside_refusal(reason::kIdentity, person->remark + "; ask an administrator");
+  }
   // A server that is away says nothing about the user, so that attempt does not count.
   if (asked.code() == Code::denied && !asked.error().has_reason(reason::kProviderAway)) {
     reign.denials.add("login-failed", user,
@@ -128,24 +103,20 @@ void Lock::State::admit(const Envelope& origin, const lock::Vouched& person, con
                         uint64_t answer_number) {
   if (!person) return refuse(origin, person.error());
   if (!serving()) return refuse(origin, not_serving());
-  const Result<std::string> name = user_of(table, *person);
-  if (!name) return refuse(origin, name.error());
-  lock::AdmitUser command;
-  command.groups = usable_groups(bus, *person);
-  if (command.groups.size() > kGroupsOfUserMax) {
-    return refuse(origin, lock::outside_refusal(
-                              reason::kIdentity,
-                              *name + " is in more than 64 groups; an administrator must narrow "
-                                      "the groups that the cluster gets"));
-  }
-  const auto row = Rows(table).get<lock::UserRow>(lock::keys::user(*name));
+  lock::log_gaps(bus, *person);
+  const lock::Person normal = lock::normal_person(*person, source, settings.outside);
+  Rows rows(table);
+  Result<lock::AdmitUser> admission = replica.level() >= lock::kPeopleLevel
+                                          ? lock::admission_of(rows, normal)
+                                          : lock::admission_by_name(rows, normal);
+  if (!admission) return refuse(origin, admission.error());
+  lock::AdmitUser& command = *admission;
+  const auto row = rows.get<lock::UserRow>(lock::keys::user(command.user));
   if (row && !*row && host.prepare_user) {
     if (auto ready = host.prepare_user(); !ready) return refuse(origin, ready.error());
   }
-  command.user = *name;
+  if (normal.source == kLdapSource) reign.witnesses.add(command.user);
   command.source = source;
-  command.subject = person->subject;
-  command.role = person->admin ? Role::admin : Role::user;
   command.answer = answer_number;
   command.session = fresh_session();
   command.lasts_ms = ticket_ms();
@@ -157,7 +128,7 @@ void Lock::State::admit(const Envelope& origin, const lock::Vouched& person, con
 
 Task<void> Lock::State::log_in_by_directory(Envelope origin, LogIn request) {
   const lock::RelayedLogIn who{source_of(origin.header), relayed_client(origin.header.from),
-                               folded_name(request.user)};
+                               lock::normal_outside_name(request.user)};
   // A file manager repeats an old password. The directory gets that once a minute, or it would lock
   // the account.
   if (reign.guess_salt.empty()) reign.guess_salt = settings.random_bytes(kSaltBytes);

@@ -44,7 +44,14 @@ class PrincipalFinder {
     DFS_VALUE(const auto group,
               rows_.get<lock::UserGroupRow>(kLockRows + lock::keys::user_group(name)));
     if (group) return Meanings{group->gid};
-    return users_named(name);
+    DFS_VALUE(const Meanings users, users_named(name));
+    Meanings found;
+    for (const uint32_t uid : users) {
+      // The uid of an outside user may be the gid of any group.
+      DFS_VALUE(const auto number, rows_.require<lock::UidRow>(kLockRows + lock::keys::uid(uid)));
+      if (!number.without_group) found.push_back(uid);
+    }
+    return found;
   }
 
   // Two local users may differ only in the case of their letters. Then the exact name decides.

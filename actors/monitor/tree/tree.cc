@@ -98,9 +98,9 @@ Result<std::string> home_of(Rows& rows, Ino directory, const Requester& who,
   if (who.admin || who.user.empty() || who.rules < 1) return std::string();
   if (!path.starts_with(kHomes) || path.find('/', kHomes.size()) != path.npos) return std::string();
   std::string name = path.substr(kHomes.size());
-  if (bad_user(name) != nullptr) return std::string();
-  // Earlier versions took no e-mail address as a name. Their log entries must keep their results.
-  if (is_mail_address(name)) {
+  if (bad_any_user(name) != nullptr) return std::string();
+  // Earlier versions took fewer names. Their log entries must keep their results.
+  if (is_mail_address(name) || bad_user(name) != nullptr) {
     DFS_VALUE(const auto user, rows.get<lock::UserRow>(kLockRows + lock::keys::user(name)));
     if (!user) return std::string();
   }

@@ -27,9 +27,7 @@ Result<std::string> choose_subject(Context& context, const QuotaOptions& options
     if (path) request.path = *path;
     return path;
   }
-  const FindOwner find{[&](const std::string& name) { return context.users().find(name); },
-                       [&](const std::string& name) { return context.users().find_group(name); }};
-  const auto owners = parse_owners(options.user, find);
+  const auto owners = parse_owners(options.user, context.owner_finder());
   if (!owners) return owners.error();
   if (!owners->user || owners->group) {
     return Result<std::string>(Code::usage, "--user takes a single user, by name or number");

@@ -106,13 +106,8 @@ int change_owners(Context& context, const RightsOptions& options, const Result<O
   });
 }
 
-FindOwner finder(Context& context) {
-  return {[&context](const std::string& name) { return context.users().find(name); },
-          [&context](const std::string& name) { return context.users().find_group(name); }};
-}
-
 int change_group(Context& context, const RightsOptions& options) {
-  auto gid = parse_group(options.what, finder(context));
+  auto gid = parse_group(options.what, context.owner_finder());
   if (!gid) return context.fail("", gid.error());
   return change_owners(context, options, Owners{false, 0, true, *gid});
 }
@@ -138,7 +133,7 @@ struct ReadLists {
 };
 
 int set_acl(Context& context, const RightsOptions& options) {
-  const FindOwner find = finder(context);
+  const FindOwner find = context.owner_finder();
   const ReadLists lists{parse_access_lists(options.what, find, true),
                         parse_access_lists(options.what, find, false)};
   if (!lists.running) return context.fail("", lists.running.error());
@@ -158,7 +153,7 @@ std::vector<AclEntry> access_list(const StatReply& reply) {
 }
 
 int add_to_acl(Context& context, const RightsOptions& options) {
-  const FindOwner find = finder(context);
+  const FindOwner find = context.owner_finder();
   const ReadLists added{parse_access_entries(options.what, find, true),
                         parse_access_entries(options.what, find, false)};
   if (!added.running) return context.fail("", added.running.error());
@@ -177,7 +172,7 @@ int add_to_acl(Context& context, const RightsOptions& options) {
 
 // What has none of the entries is left as it is, and with a single file that is said.
 int remove_from_acl(Context& context, const RightsOptions& options) {
-  const auto names = parse_entry_names(options.what, finder(context));
+  const auto names = parse_entry_names(options.what, context.owner_finder());
   if (!names) return context.fail("", names.error());
   return set_all(context, options,
                  [&](const std::string& path, const InodeInfo& info) -> Result<SetAttributes> {
@@ -240,7 +235,7 @@ int get_acl(Context& context, const RightsOptions& options) {
 }
 
 int change_owner(Context& context, const RightsOptions& options) {
-  return change_owners(context, options, parse_owners(options.what, finder(context)));
+  return change_owners(context, options, parse_owners(options.what, context.owner_finder()));
 }
 
 void add_change(Command command, int (*run)(Context&, const RightsOptions&), const char* what,

@@ -9,6 +9,7 @@ void add_move_options(Command command, MoveChoice& choice) {
   add_filter_options(command, choice.filter);
   command.flag("-a,--archive", choice.archive,
                "owners, access lists and extended attributes too; all below directories");
+  command.flag("--numeric-ids", choice.numeric_ids, "with -a: owners keep their numbers");
   command.flag("-u,--update", choice.newer, "only files that are newer than what is there");
   command.flag("-n,--dry-run", choice.dry_run, "only print what would be done");
   add_verbose_flag(command);
@@ -41,8 +42,11 @@ TransferOptions transfer_options(const Context& context) {
 }
 
 trees::TransferOrder order_of(const MoveChoice& choice, TransferOptions transfer, bool modes) {
-  return {
-      std::move(transfer), {choice.archive, modes}, choice.filter, choice.newer, choice.dry_run};
+  return {std::move(transfer),
+          {choice.archive, modes, choice.numeric_ids},
+          choice.filter,
+          choice.newer,
+          choice.dry_run};
 }
 
 }  // namespace dfs::cli

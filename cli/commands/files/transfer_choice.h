@@ -13,6 +13,7 @@ struct MoveChoice {
   bool dry_run = false;
   std::string rate;
   bool archive = false;
+  bool numeric_ids = false;
   bool newer = false;  // only what is newer than what is there
 };
 

@@ -1,4 +1,4 @@
-// group list|add|rename|remove|add-member|remove-member
+// group list|add|rename|remove|bind|add-member|remove-member
 
 #include "actors/client/groups.h"
 
@@ -59,6 +59,9 @@ std::string group_change_text(const ChangeGroup& request, const GroupReply& repl
       return group + " has " + (users.empty() ? "these members already" : joined);
     case GroupAction::remove_members:
       return group + (users.empty() ? " has none of these members" : " has fewer members" + ended);
+    case GroupAction::bind:
+      return group + " is the group in " + request.source + " with " +
+             (request.id.empty() ? "this name" : "the id " + printable(request.id)) + " now";
   }
   return group;
 }
@@ -101,6 +104,13 @@ void declare_group_commands(Command dfsctl) {
   on_group(group.add("remove", "remove a group; its members lose their sessions",
                      {"dfsctl group remove staff"}),
            GroupAction::remove);
+  Command bind = group.add("bind", "give a group to a group of a directory or a provider",
+                           {"dfsctl group bind --source ldap staff"});
+  ChangeGroup& bound = on_group(bind, GroupAction::bind);
+  bind.option("--source", bound.source, "ldap or oidc")
+      .required()
+      .one_of({kLdapSource, kOidcSource});
+  bind.option("--id", bound.id, "entryUUID, objectGUID or claimed name; else its name counts");
   Command join =
       group.add("add-member", "put users into a group", {"dfsctl group add-member staff ada"});
   with_members(join, on_group(join, GroupAction::add_members)).required();

@@ -3,7 +3,7 @@
 #include <unistd.h>
 
 #include "broker/whole_file.h"
-#include "cli/commands.h"
+#include "cli/commands/users/export.h"
 #include "cli/commands/users/homes.h"
 #include "cli/parsing/user_sheet.h"
 #include "cli/terminal/passwords.h"
@@ -11,27 +11,6 @@
 namespace dfs::cli {
 
 namespace {
-
-constexpr size_t kProblemsShown = 50;
-
-struct ImportOptions {
-  std::string file;
-  bool dry_run = false;
-  bool no_home = false;
-};
-
-int refuse_import(Context& context, const std::string& file, std::vector<ImportProblem> problems) {
-  std::ranges::stable_sort(problems, {}, &ImportProblem::row);
-  for (size_t i = 0; i < problems.size() && i < kProblemsShown; ++i) {
-    const std::string row = std::to_string(problems[i].row);
-    context.fail(
-        file,
-        Error{Code::usage, "row " + row + ": " + printable(problems[i].text), {{"row", row}}});
-  }
-  context.say("nothing is changed; mend the " + counted(problems.size(), "mistake") +
-              " and run the command again");
-  return context.status();
-}
 
 // `password`: one that was made up, or empty.
 void tell_step(Context& context, const ImportOptions& options, const ImportStep& step,
@@ -102,9 +81,15 @@ std::string import_summary(const ImportOptions& options, const ImportPlan& plan)
 
 int import_users(Context& context, const ImportOptions& options) {
   const Result<std::string> bytes = options.file == "-"
-                                        ? read_to_end(STDIN_FILENO, "stdin", kUserSheetBytesMax)
-                                        : read_whole_file(options.file, kUserSheetBytesMax);
+                                        ? read_to_end(STDIN_FILENO, "stdin", kPeopleFileBytesMax)
+                                        : read_whole_file(options.file, kPeopleFileBytesMax);
   if (!bytes) return context.fail("", bytes.error());
+  if (std::optional<PeopleFile> exported = read_people_file(*bytes)) {
+    return import_exported(context, options, std::move(*exported));
+  }
+  if (bytes->size() > kUserSheetBytesMax) {
+    return context.fail(options.file, Error{Code::local_io, "it has more than 16 MiB; split it"});
+  }
   Result<UserSheet> sheet = read_user_sheet(*bytes);
   if (!sheet) return context.fail(options.file, sheet.error());
   if (!sheet->ignored.empty()) {
@@ -133,7 +118,8 @@ void declare_user_import(Command user) {
                {"dfsctl user import --dry-run staff.csv", "dfsctl user import staff.csv"});
   command.notes(
       "The header names the columns: user (or email), role, groups, uid, password.\n"
-      "Only the first one is needed. If a row is bad, the command changes nothing.");
+      "Only the first one is needed. If a row is bad, the command changes nothing.\n"
+      "It also reads the file of `dfsctl user export`, with all numbers and sources.");
   ImportOptions& options = command.runs(import_users);
   command.option("FILE", options.file, "as a spreadsheet saves it; - for stdin").required();
   command.flag("--dry-run", options.dry_run, "show what would change, and change nothing");

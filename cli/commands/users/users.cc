@@ -1,4 +1,4 @@
-// user list|add|remove|role|groups|lock|unlock|password|sign-up
+// user list|add|remove|rename|bind|role|groups|lock|unlock|password|sign-up
 
 #include "actors/client/groups.h"
 #include "cli/commands.h"
@@ -25,10 +25,13 @@ struct UserOptions {
   bool service = false;
   uint32_t uid = kNobodyUid;
   std::string open;
+  std::string new_name;
+  std::string source;
+  std::string id;
 };
 
 std::string groups_text(const UserView& user) {
-  std::string text = user.user;
+  std::string text = user.gid == user.uid ? user.user : std::to_string(user.gid);
   for (size_t i = 0; i < user.groups.size(); ++i) {
     const bool named = i < user.group_names.size();  // heads of an earlier version tell no names
     text += "," + (named ? printable(user.group_names[i]) : std::to_string(user.groups[i]));
@@ -36,9 +39,21 @@ std::string groups_text(const UserView& user) {
   return text;
 }
 
-std::string state_text(const UserView& user) {
+// `outside` is null for a local user, and from heads of an earlier version.
+std::string state_text(const UserView& user, const OutsideUser* outside) {
   if (user.locked) return "locked";
-  return user.must_change ? "first password" : user.source;
+  if (outside == nullptr) return user.must_change ? "first password" : user.source;
+  if (outside->left) return user.source + ", left";
+  std::string text = user.source + (outside->id.empty() ? ", no id yet" : "");
+  if (!outside->name.empty()) text += ", there " + outside->name;
+  if (outside->uid != kNobodyUid) text += ", there uid " + std::to_string(outside->uid);
+  return text;
+}
+
+std::string user_json(const UserView& user, const OutsideUser* outside) {
+  std::string line = to_json(user);
+  return outside == nullptr ? line
+                            : line.insert(line.size() - 1, ",\"outside\":" + to_json(*outside));
 }
 
 int list_users(Context& context) {
@@ -58,13 +73,15 @@ int list_users(Context& context) {
         context.session().run<UserList>([&](Client& client) { return client.users(request); });
     if (!page) return context.fail("", page.error());
     for (const UserView& user : page->users) {
+      const auto found = std::ranges::find(page->outside, user.user, &OutsideUser::user);
+      const OutsideUser* const outside = found == page->outside.end() ? nullptr : &*found;
       if (context.json()) {
-        context.print(to_json(user));
+        context.print(user_json(user, outside));
         continue;
       }
       table.add({user.user, std::to_string(user.uid), groups_text(user), name_of(user.role),
                  std::to_string(user.sessions), std::to_string(user.failures),
-                 user.login_ms == 0 ? "-" : human_time(user.login_ms), state_text(user)});
+                 user.login_ms == 0 ? "-" : human_time(user.login_ms), state_text(user, outside)});
     }
     open = page->sign_up;
     if (!page->more || page->users.empty()) break;
@@ -128,9 +145,12 @@ Result<UserReply> with_groups(Context& context, Result<UserReply> added,
 }
 
 int add_user(Context& context, const UserOptions& options) {
-  auto password = first_password(options);
+  Result<FirstPassword> password = FirstPassword();
+  if (options.source.empty()) password = first_password(options);
   if (!password) return context.fail("", password.error());
   AddUser request;
+  request.source = options.source;
+  request.id = options.id;
   request.user = options.user;
   request.password.bytes = password->text;
   request.role = options.admin ? UserRole::admin : UserRole::user;
@@ -155,7 +175,8 @@ int add_user(Context& context, const UserOptions& options) {
     tell(context, with_groups(context, added->reply, *gids),
          "is added, uid " + std::to_string(user.uid), *password);
   } else {
-    tell(context, added->reply, "was there already, and keeps their password");
+    tell(context, added->reply,
+         user.source.empty() ? "was there already, and keeps their password" : "was there already");
   }
   return give_home(context, user);
 }
@@ -181,6 +202,36 @@ int remove_user(Context& context, const UserOptions& options) {
   return tell(context, reply, "is removed; their files stay");
 }
 
+int give_new_name(Context& context, const UserOptions& options) {
+  ChangeUser request;
+  request.user = options.user;
+  request.new_name = options.new_name;
+  if (const char* why = request.invalid()) return context.fail("", Error{Code::usage, why});
+  ListSessions all;
+  all.user = options.user;
+  auto before =
+      context.session().run<SessionList>([&](Client& client) { return client.sessions(all); });
+  const auto renamed = context.session().run<RenamedUser>(
+      [&](Client& client) { return rename_user(client, options.user, options.new_name); });
+  if (!renamed) {
+    if (is_retryable(renamed.code())) context.say("run the same command again to finish it");
+    return context.fail("", renamed.error());
+  }
+  const Home& home = renamed->home;
+  if (!home.former.empty()) {
+    context.say("a removed user had this name; their files are in " + home.former + " now");
+  }
+  if (before && !context.json()) {
+    std::erase_if(before->sessions, [](const SessionView& one) {
+      return !one.token || one.share || !one.access_key.empty();
+    });
+    for (const std::string& line : ended_lines(before->sessions)) context.say(line);
+  }
+  return tell(context, renamed->reply,
+              "was " + options.user + ", and must log in again" +
+                  (home.path.empty() ? "" : "; the home is " + home.path + " now"));
+}
+
 int change(Context& context, ChangeUser request, const std::string& what,
            const FirstPassword& password = {}) {
   if (const char* why = request.invalid()) return context.fail("", Error{Code::usage, why});
@@ -195,6 +246,17 @@ int set_role(Context& context, const UserOptions& options) {
   request.set_role = true;
   request.role = options.role == "admin" ? UserRole::admin : UserRole::user;
   return change(context, request, std::string("is ") + name_of(request.role) + " now");
+}
+
+int set_source(Context& context, const UserOptions& options) {
+  ChangeUser request;
+  request.user = options.user;
+  request.source = options.source;
+  request.id = options.id;
+  return change(context, request,
+                "is the person in " + options.source + " with " +
+                    (options.id.empty() ? "this name" : "the id " + printable(options.id)) +
+                    " now");
 }
 
 int set_locked(Context& context, const UserOptions& options, bool locked) {
@@ -250,13 +312,21 @@ Option add_first_password(Command command, UserOptions& options) {
                         "file with the first password, - for stdin; else one is made up");
 }
 
+Option add_source_options(Command command, UserOptions& options) {
+  Option source = command.option("--source", options.source, "ldap or oidc: the user logs in there")
+                      .one_of({kLdapSource, kOidcSource});
+  command.option("--id", options.id, "entryUUID, objectGUID or sub; else the name counts")
+      .needs(source);
+  return source;
+}
+
 void declare_user_commands(Command dfsctl) {
   Command user = dfsctl.add_group("user", "the users, for administrators", {"dfsctl user list"});
   user.add("list", "all users; an ordinary user sees only their own row", {"dfsctl user list"})
       .runs(list_users);
   Command add = user.add("add", "add a user, with a home", {"dfsctl user add ada"});
   UserOptions& options = on_user(add, add_user);
-  add.flag("--admin", options.admin, "an administrator");
+  const Option admin = add.flag("--admin", options.admin, "an administrator");
   const Option home = add.flag("--home", options.home, "make the home also if the user is there");
   add.flag("--no-home", options.no_home, "make no directory in /home").excludes(home);
   add.option("--uid", options.uid, "the number; else the next one");
@@ -264,13 +334,21 @@ void declare_user_commands(Command dfsctl) {
       .repeatable()
       .delimiter(',');
   const Option password = add_first_password(add, options);
-  add.flag("--service", options.service, "an owner of tokens: no password and no home")
-      .excludes(home)
-      .excludes(password);
+  const Option service =
+      add.flag("--service", options.service, "an owner of tokens: no password and no home")
+          .excludes(home)
+          .excludes(password);
+  add_source_options(add, options).excludes(admin).excludes(password).excludes(service);
   Command reset =
       user.add("password", "give a user another first password", {"dfsctl user password ada"});
   add_first_password(reset, on_user(reset, reset_password));
   on_user(user.add("remove", "remove a user", {"dfsctl user remove ada"}), remove_user);
+  Command rename = user.add("rename", "give a user and the home another name",
+                            {"dfsctl user rename ada lovelace"});
+  rename.option("name", on_user(rename, give_new_name).new_name, "the new name").required();
+  Command bind = user.add("bind", "give a user to a person of a directory or a provider",
+                          {"dfsctl user bind --source ldap ada"});
+  add_source_options(bind, on_user(bind, set_source)).required();
   Command role =
       user.add("role", "say whether a user is an administrator", {"dfsctl user role ada admin"});
   role.option("role", on_user(role, set_role).role, "user or admin")

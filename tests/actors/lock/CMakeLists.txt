@@ -16,6 +16,8 @@ dfs_test_suite(lock
   sessions_test.cc
   targets_test.cc
   teams_test.cc
+  following_test.cc
+  people_test.cc
   throttle_test.cc
   upkeep_test.cc
   users_test.cc

@@ -37,6 +37,25 @@ TEST_SUITE("cli") {
     CHECK(users.find("ada").code() == Code::login_needed);
   }
 
+  TEST_CASE("digits mean the user with that name or that uid, and never one of two") {
+    const std::vector<UserName> all = {
+        {"4711", 2001, 100}, {"1001", 2002, 100}, {"ada", 1001, 1001}};
+    UserDirectory users([&](const GetUserNames& request) -> Result<UserNames> {
+      UserNames found;
+      for (const UserName& user : all) {
+        if (request.uids == std::vector{user.uid} || request.users == std::vector{user.user}) {
+          found.names.push_back(user);
+        }
+      }
+      return found;
+    });
+    CHECK(users.meant_uid("4711", 4711).value() == 2001);
+    CHECK(users.meant_uid("2001", 2001).value() == 2001);
+    CHECK(users.meant_uid("7", 7).value() == 7);
+    CHECK(users.meant_uid("1001", 1001).code() == Code::usage);
+    CHECK(users.find_group("4711").code() == Code::not_found);  // gid 100 is that of many
+  }
+
   TEST_CASE("a user is found by name, and nobody else") {
     UserDirectory users([](const GetUserNames& request) -> Result<UserNames> {
       UserNames found;

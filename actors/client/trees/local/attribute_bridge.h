@@ -11,7 +11,7 @@ namespace dfs::trees {
 class AttributeBridge {
  public:
   AttributeBridge(Job& job, AttributeChoice its_choice)
-      : choice(its_choice), owners(job.client), job_(job) {}
+      : choice(its_choice), owners(job.client, !its_choice.numeric), job_(job) {}
 
   Task<Told> told(FileType type, LocalAttributes local);
   Task<LocalAttributes> local(FileType type, Told told);

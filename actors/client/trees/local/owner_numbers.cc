@@ -58,7 +58,7 @@ Task<uint32_t> OwnerNumbers::number_there(Owner kind, uint32_t id) {
   const UserNames found = DFS_AWAIT(ask(request));
   if (!found.groups.empty()) co_return found.groups.front().gid;
   for (const UserName& user : found.names) {
-    if (user.user == *name) co_return kind == Owner::user ? user.uid : user.gid;
+    if (user.user == *name && (kind == Owner::user || user.gid == user.uid)) co_return user.uid;
   }
   co_return id;
 }
@@ -70,7 +70,7 @@ Task<uint32_t> OwnerNumbers::number_here(Owner kind, uint32_t id) {
   const UserNames found = DFS_AWAIT(ask(request));
   std::string name = found.groups.empty() ? "" : found.groups.front().group;
   for (const UserName& user : found.names) {
-    if (user.uid == id && (kind == Owner::user || user.gid == id)) name = user.user;
+    if (name.empty() && user.uid == id && (kind == Owner::user || user.gid == id)) name = user.user;
   }
   if (name.empty()) co_return id;
   const auto look_up = [kind, name] { return local_number(kind, name); };
@@ -79,7 +79,7 @@ Task<uint32_t> OwnerNumbers::number_here(Owner kind, uint32_t id) {
 }
 
 Task<uint32_t> OwnerNumbers::translate(Owner kind, uint32_t id, bool to_cluster) {
-  if (id == 0) co_return id;  // root is the same everywhere, whatever its name
+  if (id == 0 || !by_name_) co_return id;  // root is the same everywhere, whatever its name
   const std::tuple key(kind, id, to_cluster);
   while (looking_ && !known_.contains(key)) DFS_AWAIT(looked_.wait());
   if (!known_.contains(key)) {

@@ -13,7 +13,8 @@ enum class Owner : uint8_t { user, group };
 // Looks each number up once. In the cluster, a private group has the name of its user.
 class OwnerNumbers {
  public:
-  explicit OwnerNumbers(Client& client) : client_(client) {}
+  // Without `by_name`, all numbers stay.
+  OwnerNumbers(Client& client, bool by_name) : client_(client), by_name_(by_name) {}
 
   // `to_cluster`: `id` is a number of this machine, and the result is that of the cluster.
   Task<uint32_t> translate(Owner kind, uint32_t id, bool to_cluster);
@@ -25,6 +26,7 @@ class OwnerNumbers {
   Task<UserNames> ask(GetUserNames request);
 
   Client& client_;
+  const bool by_name_;
   std::map<std::tuple<Owner, uint32_t, bool>, uint32_t> known_;
   bool looking_ = false;  // other flows wait meanwhile, because they mostly want the same number
   Signal looked_;
