@@ -9,7 +9,7 @@ from .comparison import Comparison
 from .generator import DIRECTORY, FILE, NAMES, USERS, Calls, Generator, Move
 from .program import ROOT_USER, Call
 from .reference import Reference
-from .rig import MACHINES, Rig
+from .rig import MACHINES, PATIENT_HEADS, Rig
 from .runner import Mode
 
 MOVES = 100
@@ -109,8 +109,8 @@ class OneMount(Mode):
 
     def __init__(self, t: Context, *options: str, program: str | None = None,
                  cluster: Cluster | None = None, top: str = "/") -> None:
-        self.rig = Rig(t, cluster or t.cluster(storages=1, replicas=1), *options, top=top,
-                       program=program)
+        cluster = cluster or t.cluster(storages=1, replicas=1, settings=PATIENT_HEADS)
+        self.rig = Rig(t, cluster, *options, top=top, program=program)
         self._has_tmpfile = has_tmpfile(self.rig.mounts["A"].directory)
         if not self._has_tmpfile:
             t.note("without O_TMPFILE, which this mount or kernel lacks")

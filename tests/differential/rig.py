@@ -14,6 +14,8 @@ from .worker import Worker
 
 EXT4_MAGIC = b"ef53"
 REQUESTS_FOR_LEASE = 32  # actors/mount/heads/lease_wishes.h
+# A mount that a slow machine keeps waiting must not lose its locks and its deleted open files.
+PATIENT_HEADS = "[head]\nmount-lease = 60s\n"
 MACHINES = ("A", "B")
 WITNESS = "C"  # it first looks at a folder when all is closed, so it has nothing in its caches
 

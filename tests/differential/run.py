@@ -35,10 +35,12 @@ class Session:
     @contextlib.contextmanager
     def _runner(self, mode: type[Mode]) -> Iterator[Runner]:
         """On a new cluster. A failure of the cluster or a hanging call ends only this block."""
-        context = Context(self._options.bin, full=False)
+        context, failed_before = Context(self._options.bin, full=False), self.failed
         try:
             try:
                 yield Runner(mode(context, *self._mount_options), self._options.without)
+                if self.failed > failed_before:
+                    print(*(f"# {line}" for line in context.logs()), sep="\n", flush=True)
             except Failed as failure:
                 raise Failed("\n".join([str(failure), *context.logs()])) from failure
             finally:

@@ -14,7 +14,7 @@ from .program import Call
 from .promises import Promise, Promises
 from .reference import Reference
 from .results import Error, Status, expect
-from .rig import MACHINES, Rig
+from .rig import MACHINES, PATIENT_HEADS, Rig
 from .runner import Mode
 
 MOVES = 70
@@ -240,7 +240,7 @@ class TwoMounts(Mode):
     name = "two-mounts"
 
     def __init__(self, t: Context, *options: str) -> None:
-        cluster = s3_cluster(t)
+        cluster = s3_cluster(t, settings=PATIENT_HEADS)
         s3 = s3_of(administrator(cluster))
         s3.put(f"/{BUCKET}")
         self._rig = Rig(t, cluster, *options, top=f"/s3/{BUCKET}", doors=DOORS)

@@ -11,6 +11,7 @@ from support import ROOT, Failed, check, check_equal, read_bytes, test, write_by
 sys.path.append(os.path.join(ROOT, "tests"))
 from differential.linux import PAGE_BYTES, Mapping  # noqa: E402
 from differential.one_mount import OneMount  # noqa: E402
+from differential.rig import PATIENT_HEADS  # noqa: E402
 from differential.runner import Runner  # noqa: E402
 
 SEEDS = 2
@@ -68,7 +69,7 @@ def check_append_to_privileged_program(mount, _):
 @test
 def pages_and_random_calls_are_right_on_this_kernel(t):
     need_fuse()
-    cluster = t.cluster(storages=1, replicas=1, settings="[head]\nmount-lease = 60s\n")
+    cluster = t.cluster(storages=1, replicas=1, settings=PATIENT_HEADS)
     for options in ([], ["write-back"]):
         top = f"/mode-{len(options)}"
         cluster.ctl("mkdir", top)
