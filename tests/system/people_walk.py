@@ -452,7 +452,7 @@ def walk(t, seed, rounds):
     plan = ["step_add_entry", "step_add_entry", "step_add_group_entry", "step_share_by_mode"]
     for _ in range(rounds):
         plan += walker.random.sample(kinds, len(kinds))
-    plan += ["step_add_entry", "step_add_local_user"]
+    plan += ["step_add_entry", "step_add_local_user", *["step_add_group_entry"] * 2]
     taken, waiting = [], []
     for name in plan:
         for each in [name, *(other for other in waiting if other != name)]:
