@@ -7,9 +7,11 @@
 #include "actors/monitor/monitor.h"
 #include "actors/monitor/operation_table.h"
 #include "actors/monitor/tree/former_homes.h"
+#include "actors/monitor/tree/policy_principals.h"
 #include "actors/monitor/tree/versioned_rows.h"
 #include "actors/replica/perform.h"
 #include "messages/doors/joined.h"
+#include "messages/doors/principals.h"
 
 namespace dfs {
 
@@ -62,6 +64,11 @@ Outcome MonitorMachine::apply_for_lock(const Command& command, Batch& batch) {
   lock_.set_voters(cluster_.voters());
   Batch changes;
   Outcome outcome = lock_.apply(command, lock_rows_, changes);
+  if (cluster_.level() >= kPrincipalsLevel) {
+    if (const Result<void> kept = keep_former_names(table_, changes, batch); !kept) {
+      return {Type::Error, encode(ErrorReply::of(kept.error())), kept.error()};
+    }
+  }
   lock_rows_.add(changes, batch);
   return outcome;
 }

@@ -1,5 +1,6 @@
 #include "messages/doors/principals.h"
 
+#include <algorithm>
 #include <charconv>
 #include <functional>
 
@@ -131,6 +132,11 @@ std::vector<Mention> mentions_in(std::string_view policy) {
   return all;
 }
 
+bool has_user_name_variable(std::string_view policy) {
+  const Result<std::string> bytes = msgpack_of(policy);
+  return bytes && bytes->find(kUserNameVariable) != bytes->npos;
+}
+
 std::string with_principals(std::string_view policy,
                             const std::map<std::string, Principal>& others) {
   if (others.empty()) return std::string(policy);
@@ -143,6 +149,26 @@ std::string with_principals(std::string_view policy,
 std::optional<uint32_t> BoundPrincipals::id_of(const Principal& principal) const {
   const auto found = ids.find(principal.arn());
   return found == ids.end() ? std::nullopt : id_in(found->second);
+}
+
+// A user who has taken a kept name must not get its keys by a further rename.
+void BoundPrincipals::note_rename(uint32_t uid, const std::string& former_name) {
+  if (kept_names.contains(std::to_string(uid))) return;
+  has_too_many_renames = has_too_many_renames || kept_names.size() == kKeptNamesMax;
+  if (has_too_many_renames) return;
+  const std::string kept = name_in_keys(uid, former_name).value_or("");
+  kept_names[std::to_string(uid)] = kept;
+}
+
+std::optional<std::string> BoundPrincipals::name_in_keys(uint32_t uid,
+                                                         const std::string& present_name) const {
+  const auto own = kept_names.find(std::to_string(uid));
+  if (own != kept_names.end()) {
+    return own->second.empty() ? std::nullopt : std::optional(own->second);
+  }
+  const auto is_mine = [&](const auto& kept) { return kept.second == present_name; };
+  if (has_too_many_renames || std::ranges::any_of(kept_names, is_mine)) return std::nullopt;
+  return present_name;
 }
 
 }  // namespace dfs

@@ -14,6 +14,7 @@
 namespace dfs {
 
 inline constexpr uint32_t kPrincipalsLevel = 11;
+inline constexpr size_t kKeptNamesMax = 1000;
 inline constexpr std::string_view kUserNameVariable = "${aws:username}";
 
 enum class PrincipalKind : uint8_t { user, group, account };
@@ -39,6 +40,7 @@ struct Mention {
 };
 // Empty if `policy` is no JSON.
 std::vector<Mention> mentions_in(std::string_view policy);
+bool has_user_name_variable(std::string_view policy);
 // The policy with other principals in the place of those whose arn() is a key of `others`.
 std::string with_principals(std::string_view policy,
                             const std::map<std::string, Principal>& others);
@@ -48,7 +50,13 @@ struct BoundPrincipals {
   std::map<std::string, std::string> ids = {};  // by arn(); a name without one means nobody
   int64_t bound_ms = 0;
   std::optional<uint32_t> id_of(const Principal& principal) const;
-  DFS_FIELDS(ids, bound_ms)
+  // The users who were renamed since: by uid, the name that kUserNameVariable keeps for them.
+  std::map<std::string, std::string> kept_names = {};
+  bool has_too_many_renames = false;
+  void note_rename(uint32_t uid, const std::string& former_name);
+  // Nothing if the keys with this name are those of a renamed user.
+  std::optional<std::string> name_in_keys(uint32_t uid, const std::string& present_name) const;
+  DFS_FIELDS(ids, bound_ms, kept_names, has_too_many_renames)
 };
 
 }  // namespace dfs

@@ -38,14 +38,18 @@ void add_listing(Facts& facts, const Call& call) {
   }
 }
 
-// The keys under a name are those of the user who had that name when the policy was stored.
-Task<Result<bool>> has_name_of_another(const Call& call) {
+// The keys under a name stay those of its first user, until the policy is stored again. Empty if
+// the asker has no name in this sense.
+Task<Result<std::string>> name_in_keys_of(const Call& call) {
   const BucketRules& rules = *call.rules;
+  const Session& asker = *call.signer.session;
   if (!rules.principals || !rules.policy || !rules.policy->has_variable(kUserNameVariable)) {
-    co_return false;
+    co_return asker.user;
   }
+  const std::string name = rules.principals->name_in_keys(asker.uid, asker.user).value_or("");
+  if (name != asker.user) co_return name;
   DFS_AWAIT_VALUE(const int64_t taken_ms, call.signers.name_taken_over_ms(call.signer.session));
-  co_return taken_ms > rules.principals->bound_ms;
+  co_return taken_ms > rules.principals->bound_ms ? "" : name;
 }
 
 }  // namespace
@@ -72,8 +76,8 @@ Task<Result<Facts>> facts_of_request(const Call& call, std::string action) {
   if (asker.user.empty()) co_return facts;
   facts[kUserNameFact] = asker.user;
   facts[kUserIdFact] = facts[std::string(kUserIdVariable)] = std::to_string(asker.uid);
-  DFS_AWAIT_VALUE(const bool is_taken_over, has_name_of_another(call));
-  if (!is_taken_over) facts[std::string(kUserNameVariable)] = asker.user;
+  DFS_AWAIT_VALUE(const std::string name, name_in_keys_of(call));
+  if (!name.empty()) facts[std::string(kUserNameVariable)] = name;
   co_return facts;
 }
 

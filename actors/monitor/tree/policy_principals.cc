@@ -33,10 +33,11 @@ class PrincipalFinder {
   }
 
  private:
-  Result<bool> is_given_out(uint32_t number, bool also_to_group) {
+  Result<bool> is_given_out(uint32_t number, bool to_group) {
     DFS_VALUE(const auto user, rows_.get<lock::UidRow>(kLockRows + lock::keys::uid(number)));
     DFS_VALUE(const auto group, rows_.get<lock::GidRow>(kLockRows + lock::keys::gid(number)));
-    return user || (group && also_to_group);
+    if (!to_group) return user.has_value();
+    return group || (user && !user->without_group);
   }
 
   // The private group of a user has the name and the number of that user.
@@ -122,7 +123,60 @@ Result<void> bind_policy(PrincipalFinder& finder, int64_t now_ms, Unclear unclea
   return {};
 }
 
+struct RenamedUser {
+  uint32_t uid = 0;
+  std::string former_name;
+  int64_t taken_over_ms = 0;  // when the user got that name from a removed one; 0: it was new
+};
+
+Result<int64_t> taken_over_ms(Rows& rows, uint32_t uid, const std::string& name) {
+  bool had_another = false;
+  const std::string prefix = kLockRows + std::string(1, lock::keys::kUid);
+  DFS_CHECK(rows.scan(prefix, after_prefix(prefix), [&](std::string_view key, auto value) {
+    const auto holder = decode<lock::UidRow>(value);
+    had_another = holder && holder->user == name && read_u32(key, prefix.size()) != uid;
+    return !had_another;
+  }));
+  if (!had_another) return int64_t{0};
+  DFS_VALUE(const auto user, rows.get<lock::UserRow>(kLockRows + lock::keys::user(name)));
+  return user && user->uid == uid ? user->created_ms : int64_t{INT64_MAX};
+}
+
+Result<std::vector<RenamedUser>> renames_in(Rows& rows, const Batch& of_lock) {
+  std::vector<RenamedUser> renames;
+  for (const auto& [key, value] : of_lock.changes()) {
+    if (key[0] != lock::keys::kUid || !value) continue;
+    DFS_VALUE(const auto before, rows.get<lock::UidRow>(kLockRows + key));
+    DFS_VALUE(const lock::UidRow now, decode<lock::UidRow>(*value));
+    if (!before || before->user == now.user) continue;
+    RenamedUser& renamed = renames.emplace_back(RenamedUser{read_u32(key, 1), before->user});
+    DFS_VALUE(renamed.taken_over_ms, taken_over_ms(rows, renamed.uid, renamed.former_name));
+  }
+  return renames;
+}
+
 }  // namespace
+
+Result<void> keep_former_names(Table& table, const Batch& of_lock, Batch& batch) {
+  Rows rows(table);
+  DFS_VALUE(const std::vector<RenamedUser> renames, renames_in(rows, of_lock));
+  if (renames.empty()) return {};
+  DFS_VALUE(const auto all, rows.first_keys(std::string(1, keys::kBucket), SIZE_MAX));
+  for (const std::string& key : all) {
+    DFS_VALUE(BucketRow row, rows.require<BucketRow>(key));
+    const auto ids = row.documents.find(document::kPrincipals);
+    if (ids == row.documents.end()) continue;
+    if (!has_user_name_variable(row.documents[document::kPolicy])) continue;
+    DFS_VALUE(BoundPrincipals bound, decode<BoundPrincipals>(ids->second));
+    for (const RenamedUser& renamed : renames) {
+      const bool has_no_keys = renamed.taken_over_ms > bound.bound_ms;
+      bound.note_rename(renamed.uid, has_no_keys ? "" : renamed.former_name);
+    }
+    ids->second = encode_row(bound);
+    batch.put(key, encode_row(row));
+  }
+  return {};
+}
 
 Result<void> bind_new_policy(VersionedRows& rows, BucketDocuments& documents) {
   if (rows.level() < kPrincipalsLevel) return {};

@@ -13,5 +13,8 @@ Result<void> bind_new_policy(VersionedRows& rows, BucketDocuments& documents);
 // For the entry that raises the level. No name can change before that entry, so it binds all
 // policies at once. A name that means nobody stays so.
 Result<void> bind_stored_policies(VersionedRows& rows);
+// `of_lock`: what a command changes in the rows of the lock actor. If it renames a user, each
+// policy with ${aws:username} keeps the former name for that user. `batch` gets those rows.
+Result<void> keep_former_names(Table& table, const Batch& of_lock, Batch& batch);
 
 }  // namespace dfs

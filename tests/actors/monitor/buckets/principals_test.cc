@@ -5,6 +5,7 @@
 
 #include "actors/lock/rows.h"
 #include "actors/monitor/tree/former_homes.h"
+#include "actors/monitor/tree/policy_principals.h"
 #include "tests/actors/monitor/buckets/bucket_machine.h"
 
 namespace dfs {
@@ -29,8 +30,22 @@ struct PeopledBucket : BucketMachine {
   void add_person(const std::string& called, uint32_t uid) {
     lock::UserRow person;
     person.uid = person.gid = uid;
+    person.created_ms = time_ms += 1000;
     put_lock_row(lock::keys::uid(uid), encode(lock::UidRow{called}));
     put_lock_row(lock::keys::user(called), encode(person));
+  }
+
+  void rename_person(uint32_t uid, const std::string& called) {
+    Batch of_lock;
+    of_lock.put(lock::keys::uid(uid), encode(lock::UidRow{called}));
+    Batch batch;
+    REQUIRE(keep_former_names(*table, of_lock, batch).ok());
+    REQUIRE(table->write(batch, Durability::later).ok());
+    add_person(called, uid);
+  }
+  std::string name_in_keys(uint32_t uid, const std::string& called) {
+    const auto bound = must(decode<BoundPrincipals>(documents().at(document::kPrincipals)));
+    return bound.name_in_keys(uid, called).value_or("none");
   }
 
   static std::string naming(const std::string& principal, const std::string& effect = "Deny") {
@@ -118,6 +133,33 @@ TEST_SUITE("monitor") {
     CHECK(s3.bound_id("Zoe@example.org") == 1002);
     CHECK(s3.bound_id("gone") == 0);
     CHECK(s3.documents().at(document::kPolicy) == policy);
+  }
+
+  TEST_CASE("principals: the keys under a name stay those of a renamed user") {
+    PeopledBucket s3;
+    const std::string homes = R"({"Statement":{"Resource":"bucket/${aws:username}/*"}})";
+    REQUIRE(s3.set_policy(homes) == Code::ok);
+    s3.rename_person(1001, "evi");
+    s3.rename_person(1001, "eve");
+    CHECK(s3.name_in_keys(1001, "eve") == "Eva");
+    CHECK(s3.name_in_keys(1002, "zoe@example.org") == "zoe@example.org");
+    uint32_t uid = 1004;
+    for (const char* taken : {"Eva", "gone"}) {
+      s3.add_person(taken, ++uid);
+      s3.rename_person(uid, std::string("later-") + taken);
+      CHECK_MESSAGE(s3.name_in_keys(uid, "later") == "none", taken);
+    }
+    CHECK(s3.name_in_keys(1009, "Eva") == "none");
+    REQUIRE(s3.set_policy(homes) == Code::ok);
+    CHECK(s3.name_in_keys(1001, "eve") == "eve");
+
+    BoundPrincipals many;
+    for (uid = 1; uid <= kKeptNamesMax; ++uid) many.note_rename(uid, std::to_string(uid));
+    CHECK(many.name_in_keys(0, "ada") == "ada");
+    many.note_rename(uid, "one more");
+    CHECK(many.kept_names.size() == kKeptNamesMax);
+    CHECK(many.name_in_keys(1, "new") == "1");
+    CHECK(!many.name_in_keys(0, "ada"));
   }
 
   TEST_CASE("principals: other names replace only principals") {
