@@ -33,6 +33,7 @@ SUITE_SECONDS_MAX = 240  # a mutant may well make a test wait for ever
 SUITES = [
     ("test_raft", "test_raft", ["--abort-after=1"]),
     ("test_replica", "test_replica", ["--abort-after=1"]),
+    ("test_gateway", "test_gateway", ["--abort-after=1"]),
     ("test_sim_group", "test_sim_group", ["--abort-after=1"]),
     ("test_monitor", "test_monitor", ["--abort-after=1"]),
     ("test_mount", "test_mount", ["--abort-after=1"]),
