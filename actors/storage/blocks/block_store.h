@@ -321,6 +321,7 @@ class BlockStore {
   bool reclaiming_ = false;
   bool full_ = false;
   uint64_t full_until_bytes_ = 0;  // no longer full when so much is available
+  Instant refused_at_;
   bool refreshing_ = false;
   DiskSpace space_;
   uint32_t jobs_ = 0;

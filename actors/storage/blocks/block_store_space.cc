@@ -21,6 +21,9 @@ constexpr uint64_t kHeadRoomPart = 16;  // of a small disk
 // A node preallocates at most this part of what is free: other nodes may be on the same disk.
 constexpr uint64_t kPreallocatedPart = 4;
 
+// A node is full for all writers after it has refused one. Smaller blocks may still fit.
+constexpr Duration kRefusalCounts = std::chrono::minutes(1);
+
 Error no_space(uint64_t bytes, uint64_t available) {
   return {Code::no_space,
           "a block of " + std::to_string(bytes) + " bytes does not fit: this node has " +
@@ -83,6 +86,7 @@ uint64_t BlockStore::available_bytes(bool repair) const {
 void BlockStore::refused(uint64_t bytes, bool repair) {
   if (repair) return;
   bytes = std::max(bytes, capacity() / 100);
+  refused_at_ = bus_.now();
   full_until_bytes_ = full_ ? std::min(full_until_bytes_, bytes) : bytes;
   if (std::exchange(full_, true)) return;
   const uint64_t available = available_bytes(false);
@@ -102,6 +106,7 @@ void BlockStore::note_space() {
   review_reuse();
   const uint64_t available = available_bytes(false);
   if (available == 0) refused(kBlockBytesMin, false);
+  if (bus_.now() - refused_at_ >= kRefusalCounts) full_until_bytes_ = capacity() / 100;
   if (!full_ || available < full_until_bytes_) return;
   full_ = false;
   bus_.log(Level::info, "disk has space again", {{"available_bytes", available}});

@@ -38,6 +38,18 @@ TEST_SUITE("storage") {
     CHECK(f.put({3, 200, 1}, content(200, kPartBytes)).ok());
   }
 
+  TEST_CASE("one block that is too large keeps small blocks away for a minute only") {
+    StoreFixture f({.directory = "/data", .segment_bytes = 4 << 20, .capacity_bytes = 16 << 20});
+    REQUIRE(f.start());
+    CHECK(f.put({3, 0, 1}, content(0, kPartBytes), 32 << 20).code() == Code::no_space);
+    for (const bool accepts : {false, true}) {
+      f.bus->advance(std::chrono::seconds(31));
+      f.store->refresh_space();
+      f.settle();
+      CHECK(f.store->stats().accepts_writes == accepts);
+    }
+  }
+
   TEST_CASE("a file system without space refuses blocks, and takes them when there is space") {
     StoreFixture f;
     f.disk.capacity_bytes = 12 << 20;
