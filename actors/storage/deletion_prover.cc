@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 namespace dfs::storage {
 
@@ -107,6 +108,13 @@ void DeletionProver::touch(GroupId group, ObjectId object) {
     open->erase(open->lower_bound({group, object}),
                 open->upper_bound({group, object == 0 ? UINT64_MAX : object}));
   }
+}
+
+void DeletionProver::map_changed() {
+  for (const auto& [group, epoch] : std::exchange(epochs_, {})) {
+    if (!check_epoch(group, epoch)) touch(group, 0);
+  }
+  for (const GroupView& group : membership_.map().groups) epochs_[group.group] = group.epoch;
 }
 
 Task<Result<DeletionProver::Proven>> DeletionProver::surplus(GroupId group,

@@ -13,6 +13,7 @@
 //
 // An object may move back into a group, and a write then accepts the block that is still here. So
 // the verdicts stray and moved end when a write or a fill for the block arrives after the question.
+// They also end with a new epoch of the block's group, because a restore may make it the home.
 //
 // A bad copy is replaced, and then freed, by the engine itself. Whoever does not answer in time,
 // knows an older map, or holds other content counts as if it had nothing.
@@ -79,6 +80,7 @@ class DeletionProver {
   Task<Result<Judged>> judge(std::vector<BlockView> blocks);
   // A write arrives for this object; with 0, a fill for the whole group.
   void touch(GroupId group, ObjectId object);
+  void map_changed();
   // Which of at most kCopyChecksMax live blocks of one group are surplus here. `invalid` when this
   // node is a member of the group or leaves it; `busy` while the members are not complete;
   // `stale_map` when this node and the monitor do not know the same epoch of the group.
@@ -118,6 +120,7 @@ class DeletionProver {
   Membership& membership_;
   Verifier& verifier_;
   std::vector<std::weak_ptr<Untouched>> questions_;
+  std::map<GroupId, Epoch> epochs_;  // of the last map
 };
 
 }  // namespace dfs::storage

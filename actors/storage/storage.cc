@@ -147,6 +147,7 @@ struct Storage::State {
     store.place_by([this](GroupId group) { return membership.class_of(group); });
     // Old writes end first: who asks from here on is told that this node knows the map.
     membership.on_map([this] { uploads.map_changed(); });
+    membership.on_map([this] { prover.map_changed(); });
     membership.on_map([this] { reclaimer.map_changed(); });
     membership.on_map([this] { pools.map_changed(); });
   }

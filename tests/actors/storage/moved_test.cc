@@ -131,6 +131,28 @@ TEST_SUITE("storage") {
     REQUIRE(left.size() == 1);
     CHECK(left[0].object == 3);
   }
+
+  TEST_CASE("the verdict moved does not hold after a restore, which gives each group a new epoch") {
+    Moved nodes(1, {});
+    REQUIRE(nodes.put(3, 2, nodes.block));
+    for (const NodeId node : {1, 2}) REQUIRE(nodes.put(node, 2, nodes.block, 0, kHome));
+    FakeMonitor& monitor = *nodes.monitor;
+    monitor.holds_verdicts = true;
+    const auto answer = [&] {
+      nodes.world.run_until([&] { return !monitor.held_verdicts.empty(); }, seconds(5));
+      REQUIRE(monitor.held_verdicts.size() == 1);
+      return std::exchange(monitor.held_verdicts, {}).front();
+    };
+    nodes.begin_to_ask(3, FreeBlocks{{{2, {Nodes::kGroup}}}});
+    REQUIRE(monitor.bus.reply(answer()));
+    Envelope verdict = answer();
+    monitor.holds_verdicts = false;
+    monitor.judge = [](const BlockName&) { return BlockVerdict{Verdict::live}; };
+    nodes.set_group({3});
+    nodes.world.run_for(seconds(1));
+    REQUIRE(monitor.bus.reply(std::move(verdict)));
+    CHECK(nodes.is_kept());
+  }
 }
 
 }  // namespace dfs::reclaiming

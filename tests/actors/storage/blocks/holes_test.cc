@@ -26,10 +26,10 @@ TEST_SUITE("storage") {
     const uint64_t before = f.disk.used_bytes();
     std::string bytes = content(1, 8 * kPartBytes);
     blank(bytes, kPartBytes, 4 * kPartBytes);
-    blank(bytes, 6 * kPartBytes + 3 * kChunkBytes, 5 * kChunkBytes);
-    blank(bytes, 7 * kPartBytes + 100, 2 * kChunkBytes);  // one whole chunk
+    blank(bytes, 6 * kPartBytes + 3 * storage::kChunkBytes, 5 * storage::kChunkBytes);
+    blank(bytes, 7 * kPartBytes + 100, 2 * storage::kChunkBytes);  // one whole chunk
     REQUIRE(f.put(kHoleKey, bytes));
-    CHECK(f.disk.used_bytes() == before - 4 * kPartBytes - 6 * kChunkBytes);
+    CHECK(f.disk.used_bytes() == before - 4 * kPartBytes - 6 * storage::kChunkBytes);
     CHECK(*f.get(kHoleKey) == bytes);
     f.disk.restart();
     REQUIRE(f.start());
@@ -48,9 +48,9 @@ TEST_SUITE("storage") {
     CHECK(f.disk.used_bytes() == before - kPartBytes);
     before = f.disk.used_bytes();
     std::string bytes = content(2, kPartBytes);
-    blank(bytes, kPartBytes - kChunkBytes, kChunkBytes);
+    blank(bytes, kPartBytes - storage::kChunkBytes, storage::kChunkBytes);
     REQUIRE(f.put({7, 1, 1}, bytes));
-    CHECK(f.disk.used_bytes() == before - kChunkBytes);
+    CHECK(f.disk.used_bytes() == before - storage::kChunkBytes);
     CHECK(*f.get(kHoleKey) == std::string(kPartBytes - 5, '\0'));
     CHECK(*f.get({7, 1, 1}) == bytes);
   }
