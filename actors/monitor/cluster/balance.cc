@@ -208,13 +208,15 @@ class Balance {
     return std::nullopt;
   }
 
+  // There may be room for one exchange only. So the member with the least room goes first.
   void relieve_full() {
     for (Group& group : groups_) {
-      for (const NodeId node : group.is.hopeless) {
-        const auto out = std::find_if(group.members.begin(), group.members.end(),
-                                      [&](size_t each) { return nodes_[each].is.node == node; });
-        if (is_enough() || out == group.members.end()) continue;
-        for (const size_t in : by_fullness()) {
+      if (group.is.hopeless.empty()) continue;
+      const std::vector<size_t> order = by_fullness();
+      for (auto out = order.rbegin(); out != order.rend() && !is_enough(); ++out) {
+        const bool is_hopeless = std::ranges::count(group.is.hopeless, nodes_[*out].is.node) > 0;
+        if (!is_hopeless || !group.has(*out)) continue;
+        for (const size_t in : order) {
           if (group.has(in) || !has_room(group, in)) continue;
           if (shared(group, in, *out) > shared(group, *out, *out)) continue;
           exchange(group, *out, in);

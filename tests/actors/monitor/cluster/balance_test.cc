@@ -175,6 +175,18 @@ TEST_CASE("a member that lacks blocks and has no room for them is replaced first
   CHECK(changes[0].members == std::vector<NodeId>{1, 3});
 }
 
+TEST_CASE("of two members without room, the fuller one is replaced") {
+  Room room;
+  for (int i = 0; i < 3; ++i) room.add_node(100 * kGiB, i == 2);
+  room.add_groups(1, kGiB, {1, 2});
+  room.nodes[1].others = 90 * kGiB;
+  room.groups[0].free = false;
+  room.groups[0].hopeless = {1, 2};
+  const auto changes = balance(room.nodes, room.groups, {0.10, false, true}, 8);
+  REQUIRE(changes.size() == 1);
+  CHECK(changes[0].members == std::vector<NodeId>{1, 3});
+}
+
 TEST_CASE("members that share a host part when there is another one, and never come to share one") {
   Room room;
   for (int i = 0; i < 4; ++i) room.add_node(100 * kGiB).host = i < 2 ? "a" : i == 2 ? "b" : "c";

@@ -3,7 +3,9 @@
 
 #include <doctest/doctest.h>
 
+#include "actors/monitor/rows/rows.h"
 #include "messages/crypto/join_token.h"
+#include "messages/tasks.h"
 #include "tests/actors/monitor/test_monitor.h"
 
 namespace dfs {
