@@ -163,6 +163,25 @@ Result<void> end_all_tickets(PendingRows& rows, const std::string& name, UserRow
   return {};
 }
 
+// Tokens, keys and links of other users for a path in the home would open the next home there.
+Result<void> end_sessions_in_home(PendingRows& rows, const EditUser& command) {
+  const std::string prefix(1, keys::kSession);
+  const std::string home = "/home/" + command.user + "/";
+  std::vector<uint64_t> numbers;
+  DFS_CHECK(rows.scan(prefix, after_prefix(prefix), [&](auto key, auto value) {
+    const auto session = decode<SessionRow>(value);
+    if (session && session->user != command.user && (session->below + "/").starts_with(home)) {
+      numbers.push_back(read_u64(key, prefix.size()));
+    }
+    return true;
+  }));
+  for (const uint64_t number : numbers) {
+    const Result<LogOutReply> ended = finish_sessions(rows, {number, true, command.origin});
+    if (!ended && ended.code() != Code::not_found) return ended.error();
+  }
+  return {};
+}
+
 }  // namespace
 
 Ticket session_ticket(const UsersRow& all, const UserRow& user, uint64_t number,
@@ -252,6 +271,7 @@ Result<void> end_all(PendingRows& rows, const std::string& name, UserRow& user, 
 // A ticket has the name, and the next user of that name must not share it. So all tickets end.
 // Gateways fetch new ones for keys and links.
 Result<void> rename_sessions(PendingRows& rows, const EditUser& command, UserRow& user) {
+  if (command.moves_home) DFS_CHECK(end_sessions_in_home(rows, command));
   DFS_VALUE(std::vector<Mark> sessions, sessions_of(rows, command.user));
   if (sessions.empty()) return {};
   DFS_VALUE(const Ended before, ended_of(rows, command.user));

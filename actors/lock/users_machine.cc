@@ -264,6 +264,11 @@ Result<UserReply> edit_user(PendingRows& rows, const EditUser& command) {
     user->failures = 0;
   }
   if (!command.source.empty()) {
+    if (command.subject.empty() && !user->outside_name.empty()) {
+      return Error{Code::invalid, command.user + " has the name " + user->outside_name + " in " +
+                                      user->source + ", so another person may have this one; " +
+                                      "rename the user first, or give --id"};
+    }
     user->source = command.source;
     DFS_CHECK(bind_user(rows, command.user, *user, command.subject));
   }

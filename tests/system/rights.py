@@ -244,7 +244,9 @@ def blocks_are_for_those_with_a_grant(t):
     grant = plans[0]["grant"]
     check_equal(write(b""), "missing", "no grant")
     check_equal(write(plans[1]["grant"]), "object", "another's grant")
-    check_equal(write(grant[:-1] + bytes([grant[-1] ^ 1])), "forged", "a forged grant")
+    at = grant.index(b"expires_ms") + len(b"expires_ms") + 5  # so neither tag nor signature fits
+    check_equal(write(grant[:at] + bytes([grant[at] ^ 1]) + grant[at + 1:]), "forged",
+                "a forged grant")
     check_equal(write(grant), OK, "the grant")
     commit = {"path": "/file", "size": 1, "crc32c": 0xC1D04330, "layout": {
         "object": plans[0]["object"], "block_bytes": plans[0]["block_bytes"], "overrides": [],

@@ -100,7 +100,7 @@ Task<Result<std::string>> with_present_names(const Call& call, std::string polic
       const std::optional<uint32_t> id = bound.id_of(written);
       if (!id || id == id_as_name(written)) continue;
       const std::string name = present_name(names, written.is_group(), *id);
-      if (folded_name(name) == folded_name(written.name)) continue;
+      if (name == written.name) continue;
       others[written.arn()] = {written.kind, name.empty() ? std::to_string(*id) : name};
     }
   }

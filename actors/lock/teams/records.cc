@@ -129,6 +129,10 @@ class RecordPlacer {
       // Each cluster begins with an administrator of its own.
       if (!lives && (!user || record.uid == kAdminUid)) return RecordOutcome();
       if (lives && user && number->user == record.name) return keep_user(record, subject, *user);
+      if (user && record.uid == kAdminUid) {
+        return taken_here("uid", record.uid,
+                          number->user + " (dfsctl user rename gives that user another name)");
+      }
       return taken_here("uid", record.uid, user ? "the user " + number->user : "a removed user");
     }
     DFS_VALUE(const auto group, rows_.get<GidRow>(keys::gid(record.uid)));

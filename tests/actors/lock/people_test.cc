@@ -110,6 +110,7 @@ TEST_SUITE("lock") {
     CHECK(test.user("ada").outside_name == "lovelace");
     CHECK(test.judge(first) == "good");
     CHECK(says_that(test.admit(entry_person("ada", "2")), "another user"));
+    CHECK(test.bind("ada", "").code() == Code::invalid);  // the second ada would get the files
     REQUIRE(test.rename("ada", "lovelace").ok());
     CHECK(test.admit(entry_person("ada", "2"))->uid != first.uid);
     CHECK(test.admit(entry_person("lovelace", "1"))->uid == first.uid);
@@ -283,6 +284,22 @@ TEST_SUITE("lock") {
     CHECK((test.user("eva").sessions == 1 && test.all().revocations == 2));
     CHECK(test.add("ada")->user.uid != uid);
     CHECK(test.judge(*test.log_in("ada", 3)) == "good");
+  }
+
+  TEST_CASE("the keys of other users for a home end when the home moves") {
+    PeopleMachine test;
+    REQUIRE((test.add("ada").ok() && test.add("eva").ok()));
+    uint64_t session = 1;
+    REQUIRE(test.log_in("eva", session).ok());
+    for (const char* below : {"/home/ada", "/home/ada/x", "/home/adam"}) {
+      ++session;
+      const IssueAccessKey key{
+          {"eva", "", below, false, session, kNoEndMs, 1, {}}, "KEY" + std::to_string(session), {}};
+      REQUIRE(test.tell<AccessKeyReply>(key).ok());
+    }
+    REQUIRE(test.rename("ada", "lovelace").ok());
+    CHECK(test.user("eva").sessions == 2);
+    CHECK(Rows(test.table).require<SessionRow>(keys::session(4)).ok());
   }
 
   TEST_CASE("an import gives another cluster the same people and the same used numbers") {
