@@ -80,16 +80,17 @@ end_process() {
 
 # Ends the mounts below $dir. The cluster must still run, so that they can commit their writes.
 end_mounts() {
-  local real point type
+  local real listed point type
   real=$(cd "$dir" && pwd -P)
-  while read -r _ point type _; do
-    printf -v point '%b' "${point//\\/\\0}" # the kernel writes a space as \040
+  while read -r _ listed type _; do
+    printf -v point '%b' "${listed//\\/\\0}" # the kernel writes a space as \040
     [[ $type =~ ^fuse\.(mount\.)?zdfs$ && $point == "$real"/* ]] || continue
     if [[ -x $bin/dfsctl ]]; then
       "$bin/dfsctl" --config "$dir/client.conf" --quiet umount "$point"
     else
       fusermount3 -u "$point"
-    fi || fail "nothing was stopped or removed; leave $point and try again"
+    fi || ! grep -qF " $listed fuse." /proc/self/mounts ||
+      fail "nothing was stopped or removed; leave $point and try again"
   done <<<"$(tac /proc/self/mounts)"
 }
 

@@ -158,14 +158,16 @@ simulated='*tests/sim/*,*tests/messages/*,*/actors/monitor/*,*/actors/mount/*,*/
 simulated+=',*/actors/raft/*'
 simulations() {
   local seeds=(--seeds 1..100)
-  local sanitized=({locks,cluster,mounts,buckets,archive,everything}:1 group:5)
+  local sanitized=({locks,cluster,mounts,buckets,archive,everything,foresight}:1 group:5)
   if [[ $mode == nightly ]]; then
     seeds=(--seeds 1..2000)
-    sanitized=({locks,cluster,mounts,buckets,archive,codes,everything}:20 group:100)
+    sanitized=({locks,cluster,mounts,buckets,archive,codes,everything,foresight}:20 group:100)
   fi
   for kind in group locks cluster mounts buckets archive codes everything; do
     lines "simulator-$kind" nice -n 19 "$bin/dfs_sim" --kind "$kind" "${seeds[@]}"
   done
+  [[ $mode == nightly ]] || seeds=(--seeds 1..30 --once)
+  lines simulator-foresight nice -n 19 "$bin/dfs_sim" --kind foresight "${seeds[@]}"
   [[ $mode != quick ]] || return 0
   # With sanitizers a seed takes 25 times as long. The unit tests run more of them.
   for run in "${sanitized[@]}"; do

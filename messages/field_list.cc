@@ -1,5 +1,7 @@
 #include "messages/field_list.h"
 
+#include <bitset>
+
 #include "messages/types.h"
 
 namespace dfs::detail {
@@ -8,6 +10,16 @@ namespace {
 
 std::string_view name_of(const FieldList::Field& field) {
   return {field.name, field.name_size};
+}
+
+// False, zero, or an empty text, list or blob.
+bool is_blank(const FieldList::Field& field) {
+  using namespace std::string_view_literals;
+  std::string bytes;
+  Writer writer(bytes);
+  field.codec->write(writer, field.value);
+  return bytes == "\xc2" || bytes == "\0"sv || bytes == "\xa0" || bytes == "\x90" ||
+         bytes == "\xc4\0"sv;
 }
 
 }  // namespace
@@ -20,10 +32,14 @@ void FieldList::add(std::string_view name, void* value, const ValueCodec& codec)
 void write_fields(Writer& out, const void* value, ListFields list_fields) {
   FieldList list;
   list_fields(const_cast<void*>(value), list);
-  out.map(list.fields().size());
-  for (const FieldList::Field& field : list.fields()) {
-    out.str(name_of(field));
-    field.codec->write(out, field.value);
+  const std::span<const FieldList::Field> fields = list.fields();
+  std::bitset<FieldList::kFieldsMax> left_out;
+  for (size_t i = list.written_always; i < fields.size(); ++i) left_out[i] = is_blank(fields[i]);
+  out.map(fields.size() - left_out.count());
+  for (size_t i = 0; i < fields.size(); ++i) {
+    if (left_out[i]) continue;
+    out.str(name_of(fields[i]));
+    fields[i].codec->write(out, fields[i].value);
   }
 }
 

@@ -33,6 +33,8 @@ class FieldList {
   void add(std::string_view name, void* value, const ValueCodec& codec);
   std::span<const Field> fields() const { return {fields_.data(), size_}; }
 
+  size_t written_always = kFieldsMax;  // see message.h
+
  private:
   std::array<Field, kFieldsMax> fields_;
   size_t size_ = 0;

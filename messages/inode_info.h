@@ -56,12 +56,14 @@ struct InodeInfo {
   bool sliced = false;      // ReadSlices tells where the content is (slices.h)
   bool unfinished = false;  // its writer may still amend this version
   uint64_t replaced = 0;    // the last version that took the place of all content, as a put does
+  bool has_rules = false;   // a rule applies that mounts do not know, so only the heads judge
   // For a copy without the list.
   uint32_t plain_mode() const { return mode & ~list_bits; }
+  static constexpr size_t kFieldsWrittenAlways = 29;
   DFS_FIELDS(ino, type, mode, uid, gid, size, links, created_ms, modified_ms, version, crc32c,
              object, block_bytes, pool, has_acl, encrypted, crc32c_known, target, modified_ns,
              changed_ms, mode_known, has_xattrs, list_bits, accessed_ns, device, holes, sliced,
-             unfinished, replaced)
+             unfinished, replaced, has_rules)
 };
 
 }  // namespace dfs

@@ -10,6 +10,9 @@
 // Encoding, decoding and printing come from that list. On the wire a message is a msgpack map from
 // field name to value: unknown keys are ignored, absent keys keep the default, a wrong type is
 // `malformed`. invalid() says why values that decoded well are not acceptable, or returns nullptr.
+//
+// A struct may have `static constexpr size_t kFieldsWrittenAlways`. The fields behind so many are
+// left out while they are false, zero or empty. So its bytes stay those of an earlier release.
 #pragma once
 
 #include <concepts>
@@ -105,6 +108,9 @@ struct FieldAdder {
 template <Fielded T>
 void list_fields(void* value, FieldList& list) {
   T::each_field(*static_cast<T*>(value), FieldAdder{list});
+  if constexpr (requires { T::kFieldsWrittenAlways; }) {
+    list.written_always = T::kFieldsWrittenAlways;
+  }
 }
 
 }  // namespace detail

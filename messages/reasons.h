@@ -43,6 +43,8 @@ inline constexpr auto kIdentity = "identity";  // the person is known there, but
 // Names, content and mounts.
 inline constexpr auto kStale = "stale";           // the inode was removed
 inline constexpr auto kNames = "names";           // a name on the way now means another inode
+inline constexpr auto kClaim = "claim";           // the rights that a kernel has checked are old
+inline constexpr auto kOvertaken = "overtaken";   // another client has changed the attributes
 inline constexpr auto kReplaced = "replaced";     // a put has replaced the content
 inline constexpr auto kPool = "pool";             // the content belongs into another pool
 inline constexpr auto kQuota = "quota";           // the move would cross the border of a quota

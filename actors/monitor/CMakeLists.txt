@@ -119,6 +119,7 @@ dfs_library(dfs_monitor
   leader/repairs.cc
   leader/space.cc
   leader/uploads.cc
+  mounts/allowances.cc
   mounts/callers.cc
   mounts/commit_changes.cc
   mounts/commit_writes.cc
@@ -169,6 +170,7 @@ dfs_library(dfs_monitor
   tree/former_homes.cc
   tree/former_rules.cc
   tree/given.cc
+  tree/inode_rules.cc
   tree/list.cc
   tree/make_dir.cc
   tree/moments.cc

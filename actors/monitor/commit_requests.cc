@@ -163,6 +163,7 @@ Result<std::string> Monitor::State::prepare_changes(const CommitChanges& request
     DFS_VALUE(const bool changed, prepare_pack(pack));
     if (changed) prepared.emplace(request).packs = {std::move(pack)};
   }
+  const bool has_room = has_allowance(request.holder.mount);
   std::set<Ino> with_room;
   const bool may_wrap = any_encrypted_pool(cluster()) != nullptr;
   std::map<Ino, Ino> made_in;
@@ -181,9 +182,8 @@ Result<std::string> Monitor::State::prepare_changes(const CommitChanges& request
       return Error{Code::invalid, "a change names a pack, and the batch has none"};
     }
     const At place{existing(writes.file.in)};
-    if (writes.content.bytes.size() > kTinyBytesMax && with_room.insert(place.in).second) {
-      DFS_CHECK(check_room_for(place));
-    }
+    const bool needs_room = !has_room && writes.content.bytes.size() > kTinyBytesMax;
+    if (needs_room && with_room.insert(place.in).second) DFS_CHECK(check_room_for(place));
     if (!may_wrap || writes.content.bytes.empty()) continue;
     const PoolView pool = pool_at(table, cluster(), place, asker);
     DFS_VALUE(const bool wrapped, wrap_writes(pool_keys, pool, writes));

@@ -2,12 +2,29 @@
 // recalled one, because only its memory knows that.
 #include "actors/monitor/monitor_state.h"
 #include "actors/monitor/mounts/lease_changes.h"
+#include "actors/monitor/mounts/mount_sessions.h"
 #include "actors/monitor/mounts/operations.h"
 
 namespace dfs {
 
 void Monitor::State::on(const Envelope& envelope, const RenewMount& request) {
   reign->mounts.renew(envelope, request, asker);
+}
+
+// If the nodes take no pack, the heads keep the bytes of a queue. So they need the room for it.
+Result<void> Monitor::State::check_room_for_queue(Ino directory) {
+  constexpr uint64_t kRoomOnHeadsMin = 8 * kQueueRoomBytes;
+  constexpr int64_t kAskForRoomAgainMs = 5000;
+  const HeadList heads = replica.status();
+  const bool is_short = heads.table_bytes != 0 && heads.room_bytes < kRoomOnHeadsMin;
+  if (!is_short && check_room_for(At{directory})) return {};
+  return no_lease("the heads have no room for queued changes", kAskForRoomAgainMs);
+}
+
+bool Monitor::State::has_allowance(MountId mount) {
+  Rows rows(table);
+  return std::ranges::any_of(machine.leases().of_mount(mount), &TreeLease::has_allowance) &&
+         session_of(rows, mount, asker).ok();
 }
 
 // Most refusals cost no log entry. The operation finds all other errors.
@@ -24,7 +41,8 @@ void Monitor::State::on(const Envelope& envelope, const TakeLease& request) {
   if (machine.leases().excludes(request.as.holder.mount, request.kind, request.ino, *way)) {
     return refuse(envelope, no_lease("another mount has a lease there", kOthersLeaseMs));
   }
-  change(envelope);
+  const Result<void> room = request.queues ? check_room_for_queue(request.ino) : Result<void>();
+  room ? change(envelope) : refuse(envelope, room.error());
 }
 
 void Monitor::State::on(const Envelope& envelope, const MakeInode& request) {
@@ -32,12 +50,14 @@ void Monitor::State::on(const Envelope& envelope, const MakeInode& request) {
   Rows rows(table);
   Result<std::vector<CachedName>> way = way_to(rows, request.at.in);
   if (way) way->push_back({request.at.in});
-  if (way && reign->recalls.blocked_for(0, *way, request.lease) == Duration::zero()) {
-    return change(envelope);
+  MakeInode granted = request;
+  if (!way || reign->recalls.blocked_for(0, *way, request.lease) > Duration::zero()) {
+    granted.lease = LeaseKind::none;
+  } else if (request.lease == LeaseKind::write && !check_room_for_queue(request.at.in)) {
+    granted.lease = LeaseKind::read;
   }
-  MakeInode plain = request;
-  plain.lease = LeaseKind::none;
-  change_with(envelope, Type::MakeInode, encode(plain));
+  if (granted.lease == request.lease) return change(envelope);
+  change_with(envelope, Type::MakeInode, encode(granted));
 }
 
 void Monitor::State::on(const Envelope& envelope, const SetFileLock& request) {

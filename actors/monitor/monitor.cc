@@ -110,7 +110,8 @@ Monitor::State::Reign::Reign(State& state)
               [this](MountId mount) { mounts.answer_renewal(mount); }),
       uploads(state.leadership, state.grants, state.pool_keys, state.machine.lock(), regrouping,
               space, recalls),
-      mounts(state.leadership, recalls, std::bind_front(&State::room, &state)),
+      mounts(state.leadership, recalls, std::bind_front(&State::room, &state),
+             std::bind_front(&State::check_room_for_queue, &state)),
       jobs({state.leadership, state.pack_store, state.grants, state.pool_keys, uploads, space,
             mounts}),
       denials(state.leadership) {}

@@ -87,6 +87,7 @@ Outcome MonitorMachine::apply_row(const OperationRow& row, const Command& comman
 Outcome MonitorMachine::apply_guarded(const OperationRow& row, const Command& command, Table& table,
                                       Batch& batch) {
   LeaseGuard guard(table, leases_);
+  if (row.serve == nullptr) guard.heed_only_changes();
   Batch changes;
   Outcome outcome = apply_row(row, command, guard, changes);
   if (outcome.broken) return outcome;
@@ -108,8 +109,8 @@ Outcome MonitorMachine::apply_change(const OperationRow* row, const Command& com
                                      Batch& batch) {
   events_.clear();
   if (row == nullptr) return not_understood(command);
-  // The leader's own commands touch no row that a mount relies on.
-  const bool is_guarded = !leases_.empty() && row->serve != nullptr;
+  const bool is_guarded =
+      !leases_.empty() && (row->serve != nullptr || cluster_.level() >= kAllowancesLevel);
   return is_guarded ? apply_guarded(*row, command, table, batch)
                     : apply_row(*row, command, table, batch);
 }

@@ -115,6 +115,8 @@ struct Monitor::State : Service {
   void on(const Envelope& envelope, const TakeLease& request);
   void on(const Envelope& envelope, const MakeInode& request);
   void on(const Envelope& envelope, const SetFileLock& request);
+  Result<void> check_room_for_queue(Ino directory);
+  bool has_allowance(MountId mount);  // and it is the asker's
   Result<LeaseList> list_leases(Rows& rows, const ListLeases& request, const Requester& who) const;
 
   // Commits of content (commit_requests.cc).

@@ -105,7 +105,8 @@ Result<RoomReply> Monitor::State::room(Rows& rows, const GetRoom& request, const
       const std::optional<ClassSpace> space = disks.space(node.node);
       if (node.state != NodeState::up || !space) continue;
       raw.bytes += space->total_bytes;
-      raw.bytes_free += space->free_bytes();
+      const uint64_t kept = space->kept.for_repairs + space->kept.for_node;
+      raw.bytes_free += space->free_bytes() - std::min(space->free_bytes(), kept);
     }
     return raw;
   };

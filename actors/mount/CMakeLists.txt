@@ -1,6 +1,7 @@
 # Runs over any Bus; knows nothing of FUSE.
 dfs_library(dfs_mount
   attribute_cache.cc
+  claims.cc
   commit_notes.cc
   commit_queue.cc
   common.cc
@@ -12,18 +13,22 @@ dfs_library(dfs_mount
   kernel_names.cc
   kernel_pages.cc
   long_caches.cc
+  lost_writes.cc
   mounted_file.cc
   name_checks.cc
   names.cc
   opening.cc
+  present_groups.cc
   program_paths.cc
   replaced_content.cc
+  settling.cc
   takeover.cc
   waiting_calls.cc
   xattrs.cc
   heads/answers.cc
   heads/change_queue.cc
   heads/change_queue_batches.cc
+  heads/dependents.cc
   heads/errors.cc
   heads/foresight.cc
   heads/heads.cc
@@ -32,10 +37,12 @@ dfs_library(dfs_mount
   heads/inquiry.cc
   heads/lease_wishes.cc
   heads/loader.cc
+  heads/losses.cc
   heads/mount_session.cc
   heads/once_only.cc
   heads/own_changes.cc
   heads/queue_notes.cc
+  heads/rescuer.cc
   heads/tree_cache.cc
   kept/kernel_calls.cc
   kept/notebook.cc)
@@ -48,5 +55,6 @@ dfs_library(dfs_fuse
   fuse_names.cc
   fuse_notices.cc
   fuse_takeover.cc
-  processes.cc)
+  processes.cc
+  rescue/local_copies.cc)
 target_link_libraries(dfs_fuse PUBLIC dfs_mount PRIVATE dfs_whole_file PkgConfig::FUSE)

@@ -1,5 +1,7 @@
 #include "actors/mount/attribute_cache.h"
 
+#include <tuple>
+
 namespace dfs::mount {
 
 KnownInode* AttributeCache::find(Ino ino) {
@@ -18,6 +20,11 @@ KnownInode& AttributeCache::learn(const InodeInfo& info, AsOf as_of) {
     known = &young_[info.ino];
   }
   if (as_of.index >= known->as_of.index) {
+    const InodeInfo& old = known->info;
+    if (old.ino != 0 && std::tie(old.mode, old.uid, old.gid, old.has_acl) !=
+                            std::tie(info.mode, info.uid, info.gid, info.has_acl)) {
+      known->rights_changed = as_of.asked;
+    }
     known->info = info;
     known->as_of = as_of;
   }

@@ -32,6 +32,7 @@ struct KnownInode {
   InodeInfo info;
   AsOf as_of;
   KeptPages kept = {};
+  std::optional<Instant> rights_changed = {};  // when an answer last had other rights
 };
 
 class AttributeCache {

@@ -81,12 +81,6 @@ bool CommitQueue::counts(const Queued& change) const {
   return is_of_program(change.request.edit) && !change.retired && !is_behind_loss(change);
 }
 
-Result<void> CommitQueue::take_unreported() {
-  if (std::exchange(failures_reported_, failures_) == failures_) return {};
-  file_.note();
-  return failure_;
-}
-
 void CommitQueue::add_to(InodeInfo& info) const {
   for (const Pointer& change : changes_) {
     if (counts(*change)) add_bytes(change->request, change->bytes, info);
@@ -283,6 +277,16 @@ Task<void> CommitQueue::flush(bool finish) {
   while (!change->outcome) DFS_AWAIT(changed_.wait());
 }
 
+Task<void> CommitQueue::flush_unless_stalled() {
+  if (empty()) co_return;
+  const Pointer last = changes_.back();
+  if (last->unfinished_call <= common_.bus.now()) start_commit();
+  while (!last->outcome && stall_) {
+    if (last->collecting) DFS_AWAIT(flush());
+    if (!last->outcome) DFS_AWAIT(changed_.wait());
+  }
+}
+
 void CommitQueue::tick() {
   const Instant now = common_.bus.now();
   const Duration age = common_.settings.commit_after;
@@ -317,6 +321,12 @@ Task<void> CommitQueue::run(Pointer change, std::shared_ptr<MountedFile>) {
   // A failure may come at once. Whoever started this flow must not find the queue changed then.
   if (!reply) DFS_AWAIT(sleep(common_.bus, Duration::zero()));
   DFS_AWAIT(await_turn(change));
+  stall_ = {};
+  // No program is left to hear of the loss.
+  if (!reply && is_of_program(edit) && file_.writers == 0 && file_.committed().links > 0) {
+    common_.heads.losses.add_writes(reply.error());
+    DFS_AWAIT(common_.heads.rescuer.save_locally(copy_of(*change)));
+  }
   remove_first();
   if (edit == Edit::rewrite) rewriting_.erase(chunk);
   if (edit == Edit::rewrite && reply.code() == Code::too_few_nodes) {
@@ -341,19 +351,6 @@ Task<void> CommitQueue::run(Pointer change, std::shared_ptr<MountedFile>) {
   changed_.notify();
   common_.writes.freed.notify();
   if (edit == Edit::rewrite) tick();
-}
-
-void CommitQueue::report_loss(const Queued& change, const Error& error) {
-  if (!is_behind_loss(change)) {
-    ++failures_;
-    failure_ = error;
-    file_.note();
-    start_commit();  // it fails, and later writes must not join it
-    file_.pages.drop();
-  }
-  common_.bus.log(
-      Level::error, "writes were lost",
-      {{"ino", file_.ino()}, {"bytes", change.bytes.bytes()}, {"why", error.describe()}});
 }
 
 // Small holes become zeros. Else a chunk with many holes would stay fragmented.
@@ -401,7 +398,7 @@ Task<Result<CommitWritesReply>> CommitQueue::commit(Pointer change) {
   const bool is_small = change->bytes.bytes() <= kSmallWriteBytesMax;
   // The first content of a file may join the pack of a batch.
   const bool may_join_pack = change->bytes.bytes() <= kPackedFileBytesMax &&
-                             common_.heads.queue.makes_packs() && file_.committed().size == 0 &&
+                             common_.heads.queue.may_make_packs() && file_.committed().size == 0 &&
                              changes_.front() == change;
   if (is_small || may_join_pack) {
     CommitWrites whole = request;
@@ -428,7 +425,7 @@ Task<Result<CommitWritesReply>> CommitQueue::upload(Pointer change) {
   bool was_kept = false;
   for (Backoff backoff = kUploadPauses;;) {
     // The heads must have the file before they plan its upload.
-    DFS_AWAIT(common_.heads.queue.reach(common_.heads.queue.needed_for(file_.ino())));
+    DFS_AWAIT_OK(common_.heads.queue.reach(common_.heads.queue.needed_for(file_.ino())));
     if (is_behind_loss(*change)) co_return failure_;
     CommitWrites request = change->request;
     request.as = file_.with_permit(std::move(request.as));
@@ -444,6 +441,8 @@ Task<Result<CommitWritesReply>> CommitQueue::upload(Pointer change) {
       reply = kept.error();
     }
     if (!is_worth_another_upload(reply.error())) co_return reply;
+    stall_ = reply.error();
+    changed_.notify();
     DFS_AWAIT(sleep(common_.bus, backoff.next()));
   }
 }
@@ -472,8 +471,10 @@ Task<Result<CommitWritesReply>> CommitQueue::send(Pointer change, CommitWrites r
     if (reply || reply.code() == Code::stale_map) break;
     if (common_.bus.now() - sent > kSurelyRemembered) request.version = version;
     if (is_retryable(reply.code())) continue;
-    if (!request.then.empty() &&
-        (reply.code() == Code::denied || reply.code() == Code::over_quota)) {
+    const bool may_be_about_attributes = reply.code() == Code::denied ||
+                                         reply.code() == Code::over_quota ||
+                                         reply.error().has_reason(reason::kOvertaken);
+    if (!request.then.empty() && may_be_about_attributes) {
       refused_attributes_ = reply.error();  // the bytes may still be welcome
       request.then.clear();
       number = session.fresh_request();

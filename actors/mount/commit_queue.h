@@ -52,6 +52,12 @@ class CommitQueue {
   bool empty() const { return changes_.empty(); }
   bool has_work() const { return !empty() || !fragmented_.empty(); }
   bool is_writing() const { return memory_ > 0 || holds_attributes(); }
+  // Why an upload waits for storage nodes.
+  const Result<void>& stall() const { return stall_; }
+  // Like flush(), but it ends at a stall.
+  Task<void> flush_unless_stalled();
+  // The mount ends without the cluster.
+  Task<void> rescue_all();
   bool appends() const { return has(Edit::append); }
   void add_to(InodeInfo& info) const;
   RangeMap<Payload> written(const FileRange& range) const;
@@ -113,6 +119,7 @@ class CommitQueue {
   Task<Result<CommitWritesReply>> upload(Pointer change);
   Task<Result<CommitWritesReply>> send(Pointer change, CommitWrites request);
   Task<void> await_turn(Pointer change);
+  LocalCopy copy_of(const Queued& change) const;
   void report_loss(const Queued& change, const Error& error);
 
   MountCommon& common_;
@@ -129,6 +136,7 @@ class CommitQueue {
   uint64_t failures_reported_ = 0;
   Error failure_;
   Result<void> refused_attributes_;
+  Result<void> stall_;
   Signal changed_;
 };
 

@@ -265,7 +265,8 @@ Task<Result<void>> FileHandle::sync() {
   DFS_AWAIT_OK(report_failure(true));
   DFS_CO_CHECK(file_->commits.take_refused_attributes());
   DFS_AWAIT_OK(common_.heads.barrier());
-  // A queue may have been lost and resumed since the open.
+  DFS_CO_CHECK(common_.heads.losses.state_at(file_->ino()));
+  // A queued change may have been lost since the open, with a resume after that.
   const bool is_lost = common_.settings.write_back && file_->lock_losses != lock_losses_;
   co_return is_lost ? posix_error(EIO) : Result<void>();
 }

@@ -11,6 +11,7 @@ namespace dfs::mount {
 struct OpenMode {
   bool read = true;
   bool write = false;
+  bool executes = false;  // it reads by the right to execute
 };
 
 // Destroying it releases its locks and commits its writes, in the background.

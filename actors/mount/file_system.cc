@@ -52,7 +52,7 @@ FileSystem::FileSystem(Client& client, Kernel& kernel, MountSettings settings)
   };
   heads.leases.locks_of = [this](Ino ino) { return locks_.held_on(ino); };
   heads.is_open = [this](Ino ino) { return files_.contains(ino); };
-  heads.on_lost = [this](Ino ino) { note_loss(ino); };
+  heads.on_lost = [this](Ino ino, bool spoils) { note_loss(ino, spoils); };
   heads.on_applied = [this](Ino ino, LogIndex index, uint32_t uid, const OpenPermit& permit) {
     if (const FilePointer file = find_file(ino)) file->note_applied(index, uid, permit);
   };
@@ -79,34 +79,11 @@ Task<Result<void>> FileSystem::start() {
   co_return Result<void>();
 }
 
-Task<Result<void>> FileSystem::stop() {
-  const Instant end = common_.bus.now() + common_.settings.patience;
-  common_.writes.commit_all();
-  ChangeQueue& queue = common_.heads.queue;
-  const bool had_failed = !queue.state();
-  const auto has_commits = [](const auto& each) { return each.second->commits.is_writing(); };
-  while (std::ranges::any_of(files_, has_commits) && common_.bus.now() < end) {
-    DFS_AWAIT(sleep(common_.bus, kTick / 10));
-  }
-  DFS_AWAIT(common_.wait_at_most(end - common_.bus.now(), queue.reach(queue.last())));
-  timers_.clear();
-  common_.heads.leases.stop();
-  const uint64_t left = common_.writes.bytes;
-  const size_t queued = queue.size();
-  // Without an answer the lease ends the session.
-  const CloseMount close{common_.session.id(), queued == 0 ? queue.stream() : 0};
-  (void)DFS_AWAIT(common_.session.ask(close, kShortWait));
-  if (left == 0 && queued == 0) co_return had_failed ? Result<void>() : queue.state();
-  co_return Error{Code::timeout,
-                  "the cluster does not answer; about " + std::to_string(left) +
-                      " bytes that no fsync or close had confirmed are lost" +
-                      (queued == 0 ? "" : ", and " + std::to_string(queued) + " queued changes")};
-}
-
 // The kernel and the open handles may have seen what the heads never got.
-void FileSystem::note_loss(Ino ino) {
+void FileSystem::note_loss(Ino ino, bool spoils) {
   listings_.forget();
-  if (const FilePointer file = find_file(ino)) file->forget_queued_changes();
+  const FilePointer file = find_file(ino);
+  if (file && spoils) file->forget_queued_changes();
   KnownInode* const known = common_.attributes.find(ino);
   if (known == nullptr) return;
   known->kept.version = 0;
@@ -312,6 +289,7 @@ std::optional<InodeView> FileSystem::hold_back(const Who& who, ChangeInode reque
     return std::nullopt;
   }
   request.as.cached = checks_.way_of(who.pid, {file->ino()});
+  claims_.add_to(request);
   const std::optional<InodeInfo> after = common_.heads.foresee(request, file->attributes());
   if (!after) return std::nullopt;
   common_.heads.once.applied(who.call);
@@ -323,6 +301,7 @@ std::optional<InodeView> FileSystem::hold_back(const Who& who, ChangeInode reque
 Task<Result<InodeView>> FileSystem::change(Who who, ChangeInode request) {
   const Ino ino = request.at.in;
   if (common_.heads.once.was_applied(who.call)) co_return DFS_AWAIT(present_attributes(who, ino));
+  DFS_AWAIT_OK(check_present_group(who, request));
   if (std::optional<InodeView> view = hold_back(who, request)) co_return std::move(*view);
   if (const FilePointer file = find_file(ino)) {
     DFS_AWAIT(request.given.set_modified ? file->commit_all() : file->commits.flush());
@@ -345,7 +324,9 @@ Task<Result<void>> FileSystem::drop_set_id(Who who, Ino ino, CallStep step) {
   DFS_AWAIT_VALUE(const InodeView view, present_attributes(who, ino));
   const uint32_t mode = view.info.mode;
   if (without_set_id(mode) == mode) co_return Result<void>();
-  DFS_AWAIT_OK(change(who, {{ino}, who.as, {.set_mode = true}, without_set_id(mode)}));
+  ChangeInode request{{ino}, who.as, {.set_mode = true}, without_set_id(mode)};
+  claims_.add(request.as, {Deed::set_mode, ino, request.mode});
+  DFS_AWAIT_OK(change(who, request));
   common_.kernel.drop_attributes(view.node);
   co_return Result<void>();
 }

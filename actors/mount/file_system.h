@@ -2,14 +2,15 @@
 //
 // The caller may destroy the flow of a call at any time. Accepted writes and releases of locks then
 // go on in the background. The session and attributes are in file_system.cc, names in
-// names.cc, the opening of files in opening.cc, extended attributes in xattrs.cc, and the start of
-// a successor in takeover.cc.
+// names.cc, the opening of files in opening.cc, barriers and the end in settling.cc, extended
+// attributes in xattrs.cc, and the start of a successor in takeover.cc.
 #pragma once
 
 #include <map>
 #include <memory>
 #include <set>
 
+#include "actors/mount/claims.h"
 #include "actors/mount/directories.h"
 #include "actors/mount/file_handle.h"
 #include "actors/mount/free_room.h"
@@ -58,8 +59,15 @@ class FileSystem {
   // finishes the predecessor's requests, and calls `ready` when calls may come.
   InheritedHandles inherit(uint32_t restarts);
   void take_over(std::function<void()> ready);
-  // Commits all writes and ends the session. Fails if writes are left after the patience.
+  // Commits all writes and ends the session. After the patience, it saves what is left on the local
+  // disk, and fails.
   Task<Result<void>> stop();
+  // fsync(2) of a directory: it commits the writes to all open files, and the queue.
+  Task<Result<void>> sync_directory(Ino directory);
+  // Sends at once what closed files and the queue still have, and queues nothing for a while.
+  void drain();
+  bool is_settled() const;                    // nothing of that is left
+  std::vector<std::string> troubles() const;  // why changes wait
   MountCommon& common() { return common_; }
   Ino root() const { return common_.session.opened().root.ino; }
 
@@ -109,6 +117,9 @@ class FileSystem {
  private:
   using FilePointer = std::shared_ptr<MountedFile>;
 
+  // The kernel judges the set-gid bit and chgrp(1) by a group that may be old (present_groups.cc).
+  Task<Result<void>> check_present_group(Who who, ChangeInode& request);
+  Task<void> check_present_group(Who who, MakeInode& request);
   // About an inode that may be open, and then may have lost its name or its rights.
   template <Request R>
   Task<Result<typename R::Reply>> ask_about(Ino ino, R request) {
@@ -137,8 +148,10 @@ class FileSystem {
     const FilePointer file = find_file(subjects.inode);
     if (file && file->commits.holds_attributes()) DFS_AWAIT(file->commits.flush());
     request.as.cached = checks_.way_of(pid, subjects);
+    claims_.add_to(request);
     while (true) {
       Result<typename R::Reply> reply = DFS_AWAIT(ask_for(who.call, about, request));
+      if (!reply && claims_.deserves_retry(pid, request.as, reply.error())) continue;
       if (reply || !names_are_outdated(reply.error())) {
         checks_.call_ended(pid);
         co_return reply;
@@ -160,6 +173,7 @@ class FileSystem {
   void note_size(const InodeView& view);
   InodeView with_name(InodeView view, Ino directory, const std::string& name);
   Task<Result<StatReply>> ask_name(Who who, Ino directory, std::string name);
+  Task<Result<void>> check_may_list_root(Who who);
   Task<Result<InodesChanged>> make_inode(Who who, MakeInode request);
   Task<Result<void>> commit_before_naming(Ino ino);
   Task<void> note_victim(Who who, At at);
@@ -172,7 +186,7 @@ class FileSystem {
   void retire_if_unused(const FilePointer& file);
   Task<void> release_kept(MountId mount, Ino ino, Note note);
   Task<void> tick();
-  void note_loss(Ino ino);
+  void note_loss(Ino ino, bool spoils);
   Task<void> renew();
   Task<Result<Duration>> renew_once();
   Task<void> refresh(FilePointer file, bool unnamed);
@@ -195,6 +209,7 @@ class FileSystem {
   NamesAhead listings_{common_};
   KernelNames kernel_names_{common_.bus, &common_.session.notebook};
   NameChecks checks_{common_, kernel_names_};
+  Claims claims_{common_, kernel_names_};
   LongCaches long_caches_{common_, kernel_names_};
   FileLocks locks_{common_};
   std::map<Ino, FilePointer> files_;

@@ -10,9 +10,11 @@ namespace dfs::mount {
 namespace {
 
 constexpr size_t kPiecesMax = 512;  // of one answer; writev(2) takes 1024
+constexpr int kOpenedByExec = 040;  // the kernel's __FMODE_EXEC
 
 OpenMode open_mode_of(int flags) {
-  return {(flags & O_ACCMODE) != O_WRONLY, (flags & O_ACCMODE) != O_RDONLY};
+  return {(flags & O_ACCMODE) != O_WRONLY, (flags & O_ACCMODE) != O_RDONLY,
+          (flags & kOpenedByExec) != 0};
 }
 
 FileRange range_of(off_t offset, uint64_t length) {

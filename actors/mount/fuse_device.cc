@@ -5,8 +5,9 @@
 #include <array>
 
 #include "actors/mount/fuse_call.h"
-#include "actors/mount/mount_status.h"
 #include "actors/mount/processes.h"
+#include "actors/mount/rescue/local_copies.h"
+#include "actors/mount/status/mount_status.h"
 #include "broker/proc_folder.h"
 
 namespace dfs::mount {
@@ -102,6 +103,9 @@ FuseDevice::FuseDevice(Client& client, Watching& watching, MountSettings setting
       keeping_(std::move(keeping)) {
   system.common().session.notebook.open(keeping_.memory.subspan(KernelCalls::kInboxBytes));
   kernel_calls_.open(keeping_.memory.first(KernelCalls::kInboxBytes));
+  system.common().heads.rescuer.write_local_copy = [this](LocalCopy copy) {
+    return write_local_copy(bus_, system.common().settings.rescue_directory, std::move(copy));
+  };
 }
 
 FuseDevice::~FuseDevice() {
@@ -240,9 +244,14 @@ std::string FuseDevice::status() {
   status.pid_namespace = own_pid_namespace();
   status.requests = common.session.requests();
   status.queued_changes = common.heads.queue.size();
-  if (const Result<void>& state = common.heads.queue.state(); !state) {
-    status.failure = state.error().text.substr(0, kPathBytesMax);
+  if (const Result<void> state = common.heads.losses.state(); !state) {
+    status.failure = state.error().text;
   }
+  status.rescued = common.heads.losses.rescued();
+  for (const std::string& trouble : system.troubles()) {
+    if (status.troubles.size() < kTroublesShown) status.troubles.push_back(trouble.substr(0, 1024));
+  }
+  status.is_settled = system.is_settled();
   size_t path_bytes = 0;
   for (const auto& [ino, held] : common.heads.leases.all()) {
     if (held.usable == LeaseKind::none) continue;

@@ -37,6 +37,7 @@ class FuseDevice : public Kernel {
   void drop_listing(Ino directory) override;
   Task<SystemCall> call_of(uint32_t pid, Trail trail) override;
   std::vector<uint32_t> groups_of(uint32_t pid) override;
+  Credentials credentials_of(uint32_t pid, uint32_t uid, uint32_t owner) override;
 
   // The rest is for the calls (fuse_call.h).
 

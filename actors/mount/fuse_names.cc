@@ -7,8 +7,8 @@
 
 #include "actors/client/local_attributes.h"
 #include "actors/mount/fuse_call.h"
-#include "actors/mount/mount_status.h"
 #include "actors/mount/processes.h"
+#include "actors/mount/status/mount_status.h"
 
 namespace dfs::mount {
 
@@ -197,7 +197,7 @@ Answered read_directory(FuseCall call, size_t size, off_t position, fuse_file_in
 }
 
 Answered sync_directory(FuseCall call, int, fuse_file_info*) {
-  const Result<void> synced = DFS_AWAIT(call.system.common().heads.barrier());
+  const Result<void> synced = DFS_AWAIT(call.system.sync_directory(call.ino));
   co_return call.answer(synced);
 }
 
@@ -213,8 +213,15 @@ Result<void> answer_value(const FuseCall& call, const std::string& value, size_t
   return sent(fuse_reply_buf(call.request, value.data(), value.size()));
 }
 
+bool is_of_mounter(const FuseCall& call) {
+  const uid_t uid = fuse_req_ctx(call.request)->uid;
+  return uid == 0 || uid == ::geteuid();
+}
+
 Answered get_xattr(FuseCall call, std::string name, size_t size) {
-  if (name == kStatusXattr) co_return answer_value(call, call.device.status(), size);
+  if (name == kDrainXattr && is_of_mounter(call)) call.system.drain();
+  if (name == kStatusXattr || name == kDrainXattr)
+    co_return answer_value(call, call.device.status(), size);
   DFS_AWAIT_VALUE(const std::string value, call.system.get_xattr(call.who(), call.ino, name));
   co_return answer_value(call, value, size);
 }
@@ -227,9 +234,8 @@ Answered list_xattrs(FuseCall call, size_t size) {
 Answered change_xattr(FuseCall call, Xattr xattr, XattrAction action) {
   Who who = call.who();
   if (xattr.name == kResumeXattr) {
-    const uid_t uid = fuse_req_ctx(call.request)->uid;
-    if (uid != 0 && uid != ::geteuid()) co_return posix_error(EPERM);
-    call.system.common().heads.queue.resume();
+    if (!is_of_mounter(call)) co_return posix_error(EPERM);
+    call.system.common().heads.losses.resume();
     co_return call.answer({});
   }
   if (who.as.uid != 0) who.as.groups = groups_of_program(who.pid);

@@ -117,4 +117,8 @@ std::vector<uint32_t> FuseDevice::groups_of(uint32_t pid) {
   return groups_of_program(pid);
 }
 
+Credentials FuseDevice::credentials_of(uint32_t pid, uint32_t uid, uint32_t owner) {
+  return credentials_of_program(pid, uid, owner);
+}
+
 }  // namespace dfs::mount

@@ -1,7 +1,7 @@
 // A FuseDevice continues the connection of a predecessor. The calls wait until the FileSystem has
 // caught up with the heads.
 #include "actors/mount/fuse_call.h"
-#include "actors/mount/mount_status.h"
+#include "actors/mount/status/mount_status.h"
 
 namespace dfs::mount {
 
@@ -15,8 +15,10 @@ const fuse_in_header& header_of(std::span<const char> message) {
 bool needs_no_takeover(std::span<const char> message) {
   const fuse_in_header& header = header_of(message);
   switch (header.opcode) {
-    case FUSE_GETXATTR:
-      return std::string_view(&message[sizeof header + sizeof(fuse_getxattr_in)]) == kStatusXattr;
+    case FUSE_GETXATTR: {
+      const std::string_view name(&message[sizeof header + sizeof(fuse_getxattr_in)]);
+      return name == kStatusXattr || name == kDrainXattr;
+    }
     case FUSE_GETATTR:
       return header.nodeid == FUSE_ROOT_ID;
     default:

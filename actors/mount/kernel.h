@@ -47,6 +47,15 @@ enum class SystemCall : uint8_t {
   other,
 };
 
+// What a request of the kernel does not tell of the rights of its caller.
+struct Credentials {
+  bool is_known = false;
+  std::vector<uint32_t> groups = {};
+  // By its capabilities, over the files of one owner.
+  bool acts_as_owner = false;
+  bool passes_modes = false;
+};
+
 // A name, and the names of the directories above it, from the inside out.
 using Trail = std::vector<std::string>;
 
@@ -72,6 +81,10 @@ class Kernel {
   // `trail`: of the name that the thread looks up.
   virtual Task<SystemCall> call_of(uint32_t pid, Trail trail = {}) = 0;
   virtual std::vector<uint32_t> groups_of(uint32_t pid) = 0;
+  // `uid` is that of the request.
+  virtual Credentials credentials_of(uint32_t /*pid*/, uint32_t /*uid*/, uint32_t /*owner*/) {
+    return {};
+  }
 
   // False: expire_names() acts as drop_name(). That detaches a mount on the name, and an open file
   // looks deleted in /proc.

@@ -27,8 +27,10 @@ Task<Result<StatReply>> FileSystem::ask_name(Who who, Ino directory, std::string
   LookUp request{{directory, "/" + name}, who.as};
   Ino subject = directory;
   request.as.cached = checks_.way_of(who.pid, {directory});
+  claims_.add_to(request);
   for (bool checks_aliases = !checks_.tries_again(who.pid);;) {
     Result<StatReply> reply = DFS_AWAIT(common_.heads.ask(request));
+    if (!reply && claims_.deserves_retry(who.pid, request.as, reply.error())) continue;
     // The kernel skips a rename between two names of one file. So the other name must be right.
     if (reply && checks_aliases &&
         kernel_names_.has_cached_alias({directory, name, reply->info.ino}) &&
@@ -86,6 +88,7 @@ Task<Result<InodeView>> FileSystem::look_up_node(Who who, Node node, bool parent
 
 Task<Result<InodesChanged>> FileSystem::make_inode(Who who, MakeInode request) {
   if (is_too_long(request.at)) co_return posix_error(ENAMETOOLONG);
+  DFS_AWAIT(check_present_group(who, request));
   const Subjects subjects = request.nameless ? Subjects{request.at.in} : Subjects{0, {request.at}};
   Result<InodesChanged> reply = DFS_AWAIT(ask_by_path(who, subjects, std::move(request)));
   listings_.forget();
@@ -179,10 +182,24 @@ Task<Result<void>> FileSystem::remove(Who who, At at, bool directory) {
   co_return Result<void>();
 }
 
-// The root needs no request: df(1) opens it while the cluster is away. Each read of it checks the
+Task<Result<void>> FileSystem::check_may_list_root(Who who) {
+  LookUp request{{root()}, who.as, R_OK};
+  claims_.add_to(request);
+  while (!request.as.claims.empty() && !is_away()) {
+    Result<StatReply> reply =
+        DFS_AWAIT(common_.heads.ask_briefly(request, std::chrono::seconds(1)));
+    if (reply.code() != Code::denied) break;
+    if (!claims_.deserves_retry(who.pid, request.as, reply.error())) co_return reply.error();
+  }
+  co_return Result<void>();
+}
+
+// The root needs no answer: df(1) opens it while the cluster is away. Each read of it checks the
 // rights.
 Task<Result<std::unique_ptr<DirectoryReader>>> FileSystem::open_directory(Who who, Ino ino) {
-  if (ino != root()) {
+  if (ino == root()) {
+    DFS_AWAIT_OK(check_may_list_root(who));
+  } else {
     const Instant asked = common_.bus.now();
     const LookUp request{{ino}, who.as, R_OK, common_.session.id()};
     Result<StatReply> reply = DFS_AWAIT(ask_by_path(who, {ino}, request));

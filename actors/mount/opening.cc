@@ -55,13 +55,14 @@ Task<void> FileSystem::release_kept(MountId mount, Ino ino, Note) {
 // before. The present rights count, so the request shows no earlier permit.
 Task<Result<HandlePointer>> FileSystem::open_node(Who who, Node node, OpenMode mode) {
   const Ino ino = ino_in(node);
-  const ReadSlices request{.file = {ino},
-                           .as = who.as,
-                           .range = {0, mode.read ? kSmallWriteBytesMax : 0},
-                           .rights = (mode.read ? R_OK : 0u) | (mode.write ? W_OK : 0u),
-                           .mount = common_.session.id(),
-                           .packs = true,
-                           .codes = true};
+  ReadSlices request{.file = {ino},
+                     .as = who.as,
+                     .range = {0, mode.read ? kSmallWriteBytesMax : 0},
+                     .rights = (mode.read ? R_OK : 0u) | (mode.write ? W_OK : 0u),
+                     .mount = common_.session.id(),
+                     .packs = true,
+                     .codes = true};
+  if (mode.executes) claims_.add(request.as, {Deed::use, ino, X_OK});
   const Instant asked = common_.bus.now();
   Result<SliceList> list = DFS_AWAIT(ask_by_path(who, {ino}, request));
   // The file lost its name after the kernel had found it. It counts as opened before that.

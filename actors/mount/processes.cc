@@ -1,6 +1,7 @@
 #include "actors/mount/processes.h"
 
 #include <fcntl.h>
+#include <linux/capability.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -53,6 +54,28 @@ constexpr uint64_t bit_of(int signal) {
 // No program can ignore this signal.
 bool is_kernel_thread(std::map<std::string, std::string>& status) {
   return (signals_in(status["SigIgn"]) & bit_of(SIGSTOP)) != 0;
+}
+
+std::vector<uint32_t> numbers_in(const std::string& text, size_t most) {
+  std::istringstream line(text);
+  std::vector<uint32_t> numbers;
+  for (uint32_t number = 0; numbers.size() < most && line >> number;) numbers.push_back(number);
+  return numbers;
+}
+
+// A program in a user namespace of its own has capabilities only over the users that it maps.
+bool governs(const std::string& process, uint32_t owner) {
+  const auto map_of = [](const std::string& folder) {
+    std::string text;
+    std::getline(std::ifstream(folder + "/uid_map"), text, '\0');
+    return numbers_in(text, SIZE_MAX);
+  };
+  const std::vector<uint32_t> ranges = map_of(process);  // each: inside, outside, count
+  if (ranges == map_of("/proc/self")) return true;
+  for (size_t at = 0; at + 2 < ranges.size(); at += 3) {
+    if (owner >= ranges[at + 1] && owner - ranges[at + 1] < ranges[at + 2]) return true;
+  }
+  return false;
 }
 
 // The headers of Debian 12 do not have these yet. They are the same on all processors.
@@ -210,10 +233,22 @@ int exit_status_of_program(uint32_t pid) {
 }
 
 std::vector<uint32_t> groups_of_program(uint32_t pid) {
-  std::istringstream line(status_of(pid)["Groups"]);
-  std::vector<uint32_t> groups;
-  for (uint32_t gid = 0; groups.size() < kCallerGroupsMax && line >> gid;) groups.push_back(gid);
-  return groups;
+  return numbers_in(status_of(pid)["Groups"], kCallerGroupsMax);
+}
+
+// overlayfs and io_uring may act with other credentials than their thread has.
+Credentials credentials_of_program(uint32_t pid, uint32_t uid, uint32_t owner) {
+  constexpr size_t kFileSystemUid = 3;
+  std::map<std::string, std::string> status = status_of(pid);
+  const std::vector<uint32_t> uids = numbers_in(status["Uid"], kFileSystemUid + 1);
+  if (uids.size() <= kFileSystemUid || uids[kFileSystemUid] != uid || is_kernel_thread(status)) {
+    return {};
+  }
+  uint64_t capabilities = std::strtoull(status["CapEff"].c_str(), nullptr, 16);
+  if (capabilities != 0 && !governs(folder_of_program(pid), owner)) capabilities = 0;
+  const auto has = [&](int capability) { return (capabilities >> capability & 1) != 0; };
+  return {true, numbers_in(status["Groups"], kCallerGroupsMax), has(CAP_CHOWN) || has(CAP_FOWNER),
+          has(CAP_DAC_OVERRIDE) || has(CAP_DAC_READ_SEARCH)};
 }
 
 std::optional<SystemCall> call_of_program(uint32_t pid, const Trail& trail) {

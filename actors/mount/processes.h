@@ -18,6 +18,7 @@ bool is_dying(uint32_t pid);
 // Of a child that is exiting, as wait(2) will tell it.
 int exit_status_of_program(uint32_t pid);
 std::vector<uint32_t> groups_of_program(uint32_t pid);
+Credentials credentials_of_program(uint32_t pid, uint32_t uid, uint32_t owner);
 // Nothing if the thread has not begun to sleep yet. It may block, so it belongs on the pool.
 std::optional<SystemCall> call_of_program(uint32_t pid, const Trail& trail);
 

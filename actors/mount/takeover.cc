@@ -16,6 +16,8 @@ InheritedHandles FileSystem::inherit(uint32_t restarts) {
   learn(common_.session.opened().root, {});
   heads.leases.inherit(restarts);
   heads.once.inherit();
+  heads.losses.inherit();
+  heads.rescuer.inherit();
   heads.queue.inherit();
   for (const Ino ino : kernel_names_.inherit()) long_caches_.take_back(ino);
   for (auto& removed : notebook.inherit<RemovedNote>()) {

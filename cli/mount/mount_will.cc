@@ -42,6 +42,7 @@ struct WrittenWill {
     visit("attributes_last", self.attributes_last);
     visit("leases", options.settings.leases);
     visit("write_back", options.settings.write_back);
+    visit("rescue_directory", options.settings.rescue_directory);
     visit("allow_other", options.kernel.allow_other);
     visit("allow_root", options.kernel.allow_root);
     visit("default_permissions", options.kernel.default_permissions);

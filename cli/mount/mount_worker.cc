@@ -20,6 +20,7 @@
 #include "cli/mount/mount_point.h"
 #include "cli/mount/mount_will.h"
 #include "messages/crypto/ticket_text.h"
+#include "messages/doors/rights.h"
 #include "messages/ticket.h"
 
 namespace dfs::cli {
@@ -74,11 +75,16 @@ Result<std::string> ticket_on_disk(const GlobalOptions& options) {
   return stored && options.ticket.empty() ? stored->ticket.bytes : std::string();
 }
 
-bool is_of_same_user(const std::string& ticket, const std::string& other) {
+// A token with fewer rights would fail the changes that a write-back mount has accepted already.
+bool can_replace(const std::string& ticket, const std::string& other,
+                 const mount::MountSettings& settings) {
   const auto first = unverified_ticket(ticket);
   const auto next = unverified_ticket(other);
-  return first && next && next->user == first->user && next->uid == first->uid &&
-         next->others == first->others;
+  if (!first || !next) return false;
+  const bool keeps_rights = (!next->read_only || first->read_only) &&
+                            (next->below == first->below || is_within(settings.path, next->below));
+  return next->user == first->user && next->uid == first->uid && next->others == first->others &&
+         (keeps_rights || !settings.write_back);
 }
 
 Task<void> give_signs(Bus& bus, int socket) {
@@ -178,7 +184,7 @@ class Worker {
   // A mount outlives its tickets. It takes each new one of the same user.
   void follow_ticket() {
     const Result<std::string> found = ticket_on_disk(context_.options);
-    if (!found || *found == ticket_ || !is_of_same_user(ticket_, *found)) return;
+    if (!found || *found == ticket_ || !can_replace(ticket_, *found, options_.settings)) return;
     ticket_ = *found;
     leave_will();
     context_.session().post([ticket = ticket_](Client& client) { client.set_ticket(ticket); });
@@ -211,9 +217,10 @@ class Worker {
 
 // The ticket on the disk may be newer than that of the will. It may also be another user's, or
 // gone.
-void choose_ticket(Context& context, const std::string& last) {
+void choose_ticket(Context& context, const std::string& last,
+                   const mount::MountSettings& settings) {
   const Result<std::string> found = ticket_on_disk(context.options);
-  if (found && (*found == last || is_of_same_user(last, *found))) return;
+  if (found && (*found == last || can_replace(last, *found, settings))) return;
   context.use_ticket(last);
 }
 
@@ -238,7 +245,7 @@ int run_successor() {
   Context context;
   context.command = "mount";
   context.options = will->global;
-  choose_ticket(context, will->ticket);
+  choose_ticket(context, will->ticket, will->options.settings);
   (void)open_log({will->options.log_file, context.options.log_level});  // the mount matters more
   log_event(Level::warn, "mount", "a new worker continues the mount",
             {{"why", start->briefing.why},

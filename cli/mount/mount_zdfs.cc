@@ -24,6 +24,8 @@ namespace fs = std::filesystem;
 using std::chrono::seconds;
 
 constexpr const char* kDefaultConfig = "/etc/zdfs/mount.conf";
+// All users can reach it, unlike the ticket-dir of root.
+constexpr const char* kRescueDirectoryOfRoot = "/var/lib/zdfs-rescued";
 constexpr const char* kMountFooter =
     "Give each setting as an option: -o NAME=VALUE,NAME=VALUE. The options of mount(8) work too,\n"
     "such as ro, suid, dev, noexec and remount, and so does allow_other. -s ignores unknown\n"
@@ -47,6 +49,9 @@ void add_mount_settings(Settings& settings, MountOptions& options) {
                "changes are durable after about 1 s, or at fsync; needs leases");
   settings.add("log-file", options.log_file,
                "log of a mount in the background; default: in ticket-dir");
+  settings.add(
+      "rescue-dir", mount.rescue_directory,
+      "gets files that the cluster does not take; default: in ticket-dir, or in /var/lib for root");
   settings.add("foreground", options.foreground, "stay in the foreground, and log to stderr");
 }
 
@@ -61,16 +66,20 @@ Result<void> place_own_files(GlobalOptions& global, MountOptions& options) {
     if (fs::create_directories(logs, error)) fs::permissions(logs, fs::perms::owner_all, error);
     options.log_file = logs + "/" + name;
   }
+  std::string& rescue = options.settings.rescue_directory;
+  if (rescue.empty() && ::geteuid() == 0) rescue = kRescueDirectoryOfRoot;
+  if (rescue.empty() && !global.ticket_directory.empty())
+    rescue = global.ticket_directory + "/rescued";
   std::string token = global.ticket.starts_with("@") ? global.ticket.substr(1) : "";
   if (!token.empty()) global.ticket = "@" + fs::absolute(token, error).string();
   for (std::string* path :
-       {&global.cache_directory, &global.ticket_directory, &options.log_file, &token}) {
+       {&global.cache_directory, &global.ticket_directory, &options.log_file, &rescue, &token}) {
     if (path->empty()) continue;
     *path = fs::weakly_canonical(fs::absolute(*path, error), error);
     if (!(*path + "/").starts_with(directory + "/")) continue;
     return Error{Code::usage, "the mount needs " + *path +
                                   " and would hide it; choose another directory, or set cache-dir, "
-                                  "ticket-dir and log-file"};
+                                  "ticket-dir, log-file and rescue-dir"};
   }
   return {};
 }

@@ -29,8 +29,12 @@ struct QueuedChange {
   int64_t time_ms = 0;  // for the inodes that it touches, if it is within kWriterClockMs of the log
   Ino ino = 0;          // that MakeInode makes, or that MoveName expects at the old name
   Ino victim = 0;       // that RemoveName and MoveName expect to lose its name; 0: none
-  uint64_t victim_version = 0;  // for new attributes: no later log entry has changed the inode
-  DFS_FIELDS(type, request, time_ms, ino, victim, victim_version)
+  // For new attributes without `seen`: no later log entry has changed the inode.
+  uint64_t victim_version = 0;
+  // From feature level 11 on: the next change has more bytes of this commit, and counts its
+  // version.
+  bool is_part = false;
+  DFS_FIELDS(type, request, time_ms, ino, victim, victim_version, is_part)
 };
 
 struct InodeRange {
@@ -45,7 +49,10 @@ struct ChangesCommitted {
   std::vector<OpenPermit> permits = {};  // for each MakeInode that names a mount and needs one
   int64_t time_ms = 0;                   // of the log
   Receipt receipt = {};
-  DFS_MESSAGE(ChangesCommitted, stream, numbers, permits, time_ms, receipt)
+  uint64_t last = 0;                // CommitChanges::last of the batch that the heads have applied
+  std::vector<Ino> exhausted = {};  // these leases have no allowance for further changes
+  static constexpr size_t kFieldsWrittenAlways = 5;
+  DFS_MESSAGE(ChangesCommitted, stream, numbers, permits, time_ms, receipt, last, exhausted)
 };
 // Applies all changes in one log entry, or none. It needs neither a lease nor a living session:
 // `conflict` tells that a name or a version is not what a change expects. `expired`: the heads do
@@ -57,9 +64,12 @@ struct CommitChanges {
   uint64_t number = 0;  // from 1
   std::vector<QueuedChange> changes = {};
   std::vector<StoredPack> packs = {};  // one at most; from feature level 9 on
+  // The mount's number for its last change. From feature level 11 on, the answer repeats it. So a
+  // mount may send a batch again with fewer changes, and learns which form has applied.
+  uint64_t last = 0;
   using Reply = ChangesCommitted;
   const char* invalid() const;
-  DFS_MESSAGE(CommitChanges, holder, stream, number, changes, packs)
+  DFS_MESSAGE(CommitChanges, holder, stream, number, changes, packs, last)
 };
 
 }  // namespace dfs

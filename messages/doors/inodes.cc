@@ -14,6 +14,10 @@ const char* Caller::invalid() const {
   if (groups.size() > kCallerGroupsMax) return "the caller has more than 1024 groups";
   if (permit.proof.bytes.size() > kPermitProofBytes) return "the permit is longer than 16 bytes";
   if (cached.size() > kCachedNamesMax) return "the caller has more than 256 cached names";
+  if (claims.size() > kClaimsMax) return "the caller has more than 4 claims";
+  for (const Claim& claim : claims) {
+    if (claim.name.size() > kNameBytesMax) return "the name in a claim is longer than 255 bytes";
+  }
   for (const CachedName& each : cached) {
     if (const char* why = bad_name(each.name)) return why;
   }
@@ -37,6 +41,7 @@ const char* MakeInode::invalid() const {
 
 const char* ChangeInode::invalid() const {
   if (mode > 07777) return "the mode has unknown bits";
+  if (seen.size() > 1) return "more than one earlier state is named";
   return first_reason({at.invalid(), as.invalid(), given.invalid()});
 }
 

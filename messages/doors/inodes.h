@@ -148,6 +148,22 @@ struct MoveName {
   DFS_MESSAGE(MoveName, from, to, as, replace, exchange, whiteout)
 };
 
+// What an inode had when a mount accepted a change of its attributes.
+struct SeenAttributes {
+  uint32_t mode = 0;
+  uint32_t uid = 0;
+  uint32_t gid = 0;
+  uint32_t lists = 0;  // checksum_of_lists() in rights.h
+  bool with_times = false;
+  int64_t modified_ms = 0;
+  uint32_t modified_ns = 0;
+  int64_t accessed_ns = 0;
+  // Queued changes have made these times. The log gives its own time to a change that is very late.
+  bool times_are_queued = false;
+  DFS_FIELDS(mode, uid, gid, lists, with_times, modified_ms, modified_ns, accessed_ns,
+             times_are_queued)
+};
+
 // chmod(2), chown(2), utimensat(2) and access lists. It always sets the time of the last change.
 struct ChangeInode {
   At at;
@@ -156,9 +172,16 @@ struct ChangeInode {
   uint32_t mode = 0;  // with given.set_mode
   bool set_accessed = false;
   int64_t accessed_ns = 0;  // since 1970, or kTimeOfChange
+  // One at most, of a change that a mount has held back; from feature level 11 on. `conflict` with
+  // reason "overtaken" if the change would undo what another client has done since.
+  std::vector<SeenAttributes> seen = {};
   using Reply = InodesChanged;
+  bool sets_rights() const {
+    return given.set_mode || given.set_owner || given.set_group || given.set_acl ||
+           given.set_default_acl;
+  }
   const char* invalid() const;
-  DFS_MESSAGE(ChangeInode, at, as, given, mode, set_accessed, accessed_ns)
+  DFS_MESSAGE(ChangeInode, at, as, given, mode, set_accessed, accessed_ns, seen)
 };
 
 enum class XattrAction : uint8_t { set = 1, create = 2, replace = 3, remove = 4 };

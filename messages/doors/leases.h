@@ -15,6 +15,9 @@ namespace dfs {
 using MountId = uint64_t;  // a session of a mount (mounts.h); 0: none
 
 inline constexpr uint32_t kLeasesLevel = 6;
+// Allowances, the claims of callers, and leases that stop the leader's own commands.
+inline constexpr uint32_t kAllowancesLevel = 11;
+inline constexpr size_t kAllowanceOwnersMax = 32;
 inline constexpr size_t kMountLeasesMax = 256;
 inline constexpr size_t kClusterLeasesMax = 65'536;
 inline constexpr size_t kLeaseDepthMax = 64;  // names from the root to the directory
@@ -40,11 +43,37 @@ struct Lease {
   DFS_FIELDS(ino, kind, since, stamp)
 };
 
+// The heads' word that they will take the changes that a mount queues under a write lease. They
+// have set the room aside. It covers only inodes without `has_rules`, and no directory with another
+// pool. It ends with the write lease, or when the answer to a batch says so.
+struct Allowance {
+  // At any moment, the whole queue of the mount may add so much.
+  uint64_t bytes = 0;
+  uint64_t files = 0;
+  std::vector<uint32_t> owners = {};  // of what grows
+  bool any_owner = false;             // no user has a quota
+  std::string pool = {};              // empty: the default pool
+  DFS_FIELDS(bytes, files, owners, any_owner, pool)
+};
+
+// Who may pass a directory on the way to a lease.
+struct WayRights {
+  Ino ino = 0;
+  uint32_t mode = 0;
+  uint32_t uid = 0;
+  uint32_t gid = 0;
+  std::vector<AclEntry> acl = {};
+  DFS_FIELDS(ino, mode, uid, gid, acl)
+};
+
 // The names and the rights on the way stay as they are while the lease lasts.
 struct LeaseGrant {
   Lease lease;
-  std::vector<CachedName> way = {};  // from the root; the last name is that of the directory
-  DFS_FIELDS(lease, way)
+  std::vector<CachedName> way = {};       // from the root; the last name is that of the directory
+  std::vector<Allowance> allowance = {};  // one at most
+  std::vector<WayRights> rights = {};     // for ForOthers::all, as far as the ticket reaches
+  static constexpr size_t kFieldsWrittenAlways = 2;
+  DFS_FIELDS(lease, way, allowance, rights)
 };
 
 std::string path_of_way(const std::vector<CachedName>& way);
@@ -60,9 +89,11 @@ struct TakeLease {
   Ino ino = 0;
   Caller as = {};  // `as.holder` gets the lease
   LeaseKind kind = LeaseKind::read;
+  bool queues = false;  // `conflict` unless a write lease gets an allowance that covers `owner`
+  uint32_t owner = 0;   // only an administrator names another user than the caller
   using Reply = LeaseGranted;
   const char* invalid() const;
-  DFS_MESSAGE(TakeLease, ino, as, kind)
+  DFS_MESSAGE(TakeLease, ino, as, kind, queues, owner)
 };
 
 struct LeaseView {

@@ -1,4 +1,5 @@
 #include "messages/doors/rights.h"
+#include "messages/encoding/crc32c.h"
 #include "messages/reasons.h"
 
 #include <algorithm>
@@ -60,6 +61,16 @@ void impose(std::vector<AclEntry>& acl, uint32_t mode, bool limits) {
     AclEntry* const entry = find_entry(acl, tag);
     entry->rights = limits ? entry->rights & bits_of(mode, tag) : bits_of(mode, tag);
   }
+}
+
+// The kernel's NFS server hides the groups of its callers. It also lets owners pass any mode.
+bool may_perhaps(Requester who, const InodeRights& inode, uint32_t rights) {
+  if (who.uid == inode.uid || may(who, inode, rights)) return true;
+  who.groups = {inode.gid};
+  for (const AclEntry& entry : inode.acl) {
+    if (entry.tag == AclTag::group) who.groups.push_back(entry.id);
+  }
+  return may(who, inode, rights);
 }
 
 }  // namespace
@@ -124,6 +135,39 @@ bool may_take_out(const Requester& who, const InodeRights& directory, const Inod
 
 bool may_give_to_group(const Requester& who, const InodeRights& inode, uint32_t gid) {
   return who.admin || (who.uid == inode.uid && (gid == inode.gid || is_in_group(who, gid)));
+}
+
+bool is_entitled(const Caller& caller, const Claim& claim, const InodeRights& inode,
+                 const InodeRights* named) {
+  Requester who;
+  who.uid = caller.uid;
+  who.gid = caller.gid;
+  who.groups = caller.groups;
+  const auto has = [&](uint32_t rights) {
+    return caller.groups_unknown ? may_perhaps(who, inode, rights) : may(who, inode, rights);
+  };
+  switch (claim.deed) {
+    case Deed::use:
+      return has(claim.bits);
+    case Deed::own:
+      return owns(who, inode);
+    case Deed::touch:
+      return owns(who, inode) || has(kMayWrite);
+    case Deed::take:
+      return has(kMayWrite | kMaySearch) && (named == nullptr || may_take_out(who, inode, *named));
+    case Deed::set_mode:
+      return owns(who, inode) ||
+             ((inode.mode ^ claim.bits) & ~(inode.mode & (kSetUid | kSetGid))) == 0;
+  }
+  return false;
+}
+
+uint32_t checksum_of_lists(const InodeRights& inode) {
+  std::string bytes;
+  Writer writer(bytes);
+  write_value(writer, inode.acl);
+  write_value(writer, inode.default_acl);
+  return crc32c(bytes);
 }
 
 bool is_within(const std::string& path, const std::string& below) {

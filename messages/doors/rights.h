@@ -73,6 +73,12 @@ bool may_take_out(const Requester& who, const InodeRights& directory, const Inod
 // Whether the inode's group may become `gid` by their word.
 bool may_give_to_group(const Requester& who, const InodeRights& inode, uint32_t gid);
 
+// Whether the claim holds for this local user. `named` has the name of Deed::take, or is null.
+bool is_entitled(const Caller& caller, const Claim& claim, const InodeRights& inode,
+                 const InodeRights* named);
+// Of the access list and the default list.
+uint32_t checksum_of_lists(const InodeRights& inode);
+
 // Whether a ticket that is good for `below` alone is good for `path`: for what is there, and for
 // adding, taking away or renaming it. Both are valid paths (namespace.h).
 bool is_within(const std::string& path, const std::string& below);

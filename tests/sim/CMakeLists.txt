@@ -95,9 +95,16 @@ dfs_library(dfs_everything_simulation
   everything/user.cc)
 target_link_libraries(dfs_everything_simulation PUBLIC dfs_simulation)
 
+# One write-back mount and the heads, on the stage of that simulation.
+dfs_library(dfs_foresight_simulation
+  foresight/landlord.cc
+  foresight/simulation.cc
+  foresight/tenant.cc)
+target_link_libraries(dfs_foresight_simulation PUBLIC dfs_everything_simulation)
+
 add_executable(dfs_sim dfs_sim.cc)
 target_link_libraries(dfs_sim PRIVATE
-  dfs_everything_simulation dfs_group_simulation CLI11::CLI11 Threads::Threads)
+  dfs_foresight_simulation dfs_group_simulation CLI11::CLI11 Threads::Threads)
 add_test(NAME sim COMMAND dfs_sim)
 set_tests_properties(sim PROPERTIES LABELS sim)
 
@@ -111,7 +118,8 @@ dfs_test_suite(sim_trees
 dfs_test_suite(sim_everything
   everything/ledger_test.cc
   everything/simulation_test.cc
-  LIBS dfs_everything_simulation)
+  foresight/simulation_test.cc
+  LIBS dfs_foresight_simulation)
 dfs_test_suite(sim_group
   group/simulation_test.cc
   LIBS dfs_group_simulation)

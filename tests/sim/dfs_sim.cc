@@ -11,6 +11,7 @@
 
 #include "tests/sim/archive/simulation.h"
 #include "tests/sim/everything/simulation.h"
+#include "tests/sim/foresight/simulation.h"
 #include "tests/sim/group/simulation.h"
 #include "tests/sim/simulation.h"
 
@@ -20,11 +21,11 @@ using dfs::sim::Findings;
 using dfs::sim::GroupReport;
 using dfs::sim::Report;
 
-enum class Kind { cluster, group, locks, mounts, buckets, archive, codes, everything };
+enum class Kind { cluster, group, locks, mounts, buckets, archive, codes, everything, foresight };
 const std::map<std::string, Kind> kKinds = {
-    {"cluster", Kind::cluster}, {"group", Kind::group},          {"locks", Kind::locks},
-    {"mounts", Kind::mounts},   {"buckets", Kind::buckets},      {"archive", Kind::archive},
-    {"codes", Kind::codes},     {"everything", Kind::everything}};
+    {"cluster", Kind::cluster}, {"group", Kind::group},           {"locks", Kind::locks},
+    {"mounts", Kind::mounts},   {"buckets", Kind::buckets},       {"archive", Kind::archive},
+    {"codes", Kind::codes},     {"everything", Kind::everything}, {"foresight", Kind::foresight}};
 enum class Repeat { none, some, all };
 
 constexpr uint64_t kRepeatEvery = 10;  // seeds, of which one runs twice
@@ -107,9 +108,7 @@ Run run_with_code(uint64_t seed, bool verbose) {
   }
 }
 
-Run run_everything(uint64_t seed, bool verbose) {
-  const auto scenario = dfs::sim::everything::draw_scenario(seed);
-  Report report = dfs::sim::everything::simulate(scenario, verbose);
+Run run_of(const dfs::sim::everything::Scenario& scenario, Report report) {
   const Findings& found = report.findings;
   char counts[256];
   std::snprintf(counts, sizeof counts,
@@ -121,7 +120,14 @@ Run run_everything(uint64_t seed, bool verbose) {
 }
 
 Run run(Kind kind, uint64_t seed, bool verbose) {
-  if (kind == Kind::everything) return run_everything(seed, verbose);
+  if (kind == Kind::everything) {
+    const auto scenario = dfs::sim::everything::draw_scenario(seed);
+    return run_of(scenario, dfs::sim::everything::simulate(scenario, verbose));
+  }
+  if (kind == Kind::foresight) {
+    const auto scenario = dfs::sim::foresight::draw_scenario(seed);
+    return run_of(scenario, dfs::sim::foresight::simulate(scenario, verbose));
+  }
   if (kind == Kind::group) return run_group(seed, verbose);
   if (kind == Kind::codes) return run_with_code(seed, verbose);
   if (kind == Kind::archive) {
@@ -201,7 +207,8 @@ int main(int argc, char** argv) {
                  "alone, which is quicker; locks: a cluster with little else; mounts: a cluster "
                  "with mounts; buckets: a cluster with the requests of S3; archive: a cluster that "
                  "loses its heads; codes: these clusters with a coded pool; everything: all "
-                 "features and jobs at once (default: cluster)")
+                 "features and jobs at once; foresight: the heads must accept what a write-back "
+                 "mount accepts (default: cluster)")
       ->transform(CLI::CheckedTransformer(kKinds));
   CLI::Option* const seed = app.add_option("--seed", settings.first, "a single seed");
   app.add_option("--seeds", seeds, "several: FIRST..LAST, or how many (default: 1..50)");

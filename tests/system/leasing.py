@@ -87,10 +87,10 @@ def check_count(t, what, limit, measure):
     raise Failed(f"{what}: got {counts}, wanted at most {limit}")
 
 
-def check_entries(t, cluster, what, limit, units, script, *options, prepare=":"):
+def check_entries(t, cluster, what, limit, units, script, *options, prepare=":", path="/"):
     """Runs the script in a new mount. $NEW is a name that does not exist before `prepare`."""
     def measure(attempt):
-        mount, name = Mount(cluster, *options), f"NEW={what.split()[0]}-{attempt}"
+        mount, name = Mount(cluster, *options, path=path), f"NEW={what.split()[0]}-{attempt}"
         mount.run(f"{name}; {prepare}", seconds=600)
         entries = entries_for(mount, f"{name}; {script}")
         cluster.ctl("umount", mount.directory)

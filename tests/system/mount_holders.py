@@ -193,10 +193,13 @@ def mounted_directories_serve_overlayfs_as_upper_layer(t):
     lower, merged = t.path("lower"), t.path("merged")
     script = write_bytes(t.path("script"), f"""set -e
         mkdir upper work {lower} {lower}/d {merged}; cd {lower}; touch d/hidden
+        mkdir -m 777 users; touch users/f
         for name in edited moved removed; do echo $name > $name; done
         mount -t overlay test {merged} \\
           -o lowerdir={lower},upperdir={mount / 'upper'},workdir={mount / 'work'}
         cd {merged}; echo more >> edited; mv moved arrived; rm -r removed d; mkdir d
+        (cd users; setpriv --reuid=1000 --regid=1000 --clear-groups sh -ec 'rm f; echo again > f')
+        rm -r users
         find . -mindepth 1 | sort; cat edited arrived""".encode())
     check_equal(mount.run(f"unshare --mount sh {script}").out.split(),
                 ["./arrived", "./d", "./edited", "edited", "more", "moved"], "the merged tree")

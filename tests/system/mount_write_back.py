@@ -35,6 +35,20 @@ def write_back_needs_a_log_entry_for_ten_files_at_most(t):
 
 
 @test
+def write_back_saves_as_many_entries_with_a_narrow_token_and_under_a_quota(t):
+    cluster, count = small_cluster(t, secure=True), 600
+    tree = make_tree(t.path("tree"), count)
+    write_bytes(f"{tree}/photo", make_bytes(100_000, 1))
+    cluster.begin_shell(f"tar cf {tree}.tar -C {tree} .").finish()
+    cluster.ctl("mkdir", "-p", "/team/volume")
+    cluster.ctl("quota", "set", "--bytes", "100M", "--files", "10000", "/team")
+    token = token_for_others(cluster, "--below", "/team/volume")
+    check_entries(t, cluster, "tar x", 0.1, count, f"mkdir $NEW; tar xf {tree}.tar -C $NEW",
+                  WRITE_BACK, token, path="/team/volume")
+    Mount(cluster, token, path="/team/volume").run(f"diff -r {tree} tar-0")
+
+
+@test
 def write_back_is_refused_beside_options_that_contradict_it(t):
     cluster = small_cluster(t)
     for option in ("sync", "dirsync", "leases=off"):
@@ -118,48 +132,6 @@ def umount_fsync_and_sync_commit_the_queue(t):
         check_equal(cluster.get_bytes(f"/{name}/last"), b"last", f"the content after {name}")
 
 
-def mount_with_a_lost_queue(cluster):
-    """The mount must freeze before it sends its batch, which a busy machine may prevent."""
-    other = Mount(cluster, "leases=off")
-    for attempt in range(ATTEMPTS):
-        mount, name = Mount(cluster, WRITE_BACK), f"d{attempt}"
-        mount.run(f"mkdir {name}; echo kept > {name}/kept; sync .")
-        write_bytes(mount / f"{name}/both", b"from the queue")
-        write_bytes(mount / f"{name}/later", b"from the queue")
-        os.unlink(mount / f"{name}/kept")
-        with mount.frozen():
-            if os.listdir(other / name) == ["kept"]:
-                write_bytes(other / f"{name}/both", b"other")
-                return mount, name
-    raise Failed("the mount never had a queue when it froze")
-
-
-@test
-@mostly_waits
-def a_lost_queue_spares_the_work_of_others_and_stops_the_mount_until_resume(t):
-    cluster = small_cluster(t, settings=LONG_SESSIONS)
-    mount, name = mount_with_a_lost_queue(cluster)
-    wait_until(lambda: status_of(mount)["failure"], "mount list tells of the failure")
-    log = os.path.join(cluster.directory, "log", os.path.basename(mount.directory) + ".log")
-    for lost in ("both", "later", "kept"):
-        wait_until(lambda: f"/{name}/{lost}".encode() in read_bytes(log), f"{lost} in the log")
-    for change in (lambda: os.mkdir(mount / "new"), lambda: os.unlink(mount / f"{name}/both"),
-                   lambda: write_bytes(mount / f"{name}/new", b"new"),
-                   lambda: os.chmod(mount / f"{name}/both", 0o600)):
-        with fails_with(errno.EIO):
-            change()
-    check("Input/output error" in mount.run("LC_ALL=C sync .", wanted=1).err, "what sync says")
-    cluster.ctl("mount", "resume", mount.directory)
-    check_equal(status_of(mount)["failure"], "", "the failure after resume")
-    check_equal(sorted(os.listdir(mount / name)), ["both", "kept"], "the names")
-    wait_until(lambda: not os.path.exists(mount / f"{name}/later"), "the end of the lost file")
-    check_equal(read_bytes(mount / f"{name}/both"), b"other", "the file of the other mount")
-    check_equal(read_bytes(mount / f"{name}/kept"), b"kept\n", "the file whose removal was lost")
-    mount.run(f"echo again > {name}/later; sync .")
-    for file, content in (("both", b"other"), ("later", b"again\n")):
-        check_equal(cluster.get_bytes(f"/{name}/{file}"), content, f"{file} in the cluster")
-
-
 @test
 @mostly_waits
 def a_lost_overwrite_leaves_the_old_content_also_while_a_program_reads_the_file(t):
@@ -169,16 +141,16 @@ def a_lost_overwrite_leaves_the_old_content_also_while_a_program_reads_the_file(
         mount, name = Mount(cluster, WRITE_BACK), f"d{attempt}"
         mount.run(f"mkdir {name}; echo old > {name}/f; sync .")
         with open(mount / f"{name}/f", "rb"):
-            write_bytes(mount / f"{name}/both", b"from the queue")
             check_equal(read_bytes(write_bytes(mount / f"{name}/f", b"lost")), b"lost", "before")
             with mount.frozen():
-                if os.listdir(other / name) != ["f"]:
+                if read_bytes(other / f"{name}/f") != b"old\n":
                     continue
-                write_bytes(other / f"{name}/both", b"other")
-            wait_until(lambda: status_of(mount)["failure"], "the loss of the queue")
-            cluster.ctl("mount", "resume", mount.directory)
-            check_equal(read_bytes(other / f"{name}/f"), b"old\n", "on the other mount")
-            check_equal(read_bytes(mount / f"{name}/f"), b"old\n", "what a new open reads")
+                # No child process: it would close the open file, and wait for the frozen mount.
+                with open(other / f"{name}/f", "ab") as file:
+                    file.write(b"other\n")
+            wait_until(lambda: status_of(mount)["failure"], "the loss of the overwrite")
+            check_equal(read_bytes(other / f"{name}/f"), b"old\nother\n", "on the other mount")
+            check_equal(read_bytes(mount / f"{name}/f"), b"old\nother\n", "what a new open reads")
             return
     raise Failed("the mount never had a queue when it froze")
 
@@ -200,6 +172,12 @@ CONFLICTS = {
 }
 
 
+def state_of_f(directory):
+    """A late batch may make and remove a temporary file, and the mount may save a copy."""
+    return {name: found for name, found in attributes_in(directory).items()
+            if name != "temporary" and not name.startswith("f.rescued-")}
+
+
 @test
 @mostly_waits
 def a_queue_that_arrives_late_undoes_no_change_of_others(t):
@@ -210,15 +188,17 @@ def a_queue_that_arrives_late_undoes_no_change_of_others(t):
     with contextlib.ExitStack() as frozen:
         for name, (queued, _) in CONFLICTS.items():
             mounts[name].run(f"mkdir {name}; echo first > {name}/f; sync .")
+            for _ in range(3):  # each removal ends a batch, so the change is not in the first one
+                os.unlink(write_bytes(mounts[name] / f"{name}/temporary", b"text"))
             queued(mounts[name] / f"{name}/f")
             frozen.enter_context(mounts[name].frozen())
         for run in [other.begin(f"cd {name}; {script}")
                     for name, (_, script) in CONFLICTS.items()]:
             run.finish()
-        before = {name: attributes_in(other / name) for name in CONFLICTS}
+        before = {name: state_of_f(other / name) for name in CONFLICTS}
     for mount in mounts.values():
         mount.begin("sync .").wait()
-    undone = [name for name in CONFLICTS if attributes_in(other / name) != before[name]]
+    undone = [name for name in CONFLICTS if state_of_f(other / name) != before[name]]
     check_equal(undone, [], "late changes that altered the file")
     check(any(status_of(mount)["failure"] for mount in mounts.values()), "no queue was late")
 

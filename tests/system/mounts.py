@@ -111,6 +111,7 @@ def what_a_start_without_the_disk_left_is_not_its_data(t: Context) -> None:
 @test
 def services_wait_for_mounts_and_for_what_passes_by_itself(t: Context) -> None:
     units = sorted(glob.glob(os.path.join(ROOT, "deploy", "systemd", "*.service")))
+    units.remove(os.path.join(ROOT, "deploy", "systemd", "zdfs-mounts.service"))  # no daemon
     check_equal(len(units), 5, "units")
     for path in units:
         unit = configparser.ConfigParser(strict=False, interpolation=None)

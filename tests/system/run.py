@@ -36,7 +36,7 @@ FILES = """
     gateway_refusals completion tree_links tree_doors s3_metadata mount_differential
     behind_proxies shared_with_me busy_gateways
     webdav_rules zip_readers
-    s3_effects packs_on_the_wire
+    s3_effects packs_on_the_wire mount_losses mount_present_rights
     mount_chaos mount_leases mount_write_back mount_keeper packs packs_recovery python_packs
     mount_kernels mount_containers mount_shutdown
     servers server_troubles python_package python_fsspec rolling_upgrade

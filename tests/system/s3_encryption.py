@@ -8,6 +8,7 @@ import zipfile
 
 from encrypted import SECRET, secret_bytes
 from gateway_client import basic, log_in_administrator
+from leasing import earn_lease
 from mounting import Mount, fails_with, need_fuse, token_for_others
 from people import DENIED, administrator
 from rebuild import replace_heads
@@ -182,7 +183,12 @@ def a_mount_names_the_missing_customer_key(t):
     s3 = s3_of(administrator(cluster))
     s3.put("/box")
     s3.put("/box/a", b"secret", KEYED)
-    path = Mount(cluster, token_for_others(cluster)) / "s3/box/a"
+    mount = Mount(cluster, token_for_others(cluster), "write-back")
+    earn_lease(mount, "s3/box")
+    path = mount / "s3/box/a"
+    for flags in os.O_RDONLY, os.O_WRONLY:
+        with fails_with(errno.ENOKEY):
+            os.open(path, flags)
     with fails_with(errno.ENOKEY):
         read_bytes(path)
     with fails_with(errno.ENOKEY), open(path, "ab") as file:

@@ -3,6 +3,7 @@ import email.utils
 import os
 import time
 
+from leasing import earn_lease
 from mounting import Mount
 from people import add_user, administrator
 from s3_client import (PART_BYTES, Answer, Request, Upload, deletion_of, element, s3_cluster, s3_of,
@@ -148,6 +149,19 @@ def lifecycle_rules_remove_what_they_name_and_nothing_else(t):
     wait_until(lambda: s3.get("/box", query={"uploads": ""}).all("Upload/Key") == ["big"],
                "the end of an upload")
     check_equal(s3.keys("/box"), ["logs.txt", "logs/mine/", "small"], "the keys that are left")
+
+
+@test
+def a_lifecycle_rule_recalls_the_lease_of_a_mount(t):
+    ada, s3 = box_of(t, settings="[head]\nlifecycle-day = 1s\n")
+    mount = Mount(ada.cluster)
+    administrator(ada.cluster).ctl("tasks", "pause", "lifecycle")
+    set_rules(s3, "/box", (element("Expiration", Days=1), element("Filter")))
+    mount.run("cd s3/box; mkdir -m 777 cache; echo old > cache/f; cat cache/f; ls cache")
+    earn_lease(mount, "s3/box/cache")
+    administrator(ada.cluster).ctl("tasks", "resume", "lifecycle")
+    wait_until(lambda: "cache/f" not in s3.keys("/box"), "that the rule removes the file")
+    check_equal(os.listdir(mount / "s3/box/cache"), [], "what the mount lists")
 
 
 @test

@@ -42,7 +42,7 @@ def last_lines(t, stand_ins):
 
 @test
 def test_sh_counts_skipped_tests_and_says_why(t):
-    check_equal(last_lines(t, ALL_RUN), ["26 passed, 0 failed, 0 skipped"], "the end")
+    check_equal(last_lines(t, ALL_RUN), ["27 passed, 0 failed, 0 skipped"], "the end")
     check_equal(last_lines(t, ALL_RUN | SOME_CANNOT),
                 ["skipped:",
                  "  console: there is no browser, see /build/test-logs/browser.log",
@@ -50,4 +50,4 @@ def test_sh_counts_skipped_tests_and_says_why(t):
                  "  old-kernel: needs root",
                  "  system: a_mount: needs root",
                  "  unit: a clock: no namespaces",
-                 "17 passed, 0 failed, 5 skipped"], "the end")
+                 "18 passed, 0 failed, 5 skipped"], "the end")

@@ -42,7 +42,7 @@ Task<Result<JobStep>> Lifecycles::step(JobLane, JobGate&) {
   for (const Proposal& proposal : proposals) {
     const Result<Outcome> outcome = DFS_AWAIT(proposal.outcome());
     if (!outcome) done.outcome = outcome.error();
-    // A refusal is no failure. A lock or a lease may protect the version, or it has gone.
+    // A refusal is no failure. A lock may protect the version, or it has gone.
     if (!outcome || outcome->type != KeyChanged::kType) continue;
     const Result<KeyChanged> changed = decode<KeyChanged>(outcome->body);
     if (changed && !changed->entry.key.empty()) ++done.deleted;

@@ -1,8 +1,22 @@
 #include "actors/monitor/jobs/proposal.h"
 
+#include "broker/backoff.h"
+#include "messages/doors/leases.h"
+
 namespace dfs {
 
 Task<Result<Outcome>> Proposal::outcome() const {
+  using std::chrono::milliseconds;
+  const Instant end = bus_.now() + milliseconds(2 * kRecallMs);
+  for (Backoff backoff(milliseconds(10), milliseconds(500));;) {
+    Result<Outcome> decided = DFS_AWAIT(decision());
+    if (!decided || !decided->is_transient || bus_.now() >= end) co_return decided;
+    DFS_AWAIT(sleep(bus_, backoff.next()));
+    send_();
+  }
+}
+
+Task<Result<Outcome>> Proposal::decision() const {
   if (state_->outcome) co_return *state_->outcome;
   while (!state_->outcome) DFS_AWAIT(state_->decided.wait());
   DFS_AWAIT(sleep(bus_, Duration::zero()));  // not on the stack of the replica

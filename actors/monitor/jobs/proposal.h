@@ -1,6 +1,7 @@
 // Lets a flow of the leader wait for commands of its own.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 
@@ -9,15 +10,22 @@
 
 namespace dfs {
 
-// A command on its way into the log.
+// A command on its way into the log. If it meets the lease of a mount, it goes there again until
+// the mount has returned the lease or lost it.
 class Proposal {
  public:
   template <Message M>
-  Proposal(const Leadership& head, const M& command) : bus_(head.bus) {
-    head.service.propose(command, [state = state_](Result<Outcome> outcome) {
-      state->outcome.emplace(std::move(outcome));
-      state->decided.notify();
-    });
+  Proposal(const Leadership& head, M command)
+      : bus_(head.bus),
+        state_(std::make_shared<State>()),
+        send_([&head, command = std::move(command), state = state_] {
+          state->outcome.reset();
+          head.service.propose(command, [state](Result<Outcome> outcome) {
+            state->outcome.emplace(std::move(outcome));
+            state->decided.notify();
+          });
+        }) {
+    send_();
   }
 
   // Fails if the log has lost the command.
@@ -30,15 +38,17 @@ class Proposal {
     std::optional<Result<Outcome>> outcome;
     Signal decided;
   };
+  Task<Result<Outcome>> decision() const;
 
   Bus& bus_;
-  std::shared_ptr<State> state_ = std::make_shared<State>();
+  std::shared_ptr<State> state_;
+  std::function<void()> send_;
 };
 
 // Fails if the log loses the command, or if its operation refuses it.
 template <Message M>
 Task<Result<void>> apply_command(const Leadership& head, M command) {
-  const Proposal proposal(head, command);
+  const Proposal proposal(head, std::move(command));
   DFS_AWAIT_OK(proposal.answer());
   co_return Result<void>();
 }

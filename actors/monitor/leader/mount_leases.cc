@@ -32,9 +32,19 @@ void MountLeases::refuse_waiting(const Error& error) {
 }
 
 void MountLeases::renew(const Envelope& envelope, const RenewMount& request, const Requester& who) {
+  recall_allowances_without_room(request.mount);
   Renewal renewal{origin_of(envelope), request, who, head_.bus.now()};
   if (request.wait_ms == 0) return answer(renewal);
   take(std::move(renewal));
+}
+
+void MountLeases::recall_allowances_without_room(MountId mount) {
+  std::vector<LeaseConflict> short_of_room;
+  for (const TreeLease* lease : recalls_.leases().of_mount(mount)) {
+    if (!lease->has_allowance() || check_queue_(lease->ino)) continue;
+    short_of_room.push_back({mount, lease->ino, true, true, lease->ino});
+  }
+  if (!short_of_room.empty()) recalls_.recall(short_of_room);
 }
 
 void MountLeases::take(Renewal renewal) {

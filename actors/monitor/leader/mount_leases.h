@@ -14,8 +14,13 @@ namespace dfs {
 class MountLeases {
  public:
   using AskRoom = std::function<Result<RoomReply>(Rows&, const GetRoom&, const Requester&)>;
-  MountLeases(const Leadership& head, Recalls& recalls, AskRoom ask_room)
-      : head_(head), recalls_(recalls), ask_room_(std::move(ask_room)), timer_(head.bus) {}
+  using CheckQueue = std::function<Result<void>(Ino directory)>;
+  MountLeases(const Leadership& head, Recalls& recalls, AskRoom ask_room, CheckQueue check_queue)
+      : head_(head),
+        recalls_(recalls),
+        ask_room_(std::move(ask_room)),
+        check_queue_(std::move(check_queue)),
+        timer_(head.bus) {}
 
   void begin() { tick(); }
   void stop() { timer_.cancel(); }
@@ -44,11 +49,13 @@ class MountLeases {
   void take(Renewal renewal);
   void answer(const Renewal& renewal);
   Result<RenewMountReply> news_of(Rows& rows, const Renewal& renewal);
+  void recall_allowances_without_room(MountId mount);
   void tick();
 
   const Leadership& head_;
   Recalls& recalls_;
   const AskRoom ask_room_;
+  const CheckQueue check_queue_;
   Leases<MountId> leases_;
   std::set<MountId> expiring_;  // ExpireMount is on its way into the log
   std::map<MountId, WaitingRenewal> waiting_;

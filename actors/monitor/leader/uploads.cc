@@ -198,7 +198,7 @@ Result<PoolView> UploadKeeper::pool_of_pack(Rows& rows, const PlanFile& request,
     return head_.cluster.pool_or_default(pool);
   }
   DFS_VALUE(const Located above, locate(rows, At{request.in}, with_all_rights(who)));
-  DFS_CHECK(check_changes(who, above.path));
+  DFS_CHECK(who.read_only ? check_changes(who, above.path) : check_within(who, above.path));
   DFS_VALUE(const std::string inherited, pool_of_file(rows, above));
   return head_.cluster.pool_or_default(above.inode.pool.empty() ? inherited : above.inode.pool);
 }

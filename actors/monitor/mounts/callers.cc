@@ -44,6 +44,63 @@ Result<void> check_cached(Rows& rows, const Requester& who, const std::vector<Ca
                {{"reason", reason::kNames}, {"names", positions}}};
 }
 
+Error claim_refused(const Caller& caller, const Claim& claim, const InodeRow& inode) {
+  const bool lacks_rights =
+      claim.deed == Deed::use || claim.deed == Deed::touch ||
+      (claim.deed == Deed::take && !is_entitled(caller, claim, inode, nullptr));
+  return Error{Code::denied,
+               "the present rights of inode " + std::to_string(claim.ino) + " forbid this to uid " +
+                   std::to_string(caller.uid),
+               {{"reason", reason::kClaim},
+                {"ino", std::to_string(claim.ino)},
+                {"owner", std::to_string(inode.uid)},
+                {"group", std::to_string(inode.gid)},
+                {"mode", std::to_string(inode.mode)},
+                {"list", inode.acl.empty() ? "no" : "yes"},
+                {"right", lacks_rights ? "access" : "owner"}}};
+}
+
+// The operation reports an inode that is gone, or beyond the ticket.
+Result<void> check_claim(Rows& rows, const Requester& who, const Caller& caller,
+                         const Claim& claim) {
+  DFS_VALUE(const auto inode, rows.get<InodeRow>(keys::inode(claim.ino)));
+  if (!inode) return {};
+  std::optional<InodeRow> named;
+  if (claim.deed == Deed::take && (inode->mode & kSticky) != 0) {
+    DFS_VALUE(const auto entry, rows.get<EntryRow>(keys::entry(claim.ino, claim.name)));
+    if (entry) {
+      DFS_VALUE(named, rows.get<InodeRow>(keys::inode(entry->ino)));
+    }
+  }
+  const InodeRights of_named(named ? *named : *inode);
+  if (is_entitled(caller, claim, *inode, named ? &of_named : nullptr)) return {};
+  if (!locate(rows, At{claim.ino}, who)) return {};
+  return claim_refused(caller, claim, *inode);
+}
+
+// The call may have begun below a closed directory. The mount finds that out as for an old name.
+Result<void> check_claimed_way(Rows& rows, const Requester& who, const Caller& caller) {
+  Result<void> first;
+  std::string positions;
+  for (size_t i = 0; i < caller.cached.size(); ++i) {
+    const Claim search{Deed::use, caller.cached[i].directory, kMaySearch};
+    Result<void> checked = check_claim(rows, who, caller, search);
+    if (checked) continue;
+    if (checked.code() != Code::denied) return checked;
+    positions += (positions.empty() ? "" : " ") + std::to_string(i);
+    if (first) first = std::move(checked);
+  }
+  if (!first) first.error().cause["names"] = positions;
+  return first;
+}
+
+// The heads check all other callers by themselves.
+Result<void> check_claims(Rows& rows, const Requester& who, const Caller& caller) {
+  if (!caller.named || !who.admin) return {};
+  for (const Claim& claim : caller.claims) DFS_CHECK(check_claim(rows, who, caller, claim));
+  return caller.claims_way ? check_claimed_way(rows, who, caller) : Result<void>();
+}
+
 }  // namespace
 
 Result<void> admit_holder(Rows& rows, const Requester& who, const LeaseHolder& holder) {
@@ -59,6 +116,7 @@ Result<Requester> admit(Rows& rows, Requester who, const Caller& caller) {
   DFS_CHECK(admit_holder(rows, who, caller.holder));
   DFS_VALUE(who, acting(std::move(who), caller));
   DFS_CHECK(check_cached(rows, who, caller.cached));
+  DFS_CHECK(check_claims(rows, who, caller));
   if (caller.checked && who.uid != kAdminUid) who.admin = false;
   const OpenPermit& permit = caller.permit;
   if (permit.mount == 0) return who;
@@ -70,8 +128,15 @@ Result<Requester> admit(Rows& rows, Requester who, const Caller& caller) {
 }
 
 Result<void> act_for(VersionedRows& rows, const Caller& caller) {
-  const Caller plain{caller.named, caller.uid, caller.gid, caller.groups};
-  DFS_VALUE(Requester who, admit(rows, rows.requester(), rows.knows_open_files() ? caller : plain));
+  std::optional<Caller> former;  // as heads of that level read it
+  if (!rows.knows_open_files()) {
+    former = {caller.named, caller.uid, caller.gid, caller.groups};
+  } else if (rows.level() < kAllowancesLevel) {
+    former = caller;
+    former->claims.clear();
+    former->claims_way = false;
+  }
+  DFS_VALUE(Requester who, admit(rows, rows.requester(), former ? *former : caller));
   rows.act_as(std::move(who));
   return {};
 }

@@ -8,7 +8,8 @@
 namespace dfs {
 
 // Who asks, with the rights of the caller's permit. A permit that is not valid adds no rights.
-// `denied` as acting() in rights.h. `conflict` if a cached name leads elsewhere now.
+// `denied` as acting() in rights.h, or for a claim. `conflict` if a cached name leads elsewhere
+// now.
 Result<Requester> admit(Rows& rows, Requester who, const Caller& caller);
 // The leases of the holder are not in the way of this request, if its session belongs to `who`.
 Result<void> admit_holder(Rows& rows, const Requester& who, const LeaseHolder& holder);

@@ -1,10 +1,12 @@
 // Applies a batch of a write-back mount (messages/doors/batches.h). Each change is one of the usual
 // operations, so rights, quotas and events work as without a batch.
 #include "actors/monitor/content/packs.h"
+#include "actors/monitor/mounts/allowances.h"
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/mount_sessions.h"
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/mounts/streams.h"
+#include "actors/monitor/rows/lease_guard.h"
 
 namespace dfs {
 
@@ -42,6 +44,10 @@ class BatchRun {
     DFS_CHECK(dispatch_change(change));
     DFS_CHECK(rows_.end_step());
     return count_events();
+  }
+
+  bool is_part(const QueuedChange& change) const {
+    return change.is_part && rows_.level() >= kAllowancesLevel;
   }
 
  private:
@@ -87,7 +93,7 @@ class BatchRun {
   }
 
   Result<void> run(const ChangeInode& request, const QueuedChange& change) {
-    DFS_CHECK(check_unchanged(request.at.in, change));
+    DFS_CHECK(check_unchanged(request.at.in, request, change));
     DFS_CHECK(change_inode(rows_, request));
     return {};
   }
@@ -96,8 +102,8 @@ class BatchRun {
     const bool is_plain =
         request.edit == Edit::write || request.edit == Edit::append || request.edit == Edit::resize;
     if (!is_plain || !request.objects.empty()) return not_queued();
-    if (!request.then.empty()) DFS_CHECK(check_unchanged(request.file.in, change));
-    DFS_CHECK(commit_writes_of_batch(rows_, request, pack_));
+    if (!request.then.empty()) DFS_CHECK(check_unchanged(request.file.in, request.then[0], change));
+    DFS_CHECK(commit_writes_of_batch(rows_, request, {pack_, is_part(change)}));
     return {};
   }
 
@@ -116,9 +122,10 @@ class BatchRun {
                                    : changed_meanwhile(request.from.path.substr(1));
   }
 
-  // Late attributes must not undo what another client has done since the end of the lease.
-  Result<void> check_unchanged(Ino ino, const QueuedChange& change) {
-    if (!is_late_) return {};
+  // Late attributes must not undo what another client has done since the end of the lease. The
+  // operation itself checks those that tell what they have seen.
+  Result<void> check_unchanged(Ino ino, const ChangeInode& request, const QueuedChange& change) {
+    if (!is_late_ || (!request.seen.empty() && rows_.level() >= kAllowancesLevel)) return {};
     DFS_VALUE(const auto stored, Rows(rows_.table()).get<InodeRow>(keys::inode(ino)));
     if (!stored || stored->since <= change.victim_version) return {};
     return changed_meanwhile("inode " + std::to_string(ino));
@@ -167,6 +174,15 @@ class BatchRun {
   size_t event_bytes_ = 0;
 };
 
+// A part leaves the version as it is. So the rest of its commit must follow in the same entry.
+bool is_continued(const std::vector<QueuedChange>& changes, size_t part) {
+  if (part + 1 == changes.size() || changes[part + 1].type != Type::CommitWrites) return false;
+  const auto first = decode<CommitWrites>(changes[part].request.bytes);
+  const auto next = decode<CommitWrites>(changes[part + 1].request.bytes);
+  return first && next && same(first->file, next->file) && first->file.path == "/" &&
+         first->then.empty();
+}
+
 Result<void> apply_all(VersionedRows& rows, const CommitChanges& request, StreamRow& stream,
                        ChangesCommitted& reply) {
   if (request.number != stream.applied + 1) {
@@ -180,13 +196,15 @@ Result<void> apply_all(VersionedRows& rows, const CommitChanges& request, Stream
   BatchRun batch(rows, stream, reply, !session || rows.time_ms() < session->barred_until_ms,
                  pack ? &*pack : nullptr);
   for (size_t i = 0; i < request.changes.size(); ++i) {
-    Result<void> applied = batch.apply(request.changes[i]);
+    const bool is_cut_off = batch.is_part(request.changes[i]) && !is_continued(request.changes, i);
+    Result<void> applied = is_cut_off ? not_queued() : batch.apply(request.changes[i]);
     if (applied) continue;
     applied.error().cause["change"] = std::to_string(i);
     return applied;
   }
   if (pack) DFS_CHECK(pack->finish());
   stream.applied = request.number;
+  if (rows.level() >= kAllowancesLevel) stream.last = request.last;
   if (request.holder.mount != 0) stream.mount = request.holder.mount;
   return {};
 }
@@ -199,12 +217,15 @@ Result<ChangesCommitted> commit_changes(VersionedRows& rows, const CommitChanges
   ChangesCommitted reply{
       begins ? rows.index() : request.stream, {}, {}, rows.time_ms(), rows.receipt()};
   DFS_CHECK(admit_holder(rows, rows.requester(), request.holder));
+  if (LeaseGuard* const guard = LeaseGuard::of(rows)) guard->use_own_room();
   DFS_VALUE(StreamRow stream, begins ? begin_stream(rows, request.holder.mount)
                                      : stream_of(rows, request.stream, rows.requester()));
   if (!begins && request.number > stream.applied)
     DFS_CHECK(apply_all(rows, request, stream, reply));
   DFS_CHECK(store_stream(rows, reply.stream, stream));
   reply.numbers = std::move(stream.numbers);
+  reply.last = stream.last;
+  DFS_VALUE(reply.exhausted, exhausted_leases(rows, request.holder.mount));
   return reply;
 }
 

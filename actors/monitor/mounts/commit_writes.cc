@@ -12,6 +12,7 @@
 #include "actors/monitor/mounts/mount_sessions.h"
 #include "actors/monitor/mounts/nameless.h"
 #include "actors/monitor/mounts/operations.h"
+#include "actors/monitor/tree/inode_rules.h"
 #include "actors/monitor/tree/operations.h"
 #include "actors/monitor/tree/under_locks.h"
 #include "messages/blocks.h"
@@ -34,9 +35,10 @@ uint32_t crc_with_zeros(uint32_t crc, uint64_t zeros) {
 
 class ContentEdit {
  public:
-  ContentEdit(VersionedRows& rows, const CommitWrites& request, const Located& file, NewPack* pack)
+  ContentEdit(VersionedRows& rows, const CommitWrites& request, const Located& file, InBatch batch)
       : rows_(rows),
-        pack_(pack),
+        pack_(batch.pack),
+        is_part_(batch.is_part),
         request_(request),
         file_(file),
         old_(file.inode),
@@ -46,6 +48,7 @@ class ContentEdit {
 
   Result<CommitWritesReply> run(uint64_t fence) {
     DFS_CHECK(check_version());
+    if (is_part_ && old_.links == 0) return stale_inode(file_.ino);
     if (request_.edit != Edit::copy) DFS_CHECK(check_not_replaced(file_));
     DFS_CHECK(drop_customer_key());
     DFS_CHECK(drop_privileges());
@@ -56,13 +59,14 @@ class ContentEdit {
     if (inode_.crc32c_unknown) inode_.crc32c = 0;
     inode_.sliced = inode_.size > 0 && !one_object_;
     inode_.encrypted = inode_.encrypted && !inode_.slices.empty();
-    inode_.unfinished = request_.unfinished && request_.mount != 0;
+    inode_.unfinished = is_part_ || (request_.unfinished && request_.mount != 0);
     inode_.fence = std::max(inode_.fence, fence);
     inode_.changed_ms = info_of(file_.ino, old_).changed_ms;
-    if (request_.edit != Edit::rewrite) DFS_CHECK(count_version());
+    if (request_.edit != Edit::rewrite && !is_part_) DFS_CHECK(count_version());
     DFS_CHECK(store());
     CommitWritesReply reply{{}, ranges_.front(), {}, {}, rows_.receipt()};
     DFS_VALUE(reply.info, full_info_of(rows_, file_.ino, inode_));
+    tell_of_rules(rows_, inode_, reply.info);
     DFS_CHECK(find_fragments(reply));
     find_waste(reply);
     return reply;
@@ -95,6 +99,12 @@ class ContentEdit {
   Result<void> drop_privileges() {
     const Requester& who = rows_.requester();
     if (!owns(who, inode_)) drop_set_id(inode_, who);
+    // The kernel of a mount for all users may not know yet that the file has these bits.
+    const bool is_stranger = request_.as.named && who.uid != kAdminUid && who.uid != inode_.uid;
+    if (is_stranger && request_.edit != Edit::rewrite && rows_.level() >= kAllowancesLevel) {
+      constexpr uint32_t kGroupExecutes = 010;
+      inode_.mode &= ~(kSetUid | ((inode_.mode & kGroupExecutes) != 0 ? kSetGid : 0));
+    }
     return drop_capabilities(rows_, file_.ino);
   }
 
@@ -339,6 +349,7 @@ class ContentEdit {
 
   VersionedRows& rows_;
   NewPack* const pack_;  // of the batch; or null
+  const bool is_part_;
   std::optional<std::string> pool_;
   const CommitWrites& request_;
   const Located& file_;
@@ -374,7 +385,9 @@ Result<InodeInfo> change_attributes(VersionedRows& rows, const CommitWrites& req
     rows.keep_version(key);
     rows.amend(key, inode);
   }
-  return full_info_of(rows, ino, inode);
+  DFS_VALUE(InodeInfo info, full_info_of(rows, ino, inode));
+  tell_of_rules(rows, inode, info);
+  return info;
 }
 
 }  // namespace
@@ -393,11 +406,11 @@ CommitFile upload_in(const CommitWrites& request, const std::string& path) {
 }
 
 Result<CommitWritesReply> commit_writes(VersionedRows& rows, const CommitWrites& request) {
-  return commit_writes_of_batch(rows, request, nullptr);
+  return commit_writes_of_batch(rows, request, {});
 }
 
 Result<CommitWritesReply> commit_writes_of_batch(VersionedRows& rows, const CommitWrites& request,
-                                                 NewPack* pack) {
+                                                 InBatch batch) {
   // A batch outlives its session, and has no writes that were made under a lock.
   if (request.mount != 0 && !rows.has_steps()) {
     DFS_CHECK(session_of(rows, request.mount, rows.requester()));
@@ -405,7 +418,7 @@ Result<CommitWritesReply> commit_writes_of_batch(VersionedRows& rows, const Comm
   DFS_CHECK(act_for(rows, request.as));
   DFS_VALUE(const Located file, locate_content(rows, request.file, rows.requester(), kMayWrite));
   DFS_VALUE(const uint64_t fence, pass_locks(rows, request.under, {{file.path}}, 0));
-  DFS_VALUE(CommitWritesReply reply, ContentEdit(rows, request, file, pack).run(fence));
+  DFS_VALUE(CommitWritesReply reply, ContentEdit(rows, request, file, batch).run(fence));
   if (request.then.empty() || rows.level() < kLeasesLevel) return reply;
   DFS_VALUE(reply.info, change_attributes(rows, request, file.ino));
   return reply;

@@ -8,8 +8,10 @@
 #include "actors/monitor/mounts/nameless.h"
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/tree/given.h"
+#include "actors/monitor/tree/inode_rules.h"
 #include "actors/monitor/tree/names.h"
 #include "actors/monitor/tree/operations.h"
+#include "messages/reasons.h"
 
 namespace dfs {
 
@@ -49,6 +51,7 @@ Result<InodesChanged> changed(VersionedRows& rows, const std::vector<Ino>& inos)
     InodeInfo& info = reply.inodes.emplace_back(InodeInfo{.ino = ino, .links = 0});
     if (!inode) continue;
     DFS_VALUE(info, full_info_of(rows, ino, *inode));
+    tell_of_rules(rows, *inode, info);
   }
   return reply;
 }
@@ -168,6 +171,27 @@ bool only_drops_set_id(uint32_t mode, const InodeRow& inode) {
          (dropped & ~(inode.mode & (kSetUid | kSetGid))) == 0;
 }
 
+// A change that a mount has held back must not undo the work of another client.
+Result<void> check_not_overtaken(VersionedRows& rows, const ChangeInode& request,
+                                 const Located& found) {
+  if (request.seen.empty() || rows.level() < kAllowancesLevel) return {};
+  const SeenAttributes& seen = request.seen.front();
+  const InodeInfo now = info_of(found.ino, found.inode);
+  const bool has_rights = seen.mode == now.mode && seen.uid == now.uid && seen.gid == now.gid &&
+                          seen.lists == checksum_of_lists(found.inode);
+  const bool has_modified =
+      seen.modified_ms == now.modified_ms && seen.modified_ns == now.modified_ns;
+  const bool has_times = (!request.given.set_modified || has_modified) &&
+                         (!request.set_accessed || seen.accessed_ns == now.accessed_ns);
+  const bool were_replaced =
+      seen.times_are_queued && std::abs(rows.time_ms() - seen.modified_ms) > kWriterClockMs / 4 * 3;
+  if ((!request.sets_rights() || has_rights) && (!seen.with_times || were_replaced || has_times)) {
+    return {};
+  }
+  const char* const why = "another client has meanwhile changed the attributes of";
+  return because(reason::kOvertaken, error_at(Code::conflict, why, found.path));
+}
+
 }  // namespace
 
 Result<InodesChanged> make_inode(VersionedRows& rows, const MakeInode& request) {
@@ -252,6 +276,7 @@ Result<InodesChanged> change_inode(VersionedRows& rows, const ChangeInode& reque
   DFS_CHECK(act_for(rows, request.as));
   const Requester& who = rows.requester();
   DFS_VALUE(Located found, locate_to_change(rows, request.at));
+  DFS_CHECK(check_not_overtaken(rows, request, found));
   InodeRow& inode = found.inode;
   SetAttributes change = by_path(request, found.path);
   const bool may_touch = owns(who, inode) || may(who, inode, kMayWrite);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/monitor/mounts/allowances.h"
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/inode_paths.h"
 #include "actors/monitor/mounts/mount_sessions.h"
@@ -62,8 +63,23 @@ Result<void> check_predictable(Rows& rows, const Requester& who, const std::stri
   return no_lease("homes, quotas or buckets with versions are below it", 12 * kAskAgainMs);
 }
 
+// With them, a mount for all users checks the claims of its callers in memory.
+Result<std::vector<WayRights>> rights_on_way(VersionedRows& rows,
+                                             const std::vector<CachedName>& way) {
+  std::vector<WayRights> all;
+  const Requester& who = rows.requester();
+  if (rows.level() < kAllowancesLevel || !who.admin) return all;
+  for (auto step = way.begin(); step != way.end(); ++step) {
+    if (!is_within(path_of_way({way.begin(), step}), who.below)) continue;
+    DFS_VALUE(InodeRow inode, rows.require<InodeRow>(keys::inode(step->directory)));
+    all.push_back({step->directory, inode.mode, inode.uid, inode.gid, std::move(inode.acl)});
+  }
+  return all;
+}
+
+// With `owner`, a write lease must get an allowance.
 Result<LeaseGrant> grant(VersionedRows& rows, const LeaseHolder& holder, LeaseKind kind, Ino ino,
-                         std::vector<CachedName> way) {
+                         std::vector<CachedName> way, const uint32_t* owner) {
   DFS_CHECK(check_may_hold(rows, holder.mount, ino));
   if (way.size() > kLeaseDepthMax || path_of_way(way).size() > kLeasePathBytesMax) {
     return no_lease("the path of the directory is too long", 12 * kAskAgainMs);
@@ -76,9 +92,16 @@ Result<LeaseGrant> grant(VersionedRows& rows, const LeaseHolder& holder, LeaseKi
     if (held->epoch != holder.epoch) return no_lease("the mount returns it just now", 100);
     row.since = held->since;
     row.kind = std::max(kind, held->kind);
+    row.owners = held->owners;
+    row.quotas = held->quotas;
   }
-  rows.put(lease_key(holder.mount, ino), row);
-  return LeaseGrant{{ino, row.kind, row.since, row.stamp}, std::move(row.way)};
+  LeaseGrant granted{{ino, row.kind, row.since, row.stamp}, row.way};
+  if (owner != nullptr && kind == LeaseKind::write && rows.level() >= kAllowancesLevel) {
+    DFS_VALUE(granted.allowance.emplace_back(), allow_queue(rows, holder.mount, ino, *owner, row));
+  }
+  DFS_VALUE(granted.rights, rights_on_way(rows, row.way));
+  rows.put(lease_key(holder.mount, ino), std::move(row));
+  return granted;
 }
 
 // The new directory does not know its name yet.
@@ -90,7 +113,10 @@ Result<LeaseGrant> grant_new(VersionedRows& rows, const MakeInode& request, Ino 
   if (request.lease == LeaseKind::write && path_of_way(way) == "/home") {
     return no_lease("homes are below it", kAskAgainMs);
   }
-  return grant(rows, request.as.holder, request.lease, directory, std::move(way));
+  Result<LeaseGrant> granted =
+      grant(rows, request.as.holder, request.lease, directory, way, &rows.requester().uid);
+  if (granted.code() != Code::conflict || rows.level() < kAllowancesLevel) return granted;
+  return grant(rows, request.as.holder, LeaseKind::read, directory, std::move(way), nullptr);
 }
 
 }  // namespace
@@ -134,8 +160,9 @@ Result<LeaseGranted> take_lease(VersionedRows& rows, const TakeLease& request) {
   if (writes && who.read_only) DFS_CHECK(check_changes(who, directory.path));
   if (writes) DFS_CHECK(check_predictable(rows, who, directory.path));
   DFS_VALUE(std::vector<CachedName> way, way_to(rows, request.ino));
+  const uint32_t* const owner = request.queues ? &request.owner : nullptr;
   DFS_VALUE(LeaseGrant granted,
-            grant(rows, request.as.holder, request.kind, request.ino, std::move(way)));
+            grant(rows, request.as.holder, request.kind, request.ino, std::move(way), owner));
   return LeaseGranted{std::move(granted)};
 }
 
@@ -154,6 +181,8 @@ Result<MountChanged> return_leases(VersionedRows& rows, const ReturnLeases& requ
     if (returned.keeps_read && kind != LeaseKind::locks) {
       row->kind = LeaseKind::read;
       row->stamp = rows.index();
+      row->owners.clear();
+      row->quotas.clear();
       rows.put(key, std::move(*row));
     } else {
       rows.erase<LeaseRow>(key);

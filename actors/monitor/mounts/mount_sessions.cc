@@ -54,11 +54,20 @@ Result<void> release_held(VersionedRows& rows, MountId mount, Ino ino) {
 
 }  // namespace
 
+Result<bool> reaches_as_far(Rows& rows, const Requester& who, const std::string& below,
+                            const std::string& mounted) {
+  if (who.below == below) return true;
+  if (mounted.empty() || !is_within(mounted, who.below)) return false;
+  DFS_VALUE(const auto heads, rows.get<HeadsRow>(keys::heads()));
+  return heads && heads->level >= kAllowancesLevel;
+}
+
 Result<MountRow> session_of(Rows& rows, MountId mount, const Requester& who) {
   DFS_VALUE(auto row, rows.get<MountRow>(mount_key(mount)));
   if (!row)
     return Error{Code::fenced, "the session of this mount has ended: it was silent too long"};
-  if (row->user == who.user && row->below == who.below) return std::move(*row);
+  DFS_VALUE(const bool reaches, reaches_as_far(rows, who, row->below, row->path));
+  if (row->user == who.user && reaches) return std::move(*row);
   return Error{Code::denied, "the mount belongs to another ticket", {{"reason", reason::kTicket}}};
 }
 

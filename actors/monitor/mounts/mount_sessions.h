@@ -40,4 +40,9 @@ Result<void> lock_whole_file(VersionedRows& rows, MountId mount, Ino ino);
 Result<void> take_returned_locks(VersionedRows& rows, MountId mount, const ReturnedLease& returned,
                                  bool is_held);
 
+// A mount began with a ticket for `below`. It may go on with each ticket of its user that reaches
+// the mounted directory.
+Result<bool> reaches_as_far(Rows& rows, const Requester& who, const std::string& below,
+                            const std::string& mounted);
+
 }  // namespace dfs

@@ -61,9 +61,12 @@ Result<SmallFileList> read_small_files(Rows& rows, const ClusterView& cluster,
                                        const ReadSmallFiles& request, const Requester& who,
                                        const Unwrap& unwrap);
 class NewPack;
-// `pack` has the bytes of packed writes; it may be null.
+struct InBatch {
+  NewPack* pack = nullptr;  // it has the bytes of packed writes
+  bool is_part = false;     // as in QueuedChange
+};
 Result<CommitWritesReply> commit_writes_of_batch(VersionedRows& rows, const CommitWrites& request,
-                                                 NewPack* pack);
+                                                 InBatch batch);
 // A pack as if it were a file with one slice.
 Result<SliceList> slices_of_pack(Rows& rows, const ClusterView& cluster, ObjectId pack);
 // The key that seals the members.

@@ -47,13 +47,15 @@ bool StreamRow::take(Ino ino) {
 
 Result<StreamRow> begin_stream(VersionedRows& rows, MountId mount) {
   const Requester& who = rows.requester();
-  DFS_CHECK(session_of(rows, mount, who));
+  DFS_VALUE(const MountRow session, session_of(rows, mount, who));
   if (who.read_only) {
     return Error{Code::denied, "the ticket is for reading alone", {{"reason", reason::kTicket}}};
   }
   DFS_VALUE(const StreamsLeft streams, forget_old_streams(rows));
   if (streams.all < kStreamsMax && (who.admin || streams.of_requester < kUserStreamsMax)) {
-    return StreamRow{who.user, who.below, mount};
+    StreamRow stream{who.user, who.below, mount};
+    if (rows.level() >= kAllowancesLevel) stream.path = session.path;
+    return stream;
   }
   return Error{Code::too_large,
                "too many write-back mounts have run within a day; try again later"};
@@ -62,7 +64,8 @@ Result<StreamRow> begin_stream(VersionedRows& rows, MountId mount) {
 Result<StreamRow> stream_of(Rows& rows, StreamId stream, const Requester& who) {
   DFS_VALUE(auto row, rows.get<StreamRow>(stream_key(stream)));
   if (!row) return Error{Code::expired, "the heads no longer know the batches of this mount"};
-  if (row->user == who.user && row->below == who.below) return std::move(*row);
+  DFS_VALUE(const bool reaches, reaches_as_far(rows, who, row->below, row->path));
+  if (row->user == who.user && reaches) return std::move(*row);
   return Error{Code::denied, "the batches belong to another ticket", {{"reason", reason::kTicket}}};
 }
 

@@ -19,7 +19,10 @@ struct StreamRow {
   int64_t used_ms = 0;
   uint64_t applied = 0;                  // the number of its last batch
   std::vector<InodeRange> numbers = {};  // that it has not used yet
-  DFS_FIELDS(user, below, mount, used_ms, applied, numbers)
+  // From feature level 11 on.
+  std::string path = {};  // that is mounted
+  uint64_t last = 0;      // CommitChanges::last of its last batch
+  DFS_FIELDS(user, below, mount, used_ms, applied, numbers, path, last)
 
   // False if the stream does not have the number. Lower numbers are gone afterwards.
   bool take(Ino ino);

@@ -98,7 +98,7 @@ void LeaseGuard::meet(const TreeLease& lease, Meeting how) {
 }
 
 void LeaseGuard::note_read(std::string_view key) {
-  if (!has_number(key)) return;
+  if (only_changes_ || !has_number(key)) return;
   const bool of_locks = key[0] == keys::kFileLocks;
   if (!of_locks && key[0] != keys::kInode && key[0] != keys::kEntry) return;
   for (const TreeLease* lease : leases_.on(read_u64(key, 1))) {
@@ -113,6 +113,7 @@ Result<void> LeaseGuard::note_changes(const Batch& batch) {
   const auto is_own_lease = [this](const auto& each) { return is_own(each.second); };
   const bool alone = std::ranges::all_of(leases_.all(), is_own_lease);
   for (const auto& [key, value] : batch.changes()) {
+    if (key[0] == keys::kQuota && value) DFS_CHECK(note_quota(key, *value));
     if (!has_number(key) || (key[0] != keys::kEntry && key[0] != keys::kInode)) continue;
     const Ino ino = read_u64(key, 1);
     if (key[0] == keys::kEntry) {
@@ -148,10 +149,27 @@ Result<void> LeaseGuard::note_entry(const std::string& key) {
   return {};
 }
 
+// The holders then send their queues, and the command gets the room that is left.
+Result<void> LeaseGuard::note_quota(const std::string& key, const std::string& row_after) {
+  DFS_VALUE(const QuotaRow after, decode<QuotaRow>(row_after));
+  if (leases_.leaves_room(key, after, 0, 0)) return {};
+  DFS_VALUE(const auto before, Rows(table_).get<QuotaRow>(key));
+  if (!before || (after.bytes <= before->bytes && after.files <= before->files)) return {};
+  const TreeLeases::Found holders = leases_.with_room_in(key);
+  const auto is_own_lease = [this](const TreeLease* lease) { return is_own(*lease); };
+  if (uses_own_room_ && std::ranges::any_of(holders, is_own_lease)) return {};
+  for (const TreeLease* lease : holders) meet(*lease, {.moves_way = true});
+  return {};
+}
+
 // Climbs from the inode to the root. A directory that the command makes ends the climb: its own
 // row leads further.
 Result<void> LeaseGuard::note_change_in(Ino ino) {
   while (ino != 0 && climbed_.insert(ino).second) {
+    if (only_changes_) {
+      DFS_VALUE(const auto removed, table_.get(keys::orphan(ino)));
+      if (removed) break;
+    }
     for (const TreeLease* lease : leases_.on(ino)) {
       if (lease->kind != LeaseKind::locks) meet(*lease, {.changes = true});
     }

@@ -6,6 +6,7 @@
 // lease.
 // - A change of an inode or entry meets each lease at or above it.
 // - A new name or new rights of a directory meet each lease below it, even the requester's own.
+// - A quota that grows into the room of allowances meets their leases, even the requester's own.
 // - A look at the locks of a file meets the lease on them.
 #pragma once
 
@@ -40,6 +41,10 @@ class LeaseGuard final : public Table {
 
   void spare(const LeaseHolder& holder) { holder_ = holder; }
   void spare_all() { spares_all_ = true; }
+  // For a command of the leader. It tells no client what it reads, and it prunes removed trees.
+  void heed_only_changes() { only_changes_ = true; }
+  // For a batch. It uses the room that its own leases have set aside.
+  void use_own_room() { uses_own_room_ = true; }
   // The table must not have these changes yet.
   Result<void> note_changes(const Batch& batch);
   std::vector<LeaseConflict> conflicts() const;
@@ -67,6 +72,7 @@ class LeaseGuard final : public Table {
   void note_read(std::string_view key);
   Result<void> note_inode(Ino ino, const std::optional<std::string>& after);
   Result<void> note_entry(const std::string& key);
+  Result<void> note_quota(const std::string& key, const std::string& row_after);
   Result<void> note_change_in(Ino directory);
   void note_new_way(const TreeLeases::Found& leases, Ino top);
 
@@ -74,6 +80,8 @@ class LeaseGuard final : public Table {
   const TreeLeases& leases_;
   LeaseHolder holder_;
   bool spares_all_ = false;
+  bool only_changes_ = false;
+  bool uses_own_room_ = false;
   std::map<std::pair<MountId, Ino>, Meeting> met_;
   std::set<Ino> climbed_;
 };

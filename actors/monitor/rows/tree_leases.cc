@@ -10,6 +10,18 @@ std::string lease_key(MountId mount, Ino ino) {
   return key;
 }
 
+bool LeaseRow::has_room_in(std::string_view quota) const {
+  return std::ranges::any_of(quotas, [&](const Blob& key) { return key.bytes == quota; });
+}
+
+bool has_room_for_queues(const QuotaRow& quota, size_t queues) {
+  const auto fits = [&](int64_t used, uint64_t each, uint64_t limit) {
+    return limit == 0 || static_cast<uint64_t>(std::max<int64_t>(used, 0)) + queues * each <= limit;
+  };
+  return fits(quota.bytes, kQueueRoomBytes, quota.bytes_max) &&
+         fits(quota.files, kQueueRoomFiles, quota.files_max);
+}
+
 Result<std::vector<CachedName>> way_to(Rows& rows, Ino directory) {
   std::vector<CachedName> way;
   for (Ino at = directory; at != kRootIno; at = way.back().directory) {
@@ -83,6 +95,23 @@ TreeLeases::Found TreeLeases::below(Ino directory) const {
     found.push_back(find(mount, ino));
   }
   return found;
+}
+
+TreeLeases::Found TreeLeases::with_room_in(std::string_view quota) const {
+  Found found;
+  for (const auto& [key, lease] : all_) {
+    if (lease.has_room_in(quota)) found.push_back(&lease);
+  }
+  return found;
+}
+
+bool TreeLeases::leaves_room(std::string_view key, const QuotaRow& quota, MountId mount,
+                             size_t own) const {
+  if (has_room_for_queues(quota, size() + own)) return true;  // needs no search
+  std::set<MountId> others;
+  for (const TreeLease* lease : with_room_in(key)) others.insert(lease->mount);
+  others.erase(mount);
+  return has_room_for_queues(quota, others.size() + own);
 }
 
 bool TreeLeases::excludes(MountId mount, LeaseKind kind, Ino directory,

@@ -20,9 +20,20 @@ struct LeaseRow {
   LogIndex stamp = 0;
   uint64_t epoch = 0;                // LeaseHolder::epoch
   std::vector<CachedName> way = {};  // empty for a lease on locks
-  DFS_FIELDS(kind, since, stamp, epoch, way)
+  // Of its allowance (mounts/allowances.h).
+  std::vector<uint32_t> owners = {};
+  std::vector<Blob> quotas = {};  // the keys of those that have set room aside
+  DFS_FIELDS(kind, since, stamp, epoch, way, owners, quotas)
+
+  bool has_allowance() const { return !owners.empty(); }
+  bool has_room_in(std::string_view quota) const;
 };
 std::string lease_key(MountId mount, Ino ino);
+
+// The room of one queue. A mount has one, so all its leases share this room.
+inline constexpr uint64_t kQueueRoomBytes = 8 << 20;
+inline constexpr uint64_t kQueueRoomFiles = 1024;
+bool has_room_for_queues(const QuotaRow& quota, size_t queues);
 
 // The names from the root to a directory. `invalid` if there are more than kLeaseDepthMax.
 Result<std::vector<CachedName>> way_to(Rows& rows, Ino directory);
@@ -46,6 +57,9 @@ class TreeLeases {
   Found of_mount(MountId mount) const;
   Found on(Ino ino) const;
   Found below(Ino directory) const;  // without those on the directory itself
+  Found with_room_in(std::string_view quota) const;
+  // Whether the quota has room for the queues of all its other holders, and for `own` queues.
+  bool leaves_room(std::string_view key, const QuotaRow& quota, MountId mount, size_t own) const;
   const auto& all() const { return all_; }
 
   // Whether another mount has a lease that excludes this one.

@@ -1,4 +1,5 @@
 #include "actors/monitor/rows/read_ahead.h"
+#include "actors/monitor/tree/inode_rules.h"
 #include "actors/monitor/tree/operations.h"
 
 namespace dfs {
@@ -63,6 +64,7 @@ Result<ListReply> list(Rows& rows, const List& request, const Requester& who) {
     auto inode = rows.require<InodeRow>(keys::inode(inos[i]));
     if (!inode) return inode.error();
     reply.entries[i].info = info_of(inos[i], *inode);
+    reply.entries[i].info.has_rules = has_unknown_rules(*inode);
     if (*any_xattrs) {
       const auto xattrs = has_xattrs(rows, inos[i]);
       if (!xattrs) return xattrs.error();

@@ -1,4 +1,5 @@
 
+#include "actors/monitor/tree/inode_rules.h"
 #include "actors/monitor/tree/operations.h"
 
 namespace dfs {
@@ -10,6 +11,7 @@ Result<StatReply> stat_of(Rows& rows, Found found, const Requester& who) {
                   std::move(found.inode.acl),
                   std::move(found.inode.default_acl),
                   found.inode.retention_ms};
+  reply.info.has_rules = has_unknown_rules(found.inode);
   if (!row) return reply;
   reply.info.has_xattrs = !row->xattrs.empty();
   hide_xattrs(who, row->xattrs);

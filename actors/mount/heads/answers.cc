@@ -96,7 +96,7 @@ Recalled<LookUp> answer_from_memory(Inquiry& inquiry, const LookUp& request) {
   if (request.at.path.find('/', 1) != std::string::npos) return {};
   Recalled<LookUp> reply = look_up_inside(inquiry, request);
   if (!reply && !inquiry.lacks()) reply = look_up_above(inquiry, request);
-  return reply && inquiry.confirms(request.as.cached) ? reply : std::nullopt;
+  return reply && inquiry.confirms(request.as) ? reply : std::nullopt;
 }
 
 Recalled<ReadDirectory> answer_from_memory(Inquiry& inquiry, const ReadDirectory& request) {
@@ -124,18 +124,18 @@ Recalled<ReadDirectory> answer_from_memory(Inquiry& inquiry, const ReadDirectory
 Recalled<ReadXattrs> answer_from_memory(Inquiry& inquiry, const ReadXattrs& request) {
   CachedInode* const inode = inquiry.inode(request.ino);
   if (inode == nullptr || !inode->extras || !inode->extras->xattrs) return {};
-  if (!inquiry.may(*inode, kMayRead) || !inquiry.confirms(request.as.cached)) return {};
+  if (!inquiry.may(*inode, kMayRead) || !inquiry.confirms(request.as)) return {};
   return XattrList{*inode->extras->xattrs, freshness_now(inquiry)};
 }
 
 Recalled<ReadSlices> answer_from_memory(Inquiry& inquiry, const ReadSlices& request) {
   CachedInode* const file = request.file.path == "/" ? inquiry.inode(request.file.in) : nullptr;
-  if (file == nullptr || file->info.type != FileType::file) return {};
+  if (file == nullptr || file->info.type != FileType::file || file->info.has_rules) return {};
   const bool opens = request.mount != 0;
   const bool reads = request.range.length > 0;
   if (!inquiry.may(*file, request.rights | (reads ? kMayRead : 0))) return {};
   if ((request.rights & kMayWrite) != 0 && inquiry.who().read_only) return {};
-  if (!inquiry.confirms(request.as.cached)) return {};
+  if (!inquiry.confirms(request.as)) return {};
   const auto permit = permit_for(inquiry, *file, request.mount, request.rights);
   const bool has_bytes = file->content() != nullptr || file->info.size == 0;
   if (!permit || (!opens && !has_bytes)) {

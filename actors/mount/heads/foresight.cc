@@ -12,10 +12,8 @@ constexpr int64_t kNsPerMs = 1'000'000;
 constexpr size_t kEventBytes = 256;  // besides paths
 constexpr size_t kQueuedLinksMax = 16;
 constexpr uint32_t kLookUpsPerChange = 8;  // the cost of a change that goes alone
-constexpr Duration kRoomLasts = std::chrono::seconds(1);
-// Other clients take room too, and a refusal loses the queue.
-constexpr uint64_t kBytesLeftMin = 64 << 20;
-constexpr uint64_t kFilesLeftMin = 4096;
+// Each part of a large commit names the groups again, and all parts must fit into one batch.
+constexpr size_t kGroupsOfLargeWritesMax = 32;
 
 void set_modified(InodeInfo& info, int64_t ns) {
   info.modified_ns = static_cast<uint32_t>((ns % kNsPerMs + kNsPerMs) % kNsPerMs);
@@ -79,7 +77,8 @@ bool is_first_content_for_pack(const CommitWrites& request, const InodeInfo& fil
   const size_t bytes = request.content.bytes.size();
   return file.size == 0 && bytes > kSmallWriteBytesMax && bytes <= kPackedFileBytesMax &&
          (request.edit == Edit::write || request.edit == Edit::append) &&
-         request.ranges.size() == 1 && request.ranges.front() == FileRange{0, bytes};
+         request.ranges.size() == 1 && request.ranges.front() == FileRange{0, bytes} &&
+         request.as.groups.size() <= kGroupsOfLargeWritesMax;
 }
 
 }  // namespace
@@ -96,6 +95,7 @@ std::optional<Attributes> foresee_attributes(const Requester& who, Attributes in
       (given.set_group && !may_give_to_group(who, inode, given.gid))) {
     return std::nullopt;
   }
+  change.seen = {{inode.mode, inode.uid, inode.gid, checksum_of_lists(inode)}};
   if (given.modified_ns == kTimeOfChange) given.modified_ns = time_ms * kNsPerMs;
   if (change.accessed_ns == kTimeOfChange) change.accessed_ns = time_ms * kNsPerMs;
   if (given.set_owner || given.set_group) drop_set_id(inode, who);
@@ -123,6 +123,8 @@ std::optional<Foresight::Place> Foresight::place_at(const At& at) {
   }
   place.lease = &inquiry_.lease();
   place.path = inquiry_.path_of(*place.directory) + at.path;
+  place.way = inquiry_.way_of(*place.directory);
+  place.way.insert(place.way.begin(), at.in);
   const std::optional<Ino> entry = inquiry_.entry(*place.directory, name);
   if (!entry || place.path.size() > kPathBytesMax) return std::nullopt;
   if (*entry == 0) {
@@ -140,49 +142,29 @@ bool Foresight::may_take(const Place& place) {
 }
 
 // The heads must have the last version of an open file, because the mount takes it from history.
-// They choose the pool of a file before the batch, by one of its names.
 bool Foresight::may_end(const Place& place) {
   if (!may_take(place)) return false;
   CachedInode& inode = *place.inode;
-  if (!inode.is_directory()) {
-    if (inode.info.links == 1) return !is_open_(inode.info.ino);
-    return std::ranges::all_of(inode.names, [&](const NameIn& name) {
-      return pool_of(*memory_.tree.find(name.directory)) == pool_of(*place.directory);
-    });
-  }
+  if (!inode.is_directory()) return inode.info.links > 1 || !is_open_(inode.info.ino);
   return !memory_.leases.is_on_any_way(inode.info.ino) && inquiry_.knows_all_names(inode) &&
          inode.listing->names.empty();
 }
 
-// The heads tell the room of the caller only. An administrator can ask as any owner.
-bool Foresight::has_room(uint32_t owner, uint64_t bytes) {
-  if (owner != who_.uid && !who_.admin) return false;
-  HeldLease& lease = inquiry_.lease();
-  const auto room = lease.rooms.find(owner);
-  if (room == lease.rooms.end() || memory_.bus.now() - room->second.asked > kRoomLasts) {
-    inquiry_.lack({Lack::Kind::room, lease.lease.ino, {}, owner});
-    return false;
-  }
-  const RoomReply& left = room->second.left;
-  return left.bytes_free >= kBytesLeftMin + bytes && left.files_free >= kFilesLeftMin;
-}
-
-// Only the heads give a directory a pool or a lease, so they know it.
-Ino Foresight::pool_directory_of(const CachedInode& file) {
-  const Ino top = inquiry_.lease().lease.ino;
-  for (const CachedInode* at = &file; at != nullptr && at->info.ino != top && !at->names.empty();) {
-    if (!at->info.pool.empty()) return at->info.ino;
-    at = memory_.tree.find(at->names.front().directory);
-  }
-  return top;
-}
-
-std::string Foresight::pool_of(const CachedInode& directory) const {
-  const CachedInode* at = &directory;
-  while (at != nullptr && at->info.pool.empty()) {
-    at = at->names.empty() ? nullptr : memory_.tree.find(at->names.front().directory);
-  }
-  return at != nullptr ? at->info.pool : std::string();
+// By the lease of the inode that was found last. Only an administrator gets room for other owners.
+bool Foresight::is_allowed(uint32_t owner, PendingChange& pending) {
+  const HeldLease& lease = inquiry_.lease();
+  if (!lease.allowance) return false;
+  const Allowance& allowance = *lease.allowance;
+  pending.top = lease.lease.ino;
+  pending.pool = allowance.pool;
+  const Growth& more = pending.growth;
+  if (more.bytes > allowance.bytes || more.files > allowance.files) return false;
+  const bool grows = more.bytes > 0 || more.files > 0;
+  if (!grows || allowance.any_owner || std::ranges::count(allowance.owners, owner) > 0) return true;
+  const bool may_ask = (owner == who_.uid || who_.admin) && !lease.refused_owners.contains(owner) &&
+                       allowance.owners.size() + lease.refused_owners.size() < kAllowanceOwnersMax;
+  if (may_ask) inquiry_.lack({Lack::Kind::room, lease.lease.ino, {}, owner});
+  return false;
 }
 
 InodeInfo Foresight::touched(const CachedInode& directory, int64_t more_links) const {
@@ -209,22 +191,22 @@ void Foresight::add_touched(PendingChange& pending, Ino ino) const {
   for (const NameIn& name : known->names) pending.touched.push_back(name.directory);
 }
 
-Foreseen<InodesChanged> Foresight::finish(std::vector<InodeInfo> inodes, std::string path) {
+Foreseen<InodesChanged> Foresight::finish(std::vector<InodeInfo> inodes, const Place& place) {
   Foreseen<InodesChanged> foreseen{{std::move(inodes), {memory_.session.known_index()}}, {}};
   PendingChange& pending = foreseen.pending;
   pending.change.time_ms = time_ms_;
   for (const InodeInfo& info : foreseen.reply.inodes) add_touched(pending, info.ino);
-  pending.event_bytes = kEventBytes + path.size();
-  pending.path = std::move(path);
+  pending.event_bytes = kEventBytes + place.path.size();
+  pending.path = place.path;
+  pending.way = place.way;
   foreseen.owner = who_.uid;
   return foreseen;
 }
 
-// Where room is short, even a removal goes to the heads alone: they take that when they are full.
 template <Message M>
 Foresight::Changed Foresight::confirm(Foreseen<InodesChanged> foreseen, M& request) {
-  if (request.invalid() != nullptr || !inquiry_.confirms(request.as.cached)) return std::nullopt;
-  if (!has_room(foreseen.owner, foreseen.bytes)) return std::nullopt;
+  if (request.invalid() != nullptr || !inquiry_.confirms(request.as)) return std::nullopt;
+  if (!is_allowed(foreseen.owner, foreseen.pending)) return std::nullopt;
   request.as = bare(std::move(request.as));
   foreseen.pending.uid = request.as.uid;
   foreseen.pending.acting_uid = who_.uid;
@@ -254,10 +236,10 @@ Foresight::Changed Foresight::of(MakeInode& request) {
   made.created_ms = made.modified_ms = made.changed_ms = time_ms_;
   made.accessed_ns = time_ms_ * kNsPerMs;
   note_lists(made);
-  auto foreseen = finish({made, touched(*place->directory, is_directory ? 1 : 0)}, place->path);
+  auto foreseen = finish({made, touched(*place->directory, is_directory ? 1 : 0)}, *place);
   foreseen.pending.change.ino = made.ino;
   foreseen.pending.event_bytes += request.target.size();
-  foreseen.files = 1;
+  foreseen.pending.growth = {made.size, 1};
   if (made.has_acl) foreseen.attributes = std::move(made);
   return confirm(std::move(foreseen), request);
 }
@@ -270,14 +252,11 @@ Foresight::Changed Foresight::of(AddName& request) {
   }
   const HeldLease* const lease = &inquiry_.lease();
   const std::optional<Place> place = place_at(request.at);
-  if (!place || place->inode != nullptr || place->lease != lease ||
-      pool_of(*place->directory) != pool_of(*file)) {
-    return std::nullopt;
-  }
+  if (!place || place->inode != nullptr || place->lease != lease) return std::nullopt;
   InodeInfo linked = file->info;
   ++linked.links;
   linked.changed_ms = time_ms_;
-  return confirm(finish({linked, touched(*place->directory, 0)}, place->path), request);
+  return confirm(finish({linked, touched(*place->directory, 0)}, *place), request);
 }
 
 Foresight::Changed Foresight::of(RemoveName& request) {
@@ -287,20 +266,18 @@ Foresight::Changed Foresight::of(RemoveName& request) {
   }
   auto foreseen =
       finish({without_name(*place->inode), touched(*place->directory, request.directory ? -1 : 0)},
-             place->path);
+             *place);
   name_victim(foreseen.pending, place->inode->info);
   return confirm(std::move(foreseen), request);
 }
 
-// One lease has one set of quotas.
+// One allowance has one pool, and one set of quotas.
 Foresight::Changed Foresight::of(MoveName& request) {
   if (request.exchange || request.whiteout) return std::nullopt;
   const std::optional<Place> from = place_at(request.from);
   if (!from || !may_take(*from) || from->inode->is_directory()) return std::nullopt;
   const std::optional<Place> to = place_at(request.to);
-  if (!to || to->lease != from->lease || pool_of(*to->directory) != pool_of(*from->directory)) {
-    return std::nullopt;
-  }
+  if (!to || to->lease != from->lease) return std::nullopt;
   const CachedInode* const victim = to->inode;
   if (victim != nullptr &&
       (!request.replace || victim == from->inode || victim->is_directory() || !may_end(*to))) {
@@ -311,7 +288,7 @@ Foresight::Changed Foresight::of(MoveName& request) {
   if (victim != nullptr) inodes.push_back(without_name(*victim));
   inodes.push_back(touched(*from->directory, 0));
   if (to->directory != from->directory) inodes.push_back(touched(*to->directory, 0));
-  auto foreseen = finish(std::move(inodes), to->path);
+  auto foreseen = finish(std::move(inodes), *to);
   foreseen.pending.change.ino = from->inode->info.ino;
   if (victim != nullptr) name_victim(foreseen.pending, victim->info);
   foreseen.pending.event_bytes += from->path.size();
@@ -330,13 +307,22 @@ Foresight::Changed Foresight::of(ChangeInode& request) {
       before ? foresee_attributes(who_, *before, request, time_ms_) : std::nullopt;
   if (!after || (inode->info.has_xattrs && inquiry_.lists_of(*inode) == nullptr))
     return std::nullopt;
-  auto foreseen = finish({*after}, inquiry_.path_of(*inode));
+  SeenAttributes& seen = request.seen.front();
+  seen.with_times = request.given.set_modified || request.set_accessed;
+  if (seen.with_times) {
+    seen.modified_ms = before->modified_ms;
+    seen.modified_ns = before->modified_ns;
+    seen.accessed_ns = before->accessed_ns;
+    seen.times_are_queued = memory_.queue.has_set_times_of(*before) &&
+                            std::abs(time_ms_ - before->modified_ms) < kWriterClockMs / 4;
+  }
+  auto foreseen =
+      finish({*after}, {.path = inquiry_.path_of(*inode), .way = inquiry_.way_of(*inode)});
   if (foreseen.pending.path.size() > kPathBytesMax) return std::nullopt;
   if (after->has_acl || after->has_xattrs) foreseen.attributes = after;
   if (after->uid != before->uid) {
     foreseen.owner = after->uid;
-    foreseen.bytes = after->size;
-    foreseen.files = 1;
+    foreseen.pending.growth = {after->size, 1};
   }
   const bool changes_rights = after->mode != before->mode || after->uid != before->uid ||
                               after->gid != before->gid || after->acl != before->acl;
@@ -350,7 +336,9 @@ std::optional<Foreseen<CommitWritesReply>> Foresight::of(CommitWrites& request) 
   CachedInode* const file = request.file.path == "/" ? inquiry_.inode(request.file.in) : nullptr;
   if (file == nullptr || who_.read_only) return std::nullopt;
   InodeInfo info = file->info;
-  const bool is_member = is_first_content_for_pack(request, info) && memory_.queue.makes_packs();
+  const std::optional<Allowance>& allowance = inquiry_.lease().allowance;
+  const bool is_member = allowance && is_first_content_for_pack(request, info) &&
+                         memory_.queue.makes_packs(allowance->pool);
   if (!is_member && request.invalid() != nullptr) return std::nullopt;
   const std::optional<uint64_t> size = size_after(request, info.size);
   const bool is_small =
@@ -361,18 +349,19 @@ std::optional<Foreseen<CommitWritesReply>> Foresight::of(CommitWrites& request) 
                         request.then.empty() && request.version == UINT64_MAX &&
                         info.replaced <= request.source_replaced &&
                         std::abs(time_ms_ - request.written_ms) < kWriterClockMs / 4;
-  if (!is_small || !is_plain || !(info.uid == who_.uid || inquiry_.may(*file, kMayWrite)) ||
-      !has_room(info.uid, *size)) {
+  if (!is_small || !is_plain || !(info.uid == who_.uid || inquiry_.may(*file, kMayWrite))) {
     return std::nullopt;
   }
-  Foreseen<CommitWritesReply> foreseen{{},       {},   {}, content_after(*file, request, *size),
-                                       info.uid, *size};
+  Foreseen<CommitWritesReply> foreseen{{}, {}, {}, content_after(*file, request, *size), info.uid};
   PendingChange& pending = foreseen.pending;
+  pending.growth.bytes = *size - std::min(*size, info.size);
+  if (!is_allowed(info.uid, pending)) return std::nullopt;
+  pending.way = inquiry_.way_of(*file);
+  pending.size_before = info.size;
   pending.path = inquiry_.path_of(*file);
   if (pending.path.size() > kPathBytesMax) return std::nullopt;
   FileRange range = request.ranges.front();
   if (request.edit == Edit::append) range.offset = info.size;
-  pending.pool_directory = pool_directory_of(*file);
   pending.file_offset =
       hinted_offset(request.ranges.size() > 1 ? request.ranges : std::vector{range}, info.size);
   pending.mode = info.mode;

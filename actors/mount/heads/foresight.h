@@ -1,5 +1,6 @@
 // Foresees what the heads will make of a change, so that a write-back mount can answer at once. It
-// foresees only successes. The heads refuse everything else themselves, after the queue.
+// foresees only successes, and only within the allowance of a lease. The heads judge everything
+// else themselves, after the queue.
 #pragma once
 
 #include "actors/mount/heads/inquiry.h"
@@ -13,13 +14,11 @@ struct Foreseen {
   std::optional<Attributes> attributes = {};  // of the first inode, if it has lists
   std::optional<std::string> content = {};    // of a file, if memory has all of it
   uint32_t owner = 0;                         // whose room it takes
-  uint64_t bytes = 0;
-  uint64_t files = 0;
-  bool precedes_all = false;  // ChangeQueue::precede_all()
+  bool precedes_all = false;                  // ChangeQueue::precede_all()
 };
 
-// The attributes after a change by their owner. The change then names its times. Nothing if the
-// heads might refuse it.
+// The attributes after a change by their owner. The change then names its times, and the rights
+// that it has seen. Nothing if the heads might refuse it.
 std::optional<Attributes> foresee_attributes(const Requester& who, Attributes inode,
                                              ChangeInode& change, int64_t time_ms);
 
@@ -50,16 +49,15 @@ class Foresight {
     CachedInode* inode = nullptr;  // null: the name is free
     HeldLease* lease = nullptr;
     std::string path;
+    std::vector<Ino> way;
   };
   std::optional<Place> place_at(const At& at);
   bool may_take(const Place& place);
   bool may_end(const Place& place);
-  bool has_room(uint32_t owner, uint64_t bytes);
-  std::string pool_of(const CachedInode& directory) const;
-  Ino pool_directory_of(const CachedInode& file);
+  bool is_allowed(uint32_t owner, PendingChange& pending);
   InodeInfo touched(const CachedInode& directory, int64_t more_links) const;
   InodeInfo without_name(const CachedInode& inode) const;
-  Foreseen<InodesChanged> finish(std::vector<InodeInfo> inodes, std::string path);
+  Foreseen<InodesChanged> finish(std::vector<InodeInfo> inodes, const Place& place);
   void add_touched(PendingChange& pending, Ino ino) const;
   template <Message M>
   Changed confirm(Foreseen<InodesChanged> foreseen, M& request);

@@ -1,6 +1,7 @@
 #include "actors/mount/heads/heads.h"
 
 #include "actors/mount/heads/answers.h"
+#include "actors/mount/heads/dependents.h"
 #include "actors/mount/heads/own_changes.h"
 
 namespace dfs::mount {
@@ -11,8 +12,8 @@ constexpr size_t kLoadsMax = 256;  // for one question: the pages of the directo
 
 template <Request R>
 R for_repetition(R request) {
-  request.as.cached.clear();
-  request.as.permit = {};
+  const Caller& as = request.as;
+  request.as = {as.named, as.uid, as.gid, as.groups, as.checked};
   if constexpr (std::is_same_v<R, ReadSlices>) request.range = {};
   return request;
 }
@@ -25,6 +26,8 @@ Heads::Heads(Bus& bus, MountSession& session)
       leases(bus, session, tree, queue),
       memory{bus, session, tree, leases, queue},
       once(bus, session),
+      losses(bus, session.notebook),
+      rescuer(bus, session, losses),
       turns_(bus),
       loader_(memory, turns_),
       wishes_(memory) {
@@ -32,10 +35,8 @@ Heads::Heads(Bus& bus, MountSession& session)
   queue.on_applied = [this](const auto& change, const auto& reply, bool has_own_time) {
     note_applied(change, reply, has_own_time);
   };
-  queue.on_lost = [this](const std::vector<Ino>& touched) {
-    leases.doubt();
-    for (const Ino ino : touched) on_lost(ino);
-  };
+  queue.on_batch = [this](const ChangesCommitted& reply) { leases.exhaust(reply); };
+  queue.on_refused = [this](const auto& lost, const Error& why) { note_refused(lost, why); };
 }
 
 void Heads::tick() {
@@ -142,6 +143,20 @@ Task<Result<RenewMountReply>> Heads::renew(RenewMount request, Duration deadline
   if (reply) leases.hear(*reply, sent);
   if (reply.code() == Code::fenced) (void)DFS_AWAIT(memory.session.replace(sent.mount));
   co_return reply;
+}
+
+// Memory has these changes, so it is wrong now.
+void Heads::note_refused(const std::vector<PendingChange>& lost, const Error& why) {
+  losses.add(lost, why);
+  rescuer.take(lost);
+  leases.doubt();
+  Dependents found;
+  std::set<Ino> touched;
+  for (const PendingChange& change : lost) {
+    found.add_lost(change);
+    touched.insert(change.touched.begin(), change.touched.end());
+  }
+  for (const Ino ino : touched) on_lost(ino, found.spoiled().contains(ino));
 }
 
 void Heads::note_applied(const PendingChange& change, const ChangesCommitted& reply,

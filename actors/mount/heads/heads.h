@@ -7,6 +7,7 @@
 #include "actors/mount/heads/lease_wishes.h"
 #include "actors/mount/heads/loader.h"
 #include "actors/mount/heads/once_only.h"
+#include "actors/mount/heads/rescuer.h"
 
 namespace dfs::mount {
 
@@ -37,8 +38,8 @@ class Heads {
   // As MountSession::ask().
   Task<Result<CommitWritesReply>> commit(CommitWrites request, Duration deadline, uint64_t number,
                                          bool may_queue, Cause cause = 0);
-  // Waits until all earlier changes are durable.
-  Task<Result<void>> barrier();
+  // Waits until all earlier changes are durable, or are in `losses`. It fails as reach() does.
+  Task<Result<void>> barrier() { return queue.reach(queue.last()); }
   // For a change that the caller holds back: the attributes that `file` will have. Nothing unless a
   // read lease protects the file. Under a write lease, the queue holds it back instead.
   std::optional<InodeInfo> foresee(ChangeInode& change, const InodeInfo& file);
@@ -56,12 +57,15 @@ class Heads {
   HeldLeases leases;
   Memory memory;
   OnceOnly once;
+  Losses losses;
+  Rescuer rescuer;
   std::function<bool(Ino)> is_open;
   // Gives a writer the permit of its open file. That of a queued file comes only with its batch.
   std::function<void(Ino, Caller&)> add_permit;
   // The heads have a queued change of the inode now. The permit may be empty.
   std::function<void(Ino, LogIndex, uint32_t uid, const OpenPermit&)> on_applied;
-  std::function<void(Ino)> on_lost;
+  // A lost change has touched the inode. `spoils`: the cluster lacks its content or attributes.
+  std::function<void(Ino, bool spoils)> on_lost;
 
  private:
   template <Request R>
@@ -80,7 +84,12 @@ class Heads {
   void enqueue(const R& request, Foreseen<typename R::Reply>& foreseen, HeldLease& lease,
                Cause cause);
   template <Request R>
-  Task<Result<typename R::Reply>> send(R request, Cause cause, Duration deadline, uint64_t number);
+  Task<Result<typename R::Reply>> send(R request, Cause cause, Duration deadline, uint64_t number,
+                                       uint64_t losses_seen);
+  template <Request R>
+  Task<Result<void>> check_after_losses(const R& request, uint64_t losses_seen);
+  void note_upload(const CommitWrites& request);
+  void note_refused(const std::vector<PendingChange>& lost, const Error& why);
   void note_applied(const PendingChange& change, const ChangesCommitted& reply, bool has_own_time);
 
   std::optional<InodesChanged> find_needless(ChangeInode request);

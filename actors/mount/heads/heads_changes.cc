@@ -50,14 +50,6 @@ std::vector<Ino> leases_in_the_way(const HeldLeases& leases, const R& request) {
   return found;
 }
 
-// What a change may have added to a quota.
-uint64_t bytes_at_most(const CommitWritesReply& reply) {
-  return reply.info.size;
-}
-uint64_t bytes_at_most(const InodesChanged& reply) {
-  return reply.inodes.empty() ? 0 : reply.inodes.front().size;
-}
-
 SliceList slices_with(std::string content) {
   SliceList list{.info = {}, .until = UINT64_MAX};
   const FileRange all{0, content.size()};
@@ -71,11 +63,9 @@ template <Request R>
 void Heads::enqueue(const R& request, Foreseen<typename R::Reply>& foreseen, HeldLease& lease,
                     Cause cause) {
   lease.written = memory.bus.now();
-  leases.spend_room(foreseen.bytes, foreseen.files);
   PendingChange& pending = foreseen.pending;
   const Ino ino = pending.touched.front();
   const CachedInode* const before = tree.find(ino);
-  if (pending.is_of_inode()) pending.change.victim_version = std::max(before->index, last_change_);
   InodeLists lists =
       before && before->extras ? before->extras->lists.value_or(InodeLists()) : InodeLists();
   OwnChange(memory).apply(request, foreseen.reply);
@@ -91,7 +81,7 @@ void Heads::enqueue(const R& request, Foreseen<typename R::Reply>& foreseen, Hel
   }
   once.applied(cause, foreseen.reply);
   if constexpr (std::is_same_v<R, ChangeInode>) {
-    if (queue.join(request, pending.change.time_ms, pending.event_bytes)) return;
+    if (queue.join(request, pending)) return;
   }
   queue.push(std::move(pending));
   if (foreseen.precedes_all) queue.precede_all();
@@ -101,7 +91,7 @@ void Heads::enqueue(const R& request, Foreseen<typename R::Reply>& foreseen, Hel
 template <Request R>
 Task<std::optional<typename R::Reply>> Heads::try_to_queue(const R& request, Cause cause) {
   std::optional<Lack> last;
-  for (size_t loads = 0; loads < kQueueLoadsMax && queue.state();) {
+  for (size_t loads = 0; loads < kQueueLoadsMax && queue.takes_changes();) {
     if (queue.empty() && !last) tree.trim();
     Inquiry inquiry(memory, request.as, LeaseKind::write);
     if (!queue.is_open() && leases.best_kind() == LeaseKind::write)
@@ -115,10 +105,13 @@ Task<std::optional<typename R::Reply>> Heads::try_to_queue(const R& request, Cau
       ++loads;
       const bool helps = DFS_AWAIT(loader_.load(*lack, request.as));
       if (!helps) break;
-    } else if (!queue.has_room()) {
-      DFS_AWAIT(queue.make_room());
+    } else if (!foreseen->pending.is_of_inode() &&
+               losses.guards_name_of(foreseen->pending.subject(), std::is_same_v<R, RemoveName>)) {
+      break;
+    } else if (!queue.has_room(foreseen->pending.growth, *inquiry.lease().allowance)) {
+      (void)DFS_AWAIT(queue.make_room());
     } else if (tree.is_full() && !queue.empty()) {
-      DFS_AWAIT(queue.reach(queue.last()));
+      (void)DFS_AWAIT(barrier());
     } else if (!turns_.may_queue()) {
       DFS_AWAIT(turns_.wait_to_queue());
     } else {
@@ -129,15 +122,44 @@ Task<std::optional<typename R::Reply>> Heads::try_to_queue(const R& request, Cau
   co_return std::nullopt;
 }
 
+// The change goes alone, so the queue has not checked whether it depends on a lost one.
+template <Request R>
+Task<Result<void>> Heads::check_after_losses(const R& request, uint64_t losses_seen) {
+  if constexpr (std::is_same_v<R, CommitWrites>) {
+    if (losses.events() != losses_seen && losses.is_spoiled(request.file.in)) {
+      co_return losses.state();
+    }
+  } else if constexpr (std::is_same_v<R, AddName>) {
+    co_return losses.pass_guard(request.of.in, false);
+  } else if constexpr (std::is_same_v<R, MoveName> || std::is_same_v<R, RemoveName>) {
+    if (!losses.guards_names()) co_return Result<void>();
+    const NameIn name = subjects_of(request).front();
+    const LookUp subject{{name.directory, "/" + name.name}, request.as};
+    const Result<StatReply> found = DFS_AWAIT(memory.session.ask(subject));
+    if (found) co_return losses.pass_guard(found->info.ino, std::is_same_v<R, RemoveName>);
+  }
+  co_return Result<void>();
+}
+
+void Heads::note_upload(const CommitWrites& request) {
+  Inquiry inquiry(memory, request.as, LeaseKind::write);
+  if (request.objects.empty() || inquiry.inode(request.file.in) == nullptr) return;
+  if (const auto& allowance = inquiry.lease().allowance) queue.note_upload(allowance->pool);
+}
+
 template <Request R>
 Task<Result<typename R::Reply>> Heads::send(R request, Cause cause, Duration deadline,
-                                            uint64_t number) {
-  DFS_AWAIT(leases.give_back(leases_in_the_way(leases, request)));
+                                            uint64_t number, uint64_t losses_seen) {
+  DFS_AWAIT_OK(leases.give_back(leases_in_the_way(leases, request)));
   DFS_AWAIT(turns_.wait_to_ask());
   const Turns::Turn turn = turns_.asking();
   DFS_AWAIT_OK(barrier());
   request.as.holder = leases.holder();
-  if constexpr (std::is_same_v<R, CommitWrites>) add_permit(request.file.in, request.as);
+  if (!losses.state()) DFS_AWAIT_OK(check_after_losses(request, losses_seen));
+  if constexpr (std::is_same_v<R, CommitWrites>) {
+    add_permit(request.file.in, request.as);
+    note_upload(request);
+  }
   if constexpr (std::is_same_v<R, MakeInode>) {
     if (request.type == FileType::directory) request.lease = wishes_.kind_for_child(request.at.in);
   }
@@ -155,7 +177,6 @@ Task<Result<typename R::Reply>> Heads::send(R request, Cause cause, Duration dea
   once.applied(cause, *reply);
   last_change_ = std::max(last_change_, reply->receipt.index);
   own.apply(request, *reply);
-  leases.spend_room(bytes_at_most(*reply), 1);
   co_return reply;
 }
 
@@ -165,6 +186,7 @@ Task<Result<typename R::Reply>> Heads::change(R request, Cause cause, Duration d
   if constexpr (!std::is_same_v<R, CommitWrites>) {
     if (std::optional<InodesChanged> reply = once.reply_to(cause)) co_return std::move(*reply);
   }
+  const uint64_t losses_seen = losses.events();
   if constexpr (!std::is_same_v<R, ChangeXattr>) {
     if (may_queue && memory.session.settings().write_back && !leases.all().empty()) {
       std::optional<typename R::Reply> reply = DFS_AWAIT(try_to_queue(request, cause));
@@ -178,7 +200,7 @@ Task<Result<typename R::Reply>> Heads::change(R request, Cause cause, Duration d
   }
   const NameIn subject = subjects_of(request).front();
   wishes_.note(subject.directory, !subject.name.empty(), request.as);
-  co_return DFS_AWAIT(send(std::move(request), cause, deadline, number));
+  co_return DFS_AWAIT(send(std::move(request), cause, deadline, number, losses_seen));
 }
 
 Task<Result<InodesChanged>> Heads::ask(MakeInode request, Cause cause) {
@@ -206,11 +228,6 @@ Task<Result<CommitWritesReply>> Heads::commit(CommitWrites request, Duration dea
   return change(std::move(request), cause, deadline, number, may_queue);
 }
 
-Task<Result<void>> Heads::barrier() {
-  DFS_AWAIT(queue.reach(queue.last()));
-  co_return queue.state();
-}
-
 // tar(1) gives each directory the owner that it has already. That would only renew the time of a
 // change that is just over. A local disk has a coarse clock too.
 std::optional<InodesChanged> Heads::find_needless(ChangeInode request) {
@@ -218,7 +235,7 @@ std::optional<InodesChanged> Heads::find_needless(ChangeInode request) {
   CachedInode* const inode = request.at.path == "/" ? inquiry.inode(request.at.in) : nullptr;
   if (inode == nullptr || inode->info.has_acl || tree.has_marked_names(request.at.in) ||
       std::abs(memory.bus.wall_ms() - inode->info.changed_ms) > kCoarseClockMs ||
-      !inquiry.confirms(request.as.cached) || !queue.state()) {
+      !inquiry.confirms(request.as)) {
     return std::nullopt;
   }
   const InodeInfo& info = inode->info;
@@ -231,8 +248,7 @@ std::optional<InodesChanged> Heads::find_needless(ChangeInode request) {
 std::optional<InodeInfo> Heads::foresee(ChangeInode& change, const InodeInfo& file) {
   if (Inquiry(memory, change.as, LeaseKind::write).inode(file.ino) != nullptr) return std::nullopt;
   Inquiry inquiry(memory, change.as, LeaseKind::read);
-  if (file.has_acl || !queue.state() || inquiry.inode(file.ino) == nullptr ||
-      !inquiry.confirms(change.as.cached)) {
+  if (file.has_acl || inquiry.inode(file.ino) == nullptr || !inquiry.confirms(change.as)) {
     return std::nullopt;
   }
   const auto after = foresee_attributes(inquiry.who(), {file}, change, memory.bus.wall_ms());

@@ -32,8 +32,8 @@ LeaseKind HeldLeases::best_kind() const {
       held_.size() >= kMountLeasesMax) {
     return LeaseKind::none;
   }
-  const bool writes =
-      session_.settings().write_back && has_good_clock_ && !who_.read_only && queue_.state();
+  const bool writes = session_.settings().write_back && session_.has_allowances() &&
+                      has_good_clock_ && !who_.read_only;
   return writes ? LeaseKind::write : LeaseKind::read;
 }
 
@@ -71,13 +71,19 @@ const DirectoryAbove* HeldLeases::above(Ino directory) const {
   return found == above_.end() ? nullptr : &found->second;
 }
 
-void HeldLeases::spend_room(uint64_t bytes, uint64_t files) {
-  for (auto& [ino, held] : held_) {
-    for (auto& [owner, room] : held.rooms) {
-      room.left.bytes_free -= std::min(bytes, room.left.bytes_free);
-      room.left.files_free -= std::min(files, room.left.files_free);
-    }
+void HeldLeases::exhaust(const ChangesCommitted& reply) {
+  for (const Ino ino : reply.exhausted) {
+    HeldLease* const held = find(ino);
+    if (held == nullptr) continue;
+    held->allowance.reset();
+    held->exhausted_at = reply.receipt.index;
   }
+}
+
+void HeldLeases::take_terms(HeldLease& held, LeaseGrant& grant) {
+  held.way_rights = std::move(grant.rights);
+  if (grant.allowance.empty() || grant.lease.stamp < held.exhausted_at) return;
+  held.allowance = std::move(grant.allowance.front());
 }
 
 void HeldLeases::note_above(const InodeInfo& info, LogIndex index, Instant read) {
@@ -97,12 +103,13 @@ void HeldLeases::add(LeaseGrant grant, const LeaseHolder& asked_as) {
     held->lease = lease;
     held->usable = lease.kind;
     held->written = bus_.now();
-    return;
+    return take_terms(*held, grant);
   }
   if (is_overtaken && !of_locks) return;
   if (!of_locks) tree_.pin(lease.ino);
   held_[lease.ino] = {lease, std::move(grant.way), lease.kind, is_overtaken,
                       false, bus_.now(),           bus_.now()};
+  take_terms(held_[lease.ino], grant);
   note(held_[lease.ino]);
 }
 
@@ -140,6 +147,7 @@ HeldLeases::Sent HeldLeases::prepare(RenewMount& request) const {
 void HeldLeases::hear(const RenewMountReply& reply, const Sent& sent) {
   if (!session_.lives(sent.mount)) return;
   level_ = reply.level;
+  session_.note_level(level_);
   if (level_ < kLeasesLevel) return;
   if (heard_ != 0 && !has_same_rights(who_, reply.who)) doubt();
   who_ = reply.who;
@@ -200,6 +208,8 @@ void HeldLeases::start_return(const std::vector<Return>& returns) {
   size_t locks = 0;
   for (const auto& [ino, keeps_read] : returns) {
     HeldLease& held = held_.at(ino);
+    held.allowance.reset();
+    held.refused_owners.clear();
     if (keeps_read) held.usable = LeaseKind::read;
     if (!keeps_read) let_go(held, true);
     if (held.returning || locks > kLocksPerReturn) continue;
@@ -220,8 +230,9 @@ void HeldLeases::start_return(const std::vector<Return>& returns) {
 
 // After a failure the heads still have the leases, and a later tick tries again.
 Task<void> HeldLeases::send_return(ReturnLeases request, ChangeQueue::Number after) {
-  DFS_AWAIT(queue_.reach(after));
-  const Result<MountChanged> reply = DFS_AWAIT(session_.ask_until_answered(request));
+  const Result<void> sent = DFS_AWAIT(queue_.reach(after));
+  Result<MountChanged> reply = sent ? Result<MountChanged>(MountChanged()) : sent.error();
+  if (sent) reply = DFS_AWAIT(session_.ask_until_answered(request));
   if (reply.code() == Code::fenced) (void)DFS_AWAIT(session_.replace(request.mount));
   if (!reply && reply.code() != Code::fenced) DFS_AWAIT(sleep(bus_, kLongestRenewalWait));
   for (const ReturnedLease& returned : request.leases) {
@@ -230,21 +241,30 @@ Task<void> HeldLeases::send_return(ReturnLeases request, ChangeQueue::Number aft
     held->returning = false;
     if (reply && !returned.keeps_read) held_.erase(returned.lease.ino);
   }
+  last_return_ = !sent || reply.code() == Code::login_needed ? reply.error() : Result<void>();
+  ++returns_;
   returned_.notify();
 }
 
-Task<void> HeldLeases::give_back(std::vector<Ino> inos) {
+Task<Result<void>> HeldLeases::give_back(std::vector<Ino> inos) {
   const auto is_gone = [this](Ino ino) { return !held_.contains(ino); };
+  const uint64_t returns_before = returns_;
   for (std::erase_if(inos, is_gone); !inos.empty(); std::erase_if(inos, is_gone)) {
+    if (returns_ != returns_before && !last_return_) co_return last_return_;
     std::vector<Return> returns;
     for (const Ino ino : inos) returns.push_back({ino});
     start_return(returns);
     if (!std::ranges::all_of(inos, is_gone)) DFS_AWAIT(returned_.wait());
   }
+  co_return Result<void>();
 }
 
 Task<void> HeldLeases::settle_locks(Ino file) {
-  if (usable(file, LeaseKind::locks) == nullptr) DFS_AWAIT(give_back({file}));
+  if (usable(file, LeaseKind::locks) != nullptr) co_return;
+  for (bool is_gone = false; !is_gone;) {
+    const Result<void> returned = DFS_AWAIT(give_back({file}));
+    is_gone = returned.ok();
+  }
 }
 
 // It may run while a flow is destroyed. So it starts nothing, and the next tick returns the leases.
@@ -284,7 +304,7 @@ void HeldLeases::tick() {
         (held.usable == LeaseKind::locks && now - held.used >= kIdleLocks)) {
       returns.push_back({ino});
     } else if (held.usable == LeaseKind::write &&
-               (now - held.written >= kIdleWriteLease || !has_good_clock_)) {
+               (now - held.written >= kIdleWriteLease || !has_good_clock_ || !held.allowance)) {
       returns.push_back({ino, true});
     }
   }

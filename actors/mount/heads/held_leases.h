@@ -4,17 +4,12 @@
 
 #include <map>
 #include <optional>
+#include <set>
 
 #include "actors/mount/heads/change_queue.h"
 #include "actors/mount/heads/tree_cache.h"
 
 namespace dfs::mount {
-
-// What a write lease may still queue for one owner.
-struct Room {
-  RoomReply left;
-  Instant asked;
-};
 
 struct HeldLease {
   std::optional<NameIn> name() const;  // the root has none
@@ -27,7 +22,10 @@ struct HeldLease {
   Instant used = {};
   Instant written = {};
   std::vector<Requester> admitted = {};  // the heads have let them pass the way
-  std::map<uint32_t, Room> rooms = {};
+  std::optional<Allowance> allowance = {};
+  LogIndex exhausted_at = 0;               // an earlier grant gives no allowance
+  std::set<uint32_t> refused_owners = {};  // the heads have no room for them
+  std::vector<WayRights> way_rights = {};
   Note note = {};  // of a lease on locks
 };
 
@@ -65,8 +63,8 @@ class HeldLeases {
   bool is_on_any_way(Ino directory) const;
   const DirectoryAbove* above(Ino directory) const;
   void note_above(const InodeInfo& info, LogIndex index, Instant read);
-  // Leases and owners may share a quota. So a change takes from the room of each.
-  void spend_room(uint64_t bytes, uint64_t files);
+  // The heads have no room for another queue under these leases.
+  void exhaust(const ChangesCommitted& reply);
 
   // `asked_as` is the holder that the request named.
   void add(LeaseGrant grant, const LeaseHolder& asked_as);
@@ -75,8 +73,8 @@ class HeldLeases {
   void hear(const RenewMountReply& reply, const Sent& sent);
   bool waits_for_news() const { return level_ >= kLeasesLevel && session_.settings().leases; }
 
-  // Returns these leases, and waits for the heads.
-  Task<void> give_back(std::vector<Ino> inos);
+  // Returns these leases, and waits for the heads. It fails as ChangeQueue::reach() does.
+  Task<Result<void>> give_back(std::vector<Ino> inos);
   // Waits until the lease on the locks of the file is usable or gone.
   Task<void> settle_locks(Ino file);
   // The mount cannot tell what became of one of its changes. So its memory may be wrong.
@@ -99,6 +97,7 @@ class HeldLeases {
   };
   void hear_of(HeldLease& held, const LeaseNews& news, std::vector<Return>& returns);
   void note(HeldLease& held);
+  static void take_terms(HeldLease& held, LeaseGrant& grant);
   void let_go(HeldLease& held, bool keeps_memory);
   void start_return(const std::vector<Return>& returns);
   Task<void> send_return(ReturnLeases request, ChangeQueue::Number after);
@@ -119,6 +118,8 @@ class HeldLeases {
   int64_t trusted_until_ms_ = 0;
   bool has_good_clock_ = false;
   Instant barred_until_;
+  Result<void> last_return_;
+  uint64_t returns_ = 0;
   Signal returned_;
   TaskScope scope_;  // last: its flows use the above
 };

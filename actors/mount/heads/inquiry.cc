@@ -58,10 +58,12 @@ HeldLease* Inquiry::climb(CachedInode& from, const NameIn* name, LeaseKind kind)
   TreeCache& tree = memory_.tree;
   for (CachedInode* at = &from;;) {
     if (tree.is_marked(at->info.ino) || (name != nullptr && tree.is_marked(*name))) return nullptr;
+    if (kind == LeaseKind::write && at->info.has_rules) return nullptr;
     if (at->is_directory()) {
       tree.use(*at->listing);
       HeldLease* const lease = memory_.leases.usable(at->info.ino, kind);
       if (lease != nullptr) return admits(*lease) ? lease : nullptr;
+      if (kind == LeaseKind::write && !at->info.pool.empty()) return nullptr;  // the allowance ends
     }
     at = name != nullptr ? tree.find(name->directory) : nullptr;
     if (at == nullptr || !may(*at, kMaySearch)) return nullptr;
@@ -112,19 +114,54 @@ bool Inquiry::knows_all_names(CachedInode& directory) {
   return false;
 }
 
-bool Inquiry::confirms(const std::vector<CachedName>& names) {
-  return std::ranges::all_of(names, [this](const CachedName& cached) {
-    if (lease_ != nullptr && std::ranges::count(lease_->way, cached) > 0) return true;
-    const CachedName* const step = memory_.leases.below(cached.directory, &cached.name).second;
-    if (step != nullptr) return step->ino == cached.ino;
-    CachedInode* const known = memory_.tree.find(cached.ino);
-    if (known == nullptr) seek(cached.ino);
-    const auto is_it = [&](const NameIn& name) {
-      return name.directory == cached.directory && name.name == cached.name;
-    };
-    return known != nullptr && std::ranges::any_of(known->names, is_it) &&
-           lease_of(*known, LeaseKind::read) != nullptr;
-  });
+bool Inquiry::confirms(const CachedName& cached) {
+  if (lease_ != nullptr && std::ranges::count(lease_->way, cached) > 0) return true;
+  const CachedName* const step = memory_.leases.below(cached.directory, &cached.name).second;
+  if (step != nullptr) return step->ino == cached.ino;
+  CachedInode* const known = memory_.tree.find(cached.ino);
+  if (known == nullptr) seek(cached.ino);
+  const auto is_it = [&](const NameIn& name) {
+    return name.directory == cached.directory && name.name == cached.name;
+  };
+  return known != nullptr && std::ranges::any_of(known->names, is_it) &&
+         lease_of(*known, LeaseKind::read) != nullptr;
+}
+
+// Of an inode under a lease, or on the way to one.
+std::optional<Attributes> Inquiry::rights_of(Ino ino) {
+  CachedInode* const known = memory_.tree.find(ino);
+  if (known != nullptr && lease_of(*known, LeaseKind::read) != nullptr)
+    return attributes_of(*known);
+  const HeldLease* const lease = memory_.leases.below(ino, nullptr).first;
+  if (lease == nullptr || memory_.tree.is_marked(ino)) return std::nullopt;
+  const auto found = std::ranges::find(lease->way_rights, ino, &WayRights::ino);
+  if (found == lease->way_rights.end()) return std::nullopt;
+  return Attributes{{.ino = ino, .mode = found->mode, .uid = found->uid, .gid = found->gid},
+                    found->acl};
+}
+
+bool Inquiry::confirms(const Caller& as, const Claim& claim) {
+  const std::optional<Attributes> inode = rights_of(claim.ino);
+  if (!inode) return false;
+  if (claim.deed != Deed::take) return is_entitled(as, claim, *inode, nullptr);
+  CachedInode* const directory = memory_.tree.find(claim.ino);
+  const std::optional<Ino> named =
+      directory && directory->is_directory() ? entry(*directory, claim.name) : std::nullopt;
+  if (!named) return false;
+  if (*named == 0) return is_entitled(as, claim, *inode, nullptr);
+  const std::optional<Attributes> victim = rights_of(*named);
+  if (!victim) return false;
+  const InodeRights of_victim(*victim);
+  return is_entitled(as, claim, *inode, &of_victim);
+}
+
+bool Inquiry::confirms(const Caller& as) {
+  const auto is_right = [&](const CachedName& cached) {
+    return confirms(cached) &&
+           (!as.claims_way || confirms(as, {Deed::use, cached.directory, kMaySearch}));
+  };
+  return std::ranges::all_of(as.cached, is_right) &&
+         std::ranges::all_of(as.claims, [&](const Claim& claim) { return confirms(as, claim); });
 }
 
 bool Inquiry::admits(HeldLease& lease) {
@@ -169,6 +206,20 @@ std::string Inquiry::path_of(const CachedInode& inode) const {
     }
   }
   return path;
+}
+
+std::vector<Ino> Inquiry::way_of(const CachedInode& inode) const {
+  std::vector<Ino> way;
+  const CachedInode* at = &inode;
+  while (!at->names.empty() && memory_.tree.find(at->names.front().directory) != nullptr) {
+    at = memory_.tree.find(way.emplace_back(at->names.front().directory));
+  }
+  if (const HeldLease* const top = memory_.leases.find(at->info.ino)) {
+    for (auto step = top->way.rbegin(); step != top->way.rend(); ++step) {
+      way.push_back(step->directory);
+    }
+  }
+  return way;
 }
 
 }  // namespace dfs::mount

@@ -56,14 +56,16 @@ class Inquiry {
   // 0: the directory has no such name.
   std::optional<Ino> entry(CachedInode& directory, const std::string& name);
   bool knows_all_names(CachedInode& directory);
-  // The caller's kernel has followed these names.
-  bool confirms(const std::vector<CachedName>& names);
+  // The names that the caller's kernel has followed are right, and so are its claims.
+  bool confirms(const Caller& as);
 
   bool may(CachedInode& inode, uint32_t rights);
   bool admits(HeldLease& lease);
   const InodeLists* lists_of(CachedInode& inode);
   std::optional<Attributes> attributes_of(CachedInode& inode);
   std::string path_of(const CachedInode& inode) const;
+  // The directories above the inode, the nearest first.
+  std::vector<Ino> way_of(const CachedInode& inode) const;
 
   void lack(Lack what);  // the first one counts
   const std::optional<Lack>& lacks() const { return lacks_; }
@@ -73,6 +75,9 @@ class Inquiry {
   HeldLease* climb(CachedInode& from, const NameIn* name, LeaseKind kind);
   void seek(Ino ino);
   bool may_list(CachedInode& directory);
+  bool confirms(const CachedName& cached);
+  bool confirms(const Caller& as, const Claim& claim);
+  std::optional<Attributes> rights_of(Ino ino);
 
   Memory& memory_;
   const LeaseKind kind_;

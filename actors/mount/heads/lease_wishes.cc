@@ -1,6 +1,7 @@
 #include "actors/mount/heads/lease_wishes.h"
 
 #include <algorithm>
+#include <span>
 
 namespace dfs::mount {
 
@@ -29,8 +30,18 @@ LeaseWishes::Chain LeaseWishes::chain_to(Ino ino, bool is_directory) const {
   return chain;
 }
 
+// An allowance ends at a directory with another pool. That directory needs its own write lease.
+size_t LeaseWishes::first_useful(const Chain& chain, LeaseKind kind) const {
+  for (size_t depth = chain.size(); kind == LeaseKind::write && depth-- > 0;) {
+    const CachedInode* const known = memory_.tree.find(chain[depth]);
+    if (known != nullptr && !known->info.pool.empty()) return depth;
+  }
+  return 0;
+}
+
 bool LeaseWishes::is_covered(const Chain& chain, LeaseKind kind) const {
-  return std::ranges::any_of(chain, [&](Ino directory) {
+  const auto useful = std::span(chain).subspan(first_useful(chain, kind));
+  return std::ranges::any_of(useful, [&](Ino directory) {
     const HeldLease* const held = memory_.leases.find(directory);
     return held != nullptr && held->usable >= kind;
   });
@@ -78,12 +89,18 @@ std::optional<TakeLease> LeaseWishes::choose(const Chain& chain, LeaseKind kind,
   const auto held = static_cast<size_t>(std::ranges::find_if(chain, is_held) - chain.begin());
   const Instant now = memory_.bus.now();
   std::erase_if(refused_, [&](const auto& each) { return now >= each.second; });
-  for (size_t depth = std::min(shared - 1, held); depth < chain.size(); ++depth) {
+  const size_t first = std::max(std::min(shared - 1, held), first_useful(chain, kind));
+  for (size_t depth = first; depth < chain.size(); ++depth) {
     const HeldLease* const own = memory_.leases.find(chain[depth]);
     const bool is_leaving =
         own && (own->returning || own->recalled || own->usable == LeaseKind::none);
     if (is_leaving || refused_.contains({chain[depth], kind})) continue;
-    return TakeLease{chain[depth], {as.named, as.uid, as.gid, std::move(as.groups)}, kind};
+    const Result<Requester> who = acting(memory_.leases.who(), as);
+    return TakeLease{chain[depth],
+                     {as.named, as.uid, as.gid, std::move(as.groups)},
+                     kind,
+                     kind == LeaseKind::write,
+                     who ? who->uid : kNobodyUid};
   }
   return std::nullopt;
 }
@@ -91,7 +108,7 @@ std::optional<TakeLease> LeaseWishes::choose(const Chain& chain, LeaseKind kind,
 // The heads must have the directory, so the queue goes first.
 Task<void> LeaseWishes::take(TakeLease request) {
   taking_ = true;
-  DFS_AWAIT(memory_.queue.reach(memory_.queue.last()));
+  DFS_AWAIT(memory_.queue.await(memory_.queue.last()));
   request.as.holder = memory_.leases.holder();
   Result<LeaseGranted> reply = DFS_AWAIT(memory_.session.ask(request, kTakeDeadline));
   taking_ = false;

@@ -31,6 +31,7 @@ class LeaseWishes {
     Repeat repeat;
   };
   Chain chain_to(Ino ino, bool is_directory) const;
+  size_t first_useful(const Chain& chain, LeaseKind kind) const;
   bool is_covered(const Chain& chain, LeaseKind kind) const;
   std::optional<TakeLease> choose(const Chain& chain, LeaseKind kind, Caller as);
   Task<void> take(TakeLease request);

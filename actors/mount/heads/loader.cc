@@ -10,7 +10,6 @@ namespace {
 
 constexpr uint32_t kFirstPageNames = 256;
 constexpr size_t kAdmittedMax = 32;  // users of one lease
-constexpr size_t kRoomsMax = 32;     // likewise
 constexpr size_t kKeptAheadMax = 8 * kBytesAheadMax;
 constexpr size_t kFileOverhead = 1024;
 constexpr Duration kLoadPause = std::chrono::microseconds(200);
@@ -30,8 +29,7 @@ Task<bool> Loader::load(Lack lack, Caller as) {
     std::set<Lack>::iterator own;
     ~Loading() { all.erase(own); }
   } loading{loading_, loading_.insert(lack).first};
-  as.cached.clear();
-  as.permit = {};
+  as = {as.named, as.uid, as.gid, std::move(as.groups), as.checked};
   co_return DFS_AWAIT(load_now(std::move(lack), std::move(as)));
 }
 
@@ -80,14 +78,13 @@ Task<bool> Loader::load_small_files(Ino first, Caller as) {
 }
 
 Task<bool> Loader::load_room(Lack lack, Caller as) {
-  if (lack.owner != uid_of(as)) as = {true, lack.owner, as.gid};
-  const Instant asked = memory_.bus.now();
-  const Result<RoomReply> room = DFS_AWAIT(memory_.session.ask(GetRoom{lack.ino, as}));
+  as.holder = memory_.leases.holder();
+  Result<LeaseGranted> reply =
+      DFS_AWAIT(memory_.session.ask(TakeLease{lack.ino, as, LeaseKind::write, true, lack.owner}));
+  if (reply) memory_.leases.add(std::move(reply->grant), as.holder);
   HeldLease* const lease = memory_.leases.find(lack.ino);
-  if (lease == nullptr) co_return false;
-  if (lease->rooms.size() >= kRoomsMax) lease->rooms.clear();
-  lease->rooms[lack.owner] = {room ? *room : RoomReply(), asked};
-  co_return memory_.bus.now() - asked < ChangeQueue::kAgeMax / 2;
+  if (!reply && lease != nullptr) lease->refused_owners.insert(lack.owner);
+  co_return reply.ok();
 }
 
 uint32_t Loader::uid_of(const Caller& as) const {

@@ -24,7 +24,7 @@ class Loader {
     DFS_AWAIT(turns_.wait_to_ask());
     const Turns::Turn turn = turns_.asking();
     ChangeQueue& queue = memory_.queue;
-    DFS_AWAIT(queue.reach(subject == kEverything ? queue.last() : queue.needed_for(subject)));
+    DFS_AWAIT_OK(queue.reach(subject == kEverything ? queue.last() : queue.needed_for(subject)));
     request.as.holder = memory_.leases.holder();
     const TreeCache::Watch watch(tree_);
     Result<typename R::Reply> reply = DFS_AWAIT(memory_.session.ask(request, {}, number));

@@ -20,6 +20,7 @@ struct MountSettings {
   Duration commit_after = std::chrono::seconds(5);     // the age of writes that no program syncs
   bool leases = true;
   bool write_back = false;
+  std::string rescue_directory = {};  // on this machine, for files that the cluster does not take
 
   bool is_exact() const { return attributes_last == Duration::zero(); }
 };
@@ -42,6 +43,8 @@ class MountSession {
   MountId id() const { return opened_.mount; }
   bool lives(MountId mount) const { return mount == id() && !reopening_; }  // as far as is known
   const OpenMountReply& opened() const { return opened_; }
+  void note_level(uint32_t level) { opened_.level = level; }
+  bool has_allowances() const { return opened_.level >= kAllowancesLevel; }
   const MountSettings& settings() const { return settings_; }
   Client& client() { return client_; }
   LogIndex known_index() const { return known_index_; }  // no answer has told of a later entry

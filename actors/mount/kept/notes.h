@@ -4,6 +4,7 @@
 #pragma once
 
 #include "actors/mount/kept/notebook.h"
+#include "actors/mount/status/mount_status.h"
 #include "messages/doors/mounts.h"
 
 namespace dfs::mount {
@@ -32,6 +33,8 @@ enum class NoteKind : uint8_t {
   removed = 19,
   lock_owner = 20,
   lease = 21,
+  losses = 30,
+  lost_file = 31,
 };
 
 // What a change is made for: a call of the kernel, or a commit of writes. 0: it may apply twice.
@@ -89,15 +92,12 @@ struct NotedError {
 struct StreamNote {
   StreamId stream = 0;
   uint64_t batches = 0;
-  uint64_t sent = 0;    // so many changes are in the batch at the heads
-  uint64_t number = 0;  // of that request
+  uint64_t sent = 0;  // so many changes may be at the heads
   std::vector<InodeRange> numbers = {};
   Ino last_made = 0;
-  std::string failure = {};
+  std::string failure = {};  // of a release without LossesNote
   bool has_packs = false;
-  bool sent_with_pack = false;
-  DFS_NOTE(stream, stream, batches, sent, number, numbers, last_made, failure, has_packs,
-           sent_with_pack)
+  DFS_NOTE(stream, stream, batches, sent, numbers, last_made, failure, has_packs)
 };
 
 // A PendingChange.
@@ -115,8 +115,33 @@ struct QueuedNote {
   uint64_t file_offset = 0;
   uint32_t mode = 0;
   Blob member = {};  // the content of writes, if it is too large for their request
+  std::vector<Ino> way = {};
+  std::string pool = {};
+  uint64_t size_before = 0;
   DFS_NOTE(queued, place, change, touched, path, bytes, event_bytes, uid, acting_uid, ends_victim,
-           pool_directory, file_offset, mode, member)
+           pool_directory, file_offset, mode, member, way, pool, size_before)
+};
+
+// What the heads have refused since the last `dfsctl mount resume`.
+struct LossesNote {
+  uint64_t changes = 0;
+  std::string why = {};
+  Blob inodes = {};  // for each its number, and a byte of marks
+  bool has_all_inodes = true;
+  std::vector<RescuedView> rescued = {};
+  DFS_NOTE(losses, changes, why, inodes, has_all_inodes, rescued)
+};
+// Bytes that the heads have refused, until they are saved.
+struct LostFileNote {
+  Ino ino = 0;
+  std::string path = {};
+  std::vector<Ino> directories = {};  // that may get the copy, the best first
+  Caller as = {};
+  Blob content = {};
+  bool is_whole = true;  // else zeros stand for the bytes that the file had before
+  // One at most. The cluster has the bytes under this name, but has refused their rename.
+  std::vector<CachedName> former = {};
+  DFS_NOTE(lost_file, ino, path, directories, as, content, is_whole, former)
 };
 
 struct NotedGeneration {

@@ -6,10 +6,12 @@
 #include <unistd.h>
 
 #include <filesystem>
+#include <thread>
 
 #include "actors/client/ask.h"
 #include "actors/client/list_leases.h"
-#include "actors/mount/mount_status.h"
+#include "actors/mount/status/mount_status.h"
+#include "broker/backoff.h"
 #include "broker/proc_folder.h"
 #include "cli/commands.h"
 #include "cli/local/mount_table.h"
@@ -115,10 +117,10 @@ mount::MountStatus with_own_pids(mount::MountStatus status) {
 }
 
 // The text of an error is the state of the mount.
-Result<mount::MountStatus> status_of_mount(const LocalMount& mount) {
+Result<mount::MountStatus> status_of_mount(const LocalMount& mount,
+                                           const char* question = mount::kStatusXattr) {
   std::string bytes(kXattrBytesMax, '\0');
-  const ssize_t size =
-      ::getxattr(mount.directory.c_str(), mount::kStatusXattr, bytes.data(), bytes.size());
+  const ssize_t size = ::getxattr(mount.directory.c_str(), question, bytes.data(), bytes.size());
   if (size < 0) return Error{Code::local_io, errno == EACCES ? "private" : "dead"};
   bytes.resize(static_cast<size_t>(size));
   DFS_VALUE(mount::MountStatus status, decode<mount::MountStatus>(bytes));
@@ -129,11 +131,39 @@ Error no_mount() {
   return {Code::not_found, "no mount is there; see dfsctl mount list"};
 }
 
+std::string losses_of(const LocalMount& mounted, const mount::MountStatus& status) {
+  std::string lines;
+  for (const mount::RescuedView& each : status.rescued) {
+    lines += printable(mounted.directory) + ": the bytes of " + printable(each.path) +
+             " are saved " + (each.is_local ? "on this machine" : "in the cluster") + " as " +
+             printable(each.place) + "\n";
+  }
+  return lines;
+}
+
+// Waits until the mount has sent all that closed files left with it. From then on, it queues no
+// change. The result fails for a mount that is dead, or of a release that cannot drain.
+Result<mount::MountStatus> drain_mount(Context& context, const LocalMount& mounted) {
+  const auto end = std::chrono::steady_clock::now() + context.options.timeout;
+  for (Backoff pauses(std::chrono::milliseconds(2), std::chrono::milliseconds(200));;) {
+    Result<mount::MountStatus> status = status_of_mount(mounted, mount::kDrainXattr);
+    if (!status || status->is_settled || context.interrupted() ||
+        std::chrono::steady_clock::now() >= end) {
+      return status;
+    }
+    std::this_thread::sleep_for(pauses.next());
+  }
+}
+
 int unmount_directory(Context& context, const MountChoice& choice) {
   const auto mounted = mount_at(choice.directory);
   if (!mounted) return context.fail(choice.directory, no_mount());
   // The worker commits what is left after the kernel lets go. Its keeper ends after it.
-  const auto status = choice.lazy ? mount::MountStatus() : status_of_mount(*mounted);
+  const auto drained =
+      choice.lazy ? mount::MountStatus{.is_settled = true} : drain_mount(context, *mounted);
+  if (context.interrupted())
+    return context.fail("", {Code::cancelled, mounted->directory + " stays mounted"});
+  const auto status = drained ? drained : status_of_mount(*mounted);
   long process = status ? ::syscall(SYS_pidfd_open, status->keeper, 0) : -1;
   if (status && process < 0) process = ::syscall(SYS_pidfd_open, status->pid, 0);
   const int failed =
@@ -152,11 +182,19 @@ int unmount_directory(Context& context, const MountChoice& choice) {
   if (!ended)
     context.warn(
         "the process of the mount goes on: it has writes left, or is mounted elsewhere too");
-  if (status && status->write_back && (!ended || !status->failure.empty())) {
+  if (!status && status.error().text == "dead") {
+    return context.fail(
+        "", {Code::io_error, mounted->directory + " is unmounted, but its process had died; " +
+                                 "check the files that programs wrote last"});
+  }
+  if (!status) return tell_of_mount(context, "unmounted", *mounted);
+  const bool has_arrived = drained ? drained->is_settled : ended || !status->write_back;
+  if (!has_arrived || !status->failure.empty()) {
+    if (!context.json()) context.write(losses_of(*mounted, *status));
     return context.fail(
         "", {Code::io_error,
-             mounted->directory +
-                 " is unmounted, but its last changes may be lost; read the log of the mount"});
+             mounted->directory + " is unmounted, but changes have not reached the cluster; the " +
+                 "log of the mount names them, and says where their bytes are saved"});
   }
   return tell_of_mount(context, "unmounted", *mounted);
 }
@@ -243,6 +281,10 @@ int list_mounts_here(Context& context, const MountChoice& choice) {
       waits += printable(mounted.directory) + ": " + printable(status.failure) +
                "; read the log of the mount, then run dfsctl mount resume\n";
     }
+    waits += losses_of(mounted, status);
+    for (const std::string& trouble : status.troubles) {
+      waits += printable(mounted.directory) + ": " + printable(trouble) + "\n";
+    }
     if (status.queued_changes > 0) {
       waits += printable(mounted.directory) + ": " + std::to_string(status.queued_changes) +
                " changes are not durable yet\n";
@@ -279,7 +321,7 @@ void declare_mount_commands(Command dfsctl) {
   list.flag("--all", listed.all, "the mounts of all machines, as the heads know them")
       .excludes(one);
   Command resume = mount
-                       .add("resume", "let a write-back mount take changes again after a loss",
+                       .add("resume", "tell a mount that you have seen its lost changes",
                             {"dfsctl mount resume ~/build"})
                        .local();
   MountChoice& resumed = resume.runs(resume_mount);

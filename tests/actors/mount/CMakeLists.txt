@@ -1,9 +1,11 @@
 dfs_test_suite(mount
+  allowances_test.cc
   batches_test.cc
   callers_test.cc
   content_test.cc
   kernel_names_test.cc
   leases_test.cc
+  losses_test.cc
   mount_session_test.cc
   name_checks_test.cc
   names_test.cc

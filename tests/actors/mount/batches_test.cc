@@ -1,46 +1,9 @@
 // What the heads make of the batches of a write-back mount.
 #include "actors/monitor/mounts/streams.h"
-#include "tests/actors/mount/mounted_machine.h"
+#include "tests/actors/mount/batching_machine.h"
 
 namespace dfs {
 namespace {
-
-struct BatchingMachine : MountedMachine {
-  BatchingMachine() {
-    const ChangesCommitted begun = *ask(CommitChanges{{session}});
-    stream = begun.stream;
-    next_ino = begun.numbers.at(0).first;
-  }
-  template <Message M>
-  QueuedChange& add(const M& request) {
-    return queued.emplace_back(QueuedChange{M::kType, {encode(request)}, time_ms});
-  }
-  Ino add_file(const std::string& name, Ino directory = kRootIno) {
-    return add(MakeInode{{directory, name}}).ino = next_ino++;
-  }
-  void add_write(Ino ino, uint64_t offset, const std::string& bytes) {
-    add(CommitWrites{{ino}, {}, Edit::write, {{offset, bytes.size()}}, {bytes}});
-  }
-  void add_removal(const std::string& name, Ino ino, uint64_t version) {
-    QueuedChange& change = add(RemoveName{at(name)});
-    change.victim = ino;
-    change.victim_version = version;
-  }
-  Code send() {
-    const auto reply =
-        ask(CommitChanges{{session}, stream, applied + 1, std::exchange(queued, {})});
-    applied += reply ? 1 : 0;
-    return reply.code();
-  }
-  size_t versions_of(Ino ino) {
-    return Rows(*table).first_keys(keys::history_of(keys::inode(ino)), 100)->size();
-  }
-
-  StreamId stream = 0;
-  uint64_t applied = 0;
-  Ino next_ino = 0;
-  std::vector<QueuedChange> queued;
-};
 
 TEST_CASE("batches: a file gets its name, bytes and the mount's time in one entry") {
   BatchingMachine machine;
@@ -123,6 +86,94 @@ TEST_CASE("batches: late attributes do not undo those of another client") {
     REQUIRE(machine.give("/f", 0600, 0) == Code::ok);
     CHECK(machine.send() == Code::conflict);
   }
+}
+
+TEST_CASE("batches: attributes that tell what they have seen undo nothing, however late") {
+  BatchingMachine machine;
+  const Ino ino = machine.put("/f", "old")->ino;
+  const InodeInfo info = *machine.stat("/f");
+  ChangeInode change{{ino}, {}, {.set_mode = true, .set_modified = true, .modified_ns = 5}, 0666};
+  change.seen = {{info.mode, info.uid, info.gid, checksum_of_lists(InodeRow()), true,
+                  info.modified_ms, info.modified_ns, info.accessed_ns}};
+  ChangeInode other{{ino}};
+  Code wanted = Code::conflict;
+  SUBCASE("another mode") {
+    other.given.set_mode = true;
+    other.mode = 0600;
+  }
+  SUBCASE("another owner") {
+    other.given = {.set_owner = true, .uid = 7};
+  }
+  SUBCASE("another list") {
+    other.given = {.set_acl = true,
+                   .acl = {{AclTag::owner, 0, 6},
+                           {AclTag::user, 7, 0},
+                           {AclTag::owning_group, 0, 4},
+                           {AclTag::mask, 0, 4},
+                           {AclTag::others, 0, 4}}};
+  }
+  SUBCASE("another time") {
+    other.given = {.set_modified = true, .modified_ns = 9};
+  }
+  SUBCASE("what the change does not set") {
+    other.set_accessed = true;
+    wanted = Code::ok;
+  }
+  REQUIRE(machine.ask(other).ok());
+  machine.add_file("/in-an-earlier-batch");
+  REQUIRE(machine.send() == Code::ok);
+  machine.add(change);
+  CHECK(machine.send() == wanted);
+}
+
+TEST_CASE("batches: the parts of a commit make one version, and must arrive together") {
+  BatchingMachine machine;
+  const Ino ino = machine.make("/f");
+  const std::string part(kSmallWriteBytesMax, 'p');
+  machine.add_write(ino, 0, part);
+  machine.queued.back().is_part = true;
+  SUBCASE("with the rest") {
+    machine.add_write(ino, part.size(), "rest");
+    REQUIRE(machine.send() == Code::ok);
+    CHECK(machine.read(ino) == part + "rest");
+    CHECK(machine.stat("/f")->version == 2);
+    CHECK(machine.versions_of(ino) == 1);
+    CHECK(machine.collect() == 2);
+  }
+  SUBCASE("alone") {
+    CHECK(machine.send() == Code::invalid);
+  }
+  SUBCASE("with the bytes of another file") {
+    machine.add_write(machine.make("/g"), 0, "rest");
+    CHECK(machine.send() == Code::invalid);
+  }
+}
+
+TEST_CASE("batches: the answer tells which form of a batch has applied") {
+  BatchingMachine machine;
+  machine.add_file("/a");
+  machine.add_file("/b");
+  REQUIRE(machine.ask(CommitChanges{{}, machine.stream, 1, machine.queued, {}, 8}).ok());
+  machine.queued.pop_back();
+  CHECK(machine.ask(CommitChanges{{}, machine.stream, 1, machine.queued, {}, 7})->last == 8);
+}
+
+TEST_CASE("batches: each ticket of the user that reaches the mounted directory continues them") {
+  MountedMachine machine;
+  REQUIRE(machine.make_dir("/top/volume/inner", true).ok());
+  machine.who = superuser();
+  const MountId mount = machine.ask(OpenMount{machine.at("/top/volume")})->mount;
+  const StreamId stream = machine.ask(CommitChanges{{mount}})->stream;
+  const auto send_with = [&](const char* below) {
+    machine.who->below = below;
+    return machine.ask(CommitChanges{{mount}, stream, 1}).code();
+  };
+  CHECK(send_with("/top/volume/inner") == Code::denied);
+  CHECK(send_with("/other") == Code::denied);
+  CHECK(send_with("/top/volume") == Code::ok);
+  CHECK(machine.ask(ReturnLeases{mount}).ok());
+  machine.who->user = "another";
+  CHECK(send_with("") == Code::denied);
 }
 
 TEST_CASE("batches: each applies once and in order, also after the session") {

@@ -92,6 +92,40 @@ TEST_CASE("callers: a caller whom no kernel has checked gets only its own rights
   CHECK(machine.commit({{ino}, as, Edit::resize, {{1, 0}}}).code() == Code::denied);
 }
 
+TEST_CASE("callers: the heads check a claim by the present attributes") {
+  MountedMachine machine;
+  const Ino directory = machine.ask(MakeDir{"/d", false, 01777})->ino;
+  const Ino file = machine.make("/d/f");
+  REQUIRE(
+      machine.ask(ChangeInode{{file}, {}, {.set_mode = true, .set_group = true, .gid = 5}, 04660})
+          .ok());
+  Caller as{true, 1000, 1000};
+  const auto holds = [&](Claim claim) {
+    as.claims = {std::move(claim)};
+    const auto reply = machine.ask(ChangeInode{{kRootIno}, as});
+    return reply.ok() || reply.error().cause.at("reason") != "claim";
+  };
+  CHECK_FALSE(holds({Deed::own, file}));
+  CHECK_FALSE(holds({Deed::use, file, kMayRead}));
+  CHECK_FALSE(holds({Deed::touch, file}));
+  CHECK_FALSE(holds({Deed::take, directory, 0, "f"}));
+  CHECK(holds({Deed::take, directory, 0, "free"}));
+  CHECK(holds({Deed::set_mode, file, 0660}));
+  CHECK_FALSE(holds({Deed::set_mode, file, 04777}));
+  SUBCASE("with the group") {
+    as.groups = {5};
+  }
+  SUBCASE("with unknown groups") {
+    as.groups_unknown = true;
+  }
+  CHECK(holds({Deed::touch, file}));
+  CHECK_FALSE(holds({Deed::own, file}));
+  as.claims.resize(kClaimsMax);
+  CHECK_FALSE(as.invalid());
+  as.claims.emplace_back();
+  CHECK(as.invalid());
+}
+
 TEST_CASE("levels: heads of level 3 and 4 make the same of an entry until all have level 4") {
   MountedMachine machine(3);
   REQUIRE(machine.put("/f", "old").ok());

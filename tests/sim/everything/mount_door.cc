@@ -31,11 +31,11 @@ class MountDoor : public Door {
 
   Done store(std::vector<NewFile>& files) override {
     const bool syncs_each = files.size() == 1;
-    system_.common().heads.queue.resume();
+    system_.common().heads.losses.resume();
     for (const NewFile& file : files) {
       DFS_AWAIT_OK(twice_if_stale([&] { return create(file, syncs_each); }));
     }
-    co_return DFS_AWAIT(system_.common().heads.barrier());
+    co_return DFS_AWAIT(system_.sync_directory(system_.root()));
   }
 
   Task<Result<std::string>> read(std::string path) override {
@@ -65,9 +65,9 @@ class MountDoor : public Door {
 
   // The user has seen the last failure of the queue.
   Done call(std::function<Done()> attempt) {
-    system_.common().heads.queue.resume();
+    system_.common().heads.losses.resume();
     DFS_AWAIT_OK(twice_if_stale(attempt));
-    co_return DFS_AWAIT(system_.common().heads.barrier());
+    co_return DFS_AWAIT(system_.sync_directory(system_.root()));
   }
 
   // So does the kernel.

@@ -68,14 +68,13 @@ std::set<std::string> LeaseChecker::changed_paths(const Batch& batch) const {
   return paths;
 }
 
-// The leader's own commands only prune what no name leads to.
 void LeaseChecker::check_protection(const std::set<std::string>& paths, const std::string& client) {
   for (const auto& [key, lease] : leases_) {
-    if (lease.kind == LeaseKind::locks || client.empty() || clients_[key.first] == client) continue;
+    if (lease.kind == LeaseKind::locks || clients_[key.first] == client) continue;
     for (const std::string& path : paths) {
       if (!is_within(path, path_of_way(lease.way))) continue;
-      return findings_.fault(client + " changed " + path + " under " +
-                             name_of_lease(key.first, lease));
+      return findings_.fault((client.empty() ? "the leader" : client) + " changed " + path +
+                             " under " + name_of_lease(key.first, lease));
     }
   }
 }

@@ -74,8 +74,8 @@ Task<void> MountWorker::run(Client& client) {
 
 MountWorker::Done MountWorker::one_program(Mounted& mounted) {
   mount::MountCommon& common = mounted.system.common();
-  if (!common.heads.queue.state()) mounted.tree = nullptr;
-  common.heads.queue.resume();
+  if (!common.heads.losses.state()) mounted.tree = nullptr;
+  common.heads.losses.resume();
   if (random_.chance(0.3)) return random_.chance(0.7) ? work_in_tree(mounted) : visit_tree(mounted);
   if (random_.chance(0.2)) return change_once(mounted);
   // The other programs rely on a close, which is not durable with write-back.

@@ -157,8 +157,9 @@ SystemCalls::Done SystemCalls::remove(At at, bool directory) {
 }
 
 SystemCalls::Done SystemCalls::sync() {
-  return keeper_.call<void>(
-      [](KeptWorker& worker, const Who&) { return worker.system.common().heads.barrier(); });
+  return keeper_.call<void>([](KeptWorker& worker, const Who&) {
+    return worker.system.sync_directory(worker.system.root());
+  });
 }
 
 Task<Result<std::vector<std::string>>> SystemCalls::list(Ino directory) {

@@ -244,7 +244,7 @@ TreeProgram::Done TreeProgram::read_file() {
   DFS_AWAIT_VALUE(const auto handle, system_.open(file.node, {true, false}));
   system_.keeper().kernel.forget(file.info.ino);
   DFS_AWAIT_VALUE(const std::string bytes, handle->read({0, 1 << 20}));
-  DFS_CO_CHECK(system_.common().heads.queue.state());
+  DFS_CO_CHECK(system_.common().heads.losses.state());
   const TreeEntry& wanted = tree_.states.back().at(path);
   if (bytes != wanted.content || file.info.mode != wanted.mode) {
     findings_.fault(tree_.name + path + " is not what its own mount has written");
@@ -262,7 +262,7 @@ TreeProgram::Done TreeProgram::list_directory() {
   for (const std::string& name : names) {
     has_others = has_others || (wanted.erase(name) == 0 && !name.starts_with(kGuest));
   }
-  DFS_CO_CHECK(system_.common().heads.queue.state());
+  DFS_CO_CHECK(system_.common().heads.losses.state());
   if (has_others || !wanted.empty())
     findings_.fault("a mount lists " + tree_.name + path + " wrongly");
   co_return Result<void>();
