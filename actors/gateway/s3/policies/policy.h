@@ -28,7 +28,7 @@ struct Principals {
   std::vector<uint32_t> uids = {};
   std::vector<uint32_t> gids = {};
   std::vector<std::string> names = {};  // of users, while the heads bind no names
-  bool has_group = false;               // also one that means nobody
+  bool has_group = false;               // true also for an unknown group
   bool negated = false;
 };
 

@@ -25,7 +25,7 @@ struct Permission {
 // What an access list must grant for these actions; nullptr if no list can allow them.
 const Permission* permission_for(const Actions& actions, const PoliciesInForce& policies);
 
-// Somebody who would act with the rights of the bucket's owner.
+// A caller who wants to use the rights of the bucket's owner.
 struct Borrower {
   bool anonymous = false;
   bool read_only = false;  // these two of the access key, which keeps its limits
