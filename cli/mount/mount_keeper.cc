@@ -32,6 +32,9 @@ constexpr milliseconds kLookPause(200);
 // A worker that is silent and not stopped may only be slow. So each one doubles the time.
 constexpr Duration kSilenceMin = seconds(3);
 constexpr Duration kSilenceMax = seconds(60);
+// A thread that waits for an answer of its own mount never stops.
+constexpr Duration kStopWaitMax = seconds(3);
+constexpr milliseconds kStopPause(10);
 constexpr size_t kCrashesMax = 5;  // in a minute, or at the start of workers
 
 // Who is gone needs no byte.
@@ -218,7 +221,13 @@ class Keeper {
     return {"the worker ended by signal " + std::to_string(signal), signal != SIGKILL, status};
   }
 
+  // Some kernels fail the request that they are giving to a process when it is killed. For a dirty
+  // page, that loses its bytes. A stop waits for the end of the system call, so it comes first.
   Ending kill_worker(Ending ending) {
+    ::kill(worker_, SIGSTOP);
+    for (Duration waited{}; waited < kStopWaitMax && !has_stopped(worker_); waited += kStopPause) {
+      std::this_thread::sleep_for(kStopPause);
+    }
     ::kill(worker_, SIGKILL);
     dying_.push_back(worker_);
     return ending;

@@ -1,9 +1,11 @@
 """The worker of a mount is killed, stopped and upgraded while programs use the mount."""
 import contextlib
+import ctypes
 import errno
 import fcntl
 import os
 import random
+import re
 import shutil
 import signal
 import sys
@@ -23,6 +25,8 @@ from differential.runner import Runner  # noqa: E402
 MODES = {"default": [], "write-back": ["write-back"]}
 SECONDS = 300
 FULL_KILLS = 100
+PTRACE_SEIZE, PTRACE_INTERRUPT = 0x4206, 0x4207
+ALL_THREADS = 0x40000000  # __WALL of waitpid(2)
 
 
 def small_cluster(t, **options):
@@ -118,6 +122,27 @@ def programs_notice_neither_kills_nor_upgrades_of_the_worker(t):
                     version, "the version in the table")
         cluster.ctl("umount", mount.directory)
         check(not is_alive(mount.keeper), "the keeper has ended")
+
+
+@test
+@mostly_waits
+def the_keeper_stops_a_silent_worker_before_it_kills_it(t):
+    """A debugger holds the worker. So the signals that it gets stay pending, also after its end."""
+    mount = Mount(small_cluster(t))
+    worker, ptrace = mount.pid, ctypes.CDLL(None).ptrace
+    threads = sorted(map(int, os.listdir(f"/proc/{worker}/task")), key=worker.__eq__)
+    for thread in threads:
+        if ptrace(PTRACE_SEIZE, thread, None, None) != 0:
+            raise Skipped("needs the right to trace a process")
+        ptrace(PTRACE_INTERRUPT, thread, None, None)
+    wait_until(lambda: worker not in (mount.workers() or [worker]), "a successor", SECONDS)
+    pending = re.search(rb"ShdPnd:\s*(\w+)", read_bytes(f"/proc/{worker}/status")).group(1)
+    for thread in threads:
+        while os.WIFSTOPPED(os.waitpid(thread, ALL_THREADS)[1]):
+            pass
+    check(int(pending, 16) >> (signal.SIGSTOP - 1) & 1, "the worker got no SIGSTOP")
+    mount.run("echo served > f")
+    check(b"the worker was silent" in read_bytes(mount.log), "the log does not say why")
 
 
 @test
