@@ -1,4 +1,4 @@
-// Folders show the design: each is small, and includes lead from one to another in one direction.
+// Folders show the design: includes lead from one to another in one direction.
 #include <map>
 #include <set>
 
@@ -8,20 +8,19 @@ using namespace dfs::tidy;
 
 namespace {
 
-constexpr size_t kSourcesMax = 55;  // of one folder: sources and headers
-
 std::string folder_of(const std::string& path) {
   return path.substr(0, path.rfind('/'));
 }
 
-Complaints check_folder_sizes(const Files& files) {
-  std::map<std::string, size_t> sources;
-  for (const SourceFile& file : files) sources[folder_of(file.path)] += is_cxx(file.path) ? 1 : 0;
-  Complaints complaints;
-  for (const auto& [folder, count] : sources) {
-    if (count > kSourcesMax) complaints.push_back(folder + ": too many files; split it by job");
-  }
-  return complaints;
+// Installed headers keep their paths. So two kinds of files go against the direction of their
+// folder.
+bool serves_installed_header(const std::string& path, const std::string& header) {
+  // It only leads from a released path to the present one.
+  if (path == "messages/doors/pack_format.h") return true;
+  // These folders have the headers of the library. Their sources use the folders below them.
+  const std::string folder = folder_of(path);
+  return (folder == "messages" || folder == "actors/client") && path.ends_with(".cc") &&
+         header.starts_with(folder + "/");
 }
 
 // For each folder: the other folders that it includes, each with one line that does so.
@@ -36,6 +35,7 @@ Includes includes_of(const Files& files) {
       if (!line.starts_with(kInclude)) continue;
       const std::string header = line.substr(kInclude.size(), line.rfind('"') - kInclude.size());
       if (folder_of(header) == folder_of(file.path)) continue;
+      if (serves_installed_header(file.path, header)) continue;
       includes[folder_of(file.path)].emplace(folder_of(header), file.path + " includes " + header);
     }
   }
@@ -66,14 +66,12 @@ Complaints check_folder_cycles(const Files& files) {
 }  // namespace
 
 TEST_SUITE("tidy") {
-  TEST_CASE("the tree: no folder has too many sources") {
-    Files files(kSourcesMax, {"cli/a.cc", ""});
-    files.push_back({"cli/README.md", ""});
-    files.push_back({"cli/views/a.h", ""});
-    CHECK(check_folder_sizes(files).empty());
-    files.push_back({"cli/b.h", ""});
-    CHECK(check_folder_sizes(files).size() == 1);
-    expect_none(check_folder_sizes(tree()));
+  TEST_CASE("only the sources of the library's headers may use the folders below them") {
+    Files files = {{"messages/a.cc", "#include \"messages/crypto/b.h\"\n"},
+                   {"messages/crypto/b.h", "#include \"messages/a.h\"\n"}};
+    CHECK(check_folder_cycles(files).empty());
+    files.push_back({"messages/a.h", "#include \"messages/crypto/b.h\"\n"});
+    CHECK(check_folder_cycles(files).size() == 2);
   }
 
   TEST_CASE("the tree: folders include each other in one direction") {

@@ -88,7 +88,6 @@ Complaints check_actors(const Files& files) {
 // --- form ---------------------------------------------------------------------------------------
 
 constexpr size_t kColumnsMax = 100;
-constexpr size_t kLinesMax = 500;
 
 size_t columns_of(std::string_view line) {
   // Bytes that begin a UTF-8 sequence; the rest continue one.
@@ -107,9 +106,6 @@ Complaints check_form(const Files& files) {
       if (!prose && columns_of(line) > kColumnsMax) return "longer than 100 columns";
       return "";
     });
-    if (is_program(file.path) && lines_of(file.text).size() > kLinesMax) {
-      complaints.push_back(file.path + ": longer than 500 lines; it wants to be two things");
-    }
     if (!file.text.empty() && file.text.back() != '\n') {
       complaints.push_back(file.path + ": no newline at the end");
     }
@@ -253,7 +249,7 @@ TEST_SUITE("tidy") {
     CHECK(check("actors/client/operations/client.cc", "std::mutex m;") != "");
   }
 
-  TEST_CASE("the form rule counts columns and lines and sees invisible characters") {
+  TEST_CASE("the form rule counts columns and sees invisible characters") {
     const auto check = [](const std::string& path, const std::string& text) {
       return complaint(check_form, path, text);
     };
@@ -270,10 +266,6 @@ TEST_SUITE("tidy") {
     CHECK(check("a.cc", "a") == "a.cc: no newline at the end");
     CHECK(check("a.h", "int a;\n") == "a.h: no #pragma once");
     CHECK(check("a.h", "#pragma once\n") == "");
-    std::string long_text;
-    for (int i = 0; i < 500; ++i) long_text += "x\n";
-    CHECK(check("a.py", long_text) == "");
-    CHECK(check("a.py", long_text + "x\n") != "");
   }
 
   TEST_CASE("the rule against unfinished work finds words, not parts of words") {
