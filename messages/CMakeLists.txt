@@ -7,8 +7,8 @@ dfs_library(dfs_messages
   namespace.cc
   path_text.cc
   result.cc
-  cluster/clocks.cc
-  cluster/rebuild.cc
+  clocks.cc
+  rebuild.cc
   doors/access_keys.cc
   doors/bucket_rules.cc
   doors/buckets.cc
@@ -28,10 +28,10 @@ dfs_library(dfs_messages
   encoding/sparse.cc
   erasure/cells.cc
   erasure/parity.cc
-  erasure/redundancy.cc
+  redundancy.cc
   teams/groups.cc
   teams/people.cc
-  teams/users.cc)
+  users.cc)
 target_link_libraries(dfs_messages PRIVATE isal)
 if(DFS_SANITIZE)
   # Without optimisation, msgpack takes a sixth of the time of the tests.
@@ -62,15 +62,15 @@ if(NOT DFS_FUZZ)
     crypto/join_token.cc)
   target_link_libraries(dfs_join_token PUBLIC dfs_messages PRIVATE PkgConfig::SODIUM)
   dfs_library(dfs_random
-    crypto/secure_random.cc)
+    secure_random.cc)
   target_link_libraries(dfs_random PUBLIC dfs_messages PRIVATE PkgConfig::SODIUM)
   dfs_library(dfs_signature
-    crypto/signature.cc)
+    signature.cc)
   target_link_libraries(dfs_signature PUBLIC dfs_messages PRIVATE PkgConfig::SODIUM)
   dfs_library(dfs_ticket
     crypto/password.cc
     crypto/short_ticket.cc
-    crypto/ticket.cc
+    ticket.cc
     crypto/ticket_text.cc)
   target_link_libraries(dfs_ticket PUBLIC dfs_messages dfs_signature PRIVATE PkgConfig::SODIUM)
   dfs_library(dfs_fence_proof
@@ -86,7 +86,7 @@ if(NOT DFS_FUZZ)
     crypto/cipher.cc
     crypto/customer_key.cc
     crypto/hashes.cc
-    crypto/key_wrap.cc
+    key_wrap.cc
     crypto/libcrypto.cc
     doors/pack_format.cc)
   target_include_directories(dfs_cipher PUBLIC ${OPENSSL_INCLUDE_DIR})

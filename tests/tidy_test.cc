@@ -246,7 +246,7 @@ TEST_SUITE("tidy") {
     CHECK(check("broker/runtime/pool.cc", "std::thread t;") == "");
     CHECK(check("actors/client/session.cc", "std::mutex m;") == "");
     CHECK(check("actors/client/session.cc", "std::this_thread::sleep_for(1s);") != "");
-    CHECK(check("actors/client/operations/client.cc", "std::mutex m;") != "");
+    CHECK(check("actors/client/client.cc", "std::mutex m;") != "");
   }
 
   TEST_CASE("the form rule counts columns and sees invisible characters") {

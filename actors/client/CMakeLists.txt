@@ -20,39 +20,39 @@ dfs_library(dfs_client
   cache/disk_cache.cc
   cache/opened_files.cc
   operations/administration.cc
-  operations/client.cc
+  client.cc
   operations/events.cc
   operations/heads.cc
-  operations/invite.cc
+  invite.cc
   operations/links.cc
   operations/locate.cc
   operations/namespace.cc
   operations/next_content.cc
-  operations/object_copy.cc
+  object_copy.cc
   operations/questions.cc
   operations/rewrite.cc
   operations/session_ticket.cc
   operations/small_files.cc
   operations/users.cc
   operations/verify_put.cc
-  recovery/assembly.cc
-  recovery/assembly_restore.cc
-  recovery/assembly_shards.cc
+  assembly.cc
+  assembly_restore.cc
+  assembly_shards.cc
   recovery/backup.cc
   recovery/describe.cc
-  recovery/diagnosis.cc
+  diagnosis.cc
   recovery/former_check.cc
-  recovery/fsck.cc
-  recovery/group_shapes.cc
+  fsck.cc
+  group_shapes.cc
   recovery/importer.cc
-  recovery/inventory.cc
+  inventory.cc
   recovery/known_members.cc
-  recovery/members.cc
-  recovery/pieces.cc
+  assembly_members.cc
+  assembly_pieces.cc
   recovery/pool_names.cc
-  recovery/rebuild.cc
+  rebuild.cc
   recovery/restore_heads.cc
-  recovery/survey.cc
+  survey.cc
   transfers/block_queue.cc
   transfers/block_reader.cc
   transfers/block_reader_band.cc
@@ -68,7 +68,7 @@ dfs_library(dfs_client
   transfers/member_read.cc
   transfers/node_health.cc
   transfers/notes.cc
-  transfers/pack_store.cc
+  pack_store.cc
   transfers/pack_writer.cc
   transfers/part_buffers.cc
   transfers/part_cache.cc
