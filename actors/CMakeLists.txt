@@ -5,8 +5,8 @@ add_compile_options(-fno-exceptions)
 # Files and processes, without RocksDB.
 dfs_library(dfs_posix
   disk.cc
-  posix_disk.cc
-  posix_launcher.cc)
+  disk/posix_disk.cc
+  agent/posix_launcher.cc)
 target_link_libraries(dfs_posix PUBLIC dfs_messages PRIVATE dfs_whole_file)
 
 if(DFS_CLIENT_ONLY)
@@ -15,20 +15,20 @@ if(DFS_CLIENT_ONLY)
 endif()
 
 dfs_library(dfs_disk
-  held_rows.cc
-  mem_table.cc
-  rocks_errors.cc
-  rocks_files.cc
-  rocks_live.cc
-  rocks_options.cc
-  rocks_parts.cc
-  rocks_reclaimer.cc
-  rocks_scrubber.cc
-  rocks_table.cc)
+  table/held_rows.cc
+  table/mem_table.cc
+  table/rocks_errors.cc
+  table/rocks_files.cc
+  table/rocks_live.cc
+  table/rocks_options.cc
+  table/rocks_parts.cc
+  table/rocks_reclaimer.cc
+  table/rocks_scrubber.cc
+  table/rocks_table.cc)
 target_link_libraries(dfs_disk PUBLIC dfs_posix PRIVATE RocksDB::rocksdb-shared)
 
 dfs_library(dfs_ticket_checker
-  ticket_checker.cc)
+  common/ticket_checker.cc)
 target_link_libraries(dfs_ticket_checker PUBLIC dfs_bus dfs_ticket)
 
 add_subdirectory(raft)

@@ -15,8 +15,8 @@ std::string_view included(std::string_view line) {
 // What an actor may know of the broker: its seams, which have no zmq in them.
 const Words kSeams = {"broker/bus.h",   "broker/actor.h",     "broker/task.h",
                       "broker/calls.h", "broker/announcer.h", "broker/backoff.h"};
-const Words kTicketChecker = {"actors/ticket_checker.h", "actors/hearing.h"};
-const Words kShared = {"actors/disk.h", "actors/leases.h", "actors/table.h"};
+const Words kTicketChecker = {"actors/common/ticket_checker.h", "actors/common/hearing.h"};
+const Words kShared = {"actors/disk.h", "actors/common/leases.h", "actors/table.h"};
 
 struct IncludeRule {
   std::string folder;  // the longest that is a prefix of the path decides
@@ -33,18 +33,22 @@ const std::vector<IncludeRule> kIncludeRules = {
     {"messages/", {"messages/"}, {"msgpack", "isa-l"}},
     {"messages/crypto/", {"messages/"}, {"openssl", "sodium"}},
     {"broker/", {"messages/", "broker/"}, {"zmq", "spdlog", "CLI"}},
-    {"actors/", Words{"messages/"} + kShared + Words{"actors/mem_table.h"}, {}},
-    {"actors/posix_disk.", Words{"messages/", "actors/posix_disk.h"} + kShared, {}},
-    {"actors/posix_launcher.",
-     {"messages/", "actors/launcher.h", "actors/posix_launcher.h", "broker/proc_folder.h",
-      "broker/whole_file.h"},
+    {"actors/", Words{"messages/"} + kShared + Words{"actors/table/mem_table.h"}, {}},
+    {"actors/disk/posix_disk.", Words{"messages/", "actors/disk/posix_disk.h"} + kShared, {}},
+    {"actors/agent/posix_launcher.",
+     {"messages/", "actors/agent/launcher.h", "actors/agent/posix_launcher.h",
+      "broker/proc_folder.h", "broker/whole_file.h"},
      {}},
-    {"actors/rocks_",
-     Words{"messages/", "actors/rocks_", "actors/held_rows.h", "actors/posix_disk.h"} + kShared,
+    {"actors/table/rocks_",
+     Words{"messages/", "actors/table/rocks_", "actors/table/held_rows.h",
+           "actors/disk/posix_disk.h"} +
+         kShared,
      {"rocksdb"}},
-    {"actors/rocks_options.", {"actors/rocks_options.h", "actors/rocks_table.h"}, {"rocksdb"}},
-    {"actors/rocks_files.", {"messages/", "actors/rocks_files.h"}, {"rocksdb"}},
-    {"actors/held_rows.", Words{"messages/", "actors/held_rows.h"} + kShared, {}},
+    {"actors/table/rocks_options.",
+     {"actors/table/rocks_options.h", "actors/table/rocks_table.h"},
+     {"rocksdb"}},
+    {"actors/table/rocks_files.", {"messages/", "actors/table/rocks_files.h"}, {"rocksdb"}},
+    {"actors/table/held_rows.", Words{"messages/", "actors/table/held_rows.h"} + kShared, {}},
     {"actors/raft/", {"messages/", "actors/raft/"}, {}},
     {"actors/replica/",
      Words{"messages/", "actors/raft/", "actors/replica/"} + kSeams + kShared,
@@ -53,12 +57,12 @@ const std::vector<IncludeRule> kIncludeRules = {
      Words{"messages/", "actors/archive/", "actors/raft/log.h", "actors/replica/"} + kSeams +
          kShared,
      {}},
-    {"actors/ticket_checker.", Words{"messages/"} + kTicketChecker + kSeams, {}},
-    {"actors/examination.", Words{"messages/"} + kSeams, {}},
-    {"actors/hearing.", Words{"messages/"} + kSeams, {}},
+    {"actors/common/ticket_checker.", Words{"messages/"} + kTicketChecker + kSeams, {}},
+    {"actors/common/examination.", Words{"messages/"} + kSeams, {}},
+    {"actors/common/hearing.", Words{"messages/"} + kSeams, {}},
     {"actors/monitor/",
      Words{"messages/", "actors/archive/", "actors/replica/", "actors/lock/", "actors/monitor/",
-           "actors/examination.h", "actors/client/pack_store.h"} +
+           "actors/common/examination.h", "actors/client/pack_store.h"} +
          kTicketChecker + kSeams + kShared,
      {}},
     {"actors/lock/", Words{"messages/", "actors/replica/", "actors/lock/"} + kSeams + kShared, {}},
@@ -68,12 +72,12 @@ const std::vector<IncludeRule> kIncludeRules = {
     {"actors/lock/outside/id_token.", {"messages/", "actors/lock/outside/"}, {"jose", "jansson"}},
     {"actors/lock/outside/json.", {}, {"jansson"}},
     {"actors/lock/outside/web_request.",
-     {"messages/", "actors/lock/outside/", "actors/libcurl.h"},
+     {"messages/", "actors/lock/outside/", "actors/common/libcurl.h"},
      {}},
-    {"actors/libcurl.", {"messages/"}, {"curl"}},
+    {"actors/common/libcurl.", {"messages/"}, {"curl"}},
     {"actors/storage/",
-     Words{"messages/", "actors/storage/", "actors/examination.h"} + kTicketChecker + kSeams +
-         kShared,
+     Words{"messages/", "actors/storage/", "actors/common/examination.h"} + kTicketChecker +
+         kSeams + kShared,
      {}},
     {"actors/client/", Words{"messages/", "actors/client/"} + kSeams + kShared, {}},
     {"actors/gateway/",
@@ -81,7 +85,7 @@ const std::vector<IncludeRule> kIncludeRules = {
          kShared,
      {}},
     {"actors/gateway/http/http_",
-     Words{"messages/", "actors/gateway/", "actors/libcurl.h", "broker/watching.h"} + kSeams,
+     Words{"messages/", "actors/gateway/", "actors/common/libcurl.h", "broker/watching.h"} + kSeams,
      {"microhttpd", "gnutls"}},
     {"actors/gateway/s3/checksums.",
      {"messages/", "actors/gateway/s3/", "actors/gateway/http/"},
@@ -94,9 +98,7 @@ const std::vector<IncludeRule> kIncludeRules = {
      {"actors/mount/", "actors/client/", "broker/proc_folder.h", "broker/watching.h"},
      {"fuse_lowlevel"}},
     {"actors/mount/processes.", {"messages/", "actors/mount/", "broker/proc_folder.h"}, {}},
-    {"actors/agent/",
-     Words{"messages/", "actors/agent/", "actors/launcher.h"} + kSeams + kShared,
-     {}},
+    {"actors/agent/", Words{"messages/", "actors/agent/"} + kSeams + kShared, {}},
     // The door between blocking code and the client actor: it starts the actor's thread.
     {"actors/client/session.",
      Words{"messages/", "actors/client/", "broker/runtime/actor_thread.h"} + kSeams + kShared,

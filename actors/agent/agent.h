@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "actors/agent/launcher.h"
 #include "actors/disk.h"
-#include "actors/launcher.h"
 #include "broker/actor.h"
 
 namespace dfs {

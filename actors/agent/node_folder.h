@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
+#include "actors/agent/launcher.h"
 #include "actors/disk.h"
-#include "actors/launcher.h"
 #include "messages/ids.h"
 #include "messages/message.h"
 

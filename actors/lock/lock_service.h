@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/leases.h"
+#include "actors/common/leases.h"
 #include "actors/lock/lock_machine.h"
 #include "actors/replica/service.h"
 #include "broker/bus.h"

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "actors/common/ticket_checker.h"
 #include "actors/monitor/cluster/agents.h"
 #include "actors/monitor/cluster/ailing_heads.h"
 #include "actors/monitor/cluster/head_finder.h"
@@ -33,7 +34,6 @@
 #include "actors/monitor/table_questions.h"
 #include "actors/replica/identity.h"
 #include "actors/replica/service.h"
-#include "actors/ticket_checker.h"
 #include "broker/announcer.h"
 #include "broker/calls.h"
 #include "broker/task.h"

@@ -1,7 +1,7 @@
 // The requests of servers and about them: invitations, duties, and the examination of machines.
 #include <charconv>
 
-#include "actors/examination.h"
+#include "actors/common/examination.h"
 #include "actors/monitor/cluster/operations.h"
 #include "actors/monitor/leader/examining.h"
 #include "actors/monitor/monitor_state.h"

@@ -9,7 +9,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "actors/hearing.h"
+#include "actors/common/hearing.h"
 #include "actors/storage/membership.h"
 #include "messages/crypto/grant.h"
 #include "messages/ticket.h"

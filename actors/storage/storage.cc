@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/examination.h"
+#include "actors/common/examination.h"
 #include "actors/storage/archive_desk.h"
 #include "actors/storage/copies.h"
 #include "actors/storage/deletion_prover.h"

@@ -9,8 +9,8 @@
 #include <iostream>
 #include <optional>
 
+#include "actors/agent/posix_launcher.h"
 #include "actors/client/session.h"
-#include "actors/posix_launcher.h"
 #include "actors/replica/identity.h"
 #include "actors/storage/volumes.h"
 #include "broker/refusals.h"

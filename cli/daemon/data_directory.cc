@@ -13,7 +13,7 @@
 #include <cstring>
 #include <thread>
 
-#include "actors/posix_disk.h"
+#include "actors/disk/posix_disk.h"
 #include "cli/daemon/mounts.h"
 
 namespace dfs::cli {

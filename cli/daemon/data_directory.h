@@ -5,7 +5,7 @@
 #include <string>
 
 #include "actors/disk.h"
-#include "actors/rocks_table.h"
+#include "actors/table/rocks_table.h"
 
 namespace dfs::cli {
 

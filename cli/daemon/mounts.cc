@@ -13,7 +13,7 @@
 #include <random>
 #include <vector>
 
-#include "actors/posix_disk.h"
+#include "actors/disk/posix_disk.h"
 #include "cli/local/mount_table.h"
 #include "messages/encoding/crc32c.h"
 

@@ -7,7 +7,7 @@
 #include <iostream>
 #include <memory>
 
-#include "actors/posix_disk.h"
+#include "actors/disk/posix_disk.h"
 #include "actors/storage/directories.h"
 #include "broker/log.h"
 #include "cli/daemon/mounts.h"

@@ -2,7 +2,7 @@
 
 #include <filesystem>
 
-#include "actors/posix_disk.h"
+#include "actors/disk/posix_disk.h"
 #include "actors/storage/directories.h"
 #include "broker/keys.h"
 #include "cli/daemon/mounts.h"

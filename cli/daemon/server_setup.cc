@@ -11,7 +11,7 @@
 #include <set>
 #include <thread>
 
-#include "actors/posix_disk.h"
+#include "actors/disk/posix_disk.h"
 #include "broker/whole_file.h"
 #include "cli/daemon/server_plan.h"
 #include "cli/local/client_file.h"

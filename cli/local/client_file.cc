@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <sstream>
 
-#include "actors/posix_disk.h"
+#include "actors/disk/posix_disk.h"
 #include "broker/text_file.h"
 
 namespace dfs::cli {

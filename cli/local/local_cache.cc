@@ -6,7 +6,7 @@
 #include <cstdlib>
 
 #include "actors/client/cache/disk_cache.h"
-#include "actors/posix_disk.h"
+#include "actors/disk/posix_disk.h"
 
 namespace dfs::cli {
 

@@ -1,4 +1,5 @@
 add_subdirectory(disk)
+add_subdirectory(table)
 add_subdirectory(raft)
 add_subdirectory(replica)
 add_subdirectory(archive)

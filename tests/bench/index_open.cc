@@ -14,10 +14,10 @@
 #include <random>
 #include <string>
 
-#include "actors/posix_disk.h"
-#include "actors/rocks_table.h"
+#include "actors/disk/posix_disk.h"
 #include "actors/storage/blocks/recovery.h"
 #include "actors/storage/blocks/segment_io.h"
+#include "actors/table/rocks_table.h"
 
 namespace {
 

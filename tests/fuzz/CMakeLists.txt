@@ -9,7 +9,7 @@ target_link_options(fuzz_decode PRIVATE -fsanitize=fuzzer)
 add_executable(fuzz_segment
   segment.cc
   ${PROJECT_SOURCE_DIR}/actors/disk.cc
-  ${PROJECT_SOURCE_DIR}/actors/mem_table.cc
+  ${PROJECT_SOURCE_DIR}/actors/table/mem_table.cc
   ${PROJECT_SOURCE_DIR}/actors/storage/blocks/block_index.cc
   ${PROJECT_SOURCE_DIR}/actors/storage/blocks/recovery.cc
   ${PROJECT_SOURCE_DIR}/actors/storage/blocks/segment_format.cc

@@ -5,9 +5,9 @@
 #include <cstdint>
 #include <cstring>
 
-#include "actors/mem_table.h"
 #include "actors/storage/blocks/recovery.h"
 #include "actors/storage/blocks/segment_io.h"
+#include "actors/table/mem_table.h"
 #include "messages/encoding/crc32c.h"
 #include "tests/sim/sim_disk.h"
 

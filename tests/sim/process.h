@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/mem_table.h"
+#include "actors/table/mem_table.h"
 #include "broker/actor.h"
 #include "tests/sim/random.h"
 #include "tests/sim/sim_disk.h"

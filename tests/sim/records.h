@@ -6,8 +6,8 @@
 #include <map>
 #include <string>
 
-#include "actors/mem_table.h"
 #include "actors/monitor/rows/rows.h"
+#include "actors/table/mem_table.h"
 
 namespace dfs::sim {
 

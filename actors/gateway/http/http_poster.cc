@@ -5,7 +5,7 @@
 
 #include <array>
 
-#include "actors/libcurl.h"
+#include "actors/common/libcurl.h"
 
 namespace dfs::gateway {
 

@@ -5,7 +5,7 @@
 #include <array>
 #include <memory>
 
-#include "actors/libcurl.h"
+#include "actors/common/libcurl.h"
 
 namespace dfs::lock {
 

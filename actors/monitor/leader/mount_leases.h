@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "actors/leases.h"
+#include "actors/common/leases.h"
 #include "actors/monitor/leader/leadership.h"
 #include "actors/monitor/leader/recalls.h"
 #include "messages/doors/mounts.h"

@@ -3,7 +3,7 @@
 
 #include <unordered_map>
 
-#include "actors/leases.h"
+#include "actors/common/leases.h"
 #include "actors/monitor/rows/fair_share.h"
 #include "messages/cluster/requester.h"
 #include "messages/ids.h"

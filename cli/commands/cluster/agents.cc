@@ -6,8 +6,8 @@
 #include <memory>
 
 #include "actors/agent/node_process.h"
-#include "actors/posix_disk.h"
-#include "actors/posix_launcher.h"
+#include "actors/agent/posix_launcher.h"
+#include "actors/disk/posix_disk.h"
 #include "broker/config.h"
 #include "broker/text_file.h"
 #include "cli/commands.h"

@@ -2,7 +2,7 @@
 
 #include "actors/client/recovery/backup.h"
 #include "actors/client/recovery/restore_heads.h"
-#include "actors/posix_disk.h"
+#include "actors/disk/posix_disk.h"
 #include "cli/commands.h"
 #include "cli/views/check_view.h"
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/launcher.h"
+#include "actors/agent/launcher.h"
 
 namespace dfs {
 

@@ -10,7 +10,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "actors/posix_launcher.h"
+#include "actors/agent/posix_launcher.h"
 
 using namespace dfs;
 

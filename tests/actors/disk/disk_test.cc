@@ -7,7 +7,7 @@
 #include <functional>
 
 #include "actors/disk.h"
-#include "actors/posix_disk.h"
+#include "actors/disk/posix_disk.h"
 #include "tests/sim/sim_disk.h"
 
 namespace dfs {

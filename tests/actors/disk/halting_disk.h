@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "actors/posix_disk.h"
+#include "actors/disk/posix_disk.h"
 
 namespace dfs {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "actors/lock/lock_operations.h"
-#include "actors/mem_table.h"
+#include "actors/table/mem_table.h"
 #include "messages/envelope.h"
 
 namespace dfs::lock {

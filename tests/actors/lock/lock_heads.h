@@ -8,7 +8,7 @@
 #include <optional>
 #include <random>
 
-#include "actors/mem_table.h"
+#include "actors/table/mem_table.h"
 #include "tests/actors/lock/lock_host.h"
 #include "tests/sim/sim_disk.h"
 

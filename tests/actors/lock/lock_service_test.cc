@@ -4,7 +4,7 @@
 #include <memory>
 #include <optional>
 
-#include "actors/mem_table.h"
+#include "actors/table/mem_table.h"
 #include "messages/crypto/fence_proof.h"
 #include "messages/events.h"
 #include "messages/heads.h"

@@ -10,7 +10,7 @@
 #include "actors/lock/commands.h"
 #include "actors/lock/lock_machine.h"
 #include "actors/lock/operations.h"
-#include "actors/mem_table.h"
+#include "actors/table/mem_table.h"
 #include "messages/envelope.h"
 
 namespace dfs::lock {

@@ -8,7 +8,7 @@
 #include <random>
 
 #include "actors/lock/lock.h"
-#include "actors/mem_table.h"
+#include "actors/table/mem_table.h"
 #include "messages/dispatch.h"
 #include "messages/events.h"
 #include "messages/users.h"

@@ -1,6 +1,6 @@
 // Lost passwords, names that are used again, and certificates that end.
 #include "actors/lock/endings.h"
-#include "actors/mem_table.h"
+#include "actors/table/mem_table.h"
 #include "tests/actors/lock/test_lock.h"
 
 using namespace dfs;

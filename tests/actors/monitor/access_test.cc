@@ -6,8 +6,8 @@
 #include <set>
 #include <vector>
 
+#include "actors/common/ticket_checker.h"
 #include "actors/monitor/operation_table.h"
-#include "actors/ticket_checker.h"
 #include "messages/crypto/grant.h"
 #include "messages/crypto/join_token.h"
 #include "messages/encoding/names.h"

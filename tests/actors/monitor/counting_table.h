@@ -1,7 +1,7 @@
 // A table in memory that counts the rows that its scans visit.
 #pragma once
 
-#include "actors/mem_table.h"
+#include "actors/table/mem_table.h"
 
 namespace dfs {
 

@@ -8,13 +8,13 @@
 #include <string>
 #include <vector>
 
-#include "actors/mem_table.h"
 #include "actors/monitor/content/operations.h"
 #include "actors/monitor/monitor_machine.h"
 #include "actors/monitor/rows/commands.h"
 #include "actors/monitor/tree/moments.h"
 #include "actors/monitor/tree/operations.h"
 #include "actors/replica/event_rows.h"
+#include "actors/table/mem_table.h"
 #include "messages/dispatch.h"
 #include "messages/small_files.h"
 

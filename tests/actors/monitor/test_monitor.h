@@ -7,8 +7,8 @@
 #include <memory>
 #include <set>
 
-#include "actors/mem_table.h"
 #include "actors/monitor/monitor.h"
+#include "actors/table/mem_table.h"
 #include "messages/cluster.h"
 #include "messages/dispatch.h"
 #include "messages/events.h"

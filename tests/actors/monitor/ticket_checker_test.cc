@@ -1,5 +1,5 @@
 // Whose ticket is believed, and for how long without word of log-ins that ended.
-#include "actors/ticket_checker.h"
+#include "actors/common/ticket_checker.h"
 
 #include <doctest/doctest.h>
 

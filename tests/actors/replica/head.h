@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/mem_table.h"
 #include "actors/replica/replica.h"
+#include "actors/table/mem_table.h"
 #include "tests/broker/fake_bus.h"
 #include "tests/sim/sim_disk.h"
 

@@ -3,11 +3,11 @@
 
 #include <filesystem>
 
-#include "actors/posix_disk.h"
+#include "actors/disk/posix_disk.h"
 #include "actors/raft/raft.h"
-#include "actors/rocks_table.h"
-#include "tests/actors/disk/table_fixture.h"
+#include "actors/table/rocks_table.h"
 #include "tests/actors/replica/head.h"
+#include "tests/actors/table/table_fixture.h"
 
 namespace dfs {
 

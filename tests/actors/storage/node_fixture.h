@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/mem_table.h"
 #include "actors/storage/storage.h"
+#include "actors/table/mem_table.h"
 #include "messages/blocks.h"
 #include "messages/cluster.h"
 #include "messages/crypto/grant.h"

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/mem_table.h"
 #include "actors/storage/blocks/block_store.h"
+#include "actors/table/mem_table.h"
 #include "messages/encoding/crc32c.h"
 #include "tests/broker/fake_bus.h"
 #include "tests/noise.h"

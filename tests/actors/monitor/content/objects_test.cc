@@ -1,7 +1,7 @@
 // The life and death of objects: operations on the table, without an actor around them.
 #include <algorithm>
 
-#include "actors/leases.h"
+#include "actors/common/leases.h"
 #include "tests/actors/monitor/machine.h"
 
 using namespace dfs;

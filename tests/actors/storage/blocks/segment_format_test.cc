@@ -4,8 +4,8 @@
 
 #include <cstring>
 
-#include "actors/mem_table.h"
 #include "actors/storage/blocks/block_index.h"
+#include "actors/table/mem_table.h"
 
 namespace dfs::storage {
 

@@ -1,13 +1,13 @@
 // Rows held in memory in front of a table: what they say is what the table would, had it been given
 // every batch at once.
-#include "actors/held_rows.h"
+#include "actors/table/held_rows.h"
 
 #include <doctest/doctest.h>
 
 #include <random>
 
-#include "actors/rocks_table.h"
-#include "tests/actors/disk/table_fixture.h"
+#include "actors/table/rocks_table.h"
+#include "tests/actors/table/table_fixture.h"
 
 namespace dfs {
 namespace {

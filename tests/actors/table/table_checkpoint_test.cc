@@ -7,11 +7,11 @@
 #include <random>
 #include <thread>
 
-#include "actors/mem_table.h"
-#include "actors/posix_disk.h"
-#include "actors/rocks_table.h"
+#include "actors/disk/posix_disk.h"
+#include "actors/table/mem_table.h"
+#include "actors/table/rocks_table.h"
 #include "tests/actors/disk/halting_disk.h"
-#include "tests/actors/disk/table_fixture.h"
+#include "tests/actors/table/table_fixture.h"
 #include "tests/sim/sim_disk.h"
 
 namespace dfs {

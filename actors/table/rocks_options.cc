@@ -1,4 +1,4 @@
-#include "actors/rocks_options.h"
+#include "actors/table/rocks_options.h"
 
 #include <rocksdb/cache.h>
 #include <rocksdb/convenience.h>

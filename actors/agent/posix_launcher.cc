@@ -1,4 +1,4 @@
-#include "actors/posix_launcher.h"
+#include "actors/agent/posix_launcher.h"
 
 #include <dirent.h>
 #include <fcntl.h>

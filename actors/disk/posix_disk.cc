@@ -1,4 +1,4 @@
-#include "actors/posix_disk.h"
+#include "actors/disk/posix_disk.h"
 
 #include <dirent.h>
 #include <fcntl.h>

@@ -1,4 +1,4 @@
-#include "actors/rocks_live.h"
+#include "actors/table/rocks_live.h"
 
 #include <algorithm>
 #include <charconv>

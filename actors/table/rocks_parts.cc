@@ -1,4 +1,4 @@
-#include "actors/rocks_parts.h"
+#include "actors/table/rocks_parts.h"
 
 #include <rocksdb/db.h>
 

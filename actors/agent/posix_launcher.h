@@ -4,7 +4,7 @@
 #include <memory>
 #include <string>
 
-#include "actors/launcher.h"
+#include "actors/agent/launcher.h"
 
 namespace dfs {
 

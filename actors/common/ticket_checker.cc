@@ -1,4 +1,4 @@
-#include "actors/ticket_checker.h"
+#include "actors/common/ticket_checker.h"
 
 #include <algorithm>
 #include <span>

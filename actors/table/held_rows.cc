@@ -1,4 +1,4 @@
-#include "actors/held_rows.h"
+#include "actors/table/held_rows.h"
 
 #include <algorithm>
 

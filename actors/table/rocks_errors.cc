@@ -1,4 +1,4 @@
-#include "actors/rocks_errors.h"
+#include "actors/table/rocks_errors.h"
 
 #include <rocksdb/status.h>
 

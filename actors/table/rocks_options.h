@@ -1,7 +1,7 @@
 // How a table tunes RocksDB: memory, filters, files and background threads.
 #pragma once
 
-#include "actors/rocks_table.h"
+#include "actors/table/rocks_table.h"
 
 namespace rocksdb {
 struct Options;

@@ -16,10 +16,10 @@
 #include <string>
 #include <vector>
 
-#include "actors/rocks_damage.h"
-#include "actors/rocks_parts.h"
-#include "actors/rocks_table.h"
-#include "actors/rocks_worker.h"
+#include "actors/table/rocks_damage.h"
+#include "actors/table/rocks_parts.h"
+#include "actors/table/rocks_table.h"
+#include "actors/table/rocks_worker.h"
 
 namespace dfs {
 

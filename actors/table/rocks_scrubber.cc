@@ -1,11 +1,11 @@
-#include "actors/rocks_scrubber.h"
+#include "actors/table/rocks_scrubber.h"
 
 #include <rocksdb/db.h>
 
 #include <algorithm>
 
-#include "actors/posix_disk.h"
-#include "actors/rocks_errors.h"
+#include "actors/disk/posix_disk.h"
+#include "actors/table/rocks_errors.h"
 #include "messages/encoding/crc32c.h"
 
 namespace dfs {

@@ -5,7 +5,7 @@
 #include <functional>
 #include <string>
 
-#include "actors/hearing.h"
+#include "actors/common/hearing.h"
 #include "broker/bus.h"
 #include "broker/calls.h"
 #include "broker/task.h"

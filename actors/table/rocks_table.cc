@@ -1,4 +1,4 @@
-#include "actors/rocks_table.h"
+#include "actors/table/rocks_table.h"
 
 #include <rocksdb/convenience.h>
 #include <rocksdb/db.h>
@@ -11,14 +11,14 @@
 #include <mutex>
 #include <span>
 
-#include "actors/held_rows.h"
-#include "actors/posix_disk.h"
-#include "actors/rocks_errors.h"
-#include "actors/rocks_files.h"
-#include "actors/rocks_live.h"
-#include "actors/rocks_options.h"
-#include "actors/rocks_reclaimer.h"
-#include "actors/rocks_scrubber.h"
+#include "actors/disk/posix_disk.h"
+#include "actors/table/held_rows.h"
+#include "actors/table/rocks_errors.h"
+#include "actors/table/rocks_files.h"
+#include "actors/table/rocks_live.h"
+#include "actors/table/rocks_options.h"
+#include "actors/table/rocks_reclaimer.h"
+#include "actors/table/rocks_scrubber.h"
 
 namespace dfs {
 

@@ -6,8 +6,8 @@
 #include <semaphore>
 #include <thread>
 
-#include "actors/rocks_table.h"
-#include "tests/actors/disk/table_fixture.h"
+#include "actors/table/rocks_table.h"
+#include "tests/actors/table/table_fixture.h"
 
 namespace dfs {
 namespace {

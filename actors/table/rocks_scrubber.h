@@ -4,10 +4,10 @@
 
 #include <memory>
 
-#include "actors/rocks_damage.h"
-#include "actors/rocks_parts.h"
-#include "actors/rocks_table.h"
-#include "actors/rocks_worker.h"
+#include "actors/table/rocks_damage.h"
+#include "actors/table/rocks_parts.h"
+#include "actors/table/rocks_table.h"
+#include "actors/table/rocks_worker.h"
 
 namespace dfs {
 

@@ -7,9 +7,9 @@
 #include <fstream>
 #include <functional>
 
-#include "actors/mem_table.h"
-#include "actors/rocks_table.h"
-#include "tests/actors/disk/table_fixture.h"
+#include "actors/table/mem_table.h"
+#include "actors/table/rocks_table.h"
+#include "tests/actors/table/table_fixture.h"
 
 namespace dfs {
 namespace {

@@ -1,4 +1,4 @@
-#include "actors/rocks_files.h"
+#include "actors/table/rocks_files.h"
 
 #include <fcntl.h>
 #include <rocksdb/env.h>

@@ -1,11 +1,11 @@
-#include "actors/rocks_reclaimer.h"
+#include "actors/table/rocks_reclaimer.h"
 
 #include <rocksdb/db.h>
 
 #include <algorithm>
 
-#include "actors/posix_disk.h"
-#include "actors/rocks_errors.h"
+#include "actors/disk/posix_disk.h"
+#include "actors/table/rocks_errors.h"
 
 namespace dfs {
 

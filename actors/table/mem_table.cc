@@ -1,4 +1,4 @@
-#include "actors/mem_table.h"
+#include "actors/table/mem_table.h"
 
 #include "messages/encoding/crc32c.h"
 

@@ -1,0 +1,6 @@
+dfs_test_suite(table
+  held_rows_test.cc
+  table_checkpoint_test.cc
+  table_stall_test.cc
+  table_test.cc
+  LIBS dfs_disk dfs_sim_disk RocksDB::rocksdb-shared)
