@@ -88,7 +88,7 @@ if(NOT DFS_FUZZ)
     crypto/hashes.cc
     key_wrap.cc
     crypto/libcrypto.cc
-    doors/pack_format.cc)
+    packs/pack_format.cc)
   target_include_directories(dfs_cipher PUBLIC ${OPENSSL_INCLUDE_DIR})
   target_link_libraries(dfs_cipher PUBLIC dfs_messages dfs_random
     PRIVATE ${CMAKE_DL_LIBS} PkgConfig::SODIUM)

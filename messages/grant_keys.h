@@ -22,7 +22,7 @@ struct GrantKeys {
   Blob warrant = {};  // (grant.h) for the key that was shown; empty: none was
   // (grant.h) The secrets of the asker, one for each of `keys`. Empty if links are not encrypted.
   Blob tag_keys = {};
-  Blob transit_key = {};  // (doors/pack_format.h) likewise empty if links are not encrypted
+  Blob transit_key = {};  // (packs/pack_format.h) likewise empty if links are not encrypted
   DFS_MESSAGE(GrantKeys, keys, warrant, tag_keys, transit_key)
 };
 // Of storage nodes alone.

@@ -12,7 +12,7 @@
 #include "actors/client/group_shapes.h"
 #include "messages/cluster/holdings.h"
 #include "messages/doors/found_packs.h"
-#include "messages/doors/pack_format.h"
+#include "messages/packs/pack_format.h"
 #include "messages/rebuild.h"
 
 namespace dfs {

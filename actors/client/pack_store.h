@@ -10,8 +10,8 @@
 #include "actors/client/object_copy.h"
 #include "broker/calls.h"
 #include "broker/task.h"
-#include "messages/doors/pack_format.h"
 #include "messages/key_wrap.h"
+#include "messages/packs/pack_format.h"
 
 namespace dfs {
 

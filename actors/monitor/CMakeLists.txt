@@ -129,7 +129,7 @@ dfs_library(dfs_monitor
   mounts/inode_reads.cc
   mounts/lease_changes.cc
   mounts/list_leases.cc
-  mounts/list_shared.cc
+  sharing/list_shared.cc
   mounts/mount_sessions.cc
   mounts/nameless.cc
   mounts/queue_small_objects.cc

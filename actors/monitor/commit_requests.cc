@@ -7,8 +7,8 @@
 #include "actors/monitor/monitor_state.h"
 #include "actors/monitor/mounts/inode_paths.h"
 #include "actors/monitor/mounts/operations.h"
-#include "messages/doors/pack_format.h"
 #include "messages/encoding/crc32c.h"
+#include "messages/packs/pack_format.h"
 
 namespace dfs {
 

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "actors/monitor/monitor_state.h"
-#include "messages/doors/pack_format.h"
+#include "messages/packs/pack_format.h"
 #include "messages/reasons.h"
 #include "messages/ticket.h"
 

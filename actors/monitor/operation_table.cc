@@ -20,6 +20,7 @@
 #include "actors/monitor/moves/operations.h"
 #include "actors/monitor/recovery/operations.h"
 #include "actors/monitor/secrets/operations.h"
+#include "actors/monitor/sharing/operations.h"
 #include "actors/monitor/tree/operations.h"
 #include "actors/replica/perform.h"
 #include "messages/cluster/local_reads.h"

@@ -1,6 +1,6 @@
 #include "actors/storage/pack_keys.h"
 
-#include "messages/doors/pack_format.h"
+#include "messages/packs/pack_format.h"
 
 namespace dfs::storage {
 

@@ -1,6 +1,6 @@
 // The first block of a pack has the key of that pack in its hint. This node keeps the key bare, so
 // a rebuild needs nothing from the former heads. But the data port may be plain. So the key comes
-// and goes wrapped with the transit key of the cluster (messages/doors/pack_format.h).
+// and goes wrapped with the transit key of the cluster (messages/packs/pack_format.h).
 #pragma once
 
 #include <optional>

@@ -12,7 +12,8 @@ set(wanted
   actors/client/trees/restore.h
   actors/client/trees/tree_walk.h
   actors/client/trees/local/sync.h
-  broker/security.h)
+  broker/security.h
+  messages/doors/pack_format.h)
 set(done "")
 while(wanted)
   list(POP_FRONT wanted header)

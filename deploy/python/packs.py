@@ -1,4 +1,4 @@
-"""Reads a small file from the pack that it shares with others (messages/doors/pack_format.h)."""
+"""Reads a small file from the pack that it shares with others (messages/packs/pack_format.h)."""
 from __future__ import annotations
 
 from . import zdfs as core

@@ -6,7 +6,7 @@
 #include "broker/calls.h"
 #include "broker/task.h"
 #include "messages/cluster/holdings.h"
-#include "messages/doors/pack_format.h"
+#include "messages/packs/pack_format.h"
 
 namespace dfs {
 

@@ -1,6 +1,6 @@
 #include "actors/client/transfers/member_read.h"
 
-#include "messages/doors/pack_format.h"
+#include "messages/packs/pack_format.h"
 
 namespace dfs {
 

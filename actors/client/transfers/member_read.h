@@ -1,4 +1,4 @@
-// Reads one member of a pack (messages/doors/pack_format.h).
+// Reads one member of a pack (messages/packs/pack_format.h).
 #pragma once
 
 #include <vector>

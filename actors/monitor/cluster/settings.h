@@ -15,8 +15,8 @@
 #include "messages/cluster/requester.h"
 #include "messages/cluster/servers.h"
 #include "messages/crypto/grant.h"
-#include "messages/doors/pack_format.h"
 #include "messages/key_wrap.h"
+#include "messages/packs/pack_format.h"
 
 namespace dfs {
 

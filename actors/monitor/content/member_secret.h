@@ -1,4 +1,4 @@
-// The secret for proof_of_member() (messages/doors/pack_format.h).
+// The secret for proof_of_member() (messages/packs/pack_format.h).
 #pragma once
 
 #include "actors/monitor/rows/rows.h"

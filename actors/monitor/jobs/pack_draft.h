@@ -6,7 +6,7 @@
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/rows/commands.h"
 #include "actors/monitor/rows/pack_rows.h"
-#include "messages/doors/pack_format.h"
+#include "messages/packs/pack_format.h"
 
 namespace dfs {
 

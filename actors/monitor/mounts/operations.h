@@ -10,7 +10,6 @@
 #include "actors/monitor/tree/tree.h"
 #include "actors/monitor/tree/versioned_rows.h"
 #include "messages/doors/mounts.h"
-#include "messages/doors/shared.h"
 #include "messages/heads.h"
 #include "messages/key_wrap.h"
 #include "messages/xattrs.h"
@@ -51,7 +50,6 @@ Result<RoomReply> get_room(Rows& rows, const GetRoom& request, const Requester& 
 Result<FileLockReply> test_file_lock(Rows& rows, const TestFileLock& request, const Requester& who);
 Result<RenewMountReply> news_for(Rows& rows, const RenewMount& request, const Requester& who);
 Result<MountList> list_mounts(Rows& rows, const ListMounts& request, const Requester& who);
-Result<SharedList> list_shared(Rows& rows, const ListShared& request, const Requester& who);
 Result<LeaseList> list_leases(Rows& rows, const TreeLeases& leases, const ListLeases& request,
                               const Requester& who);
 // The objects of the answer have no grants yet.

@@ -8,7 +8,7 @@
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/tree/operations.h"
 #include "messages/crypto/customer_key.h"
-#include "messages/doors/pack_format.h"
+#include "messages/packs/pack_format.h"
 
 namespace dfs {
 

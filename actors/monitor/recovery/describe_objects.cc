@@ -3,7 +3,7 @@
 #include "actors/monitor/content/member_secret.h"
 #include "actors/monitor/content/table_objects.h"
 #include "actors/monitor/recovery/holdings.h"
-#include "messages/doors/pack_format.h"
+#include "messages/packs/pack_format.h"
 
 namespace dfs {
 

@@ -1,4 +1,4 @@
-#include "messages/doors/pack_format.h"
+#include "messages/packs/pack_format.h"
 
 #include "messages/codec.h"
 #include "messages/crypto/cipher.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/monitor/mounts/inode_paths.h"
-#include "actors/monitor/mounts/operations.h"
+#include "actors/monitor/sharing/operations.h"
 #include "actors/monitor/tree/names.h"
 #include "actors/monitor/tree/sharing_index.h"
 
