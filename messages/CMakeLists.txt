@@ -44,15 +44,6 @@ file(STRINGS types.h types ENCODING UTF-8 REGEX "^  [A-Z][A-Za-z0-9]* = [0-9][0-
 list(TRANSFORM types REPLACE "^  ([A-Za-z0-9]+) .*" "DFS_TYPE(\\1)\n")
 list(JOIN types "" types)
 file(CONFIGURE OUTPUT generated/messages/type_list.inc CONTENT "${types}")
-
-# messages/local_reads.inc has a line DFS_LOCAL_READ(Name) for each row of the monitor's table of
-# operations that has the mark kLocalRead. So clients know them without the monitor's code.
-set(table ${PROJECT_SOURCE_DIR}/actors/monitor/operation_table.cc)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${table})
-file(STRINGS ${table} reads ENCODING UTF-8 REGEX "^    question<.*kLocalRead")
-list(TRANSFORM reads REPLACE "^    question<([A-Za-z0-9]+).*" "DFS_LOCAL_READ(\\1)\n")
-list(JOIN reads "" reads)
-file(CONFIGURE OUTPUT generated/messages/local_reads.inc CONTENT "${reads}")
 target_include_directories(dfs_messages PUBLIC ${CMAKE_CURRENT_BINARY_DIR}/generated)
 
 # Apart from the rest, which needs neither libsodium nor OpenSSL.

@@ -150,11 +150,11 @@ constexpr OperationRow kRows[] = {
     change<Join>(Access::everybody, kWhileRebuilding),
 
     // Names and files.
-    question<Stat, &TableQuestions::stat>(Access::users, kAnyHead | kLocalRead),
-    question<List, &TableQuestions::list>(Access::users, kAnyHead | kLocalRead),
-    question<OpenFile, &TableQuestions::open_file>(Access::users, kAnyHead | kLocalRead),
-    question<ResolvePath, &TableQuestions::resolve_path>(Access::users, kAnyHead | kLocalRead),
-    question<GetXattrs, &TableQuestions::get_xattrs>(Access::users, kAnyHead | kLocalRead),
+    question<Stat, &TableQuestions::stat>(Access::users, kAnyHead),
+    question<List, &TableQuestions::list>(Access::users, kAnyHead),
+    question<OpenFile, &TableQuestions::open_file>(Access::users, kAnyHead),
+    question<ResolvePath, &TableQuestions::resolve_path>(Access::users, kAnyHead),
+    question<GetXattrs, &TableQuestions::get_xattrs>(Access::users, kAnyHead),
     question<GetHistory, &TableQuestions::history>(Access::users),
     question<ListShared, list_shared>(Access::users, kSparesLeases),
     change<MakeDir, make_dir>(Access::users, kLeavesDirectories),
@@ -176,15 +176,15 @@ constexpr OperationRow kRows[] = {
     change<ForgetHistory, forget_history, 2>(Access::users),
 
     // Mounts.
-    question<LookUp, look_up>(Access::users, kLocalRead),
-    question<ReadDirectory, read_directory>(Access::users, kLocalRead),
-    question<ReadXattrs, read_xattrs>(Access::users, kLocalRead),
+    question<LookUp, look_up>(Access::users),
+    question<ReadDirectory, read_directory>(Access::users),
+    question<ReadXattrs, read_xattrs>(Access::users),
     question<GetRoom, &State::room>(Access::users, kSparesLeases),
     question<TestFileLock, test_file_lock>(Access::users),
     question<RenewMount>(Access::users),
     question<ListMounts, list_mounts>(Access::users),
-    question<ReadSlices, &TableQuestions::read_slices>(Access::users, kAnyHead | kLocalRead),
-    question<ReadSmallFiles, &TableQuestions::read_small_files>(Access::users, kLocalRead),
+    question<ReadSlices, &TableQuestions::read_slices>(Access::users, kAnyHead),
+    question<ReadSmallFiles, &TableQuestions::read_small_files>(Access::users),
     question<ListLeases, &State::list_leases>(Access::users, kSparesLeases),
     change<MakeInode, make_inode, 3>(Access::users, kLeavesDirectories),
     change<AddName, add_name, 3>(Access::users),
@@ -204,9 +204,9 @@ constexpr OperationRow kRows[] = {
     change<CommitChanges, commit_changes, 6>(Access::users),
 
     // Buckets.
-    question<GetBucket, get_bucket>(Access::users, kLocalRead),
-    question<OpenKey, &TableQuestions::open_key>(Access::users, kLocalRead),
-    question<ListKeys, list_keys>(Access::users, kLocalRead),
+    question<GetBucket, get_bucket>(Access::users),
+    question<OpenKey, &TableQuestions::open_key>(Access::users),
+    question<ListKeys, list_keys>(Access::users),
     question<ListParts, list_parts>(Access::users),
     question<ReadKeyEvents, &TableQuestions::read_key_events>(Access::users, kSparesLeases),
     change<ChangeBucket, change_bucket, 3>(Access::users),
@@ -336,9 +336,9 @@ constexpr OperationRow kRows[] = {
 
 static_assert(std::all_of(std::begin(kRows), std::end(kRows),
                           [](const OperationRow& row) {
-                            return row.has(kLocalRead) == is_local_read(row.type);
+                            return !is_local_read(row.type) || row.has(kQuestion);
                           }),
-              "messages/CMakeLists.txt has misread a row");
+              "a follower answers only questions");
 
 const OperationRow* find_row(Type type) {
   for (const OperationRow& row : kRows) {

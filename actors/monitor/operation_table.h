@@ -19,15 +19,12 @@ enum OperationMark : uint32_t {
   kQuestion = 1,
   // A head that does not lead takes it too, each in its own way.
   kAnyHead = 2,
-  // The answer needs nothing of a leader's memory, so a follower can give a linearizable one.
-  // Clients learn it from this column too (messages/cluster/local_reads.h).
-  kLocalRead = 4,
   // A cluster that lost its heads serves it before it is rebuilt.
-  kWhileRebuilding = 8,
+  kWhileRebuilding = 4,
   // The entry neither moves a directory nor changes who may search it, so ways.h forgets nothing.
-  kLeavesDirectories = 16,
+  kLeavesDirectories = 8,
   // The answer may lack the queued changes of a mount, so the question recalls no lease.
-  kSparesLeases = 32,
+  kSparesLeases = 16,
 };
 
 struct OperationRow {

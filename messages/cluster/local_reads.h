@@ -16,14 +16,23 @@ inline constexpr const char* kLocalMonitor = "monitor-local";
 // arrive together share a wake-up and a read index.
 inline constexpr uint64_t kReadsInARow = 32;
 
-// The answers to these requests come from the table alone, and not from the leader's memory. The
-// build makes the list from the rows with kLocalRead in the monitor's table of operations.
+// The answers to these requests come from the table alone, and not from the leader's memory.
 constexpr bool is_local_read(Type type) {
   switch (type) {
-#define DFS_LOCAL_READ(name) case Type::name:
-#include "messages/local_reads.inc"
-#undef DFS_LOCAL_READ
-    return true;
+    case Type::Stat:
+    case Type::List:
+    case Type::OpenFile:
+    case Type::ResolvePath:
+    case Type::GetXattrs:
+    case Type::LookUp:
+    case Type::ReadDirectory:
+    case Type::ReadXattrs:
+    case Type::ReadSlices:
+    case Type::ReadSmallFiles:
+    case Type::GetBucket:
+    case Type::OpenKey:
+    case Type::ListKeys:
+      return true;
     default:
       return false;
   }
