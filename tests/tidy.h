@@ -40,10 +40,6 @@ inline bool ends_with_any(std::string_view text, const Words& suffixes) {
 inline bool is_cxx(const std::string& path) {
   return ends_with_any(path, {".h", ".cc"});
 }
-inline bool is_program(const std::string& path) {
-  return is_cxx(path) || ends_with_any(path, {".py", ".sh"});
-}
-
 inline std::vector<std::string> lines_of(const std::string& text) {
   std::vector<std::string> lines;
   size_t begin = 0;
