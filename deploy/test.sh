@@ -1,37 +1,44 @@
 #!/usr/bin/env bash
-# Installs packages, builds, and runs every test. Ends with "N passed, N failed, N skipped".
-# Above that line it says why each test was skipped.
+# Installs packages, builds, and runs one layer of the tests. Ends with
+# "N passed, N failed, N skipped". Above that line it says why each test was skipped.
 #
-#   test.sh            what every change has to pass
-#   test.sh --quick    the same without sanitizers
-#   test.sh --nightly  also ThreadSanitizer, fuzzing, 2,000 seeds of each simulation, long system
-#                      tests, the mutants, and each file compiled by itself; --soak is the same
+#   test.sh            unit tests, some seeds of each simulation, a system test for each promise of
+#                      the manual, and the lint of scripts
+#   test.sh --deep     sanitizers, clang-tidy, more seeds, the other system tests, and Linux 6.1
+#   test.sh --release  ThreadSanitizer, fuzzing, 2,000 seeds of each simulation, mutants, upgrades
+#                      from the releases, containers, and all system tests at full size
+#   test.sh --quick    the first two layers, without sanitizers and clang-tidy
+#   test.sh --nightly  all three layers; --soak is the same
 #
-# The output of each step is kept in build/test-logs/.
+# With --no-skips, a skipped test has failed. The output of each step, and the logs of each failed
+# system test, are kept in build/test-logs/LAYER/.
 set -uo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(dirname "$here")
 cd "$root" || exit 1
-logs=$root/build/test-logs
-mode=default
+layers=() name=first sanitizers=yes skips=yes
 for argument in "$@"; do
   case $argument in
-    --quick) mode=quick ;;
-    --nightly | --soak) mode=nightly ;;
+    --deep | --release) layers+=("${argument#--}") name=${argument#--} ;;
+    --quick) layers=(first deep) name=quick sanitizers=no ;;
+    --nightly | --soak) layers=(first deep release) name=nightly ;;
+    --no-skips) skips=no ;;
     -h | --help)
-      sed -n '2,11s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"
+      sed -n '2,14s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"
       exit 0
       ;;
     *)
-      echo "test.sh: unknown argument $argument; there are --quick and --nightly" >&2
+      echo "test.sh: unknown argument $argument; see --help" >&2
       exit 2
       ;;
   esac
 done
-[[ $mode != nightly ]] || export DFS_SOAK=1  # tests/histories.h
 unset DFS_CONFIG DFS_TICKET DFS_TICKET_DIR  # they may be left from quickstart.sh
-unset PYTHONDONTWRITEBYTECODE  # each system test imports all others
+unset PYTHONDONTWRITEBYTECODE  # each system test imports many files
+export ASAN_OPTIONS=detect_stack_use_after_return=1
+export UBSAN_OPTIONS=halt_on_error=1:print_stacktrace=1
+bin=$root/build/release/bin asan=$root/build/asan/bin logs=$root/build/test-logs/$name
 rm -rf "$logs"
 mkdir -p "$logs"
 : >"$logs/skipped"
@@ -48,10 +55,12 @@ count() { # STEP PASSED FAILED STATUS SECONDS
   if ((good == 0 && bad == 0)); then bad=1; fi
   ((bad == 0)) || note="FAILED, see $logs/$1.log"
   echo "$good $bad" >>"$logs/counts"  # steps in the background count too
-  printf '%-24s %6d passed %4d failed  %4d s  %s\n' "$1" "$good" "$bad" "$5" "$note"
+  printf '%-28s %6d passed %4d failed  %4d s  %s\n' "$1" "$good" "$bad" "$5" "$note"
   ((bad != 0)) || return 0
-  # doctest and the sanitizers report in the middle of a log, all others at its end.
-  { grep -a -m 4 -B 4 -A 12 -E 'ERROR: |runtime error' "$logs/$1.log" ||
+  # run.py repeats its failures after "failed:". doctest and the sanitizers report in the middle of
+  # a log, all others at its end.
+  { sed -n '/^failed:$/,$p' "$logs/$1.log" | grep -a '' ||
+    grep -a -m 4 -B 4 -A 12 -E 'ERROR: |runtime error' "$logs/$1.log" ||
     tail -n 120 "$logs/$1.log"; } | sed 's/^/    | /'
 }
 
@@ -126,107 +135,134 @@ finish() {
   read -r passed failed < <(awk '{ good += $1; bad += $2 } END { print good, bad }' "$logs/counts")
   printf '\nthe slowest tests, in seconds:\n%s\n\n' "$(slowest)"
   skipped=$(wc -l <"$logs/skipped")
-  ((skipped == 0)) || printf 'skipped:\n%s\n\n' "$(sort "$logs/skipped" | sed 's/^/  /')"
+  ((skipped == 0)) || printf 'skipped:\n%s\n\n' "$(LC_ALL=C sort "$logs/skipped" | sed 's/^/  /')"
+  [[ $skips == yes ]] || failed=$((failed + skipped)) skipped=0
   echo "$passed passed, $failed failed, $skipped skipped"
   exit $((failed == 0 ? 0 : 1))
 }
 
-"$here/packages.sh" --tests || { echo "test.sh: packages are missing" >&2; exit 1; }
+system_tests() { # STEP FLAG…
+  lines "$1" python3 tests/system/run.py --bin "$bin" --logs "$logs/failed" "${@:2}"
+}
 
-browser=yes
-timeout 300 tests/console/run.sh --install >"$logs/browser.log" 2>&1 </dev/null || browser=no
-# The lint needs one processor, and so do the last steps of a build.
-lint lint &
+simulations() { # STEP PROGRAM SEEDS FLAG…
+  local kind seeds
+  for kind in group locks cluster mounts buckets archive codes everything foresight; do
+    seeds=(--seeds "$3" "${@:4}")
+    [[ $kind != foresight || $# -gt 3 ]] || seeds+=(--once)
+    lines "$1-$kind" nice -n 19 "$2" --kind "$kind" "${seeds[@]}"
+  done
+}
 
-# With sanitizers the unit tests run once, in their build, which is the slower one and sees more.
-programs=(dfsd dfsctl zdfs dfs_sim dfs_load dfs_unsynced dfs_clock dfs_slow_terminal
-  dfs_hostile)
-[[ $mode == default ]] || programs+=(dfs_tests)
-build release "${programs[@]}" || finish
-bin=$root/build/release/bin
-[[ $mode == default ]] || units unit "$bin/dfs_tests"
-if [[ $mode != quick ]]; then
-  # The lint of C++ sees only what this build compiles, so it has all targets.
-  build asan all || finish
-  lint lint-code --code
-fi
-export ASAN_OPTIONS=detect_stack_use_after_return=1
-export UBSAN_OPTIONS=halt_on_error=1:print_stacktrace=1
-asan=$root/build/asan/bin
+# Work with a clock of its own can use the time in which the system tests wait: COMMAND…
+in_background() {
+  set -m  # it gets a process group, which ends with this script
+  "$@" &
+  background=$!
+  set +m
+  trap 'kill -- "-$background" 2>/dev/null' EXIT
+}
+await_background() {
+  wait "$background" || count background 0 1 1 0
+  trap - EXIT
+}
+
+# Linux 6.1 is the oldest kernel that the manual names.
+old_kernel() { # STEP FLAG…
+  local why
+  if why=$(tests/differential/old_kernel.sh --possible 2>&1); then
+    lines "$1" tests/differential/old_kernel.sh /usr/bin/python3 tests/system/run.py --bin "$bin" \
+      --logs "$logs/failed" --file mount_kernels "${@:2}" mount_kernels
+  else
+    skip "$1" "${why#old_kernel.sh: }"
+  fi
+}
+
+programs=(dfsd dfsctl zdfs dfs_sim dfs_load dfs_unsynced dfs_clock dfs_slow_terminal dfs_hostile)
+
+first_layer() {
+  # The lint needs one processor, and so do the last steps of a build.
+  lint lint &
+  build release "${programs[@]}" dfs_tests || finish
+  wait
+  units unit "$bin/dfs_tests"
+  in_background simulations simulator "$bin/dfs_sim" 1..10
+  system_tests system --layer first --jobs 4
+  await_background
+}
 
 simulated='*tests/sim/*,*tests/messages/*,*/actors/monitor/*,*/actors/mount/*,*/actors/replica/*'
 simulated+=',*/actors/raft/*'
-simulations() {
-  local seeds=(--seeds 1..100)
-  local sanitized=({locks,cluster,mounts,buckets,archive,everything,foresight}:1 group:5)
-  if [[ $mode == nightly ]]; then
-    seeds=(--seeds 1..2000)
-    sanitized=({locks,cluster,mounts,buckets,archive,codes,everything,foresight}:20 group:100)
-  fi
-  for kind in group locks cluster mounts buckets archive codes everything; do
-    lines "simulator-$kind" nice -n 19 "$bin/dfs_sim" --kind "$kind" "${seeds[@]}"
-  done
-  [[ $mode == nightly ]] || seeds=(--seeds 1..30 --once)
-  lines simulator-foresight nice -n 19 "$bin/dfs_sim" --kind foresight "${seeds[@]}"
-  [[ $mode != quick ]] || return 0
+deep_simulations() {
+  simulations deep-simulator "$bin/dfs_sim" 11..40
+  [[ $sanitizers == yes ]] || return 0
   # With sanitizers a seed takes 25 times as long. The unit tests run more of them.
-  for run in "${sanitized[@]}"; do
-    lines "simulator-asan-${run%:*}" \
-      nice -n 19 "$asan/dfs_sim" --kind "${run%:*}" --seeds "1..${run#*:}" --once
-  done
+  simulations asan-simulator "$asan/dfs_sim" 1..1 --once
   # These tests compute a lot, and the search for uses after return would add a quarter.
-  [[ $mode == nightly ]] || ASAN_OPTIONS=
-  at_once=2 units unit-asan-simulated nice -n 19 "$asan/dfs_tests" --source-file="$simulated"
+  ASAN_OPTIONS='' at_once=2 units asan-unit-simulated nice -n 19 "$asan/dfs_tests" \
+    --source-file="$simulated"
 }
 
-# Simulations have a clock of their own. So they can use the time in which the other tests wait.
-set -m  # they get a process group, which ends with this script
-simulations &
-simulating=$!
-set +m
-trap 'kill -- "-$simulating" 2>/dev/null' EXIT
+deep_layer() {
+  build release "${programs[@]}" || finish
+  if [[ $sanitizers == yes ]]; then
+    # The lint of C++ sees only what this build compiles, so it has all targets.
+    build asan all || finish
+    lint lint-code --code
+    units asan-unit "$asan/dfs_tests" --source-file-exclude="$simulated"
+  fi
+  system_tests deep-system-alone --layer deep --alone --jobs 2
+  in_background deep_simulations
+  # The other journeys through the console are a system test.
+  if [[ $browser == yes ]]; then
+    lines console tests/console/run.sh troubles
+  else
+    skip console "there is no browser, see $logs/browser.log"
+  fi
+  old_kernel old-kernel
+  system_tests deep-system --layer deep --no-alone --jobs 4
+  await_background
+}
 
-[[ $mode == quick ]] || units unit-asan "$asan/dfs_tests" --source-file-exclude="$simulated"
+release_layer() {
+  local target new
+  export DFS_SOAK=1  # tests/histories.h
+  build release "${programs[@]}" dfs_tests && build asan all || finish
+  units full-unit "$bin/dfs_tests"
+  units full-asan-unit "$asan/dfs_tests"
+  simulations full-simulator "$bin/dfs_sim" 1..2000
+  # Each commit explores other histories. A failure names its seed.
+  new=$((16#$(git rev-parse --short=7 HEAD 2>/dev/null || echo 0) + 2000))
+  simulations new-simulator "$bin/dfs_sim" "$((new + 1))..$((new + 200))"
+  simulations full-asan-simulator "$asan/dfs_sim" 1..20 --once
+  lines full-asan-groups "$asan/dfs_sim" --kind group --seeds 21..100 --once
+  old_kernel full-old-kernel --full
+  system_tests full-system --full --jobs 2
 
-# The console in a browser: its other journeys are a system test. Without a network to get one from,
-# both are left out.
-if [[ $browser == yes ]]; then
-  lines console tests/console/run.sh troubles
-else
-  skip console "there is no browser, see $logs/browser.log"
-fi
-# Linux 6.1 is the oldest kernel that the manual names.
-old_kernel=(/usr/bin/python3 tests/system/run.py --bin "$bin" --file mount_kernels)
-[[ $mode != nightly ]] || old_kernel+=(--full)
-if why=$(tests/differential/old_kernel.sh --possible 2>&1); then
-  lines old-kernel tests/differential/old_kernel.sh "${old_kernel[@]}" mount_kernels
-else
-  skip old-kernel "${why#old_kernel.sh: }"
-fi
-system=(--jobs 5)
-[[ $mode != nightly ]] || system=(--jobs 2 --full)
-lines system python3 tests/system/run.py --bin "$bin" "${system[@]}"
-wait "$simulating" || count simulations 0 1 1 0
-trap - EXIT
-[[ $mode == nightly ]] || finish
+  if build tsan dfsd dfsctl dfs_load test_broker; then
+    export TSAN_OPTIONS=suppressions=$root/tests/tsan.supp
+    units broker-tsan "$root/build/tsan/bin/test_broker"
+    # Whole processes, in the tests without limits of time that a slower program would break. A test
+    # with a report in the output of any process has failed.
+    bin=$root/build/tsan/bin system_tests system-tsan --jobs 3 \
+      blocks_are_split directories_rename a_server_restarted the_monitor_restarts large_puts_cut \
+      events_show blocks_are_encrypted
+  fi
+  if build fuzz all; then
+    for target in "$root"/build/fuzz/bin/fuzz_*; do
+      whole "$(basename "$target")" "$target" -max_total_time=600 -max_len=4096 \
+        -print_final_stats=1 -artifact_prefix="$logs/" \
+        "$root/build/fuzz/corpus" "$root/tests/messages/golden"
+    done
+  fi
+  # Each file by itself: the other builds join some, and would not miss an #include.
+  build debug all
+  lines mutants python3 tests/mutants/run.py
+}
 
-if build tsan dfsd dfsctl dfs_load test_broker; then
-  export TSAN_OPTIONS=suppressions=$root/tests/tsan.supp
-  units broker-tsan "$root/build/tsan/bin/test_broker"
-  # Whole processes, in the tests without limits of time that a slower program would break. A test
-  # with a report in the output of any process has failed.
-  lines system-tsan python3 tests/system/run.py --jobs 3 --bin "$root/build/tsan/bin" \
-    blocks_are_split directories_rename a_server_restarted the_monitor_restarts large_puts_cut \
-    events_show blocks_are_encrypted
-fi
-if build fuzz all; then
-  for target in "$root"/build/fuzz/bin/fuzz_*; do
-    whole "$(basename "$target")" "$target" -max_total_time=600 -max_len=4096 \
-      -print_final_stats=1 -artifact_prefix="$logs/" \
-      "$root/build/fuzz/corpus" "$root/tests/messages/golden"
-  done
-fi
-# Each file by itself: the other builds join some, and would not miss an #include.
-build debug all
-lines mutants python3 tests/mutants/run.py
+"$here/packages.sh" --tests || { echo "test.sh: packages are missing" >&2; exit 1; }
+# It brings eslint too.
+browser=yes
+timeout 300 tests/console/run.sh --install >"$logs/browser.log" 2>&1 </dev/null || browser=no
+for layer in "${layers[@]:-first}"; do "${layer}_layer"; done
 finish

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Checks files that are newer than the first release: scripts with shellcheck, Python with flake8,
-# and with mypy unless it is a test, JavaScript with eslint. Older files stay as they are.
+# and with mypy unless it is a test, JavaScript with eslint, C++ with clang-format. Older files stay
+# as they are.
 #
 #   lint.sh             ends with "N passed, N failed", of files
 #   lint.sh --code      C++ with clang-tidy instead, after a build with the preset asan
@@ -48,6 +49,7 @@ for file in "${files[@]}"; do
       [[ $file == tests/* ]] ||
         check "$file" mypy --strict --follow-imports=silent --cache-dir=/dev/null "$file"
       ;;
+    *.cc | *.h) check "$file" clang-format --dry-run --Werror "$file" ;;
     *.js | *.mjs)
       if [[ -x $eslint ]]; then
         check "$file" "$eslint" --config tests/console/eslint.config.mjs "$file"

@@ -29,6 +29,7 @@ import scale  # noqa: E402
 import security  # noqa: E402
 import support  # noqa: E402
 import through_gateway  # noqa: E402
+from context import Context  # noqa: E402
 from measures import (cpu_of, drop_caches, output_of, rate, touch_free_memory,  # noqa: E402
                       wait_calm)
 from support import MIB, status_field  # noqa: E402
@@ -70,7 +71,7 @@ class Bench:
         self.options = options
         self.bin = os.path.abspath(options.bin)
         self.results = Results()
-        self.context = support.Context(self.bin, full=False)
+        self.context = Context(self.bin, full=False)
         if options.dir:
             os.rmdir(self.context.directory)
             self.context.directory = tempfile.mkdtemp(prefix="zdfs-bench-", dir=options.dir)

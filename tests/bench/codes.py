@@ -12,11 +12,12 @@ import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "system"))
 from coding import add_coded_pool, kill_two  # noqa: E402
+from context import Context  # noqa: E402
 from people import administrator  # noqa: E402
 from s3_client import S3, s3_cluster, s3_of  # noqa: E402
 from s3_load import by_turns, curl  # noqa: E402
 from s3_stores import BUCKET, LARGE, MinIO  # noqa: E402
-from support import MIB, Cluster, Context, check_equal, wait_until  # noqa: E402
+from support import MIB, Cluster, check_equal, wait_until  # noqa: E402
 
 POOLS = {"3 copies": "/copies", "4+2": "/coded"}
 SETTINGS = '[head]\nrepair-after = "1h"\nbalance-within = 0\n'

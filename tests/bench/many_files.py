@@ -13,12 +13,13 @@ import time
 from collections.abc import Callable
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "system"))
+from context import Context  # noqa: E402
 from mounting import Mount, token_for_others  # noqa: E402
 from packing import packing, packs_of, wait_packed  # noqa: E402
 from people import administrator  # noqa: E402
 from s3_load import request_rate  # noqa: E402
 from s3_client import s3_cluster, s3_of  # noqa: E402
-from support import Cluster, Context, check, read_bytes, write_bytes  # noqa: E402
+from support import Cluster, check, read_bytes, write_bytes  # noqa: E402
 
 SIZE = 16 * 1024
 PER_DIRECTORY = 1000

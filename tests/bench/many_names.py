@@ -13,9 +13,10 @@ import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "system"))
 from checks import Failed  # noqa: E402
+from context import Context  # noqa: E402
 from restoring import burn_heads, data_of, start_restoring  # noqa: E402
-from support import (MIB, ROLE_FOLLOWER, Context, Run, brokers_of, check_equal,  # noqa: E402
-                     status_field, wait_until, write_bytes)
+from support import (MIB, ROLE_FOLLOWER, Run, brokers_of, check_equal, status_field,  # noqa: E402
+                     wait_until, write_bytes)
 
 MEMORY_MAX_MIB = 300
 NAMES_PER_FOLDER = 100_000

@@ -4,6 +4,7 @@
 Needs root and the targets dfsd, dfsctl and mount.zdfs. Each figure is the median of its rounds.
 """
 import argparse
+import dataclasses
 import contextlib
 import os
 import shutil
@@ -14,12 +15,14 @@ from typing import Any, Callable, Sequence
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "system"))
 import mount_large  # noqa: E402
 import mount_subjects  # noqa: E402
+from context import Context  # noqa: E402
+from marks import QUIET  # noqa: E402
 from mount_figures import Figures  # noqa: E402
 from mount_inputs import Inputs  # noqa: E402
 from mount_rows import Row, measure, rows_of  # noqa: E402
 from mount_subjects import Subject, Zdfs, leave_out  # noqa: E402
 from mounting import need_fuse  # noqa: E402
-from support import MIB, Context, Failed, Skipped  # noqa: E402
+from support import MIB, Failed, Skipped  # noqa: E402
 
 USUAL_ROWS = ("tar", "grep", "make", "rm", "clone", "status", "cp", "rsync", "npm", "sqlite",
               "files")
@@ -131,7 +134,8 @@ def main() -> int:
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     with contextlib.ExitStack() as stack:
         def context_of(bin_directory: str) -> Any:
-            context = Context(bin_directory, False, options.secure)
+            conditions = dataclasses.replace(QUIET, keys=options.secure)
+            context = Context(bin_directory, False, conditions)
             stack.callback(context.close, False)
             return context
 

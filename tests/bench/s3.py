@@ -14,11 +14,12 @@ import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "system"))
+from context import Context  # noqa: E402
 from gateway_client import log_in_administrator  # noqa: E402
 from s3_client import PART_BYTES, Request, Upload  # noqa: E402
 from s3_load import CONNECTIONS, by_turns, curl, request_rate  # noqa: E402
 from s3_stores import BUCKET, LARGE, Zdfs, start_peers  # noqa: E402
-from support import MIB, Context, check_equal  # noqa: E402
+from support import MIB, check_equal  # noqa: E402
 
 PARTS_AT_ONCE = 8
 PAGE = os.urandom(4096)

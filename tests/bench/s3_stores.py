@@ -13,9 +13,10 @@ import socket
 import subprocess
 import time
 
+from context import Context
 from people import administrator
 from s3_client import REGION, S3, s3_cluster, s3_of
-from support import Context, Failed, Run, check, wait_until, write_bytes
+from support import Failed, Run, check, wait_until, write_bytes
 
 HOST = "127.0.0.1"
 BUCKET = "/bench"

@@ -15,6 +15,7 @@ from collections import defaultdict
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "system"))
 import support  # noqa: E402
+from context import Context  # noqa: E402
 
 COMMANDS = 50  # of each kind in a round
 LOCKS = 5_000
@@ -23,7 +24,7 @@ LOCKS = 5_000
 class Build:
     """A cluster of one build, and the figures of its rounds."""
 
-    def __init__(self, context: support.Context) -> None:
+    def __init__(self, context: Context) -> None:
         self.context = context
         self.cluster = context.cluster(heads=3, storages=2)
         self.figures: dict[str, list[float]] = defaultdict(list)
@@ -97,7 +98,7 @@ def main() -> None:
     parser.add_argument("--put-kib", type=int, action="append", default=[], metavar="KIB",
                         help="measures only put -r, with files of this size; repeatable")
     options = parser.parse_args()
-    contexts = [support.Context(folder, full=False) for folder in options.bins]
+    contexts = [Context(folder, full=False) for folder in options.bins]
     try:
         builds = [Build(context) for context in contexts]
         for kib in options.put_kib:

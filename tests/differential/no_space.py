@@ -12,8 +12,9 @@ import threading
 from collections.abc import Iterator
 from typing import Any
 
+from context import Context
 from loop_disk import LoopDisk
-from support import MIB, Cluster, Context, Failed, wait_until
+from support import MIB, Cluster, Failed, wait_until
 
 from .program import Call
 from .results import Error, Mismatch, content, expect

@@ -3,7 +3,8 @@ import errno
 import os
 import random
 
-from support import Cluster, Context
+from context import Context
+from support import Cluster
 
 from .comparison import Comparison
 from .generator import DIRECTORY, FILE, NAMES, USERS, Calls, Generator, Move

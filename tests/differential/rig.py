@@ -5,9 +5,10 @@ import os
 import subprocess
 import tempfile
 
+from context import Context
 from loop_disk import LoopDisk
 from mounting import Mount, token_for_others
-from support import MIB, Cluster, Context
+from support import MIB, Cluster
 
 from .results import expect
 from .worker import Worker

@@ -19,8 +19,10 @@ sys.path[:1] = [str(TESTS / "system"), str(TESTS)]
 from differential.modes import MODES  # noqa: E402
 from differential.program import Call, parse  # noqa: E402
 from differential.runner import Failure, Mode, Runner  # noqa: E402
+from context import Context  # noqa: E402
+from marks import Conditions  # noqa: E402
 from mounting import need_fuse  # noqa: E402
-from support import Context, Failed, Skipped  # noqa: E402
+from support import Failed, Skipped  # noqa: E402
 
 SEEDS_PER_CLUSTER = 200  # a cluster keeps its files and their history, so it grows
 TURN_SECONDS = 60  # of one mode, with --minutes
@@ -35,7 +37,7 @@ class Session:
     @contextlib.contextmanager
     def _runner(self, mode: type[Mode]) -> Iterator[Runner]:
         """On a new cluster. A failure of the cluster or a hanging call ends only this block."""
-        context, failed_before = Context(self._options.bin, full=False), self.failed
+        context, failed_before = Context(self._options.bin, False, Conditions()), self.failed
         try:
             try:
                 yield Runner(mode(context, *self._mount_options), self._options.without)

@@ -5,7 +5,7 @@ import dataclasses
 import random
 from collections.abc import Iterable, Iterator
 
-from support import Context
+from context import Context
 
 from .program import Call, text_of
 from .results import Mismatch

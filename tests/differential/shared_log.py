@@ -7,7 +7,8 @@ import random
 from collections.abc import Iterator
 from typing import Any
 
-from support import MIB, Context, Failed, wait_until
+from context import Context
+from support import MIB, Failed, wait_until
 
 from .program import Call
 from .results import Error, Mismatch, expect

@@ -2,9 +2,9 @@
 import random
 from typing import Any
 
+from context import Context
 from people import administrator
 from s3_client import s3_cluster, s3_of
-from support import Context
 
 from .comparison import Comparison
 from .doors import BUCKET, DOORS, Doors, means_the_same

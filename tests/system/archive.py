@@ -8,6 +8,7 @@ import time
 import urllib.request
 
 from head_members import dfsd_head, words_of
+from marks import about_failures, keeps_history, shows
 from mounting import Mount, token_for_others
 from people import DENIED, Person, administrator
 from restoring import (UNCERTAIN, await_archive, await_health, burn_heads, data_of, heads_of,
@@ -16,6 +17,9 @@ from s3_client import s3_cluster, s3_of
 from s3_files import put_locked, set_versioning, version_in
 from support import (MIB, check, check_equal, make_bytes, read_bytes, test, wait_until,
                      write_bytes)
+
+about_failures.whole_file(__name__)
+keeps_history.whole_file(__name__)
 
 LOCAL_WORK = """
     mkdir -p work/deep; head -c 3000000 /dev/urandom > work/large; echo small > work/small
@@ -96,6 +100,7 @@ def restore_everything(t, heads):
 
 
 @test
+@shows("deploy/backup.md")
 def everything_comes_back_after_the_loss_of_the_only_head(t):
     restore_everything(t, 1)
 
@@ -144,6 +149,7 @@ def restore_under_load(t, heads):
 
 
 @test
+@shows("deploy/backup.md")
 def a_busy_head_loses_at_most_ten_seconds(t):
     restore_under_load(t, 1)
 

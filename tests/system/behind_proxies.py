@@ -9,6 +9,7 @@ import urllib.parse
 import xml.etree.ElementTree as xml
 
 from gateway_client import SECONDS, Browser, basic
+from marks import separate_daemons, shows
 from people import GOOD_PASSWORD
 from proxies import PREFIX, Caddy, Nginx, gateway_settings
 from support import MIB, Skipped, check, check_equal, make_bytes, test
@@ -136,6 +137,8 @@ POLICY = """{"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Princip
 
 
 @test
+@shows("deploy/proxy.md")
+@separate_daemons
 def the_page_of_proxies_works_with_nginx_and_caddy(t):
     cluster, admin, _ = cluster_with_ada(t, storages=1, s3=True, settings=gateway_settings())
     proxies = [Nginx(t, cluster), Caddy(t, cluster)]

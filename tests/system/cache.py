@@ -5,6 +5,7 @@ import signal
 import stat
 import time
 
+from marks import about_failures, keeps_history, shows
 from support import (MIB, check, check_equal, make_bytes, make_file, md5_of, read_bytes, test,
                      wait_until, write_bytes)
 from terminal import Terminal
@@ -31,6 +32,7 @@ def said(text):
 
 
 @test
+@about_failures
 def second_cat_moves_no_block_and_sees_a_new_version(t):
     cluster = caching_cluster(t, 2048 * MIB, storages=2)
     source = t.source(256 * MIB)
@@ -137,6 +139,8 @@ def the_cache_has_a_limit_and_lets_go_of_old_content(t):
 
 
 @test
+@shows("cli/files.md")
+@keeps_history
 def cached_content_is_used_as_long_as_it_is_the_newest(t):
     cluster = caching_cluster(t, 256 * MIB, storages=2, secure=True)
     lines = b"".join(b"line %d\n" % number for number in range(300_000))  # 3.6 MB

@@ -6,8 +6,11 @@ import shutil
 import socket
 import subprocess
 
+from marks import keeps_history
 from support import MIB, Failed, Skipped, check, read_bytes, test, wait_until
 from users import Person, administrator
+
+keeps_history.whole_file(__name__)
 
 USER, PASSWORD = "wilhelmina", "seventeen purple walruses"
 FOLDER, NAME = "folder-of-the-archive", "minutes-of-the-board"

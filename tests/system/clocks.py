@@ -4,11 +4,13 @@ import signal
 import struct
 import time
 
-from marks import mostly_waits
+from marks import about_failures, keeps_history, mostly_waits
 from network import HostCluster
 from people import administrator
 from s3_client import S3, s3_cluster, s3_of
-from support import Skipped, check, check_equal, test, wait_until
+from support import check, check_equal, test, wait_until
+
+about_failures.whole_file(__name__)
 
 YEAR_MS = 365 * 86_400_000
 MINUTE_MS = 60_000
@@ -20,8 +22,7 @@ class Clock:
     def __init__(self, t, name):
         self.path = os.path.join(t.memory, f"clock-{name}")
         self.library = os.path.join(t.bin, "libdfs_clock.so")
-        if not os.path.exists(self.library):
-            raise Skipped(f"{self.library} is not built")
+        check(os.path.exists(self.library), f"{self.library} is not built")
         self.set(0)
 
     def set(self, ahead_ms, suspended_ms=0):
@@ -63,6 +64,7 @@ def now_ms():
 
 
 @test
+@keeps_history
 def a_leader_whose_clock_is_a_year_ahead_for_5_s_leaves_nothing_behind(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1)
     clocks = with_clocks(t, cluster)
@@ -100,6 +102,7 @@ def a_clock_that_is_a_year_behind_matters_as_little(t):
 
 
 @test
+@keeps_history
 def the_only_head_is_not_misled_for_a_moment_either(t):
     cluster = t.cluster(heads=1, storages=1, replicas=1)
     clock = with_clocks(t, cluster)["head-1"]

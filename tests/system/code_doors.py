@@ -5,6 +5,7 @@ import signal
 
 from coding import PATIENT, add_coded_pool, bring_back, coded_cluster, kill_two
 from gateway_client import log_in_administrator
+from marks import about_failures, keeps_history, release, separate_daemons
 from mount_differential import OneMount, Runner
 from mounting import Mount, need_fuse, token_for_others
 from packing import packing, wait_packed, write_files
@@ -25,6 +26,8 @@ def is_coded(cluster, path):
 
 
 @test
+@about_failures
+@keeps_history
 def every_door_writes_and_reads_coded_files(t):
     cluster = s3_cluster(t, prepare=packing(), storages=7, replicas=3, settings=PATIENT)
     add_coded_pool(cluster, "/s3", "--min-copies", "1")
@@ -98,6 +101,8 @@ def a_client_without_codes_is_refused_and_gets_no_shard(t):
 
 
 @test
+@about_failures
+@keeps_history
 def restic_works_on_a_coded_pool_while_two_nodes_are_killed(t):
     [restic] = [program for program in PROGRAMS if program.bucket == "restic"]
     if not os.path.exists(restic.needs):
@@ -112,6 +117,7 @@ def restic_works_on_a_coded_pool_while_two_nodes_are_killed(t):
 
 
 @test
+@separate_daemons
 def random_calls_on_a_coded_pool_give_the_right_results_while_two_nodes_are_killed(t):
     need_fuse()
     cluster = coded_cluster(t, prepare=packing())
@@ -126,6 +132,8 @@ def random_calls_on_a_coded_pool_give_the_right_results_while_two_nodes_are_kill
 
 
 @test
+@release
+@about_failures
 def fsx_passes_on_a_coded_pool_while_two_nodes_are_killed(t):
     if not (fsx := shutil.which("fsx")):
         raise Skipped("needs fsx of xfstests")

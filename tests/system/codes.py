@@ -7,7 +7,7 @@ import time
 from coding import (SETTINGS, add_coded_pool, bring_back, bytes_on_disks, coded_cluster, kill_two,
                     sum_of_heartbeats)
 from crashes import check_alive, with_drivers
-from marks import mostly_waits
+from marks import about_failures, keeps_history, mostly_waits, shows
 from packing import packing, wait_packed, write_files
 from packs import KIB, check_tree
 from packs_recovery import rebuild
@@ -16,6 +16,8 @@ from repair import Files, findings, fsck, is_whole, node_status, wait_whole
 from restoring import await_archive, await_health, burn_heads, restore_heads, start_restoring
 from support import (MIB, check, check_equal, make_bytes, md5_of, read_bytes, test, wait_until,
                      write_bytes)
+
+about_failures.whole_file(__name__)
 
 BORDERS = (4097, 16 * KIB + 1, MIB - 1, MIB + 1, 4 * MIB - 1, 4 * MIB, 4 * MIB + 1, 9 * MIB + 5)
 CLIENT_KIB_MAX = 256 * KIB
@@ -34,6 +36,7 @@ def check_files(cluster, files):
 
 
 @test
+@shows("deploy/erasure.md")
 def a_coded_pool_is_read_and_written_while_two_nodes_are_killed(t):
     size = (2048 if t.full else 136) * MIB
     cluster = coded_cluster(t)
@@ -74,6 +77,7 @@ def a_coded_pool_is_read_and_written_while_two_nodes_are_killed(t):
 
 
 @test
+@shows("deploy/erasure.md")
 def three_dead_nodes_give_an_error_and_no_wrong_byte(t):
     cluster = coded_cluster(t)
     data = make_bytes(4 * MIB, 1)
@@ -149,6 +153,7 @@ def a_put_is_verified_before_the_heads_know_of_a_dead_node(t):
 
 @test
 @mostly_waits
+@keeps_history
 def files_of_zeros_survive_a_reclaim_and_a_drain(t):
     cluster = coded_cluster(t, SETTINGS)
     files = {f"/zeros-{size}": bytes(size) for size in (200_000, 4 * MIB, 9 * MIB)}
@@ -209,6 +214,7 @@ def fill_for_recovery(t, **options):
 
 @test
 @mostly_waits
+@keeps_history
 def a_rebuild_finds_coded_files_although_a_node_is_lost_too(t):
     cluster, files, tree = fill_for_recovery(t)
     lost = cluster.name_of(cluster.blocks("/cold/blocks")["blocks"][0]["nodes"][0])
@@ -227,6 +233,7 @@ def a_rebuild_finds_coded_files_although_a_node_is_lost_too(t):
 
 @test
 @mostly_waits
+@keeps_history
 def the_archive_of_the_heads_brings_a_coded_pool_back(t):
     cluster, files, tree = fill_for_recovery(t)
     await_archive(cluster)

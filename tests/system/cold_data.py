@@ -2,7 +2,7 @@
 import os
 
 from encrypted import secret_bytes
-from marks import mostly_waits
+from marks import about_failures, keeps_history, mostly_waits, shows
 from mounting import Mount
 from packing import packing, wait_packed, write_files
 from people import add_user, administrator
@@ -12,6 +12,8 @@ from s3_encryption import KEY, headers_for
 from s3_habits import set_rules
 from support import (MIB, check, check_equal, make_bytes, read_bytes, test, wait_until,
                      write_bytes)
+
+keeps_history.whole_file(__name__)
 
 CLASS = "x-amz-storage-class"
 NO_CLASS = "400 InvalidStorageClass"
@@ -75,6 +77,7 @@ def begin_mounted_read(cluster, path):
 
 @test
 @mostly_waits
+@shows("deploy/cold_data.md")
 def content_of_each_kind_moves_to_a_code_and_back_under_its_readers(t):
     cluster = t.cluster(packing(), storages=3, replicas=2, secure=False)
     add_pool(cluster, "cold", "--code", "2+1")
@@ -113,6 +116,7 @@ def content_of_each_kind_moves_to_a_code_and_back_under_its_readers(t):
 
 @test
 @mostly_waits
+@about_failures
 def an_encrypted_file_moves_without_its_key_and_survives_a_rebuild(t):
     cluster = t.cluster(storages=2, replicas=2, secure=False)
     add_pool(cluster, "safe", "--replicas", "2", "--encrypted")
@@ -145,6 +149,7 @@ def move_task(cluster):
 
 @test
 @mostly_waits
+@about_failures
 def the_task_obeys_pause_and_limit_and_survives_its_leader(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1)
     add_pool(cluster, "cold", "--replicas", "1")
@@ -182,6 +187,7 @@ def classes_in(s3):
 
 @test
 @mostly_waits
+@shows("deploy/cold_data.md")
 def storage_classes_and_transitions_name_pools(t):
     cluster = s3_cluster(t, prepare=packing(), settings="[head]\nlifecycle-day = 1s\n")
     add_pool(cluster, "cold", "--replicas", "1")

@@ -3,10 +3,12 @@ import os
 import subprocess
 import time
 
+from marks import separate_daemons, shares_cluster, shows
 from support import MIB, Run, check, check_equal, md5_of, read_bytes, test, wait_until
 
 
 @test
+@shares_cluster
 def the_commands_of_the_interactive_client(t):
     cluster = t.cluster(storages=2)
     source = t.source(2 * MIB + 1)
@@ -28,6 +30,8 @@ def the_commands_of_the_interactive_client(t):
 
 
 @test
+@shows("cli/scripting.md")
+@shares_cluster
 def exit_codes_and_clear_errors(t):
     cluster = t.cluster(storages=2)
     cluster.ctl("mkdir", "/dir")
@@ -47,6 +51,7 @@ def exit_codes_and_clear_errors(t):
 
 
 @test
+@separate_daemons
 def without_a_cluster_a_clear_message_soon(t):
     run = Run([os.path.join(t.bin, "dfsctl"), "--insecure", "--broker", "tcp://127.0.0.1:9", "ls",
                "/"], t.directory)
@@ -61,6 +66,8 @@ def without_a_cluster_a_clear_message_soon(t):
 
 
 @test
+@shows("cli/scripting.md")
+@shares_cluster
 def json_everywhere(t):
     cluster = t.cluster(storages=2)
     source = t.source(3 * MIB)
@@ -86,6 +93,7 @@ def json_everywhere(t):
 
 
 @test
+@shows("cli/scripting.md")
 def events_show_what_happens(t):
     cluster = t.cluster(storages=2)
     tap = cluster.begin("--json", "events", "file-", "directory-", "removed", "--count", "4")
@@ -115,6 +123,7 @@ def established(pid):
 
 
 @test
+@shares_cluster
 def streams_in_a_pipe(t):
     cluster = t.cluster(storages=2)
     source = t.source(20 * MIB + 11)

@@ -2,8 +2,11 @@
 import os
 import shutil
 
+from marks import shares_cluster
 from support import Skipped, check, check_equal, read_bytes, test, write_bytes
 from terminal import Terminal
+
+shares_cluster.whole_file(__name__)
 
 NAMES = ["$(touch ran)", "`touch ran`", "(touch ran)", "!!", "a!b", "x;touch ran;", "*", "?[a]",
          '";touch ran;"', "';touch ran;'", "\\';touch ran;#", '\\";touch ran;#', "end\\", "end$",

@@ -5,6 +5,7 @@ import shutil
 import subprocess
 
 from gateway_client import address_of
+from marks import release, separate_daemons
 from people import add_user, administrator
 from proxies import PREFIX, Nginx, gateway_settings
 from support import Skipped, alone, check, test
@@ -53,13 +54,16 @@ def run_journeys(t, environment, names=""):
 
 @test
 @alone
+@separate_daemons
 def people_do_their_work_in_a_browser(t):
     travel(t, "chromium")
 
 
 @test
 @alone
+@release
+@separate_daemons
 def people_do_their_work_in_firefox(t):
-    if not t.full or not shutil.which("firefox-esr"):
-        raise Skipped("needs --full and firefox-esr")
+    if not shutil.which("firefox-esr"):
+        raise Skipped("needs firefox-esr")
     travel(t, "firefox")

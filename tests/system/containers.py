@@ -6,8 +6,9 @@ import re
 import shlex
 
 from machine import Machine
+from marks import about_failures, release
 from packages import packages_in
-from support import ROOT, Skipped, check, check_equal, read_bytes, test, wait_until, write_bytes
+from support import ROOT, check, check_equal, read_bytes, test, wait_until, write_bytes
 
 FOLDER = os.path.join(ROOT, "deploy", "container")
 
@@ -108,14 +109,16 @@ class Engine:
             run.wait()
 
 
-def engine_for(t, file):
+@test
+def the_image_copies_only_files_that_exist(_t):
     for stage in instructions():
         for word, rest in stage:
             if word == "COPY" and not rest.startswith("--from"):
                 for source in rest.split()[:-1]:
                     check(os.path.exists(os.path.join(ROOT, source)), f"COPY of no file: {source}")
-    if not t.full:
-        raise Skipped("needs --full")
+
+
+def engine_for(t, file):
     shared = t.path("packages")
     found = packages_in(t, shared, ("client", "server"))
     machine = Machine(t, shared)
@@ -125,6 +128,8 @@ def engine_for(t, file):
 
 
 @test
+@release
+@about_failures
 def the_containers_of_servers_make_a_cluster(t):
     engine, _ = engine_for(t, "compose.yaml")
     check_equal(engine.services["server-1"]["ports"], ["8080:8080", "9000:9000"], "published ports")
@@ -147,6 +152,8 @@ def the_containers_of_servers_make_a_cluster(t):
 
 
 @test
+@release
+@about_failures
 def the_containers_make_a_cluster(t):
     engine, shared = engine_for(t, "separate.yaml")
     for name in engine.services:

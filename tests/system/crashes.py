@@ -4,8 +4,11 @@ import random
 import threading
 import time
 
+from marks import about_failures, shows
 from support import (MIB, Failed, check, check_equal, make_bytes, md5_of, read_bytes, test,
                      wait_until)
+
+about_failures.whole_file(__name__)
 
 SMALL_SIZES = (0, 1, 900, 4096, 4097, 70_000, MIB, 2 * MIB + 5)
 
@@ -216,6 +219,7 @@ def large_puts_cut_by_the_death_of_all_storages(t):
 
 
 @test
+@shows("deploy/semantics.md")
 def success_means_that_it_is_kept(t):
     cluster = t.cluster(storages=3, replicas=2)
     for round_number in range(5):
@@ -233,6 +237,7 @@ def success_means_that_it_is_kept(t):
 
 
 @test
+@shows("deploy/semantics.md")
 def no_success_without_the_servers(t):
     cluster = t.cluster(storages=2, replicas=2)
     source = t.source(5 * MIB)
@@ -245,6 +250,7 @@ def no_success_without_the_servers(t):
 
 
 @test
+@shows("deploy/semantics.md")
 def a_damaged_copy_does_not_survive_the_reading(t):
     """A node that restarts with a damaged block still serves everything else."""
     cluster = t.cluster(storages=2, replicas=1)

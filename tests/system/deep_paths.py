@@ -6,6 +6,7 @@ import stat
 import zipfile
 
 from gateway_client import basic, log_in_administrator
+from marks import about_failures, keeps_history
 from mounting import Mount
 from people import add_user, administrator
 from rebuild import replace_heads
@@ -56,6 +57,7 @@ def check_names_one(run):
 
 
 @test
+@about_failures
 def deep_trees_are_listed_counted_and_checked(t):
     cluster = t.cluster(storages=1, replicas=1)
     mount = Mount(cluster)
@@ -149,6 +151,8 @@ def deep_trees_stop_no_walk_of_the_gateway(t):
 
 
 @test
+@about_failures
+@keeps_history
 def deep_trees_stop_no_rebuild(t):
     cluster = t.cluster(storages=1, replicas=1, secure=False)
     identity = cluster.status()["cluster"]

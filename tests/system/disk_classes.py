@@ -2,10 +2,11 @@
 import glob
 import os
 
+from context import Context
+from marks import separate_daemons, shows
 from mounts import is_ready
 from repair import fsck, wait_whole
-from support import (MIB, Context, Run, check, check_equal, make_bytes, read_bytes, test,
-                     wait_until)
+from support import MIB, Run, check, check_equal, make_bytes, read_bytes, test, wait_until
 
 SETTINGS = '[head]\nbalance-within = 0\n[storage]\nsegment-size = "256M"\nclass = "slow"\n'
 
@@ -51,6 +52,8 @@ def holders(cluster):
 
 
 @test
+@shows("deploy/disk_classes.md")
+@separate_daemons
 def classes_a_pool_keeps_its_blocks_on_its_disks(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, settings=SETTINGS)
     one = Machine(t, cluster, "one").start("fast")

@@ -3,6 +3,7 @@ import os
 import signal
 import subprocess
 
+from marks import about_failures, keeps_history, shows
 from support import MIB, check, check_equal, make_bytes, test, wait_until
 
 SETTINGS = """
@@ -28,6 +29,8 @@ def blocks_held(cluster):
 
 
 @test
+@shows("deploy/semantics.md")
+@about_failures
 def levels_of_durability_and_who_keeps_them(t):
     cluster = t.cluster(storages=2)
     source = t.source(3 * MIB + 1)
@@ -57,6 +60,8 @@ def levels_of_durability_and_who_keeps_them(t):
 
 
 @test
+@about_failures
+@keeps_history
 def space_of_what_nobody_wants_comes_back(t):
     cluster = t.cluster(storages=2, settings=SETTINGS)
     source = t.source(5 * MIB)

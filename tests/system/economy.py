@@ -2,6 +2,7 @@
 import re
 from pathlib import Path
 
+from marks import separate_daemons, without_packer
 from support import MIB, check, check_equal, make_bytes, test, wait_until
 
 REQUEST = re.compile(r"(\w+) to (?:monitor|lock)/\d+(?:, (\d+) times)?:")
@@ -20,6 +21,7 @@ def entries(cluster):
 
 
 @test
+@without_packer
 def commands_make_few_requests_and_log_entries(t):
     cluster = t.cluster(heads=1, storages=2, replicas=2)
     small, large = t.source(1000, name="small"), t.source(3 * MIB, name="large")
@@ -51,6 +53,8 @@ def commands_make_few_requests_and_log_entries(t):
 
 
 @test
+@separate_daemons
+@without_packer
 def a_head_with_little_table_memory_moves_small_files_to_its_disk(t):
     """The default write buffer would hold all of these 6 MiB."""
     cluster = t.cluster(storages=1, settings="[head]\ntable-memory = 8M\npacks = false\n")

@@ -4,6 +4,7 @@ import re
 import stat
 import subprocess
 
+from marks import about_failures, keeps_history, separate_daemons, shows
 from rebuild import replace_heads
 from support import (MIB, check, check_equal, make_bytes, read_bytes, test, wait_until,
                      write_bytes)
@@ -54,6 +55,8 @@ def put_all(cluster, directory):
 
 
 @test
+@shows("deploy/security.md")
+@separate_daemons
 def an_encrypted_pool_says_nothing_on_disks(t):
     cluster = encrypted_cluster(t, storages=3)
     files = put_all(cluster, "/safe")
@@ -94,6 +97,7 @@ def streams_checksums_and_copies_of_an_encrypted_pool(t):
 
 
 @test
+@about_failures
 def damage_and_dead_nodes_need_no_keys(t):
     cluster = encrypted_cluster(t, storages=4)
     data = secret_bytes(24 * MIB, 3)
@@ -115,6 +119,7 @@ def drained(cluster, number):
 
 
 @test
+@about_failures
 def keys_of_pools_are_rotated_and_exported(t):
     cluster = encrypted_cluster(t, heads=3, storages=3, secure=True,
                                 settings='[head]\nauthentication = "off"\n')
@@ -139,6 +144,8 @@ def keys_of_pools_are_rotated_and_exported(t):
 
 
 @test
+@about_failures
+@keeps_history
 def exported_keys_bring_an_encrypted_pool_back(t):
     cluster = encrypted_cluster(t, storages=3)
     data = secret_bytes(3 * MIB + 5)

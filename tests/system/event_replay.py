@@ -4,6 +4,7 @@ import random
 
 from head_events import Follower
 from load import Load
+from marks import about_failures, keeps_history
 from support import Failed, check, check_equal, test, write_bytes
 
 KILLS_MIN = 3
@@ -87,6 +88,8 @@ def churn(number, count):
 
 
 @test
+@about_failures
+@keeps_history
 def a_replay_of_the_events_equals_the_namespace(t):
     changes, lines = (100_000, 500) if t.full else (3000, 400)
     cluster = t.cluster(heads=3, storages=1, replicas=1)

@@ -12,6 +12,7 @@ import sys
 import termios
 import time
 
+from marks import about_failures, keeps_history
 from people import DENIED, add_user, administrator
 from support import (MIB, ROOT, Run, brokers_of, check, check_equal, is_alive, read_bytes, test,
                      wait_until, write_bytes)
@@ -29,6 +30,7 @@ def told(cluster, *arguments):
 
 
 @test
+@keeps_history
 def events_are_chosen_by_time_and_by_path(t):
     cluster = t.cluster(storages=1, replicas=1)
     cluster.ctl("mkdir", "-p", "/a/sub")
@@ -60,6 +62,7 @@ def events_are_chosen_by_time_and_by_path(t):
 
 
 @test
+@keeps_history
 def people_hear_of_what_they_may_see(t):
     cluster = t.cluster(storages=1, replicas=1, secure=True)
     ada = add_user(administrator(cluster), "ada")
@@ -90,6 +93,8 @@ def lines_of(path):
 
 
 @test
+@about_failures
+@keeps_history
 def watch_runs_a_command_for_changes(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1)
     cluster.ctl("mkdir", "/in")
@@ -138,6 +143,7 @@ def watch_runs_a_command_for_changes(t):
 
 
 @test
+@about_failures
 def top_shows_the_cluster_at_work(t):
     cluster = t.cluster(storages=2)
     once = cluster.ctl("top", "--once").out
@@ -166,6 +172,7 @@ def top_shows_the_cluster_at_work(t):
 
 
 @test
+@about_failures
 def explain_tells_of_tasks_and_what_became_of_a_failure(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1)
     check("nothing to repair" in cluster.ctl("explain", "repair").out, "of a task")

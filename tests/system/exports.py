@@ -5,6 +5,7 @@ import shutil
 import subprocess
 import textwrap
 
+from marks import shows
 from mounting import two_mounts
 from support import (MIB, ROOT, Skipped, check, check_equal, make_bytes, read_bytes, test,
                      write_bytes)
@@ -49,6 +50,7 @@ def check_files(t, other):
 
 
 @test
+@shows("deploy/exports.md")
 def samba_exports_a_mount(t):
     server, other = exported(t, "smbd", "smbclient")
     places = "".join(f"{name} = /run\n" for name in (
@@ -69,6 +71,7 @@ def samba_exports_a_mount(t):
 
 
 @test
+@shows("deploy/exports.md")
 def ganesha_exports_a_mount(t):
     server, other = exported(t, "ganesha.nfsd", "nfs-cp")
     write_bytes(t.path("ganesha.conf"), (

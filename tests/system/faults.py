@@ -1,14 +1,15 @@
 """A server dies, freezes or comes back while files move: the user does not notice."""
 import fcntl
-import functools
 import os
 import re
 import signal
 import threading
 
+from marks import about_failures, alone
 from repair import wait_whole
-from support import (MIB, alone, check, check_equal, make_bytes, md5_of, read_bytes, test,
-                     wait_until)
+from support import MIB, check, check_equal, make_bytes, md5_of, read_bytes, test
+
+about_failures.whole_file(__name__)
 
 STALL_MS_MAX = 3000
 MEMORY_MAX_KIB = 256 * 1024
@@ -91,27 +92,21 @@ def get_with_one_server_dead(t):
 
 
 @test
+@alone
 def the_client_chooses_the_server_to_read_from(t):
     cluster = t.cluster(storages=2, replicas=2)
     data = make_bytes(20 * MIB)
     cluster.put_bytes(data, "/file", "--block-size", "1M")
     wait_whole(cluster)
-
-    def undisturbed_get(node):
-        """The bytes that each node read for it. None if a node was so slow that the client also
-        asked the other one."""
-        before = node_bytes(cluster)
-        report = cluster.ctl("--json", "get", "--from", str(node), "/file", t.path("out")).report
-        check_equal(read_bytes(t.path("out")), data, f"content from node {node}")
-        after = node_bytes(cluster)
-        if report["reads_hedged"] + report["reads_failed_over"] > 0:
-            return None
-        return {name: after[name] - before[name] for name in after}
-
     for chosen, other in (("storage-1", "storage-2"), ("storage-2", "storage-1")):
-        get = functools.partial(undisturbed_get, cluster.node_of(chosen))
-        check_equal(wait_until(get, "a get that no slow node disturbs", 120),
-                    {chosen: 20 * MIB, other: 0}, "the bytes that the nodes read")
+        before = node_bytes(cluster)
+        report = cluster.ctl("--json", "get", "--from", str(cluster.node_of(chosen)), "/file",
+                             t.path("out")).report
+        check_equal(read_bytes(t.path("out")), data, f"content from {chosen}")
+        read = {name: count - before[name] for name, count in node_bytes(cluster).items()}
+        check_equal(read[chosen], 20 * MIB, f"the bytes that {chosen} read")
+        # When a node stalls, the client also asks the other one for that block, and counts it.
+        check_equal(read[other], report["reads_hedged"] * MIB, f"the bytes that {other} read")
     cluster.ctl("get", "--from", "99", "/file", t.path("out"))
 
 

@@ -4,6 +4,7 @@ import pty
 import select
 import time
 
+from marks import about_failures, shares_cluster, shows
 from support import (MIB, Run, check, check_equal, make_bytes, read_bytes, test, wait_until,
                      write_bytes)
 
@@ -25,6 +26,7 @@ def lines(run):
 
 
 @test
+@shares_cluster
 def find_tree_and_du_walk_the_tree(t):
     cluster = t.cluster(storages=2)
     plant(cluster, TREE)
@@ -78,6 +80,7 @@ def find_tree_and_du_walk_the_tree(t):
 
 
 @test
+@shares_cluster
 def find_goes_through_many_entries_without_holding_them(t):
     cluster = t.cluster(storages=1, heads=1, replicas=1)
     folder = t.path("many")
@@ -100,6 +103,7 @@ def find_goes_through_many_entries_without_holding_them(t):
 
 
 @test
+@shares_cluster
 def ls_sorts_and_lists_below(t):
     cluster = t.cluster(storages=2)
     plant(cluster, {"/d/b": b"1" * 5000, "/d/a": b"2" * 10})
@@ -121,6 +125,7 @@ def ls_sorts_and_lists_below(t):
 
 
 @test
+@shares_cluster
 def head_and_tail_read_only_what_they_show(t):
     cluster = t.cluster(storages=2)
     ctl = cluster.ctl
@@ -149,6 +154,7 @@ def head_and_tail_read_only_what_they_show(t):
 
 
 @test
+@about_failures
 def tail_follows_new_versions(t):
     cluster = t.cluster(storages=2)
     cluster.put_bytes(b"one\ntwo\n", "/log")
@@ -168,6 +174,7 @@ def tail_follows_new_versions(t):
 
 
 @test
+@shares_cluster
 def touch_makes_empty_files_and_leaves_others(t):
     cluster = t.cluster(storages=2)
     cluster.put_bytes(b"full", "/full")
@@ -208,6 +215,7 @@ def answer(cluster, t, arguments, reply, seconds=20):
 
 
 @test
+@shares_cluster
 def rm_asks_on_a_terminal_and_shows_what_it_would_do(t):
     cluster = t.cluster(storages=2)
     plant(cluster, TREE)
@@ -234,6 +242,7 @@ def rm_asks_on_a_terminal_and_shows_what_it_would_do(t):
 
 
 @test
+@shares_cluster
 def remote_patterns(t):
     cluster = t.cluster(storages=2)
     plant(cluster, TREE)
@@ -263,6 +272,7 @@ def remote_patterns(t):
 
 
 @test
+@shares_cluster
 def filters_dry_runs_and_limits_of_put_and_get(t):
     cluster = t.cluster(storages=2)
     here = t.path("here")
@@ -316,6 +326,8 @@ def stored_below(cluster, t, root):
 
 
 @test
+@shows("cli/files.md")
+@shares_cluster
 def sync_makes_the_target_like_the_source(t):
     cluster = t.cluster(storages=2)
     here = t.path("here")
@@ -368,6 +380,7 @@ def sync_makes_the_target_like_the_source(t):
 
 
 @test
+@shares_cluster
 def sync_from_the_cluster(t):
     cluster = t.cluster(storages=2)
     plant(cluster, TREE)

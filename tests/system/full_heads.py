@@ -4,8 +4,10 @@ import subprocess
 import time
 
 from loop_disk import LoopDisk
-from support import (MIB, Failed, Skipped, check, check_equal, make_bytes, test, wait_until,
-                     write_bytes)
+from marks import about_failures, separate_daemons, shows, without_packer
+from support import MIB, Failed, check, check_equal, make_bytes, test, wait_until, write_bytes
+
+without_packer.whole_file(__name__)
 
 SETTINGS = "[head]\nraft-log-kept = 4M\n"  # so that the table is written soon
 DISK = 640 * MIB
@@ -62,19 +64,15 @@ def check_full_and_back(t, heads, kind, full):
         said = run.err
     check("no space" in said, f"changes are not refused: {said}")
     check(any(name in said for name in full), f"the error names no disk: {said}")
+    # Removals give space back, so the status comes first.
+    wait_until(lambda: all(named_full(cluster, name) for name in full), f"the status names {full}")
+    check("% full" in cluster.ctl("cluster", "status").out, "the status does not warn")
     # What has to go on, for longer than any reserve of a second would last.
     for number in range(20):
         check_equal(cluster.get_bytes("/kept"), b"read me", "what is read")
         run = cluster.begin("rm", "/spare" if number == 0 else f"/many/file-{number}")
         check(run.wait() in (0, 3), f"a removal: {run.err}")
     check_equal(pids_of(cluster), pids, "the processes")
-
-    def is_named_when_full(name):
-        disks[name].fill(left=0)  # the head has given space back meanwhile
-        return named_full(cluster, name)
-    for name in full:
-        wait_until(lambda: is_named_when_full(name), f"the status names {name}")
-    check("% full" in cluster.ctl("cluster", "status").out, "the status does not warn")
     for name in full:
         disks[name].clear()
     began = time.monotonic()
@@ -88,31 +86,38 @@ def check_full_and_back(t, heads, kind, full):
 
 
 @test
+@separate_daemons
 def all_heads_are_full_and_have_room_again_on_ext4(t):
     check_full_and_back(t, 3, "ext4", ["head-1", "head-2", "head-3"])
 
 
 @test
+@separate_daemons
 def the_only_head_is_full_and_has_room_again_on_tmpfs(t):
     check_full_and_back(t, 1, "tmpfs", ["head-1"])
 
 
 @test
+@separate_daemons
 def the_only_head_is_full_and_has_room_again_on_xfs(t):
     check_full_and_back(t, 1, "xfs", ["head-1"])
 
 
 @test
+@separate_daemons
 def the_only_head_is_full_and_has_room_again_on_btrfs(t):
     check_full_and_back(t, 1, "btrfs", ["head-1"])
 
 
 @test
+@separate_daemons
 def two_of_three_heads_are_full(t):
     check_full_and_back(t, 3, "ext4", ["head-1", "head-2"])
 
 
 @test
+@shows("deploy/recovery.md")
+@separate_daemons
 def one_full_head_stops_nothing_and_leads_no_more(t):
     disks, prepare = small_disks(t, 3)
     cluster = t.cluster(prepare=prepare, heads=3, storages=1, replicas=1, settings=SETTINGS)
@@ -131,6 +136,7 @@ def one_full_head_stops_nothing_and_leads_no_more(t):
 
 
 @test
+@about_failures
 def a_start_on_a_full_disk_says_why_it_cannot(t):
     disks, prepare = small_disks(t, 1)
     cluster = t.cluster(prepare=prepare, heads=1, storages=1, replicas=1)
@@ -140,10 +146,11 @@ def a_start_on_a_full_disk_says_why_it_cannot(t):
     disks["head-1"].fill(left=0)
     try:
         cluster.start("head-1")
-        raise Skipped("there was room after all")
     except Failed as failure:
         check("free space there" in str(failure), f"it says {failure}")
         check("head-1" in str(failure), f"it says {failure}")
+    else:
+        raise Failed("the head starts on a full disk without its reserve")
     disks["head-1"].clear()
     cluster.start("head-1")
     check_equal(cluster.get_bytes("/kept"), b"read me", "what is read")

@@ -9,12 +9,15 @@ import time
 import urllib.parse
 
 from gateway_client import Browser, answers_counted, log_in_administrator
+from marks import keeps_history, separate_daemons, shows
 from people import GOOD_PASSWORD
 from support import (MIB, ROOT, Run, Skipped, check, check_equal, make_bytes, read_bytes, test,
                      wait_until)
 
 
 @test
+@shows("deploy/rest.md")
+@keeps_history
 def files_come_and_go_over_http(t):
     cluster = t.cluster(storages=2, gateways=1, secure=True)
     admin = log_in_administrator(cluster)
@@ -154,6 +157,7 @@ TARGETS = {"get /share/{link}": "/health/live",
 
 
 @test
+@keeps_history
 def the_description_of_the_interface_is_what_answers(t):
     cluster = t.cluster(storages=1, replicas=1, gateways=1, agents=1, secure=True)
     admin = log_in_administrator(cluster)
@@ -190,6 +194,7 @@ def the_description_of_the_interface_is_what_answers(t):
 
 
 @test
+@separate_daemons
 def with_a_certificate_the_gateway_speaks_https(t):
     key, certificate = t.path("key.pem"), t.path("certificate.pem")
     subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=zdfs",
@@ -207,6 +212,7 @@ def with_a_certificate_the_gateway_speaks_https(t):
 
 
 @test
+@separate_daemons
 def a_second_gateway_at_an_address_says_that_it_is_taken(t):
     cluster = t.cluster(storages=1, replicas=1, gateways=1)
     command = [os.path.join(t.bin, "dfsd"), "gateway", "--config",
@@ -237,6 +243,7 @@ def the_metrics_count_reads_and_changes_of_heads_and_nodes(t):
 
 
 @test
+@shows("deploy/monitoring.md")
 def the_metrics_are_those_that_monitoring_asks_for(t):
     cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True)
     admin = log_in_administrator(cluster)

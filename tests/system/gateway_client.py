@@ -15,7 +15,7 @@ SECONDS = 30
 
 def address_of(cluster, name="gateway-1"):
     """(scheme, host, port) as the gateway itself says."""
-    line = read_bytes(os.path.join(cluster.directory, "run", name + ".ready")).decode()
+    line = cluster.ready_line(name)
     scheme, host, port = re.search(r"(https?)://([\d.]+):(\d+)", line).groups()
     return scheme, host, int(port)
 

@@ -5,6 +5,7 @@ import threading
 import time
 
 from gateway_client import Browser, log_in_administrator
+from marks import about_failures, keeps_history, separate_daemons
 from support import MIB, alone, check, check_equal, make_bytes, status_field, test, wait_until
 
 CONNECTIONS = 1000
@@ -21,6 +22,7 @@ def sent_slowly(content, pause, at_half):
 
 
 @test
+@about_failures
 def uploads_and_downloads_outlive_a_head_and_a_node(t):
     cluster = t.cluster(storages=3, heads=3, gateways=1, secure=True)
     admin = log_in_administrator(cluster)
@@ -36,6 +38,8 @@ def uploads_and_downloads_outlive_a_head_and_a_node(t):
 
 
 @test
+@about_failures
+@keeps_history
 def the_feed_misses_nothing_when_the_leader_changes(t):
     cluster = t.cluster(storages=1, heads=3, replicas=1, gateways=1, secure=True)
     admin = log_in_administrator(cluster)
@@ -93,6 +97,7 @@ def a_thousand_idle_connections_and_a_reader_who_stopped_harm_nobody(t):
 
 @test
 @alone
+@separate_daemons
 def many_transfers_at_once_need_little_memory(t):
     cluster = t.cluster(storages=2, gateways=1, secure=True)
     admin = log_in_administrator(cluster)

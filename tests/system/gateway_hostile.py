@@ -4,6 +4,7 @@ import socket
 import time
 
 from gateway_client import log_in_administrator, say
+from marks import separate_daemons
 from support import Failed, check, check_equal, status_field, test
 
 CLOSED = 0  # the connection ended without an answer
@@ -127,6 +128,7 @@ def slow(attacks):
 
 
 @test
+@separate_daemons
 def the_gateway_refuses_what_is_hostile(t):
     cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True,
                         settings="[gateway]\nidle-timeout = \"3s\"\n")

@@ -2,6 +2,7 @@
 import http.client
 
 from gateway_client import SECONDS, Browser, basic
+from marks import shows
 from people import GOOD_PASSWORD, add_user, administrator, ticket_of
 from support import check, check_equal, test, write_bytes
 from webdav import run
@@ -19,6 +20,7 @@ def look(browser, user, password, wanted=None):
 
 
 @test
+@shows("deploy/security.md")
 def wrong_passwords_of_one_client_keep_nobody_else_out(t):
     cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True)
     admin = administrator(cluster)

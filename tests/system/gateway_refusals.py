@@ -7,10 +7,13 @@ import time
 import urllib.parse
 
 from gateway_client import Browser, basic, log_in_administrator
+from marks import about_failures
 from people import administrator
 from s3_client import element, revoke, s3_cluster, s3_of
 from support import ROOT, check, check_equal, read_bytes, test
 from webdav import LOCK
+
+about_failures.whole_file(__name__)
 
 INSIDE, OUTSIDE = "/s3/box/in", "/s3/box/out"
 # These answer everybody.

@@ -9,9 +9,10 @@ import urllib.parse
 import zipfile
 
 from gateway_client import Browser, address_of, answers_counted, basic, log_in_administrator
+from marks import about_failures, keeps_history, release, separate_daemons, shows
 from people import GOOD_PASSWORD
 from repair import SETTINGS_OF_A_SHORT_PAST
-from support import MIB, Skipped, check, check_equal, make_bytes, read_bytes, test, wait_until
+from support import MIB, check, check_equal, make_bytes, read_bytes, test, wait_until
 
 
 def with_users(t, *names, **options):
@@ -42,6 +43,9 @@ def unpacked(archive):
 
 
 @test
+@shows("deploy/console.md")
+@about_failures
+@keeps_history
 def a_short_link_opens_one_tree_and_tells_nothing_else(t):
     cluster, admin, ada = with_users(t, "ada")
     put(ada, "/home/ada/secret", b"secret")
@@ -85,6 +89,7 @@ def a_short_link_opens_one_tree_and_tells_nothing_else(t):
 
 
 @test
+@keeps_history
 def a_link_with_a_ticket_shows_no_more_than_a_short_one(t):
     cluster, _, ada = with_users(t, "ada")
     put(ada, "/home/ada/secret", b"secret")
@@ -113,6 +118,7 @@ def a_link_with_a_ticket_shows_no_more_than_a_short_one(t):
 
 
 @test
+@shows("deploy/console.md")
 def users_share_trees_with_each_other(t):
     _, _, ada, ben = with_users(t, "ada", "ben")
     plan = "/home/ada/team/plan.txt"
@@ -217,9 +223,9 @@ def folders_and_selections_come_as_zip(t):
 
 
 @test
+@release
+@separate_daemons
 def a_zip_has_large_files_and_many_names(t):
-    if not t.full:
-        raise Skipped("needs --full")
     cluster = t.cluster(storages=1, replicas=1, gateways=1)
     os.makedirs(t.path("big/z"))
     for number in range(66_000):
@@ -247,6 +253,8 @@ def trash_of(person):
 
 
 @test
+@shows("deploy/console.md")
+@keeps_history
 def the_trash_has_what_can_come_back(t):
     _, _, ada, ben = with_users(t, "ada", "ben")
     names = ["/home/ada/tree/deep/a", "/home/ada/tree/b", "/home/ada/again", "/home/ada/gone"]
@@ -271,6 +279,7 @@ def the_trash_has_what_can_come_back(t):
 
 
 @test
+@keeps_history
 def the_trash_ends_where_the_history_ends(t):
     _, _, ada = with_users(t, "ada", settings=SETTINGS_OF_A_SHORT_PAST)
     for number in range(120):
@@ -287,6 +296,7 @@ def activity_of(person, **query):
 
 
 @test
+@keeps_history
 def trash_and_activity_do_not_read_what_others_did(t):
     _, admin, ada, ben = with_users(t, "ada", "ben")
     put(ada, "/home/ada/letter", b"text")

@@ -3,7 +3,7 @@ import socket
 import subprocess
 
 from gateway_client import Browser, address_of, log_in_administrator
-from marks import mostly_waits
+from marks import about_failures, keeps_history, mostly_waits, separate_daemons, shows
 from people import GOOD_PASSWORD, add_user, administrator
 from support import MIB, check, check_equal, make_bytes, test, wait_until, write_bytes
 
@@ -26,6 +26,9 @@ def offset_of(person, url):
 
 
 @test
+@shows("deploy/console.md")
+@about_failures
+@keeps_history
 def an_upload_goes_on_after_its_gateway_died(t):
     cluster = t.cluster(storages=2, gateways=1, secure=True)
     admin = log_in_administrator(cluster)
@@ -83,6 +86,7 @@ def an_upload_is_complete_only_when_it_has_its_name(t):
 
 @test
 @mostly_waits
+@separate_daemons
 def a_cookie_follows_its_ticket_and_ends_with_the_log_out(t):
     cluster = t.cluster(storages=1, replicas=1, gateways=2, secure=True,
                         settings='[head]\nticket-lasts = "10s"\n')
@@ -100,6 +104,7 @@ def a_cookie_follows_its_ticket_and_ends_with_the_log_out(t):
 
 @test
 @mostly_waits
+@about_failures
 def a_log_out_removes_the_cookie_even_if_no_head_answers(t):
     cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True)
     admin = log_in_administrator(cluster)

@@ -1,6 +1,7 @@
 """What writers give a file besides its content, as the heads keep it."""
 from typing import Any
 
+from marks import about_failures, keeps_history
 from python_client import module, refusal
 from support import brokers_of, check_equal, test, wait_until
 
@@ -18,6 +19,8 @@ def small_file(path: str, mode: int, **given: Any) -> dict[str, Any]:
 
 
 @test
+@about_failures
+@keeps_history
 def heads_keep_modes_and_times_to_the_nanosecond(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1, secure=False)
     zdfs = module()

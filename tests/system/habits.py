@@ -5,14 +5,17 @@ import shlex
 import shutil
 import subprocess
 
+from context import Context
+from marks import keeps_history, shares_cluster
 from shell import shell
-from support import Context, check, check_equal, test, write_bytes
+from support import check, check_equal, test, write_bytes
 from terminal import CTRL_C, Terminal
 
 USAGE = 2
 
 
 @test
+@shares_cluster
 def flags_of_ls_find_and_chmod(t: Context) -> None:
     cluster = t.cluster(storages=1)
     cluster.ctl("mkdir", "-pv", "/a/empty")
@@ -78,6 +81,7 @@ def one_entry_leaves_an_access_list(t: Context) -> None:
 
 
 @test
+@keeps_history
 def cron_sends_no_mail_and_a_pipe_that_closes_is_no_failure(t: Context) -> None:
     cluster = t.cluster(storages=1)
     cluster.put_bytes(b"content\n", "/f")
@@ -122,6 +126,7 @@ def cron_sends_no_mail_and_a_pipe_that_closes_is_no_failure(t: Context) -> None:
 
 
 @test
+@shares_cluster
 def ctrl_c_at_an_empty_prompt_keeps_the_shell(t: Context) -> None:
     cluster = t.cluster(storages=1)
     terminal = shell(cluster)
@@ -134,6 +139,7 @@ def ctrl_c_at_an_empty_prompt_keeps_the_shell(t: Context) -> None:
 
 
 @test
+@keeps_history
 def man_shows_a_page_and_zdfs_marks_a_path(t: Context) -> None:
     cluster = t.cluster(storages=1)
     for words in (["ls"], ["cluster", "status"], []):
@@ -152,6 +158,7 @@ def man_shows_a_page_and_zdfs_marks_a_path(t: Context) -> None:
 
 
 @test
+@shares_cluster
 def a_variable_that_is_not_set_is_no_path(t: Context) -> None:
     cluster = t.cluster(storages=1)
     cluster.ctl("mkdir", "/d")
@@ -166,6 +173,7 @@ def a_variable_that_is_not_set_is_no_path(t: Context) -> None:
 
 
 @test
+@shares_cluster
 def a_file_is_put_from_a_directory_that_is_gone(t: Context) -> None:
     cluster = t.cluster(storages=1)
     write_bytes(t.path("file"), b"content")
@@ -180,6 +188,7 @@ def a_file_is_put_from_a_directory_that_is_gone(t: Context) -> None:
 
 
 @test
+@shares_cluster
 def find_never_lists_what_was_to_be_left_out(t: Context) -> None:
     cluster = t.cluster(storages=1)
     cluster.ctl("mkdir", "/d")
@@ -196,6 +205,7 @@ def find_never_lists_what_was_to_be_left_out(t: Context) -> None:
 
 
 @test
+@shares_cluster
 def files_of_one_name_do_not_replace_each_other(t: Context) -> None:
     cluster = t.cluster(storages=1)
     cluster.ctl("mkdir", "-p", "/all")

@@ -5,9 +5,12 @@ import os
 
 from load import Load
 from loop_disk import LoopDisk
+from marks import about_failures, keeps_history, separate_daemons, shows, without_packer
 from mounting import Mount
 from support import (MIB, Failed, check, check_equal, flip_in, is_alive, make_bytes, read_bytes,
                      test, wait_until, write_bytes)
+
+without_packer.whole_file(__name__)
 
 SMALL = 60_000  # a mount gives such a file to the heads
 NO_CACHE = "cache-size=0"
@@ -69,6 +72,8 @@ def takes_changes(cluster):
 
 
 @test
+@about_failures
+@keeps_history
 def a_head_gives_back_the_space_of_every_second_small_file_and_then_of_all(t):
     cluster = t.cluster(storages=1, replicas=1, settings="[head]\ntable-memory = 8M\n")
     mount = Mount(cluster, NO_CACHE)
@@ -85,6 +90,8 @@ def a_head_gives_back_the_space_of_every_second_small_file_and_then_of_all(t):
 
 
 @test
+@about_failures
+@keeps_history
 def the_smallest_head_fills_up_says_so_in_df_and_removals_make_room(t):
     cluster, _ = on_own_disk(t, 48 * MIB)
     mount = Mount(cluster, NO_CACHE)
@@ -106,6 +113,8 @@ def the_smallest_head_fills_up_says_so_in_df_and_removals_make_room(t):
 
 
 @test
+@about_failures
+@keeps_history
 def a_head_whose_disk_others_have_filled_starts_removes_and_gives_space_back(t):
     cluster, disk = on_own_disk(t, 128 * MIB)
     count = write_files(Mount(cluster, NO_CACHE), 600, ("a", "b", "b"))
@@ -123,6 +132,7 @@ def a_head_whose_disk_others_have_filled_starts_removes_and_gives_space_back(t):
 
 
 @test
+@separate_daemons
 def a_new_head_refuses_a_disk_that_is_too_small(t):
     try:
         on_own_disk(t, 32 * MIB)
@@ -133,6 +143,7 @@ def a_new_head_refuses_a_disk_that_is_too_small(t):
 
 
 @test
+@about_failures
 def a_head_on_a_mount_point_catches_up_by_a_snapshot_under_load(t):
     cluster, _ = on_own_disk(t, 256 * MIB, "head-3", heads=3,
                              settings="[head]\nraft-log-kept = 4M\n")
@@ -190,6 +201,8 @@ def check_mended(cluster, name, content):
 
 
 @test
+@shows("deploy/recovery.md")
+@separate_daemons
 def a_leader_whose_table_has_rotted_hands_over_and_fetches_a_good_one(t):
     cluster, content = with_files_on_disk(t, 3)
     leader = cluster.leader()
@@ -202,6 +215,8 @@ def a_leader_whose_table_has_rotted_hands_over_and_fetches_a_good_one(t):
 
 
 @test
+@separate_daemons
+@keeps_history
 def a_head_that_cannot_apply_a_change_to_its_rotted_table_fetches_a_good_one(t):
     cluster, content = with_files_on_disk(t, 3)
     leader = cluster.leader()
@@ -212,6 +227,7 @@ def a_head_that_cannot_apply_a_change_to_its_rotted_table_fetches_a_good_one(t):
 
 
 @test
+@separate_daemons
 def the_scrub_finds_rot_in_the_table_of_a_follower(t):
     cluster, content = with_files_on_disk(t, 3, 'scrub-period = "1s"\n')
     follower = "head-2" if cluster.leader() != "head-2" else "head-3"
@@ -220,6 +236,7 @@ def the_scrub_finds_rot_in_the_table_of_a_follower(t):
 
 
 @test
+@about_failures
 def a_head_whose_table_does_not_open_fetches_a_good_one(t):
     cluster, content = with_files_on_disk(t, 3)
     cluster.stop("head-2")
@@ -230,6 +247,7 @@ def a_head_whose_table_does_not_open_fetches_a_good_one(t):
 
 
 @test
+@separate_daemons
 def the_only_head_reports_rot_serves_the_rest_and_ends_when_it_cannot_go_on(t):
     cluster, content = with_files_on_disk(t, 1, 'scrub-period = "1s"\n')
     pid = cluster.pid("head-1")
@@ -244,6 +262,7 @@ def the_only_head_reports_rot_serves_the_rest_and_ends_when_it_cannot_go_on(t):
 
 
 @test
+@separate_daemons
 def a_rotted_table_makes_room_for_the_good_one_on_a_small_disk(t):
     cluster, disk = on_own_disk(t, 64 * MIB, "head-3", heads=3,
                                 settings='[head]\nscrub-period = "1s"\nraft-log-kept = 4M\n')

@@ -2,6 +2,7 @@
 import json
 
 from load import Load
+from marks import about_failures, keeps_history
 from support import Failed, check, check_equal, test, wait_until
 
 LEADER_CHANGES = 10
@@ -79,6 +80,8 @@ def change_leader(cluster, load, number):
 
 
 @test
+@about_failures
+@keeps_history
 def events_come_once_and_in_order_across_ten_leaders(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1)
     resuming = Follower(cluster, 500)
@@ -120,6 +123,8 @@ def check_stream(load, events):
 
 
 @test
+@about_failures
+@keeps_history
 def events_that_are_gone_are_not_passed_over_in_silence(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1, settings="[head]\nevents-kept = 100\n")
     Load(cluster, clients=4, count=3000).finish(stop=False)

@@ -4,7 +4,10 @@ import re
 import shutil
 
 from load import Load
+from marks import about_failures, shows
 from support import Run, brokers_of, check, check_equal, test, wait_until
+
+about_failures.whole_file(__name__)
 
 SNAPSHOTS_SOON = "[head]\nraft-log-kept = 4M\n"
 
@@ -118,6 +121,7 @@ def heads_a_head_of_another_cluster_is_refused(t):
 
 
 @test
+@shows("deploy/machines.md")
 def heads_join_leave_and_hand_over_by_command(t):
     cluster = three_heads(t)
     cluster.put_bytes(b"content", "/file")

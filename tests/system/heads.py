@@ -5,8 +5,10 @@ import time
 
 from checks import quickest
 from load import Load, now, summary_of
-from marks import mostly_waits
-from support import Skipped, alone, check, check_equal, status_field, test
+from marks import about_failures, mostly_waits, release, shows
+from support import alone, check, check_equal, status_field, test
+
+about_failures.whole_file(__name__)
 
 GIB = 1 << 30
 CLIENTS = 16
@@ -85,6 +87,7 @@ def the_leader_is_frozen_under_load(t):
 
 
 @test
+@shows("deploy/semantics.md")
 def a_leader_that_is_stopped_hands_over_first(t):
     cluster = three_heads(t)
     load = Load(cluster, clients=CLIENTS)
@@ -128,6 +131,7 @@ def of_five_heads_any_two_may_be_dead(t):
 
 @test
 @mostly_waits
+@shows("deploy/semantics.md")
 def without_a_majority_only_stale_reads_are_answered(t):
     cluster = three_heads(t, heads=5)
     cluster.ctl("mkdir", "/folder")
@@ -214,9 +218,8 @@ def a_head_is_back_soon_after_many_operations(t):
 
 
 @test
+@release
 def a_million_operations_leave_heads_small(t):
-    if not t.full:
-        raise Skipped("only with --full")
     cluster = three_heads(t)
     load = Load(cluster, clients=64, sessions=4, names=15, reads=0, count=1_000_000)
     load.finish(stop=False, seconds=1800)

@@ -2,9 +2,12 @@
 import datetime
 import time
 
+from marks import keeps_history, separate_daemons, shows
 from repair import SETTINGS_OF_A_SHORT_PAST, fsck
 from support import MIB, check, check_equal, md5_of, read_bytes, test, wait_until
 from terminal import Terminal
+
+keeps_history.whole_file(__name__)
 
 
 def applied(cluster):
@@ -20,6 +23,7 @@ def history(cluster, *arguments):
 
 
 @test
+@separate_daemons
 def files_are_seen_as_they_were(t):
     cluster = t.cluster(storages=2)
     large = [t.source(3 * MIB + number, number, f"large-{number}") for number in (1, 2)]
@@ -69,6 +73,7 @@ def moments_that_make_no_sense_are_refused(t):
 
 
 @test
+@shows("cli/history.md")
 def history_restore_and_undelete(t):
     cluster = t.cluster(storages=2)
     for text in (b"one\n", b"two\n", b"three\n"):

@@ -1,12 +1,15 @@
 """Homes: the cluster makes them, for the user whose name they have."""
 import uuid
 
+from context import Context
 from gateway_client import Browser
+from marks import shows
 from people import DENIED, GOOD_PASSWORD, Person, add_user, administrator
-from support import Context, check, check_equal, test, wait_until
+from support import check, check_equal, test, wait_until
 
 
 @test
+@shows("cli/users.md")
 def nobody_makes_the_home_of_another(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True)
     admin = administrator(cluster)

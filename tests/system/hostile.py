@@ -11,8 +11,10 @@ from hostile_nodes import (attack_blocks, attack_consensus, attack_insides, atta
                            attack_keys, attack_names, attack_news)
 from hostile_tickets import (attack_paths, attack_passwords, attack_roles, attack_tickets,
                              attack_with_a_revoked_ticket, attack_with_tokens)
-from marks import mostly_waits
+from marks import keeps_history, mostly_waits, separate_daemons
 from support import MIB, Failed, alone, check, check_equal, make_bytes, test
+
+separate_daemons.whole_file(__name__)
 
 ATTACKS_MIN = 40
 GROWTH_MIB_MAX = 300
@@ -132,6 +134,7 @@ def finish(t, fort, table, pids, name):
 
 @test
 @mostly_waits
+@keeps_history
 def a_hostile_client_is_refused_counted_and_audited(t):
     fort, table, pids = attack(t, GROUPS)
     names = [name for _, name, _, _ in table.rows]

@@ -6,9 +6,12 @@ applied twice, and no read shows the past.
 import time
 
 from load import Load, now, summary_of
+from marks import about_failures
 from network import HostCluster
 from people import add_user, administrator
 from support import check, check_equal, test, wait_until
+
+about_failures.whole_file(__name__)
 
 CLIENTS = 16
 

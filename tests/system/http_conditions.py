@@ -4,8 +4,10 @@ import re
 import subprocess
 import threading
 
+from context import Context
 from gateway_client import SECONDS, Browser, address_of, log_in_administrator, say
-from support import MIB, Context, check, check_equal, make_bytes, read_bytes, test, write_bytes
+from marks import shares_cluster, shows
+from support import MIB, check, check_equal, make_bytes, read_bytes, test, write_bytes
 
 
 def curl(t: Context, *arguments: str) -> subprocess.CompletedProcess[str]:
@@ -20,6 +22,7 @@ def url_of(cluster, path: str) -> str:
 
 
 @test
+@shares_cluster
 def a_part_of_a_file_does_not_replace_it(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1)
     url = url_of(cluster, "/film")
@@ -34,6 +37,7 @@ def a_part_of_a_file_does_not_replace_it(t: Context) -> None:
 
 
 @test
+@shares_cluster
 def a_download_that_goes_on_never_mixes_versions(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1)
     user = Browser(cluster)
@@ -64,6 +68,8 @@ def a_download_that_goes_on_never_mixes_versions(t: Context) -> None:
 
 
 @test
+@shows("deploy/rest.md")
+@shares_cluster
 def conditions_hold_for_all_methods(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1)
     user = Browser(cluster)
@@ -109,6 +115,8 @@ def conditions_hold_for_all_methods(t: Context) -> None:
 
 
 @test
+@shows("deploy/semantics.md")
+@shares_cluster
 def of_many_who_change_the_same_version_one_does(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1)
     etag = Browser(cluster).api("PUT", "files", "/x", b"0", wanted=201).headers["etag"]
@@ -171,6 +179,7 @@ def answers_have_the_headers_that_http_demands(t: Context) -> None:
 
 
 @test
+@shares_cluster
 def modes_and_times_travel_over_http(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1)
     user = Browser(cluster)
@@ -201,6 +210,7 @@ def modes_and_times_travel_over_http(t: Context) -> None:
 
 
 @test
+@shares_cluster
 def names_that_are_not_utf8_lead_back_over_http(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1)
     user = Browser(cluster)

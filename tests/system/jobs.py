@@ -4,7 +4,7 @@ import re
 
 from cold_data import add_pool, pools_of
 from gateway_client import log_in_administrator
-from marks import mostly_waits
+from marks import about_failures, keeps_history, mostly_waits, shows
 from mounting import Mount
 from packing import packing, packs_of, wait_packed, write_files
 from packs import check_tree
@@ -33,6 +33,9 @@ def takes(cluster, *arguments):
 
 
 @test
+@shows("deploy/jobs.md")
+@about_failures
+@keeps_history
 def no_job_replaces_two_copies_by_one(t):
     cluster = t.cluster(packing(), storages=2)
     files = write_files(t.path("tree"), [50 * KIB] * 20)
@@ -74,6 +77,7 @@ def no_job_replaces_two_copies_by_one(t):
 
 @test
 @mostly_waits
+@keeps_history
 def a_cluster_that_is_full_of_small_files_frees_its_packs(t):
     cluster = t.cluster(packing("1h"), storages=2, settings=nodes_of("40M"))
     files = write_files(t.path("tree"), [100 * KIB] * 10)
@@ -108,6 +112,7 @@ def a_pool_that_takes_no_packs_leaves_room_on_the_heads_for_the_others(t):
 
 @test
 @mostly_waits
+@shows("deploy/jobs.md")
 def a_move_writes_only_what_fits_and_an_aborted_one_leaves_nothing(t):
     cluster = t.cluster(storages=2, settings=nodes_of("40M"))
     add_pool(cluster, "other")
@@ -131,6 +136,7 @@ def a_move_writes_only_what_fits_and_an_aborted_one_leaves_nothing(t):
 
 
 @test
+@keeps_history
 def tasks_and_metrics_tell_what_a_lifecycle_rule_has_deleted(t):
     ada, s3 = box_of(t, settings="[head]\nlifecycle-day = 1s\n")
     cluster = administrator(ada.cluster)

@@ -2,10 +2,13 @@
 import os
 import re
 
+from marks import keeps_history, separate_daemons, shares_cluster, shows
 from support import MIB, check, check_equal, make_bytes, read_bytes, test, write_bytes
 
 
 @test
+@shows("cli/files.md")
+@shares_cluster
 def symbolic_links_lead_there_and_stand_for_themselves(t):
     cluster = t.cluster(storages=2)
     ctl = cluster.ctl
@@ -56,6 +59,7 @@ def symbolic_links_lead_there_and_stand_for_themselves(t):
 
 
 @test
+@shares_cluster
 def links_are_kept_in_trees_and_lead_nobody_out_of_them(t):
     cluster = t.cluster(storages=2)
     ctl = cluster.ctl
@@ -101,6 +105,8 @@ def links_are_kept_in_trees_and_lead_nobody_out_of_them(t):
 
 
 @test
+@separate_daemons
+@keeps_history
 def links_lock_what_they_lead_to_and_belong_to_the_past(t):
     cluster = t.cluster(storages=2)
     ctl = cluster.ctl
@@ -126,6 +132,8 @@ def links_lock_what_they_lead_to_and_belong_to_the_past(t):
 
 
 @test
+@shows("cli/files.md")
+@keeps_history
 def extended_attributes(t):
     cluster = t.cluster(storages=2)
     ctl = cluster.ctl
@@ -160,6 +168,7 @@ def extended_attributes(t):
 
 
 @test
+@shares_cluster
 def appends_at_the_same_time_all_arrive_whole(t):
     cluster = t.cluster(storages=2)
     ctl = cluster.ctl
@@ -184,6 +193,7 @@ def appends_at_the_same_time_all_arrive_whole(t):
 
 
 @test
+@keeps_history
 def trees_are_copied_and_brought_back_through_links(t):
     cluster = t.cluster(storages=1, replicas=1)
     ctl = cluster.ctl
@@ -213,6 +223,7 @@ def trees_are_copied_and_brought_back_through_links(t):
 
 
 @test
+@shares_cluster
 def truncate_cuts_and_fills_with_zeros(t):
     cluster = t.cluster(storages=2)
     ctl = cluster.ctl

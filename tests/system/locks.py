@@ -5,8 +5,10 @@ import re
 import signal
 import time
 
-from marks import mostly_waits
+from marks import about_failures, mostly_waits, shows
 from support import alone, check, check_equal, read_bytes, test, wait_until, write_bytes
+
+about_failures.whole_file(__name__)
 
 LEASE_S = 10
 CLIENTS = 8
@@ -30,6 +32,7 @@ def listed(cluster):
 
 
 @test
+@shows("deploy/semantics.md")
 def a_second_client_waits_sees_who_holds_and_proceeds(t):
     cluster = t.cluster(storages=1, replicas=1)
     source = t.source(3 << 20)

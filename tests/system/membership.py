@@ -1,10 +1,12 @@
 """Who is there: joining, dying, coming back, restarting, standing beside each other."""
 import time
 
+from marks import about_failures, separate_daemons, shows
 from support import (MIB, brokers_of, check, check_equal, make_bytes, md5_of, test, wait_until)
 
 
 @test
+@about_failures
 def the_monitor_knows_the_nodes_and_where_blocks_are(t):
     cluster = t.cluster()
     status = cluster.status()
@@ -38,6 +40,7 @@ def any_number_of_servers_each_block_on_distinct_ones(t):
 
 
 @test
+@about_failures
 def several_groups_each_on_its_nodes_behind_one_address(t):
     cluster = t.cluster(storages=4, replicas=2)
     data = make_bytes(32 * MIB)
@@ -51,6 +54,7 @@ def several_groups_each_on_its_nodes_behind_one_address(t):
 
 
 @test
+@about_failures
 def the_plan_follows_the_servers_alive(t):
     cluster = t.cluster(storages=4, replicas=2, settings="[head]\ndown-after = 1s\n")
     dead = cluster.node_of("storage-2")
@@ -68,6 +72,7 @@ def the_plan_follows_the_servers_alive(t):
 
 
 @test
+@about_failures
 def nodes_join_live_and_die_with_slow_heartbeats(t):
     settings = "[head]\ncheck-interval = 2500ms\ndown-after = 3s\n"
     cluster = t.cluster(storages=3, settings=settings)
@@ -91,6 +96,7 @@ def status_answers(cluster):
 
 
 @test
+@separate_daemons
 def a_server_restarted_at_once_is_the_same_server(t):
     cluster = t.cluster(storages=3, replicas=2)
     before = {n["view"]["host"]: n["view"]["node"] for n in cluster.status()["nodes"]}
@@ -107,6 +113,7 @@ def a_server_restarted_at_once_is_the_same_server(t):
 
 
 @test
+@separate_daemons
 def the_monitor_restarts_at_once_and_has_lost_nothing(t):
     cluster = t.cluster(storages=2)
     wanted = {}
@@ -124,6 +131,7 @@ def the_monitor_restarts_at_once_and_has_lost_nothing(t):
 
 
 @test
+@about_failures
 def everything_survives_a_restart_of_all(t):
     cluster = t.cluster(storages=3, replicas=2)
     source = t.source(40 * MIB + 17)
@@ -144,6 +152,8 @@ def everything_survives_a_restart_of_all(t):
 
 
 @test
+@shows("deploy/README.md")
+@about_failures
 def a_cluster_on_one_machine_by_script(t):
     cluster = t.cluster(storages=2)
     pids = {name: cluster.pid(name) for name in cluster.names}
@@ -173,6 +183,7 @@ def two_clusters_side_by_side(t):
 
 
 @test
+@about_failures
 def heads_3_any_broker_will_do(t):
     cluster = t.cluster(storages=2, heads=3)
     data = make_bytes(3 * MIB)

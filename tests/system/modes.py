@@ -3,6 +3,7 @@ import os
 import shutil
 import subprocess
 
+from marks import separate_daemons, shares_cluster, shows
 from python_client import module
 from support import MIB, brokers_of, check_equal, make_bytes, test, wait_until, write_bytes
 
@@ -12,6 +13,8 @@ def modes_in(cluster, directory):
 
 
 @test
+@shows("cli/files.md")
+@separate_daemons
 def private_files_stay_private_and_scripts_run(t):
     cluster = t.cluster(storages=2)
     ctl = cluster.ctl
@@ -77,6 +80,7 @@ def what_an_access_list_gives_to_one_user_goes_to_no_group(t):
 
 
 @test
+@shares_cluster
 def what_is_replaced_keeps_its_mode_unless_another_is_given(t):
     cluster = t.cluster(storages=2)
     ctl = cluster.ctl
@@ -100,6 +104,7 @@ def what_is_replaced_keeps_its_mode_unless_another_is_given(t):
 
 
 @test
+@shares_cluster
 def modes_that_nobody_chose_give_no_more_than_the_umask_leaves(t):
     """Files of earlier versions, and those of programs that know of no modes."""
     cluster = t.cluster(storages=1, replicas=1, secure=False)
@@ -119,6 +124,7 @@ def modes_that_nobody_chose_give_no_more_than_the_umask_leaves(t):
 
 
 @test
+@shares_cluster
 def the_umask_holds_for_every_command_that_makes_files(t):
     cluster = t.cluster(storages=1)
     write_bytes(t.path("text"), b"text")

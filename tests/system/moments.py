@@ -2,7 +2,9 @@
 import subprocess
 import time
 
-from support import Cluster, Context, check, check_equal, test
+from context import Context
+from marks import keeps_history
+from support import Cluster, check, check_equal, test
 from terminal import Terminal
 
 USAGE = 2
@@ -20,6 +22,7 @@ def two_versions(t: Context) -> tuple[Cluster, str]:
 
 
 @test
+@keeps_history
 def a_snapshot_named_like_a_day_is_what_at_means(t: Context) -> None:
     cluster, day = two_versions(t)
     read = cluster.ctl("cat", "--at", day, "/s/f")
@@ -59,6 +62,7 @@ def what_snapshot_create_advises_works_as_it_is_typed(t: Context) -> None:
 
 
 @test
+@keeps_history
 def one_parser_reads_moments_sizes_and_durations(t: Context) -> None:
     cluster = t.cluster(storages=1)
     cluster.put_bytes(b"x" * 2000, "/f")

@@ -8,6 +8,7 @@ import struct
 import subprocess
 import sys
 
+from marks import separate_daemons, shows
 from mounting import Mount, fails_with, opened, two_mounts
 from support import MIB, Skipped, check, check_equal, make_bytes, read_bytes, test, write_bytes
 
@@ -95,6 +96,7 @@ def mounted_copies_in_the_kernel_get_the_present_size(t):
 
 
 @test
+@separate_daemons
 def mounted_followers_find_appends_where_the_log_put_them(t):
     here, there = two_mounts(t)
     for access in (os.O_WRONLY, os.O_RDWR):
@@ -200,6 +202,7 @@ def mounted_files_that_another_machine_has_cut_get_no_zeros_at_their_end(t):
 
 
 @test
+@shows("cli/mount.md")
 def mounted_content_is_durable_before_any_new_name(t):
     cluster = t.cluster(storages=1, replicas=1)
     mount = Mount(cluster)

@@ -10,6 +10,7 @@ import subprocess
 
 from encrypted import SECRET, encrypted_cluster, found_in, secret_bytes
 from gateway_client import log_in_administrator
+from marks import about_failures, keeps_history, separate_daemons, shows
 from mounting import Mount, as_user, fails_with, need_fuse, opened, token_for_others
 from people import add_user, administrator
 from rebuild import replace_heads
@@ -99,6 +100,8 @@ def random_call(file, content, chance):
 
 
 @test
+@shows("cli/mount.md")
+@keeps_history
 def mounted_writes_anywhere_reach_every_reader(t):
     cluster = small_cluster(t, gateways=1, secure=True)
     cluster.environment.update(DFS_CACHE_SIZE="1G", DFS_CACHE_DIR=t.path("cache"))
@@ -182,6 +185,7 @@ def mounted_quotas_show_in_df_and_each_handle_hears_a_failure_once(t):
 
 
 @test
+@separate_daemons
 def mounted_writes_to_an_encrypted_pool_say_nothing_on_disks(t):
     cluster = encrypted_cluster(t, storages=2)
     mount, content = Mount(cluster), bytearray()
@@ -196,6 +200,8 @@ def mounted_writes_to_an_encrypted_pool_say_nothing_on_disks(t):
 
 
 @test
+@about_failures
+@keeps_history
 def mounted_files_come_back_in_a_rebuild(t):
     cluster = small_cluster(t, secure=False)
     mount, content = Mount(cluster), bytearray()
@@ -262,6 +268,7 @@ def mounted_tickets_can_be_replaced(t):
 
 
 @test
+@shows("cli/mount.md")
 def mounted_and_unmounted_by_commands(t):
     cluster = small_cluster(t)
     mount = Mount(cluster, "defaults", "_netdev", "x-systemd.automount")

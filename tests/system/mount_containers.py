@@ -6,6 +6,7 @@ import signal
 import subprocess
 import time
 
+from marks import about_failures
 from mounting import Mount, children_of, fails_with, need_fuse, opened
 from support import Skipped, check, check_equal, is_alive, read_bytes, test, wait_until, write_bytes
 
@@ -85,6 +86,7 @@ def check_node(t, container):
 
 
 @test
+@about_failures
 def containers_confuse_neither_the_mount_nor_its_keeper(t):
     need_fuse()
     if subprocess.run(["unshare", "--pid", "--fork", "true"], check=False).returncode != 0:

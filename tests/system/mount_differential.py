@@ -2,8 +2,10 @@
 import os
 import sys
 
+from context import Context
+from marks import shows
 from mounting import need_fuse
-from support import ROOT, Context, Failed, test
+from support import ROOT, Failed, test
 
 sys.path.append(os.path.join(ROOT, "tests"))
 from differential.no_space import NoSpace  # noqa: E402
@@ -29,6 +31,7 @@ def run_seeds(t: Context, mode: type[Mode], count: int, write_back: bool = False
 
 
 @test
+@shows("cli/mount.md")
 def random_calls_on_a_mount_give_the_results_of_a_local_folder(t: Context) -> None:
     run_seeds(t, OneMount, 20)
 

@@ -5,15 +5,18 @@ import os
 import re
 import signal
 
-from marks import mostly_waits
+from marks import about_failures, mostly_waits, shows
 from mounting import Mount, fails_with, opened
 from network import HostCluster
 from support import MIB, check, check_equal, make_bytes, read_bytes, test, wait_until, write_bytes
+
+about_failures.whole_file(__name__)
 
 AT_ONCE = fcntl.LOCK_EX | fcntl.LOCK_NB
 
 
 @test
+@shows("cli/mount.md")
 def mounted_on_two_hosts_files_locks_and_appends_agree(t):
     cluster = HostCluster(t)
     one, other = (

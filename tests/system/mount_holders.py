@@ -7,6 +7,7 @@ import shutil
 import stat
 import subprocess
 
+from marks import separate_daemons
 from mounting import Mount, fails_with, opened, token_for_others, two_mounts
 from people import add_user, administrator
 from support import (MIB, Skipped, check, check_equal, make_bytes, read_bytes, test, wait_until,
@@ -87,6 +88,7 @@ def mounted_writes_to_replaced_content_fail_right_after_the_put(t):
 
 
 @test
+@separate_daemons
 def mounted_tail_follows_a_name_through_a_put(t):
     cluster = t.cluster(storages=1, replicas=1)
     mount = Mount(cluster)
@@ -100,6 +102,7 @@ def mounted_tail_follows_a_name_through_a_put(t):
 
 
 @test
+@separate_daemons
 def mounted_followers_see_what_dfsctl_appends(t):
     cluster = t.cluster(storages=1, replicas=1)
     mount = Mount(cluster, "attributes-last=0")

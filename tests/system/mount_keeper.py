@@ -13,7 +13,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import keeper_work
-from marks import mostly_waits
+from marks import about_failures, mostly_waits, release, shows
 from mounting import Mount, fails_with, need_fuse, opened, token_for_others
 from support import (ROOT, Failed, Skipped, check, check_equal, is_alive, read_bytes, test,
                      wait_until, write_bytes)
@@ -21,6 +21,8 @@ from support import (ROOT, Failed, Skipped, check, check_equal, is_alive, read_b
 sys.path.append(os.path.join(ROOT, "tests"))
 from differential.one_mount import OneMount  # noqa: E402
 from differential.runner import Runner  # noqa: E402
+
+about_failures.whole_file(__name__)
 
 MODES = {"default": [], "write-back": ["write-back"]}
 SECONDS = 300
@@ -100,6 +102,7 @@ class Work:
 
 
 @test
+@shows("cli/mount.md")
 def programs_notice_neither_kills_nor_upgrades_of_the_worker(t):
     cluster, program = small_cluster(t, secure=True), own_program(t)
     kills = FULL_KILLS if t.full else 4
@@ -346,15 +349,12 @@ def a_mount_survives_a_bad_program_and_four_crashes_but_not_five(t):
     write_bytes(mount / "f", b"kept")
     install(program, read_bytes("/bin/false"))
     wait_until(lambda: mount.listed()["status"]["restarts"] >= 2, "the earlier program", SECONDS)
-    begun = time.monotonic()
     for _ in range(4):
         check_equal(read_bytes(mount / "f"), b"kept", "the file")
         end_worker(mount, signal.SIGUSR2)
     check_equal(read_bytes(mount / "f"), b"kept", "the file after four crashes")
     os.kill(mount.pid, signal.SIGUSR2)
-    wait_until(lambda: not is_alive(mount.keeper) or time.monotonic() - begun > 60, "the end", 90)
-    if is_alive(mount.keeper):
-        raise Skipped("the machine is too slow for five crashes in a minute")
+    wait_until(lambda: not is_alive(mount.keeper), "the end after five crashes", SECONDS)
     check_equal(mount.listed()["state"], "dead", "the state")
 
 
@@ -381,8 +381,8 @@ def torment(t, mount, program, work):
 
 
 def torment_script(t, needed, script):
-    if not t.full or not shutil.which(needed):
-        raise Skipped(f"needs --full and {needed}")
+    if not shutil.which(needed):
+        raise Skipped(f"needs {needed}")
     cluster, program = t.cluster(heads=3, storages=3, secure=True), own_program(t)
     for options in MODES.values():
         mount = Mount(cluster, token_for_others(cluster), *options, program=program)
@@ -392,6 +392,7 @@ def torment_script(t, needed, script):
 
 
 @test
+@release
 def fio_verifies_while_the_worker_is_killed(t):
     torment_script(t, "fio", """fio --size=24M --verify=crc32c --verify_fatal=1 \
         --verify_state_save=0 --fallocate=none --name=stream --rw=write --bs=1m \
@@ -401,6 +402,7 @@ def fio_verifies_while_the_worker_is_killed(t):
 
 
 @test
+@release
 def a_build_succeeds_while_the_worker_is_killed(t):
     torment_script(t, "cmake", r"""
         for n in $(seq 24); do
@@ -420,10 +422,9 @@ def a_build_succeeds_while_the_worker_is_killed(t):
 
 
 @test
+@release
 def random_calls_give_the_same_results_while_the_worker_is_killed(t):
     need_fuse()
-    if not t.full:
-        raise Skipped("needs --full")
     program = own_program(t)
     for options in MODES.values():
         mode = OneMount(t, *options, program=program)

@@ -1,10 +1,11 @@
-"""What kernels do differently. deploy/test.sh runs this file under Linux 6.1 too. Each process is
-slow to start there, so all checks share one cluster."""
+"""What kernels do differently. deploy/test.sh --deep runs this file under Linux 6.1 too. Each
+process is slow to start there, so all checks share one cluster."""
 import fcntl
 import os
 import struct
 import sys
 
+from marks import separate_daemons
 from mounting import need_fuse, opened
 from support import ROOT, Failed, check, check_equal, read_bytes, test, write_bytes
 
@@ -67,6 +68,7 @@ def check_append_to_privileged_program(mount, _):
 
 
 @test
+@separate_daemons
 def pages_and_random_calls_are_right_on_this_kernel(t):
     need_fuse()
     cluster = t.cluster(storages=1, replicas=1, settings=PATIENT_HEADS)

@@ -9,7 +9,7 @@ import stat
 from gateway_client import log_in_administrator
 from leasing import (ATTEMPTS, GIT, LONG_SESSIONS, check_count, check_entries, counter, earn_lease,
                      has_lease, leases_of, make_repository, make_tree, requests_for, small_cluster)
-from marks import mostly_waits
+from marks import about_failures, mostly_waits, shows
 from mounting import Mount, as_user, fails_with, opened, token_for_others
 from people import add_user, administrator
 from s3_client import metric
@@ -162,6 +162,7 @@ def an_open_file_of_an_exact_mount_shows_each_commit_at_once(t):
 
 
 @test
+@shows("cli/mount.md")
 def an_exact_mount_sees_each_change_at_once(t):
     cluster = small_cluster(t)
     exact = Mount(cluster, "attributes-last=0")
@@ -212,6 +213,7 @@ def a_loop_that_removes_while_it_reads_a_directory_skips_no_name(t):
 
 @test
 @mostly_waits
+@about_failures
 def a_frozen_holder_of_several_leases_delays_others_once(t):
     cluster = small_cluster(t, settings=LONG_SESSIONS)
     holder, other = Mount(cluster), Mount(cluster, "leases=off")
@@ -268,6 +270,7 @@ def locks_that_a_mount_keeps_exclude_other_mounts(t):
 
 @test
 @mostly_waits
+@about_failures
 def a_frozen_mount_keeps_the_lock_that_its_program_holds(t):
     cluster = small_cluster(t, settings=LONG_SESSIONS)
     other = Mount(cluster)
@@ -286,6 +289,7 @@ def a_frozen_mount_keeps_the_lock_that_its_program_holds(t):
 
 @test
 @mostly_waits
+@about_failures
 def the_kept_lock_of_a_frozen_mount_ends_with_its_session(t):
     cluster = small_cluster(t, settings="[head]\nmount-lease = 5s\n")
     holder, other = Mount(cluster), Mount(cluster)

@@ -6,11 +6,13 @@ import signal
 import stat
 
 from leasing import ATTEMPTS, LONG_SESSIONS, counter, small_cluster, status_of
-from marks import mostly_waits
+from marks import about_failures, mostly_waits, shows
 from mounting import Mount, as_user, fails_with, opened, token_for_others
 from s3_client import s3_cluster
 from support import (Failed, check, check_equal, make_bytes, read_bytes, test, wait_until,
                      write_bytes)
+
+about_failures.whole_file(__name__)
 
 WRITE_BACK = "write-back"
 
@@ -35,6 +37,7 @@ def mount_with_a_refused_change(cluster):
 
 @test
 @mostly_waits
+@shows("cli/mount.md")
 def a_refusal_costs_only_the_changes_that_depend_on_it_and_their_bytes_are_saved(t):
     cluster = small_cluster(t, settings=LONG_SESSIONS)
     mount, name = mount_with_a_refused_change(cluster)

@@ -5,6 +5,7 @@ import shlex
 import signal
 import subprocess
 
+from marks import about_failures
 from mounting import Mount, as_user, fails_with, need_fuse, token_for_others
 from people import add_user, administrator
 from support import (Run, Skipped, check, check_equal, is_alive, read_bytes, status_field, test,
@@ -224,6 +225,7 @@ def end_old_mount(machine, uid, how, newer):
 
 
 @test
+@about_failures
 def the_end_of_a_mount_process_unmounts_only_its_own_mount(t):
     machine = Machine(t)
     for uid in (0, NOBODY):

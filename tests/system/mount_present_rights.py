@@ -4,6 +4,7 @@ import os
 import shutil
 
 from leasing import check_count, earn_lease, requests_for, small_cluster
+from marks import shows
 from mounting import Mount, as_user, fails_with
 from support import check_equal, read_bytes, test, write_bytes
 
@@ -103,6 +104,7 @@ def check_rights_that_no_request_tells(mount, top):
 
 
 @test
+@shows("cli/mount.md")
 def a_mount_for_all_users_judges_by_present_rights(t):
     cluster = small_cluster(t)
     other = Mount(cluster, "leases=off", "attributes-last=0")

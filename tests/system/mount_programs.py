@@ -8,8 +8,11 @@ import random
 import shutil
 import sqlite3
 
+from marks import about_failures, keeps_history, release
 from mounting import Mount, token_for_others
 from support import MIB, Skipped, check, check_equal, test, wait_until, write_bytes
+
+about_failures.whole_file(__name__)
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 SECONDS_MAX = 3600
@@ -32,9 +35,9 @@ def work(mount, script, sign):
     return run.finish(seconds=SECONDS_MAX)
 
 
-def need_full(t, program):
-    if not t.full or not shutil.which(program):
-        raise Skipped(f"needs --full and {os.path.basename(program)}")
+def need(program):
+    if not shutil.which(program):
+        raise Skipped(f"needs {os.path.basename(program)}")
 
 
 def make_sources(top, count):
@@ -127,9 +130,11 @@ def mounted_fio_verifies_after_a_kill(t):
 
 
 @test
+@release
+@keeps_history
 def mounted_postgresql_recovers(t):
     programs = max(glob.glob("/usr/lib/postgresql/*/bin"), default="")
-    need_full(t, f"{programs}/pgbench")
+    need(f"{programs}/pgbench")
     mount = mounted(t)
     script = write_bytes(mount / "script", f"""set -e
         export PATH={programs}:$PATH PGDATA=$PWD/data PGHOST=$PWD PGDATABASE=postgres
@@ -147,21 +152,24 @@ def mounted_postgresql_recovers(t):
 
 
 @test
+@release
 def mounted_dbench(t):
-    need_full(t, "dbench")
+    need("dbench")
     t.note(work(mounted(t), "dbench -t 60 -D . 8", "clients").out.strip().splitlines()[-1])
 
 
 @test
+@release
 def mounted_stress_ng(t):
-    need_full(t, "stress-ng")
+    need("stress-ng")
     work(mounted(t), "mkdir s; for each in filename dentry dir link rename; do "
          "stress-ng --temp-path s --verify -t 60 --$each 1; done", "s")
 
 
 @test
+@release
 def mounted_build_of_this_project(t):
-    need_full(t, "cmake")
+    need("cmake")
     work(mounted(t), f"""git clone -q {ROOT} zdfs; cd zdfs; cmake --preset release
         cmake --build --preset release --target dfsctl; build/release/bin/dfsctl --version""",
          "zdfs/build/release/.ninja_log")

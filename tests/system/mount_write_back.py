@@ -7,12 +7,12 @@ import random
 from encrypted import SECRET, found_in
 from leasing import (ATTEMPTS, GIT, LONG_SESSIONS, attributes_in, check_entries, counter,
                      make_repository, make_tree, small_cluster, status_of)
-from marks import mostly_waits
+from marks import about_failures, keeps_history, mostly_waits, release, separate_daemons, shows
 from mounting import Mount, fails_with, opened, token_for_others
 from people import administrator
 from s3_client import s3_cluster, s3_of
-from support import (MIB, Failed, Skipped, check, check_equal, make_bytes, read_bytes,
-                     status_field, test, wait_until, write_bytes)
+from support import (MIB, Failed, check, check_equal, make_bytes, read_bytes, status_field, test,
+                     wait_until, write_bytes)
 
 WRITE_BACK = "write-back"
 
@@ -69,6 +69,8 @@ def queue_changes(mount, name):
 
 
 @test
+@separate_daemons
+@keeps_history
 def each_door_sees_queued_changes_at_once(t):
     cluster = s3_cluster(t)
     s3, token = s3_of(administrator(cluster)), token_for_others(cluster)
@@ -99,6 +101,8 @@ def each_door_sees_queued_changes_at_once(t):
 
 
 @test
+@shows("cli/mount.md")
+@about_failures
 def umount_fsync_and_sync_commit_the_queue(t):
     cluster = small_cluster(t)
 
@@ -134,6 +138,7 @@ def umount_fsync_and_sync_commit_the_queue(t):
 
 @test
 @mostly_waits
+@about_failures
 def a_lost_overwrite_leaves_the_old_content_also_while_a_program_reads_the_file(t):
     cluster = small_cluster(t, settings=LONG_SESSIONS)
     other = Mount(cluster, "leases=off")
@@ -180,6 +185,7 @@ def state_of_f(directory):
 
 @test
 @mostly_waits
+@about_failures
 def a_queue_that_arrives_late_undoes_no_change_of_others(t):
     """A batch that leaves before its mount freezes proves nothing, but it fails nothing either."""
     cluster = small_cluster(t, settings=LONG_SESSIONS)
@@ -247,6 +253,7 @@ def write_back_reports_a_full_quota_at_the_call_and_loses_nothing(t):
 
 
 @test
+@separate_daemons
 def write_back_into_an_encrypted_pool_leaves_no_clear_bytes(t):
     cluster = small_cluster(t)
     cluster.ctl("pool", "create", "safe", "--replicas", "1", "--encrypted")
@@ -324,8 +331,7 @@ def write_back_keeps_all_names_of_a_tree_that_exceeds_its_memory(t):
 
 
 @test
+@release
 def a_million_files_fit_in_the_memory_of_a_mount(t):
-    if not t.full:
-        raise Skipped("needs --full")
     peak = make_and_find(t, 1000, 1000)
     check(peak <= 256, f"the mount needed {peak} MiB")

@@ -6,7 +6,9 @@ import shutil
 import subprocess
 
 from addresses import free_port
-from support import ROOT, Context, Run, Skipped, check, check_equal, read_bytes, test, wait_until
+from context import Context
+from marks import separate_daemons
+from support import ROOT, Run, Skipped, check, check_equal, read_bytes, test, wait_until
 
 
 class Disk:
@@ -41,6 +43,7 @@ def is_ready(run: Run) -> bool:
 
 
 @test
+@separate_daemons
 def a_disk_that_is_not_mounted_is_no_new_node(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1)
     environment = dict(os.environ, STATE_DIRECTORY=t.path("state"))
@@ -80,6 +83,7 @@ def a_disk_that_is_not_mounted_is_no_new_node(t: Context) -> None:
 
 
 @test
+@separate_daemons
 def what_a_start_without_the_disk_left_is_not_its_data(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1)
     environment = dict(os.environ, STATE_DIRECTORY=t.path("state"))

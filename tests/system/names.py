@@ -1,6 +1,7 @@
 """Names of every kind, and names that change their meaning."""
 import os
 
+from marks import separate_daemons, shares_cluster, shows
 from support import MIB, check, check_equal, make_bytes, read_bytes, test
 
 NAMES = [
@@ -28,6 +29,7 @@ def text_of(name: str) -> str:
 
 
 @test
+@separate_daemons
 def any_name_of_1_to_255_bytes(t):
     cluster = t.cluster(storages=2)
     for number, name in enumerate(NAMES):
@@ -49,6 +51,7 @@ def any_name_of_1_to_255_bytes(t):
 
 
 @test
+@shares_cluster
 def names_do_not_collide_or_escape(t):
     cluster = t.cluster(storages=2)
     pairs = [("a/b", "a_b"), ("x.1", "x-1"), ("A", "a"), ("caf\u00e9", "cafe\u0301")]
@@ -70,6 +73,7 @@ def names_do_not_collide_or_escape(t):
 
 
 @test
+@shares_cluster
 def the_same_name_again_is_a_new_version(t):
     cluster = t.cluster()
     contents = [make_bytes(size, size) for size in (5, 3 * MIB, 0, MIB + 1, 4096, 5)]
@@ -81,6 +85,8 @@ def the_same_name_again_is_a_new_version(t):
 
 
 @test
+@shows("deploy/semantics.md")
+@shares_cluster
 def a_reader_sees_one_version_whole_while_it_is_replaced(t):
     cluster = t.cluster()
     versions = [make_bytes(4 * MIB, seed) for seed in range(4)]
@@ -104,6 +110,7 @@ def a_reader_sees_one_version_whole_while_it_is_replaced(t):
 
 
 @test
+@shares_cluster
 def directories_rename_and_remove(t):
     cluster = t.cluster(storages=2)
     cluster.ctl("mkdir", "-p", "/a/b/c")
@@ -129,6 +136,7 @@ def directories_rename_and_remove(t):
 
 
 @test
+@shares_cluster
 def a_list_of_2500_names_comes_in_pages(t):
     cluster = t.cluster(storages=1)
     folder = os.path.join(t.memory, "many")

@@ -1,5 +1,6 @@
 """Network namespaces as hosts: each with an address of its own, on one switch, that can be cut off
 from each other in either direction and slowed down. Needs root; nothing of it is seen outside."""
+import ctypes
 import os
 import random
 import shutil
@@ -12,6 +13,8 @@ from support import Cluster, Failed, Run, Skipped, read_bytes, wait_until, write
 # Nobody has it: what is sent there is flooded by the switch and dropped by everyone.
 NOBODY = "02:00:00:00:00:01"
 
+CLONE_NEWNET = 0x40000000
+
 
 def ip(*arguments, may_fail=False):
     done = subprocess.run(["ip", *arguments], capture_output=True, text=True, timeout=30,
@@ -19,6 +22,15 @@ def ip(*arguments, may_fail=False):
     if done.returncode != 0 and not may_fail:
         raise Failed(f"ip {' '.join(arguments)}: {done.stderr.strip()}")
     return done
+
+
+def enter_own_network(t):
+    """Until the test ends, this thread and its new programs have a loopback of their own."""
+    libc, before = ctypes.CDLL(None), os.open("/proc/thread-self/ns/net", os.O_RDONLY)
+    t.at_end(lambda: (libc.setns(before, CLONE_NEWNET), os.close(before)))
+    if libc.unshare(CLONE_NEWNET) != 0:
+        raise Skipped("needs root, for network namespaces")
+    ip("link", "set", "lo", "up")
 
 
 class Network:
@@ -104,7 +116,7 @@ class Network:
 class HostCluster(Cluster):
     """Heads on hosts of their own, and hosts for clients. dfsctl runs on the first of those."""
 
-    def __init__(self, context, heads=3, clients=("client-1", "client-2"), secure=False,
+    def __init__(self, context, heads=3, clients=("client-1", "client-2"), secure=True,
                  settings="", prepare=None, away=()):
         """`prepare` may put the data of heads in place; those that are `away` do not start."""
         super().__init__(context, os.path.join(context.directory, "hosts"))
@@ -112,6 +124,7 @@ class HostCluster(Cluster):
         self.secure = secure
         self.clients = clients
         self.processes = {}
+        self.take_conditions(heads, settings)
         if prepare:
             prepare(self)
         for folder in ("conf", "data", "log", "run"):

@@ -3,9 +3,11 @@ import os
 import shutil
 import subprocess
 
+from context import Context
+from marks import about_failures, separate_daemons, shows
 from mounts import Disk, is_ready
 from repair import Files, blocks_on, fsck, node_status
-from support import MIB, Context, Run, check, check_equal, read_bytes, test, wait_until
+from support import MIB, Run, check, check_equal, read_bytes, test, wait_until
 
 SMALL = '[storage]\nsegment-size = "256M"\n'
 
@@ -53,6 +55,8 @@ class TwoDisks:
 
 
 @test
+@shows("deploy/recovery.md")
+@separate_daemons
 def disks_a_new_one_at_the_old_path_takes_one_command(t: Context) -> None:
     """It is the first disk, where the node made its key."""
     first, second = t.path("first"), t.path("second")
@@ -72,6 +76,7 @@ def disks_a_new_one_at_the_old_path_takes_one_command(t: Context) -> None:
 
 
 @test
+@separate_daemons
 def disks_a_new_one_that_is_mounted_takes_no_command(t: Context) -> None:
     disk = Disk(t, "disk")
     data = disk.path + "/zdfs"
@@ -90,6 +95,7 @@ def disks_a_new_one_that_is_mounted_takes_no_command(t: Context) -> None:
 
 
 @test
+@about_failures
 def health_of_a_new_cluster_names_no_refused_connections(t: Context) -> None:
     cluster = t.cluster(heads=3, storages=2, secure=True, settings=SMALL)
     for restarted in (False, True):

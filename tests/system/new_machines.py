@@ -6,8 +6,10 @@ import signal
 from typing import Any
 
 from addresses import ByHand, free_port
-from support import (Context, Run, Skipped, check, check_equal, make_bytes, read_bytes, test,
-                     wait_until, write_bytes)
+from context import Context
+from marks import about_failures, shows
+from support import (Run, Skipped, check, check_equal, make_bytes, read_bytes, test, wait_until,
+                     write_bytes)
 
 
 class Rack(ByHand):
@@ -105,6 +107,7 @@ def machines_heads_move_one_by_one_and_swap_addresses(t: Context) -> None:
 
 
 @test
+@shows("deploy/machines.md")
 def machines_the_clone_of_a_head_is_refused(t: Context) -> None:
     rack = Rack(t)
     rack.found(3)
@@ -144,6 +147,7 @@ def clone_of(t: Context, cluster: Any, name: str, role: str, *flags: str) -> Run
 
 
 @test
+@about_failures
 def machines_the_clone_of_a_node_is_refused_but_the_node_may_move(t: Context) -> None:
     cluster = t.cluster(storages=2, secure=True, settings='[storage]\nsegment-size = "256M"\n')
     data = make_bytes(100_000)
@@ -163,6 +167,7 @@ def machines_the_clone_of_a_node_is_refused_but_the_node_may_move(t: Context) ->
 
 
 @test
+@about_failures
 def machines_the_clone_of_an_agent_is_refused(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, agents=1, secure=True)
     check_refused_as_clone(clone_of(t, cluster, "agent-1", "agent", "--host", "agent-1"),

@@ -4,7 +4,10 @@ import re
 import signal
 import subprocess
 
+from marks import about_failures, shows
 from support import MIB, check, check_equal, is_alive, md5_of, read_bytes, test, wait_until
+
+about_failures.whole_file(__name__)
 
 SETTINGS = """
 [head]
@@ -48,6 +51,7 @@ def wait_running(cluster, count):
 
 
 @test
+@shows("deploy/machines.md")
 def node_is_created_from_the_client(t):
     """create → blocks → agent killed → restarted, nothing doubled → drain → remove."""
     cluster = t.cluster(storages=2, agents=1, settings=SETTINGS)

@@ -3,7 +3,9 @@ import json
 import os
 import subprocess
 
-from support import Cluster, Context, check, check_equal, read_bytes, test, write_bytes
+from context import Context
+from marks import keeps_history, shares_cluster
+from support import Cluster, check, check_equal, read_bytes, test, write_bytes
 
 LATIN = b"caf\xe9.txt"
 UTF8 = "caf\u00e9.txt".encode()
@@ -28,6 +30,7 @@ def paths(cluster: Cluster, *arguments: str) -> list[str]:
 
 
 @test
+@keeps_history
 def json_leads_back_to_names_that_are_not_utf8(t: Context) -> None:
     cluster = two_names(t)
     for arguments in (["ls", "/enc"], ["find", "/enc", "--type", "f"], ["stat", "/enc/*"],
@@ -41,6 +44,7 @@ def json_leads_back_to_names_that_are_not_utf8(t: Context) -> None:
 
 
 @test
+@keeps_history
 def every_command_takes_the_path_that_json_gives(t: Context) -> None:
     cluster = two_names(t)
     path = LATIN_TEXT
@@ -89,6 +93,7 @@ def every_command_takes_the_path_that_json_gives(t: Context) -> None:
 
 
 @test
+@shares_cluster
 def a_name_may_begin_like_the_form_of_json(t: Context) -> None:
     cluster = t.cluster(storages=1)
     cluster.put_bytes(b"odd", "/bytes:caf%E9")
@@ -103,6 +108,7 @@ def a_name_may_begin_like_the_form_of_json(t: Context) -> None:
 
 
 @test
+@shares_cluster
 def md5sum_reads_every_line_of_checksum(t: Context) -> None:
     cluster = t.cluster(storages=1)
     names = [b"plain", b"two words", b"new\nline", b"back\\slash", b"cr\rhere", b"latin\xe9",

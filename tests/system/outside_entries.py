@@ -5,6 +5,7 @@ import subprocess
 import uuid
 
 from gateway_client import Browser, basic, log_in_administrator
+from marks import about_failures, separate_daemons, shows
 from outside_log_ins import member, says, users_of
 from outside_servers import BASE, GROUPS, PEOPLE, Directory, group_entry, person_entry
 from people import DENIED, Person
@@ -112,6 +113,8 @@ def check_following(directory, cluster):
 
 
 @test
+@shows("deploy/log_ins.md")
+@separate_daemons
 def people_and_groups_are_their_entries_and_follow_the_directory(t):
     directory = Directory(t, "overlay ppolicy", f"ppolicy_default cn=policy,{BASE}")
     settings = directory.settings() | {"ldap-user-filter": "(&(uid={user})(!(sn=retired)))",
@@ -183,6 +186,7 @@ def check_partial_provider(provider, cluster):
 
 
 @test
+@separate_daemons
 def answers_in_parts_are_joined_and_a_missing_part_locks_out_no_one(t):
     directory, settings = ranged_directory(t)
     provider = SmallProvider(t)
@@ -195,6 +199,7 @@ def answers_in_parts_are_joined_and_a_missing_part_locks_out_no_one(t):
 
 
 @test
+@about_failures
 def the_heads_try_each_address_of_a_directory(t):
     if os.geteuid() != 0 or subprocess.run(["unshare", "--mount", "true"], check=False).returncode:
         raise Skipped("needs root and a mount namespace, to give a name two addresses")

@@ -5,6 +5,7 @@ import subprocess
 
 from gateway_client import Browser, address_of, basic
 from gateway_log_ins import client_at
+from marks import about_failures, shows
 from outside_servers import (GROUPS, MODULES, PEOPLE, Directory, Provider, certificate,
                              group_entry, held_port, person_entry, restart_heads)
 from people import DENIED, Person, add_user, administrator
@@ -31,6 +32,7 @@ def says(run, words):
 
 
 @test
+@shows("deploy/log_ins.md")
 def people_of_a_directory_log_in(t):
     directory = Directory(t)
     directory.change(
@@ -84,6 +86,7 @@ def people_of_a_directory_log_in(t):
 
 
 @test
+@about_failures
 def a_directory_that_is_away_refuses_and_changes_nothing(t):
     directory = Directory(t)
     directory.change(person_entry("ada") + person_entry("eva") + group_entry("staff", "ada"))
@@ -129,6 +132,7 @@ def cluster_with_provider(t, prefix=""):
 
 
 @test
+@about_failures
 def only_a_true_answer_of_the_provider_logs_in(t):
     cluster, provider = cluster_with_provider(t)
     sources = (f"127.0.0.{number}" for number in range(2, 200))
@@ -187,6 +191,7 @@ def only_a_true_answer_of_the_provider_logs_in(t):
 
 
 @test
+@about_failures
 def a_person_logs_in_at_the_provider_in_a_browser(t):
     if not shutil.which("chromium-headless-shell"):
         raise Skipped("there is no browser; tests/console/run.sh installs one")

@@ -6,6 +6,7 @@ import shutil
 import subprocess
 
 from machine import Machine
+from marks import release, shows
 from people import Person
 from server_setup import check_setup
 from support import (MIB, ROOT, Failed, Run, Skipped, brokers_of, check, check_equal, key_of,
@@ -51,6 +52,7 @@ def packages_in(t, directory, parts=("client", "dev", "server")):
 
 
 @test
+@shows("deploy/README.md")
 def a_program_links_the_installed_library(t):
     build, prefix, example = build_directory(t), t.path("prefix"), t.path("example")
     run("cmake", "--install", build, "--component", "dev", "--prefix", prefix)
@@ -113,6 +115,7 @@ def a_project_that_fetches_the_source_gets_the_client_library_alone(t):
 
 
 @test
+@shows("deploy/README.md")
 def packages_are_installed_and_removed(t):
     shared = t.path("packages")
     found = packages_in(t, shared)
@@ -162,9 +165,8 @@ def packages_are_installed_and_removed(t):
 
 
 @test
+@release
 def packages_bring_all_that_a_fresh_machine_needs(t):
-    if not t.full:
-        raise Skipped("downloads a Debian, with --full")
     if shutil.which("debootstrap") is None:
         raise Skipped("needs debootstrap")
     shared, base = t.path("packages"), t.path("debian")
@@ -186,9 +188,8 @@ def packages_bring_all_that_a_fresh_machine_needs(t):
 
 
 @test
+@release
 def lintian_finds_no_error_in_the_packages(t):
-    if not t.full:
-        raise Skipped("takes minutes, with --full")
     if shutil.which("lintian") is None:
         raise Skipped("needs lintian")
     found = packages_in(t, t.path("packages"))

@@ -5,6 +5,7 @@ import time
 import zipfile
 
 from encrypted import SECRET, found_in, secret_bytes
+from marks import about_failures, keeps_history, separate_daemons, shows
 from mount_keeper import end_worker, small_cluster
 from mounting import Mount, token_for_others
 from packing import packing, packs_of, wait_packed, write_files
@@ -30,6 +31,7 @@ def one_node(t, prepare, **options):
 
 
 @test
+@shows("deploy/small_files.md")
 def small_files_of_each_door_end_in_packs_and_each_door_reads_them(t):
     cluster = s3_cluster(t, prepare=packing(), heads=3)
     s3 = s3_of(administrator(cluster))
@@ -83,6 +85,7 @@ def put_r_and_write_back_write_packs_themselves(t):
 
 
 @test
+@about_failures
 def a_successor_writes_the_packs_of_a_killed_worker(t):
     cluster = small_cluster(t)
     files = write_files(t.path("tree"), [*[16 * KIB] * 30, *[300 * KIB] * 10, LARGEST])
@@ -98,6 +101,8 @@ def a_successor_writes_the_packs_of_a_killed_worker(t):
 
 
 @test
+@shows("deploy/small_files.md")
+@keeps_history
 def half_dead_packs_are_rewritten_and_snapshots_keep_their_members(t):
     cluster = one_node(t, packing())
     files = write_files(t.path("tree"), [16 * KIB] * 600)
@@ -126,6 +131,8 @@ def half_dead_packs_are_rewritten_and_snapshots_keep_their_members(t):
 
 
 @test
+@separate_daemons
+@keeps_history
 def packs_of_an_encrypted_pool_have_no_key_in_clear_and_no_file_of_another_pool(t):
     cluster = one_node(t, packing())
     cluster.ctl("pool", "create", "safe", "--replicas", "1", "--encrypted")
@@ -162,6 +169,7 @@ def one_command_turns_packs_on_and_older_small_files_move(t):
 
 
 @test
+@about_failures
 def writers_wait_while_the_packer_cannot_write(t):
     cluster = one_node(t, packing("1h", DFS_UNPACKED_MAX="8M"))
     cluster.kill("storage-1")

@@ -8,7 +8,7 @@ import threading
 
 from busy_gateways import WRITERS, put_together
 from head_members import dfsd_head
-from marks import mostly_waits
+from marks import about_failures, keeps_history, mostly_waits
 from mounting import Mount, need_fuse
 from packing import packing, packs_of, wait_packed, write_files
 from packs import KIB, check_tree
@@ -88,6 +88,8 @@ def rebuild_with_another_sealing_key(t, cluster, node):
 
 @test
 @mostly_waits
+@about_failures
+@keeps_history
 def no_writer_and_no_repair_shows_the_key_of_a_pack_and_a_rebuild_needs_no_key(t):
     need_fuse()
     cluster = s3_cluster(t, prepare=packing(), storages=2, replicas=2,

@@ -2,7 +2,7 @@
 import os
 
 from encrypted import SECRET, found_in, secret_bytes
-from marks import mostly_waits
+from marks import about_failures, keeps_history, mostly_waits, release, shows
 from mounting import Mount
 from packing import packing, packs_of, wait_packed, write_files
 from packs import KIB, check_tree, one_node
@@ -10,9 +10,11 @@ from people import add_user, administrator
 from rebuild import replace_heads
 from repair import findings
 from restoring import UNCERTAIN, await_archive, burn_heads, restore_heads, start_restoring
-from support import (Skipped, check, check_equal, make_bytes, read_bytes, test, wait_until,
-                     write_bytes)
+from support import check, check_equal, make_bytes, read_bytes, test, wait_until, write_bytes
 from wire import DENIED, OK, Wire
+
+about_failures.whole_file(__name__)
+keeps_history.whole_file(__name__)
 
 READ_SLICES, GET_NODE_PASS, LIST_BLOCKS, READ_HINTS, OPEN_PACK = 320, 780, 406, 460, 364
 
@@ -57,6 +59,7 @@ def rebuild(t, cluster, *flags, wanted=0):
 
 @test
 @mostly_waits
+@shows("deploy/recovery.md")
 def a_rebuild_brings_the_newest_content_back_from_packs(t):
     cluster = one_node(t, packing(), secure=False)
     files = put_tree(t, cluster, "/d", 12)
@@ -118,9 +121,8 @@ def a_rebuild_joins_the_packed_pieces_of_a_mount(t):
 
 @test
 @mostly_waits
+@release
 def a_rebuild_takes_a_member_of_an_old_and_of_a_rewritten_pack_once(t):
-    if not t.full:
-        raise Skipped("needs --full")
     cluster = t.cluster(packing(), storages=2, replicas=2, secure=False,
                         settings="[head]\nmin-copies = 1\n")
     files = put_tree(t, cluster, "/d", 12)

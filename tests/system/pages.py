@@ -8,7 +8,9 @@ import re
 import subprocess
 from typing import Callable
 
-from support import ROOT, Context, check_equal, read_bytes, test, write_bytes
+from context import Context
+from marks import shows
+from support import ROOT, check_equal, read_bytes, test, write_bytes
 
 LINK = re.compile(r"\[[^\]]*\]\(([^)\s]+)\)")
 CODE = re.compile(r"^```.*?^```$|^ {4}.*?$|`[^`\n]*`", re.M | re.S)
@@ -49,6 +51,7 @@ def broken_links(texts: dict[str, str]) -> list[str]:
 
 
 @test
+@shows("cli/README.md")
 def the_links_of_the_manual_lead_to_a_file_and_a_heading(t: Context) -> None:
     sample = {"a.md": "# One `two`: 3\n[x](#one-two-3) [y](#four) [z](b.md) `[n](no.md)`\n"}
     check_equal(broken_links(sample), ["a.md: #four: there is no such heading",
@@ -102,6 +105,7 @@ def check_generated(name: str, generate: Callable[[str], str]) -> None:
 
 
 @test
+@shows("deploy/settings.md")
 def the_page_of_settings_is_what_the_programs_print(t: Context) -> None:
     check_generated("deploy/settings.md", lambda page: page_of_settings(t, page))
 
@@ -120,6 +124,7 @@ def commands(context: Context) -> set[str]:
 
 
 @test
+@shows("cli/README.md")
 def the_page_of_commands_has_each_with_an_example(t: Context) -> None:
     rows = re.findall(r"^\| `([a-z -]+)` \| .*? \| `(.*)` \|$", pages()["cli/README.md"], re.M)
     documented = {command for command, _ in rows}

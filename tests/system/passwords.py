@@ -3,10 +3,12 @@ import os
 import re
 import shlex
 
+from context import Context
 from gateway_client import Browser
+from marks import separate_daemons, shows
 from people import DENIED, GOOD_PASSWORD, Person, add_user, administrator
 from s3_client import s3_cluster
-from support import ROOT, Cluster, Context, Run, check, check_equal, read_bytes, test, write_bytes
+from support import ROOT, Cluster, Run, check, check_equal, read_bytes, test, write_bytes
 
 
 def dfsd_password(cluster: Cluster, *arguments: str, wanted: int = 0) -> Run:
@@ -15,6 +17,8 @@ def dfsd_password(cluster: Cluster, *arguments: str, wanted: int = 0) -> Run:
 
 
 @test
+@shows("deploy/recovery.md")
+@separate_daemons
 def root_on_a_head_replaces_a_lost_password(t: Context) -> None:
     cluster = t.cluster(heads=3, storages=1, replicas=1, secure=True)
     admin = administrator(cluster)

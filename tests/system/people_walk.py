@@ -8,6 +8,7 @@ import subprocess
 import time
 import urllib.parse
 
+from context import Context
 from gateway_client import Browser, basic
 from mounting import Mount, need_fuse, token_for_others
 from outside_entries import head_section
@@ -15,7 +16,7 @@ from outside_servers import BASE, GROUPS, PEOPLE, Directory
 from people import DENIED, Person, administrator
 from people_model import File, Human, Model, Proof, Team
 from s3_client import s3_cluster, s3_of
-from support import Context, Failed, check, check_equal, test, wait_until
+from support import Failed, check, check_equal, test, wait_until
 
 NAMES = ("ada", "ben", "jürgen", "4711", "eva", "kim")
 LOCAL_NAMES = ("ada", "ben", "eva", "kim")
@@ -473,7 +474,7 @@ def every_door_agrees_with_a_model_of_people(t):
         check_equal(walk(t, 1, 1), set(), "the kinds of steps that the short seed leaves out")
         return
     for seed in map(int, given.split(",")) if given else range(1, 11):
-        own = Context(t.bin, False)
+        own = Context(t.bin, False, t.conditions)
         try:
             walk(own, seed, 4)
         finally:

@@ -5,7 +5,8 @@ import sys
 import time
 
 from crashes import check_alive, with_drivers
-from support import ROOT, Skipped, check, test, wait_until
+from marks import about_failures, shows
+from support import ROOT, check, test, wait_until
 
 sys.path.insert(0, os.path.join(ROOT, "tests", "powercut"))
 from power_cut import undo  # noqa: E402  pylint: disable=wrong-import-position
@@ -24,8 +25,7 @@ class Mains:
         self.notes = os.path.join(cluster.context.memory, "unsynced")
         self.lost = {}
         library = os.path.join(cluster.context.bin, "libdfs_unsynced.so")
-        if not os.path.exists(library):
-            raise Skipped(f"{library} is not built")
+        check(os.path.exists(library), f"{library} is not built")
         os.makedirs(self.root)
         os.makedirs(self.notes)
         cluster.of_processes.update(LD_PRELOAD=library, DFS_UNSYNCED_ROOT=self.root,
@@ -38,6 +38,8 @@ class Mains:
 
 
 @test
+@shows("deploy/semantics.md")
+@about_failures
 def the_power_is_cut_at_random_moments(t):
     mains = []
     cluster = t.cluster(prepare=lambda c: mains.append(Mains(c, seed=6)), storages=3, heads=3,

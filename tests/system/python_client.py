@@ -5,6 +5,7 @@ import os
 import re
 import time
 
+from marks import about_failures, shows
 from mounting import Mount
 from people import GOOD_PASSWORD, Person
 from support import (MIB, ROOT, Run, brokers_of, check, check_equal, key_of, make_bytes, md5_of,
@@ -39,6 +40,7 @@ def refusal(kind, function, *arguments, **options):
 
 
 @test
+@about_failures
 def a_python_client_over_the_open_protocol(t):
     cluster = t.cluster(storages=3, replicas=2, secure=False)
 
@@ -88,6 +90,7 @@ def a_python_client_over_the_open_protocol(t):
 
 
 @test
+@shows("deploy/python/README.md")
 def the_python_client_logs_in_and_encrypts(t):
     cluster = t.cluster(storages=2, secure=True, settings='[head]\ngrant-lasts = "2s"\n')
     zdfs, ada = module(), Person(cluster, "ada")

@@ -4,6 +4,7 @@ import importlib.util
 import os
 import pickle
 
+from marks import about_failures, release, shows
 from python_client import refusal
 from python_package import copy_of_source, examples, installed, package, run
 from support import (MIB, ROOT, Skipped, check, check_equal, make_bytes, read_bytes, test,
@@ -21,6 +22,7 @@ def file_system(t, cluster, **options):
 
 
 @test
+@shows("deploy/python/README.md")
 def fsspec_reads_and_writes_files(t):
     cluster = t.cluster(storages=1, replicas=1)
     fs, content = file_system(t, cluster), make_bytes(2 * MIB + 9)
@@ -62,6 +64,7 @@ def fsspec_reads_and_writes_files(t):
 
 
 @test
+@about_failures
 def fsspec_handles_trees_links_and_errors(t):
     cluster = t.cluster(storages=1, replicas=1)
     fs = file_system(t, cluster)
@@ -115,6 +118,7 @@ def fsspec_handles_trees_links_and_errors(t):
 
 
 @test
+@release
 def fsspec_pandas_pyarrow_and_dask_work_with_a_cluster(t):
     if not os.environ.get("DFS_PYTHON"):
         raise Skipped("needs DFS_PYTHON, an interpreter with fsspec's tests, pandas and Dask")

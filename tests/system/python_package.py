@@ -13,6 +13,7 @@ import threading
 import time
 import zipfile
 
+from marks import about_failures, shows
 from mounting import Mount
 from people import GOOD_PASSWORD, Person
 from python_client import refusal
@@ -328,6 +329,7 @@ def meets(kind, name, count):
 
 
 @test
+@about_failures
 def python_transfers_run_in_parallel_and_outlive_a_node(t):
     cluster = t.cluster(storages=3, replicas=2)
     client, core = client_of(t, cluster, jobs=3), package().zdfs
@@ -356,6 +358,7 @@ def examples():
 
 
 @test
+@shows("deploy/python/README.md")
 def the_examples_of_the_python_page_run(t):
     cluster = t.cluster(storages=1, replicas=1)
     write_bytes(t.path("holiday.mkv"), make_bytes(5000))

@@ -5,6 +5,7 @@ import subprocess
 import sys
 import types
 
+from marks import keeps_history
 from packing import packing, wait_packed, write_files
 from packs import KIB, LARGEST, one_node
 from python_client import module
@@ -36,6 +37,7 @@ def note_parts(client):
 
 
 @test
+@keeps_history
 def the_python_package_reads_packs_by_itself(t):
     if not importlib.util.find_spec("cryptography"):
         raise Skipped("there is no python3-cryptography")
@@ -70,6 +72,7 @@ def released_client(release):
 
 
 @test
+@keeps_history
 def python_clients_that_cannot_decrypt_get_packed_bytes_from_a_head(t):
     cluster, files = packed_cluster(t)
     package()

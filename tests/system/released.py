@@ -7,9 +7,13 @@ import time
 
 from clocks import Clock
 from locks import holding, interrupt
+from marks import about_failures, keeps_history, shows
 from mounting import Mount, token_for_others
 from network import HostCluster
 from support import ROOT, check, check_equal, read_bytes, test, wait_until, write_bytes
+
+about_failures.whole_file(__name__)
+keeps_history.whole_file(__name__)
 
 KEPT = os.path.join(ROOT, "tests", "released")
 MADE_IN = re.compile(rb"/tmp/zdfs-released(-[0-9a-f]{7})?")  # paths in its settings begin with that
@@ -63,6 +67,7 @@ def check_content(cluster, version):
 
 
 @test
+@shows("deploy/upgrading.md")
 def data_of_25df456_open_with_one_head(t):
     cluster = t.cluster(prepare=lambda each: unpack(each, "25df456"), heads=1, storages=2,
                         replicas=2, secure=True)

@@ -7,11 +7,14 @@ import time
 import urllib.parse
 
 from gateway_client import Browser, basic
+from marks import about_failures, keeps_history, separate_daemons, shows
 from mounting import Mount, token_for_others
 from people import DENIED, Person
 from released import change_through, manifest_of, unpack
 from s3_client import S3
 from support import check, check_equal, make_bytes, read_bytes, test
+
+keeps_history.whole_file(__name__)
 
 VERSION = "5b61899"
 
@@ -81,6 +84,8 @@ def check_users(cluster):
 
 
 @test
+@shows("deploy/upgrading.md")
+@about_failures
 def data_of_5b61899_open_and_take_changes(t):
     cluster = open_cluster(t)
     check_files(t, cluster)
@@ -105,8 +110,8 @@ def data_of_5b61899_open_and_take_changes(t):
 class S3OfThen(S3):
     """Signs with the time of the cluster, whose clocks are set back."""
 
-    def __init__(self, cluster, key):
-        super().__init__(cluster.s3_url(), *kept(cluster, key).split(":"))
+    def __init__(self, cluster, key, gateway="gateway-1"):
+        super().__init__(cluster.s3_url(gateway), *kept(cluster, key).split(":"))
         self.age = time.time() - int(cluster.begin_shell("date +%s").finish().out)
 
     def call(self, method, target, wanted=200):
@@ -147,6 +152,7 @@ def check_buckets(cluster):
 
 
 @test
+@separate_daemons
 def data_of_5b61899_are_served_by_the_gateway(t):
     cluster = open_cluster(t)
     check_buckets(cluster)
@@ -161,6 +167,7 @@ def data_of_5b61899_are_served_by_the_gateway(t):
 
 
 @test
+@separate_daemons
 def data_of_5b61899_are_read_and_written_through_a_mount(t):
     cluster = open_cluster(t)
     mount = Mount(cluster, token_for_others(cluster))

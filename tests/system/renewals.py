@@ -6,11 +6,14 @@ import ssl
 import subprocess
 import time
 
+from context import Context
 from gateway_client import address_of, log_in_administrator
+from marks import about_failures, shows
 from mounting import Mount
 from s3_client import metric, s3_cluster
-from support import (Cluster, Context, check, check_equal, read_bytes, test,
-                     wait_until)
+from support import Cluster, check, check_equal, read_bytes, test, wait_until
+
+about_failures.whole_file(__name__)
 
 DAY = 86400
 
@@ -92,6 +95,7 @@ def sighup_ends_no_mount_in_the_background(t: Context) -> None:
 
 
 @test
+@shows("deploy/monitoring.md")
 def the_status_warns_seven_days_before_a_token_ends(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True)
     browser = log_in_administrator(cluster)

@@ -6,6 +6,7 @@ import shutil
 import time
 
 from loop_disk import LoopDisk
+from marks import about_failures, keeps_history, separate_daemons, shows
 from support import MIB, check, check_equal, is_alive, make_file, md5_of, test, wait_until
 
 # Seconds instead of minutes, so that a test sees what a day would bring.
@@ -118,6 +119,7 @@ class Listener:
 
 
 @test
+@about_failures
 def repair_a_dead_node_is_replaced_and_may_come_back(t):
     size, count = (512 * MIB, 16) if t.full else (32 * MIB, 8)
     cluster = t.cluster(storages=5, replicas=2, settings=SETTINGS_WITHOUT_BALANCE)
@@ -156,6 +158,8 @@ def repair_a_dead_node_is_replaced_and_may_come_back(t):
 
 
 @test
+@shows("deploy/recovery.md")
+@about_failures
 def repair_a_node_that_was_away_gets_what_it_missed_and_no_more(t):
     settings = SETTINGS.replace('repair-after = "2s"', 'repair-after = "10m"')
     cluster = t.cluster(storages=2, replicas=2, settings=settings)
@@ -177,6 +181,7 @@ def repair_a_node_that_was_away_gets_what_it_missed_and_no_more(t):
 
 
 @test
+@about_failures
 def repair_rot_is_found_and_mended(t):
     cluster = t.cluster(storages=4, replicas=2, settings=SETTINGS + 'scrub-rate = "0"\n')
     files = Files(t, cluster, 6, 32 * MIB)
@@ -204,6 +209,7 @@ def repair_rot_is_found_and_mended(t):
 
 
 @test
+@about_failures
 def repair_a_segment_that_lost_its_end(t):
     cluster = t.cluster(storages=3, replicas=2, settings=SETTINGS)
     files = Files(t, cluster, 4, 16 * MIB)
@@ -223,6 +229,7 @@ def repair_a_segment_that_lost_its_end(t):
 
 
 @test
+@separate_daemons
 def drain_a_node_under_load(t):
     cluster = t.cluster(storages=4, replicas=2, settings=SETTINGS)
     files = Files(t, cluster, 4, 16 * MIB)
@@ -246,6 +253,7 @@ def drain_a_node_under_load(t):
 
 
 @test
+@separate_daemons
 def drain_is_refused_where_it_would_endanger(t):
     """With as many nodes as copies nobody can take over; the node stays what it is."""
     cluster = t.cluster(storages=2, replicas=2, settings=SETTINGS)
@@ -259,6 +267,7 @@ def drain_is_refused_where_it_would_endanger(t):
 
 
 @test
+@about_failures
 def loss_of_a_node_is_accepted(t):
     """What only a node had that will never come back is given up by one who was told what it is."""
     cluster = t.cluster(storages=2, replicas=1, settings=SETTINGS)
@@ -298,6 +307,8 @@ def loss_of_a_node_is_accepted(t):
 
 
 @test
+@shows("deploy/semantics.md")
+@keeps_history
 def reclaim_gives_the_space_of_removed_files_back(t):
     cluster = t.cluster(storages=3, replicas=2, settings=SETTINGS_OF_A_SHORT_PAST)
     files = Files(t, cluster, 3, 16 * MIB)
@@ -313,6 +324,7 @@ def reclaim_gives_the_space_of_removed_files_back(t):
 
 
 @test
+@separate_daemons
 def repair_a_full_disk_takes_nothing_new_and_comes_back(t):
     disks = []
     cluster = t.cluster(

@@ -5,11 +5,13 @@ import re
 import zipfile
 
 from gateway_client import address_of
+from marks import shows
 from people import add_user, administrator
 from support import MIB, ROOT, check_equal, make_bytes, read_bytes, test, write_bytes
 
 
 @test
+@shows("deploy/rest.md")
 def each_command_of_the_rest_guide_succeeds(t):
     cluster = t.cluster(secure=True, storages=1, replicas=1, gateways=1)
     admin = administrator(cluster)

@@ -1,6 +1,6 @@
 """A restore from a backup finds what has moved since, and names what is lost (deploy/backup.md)."""
 from cold_data import add_pool, move, pools_of
-from marks import mostly_waits
+from marks import about_failures, keeps_history, mostly_waits
 from packing import packing, wait_packed
 from packs import check_tree
 from packs_recovery import blocks_on_nodes, forget, put_tree
@@ -8,6 +8,9 @@ from rebuild import replace_heads
 from repair import findings
 from restoring import UNCERTAIN, await_health, burn_heads, restore_heads, start_restoring
 from support import MIB, check, check_equal, make_bytes, test, wait_until
+
+about_failures.whole_file(__name__)
+keeps_history.whole_file(__name__)
 
 SETTINGS = ('[head]\ngroups = 4\narchive = false\nbalance-within = 0\n[storage]\n'
             'segment-size = "256M"\nreclaim-period = "1s"\nreclaim-grace = "1s"\nclass = "slow"\n')

@@ -2,8 +2,9 @@
 import os
 import shutil
 
+from context import Context
 from head_members import dfsd_head
-from support import Cluster, Context, Run, wait_until
+from support import Cluster, Run, wait_until
 
 UNCERTAIN = 8  # the exit status of restore-heads when files lack blocks, or nodes are absent
 

@@ -7,8 +7,10 @@ import signal
 import struct
 
 from durability import fsck
-from marks import mostly_waits
+from marks import about_failures, mostly_waits, shows
 from support import MIB, check, check_equal, md5_of, read_bytes, test, wait_until, write_bytes
+
+about_failures.whole_file(__name__)
 
 SIZE = 48 * MIB
 SLACK = 4 * MIB  # what nodes write and read besides
@@ -60,6 +62,7 @@ def interrupted(cluster, how, field, *command):
 
 
 @test
+@shows("cli/files.md")
 def a_put_that_was_interrupted_or_killed_goes_on(t):
     cluster = t.cluster(storages=2, replicas=2)
     source = t.source(SIZE)

@@ -3,7 +3,7 @@ nothing but the protocol."""
 import os
 import time
 
-from marks import mostly_waits
+from marks import keeps_history, mostly_waits, shows
 from people import DENIED as EXIT_DENIED
 from people import Person, add_user, administrator, ticket_of
 from support import (MIB, check, check_equal, make_bytes, read_bytes, test, wait_until,
@@ -27,6 +27,7 @@ def nodes_of(wire, ticket):
 
 
 @test
+@shows("deploy/security.md")
 def every_call_without_a_ticket_is_refused(t):
     cluster = t.cluster(storages=2, secure=True)
     admin = administrator(cluster)
@@ -136,6 +137,7 @@ def transfers_outlive_tickets_and_grants(t):
 
 
 @test
+@keeps_history
 def only_administrators_see_the_cluster_and_change_it(t):
     cluster = t.cluster(storages=3, replicas=2, agents=1, secure=True)
     admin = administrator(cluster)
@@ -191,6 +193,7 @@ def the_inside_of_nodes_is_asked_with_a_pass(t):
 
 
 @test
+@shows("cli/users.md")
 def files_are_their_owners(t):
     cluster = t.cluster(storages=2, secure=True)
     admin = administrator(cluster)
@@ -223,6 +226,7 @@ def files_are_their_owners(t):
 
 
 @test
+@shows("deploy/security.md")
 def blocks_are_for_those_with_a_grant(t):
     cluster = t.cluster(storages=2, secure=True)
     people = administrator(cluster)

@@ -1,5 +1,5 @@
-"""An upgrade from release 0.2.0 as deploy/upgrading.md describes it, one daemon after the other,
-while a mount and S3 are in use. $DFS_OLD_BIN has the old programs; --full builds them."""
+"""An upgrade from an earlier release as deploy/upgrading.md describes it, one daemon after the
+other, while a mount and S3 are in use. It builds the old programs unless $DFS_OLD_BIN has them."""
 import contextlib
 import fcntl
 import os
@@ -10,31 +10,34 @@ import subprocess
 import threading
 import traceback
 
+from marks import about_failures, keeps_history, release
 from mounting import Mount, need_fuse, token_for_others
 from s3_client import PART_BYTES, S3, s3_cluster, upload_of
 from support import (MIB, ROOT, Failed, Skipped, check, check_equal, read_bytes, test, wait_until,
                      write_bytes)
 
-RELEASE, OLD_LEVEL = "5b61899", 3
+release.whole_file(__name__)
+about_failures.whole_file(__name__)
+keeps_history.whole_file(__name__)
+
+LEVELS = {"5b61899": 3, "f11e9cd": 10}  # the feature level of each release
 SIZES = (0, 100, 5000, 70_000, MIB + 3)  # in the heads, and on storage nodes
 NAMES = 12  # that one load writes again and again
 ROUNDS = 2  # of each load after each step
 
 
-def old_programs(t):
+def old_programs(commit):
     if os.environ.get("DFS_OLD_BIN"):
         return os.path.abspath(os.environ["DFS_OLD_BIN"])
-    if not t.full:
-        raise Skipped(f"needs the programs of {RELEASE} in DFS_OLD_BIN, or --full to build them")
-    if subprocess.run(["git", "-C", ROOT, "cat-file", "-e", RELEASE], capture_output=True,
+    if subprocess.run(["git", "-C", ROOT, "cat-file", "-e", commit], capture_output=True,
                       check=False).returncode != 0:
-        raise Skipped(f"needs {RELEASE} in the history")
-    folder = os.path.join(ROOT, "build", RELEASE)
+        raise Skipped(f"needs {commit} in the history")
+    folder = os.path.join(ROOT, "build", commit)
     os.makedirs(folder, exist_ok=True)
     script = f"""set -eo pipefail
         if [ ! -d src ]; then
           mkdir -p unpacked
-          git -C "$0" archive {RELEASE} | tar -x -C unpacked
+          git -C "$0" archive {commit} | tar -x -C unpacked
           mv unpacked src
         fi
         cmake -S src -B . -G Ninja -DCMAKE_UNITY_BUILD=ON -DCMAKE_UNITY_BUILD_BATCH_SIZE=24
@@ -43,7 +46,7 @@ def old_programs(t):
         fcntl.flock(lock, fcntl.LOCK_EX)
         built = subprocess.run(["bash", "-c", script, ROOT], cwd=folder, capture_output=True,
                                text=True, timeout=3600, check=False)
-    check(built.returncode == 0, f"the build of {RELEASE}: {built.stdout[-2000:]}{built.stderr}")
+    check(built.returncode == 0, f"the build of {commit}: {built.stdout[-2000:]}{built.stderr}")
     return f"{folder}/bin"
 
 
@@ -174,11 +177,11 @@ def levels(cluster):
     return [head["level"] for head in cluster.ctl("--json", "head", "list").report["heads"]]
 
 
-def upgrade(t, leader_first):
+def upgrade(t, commit, leader_first):
     need_fuse()
-    new, t.bin = t.bin, old_programs(t)
+    new, t.bin = t.bin, old_programs(commit)
     cluster = s3_cluster(t, heads=3, storages=3, replicas=2, gateways=2, agents=1)
-    check_equal(levels(cluster), [OLD_LEVEL] * 3, f"the feature levels in {t.bin}")
+    check_equal(levels(cluster), [LEVELS[commit]] * 3, f"the feature levels in {t.bin}")
     old_mount = Mount(cluster, token_for_others(cluster))
     loads = [MountLoad(t, old_mount, "/old-mount"), s3 := S3Load(t, cluster)]
     for load in loads:
@@ -211,8 +214,8 @@ def upgrade(t, leader_first):
         elif not name.startswith("head-"):
             restart(name)
 
-    source = read_bytes(f"{ROOT}/messages/raft.h").decode()
-    level = int(re.search(r"kFeatureLevel = (\d+)", source).group(1))
+    source = read_bytes(f"{ROOT}/messages/feature_levels.h").decode()
+    level = int(re.search(r"kServersLevel = (\d+)", source).group(1))
     wait_until(lambda: levels(cluster) == [level] * 3, f"feature level {level} on all heads")
     new_mount = Mount(cluster, token_for_others(cluster))
     loads.append(MountLoad(t, new_mount, "/new-mount"))
@@ -247,9 +250,19 @@ POLICY = """{"Version": "2012-10-17", "Statement": [{"Effect": "Deny", "Principa
 
 @test
 def no_call_fails_in_an_upgrade_with_the_leader_first(t):
-    upgrade(t, leader_first=True)
+    upgrade(t, "5b61899", leader_first=True)
 
 
 @test
 def no_call_fails_in_an_upgrade_with_the_leader_last(t):
-    upgrade(t, leader_first=False)
+    upgrade(t, "5b61899", leader_first=False)
+
+
+@test
+def no_call_fails_in_an_upgrade_of_f11e9cd_with_the_leader_first(t):
+    upgrade(t, "f11e9cd", leader_first=True)
+
+
+@test
+def no_call_fails_in_an_upgrade_of_f11e9cd_with_the_leader_last(t):
+    upgrade(t, "f11e9cd", leader_first=False)

@@ -17,6 +17,8 @@ import traceback
 
 import marks
 import support
+from context import Context
+from lender import Lender
 
 # The import of a file registers its tests.
 FILES = """
@@ -32,6 +34,7 @@ FILES = """
     homes gateway_sharing gateway_uploads webdav http_conditions mounts mount_calls mount_faults
     mount_paths mount_holders mount_bytes exports mount_programs full_heads head_disks clocks
     console transcripts pages mount_options deep_paths released_5b61899 test_script
+    released_f11e9cd manual_commands reports
     s3_policies s3_loopholes s3_browsers s3_habits s3_events s3_moving s3_encryption
     gateway_refusals completion tree_links tree_doors s3_metadata mount_differential
     behind_proxies shared_with_me busy_gateways
@@ -43,9 +46,10 @@ FILES = """
     codes code_doors cold_data jobs restore_moves""".split()
 SYSTEM_PYTHON = "/usr/bin/python3"
 COUNTS = re.compile(r"\d+ passed, \d+ failed")  # the last line of a run
-WAITING_JOBS = 3
+OUTCOME = re.compile(r"^(?=(?:PASS|FAIL|SKIP) )", re.M)  # the first line of a test's report
+LOGS_FOLLOW = "its logs are in "
+WAITING_JOBS = 2
 HANGS_AFTER = 20 * 60  # seconds of one test; there is no limit with --full
-LINES_REPEATED = 12  # from the start of what a failed test had printed, and from its end
 
 
 def wanted(function, patterns):
@@ -55,10 +59,11 @@ def wanted(function, patterns):
         for pattern in patterns)
 
 
-def run_one(function, options):
+def run_one(function, options, lender):
     """PASS, FAIL or SKIP."""
     begun = time.monotonic()
-    context = support.Context(options.bin, options.full, options.secure)
+    context = Context(options.bin, options.full, marks.conditions_of(function), lender)
+    saved = os.path.join(options.logs, function.__name__)
     problem = skipped = None
     try:
         signal.alarm(0 if options.full else HANGS_AFTER)
@@ -72,8 +77,13 @@ def run_one(function, options):
     finally:
         signal.alarm(0)
         log_lines = context.logs() if problem else []
+        if problem:
+            context.save_logs(saved)
+            log_lines.insert(0, f"{LOGS_FOLLOW}{saved}")
         try:
             context.close(options.keep)
+            if problem:
+                lender.close(options.keep)
         except support.Failed as failure:
             problem = f"{problem}\n{failure}" if problem else f"cleaning up: {failure}"
     if skipped and not problem:
@@ -91,38 +101,54 @@ def run_one(function, options):
     return outcome
 
 
+def run_here(tests, options):
+    lender = Lender()
+    try:
+        return [run_one(function, options, lender) for function in tests]
+    finally:
+        lender.close(options.keep)
+
+
 def place_of(failure):
     """Where in a test file it happened."""
     frames = traceback.extract_tb(failure.__traceback__)
-    ours = [frame for frame in frames if not frame.filename.endswith(("run.py", "support.py"))]
-    frame = (ours or frames)[-1]
-    return f"at {os.path.basename(frame.filename)}:{frame.lineno}: {frame.line}"
+    ours = [frame for frame in frames
+            if not frame.filename.endswith(("run.py", "support.py", "checks.py"))]
+    return "\n".join(f"at {os.path.basename(frame.filename)}:{frame.lineno}: {frame.line}"
+                     for frame in reversed(ours or frames[-1:]))
 
 
-def excerpt(lines):
-    """The start and the end of a failure, without the logs of the cluster that follow it."""
-    end = next((i + 1 for i, line in enumerate(lines) if line.startswith("       at ")), len(lines))
-    if end <= 2 * LINES_REPEATED:
-        return lines[:min(end + 4, 2 * LINES_REPEATED)]
-    return [*lines[:LINES_REPEATED], "       …", *lines[end - LINES_REPEATED:end]]
+def excerpt(report):
+    """All that a failed test has said itself, without the logs of its cluster."""
+    said, mark, logs = report.partition(LOGS_FOLLOW)
+    return (said + mark + logs.partition("\n")[0]).rstrip()
 
 
 def lane_of(function):
-    name = function.__name__
-    return "alone" if name in marks.ALONE else "waiting" if name in marks.WAITING else "usual"
+    return ("alone" if function in marks.alone else
+            "waiting" if function in marks.mostly_waits else "usual")
+
+
+def batches_of(tests):
+    """The tests of each process: a single one, or those of a file that share clusters."""
+    batches = {}
+    for function in tests:
+        key = function.__module__ if function in marks.shares_cluster else function
+        batches.setdefault(key, []).append(function)
+    return list(batches.values())
 
 
 def run_in_processes(tests, options):
-    """Each test in a process of its own: first those that must be alone, then options.jobs at a
-    time. Every test has folders and ports of its own, so they are in nobody's way."""
+    """First the tests that must be alone, then options.jobs at a time. Every test has folders and
+    ports of its own, so they are in nobody's way."""
     children = set()
     failures = []
 
-    def run(function):
+    def run(batch):
         command = [sys.executable, os.path.abspath(__file__), "--bin", options.bin, "--exact",
-                   "--file", function.__module__,
+                   "--file", batch[0].__module__, "--logs", options.logs,
                    *(["--keep"] if options.keep else []), *(["--full"] if options.full else []),
-                   *(["--secure"] if options.secure else []), function.__name__]
+                   *(function.__name__ for function in batch)]
         with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                               text=True, errors="replace") as child:
             children.add(child)
@@ -130,31 +156,45 @@ def run_in_processes(tests, options):
             children.discard(child)
         lines = output.splitlines()
         if COUNTS.match(lines[-1] if lines else ""):
-            lines.pop()  # of this one test
-        print("\n".join(lines), flush=True)
-        if child.returncode != 0:
-            first = next((i for i, line in enumerate(lines) if line.startswith("FAIL")), 0)
-            failures.append(excerpt(lines[first:]))
-            return "FAIL"
-        return "SKIP" if lines[0].startswith("SKIP") else "PASS"
+            lines.pop()  # of this batch
+        output = "\n".join(lines)
+        print(output, flush=True)
+        reports = OUTCOME.split(output)[1:]
+        failures.extend(excerpt(report) for report in reports if report.startswith("FAIL"))
+        outcomes = [report[:4] for report in reports]
+        if len(outcomes) < len(batch) or (child.returncode != 0 and "FAIL" not in outcomes):
+            failures.append(f"FAIL the process of {batch[0].__name__} ended with "
+                            f"{child.returncode}\n{output}")
+            outcomes += ["FAIL"] * max(1, len(batch) - len(outcomes))
+        return outcomes
 
     lanes = {"usual": options.jobs, "waiting": WAITING_JOBS, "alone": 1}
     pools = {lane: concurrent.futures.ThreadPoolExecutor(jobs) for lane, jobs in lanes.items()}
     outcomes = []
     try:
         for together in (("alone",), ("usual", "waiting")):
-            runs = [pools[lane_of(function)].submit(run, function) for function in tests
-                    if lane_of(function) in together]
-            outcomes += [each.result() for each in runs]
+            runs = [pools[lane_of(batch[0])].submit(run, batch) for batch in batches_of(tests)
+                    if lane_of(batch[0]) in together]
+            outcomes += [outcome for each in runs for outcome in each.result()]
     finally:
         for pool in pools.values():
             pool.shutdown(wait=False, cancel_futures=True)
         for child in list(children):
             child.terminate()  # it cleans up after itself
     if failures:  # once more, for whoever sees only the end
-        print("\nfailed:", *("\n".join(lines) for lines in failures), sep="\n")
-        print("", *(lines[0] for lines in failures if lines), sep="\n")
+        print("\nfailed:", *failures, sep="\n")
+        print("", *(report.partition("\n")[0] for report in failures), sep="\n")
     return outcomes
+
+
+def chosen(options):
+    patterns = options.patterns + options.only
+    if options.exact:
+        return [function for function in marks.TESTS if function.__name__ in patterns]
+    layers = options.layer or (marks.LAYERS if options.full else ("first", "deep"))
+    return [function for function in marks.TESTS
+            if wanted(function, patterns) and marks.layer_of(function) in layers
+            and options.alone in (None, function in marks.alone)]
 
 
 def interrupt(_signal, _frame):
@@ -180,20 +220,23 @@ def main():
                         help="look only in this file of tests, which saves time at the start")
     parser.add_argument("--jobs", type=int, default=1, metavar="N",
                         help="run N tests at a time; those marked alone run before the others")
+    parser.add_argument("--layer", action="append", choices=marks.LAYERS,
+                        help="default: first and deep, and with --full also release")
+    parser.add_argument("--alone", action=argparse.BooleanOptionalAction,
+                        help="only the tests that need the machine alone, or only the others")
+    parser.add_argument("--logs", default=os.path.join(support.ROOT, "build/test-logs/failed"),
+                        metavar="DIR", help="gets a folder with the logs of each failed test")
     parser.add_argument("--list", action="store_true", help="print the names and end")
     parser.add_argument("--keep", action="store_true", help="leave the folders for inspection")
     parser.add_argument("--full", action="store_true",
                         help="large files, more rounds, and long histories")
     parser.add_argument("--secure", action="store_true",
-                        help="clusters have keys and demand tickets, where a test allows it")
+                        help="changes nothing: clusters have keys wherever a test allows it")
     options = parser.parse_args()
     os.environ["XDG_CONFIG_HOME"] = "/nonexistent"  # dfsctl must not find the user's own cluster
     for name in [options.file] if options.file else FILES:
         importlib.import_module(name)
-    patterns = options.patterns + options.only
-    tests = [function for function in marks.TESTS
-             if (function.__name__ in patterns if options.exact
-                 else wanted(function, patterns))]
+    tests = chosen(options)
     if options.list:
         signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # its reader may have seen enough
         for function in tests:
@@ -205,8 +248,7 @@ def main():
     for each in (signal.SIGINT, signal.SIGTERM):
         signal.signal(each, interrupt)
     signal.signal(signal.SIGALRM, end_hanging_test)
-    outcomes = (run_in_processes(tests, options) if options.jobs > 1
-                else [run_one(function, options) for function in tests])
+    outcomes = (run_in_processes if options.jobs > 1 else run_here)(tests, options)
     passed, failed, skipped = map(outcomes.count, ("PASS", "FAIL", "SKIP"))
     print(f"{passed} passed, {failed} failed" + (f", {skipped} skipped" if skipped else ""))
     return 0 if outcomes and not failed else 1

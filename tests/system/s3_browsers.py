@@ -5,6 +5,7 @@ import json
 import time
 import urllib.parse
 
+from marks import shows
 from people import administrator
 from s3_client import SIGV4, Request, date_text, element, etag_of, s3_cluster, s3_of, scope_of
 from support import MIB, check_equal, make_bytes, test
@@ -47,6 +48,7 @@ def form(fields, data, headers=None, path="/box"):
 
 
 @test
+@shows("deploy/s3_access.md")
 def a_form_stores_only_what_its_policy_allows(t):
     s3 = box_of(t)
     conditions = [["starts-with", "$key", "in/"], ["starts-with", "$Content-Type", "text/"],

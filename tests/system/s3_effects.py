@@ -3,6 +3,7 @@ import json
 import os
 import time
 
+from marks import separate_daemons
 from mounting import Mount, need_fuse, token_for_others
 from people import GOOD_PASSWORD
 from s3_browsers import form, signature_v2, signed_fields
@@ -218,6 +219,7 @@ def check_owners(scene):
 
 
 @test
+@separate_daemons
 def a_policy_knows_people_by_id_and_judges_the_effect_of_a_request(t):
     scene = Scene(t)
     for step in (check_principals, check_tags, check_class_acl_and_source, check_retention,

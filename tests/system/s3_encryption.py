@@ -9,6 +9,7 @@ import zipfile
 from encrypted import SECRET, secret_bytes
 from gateway_client import basic, log_in_administrator
 from leasing import earn_lease
+from marks import about_failures, keeps_history, shows
 from mounting import Mount, fails_with, need_fuse, token_for_others
 from people import DENIED, administrator
 from rebuild import replace_heads
@@ -162,6 +163,9 @@ def no_disk_or_log_has_a_secret(cluster):
 
 
 @test
+@shows("deploy/s3_encryption.md")
+@about_failures
+@keeps_history
 def s3_objects_with_a_customer_key_open_with_it_alone(t):
     cluster = s3_cluster(t, settings="[gateway]\ns3-access-log = true\n")
     admin = administrator(cluster)
@@ -200,6 +204,9 @@ def a_mount_names_the_missing_customer_key(t):
 
 
 @test
+@shows("deploy/s3_encryption.md")
+@about_failures
+@keeps_history
 def the_default_encryption_keeps_plain_objects_out(t):
     cluster = t.cluster(storages=1, replicas=1, secure=False, s3=True)
     s3, query = S3(cluster.s3_url(), "anybody", "anything"), {"encryption": ""}

@@ -8,6 +8,7 @@ import subprocess
 import threading
 
 from gateway_client import Browser
+from marks import about_failures, shows
 from mounting import Mount, need_fuse
 from s3_client import element, etag_of, metric, revoke, s3_of
 from s3_policies import DENIED, Scene, set_policy, statement
@@ -133,6 +134,8 @@ def check_listeners(scene):
 
 
 @test
+@shows("deploy/s3_events.md")
+@about_failures
 def the_events_of_all_doors_reach_a_webhook_in_order_and_listeners_by_their_rights(t):
     need_fuse()
     hook, forged = Webhook(t, "hook"), Webhook(t, "forged")

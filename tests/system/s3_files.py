@@ -4,6 +4,7 @@ import time
 
 from encrypted import SECRET, found_in, secret_bytes
 from gateway_client import log_in_administrator
+from marks import about_failures, keeps_history, separate_daemons, shows
 from mounting import Mount, need_fuse, token_for_others
 from packing import packing, packs_of
 from people import DENIED as EXIT_DENIED, add_user, administrator
@@ -150,6 +151,8 @@ def quotas_and_fsck_see_former_versions(cluster, s3):
 
 
 @test
+@about_failures
+@keeps_history
 def s3_objects_are_files_with_quotas_and_pools(t):
     cluster = s3_cluster(t)
     s3 = s3_of(administrator(cluster))
@@ -161,6 +164,7 @@ def s3_objects_are_files_with_quotas_and_pools(t):
 
 
 @test
+@shows("deploy/s3.md")
 def s3_objects_are_files_in_a_mount(t):
     need_fuse()
     cluster = s3_cluster(t)
@@ -280,6 +284,8 @@ def dfsctl_makes_and_removes_buckets(ada, ben, s3):
 
 
 @test
+@shows("deploy/s3.md")
+@separate_daemons
 def s3_rights_are_those_of_the_files_and_the_key(t):
     admin = administrator(s3_cluster(t))
     ada, ben = add_user(admin, "ada"), add_user(admin, "ben")
@@ -389,6 +395,8 @@ def locked_versions_survive_dfsctl(cluster, s3):
 
 
 @test
+@shows("deploy/s3_buckets.md")
+@keeps_history
 def s3_versions_stay_and_locks_hold_against_administrators(t):
     cluster = s3_cluster(t, prepare=packing())
     s3 = s3_of(administrator(cluster))
@@ -400,6 +408,8 @@ def s3_versions_stay_and_locks_hold_against_administrators(t):
 
 
 @test
+@about_failures
+@keeps_history
 def s3_objects_and_parts_come_back_in_a_rebuild(t):
     cluster = t.cluster(storages=1, replicas=1, secure=False, s3=True)
     s3, large = S3(cluster.s3_url(), "anybody", "anything"), make_bytes(PART_BYTES)

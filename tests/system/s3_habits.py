@@ -4,11 +4,12 @@ import os
 import time
 
 from leasing import earn_lease
+from marks import about_failures, keeps_history, release, separate_daemons, shows
 from mounting import Mount
 from people import add_user, administrator
 from s3_client import (PART_BYTES, Answer, Request, Upload, deletion_of, element, s3_cluster, s3_of,
                        upload_of)
-from support import Skipped, check, check_equal, make_bytes, status_field, test, wait_until
+from support import check, check_equal, make_bytes, status_field, test, wait_until
 
 VERSIONING = element("VersioningConfiguration", Status="Enabled")
 
@@ -27,6 +28,8 @@ def versions_in(s3, bucket="/box"):
 
 
 @test
+@shows("deploy/s3_buckets.md")
+@keeps_history
 def s3_ignores_what_has_no_meaning_and_accepts_what_is_so(t):
     _, s3 = box_of(t)
     idle = {"x-amz-acl": "private", "x-amz-storage-class": "STANDARD_IA", "x-amz-later": "1"}
@@ -99,6 +102,7 @@ def a_delete_prunes_only_the_directories_that_puts_have_made(t):
 
 
 @test
+@about_failures
 def a_long_copy_keeps_its_connection_alive(t):
     ada, s3 = box_of(t)
     s3.put("/box/a", b"content")
@@ -118,6 +122,8 @@ def set_rules(s3, bucket, *rules):
 
 
 @test
+@shows("deploy/s3_buckets.md")
+@keeps_history
 def lifecycle_rules_remove_what_they_name_and_nothing_else(t):
     ada, s3 = box_of(t, settings="[head]\nlifecycle-day = 1s\n")
     soon = element("Expiration", Days=1)
@@ -152,6 +158,7 @@ def lifecycle_rules_remove_what_they_name_and_nothing_else(t):
 
 
 @test
+@keeps_history
 def a_lifecycle_rule_recalls_the_lease_of_a_mount(t):
     ada, s3 = box_of(t, settings="[head]\nlifecycle-day = 1s\n")
     mount = Mount(ada.cluster)
@@ -165,9 +172,10 @@ def a_lifecycle_rule_recalls_the_lease_of_a_mount(t):
 
 
 @test
+@release
+@separate_daemons
+@keeps_history
 def a_lifecycle_pass_over_a_million_keys_takes_no_more_memory_at_its_end(t):
-    if not t.full:
-        raise Skipped("needs --full")
     ada, s3 = box_of(t, settings="[head]\nlifecycle-day = 1s\ntable-memory = 8M\n")
     mount = Mount(ada.cluster, "write-back")
     for directory in range(100):

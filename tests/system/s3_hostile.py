@@ -4,6 +4,7 @@ import socket
 from email.utils import formatdate
 
 from gateway_client import log_in_administrator
+from marks import keeps_history, separate_daemons
 from people import add_user, administrator
 from s3_client import (CHUNK_BYTES, S3, SECONDS, UNSIGNED, Answer, Request, checksum, date_text,
                        deletion_of, element, metric, revoke, s3_cluster, s3_of, sha256)
@@ -233,6 +234,8 @@ def check_odd_keys_come_back(s3):
 
 
 @test
+@separate_daemons
+@keeps_history
 def s3_refuses_and_counts_hostile_requests(t):
     cluster = s3_cluster(t)
     admin = administrator(cluster)

@@ -2,6 +2,7 @@
 import os
 
 from gateway_client import log_in_administrator
+from marks import keeps_history
 from mounting import Mount, need_fuse, token_for_others
 from people import administrator
 from s3_client import PART_BYTES, Upload, checksum, element, s3_cluster, s3_of
@@ -40,6 +41,7 @@ def upload_by_tus(browser, path, content):
 
 
 @test
+@keeps_history
 def s3_metadata_follows_its_content_through_dfsctl_and_rest(t):
     cluster, s3 = start(t)
     browser, local = log_in_administrator(cluster), t.path("local")

@@ -3,6 +3,7 @@ import json
 import urllib.parse
 
 from gateway_client import log_in_administrator
+from marks import shows
 from people import DENIED as EXIT_DENIED, add_user, administrator
 from s3_client import (S3, Request, Upload, deletion_of, element, revoke, s3_cluster, s3_of, sha256,
                        upload_of)
@@ -122,6 +123,7 @@ def allowed_kinds(s3, upload):
 
 
 @test
+@shows("deploy/s3_access.md")
 def each_kind_of_caller_gets_what_the_policy_says(t):
     scene = Scene(t)
     upload = Upload(scene.owner, "/box/big")
@@ -250,6 +252,7 @@ def an_administrator_can_forbid_public_buckets(t):
 
 
 @test
+@shows("deploy/s3_access.md")
 def a_temporary_key_has_no_more_rights_than_its_maker_and_its_policy(t):
     scene = Scene(t)
     owner = scene.owner

@@ -8,6 +8,7 @@ import os
 import shutil
 import signal
 
+from marks import about_failures, keeps_history, release
 from people import add_user, administrator
 from s3_client import PART_BYTES, REGION, s3_cluster, s3_of
 from support import (MIB, ROOT, Run, Skipped, check, check_equal, make_bytes, read_bytes,
@@ -189,6 +190,8 @@ def work_together(t, programs, tree):
 
 
 @test
+@about_failures
+@keeps_history
 def s3_programs_work_while_a_node_and_the_leader_die(t):
     for program in PROGRAMS:
         if not os.path.exists(program.needs):
@@ -219,11 +222,13 @@ resource "terraform_data" "work" {
 
 
 @test
+@release
+@about_failures
 def s3_keeps_and_locks_the_state_of_terraform(t):
     """Debian has no Terraform. The test needs version 1.10 or later in PATH."""
     program = shutil.which("terraform")
-    if not t.full or not program:
-        raise Skipped("needs --full and terraform")
+    if not program:
+        raise Skipped("needs terraform")
     cluster = s3_cluster(t, heads=3, storages=4, replicas=None)
     s3, home = s3_of(add_user(administrator(cluster), "ada")), t.path("terraform")
     os.mkdir(home)

@@ -9,10 +9,11 @@ import threading
 import time
 
 from gateway_client import log_in_administrator
+from marks import about_failures, keeps_history, release, separate_daemons, shows
 from people import administrator
 from s3_client import (ALGORITHMS, CHUNK_BYTES, PART_BYTES, Request, Upload, checksum, deletion_of,
                        etag_of, metric, s3_cluster, s3_of, upload_of)
-from support import MIB, Skipped, check, check_equal, make_bytes, read_bytes, test, wait_until
+from support import MIB, check, check_equal, make_bytes, read_bytes, test, wait_until
 
 WRITERS = 12
 ORIGIN = "https://app.test"
@@ -216,6 +217,8 @@ def s3_checks_sums_conditions_and_limits(t):
 
 
 @test
+@about_failures
+@keeps_history
 def s3_joins_and_copies_outlive_gateways_and_sources(t):
     cluster = s3_cluster(t)
     s3 = with_bucket(cluster)
@@ -244,9 +247,9 @@ def join_many_parts(t, count):
 
 
 @test
+@release
+@keeps_history
 def s3_joins_10000_parts(t):
-    if not t.full:
-        raise Skipped("needs --full")
     join_many_parts(t, 10_000)
 
 
@@ -302,6 +305,8 @@ def requests_are_logged_and_counted(cluster, s3):
 
 
 @test
+@shows("deploy/s3.md")
+@separate_daemons
 def s3_has_tls_virtual_hosts_cors_and_an_access_log(t):
     key, certificate = t.path("key.pem"), t.path("certificate.pem")
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=zdfs",

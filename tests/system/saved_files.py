@@ -2,8 +2,10 @@
 import os
 import subprocess
 
+from context import Context
+from marks import keeps_history, shows
 from people import administrator
-from support import Context, check, check_equal, read_bytes, test, write_bytes
+from support import check, check_equal, read_bytes, test, write_bytes
 
 USAGE = 2
 BOM = b"\xef\xbb\xbf"
@@ -18,6 +20,7 @@ def as_editors_save(text: str) -> dict[str, bytes]:
 
 
 @test
+@shows("deploy/settings.md")
 def settings_are_read_as_editors_save_them(t: Context) -> None:
     cluster = t.cluster(storages=1)
     cluster.put_bytes(b"", "/here")
@@ -47,6 +50,7 @@ def settings_are_read_as_editors_save_them(t: Context) -> None:
 
 
 @test
+@keeps_history
 def password_and_token_files_are_read_as_editors_save_them(t: Context) -> None:
     cluster = t.cluster(storages=1, secure=True)
     admin = administrator(cluster)

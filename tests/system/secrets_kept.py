@@ -9,6 +9,7 @@ import threading
 import time
 
 from hostile_client import GOOD_PASSWORD, LOG_IN, Fort
+from marks import separate_daemons
 from support import Run, check, check_equal, read_bytes, test, wait_until, write_bytes
 
 PASSWORDS = {name: f"{name} knows a battery staple".encode() for name in
@@ -167,6 +168,7 @@ def places(fort):
 
 
 @test
+@separate_daemons
 def secrets_are_found_only_where_they_belong(t):
     watch = Watch(t.directory)
     watch.start()

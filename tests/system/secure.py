@@ -7,6 +7,7 @@ import threading
 import time
 
 from checks import quickest
+from marks import about_failures, separate_daemons, shows
 from support import (MIB, Run, brokers_of, check, check_equal, key_of, make_bytes, read_bytes,
                      test, wait_until, write_bytes)
 
@@ -30,6 +31,7 @@ def log_of(cluster, name):
 
 
 @test
+@about_failures
 def a_secure_cluster_survives_what_others_do(t):
     cluster = t.cluster(heads=3, storages=3, agents=1, secure=True)
     check("encrypted (CURVE)" in cluster.ctl("cluster", "status").out, "what the status says")
@@ -60,6 +62,7 @@ def a_secure_cluster_survives_what_others_do(t):
 
 
 @test
+@shows("deploy/security.md")
 def whoever_has_the_wrong_key_is_told_soon(t):
     cluster = t.cluster(storages=1, secure=True)
     broker = brokers_of(cluster)[0]
@@ -132,6 +135,7 @@ def blocks_are_encrypted_when_that_is_wanted(t):
 
 
 @test
+@separate_daemons
 def insecurity_is_told(t):
     cluster = t.cluster(storages=1, secure=False)
     check("INSECURE" in cluster.ctl("cluster", "status").out, "what the status says")
@@ -192,6 +196,7 @@ def working(cluster, size=2 * MIB):
 
 
 @test
+@about_failures
 def the_keys_of_a_cluster_change_while_it_works(t):
     cluster = t.cluster(heads=3, storages=3, secure=True)
     keys = os.path.join(cluster.directory, "keys")
@@ -236,6 +241,7 @@ def the_keys_of_a_cluster_change_while_it_works(t):
 
 
 @test
+@about_failures
 def tickets_and_grants_get_new_keys_while_clients_work(t):
     cluster = t.cluster(heads=3, storages=3, secure=True)
     with working(cluster) as worker:
@@ -265,6 +271,7 @@ def key_of_list(text):
 
 
 @test
+@separate_daemons
 def whoever_starts_a_cluster_is_its_administrator_and_nobody_else_is(t):
     cluster = t.cluster(heads=3, storages=2, agents=1, secure=True)
     whoami = cluster.ctl("whoami").out

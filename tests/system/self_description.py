@@ -5,6 +5,7 @@ import socket
 import subprocess
 import time
 
+from marks import about_failures
 from support import Skipped, check, check_equal, test, write_bytes
 from terminal import Terminal
 
@@ -53,6 +54,7 @@ def without_a_cluster_there_is_an_answer_soon_that_names_the_addresses(t):
 
 
 @test
+@about_failures
 def a_broker_that_comes_back_is_waited_for_and_so_is_a_leader(t):
     cluster = t.cluster(heads=1, storages=1, replicas=1)
     cluster.ctl("mkdir", "/a")
@@ -116,6 +118,7 @@ def bash_of(cluster, directory):
 
 
 @test
+@about_failures
 def bash_completes_commands_options_and_paths(t):
     cluster = t.cluster(storages=1, replicas=1)
     for path in ("/films/one", "/films/other", "/a b", "/x'y", "/k=v:w"):

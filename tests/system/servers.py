@@ -5,6 +5,7 @@ import shlex
 import shutil
 import subprocess
 
+from marks import shows
 from mounting import need_fuse
 from network import ip
 from server_farm import Farm, welcome_of
@@ -30,6 +31,7 @@ def grown(*hosts):
 
 
 @test
+@shows("README.md")
 def the_commands_of_the_readme_make_a_cluster_that_outlives_each_machine(t):
     need_fuse()
     found, join, connect, mount = readme_commands()
@@ -110,6 +112,7 @@ def a_client_of_the_first_machine_finds_the_later_heads(t):
 
 
 @test
+@shows("deploy/servers.md")
 def a_spare_server_replaces_a_head_if_its_invitation_allows_it(t):
     first, second, humble, third, spare = Farm(t, "a", "b", "humble", "c", "spare").hosts
     welcome = grown(first, second)

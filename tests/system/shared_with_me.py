@@ -1,5 +1,6 @@
 """What other users have shared with one, and the newest events, by REST and by dfsctl."""
 from gateway_client import Browser
+from marks import keeps_history, separate_daemons, shows
 from people import GOOD_PASSWORD, Person, add_user, administrator
 from released_5b61899 import kept, open_cluster
 from support import check_equal, test, wait_until
@@ -16,6 +17,7 @@ def shared_with(browser):
 
 
 @test
+@shows("deploy/console.md")
 def users_find_what_is_shared_with_them_and_what_happened_last(t):
     cluster = t.cluster(storages=1, gateways=1, secure=True)
     admin = administrator(cluster)
@@ -55,6 +57,8 @@ def users_find_what_is_shared_with_them_and_what_happened_last(t):
 
 
 @test
+@separate_daemons
+@keeps_history
 def shares_of_5b61899_get_into_the_list(t):
     eva = Person(open_cluster(t), "eva")
     eva.login(kept(eva.cluster, "eva-password"))

@@ -5,9 +5,10 @@ import signal
 import stat
 import subprocess
 
+from marks import about_failures, keeps_history, separate_daemons, shows
 from people import DENIED, Person, administrator
-from support import (MIB, Skipped, check, check_equal, make_file, md5_of, read_bytes, test,
-                     wait_until, write_bytes)
+from support import (MIB, check, check_equal, make_file, md5_of, read_bytes, test, wait_until,
+                     write_bytes)
 from terminal import CTRL_C, CTRL_D, PROMPT, UP, Terminal
 
 NOT_FOUND = 3
@@ -32,6 +33,7 @@ def has(text, *parts):
 
 
 @test
+@about_failures
 def upload_and_download_by_their_words_and_then_the_name(t):
     cluster = t.cluster(storages=3, replicas=2)
     ours, theirs = folder(t, "client-1"), folder(t, "client-2")
@@ -123,6 +125,7 @@ def the_session_of_a_user_from_sign_up_to_exit(t):
 
 
 @test
+@separate_daemons
 def an_administrator_creates_a_node_at_the_prompt(t):
     cluster = t.cluster(storages=2, replicas=2, agents=1, secure=True)
     admin = administrator(cluster)
@@ -203,6 +206,7 @@ def no_error_ends_the_shell(t):
 
 
 @test
+@about_failures
 def ctrl_c_ends_the_command_and_not_the_shell(t):
     cluster = t.cluster(storages=2, replicas=1)
     here = folder(t, "here")
@@ -261,8 +265,7 @@ def ctrl_c_ends_the_command_and_not_the_shell(t):
 def ctrl_c_counts_while_the_terminal_changes_hands(t):
     """Between the editor of lines and a command: that takes long here, as on a busy machine."""
     library = os.path.join(t.bin, "libdfs_slow_terminal.so")
-    if not os.path.exists(library):
-        raise Skipped(f"{library} is not built")
+    check(os.path.exists(library), f"{library} is not built")
     cluster = t.cluster(storages=1, replicas=1)
     terminal = shell(cluster, environment={"LD_PRELOAD": library})
     # As soon as a prompt, or a question, can be seen.
@@ -286,6 +289,7 @@ def ctrl_c_counts_while_the_terminal_changes_hands(t):
 
 
 @test
+@about_failures
 def a_signal_ends_the_shell_and_gives_the_terminal_back(t):
     cluster = t.cluster(storages=1, replicas=1)
     terminal = shell(cluster)
@@ -295,6 +299,7 @@ def a_signal_ends_the_shell_and_gives_the_terminal_back(t):
 
 
 @test
+@about_failures
 def a_cluster_that_goes_away_and_comes_back_leaves_the_shell_working(t):
     cluster = t.cluster(storages=1, replicas=1)
     here = folder(t, "here")
@@ -316,6 +321,7 @@ def a_cluster_that_goes_away_and_comes_back_leaves_the_shell_working(t):
 
 
 @test
+@keeps_history
 def what_was_typed_is_kept_for_the_next_session(t):
     cluster = t.cluster(storages=1, replicas=1)
     terminal = shell(cluster)
@@ -340,6 +346,7 @@ def what_was_typed_is_kept_for_the_next_session(t):
 
 
 @test
+@about_failures
 def tab_completes_commands_options_and_paths_of_both_sides(t):
     cluster = t.cluster(storages=1, replicas=1)
     here = folder(t, "here")
@@ -394,6 +401,7 @@ def run_script(cluster, text, *arguments):
 
 
 @test
+@shows("cli/scripting.md")
 def a_script_is_read_from_stdin_and_ends_with_its_first_failure(t):
     cluster = t.cluster(storages=1, replicas=1)
     path = write_bytes(t.path("it's here"), b"content")

@@ -8,11 +8,13 @@ import time
 from typing import Any, Callable
 
 from faults import harm
-from marks import mostly_waits
+from marks import about_failures, mostly_waits
 from network import HostCluster
 from slow_line import Quality, SlowLine
 from support import (MIB, Run, alone, check, check_equal, make_bytes, md5_of, read_bytes, test,
                      wait_until, write_bytes)
+
+about_failures.whole_file(__name__)
 
 MBIT = 1_000_000
 HOME = Quality(MBIT)

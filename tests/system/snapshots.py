@@ -1,5 +1,6 @@
 """What is kept on purpose, and what may be there at all: snapshots, retention, quotas."""
 from history import cat
+from marks import about_failures, keeps_history, separate_daemons, shows
 from repair import SETTINGS, SETTINGS_OF_A_SHORT_PAST, fsck
 from support import MIB, check, check_equal, md5_of, test, wait_until
 from terminal import Terminal
@@ -27,6 +28,9 @@ def quota(cluster, *arguments):
 
 
 @test
+@shows("cli/history.md")
+@separate_daemons
+@keeps_history
 def a_snapshot_keeps_a_tree_until_it_is_deleted(t):
     cluster = t.cluster(storages=2, settings=SETTINGS_OF_A_SHORT_PAST)
     source = t.source(3 * MIB)
@@ -66,6 +70,7 @@ def a_snapshot_keeps_a_tree_until_it_is_deleted(t):
 
 
 @test
+@keeps_history
 def a_directory_says_how_long_former_content_is_kept(t):
     cluster = t.cluster(storages=2, settings=SETTINGS)
     cluster.ctl("mkdir", "/scratch")
@@ -92,6 +97,8 @@ def a_directory_says_how_long_former_content_is_kept(t):
 
 
 @test
+@shows("cli/users.md")
+@about_failures
 def a_quota_refuses_what_is_too_much_and_counts_exactly(t):
     cluster = t.cluster(storages=2, heads=3)
     cluster.ctl("mkdir", "-p", "/q/sub")

@@ -4,7 +4,7 @@ import time
 from pathlib import Path
 
 from loop_disk import LoopDisk
-from marks import mostly_waits
+from marks import about_failures, keeps_history, mostly_waits, separate_daemons, shows
 from support import MIB, check, check_equal, md5_of, test, wait_until
 
 SETTINGS = """
@@ -40,6 +40,7 @@ def fill(cluster, source, most=40):
 
 @test
 @mostly_waits
+@separate_daemons
 def a_full_cluster_grows_by_new_nodes(t):
     """They take new data at once, and what is there follows until all are about equally full."""
     cluster = t.cluster(storages=2, agents=2, replicas=2, settings=SETTINGS)
@@ -69,6 +70,8 @@ def a_full_cluster_grows_by_new_nodes(t):
 
 
 @test
+@shows("cli/history.md")
+@keeps_history
 def history_forget_frees_a_full_cluster(t):
     cluster = t.cluster(storages=2, replicas=2, settings=SETTINGS + KEPT)
     filling = t.source(16 * MIB, 1, "filling")
@@ -91,6 +94,8 @@ def history_forget_frees_a_full_cluster(t):
 
 
 @test
+@about_failures
+@keeps_history
 def a_node_overwrites_deleted_blocks_or_frees_them_later(t):
     cluster = t.cluster(storages=1, settings='[storage]\nsegment-size = "256M"\n')
     folder = Path(cluster.directory, "data", "storage-1", "segments")
@@ -125,6 +130,7 @@ def a_node_overwrites_deleted_blocks_or_frees_them_later(t):
 
 
 @test
+@separate_daemons
 def a_head_and_nodes_share_a_small_disk(t):
     """Nodes preallocate and leave the head its room; removed files free theirs soon."""
     disks = []
@@ -147,6 +153,7 @@ def a_head_and_nodes_share_a_small_disk(t):
 
 @test
 @mostly_waits
+@keeps_history
 def the_oldest_former_versions_go_first_when_space_is_short(t):
     cluster = t.cluster(storages=2, replicas=2, settings=SETTINGS)
     source = t.source(16 * MIB, 1, "version")

@@ -1,5 +1,6 @@
 """With spread-reads, all heads answer reads, and each answer has all acknowledged changes."""
 from gateway_client import answers_counted, log_in_administrator
+from marks import about_failures
 from support import check_equal, test, wait_until
 
 HEADS = {"monitor/1", "monitor/2", "monitor/3"}
@@ -31,6 +32,7 @@ def all_heads_answer_the_reads_of_a_gateway_and_of_dfsctl(t):
 
 
 @test
+@about_failures
 def spread_reads_go_on_while_a_head_is_frozen_or_dead(t):
     cluster = spreading_cluster(t)
     admin = log_in_administrator(cluster)

@@ -1,4 +1,4 @@
-"""What the system tests share: a test's own cluster and folders, dfsctl, waiting."""
+"""What the system tests share: a cluster of separate daemons, dfsctl, waiting."""
 import contextlib
 import glob
 import json
@@ -6,10 +6,8 @@ import mmap
 import os
 import random
 import re
-import shutil
 import signal
 import subprocess
-import tempfile
 import time
 
 from checks import (Failed, Skipped, check, check_equal, shorten,  # noqa: F401  for the tests
@@ -135,8 +133,7 @@ class Cluster:
         self.directory = directory
         self.runs = []
         # What their environment has besides. A password hash of full strength takes 0.1 s.
-        # The packer would add log entries and blocks at a moment that no test expects.
-        self.of_processes = {"DFS_PACK_AFTER": "1h"}
+        self.of_processes = {}
         if not context.full:
             self.of_processes["DFS_PASSWORD_MEMORY"] = "1M"
         self.secure = False
@@ -144,6 +141,13 @@ class Cluster:
         self.environment = dict(os.environ, DFS_CONFIG=os.path.join(directory, "client.conf"),
                                 XDG_STATE_HOME=os.path.join(directory, "state"),
                                 DFS_CACHE_SIZE="0")  # else what is read may be no node's
+
+    def take_conditions(self, heads, settings):
+        """The daemons get the settings of the test's marks, unless the test names them itself."""
+        named = re.findall(r"^\s*([a-z-]+)\s*=", settings, re.M)
+        for name, value in self.context.conditions.settings(heads).items():
+            if name not in named:
+                self.of_processes.setdefault("DFS_" + name.upper().replace("-", "_"), value)
 
     def script(self, *arguments, wanted=0):
         command = [CLUSTER_SCRIPT, *arguments, "--dir", self.directory]
@@ -156,7 +160,8 @@ class Cluster:
     def up(self, storages=4, heads=1, replicas=None, settings="", agents=0, gateways=0,
            secure=None, s3=False):
         gateways = max(gateways, 1) if s3 else gateways
-        self.secure = self.context.secure if secure is None else secure
+        self.secure = self.context.conditions.keys if secure is None else secure
+        self.take_conditions(heads, settings)
         arguments = ["up", "--storages", str(storages), "--heads", str(heads), "--port", "auto",
                      "--agents", str(agents), "--gateways", str(gateways),
                      "--bin", self.context.bin]
@@ -317,8 +322,10 @@ class Cluster:
 
     def s3_url(self, name="gateway-1"):
         """Where a running gateway of a cluster with s3=True serves S3."""
-        line = read_bytes(os.path.join(self.directory, "run", name + ".ready")).decode()
-        return re.search(r" s3=(\S+)", line).group(1)
+        return re.search(r" s3=(\S+)", self.ready_line(name)).group(1)
+
+    def ready_line(self, name):
+        return read_bytes(os.path.join(self.directory, "run", name + ".ready")).decode()
 
     def head_name(self, number):
         """The process that is head `number`."""
@@ -390,84 +397,3 @@ def flip_in(path, pattern):
         data.flush()
         os.fsync(file.fileno())
         return 1
-
-
-class Context:
-    """What one test gets: folders that vanish with it, and clusters that stop with it."""
-
-    def __init__(self, bin_directory, full, secure=False):
-        self.bin = os.path.abspath(bin_directory)
-        self.full = full
-        self.secure = secure  # of clusters of which a test does not say
-        self.directory = tempfile.mkdtemp(prefix="zdfs-system-")
-        self.memory = tempfile.mkdtemp(prefix="zdfs-system-", dir="/dev/shm")
-        self.clusters = []
-        self.ends = []  # called when all processes are gone
-        self.notes = []  # figures worth printing beside PASS
-
-    def cluster(self, prepare=None, **options):
-        """A running cluster; prepare(cluster) is called before its first process starts."""
-        directory = os.path.join(self.directory, f"cluster-{len(self.clusters) + 1}")
-        cluster = Cluster(self, directory)
-        self.clusters.append(cluster)
-        if prepare:
-            prepare(cluster)
-        return cluster.up(**options)
-
-    def source(self, size, seed=0, name="source"):
-        """A made-up file in memory."""
-        return make_file(os.path.join(self.memory, name), size, seed)
-
-    def path(self, name):
-        return os.path.join(self.directory, name)
-
-    def note(self, text):
-        self.notes.append(text)
-
-    def at_end(self, function):
-        self.ends.append(function)
-
-    def logs(self):
-        """The last words of every process that complained."""
-        lines = []
-        for cluster in self.clusters:
-            lines += [f"{name} does not run" for name in cluster.ended()]
-            folder = os.path.join(cluster.directory, "log")
-            for name in sorted(os.listdir(folder) if os.path.isdir(folder) else []):
-                path = os.path.join(folder, name)
-                text = read_bytes(path).decode(errors="replace")
-                lines += [f"{name}: {line}" for line in text.splitlines()
-                          if re.search(r"warn|error|assert|Sanitizer|terminate", line)][-8:]
-        return lines
-
-    def sanitizer_reports(self):
-        """The beginnings of what a sanitizer has said of any process, those included that ended."""
-        paths = glob.glob(os.path.join(self.directory, "*.err"))
-        for cluster in self.clusters:
-            paths += glob.glob(os.path.join(cluster.directory, "log", "*.out"))
-        reports = []
-        for path in sorted(paths):
-            text = read_bytes(path).decode(errors="replace")
-            found = re.search(r"^.*(\w+Sanitizer|runtime error): .*", text, re.M)
-            if found:
-                reports.append(f"{os.path.basename(path)}: {text[found.start():][:3000]}")
-        return reports
-
-    def close(self, keep):
-        problem = None
-        for cluster in self.clusters:
-            try:
-                cluster.down()
-            except Failed as failure:
-                problem = failure
-                cluster.end_all()
-        for function in self.ends:
-            function()
-        reports = self.sanitizer_reports()
-        if reports:
-            problem = Failed("\n".join(([str(problem)] if problem else []) + reports))
-        shutil.rmtree(self.memory, ignore_errors=True)
-        if not keep:
-            shutil.rmtree(self.directory, ignore_errors=True)
-        if problem:
-            raise problem

@@ -3,6 +3,7 @@ import re
 from xml.etree import ElementTree
 
 from gateway_client import Browser, basic, log_in_administrator
+from marks import shows
 from people import DENIED, Person, add_user, administrator
 from s3_client import s3_of
 from support import check, check_equal, test, write_bytes
@@ -18,6 +19,7 @@ def members_of(person):
 
 
 @test
+@shows("cli/users.md")
 def groups_have_names_and_give_rights(t):
     cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True)
     admin = administrator(cluster)
@@ -101,6 +103,7 @@ def each_door_names_the_owners(t):
 
 
 @test
+@shows("cli/users.md")
 def an_import_is_all_or_nothing_and_can_be_repeated(t):
     cluster = t.cluster(storages=1, replicas=1, secure=True)
     admin = administrator(cluster)

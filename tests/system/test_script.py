@@ -16,6 +16,8 @@ ALL_RUN = {
     "tests/lint.sh": "echo 4 passed, 0 failed",
     "build/release/bin/dfs_sim": "echo 1 passed, 0 failed",
     "build/release/bin/dfs_tests": UNITS % "true",
+    "build/asan/bin/dfs_sim": "echo 1 passed, 0 failed",
+    "build/asan/bin/dfs_tests": UNITS % "true",
     "bin/python3": "echo 7 passed, 0 failed",
 }
 SOME_CANNOT = {
@@ -29,25 +31,38 @@ SOME_CANNOT = {
 }
 
 
-def last_lines(t, stand_ins):
+def last_lines(t, stand_ins, *command, wanted=0):
     root = t.path("tree")
     for name, script in stand_ins.items():
         os.makedirs(os.path.dirname(f"{root}/{name}"), exist_ok=True)
         os.chmod(write_bytes(f"{root}/{name}", f"#!/bin/sh\n{script}\n".encode()), 0o755)
-    script = shutil.copy(os.path.join(ROOT, "deploy", "test.sh"), f"{root}/deploy")
+    os.makedirs(f"{root}/.ci", exist_ok=True)
+    for script in ("deploy/test.sh", ".ci/run"):
+        shutil.copy(os.path.join(ROOT, script), f"{root}/{script}")
     environment = dict(os.environ, PATH=f"{root}/bin:{os.environ['PATH']}")
-    told = Run([script, "--quick"], t.directory, environment).finish().out
-    return [line.replace(root, "") for line in told.split("in seconds:")[1].split("\n") if line]
+    told = Run([f"{root}/{command[0]}", *command[1:]], t.directory, environment).finish(wanted).out
+    return [line.replace(root, "") for line in told.split("in seconds:")[-1].split("\n") if line]
 
 
 @test
 def test_sh_counts_skipped_tests_and_says_why(t):
-    check_equal(last_lines(t, ALL_RUN), ["27 passed, 0 failed, 0 skipped"], "the end")
-    check_equal(last_lines(t, ALL_RUN | SOME_CANNOT),
+    check_equal(last_lines(t, ALL_RUN, "deploy/test.sh"), ["24 passed, 0 failed, 0 skipped"],
+                "the end")
+    check_equal(last_lines(t, ALL_RUN | SOME_CANNOT, "deploy/test.sh", "--quick"),
                 ["skipped:",
-                 "  console: there is no browser, see /build/test-logs/browser.log",
+                 "  console: there is no browser, see /build/test-logs/quick/browser.log",
+                 "  deep-system-alone: a_mount: needs root",
+                 "  deep-system: a_mount: needs root",
                  "  lint: the history is short",
                  "  old-kernel: needs root",
                  "  system: a_mount: needs root",
                  "  unit: a clock: no namespaces",
-                 "18 passed, 0 failed, 5 skipped"], "the end")
+                 "40 passed, 0 failed, 7 skipped"], "the end")
+
+
+@test
+def ci_adds_up_both_layers_and_fails_on_a_skip(t):
+    check_equal(last_lines(t, ALL_RUN, ".ci/run")[-1], "71 passed, 0 failed", "the end")
+    lacking = {"tests/differential/old_kernel.sh": "exit 2"}
+    check_equal(last_lines(t, ALL_RUN | lacking, ".ci/run", wanted=1)[-1], "70 passed, 1 failed",
+                "the end with a skip")

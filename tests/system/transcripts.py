@@ -24,7 +24,9 @@ import time
 
 import support
 from checks import Failed, check
-from support import ROOT, Cluster, Context, test
+from context import Context
+from marks import shows
+from support import ROOT, Cluster, test
 from terminal import CTRL_C, Terminal
 
 DOCUMENTS = ("cli/tour.md", "cli/output.md")
@@ -39,6 +41,8 @@ LOOKS = re.compile(
 UNIT = r"(?: ?(?:[KMGT]i)?B(?:/s)?| ?(?:ms|min|s|h|d)\b)?"
 VARYING = (
     (re.compile(r"  \d+ reads? from another copy"), ""),  # a node was slow for a moment
+    (re.compile(r"(?<=crc32c=)[0-9a-f]{8}"), "#"),  # it may have no digit
+    (re.compile(r"\d+ m \d\d s"), "#"),  # a slow machine needs minutes
     (re.compile(r"\b(?=[0-9a-f]*\d)[0-9a-f]{8,}\b"), "#"),  # checksums and identities
     (re.compile(r"\d{4}-\d\d-\d\d[ T][\d:.+]+"), "#"),
     (re.compile(r"\d+(?:[.:]\d+)*" + UNIT), "#"),
@@ -191,16 +195,19 @@ def a_cluster_survives_deaths_as_the_tour_shows_it(t):
 
 
 @test
+@shows("cli/tour.md")
 def the_further_features_are_as_the_tour_shows_them(t):
     compare(t, "cli/tour.md", "more")
 
 
 @test
+@shows("cli/tour.md")
 def the_ten_tasks_of_a_newcomer_are_done_as_the_tour_shows_them(t):
     compare(t, "cli/tour.md", "tasks")
 
 
 @test
+@shows("cli/output.md")
 def the_transcripts_of_the_commands_are_what_they_print(t):
     compare(t, "cli/output.md", "transcripts")
 

@@ -3,6 +3,7 @@ import itertools
 import os
 import re
 
+from marks import about_failures, separate_daemons, shares_cluster, shows
 from support import (MIB, alone, check, check_equal, make_bytes, md5_of, read_bytes, test,
                      write_bytes)
 
@@ -10,6 +11,8 @@ MEMORY_MAX_KIB = 256 * 1024
 
 
 @test
+@shows("README.md")
+@shares_cluster
 def blocks_are_split_on_upload_and_joined_on_download(t):
     cluster = t.cluster()
     source = t.source(10 * MIB + 1)
@@ -21,6 +24,7 @@ def blocks_are_split_on_upload_and_joined_on_download(t):
 
 
 @test
+@shares_cluster
 def eighteen_blocks_over_four_jobs(t):
     cluster = t.cluster()
     source = t.source(18 * MIB)
@@ -73,6 +77,7 @@ def round_trip(t, cluster, size):
 
 @test
 @alone
+@separate_daemons
 def large_files_move_in_constant_memory(t):
     """Three blocks of 128 MiB are the fewest that do not fit into MEMORY_MAX_KIB."""
     sizes = {936: 8, 3745: 30} if t.full else {384: 3}
@@ -85,6 +90,7 @@ def large_files_move_in_constant_memory(t):
 
 
 @test
+@shares_cluster
 def every_block_on_distinct_nodes_spread_evenly(t):
     for storages, replicas in ((4, 2), (5, 3)):
         cluster = t.cluster(storages=storages, replicas=replicas)
@@ -103,6 +109,7 @@ def every_block_on_distinct_nodes_spread_evenly(t):
 
 
 @test
+@shares_cluster
 def time_and_speed_are_printed(t):
     cluster = t.cluster()
     source = t.source(20 * MIB)
@@ -114,6 +121,7 @@ def time_and_speed_are_printed(t):
 
 
 @test
+@shares_cluster
 def every_size_around_the_limits(t):
     cluster = t.cluster()
     block = MIB
@@ -130,6 +138,7 @@ def every_size_around_the_limits(t):
 
 
 @test
+@shares_cluster
 def bytes_are_bytes(t):
     cluster = t.cluster()
     contents = {
@@ -145,6 +154,8 @@ def bytes_are_bytes(t):
 
 
 @test
+@shows("deploy/semantics.md")
+@about_failures
 def lost_or_swapped_bytes_never_pass(t):
     cluster = t.cluster(storages=2, replicas=2)
     data = make_bytes(3 * MIB, 5)
@@ -163,6 +174,7 @@ def lost_or_swapped_bytes_never_pass(t):
 
 
 @test
+@separate_daemons
 def streams_of_any_size_in_constant_memory(t):
     cluster = t.cluster(storages=2, replicas=2)
     size = (700 if t.full else 384) * MIB

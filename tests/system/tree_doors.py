@@ -2,9 +2,12 @@
 import os
 
 from gateway_client import Browser
+from marks import keeps_history, shows
 from people import GOOD_PASSWORD, add_user, administrator
 from support import check, check_equal, test, wait_until, write_bytes
 from webdav import Dav
+
+keeps_history.whole_file(__name__)
 
 HOME = "/home/ada"
 FILES = {"plain": b"plain", "large": b"large" * 9000, "listed": b"listed", "sub/deep/file": b"deep",
@@ -119,6 +122,7 @@ class Scene:
 
 
 @test
+@shows("deploy/semantics.md")
 def each_door_makes_the_same_copy_of_a_tree(t):
     scene = Scene(t)
     top = HOME + "/top"
@@ -151,6 +155,7 @@ def each_door_makes_the_same_copy_of_a_tree(t):
 
 
 @test
+@shows("deploy/semantics.md")
 def each_door_moves_a_tree_and_its_sharing_in_the_same_way(t):
     scene = Scene(t)
     scene.ctl("mkdir", HOME + "/shared")
@@ -173,6 +178,7 @@ def each_door_moves_a_tree_and_its_sharing_in_the_same_way(t):
 
 
 @test
+@shows("deploy/semantics.md")
 def each_door_removes_and_restores_a_tree_in_the_same_way(t):
     scene = Scene(t)
     top = HOME + "/top"

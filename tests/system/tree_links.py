@@ -2,6 +2,7 @@
 import os
 
 from gateway_client import Browser, log_in_administrator
+from marks import keeps_history
 from people import administrator
 from support import check, check_equal, test, write_bytes
 
@@ -55,6 +56,7 @@ def restore(browser, path, wanted=200, **query):
 
 
 @test
+@keeps_history
 def a_restore_by_rest_writes_through_no_link(t):
     trees = Trees(t)
     browser = log_in_administrator(trees.cluster)
@@ -89,6 +91,7 @@ def a_restore_by_rest_writes_through_no_link(t):
 
 
 @test
+@keeps_history
 def the_tree_commands_of_dfsctl_write_through_no_link(t):
     trees = Trees(t)
     commands = [("restore", "--at", "snapshot:before", "/t"), ("put", "-r", trees.local, "/"),

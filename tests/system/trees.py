@@ -5,7 +5,8 @@ import subprocess
 import time
 
 from modes import modes_in
-from marks import mostly_waits
+from marks import (about_failures, keeps_history, mostly_waits, separate_daemons, shares_cluster,
+                   shows)
 from people import add_user, administrator
 from support import (MIB, Run, Skipped, check, check_equal, make_bytes, read_bytes, test,
                      wait_until, write_bytes)
@@ -109,6 +110,8 @@ def go_there_and_back(t, cluster, ctl, folder, rich):
 
 
 @test
+@shows("cli/files.md")
+@separate_daemons
 def trees_come_back_as_rsync_would_copy_them(t):
     cluster = t.cluster(storages=2)
     os.makedirs(t.path("work"))
@@ -116,6 +119,7 @@ def trees_come_back_as_rsync_would_copy_them(t):
 
 
 @test
+@separate_daemons
 def trees_of_an_ordinary_user_come_back_too(t):
     if os.geteuid() != 0 or shutil.which("setpriv") is None:
         raise Skipped("only root becomes somebody else")
@@ -157,6 +161,7 @@ def trees_of_an_ordinary_user_come_back_too(t):
 
 
 @test
+@shares_cluster
 def files_named_like_unfinished_ones_come_whole(t):
     cluster = t.cluster(storages=2)
     files = {f"film{n}{end}": make_bytes(size, seed=n + len(end))
@@ -191,6 +196,7 @@ def sync_up(cluster, here, *flags, wanted=0):
 
 
 @test
+@shares_cluster
 def sync_takes_any_other_time_for_a_change_and_then_does_nothing(t):
     cluster = t.cluster(storages=2)
     here = t.path("here")
@@ -213,6 +219,7 @@ def sync_takes_any_other_time_for_a_change_and_then_does_nothing(t):
 
 
 @test
+@separate_daemons
 def sync_with_owners_ends_for_those_who_cannot_give_files_away(t):
     cluster = t.cluster(storages=2, secure=True)
     admin = administrator(cluster)
@@ -230,6 +237,7 @@ def sync_with_owners_ends_for_those_who_cannot_give_files_away(t):
 
 
 @test
+@shares_cluster
 def sync_delete_puts_links_and_directories_in_each_others_place(t):
     cluster = t.cluster(storages=2)
     here = t.path("here")
@@ -260,6 +268,7 @@ def sync_delete_puts_links_and_directories_in_each_others_place(t):
 
 
 @test
+@shares_cluster
 def sync_to_a_disk_with_coarse_times_ends(t):
     disk, image = t.path("disk"), t.path("coarse.img")
     os.mkdir(disk)
@@ -291,6 +300,7 @@ def sync_to_a_disk_with_coarse_times_ends(t):
 
 
 @test
+@separate_daemons
 def a_growing_log_is_put_as_it_was_when_that_began(t):
     cluster = t.cluster(storages=2)
     log = write_bytes(t.path("log"), make_bytes(8 * MIB))
@@ -313,6 +323,7 @@ def a_growing_log_is_put_as_it_was_when_that_began(t):
 
 
 @test
+@shares_cluster
 def flags_of_cp_and_rsync_mean_what_they_mean_there(t):
     cluster = t.cluster(storages=2)
     ctl = cluster.ctl
@@ -345,6 +356,7 @@ def flags_of_cp_and_rsync_mean_what_they_mean_there(t):
 
 @test
 @mostly_waits
+@about_failures
 def a_cluster_that_is_away_is_waited_for_once(t):
     cluster = t.cluster(storages=1, replicas=1)
     os.makedirs(t.path("many"))
@@ -376,6 +388,7 @@ def log_entries(cluster):
 
 
 @test
+@keeps_history
 def copies_and_undelete_take_fewer_steps_than_files(t):
     cluster = t.cluster(storages=1, replicas=1)
     ctl = cluster.ctl

@@ -2,6 +2,7 @@
 import os
 import stat
 
+from marks import about_failures, separate_daemons, shows
 from people import DENIED, GOOD_PASSWORD, Person, administrator
 from support import check, check_equal, read_bytes, test, wait_until, write_bytes
 
@@ -10,6 +11,8 @@ def user_names(person):
 
 
 @test
+@shows("cli/users.md")
+@about_failures
 def people_sign_up_and_log_in_and_the_list_of_users_is_kept_by_the_cluster(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1)
     admin = administrator(cluster)
@@ -50,6 +53,7 @@ def people_sign_up_and_log_in_and_the_list_of_users_is_kept_by_the_cluster(t):
 
 
 @test
+@about_failures
 def no_client_fails_when_the_leader_of_the_users_is_lost(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1)
     admin = administrator(cluster)
@@ -73,6 +77,7 @@ def no_client_fails_when_the_leader_of_the_users_is_lost(t):
 
 
 @test
+@separate_daemons
 def programs_get_tickets_that_end_and_the_audit_tells_of_all(t):
     cluster = t.cluster(storages=1, replicas=1)
     admin = administrator(cluster)

@@ -7,6 +7,7 @@ import xml.etree.ElementTree as xml
 
 from gateway_client import Browser, address_of, basic
 from locks import holding, interrupt
+from marks import about_failures, keeps_history, shows
 from people import GOOD_PASSWORD, add_user, administrator
 from support import (MIB, Skipped, check, check_equal, make_bytes, read_bytes, test, wait_until,
                      write_bytes)
@@ -82,6 +83,7 @@ def make_tree(t):
 
 
 @test
+@about_failures
 def webdav_clients_work_while_a_node_and_the_leader_die(t):
     cluster, _, url = cluster_with_ada(t, heads=3, storages=3)
     tree = make_tree(t)
@@ -100,6 +102,8 @@ def webdav_clients_work_while_a_node_and_the_leader_die(t):
 
 
 @test
+@about_failures
+@keeps_history
 def webdav_is_mounted_by_davfs2_while_a_node_and_the_leader_die(t):
     if os.geteuid() != 0 or not os.path.exists("/dev/fuse") or not shutil.which("mount.davfs"):
         raise Skipped("needs root, /dev/fuse and davfs2")
@@ -127,6 +131,8 @@ def webdav_is_mounted_by_davfs2_while_a_node_and_the_leader_die(t):
 
 
 @test
+@shows("deploy/webdav.md")
+@about_failures
 def webdav_locks_are_those_of_the_cluster(t):
     cluster, admin, _ = cluster_with_ada(t, storages=1, replicas=1)
     ada, root = Dav(cluster, "ada"), Dav(cluster, "admin", admin.password)

@@ -5,6 +5,7 @@ import urllib.parse
 import xml.etree.ElementTree as xml
 
 from gateway_client import basic
+from marks import separate_daemons, shows
 from support import check, check_equal, test, write_bytes
 from webdav import LOCK, Dav, cluster_with_ada, run
 
@@ -41,6 +42,7 @@ class Scene:
 
 
 @test
+@shows("deploy/webdav.md")
 def webdav_conditions_hold_for_every_method(t):
     scene = Scene(t)
     dav, etag = scene.dav, scene.etag("/real/f")
@@ -104,6 +106,7 @@ def of_webdav_writers_with_one_entity_tag_one_wins(t):
 
 
 @test
+@separate_daemons
 def a_webdav_lock_holds_under_every_name_of_its_file(t):
     scene = Scene(t)
     dav = scene.dav

@@ -6,6 +6,7 @@ import zipfile
 import zlib
 
 from gateway_client import Browser
+from marks import shares_cluster
 from support import MIB, Skipped, check, check_equal, make_bytes, read_bytes, test, write_bytes
 from webdav import run
 
@@ -43,6 +44,7 @@ def archives(t):
 
 
 @test
+@shares_cluster
 def no_name_in_a_zip_leaves_the_target_on_windows(t):
     paths, wanted = archives(t)
     for path in paths:
@@ -59,6 +61,7 @@ def no_name_in_a_zip_leaves_the_target_on_windows(t):
 
 
 @test
+@shares_cluster
 def java_reads_a_zip_as_a_stream(t):
     if not shutil.which("javac"):
         raise Skipped("needs a JDK")

@@ -38,11 +38,9 @@ Scenario crowded_scenario(uint64_t seed) {
 }  // namespace
 
 TEST_SUITE("sim") {
-  TEST_CASE("with everything on, each job and each rare path runs, and nothing is lost") {
-    if (std::getenv("DFS_SOAK") == nullptr) {
-      MESSAGE("skipped: it takes many minutes with sanitizers; test.sh --nightly runs it");
-      return;
-    }
+  // It takes many minutes with sanitizers, so it belongs to test.sh --release.
+  TEST_CASE("with everything on, each job and each rare path runs, and nothing is lost" *
+            doctest::skip(std::getenv("DFS_SOAK") == nullptr)) {
     std::set<std::string> unseen = {
         "checked: a directory",
         "checked: a file",
