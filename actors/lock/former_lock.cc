@@ -1,8 +1,8 @@
 #include "actors/lock/former_lock.h"
 
-#include "actors/lock/first_password.h"
+#include "actors/accounts/machine/rows.h"
+#include "actors/accounts/passwords/first_password.h"
 #include "actors/lock/lock_machine.h"
-#include "actors/lock/rows.h"
 #include "broker/calls.h"
 #include "broker/task.h"
 #include "messages/crypto/hand_over.h"

@@ -1,6 +1,6 @@
 #include "actors/lock/lock.h"
 
-#include "actors/lock/first_password.h"
+#include "actors/accounts/passwords/first_password.h"
 #include "actors/lock/lock_state.h"
 
 namespace dfs {

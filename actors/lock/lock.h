@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "actors/accounts/outside/outside.h"
 #include "actors/lock/lock_machine.h"
-#include "actors/lock/outside/outside.h"
 #include "actors/replica/replica.h"
 #include "actors/table.h"
 #include "broker/actor.h"

@@ -1,6 +1,6 @@
 #include "actors/lock/lock_machine.h"
 
-#include "actors/lock/operations.h"
+#include "actors/accounts/machine/operations.h"
 
 namespace dfs::lock {
 

@@ -8,16 +8,16 @@
 #include <string>
 #include <vector>
 
-#include "actors/lock/commands.h"
-#include "actors/lock/denials.h"
-#include "actors/lock/endings.h"
+#include "actors/accounts/denials.h"
+#include "actors/accounts/endings.h"
+#include "actors/accounts/machine/commands.h"
+#include "actors/accounts/outside/questions.h"
+#include "actors/accounts/passwords/password_queue.h"
+#include "actors/accounts/passwords/relayed_log_ins.h"
+#include "actors/accounts/passwords/throttle.h"
 #include "actors/lock/lock.h"
 #include "actors/lock/lock_machine.h"
 #include "actors/lock/lock_service.h"
-#include "actors/lock/outside/questions.h"
-#include "actors/lock/password_queue.h"
-#include "actors/lock/relayed_log_ins.h"
-#include "actors/lock/throttle.h"
 #include "actors/replica/service.h"
 #include "broker/announcer.h"
 #include "broker/task.h"

@@ -3,8 +3,8 @@
 #include <iterator>
 #include <string_view>
 
+#include "actors/accounts/machine/operations.h"
 #include "actors/lock/lock_state.h"
-#include "actors/lock/operations.h"
 
 namespace dfs {
 

@@ -1,7 +1,7 @@
 // Takes over what lock actors with a log of their own had.
 #include <set>
 
-#include "actors/lock/operations.h"
+#include "actors/accounts/machine/operations.h"
 
 namespace dfs::lock {
 

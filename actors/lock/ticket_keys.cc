@@ -1,6 +1,6 @@
 // Changing the key that tickets are signed with.
+#include "actors/accounts/machine/operations.h"
 #include "actors/lock/lock_state.h"
-#include "actors/lock/operations.h"
 
 namespace dfs {
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "actors/lock/rows.h"
+#include "actors/accounts/machine/rows.h"
 #include "actors/monitor/joined_entry.h"
 #include "actors/monitor/monitor.h"
 #include "actors/monitor/operation_table.h"

@@ -5,9 +5,9 @@
 #include <memory>
 #include <set>
 
+#include "actors/accounts/passwords/first_password.h"
 #include "actors/client/ask.h"
 #include "actors/client/session.h"
-#include "actors/lock/first_password.h"
 #include "broker/log.h"
 #include "cli/daemon/daemon.h"
 #include "cli/parsing/exit_codes.h"

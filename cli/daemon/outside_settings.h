@@ -1,8 +1,8 @@
 // The settings of log-ins by LDAP and by OpenID Connect.
 #pragma once
 
-#include "actors/lock/outside/ldap_directory.h"
-#include "actors/lock/outside/oidc_provider.h"
+#include "actors/accounts/outside/ldap_directory.h"
+#include "actors/accounts/outside/oidc_provider.h"
 #include "broker/config.h"
 
 namespace dfs::cli {

@@ -1,8 +1,8 @@
 #include "cli/daemon/server_founding.h"
 
+#include "actors/accounts/passwords/first_password.h"
 #include "actors/client/ask.h"
 #include "actors/client/session.h"
-#include "actors/lock/first_password.h"
 #include "cli/terminal/output.h"
 #include "messages/encoding/hex.h"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/lock/rows.h"
+#include "actors/accounts/machine/rows.h"
 #include "actors/monitor/buckets/key_files.h"
 #include "actors/monitor/tree/bucket_rows.h"
 #include "actors/monitor/tree/former_homes.h"

@@ -1,6 +1,6 @@
 #include "actors/monitor/tree/former_homes.h"
 
-#include "actors/lock/rows.h"
+#include "actors/accounts/machine/rows.h"
 
 namespace dfs {
 

@@ -3,7 +3,7 @@
 #include <map>
 #include <optional>
 
-#include "actors/lock/rows.h"
+#include "actors/accounts/machine/rows.h"
 #include "actors/monitor/tree/bucket_rows.h"
 #include "actors/monitor/tree/former_homes.h"
 #include "messages/doors/principals.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "actors/lock/rows.h"
+#include "actors/accounts/machine/rows.h"
 #include "actors/monitor/rows/object_kinds.h"
 #include "actors/monitor/tree/former_homes.h"
 #include "actors/monitor/tree/ways.h"

@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "actors/lock/commands.h"
+#include "actors/accounts/machine/commands.h"
+#include "actors/accounts/machine/operations.h"
 #include "actors/lock/lock_machine.h"
-#include "actors/lock/operations.h"
 #include "actors/table/mem_table.h"
 #include "messages/envelope.h"
 

@@ -1,7 +1,7 @@
 // Where lifecycle rules act, and what they leave.
 #include <doctest/doctest.h>
 
-#include "actors/lock/rows.h"
+#include "actors/accounts/machine/rows.h"
 #include "actors/monitor/tree/former_homes.h"
 #include "tests/actors/monitor/buckets/expiring_bucket.h"
 

@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/lock/rows.h"
+#include "actors/accounts/machine/rows.h"
 #include "actors/monitor/tree/former_homes.h"
 #include "actors/monitor/tree/policy_principals.h"
 #include "tests/actors/monitor/buckets/bucket_machine.h"

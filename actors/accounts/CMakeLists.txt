@@ -1,0 +1,59 @@
+# What is replicated.
+dfs_library(dfs_account_machine
+  machine/renumber_machine.cc
+  machine/rows.cc
+  machine/sessions_machine.cc
+  machine/sessions_reads.cc
+  machine/shares_machine.cc
+  machine/ticket_keys_machine.cc
+  machine/tidy_machine.cc
+  machine/users_machine.cc
+  teams/admit_machine.cc
+  teams/groups_machine.cc
+  teams/outside_groups.cc
+  teams/outside_numbers.cc
+  teams/outside_users.cc
+  teams/records.cc)
+target_link_libraries(dfs_account_machine PUBLIC dfs_cipher dfs_messages dfs_replica dfs_ticket)
+
+dfs_library(dfs_accounts
+  access_key_desk.cc
+  account_part.cc
+  accounts.cc
+  audit.cc
+  directory_follower.cc
+  endings.cc
+  export_desk.cc
+  founder.cc
+  granter.cc
+  group_desk.cc
+  outside/name_forms.cc
+  outside/questions.cc
+  outside_desk.cc
+  password_checks.cc
+  passwords/password_forms.cc
+  passwords/password_queue.cc
+  passwords/relayed_log_ins.cc
+  passwords/throttle.cc
+  reset_desk.cc
+  session_desk.cc
+  share_desk.cc
+  teams/admission.cc
+  ticket_desk.cc
+  tidier.cc
+  user_desk.cc)
+target_link_libraries(dfs_accounts PUBLIC dfs_account_machine dfs_bus PRIVATE unistring)
+
+# The clients of LDAP and OpenID Connect. Only dfsd links them.
+pkg_check_modules(OUTSIDE REQUIRED IMPORTED_TARGET ldap lber jose jansson)
+pkg_check_modules(CURL REQUIRED libcurl)  # only its headers; ../common/libcurl.h loads it
+dfs_library(dfs_outside
+  outside/id_token.cc
+  outside/ldap_connection.cc
+  outside/ldap_directory.cc
+  outside/ldap_people.cc
+  outside/oidc_provider.cc
+  outside/web_request.cc)
+target_include_directories(dfs_outside PRIVATE ${CURL_INCLUDE_DIRS})
+target_link_libraries(dfs_outside PUBLIC dfs_messages PkgConfig::OUTSIDE
+  PRIVATE dfs_cipher dfs_ticket Threads::Threads ${CMAKE_DL_LIBS})

@@ -1,0 +1,262 @@
+// Makes access keys for S3, and checks their signatures (messages/doors/access_keys.h).
+#include <algorithm>
+#include <chrono>
+
+#include "actors/accounts/machine/operations.h"
+#include "actors/lock/lock_state.h"
+#include "messages/crypto/hashes.h"
+#include "messages/key_wrap.h"
+#include "messages/reasons.h"
+
+namespace dfs {
+
+namespace {
+
+// A presigned URL lasts up to seven days.
+constexpr int64_t kSignatureAgeMsMax = 8 * kAccessTicketMs;
+
+std::string secret_purpose(const std::string& access_key) {
+  return "zdfs access key 1 " + access_key;
+}
+
+std::string day_of(int64_t time_ms) {
+  using namespace std::chrono;
+  const year_month_day date(sys_days(floor<days>(milliseconds(time_ms))));
+  return std::to_string(int{date.year()} * 10'000LL + unsigned{date.month()} * 100LL +
+                        unsigned{date.day()});
+}
+
+// The key of the gateway of a server has no session, but each ticket must name one.
+constexpr uint64_t kServerSession = INT64_MAX;
+
+struct KnownKey {
+  uint64_t number = 0;
+  lock::SessionRow session;
+  std::string secret;
+};
+
+// The content of a session token.
+struct TemporaryTerms {
+  std::string parent;  // the access key that has asked for it
+  uint64_t session = 0;
+  std::string secret;
+  int64_t until_ms = 0;
+  std::string policy;
+  DFS_FIELDS(parent, session, secret, until_ms, policy)
+};
+
+std::string token_purpose(const std::string& access_key) {
+  return "zdfs session token 1 " + access_key;
+}
+
+class AccessKeys {
+ public:
+  AccessKeys(Rows& rows, const LockSettings& settings, const MonitorFacts& host, int64_t now_ms)
+      : rows_(rows),
+        host_(host),
+        wrapping_(key_of_keys(settings.key_of_keys)),
+        random_(settings.random_bytes),
+        now_ms_(now_ms) {}
+
+  Result<OpenedAccessKey> open(const OpenAccessKey& request) {
+    DFS_CHECK(check_gateway(request.gateway));
+    DFS_VALUE(const TemporaryTerms terms, terms_in(request));
+    DFS_VALUE(KnownKey key, find_usable(terms.parent, terms.session));
+    if (terms.session != 0) key.secret = terms.secret;
+    DFS_VALUE(Blob signing_key, check_signature(request, key.secret, "s3"));
+    DFS_VALUE(TicketReply reply, lock::short_ticket(rows_, key.number, key.session, now_ms_));
+    return OpenedAccessKey{std::move(signing_key), std::move(reply.ticket), terms.until_ms,
+                           terms.policy};
+  }
+
+  // It looks for the asker among the stored keys, so a temporary key cannot make another.
+  Result<TemporaryKey> issue(const IssueTemporaryKey& request) {
+    const OpenAccessKey& asker = request.asker;
+    DFS_CHECK(check_gateway(asker.gateway));
+    if (asker.version2) return refusal(reason::kSignature, "this needs Signature Version 4");
+    DFS_VALUE(const KnownKey parent, find_usable(asker.access_key, 0));
+    DFS_CHECK(check_signature(asker, parent.secret, "sts"));
+    TemporaryKey key{"TEMP" + to_hex(random_(8)), to_hex(random_(20)), "",
+                     std::min(now_ms_ + request.lasts_ms, parent.session.expires_ms)};
+    const TemporaryTerms terms{asker.access_key, parent.number, key.secret, key.until_ms,
+                               request.policy};
+    key.session_token =
+        to_base64(wrap(wrapping_, token_purpose(key.access_key), encode(terms), random_));
+    return key;
+  }
+
+  // An owner who is removed or locked, or who has left, lends nothing.
+  Result<OpenedBucket> open(const OpenBucket& request) {
+    DFS_VALUE(const KnownKey gateway, check_gateway(request.gateway));
+    DFS_VALUE(OpenedBucket bucket, host_.bucket(request.bucket));
+    const bool fits = request.bucket.size() <= kTicketPathBytesMax;
+    if (!fits || !lends_rights(bucket.documents)) return bucket;
+    DFS_VALUE(const auto name, rows_.get<lock::UidRow>(lock::keys::uid(bucket.uid)));
+    if (!name) return bucket;
+    DFS_VALUE(const auto owner, rows_.get<lock::UserRow>(lock::keys::user(name->user)));
+    if (!owner || owner->uid != bucket.uid || owner->locked || owner->left) return bucket;
+    lock::SessionRow session;
+    session.user = name->user;
+    session.token = true;  // so it holds while the owner must change the password
+    session.below = request.bucket;
+    session.issued_ms = now_ms_;
+    session.expires_ms = gateway.session.expires_ms;
+    DFS_VALUE(TicketReply reply, lock::short_ticket(rows_, gateway.number, session, now_ms_));
+    bucket.ticket = std::move(reply.ticket);
+    return bucket;
+  }
+
+  Result<void> admit_gateway(const std::string& shown) {
+    DFS_CHECK(check_gateway(shown));
+    return {};
+  }
+
+ private:
+  static Error refusal(const char* reason, std::string text) {
+    return Error{Code::denied, std::move(text), {{"reason", reason}}};
+  }
+
+  // The cause `now_ms` tells the gateway that another time would give another answer.
+  Error refusal_by_time(const char* reason, std::string text) const {
+    Error error = refusal(reason, std::move(text));
+    error.cause["now_ms"] = std::to_string(now_ms_);
+    return error;
+  }
+
+  Result<std::optional<KnownKey>> find(const std::string& name) {
+    DFS_VALUE(const auto index, rows_.get<lock::AccessKeyRow>(lock::keys::access_key(name)));
+    if (!index) return std::optional<KnownKey>();
+    DFS_VALUE(auto session, rows_.require<lock::SessionRow>(lock::keys::session(index->session)));
+    Result<std::string> secret = unwrap(wrapping_, secret_purpose(name), session.secret.bytes);
+    if (secret) return std::optional(KnownKey{index->session, std::move(session), *secret});
+    return Error{Code::io_error,
+                 "this head cannot open the access key; give every head the same sealing.key"};
+  }
+
+  // `number`: of the session that the key must have, or 0.
+  Result<KnownKey> find_usable(const std::string& name, uint64_t number) {
+    DFS_VALUE(const std::optional<KnownKey> key, find(name));
+    if (!key || key->session.gateway || (number != 0 && number != key->number)) {
+      return refusal(reason::kAccessKey, "the access key " + name +
+                                             " is not known, or has ended; see: dfsctl token list");
+    }
+    if (key->session.expires_ms > now_ms_) return *key;
+    return refusal_by_time(
+        reason::kAccessKey,
+        "the access key " + name + " has ended; make another with: dfsctl token create --s3");
+  }
+
+  // A stored key is its own parent.
+  Result<TemporaryTerms> terms_in(const OpenAccessKey& request) const {
+    if (request.session_token.empty()) return TemporaryTerms{request.access_key, 0, "", 0, ""};
+    const Result<std::string> bytes = unwrap(wrapping_, token_purpose(request.access_key),
+                                             from_base64(request.session_token).value_or(""));
+    if (!bytes) return refusal(reason::kAccessKey, "the session token is not that of this key");
+    DFS_VALUE(const TemporaryTerms terms, decode<TemporaryTerms>(*bytes));
+    if (terms.until_ms > now_ms_) return terms;
+    return refusal_by_time(reason::kAccessKey, "the temporary key has ended; ask for a new one");
+  }
+
+  // Returns the signing key.
+  Result<Blob> check_signature(const OpenAccessKey& request, const std::string& secret,
+                               const char* service) const {
+    Blob key;
+    if (!request.version2) {
+      key.bytes = s3_signing_key(secret, day_of(request.signed_ms), request.region, service);
+    }
+    const std::string right = request.version2 ? s3_signature_v2(secret, request.text)
+                                               : s3_signature(key.bytes, request.text);
+    if (!same_secret(right, request.signature)) {
+      return refusal(reason::kSignature,
+                     "the signature does not match; check the secret of the key");
+    }
+    if (request.signed_ms < now_ms_ - kSignatureAgeMsMax ||
+        request.signed_ms > now_ms_ + kAccessTicketMs) {
+      return refusal_by_time(reason::kSignature,
+                             "the date of the signature is far from the time of the heads");
+    }
+    return key;
+  }
+
+  Result<KnownKey> check_gateway(const std::string& shown) {
+    if (host_.is_server_gateway && host_.is_server_gateway(shown)) {
+      KnownKey of_server{kServerSession, {}, {}};
+      of_server.session.expires_ms = kNoEndMs;
+      return of_server;
+    }
+    const std::string name = shown.substr(0, shown.find(':'));
+    DFS_VALUE(const std::optional<KnownKey> key, find(name));
+    const bool valid = key && key->session.gateway && key->session.expires_ms > now_ms_;
+    if (valid && same_secret(name + ":" + key->secret, shown)) return *key;
+    return refusal(reason::kGateway,
+                   "the s3-ticket of the gateway is not valid; an administrator makes a new one "
+                   "with: dfsctl token create --gateway");
+  }
+
+  Rows& rows_;
+  const MonitorFacts& host_;
+  const WrappingKey wrapping_;
+  const RandomBytes& random_;
+  const int64_t now_ms_;
+};
+
+}  // namespace
+
+void Lock::State::on(const Envelope& envelope, const AddAccessKey& request) {
+  auto asker = asker_of(envelope);
+  if (asker &&
+      (request.gateway || (!request.user.empty() && normal_user(request.user) != asker->user))) {
+    asker = admin_of(envelope);
+  }
+  if (!asker) return refuse(envelope, asker.error());
+  const lock::IssueAccessKey command{
+      .token = {.user = request.user.empty() ? asker->user : normal_user(request.user),
+                .label = request.label,
+                .below = request.below,
+                .read_only = request.read_only,
+                .session = fresh_session(),
+                .lasts_ms = request.lasts_ms == 0 ? kNoEndMs : request.lasts_ms,
+                .by_session = asker->session,
+                .origin = {asker->user, source_of(envelope.header)},
+                .now_ms = replica.time_ms()},
+      .access_key = request.access_key,
+      .secret = {wrap(key_of_keys(settings.key_of_keys), secret_purpose(request.access_key),
+                      request.secret.bytes, settings.random_bytes)},
+      .gateway = request.gateway};
+  when_confirmed(envelope, command.token, [this, command](const Envelope& confirmed) {
+    propose_for(confirmed, command.kType, encode(command),
+                [this](const Envelope& origin, const Result<Outcome>& o) { answer(origin, o); });
+  });
+}
+
+void Lock::State::on(const Envelope& envelope, const OpenAccessKey& request) {
+  const auto open = [this, origin = origin_of(envelope)](Rows& rows, const OpenAccessKey& asked) {
+    Result<OpenedAccessKey> opened =
+        AccessKeys(rows, settings, host, replica.time_ms()).open(asked);
+    if (opened.code() == Code::denied) deny(origin, {}, "S3 " + opened.error().cause["reason"]);
+    return opened;
+  };
+  read(envelope, request, open);
+}
+
+void Lock::State::on(const Envelope& envelope, const IssueTemporaryKey& request) {
+  const auto issue = [this, origin = origin_of(envelope)](Rows& rows, const auto& asked) {
+    Result<TemporaryKey> key = AccessKeys(rows, settings, host, replica.time_ms()).issue(asked);
+    if (key.code() == Code::denied) deny(origin, {}, "S3 " + key.error().cause["reason"]);
+    return key;
+  };
+  read(envelope, request, issue);
+}
+
+Result<void> Lock::State::check_gateway_key(Rows& rows, const std::string& shown) {
+  if (!host.needs_ticket()) return {};
+  return AccessKeys(rows, settings, host, replica.time_ms()).admit_gateway(shown);
+}
+
+void Lock::State::on(const Envelope& envelope, const OpenBucket& request) {
+  read(envelope, request, [this](Rows& rows, const OpenBucket& asked) {
+    return AccessKeys(rows, settings, host, replica.time_ms()).open(asked);
+  });
+}
+
+}  // namespace dfs

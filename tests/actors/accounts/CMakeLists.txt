@@ -1,0 +1,13 @@
+dfs_test_suite(accounts
+  access_keys_test.cc
+  following_test.cc
+  password_forms_test.cc
+  people_test.cc
+  relayed_log_ins_test.cc
+  sessions_test.cc
+  shares_test.cc
+  teams_test.cc
+  throttle_test.cc
+  upkeep_test.cc
+  users_test.cc
+  LIBS dfs_lock dfs_outside dfs_disk dfs_sim_disk)
