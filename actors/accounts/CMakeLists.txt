@@ -31,6 +31,7 @@ dfs_library(dfs_accounts
   outside/questions.cc
   outside_desk.cc
   password_checks.cc
+  passwords/log_in_limits.cc
   passwords/password_forms.cc
   passwords/password_queue.cc
   passwords/relayed_log_ins.cc

@@ -1,14 +1,14 @@
-// Makes access keys for S3, and checks their signatures (messages/doors/access_keys.h).
+#include "actors/accounts/access_key_desk.h"
+
 #include <algorithm>
 #include <chrono>
 
 #include "actors/accounts/machine/operations.h"
-#include "actors/lock/lock_state.h"
 #include "messages/crypto/hashes.h"
 #include "messages/key_wrap.h"
 #include "messages/reasons.h"
 
-namespace dfs {
+namespace dfs::lock {
 
 namespace {
 
@@ -31,7 +31,7 @@ constexpr uint64_t kServerSession = INT64_MAX;
 
 struct KnownKey {
   uint64_t number = 0;
-  lock::SessionRow session;
+  SessionRow session;
   std::string secret;
 };
 
@@ -51,7 +51,7 @@ std::string token_purpose(const std::string& access_key) {
 
 class AccessKeys {
  public:
-  AccessKeys(Rows& rows, const LockSettings& settings, const MonitorFacts& host, int64_t now_ms)
+  AccessKeys(Rows& rows, const AccountSettings& settings, const MonitorFacts& host, int64_t now_ms)
       : rows_(rows),
         host_(host),
         wrapping_(key_of_keys(settings.key_of_keys)),
@@ -64,7 +64,7 @@ class AccessKeys {
     DFS_VALUE(KnownKey key, find_usable(terms.parent, terms.session));
     if (terms.session != 0) key.secret = terms.secret;
     DFS_VALUE(Blob signing_key, check_signature(request, key.secret, "s3"));
-    DFS_VALUE(TicketReply reply, lock::short_ticket(rows_, key.number, key.session, now_ms_));
+    DFS_VALUE(TicketReply reply, short_ticket(rows_, key.number, key.session, now_ms_));
     return OpenedAccessKey{std::move(signing_key), std::move(reply.ticket), terms.until_ms,
                            terms.policy};
   }
@@ -91,17 +91,17 @@ class AccessKeys {
     DFS_VALUE(OpenedBucket bucket, host_.bucket(request.bucket));
     const bool fits = request.bucket.size() <= kTicketPathBytesMax;
     if (!fits || !lends_rights(bucket.documents)) return bucket;
-    DFS_VALUE(const auto name, rows_.get<lock::UidRow>(lock::keys::uid(bucket.uid)));
+    DFS_VALUE(const auto name, rows_.get<UidRow>(keys::uid(bucket.uid)));
     if (!name) return bucket;
-    DFS_VALUE(const auto owner, rows_.get<lock::UserRow>(lock::keys::user(name->user)));
+    DFS_VALUE(const auto owner, rows_.get<UserRow>(keys::user(name->user)));
     if (!owner || owner->uid != bucket.uid || owner->locked || owner->left) return bucket;
-    lock::SessionRow session;
+    SessionRow session;
     session.user = name->user;
     session.token = true;  // so it holds while the owner must change the password
     session.below = request.bucket;
     session.issued_ms = now_ms_;
     session.expires_ms = gateway.session.expires_ms;
-    DFS_VALUE(TicketReply reply, lock::short_ticket(rows_, gateway.number, session, now_ms_));
+    DFS_VALUE(TicketReply reply, short_ticket(rows_, gateway.number, session, now_ms_));
     bucket.ticket = std::move(reply.ticket);
     return bucket;
   }
@@ -124,9 +124,9 @@ class AccessKeys {
   }
 
   Result<std::optional<KnownKey>> find(const std::string& name) {
-    DFS_VALUE(const auto index, rows_.get<lock::AccessKeyRow>(lock::keys::access_key(name)));
+    DFS_VALUE(const auto index, rows_.get<AccessKeyRow>(keys::access_key(name)));
     if (!index) return std::optional<KnownKey>();
-    DFS_VALUE(auto session, rows_.require<lock::SessionRow>(lock::keys::session(index->session)));
+    DFS_VALUE(auto session, rows_.require<SessionRow>(keys::session(index->session)));
     Result<std::string> secret = unwrap(wrapping_, secret_purpose(name), session.secret.bytes);
     if (secret) return std::optional(KnownKey{index->session, std::move(session), *secret});
     return Error{Code::io_error,
@@ -202,61 +202,68 @@ class AccessKeys {
 
 }  // namespace
 
-void Lock::State::on(const Envelope& envelope, const AddAccessKey& request) {
-  auto asker = asker_of(envelope);
+bool AccessKeyDesk::receive(const Envelope& envelope) {
+  return serve_if_among<AddAccessKey, OpenAccessKey, IssueTemporaryKey, OpenBucket>(service_, *this,
+                                                                                    envelope);
+}
+
+void AccessKeyDesk::on(const Envelope& envelope, const AddAccessKey& request) {
+  auto asker = tickets_.asker_of(envelope);
   if (asker &&
       (request.gateway || (!request.user.empty() && normal_user(request.user) != asker->user))) {
-    asker = admin_of(envelope);
+    asker = tickets_.admin_of(envelope);
   }
-  if (!asker) return refuse(envelope, asker.error());
-  const lock::IssueAccessKey command{
+  if (!asker) return service_.refuse(envelope, asker.error());
+  const IssueAccessKey command{
       .token = {.user = request.user.empty() ? asker->user : normal_user(request.user),
                 .label = request.label,
                 .below = request.below,
                 .read_only = request.read_only,
-                .session = fresh_session(),
+                .session = granter_.fresh_session(),
                 .lasts_ms = request.lasts_ms == 0 ? kNoEndMs : request.lasts_ms,
                 .by_session = asker->session,
                 .origin = {asker->user, source_of(envelope.header)},
-                .now_ms = replica.time_ms()},
+                .now_ms = replica_.time_ms()},
       .access_key = request.access_key,
-      .secret = {wrap(key_of_keys(settings.key_of_keys), secret_purpose(request.access_key),
-                      request.secret.bytes, settings.random_bytes)},
+      .secret = {wrap(key_of_keys(settings_.key_of_keys), secret_purpose(request.access_key),
+                      request.secret.bytes, settings_.random_bytes)},
       .gateway = request.gateway};
-  when_confirmed(envelope, command.token, [this, command](const Envelope& confirmed) {
-    propose_for(confirmed, command.kType, encode(command),
-                [this](const Envelope& origin, const Result<Outcome>& o) { answer(origin, o); });
+  follower_.when_confirmed(envelope, command.token, [this, command](const Envelope& confirmed) {
+    service_.propose_for(
+        confirmed, command.kType, encode(command),
+        [this](const Envelope& origin, const Result<Outcome>& o) { service_.answer(origin, o); });
   });
 }
 
-void Lock::State::on(const Envelope& envelope, const OpenAccessKey& request) {
+void AccessKeyDesk::on(const Envelope& envelope, const OpenAccessKey& request) {
   const auto open = [this, origin = origin_of(envelope)](Rows& rows, const OpenAccessKey& asked) {
     Result<OpenedAccessKey> opened =
-        AccessKeys(rows, settings, host, replica.time_ms()).open(asked);
-    if (opened.code() == Code::denied) deny(origin, {}, "S3 " + opened.error().cause["reason"]);
+        AccessKeys(rows, settings_, host_, replica_.time_ms()).open(asked);
+    if (opened.code() == Code::denied)
+      audit_.deny(origin, {}, "S3 " + opened.error().cause["reason"]);
     return opened;
   };
-  read(envelope, request, open);
+  service_.read(envelope, request, open);
 }
 
-void Lock::State::on(const Envelope& envelope, const IssueTemporaryKey& request) {
+void AccessKeyDesk::on(const Envelope& envelope, const IssueTemporaryKey& request) {
   const auto issue = [this, origin = origin_of(envelope)](Rows& rows, const auto& asked) {
-    Result<TemporaryKey> key = AccessKeys(rows, settings, host, replica.time_ms()).issue(asked);
-    if (key.code() == Code::denied) deny(origin, {}, "S3 " + key.error().cause["reason"]);
+    Result<TemporaryKey> key = AccessKeys(rows, settings_, host_, replica_.time_ms()).issue(asked);
+    if (key.code() == Code::denied) audit_.deny(origin, {}, "S3 " + key.error().cause["reason"]);
     return key;
   };
-  read(envelope, request, issue);
+  service_.read(envelope, request, issue);
 }
 
-Result<void> Lock::State::check_gateway_key(Rows& rows, const std::string& shown) {
-  if (!host.needs_ticket()) return {};
-  return AccessKeys(rows, settings, host, replica.time_ms()).admit_gateway(shown);
+Result<void> AccessKeyDesk::check_gateway_key(Rows& rows, const std::string& shown) {
+  if (!host_.needs_ticket()) return {};
+  return AccessKeys(rows, settings_, host_, replica_.time_ms()).admit_gateway(shown);
 }
 
-void Lock::State::on(const Envelope& envelope, const OpenBucket& request) {
-  read(envelope, request, [this](Rows& rows, const OpenBucket& asked) {
-    return AccessKeys(rows, settings, host, replica.time_ms()).open(asked);
+void AccessKeyDesk::on(const Envelope& envelope, const OpenBucket& request) {
+  service_.read(envelope, request, [this](Rows& rows, const OpenBucket& asked) {
+    return AccessKeys(rows, settings_, host_, replica_.time_ms()).open(asked);
   });
 }
 
-}  // namespace dfs
+}  // namespace dfs::lock

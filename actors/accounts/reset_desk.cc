@@ -1,9 +1,9 @@
-// A new password for an administrator, at the word of whoever has the key of the heads.
+#include "actors/accounts/reset_desk.h"
+
 #include "actors/accounts/machine/operations.h"
-#include "actors/lock/lock_state.h"
 #include "messages/reasons.h"
 
-namespace dfs {
+namespace dfs::lock {
 
 namespace {
 
@@ -12,13 +12,13 @@ constexpr const char* kByHeadKey = "(key of the heads)";
 constexpr size_t kAdministratorsNamed = 10;
 
 Result<void> check_administrator(Rows& rows, const std::string& name) {
-  DFS_VALUE(const auto user, rows.get<lock::UserRow>(lock::keys::user(name)));
+  DFS_VALUE(const auto user, rows.get<UserRow>(keys::user(name)));
   if (user && user->role == Role::admin && user->source.empty()) return {};
   std::string names;
   size_t count = 0;
-  const std::string prefix = lock::keys::user("");
+  const std::string prefix = keys::user("");
   DFS_CHECK(rows.scan(prefix, after_prefix(prefix), [&](auto key, auto value) {
-    const auto other = decode<lock::UserRow>(value);
+    const auto other = decode<UserRow>(value);
     if (!other || other->role != Role::admin || !other->source.empty()) return true;
     names += (count++ == 0 ? "" : ", ") + std::string(key.substr(prefix.size()));
     return count < kAdministratorsNamed;
@@ -28,40 +28,46 @@ Result<void> check_administrator(Rows& rows, const std::string& name) {
 
 }  // namespace
 
-// A broker passes such an address on only from a connection that proved the key of the heads.
-void Lock::State::on(const Envelope& envelope, const ResetPassword& request) {
-  if (!envelope.header.from.starts_with("head/")) {
-    deny(envelope, {}, "a new password without the key of the heads");
-    return refuse(envelope, Error{Code::denied,
-                                  "this needs the key of the heads; run dfsd password on a head",
-                                  {{"reason", reason::kRole}}});
-  }
-  scope.spawn(reset_password(origin_of(envelope), request));
+bool ResetDesk::receive(const Envelope& envelope) {
+  return serve_if_among<ResetPassword>(service_, *this, envelope);
 }
 
-Task<void> Lock::State::reset_password(Envelope origin, ResetPassword request) {
+// A broker passes such an address on only from a connection that proved the key of the heads.
+void ResetDesk::on(const Envelope& envelope, const ResetPassword& request) {
+  if (!envelope.header.from.starts_with("head/")) {
+    audit_.deny(envelope, {}, "a new password without the key of the heads");
+    return service_.refuse(envelope,
+                           Error{Code::denied,
+                                 "this needs the key of the heads; run dfsd password on a head",
+                                 {{"reason", reason::kRole}}});
+  }
+  scope_.spawn(reset_password(origin_of(envelope), request));
+}
+
+Task<void> ResetDesk::reset_password(Envelope origin, ResetPassword request) {
   request.user = normal_user(request.user);
-  Result<PasswordHash> hash = DFS_AWAIT(hash_of(request.password.bytes));
-  Rows rows(table);
+  Result<PasswordHash> hash = DFS_AWAIT(passwords_.hash_of(request.password.bytes));
+  Rows rows(table_);
   const Result<void> known = check_administrator(rows, request.user);
-  Result<std::vector<SessionView>> ended = lock::tokens_of(rows, request.user, lock::By::admin);
+  Result<std::vector<SessionView>> ended = tokens_of(rows, request.user, By::admin);
   if (!hash || !known || !ended) {
-    refuse(origin, !hash ? hash.error() : !known ? known.error() : ended.error());
+    service_.refuse(origin, !hash ? hash.error() : !known ? known.error() : ended.error());
     co_return;
   }
-  lock::EditUser command;
+  EditUser command;
   command.user = request.user;
   command.set_locked = true;
   command.password = std::move(*hash);
   command.origin = {kByHeadKey, source_of(origin.header)};
-  propose_for(origin, command.kType, encode(command),
-              [this, tokens = std::move(*ended)](const Envelope& asker, const Result<Outcome>& o) {
-                if (!o || o->type == Type::Error) return answer(asker, o);
-                const auto changed = decode<UserReply>(o->body);
-                if (!changed) return refuse(asker, changed.error());
-                reign.users.succeeded(changed->user.user);
-                answer_with(asker, Result<PasswordReset>(PasswordReset{changed->user, tokens}));
-              });
+  service_.propose_for(
+      origin, command.kType, encode(command),
+      [this, tokens = std::move(*ended)](const Envelope& asker, const Result<Outcome>& o) {
+        if (!o || o->type == Type::Error) return service_.answer(asker, o);
+        const auto changed = decode<UserReply>(o->body);
+        if (!changed) return service_.refuse(asker, changed.error());
+        limits_.users.succeeded(changed->user.user);
+        service_.answer_with(asker, Result<PasswordReset>(PasswordReset{changed->user, tokens}));
+      });
 }
 
-}  // namespace dfs
+}  // namespace dfs::lock

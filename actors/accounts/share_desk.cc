@@ -1,13 +1,13 @@
-// Makes, lists and opens shared links (messages/doors/shares.h).
+#include "actors/accounts/share_desk.h"
+
 #include <algorithm>
 
 #include "actors/accounts/machine/operations.h"
-#include "actors/lock/lock_state.h"
 #include "messages/crypto/hashes.h"
 #include "messages/key_wrap.h"
 #include "messages/reasons.h"
 
-namespace dfs {
+namespace dfs::lock {
 
 namespace {
 
@@ -26,23 +26,22 @@ std::string visit_purpose(uint64_t session) {
 
 struct KnownShare {
   uint64_t number = 0;
-  lock::SessionRow session;
+  SessionRow session;
 };
 
 class Shares {
  public:
-  Shares(Rows& rows, const LockSettings& settings, int64_t now_ms)
+  Shares(Rows& rows, const AccountSettings& settings, int64_t now_ms)
       : rows_(rows),
         random_(settings.random_bytes),
         wrapping_(key_of_keys(settings.key_of_keys)),
         now_ms_(now_ms) {}
 
   Result<KnownShare> find(const std::string& code) {
-    DFS_VALUE(const auto index,
-              rows_.get<lock::AccessKeyRow>(lock::keys::access_key(share_name(code))));
-    if (!index) return lock::no_such_share();
-    DFS_VALUE(auto session, rows_.require<lock::SessionRow>(lock::keys::session(index->session)));
-    if (session.expires_ms <= now_ms_) return lock::no_such_share();
+    DFS_VALUE(const auto index, rows_.get<AccessKeyRow>(keys::access_key(share_name(code))));
+    if (!index) return no_such_share();
+    DFS_VALUE(auto session, rows_.require<SessionRow>(keys::session(index->session)));
+    if (session.expires_ms <= now_ms_) return no_such_share();
     return KnownShare{index->session, std::move(session)};
   }
 
@@ -59,7 +58,7 @@ class Shares {
                                      : end_of_visit(share, request);
     if (until_ms == 0)
       return Error{Code::unavailable, "the visit has just ended; ask again", {}, 1};
-    DFS_VALUE(TicketReply reply, lock::short_ticket(rows_, share.number, share.session, now_ms_));
+    DFS_VALUE(TicketReply reply, short_ticket(rows_, share.number, share.session, now_ms_));
     std::string proof;
     append_u64(proof, static_cast<uint64_t>(until_ms));
     return OpenedShare{std::move(reply.ticket),
@@ -69,20 +68,20 @@ class Shares {
   }
 
   Result<ShareList> list(const Ticket& asker) {
-    DFS_VALUE(const auto own, rows_.get<lock::SessionRow>(lock::keys::session(asker.session)));
+    DFS_VALUE(const auto own, rows_.get<SessionRow>(keys::session(asker.session)));
     if (!own || own->token) {
       return Error{
           Code::denied, "a service token sees no links; log in", {{"reason", reason::kToken}}};
     }
     // A user has no more sessions than one page holds.
-    DFS_VALUE(const SessionList sessions, lock::list_sessions(rows_, {}, asker));
+    DFS_VALUE(const SessionList sessions, list_sessions(rows_, {}, asker));
     ShareList list;
     for (const SessionView& each : sessions.sessions) {
-      DFS_VALUE(const auto row, rows_.require<lock::SessionRow>(lock::keys::session(each.session)));
+      DFS_VALUE(const auto row, rows_.require<SessionRow>(keys::session(each.session)));
       if (row.share.empty() || row.expires_ms <= now_ms_) continue;
       DFS_VALUE(std::string code,
                 unwrap(wrapping_, code_purpose(row.access_key), row.secret.bytes));
-      const lock::ShareTerms& terms = row.share.front();
+      const ShareTerms& terms = row.share.front();
       list.links.push_back({each.session, std::move(code), row.below, row.began_ms, row.expires_ms,
                             !terms.password.empty(), terms.visits, terms.visits_max});
     }
@@ -98,103 +97,92 @@ class Shares {
 
 }  // namespace
 
-void Lock::State::on(const Envelope& envelope, const AddShare& request) {
-  const auto asker = asker_of(envelope);
-  if (!asker) return refuse(envelope, asker.error());
-  scope.spawn(add_share(origin_of(envelope), request, *asker));
+bool ShareDesk::receive(const Envelope& envelope) {
+  return serve_if_among<AddShare, ListShares, OpenShare>(service_, *this, envelope);
 }
 
-Task<void> Lock::State::add_share(Envelope origin, AddShare request, Ticket asker) {
+void ShareDesk::on(const Envelope& envelope, const AddShare& request) {
+  const auto asker = tickets_.asker_of(envelope);
+  if (!asker) return service_.refuse(envelope, asker.error());
+  scope_.spawn(add_share(origin_of(envelope), request, *asker));
+}
+
+Task<void> ShareDesk::add_share(Envelope origin, AddShare request, Ticket asker) {
   const std::vector<std::string> owners(1, asker.user);
-  const Result<void> confirmed = DFS_AWAIT(confirm_users(owners));
-  if (!confirmed) co_return refuse(origin, confirmed.error());
-  lock::IssueShare command;
+  const Result<void> confirmed = DFS_AWAIT(follower_.confirm_users(owners));
+  if (!confirmed) co_return service_.refuse(origin, confirmed.error());
+  IssueShare command;
   if (!request.password.bytes.empty()) {
-    Result<PasswordHash> hash = DFS_AWAIT(hash_of(request.password.bytes));
-    if (!hash) co_return refuse(origin, hash.error());
+    Result<PasswordHash> hash = DFS_AWAIT(passwords_.hash_of(request.password.bytes));
+    if (!hash) co_return service_.refuse(origin, hash.error());
     command.password = std::move(*hash);
   }
-  const int64_t now_ms = replica.time_ms();
+  const int64_t now_ms = replica_.time_ms();
   const std::string name = share_name(request.code);
   command.visits_max = request.visits_max;
   command.key = {.token = {.user = asker.user,
                            .label = "shared link",
                            .below = request.path,
                            .read_only = true,
-                           .session = fresh_session(),
+                           .session = granter_.fresh_session(),
                            .lasts_ms = request.lasts_ms,
                            .by_session = asker.session,
                            .origin = {asker.user, source_of(origin.header)},
                            .now_ms = now_ms},
                  .access_key = name,
-                 .secret = {wrap(key_of_keys(settings.key_of_keys), code_purpose(name),
-                                 request.code, settings.random_bytes)}};
-  propose_for(origin, command.kType, encode(command),
-              [this, request, now_ms](const Envelope& asked, const Result<Outcome>& outcome) {
-                if (!outcome || outcome->type == Type::Error) return answer(asked, outcome);
-                const auto made = decode<AccessKeyReply>(outcome->body);
-                if (!made) return refuse(asked, made.error());
-                answer_with(asked,
-                            Result<SharedLink>(SharedLink{
-                                made->session, request.code, request.path, now_ms, made->expires_ms,
-                                !request.password.bytes.empty(), 0, request.visits_max}));
-              });
+                 .secret = {wrap(key_of_keys(settings_.key_of_keys), code_purpose(name),
+                                 request.code, settings_.random_bytes)}};
+  service_.propose_for(
+      origin, command.kType, encode(command),
+      [this, request, now_ms](const Envelope& asked, const Result<Outcome>& outcome) {
+        if (!outcome || outcome->type == Type::Error) return service_.answer(asked, outcome);
+        const auto made = decode<AccessKeyReply>(outcome->body);
+        if (!made) return service_.refuse(asked, made.error());
+        service_.answer_with(
+            asked, Result<SharedLink>(SharedLink{made->session, request.code, request.path, now_ms,
+                                                 made->expires_ms, !request.password.bytes.empty(),
+                                                 0, request.visits_max}));
+      });
 }
 
-void Lock::State::on(const Envelope& envelope, const ListShares& request) {
-  const auto asker = asker_of(envelope);
-  if (!asker) return refuse(envelope, asker.error());
-  read(envelope, request, [this, asker = *asker](Rows& rows, const ListShares&) {
-    return Shares(rows, settings, replica.time_ms()).list(asker);
+void ShareDesk::on(const Envelope& envelope, const ListShares& request) {
+  const auto asker = tickets_.asker_of(envelope);
+  if (!asker) return service_.refuse(envelope, asker.error());
+  service_.read(envelope, request, [this, asker = *asker](Rows& rows, const ListShares&) {
+    return Shares(rows, settings_, replica_.time_ms()).list(asker);
   });
 }
 
-void Lock::State::on(const Envelope& envelope, const OpenShare& request) {
-  scope.spawn(visit_share(origin_of(envelope), request));
+void ShareDesk::on(const Envelope& envelope, const OpenShare& request) {
+  scope_.spawn(visit_share(origin_of(envelope), request));
 }
 
 // The first look at the table only says what to check. The answer comes from a linearizable read.
-Task<void> Lock::State::visit_share(Envelope origin, OpenShare request) {
+Task<void> ShareDesk::visit_share(Envelope origin, OpenShare request) {
   const auto reply = [this, request](const Envelope& asked, bool counted) {
-    read(asked, request, [this, counted](Rows& rows, const OpenShare& visit) {
-      return Shares(rows, settings, replica.time_ms()).open(visit, counted);
+    service_.read(asked, request, [this, counted](Rows& rows, const OpenShare& visit) {
+      return Shares(rows, settings_, replica_.time_ms()).open(visit, counted);
     });
   };
-  Rows rows(table);
-  Shares shares(rows, settings, replica.time_ms());
+  Rows rows(table_);
+  Shares shares(rows, settings_, replica_.time_ms());
   const Result<KnownShare> share = shares.find(request.code);
   if (!share || shares.end_of_visit(*share, request) != 0) co_return reply(origin, false);
-  const lock::ShareTerms& terms = share->session.share.front();
+  const ShareTerms& terms = share->session.share.front();
   if (!terms.password.empty()) {
     const Result<void> right =
-        DFS_AWAIT(check_share_password(share->session.access_key, request.password.bytes,
-                                       terms.password, source_of(origin.header)));
-    if (!right) co_return refuse(origin, right.error());
+        DFS_AWAIT(passwords_.check_share_password(share->session.access_key, request.password.bytes,
+                                                  terms.password, source_of(origin.header)));
+    if (!right) co_return service_.refuse(origin, right.error());
   }
   // The log counts, so a repeated request takes one visit, and two visitors cannot share the last.
-  const lock::CountVisit command{share->number};
-  propose_for(origin, command.kType, encode(command),
-              [this, reply](const Envelope& asked, const Result<Outcome>& outcome) {
-                if (!outcome || outcome->type == Type::Error) return answer(asked, outcome);
-                reply(asked, true);
-              });
+  const CountVisit command{share->number};
+  service_.propose_for(origin, command.kType, encode(command),
+                       [this, reply](const Envelope& asked, const Result<Outcome>& outcome) {
+                         if (!outcome || outcome->type == Type::Error)
+                           return service_.answer(asked, outcome);
+                         reply(asked, true);
+                       });
 }
 
-// Wrong passwords slow down only this link: all its visitors come from the address of a gateway.
-Task<Result<void>> Lock::State::check_share_password(std::string name, std::string password,
-                                                     PasswordHash known, std::string source) {
-  if (password.empty()) co_return Error{Code::denied, "this link needs a password"};
-  const Duration wait = reign.users.wait(name, bus.now());
-  if (wait > Duration::zero()) co_return must_wait(wait);
-  reign.users.attempt(name, bus.now());
-  DFS_AWAIT_VALUE(const bool right, passwords.fits(std::move(password), std::move(known)));
-  if (!right) {
-    reign.denials.add("denied", {}, source, "the password of a shared link");
-    note_denials();
-    co_return Error{Code::denied, "this is not the password of the link"};
-  }
-  reign.users.succeeded(name);
-  co_return Result<void>();
-}
-
-}  // namespace dfs
+}  // namespace dfs::lock

@@ -1,109 +1,106 @@
-// Judging tickets, telling others how to, and what the leader tidies up.
+#include "actors/accounts/ticket_desk.h"
+
+#include <algorithm>
+#include <iterator>
+#include <string_view>
+
 #include "actors/accounts/machine/operations.h"
-#include "actors/lock/lock_state.h"
 #include "messages/reasons.h"
 
-namespace dfs {
+namespace dfs::lock {
 
 namespace {
 
-constexpr Duration kDenialsPeriod = std::chrono::seconds(1);
-constexpr Duration kTidyAgain = std::chrono::milliseconds(10);
-constexpr uint32_t kTidiedMax = 256;  // by one command
-constexpr Duration kStepsDoubted = std::chrono::hours(1);
+// A head, a storage node or an agent: the broker passes these addresses on only from whoever proved
+// to be that. One that has not joined yet has no number.
+bool is_of_cluster(const std::string& from) {
+  constexpr std::string_view kKinds[] = {"monitor/", "lock/", "head/", "storage/", "agent/"};
+  return std::any_of(std::begin(kKinds), std::end(kKinds),
+                     [&](std::string_view kind) { return from.starts_with(kind); });
+}
 
 }  // namespace
 
-Result<Ticket> Lock::State::asker_of(const Envelope& envelope, bool may_be_first) {
-  auto judged = reign.judge.judge(envelope.header.ticket, replica.time_ms(), may_be_first);
+bool TicketDesk::receive(const Envelope& envelope) {
+  return serve_if_among<GetTicketKeys, RotateTicketKey>(service_, *this, envelope);
+}
+
+// Keys are no secret, but who was revoked is nobody's business. The monitors ask when they start.
+void TicketDesk::on(const Envelope& envelope, const GetTicketKeys& request) {
+  if (refused_outsider(envelope)) return;
+  service_.read(envelope, request,
+                [](Rows& rows, const GetTicketKeys&) { return ticket_keys(rows); });
+}
+
+void TicketDesk::on(const Envelope& envelope, const RotateTicketKey& request) {
+  const auto admin = admin_of(envelope);
+  if (!admin) return service_.refuse(envelope, admin.error());
+  const SignKeys pair = make_sign_keys(settings_.random_bytes(kSeedBytes));
+  AddTicketKey command;
+  command.secret.bytes = pair.secret;
+  command.verify_key.bytes = pair.verify_key;
+  command.at_once = request.at_once;
+  command.origin = {admin->user, source_of(envelope.header)};
+  service_.propose_for(
+      envelope, command.kType, encode(command),
+      [this](const Envelope& origin, const Result<Outcome>& o) { service_.answer(origin, o); });
+}
+
+Result<Ticket> TicketDesk::asker_of(const Envelope& envelope, bool may_be_first) {
+  auto judged = judge_.judge(envelope.header.ticket, replica_.time_ms(), may_be_first);
   if (judged) return **judged;
   const auto reason = judged.error().cause.find("reason");
-  deny(envelope, {}, reason == judged.error().cause.end() ? "ticket" : reason->second);
+  audit_.deny(envelope, {}, reason == judged.error().cause.end() ? "ticket" : reason->second);
   return std::move(judged).error();
 }
 
-Result<Ticket> Lock::State::admin_of(const Envelope& envelope) {
+Result<Ticket> TicketDesk::admin_of(const Envelope& envelope) {
   auto asker = asker_of(envelope);
   if (!asker) return asker;
   // Whoever manages users could give themselves every other right.
   const bool whole = asker->below.empty() && !asker->read_only;
   if (asker->role == Role::admin && whole) return asker;
-  deny(envelope, asker->user, "an administrator's request");
+  audit_.deny(envelope, asker->user, "an administrator's request");
   return Error{Code::denied, "only administrators may do that", {{"reason", reason::kRole}}};
 }
 
-void Lock::State::deny(const Envelope& envelope, const std::string& user, const std::string& what) {
-  reign.denials.add("denied", user, source_of(envelope.header), what);
-  note_denials();
+// What is for the cluster itself, and for administrators who look at the same.
+bool TicketDesk::refused_outsider(const Envelope& envelope) {
+  if (is_of_cluster(envelope.header.from)) return false;
+  if (!service_.serving()) {
+    service_.refuse(envelope, service_.not_serving());
+    return true;
+  }
+  const auto admin = admin_of(envelope);
+  if (!admin) service_.refuse(envelope, admin.error());
+  return !admin;
 }
 
-// A moment later, all together.
-void Lock::State::note_denials() {
-  if (stopping || !serving() || reign.noting || reign.denials.empty()) return;
-  reign.noting = true;
-  reign.denials_timer = bus.after(kDenialsPeriod, [this] {
-    propose(reign.denials.take(), [this](const Result<Outcome>& outcome) {
-      reign.noting = false;
-      if (!outcome) return command_failed("NoteDenials", outcome.error());
-      note_denials();
-    });
-  });
-}
-
-void Lock::State::learn_tickets() {
-  Rows rows(table);
-  auto keys = lock::ticket_keys(rows);
+void TicketDesk::learn_tickets() {
+  Rows rows(table_);
+  auto keys = ticket_keys(rows);
   if (!keys) return command_failed("reading the ticket keys", keys.error());
-  reign.keys = std::move(*keys);
-  reign.judge.learn(reign.keys.cluster, reign.keys.version, reign.keys.keys, reign.keys.revoked);
+  keys_ = std::move(*keys);
+  judge_.learn(keys_.cluster, keys_.version, keys_.keys, keys_.revoked);
 }
 
-void Lock::State::publish_tickets() {
-  if (stopping || !serving()) return;
-  bus.cancel(reign.publish_timer);
-  reign.publish_timer = bus.after(settings.publish_period, [this] { publish_tickets(); });
-  bus.publish(kTicketsTopic, envelope_of(reign.keys));
+void TicketDesk::publish_tickets() {
+  if (stopping_ || !service_.serving()) return;
+  bus_.cancel(publish_timer_);
+  publish_timer_ = bus_.after(settings_.publish_period, [this] { publish_tickets(); });
+  bus_.publish(kTicketsTopic, envelope_of(keys_));
 }
 
-// Every head sees every change; the one that leads tells the world.
-void Lock::State::applied(const lock::LockMachine::Change& change) {
-  if (change.tickets_changed || change.command.type == Type::IssueToken ||
-      change.command.type == Type::IssueAccessKey) {
-    endings.tokens_changed();
-  }
-  if (!serving()) return;
-  for (const Event& event : change.events) {
-    bus.publish(kEventTopic + event.topic, envelope_of(event));
-  }
-  if (!change.tickets_changed) return;
+void TicketDesk::refresh() {
   learn_tickets();
   publish_tickets();
 }
 
-void Lock::State::tidy() {
-  if (stopping || !serving() || reign.tidying) return;
-  bus.cancel(reign.tidy_timer);
-  reign.tidy_timer = bus.after(settings.tidy_period, [this] { tidy(); });
-  if (replica.doubts_time()) return;
-  // Tickets may be believed for a little longer than they last.
-  const int64_t before_ms = replica.steady_ms(kStepsDoubted) - 2 * TicketJudge::kClockSkewMs;
-  const int64_t events_ms = std::min(
-      replica.logged_ms(), replica.steady_ms(std::chrono::milliseconds(settings.events_ms_max)));
-  Rows rows(table);
-  auto events =
-      events_to_trim(rows, machine.number_of(replica.applied()),
-                     {settings.events_entries_max, events_ms - settings.events_ms_max, kTidiedMax});
-  const auto over = lock::anything_over(rows, before_ms);
-  if (!events || !over || (*events == 0 && !*over)) return;
-  reign.tidying = true;
-  propose(lock::TidyUsers{before_ms, *events, kTidiedMax}, [this](const Result<Outcome>& outcome) {
-    reign.tidying = false;
-    if (!outcome) return command_failed("TidyUsers", outcome.error());
-    const auto tidied = decode<lock::Tidied>(outcome->body);
-    if (!tidied || !tidied->more) return;
-    bus.cancel(reign.tidy_timer);
-    reign.tidy_timer = bus.after(kTidyAgain, [this] { tidy(); });
-  });
+void TicketDesk::reset() {
+  cancel_timer();
+  publish_timer_ = 0;
+  judge_ = TicketJudge();
+  keys_ = TicketKeys();
 }
 
-}  // namespace dfs
+}  // namespace dfs::lock

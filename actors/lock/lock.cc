@@ -1,16 +1,29 @@
 #include "actors/lock/lock.h"
 
-#include "actors/accounts/passwords/first_password.h"
-#include "actors/lock/lock_state.h"
+#include <cstdlib>
+#include <optional>
+
+#include "actors/accounts/accounts.h"
+#include "actors/lock/lock_desk.h"
+#include "actors/lock/lock_service.h"
+#include "actors/targets/target_desk.h"
+#include "broker/announcer.h"
+#include "messages/events.h"
+#include "messages/heads.h"
 
 namespace dfs {
 
 namespace {
 
-constexpr Duration kFoundAgain = std::chrono::seconds(1);
-constexpr Duration kLookAgain = std::chrono::milliseconds(200);
-constexpr Duration kTellAgain = std::chrono::minutes(1);
 constexpr const char* kReplicaService = "lock-replica";
+
+// Requests to the monitor have numbers without this bit: clients count from 1.
+constexpr uint64_t kOfLock = uint64_t{1} << 63;
+
+// Any head answers these, in its own way; all else is the leader's.
+bool is_for_any_head(Type type) {
+  return type == Type::ListHeads || type == Type::Ping;
+}
 
 }  // namespace
 
@@ -27,35 +40,74 @@ Result<void> check(const LockSettings& settings) {
   return {};
 }
 
-Lock::State::State(Bus& bus_, Replica& replica_, lock::LockMachine& machine_, Table& table_,
+// It answers what is asked about the heads, and hands all other requests to its parts.
+struct Lock::State : Service {
+  State(Bus& bus_, Replica& replica_, lock::LockMachine& machine_, Table& table,
+        LockSettings settings_, MonitorFacts host_);
+  ~State() override;
+
+  void start();
+  void lead();
+  void serve();
+  void follow();
+  void stop();
+  void applied(const lock::LockMachine::Change& change);
+  bool founded() const override { return machine.founded(); }
+  // Requests to the monitor may have the same numbers.
+  void stamp(Command& command) const override;
+
+  void receive(Envelope& envelope);
+  void on(const Envelope& envelope, const ListHeads& request);
+  void on(const Envelope& envelope, const TransferLead& request);
+  void on(const Envelope& envelope, const Ping& request);
+  void on(const Envelope& envelope, const GetHeadsTime& request);
+  void on(const Envelope& envelope, const ReadEvents& request);
+
+  Bus& bus;
+  Replica& replica;
+  lock::LockMachine& machine;
+  const LockSettings settings;
+  const MonitorFacts host;
+  bool stopping = false;
+  std::optional<Announcer> announcer;       // of what any head serves
+  std::optional<Announcer> lead_announcer;  // of what the leader serves
+  lock::Accounts accounts;
+  lock::LockService locks;
+  lock::LockDesk lock_desk;
+  lock::TargetDesk targets;
+};
+
+Lock::State::State(Bus& bus_, Replica& replica_, lock::LockMachine& machine_, Table& table,
                    LockSettings settings_, MonitorFacts host_)
-    : Service(bus_, replica_, table_),
+    : Service(bus_, replica_, table),
       bus(bus_),
       replica(replica_),
       machine(machine_),
-      table(table_),
       settings(std::move(settings_)),
       host(std::move(host_)),
-      passwords(bus_, settings.password_checks_max, settings.password_waits_max),
+      accounts(*this, bus_, replica_, table, settings, host, stopping,
+               {.has_taken_over = [this] { return machine.has_taken_over(); },
+                .last_number = [this] { return machine.number_of(replica.applied()); },
+                .serve = [this] { serve(); }}),
       locks(*this, bus_, replica_, machine_, settings.lock_lease, settings.fence_key,
             [this](const Envelope& envelope, const lock::LockService::Asker& asker,
-                   const std::string& what) { deny(envelope, asker.user, what); }) {
+                   const std::string& what) { accounts.audit().deny(envelope, asker.user, what); }),
+      lock_desk(*this, machine_, locks, accounts.tickets(), accounts.audit(),
+                [this] { return host.needs_ticket(); }),
+      targets(
+          *this, replica_, table,
+          [this](Rows& rows, const std::string& shown) {
+            return accounts.access_keys().check_gateway_key(rows, shown);
+          },
+          [this](const ReadTargetEvents& request) { return host.target_events(request); }) {
   machine.listen_to_locks(
       [this](const Command& command, const lock::LockWork& work) { locks.applied(command, work); });
   machine.listen([this](const lock::LockMachine::Change& change) { applied(change); });
 }
 
 Lock::State::~State() {
-  cancel_timers();
   machine.listen_to_locks(nullptr);
   machine.listen(nullptr);
-}
-
-void Lock::State::cancel_timers() {
-  bus.cancel(reign.publish_timer);
-  bus.cancel(reign.denials_timer);
-  bus.cancel(reign.tidy_timer);
-  bus.cancel(reign.follow_timer);
 }
 
 void Lock::State::start() {
@@ -68,101 +120,99 @@ void Lock::State::lead() {
   if (stopping || leading) return;
   leading = true;
   ++reigns;
-  reign = Reign();
-  begin();
-}
-
-void Lock::State::begin() {
-  if (founded()) return serve();
-  if (machine.has_taken_over() || host.is_new()) {
-    scope.spawn(found());
-    return;
-  }
-  if (!reign.told_waiting || bus.now() - *reign.told_waiting >= kTellAgain) {
-    reign.told_waiting = bus.now();
-    bus.log(Level::info,
-            "waiting for the users and locks of the earlier version: start its heads with this "
-            "one; where `dfsd lock` has a process of its own, start that, too");
-  }
-  reign.tidy_timer = bus.after(kLookAgain, [this] { begin(); });
-}
-
-// The first leader of a new cluster does this; should it end before, the next one.
-Task<void> Lock::State::found() {
-  const uint64_t in = reigns;
-  founding = true;
-  if (first_password.empty()) {
-    first_password = lock::new_first_password(settings.random_bytes);
-    // Told before it is of any use: should this head die in between, it founds again with another.
-    if (settings.founding) settings.founding(first_password);
-  }
-  Result<PasswordHash> hash = DFS_AWAIT(hash_of(first_password));
-  if (in != reigns) co_return;
-  if (!hash) {
-    found_later(hash.error());
-    co_return;
-  }
-  const SignKeys keys = make_sign_keys(settings.random_bytes(kSeedBytes));
-  lock::FoundUsers command;
-  command.cluster = host.cluster();
-  command.secret.bytes = keys.secret;
-  command.verify_key.bytes = keys.verify_key;
-  command.password = std::move(*hash);
-  command.sign_up = settings.sign_up;
-  propose(command, [this, cluster = command.cluster](const Result<Outcome>& outcome) {
-    if (!outcome) return found_later(outcome.error());
-    first_password.clear();
-    bus.log(Level::info, "users founded", {{"cluster", cluster}});
-    serve();
-    end_founding();
-  });
-}
-
-void Lock::State::found_later(const Error& why) {
-  command_failed("FoundUsers", why);
-  reign.tidy_timer = bus.after(kFoundAgain, [this] {
-    end_founding();
-    if (!stopping) scope.spawn(found());
-  });
-}
-
-void Lock::State::end_founding() {
-  founding = false;
-  for (const auto& then : std::exchange(after_founding, {})) then();
+  accounts.lead();
 }
 
 void Lock::State::serve() {
-  learn_tickets();
-  publish_tickets();
+  accounts.tickets().refresh();
   locks.begin();
-  reign.announcer = std::make_unique<Announcer>(bus, settings.announce_period);
-  reign.announcer->begin(kLockService, replica.term());
-  tidy();
-  if (settings.outside.directory) follow_directory_after(Duration::zero());
+  lead_announcer.emplace(bus, settings.announce_period);
+  lead_announcer->begin(kLockService, replica.term());
+  accounts.begin_upkeep();
 }
 
 void Lock::State::follow() {
   if (!std::exchange(leading, false)) return;
   ++reigns;
   locks.end();
-  cancel_timers();
-  reign = Reign();
-  end_founding();
+  lead_announcer.reset();
+  accounts.follow();
 }
 
 void Lock::State::stop() {
   stopping = true;
   announcer.reset();
-  reign.announcer.reset();
+  lead_announcer.reset();
   locks.end();
-  cancel_timers();
-  scope.clear();
+  accounts.stop();
 }
 
-void Lock::State::command_failed(const char* name, const Error& error) {
-  if (stopping) return;
-  bus.log(Level::error, "the lock actor's command was not logged",
-          {{"command", name}, {"error", error.describe()}});
+// Every head sees every change; the one that leads tells the world.
+void Lock::State::applied(const lock::LockMachine::Change& change) {
+  if (change.tickets_changed || change.command.type == Type::IssueToken ||
+      change.command.type == Type::IssueAccessKey) {
+    accounts.tokens_changed();
+  }
+  if (!serving()) return;
+  for (const Event& event : change.events) {
+    bus.publish(kEventTopic + event.topic, envelope_of(event));
+  }
+  if (change.tickets_changed) accounts.tickets().refresh();
+}
+
+void Lock::State::stamp(Command& command) const {
+  if (command.request != 0) command.request ^= kOfLock;
+}
+
+void Lock::State::receive(Envelope& envelope) {
+  const Type type = envelope.header.type;
+  // An error is somebody's answer; answering it could go on for ever.
+  if (type == Type::Error) return;
+  if (stopping) {
+    return refuse(envelope, Error{Code::stopping, "the lock actor is shutting down; ask again"});
+  }
+  if (!serving() && !is_for_any_head(type)) return refuse(envelope, not_serving());
+  if (lock_desk.receive(envelope) || accounts.receive(envelope)) return;
+  if (lock::serve_if_among<ReadTargetEvents, HoldTarget>(*this, targets, envelope)) return;
+  const Result<void> understood =
+      dispatch<ListHeads, TransferLead, Ping, ReadEvents, GetHeadsTime>(*this, envelope);
+  if (!understood) refuse(envelope, understood.error());
+}
+
+void Lock::State::on(const Envelope& envelope, const ListHeads& request) {
+  if (accounts.tickets().refused_outsider(envelope)) return;
+  if (!request.stale && !serving()) return refuse(envelope, not_serving());
+  answer_with(envelope, Result<HeadList>(replica.status()));
+}
+
+void Lock::State::on(const Envelope& envelope, const TransferLead& request) {
+  if (auto admin = accounts.tickets().admin_of(envelope); !admin)
+    return refuse(envelope, admin.error());
+  replica.transfer(request, [this, origin = origin_of(envelope)](const Result<MemberId>& leader) {
+    if (!leader) return refuse(origin, leader.error());
+    answer_with(origin, Result<TransferLeadReply>(TransferLeadReply{*leader}));
+  });
+}
+
+void Lock::State::on(const Envelope& envelope, const Ping& request) {
+  answer_with(envelope, Result<Pong>(Pong{request.nonce, bus.address()}));
+}
+
+void Lock::State::on(const Envelope& envelope, const GetHeadsTime&) {
+  const int64_t now_ms = replica.time_ms();
+  const bool steps = std::abs(bus.wall_ms() - now_ms) > kClockSkewMs ||
+                     replica.latest_ms() - now_ms > kClockSkewMs;
+  answer_with(envelope, Result<HeadsTime>(HeadsTime{now_ms, steps || replica.doubts_time()}));
+}
+
+void Lock::State::on(const Envelope& envelope, const ReadEvents& request) {
+  if (auto admin = accounts.tickets().admin_of(envelope); !admin)
+    return refuse(envelope, admin.error());
+  ReadEvents current = request;
+  current.stale = false;
+  read(envelope, current, [this](Rows& rows, const ReadEvents& asked) {
+    return read_events(rows, machine.number_of(replica.applied()), asked, lock::kActor);
+  });
 }
 
 Lock::Lock(Bus& bus, Replica& replica, lock::LockMachine& machine, Table& rows,
@@ -186,8 +236,7 @@ void Lock::follow() {
 }
 
 void Lock::after_founding(std::function<void()> then) {
-  if (!state_->founding) return then();
-  state_->after_founding.push_back(std::move(then));
+  state_->accounts.after_founding(std::move(then));
 }
 
 void Lock::receive(Envelope envelope) {
@@ -195,9 +244,7 @@ void Lock::receive(Envelope envelope) {
 }
 
 Result<std::vector<Ending>> Lock::endings() {
-  Rows rows(state_->table);
-  return state_->endings.soon(rows, state_->replica.time_ms(), state_->ticket_ms(),
-                              state_->bus.now());
+  return state_->accounts.endings();
 }
 
 bool Lock::is_addressed(const Envelope& envelope) {

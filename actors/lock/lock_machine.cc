@@ -1,6 +1,6 @@
 #include "actors/lock/lock_machine.h"
 
-#include "actors/accounts/machine/operations.h"
+#include "actors/lock/command_table.h"
 
 namespace dfs::lock {
 

@@ -1,19 +1,17 @@
 // The lock actor's part of the replicated state machine: hands each of its commands to its
-// operation (operations.h) and tells its owner what came of it. The table that it gets has its rows
-// alone.
+// operation (command_table.h) and tells its owner what came of it. The table that it gets has its
+// rows alone.
 #pragma once
 
 #include <functional>
 #include <vector>
 
+#include "actors/accounts/machine/actor_name.h"
 #include "actors/lock/lock_operations.h"
 #include "actors/replica/state_machine.h"
 #include "messages/events.h"
 
 namespace dfs::lock {
-
-// Names the actor in events.
-inline constexpr const char* kActor = "lock";
 
 class LockMachine : public StateMachine {
  public:

@@ -1,7 +1,7 @@
 // Takes over what lock actors with a log of their own had.
 #include <set>
 
-#include "actors/accounts/machine/operations.h"
+#include "actors/lock/command_table.h"
 
 namespace dfs::lock {
 

@@ -1,12 +1,13 @@
-// Who sends the events of a target, and how far it has come (messages/doors/key_events.h).
-#include "actors/accounts/machine/operations.h"
+#include "actors/targets/target_machine.h"
 
 namespace dfs::lock {
 
 namespace {
 
+constexpr char kTargetKey = 't';
+
 std::string target_key(const TargetName& target) {
-  return keys::kTarget + target.name + target.path;
+  return kTargetKey + target.name + target.path;
 }
 
 Result<TargetRow> target_row(Rows& rows, const TargetName& target) {

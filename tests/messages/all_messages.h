@@ -2,7 +2,7 @@
 // conversation here; the compiler names its messages until then.
 #pragma once
 
-#include "actors/accounts/machine/commands.h"
+#include "actors/lock/commands.h"
 #include "actors/lock/lock_commands.h"
 #include "actors/monitor/rows/commands.h"
 #include "actors/monitor/rows/move_rows.h"

@@ -1,4 +1,4 @@
-// What the lock actor's leader writes into its log. These commands never travel on a socket; like
+// What the leader writes into the log about accounts. These commands never travel on a socket; like
 // messages they evolve by adding fields with defaults. Whatever chance there is in them (session
 // numbers, keys, hashes) the leader made.
 #pragma once
@@ -9,7 +9,6 @@
 #include "actors/accounts/outside/person.h"
 #include "messages/crypto/password.h"
 #include "messages/doors/access_keys.h"
-#include "messages/doors/key_events.h"
 #include "messages/doors/shares.h"
 #include "messages/message.h"
 #include "messages/teams/groups.h"
@@ -214,15 +213,6 @@ struct IssueAccessKey {
   Blob secret;  // wrapped with the key of keys
   bool gateway = false;
   DFS_MESSAGE(IssueAccessKey, token, access_key, secret, gateway)
-};
-
-// A HoldTarget without the key of its gateway. Answered by TargetHeld.
-struct KeepTarget {
-  TargetName target;
-  uint64_t sender = 0;
-  EventPlace place;
-  bool releases = false;
-  DFS_MESSAGE(KeepTarget, target, sender, place, releases)
 };
 
 // A shared link: an access key that no signature opens. Answered by AccessKeyReply.

@@ -3,12 +3,9 @@
 // command.
 #pragma once
 
-#include <tuple>
-
 #include "actors/accounts/machine/commands.h"
 #include "actors/accounts/machine/rows.h"
 #include "actors/replica/perform.h"
-#include "messages/crypto/hand_over.h"
 #include "messages/user_names.h"
 
 namespace dfs::lock {
@@ -55,10 +52,6 @@ Result<AccessKeyReply> issue_share(PendingRows& rows, const IssueShare& command)
 Result<Noted> count_visit(PendingRows& rows, const CountVisit& command);
 Error no_such_share();
 
-// Targets of events (targets_machine.cc).
-Result<TargetHeld> keep_target(PendingRows& rows, const KeepTarget& command);
-Result<bool> may_hold_target(Rows& rows, const KeepTarget& command, int64_t now_ms);
-
 // What was refused, and what is over (tidy_machine.cc).
 Result<Noted> note_denials(PendingRows& rows, const NoteDenials& command);
 Result<Tidied> tidy_users(PendingRows& rows, const TidyUsers& command);
@@ -69,37 +62,6 @@ Result<RotateTicketKeyReply> add_ticket_key(PendingRows& rows, const AddTicketKe
 Result<uint32_t> forget_ticket_keys(PendingRows& rows, int64_t before_ms);
 
 Result<Noted> renumber_users(PendingRows& rows, const RenumberUsers& command);
-// What lock actors with a log of their own had (take_over.cc).
-Result<HandOverReply> take_over(PendingRows& rows, const HandOver& part);
-
-// The commands of the lock actor, but for those about locks (lock_operations.h).
-// clang-format off
-inline constexpr auto kCommands = std::tuple(
-    Applied<FoundUsers, found_users>(),
-    Applied<CreateUser, create_user>(),
-    Applied<EnrollUser, enroll_user>(),
-    Applied<EditUser, edit_user>(),
-    Applied<DeleteUser, delete_user>(),
-    Applied<OpenSignUp, open_sign_up>(),
-    Applied<BeginSession, begin_session>(),
-    Applied<ExtendSession, extend_session>(),
-    Applied<FinishSessions, finish_sessions>(),
-    Applied<ReplacePassword, replace_password>(),
-    Applied<IssueToken, issue_token>(),
-    Applied<IssueAccessKey, issue_access_key, 3>(),
-    Applied<IssueShare, issue_share, 3>(),
-    Applied<CountVisit, count_visit, 3>(),
-    Applied<KeepTarget, keep_target, 7>(),
-    Applied<EditGroup, edit_group, kTeamsLevel>(),
-    Applied<AdmitUser, admit_user, kTeamsLevel>(),
-    Applied<FollowPerson, follow_person, kPeopleLevel>(),
-    Applied<PlacePeople, place_people, kPeopleLevel>(),
-    Applied<NoteDenials, note_denials>(),
-    Applied<AddTicketKey, add_ticket_key>(),
-    Applied<TidyUsers, tidy_users>(),
-    Applied<RenumberUsers, renumber_users, 5>(),
-    Applied<HandOver, take_over>());
-// clang-format on
 
 // Questions, answered from the rows alone.
 Result<UserList> list_users(Rows& rows, const ListUsers& request, const Ticket& asker);

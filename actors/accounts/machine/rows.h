@@ -1,15 +1,15 @@
-// The rows of the lock actor's table: their formats and their keys (drawn in README.md). Keys of
-// users begin with a small letter, those of locks with a capital.
+// The rows of the accounts: their formats and their keys (drawn in ../README.md). Their keys begin
+// with a small letter, those of locks with a capital. The targets of events have `t`.
 #pragma once
 
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "actors/accounts/machine/actor_name.h"
 #include "actors/replica/event_rows.h"
 #include "actors/replica/rows.h"
 #include "messages/crypto/password.h"
-#include "messages/doors/key_events.h"
 #include "messages/ticket.h"
 
 namespace dfs::lock {
@@ -160,15 +160,6 @@ struct MarkRow {
   DFS_FIELDS()
 };
 
-// A target of events. Its name is in the key.
-struct TargetRow {
-  static constexpr bool kVersioned = false;
-  uint64_t sender = 0;
-  int64_t until_ms = 0;  // no other sender gets it before this time of the log
-  EventPlace place;
-  DFS_FIELDS(sender, until_ms, place)
-};
-
 namespace keys {
 
 inline constexpr char kUser = 'u';
@@ -179,7 +170,6 @@ inline constexpr char kExpiry = 'x';
 inline constexpr char kRevocation = 'y';
 inline constexpr char kTicketKey = 'k';
 inline constexpr char kAccessKey = 'c';
-inline constexpr char kTarget = 't';
 inline constexpr char kUserGroup = 'g';
 inline constexpr char kGid = 'd';
 inline constexpr char kSubject = 'b';

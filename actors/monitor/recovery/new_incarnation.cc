@@ -1,6 +1,6 @@
 #include "actors/monitor/recovery/new_incarnation.h"
 
-#include "actors/accounts/machine/commands.h"
+#include "actors/lock/commands.h"
 #include "actors/monitor/recovery/incarnations.h"
 #include "actors/monitor/rows/commands.h"
 #include "actors/replica/log/log_files.h"

@@ -2,7 +2,7 @@
 // log of the monitors: whole and once.
 #include "actors/lock/former_lock.h"
 
-#include "actors/accounts/machine/operations.h"
+#include "actors/lock/command_table.h"
 #include "messages/crypto/hand_over.h"
 #include "messages/users.h"
 #include "tests/actors/lock/lock_heads.h"

@@ -442,6 +442,29 @@ TEST_SUITE("lock") {
     CHECK(test.ask(ListLocks{}, ada)->locks.empty());
   }
 
+  TEST_CASE("each part refuses a request that does not decode, and the actor one of no part") {
+    TestLock test;
+    test.start();
+    const auto refusals = [&](Type type) {
+      Envelope envelope = envelope_of(Ping{}, "lock");
+      envelope.header.type = type;
+      envelope.header.from = "client/1";
+      envelope.header.request = ++test.last_request;
+      envelope.link = "peer/2";
+      envelope.body = "\xc1";  // msgpack never uses this byte
+      test.lock->receive(std::move(envelope));
+      std::vector<Code> codes;
+      for (const FakeBus::Sent& sent : test.bus.take_sent()) {
+        if (sent.link == "peer/2") codes.push_back(reply_as<Pong>(sent.envelope).code());
+      }
+      return codes;
+    };
+    for (const Type type : {Type::AcquireLock, Type::LogIn, Type::AddUser, Type::HoldTarget}) {
+      CHECK(refusals(type) == std::vector{Code::malformed});
+    }
+    CHECK(refusals(Type::MakeDir) == std::vector{Code::unsupported});
+  }
+
   TEST_CASE("no password, key or ticket is in what is logged") {
     TestLock test;
     test.start();

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "actors/accounts/machine/commands.h"
-#include "actors/accounts/machine/operations.h"
+#include "actors/lock/command_table.h"
 #include "actors/lock/lock_machine.h"
 #include "actors/table/mem_table.h"
 #include "messages/envelope.h"

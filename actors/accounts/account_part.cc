@@ -1,0 +1,32 @@
+#include "actors/accounts/account_part.h"
+
+#include "actors/accounts/machine/operations.h"
+
+namespace dfs::lock {
+
+AccountPart::AccountPart(const AccountContext& context)
+    : service_(context.service),
+      bus_(context.bus),
+      replica_(context.replica),
+      table_(context.table),
+      settings_(context.settings),
+      scope_(context.scope),
+      stopping_(context.stopping) {}
+
+Result<void> AccountPart::check_people_level() const {
+  if (replica_.level() >= kPeopleLevel) return {};
+  return {Code::unsupported,
+          "some heads run an earlier version, which cannot do that; upgrade all heads first"};
+}
+
+void AccountPart::command_failed(const char* name, const Error& error) const {
+  if (stopping_) return;
+  bus_.log(Level::error, "the lock actor's command was not logged",
+           {{"command", name}, {"error", error.describe()}});
+}
+
+std::string source_of(const Header& header) {
+  return header.source.empty() ? header.from : header.source;
+}
+
+}  // namespace dfs::lock
