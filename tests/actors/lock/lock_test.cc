@@ -446,7 +446,7 @@ TEST_SUITE("lock") {
     TestLock test;
     test.start();
     const auto refusals = [&](Type type) {
-      Envelope envelope = envelope_of(Ping{}, "lock");
+      Envelope envelope = envelope_of(ListLocks{}, "lock");
       envelope.header.type = type;
       envelope.header.from = "client/1";
       envelope.header.request = ++test.last_request;
@@ -455,7 +455,7 @@ TEST_SUITE("lock") {
       test.lock->receive(std::move(envelope));
       std::vector<Code> codes;
       for (const FakeBus::Sent& sent : test.bus.take_sent()) {
-        if (sent.link == "peer/2") codes.push_back(reply_as<Pong>(sent.envelope).code());
+        if (sent.link == "peer/2") codes.push_back(reply_as<UserReply>(sent.envelope).code());
       }
       return codes;
     };
