@@ -1,4 +1,5 @@
 dfs_library(dfs_replica
+  applied_state.cc
   apply.cc
   catch_up.cc
   event_rows.cc
@@ -6,28 +7,33 @@ dfs_library(dfs_replica
   identity.cc
   install.cc
   install_marker.cc
+  leader_reads.cc
   lending.cc
   log_queue.cc
+  log_trimmer.cc
+  log_writer.cc
   members_copy.cc
   membership.cc
-  mending.cc
   peers.cc
   proposals.cc
-  pump.cc
+  proposer.cc
   recovery.cc
   replay.cc
   replica.cc
+  replica_state.cc
   replies.cc
-  requests.cc
   reserve.cc
   rows.cc
+  seat.cc
   section.cc
   service.cc
   snapshot_fetch.cc
   snapshot_list.cc
   snapshot_source.cc
   space.cc
+  staleness.cc
   status.cc
+  table_health.cc
   log/log_record.cc
   log/log_recovery.cc
   log/log_store.cc)

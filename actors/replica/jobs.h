@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <memory>
+#include <utility>
 
 #include "broker/bus.h"
 
@@ -12,20 +13,17 @@ class Jobs {
  public:
   explicit Jobs(Bus& bus) : bus_(bus) {}
 
+  // From now on `owner` lives until each callback has returned, even if the callback gives it up.
+  void hold(std::weak_ptr<void> owner) { owner_ = std::move(owner); }
+
   // A pool that is full for a moment delays; what has to be done is done.
   void run(std::function<void()> work, std::function<void()> done) {
-    const std::weak_ptr<char> alive = alive_;
-    const auto guarded = [alive, done] {
-      if (!alive.expired()) done();
-    };
-    if (bus_.run(work, guarded)) return;
+    if (bus_.run(work, guarded(done))) return;
     after(kPoolRetry, [this, work = std::move(work), done = std::move(done)] { run(work, done); });
   }
 
   Bus::TimerId after(Duration delay, std::function<void()> fire) {
-    return bus_.after(delay, [alive = std::weak_ptr<char>(alive_), fire = std::move(fire)] {
-      if (!alive.expired()) fire();
-    });
+    return bus_.after(delay, guarded(std::move(fire)));
   }
 
   // From now on nothing is called back.
@@ -34,7 +32,15 @@ class Jobs {
  private:
   static constexpr Duration kPoolRetry = std::chrono::milliseconds(1);
 
+  std::function<void()> guarded(std::function<void()> call) const {
+    return [alive = std::weak_ptr<char>(alive_), owner = owner_, call = std::move(call)] {
+      const auto held = owner.lock();
+      if (!alive.expired()) call();
+    };
+  }
+
   Bus& bus_;
+  std::weak_ptr<void> owner_;
   std::shared_ptr<char> alive_ = std::make_shared<char>();
 };
 

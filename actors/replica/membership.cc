@@ -1,8 +1,7 @@
-// Who belongs to the group, and who leads it, when somebody wants that changed.
+#include "actors/replica/membership.h"
+
 #include <algorithm>
 #include <utility>
-
-#include "actors/replica/replica_state.h"
 
 namespace dfs {
 
@@ -41,17 +40,17 @@ Member* known_as(std::vector<Member>& members, const Member& wanted) {
 
 }  // namespace
 
-Result<void> Replica::State::leader_refusal() const {
-  DFS_CHECK(refusal());
-  if (member_waits.size() >= kMemberWaitsMax) {
+Result<void> GroupChanges::leader_refusal() const {
+  DFS_CHECK(seat_.refusal());
+  if (member_waits_.size() >= kMemberWaitsMax) {
     return Error{Code::busy, "many changes of the members are waiting; ask again", {}, 100};
   }
   return {};
 }
 
-void Replica::State::add_member(Member wanted, std::function<void(Result<MemberId>)> done) {
+void GroupChanges::add_member(Member wanted, std::function<void(Result<MemberId>)> done) {
   if (const auto refused = leader_refusal(); !refused) return done(refused.error());
-  std::vector<Member> all = core->members().members;
+  std::vector<Member> all = seat_.core().members().members;
   MemberId id = 0;
   if (Member* known = known_as(all, wanted)) {
     if (!known->uuid.empty() && !wanted.uuid.empty() && known->uuid != wanted.uuid) {
@@ -76,10 +75,11 @@ void Replica::State::add_member(Member wanted, std::function<void(Result<MemberI
     if (all.size() >= kMembersMax) {
       return done(Error{Code::invalid, "a group has at most 15 members"});
     }
-    if (wanted.id != 0 && wanted.id <= core->members().last_id && !settings.numbers_given) {
+    if (wanted.id != 0 && wanted.id <= seat_.core().members().last_id &&
+        !tools_.settings.numbers_given) {
       return done(Error{Code::exists, "the number was given to another head before"});
     }
-    id = wanted.id != 0 ? wanted.id : core->members().last_id + 1;
+    id = wanted.id != 0 ? wanted.id : seat_.core().members().last_id + 1;
     wanted.id = id;
     wanted.standing = Standing::learner;
     all.push_back(wanted);
@@ -96,20 +96,20 @@ void Replica::State::add_member(Member wanted, std::function<void(Result<MemberI
       });
 }
 
-void Replica::State::remove_member(MemberId id, Go done) {
+void GroupChanges::remove_member(MemberId id, Go done) {
   if (const auto refused = leader_refusal(); !refused) return done(refused);
-  const ChangeMembers& current = core->members();
+  const ChangeMembers& current = seat_.core().members();
   if (id == 0 || id > current.last_id) {
     return done(Error{Code::not_found, "there is no head " + std::to_string(id)});
   }
   auto gone = [id](const ChangeMembers& now) { return !joint(now) && find(now, id) == nullptr; };
   if (find(current, id) == nullptr) return await_members(std::move(gone), std::move(done));
   if (const auto removable_now = removable(id); !removable_now) return done(removable_now);
-  if (id == self.member) {
+  if (id == seat_.id()) {
     // Its successor is to be asked.
-    return transfer({}, [weak = weak_from_this(), done](Result<MemberId> next) {
-      const auto state = weak.lock();
-      if (next && state) return done(state->not_leader());
+    return transfer({}, [this, weak = tools_.loop.weak_from_this(), done](Result<MemberId> next) {
+      const auto alive = weak.lock();
+      if (next && alive) return done(seat_.not_leader());
       done(next ? Result<void>(Code::stopping, "this replica is going away") : next.error());
     });
   }
@@ -118,13 +118,13 @@ void Replica::State::remove_member(MemberId id, Go done) {
   change_members(std::move(rest), 0, std::move(gone), std::move(done));
 }
 
-Result<void> Replica::State::removable(MemberId id) const {
+Result<void> GroupChanges::removable(MemberId id) const {
   size_t voters = 0;
   size_t near = 0;
-  for (const Member& member : core->members().members) {
+  for (const Member& member : seat_.core().members().members) {
     if (member.id == id || !votes(member)) continue;
     ++voters;
-    near += member.id == self.member || in_contact(member.id) ? 1 : 0;
+    near += member.id == seat_.id() || seat_.in_contact(member.id) ? 1 : 0;
   }
   if (voters == 0) return {Code::invalid, "it is the only head that votes; add another first"};
   if (near * 2 > voters) return {};
@@ -133,123 +133,110 @@ Result<void> Replica::State::removable(MemberId id) const {
                              " are in contact, which is no majority; bring them back first"};
 }
 
-void Replica::State::change_members(std::vector<Member> wanted, MemberId last_id,
-                                    std::function<bool(const ChangeMembers&)> reached, Go done) {
-  const auto index = core->change_members(now(), wanted, last_id);
+void GroupChanges::change_members(std::vector<Member> wanted, MemberId last_id,
+                                  std::function<bool(const ChangeMembers&)> reached, Go done) {
+  const auto index = seat_.core().change_members(seat_.now(), wanted, last_id);
   if (!index) return done(index.error());
   await_members(std::move(reached), std::move(done));
-  pump();
+  tools_.loop.pump();
 }
 
 // Until it is so in what was applied.
-void Replica::State::await_members(std::function<bool(const ChangeMembers&)> reached, Go done) {
-  if (reached(members)) return done({});
-  member_waits.push_back({std::move(reached), std::move(done)});
+void GroupChanges::await_members(std::function<bool(const ChangeMembers&)> reached, Go done) {
+  if (reached(applied_.members())) return done({});
+  member_waits_.push_back({std::move(reached), std::move(done)});
 }
 
-void Replica::State::answer_members() {
-  for (auto wait = member_waits.begin(); wait != member_waits.end();) {
-    if (!wait->reached(members)) {
+void GroupChanges::answer_members() {
+  for (auto wait = member_waits_.begin(); wait != member_waits_.end();) {
+    if (!wait->reached(applied_.members())) {
       ++wait;
       continue;
     }
     const Go done = std::move(wait->done);
-    member_waits.erase(wait);
+    member_waits_.erase(wait);
     done({});
-    if (!running()) return;
-    wait = member_waits.begin();  // the callback may have asked for more
+    if (!seat_.running()) return;
+    wait = member_waits_.begin();  // the callback may have asked for more
   }
 }
 
-// What a leader does for the members by itself: one that has caught up may vote, and the log
-// gets the addresses that the members have now.
-void Replica::State::tend_members() {
-  peers.forget_moves_in(core->members());
-  if (leading_term == 0 || !needs_tending()) return;
-  if (core->members_index() > applied.index || joint(members)) return;
-  std::vector<Member> wanted = core->members().members;
+std::vector<GroupChanges::Go> GroupChanges::take_waiting() {
+  std::vector<Go> all;
+  for (MemberWait& wait : member_waits_) all.push_back(std::move(wait.done));
+  member_waits_.clear();
+  return all;
+}
+
+void GroupChanges::tend_members() {
+  tools_.peers.forget_moves_in(seat_.core().members());
+  if (!seat_.leads() || !needs_tending()) return;
+  if (seat_.core().members_index() > applied_.index() || joint(applied_.members())) return;
+  std::vector<Member> wanted = seat_.core().members().members;
   bool changed = false;
   for (Member& member : wanted) {
-    if (has_moved(member)) {
-      member = placed(member);
+    if (seat_.has_moved(member)) {
+      member = seat_.placed(member);
       changed = true;
     }
-    if (votes(member) || changed || !in_contact(member.id)) continue;
-    const raft::Progress& progress = core->progress().at(member.id);
+    if (votes(member) || changed || !seat_.in_contact(member.id)) continue;
+    const raft::Progress& progress = seat_.core().progress().at(member.id);
     if (progress.flow != raft::Flow::replicate) continue;
-    if (progress.match + kCaughtUp < core->log().last()) continue;
+    if (progress.match + kCaughtUp < seat_.core().log().last()) continue;
     member.standing = Standing::voter;
     changed = true;
   }
   if (!changed) return;
-  if (core->change_members(now(), wanted, 0)) pump_again = true;
+  if (seat_.core().change_members(seat_.now(), wanted, 0)) tools_.loop.pump_again();
 }
 
-bool Replica::State::needs_tending() const {
-  return std::any_of(members.members.begin(), members.members.end(),
-                     [&](const Member& m) { return !votes(m) || has_moved(m); });
+bool GroupChanges::needs_tending() const {
+  const std::vector<Member>& all = applied_.members().members;
+  return std::any_of(all.begin(), all.end(),
+                     [&](const Member& m) { return !votes(m) || seat_.has_moved(m); });
 }
 
-Member Replica::State::placed(const Member& logged) const {
-  if (logged.id != self.member) return peers.placed(logged);
-  return {logged.id, endpoint, broker, logged.uuid, logged.standing};
-}
-
-bool Replica::State::has_moved(const Member& logged) const {
-  if (logged.id != self.member) return peers.has_moved(logged);
-  return logged.endpoint != endpoint || logged.broker != broker;
-}
-
-void Replica::State::moved(const Member& member) {
-  const Member* logged = running() ? find(core->members(), member.id) : nullptr;
+void GroupChanges::moved(const Member& member) {
+  const Member* logged = seat_.running() ? find(seat_.core().members(), member.id) : nullptr;
   if (logged == nullptr) return;
-  peers.moved(*logged, member.endpoint, member.broker);
-  pump();
+  tools_.peers.moved(*logged, member.endpoint, member.broker);
+  tools_.loop.pump();
 }
 
-bool Replica::State::in_contact(MemberId id) const {
-  const auto found = core->progress().find(id);
-  if (found == core->progress().end() || !found->second.heard) return false;
-  return found->second.contact + settings.election_max > now();
-}
-
-bool Replica::State::others_vote() const {
-  return std::any_of(core->members().members.begin(), core->members().members.end(),
-                     [&](const Member& m) { return m.id != self.member && votes(m); });
-}
-
-void Replica::State::transfer(const TransferLead& request,
-                              std::function<void(Result<MemberId>)> done) {
+void GroupChanges::transfer(const TransferLead& request,
+                            std::function<void(Result<MemberId>)> done) {
   if (const auto refused = leader_refusal(); !refused) return done(refused.error());
-  const bool over = request.to == 0 && request.from != 0 && request.from != self.member;
-  if (over || request.to == self.member) return done(self.member);
-  if (transfer_done) {
+  const bool over = request.to == 0 && request.from != 0 && request.from != seat_.id();
+  if (over || request.to == seat_.id()) return done(seat_.id());
+  if (transfer_done_) {
     return done(Error{Code::busy, "leadership is being handed over already", {}, 100});
   }
-  if (const auto begun = core->transfer(now(), request.to); !begun) return done(begun.error());
-  transfer_done = std::move(done);
+  if (const auto begun = seat_.core().transfer(seat_.now(), request.to); !begun) {
+    return done(begun.error());
+  }
+  transfer_done_ = std::move(done);
   // It may have worked although its successor is not heard of.
-  jobs.after(3 * settings.election_max, guarded([number = ++transfer_number](State& state) {
-               if (!state.transfer_done || state.transfer_number != number) return;
-               state.end_transfer(Error{Code::timeout, "no other head took over"});
-             }));
-  pump();
+  tools_.jobs.after(3 * tools_.settings.election_max, [this, number = ++transfer_number_] {
+    if (!transfer_done_ || transfer_number_ != number) return;
+    end_transfer(Error{Code::timeout, "no other head took over"});
+  });
+  tools_.loop.pump();
 }
 
-void Replica::State::notice_transfer() {
-  if (!transfer_done) return;
-  if (core->role() == raft::Role::leader) {
-    if (!core->transferring()) {
+void GroupChanges::notice_transfer() {
+  if (!transfer_done_) return;
+  if (seat_.core().role() == raft::Role::leader) {
+    if (!seat_.core().transferring()) {
       end_transfer(Error{Code::timeout, "no other head took over; this one still leads"});
     }
-  } else if (core->leader() != 0) {
-    end_transfer(core->leader());
+  } else if (seat_.core().leader() != 0) {
+    end_transfer(seat_.core().leader());
   }
 }
 
-void Replica::State::end_transfer(Result<MemberId> outcome) {
-  const auto alive = shared_from_this();
-  const auto done = std::exchange(transfer_done, nullptr);
+void GroupChanges::end_transfer(Result<MemberId> outcome) {
+  const auto alive = tools_.loop.shared_from_this();
+  const auto done = std::exchange(transfer_done_, nullptr);
   done(std::move(outcome));
 }
 

@@ -1,8 +1,8 @@
-// How a replica begins: what the disk has is checked, completed and given to the core.
+#include "actors/replica/recovery.h"
+
 #include <algorithm>
 
 #include "actors/replica/install_marker.h"
-#include "actors/replica/replica_state.h"
 
 namespace dfs {
 
@@ -26,170 +26,134 @@ Result<std::shared_ptr<LogStore>> recover(Disk& disk, Table& table, LogStoreSett
 
 }  // namespace
 
-void Replica::State::open(Identity identity, std::string endpoint_, std::string broker_,
-                          bool founder, Go done) {
-  DFS_ASSERT(phase == Phase::created && identity.member != 0);
-  phase = Phase::opening;
-  ready = std::move(done);
-  self = std::move(identity);
-  endpoint = std::move(endpoint_);
-  broker = std::move(broker_);
-  group = self.cluster + "/" + settings.group;
-  if (self.incarnation != 0) group += "/" + std::to_string(self.incarnation);
+void ReplicaOpening::open(bool founder) {
   using Recovered = Result<std::shared_ptr<LogStore>>;
-  auto recovered = std::make_shared<Recovered>(std::shared_ptr<LogStore>());
-  const LogStoreSettings log_settings{settings.directory, settings.segment_bytes, bus.random()};
+  auto store = std::make_shared<Recovered>(std::shared_ptr<LogStore>());
+  const LogStoreSettings log_settings{tools_.settings.directory, tools_.settings.segment_bytes,
+                                      tools_.bus.random()};
   auto copy = std::make_shared<std::optional<MembersCopy>>();
-  jobs.run(
-      [recovered, log_settings, copy, copies = settings.starts_without_table, &disk = disk,
-       &table = table, snapshots = snapshots] {
-        *recovered = recover(disk, table, log_settings, snapshots);
+  tools_.jobs.run(
+      [store, log_settings, copy, copies = tools_.settings.starts_without_table,
+       &disk = tools_.disk, &table = tools_.table, snapshots = tools_.snapshots] {
+        *store = recover(disk, table, log_settings, snapshots);
         if (copies) *copy = read_members_copy(disk, log_settings.directory);
       },
-      guarded([recovered, founder, copy](State& state) {
-        if (!*recovered) return state.opened(recovered->error());
-        state.recovered(std::move(**recovered), founder, *copy);
-      }));
+      [this, store, founder, copy] {
+        if (!*store) return done_(store->error());
+        recovered(std::move(**store), founder, *copy);
+      });
 }
 
-void Replica::State::recovered(std::shared_ptr<LogStore> store, bool founder,
+void ReplicaOpening::recovered(std::shared_ptr<LogStore> store, bool founder,
                                const std::optional<MembersCopy>& copy) {
-  if (auto loaded = load_rows(); !loaded) {
-    if (!table.damage() || !go_on_without_table(*store, copy)) return opened(std::move(loaded));
-    stalled = true;
+  if (auto loaded = applied_.load(); !loaded) {
+    if (!tools_.table.damage() || !go_on_without_table(*store, copy)) {
+      return done_(std::move(loaded));
+    }
+    health_.start_stalled();
     return start_core(std::move(store));
   }
-  if (auto checked = check_log(*store); !checked) return opened(std::move(checked));
+  if (auto checked = check_log(*store); !checked) return done_(std::move(checked));
   if (store->torn_bytes() > 0) {
-    bus.log(Level::warn, "torn end of the log cut",
-            {{"bytes", store->torn_bytes()}, {"last", store->last()}});
+    tools_.bus.log(Level::warn, "torn end of the log cut",
+                   {{"bytes", store->torn_bytes()}, {"last", store->last()}});
   }
-  if (founder && store->last() == 0 && applied.index == 0) return found(std::move(store));
+  if (founder && store->last() == 0 && applied_.index() == 0) return found(std::move(store));
   start_core(std::move(store));
 }
 
-Result<void> Replica::State::load_rows() {
-  const auto row = table.get(kAppliedKey);
-  if (!row) return row.error();
-  applied = AppliedRow();
-  if (*row) {
-    auto decoded = decode<AppliedRow>(**row);
-    if (!decoded) return {Code::corrupt, "the table's applied index does not decode"};
-    applied = *decoded;
-  }
-  const auto members_row = table.get(kMembersKey);
-  if (!members_row) return members_row.error();
-  members = ChangeMembers();
-  if (*members_row) {
-    auto decoded = decode<ChangeMembers>(**members_row);
-    if (!decoded) return {Code::corrupt, "the table's row of the members does not decode"};
-    members = std::move(*decoded);
-  }
-  members_log = {{applied.index, members}};
-  flushed_to = applied.index;
-  return replies.load(table);
+// At a start with a table that cannot be read. Returns false if no other member can help.
+bool ReplicaOpening::go_on_without_table(const LogStore& store,
+                                         const std::optional<MembersCopy>& copy) {
+  if (!copy || copy->index > store.last()) return false;
+  const std::vector<Member>& all = copy->members.members;
+  const auto can_help = [&](const Member& member) {
+    return member.id != seat_.id() && member.standing != Standing::learner;
+  };
+  if (std::none_of(all.begin(), all.end(), can_help)) return false;
+  const raft::Log entries(store.base(), store.base_term(), store.terms(), store.last());
+  AppliedRow row;
+  row.index = std::max(copy->index, store.base());
+  row.term = entries.term_at(row.index).value_or(0);
+  applied_.start_with(row, copy->members);
+  return true;
 }
 
 // An entry is applied only when the log has it on stable storage, and cut from the log only when
 // the table has it there. Anything else means that one of the two is not the other's.
-Result<void> Replica::State::check_log(const LogStore& store) const {
-  const std::string both = "the table has entries up to " + std::to_string(applied.index) +
-                           ", but the log in " + settings.directory;
+Result<void> ReplicaOpening::check_log(const LogStore& store) const {
+  const std::string both = "the table has entries up to " + std::to_string(applied_.index()) +
+                           ", but the log in " + tools_.settings.directory;
   const std::string advice = "; restore log and table from the same copy";
-  if (applied.index > store.last() || applied.index < store.base()) {
+  if (applied_.index() > store.last() || applied_.index() < store.base()) {
     return {Code::corrupt, both + " holds " + std::to_string(store.first()) + " to " +
                                std::to_string(store.last()) + advice};
   }
   const raft::Log log(store.base(), store.base_term(), store.terms(), store.last());
-  if (applied.index > 0 && log.term_at(applied.index) != applied.term) {
+  if (applied_.index() > 0 && log.term_at(applied_.index()) != applied_.row().term) {
     return {Code::corrupt, both + " has another entry there" + advice};
   }
   return {};
 }
 
 // The group begins with the entry that says who belongs to it.
-void Replica::State::found(std::shared_ptr<LogStore> store) {
+void ReplicaOpening::found(std::shared_ptr<LogStore> store) {
   LogEntry entry;
   entry.index = 1;
   entry.term = 1;
-  entry.time_ms = bus.wall_ms();
+  entry.time_ms = tools_.bus.wall_ms();
   entry.type = ChangeMembers::kType;
-  entry.body =
-      encode(ChangeMembers{{Member{self.member, endpoint, broker, self.uuid, Standing::voter}},
-                           self.member,
-                           settings.level});
+  entry.body = encode(ChangeMembers{{seat_.as_voter()}, seat_.id(), tools_.settings.level});
   auto outcome = std::make_shared<Result<void>>();
-  jobs.run(
+  tools_.jobs.run(
       [outcome, store, entry = std::make_shared<const LogEntry>(std::move(entry))] {
         *outcome = store->save_state({1, 0});
         if (*outcome) *outcome = store->append({entry});
       },
-      guarded([outcome, store](State& state) {
-        if (!*outcome) return state.opened(*outcome);
-        state.start_core(store);
-      }));
+      [this, outcome, store] {
+        if (!*outcome) return done_(*outcome);
+        start_core(store);
+      });
 }
 
-void Replica::State::start_core(std::shared_ptr<LogStore> store) {
+void ReplicaOpening::start_core(std::shared_ptr<LogStore> store) {
   raft::Settings core_settings;
-  core_settings.id = self.member;
-  core_settings.group = group;
-  core_settings.seed = bus.random();
-  core_settings.heartbeat = settings.heartbeat;
-  core_settings.election_min = settings.election_min;
-  core_settings.election_max = settings.election_max;
-  core_settings.clock_drift_max = settings.clock_drift_max;
-  core_settings.unstable_bytes_max = settings.unsaved_bytes_max;
-  core_settings.standby_delay = settings.standby_delay;
+  core_settings.id = seat_.id();
+  core_settings.group = seat_.group();
+  core_settings.seed = tools_.bus.random();
+  core_settings.heartbeat = tools_.settings.heartbeat;
+  core_settings.election_min = tools_.settings.election_min;
+  core_settings.election_max = tools_.settings.election_max;
+  core_settings.clock_drift_max = tools_.settings.clock_drift_max;
+  core_settings.unstable_bytes_max = tools_.settings.unsaved_bytes_max;
+  core_settings.standby_delay = tools_.settings.standby_delay;
   core_settings.fetch_bytes_max = core_settings.flying_bytes_max / 2;
-  core_settings.level = settings.level;
+  core_settings.level = tools_.settings.level;
   raft::Start start;
   start.hard = store->state();
   start.base = store->base();
   start.base_term = store->base_term();
   start.runs = store->terms();
   start.last = store->last();
-  start.time_ms = std::max(applied.time_ms, store->last_time_ms());
-  left_off_ms = start.time_ms;
-  opened_at = now();
-  start.applied = applied.index;
-  start.members = members;
-  start.changes = store->changes_after(applied.index);
-  core = std::make_unique<raft::Raft>(std::move(core_settings), std::move(start), now());
-  core->tell_clock(now(), bus.wall_ms());
-  log.use(std::move(store));
-  opened({});
+  start.time_ms = std::max(applied_.row().time_ms, store->last_time_ms());
+  left_off_ms_ = start.time_ms;
+  opened_at_ = seat_.now();
+  start.applied = applied_.index();
+  start.members = applied_.members();
+  start.changes = store->changes_after(applied_.index());
+  seat_.use(std::make_unique<raft::Raft>(std::move(core_settings), std::move(start), seat_.now()));
+  seat_.tell_clock();
+  tools_.log.use(std::move(store));
+  done_(load_machine());
 }
 
-void Replica::State::opened(Result<void> outcome) {
-  const auto self_alive = shared_from_this();
-  if (outcome && !stalled) {
-    outcome = machine.loaded(table);
-    stalled = !outcome && table.damage() && others_vote();
-    if (stalled) outcome = Result<void>();
-  }
-  if (outcome) {
-    bus.log(Level::info, "replica open",
-            {{"last", core->log().last()},
-             {"applied", applied.index},
-             {"term", core->term()},
-             {"log_bytes", log.facts().bytes}});
-    phase = Phase::open;
-  } else {
-    phase = Phase::failed;
-    failure = outcome.error();
-    core.reset();
-  }
-  std::exchange(ready, nullptr)(outcome);
-  if (phase == Phase::gone) return;
-  if (outcome && !members.members.empty() && watcher.members_changed) watcher.members_changed();
-  if (phase == Phase::gone) return;
-  if (outcome) {
-    copy_members();
-    look_at_space();
-  }
-  if (closed.empty()) return pump();
-  hand_over_and_close();
+// If the state machine finds the table damaged, the member waits for that of another voter.
+Result<void> ReplicaOpening::load_machine() {
+  if (health_.stalled()) return {};
+  Result<void> loaded = tools_.machine.loaded(tools_.table);
+  if (loaded || !tools_.table.damage() || !seat_.others_vote()) return loaded;
+  health_.start_stalled();
+  return {};
 }
 
 }  // namespace dfs

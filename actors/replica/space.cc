@@ -1,7 +1,8 @@
-// What a replica does about disks that are full: its own, and those of the others.
-#include <algorithm>
+#include "actors/replica/space.h"
 
-#include "actors/replica/replica_state.h"
+#include <algorithm>
+#include <map>
+
 #include "actors/replica/reserve.h"
 #include "messages/reasons.h"
 
@@ -80,166 +81,159 @@ std::string disk_text(MemberId head, const raft::Room& room) {
 
 }  // namespace
 
-void Replica::State::look_at_space() {
-  if (settings.room_bytes == 0 || !running()) return;
-  measure_space();
-  jobs.after(kLookAgain, guarded([](State& state) { state.look_at_space(); }));
+void ReplicaSpace::watch() {
+  if (tools_.settings.room_bytes == 0 || !seat_.running()) return;
+  measure();
+  tools_.jobs.after(kLookAgain, [this] { watch(); });
 }
 
-void Replica::State::measure_space() {
-  if (settings.room_bytes == 0 || !running() || measuring) return;
-  measuring = true;
-  if (!installing) table_use = table.use();
+void ReplicaSpace::measure() {
+  if (tools_.settings.room_bytes == 0 || !seat_.running() || measuring_) return;
+  measuring_ = true;
+  if (!installation_.replacing) table_use_ = tools_.table.use();
   SpaceJob job;
-  job.directory = settings.directory;
-  job.has_reserve = has_reserve;
-  job.needs_space = full || table_full || table_use.waits;
-  if (job.needs_space && has_reserve) reserve_helps_until = now() + kReserveHelps;
-  if (now() >= reserve_helps_until) job.reserve_bytes = settings.reserve_bytes;
-  job.frees = !room().full.empty() && now() >= free_again;
-  if (job.frees) free_again = now() + kFreeAgain;
+  job.directory = tools_.settings.directory;
+  job.has_reserve = has_reserve_;
+  job.needs_space = log_full_ || table_full_ || table_use_.waits;
+  if (job.needs_space && has_reserve_) reserve_helps_until_ = seat_.now() + kReserveHelps;
+  if (seat_.now() >= reserve_helps_until_) job.reserve_bytes = tools_.settings.reserve_bytes;
+  job.frees = !room().full.empty() && seat_.now() >= free_again_;
+  if (job.frees) free_again_ = seat_.now() + kFreeAgain;
   const auto shared = std::make_shared<SpaceJob>(std::move(job));
-  jobs.run([shared, &disk = disk] { shared->run(disk); },
-           guarded([shared, counted = unmeasured](State& state) {
-             state.measuring = false;
-             if (!state.running()) return state.close_when_idle();
-             state.has_reserve = shared->has_reserve;
-             state.unmeasured -= counted;
-             if (shared->found) state.looked_at_space(*shared->found);
-             state.count_written(0);
-           }));
+  tools_.jobs.run([shared, &disk = tools_.disk] { shared->run(disk); },
+                  [this, shared, counted = unmeasured_] {
+                    measuring_ = false;
+                    if (!seat_.running()) return tools_.loop.close_when_idle();
+                    has_reserve_ = shared->has_reserve;
+                    unmeasured_ -= counted;
+                    if (shared->found) looked_at(*shared->found);
+                    count_written(0);
+                  });
 }
 
-void Replica::State::looked_at_space(const DiskSpace& found) {
-  space = found;
+void ReplicaSpace::looked_at(const DiskSpace& found) {
+  space_ = found;
   const uint64_t least = least_room();
   // A little more room than was missing, so that it does not go to and fro.
-  const uint64_t wanted = least + (tight ? least / 4 : 0);
-  const bool was_tight = std::exchange(tight, usable_bytes() < wanted);
-  if (tight != was_tight) {
-    bus.log(tight ? Level::error : Level::info,
-            tight ? "the disk has no room for changes" : "the disk has room again",
-            {{"directory", settings.directory}, {"free_bytes", found.free_bytes}});
+  const uint64_t wanted = least + (tight_ ? least / 4 : 0);
+  const bool was_tight = std::exchange(tight_, usable_bytes() < wanted);
+  if (tight_ != was_tight) {
+    tools_.bus.log(tight_ ? Level::error : Level::info,
+                   tight_ ? "the disk has no room for changes" : "the disk has room again",
+                   {{"directory", tools_.settings.directory}, {"free_bytes", found.free_bytes}});
   }
   tell_room();
   // New rows are in the log and in the table at once. When they use up the room, the members flush
   // and cut their logs, and a part of the room comes back.
-  if (room_of_majority() != 0 && log.facts().bytes + table_use.unwritten_bytes > least) {
-    gives_way_until = now() + kLogGivesWay;
+  if (room_of_majority() != 0 && tools_.log.facts().bytes + table_use_.unwritten_bytes > least) {
+    gives_way_until_ = seat_.now() + kLogGivesWay;
   }
   // Entries that are under way still come on top of it, in the log and in the table.
-  unmeasured_max = std::max(least, std::min(less(usable_bytes(), least), room_of_majority())) / 4;
-  if (!installing) {
-    table.tell_room(found.free_bytes + (has_reserve ? reserve_bytes() : 0), tight);
-    if (!members_copied) copy_members();
+  unmeasured_max_ = std::max(least, std::min(less(usable_bytes(), least), room_of_majority())) / 4;
+  if (!installation_.replacing) {
+    tools_.table.tell_room(found.free_bytes + (has_reserve_ ? reserve_bytes() : 0), tight_);
+    if (!applied_.members_copied()) applied_.copy_members();
   }
-  if (found.free_bytes >= least && !log.facts().has_spare) {
-    log.run([](LogStore& store) { store.keep_spare(); }, [] {});
+  if (found.free_bytes >= least && !tools_.log.facts().has_spare) {
+    tools_.log.run([](LogStore& store) { store.keep_spare(); }, [] {});
   }
-  fit_log();
-  trim();
-}
-
-// The log gives way before changes are refused.
-void Replica::State::fit_log() {
-  const uint64_t fits = std::min(space.total_bytes / kLeastShare, room_with_log() / 4);
-  log_kept = std::min(settings.log_bytes_kept, std::max(fits, settings.segment_bytes));
-  const uint64_t bytes = log.facts().bytes;
-  const bool presses = tight && bytes > log_kept + settings.segment_bytes;
-  trim_at =
-      presses ? log_kept : std::clamp(trim_at, log_kept, std::max(log_kept, bytes) + log_kept / 2);
+  measured_();
 }
 
 // Fast writers would fill a small disk between two looks.
-void Replica::State::count_written(uint64_t bytes) {
-  unmeasured += bytes;
-  if (unmeasured > unmeasured_max / 2) measure_space();
+void ReplicaSpace::count_written(uint64_t bytes) {
+  unmeasured_ += bytes;
+  if (unmeasured_ > unmeasured_max_ / 2) measure();
 }
 
-uint64_t Replica::State::least_room() const {
-  return std::min(settings.room_bytes, space.total_bytes / kLeastShare);
+uint64_t ReplicaSpace::least_room() const {
+  return std::min(tools_.settings.room_bytes, space_.total_bytes / kLeastShare);
 }
 
-uint64_t Replica::State::reserve_bytes() const {
-  return reserve_of(settings.reserve_bytes, space);
+uint64_t ReplicaSpace::reserve_bytes() const {
+  return reserve_of(tools_.settings.reserve_bytes, space_);
 }
 
 // What is free when the reserve is taken and the table has written what it holds in memory.
-uint64_t Replica::State::usable_bytes() const {
-  return less(space.free_bytes, table_use.unwritten_bytes + (has_reserve ? 0 : reserve_bytes()));
+uint64_t ReplicaSpace::usable_bytes() const {
+  return less(space_.free_bytes, table_use_.unwritten_bytes + (has_reserve_ ? 0 : reserve_bytes()));
 }
 
-// What the table and the log together may still take, if the log were empty.
-uint64_t Replica::State::room_with_log() const {
-  return less(usable_bytes() + log.facts().bytes, least_room());
+uint64_t ReplicaSpace::room_with_log() const {
+  return less(usable_bytes() + tools_.log.facts().bytes, least_room());
+}
+
+uint64_t ReplicaSpace::share_of_log() const {
+  return std::min(space_.total_bytes / kLeastShare, room_with_log() / 4);
+}
+
+bool ReplicaSpace::fits_only_without_table(uint64_t snapshot_bytes) const {
+  const uint64_t needed = snapshot_bytes + least_room();
+  return space_.free_bytes < needed && space_.free_bytes + table_use_.disk_bytes >= needed;
 }
 
 // Only a leader knows the others. One that has not told is taken to be like this member.
-uint64_t Replica::State::room_of_majority() const {
+uint64_t ReplicaSpace::room_of_majority() const {
   const uint64_t own = room().room_bytes;
-  if (core->role() != raft::Role::leader) return own;
-  return core->quorum().reached([&](MemberId id) -> uint64_t {
-    const auto other = core->progress().find(id);
-    if (other == core->progress().end()) return own;
+  if (seat_.core().role() != raft::Role::leader) return own;
+  return seat_.core().quorum().reached([&](MemberId id) -> uint64_t {
+    const auto other = seat_.core().progress().find(id);
+    if (other == seat_.core().progress().end()) return own;
     const raft::Room& its = other->second.room;
     return !its.full.empty() ? 0 : its.room_bytes != 0 ? its.room_bytes : own;
   });
 }
 
-void Replica::State::tell_room() {
-  core->tell_room(room());
+void ReplicaSpace::tell_room() {
+  seat_.core().tell_room(room());
 }
 
-raft::Room Replica::State::room() const {
-  raft::Room own{space.total_bytes, space.free_bytes, {}, damage};
-  if (space.total_bytes != 0) own.table_bytes = table_use.disk_bytes + table_use.unwritten_bytes;
-  if (tight || full || table_full) {
-    own.full = settings.directory;
+raft::Room ReplicaSpace::room() const {
+  raft::Room own{space_.total_bytes, space_.free_bytes, {}, health_.damage()};
+  if (space_.total_bytes != 0) own.table_bytes = table_use_.disk_bytes + table_use_.unwritten_bytes;
+  if (tight_ || log_full_ || table_full_) {
+    own.full = tools_.settings.directory;
   } else {
     own.room_bytes = std::max(less(usable_bytes(), least_room()),
-                              less(room_with_log(), 2 * settings.segment_bytes));
+                              less(room_with_log(), 2 * tools_.settings.segment_bytes));
   }
   return own;
 }
 
-bool Replica::is_filled_by_rows() const {
-  const State& state = *state_;
-  return state.running() && state.tight && state.room_of_majority() == 0 &&
-         state.table_use.disk_bytes > state.space.total_bytes / 2;
+bool ReplicaSpace::is_filled_by_rows() const {
+  return seat_.running() && tight_ && room_of_majority() == 0 &&
+         table_use_.disk_bytes > space_.total_bytes / 2;
 }
 
-uint32_t Replica::reserve_percent() const {
-  const State& state = *state_;
-  const uint64_t reserve = state.reserve_bytes();
+uint32_t ReplicaSpace::reserve_percent() const {
+  const uint64_t reserve = reserve_bytes();
   if (reserve == 0) return 100;
-  const uint64_t left = less(state.space.free_bytes + (state.has_reserve ? reserve : 0),
-                             state.table_use.unwritten_bytes + state.unmeasured);
+  const uint64_t left = less(space_.free_bytes + (has_reserve_ ? reserve : 0),
+                             table_use_.unwritten_bytes + unmeasured_);
   return static_cast<uint32_t>(std::min(left, reserve) * 100 / reserve);
 }
 
-// Why a command cannot be taken: a majority has no room for it, or this member's log and table have
-// none for anything.
-Result<void> Replica::State::room_for(const Command& command) const {
-  const bool stuck = full || (table_full && flush_wanted);
+Result<void> ReplicaSpace::room_for(const Command& command, bool flush_wanted) const {
+  const bool stuck = log_full_ || (table_full_ && flush_wanted);
   if (goes_on_without_room(command)) {
     if (!stuck) return {};
-    if (has_reserve || now() < reserve_helps_until) {
+    if (has_reserve_ || seat_.now() < reserve_helps_until_) {
       return Error{Code::busy, "this head makes room on its disk; ask again shortly", {}, 100};
     }
   }
   std::map<MemberId, raft::Room> lacking;
-  for (const Member& member : core->members().members) {
-    const auto other = core->progress().find(member.id);
-    raft::Room its = other != core->progress().end() ? other->second.room : raft::Room();
-    if (member.id == self.member) its = room();
+  for (const Member& member : seat_.core().members().members) {
+    const auto other = seat_.core().progress().find(member.id);
+    raft::Room its = other != seat_.core().progress().end() ? other->second.room : raft::Room();
+    if (member.id == seat_.id()) its = room();
     if (!its.full.empty()) lacking.emplace(member.id, std::move(its));
   }
-  if (!stuck && core->quorum().won([&](MemberId id) { return !lacking.contains(id); })) {
-    const uint64_t unsaved = core->log().unstable_bytes();
-    if (unsaved <= unmeasured_max && unmeasured <= unmeasured_max) return {};
+  if (!stuck && seat_.core().quorum().won([&](MemberId id) { return !lacking.contains(id); })) {
+    const uint64_t unsaved = seat_.core().log().unstable_bytes();
+    if (unsaved <= unmeasured_max_ && unmeasured_ <= unmeasured_max_) return {};
     return Error{Code::busy, "the disk of this head is nearly full; ask again shortly", {}, 20};
   }
-  if (!stuck && now() < gives_way_until) {
+  if (!stuck && seat_.now() < gives_way_until_) {
     return Error{Code::busy, "the heads shorten their logs; ask again shortly", {}, 100};
   }
   std::string heads;

@@ -1,7 +1,6 @@
-// What a replica says of itself and of the others.
-#include <algorithm>
+#include "actors/replica/status.h"
 
-#include "actors/replica/replica_state.h"
+#include <algorithm>
 
 namespace dfs {
 
@@ -37,71 +36,64 @@ void add_room(HeadStatus& head, const raft::Room& room) {
 
 }  // namespace
 
-std::optional<Duration> Replica::State::staleness() const {
-  if (!running() || installing || stalled || applied.index == 0) return std::nullopt;
-  if (!fresh_at) {
-    const int64_t age_ms = core->time().at(now()) - applied.time_ms;
-    return age_ms < 0 ? Duration::max() : Duration(milliseconds(age_ms));
-  }
-  if (leading_term != 0 && core->lease_read(now())) return Duration::zero();
-  return std::max(Duration::zero(), now() - *fresh_at);
-}
-
-HeadList Replica::State::status() const {
+HeadList list_group(const ReplicaTools& tools, const ReplicaSeat& seat, const AppliedState& applied,
+                    const Installation& installation, const ReplicaSpace& space,
+                    const LogWriter& writer) {
   HeadList list;
-  list.from = self.member;
-  list.log_bytes = log.facts().bytes;
-  list.log_syncs = log.facts().syncs;
-  list.log_entries = log.facts().entries_written;
-  list.log_write_us = static_cast<uint64_t>(save_time / std::chrono::microseconds(1));
-  const LookUps look_ups = table.look_ups();
+  list.from = seat.id();
+  list.log_bytes = tools.log.facts().bytes;
+  list.log_syncs = tools.log.facts().syncs;
+  list.log_entries = tools.log.facts().entries_written;
+  list.log_write_us = static_cast<uint64_t>(writer.save_time() / std::chrono::microseconds(1));
+  const LookUps look_ups = tools.table.look_ups();
   list.rows_cached = look_ups.cached;
   list.rows_read = look_ups.read;
-  if (!core) return list;
-  list.leader = core->leader();
-  list.table_bytes = room().table_bytes;
-  list.room_bytes = room_of_majority();
-  list.term = core->term();
-  list.time_ms = core->time().at(now());
-  const bool leads = core->role() == raft::Role::leader;
-  const LogIndex last = core->log().last();
-  for (const Member& logged : core->members().members) {
-    const Member member = placed(logged);
+  if (!seat.has_core()) return list;
+  const raft::Raft& core = seat.core();
+  list.leader = core.leader();
+  list.table_bytes = space.room().table_bytes;
+  list.room_bytes = space.room_of_majority();
+  list.term = core.term();
+  list.time_ms = core.time().at(seat.now());
+  const bool leads = core.role() == raft::Role::leader;
+  const LogIndex last = core.log().last();
+  for (const Member& logged : core.members().members) {
+    const Member member = seat.placed(logged);
     HeadStatus head;
     head.head = member.id;
     head.endpoint = member.endpoint;
     head.broker = member.broker;
     head.standing = member.standing;
-    head.clock_off_ms = core->time().off_ms(member.id);
-    if (member.id == self.member) {
-      head.role = role_of(*core, member.standing);
-      head.term = core->term();
+    head.clock_off_ms = core.time().off_ms(member.id);
+    if (member.id == seat.id()) {
+      head.role = role_of(core, member.standing);
+      head.term = core.term();
       head.match = last;
-      head.commit = core->known_commit();
-      head.applied = applied.index;
-      head.installing = fetch != nullptr;
-      head.level = settings.level;
-      add_room(head, room());
-    } else if (const auto known = core->progress().find(member.id);
-               leads && known != core->progress().end()) {
+      head.commit = core.known_commit();
+      head.applied = applied.index();
+      head.installing = installation.fetch != nullptr;
+      head.level = tools.settings.level;
+      add_room(head, space.room());
+    } else if (const auto known = core.progress().find(member.id);
+               leads && known != core.progress().end()) {
       const raft::Progress& progress = known->second;
       const bool learns = member.standing == Standing::learner;
       if (progress.heard) {
         head.role = learns ? HeadRole::learner : HeadRole::follower;
-        head.term = core->term();
+        head.term = core.term();
       }
       head.match = progress.match;
-      head.commit = std::min(progress.match, core->known_commit());
+      head.commit = std::min(progress.match, core.known_commit());
       head.applied = progress.applied;
       head.lag = last - std::min(last, progress.match);
-      head.silent_ms = ms_of(now() - progress.contact);
+      head.silent_ms = ms_of(seat.now() - progress.contact);
       head.installing = progress.flow == raft::Flow::snapshot;
       head.level = progress.level;
       add_room(head, progress.room);
-    } else if (member.id == core->leader()) {
+    } else if (member.id == core.leader()) {
       head.role = HeadRole::leader;
-      head.term = core->term();
-      head.silent_ms = ms_of(now() - core->leader_heard());
+      head.term = core.term();
+      head.silent_ms = ms_of(seat.now() - core.leader_heard());
     }
     list.heads.push_back(std::move(head));
   }

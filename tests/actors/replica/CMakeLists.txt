@@ -1,6 +1,7 @@
 dfs_test_suite(replica
   follower_reads_test.cc
   identity_test.cc
+  jobs_test.cc
   replica_crash_test.cc
   replica_group_test.cc
   replica_members_test.cc
