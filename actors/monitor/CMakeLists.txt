@@ -4,7 +4,8 @@ dfs_library(dfs_monitor
   archive_requests.cc
   authority.cc
   commit_requests.cc
-  heads.cc
+  file_requests.cc
+  head_requests.cc
   joined_entry.cc
   joined_requests.cc
   key_requests.cc
@@ -14,8 +15,8 @@ dfs_library(dfs_monitor
   monitor_machine.cc
   news.cc
   operation_table.cc
-  rebuild.cc
-  requests.cc
+  recovery_guard.cc
+  reign.cc
   server_requests.cc
   status.cc
   table_questions.cc

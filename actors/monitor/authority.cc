@@ -1,6 +1,6 @@
-// Who asks this head, whether they may, and what is told of it when they may not.
+#include "actors/monitor/authority.h"
+
 #include "actors/monitor/access.h"
-#include "actors/monitor/monitor_state.h"
 #include "messages/crypto/fence_proof.h"
 #include "messages/reasons.h"
 
@@ -35,17 +35,17 @@ bool is_entitled(Access access, const Envelope& envelope) {
 
 }  // namespace
 
-bool Monitor::State::is_let_in(const Envelope& envelope, const OperationRow& row) {
-  asker = superuser();
-  asker_is_cluster = true;
+bool Authority::is_let_in(const Envelope& envelope, const OperationRow& row) {
+  asker_ = superuser();
+  asker_is_cluster_ = true;
   if (!authenticates()) return true;
   const Result<void> judged = judge_asker(envelope, row);
   if (judged) return true;
-  refuse(envelope, judged.error());
+  head_.service.refuse(envelope, judged.error());
   return false;
 }
 
-Result<void> Monitor::State::judge_asker(const Envelope& envelope, const OperationRow& row) {
+Result<void> Authority::judge_asker(const Envelope& envelope, const OperationRow& row) {
   if (row.access == Access::everybody) return {};
   if (envelope.header.ticket.empty() && is_entitled(row.access, envelope)) return {};
   if (row.access == Access::cluster || row.access == Access::nodes) {
@@ -53,17 +53,17 @@ Result<void> Monitor::State::judge_asker(const Envelope& envelope, const Operati
                  "only storage nodes and heads ask this of each other",
                  {{"reason", reason::kRole}}};
   }
-  auto who = ticket_checker.judge(envelope);
+  auto who = ticket_checker_.judge(envelope);
   if (!who) return who.error();
-  asker = std::move(*who);
-  asker_is_cluster = false;
+  asker_ = std::move(*who);
+  asker_is_cluster_ = false;
   if (row.access == Access::users || row.access == Access::heads_or_users) return {};
-  return check_administrator(asker, row.has(kQuestion));
+  return check_administrator(asker_, row.has(kQuestion));
 }
 
 // Nobody's retry is another's: who they are is a part of how a request is known again.
-void Monitor::State::stamp(Command& command) const {
-  if (!authenticates() || asker_is_cluster) {
+void Authority::stamp(Command& command) const {
+  if (!authenticates() || asker_is_cluster_) {
     if (command.type != Type::ControlTask) return;
     // Of the others only those of users depend on the rules.
     Requester administrator = superuser();
@@ -71,31 +71,31 @@ void Monitor::State::stamp(Command& command) const {
     command.requester = encode(administrator);
     return;
   }
-  if (!command.client.empty()) command.client += "#" + std::to_string(asker.uid);
-  command.requester = encode(asker);
+  if (!command.client.empty()) command.client += "#" + std::to_string(asker_.uid);
+  command.requester = encode(asker_);
 }
 
-bool Monitor::State::has_fence(const Envelope& envelope, const std::string& path, uint64_t fence,
-                               const Blob& proof, bool subtree) {
-  if (!authenticates() || asker_is_cluster) return true;
-  const FenceClaim claim{path, subtree, fence, asker.user};
-  const auto shown = check_fence_proof(settings.fence_key, claim, proof);
-  if (!shown) refuse(envelope, shown.error());
+bool Authority::has_fence(const Envelope& envelope, const std::string& path, uint64_t fence,
+                          const Blob& proof, bool subtree) {
+  if (!authenticates() || asker_is_cluster_) return true;
+  const FenceClaim claim{path, subtree, fence, asker_.user};
+  const auto shown = check_fence_proof(head_.settings.fence_key, claim, proof);
+  if (!shown) head_.service.refuse(envelope, shown.error());
   return shown.ok();
 }
 
-void Monitor::State::refused(const Envelope& request, const Error& error) {
+void Authority::refused(const Envelope& request, const Error& error) {
   if (!authenticates() || !is_denial(error.code)) return;
-  ++denied;
-  if (!serving() || stopping) return;
-  const auto who = ticket_checker.judge(request);
+  ++denied_;
+  if (!head_.service.serving() || head_.stopping) return;
+  const auto who = ticket_checker_.judge(request);
   Denial denial;
   if (who) denial.user = who->user;
   denial.from = request.header.from;
   denial.request = static_cast<uint32_t>(request.header.type);
   denial.reason = cause_of(error, "reason");
   denial.path = cause_of(error, "path");
-  reign->denials.add(std::move(denial));
+  reign_->denials.add(std::move(denial));
 }
 
 }  // namespace dfs

@@ -1,11 +1,12 @@
-// Before content goes into the log, the head checks the grant of its upload, and wraps the bytes
-// of encrypted pools.
+#include "actors/monitor/commit_requests.h"
+
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "actors/monitor/content/packs.h"
-#include "actors/monitor/monitor_state.h"
 #include "actors/monitor/mounts/inode_paths.h"
+#include "actors/monitor/mounts/mount_sessions.h"
 #include "actors/monitor/mounts/operations.h"
 #include "messages/encoding/crc32c.h"
 #include "messages/packs/pack_format.h"
@@ -49,58 +50,71 @@ Result<bool> wrap_writes(const PoolKeys& keys, const PoolView& pool, CommitWrite
 
 }  // namespace
 
-void Monitor::State::on(const Envelope& envelope, const CommitFile& request) {
-  if (!has_fence(envelope, request.path, request.fence, request.fence_proof)) return;
+void CommitRequests::on(const Envelope& envelope, const CommitFile& request) {
+  if (!authority_.has_fence(envelope, request.path, request.fence, request.fence_proof)) return;
   commit(envelope, prepare_file(request));
 }
 
-void Monitor::State::on(const Envelope& envelope, const CommitWrites& request) {
+void CommitRequests::on(const Envelope& envelope, const CommitFiles& request) {
+  for (const SmallFile& file : request.files) {
+    if (!authority_.has_fence(envelope, file.path, request.fence, request.fence_proof)) return;
+    if (file.content.bytes.size() <= kTinyBytesMax) continue;
+    if (const Result<void> room = check_room_for(file.path); !room) {
+      return head_.service.refuse(envelope, room.error());
+    }
+  }
+  head_.service.change(envelope);
+}
+
+void CommitRequests::on(const Envelope& envelope, const CommitWrites& request) {
   // Like a head of an earlier version. The client then writes the whole file.
-  if (replica.level() < machine.level_of(CommitWrites::kType)) {
-    return refuse(envelope, Error{Code::unsupported, "some heads run an earlier version"});
+  if (head_.replica.level() < machine_.level_of(CommitWrites::kType)) {
+    return head_.service.refuse(envelope,
+                                Error{Code::unsupported, "some heads run an earlier version"});
   }
   commit(envelope, prepare_writes(request));
 }
 
-void Monitor::State::on(const Envelope& envelope, const PutKey& request) {
+void CommitRequests::on(const Envelope& envelope, const PutKey& request) {
   commit(envelope, prepare_put(request));
 }
 
-void Monitor::State::on(const Envelope& envelope, const CommitChanges& request) {
+void CommitRequests::on(const Envelope& envelope, const CommitChanges& request) {
   commit(envelope, prepare_changes(request));
 }
 
-void Monitor::State::on(const Envelope& envelope, const CommitPack& request) {
+void CommitRequests::on(const Envelope& envelope, const CommitPack& request) {
   commit(envelope, prepare_packed_files(request));
 }
 
-Result<void> Monitor::State::check_packs_on() {
-  Rows rows(table);
+Result<void> CommitRequests::check_packs_on() {
+  Rows rows(head_.table);
   DFS_VALUE(const PackingRow packing, packing_of(rows));
-  if (packing.state.on && replica.level() >= kPacksLevel) return {};
+  if (packing.state.on && head_.replica.level() >= kPacksLevel) return {};
   return Error{Code::unsupported, "this cluster does not use packs; see dfsctl packs on"};
 }
 
-Result<bool> Monitor::State::prepare_pack(StoredPack& pack) {
+Result<bool> CommitRequests::prepare_pack(StoredPack& pack) {
   DFS_CHECK(check_packs_on());
   if (const char* const why = pack.invalid()) return Error{Code::malformed, why};
-  DFS_CHECK(grants.check_upload_of(asker, pack.object.layout.object, pack.object.grant));
-  DFS_VALUE(const bool changed, end_transit(settings.transit_key(), pack));
+  DFS_CHECK(
+      grants_.check_upload_of(authority_.asker(), pack.object.layout.object, pack.object.grant));
+  DFS_VALUE(const bool changed, end_transit(head_.settings.transit_key(), pack));
   if (!pack.is_encrypted()) return changed;
   CommitFile sealed = upload_of(pack);
   sealed.seal.cipher = Cipher::aes_256_gcm;
   sealed.seal.key = pack.key;
-  DFS_CHECK(pool_keys.check_seal(sealed));
+  DFS_CHECK(pool_keys_.check_seal(sealed));
   return false;
 }
 
-Result<std::string> Monitor::State::prepare_packed_files(CommitPack request) {
+Result<std::string> CommitRequests::prepare_packed_files(CommitPack request) {
   DFS_VALUE(const bool changed, prepare_pack(request.pack));
   return changed ? encode(request) : std::string();
 }
 
 // Without packs, the heads would keep a whole file of this size for ever.
-Result<void> Monitor::State::check_inline(const CommitFile& request, const std::string& path,
+Result<void> CommitRequests::check_inline(const CommitFile& request, const std::string& path,
                                           const std::string& pool) {
   const size_t bytes = request.content.bytes.size();
   if (bytes > kInlineBytesMax) DFS_CHECK(check_packs_on());
@@ -108,55 +122,63 @@ Result<void> Monitor::State::check_inline(const CommitFile& request, const std::
 }
 
 // For content that will wait on the heads. `pool` is that of its storage class.
-Result<void> Monitor::State::check_room_for(const std::string& path, const std::string& pool) {
-  return reign->jobs.check_room_on_heads([&] {
-    Rows rows(table);
+Result<void> CommitRequests::check_room_for(const std::string& path, const std::string& pool) {
+  return reign_->jobs.check_room_on_heads([&] {
+    Rows rows(head_.table);
     const auto name = pool.empty() ? pool_for(rows, first_missing(rows, path)) : pool;
-    return cluster().pool_or_default(name ? *name : "").id;
+    return head_.cluster.pool_or_default(name ? *name : "").id;
   });
 }
 
-Result<void> Monitor::State::check_room_for(const At& file) {
-  return reign->jobs.check_room_on_heads([&] {
-    const Result<std::string> name = name_of_pool_at(table, file, asker);
-    return cluster().pool_or_default(name ? *name : "").id;
+Result<void> CommitRequests::check_room_for(const At& file) {
+  return reign_->jobs.check_room_on_heads([&] {
+    const Result<std::string> name = name_of_pool_at(head_.table, file, authority_.asker());
+    return head_.cluster.pool_or_default(name ? *name : "").id;
   });
 }
 
-void Monitor::State::commit(const Envelope& envelope, Result<std::string> prepared) {
-  if (!prepared) return refuse(envelope, prepared.error());
-  if (prepared->empty()) return change(envelope);
-  change_with(envelope, envelope.header.type, std::move(*prepared));
+bool CommitRequests::has_allowance(MountId mount) {
+  Rows rows(head_.table);
+  return std::ranges::any_of(machine_.leases().of_mount(mount), &TreeLease::has_allowance) &&
+         session_of(rows, mount, authority_.asker()).ok();
 }
 
-Result<std::string> Monitor::State::prepare_file(const CommitFile& request) {
+void CommitRequests::commit(const Envelope& envelope, Result<std::string> prepared) {
+  if (!prepared) return head_.service.refuse(envelope, prepared.error());
+  if (prepared->empty()) return head_.service.change(envelope);
+  head_.service.change_with(envelope, envelope.header.type, std::move(*prepared));
+}
+
+Result<std::string> CommitRequests::prepare_file(const CommitFile& request) {
   const ObjectId object = request.layout.object;
-  if (object != 0) DFS_CHECK(grants.check_upload_of(asker, object, request.grant));
+  if (object != 0) DFS_CHECK(grants_.check_upload_of(authority_.asker(), object, request.grant));
   if (request.content_wrapped) {
     return Error{Code::invalid, "content_wrapped is filled in by the head"};
   }
   DFS_CHECK(check_inline(request, request.path));
-  DFS_CHECK(pool_keys.check_seal(request));
-  return pool_keys.wrap_content(request);
+  DFS_CHECK(pool_keys_.check_seal(request));
+  return pool_keys_.wrap_content(request);
 }
 
-Result<std::string> Monitor::State::prepare_writes(const CommitWrites& request) {
+Result<std::string> CommitRequests::prepare_writes(const CommitWrites& request) {
   DFS_CHECK(check_content(request));
   if (request.pack_offset != 0) return Error{Code::invalid, "only a batch has a pack"};
   if (request.content.bytes.size() > kTinyBytesMax) DFS_CHECK(check_room_for(request.file));
   for (const StoredObject& object : request.objects) {
-    DFS_CHECK(grants.check_upload_of(asker, object.layout.object, object.grant));
-    DFS_CHECK(pool_keys.check_seal(upload_in(request, request.file.path)));
+    DFS_CHECK(grants_.check_upload_of(authority_.asker(), object.layout.object, object.grant));
+    DFS_CHECK(pool_keys_.check_seal(upload_in(request, request.file.path)));
   }
-  if (request.content.bytes.empty() || !any_encrypted_pool(cluster())) return std::string();
+  if (request.content.bytes.empty() || !any_encrypted_pool(head_.cluster)) return std::string();
   CommitWrites prepared = request;
-  DFS_VALUE(const bool wrapped,
-            wrap_writes(pool_keys, pool_at(table, cluster(), request.file, asker), prepared));
+  DFS_VALUE(
+      const bool wrapped,
+      wrap_writes(pool_keys_, pool_at(head_.table, head_.cluster, request.file, authority_.asker()),
+                  prepared));
   return wrapped ? encode(prepared) : std::string();
 }
 
 // A file that the batch makes belongs to the pool of the nearest directory that exists already.
-Result<std::string> Monitor::State::prepare_changes(const CommitChanges& request) {
+Result<std::string> CommitRequests::prepare_changes(const CommitChanges& request) {
   if (request.packs.size() > 1) return Error{Code::invalid, "a batch has one pack at most"};
   std::optional<CommitChanges> prepared;
   for (StoredPack pack : request.packs) {
@@ -165,12 +187,12 @@ Result<std::string> Monitor::State::prepare_changes(const CommitChanges& request
   }
   const bool has_room = has_allowance(request.holder.mount);
   std::set<Ino> with_room;
-  const bool may_wrap = any_encrypted_pool(cluster()) != nullptr;
+  const bool may_wrap = any_encrypted_pool(head_.cluster) != nullptr;
   std::map<Ino, Ino> made_in;
   const auto existing = [&](Ino ino) { return made_in.contains(ino) ? made_in[ino] : ino; };
   for (size_t i = 0; i < request.changes.size(); ++i) {
     const QueuedChange& change = request.changes[i];
-    if (change.type == Type::MakeInode && (may_wrap || cluster().map().pools.size() > 1)) {
+    if (change.type == Type::MakeInode && (may_wrap || head_.cluster.map().pools.size() > 1)) {
       DFS_VALUE(const MakeInode made, decode<MakeInode>(change.request.bytes));
       const Ino directory = existing(made.at.in);
       made_in[change.ino] = directory;
@@ -185,8 +207,8 @@ Result<std::string> Monitor::State::prepare_changes(const CommitChanges& request
     const bool needs_room = !has_room && writes.content.bytes.size() > kTinyBytesMax;
     if (needs_room && with_room.insert(place.in).second) DFS_CHECK(check_room_for(place));
     if (!may_wrap || writes.content.bytes.empty()) continue;
-    const PoolView pool = pool_at(table, cluster(), place, asker);
-    DFS_VALUE(const bool wrapped, wrap_writes(pool_keys, pool, writes));
+    const PoolView pool = pool_at(head_.table, head_.cluster, place, authority_.asker());
+    DFS_VALUE(const bool wrapped, wrap_writes(pool_keys_, pool, writes));
     if (!wrapped) continue;
     if (!prepared) prepared = request;
     prepared->changes[i].request.bytes = encode_row(writes);
@@ -194,20 +216,20 @@ Result<std::string> Monitor::State::prepare_changes(const CommitChanges& request
   return prepared ? encode(*prepared) : std::string();
 }
 
-Result<std::string> Monitor::State::prepare_put(const PutKey& request) {
+Result<std::string> CommitRequests::prepare_put(const PutKey& request) {
   const bool has_check = !request.key_check.bytes.empty();
-  if (has_check && replica.level() < kBucketRulesLevel) {
+  if (has_check && head_.replica.level() < kBucketRulesLevel) {
     return Error{Code::unsupported, "SSE-C needs a newer version on all heads"};
   }
   if (request.stored.empty()) return std::string();
   const CommitFile& content = request.stored.front();
   if (content.content_wrapped) return Error{Code::invalid, "the head sets content_wrapped"};
   const ObjectId object = content.layout.object;
-  if (object != 0) DFS_CHECK(grants.check_upload_of(asker, object, content.grant));
+  if (object != 0) DFS_CHECK(grants_.check_upload_of(authority_.asker(), object, content.grant));
   DFS_CHECK(check_inline(content, request.name.path(), request.pool));
   if (has_check) return std::string();
-  DFS_CHECK(pool_keys.check_seal(content));
-  DFS_VALUE(std::string wrapped, pool_keys.wrap_content(content));
+  DFS_CHECK(pool_keys_.check_seal(content));
+  DFS_VALUE(std::string wrapped, pool_keys_.wrap_content(content));
   if (wrapped.empty()) return wrapped;
   PutKey prepared = request;
   DFS_VALUE(prepared.stored.front(), decode<CommitFile>(wrapped));

@@ -1,8 +1,8 @@
-// The requests about passes, the key of grants and the keys of pools.
+#include "actors/monitor/key_requests.h"
+
 #include <charconv>
 #include <utility>
 
-#include "actors/monitor/monitor_state.h"
 #include "messages/packs/pack_format.h"
 #include "messages/reasons.h"
 #include "messages/ticket.h"
@@ -31,104 +31,107 @@ Error only_heads(const char* what) {
 
 }  // namespace
 
-void Monitor::State::on(const Envelope& envelope, const GetNodePass&) {
+void KeyRequests::on(const Envelope& envelope, const GetNodePass&) {
   NodePass reply;
-  reply.pass = grants.make(0, BlockRight::inside, asker);
-  reply.lasts_ms = static_cast<uint32_t>(settings.grant_lasts / std::chrono::milliseconds(1));
-  answer_with(envelope, Result<NodePass>(std::move(reply)));
+  reply.pass = grants_.make(0, BlockRight::inside, authority_.asker());
+  reply.lasts_ms = static_cast<uint32_t>(head_.settings.grant_lasts / std::chrono::milliseconds(1));
+  head_.service.answer_with(envelope, Result<NodePass>(std::move(reply)));
 }
 
 // The grant opens any object. It gives an administrator no more than all files do.
-void Monitor::State::on(const Envelope& envelope, const OpenPack& request) {
-  OpenedPack reply{grants.make(request.object, BlockRight::read, asker), request.key};
+void KeyRequests::on(const Envelope& envelope, const OpenPack& request) {
+  OpenedPack reply{grants_.make(request.object, BlockRight::read, authority_.asker()), request.key};
   if (is_in_transit(request.key)) {
-    const Result<Blob> key = out_of_transit(settings.transit_key(), request.object, request.key);
+    const Result<Blob> key =
+        out_of_transit(head_.settings.transit_key(), request.object, request.key);
     reply.key = key ? *key : Blob();
   } else if (request.key.bytes.size() != kKeyBytes) {
-    Rows rows(table);
+    Rows rows(head_.table);
     const Result<std::string> key =
-        pool_keys.unwrapper(rows)(object_key_purpose(request.object), request.key.bytes);
+        pool_keys_.unwrapper(rows)(object_key_purpose(request.object), request.key.bytes);
     reply.key.bytes = key ? *key : "";
   }
-  answer_with(envelope, Result<OpenedPack>(std::move(reply)));
+  head_.service.answer_with(envelope, Result<OpenedPack>(std::move(reply)));
 }
 
-void Monitor::State::on(const Envelope& envelope, const ImportPack& request) {
+void KeyRequests::on(const Envelope& envelope, const ImportPack& request) {
   ImportPack prepared = request;
-  const Result<bool> changed = end_transit(settings.transit_key(), prepared.pack);
-  if (!changed) return refuse(envelope, changed.error());
-  *changed ? change_with(envelope, ImportPack::kType, encode(prepared)) : change(envelope);
+  const Result<bool> changed = end_transit(head_.settings.transit_key(), prepared.pack);
+  if (!changed) return head_.service.refuse(envelope, changed.error());
+  *changed ? head_.service.change_with(envelope, ImportPack::kType, encode(prepared))
+           : head_.service.change(envelope);
 }
 
-void Monitor::State::on(const Envelope& envelope, const GetGrantKeys& request) {
+void KeyRequests::on(const Envelope& envelope, const GetGrantKeys& request) {
   const auto node = node_of(envelope.header.from);
-  if (!node) return refuse(envelope, node.error());
-  read(envelope, request, [this, node = *node](Rows&, const GetGrantKeys& asked) {
-    GrantKeys told = grants.keys_for(node, asked.verify_key);
-    told.transit_key.bytes = settings.transit_key();
+  if (!node) return head_.service.refuse(envelope, node.error());
+  head_.service.read(envelope, request, [this, node = *node](Rows&, const GetGrantKeys& asked) {
+    GrantKeys told = grants_.keys_for(node, asked.verify_key);
+    told.transit_key.bytes = head_.settings.transit_key();
     return Result<GrantKeys>(std::move(told));
   });
 }
 
-void Monitor::State::on(const Envelope& envelope, const RotateGrantKey&) {
+void KeyRequests::on(const Envelope& envelope, const RotateGrantKey&) {
   AddGrantKey command;
-  command.key.bytes = settings.make_grant_key();
-  command.from_ms = replica.time_ms() + kGrantKeyToldMs;
-  command.until_ms =
-      command.from_ms + settings.grant_lasts / milliseconds(1) + 2 * TicketJudge::kClockSkewMs;
+  command.key.bytes = head_.settings.make_grant_key();
+  command.from_ms = head_.replica.time_ms() + kGrantKeyToldMs;
+  command.until_ms = command.from_ms + head_.settings.grant_lasts / milliseconds(1) +
+                     2 * TicketJudge::kClockSkewMs;
   command.source = envelope.header.source;
-  change_with(envelope, command.kType, encode(command));
+  head_.service.change_with(envelope, command.kType, encode(command));
 }
 
-void Monitor::State::on(const Envelope& envelope, const SetPool& request) {
-  if (request.kept.id != 0) return refuse(envelope, only_heads("kept"));
-  if (request.code.is_set() && replica.level() < kCodesLevel) {
-    return refuse(envelope,
-                  {Code::unsupported, "a code needs newer heads; upgrade all heads first"});
+void KeyRequests::on(const Envelope& envelope, const SetPool& request) {
+  if (request.kept.id != 0) return head_.service.refuse(envelope, only_heads("kept"));
+  if (request.code.is_set() && head_.replica.level() < kCodesLevel) {
+    return head_.service.refuse(
+        envelope, {Code::unsupported, "a code needs newer heads; upgrade all heads first"});
   }
-  if (request.names_class() && replica.level() < kCodesLevel) {
-    return refuse(envelope,
-                  {Code::unsupported, "a class needs newer heads; upgrade all heads first"});
+  if (request.names_class() && head_.replica.level() < kCodesLevel) {
+    return head_.service.refuse(
+        envelope, {Code::unsupported, "a class needs newer heads; upgrade all heads first"});
   }
-  if (!request.encrypted) return change(envelope);
+  if (!request.encrypted) return head_.service.change(envelope);
   SetPool with_key = request;
-  with_key.kept = pool_keys.make_pool_key();
-  change_with(envelope, SetPool::kType, encode(with_key));
+  with_key.kept = pool_keys_.make_pool_key();
+  head_.service.change_with(envelope, SetPool::kType, encode(with_key));
 }
 
-void Monitor::State::on(const Envelope& envelope, const RotatePoolKey& request) {
-  if (request.kept.id != 0) return refuse(envelope, only_heads("kept"));
+void KeyRequests::on(const Envelope& envelope, const RotatePoolKey& request) {
+  if (request.kept.id != 0) return head_.service.refuse(envelope, only_heads("kept"));
   RotatePoolKey with_key = request;
-  with_key.kept = pool_keys.make_pool_key();
-  change_with(envelope, RotatePoolKey::kType, encode(with_key));
+  with_key.kept = pool_keys_.make_pool_key();
+  head_.service.change_with(envelope, RotatePoolKey::kType, encode(with_key));
 }
 
-void Monitor::State::on(const Envelope& envelope, const ImportGroups& request) {
-  if (request.kept.id != 0) return refuse(envelope, only_heads("kept"));
+void KeyRequests::on(const Envelope& envelope, const ImportGroups& request) {
+  if (request.kept.id != 0) return head_.service.refuse(envelope, only_heads("kept"));
   const auto needs_key = [](const FoundGroup& found) { return found.pool.encrypted; };
-  if (std::ranges::none_of(request.groups, needs_key)) return change(envelope);
+  if (std::ranges::none_of(request.groups, needs_key)) return head_.service.change(envelope);
   ImportGroups with_key = request;
-  with_key.kept = pool_keys.make_pool_key();
-  change_with(envelope, ImportGroups::kType, encode(with_key));
+  with_key.kept = pool_keys_.make_pool_key();
+  head_.service.change_with(envelope, ImportGroups::kType, encode(with_key));
 }
 
 // Logged first: nobody gets keys without a trace.
-void Monitor::State::on(const Envelope& envelope, const ExportPoolKeys& request) {
-  propose_for(envelope, ExportPoolKeys::kType, envelope.body,
-              [this, request](const Envelope& origin, const Result<Outcome>& outcome) {
-                if (!outcome || outcome->type == Type::Error) return answer(origin, outcome);
-                Rows rows(table);
-                Result<PoolKeyList> list = pool_keys.export_keys(rows, request);
-                if (list) list->cluster = identity.cluster;
-                answer_with(origin, list);
-              });
+void KeyRequests::on(const Envelope& envelope, const ExportPoolKeys& request) {
+  head_.service.propose_for(
+      envelope, ExportPoolKeys::kType, envelope.body,
+      [this, request](const Envelope& origin, const Result<Outcome>& outcome) {
+        if (!outcome || outcome->type == Type::Error) return head_.service.answer(origin, outcome);
+        Rows rows(head_.table);
+        Result<PoolKeyList> list = pool_keys_.export_keys(rows, request);
+        if (list) list->cluster = identity_.cluster;
+        head_.service.answer_with(origin, list);
+      });
 }
 
-void Monitor::State::on(const Envelope& envelope, const ImportPoolKeys& request) {
-  if (!request.kept.empty()) return refuse(envelope, only_heads("kept"));
-  const Result<ImportPoolKeys> kept = pool_keys.keep_imported(request);
-  if (!kept) return refuse(envelope, kept.error());
-  change_with(envelope, ImportPoolKeys::kType, encode(*kept));
+void KeyRequests::on(const Envelope& envelope, const ImportPoolKeys& request) {
+  if (!request.kept.empty()) return head_.service.refuse(envelope, only_heads("kept"));
+  const Result<ImportPoolKeys> kept = pool_keys_.keep_imported(request);
+  if (!kept) return head_.service.refuse(envelope, kept.error());
+  head_.service.change_with(envelope, ImportPoolKeys::kType, encode(*kept));
 }
 
 }  // namespace dfs

@@ -87,55 +87,19 @@ CreateCluster new_cluster(const std::string& cluster, bool rebuild,
   return command;
 }
 
+// The head has asked for it, and has given up.
+bool is_late_answer(Type type) {
+  constexpr Type kAnswers[] = {
+      Type::HeadPlace,       Type::Pong,           Type::MachineFacts,  Type::ArchiveFiles,
+      Type::ArchiveBytes,    Type::ArchiveChanged, Type::PlanFileReply, Type::RenewUploadsReply,
+      Type::WriteBlockReply, Type::ReadBlockReply, Type::PartUnderWay,  Type::HintList};
+  return std::ranges::find(kAnswers, type) != std::end(kAnswers);
+}
+
 constexpr Duration kCreateAgain = std::chrono::seconds(1);
 constexpr Duration kJustStarted = std::chrono::minutes(10);
 
 }  // namespace
-
-Monitor::State::Reign::Reign(State& state)
-    : create_timer(state.bus),
-      regrouping(
-          state.leadership, [this] { return uploads.any(); },
-          [this](const Result<Outcome>& outcome) {
-            outcome ? uploads.retry_waiting_plans() : uploads.refuse_waiting_plans(outcome.error());
-          }),
-      nodes(state.leadership, state.members, state.grants, regrouping,
-            {[&state] { state.watch_ailments(); },
-             [this] {
-               if (repairs) repairs->give_up_nodes();
-             }}),
-      space(state.leadership,
-            [this](uint64_t former_bytes) { return jobs.make_room(former_bytes); }),
-      recalls(state.leadership, state.machine.leases(), state.machine.ways(), state.lease_counts,
-              [this](MountId mount) { mounts.answer_renewal(mount); }),
-      uploads(state.leadership, state.grants, state.pool_keys, state.machine.lock(), regrouping,
-              space, recalls),
-      mounts(state.leadership, recalls, std::bind_front(&State::room, &state),
-             std::bind_front(&State::check_room_for_queue, &state)),
-      jobs({state.leadership, state.pack_store, state.grants, state.pool_keys, uploads, space,
-            mounts}),
-      denials(state.leadership) {}
-
-void Monitor::State::Reign::stop() {
-  announcer.reset();
-  repairs.reset();
-  space.stop();
-  archiving.reset();
-  create_timer.cancel();
-  regrouping.stop();
-  nodes.stop();
-  uploads.stop();
-  recalls.stop();
-  mounts.stop();
-  jobs.stop();
-  denials.stop();
-}
-
-void Monitor::State::Reign::refuse_waiting(const Error& error) {
-  uploads.refuse_waiting_plans(error);
-  space.refuse_waiting(error);
-  mounts.refuse_waiting(error);
-}
 
 Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings settings_)
     : Service(bus_, replica, table_),
@@ -156,18 +120,38 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
       questions(replica, cluster(), machine.ways(), grants, pool_keys, relay),
       head_start({bus_, disk_, table_, calls, finder, settings, identity, machinery_of(settings),
                   [this] { report_ready({}); }}),
-      leadership{bus_, calls, table_, replica, *this, cluster(), members, settings, stopping} {
-  reign.emplace(*this);
+      leadership{bus_, calls, table_, replica, *this, cluster(), members, settings, stopping},
+      authority(leadership, reign, ticket_checker),
+      guard(leadership, reign, identity,
+            [this] {
+              announcer.reset();
+              reign->announcer.reset();
+            }),
+      news(leadership, identity),
+      files(leadership, reign, authority),
+      commits(leadership, reign, authority, machine, grants, pool_keys),
+      joined(leadership, commits),
+      leases(leadership, reign, authority, machine.leases(), commits),
+      keys(leadership, authority, identity, grants, pool_keys),
+      servers(leadership, reign),
+      administration(leadership, reign),
+      archive(leadership, reign, guard, head_start),
+      heads(leadership, authority, identity, finder),
+      status(leadership, reign,
+             {identity, started, authority, guard, lock, machine.leases(), lease_counts, news}) {
+  renew_reign();
   calls.set_pass([this] { return grants.make(0, BlockRight::inside, superuser()).bytes; });
   ticket_checker.use_clock([this] { return replica.time_ms(); });
   machine.listen([this](const MonitorMachine::Change& change) { applied(change); });
   machine.on_conflicts = [this](const auto& conflicts) { reign->recalls.recall(conflicts); };
   if (settings.lock) {
     MonitorFacts facts;
-    facts.needs_ticket = [this] { return authenticates(); };
+    facts.needs_ticket = [this] { return authority.authenticates(); };
     facts.is_new = [this] { return cluster().new_users(); };
     facts.cluster = [this] { return identity.cluster; };
-    facts.is_server_gateway = [this](const std::string& key) { return is_server_gateway(key); };
+    facts.is_server_gateway = [this](const std::string& key) {
+      return servers.is_server_gateway(key);
+    };
     facts.bucket = [this](const std::string& path) -> Result<OpenedBucket> {
       Rows rows(leadership.table);
       DFS_VALUE(Bucket bucket, find_bucket(rows, path, superuser()));
@@ -177,9 +161,9 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
       Rows rows(leadership.table);
       return read_target_events(rows, {replica.applied(), replica.time_ms()}, request);
     };
-    facts.is_recovering = [this] { return !recovery_text().empty(); };
+    facts.is_recovering = [this] { return !guard.recovery_text().empty(); };
     facts.prepare_user = [this]() -> Result<void> {
-      if (!recovery_text().empty()) return recovery_refusal();
+      if (!guard.recovery_text().empty()) return guard.recovery_refusal();
       propose(MakeDir{"/home", false, 0755}, [](const Result<Outcome>&) {});
       return {};
     };
@@ -189,8 +173,8 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
   Replica::Watcher watcher;
   watcher.leading = [this] { lead(); };
   watcher.following = [this] { follow(); };
-  watcher.members_changed = [this] { heads_changed(); };
-  watcher.damaged = [this](const std::string& why) { tell_damage(why); };
+  watcher.members_changed = [this] { heads.heads_changed(); };
+  watcher.damaged = [this](const std::string& why) { news.tell_damage(why); };
   watcher.failed = settings.failed;
   replica.watch(std::move(watcher));
 }
@@ -220,7 +204,7 @@ void Monitor::State::open() {
     if (!outcome) return report_ready(std::move(outcome));
     opened = true;
     if (stopping) return;
-    heads_changed();
+    heads.heads_changed();
     finder.begin(identity);
     bus.subscribe(std::string(kHeartbeatTopic) + "storage/");
     bus.subscribe(std::string(kHeartbeatTopic) + kAgentService);
@@ -239,8 +223,15 @@ void Monitor::State::lead() {
   if (stopping || leading) return;
   leading = true;
   ++reigns;
-  reign.emplace(*this);
+  renew_reign();
   cluster().exists() ? serve() : create_cluster();
+}
+
+void Monitor::State::renew_reign() {
+  reign.emplace(Reign::World{leadership, machine, members, grants, pool_keys, pack_store,
+                             lease_counts, [this] { status.watch_ailments(); },
+                             std::bind_front(&HeadReports::room, &status),
+                             std::bind_front(&LeaseRequests::check_room_for_queue, &leases)});
 }
 
 // The first leader of a new cluster does this; should it end before, the next one.
@@ -269,11 +260,11 @@ void Monitor::State::serve() {
   reign->uploads.begin();
   reign->mounts.begin();
   reign->jobs.begin();
-  if (!cluster().rebuilding()) begin_work();
+  if (!cluster().rebuilding()) reign->begin_work();
   reign->nodes.publish_map();
-  if (leader_event) publish_event(*leader_event);
+  news.tell_leader();
   reign->announcer = std::make_unique<Announcer>(bus, settings.heartbeat_period);
-  if (!superseded) reign->announcer->begin("monitor", replica.term());
+  if (!guard.superseded()) reign->announcer->begin("monitor", replica.term());
   reign->nodes.check_later();
   scope.spawn(head_start.forget_beginning());
   if (!lock) return report_ready({});
@@ -282,23 +273,13 @@ void Monitor::State::serve() {
   lock->after_founding([this] { report_ready({}); });
 }
 
-// What presumes that the cluster knows its groups and objects.
-void Monitor::State::begin_work() {
-  reign->archiving->begin_work();
-  reign->uploads.reserve_objects();
-  reign->regrouping.soon();
-  begin_repairs();
-  reign->space.begin();
-  reign->jobs.begin_work();
-}
-
 void Monitor::State::follow() {
   if (!std::exchange(leading, false)) return;
   ++reigns;
   reign->refuse_waiting(not_serving());
   if (lock) lock->follow();
   reign->stop();
-  reign.emplace(*this);
+  renew_reign();
 }
 
 void Monitor::State::stop(std::function<void()> stopped) {
@@ -306,6 +287,7 @@ void Monitor::State::stop(std::function<void()> stopped) {
   announcer.reset();
   reign->stop();
   scope.clear();  // first: a flow may wait inside the restorer
+  servers.stop();
   relay.stop();
   head_start.stop();
   finder.stop();
@@ -315,6 +297,51 @@ void Monitor::State::stop(std::function<void()> stopped) {
   if (lock) lock->stop([] {});
   if (!begun) return stopped();
   replica.close(std::move(stopped));
+}
+
+void Monitor::State::receive(Envelope& envelope) {
+  const Type type = envelope.header.type;
+  if (is_of_consensus(type)) {
+    if (begun && !replica.receive(envelope)) heads.notice_foreign(envelope);
+    return;
+  }
+  const OperationRow* const row = request_row(type);
+  // The packer asks its own head. Such a request has the number of a pending call.
+  if (row == nullptr && calls.pending() > 0 && calls.receive(envelope)) return;
+  if (is_late_answer(type)) return;
+  // An error is somebody's answer; answering it could go on for ever.
+  if (type == Type::Error) {
+    if (begun) (void)replica.receive(envelope);
+    return;
+  }
+  if (head_start.restorer() != nullptr && !begun) return head_start.restorer()->receive(envelope);
+  if (!guard.is_of_own_incarnation(envelope)) return;
+  if (lock && Lock::is_addressed(envelope)) {
+    if (!guard.is_refused_for_old_copy(envelope)) lock->receive(std::move(envelope));
+    return;
+  }
+  if (stopping) {
+    return refuse(envelope, Error{Code::stopping, "the monitor is shutting down; ask again"});
+  }
+  const bool is_for_any_head = row != nullptr && row->has(kAnyHead);
+  if (!serving() && !is_for_any_head && !reads_locally(envelope)) {
+    return refuse(envelope, not_serving());
+  }
+  if (row == nullptr) {
+    const std::string number = std::to_string(static_cast<int>(type));
+    return refuse(envelope,
+                  Error{Code::unsupported, "message type " + number + " is not understood here"});
+  }
+  if (!authority.is_let_in(envelope, *row)) return;
+  if (serving() && !row->has(kWhileRebuilding) && guard.is_refused_for_rebuild(envelope)) return;
+  const Result<void> understood = row->serve(*this, envelope);
+  if (!understood) refuse(envelope, understood.error());
+}
+
+void Monitor::State::applied(const MonitorMachine::Change& change) {
+  if (change.command.type == Type::CommitChanges) ++lease_counts.batches;
+  news.applied(change);
+  if (serving()) reign->applied(change);
 }
 
 Monitor::Monitor(Bus& bus, Disk& disk, Table& table, MonitorSettings settings)
@@ -332,13 +359,13 @@ void Monitor::receive(Envelope envelope) {
 
 void Monitor::observe(const std::string& topic, Envelope envelope) {
   const std::string of_agents = std::string(kHeartbeatTopic) + kAgentService;
-  if (topic.starts_with(of_agents)) return state_->agents.heard(envelope, state_->bus.now());
+  if (topic.starts_with(of_agents)) return state_->status.heard_agent(envelope);
   if (topic == kHeadsMarkTopic) {
-    if (const auto mark = reply_as<HeadsMark>(envelope)) state_->heard(*mark);
+    if (const auto mark = reply_as<HeadsMark>(envelope)) state_->guard.heard(*mark);
     return;
   }
   if (topic.starts_with(kHeartbeatTopic)) state_->reign->nodes.heartbeat(envelope);
-  if (topic.starts_with(kCountsTopic)) state_->counts.heard(envelope, state_->bus.now());
+  if (topic.starts_with(kCountsTopic)) state_->status.heard_counts(envelope);
   if (topic == kTicketsTopic) state_->ticket_checker.observe(envelope);
 }
 

@@ -1,12 +1,14 @@
 // What the monitor does: a row for each request that it serves, and for each command of its log.
-// All else follows from the row: who may ask (authority.cc), which head answers and how
-// (requests.cc), and which operation applies a log entry (monitor_machine.cc).
+// All else follows from the row: who may ask (authority.h), which head answers and how
+// (monitor.cc), and which operation applies a log entry (monitor_machine.cc).
 //
 // Only this file sees the types and functions of all rows, so only it pays for compiling them.
 #include "actors/monitor/operation_table.h"
 
 #include <algorithm>
+#include <array>
 #include <iterator>
+#include <tuple>
 #include <type_traits>
 
 #include "actors/monitor/buckets/expiry.h"
@@ -37,13 +39,9 @@ template <auto Function>
 constexpr bool kIsGiven = !std::is_null_pointer_v<decltype(Function)>;
 
 // The part of the head that has a question's function as a member.
-template <class Function>
-State& owner(Function State::*, State& head) {
-  return head;
-}
-template <class Function>
-TableQuestions& owner(Function TableQuestions::*, State& head) {
-  return head.questions;
+template <class Function, class Part>
+Part& owner(Function Part::*, State& head) {
+  return std::get<Part&>(head.handlers());
 }
 template <class Function>
 NodeWatch& owner(Function NodeWatch::*, State& head) {
@@ -87,7 +85,8 @@ Result<typename R::Reply> answer(State& head, Rows& rows, const R& request,
 template <auto Function, Request R>
 void read(State& head, const Envelope& envelope, const R& request) {
   head.read(envelope, request,
-            [&head, holder = head.asker](Rows& plain, const R& asked) -> Result<typename R::Reply> {
+            [&head, holder = head.authority.asker()](Rows& plain,
+                                                     const R& asked) -> Result<typename R::Reply> {
               GuardedRows guarded(plain, head.machine.leases());
               Result<typename R::Reply> reply = answer<Function>(head, guarded.rows, asked, holder);
               DFS_CHECK(head.reign->recalls.judge(guarded, heeds_leases(asked)));
@@ -100,16 +99,36 @@ Result<void> not_decoded(const char* name, Error& error) {
   return std::move(error);
 }
 
+template <class Part, class R>
+concept Handles = requires(Part& part, const Envelope& envelope, const R& request) {
+  part.on(envelope, request);
+};
+
+// The place of the part that has a handler on() for the request; the number of parts if none has.
+template <Message R, class... Part>
+constexpr size_t place_of_handler(std::type_identity<std::tuple<Part&...>>) {
+  static_assert((int{Handles<Part, R>} + ...) <= 1, "several parts have a handler on()");
+  const std::array<bool, sizeof...(Part)> handles = {Handles<Part, R>...};
+  size_t place = 0;
+  while (place < handles.size() && !handles[place]) ++place;
+  return place;
+}
+
+using Handlers = decltype(std::declval<State&>().handlers());
+
+template <Message R>
+constexpr size_t kHandlerOf = place_of_handler<R>(std::type_identity<Handlers>());
+
 template <Message R, auto Function, bool is_applied>
 Result<void> serve(State& head, const Envelope& envelope) {
   Result<R> request = decode<R>(envelope.body);
   if (!request) return not_decoded(R::kName, request.error());
   if constexpr (kIsGiven<Function>) {
     read<Function>(head, envelope, *request);
-  } else if constexpr (requires { head.on(envelope, *request); }) {
-    head.on(envelope, *request);
+  } else if constexpr (kHandlerOf<R> < std::tuple_size_v<Handlers>) {
+    std::get<kHandlerOf<R>>(head.handlers()).on(envelope, *request);
   } else {
-    static_assert(is_applied, "the request needs a function in its row, or a handler State::on()");
+    static_assert(is_applied, "the request needs a function in its row, or a handler on()");
     head.change(envelope);
   }
   return {};
@@ -122,14 +141,14 @@ Outcome apply(const Command& command, VersionedRows& rows, Batch& batch,
 }
 
 // Reads, and changes nothing. `Function(rows, request, who)` makes the answer. Without one, the
-// handler State::on() answers.
+// handler on() of one of State::handlers() answers.
 template <Request R, auto Function = nullptr>
 constexpr OperationRow question(Access access, uint32_t marks = 0) {
   return {R::kType, access, marks | kQuestion | kWhileRebuilding, 1, serve<R, Function, false>};
 }
 
-// The request goes into the log as it came, and `Operation` applies it. If State has a handler
-// on(), that gets the request instead.
+// The request goes into the log as it came, and `Operation` applies it. If one of
+// State::handlers() has a handler on(), that gets the request instead.
 template <Message R, auto Operation = nullptr, uint32_t Level = 1>
 constexpr OperationRow change(Access access, uint32_t marks = 0) {
   OperationRow row{R::kType, access, marks, Level, serve<R, nullptr, kIsGiven<Operation>>};
@@ -179,13 +198,13 @@ constexpr OperationRow kRows[] = {
     question<LookUp, look_up>(Access::users),
     question<ReadDirectory, read_directory>(Access::users),
     question<ReadXattrs, read_xattrs>(Access::users),
-    question<GetRoom, &State::room>(Access::users, kSparesLeases),
+    question<GetRoom, &HeadReports::room>(Access::users, kSparesLeases),
     question<TestFileLock, test_file_lock>(Access::users),
     question<RenewMount>(Access::users),
     question<ListMounts, list_mounts>(Access::users),
     question<ReadSlices, &TableQuestions::read_slices>(Access::users, kAnyHead),
     question<ReadSmallFiles, &TableQuestions::read_small_files>(Access::users),
-    question<ListLeases, &State::list_leases>(Access::users, kSparesLeases),
+    question<ListLeases, &LeaseRequests::list_leases>(Access::users, kSparesLeases),
     change<MakeInode, make_inode, 3>(Access::users, kLeavesDirectories),
     change<AddName, add_name, 3>(Access::users),
     change<RemoveName, remove_name, 3>(Access::users),
@@ -230,9 +249,9 @@ constexpr OperationRow kRows[] = {
 
     // Nodes, pools and tasks.
     question<GetMap, &TableQuestions::get_map>(Access::cluster_or_admins),
-    question<GetStatus, &State::status>(Access::cluster_or_admins, kAnyHead | kSparesLeases),
+    question<GetStatus, &HeadReports::status>(Access::cluster_or_admins, kAnyHead | kSparesLeases),
     question<GetSpace>(Access::cluster_or_admins),
-    question<ListTasks, &State::list_tasks>(Access::admins),
+    question<ListTasks, &Administration::list_tasks>(Access::admins),
     question<ListAgents>(Access::admins),
     question<ListJoinTokens, &NodeWatch::list_join_tokens>(Access::admins),
     question<GetCounts>(Access::admins, kAnyHead),
@@ -248,7 +267,7 @@ constexpr OperationRow kRows[] = {
     change<JudgeBlocks>(Access::cluster_or_admins, kWhileRebuilding),
 
     // Servers, and the examination of machines.
-    question<DescribeCluster, &State::describe_cluster>(Access::everybody, kSparesLeases),
+    question<DescribeCluster, &ServerRequests::describe_cluster>(Access::everybody, kSparesLeases),
     question<GetServerDuty>(Access::nodes),
     change<TakeHeadKeys>(Access::nodes),
     question<ExamineMachine>(Access::heads_or_admins, kAnyHead),
@@ -278,9 +297,9 @@ constexpr OperationRow kRows[] = {
     // A cluster that lost its heads.
     question<RestoreHeads>(Access::everybody),
     change<NoteMissing, note_missing, 5>(Access::admins, kWhileRebuilding),
-    question<GetRebuild, &State::rebuild_status>(Access::admins),
-    question<ListFormer, &State::former_files>(Access::admins, kSparesLeases),
-    question<DescribeObjects, &State::object_facts>(Access::admins, kSparesLeases),
+    question<GetRebuild, &ArchiveRequests::rebuild_status>(Access::admins),
+    question<ListFormer, &ArchiveRequests::former_files>(Access::admins, kSparesLeases),
+    question<DescribeObjects, &ArchiveRequests::object_facts>(Access::admins, kSparesLeases),
     change<ImportGroups, import_groups>(Access::admins, kWhileRebuilding),
     change<AdoptLayouts, adopt_layouts, kSafeJobsLevel>(Access::admins, kWhileRebuilding),
     change<ImportFiles, import_files>(Access::admins, kWhileRebuilding),

@@ -1,10 +1,10 @@
-// The requests of servers and about them: invitations, duties, and the examination of machines.
+#include "actors/monitor/server_requests.h"
+
 #include <charconv>
 
 #include "actors/common/examination.h"
 #include "actors/monitor/cluster/operations.h"
 #include "actors/monitor/leader/examining.h"
-#include "actors/monitor/monitor_state.h"
 #include "messages/crypto/hashes.h"
 #include "messages/crypto/join_token.h"
 #include "messages/reasons.h"
@@ -49,103 +49,109 @@ ClusterCard card_of(const std::vector<Member>& heads, const HeadKeys& keys) {
 
 }  // namespace
 
-void Monitor::State::on(const Envelope& envelope, const AddJoinToken& request) {
-  if (request.welcome == Welcome::node) return change(envelope);
-  if (settings.head_keys.cluster_keys.empty()) {
-    return refuse(
+void ServerRequests::on(const Envelope& envelope, const AddJoinToken& request) {
+  if (request.welcome == Welcome::node) return head_.service.change(envelope);
+  if (head_.settings.head_keys.cluster_keys.empty()) {
+    return head_.service.refuse(
         envelope,
         Error{Code::invalid,
               "this cluster has no keys, and servers need them; add nodes with: dfsd storage"});
   }
-  if (replica.level() >= kInvitationsLevel) return change(envelope);
-  refuse(envelope,
-         Error{Code::invalid, "some heads are too old for invitations; upgrade all heads first"});
+  if (head_.replica.level() >= kInvitationsLevel) return head_.service.change(envelope);
+  head_.service.refuse(
+      envelope,
+      Error{Code::invalid, "some heads are too old for invitations; upgrade all heads first"});
 }
 
-Result<ClusterCard> Monitor::State::describe_cluster(Rows& rows, const DescribeCluster& request,
+Result<ClusterCard> ServerRequests::describe_cluster(Rows& rows, const DescribeCluster& request,
                                                      const Requester&) const {
   if (!request.token.empty()) {
-    DFS_CHECK(
-        check_invitation(rows, hash_of_token(request.token), request.joins, replica.time_ms()));
+    DFS_CHECK(check_invitation(rows, hash_of_token(request.token), request.joins,
+                               head_.replica.time_ms()));
   }
-  return card_of(replica.members().members, settings.head_keys);
+  return card_of(head_.replica.members().members, head_.settings.head_keys);
 }
 
-void Monitor::State::on(const Envelope& envelope, const GetServerDuty& request) {
+void ServerRequests::on(const Envelope& envelope, const GetServerDuty& request) {
   // The first answer lets the founder say that it is ready. By then the groups must have its node.
-  const ClusterMap& map = cluster().map();
+  const ClusterMap& map = head_.cluster.map();
   if (map.nodes.size() == 1 && map.groups.front().members.empty()) {
-    reign->regrouping.hurry();
-    if (reign->regrouping.proposing()) {
-      return refuse(envelope, Error{Code::busy, "the groups are getting their nodes", {}, 20});
+    reign_->regrouping.hurry();
+    if (reign_->regrouping.proposing()) {
+      return head_.service.refuse(envelope,
+                                  Error{Code::busy, "the groups are getting their nodes", {}, 20});
     }
   }
-  read(envelope, request,
-       [this, name = envelope.header.from](Rows& rows,
-                                           const GetServerDuty& asked) -> Result<ServerDuty> {
-         DFS_VALUE(const Server server, find_server(rows, settings, name));
-         const bool may_be_head =
-             server.row.welcome == Welcome::head && server.row.standing == NodeStanding::in;
-         if (asked.willing && may_be_head) {
-           reign->head_choice.offer(server.node, asked.broker, bus.now());
-         } else {
-           reign->head_choice.withdraw(server.node);
-         }
-         const std::vector<Member>& heads = replica.members().members;
-         ServerDuty duty{card_of(heads, settings.head_keys),
-                         {gateway_key_of(server, settings.head_keys)}};
-         for (const Member& head : heads) {
-           if (head.broker == asked.broker) duty.head = head.id;
-           if (head.standing == Standing::voter) ++duty.heads;
-         }
-         duty.be_head = reign->head_choice.is_chosen(server.node, heads, bus.now());
-         duty.replicas = cluster().map().pools.front().replicas;
-         return duty;
-       });
+  head_.service.read(envelope, request,
+                     [this, name = envelope.header.from](
+                         Rows& rows, const GetServerDuty& asked) -> Result<ServerDuty> {
+                       DFS_VALUE(const Server server, find_server(rows, head_.settings, name));
+                       const bool may_be_head = server.row.welcome == Welcome::head &&
+                                                server.row.standing == NodeStanding::in;
+                       if (asked.willing && may_be_head) {
+                         reign_->head_choice.offer(server.node, asked.broker, head_.bus.now());
+                       } else {
+                         reign_->head_choice.withdraw(server.node);
+                       }
+                       const std::vector<Member>& heads = head_.replica.members().members;
+                       ServerDuty duty{card_of(heads, head_.settings.head_keys),
+                                       {gateway_key_of(server, head_.settings.head_keys)}};
+                       for (const Member& head : heads) {
+                         if (head.broker == asked.broker) duty.head = head.id;
+                         if (head.standing == Standing::voter) ++duty.heads;
+                       }
+                       duty.be_head =
+                           reign_->head_choice.is_chosen(server.node, heads, head_.bus.now());
+                       duty.replicas = head_.cluster.map().pools.front().replicas;
+                       return duty;
+                     });
 }
 
 // The log gets the note first, so the keys never leave without a trace.
-void Monitor::State::on(const Envelope& envelope, const TakeHeadKeys&) {
-  Rows rows(table);
-  const Result<Server> server = find_server(rows, settings, envelope.header.from);
-  if (!server) return refuse(envelope, server.error());
-  if (!reign->head_choice.is_chosen(server->node, replica.members().members, bus.now())) {
-    return refuse(envelope, Error{Code::denied,
-                                  "the cluster does not want this server as a head",
-                                  {{"reason", reason::kRole}}});
+void ServerRequests::on(const Envelope& envelope, const TakeHeadKeys&) {
+  Rows rows(head_.table);
+  const Result<Server> server = find_server(rows, head_.settings, envelope.header.from);
+  if (!server) return head_.service.refuse(envelope, server.error());
+  if (!reign_->head_choice.is_chosen(server->node, head_.replica.members().members,
+                                     head_.bus.now())) {
+    return head_.service.refuse(envelope, Error{Code::denied,
+                                                "the cluster does not want this server as a head",
+                                                {{"reason", reason::kRole}}});
   }
-  propose_for(envelope, NoteKeysGiven::kType,
-              encode(NoteKeysGiven{server->node, envelope.header.source}),
-              [this](const Envelope& origin, const Result<Outcome>& outcome) {
-                if (!outcome || outcome->type == Type::Error) return answer(origin, outcome);
-                answer_with(origin, Result<HeadKeys>(settings.head_keys));
-              });
+  head_.service.propose_for(
+      envelope, NoteKeysGiven::kType, encode(NoteKeysGiven{server->node, envelope.header.source}),
+      [this](const Envelope& origin, const Result<Outcome>& outcome) {
+        if (!outcome || outcome->type == Type::Error) return head_.service.answer(origin, outcome);
+        head_.service.answer_with(origin, Result<HeadKeys>(head_.settings.head_keys));
+      });
 }
 
-bool Monitor::State::is_server_gateway(const std::string& shown) const {
-  Rows rows(table);
-  const Result<Server> server = find_server(rows, settings, shown);
-  return server && same_secret(gateway_key_of(*server, settings.head_keys), shown);
+bool ServerRequests::is_server_gateway(const std::string& shown) const {
+  Rows rows(head_.table);
+  const Result<Server> server = find_server(rows, head_.settings, shown);
+  return server && same_secret(gateway_key_of(*server, head_.settings.head_keys), shown);
 }
 
-void Monitor::State::on(const Envelope& envelope, const ExamineMachine& request) {
-  answer_examination(bus, settings.examiner, envelope, request);
+void ServerRequests::on(const Envelope& envelope, const ExamineMachine& request) {
+  answer_examination(head_.bus, head_.settings.examiner, envelope, request);
 }
 
-void Monitor::State::on(const Envelope& envelope, const ExamineCluster&) {
+void ServerRequests::on(const Envelope& envelope, const ExamineCluster&) {
   constexpr size_t kWaitingMax = 64;
-  if (examination_askers.size() >= kWaitingMax) {
-    return refuse(envelope, Error{Code::busy, "too many requests wait for the examination"});
+  if (examination_askers_.size() >= kWaitingMax) {
+    return head_.service.refuse(envelope,
+                                Error{Code::busy, "too many requests wait for the examination"});
   }
-  examination_askers.push_back(origin_of(envelope));
-  if (examination_askers.size() == 1) scope.spawn(examine_cluster());
+  examination_askers_.push_back(origin_of(envelope));
+  if (examination_askers_.size() == 1) scope_.spawn(examine_cluster());
 }
 
-Task<void> Monitor::State::examine_cluster() {
-  const Examination all = DFS_AWAIT(examine_machines(
-      bus, calls, settings.examiner, replica.members().members, cluster().map().nodes));
-  for (const Envelope& origin : std::exchange(examination_askers, {})) {
-    answer_with(origin, Result<Examination>(all));
+Task<void> ServerRequests::examine_cluster() {
+  const Examination all =
+      DFS_AWAIT(examine_machines(head_.bus, head_.calls, head_.settings.examiner,
+                                 head_.replica.members().members, head_.cluster.map().nodes));
+  for (const Envelope& origin : std::exchange(examination_askers_, {})) {
+    head_.service.answer_with(origin, Result<Examination>(all));
   }
 }
 

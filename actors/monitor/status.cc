@@ -1,8 +1,12 @@
+#include "actors/monitor/status.h"
+
 #include <algorithm>
+#include <unordered_map>
 
 #include "actors/monitor/cluster/class_view.h"
 #include "actors/monitor/cluster/holders.h"
-#include "actors/monitor/monitor_state.h"
+#include "actors/monitor/mounts/operations.h"
+#include "actors/monitor/recovery/holdings.h"
 
 namespace dfs {
 
@@ -84,23 +88,48 @@ void append(std::string& reasons, const std::string& reason) {
   reasons += reason;
 }
 
+// Health is not "ok" while a file that lacked blocks after a restore is still there, or in a
+// snapshot.
+Result<std::string> missing_text(Rows& rows) {
+  DFS_VALUE(const auto missing, rows.get<MissingRow>(keys::kMissing));
+  size_t left = 0;
+  if (!missing) return std::string();
+  Pins pins(rows);
+  if (!missing->files.empty()) DFS_CHECK(pins.load());
+  for (const MissingFile& file : missing->files) {
+    if (!file.row.bytes.empty()) {
+      DFS_VALUE(const bool is_kept, is_kept_by_snapshot(rows, pins, file.row.bytes));
+      left += is_kept ? 1 : 0;
+      continue;
+    }
+    DFS_VALUE(const auto inode, rows.get<InodeRow>(keys::inode(file.ino)));
+    left += inode && inode->version == file.version ? 1 : 0;
+  }
+  if (left == 0) return std::string();
+  return std::to_string(left) + (left == 1 ? " file lacks" : " files lack") +
+         " blocks since the restore; dfsctl restore-heads lists them";
+}
+
 }  // namespace
 
 // One of the words of ClusterStatus::health; the reason in status.reason.
-std::string Monitor::State::health(ClusterStatus& status) const {
-  const ClusterMap& map = cluster().map();
+std::string HeadReports::health(ClusterStatus& status) const {
+  const ClusterMap& map = head_.cluster.map();
   if (status.heads.leader == 0) {
     status.reason = "no head leads: too few of the heads are in contact with each other";
     return "unavailable";
   }
-  if (const std::string recovery = recovery_text(); !recovery.empty()) {
+  if (const std::string recovery = world_.guard.recovery_text(); !recovery.empty()) {
     status.reason = recovery;
     return "unavailable";
   }
   // Only the leader hears from all heads.
   for (const HeadStatus& head : status.heads.heads) {
     const auto silent = std::chrono::milliseconds(head.silent_ms);
-    if (!serving() || head.head == identity.member || silent < settings.down_after) continue;
+    if (!head_.service.serving() || head.head == world_.identity.member ||
+        silent < head_.settings.down_after) {
+      continue;
+    }
     append(status.reason, "monitor/" + std::to_string(head.head) + " at " + head.endpoint +
                               " is silent for " + std::to_string(head.silent_ms / 1000) + " s");
   }
@@ -121,18 +150,19 @@ std::string Monitor::State::health(ClusterStatus& status) const {
       }
     }
   }
-  if (map.nodes.size() < cluster().pool(0).replicas) {
+  if (map.nodes.size() < head_.cluster.pool(0).replicas) {
     append(status.reason, "there are fewer storage nodes (" + std::to_string(map.nodes.size()) +
                               ") than copies asked for (" +
-                              std::to_string(cluster().pool(0).replicas) + ")");
+                              std::to_string(head_.cluster.pool(0).replicas) + ")");
   }
-  for (const std::string& trouble : class_troubles(cluster(), members))
+  for (const std::string& trouble : class_troubles(head_.cluster, head_.members)) {
     append(status.reason, trouble);
+  }
   if (status.groups_degraded > 0) {
     append(status.reason, of_all(status.groups_degraded, map.groups.size()) +
                               " have fewer live and complete copies than asked for");
   }
-  if (const std::string repairs = repairs_of(cluster()); !repairs.empty()) {
+  if (const std::string repairs = repairs_of(head_.cluster); !repairs.empty()) {
     append(status.reason, repairs);
   }
   if (status.groups_down > 0) {
@@ -143,80 +173,97 @@ std::string Monitor::State::health(ClusterStatus& status) const {
   return status.reason.empty() ? "ok" : "degraded";
 }
 
-void Monitor::State::list_nodes(ClusterStatus& status) {
+void HeadReports::list_nodes(ClusterStatus& status) {
   std::unordered_map<NodeId, uint32_t> groups;
-  for (const GroupView& group : cluster().map().groups) {
+  for (const GroupView& group : head_.cluster.map().groups) {
     for (const NodeId node : group.members) ++groups[node];
   }
-  for (const NodeView& node : cluster().map().nodes) {
-    const Heartbeat* heartbeat = members.last(node.node);
-    const Duration silent = members.silence(node.node, bus.now());
+  for (const NodeView& node : head_.cluster.map().nodes) {
+    const Heartbeat* heartbeat = head_.members.last(node.node);
+    const Duration silent = head_.members.silence(node.node, head_.bus.now());
     status.nodes.push_back({node, heartbeat != nullptr ? *heartbeat : Heartbeat(),
                             static_cast<uint32_t>(silent / std::chrono::milliseconds(1)),
                             groups[node.node]});
   }
 }
 
-// Tells of disks that fill and clocks that are wrong.
-void Monitor::State::watch_ailments() {
+void HeadReports::watch_ailments() {
   ClusterStatus now;
   list_nodes(now);
-  for (Event& event : reign->ailments.look(replica.status().heads, now.nodes)) {
-    event.time_ms = replica.time_ms();
-    event.actor = bus.address();
-    publish_event(event);
+  for (Event& event : reign_->ailments.look(head_.replica.status().heads, now.nodes)) {
+    world_.news.tell(std::move(event));
   }
 }
 
-// The head tells it itself: it may have a new table before the leader looks.
-void Monitor::State::tell_damage(const std::string& why) {
-  Event event;
-  event.topic = why.empty() ? "table-replaced" : "table-damaged";
-  event.time_ms = replica.time_ms();
-  event.actor = bus.address();
-  event.fields = {{"head", std::to_string(identity.member)}};
-  if (!why.empty()) event.fields["why"] = why;
-  publish_event(event);
-}
-
-Result<ClusterStatus> Monitor::State::status(Rows& rows, const GetStatus&, const Requester&) {
+Result<ClusterStatus> HeadReports::status(Rows& rows, const GetStatus&, const Requester&) {
   auto tree = rows.require<TreeRow>(keys::tree());
   if (!tree) return tree.error();
-  const ClusterMap& map = cluster().map();
+  const ClusterMap& map = head_.cluster.map();
   ClusterStatus status;
   status.cluster = map.cluster;
   status.epoch = map.epoch;
-  status.monitor = bus.address();
-  status.applied = replica.applied();
-  status.uptime_ms = static_cast<uint64_t>((bus.now() - started) / std::chrono::milliseconds(1));
+  status.monitor = head_.bus.address();
+  status.applied = head_.replica.applied();
+  status.uptime_ms =
+      static_cast<uint64_t>((head_.bus.now() - world_.started) / std::chrono::milliseconds(1));
   status.files = tree->files;
   status.directories = tree->directories;
-  status.authentication = authenticates();
-  status.denied = denied;
-  status.mounts = lease_counts;
-  status.mounts.leases = machine.leases().size();
+  status.authentication = world_.authority.authenticates();
+  status.denied = world_.authority.denied();
+  status.mounts = world_.lease_counts;
+  status.mounts.leases = world_.leases.size();
   status.pools = map.pools;
-  status.heads = replica.status();
+  status.heads = head_.replica.status();
   auto content = rows.get<ContentRow>(keys::content());
   if (!content) return content.error();
   const ContentRow counts = content->value_or(ContentRow());
   status.content = {counts.live, counts.live_bytes, counts.dead, counts.dead_bytes};
-  status.secure = settings.secure;
-  if (settings.socket_refusals) status.refused = settings.socket_refusals();
-  if (lock) {
-    DFS_VALUE(status.endings, lock->endings());
+  status.secure = head_.settings.secure;
+  if (head_.settings.socket_refusals) status.refused = head_.settings.socket_refusals();
+  if (world_.lock) {
+    DFS_VALUE(status.endings, world_.lock->endings());
   }
   list_nodes(status);
-  count_groups(cluster(), status);
-  status.incarnation = incarnation();
+  count_groups(head_.cluster, status);
+  status.incarnation = world_.guard.incarnation();
   DFS_VALUE(status.reason, missing_text(rows));
-  if (reign->archiving) {
-    status.archive = reign->archiving->status();
-    const std::string ailment = reign->archiving->ailment();
+  if (reign_->archiving) {
+    status.archive = reign_->archiving->status();
+    const std::string ailment = reign_->archiving->ailment();
     if (!ailment.empty()) append(status.reason, ailment);
   }
   status.health = health(status);
   return status;
+}
+
+void HeadReports::on(const Envelope& envelope, const GetSpace&) {
+  reign_->space.tell_report(envelope);
+}
+
+Result<RoomReply> HeadReports::room(Rows& rows, const GetRoom& request, const Requester& who) {
+  const auto raw_room = [this](const std::string& disk_class) {
+    const ClassView disks(head_.cluster, head_.members, disk_class);
+    RoomReply raw;
+    for (const NodeView& node : head_.cluster.map().nodes) {
+      const std::optional<ClassSpace> space = disks.space(node.node);
+      if (node.state != NodeState::up || !space) continue;
+      raw.bytes += space->total_bytes;
+      const uint64_t kept = space->kept.for_repairs + space->kept.for_node;
+      raw.bytes_free += space->free_bytes() - std::min(space->free_bytes(), kept);
+    }
+    return raw;
+  };
+  return get_room(rows, request, who, raw_room, head_.replica.status());
+}
+
+// Agents are in no log, and whoever leads has heard the same of them as any other head.
+void HeadReports::on(const Envelope& envelope, const ListAgents&) {
+  head_.service.answer_with(envelope, Result<AgentList>(agents_.list(head_.bus.now())));
+}
+
+void HeadReports::on(const Envelope& envelope, const GetCounts& request) {
+  head_.service.answer_with(envelope,
+                            Result<CountsList>(counts_.list(request.after, head_.bus.now())));
 }
 
 }  // namespace dfs

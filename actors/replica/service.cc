@@ -68,8 +68,12 @@ Result<Freshness> Service::freshness_now() const {
 }
 
 void Service::change(const Envelope& envelope) {
+  change_with(envelope, envelope.header.type, envelope.body);
+}
+
+void Service::change_with(const Envelope& envelope, Type type, std::string body) {
   propose_for(
-      envelope, envelope.header.type, envelope.body,
+      envelope, type, std::move(body),
       [this](const Envelope& origin, const Result<Outcome>& outcome) { answer(origin, outcome); });
 }
 

@@ -65,6 +65,8 @@ class Service {
 
   // The request goes into the log as it came; dispatch() has seen that it decodes.
   void change(const Envelope& envelope);
+  // Like change(), but the log gets this command in place of the request.
+  void change_with(const Envelope& envelope, Type type, std::string body);
   // Puts a command into the log for whoever sent the envelope, under its number of the request, so
   // that a retry is answered like the first. `done` gets the envelope back, without its content.
   using Proposed = std::function<void(const Envelope& origin, const Result<Outcome>& outcome)>;
