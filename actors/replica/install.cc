@@ -38,6 +38,12 @@ void SnapshotInstaller::consider_table(InstallSnapshot offer) {
   start_fetch(std::move(offer));
 }
 
+void SnapshotInstaller::drop_fetch() {
+  if (installation_.replacing) return;
+  installation_.fetch.reset();
+  installation_.fetched = false;
+}
+
 void SnapshotInstaller::start_fetch(InstallSnapshot offer) {
   SnapshotFetch::Settings fetch_settings;
   fetch_settings.directory = tools_.snapshots + "/received-" + std::to_string(offer.snapshot);

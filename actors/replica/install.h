@@ -35,7 +35,8 @@ class SnapshotInstaller {
   void consider_table(InstallSnapshot offer);
   // Installs what was fetched, if nobody else uses the table and the log.
   void install();
-  void drop_fetch() { installation_.fetch.reset(); }
+  // Gives up the snapshot, unless the pool is installing it already.
+  void drop_fetch();
 
  private:
   void start_fetch(InstallSnapshot offer);

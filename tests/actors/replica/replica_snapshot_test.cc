@@ -175,6 +175,34 @@ TEST_SUITE("replica") {
     CHECK(interrupted > 10);
   }
 
+  TEST_CASE("a member may close at any step of the installation") {
+    bool installed = false;
+    for (size_t steps = 0; !installed; ++steps) {
+      CAPTURE(steps);
+      Behind members;
+      Head& head = members.at(3);
+      head.bus.run_mode = FakeBus::RunMode::queued;
+      size_t done = 0;
+      const auto run_a_job = [&] {
+        if (head.bus.jobs.empty()) return;
+        head.bus.run_job();
+        ++done;
+      };
+      members.add();
+      REQUIRE(members.run_until([&] {
+        if (done == steps && !head.bus.jobs.empty()) return true;
+        run_a_job();
+        return installed = has_name(head.told, "restored");
+      }));
+      bool closed = false;
+      head.replica->close([&] { closed = true; });
+      CHECK(members.run_until([&] {
+        run_a_job();
+        return closed;
+      }));
+    }
+  }
+
   TEST_CASE("a replica may be destroyed by whoever it tells something") {
     const auto destroyed = [](ReplicaGroup& members, MemberId id, const std::string& when) {
       Head& head = members.at(id);
