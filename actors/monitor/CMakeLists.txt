@@ -132,13 +132,13 @@ dfs_library(dfs_monitor
   sharing/list_shared.cc
   mounts/mount_sessions.cc
   mounts/nameless.cc
-  mounts/queue_small_objects.cc
   mounts/read_slices.cc
   mounts/streams.cc
   moves/move_objects.cc
   moves/move_orders.cc
   moves/move_queue.cc
   moves/move_walk.cc
+  packing/queue_small_objects.cc
   recovery/adopt_layouts.cc
   recovery/archiving.cc
   recovery/beginning.cc

@@ -18,6 +18,7 @@
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/moves/operations.h"
+#include "actors/monitor/packing/operations.h"
 #include "actors/monitor/recovery/operations.h"
 #include "actors/monitor/secrets/operations.h"
 #include "actors/monitor/sharing/operations.h"

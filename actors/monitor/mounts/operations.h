@@ -25,7 +25,6 @@ Result<InodesChanged> change_inode(VersionedRows& rows, const ChangeInode& reque
 Result<InodesChanged> change_xattr(VersionedRows& rows, const ChangeXattr& request);
 Result<InodesChanged> finish_version(VersionedRows& rows, const FinishVersion& request);
 Result<CommitWritesReply> commit_writes(VersionedRows& rows, const CommitWrites& request);
-Result<Pruned> queue_small_objects(VersionedRows& rows, const QueueSmallObjects& request);
 Result<OpenMountReply> open_mount(VersionedRows& rows, const OpenMount& request);
 Result<MountChanged> close_mount(VersionedRows& rows, const CloseMount& request);
 Result<MountChanged> keep_file(VersionedRows& rows, const KeepFile& request);

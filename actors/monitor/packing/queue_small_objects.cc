@@ -3,7 +3,7 @@
 #include "actors/monitor/content/packs.h"
 #include "actors/monitor/content/slice_tree.h"
 #include "actors/monitor/mounts/inode_paths.h"
-#include "actors/monitor/mounts/operations.h"
+#include "actors/monitor/packing/operations.h"
 #include "messages/blocks.h"
 
 namespace dfs {
