@@ -64,6 +64,7 @@ dfs_library(dfs_monitor
   cluster/set_standing.cc
   cluster/set_task.cc
   cluster/shortage.cc
+  content/applier.cc
   content/commit_file.cc
   content/copy_file.cc
   content/declare_dead.cc

@@ -5,6 +5,7 @@
 
 #include "actors/monitor/cluster/band_rows.h"
 #include "actors/monitor/cluster/holders.h"
+#include "actors/monitor/content/applier.h"
 #include "actors/monitor/content/file_target.h"
 #include "actors/monitor/content/joined_pack.h"
 #include "actors/monitor/content/operations.h"
@@ -247,10 +248,36 @@ Result<void> put_object(VersionedRows& rows, const CommitFile& request, Ino ino)
   return add_object(rows, request.layout, std::move(object));
 }
 
+template <class File>
+CommitFile commit_of(const File& file, const UnderLocks& under) {
+  CommitFile one;
+  one.path = file.path;
+  one.crc32c = file.crc32c;
+  one.mode = file.mode;
+  one.given = file.given;
+  one.under = under;
+  return one;
+}
+
 // One command that gives files their content.
 class FileCommits {
  public:
-  explicit FileCommits(VersionedRows& rows, NewPack* pack = nullptr) : rows_(rows), pack_(pack) {}
+  FileCommits(VersionedRows& rows, Applier& applier) : rows_(rows), applier_(applier) {}
+
+  Result<CommitFileReply> commit(const CommitFiles& request, const SmallFile& file) {
+    CommitFile one = commit_of(file, request.under);
+    one.size = file.content.bytes.size();
+    one.content = file.content;
+    one.fence = request.fence;
+    return commit(one);
+  }
+
+  Result<CommitFileReply> commit(const CommitPack& request, const PackedFile& file) {
+    CommitFile one = commit_of(file, request.under);
+    one.size = file.size;
+    one.content_wrapped = applier_.is_encrypted();
+    return commit(one, file.pack_offset);
+  }
 
   // `pack_offset`: the content is this member of the pack.
   Result<CommitFileReply> commit(const CommitFile& request, uint64_t pack_offset = 0) {
@@ -267,10 +294,8 @@ class FileCommits {
     DFS_VALUE(FileContent content, content_for(rows_, request));
     const uint64_t size = content.size;
     Reasons reasons(rows_);
-    if (pack_ != nullptr) {
-      DFS_VALUE(const ObjectId member, reasons.make_member(*pack_, {pack_offset, request.size}));
-      content.slices = {{0, request.size, member, 0}};
-      content.sliced = true;
+    if (applier_.has_pack()) {
+      DFS_CHECK(applier_.make_content(reasons, {pack_offset, request.size}, content));
     }
     DFS_VALUE(const ObjectId spilled, spill_content(rows_, reasons, content));
     if (content.sliced) reasons.add(content.slices);
@@ -290,9 +315,9 @@ class FileCommits {
   // Content that comes bare stays out of encrypted pools: that of the path, and those of its blocks
   // (check_and_use_groups). The plan may be of a time when the pool was another one.
   Result<void> check_pool(const CommitFile& request, Ino directory) {
-    if ((pack_ == nullptr && !is_bare(request)) || checked_.contains(directory)) return {};
-    if (pack_ != nullptr) {
-      DFS_CHECK(check_pool_of_pack(rows_, request.path, pack_->pool()));
+    if ((!applier_.has_pack() && !is_bare(request)) || checked_.contains(directory)) return {};
+    if (applier_.has_pack()) {
+      DFS_CHECK(check_pool_of_pack(rows_, request.path, applier_.pool()));
     } else {
       DFS_VALUE(const bool encrypted, goes_to_encrypted_pool(rows_, request.path));
       if (encrypted) return must_be_sealed(request);
@@ -302,20 +327,9 @@ class FileCommits {
   }
 
   VersionedRows& rows_;
-  NewPack* const pack_;
+  Applier& applier_;
   std::set<Ino> checked_;  // the directories that have passed check_pool()
 };
-
-template <class File>
-CommitFile commit_of(const File& file, const UnderLocks& under) {
-  CommitFile one;
-  one.path = file.path;
-  one.crc32c = file.crc32c;
-  one.mode = file.mode;
-  one.given = file.given;
-  one.under = under;
-  return one;
-}
 
 template <class File>
 std::string_view directory_of(const File& file) {
@@ -346,6 +360,23 @@ Result<void> read_files_ahead(VersionedRows& rows, std::span<const File> files) 
   return {};
 }
 
+// Each file of the request is a step.
+template <class Files>
+Result<CommitFilesReply> commit_each_file(VersionedRows& rows, const Files& request,
+                                          const StoredPack* pack) {
+  DFS_CHECK(read_files_ahead(rows, std::span(request.files)));
+  Applier applier(rows, pack);
+  FileCommits commits(rows, applier);
+  CommitFilesReply reply{{}, rows.receipt()};
+  const auto commit = [&](size_t i) -> Result<void> {
+    DFS_VALUE(const CommitFileReply made, commits.commit(request, request.files[i]));
+    reply.files.push_back({made.ino, made.version, made.created, made.left_out});
+    return {};
+  };
+  DFS_CHECK(applier.run(request.files.size(), commit));
+  return reply;
+}
+
 }  // namespace
 
 Result<void> accept_object(VersionedRows& rows, const CommitFile& upload, Ino ino) {
@@ -359,39 +390,16 @@ Result<void> accept_blocks(VersionedRows& rows, const CommitFile& upload) {
 }
 
 Result<CommitFileReply> commit_file(VersionedRows& rows, const CommitFile& request) {
-  return FileCommits(rows).commit(request);
+  Applier without_pack(rows);
+  return FileCommits(rows, without_pack).commit(request);
 }
 
 Result<CommitFilesReply> commit_files(VersionedRows& rows, const CommitFiles& request) {
-  DFS_CHECK(read_files_ahead(rows, std::span(request.files)));
-  FileCommits commits(rows);
-  CommitFilesReply reply{{}, rows.receipt()};
-  for (const SmallFile& file : request.files) {
-    CommitFile one = commit_of(file, request.under);
-    one.size = file.content.bytes.size();
-    one.content = file.content;
-    one.fence = request.fence;
-    DFS_VALUE(const CommitFileReply made, commits.commit(one));
-    reply.files.push_back({made.ino, made.version, made.created, made.left_out});
-  }
-  return reply;
+  return commit_each_file(rows, request, nullptr);
 }
 
 Result<CommitFilesReply> commit_pack(VersionedRows& rows, const CommitPack& request) {
-  DFS_CHECK(read_files_ahead(rows, std::span(request.files)));
-  NewPack pack(rows, request.pack);
-  DFS_CHECK(pack.accept());
-  FileCommits commits(rows, &pack);
-  CommitFilesReply reply{{}, rows.receipt()};
-  for (const PackedFile& file : request.files) {
-    CommitFile one = commit_of(file, request.under);
-    one.size = file.size;
-    one.content_wrapped = pack.is_encrypted();
-    DFS_VALUE(const CommitFileReply made, commits.commit(one, file.pack_offset));
-    reply.files.push_back({made.ino, made.version, made.created, made.left_out});
-  }
-  DFS_CHECK(pack.finish());
-  return reply;
+  return commit_each_file(rows, request, &request.pack);
 }
 
 }  // namespace dfs

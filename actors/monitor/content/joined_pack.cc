@@ -1,29 +1,26 @@
 #include "actors/monitor/content/joined_pack.h"
 
-#include "actors/monitor/content/packs.h"
+#include "actors/monitor/content/applier.h"
 
 namespace dfs {
 
 // The entry keeps the first reason of each member, until close_joined_pack().
 Result<Done> open_joined_pack(VersionedRows& rows, const CommitPack& request) {
-  NewPack pack(rows, request.pack);
-  DFS_CHECK(pack.accept());
   JoinedPack& joined = *rows.joined_pack();
-  joined.pool = pack.pool();
+  Applier applier(rows, &request.pack);
   Reasons reasons(rows);
-  for (const PackedFile& file : request.files) {
-    DFS_VALUE(const ObjectId member, reasons.make_member(pack, {file.pack_offset, file.size}));
+  const auto keep_for_its_put = [&](size_t i) -> Result<void> {
+    const PackedFile& file = request.files[i];
     FileContent content;
     content.size = file.size;
     content.crc32c = file.crc32c;
-    content.encrypted = pack.is_encrypted();
-    content.slices = {{0, file.size, member, 0}};
-    content.sliced = true;
-    if (!joined.contents.emplace(file.path, std::move(content)).second) {
-      return error_at(Code::invalid, "the pack has two members for", file.path);
-    }
-  }
-  DFS_CHECK(pack.finish());
+    content.encrypted = applier.is_encrypted();
+    DFS_CHECK(applier.make_content(reasons, {file.pack_offset, file.size}, content));
+    if (joined.contents.emplace(file.path, std::move(content)).second) return {};
+    return error_at(Code::invalid, "the pack has two members for", file.path);
+  };
+  DFS_CHECK(applier.run(request.files.size(), keep_for_its_put));
+  joined.pool = applier.pool();
   return Done{};
 }
 

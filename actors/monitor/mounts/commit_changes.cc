@@ -1,6 +1,6 @@
 // Applies a batch of a write-back mount (messages/doors/batches.h). Each change is one of the usual
 // operations, so rights, quotas and events work as without a batch.
-#include "actors/monitor/content/packs.h"
+#include "actors/monitor/content/applier.h"
 #include "actors/monitor/mounts/allowances.h"
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/mount_sessions.h"
@@ -29,13 +29,13 @@ bool is_one_name(const At& at) {
 class BatchRun {
  public:
   BatchRun(VersionedRows& rows, StreamRow& stream, ChangesCommitted& reply, bool is_late,
-           NewPack* pack)
+           Applier& applier)
       : rows_(rows),
         sender_(rows.requester()),
         stream_(stream),
         reply_(reply),
         is_late_(is_late),
-        pack_(pack) {}
+        applier_(applier) {}
 
   Result<void> apply(const QueuedChange& change) {
     rows_.act_as(sender_);
@@ -103,7 +103,7 @@ class BatchRun {
         request.edit == Edit::write || request.edit == Edit::append || request.edit == Edit::resize;
     if (!is_plain || !request.objects.empty()) return not_queued();
     if (!request.then.empty()) DFS_CHECK(check_unchanged(request.file.in, request.then[0], change));
-    DFS_CHECK(commit_writes_of_batch(rows_, request, {pack_, is_part(change)}));
+    DFS_CHECK(commit_writes_of_batch(rows_, request, {&applier_, is_part(change)}));
     return {};
   }
 
@@ -168,8 +168,8 @@ class BatchRun {
   const Requester sender_;
   StreamRow& stream_;
   ChangesCommitted& reply_;
-  const bool is_late_;   // the heads have broken the leases of the sender, or ended its session
-  NewPack* const pack_;  // or null
+  const bool is_late_;  // the heads have broken the leases of the sender, or ended its session
+  Applier& applier_;
   size_t events_counted_ = 0;
   size_t event_bytes_ = 0;
 };
@@ -189,20 +189,17 @@ Result<void> apply_all(VersionedRows& rows, const CommitChanges& request, Stream
     return Error{Code::expired, "the heads have lost an earlier batch of this mount"};
   }
   DFS_VALUE(const auto session, rows.get<MountRow>(mount_key(stream.mount)));
-  std::optional<NewPack> pack;
-  if (!request.packs.empty() && rows.level() >= kPacksLevel) {
-    DFS_CHECK(pack.emplace(rows, request.packs.front()).accept());
-  }
+  const bool has_pack = !request.packs.empty() && rows.level() >= kPacksLevel;
+  Applier applier(rows, has_pack ? &request.packs.front() : nullptr);
   BatchRun batch(rows, stream, reply, !session || rows.time_ms() < session->barred_until_ms,
-                 pack ? &*pack : nullptr);
-  for (size_t i = 0; i < request.changes.size(); ++i) {
+                 applier);
+  const auto apply = [&](size_t i) {
     const bool is_cut_off = batch.is_part(request.changes[i]) && !is_continued(request.changes, i);
     Result<void> applied = is_cut_off ? not_queued() : batch.apply(request.changes[i]);
-    if (applied) continue;
-    applied.error().cause["change"] = std::to_string(i);
+    if (!applied) applied.error().cause["change"] = std::to_string(i);
     return applied;
-  }
-  if (pack) DFS_CHECK(pack->finish());
+  };
+  DFS_CHECK(applier.run(request.changes.size(), apply));
   stream.applied = request.number;
   if (rows.level() >= kAllowancesLevel) stream.last = request.last;
   if (request.holder.mount != 0) stream.mount = request.holder.mount;

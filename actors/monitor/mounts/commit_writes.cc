@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <set>
 
+#include "actors/monitor/content/applier.h"
 #include "actors/monitor/content/file_target.h"
 #include "actors/monitor/content/operations.h"
 #include "actors/monitor/content/packs.h"
@@ -37,7 +38,7 @@ class ContentEdit {
  public:
   ContentEdit(VersionedRows& rows, const CommitWrites& request, const Located& file, InBatch batch)
       : rows_(rows),
-        pack_(batch.pack),
+        applier_(batch.applier),
         is_part_(batch.is_part),
         request_(request),
         file_(file),
@@ -183,9 +184,11 @@ class ContentEdit {
 
   Result<ObjectId> take_object(bool replaces_all) {
     if (request_.is_packed()) {
-      if (pack_ == nullptr) return Error{Code::invalid, "the commit has no pack for its bytes"};
-      DFS_CHECK(take_bytes(pack_->is_encrypted(), replaces_all));
-      return reasons_.make_member(*pack_, {request_.pack_offset, request_.bytes()});
+      if (applier_ == nullptr || !applier_->has_pack()) {
+        return Error{Code::invalid, "the commit has no pack for its bytes"};
+      }
+      DFS_CHECK(take_bytes(applier_->is_encrypted(), replaces_all));
+      return applier_->make_member(reasons_, {request_.pack_offset, request_.bytes()});
     }
     if (request_.objects.empty()) {
       DFS_CHECK(take_bytes(request_.content_wrapped, replaces_all));
@@ -348,7 +351,7 @@ class ContentEdit {
   }
 
   VersionedRows& rows_;
-  NewPack* const pack_;  // of the batch; or null
+  Applier* const applier_;  // of the batch; or null
   const bool is_part_;
   std::optional<std::string> pool_;
   const CommitWrites& request_;

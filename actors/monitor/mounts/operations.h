@@ -57,10 +57,10 @@ Result<SliceList> read_slices(Rows& rows, const ClusterView& cluster, const Read
 Result<SmallFileList> read_small_files(Rows& rows, const ClusterView& cluster,
                                        const ReadSmallFiles& request, const Requester& who,
                                        const Unwrap& unwrap);
-class NewPack;
+class Applier;
 struct InBatch {
-  NewPack* pack = nullptr;  // it has the bytes of packed writes
-  bool is_part = false;     // as in QueuedChange
+  Applier* applier = nullptr;  // its pack has the bytes of packed writes
+  bool is_part = false;        // as in QueuedChange
 };
 Result<CommitWritesReply> commit_writes_of_batch(VersionedRows& rows, const CommitWrites& request,
                                                  InBatch batch);
