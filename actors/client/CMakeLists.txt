@@ -69,6 +69,7 @@ dfs_library(dfs_client
   transfers/node_health.cc
   transfers/notes.cc
   pack_store.cc
+  transfers/pack_sender.cc
   transfers/pack_writer.cc
   transfers/part_buffers.cc
   transfers/part_cache.cc
@@ -111,7 +112,6 @@ dfs_library(dfs_client
   trees/local/listing.cc
   trees/local/local_target.cc
   trees/local/mover.cc
-  trees/local/pack_batches.cc
   trees/local/owner_numbers.cc
   trees/local/sides.cc
   trees/local/sync.cc

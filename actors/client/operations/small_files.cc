@@ -1,6 +1,7 @@
 // Files that are put or copied together, in one step.
 #include "actors/client/operations/client_state.h"
-#include "actors/client/transfers/pack_writer.h"
+#include "actors/client/transfers/pack_sender.h"
+#include "actors/client/transfers/transfer.h"
 #include "messages/encoding/crc32c.h"
 
 namespace dfs {
@@ -78,8 +79,9 @@ Task<Result<std::vector<TransferReport>>> Client::put_packed(std::vector<SmallFi
   order.commit = [&](WrittenPack pack) {
     return commit_packed(*this, request, std::move(pack), reply);
   };
+  const PackSender sender(kPacksOfTrees);
   DFS_AWAIT_VALUE(const TransferReport pack,
-                  write_pack(workbench(), std::move(order), std::move(options)));
+                  sender.send(workbench(), std::move(order), std::move(options)));
   DFS_CO_CHECK(complete(reports, reply, state_->bus.now() - begun));
   for (TransferReport& report : reports) {
     report.copies_min = pack.copies_min;

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "actors/client/transfers/client_packs.h"
-#include "actors/client/transfers/pack_writer.h"
 #include "messages/doors/buckets.h"
 
 namespace dfs {
@@ -17,9 +16,7 @@ struct PackablePut {
   PackedFile file;
   std::string bytes;
 
-  std::string_view directory() const {
-    return std::string_view(file.path).substr(0, file.path.rfind('/'));
-  }
+  PackCandidate candidate() const { return {bytes.size(), file.path}; }
 };
 
 CommitFile* commit_in(CommitFile& put) {
@@ -34,7 +31,7 @@ void add_packable(const JoinChanges& request, size_t change, std::vector<Packabl
   if (request.changes[change].type != R::kType) return;
   Result<R> put = decode<R>(request.changes[change].request.bytes);
   CommitFile* const commit = put ? commit_in(*put) : nullptr;
-  if (commit == nullptr || commit->content.bytes.size() <= kTinyBytesMax) return;
+  if (commit == nullptr || !PackSender::may_be_member(commit->content.bytes.size())) return;
   PackedFile file{commit->path, 0, std::exchange(commit->size, 0), std::exchange(commit->crc32c, 0),
                   commit->mode};
   std::string bytes = std::exchange(commit->content.bytes, {});
@@ -51,55 +48,37 @@ std::vector<PackablePut> packable_puts(const JoinChanges& request) {
   return puts;
 }
 
-// The pack repeats each path. The request must still become smaller.
-bool are_worth_a_pack(const std::vector<PackablePut>& puts) {
-  size_t bytes = 0;
-  size_t path_bytes = 0;
-  for (const PackablePut& put : puts) {
-    bytes += put.bytes.size();
-    path_bytes += put.file.path.size();
-  }
-  return puts.size() > 1 && bytes >= JoinedPacks::kBytesMin + path_bytes;
+PackSender::Fill fill_of(const std::vector<PackablePut>& puts) {
+  PackSender::Fill fill;
+  for (const PackablePut& put : puts) fill.add(put.candidate());
+  return fill;
 }
 
-// A pack must not mix pools. All files of one directory have the same pool.
+// Keeps the puts that may share a pack with the first one.
 Task<std::vector<PackablePut>> of_one_pool(ClientPacks& packs, std::vector<PackablePut> puts) {
-  const std::string directory(puts.front().directory());
-  const auto is_elsewhere = [&](const PackablePut& put) { return put.directory() != directory; };
+  PackSender::Fill first(/*by_directory=*/true);
+  first.add(puts.front().candidate());
+  const auto is_elsewhere = [&](const PackablePut& put) {
+    return !first.is_same_pool(put.candidate());
+  };
   if (std::ranges::any_of(puts, is_elsewhere)) {
     const Result<Packing> packing = DFS_AWAIT(packs.ask());
-    if (!packing || !packing->on || packing->many_pools) std::erase_if(puts, is_elsewhere);
+    if (PackSender::keeps_directories_apart(packing)) std::erase_if(puts, is_elsewhere);
   }
   co_return puts;
-}
-
-Task<Result<void>> keep_written(WrittenPack pack, std::optional<WrittenPack>* written) {
-  *written = std::move(pack);
-  co_return Result<void>();
-}
-
-Task<void> write_for(Transfer* attempt, PackOrder order) {
-  const Result<TransferReport> report =
-      DFS_AWAIT(write_pack(attempt->bench, std::move(order), attempt->options));
-  report ? attempt->changed.notify() : attempt->fail(report.error());
-}
-
-Task<void> end_if_slow(Transfer* attempt) {
-  DFS_AWAIT(sleep(attempt->bench.bus, JoinedPacks::kWriteMax));
-  attempt->fail({Code::unavailable, "the storage nodes are slow"});
 }
 
 }  // namespace
 
 Task<JoinChanges> JoinedPacks::pack(JoinChanges request) {
   const Workbench bench = bench_();
-  if (bench.bus.now() < pauses_until_) co_return request;
+  if (sender_.is_paused({}, bench.bus.now())) co_return request;
   std::vector<PackablePut> puts = packable_puts(request);
-  if (!are_worth_a_pack(puts)) co_return request;
+  if (!sender_.pays(fill_of(puts))) co_return request;
   const Result<bool> on = DFS_AWAIT(bench.packs->are_on());
   if (!on || !*on) co_return request;
   puts = DFS_AWAIT(of_one_pool(*bench.packs, std::move(puts)));
-  if (!are_worth_a_pack(puts)) co_return request;
+  if (!sender_.pays(fill_of(puts))) co_return request;
 
   std::vector<PackItem> items;
   for (PackablePut& put : puts) {
@@ -122,25 +101,17 @@ Task<JoinChanges> JoinedPacks::pack(JoinChanges request) {
 
 // The upload ends before the commit. If the heads refuse the pack, each put goes again alone.
 Task<std::optional<WrittenPack>> JoinedPacks::write(std::vector<PackItem> items) {
-  std::optional<WrittenPack> written;
+  const Workbench bench = bench_();
   PackOrder order;
   order.path = items.front().entry.path;
   order.makes_parents = true;
   order.items = std::move(items);
-  order.commit = [&written](WrittenPack pack) { return keep_written(std::move(pack), &written); };
-  TransferOptions options;
-  options.trace = bench_().bus.random();
-  Transfer attempt(bench_(), std::move(options));
-  attempt.scope.spawn(write_for(&attempt, std::move(order)));
-  attempt.scope.spawn(end_if_slow(&attempt));
-  DFS_AWAIT(attempt.until([&written] { return written.has_value(); }));
-  attempt.scope.clear();
-  if (!written) {
-    pauses_until_ = attempt.bench.bus.now() + kPause;
-    attempt.bench.bus.log(Level::info, "small files go to the heads for a while",
-                          {{"why", attempt.error().text}});
-  }
-  co_return written;
+  Result<WrittenPack> written = DFS_AWAIT(sender_.store(bench, std::move(order)));
+  if (written) co_return std::move(*written);
+  sender_.note_failure({}, written.error(), bench.bus.now());
+  bench.bus.log(Level::info, "small files go to the heads for a while",
+                {{"why", written.error().text}});
+  co_return std::nullopt;
 }
 
 }  // namespace dfs

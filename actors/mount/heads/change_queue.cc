@@ -154,7 +154,7 @@ Task<void> ChangeQueue::await(Number number) {
 std::vector<std::string> ChangeQueue::troubles() const {
   std::vector<std::string> all;
   if (!stall_) all.push_back("queued changes wait: " + stall_.error().text);
-  for (const auto& [pool, failed] : failed_pools_) {
+  for (const auto& [pool, failed] : packs_.failures()) {
     all.push_back("the pool " + (pool.empty() ? "default" : pool) +
                   " has not taken the last upload: " + failed.why);
   }

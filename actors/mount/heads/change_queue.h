@@ -4,10 +4,9 @@
 #pragma once
 
 #include <deque>
-#include <map>
 #include <unordered_map>
 
-#include "actors/client/pack_store.h"
+#include "actors/client/transfers/pack_sender.h"
 #include "actors/mount/heads/mount_session.h"
 #include "actors/mount/heads/pending_change.h"
 
@@ -33,10 +32,10 @@ class ChangeQueue {
 
   // Writes of up to kPackedFileBytesMax may join the queue. Else the limit is kSmallWriteBytesMax.
   bool makes_packs(const std::string& pool) const {
-    return has_packs_ && !failed_pools_.contains(pool);
+    return has_packs_ && !packs_.failures().contains(pool);
   }
   bool may_make_packs() const { return has_packs_; }
-  void note_upload(const std::string& pool) { failed_pools_.erase(pool); }  // it has worked
+  void note_upload(const std::string& pool) { packs_.note_success(pool); }  // it has worked
 
   bool has_room(const Growth& more, const Allowance& allowance) const;
   Task<Result<void>> make_room() { return reach(first()); }
@@ -91,10 +90,6 @@ class ChangeQueue {
     size_t changes = 0;
     std::vector<size_t> packed = {};
   };
-  struct FailedPool {
-    std::string why;
-    Instant tries_again;  // with the bytes of small files
-  };
 
   Number first() const { return empty() ? last_ + 1 : queued_.front().number; }
   void add(Waiting change);
@@ -144,8 +139,8 @@ class ChangeQueue {
   Ino last_made_ = 0;
   Instant opens_after_;
   Instant drains_until_;
-  bool has_packs_ = false;                          // the cluster has
-  std::map<std::string, FailedPool> failed_pools_;  // they have taken no upload since
+  bool has_packs_ = false;  // the cluster has
+  PackSender packs_{kPacksOfMounts};
   Result<void> stall_;
   uint64_t stalls_ = 0;
   Signal changed_;

@@ -3,7 +3,7 @@
 #include <charconv>
 #include <set>
 
-#include "actors/client/transfers/pack_writer.h"
+#include "actors/client/transfers/transfer.h"
 #include "actors/mount/heads/change_queue.h"
 #include "messages/encoding/crc32c.h"
 #include "messages/encoding/sparse.h"
@@ -12,9 +12,6 @@ namespace dfs::mount {
 
 namespace {
 
-// The queue waits only so long for storage nodes that make no progress.
-constexpr Duration kPackWaits = std::chrono::seconds(2);
-constexpr Duration kPacksPause = std::chrono::seconds(30);
 constexpr Duration kStallPause = std::chrono::milliseconds(250);
 
 bool is_large(const PendingChange& change) {
@@ -51,9 +48,8 @@ bool needs_a_person(const Error& error) {
 }  // namespace
 
 bool ChangeQueue::may_pack(const Waiting& change) const {
-  if (!has_packs_ || change.content_bytes() <= kTinyBytesMax) return false;
-  const auto failed = failed_pools_.find(change.pool);
-  return failed == failed_pools_.end() || bus_.now() >= failed->second.tries_again;
+  return has_packs_ && PackSender::may_be_member(change.content_bytes()) &&
+         !packs_.is_paused(change.pool, bus_.now());
 }
 
 // History keeps what a file had before the entry that removes it. An open that has found the file
@@ -63,29 +59,29 @@ ChangeQueue::Batch ChangeQueue::next_batch(bool with_pack, size_t changes_max) c
   size_t parts = 0;
   size_t bytes = 0;
   size_t event_bytes = 0;
-  size_t pack_bytes = 0;
+  PackSender::Fill pack;
   std::set<Ino> changed;
   for (const Waiting& next : queued_) {
     if (next.ends_victim && changed.contains(next.change.victim)) break;
     changed.insert(next.subject());
     const bool wants_pack = with_pack && may_pack(next);
-    const bool is_packed =
-        wants_pack && (batch.packed.empty() || queued_[batch.packed[0]].top == next.top);
+    const PackCandidate member{.bytes = next.content_bytes(), .top = next.top};
+    const bool is_packed = wants_pack && pack.is_same_pool(member);
     parts += is_packed ? 1 : parts_of(next);
     bytes += next.bytes - (is_packed ? next.content_bytes() : 0);
     event_bytes += next.event_bytes;
     const bool needs_next_pack = wants_pack && !is_packed && is_large(next);
     const bool fits = bytes <= kBatchBytesMax && event_bytes <= kBatchPathBytesMax &&
-                      batch.changes < changes_max && parts <= kBatchChangesMax &&
-                      pack_bytes < kPackBytes && !needs_next_pack;
+                      batch.changes < changes_max && parts <= kBatchChangesMax && !pack.is_full() &&
+                      !needs_next_pack;
     if (!fits && batch.changes > 0) break;
     if (is_packed) {
       batch.packed.push_back(batch.changes);
-      pack_bytes += next.content_bytes();
+      pack.add(member);
     }
     ++batch.changes;
   }
-  const bool is_too_small = !batch.packed.empty() && pack_bytes <= kSmallWriteBytesMax;
+  const bool is_too_small = !batch.packed.empty() && !packs_.pays(pack);
   return is_too_small ? next_batch(false, batch.changes) : batch;
 }
 
@@ -178,9 +174,8 @@ Task<std::optional<ChangesCommitted>> ChangeQueue::send_with_pack(Batch batch) {
       return commit_pack(request_for(batch, &pack), reply, was_sent);
     };
     TransferOptions options;
-    options.deadline = kPackWaits;
     const Result<TransferReport> written =
-        DFS_AWAIT(write_pack(session_.client().workbench(), std::move(order), std::move(options)));
+        DFS_AWAIT(packs_.send(session_.client().workbench(), std::move(order), std::move(options)));
     if (reply) note_upload(pool);
     if (reply) co_return reply;
     // Heads of an earlier version take no parts, and do not tell which form of a batch they have.
@@ -189,7 +184,7 @@ Task<std::optional<ChangesCommitted>> ChangeQueue::send_with_pack(Batch batch) {
       continue;
     }
     const bool is_about_pool = !was_sent && !is_stale(written.error());
-    if (is_about_pool) failed_pools_[pool] = {written.error().text, bus_.now() + kPacksPause};
+    if (is_about_pool) packs_.note_failure(pool, written.error(), bus_.now());
     co_return reply;
   }
 }

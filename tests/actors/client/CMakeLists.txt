@@ -22,6 +22,7 @@ dfs_test_suite(client
   transfers/durability_test.cc
   transfers/encrypted_test.cc
   transfers/get_test.cc
+  transfers/pack_sender_test.cc
   transfers/put_room_test.cc
   transfers/put_test.cc
   transfers/range_test.cc

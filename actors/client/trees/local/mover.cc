@@ -23,6 +23,22 @@ const Move& take_first(std::deque<const Move*>& queue) {
   return move;
 }
 
+std::vector<PackCandidate> candidates_in(const MoveBatch& moves) {
+  std::vector<PackCandidate> candidates;
+  candidates.reserve(moves.size());
+  for (const Move* move : moves) candidates.push_back({move->bytes, move->remote});
+  return candidates;
+}
+
+std::deque<MoveBatch> batches_for_packs(const MoveBatch& moves, bool by_directory) {
+  std::deque<MoveBatch> batches;
+  for (const auto& pack : PackSender::spread(candidates_in(moves), by_directory)) {
+    MoveBatch& batch = batches.emplace_back();
+    for (const size_t i : pack) batch.push_back(moves[i]);
+  }
+  return batches;
+}
+
 }  // namespace
 
 Task<void> Mover::run(std::vector<Move> moves, bool in_tree) {
@@ -35,7 +51,8 @@ Task<void> Mover::run(std::vector<Move> moves, bool in_tree) {
   joins_ = in_tree && up_ && files_.puts_together();
   MoveBatch packable;
   for (const Move& move : moves) {
-    joins_&& fits_into_pack(move) ? packable.push_back(&move) : enqueue(move);
+    const bool may_pack = joins_ && PackSender::may_be_member(move.bytes);
+    may_pack ? packable.push_back(&move) : enqueue(move);
   }
   DFS_AWAIT(put_packs(std::move(packable)));
   // Each queue keeps the order of the tree.
@@ -64,12 +81,14 @@ void Mover::enqueue(const Move& move) {
 // What does not go into a pack joins the queues.
 Task<void> Mover::put_packs(MoveBatch moves) {
   Result<Packing> packing = Packing();
-  if (is_worth_a_pack(moves)) packing = DFS_AWAIT(job_.client.workbench().packs->ask());
+  const bool pays = packs_.pays(candidates_in(moves));
+  if (pays) packing = DFS_AWAIT(job_.client.workbench().packs->ask());
   if (!packing || !packing->on) {
     for (const Move* move : moves) enqueue(*move);
     co_return;
   }
-  std::deque<MoveBatch> batches = batches_for_packs(moves, packing->many_pools);
+  std::deque<MoveBatch> batches =
+      batches_for_packs(moves, PackSender::keeps_directories_apart(packing));
   Crew crew(job_.client.bus());
   for (size_t i = 0; i < std::min<size_t>(kPacksAtOnce, job_.jobs); ++i) {
     crew.start(work_on_packs(batches));
@@ -82,7 +101,8 @@ Task<void> Mover::work_on_packs(std::deque<MoveBatch>& batches) {
     const MoveBatch batch = std::move(batches.front());
     batches.pop_front();
     bool packed = false;
-    if (is_worth_a_pack(batch)) packed = DFS_AWAIT(move_together(batch, true));
+    const bool pays = packs_.pays(candidates_in(batch));
+    if (pays) packed = DFS_AWAIT(move_together(batch, true));
     if (packed) continue;
     for (const Move* move : batch) enqueue(*move);
   }

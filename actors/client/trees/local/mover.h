@@ -4,11 +4,13 @@
 #include <deque>
 #include <vector>
 
+#include "actors/client/transfers/pack_sender.h"
 #include "actors/client/trees/local/file_transfers.h"
 #include "actors/client/trees/local/file_window.h"
-#include "actors/client/trees/local/pack_batches.h"
 
 namespace dfs::trees {
+
+using MoveBatch = std::vector<const Move*>;
 
 // One run. More small files are under way than `jobs` says: they wait for answers, and hardly for
 // bytes. The tracker hears a step for each file, and the progress of all together.
@@ -41,6 +43,7 @@ class Mover {
   FileTransfers& files_;
   TransferOptions options_;
   const bool up_;  // from this machine to the cluster
+  const PackSender packs_{kPacksOfTrees};
   bool in_tree_ = false;
   bool joins_ = false;  // several files may go in one step
   Queue tiny_;          // several go in one step
