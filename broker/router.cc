@@ -144,15 +144,14 @@ void Router::learn(const Envelope& envelope) {
       place.link = envelope.link;
     }
     place.key = envelope.peer_key;
-    ages_.splice(ages_.end(), ages_, place.age);
+    places_.touch(found);
     return;
   }
   size_t& learned = learned_[envelope.link];
   if (learned >= settings_.addresses_per_link_max) return;
   ++learned;
-  if (places_.size() >= settings_.addresses_max) forget(ages_.front());
-  ages_.push_back(address);
-  places_.emplace(address, Place{envelope.link, envelope.peer_key, std::prev(ages_.end())});
+  if (places_.size() >= settings_.addresses_max) forget(places_.oldest()->first);
+  places_.add(address, Place{envelope.link, envelope.peer_key});
 }
 
 void Router::count_out(const Link& link) {
@@ -163,10 +162,8 @@ void Router::count_out(const Link& link) {
 void Router::forget(const std::string& address) {
   const auto found = places_.find(address);
   if (found == places_.end()) return;
-  const auto age = found->second.age;
   count_out(found->second.link);
-  places_.erase(found);
-  ages_.erase(age);  // last: `address` may live in it
+  places_.erase(found);  // last: `address` may live in it
 }
 
 void Router::answer(const Envelope& envelope) {

@@ -25,7 +25,6 @@
 // same request id does no harm.
 #pragma once
 
-#include <list>
 #include <map>
 #include <optional>
 #include <string>
@@ -34,6 +33,7 @@
 
 #include "broker/actor.h"
 #include "messages/cluster.h"
+#include "messages/lru_list.h"
 
 namespace dfs {
 
@@ -80,8 +80,7 @@ class Router : public Actor {
   };
   struct Place {
     Link link;
-    std::string key;                       // of that connection; empty without encryption
-    std::list<std::string>::iterator age;  // in ages_
+    std::string key;  // of that connection; empty without encryption
   };
 
   void learn(const Envelope& envelope);
@@ -108,9 +107,8 @@ class Router : public Actor {
   std::optional<Instant> complained_;
   uint64_t untold_ = 0;  // messages turned away since that
   Bus::TimerId timer_ = 0;
-  std::unordered_map<std::string, Place> places_;
+  LruList<std::string, Place> places_;        // by address, longest silent first
   std::unordered_map<Link, size_t> learned_;  // how many places have this link
-  std::list<std::string> ages_;               // addresses, longest silent first
   std::map<std::string, Providers> services_;
   std::unordered_map<Link, std::unordered_map<uint64_t, Passed>> passed_;  // by provider, request
 };

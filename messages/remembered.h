@@ -4,12 +4,11 @@
 #pragma once
 
 #include <cstddef>
-#include <list>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <utility>
 
+#include "messages/lru_list.h"
 #include "messages/result.h"
 
 namespace dfs {
@@ -21,38 +20,24 @@ class Remembered {
 
   // Null when it was not remembered, or is no longer. Valid until the next call.
   const Value* find(std::string_view bytes) {
-    const auto found = places_.find(bytes);
-    if (found == places_.end()) return nullptr;
-    entries_.splice(entries_.end(), entries_, found->second);
-    return &found->second->second;
+    const auto entry = entries_.find(bytes);
+    if (entry == entries_.end()) return nullptr;
+    entries_.touch(entry);
+    return &entry->second;
   }
 
   // The bytes are not remembered yet. Valid until the next call.
   const Value* remember(std::string_view bytes, Value value) {
-    if (entries_.size() >= max_) {
-      places_.erase(entries_.front().first);
-      entries_.pop_front();
-    }
-    const auto entry = entries_.insert(entries_.end(), {std::string(bytes), std::move(value)});
-    const bool added = places_.emplace(entry->first, entry).second;
-    DFS_ASSERT(added);
-    return &entry->second;
+    if (entries_.size() >= max_) entries_.erase(entries_.oldest());
+    return &entries_.add(std::string(bytes), std::move(value))->second;
   }
 
-  void forget(std::string_view bytes) {
-    if (const auto place = places_.extract(bytes)) entries_.erase(place.mapped());
-  }
-
-  void clear() {
-    places_.clear();
-    entries_.clear();
-  }
+  void forget(std::string_view bytes) { entries_.forget(bytes); }
+  void clear() { entries_.clear(); }
 
  private:
-  using Entries = std::list<std::pair<std::string, Value>>;
   size_t max_;
-  Entries entries_;                                                          // longest unused first
-  std::unordered_map<std::string_view, typename Entries::iterator> places_;  // into entries_
+  LruList<std::string, Value> entries_;
 };
 
 }  // namespace dfs

@@ -2,11 +2,10 @@
 // user, a source) is counted by itself.
 #pragma once
 
-#include <list>
 #include <string>
-#include <unordered_map>
 
 #include "broker/bus.h"
+#include "messages/lru_list.h"
 
 namespace dfs::lock {
 
@@ -39,13 +38,10 @@ class Throttle {
     Instant last;
     Instant before;  // the one before that
     Instant next;    // earliest time of the next attempt
-    std::list<std::string>::iterator age;
   };
-  void forget(const std::string& key);
 
   Duration wait_max_;
-  std::unordered_map<std::string, Entry> entries_;
-  std::list<std::string> ages_;  // longest silent first
+  LruList<std::string, Entry> entries_;  // longest silent first
 };
 
 }  // namespace dfs::lock

@@ -67,40 +67,39 @@ Result<void> MemberRelay::put_bytes_in(SliceList& list, uint64_t bytes_max) {
 }
 
 Result<std::string_view> MemberRelay::bytes_of(const SliceList& list, const SliceView& slice) {
-  const auto known = places_.find(slice.member.key.bytes);
-  if (known == places_.end()) {
+  const Key& key = slice.member.key.bytes;
+  const Place place = fetched_.find(key);
+  if (place == fetched_.end()) {
     const uint64_t weight = slice.member.length + kFetchedOverhead;
     if (scope_.size() >= kFetchesMax || !make_room(weight)) return is_being_fetched();
-    const Key& key = slice.member.key.bytes;
-    places_[key] = fetched_.insert(fetched_.end(), {key, weight, bus_.now()});
+    const Place added = fetched_.add(key, {weight, bus_.now()});
     memory_ += weight;
-    scope_.spawn(fetch(member_as_file(list, slice), places_[key]));
+    scope_.spawn(fetch(member_as_file(list, slice), added));
     return is_being_fetched();
   }
-  const Place place = known->second;
-  if (!place->bytes) return is_being_fetched();
-  if (!*place->bytes) {
-    const Error error = place->bytes->error();
+  Fetched& member = place->second;
+  if (!member.bytes) return is_being_fetched();
+  if (!*member.bytes) {
+    const Error error = member.bytes->error();
     drop(place);
     return error;
   }
-  place->used = bus_.now();
-  fetched_.splice(fetched_.end(), fetched_, place);
-  return std::string_view(**place->bytes);
+  member.used = bus_.now();
+  fetched_.touch(place);
+  return std::string_view(**member.bytes);
 }
 
 bool MemberRelay::make_room(uint64_t weight) {
-  for (auto next = fetched_.begin(); memory_ + weight > kMemoryMax;) {
-    if (next == fetched_.end() || bus_.now() - next->used < kFetchedStays) return false;
+  for (auto next = fetched_.oldest(); memory_ + weight > kMemoryMax;) {
+    if (next == fetched_.end() || bus_.now() - next->second.used < kFetchedStays) return false;
     const Place old = next++;
-    if (old->bytes) drop(old);
+    if (old->second.bytes) drop(old);
   }
   return true;
 }
 
 void MemberRelay::drop(Place place) {
-  memory_ -= place->weight;
-  places_.erase(place->key);
+  memory_ -= place->second.weight;
   fetched_.erase(place);
 }
 
@@ -108,7 +107,7 @@ Task<void> MemberRelay::fetch(SliceList member, Place place) {
   Result<std::string> bytes = DFS_AWAIT(store_.read(std::move(member)));
   // The pack may have been rewritten meanwhile. The client then finds the new one when it repeats.
   if (!bytes && bytes.code() != Code::corrupt) bytes.error().code = Code::unavailable;
-  place->bytes.emplace(std::move(bytes));
+  place->second.bytes.emplace(std::move(bytes));
 }
 
 }  // namespace dfs

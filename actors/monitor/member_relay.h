@@ -2,12 +2,11 @@
 // storage nodes, and answers `busy` until it has all that the answer needs.
 #pragma once
 
-#include <list>
-#include <map>
 #include <optional>
 #include <string>
 
 #include "actors/client/pack_store.h"
+#include "messages/lru_list.h"
 
 namespace dfs {
 
@@ -27,12 +26,11 @@ class MemberRelay {
  private:
   using Key = std::string;  // of a member; no other member has it
   struct Fetched {
-    Key key;
     uint64_t weight = 0;
     Instant used;
     std::optional<Result<std::string>> bytes = {};  // nothing: on their way
   };
-  using Place = std::list<Fetched>::iterator;
+  using Place = LruList<Key, Fetched>::iterator;
 
   // `busy` while the bytes are on their way.
   Result<std::string_view> bytes_of(const SliceList& list, const SliceView& slice);
@@ -42,8 +40,7 @@ class MemberRelay {
 
   Bus& bus_;
   PackStore& store_;
-  std::list<Fetched> fetched_;  // the longest unused first
-  std::map<Key, Place> places_;
+  LruList<Key, Fetched> fetched_;
   uint64_t memory_ = 0;
   TaskScope scope_;  // last: its flows use all of the above
 };

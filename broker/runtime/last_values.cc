@@ -24,22 +24,22 @@ bool LastValues::keeps(std::string_view topic) {
 
 void LastValues::put(std::string_view topic, std::string_view header, std::string_view body,
                      Instant now) {
-  const auto known = by_topic_.find(topic);
-  if (known != by_topic_.end()) forget(known->second);
-  const Value& value =
-      values_.emplace_back(Value{std::string(topic), std::string(header), std::string(body), now});
-  by_topic_.emplace(value.topic, std::prev(values_.end()));
+  const auto known = values_.find(topic);
+  if (known != values_.end()) forget(known);
+  Value value{std::string(topic), std::string(header), std::string(body), now};
   bytes_ += bytes_of(value);
+  values_.add(std::string(topic), std::move(value));
   while (values_.size() > limits_.topics_max || bytes_ > limits_.bytes_max) {
-    forget(values_.begin());
+    forget(values_.oldest());
   }
 }
 
 std::vector<const LastValues::Value*> LastValues::matching(std::string_view prefix,
                                                            Instant now) const {
   std::vector<const Value*> found;
-  for (auto it = by_topic_.lower_bound(prefix); it != by_topic_.end(); ++it) {
-    const Value& value = *it->second;
+  const auto& by_topic = values_.by_key();
+  for (auto it = by_topic.lower_bound(prefix); it != by_topic.end(); ++it) {
+    const Value& value = it->second->second;
     if (!value.topic.starts_with(prefix)) break;
     if (fades(value.topic) && now - value.stored > limits_.heartbeat_age_max) continue;
     found.push_back(&value);
@@ -48,8 +48,7 @@ std::vector<const LastValues::Value*> LastValues::matching(std::string_view pref
 }
 
 void LastValues::forget(Values::iterator value) {
-  bytes_ -= bytes_of(*value);
-  by_topic_.erase(value->topic);
+  bytes_ -= bytes_of(value->second);
   values_.erase(value);
 }
 

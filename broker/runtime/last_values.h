@@ -1,13 +1,13 @@
 // The last publication of each topic, for subscribers that come late.
 #pragma once
 
-#include <list>
 #include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "broker/bus.h"
+#include "messages/lru_list.h"
 
 namespace dfs {
 
@@ -41,16 +41,15 @@ class LastValues {
   // The values on topics that begin with `prefix`, by topic; valid until the next put().
   std::vector<const Value*> matching(std::string_view prefix, Instant now) const;
 
-  size_t topics() const { return by_topic_.size(); }
+  size_t topics() const { return values_.size(); }
   size_t bytes() const { return bytes_; }
 
  private:
-  using Values = std::list<Value>;  // longest unchanged first
+  using Values = LruList<std::string, Value, std::map>;  // by topic, longest unchanged first
   void forget(Values::iterator value);
 
   LastValueLimits limits_;
   Values values_;
-  std::map<std::string, Values::iterator, std::less<>> by_topic_;
   size_t bytes_ = 0;
 };
 

@@ -6,6 +6,7 @@ dfs_test_suite(messages
   head_limits_test.cc
   hostile_test.cc
   limits_test.cc
+  lru_list_test.cc
   message_kinds.cc
   path_text_test.cc
   remembered_test.cc

@@ -16,7 +16,7 @@ std::shared_ptr<PartCache::Fetch> PartCache::fetch(const std::shared_ptr<RemoteO
   const auto known = parts_.find({object->id(), part.offset});
   std::shared_ptr<Fetch> fetch;
   if (known != parts_.end()) {
-    fetch = *known->second;
+    fetch = known->second;
   } else {
     const bool must = object->needs_whole_parts();
     const bool kept = (must || in_order || part.length <= kSmallPartBytes) && make_room();
@@ -35,9 +35,9 @@ bool PartCache::read_ahead(const std::shared_ptr<RemoteObject>& object, FileRang
 
 // Each part counts as a full one: it may lie in a buffer of that size.
 bool PartCache::make_room() {
-  for (auto at = order_.begin(); bytes_ + kPartBytes > bytes_max_;) {
-    if (at == order_.end()) return false;
-    const std::shared_ptr<Fetch> old = *at++;
+  for (auto at = parts_.oldest(); bytes_ + kPartBytes > bytes_max_;) {
+    if (at == parts_.end()) return false;
+    const std::shared_ptr<Fetch> old = (at++)->second;
     if (old->settled && (old->consumed || bus_.now() - old->begun > kUnreadMax)) drop(old);
   }
   return true;
@@ -45,15 +45,13 @@ bool PartCache::make_room() {
 
 void PartCache::drop(const std::shared_ptr<Fetch>& fetch) {
   const auto known = parts_.find({fetch->object, fetch->range.offset});
-  if (known == parts_.end() || *known->second != fetch) return;
-  order_.erase(known->second);
+  if (known == parts_.end() || known->second != fetch) return;
   parts_.erase(known);
   bytes_ -= kPartBytes;
 }
 
 void PartCache::drop_all() {
   parts_.clear();
-  order_.clear();
   bytes_ = 0;
 }
 
@@ -64,7 +62,7 @@ std::shared_ptr<PartCache::Fetch> PartCache::start(const std::shared_ptr<RemoteO
   fetch->range = range;
   fetch->begun = bus_.now();
   if (kept) {
-    parts_[{fetch->object, range.offset}] = order_.insert(order_.end(), fetch);
+    parts_.add({fetch->object, range.offset}, fetch);
     bytes_ += kPartBytes;
   }
   scope_.spawn(load(object, fetch));

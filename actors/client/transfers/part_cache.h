@@ -2,12 +2,12 @@
 // so no part is ever out of date.
 #pragma once
 
-#include <list>
 #include <map>
 #include <memory>
 #include <optional>
 
 #include "actors/client/transfers/remote_object.h"
+#include "messages/lru_list.h"
 
 namespace dfs {
 
@@ -49,8 +49,8 @@ class PartCache {
   const uint64_t bytes_max_;
   uint64_t bytes_ = 0;
   uint64_t bytes_cached_ = 0;
-  std::list<std::shared_ptr<Fetch>> order_;  // the oldest first
-  std::map<std::pair<ObjectId, uint64_t>, decltype(order_)::iterator> parts_;
+  // By object and offset. A part ages from the start of its fetch, whoever reads it.
+  LruList<std::pair<ObjectId, uint64_t>, std::shared_ptr<Fetch>, std::map> parts_;
   size_t loading_ = 0;
   Result<void> pinned_;
   Signal loaded_;

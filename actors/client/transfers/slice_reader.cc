@@ -33,7 +33,7 @@ SliceRun SliceRun::slice(uint64_t offset, uint64_t size) const {
 
 void SliceReader::forget() {
   known_ = {};
-  if (weight_ > 0) memory_.readers.erase(place_);
+  if (weight_ > 0) memory_.readers.forget(this);
   memory_.slice_bytes -= std::exchange(weight_, 0);
 }
 
@@ -57,8 +57,8 @@ void SliceReader::forget_versions() {
 void SliceReader::learn(uint64_t offset, SliceList list) {
   changed(list.info.version);
   if (list.info.version < version_ || list.until <= offset) return;
-  while (memory_.slice_bytes > memory_.slice_bytes_max) memory_.readers.front()->forget();
-  if (weight_ == 0) place_ = memory_.readers.insert(memory_.readers.end(), this);
+  while (memory_.slice_bytes > memory_.slice_bytes_max) memory_.readers.oldest()->first->forget();
+  if (weight_ == 0) memory_.readers.add(this);
   std::map<ObjectId, std::shared_ptr<RemoteObject>> objects;
   for (const ObjectView& view : list.objects) {
     objects[view.layout.object] = std::make_shared<RemoteObject>(bench_, options_, list, view);

@@ -2,12 +2,12 @@
 #pragma once
 
 #include <functional>
-#include <list>
 #include <memory>
 #include <vector>
 
 #include "actors/client/transfers/member_read.h"
 #include "actors/client/transfers/range_map.h"
+#include "messages/lru_list.h"
 
 namespace dfs {
 
@@ -33,7 +33,7 @@ struct ReadMemory {
   PartCache parts;
   const uint64_t slice_bytes_max;
   uint64_t slice_bytes = 0;
-  std::list<SliceReader*> readers;  // that remember slices; the oldest first
+  LruList<SliceReader*> readers;  // that remember slices; each ages from its first one
 };
 
 class SliceReader {
@@ -74,7 +74,6 @@ class SliceReader {
   RangeMap<SliceRun> known_;
   uint64_t version_ = 0;  // of known_
   uint64_t weight_ = 0;   // its share of ReadMemory::slice_bytes
-  std::list<SliceReader*>::iterator place_;
 };
 
 }  // namespace dfs

@@ -21,14 +21,14 @@ std::string HotObjects::name_of(const InodeInfo& info) const {
 }
 
 Payload HotObjects::find(const std::string& name) {
-  const auto place = places_.find(name);
-  if (place == places_.end()) {
+  const auto place = kept_.find(name);
+  if (place == kept_.end()) {
     ++misses_;
     return {};
   }
   ++hits_;
-  kept_.splice(kept_.end(), kept_, place->second);
-  return place->second->second;
+  kept_.touch(place);
+  return place->second;
 }
 
 HotObjects::Buffer HotObjects::admit(const std::string& name, uint64_t size) {
@@ -41,10 +41,7 @@ HotObjects::Buffer HotObjects::admit(const std::string& name, uint64_t size) {
     seen_.remember(name, fetched_);
     return nullptr;
   }
-  while (bytes() + weight > bytes_max_ && !kept_.empty()) {
-    places_.erase(kept_.front().first);
-    kept_.pop_front();
-  }
+  while (bytes() + weight > bytes_max_ && !kept_.empty()) kept_.erase(kept_.oldest());
   if (bytes() + weight > bytes_max_) return nullptr;
   *bytes_ += weight;
   Buffer buffer(new std::string(), [bytes = bytes_, weight](const std::string* released) {
@@ -56,9 +53,9 @@ HotObjects::Buffer HotObjects::admit(const std::string& name, uint64_t size) {
 }
 
 void HotObjects::keep(const std::string& name, const Buffer& content) {
-  if (places_.contains(name)) return;
+  if (kept_.contains(name)) return;
   const Payload bytes(content, reinterpret_cast<const uint8_t*>(content->data()), content->size());
-  places_.emplace(name, kept_.emplace(kept_.end(), name, bytes));
+  kept_.add(name, bytes);
 }
 
 }  // namespace dfs::gateway

@@ -3,12 +3,11 @@
 #pragma once
 
 #include <atomic>
-#include <list>
 #include <memory>
 #include <string>
-#include <unordered_map>
 
 #include "messages/inode_info.h"
+#include "messages/lru_list.h"
 #include "messages/payload.h"
 #include "messages/remembered.h"
 
@@ -39,12 +38,10 @@ class HotObjects {
 
  private:
   static constexpr size_t kSeenMax = 16'384;
-  using Kept = std::list<std::pair<std::string, Payload>>;
 
   const uint64_t bytes_max_;
   const std::shared_ptr<std::atomic<uint64_t>> bytes_ = std::make_shared<std::atomic<uint64_t>>(0);
-  Kept kept_;  // the longest unused first
-  std::unordered_map<std::string, Kept::iterator> places_;
+  LruList<std::string, Payload> kept_;
   uint64_t fetched_ = 0;                 // bytes of all calls of admit()
   Remembered<uint64_t> seen_{kSeenMax};  // `fetched_` at the last call with this name
   uint64_t hits_ = 0;

@@ -123,7 +123,7 @@ void Segments::retire(Segment& segment) {
 void Segments::erase(uint32_t number) {
   const auto found = segments_.find(number);
   if (found == segments_.end()) return;
-  if (found->second.reader != nullptr) --readers_;
+  readers_.forget(number);
   segments_.erase(found);
 }
 
@@ -142,17 +142,13 @@ uint64_t Segments::reserved_bytes() const {
 }
 
 void Segments::touch_reader(Segment& segment, std::shared_ptr<File> reader, size_t max) {
-  segment.last_read = ++reads_;
-  if (segment.reader != nullptr) return;
+  const auto known = readers_.find(segment.number);
+  if (known != readers_.end()) return readers_.touch(known);
   segment.reader = std::move(reader);
-  if (++readers_ <= max) return;
-  Segment* oldest = nullptr;
-  for (auto& [number, other] : segments_) {
-    if (other.reader == nullptr) continue;
-    if (oldest == nullptr || other.last_read < oldest->last_read) oldest = &other;
-  }
-  oldest->reader.reset();
-  --readers_;
+  readers_.add(segment.number);
+  if (readers_.size() <= max) return;
+  find(readers_.oldest()->first)->reader.reset();
+  readers_.erase(readers_.oldest());
 }
 
 }  // namespace dfs::storage

@@ -11,6 +11,7 @@
 #include "actors/storage/blocks/recovery.h"
 #include "actors/storage/blocks/segment_io.h"
 #include "broker/bus.h"
+#include "messages/lru_list.h"
 
 namespace dfs::storage {
 
@@ -27,7 +28,6 @@ struct Segment {
   bool trimmed = false;                    // ends with its last extent
   std::shared_ptr<File> writer;            // direct; absent after a restart
   std::shared_ptr<File> reader;            // buffered; opened by the first read
-  uint64_t last_read = 0;                  // orders segments by when they were last read
   uint64_t stale_end = 0;                  // a reused file has removed content up to here,
   Instant stale_until = {};                // and must lose it at this time
 
@@ -82,8 +82,7 @@ class Segments {
   uint32_t last_number_ = 0;
   uint64_t used_bytes_ = 0;
   uint64_t blocks_ = 0;
-  uint64_t reads_ = 0;
-  size_t readers_ = 0;
+  LruList<uint32_t> readers_;  // the segments that have a `reader`
 };
 
 }  // namespace dfs::storage

@@ -1,11 +1,11 @@
 // The CRC tables of the blocks read last, so that a read costs one access to the disk.
 #pragma once
 
-#include <list>
 #include <map>
 #include <memory>
 
 #include "actors/storage/blocks/segment_format.h"
+#include "messages/lru_list.h"
 
 namespace dfs::storage {
 
@@ -17,40 +17,36 @@ class TableCache {
   std::shared_ptr<const ChunkTable> find(uint32_t segment, uint64_t offset) {
     const auto found = entries_.find({segment, offset});
     if (found == entries_.end()) return nullptr;
-    order_.splice(order_.begin(), order_, found->second);
-    return found->second->table;
+    entries_.touch(found);
+    return found->second;
   }
 
   void insert(uint32_t segment, uint64_t offset, std::shared_ptr<const ChunkTable> table) {
     erase(segment, offset);
     bytes_ += cost(*table);
-    order_.push_front({{segment, offset}, std::move(table)});
-    entries_[order_.front().key] = order_.begin();
-    while (bytes_ > bytes_max_) erase(order_.back().key.first, order_.back().key.second);
+    entries_.add({segment, offset}, std::move(table));
+    while (bytes_ > bytes_max_) drop(entries_.oldest());
   }
 
   void erase(uint32_t segment, uint64_t offset) {
     const auto found = entries_.find({segment, offset});
-    if (found == entries_.end()) return;
-    bytes_ -= cost(*found->second->table);
-    order_.erase(found->second);
-    entries_.erase(found);
+    if (found != entries_.end()) drop(found);
   }
 
   size_t bytes() const { return bytes_; }
 
  private:
-  using Key = std::pair<uint32_t, uint64_t>;
-  struct Entry {
-    Key key;
-    std::shared_ptr<const ChunkTable> table;
-  };
+  using Entries =
+      LruList<std::pair<uint32_t, uint64_t>, std::shared_ptr<const ChunkTable>, std::map>;
   static size_t cost(const ChunkTable& table) { return table.size() * 4 + 160; }  // and its nodes
+  void drop(Entries::iterator entry) {
+    bytes_ -= cost(*entry->second);
+    entries_.erase(entry);
+  }
 
   const size_t bytes_max_;
   size_t bytes_ = 0;
-  std::list<Entry> order_;  // used last first
-  std::map<Key, std::list<Entry>::iterator> entries_;
+  Entries entries_;
 };
 
 }  // namespace dfs::storage
