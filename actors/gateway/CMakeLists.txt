@@ -56,6 +56,7 @@ dfs_library(dfs_gateway
   http/proxies.cc
   http/ranges.cc
   http/text.cc
+  http/xml_reader.cc
   rest/access_handlers.cc
   rest/bucket_handlers.cc
   rest/cluster_handlers.cc

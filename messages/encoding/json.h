@@ -1,4 +1,5 @@
-// Reads JSON (RFC 8259). Document (codec.h) parses the result.
+// Reads JSON (RFC 8259). Document (codec.h) parses the result. All doors and policies use this
+// reader. Only OpenID Connect uses jansson, because libjose takes its values.
 #pragma once
 
 #include <string>

@@ -1,16 +1,12 @@
 #include "actors/gateway/dav/xml.h"
 
-#include <expat.h>
-
-#include <memory>
-
 #include "actors/gateway/http/http.h"
+#include "actors/gateway/http/xml_reader.h"
 
 namespace dfs::gateway::dav {
 
 namespace {
 
-constexpr char kAfterNamespace = '\n';
 constexpr std::string_view kNamespaceOfXml = "http://www.w3.org/XML/1998/namespace";
 
 std::string quoted_xml(std::string_view value) {
@@ -19,19 +15,14 @@ std::string quoted_xml(std::string_view value) {
   return out + '"';
 }
 
-class NodeBuilder {
+class NodeBuilder final : public XmlReader {
  public:
+  NodeBuilder() : XmlReader(Names::resolved) {}
+
   Result<Node> parse(std::string_view text) {
-    DFS_ASSERT(parser_ != nullptr);
-    XML_SetUserData(parser_.get(), this);
-    XML_SetElementHandler(parser_.get(), begin, end);
-    XML_SetCharacterDataHandler(parser_.get(), add_text);
-    XML_SetStartDoctypeDeclHandler(parser_.get(), refuse_doctype);
-    if (XML_Parse(parser_.get(), text.data(), static_cast<int>(text.size()), 1) == XML_STATUS_OK) {
-      return std::move(open_.front().children.front());
-    }
-    const std::string why = refusal_ ? refusal_ : XML_ErrorString(XML_GetErrorCode(parser_.get()));
-    return Error{Code::malformed, "the XML of the request is not valid: " + why};
+    const char* const why = read(text);
+    if (why == nullptr) return std::move(open_.front().children.front());
+    return Error{Code::malformed, "the XML of the request is not valid: " + std::string(why)};
   }
 
  private:
@@ -42,39 +33,26 @@ class NodeBuilder {
     if (cut == full.npos) return {{}, std::string(full)};
     return {std::string(full.substr(0, cut)), std::string(full.substr(cut + 1))};
   }
-  static void begin(void* builder, const char* name, const char** attributes) {
-    auto& self = *static_cast<NodeBuilder*>(builder);
-    if (self.open_.size() > kNodeDepthMax) self.refuse("it has too many levels");
-    Node node{self.name_of(name)};
-    for (; *attributes != nullptr && self.refusal_ == nullptr; attributes += 2) {
-      node.attributes.emplace_back(self.name_of(attributes[0]), attributes[1]);
+  void on_begin(std::string_view name, Attributes attributes) override {
+    if (open_.size() > kNodeDepthMax) refuse("it has too many levels");
+    Node node{name_of(name)};
+    for (size_t i = 0; i < attributes.size() && !has_refused(); i += 2) {
+      node.attributes.emplace_back(name_of(attributes[i]), attributes[i + 1]);
     }
-    self.open_.push_back(std::move(node));
+    open_.push_back(std::move(node));
   }
-  static void end(void* builder, const char*) {
-    std::vector<Node>& open = static_cast<NodeBuilder*>(builder)->open_;
-    open[open.size() - 2].children.push_back(std::move(open.back()));
-    open.pop_back();
+  void on_end() override {
+    open_[open_.size() - 2].children.push_back(std::move(open_.back()));
+    open_.pop_back();
   }
-  static void add_text(void* builder, const char* text, int size) {
-    std::vector<Node>& siblings = static_cast<NodeBuilder*>(builder)->open_.back().children;
+  void on_text(std::string_view text) override {
+    std::vector<Node>& siblings = open_.back().children;
     if (siblings.empty() || siblings.back().is_element()) siblings.emplace_back();
-    siblings.back().text.append(text, static_cast<size_t>(size));
-  }
-  // Only a DOCTYPE can declare entities, which blow up or name files.
-  static void refuse_doctype(void* builder, const char*, const char*, const char*, int) {
-    static_cast<NodeBuilder*>(builder)->refuse("it has a DOCTYPE");
-  }
-  void refuse(const char* why) {
-    refusal_ = why;
-    XML_StopParser(parser_.get(), XML_FALSE);
+    siblings.back().text += text;
   }
 
-  std::unique_ptr<XML_ParserStruct, void (*)(XML_Parser)> parser_{
-      XML_ParserCreateNS(nullptr, kAfterNamespace), XML_ParserFree};
   std::vector<Node> open_ = std::vector<Node>(1);
   size_t name_bytes_ = 0;
-  const char* refusal_ = nullptr;
 };
 
 }  // namespace

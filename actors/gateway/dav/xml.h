@@ -1,4 +1,4 @@
-// Reads the XML of WebDAV requests with Expat. Names have namespaces, and content may be mixed.
+// Reads the XML of WebDAV requests. Names have namespaces, and content may be mixed.
 #pragma once
 
 #include <string>

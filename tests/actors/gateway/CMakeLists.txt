@@ -9,6 +9,7 @@ dfs_test_suite(gateway
   http/http_test.cc
   http/proxies_test.cc
   http/ranges_test.cc
+  http/xml_reader_test.cc
   rest/json_test.cc
   rest/routes_test.cc
   s3/body_test.cc

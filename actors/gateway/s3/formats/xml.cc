@@ -1,65 +1,41 @@
 #include "actors/gateway/s3/formats/xml.h"
 
-#include <expat.h>
-
-#include <memory>
-
 #include "actors/gateway/http/http.h"
 #include "actors/gateway/http/text.h"
+#include "actors/gateway/http/xml_reader.h"
 #include "actors/gateway/s3/formats/errors.h"
 
 namespace dfs::gateway::s3 {
 
 namespace {
 
-class TreeBuilder {
+class TreeBuilder final : public XmlReader {
  public:
+  TreeBuilder() : XmlReader(Names::as_written) {}
+
   Result<Element> parse(std::string_view text) {
-    DFS_ASSERT(parser_ != nullptr);
-    XML_SetUserData(parser_.get(), this);
-    XML_SetElementHandler(parser_.get(), begin, end);
-    XML_SetCharacterDataHandler(parser_.get(), add_text);
-    XML_SetStartDoctypeDeclHandler(parser_.get(), refuse_doctype);
-    if (XML_Parse(parser_.get(), text.data(), static_cast<int>(text.size()), 1) == XML_STATUS_OK) {
-      return std::move(open_.front().children.front());
-    }
-    return malformed_xml(refusal_ ? refusal_ : XML_ErrorString(XML_GetErrorCode(parser_.get())));
+    if (const char* const why = read(text)) return malformed_xml(why);
+    return std::move(open_.front().children.front());
   }
 
  private:
-  static void begin(void* builder, const char* full_name, const char** attributes) {
-    auto& self = *static_cast<TreeBuilder*>(builder);
-    const std::string_view name = full_name;
-    if (self.open_.size() > kXmlDepthMax || ++self.elements_ > kXmlElementsMax) {
-      self.refuse("it has too many elements or levels");
+  void on_begin(std::string_view name, Attributes attributes) override {
+    if (open_.size() > kXmlDepthMax || ++elements_ > kXmlElementsMax) {
+      refuse("it has too many elements or levels");
     }
-    self.open_.push_back({std::string(name.substr(name.find(':') + 1))});
-    for (const char** each = attributes; *each != nullptr; each += 2) {
-      if (!is_among(*each, "xmlns xmlns:*")) self.open_.back().has_attributes = true;
+    open_.push_back({std::string(name.substr(name.find(':') + 1))});
+    for (size_t i = 0; i < attributes.size(); i += 2) {
+      if (!is_among(attributes[i], "xmlns xmlns:*")) open_.back().has_attributes = true;
     }
   }
-  static void end(void* builder, const char*) {
-    std::vector<Element>& open = static_cast<TreeBuilder*>(builder)->open_;
-    open[open.size() - 2].children.push_back(std::move(open.back()));
-    open.pop_back();
+  void on_end() override {
+    open_[open_.size() - 2].children.push_back(std::move(open_.back()));
+    open_.pop_back();
   }
-  static void add_text(void* builder, const char* text, int size) {
-    static_cast<TreeBuilder*>(builder)->open_.back().text.append(text, size);
-  }
-  // Only a DOCTYPE can declare entities, which blow up or name files.
-  static void refuse_doctype(void* builder, const char*, const char*, const char*, int) {
-    static_cast<TreeBuilder*>(builder)->refuse("it has a DOCTYPE");
-  }
-  void refuse(const char* why) {
-    refusal_ = why;
-    XML_StopParser(parser_.get(), XML_FALSE);
-  }
+  void on_text(std::string_view text) override { open_.back().text += text; }
 
-  std::unique_ptr<XML_ParserStruct, void (*)(XML_Parser)> parser_{XML_ParserCreate(nullptr),
-                                                                  XML_ParserFree};
   std::vector<Element> open_ = std::vector<Element>(1);
   size_t elements_ = 0;
-  const char* refusal_ = nullptr;
 };
 
 }  // namespace

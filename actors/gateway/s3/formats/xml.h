@@ -1,4 +1,4 @@
-// Reads the XML of requests with Expat, and writes that of answers.
+// Reads the XML of requests, and writes that of answers.
 #pragma once
 
 #include <string>
