@@ -169,7 +169,7 @@ struct Calls::Patience {
   Instant end;
   Instant limit;  // of what `end` is put off to, while large messages move
   Backoff backoff{milliseconds(10), kElectionPause};
-  Duration silence = kAttempt;  // that a broker is allowed
+  Backoff silence{kAttempt, kAttemptMax};  // that a broker is allowed
   size_t silences = 0;
   std::map<size_t, Instant> asked = {};  // brokers, and since when without a failure
   std::set<size_t> absent = {};          // brokers whose connection failed soon
@@ -232,7 +232,7 @@ bool Calls::is_silent(const Link& broker, uint64_t& moved, Patience& patience) {
   const Line line = bus_.line(broker);
   const uint64_t before = std::exchange(moved, line.sent + line.received);
   if (!line.is_busy() || moved == before) return true;
-  const Instant soon = bus_.now() + 2 * (patience.silence + line.delay());
+  const Instant soon = bus_.now() + 2 * (patience.silence.peek() + line.delay());
   patience.end = std::max(patience.end, std::min(soon, patience.limit));
   return bus_.now() >= patience.end;
 }
@@ -294,14 +294,14 @@ Task<Result<Envelope>> Calls::ask_envelope(Envelope envelope, Duration deadline,
     const Link broker = brokers[index % brokers.size()];
     uint64_t moved = 0;
     std::optional<Instant> again_at;  // set when this broker has said, or shown, that it cannot
-    Instant silent_at = bus_.now() + held + patience.silence + delay(broker);
+    Instant silent_at = bus_.now() + held + patience.silence.peek() + delay(broker);
     while (true) {
       std::optional<Attempts::Outcome> outcome =
           DFS_AWAIT(attempts.next(again_at.value_or(std::min(silent_at, patience.end))));
       if (!outcome) {
         if (again_at || is_silent(broker, moved, patience)) break;
         attempts.go_on_until(patience.end);
-        silent_at = bus_.now() + patience.silence + delay(broker);
+        silent_at = bus_.now() + patience.silence.peek() + delay(broker);
         continue;
       }
       const bool given_up = outcome->index != index && !outcome->reply;
@@ -314,7 +314,7 @@ Task<Result<Envelope>> Calls::ask_envelope(Envelope envelope, Duration deadline,
       patience.last = Error{Code::timeout, "no answer in time from " + broker};
       leave_broker(index);
       const bool all = ++patience.silences % brokers.size() == 0;
-      if (all) patience.silence = std::min(patience.silence * 2, kAttemptMax);
+      if (all) patience.silence.skip(1);
     }
     patience.end_attempt(refusal_before, begun, bus_.now());
     // One that is connected and silent may be at work on the answer.

@@ -2,6 +2,7 @@
 
 #include "actors/archive/pool.h"
 #include "actors/replica/log/log_record.h"
+#include "broker/backoff.h"
 
 namespace dfs::archive {
 
@@ -31,7 +32,7 @@ LogIndex Keeper::needs_log_after() const {
 
 Task<void> Keeper::run() {
   Bus& bus = duty_.tools.bus;
-  Duration pause = kRetryFirst;
+  Backoff backoff(kRetryFirst, kRetryLongest);
   bool told = false;
   while (true) {
     const Error error = DFS_AWAIT(keep()).error();
@@ -42,7 +43,7 @@ Task<void> Keeper::run() {
     failure_ = error.text;
     if (!fails_since_) {
       fails_since_ = bus.now();
-      pause = kRetryFirst;
+      backoff.reset();
       told = false;
     }
     // A node that has just joined or restarted refuses for a moment.
@@ -50,8 +51,8 @@ Task<void> Keeper::run() {
       bus.log(Level::warn, "archive not written", {{"node", node_.node()}, {"why", error.text}});
     }
     duty_.advanced();
+    const Duration pause = backoff.next();
     DFS_AWAIT(sleep(bus, error.code == Code::no_space ? kRetryWhenFull : pause));
-    pause = std::min(2 * pause, kRetryLongest);
   }
 }
 

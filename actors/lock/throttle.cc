@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/backoff.h"
+
 namespace dfs::lock {
 
 Duration Throttle::wait(const std::string& key, Instant now) {
@@ -25,8 +27,9 @@ void Throttle::attempt(const std::string& key, Instant now) {
   Entry& entry = found->second;
   entry.before = std::exchange(entry.last, now);
   if (++entry.attempts < kFree) return;
-  const uint32_t doublings = std::min<uint32_t>(entry.attempts - kFree, 20);
-  entry.next = now + std::min<Duration>(kFirstWait * (1u << doublings), wait_max_);
+  Backoff waits(kFirstWait, wait_max_);
+  waits.skip(std::min<uint32_t>(entry.attempts - kFree, 20));
+  entry.next = now + waits.next();
 }
 
 void Throttle::succeeded(const std::string& key) {

@@ -16,6 +16,7 @@
 #include <thread>
 
 #include "actors/mount/processes.h"
+#include "broker/backoff.h"
 #include "cli/mount/keeper_link.h"
 #include "cli/mount/kept_memory.h"
 #include "cli/parsing/exit_codes.h"
@@ -160,15 +161,15 @@ class Keeper {
         if (!is_ending_ && has_died()) return find_cause_of_death();
         if (!is_mounted_ || silence < kSilenceMin) continue;
         if (has_stopped(worker_)) return kill_worker({"the worker was stopped"});
-        if (silence < (has_served_ ? silence_max_ : kSilenceMax)) continue;
-        silence_max_ = std::min(2 * silence_max_, kSilenceMax);
+        if (silence < (has_served_ ? silence_max_.peek() : kSilenceMax)) continue;
+        silence_max_.skip(1);
         return kill_worker({"the worker was silent", !has_served_});
       }
       if (polled[1].revents != 0) {
         pass_on_signal();
       } else if (std::optional<Said> said = hear(socket_.get())) {
         silence = {};
-        if (steady_now() - begun > minutes(10)) silence_max_ = kSilenceMin;
+        if (steady_now() - begun > minutes(10)) silence_max_.reset();
         take(std::move(*said));
       } else {
         int status = 0;
@@ -252,7 +253,7 @@ class Keeper {
   pid_t worker_ = 0;
   std::vector<pid_t> dying_;
   std::deque<Instant> crashes_;
-  Duration silence_max_ = kSilenceMin;
+  Backoff silence_max_{kSilenceMin, kSilenceMax};
   bool is_mounted_ = false;
   bool has_served_ = false;  // the present worker
   bool is_told_to_end_ = false;

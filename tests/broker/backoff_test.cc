@@ -16,6 +16,18 @@ TEST_SUITE("broker") {
     CHECK(backoff.next() == 10ms);
   }
 
+  TEST_CASE("pauses can grow slowly, be skipped, and be raised") {
+    Backoff slow(16ms, 1s, 4);
+    for (const auto pause : {16ms, 20ms, 25ms}) CHECK(slow.next() == pause);
+    Backoff backoff(10ms, 500ms);
+    backoff.skip(2);
+    CHECK(backoff.peek() == 40ms);
+    CHECK(backoff.next_at_least(30ms) == 40ms);
+    CHECK(backoff.next_at_least(200ms) == 200ms);
+    CHECK(backoff.next() == 400ms);
+    CHECK(backoff.next_at_least(1s) == 500ms);
+  }
+
   TEST_CASE("pauses do not overflow") {
     Backoff backoff(1s, Duration::max());
     for (int i = 0; i < 100; ++i) CHECK(backoff.next() >= 1s);

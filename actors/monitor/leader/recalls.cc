@@ -11,8 +11,6 @@ namespace {
 constexpr Duration kRecall = std::chrono::milliseconds(kRecallMs);
 constexpr Duration kRecallTick = std::chrono::milliseconds(100);
 constexpr Duration kStoodStill = std::chrono::milliseconds(500);  // between two ticks
-constexpr Duration kFirstBlock = std::chrono::seconds(10);
-constexpr Duration kLongestBlock = std::chrono::minutes(10);
 // Longer than any pause of a client that repeats its request. So new leases cannot starve it.
 constexpr Duration kGrantPause = std::chrono::seconds(1);
 constexpr size_t kBlocksMax = 65'536;
@@ -66,7 +64,8 @@ void Recalls::block(const TreeLease& lease, bool reads_too) {
   Block& own = blocks_[lease.ino];
   if (now >= own.writes) {
     const bool repeats = own.length > Duration::zero() && now < own.writes + own.length;
-    own.length = repeats ? std::min(2 * own.length, kLongestBlock) : kFirstBlock;
+    if (!repeats) own.lengths.reset();
+    own.length = own.lengths.next();
   }
   const Instant until = now + std::max(own.length, kFirstBlock);
   const auto extend = [&](Block& block) {

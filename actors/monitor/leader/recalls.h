@@ -13,6 +13,7 @@
 #include "actors/monitor/leader/leadership.h"
 #include "actors/monitor/rows/lease_guard.h"
 #include "actors/monitor/tree/ways.h"
+#include "broker/backoff.h"
 #include "messages/doors/mounts.h"
 
 namespace dfs {
@@ -54,10 +55,13 @@ class Recalls {
     bool keeps_read = true;
     bool told = false;
   };
+  static constexpr Duration kFirstBlock = std::chrono::seconds(10);
+  static constexpr Duration kLongestBlock = std::chrono::minutes(10);
   struct Block {
     Instant reads = Instant::min();  // no lease before that
     Instant writes = Instant::min();
     Duration length{};  // of the last block that this inode has caused
+    Backoff lengths{kFirstBlock, kLongestBlock};
   };
   Mark* mark_of(const TreeLease& lease);
   void block(const TreeLease& lease, bool reads_too);

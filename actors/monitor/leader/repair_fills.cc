@@ -15,7 +15,6 @@ constexpr Duration kFillAnswer = seconds(3);
 constexpr uint32_t kFailuresMax = 3;
 constexpr Duration kAfterFailure = seconds(3);
 constexpr Duration kAfterNothing = seconds(30);  // it did what it could, and that does not count
-constexpr Duration kPauseMax = std::chrono::minutes(10);  // each pause is twice the one before
 
 // The holders of the own slot, then those of the others.
 std::vector<FillSource> all_sources(const FillGroup& request) {
@@ -291,11 +290,10 @@ void Repairs::park(const Key& key, Duration pause, const std::string& why) {
   const Epoch epoch = found->second.request.epoch;
   fills_.erase(found);
   Parked& parked = parked_[key];
-  if (parked.sources == sources && parked.epoch == epoch) {
-    pause = std::min(kPauseMax, std::max(pause, 2 * parked.pause));
-  }
+  if (parked.sources != sources || parked.epoch != epoch) parked.pauses.reset();
+  pause = parked.pauses.next_at_least(pause);
   const uint64_t blocks_bad = blocks_bad_of(sources);
-  parked = {world_.bus.now() + pause, pause, std::move(sources), epoch, blocks_bad, why};
+  parked = {world_.bus.now() + pause, parked.pauses, std::move(sources), epoch, blocks_bad, why};
 }
 
 // What one of the task's fills waits for, if one does.

@@ -17,6 +17,7 @@
 #include "actors/monitor/cluster/settings.h"
 #include "actors/monitor/rows/cluster_view.h"
 #include "actors/monitor/rows/commands.h"
+#include "broker/backoff.h"
 #include "broker/calls.h"
 #include "broker/task.h"
 #include "messages/repair.h"
@@ -75,7 +76,7 @@ class Repairs {
   // sources or the holders of its group change, or the sources have fewer damaged blocks.
   struct Parked {
     Instant until;
-    Duration pause{};
+    Backoff pauses{Duration::zero(), std::chrono::minutes(10)};  // the failure names the first one
     std::vector<NodeId> sources;
     Epoch epoch = 0;          // of the group
     uint64_t blocks_bad = 0;  // of the sources

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/mount/heads/own_changes.h"
+#include "broker/backoff.h"
 
 namespace dfs::mount {
 
@@ -12,15 +13,16 @@ constexpr uint32_t kFirstPageNames = 256;
 constexpr size_t kAdmittedMax = 32;  // users of one lease
 constexpr size_t kKeptAheadMax = 8 * kBytesAheadMax;
 constexpr size_t kFileOverhead = 1024;
-constexpr Duration kLoadPause = std::chrono::microseconds(200);
+// Each pause grows by a quarter, so the wait ends soon after the load.
+constexpr Backoff kLoadPauses(std::chrono::microseconds(200), Duration::max(), 4);
 
 }  // namespace
 
 // Programs with several threads often lack the same directory at once.
 Task<bool> Loader::load(Lack lack, Caller as) {
   if (loading_.contains(lack)) {
-    for (Duration pause = kLoadPause; loading_.contains(lack); pause += pause / 4) {
-      DFS_AWAIT(sleep(memory_.bus, pause));
+    for (Backoff backoff = kLoadPauses; loading_.contains(lack);) {
+      DFS_AWAIT(sleep(memory_.bus, backoff.next()));
     }
     co_return true;
   }
