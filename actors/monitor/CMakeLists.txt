@@ -65,6 +65,7 @@ dfs_library(dfs_monitor
   cluster/set_standing.cc
   cluster/set_task.cc
   cluster/shortage.cc
+  content/applier.cc
   content/commit_file.cc
   content/copy_file.cc
   content/declare_dead.cc
@@ -133,13 +134,13 @@ dfs_library(dfs_monitor
   sharing/list_shared.cc
   mounts/mount_sessions.cc
   mounts/nameless.cc
-  mounts/queue_small_objects.cc
   mounts/read_slices.cc
   mounts/streams.cc
   moves/move_objects.cc
   moves/move_orders.cc
   moves/move_queue.cc
   moves/move_walk.cc
+  packing/queue_small_objects.cc
   recovery/adopt_layouts.cc
   recovery/archiving.cc
   recovery/beginning.cc

@@ -25,7 +25,6 @@ Result<InodesChanged> change_inode(VersionedRows& rows, const ChangeInode& reque
 Result<InodesChanged> change_xattr(VersionedRows& rows, const ChangeXattr& request);
 Result<InodesChanged> finish_version(VersionedRows& rows, const FinishVersion& request);
 Result<CommitWritesReply> commit_writes(VersionedRows& rows, const CommitWrites& request);
-Result<Pruned> queue_small_objects(VersionedRows& rows, const QueueSmallObjects& request);
 Result<OpenMountReply> open_mount(VersionedRows& rows, const OpenMount& request);
 Result<MountChanged> close_mount(VersionedRows& rows, const CloseMount& request);
 Result<MountChanged> keep_file(VersionedRows& rows, const KeepFile& request);
@@ -58,10 +57,10 @@ Result<SliceList> read_slices(Rows& rows, const ClusterView& cluster, const Read
 Result<SmallFileList> read_small_files(Rows& rows, const ClusterView& cluster,
                                        const ReadSmallFiles& request, const Requester& who,
                                        const Unwrap& unwrap);
-class NewPack;
+class Applier;
 struct InBatch {
-  NewPack* pack = nullptr;  // it has the bytes of packed writes
-  bool is_part = false;     // as in QueuedChange
+  Applier* applier = nullptr;  // its pack has the bytes of packed writes
+  bool is_part = false;        // as in QueuedChange
 };
 Result<CommitWritesReply> commit_writes_of_batch(VersionedRows& rows, const CommitWrites& request,
                                                  InBatch batch);
