@@ -16,6 +16,7 @@
 #include <string>
 #include <vector>
 
+#include "messages/feature_levels.h"
 #include "messages/ids.h"
 #include "messages/message.h"
 
@@ -54,19 +55,6 @@ struct Member {
   Standing standing = Standing::voter;
   DFS_FIELDS(id, endpoint, broker, uuid, standing)
 };
-
-// What a version of the heads understands has a number, its feature level. An entry of a kind that
-// came with a level is written only when all heads have it.
-// 2: users and locks are in the monitors' log. 3: mounts, slices, hard links, S3 and shared
-// links. 4: open permits, cached names, nameless new files, whiteouts, and the mark of a put.
-// 5: the archive, and the commands that an operator needs after a loss.
-// 6: leases and batches of mounts. 7: the documents of buckets, and what follows from them.
-// 8: invitations, groups with names, log-ins by LDAP and OpenID Connect, the index of sharing.
-// 9: packs, and the joined changes of a gateway.
-// 10: erasure-coded pools, classes of disks, and moves between pools.
-// 11: jobs that keep all copies, the ages of keys, and restores that find what has moved.
-inline constexpr uint32_t kSafeJobsLevel = 11;
-inline constexpr uint32_t kFeatureLevel = 11;
 
 // A log entry: from here on the group has these members.
 struct ChangeMembers {

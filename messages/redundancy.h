@@ -6,11 +6,11 @@
 #include <string_view>
 #include <vector>
 
+#include "messages/feature_levels.h"
 #include "messages/message.h"
 
 namespace dfs {
 
-inline constexpr uint32_t kCodesLevel = 10;  // of the heads
 inline constexpr uint32_t kShardsLevel = 2;  // of a storage node that can keep shards
 inline constexpr uint32_t kDataShardsMin = 2;
 inline constexpr uint32_t kDataShardsMax = 10;

@@ -14,7 +14,7 @@ AccountPart::AccountPart(const AccountContext& context)
       stopping_(context.stopping) {}
 
 Result<void> AccountPart::check_people_level() const {
-  if (replica_.level() >= kPeopleLevel) return {};
+  if (replica_.level() >= kServersLevel) return {};
   return {Code::unsupported,
           "some heads run an earlier version, which cannot do that; upgrade all heads first"};
 }

@@ -95,7 +95,7 @@ Task<void> pass_outcome(Task<Result<void>> flow, std::function<void(Result<void>
 }  // namespace
 
 bool DirectoryFollower::may_follow() const {
-  return service_.serving() && !stopping_ && replica_.level() >= kPeopleLevel &&
+  return service_.serving() && !stopping_ && replica_.level() >= kServersLevel &&
          !(host_.is_recovering && host_.is_recovering());
 }
 

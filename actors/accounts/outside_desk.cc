@@ -107,8 +107,8 @@ void OutsideDesk::admit(const Envelope& origin, const Vouched& person, const cha
   log_gaps(bus_, *person);
   const Person normal = normal_person(*person, source, settings_.outside);
   Rows rows(table_);
-  Result<AdmitUser> admission = replica_.level() >= kPeopleLevel ? admission_of(rows, normal)
-                                                                 : admission_by_name(rows, normal);
+  Result<AdmitUser> admission = replica_.level() >= kServersLevel ? admission_of(rows, normal)
+                                                                  : admission_by_name(rows, normal);
   if (!admission) return service_.refuse(origin, admission.error());
   AdmitUser& command = *admission;
   const auto row = rows.get<UserRow>(keys::user(command.user));

@@ -11,7 +11,7 @@ namespace dfs {
 
 namespace {
 
-constexpr Duration kLookAgain = std::chrono::milliseconds(500);
+constexpr Duration kLookAtNodesAgain = std::chrono::milliseconds(500);
 constexpr size_t kBatchBytesMax = kBodyBytesMax / 2;  // of files in one request
 
 class Rebuild {
@@ -87,7 +87,7 @@ class Rebuild {
                                                  std::to_string(std::max(options_.nodes, 1u)) +
                                                  " are wanted; start the others"};
       }
-      DFS_AWAIT(sleep(bus_, kLookAgain));
+      DFS_AWAIT(sleep(bus_, kLookAtNodesAgain));
     }
   }
 

@@ -64,7 +64,7 @@ Outcome MonitorMachine::apply_for_lock(const Command& command, Batch& batch) {
   lock_.set_voters(cluster_.voters());
   Batch changes;
   Outcome outcome = lock_.apply(command, lock_rows_, changes);
-  if (cluster_.level() >= kPrincipalsLevel) {
+  if (cluster_.level() >= kServersLevel) {
     if (const Result<void> kept = keep_former_names(table_, changes, batch); !kept) {
       return {Type::Error, encode(ErrorReply::of(kept.error())), kept.error()};
     }
@@ -110,7 +110,7 @@ Outcome MonitorMachine::apply_change(const OperationRow* row, const Command& com
   events_.clear();
   if (row == nullptr) return not_understood(command);
   const bool is_guarded =
-      !leases_.empty() && (row->serve != nullptr || cluster_.level() >= kAllowancesLevel);
+      !leases_.empty() && (row->serve != nullptr || cluster_.level() >= kServersLevel);
   return is_guarded ? apply_guarded(*row, command, table, batch)
                     : apply_row(*row, command, table, batch);
 }

@@ -302,7 +302,7 @@ constexpr OperationRow kRows[] = {
     question<ListFormer, &ArchiveRequests::former_files>(Access::admins, kSparesLeases),
     question<DescribeObjects, &ArchiveRequests::object_facts>(Access::admins, kSparesLeases),
     change<ImportGroups, import_groups>(Access::admins, kWhileRebuilding),
-    change<AdoptLayouts, adopt_layouts, kSafeJobsLevel>(Access::admins, kWhileRebuilding),
+    change<AdoptLayouts, adopt_layouts, kServersLevel>(Access::admins, kWhileRebuilding),
     change<ImportFiles, import_files>(Access::admins, kWhileRebuilding),
     change<OpenPack>(Access::admins, kWhileRebuilding),
     change<ImportPack, import_pack, kPacksLevel>(Access::admins, kWhileRebuilding),

@@ -18,11 +18,10 @@
 
 #include "messages/doors/bucket_rules.h"
 #include "messages/doors/slices.h"
+#include "messages/feature_levels.h"
 
 namespace dfs {
 
-// From this level on, tags and grants end with their content, whichever door wrote it.
-inline constexpr uint32_t kLabelsLevel = 11;
 inline constexpr size_t kKeyNameBytesMax = 1024;  // of a new key
 inline constexpr uint32_t kPartsMax = 10'000;
 inline constexpr size_t kUploadsMax = 10'000;  // unfinished, in one bucket

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "messages/feature_levels.h"
 #include "messages/namespace.h"
 
 namespace dfs {
@@ -15,8 +16,6 @@ namespace dfs {
 using MountId = uint64_t;  // a session of a mount (mounts.h); 0: none
 
 inline constexpr uint32_t kLeasesLevel = 6;
-// Allowances, the claims of callers, and leases that stop the leader's own commands.
-inline constexpr uint32_t kAllowancesLevel = 11;
 inline constexpr size_t kAllowanceOwnersMax = 32;
 inline constexpr size_t kMountLeasesMax = 256;
 inline constexpr size_t kClusterLeasesMax = 65'536;

@@ -9,11 +9,11 @@
 #include <string_view>
 #include <vector>
 
+#include "messages/feature_levels.h"
 #include "messages/message.h"
 
 namespace dfs {
 
-inline constexpr uint32_t kPrincipalsLevel = 11;
 inline constexpr size_t kKeptNamesMax = 1000;
 inline constexpr std::string_view kUserNameVariable = "${aws:username}";
 

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "messages/doors/packs.h"
+#include "messages/feature_levels.h"
 #include "messages/secure_random.h"
 
 namespace dfs {
@@ -48,7 +49,7 @@ uint64_t proof_of_member(std::string_view secret, ObjectId member);
 
 // The data port may be plain. So in a cluster with keys, the key of a pack passes it only wrapped:
 // with the key of an encrypted pool, or else with the transit key, which heads and nodes have.
-inline constexpr uint32_t kTransitLevel = 11;
+// That needs kServersLevel.
 std::string transit_key_of(std::string_view secret);  // empty if `secret` is
 bool is_in_transit(const Blob& pack_key);
 Blob into_transit(const std::string& transit_key, ObjectId pack, const Blob& bare,

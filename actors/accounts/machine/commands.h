@@ -120,7 +120,7 @@ struct AdmitUser {
   int64_t renewed_ms = 0;  // for so long the session may go on
   std::string from;
   int64_t now_ms = 0;
-  // From kPeopleLevel on it has one element, which takes the place of subject, groups and role.
+  // From kServersLevel on it has one element, which takes the place of subject, groups and role.
   std::vector<Person> person = {};
   DFS_MESSAGE(AdmitUser, user, source, subject, groups, role, answer, session, lasts_ms, renewed_ms,
               from, now_ms, person)

@@ -6,6 +6,7 @@
 #include "actors/accounts/machine/commands.h"
 #include "actors/accounts/machine/rows.h"
 #include "actors/replica/perform.h"
+#include "messages/feature_levels.h"
 #include "messages/user_names.h"
 
 namespace dfs::lock {
@@ -16,9 +17,8 @@ inline constexpr int64_t kSessionMsMax = 30 * 24 * 3'600'000LL;
 
 // The feature level of named groups, outside users, and e-mail addresses as names.
 inline constexpr uint32_t kTeamsLevel = 8;
-// The feature level of ids and numbers from outside, of new names for users, and of imports. The
-// leader writes the fields that came with it only from then on.
-inline constexpr uint32_t kPeopleLevel = 11;
+// Ids and numbers from outside, new names for users and imports need kServersLevel. The leader
+// writes their fields only from then on.
 
 // Users (users_machine.cc).
 Result<Noted> found_users(PendingRows& rows, const FoundUsers& command);

@@ -15,7 +15,7 @@ void log_gaps(Bus& bus, const Person& person);
 
 // These fill in what a command says about the person. The errors are `denied`.
 Result<AdmitUser> admission_of(Rows& rows, Person person);
-// For heads below kPeopleLevel.
+// For heads below kServersLevel.
 Result<AdmitUser> admission_by_name(Rows& rows, const Person& person);
 
 // What the source says about this user, without a log-in.

@@ -11,7 +11,7 @@ namespace {
 
 constexpr size_t kAnswersKept = 8;
 
-// These three apply a command from below kPeopleLevel, which knows people and groups by name.
+// These three apply a command from below kServersLevel, which knows people and groups by name.
 
 // The user of that person; a new one at the first log-in.
 Result<UserRow> admitted_user(PendingRows& rows, const AdmitUser& command) {

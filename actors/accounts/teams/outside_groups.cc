@@ -11,7 +11,7 @@ bool has_id_of_kind(const UserGroupRow& group, const std::string& id) {
   return std::ranges::count(group.ids, kind_of_id(id), kind_of_id) > 0;
 }
 
-// A local group, or one from below kPeopleLevel, takes one group of each source.
+// A local group, or one from below kServersLevel, takes one group of each source.
 bool is_open_to(const UserGroupRow& group, const std::string& source) {
   const auto is_of_source = [&](const std::string& id) { return id.starts_with(source); };
   return !group.exclusive && std::ranges::none_of(group.ids, is_of_source);

@@ -26,7 +26,7 @@ bool fits_by_name(const std::string& name, const UserRow& user, const Person& pe
   if (user.awaited || person.names.empty()) {
     return name == person.name || std::ranges::count(person.names, name) > 0;
   }
-  // The user is from below kPeopleLevel. An entry that is younger than the last log-in is not the
+  // The user is from below kServersLevel. An entry that is younger than the last log-in is not the
   // one that logged in. Nor is one that comes after the name was missing.
   return name == person.names.front() && person.made_ms <= user.login_ms &&
          (!user.left || person.subject.empty());

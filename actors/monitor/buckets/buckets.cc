@@ -122,7 +122,7 @@ Result<void> set_documents(VersionedRows& rows, const ChangeBucket& request) {
   for (const auto& [name, text] : request.documents) {
     if (name == document::kNotification) DFS_CHECK(keep_former_rules(rows, bucket.path));
     if (name == document::kLifecycle) {
-      bucket.rules_belong = !text.empty() && rows.level() >= kSafeJobsLevel;
+      bucket.rules_belong = !text.empty() && rows.level() >= kServersLevel;
     }
     bucket.documents[name] = text;
     names += (names.empty() ? "" : " ") + name;
@@ -232,7 +232,7 @@ Result<BucketView> get_bucket(Rows& rows, const GetBucket& request, const Reques
                     sees_all ? bucket.documents : BucketDocuments(),
                     publicity_of(bucket.documents),
                     std::move(pool),
-                    heads && heads->level >= kPrincipalsLevel};
+                    heads && heads->level >= kServersLevel};
 }
 
 }  // namespace dfs

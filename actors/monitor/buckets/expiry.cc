@@ -292,7 +292,7 @@ Result<std::vector<ExpireKey>> ExpiryPass::read_page(Rows& rows, const Lifecycle
   }
   DFS_VALUE(KeyList page, list_keys(rows, next_, superuser()));
   DFS_VALUE(const auto heads, rows.get<HeadsRow>(keys::heads()));
-  const bool notes_dates = heads && heads->level >= kSafeJobsLevel;
+  const bool notes_dates = heads && heads->level >= kServersLevel;
   const Judge judge(rows, bucket, owner, lifecycle, clock, notes_dates,
                     finds_cold_ ? &cold_ : nullptr);
   const bool uploads = next_.listed == Listed::uploads;
@@ -310,7 +310,7 @@ Result<std::vector<ExpireKey>> ExpiryPass::read_page(Rows& rows, const Lifecycle
 
 Result<KeyChanged> expire_key(VersionedRows& rows, const ExpireKey& command) {
   const KeyChanged nothing{{}, false, rows.receipt()};
-  const bool checks_all = rows.level() >= kSafeJobsLevel;
+  const bool checks_all = rows.level() >= kServersLevel;
   const Result<Bucket> bucket = find_bucket(rows, command.bucket, superuser());
   if (checks_all && bucket.code() == Code::not_found) return nothing;
   if (!bucket) return bucket.error();

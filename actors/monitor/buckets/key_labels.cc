@@ -27,7 +27,7 @@ uint32_t sum_of_label(const Metadata& metadata, const char* name) {
 }  // namespace
 
 Result<void> attach_labels(VersionedRows& rows, const Found& file, const Metadata& metadata) {
-  if (rows.level() < kLabelsLevel || file.inode.type != FileType::file) return {};
+  if (rows.level() < kServersLevel || file.inode.type != FileType::file) return {};
   DFS_VALUE(Metadata stored, metadata_of(rows, file.ino));
   const Metadata before = stored;
   stored.erase(kLabeledMetadata);
@@ -48,7 +48,7 @@ Result<Metadata> metadata_of_key(Rows& rows, const Found& file) {
   DFS_VALUE(Metadata metadata, metadata_of(rows, file.ino));
   if (!metadata.contains(kLabeledMetadata)) return metadata;
   DFS_VALUE(const auto heads, rows.get<HeadsRow>(keys::heads()));
-  if (!heads || heads->level < kLabelsLevel) return metadata;
+  if (!heads || heads->level < kServersLevel) return metadata;
   const Result<LabeledContent> labeled = decode<LabeledContent>(metadata[kLabeledMetadata]);
   metadata.erase(kLabeledMetadata);
   if (!labeled) return metadata;

@@ -219,7 +219,7 @@ bool KeyVersions::has_undated() const {
 
 // From now on the version stays a former one, even if its file comes back.
 void KeyVersions::date_former(VersionedRows& rows, Reasons& reasons) const {
-  if (!has_undated() || rows.level() < kSafeJobsLevel) return count_former(rows, reasons);
+  if (!has_undated() || rows.level() < kServersLevel) return count_former(rows, reasons);
   KeyVersion former = *overtaken_;
   former.replaced_ms = overtaken_ms_ != 0 ? overtaken_ms_ : rows.time_ms();
   record(rows, reasons, former);
@@ -254,7 +254,7 @@ Result<KeyEntry> KeyVersions::add(VersionedRows& rows, Reasons& reasons, KeyVers
     // Lifecycle rules count from this time, so it must not lie before the removal.
     const bool is_undated = !former.file && !former.recorded;
     if (is_undated && rows.level() >= kBucketRulesLevel) former.made_ms = rows.time_ms();
-    if (rows.level() >= kSafeJobsLevel) former.replaced_ms = rows.time_ms();
+    if (rows.level() >= kServersLevel) former.replaced_ms = rows.time_ms();
     record(rows, reasons, former);
   }
   if (suspended) {

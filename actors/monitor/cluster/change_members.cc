@@ -54,7 +54,7 @@ Result<Done> change_members(VersionedRows& rows, const ChangeMembers& request) {
   const uint32_t former_level = before->value_or(HeadsRow()).level;
   const auto reaches = [&](uint32_t level) { return heads.level >= level && former_level < level; };
   if (reaches(kSharingLevel)) DFS_CHECK(begin_sharing_index(rows));
-  if (reaches(kPrincipalsLevel)) DFS_CHECK(bind_stored_policies(rows));
+  if (reaches(kServersLevel)) DFS_CHECK(bind_stored_policies(rows));
   rows.put(keys::heads(), std::move(heads));
   // The founder is a head before there is a cluster.
   auto cluster = rows.get<ClusterRow>(keys::cluster());

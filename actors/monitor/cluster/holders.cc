@@ -100,14 +100,14 @@ Result<void> may_give_up(GroupId id, const GroupRow& before, const GroupRow& aft
   return {};
 }
 
-Result<bool> finish_move(VersionedRows& rows, GroupId id, GroupRow& group, Epoch& map_epoch) {
+Result<bool> finish_group_move(VersionedRows& rows, GroupId id, GroupRow& group, Epoch& map_epoch) {
   if (group.leaving.empty()) return false;
   DFS_VALUE(const PoolRow pool, pool_of(rows, group.pool));
-  return finish_move(rows, id, group, map_epoch, pool.redundancy().group_members());
+  return finish_group_move(rows, id, group, map_epoch, pool.redundancy().group_members());
 }
 
-Result<bool> finish_move(VersionedRows& rows, GroupId id, GroupRow& group, Epoch& map_epoch,
-                         uint32_t replicas) {
+Result<bool> finish_group_move(VersionedRows& rows, GroupId id, GroupRow& group, Epoch& map_epoch,
+                               uint32_t replicas) {
   const bool filled = complete_ones(group, group.members) == group.members.size();
   if (group.leaving.empty() || !filled) return false;
   GroupRow after = group;

@@ -36,9 +36,9 @@ Result<void> may_give_up(GroupId id, const GroupRow& before, const GroupRow& aft
 
 // Drops the leaving holders when all members are complete and may_replace() agrees. Says whether it
 // did; then `map_epoch` is the epoch of the map that this made (0 before: it is grown here).
-Result<bool> finish_move(VersionedRows& rows, GroupId id, GroupRow& group, Epoch& map_epoch);
-Result<bool> finish_move(VersionedRows& rows, GroupId id, GroupRow& group, Epoch& map_epoch,
-                         uint32_t replicas);
+Result<bool> finish_group_move(VersionedRows& rows, GroupId id, GroupRow& group, Epoch& map_epoch);
+Result<bool> finish_group_move(VersionedRows& rows, GroupId id, GroupRow& group, Epoch& map_epoch,
+                               uint32_t replicas);
 
 // The row of a pool by its number.
 Result<PoolRow> pool_of(Rows& rows, PoolId id);

@@ -66,7 +66,7 @@ Result<Done> move_groups(VersionedRows& rows, const MoveGroups& request) {
     move_to(group, move.members, rows.index());
     group.epoch = epoch;
     // A move back to nodes that lack nothing is over at once.
-    auto finished = finish_move(rows, move.group, group, epoch);
+    auto finished = finish_group_move(rows, move.group, group, epoch);
     if (!finished) return finished.error();
     rows.put(keys::group(move.group), std::move(group));
     ++changed;

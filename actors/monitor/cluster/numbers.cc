@@ -7,7 +7,7 @@ namespace dfs {
 namespace {
 
 uint32_t first_of_incarnation(const VersionedRows& rows, const ClusterView& cluster) {
-  if (rows.level() < kSafeJobsLevel) return 0;
+  if (rows.level() < kServersLevel) return 0;
   return static_cast<uint32_t>(cluster.incarnation()) * kNumbersPerIncarnation;
 }
 

@@ -55,7 +55,7 @@ Result<Done> set_filled(VersionedRows& rows, const SetFilled& request) {
                                       {"node", std::to_string(filled.node)},
                                       {"blocks", std::to_string(filled.unreadable)}});
     }
-    auto finished = finish_move(rows, filled.group, group, epoch);
+    auto finished = finish_group_move(rows, filled.group, group, epoch);
     if (!finished) return finished.error();
     rows.put(keys::group(filled.group), std::move(group));
   }

@@ -55,7 +55,7 @@ Result<void> take_back(VersionedRows& rows, NodeId node, Epoch epoch) {
     if (change.empty()) continue;
     move_to(group, members, rows.index());
     group.epoch = epoch;
-    auto finished = finish_move(rows, id, group, epoch);
+    auto finished = finish_group_move(rows, id, group, epoch);
     if (!finished) return finished.error();
     rows.put(keys::group(id), std::move(group));
   }

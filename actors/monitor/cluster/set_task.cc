@@ -110,7 +110,7 @@ Result<void> check(VersionedRows& rows, const ControlTask& request, bool active)
     if (start) return no_such_action(request.id, "pause, resume, abort, limit");
     return {};
   }
-  const JobKind* const kind = rows.level() >= kSafeJobsLevel ? job::named(request.id) : nullptr;
+  const JobKind* const kind = rows.level() >= kServersLevel ? job::named(request.id) : nullptr;
   if (kind != nullptr) {
     const bool limit = request.action == TaskAction::limit;
     if (!start && !abort && (!limit || kind->moves_bytes)) return {};
@@ -128,7 +128,7 @@ Result<void> check(VersionedRows& rows, const ControlTask& request, bool active)
         "no task " + request.id +
             " is controlled here; those that are: repair, "
             "rebalance, repack, move, drain/N" +
-            (rows.level() >= kSafeJobsLevel ? ", and the jobs that dfsctl tasks lists" : ""),
+            (rows.level() >= kServersLevel ? ", and the jobs that dfsctl tasks lists" : ""),
         {{"task", request.id}}};
   }
   auto row = rows.get<NodeRow>(keys::node(node));

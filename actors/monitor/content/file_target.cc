@@ -135,7 +135,7 @@ Result<void> set_metadata(VersionedRows& rows, Ino ino, const Metadata& metadata
 
 Result<void> drop_etag(VersionedRows& rows, Ino ino, InodeRow& file) {
   if (!std::exchange(file.etag, {}).empty()) return set_metadata(rows, ino, {});
-  if (rows.level() < kLabelsLevel) return {};
+  if (rows.level() < kServersLevel) return {};
   DFS_VALUE(auto row, rows.get<XattrRow>(keys::xattrs(ino)));
   const auto is_label = [](const Xattr& xattr) {
     if (!xattr.name.starts_with(kMetadataPrefix)) return false;

@@ -69,7 +69,7 @@ Result<void> mark_former_pack(VersionedRows& rows, ObjectId id) {
 // such packs, so that `history forget` finds them.
 Result<void> remember_pack(VersionedRows& rows, ObjectRow& row) {
   constexpr size_t kFormerPacksMax = 4;
-  if (rows.level() < kSafeJobsLevel) return {};
+  if (rows.level() < kServersLevel) return {};
   row.former_packs.push_back(row.pack);
   if (row.former_packs.size() <= kFormerPacksMax) return {};
   const ObjectId oldest = row.former_packs.front();
@@ -128,7 +128,7 @@ Result<void> count_waiting(VersionedRows& rows, const ObjectRow& row, bool arriv
   };
   change(packing.state.waiting, 1);
   change(packing.state.waiting_bytes, row.size);
-  if (rows.level() >= kSafeJobsLevel) {
+  if (rows.level() >= kServersLevel) {
     std::vector<PoolBacklog>& all = packing.backlogs;
     const auto own = std::ranges::find(all, row.pool, &PoolBacklog::pool);
     change(own != all.end() ? own->bytes : all.emplace_back(PoolBacklog{row.pool}).bytes, row.size);

@@ -23,7 +23,7 @@ uint32_t copies_to_replace(const ClusterView& cluster, const PoolView& pool, Rep
 }
 
 Result<CommitFile> with_all_copies(VersionedRows& rows, CommitFile upload, Replacement kind) {
-  if (rows.level() < kSafeJobsLevel || upload.layout.invalid() != nullptr) return upload;
+  if (rows.level() < kServersLevel || upload.layout.invalid() != nullptr) return upload;
   DFS_VALUE(const auto group, rows.get<GroupRow>(keys::group(upload.layout.group_of(0))));
   if (!group) return upload;  // the commit says that
   DFS_VALUE(const PoolRow pool, pool_of(rows, group->pool));

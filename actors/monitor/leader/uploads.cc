@@ -26,7 +26,7 @@ constexpr uint64_t kBandsPlanned = 16;     // the route of a band is long
 // The writer shows this to the nodes in place of the bare key, as it does in an encrypted pool.
 Blob key_for_transit(const Leadership& head, const PlanFile& request, ObjectId pack) {
   const std::string transit_key = head.settings.transit_key();
-  if (transit_key.empty() || request.key.bytes.empty() || head.replica.level() < kTransitLevel) {
+  if (transit_key.empty() || request.key.bytes.empty() || head.replica.level() < kServersLevel) {
     return {};
   }
   return into_transit(transit_key, pack, request.key, head.settings.random_bytes);

@@ -131,7 +131,7 @@ Result<void> act_for(VersionedRows& rows, const Caller& caller) {
   std::optional<Caller> former;  // as heads of that level read it
   if (!rows.knows_open_files()) {
     former = {caller.named, caller.uid, caller.gid, caller.groups};
-  } else if (rows.level() < kAllowancesLevel) {
+  } else if (rows.level() < kServersLevel) {
     former = caller;
     former->claims.clear();
     former->claims_way = false;

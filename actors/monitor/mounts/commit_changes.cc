@@ -47,7 +47,7 @@ class BatchRun {
   }
 
   bool is_part(const QueuedChange& change) const {
-    return change.is_part && rows_.level() >= kAllowancesLevel;
+    return change.is_part && rows_.level() >= kServersLevel;
   }
 
  private:
@@ -125,7 +125,7 @@ class BatchRun {
   // Late attributes must not undo what another client has done since the end of the lease. The
   // operation itself checks those that tell what they have seen.
   Result<void> check_unchanged(Ino ino, const ChangeInode& request, const QueuedChange& change) {
-    if (!is_late_ || (!request.seen.empty() && rows_.level() >= kAllowancesLevel)) return {};
+    if (!is_late_ || (!request.seen.empty() && rows_.level() >= kServersLevel)) return {};
     DFS_VALUE(const auto stored, Rows(rows_.table()).get<InodeRow>(keys::inode(ino)));
     if (!stored || stored->since <= change.victim_version) return {};
     return changed_meanwhile("inode " + std::to_string(ino));
@@ -201,7 +201,7 @@ Result<void> apply_all(VersionedRows& rows, const CommitChanges& request, Stream
   };
   DFS_CHECK(applier.run(request.changes.size(), apply));
   stream.applied = request.number;
-  if (rows.level() >= kAllowancesLevel) stream.last = request.last;
+  if (rows.level() >= kServersLevel) stream.last = request.last;
   if (request.holder.mount != 0) stream.mount = request.holder.mount;
   return {};
 }

@@ -102,7 +102,7 @@ class ContentEdit {
     if (!owns(who, inode_)) drop_set_id(inode_, who);
     // The kernel of a mount for all users may not know yet that the file has these bits.
     const bool is_stranger = request_.as.named && who.uid != kAdminUid && who.uid != inode_.uid;
-    if (is_stranger && request_.edit != Edit::rewrite && rows_.level() >= kAllowancesLevel) {
+    if (is_stranger && request_.edit != Edit::rewrite && rows_.level() >= kServersLevel) {
       constexpr uint32_t kGroupExecutes = 010;
       inode_.mode &= ~(kSetUid | ((inode_.mode & kGroupExecutes) != 0 ? kSetGid : 0));
     }

@@ -174,7 +174,7 @@ bool only_drops_set_id(uint32_t mode, const InodeRow& inode) {
 // A change that a mount has held back must not undo the work of another client.
 Result<void> check_not_overtaken(VersionedRows& rows, const ChangeInode& request,
                                  const Located& found) {
-  if (request.seen.empty() || rows.level() < kAllowancesLevel) return {};
+  if (request.seen.empty() || rows.level() < kServersLevel) return {};
   const SeenAttributes& seen = request.seen.front();
   const InodeInfo now = info_of(found.ino, found.inode);
   const bool has_rights = seen.mode == now.mode && seen.uid == now.uid && seen.gid == now.gid &&

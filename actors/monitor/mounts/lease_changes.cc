@@ -68,7 +68,7 @@ Result<std::vector<WayRights>> rights_on_way(VersionedRows& rows,
                                              const std::vector<CachedName>& way) {
   std::vector<WayRights> all;
   const Requester& who = rows.requester();
-  if (rows.level() < kAllowancesLevel || !who.admin) return all;
+  if (rows.level() < kServersLevel || !who.admin) return all;
   for (auto step = way.begin(); step != way.end(); ++step) {
     if (!is_within(path_of_way({way.begin(), step}), who.below)) continue;
     DFS_VALUE(InodeRow inode, rows.require<InodeRow>(keys::inode(step->directory)));
@@ -96,7 +96,7 @@ Result<LeaseGrant> grant(VersionedRows& rows, const LeaseHolder& holder, LeaseKi
     row.quotas = held->quotas;
   }
   LeaseGrant granted{{ino, row.kind, row.since, row.stamp}, row.way};
-  if (owner != nullptr && kind == LeaseKind::write && rows.level() >= kAllowancesLevel) {
+  if (owner != nullptr && kind == LeaseKind::write && rows.level() >= kServersLevel) {
     DFS_VALUE(granted.allowance.emplace_back(), allow_queue(rows, holder.mount, ino, *owner, row));
   }
   DFS_VALUE(granted.rights, rights_on_way(rows, row.way));
@@ -115,7 +115,7 @@ Result<LeaseGrant> grant_new(VersionedRows& rows, const MakeInode& request, Ino 
   }
   Result<LeaseGrant> granted =
       grant(rows, request.as.holder, request.lease, directory, way, &rows.requester().uid);
-  if (granted.code() != Code::conflict || rows.level() < kAllowancesLevel) return granted;
+  if (granted.code() != Code::conflict || rows.level() < kServersLevel) return granted;
   return grant(rows, request.as.holder, LeaseKind::read, directory, std::move(way), nullptr);
 }
 

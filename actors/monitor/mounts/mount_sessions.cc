@@ -59,7 +59,7 @@ Result<bool> reaches_as_far(Rows& rows, const Requester& who, const std::string&
   if (who.below == below) return true;
   if (mounted.empty() || !is_within(mounted, who.below)) return false;
   DFS_VALUE(const auto heads, rows.get<HeadsRow>(keys::heads()));
-  return heads && heads->level >= kAllowancesLevel;
+  return heads && heads->level >= kServersLevel;
 }
 
 Result<MountRow> session_of(Rows& rows, MountId mount, const Requester& who) {

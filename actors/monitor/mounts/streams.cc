@@ -54,7 +54,7 @@ Result<StreamRow> begin_stream(VersionedRows& rows, MountId mount) {
   DFS_VALUE(const StreamsLeft streams, forget_old_streams(rows));
   if (streams.all < kStreamsMax && (who.admin || streams.of_requester < kUserStreamsMax)) {
     StreamRow stream{who.user, who.below, mount};
-    if (rows.level() >= kAllowancesLevel) stream.path = session.path;
+    if (rows.level() >= kServersLevel) stream.path = session.path;
     return stream;
   }
   return Error{Code::too_large,

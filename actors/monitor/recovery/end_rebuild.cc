@@ -11,7 +11,7 @@ namespace {
 
 // The restore has passed over the blocks of these objects, so the nodes must still free them.
 Result<void> keep_settled(VersionedRows& rows, const ContentRow& counts) {
-  if (rows.level() < kSafeJobsLevel || counts.settled <= counts.unknown_below) return {};
+  if (rows.level() < kServersLevel || counts.settled <= counts.unknown_below) return {};
   DFS_VALUE(const auto found, rows.get<SettledBeforeRow>(keys::kSettledBefore));
   SettledBeforeRow row = found.value_or(SettledBeforeRow());
   row.ranges.push_back({counts.unknown_below, counts.settled - counts.unknown_below});

@@ -39,7 +39,7 @@ Result<void> FoundPools::begin() {
 // The number of a group says how many there must have been. All are of the default pool, until
 // another one claims them.
 Result<void> FoundPools::prepare_default_pool() {
-  const bool has_gaps = rows_.level() >= kSafeJobsLevel;
+  const bool has_gaps = rows_.level() >= kServersLevel;
   DFS_VALUE(PoolRow pool, rows_.require<PoolRow>(keys::pool(kDefaultPool)));
   const PoolRow before = pool;
   for (const FoundGroup& found : request_.groups) {
@@ -61,7 +61,7 @@ Result<void> FoundPools::prepare_default_pool() {
 
 Result<PoolRow> FoundPools::place(const FoundGroup& asked) {
   FoundGroup found = asked;
-  if (rows_.level() < kSafeJobsLevel) found.pool = {};
+  if (rows_.level() < kServersLevel) found.pool = {};
   const std::string name = pool_name_of(found);
   DFS_VALUE(const auto own, rows_.get<GroupRow>(keys::group(found.group)));
   if (own && (restores_ || own->used || name == kDefaultPool)) {
@@ -95,7 +95,7 @@ Result<void> FoundPools::check_band_is_free(const FoundGroup& found) {
     const GroupId id = found.group - found.slot + slot;
     DFS_VALUE(const auto row, rows_.get<GroupRow>(keys::group(id)));
     if (row && (restores_ || row->used)) return group_refused(id, " has two shapes");
-    if (!row && rows_.level() < kSafeJobsLevel) return group_refused(id, " does not exist");
+    if (!row && rows_.level() < kServersLevel) return group_refused(id, " does not exist");
     lacking += row ? 0 : 1;
   }
   if (groups_ + lacking <= kBatchMax) return {};

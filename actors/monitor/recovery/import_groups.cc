@@ -82,7 +82,7 @@ Result<ImportGroupsReply> import_groups(VersionedRows& rows, const ImportGroups&
   for (const FoundGroup& found : request.groups) {
     DFS_CHECK(check_nodes(rows, found));
     const Result<PoolRow> pool = pools.place(found);
-    if (pool.code() == Code::invalid && rows.level() >= kSafeJobsLevel) {
+    if (pool.code() == Code::invalid && rows.level() >= kServersLevel) {
       reply.refused.push_back(found.group);
       continue;
     }
@@ -90,13 +90,13 @@ Result<ImportGroupsReply> import_groups(VersionedRows& rows, const ImportGroups&
     DFS_VALUE(const GroupRow before, rows.require<GroupRow>(keys::group(found.group)));
     const uint32_t members = pool->redundancy().group_members();
     // A group that the restored table lacked has no holders yet, as in a rebuild.
-    const bool is_known = restores && (!holders(before).empty() || rows.level() < kSafeJobsLevel);
+    const bool is_known = restores && (!holders(before).empty() || rows.level() < kServersLevel);
     GroupRow group = is_known ? with_found_blocks(before, found, members, rows.index())
                               : with_holders(before, found, members, rows.index());
     group.epoch = epoch;
     group.fenced = epoch;  // who wrote before the heads were lost wrote for others
     // Members that hold everything need nobody to be kept beside them.
-    auto finished = finish_move(rows, found.group, group, epoch, members);
+    auto finished = finish_group_move(rows, found.group, group, epoch, members);
     if (!finished) return finished.error();
     rows.put(keys::group(found.group), std::move(group));
     if (!before.used || holders(before).size() < std::min<size_t>(found.holders.size(), 1)) {

@@ -35,7 +35,7 @@ Result<void> keep_encrypted(VersionedRows& rows, ObjectId id) {
 // The packer has copied this member into the found pack, and its former pack is gone. False if the
 // object is no such member.
 Result<bool> adopt_member(VersionedRows& rows, NewPack& pack, const ImportPack& request, size_t i) {
-  if (i >= request.adopted.size() || rows.level() < kSafeJobsLevel) return false;
+  if (i >= request.adopted.size() || rows.level() < kServersLevel) return false;
   const ObjectId id = request.adopted[i];
   const FileRange& place = request.members[i];
   if (!is_small_object(id)) return false;

@@ -71,7 +71,7 @@ Result<Done> raise_incarnation(VersionedRows& rows, const RaiseIncarnation& requ
 }
 
 Result<NoteMissingReply> note_missing(VersionedRows& rows, const NoteMissing& request) {
-  if (rows.level() < kSafeJobsLevel) {
+  if (rows.level() < kServersLevel) {
     rows.put(keys::kMissing, StoredMissingRow::of(request.files));
   } else {
     rows.put(keys::kMissing, MissingRow{request.files});

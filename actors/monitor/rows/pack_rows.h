@@ -34,7 +34,7 @@ struct PackingRow {
   Ino next_ino = 0;  // UINT64_MAX: all files are done
   uint64_t next_offset = 0;
   ObjectId next_object = 0;
-  // The waiting bytes by pool. It lacks those that were queued below kSafeJobsLevel.
+  // The waiting bytes by pool. It lacks those that were queued below kServersLevel.
   std::vector<PoolBacklog> backlogs = {};
   DFS_FIELDS(state, next_ino, next_offset, next_object, backlogs)
 

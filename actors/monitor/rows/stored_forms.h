@@ -32,7 +32,7 @@ struct StoredWaitingRow {
   DFS_FIELDS(entry)
 };
 
-// A MissingRow below kSafeJobsLevel.
+// A MissingRow below kServersLevel.
 struct StoredMissingRow {
   static constexpr bool kVersioned = false;
   struct MissingVersion {

@@ -21,7 +21,7 @@ bool has_bucket_name(const std::string& path) {
 // rename within its directory. Anywhere else, nobody could see its rules or remove them.
 Result<void> move_lifecycle(VersionedRows& rows, const std::string& from, const std::string& to,
                             BucketRow& row) {
-  if (rows.level() < kSafeJobsLevel || !row.documents.contains(document::kLifecycle)) return {};
+  if (rows.level() < kServersLevel || !row.documents.contains(document::kLifecycle)) return {};
   Rows before(rows.table());
   DFS_VALUE(const bool obeyed, obeys_lifecycle(before, from, row));
   row.rules_belong = obeyed && directory_above(from) == directory_above(to) && has_bucket_name(to);
@@ -35,7 +35,7 @@ Result<void> move_lifecycle(VersionedRows& rows, const std::string& from, const 
 
 }  // namespace
 
-// Below kSafeJobsLevel, a rule follows its directory anywhere. Such a rule counts only in the usual
+// Below kServersLevel, a rule follows its directory anywhere. Such a rule counts only in the usual
 // directory of buckets, or if its directory has never moved.
 Result<bool> obeys_lifecycle(Rows& rows, const std::string& path, const BucketRow& row) {
   if (!row.documents.contains(document::kLifecycle) || !has_bucket_name(path)) return false;

@@ -55,7 +55,7 @@ bool has_unknown_rules(const InodeRow& inode) {
 }
 
 void tell_of_rules(const VersionedRows& rows, const InodeRow& inode, InodeInfo& info) {
-  info.has_rules = rows.level() >= kAllowancesLevel && has_unknown_rules(inode);
+  info.has_rules = rows.level() >= kServersLevel && has_unknown_rules(inode);
 }
 
 }  // namespace dfs

@@ -179,7 +179,7 @@ Result<void> keep_former_names(Table& table, const Batch& of_lock, Batch& batch)
 }
 
 Result<void> bind_new_policy(VersionedRows& rows, BucketDocuments& documents) {
-  if (rows.level() < kPrincipalsLevel) return {};
+  if (rows.level() < kServersLevel) return {};
   PrincipalFinder finder(rows);
   return bind_policy(finder, rows.time_ms(), Unclear::is_refused, documents);
 }

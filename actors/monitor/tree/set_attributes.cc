@@ -58,7 +58,7 @@ Result<void> note_retention(VersionedRows& rows, Ino directory, uint64_t retenti
                      " directories with a retention, which is the most that there may be",
                  {{"limit", std::to_string(kRetentionsMax)}}};
   }
-  const uint32_t uid = rows.level() >= kSafeJobsLevel ? rows.requester().uid : 0;
+  const uint32_t uid = rows.level() >= kServersLevel ? rows.requester().uid : 0;
   if (!known) {
     DFS_CHECK(check_share_of_user<RetentionTimeRow>(
         rows, {keys::kRetention, kRetentionsMax, "retentions", "give one to a common directory"},

@@ -19,7 +19,7 @@ struct SharedLimit {
 template <Fielded Row, class IsOwn>
 Result<void> check_share_of_user(VersionedRows& rows, const SharedLimit& limit, uint64_t all,
                                  IsOwn is_own) {
-  const bool is_free = rows.level() < kSafeJobsLevel || rows.requester().admin;
+  const bool is_free = rows.level() < kServersLevel || rows.requester().admin;
   if (is_free || has_fair_share(all, all, limit.most)) return {};
   uint64_t own = 0;
   const std::string prefix(1, limit.kind);

@@ -44,12 +44,12 @@ void VersionedRows::note(std::string topic, std::map<std::string, std::string> f
 }
 
 void VersionedRows::date_content(InodeRow& file) const {
-  if (level_ >= kSafeJobsLevel) file.written_ms = time_ms();
+  if (level_ >= kServersLevel) file.written_ms = time_ms();
 }
 
 // Most files never change again. Their rows need no second time.
 void VersionedRows::date_version(InodeRow& inode) const {
-  if (level_ >= kSafeJobsLevel && inode.type == FileType::file) {
+  if (level_ >= kServersLevel && inode.type == FileType::file) {
     inode.written_ms = inode.content_ms() < time_ms() ? inode.content_ms() : 0;
   }
   inode.since = index();

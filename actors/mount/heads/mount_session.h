@@ -44,7 +44,7 @@ class MountSession {
   bool lives(MountId mount) const { return mount == id() && !reopening_; }  // as far as is known
   const OpenMountReply& opened() const { return opened_; }
   void note_level(uint32_t level) { opened_.level = level; }
-  bool has_allowances() const { return opened_.level >= kAllowancesLevel; }
+  bool has_allowances() const { return opened_.level >= kServersLevel; }
   const MountSettings& settings() const { return settings_; }
   Client& client() { return client_; }
   LogIndex known_index() const { return known_index_; }  // no answer has told of a later entry

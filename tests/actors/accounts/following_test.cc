@@ -136,7 +136,7 @@ TEST_SUITE("accounts") {
 
   TEST_CASE("below the level, log-ins keep their old rows, and new requests are refused") {
     FollowingLock test;
-    test.replica_settings.level = kPeopleLevel - 1;
+    test.replica_settings.level = kServersLevel - 1;
     test.start();
     const std::string ada = test.enter("ada");
     const auto row = [&] { return *Rows(test.table).require<UserRow>(keys::user("ada")); };
@@ -157,7 +157,7 @@ TEST_SUITE("accounts") {
     CHECK(test.ask(ImportPeople(), ada).code() == Code::denied);
 
     test.kill();
-    test.replica_settings.level = kPeopleLevel;
+    test.replica_settings.level = kServersLevel;
     test.start();
     CHECK(test.run_until([&] { return row().subject == "ldap ada"; }));
     CHECK(test.works(ada));

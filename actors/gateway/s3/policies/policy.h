@@ -43,7 +43,7 @@ struct Statement {
 class Policy {
  public:
   // Without a bucket, it is the policy of a temporary key, which names no principals.
-  // `bound` is missing only before the policy is stored, or below kPrincipalsLevel.
+  // `bound` is missing only before the policy is stored, or below kServersLevel.
   static Result<Policy> parse(std::string_view json, const std::string& bucket,
                               const BoundPrincipals* bound = nullptr);
 

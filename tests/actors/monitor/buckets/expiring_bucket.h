@@ -8,7 +8,7 @@
 namespace dfs {
 
 struct ExpiringBucket : BucketMachine {
-  explicit ExpiringBucket(uint32_t level = kSafeJobsLevel) : BucketMachine(level) {}
+  explicit ExpiringBucket(uint32_t level = kServersLevel) : BucketMachine(level) {}
 
   void set_rule(LifecycleRule rule, const std::string& at = {}) {
     rule.enabled = true;

@@ -64,14 +64,14 @@ const BucketMachine::Words kThatKey = {"in/d/k"};
 
 TEST_SUITE("monitor") {
   TEST_CASE("lifecycle: a key ages from when its content got its name") {
-    for (const uint32_t level : {kBucketRulesLevel, kSafeJobsLevel}) {
+    for (const uint32_t level : {kBucketRulesLevel, kServersLevel}) {
       for (const Arrival& arrival : arrivals()) {
         INFO(std::string(arrival.how), " at level ", level);
         BucketWithOldFiles s3(level);
         s3.set_rule({.filter = {"in/"}, .days = 10});
         const int64_t before_ms = s3.time_ms;
         arrival.run(s3);
-        s3.raise_level(kSafeJobsLevel);
+        s3.raise_level(kServersLevel);
         CHECK(s3.must(s3.view(s3.name("in/d/k"))).born_ms > before_ms);
         CHECK(s3.expire_after(9).empty());
         CHECK(s3.expire_after(3) == kThatKey);
@@ -80,13 +80,13 @@ TEST_SUITE("monitor") {
   }
 
   TEST_CASE("lifecycle: a former version ages from when another client replaced it") {
-    for (const uint32_t level : {kBucketRulesLevel, kSafeJobsLevel}) {
+    for (const uint32_t level : {kBucketRulesLevel, kServersLevel}) {
       for (const Arrival& arrival : arrivals()) {
         INFO(std::string(arrival.how), " at level ", level);
         BucketWithOldFiles s3(level, true);
         s3.set_rule({.filter = {"in/"}, .former_days = 10});
         arrival.run(s3);
-        s3.raise_level(kSafeJobsLevel);
+        s3.raise_level(kServersLevel);
         CHECK(s3.expire_after(9).empty());
         CHECK(s3.read(s3.first) == "x");
         CHECK(s3.expire_after(3) == kThatKey);
@@ -99,7 +99,7 @@ TEST_SUITE("monitor") {
     s3.set_rule({.filter = {"in/"}, .former_days = 10});
     s3.move(kOldFile, kArrived);
     s3.write("in/d/k", "new");
-    s3.raise_level(kSafeJobsLevel);
+    s3.raise_level(kServersLevel);
     CHECK(s3.expire_after(9).empty());
     CHECK(s3.expire_after(3).size() == 2);
   }
@@ -117,7 +117,7 @@ TEST_SUITE("monitor") {
   }
 
   TEST_CASE("lifecycle: attributes, other names and a rewrite do not make a key younger") {
-    BucketWithOldFiles s3(kSafeJobsLevel);
+    BucketWithOldFiles s3(kServersLevel);
     s3.set_rule({.filter = {"in/d/k"}, .days = 10});
     s3.chmod(kArrived, 0600);
     s3.must(s3.ask(ChangeKey{s3.name("in/d/k"), KeyAction::set_tags, "a=b"}));
@@ -129,7 +129,7 @@ TEST_SUITE("monitor") {
   }
 
   TEST_CASE("lifecycle: a new modification time counts, but not beyond the call that set it") {
-    BucketWithOldFiles s3(kSafeJobsLevel);
+    BucketWithOldFiles s3(kServersLevel);
     s3.set_rule({.filter = {"in/"}, .days = 10});
     REQUIRE(s3.give(kArrived, 0644, (s3.time_ms + 1000 * kDayMs) * 1'000'000) == Code::ok);
     CHECK(s3.expire_after(9).empty());
@@ -203,7 +203,7 @@ TEST_SUITE("monitor") {
 
   TEST_CASE("lifecycle: what gets its name between the look and the command stays") {
     for (const bool is_former : {false, true}) {
-      BucketWithOldFiles s3(kSafeJobsLevel, is_former);
+      BucketWithOldFiles s3(kServersLevel, is_former);
       if (is_former) s3.exchange(kArrived, kOldFile);
       s3.set_rule({.filter = {"in/"}, .days = is_former ? 0u : 10u, .former_days = 10});
       s3.wait(20);

@@ -9,7 +9,7 @@ namespace dfs {
 namespace {
 
 struct RuledBucket : ExpiringBucket {
-  explicit RuledBucket(uint32_t level = kSafeJobsLevel) : ExpiringBucket(level) {
+  explicit RuledBucket(uint32_t level = kServersLevel) : ExpiringBucket(level) {
     must(make_dir("/archive"));
     must(ask(ChangeBucket{"/s3/other"}));
     write("k", "an object");
@@ -37,12 +37,12 @@ TEST_SUITE("monitor") {
                                                          {"/s3/bucket", "/s3/other/bucket"},
                                                          {"/s3/bucket", "/s3/No_Bucket"},
                                                          {"/s3", "/old"}};
-    for (const uint32_t level : {kBucketRulesLevel, kSafeJobsLevel}) {
+    for (const uint32_t level : {kBucketRulesLevel, kServersLevel}) {
       for (const auto& move : moves) {
         INFO(std::string(move.second), " at level ", level);
         RuledBucket s3(level);
         s3.move(move.first, move.second);
-        s3.raise_level(kSafeJobsLevel);
+        s3.raise_level(kServersLevel);
         s3.wait(5);
         CHECK(s3.cold_files() == 0);
         CHECK(s3.due(s3.time_ms, 100).empty());
@@ -54,13 +54,13 @@ TEST_SUITE("monitor") {
   }
 
   TEST_CASE("lifecycle: a bucket keeps its rules under another name, in any directory of buckets") {
-    for (const uint32_t level : {kBucketRulesLevel, kSafeJobsLevel}) {
+    for (const uint32_t level : {kBucketRulesLevel, kServersLevel}) {
       for (const std::string root : {"/s3", "/buckets"}) {
         ExpiringBucket s3(level);
         s3.must(s3.ask(ChangeBucket{root + "/first"}));
         s3.must(s3.put(root + "/first/k", "x"));
         s3.set_rule({.days = 10}, root + "/first");
-        s3.raise_level(kSafeJobsLevel);
+        s3.raise_level(kServersLevel);
         CHECK(s3.due(s3.time_ms, 12).size() == 1);
         s3.wait(100);
         s3.move(root + "/first", root + "/second");
@@ -135,7 +135,7 @@ TEST_SUITE("monitor") {
     ExpiringBucket s3(0);
     s3.as(s3.kOwner).must(s3.make_dir(s3.path("old")));
     s3.who.reset();
-    s3.raise_level(kSafeJobsLevel);
+    s3.raise_level(kServersLevel);
     s3.as(s3.kOwner).must(s3.make_dir(s3.path("made")));
     s3.must(s3.make_dir(s3.path("made-and-put")));
     for (const char* key : {"made-and-put/", "put/", "way/put/"}) s3.write(key, "");

@@ -8,7 +8,7 @@ namespace {
 
 // Another door has written the key k, and S3 has given it tags and grants.
 struct LabeledBucket : BucketMachine {
-  explicit LabeledBucket(uint32_t level = kLabelsLevel) : BucketMachine(level) {
+  explicit LabeledBucket(uint32_t level = kServersLevel) : BucketMachine(level) {
     must(ask(content("k", "old")));
     must(ask(SetXattr{path("k"), "user.s3.content-type", {"a/b"}}));
     label();
@@ -92,11 +92,11 @@ TEST_SUITE("monitor") {
   }
 
   TEST_CASE("labels: below their level, an entry gives the rows that older heads make") {
-    LabeledBucket s3(kLabelsLevel - 1);
+    LabeledBucket s3(kServersLevel - 1);
     s3.must(s3.ask(s3.content("k", "new")));
     Rows rows(*s3.table);
     CHECK(s3.must(get_xattrs(rows, {s3.path("k"), ""}, superuser())).xattrs.size() == 3);
-    s3.raise_level(kLabelsLevel);
+    s3.raise_level(kServersLevel);
     CHECK(s3.kept() == s3.all);
     s3.must(s3.ask(s3.content("k", "3rd")));
     CHECK(s3.kept() == s3.no_labels);

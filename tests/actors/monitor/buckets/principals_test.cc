@@ -12,7 +12,7 @@ namespace dfs {
 namespace {
 
 struct PeopledBucket : BucketMachine {
-  explicit PeopledBucket(uint32_t level = kPrincipalsLevel) : BucketMachine(level) {
+  explicit PeopledBucket(uint32_t level = kServersLevel) : BucketMachine(level) {
     add_person("Eva", 1001);
     add_person("zoe@example.org", 1002);
     put_lock_row(lock::keys::uid(1003), encode(lock::UidRow{"gone"}));
@@ -117,16 +117,16 @@ TEST_SUITE("monitor") {
   }
 
   TEST_CASE("principals: the upgrade binds a stored policy, once") {
-    PeopledBucket s3(kPrincipalsLevel - 1);
+    PeopledBucket s3(kServersLevel - 1);
     const std::string policy =
         R"({"Statement":[{"Effect":"Allow","Principal":{"AWS":["Eva","gone"]}},)"
         R"({"Effect":"Deny","Condition":{"StringEquals":{"aws:username":"Zoe@example.org"}}}]})";
     REQUIRE(s3.set_policy(policy) == Code::ok);
     CHECK(s3.documents() == BucketDocuments{{document::kPolicy, policy}});
-    s3.raise_level(kPrincipalsLevel);
+    s3.raise_level(kServersLevel);
     s3.add_person("gone", 1006);
     s3.add_person("Eva", 1007);
-    s3.raise_level(kPrincipalsLevel + 1);
+    s3.raise_level(kServersLevel + 1);
     s3.must(
         s3.ask(ChangeBucket{s3.bucket, BucketAction::set_documents, {}, {{document::kCors, "x"}}}));
     CHECK(s3.bound_id("Eva") == 1001);

@@ -198,7 +198,7 @@ TEST_SUITE("monitor") {
   }
 
   TEST_CASE("packs: history forget also marks the packs that a member has moved out of") {
-    PackingMachine machine(true, kSafeJobsLevel);
+    PackingMachine machine(true, kServersLevel);
     REQUIRE(machine.ask(machine.commit_of("abcd")).ok());
     machine.add_pool("cold");
     machine.move_member("/a");
@@ -212,7 +212,7 @@ TEST_SUITE("monitor") {
   }
 
   TEST_CASE("packs: a row names four former packs; the packer rewrites an earlier one at once") {
-    PackingMachine machine(true, kSafeJobsLevel);
+    PackingMachine machine(true, kServersLevel);
     REQUIRE(machine.ask(machine.commit_of("abcd")).ok());
     for (int moves = 1; moves <= 5; ++moves) {
       machine.add_pool("pool" + std::to_string(moves));
@@ -222,7 +222,7 @@ TEST_SUITE("monitor") {
   }
 
   TEST_CASE("packs: the packer frees old bytes only for a pack with all copies") {
-    PackingMachine machine(true, kSafeJobsLevel);
+    PackingMachine machine(true, kServersLevel);
     machine.join('2', "tcp://host:2");
     REQUIRE(machine.tell(SetGroups{{{0, {1, 2}}}}).ok());
     REQUIRE(machine.ask(machine.commit_of("abcd")).ok());  // a user's own write needs one copy
@@ -239,7 +239,7 @@ TEST_SUITE("monitor") {
   }
 
   TEST_CASE("packs: a rewrite takes the packs of its pool that fit into the room") {
-    PackingMachine machine(true, kSafeJobsLevel);
+    PackingMachine machine(true, kServersLevel);
     REQUIRE(machine.ask(machine.commit_of("abcdef")).ok());
     REQUIRE(machine.ask(machine.commit_of("gh")).ok());
     REQUIRE(machine.ask(machine.commit_of("ij")).ok());
@@ -258,7 +258,7 @@ TEST_SUITE("monitor") {
   }
 
   TEST_CASE("packs: each pool has its own count of waiting bytes") {
-    PackingMachine machine(true, kSafeJobsLevel);
+    PackingMachine machine(true, kServersLevel);
     const auto backlog = [&](PoolId pool) {
       Rows rows(*machine.table);
       return packing_of(rows)->backlog_of(pool);

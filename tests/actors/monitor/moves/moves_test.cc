@@ -145,7 +145,7 @@ TEST_SUITE("monitor") {
   }
 
   TEST_CASE("moves: the log wants all copies, whatever the mover asks for") {
-    MovingMachine machine(kSafeJobsLevel);
+    MovingMachine machine(kServersLevel);
     const ObjectId id = machine.add_file("/d/f");
     machine.move(id, "cold");
     machine.begin(id, "default");

@@ -12,7 +12,7 @@ namespace {
 struct SharingMachine : Past {
   SharingMachine() {
     const Member head{.id = 1, .standing = Standing::voter};
-    REQUIRE(tell(ChangeMembers{{head}, 1, kSafeJobsLevel}).ok());
+    REQUIRE(tell(ChangeMembers{{head}, 1, kServersLevel}).ok());
     REQUIRE(ask(MakeDir{"/all", false, 0777}).ok());
     REQUIRE(give("/all", 0777, 0) == Code::ok);
   }
