@@ -54,9 +54,13 @@ Task<Result<std::vector<CachedName>>> NameChecks::judge_look_up(uint32_t pid, In
   if (call == SystemCall::unknown) {
     // No later request would check the way to a symbolic link or a special file.
     const Result<StatReply> found = DFS_AWAIT(common_.heads.ask(request));
-    if (found && found->info.type != FileType::file && found->info.type != FileType::directory) {
-      call = SystemCall::other;
-    }
+    const bool is_special =
+        found && found->info.type != FileType::file && found->info.type != FileType::directory;
+    // Nor would any request follow a rename from an outdated name of this file.
+    const bool has_outdated_name =
+        found && found->info.type == FileType::file &&
+        std::ranges::count(outdated, found->info.ino, &CachedName::ino) > 0;
+    if (is_special || has_outdated_name) call = SystemCall::other;
   }
   // The kernel does not repeat mkdir(2) and its relatives if their last look-up fails. So that
   // look-up finds nothing, and the request to make the name gets the ESTALE.

@@ -65,6 +65,11 @@ def check_calls_from_outside(cluster, mount, other):
     replace("links")
     with fails_with(errno.ENOENT):
         read_bytes(mount / "links/link")
+    os.stat(write_bytes(mount / "saved", b"old"))
+    os.rename(other / "saved", other / "moved")
+    write_bytes(other / "saved", b"new")
+    os.rename(mount / "saved", mount / "moved")  # to the kernel, both names lead to the old file
+    check_equal(read_bytes(other / "moved"), b"new", "the file after a rename over the moved one")
     os.chmod(mount / "f", 0o4755)
     os.chown(mount / "f", -1, -1)
     check_equal(os.stat(mount / "f").st_mode & 0o7777, 0o755, "the mode after a chown")
