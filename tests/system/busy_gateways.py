@@ -7,7 +7,7 @@ import time
 
 from encrypted import SECRET, found_in, secret_bytes
 from gateway_client import Browser, log_in_administrator
-from marks import about_failures, keeps_history
+from marks import about_failures, keeps_history, without_packer
 from packing import packing, packs_of
 from people import administrator
 from s3_client import SECONDS, etag_of, metric, s3_cluster, s3_of
@@ -56,6 +56,7 @@ def repeat_until_joined(cluster, directory, work):
 
 @test
 @keeps_history
+@without_packer
 def changes_that_wait_together_share_a_log_entry_and_keep_their_answers(t):
     cluster = s3_cluster(t)
     person = administrator(cluster)

@@ -64,6 +64,7 @@ def classes_a_pool_keeps_its_blocks_on_its_disks(t: Context) -> None:
     check("fast,slow" in cluster.ctl("node", "list").out, "node list shows the classes")
     check_equal([line.split()[-1] for line in cluster.ctl("pool", "list").out.splitlines()],
                 ["CLASS", "any", "fast"], "the last column of pool list")
+    cluster.wait_nodes("up", 3)  # their heartbeats tell their space
     classes = cluster.ctl("--json", "df").report["classes"]
     check_equal((classes[0]["name"], classes[0]["total_bytes"]), ("fast", 32 * MIB), "df")
 

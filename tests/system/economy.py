@@ -2,7 +2,7 @@
 import re
 from pathlib import Path
 
-from marks import separate_daemons, without_packer
+from marks import keeps_history, separate_daemons, without_packer
 from support import MIB, check, check_equal, make_bytes, test, wait_until
 
 REQUEST = re.compile(r"(\w+) to (?:monitor|lock)/\d+(?:, (\d+) times)?:")
@@ -22,6 +22,7 @@ def entries(cluster):
 
 @test
 @without_packer
+@keeps_history
 def commands_make_few_requests_and_log_entries(t):
     cluster = t.cluster(heads=1, storages=2, replicas=2)
     small, large = t.source(1000, name="small"), t.source(3 * MIB, name="large")

@@ -23,6 +23,7 @@ def sent_slowly(content, pause, at_half):
 
 @test
 @about_failures
+@keeps_history
 def uploads_and_downloads_outlive_a_head_and_a_node(t):
     cluster = t.cluster(storages=3, heads=3, gateways=1, secure=True)
     admin = log_in_administrator(cluster)
@@ -72,6 +73,7 @@ def the_feed_misses_nothing_when_the_leader_changes(t):
 
 @test
 @alone
+@keeps_history
 def a_thousand_idle_connections_and_a_reader_who_stopped_harm_nobody(t):
     cluster = t.cluster(storages=2, gateways=1, secure=True)
     admin = log_in_administrator(cluster)
@@ -98,6 +100,7 @@ def a_thousand_idle_connections_and_a_reader_who_stopped_harm_nobody(t):
 @test
 @alone
 @separate_daemons
+@keeps_history
 def many_transfers_at_once_need_little_memory(t):
     cluster = t.cluster(storages=2, gateways=1, secure=True)
     admin = log_in_administrator(cluster)

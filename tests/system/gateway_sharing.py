@@ -225,6 +225,7 @@ def folders_and_selections_come_as_zip(t):
 @test
 @release
 @separate_daemons
+@keeps_history
 def a_zip_has_large_files_and_many_names(t):
     cluster = t.cluster(storages=1, replicas=1, gateways=1)
     os.makedirs(t.path("big/z"))

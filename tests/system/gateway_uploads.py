@@ -62,7 +62,7 @@ def an_upload_goes_on_after_its_gateway_died(t):
 @test
 def an_upload_is_complete_only_when_it_has_its_name(t):
     cluster = t.cluster(storages=1, replicas=1, gateways=1)
-    person = Browser(cluster)
+    person = log_in_administrator(cluster)
     name = "/d/" + "é" * 127
     url, _ = begin(person, name, 5)
     check(begin(person, name, 5, "")[0] != begin(person, name, 5, "")[0], "without a time")

@@ -5,7 +5,7 @@ import subprocess
 import threading
 
 from context import Context
-from gateway_client import SECONDS, Browser, address_of, log_in_administrator, say
+from gateway_client import Browser, SECONDS, address_of, log_in_administrator, say
 from marks import shares_cluster, shows
 from support import MIB, check, check_equal, make_bytes, read_bytes, test, write_bytes
 
@@ -18,7 +18,8 @@ def curl(t: Context, *arguments: str) -> subprocess.CompletedProcess[str]:
 
 def url_of(cluster, path: str) -> str:
     scheme, host, port = address_of(cluster)
-    return f"{scheme}://{host}:{port}/api/v1/files{path}"
+    password = read_bytes(f"{cluster.directory}/conf/admin-password").decode()
+    return f"{scheme}://admin:{password}@{host}:{port}/api/v1/files{path}"
 
 
 @test
@@ -40,7 +41,7 @@ def a_part_of_a_file_does_not_replace_it(t: Context) -> None:
 @shares_cluster
 def a_download_that_goes_on_never_mixes_versions(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1)
-    user = Browser(cluster)
+    user = log_in_administrator(cluster)
     old, new = make_bytes(MIB + 100), make_bytes(MIB + 100, seed=1)
     for path, one, other in (("/large", old, new), ("/small", old[:99], new[:99])):
         user.api("PUT", "files", path, one, wanted=201)
@@ -72,7 +73,7 @@ def a_download_that_goes_on_never_mixes_versions(t: Context) -> None:
 @shares_cluster
 def conditions_hold_for_all_methods(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1)
-    user = Browser(cluster)
+    user = log_in_administrator(cluster)
     early, late = "Sat, 01 Jan 2000 00:00:00 GMT", "Friday, 01-Jan-60 00:00:00 GMT"
     etag = user.api("PUT", "files", "/x", b"one", wanted=201).headers["etag"]
     target = "/api/v1/files/x"
@@ -119,15 +120,17 @@ def conditions_hold_for_all_methods(t: Context) -> None:
 @shares_cluster
 def of_many_who_change_the_same_version_one_does(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1)
-    etag = Browser(cluster).api("PUT", "files", "/x", b"0", wanted=201).headers["etag"]
+    admin = log_in_administrator(cluster)
+    etag = admin.api("PUT", "files", "/x", b"0", wanted=201).headers["etag"]
     for method in ("PUT", "DELETE"):
         statuses = []
 
         def change(number: int, method: str = method, etag: str = etag,
                    statuses: list[int] = statuses) -> None:
-            answer = Browser(cluster).ask(method, "/api/v1/files/x",
-                                          str(number) if method == "PUT" else None,
-                                          {"If-Match": etag})
+            person = Browser(cluster)
+            person.cookie, person.csrf = admin.cookie, admin.csrf
+            answer = person.ask(method, "/api/v1/files/x", str(number) if method == "PUT" else None,
+                                {"If-Match": etag})
             statuses.append(answer.status)
 
         threads = [threading.Thread(target=change, args=(i,)) for i in range(8)]
@@ -138,7 +141,7 @@ def of_many_who_change_the_same_version_one_does(t: Context) -> None:
         late = 412 if method == "PUT" else 404  # section 13.2.1: nothing is there any more
         check_equal(sorted(statuses), [200] + [late] * 7, f"what {method} with If-Match answers")
         if method == "PUT":
-            etag = Browser(cluster).api("GET", "stat", "/x").json["etag"]
+            etag = admin.api("GET", "stat", "/x").json["etag"]
 
 
 @test
@@ -182,7 +185,7 @@ def answers_have_the_headers_that_http_demands(t: Context) -> None:
 @shares_cluster
 def modes_and_times_travel_over_http(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1)
-    user = Browser(cluster)
+    user = log_in_administrator(cluster)
     for path, content in (("/small", b"x"), ("/large", make_bytes(2 * MIB))):
         exact = {"X-ZDFS-Mtime": "1234567890.123456789", "X-OC-Mtime": "5", "X-ZDFS-Mode": "0640"}
         made = user.api("PUT", "files", path, content, headers=exact, wanted=201)
@@ -213,7 +216,7 @@ def modes_and_times_travel_over_http(t: Context) -> None:
 @shares_cluster
 def names_that_are_not_utf8_lead_back_over_http(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1)
-    user = Browser(cluster)
+    user = log_in_administrator(cluster)
     for name, content in (("caf%E9", b"latin"), ("caf%C3%A9", b"utf-8"), ("caf%25E9", b"percent")):
         user.ask("PUT", f"/api/v1/files/{name}", content, wanted=201)
     entries = user.api("GET", "list", "/").json["entries"]

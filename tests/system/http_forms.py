@@ -115,7 +115,7 @@ def an_upload_refuses_what_tus_forbids(t):
 @test
 def the_conditions_of_an_upload_hold_at_its_beginning_and_at_its_end(t):
     cluster = t.cluster(storages=1, replicas=1, gateways=1)
-    person, target = Browser(cluster), "/api/v1/uploads/f"
+    person, target = log_in_administrator(cluster), "/api/v1/uploads/f"
     late = begin(person, "f", 4, If_None_Match="*")
     etag = person.api("PUT", "files", "/f", b"first", wanted=201).headers["etag"]
     tus(person, "PATCH", late, 412, b"late", Upload_Offset=0)

@@ -21,8 +21,8 @@ class Lender:
         cluster.context, cluster.environment = borrower, dict(environment)
         for run in cluster.runs:
             run.end()
-        if names := cluster.names_in("/"):
-            cluster.ctl("rm", "-r", "--", *(f"/{name}" for name in names))
+        if entries := cluster.ctl("--json", "ls", "/").json:
+            cluster.ctl("rm", "-r", "--", *(entry["path"] for entry in entries))
         return cluster
 
     def close(self, keep):

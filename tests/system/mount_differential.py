@@ -3,7 +3,7 @@ import os
 import sys
 
 from context import Context
-from marks import shows
+from marks import about_failures, shows
 from mounting import need_fuse
 from support import ROOT, Failed, test
 
@@ -47,6 +47,7 @@ def random_appends_of_two_mounts_reach_each_follower_once(t: Context) -> None:
 
 
 @test
+@about_failures
 def random_writes_without_room_leave_a_prefix_and_an_error(t: Context) -> None:
     run_seeds(t, NoSpace, 5)
 

@@ -9,7 +9,7 @@ import stat
 from gateway_client import log_in_administrator
 from leasing import (ATTEMPTS, GIT, LONG_SESSIONS, check_count, check_entries, counter, earn_lease,
                      has_lease, leases_of, make_repository, make_tree, requests_for, small_cluster)
-from marks import about_failures, mostly_waits, shows
+from marks import about_failures, keeps_history, mostly_waits, shows, without_packer
 from mounting import Mount, as_user, fails_with, opened, token_for_others
 from people import add_user, administrator
 from s3_client import metric
@@ -21,6 +21,8 @@ READERS = {"grep -r": "grep -r 00 . > /dev/null", "ls -lR": "ls -lR > /dev/null"
 
 
 @test
+@without_packer
+@keeps_history
 def a_mount_copies_a_small_file_with_two_log_entries(t):
     cluster, count = small_cluster(t), 200
     tree = make_tree(t.path("tree"), count)
@@ -32,6 +34,8 @@ def a_mount_copies_a_small_file_with_two_log_entries(t):
 
 
 @test
+@without_packer
+@keeps_history
 def a_commit_of_sqlite_on_a_mount_needs_six_log_entries(t):
     count = 40
     inserts = write_bytes(t.path("inserts"), b"insert into t values (1);\n" * count)
@@ -54,6 +58,8 @@ def check_second_readings(t, cluster, whose, make_mount):
 
 
 @test
+@without_packer
+@keeps_history
 def a_second_reading_of_a_tree_that_the_mount_made_sends_no_request(t):
     cluster = small_cluster(t)
     source = make_repository(cluster, t.path("source"), 60)
@@ -67,6 +73,8 @@ def a_second_reading_of_a_tree_that_the_mount_made_sends_no_request(t):
 
 
 @test
+@without_packer
+@keeps_history
 def a_second_reading_of_a_tree_from_put_sends_no_request(t):
     """The tree has so many directories that one ls sends the requests that earn a lease."""
     cluster = small_cluster(t, secure=True)
@@ -78,6 +86,8 @@ def a_second_reading_of_a_tree_from_put_sends_no_request(t):
 
 
 @test
+@without_packer
+@keeps_history
 def a_mount_without_leases_takes_none(t):
     cluster = small_cluster(t)
     mount = Mount(cluster, "leases=off")

@@ -4,7 +4,7 @@ import os
 import shutil
 
 from leasing import check_count, earn_lease, requests_for, small_cluster
-from marks import shows
+from marks import keeps_history, shows, without_packer
 from mounting import Mount, as_user, fails_with
 from support import check_equal, read_bytes, test, write_bytes
 
@@ -120,6 +120,8 @@ def a_mount_for_all_users_judges_by_present_rights(t):
 
 
 @test
+@without_packer
+@keeps_history
 def under_a_lease_the_rights_of_a_user_need_no_request(t):
     mount = Mount(small_cluster(t), LONG)
     mount.run(f"mkdir -p a/b; : > a/b/f; chgrp {STAFF} a/b/f; chmod 640 a/b/f")

@@ -7,7 +7,8 @@ import random
 from encrypted import SECRET, found_in
 from leasing import (ATTEMPTS, GIT, LONG_SESSIONS, attributes_in, check_entries, counter,
                      make_repository, make_tree, small_cluster, status_of)
-from marks import about_failures, keeps_history, mostly_waits, release, separate_daemons, shows
+from marks import (about_failures, keeps_history, mostly_waits, release, separate_daemons, shows,
+                   without_packer)
 from mounting import Mount, fails_with, opened, token_for_others
 from people import administrator
 from s3_client import s3_cluster, s3_of
@@ -18,6 +19,8 @@ WRITE_BACK = "write-back"
 
 
 @test
+@without_packer
+@keeps_history
 def write_back_needs_a_log_entry_for_ten_files_at_most(t):
     cluster, count = small_cluster(t), 600
     tree = make_tree(t.path("tree"), count)
@@ -35,6 +38,8 @@ def write_back_needs_a_log_entry_for_ten_files_at_most(t):
 
 
 @test
+@without_packer
+@keeps_history
 def write_back_saves_as_many_entries_with_a_narrow_token_and_under_a_quota(t):
     cluster, count = small_cluster(t, secure=True), 600
     tree = make_tree(t.path("tree"), count)

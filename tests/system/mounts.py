@@ -46,7 +46,8 @@ def is_ready(run: Run) -> bool:
 @separate_daemons
 def a_disk_that_is_not_mounted_is_no_new_node(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1)
-    environment = dict(os.environ, STATE_DIRECTORY=t.path("state"))
+    token = cluster.ctl("node", "token", "--uses", "2").out.strip()
+    environment = dict(os.environ, STATE_DIRECTORY=t.path("state"), DFS_JOIN_TOKEN=token)
     dfsd = os.path.join(t.bin, "dfsd")
     disk, second = Disk(t, "disk"), Disk(t, "second")
     roles = {
@@ -86,7 +87,8 @@ def a_disk_that_is_not_mounted_is_no_new_node(t: Context) -> None:
 @separate_daemons
 def what_a_start_without_the_disk_left_is_not_its_data(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1)
-    environment = dict(os.environ, STATE_DIRECTORY=t.path("state"))
+    token = cluster.ctl("node", "token", "--uses", "2").out.strip()
+    environment = dict(os.environ, STATE_DIRECTORY=t.path("state"), DFS_JOIN_TOKEN=token)
     disk = Disk(t, "disk")
     data = disk.path + "/zdfs"
     command = [os.path.join(t.bin, "dfsd"), "storage", "--config", cluster.node_conf, "--listen",

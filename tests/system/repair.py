@@ -96,7 +96,7 @@ def blocks_on(cluster, number):
 
 
 class Listener:
-    """What is published from now on."""
+    """What is published from now on. Only a cluster without keys lets a client hear that."""
 
     def __init__(self, cluster):
         self.run = cluster.begin("--json", "events")
@@ -330,7 +330,7 @@ def repair_a_full_disk_takes_nothing_new_and_comes_back(t):
     cluster = t.cluster(
         prepare=lambda c: disks.append(
             LoopDisk(t, os.path.join(c.directory, "data", "storage-3"), 1600 * MIB)),
-        storages=3, replicas=2, settings=SETTINGS_WITHOUT_BALANCE)
+        storages=3, replicas=2, settings=SETTINGS_WITHOUT_BALANCE, secure=False)
     number = cluster.node_of("storage-3")
     files = Files(t, cluster, 4, 32 * MIB)
     listener = Listener(cluster)

@@ -73,6 +73,7 @@ class ServerCluster(Cluster):
     def _log_in(self, password):
         """Tests find the settings and the password where local_cluster.sh puts them."""
         settings = read_bytes(self._file("conf/server-1-client.conf"))
+        settings = re.sub(rb'cluster-key = \[(".*")\]', rb"cluster-key = \1", settings)
         write_bytes(self.environment["DFS_CONFIG"],
                     settings + f'ticket-dir = "{self._file("tickets")}"\n'.encode())
         path = write_bytes(self._file("conf/admin-password"), password.encode())
@@ -84,10 +85,12 @@ class ServerCluster(Cluster):
     def down(self):
         for run in self.runs:
             run.end()
-        for server in reversed(self.servers):
+        while self.servers:
+            server = self.servers[-1]
             check(server.running(), f"a server has ended with {server.code}: {server.err}")
             server.process.send_signal(signal.SIGTERM)
             server.finish()
+            self.servers.pop()
 
     def end_all(self):
         for server in self.servers:

@@ -6,7 +6,7 @@ import time
 
 from modes import modes_in
 from marks import (about_failures, keeps_history, mostly_waits, separate_daemons, shares_cluster,
-                   shows)
+                   shows, without_packer)
 from people import add_user, administrator
 from support import (MIB, Run, Skipped, check, check_equal, make_bytes, read_bytes, test,
                      wait_until, write_bytes)
@@ -389,6 +389,7 @@ def log_entries(cluster):
 
 @test
 @keeps_history
+@without_packer
 def copies_and_undelete_take_fewer_steps_than_files(t):
     cluster = t.cluster(storages=1, replicas=1)
     ctl = cluster.ctl

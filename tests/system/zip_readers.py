@@ -5,7 +5,7 @@ import shutil
 import zipfile
 import zlib
 
-from gateway_client import Browser
+from gateway_client import log_in_administrator
 from marks import shares_cluster
 from support import MIB, Skipped, check, check_equal, make_bytes, read_bytes, test, write_bytes
 from webdav import run
@@ -37,7 +37,7 @@ def archives(t):
         write_bytes(t.path("top/" + os.fsdecode(name)), content)
     os.symlink("1", t.path("top/link"))
     cluster.ctl("put", "-r", t.path("top"), "/top")
-    write_bytes(t.path("web.zip"), Browser(cluster).api("GET", "zip", "/top").body)
+    write_bytes(t.path("web.zip"), log_in_administrator(cluster).api("GET", "zip", "/top").body)
     cluster.ctl("zip", "/top", "-o", t.path("command.zip"))
     wanted = {"top/" + (NAMES.get(name) or name.decode()): files[name] for name in files}
     return [t.path("web.zip"), t.path("command.zip")], wanted | {"top/": b"", "top/link": b"1"}
