@@ -6,7 +6,7 @@ import socket
 from typing import Any
 
 from checks import quickest
-from marks import about_failures
+from marks import about_failures, without_keys
 from network import HostCluster
 from support import (Cluster, Run, Skipped, check, check_equal, make_bytes, test, wait_until,
                      write_bytes)
@@ -113,6 +113,7 @@ def addresses_without_brackets_are_refused_with_a_reason(t: Any) -> None:
 
 @test
 @about_failures
+@without_keys
 def addresses_by_names_that_are_not_found_stall_nobody(t: Any) -> None:
     """The name server does not answer, which takes ten seconds to find out."""
     cluster = HostCluster(t, heads=1, clients=("client-1",))

@@ -8,7 +8,7 @@ import time
 import urllib.request
 
 from head_members import dfsd_head, words_of
-from marks import about_failures, keeps_history, shows
+from marks import about_failures, keeps_history, shows, without_keys
 from mounting import Mount, token_for_others
 from people import DENIED, Person, administrator
 from restoring import (UNCERTAIN, await_archive, await_health, burn_heads, data_of, heads_of,
@@ -101,11 +101,13 @@ def restore_everything(t, heads):
 
 @test
 @shows("deploy/backup.md")
+@without_keys
 def everything_comes_back_after_the_loss_of_the_only_head(t):
     restore_everything(t, 1)
 
 
 @test
+@without_keys
 def everything_comes_back_after_the_loss_of_three_heads(t):
     restore_everything(t, 3)
 
@@ -160,6 +162,7 @@ def three_busy_heads_lose_at_most_ten_seconds(t):
 
 
 @test
+@without_keys
 def one_disk_of_three_heads_restores_them_and_the_others_do_no_harm(t):
     cluster = t.cluster(heads=3, storages=2, settings="[head]\narchive = false\n")
     cluster.put_bytes(b"before", "/before")
@@ -184,6 +187,7 @@ def one_disk_of_three_heads_restores_them_and_the_others_do_no_harm(t):
 
 
 @test
+@without_keys
 def an_old_copy_of_a_head_changes_nothing_until_it_is_restored(t):
     cluster = t.cluster(storages=2)
     identity, data = cluster.status()["cluster"], data_of(cluster, "head-1")
@@ -324,6 +328,7 @@ def health_says_when_the_archive_is_old_and_deletions_go_on(t):
 
 
 @test
+@without_keys
 def a_rebuild_names_the_archive_and_goes_past_a_restore(t):
     cluster = t.cluster(storages=2)
     cluster.put_bytes(make_bytes(MIB, 1), "/file")

@@ -5,7 +5,7 @@ import signal
 
 from coding import PATIENT, add_coded_pool, bring_back, coded_cluster, kill_two
 from gateway_client import log_in_administrator
-from marks import about_failures, keeps_history, release, separate_daemons
+from marks import about_failures, keeps_history, release
 from mount_differential import OneMount, Runner
 from mounting import Mount, need_fuse, token_for_others
 from packing import packing, wait_packed, write_files
@@ -117,7 +117,7 @@ def restic_works_on_a_coded_pool_while_two_nodes_are_killed(t):
 
 
 @test
-@separate_daemons
+@about_failures
 def random_calls_on_a_coded_pool_give_the_right_results_while_two_nodes_are_killed(t):
     need_fuse()
     cluster = coded_cluster(t, prepare=packing())

@@ -32,7 +32,8 @@ class Context:
             self.borrowed.append(self.lender.lend(self, prepare=prepare, **options))
             return self.borrowed[-1]
         directory = os.path.join(self.directory, f"cluster-{len(self.clusters) + 1}")
-        is_servers = self.conditions.servers and ServerCluster.can_be(**options)
+        is_servers = (self.conditions.servers and self.conditions.keys
+                      and ServerCluster.can_be(**options))
         cluster = (ServerCluster if is_servers else Cluster)(self, directory)
         self.clusters.append(cluster)
         if prepare:

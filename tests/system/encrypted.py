@@ -4,7 +4,7 @@ import re
 import stat
 import subprocess
 
-from marks import about_failures, keeps_history, separate_daemons, shows
+from marks import about_failures, keeps_history, separate_daemons, shows, without_keys
 from rebuild import replace_heads
 from support import (MIB, check, check_equal, make_bytes, read_bytes, test, wait_until,
                      write_bytes)
@@ -146,6 +146,7 @@ def keys_of_pools_are_rotated_and_exported(t):
 @test
 @about_failures
 @keeps_history
+@without_keys
 def exported_keys_bring_an_encrypted_pool_back(t):
     cluster = encrypted_cluster(t, storages=3)
     data = secret_bytes(3 * MIB + 5)

@@ -5,7 +5,7 @@ import re
 import signal
 import time
 
-from marks import about_failures, mostly_waits, shows
+from marks import about_failures, mostly_waits, shows, without_keys
 from support import alone, check, check_equal, read_bytes, test, wait_until, write_bytes
 
 about_failures.whole_file(__name__)
@@ -138,6 +138,7 @@ def lock_leader(cluster, tap):
 
 @test
 @mostly_waits
+@without_keys
 def a_lock_outlives_the_leader_that_granted_it(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1)
     tap = cluster.begin("--json", "events", "lock-granted")
@@ -161,6 +162,7 @@ def a_lock_outlives_the_leader_that_granted_it(t):
 
 @test
 @alone
+@without_keys
 def counters_guarded_by_a_lock_are_exact_when_its_leader_is_killed(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1)
     kills = 20 if t.full else 4

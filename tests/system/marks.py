@@ -43,6 +43,7 @@ mostly_waits = Mark()  # it takes long and needs little processor time
 
 about_failures = Mark()  # it gets separate daemons with the deadlines of the product
 separate_daemons = Mark()  # it looks at a head, a node or a gateway as a process of its own
+without_keys = Mark()  # it needs no log-in, to hear publications or after the loss of all users
 without_packer = Mark()  # it counts log entries or blocks, or needs small files on the heads
 keeps_history = Mark()  # it reads former versions, so they must not expire meanwhile
 shares_cluster = Mark()  # it needs an empty tree and leaves nothing else behind
@@ -81,6 +82,7 @@ QUIET = Conditions(keys=False, servers=False, patient=False, packs=False, forget
 
 def conditions_of(function):
     fails = function in about_failures
-    return Conditions(servers=not fails and function not in separate_daemons, patient=not fails,
+    return Conditions(keys=function not in without_keys, patient=not fails,
+                      servers=not fails and function not in separate_daemons,
                       packs=function not in without_packer, forgets=function not in keeps_history,
                       shared=function in shares_cluster)

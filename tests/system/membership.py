@@ -195,7 +195,7 @@ def heads_3_any_broker_will_do(t):
         cluster.put_bytes(b"new", f"/without-{dead}")
         cluster.start(dead)
     with open(f"{cluster.directory}/client.conf", encoding="ascii") as file:
-        brokers = file.read().split('"')[1::2]
+        brokers = file.readline().split('"')[1::2]
     check_equal(len(brokers), 3, "brokers in client.conf")
     order = ["--broker", brokers[2], "--broker", brokers[1], "--broker", brokers[0]]
     check_equal(cluster.ctl(*order, "cat", "/without-head-2").out, "new", "by the last broker")

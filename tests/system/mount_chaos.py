@@ -9,7 +9,7 @@ from chaos_sequences import changes_of, tree_after
 from chaos_verdicts import check_calls, check_looks, check_sequences
 from chaos_worker import WRITE_BACK, content_of
 from linearizable import UNKNOWN, Call, size_of, unexplained
-from marks import about_failures, keeps_history
+from marks import about_failures, keeps_history, without_keys
 from mounting import need_fuse
 from support import Failed, check, check_equal, test, write_bytes
 
@@ -39,6 +39,7 @@ def faults_of(chance, seconds):
 @test
 @about_failures
 @keeps_history
+@without_keys
 def mounts_and_doors_agree_while_mounts_and_leaders_fail(t):
     need_fuse()
     seed = int(os.environ.get("CHAOS_SEED", random.getrandbits(32)))

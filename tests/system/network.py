@@ -116,12 +116,12 @@ class Network:
 class HostCluster(Cluster):
     """Heads on hosts of their own, and hosts for clients. dfsctl runs on the first of those."""
 
-    def __init__(self, context, heads=3, clients=("client-1", "client-2"), secure=True,
+    def __init__(self, context, heads=3, clients=("client-1", "client-2"), secure=None,
                  settings="", prepare=None, away=()):
         """`prepare` may put the data of heads in place; those that are `away` do not start."""
         super().__init__(context, os.path.join(context.directory, "hosts"))
         self.names = [f"head-{i + 1}" for i in range(heads)]
-        self.secure = secure
+        self.secure = context.conditions.keys if secure is None else secure
         self.clients = clients
         self.processes = {}
         self.take_conditions(heads, settings)
@@ -138,7 +138,7 @@ class HostCluster(Cluster):
         for name in self.names:
             self.launch(name, *(["--bootstrap"] if name == "head-1" else
                                 ["--join", self.broker("head-1")]))
-        if secure:
+        if self.secure:
             self.log_in_administrator()
         self.wait_heads(heads)
 

@@ -7,7 +7,7 @@ import time
 
 from durability import blocks_held
 from head_members import dfsd_head, words_of
-from marks import about_failures, keeps_history
+from marks import about_failures, keeps_history, without_keys
 from people import GOOD_PASSWORD, first_password
 from repair import fsck, wait_whole
 from support import MIB, check, check_equal, make_bytes, test, wait_until, write_bytes
@@ -183,6 +183,7 @@ def rebuild_lets_nodes_in_with_a_token_alone(t):
 @test
 @about_failures
 @keeps_history
+@without_keys
 def rebuild_brings_the_files_back(t):
     count = 10_000 if t.full else 300
     cluster = t.cluster(storages=4, heads=1, replicas=2, settings=SETTINGS)

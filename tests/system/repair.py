@@ -6,7 +6,7 @@ import shutil
 import time
 
 from loop_disk import LoopDisk
-from marks import about_failures, keeps_history, separate_daemons, shows
+from marks import about_failures, keeps_history, separate_daemons, shows, without_keys
 from support import MIB, check, check_equal, is_alive, make_file, md5_of, test, wait_until
 
 # Seconds instead of minutes, so that a test sees what a day would bring.
@@ -182,6 +182,7 @@ def repair_a_node_that_was_away_gets_what_it_missed_and_no_more(t):
 
 @test
 @about_failures
+@without_keys
 def repair_rot_is_found_and_mended(t):
     cluster = t.cluster(storages=4, replicas=2, settings=SETTINGS + 'scrub-rate = "0"\n')
     files = Files(t, cluster, 6, 32 * MIB)
@@ -325,12 +326,13 @@ def reclaim_gives_the_space_of_removed_files_back(t):
 
 @test
 @separate_daemons
+@without_keys
 def repair_a_full_disk_takes_nothing_new_and_comes_back(t):
     disks = []
     cluster = t.cluster(
         prepare=lambda c: disks.append(
             LoopDisk(t, os.path.join(c.directory, "data", "storage-3"), 1600 * MIB)),
-        storages=3, replicas=2, settings=SETTINGS_WITHOUT_BALANCE, secure=False)
+        storages=3, replicas=2, settings=SETTINGS_WITHOUT_BALANCE)
     number = cluster.node_of("storage-3")
     files = Files(t, cluster, 4, 32 * MIB)
     listener = Listener(cluster)
