@@ -206,7 +206,8 @@ TEST_SUITE("messages") {
     PutKey decoded;  // decode() would refuse a put that has all its fields
     REQUIRE(detail::decode_fields(encode_sparse(put), &decoded, detail::list_fields<PutKey>));
     CHECK(same(decoded, put));
-    put = {.etag = "e"};
+    put = PutKey();
+    put.etag = "e";
     put.stored.emplace_back().size = 5;
     CHECK(json_of(encode_sparse(put)) == R"({"etag":"e","stored":[{"size":5}]})");
   }

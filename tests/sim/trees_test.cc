@@ -22,10 +22,18 @@ namespace {
 namespace fs = std::filesystem;
 using Listing = std::map<std::string, std::string>;
 
+Options three_heads_and_a_client(uint64_t seed) {
+  Options options;
+  options.seed = seed;
+  options.heads = 3;
+  options.clients = 1;
+  return options;
+}
+
 class TreeScene {
  public:
   explicit TreeScene(uint64_t seed)
-      : options_{.seed = seed, .heads = 3, .clients = 1}, world(seed), cluster(world, options_) {
+      : options_(three_heads_and_a_client(seed)), world(seed), cluster(world, options_) {
     cluster.start_all();
     REQUIRE(Checkers(world, cluster, options_, findings_).wait_until_healthy(kPatience));
     for (int i = 0; i < 40; ++i) {

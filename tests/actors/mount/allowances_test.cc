@@ -68,7 +68,7 @@ TEST_CASE("allowances: without room, a new directory gets only a read lease") {
 
 TEST_CASE("allowances: they name their owners once a user has a quota, and only so many") {
   LimitedMachine machine;
-  machine.limit({.uid = 99, .set_files = true, .files = kQueueRoomFiles});
+  machine.limit({.path = {}, .uid = 99, .set_files = true, .files = kQueueRoomFiles});
   CHECK(machine.take(machine.work, 99).code() == Code::conflict);
   for (uint32_t owner = 0; owner < kAllowanceOwnersMax; ++owner) {
     const Allowance allowance = machine.take(machine.work, owner)->grant.allowance.at(0);

@@ -51,7 +51,7 @@ TEST_CASE("batches: a refused change undoes the whole batch") {
     wanted = Code::invalid;
   }
   SUBCASE("a quota") {
-    REQUIRE(machine.ask(SetQuota{.uid = 0, .set_bytes = true, .bytes = 4}).ok());
+    REQUIRE(machine.ask(SetQuota{.path = {}, .uid = 0, .set_bytes = true, .bytes = 4}).ok());
     machine.repeat(CountQuotas{256});
     machine.add_write(machine.next_ino - 1, 0, "too much");
     wanted = Code::over_quota;
@@ -64,7 +64,7 @@ TEST_CASE("batches: the removal of one name of a file does not lift the quotas")
   BatchingMachine machine;
   const Ino ino = machine.put("/f", "old")->ino;
   REQUIRE(machine.link("/f", "/g") == Code::ok);
-  REQUIRE(machine.ask(SetQuota{.uid = 0, .set_bytes = true, .bytes = 4}).ok());
+  REQUIRE(machine.ask(SetQuota{.path = {}, .uid = 0, .set_bytes = true, .bytes = 4}).ok());
   machine.repeat(CountQuotas{256});
   machine.add_removal("/g", ino, machine.stat("/g")->version);
   machine.add_write(machine.add_file("/large"), 0, "too much");

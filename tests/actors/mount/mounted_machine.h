@@ -13,7 +13,7 @@ struct MountedMachine : TestMachine {
     session = open_session();
   }
   void raise_level(uint32_t level) {
-    REQUIRE(tell(ChangeMembers{{Member{.id = 1, .standing = Standing::voter}}, 1, level}).ok());
+    REQUIRE(tell(ChangeMembers{{Member{1, "", "", ""}}, 1, level}).ok());
   }
   template <Message M>
   void repeat(const M& step) {

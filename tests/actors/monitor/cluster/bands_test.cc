@@ -88,8 +88,7 @@ struct Coded : TestStorages {
 // The state machine alone, with one band on the nodes 1 to 6, and node 7 beside it.
 struct BandRows : TestMachine {
   BandRows() {
-    REQUIRE(
-        tell(ChangeMembers{{Member{.id = 1, .standing = Standing::voter}}, 1, kCodesLevel}).ok());
+    REQUIRE(tell(ChangeMembers{{Member{1, "", "", ""}}, 1, kCodesLevel}).ok());
     for (char uuid = '1'; uuid <= '7'; ++uuid) {
       REQUIRE(tell<JoinReply>(RegisterNode{.uuid = std::string(32, uuid),
                                            .endpoint = {uuid},

@@ -14,7 +14,7 @@ constexpr size_t kMember = 1000;
 // It plays the packer and the storage nodes.
 struct PackingMachine : Past {
   explicit PackingMachine(bool on = true, uint32_t level = kPacksLevel) {
-    REQUIRE(tell(ChangeMembers{{Member{.id = 1, .standing = Standing::voter}}, 1, level}).ok());
+    REQUIRE(tell(ChangeMembers{{Member{1, "", "", ""}}, 1, level}).ok());
     if (on) REQUIRE(ask(StartPacking{}).ok());
   }
   Packing state() {

@@ -205,7 +205,7 @@ TEST_CASE("the end is once, and nothing of before is ever taken for dead") {
 
 TEST_CASE("a rebuild holds each member of a pack until it lets go, however often it begins") {
   Ruin ruin;
-  const ChangeMembers level{{Member{.id = 1, .standing = Standing::voter}}, 1, kPacksLevel};
+  const ChangeMembers level{{Member{1, "", "", ""}}, 1, kPacksLevel};
   REQUIRE(ruin.apply(level).type != Type::Error);
   REQUIRE(ruin.import(3, {{1, true}}).ok());
   const auto member = [](const char* path, uint32_t number, uint32_t onto = 0) {

@@ -10,7 +10,7 @@ namespace {
 // Two nodes have the groups of the default pool. "/d/file" has one block in group 0.
 struct Restored : TestMachine {
   explicit Restored(uint32_t node_level = kPoolGapsLevel) {
-    apply(ChangeMembers{{Member{.id = 1, .standing = Standing::voter}}, 1, kServersLevel});
+    apply(ChangeMembers{{Member{1, "", "", ""}}, 1, kServersLevel});
     for (const char uuid : {'1', '2'}) {
       RegisterNode node;
       node.uuid = std::string(32, uuid);

@@ -11,7 +11,7 @@ namespace {
 
 struct SharingMachine : Past {
   SharingMachine() {
-    const Member head{.id = 1, .standing = Standing::voter};
+    const Member head{1, "", "", ""};
     REQUIRE(tell(ChangeMembers{{head}, 1, kServersLevel}).ok());
     REQUIRE(ask(MakeDir{"/all", false, 0777}).ok());
     REQUIRE(give("/all", 0777, 0) == Code::ok);

@@ -4,6 +4,7 @@
 #include <random>
 
 #include "actors/monitor/mounts/operations.h"
+#include "actors/monitor/sharing/operations.h"
 #include "tests/actors/monitor/counting_table.h"
 #include "tests/actors/monitor/machine.h"
 
