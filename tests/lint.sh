@@ -30,40 +30,48 @@ mapfile -t files < <(
 
 eslint=build/console/node_modules/.bin/eslint
 passed=0 failed=0
-check() { # FILE COMMAND…
-  local file=$1 told
-  shift
-  if told=$("$@" 2>&1); then
-    passed=$((passed + 1))
-  else
-    failed=$((failed + 1))
-    printf '%s:\n%s\n' "$file" "$told"
+check() { # COMMAND… with the files in `chosen`
+  local file told
+  ((${#chosen[@]} > 0)) || return 0
+  # The start of a program takes longest. So only a complaint needs a call for each file.
+  if "$@" "${chosen[@]}" >/dev/null 2>&1; then
+    passed=$((passed + ${#chosen[@]}))
+    return 0
   fi
+  for file in "${chosen[@]}"; do
+    if told=$("$@" "$file" 2>&1); then
+      passed=$((passed + 1))
+    else
+      failed=$((failed + 1))
+      printf '%s:\n%s\n' "$file" "$told"
+    fi
+  done
 }
 
+python=() typed=() code=() pages=() scripts=()
 for file in "${files[@]}"; do
   [[ -f $file ]] || continue
   case $file in
-    *.py)
-      check "$file" flake8 --max-line-length 100 "$file"
-      [[ $file == tests/* ]] ||
-        check "$file" mypy --strict --follow-imports=silent --cache-dir=/dev/null "$file"
-      ;;
-    *.cc | *.h) check "$file" clang-format --dry-run --Werror "$file" ;;
-    *.js | *.mjs)
-      if [[ -x $eslint ]]; then
-        check "$file" "$eslint" --config tests/console/eslint.config.mjs "$file"
-      else
-        echo "SKIP $file  skipped: there is no eslint; tests/console/run.sh --install brings it"
-      fi
-      ;;
-    *)
-      if [[ $(head -c 20 "$file" | tr -d '\0' | head -n 1) == '#!'*sh ]]; then
-        check "$file" shellcheck --severity=warning "$file"
-      fi
-      ;;
+    tests/*.py) python+=("$file") ;;
+    *.py) python+=("$file") typed+=("$file") ;;
+    *.cc | *.h) code+=("$file") ;;
+    *.js | *.mjs) pages+=("$file") ;;
+    *.md | *.json | *.patch | *.txt | *.zst) ;;
+    *) [[ $(head -c 20 "$file" | tr -d '\0' | head -n 1) != '#!'*sh ]] || scripts+=("$file") ;;
   esac
 done
+
+chosen=("${python[@]}") && check flake8 --max-line-length 100
+chosen=("${code[@]}") && check clang-format --dry-run --Werror
+chosen=("${scripts[@]}") && check shellcheck --severity=warning
+for file in "${typed[@]}"; do
+  chosen=("$file") && check mypy --strict --follow-imports=silent --cache-dir=build/mypy
+done
+if [[ -x $eslint ]]; then
+  chosen=("${pages[@]}") && check "$eslint" --config tests/console/eslint.config.mjs
+else
+  echo "SKIP JavaScript  skipped: there is no eslint; tests/console/run.sh --install brings it"
+fi
 
 echo "$passed passed, $failed failed"
 [[ $failed == 0 ]]

@@ -32,6 +32,9 @@ Words operator+(Words a, const Words& b) {
 const std::vector<IncludeRule> kIncludeRules = {
     {"messages/", {"messages/"}, {"msgpack", "isa-l"}},
     {"messages/crypto/", {"messages/"}, {"openssl", "sodium"}},
+    {"messages/key_wrap.cc", {"messages/"}, {"sodium"}},
+    {"messages/secure_random.cc", {"messages/"}, {"sodium"}},
+    {"messages/signature.cc", {"messages/"}, {"sodium"}},
     {"broker/", {"messages/", "broker/"}, {"zmq", "spdlog", "CLI"}},
     {"actors/", Words{"messages/"} + kShared + Words{"actors/table/mem_table.h"}, {}},
     {"actors/disk/posix_disk.", Words{"messages/", "actors/disk/posix_disk.h"} + kShared, {}},

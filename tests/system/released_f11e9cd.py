@@ -8,6 +8,7 @@ import types
 from gateway_client import Browser
 from marks import about_failures, keeps_history, separate_daemons, shows
 from network import enter_own_network
+from outside_servers import private_file
 from packing import wait_packed
 from people import DENIED, Person, first_password
 from released import manifest_of, unpack
@@ -156,7 +157,7 @@ def data_of_f11e9cd_open_and_its_jobs_go_on(t):
     webhook = Webhook(t, "hook")
     cluster.launch("gateway-1", "--s3-webhook", webhook.setting, "--s3-webhook-ca",
                    webhook.certificate, "--s3-webhook-token",
-                   "hook=@" + write_bytes(t.path("token"), TOKEN.encode()))
+                   "hook=@" + private_file(t.path("token"), TOKEN.encode()))
     check_trees(cluster)
     cluster.ctl("fsck")
     check_pools_and_jobs(cluster)
