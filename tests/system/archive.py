@@ -1,19 +1,18 @@
 """The storage nodes keep the data of the heads, and a restore brings everything back."""
 import glob
 import os
-import re
 import shutil
 import subprocess
 import time
-import urllib.request
 
+from gateway_client import log_in_administrator
 from head_members import dfsd_head, words_of
 from marks import about_failures, keeps_history, shows, without_keys
 from mounting import Mount, token_for_others
 from people import DENIED, Person, administrator
 from restoring import (UNCERTAIN, await_archive, await_health, burn_heads, data_of, heads_of,
                        restore_heads, start_restoring)
-from s3_client import s3_cluster, s3_of
+from s3_client import metric, s3_cluster, s3_of
 from s3_files import put_locked, set_versioning, version_in
 from support import (MIB, check, check_equal, make_bytes, read_bytes, test, wait_until,
                      write_bytes)
@@ -318,10 +317,7 @@ def health_says_when_the_archive_is_old_and_deletions_go_on(t):
     await_health(cluster, "degraded")
     check("the archive of the heads is" in cluster.status()["reason"], "the reason")
     wait_until(lambda: cluster.status()["nodes"][0]["heartbeat"]["blocks"] == 0, "the deletion")
-    gateway = read_bytes(os.path.join(cluster.directory, "run", "gateway-1.ready")).decode()
-    with urllib.request.urlopen(gateway.split("listen=")[1].split()[0] + "/metrics") as answer:
-        age = re.search(r"^zdfs_archive_age_seconds (\S+)", answer.read().decode(), re.M)
-    check(float(age.group(1)) > 3, "the metric")
+    check(metric(log_in_administrator(cluster), "zdfs_archive_age_seconds") > 3, "the metric")
     os.unlink(shelf)
     await_health(cluster)
     cluster.ctl("head", "backup", "--check")

@@ -6,10 +6,11 @@ import shutil
 import socket
 import subprocess
 
-from marks import keeps_history
+from marks import keeps_history, separate_daemons
 from support import MIB, Failed, Skipped, check, read_bytes, test, wait_until
 from users import Person, administrator
 
+separate_daemons.whole_file(__name__)
 keeps_history.whole_file(__name__)
 
 USER, PASSWORD = "wilhelmina", "seventeen purple walruses"
@@ -140,7 +141,7 @@ def with_data_encryption_nothing_is_to_be_read_anywhere(t):
 
 @test
 def an_insecure_cluster_shows_all_of_it(t):
-    cluster = t.cluster(heads=1, storages=2)
+    cluster = t.cluster(heads=1, storages=2, secure=False)
     heads, nodes = listen(t, cluster)
     missed = [secret for secret in SECRETS if secret != LARGE and secret not in heads]
     check(not missed and LARGE in nodes, f"not seen: {missed}; on the data ports: {nodes}")

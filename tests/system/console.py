@@ -5,7 +5,7 @@ import shutil
 import subprocess
 
 from gateway_client import address_of
-from marks import release, separate_daemons
+from marks import keeps_history, release, separate_daemons
 from people import add_user, administrator
 from proxies import PREFIX, Nginx, gateway_settings
 from support import Skipped, alone, check, test
@@ -55,6 +55,7 @@ def run_journeys(t, environment, names=""):
 @test
 @alone
 @separate_daemons
+@keeps_history
 def people_do_their_work_in_a_browser(t):
     travel(t, "chromium")
 
@@ -63,6 +64,7 @@ def people_do_their_work_in_a_browser(t):
 @alone
 @release
 @separate_daemons
+@keeps_history
 def people_do_their_work_in_firefox(t):
     if not shutil.which("firefox-esr"):
         raise Skipped("needs firefox-esr")

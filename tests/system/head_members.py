@@ -4,7 +4,7 @@ import re
 import shutil
 
 from load import Load
-from marks import about_failures, shows
+from marks import about_failures, shows, without_keys
 from support import Run, brokers_of, check, check_equal, test, wait_until
 
 about_failures.whole_file(__name__)
@@ -100,6 +100,7 @@ def heads_a_head_without_data_is_told_what_to_do(t):
 
 
 @test
+@without_keys
 def heads_a_head_of_another_cluster_is_refused(t):
     """Its data belong to one cluster and stay there, whomever it is told to join."""
     cluster, foreign = three_heads(t), three_heads(t)

@@ -18,20 +18,24 @@ def curl(t: Context, *arguments: str) -> subprocess.CompletedProcess[str]:
 
 def url_of(cluster, path: str) -> str:
     scheme, host, port = address_of(cluster)
-    password = read_bytes(f"{cluster.directory}/conf/admin-password").decode()
-    return f"{scheme}://admin:{password}@{host}:{port}/api/v1/files{path}"
+    return f"{scheme}://{host}:{port}/api/v1/files{path}"
+
+
+def log_in_of(cluster) -> list[str]:
+    """Flags for curl and wget."""
+    return ["--header", "Authorization: Bearer " + cluster.ctl("token", "create").out.strip()]
 
 
 @test
 @shares_cluster
 def a_part_of_a_file_does_not_replace_it(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1)
-    url = url_of(cluster, "/film")
+    target = [*log_in_of(cluster), url_of(cluster, "/film")]
     content = make_bytes(2 * MIB)
     write_bytes(t.path("film"), content)
-    curl(t, "--fail", "-T", "film", url)
+    curl(t, "--fail", "-T", "film", *target)
     for size in (100, MIB + 5):
-        resumed = curl(t, "-C", str(size), "-T", "film", "-w", "%{http_code}", url)
+        resumed = curl(t, "-C", str(size), "-T", "film", "-w", "%{http_code}", *target)
         check_equal(resumed.stdout[-3:], "400", "a PUT of the rest alone")
         check("Content-Range" in resumed.stdout, f"the answer says why: {resumed.stdout}")
     check_equal(cluster.get_bytes("/film"), content, "the file afterwards")
@@ -62,8 +66,8 @@ def a_download_that_goes_on_never_mixes_versions(t: Context) -> None:
             user.api("GET", "files", path, headers=goes_on | condition, wanted=412)
     # wget has the whole file already, and is to see that.
     write_bytes(t.path("large"), new)
-    again = subprocess.run(["wget", "-c", url_of(cluster, "/large")], cwd=t.directory,
-                           capture_output=True, text=True, check=False)
+    again = subprocess.run(["wget", "-c", *log_in_of(cluster), url_of(cluster, "/large")],
+                           cwd=t.directory, capture_output=True, text=True, check=False)
     check("416" in again.stderr and "fully retrieved" in again.stderr, f"wget: {again.stderr}")
     check_equal(read_bytes(t.path("large")), new, "what wget leaves")
 
@@ -202,7 +206,7 @@ def modes_and_times_travel_over_http(t: Context) -> None:
         told = user.api("GET", "files", path).headers
         check_equal(told["x-zdfs-mode"], "0640", "the mode of content that was replaced")
         check(int(told["x-oc-mtime"]) > 1234567890, "its time is that of the change")
-        curl(t, "--fail", "-R", "-o", "got", "-H", "X-Unused: 1", url_of(cluster, path))
+        curl(t, "--fail", "-R", "-o", "got", *log_in_of(cluster), url_of(cluster, path))
         check_equal(str(int(os.stat(t.path("got")).st_mtime)), told["x-oc-mtime"], "curl -R")
     for name, value in (("X-OC-Mtime", "yesterday"), ("X-ZDFS-Mtime", "1e99"),
                         ("X-ZDFS-Mode", "rw-"), ("X-ZDFS-Mode", "17777")):

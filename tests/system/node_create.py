@@ -4,7 +4,7 @@ import re
 import signal
 import subprocess
 
-from marks import about_failures, shows
+from marks import about_failures, shows, without_keys
 from support import MIB, check, check_equal, is_alive, md5_of, read_bytes, test, wait_until
 
 about_failures.whole_file(__name__)
@@ -121,6 +121,7 @@ def nothing_is_left_when_a_cluster_is_stopped(t):
 
 
 @test
+@without_keys
 def what_keeps_a_node_from_being_created_is_told(t):
     cluster = t.cluster(storages=1, agents=0)
     none = cluster.ctl("node", "create", wanted=3)

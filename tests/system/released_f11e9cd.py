@@ -4,6 +4,7 @@ import os
 import re
 import shutil
 import types
+from unittest import mock
 
 from gateway_client import Browser
 from marks import about_failures, keeps_history, separate_daemons, shows
@@ -13,6 +14,7 @@ from packing import wait_packed
 from people import DENIED, Person, first_password
 from released import manifest_of, unpack
 from released_5b61899 import S3OfThen, check_sum, check_told, kept
+from repair import wait_whole
 from restoring import UNCERTAIN, data_of
 from s3_encryption import headers_for
 from s3_events import TOKEN, Webhook
@@ -154,11 +156,13 @@ def check_buckets(cluster):
 @separate_daemons
 def data_of_f11e9cd_open_and_its_jobs_go_on(t):
     cluster = open_cluster(t)
-    webhook = Webhook(t, "hook")
+    with mock.patch.dict(os.environ, cluster.of_processes):  # its certificate is of that day too
+        webhook = Webhook(t, "hook")
     cluster.launch("gateway-1", "--s3-webhook", webhook.setting, "--s3-webhook-ca",
                    webhook.certificate, "--s3-webhook-token",
                    "hook=@" + private_file(t.path("token"), TOKEN.encode()))
     check_trees(cluster)
+    wait_whole(cluster)
     cluster.ctl("fsck")
     check_pools_and_jobs(cluster)
     check_groups(cluster)

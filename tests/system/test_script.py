@@ -5,7 +5,7 @@ import shutil
 from support import ROOT, Run, check_equal, test, write_bytes
 
 UNITS = """case "$*" in
-  --count) echo "[doctest] unskipped test cases passing the current filters: 3" ;;
+  *--count) echo "[doctest] unskipped test cases passing the current filters: 3" ;;
   *"--first=1 --last=1") %s ;;
 esac"""
 ALL_RUN = {

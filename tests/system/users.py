@@ -2,7 +2,7 @@
 import os
 import stat
 
-from marks import about_failures, separate_daemons, shows
+from marks import about_failures, separate_daemons, shows, without_keys
 from people import DENIED, GOOD_PASSWORD, Person, administrator
 from support import check, check_equal, read_bytes, test, wait_until, write_bytes
 
@@ -54,6 +54,7 @@ def people_sign_up_and_log_in_and_the_list_of_users_is_kept_by_the_cluster(t):
 
 @test
 @about_failures
+@without_keys
 def no_client_fails_when_the_leader_of_the_users_is_lost(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1)
     admin = administrator(cluster)
