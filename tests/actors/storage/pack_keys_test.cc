@@ -2,8 +2,8 @@
 
 #include <doctest/doctest.h>
 
+#include "messages/doors/pack_format.h"  // the released path still works
 #include "messages/key_wrap.h"
-#include "messages/packs/pack_format.h"
 
 namespace dfs::storage {
 namespace {
