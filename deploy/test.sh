@@ -191,12 +191,11 @@ first_layer() {
   await_background
 }
 
-simulated='*tests/sim/*,*tests/messages/*,*/actors/monitor/*,*/actors/mount/*,*/actors/replica/*'
-simulated+=',*/actors/raft/*'
+simulated='*tests/messages/*,*/actors/monitor/*,*/actors/mount/*,*/actors/replica/*,*/actors/raft/*'
 deep_simulations() {
   simulations deep-simulator "$bin/dfs_sim" 11..40
   [[ $sanitizers == yes ]] || return 0
-  # With sanitizers a seed takes 25 times as long. The unit tests run more of them.
+  # With sanitizers a seed takes 25 times as long. So the seeds of tests/sim/ wait for --release.
   simulations asan-simulator "$asan/dfs_sim" 1..1 --once
   # These tests compute a lot, and the search for uses after return would add a quarter.
   ASAN_OPTIONS='' at_once=2 units asan-unit-simulated nice -n 19 "$asan/dfs_tests" \
@@ -209,7 +208,7 @@ deep_layer() {
     # The lint of C++ sees only what this build compiles, so it has all targets.
     build asan all || finish
     lint lint-code --code
-    units asan-unit "$asan/dfs_tests" --source-file-exclude="$simulated"
+    units asan-unit "$asan/dfs_tests" --source-file-exclude="*tests/sim/*,$simulated"
   fi
   system_tests deep-system-alone --layer deep --alone --jobs 2
   in_background deep_simulations
