@@ -48,7 +48,7 @@ Result<ClusterKeys> load_cluster_keys(const std::string& directory);
 
 // Changing the keys of a cluster while it runs: first next.key and next.pub are made, and next.pub
 // goes to everybody; then next takes the place of the current ones, whose cluster.pub becomes
-// previous.pub; at the end previous.pub is forgotten. deploy/security.md has all the steps.
+// previous.pub; at the end previous.pub is forgotten. operate/security.md has all the steps.
 Result<KeyPair> make_next_keys(const std::string& directory);
 Result<void> take_next_keys(const std::string& directory);
 Result<void> drop_previous_key(const std::string& directory);

@@ -53,7 +53,7 @@ Diagnoses diagnose_health(const Symptoms& symptoms) {
   }
   if (!status.secure) {
     found.push_back(
-        warning("the cluster has no keys, so it trusts every client", "see deploy/security.md"));
+        warning("the cluster has no keys, so it trusts every client", "see operate/security.md"));
   }
   if (heads > 1 && symptoms.brokers.size() == 1) {
     found.push_back(warning("this client knows only one of the heads",

@@ -1,5 +1,5 @@
 // The settings of dfsd: each with its name, limits and help. Defaults are those of the variables.
-// deploy/settings.md is made of this.
+// deploy/manual/reference/settings.md is made of this.
 #include <unistd.h>
 
 #include <array>

@@ -72,7 +72,7 @@ void add_oidc_settings(Settings& settings, OutsideOptions& options) {
 
 void add_outside_settings(Settings& settings, OutsideOptions& options) {
   settings.group("LDAP and OpenID Connect",
-                 "Give all heads the same values. [Log-ins](log_ins.md) has examples.");
+                 "Give all heads the same values. [Log-ins](../operate/log_ins.md) has examples.");
   add_ldap_settings(settings, options);
   add_oidc_settings(settings, options);
   settings.add_duration("outside-login-lasts", options.log_ins.log_in_lasts,

@@ -8,7 +8,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The gateway {{ $labels.instance }} reaches no head, or its ticket is no good.
-          action: Run dfsctl cluster status; see deploy/monitoring.md for the ticket.
+          action: Run dfsctl cluster status; see deploy/manual/operate/monitoring.md for the ticket.
       - alert: ZdfsTokenEnds
         expr: zdfs_tokens_ending > 0
         labels: {severity: warning}
@@ -48,7 +48,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The loss of all heads would lose the last {{ $value | humanizeDuration }}.
-          action: dfsctl cluster status says why the nodes take no archive; see deploy/backup.md.
+          action: dfsctl cluster status says why the nodes take no archive; see deploy/manual/operate/backup.md.
       - alert: ZdfsGroupsDegraded
         expr: zdfs_groups{state="degraded"} > 0
         for: 30m
@@ -115,14 +115,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The table of head {{ $labels.head }} is damaged.
-          action: Check its disk. It fetches a good table if another head has one (deploy/recovery.md).
+          action: Check its disk. It fetches a good table if another head has one (deploy/manual/operate/recovery.md).
       - alert: ZdfsHeadDiskFillsUp
         expr: 1 - zdfs_head_disk_free_bytes / (zdfs_head_disk_bytes > 0) > 0.85
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "The disk of head {{ $labels.head }} is {{ $value | humanizePercentage }} full."
-          action: Free space there, or give the head a larger disk (deploy/recovery.md).
+          action: Free space there, or give the head a larger disk (deploy/manual/operate/recovery.md).
       - alert: ZdfsHeadDiskNearlyFull
         expr: 1 - zdfs_head_disk_free_bytes / (zdfs_head_disk_bytes > 0) > 0.95
         for: 1m

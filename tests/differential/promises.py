@@ -1,4 +1,4 @@
-"""What cli/mount.md promises when several machines use a file.
+"""What deploy/manual/use/mount.md promises when several machines use a file.
 
 The local folder shows each change at once. A mount need not: it may keep writes until a close, and
 an open file may show an old state. This model knows when the two must agree."""

@@ -32,7 +32,7 @@ class Tolerance:
         if "xattr" in call.name and (subject := self._reference.subject(call)):
             kept = any(each.ino == subject.st_ino and (each.readable or each.writable)
                        for each in handles.values())
-            return subject.st_nlink > 0 or kept  # cli/mount.md
+            return subject.st_nlink > 0 or kept  # deploy/manual/use/mount.md
         return True
 
     def _looks_like_a_write(self, call: Call) -> bool:

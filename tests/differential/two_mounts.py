@@ -1,4 +1,4 @@
-"""Two mounts, dfsctl and S3 share a folder. They must keep the promises of cli/mount.md."""
+"""Two mounts, dfsctl and S3 share a folder. They must keep the promises of use/mount.md."""
 import random
 from typing import Any
 
@@ -202,7 +202,7 @@ class TwoMountsTrial(Comparison):
 
     def _finds_directory(self, rename: Call) -> bool:
         """During a rename the kernel cannot move a directory that it holds under a former name.
-        cli/mount.md says to call stat on both paths, and to repeat the rename."""
+        deploy/manual/use/mount.md says to call stat on both paths, and to repeat the rename."""
         found = [super(TwoMountsTrial, self).in_cluster(Call(rename.by, "stat", {"path": path}))
                  for path in (rename["path"], rename["new"])]
         return any(isinstance(each, Status) and each.size is None for each in found)

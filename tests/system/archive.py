@@ -99,7 +99,7 @@ def restore_everything(t, heads):
 
 
 @test
-@shows("deploy/backup.md")
+@shows("deploy/manual/operate/backup.md")
 @without_keys
 def everything_comes_back_after_the_loss_of_the_only_head(t):
     restore_everything(t, 1)
@@ -150,7 +150,7 @@ def restore_under_load(t, heads):
 
 
 @test
-@shows("deploy/backup.md")
+@shows("deploy/manual/operate/backup.md")
 def a_busy_head_loses_at_most_ten_seconds(t):
     restore_under_load(t, 1)
 

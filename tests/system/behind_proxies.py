@@ -1,4 +1,4 @@
-"""The gateway behind nginx and Caddy, as deploy/proxy.md sets them up."""
+"""The gateway behind nginx and Caddy, as deploy/manual/operate/proxy.md sets them up."""
 import http.client
 import os
 import re
@@ -137,7 +137,7 @@ POLICY = """{"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Princip
 
 
 @test
-@shows("deploy/proxy.md")
+@shows("deploy/manual/operate/proxy.md")
 @separate_daemons
 def the_page_of_proxies_works_with_nginx_and_caddy(t):
     cluster, admin, _ = cluster_with_ada(t, storages=1, s3=True, settings=gateway_settings())

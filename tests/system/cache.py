@@ -139,7 +139,7 @@ def the_cache_has_a_limit_and_lets_go_of_old_content(t):
 
 
 @test
-@shows("cli/files.md")
+@shows("deploy/manual/use/files.md")
 @keeps_history
 def cached_content_is_used_as_long_as_it_is_the_newest(t):
     cluster = caching_cluster(t, 256 * MIB, storages=2, secure=True)

@@ -1,4 +1,4 @@
-"""Erasure-coded pools on a bad day (deploy/erasure.md)."""
+"""Erasure-coded pools on a bad day (deploy/manual/operate/erasure.md)."""
 import os
 import random
 import shutil
@@ -36,7 +36,7 @@ def check_files(cluster, files):
 
 
 @test
-@shows("deploy/erasure.md")
+@shows("deploy/manual/operate/erasure.md")
 def a_coded_pool_is_read_and_written_while_two_nodes_are_killed(t):
     size = (2048 if t.full else 136) * MIB
     cluster = coded_cluster(t)
@@ -77,7 +77,7 @@ def a_coded_pool_is_read_and_written_while_two_nodes_are_killed(t):
 
 
 @test
-@shows("deploy/erasure.md")
+@shows("deploy/manual/operate/erasure.md")
 def three_dead_nodes_give_an_error_and_no_wrong_byte(t):
     cluster = coded_cluster(t)
     data = make_bytes(4 * MIB, 1)

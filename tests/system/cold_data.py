@@ -1,4 +1,4 @@
-"""Content moves between pools: by command, by rule and by S3 (deploy/cold_data.md)."""
+"""Content moves between pools: by command, by rule and by S3 (operate/cold_data.md)."""
 import os
 
 from encrypted import secret_bytes
@@ -77,7 +77,7 @@ def begin_mounted_read(cluster, path):
 
 @test
 @mostly_waits
-@shows("deploy/cold_data.md")
+@shows("deploy/manual/operate/cold_data.md")
 def content_of_each_kind_moves_to_a_code_and_back_under_its_readers(t):
     cluster = t.cluster(packing(), storages=3, replicas=2, secure=False)
     add_pool(cluster, "cold", "--code", "2+1")
@@ -187,7 +187,7 @@ def classes_in(s3):
 
 @test
 @mostly_waits
-@shows("deploy/cold_data.md")
+@shows("deploy/manual/operate/cold_data.md")
 def storage_classes_and_transitions_name_pools(t):
     cluster = s3_cluster(t, prepare=packing(), settings="[head]\nlifecycle-day = 1s\n")
     add_pool(cluster, "cold", "--replicas", "1")

@@ -30,7 +30,7 @@ def the_commands_of_the_interactive_client(t):
 
 
 @test
-@shows("cli/scripting.md")
+@shows("deploy/manual/use/scripting.md")
 @shares_cluster
 def exit_codes_and_clear_errors(t):
     cluster = t.cluster(storages=2)
@@ -66,7 +66,7 @@ def without_a_cluster_a_clear_message_soon(t):
 
 
 @test
-@shows("cli/scripting.md")
+@shows("deploy/manual/use/scripting.md")
 @shares_cluster
 def json_everywhere(t):
     cluster = t.cluster(storages=2)
@@ -93,7 +93,7 @@ def json_everywhere(t):
 
 
 @test
-@shows("cli/scripting.md")
+@shows("deploy/manual/use/scripting.md")
 def events_show_what_happens(t):
     cluster = t.cluster(storages=2)
     tap = cluster.begin("--json", "events", "file-", "directory-", "removed", "--count", "4")

@@ -219,7 +219,7 @@ def large_puts_cut_by_the_death_of_all_storages(t):
 
 
 @test
-@shows("deploy/semantics.md")
+@shows("deploy/manual/reference/semantics.md")
 def success_means_that_it_is_kept(t):
     cluster = t.cluster(storages=3, replicas=2)
     for round_number in range(5):
@@ -237,7 +237,7 @@ def success_means_that_it_is_kept(t):
 
 
 @test
-@shows("deploy/semantics.md")
+@shows("deploy/manual/reference/semantics.md")
 def no_success_without_the_servers(t):
     cluster = t.cluster(storages=2, replicas=2)
     source = t.source(5 * MIB)
@@ -250,7 +250,7 @@ def no_success_without_the_servers(t):
 
 
 @test
-@shows("deploy/semantics.md")
+@shows("deploy/manual/reference/semantics.md")
 def a_damaged_copy_does_not_survive_the_reading(t):
     """A node that restarts with a damaged block still serves everything else."""
     cluster = t.cluster(storages=2, replicas=1)

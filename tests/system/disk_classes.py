@@ -52,7 +52,7 @@ def holders(cluster):
 
 
 @test
-@shows("deploy/disk_classes.md")
+@shows("deploy/manual/operate/disk_classes.md")
 @separate_daemons
 def classes_a_pool_keeps_its_blocks_on_its_disks(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, settings=SETTINGS)

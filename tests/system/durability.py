@@ -29,7 +29,7 @@ def blocks_held(cluster):
 
 
 @test
-@shows("deploy/semantics.md")
+@shows("deploy/manual/reference/semantics.md")
 @about_failures
 def levels_of_durability_and_who_keeps_them(t):
     cluster = t.cluster(storages=2)

@@ -55,7 +55,7 @@ def put_all(cluster, directory):
 
 
 @test
-@shows("deploy/security.md")
+@shows("deploy/manual/operate/security.md")
 @separate_daemons
 def an_encrypted_pool_says_nothing_on_disks(t):
     cluster = encrypted_cluster(t, storages=3)

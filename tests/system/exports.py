@@ -1,4 +1,4 @@
-"""Samba and NFS-Ganesha over a mount, with the settings of deploy/exports.md."""
+"""Samba and NFS-Ganesha over a mount, with the settings of deploy/manual/use/exports.md."""
 import os
 import re
 import shutil
@@ -7,7 +7,7 @@ import textwrap
 
 from marks import shows
 from mounting import two_mounts
-from support import (MIB, ROOT, Skipped, check, check_equal, make_bytes, read_bytes, test,
+from support import (MANUAL, MIB, Skipped, check, check_equal, make_bytes, read_bytes, test,
                      write_bytes)
 
 SMALL = 3000  # nfs-cp of Debian 12 writes no more over NFS 4, to any file system
@@ -15,7 +15,7 @@ SMALL = 3000  # nfs-cp of Debian 12 writes no more over NFS 4, to any file syste
 
 def settings_in_page(first_line, share):
     """The indented block that begins with that line, for the directory `share`."""
-    page = read_bytes(os.path.join(ROOT, "deploy", "exports.md")).decode()
+    page = read_bytes(f"{MANUAL}/use/exports.md").decode()
     block = re.search(rf"^    {re.escape(first_line)}\n(    .*\n)+", page, re.MULTILINE).group()
     return textwrap.dedent(block).replace("/mnt/zdfs/share", share)
 
@@ -50,7 +50,7 @@ def check_files(t, other):
 
 
 @test
-@shows("deploy/exports.md")
+@shows("deploy/manual/use/exports.md")
 def samba_exports_a_mount(t):
     server, other = exported(t, "smbd", "smbclient")
     places = "".join(f"{name} = /run\n" for name in (
@@ -71,7 +71,7 @@ def samba_exports_a_mount(t):
 
 
 @test
-@shows("deploy/exports.md")
+@shows("deploy/manual/use/exports.md")
 def ganesha_exports_a_mount(t):
     server, other = exported(t, "ganesha.nfsd", "nfs-cp")
     write_bytes(t.path("ganesha.conf"), (

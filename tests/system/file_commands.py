@@ -326,7 +326,7 @@ def stored_below(cluster, t, root):
 
 
 @test
-@shows("cli/files.md")
+@shows("deploy/manual/use/files.md")
 @shares_cluster
 def sync_makes_the_target_like_the_source(t):
     cluster = t.cluster(storages=2)

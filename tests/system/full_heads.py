@@ -116,7 +116,7 @@ def two_of_three_heads_are_full(t):
 
 
 @test
-@shows("deploy/recovery.md")
+@shows("deploy/manual/operate/recovery.md")
 @separate_daemons
 def one_full_head_stops_nothing_and_leads_no_more(t):
     disks, prepare = small_disks(t, 3)

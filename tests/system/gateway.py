@@ -16,7 +16,7 @@ from support import (MIB, ROOT, Run, Skipped, check, check_equal, make_bytes, re
 
 
 @test
-@shows("deploy/rest.md")
+@shows("deploy/manual/use/rest.md")
 @keeps_history
 def files_come_and_go_over_http(t):
     cluster = t.cluster(storages=2, gateways=1, secure=True)
@@ -243,7 +243,7 @@ def the_metrics_count_reads_and_changes_of_heads_and_nodes(t):
 
 
 @test
-@shows("deploy/monitoring.md")
+@shows("deploy/manual/operate/monitoring.md")
 def the_metrics_are_those_that_monitoring_asks_for(t):
     cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True)
     admin = log_in_administrator(cluster)

@@ -20,7 +20,7 @@ def look(browser, user, password, wanted=None):
 
 
 @test
-@shows("deploy/security.md")
+@shows("deploy/manual/operate/security.md")
 def wrong_passwords_of_one_client_keep_nobody_else_out(t):
     cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True)
     admin = administrator(cluster)

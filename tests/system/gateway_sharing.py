@@ -43,7 +43,7 @@ def unpacked(archive):
 
 
 @test
-@shows("deploy/console.md")
+@shows("deploy/manual/use/console.md")
 @about_failures
 @keeps_history
 def a_short_link_opens_one_tree_and_tells_nothing_else(t):
@@ -118,7 +118,7 @@ def a_link_with_a_ticket_shows_no_more_than_a_short_one(t):
 
 
 @test
-@shows("deploy/console.md")
+@shows("deploy/manual/use/console.md")
 def users_share_trees_with_each_other(t):
     _, _, ada, ben = with_users(t, "ada", "ben")
     plan = "/home/ada/team/plan.txt"
@@ -254,7 +254,7 @@ def trash_of(person):
 
 
 @test
-@shows("deploy/console.md")
+@shows("deploy/manual/use/console.md")
 @keeps_history
 def the_trash_has_what_can_come_back(t):
     _, _, ada, ben = with_users(t, "ada", "ben")

@@ -26,7 +26,7 @@ def offset_of(person, url):
 
 
 @test
-@shows("deploy/console.md")
+@shows("deploy/manual/use/console.md")
 @about_failures
 @keeps_history
 def an_upload_goes_on_after_its_gateway_died(t):

@@ -201,7 +201,7 @@ def check_mended(cluster, name, content):
 
 
 @test
-@shows("deploy/recovery.md")
+@shows("deploy/manual/operate/recovery.md")
 @separate_daemons
 def a_leader_whose_table_has_rotted_hands_over_and_fetches_a_good_one(t):
     cluster, content = with_files_on_disk(t, 3)

@@ -122,7 +122,7 @@ def heads_a_head_of_another_cluster_is_refused(t):
 
 
 @test
-@shows("deploy/machines.md")
+@shows("deploy/manual/operate/machines.md")
 def heads_join_leave_and_hand_over_by_command(t):
     cluster = three_heads(t)
     cluster.put_bytes(b"content", "/file")

@@ -87,7 +87,7 @@ def the_leader_is_frozen_under_load(t):
 
 
 @test
-@shows("deploy/semantics.md")
+@shows("deploy/manual/reference/semantics.md")
 def a_leader_that_is_stopped_hands_over_first(t):
     cluster = three_heads(t)
     load = Load(cluster, clients=CLIENTS)
@@ -131,7 +131,7 @@ def of_five_heads_any_two_may_be_dead(t):
 
 @test
 @mostly_waits
-@shows("deploy/semantics.md")
+@shows("deploy/manual/reference/semantics.md")
 def without_a_majority_only_stale_reads_are_answered(t):
     cluster = three_heads(t, heads=5)
     cluster.ctl("mkdir", "/folder")

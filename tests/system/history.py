@@ -73,7 +73,7 @@ def moments_that_make_no_sense_are_refused(t):
 
 
 @test
-@shows("cli/history.md")
+@shows("deploy/manual/use/history.md")
 def history_restore_and_undelete(t):
     cluster = t.cluster(storages=2)
     for text in (b"one\n", b"two\n", b"three\n"):

@@ -9,7 +9,7 @@ from support import check, check_equal, test, wait_until
 
 
 @test
-@shows("cli/users.md")
+@shows("deploy/manual/use/users.md")
 def nobody_makes_the_home_of_another(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True)
     admin = administrator(cluster)

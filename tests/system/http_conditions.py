@@ -73,7 +73,7 @@ def a_download_that_goes_on_never_mixes_versions(t: Context) -> None:
 
 
 @test
-@shows("deploy/rest.md")
+@shows("deploy/manual/use/rest.md")
 @shares_cluster
 def conditions_hold_for_all_methods(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1)
@@ -120,7 +120,7 @@ def conditions_hold_for_all_methods(t: Context) -> None:
 
 
 @test
-@shows("deploy/semantics.md")
+@shows("deploy/manual/reference/semantics.md")
 @shares_cluster
 def of_many_who_change_the_same_version_one_does(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1)

@@ -1,4 +1,4 @@
-"""What the leader does by itself keeps all copies, and gives space back (deploy/jobs.md)."""
+"""What the leader does by itself keeps all copies, and gives space back (operate/jobs.md)."""
 import os
 import re
 
@@ -33,7 +33,7 @@ def takes(cluster, *arguments):
 
 
 @test
-@shows("deploy/jobs.md")
+@shows("deploy/manual/operate/jobs.md")
 @about_failures
 @keeps_history
 def no_job_replaces_two_copies_by_one(t):
@@ -112,7 +112,7 @@ def a_pool_that_takes_no_packs_leaves_room_on_the_heads_for_the_others(t):
 
 @test
 @mostly_waits
-@shows("deploy/jobs.md")
+@shows("deploy/manual/operate/jobs.md")
 def a_move_writes_only_what_fits_and_an_aborted_one_leaves_nothing(t):
     cluster = t.cluster(storages=2, settings=nodes_of("40M"))
     add_pool(cluster, "other")

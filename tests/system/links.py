@@ -7,7 +7,7 @@ from support import MIB, check, check_equal, make_bytes, read_bytes, test, write
 
 
 @test
-@shows("cli/files.md")
+@shows("deploy/manual/use/files.md")
 @shares_cluster
 def symbolic_links_lead_there_and_stand_for_themselves(t):
     cluster = t.cluster(storages=2)
@@ -132,7 +132,7 @@ def links_lock_what_they_lead_to_and_belong_to_the_past(t):
 
 
 @test
-@shows("cli/files.md")
+@shows("deploy/manual/use/files.md")
 @keeps_history
 def extended_attributes(t):
     cluster = t.cluster(storages=2)

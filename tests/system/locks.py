@@ -32,7 +32,7 @@ def listed(cluster):
 
 
 @test
-@shows("deploy/semantics.md")
+@shows("deploy/manual/reference/semantics.md")
 def a_second_client_waits_sees_who_holds_and_proceeds(t):
     cluster = t.cluster(storages=1, replicas=1)
     source = t.source(3 << 20)

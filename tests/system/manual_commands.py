@@ -83,7 +83,7 @@ def wrong_commands(bin_directory, texts):
 
 
 @test
-@shows("cli/README.md")
+@shows("deploy/manual/reference/commands.md")
 def the_parser_takes_each_command_of_the_manual(t):
     sample = ("Use `dfsctl node show`, `dfsctl node info` or `dfsd inti`.\n\n"
               "    dfsctl ls / | dfsctl put --fast - /list\n    dfsctl mv /a\n"

@@ -152,7 +152,7 @@ def everything_survives_a_restart_of_all(t):
 
 
 @test
-@shows("deploy/README.md")
+@shows("deploy/manual/start/install.md")
 @about_failures
 def a_cluster_on_one_machine_by_script(t):
     cluster = t.cluster(storages=2)

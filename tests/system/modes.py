@@ -13,7 +13,7 @@ def modes_in(cluster, directory):
 
 
 @test
-@shows("cli/files.md")
+@shows("deploy/manual/use/files.md")
 @separate_daemons
 def private_files_stay_private_and_scripts_run(t):
     cluster = t.cluster(storages=2)

@@ -202,7 +202,7 @@ def mounted_files_that_another_machine_has_cut_get_no_zeros_at_their_end(t):
 
 
 @test
-@shows("cli/mount.md")
+@shows("deploy/manual/use/mount.md")
 def mounted_content_is_durable_before_any_new_name(t):
     cluster = t.cluster(storages=1, replicas=1)
     mount = Mount(cluster)

@@ -100,7 +100,7 @@ def random_call(file, content, chance):
 
 
 @test
-@shows("cli/mount.md")
+@shows("deploy/manual/use/mount.md")
 @keeps_history
 def mounted_writes_anywhere_reach_every_reader(t):
     cluster = small_cluster(t, gateways=1, secure=True)
@@ -268,7 +268,7 @@ def mounted_tickets_can_be_replaced(t):
 
 
 @test
-@shows("cli/mount.md")
+@shows("deploy/manual/use/mount.md")
 def mounted_and_unmounted_by_commands(t):
     cluster = small_cluster(t)
     mount = Mount(cluster, "defaults", "_netdev", "x-systemd.automount")

@@ -31,7 +31,7 @@ def run_seeds(t: Context, mode: type[Mode], count: int, write_back: bool = False
 
 
 @test
-@shows("cli/mount.md")
+@shows("deploy/manual/use/mount.md")
 def random_calls_on_a_mount_give_the_results_of_a_local_folder(t: Context) -> None:
     run_seeds(t, OneMount, 20)
 

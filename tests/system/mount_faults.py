@@ -16,7 +16,7 @@ AT_ONCE = fcntl.LOCK_EX | fcntl.LOCK_NB
 
 
 @test
-@shows("cli/mount.md")
+@shows("deploy/manual/use/mount.md")
 def mounted_on_two_hosts_files_locks_and_appends_agree(t):
     cluster = HostCluster(t)
     one, other = (

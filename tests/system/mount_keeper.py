@@ -102,7 +102,7 @@ class Work:
 
 
 @test
-@shows("cli/mount.md")
+@shows("deploy/manual/use/mount.md")
 def programs_notice_neither_kills_nor_upgrades_of_the_worker(t):
     cluster, program = small_cluster(t, secure=True), own_program(t)
     kills = FULL_KILLS if t.full else 4

@@ -172,7 +172,7 @@ def an_open_file_of_an_exact_mount_shows_each_commit_at_once(t):
 
 
 @test
-@shows("cli/mount.md")
+@shows("deploy/manual/use/mount.md")
 def an_exact_mount_sees_each_change_at_once(t):
     cluster = small_cluster(t)
     exact = Mount(cluster, "attributes-last=0")

@@ -37,7 +37,7 @@ def mount_with_a_refused_change(cluster):
 
 @test
 @mostly_waits
-@shows("cli/mount.md")
+@shows("deploy/manual/use/mount.md")
 def a_refusal_costs_only_the_changes_that_depend_on_it_and_their_bytes_are_saved(t):
     cluster = small_cluster(t, settings=LONG_SESSIONS)
     mount, name = mount_with_a_refused_change(cluster)

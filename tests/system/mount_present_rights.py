@@ -104,7 +104,7 @@ def check_rights_that_no_request_tells(mount, top):
 
 
 @test
-@shows("cli/mount.md")
+@shows("deploy/manual/use/mount.md")
 def a_mount_for_all_users_judges_by_present_rights(t):
     cluster = small_cluster(t)
     other = Mount(cluster, "leases=off", "attributes-last=0")

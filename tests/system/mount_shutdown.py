@@ -5,7 +5,7 @@ import re
 import shutil
 import subprocess
 
-from support import ROOT, Skipped, check, read_bytes, test, write_bytes
+from support import MANUAL, ROOT, Skipped, check, read_bytes, test, write_bytes
 
 SYSTEMD = "/lib/systemd/systemd"
 GENERATOR = "/lib/systemd/system-generators/systemd-fstab-generator"
@@ -44,7 +44,7 @@ def the_daemons_of_a_machine_stop_after_its_mounts(t):
     os.chmod(t.directory, 0o711)
     for unit in glob.glob(f"{ROOT}/deploy/systemd/*.service"):
         shutil.copy(unit, units)
-    line = re.search(r"zdfs:/ .*_netdev.*\n", read_bytes(f"{ROOT}/cli/mount.md").decode())[0]
+    line = re.search(r"zdfs:/ .*_netdev.*\n", read_bytes(f"{MANUAL}/use/mount.md").decode())[0]
     fstab = write_bytes(t.path("fstab"), (line + NETWORK_DISK).encode())
     subprocess.run([GENERATOR, units, units, units], env={"SYSTEMD_FSTAB": fstab}, check=True)
     for role in ("server", "head", "storage", "agent"):

@@ -106,7 +106,7 @@ def each_door_sees_queued_changes_at_once(t):
 
 
 @test
-@shows("cli/mount.md")
+@shows("deploy/manual/use/mount.md")
 @about_failures
 def umount_fsync_and_sync_commit_the_queue(t):
     cluster = small_cluster(t)

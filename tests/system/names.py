@@ -85,7 +85,7 @@ def the_same_name_again_is_a_new_version(t):
 
 
 @test
-@shows("deploy/semantics.md")
+@shows("deploy/manual/reference/semantics.md")
 @shares_cluster
 def a_reader_sees_one_version_whole_while_it_is_replaced(t):
     cluster = t.cluster()

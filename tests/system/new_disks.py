@@ -55,7 +55,7 @@ class TwoDisks:
 
 
 @test
-@shows("deploy/recovery.md")
+@shows("deploy/manual/operate/recovery.md")
 @separate_daemons
 def disks_a_new_one_at_the_old_path_takes_one_command(t: Context) -> None:
     """It is the first disk, where the node made its key."""

@@ -107,7 +107,7 @@ def machines_heads_move_one_by_one_and_swap_addresses(t: Context) -> None:
 
 
 @test
-@shows("deploy/machines.md")
+@shows("deploy/manual/operate/machines.md")
 def machines_the_clone_of_a_head_is_refused(t: Context) -> None:
     rack = Rack(t)
     rack.found(3)

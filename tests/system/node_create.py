@@ -51,7 +51,7 @@ def wait_running(cluster, count):
 
 
 @test
-@shows("deploy/machines.md")
+@shows("deploy/manual/operate/machines.md")
 def node_is_created_from_the_client(t):
     """create → blocks → agent killed → restarted, nothing doubled → drain → remove."""
     cluster = t.cluster(storages=2, agents=1, settings=SETTINGS)

@@ -113,7 +113,7 @@ def check_following(directory, cluster):
 
 
 @test
-@shows("deploy/log_ins.md")
+@shows("deploy/manual/operate/log_ins.md")
 @separate_daemons
 def people_and_groups_are_their_entries_and_follow_the_directory(t):
     directory = Directory(t, "overlay ppolicy", f"ppolicy_default cn=policy,{BASE}")

@@ -32,7 +32,7 @@ def says(run, words):
 
 
 @test
-@shows("deploy/log_ins.md")
+@shows("deploy/manual/operate/log_ins.md")
 def people_of_a_directory_log_in(t):
     directory = Directory(t)
     directory.change(

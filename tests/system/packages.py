@@ -15,8 +15,9 @@ from support import (MIB, ROOT, Failed, Run, Skipped, brokers_of, check, check_e
 EXAMPLE = os.path.join(ROOT, "tests", "example")
 DOCUMENTS = {"bash-completion/completions/dfsctl", "zsh/vendor-completions/_dfsctl",
              "fish/vendor_completions.d/dfsctl.fish", "man/man1/dfsctl-put.1.gz",
-             "man/man8/dfsd.8.gz", "doc/zdfs-server/manual/deploy/upgrading.md",
-             "doc/zdfs-client/manual/README.md", "doc/zdfs-client/manual/cli/mount.md",
+             "man/man8/dfsd.8.gz", "doc/zdfs-server/manual/deploy/manual/operate/upgrading.md",
+             "doc/zdfs-client/manual/README.md",
+             "doc/zdfs-client/manual/deploy/manual/use/mount.md",
              "doc/zdfs-dev/changelog.gz", "zdfs/grafana/alerts.yml", "zdfs/grafana/dashboard.json"}
 FINDS_FILE_SYSTEM = """from importlib.metadata import entry_points
 print(entry_points(group="fsspec.specs")["zdfs"].value)"""
@@ -52,7 +53,7 @@ def packages_in(t, directory, parts=("client", "dev", "server")):
 
 
 @test
-@shows("deploy/README.md")
+@shows("deploy/manual/start/install.md")
 def a_program_links_the_installed_library(t):
     build, prefix, example = build_directory(t), t.path("prefix"), t.path("example")
     run("cmake", "--install", build, "--component", "dev", "--prefix", prefix)
@@ -115,7 +116,7 @@ def a_project_that_fetches_the_source_gets_the_client_library_alone(t):
 
 
 @test
-@shows("deploy/README.md")
+@shows("deploy/manual/start/install.md")
 def packages_are_installed_and_removed(t):
     shared = t.path("packages")
     found = packages_in(t, shared)
@@ -209,4 +210,5 @@ def all_programs_and_the_manual_name_one_release(t):
         check_equal(run(f"{t.bin}/{program}", "--version").split()[:2], [program, version], program)
     check_equal(run("/usr/bin/python3", f"{ROOT}/deploy/python/zdfs.py", "--version").split(),
                 ["zdfs.py", version], "the Python client")
-    check(f"| {version} |" in text_of("deploy/upgrading.md"), "upgrading.md lacks this release")
+    check(f"| {version} |" in text_of("deploy/manual/operate/upgrading.md"),
+          "upgrading.md lacks this release")

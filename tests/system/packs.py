@@ -1,4 +1,4 @@
-"""Small files end in packs, from each door, and leave them again (deploy/small_files.md)."""
+"""Small files end in packs, from each door, and leave them again (operate/small_files.md)."""
 import os
 import random
 import time
@@ -31,7 +31,7 @@ def one_node(t, prepare, **options):
 
 
 @test
-@shows("deploy/small_files.md")
+@shows("deploy/manual/operate/small_files.md")
 def small_files_of_each_door_end_in_packs_and_each_door_reads_them(t):
     cluster = s3_cluster(t, prepare=packing(), heads=3)
     s3 = s3_of(administrator(cluster))
@@ -101,7 +101,7 @@ def a_successor_writes_the_packs_of_a_killed_worker(t):
 
 
 @test
-@shows("deploy/small_files.md")
+@shows("deploy/manual/operate/small_files.md")
 @keeps_history
 def half_dead_packs_are_rewritten_and_snapshots_keep_their_members(t):
     cluster = one_node(t, packing())

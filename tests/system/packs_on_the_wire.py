@@ -1,4 +1,4 @@
-"""The key of a pack passes the plain data port only wrapped (deploy/security.md)."""
+"""The key of a pack passes the plain data port only wrapped (deploy/manual/operate/security.md)."""
 import contextlib
 import os
 import select

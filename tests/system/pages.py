@@ -51,7 +51,7 @@ def broken_links(texts: dict[str, str]) -> list[str]:
 
 
 @test
-@shows("cli/README.md")
+@shows("deploy/manual/reference/commands.md")
 def the_links_of_the_manual_lead_to_a_file_and_a_heading(t: Context) -> None:
     sample = {"a.md": "# One `two`: 3\n[x](#one-two-3) [y](#four) [z](b.md) `[n](no.md)`\n"}
     check_equal(broken_links(sample), ["a.md: #four: there is no such heading",
@@ -105,9 +105,9 @@ def check_generated(name: str, generate: Callable[[str], str]) -> None:
 
 
 @test
-@shows("deploy/settings.md")
+@shows("deploy/manual/reference/settings.md")
 def the_page_of_settings_is_what_the_programs_print(t: Context) -> None:
-    check_generated("deploy/settings.md", lambda page: page_of_settings(t, page))
+    check_generated("deploy/manual/reference/settings.md", lambda page: page_of_settings(t, page))
 
 
 def commands(context: Context) -> set[str]:
@@ -124,9 +124,10 @@ def commands(context: Context) -> set[str]:
 
 
 @test
-@shows("cli/README.md")
+@shows("deploy/manual/reference/commands.md")
 def the_page_of_commands_has_each_with_an_example(t: Context) -> None:
-    rows = re.findall(r"^\| `([a-z -]+)` \| .*? \| `(.*)` \|$", pages()["cli/README.md"], re.M)
+    rows = re.findall(r"^\| `([a-z -]+)` \| .*? \| `(.*)` \|$",
+                      pages()["deploy/manual/reference/commands.md"], re.M)
     documented = {command for command, _ in rows}
     check_equal(commands(t) - documented, set(), "commands without a row")
     foreign = [example for command, example in rows if f"dfsctl {command}" not in example]

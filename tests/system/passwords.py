@@ -17,7 +17,7 @@ def dfsd_password(cluster: Cluster, *arguments: str, wanted: int = 0) -> Run:
 
 
 @test
-@shows("deploy/recovery.md")
+@shows("deploy/manual/operate/recovery.md")
 @separate_daemons
 def root_on_a_head_replaces_a_lost_password(t: Context) -> None:
     cluster = t.cluster(heads=3, storages=1, replicas=1, secure=True)
@@ -60,9 +60,10 @@ def token_of_page(admin: Person, page: str) -> str:
 def passwd_names_what_it_ends_and_the_tokens_of_the_manual_go_on(t: Context) -> None:
     cluster = s3_cluster(t)
     admin = administrator(cluster)
-    prometheus = token_of_page(admin, "deploy/monitoring.md")
-    mount = write_bytes(t.path("mount"), token_of_page(admin, "cli/mount.md").encode())
-    token_of_page(admin, "deploy/s3.md")
+    prometheus = token_of_page(admin, "deploy/manual/operate/monitoring.md")
+    mount = write_bytes(t.path("mount"),
+                        token_of_page(admin, "deploy/manual/use/mount.md").encode())
+    token_of_page(admin, "deploy/manual/use/s3.md")
     admin.ctl("token", "create", "--label", "nightly")
     admin.ctl("token", "create", "--gateway", "--label", "stays")
     key = admin.ctl("--json", "token", "create", "--s3").report["access_key"]

@@ -38,7 +38,7 @@ class Mains:
 
 
 @test
-@shows("deploy/semantics.md")
+@shows("deploy/manual/reference/semantics.md")
 @about_failures
 def the_power_is_cut_at_random_moments(t):
     mains = []

@@ -1,4 +1,4 @@
-"""nginx and Caddy with the settings of deploy/proxy.md. Only addresses and file names differ."""
+"""nginx and Caddy with the settings of operate/proxy.md. Only addresses and file names differ."""
 import os
 import re
 import shutil
@@ -7,9 +7,9 @@ import subprocess
 import textwrap
 
 from gateway_client import address_of
-from support import Run, Skipped, check, read_bytes, wait_until, write_bytes
+from support import MANUAL, Run, Skipped, check, read_bytes, wait_until, write_bytes
 
-PAGE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "deploy", "proxy.md")
+PAGE = f"{MANUAL}/operate/proxy.md"
 PREFIX = "/files"
 TRIES = 5  # another test may take a port before the proxy does
 

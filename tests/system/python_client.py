@@ -90,7 +90,7 @@ def a_python_client_over_the_open_protocol(t):
 
 
 @test
-@shows("deploy/python/README.md")
+@shows("deploy/manual/use/python.md")
 def the_python_client_logs_in_and_encrypts(t):
     cluster = t.cluster(storages=2, secure=True, settings='[head]\ngrant-lasts = "2s"\n')
     zdfs, ada = module(), Person(cluster, "ada")

@@ -22,7 +22,7 @@ def file_system(t, cluster, **options):
 
 
 @test
-@shows("deploy/python/README.md")
+@shows("deploy/manual/use/python.md")
 def fsspec_reads_and_writes_files(t):
     cluster = t.cluster(storages=1, replicas=1)
     fs, content = file_system(t, cluster), make_bytes(2 * MIB + 9)

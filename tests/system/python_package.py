@@ -17,8 +17,8 @@ from marks import about_failures, shows
 from mounting import Mount
 from people import GOOD_PASSWORD, Person
 from python_client import refusal
-from support import (MIB, ROOT, Run, Skipped, brokers_of, check, check_equal, key_of, make_bytes,
-                     read_bytes, test, wait_until, write_bytes)
+from support import (MANUAL, MIB, ROOT, Run, Skipped, brokers_of, check, check_equal, key_of,
+                     make_bytes, read_bytes, test, wait_until, write_bytes)
 
 SOURCE = os.path.join(ROOT, "deploy", "python")
 PYTHON = "/usr/bin/python3"
@@ -353,12 +353,12 @@ def python_transfers_run_in_parallel_and_outlive_a_node(t):
 
 
 def examples():
-    with open(f"{SOURCE}/README.md", encoding="utf-8") as page:
+    with open(f"{MANUAL}/use/python.md", encoding="utf-8") as page:
         return re.findall(r"^```python\n(.*?)^```$", page.read(), re.M | re.S)
 
 
 @test
-@shows("deploy/python/README.md")
+@shows("deploy/manual/use/python.md")
 def the_examples_of_the_python_page_run(t):
     cluster = t.cluster(storages=1, replicas=1)
     write_bytes(t.path("holiday.mkv"), make_bytes(5000))

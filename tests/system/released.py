@@ -67,7 +67,7 @@ def check_content(cluster, version):
 
 
 @test
-@shows("deploy/upgrading.md")
+@shows("deploy/manual/operate/upgrading.md")
 def data_of_25df456_open_with_one_head(t):
     cluster = t.cluster(prepare=lambda each: unpack(each, "25df456"), heads=1, storages=2,
                         replicas=2, secure=True)

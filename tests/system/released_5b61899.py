@@ -84,7 +84,7 @@ def check_users(cluster):
 
 
 @test
-@shows("deploy/upgrading.md")
+@shows("deploy/manual/operate/upgrading.md")
 @about_failures
 def data_of_5b61899_open_and_take_changes(t):
     cluster = open_cluster(t)

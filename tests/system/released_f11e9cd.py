@@ -152,7 +152,7 @@ def check_buckets(cluster):
 
 
 @test
-@shows("deploy/upgrading.md")
+@shows("deploy/manual/operate/upgrading.md")
 @separate_daemons
 def data_of_f11e9cd_open_and_its_jobs_go_on(t):
     cluster = open_cluster(t)

@@ -95,7 +95,7 @@ def sighup_ends_no_mount_in_the_background(t: Context) -> None:
 
 
 @test
-@shows("deploy/monitoring.md")
+@shows("deploy/manual/operate/monitoring.md")
 def the_status_warns_seven_days_before_a_token_ends(t: Context) -> None:
     cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True)
     browser = log_in_administrator(cluster)

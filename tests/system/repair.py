@@ -158,7 +158,7 @@ def repair_a_dead_node_is_replaced_and_may_come_back(t):
 
 
 @test
-@shows("deploy/recovery.md")
+@shows("deploy/manual/operate/recovery.md")
 @about_failures
 def repair_a_node_that_was_away_gets_what_it_missed_and_no_more(t):
     settings = SETTINGS.replace('repair-after = "2s"', 'repair-after = "10m"')
@@ -308,7 +308,7 @@ def loss_of_a_node_is_accepted(t):
 
 
 @test
-@shows("deploy/semantics.md")
+@shows("deploy/manual/reference/semantics.md")
 @keeps_history
 def reclaim_gives_the_space_of_removed_files_back(t):
     cluster = t.cluster(storages=3, replicas=2, settings=SETTINGS_OF_A_SHORT_PAST)

@@ -15,7 +15,7 @@ def a_long_report(t):
     t.cluster(storages=1)
     raise Failed("\\n".join(f"line {number}" for number in range(100)))
 '''
-NO_PROMISES = {"cli/source.md"}  # it describes the source
+NO_PROMISES = {"deploy/manual/README.md"}  # the index
 
 
 def report_of(got, wanted):
@@ -53,6 +53,6 @@ def each_page_of_the_manual_has_a_test_in_the_first_layer(t):
                   "for name in run.FILES: importlib.import_module(name)\n"
                   "print(*marks.PAGES.values())"], t.directory,
                  os.environ | {"PYTHONPATH": os.path.dirname(marks.__file__)}).finish()
-    pages = {os.path.relpath(path, ROOT) for pattern in ("README.md", "cli/*.md", "deploy/**/*.md")
+    pages = {os.path.relpath(path, ROOT) for pattern in ("README.md", "deploy/manual/**/*.md")
              for path in glob.glob(os.path.join(ROOT, pattern), recursive=True)}
     check_equal(set(listed.out.split()), pages - NO_PROMISES, "the pages that tests name")

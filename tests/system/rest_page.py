@@ -1,17 +1,16 @@
-"""Runs the commands of deploy/rest.md as they stand there."""
+"""Runs the commands of deploy/manual/use/rest.md as they stand there."""
 import json
-import os
 import re
 import zipfile
 
 from gateway_client import address_of
 from marks import shows
 from people import add_user, administrator
-from support import MIB, ROOT, check_equal, make_bytes, read_bytes, test, write_bytes
+from support import MANUAL, MIB, check_equal, make_bytes, read_bytes, test, write_bytes
 
 
 @test
-@shows("deploy/rest.md")
+@shows("deploy/manual/use/rest.md")
 def each_command_of_the_rest_guide_succeeds(t):
     cluster = t.cluster(secure=True, storages=1, replicas=1, gateways=1)
     admin = administrator(cluster)
@@ -23,7 +22,7 @@ def each_command_of_the_rest_guide_succeeds(t):
     login = {"user": "ada", "password": ada.password}
     write_bytes(t.path("login.json"), json.dumps(login).encode())
 
-    page = read_bytes(os.path.join(ROOT, "deploy", "rest.md")).decode()
+    page = read_bytes(f"{MANUAL}/use/rest.md").decode()
     commands = "".join(re.findall(r"^    (.*\n)", page, re.M))
     gateway = "{}://{}:{}".format(*address_of(cluster))
     commands = commands.replace("https://gateway.example:8080", gateway)

@@ -1,4 +1,4 @@
-"""Runs the commands of deploy/backup.md and deploy/recovery.md as they stand there.
+"""Runs the commands of operate/backup.md and operate/recovery.md as they stand there.
 
 A page marks each tested block with a line `<!-- tested: NAME -->`."""
 import os
@@ -7,12 +7,12 @@ import shutil
 
 from marks import about_failures, keeps_history, separate_daemons, shows
 from restoring import await_archive, await_health, burn_heads, data_of
-from support import MIB, ROOT, check, check_equal, make_bytes, read_bytes, test, wait_until
+from support import MANUAL, MIB, check, check_equal, make_bytes, read_bytes, test, wait_until
 
 
 def run_block(t, cluster, page, name, cluster_id=""):
     """The test's cluster takes the place of the machines of the page."""
-    text = read_bytes(os.path.join(ROOT, "deploy", page)).decode()
+    text = read_bytes(f"{MANUAL}/operate/{page}").decode()
     block = re.search(rf"<!-- tested: {name} -->\n\n((?:    .*\n)+)", text).group(1)
     places = {"sudo -u zdfs ": "", "/etc/zdfs/head.conf": f"{cluster.directory}/conf/head-1.conf",
               "/etc/zdfs/keys": f"{cluster.directory}/keys", "/backup": t.path("backup"),
@@ -47,7 +47,7 @@ def check_files(cluster):
 
 
 @test
-@shows("deploy/recovery.md")
+@shows("deploy/manual/operate/recovery.md")
 @about_failures
 @keeps_history
 def the_pages_restore_heads_from_the_nodes_from_a_disk_and_from_a_backup(t):
@@ -72,7 +72,7 @@ def the_pages_restore_heads_from_the_nodes_from_a_disk_and_from_a_backup(t):
 
 
 @test
-@shows("deploy/backup.md")
+@shows("deploy/manual/operate/backup.md")
 @separate_daemons
 def the_pages_copy_all_files_to_another_site_and_back(t):
     first = filled_cluster(t, storages=1, replicas=1)

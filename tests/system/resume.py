@@ -62,7 +62,7 @@ def interrupted(cluster, how, field, *command):
 
 
 @test
-@shows("cli/files.md")
+@shows("deploy/manual/use/files.md")
 def a_put_that_was_interrupted_or_killed_goes_on(t):
     cluster = t.cluster(storages=2, replicas=2)
     source = t.source(SIZE)

@@ -27,7 +27,7 @@ def nodes_of(wire, ticket):
 
 
 @test
-@shows("deploy/security.md")
+@shows("deploy/manual/operate/security.md")
 def every_call_without_a_ticket_is_refused(t):
     cluster = t.cluster(storages=2, secure=True)
     admin = administrator(cluster)
@@ -193,7 +193,7 @@ def the_inside_of_nodes_is_asked_with_a_pass(t):
 
 
 @test
-@shows("cli/users.md")
+@shows("deploy/manual/use/users.md")
 def files_are_their_owners(t):
     cluster = t.cluster(storages=2, secure=True)
     admin = administrator(cluster)
@@ -226,7 +226,7 @@ def files_are_their_owners(t):
 
 
 @test
-@shows("deploy/security.md")
+@shows("deploy/manual/operate/security.md")
 def blocks_are_for_those_with_a_grant(t):
     cluster = t.cluster(storages=2, secure=True)
     people = administrator(cluster)

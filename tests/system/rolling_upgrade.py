@@ -1,4 +1,4 @@
-"""An upgrade from an earlier release as deploy/upgrading.md describes it, one daemon after the
+"""An upgrade from an earlier release as operate/upgrading.md describes it, one daemon after the
 other, while a mount and S3 are in use. It builds the old programs unless $DFS_OLD_BIN has them."""
 import contextlib
 import fcntl

@@ -43,7 +43,8 @@ FILES = """
     mount_chaos mount_leases mount_write_back mount_keeper packs packs_recovery python_packs
     mount_kernels mount_containers mount_shutdown
     servers server_troubles python_package python_fsspec rolling_upgrade
-    codes code_doors cold_data jobs restore_moves""".split()
+    codes code_doors cold_data jobs restore_moves
+    """.split()
 SYSTEM_PYTHON = "/usr/bin/python3"
 COUNTS = re.compile(r"\d+ passed, \d+ failed")  # the last line of a run
 OUTCOME = re.compile(r"^(?=(?:PASS|FAIL|SKIP) )", re.M)  # the first line of a test's report

@@ -48,7 +48,7 @@ def form(fields, data, headers=None, path="/box"):
 
 
 @test
-@shows("deploy/s3_access.md")
+@shows("deploy/manual/use/s3_access.md")
 def a_form_stores_only_what_its_policy_allows(t):
     s3 = box_of(t)
     conditions = [["starts-with", "$key", "in/"], ["starts-with", "$Content-Type", "text/"],

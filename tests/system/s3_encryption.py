@@ -163,7 +163,7 @@ def no_disk_or_log_has_a_secret(cluster):
 
 
 @test
-@shows("deploy/s3_encryption.md")
+@shows("deploy/manual/use/s3_encryption.md")
 @about_failures
 @keeps_history
 def s3_objects_with_a_customer_key_open_with_it_alone(t):
@@ -204,7 +204,7 @@ def a_mount_names_the_missing_customer_key(t):
 
 
 @test
-@shows("deploy/s3_encryption.md")
+@shows("deploy/manual/use/s3_encryption.md")
 @about_failures
 @keeps_history
 def the_default_encryption_keeps_plain_objects_out(t):

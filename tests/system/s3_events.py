@@ -134,7 +134,7 @@ def check_listeners(scene):
 
 
 @test
-@shows("deploy/s3_events.md")
+@shows("deploy/manual/use/s3_events.md")
 @about_failures
 def the_events_of_all_doors_reach_a_webhook_in_order_and_listeners_by_their_rights(t):
     need_fuse()

@@ -164,7 +164,7 @@ def s3_objects_are_files_with_quotas_and_pools(t):
 
 
 @test
-@shows("deploy/s3.md")
+@shows("deploy/manual/use/s3.md")
 def s3_objects_are_files_in_a_mount(t):
     need_fuse()
     cluster = s3_cluster(t)
@@ -284,7 +284,7 @@ def dfsctl_makes_and_removes_buckets(ada, ben, s3):
 
 
 @test
-@shows("deploy/s3.md")
+@shows("deploy/manual/use/s3.md")
 @separate_daemons
 def s3_rights_are_those_of_the_files_and_the_key(t):
     admin = administrator(s3_cluster(t))
@@ -395,7 +395,7 @@ def locked_versions_survive_dfsctl(cluster, s3):
 
 
 @test
-@shows("deploy/s3_buckets.md")
+@shows("deploy/manual/use/s3_buckets.md")
 @keeps_history
 def s3_versions_stay_and_locks_hold_against_administrators(t):
     cluster = s3_cluster(t, prepare=packing())

@@ -28,7 +28,7 @@ def versions_in(s3, bucket="/box"):
 
 
 @test
-@shows("deploy/s3_buckets.md")
+@shows("deploy/manual/use/s3_buckets.md")
 @keeps_history
 def s3_ignores_what_has_no_meaning_and_accepts_what_is_so(t):
     _, s3 = box_of(t)
@@ -122,7 +122,7 @@ def set_rules(s3, bucket, *rules):
 
 
 @test
-@shows("deploy/s3_buckets.md")
+@shows("deploy/manual/use/s3_buckets.md")
 @keeps_history
 def lifecycle_rules_remove_what_they_name_and_nothing_else(t):
     ada, s3 = box_of(t, settings="[head]\nlifecycle-day = 1s\n")

@@ -123,7 +123,7 @@ def allowed_kinds(s3, upload):
 
 
 @test
-@shows("deploy/s3_access.md")
+@shows("deploy/manual/use/s3_access.md")
 def each_kind_of_caller_gets_what_the_policy_says(t):
     scene = Scene(t)
     upload = Upload(scene.owner, "/box/big")
@@ -252,7 +252,7 @@ def an_administrator_can_forbid_public_buckets(t):
 
 
 @test
-@shows("deploy/s3_access.md")
+@shows("deploy/manual/use/s3_access.md")
 def a_temporary_key_has_no_more_rights_than_its_maker_and_its_policy(t):
     scene = Scene(t)
     owner = scene.owner

@@ -305,7 +305,7 @@ def requests_are_logged_and_counted(cluster, s3):
 
 
 @test
-@shows("deploy/s3.md")
+@shows("deploy/manual/use/s3.md")
 @separate_daemons
 def s3_has_tls_virtual_hosts_cors_and_an_access_log(t):
     key, certificate = t.path("key.pem"), t.path("certificate.pem")

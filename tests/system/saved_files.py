@@ -20,7 +20,7 @@ def as_editors_save(text: str) -> dict[str, bytes]:
 
 
 @test
-@shows("deploy/settings.md")
+@shows("deploy/manual/reference/settings.md")
 def settings_are_read_as_editors_save_them(t: Context) -> None:
     cluster = t.cluster(storages=1)
     cluster.put_bytes(b"", "/here")

@@ -62,7 +62,7 @@ def a_secure_cluster_survives_what_others_do(t):
 
 
 @test
-@shows("deploy/security.md")
+@shows("deploy/manual/operate/security.md")
 def whoever_has_the_wrong_key_is_told_soon(t):
     cluster = t.cluster(storages=1, secure=True)
     broker = brokers_of(cluster)[0]

@@ -15,7 +15,7 @@ def check_says(text, *parts):
 
 
 @test
-@shows("deploy/servers.md")
+@shows("deploy/manual/start/servers.md")
 def a_wrong_invitation_or_fingerprint_is_refused_and_changes_nothing(t):
     first, second, stranger, newcomer = Farm(t, "a", "b", "stranger", "newcomer").hosts
     welcome = welcome_of(first.start().out)
@@ -105,7 +105,7 @@ def a_server_founds_no_cluster_where_that_would_be_a_mistake(t):
 
 
 @test
-@shows("deploy/servers.md")
+@shows("deploy/manual/start/servers.md")
 def the_doctor_names_each_fault_and_its_remedy(t):
     farm = Farm(t, "a", "b", "c")
     first, ahead, in_memory = farm.hosts

@@ -112,7 +112,7 @@ def a_client_of_the_first_machine_finds_the_later_heads(t):
 
 
 @test
-@shows("deploy/servers.md")
+@shows("deploy/manual/start/servers.md")
 def a_spare_server_replaces_a_head_if_its_invitation_allows_it(t):
     first, second, humble, third, spare = Farm(t, "a", "b", "humble", "c", "spare").hosts
     welcome = grown(first, second)

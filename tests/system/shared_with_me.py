@@ -17,7 +17,7 @@ def shared_with(browser):
 
 
 @test
-@shows("deploy/console.md")
+@shows("deploy/manual/use/console.md")
 def users_find_what_is_shared_with_them_and_what_happened_last(t):
     cluster = t.cluster(storages=1, gateways=1, secure=True)
     admin = administrator(cluster)

@@ -401,7 +401,7 @@ def run_script(cluster, text, *arguments):
 
 
 @test
-@shows("cli/scripting.md")
+@shows("deploy/manual/use/scripting.md")
 def a_script_is_read_from_stdin_and_ends_with_its_first_failure(t):
     cluster = t.cluster(storages=1, replicas=1)
     path = write_bytes(t.path("it's here"), b"content")

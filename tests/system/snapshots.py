@@ -28,7 +28,7 @@ def quota(cluster, *arguments):
 
 
 @test
-@shows("cli/history.md")
+@shows("deploy/manual/use/history.md")
 @separate_daemons
 @keeps_history
 def a_snapshot_keeps_a_tree_until_it_is_deleted(t):
@@ -97,7 +97,7 @@ def a_directory_says_how_long_former_content_is_kept(t):
 
 
 @test
-@shows("cli/users.md")
+@shows("deploy/manual/use/users.md")
 @about_failures
 def a_quota_refuses_what_is_too_much_and_counts_exactly(t):
     cluster = t.cluster(storages=2, heads=3)

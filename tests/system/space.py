@@ -70,7 +70,7 @@ def a_full_cluster_grows_by_new_nodes(t):
 
 
 @test
-@shows("cli/history.md")
+@shows("deploy/manual/use/history.md")
 @keeps_history
 def history_forget_frees_a_full_cluster(t):
     cluster = t.cluster(storages=2, replicas=2, settings=SETTINGS + KEPT)

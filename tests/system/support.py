@@ -18,6 +18,7 @@ from marks import alone, test  # noqa: F401
 ROLE_FOLLOWER = 2  # messages/heads.h
 LAG_SMALL = 5000  # entries, under load
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+MANUAL = os.path.join(ROOT, "deploy", "manual")
 CLUSTER_SCRIPT = os.path.join(ROOT, "deploy", "local_cluster.sh")
 
 

@@ -19,7 +19,7 @@ def members_of(person):
 
 
 @test
-@shows("cli/users.md")
+@shows("deploy/manual/use/users.md")
 def groups_have_names_and_give_rights(t):
     cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True)
     admin = administrator(cluster)
@@ -103,7 +103,7 @@ def each_door_names_the_owners(t):
 
 
 @test
-@shows("cli/users.md")
+@shows("deploy/manual/use/users.md")
 def an_import_is_all_or_nothing_and_can_be_repeated(t):
     cluster = t.cluster(storages=1, replicas=1, secure=True)
     admin = administrator(cluster)

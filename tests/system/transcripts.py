@@ -29,7 +29,7 @@ from marks import shows
 from support import ROOT, Cluster, test
 from terminal import CTRL_C, Terminal
 
-DOCUMENTS = ("cli/tour.md", "cli/output.md")
+DOCUMENTS = ("deploy/manual/start/tour.md", "deploy/manual/reference/output.md")
 DIRECTORY = "/tmp/zdfs"  # where the clusters of the documents are
 INDENT = "    "
 PROMPT = re.compile(r"^(\$|zdfs:\S*>) ", re.M)  # of bash, or of the shell of dfsctl
@@ -191,25 +191,25 @@ def compare(context, document, name):
 
 @test
 def a_cluster_survives_deaths_as_the_tour_shows_it(t):
-    compare(t, "cli/tour.md", "failures")
+    compare(t, "deploy/manual/start/tour.md", "failures")
 
 
 @test
-@shows("cli/tour.md")
+@shows("deploy/manual/start/tour.md")
 def the_further_features_are_as_the_tour_shows_them(t):
-    compare(t, "cli/tour.md", "more")
+    compare(t, "deploy/manual/start/tour.md", "more")
 
 
 @test
-@shows("cli/tour.md")
+@shows("deploy/manual/start/tour.md")
 def the_ten_tasks_of_a_newcomer_are_done_as_the_tour_shows_them(t):
-    compare(t, "cli/tour.md", "tasks")
+    compare(t, "deploy/manual/start/tour.md", "tasks")
 
 
 @test
-@shows("cli/output.md")
+@shows("deploy/manual/reference/output.md")
 def the_transcripts_of_the_commands_are_what_they_print(t):
-    compare(t, "cli/output.md", "transcripts")
+    compare(t, "deploy/manual/reference/output.md", "transcripts")
 
 
 def write(document, options):

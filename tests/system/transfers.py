@@ -154,7 +154,7 @@ def bytes_are_bytes(t):
 
 
 @test
-@shows("deploy/semantics.md")
+@shows("deploy/manual/reference/semantics.md")
 @about_failures
 def lost_or_swapped_bytes_never_pass(t):
     cluster = t.cluster(storages=2, replicas=2)

@@ -122,7 +122,7 @@ class Scene:
 
 
 @test
-@shows("deploy/semantics.md")
+@shows("deploy/manual/reference/semantics.md")
 def each_door_makes_the_same_copy_of_a_tree(t):
     scene = Scene(t)
     top = HOME + "/top"
@@ -155,7 +155,7 @@ def each_door_makes_the_same_copy_of_a_tree(t):
 
 
 @test
-@shows("deploy/semantics.md")
+@shows("deploy/manual/reference/semantics.md")
 def each_door_moves_a_tree_and_its_sharing_in_the_same_way(t):
     scene = Scene(t)
     scene.ctl("mkdir", HOME + "/shared")
@@ -178,7 +178,7 @@ def each_door_moves_a_tree_and_its_sharing_in_the_same_way(t):
 
 
 @test
-@shows("deploy/semantics.md")
+@shows("deploy/manual/reference/semantics.md")
 def each_door_removes_and_restores_a_tree_in_the_same_way(t):
     scene = Scene(t)
     top = HOME + "/top"

@@ -110,7 +110,7 @@ def go_there_and_back(t, cluster, ctl, folder, rich):
 
 
 @test
-@shows("cli/files.md")
+@shows("deploy/manual/use/files.md")
 @separate_daemons
 def trees_come_back_as_rsync_would_copy_them(t):
     cluster = t.cluster(storages=2)

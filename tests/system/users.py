@@ -11,7 +11,7 @@ def user_names(person):
 
 
 @test
-@shows("cli/users.md")
+@shows("deploy/manual/use/users.md")
 @about_failures
 def people_sign_up_and_log_in_and_the_list_of_users_is_kept_by_the_cluster(t):
     cluster = t.cluster(heads=3, storages=1, replicas=1)

@@ -131,7 +131,7 @@ def webdav_is_mounted_by_davfs2_while_a_node_and_the_leader_die(t):
 
 
 @test
-@shows("deploy/webdav.md")
+@shows("deploy/manual/use/webdav.md")
 @about_failures
 def webdav_locks_are_those_of_the_cluster(t):
     cluster, admin, _ = cluster_with_ada(t, storages=1, replicas=1)

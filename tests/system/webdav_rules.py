@@ -42,7 +42,7 @@ class Scene:
 
 
 @test
-@shows("deploy/webdav.md")
+@shows("deploy/manual/use/webdav.md")
 def webdav_conditions_hold_for_every_method(t):
     scene = Scene(t)
     dav, etag = scene.dav, scene.etag("/real/f")

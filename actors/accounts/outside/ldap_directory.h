@@ -5,7 +5,7 @@
 
 namespace dfs::lock {
 
-// The settings "ldap-…" of a head; deploy/log_ins.md explains them.
+// The settings "ldap-…" of a head; deploy/manual/operate/log_ins.md explains them.
 struct LdapSettings {
   std::vector<std::string> urls;
   bool starttls = true;

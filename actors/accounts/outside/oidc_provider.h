@@ -5,7 +5,7 @@
 
 namespace dfs::lock {
 
-// The settings "oidc-…" of a head; deploy/log_ins.md explains them.
+// The settings "oidc-…" of a head; deploy/manual/operate/log_ins.md explains them.
 struct OidcSettings {
   std::string issuer;
   std::string client_id;

@@ -1,4 +1,4 @@
-// What a reverse proxy tells about its client (deploy/proxy.md).
+// What a reverse proxy tells about its client (deploy/manual/operate/proxy.md).
 #pragma once
 
 #include <string>
