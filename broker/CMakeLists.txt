@@ -8,6 +8,7 @@ dfs_library(dfs_bus
   calls.cc
   calls_detours.cc
   calls_lines.cc
+  calls_search.cc
   calls_spread.cc)
 target_link_libraries(dfs_bus PUBLIC dfs_messages)
 
@@ -21,6 +22,8 @@ target_link_libraries(dfs_router PUBLIC dfs_bus)
 # The bus over ZeroMQ, and what a process needs around its actors.
 dfs_library(dfs_broker
   config.cc
+  head_book.cc
+  head_follower.cc
   keys.cc
   log.cc
   quantities.cc

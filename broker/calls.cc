@@ -317,6 +317,11 @@ Task<Result<Envelope>> Calls::ask_envelope(Envelope envelope, Duration deadline,
       if (all) patience.silence.skip(1);
     }
     patience.end_attempt(refusal_before, begun, bus_.now());
+    const bool has_time = bus_.now() + kSearchWait < patience.end;
+    if (!patience.refusal && has_time && wants_search()) {
+      std::set<size_t> absent = DFS_AWAIT(search_live_broker(patience.end));
+      patience.absent.merge(absent);
+    }
     // One that is connected and silent may be at work on the answer.
     const bool nobody = !reached_broker_ && patience.absent.size() >= brokers.size();
     if (nobody && bus_.now() - patience.start >= kNobodyThere) break;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -114,6 +115,11 @@ class Calls {
   // After so many answers through the broker of another head, ask() looks for the leader's own.
   static constexpr uint32_t kDetoursMax = 100;
   static constexpr Duration kSearchAgain = std::chrono::seconds(10);
+  // With more brokers than these, ask() pings the others when one fails: so many at once.
+  static constexpr size_t kFewBrokers = 3;
+  static constexpr size_t kSearchedMax = 64;
+  static constexpr Duration kSearchWait = std::chrono::milliseconds(200);
+  static constexpr Duration kSearchPause = std::chrono::seconds(1);
   // A head that failed to answer a spread read gets none for this long.
   static constexpr Duration kAvoided = std::chrono::seconds(10);
 
@@ -141,6 +147,7 @@ class Calls {
   };
   class Attempts;  // of one ask(), on several brokers at once when some are silent
   struct Patience;
+  struct Search;
   struct Spreading {
     uint64_t turn = 0;
     std::map<Link, Instant> avoided_until = {};  // by broker
@@ -180,6 +187,10 @@ class Calls {
   Task<Result<Envelope>> ask_envelope(Envelope envelope, Duration deadline, Duration held);
   // The broker at `index` is no good; unless that was noticed already, the next one is tried.
   void leave_broker(size_t index);
+  bool wants_search();
+  // Moves to a broker that reaches the leader. Returns the places of those that refused.
+  Task<std::set<size_t>> search_live_broker(Instant end);
+  void ping_for_search(size_t index, const std::shared_ptr<Search>& search);
   void count_detour(const std::string& service, const Header& answer);
   void search_broker_of(const std::string& leader);
   std::optional<Link> broker_for_read(const Header& request);
@@ -196,6 +207,7 @@ class Calls {
   Bus::TimerId look_timer_ = 0;
   size_t broker_ = 0;            // index of the broker that worked last
   bool reached_broker_ = false;  // some broker answered something, ever
+  Instant search_again_;
   uint32_t detours_ = 0;
   std::optional<Instant> searched_;  // for the broker of the leader
   std::optional<Spreading> spreading_;

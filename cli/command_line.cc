@@ -55,7 +55,7 @@ void add_global_settings(Settings& settings, GlobalOptions& options) {
   settings.add("ticket", options.ticket, "ticket of a service token, or @FILE with it");
   settings.default_in_words("that of dfsctl login");
   settings.add("ticket-dir", options.ticket_directory,
-               "directory for the tickets of dfsctl login, one file per cluster");
+               "directory for the tickets of dfsctl login, and the known heads");
   settings.default_in_words("`$XDG_STATE_HOME/zdfs`");
   settings.add("log-level", options.log_level, "what the client logs on stderr");
   settings.add("cache-dir", options.cache_directory, "directory of the cache; see dfsctl cache");

@@ -34,10 +34,9 @@ struct GlobalOptions {
   Duration timeout = std::chrono::seconds(30);
   uint32_t jobs = 4;
   bool spread_reads = false;
-  bool find_heads = false;
-  std::string brokers_file =
-      {};              // the file that names the brokers; empty: they came from elsewhere
-  std::string ticket;  // as text, or @FILE with that text
+  bool find_heads = true;
+  std::string brokers_file = {};  // a log-in writes the heads into it; empty: into no file
+  std::string ticket;             // as text, or @FILE with that text
   std::string ticket_directory = TicketStore::default_directory();
   std::string log_level = "warn";
   std::string cache_directory = default_cache_directory();
@@ -77,6 +76,8 @@ class Context {
 
   // Connects at first use. Aborts nothing: an unreachable cluster shows in the first request.
   Session& session();
+  // The brokers of the options, and the heads that commands have found with these options.
+  std::vector<std::string> known_brokers() const;
   // The ticket that requests carry: that of the options, else the one that was kept; empty: none.
   const std::string& ticket();
   void use_ticket(std::string ticket) { ticket_ = std::move(ticket); }  // before the first request

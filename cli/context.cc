@@ -9,6 +9,7 @@
 #include <mutex>
 
 #include "actors/client/ask.h"
+#include "broker/head_book.h"
 #include "broker/runtime/trace_notes.h"
 #include "broker/text_file.h"
 #include "cli/commands.h"
@@ -40,12 +41,14 @@ constexpr Duration kNamesDeadline = std::chrono::seconds(2);
 constexpr Duration kLeastTime = std::chrono::milliseconds(200);
 
 StoredTicket stored_ticket(const TicketReply& got, const std::string& cluster,
-                           const std::vector<std::string>& brokers) {
+                           const std::vector<std::string>& brokers,
+                           const std::vector<std::string>& cluster_keys) {
   StoredTicket stored;
   stored.ticket = got.ticket;
   stored.cluster = cluster;
   stored.user = got.user;
   stored.brokers = brokers;
+  stored.cluster_keys = cluster_keys;
   stored.got_ms = wall_ms();
   stored.lasts_ms = got.lasts_ms;
   stored.must_change = got.must_change;
@@ -123,6 +126,8 @@ Session& Context::session() {
     SessionSettings settings;
     settings.writes_packs = true;
     settings.brokers = options.brokers;
+    settings.finds_heads = options.find_heads;
+    settings.state_directory = options.ticket_directory;
     settings.deadline = wait_for_brokers();
     settings.pool_threads = std::max<size_t>(4, options.jobs);
     settings.ticket = ticket();
@@ -131,10 +136,11 @@ Session& Context::session() {
     settings.trusts_events = trusts_events;
     settings.spreads_reads = options.spread_reads;
     settings.ticket_renewed = [store = TicketStore(options.ticket_directory),
+                               keys = options.security_options.cluster_keys,
                                target = renewal_](const TicketReply& renewed) {
       const std::scoped_lock lock(target->mutex);
       if (target->cluster.empty()) return;
-      (void)store.save(stored_ticket(renewed, target->cluster, target->brokers));
+      (void)store.save(stored_ticket(renewed, target->cluster, target->brokers, keys));
     };
     session_ = std::make_unique<Session>(std::move(settings));
     live_session_ = session_.get();
@@ -144,13 +150,20 @@ Session& Context::session() {
   return *session_;
 }
 
+std::vector<std::string> Context::known_brokers() const {
+  if (!options.find_heads) return options.brokers;
+  const auto book =
+      open_head_book(options.brokers, options.security.get(), {options.ticket_directory});
+  return book->known().brokers();
+}
+
 // A client gives up early when no broker accepts its connections. Who said how long to wait has
 // brokers waited for that are being started; returns what is left of that time.
 Duration Context::wait_for_brokers() {
   if (!waits_for_brokers) return options.timeout;
   const Instant begun = steady_now();
   const auto interrupted = [this] { return interrupted_.load(); };
-  wait_for_a_door(options.brokers, options.timeout, interrupted);
+  wait_for_a_door(known_brokers(), options.timeout, interrupted);
   // The connection of a shell is for commands to come, too.
   if (in_shell) return options.timeout;
   return std::max<Duration>(options.timeout - (steady_now() - begun), kLeastTime);
@@ -162,7 +175,8 @@ Result<std::string> Context::find_ticket() {
     return text ? ticket_of_text(*text) : text.error();
   }
   if (!options.ticket.empty()) return ticket_of_text(options.ticket);
-  auto stored = TicketStore(options.ticket_directory).find(options.brokers);
+  auto stored = TicketStore(options.ticket_directory)
+                    .find(options.brokers, options.security_options.cluster_keys);
   if (!stored) return stored.error();
   // Whether its time is over is for the heads to say: the clock here may be wrong.
   if (!*stored) return std::string();
@@ -204,7 +218,8 @@ Result<void> Context::keep_ticket(const TicketReply& session) {
   auto ticket = unverified_ticket(session.ticket.bytes);
   if (!ticket) return ticket.error();
   if (command != "connect") find_heads();
-  StoredTicket stored = stored_ticket(session, ticket->cluster, options.brokers);
+  StoredTicket stored = stored_ticket(session, ticket->cluster, options.brokers,
+                                      options.security_options.cluster_keys);
   DFS_CHECK(TicketStore(options.ticket_directory).save(stored));
   ticket_ = session.ticket.bytes;
   this->session().post([bytes = *ticket_](Client& client) { client.set_ticket(bytes); });
@@ -264,7 +279,7 @@ Error Context::explained(Error error) {
                         (service->second == "monitor" || service->second == kLockService);
   if (!of_heads || exit_code_of(error.code) != kExitUnavailable) return error;
   // Where no broker is there is no head to ask, and the error says so already.
-  if (!any_accepts(options.brokers, kDiagnosis)) return error;
+  if (!any_accepts(known_brokers(), kDiagnosis)) return error;
   auto view = look_at_heads(*this, kDiagnosis);
   if (!view || view->list.leader != 0) return error;
   error.text = no_leader_text(*view);

@@ -22,9 +22,12 @@ import urllib.parse
 from typing import IO, Any, Callable, Iterable, Iterator
 from xml.etree import ElementTree
 
-import botocore.config  # type: ignore
-import botocore.exceptions  # type: ignore
-import botocore.session  # type: ignore
+try:
+    import botocore.config  # type: ignore
+    import botocore.exceptions  # type: ignore
+    import botocore.session  # type: ignore
+except ImportError:
+    sys.exit("This command needs botocore. Run: sudo apt install python3-boto3")
 
 Fields = dict[str, Any]
 FAILURES = (botocore.exceptions.BotoCoreError, botocore.exceptions.ClientError, OSError)

@@ -90,7 +90,8 @@ struct WriteBlock {
     if (object == 0) return "object is 0";
     if (capacity == 0 || capacity > kBlockBytesMax) return "capacity is not in 1 byte … 128 MiB";
     if (offset % kPartBytes != 0 || offset >= capacity) return "offset is not that of a part";
-    if (chain.size() >= kReplicasMax) return "the chain is too long";
+    const size_t nodes_max = is_whole_band(group) ? kSlotsMax : kReplicasMax;
+    if (chain.size() >= nodes_max) return "the chain is too long";
     if (path_hint.size() > kPathBytesMax) return "path_hint is over 4096 bytes";
     if (file_hint.sealed_path.bytes.size() > kWrappedBytesMax) return "sealed_path is too long";
     if (!path_hint.empty() && !file_hint.sealed_path.bytes.empty()) return "two paths";
@@ -126,6 +127,7 @@ struct ReadBlock {
   uint32_t length = 0;
   bool background = false;  // for repair: served after everything that somebody waits for
   Blob grant = {};          // to read
+  bool restores = false;    // of a whole block (kWholeBand): compute the bytes from other shards
   using Reply = ReadBlockReply;
   const char* invalid() const {
     if (object == 0) return "object is 0";
@@ -133,7 +135,7 @@ struct ReadBlock {
     if (offset > kBlockBytesMax) return "offset is past the largest block";
     return nullptr;
   }
-  DFS_MESSAGE(ReadBlock, object, index, group, offset, length, background, grant)
+  DFS_MESSAGE(ReadBlock, object, index, group, offset, length, background, grant, restores)
 };
 
 struct AbortBlockReply {

@@ -8,7 +8,9 @@ std::string encode_header(const Header& header) {
   std::string out;
   out.reserve(96);
   Writer writer(out);
-  const uint32_t elements = header.incarnation != 0 ? 10 : header.source.empty() ? 8 : 9;
+  uint32_t elements = header.incarnation != 0 ? 10 : header.source.empty() ? 8 : 9;
+  if (header.known_heads != 0) elements = 11;
+  if (!header.cluster.empty()) elements = 12;
   writer.array(elements);
   writer.uint(header.version);
   writer.uint(static_cast<uint64_t>(header.type));
@@ -20,6 +22,8 @@ std::string encode_header(const Header& header) {
   writer.bin(header.ticket);
   if (elements > 8) writer.str(header.source);
   if (elements > 9) writer.uint(header.incarnation);
+  if (elements > 10) writer.uint(header.known_heads);
+  if (elements > 11) writer.str(header.cluster);
   return out;
 }
 
@@ -44,8 +48,11 @@ Result<Header> decode_header(std::string_view bytes) {
          read_value(root.at(5), header.from) && read_value(root.at(6), header.to);
   if (good && root.size() > 7 && !root.at(7).is_nil()) good = read_value(root.at(7), header.ticket);
   if (good && root.size() > 8 && !root.at(8).is_nil()) good = read_value(root.at(8), header.source);
-  // An older program may send anything in this place.
+  // An older program may send anything in these places.
   if (root.size() > 9 && !read_value(root.at(9), header.incarnation)) header.incarnation = 0;
+  if (root.size() > 10 && !read_value(root.at(10), header.known_heads)) header.known_heads = 0;
+  const bool names_cluster = header.known_heads != 0 && root.size() > 11;
+  if (names_cluster && !read_value(root.at(11), header.cluster)) header.cluster.clear();
   if (!good) return R(Code::malformed, "an element of the header has the wrong type");
   if (header.from.size() > kAddressBytesMax || header.to.size() > kAddressBytesMax) {
     return R(Code::too_large, "an address in the header is over 255 bytes");

@@ -15,8 +15,8 @@ namespace dfs {
 using Link = std::string;
 
 // On the wire: msgpack array [version, type, request, trace, deadline_ms, from, to, ticket,
-// source, incarnation], the last two only when they are needed. Later versions may append elements;
-// a reader ignores what it does not know.
+// source, incarnation, known_heads, cluster], the last four only when they are needed. Later
+// versions may append elements; a reader ignores what it does not know.
 struct Header {
   uint8_t version = kProtocolVersion;
   Type type = Type::None;
@@ -32,6 +32,10 @@ struct Header {
   // Each restore of the heads raises it. A request has the highest that its sender has seen, and
   // the answer of a head has that of the head.
   uint64_t incarnation = 0;
+  // Of a request: the stamp of the last HeadsNews (cluster/known_heads.h). 0: it wants no such
+  // news.
+  uint64_t known_heads = 0;
+  std::string cluster = {};  // of a request: a head of another cluster must refuse it
 
   bool operator==(const Header&) const = default;
 };

@@ -300,10 +300,11 @@ struct PlanFileReply {
   bool locked = false;    // somebody else has a lock that the commit will have to wait for
   std::string path = {};  // with PlanFile::in: where the file is now
   ErasureCode code = {};
+  Blob sealed_path = {};  // for the FileHint of a writer without `codes` that has to encrypt
   Redundancy redundancy() const { return {replicas, code}; }
   const char* invalid() const;
   DFS_MESSAGE(PlanFileReply, object, block_bytes, replicas, min_copies, groups, lease_ms, grant,
-              wrapped_key, locked, path, code)
+              wrapped_key, locked, path, code, sealed_path)
 };
 // Opens an upload. Nothing is logged; an object that is never committed is never seen.
 // `unsupported` without a key when the file would go to an encrypted pool.
@@ -324,7 +325,7 @@ struct PlanFile {
   bool pack = false;
   // Of a pack or a move, in place of `path`. With `parents`, it is the pool of a storage class.
   std::string pool = {};
-  bool codes = false;     // the writer can make shards; else a coded pool is `unsupported`
+  bool codes = false;     // the writer can make shards; else a node makes them (kWholeBand)
   bool moves = false;     // `object` is content, and the leader moves it to `pool`
   bool replaces = false;  // the bytes exist already, and their old copies will go
   bool frees = false;     // they then take less space, so a head may use the room for repairs
@@ -410,7 +411,7 @@ struct OpenFile {
   bool locates = false;
   // The asker reads packs. Else the head fetches their bytes, and answers `busy` until it has them.
   bool packs = false;
-  bool codes = false;  // the asker reads shards; else a coded object is `unsupported`
+  bool codes = false;  // the asker reads shards; else a node joins them (kWholeBand)
   using Reply = OpenFileReply;
   const char* invalid() const { return bad_path(path); }
   DFS_MESSAGE(OpenFile, path, stale, at, slices, locates, packs, codes)

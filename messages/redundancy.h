@@ -62,6 +62,25 @@ class Redundancy {
   ErasureCode code_;
 };
 
+// A client that knows no codes sees a band as a group with copies. Each node of the band then reads
+// and writes whole blocks for it. The number of such a group is that of the band with this bit.
+inline constexpr uint32_t kWholeBand = 1U << 31;
+inline constexpr uint32_t kWholeBlocksLevel = 4;  // of a storage node that does so
+constexpr bool is_whole_band(uint32_t group) {
+  return (group & kWholeBand) != 0;
+}
+
+// The receipt of a whole block names each node together with its slot, in one number.
+struct NodeInSlot {
+  static constexpr int kNodeBits = 28;
+  uint32_t slot = 0;
+  uint32_t node = 0;
+  uint32_t number() const { return slot << kNodeBits | node; }
+  static NodeInSlot of(uint32_t number) {
+    return {number >> kNodeBits, number & ((1U << kNodeBits) - 1)};
+  }
+};
+
 // What each shard says about its block. A repair and a rebuild need it.
 struct ShardHint {
   ErasureCode code = {};  // not set: this is a whole block

@@ -168,6 +168,9 @@ enum class Type : uint16_t {
   CopyFiles = 312,
   CopyFilesReply = 313,
 
+  // where the heads are
+  HeadsNews = 314,
+
   // slices
   ReadSlices = 320,
   SliceList = 321,

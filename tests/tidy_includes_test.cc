@@ -93,8 +93,9 @@ const std::vector<IncludeRule> kIncludeRules = {
      {}},
     {"actors/common/libcurl.", {"messages/"}, {"curl"}},
     {"actors/storage/",
-     Words{"messages/", "actors/storage/", "actors/common/examination.h"} + kTicketChecker +
-         kSeams + kShared,
+     Words{"messages/", "actors/storage/", "actors/common/examination.h",
+           "actors/client/band_store.h"} +
+         kTicketChecker + kSeams + kShared,
      {}},
     {"actors/client/", Words{"messages/", "actors/client/"} + kSeams + kShared, {}},
     {"actors/gateway/",
@@ -117,7 +118,8 @@ const std::vector<IncludeRule> kIncludeRules = {
     {"actors/agent/", Words{"messages/", "actors/agent/"} + kSeams + kShared, {}},
     // The door between blocking code and the client actor: it starts the actor's thread.
     {"actors/client/session.",
-     Words{"messages/", "actors/client/", "broker/runtime/actor_thread.h"} + kSeams + kShared,
+     Words{"messages/", "actors/client/", "broker/head_book.h", "broker/runtime/actor_thread.h"} +
+         kSeams + kShared,
      {"zmq"}},
     {"cli/", {"messages/", "broker/", "actors/", "cli/"}, {"zmq", "spdlog", "CLI"}},
     {"cli/terminal/line_editor.", {"cli/"}, {"histedit"}},

@@ -318,11 +318,17 @@ struct Agent::State {
     }
   }
 
+  // The heads of the agent's own settings may be gone. Its bus has the present ones too.
+  std::vector<Link> brokers_for_nodes() const {
+    const std::vector<Link>& known = bus.brokers();
+    return known.size() > settings.brokers.size() ? known : settings.brokers;
+  }
+
   Task<Result<bool>> prepare(std::string name, CreateNode request, NodeRecord record) {
     agent::NodeSettings node{.host = settings.host,
                              .rack = request.rack.empty() ? settings.rack : request.rack,
                              .listen = listen_of(name, request.port),
-                             .brokers = settings.brokers,
+                             .brokers = brokers_for_nodes(),
                              .capacity_bytes = request.capacity_bytes,
                              .more = settings.node_settings};
     node.advertise = advertise_of(node.listen);

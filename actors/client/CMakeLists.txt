@@ -69,6 +69,7 @@ dfs_library(dfs_client
   transfers/node_health.cc
   transfers/notes.cc
   pack_store.cc
+  band_store.cc
   transfers/pack_sender.cc
   transfers/pack_writer.cc
   transfers/part_buffers.cc

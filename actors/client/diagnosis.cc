@@ -57,7 +57,7 @@ Diagnoses diagnose_health(const Symptoms& symptoms) {
   }
   if (heads > 1 && symptoms.brokers.size() == 1) {
     found.push_back(warning("this client knows only one of the heads",
-                            "run dfsctl connect again, or name all heads in the setting broker"));
+                            "set find-heads = true, or name all heads in the setting broker"));
   }
   return found;
 }

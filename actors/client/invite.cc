@@ -18,15 +18,4 @@ Task<Result<MadeInvitation>> invite_machines(Client& client, InviteOptions optio
                            added.expires_ms};
 }
 
-Task<void> keep_finding_heads(Client& client) {
-  constexpr Duration kPeriod = std::chrono::seconds(5);
-  while (true) {
-    const Result<ClusterCard> card = DFS_AWAIT(ask_monitor(client, DescribeCluster{}));
-    if (card) {
-      for (const std::string& broker : card->brokers) client.bus().add_broker(broker);
-    }
-    DFS_AWAIT(sleep(client.bus(), kPeriod));
-  }
-}
-
 }  // namespace dfs

@@ -1,4 +1,4 @@
-// Invites machines into the cluster, and finds the heads that it gets later.
+// Invites machines into the cluster.
 #pragma once
 
 #include "actors/client/client.h"
@@ -21,8 +21,5 @@ struct MadeInvitation {
 // For an administrator. Errors: those of AddJoinToken; `invalid`, the cluster has no keys or a head
 // is too old.
 Task<Result<MadeInvitation>> invite_machines(Client& client, InviteOptions options);
-
-// Adds the broker of each head to the bus of the client, again and again. It never ends.
-Task<void> keep_finding_heads(Client& client);
 
 }  // namespace dfs

@@ -1,5 +1,6 @@
 #include "actors/client/pack_store.h"
 
+#include "actors/client/transfers/bare_bench.h"
 #include "actors/client/transfers/pack_writer.h"
 #include "actors/client/transfers/slice_reader.h"
 
@@ -7,38 +8,20 @@ namespace dfs {
 
 namespace {
 
-constexpr Duration kPackStoreDeadline = std::chrono::seconds(10);
-
 Task<Result<SliceList>> no_more_slices() {
   co_return Error{Code::unavailable, "the list of slices is not complete"};
 }
 
 }  // namespace
 
-struct PackStore::Tools {
-  Workbench bench() {
-    return {bus,     calls,        buffers, spare_plan, locks, random_bytes, kPackStoreDeadline,
-            nullptr, cluster_name, joiner};
-  }
-
-  Bus& bus;
-  Calls& calls;
-  const RandomBytes& random_bytes;
-  PartBuffers buffers = {};
-  SparePlan spare_plan{calls, bus, random_bytes};
-  Locks locks{bus, calls, kPackStoreDeadline};
-  ClusterName cluster_name{bus, calls};
-  ChangeJoiner joiner{bus, calls, false};
-};
-
 PackStore::PackStore(Bus& bus, Calls& calls, const RandomBytes& random_bytes)
-    : tools_(new Tools{bus, calls, random_bytes}) {}
+    : tools_(new BareBench{bus, calls, random_bytes}) {}
 
 PackStore::~PackStore() = default;
 
 Task<Result<void>> PackStore::write(PackOrder order) {
   TransferOptions options;
-  options.deadline = kPackStoreDeadline;
+  options.deadline = BareBench::kDeadline;
   DFS_AWAIT_OK(write_pack(tools_->bench(), std::move(order), std::move(options)));
   co_return Result<void>();
 }

@@ -15,6 +15,8 @@
 
 namespace dfs {
 
+struct BareBench;
+
 struct WrittenPack {
   StoredPack stored;
   std::vector<uint64_t> offsets;  // of the members, in the order of the items
@@ -48,8 +50,7 @@ class PackStore {
   Task<Result<void>> copy(ObjectCopy order);
 
  private:
-  struct Tools;
-  const std::unique_ptr<Tools> tools_;
+  const std::unique_ptr<BareBench> tools_;
 };
 
 }  // namespace dfs

@@ -6,6 +6,7 @@
 #include <random>
 #include <zmq.hpp>
 
+#include "broker/head_book.h"
 #include "broker/runtime/actor_thread.h"
 
 namespace dfs {
@@ -27,6 +28,11 @@ ActorSettings actor_settings(const SessionSettings& settings) {
   actor.brokers = settings.brokers;
   actor.pool_threads = settings.pool_threads;
   actor.security = settings.security;
+  if (settings.finds_heads) {
+    const std::string& chosen = settings.state_directory;
+    actor.heads = open_head_book(settings.brokers, settings.security.get(),
+                                 {chosen.empty() ? user_state_directory() : chosen});
+  }
   return actor;
 }
 

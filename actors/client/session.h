@@ -30,6 +30,10 @@ struct SessionSettings {
   bool spreads_reads = false;                     // likewise
   bool as_head = false;  // its address is that of a head; `security` must have the key of the heads
   bool writes_packs = false;  // see ClientSettings
+  // It also uses the heads that `brokers` lacks. It remembers them for the next process below
+  // `state_directory`; empty: $XDG_STATE_HOME/zdfs, or ~/.local/state/zdfs.
+  bool finds_heads = true;
+  std::string state_directory = {};
 };
 
 // Any thread may call any method, several at once. The constructor does not connect to anything

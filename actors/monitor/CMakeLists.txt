@@ -6,6 +6,7 @@ dfs_library(dfs_monitor
   commit_requests.cc
   file_requests.cc
   head_requests.cc
+  heads_news.cc
   joined_entry.cc
   joined_requests.cc
   key_requests.cc
@@ -80,6 +81,7 @@ dfs_library(dfs_monitor
   content/reserve_objects.cc
   content/slice_tree.cc
   content/table_objects.cc
+  content/whole_blocks.cc
   history/expire_history.cc
   history/forget_history.cc
   history/former_content.cc

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "actors/monitor/content/packs.h"
+#include "actors/monitor/content/whole_blocks.h"
 #include "actors/monitor/mounts/inode_paths.h"
 #include "actors/monitor/mounts/mount_sessions.h"
 #include "actors/monitor/mounts/operations.h"
@@ -157,7 +158,10 @@ Result<std::string> CommitRequests::prepare_file(const CommitFile& request) {
   }
   DFS_CHECK(check_inline(request, request.path));
   DFS_CHECK(pool_keys_.check_seal(request));
-  return pool_keys_.wrap_content(request);
+  if (object == 0 || !has_whole_bands(request.layout)) return pool_keys_.wrap_content(request);
+  CommitFile coded = request;
+  DFS_CHECK(name_shards(head_.cluster, coded.layout, coded.writes, coded.copies));
+  return encode(coded);
 }
 
 Result<std::string> CommitRequests::prepare_writes(const CommitWrites& request) {
@@ -167,6 +171,12 @@ Result<std::string> CommitRequests::prepare_writes(const CommitWrites& request) 
   for (const StoredObject& object : request.objects) {
     DFS_CHECK(grants_.check_upload_of(authority_.asker(), object.layout.object, object.grant));
     DFS_CHECK(pool_keys_.check_seal(upload_in(request, request.file.path)));
+  }
+  if (!request.objects.empty() && has_whole_bands(request.objects.front().layout)) {
+    CommitWrites coded = request;
+    StoredObject& object = coded.objects.front();
+    DFS_CHECK(name_shards(head_.cluster, object.layout, object.writes, object.copies));
+    return encode(coded);
   }
   if (request.content.bytes.empty() || !any_encrypted_pool(head_.cluster)) return std::string();
   CommitWrites prepared = request;
@@ -227,8 +237,14 @@ Result<std::string> CommitRequests::prepare_put(const PutKey& request) {
   const ObjectId object = content.layout.object;
   if (object != 0) DFS_CHECK(grants_.check_upload_of(authority_.asker(), object, content.grant));
   DFS_CHECK(check_inline(content, request.name.path(), request.pool));
+  if (!has_check) DFS_CHECK(pool_keys_.check_seal(content));
+  if (object != 0 && has_whole_bands(content.layout)) {
+    PutKey coded = request;
+    CommitFile& stored = coded.stored.front();
+    DFS_CHECK(name_shards(head_.cluster, stored.layout, stored.writes, stored.copies));
+    return encode(coded);
+  }
   if (has_check) return std::string();
-  DFS_CHECK(pool_keys_.check_seal(content));
   DFS_VALUE(std::string wrapped, pool_keys_.wrap_content(content));
   if (wrapped.empty()) return wrapped;
   PutKey prepared = request;

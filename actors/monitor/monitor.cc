@@ -5,6 +5,7 @@
 
 #include "actors/monitor/buckets/buckets.h"
 #include "actors/monitor/buckets/key_events.h"
+#include "actors/monitor/heads_news.h"
 #include "actors/monitor/monitor_state.h"
 
 namespace dfs {
@@ -315,6 +316,7 @@ void Monitor::State::receive(Envelope& envelope) {
     return;
   }
   if (head_start.restorer() != nullptr && !begun) return head_start.restorer()->receive(envelope);
+  if (opened && !tell_of_heads(bus, replica, identity.cluster, envelope)) return;
   if (!guard.is_of_own_incarnation(envelope)) return;
   if (lock && Lock::is_addressed(envelope)) {
     if (!guard.is_refused_for_old_copy(envelope)) lock->receive(std::move(envelope));

@@ -3,6 +3,7 @@
 #include "actors/monitor/buckets/key_events.h"
 #include "actors/monitor/buckets/operations.h"
 #include "actors/monitor/content/operations.h"
+#include "actors/monitor/content/whole_blocks.h"
 #include "actors/monitor/history/operations.h"
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/rows/past_rows.h"
@@ -11,18 +12,6 @@
 #include "actors/replica/event_rows.h"
 
 namespace dfs {
-
-namespace {
-
-// Such a client would take the first shard for the block, with valid checksums.
-Error reader_is_old(const std::string& path) {
-  return error_at(Code::unsupported,
-                  "the file has an erasure code, and this client reads only copies; use a newer "
-                  "client, or a gateway",
-                  path);
-}
-
-}  // namespace
 
 namespace {
 
@@ -74,10 +63,10 @@ Result<OpenFileReply> TableQuestions::open_file(Rows& rows, const OpenFile& requ
   const auto open = [&](Rows& then) { return dfs::open_file(then, cluster_, request, who); };
   Result<OpenFileReply> reply = answer_at(now, request.at, request.path, replica_.applied(), open);
   if (!reply) return reply;
-  if (reply->layout.code.is_set() && !request.codes) return reader_is_old(request.path);
   DFS_CHECK(reply->info.sliced ? open_sliced(rows, request, who, *reply)
                                : pool_keys_.unwrap_content(rows, request.path, *reply));
   reply->grant = grants_.make_to_read(reply->layout, who, reply->routes);
+  if (!request.codes) DFS_CHECK(show_whole_blocks(cluster_, request.path, *reply));
   return reply;
 }
 
@@ -86,7 +75,7 @@ Result<SliceList> TableQuestions::read_slices(Rows& rows, const ReadSlices& requ
   Result<SliceList> slices = slices_for(rows, request, who);
   if (slices) grant_reading(*slices, who);
   if (slices && !request.packs && !request.locates) DFS_CHECK(relay_.put_bytes_in(*slices));
-  if (slices && slices->has_coded_objects() && !request.codes) return reader_is_old(slices->path);
+  if (slices && !request.codes) DFS_CHECK(show_whole_blocks(cluster_, *slices));
   return slices;
 }
 
@@ -107,9 +96,7 @@ Result<KeyView> TableQuestions::open_key(Rows& rows, const OpenKey& request, con
       answer_at(now, {request.at}, request.name.path(), replica_.applied(), open);
   if (view) grant_reading(view->content, who);
   if (view && !request.packs) DFS_CHECK(relay_.put_bytes_in(view->content));
-  if (view && view->content.has_coded_objects() && !request.codes) {
-    return reader_is_old(request.name.path());
-  }
+  if (view && !request.codes) DFS_CHECK(show_whole_blocks(cluster_, view->content));
   return view;
 }
 
@@ -183,7 +170,7 @@ Result<void> TableQuestions::open_sliced(Rows& rows, const OpenFile& request, co
       info.sliced = false;
       return {};
     }
-    if (slices.has_coded_objects() && !request.codes) return reader_is_old(request.path);
+    if (!request.codes) DFS_CHECK(show_whole_blocks(cluster_, slices));
     if (request.packs) reply.slices.bytes = encode(slices);
   }
   if (request.slices) return {};

@@ -9,6 +9,7 @@ dfs_library(dfs_storage
   filler_pull.cc
   filler_shards.cc
   grant_checker.cc
+  known_bands.cc
   membership.cc
   pacer.cc
   pack_keys.cc
@@ -19,6 +20,8 @@ dfs_library(dfs_storage
   uploads.cc
   verifier.cc
   volumes.cc
+  whole_reads.cc
+  whole_writes.cc
   blocks/block_index.cc
   blocks/block_store.cc
   blocks/block_store_bad.cc
@@ -31,4 +34,4 @@ dfs_library(dfs_storage
   blocks/segment_format.cc
   blocks/segment_io.cc
   blocks/segments.cc)
-target_link_libraries(dfs_storage PUBLIC dfs_bus dfs_cipher dfs_disk dfs_grant)
+target_link_libraries(dfs_storage PUBLIC dfs_bus dfs_cipher dfs_disk dfs_grant PRIVATE dfs_client)

@@ -16,6 +16,8 @@
 #include "actors/storage/uploads.h"
 #include "actors/storage/verifier.h"
 #include "actors/storage/volumes.h"
+#include "actors/storage/whole_reads.h"
+#include "actors/storage/whole_writes.h"
 #include "messages/cluster.h"
 #include "messages/events.h"
 #include "messages/grant_keys.h"
@@ -34,6 +36,7 @@ constexpr Duration kStopMax = std::chrono::milliseconds(1500);
 
 // Answers that this node waits for; they may come too late.
 constexpr Type kReplies[] = {Type::Error,
+                             Pong::kType,
                              WriteBlockReply::kType,
                              PartUnderWay::kType,
                              JoinReply::kType,
@@ -48,6 +51,10 @@ constexpr Type kReplies[] = {Type::Error,
                              GrantKeys::kType,
                              ServerDuty::kType,
                              HeadKeys::kType};
+
+bool is_reply(Type type) {
+  return std::ranges::find(kReplies, type) != std::end(kReplies);
+}
 
 // A grant decides on these, or nothing: all else is the inside of this node.
 bool is_for_anybody(Type type) {
@@ -263,14 +270,17 @@ struct Storage::State {
     std::optional<uint32_t> uid;
     if (!is_granted(request, part, BlockRight::write, &uid)) return;
     pacer.foreground();
+    if (is_whole_band(part.group)) return whole_writes.on(request, part, uid);
     prover.touch(part.group, part.object);
     uploads.on(request, part, uid);
   }
   void on(const Envelope& request, const AbortBlock& abort) {
-    if (is_granted(request, abort, BlockRight::write)) uploads.on(request, abort);
+    if (!is_granted(request, abort, BlockRight::write)) return;
+    is_whole_band(abort.group) ? whole_writes.on(request, abort) : uploads.on(request, abort);
   }
   void on(const Envelope& request, const ReadBlock& read) {
-    if (is_granted(request, read, BlockRight::read)) copies.on(request, read);
+    if (!is_granted(request, read, BlockRight::read)) return;
+    is_whole_band(read.group) ? whole_reads.on(request, read) : copies.on(request, read);
   }
   void on(const Envelope& request, const ListBlocks& list) { copies.on(request, list); }
   void on(const Envelope& request, const GetDigests& wanted) { copies.on(request, wanted); }
@@ -308,6 +318,7 @@ struct Storage::State {
       return refuse(envelope, {Code::unavailable, to + " is gone: another node has its endpoint"});
     }
     if (!is_for_anybody(envelope.header.type) && !archive.shows_secret(envelope)) {
+      if (is_reply(envelope.header.type)) return;  // a late one is no attempt to get in
       const Result<void> allowed = grant_checker.check_inside(envelope);
       if (!allowed) return refuse(envelope, allowed.error());
     }
@@ -330,15 +341,15 @@ struct Storage::State {
   // Late replies and one-way news carry no wish for an answer; an answer to an error would be
   // answered by an error, for ever.
   void refuse(const Envelope& envelope, const Error& error) {
-    const bool is_reply = std::find(std::begin(kReplies), std::end(kReplies),
-                                    envelope.header.type) != std::end(kReplies);
-    if (is_reply || envelope.header.request == 0) return;
+    if (is_reply(envelope.header.type) || envelope.header.request == 0) return;
     (void)bus.reply(reply_to(envelope, error));
   }
 
   void stop(std::function<void()> stopped) {
     is_stopping = true;
     duty.clear();
+    whole_reads.stop();
+    whole_writes.stop();
     filler.stop();
     reclaimer.stop();
     archive.stop();
@@ -369,6 +380,9 @@ struct Storage::State {
   storage::DeletionProver prover;
   storage::Reclaimer reclaimer;
   storage::Scrubber scrubber;
+  BandStore bands{bus, calls, settings.random_bytes};
+  storage::WholeReads whole_reads{bus, store, membership, bands};
+  storage::WholeWrites whole_writes{bus, membership, bands, settings.upload_idle_max};
   bool is_open = false;
   bool is_stopping = false;
   Bus::TimerId stop_timer = 0;
@@ -401,6 +415,7 @@ void Storage::observe(const std::string& topic, Envelope envelope) {
 void Storage::link_down(const Link& link) {
   state_->calls.link_down(link);
   state_->uploads.link_down(link);
+  state_->whole_writes.link_down(link);
 }
 
 void Storage::stop(std::function<void()> stopped) {

@@ -17,6 +17,8 @@ class context_t;
 
 namespace dfs {
 
+class HeadBook;
+
 // A broker's three sockets. "tcp://h:7000" means requests on 7000, published news goes in on 7001
 // and comes out on 7002; "inproc://x" means inproc://x, inproc://x-in and inproc://x-out.
 struct BrokerEndpoints {
@@ -48,6 +50,8 @@ struct ActorSettings {
   Audience audience = Audience::heads;  // who may connect to `listen`
   Duration start_deadline = std::chrono::seconds(30);
   Duration stop_deadline = std::chrono::seconds(2);
+  // With it, the bus has the brokers of the book in place of `brokers`, and follows the heads.
+  std::shared_ptr<HeadBook> heads = {};
 };
 
 class ActorThread {

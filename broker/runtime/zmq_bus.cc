@@ -44,6 +44,11 @@ ZmqBus::ZmqBus(zmq::context_t& context, const ActorSettings& settings, int wake_
   if (settings_.counts_period > Duration::zero()) {
     after(settings_.counts_period, [this] { tell_counts(); });
   }
+  if (settings_.heads) {
+    settings_.brokers = settings_.heads->known().brokers();
+    follower_ = std::make_unique<HeadFollower>(*this, settings_.heads,
+                                               [this](const Link& gone) { drop_broker(gone); });
+  }
 }
 
 ZmqBus::~ZmqBus() = default;
@@ -111,6 +116,7 @@ Bus::TimerId ZmqBus::after(Duration delay, std::function<void()> fire) {
 
 Result<void> ZmqBus::send(const Link& link, Envelope envelope) {
   if (envelope.header.from.empty()) envelope.header.from = address_;
+  if (follower_) follower_->mark(link, envelope.header);
   TraceNotes& notes = TraceNotes::of_process();
   if (const uint64_t followed = notes.followed(); followed != 0) envelope.header.trace = followed;
   if (is_noted(envelope.header.trace)) notes.sent(address_, link, envelope, busy_for_, now());
@@ -378,6 +384,7 @@ void ZmqBus::take(std::span<zmq::message_t> frames, Envelope envelope, Actor& ac
 }
 
 void ZmqBus::deliver(Envelope envelope, Actor& actor) {
+  if (follower_ && follower_->take(envelope)) return;
   if (settings_.counts_period > Duration::zero()) AnswerCounts::note(envelope, now());
   if (is_noted(envelope.header.trace)) return take_noted(std::move(envelope), actor);
   actor.receive(std::move(envelope));

@@ -12,6 +12,7 @@
 #include <vector>
 #include <zmq.hpp>
 
+#include "broker/head_follower.h"
 #include "broker/runtime/actor_thread.h"
 #include "broker/runtime/answer_counts.h"
 #include "broker/runtime/direct_links.h"
@@ -101,6 +102,7 @@ class ZmqBus : public Bus, public Watching {
   void note_news(const Link& link, const LinkNews& news);
   void follow_key(const Link& broker);
   void renew_news(const Link& broker);
+  void drop_broker(const Link& broker);
   void close_idlest();
   void close(Link key);
   void connect_all(zmq::socket_t& socket, zmq::socket_type type,
@@ -189,6 +191,7 @@ class ZmqBus : public Bus, public Watching {
   uint64_t published_;  // sequence of the last publication
   std::unordered_map<Link, Complaint> complaints_;
   LinkTroubles troubles_;
+  std::unique_ptr<HeadFollower> follower_;  // with settings_.heads
 };
 
 }  // namespace dfs

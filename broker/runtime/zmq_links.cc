@@ -314,4 +314,17 @@ void ZmqBus::add_broker(const Link& broker) {
   due_.subscriber = static_cast<bool>(subscriber_);
 }
 
+// The connection for requests stays, because answers may be on their way.
+void ZmqBus::drop_broker(const Link& broker) {
+  log(Level::info, "broker dropped", {{"broker", broker}});
+  std::erase_if(news_, [&](const auto& each) {
+    const News& news = each.second;
+    if (news.broker != broker) return false;
+    if (!news.number.empty()) (void)zmq_disconnect(news.socket->handle(), news.number.c_str());
+    return true;
+  });
+  std::erase(settings_.brokers, broker);
+  due_.subscriber = static_cast<bool>(subscriber_);
+}
+
 }  // namespace dfs

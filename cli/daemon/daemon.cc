@@ -121,6 +121,7 @@ Result<void> check_cluster(const Identity& identity, const DaemonOptions& option
   SessionSettings settings;
   settings.brokers = options.join;
   settings.pool_threads = 1;
+  settings.finds_heads = false;
   settings.security = options.security;
   Session session(std::move(settings));
   const auto there = session.run<ClusterStatus>(
@@ -330,6 +331,7 @@ Result<std::string> start_storage(Process& process, const DaemonOptions& options
   actor.advertise = advertised_by_node(options);
   actor.security = options.security;
   actor.brokers = options.brokers;
+  actor.heads = options.heads;
   actor.pool_threads = options.workers;
   auto started = process.start(std::move(actor), [disk, directories, settings](Bus& bus) {
     return std::make_unique<Storage>(bus, *disk, directories, settings);
@@ -367,6 +369,7 @@ Result<void> start_agent(Process& process, const DaemonOptions& options,
   actor.address = kAgentService + options.agent.host;
   actor.counts_period = counts_period(options);
   actor.brokers = options.brokers;
+  actor.heads = options.heads;
   const auto make = [disk = data.disk, settings](Bus& bus) {
     return std::make_unique<Agent>(bus, disk, make_posix_launcher(), settings);
   };
@@ -389,6 +392,17 @@ MadeSecurity make_security(Role role, const DaemonOptions& options,
   }
   if (role == Role::gateway) return client_security(options.security_options);
   return head_security(options.security_options);
+}
+
+// A gateway has no data directory. Under systemd, it gets one for its state.
+std::shared_ptr<HeadBook> head_book_of(Role role, const DaemonOptions& options,
+                                       std::vector<std::string> directories) {
+  if (role != Role::storage && role != Role::agent && role != Role::gateway) return nullptr;
+  if (role == Role::gateway) {
+    const char* const state = std::getenv("STATE_DIRECTORY");
+    directories = {state != nullptr ? state : "", user_state_directory()};
+  }
+  return open_head_book(options.brokers, options.security.get(), directories);
 }
 
 }  // namespace
@@ -450,6 +464,7 @@ int run_daemon(Role role, DaemonOptions options) {
   auto security = make_security(role, options, *mounted);
   if (!security) return refuse(security.error());
   options.security = *security;
+  options.heads = head_book_of(role, options, *mounted);
   std::optional<Error> refusal;  // of the actor's thread, until that has ended
   Marker pid;
   Marker ready;

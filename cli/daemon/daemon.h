@@ -13,6 +13,7 @@
 #include "actors/storage/storage.h"
 #include "actors/table/rocks_table.h"
 #include "broker/config.h"
+#include "broker/head_book.h"
 #include "cli/daemon/outside_settings.h"
 #include "cli/local/security_options.h"
 
@@ -58,7 +59,8 @@ struct DaemonOptions {
   std::string listen;     // see default_options()
   std::string advertise;  // HOST[:PORT]; empty: the daemon announces `listen`
   std::vector<std::string> brokers;
-  std::string data;  // but of a storage node
+  std::shared_ptr<HeadBook> heads;  // of a node, an agent or a gateway that is a daemon of its own
+  std::string data;                 // but of a storage node
 
   // head and monitor
   MonitorSettings monitor = with_packs();

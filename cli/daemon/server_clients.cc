@@ -46,8 +46,8 @@ void keep_log_in(const TicketReply& log_in, const ClusterCard& card) {
   if (!ticket) return;
   // If this fails, dfsctl asks for a log-in.
   (void)TicketStore(TicketStore::default_directory())
-      .save(
-          {log_in.ticket, ticket->cluster, log_in.user, card.brokers, wall_ms(), log_in.lasts_ms});
+      .save({log_in.ticket, ticket->cluster, log_in.user, card.brokers, wall_ms(), log_in.lasts_ms,
+             false, card.cluster_keys});
 }
 
 }  // namespace

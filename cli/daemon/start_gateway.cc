@@ -72,6 +72,7 @@ Result<std::string> start_gateway(Process& process, const DaemonOptions& options
   ActorSettings actor;
   actor.address = "gateway";
   actor.brokers = options.brokers;
+  actor.heads = options.heads;
   actor.security = options.security;
   const auto its_bus = std::make_shared<Bus*>();
   auto started = process.start(std::move(actor), [settings, its_bus](Bus& bus) {

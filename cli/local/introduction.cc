@@ -29,6 +29,7 @@ Result<ClusterCard> describe_cluster(const ClusterCard& known, const DescribeClu
   SessionSettings settings;
   settings.brokers = known.brokers;
   settings.pool_threads = 1;
+  settings.finds_heads = false;
   settings.deadline = deadline;
   DFS_VALUE(settings.security, client_security({known.cluster_keys.empty(), known.cluster_keys}));
   Session session(std::move(settings));

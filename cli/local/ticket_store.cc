@@ -7,10 +7,11 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <cstdlib>
 #include <cstring>
 #include <filesystem>
+#include <tuple>
 
+#include "broker/head_book.h"
 #include "broker/whole_file.h"
 
 namespace dfs::cli {
@@ -63,11 +64,7 @@ Result<void> write_private(const std::string& path, const std::string& content) 
 }
 
 std::string TicketStore::default_directory() {
-  const char* const state = std::getenv("XDG_STATE_HOME");
-  if (state != nullptr && state[0] == '/') return std::string(state) + "/zdfs";
-  const char* const home = std::getenv("HOME");
-  if (home != nullptr && home[0] == '/') return std::string(home) + "/.local/state/zdfs";
-  return {};
+  return user_state_directory();
 }
 
 std::string TicketStore::path_of(const std::string& cluster) const {
@@ -89,8 +86,12 @@ Result<void> TicketStore::save(const StoredTicket& ticket) const {
   return write_private(path_of(ticket.cluster), encode(ticket));
 }
 
-Result<std::optional<StoredTicket>> TicketStore::find(
-    const std::vector<std::string>& brokers) const {
+Result<std::optional<StoredTicket>> TicketStore::find(const std::vector<std::string>& brokers,
+                                                      const std::vector<std::string>& keys) const {
+  const auto rank = [&](const StoredTicket& ticket) {
+    return std::tuple(share_any(ticket.cluster_keys, keys), share_any(ticket.brokers, brokers),
+                      ticket.got_ms);
+  };
   std::optional<StoredTicket> newest;
   std::error_code error;
   if (directory_.empty()) return newest;
@@ -98,8 +99,8 @@ Result<std::optional<StoredTicket>> TicketStore::find(
     if (file.path().extension() != kSuffix) continue;
     auto ticket = read_private(file.path().string());
     if (!ticket) return ticket.error();
-    if (!share_any(ticket->brokers, brokers)) continue;
-    if (!newest || newest->got_ms < ticket->got_ms) newest = std::move(*ticket);
+    if (!share_any(ticket->brokers, brokers) && !share_any(ticket->cluster_keys, keys)) continue;
+    if (!newest || rank(*newest) < rank(*ticket)) newest = std::move(*ticket);
   }
   return newest;
 }

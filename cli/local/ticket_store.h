@@ -19,7 +19,8 @@ struct StoredTicket {
   int64_t got_ms = 0;                // by this machine's clock
   int64_t lasts_ms = 0;              // from then on
   bool must_change = false;
-  DFS_FIELDS(ticket, cluster, user, brokers, got_ms, lasts_ms, must_change)
+  std::vector<std::string> cluster_keys = {};  // they still fit when all brokers have changed
+  DFS_FIELDS(ticket, cluster, user, brokers, got_ms, lasts_ms, must_change, cluster_keys)
 
   bool is_over(int64_t now_ms) const { return now_ms >= got_ms + lasts_ms; }
   bool wants_renewal(int64_t now_ms) const { return now_ms >= got_ms + lasts_ms / 2; }
@@ -34,8 +35,10 @@ class TicketStore {
 
   // All fail with `local_io`. A file that others can read is refused.
   Result<void> save(const StoredTicket& ticket) const;
-  // The one of the cluster that has any of these brokers, the newest if several have.
-  Result<std::optional<StoredTicket>> find(const std::vector<std::string>& brokers) const;
+  // The one of the cluster that has any of these keys or brokers. If several have, the keys count
+  // first, then the brokers, then the newest.
+  Result<std::optional<StoredTicket>> find(const std::vector<std::string>& brokers,
+                                           const std::vector<std::string>& keys = {}) const;
   Result<void> remove(const std::string& cluster) const;
 
  private:

@@ -9,7 +9,6 @@
 #include <fstream>
 #include <iostream>
 
-#include "actors/client/invite.h"
 #include "actors/mount/fuse_device.h"
 #include "broker/log.h"
 #include "broker/text_file.h"
@@ -71,7 +70,8 @@ Result<std::string> ticket_on_disk(const GlobalOptions& options) {
     DFS_VALUE(const std::string text, read_text_file(options.ticket.substr(1), only_word));
     return ticket_of_text(text);
   }
-  DFS_VALUE(const auto stored, TicketStore(options.ticket_directory).find(options.brokers));
+  DFS_VALUE(const auto stored, TicketStore(options.ticket_directory)
+                                   .find(options.brokers, options.security_options.cluster_keys));
   return stored && options.ticket.empty() ? stored->ticket.bytes : std::string();
 }
 
@@ -170,10 +170,8 @@ class Worker {
 
   // Until a signal comes.
   void serve() {
-    context_.session().post([this](Client& client) {
-      client.scope().spawn(give_signs(client.bus(), start_.socket));
-      if (context_.options.find_heads) client.scope().spawn(keep_finding_heads(client));
-    });
+    context_.session().post(
+        [this](Client& client) { client.scope().spawn(give_signs(client.bus(), start_.socket)); });
     const timespec period{1, 0};
     while (sigtimedwait(&ending_, nullptr, &period) < 0) {
       follow_ticket();

@@ -48,6 +48,7 @@ install(FILES ${PROJECT_SOURCE_DIR}/tests/example/CMakeLists.txt
 
 install(TARGETS dfsd DESTINATION bin COMPONENT server)
 install(TARGETS dfsctl DESTINATION bin COMPONENT client)
+install(PROGRAMS ../s3_move_in.py RENAME zdfs-s3-move-in DESTINATION bin COMPONENT client)
 install(TARGETS mount.zdfs DESTINATION sbin COMPONENT client)
 # The mount table has the type fuse.zdfs. For a remount, mount(8) looks for this helper.
 file(CREATE_LINK mount.zdfs ${CMAKE_CURRENT_BINARY_DIR}/mount.fuse.zdfs SYMBOLIC)

@@ -31,11 +31,12 @@ set(CPACK_DEBIAN_CLIENT_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_CLIENT_PACKAGE_DEPENDS "python3, libssl3, fuse3")
 set(CPACK_DEBIAN_CLIENT_PACKAGE_RECOMMENDS
   "python3-zmq, python3-msgpack, python3-crc32c, python3-cryptography")
-set(CPACK_DEBIAN_CLIENT_PACKAGE_SUGGESTS python3-fsspec)
+set(CPACK_DEBIAN_CLIENT_PACKAGE_SUGGESTS "python3-fsspec, python3-boto3")
 set(CPACK_DEBIAN_CLIENT_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_SOURCE_DIR}/client/prerm)
 set(CPACK_DEBIAN_CLIENT_DESCRIPTION "client of the ZDFS distributed file system
 dfsctl with its manual pages and completions; mount.zdfs, which mounts a
-cluster; and zdfs, a client for Python.")
+cluster; zdfs, a client for Python; and zdfs-s3-move-in, which copies buckets
+from another store.")
 
 set(CPACK_DEBIAN_DEV_PACKAGE_NAME zdfs-dev)
 set(CPACK_DEBIAN_DEV_PACKAGE_SECTION libdevel)

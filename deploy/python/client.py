@@ -18,7 +18,8 @@ class Client(SharedClient):
     """A connection to a cluster; any of its `brokers` will do. `cluster_key` is the line in
     cluster.pub, or several; without one nothing is encrypted. `ticket` says who asks, unless
     login() does. Requests are repeated for up to `timeout` seconds. Each transfer keeps `jobs`
-    blocks or parts under way.
+    blocks or parts under way. With `find_heads` it also uses the heads that `brokers` lacks, and
+    remembers them below `state_directory`.
 
     Threads and forked processes may share a client. A pickled client contains its ticket."""
 
@@ -64,8 +65,20 @@ class Client(SharedClient):
         return version.info
 
     def copy(self, source: str, target: str) -> None:
-        """Gives the file `target` the content of `source`. No byte travels."""
-        self.ask(COPY_FILE, **{"from": source, "to": target})
+        """Gives the file `target` the content of `source`. No byte travels, unless plain content
+        goes to an encrypted pool."""
+        try:
+            self.ask(COPY_FILE, **{"from": source, "to": target})
+        except core.Conflict:  # the heads cannot encrypt it
+            version = Version(self, source)
+            draft = Draft(self, target, version.info["mode"] & ~version.info["list_bits"],
+                          version.size)
+            try:
+                for data in version.parts(0, version.size):
+                    draft.write(data)
+                draft.commit()
+            finally:
+                draft.discard()
 
 
 def _size_of(file: BinaryIO) -> int:

@@ -12,11 +12,14 @@ import secrets
 from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Any, Callable, Iterator, TypeVar
 
+from fsspec.callbacks import NoOpCallback  # type: ignore
+from fsspec.implementations.local import LocalFileSystem  # type: ignore
 from fsspec.spec import AbstractBufferedFile, AbstractFileSystem  # type: ignore
 
 from . import zdfs as core
 from .client import Client
 from .lines import Fields, in_order
+from .patterns import MaskedView, has_signs, unmasked
 from .settings import connect
 from .transfers import DIRECTORY, FILE, LINK, Draft, Version, following, resolved
 
@@ -27,7 +30,9 @@ TYPES = {FILE: "file", DIRECTORY: "directory", LINK: "link"}
 ERRNOS = {300: errno.ENOENT, 301: errno.EEXIST, 302: errno.ENOTDIR, 303: errno.EISDIR,
           304: errno.ENOTEMPTY, 306: errno.ELOOP, 400: errno.ENOSPC, 405: errno.EDQUOT,
           500: errno.EACCES, 501: errno.EACCES}
-OPTIONS = ("config", "user", "password", "broker", "cluster_key", "ticket", "timeout", "jobs")
+OPTIONS = ("config", "user", "password", "broker", "cluster_key", "ticket", "timeout", "jobs",
+           "find_heads")
+NO_SUCH_NAME = (100, 300, 302, 305, 306, 500)  # too long, not found, below a file, or forbidden
 
 
 @contextlib.contextmanager
@@ -47,6 +52,13 @@ def _described(path: str, info: Fields) -> Fields:
             "islink": info["type"] == LINK, "created": info["created_ms"] / 1000,
             "mtime": info["modified_ms"] / 1000,
             **{key: info[key] for key in ("mode", "uid", "gid", "ino", "version")}}
+
+
+def _is_below_any(path: str, others: dict[str, str]) -> bool:
+    while path != "/":
+        if (path := posixpath.dirname(path)) in others:
+            return True
+    return False
 
 
 class _Batch:
@@ -113,6 +125,50 @@ class ZDFSFileSystem(AbstractFileSystem):  # type: ignore[misc]
         except core.NotFound:
             self.client.mkdir(parent, parents=True)
         return place
+
+    # --- patterns: a name that exists is none ---
+
+    def _has_name(self, path: str) -> bool:
+        try:
+            self.client.stat(self._entry(path))
+        except core.Error as error:
+            if error.code not in NO_SUCH_NAME:
+                raise
+            return False
+        return True
+
+    def _view(self) -> MaskedView:
+        return MaskedView(self, self._has_name)
+
+    def glob(self, path: str, *arguments: Any, **options: Any) -> Any:
+        view = self._view()
+        found = view.glob(view.masked(path), *arguments, **options)
+        if not isinstance(found, dict):
+            return sorted(map(unmasked, found))
+        return {name: info | {"name": name} for name, info
+                in sorted((unmasked(name), info) for name, info in found.items())}
+
+    def expand_path(self, path: Any, *arguments: Any, **options: Any) -> list[str]:
+        if not has_signs(path) or options.get("assume_literal"):
+            return list(super().expand_path(path, *arguments, **options))
+        view = self._view()
+        try:
+            return sorted(map(unmasked, view.expand_path(view.masked(path), *arguments, **options)))
+        except FileNotFoundError:  # it would show the masks
+            raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), path) from None
+
+    def _pairs(self, view: MaskedView, source: Any, target: Any,
+               **options: Any) -> list[tuple[str, str]]:
+        """What a copy from `view` into this file system would copy, and where to."""
+        if isinstance(target, list):
+            target, is_directory = self._strip_protocol(target), False
+        else:
+            is_directory = self.isdir(target)
+            target = self._strip_protocol(target) + "/" * os.fspath(target).endswith("/")
+        try:
+            return view.pairs(source, target, is_directory, **options)
+        except FileNotFoundError:  # it would show the masks
+            raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), source) from None
 
     # --- names ---
 
@@ -196,12 +252,7 @@ class ZDFSFileSystem(AbstractFileSystem):  # type: ignore[misc]
     def rm(self, path: str | list[str], recursive: bool = False,
            maxdepth: int | None = None) -> None:
         if maxdepth is not None:
-            for each in reversed(self.expand_path(path, recursive=recursive, maxdepth=maxdepth)):
-                try:
-                    self.rm_file(each)
-                except OSError as error:
-                    if error.errno != errno.ENOTEMPTY:  # it has deeper entries, which stay
-                        raise
+            self._remove_if_empty(self.expand_path(path, recursive=recursive, maxdepth=maxdepth))
             return
         paths = self._strip_protocol(path if isinstance(path, list) else [path])
         named = {found for each in paths
@@ -220,6 +271,19 @@ class ZDFSFileSystem(AbstractFileSystem):  # type: ignore[misc]
                 self._remove(posixpath.join(path, entry["name"]), recursive)
             self.client.remove(path)
 
+    def copy(self, path1: Any, path2: Any, recursive: bool = False, maxdepth: int | None = None,
+             on_error: str | None = None, **options: Any) -> None:
+        if not has_signs(path1):
+            super().copy(path1, path2, recursive=recursive, maxdepth=maxdepth, on_error=on_error,
+                         **options)
+            return
+        for pair in self._pairs(self._view(), path1, path2, recursive=recursive, maxdepth=maxdepth):
+            try:
+                self.cp_file(*pair)
+            except FileNotFoundError:
+                if on_error == "raise" or on_error is None and not recursive:
+                    raise
+
     def cp_file(self, path1: str, path2: str, **_: Any) -> None:
         if self.isdir(path1):
             self.makedirs(path2, exist_ok=True)
@@ -231,10 +295,12 @@ class ZDFSFileSystem(AbstractFileSystem):  # type: ignore[misc]
 
     def mv(self, path1: Any, path2: Any, recursive: bool = False, maxdepth: int | None = None,
            **options: Any) -> None:
-        """One name moves in one step. Patterns and lists are copied, and then removed."""
+        """One name moves in one step. Of patterns and lists, each file does."""
+        view = self._view()
         if isinstance(path1, list) or isinstance(path2, list) or maxdepth is not None or (
-                glob.has_magic(str(path1)) or str(path1).endswith("/") and self.isdir(path2)):
-            super().mv(path1, path2, recursive=recursive, maxdepth=maxdepth, **options)
+                glob.has_magic(view.masked(path1))
+                or str(path1).endswith("/") and self.isdir(path2)):
+            self._move(self._pairs(view, path1, path2, recursive=recursive, maxdepth=maxdepth))
             return
         source, target = self._strip_protocol(path1), self._strip_protocol(path2)
         if source == target:
@@ -245,6 +311,40 @@ class ZDFSFileSystem(AbstractFileSystem):  # type: ignore[misc]
             self.client.stat(source := self._entry(source))  # before directories are made
             self.makedirs(self._parent(target), exist_ok=True)
             self.client.rename(source, self._entry(target))
+
+    def _move(self, pairs: list[tuple[str, str]]) -> None:
+        """Renames each file. A directory goes only if nothing is left in it."""
+        directories: dict[str, str] = {}
+        files: dict[str, str] = {}
+        for old, new in pairs:
+            with _os_errors(old):
+                if _is_below_any(self._strip_protocol(old), files):  # a link, which moves itself
+                    continue
+                source, target = self._entry(old), self._entry(new)
+                is_directory = self.client.stat(source)["type"] == DIRECTORY
+            (directories if is_directory else files)[source] = target
+        taken = set(files)
+        for source, target in files.items():
+            if target in taken and target != source:
+                raise OSError(errno.EEXIST, "the move would overwrite one of its own files", target)
+            taken.add(target)
+        for target in directories.values():
+            self.makedirs(target, exist_ok=True)
+        for parent in {posixpath.dirname(target) for target in files.values()}:
+            self.makedirs(parent, exist_ok=True)
+        for source, target in files.items():
+            with _os_errors(source):
+                if source != target:
+                    self.client.rename(source, target)
+        self._remove_if_empty(sorted(directories.keys() - directories.values()))
+
+    def _remove_if_empty(self, paths: list[str]) -> None:
+        for each in reversed(paths):
+            try:
+                self.rm_file(each)
+            except OSError as error:
+                if error.errno != errno.ENOTEMPTY:  # it has entries that stay
+                    raise
 
     # --- content ---
 
@@ -288,9 +388,26 @@ class ZDFSFileSystem(AbstractFileSystem):  # type: ignore[misc]
         with self.open(path, "xb" if mode == "create" else "wb") as file:
             file.write(value)
 
-    def put(self, *arguments: Any, **options: Any) -> None:
+    def put(self, lpath: Any, rpath: Any, recursive: bool = False, callback: Any = None,
+            maxdepth: int | None = None, **options: Any) -> None:
+        callback = callback or NoOpCallback()
+        local = MaskedView(LocalFileSystem(), os.path.lexists)
+        sources = lpath if isinstance(lpath, list) else [lpath]
         with _Batch(self.client.jobs) as batch:
-            super().put(*arguments, batch=batch, **options)
+            if not has_signs([os.path.abspath(each) for each in sources]):
+                super().put(lpath, rpath, recursive=recursive, callback=callback, maxdepth=maxdepth,
+                            batch=batch, **options)
+                return
+            if isinstance(rpath, str) and self.isdir(rpath) and not isinstance(lpath, list) and (
+                    os.path.lexists(lpath) and not os.fspath(lpath).endswith("/")):
+                # Older versions of fsspec do this for put(), and not for copy().
+                rpath = posixpath.join(rpath, os.path.basename(os.path.abspath(lpath)))
+                pairs = local.pairs(lpath, rpath, False, recursive=recursive, maxdepth=maxdepth)
+            else:
+                pairs = self._pairs(local, lpath, rpath, recursive=recursive, maxdepth=maxdepth)
+            callback.set_size(len(pairs))
+            for source, target in callback.wrap(pairs):
+                self.put_file(source, target, batch=batch, **options)
 
     def put_file(self, lpath: str, rpath: str, callback: Any = None, mode: str = "overwrite",
                  batch: _Batch | None = None, **_: Any) -> None:
@@ -304,9 +421,13 @@ class ZDFSFileSystem(AbstractFileSystem):  # type: ignore[misc]
                 _pour(iter(lambda: source.read(core.PART_BYTES), b""), target,
                       os.fstat(source.fileno()).st_size, callback)
 
-    def get(self, *arguments: Any, **options: Any) -> None:
+    def get(self, rpath: Any, *arguments: Any, **options: Any) -> None:
         with _Batch(self.client.jobs) as batch:
-            super().get(*arguments, batch=batch, **options)
+            if has_signs(rpath):
+                view = self._view()
+                view.get(view.masked(rpath), *arguments, batch=batch, **options)
+            else:
+                super().get(rpath, *arguments, batch=batch, **options)
 
     def get_file(self, rpath: str, lpath: Any = None, callback: Any = None, outfile: Any = None,
                  batch: _Batch | None = None, **_: Any) -> None:

@@ -57,12 +57,14 @@ class SharedClient(core.Client):
     to no thread, because pyarrow calls from threads that lose their local data after each call."""
 
     def __init__(self, brokers: list[str], cluster_key: str | list[str] = "", ticket: bytes = b"",
-                 timeout: float = 30, jobs: int = 4):
+                 timeout: float = 30, jobs: int = 4, *, find_heads: bool = True,
+                 state_directory: str = ""):
         if isinstance(brokers, str) or not brokers:
             raise ValueError('brokers must be a list, such as ["tcp://127.0.0.1:7000"]')
         if not 1 <= jobs <= JOBS_MAX:
             raise ValueError(f"jobs is {jobs}; it must be between 1 and {JOBS_MAX}")
-        super().__init__(brokers, cluster_key, ticket, timeout)
+        super().__init__(brokers, cluster_key, ticket, timeout, find_heads=find_heads,
+                         state_directory=state_directory)
         super().close()  # only lines have sockets
         self.jobs = jobs
         self._renew_at = float("inf")  # of the ticket, by the wall clock
@@ -70,11 +72,11 @@ class SharedClient(core.Client):
         self._process: _Process | None = None
 
     def __getstate__(self) -> Fields:
-        kept = ("brokers", "ticket", "timeout", "jobs", "_renew_at", "_log_in_again")
+        kept = ("brokers", "ticket", "timeout", "jobs", "_heads", "_renew_at", "_log_in_again")
         return {name: getattr(self, name) for name in kept}
 
     def __setstate__(self, state: Fields) -> None:
-        SharedClient.__init__(self, state["brokers"])
+        SharedClient.__init__(self, state["brokers"], find_heads=False)
         vars(self).update(state)
 
     def close(self) -> None:
@@ -134,7 +136,8 @@ class SharedClient(core.Client):
             try:
                 return line.ask(kind, service, **body)
             finally:
-                self.brokers = list(line.brokers)  # the one that answered is first
+                # The one that answered is first. Another line may have learned newer heads.
+                self.brokers = self._heads.endpoints(line.brokers)
 
     def _read_part(self, page: Fields, piece: Fields, skip: int) -> bytes:
         with self._line() as line:
@@ -154,7 +157,7 @@ class SharedClient(core.Client):
         except IndexError:
             line = core.Client([])
         line.brokers, line.ticket, line.timeout = list(self.brokers), self.ticket, self.timeout
-        line._silent = self._silent
+        line._silent, line._heads = self._silent, self._heads
         try:
             yield line
         finally:

@@ -20,7 +20,8 @@ LOCAL_IO, USAGE = 600, 602
 
 def connect(config: str | None = None, user: str | None = None, *, password: str | None = None,
             broker: str | list[str] | None = None, cluster_key: str | list[str] | None = None,
-            ticket: str | bytes | None = None, timeout: float = 30, jobs: int = 4) -> Client:
+            ticket: str | bytes | None = None, timeout: float = 30, jobs: int = 4,
+            find_heads: bool | None = None) -> Client:
     """A client with the settings of dfsctl. An argument wins over a DFS_ variable, and that over
     the file: `config`, $DFS_CONFIG, ~/.config/zdfs/client.conf or /etc/zdfs/client.conf. With
     `broker` and without `config`, no file and no variable counts.
@@ -39,7 +40,11 @@ def connect(config: str | None = None, user: str | None = None, *, password: str
         raise core.Error(USAGE, "cluster-key is not 64 hex digits; copy the line of cluster.pub")
     if password is not None and not user:
         raise core.Error(USAGE, "a password needs a user")
-    client = Client(brokers, keys or "", timeout=timeout, jobs=jobs)
+    if find_heads is None:
+        find_heads = str(settings.get("find-heads")).lower() not in ("false", "no", "off", "0")
+    directory = settings.get("ticket-dir") or core._state_directory()
+    client = Client(brokers, keys or "", timeout=timeout, jobs=jobs, find_heads=find_heads,
+                    state_directory=directory)
     if user:
         if password is None:
             client.login(user, getpass.getpass(f"Password of {user}: "))
@@ -49,15 +54,14 @@ def connect(config: str | None = None, user: str | None = None, *, password: str
     elif settings.get("ticket"):
         client.ticket = _ticket_of(settings["ticket"])
     elif keys or settings.get("insecure"):  # else a forgotten key would show the ticket to the net
-        state = os.environ.get("XDG_STATE_HOME") or os.path.expanduser("~/.local/state")
-        directory = settings.get("ticket-dir") or f"{state}/zdfs"
         client._log_in_again = functools.partial(_take_stored_ticket, directory, brokers)
         _take_stored_ticket(directory, brokers, client)
     return client
 
 
 def _settings(config: str | None) -> Fields:
-    variables = {key: value for key in ("broker", "cluster-key", "ticket", "ticket-dir")
+    names = ("broker", "cluster-key", "ticket", "ticket-dir", "find-heads")
+    variables = {key: value for key in names
                  if (value := os.environ.get("DFS_" + key.upper().replace("-", "_")))}
     return core._settings(config, needed="broker" not in variables) | variables
 
@@ -83,11 +87,15 @@ def _log_in(user: str, password: str, client: SharedClient) -> None:
 
 
 def _take_stored_ticket(directory: str, brokers: list[str], client: SharedClient) -> None:
-    """The newest ticket of `dfsctl login` for a cluster that has one of these brokers."""
+    """The ticket of `dfsctl login` for the cluster with the client's keys or these brokers."""
+    def fit(stored: Fields) -> tuple[bool, bool]:
+        return (not set(stored["cluster_keys"]).isdisjoint(client._heads.known["keys"]),
+                not set(stored["brokers"]).isdisjoint(brokers))
+
     tickets = map(_read_stored_ticket, glob.glob(glob.escape(directory) + "/*.ticket"))
-    ours = [stored for stored in tickets if set(stored["brokers"]) & set(brokers)]
+    ours = [stored for stored in tickets if any(fit(stored))]
     if ours:
-        newest = max(ours, key=lambda stored: int(stored["got_ms"]))
+        newest = max(ours, key=lambda stored: (fit(stored), int(stored["got_ms"])))
         client.ticket = newest["ticket"]
         client._renew_at = (newest["got_ms"] + newest["lasts_ms"] / 2) / 1000
 
@@ -99,7 +107,8 @@ def _read_stored_ticket(path: str) -> Fields:
             raise core.Error(LOCAL_IO, f"{path} holds a ticket, and other users can use it; "
                                        f"remove it, or: chmod 600 {path}")
         try:
-            stored = msgpack.unpackb(file.read())
-            return {key: stored[key] for key in ("ticket", "brokers", "got_ms", "lasts_ms")}
+            stored = {"cluster_keys": []} | msgpack.unpackb(file.read())
+            return {key: stored[key]
+                    for key in ("ticket", "brokers", "cluster_keys", "got_ms", "lasts_ms")}
         except (ValueError, KeyError, TypeError):
             raise core.Error(LOCAL_IO, f"{path} is damaged; remove it and log in again") from None

@@ -19,7 +19,7 @@ from .lines import Fields, SharedClient, in_order
 T = TypeVar("T")
 
 RESOLVE_PATH, FINISH_VERSION = 220, 324
-UNSUPPORTED, NOT_DIRECTORY, IS_DIRECTORY, CONFLICT, IS_LINK, CORRUPT = 102, 302, 303, 307, 320, 401
+NOT_DIRECTORY, IS_DIRECTORY, CONFLICT, IS_LINK, CORRUPT = 302, 303, 307, 320, 401
 FILE, DIRECTORY, LINK = 1, 2, 3
 
 
@@ -54,6 +54,7 @@ class Version:
         self.info: Fields = page["info"]
         self.size: int = self.info["size"]
         self._known = 0, page  # a page of slices, and the offset where it begins
+        self._decrypted = (0, 0), b""  # the last part of an encrypted object, and its place
 
     def read(self, begin: int, end: int) -> bytes:
         """The bytes from `begin` up to `end`, or up to the end of the file."""
@@ -84,13 +85,9 @@ class Version:
             raise core.Corrupt(CORRUPT, f"{self._path}: the content does not match its checksum")
 
     def _ask(self, offset: int) -> Fields:
-        page = self._client.ask(core.READ_SLICES, file={"path": self._path}, rights=os.R_OK,
+        return self._client.ask(core.READ_SLICES, file={"path": self._path}, rights=os.R_OK,
                                 range={"offset": offset, "length": core.FILE_BYTES_MAX - offset},
                                 at=self._at, packs=packs.CAN_DECRYPT)
-        if page["info"]["encrypted"]:
-            raise core.Error(UNSUPPORTED, f"{self._path} is in an encrypted pool; read it with "
-                                          "dfsctl, a mount or S3")
-        return page
 
     def _page(self, offset: int) -> Fields:
         if not self._at:
@@ -107,6 +104,7 @@ class Version:
 
     def _works(self, page: Fields, done: int, end: int) -> Iterator[Callable[[], bytes]]:
         """One call for each piece of a range. Bytes in no slice are zeros."""
+        sealed = {view["layout"]["object"] for view in page["objects"] if view["seal"]["cipher"]}
         for piece in [*page["slices"], {"range": {"offset": end, "length": 0}}]:
             begin = min(piece["range"]["offset"], end)
             until = min(begin + piece["range"]["length"], end)
@@ -122,12 +120,27 @@ class Version:
                     length = until - done
                     yield functools.partial(packs.read_packed, self._client, page, piece, skip,
                                             length)
+                elif piece["object"] in sealed:
+                    number, inside = divmod(piece["object_offset"] + skip, core.SEALED_BYTES)
+                    length = min(until - done, core.SEALED_BYTES - inside)
+                    yield functools.partial(self._read_sealed, page, (piece["object"], number),
+                                            inside, length)
                 else:
                     in_part = (piece["object_offset"] + skip) % core.PART_BYTES
                     length = min(until - done, core.PART_BYTES - in_part)
                     cut = piece | {"range": {"offset": begin, "length": skip + length}}
                     yield functools.partial(self._client._read_part, page, cut, skip)
                 done += length
+
+    def _read_sealed(self, page: Fields, place: tuple[int, int], inside: int, length: int) -> bytes:
+        """A range of an encrypted part. The next read usually wants the rest, so it stays."""
+        known, content = self._decrypted
+        if known != place:
+            whole = {"object": place[0], "object_offset": place[1] * core.SEALED_BYTES,
+                     "range": {"offset": 0, "length": core.SEALED_BYTES}}
+            content = self._client._read_part(page, whole, 0)
+            self._decrypted = place, content
+        return content[inside:inside + length]
 
 
 def _keep_alive(upload: weakref.ref[core._Upload], ended: threading.Event, pause: float) -> None:

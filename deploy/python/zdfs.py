@@ -6,7 +6,8 @@
     client.put(b"content", "/home/ada/notes.txt")
 
 Answers are dicts with the field names of the protocol. A client belongs to one thread. It needs the
-packages python3-zmq, python3-msgpack and python3-crc32c. `zdfs.py --help` tells of the program."""
+packages python3-zmq, python3-msgpack and python3-crc32c; for encrypted pools also
+python3-cryptography. `zdfs.py --help` tells of the program."""
 from __future__ import annotations
 
 import argparse
@@ -19,6 +20,8 @@ import json
 import os
 import re
 import secrets
+import stat
+import struct
 import sys
 import time
 import tomllib
@@ -30,16 +33,23 @@ from crc32c import crc32c
 
 __version__ = "0.3.0"
 PART_BYTES = 1 << 20  # in which blocks travel
+TAG_BYTES = 16  # at the end of each part in an encrypted pool
+SEALED_BYTES = PART_BYTES - TAG_BYTES  # the content of such a part
+AES_GCM, CHACHA20 = 1, 2
 INLINE_BYTES = 4096  # of a file that needs no blocks
 FILE_BYTES_MAX = 1 << 50
 WINDOW = 4  # parts sent ahead of their answers
 ATTEMPTS = 8  # to store one block
 SILENCE, WRITE_SILENCE = 3.0, 15.0  # seconds until another server is asked; likewise for disks
+SEARCH_AFTER = 0.5  # seconds of silence until all brokers get a ping
+SEARCHED_MAX = 64  # at once
+HEADS_FILES_MAX = 256  # in a folder of known heads
 UNKNOWN = 2**64 - 1  # size of a stream
 
 ERROR, STAT, LIST, MAKE_DIR, RENAME, REMOVE, LOG_IN = 1, 200, 202, 204, 206, 208, 701
 PLAN, COMMIT, RENEW, READ_SLICES, WRITE, READ = 300, 302, 306, 320, 400, 402
 READ_EVENTS, RENEW_TICKET = 501, 703
+PING, PONG, HEADS_NEWS = 108, 109, 314
 
 
 class Error(Exception):
@@ -80,15 +90,177 @@ STALE_MAP = 204  # the one of them that the same request would meet again
 NODE_FAILED = (200, 202, 205, 400, 402)  # a block goes elsewhere: silence, no space, a bad disk
 
 
+def _state_directory() -> str:
+    return (os.environ.get("XDG_STATE_HOME") or os.path.expanduser("~/.local/state")) + "/zdfs"
+
+
+def _is_private(folder: str) -> bool:
+    """Another user must not choose the addresses that this one connects to."""
+    about = os.lstat(folder)
+    return stat.S_ISDIR(about.st_mode) and about.st_uid == os.geteuid() and not about.st_mode & 0o22
+
+
+def _make_own_folders(folder: str) -> None:
+    """Under sudo, HOME may be that of another user. It must get no folder of root."""
+    if not os.path.exists(folder):
+        _make_own_folders(os.path.dirname(folder))
+        with contextlib.suppress(FileExistsError):
+            os.mkdir(folder, 0o700)
+    elif (about := os.stat(folder)).st_uid != os.geteuid() and not about.st_mode & stat.S_ISVTX:
+        raise PermissionError(folder)
+
+
+class _Heads:
+    """Where the heads are, by the settings and by what they have told. dfsctl keeps that in the
+    same file (broker/README.md). Threads share it, so `known` is replaced and never changed."""
+
+    def __init__(self, brokers: list[str], keys: list[str], follows: bool, directory: str):
+        self.follows = follows and bool(brokers)
+        self.known: dict[str, Any] = {"configured": list(brokers), "keys": [k for k in keys if k],
+                                      "cluster": "", "stamp": 0, "heads": [], "first": ""}
+        self._former: set[str] = set()  # brokers of the settings that were heads, and are none now
+        self._folders = [os.path.abspath(directory or _state_directory()) + "/known-heads",
+                         f"/var/tmp/zdfs-{os.geteuid()}"]
+        self._name = f"{crc32c(''.join(each + ' ' for each in brokers).encode())}.heads"
+        self._has_file = False
+        self.load()
+
+    def addresses(self) -> list[str]:
+        """Without keys, only the settings prove which cluster is meant. They stay in front."""
+        known = self.known
+        found = list(dict.fromkeys(known["configured"] + known["heads"]))
+        if (first := known["first"]) in found:
+            found.remove(first)
+            found.insert(0 if known["keys"] or first in known["configured"]
+                         else len(known["configured"]), first)
+        return found
+
+    def endpoints(self, before: list[str]) -> list[str]:
+        """All brokers with each key. Those of `before` keep their order."""
+        if before and not self.follows:
+            return before
+        wanted = dict.fromkeys(f"{address}#{key}" for key in self.known["keys"] or ["plain"]
+                               for address in self.addresses())
+        return list(dict.fromkeys([each for each in before if each in wanted] + list(wanted)))
+
+    def header(self, endpoint: str) -> list:
+        """The elements of a header that follow the ticket."""
+        cluster = "" if self._decides(endpoint) else self.known["cluster"]
+        return ["", 0, self.known["stamp"] or 1, cluster] if self.follows else []
+
+    def _decides(self, endpoint: str) -> bool:
+        """The settings say which cluster is meant. Other addresses must lead to the known one."""
+        address = endpoint.partition("#")[0]
+        return address in self.known["configured"] and address not in self._former
+
+    def learn(self, endpoint: str, news: dict) -> None:
+        known = self.known
+        is_other = known["cluster"] not in ("", news["cluster"])
+        if news["stamp"] == known["stamp"] or is_other and not self._decides(endpoint):
+            return
+        heads = [each for each in news["brokers"] if each.startswith("tcp://") and "#" not in each]
+        were = set() if is_other else self._former | set(known["heads"])
+        self._former = were.intersection(known["configured"]).difference(heads)
+        self._save(known | {"cluster": news["cluster"], "stamp": news["stamp"], "heads": heads})
+
+    def prefer(self, endpoint: str) -> None:
+        """The next process need not search for this broker again."""
+        if self.follows and (address := endpoint.partition("#")[0]) != self.known["first"]:
+            self._save(self.known | {"first": address})
+
+    def load(self) -> None:
+        """Takes the newest file that fits the settings."""
+        own, files = self.known, []
+        for folder in self._folders if self.follows else []:
+            with contextlib.suppress(OSError, ValueError, KeyError, TypeError):
+                with open(path := f"{folder}/{self._name}", "rb") as file:
+                    stored = msgpack.unpackb(file.read())
+                fits = set(stored["keys"]) & set(own["keys"]) or stored["keys"] == own["keys"]
+                is_whole = all(isinstance(stored[key], type(own[key])) for key in own) and all(
+                    re.fullmatch("tcp://[^#]+", head) for head in stored["heads"])
+                if (fits and is_whole and stored["configured"] == own["configured"]
+                        and _is_private(folder) and self._keeps_cluster(stored)):
+                    files.append((os.stat(path).st_mtime_ns, path, stored))
+        if files:
+            _, path, stored = max(files)
+            self.known, self._has_file = stored | {"keys": own["keys"]}, True
+            with contextlib.suppress(OSError):
+                os.utime(path)  # it is in use
+            if stored["keys"] != own["keys"]:
+                self._save(self.known)
+
+    def _keeps_cluster(self, stored: dict) -> bool:
+        return self.known["cluster"] in ("", stored["cluster"])
+
+    def _save(self, known: dict) -> None:
+        self.known = known
+        self._has_file = self._has_file or self.addresses() != known["configured"]
+        for folder in self._folders if self._has_file else []:
+            with contextlib.suppress(OSError):
+                _make_own_folders(folder)
+                if _is_private(folder):
+                    return self._write(folder, known)
+
+    def _write(self, folder: str, known: dict) -> None:
+        fresh = f"{folder}/{self._name}.{secrets.token_hex(4)}"
+        try:
+            with open(fresh, "xb") as file:
+                file.write(msgpack.packb(known))
+                file.flush()
+                os.fsync(file.fileno())
+            os.replace(fresh, f"{folder}/{self._name}")
+        finally:
+            with contextlib.suppress(FileNotFoundError):
+                os.unlink(fresh)
+        by_age = sorted(os.scandir(folder), key=lambda each: each.stat().st_mtime_ns)
+        for old in by_age[:-HEADS_FILES_MAX]:
+            os.unlink(old)
+
+
+class _Seal:
+    """Encrypts and decrypts the parts of one object (messages/README.md, "Encrypted pools")."""
+
+    def __init__(self, path: str, cipher: int, key: bytes, number: int):
+        try:
+            from cryptography.exceptions import InvalidTag
+            from cryptography.hazmat.primitives.ciphers import aead
+        except ImportError:
+            raise Error(102, f"{path} is in an encrypted pool, which needs the Python package "
+                             "cryptography; install it with pip or apt") from None
+        if cipher not in (AES_GCM, CHACHA20):
+            raise Error(102, f"{path} has a cipher that this client lacks; use a newer one")
+        self._cipher = (aead.AESGCM if cipher == AES_GCM else aead.ChaCha20Poly1305)(key)
+        self._path, self._number, self._wrong_tag = path, number, InvalidTag
+
+    def _run(self, how: Callable[..., bytes], index: int, offset: int, data: bytes) -> bytes:
+        place = struct.pack(">II", index, offset // PART_BYTES)
+        return how(place + bytes(4), data, b"zdfs part 1:" + self._number.to_bytes(8) + place)
+
+    def encrypt_block(self, index: int, content: bytes) -> bytes:
+        starts = range(0, len(content), SEALED_BYTES)
+        return b"".join(self._run(self._cipher.encrypt, index, number * PART_BYTES,
+                                  content[start:start + SEALED_BYTES])
+                        for number, start in enumerate(starts))
+
+    def decrypt_part(self, index: int, offset: int, stored: bytes) -> bytes:
+        try:
+            return self._run(self._cipher.decrypt, index, offset, stored)
+        except self._wrong_tag:
+            raise Corrupt(401, f"{self._path}: a node sent other bytes than were encrypted in "
+                               f"block {index}") from None
+
+
 class Client:
     """A connection to a cluster; any of its `brokers` will do. `cluster_key` is the line in
     cluster.pub, or several; without one nothing is encrypted. `ticket` says who asks, unless
-    login() does. Requests are repeated for up to `timeout` seconds."""
+    login() does. Requests are repeated for up to `timeout` seconds. With `find_heads` it also uses
+    the heads that `brokers` lacks, and remembers them below `state_directory`."""
 
     def __init__(self, brokers: list[str], cluster_key: str | list[str] = "", ticket: bytes = b"",
-                 timeout: float = 30):
+                 timeout: float = 30, *, find_heads: bool = True, state_directory: str = ""):
         keys = [cluster_key] if isinstance(cluster_key, str) else cluster_key
-        self.brokers = [f"{broker}#{key or 'plain'}" for key in keys for broker in brokers]
+        self._heads = _Heads(brokers, keys, find_heads, state_directory)
+        self.brokers = self._heads.endpoints([])
         self.ticket, self.timeout = ticket, timeout
         self.name = f"client/{secrets.randbits(64):016x}"
         self._context, self._keys = zmq.Context(), zmq.curve_keypair()
@@ -206,11 +378,8 @@ class Client:
 
     def _slices(self, path: str, offset: int) -> dict:
         """One page of the list that says where the bytes are."""
-        page = self.ask(READ_SLICES, file={"path": path}, rights=os.R_OK,
+        return self.ask(READ_SLICES, file={"path": path}, rights=os.R_OK,
                         range={"offset": offset, "length": FILE_BYTES_MAX - offset})
-        if page["info"]["encrypted"]:
-            raise Error(102, f"{path} is in an encrypted pool, which dfsctl reads and this cannot")
-        return page
 
     def _parts(self, page: dict, done: int) -> Iterator[bytes]:
         """The content from `done` to the end of the page. Bytes in no slice are zeros."""
@@ -226,12 +395,25 @@ class Client:
     def _read_part(self, page: dict, piece: dict, skip: int) -> bytes:
         """The next bytes of a slice, from the first copy that has good ones."""
         view = next(v for v in page["objects"] if v["layout"]["object"] == piece["object"])
+        start, wanted = piece["object_offset"] + skip, piece["range"]["length"] - skip
+        if not view["seal"]["cipher"]:
+            length = min(PART_BYTES - start % PART_BYTES, wanted)
+            return self._read_stored(page, view, start, length)
+        seal = _Seal(page["path"], view["seal"]["cipher"], view["seal"]["key"], piece["object"])
+        number, inside = divmod(start, SEALED_BYTES)  # one tag proves the whole part
+        length = min(PART_BYTES, view["size"] - number * PART_BYTES)
+        content = self._read_stored(page, view, number * PART_BYTES, length, seal)
+        return content[inside:inside + wanted]
+
+    def _read_stored(self, page: dict, view: dict, start: int, length: int,
+                     seal: _Seal | None = None) -> bytes:
+        """A range of an object. In a coded pool, the node joins it from the shards."""
         layout = view["layout"]
-        index, offset = divmod(piece["object_offset"] + skip, layout["block_bytes"])
+        index, offset = divmod(start, layout["block_bytes"])
         moved = {override["index"]: override["group"] for override in layout["overrides"]}
-        part = {"object": piece["object"], "index": index, "offset": offset, "grant": view["grant"],
+        part = {"object": layout["object"], "index": index, "offset": offset, "length": length,
                 "group": moved.get(index, layout["groups"][index % len(layout["groups"])]),
-                "length": min(PART_BYTES - offset % PART_BYTES, piece["range"]["length"] - skip)}
+                "grant": view["grant"]}
         why: Error = Unavailable(200, f"no node has block {index}")
         members = next(r["members"] for r in page["routes"] if r["group"] == part["group"])
         for member in sorted(members, key=lambda m: (m["node"] in self._silent, not m["up"],
@@ -240,7 +422,8 @@ class Client:
                 endpoint, to = member["endpoint"], f"storage/{member['node']}"
                 reply, data = self._wait(endpoint, self._send(endpoint, to, READ, part))
                 if crc32c(data) == reply["crc32c"] and len(data) == part["length"]:
-                    return data
+                    part["restores"] = True  # a wrong tag may come from one shard
+                    return seal.decrypt_part(index, offset, data) if seal else data
                 why = Corrupt(401, f"node {member['node']} sent damaged bytes")
             except Error as error:
                 why = error
@@ -253,15 +436,61 @@ class Client:
         one broker after the other, and so done once at most."""
         request, deadline = secrets.randbits(63) + 1, time.monotonic() + self.timeout
         while True:
+            broker, silent_at = self.brokers[0], time.monotonic() + SILENCE
             try:
-                self._send(self.brokers[0], service, kind, body, request=request)
-                return self._wait(self.brokers[0], request)[0]
+                self._send(broker, service, kind, body, request=request)
+                if other := self._search(broker, silent_at):
+                    self._sockets.pop(broker).close()
+                    self.brokers.remove(other)
+                    self.brokers.insert(0, other)
+                    self._heads.prefer(other)
+                    broker, silent_at = other, time.monotonic() + SILENCE
+                    self._send(broker, service, kind, body, request=request)
+                return self._wait(broker, request, silent_at - time.monotonic())[0]
             except Unavailable as error:
                 pause = error.wait_ms / 1000 or 0.1
                 if error.code == STALE_MAP or time.monotonic() + pause > deadline:
                     raise
                 self.brokers.append(self.brokers.pop(0))
                 time.sleep(pause)
+
+    def _search(self, broker: str, until: float) -> str | None:
+        """While `broker` is silent: another one that reaches the leading head."""
+        if self._sockets[broker].poll(SEARCH_AFTER * 1000):
+            return None
+        self._heads.load()  # another program may know more by now
+        self.brokers = self._heads.endpoints(self.brokers)
+        others = [each for each in self.brokers if each != broker]
+        while others and time.monotonic() < until:
+            for begin in range(0, len(others), SEARCHED_MAX):
+                found = self._ping(others[begin:begin + SEARCHED_MAX], self._sockets[broker],
+                                   SEARCH_AFTER if len(others) > SEARCHED_MAX else 2 * SEARCH_AFTER)
+                if found or self._sockets[broker].poll(0):
+                    return found
+        return None
+
+    def _ping(self, endpoints: list[str], asked: zmq.Socket, seconds: float) -> str | None:
+        """The first endpoint that answers, unless the socket `asked` has something before."""
+        poller, pinged, deadline = zmq.Poller(), {}, time.monotonic() + seconds
+        poller.register(asked, zmq.POLLIN)
+        with contextlib.ExitStack() as sockets:
+            for endpoint in endpoints:
+                socket = sockets.enter_context(self._context.socket(zmq.DEALER))
+                with contextlib.suppress(zmq.ZMQError):  # it is no address
+                    self._connect(socket, endpoint)
+                    header = [1, PING, 1 + secrets.randbits(63), 0, int(SILENCE * 1000),
+                              f"client/{secrets.randbits(64):016x}", "monitor", b""]
+                    socket.send_multipart([msgpack.packb(header + self._heads.header(endpoint)),
+                                           msgpack.packb({})], zmq.NOBLOCK)
+                    poller.register(socket, zmq.POLLIN)
+                    pinged[socket] = endpoint
+            while ready := dict(poller.poll(max(0, deadline - time.monotonic()) * 1000)):
+                if asked in ready:
+                    break
+                for socket in ready:
+                    if msgpack.unpackb(socket.recv_multipart()[0])[1] == PONG:
+                        return pinged[socket]
+        return None
 
     def _connect(self, socket: zmq.Socket, endpoint: str) -> None:
         """An endpoint is tcp://HOST:PORT#KEY, of a key of 64 hex digits, or …#plain."""
@@ -281,6 +510,8 @@ class Client:
         # Block traffic shows grants; a ticket is for services alone.
         ticket = b"" if to.startswith("storage/") else self.ticket
         header = [1, kind, request, 0, int(WRITE_SILENCE * 1000), self.name, to, ticket]
+        if not to.startswith("storage/"):
+            header += self._heads.header(endpoint)
         # Names are bytes that need not be UTF-8; surrogateescape brings them through unchanged.
         frames = [msgpack.packb(header), msgpack.packb(body, unicode_errors="surrogateescape")]
         self._answers[request] = None
@@ -295,7 +526,10 @@ class Client:
                 self._sockets.pop(endpoint).close()  # with all that was not sent
                 raise Unavailable(202, f"{endpoint.partition('#')[0]} does not answer")
             header, *frames = socket.recv_multipart()
-            _, kind, answered, *_ = msgpack.unpackb(header)
+            _, kind, answered, _, _, sender, *_ = msgpack.unpackb(header)
+            if kind == HEADS_NEWS and sender.startswith("monitor/") and endpoint in self.brokers:
+                self._heads.learn(endpoint, msgpack.unpackb(frames[0]))
+                self.brokers = self._heads.endpoints(self.brokers)
             if answered in self._answers:
                 self._answers[answered] = kind, frames
         kind, frames = self._answers.pop(request)
@@ -311,32 +545,49 @@ class _Upload:
 
     def __init__(self, client: Client, path: str, mode: int, size: int, block_bytes: int):
         self.client, self.path, self.size, self.crc = client, path, 0, 0
-        self.plan = client.ask(PLAN, path=path, size=size, block_bytes=block_bytes)
+        key = secrets.token_bytes(32)  # in case the pool is encrypted
+        self.plan = client.ask(PLAN, path=path, size=size, block_bytes=block_bytes, key=key)
         self.block_bytes, self.grant = self.plan["block_bytes"], self.plan["grant"]
         self.hint = {"size": size, "block_bytes": self.block_bytes, "mode": mode,
                      "written_ms": time.time_ns() // 1_000_000}
+        self.names = {"path_hint": path, "file_hint": self.hint}
+        self.seal: _Seal | None = None
+        if self.plan["wrapped_key"]:
+            self._encrypt(key)
         self.renewed = time.monotonic()
         self.overrides: list[dict] = []
         self.writes: dict[int, dict] = {}  # by group
         self.avoided: set[int] = set()  # nodes that failed
 
+    def _encrypt(self, key: bytes) -> None:
+        """Storage nodes see no content and no path. A block then holds less content."""
+        self.seal = _Seal(self.path, AES_GCM, key, self.plan["object"])
+        self.sealed = {"cipher": AES_GCM, "key": self.plan["wrapped_key"], "crc32c": 0}
+        self.block_bytes = self.block_bytes // PART_BYTES * SEALED_BYTES
+        if (size := self.hint["size"]) != UNKNOWN:
+            size += -(-size // SEALED_BYTES) * TAG_BYTES
+        self.names = {"file_hint": self.hint | {"size": size, "seal": dict(self.sealed),
+                                                "sealed_path": self.plan.get("sealed_path", b"")}}
+
     def fields(self) -> dict:
         """What the commit says about the blocks that were added."""
-        layout = {"object": self.plan["object"], "block_bytes": self.block_bytes,
+        layout = {"object": self.plan["object"], "block_bytes": self.plan["block_bytes"],
                   "groups": [route["group"] for route in self.plan["groups"]],
                   "overrides": self.overrides}
         writes = [write | {"nodes": sorted(write["nodes"])} for write in self.writes.values()]
         return {"size": self.size, "crc32c": self.crc, "grant": self.grant, "layout": layout,
-                "writes": writes}
+                "writes": writes} | ({"seal": self.sealed} if self.seal else {})
 
-    def store(self, sender: Client, index: int, block: bytes) -> tuple[dict, set[int]]:
-        """Stores a block over the sockets of `sender`. Returns its route and who holds it."""
+    def store(self, sender: Client, index: int, block: bytes) -> tuple[dict, set[int], bytes]:
+        """Stores a block over the sockets of `sender`. Returns its route, who holds it, and the
+        bytes that they hold. It encrypts once, so no nonce ever gets a second content."""
+        block = self.seal.encrypt_block(index, block) if self.seal else block
         route = self.plan["groups"][index % len(self.plan["groups"])]
         for attempt in itertools.count(1):
             chain = [{"node": m["node"], "endpoint": m["endpoint"]} for m in route["members"]
                      if m["up"] and not m["leaving"] and m["node"] not in self.avoided]
             try:
-                return route, self._write(sender, route, chain, index, block)
+                return route, self._write(sender, route, chain, index, block), block
             except Error as error:
                 denied = isinstance(error, Denied) and error.cause.get("reason") != "expired"
                 if denied or attempt == ATTEMPTS:
@@ -345,14 +596,16 @@ class _Upload:
                     self.avoided.add(int(error.cause.get("node", chain[0]["node"])))
                 time.sleep(max(error.wait_ms / 1000, 0.1))
             again = self.client.ask(PLAN, path=self.path, size=self.hint["size"], grant=self.grant,
-                                    block_bytes=self.block_bytes, object=self.plan["object"],
-                                    avoid=sorted(self.avoided))
+                                    block_bytes=self.hint["block_bytes"],
+                                    object=self.plan["object"], avoid=sorted(self.avoided))
             self.grant, route = again["grant"], again["groups"][index % len(again["groups"])]
 
-    def add(self, block: bytes, route: dict, nodes: set[int]) -> None:
+    def add(self, block: bytes, route: dict, nodes: set[int], stored: bytes) -> None:
         """Makes a stored block the next one of the file."""
         index, group = self.size // self.block_bytes, route["group"]
         self.size, self.crc = self.size + len(block), crc32c(block, self.crc)
+        if self.seal:
+            self.sealed["crc32c"] = crc32c(stored, self.sealed["crc32c"])
         if group != self.plan["groups"][index % len(self.plan["groups"])]["group"]:
             self.overrides.append({"index": index, "group": group})
         write = self.writes.setdefault(
@@ -369,7 +622,7 @@ class _Upload:
                 "epoch": route["epoch"], "upload": secrets.randbits(63) + 1,
                 "capacity": len(block), "chain": chain[1:]}
         if index == 0:  # of which the namespace can be made anew when all heads are lost
-            body |= {"path_hint": self.path, "file_hint": self.hint}
+            body |= self.names
         waiting: list[int] = []
         try:
             for offset in range(0, len(block), PART_BYTES):
@@ -417,7 +670,9 @@ def connect(config: str | None = None, user: str | None = None) -> Client:
     brokers = settings.get("broker", "tcp://127.0.0.1:7000")
     client = Client([brokers] if isinstance(brokers, str) else brokers,
                     settings.get("cluster-key", ""),
-                    base64.urlsafe_b64decode(os.environ.get("DFS_TICKET", "").strip() + "=="))
+                    base64.urlsafe_b64decode(os.environ.get("DFS_TICKET", "").strip() + "=="),
+                    find_heads=settings.get("find-heads", True),
+                    state_directory=settings.get("ticket-dir", ""))
     if user:
         client.login(user, getpass.getpass(f"Password of {user}: "))
     return client

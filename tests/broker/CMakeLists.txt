@@ -6,6 +6,7 @@ dfs_test_suite(broker
   calls_test.cc
   clock_test.cc
   config_test.cc
+  head_follower_test.cc
   keys_test.cc
   quantities_test.cc
   refusals_test.cc

@@ -13,6 +13,7 @@
 #include "messages/cluster/backup.h"
 #include "messages/cluster/examination.h"
 #include "messages/cluster/holdings.h"
+#include "messages/cluster/known_heads.h"
 #include "messages/cluster/moves.h"
 #include "messages/cluster/passes.h"
 #include "messages/cluster/servers.h"

@@ -6,6 +6,7 @@
 #include "actors/monitor/cluster/pool_room.h"
 #include "actors/monitor/content/object_pools.h"
 #include "actors/monitor/content/replacement.h"
+#include "actors/monitor/content/whole_blocks.h"
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/inode_paths.h"
 #include "actors/monitor/tree/quotas.h"
@@ -32,11 +33,11 @@ Blob key_for_transit(const Leadership& head, const PlanFile& request, ObjectId p
   return into_transit(transit_key, pack, request.key, head.settings.random_bytes);
 }
 
-Error writer_is_old(const PoolView& pool) {
-  return Error{Code::unsupported,
-               "the pool " + shown(pool.name) + " has an erasure code, and this client writes " +
-                   "only copies; use a newer client, or a gateway",
-               {{"pool", pool.name}}};
+// So a small client needs no cipher but that of the parts.
+Blob sealed_path_for(const Leadership& head, const PlanFile& request, ObjectId object) {
+  if (request.codes || request.pack || request.in != 0) return {};
+  return {wrap(key_of_paths(request.key.bytes), path_purpose(object), request.path,
+               head.settings.random_bytes)};
 }
 
 }  // namespace
@@ -98,15 +99,16 @@ void UploadKeeper::plan_now(const Envelope& envelope, const PlanFile& request,
   auto pool = pool_of_plan(request.pack ? plain : guarded.rows, request, who, reply.path);
   if (const Result<void> free = recalls_.judge(guarded); !free) pool = free.error();
   if (!pool) return head_.service.refuse(envelope, pool.error());
-  if (pool->code.is_set() && !request.codes) {
-    return head_.service.refuse(envelope, writer_is_old(*pool));
+  const bool is_whole = pool->code.is_set() && !request.codes;
+  if (is_whole && (request.pack || request.moves || !head_.cluster.serves_whole_blocks())) {
+    return head_.service.refuse(envelope, needs_shard_writer(*pool));
   }
   if (request.replaces) {
     const Replacement kind = request.moves ? Replacement::move : Replacement::repack;
     pool->min_copies = copies_to_replace(head_.cluster, *pool, kind);
   }
   uint64_t block_bytes = head_.settings.block_bytes;
-  if (pool->code.is_set()) block_bytes = coded_block_bytes(pool->code, block_bytes);
+  if (pool->code.is_set() && !is_whole) block_bytes = coded_block_bytes(pool->code, block_bytes);
   if (request.block_bytes != 0) block_bytes = request.block_bytes;
   auto groups = choose_groups(request, *pool, block_bytes);
   if (groups.code() == Code::no_space && !request.replaces)
@@ -117,6 +119,7 @@ void UploadKeeper::plan_now(const Envelope& envelope, const PlanFile& request,
     auto wrapped = pool_keys_.wrap_key(request, *pool, ids_.first);
     if (!wrapped) return head_.service.refuse(envelope, wrapped.error());
     reply.wrapped_key = std::move(*wrapped);
+    if (pool->encrypted) reply.sealed_path = sealed_path_for(head_, request, ids_.first);
     if (request.pack && !pool->encrypted)
       reply.wrapped_key = key_for_transit(head_, request, ids_.first);
     reply.object = ids_.first++;
@@ -134,6 +137,7 @@ void UploadKeeper::plan_now(const Envelope& envelope, const PlanFile& request,
   reply.code = pool->code;
   reply.min_copies = pool->min_copies;
   reply.groups = std::move(*groups);
+  if (is_whole) plan_whole_blocks(reply);
   reply.locked = !check_free(locks_.locks(), request.under, {{request.path}}, who.user);
   head_.service.answer_with(envelope, Result<PlanFileReply>(std::move(reply)));
 }
@@ -247,7 +251,10 @@ Result<std::vector<GroupRoute>> UploadKeeper::choose_groups(const PlanFile& requ
   }
   if (pool.code.is_set()) of_pool = join_bands(of_pool);
   const std::vector<GroupView>& groups = map.pools.size() > 1 ? of_pool : map.groups;
-  const uint32_t copies = std::max(pool.min_copies, request.copies);
+  // A writer without codes counts nodes.
+  const uint32_t asked =
+      request.codes ? request.copies : pool.redundancy().copies_on(request.copies);
+  const uint32_t copies = std::max(pool.min_copies, asked);
   const uint32_t nodes = pool.redundancy().nodes_for(copies);
   LayoutRequest layout;
   layout.blocks = request.size / block_bytes + (request.size % block_bytes != 0 ? 1 : 0);

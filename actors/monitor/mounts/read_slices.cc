@@ -3,6 +3,7 @@
 #include <set>
 
 #include "actors/monitor/content/slice_tree.h"
+#include "actors/monitor/content/whole_blocks.h"
 #include "actors/monitor/mounts/callers.h"
 #include "actors/monitor/mounts/inode_paths.h"
 #include "actors/monitor/mounts/operations.h"
@@ -104,11 +105,8 @@ Result<void> check_old_writer(Rows& rows, const ClusterView& cluster, const Loca
   const auto is_coded = [](const PoolView& pool) { return pool.code.is_set(); };
   if (std::ranges::none_of(cluster.map().pools, is_coded)) return {};
   DFS_VALUE(const std::string pool, pool_of_file(rows, file));
-  if (!is_coded(cluster.pool_or_default(pool))) return {};
-  return error_at(
-      Code::unsupported,
-      "the pool has an erasure code, and this client writes only copies; use a newer client",
-      file.path);
+  const PoolView& view = cluster.pool_or_default(pool);
+  return is_coded(view) ? needs_shard_writer(view) : Result<void>();
 }
 
 }  // namespace
@@ -121,7 +119,7 @@ Result<SliceList> read_slices(Rows& rows, const ClusterView& cluster, const Read
   const InodeRow& inode = file.inode;
   DFS_CHECK(check_rights(who, inode, request.rights, file.path));
   DFS_CHECK(check_content_kept(inode, file.path));
-  if ((request.rights & kMayWrite) != 0 && !request.codes) {
+  if ((request.rights & kMayWrite) != 0 && !request.codes && !cluster.serves_whole_blocks()) {
     DFS_CHECK(check_old_writer(rows, cluster, file));
   }
   if (needed != 0 && !request.locates) DFS_CHECK(check_no_customer_key(inode, file.path));

@@ -57,7 +57,9 @@ Result<ClusterView> ClusterView::load(Rows& rows) {
   map.cluster = (*cluster)->cluster;
   map.epoch = (*cluster)->map_epoch;
   DFS_CHECK(load_pools(rows, map));
+  bool has_old_nodes = false;
   DFS_CHECK(each_row<NodeRow>(rows, keys::kNode, [&](NodeId node, const NodeRow& row) {
+    has_old_nodes |= row.state == NodeState::up && row.feature_level < kWholeBlocksLevel;
     map.nodes.push_back({node, row.uuid, row.endpoint, row.host, row.rack, row.state,
                          row.total_bytes, row.standing, row.key, row.classes});
   }));
@@ -69,6 +71,7 @@ Result<ClusterView> ClusterView::load(Rows& rows) {
   if (!heads) return heads.error();
   if (*heads) map.heads = std::move((*heads)->heads);
   ClusterView view(std::move(map));
+  view.has_old_nodes_ = has_old_nodes;
   if (*heads) view.voters_ = (*heads)->voters;
   if (*heads) view.level_ = (*heads)->level;
   auto rebuild = rows.get<RebuildRow>(keys::rebuild());

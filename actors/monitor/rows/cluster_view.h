@@ -45,6 +45,8 @@ class ClusterView {
   const PoolView* pool_named(const std::string& name) const;
   const PoolView& pool_or_default(const std::string& name) const;
   bool is_up(NodeId id) const;
+  // Whether all heads, and all nodes that are up, serve coded blocks to a client without codes.
+  bool serves_whole_blocks() const { return level_ >= kServersLevel && !has_old_nodes_; }
   // All a client needs to reach a group, or the band that begins there; nodes in `shun` are not
   // flagged up.
   GroupRoute route(GroupId id, const std::vector<NodeId>& shun = {}) const;
@@ -53,6 +55,7 @@ class ClusterView {
   ClusterMap map_;
   uint32_t voters_ = 1;
   uint32_t level_ = 0;
+  bool has_old_nodes_ = false;
   Recovery recovery_ = Recovery::none;
   uint64_t incarnation_ = 0;
   bool new_users_ = false;

@@ -128,7 +128,7 @@ Result<agent::NodeSettings> settings_of(const Context& context, const Addition& 
   agent::NodeSettings settings{.host = wanted.host,
                                .rack = wanted.rack,
                                .listen = wanted.listen,
-                               .brokers = context.options.brokers};
+                               .brokers = context.known_brokers()};
   if (!wanted.disk_class.empty()) {
     if (const char* why = bad_class(wanted.disk_class)) return Error{Code::usage, why};
     settings.disk_class = wanted.disk_class;

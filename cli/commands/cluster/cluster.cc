@@ -51,7 +51,7 @@ Result<StatusView> ask_status(Context& context) {
     return view;
   }
   if (exit_code_of(status.code()) != kExitUnavailable) return std::move(status).error();
-  if (!any_accepts(context.options.brokers, kHeadDeadline)) return std::move(status).error();
+  if (!any_accepts(context.known_brokers(), kHeadDeadline)) return std::move(status).error();
   auto known = ask(true, kHeadDeadline);
   if (!known) return std::move(status).error();
   auto heads = look_at_heads(context, kHeadDeadline);
@@ -163,7 +163,7 @@ void print_summary(Context& context, const StatusView& view) {
   context.print("monitor  " + status.monitor + ", up " +
                 human_duration(std::chrono::milliseconds(status.uptime_ms)) + ", log index " +
                 std::to_string(status.applied) + ", map epoch " + std::to_string(status.epoch));
-  context.print("brokers  " + joined(context.options.brokers, ", "));
+  context.print("brokers  " + joined(context.known_brokers(), ", "));
   if (status.authentication) {
     context.print("rights   authentication required; " + counted(status.denied, "request") +
                   " denied by this head");

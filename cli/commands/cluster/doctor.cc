@@ -37,7 +37,7 @@ int doctor(Context& context) {
   auto symptoms = context.session().run<Symptoms>(gather_symptoms);
   if (!symptoms) return context.fail("", symptoms.error());
   symptoms->version = version_number();
-  symptoms->brokers = context.options.brokers;
+  symptoms->brokers = context.known_brokers();
   symptoms->closed = closed_doors(symptoms->examination.for_clients, kDoctorKnocks);
   const std::vector<Diagnosis> all = diagnose(*symptoms);
   for (const Diagnosis& diagnosis : all) print_diagnosis(context, diagnosis);

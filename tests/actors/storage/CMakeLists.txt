@@ -17,6 +17,7 @@ dfs_test_suite(storage
   uploads_test.cc
   classes_test.cc
   volumes_test.cc
+  whole_blocks_test.cc
   blocks/bad_block_test.cc
   blocks/block_store_test.cc
   blocks/crash_test.cc

@@ -182,6 +182,46 @@ TEST_CASE("a client that knows no codes gets no shard and no band") {
   CHECK(opened->routes.at(0).members.size() == 6);
 }
 
+TEST_CASE("with new nodes, such a client sees a band as a group with copies") {
+  Coded test;
+  for (int i = 0; i < 7; ++i) {
+    REQUIRE(test.add_node(i, "host-" + std::to_string(i), kWholeBlocksLevel).ok());
+  }
+  test.run(1s);
+  const PlanFile request = plan_of("/cold/f", 1);
+  const auto plan = test.ask(request);
+  REQUIRE(plan.ok());
+  CHECK((!plan->code.is_set() && plan->replicas == 6 && plan->min_copies == 5));
+  const GroupId whole = plan->groups.at(0).group;
+  REQUIRE(is_whole_band(whole));
+  CommitFile commit = commit_of(request, *plan);
+  const auto commit_with = [&](uint32_t shards, uint32_t slots_off) {
+    const ClusterMap map = *test.ask(GetMap{});
+    commit.writes[0].nodes.clear();
+    for (uint32_t slot = 0; slot < shards; ++slot) {
+      const NodeId node = find_group(map.groups, (whole & ~kWholeBand) + slot)->members.at(0);
+      commit.writes[0].nodes.push_back(NodeInSlot{slot + slots_off, node}.number());
+    }
+    return test.ask(commit).code();
+  };
+  CHECK(commit_with(4, 0) == Code::stale_map);
+  CHECK(commit_with(6, 1) == Code::stale_map);
+  commit.layout.overrides = {{0, 1}};  // a group of another pool
+  CHECK(commit_with(6, 0) == Code::conflict);
+  commit.layout.overrides.clear();
+  commit.copies = 6;
+  CHECK(commit_with(5, 0) == Code::stale_map);
+  CHECK(commit_with(6, 0) == Code::ok);
+
+  CHECK(test.ask(OpenFile{.path = "/cold/f", .codes = true})->layout.code == kCode);
+  const auto opened = test.ask(OpenFile{"/cold/f"});
+  CHECK((opened->layout.group_of(0) == whole && opened->routes.at(0).group == whole));
+  const ReadSlices slices{.file = {kRootIno, "/cold/f"}, .range = {0, 10}, .rights = kMayWrite};
+  CHECK(test.ask(slices)->objects.at(0).layout.group_of(0) == whole);
+  const OpenKey key{.name = {"/cold", "f"}, .range = {0, 10}};
+  CHECK(test.ask(key)->content.routes.at(0).group == whole);
+}
+
 TEST_CASE("a commit counts the shards of a band") {
   BandRows test;
   CHECK(test.put_shards({1, 2, 3, 4, 0, 0}) == Code::stale_map);  // min_copies is 2

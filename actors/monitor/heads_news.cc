@@ -1,0 +1,46 @@
+#include "actors/monitor/heads_news.h"
+
+#include "messages/cluster/known_heads.h"
+#include "messages/encoding/crc32c.h"
+
+namespace dfs {
+
+namespace {
+
+HeadsNews news_of_heads(const std::string& cluster, const std::vector<Member>& heads) {
+  HeadsNews news{cluster};
+  std::string list;
+  for (const Member& head : heads) {
+    if (head.broker.empty() || news.brokers.size() == kKnownHeadsMax) continue;
+    news.brokers.push_back(head.broker);
+    list += head.broker + ' ';
+  }
+  // The lowest bit of the upper half keeps it apart from 0 and kNoHeadsKnown.
+  news.stamp = uint64_t{crc32c(cluster) | 1} << 32 | crc32c(list);
+  return news;
+}
+
+}  // namespace
+
+bool tell_of_heads(Bus& bus, const Replica& replica, const std::string& cluster,
+                   const Envelope& request) {
+  const Header& asked = request.header;
+  if (asked.known_heads == 0) return true;
+  const bool is_foreign = !asked.cluster.empty() && asked.cluster != cluster;
+  const HeadsNews news = news_of_heads(cluster, replica.members().members);
+  // A head that has no leader may have been removed, and then has an old list.
+  const bool is_current = replica.leader() != 0 && !news.brokers.empty();
+  if (is_foreign || (is_current && news.stamp != asked.known_heads)) {
+    Envelope told = reply_to(request, news);
+    told.header.request = told.header.trace = 0;
+    told.taken_ns = 0;  // it counts as no answer
+    (void)bus.reply(std::move(told));
+  }
+  if (is_foreign && asked.request != 0) {
+    const Error error{Code::unavailable, "this address belongs to another cluster now"};
+    (void)bus.reply(reply_to(request, error));
+  }
+  return !is_foreign;
+}
+
+}  // namespace dfs
