@@ -4,6 +4,7 @@ add_compile_options($<$<CONFIG:Release>:-O1>)
 # What the programs share and the tests look at.
 dfs_library(dfs_cli
   man_pages.cc
+  daemon/address_choice.cc
   daemon/daemon_options.cc
   daemon/daemon_settings.cc
   daemon/directory_classes.cc
@@ -13,6 +14,7 @@ dfs_library(dfs_cli
   local/client_file.cc
   local/failures.cc
   local/introduction.cc
+  local/key_copy.cc
   local/key_file.cc
   local/local_cache.cc
   local/mount_table.cc
@@ -71,13 +73,17 @@ add_executable(dfsd
   daemon/lost_password.cc
   daemon/mounts.cc
   daemon/new_disk.cc
+  daemon/one_time.cc
   daemon/open_outside.cc
   daemon/own_address.cc
+  daemon/own_head.cc
   daemon/server.cc
   daemon/server_clients.cc
   daemon/server_founding.cc
   daemon/server_home.cc
+  daemon/server_joining.cc
   daemon/server_plan.cc
+  daemon/server_search.cc
   daemon/server_setup.cc
   daemon/start_gateway.cc)
 target_link_libraries(dfsd PRIVATE

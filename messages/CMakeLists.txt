@@ -50,7 +50,8 @@ target_include_directories(dfs_messages PUBLIC ${CMAKE_CURRENT_BINARY_DIR}/gener
 if(NOT DFS_FUZZ)
   dfs_library(dfs_join_token
     crypto/invitation.cc
-    crypto/join_token.cc)
+    crypto/join_token.cc
+    crypto/saved_keys.cc)
   target_link_libraries(dfs_join_token PUBLIC dfs_messages PRIVATE PkgConfig::SODIUM)
   dfs_library(dfs_random
     secure_random.cc)

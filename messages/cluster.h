@@ -330,10 +330,11 @@ struct ClusterStatus {
   ArchiveStatus archive = {};
   uint64_t incarnation = 0;  // grows with each restore or rebuild of the heads
   LeaseCounts mounts = {};
+  bool unsaved_keys = false;  // nobody has confirmed a copy of the present keys
   DFS_MESSAGE(ClusterStatus, cluster, health, reason, epoch, monitor, applied, uptime_ms, files,
               directories, pools, groups_healthy, groups_degraded, groups_down, nodes, heads,
               freshness, content, authentication, denied, secure, refused, endings, archive,
-              incarnation, mounts)
+              incarnation, mounts, unsaved_keys)
 };
 
 // `stale`: answered by any head, from what it knows.

@@ -70,6 +70,14 @@ enum class Type : uint16_t {
   ExamineCluster = 159,
   Examination = 160,
 
+  // membership: the copy of the keys; servers that look for each other
+  ExportKeys = 190,
+  SavedKeys = 191,
+  ConfirmKeys = 192,
+  KeysConfirmed = 193,
+  FindServers = 194,
+  ServerList = 195,
+
   // namespace
   Stat = 200,
   StatReply = 201,

@@ -197,6 +197,12 @@ Diagnoses diagnose_disks(const Symptoms& symptoms) {
   return found;
 }
 
+Diagnoses diagnose_keys(const Symptoms& symptoms) {
+  if (!symptoms.status.unsaved_keys) return {};
+  return {warning("nobody has saved the keys of the cluster; a restore of the heads needs them",
+                  "run dfsctl cluster save-keys FILE, and keep the file outside of the cluster")};
+}
+
 struct DiagnosedTopic {
   const char* name;
   Diagnoses (*diagnose)(const Symptoms&);
@@ -211,6 +217,7 @@ constexpr DiagnosedTopic kDiagnosedTopics[] = {
     {"copies", diagnose_copies, "the copies of each block are on different machines"},
     {"expiry", diagnose_expiry, "no token, key or certificate ends within 7 days"},
     {"archive", diagnose_archive, "the storage nodes have a fresh archive of the heads"},
+    {"keys", diagnose_keys, "no keys wait to be saved"},
     {"disks", diagnose_disks, "all data directories are on file systems that sync"}};
 
 }  // namespace

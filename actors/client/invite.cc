@@ -14,6 +14,7 @@ Task<Result<MadeInvitation>> invite_machines(Client& client, InviteOptions optio
   // First, because an older leader would take the request for that of a plain token.
   DFS_AWAIT_VALUE(ClusterCard card, ask_monitor(client, DescribeCluster{}));
   DFS_AWAIT_VALUE(const AddJoinTokenReply added, ask_monitor(client, request));
+  card.brokers.insert(card.brokers.end(), card.aliases.begin(), card.aliases.end());
   co_return MadeInvitation{{std::move(card.brokers), std::move(card.cluster_keys), token},
                            added.expires_ms};
 }

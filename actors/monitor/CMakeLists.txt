@@ -165,6 +165,7 @@ dfs_library(dfs_monitor
   rows/rows.cc
   rows/tree_leases.cc
   secrets/change_pool_keys.cc
+  secrets/key_copies.cc
   secrets/grant_keys.cc
   secrets/grants.cc
   secrets/pool_keys.cc

@@ -22,6 +22,7 @@
 #include "actors/monitor/moves/operations.h"
 #include "actors/monitor/packing/operations.h"
 #include "actors/monitor/recovery/operations.h"
+#include "actors/monitor/secrets/key_copies.h"
 #include "actors/monitor/secrets/operations.h"
 #include "actors/monitor/sharing/operations.h"
 #include "actors/monitor/tree/operations.h"
@@ -262,7 +263,7 @@ constexpr OperationRow kRows[] = {
     change<MovePath, move_path, kCodesLevel>(Access::admins),
     change<SetMoveRule, set_move_rule, kCodesLevel>(Access::admins),
     question<ListMoves, list_moves>(Access::users, kSparesLeases),
-    change<AddJoinToken, add_join_token>(Access::admins, kWhileRebuilding),
+    change<AddJoinToken, add_join_token>(Access::heads_or_admins, kWhileRebuilding),
     change<SetJoinRule, set_join_rule>(Access::admins, kWhileRebuilding),
     question<ConfirmSurplus>(Access::cluster),
     change<JudgeBlocks>(Access::cluster_or_admins, kWhileRebuilding),
@@ -277,6 +278,8 @@ constexpr OperationRow kRows[] = {
     // Keys.
     change<GetNodePass>(Access::admins, kAnyHead | kWhileRebuilding),
     question<GetGrantKeys>(Access::nodes),
+    change<ExportKeys, note_keys_exported, kServersLevel>(Access::admins, kWhileRebuilding),
+    change<ConfirmKeys, confirm_keys, kServersLevel>(Access::admins, kWhileRebuilding),
     change<RotateGrantKey>(Access::admins, kWhileRebuilding),
     change<RotatePoolKey, rotate_pool_key>(Access::admins),
     change<ExportPoolKeys, note_key_export>(Access::admins, kWhileRebuilding),

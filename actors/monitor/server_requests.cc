@@ -7,6 +7,7 @@
 #include "actors/monitor/leader/examining.h"
 #include "messages/crypto/hashes.h"
 #include "messages/crypto/join_token.h"
+#include "messages/crypto/saved_keys.h"
 #include "messages/reasons.h"
 
 namespace dfs {
@@ -47,6 +48,19 @@ ClusterCard card_of(const std::vector<Member>& heads, const HeadKeys& keys) {
   return card;
 }
 
+std::vector<std::string> nodes_beside(NodeId own, const ClusterMap& map) {
+  std::vector<std::string> endpoints;
+  for (const NodeView& node : map.nodes) {
+    if (node.node == own || endpoints.size() == kListedServersMax) continue;
+    endpoints.push_back(node.endpoint.substr(0, node.endpoint.find('#')));
+  }
+  return endpoints;
+}
+
+Error has_no_keys() {
+  return Error{Code::invalid, "this cluster has no keys, so there is nothing to save"};
+}
+
 }  // namespace
 
 void ServerRequests::on(const Envelope& envelope, const AddJoinToken& request) {
@@ -69,7 +83,14 @@ Result<ClusterCard> ServerRequests::describe_cluster(Rows& rows, const DescribeC
     DFS_CHECK(check_invitation(rows, hash_of_token(request.token), request.joins,
                                head_.replica.time_ms()));
   }
-  return card_of(head_.replica.members().members, head_.settings.head_keys);
+  const ServerHooks& server = head_.settings.server;
+  const bool is_invited = !request.token.empty() && request.joins;
+  if (is_invited && !request.reached_at.empty() && server.reached_at)
+    server.reached_at(request.reached_at);
+  ClusterCard card = card_of(head_.replica.members().members, head_.settings.head_keys);
+  card.cluster = head_.cluster.map().cluster;
+  if (server.aliases) card.aliases = server.aliases();
+  return card;
 }
 
 void ServerRequests::on(const Envelope& envelope, const GetServerDuty& request) {
@@ -103,6 +124,8 @@ void ServerRequests::on(const Envelope& envelope, const GetServerDuty& request) 
                        duty.be_head =
                            reign_->head_choice.is_chosen(server.node, heads, head_.bus.now());
                        duty.replicas = head_.cluster.map().pools.front().replicas;
+                       duty.nodes = nodes_beside(server.node, head_.cluster.map());
+                       duty.incarnation = head_.cluster.incarnation();
                        return duty;
                      });
 }
@@ -124,6 +147,30 @@ void ServerRequests::on(const Envelope& envelope, const TakeHeadKeys&) {
         if (!outcome || outcome->type == Type::Error) return head_.service.answer(origin, outcome);
         head_.service.answer_with(origin, Result<HeadKeys>(head_.settings.head_keys));
       });
+}
+
+void ServerRequests::on(const Envelope& envelope, const ExportKeys&) {
+  const HeadKeys& keys = head_.settings.head_keys;
+  if (keys.cluster_keys.empty()) return head_.service.refuse(envelope, has_no_keys());
+  head_.service.propose_for(
+      envelope, ExportKeys::kType, envelope.body,
+      [this, &keys](const Envelope& origin, const Result<Outcome>& outcome) {
+        if (!outcome || outcome->type == Type::Error) return head_.service.answer(origin, outcome);
+        const ClusterMap& map = head_.cluster.map();
+        SavedKeys saved{map.cluster, card_of(head_.replica.members().members, keys).brokers,
+                        nodes_beside(0, map), keys};
+        head_.service.answer_with(origin, Result<SavedKeys>(std::move(saved)));
+      });
+}
+
+void ServerRequests::on(const Envelope& envelope, const ConfirmKeys& request) {
+  const HeadKeys& keys = head_.settings.head_keys;
+  if (keys.cluster_keys.empty()) return head_.service.refuse(envelope, has_no_keys());
+  if (same_secret(request.digest, digest_of(keys))) return head_.service.change(envelope);
+  head_.service.refuse(
+      envelope, Error{Code::invalid,
+                      "these are not the keys that the heads have now; make a new copy with: "
+                      "dfsctl cluster save-keys FILE"});
 }
 
 bool ServerRequests::is_server_gateway(const std::string& shown) const {

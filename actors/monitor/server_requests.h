@@ -21,6 +21,8 @@ class ServerRequests {
   void on(const Envelope& envelope, const AddJoinToken& request);
   void on(const Envelope& envelope, const GetServerDuty& request);
   void on(const Envelope& envelope, const TakeHeadKeys& request);
+  void on(const Envelope& envelope, const ExportKeys& request);
+  void on(const Envelope& envelope, const ConfirmKeys& request);
   void on(const Envelope& envelope, const ExamineMachine& request);
   void on(const Envelope& envelope, const ExamineCluster& request);
   Result<ClusterCard> describe_cluster(Rows& rows, const DescribeCluster& request,

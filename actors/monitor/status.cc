@@ -7,6 +7,7 @@
 #include "actors/monitor/cluster/holders.h"
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/recovery/holdings.h"
+#include "actors/monitor/secrets/key_copies.h"
 
 namespace dfs {
 
@@ -219,6 +220,9 @@ Result<ClusterStatus> HeadReports::status(Rows& rows, const GetStatus&, const Re
   const ContentRow counts = content->value_or(ContentRow());
   status.content = {counts.live, counts.live_bytes, counts.dead, counts.dead_bytes};
   status.secure = head_.settings.secure;
+  if (head_.replica.level() >= kServersLevel) {
+    DFS_VALUE(status.unsaved_keys, are_unsaved(rows, head_.settings.head_keys));
+  }
   if (head_.settings.socket_refusals) status.refused = head_.settings.socket_refusals();
   if (world_.lock) {
     DFS_VALUE(status.endings, world_.lock->endings());

@@ -90,6 +90,7 @@ struct Process::State {
   std::unique_ptr<ZapHandler> zap;
   int stop_fd = -1;
   int posted_fd = -1;
+  bool was_signalled = false;
   std::mutex posting;
   std::vector<std::function<void()>> posted;
   std::function<void()> hangup;
@@ -196,6 +197,7 @@ int Process::run() {
     }
     signalfd_siginfo info{};
     if ((items[0].revents & POLLIN) != 0) (void)!read(signal_fd, &info, sizeof info);
+    state_->was_signalled = info.ssi_signo == SIGTERM || info.ssi_signo == SIGINT;
     if (info.ssi_signo != SIGHUP) break;
     log_event(Level::info, settings.name, "goes on after SIGHUP", {});
     if (state_->hangup) state_->hangup();
@@ -214,6 +216,10 @@ int Process::run() {
   log_event(Level::info, settings.name, "stopped", {});
   flush_log();
   return 0;
+}
+
+bool Process::was_signalled() const {
+  return state_->was_signalled;
 }
 
 void Process::on_hangup(std::function<void()> act) {

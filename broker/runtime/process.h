@@ -63,6 +63,8 @@ class Process {
   Result<void> start_all_or_none(const std::function<Result<void>()>& start);
   // From any thread: makes run() return.
   void request_stop();
+  // After run(): whether a signal has ended it.
+  bool was_signalled() const;
 
  private:
   void keep_until_stop(std::function<void()> release);

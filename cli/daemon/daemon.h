@@ -34,10 +34,13 @@ constexpr bool hosts_lock(Role role) {
 
 // What only a server has. It takes all else from the settings of its roles.
 struct ServerOptions {
-  std::string join;            // an invitation, or @FILE
-  std::string console_listen;  // see default_options()
-  std::string client_config;   // empty: see client_file_of()
-  std::string welcome_file;    // empty: stdout
+  std::string join;                 // an invitation, or @FILE
+  std::string found = "auto";       // or "yes", or "no"
+  std::vector<std::string> others;  // new addresses of other servers, as people type them
+  std::string once;                 // see one_time.h
+  std::string console_listen;       // see default_options()
+  std::string client_config;        // empty: see client_file_of()
+  std::string welcome_file;         // empty: stdout
   std::string invitation_file;
 };
 

@@ -50,10 +50,13 @@ void add_advertise(Settings& settings, DaemonOptions& options) {
 void add_restore(Settings& settings, DaemonOptions& options) {
   settings.add(
       "restore", options.monitor.restore,
-      "bring back the cluster with this id, after it lost its heads or their majority; see "
-      "dfsctl restore-heads");
+      "bring back the cluster with this id, after it lost its heads or their majority; a server "
+      "also takes the copy of the keys; see dfsctl restore-heads");
   settings.add("restore-from", options.monitor.restore_from,
                "the same, from a file of dfsctl head backup");
+  settings.add("rebuild", options.monitor.rebuild,
+               "found the cluster with this id again, when no restore is possible; see dfsctl "
+               "rebuild");
   settings.add("archive", options.archive,
                "keep the data of the heads on the storage nodes, so that a restore loses at most "
                "10 s");
@@ -71,9 +74,6 @@ void add_membership(Settings& settings, DaemonOptions& options) {
   settings.add("greet", options.greet,
                "tell dfsctl connect the cluster's public key, on the port of listen + 4");
   add_restore(settings, options);
-  settings.add("rebuild", options.monitor.rebuild,
-               "found the cluster with this id again, when no restore is possible; see dfsctl "
-               "rebuild");
   settings.add_size("head-room", options.monitor.replica.room_bytes,
                     "with less free space on its disk a head takes only removals, and leads only "
                     "if no other can; 0: no such limit");
@@ -327,6 +327,12 @@ void add_server_settings(Settings& settings, DaemonOptions& options) {
   settings.take_several_words();
   settings.add("join", server.join,
                "INVITATION or @FILE; without it, the first start founds a new cluster");
+  settings.add_choice("found", server.found, {"auto", "yes", "no"},
+                      "whether empty directories found a cluster; auto: unless the machines of "
+                      "another cluster call this address");
+  settings.add("broker", server.others,
+               "HOST[:PORT] of other servers, if they have new addresses (repeatable)");
+  settings.add("once", server.once, "the folder in which dfsd setup leaves flags for one start");
   settings.add("listen", options.listen,
                "tcp://HOST:PORT; the server takes this port and the next five");
   add_advertise(settings, options);
@@ -376,6 +382,7 @@ DaemonOptions default_options(Role role) {
     options.s3.listen = "0.0.0.0:9000";
     options.log_level = "warn";
     options.storage.host.clear();
+    options.brokers.clear();
   }
   return options;
 }

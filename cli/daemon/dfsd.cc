@@ -16,6 +16,7 @@
 #include "cli/daemon/lost_password.h"
 #include "cli/daemon/new_disk.h"
 #include "cli/daemon/server.h"
+#include "cli/daemon/server_options.h"
 #include "cli/daemon/server_setup.h"
 #include "cli/man_pages.h"
 #include "cli/parsing/exit_codes.h"
@@ -142,6 +143,10 @@ int main(int argc, char** argv) {
     }
     if (auto good = dfs::cli::check_options(choice.role, choice.options); !good) {
       return misuse(where, good.error().text);
+    }
+    if (choice.role == Role::server) {
+      const auto given = dfs::cli::check_join_given(*choice.settings, choice.options);
+      if (!given) return misuse(where, given.error().text);
     }
     dfs::hold_hangups();
     ::umask(077);  // what a daemon keeps or logs is for nobody else on the machine

@@ -1,5 +1,5 @@
 // A client needs the cluster's public key before it can speak to a broker. The greeter tells it, on
-// a plain port. It serves nothing else.
+// a plain port. That of a server also tells other servers where the heads are.
 #pragma once
 
 #include <functional>
@@ -10,9 +10,10 @@
 
 namespace dfs::cli {
 
-// `broker` is where the broker of this machine listens, or would. It calls `card` on its own
-// thread.
+// `broker` is where the broker of this machine listens, or would. It calls the functions on its
+// own thread.
 Result<void> start_greeter(Process& process, const std::string& broker,
-                           std::function<ClusterCard()> card);
+                           std::function<ClusterCard()> card,
+                           std::function<ServerList(const FindServers&)> find = {});
 
 }  // namespace dfs::cli

@@ -1,11 +1,15 @@
 #include "cli/daemon/init.h"
 
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include <CLI/CLI.hpp>
 #include <filesystem>
 #include <iostream>
 #include <memory>
 
 #include "broker/keys.h"
+#include "cli/daemon/server_options.h"
 #include "cli/local/security_options.h"
 #include "cli/parsing/exit_codes.h"
 
@@ -30,11 +34,33 @@ int tell(const std::string& text) {
   return kExitOk;
 }
 
+// Root may run this for a daemon of another user.
+void give_to_owner_of(const std::string& directory) {
+  struct stat folder = {};
+  if (::geteuid() != 0 || ::stat(directory.c_str(), &folder) != 0) return;
+  for (const char* name : {"/next.key", "/next.pub", "/cluster.key", "/cluster.pub"})
+    (void)!::lchown((directory + name).c_str(), folder.st_uid, folder.st_gid);
+}
+
 int init(const Wish& wish) {
-  const std::string& dir = wish.directory;
+  std::error_code unknown;
+  const bool is_server = std::filesystem::exists(wish.directory + kServerStateFile, unknown);
+  const std::string dir = wish.directory + (is_server ? kServerKeysFolder : "");
+  if (is_server && !std::filesystem::exists(dir, unknown)) {
+    return fail({Code::usage, wish.directory +
+                                  " is of a server without the keys of the heads; "
+                                  "run this on a head, with its first data directory"});
+  }
   if (wish.next) {
     auto made = make_next_keys(dir);
     if (!made) return fail(made.error());
+    give_to_owner_of(dir);
+    if (is_server) {
+      return tell(
+          "The next key is in " + dir +
+          ". Copy next.key and next.pub to the folder keys of every other head. Restart the "
+          "heads, one after the other. Then run dfsd init --take-next on every head.");
+    }
     return tell("cluster-key = \"" + made->public_key + "\"\nThe next key is in " + dir +
                 ". Copy next.key and next.pub to the --keys directory of every head, add the line "
                 "above to the cluster-key of every client and node, and restart all of them, one "
@@ -42,6 +68,7 @@ int init(const Wish& wish) {
   }
   if (wish.take_next) {
     if (auto taken = take_next_keys(dir); !taken) return fail(taken.error());
+    give_to_owner_of(dir);
     return tell(
         "Restart this head, then do the same with the next one. When all of them are done, "
         "take the old line out of cluster-key everywhere, and run dfsd init "
@@ -77,7 +104,10 @@ int show_key(const std::string& directory) {
 void add_key_commands(CLI::App& app, int& status) {
   auto* init_app = app.add_subcommand("init", "makes the keys of a new cluster, and changes them");
   auto wish = std::make_shared<Wish>();
-  init_app->add_option("--dir", wish->directory, "where they are kept")->required();
+  init_app
+      ->add_option("--dir", wish->directory,
+                   "where they are kept, or the data directory of a server")
+      ->required();
   auto* next = init_app->add_flag("--next", wish->next, "make the key that comes after this one");
   auto* take = init_app->add_flag("--take-next", wish->take_next, "serve with it from now on");
   auto* drop =

@@ -10,6 +10,8 @@
 #include "actors/client/session.h"
 #include "broker/log.h"
 #include "cli/daemon/daemon.h"
+#include "cli/daemon/server_home.h"
+#include "cli/daemon/server_options.h"
 #include "cli/parsing/exit_codes.h"
 #include "cli/terminal/passwords.h"
 #include "cli/views/tokens_view.h"
@@ -36,8 +38,39 @@ std::vector<std::string> brokers_to_ask(const LostPassword& wish) {
   return brokers;
 }
 
+// Empty if the file has not the settings of a server.
+std::vector<std::string> directories_in(const std::string& file) {
+  CLI::App app;
+  Settings settings(app);
+  DaemonOptions server = default_options(Role::server);
+  add_settings(settings, Role::server, server);
+  return settings.complete_from(file) ? server.directories : std::vector<std::string>();
+}
+
+// On a server, the keys and the brokers are in its data. Returns whether this is one.
+Result<bool> look_at_server(LostPassword& wish) {
+  DaemonOptions& head = wish.head;
+  if (!head.security_options.keys.empty() || head.security_options.insecure) return false;
+  const std::string& file = wish.settings->file();
+  const std::vector<std::string> directories =
+      head.data.empty() ? directories_in(file.empty() ? kServerSettingsFile : file)
+                        : std::vector{head.data};
+  if (directories.empty()) return false;
+  const Result<ServerHome> home = ServerHome::look_at(directories);
+  if (!home || home->is_new()) return false;
+  if (!home->has_keys()) {
+    return Error{Code::usage, home->path() +
+                                  " has no keys of the heads; run this on a server "
+                                  "that is a head, with its first data directory"};
+  }
+  head.security_options.keys = home->path() + kServerKeysFolder;
+  head.brokers = known_brokers(head.brokers, home->state().card.brokers, "");
+  return true;
+}
+
 Result<void> reset_password(LostPassword& wish) {
-  DFS_CHECK(wish.settings->complete());
+  DFS_VALUE(const bool is_server, look_at_server(wish));
+  if (!is_server) DFS_CHECK(wish.settings->complete());
   ResetPassword request{wish.user, {lock::new_first_password(secure_random)}};
   if (!wish.password_file.empty()) {
     DFS_VALUE(request.password.bytes, PasswordSource(wish.password_file).next(""));
@@ -70,7 +103,8 @@ void add_password_command(CLI::App& app, int& status) {
   // It takes the file of a head, so it knows all of its settings. The help shows those it needs.
   wish->settings = std::make_unique<Settings>(*command, "DFSD_CONFIG");
   add_settings(*wish->settings, Role::head, wish->head);
-  const std::set<std::string> shown = {"--help", "--config", "--broker", "--keys", "--insecure"};
+  const std::set<std::string> shown = {"--help",   "--config", "--data",
+                                       "--broker", "--keys",   "--insecure"};
   for (CLI::Option* option : command->get_options()) {
     option->group(shown.contains(option->get_name()) ? "Options" : "");
   }
@@ -82,7 +116,9 @@ void add_password_command(CLI::App& app, int& status) {
       ->group("Options");
   command->footer(
       "Run it on a head, while the cluster runs:\n"
-      "  sudo dfsd password --config /etc/zdfs/head.conf");
+      "  sudo dfsd password                                 # after dfsd setup\n"
+      "  dfsd password --data /var/lib/zdfs                 # for dfsd server\n"
+      "  sudo dfsd password --config /etc/zdfs/head.conf    # for dfsd head");
   command->callback([wish, &status] {
     const Result<void> done = reset_password(*wish);
     if (done) return;

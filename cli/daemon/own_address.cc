@@ -3,12 +3,16 @@
 #include <ifaddrs.h>
 #include <net/if.h>
 #include <netdb.h>
+#include <netinet/in.h>
+#include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include <array>
+#include <bit>
 #include <cerrno>
 #include <cstring>
+#include <deque>
 #include <fstream>
 #include <memory>
 
@@ -68,19 +72,13 @@ std::string interface_of_default_route() {
   return {};
 }
 
-// Of any interface, if `name` is empty.
-std::string address_of_interface(const std::string& name) {
-  ifaddrs* all = nullptr;
-  if (::getifaddrs(&all) != 0) return {};
-  std::string found;
-  for (const ifaddrs* each = all; each != nullptr && found.empty(); each = each->ifa_next) {
-    const bool fits = each->ifa_addr != nullptr && each->ifa_addr->sa_family == AF_INET &&
-                      (each->ifa_flags & (IFF_UP | IFF_LOOPBACK)) == IFF_UP &&
-                      (name.empty() || name == each->ifa_name);
-    if (fits) found = address_text(each->ifa_addr, sizeof(sockaddr_in));
-  }
-  ::freeifaddrs(all);
-  return found;
+// A scanner of ports and a health check do not begin with the signature of ZMTP.
+bool speaks_zeromq(const Descriptor& connection) {
+  constexpr int kPatienceMs = 500;
+  pollfd item{connection.get(), POLLIN, 0};
+  unsigned char first = 0;
+  return ::poll(&item, 1, kPatienceMs) > 0 && ::read(connection.get(), &first, 1) == 1 &&
+         first == 0xff;
 }
 
 }  // namespace
@@ -90,14 +88,23 @@ std::string machine_name() {
   return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "localhost";
 }
 
-std::string own_address(const std::vector<std::string>& peers) {
-  for (const std::string& peer : peers) {
-    if (std::string source = source_towards(peer); !source.empty()) return source;
+LocalNetwork look_at_network() {
+  LocalNetwork network{{}, interface_of_default_route(), source_towards};
+  ifaddrs* all = nullptr;
+  if (::getifaddrs(&all) != 0) return network;
+  for (const ifaddrs* each = all; each != nullptr; each = each->ifa_next) {
+    if (each->ifa_addr == nullptr || each->ifa_netmask == nullptr ||
+        each->ifa_addr->sa_family != AF_INET ||
+        (each->ifa_flags & (IFF_UP | IFF_LOOPBACK)) != IFF_UP) {
+      continue;
+    }
+    const uint32_t mask = reinterpret_cast<const sockaddr_in*>(each->ifa_netmask)->sin_addr.s_addr;
+    network.addresses.push_back({each->ifa_name, address_text(each->ifa_addr, sizeof(sockaddr_in)),
+                                 static_cast<uint32_t>(std::popcount(mask)),
+                                 (each->ifa_flags & IFF_RUNNING) != 0});
   }
-  for (const std::string& name : {interface_of_default_route(), std::string()}) {
-    if (std::string address = address_of_interface(name); !address.empty()) return address;
-  }
-  return "127.0.0.1";
+  ::freeifaddrs(all);
+  return network;
 }
 
 Result<void> check_port_free(const std::string& endpoint, const std::string& setting) {
@@ -116,6 +123,32 @@ bool reaches_itself(const std::string& endpoint, const std::string& announced) {
   const Descriptor probe(::socket(own->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
   return bind_probe(probe, *own) && ::listen(probe.get(), 1) == 0 &&
          closed_doors({announced}, std::chrono::seconds(5)).empty();
+}
+
+std::string first_caller(const std::vector<std::string>& endpoints, Duration longest) {
+  std::deque<Descriptor> listeners;
+  std::vector<pollfd> items;
+  for (const std::string& endpoint : endpoints) {
+    const AddressInfo own = look_up_address(endpoint, SOCK_STREAM);
+    if (!own) continue;
+    const Descriptor& listener = listeners.emplace_back(
+        ::socket(own->ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+    if (bind_probe(listener, *own) && ::listen(listener.get(), 16) == 0)
+      items.push_back({listener.get(), POLLIN, 0});
+  }
+  const Instant end = steady_now() + longest;
+  for (Instant now = steady_now(); now < end; now = steady_now()) {
+    const auto left = std::chrono::ceil<std::chrono::milliseconds>(end - now);
+    if (::poll(items.data(), items.size(), static_cast<int>(left.count())) <= 0) continue;
+    for (const pollfd& item : items) {
+      sockaddr_storage peer{};
+      socklen_t size = sizeof peer;
+      auto* const generic = reinterpret_cast<sockaddr*>(&peer);
+      const Descriptor connection(::accept4(item.fd, generic, &size, SOCK_CLOEXEC));
+      if (connection.get() >= 0 && speaks_zeromq(connection)) return address_text(generic, size);
+    }
+  }
+  return {};
 }
 
 }  // namespace dfs::cli

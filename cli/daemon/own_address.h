@@ -4,20 +4,24 @@
 #include <string>
 #include <vector>
 
+#include "broker/bus.h"
+#include "cli/daemon/address_choice.h"
 #include "messages/result.h"
 
 namespace dfs::cli {
 
 std::string machine_name();
 
-// The address at which other machines probably reach this one. That is the source address of the
-// route to one of `peers`, or else of the default route, or else the first address of an interface.
-std::string own_address(const std::vector<std::string>& peers);
+LocalNetwork look_at_network();
 
 // `unavailable` if a listener cannot have tcp://HOST:PORT. The text names `setting`.
 Result<void> check_port_free(const std::string& endpoint, const std::string& setting);
 
 // Listens on `endpoint` for a moment, and says whether a connection to `announced` succeeds then.
 bool reaches_itself(const std::string& endpoint, const std::string& announced);
+
+// Listens on `endpoints` for so long. Returns the address of a ZeroMQ peer that has connected;
+// empty: none did.
+std::string first_caller(const std::vector<std::string>& endpoints, Duration longest);
 
 }  // namespace dfs::cli

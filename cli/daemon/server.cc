@@ -5,16 +5,22 @@
 #include <atomic>
 #include <iostream>
 #include <mutex>
+#include <thread>
 
+#include "cli/daemon/chore.h"
 #include "cli/daemon/greeter.h"
 #include "cli/daemon/marker.h"
 #include "cli/daemon/mounts.h"
 #include "cli/daemon/new_disk.h"
+#include "cli/daemon/one_time.h"
+#include "cli/daemon/own_address.h"
+#include "cli/daemon/own_head.h"
 #include "cli/daemon/roles.h"
 #include "cli/daemon/server_clients.h"
 #include "cli/daemon/server_founding.h"
 #include "cli/daemon/server_options.h"
 #include "cli/daemon/server_plan.h"
+#include "cli/daemon/server_search.h"
 #include "cli/daemon/start_gateway.h"
 #include "cli/local/ticket_store.h"
 #include "cli/parsing/endpoints.h"
@@ -25,6 +31,8 @@ namespace dfs::cli {
 namespace {
 
 constexpr Duration kTryHeadAgain = std::chrono::seconds(10);
+constexpr int kLooksToBeSure = 3;  // one each second
+constexpr size_t kAliasesMax = 8;
 
 std::string shape_text(const ServerDuty& duty) {
   std::string text = "the cluster has " + counted(duty.heads, "head") + " and keeps " +
@@ -34,7 +42,25 @@ std::string shape_text(const ServerDuty& duty) {
                                   : text;
 }
 
-// It runs on the main thread. The actors reach it through Process::post().
+std::string broker_at(DaemonOptions options, std::string host) {
+  options.advertise = std::move(host);
+  return announced(options, options.listen);
+}
+
+// The broker of a server that listens on all addresses, at those that it does not announce.
+std::vector<std::string> aliases_of(const DaemonOptions& options) {
+  std::vector<std::string> aliases;
+  for (const InterfaceAddress& own : look_at_network().addresses) {
+    if (own.has_carrier && own.host != options.advertise && aliases.size() < kAliasesMax)
+      aliases.push_back(broker_at(options, own.host));
+  }
+  return aliases;
+}
+
+// The roles of a server, from one start of them to their stop. They keep their address, their keys
+// and their head for that time. To change one of these, the server begins anew.
+//
+// It runs on the main thread. The actors and the chores reach it through Process::post().
 class OneServer {
  public:
   explicit OneServer(ServerPlan plan)
@@ -42,41 +68,71 @@ class OneServer {
         home_(std::move(plan.home)),
         token_(std::move(plan.token)),
         is_newly_invited_(plan.is_newly_invited),
+        follows_network_(plan.follows_network),
+        is_restoring_(restores(options_)),
+        search_(own_broker()),
         process_(settings()) {}
 
   Result<void> start();
-  int run();
+  // The exit status; nothing: the server shall begin anew.
+  std::optional<int> run();
+  // The flags of this start have done their work.
+  bool has_arrived() const { return has_arrived_; }
 
  private:
   ProcessSettings settings() const;
   Result<void> start_head(bool founds);
   Result<void> start_node();
+  void start_chores();
+  void add_chore(std::function<bool(const std::stop_token&)> step);
   Result<void> open_doors();
+  Result<void> tell(const std::string& text) const;
   Result<void> tell_welcome(const std::string& console, const std::string& s3);
-  void stop_for(Error why);
   void tell_client_file(const TicketReply* log_in);
+  void stop_for(Error why);
+  void begin_anew(const std::string& why);
+  Result<void> leave();
   void lose_node(Error why);
-  Result<void> follow(const ServerDuty& duty, const HeadKeys& keys);
-  void become_head(const ServerDuty& duty, const HeadKeys& keys);
+  void arrive();
+  bool keep(ServerState state);
   void learn(const ClusterCard& card);
+  Result<void> follow(const ServerDuty& duty, const HeadKeys& keys);
+  void follow_keys(const ServerDuty& duty);
+  void follow_network();
+  void follow_restore();
+  void announce(const std::string& broker);
+  void take_heads(const std::vector<std::string>& brokers);
+  void become_head(const ServerDuty& duty, const HeadKeys& keys);
   std::string url_of(const std::string& address) const;
   std::string own_broker() const { return announced(options_, options_.listen); }
+
+  // What becomes of the folder `head` when the roles have stopped.
+  enum class HeadFate { stays, set_aside, deleted };
 
   DaemonOptions options_;
   ServerHome home_;
   std::string token_;
   const bool is_newly_invited_;
+  const bool follows_network_;
+  bool is_restoring_;  // its head has not loaded the state yet
+  bool has_arrived_ = false;
+  bool begins_anew_ = false;
+  HeadFate head_fate_ = HeadFate::stays;
   std::optional<FoundedCluster> founded_;  // until it is told
   const std::shared_ptr<KnownKeys> known_ = std::make_shared<KnownKeys>();
   std::atomic<bool> has_head_ = false;
+  std::atomic<MemberId> head_id_ = 0;
   std::atomic<bool> has_lost_node_ = false;
+  std::atomic<bool> is_node_removed_ = false;
   Instant next_head_try_;
+  int looks_at_other_address_ = 0;
+  size_t looks_at_other_keys_ = 0;
   BrokerAdder add_broker_;  // empty: the gateway does not run yet
   std::string told_shape_;
-  std::mutex shared_;  // guards the next two
   ClusterCard card_;
+  ServerSearch search_;
+  std::mutex failing_;  // guards the next one
   std::optional<Error> failure_;
-  Marker pid_;
   Marker ready_;
   Process process_;  // last: its actors use all of the above
 };
@@ -89,24 +145,24 @@ ProcessSettings OneServer::settings() const {
 }
 
 Result<void> OneServer::start() {
-  if (!options_.pid_file.empty())
-    DFS_CHECK(pid_.write(options_.pid_file, std::to_string(getpid())));
-  const bool restores = !options_.monitor.restore.empty() || !options_.monitor.restore_from.empty();
   const bool founding = home_.state().founding;
-  if (founding || restores || home_.has_head())
+  if (founding || is_restoring_ || home_.has_head())
     DFS_CHECK(start_head(founding && !home_.has_head()));
   if (founding) {
-    DaemonOptions head = head_options(options_, home_.path());
-    DFS_VALUE(head.security, head_security(head.security_options));
-    DFS_VALUE(founded_, prepare_new_cluster(head));
+    DFS_VALUE(founded_, prepare_new_cluster(head_options(options_, home_.path())));
     token_ = founded_->own_token;
   }
   learn({options_.brokers, options_.security_options.cluster_keys});
-  if (restores) tell_client_file(nullptr);  // for dfsctl restore-heads
-  DFS_CHECK(start_greeter(process_, options_.listen, [this] {
-    const std::lock_guard lock(shared_);
-    return card_;
-  }));
+  if (is_restoring_) {
+    tell_client_file(nullptr);
+    DFS_CHECK(
+        tell("This server waits to restore the heads of its cluster. Leave the other servers "
+             "running, and run here:\n  dfsctl restore-heads --nodes N\n"));
+  }
+  DFS_CHECK(start_greeter(process_, options_.listen, std::bind_front(&ServerSearch::card, &search_),
+                          std::bind_front(&ServerSearch::answer, &search_)));
+  start_chores();
+  if (has_head_ && home_.state().invites_itself && token_.empty()) return {};
   DFS_CHECK(start_node());
   // A node that joins anew gets another key for the gateway.
   const bool has_joined =
@@ -114,15 +170,58 @@ Result<void> OneServer::start() {
   return has_joined ? open_doors() : Result<void>();
 }
 
-int OneServer::run() {
+void OneServer::add_chore(std::function<bool(const std::stop_token&)> step) {
+  process_.keep(std::make_unique<Chore>(std::move(step)));
+}
+
+void OneServer::start_chores() {
+  add_chore([this](const std::stop_token& stop) {
+    if (follows_network_) process_.post([this] { follow_network(); });
+    if (const std::vector<std::string> found = search_.search(stop); !found.empty())
+      process_.post([this, found] { take_heads(found); });
+    return true;
+  });
+  if (has_head_ && (is_restoring_ || home_.state().invites_itself)) follow_restore();
+}
+
+std::optional<int> OneServer::run() {
   const int ended = process_.run();
-  return failure_ ? fail_daemon(Role::server, *failure_) : ended;
+  if (const Result<void> left = leave(); !left) return fail_daemon(Role::server, left.error());
+  if (failure_) return fail_daemon(Role::server, *failure_);
+  return begins_anew_ && !process_.was_signalled() ? std::nullopt : std::optional(ended);
+}
+
+// Deletes the secrets that the cluster no longer trusts this machine with.
+Result<void> OneServer::leave() {
+  if (head_fate_ != HeadFate::stays)
+    DFS_CHECK(home_.give_up_head(head_fate_ == HeadFate::set_aside));
+  const bool is_out = head_fate_ != HeadFate::stays || is_node_removed_;
+  if (!is_out || home_.has_head()) return {};
+  if (home_.state().was_head) DFS_CHECK(home_.delete_head_keys());
+  return is_node_removed_ ? home_.delete_node_keys() : Result<void>();
 }
 
 void OneServer::stop_for(Error why) {
-  const std::lock_guard lock(shared_);
+  const std::lock_guard lock(failing_);
   if (!failure_) failure_ = std::move(why);
   process_.request_stop();
+}
+
+void OneServer::begin_anew(const std::string& why) {
+  if (!std::exchange(begins_anew_, true)) std::cout << why << std::endl;
+  process_.request_stop();
+}
+
+void OneServer::arrive() {
+  if (!std::exchange(has_arrived_, true)) delete_one_time_flags(options_.server.once);
+}
+
+// A full disk must not stop a server that runs.
+bool OneServer::keep(ServerState state) {
+  if (encode(state) == encode(home_.state())) return true;
+  const Result<void> saved = home_.save(std::move(state));
+  if (!saved) log_event(Level::warn, "server", "state not saved", {{"why", saved.error().text}});
+  return saved.ok();
 }
 
 // The cluster may need the head, also to make the invitation that brings the node back.
@@ -132,6 +231,7 @@ void OneServer::lose_node(Error why) {
   const std::string rejoin =
       "start the server with --join and a new invitation of dfsctl cluster invite";
   if (reason == kNodeRemoved) {
+    is_node_removed_ = true;
     why.text =
         "its storage node was removed from the cluster; to use the disks again, delete each folder "
         "storage, and " +
@@ -143,21 +243,47 @@ void OneServer::lose_node(Error why) {
   if (has_lost_node_.exchange(true)) return;
   log_event(Level::error, "server", "the cluster refuses its node; its head goes on",
             {{"why", why.text}});
+  if (reason != kNodeRemoved) return;
+  // Without a node it gets no duty. So it asks by itself whether its head is removed too.
+  process_.post([this, why] {
+    add_chore([this, why, head = head_options(options_, home_.path()),
+               misses = 0](const std::stop_token&) mutable {
+      const Result<bool> listed = is_listed(head, head_id_);
+      misses = listed && !*listed ? misses + 1 : 0;
+      if (misses < kLooksToBeSure) return true;
+      process_.post([this, why] {
+        head_fate_ = HeadFate::deleted;
+        stop_for(why);
+      });
+      return false;
+    });
+  });
 }
 
 Result<void> OneServer::start_head(bool founds) {
   DaemonOptions head = head_options(options_, home_.path());
   head.bootstrap = founds;
+  if (!founds) head.monitor.rebuild.clear();
   head.lock.founding = [](const std::string&) {};  // prepare_new_cluster() replaces this password
   head.monitor.failed = [this](const Error& why) {
     stop_for({why.code, "its head stops: " + why.text});
   };
+  if (follows_network_) {
+    head.monitor.server.aliases = std::bind_front(aliases_of, options_);
+    head.monitor.server.reached_at = [this](const std::string& broker) {
+      process_.post([this, broker] { announce(broker); });
+    };
+  }
+  ServerState state = home_.state();
+  state.was_head = true;
+  keep(std::move(state));
   DFS_VALUE(head.security, head_security(head.security_options, known_));
   DFS_CHECK(process_.start_all_or_none([&]() -> Result<void> {
     DFS_CHECK(start_role(process_, Role::head, head, std::bind_front(&OneServer::stop_for, this)));
     return {};
   }));
   has_head_ = true;
+  if (!is_restoring_) head_id_ = home_.head_identity().value_or(Identity()).member;
   return {};
 }
 
@@ -165,18 +291,20 @@ Result<void> OneServer::start_node() {
   DaemonOptions node = node_options(options_);
   node.join_token = token_;
   node.storage.server.request = [this, broker = own_broker()] {
-    return GetServerDuty{broker, !has_head_};
+    return GetServerDuty{broker, !has_head_, head_id_};
   };
   node.storage.server.heard = [this](const Result<ServerDuty>& duty, const HeadKeys& keys) {
     // A broker says `denied` too, in the moment before it knows this node.
     if (duty.code() == Code::denied && duty.error().cause.contains("reason"))
       lose_node(duty.error());
     if (!duty) return;
+    search_.heard_leader();
     process_.post([this, duty = *duty, keys] {
       if (const Result<void> done = follow(duty, keys); !done) stop_for(done.error());
     });
   };
   DFS_VALUE(const std::vector<std::string> mounted, mounted_of(node.directories));
+  accept_new_disks_of_server(options_.directories);
   accept_new_disks(mounted);
   DFS_VALUE(node.security, node_security(node.security_options, mounted));
   DFS_CHECK(
@@ -218,6 +346,13 @@ void OneServer::tell_client_file(const TicketReply* log_in) {
     std::cout << "dfsctl on this machine needs: export DFS_CONFIG=" << file << std::endl;
 }
 
+Result<void> OneServer::tell(const std::string& text) const {
+  if (!options_.server.welcome_file.empty())
+    return write_private(options_.server.welcome_file, text);
+  std::cout << text << std::endl;
+  return {};
+}
+
 // The state changes last. So a crash before that gives a new password, and not an unknown one.
 Result<void> OneServer::tell_welcome(const std::string& console, const std::string& s3) {
   if (!founded_) return {};
@@ -226,50 +361,121 @@ Result<void> OneServer::tell_welcome(const std::string& console, const std::stri
     DFS_CHECK(write_private(wanted.invitation_file,
                             invitation_text(founded_->invited.invitation) + "\n"));
   }
-  const std::string text = welcome_text(*founded_, console, s3);
-  if (wanted.welcome_file.empty()) {
-    std::cout << text << std::endl;
-  } else {
-    DFS_CHECK(write_private(wanted.welcome_file, text));
-  }
+  DFS_CHECK(tell(welcome_text(*founded_, console, s3, home_.path() + kServerKeysFolder)));
   founded_.reset();
   ServerState state = home_.state();
   state.founding = false;
+  state.rebuilds.clear();
   return home_.save(std::move(state));
 }
 
 void OneServer::learn(const ClusterCard& card) {
   options_.brokers = card.brokers;
-  const std::lock_guard lock(shared_);
   card_ = card;
+  search_.learn(card, home_.state().servers, has_head_);
 }
 
 Result<void> OneServer::follow(const ServerDuty& duty, const HeadKeys& keys) {
+  if (begins_anew_) return {};
   ServerState state = home_.state();
   const bool has_other_key = add_broker_ && state.gateway_key != duty.gateway_key;
+  const bool has_other_card = encode(card_) != encode(duty.card);
   state.card = duty.card;
   state.gateway_key = duty.gateway_key;
   state.is_only_head = has_head_ && duty.head != 0 && duty.card.brokers.size() == 1;
-  if (encode(card_) != encode(duty.card)) {
-    learn(duty.card);
-    for (const std::string& broker : duty.card.brokers) {
-      if (add_broker_) add_broker_(broker);
-    }
-    if (add_broker_) publish_client_settings(options_, home_.path(), card_, nullptr);
+  state.is_alone = state.is_only_head && duty.nodes.empty();
+  state.invites_itself = false;
+  state.servers.resize(duty.nodes.size());
+  std::ranges::transform(duty.nodes, state.servers.begin(), broker_beside);
+  const bool is_kept = keep(std::move(state));
+  learn(duty.card);
+  if (has_other_card && add_broker_) {
+    for (const std::string& broker : duty.card.brokers) add_broker_(broker);
+    publish_client_settings(options_, home_.path(), card_, nullptr);
   }
-  if (encode(state) != encode(home_.state())) {
-    // A full disk must not stop a server that runs.
-    const Result<void> saved = home_.save(std::move(state));
-    if (!saved) log_event(Level::warn, "server", "state not saved", {{"why", saved.error().text}});
-  }
-  if (has_other_key)
-    log_event(Level::warn, "server", "the key of the gateway has changed; restart this server");
   if (!add_broker_) DFS_CHECK(open_doors());
+  if (!is_restoring_) arrive();
+  if (has_other_key && is_kept) begin_anew("the gateway of this server has a new key");
+  if (duty.former_head != 0 && duty.former_head == head_id_) {
+    // A head from before a restore may have the last changes, which the archive lacked.
+    const bool is_replaced =
+        home_.head_identity().value_or(Identity()).incarnation == duty.incarnation;
+    head_fate_ = is_replaced ? HeadFate::deleted : HeadFate::set_aside;
+    begin_anew("this server is no head any more; it deletes the keys of the heads");
+  }
   if (!has_head_) become_head(duty, keys);
+  if (!has_head_) follow_keys(duty);
   if (const std::string shape = shape_text(duty); std::exchange(told_shape_, shape) != shape) {
     std::cout << shape << std::endl;
   }
   return {};
+}
+
+// Of a server without a head.
+void OneServer::follow_keys(const ServerDuty& duty) {
+  if (home_.state().was_head && duty.head == 0 && !duty.be_head) {
+    if (const Result<void> deleted = home_.delete_head_keys(); !deleted)
+      log_event(Level::warn, "server", "keys not deleted", {{"why", deleted.error().text}});
+  }
+  const bool are_same =
+      std::ranges::is_permutation(duty.card.cluster_keys, options_.security_options.cluster_keys);
+  looks_at_other_keys_ = are_same || home_.has_keys() ? 0 : looks_at_other_keys_ + 1;
+  // The servers do not all pause in the same second.
+  constexpr size_t kSpreadSeconds = 5;
+  if (looks_at_other_keys_ > std::hash<std::string>()(own_broker()) % kSpreadSeconds)
+    begin_anew("the public keys of the cluster have changed");
+}
+
+void OneServer::follow_network() {
+  const std::string host = place_for(home_.state()).host;
+  const bool is_other = !host.empty() && host != options_.advertise;
+  looks_at_other_address_ = is_other ? looks_at_other_address_ + 1 : 0;
+  if (looks_at_other_address_ >= kLooksToBeSure)
+    begin_anew("this machine has the address " + host + " now");
+}
+
+// A machine wants to join, and reaches this server only at `broker`.
+void OneServer::announce(const std::string& broker) {
+  ServerState state = home_.state();
+  if (!state.is_alone || broker == own_broker()) return;
+  for (const InterfaceAddress& own : look_at_network().addresses) {
+    if (broker_at(options_, own.host) != broker) continue;
+    state.address = own.host;
+    state.interface = own.interface;
+    if (keep(state)) begin_anew("a new server reaches this one only at " + own.host);
+  }
+}
+
+void OneServer::take_heads(const std::vector<std::string>& brokers) {
+  if (is_restoring_) return;
+  ServerState state = home_.state();
+  std::vector<std::string>& known = state.card.brokers;
+  known = known_brokers(brokers, known, {});
+  known.resize(std::min(known.size(), kListedServersMax));
+  if (keep(std::move(state))) begin_anew("this server has found a head at " + brokers.front());
+}
+
+// A new node can join only when the restore has ended. It must not take the number of a lost node.
+void OneServer::follow_restore() {
+  const bool invites = home_.state().invites_itself && token_.empty();
+  add_chore([this, invites, head = head_options(options_, home_.path())](const std::stop_token&) {
+    const Result<RestorePhase> phase = restore_phase(head);
+    if (!phase || (*phase != RestorePhase::loaded && *phase != RestorePhase::none)) return true;
+    process_.post([this] {
+      is_restoring_ = false;
+      head_id_ = home_.head_identity().value_or(Identity()).member;
+      arrive();
+    });
+    if (!invites) return false;
+    if (*phase == RestorePhase::loaded) return true;
+    const Result<std::string> token = invite_own_node(head);
+    if (!token) return true;
+    process_.post([this, token] {
+      token_ = *token;
+      if (const Result<void> started = start_node(); !started) stop_for(started.error());
+    });
+    return false;
+  });
 }
 
 // If the cluster lists a head at this address, an earlier try may have been interrupted.
@@ -281,6 +487,7 @@ void OneServer::become_head(const ServerDuty& duty, const HeadKeys& keys) {
     started =
         home_.has_keys() ? start_head(false) : Result<void>(Code::not_found, "it has no keys");
   if (started) {
+    learn(card_);
     std::cout << "this server is a head now" << std::endl;
     return;
   }
@@ -293,15 +500,32 @@ void OneServer::become_head(const ServerDuty& duty, const HeadKeys& keys) {
                                            std::to_string(duty.head)}});
 }
 
+Result<ServerPlan> plan_with_network(const DaemonOptions& options) {
+  for (bool is_told = false;; is_told = true) {
+    Result<ServerPlan> plan = plan_server(options);
+    if (plan || plan.error().cause["reason"] != kNoNetwork) return plan;
+    if (!is_told) std::cout << plan.error().text << "; the server waits for one" << std::endl;
+    std::this_thread::sleep_for(std::chrono::milliseconds(500));
+  }
+}
+
 }  // namespace
 
 int run_server(DaemonOptions options) {
-  Result<ServerPlan> plan = plan_server(std::move(options));
-  const Result<void> begun = plan ? begin_plan(*plan) : plan.error();
-  if (!begun) return fail_daemon(Role::server, begun.error());
-  OneServer server(std::move(*plan));
-  const Result<void> started = server.start();
-  return started ? server.run() : fail_daemon(Role::server, started.error());
+  const auto refuse = std::bind_front(fail_daemon, Role::server);
+  if (const Result<void> taken = take_one_time_flags(options); !taken) return refuse(taken.error());
+  Marker pid;
+  while (true) {
+    Result<ServerPlan> plan = plan_with_network(options);
+    Result<void> begun = plan ? begin_plan(*plan) : plan.error();
+    if (begun && !options.pid_file.empty())
+      begun = pid.write(options.pid_file, std::to_string(getpid()));
+    if (!begun) return refuse(begun.error());
+    OneServer server(std::move(*plan));
+    if (const Result<void> started = server.start(); !started) return refuse(started.error());
+    if (const std::optional<int> status = server.run()) return *status;
+    if (server.has_arrived()) forget_one_time_flags(options);
+  }
 }
 
 }  // namespace dfs::cli

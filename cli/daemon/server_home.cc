@@ -12,9 +12,6 @@ namespace dfs::cli {
 
 namespace {
 
-constexpr const char* kServerFolder = "/server";
-constexpr const char* kServerStateFile = "/server/state";
-
 bool is_there(const std::string& path) {
   std::error_code unknown;
   return std::filesystem::exists(path, unknown);
@@ -24,9 +21,20 @@ bool has_head_in(const std::string& directory) {
   return is_there(directory + kServerHeadFolder + "/identity");
 }
 
+bool has_keys_in(const std::string& directory) {
+  return is_there(directory + kServerKeysFolder + "/cluster.key");
+}
+
 Result<storage::Identity> node_in(const std::string& folder) {
   DFS_VALUE(const std::string text, read_file(*make_posix_disk(), folder + "/identity"));
   return storage::parse_identity(text);
+}
+
+Result<void> remove_tree(const std::string& path) {
+  std::error_code error;
+  std::filesystem::remove_all(path, error);
+  if (!error) return {};
+  return {Code::local_io, "cannot delete " + path + ": " + error.message()};
 }
 
 Result<ServerState> read_server_state(const std::string& path) {
@@ -57,11 +65,12 @@ Result<ServerHome> ServerHome::look_at(const std::vector<std::string>& directori
       continue;
     }
     home.directories_.push_back(directory);
-    if (home.home_.empty() || has_head_in(directory)) home.home_ = directory;
-    if (!home.is_new_) continue;
+    const bool has_only_keys = has_keys_in(directory) && !home.has_head() && !home.has_keys();
+    if (home.home_.empty() || has_head_in(directory) || has_only_keys) home.home_ = directory;
     Result<ServerState> state = read_server_state(directory + kServerStateFile);
-    if (state) home.state_ = std::move(*state);
-    home.is_new_ = !state;
+    if (state && (home.is_new_ || state->saves > home.state_.saves))
+      home.state_ = std::move(*state);
+    home.is_new_ = home.is_new_ && !state;
     if (state.code() == Code::invalid) return state.error();
     if (!state && state.code() != Code::not_found) failure = state.error();
   }
@@ -75,7 +84,21 @@ bool ServerHome::has_head() const {
 }
 
 bool ServerHome::has_keys() const {
-  return is_there(home_ + kServerKeysFolder + "/cluster.key");
+  return has_keys_in(home_);
+}
+
+std::optional<Identity> ServerHome::head_identity() const {
+  Result<std::optional<Identity>> head =
+      load_identity(*make_posix_disk(), home_ + kServerHeadFolder);
+  return head ? *head : std::nullopt;
+}
+
+std::string ServerHome::cluster_of_node() const {
+  for (const std::string& directory : directories_) {
+    const Result<storage::Identity> node = node_in(directory + kServerNodeFolder);
+    if (node && !node->cluster.empty()) return node->cluster;
+  }
+  return {};
 }
 
 std::string ServerHome::used_directory() const {
@@ -120,12 +143,17 @@ Result<void> ServerHome::take() {
 }
 
 Result<void> ServerHome::save(ServerState state) {
+  state.saves = state_.saves;
+  if (encode(state) != encode(state_)) ++state.saves;
   state_ = std::move(state);
+  const std::string bytes = encode(state_);
   Result<void> failure;
   bool is_saved = false;
   for (const auto& [directory, taken] : taken_) {
-    Result<void> saved =
-        write_file_atomically(*taken.disk, directory + kServerStateFile, encode(state_));
+    const std::string path = directory + kServerStateFile;
+    const Result<std::string> present = read_file(*taken.disk, path);
+    Result<void> saved;
+    if (!present || *present != bytes) saved = write_file_atomically(*taken.disk, path, bytes);
     is_saved = is_saved || saved.ok();
     if (!saved) failure = std::move(saved);
   }
@@ -147,9 +175,41 @@ Result<void> ServerHome::install(const HeadKeys& keys) {
   }
   Disk& disk = *taken_.front().second.disk;
   DFS_CHECK(disk.sync_directory(fresh));
-  if (is_there(folder)) DFS_CHECK(disk.rename(folder, folder + ".former"));
+  std::string former = folder + ".former";
+  while (is_there(former)) former += "+";
+  if (is_there(folder)) DFS_CHECK(disk.rename(folder, former));
   DFS_CHECK(disk.rename(fresh, folder));
   return disk.sync_directory(home_);
+}
+
+// The rename comes first, so a crash leaves no half of a head.
+Result<void> ServerHome::give_up_head(bool keeps_data) {
+  const std::string folder = home_ + kServerHeadFolder;
+  const std::string aside = folder + (keeps_data ? ".former" : ".removed");
+  Disk& disk = *taken_.front().second.disk;
+  DFS_CHECK(remove_tree(aside));
+  DFS_CHECK(disk.rename(folder, aside));
+  DFS_CHECK(disk.sync_directory(home_));
+  return keeps_data ? Result<void>() : remove_tree(aside);
+}
+
+// It leaves `keys.former`: those keys may be the last ones of another cluster.
+Result<void> ServerHome::delete_head_keys() {
+  DFS_CHECK(remove_tree(home_ + kServerHeadFolder + ".removed"));
+  DFS_CHECK(remove_tree(home_ + kServerKeysFolder + ".new"));
+  DFS_CHECK(remove_tree(home_ + kServerKeysFolder));
+  DFS_CHECK(taken_.front().second.disk->sync_directory(home_));
+  ServerState state = state_;
+  state.was_head = state.is_only_head = false;
+  return save(std::move(state));
+}
+
+Result<void> ServerHome::delete_node_keys() {
+  for (const std::string& directory : directories_)
+    DFS_CHECK(remove_tree(directory + kServerNodeFolder + "/node.key"));
+  ServerState state = state_;
+  state.gateway_key = {};
+  return save(std::move(state));
 }
 
 }  // namespace dfs::cli

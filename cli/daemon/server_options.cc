@@ -1,8 +1,48 @@
 #include "cli/daemon/server_options.h"
 
+#include <algorithm>
+#include <filesystem>
+
 #include "cli/parsing/endpoints.h"
 
 namespace dfs::cli {
+
+std::vector<std::string> other_servers(const DaemonOptions& server) {
+  constexpr int kUsualPort = 7000;
+  std::vector<std::string> brokers;
+  brokers.reserve(server.server.others.size());
+  for (const std::string& other : server.server.others)
+    brokers.push_back(parse_address(other, kUsualPort).text());
+  return brokers;
+}
+
+std::string broker_beside(const std::string& node) {
+  return endpoint_after(node, 1 - kServerPorts);
+}
+
+bool restores(const DaemonOptions& server) {
+  return !server.monitor.restore.empty() || !server.monitor.restore_from.empty();
+}
+
+bool is_cluster_id(const std::string& text) {
+  return text.size() == 32 && text.find_first_not_of("0123456789abcdef") == std::string::npos;
+}
+
+Result<void> check_join_given(const Settings& settings, const DaemonOptions& server) {
+  const auto is_given = [&](const char* name) { return settings.source_of(name) != "default"; };
+  // A file of --print-config names every setting, also the empty ones.
+  const bool names_all = is_given("restore") && server.monitor.restore.empty();
+  if (!is_given("join") || !server.server.join.empty() || names_all) return {};
+  if (server.server.found == "yes") return {};
+  const auto is_member = [](const std::string& directory) {
+    std::error_code unknown;
+    return std::filesystem::exists(directory + kServerStateFile, unknown);
+  };
+  if (std::ranges::any_of(server.directories, is_member)) return {};
+  return {Code::usage, "join is empty (" + settings.source_of("join") +
+                           "); give an invitation of dfsctl cluster invite. For a new cluster, "
+                           "leave join out"};
+}
 
 DaemonOptions head_options(const DaemonOptions& server, const std::string& home) {
   DaemonOptions head = server;
@@ -47,6 +87,15 @@ Result<void> check_server_options(const DaemonOptions& server) {
     return {Code::usage,
             "--listen " + whole.listen + " is not tcp://HOST:PORT with a port from 1 to 65530"};
   }
+  for (const std::string& other : other_servers(server)) {
+    if (parse_endpoint(other).port < 1 ||
+        broker_beside(endpoint_after(other, kServerPorts - 1)) != other)
+      return {Code::usage,
+              "--broker takes HOST or HOST:PORT of a server, with the port of its listen"};
+  }
+  if (!server.monitor.rebuild.empty() && (restores(server) || !server.server.join.empty()))
+    return {Code::usage, "--rebuild goes without --restore, --restore-from and --join"};
+  whole.monitor.restore = whole.monitor.restore_from = whole.monitor.rebuild = "";
   whole.brokers.clear();
   DFS_CHECK(check_options(Role::head, head_options(whole, whole.directories.front())));
   if (announced(whole, endpoint_after(whole.listen, kServerPorts - 1)).empty()) {

@@ -1,8 +1,10 @@
 // Decides what a server is before anything starts: a founder, a new member, or what it was.
 #pragma once
 
+#include <optional>
 #include <string>
 
+#include "cli/daemon/address_choice.h"
 #include "cli/daemon/daemon.h"
 #include "cli/daemon/server_home.h"
 
@@ -14,11 +16,20 @@ struct ServerPlan {
   ServerState state;       // to begin with
   std::string token = {};  // of its invitation
   bool is_newly_invited = false;
+  bool follows_network = false;       // no setting names its address
+  std::optional<HeadKeys> keys = {};  // that the operator has brought
 };
 
-// Refuses taken ports, used directories and a bad invitation. It changes nothing, and it blocks.
+// The reason of the error `unavailable` while the machine has no address.
+inline constexpr const char* kNoNetwork = "no_network";
+
+// Refuses taken ports, used directories and a bad invitation. It changes nothing on this machine,
+// and it blocks.
 Result<ServerPlan> plan_server(DaemonOptions options);
 // Takes the directories, makes the keys of a new cluster, and saves the state.
 Result<void> begin_plan(ServerPlan& plan);
+
+// Where a server with this state should be now.
+OwnPlace place_for(const ServerState& state);
 
 }  // namespace dfs::cli

@@ -1,5 +1,6 @@
 #include "cli/daemon/server_setup.h"
 
+#include <mntent.h>
 #include <pwd.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -9,15 +10,20 @@
 #include <filesystem>
 #include <iostream>
 #include <set>
+#include <sstream>
 #include <thread>
 
 #include "actors/disk/posix_disk.h"
 #include "broker/whole_file.h"
+#include "cli/daemon/mounts.h"
+#include "cli/daemon/one_time.h"
+#include "cli/daemon/server_options.h"
 #include "cli/daemon/server_plan.h"
 #include "cli/local/client_file.h"
 #include "cli/local/introduction.h"
 #include "cli/parsing/exit_codes.h"
 #include "cli/terminal/programs.h"
+#include "messages/encoding/hex.h"
 
 namespace dfs::cli {
 
@@ -26,11 +32,11 @@ namespace {
 // deploy/systemd/zdfs-server.service names these too.
 constexpr const char* kServerUnit = "zdfs-server";
 constexpr const char* kServerUser = "zdfs";
-constexpr const char* kServerSettingsFile = "/etc/zdfs/server.conf";
 constexpr const char* kUnitFolder = "/etc/systemd/system/zdfs-server.service.d";
 constexpr const char* kUnitReadyFile = "/run/zdfs/ready";
 constexpr const char* kUnitClientFile = "/run/zdfs/client.conf";
 constexpr const char* kUnitWelcomeFile = "/var/lib/zdfs/welcome";
+constexpr const char* kUnitOnceFolder = "/var/lib/zdfs/once";
 constexpr Duration kUnitReadyWithin = std::chrono::minutes(2);
 
 struct SetupWish {
@@ -64,9 +70,24 @@ Result<void> check_directory(const std::string& path, const passwd& user) {
   std::error_code unknown;
   if (std::filesystem::exists(path + "/server/state", unknown)) return {};
   for (const auto& entry : std::filesystem::directory_iterator(path, unknown)) {
-    if (entry.path().filename() == "lost+found") continue;
+    if (entry.path().filename() == "lost+found" || entry.path().filename() == "new-disk") continue;
     return {Code::usage,
             path + " has other files; give a directory of its own, such as " + path + "/zdfs"};
+  }
+  return {};
+}
+
+// It would make the directory on the system disk, below the mount point.
+Result<void> check_disk_mounted(const std::string& path) {
+  const std::unique_ptr<FILE, int (*)(FILE*)> table(::setmntent("/etc/fstab", "r"), ::endmntent);
+  while (const mntent* const entry = table ? ::getmntent(table.get()) : nullptr) {
+    std::string point = entry->mnt_dir;
+    if (point.ends_with('/')) point.pop_back();
+    if (point.empty() || !(path + "/").starts_with(point + "/")) continue;
+    std::error_code unknown;
+    if (mount_of(point) == std::filesystem::weakly_canonical(point, unknown)) continue;
+    return {Code::not_found,
+            "/etc/fstab has a disk for " + point + ", but it is not mounted; run: mount " + point};
   }
   return {};
 }
@@ -77,7 +98,7 @@ Result<void> give_directory(const std::string& path, const passwd& user) {
   std::filesystem::create_directories(path, error);
   if (::chown(path.c_str(), user.pw_uid, user.pw_gid) != 0)
     return failed_call("give " + path + " to the user zdfs");
-  for (const char* name : {"/server", "/keys", "/head", "/storage", "/client.conf"}) {
+  for (const char* name : {"/server", "/keys", "/head", "/storage", "/client.conf", "/once"}) {
     struct stat found = {};
     if (::lstat((path + name).c_str(), &found) != 0 || found.st_uid == user.pw_uid ||
         S_ISLNK(found.st_mode))
@@ -92,10 +113,27 @@ Result<void> give_directory(const std::string& path, const passwd& user) {
   return {};
 }
 
-// With several disks the server starts although one is missing.
+// The units that would mount `path` and the folders above it, named as by systemd-escape --path.
+std::string mount_units_of(const std::string& path) {
+  std::string name;
+  std::string units;
+  for (const char letter : path.substr(1) + "/") {
+    if (letter == '/') units += " " + name + ".mount";
+    const bool stays = std::isalnum(static_cast<unsigned char>(letter)) != 0 || letter == '_' ||
+                       letter == ':' || (letter == '.' && !name.empty());
+    name += letter == '/' ? "-" : stays ? std::string(1, letter) : "\\x" + to_hex({&letter, 1});
+  }
+  return units.substr(1);
+}
+
+// The server waits for each disk. With several disks, it starts although one has failed.
 std::string unit_lines(const std::vector<std::string>& directories) {
   std::string text = "# dfsd setup wrote this file.\n[Unit]\nAfter=local-fs.target\n";
   if (directories.size() == 1) text += "RequiresMountsFor=\"" + directories.front() + "\"\n";
+  for (const std::string& directory : directories) {
+    const std::string units = mount_units_of(directory);
+    text += "Wants=" + units + "\nAfter=" + units + "\n";
+  }
   text += "[Service]\n";
   for (const std::string& directory : directories) {
     text += "ReadWritePaths=\"-" + directory + "\"\n";
@@ -105,10 +143,36 @@ std::string unit_lines(const std::vector<std::string>& directories) {
   return text;
 }
 
+// The unit never founds a cluster by itself: its disk may be lost, or not mounted.
 std::string settings_text(const SetupWish& wish) {
-  const bool names_data = wish.settings->source_of("data") != "default";
-  return "# The settings of the unit zdfs-server; see dfsd server --help.\n" +
-         wish.settings->given() + (names_data ? "" : "data = [\"/var/lib/zdfs\"]\n");
+  std::string text = "# The settings of the unit zdfs-server; see dfsd server --help.\n";
+  std::istringstream given(wish.settings->given());
+  for (std::string line; std::getline(given, line);) {
+    if (!is_one_time_setting(line.substr(0, line.find(' ')))) text += line + "\n";
+  }
+  if (wish.settings->source_of("data") == "default") text += "data = [\"/var/lib/zdfs\"]\n";
+  return text + "found = \"no\"\n";
+}
+
+// A second run changes only what it names. An earlier release kept one-time flags in the file.
+Result<void> take_former_settings(SetupWish& wish) {
+  if (::access(kServerSettingsFile, F_OK) != 0) return {};
+  const DaemonOptions given = wish.options;
+  DFS_CHECK(wish.settings->complete_from(kServerSettingsFile));
+  DaemonOptions& options = wish.options;
+  options.server.join = given.server.join;
+  options.server.others = given.server.others;
+  options.monitor.restore = given.monitor.restore;
+  options.monitor.restore_from = given.monitor.restore_from;
+  options.monitor.rebuild = given.monitor.rebuild;
+  // The first run may have failed before its server had founded or joined a cluster.
+  DaemonOptions waiting = options;
+  waiting.server.once = kUnitOnceFolder;
+  DFS_CHECK(take_one_time_flags(waiting));
+  if (given.server.found == "auto") options.server.found = waiting.server.found;
+  if (options.server.join.empty() && !restores(options) && options.monitor.rebuild.empty())
+    options.server.join = waiting.server.join;
+  return {};
 }
 
 Result<void> write_setup_files(SetupWish& wish, const passwd& user) {
@@ -119,6 +183,8 @@ Result<void> write_setup_files(SetupWish& wish, const passwd& user) {
       ::chmod(kServerSettingsFile, 0640) != 0) {
     return failed_call(std::string("let the user zdfs read ") + kServerSettingsFile);
   }
+  DFS_CHECK(leave_one_time_flags(kUnitOnceFolder, wish.options));
+  DFS_CHECK(give_directory(std::filesystem::path(kUnitOnceFolder).parent_path(), user));
   ::umask(022);
   std::error_code ignored;  // the next call fails too; a client.conf that exists stays
   std::filesystem::create_directories(kUnitFolder, ignored);
@@ -127,7 +193,19 @@ Result<void> write_setup_files(SetupWish& wish, const passwd& user) {
                                unit_lines(wish.options.directories));
 }
 
-Result<void> start_unit() {
+// Returns whether the server has left a text.
+bool print_welcome() {
+  Result<std::string> text = read_whole_file(kUnitWelcomeFile);
+  if (!text) return false;
+  const std::string by_hand = "dfsd server --data DIR";
+  if (const size_t at = text->find(by_hand); at != std::string::npos)
+    text->replace(at, by_hand.size(), "dfsd setup");
+  if (std::cout << *text << std::endl) (void)::unlink(kUnitWelcomeFile);
+  return true;
+}
+
+// A server that restores its heads may become ready only after the next command.
+Result<void> start_unit(bool restores_heads) {
   for (const std::vector<std::string>& step : {std::vector<std::string>{"daemon-reload"},
                                                {"enable", kServerUnit},
                                                {"restart", kServerUnit}}) {
@@ -138,16 +216,11 @@ Result<void> start_unit() {
   }
   for (const Instant end = steady_now() + kUnitReadyWithin; steady_now() < end;) {
     if (const Result<std::string> ready = read_whole_file(kUnitReadyFile)) {
-      if (const Result<std::string> welcome = read_whole_file(kUnitWelcomeFile)) {
-        std::string text = *welcome;
-        const std::string by_hand = "dfsd server --data DIR";
-        if (const size_t at = text.find(by_hand); at != std::string::npos)
-          text.replace(at, by_hand.size(), "dfsd setup");
-        if (std::cout << text << std::endl) (void)::unlink(kUnitWelcomeFile);
-      }
+      print_welcome();
       std::cout << *ready << std::flush;
       return {};
     }
+    if (restores_heads && print_welcome()) return {};
     DFS_VALUE(const int status, systemctl({"is-active", kServerUnit}));
     if (status != 0) return unit_failure("the server has ended");
     std::this_thread::sleep_for(std::chrono::milliseconds(100));
@@ -162,25 +235,31 @@ Result<void> set_up_server(SetupWish& wish) {
   if (found == nullptr)
     return {Code::usage, "the user zdfs is missing; install the package zdfs-server"};
   const passwd user = *found;
-  // A second run changes only what it names.
-  if (::access(kServerSettingsFile, F_OK) == 0)
-    DFS_CHECK(wish.settings->complete_from(kServerSettingsFile));
   DaemonOptions& options = wish.options;
+  const bool has_empty_join =
+      wish.settings->source_of("join") != "default" && options.server.join.empty();
+  DFS_CHECK(take_former_settings(wish));
   if (options.directories.empty()) options.directories = {"/var/lib/zdfs"};
   DFS_CHECK(check_options(Role::server, options));
+  if (has_empty_join) DFS_CHECK(check_join_given(*wish.settings, options));
   if (options.server.join.starts_with('@')) {  // the user zdfs may not read that file
     DFS_VALUE(const Invitation invitation, read_invitation(options.server.join));
     options.server.join = invitation_text(invitation);
   }
   DFS_VALUE(const ServerPlan plan, plan_server(options));
   options.directories = plan.options.directories;  // absolute
-  for (const std::string& directory : options.directories)
+  for (const std::string& directory : options.directories) {
     DFS_CHECK(check_directory(directory, user));
+    if (plan.home.is_new() || wish.settings->source_of("data").starts_with("flag"))
+      DFS_CHECK(check_disk_mounted(directory));
+  }
+  if (!plan.state.founding) options.server.found = "no";
   ::umask(022);
-  for (const std::string& directory : options.directories)
-    DFS_CHECK(give_directory(directory, user));
+  for (const std::string& directory : options.directories) {
+    if (check_disk_mounted(directory)) DFS_CHECK(give_directory(directory, user));
+  }
   DFS_CHECK(write_setup_files(wish, user));
-  return start_unit();
+  return start_unit(restores(options));
 }
 
 }  // namespace
@@ -190,14 +269,16 @@ void add_setup_command(CLI::App& app, int& status) {
   auto wish = std::make_shared<SetupWish>();
   wish->settings = std::make_unique<Settings>(*command, "DFSD_CONFIG");
   add_settings(*wish->settings, Role::server, wish->options);
-  const std::set<std::string> shown = {"--help", "--data", "--join", "--listen", "--advertise"};
+  const std::set<std::string> shown = {"--help",   "--data",      "--join",
+                                       "--listen", "--advertise", "--restore"};
   for (CLI::Option* option : command->get_options()) {
     option->group(shown.contains(option->get_name()) ? "Options" : "");
   }
   command->footer(
       "It takes all settings of dfsd server, and writes them to /etc/zdfs/server.conf. It gives "
       "the\n"
-      "data directories to the user zdfs, and starts the unit zdfs-server.\n"
+      "data directories to the user zdfs, and starts the unit zdfs-server. These flags count only\n"
+      "once: --join, --found, --broker, --restore, --restore-from and --rebuild.\n"
       "  sudo dfsd setup\n"
       "  sudo dfsd setup --data /disk1/zdfs /disk2/zdfs --join zdfs1-…");
   command->callback([wish, &status] {

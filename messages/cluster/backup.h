@@ -79,7 +79,7 @@ struct RestoreHeads {
   uint64_t attempt = 0;  // random, the same in each repetition
   uint32_t nodes = 0;    // so many must have reported
   bool dry_run = false;
-  std::string confirm = {};  // the word in the file `restoring` of that head
+  std::string confirm = {};  // the word in the file `restoring` of that head, or of the keys
   using Reply = RestoreState;
   const char* invalid() const { return confirm.size() > 64 ? "confirm is long" : nullptr; }
   DFS_MESSAGE(RestoreHeads, attempt, nodes, dry_run, confirm)

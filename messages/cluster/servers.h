@@ -3,6 +3,8 @@
 //
 //   new client or server → monitor:  DescribeCluster → ClusterCard
 //   storage → monitor:               GetServerDuty → ServerDuty;  TakeHeadKeys → HeadKeys
+//   server → greeter:                FindServers → ServerList
+//   administrator → monitor:         ExportKeys → SavedKeys;  ConfirmKeys → KeysConfirmed
 #pragma once
 
 #include <string>
@@ -15,42 +17,55 @@ namespace dfs {
 
 inline constexpr uint32_t kInvitationsLevel = 8;  // the feature level
 inline constexpr size_t kGrownHeads = 3;          // servers make a cluster grow to so many heads
+inline constexpr size_t kListedServersMax = 32;
 
 // What a client needs to reach the cluster. None of it is secret.
 struct ClusterCard {
   std::vector<std::string> brokers;       // of all heads
   std::vector<std::string> cluster_keys;  // public; more than one while they change
-  DFS_MESSAGE(ClusterCard, brokers, cluster_keys)
+  std::string cluster = {};               // its id
+  std::vector<std::string> aliases = {};  // the broker of the leader, at its other addresses
+  DFS_MESSAGE(ClusterCard, brokers, cluster_keys, cluster, aliases)
 };
 // Asks where the heads are. It needs no ticket. With a token it checks that invitation too, and
 // does not use it. Error: `denied`, with a reason of agents.h.
 struct DescribeCluster {
   std::string token = {};
   bool joins = false;  // the sender wants to join, so the invitation must have a use left
+  // The sender reaches the cluster only at this alias. A server that is alone announces it then.
+  std::string reached_at = {};
   using Reply = ClusterCard;
-  const char* invalid() const { return token.size() > kNameBytesMax ? "token is long" : nullptr; }
-  DFS_MESSAGE(DescribeCluster, token, joins)
+  const char* invalid() const {
+    if (reached_at.size() > kAddressBytesMax) return "reached_at is long";
+    return token.size() > kNameBytesMax ? "token is long" : nullptr;
+  }
+  DFS_MESSAGE(DescribeCluster, token, joins, reached_at)
 };
 
 // What a server needs for its other roles, and whether the cluster wants it as a head.
 struct ServerDuty {
   ClusterCard card;
-  Blob gateway_key = {};  // the s3-ticket of its gateway
-  MemberId head = 0;      // the head that has its broker; 0: none
-  bool be_head = false;   // it may take the keys of the heads now
-  uint32_t heads = 0;     // that vote
-  uint32_t replicas = 0;  // of the default pool
-  DFS_MESSAGE(ServerDuty, card, gateway_key, head, be_head, heads, replicas)
+  Blob gateway_key = {};                // the s3-ticket of its gateway
+  MemberId head = 0;                    // the head that has its broker; 0: none
+  bool be_head = false;                 // it may take the keys of the heads now
+  uint32_t heads = 0;                   // that vote
+  uint32_t replicas = 0;                // of the default pool
+  MemberId former_head = 0;             // the head of this server, which the cluster has removed
+  std::vector<std::string> nodes = {};  // endpoints of other storage nodes, at most 32
+  uint64_t incarnation = 0;
+  DFS_MESSAGE(ServerDuty, card, gateway_key, head, be_head, heads, replicas, former_head, nodes,
+              incarnation)
 };
 // A server asks this every second. Error: `denied`, it joined without an invitation.
 struct GetServerDuty {
-  std::string broker;    // that its head has, or would have
-  bool willing = false;  // it has no head, and could start one
+  std::string broker;     // that its head has, or would have
+  bool willing = false;   // it has no head, and could start one
+  MemberId has_head = 0;  // the id in its folder head
   using Reply = ServerDuty;
   const char* invalid() const {
     return broker.empty() || broker.size() > kAddressBytesMax ? "broker is empty or long" : nullptr;
   }
-  DFS_MESSAGE(GetServerDuty, broker, willing)
+  DFS_MESSAGE(GetServerDuty, broker, willing, has_head)
 };
 
 // The content of the key directory of a head. Each key has 64 hex digits.
@@ -66,6 +81,46 @@ struct HeadKeys {
 struct TakeHeadKeys {
   using Reply = HeadKeys;
   DFS_MESSAGE(TakeHeadKeys)
+};
+
+// What an operator keeps outside of the cluster, for a restore.
+struct SavedKeys {
+  std::string cluster;
+  std::vector<std::string> brokers;  // of the heads
+  std::vector<std::string> nodes;    // endpoints of storage nodes, at most 32
+  HeadKeys keys;
+  DFS_MESSAGE(SavedKeys, cluster, brokers, nodes, keys)
+};
+// Takes a copy of the keys; the audit records it. Error: `invalid`, the cluster has no keys.
+struct ExportKeys {
+  using Reply = SavedKeys;
+  DFS_MESSAGE(ExportKeys)
+};
+
+// The heads no longer remind the operator of these keys.
+struct KeysConfirmed {
+  DFS_MESSAGE(KeysConfirmed)
+};
+// Says that a copy of the keys exists. Error: `invalid`, the heads have other keys.
+struct ConfirmKeys {
+  std::string digest;  // digest_of() the copy
+  using Reply = KeysConfirmed;
+  const char* invalid() const { return digest.size() > kNameBytesMax ? "digest is long" : nullptr; }
+  DFS_MESSAGE(ConfirmKeys, digest)
+};
+
+// Where a server believes the others to be, as the addresses of their brokers. Nothing proves it.
+struct ServerList {
+  std::vector<std::string> heads;
+  std::vector<std::string> servers;
+  DFS_MESSAGE(ServerList, heads, servers)
+};
+// A server asks another one for the heads, and names its own.
+struct FindServers {
+  std::string head = {};  // the broker of the sender; empty: it has no head
+  using Reply = ServerList;
+  const char* invalid() const { return head.size() > kAddressBytesMax ? "head is long" : nullptr; }
+  DFS_MESSAGE(FindServers, head)
 };
 
 }  // namespace dfs

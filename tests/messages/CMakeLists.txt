@@ -16,6 +16,7 @@ dfs_test_suite(messages
   crypto/grant_test.cc
   crypto/hashes_test.cc
   crypto/invitation_test.cc
+  crypto/saved_keys_test.cc
   crypto/short_ticket_test.cc
   crypto/ticket_test.cc
   doors/buckets_test.cc

@@ -54,7 +54,7 @@ class ServerCluster(Cluster):
         address = "127." + ".".join(str(random.SystemRandom().randrange(1, 255)) for _ in range(3))
         run = Run([os.path.join(self.context.bin, "dfsd"), "server", *flags, "--host", name,
                    "--data", self._file(f"data/{name}"), "--listen", f"tcp://{address}:{PORT}",
-                   "--console-listen", "127.0.0.1:0", "--log-level", "info",
+                   "--console-listen", "127.0.0.1:0", "--log-level", "info", "--found", "yes",
                    "--log-file", self._file(f"log/{name}.log"),
                    "--client-config", self._file(f"conf/{name}-client.conf"),
                    "--pid-file", self._file(f"run/{name}.pid"),

@@ -20,6 +20,12 @@
 
 namespace dfs {
 
+// For a head that is a part of a server. The monitor calls them on its thread.
+struct ServerHooks {
+  std::function<std::vector<std::string>()> aliases = {};   // see ClusterCard
+  std::function<void(const std::string&)> reached_at = {};  // see DescribeCluster
+};
+
 struct MonitorSettings {
   std::string directory;  // of the identity and the log; the table has its own
   // A fresh directory needs one of these two; with any other, the head goes on as who it is.
@@ -89,6 +95,7 @@ struct MonitorSettings {
   std::string fence_key = {};
   HeadKeys head_keys = {};  // for servers that become heads; empty in an insecure cluster
   Examiner examiner = {};
+  ServerHooks server = {};
   RandomBytes random_bytes = secure_random;  // of which keys are made
   // Told of the nodes as this head knows them, now and whenever that changes, on its thread.
   std::function<void(const ClusterMap&)> map_changed = {};

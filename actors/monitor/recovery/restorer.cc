@@ -8,6 +8,7 @@
 #include "actors/monitor/recovery/archiving.h"
 #include "actors/monitor/recovery/new_incarnation.h"
 #include "messages/crypto/hashes.h"
+#include "messages/crypto/saved_keys.h"
 #include "messages/reasons.h"
 #include "messages/users.h"
 
@@ -141,7 +142,9 @@ Task<Result<std::optional<Identity>>> Restorer::attempt(RestoreHeads request) {
   if (cluster.map().cluster != tools_.cluster) {
     co_return Error{Code::not_found, "no state of cluster " + tools_.cluster + " has survived"};
   }
-  DFS_CO_CHECK(compare_nodes(cluster, same_secret(request.confirm, word)));
+  const bool has_keys =
+      settings_.secure && same_secret(request.confirm, restore_word_of(settings_.archive.secret));
+  DFS_CO_CHECK(compare_nodes(cluster, has_keys || same_secret(request.confirm, word)));
   DFS_CO_VALUE(state_.incarnation, next_incarnation(cluster));
 
   NewIncarnation next{state_.incarnation,
@@ -174,7 +177,7 @@ bool Restorer::is_known(const ClusterView& cluster, const NodeReport& report) co
 }
 
 // An absent node may have a newer archive. To go on without it is a decision of the operator, and
-// no user can log in yet. So the request must show a word from the disk of this head.
+// no user can log in yet. So the request must show a word from the disk of this head, or the keys.
 Result<void> Restorer::compare_nodes(const ClusterView& cluster, bool confirmed) {
   std::set<NodeId> present;
   std::vector<NodeId> strangers;
@@ -200,8 +203,8 @@ Result<void> Restorer::compare_nodes(const ClusterView& cluster, bool confirmed)
   if (confirmed || !has_users) return {};
   return Error{Code::denied,
                why + ". Start all nodes and run this again. To go on without them, add --confirm " +
-                   "WORD; the file " + restoring_path(settings_.directory) +
-                   " on the head has the word",
+                   "@KEYS, with your copy of the keys; or --confirm WORD, with the word in " +
+                   restoring_path(settings_.directory) + " on the head",
                {{"reason", reason::kConfirm}}};
 }
 

@@ -31,8 +31,16 @@ struct MissingRow {
   DFS_FIELDS(files)
 };
 
+// The keys of the heads that an operator has saved.
+struct KeyCopyRow {
+  static constexpr bool kVersioned = false;
+  std::string digest;
+  DFS_FIELDS(digest)
+};
+
 namespace keys {
 inline constexpr const char* kMissing = "missing";
-}
+inline constexpr const char* kKeyCopy = "copy-of-keys";
+}  // namespace keys
 
 }  // namespace dfs

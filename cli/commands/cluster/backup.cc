@@ -1,10 +1,15 @@
 // head backup, restore-heads
 
+#include <unistd.h>
+
 #include "actors/client/recovery/backup.h"
 #include "actors/client/recovery/restore_heads.h"
 #include "actors/disk/posix_disk.h"
 #include "cli/commands.h"
+#include "cli/local/key_copy.h"
+#include "cli/terminal/passwords.h"
 #include "cli/views/check_view.h"
+#include "messages/crypto/saved_keys.h"
 
 namespace dfs::cli {
 
@@ -15,24 +20,29 @@ struct BackupCommand {
   bool check = false;
 };
 
+struct RestoreCommand {
+  RestoreOptions options;
+  std::string user = kAdminName;
+  std::string password_file;
+};
+
 constexpr const char* kBackupNotes =
     "The storage nodes keep an archive of the heads by themselves. A backup is a further copy, "
     "for\n"
     "another place. It has names, users and small files, but no blocks. The heads encrypt it, so\n"
-    "keep their keys too. To use it: dfsd head --restore-from FILE, then dfsctl restore-heads.\n"
+    "keep their keys too. To use it: dfsd server --restore-from FILE, then dfsctl restore-heads.\n"
     "--check restores each copy of the archive into a temporary directory of the leading head, "
     "and\n"
     "compares its hash. It ends with status 6 if a copy fails.";
 
 constexpr const char* kRestoreNotes =
     "When the cluster has lost all heads, or their majority:\n"
-    "  1. Stop the heads that still run. Leave the storage nodes running.\n"
-    "  2. dfsd head --restore CLUSTER_ID, with the keys and the address of a lost head. Use the\n"
-    "     directory of a head if one has survived, or else an empty one.\n"
-    "  3. dfsctl restore-heads --nodes N, for all N storage nodes\n"
-    "  4. Add further heads, with empty directories and --join.\n"
-    "The file identity in the directory of any storage node has the id, as cluster=. Blocks that "
-    "the\n"
+    "  1. On one machine: dfsd server --data DIR --restore KEYS, or dfsd setup --restore KEYS.\n"
+    "     KEYS is the file of dfsctl cluster save-keys. Leave the other servers running.\n"
+    "  2. There: dfsctl restore-heads --nodes N, for the N storage nodes that run\n"
+    "With separate daemons, stop all heads, and begin with dfsd head --restore CLUSTER_ID. The "
+    "file\n"
+    "identity in the directory of any storage node has the id, as cluster=. Blocks that the\n"
     "restored state does not know become files in /lost+found. You can repeat this command. On a\n"
     "cluster that works, it only checks the files again.\n"
     "Exit status 8: files or former versions lack blocks, or a newer state may exist.";
@@ -121,26 +131,42 @@ void print_restored(Context& context, const RestoreSummary& summary, bool dry_ru
   }
   if (state.phase == RestorePhase::loaded) {
     context.print(
-        "the cluster works again, with one head; add others with dfsd head --join, or let servers "
-        "join");
+        "the cluster works again, with one head; servers add further heads by themselves, and "
+        "separate heads need dfsd head --join");
   }
 }
 
-int restore(Context& context, const RestoreOptions& given) {
+// Nobody can log in before the head has its users again. So this comes in the middle of a restore.
+Result<void> log_in_again(Context& context, const RestoreCommand& command) {
+  DFS_VALUE(const std::string password,
+            PasswordSource(command.password_file).next("password of " + command.user));
+  const LogIn request{command.user, {password}};
+  if (const char* why = request.invalid()) return Error{Code::usage, why};
+  DFS_VALUE(const TicketReply session, context.session().run<TicketReply>(
+                                           [&](Client& client) { return client.log_in(request); }));
+  return context.keep_ticket(session);
+}
+
+int restore(Context& context, const RestoreCommand& command) {
+  const RestoreOptions& given = command.options;
   if (given.nodes == 0 && !given.dry_run) {
     return context.fail("", {Code::usage,
                              "say with --nodes N how many storage nodes the cluster has; --dry-run "
                              "shows how many have reported"});
   }
   RestoreOptions options = given;
+  if (given.confirm.starts_with('@')) {
+    const Result<SavedKeys> copy = read_key_copy(given.confirm.substr(1));
+    if (!copy) return context.fail("--confirm", copy.error());
+    options.confirm = restore_word_of(copy->keys);
+  }
   context.waits_for_brokers = true;  // the head may still be starting
   bool is_loaded = false;
   options.progress = [&](const std::string& phase) {
     if (!context.json()) context.say("dfsctl restore-heads: " + phase);
   };
   options.loaded = [&](const RestoreState& state) {
-    is_loaded = state.phase == RestorePhase::loaded;
-    print_state(context, state);
+    if (!std::exchange(is_loaded, state.phase == RestorePhase::loaded)) print_state(context, state);
   };
   options.found = [&](const std::string& path, const std::string& written_to) {
     const std::string origin =
@@ -159,8 +185,13 @@ int restore(Context& context, const RestoreOptions& given) {
                       ? line.str()
                       : "missing  " + context.shown(finding.path) + keeper_text(finding));
   };
-  auto summary = context.session().run<RestoreSummary>(
-      [&](Client& client) { return restore_heads(client, options); });
+  const auto flow = [&](Client& client) { return restore_heads(client, options); };
+  auto summary = context.session().run<RestoreSummary>(flow);
+  const bool has_password = !command.password_file.empty() || ::isatty(STDIN_FILENO) != 0;
+  if (summary.code() == Code::denied && is_loaded && has_password) {
+    const Result<void> logged_in = log_in_again(context, command);
+    summary = logged_in ? context.session().run<RestoreSummary>(flow) : logged_in.error();
+  }
   if (!summary && is_loaded) {
     summary.error().text +=
         "; the head has its users again: log in as an administrator if "
@@ -186,10 +217,15 @@ const Registration kBackupCommand("head", declare_backup_command);
 void declare_restore_command(Command dfsctl) {
   Command command = dfsctl.add("restore-heads", "bring lost heads back from the archive",
                                {"dfsctl restore-heads --nodes 4 --dry-run"});
-  RestoreOptions& given = command.runs(restore);
+  RestoreCommand& all = command.runs(restore);
+  RestoreOptions& given = all.options;
   command.option("--nodes", given.nodes, "wait until so many storage nodes have reported");
   command.flag("--dry-run", given.dry_run, "only show the moment that the restore would reach");
-  command.option("--confirm", given.confirm, "go on without absent nodes; an error names the word");
+  command.option("--confirm", given.confirm,
+                 "go on without absent nodes: @KEYS, or the word that an error names");
+  command.option("--user", all.user, "who logs in, if that is needed; default admin");
+  command.option("--password-file", all.password_file,
+                 "file with the password, - for stdin; else it is asked for");
   command.notes(kRestoreNotes);
 }
 const Registration kRestoreHeadsCommand(Section::cluster, {"restore-heads"},

@@ -160,6 +160,11 @@ void print_summary(Context& context, const StatusView& view) {
     context.print("warning  " +
                   painted_for(STDOUT_FILENO, Colour::warning, ending_text(ending, wall_ms())));
   }
+  if (status.unsaved_keys) {
+    context.print("warning  " +
+                  painted_for(STDOUT_FILENO, Colour::warning,
+                              "nobody has saved the keys; run: dfsctl cluster save-keys FILE"));
+  }
   context.print("monitor  " + status.monitor + ", up " +
                 human_duration(std::chrono::milliseconds(status.uptime_ms)) + ", log index " +
                 std::to_string(status.applied) + ", map epoch " + std::to_string(status.epoch));

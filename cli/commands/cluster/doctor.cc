@@ -48,9 +48,10 @@ int doctor(Context& context) {
 void declare_doctor_command(Command dfsctl) {
   dfsctl.add("doctor", "check the set-up, and say how to mend it", {"dfsctl doctor"})
       .notes(
-          "It checks ports, clocks, versions, copies, tokens and certificates, the archive and "
+          "It checks ports, clocks, versions, copies, tokens and certificates, the archive, "
           "the\n"
-          "disks. It ends with 1 if it finds a problem, and with 0 if it finds only warnings.")
+          "keys and the disks. It ends with 1 if it finds a problem, and with 0 if it finds only "
+          "warnings.")
       .runs(doctor);
 }
 const Registration kDoctorCommand(Section::cluster, {"doctor"}, declare_doctor_command);

@@ -1,10 +1,42 @@
-// cluster rotate-keys
+// cluster save-keys, check-keys, rotate-keys
 
+#include "actors/client/ask.h"
 #include "cli/commands.h"
+#include "cli/local/key_copy.h"
+#include "messages/crypto/saved_keys.h"
 
 namespace dfs::cli {
 
 namespace {
+
+struct KeyCopyPlace {
+  std::string path;
+};
+
+int check_keys(Context& context, const KeyCopyPlace& place) {
+  if (const Result<void> safe = check_place_of_key_copy(place.path); !safe)
+    return context.fail("", safe.error());
+  const Result<SavedKeys> copy = read_key_copy(place.path);
+  if (!copy) return context.fail("", copy.error());
+  const auto confirmed = context.session().run<KeysConfirmed>(
+      [&](Client& client) { return ask_monitor(client, ConfirmKeys{digest_of(copy->keys)}); });
+  if (!confirmed) return context.fail(place.path, confirmed.error());
+  context.print(
+      context.json()
+          ? JsonLine().add("command", context.command).add("file", place.path).str()
+          : context.shown(place.path) +
+                " has the keys of this cluster; keep it secret, and outside of the cluster");
+  return context.status();
+}
+
+int save_keys(Context& context, const KeyCopyPlace& place) {
+  if (const Result<void> safe = check_place_of_key_copy(place.path); !safe)
+    return context.fail("", safe.error());
+  const auto saved = context.session().run<SavedKeys>(
+      [](Client& client) { return ask_monitor(client, ExportKeys{}); });
+  const Result<void> written = saved ? write_key_copy(place.path, *saved) : saved.error();
+  return written ? check_keys(context, place) : context.fail("", written.error());
+}
 
 struct RotateOptions {
   bool at_once = false;
@@ -34,6 +66,18 @@ int rotate_keys(Context& context, const RotateOptions& options) {
 }
 
 void declare_key_commands(Command cluster) {
+  Command save = cluster.add("save-keys", "write the secret keys to a file, and check that copy",
+                             {"dfsctl cluster save-keys /backup/zdfs.keys"});
+  save.option("FILE", save.runs(save_keys).path, "the local file to write").required();
+  save.notes("A restore of the heads needs this file. Whoever has it can read all files.");
+
+  Command check = cluster.add("check-keys", "check a copy of the secret keys",
+                              {"dfsctl cluster check-keys /backup/zdfs.keys"});
+  check
+      .option("COPY", check.runs(check_keys).path,
+              "a file of save-keys, or a copy of the folder keys")
+      .required();
+
   Command rotate = cluster.add(
       "rotate-keys", "sign tickets, and grants of blocks, with new keys; nobody is interrupted",
       {"dfsctl cluster rotate-keys"});

@@ -16,9 +16,9 @@ struct AuditOptions {
 
 // Of the monitor's log, what concerns who may do what.
 bool is_of_audit(const Event& event) {
-  static const std::set<std::string> topics = {"node-joined",     "node-removed",   "loss-accepted",
-                                               "join-token-made", "join-rule-set",  "denied",
-                                               "grant-key-added", "head-keys-given"};
+  static const std::set<std::string> topics = {
+      "node-joined", "node-removed",    "loss-accepted",   "join-token-made", "join-rule-set",
+      "denied",      "grant-key-added", "head-keys-given", "keys-exported",   "keys-saved"};
   return event.actor != kLogActor || topics.contains(event.topic);
 }
 

@@ -48,9 +48,9 @@ const std::set<Type> kServed = {
     Type::ReadSmallFiles, Type::ListLeases,     Type::TakeLease,      Type::ReturnLeases,
     Type::CommitChanges,  Type::ReadKeyEvents,  Type::ListShared,     Type::ReadActivity,
     Type::JoinChanges};
-const std::set<Type> kServedForServers = {Type::DescribeCluster, Type::GetServerDuty,
-                                          Type::TakeHeadKeys, Type::ExamineMachine,
-                                          Type::ExamineCluster};
+const std::set<Type> kServedForServers = {
+    Type::DescribeCluster, Type::GetServerDuty, Type::TakeHeadKeys, Type::ExamineMachine,
+    Type::ExamineCluster,  Type::ExportKeys,    Type::ConfirmKeys};
 const std::set<Type> kServedForPacks = {
     Type::CommitPack,   Type::GetPacking, Type::StartPacking,
     Type::OpenPack,     Type::ImportPack, Type::ReleasePack,

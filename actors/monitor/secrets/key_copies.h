@@ -1,0 +1,15 @@
+// Whether the operator has a copy of the keys of the heads.
+#pragma once
+
+#include "actors/monitor/tree/versioned_rows.h"
+#include "messages/cluster/servers.h"
+
+namespace dfs {
+
+Result<Done> note_keys_exported(VersionedRows& rows, const ExportKeys& request);
+Result<KeysConfirmed> confirm_keys(VersionedRows& rows, const ConfirmKeys& request);
+
+// False in a cluster without keys.
+Result<bool> are_unsaved(Rows& rows, const HeadKeys& keys);
+
+}  // namespace dfs
