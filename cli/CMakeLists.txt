@@ -122,6 +122,7 @@ dfs_library(dfs_commands
   commands/cluster/heads.cc
   commands/cluster/invite.cc
   commands/cluster/keys.cc
+  commands/cluster/maintenance.cc
   commands/cluster/moves.cc
   commands/cluster/node_remove.cc
   commands/cluster/nodes.cc

@@ -95,11 +95,11 @@ struct Join {
 
 // Background work of a storage node's own.
 struct NodeJob {
-  std::string kind;      // "scrub", "reclaim"
+  std::string kind;      // "scrub", "reclaim", "disk"
   std::string state;     // "running", "paused", "waiting"
   uint64_t done = 0;     // bytes of this pass
   uint64_t total = 0;    // 0: unknown
-  uint64_t found = 0;    // scrub: damaged blocks; reclaim: blocks removed; since the start
+  uint64_t found = 0;    // blocks since the start: damaged (scrub), removed or moved (disk)
   int64_t until_ms = 0;  // when the next pass begins, by the wall clock; 0: it runs
   DFS_FIELDS(kind, state, done, total, found, until_ms)
 };
@@ -211,8 +211,10 @@ struct PoolView {
   bool encrypted = false;       // new files are (seal.h)
   ErasureCode code = {};        // with it, `replicas` is its parity + 1, and `groups` counts bands
   std::string disk_class = {};  // its blocks are only on such disks; empty: on all
+  bool retired = false;         // it is empty, and needs no nodes until it gets content again
   Redundancy redundancy() const { return {replicas, code}; }
-  DFS_FIELDS(name, replicas, min_copies, groups, id, encrypted, code, disk_class)
+  static constexpr size_t kFieldsWrittenAlways = 8;
+  DFS_FIELDS(name, replicas, min_copies, groups, id, encrypted, code, disk_class, retired)
 };
 
 // A head of the cluster. Its broker is as good as any other.
@@ -304,6 +306,24 @@ struct LeaseCounts {
   DFS_FIELDS(leases, recalls, breaks, batches)
 };
 
+// How many machines may fail now, whichever they are, and what limits that number. A machine in
+// maintenance counts as failed already.
+struct FaultTolerance {
+  uint32_t machines = 0;
+  bool by_heads = false;
+  std::vector<std::string> by_pools = {};  // at most three
+  std::string text = {};  // the same in one line; empty: the answering head does not know
+  DFS_FIELDS(machines, by_heads, by_pools, text)
+};
+
+// The machine that is in maintenance.
+struct MaintenanceStatus {
+  std::vector<NodeId> nodes = {};  // empty: there is none
+  int64_t until_ms = 0;
+  std::string by = {};
+  DFS_FIELDS(nodes, until_ms, by)
+};
+
 struct ClusterStatus {
   std::string cluster;
   std::string health;  // "ok" | "degraded" | "unavailable"
@@ -331,10 +351,12 @@ struct ClusterStatus {
   uint64_t incarnation = 0;  // grows with each restore or rebuild of the heads
   LeaseCounts mounts = {};
   bool unsaved_keys = false;  // nobody has confirmed a copy of the present keys
+  FaultTolerance may_fail = {};
+  MaintenanceStatus maintenance = {};
   DFS_MESSAGE(ClusterStatus, cluster, health, reason, epoch, monitor, applied, uptime_ms, files,
               directories, pools, groups_healthy, groups_degraded, groups_down, nodes, heads,
               freshness, content, authentication, denied, secure, refused, endings, archive,
-              incarnation, mounts, unsaved_keys)
+              incarnation, mounts, unsaved_keys, may_fail, maintenance)
 };
 
 // `stale`: answered by any head, from what it knows.

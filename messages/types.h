@@ -70,6 +70,14 @@ enum class Type : uint16_t {
   ExamineCluster = 159,
   Examination = 160,
 
+  // membership: maintenance
+  MaintainNode = 176,
+  MaintenanceReply = 177,
+  ControlDisk = 178,
+  NodeDisks = 179,
+  RetirePool = 180,
+  PoolRetired = 181,
+
   // membership: the copy of the keys; servers that look for each other
   ExportKeys = 190,
   SavedKeys = 191,
@@ -468,6 +476,8 @@ enum class Type : uint16_t {
   NoteMove = 972,
   IndexSharing = 976,
   NoteKeysGiven = 977,
+  SetServerHead = 985,
+  SetMaintenance = 986,
 
   // 1000: commands of the lock actor; never on a socket. Users:
   FoundUsers = 1000,

@@ -11,6 +11,7 @@ dfs_library(dfs_client
   local_attributes.cc
   local_files.cc
   locks.cc
+  maintenance.cc
   owner_names.cc
   paths.cc
   people_records.cc

@@ -20,6 +20,7 @@
 #include "broker/task.h"
 #include "messages/agents.h"
 #include "messages/cluster.h"
+#include "messages/cluster/maintenance.h"
 #include "messages/counts.h"
 #include "messages/events.h"
 #include "messages/grant_keys.h"
@@ -329,6 +330,7 @@ class Client : public Actor {
   Task<Result<QuotaList>> quotas(ListQuotas request);
   // Of one storage node, asked directly.
   Task<Result<ScrubStatus>> control_scrub(NodeView node, ScrubAction action);
+  Task<Result<NodeDisks>> control_disk(NodeView node, ControlDisk request);
 
   // Calls `heard` on the client's thread for each event that is published from now on.
   void listen(std::function<void(const Event&)> heard);

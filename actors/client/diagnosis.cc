@@ -121,7 +121,7 @@ bool share_machine(const NodeView& a, const NodeView& b) {
 Diagnoses diagnose_copies(const Symptoms& symptoms) {
   Diagnoses found;
   for (const PoolView& pool : symptoms.map.pools) {
-    if (pool.replicas > 1) continue;
+    if (pool.replicas > 1 || pool.retired) continue;
     found.push_back(
         warning("the pool " + pool.name + " keeps one copy, so a failed disk loses data",
                 symptoms.map.nodes.size() < 2 ? "add a second machine: dfsctl cluster invite"

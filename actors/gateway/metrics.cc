@@ -255,6 +255,17 @@ void add_cluster(MetricText& text, const ClusterStatus& status) {
   for (const char* const health : {"ok", "degraded", "unavailable"}) {
     text.add({{"health", health}}, status.health == health ? 1 : 0);
   }
+  if (!status.may_fail.text.empty()) {
+    gauge("zdfs_machines_may_fail", "Machines that may fail now, by heads, copies and codes",
+          status.may_fail.machines);
+    text.begin("zdfs_machines_may_fail_limit", Kind::gauge, "1 for what limits that number");
+    if (status.may_fail.by_heads) text.add({{"by", "heads"}}, 1);
+    for (const std::string& pool : status.may_fail.by_pools) {
+      text.add({{"by", "pool"}, {"pool", pool}}, 1);
+    }
+  }
+  gauge("zdfs_maintenance_nodes", "Storage nodes whose machine is in maintenance",
+        static_cast<double>(status.maintenance.nodes.size()));
   gauge("zdfs_files", "Files in the namespace", static_cast<double>(status.files));
   gauge("zdfs_directories", "Directories in the namespace",
         static_cast<double>(status.directories));

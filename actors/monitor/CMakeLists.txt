@@ -11,6 +11,7 @@ dfs_library(dfs_monitor
   joined_requests.cc
   key_requests.cc
   lease_requests.cc
+  maintenance_requests.cc
   member_relay.cc
   monitor.cc
   monitor_machine.cc
@@ -44,6 +45,7 @@ dfs_library(dfs_monitor
   cluster/class_view.cc
   cluster/create_cluster.cc
   cluster/head_finder.cc
+  cluster/head_plan.cc
   cluster/heard_counts.cc
   cluster/holders.cc
   cluster/join_tokens.cc
@@ -61,11 +63,13 @@ dfs_library(dfs_monitor
   cluster/set_filled.cc
   cluster/set_groups.cc
   cluster/set_lacking.cc
+  cluster/set_machines.cc
   cluster/set_node_state.cc
   cluster/set_pool.cc
   cluster/set_standing.cc
   cluster/set_task.cc
   cluster/shortage.cc
+  cluster/tolerance.cc
   content/applier.cc
   content/commit_file.cc
   content/copy_file.cc
@@ -110,7 +114,7 @@ dfs_library(dfs_monitor
   leader/denial_log.cc
   leader/examining.cc
   leader/freeing.cc
-  leader/head_choice.cc
+  leader/head_keeper.cc
   leader/judge_blocks.cc
   leader/membership.cc
   leader/mount_leases.cc
@@ -142,6 +146,7 @@ dfs_library(dfs_monitor
   moves/move_orders.cc
   moves/move_queue.cc
   moves/move_walk.cc
+  moves/retire_pool.cc
   packing/queue_small_objects.cc
   recovery/adopt_layouts.cc
   recovery/archiving.cc

@@ -69,6 +69,10 @@ Result<void> Administration::check_others_undamaged(NodeId node) const {
 }
 
 void Administration::on(const Envelope& envelope, const ChangeNode& request) {
+  if (request.action == NodeAction::remove && !request.dry_run) {
+    const Result<void> headless = reign_->head_keeper.check_head_has_left(request.node);
+    if (!headless) return head_.service.refuse(envelope, headless.error());
+  }
   if (request.dry_run) {
     Rows rows(head_.table);
     return head_.service.answer_with(envelope, try_removal(rows, request.node));

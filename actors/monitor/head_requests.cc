@@ -61,10 +61,22 @@ void HeadRequests::on(const Envelope& envelope, const GreetHead& request) {
   head_.service.answer_with(envelope, finder_.greeted(request));
 }
 
+// The mark keeps the leader from making the same server a head again at once. Heads with full disks
+// refuse the mark, and must remove the head all the same.
 void HeadRequests::on(const Envelope& envelope, const RemoveHead& request) {
+  const NodeId node = head_.cluster.server_of(request.head);
+  if (node == 0 || head_.cluster.server(node).dismissed) return remove_head(envelope, request.head);
+  head_.service.propose_for(
+      envelope, SetServerHead::kType, encode(SetServerHead{node, request.head, true}),
+      [this, head = request.head](const Envelope& origin, const Result<Outcome>&) {
+        remove_head(origin, head);
+      });
+}
+
+void HeadRequests::remove_head(const Envelope& envelope, MemberId head) {
   Envelope origin = origin_of(envelope);
   head_.replica.remove_member(
-      request.head, [this, origin = std::move(origin)](const Result<void>& removed) {
+      head, [this, origin = std::move(origin)](const Result<void>& removed) {
         if (!removed) return head_.service.refuse(origin, removed.error());
         head_.service.answer_with(origin, Result<RemoveHeadReply>(RemoveHeadReply()));
       });

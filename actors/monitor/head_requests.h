@@ -32,6 +32,7 @@ class HeadRequests {
 
  private:
   Result<void> check_not_removed(const std::string& uuid);
+  void remove_head(const Envelope& envelope, MemberId head);
 
   const Leadership& head_;
   const Authority& authority_;

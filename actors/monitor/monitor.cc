@@ -136,6 +136,7 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
       keys(leadership, authority, identity, grants, pool_keys),
       servers(leadership, reign),
       administration(leadership, reign),
+      maintenance(leadership, authority),
       archive(leadership, reign, guard, head_start),
       heads(leadership, authority, identity, finder),
       status(leadership, reign,
@@ -289,6 +290,7 @@ void Monitor::State::stop(std::function<void()> stopped) {
   reign->stop();
   scope.clear();  // first: a flow may wait inside the restorer
   servers.stop();
+  maintenance.stop();
   relay.stop();
   head_start.stop();
   finder.stop();

@@ -19,7 +19,8 @@ namespace {
 
 bool is_of_cluster(std::string_view key) {
   return key == keys::cluster() || key == keys::heads() || key == keys::rebuild() ||
-         key[0] == keys::kNode || key[0] == keys::kPool;
+         key[0] == keys::kNode || key[0] == keys::kPool || key == keys::kMaintenance ||
+         key.starts_with(keys::kServers);
 }
 
 template <auto Operation>

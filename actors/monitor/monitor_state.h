@@ -14,6 +14,7 @@
 #include "actors/monitor/joined_requests.h"
 #include "actors/monitor/key_requests.h"
 #include "actors/monitor/lease_requests.h"
+#include "actors/monitor/maintenance_requests.h"
 #include "actors/monitor/member_relay.h"
 #include "actors/monitor/monitor.h"
 #include "actors/monitor/server_requests.h"
@@ -49,7 +50,7 @@ struct Monitor::State : Service {
   // The parts that have handlers on(), or functions that a row of the table of operations names.
   auto handlers() {
     return std::tie(questions, files, commits, joined, leases, keys, servers, administration,
-                    archive, heads, status);
+                    maintenance, archive, heads, status);
   }
 
   Bus& bus;
@@ -89,6 +90,7 @@ struct Monitor::State : Service {
   KeyRequests keys;
   ServerRequests servers;
   Administration administration;
+  MaintenanceRequests maintenance;
   ArchiveRequests archive;
   HeadRequests heads;
   HeadReports status;

@@ -12,7 +12,10 @@ Reign::Reign(const World& world)
             outcome ? uploads.retry_waiting_plans() : uploads.refuse_waiting_plans(outcome.error());
           }),
       nodes(world.head, world.members, world.grants, regrouping,
-            {world.watch_ailments,
+            {[this, watch_ailments = world.watch_ailments] {
+               watch_ailments();
+               head_keeper.look();
+             },
              [this] {
                if (repairs) repairs->give_up_nodes();
              }}),
@@ -24,6 +27,7 @@ Reign::Reign(const World& world)
       mounts(world.head, recalls, world.ask_room, world.check_queue),
       jobs({world.head, world.pack_store, world.grants, world.pool_keys, uploads, space, mounts}),
       denials(world.head),
+      head_keeper(world.head),
       head_(world.head) {}
 
 void Reign::begin_work() {
@@ -52,6 +56,9 @@ void Reign::begin_repairs() {
   world.groups = [this] { return regrouping.groups_to_place(); };
   world.regroup = [this] { regrouping.soon(); };
   world.regrouping = [this] { return regrouping.is_pending(); };
+  world.is_maintained = [this](NodeId node) {
+    return head_.cluster.is_maintained(node, head_.replica.time_ms());
+  };
   repairs = std::make_unique<Repairs>(std::move(world));
   repairs->begin();
 }
@@ -62,7 +69,8 @@ void Reign::applied(const MonitorMachine::Change& change) {
   jobs.applied(change.command, change.events);
   const Type type = change.command.type;
   if (type == Type::EndRebuild && !repairs && !head_.stopping) begin_work();
-  if (type == Type::SetPool || type == Type::SetStanding) regrouping.soon();
+  if (type == Type::SetPool || type == Type::SetStanding || type == Type::RetirePool)
+    regrouping.soon();
   if (change.map_changed) nodes.publish_map();
 }
 

@@ -7,7 +7,7 @@
 #include "actors/monitor/cluster/ailing_heads.h"
 #include "actors/monitor/jobs/leader_jobs.h"
 #include "actors/monitor/leader/denial_log.h"
-#include "actors/monitor/leader/head_choice.h"
+#include "actors/monitor/leader/head_keeper.h"
 #include "actors/monitor/leader/leadership.h"
 #include "actors/monitor/leader/membership.h"
 #include "actors/monitor/leader/mount_leases.h"
@@ -64,7 +64,7 @@ class Reign {
   LeaderJobs jobs;
   DenialLog denials;
   AilmentWatch ailments;
-  HeadChoice head_choice;
+  HeadKeeper head_keeper;
 
  private:
   void begin_repairs();

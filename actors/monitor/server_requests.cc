@@ -107,22 +107,13 @@ void ServerRequests::on(const Envelope& envelope, const GetServerDuty& request) 
                      [this, name = envelope.header.from](
                          Rows& rows, const GetServerDuty& asked) -> Result<ServerDuty> {
                        DFS_VALUE(const Server server, find_server(rows, head_.settings, name));
-                       const bool may_be_head = server.row.welcome == Welcome::head &&
-                                                server.row.standing == NodeStanding::in;
-                       if (asked.willing && may_be_head) {
-                         reign_->head_choice.offer(server.node, asked.broker, head_.bus.now());
-                       } else {
-                         reign_->head_choice.withdraw(server.node);
-                       }
                        const std::vector<Member>& heads = head_.replica.members().members;
                        ServerDuty duty{card_of(heads, head_.settings.head_keys),
                                        {gateway_key_of(server, head_.settings.head_keys)}};
                        for (const Member& head : heads) {
-                         if (head.broker == asked.broker) duty.head = head.id;
                          if (head.standing == Standing::voter) ++duty.heads;
                        }
-                       duty.be_head =
-                           reign_->head_choice.is_chosen(server.node, heads, head_.bus.now());
+                       reign_->head_keeper.hear(server.node, asked, duty);
                        duty.replicas = head_.cluster.map().pools.front().replicas;
                        duty.nodes = nodes_beside(server.node, head_.cluster.map());
                        duty.incarnation = head_.cluster.incarnation();
@@ -135,8 +126,7 @@ void ServerRequests::on(const Envelope& envelope, const TakeHeadKeys&) {
   Rows rows(head_.table);
   const Result<Server> server = find_server(rows, head_.settings, envelope.header.from);
   if (!server) return head_.service.refuse(envelope, server.error());
-  if (!reign_->head_choice.is_chosen(server->node, head_.replica.members().members,
-                                     head_.bus.now())) {
+  if (!reign_->head_keeper.is_chosen(server->node)) {
     return head_.service.refuse(envelope, Error{Code::denied,
                                                 "the cluster does not want this server as a head",
                                                 {{"reason", reason::kRole}}});

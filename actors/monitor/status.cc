@@ -5,6 +5,7 @@
 
 #include "actors/monitor/cluster/class_view.h"
 #include "actors/monitor/cluster/holders.h"
+#include "actors/monitor/cluster/tolerance.h"
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/recovery/holdings.h"
 #include "actors/monitor/secrets/key_copies.h"
@@ -16,6 +17,7 @@ namespace {
 void count_groups(const ClusterView& cluster, ClusterStatus& status) {
   for (const GroupView& group : cluster.map().groups) {
     const PoolView& pool = cluster.pool_of(group);
+    if (pool.retired) continue;
     size_t up = 0;
     bool whole = true;
     for (const GroupView& slot : cluster.band_of(group)) {
@@ -145,6 +147,7 @@ std::string HeadReports::health(ClusterStatus& status) const {
       append(status.reason, name + " at " + node.view.endpoint + " is down, silent for " +
                                 std::to_string(node.silent_ms / 1000) + " s");
       if (node.view.standing == NodeStanding::out) status.reason += ", and was given up";
+      if (includes(status.maintenance.nodes, node.view.node)) status.reason += ", in maintenance";
     } else {
       for (const std::string& trouble : troubles_of(node.heartbeat)) {
         append(status.reason, name + " at " + node.view.endpoint + " " + trouble);
@@ -170,7 +173,7 @@ std::string HeadReports::health(ClusterStatus& status) const {
     append(status.reason, of_all(status.groups_down, map.groups.size()) +
                               " have too few live copies to be written");
   }
-  if (status.groups_down == map.groups.size()) return "unavailable";
+  if (status.groups_healthy + status.groups_degraded == 0) return "unavailable";
   return status.reason.empty() ? "ok" : "degraded";
 }
 
@@ -186,6 +189,21 @@ void HeadReports::list_nodes(ClusterStatus& status) {
                             static_cast<uint32_t>(silent / std::chrono::milliseconds(1)),
                             groups[node.node]});
   }
+}
+
+void HeadReports::tell_tolerance(ClusterStatus& status) const {
+  const ClusterView& cluster = head_.cluster;
+  const MaintenanceRow* const row = cluster.maintenance(head_.replica.time_ms());
+  if (row != nullptr) status.maintenance = {row->nodes, row->until_ms, row->by};
+  if (!head_.service.serving()) return;  // only the leader hears from all heads
+  const std::vector<HeadStatus>& heads = status.heads.heads;
+  Absent absent =
+      absent_now(cluster, head_.members, heads, head_.settings.down_after, head_.bus.now());
+  for (const NodeId node : status.maintenance.nodes) {
+    absent = std::move(absent) + whole_machine(cluster, heads, *cluster.node(node));
+  }
+  status.may_fail = tolerance(cluster, heads, absent);
+  if (row != nullptr) status.may_fail.text += "; the machine in maintenance counts as stopped";
 }
 
 void HeadReports::watch_ailments() {
@@ -229,6 +247,7 @@ Result<ClusterStatus> HeadReports::status(Rows& rows, const GetStatus&, const Re
   }
   list_nodes(status);
   count_groups(head_.cluster, status);
+  tell_tolerance(status);
   status.incarnation = world_.guard.incarnation();
   DFS_VALUE(status.reason, missing_text(rows));
   if (reign_->archiving) {

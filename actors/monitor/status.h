@@ -47,6 +47,7 @@ class HeadReports {
 
  private:
   void list_nodes(ClusterStatus& status);
+  void tell_tolerance(ClusterStatus& status) const;
   std::string health(ClusterStatus& status) const;
 
   const Leadership& head_;

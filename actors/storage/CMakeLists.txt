@@ -4,6 +4,8 @@ dfs_library(dfs_storage
   copies.cc
   deletion_prover.cc
   directories.cc
+  disk_desk.cc
+  disk_drain.cc
   duty_watch.cc
   filler.cc
   filler_pull.cc

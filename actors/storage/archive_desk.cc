@@ -72,6 +72,7 @@ Task<void> ArchiveDesk::run_jobs() {
     const bool is_news = mark_.incarnation != saved_.incarnation || mark_.reign != saved_.reign;
     const bool is_due = mark_.index != saved_.index && bus_.now() - saved_at_ >= kSavePause;
     if (is_news || is_due) DFS_AWAIT(save_mark());
+    while (!removals_.empty()) DFS_AWAIT(move_shelf());
     if (jobs_.empty()) {
       DFS_AWAIT(work_.wait());
       continue;
@@ -81,6 +82,23 @@ Task<void> ArchiveDesk::run_jobs() {
     Result<Envelope> answer = DFS_AWAIT(use_shelf(job));
     (void)bus_.reply(answer ? std::move(*answer) : reply_to(job.origin, answer.error()));
   }
+}
+
+void ArchiveDesk::vacate(std::string from, std::string to, std::function<void(Result<void>)> done) {
+  removals_.push_back({std::move(from), std::move(to), std::move(done)});
+  work_.notify();
+}
+
+Task<void> ArchiveDesk::move_shelf() {
+  const Removal removal = std::move(removals_.front());
+  removals_.pop_front();
+  const auto outcome = std::make_shared<Result<void>>();
+  const auto move = [outcome, &disk = disk_, directories = directories_(), from = removal.from,
+                     to = removal.to] {
+    *outcome = ArchiveShelf::vacate(disk, directories, from, to);
+  };
+  const Result<void> ran = DFS_AWAIT(run(bus_, move));
+  removal.done(ran ? *outcome : ran);
 }
 
 Task<void> ArchiveDesk::save_mark() {

@@ -22,6 +22,8 @@ class ArchiveDesk {
   void observe(const Envelope& envelope);  // on kHeadsMarkTopic
   // Whether the request only reads the archive, and shows the secret of this node's reports.
   bool shows_secret(const Envelope& request) const;
+  // Moves the archive out of a directory, between two requests; see ArchiveShelf::vacate().
+  void vacate(std::string from, std::string to, std::function<void(Result<void>)> done);
 
   void on(const Envelope& envelope, const ListArchive& request);
   void on(const Envelope& envelope, const ReadArchive& request);
@@ -36,9 +38,15 @@ class ArchiveDesk {
     Work work;
     std::optional<HeadsMark> writer;
   };
+  struct Removal {
+    std::string from;
+    std::string to;
+    std::function<void(Result<void>)> done;
+  };
 
   void queue(const Envelope& envelope, Work work, std::optional<HeadsMark> writer = {});
   Task<void> run_jobs();
+  Task<void> move_shelf();
   Task<Result<Envelope>> use_shelf(Job job);
   Task<void> recall();
   Task<void> save_mark();
@@ -60,6 +68,7 @@ class ArchiveDesk {
   std::optional<Instant> heard_;  // a leader that may follow the mark
   bool has_archive_ = false;
   std::deque<Job> jobs_;
+  std::deque<Removal> removals_;  // at most one for each directory
   Signal work_;
   TaskScope scope_;  // last: its flows use all of the above
 };

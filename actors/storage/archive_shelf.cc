@@ -9,6 +9,8 @@ namespace dfs::storage {
 namespace {
 
 constexpr const char* kShelfName = "/archive";
+// While this file exists, the archive beside it is arriving or leaving, and does not count.
+constexpr const char* kPartialShelf = "/archive-partial";
 constexpr const char* kMarkName = "mark";
 // The archive may use the room for repairs. It leaves this much for the index of the blocks.
 constexpr uint64_t kLeftFree = 64 << 20;
@@ -20,16 +22,74 @@ struct MarkFile {
   DFS_FIELDS(crc32c, mark)
 };
 
+Result<void> declare_shelf_whole(Disk& disk, const std::string& directory) {
+  DFS_CHECK(disk.sync_directory(directory));
+  DFS_CHECK(disk.remove(directory + kPartialShelf));
+  return disk.sync_directory(directory);
+}
+
+Result<void> begin_partial_shelf(Disk& disk, const std::string& directory) {
+  DFS_CHECK(write_file_atomically(disk, directory + kPartialShelf, ""));
+  return disk.remove_tree(directory + kShelfName);
+}
+
+Result<void> clear_shelf(Disk& disk, const std::string& directory) {
+  DFS_VALUE(const bool has_one, disk.exists(directory + kShelfName));
+  DFS_VALUE(const bool is_partial, disk.exists(directory + kPartialShelf));
+  if (!has_one && !is_partial) return {};
+  DFS_CHECK(is_partial ? disk.remove_tree(directory + kShelfName)
+                       : begin_partial_shelf(disk, directory));
+  return declare_shelf_whole(disk, directory);
+}
+
 }  // namespace
 
 Result<ArchiveShelf> ArchiveShelf::in(Disk& disk, const std::vector<std::string>& directories) {
   if (directories.empty()) return Error{Code::io_error, "this node has no usable data directory"};
   for (const std::string& directory : directories) {
     const Result<bool> has_one = disk.exists(directory + kShelfName);
-    if (has_one && *has_one) return ArchiveShelf(disk, directory + kShelfName);
+    if (!has_one || !*has_one) continue;
+    DFS_VALUE(const bool is_partial, disk.exists(directory + kPartialShelf));
+    if (!is_partial) return ArchiveShelf(disk, directory + kShelfName);
   }
+  DFS_CHECK(clear_shelf(disk, directories.front()));
   DFS_CHECK(disk.make_directories(directories.front() + kShelfName));
   return ArchiveShelf(disk, directories.front() + kShelfName);
+}
+
+Result<void> ArchiveShelf::vacate(Disk& disk, const std::vector<std::string>& directories,
+                                  const std::string& from, const std::string& to) {
+  DFS_VALUE(const ArchiveShelf present, in(disk, directories));
+  if (present.directory_ == from + kShelfName) {
+    const ArchiveShelf target(disk, to + kShelfName);
+    DFS_CHECK(begin_partial_shelf(disk, to));
+    DFS_CHECK(disk.make_directories(target.directory_));
+    DFS_VALUE(const std::vector<std::string> names, disk.list(present.directory_));
+    for (const std::string& name : names) {
+      const Result<void> copied = present.copy_file(name, target);
+      if (copied) continue;
+      (void)clear_shelf(disk, to);  // the next try does it too
+      return copied;
+    }
+    DFS_CHECK(disk.sync_directory(target.directory_));
+    DFS_CHECK(declare_shelf_whole(disk, to));
+  }
+  return clear_shelf(disk, from);
+}
+
+Result<void> ArchiveShelf::copy_file(const std::string& name, const ArchiveShelf& target) const {
+  DFS_VALUE(const auto file, disk_->open(path_of(name), {.read_only = true}));
+  DFS_VALUE(const uint64_t size, file->size());
+  DFS_CHECK(target.check_room(size));
+  DFS_VALUE(const auto copy, disk_->open(target.path_of(name), {.create = true}));
+  std::string bytes(std::min<uint64_t>(kPartBytes, size), '\0');
+  for (uint64_t offset = 0; offset < size;) {
+    DFS_VALUE(const size_t length, file->read_at(offset, bytes.data(), bytes.size()));
+    if (length == 0) return {Code::io_error, path_of(name) + " has become shorter"};
+    DFS_CHECK(copy->write_at(offset, bytes.data(), length));
+    offset += length;
+  }
+  return copy->sync();
 }
 
 Result<ArchiveFiles> ArchiveShelf::list(const std::string& after) const {

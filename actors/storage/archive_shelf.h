@@ -14,6 +14,10 @@ class ArchiveShelf {
  public:
   // Uses the data directory that has an archive already, or else the first one.
   static Result<ArchiveShelf> in(Disk& disk, const std::vector<std::string>& directories);
+  // Leaves no archive in the directory `from`. If that one is in use, it moves to `to` first. After
+  // a crash, in() finds a whole archive.
+  static Result<void> vacate(Disk& disk, const std::vector<std::string>& directories,
+                             const std::string& from, const std::string& to);
 
   Result<ArchiveFiles> list(const std::string& after) const;
   Result<std::string> read(const ReadArchive& request) const;
@@ -28,6 +32,7 @@ class ArchiveShelf {
       : disk_(&disk), directory_(std::move(directory)) {}
   std::string path_of(const std::string& name) const { return directory_ + "/" + name; }
   Result<void> check_room(uint64_t bytes) const;
+  Result<void> copy_file(const std::string& name, const ArchiveShelf& target) const;
 
   Disk* disk_;
   std::string directory_;

@@ -10,6 +10,8 @@ namespace {
 
 constexpr int kIdentityFormat = 1;
 constexpr const char* kSiblingPrefix = "directory.";
+constexpr const char* kDrainingFile = "/draining";
+constexpr const char* kRemovedFile = "/removed";
 
 std::string identity_path(const std::string& directory) {
   return directory + "/identity";
@@ -39,6 +41,11 @@ class Opening {
       }
     }
     DFS_CHECK(agree());
+    if (out_.removed.size() == given_.size()) {
+      return Error{Code::invalid, "the data directory " + given_.front().path +
+                                      " was removed from its node; give the node's other "
+                                      "directories, or delete this one to use its disk again"};
+    }
     if (found_.empty()) {
       // Without one that can be read there is no telling which node this is.
       if (!out_.failures.empty()) return out_.failures.begin()->second;
@@ -70,6 +77,13 @@ class Opening {
     }
     if (!lock) return std::move(lock).error();
     out_.locks.push_back(std::move(*lock));
+    DFS_VALUE(const bool is_removed, disk_.exists(path + kRemovedFile));
+    if (is_removed) {
+      out_.removed.insert(path);
+      return {};
+    }
+    DFS_VALUE(const bool is_draining, disk_.exists(path + kDrainingFile));
+    if (is_draining) out_.draining.insert(path);
     DFS_VALUE(const bool is_new, disk_.exists(path + kNewDiskFile));
     if (is_new) new_disks_.insert(path);
     auto text = read_file(disk_, identity_path(path));
@@ -119,7 +133,7 @@ class Opening {
     }
     auto& siblings = out_.identity.siblings;
     for (const GivenDirectory& one : given_) {
-      if (out_.failures.contains(one.path)) continue;
+      if (out_.failures.contains(one.path) || out_.removed.contains(one.path)) continue;
       const auto found = found_.find(one.path);
       std::string name = found == found_.end() ? "" : found->second.directory;
       // A node that had a directory here, which is empty now and has not turned up elsewhere.
@@ -140,7 +154,7 @@ class Opening {
     }
     std::map<std::string, std::string> now = paths;
     for (const auto& [directory, path] : siblings) {
-      if (paths.contains(directory)) continue;
+      if (paths.contains(directory) || out_.removed.contains(path)) continue;
       if (out_.failures.contains(path)) {
         now[directory] = path;
       } else {
@@ -224,6 +238,29 @@ Result<void> save_identity(Disk& disk, const OpenDirectories& open) {
     any = any || outcome;
   }
   return any ? Result<void>() : outcome;
+}
+
+void OpenDirectories::forget(const std::string& path) {
+  directories.erase(path);
+  std::erase_if(identity.siblings, [&](const auto& sibling) { return sibling.second == path; });
+}
+
+Result<void> mark_draining(Disk& disk, const std::string& path, bool draining) {
+  if (draining) return write_file_atomically(disk, path + kDrainingFile, "");
+  const Result<void> removed = disk.remove(path + kDrainingFile);
+  return removed || removed.code() == Code::not_found ? disk.sync_directory(path) : removed;
+}
+
+// The file comes last: once it is there, the directory must never get a block again. After a crash
+// before it, the node takes the directory back, and goes on with its drain.
+Result<void> mark_removed(Disk& disk, const OpenDirectories& rest, const std::string& path) {
+  DFS_CHECK(save_identity(disk, rest));
+  const Result<void> marked = write_file_atomically(disk, path + kRemovedFile, "");
+  if (const Result<bool> is_there = disk.exists(path + kRemovedFile); is_there && !*is_there)
+    return marked;
+  // The file decides, so the identity only must not mislead a reader.
+  if (marked && disk.remove(identity_path(path))) (void)disk.sync_directory(path);
+  return {};
 }
 
 }  // namespace dfs::storage

@@ -5,6 +5,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -36,6 +37,10 @@ struct OpenDirectories {
   std::map<std::string, Error> failures;           // not to be used: path → why
   std::vector<std::string> gone;  // paths whose blocks the node had, and has no more
   std::vector<std::shared_ptr<DiskLock>> locks;
+  std::set<std::string> draining = {};  // paths, of those in use
+  std::set<std::string> removed = {};   // paths that were given, and are no longer the node's
+
+  void forget(const std::string& path);  // it is no longer one of the node's directories
 };
 
 struct GivenDirectory {
@@ -54,5 +59,11 @@ Result<OpenDirectories> open_directories(Disk& disk, const std::vector<GivenDire
 // Writes the node's cluster and number into each directory in use; an error when that failed for
 // all of them. Blocks.
 Result<void> save_identity(Disk& disk, const OpenDirectories& open);
+
+// Notes in the directory whether it is being drained. Durable on return. Blocks.
+Result<void> mark_draining(Disk& disk, const std::string& path, bool draining);
+// Takes an empty directory out of its node. `rest` has forgotten it already. A node that is started
+// with it all the same leaves it out. Durable on return. Blocks.
+Result<void> mark_removed(Disk& disk, const OpenDirectories& rest, const std::string& path);
 
 }  // namespace dfs::storage

@@ -54,6 +54,7 @@ class Membership {
 
   const Identity& identity() const { return directories_.identity; }
   const OpenDirectories& directories() const { return directories_; }
+  void forget_directory(const std::string& path) { directories_.forget(path); }
   bool joined() const { return joined_; }
   // That verify grants (messages/crypto/grant.h): empty before the node has joined, and where no
   // grants are needed.

@@ -6,6 +6,7 @@
 #include "actors/storage/archive_desk.h"
 #include "actors/storage/copies.h"
 #include "actors/storage/deletion_prover.h"
+#include "actors/storage/disk_desk.h"
 #include "actors/storage/filler.h"
 #include "actors/storage/grant_checker.h"
 #include "actors/storage/membership.h"
@@ -149,7 +150,9 @@ struct Storage::State {
             [this](std::string topic, std::map<std::string, std::string> fields) {
               publish(std::move(topic), std::move(fields));
             },
-            [this] { return pacer.busy(); }) {
+            [this] { return pacer.busy(); }),
+        drain(b, store, membership, archive, pacer),
+        disks(b, disk, store, membership, drain, s.server.request != nullptr) {
     calls.set_pass([this] { return membership.pass(); });
     store.place_by([this](GroupId group) { return membership.class_of(group); });
     // Old writes end first: who asks from here on is told that this node knows the map.
@@ -175,6 +178,10 @@ struct Storage::State {
       const storage::OpenDirectories& directories = membership.directories();
       for (const auto& [path, error] : directories.failures) store.exclude(path, error);
       for (const std::string& path : directories.gone) store.note_gone(path);
+      for (size_t number = 0; number < store.size(); ++number) {
+        store.set_draining(number, directories.draining.contains(store.path(number)));
+        store.set_removed(number, directories.removed.contains(store.path(number)));
+      }
       store.open(membership.identity().cluster, [this, ready](Result<RecoveryReport> report) {
         if (!report) return ready(report.error());
         log(*report);
@@ -187,10 +194,20 @@ struct Storage::State {
         scrubber.begin();
         archive.begin();
         pools.begin();
+        begin_drains();
         ready({});
         membership.join();
       });
     });
+  }
+
+  void begin_drains() {
+    for (size_t number = 0; number < store.size(); ++number) {
+      if (store.is_draining(number)) drain.begin(number);
+      if (!store.is_removed(number)) continue;
+      bus.log(Level::warn, "this data directory was removed, and stays unused; start without it",
+              {{"directory", store.path(number)}});
+    }
   }
 
   void log(const RecoveryReport& report) {
@@ -245,6 +262,7 @@ struct Storage::State {
     heartbeat.accepts_writes = stats.accepts_writes && !is_stopping;
     heartbeat.denied = grant_checker.denied();
     heartbeat.jobs = {scrubber.job(), reclaimer.job()};
+    if (const std::optional<NodeJob> job = drain.job()) heartbeat.jobs.push_back(*job);
   }
 
   void publish(std::string topic, std::map<std::string, std::string> fields) {
@@ -303,6 +321,11 @@ struct Storage::State {
     (void)bus.reply(reply_to(request, status));
   }
 
+  void on(const Envelope& request, const ControlDisk& wanted) {
+    if (is_stopping) return refuse(request, {Code::stopping, "this node is shutting down"});
+    disks.on(request, wanted);
+  }
+
   void on(const Envelope& request, const ExamineMachine& wanted) {
     answer_examination(bus, settings.examiner, request, wanted);
   }
@@ -326,8 +349,8 @@ struct Storage::State {
         is_of_archive(envelope.header.type)
             ? dispatch<ListArchive, ReadArchive, WriteArchive, DropArchive>(archive, envelope)
             : dispatch<WriteBlock, ReadBlock, AbortBlock, ListBlocks, GetDigests, CheckCopies,
-                       ReadHints, FillGroup, ControlScrub, FreeBlocks, ExamineMachine, Ping>(
-                  *this, envelope);
+                       ReadHints, FillGroup, ControlScrub, ControlDisk, FreeBlocks, ExamineMachine,
+                       Ping>(*this, envelope);
     if (!handled) refuse(envelope, handled.error());
   }
 
@@ -350,6 +373,8 @@ struct Storage::State {
     duty.clear();
     whole_reads.stop();
     whole_writes.stop();
+    disks.stop();
+    drain.stop();
     filler.stop();
     reclaimer.stop();
     archive.stop();
@@ -383,6 +408,8 @@ struct Storage::State {
   BandStore bands{bus, calls, settings.random_bytes};
   storage::WholeReads whole_reads{bus, store, membership, bands};
   storage::WholeWrites whole_writes{bus, membership, bands, settings.upload_idle_max};
+  storage::DiskDrain drain;
+  storage::DiskDesk disks;
   bool is_open = false;
   bool is_stopping = false;
   Bus::TimerId stop_timer = 0;

@@ -75,9 +75,8 @@ Task<bool> Verifier::read_all(BlockKey key, Instant until) {
   const std::shared_ptr<ReadJob> job = store->check_of(key, **row, nullptr);
   do {
     DFS_AWAIT(pacer_.take(std::min<uint64_t>(kPartBytes, (*row)->bytes())));
-    // Its directory may have failed meanwhile; and who asked does not wait for ever.
-    store = store_.holder_of(key);
-    if (store == nullptr || bus_.now() >= until) co_return false;
+    // The block may have moved, or its directory failed; and who asked does not wait for ever.
+    if (store != store_.holder_of(key) || bus_.now() >= until) co_return false;
     Completion<Result<void>> checked;
     store->check(job, checked.fire());
     const Result<void> outcome = co_await checked;

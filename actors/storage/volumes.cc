@@ -111,6 +111,11 @@ Result<Doubles> find_doubles(const std::vector<Table*>& indexes) {
 
 }  // namespace
 
+uint64_t room_in(const BlockStoreStats& stats) {
+  const uint64_t taken = stats.used_bytes + stats.kept.for_repairs + stats.kept.for_node;
+  return stats.total_bytes - std::min(taken, stats.total_bytes);
+}
+
 Volumes::Volumes(Bus& bus, Disk& disk, std::vector<Directory> directories,
                  BlockStoreSettings settings, Notify notify)
     : bus_(bus), notify_(std::move(notify)) {
@@ -197,7 +202,7 @@ void Volumes::opened(std::vector<Result<RecoveryReport>> reports,
     const Result<RecoveryReport>& report = reports[i];
     if (report) {
       add(sum, *report);
-    } else if (volumes_[i].failure) {
+    } else if (volumes_[i].failure || volumes_[i].removed) {
       continue;  // told already
     } else if (report.code() == Code::unsupported || report.code() == Code::invalid) {
       return done(report.error());  // to be put right by a person
@@ -207,7 +212,7 @@ void Volumes::opened(std::vector<Result<RecoveryReport>> reports,
   }
   const auto usable = std::count_if(volumes_.begin(), volumes_.end(),
                                     [](const Volume& volume) { return volume.usable(); });
-  if (usable == 0) return done(*volumes_.front().failure);
+  if (usable == 0) return done(*std::ranges::find_if(volumes_, &Volume::has_failed)->failure);
   if (usable == 1) return done(sum);
   drop_doubles(sum, std::move(done));
 }
@@ -258,12 +263,15 @@ Volumes::Volume* Volumes::volume_of(const BlockKey& key) {
     ++usable;
   });
   if (usable <= 1) return only;
+  Volume* leaving = nullptr;  // a block that moves is about to be deleted there
   for (Volume& volume : volumes_) {
     if (!volume.usable()) continue;
     const auto row = volume.store->find(key);
-    if (row && row->has_value()) return &volume;
+    if (!row || !row->has_value()) continue;
+    if (!volume.draining) return &volume;
+    leaving = &volume;
   }
-  return nullptr;
+  return leaving;
 }
 
 // Where the block is, good or bad, or another attempt at it is under way; else where most is free.
@@ -278,14 +286,15 @@ Volumes::Volume* Volumes::volume_for(const BlockKey& key, const std::string& dis
     if (const auto row = volume->store->find(key); row && row->has_value()) return volume;
   }
   Volume* best = nullptr;
-  std::tuple<bool, uint64_t, uint64_t> best_worth;
+  std::tuple<bool, bool, uint64_t, uint64_t> best_worth;
   for (Volume& volume : volumes_) {
     if (!volume.usable()) continue;
     if (volume.store->is_writing(key)) return &volume;
     if (!suits(volume)) continue;
     const BlockStoreStats stats = volume.store->stats();
     const uint64_t free = stats.total_bytes - std::min(stats.used_bytes, stats.total_bytes);
-    const std::tuple worth(stats.accepts_writes, free / (stats.total_bytes / kFreeSteps + 1),
+    const std::tuple worth(!volume.draining, stats.accepts_writes,
+                           free / (stats.total_bytes / kFreeSteps + 1),
                            UINT64_MAX - stats.live_bytes);
     if (best != nullptr && worth <= best_worth) continue;
     best = &volume;
@@ -329,7 +338,7 @@ void Volumes::abandon(WriteId id) {
 void Volumes::read(BlockKey key, uint64_t offset, uint64_t length,
                    std::function<void(Result<ReadOutcome>)> done) {
   const auto failed = std::count_if(volumes_.begin(), volumes_.end(),
-                                    [](const Volume& volume) { return !volume.usable(); });
+                                    [](const Volume& volume) { return volume.has_failed(); });
   if (failed > 0) {
     done = [key, failed, done = std::move(done)](Result<ReadOutcome> outcome) {
       if (outcome.code() != Code::no_such_block) return done(std::move(outcome));
@@ -338,10 +347,18 @@ void Volumes::read(BlockKey key, uint64_t offset, uint64_t length,
                                      " of this node's data directories failed"});
     };
   }
-  if (Volume* volume = volume_of(key)) {
-    return volume->store->read(key, offset, length, std::move(done));
+  Volume* const volume = volume_of(key);
+  if (volume == nullptr) {
+    return done(Error{Code::no_such_block, "no block " + to_string(key) + " on this node"});
   }
-  done(Error{Code::no_such_block, "no block " + to_string(key) + " on this node"});
+  if (volumes_.size() == 1) return volume->store->read(key, offset, length, std::move(done));
+  // The block may move to another directory under the reader's hands.
+  volume->store->read(
+      key, offset, length, [=, this, done = std::move(done)](Result<ReadOutcome> outcome) {
+        Volume* const now = outcome.code() == Code::no_such_block ? volume_of(key) : nullptr;
+        if (now == nullptr || now == volume) return done(std::move(outcome));
+        now->store->read(key, offset, length, done);
+      });
 }
 
 void Volumes::remove(std::vector<BlockKey> keys, const DeletionProof& proof,
@@ -387,6 +404,10 @@ Result<ListBlocksReply> Volumes::list(const ListBlocks& request) {
   std::sort(all.blocks.begin(), all.blocks.end(), [](const BlockView& a, const BlockView& b) {
     return std::tie(a.group, a.object, a.index) < std::tie(b.group, b.object, b.index);
   });
+  const auto same_block = [](const BlockView& a, const BlockView& b) {
+    return std::tie(a.group, a.object, a.index) == std::tie(b.group, b.object, b.index);
+  };
+  all.blocks.erase(std::unique(all.blocks.begin(), all.blocks.end(), same_block), all.blocks.end());
   if (all.blocks.size() > request.limit) {
     all.blocks.resize(request.limit);
     all.more = true;
@@ -422,6 +443,17 @@ Digest Volumes::digest(GroupId group) const {
   for (const Volume& volume : volumes_) {
     if (volume.usable()) total = sum(total, volume.store->digest(group));
   }
+  for (const auto& block : moving_) {
+    const BlockKey& key = block.first;
+    const BlockRow& row = block.second;
+    const auto has_it = [&](const Volume& volume) {
+      return volume.usable() && volume.store->has_good(key, row.length, row.crc32c);
+    };
+    if (key.group != group || std::ranges::count_if(volumes_, has_it) < 2) continue;
+    Digests twice;
+    twice.add(key, row.length, row.crc32c);
+    total = difference(total, twice.of(group));
+  }
   return total;
 }
 
@@ -434,12 +466,47 @@ std::vector<GroupId> Volumes::groups() const {
   return {groups.begin(), groups.end()};
 }
 
-std::vector<std::string> Volumes::usable_paths() const {
+std::string Volumes::failure(size_t number) const {
+  return volumes_[number].failure ? volumes_[number].failure->text : std::string();
+}
+
+std::vector<std::string> Volumes::staying_paths() const {
   std::vector<std::string> paths;
   for (const Volume& volume : volumes_) {
-    if (volume.usable()) paths.push_back(volume.path);
+    if (volume.stays()) paths.push_back(volume.path);
   }
   return paths;
+}
+
+std::vector<std::string> Volumes::usable_paths() const {
+  std::vector<std::string> paths = staying_paths();
+  for (const Volume& volume : volumes_) {
+    if (volume.usable() && volume.draining) paths.push_back(volume.path);
+  }
+  return paths;
+}
+
+std::optional<size_t> Volumes::roomiest(const std::string& disk_class, uint64_t bytes) const {
+  std::optional<size_t> best;
+  for (const Volume& volume : volumes_) {
+    if (!volume.stays() || (!disk_class.empty() && volume.disk_class != disk_class)) continue;
+    const uint64_t room = room_in(volume.store->stats());
+    if (room < bytes) continue;
+    best = number_of(volume);
+    bytes = room + 1;
+  }
+  return best;
+}
+
+void Volumes::end_move(const BlockKey& key, size_t from, std::optional<size_t> to,
+                       std::function<void(Result<void>)> done) {
+  const BlockRow row = moving_[key];
+  moving_.erase(key);
+  if (!to || *to == from || !volumes_[*to].usable() || !volumes_[from].usable() ||
+      !volumes_[*to].store->has_good(key, row.length, row.crc32c)) {
+    return done(Error{Code::busy, "the other directory does not have the block"});
+  }
+  volumes_[from].store->remove({key}, DeletionProof("double"), std::move(done));
 }
 
 uint64_t Volumes::losses() const {
@@ -469,18 +536,37 @@ void Volumes::refresh_space() {
 VolumesStats Volumes::stats() const {
   VolumesStats stats;
   std::map<std::string, BlockStoreStats> classes;
+  std::map<std::string, uint64_t> to_move;  // bytes, by class
+  const bool any_stays = std::ranges::any_of(volumes_, &Volume::stays);
   for (const Volume& volume : volumes_) {
+    if (volume.removed) continue;
     ++stats.directories;
     if (!volume.usable()) {
       ++stats.failed;
       continue;
     }
-    const BlockStoreStats own = volume.store->stats();
+    BlockStoreStats own = volume.store->stats();
+    if (volume.draining && any_stays) {
+      own.total_bytes = 0;
+      own.used_bytes = own.live_bytes;
+      own.accepts_writes = false;
+      own.kept = {};
+      to_move[volume.disk_class] += own.live_bytes;
+    } else if (!volume.disk_class.empty()) {
+      add(classes[volume.disk_class], own);
+    }
     add(stats.sum, own);
-    if (!volume.disk_class.empty()) add(classes[volume.disk_class], own);
   }
+  // What does not fit makes the node look full, so the heads move groups away from it.
+  const auto used_of = [&](uint64_t used, uint64_t total) {
+    return to_move.empty() ? used : std::min(used, total);
+  };
+  stats.sum.used_bytes = used_of(stats.sum.used_bytes, stats.sum.total_bytes);
   for (const auto& [name, sum] : classes) {
-    stats.classes.push_back({name, sum.total_bytes, sum.used_bytes, sum.accepts_writes, sum.kept});
+    const uint64_t arriving = to_move.contains(name) ? to_move.at(name) : 0;
+    stats.classes.push_back({name, sum.total_bytes,
+                             used_of(sum.used_bytes + arriving, sum.total_bytes),
+                             sum.accepts_writes, sum.kept});
   }
   return stats;
 }

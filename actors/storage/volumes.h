@@ -1,9 +1,12 @@
 // The blocks of a node, over its data directories. Each directory has a store and an index of its
-// own, so that a dead one takes nothing with it. A block is in one directory only.
+// own, so that a dead one takes nothing with it. A block is in one directory only, except
+// while it moves.
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -26,6 +29,8 @@ struct VolumesStats {
   uint32_t failed = 0;
   std::vector<ClassSpace> classes = {};  // of the directories in use, by name
 };
+
+uint64_t room_in(const BlockStoreStats& stats);  // for the blocks of clients
 
 // The contracts are those of BlockStore. What a failed directory held is as if it had never been
 // here, but a read of what is not found fails with `io_error` then: it may be whole, and back after
@@ -83,7 +88,27 @@ class Volumes {
     return volumes_[number].usable() ? volumes_[number].store.get() : nullptr;
   }
 
-  std::vector<std::string> usable_paths() const;
+  const std::string& path(size_t number) const { return volumes_[number].path; }
+  const std::string& disk_class(size_t number) const { return volumes_[number].disk_class; }
+  std::string failure(size_t number) const;  // empty: it has not failed
+
+  std::vector<std::string> usable_paths() const;   // those that are draining come last
+  std::vector<std::string> staying_paths() const;  // usable, and not draining
+
+  // A directory that is draining takes a new block only if no other one suits it. Its space does
+  // not count, and its blocks count as used.
+  void set_draining(size_t number, bool draining) { volumes_[number].draining = draining; }
+  bool is_draining(size_t number) const { return volumes_[number].draining; }
+  // A removed directory is empty. It counts neither as working nor as failed.
+  void set_removed(size_t number, bool removed) { volumes_[number].removed = removed; }
+  bool is_removed(size_t number) const { return volumes_[number].removed; }
+  // The staying directory of that class with most room, if that is at least `bytes`.
+  std::optional<size_t> roomiest(const std::string& disk_class, uint64_t bytes) const;
+  // Between these two calls the block may be in two directories, and counts once. The second call
+  // deletes it in `from`, if `to` has it on stable storage; otherwise it fails with `busy`.
+  void begin_move(const BlockKey& key, const BlockRow& row) { moving_[key] = row; }
+  void end_move(const BlockKey& key, size_t from, std::optional<size_t> to,
+                std::function<void(Result<void>)> done);
 
   void flush(std::function<void()> done);
   void refresh_space();
@@ -97,7 +122,11 @@ class Volumes {
     Table* index = nullptr;
     std::unique_ptr<BlockStore> store;  // null: it could not even be opened
     std::optional<Error> failure;
-    bool usable() const { return store != nullptr && !failure; }
+    bool draining = false;
+    bool removed = false;
+    bool usable() const { return store != nullptr && !failure && !removed; }
+    bool stays() const { return usable() && !draining; }
+    bool has_failed() const { return !usable() && !removed; }
   };
   void fence(Volume& volume, const Error& error);
   void report(const std::string& path, const std::string& why);  // a lost directory
@@ -114,6 +143,7 @@ class Volumes {
   const Notify notify_;
   ClassOf class_of_;
   std::vector<Volume> volumes_;
+  std::map<BlockKey, BlockRow> moving_;
   uint64_t directories_lost_ = 0;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);  // outcomes that come too late
 };

@@ -140,6 +140,9 @@ void add_repair(Settings& settings, MonitorSettings& monitor) {
   settings.add_duration("repair-after", monitor.repair_after,
                         "when a node is down for this long, other nodes make new copies; 0s: at "
                         "once");
+  settings.add_duration("replace-head-after", monitor.replace_head_after,
+                        "when the head of a server is silent for this long, a spare server takes "
+                        "its place; 0s: never");
   settings.add("fills-per-node", monitor.fills_per_node,
                "groups that one node receives at the same time", {1, 64});
   settings.add_size("repair-rate", monitor.repair_bytes_per_second,

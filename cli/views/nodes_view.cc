@@ -1,5 +1,7 @@
 #include "cli/views/nodes_view.h"
 
+#include <algorithm>
+
 #include "messages/encoding/crc32c.h"
 
 namespace dfs::cli {
@@ -48,7 +50,9 @@ std::string node_table(const ClusterStatus& status) {
     const Heartbeat& beat = node.heartbeat;
     const uint64_t total = beat.total_bytes != 0 ? beat.total_bytes : node.view.total_bytes;
     const bool heard = beat.sequence != 0 || beat.boot != 0;
-    table.add({std::to_string(node.view.node), state_text(node), printable(node.view.host),
+    const bool is_maintained = std::ranges::count(status.maintenance.nodes, node.view.node) != 0;
+    table.add({std::to_string(node.view.node),
+               state_text(node) + (is_maintained ? ", maintenance" : ""), printable(node.view.host),
                node.view.endpoint, heard ? human_bytes(beat.used_bytes) : "-", human_bytes(total),
                heard ? share_of(beat.used_bytes, total) : "-", std::to_string(beat.blocks),
                std::to_string(beat.blocks_bad), std::to_string(node.groups),

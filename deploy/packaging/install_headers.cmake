@@ -3,6 +3,7 @@ cmake_policy(VERSION 3.25)
 set(wanted
   actors/client/ask.h
   actors/client/local_files.h
+  actors/client/maintenance.h
   actors/client/session.h
   actors/client/trees/compare.h
   actors/client/trees/copy.h

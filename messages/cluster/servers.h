@@ -46,7 +46,7 @@ struct DescribeCluster {
 struct ServerDuty {
   ClusterCard card;
   Blob gateway_key = {};                // the s3-ticket of its gateway
-  MemberId head = 0;                    // the head that has its broker; 0: none
+  MemberId head = 0;                    // the head that the cluster lists for it; 0: none
   bool be_head = false;                 // it may take the keys of the heads now
   uint32_t heads = 0;                   // that vote
   uint32_t replicas = 0;                // of the default pool

@@ -1,6 +1,7 @@
 // Each limit of the protocol, just kept and just broken, with the reason that the peer is told.
 #include <doctest/doctest.h>
 
+#include "messages/cluster/maintenance.h"
 #include "tests/messages/reason.h"
 
 namespace dfs {
@@ -481,6 +482,21 @@ TEST_SUITE("messages") {
     CHECK(layout.group_of(4) == 12);
     CHECK(layout.group_of(5) == 9);
     CHECK(layout.group_of(70'000) == 13);
+  }
+
+  TEST_CASE("maintenance") {
+    for (const uint64_t lasts : {kMaintenanceMsMin, kMaintenanceMsMax}) {
+      CHECK(MaintainNode{1, MaintainAction::begin, lasts}.invalid() == nullptr);
+    }
+    for (const uint64_t lasts : {kMaintenanceMsMin - 1, kMaintenanceMsMax + 1}) {
+      CHECK(MaintainNode{1, MaintainAction::begin, lasts}.invalid() != nullptr);
+    }
+    CHECK(MaintainNode{1, MaintainAction{4}}.invalid() != nullptr);
+    CHECK(ControlDisk{DiskAction{5}}.invalid() != nullptr);
+    CHECK(ControlDisk{DiskAction::drain, std::string(kPathBytesMax, 'x')}.invalid() == nullptr);
+    CHECK(ControlDisk{DiskAction::drain, std::string(kPathBytesMax + 1, 'x')}.invalid() != nullptr);
+    CHECK(RetirePool{std::string(kNameBytesMax, 'x')}.invalid() == nullptr);
+    CHECK(RetirePool{std::string(kNameBytesMax + 1, 'x')}.invalid() != nullptr);
   }
 
   TEST_CASE("a block id prints as object in hex and index") {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/client/ask.h"
+#include "actors/client/maintenance.h"
 #include "messages/cluster/moves.h"
 #include "tests/sim/world.h"
 
@@ -204,7 +205,19 @@ void Administrator::control_scrub() {
   Process* const storage = random_.pick(cluster_.storages());
   const NodeId node = id_of(*storage);
   if (node == 0) return;
+  begin(maintain(node));
   begin(ask_scrub(storage, node, random_.chance(0.7) ? ScrubAction::start : ScrubAction::pause));
+}
+
+// The other harms decide whether the machine stops. An end that is lost must not hold repairs.
+Task<void> Administrator::maintain(NodeId node) {
+  MaintainNode request{node, MaintainAction::begin, 4000};
+  const Result<MaintenanceReply> begun = DFS_AWAIT(maintain_machine(client(), request));
+  world_.trace("operator", "maintenance", node, begun ? "begun" : begun.error().describe());
+  if (!begun) co_return;
+  DFS_AWAIT(sleep(client().bus(), kPause * 4));
+  request.action = MaintainAction::end;
+  (void)DFS_AWAIT(maintain_machine(client(), request));
 }
 
 // A pause outlives a restart, so it is taken back soon.

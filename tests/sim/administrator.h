@@ -20,7 +20,7 @@ class Administrator {
   void drain();        // undone after a while, or the node is removed and comes back as a new one
   void add_storage();  // one of those that were to come later
   void rebalance();
-  void control_scrub();
+  void control_scrub();  // and asks for the maintenance of that node
   // Orders one move between the two pools after the other.
   void keep_moving() { begin(order_moves()); }
   // Its disk was lost: the node that it was is removed as soon as nobody counts on it.
@@ -35,6 +35,7 @@ class Administrator {
   Task<void> remove(NodeId node);
   Task<void> undrain(NodeId node);
   Task<void> ask_rebalance();
+  Task<void> maintain(NodeId node);
   Task<void> order_moves();
   Task<bool> have_moves_ended();
   Task<void> ask_scrub(Process* storage, NodeId node, ScrubAction action);

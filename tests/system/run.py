@@ -42,6 +42,7 @@ FILES = """
     s3_effects packs_on_the_wire mount_losses mount_present_rights
     mount_chaos mount_leases mount_write_back mount_keeper packs packs_recovery python_packs
     mount_kernels mount_containers mount_shutdown
+    maintenance
     servers server_troubles python_package python_fsspec rolling_upgrade
     codes code_doors cold_data jobs restore_moves
     """.split()

@@ -127,4 +127,14 @@ Task<Result<ScrubStatus>> Client::control_scrub(NodeView node, ScrubAction actio
   co_return std::move(answer.message);
 }
 
+Task<Result<NodeDisks>> Client::control_disk(NodeView node, ControlDisk request) {
+  DFS_AWAIT_OK(state_->take_pass());
+  CallOptions options;
+  options.deadline = state_->settings.deadline;
+  DFS_AWAIT_VALUE(Answer<ControlDisk> answer,
+                  state_->calls.call<ControlDisk>(node.endpoint, storage_address(node.node),
+                                                  std::move(request), std::move(options)));
+  co_return std::move(answer.message);
+}
+
 }  // namespace dfs

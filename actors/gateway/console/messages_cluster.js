@@ -29,7 +29,13 @@ export const cluster_messages = {
   health_unavailable: ["Not available", "不可用"],
   heard: ["Heard", "最近响应"],
   lag: ["Behind by", "落后"],
+  limit_heads: ["the heads", "主节点"],
+  limit_pool: ["the pool {pool}", "存储池 {pool}"],
   log: ["Log entry", "日志条目"],
+  maintained: ["Node {node} is in maintenance until {time}.", "节点 {node} 正在维护，直到 {time}。"],
+  may_fail: ["{n} machine may fail now. Limited by: {limits}.|"
+    + "{n} machines may fail now. Limited by: {limits}.", "当前可承受 {n} 台机器故障。受限于：{limits}。"],
+  may_fail_none: ["No machine may fail now. Limited by: {limits}.", "当前不能承受任何机器故障。受限于：{limits}。"],
   of_space: ["of {total}", "共 {total}"],
   overview: ["Overview", "概览"],
   read: ["Reading", "读取"],

@@ -3,7 +3,7 @@
 import { address, get } from "./api.js";
 import { chart } from "./chart.js";
 import { h, svg } from "./dom.js";
-import { bytes, duration, number, percent } from "./format.js";
+import { bytes, duration, moment, number, percent } from "./format.js";
 import { icon } from "./icons.js";
 import { name_in, pill } from "./names.js";
 import { rates } from "./rates.js";
@@ -25,7 +25,16 @@ export async function heads_and_groups(signal) {
 const health = (status) => h("section", { class: `health ${status.health}` },
   icon(status.health === "ok" ? "check" : "alert"),
   h("div", {}, h("h2", {}, t(`health_${status.health}`)),
-    h("p", {}, status.reason || t("health_ok_text"))));
+    h("p", {}, status.reason || t("health_ok_text")),
+    status.may_fail?.text && h("p", { class: "may-fail" }, may_fail(status.may_fail)),
+    status.maintenance?.nodes.length > 0 && h("p", {}, t("maintained", {
+      node: status.maintenance.nodes.join(", "), time: moment(status.maintenance.until_ms) }))));
+
+function may_fail({ machines, by_heads, by_pools }) {
+  const pools = by_pools.map((pool) => t("limit_pool", { pool }));
+  const limits = (by_heads ? [t("limit_heads"), ...pools] : pools).join(", ");
+  return t(machines ? "may_fail" : "may_fail_none", { n: machines, limits });
+}
 
 function tiles(status) {
   const sum = (of) => status.nodes.reduce((total, node) => total + of(node), 0);

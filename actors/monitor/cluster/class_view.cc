@@ -56,7 +56,7 @@ std::vector<std::string> class_troubles(const ClusterView& cluster, const Member
   const ClusterMap& map = cluster.map();
   std::vector<std::string> troubles;
   for (const PoolView& pool : map.pools) {
-    if (pool.disk_class.empty()) continue;
+    if (pool.disk_class.empty() || pool.retired) continue;
     const auto nodes = static_cast<size_t>(
         std::count_if(map.nodes.begin(), map.nodes.end(),
                       [&](const NodeView& node) { return node.has_class(pool.disk_class); }));

@@ -1,8 +1,10 @@
 // What changes heads, nodes, groups, pools and tasks, and the questions about them.
 #pragma once
 
+#include "actors/monitor/rows/cluster_view.h"
 #include "actors/monitor/rows/commands.h"
 #include "actors/monitor/tree/versioned_rows.h"
+#include "messages/cluster/maintenance.h"
 #include "messages/raft.h"
 #include "messages/tasks.h"
 
@@ -25,6 +27,8 @@ Result<Done> set_filled(VersionedRows& rows, const SetFilled& request);
 Result<Done> set_lacking(VersionedRows& rows, const SetLacking& request);
 Result<ChangeNodeReply> set_standing(VersionedRows& rows, const SetStanding& request);
 Result<Done> set_task(VersionedRows& rows, const SetTask& request);
+Result<Done> set_server_head(VersionedRows& rows, const SetServerHead& command);
+Result<MaintenanceReply> set_maintenance(VersionedRows& rows, const SetMaintenance& command);
 Result<Done> note_denied(VersionedRows& rows, const NoteDenied& request);
 Result<Done> note_keys_given(VersionedRows& rows, const NoteKeysGiven& request);
 
@@ -36,6 +40,9 @@ Result<Done> change_members(VersionedRows& rows, const ChangeMembers& request);
 
 // What a removal of the node would be refused for, and which groups would lose something with it.
 Result<ChangeNodeReply> try_removal(Rows& rows, NodeId node);
+// `conflict` if a machine is in maintenance that has none of these nodes.
+Result<void> check_no_other_maintenance(const ClusterView& cluster, int64_t now_ms,
+                                        const std::vector<NodeId>& nodes);
 // The tokens that can still be used at that time.
 Result<JoinTokenList> unspent_join_tokens(Rows& rows, int64_t now_ms);
 // `denied` with the reason (agents.h), unless the token with this hash is an invitation that has

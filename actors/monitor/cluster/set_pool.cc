@@ -109,7 +109,7 @@ Result<void> check_class(const ClusterMap& map, const SetPool& request, const Po
   return refused(request, Code::too_few_nodes, why + " any");
 }
 
-// Blocks never move between the directories of a node, so only an empty pool gets another class.
+// Blocks never move between the classes of a node, so only an empty pool gets another class.
 // With a new epoch of its groups, a node takes no block of them before it knows that class.
 Result<void> renew_empty_groups(VersionedRows& rows, const ClusterMap& map, const SetPool& request,
                                 PoolId pool, Epoch epoch) {

@@ -55,7 +55,9 @@ struct MonitorSettings {
   Duration check_interval = std::chrono::milliseconds(500);
   Duration down_after = std::chrono::seconds(3);
   Duration repair_after =
-      std::chrono::seconds(60);          // a node down for longer is given up; 0: at once
+      std::chrono::seconds(60);  // a node down for longer is given up; 0: at once
+  // A spare server takes the place of a server's head that is silent for so long; 0: never.
+  Duration replace_head_after = std::chrono::minutes(10);
   uint32_t fills_per_node = 4;           // groups that one node is filled with at a time
   uint64_t repair_bytes_per_second = 0;  // of one node, where no task says otherwise; 0: no limit
   // Data moves by itself when the fullest and the emptiest node differ by more than so many percent

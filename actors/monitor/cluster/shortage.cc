@@ -50,7 +50,8 @@ std::string shortage_of(const ClusterView& cluster, const Members& members, cons
   return "the pool " + pool.name + " needs " + std::to_string(needed) +
          (coded ? " host" : " node") + (needed == 1 ? "" : "s") + kind + ", and has " +
          std::to_string(places.size()) + " without " + name_of_node(without) +
-         (hindered.empty() ? "; " + add : hindered + "); mend that, or " + add);
+         (hindered.empty() ? "; " + add : hindered + "); mend that, or " + add) +
+         (coded ? ", or empty the pool and run: dfsctl pool retire" : "");
 }
 
 }  // namespace

@@ -139,6 +139,7 @@ Result<bool> use_band(VersionedRows& rows, const CommitFile& request, const Grou
     if (counts(slot)) own.nodes.push_back(writes.nodes[slot.slot]);
     news = mark_lacking(rows, own, slot) || news;
     slot.used = true;
+    slot.unwritten = false;
     rows.put(keys::group(own.group), slot);
   }
   return news;
@@ -151,6 +152,7 @@ Result<bool> use_group(VersionedRows& rows, const CommitFile& request, const Gro
   DFS_CHECK(check_group(request, writes, group, pool));
   const bool news = mark_lacking(rows, writes, group);
   group.used = true;
+  group.unwritten = false;
   rows.put(keys::group(writes.group), std::move(group));
   return news;
 }

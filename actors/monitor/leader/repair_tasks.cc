@@ -216,7 +216,9 @@ void Repairs::add_jobs(std::vector<TaskView>& views) const {
       view.bytes_done = job.done;
       view.bytes_total = job.total;
       view.text = job.kind == "scrub" ? std::to_string(job.found) + " damaged blocks found"
-                                      : std::to_string(job.found) + " blocks removed";
+                  : job.kind == "disk"
+                      ? std::to_string(job.found) + " blocks moved; see dfsctl disk list"
+                      : std::to_string(job.found) + " blocks removed";
       views.push_back(std::move(view));
     }
   }

@@ -73,6 +73,7 @@ void Repairs::give_up_nodes() {
     }
     const Instant since = down_since_.try_emplace(node.node, now).first->second;
     if (node.standing != NodeStanding::in || now - since < world_.settings.repair_after) continue;
+    if (world_.is_maintained(node.node)) continue;
     const std::string name = "out/" + std::to_string(node.node);
     if (!proposed_.insert(name).second) continue;
     const auto seconds = (now - since) / std::chrono::seconds(1);

@@ -39,8 +39,9 @@ class Repairs {
     std::function<void(Command, std::function<void(Result<Outcome>)>)> propose;
     // The groups of the map; one that an upload was just sent to counts as used.
     std::function<std::vector<GroupView>()> groups;
-    std::function<void()> regroup;     // groups without data may have to change
-    std::function<bool()> regrouping;  // they are about to
+    std::function<void()> regroup;                   // groups without data may have to change
+    std::function<bool()> regrouping;                // they are about to
+    std::function<bool(NodeId)> is_maintained = {};  // such a node is not given up
   };
   explicit Repairs(World world);
   ~Repairs();

@@ -5,9 +5,12 @@
 #include "actors/monitor/rows/commands.h"
 #include "actors/monitor/rows/move_rows.h"
 #include "actors/monitor/tree/versioned_rows.h"
+#include "messages/cluster/maintenance.h"
 #include "messages/reclaim.h"
 
 namespace dfs {
+
+inline constexpr size_t kRetireRowsMax = 2048;  // that one step of RetirePool looks at
 
 // Operations.
 Result<MoveAccepted> move_path(VersionedRows& rows, const MovePath& request);
@@ -15,6 +18,7 @@ Result<MoveAccepted> set_move_rule(VersionedRows& rows, const SetMoveRule& reque
 Result<Done> note_move(VersionedRows& rows, const NoteMove& command);
 Result<Done> begin_moves(VersionedRows& rows, const BeginMoves& command);
 Result<Done> finish_move(VersionedRows& rows, const FinishMove& command);
+Result<PoolRetired> retire_pool(VersionedRows& rows, const RetirePool& request);
 
 // Questions.
 Result<MoveList> list_moves(Rows& rows, const ListMoves& request, const Requester& who);

@@ -34,7 +34,7 @@ Result<void> load_pools(Rows& rows, ClusterMap& map) {
       return false;
     }
     map.pools.push_back({std::string(key.substr(1)), row->replicas, row->min_copies, row->groups,
-                         row->id, row->key != 0, row->code, row->disk_class});
+                         row->id, row->key != 0, row->code, row->disk_class, row->retired});
     return true;
   }));
   if (failed) return *failed;
@@ -57,9 +57,11 @@ Result<ClusterView> ClusterView::load(Rows& rows) {
   map.cluster = (*cluster)->cluster;
   map.epoch = (*cluster)->map_epoch;
   DFS_CHECK(load_pools(rows, map));
+  std::set<NodeId> invited_heads;
   bool has_old_nodes = false;
   DFS_CHECK(each_row<NodeRow>(rows, keys::kNode, [&](NodeId node, const NodeRow& row) {
     has_old_nodes |= row.state == NodeState::up && row.feature_level < kWholeBlocksLevel;
+    if (row.welcome == Welcome::head) invited_heads.insert(node);
     map.nodes.push_back({node, row.uuid, row.endpoint, row.host, row.rack, row.state,
                          row.total_bytes, row.standing, row.key, row.classes});
   }));
@@ -83,7 +85,47 @@ Result<ClusterView> ClusterView::load(Rows& rows) {
   if (view.grant_step_ms_ == 0) view.grant_step_ms_ = (*cluster)->grant_drop_ms;
   if (*rebuild && (*rebuild)->active) view.recovery_ = (*rebuild)->kind;
   view.incarnation_ = (*cluster)->incarnation;
+  view.invited_heads_ = std::move(invited_heads);
+  for (const GroupView& group : view.map_.groups) view.end_retirement(group);
+  DFS_CHECK(view.load_machines(rows));
   return view;
+}
+
+Result<void> ClusterView::load_machines(Rows& rows) {
+  DFS_VALUE(const auto servers, rows.first_keys(std::string(keys::kServers), SIZE_MAX));
+  for (const std::string& key : servers) {
+    DFS_VALUE(servers_[read_u32(key, keys::kServers.size())], rows.require<ServerRow>(key));
+  }
+  DFS_VALUE(const auto maintenance, rows.get<MaintenanceRow>(keys::kMaintenance));
+  maintenance_ = maintenance.value_or(MaintenanceRow());
+  std::erase_if(maintenance_.nodes, [this](NodeId id) { return node(id) == nullptr; });
+  return {};
+}
+
+void ClusterView::end_retirement(const GroupView& group) {
+  if (!group.used) return;
+  const auto pool = std::ranges::lower_bound(map_.pools, group.pool, {}, &PoolView::id);
+  if (pool != map_.pools.end() && pool->id == group.pool) pool->retired = false;
+}
+
+ServerRow ClusterView::server(NodeId id) const {
+  const auto found = servers_.find(id);
+  return found == servers_.end() ? ServerRow() : found->second;
+}
+
+NodeId ClusterView::server_of(MemberId head) const {
+  for (const auto& [id, row] : servers_) {
+    if (head != 0 && row.head == head) return id;
+  }
+  return 0;
+}
+
+const MaintenanceRow* ClusterView::maintenance(int64_t now_ms) const {
+  return !maintenance_.nodes.empty() && now_ms < maintenance_.until_ms ? &maintenance_ : nullptr;
+}
+
+bool ClusterView::is_maintained(NodeId id, int64_t now_ms) const {
+  return maintenance(now_ms) != nullptr && maintenance_.has(id);
 }
 
 void ClusterView::set_group(GroupId id, const GroupRow& row) {
@@ -91,6 +133,7 @@ void ClusterView::set_group(GroupId id, const GroupRow& row) {
   DFS_ASSERT(known != nullptr);
   map_.groups[static_cast<size_t>(known - map_.groups.data())] = {
       id, row.epoch, row.members, row.used, row.pool, row.leaving, row.lacking, row.slot};
+  end_retirement(*known);
 }
 
 const NodeView* ClusterView::node(NodeId id) const {

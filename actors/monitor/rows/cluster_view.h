@@ -1,11 +1,14 @@
 // The cluster map as the monitor keeps it in memory, loaded from the rows whenever they change.
 #pragma once
 
+#include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <unordered_map>
 #include <vector>
 
+#include "actors/monitor/rows/machine_rows.h"
 #include "actors/monitor/rows/recovery_rows.h"
 #include "actors/monitor/rows/rows.h"
 #include "messages/cluster.h"
@@ -51,7 +54,18 @@ class ClusterView {
   // flagged up.
   GroupRoute route(GroupId id, const std::vector<NodeId>& shun = {}) const;
 
+  bool may_be_head(NodeId id) const { return invited_heads_.contains(id); }  // by its invitation
+  const std::map<NodeId, ServerRow>& servers() const { return servers_; }
+  ServerRow server(NodeId id) const;      // an empty row if there is none
+  NodeId server_of(MemberId head) const;  // 0: no server is known to run it
+  // Null if no machine is in maintenance at that time.
+  const MaintenanceRow* maintenance(int64_t now_ms) const;
+  bool is_maintained(NodeId id, int64_t now_ms) const;
+
  private:
+  Result<void> load_machines(Rows& rows);
+  void end_retirement(const GroupView& group);
+
   ClusterMap map_;
   uint32_t voters_ = 1;
   uint32_t level_ = 0;
@@ -63,6 +77,9 @@ class ClusterView {
   std::string grant_key_;
   int64_t grant_step_ms_ = 0;
   std::unordered_map<NodeId, size_t> nodes_;  // index into map_.nodes
+  std::set<NodeId> invited_heads_;
+  std::map<NodeId, ServerRow> servers_;
+  MaintenanceRow maintenance_;
 };
 
 }  // namespace dfs

@@ -198,8 +198,9 @@ struct PoolRow {
   KeyId key = 0;                // of its new files; 0: they are not encrypted
   ErasureCode code = {};        // as in PoolView; it never changes
   std::string disk_class = {};  // empty: every disk
+  bool retired = false;         // it counts only while none of its groups is used
   Redundancy redundancy() const { return {replicas, code}; }
-  DFS_FIELDS(replicas, min_copies, groups, id, key, code, disk_class)
+  DFS_FIELDS(replicas, min_copies, groups, id, key, code, disk_class, retired)
 };
 
 // A key that a pool has or had. Its id is in the key of the row.
@@ -222,7 +223,8 @@ struct GroupRow {
   std::vector<NodeId> leaving;
   std::vector<Lack> lacking;  // by node
   uint32_t slot = 0;          // in a coded pool: its place in its band
-  DFS_FIELDS(epoch, fenced, members, used, pool, leaving, lacking, slot)
+  bool unwritten = false;     // no commit has named it since its pool began to retire
+  DFS_FIELDS(epoch, fenced, members, used, pool, leaving, lacking, slot, unwritten)
 };
 
 struct ClusterRow {

@@ -85,4 +85,14 @@ inline Digest sum(Digest a, const Digest& b) {
   return a;
 }
 
+// `b` is of some blocks of `a`.
+inline Digest difference(Digest a, const Digest& b) {
+  a.blocks -= b.blocks;
+  a.bytes -= b.bytes;
+  a.sum_a -= b.sum_a;
+  a.sum_b -= b.sum_b;
+  a.sum_shape -= b.sum_shape;
+  return a;
+}
+
 }  // namespace dfs::storage

@@ -144,6 +144,14 @@ std::string archive_text(const ArchiveStatus& archive) {
          " on the storage nodes";
 }
 
+std::string maintained_text(const MaintenanceStatus& maintenance) {
+  std::vector<std::string> names;
+  for (const NodeId node : maintenance.nodes) names.push_back("storage/" + std::to_string(node));
+  return "the machine of " + joined(names, ", ") + " is in maintenance until " +
+         human_time(maintenance.until_ms) +
+         (maintenance.by.empty() ? "" : ", by " + printable(maintenance.by));
+}
+
 void print_summary(Context& context, const StatusView& view) {
   const ClusterStatus& status = view.status;
   const PoolView pool = status.pools.empty() ? PoolView() : status.pools.front();
@@ -153,6 +161,9 @@ void print_summary(Context& context, const StatusView& view) {
   context.print("health   " + health);
   context.print("heads    " + std::to_string(view.heads.list.heads.size()) + ", " +
                 leader_text(view.heads.list));
+  if (!status.may_fail.text.empty()) context.print("safety   " + printable(status.may_fail.text));
+  if (!status.maintenance.nodes.empty())
+    context.print("service  " + maintained_text(status.maintenance));
   if (const std::string warnings = warnings_text(status); !warnings.empty()) {
     context.print("warning  " + painted_for(STDOUT_FILENO, Colour::warning, warnings));
   }

@@ -97,8 +97,10 @@ int remove_head(Context& context, MemberId head) {
     JsonLine line;
     context.print(line.add("command", context.command).add("head", head).str());
   } else {
-    context.print("head " + std::to_string(head) +
-                  " is no longer part of the cluster; stop its dfsd, its data is of no use now");
+    context.print(
+        "head " + std::to_string(head) +
+        " is no longer part of the cluster; stop its dfsd head, its data is of no use now. "
+        "A server goes on by itself, and becomes no head for ten minutes");
   }
   return context.status();
 }

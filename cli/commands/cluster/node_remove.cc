@@ -1,6 +1,8 @@
 // node remove
 #include <algorithm>
 
+#include "actors/client/maintenance.h"
+#include "broker/config.h"
 #include "cli/commands.h"
 #include "cli/views/check_view.h"
 #include "cli/views/nodes_view.h"
@@ -15,6 +17,7 @@ struct Removal {
   NodeId node = 0;
   bool accept_loss = false;
   std::string confirmation;
+  Duration wait = {};
 
   std::string name() const { return "storage/" + std::to_string(node); }
   std::string text() const { return "dfsctl node remove " + std::to_string(node); }
@@ -28,8 +31,10 @@ Result<ChangeNodeReply> ask(Context& context, const Removal& removal, bool dry_r
   request.dry_run = dry_run;
   request.accept_loss = !dry_run && removal.accept_loss;
   request.accepted = std::move(accepted);
-  return context.session().run<ChangeNodeReply>(
-      [&](Client& client) { return client.change_node(request); });
+  return context.session().run<ChangeNodeReply>([&](Client& client) {
+    return removal.accept_loss ? client.change_node(request)
+                               : remove_drained_node(client, removal.node, removal.wait);
+  });
 }
 
 int remove_node(Context& context, const Removal& removal, std::vector<GroupId> accepted) {
@@ -43,7 +48,8 @@ int remove_node(Context& context, const Removal& removal, std::vector<GroupId> a
   }
   context.print(removal.name() +
                 " is no longer part of the cluster, and its dfsd, if it runs, ends by itself. To "
-                "use the machine again, start it with an empty directory");
+                "use the machine again, start it with an empty directory. A server goes on while "
+                "dfsctl head list shows its head");
   return context.status();
 }
 
@@ -149,6 +155,13 @@ void declare_node_remove_command(Command node) {
   command.option("--confirm", removal.confirmation, "lose just that")
       .type_name("WORD")
       .needs(accept);
+  const auto read_wait = [&removal](const std::string& text) -> Result<void> {
+    DFS_VALUE(removal.wait, parse_duration(text));
+    return {};
+  };
+  command.option("--wait", read_wait, "wait so long for its drain")
+      .type_name("TIME")
+      .excludes(accept);
 }
 const Registration kNodeRemoveCommand("node", declare_node_remove_command);
 

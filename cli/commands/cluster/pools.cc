@@ -29,7 +29,7 @@ int list_pools(Context& context) {
   TextTable table(columns);
   for (const PoolView& pool : map->pools) {
     std::vector<std::string> row = {
-        printable(pool.name),
+        printable(pool.name) + (pool.retired ? " (retired)" : ""),
         std::to_string(pool.replicas),
         std::to_string(pool.min_copies),
         std::to_string(pool.groups),

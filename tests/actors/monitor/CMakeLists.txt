@@ -20,6 +20,7 @@ dfs_test_suite(monitor
   cluster/ailing_heads_test.cc
   cluster/balance_test.cc
   cluster/bands_test.cc
+  cluster/head_plan_test.cc
   cluster/heard_counts_test.cc
   cluster/holders_test.cc
   cluster/join_tokens_test.cc
@@ -30,6 +31,7 @@ dfs_test_suite(monitor
   cluster/pool_room_test.cc
   cluster/pools_test.cc
   cluster/standing_test.cc
+  cluster/tolerance_test.cc
   content/commit_file_test.cc
   content/copy_files_test.cc
   content/objects_test.cc
@@ -45,6 +47,7 @@ dfs_test_suite(monitor
   jobs/job_runner_test.cc
   leader/classes_test.cc
   leader/failed_fills_test.cc
+  leader/machines_test.cc
   leader/membership_test.cc
   leader/plan_test.cc
   leader/rebalance_test.cc

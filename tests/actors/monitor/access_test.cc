@@ -56,6 +56,7 @@ const std::set<Type> kServedForPacks = {
     Type::OpenPack,     Type::ImportPack, Type::ReleasePack,
     Type::AdoptLayouts, Type::ListFormer, Type::DescribeObjects};
 const std::set<Type> kServedForMoves = {Type::MovePath, Type::SetMoveRule, Type::ListMoves};
+const std::set<Type> kServedForMaintenance = {Type::MaintainNode, Type::RetirePool};
 
 // Those for which no ticket helps.
 bool is_of_members(Access access) {
@@ -163,7 +164,8 @@ TEST_SUITE("monitor") {
     for (int number = 0; number <= UINT16_MAX; ++number) {
       const Type type = static_cast<Type>(number);
       const bool is_listed = kServed.contains(type) || kServedForServers.contains(type) ||
-                             kServedForPacks.contains(type) || kServedForMoves.contains(type);
+                             kServedForPacks.contains(type) || kServedForMoves.contains(type) ||
+                             kServedForMaintenance.contains(type);
       REQUIRE_MESSAGE((request_row(type) != nullptr) == is_listed, number);
     }
     CHECK(monitor.code(LogIn()) == Code::unsupported);

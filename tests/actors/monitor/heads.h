@@ -108,18 +108,24 @@ class TestHeads {
     return condition();
   }
 
+  template <Request R>
+  void tell(TestHead& head, const R& request, uint64_t id) {
+    answers_.erase(id);
+    if (!head.monitor) return;
+    Envelope envelope = envelope_of(request, service);
+    envelope.header.from = asker;
+    envelope.header.request = id;
+    envelope.link = kPeer;
+    head.monitor->receive(std::move(envelope));
+  }
+  const Envelope* answer(uint64_t id) const {  // null: none has come
+    return answers_.contains(id) ? &answers_.at(id) : nullptr;
+  }
   // Asks one head, once.
   template <Request R>
   Result<typename R::Reply> ask(TestHead& head, const R& request, uint64_t id = 0) {
     const uint64_t asked = id != 0 ? id : ++last_request_;
-    answers_.erase(asked);
-    if (head.monitor) {
-      Envelope envelope = envelope_of(request, service);
-      envelope.header.from = "client/1";
-      envelope.header.request = asked;
-      envelope.link = kPeer;
-      head.monitor->receive(std::move(envelope));
-    }
+    tell(head, request, asked);
     run_until([&] { return answers_.contains(asked); }, 3s);
     if (!answers_.contains(asked)) return Error{Code::timeout, "no answer", {}, 0};
     return reply_as<typename R::Reply>(answers_.at(asked));
@@ -164,6 +170,7 @@ class TestHeads {
   }
 
   std::string service = "monitor";  // that ask() names
+  std::string asker = "client/1";
   // What the broker was told last, by service and address.
   std::map<std::pair<std::string, std::string>, uint64_t> announced;
 

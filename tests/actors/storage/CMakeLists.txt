@@ -1,6 +1,7 @@
 dfs_test_suite(storage
   copies_test.cc
   directories_test.cc
+  disk_drain_test.cc
   disk_trouble_test.cc
   filler_test.cc
   filler_turns_test.cc

@@ -3,6 +3,7 @@
 
 #include <doctest/doctest.h>
 
+#include "actors/monitor/leader/head_keeper.h"
 #include "actors/monitor/rows/rows.h"
 #include "messages/crypto/join_token.h"
 #include "messages/tasks.h"
@@ -123,6 +124,21 @@ TEST_SUITE("monitor") {
     }
     CHECK(monitor.duty_of(spare)->be_head);
     CHECK(monitor.keys_for(third).code() == Code::denied);
+  }
+
+  TEST_CASE("servers: a spare that starts no head lets the next one try") {
+    InvitingMonitor monitor;
+    for (int i = 0; i < 3; ++i) monitor.add(monitor.invite(Welcome::head));
+    const auto pass = [&](Duration time) {
+      for (Duration passed{}; passed < time; passed += 1s) {
+        for (const NodeId node : {1u, 2u, 3u}) (void)monitor.duty_of(node);
+        monitor.pass(1s);
+      }
+    };
+    pass(HeadKeeper::kStartMax - 2s);
+    CHECK_FALSE(monitor.duty_of(3)->be_head);
+    pass(5s);
+    CHECK(monitor.duty_of(3)->be_head);
   }
 
   TEST_CASE("servers: each has its own key for its gateway, also after a restart") {

@@ -108,6 +108,50 @@ struct MovingMachine : BucketMachine {
 }  // namespace
 
 TEST_SUITE("monitor") {
+  TEST_CASE("a pool retires only when nothing uses it, and comes back with new content") {
+    MovingMachine m(kServersLevel);
+    const auto finish = [&m](const std::string& pool) -> std::string {
+      while (true) {
+        const Result<PoolRetired> step = m.ask(RetirePool{pool, false});
+        if (!step || step->done) return step ? "" : step.error().text;
+      }
+    };
+    const auto retire = [&](const std::string& pool) {
+      m.must(m.ask(RetirePool{pool}));
+      return finish(pool);
+    };
+    const auto use_for = [&m](const std::string& path, const std::string& pool) {
+      SetAttributes request;
+      request.path = path;
+      request.set_pool = true;
+      request.pool = pool;
+      m.must(m.ask(request));
+    };
+    CHECK(m.ask(RetirePool{"default"}).code() == Code::invalid);
+    CHECK(m.ask(RetirePool{"none"}).code() == Code::not_found);
+    for (size_t i = 0; i < kRetireRowsMax; ++i) m.must(m.make_dir("/" + std::to_string(i)));
+    const ObjectId id = m.add_file("/last/one/file");
+    m.move(id, "cold");
+    CHECK(retire("cold").find("it has content") != std::string::npos);
+    m.move(id, "ice");
+    use_for("/last/one", "cold");
+    CHECK(retire("cold").find("new files of /last/one go there") != std::string::npos);
+    use_for("/last/one", "default");
+    // The search cannot know whether it has passed the object that comes meanwhile.
+    m.must(m.ask(RetirePool{"cold"}));
+    m.move(id, "cold");
+    m.move(id, "ice");
+    CHECK(finish("cold").find("new content") != std::string::npos);
+    m.begin(id, "cold");
+    const FinishMove late = m.copy_to(id, "cold");
+    CHECK(retire("cold") == "");
+    CHECK_FALSE(m.group(m.group_of("cold")).used);
+    CHECK(m.machine.cluster().pool_named("cold")->retired);
+    CHECK_FALSE(m.tell(late).ok());
+    m.move(id, "cold");
+    CHECK_FALSE(m.machine.cluster().pool_named("cold")->retired);
+  }
+
   TEST_CASE("moves: only the layout changes, for copies and snapshots too") {
     MovingMachine machine;
     const ObjectId id = machine.add_file("/d/f");
