@@ -31,6 +31,10 @@ dfs_library(dfs_ticket_checker
   common/ticket_checker.cc)
 target_link_libraries(dfs_ticket_checker PUBLIC dfs_bus dfs_ticket)
 
+dfs_library(dfs_node_probe
+  common/node_probe.cc)
+target_link_libraries(dfs_node_probe PUBLIC dfs_bus)
+
 add_subdirectory(raft)
 add_subdirectory(replica)
 add_subdirectory(archive)

@@ -73,7 +73,7 @@ std::vector<std::string> split_commas(const std::vector<std::string>& values) {
 
 // Only the last of several values counts, except for lists.
 template <class T>
-Result<void> assign(Result<T> parsed, T& value) {
+Result<void> take_parsed(Result<T> parsed, T& value) {
   if (!parsed) return std::move(parsed).error();
   value = std::move(*parsed);
   return {};
@@ -98,6 +98,13 @@ Result<T> within(Result<T> parsed, const Limits<T>& limits, Show show) {
 
 std::string with_limits(const std::string& help, const std::string& limits) {
   return limits.empty() ? help : help + " (" + limits + ")";
+}
+
+// The last cell of its row on the page.
+const char* stored_cell(Stored stored) {
+  if (stored == Stored::no) return " |";
+  if (stored == Stored::value) return " yes |";
+  return stored == Stored::address ? " yes, sealed |" : " the file's content, sealed |";
 }
 
 std::string number(uint64_t value) {
@@ -143,6 +150,10 @@ struct Settings::State {
     std::string default_words;  // on the page, in place of the value
     bool secret = false;
     bool list = false;
+    std::function<std::vector<std::string>()> texts;  // empty: show() without its quotes
+    bool marked = false;
+    Stored stored = Stored::no;
+    bool named = false;
   };
   struct Group {
     std::string title;
@@ -292,12 +303,13 @@ void Settings::add(const std::string& name, std::string& value, const std::strin
       },
       [&value] { return json_quote(value); });
   setting.secret = is_secret_name(name);
+  setting.texts = [&value] { return std::vector{value}; };
 }
 
 void Settings::add(const std::string& name, bool& value, const std::string& help) {
   State::Setting& setting = state_->add(name, help, [&value] { return value ? "true" : "false"; });
   setting.set = [&value](const std::vector<std::string>& values) {
-    return assign(parse_bool(values.empty() ? "true" : values.back()), value);
+    return take_parsed(parse_bool(values.empty() ? "true" : values.back()), value);
   };
   const auto flagged = [&setting](int64_t count) {
     State::given(setting, {count > 0 ? "true" : "false"});
@@ -328,7 +340,7 @@ void Settings::add(const std::string& name, uint64_t& value, const std::string& 
   state_->add_value(
       name, "N", with_limits(help, text_of(limits, number)),
       [&value, limits](const std::string& text) {
-        return assign(within(parse_count(text, UINT64_MAX), limits, number), value);
+        return take_parsed(within(parse_count(text, UINT64_MAX), limits, number), value);
       },
       [&value] { return std::to_string(value); });
 }
@@ -351,6 +363,7 @@ void Settings::add(const std::string& name, std::vector<std::string>& value,
   setting.option->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
   setting.secret = is_secret_name(name);
   setting.list = true;
+  setting.texts = [&value] { return value; };
 }
 
 void Settings::add_size(const std::string& name, uint64_t& value, const std::string& help,
@@ -358,7 +371,7 @@ void Settings::add_size(const std::string& name, uint64_t& value, const std::str
   state_->add_value(
       name, "SIZE", with_limits(help, text_of(limits, format_size)),
       [&value, limits](const std::string& text) {
-        return assign(within(parse_size(text), limits, format_size), value);
+        return take_parsed(within(parse_size(text), limits, format_size), value);
       },
       [&value] { return json_quote(format_size(value)); });
 }
@@ -368,7 +381,7 @@ void Settings::add_duration(const std::string& name, Duration& value, const std:
   state_->add_value(
       name, "TIME", with_limits(help, text_of(limits, format_duration)),
       [&value, limits](const std::string& text) {
-        return assign(within(parse_duration(text), limits, format_duration), value);
+        return take_parsed(within(parse_duration(text), limits, format_duration), value);
       },
       [&value] { return json_quote(format_duration(value)); });
 }
@@ -401,6 +414,41 @@ void Settings::take_several_words() {
   state_->settings.back()->option->expected(1, -1)->allow_extra_args();
 }
 
+void Settings::storable(Stored as) {
+  State::Setting& setting = *state_->settings.back();
+  setting.marked = true;
+  setting.stored = as;
+  if (as == Stored::address && !setting.list) setting.secret = true;
+}
+
+void Settings::storable_by_name(Stored as) {
+  storable(as);
+  state_->settings.back()->named = true;
+}
+
+void Settings::alike() {
+  storable(Stored::no);
+}
+
+std::vector<MarkedSetting> Settings::marked() const {
+  std::vector<MarkedSetting> found;
+  for (const auto& setting : state_->settings) {
+    if (!setting->marked) continue;
+    std::string shown = setting->show();
+    std::erase(shown, '"');
+    found.push_back({setting->name, setting->help, setting->source,
+                     setting->texts ? setting->texts() : std::vector{shown}, setting->stored,
+                     setting->list, setting->named});
+  }
+  return found;
+}
+
+Result<void> Settings::assign(const std::string& name, const std::vector<std::string>& values) {
+  const State::Setting* const setting = state_->find(name);
+  if (setting == nullptr) return {Code::usage, "there is no such setting"};
+  return setting->set(values);
+}
+
 Result<void> Settings::complete() {
   DFS_CHECK(state_->take_environment());
   return state_->take_file(state_->named_file);
@@ -417,18 +465,25 @@ const std::string& Settings::file() const {
 std::string Settings::State::page() const {
   std::string out;
   size_t group = SIZE_MAX;
+  bool has_storable = false;  // the group
   for (const auto& setting : settings) {
     if (std::exchange(group, setting->group) != setting->group) {
       const auto& [title, about] = groups[group];
       if (!out.empty()) out += "\n";
       if (!title.empty()) out += "**" + title + ".**" + (about.empty() ? "" : " " + about) + "\n\n";
-      out += "| setting | default | meaning |\n|---|---|---|\n";
+      has_storable = std::ranges::any_of(settings, [&](const auto& each) {
+        return each->group == group && each->stored != Stored::no;
+      });
+      out += has_storable
+                 ? "| setting | default | meaning | the cluster can store it |\n|---|---|---|---|\n"
+                 : "| setting | default | meaning |\n|---|---|---|\n";
     }
     std::string value = setting->show();
     std::erase_if(value, [](char c) { return c == '"' || c == '[' || c == ']'; });
     if (!value.empty()) value = "`" + value + "` ";
     if (!setting->default_words.empty()) value = setting->default_words + " ";
-    out += "| `" + setting->name + "` | " + value + "| " + setting->help + " |\n";
+    out += "| `" + setting->name + "` | " + value + "| " + setting->help + " |" +
+           (has_storable ? stored_cell(setting->stored) : "") + "\n";
   }
   return out;
 }

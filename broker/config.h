@@ -47,6 +47,26 @@ struct Limits {
   std::optional<T> most = {};
 };
 
+// What the cluster stores of a setting (dfsctl settings set). It seals all but a plain value.
+enum class Stored : uint8_t {
+  no,
+  value,
+  address,       // a URL, which may be secret
+  certificates,  // the content of the PEM file that the setting names
+  secret,        // the first line of the file that the setting names
+};
+
+// A setting with the mark storable() or alike().
+struct MarkedSetting {
+  std::string name;
+  std::string help;
+  std::string source;
+  std::vector<std::string> values;  // of its variable, as a flag would give them
+  Stored stored = Stored::no;
+  bool list = false;
+  bool named = false;
+};
+
 class Settings {
  public:
   // `file_variable` is the environment variable that may name the file instead of --config.
@@ -81,6 +101,16 @@ class Settings {
   void default_in_words(const std::string& words);
   // The flag of the list that was added last also takes several words: --data /a /b.
   void take_several_words();
+  // The cluster can store the setting that was added last.
+  void storable(Stored as = Stored::value);
+  // The same for a list of NAME=VALUE, or NAME=@FILE, in which each name changes by itself.
+  void storable_by_name(Stored as);
+  // The cluster cannot store the setting that was added last, but the heads should agree on it.
+  void alike();
+
+  std::vector<MarkedSetting> marked() const;
+  // Gives the variable these values, whatever it had. After `usage` it is unchanged.
+  Result<void> assign(const std::string& name, const std::vector<std::string>& values);
 
   // After the command line is parsed: takes from environment and file what it left open. Fails with
   // `usage`: an unreadable file, a key nobody declared (the text names file, key and the nearest

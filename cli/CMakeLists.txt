@@ -8,8 +8,10 @@ dfs_library(dfs_cli
   daemon/daemon_options.cc
   daemon/daemon_settings.cc
   daemon/directory_classes.cc
+  daemon/memory_file.cc
   daemon/outside_settings.cc
   daemon/server_options.cc
+  daemon/stored_options.cc
   local/broker_doors.cc
   local/client_file.cc
   local/failures.cc
@@ -67,6 +69,7 @@ add_executable(dfsd
   daemon/dfsd.cc
   daemon/examiner.cc
   daemon/greeter.cc
+  daemon/head_catalog.cc
   daemon/head_disk.cc
   daemon/init.cc
   daemon/loopback_names.cc
@@ -129,6 +132,7 @@ dfs_library(dfs_commands
   commands/cluster/packs.cc
   commands/cluster/pools.cc
   commands/cluster/rebuild.cc
+  commands/cluster/settings.cc
   commands/cluster/tasks.cc
   commands/cluster/top.cc
   commands/cluster/trace.cc

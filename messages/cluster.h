@@ -127,9 +127,10 @@ struct Heartbeat {
   uint64_t blocks_stranded = 0;
   std::vector<ClassSpace> classes = {};  // by name
   KeptSpace kept = {};
+  std::vector<NodeId> unreached = {};  // other nodes that do not answer this one
   DFS_MESSAGE(Heartbeat, node, boot, sequence, epoch, total_bytes, used_bytes, blocks, jobs_queued,
               bytes_written, bytes_read, accepts_writes, blocks_bad, directories,
-              directories_failed, losses, jobs, denied, blocks_stranded, classes, kept)
+              directories_failed, losses, jobs, denied, blocks_stranded, classes, kept, unreached)
 
   // Then it takes no writes, but it is not full.
   bool all_disks_failed() const {
@@ -259,9 +260,19 @@ struct GetMap {
 struct NodeStatus {
   NodeView view;
   Heartbeat heartbeat;
-  uint32_t silent_ms = 0;  // since the last heartbeat
-  uint32_t groups = 0;     // groups it is a member of
-  DFS_FIELDS(view, heartbeat, silent_ms, groups)
+  uint32_t silent_ms = 0;                      // since the last heartbeat
+  uint32_t groups = 0;                         // groups it is a member of
+  std::vector<std::string> unreached_by = {};  // heads and nodes that it has not answered for long
+  DFS_FIELDS(view, heartbeat, silent_ms, groups, unreached_by)
+};
+
+// A gateway that reports to the leader.
+struct GatewayStatus {
+  std::string name;
+  std::string source = {};  // its IP address
+  uint64_t silent_ms = 0;
+  std::string trouble = {};  // why it cannot serve; empty: it can
+  DFS_FIELDS(name, source, silent_ms, trouble)
 };
 
 // Objects that hold the content of files, of now or of history; and those that died, as long as the
@@ -353,10 +364,12 @@ struct ClusterStatus {
   bool unsaved_keys = false;  // nobody has confirmed a copy of the present keys
   FaultTolerance may_fail = {};
   MaintenanceStatus maintenance = {};
+  std::vector<GatewayStatus> gateways = {};
+  std::vector<std::string> warnings = {};  // they leave the health as it is
   DFS_MESSAGE(ClusterStatus, cluster, health, reason, epoch, monitor, applied, uptime_ms, files,
               directories, pools, groups_healthy, groups_degraded, groups_down, nodes, heads,
               freshness, content, authentication, denied, secure, refused, endings, archive,
-              incarnation, mounts, unsaved_keys, may_fail, maintenance)
+              incarnation, mounts, unsaved_keys, may_fail, maintenance, gateways, warnings)
 };
 
 // `stale`: answered by any head, from what it knows.

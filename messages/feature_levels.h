@@ -26,7 +26,7 @@ inline constexpr uint32_t kCodesLevel = 10;
 
 // These programs: jobs that keep all copies, the ages of keys, restores that find what has moved,
 // allowances of mounts, leases that stop the leader's own commands, people and principals by id,
-// tags and grants that end with their content, and wrapped keys of packs.
+// tags and grants that end with their content, wrapped keys of packs, and stored settings.
 inline constexpr uint32_t kServersLevel = 11;
 
 inline constexpr uint32_t kFeatureLevel = kServersLevel;

@@ -70,6 +70,22 @@ enum class Type : uint16_t {
   ExamineCluster = 159,
   Examination = 160,
 
+  // membership: stored settings, and the health
+  ListSettings = 161,
+  SettingList = 162,
+  ChangeSettings = 163,
+  SettingsChanged = 164,
+  GetOwnSettings = 165,
+  DaemonSettings = 166,
+  ReportGateway = 167,
+  GatewayOrders = 168,
+  GetHeadAlarm = 169,
+  HeadAlarm = 170,
+  NoteOutage = 171,
+  HealthKept = 172,
+  TestHealthWebhook = 173,
+  WebhookTested = 174,
+
   // membership: maintenance
   MaintainNode = 176,
   MaintenanceReply = 177,
@@ -503,6 +519,8 @@ enum class Type : uint16_t {
   FollowPerson = 1020,
   PlacePeople = 1021,
   RenumberUsers = 1030,
+  KeepSettings = 1031,
+  KeepHealth = 1032,
   // Locks:
   TakeLock = 1050,
   EndLock = 1051,

@@ -62,11 +62,12 @@ const std::vector<IncludeRule> kIncludeRules = {
      {}},
     {"actors/common/ticket_checker.", Words{"messages/"} + kTicketChecker + kSeams, {}},
     {"actors/common/examination.", Words{"messages/"} + kSeams, {}},
+    {"actors/common/node_probe.", Words{"messages/", "actors/common/node_probe.h"} + kSeams, {}},
     {"actors/common/hearing.", Words{"messages/"} + kSeams, {}},
     {"actors/monitor/",
      Words{"messages/", "actors/archive/", "actors/replica/", "actors/lock/",
            "actors/accounts/machine/", "actors/monitor/", "actors/common/examination.h",
-           "actors/client/pack_store.h"} +
+           "actors/client/pack_store.h", "actors/common/node_probe.h"} +
          kTicketChecker + kSeams + kShared,
      {}},
     {"actors/lock/",
@@ -94,7 +95,7 @@ const std::vector<IncludeRule> kIncludeRules = {
     {"actors/common/libcurl.", {"messages/"}, {"curl"}},
     {"actors/storage/",
      Words{"messages/", "actors/storage/", "actors/common/examination.h",
-           "actors/client/band_store.h"} +
+           "actors/client/band_store.h", "actors/common/node_probe.h"} +
          kTicketChecker + kSeams + kShared,
      {}},
     {"actors/client/", Words{"messages/", "actors/client/"} + kSeams + kShared, {}},

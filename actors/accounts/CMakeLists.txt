@@ -4,6 +4,7 @@ dfs_library(dfs_account_machine
   machine/rows.cc
   machine/sessions_machine.cc
   machine/sessions_reads.cc
+  machine/settings_machine.cc
   machine/shares_machine.cc
   machine/ticket_keys_machine.cc
   machine/tidy_machine.cc

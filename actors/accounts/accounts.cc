@@ -29,6 +29,10 @@ void Accounts::lead() {
 
 void Accounts::begin_upkeep() {
   tidier_.tidy();
+  follow_directory();
+}
+
+void Accounts::follow_directory() {
   if (context_.settings.outside.directory) follower_.follow_directory_after(Duration::zero());
 }
 

@@ -38,6 +38,7 @@ class Accounts {
   void lead();
   // Begins to tidy, and to follow the directory.
   void begin_upkeep();
+  void follow_directory();  // the next round begins now
   void follow();
   void stop();
   void after_founding(std::function<void()> then) { founder_.after_founding(std::move(then)); }

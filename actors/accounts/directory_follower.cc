@@ -100,7 +100,8 @@ bool DirectoryFollower::may_follow() const {
 }
 
 void DirectoryFollower::follow_directory_after(Duration pause) {
-  if (stopping_) return;
+  cancel_timer();
+  if (stopping_ || !settings_.outside.directory) return;
   follow_timer_ = bus_.after(pause, [this] {
     may_follow() ? scope_.spawn(follow_directory()) : follow_directory_after(kFollowSoon);
   });
@@ -136,7 +137,7 @@ Task<void> DirectoryFollower::follow_directory() {
 Task<Result<void>> DirectoryFollower::follow_users(std::vector<std::string> names) {
   const auto inquiry = std::make_shared<Inquiry>();
   DFS_CO_VALUE(*inquiry, inquiry_about(table_, names, witnesses_));
-  if (inquiry->users.empty()) co_return Result<void>();
+  if (inquiry->users.empty() || !settings_.outside.directory) co_return Result<void>();
   const std::function<Result<void>()> question =
       [inquiry, directory = settings_.outside.directory]() -> Result<void> {
     DFS_VALUE(inquiry->findings, directory->look_up(inquiry->users, inquiry->witnesses));

@@ -1,5 +1,6 @@
 # Runs over any Bus; knows nothing of ZeroMQ.
 dfs_library(dfs_client
+  cluster_settings.cc
   deep_paths.cc
   descriptor.cc
   groups.cc

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "actors/client/ask.h"
+#include "actors/client/cluster_settings.h"
 
 namespace dfs {
 
@@ -43,6 +44,9 @@ Diagnoses diagnose_health(const Symptoms& symptoms) {
   if (status.health != "ok") {
     found.push_back(problem("the cluster is " + status.health + ": " + status.reason,
                             "see dfsctl cluster status and dfsctl tasks"));
+  }
+  for (const std::string& text : status.warnings) {
+    found.push_back(warning(text, "see operate/monitoring.md"));
   }
   const size_t heads = symptoms.map.heads.size();
   if (heads < 3) {
@@ -203,6 +207,59 @@ Diagnoses diagnose_keys(const Symptoms& symptoms) {
                   "run dfsctl cluster save-keys FILE, and keep the file outside of the cluster")};
 }
 
+// One finding for all settings that split the heads in the same way.
+Diagnoses diagnose_differing_heads(const SettingList& list) {
+  std::map<std::pair<bool, AgreeingDaemons>, std::vector<std::string>> names;
+  for (const OwnSetting& own : list.heads.empty() ? std::vector<OwnSetting>() : list.heads[0].own) {
+    const auto view = std::ranges::find(list.settings, own.name, &SettingView::name);
+    const bool is_storable = view != list.settings.end();
+    if (is_storable && view->stored) continue;
+    const AgreeingDaemons groups = agreeing_in(list.heads, own.name);
+    if (groups.size() > 1) names[{is_storable, groups}].push_back(own.name);
+  }
+  Diagnoses found;
+  for (const auto& [split, each] : names) {
+    std::string text = "the heads differ in " + with_and(each) + ": " + with_and(split.second[0]);
+    for (size_t i = 1; i < split.second.size(); ++i)
+      text += " against " + with_and(split.second[i]);
+    const std::string remedy = split.first
+                                   ? "store one value for all heads with: dfsctl settings set"
+                                   : "give all heads the same value, and restart them";
+    // Then it depends on the leader whether people can log in.
+    const bool locks_out = std::ranges::any_of(each, [](const std::string& name) {
+      return name.starts_with("ldap-") || name.starts_with("oidc-");
+    });
+    found.push_back(locks_out ? problem(text, remedy) : warning(text, remedy));
+  }
+  return found;
+}
+
+Diagnoses diagnose_settings(const Symptoms& symptoms) {
+  const SettingList& list = symptoms.settings;
+  Diagnoses found = diagnose_differing_heads(list);
+  for (const auto* daemons : {&list.heads, &list.gateways}) {
+    for (const DaemonSettings& daemon : *daemons) {
+      if (daemon.trouble.empty()) continue;
+      found.push_back(
+          problem(daemon.daemon + " cannot apply all stored settings: " + daemon.trouble,
+                  "mend that machine, or change the settings with: dfsctl settings set"));
+    }
+  }
+  for (const SettingState& state : setting_states(list)) {
+    const auto view = std::ranges::find(list.settings, state.name, &SettingView::name);
+    std::vector<std::string> overridden;
+    for (const LocalSetting& local : state.local) {
+      if (view->stored && !view->named && local.value != state.value)
+        overridden.push_back(local.daemon);
+    }
+    if (overridden.empty()) continue;
+    found.push_back(
+        warning("the stored " + state.name + " overrides another value of " + with_and(overridden),
+                "remove the setting there, or run: dfsctl settings unset " + state.name));
+  }
+  return found;
+}
+
 struct DiagnosedTopic {
   const char* name;
   Diagnoses (*diagnose)(const Symptoms&);
@@ -214,6 +271,7 @@ constexpr DiagnosedTopic kDiagnosedTopics[] = {
     {"ports", diagnose_ports, "each machine reaches the ports of all others"},
     {"clocks", diagnose_clocks, "the clocks agree within 1 s"},
     {"versions", diagnose_versions, "all programs have one version"},
+    {"settings", diagnose_settings, "the heads agree on their settings"},
     {"copies", diagnose_copies, "the copies of each block are on different machines"},
     {"expiry", diagnose_expiry, "no token, key or certificate ends within 7 days"},
     {"archive", diagnose_archive, "the storage nodes have a fresh archive of the heads"},
@@ -226,6 +284,9 @@ Task<Result<Symptoms>> gather_symptoms(Client& client) {
   Symptoms symptoms;
   DFS_AWAIT_VALUE(symptoms.examination, ask_monitor(client, ExamineCluster{}));
   DFS_AWAIT_VALUE(symptoms.map, client.map());
+  Result<SettingList> settings = DFS_AWAIT(list_settings(client));
+  if (settings) symptoms.settings = std::move(*settings);
+  if (!settings && is_retryable(settings.code())) co_return settings.error();
   const int64_t before_ms = client.bus().wall_ms();
   DFS_AWAIT_VALUE(symptoms.status, client.status());
   const int64_t heads_ms = symptoms.status.heads.time_ms;

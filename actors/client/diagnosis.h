@@ -6,6 +6,7 @@
 
 #include "actors/client/client.h"
 #include "messages/cluster/examination.h"
+#include "messages/cluster/stored_settings.h"
 
 namespace dfs {
 
@@ -13,7 +14,8 @@ struct Symptoms {
   ClusterStatus status;
   ClusterMap map;
   Examination examination;
-  int64_t clock_off_ms = 0;  // of this client against the heads, at least
+  int64_t clock_off_ms = 0;   // of this client against the heads, at least
+  SettingList settings = {};  // empty if the heads are too old
   // The caller adds these.
   std::string version = {};
   std::vector<std::string> brokers = {};  // in its settings
@@ -23,8 +25,7 @@ struct Symptoms {
 enum class Severity : uint8_t { ok, warning, problem };
 
 struct Diagnosis {
-  std::string
-      topic;  // "health", "ports", "clocks", "versions", "copies", "expiry", "archive", "disks"
+  std::string topic;  // "health", "ports", …
   Severity severity = Severity::ok;
   std::string text;
   std::string remedy = {};

@@ -25,6 +25,7 @@ dfs_library(dfs_gateway
   metrics.cc
   common/content_headers.cc
   common/file_content.cc
+  common/heads_link.cc
   common/hot_objects.cc
   common/paths.cc
   common/sessions.cc
@@ -42,6 +43,7 @@ dfs_library(dfs_gateway
   dav/xml.cc
   events/records.cc
   events/sender.cc
+  events/senders.cc
   events/webhooks.cc
   http/conditions.cc
   http/forms.cc

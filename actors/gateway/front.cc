@@ -90,6 +90,7 @@ Call Front::call_for(std::shared_ptr<HttpRequest> request) {
   call.session = sessions_.guest();
   call.buckets_root = buckets_root_;
   call.sessions = &sessions_;
+  call.heads = &heads_;
   call.uploads = &uploads_;
   call.downloads = &downloads_;
   call.read_metrics = [this](Client& client) {

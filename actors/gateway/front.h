@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "actors/gateway/common/heads_link.h"
 #include "actors/gateway/console.h"
 #include "actors/gateway/dav/front.h"
 #include "actors/gateway/http/traffic.h"
@@ -23,6 +24,7 @@ class Front {
   // From now on requests are refused as `stopping`.
   void close() { closed_ = true; }
   Sessions& sessions() { return sessions_; }
+  HeadsLink& heads() { return heads_; }
   TransferMemory& uploads() { return uploads_; }
   Downloads& downloads() { return downloads_; }
 
@@ -36,6 +38,7 @@ class Front {
   const ReadConsole read_console_;
   const std::string buckets_root_;
   Sessions sessions_;
+  HeadsLink heads_{sessions_.guest()->client};
   TransferMemory uploads_{kUploadBytesMax};
   Downloads downloads_;
   dav::Front dav_;

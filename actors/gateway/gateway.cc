@@ -1,9 +1,7 @@
 #include "actors/gateway/gateway.h"
 
-#include <list>
-
 #include "actors/gateway/certificate_watch.h"
-#include "actors/gateway/events/sender.h"
+#include "actors/gateway/events/senders.h"
 #include "actors/gateway/front.h"
 #include "actors/gateway/s3/front.h"
 
@@ -11,9 +9,10 @@ namespace dfs {
 
 namespace {
 
-gateway::s3::Settings s3_settings(const GatewaySettings& settings) {
-  gateway::s3::Settings s3 = settings.s3;
-  for (const auto& [name, webhook] : settings.webhooks) s3.targets.insert(name);
+constexpr Duration kPolicyAgain = std::chrono::milliseconds(100);
+
+gateway::s3::Settings with_targets(gateway::s3::Settings s3, const gateway::Webhooks& webhooks) {
+  for (const auto& [name, webhook] : webhooks) s3.targets.insert(name);
   return s3;
 }
 
@@ -27,15 +26,19 @@ struct Gateway::State {
                [this](std::shared_ptr<gateway::HttpRequest> request) {
                  return front.answer(std::move(request));
                }),
-        s3(bus, traffic, front.sessions(), front.uploads(), front.downloads(),
-           s3_settings(settings)),
+        s3(bus, traffic, front.sessions(), front.uploads(), front.downloads(), front.heads(),
+           with_targets(settings.s3, settings.webhooks)),
         first_certificate{settings.http.certificate, settings.http.certificate_key},
         certificates(bus, front.sessions().guest()->client, std::move(settings.read_certificate),
-                     [this](const auto& certificate) { use(certificate); }) {
-    for (const auto& [name, webhook] : settings.webhooks) {
-      senders.emplace_back(front.sessions().guest()->client, watching, settings.s3.ticket,
-                           TargetName{settings.s3.root, name}, webhook, traffic.webhooks[name]);
-    }
+                     [this](const auto& certificate) { use(certificate); }),
+        senders(front.sessions().guest()->client, watching, traffic, settings.s3.ticket,
+                settings.s3.root),
+        webhooks(settings.webhooks),
+        policy_of(std::move(settings.policy_of)) {
+    self.name = settings.name;
+    self.key.bytes = settings.s3.ticket.substr(0, kTicketBytesMax);
+    self.serves_s3 = !settings.s3.listen.empty();
+    self.settings.own = settings.own;
     if (settings.s3.listen.empty()) return;
     settings.http.listen = settings.s3.listen;
     settings.http.verbatim = true;
@@ -55,8 +58,28 @@ struct Gateway::State {
     DFS_CHECK(server.start());
     if (s3_server) DFS_CHECK(s3_server->start());
     if (secure) certificates.start(server.port());
-    for (gateway::EventSender& sender : senders) DFS_CHECK(sender.start());
+    DFS_CHECK(senders.open(webhooks));
+    front.heads().start(self, std::bind_front(&State::apply, this));
     return {};
+  }
+
+  Task<std::string> apply(SettingValues stored) {
+    const auto policy = std::make_shared<GatewayPolicy>();
+    Bus& bus = front.sessions().guest()->client.bus();
+    const std::function<void()> work = [policy, stored, make = policy_of] {
+      *policy = make(stored);
+    };
+    while (policy_of && self.serves_s3) {
+      const Result<void> ran = DFS_AWAIT(run(bus, work));
+      if (ran) {
+        if (policy->webhooks) webhooks = *policy->webhooks;
+        s3.use(with_targets(policy->s3, webhooks));
+        break;
+      }
+      DFS_AWAIT(sleep(bus, kPolicyAgain));
+    }
+    const Result<void> changed = DFS_AWAIT(senders.change(webhooks));
+    co_return changed ? policy->trouble : changed.error().text;
   }
 
   void finish_requests(std::function<void()> finished) {
@@ -64,9 +87,9 @@ struct Gateway::State {
     server.finish([this, finished] { s3_server->finish(finished); });
   }
 
-  static Task<void> stop_sender(gateway::EventSender& sender, std::function<void()> stopped) {
-    DFS_AWAIT(sender.stop());
-    stopped();
+  Task<void> leave(std::function<void()> left) {
+    DFS_AWAIT(front.heads().leave());
+    left();
   }
 
   gateway::Traffic traffic;
@@ -76,7 +99,10 @@ struct Gateway::State {
   std::optional<gateway::HttpServer> s3_server;
   const gateway::CertificateText first_certificate;
   gateway::CertificateWatch certificates;
-  std::list<gateway::EventSender> senders;
+  gateway::EventSenders senders;
+  gateway::Webhooks webhooks;
+  const std::function<GatewayPolicy(const SettingValues&)> policy_of;
+  ReportGateway self;
   TaskScope stopping;
 };
 
@@ -108,13 +134,12 @@ void Gateway::link_down(const Link& link) {
 void Gateway::stop(std::function<void()> stopped) {
   state_->front.close();
   state_->s3.close();
-  const auto busy = std::make_shared<size_t>(state_->senders.size() + 1);
+  const auto busy = std::make_shared<size_t>(3);
   const auto one_less = [busy, stopped = std::move(stopped)] {
     if (--*busy == 0) stopped();
   };
-  for (gateway::EventSender& sender : state_->senders) {
-    state_->stopping.spawn(State::stop_sender(sender, one_less));
-  }
+  state_->stopping.spawn(state_->leave(one_less));  // first: it ends a change of the senders
+  state_->senders.stop(one_less);
   state_->finish_requests(one_less);
 }
 

@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "actors/gateway/events/webhooks.h"
@@ -10,8 +11,16 @@
 #include "actors/gateway/s3/settings.h"
 #include "broker/actor.h"
 #include "broker/watching.h"
+#include "messages/cluster/stored_settings.h"
 
 namespace dfs {
+
+// The gateway's own settings, with those of the cluster on top.
+struct GatewayPolicy {
+  gateway::s3::Settings s3;
+  std::optional<gateway::Webhooks> webhooks = {};  // nothing: they stay as they are
+  std::string trouble = {};                        // why it lacks some stored values
+};
 
 struct GatewaySettings {
   gateway::HttpSettings http = {};
@@ -23,6 +32,10 @@ struct GatewaySettings {
   std::function<Result<gateway::CertificateText>()> read_certificate = {};
   gateway::Webhooks webhooks = {};
   uint64_t hot_bytes = 0;  // for the content of files that are read often
+  std::string name = {};   // for the heads; the same after a restart
+  std::vector<OwnSetting> own = {};
+  // Called off the actor's thread; empty: the stored settings do not count.
+  std::function<GatewayPolicy(const SettingValues& stored)> policy_of = {};
 };
 
 class Gateway : public Actor {

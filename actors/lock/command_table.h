@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "actors/accounts/machine/operations.h"
+#include "actors/accounts/machine/settings_machine.h"
 #include "actors/targets/target_machine.h"
 #include "messages/crypto/hand_over.h"
 
@@ -34,6 +35,8 @@ inline constexpr auto kCommands = std::tuple(
     Applied<AdmitUser, admit_user, kTeamsLevel>(),
     Applied<FollowPerson, follow_person, kServersLevel>(),
     Applied<PlacePeople, place_people, kServersLevel>(),
+    Applied<KeepSettings, keep_settings, kServersLevel>(),
+    Applied<KeepHealth, keep_health, kServersLevel>(),
     Applied<NoteDenials, note_denials>(),
     Applied<AddTicketKey, add_ticket_key>(),
     Applied<TidyUsers, tidy_users>(),

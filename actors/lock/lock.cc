@@ -66,7 +66,7 @@ struct Lock::State : Service {
   Bus& bus;
   Replica& replica;
   lock::LockMachine& machine;
-  const LockSettings settings;
+  LockSettings settings;
   const MonitorFacts host;
   bool stopping = false;
   std::optional<Announcer> announcer;       // of what any head serves
@@ -245,6 +245,19 @@ void Lock::receive(Envelope envelope) {
 
 Result<std::vector<Ending>> Lock::endings() {
   return state_->accounts.endings();
+}
+
+Result<void> Lock::check_gateway_key(Rows& rows, const std::string& shown) {
+  return state_->accounts.access_keys().check_gateway_key(rows, shown);
+}
+
+LockSettings& Lock::settings() {
+  return state_->settings;
+}
+
+void Lock::use(lock::OutsideLogIns outside) {
+  state_->settings.outside = std::move(outside);
+  if (state_->serving()) state_->accounts.follow_directory();
 }
 
 bool Lock::is_addressed(const Envelope& envelope) {

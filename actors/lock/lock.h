@@ -12,6 +12,7 @@
 #include "actors/accounts/monitor_facts.h"
 #include "actors/lock/lock_machine.h"
 #include "actors/replica/replica.h"
+#include "actors/replica/rows.h"
 #include "actors/table.h"
 #include "broker/actor.h"
 #include "messages/endings.h"
@@ -48,6 +49,11 @@ class Lock : public Actor {
   void receive(Envelope envelope) override;
   // Tokens, access keys and certificates that end soon.
   Result<std::vector<Ending>> endings();
+  // `denied` unless `shown` is the s3-ticket of a gateway. `rows`: those of the machine.
+  Result<void> check_gateway_key(Rows& rows, const std::string& shown);
+  // The stored settings change these while the actor runs.
+  LockSettings& settings();
+  void use(lock::OutsideLogIns outside);
   // Whether an envelope is for this actor.
   static bool is_addressed(const Envelope& envelope);
   void stop(std::function<void()> stopped) override;

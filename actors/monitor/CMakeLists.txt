@@ -86,6 +86,12 @@ dfs_library(dfs_monitor
   content/slice_tree.cc
   content/table_objects.cc
   content/whole_blocks.cc
+  health/gateway_roll.cc
+  health/health_caller.cc
+  health/health_news.cc
+  health/health_watch.cc
+  health/outage_alarm.cc
+  health/reach_watch.cc
   history/expire_history.cc
   history/forget_history.cc
   history/former_content.cc
@@ -174,6 +180,8 @@ dfs_library(dfs_monitor
   secrets/grant_keys.cc
   secrets/grants.cc
   secrets/pool_keys.cc
+  settings/live_settings.cc
+  settings/setting_requests.cc
   tree/bucket_rows.cc
   tree/count_quotas.cc
   tree/fences.cc
@@ -205,5 +213,5 @@ dfs_library(dfs_monitor
   tree/xattrs.cc)
 target_link_libraries(dfs_monitor
   PUBLIC dfs_messages dfs_archive dfs_bus dfs_cipher dfs_fence_proof dfs_grant dfs_lock dfs_replica
-    dfs_ticket_checker
+    dfs_node_probe dfs_ticket_checker
   PRIVATE dfs_client dfs_join_token)

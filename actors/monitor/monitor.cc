@@ -93,7 +93,8 @@ bool is_late_answer(Type type) {
   constexpr Type kAnswers[] = {
       Type::HeadPlace,       Type::Pong,           Type::MachineFacts,  Type::ArchiveFiles,
       Type::ArchiveBytes,    Type::ArchiveChanged, Type::PlanFileReply, Type::RenewUploadsReply,
-      Type::WriteBlockReply, Type::ReadBlockReply, Type::PartUnderWay,  Type::HintList};
+      Type::WriteBlockReply, Type::ReadBlockReply, Type::PartUnderWay,  Type::HintList,
+      Type::DaemonSettings,  Type::HeadAlarm,      Type::HealthKept};
   return std::ranges::find(kAnswers, type) != std::end(kAnswers);
 }
 
@@ -140,7 +141,16 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
       archive(leadership, reign, guard, head_start),
       heads(leadership, authority, identity, finder),
       status(leadership, reign,
-             {identity, started, authority, guard, lock, machine.leases(), lease_counts, news}) {
+             {identity, started, authority, guard, lock, machine.leases(), lease_counts, news,
+              [this](ClusterStatus& of) { return health.add_to(of); }}),
+      live_settings(leadership, settings, machine.lock_rows(), lock),
+      health(leadership, disk_, machine.lock_rows(),
+             {live_settings, std::bind_front(&State::check_gateway_key, this),
+              [this] { return !guard.recovery_text().empty(); }},
+             [this] { return own_status(); }),
+      setting_requests(leadership, {live_settings, machine.lock_rows(),
+                                    [this] { return authority.asker().user; },
+                                    [this] { return health.gateways.settings(); }}) {
   renew_reign();
   calls.set_pass([this] { return grants.make(0, BlockRight::inside, superuser()).bytes; });
   ticket_checker.use_clock([this] { return replica.time_ms(); });
@@ -216,6 +226,8 @@ void Monitor::State::open() {
     announcer.emplace(bus, settings.heartbeat_period);
     announcer->begin("monitor-replica");
     if (lock) lock->start([](const Result<void>&) {});
+    live_settings.begin();
+    health.begin();
     // A founder is ready when there is something to serve.
     if (!head_start.founds() || cluster().exists()) report_ready({});
   });
@@ -225,6 +237,7 @@ void Monitor::State::lead() {
   if (stopping || leading) return;
   leading = true;
   ++reigns;
+  live_settings.refresh();
   renew_reign();
   cluster().exists() ? serve() : create_cluster();
 }
@@ -291,6 +304,9 @@ void Monitor::State::stop(std::function<void()> stopped) {
   scope.clear();  // first: a flow may wait inside the restorer
   servers.stop();
   maintenance.stop();
+  live_settings.stop();
+  health.stop();
+  setting_requests.stop();
   relay.stop();
   head_start.stop();
   finder.stop();
@@ -321,6 +337,7 @@ void Monitor::State::receive(Envelope& envelope) {
   if (opened && !tell_of_heads(bus, replica, identity.cluster, envelope)) return;
   if (!guard.is_of_own_incarnation(envelope)) return;
   if (lock && Lock::is_addressed(envelope)) {
+    if (live_settings.holds_back(envelope)) return;
     if (!guard.is_refused_for_old_copy(envelope)) lock->receive(std::move(envelope));
     return;
   }
@@ -346,6 +363,16 @@ void Monitor::State::applied(const MonitorMachine::Change& change) {
   if (change.command.type == Type::CommitChanges) ++lease_counts.batches;
   news.applied(change);
   if (serving()) reign->applied(change);
+}
+
+Result<void> Monitor::State::check_gateway_key(const std::string& key) {
+  Rows rows(machine.lock_rows());
+  return lock ? lock->check_gateway_key(rows, key) : Result<void>();
+}
+
+Result<ClusterStatus> Monitor::State::own_status() {
+  Rows rows(table);
+  return status.status(rows, GetStatus(), superuser());
 }
 
 Monitor::Monitor(Bus& bus, Disk& disk, Table& table, MonitorSettings settings)

@@ -11,6 +11,7 @@
 #include "actors/monitor/archive_requests.h"
 #include "actors/monitor/file_requests.h"
 #include "actors/monitor/head_requests.h"
+#include "actors/monitor/health/health_watch.h"
 #include "actors/monitor/joined_requests.h"
 #include "actors/monitor/key_requests.h"
 #include "actors/monitor/lease_requests.h"
@@ -18,6 +19,7 @@
 #include "actors/monitor/member_relay.h"
 #include "actors/monitor/monitor.h"
 #include "actors/monitor/server_requests.h"
+#include "actors/monitor/settings/setting_requests.h"
 #include "actors/monitor/status.h"
 #include "actors/monitor/table_questions.h"
 
@@ -39,6 +41,8 @@ struct Monitor::State : Service {
 
   void receive(Envelope& envelope);
   void applied(const MonitorMachine::Change& change);
+  Result<void> check_gateway_key(const std::string& key);
+  Result<ClusterStatus> own_status();
 
   const ClusterView& cluster() const { return machine.cluster(); }
   bool founded() const override { return cluster().exists(); }
@@ -50,13 +54,14 @@ struct Monitor::State : Service {
   // The parts that have handlers on(), or functions that a row of the table of operations names.
   auto handlers() {
     return std::tie(questions, files, commits, joined, leases, keys, servers, administration,
-                    maintenance, archive, heads, status);
+                    maintenance, archive, heads, status, setting_requests, health.gateways,
+                    health.caller, health.alarm);
   }
 
   Bus& bus;
   Disk& disk;
   Table& table;
-  const MonitorSettings settings;
+  MonitorSettings settings;  // only `live_settings` changes them
   MonitorMachine machine;
   Replica replica;
   Calls calls;
@@ -94,6 +99,9 @@ struct Monitor::State : Service {
   ArchiveRequests archive;
   HeadRequests heads;
   HeadReports status;
+  LiveSettings live_settings;
+  HealthWatch health;
+  SettingRequests setting_requests;
 
   TaskScope scope;  // last: its flows use all of the above
 };

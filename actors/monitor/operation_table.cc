@@ -277,6 +277,15 @@ constexpr OperationRow kRows[] = {
     question<ExamineMachine>(Access::heads_or_admins, kAnyHead),
     question<ExamineCluster>(Access::admins),
 
+    // Stored settings, and the health. The lock actor applies their commands.
+    question<ListSettings>(Access::admins),
+    change<ChangeSettings>(Access::admins),
+    question<GetOwnSettings>(Access::heads_or_admins, kAnyHead),
+    question<ReportGateway>(Access::everybody),
+    question<GetHeadAlarm>(Access::heads_or_admins, kAnyHead),
+    change<NoteOutage>(Access::heads_or_admins, kWhileRebuilding),
+    change<TestHealthWebhook>(Access::admins, kWhileRebuilding),
+
     // Keys.
     change<GetNodePass>(Access::admins, kAnyHead | kWhileRebuilding),
     question<GetGrantKeys>(Access::nodes),

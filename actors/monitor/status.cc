@@ -255,6 +255,7 @@ Result<ClusterStatus> HeadReports::status(Rows& rows, const GetStatus&, const Re
     const std::string ailment = reign_->archiving->ailment();
     if (!ailment.empty()) append(status.reason, ailment);
   }
+  for (const std::string& reason : world_.watched(status)) append(status.reason, reason);
   status.health = health(status);
   return status;
 }

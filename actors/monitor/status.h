@@ -1,6 +1,7 @@
 // What a head says of its cluster: status, health and room, and what it has heard of others.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -30,6 +31,7 @@ class HeadReports {
     const TreeLeases& leases;
     const LeaseCounts& lease_counts;
     MonitorNews& news;
+    std::function<std::vector<std::string>(ClusterStatus&)> watched;  // HealthWatch::add_to()
   };
   HeadReports(const Leadership& head, std::optional<Reign>& reign, const World& world)
       : head_(head), reign_(reign), world_(world) {}

@@ -36,4 +36,5 @@ dfs_library(dfs_storage
   blocks/segment_format.cc
   blocks/segment_io.cc
   blocks/segments.cc)
-target_link_libraries(dfs_storage PUBLIC dfs_bus dfs_cipher dfs_disk dfs_grant PRIVATE dfs_client)
+target_link_libraries(dfs_storage
+  PUBLIC dfs_bus dfs_cipher dfs_disk dfs_grant dfs_node_probe PRIVATE dfs_client)

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/common/examination.h"
+#include "actors/common/node_probe.h"
 #include "actors/storage/archive_desk.h"
 #include "actors/storage/copies.h"
 #include "actors/storage/deletion_prover.h"
@@ -237,6 +238,7 @@ struct Storage::State {
     uploads.set_node(membership.identity().node);
     grant_checker.begin();
     if (!is_stopping) reclaimer.begin();
+    if (!is_stopping && settings.probes) probe.begin();
     if (settings.server.request && duty.size() == 0) {
       duty.spawn(storage::watch_duty(bus, calls, settings.server));
     }
@@ -263,6 +265,7 @@ struct Storage::State {
     heartbeat.denied = grant_checker.denied();
     heartbeat.jobs = {scrubber.job(), reclaimer.job()};
     if (const std::optional<NodeJob> job = drain.job()) heartbeat.jobs.push_back(*job);
+    heartbeat.unreached = probe.unreached();
   }
 
   void publish(std::string topic, std::map<std::string, std::string> fields) {
@@ -335,7 +338,7 @@ struct Storage::State {
   }
 
   void receive(Envelope& envelope) {
-    if (calls.receive(envelope)) return;
+    if (calls.receive(envelope) || envelope.header.type == Type::Pong) return;
     if (!is_open) return refuse(envelope, {Code::unavailable, "this node is starting", {}, 100});
     if (const std::string& to = envelope.header.to; is_another_node(to)) {
       return refuse(envelope, {Code::unavailable, to + " is gone: another node has its endpoint"});
@@ -375,6 +378,7 @@ struct Storage::State {
     whole_writes.stop();
     disks.stop();
     drain.stop();
+    probe.stop();
     filler.stop();
     reclaimer.stop();
     archive.stop();
@@ -410,6 +414,8 @@ struct Storage::State {
   storage::WholeWrites whole_writes{bus, membership, bands, settings.upload_idle_max};
   storage::DiskDrain drain;
   storage::DiskDesk disks;
+  NodeProbe probe{bus, calls,
+                  [this] { return neighbours_of(membership.map(), membership.identity().node); }};
   bool is_open = false;
   bool is_stopping = false;
   Bus::TimerId stop_timer = 0;

@@ -55,6 +55,7 @@ struct StorageSettings {
   RandomBytes random_bytes = secure_random;  // of which this node's key of grants is made
   storage::DutyListener server = {};
   Examiner examiner = {};
+  bool probes = false;  // it tries whether two other nodes answer, and tells the heads
 };
 
 class Storage : public Actor {

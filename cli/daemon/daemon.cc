@@ -23,6 +23,7 @@
 #include "cli/daemon/directory_classes.h"
 #include "cli/daemon/examiner.h"
 #include "cli/daemon/greeter.h"
+#include "cli/daemon/head_catalog.h"
 #include "cli/daemon/head_disk.h"
 #include "cli/daemon/loopback_names.h"
 #include "cli/daemon/marker.h"
@@ -212,6 +213,7 @@ Result<bool> start_monitor(Process& process, const DaemonOptions& options,
                            std::function<void(Error)> refused) {
   MonitorSettings settings = monitor_settings(options, broker);
   DFS_VALUE(const lock::OutsideLogIns outside, open_outside(options.outside));
+  DFS_CHECK(add_catalog(options, settings));
   auto opened = open_head_directory(options, settings.replica);
   if (!opened) return std::move(opened).error();
   auto& data = process.keep(std::make_unique<DataDirectory>(std::move(*opened)));
@@ -243,7 +245,8 @@ Result<bool> start_monitor(Process& process, const DaemonOptions& options,
   if (!users && !data.table->damage()) return users.error();  // the replica deals with damage
   ActorSettings actor;
   actor.address = "monitor";
-  actor.pool_threads += outside.threads();  // a silent server must not hold up the log
+  // A silent server must not hold up the log. The webhook and the probes of nodes may wait too.
+  actor.pool_threads += lock::OutsideLogIns::kThreads + 2;
   actor.counts_period = counts_period(options);
   actor.listen = raft_endpoint(options);
   if (!options.advertise.empty()) actor.advertise = announced(options, actor.listen);

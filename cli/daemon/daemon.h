@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -44,6 +45,12 @@ struct ServerOptions {
   std::string invitation_file;
 };
 
+struct HealthHookOptions {
+  std::string url;
+  std::string token_file;
+  std::string authorities;  // a file; empty: those of the system
+};
+
 inline MonitorSettings with_packs() {
   MonitorSettings settings;
   settings.packs = true;
@@ -64,6 +71,7 @@ struct DaemonOptions {
   std::vector<std::string> brokers;
   std::shared_ptr<HeadBook> heads;  // of a node, an agent or a gateway that is a daemon of its own
   std::string data;                 // but of a storage node
+  std::map<std::string, std::string> sources;  // of the settings that Settings::marked() has
 
   // head and monitor
   MonitorSettings monitor = with_packs();
@@ -85,6 +93,7 @@ struct DaemonOptions {
   std::string sign_up = "closed";
   std::string first_password_file;  // empty: stdout
   OutsideOptions outside;
+  HealthHookOptions health_hook;
 
   // storage
   StorageSettings storage;
@@ -118,9 +127,14 @@ DaemonOptions default_options(Role role);
 
 // Declares the settings that `role` knows.
 void add_settings(Settings& settings, Role role, DaemonOptions& options);
+// Those of a head that are fields of its actors. A running head binds them to its own fields, and
+// gives those with the mark storable() their stored values.
+void add_head_policies(Settings& settings, MonitorSettings& monitor, LockSettings& lock);
 
 // `usage` with what is wrong and what would be right; whatever needs no look at the machine.
 Result<void> check_options(Role role, const DaemonOptions& options);
+// The part of that which concerns settings that the cluster can store.
+Result<void> check_policies(const MonitorSettings& monitor);
 
 // Where the other heads reach the monitor: --raft-listen, or three above the port of --listen.
 // `options` must have passed check_options().

@@ -80,9 +80,6 @@ Result<void> check_cluster_id(const std::string& flag, const std::string& id) {
 // `join` may stay in the settings of a head, and only an empty directory would use it.
 Result<void> check_restore(const DaemonOptions& options) {
   const MonitorSettings& monitor = options.monitor;
-  if (monitor.archive.patience < std::chrono::seconds(3)) {
-    return misuse("--archive-patience must be at least 3s");
-  }
   if (monitor.restore.empty() && monitor.restore_from.empty()) return {};
   const bool both = !monitor.restore.empty() && !monitor.restore_from.empty();
   if (both || options.bootstrap || !monitor.rebuild.empty()) {
@@ -166,13 +163,7 @@ Result<void> check_monitor(const DaemonOptions& options) {
   if (!std::has_single_bit(monitor.groups) || monitor.groups > kBatchMax) {
     return misuse("--groups must be a power of two, at most 4096");
   }
-  if (monitor.block_bytes % kPartBytes != 0) {
-    return misuse("--block-size must be a multiple of 1M");
-  }
-  if (monitor.down_after < 2 * monitor.heartbeat_period) {
-    return misuse("--down-after must be at least two heartbeats, or live nodes would be given up");
-  }
-  return {};
+  return check_policies(monitor);
 }
 
 Result<void> check_storage(const DaemonOptions& options) {
@@ -249,6 +240,19 @@ Result<void> check_gateway(const DaemonOptions& options) {
 }
 
 }  // namespace
+
+Result<void> check_policies(const MonitorSettings& monitor) {
+  if (monitor.archive.patience < std::chrono::seconds(3)) {
+    return misuse("--archive-patience must be at least 3s");
+  }
+  if (monitor.block_bytes % kPartBytes != 0) {
+    return misuse("--block-size must be a multiple of 1M");
+  }
+  if (monitor.down_after < 2 * monitor.heartbeat_period) {
+    return misuse("--down-after must be at least two heartbeats, or live nodes would be given up");
+  }
+  return {};
+}
 
 Result<void> check_options(Role role, const DaemonOptions& options) {
   if (role == Role::server) return check_server_options(options);

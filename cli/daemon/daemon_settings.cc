@@ -47,6 +47,13 @@ void add_advertise(Settings& settings, DaemonOptions& options) {
       "HOST[:PORT] that other machines use, if it differs from listen; further ports follow PORT");
 }
 
+void add_archive_patience(Settings& settings, MonitorSettings& monitor) {
+  settings.add_duration(
+      "archive-patience", monitor.archive.patience,
+      "an older archive makes health degraded, and nodes delete blocks without it");
+  settings.storable();
+}
+
 void add_restore(Settings& settings, DaemonOptions& options) {
   settings.add(
       "restore", options.monitor.restore,
@@ -60,9 +67,8 @@ void add_restore(Settings& settings, DaemonOptions& options) {
   settings.add("archive", options.archive,
                "keep the data of the heads on the storage nodes, so that a restore loses at most "
                "10 s");
-  settings.add_duration(
-      "archive-patience", options.monitor.archive.patience,
-      "an older archive makes health degraded, and nodes delete blocks without it");
+  settings.alike();
+  add_archive_patience(settings, options.monitor);
 }
 
 void add_membership(Settings& settings, DaemonOptions& options) {
@@ -104,100 +110,152 @@ void add_founding(Settings& settings, Role role, DaemonOptions& options) {
                "the password");
 }
 
-void add_users(Settings& settings, Role role, DaemonOptions& options) {
+void add_users(Settings& settings, Role role, MonitorSettings& monitor, LockSettings& lock) {
   settings.group("Users and locks");
   if (hosts_lock(role)) {
-    settings.add_duration("ticket-lasts", options.lock.ticket_lasts,
+    settings.add_duration("ticket-lasts", lock.ticket_lasts,
                           "a log-in is valid this long; clients renew it after half of the time",
                           {seconds(1)});
-    settings.add_size("password-memory", options.lock.password_cost.memory_bytes,
+    settings.storable();
+    settings.add_size("password-memory", lock.password_cost.memory_bytes,
                       "memory for the hash of a new password; with less, a thief of the heads' "
                       "disks can guess faster",
                       {1 << 20, 1 << 30});
+    settings.storable();
   }
   if (hosts_monitor(role)) {
-    settings.add_duration("ticket-trust", options.monitor.ticket_trust,
+    settings.add_duration("ticket-trust", monitor.ticket_trust,
                           "a head that hears nothing about ended log-ins for this long refuses all "
                           "tickets; 0s: it trusts them; else at least 3s, and four times "
                           "election-timeout");
-    settings.add_duration("grant-lasts", options.monitor.grant_lasts,
+    settings.alike();
+    settings.add_duration("grant-lasts", monitor.grant_lasts,
                           "a reader or writer may use one grant for blocks this long");
+    settings.alike();
   }
   if (!hosts_lock(role)) return;
-  settings.add_duration("lock-lease", options.lock.lock_lease,
+  settings.add_duration("lock-lease", lock.lock_lease,
                         "a client that is silent for this long loses its locks", {seconds(1)});
+  settings.alike();
 }
 
 void add_repair(Settings& settings, MonitorSettings& monitor) {
   settings.group("Failures and repair");
   settings.add_duration("heartbeat", monitor.heartbeat_period, "storage nodes report this often",
                         {milliseconds(10)});
+  settings.alike();
   settings.add_duration("check-interval", monitor.check_interval,
                         "the head checks these reports this often", {milliseconds(10)});
   settings.add_duration(
       "down-after", monitor.down_after,
       "a node that is silent for this long is down; at least two times heartbeat");
+  settings.storable();
   settings.add_duration("repair-after", monitor.repair_after,
                         "when a node is down for this long, other nodes make new copies; 0s: at "
                         "once");
+  settings.storable();
   settings.add_duration("replace-head-after", monitor.replace_head_after,
                         "when the head of a server is silent for this long, a spare server takes "
                         "its place; 0s: never");
+  settings.storable();
   settings.add("fills-per-node", monitor.fills_per_node,
                "groups that one node receives at the same time", {1, 64});
+  settings.storable();
   settings.add_size("repair-rate", monitor.repair_bytes_per_second,
                     "bytes per second that one node receives for repairs; 0: no limit; dfsctl "
                     "tasks limit has priority");
+  settings.storable();
   settings.add("balance-within", monitor.balance_percent,
                "data moves until no two nodes differ by more than this percentage; 0: only on "
                "dfsctl rebalance",
                {{}, 100});
+  settings.storable();
   settings.add_duration("digest-period", monitor.digest_period,
                         "the nodes of a group compare their blocks this often; 0s: never");
+  settings.storable();
 }
 
 void add_history(Settings& settings, MonitorSettings& monitor) {
   settings.group("History and uploads");
   settings.add_duration("history-retention", monitor.history_retention,
                         "old versions and deleted files stay readable this long");
+  settings.storable();
   settings.add_duration("lifecycle-day", monitor.lifecycle_day,
                         "a day in the lifecycle rules of all buckets; shorten it only for tests");
+  settings.alike();
   settings.add("history-yields-below", monitor.yield_percent,
                "with less free space on the nodes, in percent, the oldest versions go earlier, but "
                "none of a snapshot; 0: never",
                {{}, 90});
+  settings.storable();
   settings.add("events-kept", monitor.events_entries_max,
-               "number of changes whose events stay readable; the leading head's setting counts",
-               {1});
+               "number of changes whose events stay readable", {1});
+  settings.storable();
   settings.add_duration("events-kept-for", monitor.events_kept_for,
                         "events that are older go earlier", {seconds(1)});
+  settings.storable();
   settings.add_duration("mount-lease", monitor.mount_lease,
                         "a mount loses its locks when it is silent for this long");
+  settings.alike();
   settings.add("packs", monitor.packs,
                "a new cluster stores small files in packs; for an older one see dfsctl packs on");
   settings.add_duration("pack-after", monitor.pack_after,
                         "the heads keep a small file for this long; then it moves into a pack");
+  settings.storable();
   settings.add_size("unpacked-max", monitor.unpacked_bytes_max,
                     "writers of small files wait while the heads hold this much that is not packed",
                     {kPackBytesMax});
+  settings.storable();
   settings.add_duration("upload-lease", monitor.upload_lease,
                         "an upload ends when its writer is silent for this long; the same on every "
                         "head",
                         {seconds(1)});
+  settings.alike();
   settings.add_duration("object-retention", monitor.object_retention,
                         "heads remember each dead object one by one for this long");
+  settings.storable();
   settings.add_size("block-size", monitor.block_bytes,
                     "block size when the writer chooses none; a multiple of 1M",
                     {kBlockBytesMin, kBlockBytesMax});
+  settings.storable();
+}
+
+void add_health(Settings& settings, MonitorSettings& monitor) {
+  constexpr Duration kMonth = std::chrono::hours(30 * 24);
+  settings.group("Health", "[Monitoring](../operate/monitoring.md#health) has examples.");
+  settings.add_duration("unreachable-after", monitor.unreachable_after,
+                        "a node that does not answer, or a silent gateway, makes the health "
+                        "degraded after this time, but not before down-after",
+                        {seconds(2), kMonth});
+  settings.storable();
+  settings.add_duration("forget-gateway-after", monitor.forget_gateway_after,
+                        "a silent gateway keeps the health degraded for this long", {{}, kMonth});
+  settings.storable();
+  settings.add_duration(
+      "health-webhook-delay", monitor.health_delay,
+      "a change of the health must last this long before a head calls the webhook", {{}, kMonth});
+  settings.storable();
+}
+
+void add_health_hook(Settings& settings, HealthHookOptions& hook) {
+  settings.add("health-webhook", hook.url, "a head posts each change of the health to this URL");
+  settings.storable(Stored::address);
+  settings.add("health-webhook-token-file", hook.token_file, "file with the token that it wants");
+  settings.storable(Stored::secret);
+  settings.add("health-webhook-ca-file", hook.authorities,
+               "trust these certificates for it, and not those of the system");
+  settings.storable(Stored::certificates);
 }
 
 void add_consensus(Settings& settings, ReplicaSettings& replica) {
   settings.group("Consensus");
   settings.add_duration("raft-heartbeat", replica.heartbeat,
                         "the leading head contacts the others this often", {milliseconds(10)});
+  settings.alike();
   settings.add_duration("election-timeout", replica.election_min,
                         "another head wants to lead after a silence of one to two times this; at "
                         "least three times raft-heartbeat");
+  settings.alike();
   settings.add_size("raft-log-kept", replica.log_bytes_kept,
                     "log that heads keep for others that were away; one that missed more gets a "
                     "snapshot",
@@ -299,15 +357,22 @@ void add_gateway_settings(Settings& settings, DaemonOptions& options) {
                "the output of dfsctl token create --gateway, or @FILE with it");
   settings.add("s3-root", s3.root, "the directory that holds the buckets");
   settings.add("s3-domain", s3.domain, "also serve each bucket at the host BUCKET.DOMAIN");
+  settings.storable();
   settings.add("s3-public", s3.may_be_public, "let owners open their buckets to everybody");
+  settings.storable();
   settings.add("s3-cors", s3.cors, "origins whose pages may use S3, or * for all (repeatable)");
+  settings.storable();
   settings.add("s3-access-log", s3.access_log, "log a line for each S3 request");
+  settings.storable();
   settings.add("s3-webhook", options.webhooks.urls,
                "NAME=URL: a target for the events of buckets (repeatable)");
+  settings.storable_by_name(Stored::address);
   settings.add("s3-webhook-token", options.webhooks.tokens,
                "NAME=@FILE: the token that this webhook wants (repeatable)");
+  settings.storable_by_name(Stored::secret);
   settings.add("s3-webhook-ca", options.webhooks.authorities,
                "PEM file with the authorities of https webhooks; without it, those of the system");
+  settings.storable(Stored::certificates);
 }
 
 void add_common_settings(Settings& settings, DaemonOptions& options) {
@@ -358,10 +423,12 @@ void add_server_settings(Settings& settings, DaemonOptions& options) {
   settings.group("Its head");
   add_admitted_agents(settings, options.security_options);
   add_restore(settings, options);
-  add_users(settings, Role::head, options);
+  add_users(settings, Role::head, options.monitor, options.lock);
   add_outside_settings(settings, options.outside);
   add_repair(settings, options.monitor);
   add_history(settings, options.monitor);
+  add_health(settings, options.monitor);
+  add_health_hook(settings, options.health_hook);
   add_consensus(settings, options.monitor.replica);
   add_memory(settings, options);
   add_common_settings(settings, options);
@@ -372,6 +439,8 @@ void add_server_settings(Settings& settings, DaemonOptions& options) {
 DaemonOptions default_options(Role role) {
   DaemonOptions options;
   options.monitor.replica.room_bytes = 128ull << 20;
+  options.monitor.unreachable_after = seconds(10);
+  options.storage.probes = true;
   if (hosts_broker(role)) options.listen = "tcp://127.0.0.1:7000";
   if (role == Role::storage || role == Role::agent) options.listen = "tcp://127.0.0.1:0";
   if (!hosts_broker(role)) options.brokers = {"tcp://127.0.0.1:7000"};
@@ -388,6 +457,14 @@ DaemonOptions default_options(Role role) {
     options.brokers.clear();
   }
   return options;
+}
+
+void add_head_policies(Settings& settings, MonitorSettings& monitor, LockSettings& lock) {
+  add_archive_patience(settings, monitor);
+  add_users(settings, Role::head, monitor, lock);
+  add_repair(settings, monitor);
+  add_history(settings, monitor);
+  add_health(settings, monitor);
 }
 
 void add_settings(Settings& settings, Role role, DaemonOptions& options) {
@@ -433,12 +510,14 @@ void add_settings(Settings& settings, Role role, DaemonOptions& options) {
   if (hosts_monitor(role)) add_membership(settings, options);
   if (hosts_monitor(role) || hosts_lock(role)) {
     add_founding(settings, role, options);
-    add_users(settings, role, options);
+    add_users(settings, role, options.monitor, options.lock);
   }
   if (hosts_monitor(role)) {
     add_outside_settings(settings, options.outside);
     add_repair(settings, options.monitor);
     add_history(settings, options.monitor);
+    add_health(settings, options.monitor);
+    add_health_hook(settings, options.health_hook);
     add_consensus(settings, options.monitor.replica);
     add_memory(settings, options);
     add_table_scrub(settings, options);

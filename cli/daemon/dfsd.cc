@@ -148,6 +148,9 @@ int main(int argc, char** argv) {
       const auto given = dfs::cli::check_join_given(*choice.settings, choice.options);
       if (!given) return misuse(where, given.error().text);
     }
+    for (const dfs::MarkedSetting& setting : choice.settings->marked()) {
+      choice.options.sources[setting.name] = setting.source;
+    }
     dfs::hold_hangups();
     ::umask(077);  // what a daemon keeps or logs is for nobody else on the machine
     if (choice.role == Role::server) return dfs::cli::run_server(choice.options);

@@ -16,28 +16,6 @@ Result<std::string> read_setting_file(const std::string& setting, const std::str
   return text;
 }
 
-// The first line of the file; empty if the setting names no file.
-Result<std::string> first_line_of_setting(const std::string& setting, const std::string& path) {
-  if (path.empty()) return std::string();
-  DFS_VALUE(const std::string text, read_setting_file(setting, path));
-  std::string line = text.substr(0, text.find('\n'));
-  if (line.empty()) {
-    return Error{Code::usage, "--" + setting + ": the first line of " + path + " is empty"};
-  }
-  using std::filesystem::perms;
-  std::error_code failed;
-  const perms mode = std::filesystem::status(path, failed).permissions();
-  if ((mode & (perms::group_all | perms::others_all)) == perms::none) return line;
-  return Error{Code::usage, "other users can read the " + setting + "; run: chmod 600 " + path};
-}
-
-Result<void> check_authorities(const std::string& setting, const std::string& path) {
-  if (path.empty()) return {};
-  DFS_VALUE(const std::string text, read_setting_file(setting, path));
-  if (text.find("-----BEGIN CERTIFICATE-----") != text.npos) return {};
-  return {Code::usage, "--" + setting + ": " + path + " has no certificate in the PEM format"};
-}
-
 Result<void> open_ldap(OutsideOptions& options) {
   lock::LdapSettings& ldap = options.ldap;
   if (ldap.urls.empty()) {
@@ -78,6 +56,27 @@ Result<void> open_oidc(OutsideOptions& options) {
 }
 
 }  // namespace
+
+Result<std::string> first_line_of_setting(const std::string& setting, const std::string& path) {
+  if (path.empty()) return std::string();
+  DFS_VALUE(const std::string text, read_setting_file(setting, path));
+  std::string line = text.substr(0, text.find('\n'));
+  if (line.empty()) {
+    return Error{Code::usage, "--" + setting + ": the first line of " + path + " is empty"};
+  }
+  using std::filesystem::perms;
+  std::error_code failed;
+  const perms mode = std::filesystem::status(path, failed).permissions();
+  if ((mode & (perms::group_all | perms::others_all)) == perms::none) return line;
+  return Error{Code::usage, "other users can read the " + setting + "; run: chmod 600 " + path};
+}
+
+Result<void> check_authorities(const std::string& setting, const std::string& path) {
+  if (path.empty()) return {};
+  DFS_VALUE(const std::string text, read_setting_file(setting, path));
+  if (text.find("-----BEGIN CERTIFICATE-----") != text.npos) return {};
+  return {Code::usage, "--" + setting + ": " + path + " has no certificate in the PEM format"};
+}
 
 Result<lock::OutsideLogIns> open_outside(OutsideOptions options) {
   DFS_CHECK(open_ldap(options));

@@ -18,7 +18,11 @@ struct OutsideOptions {
 void add_outside_settings(Settings& settings, OutsideOptions& options);
 
 // Reads the files and checks the settings. It asks no server, so a head starts while that is away.
-// Only dfsd has this function (open_outside.cc).
+// Only dfsd has these functions (open_outside.cc).
 Result<lock::OutsideLogIns> open_outside(OutsideOptions options);
+// The first line of a file that no other user can read; empty if the setting names no file.
+Result<std::string> first_line_of_setting(const std::string& setting, const std::string& path);
+// `usage` unless the path is empty, or its file has a certificate.
+Result<void> check_authorities(const std::string& setting, const std::string& path);
 
 }  // namespace dfs::cli

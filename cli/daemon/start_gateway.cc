@@ -6,6 +6,7 @@
 #include "actors/gateway/gateway.h"
 #include "broker/watching.h"
 #include "broker/whole_file.h"
+#include "cli/daemon/stored_options.h"
 
 namespace dfs::cli {
 
@@ -38,7 +39,33 @@ Result<gateway::CertificateText> read_certificate(const std::string& chain,
   return text;
 }
 
+GatewayPolicy gateway_policy(const DaemonOptions& own, const SettingValues& stored) {
+  StoredOptions made = with_stored(Role::gateway, own, stored);
+  GatewayPolicy policy{made.options.s3};
+  if (Result<gateway::Webhooks> webhooks = open_webhooks(made.options.webhooks)) {
+    for (const auto& file : made.files) {
+      for (auto& [name, webhook] : *webhooks) {
+        if (webhook.authorities == file->path()) webhook.keeps = file;
+      }
+    }
+    policy.webhooks = std::move(*webhooks);
+  } else {
+    made.note(webhooks.error());
+  }
+  for (const std::string& trouble : made.troubles) {
+    policy.trouble += (policy.trouble.empty() ? "" : "; ") + trouble;
+  }
+  return policy;
+}
+
 }  // namespace
+
+Result<gateway::Webhooks> open_webhooks(const gateway::WebhookOptions& options) {
+  DFS_VALUE(gateway::Webhooks webhooks,
+            gateway::webhooks_in(options, std::bind_front(read_secret_line, "s3-webhook-token")));
+  if (!options.authorities.empty()) DFS_CHECK(read_file(options.authorities));
+  return webhooks;
+}
 
 Result<std::string> start_gateway(Process& process, const DaemonOptions& options,
                                   BrokerAdder* add_broker) {
@@ -52,10 +79,12 @@ Result<std::string> start_gateway(Process& process, const DaemonOptions& options
   if (options.s3.ticket.starts_with('@')) {
     DFS_VALUE(settings.s3.ticket, read_secret_line("s3-ticket", options.s3.ticket.substr(1)));
   }
-  DFS_VALUE(settings.webhooks,
-            gateway::webhooks_in(options.webhooks,
-                                 std::bind_front(read_secret_line, "s3-webhook-token")));
-  if (!options.webhooks.authorities.empty()) DFS_CHECK(read_file(options.webhooks.authorities));
+  DFS_VALUE(settings.webhooks, open_webhooks(options.webhooks));
+  settings.name = (options.storage.host + "/" + options.listen).substr(0, kNameBytesMax);
+  settings.own = own_settings(Role::gateway, options);
+  DaemonOptions own = options;
+  own.s3 = settings.s3;
+  settings.policy_of = std::bind_front(gateway_policy, std::move(own));
   if (!options.tls_certificate.empty()) {
     settings.read_certificate =
         std::bind_front(read_certificate, options.tls_certificate, options.tls_key);

@@ -10,6 +10,9 @@ namespace dfs::cli {
 
 using BrokerAdder = std::function<void(const Link&)>;
 
+// Reads the files that the settings name.
+Result<gateway::Webhooks> open_webhooks(const gateway::WebhookOptions& options);
+
 // Returns its addresses, as the ready line has them. It fills `add_broker`, if given, with a
 // function that tells the gateway of a further broker.
 Result<std::string> start_gateway(Process& process, const DaemonOptions& options,

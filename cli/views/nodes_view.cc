@@ -23,6 +23,7 @@ std::string state_text(const NodeStatus& node) {
   const bool up = node.view.state == NodeState::up;
   std::string text = !up ? "down" : beat.accepts_writes ? "up" : "full";
   if (up && beat.all_disks_failed()) text = "failed";
+  if (!node.unreached_by.empty()) text += ", unreachable";
   if (node.view.standing == NodeStanding::draining) text += ", draining";
   if (node.view.standing == NodeStanding::out) text += ", out";
   if (up && beat.directories_failed != 0) {

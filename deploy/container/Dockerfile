@@ -14,7 +14,7 @@ RUN cmake --preset release && \
 FROM debian:bookworm-slim
 COPY --from=build /packages/zdfs-server_*.deb /packages/zdfs-client_*.deb /tmp/packages/
 RUN apt-get update && \
-    apt-get install -y --no-install-recommends /tmp/packages/*.deb && \
+    apt-get install -y --no-install-recommends /tmp/packages/*.deb curl && \
     rm -rf /tmp/packages /var/lib/apt/lists/* && \
     install -d -o zdfs -g zdfs /etc/zdfs/public
 COPY deploy/container/first_head.sh /usr/bin/

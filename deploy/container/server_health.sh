@@ -1,11 +1,12 @@
 #!/bin/bash
-# The health check of the image: whether the gateway of dfsd server reaches its cluster.
-# The port is that of DFS_CONSOLE_LISTEN.
-# With DFS_TLS_CERTIFICATE, it checks only that the port is open.
+# The health check of the image: whether the gateway of dfsd server can serve.
+# The address is that of DFS_CONSOLE_LISTEN. The gateway may speak HTTP or HTTPS.
 set -eu
-port=${DFS_CONSOLE_LISTEN:-8080}
-exec 3<>"/dev/tcp/127.0.0.1/${port##*:}"
-[[ -z ${DFS_TLS_CERTIFICATE:-} ]] || exit 0
-printf 'GET /health/ready HTTP/1.0\r\n\r\n' >&3
-read -r _ status _ <&3
-[[ $status == 200 ]]
+listen=${DFS_CONSOLE_LISTEN:-0.0.0.0:8080}
+case $listen in 0.0.0.0:* | '[::]:'*) listen=127.0.0.1:${listen##*:} ;; esac
+# The certificate has the public name, and the check sends nothing secret.
+ask() {
+  curl --silent --fail --insecure --noproxy '*' --max-time 4 --output /dev/null \
+    "$1://$listen/health/ready"
+}
+ask http || ask https || exit 1

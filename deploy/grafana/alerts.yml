@@ -2,6 +2,29 @@
 groups:
   - name: zdfs
     rules:
+      - alert: ZdfsGatewayGone
+        expr: >-
+          up == 0 and on (job, instance)
+          (up{job="zdfs"} or last_over_time(zdfs_cluster_visible[7d]))
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Prometheus does not reach the gateway {{ $labels.instance }}.
+          action: Run dfsctl cluster status, and start that server. The whole cluster may be down.
+      - alert: ZdfsNoMetrics
+        expr: absent(zdfs_cluster_visible)
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: No gateway gives metrics, so no other alert about the cluster can fire.
+          action: Look at the targets of Prometheus, and run dfsctl cluster status.
+      - alert: ZdfsDegraded
+        expr: zdfs_cluster_health{health="degraded"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The cluster has been degraded for five minutes.
+          action: dfsctl cluster status names the head, the node or the gateway.
       - alert: ZdfsGatewaySeesNoCluster
         expr: zdfs_cluster_visible == 0
         for: 1m

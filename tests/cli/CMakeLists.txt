@@ -5,6 +5,7 @@ dfs_test_suite(cli
   daemon/address_choice_test.cc
   daemon/daemon_options_test.cc
   daemon/directory_classes_test.cc
+  daemon/stored_options_test.cc
   local/broker_doors_test.cc
   local/failures_test.cc
   local/key_file_test.cc

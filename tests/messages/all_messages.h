@@ -2,6 +2,7 @@
 // conversation here; the compiler names its messages until then.
 #pragma once
 
+#include "actors/accounts/machine/settings_machine.h"
 #include "actors/lock/commands.h"
 #include "actors/lock/lock_commands.h"
 #include "actors/monitor/rows/commands.h"
@@ -13,6 +14,7 @@
 #include "messages/cluster/archive.h"
 #include "messages/cluster/backup.h"
 #include "messages/cluster/examination.h"
+#include "messages/cluster/health.h"
 #include "messages/cluster/holdings.h"
 #include "messages/cluster/known_heads.h"
 #include "messages/cluster/maintenance.h"

@@ -61,6 +61,7 @@ class IdentityProvider {
 struct OutsideLogIns {
   // Questions to each server at the same time. The pool needs a thread for each.
   static constexpr size_t kQuestionsMax = 4;
+  static constexpr size_t kThreads = 2 * kQuestionsMax;
 
   std::shared_ptr<PasswordDirectory> directory = {};  // null: there is none
   std::shared_ptr<IdentityProvider> provider = {};    // likewise
@@ -80,8 +81,6 @@ struct OutsideLogIns {
     if (!issuer.empty()) return issuer + " " + id;
     return Error{Code::invalid, "the heads know no provider; set oidc-issuer first"};
   }
-
-  size_t threads() const { return kQuestionsMax * ((directory ? 1 : 0) + (provider ? 1 : 0)); }
 };
 
 }  // namespace dfs::lock

@@ -43,6 +43,10 @@ Result<WebAnswer> send_web_request(const WebRequest& request) {
   if (!request.authorization.empty()) {
     DFS_CURL(curl_slist_append)(headers.get(), ("Authorization: " + request.authorization).c_str());
   }
+  if (request.is_json) {
+    DFS_CURL(curl_slist_append)(headers.get(), "Content-Type: application/json");
+    DFS_CURL(curl_slist_append)(headers.get(), "Expect:");
+  }
   const auto set = [&](CURLoption option, auto value) {
     return DFS_CURL(curl_easy_setopt)(easy.get(), option, value) == CURLE_OK;
   };

@@ -34,12 +34,15 @@ EventSender::~EventSender() {
   bus_.cancel(lapse_);
 }
 
-Result<void> EventSender::start() {
+Result<void> EventSender::open() {
   if (const Result<void> opened = poster_.open(); !opened) {
     return Error{opened.code(), "the webhook " + target_.name + ": " + opened.error().text};
   }
-  holding_.spawn(hold());
   return {};
+}
+
+void EventSender::start() {
+  if (holding_.size() == 0) holding_.spawn(hold());
 }
 
 Task<void> EventSender::stop() {

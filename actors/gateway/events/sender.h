@@ -15,7 +15,8 @@ class EventSender {
               PostSettings settings, Traffic::Webhook& counts);
   ~EventSender();
 
-  Result<void> start();
+  Result<void> open();
+  void start();  // after open(); twice is harmless
   // Stores the place, and leaves the target to other gateways. It waits for the heads for 1 s.
   Task<void> stop();
 

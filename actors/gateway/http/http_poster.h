@@ -12,8 +12,10 @@ namespace dfs::gateway {
 
 struct PostSettings {
   std::string url = {};
-  std::string authorization = {};  // the value of that header; empty: none
-  std::string authorities = {};    // the path of a PEM file; empty: those of the system
+  std::string authorization = {};          // the value of that header; empty: none
+  std::string authorities = {};            // the path of a PEM file; empty: those of the system
+  std::shared_ptr<const void> keeps = {};  // what that file needs to exist
+  bool operator==(const PostSettings&) const = default;
 };
 
 class HttpPoster {

@@ -7,6 +7,7 @@
 
 #include "actors/client/paths.h"
 #include "actors/gateway/common/file_content.h"
+#include "actors/gateway/common/heads_link.h"
 #include "actors/gateway/common/sessions.h"
 #include "actors/gateway/common/transfer_memory.h"
 #include "actors/gateway/http/http.h"
@@ -26,6 +27,7 @@ struct Call {
   std::string buckets_root;
   LockOptions lock = lock_options();
   Sessions* sessions = nullptr;
+  HeadsLink* heads = nullptr;
   TransferMemory* uploads = nullptr;
   Downloads* downloads = nullptr;                          // under way
   std::function<Task<std::string>(Client&)> read_metrics;  // as far as that client may see them

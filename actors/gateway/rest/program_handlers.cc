@@ -7,8 +7,6 @@ namespace dfs::gateway {
 
 namespace {
 
-constexpr Duration kReadyMax = std::chrono::seconds(2);
-
 std::string content_of(const char* type, const std::string& schema) {
   return "\"content\":{\"" + std::string(type) + "\":{\"schema\":" + schema + "}}";
 }
@@ -121,9 +119,8 @@ Answered show_alive(Call) {
   co_return response;
 }
 
-// Ready is who reaches some head.
 Answered show_ready(Call call) {
-  DFS_AWAIT_OK(call.client().ping(kReadyMax));
+  DFS_AWAIT_OK(call.heads->check_ready());
   HttpResponse response;
   response.headers = {{"Content-Type", "text/plain; charset=utf-8"}};
   response.body = "ready\n";

@@ -189,7 +189,7 @@ constexpr std::array kRoutes = {
     Route{"GET", "/api/v1/openapi.json", DFS_NAMED(describe_interface), "this description"},
     Route{"GET", "/metrics", DFS_NAMED(show_metrics), "numbers for Prometheus"},
     Route{"GET", "/health/live", DFS_NAMED(show_alive), "whether the gateway runs"},
-    Route{"GET", "/health/ready", DFS_NAMED(show_ready), "whether it reaches the cluster"},
+    Route{"GET", "/health/ready", DFS_NAMED(show_ready), "whether it can serve"},
 };
 
 #undef DFS_NAMED

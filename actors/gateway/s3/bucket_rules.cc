@@ -65,6 +65,7 @@ SharedRules KnownBuckets::read(const std::string& path, OpenedBucket bucket) con
 
 // Each ticket has a session of its own, so the old one stays while it gives the same rights.
 bool KnownBuckets::still_fit(const BucketRules& rules, const OpenedBucket& bucket) const {
+  if (rules.may_be_public != settings_.may_be_public) return false;
   if (rules.uid != bucket.uid || rules.documents != bucket.documents) return false;
   const Result<Ticket> ticket = unverified_ticket(bucket.ticket.bytes);
   if (!ticket) return rules.ticket.empty();
@@ -76,7 +77,9 @@ bool KnownBuckets::still_fit(const BucketRules& rules, const OpenedBucket& bucke
 
 Task<Result<SharedRules>> KnownBuckets::rules_of(std::string path) {
   const Instant asked = bus_.now();
-  if (const Known* known = known_.find(path); known && asked - known->asked < kKept) {
+  if (const Known* known = known_.find(path);
+      known && asked - known->asked < kKept &&
+      known->rules->may_be_public == settings_.may_be_public) {
     co_return known->rules;
   }
   const uint64_t changes = changes_;

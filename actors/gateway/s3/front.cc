@@ -12,8 +12,6 @@ namespace dfs::gateway::s3 {
 
 namespace {
 
-constexpr Duration kReadyMax = std::chrono::seconds(2);
-
 // "/BUCKET/KEY", also for BUCKET.DOMAIN/KEY.
 std::string full_path(const Call& call) {
   const std::string host = lower_case(cut_at(call.request.header("host"), ':').first);
@@ -128,19 +126,20 @@ HttpResponse error_as_xml(const HttpRequest& request, const Error& error, const 
 }  // namespace
 
 Front::Front(Bus& bus, Traffic& traffic, Sessions& sessions, TransferMemory& uploads,
-             Downloads& downloads, Settings settings)
+             Downloads& downloads, HeadsLink& heads, Settings settings)
     : bus_(bus),
       traffic_(traffic),
       sessions_(sessions),
       uploads_(uploads),
       downloads_(downloads),
+      heads_(heads),
       settings_(std::move(settings)),
       signers_(bus, sessions, settings_.ticket) {}
 
 Task<Result<HttpResponse>> Front::health(const HttpRequest& request) {
   if (request.path.ends_with("live")) co_return HttpResponse();
-  const auto answered = DFS_AWAIT(sessions_.guest()->client.ping(kReadyMax));
-  if (!answered) co_return fault("ServiceUnavailable", "the gateway does not reach the heads");
+  const Result<void> ready = DFS_AWAIT(heads_.check_ready());
+  if (!ready) co_return fault("ServiceUnavailable", ready.error().text);
   co_return HttpResponse();
 }
 
@@ -177,6 +176,7 @@ Task<Result<HttpResponse>> Front::serve(Call& call) {
   if (closed_) co_return Error{Code::stopping, "the gateway stops"};
   if (call.request.fault) co_return *call.request.fault;
   if (asks_for_health(call.request)) co_return DFS_AWAIT(health(call.request));
+  if (!heads_.has_settings()) DFS_AWAIT_OK(heads_.await_settings());
   const Result<void> admitted = DFS_AWAIT(admit(call));
   if (admitted && call.operation == nullptr) co_return preflight(call);
   Result<HttpResponse> response = HttpResponse();

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/gateway/common/file_content.h"
+#include "actors/gateway/common/heads_link.h"
 #include "actors/gateway/http/traffic.h"
 #include "actors/gateway/s3/bucket_rules.h"
 #include "actors/gateway/s3/settings.h"
@@ -14,10 +15,11 @@ struct Call;
 class Front {
  public:
   Front(Bus& bus, Traffic& traffic, Sessions& sessions, TransferMemory& uploads,
-        Downloads& downloads, Settings settings);
+        Downloads& downloads, HeadsLink& heads, Settings settings);
 
   Task<HttpResponse> answer(std::shared_ptr<HttpRequest> request);
-  void close() { closed_ = true; }  // it refuses further requests
+  void close() { closed_ = true; }                                  // it refuses further requests
+  void use(Settings settings) { settings_ = std::move(settings); }  // with the same ticket
 
  private:
   Task<Result<void>> admit(Call& call);
@@ -31,7 +33,8 @@ class Front {
   Sessions& sessions_;
   TransferMemory& uploads_;
   Downloads& downloads_;
-  const Settings settings_;
+  HeadsLink& heads_;
+  Settings settings_;
   Signers signers_;
   KnownBuckets buckets_{bus_, sessions_, settings_};
   bool closed_ = false;

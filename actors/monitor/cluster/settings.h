@@ -1,7 +1,9 @@
 // The settings of a monitor. cli/daemon/daemon_settings.cc has their names for operators.
 #pragma once
 
+#include <algorithm>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -25,6 +27,11 @@ struct ServerHooks {
   std::function<std::vector<std::string>()> aliases = {};   // see ClusterCard
   std::function<void(const std::string&)> reached_at = {};  // see DescribeCluster
 };
+
+class SettingCatalog;  // settings/catalog.h
+
+// Posts JSON to the webhook of the health. It blocks.
+using PostHealth = std::function<Result<void>(const std::string& json)>;
 
 struct MonitorSettings {
   std::string directory;  // of the identity and the log; the table has its own
@@ -108,6 +115,15 @@ struct MonitorSettings {
   Duration pack_after = std::chrono::minutes(1);
   uint64_t unpacked_bytes_max = 1 << 30;  // then writers of small files wait for the packer
 
+  std::shared_ptr<const SettingCatalog> catalog = {};  // null: the cluster stores no settings
+  // A node or a gateway may not answer for so long. 0: the head watches only heartbeats.
+  Duration unreachable_after = {};
+  Duration forget_gateway_after = std::chrono::minutes(10);  // of a bad health because of it
+  PostHealth post_health = {};                               // empty: there is no webhook
+  Duration health_delay = std::chrono::seconds(10);  // a change lasts so long before the call
+
+  // A dead node does not answer either, and it shall be called down.
+  Duration patience() const { return std::max(unreachable_after, down_after); }
   // Of packs (pack_format.h). Without encrypted links, no node could learn it in secret.
   std::string transit_key() const { return secure ? transit_key_of(archive.secret) : ""; }
 };

@@ -44,6 +44,7 @@ void Repairs::tick() {
   tend_fills();
   begin_and_end_tasks();
   const Duration period = world_.settings.digest_period;
+  digests_again_ = std::min(digests_again_, world_.bus.now() + period);  // the setting may change
   if (period <= Duration::zero() || comparing_ || world_.bus.now() < digests_again_) return;
   digests_again_ = world_.bus.now() + period;
   scope_.spawn(compare_digests());

@@ -167,6 +167,9 @@ void print_summary(Context& context, const StatusView& view) {
   if (const std::string warnings = warnings_text(status); !warnings.empty()) {
     context.print("warning  " + painted_for(STDOUT_FILENO, Colour::warning, warnings));
   }
+  for (const std::string& warning : status.warnings) {
+    context.print("warning  " + painted_for(STDOUT_FILENO, Colour::warning, printable(warning)));
+  }
   for (const Ending& ending : status.endings) {
     context.print("warning  " +
                   painted_for(STDOUT_FILENO, Colour::warning, ending_text(ending, wall_ms())));

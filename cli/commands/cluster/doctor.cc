@@ -48,9 +48,10 @@ int doctor(Context& context) {
 void declare_doctor_command(Command dfsctl) {
   dfsctl.add("doctor", "check the set-up, and say how to mend it", {"dfsctl doctor"})
       .notes(
-          "It checks ports, clocks, versions, copies, tokens and certificates, the archive, "
-          "the\n"
-          "keys and the disks. It ends with 1 if it finds a problem, and with 0 if it finds only "
+          "It checks ports, clocks, versions, settings, copies, tokens and certificates, the "
+          "archive,\n"
+          "the keys and the disks. It ends with 1 if it finds a problem, and with 0 if it finds "
+          "only\n"
           "warnings.")
       .runs(doctor);
 }

@@ -9,5 +9,6 @@ dfs_test_suite(locks
 
 dfs_test_suite(lock
   lock_test.cc
+  stored_settings_test.cc
   targets_test.cc
   LIBS dfs_lock dfs_disk dfs_sim_disk)

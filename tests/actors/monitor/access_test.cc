@@ -55,6 +55,9 @@ const std::set<Type> kServedForPacks = {
     Type::CommitPack,   Type::GetPacking, Type::StartPacking,
     Type::OpenPack,     Type::ImportPack, Type::ReleasePack,
     Type::AdoptLayouts, Type::ListFormer, Type::DescribeObjects};
+const std::set<Type> kServedForSettings = {
+    Type::ListSettings, Type::ChangeSettings, Type::GetOwnSettings,   Type::ReportGateway,
+    Type::GetHeadAlarm, Type::NoteOutage,     Type::TestHealthWebhook};
 const std::set<Type> kServedForMoves = {Type::MovePath, Type::SetMoveRule, Type::ListMoves};
 const std::set<Type> kServedForMaintenance = {Type::MaintainNode, Type::RetirePool};
 
@@ -160,12 +163,13 @@ TEST_SUITE("monitor") {
       monitor.from = "client/admin";
       CHECK(request.ask(monitor) != Code::unsupported);
     }
-    CHECK(understood.size() == 121);
+    CHECK(understood.size() == 132);
     for (int number = 0; number <= UINT16_MAX; ++number) {
       const Type type = static_cast<Type>(number);
       const bool is_listed = kServed.contains(type) || kServedForServers.contains(type) ||
                              kServedForPacks.contains(type) || kServedForMoves.contains(type) ||
-                             kServedForMaintenance.contains(type);
+                             kServedForMaintenance.contains(type) ||
+                             kServedForSettings.contains(type);
       REQUIRE_MESSAGE((request_row(type) != nullptr) == is_listed, number);
     }
     CHECK(monitor.code(LogIn()) == Code::unsupported);

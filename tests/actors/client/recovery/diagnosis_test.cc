@@ -70,6 +70,17 @@ TEST_SUITE("client") {
     SUBCASE("two nodes of one machine without a common group") {
       symptoms.map.nodes[2].host = "host-1";
     }
+    SUBCASE("heads with other passwords") {
+      const char* const name = "ldap-bind-password-file";
+      symptoms.settings.settings = {{name, "head"}};
+      for (const char* digest : {"1", "2"}) {
+        symptoms.settings.heads.push_back(
+            {std::string("monitor/") + digest, 0, "", {{name, "***", "file a", digest}}});
+      }
+      wanted =
+          "problem settings: the heads differ in ldap-bind-password-file: monitor/1 against "
+          "monitor/2\n";
+    }
     SUBCASE("a token") {
       symptoms.status.endings = {{"token", "backup", 1'000'000, "ada"}};
       wanted = "problem expiry: the token \"backup\" of ada has ended\n";

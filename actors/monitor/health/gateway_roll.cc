@@ -1,0 +1,150 @@
+#include "actors/monitor/health/gateway_roll.h"
+
+#include <algorithm>
+#include <charconv>
+
+#include "messages/crypto/hashes.h"
+
+namespace dfs {
+
+namespace {
+
+// The key of the gateway of a server begins with "storage/N:".
+NodeId node_in_key(std::string_view key) {
+  constexpr std::string_view kPrefix = "storage/";
+  NodeId node = 0;
+  if (key.starts_with(kPrefix)) {
+    std::from_chars(key.data() + kPrefix.size(), key.data() + key.size(), node);
+  }
+  return node;
+}
+
+std::string refusal_text(const Error& error, NodeId node, bool is_removed) {
+  if (node == 0 || error.code != Code::denied) return error.text;
+  if (!is_removed) return "its key is no longer valid; restart its server";
+  return "its node was removed; stop that server, or let it join with a new invitation";
+}
+
+}  // namespace
+
+void GatewayRoll::on(const Envelope& envelope, const ReportGateway& request) {
+  head_.service.read(envelope, request,
+                     [this, source = envelope.header.source](Rows&, const ReportGateway& report) {
+                       return Result<GatewayOrders>(orders_for(report, source));
+                     });
+}
+
+// The gateway tells this to strangers, so it has no details.
+std::string GatewayRoll::standstill() const {
+  if (world_.is_recovering()) return "the cluster needs a restore or a rebuild, or is in one";
+  const std::vector<NodeView>& nodes = head_.cluster.map().nodes;
+  return std::ranges::count(nodes, NodeState::up, &NodeView::state) == 0 ? "no storage node is up"
+                                                                         : "";
+}
+
+bool GatewayRoll::is_of_removed_server(const Known& gateway) const {
+  return gateway.node != 0 && head_.cluster.node(gateway.node) == nullptr;
+}
+
+GatewayOrders GatewayRoll::orders_for(const ReportGateway& report, const std::string& source) {
+  Known heard{node_in_key(report.key.bytes), report.boot, source};
+  const std::string name = heard.node != 0 ? "gateway of storage/" + std::to_string(heard.node)
+                                           : "gateway " + report.name;
+  const std::string pass =
+      hmac_sha256(head_.settings.archive.secret, "zdfs pass of a gateway 1 " + name);
+  GatewayOrders orders{"", standstill(), {}, report.settings.version};
+  const Result<void> admitted = world_.check_key(report.key.bytes);
+  if (admitted) {
+    orders.pass.bytes = pass;
+    orders.version = world_.live.version();
+    if (orders.version != report.settings.version) orders.values = world_.live.of_gateways();
+  } else {
+    orders.refusal = refusal_text(admitted.error(), heard.node, is_of_removed_server(heard));
+    if (report.serves_s3) heard.refusal = orders.refusal;
+  }
+  if (admitted || same_secret(pass, report.pass.bytes)) {
+    note(name, std::move(heard), report);
+  } else if (report.leaves) {
+    strangers_.erase(source);
+  } else if (report.serves_s3 &&
+             (strangers_.size() < kStrangersMax || strangers_.contains(source))) {
+    strangers_[source] = {};
+  }
+  return orders;
+}
+
+void GatewayRoll::note(const std::string& name, Known heard, const ReportGateway& report) {
+  if (const auto known = gateways_.find(name); known != gateways_.end()) {
+    const Known& before = known->second;
+    const bool is_late = before.boot == heard.boot ? before.has_left : report.leaves;
+    if (is_late) return;
+    if (!heard.refusal.empty()) heard.refused = before.refused;
+  } else if (gateways_.size() >= kGatewaysMax) {
+    return;
+  }
+  heard.has_left = report.leaves;
+  heard.settings = report.settings;
+  heard.settings.daemon = name;
+  world_.live.blind(heard.settings.own);
+  gateways_[name] = std::move(heard);
+}
+
+void GatewayRoll::tick(Duration step) {
+  if (!head_.service.serving()) {
+    gateways_.clear();
+    strangers_.clear();
+  }
+  for (auto& [name, gateway] : gateways_) {
+    gateway.silent += step;
+    if (!gateway.refusal.empty()) gateway.refused += step;
+  }
+  for (auto& [source, silent] : strangers_) silent += step;
+  const Duration patience = head_.settings.patience();
+  std::erase_if(strangers_, [&](const auto& stranger) { return stranger.second > patience; });
+  std::erase_if(gateways_, [&](const auto& entry) {
+    const Known& gateway = entry.second;
+    if (gateway.has_left || is_of_removed_server(gateway)) return gateway.silent >= patience;
+    return gateway.silent >= patience + head_.settings.forget_gateway_after;
+  });
+}
+
+std::vector<std::string> GatewayRoll::add_to(ClusterStatus& status) const {
+  std::vector<std::string> reasons;
+  for (const auto& [name, gateway] : gateways_) {
+    if (gateway.has_left) continue;
+    const bool is_silent = gateway.silent >= head_.settings.patience();
+    const auto silent_ms = gateway.silent / std::chrono::milliseconds(1);
+    GatewayStatus told{name, gateway.source, static_cast<uint64_t>(silent_ms)};
+    if (is_silent) {
+      told.trouble = "is silent for " + std::to_string(silent_ms / 1000) +
+                     " s: start it, or let it reach the heads";
+    } else if (!gateway.refusal.empty()) {
+      told.trouble = "cannot serve S3: " + gateway.refusal;
+    }
+    status.gateways.push_back(told);
+    // The status names the node of a server that is down.
+    const bool is_down = is_silent && gateway.node != 0 && !head_.cluster.is_up(gateway.node);
+    if (told.trouble.empty() || is_down) continue;
+    // A server may go on as a head without its node, for ever.
+    const bool is_accepted =
+        is_of_removed_server(gateway) && gateway.refused >= head_.settings.forget_gateway_after;
+    const std::string place = gateway.source.empty() ? "" : " at " + gateway.source;
+    (is_accepted ? status.warnings : reasons).push_back("the " + name + place + " " + told.trouble);
+  }
+  for (const auto& [source, silent] : strangers_) {
+    status.warnings.push_back("a gateway at " + source +
+                              " has no valid s3-ticket, so it cannot serve S3; see its log");
+  }
+  return reasons;
+}
+
+std::vector<DaemonSettings> GatewayRoll::settings() const {
+  std::vector<DaemonSettings> all;
+  for (const auto& [name, gateway] : gateways_) {
+    const bool is_heard = !gateway.has_left && gateway.silent < head_.settings.patience();
+    if (is_heard && gateway.refusal.empty()) all.push_back(gateway.settings);
+  }
+  return all;
+}
+
+}  // namespace dfs

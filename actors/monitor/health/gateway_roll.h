@@ -1,0 +1,56 @@
+// The gateways that report to this leader, and whether they can serve. It lives in memory.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "actors/monitor/settings/live_settings.h"
+#include "messages/cluster/health.h"
+
+namespace dfs {
+
+class GatewayRoll {
+ public:
+  static constexpr size_t kGatewaysMax = 128;  // more serve too, but the status leaves them out
+  static constexpr size_t kStrangersMax = 8;
+
+  // All of it outlives the roll.
+  struct World {
+    const LiveSettings& live;
+    std::function<Result<void>(const std::string& key)> check_key;
+    std::function<bool()> is_recovering;
+  };
+  GatewayRoll(const Leadership& head, World world) : head_(head), world_(std::move(world)) {}
+
+  void on(const Envelope& envelope, const ReportGateway& request);
+  void tick(Duration step);
+  // Adds the gateways and the warnings. Returns the reasons against a good health.
+  std::vector<std::string> add_to(ClusterStatus& status) const;
+  std::vector<DaemonSettings> settings() const;
+
+ private:
+  struct Known {
+    NodeId node = 0;  // of its server; 0: it runs apart
+    uint64_t boot = 0;
+    std::string source = {};
+    std::string refusal = {};  // why it cannot serve S3
+    Duration silent = {};
+    Duration refused = {};
+    bool has_left = false;  // it stays for a while, so that a late report brings nothing back
+    DaemonSettings settings = {};
+  };
+
+  GatewayOrders orders_for(const ReportGateway& report, const std::string& source);
+  void note(const std::string& name, Known heard, const ReportGateway& report);
+  std::string standstill() const;
+  bool is_of_removed_server(const Known& gateway) const;
+
+  const Leadership& head_;
+  const World world_;
+  std::map<std::string, Known> gateways_;      // by name
+  std::map<std::string, Duration> strangers_;  // by IP address: how long each is silent
+};
+
+}  // namespace dfs

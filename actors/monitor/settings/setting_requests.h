@@ -1,0 +1,44 @@
+// Lists and changes the settings of the cluster.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "actors/monitor/settings/live_settings.h"
+
+namespace dfs {
+
+class SettingRequests {
+ public:
+  // All of it outlives the requests.
+  struct World {
+    LiveSettings& live;
+    Table& rows;                         // of the lock actor
+    std::function<std::string()> asker;  // the user of the request that is being received
+    std::function<std::vector<DaemonSettings>()> gateways;
+  };
+  SettingRequests(const Leadership& head, World world) : head_(head), world_(std::move(world)) {}
+
+  void on(const Envelope& envelope, const ListSettings& request);
+  void on(const Envelope& envelope, const ChangeSettings& request);
+  void on(const Envelope& envelope, const GetOwnSettings& request);
+  void stop() { scope_.clear(); }
+
+ private:
+  Task<void> ask_head(MemberId head);
+  void answer_lists();
+  Result<SettingList> list(const std::vector<DaemonSettings>& heads) const;
+  Task<void> answer_change(Envelope origin, ChangeSettings request, std::string user);
+  Task<Result<Outcome>> change(Envelope origin, ChangeSettings request, std::string user);
+
+  const Leadership& head_;
+  const World world_;
+  std::vector<Envelope> listers_;  // they share the questions to the other heads
+  std::vector<DaemonSettings> answers_;
+  size_t unanswered_ = 0;
+  bool changing_ = false;
+  TaskScope scope_;  // last: its flows use all of the above
+};
+
+}  // namespace dfs
