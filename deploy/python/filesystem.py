@@ -54,11 +54,9 @@ def _described(path: str, info: Fields) -> Fields:
             **{key: info[key] for key in ("mode", "uid", "gid", "ino", "version")}}
 
 
-def _is_below_any(path: str, others: dict[str, str]) -> bool:
-    while path != "/":
-        if (path := posixpath.dirname(path)) in others:
-            return True
-    return False
+def _directories_above(path: str) -> Iterator[str]:
+    while path != (path := posixpath.dirname(path)):
+        yield path
 
 
 class _Batch:
@@ -297,6 +295,10 @@ class ZDFSFileSystem(AbstractFileSystem):  # type: ignore[misc]
            **options: Any) -> None:
         """One name moves in one step. Of patterns and lists, each file does."""
         view = self._view()
+        if isinstance(path1, list) and isinstance(path2, list) and len(path1) == len(path2) and (
+                maxdepth is None and not has_signs(view.masked(path1))):
+            self._move(list(zip(self._strip_protocol(path1), path2)), with_trees=True)
+            return
         if isinstance(path1, list) or isinstance(path2, list) or maxdepth is not None or (
                 glob.has_magic(view.masked(path1))
                 or str(path1).endswith("/") and self.isdir(path2)):
@@ -312,17 +314,20 @@ class ZDFSFileSystem(AbstractFileSystem):  # type: ignore[misc]
             self.makedirs(self._parent(target), exist_ok=True)
             self.client.rename(source, self._entry(target))
 
-    def _move(self, pairs: list[tuple[str, str]]) -> None:
-        """Renames each file. A directory goes only if nothing is left in it."""
+    def _move(self, pairs: list[tuple[str, str]], with_trees: bool = False) -> None:
+        """Renames each file. A directory goes only if nothing is left in it. `with_trees` renames
+        a directory too, unless its entries have pairs of their own."""
+        parents = {parent for old, _ in pairs for parent in _directories_above(old)}
         directories: dict[str, str] = {}
         files: dict[str, str] = {}
         for old, new in pairs:
             with _os_errors(old):
-                if _is_below_any(self._strip_protocol(old), files):  # a link, which moves itself
+                if not files.keys().isdisjoint(_directories_above(old)):  # a link moves itself
                     continue
                 source, target = self._entry(old), self._entry(new)
                 is_directory = self.client.stat(source)["type"] == DIRECTORY
-            (directories if is_directory else files)[source] = target
+            stays = is_directory and (not with_trees or old in parents)
+            (directories if stays else files)[source] = target
         taken = set(files)
         for source, target in files.items():
             if target in taken and target != source:

@@ -36,6 +36,17 @@ def test_pandas_with_parquet():
         pandas.read_parquet("zdfs:///pandas/none.parquet")
 
 
+@pytest.mark.parametrize("pool", ["cold", "safe", "vault"])
+def test_pandas_in_coded_and_encrypted_pools(pool):
+    TABLE.to_parquet(f"zdfs:///{pool}/r[1].parquet")
+    assert_frame_equal(pandas.read_parquet(f"zdfs:///{pool}/r[1].parquet"), TABLE)
+    assert_frame_equal(pandas.read_parquet(f"zdfs:///{pool}/r[1].parquet", columns=["part"]),
+                       TABLE[["part"]])
+    TABLE.to_csv(f"zdfs:///{pool}/r[1].csv", index=False)
+    assert_frame_equal(pandas.read_csv(f"zdfs:///{pool}/r[1].csv"), TABLE)
+    round_trips(pool)
+
+
 def test_pyarrow_with_a_data_set():
     fs, table = fsspec.filesystem("zdfs"), pyarrow.Table.from_pandas(TABLE)
     pyarrow.dataset.write_dataset(table, "/arrow/set", filesystem=fs, format="parquet",

@@ -1,4 +1,5 @@
 """The gateway behind nginx and Caddy, as deploy/manual/operate/proxy.md sets them up."""
+import gzip
 import http.client
 import os
 import re
@@ -12,6 +13,7 @@ from gateway_client import SECONDS, Browser, basic
 from marks import separate_daemons, shows
 from people import GOOD_PASSWORD
 from proxies import PREFIX, Caddy, Nginx, gateway_settings
+from s3_client import S3
 from support import MIB, Skipped, check, check_equal, make_bytes, test
 from webdav import LOCK, cluster_with_ada, run
 
@@ -131,6 +133,75 @@ def use_s3(admin, proxy):
                    {"X-Forwarded-For": CLIENT}, wanted)
 
 
+PAGE = b"<html>" + b"text " * 5000
+LONG = "/".join(["é" * 127] * 15)  # 11 KiB in an address
+ODD_KEYS = ["a//b", "/a", "a/", "a/./b", "a/../b", "../../a", "..", ".../a..", "%2F%2e%2e", "a;b=c",
+            "a\\b", "a\tb", " a ", "a+b &?#é", LONG]
+ODD_HEADERS = [
+    {"content-encoding": "gzip"}, {"content-type": "text/html"}, {"content-type": "text/plain"},
+    {f"x-amz-meta-{number:x}": "1" for number in range(220)}, {"x-amz-meta-long": "m" * 2000},
+    {"x-amz-meta-a_b": "1", "x-amz-meta-a.b": "2", "x-amz-meta-empty": ""},
+    {"cache-control": "no-store", "expires": "0", "content-disposition": "attachment"}]
+ASKED = [{}, {"accept-encoding": "gzip"}, {"range": "bytes=5-9"}, {"range": "bytes=-3"},
+         {"range": "bytes=900000-"}, {"if-none-match": "*"}, {"if-match": '"other"'}]
+OF_THE_WAY = {"date", "server", "connection", "alt-svc", "x-amz-request-id", "x-amz-id-2"}
+
+
+def what_counts(answer):
+    if answer.status >= 400:  # the text has the id of the request
+        return answer.status, answer.headers.get("content-type")
+    ignored = OF_THE_WAY | ({"content-type", "content-length"} if answer.status == 304 else set())
+    headers = {name: value for name, value in answer.headers.items() if name not in ignored}
+    return answer.status, headers, answer.body
+
+
+def without_encoding(connection):
+    """Like mc and curl. Python would send Accept-Encoding: identity."""
+    begin = connection.putrequest
+    connection.putrequest = lambda *words, **options: begin(
+        *words, **options | {"skip_accept_encoding": True})
+
+
+def compare_objects(t, admin, proxy):
+    """The proxy answers as the gateway itself does."""
+    t.at_end(lambda was=http.client._MAXHEADERS: setattr(http.client, "_MAXHEADERS", was))
+    http.client._MAXHEADERS = 1000
+    key = admin.ctl("--json", "token", "create", "--s3").report
+    direct, proxied = (S3(url, key["access_key"], key["secret"], proxy.certificate)
+                       for url in (admin.cluster.s3_url(), proxy.s3_url))
+    for s3 in (direct, proxied):
+        without_encoding(s3.connection)
+    objects = {key: {} for key in ODD_KEYS} | dict(enumerate(ODD_HEADERS))
+    for name, headers in objects.items():
+        path, what = f"/{proxy.name}/{name}", f"{proxy.name}: {str(name)[:20]!r}"
+        body = gzip.compress(PAGE) if "content-encoding" in headers else PAGE
+        stored = [s3.put(path, body, headers, wanted=None).status for s3 in (direct, proxied)]
+        check_equal(stored[1], stored[0], f"{what}: the put")
+        check(stored[0] == 200 or not headers, f"{what}: the gateway refuses its headers")
+        for method, asked in [("HEAD", {}), *(("GET", each) for each in ASKED)]:
+            wanted, got = (what_counts(s3.ask(method, path, b"", asked, wanted=None))
+                           for s3 in (direct, proxied))
+            check_equal(got[:2] if stored[0] == 200 else got[0],
+                        wanted[:2] if stored[0] == 200 else wanted[0], f"{what}: {method} {asked}")
+            check(got[2:] == wanted[2:], f"{what}: {method} {asked} has other bytes")
+
+
+def compare_files(cluster, admin, proxy):
+    """The same for REST and WebDAV, with an address and a Destination of 11 KiB."""
+    admin.ctl("mkdir", "-p", "-m", "777", "/home/ada/" + LONG)
+    proxied, direct = Visitor(cluster, proxy), Browser(cluster)
+    ada, name = basic("ada", GOOD_PASSWORD), urllib.parse.quote(f"/home/ada/{LONG}/{proxy.name}")
+    proxied.ask("PUT", f"{PREFIX}/dav{name}", PAGE, ada, 201)
+    proxied.ask("MOVE", f"{PREFIX}/dav{name}", None,
+                ada | {"Destination": f"{PREFIX}/dav{name}.html"}, 201)
+    for door in ("/dav", "/api/v1/files"):
+        for asked in ASKED:
+            wanted, got = (each.ask("GET", f"{PREFIX}{door}{name}.html", None, ada | asked)
+                           for each in (direct, proxied))
+            check(what_counts(got) == what_counts(wanted),
+                  f"{proxy.name}: {door} with {asked}: {got.headers}, not {wanted.headers}")
+
+
 POLICY = """{"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Principal": "*",
   "Action": "s3:GetObject", "Resource": "arn:aws:s3:::%s/*", "Condition": {
   "IpAddress": {"aws:SourceIp": "%s"}, "Bool": {"aws:SecureTransport": "true"}}}]}"""
@@ -146,9 +217,12 @@ def the_page_of_proxies_works_with_nginx_and_caddy(t):
         use_the_console(cluster, proxy)
         use_webdav(cluster, proxy)
         use_s3(admin, proxy)
+        compare_objects(t, admin, proxy)
     told = run(t, "litmus", proxies[0].url + "/dav/home/ada/", "ada", GOOD_PASSWORD)
     counts = re.findall(r"of (\d+) tests run: \1 passed", told)  # with TLS, it skips one test
     check(len(counts) == 5 and "WARNING" not in told, told)
+    for proxy in proxies:
+        compare_files(cluster, admin, proxy)
     t.note(f"litmus: {sum(map(int, counts))} passed")
 
     # Without the proxy, the same headers change nothing.

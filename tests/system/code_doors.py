@@ -11,12 +11,11 @@ from mounting import Mount, need_fuse, token_for_others
 from packing import packing, wait_packed, write_files
 from packs import KIB, check_tree
 from people import add_user, administrator
-from python_client import module
 from repair import fsck
 from s3_client import metric, s3_cluster, s3_of
 from s3_programs import PROGRAMS, Day, make_tree
-from support import (MIB, Failed, Skipped, brokers_of, check, check_equal, make_bytes, read_bytes,
-                     test, wait_until, write_bytes)
+from support import (MIB, Failed, Skipped, check, check_equal, make_bytes, read_bytes, test,
+                     wait_until, write_bytes)
 from webdav import Dav
 
 
@@ -83,21 +82,6 @@ def every_door_writes_and_reads_coded_files(t):
     bring_back(cluster, dead)
     fsck(cluster)
     check_equal(metric(rest, 'zdfs_pool_nodes{pool="cold",to="store"}'), 6, "the metric")
-
-
-@test
-def a_client_without_codes_is_refused_and_gets_no_shard(t):
-    cluster = coded_cluster(t, secure=False)
-    cluster.put_bytes(make_bytes(MIB, 1), "/f")
-    zdfs = module()
-    client = zdfs.Client(brokers_of(cluster))
-    t.at_end(client.close)
-    try:
-        client.read("/f")
-    except zdfs.Error as error:
-        check("use a newer client, or a gateway" in str(error), str(error))
-    else:
-        raise Failed("the Python client has read a coded file")
 
 
 @test

@@ -129,8 +129,8 @@ def packages_are_installed_and_removed(t):
         check(machine.has(f"/usr/share/{path}"), f"{path} is missing")
     machine.run("man", "--warnings", "-l", "/usr/share/man/man8/dfsd.8.gz")
     check("put" in machine.run("dfsctl", "put", "--help"), "dfsctl")
-    command = re.search(r"^ +(\S+) old zdfs", read_bytes(f"{ROOT}/deploy/manual/use/s3.md").decode(),
-                        re.M)[1]
+    page = read_bytes(f"{ROOT}/deploy/manual/use/s3.md").decode()
+    command = re.search(r"^ +(\S+) old zdfs", page, re.M)[1]
     check("--compare" in machine.run(command, "--help"), command)
     # mount(8) looks for its helpers in /sbin.
     check("mount -t zdfs" in machine.run("/sbin/mount.zdfs", "--help"), "mount.zdfs")

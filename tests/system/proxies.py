@@ -89,8 +89,9 @@ class Nginx(Proxy):
                    for server, port in zip((web, s3, refusing, cutting), self.ports)]
         folders = [f"{kind}_temp_path {self.directory}/{kind};\n"
                    for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")]
+        # Debian's nginx.conf has `gzip on`.
         return (f"daemon off;\nmaster_process off;\npid {self.pid_file};\nevents {{}}\n"
-                f"http {{\naccess_log off;\n{''.join(folders + servers)}}}\n")
+                f"http {{\naccess_log off;\ngzip on;\n{''.join(folders + servers)}}}\n")
 
     def command(self, path):
         return [self.program, "-e", "stderr", "-p", self.directory, "-c", path]

@@ -3,10 +3,12 @@ than Debian has: $DFS_PYTHON names an interpreter with them (tests/python/README
 import importlib.util
 import os
 import pickle
+import runpy
 
 from marks import about_failures, release, shows
 from python_client import refusal
 from python_package import copy_of_source, examples, installed, package, run
+from python_pools import cluster_with_pools
 from support import (MIB, ROOT, Skipped, check, check_equal, make_bytes, read_bytes, test,
                      write_bytes)
 
@@ -61,6 +63,10 @@ def fsspec_reads_and_writes_files(t):
         fs.pipe("/text", b"committed")
         check_equal(fs.cat("/text"), b"xa", "before the end of a transaction")
     check_equal(fs.cat("/text"), b"committed", "after it")
+
+    for name, case in runpy.run_path(f"{ROOT}/tests/python/test_names.py").items():
+        if name.startswith("test_"):
+            case(fs, t.path(name))
 
 
 @test
@@ -123,7 +129,7 @@ def fsspec_pandas_pyarrow_and_dask_work_with_a_cluster(t):
     if not os.environ.get("DFS_PYTHON"):
         raise Skipped("needs DFS_PYTHON, an interpreter with fsspec's tests, pandas and Dask")
     python = installed(t, "environment", copy_of_source(t), os.environ["DFS_PYTHON"])
-    cluster = t.cluster(storages=2, secure=True)
+    cluster = cluster_with_pools(t, secure=True)
     said = run(t, python, "-B", "-m", "pytest", "-q", "-p", "no:cacheprovider", "--basetemp",
                t.path("pytest"), os.path.join(ROOT, "tests", "python"),
                environment=cluster.environment, wanted=None, seconds=900)

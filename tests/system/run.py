@@ -37,7 +37,7 @@ FILES = """
     released_f11e9cd manual_commands reports
     s3_policies s3_loopholes s3_browsers s3_habits s3_events s3_moving s3_encryption
     gateway_refusals completion tree_links tree_doors s3_metadata mount_differential
-    behind_proxies shared_with_me busy_gateways
+    known_heads python_pools behind_proxies shared_with_me busy_gateways
     webdav_rules zip_readers
     s3_effects packs_on_the_wire mount_losses mount_present_rights
     mount_chaos mount_leases mount_write_back mount_keeper packs packs_recovery python_packs

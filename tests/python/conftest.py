@@ -1,0 +1,7 @@
+import fsspec
+import pytest
+
+
+@pytest.fixture
+def fs():
+    return fsspec.filesystem("zdfs")
