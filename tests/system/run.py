@@ -44,6 +44,7 @@ FILES = """
     cluster_settings health
     mount_kernels mount_containers mount_shutdown
     maintenance
+    server_addresses server_keys server_systemd server_life
     servers server_troubles python_package python_fsspec rolling_upgrade
     codes code_doors cold_data jobs restore_moves
     """.split()

@@ -6,8 +6,8 @@ import shutil
 import signal
 import types
 
-from network import Network
-from support import Run, check, wait_until, write_bytes
+from network import Network, ip
+from support import MANUAL, Run, check, read_bytes, wait_until, write_bytes
 from terminal import Terminal
 
 VOTER = 2  # messages/raft.h
@@ -69,6 +69,28 @@ class Host:
         self.server.process.send_signal(signal.SIGTERM)
         self.server.finish()
 
+    def move_to(self, address):
+        """Gives the machine another address, or none."""
+        space = self.farm.network.space(self.name)
+        ip("-n", space, "addr", "flush", "dev", "eth0")
+        if address:
+            ip("-n", space, "addr", "add", f"{address}/24", "dev", "eth0")
+            self.address = self.farm.network.addresses[self.name] = address
+
+    def wait_archived(self):
+        """Waits until each copy of the archive has all changes so far."""
+        applied = self.status()["applied"]
+
+        def is_archived():
+            archive = self.status()["archive"]
+            return (archive["index"] >= applied and archive["age_ms"] == 0
+                    and len(archive["nodes"]) == archive["copies_wanted"])
+        wait_until(is_archived, "a fresh archive")
+
+    def check_file(self, path, content):
+        self.ctl("get", path, f"{self.home}/got")
+        check(read_bytes(f"{self.home}/got") == content, f"{path} has other bytes")
+
     def connect(self, welcome, address=None):
         password = self.file("password", welcome["password"].encode())
         return self.ctl("connect", address or welcome["invitation"], "--password-file", password,
@@ -113,6 +135,16 @@ def welcome_of(text):
     """The values that a first start prints, by their names."""
     values = dict(re.findall(r"^  (\S+(?: key)?) {2,}(\S+)$", text, re.M))
     return values | {"invitation": re.search(r"--join (zdfs1-\S+)", text)[1]}
+
+
+def manual_block(page, name, **places):
+    """The lines below `<!-- tested: NAME -->` of a page, with `places` put in for their words."""
+    text = read_bytes(f"{MANUAL}/{page}").decode()
+    block = re.search(rf"<!-- tested: {name} -->\n\n((?:    .*\n)+)", text)[1]
+    for word, value in places.items():
+        check(word in block, f"{word} is not in the block {name} of {page}")
+        block = block.replace(word, str(value))
+    return [line.split(" #")[0].strip() for line in block.splitlines()]
 
 
 class Farm:
