@@ -28,6 +28,7 @@ SessionSettings short_session(const std::string& endpoint) {
   SessionSettings settings;
   settings.brokers = {endpoint};
   settings.pool_threads = 1;
+  settings.finds_heads = false;
   settings.deadline = kNeighbourAnswers;
   return settings;
 }
@@ -83,9 +84,16 @@ void ServerSearch::note_head(const std::string& broker) {
     rumours_.insert(broker);
 }
 
+void ServerSearch::note_servers(const std::vector<std::string>& brokers) {
+  if (!is_lost()) return;
+  servers_ = known_brokers(servers_, brokers, own_);
+  servers_.resize(std::min(servers_.size(), kNeighboursMax));
+}
+
 ServerList ServerSearch::answer(const FindServers& request) {
   const std::lock_guard lock(mutex_);
   note_head(request.head);
+  if (is_plain_broker(request.head)) note_servers({request.head});
   return {has_head_ ? known_brokers({own_}, card_.brokers, {}) : card_.brokers, servers_};
 }
 
@@ -103,9 +111,7 @@ void ServerSearch::note(const std::string& server, const ServerList& list) {
   const std::lock_guard lock(mutex_);
   if (std::ranges::count(list.heads, own_) > 0) informed_.insert(server);
   for (const std::string& head : list.heads) note_head(head);
-  if (!is_lost()) return;
-  servers_ = known_brokers(servers_, list.servers, own_);
-  servers_.resize(std::min(servers_.size(), kNeighboursMax));
+  note_servers(list.servers);
 }
 
 std::vector<std::string> ServerSearch::search(const std::stop_token& stop) {
@@ -113,16 +119,13 @@ std::vector<std::string> ServerSearch::search(const std::stop_token& stop) {
   std::vector<std::string> greeters(servers.size());
   std::ranges::transform(servers, greeters.begin(), greeter_endpoint_of);
   const std::vector<std::string> closed = closed_doors(greeters, std::chrono::seconds(1));
-  std::unique_lock lock(mutex_);
-  const FindServers request{has_head_ ? own_ : ""};
-  lock.unlock();
   for (size_t i = 0; i < servers.size() && !stop.stop_requested(); ++i) {
     if (std::ranges::count(closed, greeters[i]) > 0) continue;
-    const Result<ServerList> list = ask_neighbour(servers[i], request);
+    const Result<ServerList> list = ask_neighbour(servers[i], {own_});
     if (list) note(servers[i], *list);
   }
 
-  lock.lock();
+  std::unique_lock lock(mutex_);
   const std::set<std::string> rumours = std::exchange(rumours_, {});
   const std::vector<std::string> keys = card_.cluster_keys;
   lock.unlock();

@@ -36,6 +36,7 @@ class ServerSearch {
   std::vector<std::string> servers_to_ask() const;
   void note(const std::string& server, const ServerList& list);
   void note_head(const std::string& broker);
+  void note_servers(const std::vector<std::string>& brokers);
 
   const std::string own_;
   mutable std::mutex mutex_;

@@ -53,6 +53,7 @@ def saved_keys_bring_the_first_of_two_machines_back_in_two_commands(t):
 
     content = make_bytes(MIB)
     first.ctl("put", "--durability", "all", first.file("file", content), "/")
+    first.ctl("settings", "set", "repair-after=2s")
     first.wait_archived()
     first.server.end()
     done = restore_as_the_manual_says(fresh, keys, welcome, nodes=1, wanted=8)
@@ -82,8 +83,8 @@ def only_a_true_copy_in_a_safe_place_ends_the_reminder(t):
         run = server.begin("dfsctl", "cluster", command, path)
         check(run.wait() != 0 and words in run.err, f"{command} {path}: {run.err}")
     check_equal(read_bytes(foreign), before, "the keys of another cluster")
-    token = server.ctl("--quiet", "token", "create", "--read-only").out.strip()
-    server.ctl("--ticket", token, "cluster", "save-keys", t.path("stolen"), wanted=5)
+    token = server.file("token", server.ctl("--quiet", "token", "create", "--read-only").out.encode())
+    server.ctl("--ticket", f"@{token}", "cluster", "save-keys", t.path("stolen"), wanted=5)
     check(is_reminded(server), "no reminder")
     server.ctl("cluster", "check-keys", shutil.copytree(f"{server.data}/keys", t.path("copy")))
     check(not is_reminded(server), "a reminder beside a copy of the folder")

@@ -16,7 +16,7 @@ from server_keys import restore_as_the_manual_says
 from support import (MANUAL, MIB, Skipped, check, check_equal, make_bytes, read_bytes, test,
                      wait_until, write_bytes)
 
-FLAGS = ("--segment-size", "64M", "--pack-after", "0s")
+FLAGS = ("--segment-size", "256M", "--pack-after", "0s")
 SIZES = (100, 3000, 70_000, MIB + 1)
 
 

@@ -8,7 +8,7 @@ from packages import packages_in
 from server_farm import Farm, manual_block, welcome_of
 from support import MIB, check, check_equal, make_bytes, read_bytes, test, wait_until, write_bytes
 
-SMALL = ("--segment-size", "64M", "--password-memory", "1M")  # its files are in memory
+SMALL = ("--segment-size", "256M", "--password-memory", "1M")  # its files are in memory
 # It is mounted only when a unit wants it, and takes its time.
 LATE_DISK = """[Unit]
 Requires=slow.service

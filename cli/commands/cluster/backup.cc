@@ -188,7 +188,7 @@ int restore(Context& context, const RestoreCommand& command) {
   const auto flow = [&](Client& client) { return restore_heads(client, options); };
   auto summary = context.session().run<RestoreSummary>(flow);
   const bool has_password = !command.password_file.empty() || ::isatty(STDIN_FILENO) != 0;
-  if (summary.code() == Code::denied && is_loaded && has_password) {
+  if (!summary && exit_code_of(summary.code()) == kExitDenied && is_loaded && has_password) {
     const Result<void> logged_in = log_in_again(context, command);
     summary = logged_in ? context.session().run<RestoreSummary>(flow) : logged_in.error();
   }
