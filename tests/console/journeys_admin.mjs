@@ -11,6 +11,7 @@ async function sees_how_the_cluster_is({ desk, admin }) {
   const { page } = person;
   await person.click("Cluster", "link");
   await page.locator(".health").waitFor();
+  await page.locator(".health").getByText(/may fail now\. Limited by: the /).waitFor();
   await page.getByRole("row", { name: /leader/ }).waitFor();
   await page.locator(".chart small").first().waitFor();
   await person.picture("cluster");

@@ -53,6 +53,8 @@ export class Cluster {
       directories: all.filter((type) => type === "directory").length + 1,
       pools: [{ name: "default", replicas: 2, min_copies: 1, groups: 64 }],
       groups_healthy: 61, groups_degraded: 3, groups_down: 0, nodes: this.nodes(),
+      may_fail: { machines: 0, by_heads: false, by_pools: ["default"], text: "no machine" },
+      maintenance: { nodes: [], until_ms: 0, by: "" },
       heads: this.heads(), secure: true, applied: files.index };
   }
 

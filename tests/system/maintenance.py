@@ -166,3 +166,36 @@ def one_machine_with_one_copy_drains_a_disk_across_a_crash(t):
     server.wait_healthy(heads=1, nodes=1)
     check_files(server, files)
     server.ctl("fsck")
+
+
+@test
+@mostly_waits
+def other_nodes_take_the_blocks_that_have_no_place_in_the_node(t):
+    first, second = Farm(t, "a", "b").hosts
+    slow, fast = f"{first.home}/slow", f"{first.home}/fast"
+    flags = ("--reclaim-period", "1s", "--reclaim-grace", "0s", "--block-size", "1M")
+    welcome = welcome_of(first.start(slow, fast, "--capacity", "96M", "--class", "hdd",
+                                     "--class", f"{fast}=ssd", *flags).out)
+    files = {}
+    for pool, disks in (("fast", "ssd"), ("large", "hdd")):
+        first.ctl("pool", "create", pool, "--replicas", "1", "--groups", "8", "--class", disks)
+        first.ctl("mkdir", f"/{pool}")
+        first.ctl("setattr", "--pool", pool, f"/{pool}")
+        path = f"/{pool}/file"
+        files[path] = make_bytes((44 if pool == "large" else 4) * MIB, seed=len(files))
+        first.ctl("put", first.file("file", files[path]), path)
+    check("of class ssd" in first.ctl("disk", "drain", "1", fast, wanted=1).err, "the class")
+    first.ctl("tasks", "pause", "rebalance")
+    second.start(f"{second.home}/fast", "--join", welcome["invitation"], "--capacity", "256M",
+                 "--class", "hdd", "--class", f"{second.home}/fast=ssd", *flags)
+    for disk in (fast, slow):
+        wait_until(lambda at=disk: first.begin("dfsctl", "disk", "drain", "1", at).wait() == 0,
+                   "the drain begins")
+    wait_until(lambda: "has room" in disks_of(first, 1)[slow]["trouble"], "the drain waits")
+    check_files(first, files)
+    first.ctl("tasks", "resume", "rebalance")
+    for disk in (fast, slow):
+        first.ctl("disk", "remove", "1", disk, "--wait", "1m")
+    first.wait_healthy(heads=1, nodes=2)
+    check_files(first, files)
+    first.ctl("fsck")
