@@ -84,7 +84,7 @@ test("a listing has folders first, sorts numbers as numbers, and chooses ranges"
 test("each event of the cluster has a sentence", async () => {
   const { messages } = await part("messages.js");
   const header = await readFile(new URL("../../../messages/events.h", folder), "utf8");
-  const topics = /event\/(leader[^]*?)\.\n\/\/\n/.exec(header)[1].replace("Others:", "")
+  const topics = /event\/(leader[^]*?)\.\n\/\/\n/.exec(header)[1].replace(/\/\/ O[a-z ]+:/g, "")
     .match(/[a-z-]+/g);
   assert.ok(topics.length > 40);
   assert.deepEqual(topics.filter((topic) => !messages[`event_${topic.replaceAll("-", "_")}`]), []);

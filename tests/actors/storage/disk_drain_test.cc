@@ -16,9 +16,12 @@ using namespace std::chrono_literals;
 struct NodeWithNewDisk : Node {
   NodeWithNewDisk() {
     for (const size_t size : {size_t{1}, size_t{5000}, kPartBytes + 7, size_t{70'000}}) put(size);
+    REQUIRE(disk.make_directories("/data/archive").ok());
     REQUIRE(write_file_atomically(disk, "/data/archive/0.base", "the base").ok());
     restart({"/data", "/new"});
   }
+  ~NodeWithNewDisk() { actor.reset(); }  // it uses `new_table`
+
   void put(size_t size) {
     const std::string bytes = content(blocks.size(), size);
     for (uint64_t offset = 0; offset < size; offset += kPartBytes) {
@@ -97,7 +100,6 @@ TEST_SUITE("storage") {
     CHECK(node.control(DiskAction::remove).code() == Code::invalid);
     REQUIRE(node.control(DiskAction::drain, "/data/").ok());
     CHECK(node.control(DiskAction::drain, "/new").code() == Code::invalid);
-    for (int i = 0; i < 6; ++i) node.check_blocks();  // while they move
     node.put(3000);
     node.pass(2s);
     CHECK(node.old_disk().state == DiskState::drained);
@@ -122,21 +124,58 @@ TEST_SUITE("storage") {
     CHECK(node.last_beat().losses == 0);
   }
 
+  TEST_CASE("a block that moves counts once, and a late reader finds it") {
+    NodeWithNewDisk node;
+    node.bus.run_mode = FakeBus::RunMode::queued;
+    node.ask(ControlDisk{DiskAction::drain, "/data"});
+    std::vector<uint64_t> reads;
+    std::vector<FakeBus::Job> late;
+    for (int steps = 0; steps < 300; ++steps) {
+      CHECK(node.call(ListBlocks{})->blocks.size() == node.blocks.size());
+      CHECK(node.call(GetDigests{})->digests.at(0).blocks == node.blocks.size());
+      if (!node.bus.jobs.empty()) node.bus.run_job();
+      node.bus.advance(10ms);
+      if (steps != 0) continue;
+      // The disk serves these reads only when the blocks have left it.
+      for (uint32_t index = 0; index < node.blocks.size(); ++index) {
+        reads.push_back(node.ask(ReadBlock{7, index, 5, 0, kPartBytes}));
+        late.push_back(std::move(node.bus.jobs.back()));
+        node.bus.jobs.pop_back();
+      }
+    }
+    node.bus.run_mode = FakeBus::RunMode::immediate;
+    REQUIRE(node.old_disk().blocks == 0);
+    node.disk.fault = [](sim::SimDisk::Operation, const std::string& path) {
+      return path.starts_with("/data/") ? Result<void>(Code::io_error, "gone") : Result<void>();
+    };
+    for (FakeBus::Job& job : late) {
+      job.work();
+      job.done();
+    }
+    node.step();
+    for (uint32_t index = 0; index < reads.size(); ++index) {
+      CHECK((node.reply(reads[index])->payload.view() == node.blocks[index].substr(0, kPartBytes)));
+    }
+  }
+
   TEST_CASE("a power failure at any step of a drain loses nothing, and the drain goes on") {
     for (uint64_t changes = 0;; ++changes) {
       CAPTURE(changes);
       NodeWithNewDisk node;
-      REQUIRE(node.control(DiskAction::drain).ok());
       node.disk.halt_after(changes);
+      const bool has_begun = node.control(DiskAction::drain).ok();
       node.pass(1s);
       const bool was_whole = !node.disk.halted();
       std::mt19937_64 random(changes);
       node.restart({"/data", "/new"}, [&] { return random(); });
+      if (!has_begun) REQUIRE(node.control(DiskAction::drain).ok());
       node.pass(1s);
       REQUIRE(node.old_disk().state == DiskState::drained);
       node.check_blocks();
       CHECK(*read_file(node.disk, "/new/archive/0.base") == "the base");
-      if (was_whole) break;
+      if (!was_whole) continue;
+      CHECK(changes > 20);
+      break;
     }
   }
 
