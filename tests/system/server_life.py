@@ -223,7 +223,6 @@ class Life:
 
     def shrink(self):
         with self.writer.working:
-            self.admin.ctl("history", "forget", "/archive")
             follow_page("retire-pool", self.admin)
         self.servers, leaving = self.servers[:3], self.servers[3:]
         follow_page("shrink", self.admin, leaving=leaving)
