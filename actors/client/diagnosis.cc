@@ -301,6 +301,8 @@ Task<Result<Symptoms>> gather_symptoms(Client& client) {
 std::vector<Diagnosis> diagnose(const Symptoms& symptoms) {
   Diagnoses all;
   for (const DiagnosedTopic& topic : kDiagnosedTopics) {
+    // Heads of an earlier version do not tell their settings.
+    if (topic.diagnose == diagnose_settings && symptoms.settings.heads.empty()) continue;
     Diagnoses found = topic.diagnose(symptoms);
     if (found.empty()) found.push_back({"", Severity::ok, topic.good});
     for (Diagnosis& each : found) {

@@ -1,10 +1,12 @@
 """`dfsctl settings`: the cluster stores settings for all its heads and gateways."""
 import os
 
+from gateway_client import Browser, address_of
 from loop_servers import LoopServers
-from marks import separate_daemons, shows, without_keys
-from outside_servers import Directory, group_entry, person_entry, private_file
+from marks import about_failures, separate_daemons, shows, without_keys
+from outside_servers import Directory, Provider, group_entry, person_entry, private_file
 from people import DENIED
+from restoring import await_archive, await_health, burn_heads, restore_heads, start_restoring
 from s3_client import S3
 from s3_events import TOKEN, Webhook, rules_for
 from s3_policies import set_policy, statement
@@ -62,13 +64,13 @@ def check_gateways(t, cluster):
         s3 = S3(cluster.url(number, "s3"), cluster.welcome["access key"],
                 cluster.welcome["secret key"])
         s3.put("/box", wanted=None)
-        set_policy(s3, public, wanted=403)
+        set_policy(s3, public, wanted="403 AccessDenied")
         s3.put("/box", rules_for("hook"), query={"notification": ""})
     s3.put("/box/key")
     hook.wait_for("Put key")
     cluster.ctl("settings", "unset", "s3-public", "s3-webhook=hook", "s3-webhook-token=hook")
     set_policy(s3, public)
-    s3.put("/box", rules_for("hook"), query={"notification": ""}, wanted=400)
+    s3.put("/box", rules_for("hook"), query={"notification": ""}, wanted="400 InvalidArgument")
 
 
 def check_secrets_are_kept(t, cluster):
@@ -125,7 +127,7 @@ def stored_settings_reach_each_head_and_gateway(t):
         log_in(t, cluster)
     cluster.ctl("--ticket-dir", t.path("ada"), "settings", "list", wanted=DENIED)
     check_gateways(t, cluster)
-    cluster.ctl("settings", "unset", *ldap)
+    cluster.ctl("settings", "unset", "ldap-*")
     cluster.lead(2)
     log_in(t, cluster, wanted=DENIED)
     check_secrets_are_kept(t, cluster)
@@ -152,3 +154,25 @@ def separate_daemons_take_stored_settings_and_outlive_a_bad_one(t):
         return doctor.wait() == 1 and "cannot apply all stored settings: down-after" in doctor.out
     wait_until(is_named, "the doctor names the value")
     check_equal(states(cluster)["history-retention"]["value"], "0", "after the restart")
+
+
+@test
+@about_failures
+def a_stored_provider_logs_people_in_after_a_restore(t):
+    cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True)
+    provider = Provider(t, "{}://{}:{}/".format(*address_of(cluster)),
+                        {"1": {"preferred_username": "ada"}})
+    cluster.ctl("settings", "set", *assignments(provider.settings()))
+    os.unlink(provider.secret_file)
+
+    def log_in_there():
+        browser = Browser(cluster)
+        browser.api("POST", "oidc/finish", body=provider.answer(browser, "1"))
+    log_in_there()
+    cluster_id = cluster.status()["cluster"]
+    await_archive(cluster)
+    burn_heads(cluster)
+    t.at_end(start_restoring(t, cluster, "--restore", cluster_id).end)
+    restore_heads(cluster)
+    await_health(cluster)
+    log_in_there()

@@ -117,6 +117,22 @@ def a_webhook_hears_each_change_of_the_health_once(t):
 
 @test
 @mostly_waits
+@about_failures
+def only_one_of_the_heads_without_a_majority_calls(t):
+    chat, cluster = Chat(t), t.cluster(heads=5, storages=1, replicas=1)
+    cluster.ctl("settings", "set", *QUICK, f"health-webhook={chat.url}",
+                "health-webhook-token-file=" + write_bytes(t.path("token"), b"hush"))
+    dead = ["head-1", "head-3", "head-5"]
+    cluster.kill_at_once(dead)
+    chat.wait_for("unavailable")
+    for name in dead:
+        cluster.start(name)
+    chat.wait_for("ok")
+    check_equal([call["health"] for call in chat.calls].count("unavailable"), 1, str(chat.calls))
+
+
+@test
+@mostly_waits
 def the_health_names_a_node_behind_a_firewall(t):
     first, second = Farm(t, "a", "b").hosts
     second.start("--join", welcome_of(first.start().out)["invitation"])

@@ -173,10 +173,20 @@ int set_settings(Context& context, const SettingWords& options) {
 }
 
 int unset_settings(Context& context, const SettingWords& options) {
-  const auto list = context.session().run<SettingList>(list_settings);  // old heads fail here
+  const auto list = context.session().run<SettingList>(list_settings);
   if (!list) return context.fail("", list.error());
   std::vector<SettingChange> changes;
   for (const std::string& word : options.words) {
+    if (word.ends_with('*')) {
+      const size_t before = changes.size();
+      for (const SettingView& view : list->settings) {
+        const bool fits = view.stored && view.name.starts_with(word.substr(0, word.size() - 1));
+        if (fits) changes.push_back({view.name, {}, true});
+      }
+      if (changes.size() > before) continue;
+      return context.fail(
+          word, {Code::not_found, "the cluster stores no such setting; see dfsctl settings list"});
+    }
     const size_t equals = word.find('=');
     changes.push_back({word.substr(0, equals), {}, true});
     if (equals != std::string::npos) changes.back().values.push_back(word.substr(equals + 1));
@@ -218,9 +228,10 @@ void declare_setting_commands(Command dfsctl) {
       "For a setting that names a file, it stores the content of the file; - is stdin.\n"
       "The address of a webhook may come from @FILE. Repeat the name of a list for each value.");
   set.option("SETTING", set.runs(set_settings).words, "NAME=VALUE, or NAME VALUE").required();
-  Command unset = settings.add(
-      "unset", "let each daemon use its own value again",
-      {"dfsctl settings unset history-retention", "dfsctl settings unset s3-webhook=thumbs"});
+  Command unset =
+      settings.add("unset", "let each daemon use its own value again",
+                   {"dfsctl settings unset history-retention", "dfsctl settings unset 'ldap-*'",
+                    "dfsctl settings unset s3-webhook=thumbs"});
   unset.option("NAME", unset.runs(unset_settings).words, "the settings").required();
   settings
       .add("test-webhook", "call the webhook of the health once", {"dfsctl settings test-webhook"})
