@@ -60,6 +60,8 @@ export const event_messages = {
   event_history_yielded: ["{versions} old versions were removed to make room",
     "为腾出空间，已删除 {versions} 个旧版本"],
   event_join_rule_set: ["The rule for new nodes is now “{rule}”", "新节点的加入规则现为“{rule}”"],
+  event_keys_exported: ["An administrator took a copy of the keys", "管理员取得了密钥的副本"],
+  event_keys_saved: ["A copy of the keys was checked", "密钥的副本已通过检查"],
   event_loss_accepted: ["An administrator gave up the data of a node", "管理员放弃了一个节点的数据"],
   event_node_failing: ["A node fails again and again", "一个节点反复发生故障"],
   event_node_given_up: ["A failing node is not started again", "故障节点不再重新启动"],
