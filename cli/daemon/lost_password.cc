@@ -80,6 +80,7 @@ Result<void> reset_password(LostPassword& wish) {
   SessionSettings settings;
   settings.brokers = brokers_to_ask(wish);
   settings.pool_threads = 1;
+  settings.finds_heads = false;
   settings.as_head = true;
   DFS_VALUE(settings.security, head_security(wish.head.security_options));
   Session session(std::move(settings));

@@ -87,6 +87,7 @@ class Corrupt(Error):
 KINDS = {300: NotFound, 301: Exists, 307: Conflict, 401: Corrupt, 500: Denied, 501: Denied,
          **dict.fromkeys(range(200, 206), Unavailable)}
 STALE_MAP = 204  # the one of them that the same request would meet again
+BUSY = 201
 NODE_FAILED = (200, 202, 205, 400, 402)  # a block goes elsewhere: silence, no space, a bad disk
 
 
@@ -583,6 +584,7 @@ class _Upload:
         bytes that they hold. It encrypts once, so no nonce ever gets a second content."""
         block = self.seal.encrypt_block(index, block) if self.seal else block
         route = self.plan["groups"][index % len(self.plan["groups"])]
+        patience = time.monotonic() + self.client.timeout  # with nodes that are busy
         for attempt in itertools.count(1):
             chain = [{"node": m["node"], "endpoint": m["endpoint"]} for m in route["members"]
                      if m["up"] and not m["leaving"] and m["node"] not in self.avoided]
@@ -590,7 +592,8 @@ class _Upload:
                 return route, self._write(sender, route, chain, index, block), block
             except Error as error:
                 denied = isinstance(error, Denied) and error.cause.get("reason") != "expired"
-                if denied or attempt == ATTEMPTS:
+                may_wait = error.code == BUSY and time.monotonic() < patience
+                if denied or attempt >= ATTEMPTS and not may_wait:
                     raise
                 if error.code in NODE_FAILED and chain:
                     self.avoided.add(int(error.cause.get("node", chain[0]["node"])))

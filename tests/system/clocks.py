@@ -175,8 +175,8 @@ def a_leader_that_was_suspended_answers_nothing_old(t):
         process.send_signal(signal.SIGSTOP)
         begun = time.monotonic()
         cluster.ctl("mkdir", f"/new-{attempt}")  # another head leads
-        asked = cluster.begin("--broker", cluster.broker(leader), "--timeout", "2s", "stat",
-                              f"/new-{attempt}")
+        asked = cluster.begin("--broker", cluster.broker(leader), "--find-heads=false",
+                              "--timeout", "2s", "stat", f"/new-{attempt}")
         time.sleep(0.3)
         # By a clock that stood still, it leads for some moments yet.
         clocks[leader].set(0, int((time.monotonic() - begun) * 1000))

@@ -76,8 +76,8 @@ def the_leader_is_frozen_under_load(t):
         load.wait_progress()
         signal_to(cluster, leader, signal.SIGCONT)
         # Asked through it alone, this is the state of now, or a refusal.
-        after = cluster.ctl("--broker", cluster.setting(leader, "listen"), "--json", "head",
-                            "list").report
+        after = cluster.ctl("--broker", cluster.setting(leader, "listen"), "--find-heads=false",
+                            "--json", "head", "list").report
         check(after["term"] > term, f"{leader} still tells of term {term}")
         cluster.wait_heads(3)
     load.finish()

@@ -8,9 +8,11 @@ from crc32c import crc32c
 
 from gateway_client import log_in_administrator
 from marks import about_failures, shows
+from mounting import Mount
 from python_client import PROGRAM
 from python_package import PYTHON, client_of, run, with_package
-from support import Run, brokers_of, check, check_equal, key_of, test, wait_until, write_bytes
+from support import (Run, brokers_of, check, check_equal, key_of, read_bytes, test, wait_until,
+                     write_bytes)
 
 about_failures.whole_file(__name__)
 
@@ -54,6 +56,10 @@ class LaterHeads:
             self.cluster.kill_at_once(["head-1"])
 
 
+def book_name(broker):
+    return f"{crc32c(broker.encode() + b' ')}.heads"
+
+
 def heads_in(directory):
     """What the books below this directory know."""
     known = set()
@@ -74,7 +80,7 @@ def dead_ends(t, silent, refusing):
     return [f"tcp://127.0.0.1:{each.getsockname()[1]}" for each in sockets]
 
 
-def readers_of(t, cluster, brokers, name):
+def readers_of(t, cluster, brokers, name, state=None):
     """dfsctl and both Python clients, by their state directories. Each call is a new process."""
     keys = f'cluster-key = "{key_of(cluster)}"' if cluster.secure else "insecure = true"
     settings = write_bytes(t.path(f"{name}.conf"), f"broker = {brokers}\n{keys}\n".encode())
@@ -85,7 +91,8 @@ def readers_of(t, cluster, brokers, name):
 
     def reader(kind):
         environment = with_package(t, {"DFS_CONFIG": settings, "DFS_TICKET": token,
-                                       "DFS_CACHE_SIZE": "0", "XDG_STATE_HOME": t.path(kind)})
+                                       "DFS_CACHE_SIZE": "0",
+                                       "XDG_STATE_HOME": state or t.path(kind)})
         return lambda: run(t, *commands[kind], environment=environment).out
     return {t.path(f"{kind}/zdfs"): reader(kind) for kind in commands}
 
@@ -132,6 +139,26 @@ def each_client_outlives_all_heads_that_it_was_given(t):
 
 
 @test
+def a_mount_and_clients_without_a_home_follow_the_heads(t):
+    cluster = t.cluster(storages=1, replicas=1, secure=True)
+    cluster.put_bytes(b"kept", "/f")
+    [first] = brokers_of(cluster)
+    mount, heads = Mount(cluster, "attributes-last=0"), LaterHeads(t, cluster)
+    homeless = readers_of(t, cluster, [first], "client", write_bytes(t.path("no-folder"), b""))
+    dfsctl, single, _ = homeless.values()
+    t.at_end(lambda: os.unlink(f"/var/tmp/zdfs-{os.geteuid()}/{book_name(first)}"))
+    # Each one reads what the other has learned.
+    for learns in (dfsctl, single):
+        heads.add()
+        learns()
+        check_equal(read_bytes(mount / "f"), b"kept", "what the mount reads")
+        heads.remove_older()
+    check_all_read(homeless, "kept")
+    write_bytes(mount / "new", b"new")
+    check_equal(heads.ctl("cat", "/new").out, "new", "what the mount has written")
+
+
+@test
 def a_client_finds_its_cluster_among_many_wrong_addresses(t):
     cluster, other = (t.cluster(storages=1, replicas=1, secure=True) for _ in range(2))
     cluster.put_bytes(b"own", "/f")
@@ -158,8 +185,7 @@ def a_learned_address_that_another_cluster_has_taken_is_not_used(t):
             "heads": brokers_of(other) + brokers_of(cluster), "first": brokers_of(other)[0]}
     for state in readers:
         os.makedirs(f"{state}/known-heads", 0o700, exist_ok=True)
-        write_bytes(f"{state}/known-heads/{crc32c(f'{gone[0]} '.encode())}.heads",
-                    msgpack.packb(book))
+        write_bytes(f"{state}/known-heads/{book_name(gone[0])}", msgpack.packb(book))
     check_all_read(readers, "own")
     for state in readers:
         check_equal(heads_in(state), set(brokers_of(cluster)), f"the heads in {state}")

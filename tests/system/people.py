@@ -48,6 +48,7 @@ class Person:
 
     def ticket_file(self):
         names = os.listdir(self.tickets) if os.path.isdir(self.tickets) else []
+        names = [name for name in names if name != "known-heads"]
         return os.path.join(self.tickets, names[0]) if names else None
 
 

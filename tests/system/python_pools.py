@@ -1,4 +1,4 @@
-"""The Python clients, also the released ones, in coded and in encrypted pools."""
+"""Python, and the released clients that know no codes, in coded and in encrypted pools."""
 import importlib.util
 import io
 import os
@@ -7,29 +7,33 @@ import sys
 
 from cold_data import move, pools_of
 from encrypted import NAME, SECRET, WORDS, found_in, secret_bytes
-from marks import about_failures, keeps_history, shows
+from marks import about_failures, keeps_history, release, shows
+from mounting import Mount
 from packing import packing, wait_packed, write_files
 from python_client import module, refusal
-from python_package import client_of, package
+from python_package import client_of, package, run
 from python_packs import released_client
 from rebuild import replace_heads
 from repair import fsck
-from support import (MIB, ROOT, Skipped, brokers_of, check, check_equal, key_of, make_bytes, test,
-                     wait_until, write_bytes)
+from rolling_upgrade import old_programs
+from support import (MIB, ROOT, Skipped, brokers_of, check, check_equal, key_of, make_bytes,
+                     read_bytes, test, wait_until, write_bytes)
 
 about_failures.whole_file(__name__)
 keeps_history.whole_file(__name__)
 
+COMMIT_WRITES, PUT_KEY = 322, 346
+NO_REPAIR = '[head]\nrepair-after = "1h"\n'
 POOLS = {"cold": ["--code", "2+2"], "safe": ["--encrypted"],
          "vault": ["--code", "2+2", "--encrypted"]}
 
 
-def released_package(t, release):
-    archive = subprocess.run(["git", "-C", ROOT, "archive", f"{release}:deploy/python"],
+def released_package(t, commit):
+    archive = subprocess.run(["git", "-C", ROOT, "archive", f"{commit}:deploy/python"],
                              capture_output=True, check=False)
     if archive.returncode != 0:
-        raise Skipped(f"the history lacks {release}")
-    os.mkdir(folder := t.path(name := "zdfs_" + release))
+        raise Skipped(f"the history lacks {commit}")
+    os.mkdir(folder := t.path(name := "zdfs_" + commit))
     subprocess.run(["tar", "-x", "-C", folder], input=archive.stdout, check=True)
     spec = importlib.util.spec_from_file_location(name, f"{folder}/__init__.py")
     sys.modules[name] = importlib.util.module_from_spec(spec)
@@ -41,7 +45,7 @@ def cluster_with_pools(t, secure):
     """Each pool has a directory of its name."""
     if not importlib.util.find_spec("cryptography"):
         raise Skipped("there is no python3-cryptography")
-    cluster = t.cluster(packing(), storages=4, secure=secure, settings='repair-after = "1h"\n')
+    cluster = t.cluster(packing(), storages=4, secure=secure, settings=NO_REPAIR)
     for name, flags in POOLS.items():
         cluster.ctl("pool", "create", name, "--groups", "2", *flags)
         cluster.ctl("mkdir", f"/{name}")
@@ -146,17 +150,29 @@ def a_rebuild_finds_what_python_has_coded_and_encrypted(t):
     class Stream(io.BytesIO):
         def seekable(self):
             return False
-    for pool in POOLS:
+    for pool in ("cold", "vault"):
         for kind in (io.BytesIO, Stream):
             files[path := f"/{pool}/{kind.__name__}"] = make_bytes(2 * MIB + 9, len(files))
             client.put(kind(files[path]), path, block_bytes=MIB)
-    keys = []
-    for pool in ("safe", "vault"):
-        cluster.ctl("pool", "export-key", pool, "--output", t.path(pool))
-        keys += ["--keys", t.path(pool)]
+
+    # An older gateway and an older mount commit their blocks with other requests.
+    def upload(path):
+        made = package().zdfs._Upload(client, path, 0o644, len(block := make_bytes(MIB)), 0)
+        with client._line() as line:
+            made.add(block, *made.store(line, 0, block))
+        return made.fields()
+    client.ask(PUT_KEY, name={"bucket": "/cold", "key": "key"}, etag="0",
+               stored=[upload("/cold/key") | {"path": "/cold/key"}])
+    client.put(b"", "/cold/piece")
+    client.ask(COMMIT_WRITES, file={"path": "/cold/piece"}, ranges=[{"offset": 0, "length": MIB}],
+               objects=[piece := upload("/cold/piece")], crc32c=piece["crc32c"])
+    for path in ("/cold/key", "/cold/piece"):
+        check(cluster.get_bytes(path) == make_bytes(MIB), f"{path} has other bytes")
+
+    cluster.ctl("pool", "export-key", "vault", "--output", t.path("keys"))
     replace_heads(t, cluster, cluster.status()["cluster"])
     cluster.wait_nodes("up", 4)
-    cluster.ctl("rebuild", "--nodes", "4", *keys)
+    cluster.ctl("rebuild", "--nodes", "4", "--keys", t.path("keys"))
     for path, content in files.items():
         check(cluster.get_bytes(path) == content, f"{path} has other bytes")
 
@@ -194,3 +210,40 @@ def python_finds_a_wrong_tag_and_says_what_it_lacks(t):
     for error in (refusal(zdfs.Error, client.read, "/vault/f"),
                   refusal(zdfs.Error, client.put, content, "/vault/g")):
         check("cryptography" in str(error), str(error))
+
+
+@test
+@release
+def a_frozen_node_stops_neither_python_nor_the_programs_of_an_earlier_release(t):
+    old = old_programs("5b61899")
+    cluster = cluster_with_pools(t, secure=True)
+    client, content = client_of(t, cluster), make_bytes(9 * MIB + 5)
+    source = write_bytes(t.path("source"), content)
+    mount = Mount(cluster, "attributes-last=0", program=f"{old}/mount.zdfs")
+
+    def old_ctl(*arguments):
+        run(t, f"{old}/dfsctl", *arguments, environment=cluster.environment)
+
+    def write_and_read(label, *flags):
+        for folder in (f"cold/{label}", f"vault/{label}"):
+            old_ctl("put", "--verify", "--block-size", "4M", *flags, source, f"/{folder}-put")
+            write_bytes(mount / f"{folder}-mount", content)
+            client.put(content, f"/{folder}-python")
+            for path in (f"{folder}-put", f"{folder}-mount", f"{folder}-python"):
+                old_ctl("get", f"/{path}", got := t.path(path.replace("/", "-")))
+                copies = read_bytes(got), read_bytes(mount / path), client.read(f"/{path}")
+                check(copies == (content,) * 3, f"a client reads other bytes of {path}")
+                check(cluster.get_bytes(f"/{path}") == content, f"dfsctl reads {path} otherwise")
+
+    write_and_read("calm", "--durability", "all")
+    cluster.ctl("put", source, "/warm")
+    with open(mount / "warm", "rb", buffering=0) as file:
+        check(file.read(10) == content[:10], "the start of the open file")
+        move(cluster, "/warm", "cold")
+        wait_until(lambda: old_blocks_are_gone(cluster), "that the old blocks go", 120)
+        check(file.read() == content[10:], "the rest of the open file")
+    fsck(cluster)
+    cluster.freeze("storage-2")
+    check(client.read("/cold/calm-put") == content, "Python reads other bytes")
+    write_and_read("frozen")
+    cluster.thaw("storage-2")
