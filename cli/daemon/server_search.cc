@@ -92,8 +92,8 @@ void ServerSearch::note_servers(const std::vector<std::string>& brokers) {
 
 ServerList ServerSearch::answer(const FindServers& request) {
   const std::lock_guard lock(mutex_);
-  note_head(request.head);
-  if (is_plain_broker(request.head)) note_servers({request.head});
+  note_head(request.sender);
+  if (is_plain_broker(request.sender)) note_servers({request.sender});
   return {has_head_ ? known_brokers({own_}, card_.brokers, {}) : card_.brokers, servers_};
 }
 

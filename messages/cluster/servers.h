@@ -115,12 +115,14 @@ struct ServerList {
   std::vector<std::string> servers;
   DFS_MESSAGE(ServerList, heads, servers)
 };
-// A server asks another one for the heads, and names its own.
+// A server asks another one for the heads, and tells its own address.
 struct FindServers {
-  std::string head = {};  // the broker of the sender; empty: it has no head
+  std::string sender = {};  // the broker that it has, or would have
   using Reply = ServerList;
-  const char* invalid() const { return head.size() > kAddressBytesMax ? "head is long" : nullptr; }
-  DFS_MESSAGE(FindServers, head)
+  const char* invalid() const {
+    return sender.size() > kAddressBytesMax ? "sender is long" : nullptr;
+  }
+  DFS_MESSAGE(FindServers, sender)
 };
 
 }  // namespace dfs

@@ -87,6 +87,6 @@ class BootedMachine:
                 os.kill(int(pid), signal.SIGKILL)
             self.first.wait()
         if os.path.exists(self.cgroup):
-            wait_until(lambda: subprocess.run(["find", self.cgroup, "-depth", "-type", "d", "-delete"],
-                                              capture_output=True, check=False).returncode == 0,
+            remove = ["find", self.cgroup, "-depth", "-type", "d", "-delete"]
+            wait_until(lambda: not subprocess.run(remove, capture_output=True, check=False).stderr,
                        "its cgroups are gone")

@@ -77,6 +77,7 @@ def a_server_announces_the_network_that_it_shares_with_the_next_one(t):
         ip(*inside, "route", "add", "default", "via", "10.0.2.2")
     welcome = welcome_of(first.start().out)
     check_equal(announced(first), ["10.0.2.15"], "the address of the default route")
+    check("--advertise" in second.ctl("connect", welcome["invitation"], wanted=4).err, "a client")
     second.start("--join", welcome["invitation"])
     first.wait_healthy(heads=1, nodes=2)
     first.stop()

@@ -77,7 +77,7 @@ def a_packaged_server_is_restored_under_systemd_with_two_commands(t):
     check("restore" not in fresh.run("cat", "/etc/zdfs/server.conf"), "the flag has stayed")
     fresh.run("test", "!", "-e", "/var/lib/zdfs/once")
     fresh.run("systemctl", "restart", "zdfs-server")
-    wait_until(lambda: fresh.begin("test", "-e", "/run/zdfs/ready").wait() == 0, "it is ready again")
+    wait_until(lambda: fresh.begin("test", "-e", "/run/zdfs/ready").wait() == 0, "its restart")
     fresh.run("dfsctl", "get", "/file", "/backup/got")
     check_equal(read_bytes(f"{shared}/got"), content, "the file")
     second.s3(welcome, other_place, "PUT", "/bucket")

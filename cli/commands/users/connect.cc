@@ -6,6 +6,7 @@
 #include <iostream>
 
 #include "cli/commands.h"
+#include "cli/local/broker_doors.h"
 #include "cli/local/client_file.h"
 #include "cli/local/introduction.h"
 #include "cli/parsing/endpoints.h"
@@ -90,7 +91,12 @@ Result<ClusterCard> find_cluster(const Context& context, const ConnectChoice& ch
                   : key_with_fingerprint(known.cluster_keys, choice.fingerprint));
     known.cluster_keys = {key};
   }
-  return describe_cluster(known, question, context.options.timeout);
+  DFS_VALUE(ClusterCard card, describe_cluster(known, question, context.options.timeout));
+  if (any_accepts(card.brokers, std::min(context.options.timeout, kGreetingMax))) return card;
+  return Error{
+      Code::unavailable,
+      "this machine reaches the cluster, but not the address that the cluster announces, " +
+          card.brokers.front() + "; use that network, or give the servers --advertise"};
 }
 
 Result<TicketReply> log_in_at(Context& context, const ClusterCard& card,
