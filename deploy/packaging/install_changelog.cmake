@@ -4,7 +4,8 @@ set(path $ENV{DESTDIR}${CMAKE_INSTALL_PREFIX}/share/doc/${package}/changelog)
 string(TIMESTAMP date "%a, %d %b %Y %H:%M:%S +0000" UTC)
 file(WRITE ${path} "${package} (${version}) unstable; urgency=medium
 
-  * Release ${version}. Before an upgrade, read operate/upgrading.md of the manual in
+  * Release ${version}. Before an upgrade, read
+    manual/deploy/manual/operate/upgrading.md in
     /usr/share/doc/zdfs-server or /usr/share/doc/zdfs-client.
 
  -- ${maintainer}  ${date}

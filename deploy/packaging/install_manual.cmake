@@ -1,10 +1,13 @@
-# Copies the pages below `source` to `target`. They keep their folders, so their links work.
+# Copies the pages and pictures below `source` to `target`. They keep their folders, so links work.
 cmake_policy(VERSION 3.25)
 set(pages README.md)
 foreach(folder IN ITEMS actors broker cli deploy messages tests)
   file(GLOB_RECURSE found RELATIVE ${source} ${source}/${folder}/*.md)
   list(APPEND pages ${found})
 endforeach()
+file(GLOB_RECURSE pictures RELATIVE ${source}
+  ${source}/deploy/manual/*.png ${source}/deploy/manual/*.svg)
+list(APPEND pages ${pictures})
 list(FILTER pages EXCLUDE REGEX "/(build|node_modules|\\.[^/]+)/")
 foreach(page IN LISTS pages)
   get_filename_component(folder ${page} DIRECTORY)

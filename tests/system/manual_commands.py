@@ -59,6 +59,9 @@ def complaint(bin_directory, words):
                               stdin=subprocess.DEVNULL)
     if program == "dfsctl":
         done = run("--print-config", *words)
+    elif words[:1] == ["setup"]:  # it takes the settings of a server, and has a default for --data
+        done = run("server", *words[1:], *([] if "--data" in words else ["--data", "/nonexistent"]),
+                   "--print-config")
     elif words and words[0] in ROLES:
         done = run(*words, "--print-config")
     else:  # such a command acts as soon as it is parsed

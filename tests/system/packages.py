@@ -16,7 +16,9 @@ EXAMPLE = os.path.join(ROOT, "tests", "example")
 DOCUMENTS = {"bash-completion/completions/dfsctl", "zsh/vendor-completions/_dfsctl",
              "fish/vendor_completions.d/dfsctl.fish", "man/man1/dfsctl-put.1.gz",
              "man/man8/dfsd.8.gz", "doc/zdfs-server/manual/deploy/manual/operate/upgrading.md",
-             "doc/zdfs-client/manual/README.md",
+             "doc/zdfs-client/manual/README.md", "doc/zdfs-server/manual/deploy/manual/README.md",
+             "doc/zdfs-client/manual/deploy/manual/console.png",
+             "doc/zdfs-client/manual/deploy/manual/start/concepts.svg",
              "doc/zdfs-client/manual/deploy/manual/use/mount.md",
              "doc/zdfs-dev/changelog.gz", "zdfs/grafana/alerts.yml", "zdfs/grafana/dashboard.json"}
 FINDS_FILE_SYSTEM = """from importlib.metadata import entry_points

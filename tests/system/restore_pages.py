@@ -5,7 +5,7 @@ import os
 import re
 import shutil
 
-from marks import about_failures, keeps_history, separate_daemons, shows
+from marks import about_failures, keeps_history, shows
 from restoring import await_archive, await_health, burn_heads, data_of
 from support import MANUAL, MIB, check, check_equal, make_bytes, read_bytes, test, wait_until
 
@@ -73,7 +73,6 @@ def the_pages_restore_heads_from_the_nodes_from_a_disk_and_from_a_backup(t):
 
 @test
 @shows("deploy/manual/operate/backup.md")
-@separate_daemons
 def the_pages_copy_all_files_to_another_site_and_back(t):
     first = filled_cluster(t, storages=1, replicas=1)
     # This machine has other accounts with the name `daemon` and with the uid 2.

@@ -34,7 +34,7 @@ FILES = """
     homes gateway_sharing gateway_uploads webdav http_conditions mounts mount_calls mount_faults
     mount_paths mount_holders mount_bytes exports mount_programs full_heads head_disks clocks
     console transcripts pages mount_options deep_paths released_5b61899 test_script
-    released_f11e9cd manual_commands reports
+    released_f11e9cd manual_commands guide_pages reports
     s3_policies s3_loopholes s3_browsers s3_habits s3_events s3_moving s3_encryption
     gateway_refusals completion tree_links tree_doors s3_metadata mount_differential
     known_heads python_pools behind_proxies shared_with_me busy_gateways

@@ -13,12 +13,20 @@ from support import MIB, ROOT, check, check_equal, make_bytes, read_bytes, test,
 
 
 def readme_commands():
-    first_screen = read_bytes(os.path.join(ROOT, "README.md")).decode().splitlines()[:25]
-    return [line.split("#")[0].strip() for line in first_screen if re.match(r"    dfs", line)]
+    """The commands of the first section. Those before them must build as quickstart.sh does."""
+    section = read_bytes(os.path.join(ROOT, "README.md")).decode().split("\n## ")[1]
+    lines = [line.split("#")[0].strip() for line in re.findall(r"^    (.*)", section, re.M)]
+    packages, configure, build, path, *commands = lines
+    check(os.access(os.path.join(ROOT, packages), os.X_OK), f"{packages} is no script")
+    script = read_bytes(os.path.join(ROOT, "deploy/quickstart.sh")).decode()
+    for line in (os.path.basename(packages), configure, f"{build}\n"):
+        check(line in script, f"quickstart.sh does not run {line}")
+    check_equal(path, "export PATH=$PWD/build/release/bin:$PATH", "the way to the programs")
+    return commands
 
 
 def words_on(host, line, invitation=""):
-    line = line.replace("/var/lib/zdfs", host.data).replace("~", host.home)
+    line = line.replace("~/zdfs-data", host.data).replace("~", host.home)
     return shlex.split(line.replace("INVITATION", invitation))
 
 
