@@ -66,7 +66,7 @@ void add_restore(Settings& settings, DaemonOptions& options) {
                "rebuild");
   settings.add("archive", options.archive,
                "keep the data of the heads on the storage nodes, so that a restore loses at most "
-               "10 s");
+               "10 s while that archive is up to date");
   settings.alike();
   add_archive_patience(settings, options.monitor);
 }

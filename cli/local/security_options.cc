@@ -16,8 +16,8 @@ Error bad_keys(std::string text) {
 Result<void> check_cluster_keys(const SecurityOptions& options) {
   if (options.cluster_keys.empty()) {
     return bad_keys(
-        "the cluster's key is missing: give --cluster-key, the line in the file cluster.pub that "
-        "dfsd init made; or --insecure, for a cluster without keys");
+        "the cluster's key is missing: on a client, run dfsctl connect ADDRESS; or give "
+        "--cluster-key, the line in cluster.pub; or --insecure, for a cluster without keys");
   }
   for (const std::string& key : options.cluster_keys) DFS_CHECK(check_public_key(key));
   return {};
