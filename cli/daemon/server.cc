@@ -68,6 +68,7 @@ class OneServer {
         home_(std::move(plan.home)),
         token_(std::move(plan.token)),
         is_newly_invited_(plan.is_newly_invited),
+        has_new_keys_(plan.keys.has_value()),
         follows_network_(plan.follows_network),
         is_restoring_(restores(options_)),
         search_(own_broker()),
@@ -113,6 +114,7 @@ class OneServer {
   ServerHome home_;
   std::string token_;
   const bool is_newly_invited_;
+  const bool has_new_keys_;
   const bool follows_network_;
   bool is_restoring_;  // its head has not loaded the state yet
   bool has_arrived_ = false;
@@ -146,8 +148,13 @@ ProcessSettings OneServer::settings() const {
 
 Result<void> OneServer::start() {
   const bool founding = home_.state().founding;
-  if (founding || is_restoring_ || home_.has_head())
-    DFS_CHECK(start_head(founding && !home_.has_head()));
+  if (founding || is_restoring_ || home_.has_head()) {
+    const Result<void> started = start_head(founding && !home_.has_head());
+    // The cluster lives, so this machine must not keep the keys that it was given.
+    if (started.code() == Code::exists && has_new_keys_ && !home_.has_head())
+      DFS_CHECK(home_.delete_head_keys());
+    DFS_CHECK(started);
+  }
   if (founding) {
     DFS_VALUE(founded_, prepare_new_cluster(head_options(options_, home_.path())));
     token_ = founded_->own_token;
@@ -157,7 +164,8 @@ Result<void> OneServer::start() {
     tell_client_file(nullptr);
     DFS_CHECK(
         tell("This server waits to restore the heads of its cluster. Leave the other servers "
-             "running, and run here:\n  dfsctl restore-heads --nodes N\n"));
+             "running, and run here:\n  dfsctl restore-heads --nodes N\n"
+             "If no restore is needed, start it without --restore.\n"));
   }
   DFS_CHECK(start_greeter(process_, options_.listen, std::bind_front(&ServerSearch::card, &search_),
                           std::bind_front(&ServerSearch::answer, &search_)));
@@ -402,6 +410,11 @@ Result<void> OneServer::follow(const ServerDuty& duty, const HeadKeys& keys) {
         home_.head_identity().value_or(Identity()).incarnation == duty.incarnation;
     head_fate_ = is_replaced ? HeadFate::deleted : HeadFate::set_aside;
     begin_anew("this server is no head any more; it deletes the keys of the heads");
+    if (!is_replaced) {
+      log_event(Level::warn, "server",
+                "the cluster was restored without this head; what only it knew is lost",
+                {{"its_data", home_.path() + kServerHeadFolder + ".former"}});
+    }
   }
   if (!has_head_) become_head(duty, keys);
   if (!has_head_) follow_keys(duty);
@@ -492,12 +505,12 @@ void OneServer::become_head(const ServerDuty& duty, const HeadKeys& keys) {
     return;
   }
   next_head_try_ = steady_now() + kTryHeadAgain;
-  log_event(
-      Level::warn, "server", "its head did not start; it tries again",
-      {{"why", started.error().text},
-       {"what_to_do", duty.head == 0 ? std::string("see dfsctl doctor")
-                                     : "if it has lost the data of its head: dfsctl head remove " +
-                                           std::to_string(duty.head)}});
+  log_event(Level::warn, "server", "its head did not start; it tries again",
+            {{"why", started.error().text},
+             {"what_to_do", duty.head == 0 ? std::string("see dfsctl doctor")
+                                           : "if the head with this address was on this machine, "
+                                             "and its data is lost: dfsctl head remove " +
+                                                 std::to_string(duty.head)}});
 }
 
 Result<ServerPlan> plan_with_network(const DaemonOptions& options) {

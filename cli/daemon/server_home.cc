@@ -193,8 +193,14 @@ Result<void> ServerHome::give_up_head(bool keeps_data) {
   return keeps_data ? Result<void>() : remove_tree(aside);
 }
 
-// It leaves `keys.former`: those keys may be the last ones of another cluster.
+// Former keys with another sealing key stay: they may be the last ones of another cluster.
 Result<void> ServerHome::delete_head_keys() {
+  const Result<std::string> own = sealing_key({.keys = home_ + kServerKeysFolder});
+  std::string former = home_ + kServerKeysFolder + ".former";
+  for (; own && !own->empty() && is_there(former); former += "+") {
+    const Result<std::string> its = sealing_key({.keys = former});
+    if (its && *its == *own) DFS_CHECK(remove_tree(former));
+  }
   DFS_CHECK(remove_tree(home_ + kServerHeadFolder + ".removed"));
   DFS_CHECK(remove_tree(home_ + kServerKeysFolder + ".new"));
   DFS_CHECK(remove_tree(home_ + kServerKeysFolder));

@@ -53,7 +53,8 @@ DaemonOptions head_options(const DaemonOptions& server, const std::string& home)
   head.monitor.grows = true;
   head.may_have_former_locks = false;
   head.join = known_brokers(server.brokers, {}, announced(server, server.listen));
-  head.brokers.clear();
+  // A head that restores must hear that others of its cluster still run.
+  head.brokers = restores(server) ? head.join : std::vector<std::string>();
   return head;
 }
 

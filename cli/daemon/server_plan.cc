@@ -9,6 +9,7 @@
 #include "cli/daemon/server_options.h"
 #include "cli/local/key_copy.h"
 #include "cli/parsing/endpoints.h"
+#include "messages/crypto/saved_keys.h"
 
 namespace dfs::cli {
 
@@ -59,6 +60,11 @@ Result<void> check_whole(const ServerHome& home, bool gets_head) {
                 " has blocks of this server too; add it to --data. To give its blocks up, delete " +
                 left + kServerNodeFolder};
   }
+  if (home.has_head() && !home.has_keys() && !gets_head) {
+    return {Code::not_found, home.path() +
+                                 " has the folder head, but not the folder keys; move that there "
+                                 "from the former disk, or from another head"};
+  }
   if (!home.state().is_only_head || home.has_head() || gets_head) return {};
   return {Code::not_found,
           "this machine has the only head of the cluster, but no data directory has the folder "
@@ -85,10 +91,18 @@ Result<void> take_key_copy(ServerPlan& plan, std::string& named) {
   state.card.brokers = known_brokers(state.card.brokers, saved.brokers, {});
   for (const std::string& node : saved.nodes)
     state.servers = known_brokers(state.servers, {broker_beside(node)}, {});
-  // If this machine has keys of that cluster, they may be newer than the copy.
-  const Result<HeadKeys> present = head_keys({.keys = plan.home.path() + kServerKeysFolder});
-  if (!present || present->sealing_secret != saved.keys.sealing_secret)
+  const std::string folder = plan.home.path() + kServerKeysFolder;
+  const Result<HeadKeys> present = head_keys({.keys = folder});
+  if (!present || digest_of(*present) != digest_of(saved.keys)) {
+    // The keys have changed, and only the operator knows which ones are newer.
+    if (present && head) {
+      return {Code::invalid, named +
+                                 " has other keys than the head of this machine. If the head "
+                                 "has the newer ones, give " +
+                                 folder + " in place of the file; else move that folder away"};
+    }
     plan.keys = std::move(saved.keys);
+  }
   named = std::move(saved.cluster);
   return {};
 }

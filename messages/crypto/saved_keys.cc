@@ -83,7 +83,9 @@ Result<SavedKeys> parse_saved_keys(std::string_view text) {
   if (values["format"] != kSavedKeysFormat)
     return Error{Code::invalid, "a newer version wrote this file; install that version"};
   if (values["checksum"] != saved_checksum(values) || values["public"].empty())
-    return Error{Code::corrupt, "this copy of the keys is damaged or cut off; use another copy"};
+    return Error{Code::corrupt,
+                 "this copy of the keys is damaged, cut off or edited; use another copy, and give "
+                 "new addresses with --broker"};
   return SavedKeys{values["cluster"],
                    parts_between(values["brokers"], ','),
                    parts_between(values["nodes"], ','),

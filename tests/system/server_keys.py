@@ -67,6 +67,30 @@ def saved_keys_bring_the_first_of_two_machines_back_in_two_commands(t):
 
 
 @test
+@mostly_waits
+def a_restore_refuses_a_cluster_that_lives_and_a_former_head_becomes_a_spare(t):
+    first, second, third, fresh = Farm(t, "a", "b", "c", "fresh").hosts
+    welcome = grown(first, second, third)
+    first.wait_healthy(heads=3, nodes=3)
+    keys = t.path("zdfs.keys")
+    first.ctl("cluster", "save-keys", keys)
+    first.wait_archived()
+    first.stop()
+    for host in (first, fresh):
+        check("heads live" in host.refused("--restore", keys, wanted=2), f"on {host.name}")
+    check_equal(secrets_of(fresh), [], "the secrets of a machine that was refused")
+
+    second.server.end()
+    third.server.end()
+    done = restore_as_the_manual_says(first, keys, welcome, nodes=1, wanted=8)
+    check("majority of former heads" in done.err, f"no warning: {done.err}")
+    second.start()
+    second.says("no head any more")
+    wait_until(lambda: secrets_of(second) == ["node.key"], "its keys are gone")
+    check(os.path.exists(f"{second.data}/head.former/identity"), "its data is gone")
+
+
+@test
 def only_a_true_copy_in_a_safe_place_ends_the_reminder(t):
     server, stranger = Farm(t, "a", "stranger").hosts
     grown(server)
@@ -118,6 +142,7 @@ def the_keys_and_the_password_of_servers_change_as_the_manual_says(t):
     welcome = grown(first, second)
     first.wait_healthy(heads=1, nodes=2)
     first.ctl("cluster", "save-keys", t.path("keys"))
+    old_copy = shutil.copy(t.path("keys"), t.path("old-keys"))
 
     def told_keys():
         return re.findall(r"[0-9a-f]{64}", read_bytes(f"{second.data}/client.conf").decode())
@@ -140,6 +165,16 @@ def the_keys_and_the_password_of_servers_change_as_the_manual_says(t):
     password = first.file("password", b"another long password")
     first.begin("dfsd", "password", "--data", first.data, "--password-file", password).finish()
     second.ctl("login", "admin", "--password-file", password)
+
+    # A try with the old copy does not keep the right one from working.
+    first.wait_archived()
+    first.stop()
+    check("other keys" in first.refused("--restore", old_copy, wanted=2), "beside a head")
+    shutil.rmtree(f"{first.data}/head")
+    first.start("--restore", old_copy)
+    first.stop()
+    first.start("--restore", t.path("keys"))
+    wait_until(lambda: "2 storage nodes" in first.ctl("restore-heads", "--dry-run").out, "reports")
 
 
 @test

@@ -162,11 +162,13 @@ int restore(Context& context, const RestoreCommand& command) {
   }
   context.waits_for_brokers = true;  // the head may still be starting
   bool is_loaded = false;
+  bool has_users = false;
   options.progress = [&](const std::string& phase) {
     if (!context.json()) context.say("dfsctl restore-heads: " + phase);
   };
   options.loaded = [&](const RestoreState& state) {
-    if (!std::exchange(is_loaded, state.phase == RestorePhase::loaded)) print_state(context, state);
+    is_loaded = state.phase == RestorePhase::loaded;
+    if (!std::exchange(has_users, true)) print_state(context, state);
   };
   options.found = [&](const std::string& path, const std::string& written_to) {
     const std::string origin =
@@ -188,7 +190,7 @@ int restore(Context& context, const RestoreCommand& command) {
   const auto flow = [&](Client& client) { return restore_heads(client, options); };
   auto summary = context.session().run<RestoreSummary>(flow);
   const bool has_password = !command.password_file.empty() || ::isatty(STDIN_FILENO) != 0;
-  if (!summary && exit_code_of(summary.code()) == kExitDenied && is_loaded && has_password) {
+  if (!summary && exit_code_of(summary.code()) == kExitDenied && has_users && has_password) {
     const Result<void> logged_in = log_in_again(context, command);
     summary = logged_in ? context.session().run<RestoreSummary>(flow) : logged_in.error();
   }
@@ -199,6 +201,11 @@ int restore(Context& context, const RestoreCommand& command) {
   }
   if (!summary) return context.fail("", summary.error());
   print_restored(context, *summary, given.dry_run);
+  if (is_loaded && !given.confirm.empty()) {
+    context.warn(
+        "if an absent machine has a former head, delete that head's folder before it starts. A "
+        "majority of former heads could take changes that this cluster never gets");
+  }
   if (context.status() != kExitOk) return context.status();
   return summary->missing == 0 && summary->state.warnings.empty() ? kExitOk : kExitGuessed;
 }
