@@ -34,7 +34,7 @@ Result<void> check_founding(const ServerPlan& plan) {
                                "--join with an invitation of that cluster, or an empty directory"};
   }
   const auto refusal = [](const std::string& why) {
-    return Error{Code::invalid,
+    return Error{Code::usage,
                  "the data directories are empty, and " + why +
                      ". If a disk is missing, mount it. To return to that cluster, give --join "
                      "with a new invitation, or --restore if it has lost its heads. For a new "

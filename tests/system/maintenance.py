@@ -198,4 +198,5 @@ def other_nodes_take_the_blocks_that_have_no_place_in_the_node(t):
         first.ctl("disk", "remove", "1", disk, "--wait", "1m")
     first.wait_healthy(heads=1, nodes=2)
     check_files(first, files)
-    first.ctl("fsck")
+    # The rebalance goes on after the drain, and fsck names each group that it moves.
+    wait_until(lambda: first.begin("dfsctl", "fsck").wait() == 0, "fsck finds nothing")

@@ -159,6 +159,7 @@ def the_keys_and_the_password_of_servers_change_as_the_manual_says(t):
     check(is_reminded(first), "the copy has the old key, but nobody says so")
     first.ctl("cluster", "save-keys", t.path("keys"))
     first.s3(welcome, second, "PUT", "/bucket")
+    first.wait_archived()
 
     check("is a head" in second.begin("dfsd", "password", "--data", second.data).finish(2).err,
           "a server without a head")
@@ -167,7 +168,6 @@ def the_keys_and_the_password_of_servers_change_as_the_manual_says(t):
     second.ctl("login", "admin", "--password-file", password)
 
     # A try with the old copy does not keep the right one from working.
-    first.wait_archived()
     first.stop()
     check("other keys" in first.refused("--restore", old_copy, wanted=2), "beside a head")
     shutil.rmtree(f"{first.data}/head")
