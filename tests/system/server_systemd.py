@@ -28,6 +28,10 @@ def installed(host, shared, packages):
     return machine
 
 
+def wait_ready(machine, what):
+    wait_until(lambda: machine.begin("test", "-e", "/run/zdfs/ready").wait() == 0, what)
+
+
 @test
 @mostly_waits
 def a_packaged_server_is_restored_under_systemd_with_two_commands(t):
@@ -49,6 +53,7 @@ def a_packaged_server_is_restored_under_systemd_with_two_commands(t):
     second.connect(welcome)
     first.run("systemctl", "stop", "zdfs-server", "/srv/disk-2")
     first.run("systemctl", "start", "zdfs-server")
+    wait_ready(first, "it is ready again")
     second.wait_healthy(heads=1, nodes=2)  # so it has waited for its second disk
     first.run("dfsctl", "login", "admin", "--password-file", "/backup/password")
     first.run("dfsctl", "cluster", "save-keys", "/backup/zdfs.keys")
@@ -73,11 +78,11 @@ def a_packaged_server_is_restored_under_systemd_with_two_commands(t):
     check("restore-heads" in fresh.run(*start, *SMALL), "setup does not name the next command")
     said = fresh.run(*finish, "--password-file", "/backup/password", wanted=8)
     check("the cluster works again" in said, said)
-    wait_until(lambda: fresh.begin("test", "-e", "/run/zdfs/ready").wait() == 0, "it is ready")
+    wait_ready(fresh, "it is ready")
     check("restore" not in fresh.run("cat", "/etc/zdfs/server.conf"), "the flag has stayed")
     fresh.run("test", "!", "-e", "/var/lib/zdfs/once")
     fresh.run("systemctl", "restart", "zdfs-server")
-    wait_until(lambda: fresh.begin("test", "-e", "/run/zdfs/ready").wait() == 0, "its restart")
+    wait_ready(fresh, "its restart")
     fresh.run("dfsctl", "get", "/file", "/backup/got")
     check_equal(read_bytes(f"{shared}/got"), content, "the file")
     second.s3(welcome, other_place, "PUT", "/bucket")
