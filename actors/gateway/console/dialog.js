@@ -5,8 +5,8 @@ import { icon } from "./icons.js";
 import { t } from "./text.js";
 
 // Shows `content` until it is closed; `closed` is called then.
-export function open_dialog(title, content, { closed = () => {}, wide = false } = {}) {
-  const dialog = h("dialog", { class: wide ? "wide" : "", "aria-label": title },
+export function open_dialog(title, content, { closed = () => {}, wide, roomy } = {}) {
+  const dialog = h("dialog", { class: wide ? "wide" : roomy && "roomy", "aria-label": title },
     h("div", { class: "head" }, h("h2", {}, title),
       h("button", { class: "quiet", "aria-label": t("close"), onclick: () => dialog.close() },
         icon("close"))),
@@ -19,8 +19,8 @@ export function open_dialog(title, content, { closed = () => {}, wide = false } 
 }
 
 // Asks with a form. `send` gets the fields and may throw, which is shown; the answer is what it
-// returned, or undefined when somebody thought better of it.
-export function ask_for({ title, fields = [], text, button, danger = false, send }) {
+// returned, or undefined when somebody thought better of it. `roomy` is for long lines.
+export function ask_for({ title, fields = [], text, button, danger = false, roomy = false, send }) {
   return new Promise((resolve) => {
     let answer;
     const refused = h("p", { class: "refused", role: "alert" });
@@ -41,10 +41,31 @@ export function ask_for({ title, fields = [], text, button, danger = false, send
         yes.disabled = false;
       }
     }
-    const dialog = open_dialog(title, form, { closed: () => resolve(answer) });
-    (form.querySelector("input, select") ?? yes).focus();
+    const dialog = open_dialog(title, form, { closed: () => resolve(answer), roomy });
+    (form.querySelector("input, select, textarea") ?? yes).focus();
   });
 }
+
+// For each action that destroys something for good. `text` says what is lost. Nothing is sent until
+// the person has typed `name`. The other options are those of ask_for().
+export function ask_to_destroy({ name, fields = [], send, ...options }) {
+  // An input drops line breaks, and nobody sees spaces at the ends.
+  const plain = (text) => text.replace(/[\r\n]/g, "").trim().normalize();
+  return ask_for({ ...options, danger: true,
+    fields: [fields, field(t("type_name", { name }), h("input", { name: "typed_name",
+      autocomplete: "off", autocapitalize: "none", spellcheck: "false" }))],
+    send: ({ typed_name, ...others }) => {
+      if (plain(typed_name) !== plain(name)) throw new Error(t("name_differs", { name }));
+      return send(others);
+    } });
+}
+
+// Shows a result, such as a secret that appears only once. It resolves when the dialog is closed.
+export const tell = (title, ...content) => new Promise((closed) => {
+  const done = h("button", { class: "primary", onclick: () => dialog.close() }, t("done_button"));
+  const dialog = open_dialog(title, h("div", { class: "rows" }, content,
+    h("div", { class: "buttons" }, done)), { closed, roomy: true });
+});
 
 export const field = (label, control) => h("label", {}, h("span", {}, label), control);
 

@@ -1,0 +1,51 @@
+// A page with tabs. Each tab shows one view.
+
+import { fill, h, repeat } from "./dom.js";
+import { icon } from "./icons.js";
+import { t } from "./text.js";
+
+const look_ms = 2000;
+
+// A view is `async (signal, again) => elements`. It is drawn every two seconds, and when it calls
+// `again`. A view with a form in it, or with costly requests, is `still`: only `again` redraws it.
+export const still = (view) => Object.assign((...given) => view(...given), { is_still: true });
+
+// tabs: [{href, text, current}]
+export const tab_bar = (label, tabs) => h("nav", { class: "tabs view-tabs", "aria-label": label },
+  tabs.map(({ href, text, current }) =>
+    h("a", { href, "aria-current": current ? "page" : "false" }, text)));
+
+// What was seen last stays on the screen while nobody answers, and the note says so.
+export function show_view(main, name, view, signal) {
+  const note = h("p", { class: "late", role: "status" });
+  const box = h("div", { class: `view view-${name}` }, h("div", { class: "skeleton" }));
+  main.append(note, box);
+  let looks = 0; // an earlier look may get its answers later
+  async function look() {
+    const own = ++looks;
+    try {
+      const seen = await view(signal, look);
+      if (signal.aborted || own !== looks) return;
+      keep_focus(box, () => {
+        if (view.is_still) box.replaceChildren();
+        fill(box, seen);
+      });
+      fill(note);
+    } catch (refusal) {
+      if (refusal.name === "AbortError" || own !== looks) return;
+      if (box.querySelector(".skeleton")) fill(box);
+      fill(note, icon("alert"), h("span", {}, refusal.message),
+        view.is_still && h("button", { onclick: look }, t("try_again")));
+    }
+  }
+  if (view.is_still) look();
+  else repeat(look, look_ms, signal);
+}
+
+// fill() replaces a button that changes. The focus goes to the button in its place.
+function keep_focus(box, change) {
+  const controls = () => [...box.querySelectorAll("a, button")];
+  const place = controls().indexOf(document.activeElement);
+  change();
+  if (place >= 0 && document.activeElement === document.body) controls()[place]?.focus();
+}
