@@ -35,9 +35,7 @@ dfs_library(dfs_cli
   parsing/paths.cc
   parsing/people_file.cc
   parsing/rights_text.cc
-  parsing/sheet.cc
   parsing/time_text.cc
-  parsing/user_sheet.cc
   parsing/watch.cc
   terminal/colours.cc
   terminal/history_file.cc
@@ -60,7 +58,7 @@ dfs_library(dfs_cli
   views/user_directory.cc)
 target_link_libraries(dfs_cli
   PUBLIC dfs_broker dfs_client
-  PRIVATE dfs_grant dfs_join_token dfs_random dfs_session dfs_ticket CLI11::CLI11 csv)
+  PRIVATE dfs_grant dfs_join_token dfs_random dfs_session dfs_sheets dfs_ticket CLI11::CLI11)
 target_compile_definitions(dfs_cli PRIVATE DFS_VERSION="${PROJECT_VERSION}")
 
 add_executable(dfsd

@@ -102,6 +102,11 @@ enum class Type : uint16_t {
   FindServers = 194,
   ServerList = 195,
 
+  // membership: trends
+  GetTrends = 196,
+  Trends = 197,
+  ShareTrends = 198,
+
   // namespace
   Stat = 200,
   StatReply = 201,
@@ -287,6 +292,10 @@ enum class Type : uint16_t {
   ReadChanges = 512,
   ReadTrace = 513,
   TraceReply = 514,
+
+  // a trial of the settings of log-ins
+  TryLogIns = 515,
+  LogInsTried = 516,
 
   // consensus
   RequestVote = 600,

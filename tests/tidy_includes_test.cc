@@ -99,6 +99,7 @@ const std::vector<IncludeRule> kIncludeRules = {
          kTicketChecker + kSeams + kShared,
      {}},
     {"actors/client/", Words{"messages/", "actors/client/"} + kSeams + kShared, {}},
+    {"actors/client/sheets/sheet.", {"messages/", "actors/client/sheets/"}, {"csv"}},
     {"actors/gateway/",
      Words{"messages/", "actors/gateway/", "actors/client/", "broker/watching.h"} + kSeams +
          kShared,
@@ -124,7 +125,6 @@ const std::vector<IncludeRule> kIncludeRules = {
      {"zmq"}},
     {"cli/", {"messages/", "broker/", "actors/", "cli/"}, {"zmq", "spdlog", "CLI"}},
     {"cli/terminal/line_editor.", {"cli/"}, {"histedit"}},
-    {"cli/parsing/sheet.", {"messages/", "cli/"}, {"csv"}},
     {"tests/", {""}, {""}},
 };
 const Words kLibraries = {

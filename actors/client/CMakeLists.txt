@@ -1,5 +1,7 @@
 # Runs over any Bus; knows nothing of ZeroMQ.
 dfs_library(dfs_client
+  audit_log.cc
+  capacity.cc
   cluster_settings.cc
   deep_paths.cc
   descriptor.cc
@@ -123,6 +125,14 @@ dfs_library(dfs_client
 target_link_libraries(dfs_client
   PUBLIC dfs_messages dfs_bus dfs_cipher dfs_posix
   PRIVATE dfs_join_token dfs_ticket)
+
+# Apart from the rest, so that programs with the client library need no libcsv.
+if(NOT DFS_CLIENT_ONLY)
+  dfs_library(dfs_sheets
+    sheets/sheet.cc
+    sheets/user_sheet.cc)
+  target_link_libraries(dfs_sheets PUBLIC dfs_client PRIVATE csv)
+endif()
 
 # The blocking facade: a Client on a thread of its own, over ZeroMQ.
 dfs_library(dfs_session

@@ -10,6 +10,7 @@ namespace {
 
 constexpr Duration kSettingsTakenWithin = std::chrono::seconds(5);
 constexpr Duration kSettingsLookAgain = std::chrono::milliseconds(100);
+constexpr Duration kLogInsTriedWithin = std::chrono::seconds(50);
 
 // A gateway leaves out its defaults.
 OwnSetting own_setting_of(const DaemonSettings& daemon, const std::string& name) {
@@ -44,6 +45,13 @@ Task<Result<SettingList>> list_settings(Client& client) {
   if (list.code() != Code::unsupported) co_return list;
   co_return Error{Code::unsupported,
                   "the heads are too old for stored settings; upgrade all heads first"};
+}
+
+Task<Result<LogInsTried>> try_log_ins(Client& client, TryLogIns request) {
+  if (const char* why = request.invalid()) co_return Error{Code::usage, why};
+  Result<LogInsTried> tried = DFS_AWAIT(ask_within(client, request, kLogInsTriedWithin));
+  if (tried.code() != Code::unsupported) co_return tried;
+  co_return Error{Code::unsupported, "the heads are too old for this test; upgrade them first"};
 }
 
 AgreeingDaemons agreeing_in(const std::vector<DaemonSettings>& daemons, const std::string& name) {

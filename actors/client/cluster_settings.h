@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "actors/client/client.h"
+#include "messages/cluster/log_in_trial.h"
 #include "messages/cluster/stored_settings.h"
 
 namespace dfs {
@@ -44,5 +45,8 @@ AgreeingDaemons agreeing_in(const std::vector<DaemonSettings>& daemons, const st
 // sentence for each daemon that does not.
 Task<Result<std::vector<std::string>>> change_settings(Client& client,
                                                        std::vector<SettingChange> changes);
+
+// It waits up to 50 s for the directory and the provider.
+Task<Result<LogInsTried>> try_log_ins(Client& client, TryLogIns request);
 
 }  // namespace dfs

@@ -16,7 +16,6 @@ using Diagnoses = std::vector<Diagnosis>;
 
 constexpr uint64_t kArchiveLateMs = 30'000;
 constexpr int64_t kMsPerHour = 3'600'000;
-constexpr const char* kThisMachine = "this client";
 
 std::string with_and(const std::vector<std::string>& words) {
   std::string text;
@@ -70,7 +69,8 @@ Diagnoses diagnose_ports(const Symptoms& symptoms) {
   Diagnoses found;
   std::map<std::string, std::vector<std::string>> shut_out;  // who, by endpoint
   std::map<std::string, bool> answers;                       // whether any daemon does, by address
-  for (const std::string& endpoint : symptoms.closed) shut_out[endpoint].emplace_back(kThisMachine);
+  for (const std::string& endpoint : symptoms.closed)
+    shut_out[endpoint].emplace_back(symptoms.asker);
   for (const ExaminedMachine& machine : symptoms.examination.machines) {
     for (const std::string& endpoint : machine.facts.closed)
       shut_out[endpoint].push_back(machine.name);
@@ -101,12 +101,12 @@ Diagnoses diagnose_clocks(const Symptoms& symptoms) {
   };
   for (const ExaminedMachine& machine : symptoms.examination.machines)
     compare(machine.name, machine.clock_off_ms);
-  compare(kThisMachine, symptoms.clock_off_ms);
+  compare(symptoms.asker, symptoms.clock_off_ms);
   return found;
 }
 
 Diagnoses diagnose_versions(const Symptoms& symptoms) {
-  std::map<std::string, std::vector<std::string>> names = {{symptoms.version, {kThisMachine}}};
+  std::map<std::string, std::vector<std::string>> names = {{symptoms.version, {symptoms.asker}}};
   for (const ExaminedMachine& machine : symptoms.examination.machines) {
     if (machine.too_old) names["older than 0.3.0"].push_back(machine.name);
     if (machine.failure.empty()) names[machine.facts.version].push_back(machine.name);

@@ -20,9 +20,13 @@ struct Symptoms {
   std::string version = {};
   std::vector<std::string> brokers = {};  // in its settings
   std::vector<std::string> closed = {};   // the endpoints for clients that it cannot reach
+  std::string asker = "this client";
 };
 
 enum class Severity : uint8_t { ok, warning, problem };
+inline const char* severity_text(Severity severity) {
+  return severity == Severity::ok ? "ok" : severity == Severity::problem ? "problem" : "warning";
+}
 
 struct Diagnosis {
   std::string topic;  // "health", "ports", …

@@ -113,6 +113,22 @@ Task<Result<NodeDisks>> change_disk(Client& client, NodeId node, ControlDisk req
   }
 }
 
+const char* disk_state_text(DiskState state) {
+  switch (state) {
+    case DiskState::in_use:
+      return "in use";
+    case DiskState::draining:
+      return "draining";
+    case DiskState::drained:
+      return "drained";
+    case DiskState::removed:
+      return "removed";
+    case DiskState::failed:
+      return "failed";
+  }
+  return "unknown";
+}
+
 std::vector<std::string> steps_after_removal(const NodeDisks& node) {
   const NodeDisk& removed = node.disks[node.named];
   std::string staying;

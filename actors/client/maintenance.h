@@ -16,6 +16,8 @@ Task<Result<MaintenanceReply>> maintain_machine(Client& client, MaintainNode req
 Task<Result<NodeDisks>> change_disk(Client& client, NodeId node, ControlDisk request,
                                     Duration wait = {});
 
+const char* disk_state_text(DiskState state);  // "in use"
+
 // What the operator must do after the removal of the named directory, one step in each text.
 std::vector<std::string> steps_after_removal(const NodeDisks& node);
 

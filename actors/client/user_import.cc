@@ -6,6 +6,8 @@
 
 #include "actors/client/ask.h"
 #include "actors/client/groups.h"
+#include "actors/client/homes.h"
+#include "messages/secure_random.h"
 
 namespace dfs {
 
@@ -208,6 +210,41 @@ Task<Result<void>> import_groups(Client& client, ImportPlan plan) {
   }
   for (const auto& join : joins) DFS_AWAIT_OK(ask_monitor(client, join.second));
   co_return Result<void>();
+}
+
+std::string made_up_password() {
+  constexpr std::string_view kLetters = "abcdefghijkmnpqrstuvwxyz23456789";
+  std::string password;
+  for (const char byte : secure_random(20)) {
+    password.push_back(kLetters[static_cast<unsigned char>(byte) % kLetters.size()]);
+  }
+  return password;
+}
+
+Task<ImportedPart> import_part(Client& client, ImportPlan plan, size_t users_max) {
+  ImportedPart part;
+  for (const ImportStep& step : plan.steps) {
+    if (step.there && !step.changes_role()) continue;
+    if (part.done.size() == users_max) co_return part;
+    ImportedPart::Done done{step};
+    if (!step.there && step.wanted.password.empty()) {
+      done.made_up_password = done.step.wanted.password = made_up_password();
+    }
+    const Result<UserView> user = DFS_AWAIT(import_user(client, done.step));
+    if (!user) {
+      part.failure = user.error();
+      co_return part;
+    }
+    if (!step.there) {
+      const Result<Home> home = DFS_AWAIT(provide_home(client, *user));
+      if (!home) done.remark = "has no home: " + home.error().text;
+    }
+    part.done.push_back(std::move(done));
+  }
+  const Result<void> grouped = DFS_AWAIT(import_groups(client, plan));
+  if (!grouped) part.failure = grouped.error();
+  part.finished = grouped.ok();
+  co_return part;
 }
 
 }  // namespace dfs

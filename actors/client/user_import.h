@@ -27,6 +27,7 @@ struct ImportStep {
   ImportedUser wanted;  // with the name as the cluster has it, and only the missing groups
   std::optional<UserView> there = {};
 
+  Role role() const { return wanted.role.value_or(there ? there->role : Role::user); }
   bool changes_role() const { return there && wanted.role && *wanted.role != there->role; }
   bool changes() const { return !there || changes_role() || !wanted.groups.empty(); }
 };
@@ -43,5 +44,22 @@ Task<Result<ImportPlan>> plan_import(Client& client, std::vector<ImportedUser> r
 Task<Result<UserView>> import_user(Client& client, ImportStep step);
 // After all users: makes the new groups, and adds the members.
 Task<Result<void>> import_groups(Client& client, ImportPlan plan);
+
+// 100 bits that can be read aloud.
+std::string made_up_password();
+
+struct ImportedPart {
+  struct Done {
+    ImportStep step;
+    std::string made_up_password = {};
+    std::string remark = {};  // why the user has no home
+  };
+  std::vector<Done> done;
+  bool finished = false;  // false: make a new plan from the same rows, and go on
+  std::optional<Error> failure;
+};
+// Adds up to `users_max` users with their homes, or sets their roles. After the last one it does
+// the groups.
+Task<ImportedPart> import_part(Client& client, ImportPlan plan, size_t users_max);
 
 }  // namespace dfs

@@ -60,20 +60,25 @@ dfs_library(dfs_gateway
   http/text.cc
   http/xml_reader.cc
   rest/access_handlers.cc
+  rest/backup_handlers.cc
   rest/bucket_handlers.cc
   rest/cluster_handlers.cc
   rest/event_handlers.cc
   rest/file_handlers.cc
   rest/group_handlers.cc
   rest/handlers.cc
+  rest/import_handlers.cc
   rest/link_handlers.cc
   rest/look_handlers.cc
+  rest/machine_handlers.cc
   rest/past_handlers.cc
   rest/pins.cc
+  rest/pool_handlers.cc
   rest/program_handlers.cc
   rest/resumable_handlers.cc
   rest/routes.cc
   rest/session_handlers.cc
+  rest/setting_handlers.cc
   rest/ticket_link_handlers.cc
   rest/transfer_handlers.cc
   rest/trash_handlers.cc
@@ -81,6 +86,7 @@ dfs_library(dfs_gateway
   rest/user_handlers.cc
   rest/views.cc
   rest/visitors.cc
+  rest/watch_handlers.cc
   rest/zip_handlers.cc
   s3/access.cc
   s3/acls.cc
@@ -131,5 +137,6 @@ dfs_library(dfs_gateway
   ${CMAKE_CURRENT_BINARY_DIR}/console_files.cc)
 target_link_libraries(dfs_gateway
   PUBLIC dfs_client
-  PRIVATE dfs_join_token dfs_random dfs_ticket isal PkgConfig::EXPAT PkgConfig::GNUTLS
+  PRIVATE dfs_join_token dfs_random dfs_sheets dfs_ticket isal PkgConfig::EXPAT PkgConfig::GNUTLS
     PkgConfig::MICROHTTPD)
+target_compile_definitions(dfs_gateway PRIVATE DFS_VERSION="${PROJECT_VERSION}")

@@ -92,6 +92,8 @@ dfs_library(dfs_monitor
   health/health_watch.cc
   health/outage_alarm.cc
   health/reach_watch.cc
+  health/trend_keeper.cc
+  health/trend_series.cc
   history/expire_history.cc
   history/forget_history.cc
   history/former_content.cc
@@ -181,6 +183,7 @@ dfs_library(dfs_monitor
   secrets/grants.cc
   secrets/pool_keys.cc
   settings/live_settings.cc
+  settings/log_in_trials.cc
   settings/setting_requests.cc
   tree/bucket_rows.cc
   tree/count_quotas.cc

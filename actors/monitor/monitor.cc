@@ -94,7 +94,7 @@ bool is_late_answer(Type type) {
       Type::HeadPlace,       Type::Pong,           Type::MachineFacts,  Type::ArchiveFiles,
       Type::ArchiveBytes,    Type::ArchiveChanged, Type::PlanFileReply, Type::RenewUploadsReply,
       Type::WriteBlockReply, Type::ReadBlockReply, Type::PartUnderWay,  Type::HintList,
-      Type::DaemonSettings,  Type::HeadAlarm,      Type::HealthKept};
+      Type::DaemonSettings,  Type::HeadAlarm,      Type::HealthKept,    Type::Trends};
   return std::ranges::find(kAnswers, type) != std::end(kAnswers);
 }
 
@@ -150,7 +150,9 @@ Monitor::State::State(Bus& bus_, Disk& disk_, Table& table_, MonitorSettings set
              [this] { return own_status(); }),
       setting_requests(leadership, {live_settings, machine.lock_rows(),
                                     [this] { return authority.asker().user; },
-                                    [this] { return health.gateways.settings(); }}) {
+                                    [this] { return health.gateways.settings(); }}),
+      trials(leadership, live_settings),
+      trends(leadership, disk_, [this] { return status.requests_about_files(); }) {
   renew_reign();
   calls.set_pass([this] { return grants.make(0, BlockRight::inside, superuser()).bytes; });
   ticket_checker.use_clock([this] { return replica.time_ms(); });
@@ -228,6 +230,7 @@ void Monitor::State::open() {
     if (lock) lock->start([](const Result<void>&) {});
     live_settings.begin();
     health.begin();
+    trends.begin();
     // A founder is ready when there is something to serve.
     if (!head_start.founds() || cluster().exists()) report_ready({});
   });
@@ -307,6 +310,7 @@ void Monitor::State::stop(std::function<void()> stopped) {
   live_settings.stop();
   health.stop();
   setting_requests.stop();
+  trials.stop();
   relay.stop();
   head_start.stop();
   finder.stop();
@@ -315,7 +319,12 @@ void Monitor::State::stop(std::function<void()> stopped) {
   report_ready(error);
   if (lock) lock->stop([] {});
   if (!begun) return stopped();
-  replica.close(std::move(stopped));
+  const auto busy = std::make_shared<size_t>(2);
+  const auto one_less = [busy, stopped = std::move(stopped)] {
+    if (--*busy == 0) stopped();
+  };
+  trends.stop(one_less);
+  replica.close(one_less);
 }
 
 void Monitor::State::receive(Envelope& envelope) {

@@ -12,6 +12,7 @@
 #include "actors/monitor/file_requests.h"
 #include "actors/monitor/head_requests.h"
 #include "actors/monitor/health/health_watch.h"
+#include "actors/monitor/health/trend_keeper.h"
 #include "actors/monitor/joined_requests.h"
 #include "actors/monitor/key_requests.h"
 #include "actors/monitor/lease_requests.h"
@@ -19,6 +20,7 @@
 #include "actors/monitor/member_relay.h"
 #include "actors/monitor/monitor.h"
 #include "actors/monitor/server_requests.h"
+#include "actors/monitor/settings/log_in_trials.h"
 #include "actors/monitor/settings/setting_requests.h"
 #include "actors/monitor/status.h"
 #include "actors/monitor/table_questions.h"
@@ -55,7 +57,7 @@ struct Monitor::State : Service {
   auto handlers() {
     return std::tie(questions, files, commits, joined, leases, keys, servers, administration,
                     maintenance, archive, heads, status, setting_requests, health.gateways,
-                    health.caller, health.alarm);
+                    health.caller, health.alarm, trials, trends);
   }
 
   Bus& bus;
@@ -102,6 +104,8 @@ struct Monitor::State : Service {
   LiveSettings live_settings;
   HealthWatch health;
   SettingRequests setting_requests;
+  LogInTrials trials;
+  TrendKeeper trends;
 
   TaskScope scope;  // last: its flows use all of the above
 };

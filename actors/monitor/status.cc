@@ -1,12 +1,14 @@
 #include "actors/monitor/status.h"
 
 #include <algorithm>
+#include <numeric>
 #include <unordered_map>
 
 #include "actors/monitor/cluster/class_view.h"
 #include "actors/monitor/cluster/holders.h"
 #include "actors/monitor/cluster/tolerance.h"
 #include "actors/monitor/mounts/operations.h"
+#include "actors/monitor/operation_table.h"
 #include "actors/monitor/recovery/holdings.h"
 #include "actors/monitor/secrets/key_copies.h"
 
@@ -283,6 +285,24 @@ Result<RoomReply> HeadReports::room(Rows& rows, const GetRoom& request, const Re
 // Agents are in no log, and whoever leads has heard the same of them as any other head.
 void HeadReports::on(const Envelope& envelope, const ListAgents&) {
   head_.service.answer_with(envelope, Result<AgentList>(agents_.list(head_.bus.now())));
+}
+
+std::map<std::string, uint64_t> HeadReports::requests_about_files() {
+  std::map<std::string, uint64_t> by_head;
+  const CountsList heard = counts_.list("monitor", head_.bus.now());
+  for (const ActorCounts& actor : heard.actors) {
+    if (!actor.actor.starts_with("monitor/")) break;
+    uint64_t& sum = by_head[actor.actor];
+    for (const RequestCounts& request : actor.requests) {
+      const OperationRow* const row = request_row(request.type);
+      if (row == nullptr ||
+          (row->access != Access::users && row->access != Access::heads_or_users)) {
+        continue;
+      }
+      sum = std::accumulate(request.answers.classes.begin(), request.answers.classes.end(), sum);
+    }
+  }
+  return by_head;
 }
 
 void HeadReports::on(const Envelope& envelope, const GetCounts& request) {

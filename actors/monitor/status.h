@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -44,6 +45,8 @@ class HeadReports {
 
   void heard_agent(const Envelope& heartbeat) { agents_.heard(heartbeat, head_.bus.now()); }
   void heard_counts(const Envelope& counts) { counts_.heard(counts, head_.bus.now()); }
+  // By head, since its start: the answers to requests that any user may send.
+  std::map<std::string, uint64_t> requests_about_files();
   // Tells of disks that fill and clocks that are wrong.
   void watch_ailments();
 

@@ -440,6 +440,7 @@ DaemonOptions default_options(Role role) {
   DaemonOptions options;
   options.monitor.replica.room_bytes = 128ull << 20;
   options.monitor.unreachable_after = seconds(10);
+  options.monitor.keeps_trends = true;
   options.storage.probes = true;
   if (hosts_broker(role)) options.listen = "tcp://127.0.0.1:7000";
   if (role == Role::storage || role == Role::agent) options.listen = "tcp://127.0.0.1:0";

@@ -6,7 +6,7 @@
 #include <map>
 #include <sstream>
 
-#include "cli/parsing/sheet.h"
+#include "actors/client/sheets/sheet.h"
 #include "messages/encoding/hex.h"
 
 namespace dfs::cli {

@@ -10,8 +10,6 @@
 
 #include "broker/text_file.h"
 
-#include "messages/secure_random.h"
-
 namespace dfs::cli {
 
 namespace {
@@ -102,15 +100,6 @@ Result<std::string> PasswordSource::next_new(const std::string& prompt) {
   if (!second) return second;
   if (*first != *second) return Error{Code::usage, "the two are not the same"};
   return first;
-}
-
-std::string made_up_password() {
-  constexpr std::string_view kLetters = "abcdefghijkmnpqrstuvwxyz23456789";
-  std::string password;
-  for (const char byte : secure_random(20)) {
-    password.push_back(kLetters[static_cast<unsigned char>(byte) % kLetters.size()]);
-  }
-  return password;
 }
 
 }  // namespace dfs::cli

@@ -24,7 +24,4 @@ class PasswordSource {
   std::string rest_;  // of the file
 };
 
-// 100 bits that can be read aloud.
-std::string made_up_password();
-
 }  // namespace dfs::cli

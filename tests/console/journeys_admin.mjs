@@ -50,7 +50,7 @@ async function creates_a_node({ desk, admin }) {
   await cards.first().waitFor();
   const before = await cards.count();
   await person.click("Create node");
-  await page.getByLabel("Machine").waitFor();
+  await page.getByRole("dialog").getByLabel("Machine").waitFor();
   await person.picture("node-create");
   await person.click("Create");
   await cards.nth(before).waitFor({ timeout: 60000 });
@@ -64,6 +64,7 @@ async function drains_and_removes_a_node({ desk, admin }, _stand_in) {
   const { page } = person;
   await person.go("/cluster/nodes");
   await person.click("Remove: Node 3");
+  await page.getByLabel("To confirm").fill("storage/3");
   await person.click("Remove");
   await person.text(/holds the only copy/);
   await person.picture("node-refused");
@@ -73,6 +74,7 @@ async function drains_and_removes_a_node({ desk, admin }, _stand_in) {
   await person.text("Node 3 hands over what it has");
   await person.text("empty, can be removed");
   await person.click("Remove: Node 3");
+  await page.getByLabel("To confirm").fill("storage/3");
   await person.click("Remove");
   await page.getByRole("heading", { name: "Node 3", exact: true }).waitFor({ state: "detached" });
 
@@ -118,6 +120,9 @@ async function manages_users_pools_and_locks({ desk, admin }) {
   await act("Lock", {}, "Lock");
   await row.getByText("locked").waitFor();
   await person.picture("users");
+
+  await act("Remove", { "To confirm": name }, "Remove");
+  await row.waitFor({ state: "detached" });
 
   await person.click("Pools", "link");
   await person.click("Change: default");

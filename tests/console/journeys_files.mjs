@@ -180,6 +180,7 @@ async function finds_what_was_deleted_in_the_trash({ desk, user, home, api }) {
   await person.click("Bring back: needed.txt");
   await person.text("“needed.txt” is back");
   await person.click("Remove for good: shameful.txt");
+  await person.page.getByLabel("To confirm").fill("shameful.txt");
   await person.click("Remove for good");
   await person.page.getByText("shameful.txt").first().waitFor({ state: "detached" });
   assert.equal(await (await api("GET", "files", `${home}/old/needed.txt`)).text(), "Old\n");

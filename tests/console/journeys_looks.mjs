@@ -4,10 +4,11 @@ import assert from "node:assert/strict";
 
 import { with_cluster } from "./furnish.mjs";
 
-async function goes_around(person, name, pages) {
+export async function goes_around(person, name, pages) {
   for (const [page, hash] of Object.entries(pages)) {
     await person.go(hash);
-    await person.page.locator(".files, .tiles, .cards, .events ol, table.plain, main .empty")
+    await person.page
+      .locator(".files, .tiles, .cards, .events ol, table.plain, main .empty, .view .rows")
       .first().waitFor();
     await person.picture(`${name}-${page}`);
     await person.check_access();

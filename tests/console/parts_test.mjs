@@ -28,6 +28,12 @@ test("every text that is asked for is there, in both languages, with the same va
   }
 });
 
+test("no two files of texts have the same key", () => {
+  const keys = sources.filter(([name]) => name.startsWith("messages"))
+    .flatMap(([, text]) => [...text.matchAll(/^ {2}(\w+): \[/gm)].map(([, key]) => key));
+  assert.deepEqual(keys.filter((key, i) => keys.indexOf(key) !== i), []);
+});
+
 test("nothing in the console writes markup or style as text", () => {
   for (const [name, text] of sources) {
     assert.doesNotMatch(text, /(inner|outer|Adjacent)HTML|document\.write|\beval\(/, name);

@@ -244,6 +244,7 @@ export class StandIn {
       "GET cluster": () => cluster.status(this.files),
       "GET nodes": () => ({ nodes: cluster.nodes() }),
       "GET heads": () => cluster.heads(),
+      "GET trends": () => cluster.trends(),
       "GET tasks": () => ({ tasks: cluster.task_list() }),
       "GET locks": () => ({ locks: cluster.locks() }),
       "GET buckets": () => ({ root: "/s3", next: "", buckets: cluster.buckets() }),

@@ -58,6 +58,17 @@ export class Cluster {
       heads: this.heads(), secure: true, applied: files.index };
   }
 
+  // An hour, with a gap.
+  trends() {
+    const [time_ms, step_ms] = [Date.now(), 30000];
+    const points = Array.from({ length: 120 }, (_, i) => ({ time_ms: time_ms - (119 - i) * step_ms,
+      covered_ms: step_ms, used_bytes: (9000 + i * 6) * gib, total_bytes: 16000 * gib,
+      bytes_written: 9 * gib * (1.1 + Math.sin(i / 9)), bytes_read: 5 * gib * (1 + Math.cos(i / 5)),
+      requests: 4000 + (i % 7) * 900 })).filter((_, i) => i < 40 || i > 47);
+    return { time_ms, step_ms, span_ms: 120 * step_ms, points, forecast: { free_bytes: 6000 * gib,
+      basis_ms: 7 * 86400000, bytes_per_day: 40 * gib, full_in_ms: 150 * 86400000 } };
+  }
+
   task_list() {
     const share = Math.min(1, ((Date.now() - began_ms) / 120000) % 1 + 0.2);
     return [...this.tasks].map(([id, task]) => ({ id, kind: id.split("/")[0], ...task,

@@ -8,7 +8,7 @@ import urllib.parse
 
 from gateway_client import Browser, basic, log_in_administrator
 from marks import about_failures
-from people import administrator
+from people import add_user, administrator
 from s3_client import element, revoke, s3_cluster, s3_of
 from support import ROOT, check, check_equal, read_bytes, test
 from webdav import LOCK
@@ -23,6 +23,20 @@ PUBLIC = {"show_welcome", "describe_interface", "describe_uploads", "show_metric
 FIELDS = {"user": "nobody", "password": "a wrong password",
           "expires_ms": int(time.time() + 30 * 86400) * 1000}
 EMPTY = {"string": "", "integer": 0, "boolean": False, "array": [], "object": {}}
+# Requests that would work for an administrator.
+OF_ADMINISTRATORS = [
+    ("POST", "invitations", {}), ("POST", "nodes/1/maintain", {"action": "begin"}),
+    ("GET", "nodes/1/disks", None), ("POST", "nodes/1/disks", {"action": "drain", "path": "/"}),
+    ("DELETE", "heads/1", None), ("GET", "pool-choices", None), ("PUT", "pools/new", {}),
+    ("POST", "pools/default/retire", None), ("GET", "moves", None),
+    ("PATCH", "placement" + OUTSIDE, {"set_pool": True, "pool": "default"}),
+    ("PATCH", "placement" + OUTSIDE, {"rule": "never"}),
+    ("PATCH", "placement" + OUTSIDE, {"move_now": True}),
+    ("POST", "user-import", b"user\neva\n"), ("GET", "settings", None),
+    ("PATCH", "settings", {"changes": [{"name": "oidc-label", "values": ["x"]}]}),
+    ("POST", "settings/test-log-ins", {}), ("POST", "cluster/keys", None),
+    ("POST", "cluster/backup", None), ("GET", "trends", None), ("GET", "doctor", None),
+    ("GET", "audit", None)]
 S3_BODIES = {
     "tagging": element("Tagging", element("TagSet")),
     "delete": element("Delete", element("Object", Key="out/file")),
@@ -101,6 +115,15 @@ def rest_requests(route, operation, path, code):
         yield target + ("?" + query if query else ""), body
 
 
+def check_only_administrators(cluster, admin, below):
+    keys = log_in_administrator(cluster).api("POST", "cluster/keys").body.decode()
+    user, reader = token_of(add_user(admin, "ben"), "own"), token_of(admin, "reads", "--read-only")
+    requests = [*OF_ADMINISTRATORS, ("POST", "cluster/keys/check", {"copy": keys})]
+    for method, target, body in requests:
+        for token in (user, below) if method == "GET" else (user, below, reader):
+            Browser(cluster).api(method, target, body=body, headers=bearer(token), wanted=403)
+
+
 @test
 def every_rest_route_refuses_strangers_and_the_gateway_lives_on(t):
     cluster = sanitized_cluster(t)
@@ -111,6 +134,7 @@ def every_rest_route_refuses_strangers_and_the_gateway_lives_on(t):
     browser.api("DELETE", "links/" + link["id"])
     browser.api("DELETE", "session", wanted=None)
     ended, below = ended_token(admin), token_of(admin, "below", "--below", INSIDE)
+    check_only_administrators(cluster, admin, below)
     strangers = {"no ticket": {}, "an ended token": bearer(ended),
                  "an ended cookie": {"Cookie": browser.cookie, "X-CSRF": browser.csrf},
                  "a token for one directory": bearer(below)}

@@ -26,22 +26,26 @@ class LoopServers:
     def url(self, number, door):
         return f"http://{self.network}.{number}:{PORT + {'console': 6, 's3': 7}[door]}"
 
-    def start(self, number, *flags):
+    def begin_start(self, number, *flags):
         """The first start of server 1 founds the cluster, and that of each other one joins it."""
         if self.welcome and number not in self.runs:
             flags += ("--join", self.welcome["invitation"])
         os.makedirs(self.t.path(f"server-{number}"), exist_ok=True)
-        run = self.runs[number] = self._begin(
+        self.runs[number] = self._begin(
             number, "dfsd", "server", "--data", self.t.path(f"server-{number}/data"),
             "--listen", f"tcp://{self.network}.{number}:{PORT}", "--log-level", "info",
             "--console-listen", self.url(number, "console")[7:],
             "--s3-listen", self.url(number, "s3")[7:], *flags)
 
-        def is_ready():
-            check(run.running(), f"server {number} has ended with {run.code}: {run.err[-1500:]}")
-            return "ready role=server" in run.out
-        wait_until(is_ready, f"server {number} is ready", 120)
-        self.welcome = self.welcome or welcome_of(run.out)
+    def is_ready(self, number):
+        run = self.runs[number]
+        check(run.running(), f"server {number} has ended with {run.code}: {run.err[-1500:]}")
+        return "ready role=server" in run.out
+
+    def start(self, number, *flags):
+        self.begin_start(number, *flags)
+        wait_until(lambda: self.is_ready(number), f"server {number} is ready", 120)
+        self.welcome = self.welcome or welcome_of(self.runs[number].out)
 
     def stop(self, number):
         self.runs[number].process.send_signal(signal.SIGTERM)

@@ -41,7 +41,7 @@ FILES = """
     webdav_rules zip_readers
     s3_effects packs_on_the_wire mount_losses mount_present_rights
     mount_chaos mount_leases mount_write_back mount_keeper packs packs_recovery python_packs
-    cluster_settings health
+    cluster_settings health administration
     mount_kernels mount_containers mount_shutdown
     maintenance
     server_addresses server_keys server_systemd server_life

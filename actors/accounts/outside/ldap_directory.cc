@@ -58,6 +58,21 @@ class LdapDirectory : public PasswordDirectory {
     return findings;
   }
 
+  std::vector<TrialResult> probe() override {
+    std::vector<TrialResult> results;
+    for (size_t server = 0; server < settings_.urls.size(); ++server) {
+      const Result<bool> found = ask_addresses(server, &LdapPeople::finds_anybody);
+      std::string text = " answers, and has users in " + settings_.user_base;
+      if (!found) {
+        text = ": " + found.error().text;
+      } else if (!*found) {
+        text = " answers, but ldap-user-filter finds nobody in " + settings_.user_base;
+      }
+      results.push_back({kLdapSource, found && *found, settings_.urls[server] + text});
+    }
+    return results;
+  }
+
  private:
   // Returns whether it has all that it wants. Errors: `unavailable`.
   using Question = std::function<Result<bool>(LdapPeople& people)>;

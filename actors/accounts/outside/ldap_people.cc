@@ -142,15 +142,29 @@ Result<Person> LdapPeople::find(const Sought& user) {
   return person;
 }
 
-// Whether ldap-user-filter finds the entry by any name. It may seek another attribute than the
-// name, so a '*' stands for that. A filter that takes no '*' cannot speak against the entry.
-Result<bool> LdapPeople::fits_user_filter(const LdapEntry& entry) {
+std::string LdapPeople::filter_for_any_name() const {
   std::string any = settings_.user_filter;
   constexpr std::string_view kUser = "{user}";
   for (size_t at = any.find(kUser); at != any.npos; at = any.find(kUser)) {
     any.replace(at, kUser.size(), "*");
   }
-  any = ldap_filter(any, "", "");
+  return ldap_filter(any, "", "");
+}
+
+Result<bool> LdapPeople::finds_anybody() {
+  std::string any = filter_for_any_name();
+  if (!connection_.takes_filter(any)) any = "(" + settings_.name_attribute + "=*)";
+  const Result<Entries> found = connection_.search(
+      {settings_.user_base, any, {kNoAttributes}, 1, "the search in ldap-user-base"});
+  if (found) return !found->empty();
+  if (found.code() == Code::too_large) return true;
+  return found.error();
+}
+
+// Whether ldap-user-filter finds the entry by any name. It may seek another attribute than the
+// name, so a '*' stands for that. A filter that takes no '*' cannot speak against the entry.
+Result<bool> LdapPeople::fits_user_filter(const LdapEntry& entry) {
+  std::string any = filter_for_any_name();
   if (!connection_.takes_filter(any)) return true;
   for (const std::string& name : entry.all(settings_.name_attribute)) {
     any += ldap_filter(settings_.user_filter, name, "");

@@ -18,12 +18,15 @@ class LdapPeople {
   Vouched log_in(const std::string& user, const std::string& password);
   // Gives one element of Findings.
   Result<Person> look_up(const Sought& user, const std::vector<Sought>& witnesses);
+  // Whether ldap-user-filter finds anybody.
+  Result<bool> finds_anybody();
 
  private:
   using Entries = std::vector<LdapEntry>;
 
   Result<Entries> search_people(const std::string& filter);
   Result<Person> find(const Sought& user);
+  std::string filter_for_any_name() const;
   Result<bool> fits_user_filter(const LdapEntry& entry);
   Result<bool> shows_people(const std::vector<Sought>& witnesses);
   Result<Person> person_of(const LdapEntry& entry, const std::string& typed);

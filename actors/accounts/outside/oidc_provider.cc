@@ -131,7 +131,30 @@ class OidcProvider : public IdentityProvider {
     return person_of(claims.get(), {});
   }
 
+  std::vector<TrialResult> probe() override {
+    const Result<void> tried = try_without_user();
+    if (!tried) return {{kOidcSource, false, tried.error().text}};
+    return {{kOidcSource, true,
+             settings_.issuer + " answers, has keys, and does not refuse the client " +
+                 settings_.client_id + "; only a log-in shows whether it allows the address " +
+                 settings_.redirect}};
+  }
+
  private:
+  // Most providers check the client before the code, so a wrong code shows a wrong secret too.
+  Result<void> try_without_user() {
+    const OidcClock::time_point end = OidcClock::now() + settings_.timeout;
+    DFS_VALUE(const OidcEndpoints at, endpoints(end));
+    DFS_VALUE(const Json keys, fetch({at.keys}, end));
+    if (json_array_size(json_object_get(keys.get(), "keys")) == 0) {
+      return away(at.keys + " has no keys");
+    }
+    const OidcTies ties{"", "", std::string(43, 'a')};  // the shortest verifier of RFC 7636
+    const Result<Json> tokens = fetch(token_request(at, "test", ties), end);
+    if (tokens || tokens.error().has_reason(reason::kAnswer)) return {};
+    return tokens.error();
+  }
+
   Error away(const std::string& why) const {
     return outside_refusal(reason::kProviderAway, "the heads cannot ask the provider " +
                                                       settings_.issuer + " (" + why +

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/accounts/outside/person.h"
+#include "messages/cluster/log_in_trial.h"
 #include "messages/result.h"
 
 namespace dfs::lock {
@@ -40,6 +41,8 @@ class PasswordDirectory {
                                    [[maybe_unused]] const std::vector<Sought>& witnesses) {
     return Findings(users.size(), Error{Code::unsupported, "the directory only checks passwords"});
   }
+  // Tries each server as far as that works without a user.
+  virtual std::vector<TrialResult> probe() { return {}; }
 };
 
 // What ties the answer of a provider to one log-in.
@@ -56,6 +59,8 @@ class IdentityProvider {
   virtual Result<std::string> address(const OidcTies& ties) = 0;
   // `now_ms`: Unix time.
   virtual Vouched redeem(const std::string& code, const OidcTies& ties, int64_t now_ms) = 0;
+  // Tries the provider as far as that works without a browser.
+  virtual std::vector<TrialResult> probe() { return {}; }
 };
 
 struct OutsideLogIns {

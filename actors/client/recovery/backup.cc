@@ -45,25 +45,34 @@ class BackupFile {
 
 }  // namespace
 
+Task<Result<Payload>> BackupReader::next() {
+  while (true) {
+    DFS_AWAIT_VALUE(const Answer<ReadBackup> part, client_.calls().ask("monitor", request_));
+    if (part.message.ready) {
+      ++request_.part;
+      ended_ = part.message.last;
+      read_ = {part.message.index, part.message.time_ms, read_.bytes + part.payload.size()};
+      co_return part.payload;
+    }
+    DFS_AWAIT(sleep(client_.bus(), kPartPause));
+  }
+}
+
 Task<Result<SavedBackup>> save_backup(Client& client, std::shared_ptr<Disk> disk,
                                       std::string path) {
-  ReadBackup request{client.bus().random(), 0};
-  const auto file = std::make_shared<BackupFile>(std::move(disk), path, request.backup);
+  BackupReader reader(client);
+  const auto file = std::make_shared<BackupFile>(std::move(disk), path, reader.id());
   const auto written = std::make_shared<Result<void>>();
-  for (uint64_t offset = 0;;) {
-    DFS_AWAIT_VALUE(const Answer<ReadBackup> part, client.calls().ask("monitor", request));
-    if (!part.message.ready) {
-      DFS_AWAIT(sleep(client.bus(), kPartPause));
-      continue;
-    }
-    DFS_AWAIT_OK(run(client.bus(), [file, written, offset, part] {
-      *written = file->write(offset, part.payload, part.message.last);
+  while (!reader.ended()) {
+    const uint64_t offset = reader.read().bytes;
+    DFS_AWAIT_VALUE(const Payload part, reader.next());
+    const bool last = reader.ended();
+    DFS_AWAIT_OK(run(client.bus(), [file, written, offset, part, last] {
+      *written = file->write(offset, part, last);
     }));
     if (!*written) co_return Error{Code::local_io, written->error().text};
-    offset += part.payload.size();
-    if (part.message.last) co_return SavedBackup{part.message.index, part.message.time_ms, offset};
-    ++request.part;
   }
+  co_return reader.read();
 }
 
 Task<Result<ArchiveCheck>> check_archive(Client& client) {

@@ -56,7 +56,9 @@ export function refusal_of(status, body) {
 // The answer itself, once it is a good one.
 export async function ask(method, url, { body, headers = {}, signal } = {}) {
   const sent = { method, signal, headers: { ...headers_of(method), ...headers } };
-  if (body !== undefined) {
+  if (body instanceof Blob) {
+    sent.body = body;
+  } else if (body !== undefined) {
     sent.body = JSON.stringify(body);
     sent.headers["Content-Type"] = "application/json";
   }

@@ -1,9 +1,11 @@
 // All words of the console, in English and Chinese. {n} is a number, "one|{n} many" has two forms.
 
+import { admin_messages } from "./messages_admin.js";
 import { cluster_messages } from "./messages_cluster.js";
 import { event_messages } from "./messages_events.js";
 
 export const messages = {
+  ...admin_messages,
   ...cluster_messages,
   ...event_messages,
   // Everywhere

@@ -13,8 +13,8 @@ const names = {
   person: ["", "user", "admin"],
 };
 const looks = {
-  good: "ok up leader follower running done granted drained",
-  weak: "degraded draining paused waiting learner candidate unknown locked full",
+  good: "ok up leader follower running done granted drained in_use",
+  weak: "degraded draining paused waiting learner candidate unknown locked full maintained",
   bad: "unavailable down out failed disk_failed",
 };
 const look_of = new Map(Object.entries(looks).flatMap(([look, states]) =>

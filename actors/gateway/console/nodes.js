@@ -1,32 +1,43 @@
 // Storage nodes by the racks they stand in, and what can be done with them.
 
-import { address, get, list_in, post } from "./api.js";
+import { address, get } from "./api.js";
 import { chart } from "./chart.js";
-import { ask_for } from "./dialog.js";
+import { show_disks } from "./disks.js";
 import { h } from "./dom.js";
+import { empty } from "./empty.js";
 import { bytes, duration, number } from "./format.js";
 import { icon } from "./icons.js";
+import { add_machine, begin_maintenance, change_node, create_node, end_maintenance, ready_agents,
+  remove_head } from "./machine_actions.js";
 import { name_in, pill } from "./names.js";
-import { space_bar } from "./overview.js";
+import { heads_section, space_bar } from "./overview.js";
 import { rates } from "./rates.js";
 import { t } from "./text.js";
-import { toast } from "./toast.js";
-
-const silent_agent_ms = 3000;
 
 export async function nodes_view(signal, again) {
-  const nodes = list_in(await get(address("nodes"), signal), "nodes");
+  const [{ nodes, heads, maintenance, secure }, agents] = await Promise.all(
+    [get(address("cluster"), signal), get(address("agents"), signal)]);
   rates.take(nodes);
   const racks = [...by_rack(nodes)].sort(([a], [b]) => (a < b ? -1 : 1));
+  const is_maintained = ({ view }) => maintenance?.nodes.includes(view.node);
   return [
-    h("div", { class: "tools" }, h("button", { class: "primary", onclick: () => create(again) },
-      icon("plus"), t("create_node")), h("span", { class: "count" }, t("nodes_n", {
-      n: nodes.length }))),
-    nodes.length === 0 && h("div", { class: "empty" }, icon("cluster"),
-      h("h2", {}, t("no_nodes")), h("p", {}, t("no_nodes_text"))),
+    h("div", { class: "tools" },
+      secure && h("button", { class: "primary", onclick: add_machine }, icon("plus"),
+        t("add_machine")),
+      ready_agents(agents).length > 0 && h("button", { onclick: () => create_node(again) },
+        t("create_node")),
+      h("span", { class: "count" }, t("nodes_n", { n: nodes.length }))),
+    nodes.length === 0 ? empty("cluster", t("no_nodes"), t("no_nodes_text"))
+      : h("section", { class: "charts" }, chart(t("written"), rates.of(0, "written")),
+        chart(t("read"), rates.of(0, "read"))),
     racks.map(([rack, members]) => h("section", { "data-key": rack },
-      h("h2", {}, rack ? t("rack", { rack }) : t("no_rack")),
-      h("div", { class: "cards" }, members.map((node) => card(node, again))))),
+      h("h2", {}, rack ? t("rack", { rack }) : t(racks.length > 1 ? "no_rack" : "nodes")),
+      h("div", { class: "cards wide" },
+        members.map((node) => card(node, is_maintained(node), again))))),
+    heads_section(heads, [t("actions"), (head) => heads.heads.length > 1 && h("button", {
+      class: "danger quiet", "aria-label": `${t("remove")}: ${t("head")} ${head.head}`,
+      onclick: () => remove_head({ ...head, endpoint: head.endpoint.split("#")[0] }).then(again) },
+    t("remove"))]),
   ];
 }
 
@@ -48,14 +59,15 @@ function states_of({ view, heartbeat, groups }) {
   return standing === "in" ? states : [...states, standing];
 }
 
-function card(node, again) {
+function card(node, is_maintained, again) {
   const { view, heartbeat } = node;
   const total = heartbeat.total_bytes || view.total_bytes;
   const written = rates.of(view.node, "written");
   const both = rates.of(view.node, "read").map((read, i) => read + written[i]);
   const fact = (name, value) => h("div", {}, h("dt", {}, t(name)), h("dd", {}, value));
   return h("article", { class: "card", "data-key": view.node },
-    h("header", {}, h("h3", {}, t("node_n", { node: view.node })), states_of(node).map(pill)),
+    h("header", {}, h("h3", {}, t("node_n", { node: view.node })), states_of(node).map(pill),
+      is_maintained && pill("maintained")),
     h("p", { class: "faint", title: view.endpoint }, view.host),
     space_bar(heartbeat.used_bytes, total),
     h("p", {}, t("used_of", { used: bytes(heartbeat.used_bytes), total: bytes(total) })),
@@ -65,40 +77,17 @@ function card(node, again) {
     h("dl", {}, fact("blocks_word", number(heartbeat.blocks)), fact("groups_word", node.groups),
       fact("queue", heartbeat.jobs_queued), fact("heard", duration(node.silent_ms)),
       heartbeat.blocks_bad > 0 && fact("damaged", number(heartbeat.blocks_bad))),
-    h("footer", {}, buttons(view, again)));
+    h("footer", {}, buttons(view, is_maintained, again)));
 }
 
-function buttons({ node, standing }, again) {
-  const draining = name_in("standing", standing) === "draining";
-  const button = (action, look = "") => h("button", { class: look, "data-key": `${action}${node}`,
+function buttons(view, is_maintained, again) {
+  const { node } = view;
+  const button = (action, run, look) => h("button", { class: look,
     "aria-label": `${t(action)}: ${t("node_n", { node })}`,
-    onclick: () => change(node, action, again) }, t(action));
-  return [button(draining ? "undrain" : "drain"), button("remove", "danger quiet")];
-}
-
-async function change(node, action, again) {
-  const done = await ask_for({ title: `${t(action)}: ${t("node_n", { node })}`,
-    text: t(`${action}_text`), button: t(action), danger: action === "remove",
-    send: () => post(address(`nodes/${node}/${action}`)) });
-  if (!done) return;
-  toast(t(`${action}_done`, { node }));
-  again();
-}
-
-// On one of the machines where an agent can start one.
-async function create(again) {
-  const answer = await get(address("agents")).catch((refusal) => refusal);
-  if (answer instanceof Error) return toast(answer.message, { bad: true });
-  const agents = list_in(answer, "agents").filter((agent) => agent.silent_ms < silent_agent_ms);
-  const option = ({ beat }) => h("option", { value: beat.host }, t("agent_place", {
-    host: beat.host, free: bytes(beat.free_bytes), n: beat.nodes.length }));
-  const made = await ask_for({ title: t("create_node"), button: t("create"),
-    text: agents.length === 0 ? t("no_agents") : t("create_text"),
-    fields: agents.length > 0 && h("label", {}, h("span", {}, t("host")),
-      h("select", { name: "host" }, h("option", { value: "" }, t("any_host")),
-        agents.map(option))),
-    send: ({ host }) => post(address("nodes"), host ? { host } : {}) });
-  if (!made) return undefined;
-  toast(made.node ? t("node_made", { node: made.node }) : t("node_coming"));
-  return again();
+    onclick: async () => { await run(node); again(); } }, t(action));
+  const change = (action, look) => button(action, () => change_node(view, action), look);
+  return [button("disks", show_disks),
+    is_maintained ? button("maintain_end", end_maintenance) : button("maintain", begin_maintenance),
+    change(name_in("standing", view.standing) === "draining" ? "undrain" : "drain"),
+    change("remove", "danger quiet")];
 }

@@ -1,34 +1,45 @@
-// How the cluster is, in one screen: health, space, rates, groups and heads.
+// How the cluster is, in one screen: three answers, the next steps, trends, groups and heads.
 
 import { address, get } from "./api.js";
-import { chart } from "./chart.js";
 import { h, svg } from "./dom.js";
+import { first_steps } from "./first_steps.js";
 import { bytes, duration, moment, number, percent } from "./format.js";
 import { icon } from "./icons.js";
 import { name_in, pill } from "./names.js";
-import { rates } from "./rates.js";
+import { table } from "./table.js";
 import { t } from "./text.js";
+import { read_trends, trends_section, when_full } from "./trends.js";
 
-export async function heads_and_groups(signal) {
-  const status = await get(address("cluster"), signal);
-  rates.take(status.nodes);
+const health_looks = { ok: "good", degraded: "weak", unavailable: "bad" };
+
+export async function overview_view(signal, again) {
+  const [status, trends] = await Promise.all(
+    [get(address("cluster"), signal), read_trends(signal)]);
   return [
-    health(status),
+    answers(status, trends),
+    await first_steps(status, signal, again),
     h("section", { class: "tiles" }, tiles(status)),
-    h("section", { class: "charts" }, chart(t("written"), rates.of(0, "written")),
-      chart(t("read"), rates.of(0, "read"))),
+    trends_section(trends, again),
     groups(status),
-    heads(status.heads),
+    heads_section(status.heads),
   ];
 }
 
-const health = (status) => h("section", { class: `health ${status.health}` },
-  icon(status.health === "ok" ? "check" : "alert"),
-  h("div", {}, h("h2", {}, t(`health_${status.health}`)),
-    h("p", {}, status.reason || t("health_ok_text")),
-    status.may_fail?.text && h("p", { class: "may-fail" }, may_fail(status.may_fail)),
-    status.maintenance?.nodes.length > 0 && h("p", {}, t("maintained", {
-      node: status.maintenance.nodes.join(", "), time: moment(status.maintenance.until_ms) }))));
+function answers(status, trends) {
+  const answer = (question, look, said, ...texts) => h("div", { class: `answer ${look}` },
+    h("h2", {}, t(question)), h("b", {}, icon(look === "good" ? "check" : look ? "alert" : "info"),
+      said), texts.filter(Boolean).map((text) => h("p", {}, text)));
+  const { machines, text } = status.may_fail ?? {};
+  const { nodes = [], until_ms } = status.maintenance ?? {};
+  return h("section", { class: "health charts" },
+    answer("ask_well", health_looks[status.health], t(`health_${status.health}`),
+      status.reason || t("health_ok_text"), ...status.warnings ?? []),
+    !text ? answer("ask_fail", "", t("full_unknown"))
+      : answer("ask_fail", machines ? "good" : "weak",
+        machines ? t("machines_n", { n: machines }) : t("machines_none"), may_fail(status.may_fail),
+        nodes.length > 0 && t("maintained", { node: nodes.join(", "), time: moment(until_ms) })),
+    answer("ask_full", ...when_full(trends)));
+}
 
 function may_fail({ machines, by_heads, by_pools }) {
   const pools = by_pools.map((pool) => t("limit_pool", { pool }));
@@ -75,17 +86,17 @@ function groups(status) {
       h("b", {}, count), ` ${t(`groups_${name}`)}`))));
 }
 
-function heads({ heads: all, from }) {
-  return h("section", {}, h("h2", {}, t("heads")), h("div", { class: "scroll", tabindex: "0",
-    role: "region", "aria-label": t("heads") }, h("table", { class: "plain" },
-    h("thead", {}, h("tr", {}, ["head", "role", "term", "log", "lag", "heard", "at"].map((name) =>
-      h("th", {}, t(name))))),
-    h("tbody", {}, all.map((head) => h("tr", { "data-key": head.head },
-      h("td", {}, h("b", {}, head.head)), h("td", {}, pill(name_in("role", head.role))),
-      h("td", {}, head.term || "–"), h("td", {}, head.commit ? number(head.commit) : "–"),
-      h("td", {}, number(head.lag)), h("td", {}, heard(head, from)),
-      h("td", { class: "faint" }, head.endpoint)))))));
-}
+// `more`: further columns.
+export const heads_section = ({ heads, from }, ...more) => h("section", {}, h("h2", {}, t("heads")),
+  table(t("heads"), [
+    [t("head"), ({ head }) => h("b", {}, head)],
+    [t("role"), ({ role }) => pill(name_in("role", role))],
+    [t("term"), ({ term }) => term || "–"],
+    [t("log"), ({ commit }) => (commit ? number(commit) : "–")],
+    [t("lag"), ({ lag }) => number(lag)],
+    [t("heard"), (head) => heard(head, from)],
+    [t("at"), ({ endpoint }) => h("span", { class: "faint" }, endpoint.split("#")[0])],
+    ...more], heads, ({ head }) => head));
 
 const heard = (head, from) => (head.head === from ? t("answers")
   : head.silent_ms >= 4294967295 ? t("never") : t("ago", { time: duration(head.silent_ms) }));

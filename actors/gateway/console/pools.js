@@ -1,8 +1,10 @@
 // Pools, and how many copies of their files there are.
 
-import { address, get, patch } from "./api.js";
+import { address, get, patch, post } from "./api.js";
 import { ask_for, field } from "./dialog.js";
 import { h } from "./dom.js";
+import { icon } from "./icons.js";
+import { create_pool } from "./new_pool.js";
 import { table } from "./table.js";
 import { t } from "./text.js";
 
@@ -10,19 +12,28 @@ const copies_max = 3;
 
 export async function pools_view(signal, again) {
   const { pools } = await get(address("cluster"), signal);
-  return table(t("pools"), [
+  const button = (key, run, pool) => h("button", { "aria-label": `${t(key)}: ${pool.name}`,
+    onclick: () => run(pool, again) }, t(key));
+  const tools = h("div", { class: "tools" }, h("button", { class: "primary",
+    onclick: () => create_pool().then(again) }, icon("plus"), t("create_pool")));
+  return [tools, table(t("pools"), [
     [t("pool"), (pool) => [h("b", {}, pool.name), " ",
-      pool.encrypted && h("span", { class: "pill good" }, t("encrypted"))]],
-    [t("copies"), ({ replicas, code }) => code.data
+      pool.encrypted && h("span", { class: "pill good" }, t("encrypted")),
+      pool.retired && h("span", { class: "pill" }, t("pool_retired"))]],
+    [t("copies"), ({ replicas, code }) => code?.data
       ? [`${code.data}+${code.parity} `, h("small", {}, t("code_means", { n: code.parity }))]
       : [replicas, " ", h("small", {}, t("copies_mean", { n: replicas - 1 }))]],
     [t("copies_to_write"), (pool) => pool.min_copies],
     [t("disk_class"), (pool) => pool.disk_class || t("any_class")],
     [t("groups_word"), (pool) => pool.groups],
-    [t("actions"), (pool) => h("button", { "aria-label": `${t("change")}: ${pool.name}`,
-      onclick: () => change(pool, again) }, t("change"))],
-  ], pools, (pool) => `${pool.name} ${pool.replicas} ${pool.min_copies}`);
+    [t("actions"), (pool) => h("div", { class: "row-actions" }, button("change", change, pool),
+      pool !== pools[0] && !pool.retired && button("retire", retire, pool))],
+  ], pools, (pool) => `${pool.name} ${pool.replicas} ${pool.min_copies}`)];
 }
+
+const retire = ({ name }, again) => ask_for({ title: `${t("retire")}: ${name}`,
+  text: t("retire_text"), button: t("retire"),
+  send: () => post(address(`pools/${encodeURIComponent(name)}/retire`)) }).then(again);
 
 async function change(pool, again) {
   // A code fixes the number of copies.

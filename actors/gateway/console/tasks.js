@@ -29,6 +29,8 @@ export async function tasks_view(signal, again) {
 
 function card(task, again) {
   const state = name_in("task", task.state);
+  const has_work = task.trouble || task.groups_left > 0;
+  const is_idle = state === "waiting" && !has_work;
   const facts = [
     task.bytes_total > 0 && `${bytes(task.bytes_done)} / ${bytes(task.bytes_total)}`,
     task.bytes_per_second > 0 && rate(task.bytes_per_second),
@@ -36,11 +38,11 @@ function card(task, again) {
     task.limit > 0 && t("limited", { rate: rate(task.limit) }),
   ].filter(Boolean);
   return h("article", { class: "card", "data-key": task.id },
-    h("header", {}, h("h3", {}, task.id), pill(state)),
+    h("header", {}, h("h3", {}, task.id), pill(is_idle ? "idle" : state)),
     h("p", {}, task.text),
-    h("progress", { max: String(task.bytes_total || 1), value: String(task.bytes_total
-      ? task.bytes_done : Number(state === "done")), "aria-label": task.id }),
-    h("p", { class: "faint" }, facts.join(" · ") || "\u00a0"),
+    !is_idle && task.bytes_total > 0 && h("progress", { max: String(task.bytes_total),
+      value: String(task.bytes_done), "aria-label": task.id }),
+    facts.length > 0 && h("p", { class: "faint" }, facts.join(" · ")),
     controlled.has(task.kind ?? task.id.split("/")[0]) && h("footer", {},
       buttons(task, state, again)));
 }

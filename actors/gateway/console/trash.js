@@ -1,7 +1,7 @@
 // What was deleted and is still in the history.
 
 import { address, get, post, remove } from "./api.js";
-import { ask_for } from "./dialog.js";
+import { ask_to_destroy } from "./dialog.js";
 import { fill, h } from "./dom.js";
 import { empty } from "./empty.js";
 import { bytes, moment } from "./format.js";
@@ -50,8 +50,8 @@ export function trash_page(main, { signal }) {
   }
 
   async function for_good({ path, at }) {
-    const done = await ask_for({ title: t("for_good"), button: t("for_good"), danger: true,
-      text: t("for_good_text", { name: name_of(path) }),
+    const done = await ask_to_destroy({ title: t("for_good"), button: t("for_good"),
+      name: name_of(path), text: t("for_good_text", { name: name_of(path) }),
       send: () => remove(address("history", path, { at })) });
     if (done) entries.delete(path);
     draw();

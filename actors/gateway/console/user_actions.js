@@ -1,8 +1,9 @@
 // What an administrator does with users. Each dialog says first what will happen.
 
 import { address, patch, put, remove } from "./api.js";
-import { ask_for, field, select, text_field } from "./dialog.js";
+import { ask_for, ask_to_destroy, field, select, text_field } from "./dialog.js";
 import { h } from "./dom.js";
+import { items_of } from "./forms.js";
 import { name_in } from "./names.js";
 import { t } from "./text.js";
 
@@ -17,15 +18,6 @@ export const add_user = () => ask_for({ title: t("add_user"), text: t("add_user_
     role_field("user")],
   send: ({ user, password, role }) => put(url_of(user), { password, role }) });
 
-const items_of = (text) => text.split(",").map((item) => item.trim()).filter(Boolean);
-
-export const add_group = () => ask_for({ title: t("add_group"), text: t("add_group_text"),
-  button: t("add_group"),
-  fields: [text_field("group", t("group_name")),
-    field(t("group_members"), h("input", { name: "users" }))],
-  send: ({ group, users }) =>
-    put(address(`groups/${encodeURIComponent(group)}`), { users: items_of(users) }) });
-
 export function turn_sign_up(open) {
   const key = open ? "open_sign_up" : "close_sign_up";
   return ask_for({ title: t(key), text: t(`${key}_text`), button: t(key),
@@ -35,8 +27,9 @@ export function turn_sign_up(open) {
 // For a menu.
 export function actions_on_user(person, quota, changed) {
   const { user, uid, role, locked, source, groups, group_names = groups } = person;
-  const action = (key, picture, form) => ({ text: t(key), icon: picture, danger: form.danger,
-    run: () => ask_for({ title: `${t(key)}: ${user}`, button: t(form.fields ? "save" : key),
+  const action = (key, picture, form, ask = ask_for) => ({ text: t(key), icon: picture,
+    danger: ask !== ask_for,
+    run: () => ask({ title: `${t(key)}: ${user}`, button: t(form.fields ? "save" : key),
       text: `${t(`${key}_text`)} ${t("ends_sessions")}`, ...form }).then(changed) });
   const limit = (name, value, step) =>
     h("input", { type: "number", name, min: 0, step, value: value || undefined });
@@ -60,7 +53,7 @@ export function actions_on_user(person, quota, changed) {
     locked ? action("unlock_user", "lock", { text: t("unlock_user_text"),
       send: () => patch(url_of(user), { state: "open" }) })
       : action("lock_user", "lock", { send: () => patch(url_of(user), { state: "locked" }) }),
-    action("remove", "trash", { danger: true, text: t("remove_user_text"),
-      send: () => remove(url_of(user)) }),
+    action("remove", "trash", { name: user, text: t("remove_user_text"),
+      send: () => remove(url_of(user)) }, ask_to_destroy),
   ].filter(Boolean);
 }

@@ -8,18 +8,21 @@ import { menu_button } from "./menu.js";
 import { name_in, pill } from "./names.js";
 import { table } from "./table.js";
 import { t } from "./text.js";
-import { actions_on_user, add_group, add_user, turn_sign_up } from "./user_actions.js";
+import { actions_on_user, add_user, turn_sign_up } from "./user_actions.js";
+import { import_users } from "./user_import.js";
+import { pager, page_start } from "./views.js";
 
 export async function users_view(signal, again) {
   const [{ users, more, sign_up, outside = [] }, { quotas }] = await Promise.all(
-    [get(address("users"), signal), get(address("quotas"), signal)]);
+    [get(address("users", "", { after: page_start(signal) }), signal),
+      get(address("quotas"), signal)]);
   const has_left = ({ user }) => outside.some((each) => each.user === user && each.left);
   const quota_of = ({ uid }) => quotas.find((quota) => !quota.path && quota.uid === uid);
   return [
     h("div", { class: "tools" },
       h("button", { class: "primary", onclick: () => add_user().then(again) }, icon("plus"),
         t("add_user")),
-      h("button", { onclick: () => add_group().then(again) }, t("add_group")),
+      h("button", { onclick: () => import_users().then(again) }, t("import_users")),
       h("button", { onclick: () => turn_sign_up(!sign_up).then(again) },
         t(sign_up ? "close_sign_up" : "open_sign_up"))),
     h("p", { class: "faint" }, t(sign_up ? "sign_up_open" : "sign_up_closed")),
@@ -37,11 +40,11 @@ export async function users_view(signal, again) {
         icon: "more", quiet: true }, () => actions_on_user(user, quota_of(user), again))],
     ], users, (user) => [user.user, user.role, user.locked, has_left(user), user.group_names,
       quota_of(user)?.bytes, quota_of(user)?.files]),
-    more && h("p", { class: "faint" }, t("users_first", { n: users.length })),
+    pager(signal, more && users.at(-1).user, again),
   ];
 }
 
-function quota_text(quota) {
+export function quota_text(quota) {
   if (!quota) return "–";
   return t("used_of", quota.bytes > 0 ? { used: bytes(quota.bytes_used), total: bytes(quota.bytes) }
     : { used: quota.files_used, total: t("entries", { n: quota.files }) });

@@ -49,3 +49,19 @@ function keep_focus(box, change) {
   change();
   if (place >= 0 && document.activeElement === document.body) controls()[place]?.focus();
 }
+
+// For a list that comes in pages. Each visit of a view has its own `signal`, and so its own place.
+const starts = new WeakMap(); // signal → the `after` of each page up to the shown one
+export const page_start = (signal) => starts.get(signal)?.at(-1) ?? "";
+
+// `next` is the `after` of the next page, if there is one.
+export function pager(signal, next, again) {
+  const before = starts.get(signal) ?? [];
+  const button = (key, places) => h("button", { "data-key": places.at(-1), onclick: () => {
+    starts.set(signal, places);
+    again();
+  } }, t(key));
+  return (next || before.length > 0) && h("div", { class: "choices" },
+    before.length > 0 && button("page_before", before.slice(0, -1)),
+    next && button("page_after", [...before, next]));
+}

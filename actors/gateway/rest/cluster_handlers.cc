@@ -89,7 +89,7 @@ Answered create_node(Call call) {
     if (best == nullptr) {
       co_return Error{
           Code::unavailable,
-          "no agent is there that could start a node; start dfsd agent on a machine with disks"};
+          "no agent is there that could start a node; add a machine with POST /api/v1/invitations"};
     }
     host = best->beat.host;
   }

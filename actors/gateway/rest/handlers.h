@@ -153,6 +153,29 @@ Answered control_task(Call call);
 Answered change_pool(Call call);
 Answered break_lock(Call call);
 
+// its administration
+Answered make_invitation(Call call);
+Answered maintain_node(Call call);
+Answered list_disks(Call call);
+Answered control_disk(Call call);
+Answered remove_head(Call call);
+Answered list_pool_choices(Call call);
+Answered create_pool(Call call);
+Answered retire_pool(Call call);
+Answered show_placement(Call call);
+Answered change_placement(Call call);
+Answered list_moves(Call call);
+Answered import_users(Call call);
+Answered show_settings(Call call);
+Answered store_settings(Call call);
+Answered test_log_ins(Call call);
+Answered download_cluster_keys(Call call);
+Answered check_cluster_keys(Call call);
+Answered download_backup(Call call);
+Answered show_trends(Call call);
+Answered run_doctor(Call call);
+Answered show_audit(Call call);
+
 // users and their quotas
 Answered list_users(Call call);
 Answered name_users(Call call);

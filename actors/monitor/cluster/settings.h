@@ -121,6 +121,7 @@ struct MonitorSettings {
   Duration forget_gateway_after = std::chrono::minutes(10);  // of a bad health because of it
   PostHealth post_health = {};                               // empty: there is no webhook
   Duration health_delay = std::chrono::seconds(10);  // a change lasts so long before the call
+  bool keeps_trends = false;                         // for the plots of the console
 
   // A dead node does not answer either, and it shall be called down.
   Duration patience() const { return std::max(unreachable_after, down_after); }

@@ -19,7 +19,7 @@ void print_diagnosis(Context& context, const Diagnosis& diagnosis) {
   constexpr size_t kColumn = 10;
   const bool is_ok = diagnosis.severity == Severity::ok;
   const bool is_problem = diagnosis.severity == Severity::problem;
-  std::string severity = is_ok ? "ok" : is_problem ? "problem" : "warning";
+  std::string severity = severity_text(diagnosis.severity);
   if (context.json()) {
     JsonLine line;
     line.add("command", context.command).add("topic", diagnosis.topic).add("severity", severity);

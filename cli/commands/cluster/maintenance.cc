@@ -79,22 +79,6 @@ struct DiskChoice {
   Duration wait = {};
 };
 
-const char* disk_state_text(DiskState state) {
-  switch (state) {
-    case DiskState::in_use:
-      return "in use";
-    case DiskState::draining:
-      return "draining";
-    case DiskState::drained:
-      return "drained";
-    case DiskState::removed:
-      return "removed";
-    case DiskState::failed:
-      return "failed";
-  }
-  return "unknown";
-}
-
 JsonLine disk_json(NodeId node, const NodeDisk& disk) {
   JsonLine line;
   line.add("node", node).add("path", disk.path).add("state", disk_state_text(disk.state));

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include "actors/client/people_records.h"
+#include "actors/client/user_import.h"
 #include "cli/commands/users/homes.h"
 #include "cli/local/ticket_store.h"
 #include "cli/terminal/passwords.h"

@@ -2,11 +2,10 @@
 
 #include <unistd.h>
 
+#include "actors/client/sheets/user_sheet.h"
 #include "broker/whole_file.h"
 #include "cli/commands/users/export.h"
 #include "cli/commands/users/homes.h"
-#include "cli/parsing/user_sheet.h"
-#include "cli/terminal/passwords.h"
 
 namespace dfs::cli {
 
@@ -16,7 +15,7 @@ namespace {
 void tell_step(Context& context, const ImportOptions& options, const ImportStep& step,
                const std::string& password) {
   const ImportedUser& wanted = step.wanted;
-  const dfs::Role role = wanted.role.value_or(step.there ? step.there->role : dfs::Role::user);
+  const dfs::Role role = step.role();
   const char* const action = !step.there ? "add" : step.changes() ? "change" : "keep";
   if (context.json()) {
     JsonLine line;

@@ -1,6 +1,7 @@
 // user list|add|remove|rename|bind|role|groups|lock|unlock|password|sign-up
 
 #include "actors/client/groups.h"
+#include "actors/client/user_import.h"
 #include "cli/commands.h"
 #include "cli/commands/users/homes.h"
 #include "cli/local/ticket_store.h"

@@ -37,6 +37,7 @@ dfs_test_suite(monitor
   content/objects_test.cc
   content/packs_test.cc
   health/health_test.cc
+  health/trend_test.cc
   history/activity_test.cc
   history/audiences_test.cc
   history/changes_test.cc

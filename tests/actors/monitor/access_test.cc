@@ -56,8 +56,9 @@ const std::set<Type> kServedForPacks = {
     Type::OpenPack,     Type::ImportPack, Type::ReleasePack,
     Type::AdoptLayouts, Type::ListFormer, Type::DescribeObjects};
 const std::set<Type> kServedForSettings = {
-    Type::ListSettings, Type::ChangeSettings, Type::GetOwnSettings,   Type::ReportGateway,
-    Type::GetHeadAlarm, Type::NoteOutage,     Type::TestHealthWebhook};
+    Type::ListSettings, Type::ChangeSettings, Type::GetOwnSettings,    Type::ReportGateway,
+    Type::GetHeadAlarm, Type::NoteOutage,     Type::TestHealthWebhook, Type::TryLogIns,
+    Type::GetTrends,    Type::ShareTrends};
 const std::set<Type> kServedForMoves = {Type::MovePath, Type::SetMoveRule, Type::ListMoves};
 const std::set<Type> kServedForMaintenance = {Type::MaintainNode, Type::RetirePool};
 

@@ -1,4 +1,4 @@
-#include "cli/parsing/user_sheet.h"
+#include "actors/client/sheets/user_sheet.h"
 
 #include <doctest/doctest.h>
 

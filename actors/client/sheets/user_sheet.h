@@ -1,9 +1,9 @@
-// The file of `dfsctl user import`.
+// The file with users that `dfsctl user import` and the console take.
 #pragma once
 
 #include "actors/client/user_import.h"
 
-namespace dfs::cli {
+namespace dfs {
 
 inline constexpr size_t kUserSheetBytesMax = 16 << 20;
 inline constexpr size_t kTitleRowsMax = 50;  // above the header
@@ -17,4 +17,4 @@ struct UserSheet {
 // Finds the separator and the header. `usage` if the file as a whole is of no use.
 Result<UserSheet> read_user_sheet(std::string_view bytes);
 
-}  // namespace dfs::cli
+}  // namespace dfs

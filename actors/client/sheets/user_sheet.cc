@@ -1,15 +1,15 @@
-#include "cli/parsing/user_sheet.h"
+#include "actors/client/sheets/user_sheet.h"
 
 #include <algorithm>
 #include <charconv>
 #include <map>
 #include <set>
 
-#include "cli/parsing/sheet.h"
+#include "actors/client/sheets/sheet.h"
 #include "messages/teams/groups.h"
 #include "messages/utf8.h"
 
-namespace dfs::cli {
+namespace dfs {
 
 namespace {
 
@@ -91,7 +91,7 @@ Result<void> read_role(ImportedUser& user, const std::string& cell, SheetColumn 
       !(asks ? is_word_of(cell, {"no", "n", "false", "0"}) : is_word_of(cell, {"user"}))) {
     return bad_cell(cell, asks ? "write yes or no for admin" : "the role is not user or admin");
   }
-  const dfs::Role role = admin ? dfs::Role::admin : dfs::Role::user;
+  const Role role = admin ? Role::admin : Role::user;
   if (user.role.value_or(role) != role) return bad_cell(cell, "role and admin say the opposite");
   user.role = role;
   return {};
@@ -227,4 +227,4 @@ Result<UserSheet> read_user_sheet(std::string_view bytes) {
   return Error{Code::usage, "the file has a header, but no user"};
 }
 
-}  // namespace dfs::cli
+}  // namespace dfs

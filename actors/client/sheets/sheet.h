@@ -7,7 +7,7 @@
 
 #include "messages/result.h"
 
-namespace dfs::cli {
+namespace dfs {
 
 using SheetRow = std::vector<std::string>;  // an empty row has no cells
 
@@ -24,4 +24,4 @@ Sheet parse_sheet(std::string_view text, char separator);
 // Without spaces at both ends, also those that web pages leave.
 std::string trimmed_cell(std::string_view cell);
 
-}  // namespace dfs::cli
+}  // namespace dfs

@@ -1,4 +1,4 @@
-#include "cli/parsing/sheet.h"
+#include "actors/client/sheets/sheet.h"
 
 #include <csv.h>
 #include <iconv.h>
@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace dfs::cli {
+namespace dfs {
 
 namespace {
 
@@ -107,4 +107,4 @@ std::string trimmed_cell(std::string_view cell) {
   return std::string(cell);
 }
 
-}  // namespace dfs::cli
+}  // namespace dfs

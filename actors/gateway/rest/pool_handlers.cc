@@ -1,0 +1,75 @@
+// New pools, and which folders use them. The heads judge who may ask.
+#include "actors/client/ask.h"
+#include "actors/client/maintenance.h"
+#include "actors/gateway/rest/admin_views.h"
+#include "actors/gateway/rest/handlers.h"
+#include "messages/path_text.h"
+
+namespace dfs::gateway {
+
+Answered list_pool_choices(Call call) {
+  DFS_AWAIT_VALUE(const ClusterStatus status, call.client().status());
+  const std::string disk_class = call.request->parameter("disk_class");
+  co_return json_response(pool_choices(status, disk_class == kAnyClass ? "" : disk_class));
+}
+
+Answered create_pool(Call call) {
+  DFS_AWAIT_VALUE(const NewPoolOrder order, body_as<NewPoolOrder>(call));
+  SetPool request{call.name, true, order.replicas};
+  request.encrypted = order.encrypted;
+  request.disk_class = order.disk_class;
+  if (!order.code.empty()) {
+    DFS_CO_VALUE(request.code, parse_code(order.code));
+  }
+  if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
+  Result<SetPoolReply> made = DFS_AWAIT(call.client().set_pool(request));
+  // The same request would fail again, so it must not get the status 503.
+  if (made.code() == Code::too_few_nodes) made.error().code = Code::conflict;
+  if (!made) co_return made.error();
+  co_return json_response(*made, 201);
+}
+
+Answered retire_pool(Call call) {
+  DFS_AWAIT_OK(retire_empty_pool(call.client(), call.name));
+  co_return json_response(PoolRetired{true});
+}
+
+Answered show_placement(Call call) {
+  const Stat stat{call.path};
+  DFS_AWAIT_VALUE(const StatReply found, call.client().stat(stat));
+  if (found.info.type != FileType::directory) {
+    co_return Error{Code::not_directory, path_text(call.path) + " is no folder"};
+  }
+  PlacementView view{found.info.pool, "inherit", "", 0};
+  const ListMoves own{call.path};
+  DFS_AWAIT_VALUE(const MoveList list, ask_monitor(call.client(), own));
+  for (const MoveRule& rule : list.rules) {
+    view = {found.info.pool, rule.pool.empty() ? "never" : "move", rule.pool, rule.after_ms};
+  }
+  co_return json_response(view);
+}
+
+Answered change_placement(Call call) {
+  DFS_AWAIT_VALUE(const PlacementOrder order, body_as<PlacementOrder>(call));
+  const SetMoveRule rule{call.path, order.move_to, order.move_after_ms, order.rule == "inherit"};
+  if (const char* why = rule.invalid()) co_return Error{Code::invalid, why};
+  if (order.set_pool) {
+    const SetAttributes request{call.path, true, order.pool};
+    if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
+    DFS_AWAIT_OK(call.client().set_attributes(request));
+  }
+  if (!order.rule.empty()) DFS_AWAIT_OK(ask_monitor(call.client(), rule));
+  const MovePath move{call.path};
+  if (order.move_now) DFS_AWAIT_OK(ask_monitor(call.client(), move));
+  co_return DFS_AWAIT(show_placement(call));
+}
+
+Answered list_moves(Call call) {
+  const ListMoves all;
+  DFS_AWAIT_VALUE(MoveList list, ask_monitor(call.client(), all));
+  for (dfs::MoveOrder& order : list.orders) order.path = path_text(order.path);
+  for (MoveRule& rule : list.rules) rule.path = path_text(rule.path);
+  co_return json_response(list);
+}
+
+}  // namespace dfs::gateway

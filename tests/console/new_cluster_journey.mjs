@@ -1,0 +1,221 @@
+// From a new server to an S3 client that works, without a command line. It prints the line for
+// further machines; tests/system/administration.py starts two with it.
+//   node new_cluster_journey.mjs FOLDER_FOR_PICTURES CONSOLE SCRATCH CLOSED_LDAP_ADDRESS
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+
+import { Desk } from "./browser.mjs";
+import { goes_around } from "./journeys_looks.mjs";
+
+const [out, url, , closed_ldap] = process.argv.slice(2);
+const desk = new Desk(out, url);
+const admin = `admin:${process.env.ZDFS_PASSWORD}`;
+const [pool, group, folder] = ["<i>cold", "<b>lab", "<u>old"];
+const slow = { timeout: 120000 };
+
+const dialog_of = ({ page }) => page.getByRole("dialog").last();
+const is_closed = ({ page }) => page.getByRole("dialog").waitFor({ state: "detached" });
+const file = (name, text) => ({ name, mimeType: "text/plain", buffer: Buffer.from(text) });
+
+// As somebody without a mouse does it.
+const press = ({ page }, name, role = "button") =>
+  page.getByRole(role, { name, exact: true }).press("Enter");
+
+// A picture of what is open, on a wide screen and on a telephone in the dark.
+async function look_at(person, name) {
+  const { page } = person;
+  await person.picture(`new-${name}`);
+  await person.check_access();
+  await page.setViewportSize({ width: 375, height: 720 });
+  await page.emulateMedia({ colorScheme: "dark" });
+  await person.picture(`new-${name}-phone`);
+  assert.deepEqual(await page.evaluate(() => [document.documentElement,
+    ...document.querySelectorAll("dialog")].filter((each) => each.scrollWidth > each.clientWidth)
+    .map((each) => each.tagName)), [], `${name} is too wide`);
+  await page.setViewportSize({ width: 1200, height: 800 });
+  await page.emulateMedia({ colorScheme: "light" });
+  assert.equal(await page.locator("main u, main i, dialog u, dialog i, b b").count(), 0, "markup");
+}
+
+async function saves_the_keys(person) {
+  const { page } = person;
+  await press(person, "Cluster", "link");
+  await person.text("When will it be full?");
+  await look_at(person, "overview");
+  await press(person, "Save the keys", "link");
+  const keys = await person.downloaded(() => press(person, "Download the keys"));
+  await page.getByLabel("The saved file").setInputFiles(file("other", "no keys"));
+  await press(person, "Check the copy");
+  await page.locator(".notice.bad").waitFor();
+  await person.text("not saved yet");
+  await look_at(person, "backup");
+  await page.getByLabel("The saved file").setInputFiles(keys);
+  await press(person, "Check the copy");
+  await page.getByText("saved", { exact: true }).waitFor();
+  assert.ok((await readFile(await person.downloaded(() => press(person, "Download a backup"))))
+    .length > 1000);
+}
+
+async function adds_two_machines(person) {
+  const { page } = person;
+  await press(person, "Machines", "link");
+  await press(person, "Add machine");
+  await page.getByLabel("Number of machines").fill("2");
+  await page.keyboard.press("Enter");
+  const line = await page.getByRole("region", { name: "Start a server" }).textContent();
+  assert.doesNotMatch(await page.locator("body").textContent(), /agent|Create node/);
+  await look_at(person, "invitation");
+  console.log(line);
+  await press(person, "Done");
+  await page.getByText("<b>two</b>").waitFor(slow);
+  await page.getByRole("button", { name: "Remove: Head 3" }).waitFor(slow);
+  await look_at(person, "machines");
+  await press(person, "Overview", "link");
+  await page.getByText("1 machine", { exact: true }).waitFor(slow);
+  await page.getByText("All is well", { exact: true }).waitFor(slow);
+}
+
+async function maintains_a_machine(person) {
+  const { page } = person;
+  await press(person, "Machines", "link");
+  await press(person, "Maintain: Node 3");
+  await press(person, "Begin maintenance");
+  await person.text("The machine may stop now");
+  await press(person, "Done");
+  await press(person, "End maintenance: Node 3");
+  await press(person, "End maintenance");
+  await is_closed(person);
+  await press(person, "Disks: Node 3");
+  const path = await dialog_of(person).getByRole("heading", { name: /second$/ }).textContent();
+  await press(person, `Drain: ${path}`);
+  await press(person, "Drain");
+  await page.getByRole("button", { name: `Remove: ${path}` }).press("Enter", slow);
+  await page.keyboard.press("Enter");
+  await person.text("That is not the name");
+  await look_at(person, "disk-remove");
+  await page.getByLabel("To confirm").fill(path);
+  await page.keyboard.press("Enter");
+  await person.text("unmount the disk");
+  await press(person, "Done");
+  await look_at(person, "disks");
+  await page.keyboard.press("Escape");
+}
+
+async function makes_a_pool_for_a_folder(person) {
+  const { page } = person;
+  await press(person, "Pools", "link");
+  await press(person, "Create pool");
+  await page.getByLabel("Name of the pool").fill(pool);
+  assert.equal(await page.getByRole("radio").count(), 4);
+  await page.getByRole("radio", { name: /Code 2\+1 holds .* 1 machine may fail/ }).press("Space");
+  await look_at(person, "pool");
+  await press(person, "Create");
+  await page.getByRole("row", { name: pool }).getByText("2+1").waitFor();
+
+  await person.go("/files");
+  await press(person, "New folder");
+  await page.keyboard.type(`${folder}\n`);
+  await is_closed(person);
+  await person.go("/cluster/folders");
+  await press(person, "Set up a folder");
+  await page.getByLabel("Path").fill(`/${folder}/`);
+  await page.keyboard.press("Enter");
+  await page.getByLabel("Cold files").selectOption({ label: `They move to ${pool}` });
+  await page.getByLabel("Space in GiB").fill("2");
+  await look_at(person, "folder");
+  await press(person, "Save");
+  const row = page.getByRole("row", { name: folder });
+  await row.getByText(`to ${pool} after 30 days`).waitFor();
+  await row.getByText("of 2.00 GiB").waitFor();
+  await look_at(person, "folders");
+}
+
+async function adds_people(person) {
+  const { page } = person;
+  await press(person, "Groups", "link");
+  await press(person, "Add group");
+  await page.keyboard.type(`${group}\n`);
+  await is_closed(person);
+  await press(person, "Users", "link");
+  await press(person, "Add user");
+  await page.keyboard.type("ben\ta first one 1\n");
+  await is_closed(person);
+  await press(person, "Import users");
+  await page.getByLabel("CSV file").setInputFiles(file("staff.csv", `user,groups\neva,${group}\n`));
+  await press(person, "Check the file");
+  await person.text("New users: 1.");
+  await press(person, "Import");
+  const saved = await person.downloaded(() => press(person, "Download the passwords"));
+  await look_at(person, "import");
+  await press(person, "Done");
+  await press(person, "Groups", "link");
+  await press(person, `Actions for ${group}`);
+  await press(person, "Add members", "menuitem");
+  await page.keyboard.type("ben\n");
+  await page.getByRole("row", { name: group }).getByText("ben, eva").waitFor();
+  await look_at(person, "groups");
+  assert.match(await readFile(saved, "utf8"), /^user,password\neva,\w{20}\n$/);
+}
+
+async function tests_log_ins(person) {
+  const { page } = person;
+  await press(person, "Log-ins", "link");
+  const form = page.getByRole("form", { name: "LDAP" });
+  await form.getByLabel("Address of the directory").fill(closed_ldap);
+  await form.getByLabel("Account for searches").fill("cn=zdfs,dc=example");
+  await form.getByLabel("Password of that account").fill("hush hush");
+  await form.getByLabel("Place of the users").fill("dc=example");
+  await page.keyboard.press("Enter");
+  await form.getByText(`Failed. ${closed_ldap}`).waitFor();
+  await look_at(person, "log-ins");
+  await form.getByRole("button", { name: "Test and save" }).press("Enter");
+  await press(person, "Save anyway");
+  await person.text("an empty field keeps it");
+  assert.equal(await form.getByLabel("Password of that account").inputValue(), "");
+  await press(person, "Turn off: LDAP");
+  await page.keyboard.type("ldap\n");
+  await page.getByRole("button", { name: "Turn off: LDAP" }).waitFor({ state: "detached" });
+}
+
+async function watches_the_cluster(person) {
+  const { page } = person;
+  await press(person, "Doctor", "link");
+  await person.text("no keys wait to be saved");
+  await look_at(person, "doctor");
+  await press(person, "Audit", "link");
+  await page.getByRole("row", { name: /keys-saved/ }).waitFor();
+  await look_at(person, "audit");
+  await page.getByLabel("User", { exact: true }).fill("eva");
+  await page.keyboard.press("Enter");
+  await page.getByRole("row", { name: /keys-saved/ }).waitFor({ state: "detached" });
+  await press(person, "Tasks", "link");
+  await page.locator(".pill", { hasText: "idle" }).first().waitFor();
+  assert.equal(await page.locator(".pill.weak", { hasText: "idle" }).count(), 0);
+  await look_at(person, "tasks");
+  await press(person, "Overview", "link");
+  await press(person, "Day");
+  await page.getByRole("img", { name: /^Traffic in the last 24 h\. Writing: now/ }).waitFor();
+  assert.equal(await page.getByText("Next steps").count(), 0);
+  await press(person, "Table: Space");
+  await dialog_of(person).getByRole("row").nth(1).waitFor();
+  await page.keyboard.press("Escape");
+  await press(person, "中文");
+  await page.setViewportSize({ width: 375, height: 720 });
+  await goes_around(person, "new-chinese", Object.fromEntries(["overview", "nodes", "pools",
+    "folders", "groups", "logins", "backup", "doctor", "audit"]
+    .map((name) => [name, `/cluster/${name}`])));
+}
+
+await desk.open();
+try {
+  const person = await desk.person(admin);
+  for (const step of [saves_the_keys, adds_two_machines, maintains_a_machine,
+    makes_a_pool_for_a_folder, adds_people, tests_log_ins, watches_the_cluster]) await step(person);
+  await person.leave();
+} catch (error) {
+  await desk.browser.contexts().at(-1)?.pages()[0]?.screenshot({ path: `${out}/failed-new.png` });
+  throw error;
+} finally {
+  await desk.close();
+}
