@@ -74,10 +74,11 @@ struct SessionView {
   ForOthers others = ForOthers::none;
   std::string access_key = {};  // these two as in AddAccessKey
   bool gateway = false;
-  bool token = false;  // no log-in: a service token, an access key or a shared link
-  bool share = false;  // a shared link
+  bool token = false;       // no log-in: a service token, an access key or a shared link
+  bool share = false;       // a shared link
+  std::string policy = {};  // of an access key, as in AddAccessKey
   DFS_FIELDS(session, user, label, source, below, read_only, began_ms, expires_ms, others,
-             access_key, gateway, token, share)
+             access_key, gateway, token, share, policy)
 };
 
 // A ticket, and what its holder should know of it.

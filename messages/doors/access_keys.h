@@ -14,6 +14,7 @@ inline constexpr int64_t kNoEndMs = 253'402'214'400'000;  // the last day of the
 inline constexpr int64_t kAccessTicketMs = 24 * 3'600'000LL;
 inline constexpr size_t kSignedTextBytesMax = 32 * 1024;  // the policy of a form is such a text
 inline constexpr size_t kSessionPolicyBytesMax = 2048;
+inline constexpr size_t kKeyPolicyBytesMax = 6144;
 inline constexpr int64_t kTemporaryMsMax = 7 * kAccessTicketMs;
 
 // Says why `name` cannot be that of an access key, or returns nullptr.
@@ -36,9 +37,14 @@ struct AddAccessKey {
   bool read_only = false;
   int64_t lasts_ms = 0;  // 0: no end
   bool gateway = false;  // it opens other keys, and no file; only administrators make one
+  // JSON without principals. The key may do only what both its user and this policy may. Gateways
+  // read it, and refuse each request of a key whose policy is wrong. So check it first, with
+  // `check_key_policy()` of actors/gateway/s3/policies/key_policy.h. It needs feature level 11.
+  std::string policy = {};
   using Reply = AccessKeyReply;
   const char* invalid() const;
-  DFS_MESSAGE(AddAccessKey, access_key, secret, user, label, below, read_only, lasts_ms, gateway)
+  DFS_MESSAGE(AddAccessKey, access_key, secret, user, label, below, read_only, lasts_ms, gateway,
+              policy)
 };
 
 struct OpenedAccessKey {
