@@ -104,6 +104,7 @@ std::string with_limits(const std::string& help, const std::string& limits) {
 const char* stored_cell(Stored stored) {
   if (stored == Stored::no) return " |";
   if (stored == Stored::value) return " yes |";
+  if (stored == Stored::document) return " the file's content |";
   return stored == Stored::address ? " yes, sealed |" : " the file's content, sealed |";
 }
 

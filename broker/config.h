@@ -47,13 +47,15 @@ struct Limits {
   std::optional<T> most = {};
 };
 
-// What the cluster stores of a setting (dfsctl settings set). It seals all but a plain value.
+// What the cluster stores of a setting (dfsctl settings set). It seals all but values and
+// documents.
 enum class Stored : uint8_t {
   no,
   value,
   address,       // a URL, which may be secret
   certificates,  // the content of the PEM file that the setting names
   secret,        // the first line of the file that the setting names
+  document,      // the whole content of that file
 };
 
 // A setting with the mark storable() or alike().

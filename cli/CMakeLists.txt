@@ -173,7 +173,7 @@ dfs_library(dfs_commands
   terminal/screen.cc)
 target_link_libraries(dfs_commands
   PUBLIC dfs_cli dfs_session
-  PRIVATE dfs_agent dfs_join_token dfs_posix dfs_ticket CLI11::CLI11 PkgConfig::EDIT)
+  PRIVATE dfs_agent dfs_join_token dfs_policies dfs_posix dfs_ticket CLI11::CLI11 PkgConfig::EDIT)
 
 # Commands register themselves, and no symbol leads the linker to their files.
 add_library(dfs_all_commands INTERFACE)

@@ -96,6 +96,10 @@ WrappingKey key_of_paths(std::string_view object_key) {
   return derived(object_key, "zdfs key of paths 1");
 }
 
+WrappingKey server_key_of(std::string_view secret) {
+  return {kServerKeyId, derived(secret, "zdfs server key 1").bytes};
+}
+
 WrappingKey key_of_keys(std::string_view secret) {
   return derived(secret, "zdfs key of keys 1");
 }

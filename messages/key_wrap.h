@@ -44,6 +44,7 @@ std::string path_purpose(ObjectId object);
 WrappingKey key_of_paths(std::string_view object_key);
 WrappingKey key_of_keys(std::string_view secret);
 WrappingKey key_of_archive(std::string_view secret);
+WrappingKey server_key_of(std::string_view secret);  // its id is kServerKeyId
 
 // Opens a secret that is wrapped with the key of a pool.
 using Unwrap =

@@ -330,6 +330,7 @@ struct PlanFile {
   bool replaces = false;  // the bytes exist already, and their old copies will go
   bool frees = false;     // they then take less space, so a head may use the room for repairs
   KeyId pool_key = 0;     // of a pack with `pool`: this key wraps `key`; 0: the newest of the pool
+  bool encrypts = false;  // in a plain pool, the server key wraps `key` (seal.h)
   using Reply = PlanFileReply;
   const char* invalid() const {
     if (!key.bytes.empty() && key.bytes.size() != kKeyBytes) return "key is not of 32 bytes";
@@ -341,7 +342,7 @@ struct PlanFile {
     return bad_path(path);
   }
   DFS_MESSAGE(PlanFile, path, size, block_bytes, object, avoid, copies, grant, key, under, in, as,
-              parents, pack, pool, codes, moves, replaces, frees, pool_key)
+              parents, pack, pool, codes, moves, replaces, frees, pool_key, encrypts)
 };
 
 // Who acknowledged the blocks of one group: the nodes that hold every one of them. For a band,

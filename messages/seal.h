@@ -6,6 +6,9 @@
 // the content, encrypted, and a tag (cipher.h). So blocks are as long as any, and all that moves,
 // checks or repairs them needs no key. The object's key is kept wrapped with its pool's key
 // (key_wrap.h), which only the heads have.
+//
+// S3 can ask for the same in a plain pool. The *server key* then takes the place of the pool's key.
+// The heads derive it from their sealing.key. Such content is always an object of its own.
 #pragma once
 
 #include <cstdint>
@@ -21,6 +24,8 @@ inline constexpr size_t kTagBytes = 16;
 inline constexpr size_t kSealedPartBytes = kPartBytes - kTagBytes;  // content of a full part
 inline constexpr size_t kWrapBytes = 48;  // that a wrapped secret is longer than the secret
 inline constexpr size_t kWrappedBytesMax = kWrapBytes + kPathBytesMax;
+
+inline constexpr KeyId kServerKeyId = 0x5353452d53330001;
 
 enum class Cipher : uint8_t {
   none = 0,

@@ -353,6 +353,8 @@ enum class Type : uint16_t {
   ReadTargetEvents = 737,
   HoldTarget = 738,
   TargetHeld = 739,
+  SetKeyPolicy = 740,
+  AssumeWebRole = 741,
   ResetPassword = 880,
   PasswordReset = 881,
   GetFormerUids = 882,
@@ -530,6 +532,7 @@ enum class Type : uint16_t {
   RenumberUsers = 1030,
   KeepSettings = 1031,
   KeepHealth = 1032,
+  ReplaceKeyPolicy = 1040,
   // Locks:
   TakeLock = 1050,
   EndLock = 1051,

@@ -52,6 +52,8 @@ const std::vector<Exception> kActorExceptions = {
      "it runs on the pool, and cuts the connection to a silent server"},
     {"actors/accounts/outside/oidc_provider.", words_of("std::mutex steady_clock"),
      "it runs on the pool"},
+    {"actors/accounts/outside/web_identity.", words_of("std::mutex steady_clock"),
+     "it runs on the pool"},
     {"actors/table/rocks_files.", words_of("std::mutex std::condition_variable"),
      "RocksDB writes on threads of its own"},
     {"actors/table/rocks_table.", {"std::mutex"}, "flushes and checkpoints are made on the pool"},

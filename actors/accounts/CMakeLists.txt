@@ -38,9 +38,11 @@ dfs_library(dfs_accounts
   passwords/relayed_log_ins.cc
   passwords/throttle.cc
   reset_desk.cc
+  role_desk.cc
   session_desk.cc
   share_desk.cc
   teams/admission.cc
+  temporary_key.cc
   ticket_desk.cc
   tidier.cc
   user_desk.cc)
@@ -55,6 +57,7 @@ dfs_library(dfs_outside
   outside/ldap_directory.cc
   outside/ldap_people.cc
   outside/oidc_provider.cc
+  outside/web_identity.cc
   outside/web_request.cc)
 target_include_directories(dfs_outside PRIVATE ${CURL_INCLUDE_DIRS})
 target_link_libraries(dfs_outside PUBLIC dfs_messages PkgConfig::OUTSIDE

@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "actors/accounts/machine/operations.h"
+#include "actors/accounts/temporary_key.h"
 #include "messages/crypto/hashes.h"
 #include "messages/key_wrap.h"
 #include "messages/reasons.h"
@@ -28,6 +29,7 @@ std::string day_of(int64_t time_ms) {
 
 // The key of the gateway of a server has no session, but each ticket must name one.
 constexpr uint64_t kServerSession = INT64_MAX;
+constexpr uint64_t kRoleSession = INT64_MAX - 1;  // likewise
 
 struct KnownKey {
   uint64_t number = 0;
@@ -35,38 +37,27 @@ struct KnownKey {
   std::string secret;
 };
 
-// The content of a session token.
-struct TemporaryTerms {
-  std::string parent;  // the access key that has asked for it
-  uint64_t session = 0;
-  std::string secret;
-  int64_t until_ms = 0;
-  std::string policy;
-  DFS_FIELDS(parent, session, secret, until_ms, policy)
-};
-
-std::string token_purpose(const std::string& access_key) {
-  return "zdfs session token 1 " + access_key;
-}
-
 class AccessKeys {
  public:
   AccessKeys(Rows& rows, const AccountSettings& settings, const MonitorFacts& host, int64_t now_ms)
       : rows_(rows),
         host_(host),
         wrapping_(key_of_keys(settings.key_of_keys)),
-        random_(settings.random_bytes),
+        settings_(settings),
         now_ms_(now_ms) {}
 
   Result<OpenedAccessKey> open(const OpenAccessKey& request) {
     DFS_CHECK(check_gateway(request.gateway));
     DFS_VALUE(const TemporaryTerms terms, terms_in(request));
-    DFS_VALUE(KnownKey key, find_usable(terms.parent, terms.session));
-    if (terms.session != 0) key.secret = terms.secret;
+    DFS_VALUE(const KnownKey key, key_with(terms));
     DFS_VALUE(Blob signing_key, check_signature(request, key.secret, "s3"));
+    const bool may_change = !key.session.policy.empty() || !terms.role.empty();
+    if (may_change && !request.obeys_policies) {
+      return refusal(reason::kAccessKey, "this key needs a newer version on the gateway");
+    }
     DFS_VALUE(TicketReply reply, short_ticket(rows_, key.number, key.session, now_ms_));
     return OpenedAccessKey{std::move(signing_key), std::move(reply.ticket), terms.until_ms,
-                           terms.policy};
+                           terms.policy,           key.session.policy,      may_change};
   }
 
   // It looks for the asker among the stored keys, so a temporary key cannot make another.
@@ -76,13 +67,9 @@ class AccessKeys {
     if (asker.version2) return refusal(reason::kSignature, "this needs Signature Version 4");
     DFS_VALUE(const KnownKey parent, find_usable(asker.access_key, 0));
     DFS_CHECK(check_signature(asker, parent.secret, "sts"));
-    TemporaryKey key{"TEMP" + to_hex(random_(8)), to_hex(random_(20)), "",
-                     std::min(now_ms_ + request.lasts_ms, parent.session.expires_ms)};
-    const TemporaryTerms terms{asker.access_key, parent.number, key.secret, key.until_ms,
-                               request.policy};
-    key.session_token =
-        to_base64(wrap(wrapping_, token_purpose(key.access_key), encode(terms), random_));
-    return key;
+    const int64_t until_ms = std::min(now_ms_ + request.lasts_ms, parent.session.expires_ms);
+    return make_temporary_key(settings_,
+                              {asker.access_key, parent.number, "", until_ms, request.policy});
   }
 
   // An owner who is removed or locked, or who has left, lends nothing.
@@ -146,14 +133,23 @@ class AccessKeys {
         "the access key " + name + " has ended; make another with: dfsctl token create --s3");
   }
 
+  Result<KnownKey> key_with(const TemporaryTerms& terms) {
+    if (!terms.role.empty()) {
+      DFS_VALUE(SessionRow session, session_of_role(rows_, settings_.outside.roles, terms));
+      return KnownKey{kRoleSession, std::move(session), terms.secret};
+    }
+    DFS_VALUE(KnownKey key, find_usable(terms.parent, terms.session));
+    if (terms.session != 0) key.secret = terms.secret;
+    return key;
+  }
+
   // A stored key is its own parent.
   Result<TemporaryTerms> terms_in(const OpenAccessKey& request) const {
     if (request.session_token.empty()) return TemporaryTerms{request.access_key, 0, "", 0, ""};
-    const Result<std::string> bytes = unwrap(wrapping_, token_purpose(request.access_key),
-                                             from_base64(request.session_token).value_or(""));
-    if (!bytes) return refusal(reason::kAccessKey, "the session token is not that of this key");
-    DFS_VALUE(const TemporaryTerms terms, decode<TemporaryTerms>(*bytes));
-    if (terms.until_ms > now_ms_) return terms;
+    Result<TemporaryTerms> terms =
+        terms_of_token(settings_, request.access_key, request.session_token);
+    if (!terms) return refusal(reason::kAccessKey, "the session token is not that of this key");
+    if (terms->until_ms > now_ms_) return terms;
     return refusal_by_time(reason::kAccessKey, "the temporary key has ended; ask for a new one");
   }
 
@@ -166,7 +162,10 @@ class AccessKeys {
     }
     const std::string right = request.version2 ? s3_signature_v2(secret, request.text)
                                                : s3_signature(key.bytes, request.text);
-    if (!same_secret(right, request.signature)) {
+    const bool has_other = request.version2 && !request.other_text.empty();
+    if (!same_secret(right, request.signature) &&
+        !(has_other &&
+          same_secret(s3_signature_v2(secret, request.other_text), request.signature))) {
       return refusal(reason::kSignature,
                      "the signature does not match; check the secret of the key");
     }
@@ -196,15 +195,15 @@ class AccessKeys {
   Rows& rows_;
   const MonitorFacts& host_;
   const WrappingKey wrapping_;
-  const RandomBytes& random_;
+  const AccountSettings& settings_;
   const int64_t now_ms_;
 };
 
 }  // namespace
 
 bool AccessKeyDesk::receive(const Envelope& envelope) {
-  return serve_if_among<AddAccessKey, OpenAccessKey, IssueTemporaryKey, OpenBucket>(service_, *this,
-                                                                                    envelope);
+  return serve_if_among<AddAccessKey, SetKeyPolicy, OpenAccessKey, IssueTemporaryKey, OpenBucket>(
+      service_, *this, envelope);
 }
 
 void AccessKeyDesk::on(const Envelope& envelope, const AddAccessKey& request) {
@@ -214,6 +213,14 @@ void AccessKeyDesk::on(const Envelope& envelope, const AddAccessKey& request) {
     asker = tickets_.admin_of(envelope);
   }
   if (!asker) return service_.refuse(envelope, asker.error());
+  if (!request.policy.empty()) {
+    if (const Result<void> known = check_people_level(); !known) {
+      return service_.refuse(envelope, known.error());
+    }
+    if (request.gateway) {
+      return service_.refuse(envelope, {Code::invalid, "the key of a gateway takes no policy"});
+    }
+  }
   const IssueAccessKey command{
       .token = {.user = request.user.empty() ? asker->user : normal_user(request.user),
                 .label = request.label,
@@ -227,12 +234,28 @@ void AccessKeyDesk::on(const Envelope& envelope, const AddAccessKey& request) {
       .access_key = request.access_key,
       .secret = {wrap(key_of_keys(settings_.key_of_keys), secret_purpose(request.access_key),
                       request.secret.bytes, settings_.random_bytes)},
-      .gateway = request.gateway};
+      .gateway = request.gateway,
+      .policy = request.policy};
   follower_.when_confirmed(envelope, command.token, [this, command](const Envelope& confirmed) {
     service_.propose_for(
         confirmed, command.kType, encode(command),
         [this](const Envelope& origin, const Result<Outcome>& o) { service_.answer(origin, o); });
   });
+}
+
+void AccessKeyDesk::on(const Envelope& envelope, const SetKeyPolicy& request) {
+  const Result<Ticket> asker = tickets_.asker_of(envelope);
+  if (!asker) return service_.refuse(envelope, asker.error());
+  if (const Result<void> known = check_people_level(); !known) {
+    return service_.refuse(envelope, known.error());
+  }
+  const ReplaceKeyPolicy command{
+      request.access_key,         request.policy,
+      granter_.fresh_session(),   asker->session,
+      asker->role == Role::admin, {asker->user, source_of(envelope.header)}};
+  service_.propose_for(
+      envelope, command.kType, encode(command),
+      [this](const Envelope& origin, const Result<Outcome>& o) { service_.answer(origin, o); });
 }
 
 void AccessKeyDesk::on(const Envelope& envelope, const OpenAccessKey& request) {

@@ -31,6 +31,7 @@ class AccessKeyDesk : private AccountPart {
   // Returns false if the request is for another part.
   bool receive(const Envelope& envelope);
   void on(const Envelope& envelope, const AddAccessKey& request);
+  void on(const Envelope& envelope, const SetKeyPolicy& request);
   void on(const Envelope& envelope, const OpenAccessKey& request);
   void on(const Envelope& envelope, const IssueTemporaryKey& request);
   void on(const Envelope& envelope, const OpenBucket& request);

@@ -20,6 +20,7 @@ Accounts::Accounts(Service& service, Bus& bus, Replica& replica, Table& table,
       exports_(context_, tickets_),
       sessions_(context_, audit_, tickets_, passwords_, granter_, follower_, outside_),
       access_keys_(context_, host, audit_, tickets_, granter_, follower_),
+      roles_(context_, audit_, access_keys_),
       shares_(context_, tickets_, passwords_, granter_, follower_) {}
 
 void Accounts::lead() {
@@ -63,7 +64,7 @@ bool Accounts::receive(const Envelope& envelope) {
   return sessions_.receive(envelope) || access_keys_.receive(envelope) ||
          shares_.receive(envelope) || users_.receive(envelope) || groups_.receive(envelope) ||
          tickets_.receive(envelope) || outside_.receive(envelope) || exports_.receive(envelope) ||
-         resets_.receive(envelope) ||
+         resets_.receive(envelope) || roles_.receive(envelope) ||
          serve_if_among<NoteCertificate>(context_.service, *this, envelope);
 }
 

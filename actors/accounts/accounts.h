@@ -11,6 +11,7 @@
 #include "actors/accounts/founder.h"
 #include "actors/accounts/group_desk.h"
 #include "actors/accounts/reset_desk.h"
+#include "actors/accounts/role_desk.h"
 #include "actors/accounts/session_desk.h"
 #include "actors/accounts/share_desk.h"
 #include "actors/accounts/tidier.h"
@@ -76,6 +77,7 @@ class Accounts {
   ExportDesk exports_;
   SessionDesk sessions_;
   AccessKeyDesk access_keys_;
+  RoleDesk roles_;
   ShareDesk shares_;
 };
 

@@ -39,6 +39,7 @@ dfs_library(dfs_client
   operations/small_files.cc
   operations/users.cc
   operations/verify_put.cc
+  access_keys.cc
   assembly.cc
   assembly_restore.cc
   assembly_shards.cc

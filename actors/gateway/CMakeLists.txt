@@ -16,7 +16,18 @@ add_custom_command(
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/console_files.cc
   PROPERTIES OBJECT_DEPENDS "${console_files}" SKIP_UNITY_BUILD_INCLUSION ON)
 
+# The language of policies. dfsctl links it too.
+dfs_library(dfs_policies
+  http/networks.cc
+  http/text.cc
+  s3/policies/conditions.cc
+  s3/policies/key_policy.cc
+  s3/policies/policy.cc)
+target_link_libraries(dfs_policies PUBLIC dfs_messages PRIVATE dfs_cipher)
+
 dfs_library(dfs_gateway
+  bucket_census.cc
+  bucket_metrics.cc
   certificate_watch.cc
   console.cc
   console_bundle.cc
@@ -54,10 +65,8 @@ dfs_library(dfs_gateway
   http/http_poster.cc
   http/http_server.cc
   http/http_time.cc
-  http/networks.cc
   http/proxies.cc
   http/ranges.cc
-  http/text.cc
   http/xml_reader.cc
   rest/access_handlers.cc
   rest/backup_handlers.cc
@@ -90,6 +99,7 @@ dfs_library(dfs_gateway
   rest/zip_handlers.cc
   s3/access.cc
   s3/acls.cc
+  s3/at_once.cc
   s3/binding.cc
   s3/body.cc
   s3/body_check.cc
@@ -114,6 +124,7 @@ dfs_library(dfs_gateway
   s3/front.cc
   s3/headers.cc
   s3/key_content.cc
+  s3/listed_metadata.cc
   s3/listener.cc
   s3/listings.cc
   s3/multipart.cc
@@ -121,9 +132,7 @@ dfs_library(dfs_gateway
   s3/object_lock.cc
   s3/operations.cc
   s3/patient_answer.cc
-  s3/policies/conditions.cc
   s3/policies/intent.cc
-  s3/policies/policy.cc
   s3/policies/ruling.cc
   s3/post_form.cc
   s3/reads.cc
@@ -133,10 +142,11 @@ dfs_library(dfs_gateway
   s3/signers.cc
   s3/tags.cc
   s3/temporary_keys.cc
+  s3/usable_buckets.cc
   s3/writes.cc
   ${CMAKE_CURRENT_BINARY_DIR}/console_files.cc)
 target_link_libraries(dfs_gateway
-  PUBLIC dfs_client
+  PUBLIC dfs_client dfs_policies
   PRIVATE dfs_join_token dfs_random dfs_sheets dfs_ticket isal PkgConfig::EXPAT PkgConfig::GNUTLS
     PkgConfig::MICROHTTPD)
 target_compile_definitions(dfs_gateway PRIVATE DFS_VERSION="${PROJECT_VERSION}")

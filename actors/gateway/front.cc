@@ -94,7 +94,7 @@ Call Front::call_for(std::shared_ptr<HttpRequest> request) {
   call.uploads = &uploads_;
   call.downloads = &downloads_;
   call.read_metrics = [this](Client& client) {
-    return collect_metrics(client, traffic_, sessions_.size(), downloads_);
+    return collect_metrics(client, traffic_, sessions_.size(), downloads_, census_);
   };
   call.secure = call.request->secure;
   return call;

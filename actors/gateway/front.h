@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "actors/gateway/bucket_census.h"
 #include "actors/gateway/common/heads_link.h"
 #include "actors/gateway/console.h"
 #include "actors/gateway/dav/front.h"
@@ -37,6 +38,7 @@ class Front {
   Traffic& traffic_;
   const ReadConsole read_console_;
   const std::string buckets_root_;
+  BucketCensus census_{buckets_root_};  // its passes run in the sessions
   Sessions sessions_;
   HeadsLink heads_{sessions_.guest()->client};
   TransferMemory uploads_{kUploadBytesMax};

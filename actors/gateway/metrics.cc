@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <functional>
 
+#include "actors/gateway/bucket_metrics.h"
 #include "messages/encoding/names.h"
 
 namespace dfs::gateway {
@@ -370,7 +371,7 @@ void add_jobs(MetricText& text, const TaskList& tasks) {
 }
 
 Task<std::string> collect_metrics(Client& client, const Traffic& traffic, size_t sessions,
-                                  const Downloads& downloads) {
+                                  const Downloads& downloads, BucketCensus& census) {
   MetricText text;
   add_traffic(text, traffic);
   text.add("zdfs_gateway_sessions", Kind::gauge, "People and programs that are logged in",
@@ -394,6 +395,7 @@ Task<std::string> collect_metrics(Client& client, const Traffic& traffic, size_t
     if (tasks) add_jobs(text, *tasks);
     const std::vector<ActorCounts> counts = DFS_AWAIT(counts_of_all(client));
     add_counts(text, counts);
+    DFS_AWAIT(add_bucket_metrics(text, client, traffic.buckets, census));
   }
   co_return text.take();
 }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "actors/client/client.h"
+#include "actors/gateway/bucket_census.h"
 #include "actors/gateway/common/file_content.h"
 #include "actors/gateway/http/traffic.h"
 #include "messages/cluster.h"
@@ -43,6 +44,6 @@ void add_jobs(MetricText& text, const TaskList& tasks);
 // The metrics of the gateway, and those of the cluster if `client` may see them: with the ticket of
 // an administrator, or in a cluster without tickets.
 Task<std::string> collect_metrics(Client& client, const Traffic& traffic, size_t sessions,
-                                  const Downloads& downloads);
+                                  const Downloads& downloads, BucketCensus& census);
 
 }  // namespace dfs::gateway

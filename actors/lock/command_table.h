@@ -28,6 +28,7 @@ inline constexpr auto kCommands = std::tuple(
     Applied<ReplacePassword, replace_password>(),
     Applied<IssueToken, issue_token>(),
     Applied<IssueAccessKey, issue_access_key, 3>(),
+    Applied<ReplaceKeyPolicy, replace_key_policy, kServersLevel>(),
     Applied<IssueShare, issue_share, 3>(),
     Applied<CountVisit, count_visit, 3>(),
     Applied<KeepTarget, keep_target, 7>(),

@@ -184,6 +184,7 @@ dfs_library(dfs_monitor
   secrets/pool_keys.cc
   settings/live_settings.cc
   settings/log_in_trials.cc
+  settings/role_users.cc
   settings/setting_requests.cc
   tree/bucket_rows.cc
   tree/count_quotas.cc

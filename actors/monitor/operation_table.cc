@@ -225,7 +225,7 @@ constexpr OperationRow kRows[] = {
     change<CommitChanges, commit_changes, 6>(Access::users),
 
     // Buckets.
-    question<GetBucket, get_bucket>(Access::users),
+    question<GetBucket, &TableQuestions::get_bucket>(Access::users),
     question<OpenKey, &TableQuestions::open_key>(Access::users),
     question<ListKeys, list_keys>(Access::users),
     question<ListParts, list_parts>(Access::users),

@@ -17,7 +17,7 @@ bool changes_users_or_locks(Type type) {
                                Type::OpenAccessKey, Type::GetHeadsTime,   Type::NoteCertificate,
                                Type::GetFormerUids, Type::OpenBucket,     Type::IssueTemporaryKey,
                                Type::ListGroups,    Type::BeginOidcLogIn, Type::FinishOidcLogIn,
-                               Type::ExportPeople};
+                               Type::ExportPeople,  Type::AssumeWebRole};
   return std::ranges::count(kLooking, type) == 0;
 }
 

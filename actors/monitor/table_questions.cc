@@ -87,6 +87,13 @@ Result<SmallFileList> TableQuestions::read_small_files(Rows& rows, const ReadSma
   return list;
 }
 
+Result<BucketView> TableQuestions::get_bucket(Rows& rows, const GetBucket& request,
+                                              const Requester& who) {
+  DFS_VALUE(BucketView view, dfs::get_bucket(rows, request, who));
+  view.has_server_key = pool_keys_.has_server_key() && replica_.level() >= kServersLevel;
+  return view;
+}
+
 Result<KeyView> TableQuestions::open_key(Rows& rows, const OpenKey& request, const Requester& who) {
   WalkedRows now(rows.table(), ways_);
   const auto open = [&](Rows& then) {

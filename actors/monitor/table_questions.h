@@ -37,6 +37,7 @@ class TableQuestions {
   Result<SliceList> read_slices(Rows& rows, const ReadSlices& request, const Requester& who);
   Result<SmallFileList> read_small_files(Rows& rows, const ReadSmallFiles& request,
                                          const Requester& who);
+  Result<BucketView> get_bucket(Rows& rows, const GetBucket& request, const Requester& who);
   Result<KeyView> open_key(Rows& rows, const OpenKey& request, const Requester& who);
   Result<SnapshotList> list_snapshots(Rows& rows, const ListSnapshots& request,
                                       const Requester& who);

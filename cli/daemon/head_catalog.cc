@@ -59,6 +59,7 @@ HeadClients open_head_clients(StoredOptions made) {
   if (Result<lock::OutsideLogIns> outside = open_outside(made.options.outside)) {
     keep_files(outside->directory, made);
     keep_files(outside->provider, made);
+    for (auto& [name, role] : outside->roles) keep_files(role.judge, made);
     clients.outside = std::move(*outside);
   } else {
     made.note(outside.error());

@@ -1,6 +1,8 @@
 // Makes the clients of LDAP and OpenID Connect from the settings of a head.
 #include <filesystem>
 
+#include "actors/accounts/outside/web_identity.h"
+#include "actors/gateway/s3/policies/key_policy.h"
 #include "broker/text_file.h"
 #include "cli/daemon/outside_settings.h"
 
@@ -9,6 +11,7 @@ namespace dfs::cli {
 namespace {
 
 constexpr size_t kProviderNameBytesMax = 64;
+constexpr size_t kRoleNameBytesMax = 64;
 
 Result<std::string> read_setting_file(const std::string& setting, const std::string& path) {
   Result<std::string> text = read_text_file(path);
@@ -55,6 +58,58 @@ Result<void> open_oidc(OutsideOptions& options) {
   return {};
 }
 
+using TextsByRole = std::map<std::string, std::string>;
+
+Result<TextsByRole> texts_by_role(const std::string& setting,
+                                  const std::vector<std::string>& entries) {
+  constexpr const char* kSigns =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.";
+  TextsByRole texts;
+  for (const std::string& entry : entries) {
+    const size_t end = entry.find_first_not_of(kSigns);
+    if (end == 0 || end > kRoleNameBytesMax || entry[end] != '=') {
+      return Error{Code::usage, "--" + setting +
+                                    " is NAME=…, without a comma; a name has up to 64 letters, "
+                                    "digits and _-."};
+    }
+    texts[entry.substr(0, end)] = entry.substr(end + 1);
+  }
+  return texts;
+}
+
+// A misspelt name must not leave a role without its policy.
+Result<TextsByRole> files_by_role(const std::string& setting,
+                                  const std::vector<std::string>& entries,
+                                  const TextsByRole& rules) {
+  DFS_VALUE(TextsByRole texts, texts_by_role(setting, entries));
+  for (auto& [name, text] : texts) {
+    const std::string both = "--" + setting + " " + name;
+    if (!rules.contains(name)) return Error{Code::usage, both + " needs --sts-role " + name};
+    if (!text.starts_with('@')) return Error{Code::usage, "--" + setting + " is NAME=@FILE"};
+    DFS_VALUE(text, read_setting_file(setting, text.substr(1)));
+    if (text.empty()) return Error{Code::usage, both + ": its file is empty"};
+  }
+  return texts;
+}
+
+Result<lock::WebRoles> open_web_roles(const WebRoleOptions& options) {
+  DFS_CHECK(check_authorities("sts-ca-file", options.authorities));
+  DFS_VALUE(const TextsByRole rules, texts_by_role("sts-role", options.rules));
+  DFS_VALUE(TextsByRole policies, files_by_role("sts-role-policy", options.policies, rules));
+  DFS_VALUE(TextsByRole keys, files_by_role("sts-role-keys", options.keys, rules));
+  lock::WebRoles roles;
+  for (const auto& [name, rule] : rules) {
+    Result<lock::WebRole> role = lock::open_web_role({rule, keys[name], options.authorities});
+    if (!role) return Error{Code::usage, "--sts-role " + name + ": " + role.error().text};
+    role->policy = policies[name];
+    if (const Result<void> good = gateway::s3::check_key_policy(role->policy); !good) {
+      return Error{Code::usage, "--sts-role-policy " + name + ": " + good.error().text};
+    }
+    roles.emplace(name, std::move(*role));
+  }
+  return roles;
+}
+
 }  // namespace
 
 Result<std::string> first_line_of_setting(const std::string& setting, const std::string& path) {
@@ -81,6 +136,7 @@ Result<void> check_authorities(const std::string& setting, const std::string& pa
 Result<lock::OutsideLogIns> open_outside(OutsideOptions options) {
   DFS_CHECK(open_ldap(options));
   DFS_CHECK(open_oidc(options));
+  DFS_VALUE(options.log_ins.roles, open_web_roles(options.roles));
   return std::move(options.log_ins);
 }
 

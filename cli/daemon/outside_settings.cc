@@ -100,6 +100,23 @@ void add_oidc_settings(Settings& settings, OutsideOptions& options) {
   settings.storable();
 }
 
+void add_role_settings(Settings& settings, WebRoleOptions& roles) {
+  settings.group("Temporary keys for jobs and pods",
+                 "[Keys for teams and jobs](../use/s3_keys.md) has examples.");
+  settings.add("sts-role", roles.rules,
+               "NAME=issuer=URL audience=TEXT subject=PATTERN user=USER: a role (repeatable)");
+  settings.storable_by_name(Stored::value);
+  settings.add("sts-role-policy", roles.policies,
+               "NAME=@FILE: the policy that narrows the keys of this role (repeatable)");
+  settings.storable_by_name(Stored::document);
+  settings.add("sts-role-keys", roles.keys,
+               "NAME=@FILE: the public keys of its issuer, if the heads cannot ask (repeatable)");
+  settings.storable_by_name(Stored::document);
+  settings.add("sts-ca-file", roles.authorities,
+               "trust these certificates for the issuers, and not those of the system");
+  settings.storable(Stored::certificates);
+}
+
 }  // namespace
 
 void add_outside_settings(Settings& settings, OutsideOptions& options) {
@@ -110,6 +127,7 @@ void add_outside_settings(Settings& settings, OutsideOptions& options) {
                         "after this time, a user of the directory or the provider logs in again",
                         {std::chrono::seconds(1), std::chrono::hours(30 * 24)});
   settings.storable();
+  add_role_settings(settings, options.roles);
 }
 
 }  // namespace dfs::cli

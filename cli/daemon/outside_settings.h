@@ -7,12 +7,20 @@
 
 namespace dfs::cli {
 
+struct WebRoleOptions {
+  std::vector<std::string> rules;     // NAME=RULE
+  std::vector<std::string> policies;  // NAME=@FILE
+  std::vector<std::string> keys;      // likewise
+  std::string authorities;
+};
+
 struct OutsideOptions {
   lock::LdapSettings ldap;
   std::string ldap_password_file;
   lock::OidcSettings oidc;
   std::string oidc_secret_file;
   lock::OutsideLogIns log_ins;
+  WebRoleOptions roles;
 };
 
 void add_outside_settings(Settings& settings, OutsideOptions& options);

@@ -23,13 +23,18 @@ struct Declared {
   Settings settings{app};
 };
 
+bool is_whole_file(Stored stored) {
+  return stored == Stored::certificates || stored == Stored::document;
+}
+
 bool is_content(const MarkedSetting& setting) {
-  return setting.stored == Stored::certificates || setting.stored == Stored::secret;
+  return is_whole_file(setting.stored) || setting.stored == Stored::secret;
 }
 
 const char* form_of(Stored stored) {
   if (stored == Stored::address) return setting_form::kAddress;
   if (stored == Stored::certificates) return setting_form::kCertificates;
+  if (stored == Stored::document) return setting_form::kDocument;
   return stored == Stored::secret ? setting_form::kSecret : setting_form::kValue;
 }
 
@@ -65,7 +70,8 @@ std::string shown_value(Stored stored, const std::string& value) {
   if (value.empty() || stored == Stored::no || stored == Stored::value) return value;
   if (stored == Stored::address) return shown_address(value);
   if (stored == Stored::secret) return "***";
-  return "PEM sha256:" + to_hex(hash_bytes(HashKind::sha256, value).substr(0, kFingerprintBytes));
+  return (stored == Stored::document ? "sha256:" : "PEM sha256:") +
+         to_hex(hash_bytes(HashKind::sha256, value).substr(0, kFingerprintBytes));
 }
 
 // `values` have the content of files, and not their paths.
@@ -145,6 +151,7 @@ Result<void> check_entry(const MarkedSetting& setting, const std::string& entry)
     const bool is_pem = value.empty() || value.find(kPemBegin) != value.npos;
     return is_pem ? Result<void>() : refuse("the file has no certificate in the PEM format");
   }
+  if (setting.stored == Stored::document) return {};
   const auto is_control = [](unsigned char c) { return c < ' ' || c == 127; };
   if (std::ranges::any_of(entry, is_control) || !is_utf8(entry)) {
     return refuse("the value has a control character, or is not UTF-8");
@@ -195,7 +202,7 @@ Result<Texts> changed_values(Settings& settings, const MarkedSetting& setting, T
     setting.named ? put_entry(values, entry) : values.push_back(entry);
   }
   for (const std::string& entry : values) {
-    if (setting.stored == Stored::certificates || entry.size() <= kPlainSettingBytesMax) continue;
+    if (is_whole_file(setting.stored) || entry.size() <= kPlainSettingBytesMax) continue;
     return Error{Code::usage, setting.name + ": a value has more than 4096 bytes"};
   }
   if (values.size() > kSettingsMax ||
@@ -312,7 +319,7 @@ Result<std::vector<CheckedSetting>> change_stored(SettingValues& stored,
       const Texts before = old == stored.end() ? Texts() : old->values;
       DFS_VALUE(now.value.values, changed_values(declared.settings, *setting, before, change));
       now.shown = shown_values(*setting, now.value.values);
-      now.is_secret = setting->stored != Stored::value;
+      now.is_secret = setting->stored != Stored::value && setting->stored != Stored::document;
     } else if (!change.unset || old == stored.end()) {  // a later version may have stored it
       return not_storable(change.name, marked);
     }

@@ -167,6 +167,15 @@ groups:
         annotations:
           summary: "Storage node {{ $labels.node }} on {{ $labels.host }} is {{ $value | humanizePercentage }} full."
           action: Add a storage node now, or remove files and their history.
+      - alert: ZdfsBucketNearQuota
+        expr: >-
+          max by (bucket) (zdfs_bucket_quota_used_bytes / (zdfs_bucket_quota_bytes > 0)) > 0.9
+          or max by (bucket) (zdfs_bucket_quota_used_files / (zdfs_bucket_quota_files > 0)) > 0.9
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The bucket {{ $labels.bucket }} has used {{ $value | humanizePercentage }} of its quota."
+          action: Remove objects and former versions, or raise the quota with dfsctl quota set.
       - alert: ZdfsJobFails
         expr: zdfs_job_failing == 1
         for: 1h

@@ -22,12 +22,13 @@ inline constexpr size_t kPlainSettingBytesMax = 4096;  // of a setting that is n
 inline constexpr size_t kShownSettingBytesMax = 200;   // of a daemon's own value, and of its source
 inline constexpr size_t kTroubleBytesMax = 1000;
 
-// What the cluster stores of a setting. It seals each form but the first.
+// What the cluster stores of a setting. It seals each form but the first and the last.
 namespace setting_form {
 inline constexpr const char* kValue = "value";
 inline constexpr const char* kAddress = "address";  // a URL; only its scheme and host are shown
 inline constexpr const char* kCertificates = "certificates";  // the content of a PEM file
 inline constexpr const char* kSecret = "secret";              // the content of a file
+inline constexpr const char* kDocument = "document";          // likewise; it is no secret
 }  // namespace setting_form
 
 // A setting in the clear. Only a list has several values.

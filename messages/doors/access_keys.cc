@@ -14,14 +14,19 @@ const char* bad_access_key(const std::string& name) {
   return good ? nullptr : "an access key has 3 to 128 letters, digits and -_.@";
 }
 
+const char* SetKeyPolicy::invalid() const {
+  if (policy.size() > kKeyPolicyBytesMax) return "the policy of a key has at most 6144 bytes";
+  return bad_access_key(access_key);
+}
+
 const char* AddAccessKey::invalid() const {
-  if (const char* why = bad_access_key(access_key)) return why;
+  if (const char* why = SetKeyPolicy{access_key, policy}.invalid()) return why;
   if (secret.bytes.size() < 8 || secret.bytes.size() > 128) return "a secret has 8 to 128 bytes";
   return AddServiceToken{user, label, below, read_only, lasts_ms == 0 ? 1 : lasts_ms}.invalid();
 }
 
 const char* OpenAccessKey::invalid() const {
-  if (text.size() + session_token.size() > kSignedTextBytesMax) {
+  if (std::max(text.size(), other_text.size()) + session_token.size() > kSignedTextBytesMax) {
     return "the signed text and the token have more than 32 KiB";
   }
   const size_t bytes = gateway.size() + region.size() + signature.size();
@@ -32,6 +37,14 @@ const char* IssueTemporaryKey::invalid() const {
   if (lasts_ms <= 0 || lasts_ms > kTemporaryMsMax) return "a temporary key lasts at most 7 days";
   if (policy.size() > kSessionPolicyBytesMax) return "a session policy has at most 2048 bytes";
   return asker.invalid();
+}
+
+const char* AssumeWebRole::invalid() const {
+  if (lasts_ms < 0 || lasts_ms > kTemporaryMsMax) return "a temporary key lasts at most 7 days";
+  if (policy.size() > kSessionPolicyBytesMax) return "a session policy has at most 2048 bytes";
+  if (token.size() > kWebTokenBytesMax) return "the token has more than 20,000 bytes";
+  if (role.size() > kNameBytesMax) return "the name of the role has more than 255 bytes";
+  return gateway.size() > kNameBytesMax ? "the key is too long" : nullptr;
 }
 
 }  // namespace dfs

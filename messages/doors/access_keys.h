@@ -15,6 +15,7 @@ inline constexpr int64_t kAccessTicketMs = 24 * 3'600'000LL;
 inline constexpr size_t kSignedTextBytesMax = 32 * 1024;  // the policy of a form is such a text
 inline constexpr size_t kSessionPolicyBytesMax = 2048;
 inline constexpr size_t kKeyPolicyBytesMax = 6144;
+inline constexpr size_t kWebTokenBytesMax = 20'000;  // as with Amazon
 inline constexpr int64_t kTemporaryMsMax = 7 * kAccessTicketMs;
 
 // Says why `name` cannot be that of an access key, or returns nullptr.
@@ -47,12 +48,24 @@ struct AddAccessKey {
               policy)
 };
 
+// Gives an access key another policy, or none. The key keeps its secret, and gets a new session. So
+// its temporary keys end. Errors: `not_found`; `denied`, the asker has only a token.
+struct SetKeyPolicy {
+  std::string access_key;  // of the asker, or anybody's for an administrator
+  std::string policy = {};
+  using Reply = AccessKeyReply;
+  const char* invalid() const;
+  DFS_MESSAGE(SetKeyPolicy, access_key, policy)
+};
+
 struct OpenedAccessKey {
   Blob signing_key;  // empty with Signature Version 2
   Blob ticket;  // lasts between half of kAccessTicketMs and all of it, unless the key ends earlier
   int64_t until_ms = 0;  // these two of a temporary key; the gateway must obey them
   std::string policy = {};
-  DFS_MESSAGE(OpenedAccessKey, signing_key, ticket, until_ms, policy)
+  std::string key_policy = {};  // of the stored key or of the role; both policies must allow
+  bool may_change = false;      // the ticket outlives a change, so the gateway must soon ask again
+  DFS_MESSAGE(OpenedAccessKey, signing_key, ticket, until_ms, policy, key_policy, may_change)
 };
 // Checks a signature for a gateway. `denied` with reason "gateway", "access-key" or "signature".
 struct OpenAccessKey {
@@ -64,10 +77,12 @@ struct OpenAccessKey {
   std::string signature = {};
   bool version2 = false;
   std::string session_token = {};  // of a temporary key
+  bool obeys_policies = false;     // the gateway knows `key_policy` and `may_change`
+  std::string other_text = {};     // of Version 2: the client may have signed this one
   using Reply = OpenedAccessKey;
   const char* invalid() const;
   DFS_MESSAGE(OpenAccessKey, gateway, access_key, signed_ms, region, text, signature, version2,
-              session_token)
+              session_token, obeys_policies, other_text)
 };
 
 // The heads store nothing of it. Its token is the wrapped rest.
@@ -76,7 +91,9 @@ struct TemporaryKey {
   std::string secret;
   std::string session_token;
   int64_t until_ms = 0;
-  DFS_MESSAGE(TemporaryKey, access_key, secret, session_token, until_ms)
+  std::string subject = {};  // these two of the token in AssumeWebRole
+  std::string issuer = {};
+  DFS_MESSAGE(TemporaryKey, access_key, secret, session_token, until_ms, subject, issuer)
 };
 // Makes a key with the rights of the one that has signed a request to the service "sts". It ends
 // with that key at the latest. Errors: those of OpenAccessKey.
@@ -87,6 +104,19 @@ struct IssueTemporaryKey {
   using Reply = TemporaryKey;
   const char* invalid() const;
   DFS_MESSAGE(IssueTemporaryKey, asker, lasts_ms, policy)
+};
+// Makes a temporary key for the token of a provider, by a role of the setting sts-role. Errors:
+// `invalid`, the key would last too long; `denied` with the reason "gateway", "answer" (a bad
+// token), "expired", "identity" (the role is not for it) or "provider-away".
+struct AssumeWebRole {
+  std::string gateway;  // its own key, as NAME:SECRET
+  std::string role = {};
+  std::string token = {};
+  int64_t lasts_ms = 0;  // 0: an hour, or less if the role says so
+  std::string policy = {};
+  using Reply = TemporaryKey;
+  const char* invalid() const;
+  DFS_MESSAGE(AssumeWebRole, gateway, role, token, lasts_ms, policy)
 };
 
 }  // namespace dfs

@@ -15,8 +15,14 @@ bool has_word(const BucketDocuments& documents, const char* name, const std::str
   return found != documents.end() && found->second.find(word) != std::string::npos;
 }
 
-// Tags are stored like the query of a URL. Users may also write that attribute themselves.
-std::string tag_text_in(std::string_view text) {
+std::string_view without_blanks(std::string_view text) {
+  text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
+  return text.substr(0, text.find_last_not_of(" \t") + 1);
+}
+
+}  // namespace
+
+std::string query_value_in(std::string_view text) {
   std::string plain;
   for (size_t at = 0; at < text.size(); ++at) {
     const std::string_view digits = text.substr(at + 1, 2);
@@ -32,13 +38,6 @@ std::string tag_text_in(std::string_view text) {
   }
   return plain;
 }
-
-std::string_view without_blanks(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
-  return text.substr(0, text.find_last_not_of(" \t") + 1);
-}
-
-}  // namespace
 
 const char* bad_documents(const BucketDocuments& documents) {
   using namespace document;
@@ -86,14 +85,15 @@ bool KeyFilter::fits(const std::string& key, uint64_t size) const {
   return fits_prefix(key) && size >= size_min && (size_below == 0 || size < size_below);
 }
 
+// Tags are stored like the query of a URL. Users may also write that attribute themselves.
 bool KeyFilter::fits_tags(const std::string& text) const {
   std::map<std::string, std::string> present;
   for (std::string_view rest = text; !rest.empty();) {
     const size_t size = std::min(rest.find('&'), rest.size());
     const std::string_view pair = without_blanks(rest.substr(0, size));
     const size_t sign = std::min(pair.find('='), pair.size());
-    present[tag_text_in(pair.substr(0, sign))] =
-        tag_text_in(pair.substr(std::min(sign + 1, pair.size())));
+    present[query_value_in(pair.substr(0, sign))] =
+        query_value_in(pair.substr(std::min(sign + 1, pair.size())));
     rest.remove_prefix(std::min(size + 1, rest.size()));
   }
   return std::ranges::includes(present, tags);

@@ -27,7 +27,7 @@ inline constexpr const char* kGrants = "grants";               // "READ:everybod
 inline constexpr const char* kObjectGrants = "object-grants";  // "yes" once a key has had grants
 inline constexpr const char* kPublicBlocks = "public-blocks";  // the names of those that are on
 inline constexpr const char* kOwnership = "ownership";         // "BucketOwnerEnforced"
-inline constexpr const char* kEncryption = "encryption";       // "AES256"
+inline constexpr const char* kEncryption = "encryption";       // "AES256 bucket-key"
 inline constexpr const char* kCors = "cors";                   // XML
 inline constexpr const char* kLifecycle = "lifecycle";         // an encoded Lifecycle
 inline constexpr const char* kNotification = "notification";   // encoded EventRules
@@ -42,6 +42,9 @@ const char* bad_documents(const BucketDocuments& documents);
 bool lends_rights(const BucketDocuments& documents);
 // "policy", "acl", "objects" (some of them may have a public ACL), or "no".
 const char* publicity_of(const BucketDocuments& documents);
+
+// A value in the query of a URL: + is a space, and %3D is =. Each other % stays.
+std::string query_value_in(std::string_view text);
 
 // Which keys a rule is for.
 struct KeyFilter {
@@ -80,12 +83,16 @@ struct LifecycleRule {
   uint32_t former_kept = 0;   // but not the newest so many; without days, all others at once
   uint32_t upload_days = 0;
   std::vector<Transition> transitions = {};
+  // Its XML, if the fields give another spelling. Terraform wants to read back what it wrote.
+  std::string written = {};
   DFS_FIELDS(id, enabled, filter, bare_prefix, days, date_ms, lone_markers, former_days,
-             former_kept, upload_days, transitions)
+             former_kept, upload_days, transitions, written)
 };
+inline constexpr uint64_t kSmallKeyBytes = 128 * 1024;
 struct Lifecycle {
   std::vector<LifecycleRule> rules = {};
-  DFS_FIELDS(rules)
+  bool spares_small = false;  // only a rule with a limit of size moves keys below kSmallKeyBytes
+  DFS_FIELDS(rules, spares_small)
 };
 
 inline constexpr int64_t kDayMs = 24 * 3'600'000LL;

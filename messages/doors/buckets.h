@@ -80,8 +80,9 @@ struct BucketView {
   std::string publicity = {};      // publicity_of() them
   std::string class_pool = {};     // of the storage class in the question, if a pool has that name
   bool binds_principals = false;   // the heads bind the names in a policy to ids
+  bool has_server_key = false;     // PlanFile::encrypts works in each pool
   DFS_MESSAGE(BucketView, uid, settings, encrypted, documents, publicity, class_pool,
-              binds_principals)
+              binds_principals, has_server_key)
 };
 // Describes a bucket. With `key`, it checks that the asker may write that key.
 struct GetBucket {
@@ -198,7 +199,7 @@ struct PutKey {
   Metadata metadata = {};
   ObjectLock lock = {};
   KeyConditions conditions = {};
-  bool encrypted = false;  // `unsupported` unless the key goes to an encrypted pool
+  bool encrypted = false;  // `unsupported` ("pool") if the content is plain
   std::string upload = {};
   uint32_t part = 0;                    // not 0: the content becomes this part of `upload`
   std::vector<CommitFile> stored = {};  // only its fields about content count
@@ -209,10 +210,11 @@ struct PutKey {
   Blob key_check = {};
   // Of its storage class; empty: STANDARD. A source of another class is a `conflict` ("pool").
   std::string pool = {};
+  bool by_form = false;  // its event is ObjectCreated:Post
   using Reply = KeyChanged;
   const char* invalid() const;
   DFS_MESSAGE(PutKey, name, etag, metadata, lock, conditions, encrypted, upload, part, stored,
-              copied, joined, key_check, pool)
+              copied, joined, key_check, pool, by_form)
 };
 
 // Removes a key, and the directories that puts have made for it. With versioning it adds a delete

@@ -116,6 +116,9 @@ inline void give_special_values(ReadKeyEvents& request) {
 inline void give_special_values(IssueTemporaryKey& request) {
   request.asker.access_key = "backup-key";
 }
+inline void give_special_values(SetKeyPolicy& request) {
+  request.access_key = "backup-key";
+}
 inline void give_special_values(BeginUpload& request) {
   request.name.version.clear();
 }

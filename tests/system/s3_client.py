@@ -109,7 +109,8 @@ class Answer(gateway_client.Answer):
     def outcome(self):
         """Such as "200" or "404 NoSuchKey"."""
         failed = self.status >= 400 and self.body
-        return f"{self.status} {self.one('Code')}" if failed else str(self.status)
+        code = "Error/Code" if b"<ErrorResponse" in self.body[:100] else "Code"  # of STS
+        return f"{self.status} {self.one(code)}" if failed else str(self.status)
 
 
 class S3:

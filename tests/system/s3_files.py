@@ -112,7 +112,6 @@ def encrypted_pools_get_no_plain_bytes(cluster, s3):
     cluster.ctl("pool", "create", "safe", "--replicas", "1", "--encrypted")
     cluster.ctl("setattr", "--pool", "safe", "/s3/safe")
     wait_until(lambda: cluster.status()["health"] == "ok", "the new pool is ready")
-    s3.put("/plain/asked", b"x", {CIPHER: "AES256"}, wanted="501 NotImplemented")
     s3.put("/safe/asked", b"x", {CIPHER: "AES256"})
     contents = put_each_kind(s3, "/safe/new", secret_bytes)
     check_equal(found_in(cluster, "", [SECRET]), set(), "what the disks show")

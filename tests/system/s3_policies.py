@@ -265,7 +265,7 @@ def a_temporary_key_has_no_more_rights_than_its_maker_and_its_policy(t):
                          ("PUT", "/new")):
         reader.ask(method, path, wanted=DENIED)
     unknown = "403 InvalidAccessKeyId"
-    reader.send(assume_role(reader), unknown)
+    reader.send(assume_role(reader), "403 InvalidClientTokenId")
     S3(owner.url, reader.access_key, reader.secret).get("/box/file", wanted=unknown)
     reader.get("/box/other", {"x-amz-security-token": Temporary(owner).token}, wanted=unknown)
     Temporary(scene.other, [statement("Allow", None)]).get("/box/file", wanted=DENIED)

@@ -212,7 +212,19 @@ struct IssueAccessKey {
   std::string access_key;
   Blob secret;  // wrapped with the key of keys
   bool gateway = false;
-  DFS_MESSAGE(IssueAccessKey, token, access_key, secret, gateway)
+  std::string policy = {};  // the leader writes it only from kServersLevel on
+  DFS_MESSAGE(IssueAccessKey, token, access_key, secret, gateway, policy)
+};
+
+// SetKeyPolicy. Answered by AccessKeyReply.
+struct ReplaceKeyPolicy {
+  std::string access_key;
+  std::string policy;
+  uint64_t session = 0;     // the new one of the key
+  uint64_t by_session = 0;  // of the asker
+  bool admin = false;       // the key may be anybody's
+  Origin origin;
+  DFS_MESSAGE(ReplaceKeyPolicy, access_key, policy, session, by_session, admin, origin)
 };
 
 // A shared link: an access key that no signature opens. Answered by AccessKeyReply.

@@ -46,6 +46,7 @@ Result<LogOutReply> finish_sessions(PendingRows& rows, const FinishSessions& com
 Result<Granted> replace_password(PendingRows& rows, const ReplacePassword& command);
 Result<Granted> issue_token(PendingRows& rows, const IssueToken& command);
 Result<AccessKeyReply> issue_access_key(PendingRows& rows, const IssueAccessKey& command);
+Result<AccessKeyReply> replace_key_policy(PendingRows& rows, const ReplaceKeyPolicy& command);
 
 // Shared links (shares_machine.cc).
 Result<AccessKeyReply> issue_share(PendingRows& rows, const IssueShare& command);

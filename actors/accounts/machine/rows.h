@@ -107,9 +107,10 @@ struct SessionRow {
   bool gateway = false;
   // Of a shared link. Then `access_key` is the name of its code, and `secret` the wrapped code.
   std::vector<ShareTerms> share = {};
-  int64_t renewed_ms = 0;  // as in AdmitUser; 0: kSessionMsMax
+  int64_t renewed_ms = 0;   // as in AdmitUser; 0: kSessionMsMax
+  std::string policy = {};  // of an access key
   DFS_FIELDS(user, token, label, source, below, read_only, began_ms, expires_ms, issued_ms, others,
-             access_key, secret, gateway, share, renewed_ms)
+             access_key, secret, gateway, share, renewed_ms, policy)
 };
 
 // The session of the access key whose name is in the key.

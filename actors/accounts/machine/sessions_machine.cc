@@ -182,6 +182,14 @@ Result<void> end_sessions_in_home(PendingRows& rows, const EditUser& command) {
   return {};
 }
 
+Result<void> check_is_log_in(PendingRows& rows, uint64_t session, const std::string& else_what) {
+  DFS_VALUE(const auto row, rows.get<SessionRow>(keys::session(session)));
+  if (!row) return no_session();
+  if (!row->token) return {};
+  return Error{
+      Code::denied, "a service token " + else_what + "; log in", {{"reason", reason::kToken}}};
+}
+
 }  // namespace
 
 Ticket session_ticket(const UsersRow& all, const UserRow& user, uint64_t number,
@@ -392,13 +400,7 @@ Result<Granted> replace_password(PendingRows& rows, const ReplacePassword& comma
 }
 
 Result<Granted> issue_token(PendingRows& rows, const IssueToken& command) {
-  auto by = rows.get<SessionRow>(keys::session(command.by_session));
-  if (!by) return by.error();
-  if (!*by) return no_session();
-  if ((*by)->token) {
-    return Error{
-        Code::denied, "a service token makes no others; log in", {{"reason", reason::kToken}}};
-  }
+  DFS_CHECK(check_is_log_in(rows, command.by_session, "makes no others"));
   const auto row = rows.get<UserRow>(keys::user(command.user));
   if (!row) return row.error();
   auto user = user_who_may(row);
@@ -436,8 +438,38 @@ Result<AccessKeyReply> issue_access_key(PendingRows& rows, const IssueAccessKey&
   session.access_key = command.access_key;
   session.secret = command.secret;
   session.gateway = command.gateway;
+  session.policy = command.policy;
   put_session(rows, number, session);
   return AccessKeyReply{session.user, number, session.expires_ms, rows.receipt()};
+}
+
+// Gateways remember the ticket of a key with its policy. The end of the session voids that ticket.
+Result<AccessKeyReply> replace_key_policy(PendingRows& rows, const ReplaceKeyPolicy& command) {
+  DFS_CHECK(check_is_log_in(rows, command.by_session, "changes no policy"));
+  const Error unknown{Code::not_found,
+                      "you have no access key " + command.access_key + "; see: dfsctl token list"};
+  DFS_VALUE(const auto key, rows.get<AccessKeyRow>(keys::access_key(command.access_key)));
+  if (!key) return unknown;
+  DFS_VALUE(SessionRow session, rows.require<SessionRow>(keys::session(key->session)));
+  const bool is_of_other = session.user != command.origin.user && !command.admin;
+  if (is_of_other || session.gateway || !session.share.empty()) return unknown;
+  if (session.policy == command.policy) {
+    return AccessKeyReply{session.user, key->session, session.expires_ms, rows.receipt()};
+  }
+  DFS_VALUE(const auto taken, rows.get<SessionRow>(keys::session(command.session)));
+  if (taken || command.session == 0) return Error{Code::unavailable, "ask again", {}, 1};
+  DFS_CHECK(finish_sessions(rows, {key->session, command.admin, command.origin}));
+  DFS_VALUE(UserRow user, rows.require<UserRow>(keys::user(session.user)));
+  ++user.sessions;
+  rows.put(keys::user(session.user), user);
+  session.policy = command.policy;
+  DFS_CHECK(grant(rows, user, command.session, session, session.issued_ms));
+  auto fields = told(session.user, command.origin);
+  fields["session"] = std::to_string(command.session);
+  fields["label"] = session.label;
+  fields["policy"] = command.policy.empty() ? "removed" : "set";
+  rows.note("token-made", std::move(fields));
+  return AccessKeyReply{session.user, command.session, session.expires_ms, rows.receipt()};
 }
 
 }  // namespace dfs::lock

@@ -5,19 +5,21 @@
 
 namespace dfs::lock {
 
-Result<SessionList> list_sessions(Rows& rows, const ListSessions& request, const Ticket& asker) {
-  const std::string wanted = request.user.empty() ? asker.user : normal_user(request.user);
-  if (wanted != asker.user && !sees_everybody(asker)) {
-    return Error{Code::denied, "only administrators see the sessions of others"};
-  }
+namespace {
+
+constexpr size_t kPolicyBytesOfPage = 256 * 1024;
+
+Result<SessionList> page_of_sessions(Rows& rows, const std::string& wanted,
+                                     const ListSessions& request, bool with_policies) {
   SessionList list;
+  size_t policy_bytes = 0;
   std::optional<Error> failed;
   const bool everybody = wanted == "*";
   const std::string prefix = everybody ? std::string(1, keys::kSession) : keys::sessions_of(wanted);
   std::string from = prefix;
   append_u64(from, request.after);
   DFS_CHECK(rows.scan(from + '\0', after_prefix(prefix), [&](auto key, auto) {
-    if (list.sessions.size() >= request.limit) {
+    if (list.sessions.size() >= request.limit || policy_bytes >= kPolicyBytesOfPage) {
       list.more = true;
       return false;
     }
@@ -30,17 +32,26 @@ Result<SessionList> list_sessions(Rows& rows, const ListSessions& request, const
     list.sessions.push_back({number, row->user, row->label, row->source, row->below, row->read_only,
                              row->began_ms, row->expires_ms, row->others,
                              row->share.empty() ? row->access_key : "", row->gateway, row->token,
-                             !row->share.empty()});
+                             !row->share.empty(), with_policies ? row->policy : ""});
+    policy_bytes += list.sessions.back().policy.size();
     return true;
   }));
   if (failed) return *failed;
   return list;
 }
 
+}  // namespace
+
+Result<SessionList> list_sessions(Rows& rows, const ListSessions& request, const Ticket& asker) {
+  const std::string wanted = request.user.empty() ? asker.user : normal_user(request.user);
+  if (wanted != asker.user && !sees_everybody(asker)) {
+    return Error{Code::denied, "only administrators see the sessions of others"};
+  }
+  return page_of_sessions(rows, wanted, request, true);
+}
+
 Result<std::vector<SessionView>> tokens_of(Rows& rows, const std::string& name, By by) {
-  Ticket owner;
-  owner.user = name;
-  DFS_VALUE(SessionList all, list_sessions(rows, ListSessions(), owner));
+  DFS_VALUE(SessionList all, page_of_sessions(rows, name, ListSessions(), false));
   std::erase_if(all.sessions, [&](const SessionView& one) {
     return !one.token || (one.gateway && by == By::user);
   });

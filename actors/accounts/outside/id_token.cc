@@ -17,11 +17,6 @@ namespace {
 
 constexpr double kTokenSkewSeconds = 120;
 
-Error bad_token(const std::string& why) {
-  return outside_refusal(reason::kAnswer,
-                         "the provider's token " + why + "; log in again, or ask an administrator");
-}
-
 Json decoded_object(const std::string& part) {
   std::string text(part.size(), '\0');
   const size_t size = jose_b64_dec_buf(part.data(), part.size(), text.data(), text.size());
@@ -51,12 +46,14 @@ bool is_signed(const json_t* parts, const json_t* header, const json_t* keys) {
   return false;
 }
 
-bool is_for_client(const json_t* claims, const std::string& client) {
+bool is_for_client(const json_t* claims, const IdTokenTerms& terms) {
+  const std::string& client = terms.client;
   const json_t* const audience = json_object_get(claims, "aud");
   bool named = json_text(audience) == client;
   for (size_t i = 0; i < json_array_size(audience); ++i) {
     named |= json_text(json_array_get(audience, i)) == client;
   }
+  if (terms.of_program) return named;
   const std::string party = json_text(claims, "azp");
   return named && (party.empty() ? json_array_size(audience) <= 1 : party == client);
 }
@@ -65,6 +62,11 @@ bool is_for_client(const json_t* claims, const std::string& client) {
 
 Result<Json> verified_claims(const std::string& token, const json_t* keys,
                              const IdTokenTerms& terms) {
+  const auto bad_token = [&](const std::string& why, const char* cause = reason::kAnswer) {
+    return outside_refusal(cause, "the provider's token " + why + "; " +
+                                      (terms.of_program ? "get a new one" : "log in again") +
+                                      ", or ask an administrator");
+  };
   if (std::ranges::count(token, '.') != 2) return bad_token("is no signed JWT");
   const size_t first = token.find('.');
   const size_t second = token.rfind('.');
@@ -81,14 +83,17 @@ Result<Json> verified_claims(const std::string& token, const json_t* keys,
     return bad_token("has no valid signature of the provider");
   }
   if (json_text(claims.get(), "iss") != terms.issuer) return bad_token("names another issuer");
-  if (!is_for_client(claims.get(), terms.client)) return bad_token("is for another client");
-  if (!same_secret(json_text(claims.get(), "nonce"), terms.nonce)) {
+  if (!is_for_client(claims.get(), terms)) {
+    return bad_token(terms.of_program ? "is for another audience" : "is for another client");
+  }
+  if (!terms.of_program && !same_secret(json_text(claims.get(), "nonce"), terms.nonce)) {
     return bad_token("belongs to another log-in");
   }
   const double now = static_cast<double>(terms.now_ms) / 1000;
   const auto time = [&](const char* name) {
     return json_number_value(json_object_get(claims.get(), name));
   };
+  if (terms.of_program && time("exp") <= now) return bad_token("has expired", reason::kExpired);
   if (time("exp") + kTokenSkewSeconds < now) return bad_token("has expired, or a clock is wrong");
   if (std::max(time("iat"), time("nbf")) - kTokenSkewSeconds > now) {
     return bad_token("is not valid yet, so a clock is wrong");

@@ -11,10 +11,12 @@ struct IdTokenTerms {
   std::string client;
   std::string nonce;
   int64_t now_ms = 0;
+  // A program brings the token, and no log-in. `client` is then one of its audiences.
+  bool of_program = false;
 };
 
 // The claims of a token that one of `keys` (a JWK set) has signed, and that meets the terms.
-// Errors: `denied` with the reason "answer".
+// Errors: `denied` with the reason "answer", or for a program also "expired".
 Result<Json> verified_claims(const std::string& token, const json_t* keys,
                              const IdTokenTerms& terms);
 

@@ -28,4 +28,15 @@ inline std::string json_text(const json_t* object, const char* key) {
   return json_text(json_object_get(object, key));
 }
 
+// A claim by its name, or by a path such as realm_access.roles. A name may have dots itself.
+inline const json_t* claim_at(const json_t* claims, const std::string& path) {
+  const json_t* found = path.empty() ? nullptr : json_object_get(claims, path.c_str());
+  for (size_t dot = path.find('.'); found == nullptr && dot != path.npos;
+       dot = path.find('.', dot + 1)) {
+    const json_t* const inner = json_object_get(claims, path.substr(0, dot).c_str());
+    if (inner != nullptr) found = claim_at(inner, path.substr(dot + 1));
+  }
+  return found;
+}
+
 }  // namespace dfs::lock

@@ -27,21 +27,6 @@ struct OidcEndpoints {
   bool takes_basic = true;  // else the client's secret goes into the form
 };
 
-Result<void> check_private_line(const std::string& url) {
-  DFS_VALUE(const WebAddress address, parse_web_address(url));
-  if (address.secure || address.loopback) return {};
-  return {Code::invalid, url + " needs https://, because secrets travel to it"};
-}
-
-// A claim by its name, or by a path such as realm_access.roles.
-const json_t* claim_at(const json_t* claims, const std::string& path) {
-  if (path.empty()) return nullptr;
-  const json_t* const whole = json_object_get(claims, path.c_str());
-  const size_t dot = path.find('.');
-  if (whole != nullptr || dot == path.npos) return whole;
-  return claim_at(json_object_get(claims, path.substr(0, dot).c_str()), path.substr(dot + 1));
-}
-
 // An empty path wants no claim.
 bool lacks(const json_t* claims, const std::string& path) {
   const json_t* const claim = claim_at(claims, path);

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/accounts/outside/person.h"
+#include "actors/accounts/outside/web_role.h"
 #include "messages/cluster/log_in_trial.h"
 #include "messages/result.h"
 
@@ -66,7 +67,7 @@ class IdentityProvider {
 struct OutsideLogIns {
   // Questions to each server at the same time. The pool needs a thread for each.
   static constexpr size_t kQuestionsMax = 4;
-  static constexpr size_t kThreads = 2 * kQuestionsMax;
+  static constexpr size_t kThreads = 3 * kQuestionsMax;
 
   std::shared_ptr<PasswordDirectory> directory = {};  // null: there is none
   std::shared_ptr<IdentityProvider> provider = {};    // likewise
@@ -78,6 +79,7 @@ struct OutsideLogIns {
   std::string issuer = {};                                           // of the provider
   // A source may give numbers. So what has none there gets one far from the usual ones.
   bool far_numbers = false;
+  WebRoles roles = {};
 
   // The subject for an id that an administrator has typed. It is empty for an empty id.
   Result<std::string> subject_of(const std::string& source, const std::string& id) const {

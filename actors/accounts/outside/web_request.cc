@@ -90,6 +90,12 @@ Result<WebAddress> parse_web_address(const std::string& url) {
   return WebAddress{secure, is_127 || host == "localhost" || host == "[::1]"};
 }
 
+Result<void> check_private_line(const std::string& url) {
+  DFS_VALUE(const WebAddress address, parse_web_address(url));
+  if (address.secure || address.loopback) return {};
+  return {Code::invalid, url + " needs https://, because secrets travel to it"};
+}
+
 std::string form_value(const std::string& text) {
   char* const escaped =
       DFS_CURL(curl_easy_escape)(nullptr, text.c_str(), static_cast<int>(text.size()));

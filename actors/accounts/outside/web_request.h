@@ -32,6 +32,8 @@ struct WebAddress {
 // `invalid` unless it is http:// or https:// with a host, and without a user and a fragment.
 Result<WebAddress> parse_web_address(const std::string& url);
 
+// `invalid` unless nobody else can read or change what travels to that address and back.
+Result<void> check_private_line(const std::string& url);
 // `text` as a value in a query or a form.
 std::string form_value(const std::string& text);
 

@@ -61,6 +61,7 @@ PlanFile Placement::request_for_target() const {
   request.codes = true;
   request.replaces = replaces_;
   request.frees = frees_;
+  request.encrypts = encrypts_;
   request.pack = pack_.has_value();
   request.pool = pack_ ? pack_->pool : pool_;
   request.pool_key = pack_ ? pack_->pool_key : 0;
@@ -87,13 +88,17 @@ Task<Result<void>> Placement::begin(uint64_t size, uint64_t block_bytes) {
   SparePlan& spare = transfer_.bench.spare_plan;
   PlanFileReply fresh;
   // Only the packs of joined puts come one by one.
-  const bool is_usual = (!pack_ || parents_) && request.pool.empty() && !replaces_;
+  const bool is_usual = (!pack_ || parents_) && request.pool.empty() && !replaces_ && !encrypts_;
   if (auto plan = is_usual ? spare.take(request) : std::nullopt) {
     fresh = std::move(*plan);
     fresh.locked = false;  // it was made for another path
   } else {
     DFS_AWAIT_VALUE(Answer<PlanFile> answer, ask_for_plan(request));
     fresh = std::move(answer.message);
+  }
+  if (encrypts_ && fresh.wrapped_key.bytes.empty()) {
+    co_return Error{Code::unsupported,
+                    "encryption in a plain pool needs a newer version on all heads"};
   }
   key_ = request.key;
   if (is_usual) spare.used(request, fresh, transfer_.bench.ask_deadline);

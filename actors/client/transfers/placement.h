@@ -50,6 +50,8 @@ class Placement {
     frees_ = frees;
   }
   bool frees() const { return frees_; }
+  bool encrypts() const { return encrypts_; }
+  void ask_for_seal() { encrypts_ = true; }                      // also in a plain pool
   void name_pool(std::string pool) { pool_ = std::move(pool); }  // of a storage class
 
   // Asks for an object and its groups. `size` may be Source::kUnknownSize. Fails, after the
@@ -115,6 +117,7 @@ class Placement {
   bool parents_ = false;
   bool replaces_ = false;
   bool frees_ = false;
+  bool encrypts_ = false;
   std::optional<PackPlanning> pack_;
   std::optional<MovePlanning> move_;
   std::string pool_;

@@ -117,11 +117,11 @@ Task<Result<TransferReport>> Upload::run() {
 }
 
 // A rebuild must find each part of a multipart upload, so even a small one gets a block. The heads
-// must not see content with a customer's key.
+// must not see content with a customer's key, and no pack has the server key.
 // Only a content on the storage nodes has copies that the options can count or verify.
 Task<Result<size_t>> Upload::inline_bytes_max(uint64_t size) {
   if (piece_) co_return kSmallWriteBytesMax;
-  if (hinted_path_ != path_ || customer_key_ || placement_.is_pack() || moved_name_)
+  if (hinted_path_ != path_ || must_be_object() || placement_.is_pack() || moved_name_)
     co_return size_t{0};
   const TransferOptions& options = transfer_.options;
   const bool may_wait_for_pack = size > kInlineBytesMax && size <= kSmallWriteBytesMax &&
@@ -183,15 +183,17 @@ void Upload::begin_sealing() {
   if (placement_.is_pack()) return;  // its members are sealed already
   const RandomBytes& random = transfer_.bench.random_bytes;
   const ObjectId object = placement_.object();
-  const bool by_pool = !placement_.wrapped_key().bytes.empty();
+  const std::string& planned = placement_.wrapped_key().bytes;
   if (customer_key_) {
     const std::string key = random(kKeyBytes);  // the heads have seen the key of the plan
     const Blob wrapped{wrap(*customer_key_, object_key_purpose(object), key, random)};
     sealed_.emplace(key, wrapped, object, placement_.block_bytes());
-  } else if (by_pool) {
+  } else if (!planned.empty()) {
     sealed_.emplace(placement_.key().bytes, placement_.wrapped_key(), object,
                     placement_.block_bytes());
   }
+  // With the server key the path stays plain, so a rebuild needs no export of keys.
+  const bool by_pool = !planned.empty() && wrapped_with(planned) != kServerKeyId;
   if (by_pool) sealed_path_ = sealed_->path(hinted_path_, random);
 }
 

@@ -49,6 +49,9 @@ class Upload {
   // Only this key will open the content (customer_key.h). It does not leave the process.
   void use_customer_key(WrappingKey key) { customer_key_ = std::move(key); }
 
+  // The content becomes a sealed object of its own, also in a plain pool (seal.h).
+  void use_server_key() { placement_.ask_for_seal(); }
+
   Task<Result<TransferReport>> run();
 
  private:
@@ -74,6 +77,7 @@ class Upload {
   Task<Result<std::string>> read_all();
   Task<Result<TransferReport>> put_inline(std::string content);
   Task<Result<TransferReport>> finish();
+  bool must_be_object() const { return customer_key_ || placement_.encrypts(); }
   void begin_sealing();
   Task<Result<size_t>> inline_bytes_max(uint64_t size);
 
@@ -138,7 +142,7 @@ class Upload {
   uint64_t size_ = 0;          // as stored
   std::string ahead_;          // of a stream: read before it was known how to store it
   std::optional<WrappingKey> customer_key_;
-  std::optional<SealedParts> sealed_;    // of an encrypted pool, or with a customer's key
+  std::optional<SealedParts> sealed_;    // unless the content is plain
   Blob sealed_path_;                     // empty: nodes may know the path
   std::optional<Result<void>> checked_;  // the source, right behind a read of all of it
   uint32_t blocks_resent_ = 0;

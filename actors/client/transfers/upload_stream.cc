@@ -17,7 +17,7 @@ Task<Result<TransferReport>> Upload::put_stream() {
   std::string bytes(beginning.payload.view());
   DFS_AWAIT_VALUE(const size_t inline_max, inline_bytes_max(bytes.size()));
   // A part of a multipart upload that comes as a stream may be tiny.
-  if (bytes.size() <= (customer_key_ ? 0 : std::max(inline_max, kInlineBytesMax)))
+  if (bytes.size() <= (must_be_object() ? 0 : std::max(inline_max, kInlineBytesMax)))
     co_return DFS_AWAIT(put_inline(std::move(bytes)));
   ahead_ = std::move(bytes);
   transfer_.not_stalled();

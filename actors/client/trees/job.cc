@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/client/trees/crew.h"
+#include "messages/reasons.h"
 
 namespace dfs::trees {
 
@@ -50,6 +51,7 @@ Task<void> Job::each(size_t count, size_t at_once, std::function<Task<void>(size
 
 void Job::tell_failure(const std::string& path, const Error& error) {
   if (tracker.failed) tracker.failed(path, error);
+  if (error.has_reason(reason::kCustomerKey)) ++lacked_keys_;
   if (first_failure_) return;
   first_failure_ = error;
   if (error.text.find(path) == std::string::npos) first_failure_->text = path + ": " + error.text;

@@ -34,6 +34,8 @@ class Job {
   void fail_step(const std::string& path, const Error& error, Instant begun);
   void step_done();
   void bytes_moved() { moved_ = now(); }
+  // Of the failures: files that only the key of an S3 client opens.
+  uint64_t lacked_keys() const { return lacked_keys_; }
   // The first failure. Its text names the path.
   Result<void> outcome() const;
 
@@ -62,6 +64,7 @@ class Job {
 
   std::optional<Error> first_failure_;
   uint32_t failures_in_a_row_ = 0;
+  uint64_t lacked_keys_ = 0;
   Instant moved_{};
 };
 

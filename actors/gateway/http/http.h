@@ -52,6 +52,9 @@ struct HttpRequest {
   bool secure = false;              // it uses TLS
   std::string prefix = {};          // "/files": its addresses have this before `path`
   std::string forwarded_host = {};  // the host in its addresses, if a trusted proxy tells it
+  std::string sent_path = {};       // with its escapes
+  uint64_t received_bytes = 0;      // of the body, so far
+  std::shared_ptr<uint64_t> sent_bytes = {};  // the server adds those of the answer, if it is set
 
   // Empty when it is not there.
   std::string header(std::string_view name) const;

@@ -102,6 +102,7 @@ Result<std::string> HttpExchange::read_target(const char* url) {
   }
   DFS_VALUE(const RequestTarget target, request_target(request_->method, url));
   if (!target.host.empty()) request_->headers.insert_or_assign("host", target.host);
+  request_->sent_path = target.path;
   return unescaped(target.path);
 }
 
@@ -184,6 +185,7 @@ bool HttpExchange::take(const char* data, size_t* size) {
   if (dropped_bytes_ > kDroppedBytesMax) return false;
   if (response_ || request_->body->take({data, *size})) {
     host_.traffic.bytes_received += *size;
+    request_->received_bytes += *size;
     *size = 0;
   } else {
     rest();
@@ -220,6 +222,11 @@ void HttpExchange::wake() {
   host_.goes_on();
 }
 
+void HttpExchange::count_sent(size_t bytes) {
+  host_.traffic.bytes_sent += bytes;
+  if (request_->sent_bytes) *request_->sent_bytes += bytes;
+}
+
 bool HttpExchange::queue() {
   MHD_Response* response = nullptr;
   // Both say how long the content is, and send none of it.
@@ -237,7 +244,7 @@ bool HttpExchange::queue() {
   } else {
     response = MHD_create_response_from_buffer(response_->body.size(), response_->body.data(),
                                                MHD_RESPMEM_PERSISTENT);
-    if (!silent) host_.traffic.bytes_sent += response_->body.size();
+    if (!silent) count_sent(response_->body.size());
   }
   if (response == nullptr) return false;
   for (const auto& [name, value] : response_->headers) {
@@ -281,7 +288,7 @@ long HttpExchange::write(char* out, size_t size) {
   const size_t taken = std::min(size, piece.size() - written_);
   std::memcpy(out, piece.data() + written_, taken);
   written_ += taken;
-  host_.traffic.bytes_sent += taken;
+  count_sent(taken);
   if (written_ == piece.size()) {
     piece = {};  // its memory is given back
     written_ = 0;

@@ -64,6 +64,7 @@ class HttpExchange {
   Task<void> run(std::shared_ptr<HttpRequest> request);
   Task<void> pump();
   long write(char* out, size_t size);
+  void count_sent(size_t bytes);
   bool queue();
   void refuse(int status, const std::string& text);
   void rest();

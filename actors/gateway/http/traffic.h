@@ -5,6 +5,7 @@
 #include <map>
 #include <string>
 
+#include "actors/gateway/http/bucket_traffic.h"
 #include "broker/bus.h"
 #include "messages/counts.h"
 
@@ -35,7 +36,8 @@ struct Traffic {
   std::map<std::string, uint64_t> s3_errors;  // by code: "NoSuchKey"
   std::map<std::string, Webhook> webhooks;    // by name
   std::map<std::string, size_t> listeners;    // to buckets, by user
-  uint64_t bytes_received = 0;                // of bodies
+  BucketTraffic buckets;
+  uint64_t bytes_received = 0;  // of bodies
   uint64_t bytes_sent = 0;
   size_t connections = 0;           // open
   size_t under_way = 0;             // requests

@@ -11,10 +11,6 @@ namespace {
 
 constexpr const char* kNoObject = "none";
 
-bool has_rules_for(const Call& call) {
-  return call.signer.anonymous || call.signer.limit || lends_rights(call.rules->documents);
-}
-
 // The same call with the rights of the bucket's owner, if the bucket lends them.
 Result<Call> as_bucket_owner(Call call) {
   call.lent = {};
@@ -156,6 +152,10 @@ class Decision {
 };
 
 }  // namespace
+
+bool has_rules_for(const Call& call) {
+  return call.signer.anonymous || call.signer.limit || lends_rights(call.rules->documents);
+}
 
 Task<Result<void>> authorize(Call& call, std::string action, Intent intent) {
   call.lent = {};

@@ -7,6 +7,8 @@
 
 namespace dfs::gateway::s3 {
 
+// If not, the rights of the files alone decide.
+bool has_rules_for(const Call& call);
 // `action` is that of a policy without "s3:", as for the latest version. It sets `call.lent`. A
 // flow calls it again when it has learned more of its intent.
 Task<Result<void>> authorize(Call& call, std::string action, Intent intent = {});

@@ -6,12 +6,18 @@
 #include "actors/gateway/s3/formats/lifecycle.h"
 #include "actors/gateway/s3/headers.h"
 #include "actors/gateway/s3/operations.h"
+#include "actors/gateway/s3/writes.h"
 #include "messages/encoding/sparse.h"
 #include "messages/user_names.h"
 
 namespace dfs::gateway::s3 {
 
 namespace {
+
+constexpr const char* kBucketKeyWord = "bucket-key";
+constexpr const char* kSmallKeysHeader = "x-amz-transition-default-minimum-object-size";
+constexpr const char* kSmallKeysStay = "all_storage_classes_128K";
+constexpr const char* kSmallKeysMove = "varies_by_storage_class";
 
 // S3 tells of a missing setting by an error, or by an empty document.
 struct Setting {
@@ -111,6 +117,12 @@ HttpResponse with_type(const char* type, std::string text) {
   return {200, {{"Content-Type", type}}, std::move(text)};
 }
 
+HttpResponse with_small_keys_header(HttpResponse response, const Lifecycle& lifecycle) {
+  response.headers.emplace_back(kSmallKeysHeader,
+                                lifecycle.spares_small ? kSmallKeysStay : kSmallKeysMove);
+  return response;
+}
+
 }  // namespace
 
 Reply get_policy(Call& call) {
@@ -193,13 +205,21 @@ Reply put_cors(Call& call) {
 
 Reply get_lifecycle(Call& call) {
   DFS_AWAIT_OK(stored_text(call));
-  co_return with_type("application/xml", lifecycle_xml(call.rules->lifecycle));
+  const Lifecycle& lifecycle = call.rules->lifecycle;
+  co_return with_small_keys_header(with_type("application/xml", lifecycle_xml(lifecycle)),
+                                   lifecycle);
 }
 
 Reply put_lifecycle(Call& call) {
   DFS_AWAIT_VALUE(const Element wanted,
                   call.read_xml("LifecycleConfiguration BucketLifecycleConfiguration"));
   DFS_CO_VALUE(Lifecycle lifecycle, lifecycle_in(wanted));
+  const std::string small_keys = call.request.header(kSmallKeysHeader);
+  lifecycle.spares_small = small_keys == kSmallKeysStay;
+  if (!small_keys.empty() && !lifecycle.spares_small && small_keys != kSmallKeysMove) {
+    co_return fault("InvalidArgument", std::string(kSmallKeysHeader) + " is " + kSmallKeysStay +
+                                           " or " + kSmallKeysMove);
+  }
   std::map<std::string, std::string> pools;  // by class
   for (LifecycleRule& rule : lifecycle.rules) {
     for (Transition& transition : rule.transitions) {
@@ -210,7 +230,8 @@ Reply put_lifecycle(Call& call) {
       transition.pool = pool;
     }
   }
-  co_return DFS_AWAIT(store_text(call, sparse_bytes_of(lifecycle)));
+  DFS_AWAIT_VALUE(HttpResponse stored, store_text(call, sparse_bytes_of(lifecycle)));
+  co_return with_small_keys_header(std::move(stored), lifecycle);
 }
 
 // An encrypted pool encrypts also without the setting.
@@ -220,20 +241,24 @@ Reply get_encryption(Call& call) {
   if (!is_set && !bucket.encrypted) co_return missing(setting_of(call));
   Xml xml("ServerSideEncryptionConfiguration");
   xml.open("Rule").open("ApplyServerSideEncryptionByDefault").add("SSEAlgorithm", "AES256");
+  if (is_among(kBucketKeyWord, call.rules->text_of(document::kEncryption))) {
+    xml.close().flag("BucketKeyEnabled", true);
+  }
   co_return xml_response(xml);
 }
 
-// Only an encrypted pool has a key. With the setting, the heads refuse each put to another pool.
+// With the setting, the heads refuse each put of plain content. A bucket key only saves calls to
+// KMS, so it changes nothing here.
 Reply put_encryption(Call& call) {
   DFS_AWAIT_VALUE(const Element wanted, call.read_xml("ServerSideEncryptionConfiguration"));
   const std::string& cipher =
       wanted["Rule"]["ApplyServerSideEncryptionByDefault"]["SSEAlgorithm"].text;
   if (cipher.starts_with("aws:kms")) co_return not_implemented("KMS");
   if (cipher != "AES256") co_return malformed_xml("SSEAlgorithm is AES256");
-  DFS_AWAIT_VALUE(const BucketView bucket, call.find_bucket());
-  if (bucket.encrypted) co_return DFS_AWAIT(store_text(call, cipher));
-  co_return fault("NotImplemented",
-                  "the bucket needs an encrypted pool; give it one with: dfsctl setattr --pool");
+  DFS_AWAIT_OK(pool_encrypts(call));
+  const bool has_bucket_key = lower_case(wanted["Rule"]["BucketKeyEnabled"].text) == "true";
+  const std::string text = has_bucket_key ? cipher + " " + kBucketKeyWord : cipher;
+  co_return DFS_AWAIT(store_text(call, text));
 }
 
 Reply delete_setting(Call& call) {

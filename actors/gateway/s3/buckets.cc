@@ -1,9 +1,10 @@
 // Buckets, and their versioning.
-#include "actors/client/list_buckets.h"
 #include "actors/gateway/s3/access.h"
 #include "actors/gateway/s3/acls.h"
 #include "actors/gateway/s3/headers.h"
 #include "actors/gateway/s3/operations.h"
+#include "actors/gateway/s3/tags.h"
+#include "actors/gateway/s3/usable_buckets.h"
 #include "messages/reasons.h"
 
 namespace dfs::gateway::s3 {
@@ -18,10 +19,9 @@ Reply list_buckets(Call& call) {
   const Session& asker = *call.signer.session;
   DFS_CO_VALUE(const uint32_t limit, call.limit("max-buckets", kBucketsPerPage));
   if (limit == 0) co_return fault("InvalidArgument", "max-buckets is at least 1");
-  BucketQuery query{call.settings.root, call.request.parameter("prefix"),
-                    call.request.parameter("continuation-token"), limit};
-  if (!asker.admin && !asker.user.empty()) query.owner = asker.uid;
-  DFS_AWAIT_VALUE(const ListReply found, dfs::list_buckets(call.client(), query));
+  const BucketQuery query{call.settings.root, call.request.parameter("prefix"),
+                          call.request.parameter("continuation-token"), limit};
+  DFS_AWAIT_VALUE(const ListReply found, usable_buckets(call, query));
   Xml xml("ListAllMyBucketsResult");
   add_owner(xml.open("Owner"), asker.uid, call.signer.session->owner_names())
       .close()
@@ -43,8 +43,11 @@ Reply create_bucket(Call& call) {
   DFS_AWAIT_VALUE(const BucketDocuments documents, first_documents(call, intent.acl));
   if (call.request.body->size() > 0) {
     DFS_AWAIT_VALUE(const Element wanted, call.read_xml("CreateBucketConfiguration"));
-    DFS_CO_CHECK(wanted.check_children("LocationConstraint"));  // every region is this cluster
+    DFS_CO_CHECK(wanted.check_children("LocationConstraint Tags"));  // each region is this cluster
+    DFS_CO_VALUE(intent.tags, tags_in_list(wanted["Tags"], kBucketTagsMax));
   }
+  const std::string tags = tags_text(intent.tags.value_or(Tags()));
+  if (!tags.empty()) DFS_AWAIT_OK(authorize(call, "CreateBucket", intent));
   const ChangeBucket request{call.name.bucket, BucketAction::create, {.object_lock = locks}};
   const Result<void> made = DFS_AWAIT(call.change_bucket(request));
   if (made && !documents.empty()) DFS_AWAIT_OK(call.set_documents(documents));
@@ -53,6 +56,11 @@ Reply create_bucket(Call& call) {
     const bool is_so = !locks && std::ranges::includes(call.rules->documents, documents);
     if (!is_so || !made.error().has_reason(reason::kOwn)) co_return made.error();
   }
+  if (!made && !tags.empty()) {
+    DFS_AWAIT_VALUE(const std::string present, tags_of_bucket(call));
+    if (!present.empty() && present != tags) co_return made.error();
+  }
+  if (!tags.empty()) DFS_AWAIT_OK(set_tags_of_bucket(call, tags));
   co_return HttpResponse{200, {{"Location", "/" + call.bucket}}};
 }
 

@@ -12,18 +12,18 @@ namespace dfs::gateway::s3 {
 
 namespace {
 
-// "/BUCKET/KEY", also for BUCKET.DOMAIN/KEY.
-std::string full_path(const Call& call) {
+// "/BUCKET" for the host BUCKET.DOMAIN, and else empty.
+std::string path_in_host(const Call& call) {
   const std::string host = lower_case(cut_at(call.request.header("host"), ':').first);
   const std::string suffix = "." + lower_case(call.settings.domain);
-  if (suffix == "." || !host.ends_with(suffix)) return call.request.path;
-  return "/" + host.substr(0, host.size() - suffix.size()) + call.request.path;
+  if (suffix == "." || !host.ends_with(suffix)) return {};
+  return "/" + host.substr(0, host.size() - suffix.size());
 }
 
 Result<Target> find_target(Call& call) {
   const HttpRequest& request = call.request;
   if (!request.path.starts_with('/')) return fault("InvalidURI", "the path must begin with /");
-  const std::string path = full_path(call).substr(1);
+  const std::string path = (path_in_host(call) + request.path).substr(1);
   if (path.empty()) return Target::service;
   const auto [bucket, key] = cut_at(path, '/');
   call.bucket = bucket;
@@ -53,7 +53,7 @@ Result<std::optional<Signed>> claim_of(const Call& call) {
   if (call.settings.ticket.empty() || !has_signature(request)) return std::optional<Signed>();
   const int64_t now_ms = call.bus().wall_ms();
   DFS_VALUE(Signed claim, has_signature_v2(request)
-                              ? signature_v2_of(request, full_path(call), now_ms)
+                              ? signature_v2_of(request, path_in_host(call), now_ms)
                               : signature_of(request, now_ms));
   return std::optional(std::move(claim));
 }
@@ -99,7 +99,16 @@ bool asks_for_health(const HttpRequest& request) {
          !has_signature(request);
 }
 
-HttpResponse error_as_xml(const HttpRequest& request, const Error& error, const std::string& id) {
+// STS has its own form and some names of its own.
+Xml sts_error(const std::string& name, const std::string& text) {
+  Xml xml("ErrorResponse", kStsSpace);
+  xml.open("Error").add("Type", error_status(name) < 500 ? "Sender" : "Receiver");
+  xml.add("Code", name_in_sts(name)).add("Message", text).close();
+  return xml;
+}
+
+HttpResponse error_as_xml(const Call& call, const Error& error, const std::string& id) {
+  const HttpRequest& request = call.request;
   const std::string name = error_name(error);
   std::string text = error.text;
   std::replace_if(
@@ -109,6 +118,9 @@ HttpResponse error_as_xml(const HttpRequest& request, const Error& error, const 
   xml.add("Code", name).add("Message", text).add("Resource", encoded_path(request.path));
   for (const auto& [cause, value] : error.cause) {
     if (cause.starts_with(kElementCause)) xml.add(cause.c_str() + kElementCause.size(), value);
+  }
+  if (request.method == "POST" && path_in_host(call) + request.path == "/") {
+    xml = sts_error(name, text);
   }
   HttpResponse response = xml_response(xml.add("RequestId", id));
   if (const auto size = error.cause.find("xml ActualObjectSize"); size != error.cause.end()) {
@@ -216,12 +228,16 @@ Task<HttpResponse> Front::answer_call(std::shared_ptr<HttpRequest> request,
     result = DFS_AWAIT(unless_clock_is_doubted(sessions_.guest()->client, result.error()));
   }
   HttpResponse response = with_usual_headers(
-      *call, id, result ? std::move(*result) : error_as_xml(*request, result.error(), id));
+      *call, id, result ? std::move(*result) : error_as_xml(*call, result.error(), id));
   const std::string operation = call->operation ? call->operation->name : "other";
   const Duration elapsed = bus_.now() - begun;
   const std::string error = result ? "" : error_name(result.error());
   traffic_.note("S3 " + operation, response.status, elapsed);
   if (!result) ++traffic_.s3_errors[error];
+  if (call->rules->exists) {
+    request->sent_bytes =
+        traffic_.buckets.note(call->bucket, response.status, request->received_bytes, bus_.now());
+  }
   if (settings_.access_log || response.status == 500) {
     bus_.log(response.status == 500 ? Level::error : Level::info, "s3",
              {{"id", id},

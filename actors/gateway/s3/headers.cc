@@ -84,8 +84,12 @@ Result<Tags> tags_in(std::string_view text, size_t most) {
 
 Result<Tags> tags_in(const Element& tagging, size_t most) {
   if (!tagging["TagSet"].exists()) return malformed_xml("it has no TagSet");
+  return tags_in_list(tagging["TagSet"], most);
+}
+
+Result<Tags> tags_in_list(const Element& list, size_t most) {
   Tags tags;
-  for (const Element& tag : tagging["TagSet"].children) {
+  for (const Element& tag : list.children) {
     DFS_CHECK(add_tag(tags, tag["Key"].text, tag["Value"].text, most));
   }
   return tags;
@@ -143,6 +147,22 @@ Result<PutKey> put_by_headers(const Call& call) {
   put.conditions = {etags_in(request.header("if-match")),
                     etags_in(request.header("if-none-match"))};
   return put;
+}
+
+bool encrypts_by_default(const Call& call) {
+  return !call.key && call.rules->documents.contains(document::kEncryption);
+}
+
+void note_encryption(PutKey& put, uint64_t size) {
+  put.metadata.erase(kEncryptedMetadata);
+  if (put.encrypted && size == 0 && !put.name.is_directory()) {
+    put.metadata[kEncryptedMetadata] = "yes";
+  }
+}
+
+bool is_encrypted(const KeyView& view) {
+  return view.content.info.encrypted ||
+         (view.entry.size == 0 && view.metadata.contains(kEncryptedMetadata));
 }
 
 Task<Result<std::string>> pool_of_class(const Call& call, std::string storage_class,

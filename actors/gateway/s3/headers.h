@@ -8,6 +8,8 @@ namespace dfs::gateway::s3 {
 
 // Metadata has the names of the headers that return it, and these.
 inline constexpr const char* kUploadMetadata = "upload";  // the id of the upload that made it
+// Of an encrypted upload or an empty encrypted object. They have no bytes that would tell.
+inline constexpr const char* kEncryptedMetadata = "encrypted";
 inline constexpr const char* kChecksumTypeHeader = "x-amz-checksum-type";
 inline constexpr const char* kAlgorithmHeader = "x-amz-checksum-algorithm";
 inline constexpr const char* kStorageClassHeader = "x-amz-storage-class";
@@ -19,6 +21,7 @@ Result<void> add_tag(Tags& tags, const std::string& name, const std::string& val
 // Like the query of a URL.
 Result<Tags> tags_in(std::string_view text, size_t most);
 Result<Tags> tags_in(const Element& tagging, size_t most);
+Result<Tags> tags_in_list(const Element& list, size_t most);  // its children are the tags
 std::string tags_text(const Tags& tags);
 // Users can also write them as an attribute. A text that makes no sense has none.
 Tags stored_tags(const Metadata& metadata);
@@ -28,6 +31,11 @@ Result<Intent> intent_in_headers(const Call& call);
 Result<std::optional<WantedAcl>> acl_in_headers(const HttpRequest& request, uint32_t owner);
 // For the name of the call: metadata, encryption and conditions.
 Result<PutKey> put_by_headers(const Call& call);
+// Whether new content must be encrypted although its request does not say so.
+bool encrypts_by_default(const Call& call);
+// Keeps or drops kEncryptedMetadata for new content of this size.
+void note_encryption(PutKey& put, uint64_t size);
+bool is_encrypted(const KeyView& view);
 // The pool that has the name of a class. Unless one `is_needed`, it may be empty: the usual pool.
 Task<Result<std::string>> pool_of_class(const Call& call, std::string storage_class,
                                         bool is_needed);

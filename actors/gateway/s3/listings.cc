@@ -1,4 +1,5 @@
 // The four listings of a bucket. They differ in their markers and in the names of their elements.
+#include "actors/gateway/s3/listed_metadata.h"
 #include "actors/gateway/s3/operations.h"
 #include "actors/table.h"
 
@@ -12,7 +13,8 @@ class Listing {
       : xml(root),
         call_(call),
         request_{call.name.bucket, listed, prefix_of(call.request), parameter("delimiter")},
-        in_url_form_(parameter("encoding-type") == "url") {}
+        in_url_form_(parameter("encoding-type") == "url"),
+        with_metadata_(listed != Listed::uploads && call.request.flag("metadata")) {}
 
   std::string parameter(const char* name) const { return call_.request.parameter(name); }
   std::string shown(const std::string& key) const { return in_url_form_ ? encoded_path(key) : key; }
@@ -27,8 +29,9 @@ class Listing {
     }
     more = start_after(after, std::move(after_version)) && limit > 0;
     if (!more) DFS_AWAIT_OK(call_.find_bucket());
-    while (more && entries.size() < limit) {
-      request_.limit = limit - static_cast<uint32_t>(entries.size());
+    const uint32_t most = with_metadata_ ? std::min(limit, kEntriesWithMetadataMax) : limit;
+    while (more && entries.size() < most) {
+      request_.limit = most - static_cast<uint32_t>(entries.size());
       DFS_AWAIT_VALUE(KeyList page, call_.ask(request_));
       std::move(page.entries.begin(), page.entries.end(), std::back_inserter(entries));
       more = page.more;
@@ -49,10 +52,16 @@ class Listing {
       if (with_owners && entry.kind != KeyKind::prefix) uids.push_back(entry.uid);
     }
     const OwnerNames names = DFS_AWAIT(call_.names_of(uids));
-    for (const KeyEntry& entry : entries) {
+    std::vector<Metadata> metadata;
+    if (with_metadata_) {
+      DFS_AWAIT_VALUE(metadata, metadata_of_entries(call_, entries));
+    }
+    for (size_t i = 0; i < entries.size(); ++i) {
+      const KeyEntry& entry = entries[i];
       if (entry.kind == KeyKind::prefix) continue;
       request_.listed == Listed::uploads ? open_upload(entry, names) : open_object(entry);
       if (with_owners) add_owner(xml.open("Owner"), entry.uid, names).close();
+      if (with_metadata_) add_listed_metadata(xml, metadata[i]);
       xml.close();
     }
     for (const KeyEntry& entry : entries) {
@@ -102,6 +111,7 @@ class Listing {
   const Call& call_;
   ListKeys request_;
   const bool in_url_form_;
+  const bool with_metadata_;
 };
 
 // Versions and uploads have a second marker.

@@ -113,7 +113,8 @@ Result<PutKey> join_request(const Call& call, const Element& list, const PartLis
   put.metadata.erase(kPoolMetadata);
   put.key_check = key_check_in(upload.begun);
   put.lock = upload.begun.lock;
-  put.encrypted = put.encrypted || upload.begun.encrypted;
+  put.encrypted =
+      put.encrypted || upload.begun.encrypted || put.metadata.contains(kEncryptedMetadata);
   put.upload = put.metadata[kUploadMetadata] = call.request.parameter("uploadId");
   Hash md5(HashKind::md5);
   uint64_t size = 0;
@@ -140,6 +141,7 @@ Result<PutKey> join_request(const Call& call, const Element& list, const PartLis
     return fault("BadDigest", "the parts do not give this " + name);
   }
   call.key.hide_sums(put.metadata);
+  note_encryption(put, size);
   bind_metadata(put, {put.etag, size, crc_known ? std::optional(crc) : std::nullopt});
   const std::string announced = call.request.header("x-amz-mp-object-size");
   if (announced.empty() || whole_number(announced) == size) return put;
@@ -183,8 +185,13 @@ Reply create_upload(Call& call) {
   DFS_CO_CHECK(choose_checksum(call.request, put.metadata));
   if (call.key) put.metadata[kKeyCheckMetadata] = to_hex(put.key_check.bytes);
   if (!put.pool.empty()) put.metadata[kPoolMetadata] = put.pool;
-  DFS_AWAIT_VALUE(KeyChanged begun,
-                  call.ask(BeginUpload{put.name, put.metadata, put.lock, put.encrypted}));
+  if (put.encrypted) {
+    DFS_AWAIT_OK(pool_encrypts(call));
+    put.metadata[kEncryptedMetadata] = "yes";
+  }
+  // A policy judges the parts by what the request has asked for, and not by the default.
+  const bool asks = call.request.headers.contains(kCipherHeader) && put.encrypted;
+  DFS_AWAIT_VALUE(KeyChanged begun, call.ask(BeginUpload{put.name, put.metadata, put.lock, asks}));
   Xml xml("InitiateMultipartUploadResult");
   xml.add("Bucket", call.bucket).add("Key", call.name.key);
   xml.add("UploadId", std::exchange(begun.entry.version, {}));
@@ -233,8 +240,8 @@ Reply complete_upload(Call& call) {
   if (!view && view.code() != Code::not_found) co_return view.error();
   if (!view || value_in(view->metadata, kUploadMetadata) != upload) co_return response;
   if (call.key) DFS_CO_CHECK(call.key.verify(view->key_check));
-  const bool by_pool = view->content.info.encrypted && view->key_check.bytes.empty();
-  co_return completed(call, {view->entry, by_pool}, view->metadata);
+  const bool by_heads = is_encrypted(*view) && view->key_check.bytes.empty();
+  co_return completed(call, {view->entry, by_heads}, view->metadata);
 }
 
 Reply abort_upload(Call& call) {

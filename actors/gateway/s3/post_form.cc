@@ -136,6 +136,7 @@ Reply post_object(Call& call) {
   DFS_CO_CHECK(check_expected_owner(call, "x-amz-expected-bucket-owner"));
   DFS_CO_VALUE(Intent intent, intent_in_headers(call));
   DFS_AWAIT_VALUE(PutKey put, admit_put(call, std::move(intent)));
+  put.by_form = true;
   FormFile file(request.body, std::move(parser), sizes);
   DFS_CO_VALUE(BodyTerms terms, sums_of(request));
   DFS_AWAIT_VALUE(terms.size, file.measure());

@@ -139,7 +139,7 @@ Reply get_object(Call& call) {
   DFS_CO_CHECK(call.key.open(view));
   DFS_CO_VALUE(const Verdict verdict, judge_reading(call, "", view.entry));
   DFS_CO_VALUE(const Metadata headers, headers_of(request, view));
-  HttpResponse response = changed_response({view.entry, view.content.info.encrypted});
+  HttpResponse response = changed_response({view.entry, is_encrypted(view)});
   response.headers.insert(response.headers.end(), headers.begin(), headers.end());
   response.content_size = view.entry.size;
   if (verdict == Verdict::not_modified) {

@@ -26,6 +26,7 @@ struct Signed {
   std::string signature = {};
   bool version2 = false;  // then it has no region, date or scope
   std::string session_token = {};
+  std::string other_text = {};  // of Version 2: it has the path as it was sent
 };
 bool has_signature(const HttpRequest& request);
 // Version 4. Checks the form, the date, the end of a presigned URL, and that all x-amz headers are
@@ -37,8 +38,8 @@ Result<std::optional<Signed>> signature_of_form(const FormFields& fields, int64_
 Error too_skewed(int64_t now_ms);
 
 bool has_signature_v2(const HttpRequest& request);
-// `path` begins with the bucket, also if the host names that.
-Result<Signed> signature_v2_of(const HttpRequest& request, const std::string& path, int64_t now_ms);
+// `top` is "/BUCKET" if the host names a bucket, and else empty.
+Result<Signed> signature_v2_of(const HttpRequest& request, const std::string& top, int64_t now_ms);
 
 // Each signature in a body also signs the one before it.
 class SignatureChain {

@@ -25,9 +25,14 @@ bool hides_parameter(std::string_view value) {
   return false;
 }
 
-Result<std::string> canonical_resource(const HttpRequest& request, const std::string& path) {
-  std::string text = encoded_path(path);
-  if (text.size() > 1 && text.find('/', 1) == text.npos) text += '/';  // as boto3 signs a bucket
+// boto3 signs a bucket with a slash that it does not send. A proxy may change the escapes.
+std::string usual_spelling(const std::string& path) {
+  const std::string text = encoded_path(path);
+  return text.size() > 1 && text.find('/', 1) == text.npos ? text + '/' : text;
+}
+
+Result<std::string> signed_query(const HttpRequest& request) {
+  std::string text;
   char separator = '?';
   for (const auto& [name, value] : request.query) {
     if (!is_signed_parameter(name)) continue;
@@ -72,8 +77,7 @@ bool has_signature_v2(const HttpRequest& request) {
   return request.header("authorization").starts_with("AWS ");
 }
 
-Result<Signed> signature_v2_of(const HttpRequest& request, const std::string& path,
-                               int64_t now_ms) {
+Result<Signed> signature_v2_of(const HttpRequest& request, const std::string& top, int64_t now_ms) {
   const std::string header = request.header("authorization");
   const auto [key, signature] = cut_at(cut_at(header, ' ').second, ':');
   Signed claim{.signed_ms = now_ms, .version2 = true};
@@ -91,8 +95,10 @@ Result<Signed> signature_v2_of(const HttpRequest& request, const std::string& pa
     claim.text += name + ":" + value + "\n";
     if (name == kSessionTokenField) claim.session_token = value;
   }
-  DFS_VALUE(const std::string resource, canonical_resource(request, path));
-  claim.text += resource;
+  DFS_VALUE(const std::string query, signed_query(request));
+  claim.other_text = claim.text + encoded_path(top) + request.sent_path + query;
+  claim.text += usual_spelling(top + request.path) + query;
+  if (claim.other_text == claim.text) claim.other_text.clear();
   return claim;
 }
 

@@ -13,11 +13,27 @@ std::string credential_of(const Signed& claim) {
   return claim.access_key + "/" + claim.scope + claim.session_token;
 }
 
+// Null if the key has no policy.
+Result<std::shared_ptr<const Policy>> limit_of_key(const OpenedAccessKey& key) {
+  std::shared_ptr<Policy> limit;
+  for (const std::string* json : {&key.key_policy, &key.policy}) {
+    if (json->empty()) continue;
+    Result<Policy> policy = Policy::parse(*json, "");
+    if (!policy) return fault("AccessDenied", "of the access key, " + policy.error().text);
+    if (limit) {
+      limit->narrow(std::move(*policy));
+    } else {
+      limit = std::make_shared<Policy>(std::move(*policy));
+    }
+  }
+  return std::shared_ptr<const Policy>(limit);
+}
+
 }  // namespace
 
 OpenAccessKey Signers::question_for(const Signed& claim) const {
-  return {gateway_key_, claim.access_key, claim.signed_ms, claim.region,
-          claim.text,   claim.signature,  claim.version2,  claim.session_token};
+  return {gateway_key_,    claim.access_key, claim.signed_ms,     claim.region, claim.text,
+          claim.signature, claim.version2,   claim.session_token, true,         claim.other_text};
 }
 
 Task<Result<Signers::Opened>> Signers::open(const Signed& claim) {
@@ -31,14 +47,12 @@ Task<Result<Signers::Opened>> Signers::open(const Signed& claim) {
                 ticket_text(reply.ticket.bytes),
                 std::min(ticket.expires_ms, bus_.wall_ms() + kKeptMs),
                 {nullptr, {}, false, ticket.below, ticket.read_only},
-                asked};
+                asked,
+                reply.may_change};
   opened.signer.gids = ticket.groups;
   opened.signer.gids.push_back(ticket.gid);
   if (reply.until_ms != 0) opened.until_ms = std::min(opened.until_ms, reply.until_ms);
-  if (!reply.policy.empty()) {
-    DFS_CO_VALUE(Policy limit, Policy::parse(reply.policy, ""));
-    opened.signer.limit = std::make_shared<const Policy>(std::move(limit));
-  }
+  DFS_CO_VALUE(opened.signer.limit, limit_of_key(reply));
   co_return opened;
 }
 
@@ -50,7 +64,7 @@ Task<Result<Signer>> Signers::identify(const Signed& claim, bool by_groups) {
   Opened fresh;
   // The heads also get a signature that does not match: the key may have a new secret.
   if (known == nullptr || known->until_ms <= bus_.wall_ms() ||
-      (by_groups && bus_.now() - known->asked >= kGroupsKept) ||
+      ((by_groups || known->may_change) && bus_.now() - known->asked >= kRightsKept) ||
       !same_secret(s3_signature(known->signing_key, claim.text), claim.signature)) {
     DFS_AWAIT_VALUE(fresh, open(claim));
     forget(claim);

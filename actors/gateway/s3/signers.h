@@ -16,7 +16,7 @@ struct Signer {
   bool anonymous = false;  // the request has no signature, and the cluster needs one
   std::string below = {};  // these two as in its ticket
   bool read_only = false;
-  std::shared_ptr<const Policy> limit = {};  // of a temporary key
+  std::shared_ptr<const Policy> limit = {};  // the policies of its access key
   std::vector<uint32_t> gids = {};
 };
 
@@ -24,7 +24,7 @@ class Signers {
  public:
   static constexpr size_t kKeysMax = 10'000;
   static constexpr int64_t kKeptMs = 3'600'000;
-  static constexpr Duration kGroupsKept = std::chrono::seconds(1);
+  static constexpr Duration kRightsKept = std::chrono::seconds(1);
 
   Signers(Bus& bus, Sessions& sessions, std::string gateway_key)
       : bus_(bus), sessions_(sessions), gateway_key_(std::move(gateway_key)) {}
@@ -44,6 +44,7 @@ class Signers {
     int64_t until_ms = 0;
     Signer signer = {};  // without its session
     Instant asked = {};
+    bool may_change = false;  // as in OpenedAccessKey
   };
 
   Task<Result<Opened>> open(const Signed& claim);

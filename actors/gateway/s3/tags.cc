@@ -1,4 +1,6 @@
 // The tags of objects and of buckets.
+#include "actors/gateway/s3/tags.h"
+
 #include "actors/gateway/s3/access.h"
 #include "actors/gateway/s3/headers.h"
 #include "actors/gateway/s3/key_content.h"
@@ -8,16 +10,7 @@ namespace dfs::gateway::s3 {
 
 namespace {
 
-constexpr size_t kBucketTagsMax = 50;
 const std::string kTagsAttribute = std::string(kMetadataPrefix) + kTagsMetadata;
-
-Task<Result<std::string>> tags_of_bucket(const Call& call) {
-  DFS_AWAIT_OK(call.find_bucket());
-  const auto list = DFS_AWAIT(call.client().xattrs({call.name.bucket, kTagsAttribute}));
-  if (list) co_return list->xattrs.at(0).value.bytes;
-  if (list.code() != Code::not_found) co_return list.error();
-  co_return fault("NoSuchTagSet", "the bucket has no tags");
-}
 
 Task<Result<Tags>> tags_in_request(Call& call) {
   if (call.request.method == "DELETE") co_return Tags();
@@ -28,10 +21,28 @@ Task<Result<Tags>> tags_in_request(Call& call) {
 
 }  // namespace
 
+Task<Result<std::string>> tags_of_bucket(const Call& call) {
+  DFS_AWAIT_OK(call.find_bucket());
+  const auto list = DFS_AWAIT(call.client().xattrs({call.name.bucket, kTagsAttribute}));
+  if (list) co_return list->xattrs.at(0).value.bytes;
+  if (list.code() != Code::not_found) co_return list.error();
+  co_return std::string();
+}
+
+Task<Result<void>> set_tags_of_bucket(const Call& call, std::string tags) {
+  const SetXattr request{call.name.bucket, kTagsAttribute, {tags}, tags.empty()};
+  const Result<SetXattrReply> set = DFS_AWAIT(call.client().set_xattr(request));
+  if (!set && !set.error().cause.contains("xattr")) co_return set.error();
+  co_return Result<void>();
+}
+
 Reply get_tags(Call& call) {
   KeyView view;
   if (call.name.key.empty()) {
     DFS_AWAIT_VALUE(view.metadata[kTagsMetadata], tags_of_bucket(call));
+    if (view.metadata[kTagsMetadata].empty()) {
+      co_return fault("NoSuchTagSet", "the bucket has no tags");
+    }
   } else {
     DFS_AWAIT_VALUE(view, open_key(call, call.name));
   }
@@ -54,9 +65,7 @@ Reply set_tags(Call& call) {
     co_return changed_response(changed, {call.request.method == "DELETE" ? 204 : 200});
   }
   DFS_AWAIT_OK(call.find_bucket());
-  const SetXattr request{call.name.bucket, kTagsAttribute, {tags}, tags.empty()};
-  const Result<SetXattrReply> set = DFS_AWAIT(call.client().set_xattr(request));
-  if (!set && !set.error().cause.contains("xattr")) co_return set.error();
+  DFS_AWAIT_OK(set_tags_of_bucket(call, tags));
   co_return HttpResponse{204};
 }
 

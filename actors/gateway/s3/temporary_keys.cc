@@ -1,15 +1,18 @@
-// AssumeRole of the service STS, which shares the port of S3. ZDFS has no roles: as with MinIO, the
-// new key has the rights of the one that asks.
+// The service STS, which shares the port of S3. With AssumeRole, the new key has the rights of the
+// one that asks, as with MinIO. With AssumeRoleWithWebIdentity, it has those of a role.
+#include <algorithm>
+
 #include "actors/gateway/s3/headers.h"
 #include "actors/gateway/s3/operations.h"
 #include "messages/doors/access_keys.h"
+#include "messages/reasons.h"
 
 namespace dfs::gateway::s3 {
 
 namespace {
 
-constexpr size_t kRequestBytesMax = 16 * 1024;
-constexpr uint64_t kUsualSeconds = 3600;
+constexpr size_t kRequestBytesMax = 32 * 1024;
+constexpr int64_t kUsualKeyMs = 3'600'000;
 
 // From the query and from the body.
 Result<Metadata> parameters_of(const HttpRequest& request, std::string body) {
@@ -21,23 +24,75 @@ Result<Metadata> parameters_of(const HttpRequest& request, std::string body) {
   }
   const std::string action = value_in(parameters, "Action");
   if (action.empty()) return fault("MissingAction", "a POST to / is for STS, and needs an Action");
-  if (action != "AssumeRole") return not_implemented("the action " + encoded(action));
+  if (!is_among(action, "AssumeRole AssumeRoleWithWebIdentity")) {
+    return not_implemented("the action " + encoded(action));
+  }
+  // The SDKs send an empty list as its name alone.
+  if (value_in(parameters, "PolicyArns").empty()) parameters.erase("PolicyArns");
   for (const auto& [name, value] : parameters) {
     if (is_among(name, "PolicyArns* SerialNumber TokenCode")) return not_implemented(encoded(name));
   }
   return parameters;
 }
 
-Result<IssueTemporaryKey> terms_in(const Metadata& parameters) {
+struct KeyWish {
+  int64_t lasts_ms = 0;  // 0: the request names no duration
+  std::string policy;
+};
+
+Result<KeyWish> wish_in(const Metadata& parameters) {
   const std::string duration = value_in(parameters, "DurationSeconds");
-  const uint64_t seconds = duration.empty() ? kUsualSeconds : whole_number(duration).value_or(0);
-  if (seconds == 0 || seconds > kTemporaryMsMax / 1000) {
+  const uint64_t seconds = whole_number(duration).value_or(0);
+  if (!duration.empty() && (seconds == 0 || seconds > kTemporaryMsMax / 1000)) {
     return fault("InvalidArgument", "DurationSeconds is between 1 and 604800");
   }
   const std::string policy = value_in(parameters, "Policy");
   if (!policy.empty()) DFS_CHECK(Policy::parse(policy, ""));
   if (policy.size() > kSessionPolicyBytesMax) return malformed_policy("it has over 2048 bytes");
-  return IssueTemporaryKey{{}, static_cast<int64_t>(seconds) * 1000, policy};
+  return KeyWish{static_cast<int64_t>(seconds) * 1000, policy};
+}
+
+Xml& add_credentials(Xml& xml, const TemporaryKey& key) {
+  xml.open("Credentials").add("AccessKeyId", key.access_key).add("SecretAccessKey", key.secret);
+  xml.add("SessionToken", key.session_token).add("Expiration", iso_seconds(key.until_ms));
+  return xml.close();
+}
+
+Reply assume_own_rights(const Call& call, std::string body, KeyWish wish) {
+  DFS_CO_VALUE(const Signed claim, signature_for_sts(call.request, body, call.bus().wall_ms()));
+  const IssueTemporaryKey request{call.signers.question_for(claim),
+                                  wish.lasts_ms == 0 ? kUsualKeyMs : wish.lasts_ms, wish.policy};
+  DFS_AWAIT_VALUE(const TemporaryKey key, call.ask(request));
+  Xml xml("AssumeRoleResponse", kStsSpace);
+  co_return xml_response(add_credentials(xml.open("AssumeRoleResult"), key));
+}
+
+Error refusal_of_token(Error error) {
+  if (error.has_reason(reason::kAnswer)) error.cause["s3"] = "InvalidIdentityToken";
+  if (error.has_reason(reason::kExpired)) error.cause["s3"] = "ExpiredTokenException";
+  if (error.has_reason(reason::kProviderAway)) error.cause["s3"] = "IDPCommunicationError";
+  return error;
+}
+
+Reply assume_web_role(const Call& call, Metadata parameters, KeyWish wish) {
+  const std::string arn = value_in(parameters, "RoleArn");
+  const std::string token = value_in(parameters, "WebIdentityToken");
+  const AssumeWebRole request{call.settings.ticket, arn.substr(arn.rfind('/') + 1),
+                              std::string(trimmed(token)), wish.lasts_ms, wish.policy};
+  if (request.role.empty() || request.token.empty()) {
+    co_return fault("InvalidArgument",
+                    "the request needs a WebIdentityToken, and a RoleArn such as "
+                    "arn:aws:iam:::role/NAME");
+  }
+  if (const char* why = request.invalid()) co_return fault("InvalidArgument", why);
+  const Result<TemporaryKey> key = DFS_AWAIT(call.ask(request));
+  if (!key) co_return refusal_of_token(key.error());
+  const std::string session = request.role + "/" + value_in(parameters, "RoleSessionName");
+  Xml xml("AssumeRoleWithWebIdentityResponse", kStsSpace);
+  add_credentials(xml.open("AssumeRoleWithWebIdentityResult"), *key);
+  xml.add("SubjectFromWebIdentityToken", key->subject).add("Provider", key->issuer);
+  xml.open("AssumedRoleUser").add("Arn", "arn:aws:sts:::assumed-role/" + session);
+  co_return xml_response(xml.add("AssumedRoleId", session));
 }
 
 }  // namespace
@@ -45,19 +100,16 @@ Result<IssueTemporaryKey> terms_in(const Metadata& parameters) {
 Reply assume_role(Call& call) {
   const std::string body = DFS_AWAIT(call.request.body->read(kRequestBytesMax + 1));
   if (body.size() > kRequestBytesMax) {
-    co_return fault("MaxMessageLengthExceeded", "a request to STS has at most 16 KiB");
+    co_return fault("MaxMessageLengthExceeded", "a request to STS has at most 32 KiB");
   }
   DFS_CO_VALUE(const Metadata parameters, parameters_of(call.request, body));
-  DFS_CO_VALUE(IssueTemporaryKey request, terms_in(parameters));
+  DFS_CO_VALUE(const KeyWish wish, wish_in(parameters));
   if (call.settings.ticket.empty())
     co_return not_implemented("temporary keys without an s3-ticket");
-  DFS_CO_VALUE(const Signed claim, signature_for_sts(call.request, body, call.bus().wall_ms()));
-  request.asker = call.signers.question_for(claim);
-  DFS_AWAIT_VALUE(const TemporaryKey key, call.ask(request));
-  Xml xml("AssumeRoleResponse", "https://sts.amazonaws.com/doc/2011-06-15/");
-  xml.open("AssumeRoleResult").open("Credentials").add("AccessKeyId", key.access_key);
-  xml.add("SecretAccessKey", key.secret).add("SessionToken", key.session_token);
-  co_return xml_response(xml.add("Expiration", iso_seconds(key.until_ms)));
+  if (parameters.at("Action") == "AssumeRole") {
+    co_return DFS_AWAIT(assume_own_rights(call, body, wish));
+  }
+  co_return DFS_AWAIT(assume_web_role(call, parameters, wish));
 }
 
 }  // namespace dfs::gateway::s3

@@ -20,6 +20,7 @@ namespace {
 Task<Result<KeyChanged>> send_put(const Call& call, PutKey put, ContentMark content) {
   if (call.key) content.crc32c.reset();
   call.key.hide_sums(put.metadata);
+  note_encryption(put, content.size);
   bind_metadata(put, content);
   return call.ask(std::move(put));
 }
@@ -66,12 +67,25 @@ Task<Result<KeyChanged>> store(const Call& call, std::shared_ptr<Body> body, Put
   KeyChanged changed;
   Upload upload(call.client().workbench(), source, put.name.path(), options);
   if (call.key) upload.use_customer_key(call.key.wrapping_key());
+  if (put.encrypted) {
+    // In an encrypted pool, small content may go its usual way to the heads and into a pack.
+    bool is_usual = false;
+    if (put.part == 0 && body->size() <= kSmallWriteBytesMax) {
+      DFS_AWAIT_VALUE(is_usual, pool_encrypts(call));
+    }
+    if (!is_usual) upload.use_server_key();
+  }
   const auto commit = [&](CommitFile stored) {
     return commit_key(call, *body, std::move(stored), put, changed);
   };
   upload.make_key(hinted_path(put), commit, put.pool);
-  DFS_AWAIT_OK(upload.run());
-  co_return changed;
+  const Result<TransferReport> stored = DFS_AWAIT(upload.run());
+  if (stored) co_return changed;
+  const bool is_plain =
+      stored.code() == Code::unsupported && stored.error().has_reason(reason::kPool);
+  if (!is_plain || put.encrypted) co_return stored.error();
+  call.buckets.forget(call.name.bucket);
+  co_return Error{Code::busy, "the bucket has just got a default encryption; try again"};
 }
 
 // `algorithm`: the checksum that the content must get, or nullptr.
@@ -96,7 +110,8 @@ Task<Result<PartTarget>> part_target(const Call& call) {
     co_return fault("InvalidArgument", "partNumber is between 1 and 10000");
   }
   DFS_AWAIT_VALUE(const PartList list, call.ask(ListParts{put.name, put.upload, kPartsMax, 0}));
-  put.encrypted = list.begun.encrypted;
+  put.encrypted = list.begun.encrypted || list.begun.metadata.contains(kEncryptedMetadata) ||
+                  encrypts_by_default(call);
   put.pool = value_in(list.begun.metadata, kPoolMetadata);
   put.key_check = key_check_in(list.begun);
   DFS_CO_CHECK(call.key.verify(put.key_check));
@@ -218,6 +233,15 @@ Reply copy_into(const Call& call, const CopySource& source, PutKey put,
 
 }  // namespace
 
+Task<Result<bool>> pool_encrypts(const Call& call) {
+  const GetBucket request{call.name.bucket, call.name.is_directory() ? "" : call.name.key};
+  DFS_AWAIT_VALUE(const BucketView bucket, call.ask(request));
+  if (bucket.encrypted || bucket.has_server_key) co_return bucket.encrypted;
+  co_return fault("NotImplemented",
+                  "server-side encryption needs a sealing.key and the present version on all "
+                  "heads, or an encrypted pool (dfsctl setattr --pool)");
+}
+
 Reply store_body(const Call& call, std::shared_ptr<Body> body, PutKey put) {
   // With "Expect: 100-continue", the client then sends no large body in vain.
   if (body->size() > kWholeBytesMax && put.part == 0) {
@@ -235,6 +259,7 @@ Task<Result<PutKey>> admit_put(Call& call, Intent intent) {
   DFS_AWAIT_OK(authorize(call, "PutObject", intent));
   DFS_CO_VALUE(call.key, CustomerKey::of(call.request));
   DFS_CO_VALUE(PutKey put, put_by_headers(call));
+  put.encrypted = put.encrypted || encrypts_by_default(call);
   DFS_AWAIT_VALUE(put.pool, pool_of_class(call, *intent.storage_class, false));
   intent.class_lacks_pool = put.pool.empty() && !intent.storage_class->empty();
   if (intent.class_lacks_pool) DFS_AWAIT_OK(authorize(call, "PutObject", intent));

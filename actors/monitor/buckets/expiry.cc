@@ -193,6 +193,9 @@ class ExpiryPass::Judge {
     int64_t last_ms = INT64_MIN;
     for (const LifecycleRule& rule : lifecycle_.rules) {
       if (!fits(rule, aged)) continue;
+      const bool names_size = rule.filter.size_min + rule.filter.size_below > 0;
+      const bool is_small = aged.version.file->inode.size < kSmallKeyBytes;
+      if (lifecycle_.spares_small && is_small && !names_size) continue;
       for (const Transition& each : rule.transitions) {
         if (each.former == aged.version.latest || aged.newer < each.kept) continue;
         const int64_t due_ms =

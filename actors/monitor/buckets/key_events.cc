@@ -1,6 +1,7 @@
 #include "actors/monitor/buckets/key_events.h"
 
 #include <algorithm>
+#include <set>
 
 #include "actors/monitor/buckets/key_files.h"
 #include "actors/monitor/buckets/key_steps.h"
@@ -50,12 +51,26 @@ class EventWishes {
     known = {entry, then.ended, {}};
     if (then.document.empty()) return &known.rules;
     DFS_VALUE(EventRules all, decode<EventRules>(then.document));
-    known.rules = std::move(all.rules);
-    std::erase_if(known.rules, [&](const EventRule& rule) { return rule.target != target_; });
+    for (EventRule& rule : all.rules) {
+      if (rule.target == target_) add_spellings(std::move(rule), known.rules);
+    }
     return &known.rules;
   }
 
  private:
+  // Amazon wants a prefix and a suffix as the query of a URL has them. MinIO wants them plain.
+  static void add_spellings(EventRule rule, Rules& rules) {
+    const std::set<std::string> prefixes{rule.filter.prefix, query_value_in(rule.filter.prefix)};
+    const std::set<std::string> suffixes{rule.filter.suffix, query_value_in(rule.filter.suffix)};
+    for (const std::string& prefix : prefixes) {
+      for (const std::string& suffix : suffixes) {
+        rule.filter.prefix = prefix;
+        rule.filter.suffix = suffix;
+        rules.push_back(rule);
+      }
+    }
+  }
+
   struct Known {
     LogIndex from = 0;
     LogIndex until = 0;

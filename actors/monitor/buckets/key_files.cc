@@ -119,7 +119,8 @@ Result<void> check_conditions(const KeyConditions& conditions, const std::option
   return because(reason::kCondition, std::move(error));
 }
 
-Result<void> check_encrypts(Rows& rows, const KeyName& name) {
+Result<void> check_encrypts(VersionedRows& rows, const KeyName& name) {
+  if (rows.level() >= kServersLevel) return {};
   DFS_VALUE(const bool encrypted, goes_to_encrypted_pool(rows, first_missing(rows, name.path())));
   if (encrypted) return {};
   return error_at(Code::unsupported,

@@ -25,8 +25,8 @@ Result<std::optional<Found>> find_key_file(Rows& rows, const KeyName& name, cons
 Result<void> check_may_put(Rows& rows, const std::string& path, const Requester& who);
 Result<void> check_conditions(const KeyConditions& conditions, const std::optional<Found>& file,
                               const std::string& path);
-// `unsupported` unless new content of the key goes to an encrypted pool.
-Result<void> check_encrypts(Rows& rows, const KeyName& name);
+// Below kServersLevel, it is `unsupported` unless new content of the key goes to an encrypted pool.
+Result<void> check_encrypts(VersionedRows& rows, const KeyName& name);
 
 Result<Metadata> metadata_of(Rows& rows, Ino ino);
 

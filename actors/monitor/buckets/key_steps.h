@@ -9,7 +9,7 @@
 
 namespace dfs {
 
-// Adds to the last event of this path what only S3 knows. `how` is "Put", "Copy",
+// Adds to the last event of this path what only S3 knows. `how` is "Put", "Post", "Copy",
 // "CompleteMultipartUpload", "Delete" or "DeleteMarkerCreated".
 void mark_key_event(VersionedRows& rows, const std::string& path, const char* how,
                     const KeyEntry& entry);

@@ -107,10 +107,7 @@ class KeyPut {
     // A checksum would give short content away, so the writer tells none.
     content_.crc32c_unknown |= has_customer_key() && content_.size > 0;
     DFS_VALUE(KeyEntry entry, request_.part != 0 ? put_part() : put_version());
-    const char* const how = upload_                   ? "CompleteMultipartUpload"
-                            : request_.copied.empty() ? "Put"
-                                                      : "Copy";
-    if (request_.part == 0) mark_key_event(rows_, path_, how, entry);
+    if (request_.part == 0) mark_key_event(rows_, path_, kind_of_event(), entry);
     DFS_CHECK(reasons_.settle());
     return KeyChanged{std::move(entry), content_.encrypted || must_encrypt(), rows_.receipt()};
   }
@@ -121,6 +118,12 @@ class KeyPut {
   bool has_customer_key() const { return !key_check_.bytes.empty(); }
   bool must_encrypt() const {
     return !has_customer_key() && (request_.encrypted || bucket_.encrypts());
+  }
+
+  const char* kind_of_event() const {
+    if (upload_) return "CompleteMultipartUpload";
+    if (!request_.copied.empty()) return "Copy";
+    return request_.by_form && rows_.level() >= kServersLevel ? "Post" : "Put";
   }
 
   // All bytes of an object have one key, or none.
@@ -191,7 +194,13 @@ class KeyPut {
     if (must_encrypt()) DFS_CHECK(check_encrypts(rows_, request_.name));
     if (content_.encrypted || content_.size == 0) return {};
     DFS_VALUE(const bool encrypts, goes_to_encrypted_pool(rows_, first_missing(rows_, path_)));
-    if (!encrypts) return {};
+    if (!encrypts && !must_encrypt()) return {};
+    if (!encrypts) {
+      const char* const why =
+          "the object must be encrypted, and its content is plain; upload it again, through a "
+          "gateway of the present version";
+      return because(reason::kPool, error_at(Code::unsupported, why, path_));
+    }
     return because(reason::kPool,
                    error_at(Code::conflict, "plain bytes stay out of an encrypted pool", path_));
   }

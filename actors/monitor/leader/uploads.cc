@@ -103,6 +103,11 @@ void UploadKeeper::plan_now(const Envelope& envelope, const PlanFile& request,
   if (is_whole && (request.pack || request.moves || !head_.cluster.serves_whole_blocks())) {
     return head_.service.refuse(envelope, needs_shard_writer(*pool));
   }
+  if (request.encrypts && !pool->encrypted && head_.replica.level() < kServersLevel) {
+    return head_.service.refuse(
+        envelope,
+        {Code::unsupported, "encryption in a plain pool needs a newer version on all heads"});
+  }
   if (request.replaces) {
     const Replacement kind = request.moves ? Replacement::move : Replacement::repack;
     pool->min_copies = copies_to_replace(head_.cluster, *pool, kind);

@@ -26,7 +26,8 @@ Result<bool> has_pool_key(Rows& rows, ObjectId id, const ObjectRow& row) {
 // key.
 Result<bool> encryption_fits(Rows& rows, ObjectId id, const ObjectRow& row, const PoolView& from,
                              const PoolView& to) {
-  if (has_customer_key(row.seal)) return from.encrypted == to.encrypted;
+  const bool has_server_key = wrapped_with(row.seal.key.bytes) == kServerKeyId;
+  if (has_customer_key(row.seal) || has_server_key) return from.encrypted == to.encrypted;
   DFS_VALUE(const bool encrypted, has_pool_key(rows, id, row));
   return encrypted ? to.encrypted : !from.encrypted && !to.encrypted;
 }

@@ -16,6 +16,16 @@ std::string key_in_hex(KeyId id) {
   return text;
 }
 
+// The server key has the same id with each sealing.key.
+Result<std::string> unwrap_secret(const WrappingKey& key, std::string_view purpose,
+                                  std::string_view wrapped) {
+  Result<std::string> bare = unwrap(key, purpose, wrapped);
+  if (bare || key.id != kServerKeyId) return bare;
+  return Error{Code::io_error,
+               "S3 encrypted this (SSE-S3) while the heads had another sealing.key; give every "
+               "head that key"};
+}
+
 }  // namespace
 
 KeptKey PoolKeys::keep(const WrappingKey& key) const {
@@ -30,6 +40,12 @@ KeptKey PoolKeys::make_pool_key() const {
 }
 
 Result<WrappingKey> PoolKeys::pool_key(Rows& rows, KeyId id) const {
+  if (id == kServerKeyId) {
+    if (has_server_key()) return server_key_of(master_);
+    return Error{Code::unsupported,
+                 "server-side encryption needs a sealing.key on the heads, or an encrypted pool "
+                 "(dfsctl setattr --pool)"};
+  }
   auto row = rows.get<PoolKeyRow>(keys::pool_key(id));
   if (!row) return row.error();
   const std::string name = "the pool key " + key_in_hex(id);
@@ -61,7 +77,8 @@ Result<WrappingKey> PoolKeys::key_of(Rows& rows, const PoolView& pool) const {
 
 Result<Blob> PoolKeys::wrap_key(const PlanFile& request, const PoolView& pool,
                                 ObjectId object) const {
-  if (!pool.encrypted) return Blob{};
+  const bool by_server_key = !pool.encrypted && request.encrypts && !request.pack;
+  if (!pool.encrypted && !by_server_key) return Blob{};
   if (request.key.bytes.empty()) {
     return Error{Code::unsupported,
                  "pool " + shown(pool.name) +
@@ -71,7 +88,8 @@ Result<Blob> PoolKeys::wrap_key(const PlanFile& request, const PoolView& pool,
   Rows rows(table_);
   // Only heads and administrators may name the pool of a pack.
   const bool names_key = request.pack && !request.pool.empty() && request.pool_key != 0;
-  const auto key = names_key ? pool_key(rows, request.pool_key) : key_of(rows, pool);
+  const KeyId named = by_server_key ? kServerKeyId : names_key ? request.pool_key : 0;
+  const auto key = named != 0 ? pool_key(rows, named) : key_of(rows, pool);
   if (!key) return key.error();
   return Blob{wrap(*key, object_key_purpose(object), request.key.bytes, random_bytes_)};
 }
@@ -123,9 +141,9 @@ Result<void> PoolKeys::unwrap_content(Rows& rows, const std::string& path,
   std::string& wrapped = is_object ? reply.seal.key.bytes : reply.content.bytes;
   auto key = pool_key(rows, wrapped_with(wrapped));
   if (!key) return key.error();
-  auto bare =
-      unwrap(*key, is_object ? object_key_purpose(reply.info.object) : std::string(kContentPurpose),
-             wrapped);
+  auto bare = unwrap_secret(
+      *key, is_object ? object_key_purpose(reply.info.object) : std::string(kContentPurpose),
+      wrapped);
   if (!bare) {
     return Error{Code::corrupt,
                  "what the heads keep of " + shown(path) + " does not open: " + bare.error().text,
@@ -138,7 +156,7 @@ Result<void> PoolKeys::unwrap_content(Rows& rows, const std::string& path,
 Unwrap PoolKeys::unwrapper(Rows& rows) const {
   return [this, &rows](const auto& purpose, const auto& wrapped) -> Result<std::string> {
     DFS_VALUE(const WrappingKey key, pool_key(rows, wrapped_with(wrapped)));
-    return unwrap(key, purpose, wrapped);
+    return unwrap_secret(key, purpose, wrapped);
   };
 }
 

@@ -20,7 +20,8 @@ class PoolKeys {
   KeptKey make_pool_key() const;
   Result<WrappingKey> pool_key(Rows& rows, KeyId id) const;
 
-  // The plan's key, for a file of an encrypted pool; empty for one of another.
+  bool has_server_key() const { return !master_.empty(); }
+  // The plan's key, for a file that is to be encrypted; empty for another.
   Result<Blob> wrap_key(const PlanFile& request, const PoolView& pool, ObjectId object) const;
   // Bytes of a file of an encrypted pool, as the log may have them.
   Result<std::string> wrap_bytes(const PoolView& pool, const std::string& bytes) const;

@@ -94,8 +94,9 @@ Task<void> LiveSettings::open_clients() {
 }
 
 bool LiveSettings::holds_back(const Envelope& envelope) {
-  constexpr Type kOfLogIns[] = {Type::LogIn, Type::BeginOidcLogIn, Type::FinishOidcLogIn,
-                                Type::GetSignUp, Type::AddUser};
+  constexpr Type kOfLogIns[] = {Type::LogIn,        Type::BeginOidcLogIn, Type::FinishOidcLogIn,
+                                Type::GetSignUp,    Type::AddUser,        Type::AssumeWebRole,
+                                Type::OpenAccessKey};
   if (!opening_ || std::ranges::count(kOfLogIns, envelope.header.type) == 0) return false;
   head_.service.refuse(envelope,
                        {Code::unavailable, "this head takes new settings; ask again", {}, 20});

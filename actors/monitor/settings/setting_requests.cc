@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/monitor/settings/role_users.h"
+
 namespace dfs {
 
 namespace {
@@ -100,6 +102,8 @@ Task<void> SettingRequests::answer_change(Envelope origin, ChangeSettings reques
 Task<Result<Outcome>> SettingRequests::change(Envelope origin, ChangeSettings request,
                                               std::string user) {
   world_.live.refresh();
+  Rows accounts(world_.rows);
+  DFS_CO_CHECK(bind_role_users(accounts, request.changes));
   lock::KeepSettings command{world_.live.version(),
                              (head_.bus.random() & kSettingsVersionMask) | 1};
   command.by = user;

@@ -1,7 +1,13 @@
-// token create|list|remove
+// token create|list|policy|remove
 
+#include <algorithm>
+#include <sstream>
+
+#include "actors/client/access_keys.h"
 #include "actors/client/ask.h"
+#include "actors/gateway/s3/policies/key_policy.h"
 #include "broker/config.h"
+#include "broker/text_file.h"
 #include "cli/commands.h"
 #include "cli/commands/links.h"
 #include "cli/local/ticket_store.h"
@@ -21,6 +27,8 @@ struct TokenOptions {
   bool gateway = false;
   std::string access_key;
   std::string secret_file;  // "@FILE"
+  std::string policy_file;
+  bool removes_policy = false;
   bool for_others = false;
   bool squash_root = false;
   bool all = false;
@@ -29,6 +37,42 @@ struct TokenOptions {
 
 std::string end_text(int64_t expires_ms) {
   return expires_ms == kNoEndMs ? "removed" : human_time(expires_ms);
+}
+
+// Empty without a file. An empty file must not make a key without limits.
+Result<std::string> key_policy_in(const std::string& file) {
+  if (file.empty()) return std::string();
+  DFS_VALUE(std::string policy, read_text_file(file.substr(file.starts_with('@') ? 1 : 0)));
+  if (policy.empty()) return Error{Code::usage, file + " is empty; write a policy into it"};
+  const Result<void> good = gateway::s3::check_key_policy(policy);
+  if (!good) return Error{Code::usage, file + ": " + good.error().text};
+  return policy;
+}
+
+// The heads list the sessions in pages.
+Result<std::vector<SessionView>> sessions_of_user(Context& context, const std::string& user) {
+  std::vector<SessionView> all;
+  ListSessions request{user};
+  while (true) {
+    DFS_VALUE(const SessionList page, context.session().run<SessionList>([&](Client& client) {
+      return client.sessions(request);
+    }));
+    all.insert(all.end(), page.sessions.begin(), page.sessions.end());
+    if (!page.more || page.sessions.empty()) return all;
+    request.after = page.sessions.back().session;
+  }
+}
+
+// An administrator also finds the keys of others.
+Result<SessionView> find_access_key(Context& context, const std::string& name) {
+  for (const char* user : {"", "*"}) {
+    const auto all = sessions_of_user(context, user);
+    if (all.code() == Code::denied && *user != '\0') break;
+    if (!all) return all.error();
+    const auto found = std::ranges::find(*all, name, &SessionView::access_key);
+    if (found != all->end()) return *found;
+  }
+  return Error{Code::not_found, "you have no access key " + name + "; see: dfsctl token list"};
 }
 
 Result<AddAccessKey> access_key_request(const TokenOptions& options, const AddServiceToken& token) {
@@ -40,6 +84,7 @@ Result<AddAccessKey> access_key_request(const TokenOptions& options, const AddSe
                        .read_only = token.read_only,
                        .lasts_ms = options.lasts.empty() ? 0 : token.lasts_ms,
                        .gateway = options.gateway};
+  DFS_VALUE(request.policy, key_policy_in(options.policy_file));
   if (request.access_key.empty()) request.access_key = "ZDFS" + to_hex(secure_random(8));
   if (options.secret_file.starts_with('@')) {
     DFS_VALUE(request.secret.bytes, PasswordSource(options.secret_file.substr(1)).next("Secret: "));
@@ -54,7 +99,7 @@ int make_access_key(Context& context, const TokenOptions& options, const AddServ
   const Result<AddAccessKey> request = access_key_request(options, token);
   if (!request) return context.fail("", request.error());
   const auto reply = context.session().run<AccessKeyReply>(
-      [&](Client& client) { return ask_monitor(client, *request); });
+      [&](Client& client) { return add_access_key(client, *request); });
   if (!reply) return context.fail("", reply.error());
   const std::string& key = request->access_key;
   const std::string& secret = request->secret.bytes;
@@ -77,6 +122,7 @@ int make_access_key(Context& context, const TokenOptions& options, const AddServ
 std::string right_text(const SessionView& session) {
   if (session.gateway) return "gateway";
   return std::string(session.read_only ? "read" : "all") +
+         (session.policy.empty() ? "" : " within a policy") +
          (session.others == ForOthers::none ? "" : ", for others") +
          (session.access_key.empty() ? "" : ", S3 key " + session.access_key);
 }
@@ -126,28 +172,60 @@ int list_tokens(Context& context, const TokenOptions& options) {
                    {"SOURCE"},
                    {"SINCE"},
                    {"UNTIL"}});
-  ListSessions request;
-  if (options.all) request.user = "*";
-  while (true) {
-    auto page = context.session().run<SessionList>(
-        [&](Client& client) { return client.sessions(request); });
-    if (!page) return context.fail("", page.error());
-    for (const SessionView& one : page->sessions) {
-      if (context.json()) {
-        context.print(to_json(one));
-        continue;
-      }
-      table.add({std::to_string(one.session), one.user, printable(one.label),
-                 printable(one.below.empty() ? "/" : one.below), right_text(one),
-                 printable(one.source), human_time(one.began_ms), end_text(one.expires_ms)});
-    }
-    if (!page->more || page->sessions.empty()) break;
-    request.after = page->sessions.back().session;
+  const auto all = sessions_of_user(context, options.all ? "*" : "");
+  if (!all) return context.fail("", all.error());
+  for (const SessionView& one : *all) {
+    if (context.json()) context.print(to_json(one));
+    table.add({std::to_string(one.session), one.user, printable(one.label),
+               printable(one.below.empty() ? "/" : one.below), right_text(one),
+               printable(one.source), human_time(one.began_ms), end_text(one.expires_ms)});
   }
   if (context.json()) return context.status();
   std::string text = table.str();
   text.pop_back();
   context.print(text);
+  return context.status();
+}
+
+int show_key_policy(Context& context, const TokenOptions& options) {
+  const Result<SessionView> key = find_access_key(context, options.access_key);
+  if (!key) return context.fail("", key.error());
+  if (context.json()) {
+    context.print(to_json(*key));
+  } else if (key->policy.empty()) {
+    context.say("the key has no policy, so it has the rights of " + key->user);
+  } else {
+    std::istringstream lines(key->policy);
+    for (std::string line; std::getline(lines, line);) {
+      std::ranges::replace_if(
+          line, [](char c) { return c == '\t' || c == '\r'; }, ' ');
+      std::erase_if(line, [](unsigned char c) { return c < ' ' || c == 127; });
+      context.print(line);
+    }
+  }
+  return context.status();
+}
+
+int key_policy(Context& context, const TokenOptions& options) {
+  if (const char* why = bad_access_key(options.access_key)) {
+    return context.fail("", Error{Code::usage, why});
+  }
+  const bool changes = options.removes_policy || !options.policy_file.empty();
+  if (!changes) return show_key_policy(context, options);
+  const Result<std::string> policy = key_policy_in(options.policy_file);
+  if (!policy) return context.fail("", policy.error());
+  const auto reply = context.session().run<AccessKeyReply>([&](Client& client) {
+    return ask_monitor(client, SetKeyPolicy{options.access_key, *policy});
+  });
+  if (!reply) return context.fail("", reply.error());
+  if (context.json()) {
+    JsonLine line;
+    line.add("command", context.command).add("user", reply->user).add("session", reply->session);
+    context.print(line.add("access_key", options.access_key).add("policy", *policy).str());
+  } else {
+    context.print("the key " + options.access_key + " of " + reply->user + " has " +
+                  (policy->empty() ? "no policy" : "the new policy"));
+  }
   return context.status();
 }
 
@@ -183,6 +261,8 @@ void declare_token_commands(Command dfsctl) {
   create.option("--access-key", options.access_key, "keep this key of another store").needs(s3);
   create.option("--secret", options.secret_file, "@FILE with its secret, or @- for stdin")
       .needs(s3);
+  create.option("--policy", options.policy_file, "FILE with a policy that narrows its rights")
+      .needs(s3);
   create.flag("--gateway", options.gateway, "the s3-ticket of a gateway")
       .excludes(s3)
       .excludes(others)
@@ -192,6 +272,14 @@ void declare_token_commands(Command dfsctl) {
   create.option("--user", options.request.user, "for another user, as an administrator");
   Command list = token.add("list", "sessions and service tokens that go on", {"dfsctl token list"});
   list.flag("--all", list.runs(list_tokens).all, "of all users, for administrators");
+  Command policy = token.add("policy", "show, set or remove the policy of an access key",
+                             {"dfsctl token policy ZDFS3f9c01aa --set reports.json"});
+  TokenOptions& of_policy = policy.runs(key_policy);
+  policy.option("KEY", of_policy.access_key, "the access key").required();
+  const Option sets = policy.option("--set", of_policy.policy_file, "FILE with the new policy");
+  policy.flag("--remove", of_policy.removes_policy, "give it all rights of its user again")
+      .excludes(sets);
+
   Command remove = token.add("remove", "end one of them", {"dfsctl token remove 5"});
   remove.option("session", remove.runs(end_token).session, "its number").required();
 }

@@ -218,6 +218,12 @@ TEST_SUITE("messages") {
     check_limit(m, m.lasts_ms, 0, -1, "no time");
     check_limit(m, m.lasts_ms, 366 * 86'400'000LL, 366 * 86'400'000LL + 1, "a year");
     check_limit(m, m.below, "", "/..", "'..'");
+    check_limit(m, m.policy, letters(6144), letters(6145), "6144 bytes");
+    AssumeWebRole role;
+    check_limit(role, role.token, letters(20'000), letters(20'001), "20,000 bytes");
+    check_limit(role, role.policy, letters(2048), letters(2049), "2048 bytes");
+    check_limit(role, role.role, letters(255), letters(256), "255 bytes");
+    check_limit(role, role.lasts_ms, kTemporaryMsMax, kTemporaryMsMax + 1, "7 days");
     OpenAccessKey open;
     check_limit(open, open.access_key, "abc", "ab", "3 to 128");
     for (std::string* text : {&open.gateway, &open.region, &open.signature}) {

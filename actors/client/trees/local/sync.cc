@@ -182,8 +182,9 @@ Task<void> Sync::change(const SyncStep& step) {
   tell(Action::change, step);
 }
 
+// No later run could read a file with a customer's key. So it must not hold the removals back.
 Task<void> Sync::remove_all(const Steps& steps) {
-  if (counts_.failed > failed_before_) {
+  if (counts_.failed > failed_before_ + job_.lacked_keys()) {
     if (!steps.empty() && order_.removes_nothing) order_.removes_nothing();
     co_return;
   }

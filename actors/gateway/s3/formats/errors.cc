@@ -77,6 +77,20 @@ std::string error_name(const Error& error) {
   return is_retryable(error.code) ? "SlowDown" : "InternalError";
 }
 
+std::string name_in_sts(const std::string& name) {
+  static const std::map<std::string, std::string> kOthers = {
+      {"AuthorizationHeaderMalformed", "IncompleteSignature"},
+      {"InternalError", "InternalFailure"},
+      {"InvalidAccessKeyId", "InvalidClientTokenId"},
+      {"InvalidArgument", "ValidationError"},
+      {"InvalidRequest", "ValidationError"},
+      {"MalformedPolicy", "MalformedPolicyDocument"},
+      {"SlowDown", "ServiceUnavailable"},
+  };
+  const auto other = kOthers.find(name);
+  return other == kOthers.end() ? name : other->second;
+}
+
 int error_status(const std::string& name) {
   if (name.starts_with("NoSuch") || name.ends_with("NotFoundError")) return 404;
   const auto known = kStatuses.find(name);

@@ -25,6 +25,7 @@ inline constexpr std::string_view kElementCause = "xml ";
 
 // Also for errors of the cluster.
 std::string error_name(const Error& error);
+std::string name_in_sts(const std::string& name);
 int error_status(const std::string& name);
 
 }  // namespace dfs::gateway::s3

@@ -6,6 +6,7 @@
 #include "actors/gateway/http/http_time.h"
 #include "actors/gateway/http/text.h"
 #include "actors/gateway/s3/formats/errors.h"
+#include "messages/encoding/sparse.h"
 
 namespace dfs::gateway::s3 {
 
@@ -207,6 +208,48 @@ void write_actions(Xml& xml, const LifecycleRule& rule) {
   xml.open("AbortIncompleteMultipartUpload").add("DaysAfterInitiation", rule.upload_days).close();
 }
 
+// All but the ID.
+void write_rule(Xml& xml, const LifecycleRule& rule) {
+  xml.add("Status", rule.enabled ? "Enabled" : "Disabled");
+  if (rule.bare_prefix) {
+    xml.add("Prefix", rule.filter.prefix);
+  } else {
+    write_filter(xml, rule.filter);
+  }
+  write_actions(xml, rule);
+}
+
+// Without an ID, and in the order of their names. Fields of one name keep their order.
+void copy_fields(Xml& xml, const Element& element) {
+  std::multimap<std::string, const Element*> fields;
+  for (const Element& field : element.children) fields.emplace(field.name, &field);
+  fields.erase("ID");
+  for (const auto& [name, field] : fields) {
+    xml.open(field->name.c_str());
+    if (is_among(name, kFieldsWithFields)) {
+      copy_fields(xml, *field);
+    } else {
+      xml.text(is_among(name, "Prefix Key Value") ? field->text : trimmed(field->text));
+    }
+    xml.close();
+  }
+}
+
+std::string spelling_of(const Element& rule) {
+  Xml xml("Rule", "");
+  copy_fields(xml, rule);
+  return xml.finish().substr(kXmlDeclaration.size());
+}
+
+// Empty if write_rule() gives the same.
+std::string own_spelling(const Element& element, const LifecycleRule& rule) {
+  Xml usual("Rule");
+  write_rule(usual, rule);
+  const Result<Element> again = parse_xml(usual.finish(), "Rule");
+  std::string own = spelling_of(element);
+  return again && spelling_of(*again) == own ? std::string() : own;
+}
+
 }  // namespace
 
 Result<Lifecycle> lifecycle_in(const Element& configuration) {
@@ -225,7 +268,12 @@ Result<Lifecycle> lifecycle_in(const Element& configuration) {
     if (rule.id.size() > kRuleIdBytesMax || !ids.insert(rule.id).second) {
       return fault("InvalidArgument", "each rule needs an ID of its own, of up to 255 bytes");
     }
+    rule.written = own_spelling(element, rule);
     lifecycle.rules.push_back(std::move(rule));
+  }
+  // The spellings must not take the room of rules, or of the pools that their transitions get.
+  if (sparse_bytes_of(lifecycle).size() > kDocumentBytesMax * 3 / 4) {
+    for (LifecycleRule& rule : lifecycle.rules) rule.written.clear();
   }
   return lifecycle;
 }
@@ -233,13 +281,9 @@ Result<Lifecycle> lifecycle_in(const Element& configuration) {
 std::string lifecycle_xml(const Lifecycle& lifecycle) {
   Xml xml("LifecycleConfiguration");
   for (const LifecycleRule& rule : lifecycle.rules) {
-    xml.open("Rule").add("ID", rule.id).add("Status", rule.enabled ? "Enabled" : "Disabled");
-    if (rule.bare_prefix) {
-      xml.add("Prefix", rule.filter.prefix);
-    } else {
-      write_filter(xml, rule.filter);
-    }
-    write_actions(xml, rule);
+    xml.open("Rule").add("ID", rule.id);
+    const Result<Element> written = parse_xml(rule.written, "Rule");
+    written ? copy_fields(xml, *written) : write_rule(xml, rule);
     xml.close();
   }
   return xml.finish();

@@ -10,6 +10,7 @@
 namespace dfs::gateway::s3 {
 
 inline constexpr std::string_view kXmlDeclaration = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n";
+inline constexpr const char* kStsSpace = "https://sts.amazonaws.com/doc/2011-06-15/";
 inline constexpr size_t kXmlDepthMax = 8;
 inline constexpr size_t kXmlElementsMax = 65'536;
 

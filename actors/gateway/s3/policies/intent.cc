@@ -90,6 +90,7 @@ Actions actions_of(const std::string& action, bool names_version, const Intent& 
   need(intent.bypasses_governance, "BypassGovernanceRetention");
   if (action == "CreateBucket") {
     need(shares, "PutBucketAcl");
+    need(intent.tags && !intent.tags->empty(), "PutBucketTagging");
     need(intent.locks_bucket, "PutBucketObjectLockConfiguration");
   } else if (action == "PutObject") {
     need(shares, "PutObjectAcl");

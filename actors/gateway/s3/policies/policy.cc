@@ -213,7 +213,24 @@ Effect Policy::judge(const Attempt& attempt) const {
   for (const Statement& statement : statements_) {
     if (statement.effect > effect && applies(statement, attempt)) effect = statement.effect;
   }
+  for (const Policy& limit : limits_) {
+    const Effect other = limit.judge(attempt);
+    if (effect != Effect::deny && other != Effect::allow) effect = other;
+  }
   return effect;
+}
+
+void Policy::add_sample_keys(const Attempt& asker, std::set<std::string>& keys) const {
+  for (const Policy& limit : limits_) limit.add_sample_keys(asker, keys);
+  for (const Statement& statement : statements_) {
+    if (statement.effect != Effect::allow || !has_asker(statement.principals, asker)) continue;
+    for (const std::string& pattern : statement.resources.patterns) {
+      const std::string plain = with_variables(pattern, asker.facts).value_or("");
+      const auto [bucket, key] = cut_at(plain, '/');
+      if (key.empty() || !fits_pattern(bucket, asker.resource)) continue;
+      if (keys.size() < kSampleKeysMax) keys.emplace(key);  // a pattern fits itself
+    }
+  }
 }
 
 bool Policy::is_public() const {
@@ -224,6 +241,7 @@ bool Policy::looks_at_stored_tags() const {
   const auto names_tag = [](const Condition& condition) {
     return condition.key().starts_with(kExistingTagFacts);
   };
+  if (std::ranges::any_of(limits_, &Policy::looks_at_stored_tags)) return true;
   return std::ranges::any_of(statements_, [&](const Statement& statement) {
     return std::ranges::any_of(statement.conditions, names_tag);
   });

@@ -1,11 +1,13 @@
-// Policies in the language of Amazon: those of buckets, and those that limit a temporary key.
+// Policies in the language of Amazon: those of buckets, and those that limit an access key.
 #pragma once
 
+#include <set>
 #include "actors/gateway/s3/policies/conditions.h"
 
 namespace dfs::gateway::s3 {
 
 inline constexpr size_t kPolicyBytesMax = 20 * 1024;
+inline constexpr size_t kSampleKeysMax = 32;
 
 struct Attempt {
   std::string action;                // "GetObject"
@@ -42,12 +44,18 @@ struct Statement {
 
 class Policy {
  public:
-  // Without a bucket, it is the policy of a temporary key, which names no principals.
+  // Without a bucket, it is the policy of an access key, which names no principals.
   // `bound` is missing only before the policy is stored, or below kServersLevel.
   static Result<Policy> parse(std::string_view json, const std::string& bucket,
                               const BoundPrincipals* bound = nullptr);
 
+  // From now on it allows only what `other` allows too.
+  void narrow(Policy other) { limits_.push_back(std::move(other)); }
+
   Effect judge(const Attempt& attempt) const;
+  // Adds keys that its statements may open to this asker, up to kSampleKeysMax. The resource of
+  // `asker` is a bucket.
+  void add_sample_keys(const Attempt& asker, std::set<std::string>& keys) const;
   // Whether it allows something to people whom it does not name.
   bool is_public() const;
   bool looks_at_stored_tags() const;
@@ -57,6 +65,7 @@ class Policy {
 
  private:
   std::vector<Statement> statements_;
+  std::vector<Policy> limits_;
 };
 
 }  // namespace dfs::gateway::s3

@@ -33,7 +33,7 @@ Result<bool> is_allowed(const PoliciesInForce& policies, const Actions& actions,
   for (const std::string& action : actions.needed) {
     attempt.action = action;
     if (policies.of_key && policies.of_key->judge(attempt) != Effect::allow) {
-      return access_denied(actions, "the policy of the temporary key does not allow s3:" + action);
+      return access_denied(actions, "the policy of the access key does not allow s3:" + action);
     }
     const Effect effect = mends ? Effect::none : policies.of_bucket->judge(attempt);
     if (effect == Effect::deny) {
@@ -49,6 +49,24 @@ Result<bool> is_allowed(const PoliciesInForce& policies, const Actions& actions,
     }
   }
   return allowed;
+}
+
+// The conditions on a request stay open, because the asker can choose those.
+bool may_use_bucket(const PoliciesInForce& policies, const Footing& footing, Attempt asker) {
+  std::set<std::string> keys = {"*"};
+  if (policies.of_key) policies.of_key->add_sample_keys(asker, keys);
+  if (policies.of_bucket) policies.of_bucket->add_sample_keys(asker, keys);
+  asker.open_facts = "s3:*";
+  const std::string bucket = asker.resource;
+  const auto may = [&](const char* action, const std::string& resource) {
+    asker.resource = resource;
+    const Result<bool> allowed = is_allowed(policies, {{action}}, asker);
+    return allowed && (footing.has_rights || (*allowed && footing.may_borrow));
+  };
+  return may("ListBucket", bucket) || std::ranges::any_of(keys, [&](const std::string& key) {
+           return may("GetObject", bucket + "/" + key) ||
+                  (!footing.read_only && may("PutObject", bucket + "/" + key));
+         });
 }
 
 // The right to write covers the tags of a new object, unless tags open objects in this bucket.

@@ -8,7 +8,7 @@ namespace dfs::gateway::s3 {
 
 struct PoliciesInForce {
   const Result<Policy>& of_bucket;
-  const Policy* of_key = nullptr;  // a temporary key may have one
+  const Policy* of_key = nullptr;  // an access key may have one
   bool asker_owns_bucket = false;
 };
 
@@ -16,6 +16,16 @@ Error access_denied(const Actions& actions, const std::string& why);
 // Whether the policy of the bucket allows all that the request needs. An error refuses the request,
 // whatever rights the asker has otherwise.
 Result<bool> is_allowed(const PoliciesInForce& policies, const Actions& actions, Attempt attempt);
+
+// What an asker has in a bucket, apart from its policy.
+struct Footing {
+  bool has_rights = false;  // by the files or by an access list
+  bool may_borrow = false;  // an Allow of the bucket counts
+  bool read_only = false;
+};
+// Whether the asker may list the bucket, or read or write some key. The resource of `asker` is the
+// bucket.
+bool may_use_bucket(const PoliciesInForce& policies, const Footing& footing, Attempt asker);
 
 struct Permission {
   const char* name;

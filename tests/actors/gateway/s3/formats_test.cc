@@ -1,5 +1,6 @@
 #include <doctest/doctest.h>
 
+#include "actors/gateway/http/bucket_traffic.h"
 #include "actors/gateway/s3/formats/errors.h"
 #include "actors/gateway/s3/formats/form.h"
 #include "actors/gateway/s3/formats/lifecycle.h"
@@ -18,6 +19,18 @@ Result<Lifecycle> lifecycle_with(const std::string& rule) {
 }  // namespace
 
 TEST_SUITE("gateway") {
+  TEST_CASE("S3: the traffic has rows for 1000 buckets, and an idle bucket loses its row") {
+    BucketTraffic traffic;
+    const Instant start;
+    for (size_t i = 0; i < 1002; ++i) traffic.note(std::to_string(i), 200, 1, start);
+    CHECK(traffic.all().size() == 1001);
+    CHECK(traffic.all().at(BucketTraffic::kOthers).received_bytes == 2);
+    traffic.note("7", 404, 0, start + std::chrono::hours(1));
+    traffic.note("late", 200, 0, start + BucketTraffic::kIdleKept);
+    CHECK(traffic.all().size() == 2);
+    CHECK(traffic.all().at("7").requests == std::map<int, uint64_t>{{2, 1}, {4, 1}});
+  }
+
   TEST_CASE("S3: a pattern fits the whole text") {
     for (const char* pattern : {"a/b.txt", "*", "a*", "*.txt", "a/?.t*t", "**a*b*"}) {
       CHECK_MESSAGE(fits_pattern(pattern, "a/b.txt"), pattern);

@@ -72,6 +72,20 @@ std::string ruling_on(const Actions& actions, const std::string& of_bucket,
 }  // namespace
 
 TEST_SUITE("gateway") {
+  TEST_CASE("policies: a narrowed one allows only what both allow") {
+    const Words statements = {"", "{'Effect':'Allow','Action':'*','Resource':'*'}",
+                              "{'Effect':'Deny','Action':'*','Resource':'*'}"};
+    for (size_t first = 0; first < statements.size(); ++first) {
+      for (size_t second = 0; second < statements.size(); ++second) {
+        Policy both = *policy_with(statements[first], nullptr, "");
+        both.narrow(*policy_with(statements[second], nullptr, ""));
+        const Effect effect = both.judge({"GetObject", "box/a"});
+        CHECK((effect == Effect::allow) == (first == 1 && second == 1));
+        CHECK((effect == Effect::deny) == (first == 2 || second == 2));
+      }
+    }
+  }
+
   TEST_CASE("policies: a Deny wins wherever it stands, and silence allows nothing") {
     const Attempt read{"GetObject", "box/a"};
     CHECK(effect_on("", read) == Effect::none);

@@ -1,0 +1,80 @@
+#include "actors/gateway/bucket_census.h"
+
+#include <algorithm>
+
+#include "actors/client/list_buckets.h"
+#include "actors/client/paths.h"
+#include "actors/client/trees/tree_walk.h"
+#include "messages/doors/buckets.h"
+
+namespace dfs::gateway {
+
+namespace {
+
+constexpr Duration kCensusLookPeriod = std::chrono::milliseconds(10);
+constexpr int kCensusLooksMax = 100;
+
+}  // namespace
+
+Task<void> BucketCensus::refresh(Client& client) {
+  if (!pass_.expired() || (due_ && client.bus().now() < *due_)) co_return;
+  client.scope().spawn(run_pass(client));
+  for (int look = 0; look < kCensusLooksMax && !pass_.expired(); ++look) {
+    DFS_AWAIT(sleep(client.bus(), kCensusLookPeriod));
+  }
+}
+
+Task<void> BucketCensus::run_pass(Client& client) {
+  const auto running = std::make_shared<bool>();
+  pass_ = running;
+  Bus& bus = client.bus();
+  const Instant begun = bus.now();
+  due_ = begun + kRestMin;
+  const Result<void> counted = DFS_AWAIT(count_all(client));
+  if (!counted) {
+    bus.log(Level::warn, "the buckets were not counted", {{"why", counted.error().describe()}});
+    co_return;
+  }
+  due_ = bus.now() + std::max(kRestMin, (bus.now() - begun) * kRestFactor);
+}
+
+Task<Result<void>> BucketCensus::count_all(Client& client) {
+  const BucketQuery query{.root = root_, .limit = kBucketsMax};
+  DFS_AWAIT_VALUE(const ListReply buckets, list_buckets(client, query));
+  std::erase_if(sizes_, [&](const auto& known) {
+    return !std::ranges::binary_search(buckets.entries, known.first, {}, &ListEntry::name);
+  });
+  for (const ListEntry& bucket : buckets.entries) {
+    DFS_AWAIT_VALUE(const Size size, count(client, join_path(root_, bucket.name)));
+    sizes_[bucket.name] = size;
+  }
+  co_return Result<void>();
+}
+
+// Each head may answer a stale list, and no mount has to return its lease for one.
+Task<Result<BucketCensus::Size>> BucketCensus::count(Client& client, std::string bucket) const {
+  WalkRules rules;
+  rules.keep = [](const WalkedEntry& entry) {
+    return entry.depth != 1 || entry.name() != kUploadsDirectory;
+  };
+  WalkedEntry top{std::move(bucket), {}};
+  top.info.type = FileType::directory;
+  const List model{{}, {}, kListEntriesMax, true};
+  TreeWalk walk(client.scope(), lister_of(client, model), {top}, rules);
+  Size size;
+  while (true) {
+    const Result<std::optional<WalkedEntry>> next = DFS_AWAIT(walk.next());
+    if (!next && (is_retryable(next.code()) || next.code() == Code::login_needed)) {
+      co_return next.error();
+    }
+    if (!next) continue;
+    if (!*next) break;
+    if ((*next)->info.type != FileType::file) continue;
+    ++size.objects;
+    size.bytes += (*next)->info.size;
+  }
+  size.counted_ms = client.bus().wall_ms();
+  co_return size;
+}
+
+}  // namespace dfs::gateway

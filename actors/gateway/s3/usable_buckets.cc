@@ -1,0 +1,99 @@
+#include "actors/gateway/s3/usable_buckets.h"
+
+#include <algorithm>
+
+#include "actors/gateway/s3/access.h"
+#include "actors/gateway/s3/at_once.h"
+#include "actors/gateway/s3/policies/ruling.h"
+#include "actors/gateway/s3/request_facts.h"
+#include "messages/doors/rights.h"
+
+namespace dfs::gateway::s3 {
+
+namespace {
+
+bool owns_directory(const Signer& signer, const InodeInfo& directory) {
+  return signer.session->admin || signer.session->uid == directory.uid;
+}
+
+// Only the heads know an access list.
+Task<Result<bool>> has_file_rights(const Call& call, InodeInfo directory) {
+  if (owns_directory(call.signer, directory)) co_return true;
+  if (directory.has_acl) {
+    const Result<BucketView> view = DFS_AWAIT(call.find_bucket());
+    if (view || view.code() == Code::denied || view.code() == Code::not_found) co_return view.ok();
+    co_return view.error();
+  }
+  const bool is_member = std::ranges::count(call.signer.gids, directory.gid) > 0;
+  const uint32_t rights = directory.mode >> (is_member ? 3 : 0);
+  co_return (rights & kMaySearch) != 0 && (rights & (kMayRead | kMayWrite)) != 0;
+}
+
+bool has_granted_rights(const BucketRules& rules, uint32_t uid) {
+  const Grants grants = rules.in_force(stored_grants(rules.text_of(document::kGrants), rules.uid));
+  return has_permission(grants, "READ", uid) || has_permission(grants, "WRITE", uid);
+}
+
+// It empties the name of a bucket that the caller cannot use.
+Task<Result<void>> drop_unless_usable(const Call& listing, ListEntry& bucket) {
+  if (owns_directory(listing.signer, bucket.info) && !listing.signer.limit) {
+    co_return Result<void>();
+  }
+  DFS_CO_VALUE(const KeyName name, listing.key_name(bucket.name, ""));
+  DFS_AWAIT_VALUE(const Call call, call_for(listing, name));
+  const Signer& signer = call.signer;
+  const uint32_t uid = signer.session->uid;
+  Footing footing{.may_borrow = !call.rules->ticket.empty(), .read_only = signer.read_only};
+  DFS_AWAIT_VALUE(footing.has_rights, has_file_rights(call, bucket.info));
+  if (footing.may_borrow && has_granted_rights(*call.rules, uid)) footing.has_rights = true;
+  Attempt asker{"", bucket.name, uid};
+  DFS_AWAIT_VALUE(asker.facts, facts_of_request(call, "GetObject"));
+  asker.gids = signer.gids;
+  const PoliciesInForce policies{call.rules->policy, signer.limit.get()};
+  if (!call.rules->exists || !may_use_bucket(policies, footing, asker)) bucket.name.clear();
+  co_return Result<void>();
+}
+
+// A key for one bucket, or for a directory in it, may not list the directory of the buckets.
+Task<Result<ListReply>> candidates_for(const Call& call, BucketQuery query) {
+  const std::string& below = call.signer.below;
+  if (below.empty() || !is_strictly_within(below, query.root)) {
+    co_return DFS_AWAIT(dfs::list_buckets(call.client(), query));
+  }
+  const size_t begin = query.root == "/" ? 1 : query.root.size() + 1;
+  ListEntry only{below.substr(begin, below.find('/', begin) - begin), {}};
+  ListReply page;
+  if (bad_bucket(only.name) != nullptr || !only.name.starts_with(query.prefix) ||
+      only.name <= query.after) {
+    co_return page;
+  }
+  const Result<StatReply> own = DFS_AWAIT(call.client().stat(Stat{below}));
+  if (!own && own.code() != Code::denied && own.code() != Code::not_found) co_return own.error();
+  if (!own) only.info.uid = kNobodyUid;
+  if (own) only.info = own->info;
+  page.entries.push_back(std::move(only));
+  co_return page;
+}
+
+}  // namespace
+
+Task<Result<ListReply>> usable_buckets(const Call& call, BucketQuery query) {
+  if (call.settings.ticket.empty()) co_return DFS_AWAIT(dfs::list_buckets(call.client(), query));
+  const size_t limit = std::exchange(query.limit, kListEntriesMax);
+  ListReply usable;
+  for (bool more = true; more && usable.entries.size() <= limit;) {
+    DFS_AWAIT_VALUE(ListReply page, candidates_for(call, query));
+    more = page.more;
+    if (more) query.after = page.entries.back().name;
+    const NumberedStep judge = [&](size_t i) { return drop_unless_usable(call, page.entries[i]); };
+    DFS_AWAIT_OK(each_at_once(call.bus(), page.entries.size(), judge));
+    for (ListEntry& entry : page.entries) {
+      if (!entry.name.empty()) usable.entries.push_back(std::move(entry));
+    }
+  }
+  usable.more = usable.entries.size() > limit;
+  if (usable.more) usable.entries.resize(limit);
+  co_return usable;
+}
+
+}  // namespace dfs::gateway::s3
