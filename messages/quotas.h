@@ -49,7 +49,8 @@ struct QuotaView {
   uint64_t bytes_used = 0;
   uint64_t files_used = 0;
   bool counting = false;  // what was there before the quota is still being counted
-  DFS_FIELDS(path, uid, bytes, files, bytes_used, files_used, counting)
+  bool by_owner = false;  // the owner of the bucket has set it, and may change it
+  DFS_FIELDS(path, uid, bytes, files, bytes_used, files_used, counting, by_owner)
 };
 struct QuotaList {
   std::vector<QuotaView> quotas;

@@ -256,6 +256,11 @@ enum class Type : uint16_t {
   JoinChanges = 380,
   ChangesJoined = 381,
 
+  // the owners of buckets
+  SetBucketQuota = 382,
+  PreviewExpiry = 383,
+  ExpiryPreview = 384,
+
   // upload and download: the storage node's part
   WriteBlock = 400,
   WriteBlockReply = 401,

@@ -5,6 +5,7 @@ dfs_library(dfs_client
   cluster_settings.cc
   deep_paths.cc
   descriptor.cc
+  expiry_preview.cc
   groups.cc
   homes.cc
   journal.cc

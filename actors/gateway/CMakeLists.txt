@@ -71,12 +71,15 @@ dfs_library(dfs_gateway
   rest/access_handlers.cc
   rest/backup_handlers.cc
   rest/bucket_handlers.cc
+  rest/client_settings.cc
   rest/cluster_handlers.cc
+  rest/document_handlers.cc
   rest/event_handlers.cc
   rest/file_handlers.cc
   rest/group_handlers.cc
   rest/handlers.cc
   rest/import_handlers.cc
+  rest/key_handlers.cc
   rest/link_handlers.cc
   rest/look_handlers.cc
   rest/machine_handlers.cc
@@ -88,11 +91,13 @@ dfs_library(dfs_gateway
   rest/routes.cc
   rest/session_handlers.cc
   rest/setting_handlers.cc
+  rest/snapshot_handlers.cc
   rest/ticket_link_handlers.cc
   rest/transfer_handlers.cc
   rest/trash_handlers.cc
   rest/tus.cc
   rest/user_handlers.cc
+  rest/version_handlers.cc
   rest/views.cc
   rest/visitors.cc
   rest/watch_handlers.cc
@@ -131,6 +136,7 @@ dfs_library(dfs_gateway
   s3/notifications.cc
   s3/object_lock.cc
   s3/operations.cc
+  s3/owner_door.cc
   s3/patient_answer.cc
   s3/policies/intent.cc
   s3/policies/ruling.cc

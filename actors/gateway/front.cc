@@ -64,6 +64,11 @@ Front::Front(Bus& bus, Traffic& traffic, ReadConsole read_console, bool spreads_
       downloads_{HotObjects(hot_bytes)},
       dav_(bus, sessions_) {}
 
+void Front::use(s3::Front& s3, Listening listening) {
+  s3_ = &s3;
+  listening_ = std::move(listening);
+}
+
 Result<std::shared_ptr<Session>> Front::session_of(const HttpRequest& request,
                                                    Admission admission) {
   if (const auto token = request.authorization("bearer")) return sessions_.of_ticket(*token);
@@ -91,6 +96,8 @@ Call Front::call_for(std::shared_ptr<HttpRequest> request) {
   call.buckets_root = buckets_root_;
   call.sessions = &sessions_;
   call.heads = &heads_;
+  call.s3 = s3_;
+  call.listening = &listening_;
   call.uploads = &uploads_;
   call.downloads = &downloads_;
   call.read_metrics = [this](Client& client) {

@@ -24,6 +24,8 @@ class Front {
   Task<HttpResponse> answer(std::shared_ptr<HttpRequest> request);
   // From now on requests are refused as `stopping`.
   void close() { closed_ = true; }
+  // Before the first request. The routes of buckets go through `s3`.
+  void use(s3::Front& s3, Listening listening);
   Sessions& sessions() { return sessions_; }
   HeadsLink& heads() { return heads_; }
   TransferMemory& uploads() { return uploads_; }
@@ -44,6 +46,8 @@ class Front {
   TransferMemory uploads_{kUploadBytesMax};
   Downloads downloads_;
   dav::Front dav_;
+  s3::Front* s3_ = nullptr;
+  Listening listening_;
   bool closed_ = false;
 };
 

@@ -57,6 +57,7 @@ struct Gateway::State {
     if (secure) DFS_CHECK(certificates.take(first_certificate));
     DFS_CHECK(server.start());
     if (s3_server) DFS_CHECK(s3_server->start());
+    front.use(s3, {server.address(), s3_server ? s3_server->address() : ""});
     if (secure) certificates.start(server.port());
     DFS_CHECK(senders.open(webhooks));
     front.heads().start(self, std::bind_front(&State::apply, this));
@@ -69,11 +70,13 @@ struct Gateway::State {
     const std::function<void()> work = [policy, stored, make = policy_of] {
       *policy = make(stored);
     };
-    while (policy_of && self.serves_s3) {
+    while (policy_of) {
       const Result<void> ran = DFS_AWAIT(run(bus, work));
       if (ran) {
-        if (policy->webhooks) webhooks = *policy->webhooks;
-        s3.use(with_targets(policy->s3, webhooks));
+        // Without S3, only the routes of buckets use the settings, and no webhook gets events.
+        if (policy->webhooks && self.serves_s3) webhooks = *policy->webhooks;
+        if (!self.serves_s3) policy->trouble.clear();
+        s3.use(with_targets(policy->s3, policy->webhooks.value_or(webhooks)));
         break;
       }
       DFS_AWAIT(sleep(bus, kPolicyAgain));

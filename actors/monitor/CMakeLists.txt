@@ -22,6 +22,7 @@ dfs_library(dfs_monitor
   server_requests.cc
   status.cc
   table_questions.cc
+  buckets/bucket_quota.cc
   buckets/buckets.cc
   buckets/change_key.cc
   buckets/delete_key.cc

@@ -231,6 +231,8 @@ constexpr OperationRow kRows[] = {
     question<ListParts, list_parts>(Access::users),
     question<ReadKeyEvents, &TableQuestions::read_key_events>(Access::users, kSparesLeases),
     change<ChangeBucket, change_bucket, 3>(Access::users),
+    change<SetBucketQuota, set_bucket_quota, kServersLevel>(Access::users),
+    question<PreviewExpiry, &TableQuestions::preview_expiry>(Access::users),
     change<PutKey, put_key, 3>(Access::users),
     change<DeleteKey, delete_key, 3>(Access::users),
     change<ChangeKey, change_key, 3>(Access::users),

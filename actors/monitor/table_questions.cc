@@ -1,5 +1,6 @@
 #include "actors/monitor/table_questions.h"
 
+#include "actors/monitor/buckets/expiry.h"
 #include "actors/monitor/buckets/key_events.h"
 #include "actors/monitor/buckets/operations.h"
 #include "actors/monitor/content/operations.h"
@@ -105,6 +106,13 @@ Result<KeyView> TableQuestions::open_key(Rows& rows, const OpenKey& request, con
   if (view && !request.packs) DFS_CHECK(relay_.put_bytes_in(view->content));
   if (view && !request.codes) DFS_CHECK(show_whole_blocks(cluster_, view->content));
   return view;
+}
+
+Result<ExpiryPreview> TableQuestions::preview_expiry(Rows& rows, const PreviewExpiry& request,
+                                                     const Requester& who) {
+  const LifecycleClock now{replica_.steady_ms(lifecycle_day_),
+                           lifecycle_day_ / std::chrono::milliseconds(1)};
+  return ExpiryPass::preview(rows, request, who, now);
 }
 
 Result<SnapshotList> TableQuestions::list_snapshots(Rows& rows, const ListSnapshots& request,

@@ -8,7 +8,7 @@
 #include "actors/monitor/secrets/pool_keys.h"
 #include "actors/monitor/tree/ways.h"
 #include "messages/doors/activity.h"
-#include "messages/doors/buckets.h"
+#include "messages/doors/bucket_owners.h"
 #include "messages/doors/key_events.h"
 #include "messages/events.h"
 #include "messages/links.h"
@@ -19,13 +19,14 @@ namespace dfs {
 class TableQuestions {
  public:
   TableQuestions(const Replica& replica, const ClusterView& cluster, Ways& ways, Grants& grants,
-                 const PoolKeys& pool_keys, MemberRelay& relay)
+                 const PoolKeys& pool_keys, MemberRelay& relay, Duration lifecycle_day)
       : replica_(replica),
         cluster_(cluster),
         ways_(ways),
         grants_(grants),
         pool_keys_(pool_keys),
-        relay_(relay) {}
+        relay_(relay),
+        lifecycle_day_(lifecycle_day) {}
 
   Result<StatReply> stat(Rows& rows, const Stat& request, const Requester& who);
   Result<ListReply> list(Rows& rows, const List& request, const Requester& who);
@@ -39,6 +40,8 @@ class TableQuestions {
                                          const Requester& who);
   Result<BucketView> get_bucket(Rows& rows, const GetBucket& request, const Requester& who);
   Result<KeyView> open_key(Rows& rows, const OpenKey& request, const Requester& who);
+  Result<ExpiryPreview> preview_expiry(Rows& rows, const PreviewExpiry& request,
+                                       const Requester& who);
   Result<SnapshotList> list_snapshots(Rows& rows, const ListSnapshots& request,
                                       const Requester& who);
   Result<ReadEventsReply> read_events(Rows& rows, const ReadEvents& request, const Requester& who);
@@ -62,6 +65,7 @@ class TableQuestions {
   Grants& grants_;
   const PoolKeys& pool_keys_;
   MemberRelay& relay_;
+  const Duration lifecycle_day_;
 };
 
 }  // namespace dfs

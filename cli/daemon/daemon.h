@@ -133,6 +133,7 @@ void add_head_policies(Settings& settings, MonitorSettings& monitor, LockSetting
 
 // `usage` with what is wrong and what would be right; whatever needs no look at the machine.
 Result<void> check_options(Role role, const DaemonOptions& options);
+Result<void> check_s3_url(const std::string& url);
 // The part of that which concerns settings that the cluster can store.
 Result<void> check_policies(const MonitorSettings& monitor);
 

@@ -229,6 +229,7 @@ Result<void> check_gateway(const DaemonOptions& options) {
     return misuse("--tls-certificate and --tls-key go together");
   }
   if (const char* why = bad_path(options.s3.root)) return misuse(std::string("--s3-root: ") + why);
+  DFS_CHECK(check_s3_url(options.s3.url));
   if (options.s3.listen.empty() && !options.webhooks.urls.empty()) {
     return misuse("--s3-webhook needs --s3-listen");
   }
@@ -252,6 +253,11 @@ Result<void> check_policies(const MonitorSettings& monitor) {
     return misuse("--down-after must be at least two heartbeats, or live nodes would be given up");
   }
   return {};
+}
+
+Result<void> check_s3_url(const std::string& url) {
+  const char* const why = url.empty() ? nullptr : gateway::s3::bad_url(url);
+  return why == nullptr ? Result<void>() : misuse(std::string("--s3-url: ") + why);
 }
 
 Result<void> check_options(Role role, const DaemonOptions& options) {

@@ -358,6 +358,9 @@ void add_gateway_settings(Settings& settings, DaemonOptions& options) {
   settings.add("s3-root", s3.root, "the directory that holds the buckets");
   settings.add("s3-domain", s3.domain, "also serve each bucket at the host BUCKET.DOMAIN");
   settings.storable();
+  settings.add("s3-url", s3.url,
+               "the address of S3 that the console tells users, as behind a proxy");
+  settings.storable();
   settings.add("s3-public", s3.may_be_public, "let owners open their buckets to everybody");
   settings.storable();
   settings.add("s3-cors", s3.cors, "origins whose pages may use S3, or * for all (repeatable)");

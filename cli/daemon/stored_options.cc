@@ -318,6 +318,7 @@ Result<std::vector<CheckedSetting>> change_stored(SettingValues& stored,
     if (setting != nullptr) {
       const Texts before = old == stored.end() ? Texts() : old->values;
       DFS_VALUE(now.value.values, changed_values(declared.settings, *setting, before, change));
+      DFS_CHECK(check_s3_url(options.s3.url));
       now.shown = shown_values(*setting, now.value.values);
       now.is_secret = setting->stored != Stored::value && setting->stored != Stored::document;
     } else if (!change.unset || old == stored.end()) {  // a later version may have stored it

@@ -17,7 +17,7 @@ async function sees_how_the_cluster_is({ desk, admin }) {
   await person.picture("cluster");
   await person.check_access();
   for (const name of ["Pools", "Buckets", "Tasks", "Locks", "Users"]) {
-    await person.click(name, "link");
+    await page.getByRole("main").getByRole("link", { name, exact: true }).click();
     await page.locator(".view").locator("article, table, .empty").first().waitFor();
     await person.picture(`cluster-${name.toLowerCase()}`);
     await person.check_access();

@@ -98,7 +98,7 @@ async function shares_a_folder_with_another_user({ desk, user, home }) {
   await owner.go(`/files${home}`);
   await owner.row("trip").click();
   await owner.click("Share");
-  await owner.click("With users");
+  await owner.click("With users or groups");
   await owner.text("No other user has rights");
   await page.getByLabel("User name").fill("admin");
   await page.getByLabel("May").selectOption("write");

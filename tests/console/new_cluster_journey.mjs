@@ -7,36 +7,16 @@ import { readFile } from "node:fs/promises";
 
 import { Desk } from "./browser.mjs";
 import { goes_around } from "./journeys_looks.mjs";
+import { dialog_of, is_closed, look_at, press } from "./looking.mjs";
+import { gets_a_working_s3_client, logs_in_for_the_first_time } from "./team_steps.mjs";
 
-const [out, url, , closed_ldap] = process.argv.slice(2);
+const [out, url, scratch, closed_ldap] = process.argv.slice(2);
 const desk = new Desk(out, url);
 const admin = `admin:${process.env.ZDFS_PASSWORD}`;
 const [pool, group, folder] = ["<i>cold", "<b>lab", "<u>old"];
 const slow = { timeout: 120000 };
 
-const dialog_of = ({ page }) => page.getByRole("dialog").last();
-const is_closed = ({ page }) => page.getByRole("dialog").waitFor({ state: "detached" });
 const file = (name, text) => ({ name, mimeType: "text/plain", buffer: Buffer.from(text) });
-
-// As somebody without a mouse does it.
-const press = ({ page }, name, role = "button") =>
-  page.getByRole(role, { name, exact: true }).press("Enter");
-
-// A picture of what is open, on a wide screen and on a telephone in the dark.
-async function look_at(person, name) {
-  const { page } = person;
-  await person.picture(`new-${name}`);
-  await person.check_access();
-  await page.setViewportSize({ width: 375, height: 720 });
-  await page.emulateMedia({ colorScheme: "dark" });
-  await person.picture(`new-${name}-phone`);
-  assert.deepEqual(await page.evaluate(() => [document.documentElement,
-    ...document.querySelectorAll("dialog")].filter((each) => each.scrollWidth > each.clientWidth)
-    .map((each) => each.tagName)), [], `${name} is too wide`);
-  await page.setViewportSize({ width: 1200, height: 800 });
-  await page.emulateMedia({ colorScheme: "light" });
-  assert.equal(await page.locator("main u, main i, dialog u, dialog i, b b").count(), 0, "markup");
-}
 
 async function saves_the_keys(person) {
   const { page } = person;
@@ -213,6 +193,9 @@ try {
   for (const step of [saves_the_keys, adds_two_machines, maintains_a_machine,
     makes_a_pool_for_a_folder, adds_people, tests_log_ins, watches_the_cluster]) await step(person);
   await person.leave();
+  const ben = await logs_in_for_the_first_time(desk, "ben:a first one 1");
+  await gets_a_working_s3_client(ben, { group, scratch });
+  await ben.leave();
 } catch (error) {
   await desk.browser.contexts().at(-1)?.pages()[0]?.screenshot({ path: `${out}/failed-new.png` });
   throw error;

@@ -29,6 +29,7 @@
 #include "messages/crypto/hand_over.h"
 #include "messages/doors/access_keys.h"
 #include "messages/doors/activity.h"
+#include "messages/doors/bucket_owners.h"
 #include "messages/doors/bucket_rules.h"
 #include "messages/doors/buckets.h"
 #include "messages/doors/found_packs.h"

@@ -37,6 +37,16 @@ OF_ADMINISTRATORS = [
     ("POST", "settings/test-log-ins", {}), ("POST", "cluster/keys", None),
     ("POST", "cluster/backup", None), ("GET", "trends", None), ("GET", "doctor", None),
     ("GET", "audit", None)]
+# Requests that would work for the owner of the bucket.
+BOX, VERSION = "buckets/box", "/version?key=out/file&version=null"
+OF_OWNERS = [
+    ("GET", BOX, None), ("GET", BOX + "/documents/policy", None), ("GET", BOX + "/versions", None),
+    ("GET", BOX + VERSION, None), ("PATCH", BOX, {"versioning": "enabled"}),
+    ("PATCH", BOX, {"set_quota": True, "bytes": 1}), ("POST", BOX + "/empty", None),
+    ("DELETE", BOX, None), ("DELETE", BOX + VERSION, None), ("POST", BOX + VERSION, None),
+    ("PUT", BOX + "/documents/cors", element("CORSConfiguration", element(
+        "CORSRule", AllowedOrigin="*", AllowedMethod="GET"))),
+    ("POST", "snapshots", {"path": OUTSIDE, "name": "kept"})]
 S3_BODIES = {
     "tagging": element("Tagging", element("TagSet")),
     "delete": element("Delete", element("Object", Key="out/file")),
@@ -121,6 +131,14 @@ def check_only_administrators(cluster, admin, below):
     requests = [*OF_ADMINISTRATORS, ("POST", "cluster/keys/check", {"copy": keys})]
     for method, target, body in requests:
         for token in (user, below) if method == "GET" else (user, below, reader):
+            Browser(cluster).api(method, target, body=body, headers=bearer(token), wanted=403)
+    for method, target, body in OF_OWNERS:
+        for token in (user, below) if method == "GET" else (user, below, reader):
+            Browser(cluster).api(method, target, body=body, headers=bearer(token), wanted=403)
+        Browser(cluster).api(method, target, body=body, wanted=401)
+    for token in (below, reader):
+        for method, target, body in (("PUT", "buckets/new", {}), ("POST", "keys", {"kind": "s3"}),
+                                     ("POST", "keys", {"kind": "token"})):
             Browser(cluster).api(method, target, body=body, headers=bearer(token), wanted=403)
 
 

@@ -42,7 +42,7 @@ FILES = """
     webdav_rules zip_readers
     s3_effects packs_on_the_wire mount_losses mount_present_rights
     mount_chaos mount_leases mount_write_back mount_keeper packs packs_recovery python_packs
-    cluster_settings health administration
+    cluster_settings health administration self_service
     mount_kernels mount_containers mount_shutdown
     maintenance
     server_addresses server_keys server_systemd server_life

@@ -15,22 +15,51 @@ namespace dfs::trees {
 
 namespace {
 
-// The read and write rights in the entry of `uid`, whatever the mask says.
-std::optional<uint32_t> given_to(const AccessList& list, uint32_t uid) {
+// The read and write rights in the entry of the target, whatever the mask says.
+std::optional<uint32_t> given_to(const AccessList& list, ShareTarget target) {
   for (const AclEntry& entry : list) {
-    if (entry.tag == AclTag::user && entry.id == uid) return entry.rights & (kMayRead | kMayWrite);
+    if (target.has(entry)) return entry.rights & (kMayRead | kMayWrite);
   }
   return std::nullopt;
 }
 
-// Changes what one user may do.
+// The entries of all groups of a user add up. So an entry shuts a group out only if the owning
+// group has no rights either. The owner's private group may keep them.
+void close_to_owning_group(AccessList& list, const InodeInfo& info) {
+  for (AclEntry& entry : list) {
+    if (entry.tag == AclTag::owning_group && info.gid != info.uid) entry.rights = 0;
+  }
+}
+
+// The entry that shuts a user out would also hide what their group gets. Behind a private
+// directory, a list can do without it, if it gives nothing to those whom it does not name.
+void admit_only_named(AccessList& list, const InodeInfo& info) {
+  std::erase_if(list, [](const AclEntry& entry) {
+    return entry.tag == AclTag::user && entry.rights == kShutOut;
+  });
+  for (AclEntry& entry : list) {
+    if (entry.tag == AclTag::others) entry.rights = 0;
+  }
+  close_to_owning_group(list, info);
+}
+
+bool admits_only_named_and_a_group(const AccessList& list) {
+  const auto gives = [&](AclTag tag) {
+    return std::ranges::any_of(
+        list, [tag](const AclEntry& entry) { return entry.tag == tag && entry.rights != 0; });
+  };
+  return gives(AclTag::group) && !gives(AclTag::others);
+}
+
+// Changes what one user or group may do.
 class Granting {
  public:
-  Granting(Client& client, uint32_t uid) : client_(client), uid_(uid) {}
+  Granting(Client& client, ShareTarget target) : client_(client), target_(target) {}
 
   // `rights`: none takes them away.
   Task<Result<void>> run(std::string root, std::optional<uint32_t> rights) {
     DFS_AWAIT_VALUE(const std::vector<std::string> way, private_way(client_, root));
+    is_hidden_ = !way.empty();
     // The root comes first: that fails before any other change, if it is not the asker's.
     DFS_AWAIT_OK(grant(root, rights || way.empty() ? rights : kShutOut));
     DFS_AWAIT_OK(grant_below(root, rights));
@@ -46,12 +75,16 @@ class Granting {
                             std::optional<uint32_t> after) {
     if (before == after) co_return Result<void>();
     DFS_AWAIT_VALUE(const StatReply about, client_.stat(Stat{moved}));
-    const uint32_t has = given_to(about.acl, uid_).value_or(kShutOut);
+    const uint32_t has = given_to(about.acl, target_).value_or(kShutOut);
     const bool gains = after.value_or(kShutOut) != kShutOut;
-    const bool on_a_way = has == kShutOut && rights_of_user(about.acl, uid_) == kMayPass;
+    const bool on_a_way = has == kShutOut && rights_of_target(about.acl, target_) == kMayPass;
     const bool by_itself = has != kShutOut && has != before;
     if (about.info.type == FileType::link || by_itself || (on_a_way && !gains)) {
       co_return Result<void>();
+    }
+    if (target_.is_group()) {
+      DFS_AWAIT_VALUE(const std::vector<std::string> way, private_way(client_, moved));
+      is_hidden_ = !way.empty();
     }
     DFS_CO_CHECK(unless_foreign(DFS_AWAIT(grant(moved, after))));
     if (gains || has != kShutOut) DFS_AWAIT_OK(grant_below(moved, gains ? after : std::nullopt));
@@ -61,6 +94,21 @@ class Granting {
   uint64_t skipped() const { return skipped_; }
 
  private:
+  bool owns(const InodeInfo& info) const { return !target_.is_group() && info.uid == target_.id; }
+
+  // A list of `info`, with these rights for the target.
+  AccessList edited(const AccessList& old, uint32_t mode, const InodeInfo& info,
+                    std::optional<uint32_t> rights) const {
+    AccessList list = with_target(old, mode, target_, rights);
+    if (!is_hidden_ || !rights) return list;
+    if (target_.is_group()) {
+      *rights == kShutOut ? close_to_owning_group(list, info) : admit_only_named(list, info);
+    } else if (*rights == kShutOut && admits_only_named_and_a_group(list)) {
+      return with_target(old, mode, target_, std::nullopt);
+    }
+    return list;
+  }
+
   Task<Result<void>> grant_below(std::string root, std::optional<uint32_t> rights) {
     DFS_AWAIT_VALUE(TreeWalk walk, walk_from(client_, root));
     while (true) {
@@ -102,27 +150,28 @@ class Granting {
     if (gives && (directory || (info.mode & 0100) != 0)) *rights |= kMayPass;
     AccessList for_new = about.default_acl;
     if (directory && (gives || !for_new.empty())) {
-      for_new = with_user(for_new, info.plain_mode(), uid_, rights);
+      for_new = edited(for_new, info.plain_mode(), info, rights);
     }
     if (directory && gives && (*rights & kMayWrite) != 0) {
       for_new = with_user(for_new, 0, info.uid, rights);
     }
-    co_return DFS_AWAIT(set_lists(path, with_user(about.acl, info.mode, uid_, rights), for_new));
+    co_return DFS_AWAIT(set_lists(path, edited(about.acl, info.mode, info, rights), for_new));
   }
 
   Task<Result<void>> let_pass(std::string directory) {
     DFS_AWAIT_VALUE(const StatReply about, client_.stat(Stat{directory}));
-    const bool passes = (rights_of_user(about.acl, uid_).value_or(kShutOut) & kMayPass) != 0;
-    if (passes || about.info.uid == uid_) co_return Result<void>();
-    const AccessList for_new = with_user(about.default_acl, 0755, uid_, kShutOut);
+    const bool passes = (rights_of_target(about.acl, target_).value_or(kShutOut) & kMayPass) != 0;
+    if (passes || owns(about.info)) co_return Result<void>();
+    const AccessList for_new = edited(about.default_acl, 0755, about.info, kShutOut);
     DFS_AWAIT_OK(
-        set_lists(directory, with_user(about.acl, about.info.mode, uid_, kShutOut), for_new));
+        set_lists(directory, edited(about.acl, about.info.mode, about.info, kShutOut), for_new));
     for (ListReply page{{}, true}; page.more;) {
       const std::string after = page.entries.empty() ? "" : page.entries.back().name;
       DFS_AWAIT_VALUE(page, client_.list(List{directory, after}));
       for (const ListEntry& entry : page.entries) {
         const InodeInfo& info = entry.info;
-        if (info.type == FileType::link || (info.mode & 7) == 0 || info.uid == uid_) continue;
+        const uint32_t open_bits = target_.is_group() && info.gid != info.uid ? 077 : 07;
+        if (info.type == FileType::link || (info.mode & open_bits) == 0 || owns(info)) continue;
         const std::string beside = join_path(directory, entry.name);
         const Result<void> shut = DFS_AWAIT(shut_out(beside));
         if (shut.code() == Code::denied) {
@@ -133,13 +182,13 @@ class Granting {
       }
     }
     co_return DFS_AWAIT(
-        set_lists(directory, with_user(about.acl, about.info.mode, uid_, kMayPass), {}));
+        set_lists(directory, edited(about.acl, about.info.mode, about.info, kMayPass), {}));
   }
 
   // The way closes with the last thing that it leads to.
   Task<Result<void>> close_if_unused(std::string directory) {
     DFS_AWAIT_VALUE(const StatReply about, client_.stat(Stat{directory}));
-    if (rights_of_user(about.acl, uid_) != kMayPass) co_return Result<void>();
+    if (rights_of_target(about.acl, target_) != kMayPass) co_return Result<void>();
     for (ListReply page{{}, true}; page.more;) {
       const std::string after = page.entries.empty() ? "" : page.entries.back().name;
       DFS_AWAIT_VALUE(page, client_.list(List{directory, after}));
@@ -147,21 +196,23 @@ class Granting {
         if (!entry.info.has_acl) continue;
         const auto found = DFS_AWAIT(client_.stat(Stat{join_path(directory, entry.name)}));
         if (!found && found.code() != Code::not_found) co_return found.error();
-        if (found && rights_of_user(found->acl, uid_) > kShutOut) co_return Result<void>();
+        if (found && rights_of_target(found->acl, target_) > kShutOut) co_return Result<void>();
       }
     }
-    const AccessList closed = with_user(about.acl, about.info.mode, uid_, kShutOut);
+    const AccessList closed = edited(about.acl, about.info.mode, about.info, kShutOut);
     co_return unless_foreign(DFS_AWAIT(set_lists(directory, closed, {})));
   }
 
   Task<Result<void>> shut_out(std::string path) {
     DFS_AWAIT_VALUE(const StatReply about, client_.stat(Stat{path}));
-    if (rights_of_user(about.acl, uid_)) co_return Result<void>();
-    co_return DFS_AWAIT(set_lists(path, with_user(about.acl, about.info.mode, uid_, kShutOut), {}));
+    if (rights_of_target(about.acl, target_)) co_return Result<void>();
+    co_return DFS_AWAIT(
+        set_lists(path, edited(about.acl, about.info.mode, about.info, kShutOut), {}));
   }
 
   Client& client_;
-  const uint32_t uid_;
+  const ShareTarget target_;
+  bool is_hidden_ = false;  // a private directory is above what it changes
   uint64_t skipped_ = 0;
 };
 
@@ -180,17 +231,18 @@ Task<Result<AccessList>> default_list_of(Client& client, std::string path) {
 Task<Result<void>> reshare(Client& client, std::string left, std::string moved) {
   DFS_AWAIT_VALUE(const AccessList before, default_list_of(client, left));
   DFS_AWAIT_VALUE(const AccessList after, default_list_of(client, parent_path(moved)));
-  std::set<uint32_t> users;
+  std::set<ShareTarget> targets;
   for (const AccessList* list : {&before, &after}) {
     for (const AclEntry& entry : *list) {
-      if (entry.tag == AclTag::user) users.insert(entry.id);
+      if (entry.tag == AclTag::user || entry.tag == AclTag::group)
+        targets.insert({entry.tag, entry.id});
     }
   }
-  if (users.empty() || before == after) co_return Result<void>();
+  if (targets.empty() || before == after) co_return Result<void>();
   DFS_AWAIT_VALUE(moved, real_place_at(client, moved, Moment()));
-  for (const uint32_t uid : users) {
-    Granting granting(client, uid);
-    DFS_AWAIT_OK(granting.follow(moved, given_to(before, uid), given_to(after, uid)));
+  for (const ShareTarget target : targets) {
+    Granting granting(client, target);
+    DFS_AWAIT_OK(granting.follow(moved, given_to(before, target), given_to(after, target)));
   }
   co_return Result<void>();
 }
@@ -209,9 +261,9 @@ Task<Result<std::vector<std::string>>> private_way(Client& client, std::string p
   co_return above;
 }
 
-Task<Result<uint64_t>> share_tree(Client& client, std::string root, uint32_t uid,
+Task<Result<uint64_t>> share_tree(Client& client, std::string root, ShareTarget target,
                                   std::optional<uint32_t> rights) {
-  Granting granting(client, uid);
+  Granting granting(client, target);
   DFS_AWAIT_OK(granting.run(std::move(root), rights));
   co_return granting.skipped();
 }

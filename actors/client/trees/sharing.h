@@ -1,4 +1,4 @@
-// Shares a file or a tree with a user of the cluster, by access lists.
+// Shares a file or a tree with a user or a group of the cluster, by access lists.
 //
 // A home is closed to others, so the files in it need not be. A user who gets something in it must
 // pass through it. So everything beside the way gets an entry that shuts this user out.
@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/client/client.h"
+#include "actors/client/trees/access_lists.h"
 
 namespace dfs::trees {
 
@@ -21,7 +22,7 @@ inline constexpr uint32_t kShutOut = 0;
 Task<Result<std::vector<std::string>>> private_way(Client& client, std::string path);
 
 // No `rights`: takes them away. Returns how many entries of other owners it has left as they are.
-Task<Result<uint64_t>> share_tree(Client& client, std::string root, uint32_t uid,
+Task<Result<uint64_t>> share_tree(Client& client, std::string root, ShareTarget target,
                                   std::optional<uint32_t> rights);
 
 // `moved` has come from the directory `left`. Afterwards it is shared like its new directory, and

@@ -25,6 +25,7 @@ export class Refusal extends Error {
     this.status = status; // of HTTP; 0: nobody answered
     this.name = body?.error ?? "unavailable";
     this.path = body?.path;
+    this.cause = body?.cause ?? {};
   }
 }
 

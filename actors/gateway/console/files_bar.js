@@ -6,6 +6,7 @@ import { icon } from "./icons.js";
 import { is_folder } from "./listing.js";
 import { menu_button } from "./menu.js";
 import { look_back, past_bar } from "./past.js";
+import { link_to } from "./router.js";
 import { t } from "./text.js";
 
 export function files_bar(view) {
@@ -35,6 +36,9 @@ function folder_bar(view) {
     h("button", { class: "quiet earlier", title: t("look_back"), "aria-label": t("earlier"),
       onclick: () => look_back(view.folder) },
       icon("clock"), h("span", {}, t("earlier"))),
+    h("a", { class: "button quiet earlier", href: link_to("snapshots", view.folder),
+      title: t("snapshots"), "aria-label": t("snapshots") },
+    icon("camera"), h("span", {}, t("snapshots"))),
     h("span", { class: "count" }, count > 0 && t("entries", { n: count })));
 }
 

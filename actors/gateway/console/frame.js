@@ -4,8 +4,9 @@ import { address, remove } from "./api.js";
 import { h } from "./dom.js";
 import { icon } from "./icons.js";
 import { menu_button } from "./menu.js";
+import { show_own_quota } from "./own_quota.js";
 import { ask_for_password } from "./password.js";
-import { link_to } from "./router.js";
+import { go, link_to } from "./router.js";
 import { logo_address } from "./site.js";
 import { choose_language, language, languages, t } from "./text.js";
 import { is_dark, switch_theme } from "./theme.js";
@@ -23,12 +24,15 @@ export function frame(session, { redraw, renewed, logged_out }) {
       link("files", "folder"),
       !session.insecure && link("shared", "people"),
       !session.insecure && link("links", "link"),
+      link("buckets", "bucket"),
       link("trash", "trash"),
       session.admin && link("cluster", "cluster"),
       link("activity", "activity")),
     looks(redraw),
     session.insecure ? h("span", { class: "who", title: t("insecure_text") }, t("insecure"))
       : menu_button({ label: session.user, icon: "user", class: "quiet who" }, () => [
+        { text: t("own_keys"), icon: "key", run: () => go("keys") },
+        { text: t("own_quota"), icon: "info", run: () => show_own_quota(session) },
         !session.source && { text: t("change_password"), icon: "lock", run: async () => {
           const changed = await ask_for_password();
           if (changed) renewed(changed);

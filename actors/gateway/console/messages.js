@@ -3,11 +3,13 @@
 import { admin_messages } from "./messages_admin.js";
 import { cluster_messages } from "./messages_cluster.js";
 import { event_messages } from "./messages_events.js";
+import { team_messages } from "./messages_teams.js";
 
 export const messages = {
   ...admin_messages,
   ...cluster_messages,
   ...event_messages,
+  ...team_messages,
   // Everywhere
   cluster_away: ["The storage is not available", "存储暂时不可用"],
   cluster_away_text: ["The storage does not answer at the moment.",
@@ -259,7 +261,7 @@ export const messages = {
   visits: ["Opened", "打开次数"],
   visits_max: ["How often it may be opened", "允许打开的次数"],
   with_password: ["with password", "有密码"],
-  with_users: ["With users", "与用户共享"],
+  with_users: ["With users or groups", "与用户或组共享"],
   // The page of a link
   download_all: ["Download all", "全部下载"],
   link_ended: ["This link does not work", "此链接无效"],

@@ -64,6 +64,11 @@ async function restore(folder, paths, at) {
   go("files", folder);
 }
 
+// The id of a snapshot has a random ending after its name.
+const moment_text = (at) => (at.startsWith("snapshot:")
+  ? t("in_snapshot", { name: at.replace(/^snapshot:|(?<!:)~[0-9a-f]{8}$/g, "") })
+  : t("as_it_was", { time: moment(parseInt(at, 10)) }));
+
 export const past_bar = ({ folder, at }) => h("div", { class: "past" }, icon("clock"),
-  h("b", {}, t("as_it_was", { time: moment(parseInt(at, 10)) })),
+  h("b", {}, moment_text(at)),
   h("a", { class: "button", href: link_to("files", folder) }, t("back_to_now")));

@@ -1,4 +1,4 @@
-// Gives other users the right to read or change a file, or a folder with all in it.
+// Gives users and groups the right to read or change a file, or a folder with all in it.
 
 import { address, ask, get } from "./api.js";
 import { copy_field } from "./copy_field.js";
@@ -17,19 +17,26 @@ export function share_with_users(path, is_folder) {
   const passes = h("p", { class: "faint" });
   const refused = h("p", { class: "refused", role: "alert" });
   const button = h("button", { class: "primary" }, t("share"));
+  const who = select("who", [["user", t("a_user")], ["group", t("a_group")]]);
+  const name = text_field("name", t("user_name"));
+  who.addEventListener("change", () => { name.firstChild.textContent = t(`${who.value}_name`); });
   const form = h("form", { onsubmit: (event) => {
     event.preventDefault();
-    change(Object.fromEntries(new FormData(form))).then(() => refused.textContent || form.reset());
-  } }, h("div", { class: "pair" }, text_field("user", t("user_name")),
+    const fields = Object.fromEntries(new FormData(form));
+    change({ [fields.who]: fields.name, right: fields.right }).then(() => {
+      if (!refused.textContent) name.lastChild.value = "";
+    });
+  } }, field(t("share_with"), who), h("div", { class: "pair" }, name,
     field(t("may"), select("right", [["read", t("right_read")], ["write", t("right_write")]]))),
   passes, refused, h("div", { class: "buttons" }, button));
 
   async function show(asking) {
     button.disabled = true;
     try {
-      const { users, way, skipped } = await asking;
-      fill(people, users.length === 0 ? h("p", { class: "faint" }, t("access_none"))
-        : [h("ul", { class: "people" }, users.map(person)),
+      const { users, groups, way, skipped } = await asking;
+      const all = [...users, ...groups];
+      fill(people, all.length === 0 ? h("p", { class: "faint" }, t("access_none"))
+        : [h("ul", { class: "people" }, all.map(person)),
           copy_field(place, t("address_for_users"))]);
       fill(passes, way.length > 0 && t("access_passes", { path: way[0] }));
       fill(refused, skipped > 0 && t("access_skipped", { n: skipped }));
@@ -42,10 +49,14 @@ export function share_with_users(path, is_folder) {
   // Without a limit of time: a large folder takes long.
   const change = (body) => show(ask("POST", url, { body }).then((answer) => answer.json()));
 
-  const person = ({ user, right }) => h("li", { "data-key": user }, icon("user"), h("b", {}, user),
-    h("span", { class: "faint" }, t(`right_${right}`)),
-    h("button", { class: "quiet", "aria-label": `${t("stop_sharing")}: ${user}`,
-      title: t("stop_sharing"), onclick: () => change({ user, right: "none" }) }, icon("close")));
+  function person({ user, group, right }) {
+    const shown = user ?? t("of_group", { name: group });
+    return h("li", { "data-key": shown }, icon(user ? "user" : "people"), h("b", {}, shown),
+      h("span", { class: "faint" }, t(`right_${right}`)),
+      h("button", { class: "quiet", "aria-label": `${t("stop_sharing")}: ${shown}`,
+        title: t("stop_sharing"), onclick: () => change({ user, group, right: "none" }) },
+      icon("close")));
+  }
 
   show(get(url));
   return h("div", {}, people, form);

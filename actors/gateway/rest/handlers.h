@@ -11,9 +11,14 @@
 #include "actors/gateway/common/sessions.h"
 #include "actors/gateway/common/transfer_memory.h"
 #include "actors/gateway/http/http.h"
+#include "actors/gateway/rest/client_settings.h"
 #include "actors/gateway/rest/json.h"
 
 namespace dfs::gateway {
+
+namespace s3 {
+class Front;
+}
 
 // Locks that others hold are waited for as long as a person would.
 LockOptions lock_options();
@@ -28,6 +33,8 @@ struct Call {
   LockOptions lock = lock_options();
   Sessions* sessions = nullptr;
   HeadsLink* heads = nullptr;
+  s3::Front* s3 = nullptr;
+  const Listening* listening = nullptr;
   TransferMemory* uploads = nullptr;
   Downloads* downloads = nullptr;                          // under way
   std::function<Task<std::string>(Client&)> read_metrics;  // as far as that client may see them
@@ -83,6 +90,8 @@ Result<uint64_t> number_in(const std::string& text, std::string_view what, uint6
 Result<uint64_t> number_of(const HttpRequest& request, std::string_view name, uint64_t otherwise,
                            uint64_t max);
 
+S3Address s3_address_of(const Call& call);
+
 // sessions
 Answered log_in(Call call);
 Answered show_session(Call call);
@@ -129,7 +138,30 @@ Answered get_zip_in_link(Call call);
 Answered share_entry(Call call);
 Answered get_shared(Call call);
 
+// one's own keys and tokens
+Answered list_own_keys(Call call);
+Answered make_own_key(Call call);
+Answered end_own_key(Call call);
+
+// buckets, for their owners
+Answered add_bucket(Call call);
+Answered show_bucket(Call call);
+Answered configure_bucket(Call call);
+Answered drop_bucket(Call call);
+Answered empty_bucket(Call call);
+Answered show_bucket_document(Call call);
+Answered store_bucket_document(Call call);
+Answered remove_bucket_document(Call call);
+Answered preview_lifecycle(Call call);
+Answered list_bucket_versions(Call call);
+Answered get_bucket_version(Call call);
+Answered restore_bucket_version(Call call);
+Answered delete_bucket_version(Call call);
+
 // the past
+Answered list_folder_snapshots(Call call);
+Answered make_folder_snapshot(Call call);
+Answered delete_folder_snapshot(Call call);
 Answered show_history(Call call);
 Answered restore_entry(Call call);
 Answered list_trash(Call call);

@@ -66,10 +66,7 @@ Answered change_placement(Call call) {
 
 Answered list_moves(Call call) {
   const ListMoves all;
-  DFS_AWAIT_VALUE(MoveList list, ask_monitor(call.client(), all));
-  for (dfs::MoveOrder& order : list.orders) order.path = path_text(order.path);
-  for (MoveRule& rule : list.rules) rule.path = path_text(rule.path);
-  co_return json_response(list);
+  co_return answer_of(DFS_AWAIT(ask_monitor(call.client(), all)));
 }
 
 }  // namespace dfs::gateway

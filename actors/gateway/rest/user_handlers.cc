@@ -80,6 +80,8 @@ Answered set_sign_up(Call call) {
 Answered list_quotas(Call call) {
   QuotasView view;
   ListQuotas request;
+  DFS_CO_VALUE(request.path, path_of_text(call.request->parameter("path")));
+  if (const char* why = request.invalid()) co_return Error{Code::invalid, why};
   do {
     DFS_AWAIT_VALUE(const QuotaList page, call.client().quotas(request));
     view.quotas.insert(view.quotas.end(), page.quotas.begin(), page.quotas.end());

@@ -216,24 +216,37 @@ struct VisitedList {
   DFS_FIELDS(entries, next)
 };
 
-// What one user may do with a file or directory, by its access list.
+// What one user or group may do with a file or directory, by its access list.
 struct AccessOrder {
   std::string user;
-  std::string right;  // "read", "write" or "none"; in an answer also "pass"
+  std::string right;       // "read", "write" or "none"; in an answer also "pass"
+  std::string group = {};  // in place of `user`
   const char* invalid() const {
     if (right != "read" && right != "write" && right != "none") {
       return "right is none of read, write, none";
     }
-    return bad_any_user(user);
+    if (group.empty()) return bad_any_user(user);
+    return user.empty() ? bad_group(group) : "give either user or group";
   }
+  DFS_FIELDS(user, right, group)
+};
+struct UserAccess {
+  std::string user;
+  std::string right;
   DFS_FIELDS(user, right)
 };
+struct GroupAccess {
+  std::string group;
+  std::string right;
+  DFS_FIELDS(group, right)
+};
 struct AccessView {
-  std::vector<AccessOrder> users;
+  std::vector<UserAccess> users;
   // The private directories above it. A grant lets the user pass through them.
   std::vector<std::string> way;
   uint64_t skipped = 0;  // of a change: entries that the asker does not own
-  DFS_FIELDS(users, way, skipped)
+  std::vector<GroupAccess> groups;
+  DFS_FIELDS(users, way, skipped, groups)
 };
 
 struct SharedEntryView {

@@ -46,6 +46,8 @@ class KnownBuckets {
       : bus_(bus), sessions_(sessions), settings_(settings) {}
 
   Task<Result<SharedRules>> rules_of(std::string path);
+  // Parses the documents, and keeps nothing.
+  SharedRules read(const std::string& path, OpenedBucket bucket) const;
   // This gateway has changed the bucket, or the heads have refused the ticket of its owner.
   void forget(const std::string& path);
 
@@ -56,7 +58,6 @@ class KnownBuckets {
   };
 
   Task<Result<OpenedBucket>> open(std::string path);
-  SharedRules read(const std::string& path, OpenedBucket bucket) const;
   bool still_fit(const BucketRules& rules, const OpenedBucket& bucket) const;
 
   Bus& bus_;

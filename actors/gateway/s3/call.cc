@@ -39,6 +39,10 @@ bool Call::is_by_owner() const {
 Task<Result<BucketView>> Call::refresh_rules() {
   DFS_AWAIT_VALUE(BucketView view, find_bucket());
   if (view.documents == rules->documents && view.uid == rules->uid) co_return view;
+  if (by_owner_door) {
+    rules = buckets.read(name.bucket, {view.uid, view.documents});
+    co_return view;
+  }
   buckets.forget(name.bucket);
   DFS_AWAIT_VALUE(rules, buckets.rules_of(name.bucket));
   co_return view;

@@ -42,6 +42,7 @@ struct Call {
   std::shared_ptr<Session> lent = {};  // of the bucket's owner, if the rules lend their rights
   std::string judged = {};  // the object that the rules have looked at; a read must find the same
   std::shared_ptr<TransferMemory::Share> xml_memory = {};
+  bool by_owner_door = false;  // `rules` come from what the heads tell the asker
 
   // Finds the signer, if the gateway compares signatures.
   Task<Result<void>> identify(std::optional<Signed> signature);

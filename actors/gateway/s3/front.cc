@@ -148,6 +148,15 @@ Front::Front(Bus& bus, Traffic& traffic, Sessions& sessions, TransferMemory& upl
       settings_(std::move(settings)),
       signers_(bus, sessions, settings_.ticket) {}
 
+Task<Result<void>> Front::await_settings() {
+  if (heads_.has_settings()) co_return Result<void>();
+  co_return DFS_AWAIT(heads_.await_settings());
+}
+
+Call Front::call_for(HttpRequest& request) {
+  return {request, settings_, uploads_, downloads_, sessions_, signers_, buckets_, traffic_};
+}
+
 Task<Result<HttpResponse>> Front::health(const HttpRequest& request) {
   if (request.path.ends_with("live")) co_return HttpResponse();
   const Result<void> ready = DFS_AWAIT(heads_.check_ready());
@@ -188,7 +197,7 @@ Task<Result<HttpResponse>> Front::serve(Call& call) {
   if (closed_) co_return Error{Code::stopping, "the gateway stops"};
   if (call.request.fault) co_return *call.request.fault;
   if (asks_for_health(call.request)) co_return DFS_AWAIT(health(call.request));
-  if (!heads_.has_settings()) DFS_AWAIT_OK(heads_.await_settings());
+  if (!heads_.has_settings()) DFS_AWAIT_OK(await_settings());
   const Result<void> admitted = DFS_AWAIT(admit(call));
   if (admitted && call.operation == nullptr) co_return preflight(call);
   Result<HttpResponse> response = HttpResponse();
@@ -209,8 +218,7 @@ Task<Result<HttpResponse>> Front::serve(Call& call) {
 
 Task<HttpResponse> Front::answer(std::shared_ptr<HttpRequest> request) {
   const std::string id = trace_text(bus_.random());
-  const auto call = std::make_shared<Call>(
-      Call{*request, settings_, uploads_, downloads_, sessions_, signers_, buckets_, traffic_});
+  const auto call = std::make_shared<Call>(call_for(*request));
   const bool copies = request->method == "PUT" && request->headers.contains("x-amz-copy-source") &&
                       request->body->size() == 0;
   Task<HttpResponse> work = answer_call(std::move(request), call, id);

@@ -21,6 +21,12 @@ class Front {
   void close() { closed_ = true; }                                  // it refuses further requests
   void use(Settings settings) { settings_ = std::move(settings); }  // with the same ticket
 
+  // For the OwnerDoor.
+  const Settings& settings() const { return settings_; }
+  const KnownBuckets& buckets() const { return buckets_; }
+  Task<Result<void>> await_settings();
+  Call call_for(HttpRequest& request);
+
  private:
   Task<Result<void>> admit(Call& call);
   Task<Result<HttpResponse>> serve(Call& call);

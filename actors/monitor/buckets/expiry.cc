@@ -17,6 +17,8 @@ namespace {
 constexpr const char* kUncountedState = "uncounted";
 constexpr const char* kUndatedState = "undated";
 constexpr const char* kReturnedState = "returned";
+// The end of the state of a version that is_undated().
+constexpr const char* kRemovedState = "removed";
 
 // A command counts the newer versions again, up to these limits. Amazon keeps at most 100.
 constexpr uint32_t kRecountedMax = 1024;
@@ -30,7 +32,7 @@ std::string text_in(const std::map<std::string, std::string>& texts, const char*
 // It changes with all that a rule looks at.
 std::string state_of(const KeyVersion& version) {
   std::string state = version.id + (version.latest ? " latest " : " former ");
-  if (!version.file) return state + (version.recorded ? "marker" : "removed");
+  if (!version.file) return state + (version.recorded ? "marker" : kRemovedState);
   const InodeRow& inode = version.file->inode;
   return state + std::to_string(version.file->ino) + " " + std::to_string(inode.version) + " " +
          std::to_string(inode.modified_ms) + " " +
@@ -78,6 +80,26 @@ Result<bool> is_still_due(Rows& rows, const ExpireKey& command, const RuleOwner&
   const std::string path = KeyName{command.bucket, command.key}.path();
   DFS_VALUE(const int64_t from_ms, born_ms(rows, path, version.file->inode));
   return from_ms <= command.from_ms;
+}
+
+// Whether the command deletes a version, and does not only take a note.
+bool deletes_version(const ExpireKey& command) {
+  return !command.state.empty() && command.state != kUncountedState &&
+         command.state != kUndatedState && command.state != kReturnedState &&
+         !command.state.ends_with(kRemovedState);
+}
+
+// The beginning of all keys that these rules may end. Nothing if no rule is enabled.
+std::optional<std::string> prefix_of_rules(const Lifecycle& lifecycle) {
+  std::optional<std::string> common;
+  for (const LifecycleRule& rule : lifecycle.rules) {
+    if (!rule.enabled) continue;
+    std::string prefix = rule.filter.prefix;
+    prefix.erase(0, prefix.find_first_not_of('/'));
+    if (common) prefix.erase(std::ranges::mismatch(prefix, *common).in1, prefix.end());
+    common = prefix.substr(0, kKeyNameBytesMax);
+  }
+  return common;
 }
 
 }  // namespace
@@ -309,6 +331,44 @@ Result<std::vector<ExpireKey>> ExpiryPass::read_page(Rows& rows, const Lifecycle
   if (!page.more) next_.listed = Listed::uploads;
   if (!page.more && uploads) leave_bucket();
   return expired;
+}
+
+Result<ExpiryPreview> ExpiryPass::preview(Rows& rows, const PreviewExpiry& request,
+                                          const Requester& who, LifecycleClock clock) {
+  DFS_CHECK(check_within(who, request.bucket));
+  DFS_VALUE(const Bucket bucket, find_bucket(rows, request.bucket, who));
+  DFS_CHECK(check_bucket_owner(who, bucket, "may not preview rules for"));
+  DFS_VALUE(const Lifecycle lifecycle, decode<Lifecycle>(request.lifecycle.bytes));
+  if (lifecycle.rules.size() > kLifecycleRulesMax) return Error{Code::invalid, "over 1000 rules"};
+  ExpiryPreview preview;
+  const std::optional<std::string> prefix = prefix_of_rules(lifecycle);
+  if (!prefix) return preview;
+  const PreviewPlace& place = request.place;
+  const ListKeys listing{bucket.path, place.uploads ? Listed::uploads : Listed::versions,
+                         *prefix,     "",
+                         place.from,  place.after_version,
+                         kPageEntries};
+  DFS_VALUE(KeyList page, list_keys(rows, listing, who));
+  DFS_VALUE(const RuleOwner owner, RuleOwner::load(rows, bucket));
+  clock.now_ms += request.days * clock.day_ms;
+  const Judge judge(rows, bucket, owner, lifecycle, clock, false, nullptr);
+  Newer newer{place.key, place.made_ms, place.former};
+  for (const KeyEntry& entry : page.entries) {
+    ExpireKey command;
+    if (!place.uploads) DFS_CHECK(judge.judge(entry, newer, command));
+    if (place.uploads ? judge.ends_upload(entry) : deletes_version(command))
+      preview.due.push_back(entry);
+  }
+  preview.judged = static_cast<uint32_t>(page.entries.size());
+  const auto ends_uploads = [](const LifecycleRule& rule) { return rule.upload_days > 0; };
+  preview.more =
+      page.more || (!place.uploads && std::ranges::any_of(lifecycle.rules, ends_uploads));
+  preview.next = {true};
+  if (page.more) {
+    preview.next = {place.uploads, page.from,     page.after_version,
+                    newer.key,     newer.made_ms, newer.former};
+  }
+  return preview;
 }
 
 Result<KeyChanged> expire_key(VersionedRows& rows, const ExpireKey& command) {

@@ -8,7 +8,7 @@
 #include "actors/monitor/content/object_pools.h"
 #include "actors/monitor/rows/commands.h"
 #include "actors/monitor/tree/versioned_rows.h"
-#include "messages/doors/buckets.h"
+#include "messages/doors/bucket_owners.h"
 
 namespace dfs {
 
@@ -25,6 +25,10 @@ class ExpiryPass {
   // This pass finds what transitions want to move. The caller ignores what has expired.
   static ExpiryPass for_transitions();
   std::vector<ColdFile> take_cold_files() { return std::exchange(cold_, {}); }
+
+  // Judges one page of one bucket by the rules of the request. It lists with the rights of `who`.
+  static Result<ExpiryPreview> preview(Rows& rows, const PreviewExpiry& request,
+                                       const Requester& who, LifecycleClock clock);
 
   bool has_ended() const { return ended_; }
   // After a failure, the pass goes on with the next bucket.

@@ -3,7 +3,7 @@
 
 #include "actors/monitor/buckets/key_files.h"
 #include "actors/monitor/mounts/operations.h"
-#include "messages/doors/buckets.h"
+#include "messages/doors/bucket_owners.h"
 
 namespace dfs {
 
@@ -17,6 +17,7 @@ Result<KeyChanged> begin_upload(VersionedRows& rows, const BeginUpload& request)
 Result<KeyChanged> abort_upload(VersionedRows& rows, const AbortUpload& request);
 
 // Questions.
+Result<SetQuotaReply> set_bucket_quota(VersionedRows& rows, const SetBucketQuota& request);
 Result<BucketView> get_bucket(Rows& rows, const GetBucket& request, const Requester& who);
 Result<KeyView> open_key(Rows& rows, const ClusterView& cluster, const OpenKey& request,
                          const Requester& who, const Unwrap& unwrap);

@@ -337,7 +337,8 @@ struct QuotaRow {
   LogIndex since = 0;
   int64_t since_ms = 0;
   bool counting = false;
-  DFS_FIELDS(path, bytes_max, files_max, bytes, files, since, since_ms, counting)
+  uint32_t by_uid = 0;  // the owner of the bucket who has set it; 0: an administrator
+  DFS_FIELDS(path, bytes_max, files_max, bytes, files, since, since_ms, counting, by_uid)
 };
 
 // A directory that is still to be counted for a quota.

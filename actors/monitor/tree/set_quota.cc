@@ -63,8 +63,8 @@ QuotaView view_of(const std::string& key, const QuotaRow& row) {
     return static_cast<uint64_t>(std::max<int64_t>(count, 0));
   };
   const auto uid = row.path.empty() ? static_cast<uint32_t>(read_u64(key, 2)) : 0;
-  return {row.path,        uid,         row.bytes_max, row.files_max, used(row.bytes),
-          used(row.files), row.counting};
+  return {row.path,        uid,          row.bytes_max,          row.files_max, used(row.bytes),
+          used(row.files), row.counting, row.by_uid != kAdminUid};
 }
 
 Result<QuotaList> quotas_for(Rows& rows, const ListQuotas& request, const Requester& who) {
@@ -110,6 +110,7 @@ Result<SetQuotaReply> set_quota(VersionedRows& rows, const SetQuota& request) {
     row.bytes = versions.bytes;
     row.files = versions.files;
   }
+  row.by_uid = rows.requester().admin ? kAdminUid : rows.requester().uid;
   if (request.set_bytes) row.bytes_max = request.bytes;
   if (request.set_files) row.files_max = request.files;
   rows.note("quota-set", {{"at", subject->name},

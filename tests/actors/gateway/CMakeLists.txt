@@ -1,4 +1,5 @@
 dfs_test_suite(gateway
+  client_settings_test.cc
   console_test.cc
   metrics_test.cc
   common/hot_objects_test.cc

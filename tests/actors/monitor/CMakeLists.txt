@@ -6,6 +6,7 @@ dfs_test_suite(monitor
   monitor_test.cc
   old_log_test.cc
   ticket_checker_test.cc
+  buckets/bucket_owners_test.cc
   buckets/buckets_test.cc
   buckets/customer_keys_test.cc
   buckets/expiry_ages_test.cc

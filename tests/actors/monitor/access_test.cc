@@ -49,8 +49,9 @@ const std::set<Type> kServed = {
     Type::CommitChanges,  Type::ReadKeyEvents,  Type::ListShared,     Type::ReadActivity,
     Type::JoinChanges};
 const std::set<Type> kServedForServers = {
-    Type::DescribeCluster, Type::GetServerDuty, Type::TakeHeadKeys, Type::ExamineMachine,
-    Type::ExamineCluster,  Type::ExportKeys,    Type::ConfirmKeys};
+    Type::DescribeCluster, Type::GetServerDuty,  Type::TakeHeadKeys,
+    Type::ExamineMachine,  Type::ExamineCluster, Type::ExportKeys,
+    Type::ConfirmKeys,     Type::SetBucketQuota, Type::PreviewExpiry};
 const std::set<Type> kServedForPacks = {
     Type::CommitPack,   Type::GetPacking, Type::StartPacking,
     Type::OpenPack,     Type::ImportPack, Type::ReleasePack,

@@ -1,0 +1,16 @@
+// The way from a route of a bucket to the operations of S3.
+#pragma once
+
+#include "actors/gateway/rest/handlers.h"
+#include "actors/gateway/s3/owner_door.h"
+
+namespace dfs::gateway {
+
+inline constexpr size_t kBucketDocumentBytesMax = 1 << 20;  // as a request has it
+
+// For the bucket that the route names.
+inline s3::OwnerDoor door_to_bucket(const Call& call) {
+  return {*call.s3, call.session, call.request, call.name};
+}
+
+}  // namespace dfs::gateway

@@ -1,0 +1,48 @@
+// Settings for programs that a user can paste as they are. All functions are pure.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "actors/gateway/http/http.h"
+#include "messages/cluster/servers.h"
+
+namespace dfs::gateway {
+
+// Where the two servers of a gateway listen: "http://0.0.0.0:9000".
+struct Listening {
+  std::string console = {};
+  std::string s3 = {};  // empty: the gateway serves no S3
+};
+
+struct S3Address {
+  std::string url = {};  // empty: it is not known
+  bool guessed = false;  // a proxy or NAT is in between, and nobody has set s3-url
+  DFS_FIELDS(url, guessed)
+};
+// As the sender of `request` reaches it. `stated` is the setting s3-url.
+S3Address s3_address_for(const HttpRequest& request, const Listening& listening,
+                         const std::string& stated);
+
+struct ClientSetting {
+  std::string client;  // "aws", "rclone", "mc", "restic" or "mount"
+  std::string file;    // that takes `settings`; empty: there is none
+  std::string settings;
+  std::string commands;  // for a shell
+  DFS_FIELDS(client, file, settings, commands)
+};
+
+struct S3Credentials {
+  std::string url;
+  std::string access_key;
+  std::string secret;
+  std::string place;  // for the examples: "BUCKET" or "BUCKET/DIRECTORY"; may be empty
+};
+std::vector<ClientSetting> settings_for_s3(const S3Credentials& key);
+ClientSetting settings_for_mount(const ClusterCard& cluster, const std::string& token,
+                                 const std::string& path);
+
+// One word of a shell. It has no control character, so a terminal takes it as text too.
+std::string shell_word(std::string_view text);
+
+}  // namespace dfs::gateway

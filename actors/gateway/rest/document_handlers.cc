@@ -1,0 +1,75 @@
+// The policy of a bucket, and its rules for lifecycle, CORS and events, in the formats of S3.
+#include "actors/gateway/rest/bucket_door.h"
+#include "messages/encoding/crc32c.h"
+
+namespace dfs::gateway {
+
+namespace {
+
+// It is a part of the lifecycle, although S3 has it in a header.
+constexpr const char* kMinimumSizeHeader = "x-amz-transition-default-minimum-object-size";
+
+Result<std::string> subresource_in(const Call& call) {
+  const std::string name = call.path.substr(1);
+  if (name == "events") return std::string("notification");
+  if (is_among(name, "policy lifecycle cors")) return name;
+  return Error{Code::not_found, "a bucket has the documents policy, lifecycle, cors and events"};
+}
+
+// A missing document is empty, so it has an entity tag too.
+Answered present_document(const s3::OwnerDoor& door, std::string subresource) {
+  const s3::OwnerOrder order{"GET", std::move(subresource)};
+  Result<HttpResponse> found = DFS_AWAIT(door.perform(order));
+  if (found.code() == Code::not_found && found.error().cause.contains("s3")) {
+    found = HttpResponse{200, {{"Content-Type", "text/plain"}}};
+  }
+  if (!found) co_return found;
+  found->headers.emplace_back("ETag", s3::in_quotes(std::to_string(crc32c(found->body))));
+  found->headers.emplace_back("Cache-Control", "no-store");
+  co_return found;
+}
+
+Answered replace_document(Call call, s3::OwnerOrder order) {
+  const s3::OwnerDoor door = door_to_bucket(call);
+  DFS_AWAIT_VALUE(HttpResponse before, present_document(door, order.subresource));
+  const std::string expected = call.request->header("if-match");
+  if (!expected.empty() && expected != "*" &&
+      expected.find(*before.header("ETag")) == expected.npos) {
+    HttpResponse refusal = error_response(
+        {Code::conflict, "somebody has changed this setting meanwhile; load it again"});
+    refusal.status = 412;
+    co_return refusal;
+  }
+  if (const std::string* kept = before.header(kMinimumSizeHeader)) {
+    order.headers[kMinimumSizeHeader] = *kept;
+  }
+  DFS_AWAIT_OK(door.perform(order));
+  co_return HttpResponse{204};
+}
+
+}  // namespace
+
+Answered show_bucket_document(Call call) {
+  DFS_CO_VALUE(const std::string subresource, subresource_in(call));
+  const s3::OwnerDoor door = door_to_bucket(call);
+  co_return DFS_AWAIT(present_document(door, subresource));
+}
+
+Answered store_bucket_document(Call call) {
+  s3::OwnerOrder order{"PUT"};
+  DFS_CO_VALUE(order.subresource, subresource_in(call));
+  DFS_AWAIT_VALUE(order.body, small_body(call, kBucketDocumentBytesMax));
+  co_return DFS_AWAIT(replace_document(call, std::move(order)));
+}
+
+Answered remove_bucket_document(Call call) {
+  s3::OwnerOrder order{"DELETE"};
+  DFS_CO_VALUE(order.subresource, subresource_in(call));
+  if (order.subresource == "notification") {
+    order.method = "PUT";
+    order.body = "<NotificationConfiguration/>";
+  }
+  co_return DFS_AWAIT(replace_document(call, std::move(order)));
+}
+
+}  // namespace dfs::gateway

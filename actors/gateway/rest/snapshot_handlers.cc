@@ -1,0 +1,74 @@
+// Snapshots of folders. The routes with ?at= read them and restore from them.
+#include "actors/gateway/rest/handlers.h"
+#include "actors/gateway/rest/team_views.h"
+#include "messages/crypto/hashes.h"
+#include "messages/encoding/hex.h"
+#include "messages/path_text.h"
+
+namespace dfs::gateway {
+
+namespace {
+
+// All snapshots of a cluster share one set of names. With a random ending, a name neither collides
+// with that of another user, nor can they guess it.
+constexpr char kBeforeEnding = '~';
+constexpr size_t kEndingDigits = 8;
+constexpr size_t kSnapshotLabelBytesMax = kNameBytesMax - 1 - kEndingDigits;
+
+std::string without_ending(const std::string& id) {
+  const size_t cut = id.rfind(kBeforeEnding);
+  const bool has_ending = cut != id.npos && cut > 0 && id.size() - cut == 1 + kEndingDigits &&
+                          from_hex(id.substr(cut + 1));
+  return has_ending ? id.substr(0, cut) : id;
+}
+
+Task<Result<FolderSnapshots>> readable_snapshots(Client& client) {
+  FolderSnapshots all;
+  LogIndex after = 0;
+  do {
+    DFS_AWAIT_VALUE(const SnapshotList page, client.snapshots(after));
+    for (const SnapshotView& each : page.snapshots) {
+      all.snapshots.push_back(
+          {each.name, without_ending(each.name), each.path, each.created_ms, each.by, each.uid});
+    }
+    after = page.next;
+  } while (after != 0);
+  co_return all;
+}
+
+}  // namespace
+
+Answered list_folder_snapshots(Call call) {
+  co_return answer_of(DFS_AWAIT(readable_snapshots(call.client())));
+}
+
+Answered make_folder_snapshot(Call call) {
+  DFS_AWAIT_VALUE(const SnapshotOrder order, body_as<SnapshotOrder>(call));
+  DFS_CO_VALUE(const std::string given, path_of_text(order.path));
+  if (const char* why = bad_path(given)) co_return Error{Code::bad_name, why};
+  if (order.name.empty() || order.name.size() > kSnapshotLabelBytesMax ||
+      !is_plain_text(order.name)) {
+    co_return Error{Code::invalid, "a name has 1 to 246 bytes, and no control character"};
+  }
+  const ResolvePath request{given};
+  DFS_AWAIT_VALUE(const std::string path, call.client().resolve(request));
+  DFS_AWAIT_VALUE(const FolderSnapshots known, readable_snapshots(call.client()));
+  for (const FolderSnapshot& each : known.snapshots) {
+    if (each.path != path || each.name != order.name) continue;
+    co_return Error{Code::exists, "this folder has a snapshot of that name; take another name"};
+  }
+  const std::string id = order.name + kBeforeEnding + to_hex(secure_random(kEndingDigits / 2));
+  DFS_AWAIT_VALUE(const InodeInfo folder, call.client().stat(path));
+  DFS_AWAIT_OK(call.client().create_snapshot(id, path));
+  const Session& asker = *call.session;
+  const FolderSnapshot made{id, order.name, path, asker.bus.wall_ms(), asker.user, folder.uid};
+  co_return json_response(made, 201);
+}
+
+Answered delete_folder_snapshot(Call call) {
+  DFS_CO_VALUE(const std::string id, path_of_text(call.request->parameter("id")));
+  if (const char* why = bad_snapshot_name(id)) co_return Error{Code::invalid, why};
+  co_return answer_of(DFS_AWAIT(call.client().delete_snapshot(id)));
+}
+
+}  // namespace dfs::gateway
