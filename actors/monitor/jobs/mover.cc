@@ -11,7 +11,7 @@ namespace {
 
 constexpr Duration kMoveRetryMin = std::chrono::seconds(2);
 constexpr Duration kMoveRetryMaxLeast = std::chrono::seconds(10);  // else the period of the rules
-constexpr size_t kTroubleBytesMax = 512;
+constexpr size_t kMoveTroubleBytesMax = 512;
 
 // Where an object is after its batch.
 enum class Arrival { arrived, died, stayed };
@@ -176,7 +176,7 @@ Task<Result<void>> Mover::note(const Pass* pass, MoveOrder progress) {
   NoteMove command{std::move(progress)};
   command.progress.number = pass->lane;
   command.progress.refused = pass->queue.has_refused();
-  command.progress.trouble = pass->trouble.substr(0, kTroubleBytesMax);
+  command.progress.trouble = pass->trouble.substr(0, kMoveTroubleBytesMax);
   co_return DFS_AWAIT(apply_command(head_, std::move(command)));
 }
 
