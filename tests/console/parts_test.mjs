@@ -41,6 +41,14 @@ test("nothing in the console writes markup or style as text", () => {
   }
 });
 
+test("each import has the form that the gateway can join", () => {
+  for (const [name, text] of sources) {
+    for (const [statement] of text.matchAll(/^import [^;]*;/gm)) {
+      assert.match(statement, /^import \{[\w,\s]+\} from "\.\/\w+\.js";$/, name);
+    }
+  }
+});
+
 test("lines are as long as elsewhere in the tree", async () => {
   for (const [name, text] of [...sources, ...await read_all(new URL(".", import.meta.url))]) {
     const lines = text.split("\n");

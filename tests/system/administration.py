@@ -22,9 +22,17 @@ def first_server(t, *flags):
     return servers
 
 
+class Script(Browser):
+    """It has a connection for each request, because the gateway closes an idle one."""
+
+    def begin(self, *request):
+        self.connection.close()
+        return super().begin(*request)
+
+
 def browser_at(servers, number):
     gateway = types.SimpleNamespace(ready_line=lambda _: servers.url(number, "console"))
-    return Browser(gateway).log_in("admin", servers.welcome["password"])
+    return Script(gateway).log_in("admin", servers.welcome["password"])
 
 
 def join(servers, line):
@@ -83,7 +91,6 @@ def imports_users(admin):
     bad = admin.api("POST", "user-import", body=b"user,role\nok,\nno,king\n", wanted=400).json
     check_equal([each["row"] for each in bad["problems"]], [3], "the bad rows")
     admin.api("POST", "user-import", body=bytes((1 << 20) + 1), wanted=413)
-    admin.connection.close()
     sheet = ("user;groups\n" + "".join(f"u{i};lab\n" for i in range(26))).encode("utf-16")
     plan = admin.api("POST", "user-import", body=sheet, dry_run=1).json
     check_equal((len(plan["users"]), plan["new_groups"]), (26, ["lab"]), "the plan")

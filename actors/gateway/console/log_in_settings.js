@@ -3,8 +3,8 @@
 import { address, get, patch, post } from "./api.js";
 import { ask_for, ask_to_destroy, field, select } from "./dialog.js";
 import { h } from "./dom.js";
-import { area_field, input_field, items_of, notice, page_form, tick_field, with_hint }
-  from "./forms.js";
+import { area_field, input_field, items_of, notice, page_form, tick_field,
+  with_hint } from "./forms.js";
 import { site } from "./site.js";
 import { knows, t } from "./text.js";
 import { toast } from "./toast.js";
