@@ -70,6 +70,10 @@ std::string page_at(const std::string& path, std::string page) {
 Result<Assets> make_assets() {
   Assets assets;
   std::map<std::string, std::string> renamed;
+  DFS_VALUE(std::string rest, bundle_rest("/later.js", "/main.js", read_compiled_console));
+  Asset later(std::move(rest));
+  const std::string later_path = later.hash + "/later.js";
+  assets.emplace("/assets/" + later_path, std::move(later));
   for (const std::string path : {"/icon.svg", "/style.css", "/main.js", kIndexPage}) {
     DFS_VALUE(std::string content, path.ends_with(".js") ? bundle(path, read_compiled_console)
                                                          : read_compiled_console(path));
@@ -77,6 +81,8 @@ Result<Assets> make_assets() {
     for (const auto& [old, fresh] : renamed) {
       replace_each(content, start + old + '"', start + fresh + '"');
     }
+    replace_each(content, "import(\"./later.js\")",
+                 "import(\"../" + later_path + "\").then((rest) => rest.default(modules))");
     Asset asset(std::move(content));
     renamed[path] = path == kIndexPage ? path : "/assets/" + asset.hash + path;
     assets.emplace(renamed[path], std::move(asset));

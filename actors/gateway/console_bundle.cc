@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 namespace dfs::gateway {
 
@@ -40,7 +41,7 @@ class Bundler {
     return {};
   }
 
-  std::string take() { return std::move(script_); }
+  std::string take() { return std::exchange(script_, {}); }
 
  private:
   static Error refusal(const std::string& path, const std::string& why) {
@@ -87,6 +88,16 @@ Result<std::string> bundle(const std::string& entry, const ReadConsole& read) {
   Bundler bundler(read);
   DFS_CHECK(bundler.add(entry));
   return bundler.take();
+}
+
+Result<std::string> bundle_rest(const std::string& entry, const std::string& first,
+                                const ReadConsole& read) {
+  Bundler bundler(read);
+  DFS_CHECK(bundler.add(first));
+  bundler.take();
+  DFS_CHECK(bundler.add(entry));
+  return "export default (modules) => {\n" + bundler.take() + "return modules[\"" +
+         entry.substr(1) + "\"];\n};\n";
 }
 
 }  // namespace dfs::gateway

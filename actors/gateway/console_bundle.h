@@ -13,5 +13,9 @@ namespace dfs::gateway {
 
 // `unsupported` names the module that leaves the subset.
 Result<std::string> bundle(const std::string& entry, const ReadConsole& read);
+// A second script, with the modules of `entry` that the bundle of `first` lacks. Its default export
+// takes the `modules` of that bundle, and returns the exports of `entry`.
+Result<std::string> bundle_rest(const std::string& entry, const std::string& first,
+                                const ReadConsole& read);
 
 }  // namespace dfs::gateway

@@ -6,9 +6,9 @@ import { h } from "./dom.js";
 import { each } from "./each.js";
 import { link_of, path_in } from "./file_table.js";
 import { pick_folder } from "./folder_picker.js";
-import { set_up_folder } from "./folder_storage.js";
 import { is_special } from "./kinds.js";
 import { Listing, is_folder } from "./listing.js";
+import { later_parts } from "./load_later.js";
 import { entry_name, folder_of, is_within, join, name_of } from "./paths.js";
 import { share } from "./share.js";
 import { t } from "./text.js";
@@ -33,7 +33,8 @@ export function actions_for({ folder, writable, session }, entries, changed) {
       if (target) await move_all(paths, target, changed);
     } },
     session.admin && one && is_folder(entries[0]) && { id: "placement", text: t("pool_and_quota"),
-      icon: "cluster", rare: true, run: () => set_up_folder(paths[0]) },
+      icon: "cluster", rare: true,
+      run: async () => (await later_parts())?.set_up_folder(paths[0]) },
     writable && { id: "delete", text: t("delete"), icon: "trash", danger: true,
       run: () => delete_all(paths, changed) },
   ];

@@ -14,19 +14,16 @@ import { uploads } from "./uploads.js";
 import { uploads_panel } from "./uploads_panel.js";
 import { toast, toasts } from "./toast.js";
 import { activity_page } from "./activity.js";
-import { buckets_page } from "./bucket_page.js";
-import { cluster_page } from "./cluster.js";
 import { files_page } from "./files.js";
-import { keys_page } from "./keys.js";
 import { links_page } from "./links.js";
+import { later_page } from "./load_later.js";
 import { shared_page } from "./shared.js";
-import { snapshots_page } from "./snapshots.js";
 import { trash_page } from "./trash.js";
 import { start_visit } from "./visit.js";
 
-const pages = { files: files_page, links: links_page, trash: trash_page, cluster: cluster_page,
-  activity: activity_page, shared: shared_page, buckets: buckets_page, keys: keys_page,
-  snapshots: snapshots_page };
+const pages = { files: files_page, links: links_page, trash: trash_page, activity: activity_page,
+  shared: shared_page, cluster: later_page("cluster_page"), buckets: later_page("buckets_page"),
+  keys: later_page("keys_page"), snapshots: later_page("snapshots_page") };
 const again_ms = 2000;
 let sign_up = false; // whether strangers may create an account
 let provider = { name: "", refusal: "" }; // of OpenID Connect
