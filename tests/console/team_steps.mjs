@@ -204,7 +204,7 @@ export async function keeps_and_shares_a_folder(person, api, { home, group, user
   await press(person, "Share");
   await press(person, "With users or groups");
   await page.getByLabel("With whom").selectOption("group");
-  await page.getByLabel("Group name").or(page.getByLabel("Name of the group")).fill(group);
+  await page.getByLabel("Name of the group").fill(group);
   await page.keyboard.press("Enter");
   await person.text(`Group: ${group}`);
   await look_at(person, "share-group");

@@ -4,11 +4,10 @@ import os
 import shutil
 import types
 
-from administration import browser_at, first_server
-from gateway_client import Browser
+from administration import Script, browser_at, first_server
 from marks import shows
 from outside_servers import MODULES, held_port
-from s3_client import S3, element, upload_of
+from s3_client import S3, deletion_of, element, upload_of
 from server_farm import manual_block
 from support import ROOT, Run, Skipped, check, check_equal, test, wait_until, write_bytes
 
@@ -30,7 +29,7 @@ class Team:
         self.admin.api("PUT", "groups", "/<b>lab", body={"users": ["ben", "eva"]}, wanted=201)
 
     def stranger(self):
-        return Browser(types.SimpleNamespace(ready_line=lambda _: self.servers.url(1, "console")))
+        return Script(types.SimpleNamespace(ready_line=lambda _: self.servers.url(1, "console")))
 
     def person(self, name):
         self.stranger().log_in(name, FIRST).api(
@@ -42,7 +41,7 @@ class Team:
         os.makedirs(home, exist_ok=True)
         environment = {"HOME": home, "PATH": f"{self.t.bin}:/usr/bin:/bin:/usr/local/bin",
                        "AWS_EC2_METADATA_DISABLED": "true", "RESTIC_PASSWORD": "x"}
-        return Run(["bash", "-ec", commands], home, environment).finish().out
+        return Run(["bash", "-ec", "cd\n" + commands], home, environment).finish().out
 
 
 def key_of(person, **order):
@@ -129,7 +128,6 @@ def gets_the_checks_of_s3(team, ada, s3):
         answer = s3.put("/box", bad, query={subresource: ""}, wanted=None)
         check_equal((answer.status, refusal["text"]), (400, answer.one("Message")), kind)
     ada.api("PUT", documents + "cors", body=bytes((1 << 20) + 1), wanted=413)
-    ada.connection.close()
 
     rules = element("LifecycleConfiguration", element(
         "Rule", element("Expiration", Days=1), Status="Disabled", Prefix="")).encode()
@@ -168,8 +166,8 @@ def works_with_versions(ada, s3):
     ada.api("POST", "buckets/box/version", wanted=204, **old)
     s3.check_content("/box/a\nb", b"<script>")
     ada.api("DELETE", "buckets/box/version", wanted=204, **old)
-    for number in range(260):
-        s3.put("/box/many/one" if number < 255 else f"/box/many/{number}", b"x")
+    s3.put("/box/many/one", b"x")
+    s3.ask("POST", "/box", deletion_of(["many/one"] * 260), query={"delete": ""})  # markers
     upload_of(s3, "/box/many/upload", b"x")
     ada.api("POST", "mkdir", "/s3/box/empty/inner", wanted=201, parents=1)
     check_equal([(each["key"], each["kind"]) for each in
@@ -184,7 +182,7 @@ def works_with_versions(ada, s3):
     seen = [ada.api("POST", "buckets/box/preview", body=rules, **query).json
             for query in ({}, {"days": 5}, {"days": 5, "limit": 1})]
     check_equal([(each["count"], len(each["entries"]), each["complete"]) for each in seen],
-                [(0, 0, True), (255, 100, True), (122, 100, False)], "the previews")
+                [(0, 0, True), (261, 100, True), (127, 100, False)], "the previews")
     ada.api("POST", "buckets/box/preview", wanted=400, limit=100_001)
 
     ada.api("PATCH", "buckets/box", body={"lock": "governance", "days": 1})

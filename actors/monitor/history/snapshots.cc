@@ -119,7 +119,7 @@ Result<SnapshotList> list_snapshots(Rows& rows, const ListSnapshots& request, Lo
   }));
   if (failed) return *failed;
   for (const Snapshot& each : found) {
-    // Whoever could not see the directory is not told of it.
+    // Whoever could not read the directory is not told of it.
     const Moment at{each.index, 0, {}};
     const auto seen = answer_at(rows, at, each.row.path, last, [&](Rows& then) {
       const Result<void> within = check_within(who, each.row.path);
@@ -127,7 +127,8 @@ Result<SnapshotList> list_snapshots(Rows& rows, const ListSnapshots& request, Lo
     });
     const SnapshotRow& row = each.row;
     if (!seen && seen.code() != Code::denied) return seen.error();
-    if (seen) {
+    const bool is_own = who.uid == row.uid || who.uid == row.by_uid;
+    if (seen && (is_own || may(who, seen->inode, kMayRead))) {
       list.snapshots.push_back({row.name, row.path, each.index, row.created_ms, row.by, row.uid});
     }
   }

@@ -111,7 +111,7 @@ TEST_CASE("a snapshot is its owner's and an administrator's to make and delete")
   CHECK(machine.create_snapshot("inside", "/ada/private") == Code::ok);
   machine.who = user(1001);
   CHECK(machine.ask(DeleteSnapshot{"hers"}).code() == Code::denied);
-  CHECK(snapshots_of(machine) == std::vector<std::string>{"hers"});
+  CHECK(snapshots_of(machine).empty());
   CHECK(machine.list_at(of("hers"), "/ada").code() == Code::denied);
   machine.who = user(1000);
   CHECK(snapshots_of(machine) == std::vector<std::string>{"hers", "inside"});
