@@ -9,6 +9,12 @@ import { dialog_of, is_closed, look_at, press } from "./looking.mjs";
 const block = ({ page }, name) => page.getByRole("region", { name, exact: true }).textContent();
 const in_dialog = (person, name) =>
   dialog_of(person).getByRole("button", { name, exact: true }).press("Enter");
+// A tab in the text is the key Tab.
+async function types({ page }, text) {
+  for (const part of text.split(/(\t)/)) {
+    await (part === "\t" ? page.keyboard.press("Tab") : page.keyboard.type(part));
+  }
+}
 async function confirms(person, name) {
   await dialog_of(person).getByLabel("To confirm").fill(name);
   await person.page.keyboard.press("Enter");
@@ -35,7 +41,7 @@ export async function gets_a_working_s3_client(person, { group, scratch }) {
   const { page } = person;
   await press(person, "Buckets", "link");
   await press(person, "Create bucket");
-  await page.keyboard.type("reports\t ");
+  await types(person, "reports\t ");
   await look_at(person, "bucket-create");
   await page.keyboard.press("Enter");
   await page.getByRole("button", { name: "Suspend: Versioning" }).waitFor();
@@ -43,12 +49,13 @@ export async function gets_a_working_s3_client(person, { group, scratch }) {
   await press(person, "Access", "link");
   await press(person, "Share the bucket");
   await page.getByLabel("With whom").selectOption("group");
-  await page.keyboard.type(`\t${group}\n`);
+  await page.getByLabel("Name", { exact: true }).fill(group);
+  await page.keyboard.press("Enter");
   await page.getByRole("row", { name: group }).getByText("list and download").waitFor();
 
   await press(person, "Lifecycle", "link");
   await press(person, "Add rule");
-  await page.keyboard.type("<i>old logs\tlogs/\t30");
+  await types(person, "<i>old logs\tlogs/\t30");
   await look_at(person, "rule-add");
   await page.keyboard.press("Enter");
   await person.text("It deletes objects after 30 days.");
@@ -123,14 +130,14 @@ export async function runs_a_bucket(person, api) {
 
   await press(person, "CORS", "link");
   await press(person, "Add rule");
-  await page.keyboard.type("https://<u>.example");
+  await types(person, "https://<u>.example");
   await look_at(person, "cors-add");
   await page.keyboard.press("Enter");
   await page.getByRole("button", { name: "Change: https://<u>.example" }).waitFor();
   await press(person, "Events", "link");
   await page.getByText("tell a webhook").waitFor();
   await press(person, "Add rule");
-  await page.keyboard.type("<u>new\t\t\t\t\t<i>\n");
+  await types(person, "<u>new\t\t\t\t\t<i>\n");
   await page.getByRole("button", { name: "Change: <u>new" }).waitFor();
   await look_at(person, "events");
 
@@ -151,7 +158,7 @@ export async function runs_a_bucket(person, api) {
 
   await press(person, "Settings", "link");
   await press(person, "Change: Quota");
-  await page.keyboard.type("2\n");
+  await types(person, "2\n");
   await person.text("of 2.00 GiB");
   await press(person, "Turn on: Object lock");
   await page.getByLabel("Protection of new versions").selectOption("compliance");
@@ -178,7 +185,7 @@ export async function keeps_and_shares_a_folder(person, api, { home, group, user
   await person.go(`/files${home}/work`);
   await press(person, "Snapshots", "link");
   await press(person, "Create snapshot");
-  await page.keyboard.type("<u>monday\n");
+  await types(person, "<u>monday\n");
   await page.getByRole("link", { name: "<u>monday" }).waitFor();
   await look_at(person, "snapshots");
   await api("PUT", file, "after");
@@ -218,7 +225,7 @@ export async function keeps_and_shares_a_folder(person, api, { home, group, user
   await press(person, user);
   await press(person, "Keys and tokens", "menuitem");
   await press(person, "Create token");
-  await page.keyboard.type("<i>desk\n");
+  await types(person, "<i>desk\n");
   assert.match(await block(person, "Run in a shell"), new RegExp(`dfsctl mount --mkdir ${home} `));
   await look_at(person, "token-made");
   await press(person, "Done");

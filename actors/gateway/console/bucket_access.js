@@ -54,7 +54,7 @@ export async function access_view(bucket, signal, again) {
         [t("share_with"), ({ grant }) => h("div", { class: "wraps" }, h("b", {}, whom(grant)),
           h("div", { class: "faint" }, t(`grant_${grant.right}`)))],
         [t("actions"), (row) => h("button", { class: "quiet danger", onclick: () => stop(row),
-          "aria-label": `${t("stop_sharing")}: ${whom(row.grant)}` }, t("remove"))],
+          "aria-label": `${t("stop_sharing")}: ${whom(row.grant)}` }, t("stop_sharing"))],
       ], simple, ({ index }) => index),
       !text && h("p", { class: "faint" }, t("no_policy")),
       (!policy || others > 0) && [

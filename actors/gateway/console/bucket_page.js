@@ -59,7 +59,7 @@ async function create_bucket() {
     with_hint(tick_field("versioning", t("keep_versions")), t("versioning_text")),
     with_hint(tick_field("object_lock", t("object_lock")), t("object_lock_text"))],
   send: async ({ name, versioning, object_lock }) => {
-    if (/^\.*$|\//.test(name)) throw new Error(t("bucket_name_text"));
+    if (!/^[a-z0-9][a-z0-9.-]*$/.test(name)) throw new Error(t("bucket_name_text"));
     await put(address("buckets", `/${name}`),
       { versioning: Boolean(versioning), object_lock: Boolean(object_lock) });
     return name;
