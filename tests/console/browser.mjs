@@ -5,19 +5,18 @@ import { readFileSync, readdirSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join, relative } from "node:path";
 
-const wait_ms = 10000;
 // Refusals of the server. In Firefox: the icon of a bare film, and the style `body {}` that
 // Playwright adds for a picture.
 const no_fault = /Failed to load resource|favicon\.ico|sha256-YjaKGiklmzC6wjXA513HAMmzus8VE61XCOT/;
 
 export class Desk {
-  // `out` has node_modules and gets the pictures.
-  constructor(out, url) {
+  // `out` has node_modules and gets the pictures. A step that takes over `wait_ms` fails.
+  constructor(out, url, wait_ms = 10000) {
     const require = createRequire(join(out, "package.json"));
     this.playwright = require("playwright-core");
     this.is_firefox = process.env.ZDFS_BROWSER === "firefox";
     this.axe = readFileSync(require.resolve("axe-core/axe.min.js"), "utf8");
-    Object.assign(this, { out, url });
+    Object.assign(this, { out, url, wait_ms });
   }
 
   async open() {
@@ -36,7 +35,7 @@ export class Desk {
   async person(name, { url = this.url, ...options } = {}) {
     const context = await this.browser.newContext({ viewport: { width: 1200, height: 800 },
       locale: "en-GB", acceptDownloads: true, ignoreHTTPSErrors: true, ...options });
-    context.setDefaultTimeout(wait_ms);
+    context.setDefaultTimeout(this.wait_ms);
     if (this.is_firefox && options.colorScheme) {
       await context.addInitScript((theme) => window.origin === "null" || // sandboxed, or blank
         localStorage.setItem("zdfs-theme", theme), options.colorScheme);

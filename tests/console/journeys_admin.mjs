@@ -79,6 +79,7 @@ async function drains_and_removes_a_node({ desk, admin }, _stand_in) {
   await page.getByRole("heading", { name: "Node 3", exact: true }).waitFor({ state: "detached" });
 
   await person.click("Tasks", "link");
+  await page.locator("[data-key='scrub/2'] .pill:not(.weak, .bad)").getByText("idle").waitFor();
   await person.click("Pause: repair");
   await person.text("Missing copies stay missing");
   await person.click("Pause");

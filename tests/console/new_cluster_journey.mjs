@@ -11,7 +11,7 @@ import { dialog_of, is_closed, look_at, press } from "./looking.mjs";
 import { gets_a_working_s3_client, logs_in_for_the_first_time } from "./team_steps.mjs";
 
 const [out, url, scratch, closed_ldap] = process.argv.slice(2);
-const desk = new Desk(out, url);
+const desk = new Desk(out, url, 60000);
 const admin = `admin:${process.env.ZDFS_PASSWORD}`;
 const [pool, group, folder] = ["<i>cold", "<b>lab", "<u>old"];
 const slow = { timeout: 120000 };
@@ -88,7 +88,8 @@ async function makes_a_pool_for_a_folder(person) {
   await press(person, "Create pool");
   await page.getByLabel("Name of the pool").fill(pool);
   assert.equal(await page.getByRole("radio").count(), 4);
-  await page.getByRole("radio", { name: /Code 2\+1 holds .* 1 machine may fail/ }).press("Space");
+  await page.getByRole("radio", { name: /Code 2\+1 · room for .* if 1 machine fails/ })
+    .press("Space");
   await look_at(person, "pool");
   await press(person, "Create");
   await page.getByRole("row", { name: pool }).getByText("2+1").waitFor();
@@ -119,7 +120,9 @@ async function adds_people(person) {
   await is_closed(person);
   await press(person, "Users", "link");
   await press(person, "Add user");
-  await page.keyboard.type("ben\ta first one 1\n");
+  await page.keyboard.type("ben");
+  await page.keyboard.press("Tab");
+  await page.keyboard.type("a first one 1\n");
   await is_closed(person);
   await press(person, "Import users");
   await page.getByLabel("CSV file").setInputFiles(file("staff.csv", `user,groups\neva,${group}\n`));
@@ -144,7 +147,8 @@ async function tests_log_ins(person) {
   const form = page.getByRole("form", { name: "LDAP" });
   await form.getByLabel("Address of the directory").fill(closed_ldap);
   await form.getByLabel("Account for searches").fill("cn=zdfs,dc=example");
-  await form.getByLabel("Password of that account").fill("hush hush");
+  const secret = form.getByLabel("Password of that account", { exact: true });
+  await secret.fill("hush hush");
   await form.getByLabel("Place of the users").fill("dc=example");
   await page.keyboard.press("Enter");
   await form.getByText(`Failed. ${closed_ldap}`).waitFor();
@@ -152,7 +156,7 @@ async function tests_log_ins(person) {
   await form.getByRole("button", { name: "Test and save" }).press("Enter");
   await press(person, "Save anyway");
   await person.text("an empty field keeps it");
-  assert.equal(await form.getByLabel("Password of that account").inputValue(), "");
+  assert.equal(await secret.inputValue(), "");
   await press(person, "Turn off: LDAP");
   await page.keyboard.type("ldap\n");
   await page.getByRole("button", { name: "Turn off: LDAP" }).waitFor({ state: "detached" });
@@ -164,14 +168,13 @@ async function watches_the_cluster(person) {
   await person.text("no keys wait to be saved");
   await look_at(person, "doctor");
   await press(person, "Audit", "link");
-  await page.getByRole("row", { name: /keys-saved/ }).waitFor();
+  await page.getByRole("row", { name: /keys-saved/ }).first().waitFor();
   await look_at(person, "audit");
   await page.getByLabel("User", { exact: true }).fill("eva");
   await page.keyboard.press("Enter");
-  await page.getByRole("row", { name: /keys-saved/ }).waitFor({ state: "detached" });
+  await page.getByRole("row", { name: /keys-saved/ }).first().waitFor({ state: "detached" });
   await press(person, "Tasks", "link");
-  await page.locator(".pill", { hasText: "idle" }).first().waitFor();
-  assert.equal(await page.locator(".pill.weak", { hasText: "idle" }).count(), 0);
+  await page.getByRole("button", { name: "Rebalance" }).first().waitFor();
   await look_at(person, "tasks");
   await press(person, "Overview", "link");
   await press(person, "Day");

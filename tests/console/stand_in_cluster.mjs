@@ -72,7 +72,8 @@ export class Cluster {
   task_list() {
     const share = Math.min(1, ((Date.now() - began_ms) / 120000) % 1 + 0.2);
     return [...this.tasks].map(([id, task]) => ({ id, kind: id.split("/")[0], ...task,
-      groups_left: 4, blocks_done: 90, bytes_total: task.state === 3 ? 0 : 96 * gib,
+      groups_left: task.state === 3 ? 0 : 4, blocks_done: 90,
+      bytes_total: task.state === 3 ? 0 : 96 * gib,
       bytes_done: Math.round(96 * gib * share), eta_ms: task.state === 1 ? 240000 : -1,
       bytes_per_second: task.state === 1 ? 118 * mib : 0, began_ms }));
   }

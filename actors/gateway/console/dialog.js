@@ -39,6 +39,7 @@ export function ask_for({ title, fields = [], text, button, danger = false, room
       } catch (refusal) {
         refused.textContent = refusal.message;
         yes.disabled = false;
+        if (!dialog.contains(document.activeElement)) yes.focus();
       }
     }
     const dialog = open_dialog(title, form, { closed: () => resolve(answer), roomy });

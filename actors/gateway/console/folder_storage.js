@@ -95,8 +95,9 @@ export async function set_up_folder(path) {
         ...names.map((name) => [name, name])], now.pool)),
       tick_field("move_now", t("move_now")),
       with_hint(field(t("cold_files"), rules), t("cold_files_text")), days,
-      number_field("space", t("quota_gib"), { step: "any", value: quota.bytes / gib || undefined }),
-      with_hint(number_field("files", t("quota_files"), { value: quota.files || undefined }),
-        t("folder_quota_text"))] });
+      number_field("space", t("folder_quota_gib"),
+        { step: "any", value: quota.bytes / gib || undefined }),
+      with_hint(number_field("files", t("folder_quota_files"),
+        { value: quota.files || undefined }), t("folder_quota_text"))] });
   return done && toast(t("folder_set_up", { path }));
 }

@@ -54,6 +54,7 @@ export function page_form(label, fields, buttons) {
     }
     busy = false;
     form.removeAttribute("aria-busy");
+    if (result.firstChild) result.scrollIntoView({ block: "nearest" });
   }
   const form = h("form", { class: "rows", "aria-label": label, onsubmit: submit }, fields, result,
     h("div", { class: "choices" }, elements));

@@ -48,7 +48,9 @@ export function plot({ title, lines, show, least = 1 }, trends, latest) {
       "aria-label": `${t("plot_of", { title, time: duration(span_ms) })} ${words}` },
     svg("path", { class: "grid",
       d: [0, top / 2, top].map((at) => `M0,${y(at)}H${width}`).join("") }),
-    lines.map((line, i) => svg("path", { class: `line-${i}`, d: path(line) }))),
+    lines.map((line, i) => svg("path", { class: `line-${i}`, d: path(line) })),
+    points.length > 0 && lines.map(({ of }, i) => svg("path", { class: `line-${i} newest`,
+      d: `M${x(points.at(-1))},${y(of(points.at(-1)))}h0` }))),
     h("div", { class: "axis" }, h("small", {}, clock(time_ms - span_ms)),
       h("small", {}, t("now"))));
 }
