@@ -4,9 +4,9 @@ import os
 import shutil
 import types
 
-from administration import Script, browser_at, first_server
+from administration import Script, browser_at, changes_of, first_server
 from marks import shows
-from outside_servers import MODULES, held_port
+from outside_servers import MODULES, Directory, held_port, person_entry
 from s3_client import S3, deletion_of, element, upload_of
 from server_farm import manual_block
 from support import ROOT, Run, Skipped, check, check_equal, test, wait_until, write_bytes
@@ -252,6 +252,18 @@ def a_user_has_keys_buckets_and_snapshots_by_rest(t):
     shares_with_a_group(team, ada, ben, eva)
     uses_the_ready_settings(team, ada)
     learns_the_address_behind_a_proxy(team, ada)
+
+
+@test
+def a_user_of_a_directory_gets_a_key_for_s3(t):
+    directory = Directory(t)
+    directory.change(person_entry("ada"))
+    browser = browser_at(first_server(t), 1)
+    browser.api("PATCH", "settings", body={"changes": changes_of(directory.settings())})
+    s3 = s3_with(key_of(browser.log_in("ada", "ada's password")))
+    s3.put("/own")
+    check_equal([each["owner"] for each in browser.api("GET", "buckets", own=1).json["buckets"]],
+                ["ada"], "the owner of the bucket")
 
 
 @test

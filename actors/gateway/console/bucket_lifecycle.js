@@ -28,9 +28,8 @@ function preview_of(bucket, { entries, count, bytes: size, judged, complete, tro
       t("first_of", { n: entries.length, all: count })),
     count > 0 && table(t("preview"), [
       [t("object_key"), (entry) => h("div", { class: "wraps" }, entry.key,
-        h("div", { class: "faint" }, fate(entry)))],
+        h("div", { class: "faint" }, `${moment(entry.modified_ms)}, ${fate(entry)}`))],
       [t("size"), (entry) => bytes(entry.size)],
-      [t("modified_ms"), (entry) => moment(entry.modified_ms)],
     ], entries, ({ key, version }) => `${key} ${version}`),
   ].filter(Boolean);
 }

@@ -41,13 +41,13 @@ export async function objects_view(bucket, signal, again) {
     rows.length === 0 && !next ? empty("bucket", t("empty_folder"), t("no_objects_text"))
       : table(t("bucket_objects"), [
         [t("name"), name_cell],
+        [t("modified_ms"), ({ kind, modified_ms }) => kind !== "prefix" && moment(modified_ms)],
+        [t("size"), ({ kind, size }) => !["prefix", "marker"].includes(kind) && bytes(size)],
+        [t("version_id"), ({ version }) => version && h("span", { class: "faint" }, version)],
         [t("actions"), (entry) => entry.kind !== "prefix" && menu_button({ icon: "more",
           quiet: true, label: t("more_about",
             { name: `${last_name(entry.key)}, ${moment(entry.modified_ms)}` }) },
         () => actions_on_version(bucket, entry, again))],
-        [t("modified_ms"), (entry) => moment(entry.modified_ms)],
-        [t("size"), ({ kind, size }) => (["prefix", "marker"].includes(kind) ? "–" : bytes(size))],
-        [t("version_id"), ({ version }) => h("span", { class: "faint" }, version)],
       ], rows, ({ key, version }) => `${key} ${version}`),
     pager(signal, next, again));
 }

@@ -6,7 +6,7 @@ const paths = {
   activity: "M3 12h4l3-8 4 16 3-8h4",
   alert: "M12 4 2.5 20h19L12 4zm0 6v4m0 3v.01",
   audio: "M9 18V5l11-2v13M9 18a3 3 0 1 1-3-3 3 3 0 0 1 3 3zM20 16a3 3 0 1 1-3-3 3 3 0 0 1 3 3z",
-  bucket: "M4 6a8 2.5 0 1 0 16 0A8 2.5 0 1 0 4 6zl2 13a6 2 0 0 0 12 0l2-13",
+  bucket: "M3 10h18l-3 11H6zM5.5 10a6.5 7 0 0 1 13 0",
   camera: "M3 8h4l2-3h6l2 3h4v11H3zM12 10a3 3 0 1 0 0 6 3 3 0 0 0 0-6z",
   check: "M4 12.5l5 5L20 6.5",
   back: "M15 5l-7 7 7 7",

@@ -40,11 +40,11 @@ async function keys_view(session, signal, again) {
       : table(t("own_keys"), [
         [t("key_label"), (key) => h("div", { class: "wraps" }, h("b", {}, key.label || "–"),
           h("div", { class: "faint" }, key.access_key || t(`key_${key.kind}`)))],
-        [t("actions"), (key) => h("button", { class: "quiet danger", onclick: () => end(key),
-          "aria-label": `${t("end_key")}: ${name_of_key(key)}` }, t("end_key"))],
         [t("may"), rights],
         [t("since"), (key) => moment(key.made_ms)],
         [t("until"), (key) => (key.expires_ms ? moment(key.expires_ms) : t("no_end"))],
+        [t("actions"), (key) => h("button", { class: "quiet danger", onclick: () => end(key),
+          "aria-label": `${t("end_key")}: ${name_of_key(key)}` }, t("end_key"))],
       ], keys.sort((a, b) => b.made_ms - a.made_ms), ({ id }) => id),
     h("p", { class: "faint" }, t("keys_end_text")),
   ];

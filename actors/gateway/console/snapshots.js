@@ -40,10 +40,10 @@ async function snapshots_view(folder, session, signal, again) {
         [t("name"), (each) => h("div", { class: "wraps" }, h("a", { class: "inline",
           href: link_to("files", place_in(each), { at: `snapshot:${each.id}` }) }, each.name),
         h("div", { class: "faint" }, each.path))],
-        [t("actions"), (each) => menu_button({ label: t("more_about", { name: each.name }),
-          icon: "more", quiet: true }, () => actions_on_snapshot(each, place_in(each), again))],
         [t("time"), ({ created_ms }) => moment(created_ms)],
         [t("user"), ({ by }) => by || "–"],
+        [t("actions"), (each) => menu_button({ label: t("more_about", { name: each.name }),
+          icon: "more", quiet: true }, () => actions_on_snapshot(each, place_in(each), again))],
       ], rows.reverse(), ({ id }) => id),
   ];
 }
