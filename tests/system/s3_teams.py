@@ -84,6 +84,8 @@ def shared_buckets_are_listed(t, scene):
                                         ("denied", "Deny", "eva", ["denied", "denied/*"]),
                                         ("for-others", "Allow", "admin", ["for-others/*"])):
         set_policy(owner, statement(effect, who, resource=resource), bucket="/" + name)
+    owner.put("/published", headers={"x-amz-acl": "public-read"})
+    set_policy(owner, statement("Allow", "*", "s3:GetObject", ["published/*"]), bucket="/published")
     eva.put("/evas")
     usable = ["by-acl", "by-folder", "by-grant", "by-policy", "evas"]
     check_equal(buckets_of(eva), usable, "the buckets of eva")

@@ -30,8 +30,15 @@ Task<Result<bool>> has_file_rights(const Call& call, InodeInfo directory) {
 }
 
 bool has_granted_rights(const BucketRules& rules, uint32_t uid) {
-  const Grants grants = rules.in_force(stored_grants(rules.text_of(document::kGrants), rules.uid));
+  Grants grants = rules.in_force(stored_grants(rules.text_of(document::kGrants), rules.uid));
+  std::erase_if(grants, is_public);
   return has_permission(grants, "READ", uid) || has_permission(grants, "WRITE", uid);
+}
+
+// To publish a bucket is not to share it. A folder for each user is shared, though.
+Result<Policy> without_the_public(Result<Policy> policy) {
+  if (policy && !policy->has_variable("${aws:user")) policy->drop_public_statements();
+  return policy;
 }
 
 // It empties the name of a bucket that the caller cannot use.
@@ -49,7 +56,8 @@ Task<Result<void>> drop_unless_usable(const Call& listing, ListEntry& bucket) {
   Attempt asker{"", bucket.name, uid};
   DFS_AWAIT_VALUE(asker.facts, facts_of_request(call, "GetObject"));
   asker.gids = signer.gids;
-  const PoliciesInForce policies{call.rules->policy, signer.limit.get()};
+  const Result<Policy> shared = without_the_public(call.rules->policy);
+  const PoliciesInForce policies{shared, signer.limit.get()};
   if (!call.rules->exists || !may_use_bucket(policies, footing, asker)) bucket.name.clear();
   co_return Result<void>();
 }
