@@ -129,7 +129,7 @@ def users_share_trees_with_each_other(t):
         return ada.api("POST", "access", "/home/ada/team", {"user": "ben", "right": right}).json
     ben.api("GET", "files", plan, wanted=403)
     check_equal(grant("read"), {"users": [{"user": "ben", "right": "read"}],
-                                "way": ["/home/ada"], "skipped": 0}, "the grant")
+                                "way": ["/home/ada"], "skipped": 0, "groups": []}, "the grant")
     check_equal(ben.api("GET", "files", plan).body, b"plan", "what ben reads")
     ben.api("PUT", "files", plan, b"mine", wanted=403)
     put(ada, "/home/ada/later.txt", b"private")

@@ -62,8 +62,8 @@ export const team_messages = {
   make_snapshot: ["Create snapshot", "创建快照"],
   no_snapshots: ["No snapshots", "没有快照"],
   restore_folder: ["Restore the folder", "恢复文件夹"],
-  restore_snapshot_text: ["All files of the snapshot come back into {path}. Their present content " +
-    "becomes an old version. Files that came later stay.",
+  restore_snapshot_text: ["All files of the snapshot come back into {path}. Their present " +
+    "content becomes an old version. Files that came later stay.",
   "快照中的所有文件将恢复到 {path}。它们的当前内容会成为历史版本。之后新增的文件保持不变。"],
   snapshot_text: ["A snapshot keeps a folder and all in it as it is now, until you delete it.",
     "快照会保留文件夹及其全部内容的当前状态，直到您删除它。"],
