@@ -187,6 +187,8 @@ def works_with_versions(ada, s3):
 
     ada.api("PATCH", "buckets/box", body={"lock": "governance", "days": 1})
     locked = {"key": "locked", "version": s3.put("/box/locked").headers["x-amz-version-id"]}
+    check_equal(ada.api("POST", "buckets/box/empty", after="7a.").json,
+                {"deleted": 0, "next": "."}, "a place behind all keys deletes nothing")
     ada.api("DELETE", "buckets/box", wanted=409)
     ada.api("POST", "buckets/box/empty", wanted=403)
     ada.api("DELETE", "buckets/box/version", wanted=204, bypass_governance=1, **locked)

@@ -159,9 +159,12 @@ Answered empty_bucket(Call call) {
   DFS_AWAIT_VALUE(const KeyList page, page_of_versions(door, request));
   const s3::NumberedStep step = [&](size_t i) { return delete_listed(door, page.entries[i]); };
   DFS_AWAIT_OK(s3::each_at_once(call.session->bus, page.entries.size(), step));
-  if (!page.more) DFS_AWAIT_OK(remove_what_is_no_key(call, door.path()));
-  co_return json_response(
-      EmptiedView{page.entries.size(), page.more ? to_hex(page.from) + "." : ""});
+  // Only a page with the whole bucket proves that each key has passed the checks of S3. After any
+  // other last page, it begins again.
+  const bool is_whole = !page.more && request.from.empty() && request.after_version.empty();
+  if (is_whole) DFS_AWAIT_OK(remove_what_is_no_key(call, door.path()));
+  const std::string next = is_whole ? "" : to_hex(page.more ? page.from : "") + ".";
+  co_return json_response(EmptiedView{page.entries.size(), next});
 }
 
 Answered preview_lifecycle(Call call) {
