@@ -18,7 +18,7 @@ namespace dfs::gateway {
 
 namespace s3 {
 class Front;
-}
+}  // namespace s3
 
 // Locks that others hold are waited for as long as a person would.
 LockOptions lock_options();

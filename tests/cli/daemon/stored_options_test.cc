@@ -79,7 +79,8 @@ TEST_SUITE("cli") {
     // The others are those of log-ins, webhooks and gateways, whose clients are made anew.
     for (const SettingView& view : storable_settings()) {
       const bool is_of_client = view.name.starts_with("ldap-") || view.name.starts_with("oidc-") ||
-                                view.name.starts_with("outside-") || view.form != "value";
+                                view.name.starts_with("outside-") ||
+                                view.name.starts_with("sts-") || view.form != "value";
       if (view.role != "head" || is_of_client) continue;
       CLI::App app;
       Settings live(app);

@@ -219,10 +219,13 @@ void write_rule(Xml& xml, const LifecycleRule& rule) {
   write_actions(xml, rule);
 }
 
-// Without an ID, and in the order of their names. Fields of one name keep their order.
+// Without an ID, and in the order of their names. Fields of one name keep their order, and so do
+// the transitions of both kinds.
 void copy_fields(Xml& xml, const Element& element) {
   std::multimap<std::string, const Element*> fields;
-  for (const Element& field : element.children) fields.emplace(field.name, &field);
+  for (const Element& field : element.children) {
+    fields.emplace(field.name.ends_with("Transition") ? "Transition" : field.name, &field);
+  }
   fields.erase("ID");
   for (const auto& [name, field] : fields) {
     xml.open(field->name.c_str());
