@@ -102,6 +102,11 @@ enum class Type : uint16_t {
   FindServers = 194,
   ServerList = 195,
 
+  // membership: trends
+  GetTrends = 196,
+  Trends = 197,
+  ShareTrends = 198,
+
   // namespace
   Stat = 200,
   StatReply = 201,
@@ -251,6 +256,11 @@ enum class Type : uint16_t {
   JoinChanges = 380,
   ChangesJoined = 381,
 
+  // the owners of buckets
+  SetBucketQuota = 382,
+  PreviewExpiry = 383,
+  ExpiryPreview = 384,
+
   // upload and download: the storage node's part
   WriteBlock = 400,
   WriteBlockReply = 401,
@@ -287,6 +297,10 @@ enum class Type : uint16_t {
   ReadChanges = 512,
   ReadTrace = 513,
   TraceReply = 514,
+
+  // a trial of the settings of log-ins
+  TryLogIns = 515,
+  LogInsTried = 516,
 
   // consensus
   RequestVote = 600,
@@ -344,6 +358,8 @@ enum class Type : uint16_t {
   ReadTargetEvents = 737,
   HoldTarget = 738,
   TargetHeld = 739,
+  SetKeyPolicy = 740,
+  AssumeWebRole = 741,
   ResetPassword = 880,
   PasswordReset = 881,
   GetFormerUids = 882,
@@ -521,6 +537,7 @@ enum class Type : uint16_t {
   RenumberUsers = 1030,
   KeepSettings = 1031,
   KeepHealth = 1032,
+  ReplaceKeyPolicy = 1040,
   // Locks:
   TakeLock = 1050,
   EndLock = 1051,

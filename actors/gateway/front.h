@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "actors/gateway/bucket_census.h"
 #include "actors/gateway/common/heads_link.h"
 #include "actors/gateway/console.h"
 #include "actors/gateway/dav/front.h"
@@ -23,6 +24,8 @@ class Front {
   Task<HttpResponse> answer(std::shared_ptr<HttpRequest> request);
   // From now on requests are refused as `stopping`.
   void close() { closed_ = true; }
+  // Before the first request. The routes of buckets go through `s3`.
+  void use(s3::Front& s3, Listening listening);
   Sessions& sessions() { return sessions_; }
   HeadsLink& heads() { return heads_; }
   TransferMemory& uploads() { return uploads_; }
@@ -37,11 +40,14 @@ class Front {
   Traffic& traffic_;
   const ReadConsole read_console_;
   const std::string buckets_root_;
+  BucketCensus census_{buckets_root_};  // its passes run in the sessions
   Sessions sessions_;
   HeadsLink heads_{sessions_.guest()->client};
   TransferMemory uploads_{kUploadBytesMax};
   Downloads downloads_;
   dav::Front dav_;
+  s3::Front* s3_ = nullptr;
+  Listening listening_;
   bool closed_ = false;
 };
 

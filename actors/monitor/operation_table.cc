@@ -225,12 +225,14 @@ constexpr OperationRow kRows[] = {
     change<CommitChanges, commit_changes, 6>(Access::users),
 
     // Buckets.
-    question<GetBucket, get_bucket>(Access::users),
+    question<GetBucket, &TableQuestions::get_bucket>(Access::users),
     question<OpenKey, &TableQuestions::open_key>(Access::users),
     question<ListKeys, list_keys>(Access::users),
     question<ListParts, list_parts>(Access::users),
     question<ReadKeyEvents, &TableQuestions::read_key_events>(Access::users, kSparesLeases),
     change<ChangeBucket, change_bucket, 3>(Access::users),
+    change<SetBucketQuota, set_bucket_quota, kServersLevel>(Access::users),
+    question<PreviewExpiry, &TableQuestions::preview_expiry>(Access::users),
     change<PutKey, put_key, 3>(Access::users),
     change<DeleteKey, delete_key, 3>(Access::users),
     change<ChangeKey, change_key, 3>(Access::users),
@@ -285,6 +287,9 @@ constexpr OperationRow kRows[] = {
     question<GetHeadAlarm>(Access::heads_or_admins, kAnyHead),
     change<NoteOutage>(Access::heads_or_admins, kWhileRebuilding),
     change<TestHealthWebhook>(Access::admins, kWhileRebuilding),
+    change<TryLogIns>(Access::admins),
+    question<GetTrends>(Access::admins),
+    change<ShareTrends>(Access::heads_or_admins, kWhileRebuilding),
 
     // Keys.
     change<GetNodePass>(Access::admins, kAnyHead | kWhileRebuilding),

@@ -358,6 +358,9 @@ void add_gateway_settings(Settings& settings, DaemonOptions& options) {
   settings.add("s3-root", s3.root, "the directory that holds the buckets");
   settings.add("s3-domain", s3.domain, "also serve each bucket at the host BUCKET.DOMAIN");
   settings.storable();
+  settings.add("s3-url", s3.url,
+               "the address of S3 that the console tells users, as behind a proxy");
+  settings.storable();
   settings.add("s3-public", s3.may_be_public, "let owners open their buckets to everybody");
   settings.storable();
   settings.add("s3-cors", s3.cors, "origins whose pages may use S3, or * for all (repeatable)");
@@ -440,6 +443,7 @@ DaemonOptions default_options(Role role) {
   DaemonOptions options;
   options.monitor.replica.room_bytes = 128ull << 20;
   options.monitor.unreachable_after = seconds(10);
+  options.monitor.keeps_trends = true;
   options.storage.probes = true;
   if (hosts_broker(role)) options.listen = "tcp://127.0.0.1:7000";
   if (role == Role::storage || role == Role::agent) options.listen = "tcp://127.0.0.1:0";

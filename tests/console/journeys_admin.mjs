@@ -17,7 +17,7 @@ async function sees_how_the_cluster_is({ desk, admin }) {
   await person.picture("cluster");
   await person.check_access();
   for (const name of ["Pools", "Buckets", "Tasks", "Locks", "Users"]) {
-    await person.click(name, "link");
+    await page.getByRole("main").getByRole("link", { name, exact: true }).click();
     await page.locator(".view").locator("article, table, .empty").first().waitFor();
     await person.picture(`cluster-${name.toLowerCase()}`);
     await person.check_access();
@@ -50,7 +50,7 @@ async function creates_a_node({ desk, admin }) {
   await cards.first().waitFor();
   const before = await cards.count();
   await person.click("Create node");
-  await page.getByLabel("Machine").waitFor();
+  await page.getByRole("dialog").getByLabel("Machine").waitFor();
   await person.picture("node-create");
   await person.click("Create");
   await cards.nth(before).waitFor({ timeout: 60000 });
@@ -64,6 +64,7 @@ async function drains_and_removes_a_node({ desk, admin }, _stand_in) {
   const { page } = person;
   await person.go("/cluster/nodes");
   await person.click("Remove: Node 3");
+  await page.getByLabel("To confirm").fill("storage/3");
   await person.click("Remove");
   await person.text(/holds the only copy/);
   await person.picture("node-refused");
@@ -73,10 +74,12 @@ async function drains_and_removes_a_node({ desk, admin }, _stand_in) {
   await person.text("Node 3 hands over what it has");
   await person.text("empty, can be removed");
   await person.click("Remove: Node 3");
+  await page.getByLabel("To confirm").fill("storage/3");
   await person.click("Remove");
   await page.getByRole("heading", { name: "Node 3", exact: true }).waitFor({ state: "detached" });
 
   await person.click("Tasks", "link");
+  await page.locator("[data-key='scrub/2'] .pill:not(.weak, .bad)").getByText("idle").waitFor();
   await person.click("Pause: repair");
   await person.text("Missing copies stay missing");
   await person.click("Pause");
@@ -118,6 +121,9 @@ async function manages_users_pools_and_locks({ desk, admin }) {
   await act("Lock", {}, "Lock");
   await row.getByText("locked").waitFor();
   await person.picture("users");
+
+  await act("Remove", { "To confirm": name }, "Remove");
+  await row.waitFor({ state: "detached" });
 
   await person.click("Pools", "link");
   await person.click("Change: default");

@@ -36,12 +36,13 @@ FILES = """
     console transcripts pages mount_options deep_paths released_5b61899 test_script
     released_f11e9cd manual_commands guide_pages reports
     s3_policies s3_loopholes s3_browsers s3_habits s3_events s3_moving s3_encryption
+    s3_keys s3_teams s3_server_key
     gateway_refusals completion tree_links tree_doors s3_metadata mount_differential
     known_heads python_pools behind_proxies shared_with_me busy_gateways
     webdav_rules zip_readers
     s3_effects packs_on_the_wire mount_losses mount_present_rights
     mount_chaos mount_leases mount_write_back mount_keeper packs packs_recovery python_packs
-    cluster_settings health
+    cluster_settings health administration self_service
     mount_kernels mount_containers mount_shutdown
     maintenance
     server_addresses server_keys server_systemd server_life

@@ -27,21 +27,6 @@ struct OidcEndpoints {
   bool takes_basic = true;  // else the client's secret goes into the form
 };
 
-Result<void> check_private_line(const std::string& url) {
-  DFS_VALUE(const WebAddress address, parse_web_address(url));
-  if (address.secure || address.loopback) return {};
-  return {Code::invalid, url + " needs https://, because secrets travel to it"};
-}
-
-// A claim by its name, or by a path such as realm_access.roles.
-const json_t* claim_at(const json_t* claims, const std::string& path) {
-  if (path.empty()) return nullptr;
-  const json_t* const whole = json_object_get(claims, path.c_str());
-  const size_t dot = path.find('.');
-  if (whole != nullptr || dot == path.npos) return whole;
-  return claim_at(json_object_get(claims, path.substr(0, dot).c_str()), path.substr(dot + 1));
-}
-
 // An empty path wants no claim.
 bool lacks(const json_t* claims, const std::string& path) {
   const json_t* const claim = claim_at(claims, path);
@@ -131,7 +116,30 @@ class OidcProvider : public IdentityProvider {
     return person_of(claims.get(), {});
   }
 
+  std::vector<TrialResult> probe() override {
+    const Result<void> tried = try_without_user();
+    if (!tried) return {{kOidcSource, false, tried.error().text}};
+    return {{kOidcSource, true,
+             settings_.issuer + " answers, has keys, and does not refuse the client " +
+                 settings_.client_id + "; only a log-in shows whether it allows the address " +
+                 settings_.redirect}};
+  }
+
  private:
+  // Most providers check the client before the code, so a wrong code shows a wrong secret too.
+  Result<void> try_without_user() {
+    const OidcClock::time_point end = OidcClock::now() + settings_.timeout;
+    DFS_VALUE(const OidcEndpoints at, endpoints(end));
+    DFS_VALUE(const Json keys, fetch({at.keys}, end));
+    if (json_array_size(json_object_get(keys.get(), "keys")) == 0) {
+      return away(at.keys + " has no keys");
+    }
+    const OidcTies ties{"", "", std::string(43, 'a')};  // the shortest verifier of RFC 7636
+    const Result<Json> tokens = fetch(token_request(at, "test", ties), end);
+    if (tokens || tokens.error().has_reason(reason::kAnswer)) return {};
+    return tokens.error();
+  }
+
   Error away(const std::string& why) const {
     return outside_refusal(reason::kProviderAway, "the heads cannot ask the provider " +
                                                       settings_.issuer + " (" + why +

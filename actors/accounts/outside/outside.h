@@ -8,6 +8,8 @@
 #include <vector>
 
 #include "actors/accounts/outside/person.h"
+#include "actors/accounts/outside/web_role.h"
+#include "messages/cluster/log_in_trial.h"
 #include "messages/result.h"
 
 namespace dfs::lock {
@@ -40,6 +42,8 @@ class PasswordDirectory {
                                    [[maybe_unused]] const std::vector<Sought>& witnesses) {
     return Findings(users.size(), Error{Code::unsupported, "the directory only checks passwords"});
   }
+  // Tries each server as far as that works without a user.
+  virtual std::vector<TrialResult> probe() { return {}; }
 };
 
 // What ties the answer of a provider to one log-in.
@@ -56,12 +60,14 @@ class IdentityProvider {
   virtual Result<std::string> address(const OidcTies& ties) = 0;
   // `now_ms`: Unix time.
   virtual Vouched redeem(const std::string& code, const OidcTies& ties, int64_t now_ms) = 0;
+  // Tries the provider as far as that works without a browser.
+  virtual std::vector<TrialResult> probe() { return {}; }
 };
 
 struct OutsideLogIns {
   // Questions to each server at the same time. The pool needs a thread for each.
   static constexpr size_t kQuestionsMax = 4;
-  static constexpr size_t kThreads = 2 * kQuestionsMax;
+  static constexpr size_t kThreads = 3 * kQuestionsMax;
 
   std::shared_ptr<PasswordDirectory> directory = {};  // null: there is none
   std::shared_ptr<IdentityProvider> provider = {};    // likewise
@@ -73,6 +79,7 @@ struct OutsideLogIns {
   std::string issuer = {};                                           // of the provider
   // A source may give numbers. So what has none there gets one far from the usual ones.
   bool far_numbers = false;
+  WebRoles roles = {};
 
   // The subject for an id that an administrator has typed. It is empty for an empty id.
   Result<std::string> subject_of(const std::string& source, const std::string& id) const {

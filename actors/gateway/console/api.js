@@ -25,6 +25,7 @@ export class Refusal extends Error {
     this.status = status; // of HTTP; 0: nobody answered
     this.name = body?.error ?? "unavailable";
     this.path = body?.path;
+    this.cause = body?.cause ?? {};
   }
 }
 
@@ -56,7 +57,9 @@ export function refusal_of(status, body) {
 // The answer itself, once it is a good one.
 export async function ask(method, url, { body, headers = {}, signal } = {}) {
   const sent = { method, signal, headers: { ...headers_of(method), ...headers } };
-  if (body !== undefined) {
+  if (body instanceof Blob) {
+    sent.body = body;
+  } else if (body !== undefined) {
     sent.body = JSON.stringify(body);
     sent.headers["Content-Type"] = "application/json";
   }

@@ -1,44 +1,35 @@
-// The cluster, for administrators: one look every two seconds.
+// The cluster, for administrators: one tab for each view.
 
+import { audit_view } from "./audit.js";
+import { backup_view } from "./backup.js";
 import { buckets_view } from "./buckets.js";
-import { fill, h, repeat } from "./dom.js";
-import { heads_and_groups } from "./overview.js";
-import { icon } from "./icons.js";
+import { doctor_view } from "./doctor.js";
+import { folders_view } from "./folder_storage.js";
+import { groups_view } from "./groups.js";
 import { locks_view } from "./locks.js";
+import { log_ins_view } from "./log_in_settings.js";
 import { nodes_view } from "./nodes.js";
+import { overview_view } from "./overview.js";
 import { pools_view } from "./pools.js";
 import { link_to } from "./router.js";
 import { tasks_view } from "./tasks.js";
-import { t } from "./text.js";
+import { knows, t } from "./text.js";
 import { users_view } from "./users.js";
+import { show_view, tab_bar } from "./views.js";
 
-const look_ms = 2000;
-const views = { overview: heads_and_groups, nodes: nodes_view, pools: pools_view,
-  buckets: buckets_view, tasks: tasks_view, locks: locks_view, users: users_view };
+const views = { overview: overview_view, nodes: nodes_view, pools: pools_view,
+  folders: folders_view, buckets: buckets_view, users: users_view, groups: groups_view,
+  logins: log_ins_view, backup: backup_view, doctor: doctor_view, audit: audit_view,
+  tasks: tasks_view, locks: locks_view };
+const about_people = ["users", "groups", "logins"];
+const title_of = (name) => t(knows(`tab_${name}`) ? `tab_${name}` : name);
 
 export function cluster_page(main, { place, session, signal }) {
-  const name = place.path.slice(1) in views ? place.path.slice(1) : "overview";
-  const note = h("p", { class: "late", role: "status" });
-  const box = h("div", { class: `view view-${name}` }, h("div", { class: "skeleton" }));
-  document.title = `${t(name)} · ZDFS`;
-  const names = Object.keys(views).filter((key) => key !== "users" || !session.insecure);
-  const tab = (key) => h("a", { href: link_to("cluster", `/${key}`),
-    "aria-current": key === name ? "page" : "false" }, t(key));
-  main.append(h("nav", { class: "tabs", "aria-label": t("cluster") }, names.map(tab)),
-    note, box);
-
-  // What was seen last stays on the screen while nobody answers, and the note says so.
-  async function look() {
-    try {
-      const seen = await views[name](signal, look);
-      if (signal.aborted) return;
-      fill(box, seen);
-      fill(note);
-    } catch (refusal) {
-      if (refusal.name === "AbortError") return;
-      if (box.querySelector(".skeleton")) fill(box);
-      fill(note, icon("alert"), h("span", {}, refusal.message));
-    }
-  }
-  repeat(look, look_ms, signal);
+  const names = Object.keys(views)
+    .filter((key) => !session.insecure || !about_people.includes(key));
+  const name = names.includes(place.path.slice(1)) ? place.path.slice(1) : "overview";
+  document.title = `${title_of(name)} · ZDFS`;
+  main.append(tab_bar(t("cluster"), names.map((key) => ({ href: link_to("cluster", `/${key}`),
+    text: title_of(key), current: key === name }))));
+  show_view(main, name, views[name], signal);
 }

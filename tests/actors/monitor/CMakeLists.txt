@@ -6,6 +6,7 @@ dfs_test_suite(monitor
   monitor_test.cc
   old_log_test.cc
   ticket_checker_test.cc
+  buckets/bucket_owners_test.cc
   buckets/buckets_test.cc
   buckets/customer_keys_test.cc
   buckets/expiry_ages_test.cc
@@ -37,6 +38,7 @@ dfs_test_suite(monitor
   content/objects_test.cc
   content/packs_test.cc
   health/health_test.cc
+  health/trend_test.cc
   history/activity_test.cc
   history/audiences_test.cc
   history/changes_test.cc

@@ -49,15 +49,17 @@ const std::set<Type> kServed = {
     Type::CommitChanges,  Type::ReadKeyEvents,  Type::ListShared,     Type::ReadActivity,
     Type::JoinChanges};
 const std::set<Type> kServedForServers = {
-    Type::DescribeCluster, Type::GetServerDuty, Type::TakeHeadKeys, Type::ExamineMachine,
-    Type::ExamineCluster,  Type::ExportKeys,    Type::ConfirmKeys};
+    Type::DescribeCluster, Type::GetServerDuty,  Type::TakeHeadKeys,
+    Type::ExamineMachine,  Type::ExamineCluster, Type::ExportKeys,
+    Type::ConfirmKeys,     Type::SetBucketQuota, Type::PreviewExpiry};
 const std::set<Type> kServedForPacks = {
     Type::CommitPack,   Type::GetPacking, Type::StartPacking,
     Type::OpenPack,     Type::ImportPack, Type::ReleasePack,
     Type::AdoptLayouts, Type::ListFormer, Type::DescribeObjects};
 const std::set<Type> kServedForSettings = {
-    Type::ListSettings, Type::ChangeSettings, Type::GetOwnSettings,   Type::ReportGateway,
-    Type::GetHeadAlarm, Type::NoteOutage,     Type::TestHealthWebhook};
+    Type::ListSettings, Type::ChangeSettings, Type::GetOwnSettings,    Type::ReportGateway,
+    Type::GetHeadAlarm, Type::NoteOutage,     Type::TestHealthWebhook, Type::TryLogIns,
+    Type::GetTrends,    Type::ShareTrends};
 const std::set<Type> kServedForMoves = {Type::MovePath, Type::SetMoveRule, Type::ListMoves};
 const std::set<Type> kServedForMaintenance = {Type::MaintainNode, Type::RetirePool};
 
@@ -163,7 +165,7 @@ TEST_SUITE("monitor") {
       monitor.from = "client/admin";
       CHECK(request.ask(monitor) != Code::unsupported);
     }
-    CHECK(understood.size() == 132);
+    CHECK(understood.size() == 137);
     for (int number = 0; number <= UINT16_MAX; ++number) {
       const Type type = static_cast<Type>(number);
       const bool is_listed = kServed.contains(type) || kServedForServers.contains(type) ||
