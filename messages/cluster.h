@@ -214,7 +214,6 @@ struct PoolView {
   std::string disk_class = {};  // its blocks are only on such disks; empty: on all
   bool retired = false;         // it is empty, and needs no nodes until it gets content again
   Redundancy redundancy() const { return {replicas, code}; }
-  static constexpr size_t kFieldsWrittenAlways = 8;
   DFS_FIELDS(name, replicas, min_copies, groups, id, encrypted, code, disk_class, retired)
 };
 

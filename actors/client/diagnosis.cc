@@ -203,7 +203,7 @@ Diagnoses diagnose_disks(const Symptoms& symptoms) {
 
 Diagnoses diagnose_keys(const Symptoms& symptoms) {
   if (!symptoms.status.unsaved_keys) return {};
-  return {warning("nobody has saved the keys of the cluster; a restore of the heads needs them",
+  return {warning("the keys are not saved, and a restore of the heads needs them",
                   "run dfsctl cluster save-keys FILE, and keep the file outside of the cluster")};
 }
 

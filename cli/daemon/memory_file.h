@@ -11,7 +11,7 @@ namespace dfs::cli {
 
 class MemoryFile {
  public:
-  // The same content has the same path while somebody holds its file. Any thread may call it.
+  // Equal contents share one path while a caller holds the file. Any thread may call it.
   static Result<std::shared_ptr<const MemoryFile>> of(const std::string& content);
 
   explicit MemoryFile(int descriptor) : descriptor_(descriptor) {}

@@ -107,7 +107,7 @@ def the_programs_have_each_message_of_the_troubleshooting_page(t):
     cluster.ctl("mkdir", "/small")
     cluster.ctl("quota", "set", "--bytes", "1", "/small")
     told += cluster.ctl("put", __file__, "/small/", wanted=1).err
-    for message in ("nobody has saved the keys", "the quota of … is … are used"):
+    for message in ("the keys are not saved", "the quota of … is … are used"):
         check(message in quoted and re.search(message.replace("…", ".*"), told), message)
 
 

@@ -240,7 +240,7 @@ export const admin_messages = {
   check_keys: ["Check the copy", "检查副本"],
   cluster_keys: ["Keys of the cluster", "集群密钥"],
   cluster_keys_text: [
-    "A restore of the heads needs this file. Whoever has it can read all files, " +
+    "A restore of the heads needs this file. The file opens all data, " +
     "so keep it secret, and outside of the cluster.",
   "恢复主节点需要此文件。持有它即可读取所有文件，请妥善保密并保存在集群之外。"],
   download_backup: ["Download a backup", "下载备份"],

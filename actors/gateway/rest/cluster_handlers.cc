@@ -26,36 +26,10 @@ Answered change_node(Call call, NodeAction action) {
   co_return answer_of(DFS_AWAIT(call.client().change_node(node, action)));
 }
 
-// A message leaves some empty fields out, but the description of the interface promises each one.
-template <class T>
-void write_each_field(Writer& out, const T& value) {
-  if constexpr (detail::IsVector<T>::value) {
-    out.array(value.size());
-    for (const auto& element : value) write_each_field(out, element);
-  } else if constexpr (std::is_same_v<T, ClusterStatus> || std::is_same_v<T, PoolView>) {
-    size_t count = 0;
-    T::each_field(value, [&](const char*, const auto&) { ++count; });
-    out.map(count);
-    T::each_field(value, [&](const char* name, const auto& field) {
-      out.str(name);
-      write_each_field(out, field);
-    });
-  } else {
-    write_value(out, value);
-  }
-}
-
 }  // namespace
 
 Answered show_cluster(Call call) {
-  DFS_AWAIT_VALUE(const ClusterStatus status, call.client().status());
-  std::string bytes;
-  Writer out(bytes);
-  write_each_field(out, status);
-  DFS_CO_VALUE(const Document whole, Document::parse(bytes));
-  HttpResponse response = json_response(status);
-  response.body = whole.root().to_json() + "\n";
-  co_return response;
+  co_return answer_of(DFS_AWAIT(call.client().status()));
 }
 
 Answered list_nodes(Call call) {

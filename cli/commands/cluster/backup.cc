@@ -136,7 +136,7 @@ void print_restored(Context& context, const RestoreSummary& summary, bool dry_ru
   }
 }
 
-// Nobody can log in before the head has its users again. So this comes in the middle of a restore.
+// A log-in needs the users of the head. So this step comes in the middle of a restore.
 Result<void> log_in_again(Context& context, const RestoreCommand& command) {
   DFS_VALUE(const std::string password,
             PasswordSource(command.password_file).next("password of " + command.user));

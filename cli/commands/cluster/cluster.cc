@@ -177,7 +177,7 @@ void print_summary(Context& context, const StatusView& view) {
   if (status.unsaved_keys) {
     context.print("warning  " +
                   painted_for(STDOUT_FILENO, Colour::warning,
-                              "nobody has saved the keys; run: dfsctl cluster save-keys FILE"));
+                              "the keys are not saved; run: dfsctl cluster save-keys FILE"));
   }
   context.print("monitor  " + status.monitor + ", up " +
                 human_duration(std::chrono::milliseconds(status.uptime_ms)) + ", log index " +

@@ -69,7 +69,7 @@ void declare_key_commands(Command cluster) {
   Command save = cluster.add("save-keys", "write the secret keys to a file, and check that copy",
                              {"dfsctl cluster save-keys /backup/zdfs.keys"});
   save.option("FILE", save.runs(save_keys).path, "the local file to write").required();
-  save.notes("A restore of the heads needs this file. Whoever has it can read all files.");
+  save.notes("A restore of the heads needs this file. The file opens all data.");
 
   Command check = cluster.add("check-keys", "check a copy of the secret keys",
                               {"dfsctl cluster check-keys /backup/zdfs.keys"});

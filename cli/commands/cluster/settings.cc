@@ -51,7 +51,7 @@ class SettingFiles {
     const bool has_at = path.starts_with('@');
     const bool is_address = view.form == setting_form::kAddress;
     if (view.form == setting_form::kValue || path.empty() || (is_address && !has_at)) return {};
-    // What is no path may be the secret itself, so the errors do not repeat it.
+    // The user may have given the secret in place of a path, so the errors do not repeat it.
     if (view.named && !has_at) return {Code::usage, view.name + " is NAME=@FILE"};
     if (has_at) path.erase(0, 1);
     DFS_VALUE(std::string content, read(view.name, path));
