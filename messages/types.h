@@ -260,6 +260,8 @@ enum class Type : uint16_t {
   SetBucketQuota = 382,
   PreviewExpiry = 383,
   ExpiryPreview = 384,
+  GetTreeSizes = 385,
+  TreeSizes = 386,
 
   // upload and download: the storage node's part
   WriteBlock = 400,
@@ -492,6 +494,7 @@ enum class Type : uint16_t {
   RaiseIncarnation = 923,
   AddGrantKey = 930,
   TurnGrantKey = 931,
+  BuildTallies = 932,
   CountQuotas = 945,
   ForgetFormer = 950,
   YieldHistory = 951,

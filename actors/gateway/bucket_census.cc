@@ -2,10 +2,12 @@
 
 #include <algorithm>
 
+#include "actors/client/ask.h"
 #include "actors/client/list_buckets.h"
 #include "actors/client/paths.h"
 #include "actors/client/trees/tree_walk.h"
 #include "messages/doors/buckets.h"
+#include "messages/doors/tree_sizes.h"
 
 namespace dfs::gateway {
 
@@ -44,15 +46,41 @@ Task<Result<void>> BucketCensus::count_all(Client& client) {
   std::erase_if(sizes_, [&](const auto& known) {
     return !std::ranges::binary_search(buckets.entries, known.first, {}, &ListEntry::name);
   });
+  std::vector<std::string> names;
   for (const ListEntry& bucket : buckets.entries) {
-    DFS_AWAIT_VALUE(const Size size, count(client, join_path(root_, bucket.name)));
-    sizes_[bucket.name] = size;
+    names.push_back(bucket.name);
+    if (2 * names.size() == kSizedTreesMax || &bucket == &buckets.entries.back()) {
+      DFS_AWAIT_OK(count_some(client, std::exchange(names, {})));
+    }
+  }
+  co_return Result<void>();
+}
+
+// The parts of unfinished uploads are no objects.
+Task<Result<void>> BucketCensus::count_some(Client& client, std::vector<std::string> names) {
+  GetTreeSizes request{{}, true, true};
+  for (const std::string& name : names) {
+    request.paths.push_back(join_path(root_, name));
+    request.paths.push_back(join_path(request.paths.back(), kUploadsDirectory));
+  }
+  Result<TreeSizes> told = DFS_AWAIT(ask_monitor(client, request));
+  if (!told && told.code() != Code::unsupported) co_return told.error();
+  std::vector<TreeSize> trees = told ? std::move(told->sizes) : std::vector<TreeSize>();
+  trees.resize(request.paths.size());
+  for (size_t i = 0; i < names.size(); ++i) {
+    const TreeSize all = trees[2 * i];
+    const TreeSize parts = trees[2 * i + 1];
+    Size size{all.files - parts.files, all.bytes - parts.bytes, client.bus().wall_ms()};
+    if (!all.known) {
+      DFS_AWAIT_VALUE(size, walk(client, request.paths[2 * i]));
+    }
+    sizes_[names[i]] = size;
   }
   co_return Result<void>();
 }
 
 // Each head may answer a stale list, and no mount has to return its lease for one.
-Task<Result<BucketCensus::Size>> BucketCensus::count(Client& client, std::string bucket) const {
+Task<Result<BucketCensus::Size>> BucketCensus::walk(Client& client, std::string bucket) const {
   WalkRules rules;
   rules.keep = [](const WalkedEntry& entry) {
     return entry.depth != 1 || entry.name() != kUploadsDirectory;
@@ -60,10 +88,10 @@ Task<Result<BucketCensus::Size>> BucketCensus::count(Client& client, std::string
   WalkedEntry top{std::move(bucket), {}};
   top.info.type = FileType::directory;
   const List model{{}, {}, kListEntriesMax, true};
-  TreeWalk walk(client.scope(), lister_of(client, model), {top}, rules);
+  TreeWalk entries(client.scope(), lister_of(client, model), {top}, rules);
   Size size;
   while (true) {
-    const Result<std::optional<WalkedEntry>> next = DFS_AWAIT(walk.next());
+    const Result<std::optional<WalkedEntry>> next = DFS_AWAIT(entries.next());
     if (!next && (is_retryable(next.code()) || next.code() == Code::login_needed)) {
       co_return next.error();
     }

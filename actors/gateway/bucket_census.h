@@ -1,9 +1,10 @@
-// Counts the objects and bytes of each bucket in the background. The heads keep such sums only for
-// quotas. A scrape gets the result of the last pass.
+// Fetches the objects and bytes of each bucket in the background. It walks a bucket only if the
+// heads have no sums yet. A scrape gets the result of the last pass.
 #pragma once
 
 #include <map>
 #include <string>
+#include <vector>
 
 #include "actors/client/client.h"
 
@@ -33,7 +34,8 @@ class BucketCensus {
  private:
   Task<void> run_pass(Client& client);
   Task<Result<void>> count_all(Client& client);
-  Task<Result<Size>> count(Client& client, std::string bucket) const;
+  Task<Result<void>> count_some(Client& client, std::vector<std::string> names);
+  Task<Result<Size>> walk(Client& client, std::string bucket) const;
 
   const std::string root_;
   std::map<std::string, Size> sizes_;

@@ -36,6 +36,7 @@ dfs_library(dfs_monitor
   buckets/list_keys.cc
   buckets/open_key.cc
   buckets/put_key.cc
+  buckets/quiet_buckets.cc
   buckets/rule_owner.cc
   cluster/agents.cc
   cluster/ailing_heads.cc
@@ -157,6 +158,7 @@ dfs_library(dfs_monitor
   moves/move_walk.cc
   moves/retire_pool.cc
   packing/queue_small_objects.cc
+  packing/small_load.cc
   recovery/adopt_layouts.cc
   recovery/archiving.cc
   recovery/beginning.cc
@@ -187,6 +189,10 @@ dfs_library(dfs_monitor
   settings/log_in_trials.cc
   settings/role_users.cc
   settings/setting_requests.cc
+  tallies/object_uses.cc
+  tallies/space_report.cc
+  tallies/tallies.cc
+  tallies/tree_tallies.cc
   tree/bucket_rows.cc
   tree/count_quotas.cc
   tree/fences.cc
@@ -211,6 +217,7 @@ dfs_library(dfs_monitor
   tree/show_fence.cc
   tree/stat.cc
   tree/tree.cc
+  tree/tree_sizes.cc
   tree/under_locks.cc
   tree/version_use.cc
   tree/versioned_rows.cc

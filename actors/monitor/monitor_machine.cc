@@ -79,7 +79,7 @@ Outcome MonitorMachine::apply_row(const OperationRow& row, const Command& comman
   VersionedRows rows(table, command, cluster_.voters(), &lock_, cluster_.level(), &leases_);
   if (!joined_.empty()) rows.follow_changes(joined_events_);
   if (joined_pack_) rows.set_joined_pack(&*joined_pack_);
-  if (joined_pack_ || !joined_.empty()) rows.keep_decoded();
+  rows.keep_decoded(decoded_);
   return row.apply(command, rows, batch, events_);
 }
 

@@ -75,6 +75,7 @@ class MonitorMachine : public StateMachine {
   lock::LockMachine lock_;
   ClusterView cluster_;
   Ways ways_;
+  DecodedRows decoded_;
   TreeLeases leases_;
   Batch leases_changed_;                  // by the command that was applied last
   std::vector<LeaseConflict> conflicts_;  // likewise

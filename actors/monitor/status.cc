@@ -7,6 +7,7 @@
 #include "actors/monitor/cluster/class_view.h"
 #include "actors/monitor/cluster/holders.h"
 #include "actors/monitor/cluster/tolerance.h"
+#include "actors/monitor/content/operations.h"
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/operation_table.h"
 #include "actors/monitor/recovery/holdings.h"
@@ -264,6 +265,19 @@ Result<ClusterStatus> HeadReports::status(Rows& rows, const GetStatus&, const Re
 
 void HeadReports::on(const Envelope& envelope, const GetSpace&) {
   reign_->space.tell_report(envelope);
+}
+
+// The counts in the rows know neither the room for resident objects, nor which packs are due.
+Result<Packing> HeadReports::packing(Rows& rows, const GetPacking& request, const Requester& who) {
+  DFS_VALUE(const Packing stored, get_packing(rows, request, who));
+  if (!stored.on || !who.admin || !who.below.empty()) return stored;
+  Packing counts = small_load(head_).counts();
+  counts.many_pools = stored.many_pools;
+  for (const PoolView& pool : head_.cluster.map().pools) {
+    DFS_VALUE(const auto tiny, due_tiny_packs(rows, {pool.id, packs_due_ms(head_)}));
+    counts.to_rewrite += tiny.size();
+  }
+  return counts;
 }
 
 Result<RoomReply> HeadReports::room(Rows& rows, const GetRoom& request, const Requester& who) {

@@ -41,6 +41,7 @@ class HeadReports {
   void on(const Envelope& envelope, const ListAgents& request);
   void on(const Envelope& envelope, const GetCounts& request);
   Result<ClusterStatus> status(Rows& rows, const GetStatus& request, const Requester& who);
+  Result<Packing> packing(Rows& rows, const GetPacking& request, const Requester& who);
   Result<RoomReply> room(Rows& rows, const GetRoom& request, const Requester& who);
 
   void heard_agent(const Envelope& heartbeat) { agents_.heard(heartbeat, head_.bus.now()); }

@@ -97,6 +97,7 @@ Result<BucketView> TableQuestions::get_bucket(Rows& rows, const GetBucket& reque
 
 Result<KeyView> TableQuestions::open_key(Rows& rows, const OpenKey& request, const Requester& who) {
   WalkedRows now(rows.table(), ways_);
+  now.keep_decoded(decoded_);
   const auto open = [&](Rows& then) {
     return dfs::open_key(then, cluster_, request, who, pool_keys_.unwrapper(rows));
   };

@@ -66,6 +66,7 @@ class TableQuestions {
   const PoolKeys& pool_keys_;
   MemberRelay& relay_;
   const Duration lifecycle_day_;
+  DecodedRows decoded_;
 };
 
 }  // namespace dfs

@@ -18,6 +18,8 @@ constexpr Duration kTableCatchesUp = std::chrono::milliseconds(20);
 // New entries bring a follower the commit of the former ones. The leader waits for the follower's
 // log and not for its table. So the follower has this time to save and answer before it applies.
 constexpr Duration kAnswerFirst = std::chrono::milliseconds(3);
+// The follower applies one entry of this size while its disk writes. A timer would cost more.
+constexpr size_t kQuickEntryBytes = 2048;
 
 constexpr uint64_t kHashFactor = 0x9e3779b97f4a7c15;
 
@@ -85,7 +87,17 @@ void LogApplier::apply_committed() {
 }
 
 void LogApplier::let_answer_go_first() {
-  if (!applying_later_ && world_.applied.index() < seat_.core().commit()) apply_later(kAnswerFirst);
+  if (applying_later_ || world_.applied.index() >= seat_.core().commit()) return;
+  if (!has_one_quick_entry()) apply_later(kAnswerFirst);
+}
+
+bool LogApplier::has_one_quick_entry() const {
+  const LogIndex next = world_.applied.index() + 1;
+  if (next != seat_.core().commit() || world_.installation.replacing || !world_.health.applies()) {
+    return false;
+  }
+  const auto entries = seat_.core().entries(next, 1);
+  return entries && !entries->empty() && entries->front()->body.size() <= kQuickEntryBytes;
 }
 
 void LogApplier::apply_later(Duration pause) {

@@ -30,12 +30,13 @@ class LogApplier {
 
   // Applies as much as one turn may. Call it from inside the pump.
   void apply_committed();
-  // A follower begins to save new entries. It applies the former ones a little later.
+  // A follower begins to save new entries. It applies a large batch before them a little later.
   void let_answer_go_first();
 
   bool reading_log() const { return reading_log_; }  // for what is to be applied
 
  private:
+  bool has_one_quick_entry() const;  // and no other is to be applied
   void apply_later(Duration pause = Duration::zero());
   void apply_from_disk();
   void apply_all(const LogEntries& entries);

@@ -180,6 +180,12 @@ bool Replica::passes_reads_on() const {
   return seat.running() && state_->tools.table.damage() && seat.has_stand_in();
 }
 
+std::optional<uint64_t> Replica::room_bytes() const {
+  const ReplicaSpace& space = state_->space;
+  if (!state_->seat.has_core() || space.room().disk_bytes == 0) return std::nullopt;
+  return space.room_of_majority();
+}
+
 bool Replica::is_filled_by_rows() const {
   return state_->space.is_filled_by_rows();
 }

@@ -3,15 +3,14 @@
 // reused, and their defaults never change, because a field at its default is left out.
 #pragma once
 
-#include <any>
 #include <functional>
 #include <map>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
+#include "actors/replica/decoded_rows.h"
 #include "actors/replica/state_machine.h"
 #include "actors/table.h"
 #include "messages/encoding/sparse.h"
@@ -38,7 +37,7 @@ class Rows {
     auto bytes = read(key);
     if (!bytes) return std::move(bytes).error();
     if (!*bytes) return std::optional<R>();
-    auto row = decode_row<R>(std::move(**bytes));
+    auto row = decode_row<R>(**bytes);
     if (!row) return unreadable(key, row.error());
     return std::optional<R>(std::move(*row));
   }
@@ -61,7 +60,14 @@ class Rows {
   // The same hint for keys that lie far apart. It replaces the former hint of this kind.
   Result<void> fetch_ahead(std::vector<std::string> keys);
   // A hint that the same rows will be read many times. It counts for rows with `kDecodedOnce`.
-  void keep_decoded() { keeps_decoded_ = true; }
+  void keep_decoded(DecodedRows& decoded) { decoded_ = &decoded; }
+  template <Fielded R>
+  Result<R> decode_row(std::string_view bytes) const {
+    if constexpr (requires { R::kDecodedOnce; }) {
+      if (decoded_ != nullptr) return decoded_->row_in<R>(bytes);
+    }
+    return decode<R>(bytes);
+  }
   Table& table() { return table_; }
 
  protected:
@@ -72,20 +78,6 @@ class Rows {
   std::optional<Error> broken_;
 
  private:
-  template <Fielded R>
-  Result<R> decode_row(std::string bytes) {
-    if constexpr (requires { R::kDecodedOnce; }) {
-      if (keeps_decoded_) {
-        const auto known = decoded_.try_emplace(std::move(bytes)).first;
-        if (const R* row = std::any_cast<R>(&known->second)) return *row;
-        Result<R> row = decode<R>(known->first);
-        if (row) known->second = *row;
-        return row;
-      }
-    }
-    return decode<R>(bytes);
-  }
-
   struct Range {
     std::string from;
     std::string until;
@@ -94,8 +86,7 @@ class Rows {
   std::vector<Range> ranges_;              // that were read ahead
   std::vector<std::string> fetched_keys_;  // in order
   Table::Values fetched_values_;
-  bool keeps_decoded_ = false;
-  std::unordered_map<std::string, std::any> decoded_;  // by their bytes, so none gets out of date
+  DecodedRows* decoded_ = nullptr;
 };
 
 // One command's view of the rows: it reads its own changes, which reach the table together or, when
@@ -131,6 +122,13 @@ class PendingRows : public Rows {
   // Puts this entry onto these event lists (event_rows.h), if it has events.
   void put_on_lists(std::vector<std::string> lists) { lists_ = std::move(lists); }
 
+  // Calls `visit` for each row of that kind (the first byte of its key) that this command changed
+  // so far, with the value in the table and that of now. It must not change or read rows.
+  using VisitChange =
+      std::function<void(const std::string& key, const std::optional<std::string>& before,
+                         const std::optional<std::string>& now)>;
+  void visit_changes(char kind, const VisitChange& visit) const;
+  bool is_added(const std::string& key) const;  // the table does not have it
   // The first key with this prefix that the command has added, and that a scan would miss.
   std::optional<std::string> first_added(const std::string& prefix) const;
 
@@ -154,13 +152,6 @@ class PendingRows : public Rows {
  protected:
   Result<std::optional<std::string>> read(std::string_view key) override;
   void change(const std::string& key, std::optional<std::string> value);
-  // Calls `visit` for each row of that kind (the first byte of its key) that this command changed
-  // so far, with the value in the table and that of now. It must not change or read rows.
-  using VisitChange =
-      std::function<void(const std::string& key, const std::optional<std::string>& before,
-                         const std::optional<std::string>& now)>;
-  void visit_changes(char kind, const VisitChange& visit) const;
-  bool is_added(const std::string& key) const;  // the table does not have it
   // The value that this command has given to a row of the table, if any.
   std::optional<std::string> changed_value(const std::string& key) const;
   // Called by commit() for each row that loses the value it had before the command.

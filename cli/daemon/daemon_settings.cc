@@ -202,6 +202,10 @@ void add_history(Settings& settings, MonitorSettings& monitor) {
   settings.add_duration("pack-after", monitor.pack_after,
                         "the heads keep a small file for this long; then it moves into a pack");
   settings.storable();
+  settings.add_size("resident-max", monitor.resident_bytes_max,
+                    "the heads keep this much in files of up to 4 KiB; beyond it, the oldest move "
+                    "into packs");
+  settings.storable();
   settings.add_size("unpacked-max", monitor.unpacked_bytes_max,
                     "writers of small files wait while the heads hold this much that is not packed",
                     {kPackBytesMax});

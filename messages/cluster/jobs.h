@@ -18,8 +18,8 @@ namespace job {
 
 inline constexpr JobKind kPack{"pack", "unpacked file", true,
                                "moves small files from the heads into packs on the storage nodes"};
-inline constexpr JobKind kRepack{"repack", "old pack", true,
-                                 "rewrites packs that are half dead, or that hold forgotten bytes"};
+inline constexpr JobKind kRepack{
+    "repack", "old pack", true, "rewrites packs that are half dead, tiny, or hold forgotten bytes"};
 inline constexpr JobKind kMove{"move", "old object", true,
                                "moves content to other pools, for orders, rules and transitions"};
 inline constexpr JobKind kLifecycle{"lifecycle", "version", false,
@@ -38,7 +38,7 @@ inline constexpr JobKind kObjects{"objects", "row", false,
 inline constexpr JobKind kEvents{"events", "row", false, "deletes old events"};
 inline constexpr JobKind kQuotas{"quotas", nullptr, false, "counts what is below a new quota"};
 inline constexpr JobKind kIndex{"index", nullptr, false,
-                                "builds the indexes of names and of shared directories"};
+                                "builds the indexes of names and shares, and the tallies of space"};
 inline constexpr JobKind kGrantKey{"grant-key", nullptr, false,
                                    "finishes a change of the key of grants"};
 

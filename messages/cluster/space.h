@@ -40,7 +40,7 @@ struct SpaceReport {
   DFS_MESSAGE(SpaceReport, files, former, snapshots, largest_snapshots, largest_directories, index,
               time_ms, small_files, small_former, small_snapshots)
 };
-// For administrators. Counted anew when the last count is older than a moment.
+// For administrators. The part of snapshots may be a moment old.
 struct GetSpace {
   using Reply = SpaceReport;
   DFS_MESSAGE(GetSpace)

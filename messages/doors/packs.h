@@ -14,9 +14,10 @@
 namespace dfs {
 
 inline constexpr uint32_t kPacksLevel = 9;
-inline constexpr size_t kTinyBytesMax = 512;      // such content stays on the heads
-inline constexpr size_t kPackBytes = 4 << 20;     // writers close a pack at about this size
-inline constexpr size_t kPackBytesMax = 8 << 20;  // the heads take no larger one
+inline constexpr size_t kTinyBytesMax = 512;       // such content stays on the heads
+inline constexpr size_t kResidentBytesMax = 4096;  // such a file stays while the heads have room
+inline constexpr size_t kPackBytes = 4 << 20;      // writers close a pack at about this size
+inline constexpr size_t kPackBytesMax = 8 << 20;   // the heads take no larger one
 inline constexpr size_t kPackMembersMax = 1024;
 // A head gives a packed file in one reply to the clients that read neither packs nor slices.
 inline constexpr size_t kPackedFileBytesMax = kBodyBytesMax - 16 * 1024;
@@ -81,8 +82,12 @@ struct Packing {
   uint64_t packs = 0;
   uint64_t pack_bytes = 0;  // of one copy
   uint64_t to_rewrite = 0;  // packs
+  uint64_t resident = 0;    // small files that stay on the heads while those have room
+  uint64_t resident_bytes = 0;
+  uint64_t resident_bytes_max = 0;  // that room, now
+  static constexpr size_t kFieldsWrittenAlways = 10;
   DFS_MESSAGE(Packing, on, many_pools, searching, waiting, waiting_bytes, members, member_bytes,
-              packs, pack_bytes, to_rewrite)
+              packs, pack_bytes, to_rewrite, resident, resident_bytes, resident_bytes_max)
 };
 // Tells whether the cluster uses packs, and how many it has.
 struct GetPacking {

@@ -40,7 +40,8 @@ target_link_libraries(dfs_group_simulation PUBLIC
 
 # Whether the counts in the monitor's table are right.
 dfs_library(dfs_audit
-  mounts/audit.cc)
+  mounts/audit.cc
+  mounts/audit_tallies.cc)
 target_link_libraries(dfs_audit PUBLIC dfs_monitor)
 
 # The cluster in it, its workload, its faults and its checks.

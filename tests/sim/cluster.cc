@@ -125,6 +125,7 @@ void Cluster::add_head(uint32_t number) {
     settings.object_retention = options_.object_retention;
     settings.packs = options_.packs;
     settings.pack_after = options_.pack_after;
+    settings.resident_bytes_max = options_.resident_bytes_max;
     settings.lifecycle_day = options_.lifecycle_day;
     settings.random_bytes = bytes_of(bus);
     settings.replica.segment_bytes = options_.log_segment_bytes;

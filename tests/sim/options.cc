@@ -25,6 +25,7 @@ void draw_packs(Options& options) {
   Random random(options.seed ^ 0x9ac5ull);
   options.packs = options.seed % 2 == 1;
   options.pack_after = milliseconds(random.between(0, 3000));
+  options.resident_bytes_max = options.seed / 2 % 3 * 16 * 1024;
 }
 
 }  // namespace

@@ -62,6 +62,7 @@ struct Options {
   archive::Settings archive = {.kept = true, .tells_nodes = true};
   bool packs = false;
   Duration pack_after = std::chrono::seconds(1);
+  uint64_t resident_bytes_max = 0;
   Duration lifecycle_day = std::chrono::hours(24);
 
   NetworkOptions network;

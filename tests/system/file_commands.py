@@ -77,6 +77,9 @@ def find_tree_and_du_walk_the_tree(t):
     total = ctl("--json", "du", "-s", "/t").json
     check_equal([total[0][key] for key in ("path", "bytes", "files", "directories")],
                 ["/t", 7311, 6, 3], "du --json")
+    ctl("quota", "set", "--files", "1000", "/t")
+    check_equal(ctl("--json", "du", "-s", "/t").json, total, "du -s by the sums of the heads")
+    ctl("quota", "remove", "/t")
 
 
 @test

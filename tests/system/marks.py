@@ -66,6 +66,8 @@ class Conditions:
     def settings(self, heads):
         """For all daemons, unless the test names a value itself."""
         settings = {"pack-after": "0s" if self.packs else "1h"}
+        if self.packs:
+            settings["resident-max"] = "0"
         if self.forgets:
             settings |= {"history-retention": "20s", "lifecycle-day": "20s",
                          "reclaim-period": "5s", "reclaim-grace": "5s"}

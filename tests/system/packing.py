@@ -6,7 +6,8 @@ from support import make_bytes, wait_until, write_bytes
 
 def packing(after="0s", **variables):
     """For t.cluster(prepare=…): the packer of that cluster begins after this time."""
-    return lambda cluster: cluster.of_processes.update(DFS_PACK_AFTER=after, **variables)
+    variables = {"DFS_PACK_AFTER": after, "DFS_RESIDENT_MAX": "0", **variables}
+    return lambda cluster: cluster.of_processes.update(variables)
 
 
 def packs_of(cluster):

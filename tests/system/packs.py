@@ -4,6 +4,7 @@ import random
 import time
 import zipfile
 
+from busy_gateways import WRITERS, put_together
 from encrypted import SECRET, found_in, secret_bytes
 from marks import about_failures, keeps_history, separate_daemons, shows
 from mount_keeper import end_worker, small_cluster
@@ -166,6 +167,40 @@ def one_command_turns_packs_on_and_older_small_files_move(t):
     cluster.ctl("packs", "on")
     check_equal(wait_packed(cluster)["members"], 40, "members")
     check_tree(t, cluster, "/d", files)
+
+
+@test
+@separate_daemons
+def small_files_are_resident_within_their_budget_and_tiny_packs_are_merged(t):
+    cluster = s3_cluster(t, prepare=packing(DFS_RESIDENT_MAX="128K"))
+    s3 = s3_of(administrator(cluster))
+    s3.put("/box")
+    cluster.ctl("pool", "create", "safe", "--replicas", "1", "--encrypted")
+    cluster.ctl("setattr", "--pool", "safe", "/s3/box")
+    files = {f"f{number:02}": secret_bytes(4 * KIB, number) for number in range(WRITERS)}
+    put_together(cluster, s3, {f"/box/{name}": data for name, data in files.items()})
+    state = wait_packed(cluster)
+    check_equal((state["resident"], state["packs"]), (WRITERS, 0), "within the budget")
+
+    for number in range(32):
+        files[f"g{number:02}"] = secret_bytes(4 * KIB, 100 + number)
+        s3.put(f"/box/g{number:02}", files[f"g{number:02}"])
+    state = wait_packed(cluster)
+    check(64 * KIB < state["resident_bytes"] <= 128 * KIB, f"beyond the budget: {state}")
+    check_equal(state["resident"] + state["members"], len(files), "the files")
+
+    for number in range(16):
+        files[f"h{number:02}"] = secret_bytes(5000, 200 + number)
+        s3.put(f"/box/h{number:02}", files[f"h{number:02}"])
+        state = wait_packed(cluster)
+    check(state["packs"] < 16, f"the tiny packs stay: {state}")
+    for name, data in files.items():
+        s3.check_content(f"/box/{name}", data)
+
+    size = sum(map(len, files.values()))
+    space = cluster.ctl("--json", "df").report
+    check_equal((space["files_bytes"], space["small_bytes"], space["largest_directories"]),
+                (size, state["resident_bytes"], [{"name": "/s3/box", "bytes": size}]), "df")
 
 
 @test

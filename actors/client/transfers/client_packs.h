@@ -49,7 +49,7 @@ class ClientPacks {
   std::deque<Read> last_reads_;
   Instant last_read_;
   Bus::TimerId idle_timer_ = 0;
-  PartCache parts_{bus_, kMemoryBytes};
+  PartCache parts_{bus_, kMemoryBytes, /*of_packs=*/true};
 };
 
 }  // namespace dfs

@@ -9,7 +9,7 @@ namespace dfs {
 
 namespace {
 
-// A put whose content may move into the pack.
+// A put whose content may move into the pack. The heads keep smaller ones, and serve them faster.
 struct PackablePut {
   size_t change = 0;    // its place in the request
   std::string emptied;  // the put without content, encoded
@@ -31,7 +31,8 @@ void add_packable(const JoinChanges& request, size_t change, std::vector<Packabl
   if (request.changes[change].type != R::kType) return;
   Result<R> put = decode<R>(request.changes[change].request.bytes);
   CommitFile* const commit = put ? commit_in(*put) : nullptr;
-  if (commit == nullptr || !PackSender::may_be_member(commit->content.bytes.size())) return;
+  const size_t size = commit != nullptr ? commit->content.bytes.size() : 0;
+  if (size <= kResidentBytesMax || !PackSender::may_be_member(size)) return;
   PackedFile file{commit->path, 0, std::exchange(commit->size, 0), std::exchange(commit->crc32c, 0),
                   commit->mode};
   std::string bytes = std::exchange(commit->content.bytes, {});
@@ -41,7 +42,7 @@ void add_packable(const JoinChanges& request, size_t change, std::vector<Packabl
 std::vector<PackablePut> packable_puts(const JoinChanges& request) {
   std::vector<PackablePut> puts;
   for (size_t i = 0; i < request.changes.size(); ++i) {
-    if (request.changes[i].request.bytes.size() <= kTinyBytesMax) continue;
+    if (request.changes[i].request.bytes.size() <= kResidentBytesMax) continue;
     add_packable<PutKey>(request, i, puts);
     add_packable<CommitFile>(request, i, puts);
   }

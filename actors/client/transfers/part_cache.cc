@@ -19,7 +19,8 @@ std::shared_ptr<PartCache::Fetch> PartCache::fetch(const std::shared_ptr<RemoteO
     fetch = known->second;
   } else {
     const bool must = object->needs_whole_parts();
-    const bool kept = (must || in_order || part.length <= kSmallPartBytes) && make_room();
+    const bool is_small = part.length <= kSmallPartBytes && (!of_packs_ || object->has_cache());
+    const bool kept = (must || in_order || is_small) && make_room();
     fetch = start(object, kept || must ? part : range, kept);
   }
   if (!in_order || range.end() == part.end()) fetch->consumed = true;

@@ -23,7 +23,9 @@ class PartCache {
     bool consumed = false;  // a reader has asked for its last byte, or reads at random
   };
 
-  PartCache(Bus& bus, uint64_t bytes_max) : bus_(bus), bytes_max_(bytes_max) {}
+  // `of_packs`: the other bytes of a small part belong to other files, so it does not fetch them.
+  PartCache(Bus& bus, uint64_t bytes_max, bool of_packs = false)
+      : bus_(bus), bytes_max_(bytes_max), of_packs_(of_packs) {}
 
   // Finds or starts a fetch that covers `range`, which lies in one part. `in_order`: the reader
   // will want the rest of the part too.
@@ -47,6 +49,7 @@ class PartCache {
 
   Bus& bus_;
   const uint64_t bytes_max_;
+  const bool of_packs_;
   uint64_t bytes_ = 0;
   uint64_t bytes_cached_ = 0;
   // By object and offset. A part ages from the start of its fetch, whoever reads it.

@@ -19,6 +19,9 @@ class RemoteObject {
   // The part that has this byte. All ranges are of the content, before encryption.
   FileRange part_at(uint64_t offset) const;
   bool needs_whole_parts() const { return sealed_ || transfer_.options.cache == CacheUse::pin; }
+  bool has_cache() const {
+    return transfer_.bench.cache != nullptr && transfer_.options.cache != CacheUse::none;
+  }
 
   // A range inside one part. Only whole parts pass through the disk cache.
   Task<Result<Payload>> read(FileRange range);

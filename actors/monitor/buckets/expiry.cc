@@ -89,6 +89,11 @@ bool deletes_version(const ExpireKey& command) {
          !command.state.ends_with(kRemovedState);
 }
 
+// In a bucket without versions.
+bool concerns_keys(const LifecycleRule& rule) {
+  return rule.enabled && (rule.days > 0 || rule.date_ms > 0 || !rule.transitions.empty());
+}
+
 // The beginning of all keys that these rules may end. Nothing if no rule is enabled.
 std::optional<std::string> prefix_of_rules(const Lifecycle& lifecycle) {
   std::optional<std::string> common;
@@ -106,16 +111,19 @@ std::optional<std::string> prefix_of_rules(const Lifecycle& lifecycle) {
 
 class ExpiryPass::Judge {
  public:
-  // `cold` gets the versions that transitions want to move. It may be null.
+  // `cold` gets the versions that transitions want to move. It may be null. `quiet` learns when the
+  // others are due.
   Judge(Rows& rows, const Bucket& bucket, const RuleOwner& owner, const Lifecycle& lifecycle,
-        const LifecycleClock& clock, bool notes_dates, std::vector<ColdFile>* cold)
+        const LifecycleClock& clock, bool notes_dates, std::vector<ColdFile>* cold,
+        QuietBucket& quiet)
       : rows_(rows),
         bucket_(bucket),
         owner_(owner),
         lifecycle_(lifecycle),
         clock_(clock),
         notes_dates_(notes_dates),
-        cold_(cold) {}
+        cold_(cold),
+        quiet_(quiet) {}
 
   bool ends_upload(const KeyEntry& upload) const {
     return any_rule(upload.key, [&](const LifecycleRule& rule) {
@@ -176,7 +184,12 @@ class ExpiryPass::Judge {
   }
 
   bool is_over(int64_t from_ms, uint32_t days) const {
-    return days > 0 && days_after(from_ms, days, clock_.day_ms) <= clock_.now_ms;
+    return days > 0 && has_come(days_after(from_ms, days, clock_.day_ms));
+  }
+
+  bool has_come(int64_t time_ms) const {
+    if (time_ms > clock_.now_ms) quiet_.wake_at(time_ms);
+    return time_ms <= clock_.now_ms;
   }
 
   Result<int64_t> ages_from(const std::string& key, const KeyVersion& version,
@@ -197,7 +210,10 @@ class ExpiryPass::Judge {
     std::optional<ColdFile> cold = ends ? std::nullopt : transition_of(aged);
     if (!ends && !cold) return {};
     DFS_VALUE(const bool allowed, owner_.may_end(aged.key, version.latest && version.file));
-    if (!allowed) return {};
+    if (!allowed) {
+      quiet_.wake_at(clock_.now_ms);  // the owner may get the right outside of the bucket
+      return {};
+    }
     if (cold) {
       cold_->push_back(std::move(*cold));
       return {};
@@ -222,7 +238,7 @@ class ExpiryPass::Judge {
         if (each.former == aged.version.latest || aged.newer < each.kept) continue;
         const int64_t due_ms =
             each.date_ms != 0 ? each.date_ms : days_after(aged.from_ms, each.days, clock_.day_ms);
-        if (due_ms > clock_.now_ms) {
+        if (!has_come(due_ms)) {
           file.colder.push_back(each.pool);
         } else if (due_ms >= last_ms) {
           last_ms = due_ms;
@@ -237,7 +253,7 @@ class ExpiryPass::Judge {
   // If rules end the version: the fewest newer versions that one of them keeps.
   std::optional<uint32_t> ends_former(const Aged& aged) const {
     const ObjectLock& lock = aged.version.lock;
-    if (lock.legal_hold || lock.until_ms > clock_.now_ms) return std::nullopt;
+    if (lock.legal_hold || !has_come(lock.until_ms)) return std::nullopt;
     std::optional<uint32_t> kept;
     for (const LifecycleRule& rule : lifecycle_.rules) {
       const bool is_old =
@@ -252,7 +268,7 @@ class ExpiryPass::Judge {
     const bool is_marker = !aged.version.file;
     const bool ends = any_rule(aged.key, [&](const LifecycleRule& rule) {
       const bool at_any_age =
-          is_marker ? rule.lone_markers : rule.date_ms > 0 && rule.date_ms <= clock_.now_ms;
+          is_marker ? rule.lone_markers : rule.date_ms > 0 && has_come(rule.date_ms);
       return (at_any_age || is_over(aged.from_ms, rule.days)) && fits(rule, aged);
     });
     return ends && is_marker ? hides_nothing(versions, aged.version) : ends;
@@ -265,10 +281,11 @@ class ExpiryPass::Judge {
   const LifecycleClock& clock_;
   const bool notes_dates_;  // the feature level allows it
   std::vector<ColdFile>* const cold_;
+  QuietBucket& quiet_;
 };
 
-ExpiryPass ExpiryPass::for_transitions() {
-  ExpiryPass pass;
+ExpiryPass ExpiryPass::for_transitions(QuietBuckets known) {
+  ExpiryPass pass(std::move(known));
   pass.finds_cold_ = true;
   return pass;
 }
@@ -277,6 +294,25 @@ void ExpiryPass::leave_bucket() {
   row_ += '\0';
   next_ = ExpiryPass().next_;
   newer_ = {};
+  present_.reset();
+}
+
+// Quotas need notes for the versions of all keys, whatever the rules say.
+Result<bool> ExpiryPass::enter_bucket(Rows& rows, const LifecycleClock& clock, const Bucket& bucket,
+                                      const Lifecycle& lifecycle, uint32_t rules) {
+  if (const auto known = known_.find(row_); known != known_.end()) {
+    DFS_VALUE(const bool is_quiet, known->second.still_holds(rows, clock, rules, bucket.ino));
+    if (is_quiet) {
+      quiet_.insert(*known);
+      return false;
+    }
+  }
+  present_ = QuietBucket::at(clock, rules, bucket, lifecycle);
+  if (bucket.has_versions()) return true;
+  const std::optional<std::string> prefix = prefix_of_rules(lifecycle);
+  next_.prefix = prefix.value_or("");
+  if (std::ranges::none_of(lifecycle.rules, concerns_keys)) next_.listed = Listed::uploads;
+  return prefix.has_value();
 }
 
 Result<std::vector<ExpireKey>> ExpiryPass::next_page(Rows& rows, const LifecycleClock& clock) {
@@ -315,11 +351,21 @@ Result<std::vector<ExpireKey>> ExpiryPass::read_page(Rows& rows, const Lifecycle
     leave_bucket();
     return expired;
   }
-  DFS_VALUE(KeyList page, list_keys(rows, next_, superuser()));
   DFS_VALUE(const auto heads, rows.get<HeadsRow>(keys::heads()));
   const bool notes_dates = heads && heads->level >= kServersLevel;
+  const uint32_t rules =
+      crc32c(encode(row) + char{has_rules} + char{has_quotas} + char{notes_dates});
+  if (!present_) {
+    DFS_VALUE(const bool may_have_work, enter_bucket(rows, clock, bucket, lifecycle, rules));
+    if (!may_have_work) {
+      leave_bucket();
+      return expired;
+    }
+  }
+  if (present_->rules != rules) present_->wake_at(clock.now_ms);
+  DFS_VALUE(KeyList page, list_keys(rows, next_, superuser()));
   const Judge judge(rows, bucket, owner, lifecycle, clock, notes_dates,
-                    finds_cold_ ? &cold_ : nullptr);
+                    finds_cold_ ? &cold_ : nullptr, *present_);
   const bool uploads = next_.listed == Listed::uploads;
   for (const KeyEntry& entry : page.entries) {
     ExpireKey command{bucket.path, entry.key, entry.version, uploads, "", crc32c(text)};
@@ -329,7 +375,11 @@ Result<std::vector<ExpireKey>> ExpiryPass::read_page(Rows& rows, const Lifecycle
   next_.from = page.more ? std::move(page.from) : "";
   next_.after_version = page.more ? std::move(page.after_version) : "";
   if (!page.more) next_.listed = Listed::uploads;
-  if (!page.more && uploads) leave_bucket();
+  if (!expired.empty() && !finds_cold_) present_->wake_at(clock.now_ms);
+  if (!page.more && uploads) {
+    quiet_.insert_or_assign(row_, *present_);
+    leave_bucket();
+  }
   return expired;
 }
 
@@ -351,7 +401,8 @@ Result<ExpiryPreview> ExpiryPass::preview(Rows& rows, const PreviewExpiry& reque
   DFS_VALUE(KeyList page, list_keys(rows, listing, who));
   DFS_VALUE(const RuleOwner owner, RuleOwner::load(rows, bucket));
   clock.now_ms += request.days * clock.day_ms;
-  const Judge judge(rows, bucket, owner, lifecycle, clock, false, nullptr);
+  QuietBucket unused;
+  const Judge judge(rows, bucket, owner, lifecycle, clock, false, nullptr, unused);
   Newer newer{place.key, place.made_ms, place.former};
   for (const KeyEntry& entry : page.entries) {
     ExpireKey command;

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/monitor/buckets/quiet_buckets.h"
 #include "actors/monitor/content/object_pools.h"
 #include "actors/monitor/rows/commands.h"
 #include "actors/monitor/tree/versioned_rows.h"
@@ -12,18 +13,16 @@
 
 namespace dfs {
 
-struct LifecycleClock {
-  int64_t now_ms = 0;
-  int64_t day_ms = kDayMs;
-};
-
-// One pass over all buckets. It holds no more than the place of the next page.
+// One pass over all buckets. It skips those that are still quiet, by what an earlier pass has seen.
 class ExpiryPass {
  public:
   static constexpr uint32_t kPageEntries = 128;
 
+  explicit ExpiryPass(QuietBuckets known = {}) : known_(std::move(known)) {}
   // This pass finds what transitions want to move. The caller ignores what has expired.
-  static ExpiryPass for_transitions();
+  static ExpiryPass for_transitions(QuietBuckets known = {});
+  // For the next pass. Those of transitions hold only if all cold files have moved.
+  QuietBuckets take_quiet_buckets() { return std::exchange(quiet_, {}); }
   std::vector<ColdFile> take_cold_files() { return std::exchange(cold_, {}); }
 
   // Judges one page of one bucket by the rules of the request. It lists with the rights of `who`.
@@ -44,6 +43,9 @@ class ExpiryPass {
   class Judge;
 
   Result<std::vector<ExpireKey>> read_page(Rows& rows, const LifecycleClock& clock);
+  // False if the bucket cannot have work.
+  Result<bool> enter_bucket(Rows& rows, const LifecycleClock& clock, const Bucket& bucket,
+                            const Lifecycle& lifecycle, uint32_t rules);
   void leave_bucket();
 
   std::string row_ = std::string(1, keys::kBucket);  // of the bucket, or below that of the next
@@ -52,6 +54,9 @@ class ExpiryPass {
   bool ended_ = false;
   bool finds_cold_ = false;
   std::vector<ColdFile> cold_;
+  QuietBuckets known_;
+  QuietBuckets quiet_;
+  std::optional<QuietBucket> present_;  // of the bucket that the pass is in
 };
 
 // The entry in the reply has a key only if the command has deleted something.

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "actors/monitor/cluster/operations.h"
+#include "actors/monitor/tallies/tallies.h"
 #include "actors/monitor/tree/operations.h"
 #include "actors/monitor/tree/policy_principals.h"
 #include "actors/monitor/tree/sharing_index.h"
@@ -55,6 +56,8 @@ Result<Done> change_members(VersionedRows& rows, const ChangeMembers& request) {
   const auto reaches = [&](uint32_t level) { return heads.level >= level && former_level < level; };
   if (reaches(kSharingLevel)) DFS_CHECK(begin_sharing_index(rows));
   if (reaches(kServersLevel)) DFS_CHECK(bind_stored_policies(rows));
+  // A new or small cluster is done with this step.
+  if (reaches(kServersLevel)) DFS_CHECK(count_for_tallies(rows, BuildTallies().limit));
   rows.put(keys::heads(), std::move(heads));
   // The founder is a head before there is a cluster.
   auto cluster = rows.get<ClusterRow>(keys::cluster());

@@ -114,6 +114,7 @@ struct MonitorSettings {
   // The heads keep the bytes of a small file for so long. A half-dead pack waits as long.
   Duration pack_after = std::chrono::minutes(1);
   uint64_t unpacked_bytes_max = 1 << 30;  // then writers of small files wait for the packer
+  uint64_t resident_bytes_max = 1 << 30;  // of files up to kResidentBytesMax; then the oldest go
 
   std::shared_ptr<const SettingCatalog> catalog = {};  // null: the cluster stores no settings
   // A node or a gateway may not answer for so long. 0: the head watches only heartbeats.

@@ -66,11 +66,12 @@ void mark_moved(VersionedRows& rows, ObjectRow& row, PoolId from) {
 
 Result<void> place_small_object(VersionedRows& rows, ObjectId id, ObjectRow& row, PoolId pool) {
   if (row.size != 0) {
-    DFS_VALUE(WaitingRow waiting, rows.require<WaitingRow>(keys::waiting(row.pool, id)));
-    rows.erase<WaitingRow>(keys::waiting(row.pool, id));
+    DFS_VALUE(WaitingRow waiting, rows.require<WaitingRow>(keys::queued(id, row)));
+    rows.erase<WaitingRow>(keys::queued(id, row));
     rows.put(keys::waiting(pool, id), StoredWaitingRow::of(std::move(waiting.entry)));
     DFS_CHECK(count_waiting(rows, row, false));
     row.pool = pool;
+    row.resident = false;
     DFS_CHECK(count_waiting(rows, row, true));
   }
   row.pool = pool;

@@ -30,7 +30,8 @@ Result<PoolRow> pool_like(Rows& rows, const std::string& usual, const std::strin
 // A user has chosen the pool of this object. The caller stores the row.
 void mark_placed(VersionedRows& rows, ObjectRow& row);
 void mark_moved(VersionedRows& rows, ObjectRow& row, PoolId from);
-// Gives a pool to a small object on the heads. Its pack will be there. The caller stores the row.
+// Gives a pool to a small object on the heads. Its pack will be there, also if it was resident. The
+// caller stores the row.
 Result<void> place_small_object(VersionedRows& rows, ObjectId id, ObjectRow& row, PoolId pool);
 
 // Tells the storage classes of files. It remembers what many files have in common.

@@ -7,6 +7,7 @@
 #include "actors/monitor/content/replacement.h"
 #include "actors/monitor/rows/stored_forms.h"
 #include "actors/monitor/tree/operations.h"
+#include "messages/blocks.h"
 #include "messages/key_wrap.h"
 #include "messages/reasons.h"
 
@@ -45,6 +46,7 @@ Result<void> end_pack(VersionedRows& rows, ObjectId id, const PackRow& pack) {
   rows.erase<PackRow>(keys::pack(id));
   rows.erase<PackMembersRow>(keys::pack_members(id));
   if (pack.marked) rows.erase<RewriteRow>(keys::rewrite(id));
+  rows.erase<RewriteRow>(keys::tiny_pack(id, pack));
   return end_object(rows, id, std::move(object));
 }
 
@@ -116,7 +118,9 @@ Result<void> queue_for_packing(VersionedRows& rows, ObjectId id, const std::stri
   }
   if (entry.path.size() > kPathBytesMax) entry.path.clear();
   if (entry.written_ms == 0) entry.written_ms = rows.time_ms();
-  rows.insert(keys::waiting(row.pool, id), StoredWaitingRow::of(std::move(entry)));
+  row.resident = rows.level() >= kServersLevel && row.size <= kResidentBytesMax && !row.placed &&
+                 entry.file_offset == FileHint::kWhole;
+  rows.insert(keys::queued(id, row), StoredWaitingRow::of(std::move(entry)));
   rows.put(keys::object(id), row);
   return count_waiting(rows, row, true);
 }
@@ -126,10 +130,10 @@ Result<void> count_waiting(VersionedRows& rows, const ObjectRow& row, bool arriv
   const auto change = [&](uint64_t& count, uint64_t by) {
     count = arrives ? count + by : count - std::min(count, by);
   };
-  change(packing.state.waiting, 1);
-  change(packing.state.waiting_bytes, row.size);
+  change(row.resident ? packing.resident : packing.state.waiting, 1);
+  if (!row.resident) change(packing.state.waiting_bytes, row.size);
   if (rows.level() >= kServersLevel) {
-    std::vector<PoolBacklog>& all = packing.backlogs;
+    std::vector<PoolBacklog>& all = row.resident ? packing.residents : packing.backlogs;
     const auto own = std::ranges::find(all, row.pool, &PoolBacklog::pool);
     change(own != all.end() ? own->bytes : all.emplace_back(PoolBacklog{row.pool}).bytes, row.size);
     std::erase_if(all, [](const PoolBacklog& each) { return each.bytes == 0; });
@@ -161,7 +165,7 @@ Result<void> release_bytes(VersionedRows& rows, ObjectId id, const ObjectRow& ro
   if (row.pack == 0) {
     rows.erase<SmallBytesRow>(keys::small_bytes(id));
     if (row.size == 0) return {};
-    rows.erase<WaitingRow>(keys::waiting(row.pool, id));
+    rows.erase<WaitingRow>(keys::queued(id, row));
     return count_waiting(rows, row, false);
   }
   if (for_good) {
@@ -244,6 +248,7 @@ Result<void> NewPack::take(ObjectId member, ObjectRow row, const FileRange& plac
   end_ = place.end() + kTagBytes;
   row.size = place.length;
   row.pool = 0;
+  row.resident = false;
   row.pack = id();
   row.pack_offset = place.offset;
   rows_.put(keys::object(member), std::move(row));
@@ -262,6 +267,7 @@ Result<void> NewPack::finish(bool for_good) {
   --pack.members;
   pack.room = stored_.size - first_offset_;
   rows_.insert(keys::pack_members(id()), std::move(members_));
+  if (rows_.level() >= kServersLevel) list_if_tiny(rows_, id(), pack);
   return judge_pack(rows_, id(), std::move(pack), for_good);
 }
 

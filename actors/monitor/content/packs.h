@@ -12,11 +12,12 @@ namespace dfs {
 
 Result<bool> packs_are_on(VersionedRows& rows);
 
-// Lets a small object wait for a pack, unless it is tiny, waits already, or packs are off. `pool`
-// is the name of the pool of its file; empty: the default one.
+// Lets a small object wait for a pack, unless it is tiny, waits already, or packs are off. A whole
+// file of up to kResidentBytesMax becomes resident. `pool` is the name of the pool of its file;
+// empty: the default one.
 Result<void> queue_for_packing(VersionedRows& rows, ObjectId id, const std::string& pool,
                                PackEntry entry);
-// A small object begins or ends to wait in the pool of its row.
+// A small object begins or ends to wait, or to be resident, in the pool of its row.
 Result<void> count_waiting(VersionedRows& rows, const ObjectRow& row, bool arrives);
 
 // Moves content that is too large for an inode into a small object. Returns that object, or 0.

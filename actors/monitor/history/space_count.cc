@@ -4,13 +4,13 @@
 #include <map>
 
 #include "actors/monitor/content/table_objects.h"
+#include "actors/monitor/tallies/space_report.h"
 
 namespace dfs {
 
 namespace {
 
-// A directory is named in the place of the one above it when it has nearly all of that.
-constexpr double kNearlyAll = 0.8;
+constexpr size_t kHistoryRowsAtOnce = 16;
 constexpr size_t kDepthMax = 8192;  // of directories; a mount makes paths of up to 16384 bytes
 
 // As much of an inode as is needed of each.
@@ -88,7 +88,9 @@ Result<bool> SpaceCount::step(size_t rows) {
   }
   if (stage_ == Stage::done) return true;
   if (stage_ == Stage::names) return name_largest(rows);
-  if (stage_ == Stage::snapshots || (stage_ == Stage::former && pins_)) {
+  const bool in_history = stage_ >= Stage::snapshots;
+  if (in_history) rows = std::min(rows, kHistoryRowsAtOnce);
+  if (pins_ ? pins_->is_enough() : stage_ == Stage::snapshots) {
     pins_ = std::make_unique<Pins>(rows_);  // anew, for what it remembers grows
     DFS_CHECK(pins_->load());
   }
@@ -99,6 +101,9 @@ Result<bool> SpaceCount::step(size_t rows) {
               : stage_ == Stage::key_versions ? count_key_version(key, value)
                                               : count_former(key, value));
   }
+  if (in_history && !found->empty()) {
+    DFS_CHECK(skip_directory(found->back().first, found->back().second));
+  }
   if (found->size() == rows || !unread_.empty()) return false;
   if (stage_ == Stage::files) {
     next_stage(Stage::key_versions);
@@ -108,9 +113,19 @@ Result<bool> SpaceCount::step(size_t rows) {
     find_largest();
     next_stage(pins.any() ? Stage::snapshots : Stage::former);
   } else {
-    next_stage(stage_ == Stage::snapshots ? Stage::former : Stage::names);
+    next_stage(stage_ == Stage::snapshots && scope_ == Scope::all ? Stage::former : Stage::names);
   }
   return false;
+}
+
+// A directory has a former version for each name that it has got or lost.
+Result<void> SpaceCount::skip_directory(const std::string& key, const std::string& value) {
+  DFS_VALUE(const HistoryRow row, decode<HistoryRow>(value));
+  DFS_VALUE(const Content version, decode<Content>(row.value.bytes));
+  if (version.type == FileType::directory) {
+    after_ = keys::history(keys::row_of_history(key), UINT64_MAX);
+  }
+  return {};
 }
 
 Result<void> SpaceCount::count_file(const std::string& key, const std::string& value) {
@@ -143,7 +158,7 @@ void SpaceCount::count_slices(const std::vector<Slice>& slices, bool sliced, uin
       continue;
     }
     if (!fresh) continue;
-    if (sliced) {
+    if (sliced || scope_ == Scope::snapshots) {
       unread_.push_back({slice.object, holder});
     } else {
       add(slice.length, holder);
@@ -157,6 +172,7 @@ Result<void> SpaceCount::count_unread() {
   unread_.pop_back();
   DFS_VALUE(const auto object, rows_.get<ObjectRow>(keys::object(id)));
   if (!object) return {};  // it died meanwhile
+  if (scope_ == Scope::snapshots && object->uses > 0) return {};
   if (is_small_object(id)) {
     add(named, holder, object->pack != 0 ? Place::nodes : Place::heads);
     return {};

@@ -1,6 +1,6 @@
 // Who needs the content on the nodes and heads: files, former versions, snapshots; and where most
-// of it is. All rows of inodes are read for that, a stretch at a time, while the cluster goes on:
-// the outcome is about that of the moment.
+// of it is. It reads rows a stretch at a time, while the cluster goes on. So the outcome is about
+// that of the moment.
 #pragma once
 
 #include <bitset>
@@ -17,7 +17,13 @@ namespace dfs {
 
 class SpaceCount {
  public:
-  explicit SpaceCount(Table& table) : rows_(table) {}
+  // `all` reads all inodes, for a cluster whose tallies are not complete. `snapshots` needs the
+  // tallies, reads only history, and reports only the part of the snapshots.
+  enum class Scope { all, snapshots };
+  explicit SpaceCount(Table& table, Scope scope = Scope::all)
+      : rows_(table),
+        scope_(scope),
+        stage_(scope == Scope::all ? Stage::files : Stage::snapshots) {}
 
   // Reads about so many rows; returns true when all is counted.
   Result<bool> go_on(size_t rows);
@@ -49,6 +55,7 @@ class SpaceCount {
   void next_stage(Stage stage);
   Result<void> count_file(const std::string& key, const std::string& value);
   Result<void> count_key_version(const std::string& key, const std::string& value);
+  Result<void> skip_directory(const std::string& key, const std::string& value);
   Result<void> count_former(const std::string& key, const std::string& value);
   // `holder`: the directory or the snapshot, by the stage.
   void count_slices(const std::vector<Slice>& slices, bool sliced, uint64_t holder);
@@ -59,7 +66,8 @@ class SpaceCount {
   Result<bool> name_largest(size_t rows);
 
   Rows rows_;
-  Stage stage_ = Stage::files;
+  const Scope scope_;
+  Stage stage_;
   std::string after_;  // of this stage, the last key that was read
   size_t read_ = 0;    // rows, by this step
   std::unique_ptr<Pins> pins_;

@@ -28,7 +28,7 @@ JobPace Lifecycles::pace() const {
 
 Task<Result<JobStep>> Lifecycles::step(JobLane, JobGate&) {
   if (head_.replica.doubts_time()) co_return JobStep();
-  if (pass_.has_ended()) pass_ = {};
+  if (pass_.has_ended()) pass_ = ExpiryPass(pass_.take_quiet_buckets());
   Rows rows(head_.table);
   const Result<std::vector<ExpireKey>> page = pass_.next_page(rows, lifecycle_clock(head_));
   JobStep done{!pass_.has_ended()};

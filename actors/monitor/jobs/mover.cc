@@ -83,6 +83,9 @@ Task<Result<JobStep>> Mover::step(JobLane lane, JobGate& gate) {
   // An order stays open until a pass leaves nothing out.
   MoveOrder progress;
   if (pass->trouble.empty()) progress.state = MoveState::done;
+  if (lane == kRules && pass->trouble.empty() && !pass->queue.has_refused()) {
+    settled_ = std::move(pass->seen);
+  }
   const Result<void> noted = DFS_AWAIT(note(pass, std::move(progress)));
   passes_.erase(lane);
   co_return JobStep{.outcome = noted};
@@ -105,14 +108,26 @@ Result<Mover::Pass*> Mover::pass_of_rules() {
   for (const MoveRuleRow& row : rules) seen += row.since;
   const bool can_act = !head_.replica.doubts_time() && head_.cluster.map().pools.size() > 1 &&
                        head_.replica.level() >= kCodesLevel;
-  if (std::exchange(rules_seen_, seen) != seen || !can_act) passes_.erase(kRules);
+  if (std::exchange(rules_seen_, seen) != seen || !can_act) {
+    passes_.erase(kRules);
+    settled_ = {};
+  }
   if (!can_act) return static_cast<Pass*>(nullptr);
   const auto [found, is_new] = passes_.try_emplace(kRules, kRules);
   Pass& pass = found->second;
   if (!is_new) return &pass;
-  pass.transitions = ExpiryPass::for_transitions();
+  const LifecycleClock clock = lifecycle_clock(head_);
+  if (clock.now_ms >= settled_.trusted_until_ms) {
+    settled_ = {.trusted_until_ms = clock.now_ms + kRuleTrustDays * clock.day_ms};
+  }
+  pass.seen.trusted_until_ms = settled_.trusted_until_ms;
+  pass.transitions = ExpiryPass::for_transitions(settled_.buckets);
   for (const MoveRuleRow& row : rules) {
-    if (!row.rule.pool.empty()) pass.walks.emplace_back(row, head_.replica.time_ms());
+    if (row.rule.pool.empty()) continue;
+    const auto last = settled_.walks.find(row.ino);
+    pass.walks.emplace_back(
+        row, head_.replica.time_ms(),
+        last != settled_.walks.end() ? std::optional(last->second) : std::nullopt);
   }
   return &pass;
 }
@@ -120,14 +135,21 @@ Result<Mover::Pass*> Mover::pass_of_rules() {
 Result<void> Mover::find_more(Pass& pass) {
   Rows rows(head_.table);
   if (!pass.queue.has_files() && !pass.walks.empty()) {
-    Result<std::vector<ColdFile>> page = pass.walks.back().next_page(rows);
-    if (pass.walks.back().has_ended()) pass.walks.pop_back();
+    MoveWalk& walk = pass.walks.back();
+    Result<std::vector<ColdFile>> page = walk.next_page(rows);
+    if (walk.has_ended()) {
+      pass.seen.walks[walk.root()] = walk.walked();
+      pass.walks.pop_back();
+    }
     if (!page) return page.error();
     pass.queue.add(std::move(*page));
   } else if (!pass.queue.has_files()) {
     const auto page = pass.transitions->next_page(rows, lifecycle_clock(head_));
     pass.queue.add(pass.transitions->take_cold_files());
-    if (pass.transitions->has_ended()) pass.transitions.reset();
+    if (pass.transitions->has_ended()) {
+      pass.seen.buckets = pass.transitions->take_quiet_buckets();
+      pass.transitions.reset();
+    }
     if (!page) return page.error();
   }
   return pass.queue.examine(rows, head_.cluster);

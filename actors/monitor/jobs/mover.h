@@ -25,6 +25,12 @@ class Mover final : public LeaderJob {
   JobState state() const override;
 
  private:
+  // What a pass of the rules has seen.
+  struct Seen {
+    std::map<Ino, RuleWalked> walks = {};  // by the directories of the rules
+    QuietBuckets buckets = {};
+    int64_t trusted_until_ms = 0;  // then a pass skips nothing
+  };
   // One walk over the files of an order, or over those of all rules.
   struct Pass {
     explicit Pass(JobLane number) : lane(number), queue(number == kRules) {}
@@ -34,6 +40,7 @@ class Mover final : public LeaderJob {
     std::vector<MoveWalk> walks;
     std::optional<ExpiryPass> transitions;
     MoveQueue queue;
+    Seen seen;
     bool has_worked = false;
     std::string trouble;  // the last failure
   };
@@ -52,6 +59,7 @@ class Mover final : public LeaderJob {
   std::map<JobLane, Pass> passes_;
   JobLane last_lane_ = kRules;
   LogIndex rules_seen_ = 0;  // changes with each rule
+  Seen settled_;             // by the last pass of the rules that left nothing out
 };
 
 }  // namespace dfs

@@ -26,13 +26,17 @@ PackingRow packing_now(const Leadership& head) {
   return row ? std::move(*row) : PackingRow();
 }
 
+SmallLoad small_load(const Leadership& head) {
+  return {packing_now(head), head.settings.resident_bytes_max, head.replica.room_bytes()};
+}
+
 // A member keeps the key of its first pool, as an object does. A backup may know no later key.
 Task<Result<void>> PackCopier::copy(std::vector<OldPack> packs, PackDraft draft, JobGate* gate) {
   std::map<KeyId, std::vector<OldPack>> by_key;
   for (OldPack& old : packs) {
     DFS_CO_VALUE(const auto row, Rows(head_.table).get<PackRow>(keys::pack(old.id)));
     if (!row) continue;
-    by_key[row->is_encrypted() ? wrapped_with(row->key.bytes) : 0].push_back(std::move(old));
+    by_key[row->pool_key()].push_back(std::move(old));
   }
   Result<void> outcome;
   for (auto& of_key : by_key) {

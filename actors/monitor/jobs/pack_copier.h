@@ -6,6 +6,7 @@
 #include "actors/monitor/jobs/job.h"
 #include "actors/monitor/jobs/pack_draft.h"
 #include "actors/monitor/leader/uploads.h"
+#include "actors/monitor/packing/small_load.h"
 
 namespace dfs {
 
@@ -38,5 +39,6 @@ JobPace pace_of_packs(const Leadership& head, Duration rest_max);
 int64_t packs_due_ms(const Leadership& head);
 // Empty if the table cannot be read.
 PackingRow packing_now(const Leadership& head);
+SmallLoad small_load(const Leadership& head);
 
 }  // namespace dfs

@@ -11,6 +11,8 @@ namespace {
 
 constexpr size_t kOldPacksMax = 16;  // for one new pack
 constexpr size_t kMarksAtOnce = 256;
+constexpr size_t kMergedPacksMax = 64;
+constexpr size_t kTinyPacksAtOnce = 4096;
 constexpr uint64_t kPackEntryBytes = 256;  // about so much of a pack's table is for one member
 
 // The number at the end of a key.
@@ -35,28 +37,21 @@ Result<OldPack> old_pack(Rows& rows, ObjectId id) {
   return pack;
 }
 
-}  // namespace
-
-void PackDraft::add(PackMove move, PackItem item) {
-  bytes += item.bytes.size() + kTagBytes;
-  moves.push_back(move);
-  items.push_back(std::move(item));
-}
-
-Result<PackDraft> draft_of_waiting(Rows& rows, PoolId pool, ObjectId& next, int64_t due_ms,
-                                   const Unwrap& unwrap) {
+Result<void> add_queued(Rows& rows, const std::string& queue, PackDraft& draft, ObjectId& next,
+                        const QueueChoice& choice, const Unwrap& unwrap) {
+  if (choice.bytes == 0 || draft.is_full()) return {};
+  const uint64_t enough = std::min<uint64_t>(choice.bytes, kPackBytes - draft.bytes);
   std::vector<std::pair<ObjectId, PackEntry>> found;
   uint64_t bytes = 0;
   const auto take = [&](std::string_view key, std::string_view value) {
     Result<WaitingRow> row = decode<WaitingRow>(value);
     if (!row) return true;
-    if (found.empty() && row->entry.written_ms > due_ms) return false;
+    if (draft.moves.empty() && found.empty() && row->entry.written_ms > choice.due_ms) return false;
     bytes += row->entry.length;
     found.emplace_back(number_in(key), std::move(row->entry));
-    return bytes < kPackBytes && found.size() < kPackMembersMax;
+    return bytes < enough && draft.moves.size() + found.size() < kPackMembersMax;
   };
-  DFS_CHECK(rows.scan(keys::waiting(pool, next), after_prefix(keys::waiting_in(pool)), take));
-  PackDraft draft{pool};
+  DFS_CHECK(rows.scan(keys::numbered(queue, next), after_prefix(queue), take));
   Result<void> unread;
   for (auto& [id, entry] : found) {
     next = id + 1;
@@ -67,8 +62,27 @@ Result<PackDraft> draft_of_waiting(Rows& rows, PoolId pool, ObjectId& next, int6
       unread = content.error();
     }
   }
-  if (draft.moves.empty()) DFS_CHECK(unread);
+  return draft.moves.empty() ? unread : Result<void>();
+}
+
+}  // namespace
+
+void PackDraft::add(PackMove move, PackItem item) {
+  bytes += item.bytes.size() + kTagBytes;
+  moves.push_back(move);
+  items.push_back(std::move(item));
+}
+
+Result<PackDraft> draft_of_waiting(Rows& rows, PoolId pool, ObjectId& next, int64_t due_ms,
+                                   const Unwrap& unwrap) {
+  PackDraft draft{pool};
+  DFS_CHECK(add_queued(rows, keys::waiting_in(pool), draft, next, {due_ms}, unwrap));
   return draft;
+}
+
+Result<void> add_residents(Rows& rows, PackDraft& draft, ObjectId& next, const QueueChoice& choice,
+                           const Unwrap& unwrap) {
+  return add_queued(rows, keys::residents_in(draft.pool), draft, next, choice, unwrap);
 }
 
 Result<Rewrites> packs_to_rewrite(Rows& rows, ObjectId& next, const RewriteChoice& choice) {
@@ -106,6 +120,42 @@ Result<Rewrites> packs_to_rewrite(Rows& rows, ObjectId& next, const RewriteChoic
     DFS_VALUE(found.packs.emplace_back(), old_pack(rows, id));
   }
   return found;
+}
+
+Result<std::vector<ObjectId>> due_tiny_packs(Rows& rows, const RewriteChoice& choice) {
+  const std::string prefix = keys::tiny_packs_in(choice.pool);
+  std::vector<ObjectId> due;
+  uint64_t pool_key = 0;
+  size_t seen = 0;
+  DFS_CHECK(rows.scan(prefix, after_prefix(prefix), [&](std::string_view key, auto value) {
+    const uint64_t its_key = read_u64(key, prefix.size());
+    if (std::exchange(pool_key, its_key) != its_key) {
+      if (due.size() >= kMergedPacksMin) return false;
+      due.clear();
+    }
+    const Result<RewriteRow> row = decode<RewriteRow>(value);
+    if (row && row->marked_ms <= choice.due_ms) due.push_back(number_in(key));
+    return due.size() < kMergedPacksMax && ++seen < kTinyPacksAtOnce;
+  }));
+  if (due.size() < kMergedPacksMin) due.clear();
+  return due;
+}
+
+Result<std::vector<OldPack>> packs_to_merge(Rows& rows, const RewriteChoice& choice) {
+  DFS_VALUE(const std::vector<ObjectId> due, due_tiny_packs(rows, choice));
+  std::vector<OldPack> packs;
+  uint64_t bytes = 0;
+  uint64_t members = 0;
+  for (const ObjectId id : due) {
+    DFS_VALUE(const PackRow row, rows.require<PackRow>(keys::pack(id)));
+    bytes += row.live_bytes;
+    members += row.members;
+    if (bytes > kPackBytes || members > kPackMembersMax) break;
+    if (bytes + members * kPackEntryBytes > choice.room) break;
+    DFS_VALUE(packs.emplace_back(), old_pack(rows, id));
+  }
+  if (packs.size() == 1) packs.clear();
+  return packs;
 }
 
 Result<std::vector<OldPack>> packs_of_members(Rows& rows, const std::vector<ObjectId>& members) {

@@ -28,6 +28,14 @@ struct PackDraft {
 Result<PackDraft> draft_of_waiting(Rows& rows, PoolId pool, ObjectId& next, int64_t due_ms,
                                    const Unwrap& unwrap);
 
+struct QueueChoice {
+  int64_t due_ms = INT64_MAX;   // a draft begins only with an object that was written before
+  uint64_t bytes = UINT64_MAX;  // so many are enough
+};
+// Adds the oldest resident objects of its pool to the draft, likewise.
+Result<void> add_residents(Rows& rows, PackDraft& draft, ObjectId& next, const QueueChoice& choice,
+                           const Unwrap& unwrap);
+
 // A pack whose live members move.
 struct OldPack {
   struct Member {
@@ -51,6 +59,12 @@ struct Rewrites {
 };
 // The next marked packs, from the number `next` on. It advances `next`.
 Result<Rewrites> packs_to_rewrite(Rows& rows, ObjectId& next, const RewriteChoice& choice);
+
+// The tiny packs that are due, of the first pool key that has at least kMergedPacksMin of them.
+inline constexpr size_t kMergedPacksMin = 16;
+Result<std::vector<ObjectId>> due_tiny_packs(Rows& rows, const RewriteChoice& choice);
+// As many of those as fit into one new pack.
+Result<std::vector<OldPack>> packs_to_merge(Rows& rows, const RewriteChoice& choice);
 
 // The present packs of these small objects. It leaves out the dead.
 Result<std::vector<OldPack>> packs_of_members(Rows& rows, const std::vector<ObjectId>& members);

@@ -26,10 +26,11 @@ class Packer final : public LeaderJob {
  private:
   struct Pass {
     ObjectId next = 0;
+    ObjectId next_resident = 0;
     size_t packs = 0;
   };
 
-  bool hurries(const PackingRow& packing, PoolId pool) const;
+  bool hurries(const SmallLoad& load, PoolId pool) const;
   Task<Result<JobStep>> search();
   Task<Result<JobStep>> pack(PoolId pool, JobGate& gate);
 

@@ -20,6 +20,34 @@ JobState Repacker::state() const {
 
 Task<Result<JobStep>> Repacker::step(JobLane lane, JobGate& gate) {
   const auto id = static_cast<PoolId>(lane);
+  DFS_AWAIT_VALUE(JobStep done, rewrite(id, gate));
+  if (done.more || !done.outcome) co_return done;
+  co_return DFS_AWAIT(merge(id, gate, std::move(done)));
+}
+
+// A merge frees little. So it waits without a complaint while the pool lacks nodes or space.
+Task<Result<JobStep>> Repacker::merge(PoolId id, JobGate& gate, JobStep done) {
+  Rows rows(head_.table);
+  RewriteChoice choice{id, packs_due_ms(head_)};
+  DFS_CO_VALUE(const std::vector<ObjectId> due, due_tiny_packs(rows, choice));
+  if (due.empty()) co_return done;
+  const PoolView pool = head_.cluster.pool(id);
+  const PoolRoom room(head_.cluster, head_.members, pool, false);
+  const Result<uint64_t> largest =
+      room.largest_block(copies_to_replace(head_.cluster, pool, Replacement::repack));
+  if (!largest) co_return done;
+  choice.room = *largest;
+  DFS_CO_VALUE(const std::vector<OldPack> packs, packs_to_merge(rows, choice));
+  if (packs.empty()) co_return done;
+  const PackDraft draft{.pool = id};
+  done.outcome = DFS_AWAIT(copier_.copy(packs, draft, &gate));
+  const uint64_t before = done.deleted;
+  count_ended(packs, done);
+  done.more = done.deleted > before + 1;
+  co_return done;
+}
+
+Task<Result<JobStep>> Repacker::rewrite(PoolId id, JobGate& gate) {
   ObjectId next = std::exchange(next_[id], 0);
   if (packing_now(head_).state.to_rewrite == 0) co_return JobStep();
   const PoolView pool = head_.cluster.pool(id);

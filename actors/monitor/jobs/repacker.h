@@ -1,5 +1,5 @@
-// The job "repack": it rewrites the packs that are marked (packs.md). Each pool has a lane. The
-// work frees space, so it may use the room that the nodes keep for repairs.
+// The job "repack": it rewrites the packs that are marked, and merges tiny ones (packs.md). Each
+// pool has a lane. A rewrite frees space, so it may use the room that the nodes keep for repairs.
 #pragma once
 
 #include <map>
@@ -19,6 +19,8 @@ class Repacker final : public LeaderJob {
   JobState state() const override;
 
  private:
+  Task<Result<JobStep>> rewrite(PoolId id, JobGate& gate);
+  Task<Result<JobStep>> merge(PoolId id, JobGate& gate, JobStep done);
   void count_ended(const std::vector<OldPack>& packs, JobStep& step) const;
 
   const Leadership& head_;

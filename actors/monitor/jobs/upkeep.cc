@@ -6,6 +6,7 @@
 #include "actors/monitor/history/operations.h"
 #include "actors/monitor/history/retention.h"
 #include "actors/monitor/rows/commands.h"
+#include "actors/monitor/rows/tally_rows.h"
 #include "actors/monitor/tree/sharing_index.h"
 
 namespace dfs {
@@ -128,12 +129,15 @@ SweepStep Upkeep::forget_former() {
   return any_row(head_.table, keys::kForgetting) ? batch_of(head_, ForgetFormer()) : no_batch();
 }
 
-// The names, for the first mount; the shares from before an upgrade.
+// The names, for the first mount; the shares and the tallies from before an upgrade.
 SweepStep Upkeep::build_indexes() {
   if (any_row(head_.table, keys::kUnindexed)) return batch_of(head_, IndexNames());
   const std::string backlog = keys::sharing_backlog();
   if (any_row(head_.table, backlog, after_prefix(backlog))) return batch_of(head_, IndexSharing());
-  return no_batch();
+  if (head_.replica.level() < kServersLevel) return no_batch();
+  const auto totals = Rows(head_.table).get<TotalsRow>(keys::kTotals);
+  const bool has_work = totals && (!*totals || !(*totals)->complete || (*totals)->has_late_indexes);
+  return has_work ? batch_of(head_, BuildTallies()) : no_batch();
 }
 
 SweepStep Upkeep::release() {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/monitor/cluster/pool_room.h"
+#include "actors/monitor/tallies/space_report.h"
 #include "actors/monitor/tree/tree.h"
 
 namespace dfs {
@@ -67,17 +68,43 @@ void SpaceKeeper::free_blocks_in_pool(ObjectId object, PoolId pool) {
 }
 
 void SpaceKeeper::tell_report(const Envelope& envelope) {
-  with_count(envelope, [this](const Envelope& asked) {
-    head_.service.answer_with(asked, Result<SpaceReport>(report_));
+  with_count(envelope, [this](const Envelope& asked, const SpaceReport& report) {
+    head_.service.answer_with(asked, Result<SpaceReport>(report));
   });
+}
+
+// If the table cannot be read, the count reports why.
+std::optional<SpaceCount::Scope> SpaceKeeper::scope_to_count() const {
+  Rows rows(head_.table);
+  const auto totals = complete_totals(rows);
+  if (!totals || !*totals) return SpaceCount::Scope::all;
+  Pins pins(rows);
+  if (!pins.load() || pins.any()) return SpaceCount::Scope::snapshots;
+  return std::nullopt;
+}
+
+SpaceReport SpaceKeeper::present_report() const {
+  Rows rows(head_.table);
+  const auto totals = complete_totals(rows);
+  if (!totals || !*totals) return report_;
+  Result<SpaceReport> report = space_report(rows, **totals, report_);
+  if (!report) {
+    head_.bus.log(Level::error, "space is not counted", {{"error", report.error().describe()}});
+    return report_;
+  }
+  report->index = head_.replica.applied();
+  report->time_ms = head_.replica.time_ms();
+  return std::move(*report);
 }
 
 // Has `answer` answer the request when there is a count of now, or after a while with the last one.
 void SpaceKeeper::with_count(const Envelope& envelope, Answerer answer) {
   Envelope asked = origin_of(envelope);
+  const std::optional<SpaceCount::Scope> scope = scope_to_count();
+  if (!scope) report_ = {};
   const bool same = report_.index == head_.replica.applied();
-  if (report_.index != 0 && (same || head_.bus.now() - counted_ < kRest * took_)) {
-    return answer(asked);
+  if (!scope || (report_.index != 0 && (same || head_.bus.now() - counted_ < kRest * took_))) {
+    return answer(asked, present_report());
   }
   waiting_.emplace_back(std::move(asked), std::move(answer));
   if (!patience_.is_set()) {
@@ -86,7 +113,7 @@ void SpaceKeeper::with_count(const Envelope& envelope, Answerer answer) {
     });
   }
   if (count_) return;
-  count_ = std::make_unique<SpaceCount>(head_.table);
+  count_ = std::make_unique<SpaceCount>(head_.table, *scope);
   index_ = head_.replica.applied();
   time_ms_ = head_.replica.time_ms();
   began_ = head_.bus.now();
@@ -114,7 +141,8 @@ void SpaceKeeper::go_on_counting() {
 
 void SpaceKeeper::answer_waiting() {
   patience_.cancel();
-  for (const auto& [asked, answer] : std::exchange(waiting_, {})) answer(asked);
+  const SpaceReport report = present_report();
+  for (const auto& [asked, answer] : std::exchange(waiting_, {})) answer(asked, report);
 }
 
 void SpaceKeeper::refuse_waiting(const Error& error) {
@@ -125,9 +153,10 @@ void SpaceKeeper::refuse_waiting(const Error& error) {
 
 void SpaceKeeper::refuse_full(const Envelope& envelope, Error error, const Requester& who) {
   const bool admin = who.admin && who.below.empty();
-  with_count(envelope, [this, full = std::move(error), admin](const Envelope& asked) {
+  with_count(envelope, [this, full = std::move(error), admin](const Envelope& asked,
+                                                              const SpaceReport& report) {
     Error error = full;
-    if (relief_(report_.former) || nodes_free_blocks()) {
+    if (relief_(report.former) || nodes_free_blocks()) {
       return head_.service.refuse(
           asked, Error{Code::no_space,
                        "the storage nodes are full, and former versions are being freed "
@@ -136,9 +165,9 @@ void SpaceKeeper::refuse_full(const Envelope& envelope, Error error, const Reque
                        1000});
     }
     error.text += "; what would help, the largest first: ";
-    for (const Help& help : help_in(report_, admin)) error.text += help.text + "; ";
+    for (const Help& help : help_in(report, admin)) error.text += help.text + "; ";
     error.text += admin ? "more storage nodes" : "else ask an administrator for more storage nodes";
-    error.cause["former_bytes"] = std::to_string(report_.former);
+    error.cause["former_bytes"] = std::to_string(report.former);
     head_.service.refuse(asked, error);
   });
 }

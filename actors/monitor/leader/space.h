@@ -42,8 +42,11 @@ class SpaceKeeper {
   void refuse_full(const Envelope& envelope, Error error, const Requester& who);
 
  private:
-  using Answerer = std::function<void(const Envelope& asked)>;
+  using Answerer = std::function<void(const Envelope& asked, const SpaceReport& report)>;
 
+  // What the tallies leave to a count; nothing if they tell all.
+  std::optional<SpaceCount::Scope> scope_to_count() const;
+  SpaceReport present_report() const;
   void with_count(const Envelope& envelope, Answerer answer);
   void go_on_counting();
   void answer_waiting();
@@ -57,7 +60,7 @@ class SpaceKeeper {
   int64_t time_ms_ = 0;
   Instant began_;
   JobTimer count_timer_;
-  SpaceReport report_;  // index 0: none yet
+  SpaceReport report_;  // of the last count; index 0: none yet
   Instant counted_;
   Duration took_{};
   std::vector<std::pair<Envelope, Answerer>> waiting_;  // for a count

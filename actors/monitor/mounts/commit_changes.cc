@@ -209,7 +209,6 @@ Result<void> apply_all(VersionedRows& rows, const CommitChanges& request, Stream
 }  // namespace
 
 Result<ChangesCommitted> commit_changes(VersionedRows& rows, const CommitChanges& request) {
-  rows.keep_decoded();
   const bool begins = request.stream == 0;
   ChangesCommitted reply{
       begins ? rows.index() : request.stream, {}, {}, rows.time_ms(), rows.receipt()};

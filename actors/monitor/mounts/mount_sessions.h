@@ -11,6 +11,7 @@ namespace dfs {
 // Its number is that of the log entry that opened it.
 struct MountRow {
   static constexpr bool kVersioned = false;
+  static constexpr bool kDecodedOnce = true;
   std::string user;
   std::string below;  // of the ticket
   std::string host;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/monitor/buckets/key_versions.h"
+#include "actors/monitor/buckets/quiet_buckets.h"
 #include "actors/monitor/history/former_content.h"
 #include "actors/monitor/tree/bucket_rows.h"
 
@@ -44,10 +45,12 @@ MoveWalk::MoveWalk(const MoveOrderRow& order)
       before_ms_(order.before_ms),
       follows_directories_(pool_.empty()) {}
 
-MoveWalk::MoveWalk(const MoveRuleRow& rule, int64_t now_ms)
+MoveWalk::MoveWalk(const MoveRuleRow& rule, int64_t now_ms, std::optional<RuleWalked> last)
     : root_(rule.ino),
       pool_(rule.rule.pool),
       before_ms_(now_ms - static_cast<int64_t>(rule.rule.after_ms)),
+      last_(last),
+      walked_{now_ms - kRuleMarginMs, before_ms_},
       is_rule_(true) {}
 
 Result<std::vector<ColdFile>> MoveWalk::next_page(Rows& rows) {
@@ -64,13 +67,18 @@ Result<std::vector<ColdFile>> MoveWalk::next_page(Rows& rows) {
 Result<void> MoveWalk::begin(Rows& rows) {
   DFS_VALUE(const auto root, rows.get<InodeRow>(keys::inode(root_)));
   if (!root) return {};
+  DFS_VALUE(const auto tally, tally_of(rows, root_));
+  if (tally && tally->changed_ms < last_->since_ms && before_ms_ < last_->oldest_ms) {
+    walked_.oldest_ms = last_->oldest_ms;
+    return {};
+  }
   DFS_VALUE(way_, way_down_to(rows, root_));
   for (size_t i = 0; follows_directories_ && i < way_.size(); ++i) {
     DFS_VALUE(auto pool, pool_below(rows, way_[i], pool_));
     pool_ = pool.value_or("");
   }
   stack_.push_back({Kind::buckets, std::string(1, keys::kBucket)});
-  return visit(rows, root_, root->type, pool_);
+  return visit(rows, root_, root->type, {Kind::entries, {}, pool_});
 }
 
 // The rest of the range lies on the stack below what its rows add.
@@ -95,34 +103,50 @@ Result<void> MoveWalk::visit_row(Rows& rows, const Range& range, std::string_vie
   if (range.kind == Kind::key_versions) return visit_version(rows, key, value);
   if (range.kind == Kind::entries) {
     DFS_VALUE(const EntryRow entry, decode<EntryRow>(value));
-    return visit(rows, entry.ino, entry.type, range.pool);
+    return visit(rows, entry.ino, entry.type, range);
   }
   DFS_VALUE(const HistoryRow former, decode<HistoryRow>(value));
   if (range.kind == Kind::former_entries) {
     DFS_VALUE(const EntryRow entry, decode<EntryRow>(former.value.bytes));
-    return visit_removed(rows, entry, range.pool);
+    return visit_removed(rows, entry, range);
   }
   DFS_VALUE(InodeRow version, version_in(former));
   add(0, std::move(version), range.pool);
   return {};
 }
 
-Result<void> MoveWalk::visit(Rows& rows, Ino ino, FileType type, const std::string& pool) {
-  if (type == FileType::file) {
-    DFS_VALUE(auto file, rows.get<InodeRow>(keys::inode(ino)));
-    if (file) add(ino, std::move(*file), pool);
-    stack_.push_back({Kind::former_inodes, keys::history_of(keys::inode(ino)), pool});
-  } else if (type == FileType::directory) {
-    DFS_VALUE(const auto below, pool_below(rows, ino, pool));
-    if (!below) return {};
-    stack_.push_back({Kind::former_entries, keys::kHistory + keys::entries(ino), *below});
-    stack_.push_back({Kind::entries, keys::entries(ino), *below});
-  }
+Result<void> MoveWalk::visit(Rows& rows, Ino ino, FileType type, const Range& in) {
+  if (type == FileType::directory) return visit_directory(rows, ino, in);
+  if (type != FileType::file) return {};
+  DFS_VALUE(auto file, rows.get<InodeRow>(keys::inode(ino)));
+  if (file) add(ino, std::move(*file), in.pool);
+  stack_.push_back({Kind::former_inodes, keys::history_of(keys::inode(ino)), in.pool});
   return {};
 }
 
+// A directory that has moved brings old trees along, which the last walk has not seen.
+Result<void> MoveWalk::visit_directory(Rows& rows, Ino ino, const Range& in) {
+  DFS_VALUE(const auto below, pool_below(rows, ino, in.pool));
+  if (!below) return {};
+  DFS_VALUE(const auto tally, tally_of(rows, ino));
+  if (tally && !in.is_new && is_settled(tally->changed_ms)) return {};
+  const bool is_new = in.is_new || !tally || (ino != root_ && !is_settled(tally->moved_ms));
+  stack_.push_back({Kind::former_entries, keys::kHistory + keys::entries(ino), *below, is_new});
+  stack_.push_back({Kind::entries, keys::entries(ino), *below, is_new});
+  return {};
+}
+
+Result<std::optional<TallyRow>> MoveWalk::tally_of(Rows& rows, Ino directory) const {
+  return last_ ? complete_tally(rows, directory) : std::optional<TallyRow>();
+}
+
+// The clock of a mount may be a little ahead.
+bool MoveWalk::is_settled(int64_t time_ms) const {
+  return time_ms < last_->before_ms - kRuleMarginMs;
+}
+
 // What still has a name belongs to the directory of that name.
-Result<void> MoveWalk::visit_removed(Rows& rows, const EntryRow& entry, const std::string& pool) {
+Result<void> MoveWalk::visit_removed(Rows& rows, const EntryRow& entry, const Range& in) {
   DFS_VALUE(const auto inode, rows.get<InodeRow>(keys::inode(entry.ino)));
   DFS_VALUE(const auto orphan, rows.get<OrphanRow>(keys::orphan(entry.ino)));
   if (inode && inode->links > 0 && !orphan) return {};
@@ -130,12 +154,14 @@ Result<void> MoveWalk::visit_removed(Rows& rows, const EntryRow& entry, const st
       (removed_.size() == kRemovedDirectoriesMax || !removed_.insert(entry.ino).second)) {
     return {};
   }
-  return visit(rows, entry.ino, entry.type, pool);
+  return visit(rows, entry.ino, entry.type, in);
 }
 
 Result<void> MoveWalk::visit_bucket(Rows& rows, std::string_view value) {
   DFS_VALUE(const BucketRow bucket, decode<BucketRow>(value));
   if (bucket.settings.versioning == Versioning::off) return {};
+  DFS_VALUE(const auto tally, tally_of(rows, bucket.ino));
+  if (tally && is_settled(tally->changed_ms)) return {};
   DFS_VALUE(const std::vector<Ino> way, way_down_to(rows, bucket.ino));
   if (std::ranges::count(way, root_) + std::ranges::count(way_, bucket.ino) > 0) {
     stack_.push_back({Kind::key_versions, keys::with_u64(keys::kKeyVersion, bucket.ino)});
@@ -175,7 +201,11 @@ Result<std::optional<std::string>> MoveWalk::pool_below(Rows& rows, Ino director
 // `cp -a` gives a new file an old time. Its age begins with its arrival.
 void MoveWalk::add(Ino ino, InodeRow file, const std::string& pool) {
   if (file.slices.empty() || file.content_forgotten) return;
-  if (std::max(file.modified_ms, file.created_ms) > before_ms_) return;
+  const int64_t from_ms = std::max(file.modified_ms, file.created_ms);
+  if (from_ms > before_ms_) {
+    walked_.oldest_ms = std::min(walked_.oldest_ms, from_ms);
+    return;
+  }
   page_.push_back({ino, std::move(file.slices), pool});
 }
 

@@ -2,20 +2,33 @@
 // versions, removed files that history or a snapshot keeps, and the versions in buckets.
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "actors/monitor/content/object_pools.h"
+#include "actors/monitor/rows/tally_rows.h"
 
 namespace dfs {
+
+// What a walk of a rule has seen. It holds once all files of that walk have moved.
+struct RuleWalked {
+  int64_t since_ms = 0;           // it has seen all changes before this time
+  int64_t before_ms = 0;          // it has taken the files up to this time
+  int64_t oldest_ms = INT64_MAX;  // of the files that were too young
+};
 
 class MoveWalk {
  public:
   static constexpr size_t kPageRows = 128;
 
   explicit MoveWalk(const MoveOrderRow& order);
-  MoveWalk(const MoveRuleRow& rule, int64_t now_ms);
+  // With `last`, it skips the trees in which that walk has left nothing to do.
+  MoveWalk(const MoveRuleRow& rule, int64_t now_ms, std::optional<RuleWalked> last = {});
+
+  Ino root() const { return root_; }
+  const RuleWalked& walked() const { return walked_; }  // when it has ended
 
   bool has_ended() const { return begun_ && stack_.empty(); }
   // After a failure, the walk goes on with the next range.
@@ -28,6 +41,7 @@ class MoveWalk {
     Kind kind;
     std::string prefix;
     std::string pool = {};  // for the files in it
+    bool is_new = false;    // they have come into the tree since the last walk
     std::string next = prefix;
   };
 
@@ -35,8 +49,13 @@ class MoveWalk {
   Result<void> read(Rows& rows, Range range);
   Result<void> visit_row(Rows& rows, const Range& range, std::string_view key,
                          std::string_view value);
-  Result<void> visit(Rows& rows, Ino ino, FileType type, const std::string& pool);
-  Result<void> visit_removed(Rows& rows, const EntryRow& entry, const std::string& pool);
+  Result<void> visit(Rows& rows, Ino ino, FileType type, const Range& in);
+  Result<void> visit_directory(Rows& rows, Ino ino, const Range& in);
+  Result<void> visit_removed(Rows& rows, const EntryRow& entry, const Range& in);
+  // The tally of a directory, if the walk may skip trees.
+  Result<std::optional<TallyRow>> tally_of(Rows& rows, Ino directory) const;
+  // Whether the last walk has taken all that was there at this time.
+  bool is_settled(int64_t time_ms) const;
   Result<void> visit_bucket(Rows& rows, std::string_view value);
   Result<void> visit_version(Rows& rows, std::string_view key, std::string_view value);
   // The pool for what is below a directory; nothing if this walk leaves it out.
@@ -46,6 +65,8 @@ class MoveWalk {
   Ino root_;
   std::string pool_;
   int64_t before_ms_;
+  std::optional<RuleWalked> last_;
+  RuleWalked walked_;
   bool is_rule_ = false;
   bool follows_directories_ = false;
   bool begun_ = false;

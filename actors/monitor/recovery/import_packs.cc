@@ -28,6 +28,7 @@ Result<void> keep_encrypted(VersionedRows& rows, ObjectId id) {
   DFS_VALUE(PackRow pack, rows.require<PackRow>(keys::pack(id)));
   DFS_VALUE(const PoolRow pool, pool_of(rows, pack.pool));
   pack.stays = pack.is_encrypted() && pool.key == 0;
+  if (pack.stays) rows.erase<RewriteRow>(keys::tiny_pack(id, pack));
   rows.put(keys::pack(id), std::move(pack));
   return {};
 }

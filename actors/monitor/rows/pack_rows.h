@@ -7,6 +7,7 @@
 
 #include "actors/monitor/rows/rows.h"
 #include "messages/doors/packs.h"
+#include "messages/key_wrap.h"
 
 namespace dfs {
 
@@ -27,6 +28,11 @@ struct PoolBacklog {
   DFS_FIELDS(pool, bytes)
 };
 
+inline uint64_t bytes_of_pool(const std::vector<PoolBacklog>& all, PoolId pool) {
+  const auto found = std::ranges::find(all, pool, &PoolBacklog::pool);
+  return found == all.end() ? 0 : found->bytes;
+}
+
 struct PackingRow {
   static constexpr bool kVersioned = false;
   Packing state;
@@ -36,15 +42,15 @@ struct PackingRow {
   ObjectId next_object = 0;
   // The waiting bytes by pool. It lacks those that were queued below kServersLevel.
   std::vector<PoolBacklog> backlogs = {};
-  DFS_FIELDS(state, next_ino, next_offset, next_object, backlogs)
+  // The resident objects, and their bytes by pool. `state` and `backlogs` do not count them.
+  uint64_t resident = 0;
+  std::vector<PoolBacklog> residents = {};
+  DFS_FIELDS(state, next_ino, next_offset, next_object, backlogs, resident, residents)
 
-  uint64_t backlog_of(PoolId pool) const {
-    const auto found = std::ranges::find(backlogs, pool, &PoolBacklog::pool);
-    return found == backlogs.end() ? 0 : found->bytes;
-  }
+  uint64_t backlog_of(PoolId pool) const { return bytes_of_pool(backlogs, pool); }
 };
 
-// A small object that waits for a pack. Its pool and its number are in the key.
+// A small object that waits for a pack, or is resident. Its pool and its number are in the key.
 struct WaitingRow {
   static constexpr bool kVersioned = false;
   PackEntry entry;
@@ -62,6 +68,9 @@ struct PackRow {
   bool marked = false;      // it has a RewriteRow
   bool stays = false;       // the packer never rewrites it
   bool is_encrypted() const { return key.bytes.size() != kKeyBytes; }
+  KeyId pool_key() const { return is_encrypted() ? wrapped_with(key.bytes) : 0; }
+  // Several such packs fit into one.
+  bool is_tiny() const { return room < kPackBytes / 8 && members <= kPackMembersMax / 4; }
   DFS_FIELDS(key, pool, members, live_bytes, room, marked, stays)
 };
 
@@ -72,7 +81,8 @@ struct PackMembersRow {
   DFS_FIELDS(objects)
 };
 
-// The packer is to move the live members of the pack in the key into a new pack.
+// The packer is to move the live members of the pack in the key into a new pack. For a tiny pack,
+// it waits until there are enough of them.
 struct RewriteRow {
   static constexpr bool kVersioned = false;
   int64_t marked_ms = 0;
@@ -96,6 +106,8 @@ namespace keys {
 inline constexpr const char* kPacking = "small-state";
 inline constexpr const char* kRewrites = "small-rewrite/";
 inline constexpr const char* kWaiting = "small-queue/";
+inline constexpr const char* kResidents = "small-resident/";
+inline constexpr const char* kTinyPacks = "small-tiny/";
 inline constexpr const char* kPacks = "small-pack/";
 
 inline std::string numbered(std::string prefix, uint64_t number) {
@@ -111,6 +123,19 @@ inline std::string waiting_in(PoolId pool) {  // the prefix
 inline std::string waiting(PoolId pool, ObjectId object) {
   return numbered(waiting_in(pool), object);
 }
+inline std::string residents_in(PoolId pool) {  // the prefix
+  return numbered(kResidents, pool);
+}
+// Of the WaitingRow of a small object.
+inline std::string queued(ObjectId object, const ObjectRow& row) {
+  return numbered(row.resident ? residents_in(row.pool) : waiting_in(row.pool), object);
+}
+inline std::string tiny_packs_in(PoolId pool) {  // the prefix
+  return numbered(kTinyPacks, pool);
+}
+inline std::string tiny_pack(ObjectId pack, const PackRow& row) {
+  return numbered(numbered(tiny_packs_in(row.pool), row.pool_key()), pack);
+}
 inline std::string pack(ObjectId pack) {
   return numbered(kPacks, pack);
 }
@@ -125,6 +150,11 @@ inline std::string rewrite(ObjectId pack) {
 }
 
 }  // namespace keys
+
+inline void list_if_tiny(PendingRows& rows, ObjectId id, const PackRow& pack) {
+  if (pack.is_tiny() && !pack.stays)
+    rows.put(keys::tiny_pack(id, pack), RewriteRow{rows.time_ms()});
+}
 
 inline Result<PackingRow> packing_of(Rows& rows) {
   DFS_VALUE(const auto row, rows.get<PackingRow>(keys::kPacking));

@@ -97,6 +97,7 @@ struct InodeRow {
 // Only a new name writes this row. So `since_ms` tells when the inode got the name.
 struct EntryRow {
   static constexpr bool kVersioned = true;
+  static constexpr bool kDecodedOnce = true;
   Ino ino = 0;
   FileType type = FileType::file;
   LogIndex since = 0;
@@ -141,8 +142,14 @@ struct ObjectRow {
   std::vector<PoolId> visited = {};  // pools that may have blocks which a move has left behind
   std::vector<PoolId> left = {};     // pools that it has moved out of
   std::vector<ObjectId> former_packs = {};  // of those pools; they may still have its bytes
+  bool resident = false;                    // it waits until the heads lack room for it
+  // These three belong to the tallies (tallies/object_uses.h).
+  uint64_t uses = 0;
+  uint64_t used_bytes = 0;  // of a small object in use that has no `size`
+  bool passes_on = false;   // of an index: it is one use of each object that it names
   DFS_FIELDS(state, ino, size, crc32c, block_bytes, groups, overrides, created_ms, died_ms, seal,
-             copies, slices, pool, pack, pack_offset, code, placed, visited, left, former_packs)
+             copies, slices, pool, pack, pack_offset, code, placed, visited, left, former_packs,
+             resident, uses, used_bytes, passes_on)
 
   Layout layout(ObjectId id) const { return {id, block_bytes, groups, overrides, code}; }
 };

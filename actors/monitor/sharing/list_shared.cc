@@ -126,8 +126,10 @@ Result<SharedList> list_shared(Rows& rows, const ListShared& request, const Requ
     return Error{Code::unsupported,
                  "the list of shares needs release 0.3.0 on all heads; finish the upgrade"};
   }
-  rows.keep_decoded();
-  DFS_VALUE(SharedList list, SharedPager(rows, request, who).read());
+  DecodedRows decoded;
+  Rows remembering(rows.table());
+  remembering.keep_decoded(decoded);
+  DFS_VALUE(SharedList list, SharedPager(remembering, request, who).read());
   DFS_VALUE(const auto backlog, rows.get<MarkRow>(keys::sharing_backlog()));
   DFS_VALUE(const bool lacks_names, is_indexing_names(rows));
   list.indexing = backlog || lacks_names;

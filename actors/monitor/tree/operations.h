@@ -7,9 +7,11 @@
 #pragma once
 
 #include "actors/monitor/rows/commands.h"
+#include "actors/monitor/rows/tally_rows.h"
 #include "actors/monitor/tree/tree.h"
 #include "actors/monitor/tree/versioned_rows.h"
 #include "messages/doors/inodes.h"
+#include "messages/doors/tree_sizes.h"
 #include "messages/links.h"
 #include "messages/namespace.h"
 #include "messages/quotas.h"
@@ -29,6 +31,7 @@ Result<Pruned> prune_orphans(VersionedRows& rows, const PruneOrphans& request);
 Result<Pruned> count_quotas(VersionedRows& rows, const CountQuotas& request);
 Result<Pruned> index_names(VersionedRows& rows, const IndexNames& request);
 Result<Pruned> index_sharing(VersionedRows& rows, const IndexSharing& request);
+Result<Pruned> build_tallies(VersionedRows& rows, const BuildTallies& request);
 
 // Questions.
 Result<StatReply> stat(Rows& rows, const Stat& request, const Requester& who);
@@ -39,6 +42,7 @@ void hide_xattrs(const Requester& who, std::vector<Xattr>& xattrs);
 Result<ListReply> list(Rows& rows, const List& request, const Requester& who);
 Result<ResolvePathReply> resolve_path(Rows& rows, const ResolvePath& request, const Requester& who);
 Result<XattrList> get_xattrs(Rows& rows, const GetXattrs& request, const Requester& who);
+Result<TreeSizes> get_tree_sizes(Rows& rows, const GetTreeSizes& request, const Requester& who);
 Result<QuotaList> list_quotas(Rows& rows, const ListQuotas& request, const Requester& who);
 
 // Changes that several operations share.

@@ -159,22 +159,11 @@ Grantees readers_of(Ino ino, const SharedInode& directory) {
   return readers;
 }
 
-Result<void> note_sharing_change(std::vector<SharingChange>& changes, Ino ino,
-                                 const std::optional<std::string>& before,
-                                 const std::optional<std::string>& now) {
-  if (ino == kRootIno) return {};
-  SharingChange change{ino, {}, {}};
-  if (before) {
-    DFS_VALUE(change.before, decode<SharedInode>(*before));
-  }
-  if (now) {
-    DFS_VALUE(change.now, decode<SharedInode>(*now));
-  }
-  const bool has_list = !change.before.acl.empty() || !change.now.acl.empty();
-  if (has_list || (before && now && change.before.uid != change.now.uid)) {
-    changes.push_back(std::move(change));
-  }
-  return {};
+bool concerns_sharing(const SharingChange& change) {
+  const auto& [ino, before, now] = change;
+  const bool has_list = !before.acl.empty() || !now.acl.empty();
+  const bool has_new_owner = before.parent != 0 && now.parent != 0 && before.uid != now.uid;
+  return ino != kRootIno && (has_list || has_new_owner);
 }
 
 Result<void> update_sharing_index(VersionedRows& rows, const std::vector<SharingChange>& changes) {
@@ -204,8 +193,14 @@ Result<Pruned> index_sharing(VersionedRows& rows, const IndexSharing& request) {
     backlog->after = read_u64(key, 1);
     ++done.rows;
     bytes += value.size();
-    noted = note_sharing_change(changes, backlog->after, std::nullopt, std::string(value));
-    return noted.ok();
+    Result<SharedInode> inode = decode<SharedInode>(value);
+    if (!inode) {
+      noted = inode.error();
+      return false;
+    }
+    SharingChange change{backlog->after, {}, std::move(*inode)};
+    if (concerns_sharing(change)) changes.push_back(std::move(change));
+    return true;
   };
   DFS_CHECK(rows.scan(keys::inode(backlog->after + 1), keys::inode(backlog->last + 1), take));
   DFS_CHECK(noted);

@@ -47,10 +47,7 @@ std::string sharing_marks(const Grantee& grantee);                 // the prefix
 std::string sharing_backlog();  // exists while IndexSharing has work to do
 }  // namespace keys
 
-// Adds the change of an inode's row to `changes`, if it concerns the index.
-Result<void> note_sharing_change(std::vector<SharingChange>& changes, Ino ino,
-                                 const std::optional<std::string>& before,
-                                 const std::optional<std::string>& now);
+bool concerns_sharing(const SharingChange& change);
 Result<void> update_sharing_index(VersionedRows& rows, const std::vector<SharingChange>& changes);
 // The heads have reached kSharingLevel. IndexSharing then adds the inodes that exist already.
 Result<void> begin_sharing_index(VersionedRows& rows);

@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "actors/monitor/rows/audiences.h"
+#include "actors/monitor/tallies/tallies.h"
 #include "actors/monitor/tree/names.h"
+#include "actors/monitor/tree/quotas.h"
 #include "actors/monitor/tree/sharing_index.h"
 #include "actors/monitor/tree/version_use.h"
 #include "messages/doors/slices.h"
@@ -12,12 +14,6 @@
 namespace dfs {
 
 namespace {
-
-// As much of an inode as must be read of each that is erased.
-struct OwnRetention {
-  uint64_t retention_ms = 0;
-  DFS_FIELDS(retention_ms)
-};
 
 // As much of a versioned row as tells which log entry made it.
 struct MadeBy {
@@ -75,9 +71,11 @@ bool VersionedRows::has_new_content(const std::string& key) const {
 
 Result<void> VersionedRows::settle() {
   if (!has_steps()) DFS_CHECK(set_parents(placed_entries()));
-  DFS_CHECK(drop_retentions());
-  if (level_ >= kSharingLevel) DFS_CHECK(index_shares());
-  DFS_CHECK(charge_quotas());
+  DFS_VALUE(const InodeChanges changes, inode_changes());
+  drop_retentions(changes);
+  if (level_ >= kSharingLevel) DFS_CHECK(index_shares(changes));
+  DFS_CHECK(charge_quotas(changes));
+  DFS_CHECK(keep_tallies(changes));
   involve(requester_.uid);
   DFS_CHECK(list_for_audience(*this, level_, involved_));
   const auto kept = get<KeptRow>(keys::kept());
@@ -121,28 +119,50 @@ Result<void> VersionedRows::set_parents(const Placed& placed) {
   return {};
 }
 
-Result<void> VersionedRows::drop_retentions() {
-  std::vector<Ino> gone;
+Result<VersionedRows::InodeChanges> VersionedRows::inode_changes() const {
+  InodeChanges changes;
+  std::optional<Error> failed;
+  const auto read = [&](const std::optional<std::string>& value, std::optional<InodeRow>& inode) {
+    if (!value) return;
+    Result<InodeRow> row = decode_row<InodeRow>(*value);
+    if (row) inode = std::move(*row);
+    if (!row) failed = row.error();
+  };
   visit_changes(keys::kInode, [&](auto& key, auto& before, auto& now) {
-    if (now || !before) return;
-    const auto inode = decode<OwnRetention>(*before);
-    if (inode && inode->retention_ms != 0) gone.push_back(read_u64(key, 1));
+    InodeChange& change = changes.emplace_back();
+    change.ino = read_u64(key, 1);
+    read(before, change.before);
+    read(now, change.after);
+    const auto end = ends_.find(key);
+    if (end == ends_.end()) return;
+    change.ended = end->second.removed;
+    change.is_pruned = change.ended != 0;
+    change.counted_in = end->second.quotas;
   });
-  for (const Ino each : gone) erase<RetentionTimeRow>(keys::retention(each));
-  return {};
+  if (failed) return *failed;
+  return changes;
 }
 
-Result<void> VersionedRows::index_shares() {
-  std::vector<SharingChange> changes;
-  Result<void> noted;
-  visit_changes(keys::kInode, [&](auto& key, auto& before, auto& now) {
-    if (noted) noted = note_sharing_change(changes, read_u64(key, 1), before, now);
-  });
-  DFS_CHECK(noted);
-  return update_sharing_index(*this, changes);
+void VersionedRows::drop_retentions(const InodeChanges& changes) {
+  for (const InodeChange& change : changes) {
+    const bool is_gone = !change.after && change.before->retention_ms != 0;
+    if (is_gone) erase<RetentionTimeRow>(keys::retention(change.ino));
+  }
 }
 
-Result<void> VersionedRows::charge_quotas() {
+Result<void> VersionedRows::index_shares(const InodeChanges& changes) {
+  const auto shared = [](const std::optional<InodeRow>& inode) {
+    return inode ? SharedInode{inode->uid, inode->links, inode->parent, inode->acl} : SharedInode();
+  };
+  std::vector<SharingChange> shares;
+  for (const InodeChange& change : changes) {
+    SharingChange share{change.ino, shared(change.before), shared(change.after)};
+    if (concerns_sharing(share)) shares.push_back(std::move(share));
+  }
+  return update_sharing_index(*this, shares);
+}
+
+Result<void> VersionedRows::charge_quotas(const InodeChanges& changes) {
   VersionUse versions;
   Result<void> counted;
   visit_changes(keys::kKeyVersion, [&](auto& key, auto& before, auto& now) {
@@ -154,26 +174,27 @@ Result<void> VersionedRows::charge_quotas() {
   const auto any = any_quota(*this);
   if (!any) return any.error();
   if (!*any) return {};
-  std::vector<InodeChange> changes;
-  std::optional<Error> failed;
-  const auto read = [&](const std::optional<std::string>& value) {
-    if (!value) return std::optional<InodeRow>();
-    auto inode = decode<InodeRow>(*value);
-    if (!inode) failed = inode.error();
-    return inode ? std::optional(std::move(*inode)) : std::nullopt;
-  };
-  visit_changes(keys::kInode, [&](auto& key, auto& before, auto& now) {
-    InodeChange change{read_u64(key, 1), read(before), read(now), 0, {}, false};
-    const auto end = ends_.find(key);
-    if (end != ends_.end()) {
-      change.ended = end->second.removed;
-      change.is_pruned = change.ended != 0;
-      change.counted_in = end->second.quotas;
-    }
-    changes.push_back(std::move(change));
-  });
-  if (failed) return *failed;
   return dfs::charge_quotas(*this, changes, versions, credit_);
+}
+
+// The history rows of this command come only with its commit, by the rules of ending().
+Result<void> VersionedRows::keep_tallies(const InodeChanges& changes) {
+  DFS_VALUE(auto totals, get<TotalsRow>(keys::kTotals));
+  if (!totals) return {};
+  Tallies tallies(*this, std::move(*totals));
+  for (const InodeChange& change : changes) {
+    tallies.note_inode(change.ino, change.before, change.after);
+    if (!change.before || change.before->type != FileType::file) continue;
+    const std::string key = keys::inode(change.ino);
+    const auto end = ends_.find(key);
+    if (end == ends_.end() || (follows_ && change.before->since == index())) continue;
+    const std::optional<std::string>& amended = end->second.amended;
+    DFS_VALUE(const InodeRow version, amended ? decode<InodeRow>(*amended) : *change.before);
+    if (!version.content.bytes.empty()) {
+      tallies.note_history(keys::history(key, end->second.index), version);
+    }
+  }
+  return tallies.finish();
 }
 
 // Found again by the time of this command, though what was pruned may have ended earlier. When time

@@ -14,6 +14,7 @@
 namespace dfs {
 
 class TreeLeases;
+struct InodeChange;
 struct JoinedPack;
 
 // Who asked for the command. The cluster itself may do anything; who cannot be read may do nothing.
@@ -131,7 +132,7 @@ class VersionedRows : public PendingRows {
   uint32_t level() const { return level_; }
   bool knows_open_files() const { return level_ >= kOpenFilesLevel; }
 
-  // What follows from the changes: files know their directory, and quotas are charged.
+  // What follows from the changes: files know their directory, and quotas and tallies are charged.
   Result<void> settle() override;
 
  protected:
@@ -149,9 +150,12 @@ class VersionedRows : public PendingRows {
   using Placed = std::vector<std::pair<Ino, std::string>>;  // inodes, and the keys of their entries
   Placed placed_entries() const;
   Result<void> set_parents(const Placed& placed);
-  Result<void> drop_retentions();
-  Result<void> index_shares();
-  Result<void> charge_quotas();
+  using InodeChanges = std::vector<InodeChange>;
+  Result<InodeChanges> inode_changes() const;
+  void drop_retentions(const InodeChanges& changes);
+  Result<void> index_shares(const InodeChanges& changes);
+  Result<void> charge_quotas(const InodeChanges& changes);
+  Result<void> keep_tallies(const InodeChanges& changes);
   template <Fielded R>
   R stamped(R row) const {
     if constexpr (std::is_same_v<R, InodeRow>) {

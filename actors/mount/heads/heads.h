@@ -43,6 +43,8 @@ class Heads {
   // For a change that the caller holds back: the attributes that `file` will have. Nothing unless a
   // read lease protects the file. Under a write lease, the queue holds it back instead.
   std::optional<InodeInfo> foresee(ChangeInode& change, const InodeInfo& file);
+  // The file is empty, and has the times of a moment ago. So a truncation would change nothing.
+  bool is_just_made(Ino ino, const Caller& as);
 
   // Null unless a lease covers the inode, and no own change of it is under way.
   CachedInode* covered(Ino ino) { return Inquiry(memory).inode(ino); }

@@ -10,6 +10,7 @@ namespace {
 
 constexpr size_t kQueueLoadsMax = 256;
 constexpr int64_t kCoarseClockMs = 50;
+constexpr int64_t kJustMadeMs = 500;
 
 // Until the heads have answered, a change may or may not apply.
 class Doubt {
@@ -243,6 +244,17 @@ std::optional<InodesChanged> Heads::find_needless(ChangeInode request) {
   const auto after = foresee_attributes(inquiry.who(), {info}, request, info.changed_ms);
   if (sets_times || !after || !same<InodeInfo>(*after, info)) return std::nullopt;
   return InodesChanged{{info}, {memory.session.known_index()}};
+}
+
+// Only under a lease does the mount know that no other client has written meanwhile.
+bool Heads::is_just_made(Ino ino, const Caller& as) {
+  Inquiry inquiry(memory, as, LeaseKind::read);
+  const CachedInode* const inode = inquiry.inode(ino);
+  if (inode == nullptr) return false;
+  const InodeInfo& file = inode->info;
+  const bool is_plain = !file.has_xattrs && (file.mode & (kSetUid | kSetGid)) == 0;
+  return is_plain && file.size == 0 && file.version == 1 && file.modified_ms == file.created_ms &&
+         std::abs(memory.bus.wall_ms() - file.created_ms) < kJustMadeMs;
 }
 
 std::optional<InodeInfo> Heads::foresee(ChangeInode& change, const InodeInfo& file) {

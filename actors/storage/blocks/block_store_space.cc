@@ -150,7 +150,7 @@ Result<void> BlockStore::place(const WritePtr& write) {
   extent->file_hint = spec.file_hint;
   extent->created_ms = bus_.wall_ms();
   extent->file = segments_.find(place->segment)->writer;
-  extent->table.resize(chunks_of(spec.capacity));
+  extent->make_room_for_sums();
   write->extent = std::move(extent);
   write->stage = Stage::open;
   auto queued = std::exchange(write->queued, {});

@@ -72,6 +72,16 @@ std::string footer(const BlockKey& key, const Place& place, uint64_t length, uin
   return out;
 }
 
+// Zeros follow the checksums of the chunks, unless the table has pages.
+size_t entries_in(std::string_view tail, uint64_t length) {
+  const size_t chunks = chunks_of(length);
+  const size_t room = (tail.size() - kFooterBytes) / 4;
+  const uint64_t page = chunks < room ? read_u32(tail, chunks * 4) : 0;
+  if (page < kAlignment || kChunkBytes % page != 0) return chunks;
+  const size_t all = chunks + 1 + round_up(length, page) / page;
+  return all <= room ? all : chunks;
+}
+
 }  // namespace
 
 std::string to_string(const BlockKey& key) {
@@ -99,10 +109,16 @@ Result<ExtentHeader> open_extent_header(const uint8_t* bytes, size_t size, uint3
   return decode<ExtentHeader>(*body);
 }
 
+PageTable pages_in(const ChunkTable& table, uint64_t length) {
+  const size_t chunks = chunks_of(length);
+  if (table.size() <= chunks) return {};
+  return {table[chunks], std::span(table).subspan(chunks + 1)};
+}
+
 void seal_tail(const BlockKey& key, const Place& place, uint64_t length, uint32_t crc,
                const ChunkTable& table, uint8_t* out) {
-  DFS_ASSERT(table.size() == chunks_of(length));
   const size_t size = tail_bytes(length);
+  DFS_ASSERT(table.size() >= chunks_of(length) && table.size() * 4 + kFooterBytes <= size);
   std::string entries;
   entries.reserve(size);
   for (const uint32_t entry : table) append_u32(entries, entry);
@@ -124,7 +140,7 @@ Result<ChunkTable> open_tail(const BlockKey& key, const Place& place, uint64_t l
     return R(Code::corrupt, "the checksum table found for block " + to_string(key) +
                                 " belongs to another block or place");
   }
-  ChunkTable table(chunks_of(length));
+  ChunkTable table(entries_in(tail, length));
   for (size_t i = 0; i < table.size(); ++i) table[i] = read_u32(tail, i * 4);
   return table;
 }

@@ -7,7 +7,9 @@
 // Everything starts at a multiple of 4 KiB. Integers are big-endian.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -130,8 +132,25 @@ void seal_extent_header(const ExtentHeader& header, uint8_t* out, uint32_t regio
 Result<SegmentHeader> open_segment_header(const uint8_t* bytes, size_t size);
 Result<ExtentHeader> open_extent_header(const uint8_t* bytes, size_t size, uint32_t& region);
 
-// The CRC table of a block with its footer, tail_bytes(length) bytes at `out`.
+// The entries of a tail: the checksum of each chunk. Readers of a pack want a few KiB each. So its
+// table goes on with the size of its pages, and the checksum of each page. These lie in the padding
+// of the tail, which earlier releases skip.
 using ChunkTable = std::vector<uint32_t>;
+// The smallest pages whose checksums fit into the tail of such a block; 0: none would help.
+constexpr uint64_t page_bytes_for(uint64_t capacity) {
+  constexpr uint64_t kEntriesMax = (kAlignment - kFooterBytes) / 4;
+  for (uint64_t page = kAlignment; page < std::min(kChunkBytes, capacity); page *= 2) {
+    if (chunks_of(capacity) + 1 + round_up(capacity, page) / page <= kEntriesMax) return page;
+  }
+  return 0;
+}
+struct PageTable {
+  uint64_t page_bytes = 0;  // 0: the table has none
+  std::span<const uint32_t> sums = {};
+};
+PageTable pages_in(const ChunkTable& table, uint64_t length);
+
+// The CRC table of a block with its footer, tail_bytes(length) bytes at `out`.
 void seal_tail(const BlockKey& key, const Place& place, uint64_t length, uint32_t crc,
                const ChunkTable& table, uint8_t* out);
 // `corrupt` unless the bytes are the undamaged tail of just this block at just this place.

@@ -23,6 +23,26 @@ uint32_t hash_chunks(const Payload& payload, uint8_t* copy_to, uint32_t* entries
   return crc;
 }
 
+// Of a part that has passed its check.
+void hash_pages(Extent& extent, uint64_t offset, const Payload& payload) {
+  const uint64_t page = extent.page_bytes;
+  for (uint64_t at = 0; page != 0 && at < payload.size(); at += page) {
+    extent.page_sums[(offset + at) / page] =
+        crc32c(payload.data() + at, std::min<uint64_t>(page, payload.size() - at));
+  }
+}
+
+// Gives the table the entries of the tail.
+void complete_table(Extent& extent, uint64_t length) {
+  extent.table.resize(chunks_of(length));
+  const uint64_t page = extent.page_bytes;
+  if (page == 0) return;
+  const auto pages = static_cast<ptrdiff_t>(round_up(length, page) / page);
+  extent.table.push_back(static_cast<uint32_t>(page));
+  extent.table.insert(extent.table.end(), extent.page_sums.begin(),
+                      extent.page_sums.begin() + pages);
+}
+
 uint32_t crc_of(const ChunkTable& table, uint64_t length) {
   uint32_t crc = 0;
   for (uint64_t i = 0; i < chunks_of(length); ++i) {
@@ -86,6 +106,12 @@ ExtentHeader header_of(const Extent& extent, uint64_t length, uint32_t crc) {
 
 }  // namespace
 
+void Extent::make_room_for_sums() {
+  table.resize(chunks_of(capacity));
+  if (file_hint.file_offset == FileHint::kPack) page_bytes = page_bytes_for(capacity);
+  if (page_bytes != 0) page_sums.resize(round_up(capacity, page_bytes) / page_bytes);
+}
+
 std::string segments_directory(const std::string& directory) {
   return directory + "/segments";
 }
@@ -129,13 +155,14 @@ Result<void> write_part(Extent& extent, BufferPool& buffers, uint64_t offset, Pa
   const auto buffer = buffers.take();
   uint32_t* entries = extent.table.data() + offset / kChunkBytes;
   if (hash_chunks(payload, buffer.get(), entries) != crc) return wrong_payload(extent.key, offset);
+  hash_pages(extent, offset, payload);
   const uint64_t size = data_bytes(payload.size());
   std::memset(buffer.get() + payload.size(), 0, size - payload.size());
   return write_data(*extent.file, extent.place.offset + extent.header + offset, buffer.get(), size);
 }
 
 Result<uint32_t> finish_extent(Extent& extent, BufferPool& buffers, uint64_t length) {
-  extent.table.resize(chunks_of(length));
+  complete_table(extent, length);
   const uint32_t crc = crc_of(extent.table, length);
   const auto buffer = buffers.take();
   const uint64_t tail = extent.place.offset + extent.header + data_bytes(length);
@@ -154,6 +181,8 @@ Result<uint32_t> seal_whole(Extent& extent, const Payload& payload, uint32_t crc
   uint8_t* data = out + extent.header;
   extent.table.resize(chunks_of(length));
   if (hash_chunks(payload, data, extent.table.data()) != crc) return wrong_payload(extent.key, 0);
+  hash_pages(extent, 0, payload);
+  complete_table(extent, length);
   std::memset(data + length, 0, data_bytes(length) - length);
   seal_extent_header(header_of(extent, length, crc), out, extent.header);
   seal_tail(extent.key, extent.place, length, crc, extent.table, data + data_bytes(length));
@@ -299,22 +328,32 @@ bool reads_few_pages(const ReadJob& job) {
          job.offset / kChunkBytes == (job.offset + job.length - 1) / kChunkBytes;
 }
 
-// Reads only the pages of the range. False if that fails: then the whole chunk decides.
-bool read_known_pages(ReadJob& job) {
-  if (!job.pages || job.pages->chunk != (*job.table)[job.offset / kChunkBytes]) return false;
-  const uint64_t first = job.offset / kAlignment * kAlignment;
-  const uint64_t last = std::min(round_up(job.offset + job.length, kAlignment), job.row.length);
+// Reads only the pages of the range. False if that fails: then the whole chunks decide. The first
+// of the `pages` begins at `from`.
+bool read_pages(ReadJob& job, const PageTable& pages, uint64_t from) {
+  const uint64_t size = pages.page_bytes;
+  const uint64_t first = job.offset / size * size;
+  const uint64_t last = std::min(round_up(job.offset + job.length, size), job.row.length);
   uint8_t* const bytes = job.buffer.get();
   const auto read = job.file->read_at(job.row.data_offset() + first, bytes, last - first);
   if (!read || *read != last - first) return false;
-  for (uint64_t at = first; at < last; at += kAlignment) {
-    const uint32_t page = crc32c(bytes + (at - first), std::min(kAlignment, last - at));
-    if (page != job.pages->pages[at % kChunkBytes / kAlignment]) return false;
+  for (uint64_t at = first; at < last; at += size) {
+    const uint32_t page = crc32c(bytes + (at - first), std::min(size, last - at));
+    if (page != pages.sums[(at - from) / size]) return false;
   }
   const uint8_t* const data = bytes + (job.offset - first);
   job.crc32c = crc32c(data, job.length);
   job.payload = Payload(std::move(job.buffer), data, job.length);
   return true;
+}
+
+// The checksums come from the tail of a pack, or from an earlier read in the same chunk.
+bool read_known_pages(ReadJob& job) {
+  const PageTable stored = pages_in(*job.table, job.row.length);
+  if (stored.page_bytes != 0) return job.length <= 2 * kChunkBytes && read_pages(job, stored, 0);
+  const uint64_t chunk = job.offset / kChunkBytes;
+  return reads_few_pages(job) && job.pages && job.pages->chunk == (*job.table)[chunk] &&
+         read_pages(job, {kAlignment, job.pages->pages}, chunk * kChunkBytes);
 }
 
 // Of a chunk that has passed its check.
@@ -349,7 +388,7 @@ Result<void> load_table(Disk& disk, ReadJob& job) {
 
 Result<void> read_range(Disk& disk, ReadJob& job) {
   DFS_CHECK(load_table(disk, job));
-  if (reads_few_pages(job) && read_known_pages(job)) return {};
+  if (read_known_pages(job)) return {};
   const uint64_t first = job.offset / kChunkBytes * kChunkBytes;
   const uint64_t end = job.offset + job.length;
   const uint64_t last = std::min(round_up(end, kChunkBytes), job.row.length);

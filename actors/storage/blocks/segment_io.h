@@ -14,8 +14,8 @@
 
 namespace dfs::storage {
 
-// A block that is being written. All but `table` and `shard` is fixed from the start; each part
-// fills its own entries of the table, and finish_extent() reads them when all parts are done.
+// A block that is being written. All but the checksums and `shard` is fixed from the start; each
+// part fills its own checksums, and finish_extent() reads them when all parts are done.
 struct Extent {
   BlockKey key;
   Place place;
@@ -28,7 +28,11 @@ struct Extent {
   int64_t created_ms = 0;
   std::shared_ptr<File> file;
   ChunkTable table;
+  uint64_t page_bytes = 0;  // of a pack; 0: its tail gets no pages
+  std::vector<uint32_t> page_sums;
   ShardHint shard;  // set before the last part goes to the pool
+
+  void make_room_for_sums();  // when all else is set
 };
 
 struct NewSegment {

@@ -14,6 +14,8 @@ void print_packing(Context& context, const Packing& state) {
     JsonLine line;
     line.add("command", context.command).add("on", state.on).add("searching", state.searching);
     line.add("waiting", state.waiting).add("waiting_bytes", state.waiting_bytes);
+    line.add("resident", state.resident).add("resident_bytes", state.resident_bytes);
+    line.add("resident_bytes_max", state.resident_bytes_max);
     line.add("members", state.members).add("member_bytes", state.member_bytes);
     line.add("packs", state.packs).add("pack_bytes", state.pack_bytes);
     return context.print(line.add("to_rewrite", state.to_rewrite).str());
@@ -24,7 +26,12 @@ void print_packing(Context& context, const Packing& state) {
   };
   context.print(state.searching ? "packs are on; the heads look for older small files"
                                 : "packs are on");
-  row("small objects on the heads  ", state.waiting, state.waiting_bytes);
+  row("small objects that wait     ", state.waiting, state.waiting_bytes);
+  if (state.resident_bytes_max != 0) {
+    context.print("resident on the heads       " + std::to_string(state.resident) + ", " +
+                  human_bytes(state.resident_bytes) + " of " +
+                  human_bytes(state.resident_bytes_max));
+  }
   row("small objects in packs      ", state.members, state.member_bytes);
   row("packs                       ", state.packs, state.pack_bytes);
   context.print("packs to rewrite            " + std::to_string(state.to_rewrite));

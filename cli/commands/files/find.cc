@@ -3,11 +3,13 @@
 #include <optional>
 #include <tuple>
 
+#include "actors/client/ask.h"
 #include "cli/commands.h"
 #include "cli/commands/walking.h"
 #include "cli/parsing/find_filter.h"
 #include "cli/parsing/time_text.h"
 #include "cli/views/tree_view.h"
+#include "messages/doors/tree_sizes.h"
 
 namespace dfs::cli {
 
@@ -221,8 +223,24 @@ bool print_usage(Context& context, Lines& lines, const UsageOptions& options,
                      context.shown(path));
 }
 
+// The heads know the sums of a directory with a quota. After any failure, the walk says what is
+// wrong.
+std::optional<Usage> usage_by_heads(Context& context, const std::string& root) {
+  const GetTreeSizes request{{root}, context.stale};
+  const auto reply = context.session().run<TreeSizes>(
+      [&](Client& client) { return ask_monitor(client, request); });
+  if (!reply || reply->sizes.size() != 1 || !reply->sizes.front().known) return std::nullopt;
+  context.note(reply->freshness);
+  const TreeSize& size = reply->sizes.front();
+  return Usage{size.bytes + size.other_bytes, size.files + size.others, size.directories};
+}
+
 bool usage_of(Context& context, const UsageOptions& options, const std::string& root) {
   Lines lines(context);
+  if ((options.summarize || options.depth == 0) && options.filter.empty() && context.at.is_now()) {
+    const std::optional<Usage> known = usage_by_heads(context, root);
+    if (known) return print_usage(context, lines, options, root, *known);
+  }
   std::vector<Usage> open = {Usage{}};  // of the directories on the way down
   const auto shows = [&](uint32_t depth) {
     return depth == 0 || (!options.summarize && depth <= options.depth);
@@ -309,7 +327,7 @@ void add_usage(Command dfsctl) {
   add_walk_options(command, options);
   command.notes(
       "Counted are the bytes of the files, each once: the disks hold them as often as their pool\n"
-      "wants copies (dfsctl df).");
+      "wants copies (dfsctl df). With -s, a directory with a quota needs no walk.");
 }
 
 void declare_find_commands(Command dfsctl) {

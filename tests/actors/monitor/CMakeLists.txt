@@ -17,6 +17,7 @@ dfs_test_suite(monitor
   buckets/key_versions_test.cc
   buckets/list_keys_test.cc
   buckets/principals_test.cc
+  buckets/quiet_buckets_test.cc
   buckets/version_quotas_test.cc
   cluster/ailing_heads_test.cc
   cluster/balance_test.cc
@@ -67,6 +68,7 @@ dfs_test_suite(monitor
   rows/rights_test.cc
   secrets/encrypted_pools_test.cc
   secrets/grants_test.cc
+  tallies/tallies_test.cc
   tree/fences_test.cc
   tree/given_test.cc
   tree/links_test.cc

@@ -16,4 +16,13 @@ class ScanCountingTable : public MemTable {
   size_t scanned = 0;
 };
 
+// It counts the rows that are asked for by their keys too.
+class ReadCountingTable : public ScanCountingTable {
+ public:
+  Result<std::optional<std::string>> get(std::string_view key) override {
+    ++scanned;
+    return MemTable::get(key);
+  }
+};
+
 }  // namespace dfs

@@ -13,12 +13,13 @@
 namespace dfs {
 
 struct Past : TestMachine {
-  Past() {
+  explicit Past(std::unique_ptr<Table> its_table) : TestMachine(std::move(its_table)) {
     join('1', "tcp://host:1");
     SetGroups command;
     for (GroupId group = 0; group < 8; ++group) command.groups.push_back({group, {1}});
     REQUIRE(tell(command).ok());
   }
+  Past() : Past(std::make_unique<MemTable>()) {}
 
   template <class Answer>
   auto at(const Moment& moment, const std::string& path, const Answer& answer) {

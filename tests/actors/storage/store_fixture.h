@@ -69,10 +69,13 @@ struct StoreFixture {
     return part;
   }
 
+  FileHint hint;  // of the next blocks
+
   // Gives every part of a block; the last answer goes to `done`.
   BlockStore::WriteId give(const BlockKey& key, const std::string& bytes,
                            std::function<void(Result<Written>)> done, uint64_t capacity = 0) {
-    const auto id = store->begin({key, 1, capacity != 0 ? capacity : bytes.size(), "/a/path"});
+    const auto id =
+        store->begin({key, 1, capacity != 0 ? capacity : bytes.size(), "/a/path", false, hint});
     auto failed = std::make_shared<bool>(false);
     for (uint64_t offset = 0;; offset += kPartBytes) {
       Part next = part(bytes, offset);

@@ -35,6 +35,7 @@ void draw_pace(Scenario& scenario, Random& random) {
   Options& options = scenario.options;
   options.packs = scenario.nearly_full || random.chance(0.9);
   options.pack_after = some_ms(random, 0, 2000);
+  options.resident_bytes_max = options.seed % 3 * 8 * 1024;
   options.lifecycle_day = some_ms(random, 2500, 4500);
   options.history_retention = some_ms(random, 200, random.chance(0.7) ? 3000 : 30'000);
   options.reclaim_period = some_ms(random, 1000, 4000);

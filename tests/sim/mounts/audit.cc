@@ -5,20 +5,11 @@
 
 #include "actors/monitor/content/table_objects.h"
 #include "actors/monitor/tree/version_use.h"
+#include "tests/sim/mounts/all_rows.h"
 
 namespace dfs::sim {
 
 namespace {
-
-template <class Row>
-std::map<std::string, Row> all_rows(Table& table, const std::string& prefix) {
-  std::map<std::string, Row> rows;
-  DFS_ASSERT(table.scan(prefix, after_prefix(prefix), [&](auto key, auto value) {
-    rows.emplace(key, *decode<Row>(value));
-    return true;
-  }));
-  return rows;
-}
 
 // As much of the version of an S3 key as names objects. A delete marker has no inode.
 struct KeyContentRow {
@@ -130,14 +121,20 @@ std::string audit_packs(Table& table) {
   Rows rows(table);
   Packing found;
   std::map<ObjectId, PackRow> members;
+  uint64_t resident = 0;
+  std::map<PoolId, uint64_t> resident_bytes;
   for (const auto& [key, row] : all_rows<ObjectRow>(table, {keys::kObject})) {
     const ObjectId id = read_u64(key, 1);
     if (!is_small_object(id)) continue;
     const std::string name = "small object " + std::to_string(id);
     const bool on_heads = rows.get<SmallBytesRow>(keys::small_bytes(id))->has_value();
     if (on_heads == (row.pack != 0)) return name + " has its bytes twice, or not at all";
-    const bool waits = rows.get<WaitingRow>(keys::waiting(row.pool, id))->has_value();
-    if (waits != (on_heads && row.size != 0)) return name + " waits wrongly";
+    const bool is_queued = rows.get<WaitingRow>(keys::queued(id, row))->has_value();
+    if (is_queued != (on_heads && row.size != 0)) return name + " waits wrongly";
+    if (row.resident && (!is_queued || row.placed)) return name + " is resident wrongly";
+    resident += row.resident ? 1 : 0;
+    if (row.resident) resident_bytes[row.pool] += row.size;
+    const bool waits = is_queued && !row.resident;
     found.waiting += waits ? 1 : 0;
     found.waiting_bytes += waits ? row.size : 0;
     if (on_heads) continue;
@@ -166,14 +163,26 @@ std::string audit_packs(Table& table) {
       found.waiting != all_rows<MarkRow>(table, keys::kWaiting).size()) {
     return "the packer has work for something that is gone";
   }
-  const Packing stored = packing_of(rows)->state;
+  for (const auto& [key, mark] : all_rows<MarkRow>(table, keys::kTinyPacks)) {
+    if (!members.contains(read_u64(key, key.size() - sizeof(ObjectId))))
+      return "a tiny pack is gone";
+  }
+  const PackingRow packing = *packing_of(rows);
+  std::map<PoolId, uint64_t> stored_bytes;
+  for (const PoolBacklog& each : packing.residents) stored_bytes[each.pool] = each.bytes;
+  if (resident != packing.resident || resident_bytes != stored_bytes ||
+      resident != all_rows<MarkRow>(table, keys::kResidents).size()) {
+    return "the counts of resident objects are wrong";
+  }
+  const Packing stored = packing.state;
   found.on = stored.on;
   found.searching = stored.searching;
   return encode(found) == encode(stored) ? "" : "the counts of packs are wrong";
 }
 
 std::string audit(Table& table) {
-  return audit_objects(table) + audit_names(table) + audit_version_use(table) + audit_packs(table);
+  return audit_objects(table) + audit_names(table) + audit_version_use(table) + audit_packs(table) +
+         audit_tallies(table);
 }
 
 }  // namespace dfs::sim

@@ -4,6 +4,7 @@
 #include "actors/monitor/buckets/buckets.h"
 #include "actors/monitor/buckets/operations.h"
 #include "messages/encoding/crc32c.h"
+#include "tests/actors/monitor/counting_table.h"
 #include "tests/actors/monitor/past_walk.h"
 #include "tests/sim/mounts/audit.h"
 
@@ -16,7 +17,7 @@ struct BucketMachine : Past {
   static constexpr uint32_t kGuest = 2;
 
   // The requests that follow are those of an administrator.
-  explicit BucketMachine(uint32_t level = 0) {
+  explicit BucketMachine(uint32_t level = 0) : Past(std::make_unique<ReadCountingTable>()) {
     if (level != 0) raise_level(level);
     REQUIRE(ask(MakeDir{kBucketsRoot, false, 01777, {.set_mode = true}}).ok());
     REQUIRE(as(kOwner).ask(ChangeBucket{bucket}).ok());
@@ -28,6 +29,13 @@ struct BucketMachine : Past {
     head.id = 1;
     head.standing = Standing::voter;
     REQUIRE(tell(ChangeMembers{{head}, 1, level}).ok());
+  }
+  // How many rows `work` reads.
+  size_t rows_read_by(const std::function<void()>& work) {
+    size_t& read = static_cast<ReadCountingTable&>(*table).scanned;
+    const size_t before = read;
+    work();
+    return read - before;
   }
   BucketMachine& as(uint32_t uid, const std::string& below = {}) {
     who = user(uid);

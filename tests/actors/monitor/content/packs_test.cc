@@ -1,10 +1,13 @@
 // Small objects on their way into packs, and out of them.
 #include <doctest/doctest.h>
 
+#include "actors/monitor/content/object_pools.h"
 #include "actors/monitor/jobs/pack_draft.h"
+#include "actors/monitor/packing/small_load.h"
 #include "actors/monitor/rows/move_rows.h"
 #include "messages/tasks.h"
 #include "tests/actors/monitor/past_walk.h"
+#include "tests/sim/mounts/audit.h"
 
 namespace dfs {
 namespace {
@@ -17,10 +20,11 @@ struct PackingMachine : Past {
     REQUIRE(tell(ChangeMembers{{Member{1, "", "", ""}}, 1, level}).ok());
     if (on) REQUIRE(ask(StartPacking{}).ok());
   }
-  Packing state() {
+  SmallLoad load(std::optional<uint64_t> room = {}) {
     Rows rows(*table);
-    return packing_of(rows)->state;
+    return {*packing_of(rows), budget, room};
   }
+  Packing state() { return load().counts(); }
   void put_files(const std::string& names) {
     for (const char name : names) REQUIRE(put({'/', name}, std::string(kMember, name)).ok());
   }
@@ -28,6 +32,9 @@ struct PackingMachine : Past {
     Rows rows(*table);
     ObjectId next = 0;
     PackDraft draft = *draft_of_waiting(rows, 0, next, due_ms, {});
+    next = 0;
+    const uint64_t evicted = *load().bytes_to_evict(rows, 0, UINT64_MAX);
+    REQUIRE(add_residents(rows, draft, next, {due_ms, evicted}, {}).ok());
     refresh_paths(rows, draft);
     return draft;
   }
@@ -107,6 +114,7 @@ struct PackingMachine : Past {
   }
 
   std::map<ObjectId, std::string> nodes;
+  uint64_t budget = 0;  // for resident objects
   GroupId target = 0;
   std::vector<NodeId> writers = {1};
 };
@@ -259,10 +267,7 @@ TEST_SUITE("monitor") {
 
   TEST_CASE("packs: each pool has its own count of waiting bytes") {
     PackingMachine machine(true, kServersLevel);
-    const auto backlog = [&](PoolId pool) {
-      Rows rows(*machine.table);
-      return packing_of(rows)->backlog_of(pool);
-    };
+    const auto backlog = [&](PoolId pool) { return machine.load().waiting_bytes_of(pool); };
     machine.put_files("abc");
     const PoolId cold = machine.add_pool("cold");
     REQUIRE(machine.tell(BeginMoves{{{machine.member_of("/a"), cold}}}).ok());
@@ -272,6 +277,95 @@ TEST_SUITE("monitor") {
     machine.store(machine.waiting());
     CHECK(backlog(0) == 0);
     CHECK(machine.state().waiting_bytes == kMember);
+  }
+
+  TEST_CASE("packs: files of up to 4 KiB are resident, and the oldest go beyond the budget") {
+    PackingMachine machine(true, kServersLevel);
+    machine.budget = 8 * kMember;
+    REQUIRE(machine.put("/larger", std::string(kResidentBytesMax + 1, 'l')).ok());
+    machine.put_files("abcdefgh");
+    CHECK(machine.state().waiting == 1);
+    CHECK(machine.state().resident == 8);
+    machine.store(machine.waiting());
+    CHECK(machine.waiting().moves.empty());
+
+    machine.put_files("i");
+    CHECK(machine.state().waiting_bytes == kMember);
+    CHECK(machine.waiting(machine.time_ms - 60'000).moves.empty());
+    machine.store(machine.waiting());
+    CHECK(machine.state().resident == 7);  // an eighth of the budget is free again
+    CHECK(*machine.open_in_pack(machine.slice_of("/b")) == std::string(kMember, 'b'));
+    CHECK(machine.slice_of("/c").bytes.bytes == std::string(kMember, 'c'));
+    REQUIRE(machine.put("/largest", std::string(kResidentBytesMax, 'l')).ok());
+    machine.budget = UINT64_MAX;
+    CHECK(machine.state().resident == 8);
+    CHECK(sim::audit(*machine.table) == "");
+  }
+
+  TEST_CASE("packs: resident files take at most a quarter of the room of the heads") {
+    PackingMachine machine(true, kServersLevel);
+    machine.budget = 1 << 30;
+    machine.put_files("abcd");
+    CHECK(machine.load(12 * kMember).waiting_bytes() == 0);
+    CHECK(machine.load(4 * kMember).waiting_bytes() == 2 * kMember);
+    CHECK(machine.load(0).waiting_bytes() == 3 * kMember);
+  }
+
+  TEST_CASE("packs: the pool with the oldest resident files packs first, unless it is stuck") {
+    PackingMachine machine(true, kServersLevel);
+    machine.put_files("abc");
+    const PoolId other = machine.add_pool("other");
+    REQUIRE(machine.ask(SetAttributes{.path = "/", .set_pool = true, .pool = "other"}).ok());
+    machine.put_files("de");
+    Rows rows(*machine.table);
+    machine.budget = 4 * kMember;
+    CHECK(*machine.load().bytes_to_evict(rows, 0, UINT64_MAX) >= kMember);
+    CHECK(*machine.load().bytes_to_evict(rows, other, UINT64_MAX) == 0);
+    CHECK(*machine.load().bytes_to_evict(rows, other, kMember) >= kMember);
+    machine.budget = 0;
+    CHECK(*machine.load().bytes_to_evict(rows, other, UINT64_MAX) == 2 * kMember);
+  }
+
+  TEST_CASE("packs: a resident file keeps its pool from retiring, and a move packs it") {
+    PackingMachine machine(true, kServersLevel);
+    machine.budget = 1 << 30;
+    const PoolId old = machine.add_pool("old");
+    REQUIRE(machine.ask(SetAttributes{.path = "/", .set_pool = true, .pool = "old"}).ok());
+    machine.put_files("a");
+    const ObjectId id = machine.member_of("/a");
+    Rows rows(*machine.table);
+    CHECK(*pool_of_object(rows, id, *machine.object(id)) == old);
+    REQUIRE(machine.tell(BeginMoves{{{id, 0}}}).ok());
+    CHECK(machine.state().resident == 0);
+    CHECK(machine.waiting().moves.size() == 1);
+    CHECK(sim::audit(*machine.table) == "");
+  }
+
+  TEST_CASE("packs: sixteen tiny packs become one, also those of an earlier release") {
+    PackingMachine machine;
+    const auto to_merge = [&](RewriteChoice choice = {}) {
+      Rows rows(*machine.table);
+      return *packs_to_merge(rows, choice);
+    };
+    for (char name = 'a'; name < 'a' + char{kMergedPacksMin} - 1; ++name) {
+      REQUIRE(machine.ask(machine.commit_of({name})).ok());
+    }
+    REQUIRE(machine.tell(ChangeMembers{{Member{1, "", "", ""}}, 1, kServersLevel}).ok());
+    CHECK(to_merge().empty());
+    REQUIRE(machine.ask(machine.commit_of("z")).ok());
+    CHECK(to_merge({.due_ms = machine.time_ms - 1}).empty());
+    CHECK(to_merge({.pool = 1}).empty());
+    CHECK(to_merge({.room = 4 * kMember}).size() == 3);
+    Rows rows(*machine.table);
+    PackDraft draft;
+    for (const OldPack& old : to_merge()) {
+      REQUIRE(add_members(draft, old, *key_of_pack(rows, old.id, {}), machine.nodes[old.id]));
+    }
+    machine.store(std::move(draft));
+    CHECK(machine.state().packs == 1);
+    CHECK(to_merge().empty());
+    CHECK(*machine.open_in_pack(machine.slice_of("/c")) == std::string(kMember, 'c'));
+    CHECK(sim::audit(*machine.table) == "");
   }
 
   TEST_CASE("packs: a member that dies or moves during the copy stays out of the new pack") {

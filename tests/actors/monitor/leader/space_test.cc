@@ -2,6 +2,7 @@
 #include "messages/cluster/space.h"
 
 #include "actors/monitor/history/space_count.h"
+#include "actors/monitor/rows/tally_rows.h"
 #include "messages/encoding/crc32c.h"
 #include "tests/actors/monitor/past_walk.h"
 #include "tests/actors/monitor/storages.h"
@@ -172,7 +173,8 @@ TEST_CASE("a writer is told to wait for room that is being made, and only as lon
 
 TEST_CASE("a head that stops refuses those who wait for a count of space") {
   TestStorages test;
-  Batch batch;  // more rows than are counted at once
+  Batch batch;  // more rows than are counted at once, and no tallies
+  batch.erase(keys::kTotals);
   for (Ino ino = 1000; ino < 3000; ++ino) batch.put(keys::inode(ino), encode_row(InodeRow()));
   REQUIRE(test.table.write(batch, Durability::later).ok());
   test.tell(GetSpace());

@@ -271,6 +271,40 @@ TEST_SUITE("monitor") {
     CHECK(machine.by_order({"/d/old", "cold"}).size() == 1);
   }
 
+  TEST_CASE("moves: a rule skips the trees that its last walk has settled") {
+    MovingMachine machine(kServersLevel);
+    const ObjectId settled = machine.add_file("/d/settled/f");
+    const ObjectId arriving = machine.add_file("/elsewhere/deep/f");
+    machine.time_ms += 2 * machine.kDayMs;
+    const ObjectId young = machine.add_file("/d/young/f");
+    machine.must(machine.ask(SetMoveRule{"/d", "cold", machine.kDayMs}));
+    std::optional<RuleWalked> last;
+    size_t rows_read = 0;
+    // Nothing really moves. So a walk finds each old file that it does not skip.
+    const auto walk_after = [&](int64_t hours) {
+      machine.time_ms += hours * 3'600'000;
+      Rows rows(*machine.table);
+      const std::string key = keys::move_rule(machine.must(machine.stat("/d")).ino);
+      MoveWalk walk(machine.must(rows.require<MoveRuleRow>(key)), machine.time_ms, last);
+      std::set<ObjectId> found;
+      rows_read = machine.rows_read_by([&] {
+        while (!walk.has_ended()) {
+          for (const ColdFile& file : machine.must(walk.next_page(rows))) {
+            found.insert(file.slices.at(0).object);
+          }
+        }
+      });
+      last = walk.walked();
+      return found;
+    };
+    CHECK(walk_after(1) == std::set{settled});
+    CHECK(walk_after(1).empty());
+    CHECK(rows_read == 3);
+    REQUIRE(machine.rename("/elsewhere", "/d/arrived") == Code::ok);
+    CHECK(walk_after(1) == std::set{arriving});
+    CHECK(walk_after(24) == std::set{arriving, young});
+  }
+
   TEST_CASE("moves: orders and rules have limits, and an abort ends all orders") {
     MovingMachine machine;
     for (size_t i = 0; i < kMoveOrdersMax; ++i) machine.must(machine.ask(MovePath{"/"}));

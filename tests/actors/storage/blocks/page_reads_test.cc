@@ -6,13 +6,7 @@
 namespace dfs::storage {
 namespace {
 
-// One small read has passed the second chunk.
-struct StoreWithKnownPages : StoreFixture {
-  StoreWithKnownPages() {
-    REQUIRE(start().ok());
-    REQUIRE(put(key, bytes).ok());
-    REQUIRE(reads(kChunkBytes, kAlignment));
-  }
+struct StoreWithOneBlock : StoreFixture {
   bool reads(uint64_t offset, uint64_t length) {
     const Result<std::string> got = get(key, offset, length);
     if (got) CHECK(*got == bytes.substr(offset, length));
@@ -28,6 +22,24 @@ struct StoreWithKnownPages : StoreFixture {
   std::string bytes = content(1, 2 * kChunkBytes + 5000);
 };
 
+// One small read has passed the second chunk.
+struct StoreWithKnownPages : StoreWithOneBlock {
+  StoreWithKnownPages() {
+    REQUIRE(start().ok());
+    REQUIRE(put(key, bytes).ok());
+    REQUIRE(reads(kChunkBytes, kAlignment));
+  }
+};
+
+struct StoreWithPack : StoreWithOneBlock {
+  explicit StoreWithPack(uint64_t size) {
+    bytes = content(1, size);
+    hint.file_offset = FileHint::kPack;
+    REQUIRE(start().ok());
+    REQUIRE(put(key, bytes).ok());
+  }
+};
+
 TEST_SUITE("storage") {
   TEST_CASE("a later small read in a chunk reads only its pages, and finds damage in them") {
     StoreWithKnownPages store;
@@ -38,6 +50,32 @@ TEST_SUITE("storage") {
     CHECK(store.events.empty());
     CHECK_FALSE(store.reads(damaged + 100, 10));
     CHECK(store.events == std::vector<std::string>{"block-corrupt"});
+  }
+
+  TEST_CASE("the first read of a member of a pack reads only its pages, and finds damage in them") {
+    for (const uint64_t size : {uint64_t{20'000}, uint64_t{kPartBytes} + 5000}) {
+      CAPTURE(size);
+      StoreWithPack store(size);
+      const uint64_t page = size / kAlignment * kAlignment - 2 * kAlignment;
+      store.flip(page - 1);
+      CHECK(store.reads(page + 10, size - page - 10));
+      CHECK(store.reads(page - 2 * kAlignment, kAlignment));
+      CHECK(store.events.empty());
+      CHECK_FALSE(store.reads(page - 100, 10));
+      CHECK(store.events == std::vector<std::string>{"block-corrupt"});
+    }
+  }
+
+  TEST_CASE("the tail of a pack has the smallest pages whose checksums fit into it") {
+    CHECK(page_bytes_for(kAlignment) == 0);
+    CHECK(page_bytes_for(3 << 20) == 4096);
+    CHECK(page_bytes_for(5 << 20) == 8192);
+    CHECK(page_bytes_for(8 << 20) == 16'384);
+    CHECK(page_bytes_for(kBlockBytesMax) == 0);
+    const ChunkTable table{11, 4096, 1, 2, 3};
+    std::vector<uint8_t> tail(tail_bytes(10'000));
+    seal_tail({1, 0, 0}, {}, 10'000, 7, table, tail.data());
+    CHECK(*open_tail({1, 0, 0}, {}, 10'000, 7, tail.data()) == table);
   }
 
   TEST_CASE("the first small read in a chunk checks all of it") {
