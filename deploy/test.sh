@@ -230,6 +230,7 @@ release_layer() {
   units full-unit "$bin/dfs_tests"
   units full-asan-unit "$asan/dfs_tests"
   simulations full-simulator "$bin/dfs_sim" 1..2000
+  lines full-growth "$bin/dfs_sim" --kind growth --seeds 1..8 --once
   # Each commit explores other histories. A failure names its seed.
   new=$((16#$(git rev-parse --short=7 HEAD 2>/dev/null || echo 0) + 2000))
   simulations new-simulator "$bin/dfs_sim" "$((new + 1))..$((new + 200))"

@@ -59,7 +59,9 @@ inline constexpr size_t kVerdictsMax = 1000;
 // In the order asked.
 struct JudgeBlocksReply {
   std::vector<BlockVerdict> verdicts;
-  DFS_MESSAGE(JudgeBlocksReply, verdicts)
+  // It changes when the node may have missed a FreeBlocks. The node then asks about all its blocks.
+  uint64_t news_stamp = 0;
+  DFS_MESSAGE(JudgeBlocksReply, verdicts, news_stamp)
 };
 // Asked by a node about blocks that it has had for longer than a grace time. Objects that are no
 // content and no upload under way are declared dead by this; the answer says `pending` until the

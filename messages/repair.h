@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "messages/disk_classes.h"
 #include "messages/ids.h"
 #include "messages/message.h"
 #include "messages/redundancy.h"
@@ -43,7 +44,9 @@ struct DigestList {
   Epoch epoch = 0;              // of the map the node knows
   std::vector<Digest> digests;  // in the order asked; all groups with blocks when none was named
   uint64_t damaged = 0;         // blocks of any group on this node; the digests leave them out
-  DFS_MESSAGE(DigestList, epoch, digests, damaged)
+  // When no group was named: the space of each class at the same moment. "" is the whole node.
+  std::vector<ClassSpace> space = {};
+  DFS_MESSAGE(DigestList, epoch, digests, damaged, space)
 };
 struct GetDigests {
   std::vector<GroupId> groups;

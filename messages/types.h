@@ -498,6 +498,7 @@ enum class Type : uint16_t {
   CountQuotas = 945,
   ForgetFormer = 950,
   YieldHistory = 951,
+  GrowPool = 952,
   IndexNames = 960,
   ExpireMount = 961,
   ClearMounts = 962,

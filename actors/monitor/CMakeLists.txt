@@ -46,6 +46,7 @@ dfs_library(dfs_monitor
   cluster/change_members.cc
   cluster/class_view.cc
   cluster/create_cluster.cc
+  cluster/growth.cc
   cluster/head_finder.cc
   cluster/head_plan.cc
   cluster/heard_counts.cc
@@ -119,6 +120,7 @@ dfs_library(dfs_monitor
   jobs/packer.cc
   jobs/proposal.cc
   jobs/repacker.cc
+  jobs/spreader.cc
   jobs/sweep.cc
   jobs/upkeep.cc
   leader/denial_log.cc
@@ -128,6 +130,7 @@ dfs_library(dfs_monitor
   leader/judge_blocks.cc
   leader/membership.cc
   leader/mount_leases.cc
+  leader/pool_growth.cc
   leader/rebalance.cc
   leader/recalls.cc
   leader/regrouping.cc
@@ -157,6 +160,7 @@ dfs_library(dfs_monitor
   moves/move_queue.cc
   moves/move_walk.cc
   moves/retire_pool.cc
+  moves/spread_walk.cc
   packing/queue_small_objects.cc
   packing/small_load.cc
   recovery/adopt_layouts.cc

@@ -334,6 +334,7 @@ constexpr OperationRow kRows[] = {
     log_only<RegisterNode, register_node>(),
     log_only<SetNodeState, set_node_state>(),
     log_only<SetClasses, set_classes, kCodesLevel>(),
+    log_only<GrowPool, grow_pool, kServersLevel>(),
     log_only<SetGroups, set_groups>(),
     log_only<MoveGroups, move_groups>(),
     log_only<SetFilled, set_filled>(),

@@ -11,10 +11,12 @@ Reign::Reign(const World& world)
           [this](const Result<Outcome>& outcome) {
             outcome ? uploads.retry_waiting_plans() : uploads.refuse_waiting_plans(outcome.error());
           }),
+      growth(world.head, [this] { jobs.spread(); }),
       nodes(world.head, world.members, world.grants, regrouping,
             {[this, watch_ailments = world.watch_ailments] {
                watch_ailments();
                head_keeper.look();
+               if (repairs) growth.look();
              },
              [this] {
                if (repairs) repairs->give_up_nodes();
@@ -23,9 +25,10 @@ Reign::Reign(const World& world)
       recalls(world.head, world.machine.leases(), world.machine.ways(), world.lease_counts,
               [this](MountId mount) { mounts.answer_renewal(mount); }),
       uploads(world.head, world.grants, world.pool_keys, world.machine.lock(), regrouping, space,
-              recalls),
+              recalls, growth),
       mounts(world.head, recalls, world.ask_room, world.check_queue),
-      jobs({world.head, world.pack_store, world.grants, world.pool_keys, uploads, space, mounts}),
+      jobs({world.head, world.pack_store, world.grants, world.pool_keys, uploads, space, mounts,
+            growth}),
       denials(world.head),
       head_keeper(world.head),
       head_(world.head) {}
@@ -59,6 +62,7 @@ void Reign::begin_repairs() {
   world.is_maintained = [this](NodeId node) {
     return head_.cluster.is_maintained(node, head_.replica.time_ms());
   };
+  world.measured = std::bind_front(&PoolGrowth::measured, &growth);
   repairs = std::make_unique<Repairs>(std::move(world));
   repairs->begin();
 }
@@ -69,9 +73,11 @@ void Reign::applied(const MonitorMachine::Change& change) {
   jobs.applied(change.command, change.events);
   const Type type = change.command.type;
   if (type == Type::EndRebuild && !repairs && !head_.stopping) begin_work();
-  if (type == Type::SetPool || type == Type::SetStanding || type == Type::RetirePool)
+  if (type == Type::SetPool || type == Type::GrowPool || type == Type::SetStanding ||
+      type == Type::RetirePool) {
     regrouping.soon();
-  if (change.map_changed) nodes.publish_map();
+  }
+  if (change.map_changed) nodes.map_changed();
 }
 
 void Reign::refuse_waiting(const Error& error) {

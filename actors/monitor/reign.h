@@ -11,6 +11,7 @@
 #include "actors/monitor/leader/leadership.h"
 #include "actors/monitor/leader/membership.h"
 #include "actors/monitor/leader/mount_leases.h"
+#include "actors/monitor/leader/pool_growth.h"
 #include "actors/monitor/leader/recalls.h"
 #include "actors/monitor/leader/regrouping.h"
 #include "actors/monitor/leader/repairs.h"
@@ -56,6 +57,7 @@ class Reign {
   std::unique_ptr<Archiving> archiving;  // while it serves
   JobTimer create_timer;                 // after CreateCluster has failed
   Regrouping regrouping;
+  PoolGrowth growth;
   NodeWatch nodes;
   SpaceKeeper space;
   Recalls recalls;

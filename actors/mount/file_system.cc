@@ -9,6 +9,7 @@ namespace {
 constexpr Duration kTick = std::chrono::milliseconds(250);
 constexpr uint64_t kTicksPerTrim = 4;
 constexpr Duration kRenewPeriod = std::chrono::seconds(1);
+constexpr Duration kIdleRenewPeriod = std::chrono::milliseconds(2500);
 // After a put, readers get their content from history, as of the last answer about the file. So
 // that answer must stay younger than the history.
 constexpr Duration kRefreshPeriod = std::chrono::minutes(10);
@@ -63,6 +64,7 @@ FileSystem::FileSystem(Client& client, Kernel& kernel, MountSettings settings)
 
 FileSystem::~FileSystem() {
   timers_.clear();
+  renewals_.clear();
   common_.background.clear();
 }
 
@@ -74,7 +76,7 @@ Task<Result<void>> FileSystem::start() {
   learn(opened.root, {opened.receipt.index, renewed_});
   if (opened.level >= kLeasesLevel) (void)DFS_AWAIT(renew_once());  // leases begin with it
   timers_.spawn(tick());
-  timers_.spawn(renew());
+  renewals_.spawn(renew());
   (void)DFS_AWAIT(room({{opened.others != ForOthers::none}}, root()));
   co_return Result<void>();
 }
@@ -98,6 +100,11 @@ Task<void> FileSystem::tick() {
     locks_.tick();
     common_.heads.tick();
     long_caches_.tick();
+    // The slow renewal does not name the files that are open now.
+    if (idleness_.wakes(common_.bus.now(), common_.session.requests(), !files_.empty())) {
+      renewals_.clear();
+      renewals_.spawn(renew());
+    }
     if (++ticks % kTicksPerTrim == 0) {
       common_.session.note();
       common_.session.notebook.trim();
@@ -130,7 +137,11 @@ Task<Result<Duration>> FileSystem::renew_once() {
   }
   next_renewed_ = at == files_.end() ? 0 : at->first;
   room_.prepare(request);
-  DFS_AWAIT_VALUE(const RenewMountReply reply, common_.heads.renew(request, 5 * kRenewPeriod));
+  const bool is_idle = idleness_.begin_renewal(common_.bus.now());
+  DFS_AWAIT_VALUE(const RenewMountReply reply,
+                  common_.heads.renew(request, 5 * kRenewPeriod, is_idle));
+  const Duration lease = std::chrono::milliseconds(reply.lease_ms);
+  idleness_.renewed(lease);
   room_.hear(request, reply);
   renewed_ = common_.bus.now();
   for (const Ino ino : reply.unnamed) common_.background.spawn(refresh(find_file(ino), true));
@@ -141,7 +152,7 @@ Task<Result<Duration>> FileSystem::renew_once() {
     if (due && refreshing_.size() < kRefreshesMax) common_.background.spawn(refresh(file, false));
   }
   if (common_.heads.leases.waits_for_news()) co_return Duration::zero();
-  co_return std::min<Duration>(kRenewPeriod, std::chrono::milliseconds(reply.lease_ms) / 4);
+  co_return std::min(is_idle ? kIdleRenewPeriod : kRenewPeriod, lease / 4);
 }
 
 // If this fails, the next call on the file reports why.
@@ -155,7 +166,8 @@ Task<void> FileSystem::refresh(FilePointer file, bool unnamed) {
 }
 
 bool FileSystem::is_away() const {
-  return common_.bus.now() - renewed_ > kRenewPeriod + 2 * kShortWait;
+  const Duration period = idleness_.delays_answer() ? kIdleRenewPeriod : kRenewPeriod;
+  return common_.bus.now() - renewed_ > period + 2 * kShortWait;
 }
 
 InodeView FileSystem::view_of(KnownInode& known) {

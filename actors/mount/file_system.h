@@ -14,6 +14,7 @@
 #include "actors/mount/directories.h"
 #include "actors/mount/file_handle.h"
 #include "actors/mount/free_room.h"
+#include "actors/mount/idleness.h"
 #include "actors/mount/long_caches.h"
 #include "actors/mount/name_checks.h"
 
@@ -219,7 +220,9 @@ class FileSystem {
   FreeRoom room_{common_};
   Instant renewed_;
   Ino next_renewed_ = 0;
+  Idleness idleness_{common_.bus.now()};
   TaskScope timers_;
+  TaskScope renewals_;
 };
 
 }  // namespace dfs::mount

@@ -72,6 +72,7 @@ Task<Result<void>> FileSystem::stop() {
   DFS_AWAIT(common_.wait_at_most(end - common_.bus.now(), heads.queue.await(heads.queue.last())));
   DFS_AWAIT(common_.wait_at_most(end - common_.bus.now(), heads.rescuer.settle()));
   timers_.clear();
+  renewals_.clear();
   heads.leases.stop();
 
   const Error late{Code::timeout,

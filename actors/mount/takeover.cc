@@ -165,7 +165,7 @@ Task<void> FileSystem::catch_up(std::function<void()> ready) {
   }
   locks_.start_inherited();
   timers_.spawn(tick());
-  timers_.spawn(renew());
+  renewals_.spawn(renew());
   ready();
   (void)DFS_AWAIT(room({{common_.session.opened().others != ForOthers::none}}, root()));
 }

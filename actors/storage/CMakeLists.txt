@@ -19,6 +19,7 @@ dfs_library(dfs_storage
   reclaimer.cc
   scrubber.cc
   storage.cc
+  unjudged_blocks.cc
   uploads.cc
   verifier.cc
   volumes.cc

@@ -77,7 +77,12 @@ void Copies::on(const Envelope& request, const GetDigests& wanted) {
   }
   DigestList list;
   list.epoch = membership_.epoch();
-  list.damaged = store_.stats().sum.bad;
+  const VolumesStats stats = store_.stats();
+  list.damaged = stats.sum.bad;
+  if (wanted.groups.empty()) {
+    list.space = stats.classes;
+    list.space.push_back({"", stats.sum.total_bytes, stats.sum.used_bytes});
+  }
   for (const GroupId group : groups) list.digests.push_back(store_.digest(group));
   (void)bus_.reply(reply_to(request, list));
 }

@@ -73,7 +73,7 @@ Task<Result<DeletionProver::Judged>> DeletionProver::judge(std::vector<BlockView
                                      " blocks and was asked about " +
                                      std::to_string(blocks.size()));
   }
-  Judged judged{{{}, 0, DeletionProof("dead")}, {}, {}, {}, untouched};
+  Judged judged{{{}, 0, DeletionProof("dead")}, {}, {}, {}, untouched, answer.message.news_stamp};
   for (size_t i = 0; i < blocks.size(); ++i) {
     switch (verdicts[i].verdict) {
       case Verdict::moved:

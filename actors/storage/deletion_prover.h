@@ -59,6 +59,7 @@ class DeletionProver {
     std::map<GroupId, std::vector<BlockView>> strays;  // by home
     std::map<Home, std::vector<BlockView>> moved;
     std::shared_ptr<const Untouched> untouched;
+    uint64_t news_stamp = 0;  // as in JudgeBlocksReply
     bool still_holds(const BlockKey& key) const {
       return untouched->contains({key.group, key.object});
     }

@@ -1,5 +1,6 @@
 // Goes through the blocks of this node and removes those that the prover has proven to be needless:
 // of dead objects, of objects in other pools, strays, and surplus copies of groups that moved away.
+// Its questions to the heads follow the changes, and not the number of blocks (copies.md).
 #pragma once
 
 #include <deque>
@@ -7,15 +8,17 @@
 #include <optional>
 #include <set>
 
+#include "actors/storage/block_round.h"
 #include "actors/storage/deletion_prover.h"
 #include "actors/storage/pacer.h"
 #include "actors/storage/stranded_blocks.h"
+#include "actors/storage/unjudged_blocks.h"
 #include "messages/cluster/space.h"
 
 namespace dfs::storage {
 
 struct ReclaimSettings {
-  Duration period = std::chrono::minutes(10);  // between two passes over all blocks
+  Duration period = std::chrono::minutes(10);  // between two passes, and two pages of the round
   Duration grace = std::chrono::minutes(10);   // younger blocks are not asked about
 };
 
@@ -32,7 +35,7 @@ class Reclaimer {
   Reclaimer(const Reclaimer&) = delete;
   Reclaimer& operator=(const Reclaimer&) = delete;
 
-  // The first pass comes within a period; passes of many nodes spread.
+  // After each join. The first pass comes within a period; passes of many nodes spread.
   void begin();
   // Looks soon after at the groups that this node is no part of any more.
   void map_changed();
@@ -48,7 +51,8 @@ class Reclaimer {
   uint64_t blocks_stranded() const { return stranded_.count(); }
 
  private:
-  enum class Scope { all, moved };  // `moved`: only groups that this node is no part of
+  // `moved`: the groups that this node is no part of. `changes`: these, and unjudged blocks.
+  enum class Scope { changes, moved };
   // An object that the heads have named, and that has left blocks here.
   struct Leftover {
     DeadObject blocks;
@@ -64,7 +68,16 @@ class Reclaimer {
   Duration jitter(Duration most);
   Task<void> pass(Scope scope);
   Task<Result<void>> go_through(Scope scope);
-  Task<Result<void>> look_at(std::vector<BlockView> blocks);
+  bool skips(Scope scope, GroupId group) const;
+  bool is_due(Scope scope, BlockView block);
+  void hurry();
+  Duration hurried_pause() const;
+  Task<void> step_of_round();
+  Task<Result<size_t>> look_at_page();
+  Task<Result<DeletionProver::Judged>> judge(std::vector<BlockView> blocks);
+  Task<Result<size_t>> look_at(std::vector<BlockView> blocks);
+  size_t doubt_what_stays(const std::vector<BlockView>& blocks, const std::vector<BlockView>& live);
+  Task<void> remove_surplus(const std::vector<BlockView>& live);
   Task<Result<void>> remove(DeletionProver::Proven proven);
   Task<void> try_remove(Result<DeletionProver::Proven> proven);
   Task<void> free(Envelope asked, std::vector<DeadObject> objects);
@@ -74,7 +87,9 @@ class Reclaimer {
   Task<void> free_leftovers();
   Task<Result<void>> free_moved(std::vector<BlockView> blocks);
   Task<bool> remove_moved(const DeletionProver::Judged& judged);
-  bool is_old(const BlockView& block) const;
+  Task<bool> remove_strays(const DeletionProver::Judged& judged);
+  int64_t created_ms(const BlockView& block) const;
+  int64_t young_ms() const;  // blocks from then on are in their grace time
 
   Bus& bus_;
   Volumes& store_;
@@ -86,8 +101,13 @@ class Reclaimer {
   const int64_t began_ms_;  // wall clock
   bool begun_ = false;
   bool running_ = false;
-  Instant next_all_ = Instant::max();
+  Instant next_changes_ = Instant::max();
   Instant next_moved_ = Instant::max();
+  Instant next_round_ = Instant::max();
+  Instant asked_ = Instant::min();  // when a pass or the round got its last verdicts
+  UnjudgedBlocks unjudged_;
+  BlockRound round_;
+  std::optional<uint64_t> news_stamp_;  // of the last verdicts
   Bus::TimerId timer_ = 0;
   std::multiset<GroupId> removing_;
   bool left_over_ = false;         // in this pass: something could not be proven yet

@@ -10,8 +10,8 @@ namespace dfs {
 
 class LineGauge {
  public:
-  // Nothing at all for so long means that the other end is frozen or gone: libzmq on either side
-  // says something every half second (sockets.cc). It must not break the links of a machine that is
+  // Nothing at all for so long means that the other end is frozen or gone: libzmq on that side
+  // sends a ping every two seconds (sockets.cc). It must not break the links of a machine that is
   // merely busy; the deadlines of requests are shorter.
   static constexpr Duration kSilenceMax = std::chrono::seconds(5);
   // Pings and the like, which are no part of a message.

@@ -16,12 +16,13 @@ namespace {
 // What is queued at close may still leave for this long.
 constexpr int kLingerMs = 200;
 
-// Each side of a connection says something so often, by ZMTP pings. Where small things alone
-// travel, libzmq ends a connection whose peer is frozen or gone. Between actors it must not, for it
-// counts whole messages only, and a large one may take minutes: who connects judges by the bytes
-// that come (line_gauge.h), and the kernel ends what nothing has been taken from for so long.
-constexpr int kHeartbeatMs = 500;
-constexpr int kHeartbeatTimeoutMs = 5000;
+// A socket sends a ZMTP ping so often on each connection. Where only small messages travel, libzmq
+// ends a connection whose peer does not answer. Between actors it must not, because it counts only
+// whole messages, and a large one may take minutes. There the side that connects judges by the
+// bytes that come (line_gauge.h), so it needs no pings of its own. The kernel ends a connection
+// whose peer takes nothing.
+constexpr int kHeartbeatMs = 2000;
+constexpr int kHeartbeatTimeoutMs = 3500;
 constexpr int kUntakenMs = 30'000;
 
 // Long enough for two repetitions of what was lost on the way (RFC 6298: after a second, and after
@@ -92,7 +93,7 @@ zmq::socket_t make_socket(zmq::context_t& context, zmq::socket_type type, int qu
   socket.set(zmq::sockopt::sndhwm, std::max(queue_max, 1));
   socket.set(zmq::sockopt::rcvhwm, std::max(queue_max, 1));
   socket.set(zmq::sockopt::maxmsgsize, kFrameBytesMax);
-  socket.set(zmq::sockopt::heartbeat_ivl, kHeartbeatMs);
+  socket.set(zmq::sockopt::heartbeat_ivl, type == zmq::socket_type::dealer ? 0 : kHeartbeatMs);
   const bool of_actors = is_of_actors(type);
   socket.set(zmq::sockopt::heartbeat_timeout, of_actors ? 0 : kHeartbeatTimeoutMs);
   if (of_actors) socket.set(zmq::sockopt::tcp_maxrt, kUntakenMs);

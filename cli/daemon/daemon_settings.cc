@@ -170,6 +170,11 @@ void add_repair(Settings& settings, MonitorSettings& monitor) {
                "dfsctl rebalance",
                {{}, 100});
   settings.storable();
+  settings.add("groups-per-node", monitor.growth.groups_per_node,
+               "from nine nodes on, a pool doubles its groups until each node has so many; 0: "
+               "never",
+               {{}, 100});
+  settings.storable();
   settings.add_duration("digest-period", monitor.digest_period,
                         "the nodes of a group compare their blocks this often; 0s: never");
   settings.storable();
@@ -300,11 +305,11 @@ void add_storage_settings(Settings& settings, Role role, DaemonOptions& options)
                     "space to use, in equal parts per directory; 0: all");
   settings.add("full-percent", storage.full_percent,
                "from this use on, the node accepts repairs but no new blocks", {1, 100});
-  settings.add_size("segment-size", storage.segment_bytes, "size of the files that contain blocks",
-                    {2 * kBlockBytesMax});
+  settings.add_size("segment-size", storage.segment_bytes,
+                    "largest size of a file that contains blocks", {2 * kBlockBytesMax});
   settings.add("workers", options.workers, "threads for disk work", {1, 64});
   settings.add_duration("reclaim-period", storage.reclaim_period,
-                        "the node looks for unused blocks this often and deletes them",
+                        "the node checks its new blocks, and 1000 old ones, this often",
                         {milliseconds(100)});
   settings.add_duration("reclaim-grace", storage.reclaim_grace,
                         "its periodic search skips undamaged blocks that are younger");

@@ -21,7 +21,7 @@ inline constexpr JobKind kPack{"pack", "unpacked file", true,
 inline constexpr JobKind kRepack{
     "repack", "old pack", true, "rewrites packs that are half dead, tiny, or hold forgotten bytes"};
 inline constexpr JobKind kMove{"move", "old object", true,
-                               "moves content to other pools, for orders, rules and transitions"};
+                               "moves content to other pools, and out of crowded groups"};
 inline constexpr JobKind kLifecycle{"lifecycle", "version", false,
                                     "removes what the lifecycle rules of buckets have ended"};
 inline constexpr JobKind kHistory{"history", "row", false,

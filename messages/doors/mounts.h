@@ -61,14 +61,16 @@ struct RenewMountReply {
   LogIndex index = 0;      // the answer is the state after this entry
   int64_t time_ms = 0;     // of the log
   Requester who = {};      // of the ticket
+  // The leases count as renewed so long after the request had arrived.
+  uint32_t renewed_ms = 0;
   DFS_MESSAGE(RenewMountReply, lease_ms, changed, unnamed, leases, above, room, waited_ms, level,
-              index, time_ms, who)
+              index, time_ms, who, renewed_ms)
 };
 // Renews the session and its leases, and asks for news of open files. It makes no log entry.
 struct RenewMount {
   MountId mount = 0;
   std::vector<OpenVersion> open = {};
-  uint32_t wait_ms = 0;            // the answer waits so long for a recall, but 1 s at most
+  uint32_t wait_ms = 0;            // the answer waits so long for a recall, but 3 s at most
   std::vector<Ino> above = {};     // directories on the way to its leases: the answer tells of them
   std::vector<GetRoom> room = {};  // one at most
   using Reply = RenewMountReply;

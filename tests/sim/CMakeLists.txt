@@ -55,6 +55,7 @@ dfs_library(dfs_simulation
   cluster.cc
   content.cc
   copies_checker.cc
+  growth/simulation.cc
   locks/checker.cc
   locks/table_model.cc
   locks/workload.cc
@@ -112,6 +113,8 @@ set_tests_properties(sim PROPERTIES LABELS sim)
 dfs_test_suite(sim
   simulation_test.cc
   world_test.cc
+  growth/simulation_test.cc
+  mounts/idle_test.cc
   LIBS dfs_simulation)
 dfs_test_suite(sim_trees
   trees_test.cc

@@ -117,6 +117,7 @@ void Cluster::add_head(uint32_t number) {
     settings.broker = "sim://" + broker_name;
     settings.replicas = options_.replicas;
     settings.groups = options_.groups;
+    settings.growth = options_.growth;
     settings.repair_after = options_.repair_after;
     settings.digest_period = options_.digest_period;
     settings.upload_lease = options_.upload_lease;

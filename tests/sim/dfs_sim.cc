@@ -13,6 +13,7 @@
 #include "tests/sim/everything/simulation.h"
 #include "tests/sim/foresight/simulation.h"
 #include "tests/sim/group/simulation.h"
+#include "tests/sim/growth/simulation.h"
 #include "tests/sim/simulation.h"
 
 namespace {
@@ -21,11 +22,23 @@ using dfs::sim::Findings;
 using dfs::sim::GroupReport;
 using dfs::sim::Report;
 
-enum class Kind { cluster, group, locks, mounts, buckets, archive, codes, everything, foresight };
+enum class Kind {
+  cluster,
+  group,
+  locks,
+  mounts,
+  buckets,
+  archive,
+  codes,
+  everything,
+  foresight,
+  growth
+};
 const std::map<std::string, Kind> kKinds = {
     {"cluster", Kind::cluster}, {"group", Kind::group},           {"locks", Kind::locks},
     {"mounts", Kind::mounts},   {"buckets", Kind::buckets},       {"archive", Kind::archive},
-    {"codes", Kind::codes},     {"everything", Kind::everything}, {"foresight", Kind::foresight}};
+    {"codes", Kind::codes},     {"everything", Kind::everything}, {"foresight", Kind::foresight},
+    {"growth", Kind::growth}};
 enum class Repeat { none, some, all };
 
 constexpr uint64_t kRepeatEvery = 10;  // seeds, of which one runs twice
@@ -128,6 +141,7 @@ Run run(Kind kind, uint64_t seed, bool verbose) {
     const auto scenario = dfs::sim::foresight::draw_scenario(seed);
     return run_of(scenario, dfs::sim::foresight::simulate(scenario, verbose));
   }
+  if (kind == Kind::growth) return run_of(dfs::sim::simulate_growth(seed, 300, 64, verbose));
   if (kind == Kind::group) return run_group(seed, verbose);
   if (kind == Kind::codes) return run_with_code(seed, verbose);
   if (kind == Kind::archive) {
@@ -208,7 +222,7 @@ int main(int argc, char** argv) {
                  "with mounts; buckets: a cluster with the requests of S3; archive: a cluster that "
                  "loses its heads; codes: these clusters with a coded pool; everything: all "
                  "features and jobs at once; foresight: the heads must accept what a write-back "
-                 "mount accepts (default: cluster)")
+                 "mount accepts; growth: a cluster grows from 3 to 300 nodes (default: cluster)")
       ->transform(CLI::CheckedTransformer(kKinds));
   CLI::Option* const seed = app.add_option("--seed", settings.first, "a single seed");
   app.add_option("--seeds", seeds, "several: FIRST..LAST, or how many (default: 1..50)");

@@ -27,6 +27,7 @@ struct Options {
   uint32_t racks = 1;
   uint32_t replicas = 2;
   uint32_t groups = 16;
+  GrowthSettings growth = {};
   ErasureCode code = {};  // of a second pool, which then gets all files
   bool moves = false;     // the operator sends the files back and forth between both pools
   uint32_t clients = 2;

@@ -5,6 +5,9 @@
 #include <map>
 #include <numeric>
 #include <optional>
+#include <unordered_map>
+
+#include "actors/monitor/cluster/racks.h"
 
 namespace dfs {
 
@@ -42,10 +45,13 @@ struct Group {
 class Balance {
  public:
   Balance(const std::vector<BalanceNode>& nodes, const std::vector<BalanceGroup>& groups,
-          size_t most)
-      : most_(most) {
+          double fineness, size_t most)
+      : most_(most), close_(kClose * fineness), step_(kStep * fineness) {
+    std::unordered_map<NodeId, size_t> places;
     for (const BalanceNode& node : nodes) {
       const auto others = static_cast<double>(node.others);
+      places.emplace(node.node, nodes_.size());
+      racks_.add(node.rack);
       nodes_.push_back({node, others, others, {}});
     }
     meetings_.assign(nodes.size(), std::vector<int>(nodes.size()));
@@ -53,21 +59,22 @@ class Balance {
     double seats = 0;
     for (const Node& node : nodes_) whole += static_cast<double>(node.is.total);
     for (const BalanceGroup& group : groups) seats += static_cast<double>(group.members.size());
+    const double expected = kExpected * fineness * whole / std::max(seats, 1.0);
     for (const BalanceGroup& group : groups) {
       Group& own = groups_.emplace_back();
       own.is = group;
-      own.weight = static_cast<double>(group.bytes) + kExpected * whole / std::max(seats, 1.0);
+      own.weight = static_cast<double>(group.bytes) + expected;
       for (const NodeId member : group.members) {
-        const auto found = std::find_if(nodes_.begin(), nodes_.end(),
-                                        [&](const Node& node) { return node.is.node == member; });
-        if (found == nodes_.end()) {
+        const auto found = places.find(member);
+        if (found == places.end()) {
           own.is.free = false;  // it waits for a repair
           continue;
         }
-        found->used += own.weight;
-        found->held += static_cast<double>(group.bytes);
-        ++found->seats[group.pool];
-        own.members.push_back(static_cast<size_t>(found - nodes_.begin()));
+        Node& node = nodes_[found->second];
+        node.used += own.weight;
+        node.held += static_cast<double>(group.bytes);
+        ++node.seats[group.pool];
+        own.members.push_back(found->second);
       }
       meet(own, 1);
     }
@@ -79,7 +86,7 @@ class Balance {
     open_pools();
     seat_nodes();
     if (!goal.urgent) part_domains();
-    if (!goal.urgent && (goal.began || gap() > goal.gap)) level();
+    if (!goal.urgent && (goal.began || gap() > goal.gap * goal.fineness)) level();
     if (!goal.urgent && goal.began) even_seats();
     std::vector<GroupMembers> changes;
     for (const size_t index : order_) {
@@ -165,7 +172,7 @@ class Balance {
       worth.blocked += nodes_[member].is.takes ? 0 : 1;
       worth.meetings += meetings_[in][member];
     }
-    worth.fullness = static_cast<int>(fullness_then(group, out, in) / kStep);
+    worth.fullness = static_cast<int>(fullness_then(group, out, in) / step_);
     return worth;
   }
 
@@ -227,11 +234,12 @@ class Balance {
   }
 
   void part_domains() {
+    const auto rack_of = [this](size_t node) -> const std::string& { return nodes_[node].is.rack; };
     for (Group& group : groups_) {
       for (const size_t member : std::vector<size_t>(group.members)) {
         if (is_enough() || !group.is.free) break;
         const auto now = shared(group, member, member);
-        if (now == std::pair(0, 0)) continue;
+        if (now.first == 0 && !racks_.can_part(group.members, member, rack_of)) continue;
         for (const size_t in : by_fullness()) {
           if (!may_exchange(group, member, in) || shared(group, in, member) >= now) continue;
           exchange(group, member, in);
@@ -332,10 +340,10 @@ class Balance {
     for (size_t high = order.size(); high-- > order.size() - some;) {
       const double fullest = nodes_[order[high]].fullness();
       for (size_t low = 0; low < std::min(high, some); ++low) {
-        if (fullest - nodes_[order[low]].fullness() <= kClose) break;
+        if (fullest - nodes_[order[low]].fullness() <= close_) break;
         if (!nodes_[order[low]].is.takes) continue;
         const auto gains = [&](const Group& group) {
-          return fullness_then(group, order[high], order[low]) < fullest - kStep;
+          return fullness_then(group, order[high], order[low]) < fullest - step_;
         };
         if (move_best(order[high], order[low], std::nullopt, gains)) return true;
       }
@@ -370,9 +378,9 @@ class Balance {
       if (!nodes_[in].is.takes) continue;
       if (surplus.back().first - entry.first <= no_gain) return false;
       const auto stays_level = [&](const Group& group) {
-        return fullness_then(group, out, in) <= std::max(fullest, emptiest + kClose) &&
+        return fullness_then(group, out, in) <= std::max(fullest, emptiest + close_) &&
                (nodes_[out].used - group.weight) / size_of(out) >=
-                   std::min(emptiest, fullest - kClose);
+                   std::min(emptiest, fullest - close_);
       };
       if (move_best(out, in, pool, stays_level)) return true;
     }
@@ -385,6 +393,9 @@ class Balance {
     double per_byte = 0;
   };
   const size_t most_;
+  const double close_;
+  const double step_;
+  Racks racks_;
   std::vector<Node> nodes_;
   std::vector<Group> groups_;
   std::map<PoolId, Pool> pools_;
@@ -398,7 +409,7 @@ std::vector<GroupMembers> balance(const std::vector<BalanceNode>& nodes,
                                   const std::vector<BalanceGroup>& groups, const BalanceGoal& goal,
                                   size_t most) {
   if (nodes.empty()) return {};  // all are down
-  return Balance(nodes, groups, most).decide(goal);
+  return Balance(nodes, groups, goal.fineness, most).decide(goal);
 }
 
 }  // namespace dfs

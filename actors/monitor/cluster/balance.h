@@ -39,6 +39,7 @@ struct BalanceGoal {
   double gap = 0.10;    // between the fullest and the emptiest node, above which one is uneven
   bool began = false;   // then they are made about equal
   bool urgent = false;  // only what new data needs
+  double fineness = 1;  // multiplies `gap`, and all other parts of a node's size
 };
 
 // The changes that should come first, at most `most`; none when all is well or as well as can be.

@@ -55,6 +55,7 @@ class LayoutChoice {
 
   std::vector<GroupId> choose(const std::vector<GroupView>& groups) {
     collect(groups, {.copies = request_.replicas, .whole = true, .stays = true});
+    prefer_roomy();
     prefer_complete();
     if (candidates_.empty()) collect(groups, {.copies = request_.replicas, .whole = true});
     if (candidates_.empty()) collect(groups, {.copies = request_.min_copies});
@@ -96,6 +97,12 @@ class LayoutChoice {
       if (demand.stays && !all_stay) continue;
       candidates_.push_back(std::move(candidate));
     }
+  }
+
+  void prefer_roomy() {
+    if (!request_.is_full) return;
+    const auto is_full = [this](const Candidate& each) { return request_.is_full(each.group); };
+    if (!std::ranges::all_of(candidates_, is_full)) std::erase_if(candidates_, is_full);
   }
 
   // A group that is being repaired takes writes as well as any, but has other work. When few are

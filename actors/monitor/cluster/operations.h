@@ -21,6 +21,7 @@ Result<Done> create_cluster(VersionedRows& rows, const CreateCluster& request);
 Result<JoinReply> register_node(VersionedRows& rows, const RegisterNode& request);
 Result<Done> set_node_state(VersionedRows& rows, const SetNodeState& request);
 Result<Done> set_classes(VersionedRows& rows, const SetClasses& request);
+Result<Done> grow_pool(VersionedRows& rows, const GrowPool& command);
 Result<Done> set_groups(VersionedRows& rows, const SetGroups& request);
 Result<Done> move_groups(VersionedRows& rows, const MoveGroups& request);
 Result<Done> set_filled(VersionedRows& rows, const SetFilled& request);

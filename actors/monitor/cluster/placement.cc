@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <numeric>
 #include <optional>
+#include <unordered_map>
+
+#include "actors/monitor/cluster/racks.h"
 
 namespace dfs {
 
@@ -13,6 +16,7 @@ struct PlacedNode {
   double fair = 0;        // copies it should hold
   double fair_heads = 0;  // chains it should head
   int copies = 0;
+  int free_copies = 0;  // in groups that may change
   int heads = 0;
 };
 
@@ -47,7 +51,11 @@ class Placement {
   Placement(const std::vector<PlacementNode>& nodes, const std::vector<GroupView>& groups,
             const PoolWidths& widths, PlacementOf which, const std::set<PoolId>& coded)
       : which_(which) {
-    for (const PlacementNode& node : nodes) nodes_.push_back({node});
+    for (const PlacementNode& node : nodes) {
+      places_.emplace(node.node, nodes_.size());
+      nodes_.push_back({node});
+      if (node.usable) racks_.add(node.rack);
+    }
     const auto usable = std::count_if(nodes.begin(), nodes.end(),
                                       [](const PlacementNode& node) { return node.usable; });
     pairs_.assign(nodes_.size(), std::vector<int>(nodes_.size()));
@@ -90,11 +98,10 @@ class Placement {
  private:
   // Takes over a member that the group has; an unusable one only where the group is in use.
   void keep(PlacedGroup& group, bool used, NodeId id) {
-    const auto found = std::find_if(nodes_.begin(), nodes_.end(),
-                                    [&](const PlacedNode& node) { return node.is.node == id; });
-    if (found == nodes_.end()) return;
-    if (!used && (!found->is.usable || group.members.size() >= group.width)) return;
-    const auto node = static_cast<size_t>(found - nodes_.begin());
+    const auto found = places_.find(id);
+    if (found == places_.end()) return;
+    const size_t node = found->second;
+    if (!used && (!nodes_[node].is.usable || group.members.size() >= group.width)) return;
     if (used || !group.is_band || shared(group, node).hosts == 0) insert(group, node);
   }
 
@@ -105,6 +112,7 @@ class Placement {
     }
     group.members.push_back(node);
     ++nodes_[node].copies;
+    nodes_[node].free_copies += group.free ? 1 : 0;
     if (group.members.size() == 1) ++nodes_[node].heads;
   }
 
@@ -123,6 +131,8 @@ class Placement {
     *std::find(group.members.begin(), group.members.end(), out) = in;
     --nodes_[out].copies;
     ++nodes_[in].copies;
+    --nodes_[out].free_copies;
+    ++nodes_[in].free_copies;
   }
 
   // Shares proportional to capacity. A node can be in a group but once, so the share of one that is
@@ -231,11 +241,12 @@ class Placement {
 
   // Groups that came to share a host or a rack when there was no other choice part when there is.
   void part_domains() {
+    const auto rack_of = [this](size_t node) -> const std::string& { return nodes_[node].is.rack; };
     for (PlacedGroup& group : groups_) {
       if (!group.free) continue;
       for (const size_t member : std::vector<size_t>(group.members)) {
         const Shared now = shared(group, member);
-        if (now == Shared{}) continue;
+        if (now.hosts == 0 && !racks_.can_part(group.members, member, rack_of)) continue;
         const std::optional<size_t> chosen = best_node(group, member);
         if (chosen && shared(group, *chosen, member) < now) exchange(group, member, *chosen);
       }
@@ -255,6 +266,7 @@ class Placement {
     std::stable_sort(order.begin(), order.end(),
                      [&](size_t a, size_t b) { return excess(a) > excess(b); });
     for (size_t i = 0; i < order.size(); ++i) {
+      if (nodes_[order[i]].free_copies == 0) continue;
       for (size_t j = order.size(); j-- > i + 1;) {
         if (excess(order[i]) - excess(order[j]) <= 1 + 1e-9) break;
         if (nodes_[order[j]].is.usable && move_copy(order[i], order[j])) return true;
@@ -304,6 +316,8 @@ class Placement {
 
   const PlacementOf which_;
   std::vector<PlacedNode> nodes_;
+  std::unordered_map<NodeId, size_t> places_;  // in nodes_
+  Racks racks_;
   std::vector<PlacedGroup> groups_;
   std::vector<std::vector<int>> pairs_;  // groups in which two nodes meet
 };

@@ -57,7 +57,8 @@ struct LayoutRequest {
   uint64_t blocks = 1;
   uint32_t replicas = 1;
   uint32_t min_copies = 1;
-  std::vector<NodeId> avoid;  // just failed the writer
+  std::vector<NodeId> avoid;                  // just failed the writer
+  std::function<bool(GroupId)> is_full = {};  // such a group is taken only if no other is as good
 };
 
 // The groups of a layout, one per block up to kLayoutGroupsMax, chosen so that after any number of

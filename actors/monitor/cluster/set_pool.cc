@@ -151,6 +151,16 @@ Result<PoolRow> pool_before(VersionedRows& rows, const SetPool& request) {
   return PoolRow{kReplicasDefault, 1, kGroupsDefault, id};
 }
 
+std::map<std::string, std::string> pool_event_fields(const std::string& name, const PoolRow& pool) {
+  std::map<std::string, std::string> fields = {{"pool", name},
+                                               {"replicas", std::to_string(pool.replicas)},
+                                               {"min_copies", std::to_string(pool.min_copies)},
+                                               {"groups", std::to_string(pool.groups)},
+                                               {"encrypted", pool.key != 0 ? "yes" : "no"}};
+  if (pool.code.is_set()) fields["code"] = pool.code.text();
+  return fields;
+}
+
 }  // namespace
 
 Result<SetPoolReply> set_pool(VersionedRows& rows, const SetPool& asked) {
@@ -171,18 +181,33 @@ Result<SetPoolReply> set_pool(VersionedRows& rows, const SetPool& asked) {
   const PoolId id = after->id;
   if (!request.create && same(*before, *after)) return SetPoolReply{id, rows.receipt()};
   if (after->key != before->key) add_pool_key(rows, request.kept, id);
-  std::map<std::string, std::string> fields = {{"pool", request.name},
-                                               {"replicas", std::to_string(after->replicas)},
-                                               {"min_copies", std::to_string(after->min_copies)},
-                                               {"groups", std::to_string(after->groups)},
-                                               {"encrypted", after->key != 0 ? "yes" : "no"}};
-  if (after->code.is_set()) fields["code"] = after->code.text();
+  std::map<std::string, std::string> fields = pool_event_fields(request.name, *after);
   if (after->disk_class != before->disk_class) fields["class"] = request.disk_class;
   rows.note(request.create ? "pool-created" : "pool-changed", std::move(fields));
   rows.put(keys::pool(request.name), std::move(*after));
   auto grown = grow_map_epoch(rows);
   if (!grown) return grown.error();
   return SetPoolReply{id, rows.receipt()};
+}
+
+// The row of a pool that a rebuild has found may have another count than the map.
+Result<Done> grow_pool(VersionedRows& rows, const GrowPool& command) {
+  DFS_VALUE(const ClusterView cluster, ClusterView::load(rows));
+  const PoolView* const pool = cluster.pool_named(command.pool);
+  if (pool == nullptr) return Done{};
+  const auto bands = std::ranges::count_if(cluster.map().groups, [&](const GroupView& group) {
+    return group.pool == pool->id && group.slot == 0;
+  });
+  if (bands != command.groups) return Done{};
+  DFS_VALUE(PoolRow row, rows.require<PoolRow>(keys::pool(command.pool)));
+  SetPool request;
+  request.name = command.pool;
+  DFS_CHECK(add_groups(rows, request, row, command.groups));
+  row.groups = 2 * command.groups;
+  rows.note("pool-changed", pool_event_fields(command.pool, row));
+  rows.put(keys::pool(command.pool), std::move(row));
+  DFS_CHECK(grow_map_epoch(rows));
+  return Done{};
 }
 
 }  // namespace dfs

@@ -33,6 +33,14 @@ class SettingCatalog;  // settings/catalog.h
 // Posts JSON to the webhook of the health. It blocks.
 using PostHealth = std::function<Result<void>(const std::string& json)>;
 
+// When pools get more groups by themselves (growth.h).
+struct GrowthSettings {
+  uint32_t groups_per_node = 12;  // a pool doubles while a node has fewer of its groups; 0: never
+  uint32_t nodes_min = 9;         // a smaller cluster keeps its groups
+  uint64_t group_bytes_min = 256 << 20;  // no work is worth a smaller group
+  bool applies_to(size_t nodes) const { return groups_per_node != 0 && nodes >= nodes_min; }
+};
+
 struct MonitorSettings {
   std::string directory;  // of the identity and the log; the table has its own
   // A fresh directory needs one of these two; with any other, the head goes on as who it is.
@@ -70,6 +78,7 @@ struct MonitorSettings {
   // Data moves by itself when the fullest and the emptiest node differ by more than so many percent
   // of their size; 0: only when somebody asks for it.
   uint32_t balance_percent = 10;
+  GrowthSettings growth = {};
   // When the nodes have less than so many percent free, the oldest former versions are forgotten
   // before their time; 0: never.
   uint32_t yield_percent = 10;

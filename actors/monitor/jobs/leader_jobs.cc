@@ -28,7 +28,7 @@ LeaderJobs::LeaderJobs(const World& world)
       packer_(world.head, copier_, world.pool_keys),
       repacker_(world.head, copier_),
       carrier_(world.head, world.store, world.grants, copier_, world.space),
-      mover_(world.head, carrier_) {}
+      mover_(world.head, world.growth, carrier_) {}
 
 void LeaderJobs::begin_work() {
   upkeep_.begin_work();

@@ -22,6 +22,7 @@ class LeaderJobs {
     UploadKeeper& uploads;
     SpaceKeeper& space;
     const MountLeases& mounts;
+    const PoolGrowth& growth;
   };
   explicit LeaderJobs(const World& world);
   ~LeaderJobs() { stop(); }
@@ -39,6 +40,8 @@ class LeaderJobs {
   // `busy` while the heads keep too many bytes that wait for a pack. It asks for the pool of the
   // writer only when they are crowded.
   Result<void> check_room_on_heads(const std::function<PoolId()>& pool) const;
+  // Some groups are crowded.
+  void spread() { runner_.wake(job::kMove, Mover::kSpreading); }
   // As SpaceKeeper::Relief.
   bool make_room(uint64_t former_bytes);
 

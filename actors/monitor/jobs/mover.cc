@@ -50,11 +50,13 @@ std::vector<JobLane> Mover::lanes() const {
   std::vector<JobLane> lanes;
   for (const MoveOrderRow& row : open_orders()) lanes.push_back(row.order.number);
   lanes.push_back(kRules);
+  if (spreader_.has_work()) lanes.push_back(kSpreading);
   return lanes;
 }
 
 JobState Mover::state() const {
   const std::vector<MoveOrderRow> orders = open_orders();
+  if (orders.empty() && spreader_.is_moving()) return {true, "the content of crowded groups"};
   if (orders.empty()) {
     return {passes_.contains(kRules) && passes_.at(kRules).has_worked, "cold files, by rules"};
   }
@@ -68,6 +70,7 @@ JobState Mover::state() const {
 
 Task<Result<JobStep>> Mover::step(JobLane lane, JobGate& gate) {
   DFS_AWAIT_OK(carrier_.give_up_rest());
+  if (lane == kSpreading) co_return DFS_AWAIT(spreader_.step(gate));
   last_lane_ = lane;
   std::erase_if(passes_,
                 [&](auto& each) { return each.first != kRules && !open_order(each.first); });

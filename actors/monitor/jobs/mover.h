@@ -1,6 +1,6 @@
 // The job "move": it carries out orders, the rules of directories, and the transitions of buckets
-// (moves.md). Each open order has a lane, and the rules have the last one. A new leader begins each
-// pass anew, and skips what has moved.
+// (moves.md). Each open order has a lane. The lanes of the rules and of the spreader come last. A
+// new leader begins each pass anew, and skips what has moved.
 #pragma once
 
 #include <map>
@@ -8,6 +8,7 @@
 
 #include "actors/monitor/buckets/expiry.h"
 #include "actors/monitor/jobs/carrier.h"
+#include "actors/monitor/jobs/spreader.h"
 #include "actors/monitor/moves/move_walk.h"
 
 namespace dfs {
@@ -15,9 +16,10 @@ namespace dfs {
 class Mover final : public LeaderJob {
  public:
   static constexpr JobLane kRules = 0;  // the lane of an order is its number
+  static constexpr JobLane kSpreading = UINT64_MAX;
 
-  Mover(const Leadership& head, Carrier& carrier)
-      : LeaderJob(job::kMove), head_(head), carrier_(carrier) {}
+  Mover(const Leadership& head, const PoolGrowth& growth, Carrier& carrier)
+      : LeaderJob(job::kMove), head_(head), carrier_(carrier), spreader_(head, growth, carrier) {}
 
   JobPace pace() const override;
   std::vector<JobLane> lanes() const override;
@@ -56,6 +58,7 @@ class Mover final : public LeaderJob {
 
   const Leadership& head_;
   Carrier& carrier_;
+  Spreader spreader_;
   std::map<JobLane, Pass> passes_;
   JobLane last_lane_ = kRules;
   LogIndex rules_seen_ = 0;  // changes with each rule

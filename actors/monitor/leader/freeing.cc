@@ -87,9 +87,12 @@ void Freeing::queue(ObjectId object, const std::vector<GroupId>& groups) {
     for (const NodeId leaving : group->leaving) holders[leaving].push_back(id);
   }
   for (auto& [node, held] : holders) {
+    if (!cluster_.is_up(node)) continue;
     auto& queue = queues_[node];
-    if (cluster_.is_up(node) && queue.size() < kQueuedMax) {
+    if (queue.size() < kQueuedMax) {
       queue.push_back({object, std::move(held)});
+    } else {
+      ++drops_[node];
     }
   }
 }
@@ -117,6 +120,7 @@ Task<void> Freeing::tell(NodeId id) {
     ++tries;
     DFS_AWAIT(sleep(bus_, kPause));
   }
+  if (!queues_[id].empty()) ++drops_[id];
   queues_.erase(id);
   told_.erase(id);
 }

@@ -1,5 +1,5 @@
 // The leader tells storage nodes of objects that died, so that they free the blocks at once. It
-// promises nothing: a node that hears of none finds out by itself, later.
+// promises nothing: a node that misses something asks about all its blocks (reclaim.h).
 #pragma once
 
 #include <deque>
@@ -32,6 +32,9 @@ class Freeing {
   // The holders of these groups will ask about their blocks of the object.
   void queue(ObjectId object, const std::vector<GroupId>& groups);
 
+  // How often this leader has dropped news for the node, although it was up.
+  uint64_t drops_for(NodeId node) const { return drops_.contains(node) ? drops_.at(node) : 0; }
+
   // Nodes free blocks now, or did until a moment ago: their next heartbeats tell of more room.
   bool makes_room() const;
 
@@ -48,6 +51,7 @@ class Freeing {
   Bus::TimerId timer_ = 0;
   std::string after_;  // the key of the last one that was queued
   std::map<NodeId, std::deque<DeadObject>> queues_;
+  std::map<NodeId, uint64_t> drops_;
   std::set<NodeId> told_;         // those that are being told
   std::optional<Instant> freed_;  // when a node last said that it has freed blocks
   TaskScope scope_;               // last: its flows use all of the above

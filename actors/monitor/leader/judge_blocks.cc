@@ -153,7 +153,16 @@ Result<JudgeBlocksReply> UploadKeeper::judge_blocks(Rows& rows, const JudgeBlock
     reply.verdicts.push_back(verdict);
   }
   declare_dead();
+  if (request.node == 0) return reply;
+  DFS_VALUE(reply.news_stamp, news_stamp(rows, request.node));
   return reply;
+}
+
+// A node misses news while it is down, when this leader drops some, and in a restore.
+Result<uint64_t> UploadKeeper::news_stamp(Rows& rows, NodeId node) const {
+  DFS_VALUE(const auto row, rows.get<NodeRow>(keys::node(node)));
+  const auto up_since_ms = static_cast<uint64_t>(row ? row->state_ms : 0);
+  return up_since_ms + space_.drops_for(node) + head_.cluster.incarnation();
 }
 
 // Of an object that is no content: whether no upload can be under way.

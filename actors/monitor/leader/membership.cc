@@ -9,6 +9,9 @@ namespace dfs {
 namespace {
 
 constexpr Duration kMapRepeat = std::chrono::seconds(2);
+// Each node gets all groups of each map. So the pause between two maps grows with both numbers.
+constexpr Duration kMapPausePerGroupAndNode = std::chrono::microseconds(2);
+constexpr Duration kMapPauseMin = std::chrono::milliseconds(10);  // a shorter one saves nothing
 
 Error foreign_cluster(const Join& request, const std::string& cluster) {
   return Error{Code::denied,
@@ -44,7 +47,13 @@ NodeWatch::NodeWatch(const Leadership& head, Members& members, Grants& grants,
       regrouping_(regrouping),
       watcher_(std::move(watcher)),
       clones_(head.bus, head.calls, members, head.settings.down_after),
-      timer_(head.bus) {}
+      timer_(head.bus),
+      map_timer_(head.bus) {}
+
+void NodeWatch::stop() {
+  timer_.cancel();
+  map_timer_.cancel();
+}
 
 void NodeWatch::begin() {
   members_.begin(head_.bus.now());
@@ -202,7 +211,17 @@ void NodeWatch::outgrow(Epoch known) {
   });
 }
 
+void NodeWatch::map_changed() {
+  const ClusterMap& map = head_.cluster.map();
+  const auto copies = static_cast<int64_t>(map.nodes.size() * map.groups.size());
+  const Duration pause = std::min(kMapPausePerGroupAndNode * copies, kMapRepeat);
+  const Duration left = map_published_ + pause - head_.bus.now();
+  if (pause < kMapPauseMin || left <= Duration::zero()) return publish_map();
+  if (!map_timer_.is_set()) map_timer_.set(left, [this] { publish_map(); });
+}
+
 void NodeWatch::publish_map() {
+  map_timer_.cancel();
   map_published_ = head_.bus.now();
   head_.bus.publish(kMapTopic, envelope_of(head_.cluster.map()));
 }

@@ -26,12 +26,14 @@ class NodeWatch {
   // Every node counts as heard now.
   void begin();
   void check_later();  // and then again and again
-  void stop() { timer_.cancel(); }
+  void stop();
 
   void join(const Envelope& envelope, const Join& request);
   // A follower only notes the heartbeat.
   void heartbeat(const Envelope& envelope);
   void publish_map();
+  // Publishes it too, but a large cluster gets several changes at once.
+  void map_changed();
   // With the counts of the nodes that this leader has refused.
   Result<JoinTokenList> list_join_tokens(Rows& rows, const ListJoinTokens& request,
                                          const Requester& who) const;
@@ -52,6 +54,7 @@ class NodeWatch {
   const Watcher watcher_;
   NodeClones clones_;
   JobTimer timer_;
+  JobTimer map_timer_;
   Instant last_check_;
   Instant map_published_;
   std::set<NodeId> changing_;                 // a change of state is on its way into the log

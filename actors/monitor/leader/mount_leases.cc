@@ -8,7 +8,7 @@ namespace dfs {
 
 namespace {
 
-constexpr Duration kRenewalWaitMax = std::chrono::seconds(1);
+constexpr Duration kRenewalWaitMax = std::chrono::seconds(3);
 
 uint32_t whole_ms(Duration time) {
   return static_cast<uint32_t>(time / std::chrono::milliseconds(1));
@@ -33,7 +33,7 @@ void MountLeases::refuse_waiting(const Error& error) {
 
 void MountLeases::renew(const Envelope& envelope, const RenewMount& request, const Requester& who) {
   recall_allowances_without_room(request.mount);
-  Renewal renewal{origin_of(envelope), request, who, head_.bus.now()};
+  Renewal renewal{origin_of(envelope), request, who, head_.bus.now(), head_.bus.now()};
   if (request.wait_ms == 0) return answer(renewal);
   take(std::move(renewal));
 }
@@ -56,7 +56,14 @@ void MountLeases::take(Renewal renewal) {
   WaitingRenewal& waiting = waiting_.try_emplace(mount, head_.bus).first->second;
   const Duration wait = std::chrono::milliseconds(renewal.request.wait_ms);
   waiting.renewal = std::move(renewal);
-  waiting.timer.set(std::min(wait, kRenewalWaitMax), [this, mount] { answer_renewal(mount); });
+  waiting.timer.set(std::min(wait, kRenewalWaitMax), [this, mount] { end_wait(mount); });
+}
+
+// No recall has come meanwhile, so the leases count from now. A wait that a recall ends renews
+// nothing: a frozen mount must count as silent when the recall is due.
+void MountLeases::end_wait(MountId mount) {
+  waiting_.at(mount).renewal.renewed = head_.bus.now();
+  answer_renewal(mount);
 }
 
 void MountLeases::answer_renewal(MountId mount) {
@@ -76,7 +83,7 @@ Result<RenewMountReply> MountLeases::news_of(Rows& rows, const Renewal& renewal)
     return Error{Code::busy, "the session of this mount ends just now", {}, 10};
   }
   leases_.renew(request.mount);
-  recalls_.heard(request.mount, renewal.arrived);
+  recalls_.heard(request.mount, renewal.renewed);
   reply.leases = recalls_.tell(request.mount);
   const TreeLeases::Found held = recalls_.leases().of_mount(request.mount);
   for (const Ino directory : request.above) {
@@ -91,6 +98,7 @@ Result<RenewMountReply> MountLeases::news_of(Rows& rows, const Renewal& renewal)
   }
   reply.lease_ms = whole_ms(head_.settings.mount_lease);
   reply.waited_ms = whole_ms(head_.bus.now() - renewal.arrived);
+  reply.renewed_ms = whole_ms(renewal.renewed - renewal.arrived);
   reply.level = head_.cluster.level();
   reply.index = head_.replica.applied();
   reply.time_ms = head_.replica.time_ms();

@@ -40,6 +40,7 @@ class MountLeases {
     RenewMount request;
     Requester who;
     Instant arrived;
+    Instant renewed;  // the mount may trust its leases from then on
   };
   struct WaitingRenewal {
     explicit WaitingRenewal(Bus& bus) : timer(bus) {}
@@ -47,6 +48,7 @@ class MountLeases {
     JobTimer timer;
   };
   void take(Renewal renewal);
+  void end_wait(MountId mount);
   void answer(const Renewal& renewal);
   Result<RenewMountReply> news_of(Rows& rows, const Renewal& renewal);
   void recall_allowances_without_room(MountId mount);

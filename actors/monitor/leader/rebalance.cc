@@ -15,6 +15,12 @@ constexpr Duration kPlan = std::chrono::seconds(1);   // between two looks
 
 }  // namespace
 
+void Repairs::measure_if_due(Duration period) {
+  if (measuring_ || world_.bus.now() < measure_again_) return;
+  measure_again_ = world_.bus.now() + period;
+  scope_.spawn(measure());
+}
+
 // What each node holds of each group, by its own word.
 Task<void> Repairs::measure() {
   measuring_ = true;
@@ -30,37 +36,60 @@ Task<void> Repairs::measure() {
     const Result<Answer<GetDigests>> answer = DFS_AWAIT(world_.calls.call(
         node->endpoint, "storage/" + std::to_string(id), GetDigests(), std::move(options)));
     if (!answer) continue;
-    Held held;
-    for (const Digest& digest : answer->message.digests) held[digest.group] = digest.bytes;
+    Held held{{}, answer->message.space};
+    const uint64_t overhead = held.space.empty() ? 0 : kBlockOverheadBytes;
+    for (const Digest& digest : answer->message.digests) {
+      held.bytes[digest.group] = digest.bytes + digest.blocks * overhead;
+    }
     held_[id] = std::move(held);
   }
   std::erase_if(held_,
                 [this](const auto& entry) { return world_.cluster.node(entry.first) == nullptr; });
   measuring_ = false;
   measured_ = world_.bus.now();
+  const TaskRow& settings = task("rebalance");
+  const bool may_move = world_.settings.balance_percent != 0 && !settings.paused &&
+                        !settings.stopped && !is_repairing();
+  world_.measured(sizes_of_bands(), may_move);
+}
+
+GroupBytes Repairs::sizes_of_bands() const {
+  GroupBytes sizes;
+  for (const GroupView& group : world_.cluster.map().groups) {
+    uint64_t& bytes = sizes[group.band()];
+    bytes = std::max(bytes, bytes_of(group));
+  }
+  return sizes;
 }
 
 // Of one copy. A holder that lacks blocks says too little.
 uint64_t Repairs::bytes_of(const GroupView& group) const {
   uint64_t bytes = 0;
-  for (const auto& [node, held] : held_) {
-    if (!group.holds(node) || group.lacks(node)) continue;
-    const auto found = held.find(group.group);
-    if (found != held.end()) bytes = std::max(bytes, found->second);
+  for (const std::vector<NodeId>* holders : {&group.members, &group.leaving}) {
+    for (const NodeId node : *holders) {
+      const auto held = held_.find(node);
+      if (held == held_.end() || group.lacks(node)) continue;
+      const auto found = held->second.bytes.find(group.group);
+      if (found != held->second.bytes.end()) bytes = std::max(bytes, found->second);
+    }
   }
   return bytes;
 }
 
-// What a node holds for the pools of a class.
-uint64_t Repairs::bytes_on(NodeId node, const ClassView& disks) const {
+// The space that a node uses for anything but the pools of a class. `used_bytes` is from its
+// heartbeat, which also counts blocks that have come since the measurement.
+uint64_t Repairs::others_on(NodeId node, const ClassView& disks, uint64_t used_bytes) const {
   const auto held = held_.find(node);
-  if (held == held_.end()) return 0;
-  uint64_t sum = 0;
-  for (const auto& [id, bytes] : held->second) {
+  if (held == held_.end()) return used_bytes;
+  const ClassSpace* const then = find_class(held->second.space, disks.name());
+  uint64_t others = then != nullptr ? then->used_bytes : used_bytes;
+  for (const auto& [id, bytes] : held->second.bytes) {
     const GroupView* const group = world_.cluster.group(id);
-    if (group != nullptr ? disks.includes(*group) : disks.name().empty()) sum += bytes;
+    if (group != nullptr ? disks.includes(*group) : disks.name().empty()) {
+      others -= std::min(others, bytes);
+    }
   }
-  return sum;
+  return others;
 }
 
 // Those that are there to stay. What the others have is the work of repairs and drains.
@@ -76,7 +105,7 @@ std::vector<BalanceNode> Repairs::nodes_to_balance(const ClassView& disks) const
     node.takes = disks.accepts_writes(view.node);
     const ClassSpace space = disks.space(view.node).value_or(ClassSpace{{}, disks.size(view)});
     node.total = space.total_bytes;
-    node.others = space.used_bytes - std::min(space.used_bytes, bytes_on(view.node, disks));
+    node.others = others_on(view.node, disks, space.used_bytes);
   }
   return nodes;
 }
@@ -100,12 +129,13 @@ std::vector<BalanceGroup> Repairs::groups_to_balance(const ClassView& disks) con
 }
 
 // Each class may have `most` moves, so that none waits for another.
-std::vector<GroupMove> Repairs::moves_to_balance(const BalanceGoal& goal, size_t most) const {
+std::vector<GroupMove> Repairs::moves_to_balance(BalanceGoal goal, size_t most) const {
   std::vector<GroupMove> moves;
   const std::vector<GroupView>& map = world_.cluster.map().groups;
   for (const ClassView& disks : ClassView::all(world_.cluster, world_.members)) {
     const std::vector<BalanceGroup> groups = join_bands(map, groups_to_balance(disks));
     const std::vector<BalanceNode> nodes = nodes_to_balance(disks);
+    goal.fineness = fineness_for(nodes, groups, world_.settings.growth);
     for (GroupMembers& change : split_bands(map, balance(nodes, groups, goal, most))) {
       moves.push_back(
           {change.group, find_group(map, change.group)->epoch, std::move(change.members)});
@@ -124,16 +154,17 @@ void Repairs::rebalance() {
   const TaskRow& settings = task("rebalance");
   if (!settings.active) balanced_ = false;  // an abort must not end the next rebalance
   const bool by_itself = world_.settings.balance_percent != 0;
-  if ((!by_itself && !settings.active) || proposed_.contains("moves")) return;
-  if (proposed_.contains("rebalance")) return;
+  if (!by_itself && !settings.active) {
+    const bool grows = world_.settings.growth.applies_to(world_.cluster.map().nodes.size());
+    if (grows) measure_if_due(kMeasure);
+    return;
+  }
+  if (proposed_.contains("moves") || proposed_.contains("rebalance")) return;
   // Groups without data come first: they may give a node its share, and nothing has to be copied.
   if (world_.regrouping()) return;
   if (std::exchange(balanced_, false)) return set_active("rebalance", false);
   const Instant now = world_.bus.now();
-  if (!measuring_ && now >= measure_again_) {
-    measure_again_ = now + (settings.active ? kMeasureSoon : kMeasure);
-    scope_.spawn(measure());
-  }
+  measure_if_due(settings.active ? kMeasureSoon : kMeasure);
   if (now < balance_again_) return;
   balance_again_ = now + kPlan;
   const std::vector<GroupView>& groups = world_.cluster.map().groups;

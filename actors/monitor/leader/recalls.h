@@ -37,8 +37,8 @@ class Recalls {
   Result<void> judge(const GuardedRows& rows, bool heeds = true);
   void recall(const std::vector<LeaseConflict>& conflicts);
 
-  // The mount gets the answer to a renewal. It trusts its leases for a while from before `arrived`.
-  void heard(MountId mount, Instant arrived) { heard_[mount] = std::max(heard_[mount], arrived); }
+  // The mount gets the answer to a renewal. It trusts its leases for a while from before `renewed`.
+  void heard(MountId mount, Instant renewed) { heard_[mount] = std::max(heard_[mount], renewed); }
   bool has_untold(MountId mount);
   std::vector<LeaseNews> tell(MountId mount);
 

@@ -13,6 +13,7 @@
 
 #include "actors/monitor/cluster/bands.h"
 #include "actors/monitor/cluster/class_view.h"
+#include "actors/monitor/cluster/growth.h"
 #include "actors/monitor/cluster/members.h"
 #include "actors/monitor/cluster/settings.h"
 #include "actors/monitor/rows/cluster_view.h"
@@ -42,6 +43,7 @@ class Repairs {
     std::function<void()> regroup;                   // groups without data may have to change
     std::function<bool()> regrouping;                // they are about to
     std::function<bool(NodeId)> is_maintained = {};  // such a node is not given up
+    std::function<void(GroupBytes, bool may_move)> measured = {};  // as in PoolGrowth
   };
   explicit Repairs(World world);
   ~Repairs();
@@ -107,15 +109,20 @@ class Repairs {
   static bool is_moving(const GroupView& group);
 
   // Shares (rebalance.cc).
-  using Held = std::map<GroupId, uint64_t>;  // bytes
+  struct Held {
+    std::map<GroupId, uint64_t> bytes;
+    std::vector<ClassSpace> space;  // at the same moment; older nodes do not tell it
+  };
   void rebalance();
+  void measure_if_due(Duration period);
   Task<void> measure();
+  GroupBytes sizes_of_bands() const;
   bool is_repairing() const;
   uint64_t bytes_of(const GroupView& group) const;
-  uint64_t bytes_on(NodeId node, const ClassView& disks) const;
+  uint64_t others_on(NodeId node, const ClassView& disks, uint64_t used_bytes) const;
   std::vector<BalanceNode> nodes_to_balance(const ClassView& disks) const;
   std::vector<BalanceGroup> groups_to_balance(const ClassView& disks) const;
-  std::vector<GroupMove> moves_to_balance(const BalanceGoal& goal, size_t most) const;
+  std::vector<GroupMove> moves_to_balance(BalanceGoal goal, size_t most) const;
 
   // Fills (repair_fills.cc).
   struct Wanted {

@@ -31,6 +31,7 @@ class SpaceKeeper {
   }
   // The same for an upload that has failed. Any group of its pool may have blocks.
   void free_blocks_in_pool(ObjectId object, PoolId pool);
+  uint64_t drops_for(NodeId node) const { return freeing_ ? freeing_->drops_for(node) : 0; }
   // They do so now, or did a moment ago and have not told of the room yet.
   bool nodes_free_blocks() const { return freeing_ != nullptr && freeing_->makes_room(); }
   void stop();

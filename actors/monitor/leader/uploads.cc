@@ -267,6 +267,9 @@ Result<std::vector<GroupRoute>> UploadKeeper::choose_groups(const PlanFile& requ
   layout.replicas = pool.redundancy().nodes();
   layout.min_copies = nodes;
   layout.avoid = request.avoid;
+  if (const GroupBytes& crowded = growth_.crowding().full; !crowded.empty()) {
+    layout.is_full = [&crowded](GroupId group) { return crowded.contains(group); };
+  }
   std::vector<GroupRoute> routes;
   const auto chosen = choose_layout(targets, groups, layout, [this] { return head_.bus.random(); });
   for (const GroupId group : chosen) {

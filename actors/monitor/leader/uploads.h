@@ -9,6 +9,7 @@
 
 #include "actors/lock/lock_machine.h"
 #include "actors/monitor/leader/leadership.h"
+#include "actors/monitor/leader/pool_growth.h"
 #include "actors/monitor/leader/recalls.h"
 #include "actors/monitor/leader/regrouping.h"
 #include "actors/monitor/leader/space.h"
@@ -24,7 +25,7 @@ class UploadKeeper {
  public:
   UploadKeeper(const Leadership& head, Grants& grants, const PoolKeys& pool_keys,
                const lock::LockMachine& locks, Regrouping& regrouping, SpaceKeeper& space,
-               Recalls& recalls)
+               Recalls& recalls, const PoolGrowth& growth)
       : head_(head),
         grants_(grants),
         pool_keys_(pool_keys),
@@ -32,6 +33,7 @@ class UploadKeeper {
         regrouping_(regrouping),
         space_(space),
         recalls_(recalls),
+        growth_(growth),
         timer_(head.bus) {}
 
   void begin() { tick_leases(); }
@@ -82,6 +84,7 @@ class UploadKeeper {
                          const std::vector<NodeId>& without_room) const;
 
   // Leases (judge_blocks.cc).
+  Result<uint64_t> news_stamp(Rows& rows, NodeId node) const;
   bool given_up(ObjectId object) const;
   void declare_dead();
   uint32_t lease_ms() const;
@@ -94,6 +97,7 @@ class UploadKeeper {
   Regrouping& regrouping_;
   SpaceKeeper& space_;
   Recalls& recalls_;
+  const PoolGrowth& growth_;
   ObjectRange ids_;       // to hand out next
   ObjectRange next_ids_;  // after those
   bool reserving_ = false;

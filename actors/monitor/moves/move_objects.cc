@@ -97,13 +97,16 @@ Result<Done> finish_move(VersionedRows& rows, const FinishMove& command) {
   upload.layout = layout;
   upload.writes = command.stored.writes;
   upload.copies = command.stored.copies;
-  upload.content_wrapped = row->seal.cipher != Cipher::none;
+  DFS_VALUE(const std::set<PoolId> former, pools_of_layout(rows, row->layout(id)));
+  DFS_VALUE(const std::set<PoolId> target, pools_of_layout(rows, layout));
+  // A move within the pool is nobody's choice, and brings no plain bytes into an encrypted pool.
+  const bool spreads = rows.level() >= kServersLevel && former == target;
+  upload.content_wrapped = spreads || row->seal.cipher != Cipher::none;
   DFS_VALUE(upload, with_all_copies(rows, std::move(upload), Replacement::move));
   DFS_CHECK(accept_blocks(rows, upload));
-  DFS_VALUE(const std::set<PoolId> former, pools_of_layout(rows, row->layout(id)));
   for (const PoolId pool : former) {
     add_visited(*row, pool);
-    mark_moved(rows, *row, pool);
+    if (!spreads) mark_moved(rows, *row, pool);
   }
   row->groups = layout.groups;
   row->overrides = layout.overrides;

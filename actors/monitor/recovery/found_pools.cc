@@ -12,6 +12,8 @@ namespace {
 
 // Gaps above this stay open, so that the groups of later incarnations have room.
 constexpr GroupId kFilledBelow = kBatchMax / 2;
+// Likewise, a rebuild makes up few groups behind the last one that it has found.
+constexpr GroupId kDoubledBelow = kBatchMax / 8;
 
 Error group_refused(GroupId group, const std::string& why) {
   return Error{Code::invalid, "groups cannot be imported: group " + std::to_string(group) + why};
@@ -46,6 +48,7 @@ Result<void> FoundPools::prepare_default_pool() {
     const GroupId last = found.group - found.slot + found.code.slots() - 1;
     if (has_gaps && last >= kFilledBelow) continue;
     if (last >= kBatchMax) return group_refused(last, " is too high; there can be at most 4096");
+    if (has_gaps && last >= kDoubledBelow) pool.groups = std::max(pool.groups, last + 1);
     while (pool.groups <= last) pool.groups *= 2;
   }
   for (GroupId group = before.groups; group < pool.groups && groups_ < kBatchMax; ++group) {

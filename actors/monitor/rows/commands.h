@@ -58,6 +58,13 @@ struct SetClasses {
   DFS_MESSAGE(SetClasses, node, classes)
 };
 
+// Doubles the groups of a pool, if it still has so many. With a code, it counts bands.
+struct GrowPool {
+  std::string pool;
+  uint32_t groups = 0;
+  DFS_MESSAGE(GrowPool, pool, groups)
+};
+
 // For the audit: the leader hands the keys of the heads to a server.
 struct NoteKeysGiven {
   NodeId node = 0;

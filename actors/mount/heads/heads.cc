@@ -136,9 +136,9 @@ Task<Result<FileLockReply>> Heads::ask_until_answered(SetFileLock request) {
   }
 }
 
-Task<Result<RenewMountReply>> Heads::renew(RenewMount request, Duration deadline) {
+Task<Result<RenewMountReply>> Heads::renew(RenewMount request, Duration deadline, bool is_idle) {
   std::erase_if(request.open, [this](const OpenVersion& open) { return queue.touches(open.ino); });
-  const HeldLeases::Sent sent = leases.prepare(request);
+  const HeldLeases::Sent sent = leases.prepare(request, is_idle);
   Result<RenewMountReply> reply = DFS_AWAIT(memory.session.ask(std::move(request), deadline));
   if (reply) leases.hear(*reply, sent);
   if (reply.code() == Code::fenced) (void)DFS_AWAIT(memory.session.replace(sent.mount));

@@ -26,7 +26,7 @@ class Heads {
   Task<Result<FileLockReply>> ask(TestFileLock request);
   Task<Result<MountChanged>> ask(KeepFile request);
   Task<Result<FileLockReply>> ask_until_answered(SetFileLock request);
-  Task<Result<RenewMountReply>> renew(RenewMount request, Duration deadline);
+  Task<Result<RenewMountReply>> renew(RenewMount request, Duration deadline, bool is_idle);
 
   // Changes (heads_changes.cc). One that has applied for its cause only gives its reply again.
   Task<Result<InodesChanged>> ask(MakeInode request, Cause cause = 0);

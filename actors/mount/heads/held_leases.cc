@@ -9,6 +9,7 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr Duration kLongestRenewalWait = milliseconds(500);
+constexpr Duration kIdleRenewalWait = milliseconds(2500);
 constexpr Duration kIdleWriteLease = std::chrono::seconds(5);
 constexpr Duration kIdleLocks = std::chrono::seconds(2);
 constexpr size_t kLeasesKept = kMountLeasesMax / 4 * 3;
@@ -127,10 +128,13 @@ void HeldLeases::inherit(uint32_t restarts) {
   for (const auto& noted : session_.notebook.inherit<LeaseNote>()) add_unusable(noted.value.lease);
 }
 
-HeldLeases::Sent HeldLeases::prepare(RenewMount& request) const {
+HeldLeases::Sent HeldLeases::prepare(RenewMount& request, bool is_idle) const {
   request.mount = session_.id();
   if (waits_for_news() && trusts() && trusted_until_ - bus_.now() > 2 * renewal_wait_) {
-    request.wait_ms = static_cast<uint32_t>(renewal_wait_ / milliseconds(1));
+    // The answer must come before the trust ends.
+    const Duration longest = trusted_until_ - bus_.now() - renewal_wait_;
+    const Duration wait = is_idle ? std::min(kIdleRenewalWait, longest) : renewal_wait_;
+    request.wait_ms = static_cast<uint32_t>(wait / milliseconds(1));
   }
   if (session_.settings().is_exact()) return {request.mount, bus_.now(), bus_.wall_ms()};
   for (const auto& [ino, held] : held_) {
@@ -155,8 +159,11 @@ void HeldLeases::hear(const RenewMountReply& reply, const Sent& sent) {
   has_good_clock_ = std::abs(reply.time_ms - bus_.wall_ms()) < kWriterClockMs / 4;
   // The end of the session ends its leases too.
   const int64_t trust_ms = std::min<int64_t>(kLeaseTrustMs, reply.lease_ms / 8 * 7);
-  trusted_until_ = sent.at + milliseconds(trust_ms);
-  trusted_until_ms_ = sent.wall_ms + trust_ms;
+  // The leader's clock may run faster than this one.
+  const int64_t waited_ms =
+      std::min<int64_t>(reply.renewed_ms / 8 * 7, (bus_.now() - sent.at) / milliseconds(1));
+  trusted_until_ = sent.at + milliseconds(waited_ms + trust_ms);
+  trusted_until_ms_ = sent.wall_ms + waited_ms + trust_ms;
   renewal_wait_ = std::min<Duration>(kLongestRenewalWait, milliseconds(trust_ms / 4));
 
   std::map<Ino, DirectoryAbove> former = std::exchange(above_, {});

@@ -69,7 +69,8 @@ class HeldLeases {
   // `asked_as` is the holder that the request named.
   void add(LeaseGrant grant, const LeaseHolder& asked_as);
 
-  Sent prepare(RenewMount& request) const;
+  // The renewal of an idle mount waits longer at the leader.
+  Sent prepare(RenewMount& request, bool is_idle) const;
   void hear(const RenewMountReply& reply, const Sent& sent);
   bool waits_for_news() const { return level_ >= kLeasesLevel && session_.settings().leases; }
 

@@ -244,6 +244,7 @@ class BlockStore {
 
   // Space (block_store_space.cc)
   Result<void> place(const WritePtr& write);  // gives it an extent, or has a segment made
+  uint64_t next_segment_bytes() const;
   void want_segment(uint64_t bytes_min);
   void segment_made(Result<NewSegment> made, const std::optional<Reused>& reused);
   void fail_waiting(const Error& error);

@@ -20,6 +20,8 @@ constexpr uint64_t kHeadRoom = 128ull << 20;
 constexpr uint64_t kHeadRoomPart = 16;  // of a small disk
 // A node preallocates at most this part of what is free: other nodes may be on the same disk.
 constexpr uint64_t kPreallocatedPart = 4;
+// Segments grow with the data: a new one has this size, or twice that of all blocks.
+constexpr uint64_t kFirstSegmentBytes = 64ull << 20;
 
 // A node is full for all writers after it has refused one. Smaller blocks may still fit.
 constexpr Duration kRefusalCounts = std::chrono::minutes(1);
@@ -158,21 +160,29 @@ Result<void> BlockStore::place(const WritePtr& write) {
 
   // The next segment is made while this one still has room, so that nobody waits for it.
   const Segment* active = segments_.active();
-  if (active->bytes - active->end < settings_.segment_bytes / 8 && !segments_.has_spare() &&
+  const uint64_t little = std::min(settings_.segment_bytes / 8, active->bytes / 2);
+  if (active->bytes - active->end < little && !segments_.has_spare() &&
       space_.free_bytes > 2 * settings_.segment_bytes + reserve_bytes()) {
-    want_segment(settings_.segment_bytes);
+    want_segment(next_segment_bytes());
   }
   return {};
+}
+
+// Resting space counts too, because the next blocks will probably overwrite it.
+uint64_t BlockStore::next_segment_bytes() const {
+  const uint64_t held = segments_.used_bytes() + resting_.bytes();
+  return std::min(settings_.segment_bytes, std::max(kFirstSegmentBytes, 2 * held));
 }
 
 void BlockStore::want_segment(uint64_t bytes_min) {
   if (creating_) return;
   creating_ = true;
-  uint64_t wanted = settings_.segment_bytes;
+  uint64_t wanted = next_segment_bytes();
   if (settings_.capacity_bytes != 0) wanted = std::min(wanted, settings_.capacity_bytes);
   SegmentHeader header{cluster_, segments_.fresh_number(), bus_.random(), bus_.wall_ms()};
   auto made = std::make_shared<Result<NewSegment>>(Code::io_error, "no segment was made");
   const auto reused = std::make_shared<const std::optional<Reused>>(take_reusable());
+  if (*reused) wanted = std::max(wanted, std::min((*reused)->end, settings_.segment_bytes));
   run(
       [made, header, wanted, least = round_up(bytes_min, kAlignment), reserve = reserve_bytes(),
        reused, &disk = disk_, directory = settings_.directory] {

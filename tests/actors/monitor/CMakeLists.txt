@@ -22,6 +22,7 @@ dfs_test_suite(monitor
   cluster/ailing_heads_test.cc
   cluster/balance_test.cc
   cluster/bands_test.cc
+  cluster/growth_test.cc
   cluster/head_plan_test.cc
   cluster/heard_counts_test.cc
   cluster/holders_test.cc

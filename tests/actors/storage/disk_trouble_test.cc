@@ -64,6 +64,30 @@ TEST_SUITE("storage") {
     CHECK(f.put({3, 200, 1}, content(200, kPartBytes)).ok());
   }
 
+  TEST_CASE("segments grow with the data of a node, and each is there before it is needed") {
+    constexpr uint64_t kMiB = 1 << 20;
+    StoreFixture f({.directory = "/data", .segment_bytes = 160 * kMiB});
+    REQUIRE(f.start());
+    const auto size_of = [&](uint32_t number) {
+      return f.disk.open(f.segment(number), {}).value()->size().value() / kMiB;
+    };
+    REQUIRE(f.put({1, 0, 1}, content(1, 100)));
+    CHECK(size_of(1) == 64);
+    CHECK_FALSE(f.disk.holds(f.segment(2)));
+    // A block takes its room when it begins.
+    uint32_t index = 0;
+    const auto begin_blocks = [&](int count) {
+      for (int i = 0; i < count; ++i) {
+        f.store->begin({{2, index++, 1}, 1, 15 * kMiB, "/a/path"});
+        f.settle();
+      }
+    };
+    begin_blocks(3);
+    CHECK(size_of(2) == 90);
+    begin_blocks(6);
+    CHECK(size_of(3) == 160);
+  }
+
   TEST_CASE("a head on the same small disk keeps its room, whoever preallocates") {
     constexpr uint64_t kMiB = 1 << 20;
     constexpr uint64_t kHeadRoom = 28 * kMiB;  // a 16th of the disk
@@ -76,7 +100,7 @@ TEST_SUITE("storage") {
     uint64_t taken = 0;
     SUBCASE("the only node") {}
     SUBCASE("a node beside another one, which preallocates at the same moment") {
-      taken = 340 * kMiB;
+      taken = 380 * kMiB;
     }
     f.disk.fault = [&](sim::SimDisk::Operation operation, const std::string& path) -> Result<void> {
       const bool preallocates = operation == sim::SimDisk::Operation::allocate;

@@ -71,7 +71,9 @@ class FakeMonitor : public Actor {
   void on(const Envelope& request, const JudgeBlocks& asked) {
     JudgeBlocksReply reply;
     for (const BlockName& block : asked.blocks) reply.verdicts.push_back(judge(block));
+    reply.news_stamp = news_stamp;
     judged += asked.blocks.size();
+    ++questions;
     if (holds_verdicts) return held_verdicts.push_back(reply_to(request, reply));
     (void)bus.reply(reply_to(request, reply));
   }
@@ -108,7 +110,9 @@ class FakeMonitor : public Actor {
       [this](NodeId node, GroupId group) { return all_complete(node, group); };
   bool holds_verdicts = false;
   std::vector<Envelope> held_verdicts;
-  size_t judged = 0;
+  uint64_t news_stamp = 0;
+  size_t judged = 0;     // blocks
+  size_t questions = 0;  // about them
   size_t confirmations = 0;
   std::vector<Event> events;
   std::map<NodeId, Heartbeat> heartbeats;

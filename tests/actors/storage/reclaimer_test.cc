@@ -1,12 +1,100 @@
 // Nodes remove the blocks of dead objects, and keep all others.
 #include <doctest/doctest.h>
 
+#include "actors/storage/unjudged_blocks.h"
 #include "messages/cluster/space.h"
 #include "tests/actors/storage/reclaiming.h"
 
 namespace dfs::reclaiming {
 
+namespace {
+
+// One node with the default periods. It has asked about each of its blocks, and has been idle
+// since.
+struct IdleNode : Nodes {
+  explicit IdleNode(uint32_t blocks) : Nodes(1, usual) {
+    set_group({1});
+    put_all({1}, 0, blocks, 100);
+    world.run_for(std::chrono::minutes(35));
+    monitor->judged = monitor->questions = 0;
+  }
+  static void usual(StorageSettings& settings) {
+    settings.reclaim_period = StorageSettings().reclaim_period;
+  }
+  // Nobody tells the node.
+  void let_die(std::function<bool(const BlockName&)> is_dead) {
+    monitor->judge = [is_dead = std::move(is_dead)](const BlockName& block) {
+      return BlockVerdict{is_dead(block) ? Verdict::dead : Verdict::live, 0};
+    };
+  }
+  size_t removed_within(int minutes) {
+    const size_t before = removals(*monitor, "dead");
+    world.run_for(std::chrono::minutes(minutes));
+    return removals(*monitor, "dead") - before;
+  }
+};
+
+}  // namespace
+
 TEST_SUITE("storage") {
+  TEST_CASE("in an idle hour, ten times the blocks cause at most twice the questions") {
+    IdleNode few(600);
+    IdleNode many(6000);
+    for (IdleNode* each : {&few, &many}) each->world.run_for(std::chrono::hours(1));
+    CHECK(few.monitor->questions >= 5);
+    CHECK(many.monitor->questions <= 2 * few.monitor->questions);
+    CHECK(many.monitor->judged <= 2 * few.monitor->judged);
+  }
+
+  TEST_CASE("a node with many blocks finds garbage that nobody has told it of") {
+    IdleNode node(4000);
+    // One block of each page.
+    const auto let_die_at = [&](uint32_t place) {
+      node.let_die([place](const BlockName& block) { return block.index % 1000 == place; });
+    };
+    let_die_at(500);
+    CHECK(node.removed_within(11) == 4);  // each page with garbage leads to the next
+    node.let_die([](const BlockName& block) { return block.index == 2600; });
+    CHECK(node.removed_within(41) == 1);  // the slow round
+    for (const uint32_t index : {100u, 3700u}) {
+      node.let_die([index](const BlockName& block) { return block.index == index; });
+      ++node.monitor->news_stamp;
+      CHECK(node.removed_within(11) == 1);
+    }
+    node.let_die([](const BlockName& block) { return block.index == 3800; });
+    node.node(1).kill(sim::Crash::process);
+    node.node(1).start();
+    CHECK(node.removed_within(11) == 1);
+  }
+
+  TEST_CASE("a pass asks about new blocks and doubtful ones, and skips groups without them") {
+    storage::UnjudgedBlocks unjudged(100);
+    const auto is_due = [&](ObjectId object, int64_t created_ms) {
+      return unjudged.is_due({.group = 5, .object = object, .created_ms = created_ms});
+    };
+    const auto next_pass = [&](uint64_t blocks, int64_t young_ms) {
+      unjudged.end_pass();
+      unjudged.begin_pass({{5, Digest{5, blocks}}}, young_ms);
+      return !unjudged.may_skip(5);
+    };
+    unjudged.begin_pass({{5, Digest{5, 3}}}, 200);
+    CHECK_FALSE(is_due(1, 99));
+    CHECK(is_due(2, 100));
+    CHECK_FALSE(is_due(3, 200));
+    CHECK(next_pass(3, 300));  // for the young one
+    CHECK_FALSE(is_due(2, 100));
+    CHECK(is_due(3, 200));
+    unjudged.doubt(5, 3);
+    CHECK(next_pass(3, 400));
+    CHECK(is_due(3, 200));
+    CHECK_FALSE(next_pass(3, 500));
+    CHECK(next_pass(4, 600));
+    constexpr size_t kMost = storage::UnjudgedBlocks::kDoubtsMax;
+    for (ObjectId object = 1; object <= kMost + 1; ++object) unjudged.doubt(5, object);
+    CHECK(is_due(kMost, 1));
+    CHECK_FALSE(is_due(kMost + 1, 1));
+  }
+
   TEST_CASE("blocks of dead objects are removed, others stay, and figures tell of it") {
     Nodes nodes(1, quick);
     nodes.set_group({1});

@@ -71,7 +71,8 @@ void SafetyWatch::packed(const ObjectRow& before, const ObjectRow& after) {
 }
 
 void SafetyWatch::moved(ObjectId id, const ObjectRow& before, const ObjectRow& after) {
-  stage_.count("jobs: an object moves" + cause_of_move());
+  const bool stays = pool_of(id, before) == pool_of(id, after);
+  stage_.count(stays ? "jobs: an object is spread" : "jobs: an object moves" + cause_of_move());
   moved_at_[id] = stage_.world.now();
   demand(id, after, worth(id, before), {}, "a move");
   const std::vector<Process*> nodes = copies_.nodes_with(keys_of(id, after, 0).front());

@@ -123,6 +123,7 @@ Scenario draw_scenario(uint64_t seed) {
   scenario.move_rules = random.chance(0.6);
   scenario.transitions = random.chance(0.6);
   scenario.work = some_ms(random, 16'000, 22'000) / (1 + scenario.rescues.size());
+  if (seed % 4 == 1) scenario.options.growth = {4, 0, 1};  // even so small a cluster grows
   return scenario;
 }
 
@@ -140,6 +141,7 @@ std::string Scenario::describe() const {
   add(nearly_full, "nearly full");
   add(options.log_ins, "tokens");
   add(quota_bytes > 0, "quotas");
+  add(options.growth.nodes_min == 0, "pools grow");
   add(move_orders, "move orders");
   add(move_rules, "move rules");
   add(transitions, "transitions");

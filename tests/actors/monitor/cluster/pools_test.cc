@@ -42,6 +42,19 @@ TEST_CASE("the groups of a pool are doubled, and the copies raised, but neither 
   CHECK(test.changes == 0);
 }
 
+TEST_CASE("the leader's command doubles a pool once, however often the log has it") {
+  TestMachine test;
+  REQUIRE(test.ask(SetPool{"fast", true, 2, 0, 4}).ok());
+  const ClusterView& cluster = test.machine.cluster();
+  const Epoch epoch = cluster.map().epoch;
+  for (const char* pool : {"default", "default", "none"})
+    REQUIRE(test.tell(GrowPool{pool, 8}).ok());
+  CHECK(cluster.map().groups.size() == 20);
+  CHECK(cluster.group(19)->pool == 0);
+  CHECK(cluster.pool(0).groups == 16);
+  CHECK(cluster.map().epoch == epoch + 1);
+}
+
 TEST_CASE("a directory says which pool the files below it go to, the nearest one counts") {
   TestMachine test;
   REQUIRE(test.ask(SetPool{"fast", true, 3, 0, 4}).ok());

@@ -41,6 +41,22 @@ Result<typename R::Reply> ask_slowly(TestStorages& test, const R& request) {
 
 TEST_SUITE_BEGIN("monitor");
 
+TEST_CASE("the verdicts tell a node that it was down, and may have missed news") {
+  TestStorages test;
+  test.join_all(3);
+  const auto stamp = [&](NodeId node) { return test.ask(JudgeBlocks{node, {}})->news_stamp; };
+  test.run(3s);
+  const std::vector<uint64_t> before = {stamp(1), stamp(2)};
+  test.nodes[2].beats = false;
+  test.run(5s);
+  test.nodes[2].beats = true;
+  test.run(2s);
+  test.restart();
+  test.run(3s);
+  CHECK(stamp(1) == before[0]);
+  CHECK(stamp(2) != before[1]);
+}
+
 TEST_CASE("who needs the content is counted, each object once, in steps of any size") {
   Past machine;
   ObjectId next = machine.tell<ObjectRange>(ReserveObjects{100})->first;

@@ -5,6 +5,7 @@
 #include "actors/monitor/moves/move_queue.h"
 #include "actors/monitor/moves/move_walk.h"
 #include "actors/monitor/moves/operations.h"
+#include "actors/monitor/moves/spread_walk.h"
 #include "messages/tasks.h"
 #include "tests/actors/monitor/buckets/bucket_machine.h"
 
@@ -108,6 +109,44 @@ struct MovingMachine : BucketMachine {
 }  // namespace
 
 TEST_SUITE("monitor") {
+  TEST_CASE("moves: a crowded group keeps its oldest objects, and those that fit nowhere") {
+    MovingMachine m;
+    std::vector<ObjectId> objects;
+    for (int i = 0; i < 24; ++i) objects.push_back(m.add_file("/d/" + std::to_string(i)));
+    const auto leaving = [&](uint64_t kept) {
+      const uint64_t each = m.object(objects[0])->size + kBlockOverheadBytes;
+      SpreadWalk walk(GroupBytes{{0, kept * each}});
+      Rows rows(*m.table);
+      std::vector<ObjectId> found;
+      while (!walk.has_ended()) {
+        const Result<MoveBatch> batch = walk.next_batch(rows, m.machine.cluster());
+        REQUIRE(batch.ok());
+        CHECK(batch->items.size() <= MoveQueue::kBatchObjectsMax);
+        for (const MoveBatch::Item& item : batch->items) found.push_back(item.move.object);
+      }
+      return found;
+    };
+    CHECK(leaving(24).empty());
+    CHECK(leaving(4) == std::vector<ObjectId>(objects.begin() + 4, objects.end()));
+    CHECK(leaving(2).empty());
+  }
+
+  TEST_CASE("moves: an object that moves within its pool gets no storage class") {
+    MovingMachine m(kServersLevel);
+    const ObjectId id = m.add_file("/d/f");
+    REQUIRE(m.tell(SetGroups{{{1, {1}}}}).ok());
+    m.begin(id, "default");
+    CHECK(m.verdict(id, "default") == Verdict::pending);
+    FinishMove finish = m.copy_to(id, "default");
+    finish.stored.layout.groups = {1};
+    finish.stored.writes = {{1, m.group(1).epoch, {1}}};
+    REQUIRE(m.tell(finish).ok());
+    CHECK(m.object(id)->groups == std::vector<GroupId>{1});
+    CHECK_FALSE(m.object(id)->placed);
+    CHECK(m.object(id)->left.empty());
+    CHECK_FALSE(m.verdict(id, "default"));  // so the old block is a stray
+  }
+
   TEST_CASE("a pool retires only when nothing uses it, and comes back with new content") {
     MovingMachine m(kServersLevel);
     const auto finish = [&m](const std::string& pool) -> std::string {
