@@ -37,6 +37,7 @@ dfs_library(dfs_broker
   runtime/last_values.cc
   runtime/line_gauge.cc
   runtime/link_troubles.cc
+  runtime/poller.cc
   runtime/pool.cc
   runtime/process.cc
   runtime/resolver.cc

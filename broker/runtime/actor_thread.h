@@ -52,6 +52,8 @@ struct ActorSettings {
   Duration stop_deadline = std::chrono::seconds(2);
   // With it, the bus has the brokers of the book in place of `brokers`, and follows the heads.
   std::shared_ptr<HeadBook> heads = {};
+  // Actors of this process reach its endpoint by a direct link. They prove no key there.
+  bool listens_directly = false;
 };
 
 class ActorThread {

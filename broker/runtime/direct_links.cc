@@ -68,12 +68,17 @@ void DirectLinks::listen(const std::string& endpoint) {
   listeners().inboxes[{context_, endpoint}] = inbox_;
 }
 
+bool DirectLinks::has_listener(const void* context, const Link& link) {
+  const std::lock_guard lock(listeners().mutex);
+  return listeners().inboxes.contains({context, link});
+}
+
 bool DirectLinks::reach(const Link& link) {
   if (const auto known = outgoing_.find(link); known != outgoing_.end()) {
     if (known->second->inbox->open) return true;
     outgoing_.erase(known);
   }
-  if (!link.starts_with("inproc://")) return false;
+  if (is_peer_link(link)) return false;
   Listeners& all = listeners();
   const std::lock_guard lock(all.mutex);
   const auto listener = all.inboxes.find({context_, link});

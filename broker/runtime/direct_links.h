@@ -22,6 +22,7 @@ class DirectLinks {
 
   // Accepts links to `endpoint`. The caller has bound a socket to it, so no other actor has it.
   void listen(const std::string& endpoint);
+  static bool has_listener(const void* context, const Link& link);
   // True if send() can use `link`: a peer that sent something, or an endpoint where an actor
   // listens.
   bool reach(const Link& link);

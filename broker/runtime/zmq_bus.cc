@@ -28,8 +28,8 @@ enum : size_t {
   kFixedItems
 };
 
-pollfd readable(zmq::socket_t& socket) {
-  return {socket ? socket.get(zmq::sockopt::fd) : -1, POLLIN, 0};
+int descriptor_of(zmq::socket_t& socket) {
+  return socket ? socket.get(zmq::sockopt::fd) : -1;
 }
 
 }  // namespace
@@ -94,6 +94,7 @@ Result<void> ZmqBus::open() {
   if (security != nullptr && endpoint_.starts_with("tcp://")) {
     endpoint_ += security->endpoint_suffix();
   }
+  if (settings_.listens_directly) direct_links().listen(endpoint_);
   return {};
 }
 
@@ -192,20 +193,21 @@ int ZmqBus::wait_ms(Duration wait_max) {
 }
 
 void ZmqBus::list_poll_items() {
-  items_.assign(kFixedItems, {});
-  items_[kWakeItem] = {wake_fd_, POLLIN, 0};
-  items_[kResultsItem] = readable(pool_.results());
-  items_[kRouterItem] = readable(router_);
-  items_[kSubscriberItem] = readable(subscriber_);
-  items_[kNamesItem] = {resolver_ ? resolver_->descriptor() : -1, POLLIN, 0};
-  items_[kDirectItem] = {direct_ ? direct_->descriptor() : -1, POLLIN, 0};
+  std::vector<int> items(kFixedItems);
+  items[kWakeItem] = wake_fd_;
+  items[kResultsItem] = descriptor_of(pool_.results());
+  items[kRouterItem] = descriptor_of(router_);
+  items[kSubscriberItem] = descriptor_of(subscriber_);
+  items[kNamesItem] = resolver_ ? resolver_->descriptor() : -1;
+  items[kDirectItem] = direct_ ? direct_->descriptor() : -1;
   polled_.clear();
   for (const auto& [link, connection] : connections_) {
     polled_.push_back(connection.get());
-    items_.push_back(readable(connection->dealer));
-    items_.push_back(readable(connection->watcher));
+    items.push_back(descriptor_of(connection->dealer));
+    items.push_back(descriptor_of(connection->watcher));
   }
-  for (const auto& [descriptor, ready] : watched_) items_.push_back({descriptor, POLLIN, 0});
+  for (const auto& [descriptor, ready] : watched_) items.push_back(descriptor);
+  poller_.set(std::move(items));
   due_ = {true, static_cast<bool>(router_), static_cast<bool>(subscriber_), resolver_ != nullptr};
   items_valid_ = true;
 }
@@ -222,22 +224,24 @@ bool ZmqBus::poll_items(Duration wait_max) {
   if (direct_) direct_->wake_receivers();
   const bool sleeps = !anything_due() && (!direct_ || direct_->prepare_to_sleep());
   const int timeout = sleeps ? wait_ms(wait_max) : 0;
-  if (poll(items_.data(), items_.size(), timeout) <= 0) return false;
-  const auto is_ready = [this](size_t i) { return items_[i].revents != 0; };
-  due_.results |= is_ready(kResultsItem);
-  due_.router |= is_ready(kRouterItem);
-  due_.subscriber |= is_ready(kSubscriberItem);
-  due_.names |= is_ready(kNamesItem);
-  direct_signalled_ = is_ready(kDirectItem);
-  size_t item = kFixedItems;
-  for (Connection* connection : polled_) {
-    connection->due |= is_ready(item++);
-    connection->watcher_due |= is_ready(item++);
+  bool woken = false;
+  for (const size_t item : poller_.wait(timeout)) {
+    woken |= item == kWakeItem;
+    due_.results |= item == kResultsItem;
+    due_.router |= item == kRouterItem;
+    due_.subscriber |= item == kSubscriberItem;
+    due_.names |= item == kNamesItem;
+    direct_signalled_ |= item == kDirectItem;
+    if (item < kFixedItems) continue;
+    const size_t further = item - kFixedItems;
+    if (further >= 2 * polled_.size()) {
+      readable_.push_back(poller_.descriptor_at(item));
+    } else {
+      Connection& connection = *polled_[further / 2];
+      (further % 2 == 0 ? connection.due : connection.watcher_due) = true;
+    }
   }
-  for (; item < items_.size(); ++item) {
-    if (is_ready(item)) readable_.push_back(items_[item].fd);
-  }
-  return is_ready(kWakeItem);
+  return woken;
 }
 
 void ZmqBus::watch(int descriptor, std::function<void()> ready) {
@@ -246,7 +250,7 @@ void ZmqBus::watch(int descriptor, std::function<void()> ready) {
 }
 
 void ZmqBus::unwatch(int descriptor) {
-  watched_.erase(descriptor);
+  if (watched_.erase(descriptor) != 0) poller_.remove(descriptor);
   items_valid_ = false;
 }
 

@@ -2,8 +2,6 @@
 // ActorThread alone; everything on the actor's thread.
 #pragma once
 
-#include <poll.h>
-
 #include <deque>
 #include <map>
 #include <memory>
@@ -21,6 +19,7 @@
 #include "broker/runtime/intake.h"
 #include "broker/runtime/line_gauge.h"
 #include "broker/runtime/link_troubles.h"
+#include "broker/runtime/poller.h"
 #include "broker/runtime/pool.h"
 #include "broker/runtime/resolver.h"
 #include "broker/runtime/sockets.h"
@@ -170,7 +169,7 @@ class ZmqBus : public Bus, public Watching {
   // What is waited for are the descriptors of the sockets, which tell of a change and not of a
   // state: once, and perhaps not at all when a send on the same socket noticed the change first. So
   // a socket that was told of, or sent on, is due, and is received from until it proves empty.
-  std::vector<pollfd> items_;
+  Poller poller_;
   std::vector<Connection*> polled_;               // two items each, behind the fixed ones
   std::map<int, std::function<void()>> watched_;  // an item each, behind those
   std::vector<int> readable_;                     // of those, in this round

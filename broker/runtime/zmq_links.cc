@@ -33,8 +33,10 @@ DirectLinks& ZmqBus::direct_links() {
 
 // A link that began on a socket stays there, which keeps its messages in order.
 bool ZmqBus::is_direct(const Link& link) {
-  if (!link.starts_with("inproc://")) return direct_ && direct_->reach(link);
-  return !connections_.contains(link) && direct_links().reach(link);
+  if (is_peer_link(link)) return direct_ && direct_->reach(link);
+  if (connections_.contains(link)) return false;
+  return (direct_ || DirectLinks::has_listener(context_.handle(), link)) &&
+         direct_links().reach(link);
 }
 
 // Small things that must not come late pass large messages that are on their way: they have a
@@ -61,6 +63,7 @@ Line ZmqBus::line(const Link& link) {
     const auto sender = senders_.find(link);
     return sender == senders_.end() ? Line() : sender->second.look(now());
   }
+  if (is_direct(link)) return {};
   const auto found = connections_.find(link);
   if (found == connections_.end() || found->second->gauge.descriptor() < 0) {
     Line line;

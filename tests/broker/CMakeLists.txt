@@ -22,6 +22,7 @@ dfs_test_suite(broker
   runtime/frames_test.cc
   runtime/intake_test.cc
   runtime/link_troubles_test.cc
+  runtime/poller_test.cc
   runtime/pool_test.cc
   runtime/process_test.cc
   runtime/publications_test.cc

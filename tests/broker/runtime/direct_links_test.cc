@@ -109,6 +109,22 @@ TEST_SUITE("direct links") {
     CHECK(pair.client->reach(kDirectEndpoint));
   }
 
+  TEST_CASE(
+      "an actor that listens directly gets the very bytes that are sent to its TCP endpoint") {
+    const auto context = make_context();
+    ActorSettings listening;
+    listening.listen = "tcp://127.0.0.1:*";
+    listening.listens_directly = true;
+    const auto server = puppet(*context, listening, echo());
+    const Payload bytes = Payload::of(std::string(kPartBytes, 'x'));
+    const auto back = std::make_shared<Promised<Payload>>();
+    const auto client = puppet(*context, ActorSettings(), [&](Puppet& self) {
+      self.on_receive = [back](const Envelope& answer) { back->set(answer.payload); };
+      (void)self.bus.send(server->endpoint(), ping(1, bytes));
+    });
+    CHECK(back->get().data() == bytes.data());
+  }
+
   // A lost signal would stop them for ten seconds each time, far beyond the patience of the test.
   TEST_CASE("two actors wake each other for every message of a long exchange") {
     constexpr uint64_t kRounds = 5000;
