@@ -44,6 +44,8 @@ class File {
   virtual ~File() = default;
   // Bytes read; fewer than `size` only at the end of the file.
   virtual Result<size_t> read_at(uint64_t offset, void* out, size_t size) = 0;
+  // Reads the range if the page cache has all of it. It never waits, so a handler may call it.
+  virtual bool read_cached(uint64_t, void*, size_t) { return false; }
   // All of it or an error. Survives the death of the process; of the machine only after sync().
   // Direct: offset, size and `data` must be multiples of kDiskAlignment, for read_at too.
   virtual Result<void> write_at(uint64_t offset, const void* data, size_t size) = 0;

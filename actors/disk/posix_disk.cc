@@ -6,6 +6,7 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
+#include <sys/uio.h>
 #include <sys/vfs.h>
 #include <unistd.h>
 
@@ -104,6 +105,12 @@ class PosixFile : public File {
       if (asked_direct_ && done % kDiskAlignment != 0) break;
     }
     return done;
+  }
+
+  bool read_cached(uint64_t offset, void* out, size_t size) override {
+    const iovec all{out, size};
+    return !asked_direct_ && ::preadv2(number(), &all, 1, static_cast<off_t>(offset), RWF_NOWAIT) ==
+                                 static_cast<ssize_t>(size);
   }
 
   Result<void> write_at(uint64_t offset, const void* data, size_t size) override {

@@ -29,7 +29,10 @@ void Copies::read(Envelope asker, const ReadBlock& wanted, size_t& count) {
                   (void)bus_.reply(reply_to(asker, outcome.error()));
                 } else {
                   const ReadBlockReply reply{outcome->crc32c, outcome->block_length};
-                  (void)bus_.reply(reply_to(asker, reply, std::move(outcome->payload)));
+                  Payload bytes = std::move(outcome->payload);
+                  const bool is_in_process = asker.header.source.empty();
+                  if (is_in_process) bytes = BufferPool::hand_over(std::move(bytes));
+                  (void)bus_.reply(reply_to(asker, reply, std::move(bytes)));
                 }
                 serve_background();
               });

@@ -38,6 +38,11 @@ class SimDisk::SimFile : public File {
     }
     return contents_->read(offset, static_cast<uint8_t*>(out), size);
   }
+  bool read_cached(uint64_t offset, void* out, size_t size) override {
+    if (!disk_.caches_all) return false;
+    const Result<size_t> read = read_at(offset, out, size);
+    return read && *read == size;
+  }
   Result<void> write_at(uint64_t offset, const void* data, size_t size) override {
     check_alignment(offset, data, size);
     DFS_CHECK(enter(Operation::write));

@@ -7,6 +7,7 @@ namespace {
 constexpr uint64_t kSmallPartBytes = 128 * 1024;  // a range of it costs as much as all of it
 // A reader has gone away if it leaves a part unread for so long.
 constexpr Duration kUnreadMax = std::chrono::seconds(10);
+constexpr size_t kPassedKept = 3;  // parts; reads of the kernel may overtake each other
 
 }  // namespace
 
@@ -42,6 +43,14 @@ bool PartCache::make_room() {
     if (old->settled && (old->consumed || bus_.now() - old->begun > kUnreadMax)) drop(old);
   }
   return true;
+}
+
+void PartCache::passed(const std::shared_ptr<Fetch>& fetch) {
+  passed_.push_back(fetch);
+  if (passed_.size() <= kPassedKept) return;
+  const std::shared_ptr<Fetch> old = passed_.front().lock();
+  passed_.pop_front();
+  if (old && old->settled) drop(old);
 }
 
 void PartCache::drop(const std::shared_ptr<Fetch>& fetch) {

@@ -2,6 +2,7 @@
 // so no part is ever out of date.
 #pragma once
 
+#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -33,6 +34,9 @@ class PartCache {
                                bool in_order);
   // Starts to fetch a part. False if the memory is full of parts that readers still want.
   bool read_ahead(const std::shared_ptr<RemoteObject>& object, FileRange part);
+  // A reader that goes through the file in order has asked for the end of this part. The part goes
+  // soon, so its memory takes the next one while the processor still has it in its caches.
+  void passed(const std::shared_ptr<Fetch>& fetch);
   // The next reader fetches these bytes again.
   void drop(const std::shared_ptr<Fetch>& fetch);
   void drop_all();
@@ -54,6 +58,7 @@ class PartCache {
   uint64_t bytes_cached_ = 0;
   // By object and offset. A part ages from the start of its fetch, whoever reads it.
   LruList<std::pair<ObjectId, uint64_t>, std::shared_ptr<Fetch>, std::map> parts_;
+  std::deque<std::weak_ptr<Fetch>> passed_;
   size_t loading_ = 0;
   Result<void> pinned_;
   Signal loaded_;

@@ -134,6 +134,7 @@ Task<Result<std::vector<Payload>>> SliceReader::fetch(std::vector<SliceRun> runs
         const FileRange range{run.object_offset, length};
         const bool goes_on = in_order && run.object_end >= part.end();
         awaited.push_back({pieces.size(), range, memory_.parts.fetch(run.object, range, goes_on)});
+        if (goes_on && range.end() == part.end()) memory_.parts.passed(awaited.back().fetch);
       }
       pieces.push_back(run.bytes.empty() ? zero_bytes(length) : run.bytes.slice(0, length));
       run = run.slice(length, run.length - length);

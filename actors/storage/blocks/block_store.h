@@ -274,6 +274,7 @@ class BlockStore {
   void start_read(WaitingRead read);
   std::shared_ptr<ReadJob> read_job(const BlockKey& key, const BlockRow& row);
   void read_done(ReadJob& job);
+  ReadOutcome outcome_of(ReadJob& job);  // that has succeeded
   int64_t verified_ms(const BlockKey& key, const BlockRow& row) const;
   BlockView view_of(const BlockKey& key, const BlockRow& row) const;
 

@@ -39,6 +39,13 @@ void BlockStore::read_done(ReadJob& job) {
   }
 }
 
+ReadOutcome BlockStore::outcome_of(ReadJob& job) {
+  read_done(job);
+  bytes_read_ += job.length;
+  if (job.row.bad) recheck(job.key, job.row);
+  return {std::move(job.payload), job.crc32c, job.row.length};
+}
+
 void BlockStore::read(BlockKey key, uint64_t offset, uint64_t length,
                       std::function<void(Result<ReadOutcome>)> done) {
   if (reads_.size() >= settings_.reads_waiting_max) {
@@ -81,16 +88,12 @@ void BlockStore::start_read(WaitingRead read) {
   // Most large parts are read once. Only a second read is worth their place in the page cache.
   job->direct = job->length >= kDirectBytesMin &&
                 !recent_parts_.note(job->row.segment, job->row.data_offset() + job->offset);
+  if (read_range_from_cache(disk_, *job)) return read.done(outcome_of(*job));
   auto outcome = std::make_shared<Result<void>>();
   const Result<void> queued =
       try_run([job, outcome, &disk = disk_] { *outcome = read_range(disk, *job); },
-              [this, job, outcome, done = read.done, no_such_block, key, block_length] {
-                if (*outcome) {
-                  read_done(*job);
-                  bytes_read_ += job->length;
-                  if (job->row.bad) recheck(key, job->row);
-                  return done(ReadOutcome{std::move(job->payload), job->crc32c, block_length});
-                }
+              [this, job, outcome, done = read.done, no_such_block, key] {
+                if (*outcome) return done(outcome_of(*job));
                 // The block may have been removed under the reader's hands.
                 const auto now = find_block(index_, key);
                 if (now && !now->has_value()) return done(no_such_block());

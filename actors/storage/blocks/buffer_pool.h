@@ -5,8 +5,10 @@
 #include <array>
 #include <atomic>
 #include <memory>
+#include <utility>
 
 #include "actors/disk.h"
+#include "messages/payload.h"
 #include "messages/types.h"
 
 namespace dfs::storage {
@@ -33,7 +35,15 @@ class BufferPool {
       DFS_ASSERT(bytes != nullptr);
     }
     shelf_->taken.fetch_add(1, std::memory_order_relaxed);
-    return {bytes, [shelf = shelf_](uint8_t* released) { shelf->put(released); }};
+    return {bytes, Release{shelf_}};
+  }
+
+  // For a receiver in this process, which may keep the bytes as long as it likes. Their buffer no
+  // longer counts as taken. Few bytes get a copy, so that they do not keep a whole buffer.
+  static Payload hand_over(Payload bytes) {
+    if (bytes.size() <= kPartBytes / 2) return Payload::of(std::string(bytes.view()));
+    if (auto* const release = std::get_deleter<Release>(bytes.owner())) release->stop_counting();
+    return bytes;
   }
 
   // Buffers that are out, a moment ago.
@@ -44,7 +54,6 @@ class BufferPool {
     std::array<std::atomic<uint8_t*>, kKeptMax> slots{};
     std::atomic<size_t> taken = 0;
     void put(uint8_t* bytes) {
-      taken.fetch_sub(1, std::memory_order_relaxed);
       for (auto& slot : slots) {
         uint8_t* empty = nullptr;
         if (slot.compare_exchange_strong(empty, bytes, std::memory_order_release,
@@ -56,6 +65,17 @@ class BufferPool {
     }
     ~Shelf() {
       for (auto& slot : slots) std::free(slot.load());
+    }
+  };
+  struct Release {
+    std::shared_ptr<Shelf> shelf;
+    bool counts = true;
+    void stop_counting() {
+      if (std::exchange(counts, false)) shelf->taken.fetch_sub(1, std::memory_order_relaxed);
+    }
+    void operator()(uint8_t* bytes) {
+      stop_counting();
+      shelf->put(bytes);
     }
   };
   std::shared_ptr<Shelf> shelf_;

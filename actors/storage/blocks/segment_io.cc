@@ -273,8 +273,13 @@ Error ends_inside(const BlockKey& key) {
 }
 
 // A range that cannot be read twice running is lost; once may have been a cable.
+Result<size_t> read_segment(ReadJob& job, uint64_t offset, uint8_t* out, uint64_t size) {
+  if (!job.only_cached) return job.file->read_at(offset, out, size);
+  return job.file->read_cached(offset, out, size) ? size : 0;
+}
+
 Result<void> read_exactly(ReadJob& job, uint64_t offset, uint8_t* out, uint64_t size) {
-  auto read = job.file->read_at(offset, out, size);
+  auto read = read_segment(job, offset, out, size);
   if (read.code() == Code::io_error) read = job.file->read_at(offset, out, size);
   job.damaged = !read || *read != size;
   if (!read) return std::move(read).error();
@@ -335,7 +340,7 @@ bool read_pages(ReadJob& job, const PageTable& pages, uint64_t from) {
   const uint64_t first = job.offset / size * size;
   const uint64_t last = std::min(round_up(job.offset + job.length, size), job.row.length);
   uint8_t* const bytes = job.buffer.get();
-  const auto read = job.file->read_at(job.row.data_offset() + first, bytes, last - first);
+  const auto read = read_segment(job, job.row.data_offset() + first, bytes, last - first);
   if (!read || *read != last - first) return false;
   for (uint64_t at = first; at < last; at += size) {
     const uint32_t page = crc32c(bytes + (at - first), std::min(size, last - at));
@@ -410,6 +415,16 @@ Result<void> read_range(Disk& disk, ReadJob& job) {
   job.crc32c = whole_chunks ? crc : crc32c(data, job.length);
   job.payload = Payload(buffer, data, job.length);
   return {};
+}
+
+// Up to this size, the copy and its check cost less than the way to the pool and back.
+bool read_range_from_cache(Disk& disk, ReadJob& job) {
+  if (job.length > 2 * kChunkBytes || job.file == nullptr || job.table == nullptr) return false;
+  ReadJob attempt = job;
+  attempt.only_cached = true;
+  if (!read_range(disk, attempt)) return false;
+  job = std::move(attempt);
+  return true;
 }
 
 Result<void> verify_part(Disk& disk, ReadJob& job) {

@@ -81,8 +81,9 @@ struct ReadJob {
   std::shared_ptr<const ChunkTable> table;  // loaded by the job when absent
   std::shared_ptr<uint8_t> buffer;          // of BufferPool::kBufferBytes, for all but load_table
   uint64_t offset = 0;
-  uint64_t length = 0;  // [offset, offset + length) lies in the block
-  bool direct = false;  // read_range() bypasses the page cache
+  uint64_t length = 0;       // [offset, offset + length) lies in the block
+  bool direct = false;       // read_range() bypasses the page cache
+  bool only_cached = false;  // read_range() fails rather than waits for the disk
   // Of the chunk that has the whole range, if they are known. read_range() sets or replaces them.
   std::optional<PageSums> pages;
   // the outcome
@@ -102,6 +103,9 @@ Result<ExtentHeader> read_header(Disk& disk, ReadJob& job);
 // Opens, loads and verifies what is missing, then reads. `corrupt` rather than wrong bytes.
 Result<void> load_table(Disk& disk, ReadJob& job);
 Result<void> read_range(Disk& disk, ReadJob& job);
+// The same for a small range, without a wait. False: the job is as it was, and the pool must run
+// it.
+bool read_range_from_cache(Disk& disk, ReadJob& job);
 
 // Reads the next part of a block, from `job.offset` on, past the page cache, and verifies it; with
 // the first part header and tail too: whose they say they are, and where. `job.crc32c` is that of

@@ -45,6 +45,18 @@ std::string contents(File& file, uint64_t offset, size_t size) {
 }  // namespace
 
 TEST_SUITE("disk") {
+  TEST_CASE("a read from the page cache gives the whole range, or fails") {
+    on_each_disk([](Disk& disk, const std::string& directory) {
+      auto file = create(disk, directory + "/a");
+      REQUIRE(file->write_at(0, "hello", 5).ok());
+      std::string bytes = "????";
+      const bool is_cached =
+          file->read_cached(1, bytes.data(), 4);  // some file systems cannot tell
+      CHECK(bytes == (is_cached ? "ello" : "????"));
+      CHECK_FALSE(file->read_cached(2, bytes.data(), 4));
+    });
+  }
+
   TEST_CASE("what is written is read back, and reading stops at the end") {
     on_each_disk([](Disk& disk, const std::string& directory) {
       auto file = create(disk, directory + "/a");

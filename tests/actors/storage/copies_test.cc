@@ -53,6 +53,19 @@ TEST_SUITE("storage") {
     CHECK(node.reply(background)->payload.view() == content(1, 5000));
   }
 
+  TEST_CASE("a reader in the same process may keep its parts, and others are still served") {
+    const std::string bytes = content(1, kPartBytes);
+    Checks node(bytes);
+    std::vector<Payload> kept;
+    while (kept.size() <= storage::BlockStoreSettings().reads_max) {
+      const uint64_t request = node.ask(ReadBlock{7, 2, 5, 0, kPartBytes});
+      REQUIRE(node.bus.jobs.size() == 1);
+      node.bus.run_job();
+      kept.push_back(node.reply(request)->payload);
+    }
+    CHECK((kept.front().view() == bytes));
+  }
+
   TEST_CASE("reads for repair are served a few at a time") {
     Reads node;
     for (int i = 0; i < 10; ++i) node.read(true);

@@ -1,6 +1,7 @@
 // Parts of files, files of a certain version, and transfers that may not be as fast as they could.
 #include <doctest/doctest.h>
 
+#include "actors/client/transfers/slice_reader.h"
 #include "messages/crypto/cipher.h"
 #include "tests/actors/client/fake_cluster.h"
 
@@ -61,6 +62,27 @@ TEST_SUITE("client") {
     CHECK(cluster.reads() == 2);
     CHECK(cluster.part(16 * kMiB, 5).empty());
     CHECK(cluster.reads() == 2);
+  }
+
+  TEST_CASE("a reader in order keeps only its last few parts, however much memory it has") {
+    Ranged cluster(8 * kMiB, false);
+    const auto file = cluster.run(cluster.client.open("/f"));
+    REQUIRE(file.ok());
+    ReadMemory memory(cluster.client.bus(), 64 * kMiB);
+    SliceReader reader(cluster.client.workbench(), {}, memory, nullptr);
+    reader.learn(0, {file->info,
+                     UINT64_MAX,
+                     {{{0, 8 * kMiB}, file->info.object}},
+                     {{file->layout, 8 * kMiB}},
+                     file->routes});
+    const auto read = [&](uint64_t part) {
+      REQUIRE(cluster.run(reader.read({part * kMiB, kMiB}, true)).ok());
+    };
+    for (uint64_t part = 0; part < 8; ++part) read(part);
+    read(5);
+    CHECK(cluster.reads() == 8);
+    read(4);
+    CHECK(cluster.reads() == 9);
   }
 
   TEST_CASE("damage in a range is noticed and read from elsewhere") {
