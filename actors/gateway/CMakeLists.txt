@@ -31,10 +31,14 @@ dfs_library(dfs_gateway
   certificate_watch.cc
   console.cc
   console_bundle.cc
+  crew.cc
   front.cc
   gateway.cc
   metrics.cc
+  servers.cc
+  worker.cc
   common/content_headers.cc
+  common/downloads.cc
   common/file_content.cc
   common/heads_link.cc
   common/hot_objects.cc
@@ -57,6 +61,7 @@ dfs_library(dfs_gateway
   events/senders.cc
   events/webhooks.cc
   http/conditions.cc
+  http/connection.cc
   http/forms.cc
   http/gzip.cc
   http/http.cc
@@ -65,8 +70,11 @@ dfs_library(dfs_gateway
   http/http_poster.cc
   http/http_server.cc
   http/http_time.cc
+  http/mailbox.cc
+  http/port.cc
   http/proxies.cc
   http/ranges.cc
+  http/relay.cc
   http/xml_reader.cc
   rest/access_handlers.cc
   rest/backup_handlers.cc

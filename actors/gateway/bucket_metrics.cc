@@ -76,18 +76,19 @@ void add_bucket_traffic(MetricText& text, const BucketTraffic& traffic) {
   add_by_bucket(text, traffic.all(), "zdfs_bucket_received_bytes_total", kCounter,
                 "Bytes of their bodies", &Counts::received_bytes);
   add_by_bucket(text, traffic.all(), "zdfs_bucket_sent_bytes_total", kCounter,
-                "Bytes of their answers", [](const Counts& counts) { return *counts.sent_bytes; });
+                "Bytes of their answers",
+                [](const Counts& counts) { return counts.sent_bytes->load(); });
 }
 
 }  // namespace
 
-Task<void> add_bucket_metrics(MetricText& text, Client& client, const BucketTraffic& traffic,
+Task<void> add_bucket_metrics(MetricText& text, Client& client, const Traffic& traffic,
                               BucketCensus& census) {
   DFS_AWAIT(census.refresh(client));
   const QuotasByBucket quotas = DFS_AWAIT(quotas_of_buckets(client, census.root()));
   add_bucket_sizes(text, census);
   add_bucket_quotas(text, quotas);
-  add_bucket_traffic(text, traffic);
+  add_bucket_traffic(text, traffic.answered.lock()->buckets);
 }
 
 }  // namespace dfs::gateway

@@ -6,7 +6,7 @@
 
 namespace dfs::gateway {
 
-Task<void> add_bucket_metrics(MetricText& text, Client& client, const BucketTraffic& traffic,
+Task<void> add_bucket_metrics(MetricText& text, Client& client, const Traffic& traffic,
                               BucketCensus& census);
 
 }  // namespace dfs::gateway

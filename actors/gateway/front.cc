@@ -54,14 +54,14 @@ void compress_listing(const HttpRequest& request, HttpResponse& response) {
 
 }  // namespace
 
-Front::Front(Bus& bus, Traffic& traffic, ReadConsole read_console, bool spreads_reads,
-             std::string buckets_root, uint64_t hot_bytes)
+Front::Front(Bus& bus, Crew& crew, ReadConsole read_console, bool spreads_reads,
+             std::string buckets_root)
     : bus_(bus),
-      traffic_(traffic),
+      crew_(crew),
       read_console_(std::move(read_console)),
       buckets_root_(std::move(buckets_root)),
-      sessions_(bus, spreads_reads),
-      downloads_{HotObjects(hot_bytes)},
+      sessions_(bus, spreads_reads, crew.sessions),
+      downloads_(crew.downloads),
       dav_(bus, sessions_) {}
 
 void Front::use(s3::Front& s3, Listening listening) {
@@ -101,7 +101,7 @@ Call Front::call_for(std::shared_ptr<HttpRequest> request) {
   call.uploads = &uploads_;
   call.downloads = &downloads_;
   call.read_metrics = [this](Client& client) {
-    return collect_metrics(client, traffic_, sessions_.size(), downloads_, census_);
+    return collect_metrics(client, crew_.traffic, sessions_.size(), crew_.downloads, census_);
   };
   call.secure = call.request->secure;
   return call;
@@ -168,7 +168,7 @@ Task<HttpResponse> Front::answer(std::shared_ptr<HttpRequest> request) {
     response = response_of(DFS_AWAIT(serve(std::move(match), request)));
     compress_listing(*request, response);
   }
-  traffic_.note(operation, response.status, bus_.now() - begun);
+  crew_.traffic.note(operation, response.status, bus_.now() - begun);
   if (tus) add_tus_headers(response);
   response.headers.emplace_back("X-Content-Type-Options", "nosniff");
   response.headers.emplace_back("Referrer-Policy", "no-referrer");

@@ -8,8 +8,8 @@
 #include "actors/gateway/bucket_census.h"
 #include "actors/gateway/common/heads_link.h"
 #include "actors/gateway/console.h"
+#include "actors/gateway/crew.h"
 #include "actors/gateway/dav/front.h"
-#include "actors/gateway/http/traffic.h"
 #include "actors/gateway/rest/routes.h"
 
 namespace dfs::gateway {
@@ -18,8 +18,8 @@ class Front {
  public:
   static constexpr int64_t kUploadBytesMax = 80ull << 20;  // that all uploads together may hold
 
-  Front(Bus& bus, Traffic& traffic, ReadConsole read_console, bool spreads_reads,
-        std::string buckets_root, uint64_t hot_bytes);
+  Front(Bus& bus, Crew& crew, ReadConsole read_console, bool spreads_reads,
+        std::string buckets_root);
 
   Task<HttpResponse> answer(std::shared_ptr<HttpRequest> request);
   // From now on requests are refused as `stopping`.
@@ -37,7 +37,7 @@ class Front {
   Call call_for(std::shared_ptr<HttpRequest> request);
 
   Bus& bus_;
-  Traffic& traffic_;
+  Crew& crew_;
   const ReadConsole read_console_;
   const std::string buckets_root_;
   BucketCensus census_{buckets_root_};  // its passes run in the sessions

@@ -3,7 +3,8 @@
 #include "actors/gateway/certificate_watch.h"
 #include "actors/gateway/events/senders.h"
 #include "actors/gateway/front.h"
-#include "actors/gateway/s3/front.h"
+#include "actors/gateway/http/port.h"
+#include "actors/gateway/servers.h"
 
 namespace dfs {
 
@@ -19,53 +20,93 @@ gateway::s3::Settings with_targets(gateway::s3::Settings s3, const gateway::Webh
 }  // namespace
 
 struct Gateway::State {
-  State(Bus& bus, Watching& watching, GatewaySettings settings)
-      : front(bus, traffic, std::move(settings.console), settings.spreads_reads, settings.s3.root,
-              settings.hot_bytes),
-        server(bus, watching, traffic, settings.http,
-               [this](std::shared_ptr<gateway::HttpRequest> request) {
-                 return front.answer(std::move(request));
-               }),
-        s3(bus, traffic, front.sessions(), front.uploads(), front.downloads(), front.heads(),
-           with_targets(settings.s3, settings.webhooks)),
-        first_certificate{settings.http.certificate, settings.http.certificate_key},
-        certificates(bus, front.sessions().guest()->client, std::move(settings.read_certificate),
+  using Member = gateway::Crew::Member;
+  using Kind = gateway::Servers::Kind;
+
+  State(Bus& bus, Watching& watching, const GatewaySettings& settings,
+        std::shared_ptr<gateway::Crew> its_crew)
+      : crew(std::move(its_crew)),
+        front(bus, *crew, settings.console, settings.spreads_reads, settings.s3.root),
+        s3(bus, crew->traffic, crew->s3, front.sessions(), front.uploads(), front.downloads(),
+           &front.heads(), with_targets(settings.s3, settings.webhooks)),
+        servers(bus, watching, crew->traffic, settings, answer_web(), answer_s3()),
+        web_port(bus, watching, crew->traffic, crew->members.size(), settings.http.connections_max,
+                 std::bind_front(&State::hand_over, this, Kind::web)),
+        s3_port(bus, watching, crew->traffic, crew->members.size(), settings.http.connections_max,
+                std::bind_front(&State::hand_over, this, Kind::s3)),
+        http(settings.http),
+        certificates(bus, front.sessions().guest()->client, settings.read_certificate,
                      [this](const auto& certificate) { use(certificate); }),
-        senders(front.sessions().guest()->client, watching, traffic, settings.s3.ticket,
+        senders(front.sessions().guest()->client, watching, crew->traffic, settings.s3.ticket,
                 settings.s3.root),
         webhooks(settings.webhooks),
-        policy_of(std::move(settings.policy_of)) {
+        policy_of(settings.policy_of) {
     self.name = settings.name;
     self.key.bytes = settings.s3.ticket.substr(0, kTicketBytesMax);
     self.serves_s3 = !settings.s3.listen.empty();
     self.settings.own = settings.own;
-    if (settings.s3.listen.empty()) return;
-    settings.http.listen = settings.s3.listen;
-    settings.http.verbatim = true;
-    s3_server.emplace(bus, watching, traffic, std::move(settings.http),
-                      std::bind_front(&gateway::s3::Front::answer, &s3));
+    Member& member = crew->members[gateway::Crew::kMain];
+    member.servers = &servers;
+    member.s3 = &s3;
+    member.mailbox.open(watching);
+    crew->web_relay.open(answer_web());
+    crew->s3_relay.open(answer_s3());
+  }
+  ~State() {
+    crew->members[gateway::Crew::kMain].mailbox.close();
+    crew->web_relay.close();
+    crew->s3_relay.close();
+  }
+  State(const State&) = delete;
+  State& operator=(const State&) = delete;
+
+  gateway::HttpAnswer answer_web() { return std::bind_front(&gateway::Front::answer, &front); }
+  gateway::HttpAnswer answer_s3() { return std::bind_front(&gateway::s3::Front::answer, &s3); }
+
+  void hand_over(Kind kind, size_t actor, std::shared_ptr<gateway::HttpConnection> connection) {
+    crew->tell(actor, [kind, connection = std::move(connection)](Member& member) {
+      member.servers->add(kind, connection);
+    });
   }
 
   void use(const std::shared_ptr<const gateway::Certificate>& certificate) {
-    traffic.certificate_ends_ms = certificate->ends_ms();
-    server.use(certificate);
-    if (s3_server) s3_server->use(certificate);
+    crew->traffic.certificate_ends_ms = certificate->ends_ms();
+    crew->tell_all([certificate](Member& member) { member.servers->use(certificate); });
+  }
+
+  bool is_secure() const { return !http.certificate.empty(); }
+
+  // Empty if the port is not open.
+  std::string url_of(const gateway::HttpPort& port) const {
+    return port.address().empty() ? "" : (is_secure() ? "https://" : "http://") + port.address();
   }
 
   Result<void> start() {
-    const bool secure = !first_certificate.chain.empty();
-    if (secure) DFS_CHECK(certificates.take(first_certificate));
-    DFS_CHECK(server.start());
-    if (s3_server) DFS_CHECK(s3_server->start());
-    front.use(s3, {server.address(), s3_server ? s3_server->address() : ""});
-    if (secure) certificates.start(server.port());
+    if (is_secure()) DFS_CHECK(certificates.take({http.certificate, http.certificate_key}));
+    DFS_CHECK(servers.start());
+    DFS_CHECK(web_port.open(http.listen));
+    if (self.serves_s3) DFS_CHECK(s3_port.open(s3.settings().listen));
+    front.use(s3, {url_of(web_port), url_of(s3_port)});
+    if (is_secure()) certificates.start(web_port.number());
     DFS_CHECK(senders.open(webhooks));
     front.heads().start(self, std::bind_front(&State::apply, this));
     return {};
   }
 
+  // Returns when all actors have the settings.
+  Task<void> spread(gateway::s3::Settings settings) {
+    Completion<bool> all_have;
+    crew->ask_all(
+        [settings](Member& member, const gateway::Crew::Done& done) {
+          member.s3->use(settings);
+          done();
+        },
+        [fire = all_have.fire()] { fire(true); });
+    [[maybe_unused]] const bool have = co_await all_have;
+  }
+
   Task<std::string> apply(SettingValues stored) {
-    const auto policy = std::make_shared<GatewayPolicy>();
+    const auto policy = std::make_shared<GatewayPolicy>(GatewayPolicy{s3.settings()});
     Bus& bus = front.sessions().guest()->client.bus();
     const std::function<void()> work = [policy, stored, make = policy_of] {
       *policy = make(stored);
@@ -76,18 +117,25 @@ struct Gateway::State {
         // Without S3, only the routes of buckets use the settings, and no webhook gets events.
         if (policy->webhooks && self.serves_s3) webhooks = *policy->webhooks;
         if (!self.serves_s3) policy->trouble.clear();
-        s3.use(with_targets(policy->s3, policy->webhooks.value_or(webhooks)));
         break;
       }
       DFS_AWAIT(sleep(bus, kPolicyAgain));
     }
+    DFS_AWAIT(spread(with_targets(policy->s3, policy->webhooks.value_or(webhooks))));
     const Result<void> changed = DFS_AWAIT(senders.change(webhooks));
     co_return changed ? policy->trouble : changed.error().text;
   }
 
   void finish_requests(std::function<void()> finished) {
-    if (!s3_server) return server.finish(std::move(finished));
-    server.finish([this, finished] { s3_server->finish(finished); });
+    web_port.close();
+    s3_port.close();
+    front.close();
+    crew->ask_all(
+        [](Member& member, gateway::Crew::Done done) {
+          member.s3->close();
+          member.servers->finish(std::move(done));
+        },
+        std::move(finished));
   }
 
   Task<void> leave(std::function<void()> left) {
@@ -95,12 +143,13 @@ struct Gateway::State {
     left();
   }
 
-  gateway::Traffic traffic;
+  const std::shared_ptr<gateway::Crew> crew;
   gateway::Front front;
-  gateway::HttpServer server;  // its flows use the above
   gateway::s3::Front s3;
-  std::optional<gateway::HttpServer> s3_server;
-  const gateway::CertificateText first_certificate;
+  gateway::Servers servers;  // its flows use the above
+  gateway::HttpPort web_port;
+  gateway::HttpPort s3_port;
+  const gateway::HttpSettings http;
   gateway::CertificateWatch certificates;
   gateway::EventSenders senders;
   gateway::Webhooks webhooks;
@@ -109,8 +158,13 @@ struct Gateway::State {
   TaskScope stopping;
 };
 
-Gateway::Gateway(Bus& bus, Watching& watching, GatewaySettings settings)
-    : state_(std::make_unique<State>(bus, watching, std::move(settings))) {}
+std::shared_ptr<gateway::Crew> make_gateway_crew(size_t actors, uint64_t hot_bytes) {
+  return std::make_shared<gateway::Crew>(actors, hot_bytes);
+}
+
+Gateway::Gateway(Bus& bus, Watching& watching, const GatewaySettings& settings,
+                 std::shared_ptr<gateway::Crew> crew)
+    : state_(std::make_unique<State>(bus, watching, settings, std::move(crew))) {}
 
 Gateway::~Gateway() = default;
 
@@ -135,8 +189,6 @@ void Gateway::link_down(const Link& link) {
 }
 
 void Gateway::stop(std::function<void()> stopped) {
-  state_->front.close();
-  state_->s3.close();
   const auto busy = std::make_shared<size_t>(3);
   const auto one_less = [busy, stopped = std::move(stopped)] {
     if (--*busy == 0) stopped();
@@ -146,12 +198,12 @@ void Gateway::stop(std::function<void()> stopped) {
   state_->finish_requests(one_less);
 }
 
-const std::string& Gateway::address() const {
-  return state_->server.address();
+std::string Gateway::address() const {
+  return state_->url_of(state_->web_port);
 }
 
 std::string Gateway::s3_address() const {
-  return state_->s3_server ? state_->s3_server->address() : "";
+  return state_->url_of(state_->s3_port);
 }
 
 }  // namespace dfs

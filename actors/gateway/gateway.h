@@ -31,16 +31,25 @@ struct GatewaySettings {
   // Reads the files of the certificate again, off the actor's thread; empty: it never changes.
   std::function<Result<gateway::CertificateText>()> read_certificate = {};
   gateway::Webhooks webhooks = {};
-  uint64_t hot_bytes = 0;  // for the content of files that are read often
-  std::string name = {};   // for the heads; the same after a restart
+  std::string name = {};  // for the heads; the same after a restart
   std::vector<OwnSetting> own = {};
   // Called off the actor's thread; empty: the stored settings do not count.
   std::function<GatewayPolicy(const SettingValues& stored)> policy_of = {};
 };
 
+namespace gateway {
+struct Crew;
+}
+
+// For a gateway of so many actors: one Gateway, and a GatewayWorker for each further one. It keeps
+// up to `hot_bytes` of files that are read often.
+std::shared_ptr<gateway::Crew> make_gateway_crew(size_t actors, uint64_t hot_bytes);
+
+// The main actor. It has the ports, and all state that the crew does not share.
 class Gateway : public Actor {
  public:
-  Gateway(Bus& bus, Watching& watching, GatewaySettings settings);
+  Gateway(Bus& bus, Watching& watching, const GatewaySettings& settings,
+          std::shared_ptr<gateway::Crew> crew);
   ~Gateway() override;
 
   void start(std::function<void(Result<void>)> ready) override;
@@ -54,7 +63,7 @@ class Gateway : public Actor {
   void look_at_certificate();
 
   // "http://127.0.0.1:8080", once it is started.
-  const std::string& address() const;
+  std::string address() const;
   std::string s3_address() const;  // empty without S3
 
  private:

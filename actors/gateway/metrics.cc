@@ -205,21 +205,22 @@ void add_traffic(MetricText& text, const Traffic& traffic) {
   text.add("zdfs_gateway_certificate_end_seconds", Kind::gauge,
            "When the TLS certificate of this gateway ends, as Unix time; 0: it has none",
            static_cast<double>(traffic.certificate_ends_ms) / 1000);
+  const auto answered = traffic.answered.lock();
   text.begin("zdfs_gateway_requests_total", Kind::counter, "HTTP requests by operation and status");
-  for (const auto& [operation, known] : traffic.requests) {
+  for (const auto& [operation, known] : answered->requests) {
     for (const auto& [status, count] : known.by_status) {
       text.add({{"operation", operation}, {"status", std::to_string(status)}},
                static_cast<double>(count));
     }
   }
   text.begin("zdfs_gateway_s3_errors_total", Kind::counter, "Failed S3 requests by error code");
-  for (const auto& [code, count] : traffic.s3_errors) {
+  for (const auto& [code, count] : answered->s3_errors) {
     text.add({{"code", code}}, static_cast<double>(count));
   }
   add_events(text, traffic);
   text.begin("zdfs_gateway_request_seconds", Kind::histogram,
              "Time from the headers of a request to those of its answer");
-  for (const auto& [operation, known] : traffic.requests) {
+  for (const auto& [operation, known] : answered->requests) {
     text.add({{"operation", operation}}, known.answers);
   }
 }
@@ -370,21 +371,26 @@ void add_jobs(MetricText& text, const TaskList& tasks) {
        [](const TaskView& task) { return task.deleted_bytes; });
 }
 
+void add_downloads(MetricText& text, const AllDownloads& downloads) {
+  text.add("zdfs_gateway_downloads", Kind::gauge, "Files that are being sent",
+           static_cast<double>(downloads.under_way));
+  const auto hot = downloads.hot.lock();
+  text.add("zdfs_gateway_hot_bytes", Kind::gauge, "Memory with files that are read often",
+           static_cast<double>(hot->bytes()));
+  text.add("zdfs_gateway_hot_hits_total", Kind::counter, "Downloads from that memory",
+           static_cast<double>(hot->hits()));
+  text.add("zdfs_gateway_hot_misses_total", Kind::counter,
+           "Downloads that were small enough for it, and came from the nodes",
+           static_cast<double>(hot->misses()));
+}
+
 Task<std::string> collect_metrics(Client& client, const Traffic& traffic, size_t sessions,
-                                  const Downloads& downloads, BucketCensus& census) {
+                                  const AllDownloads& downloads, BucketCensus& census) {
   MetricText text;
   add_traffic(text, traffic);
   text.add("zdfs_gateway_sessions", Kind::gauge, "People and programs that are logged in",
            static_cast<double>(sessions));
-  text.add("zdfs_gateway_downloads", Kind::gauge, "Files that are being sent",
-           static_cast<double>(downloads.under_way));
-  text.add("zdfs_gateway_hot_bytes", Kind::gauge, "Memory with files that are read often",
-           static_cast<double>(downloads.hot.bytes()));
-  text.add("zdfs_gateway_hot_hits_total", Kind::counter, "Downloads from that memory",
-           static_cast<double>(downloads.hot.hits()));
-  text.add("zdfs_gateway_hot_misses_total", Kind::counter,
-           "Downloads that were small enough for it, and came from the nodes",
-           static_cast<double>(downloads.hot.misses()));
+  add_downloads(text, downloads);
   const Result<ClusterStatus> status = DFS_AWAIT(client.status(true, kMetricsWaitMax));
   text.add("zdfs_cluster_visible", Kind::gauge,
            "1 when a head answered and the request showed that it may see this", status ? 1 : 0);
@@ -395,7 +401,7 @@ Task<std::string> collect_metrics(Client& client, const Traffic& traffic, size_t
     if (tasks) add_jobs(text, *tasks);
     const std::vector<ActorCounts> counts = DFS_AWAIT(counts_of_all(client));
     add_counts(text, counts);
-    DFS_AWAIT(add_bucket_metrics(text, client, traffic.buckets, census));
+    DFS_AWAIT(add_bucket_metrics(text, client, traffic, census));
   }
   co_return text.take();
 }

@@ -8,7 +8,7 @@
 
 #include "actors/client/client.h"
 #include "actors/gateway/bucket_census.h"
-#include "actors/gateway/common/file_content.h"
+#include "actors/gateway/common/downloads.h"
 #include "actors/gateway/http/traffic.h"
 #include "messages/cluster.h"
 #include "messages/cluster/jobs.h"
@@ -36,6 +36,7 @@ class MetricText {
 };
 
 void add_traffic(MetricText& text, const Traffic& traffic);
+void add_downloads(MetricText& text, const AllDownloads& downloads);
 void add_cluster(MetricText& text, const ClusterStatus& status);
 void add_counts(MetricText& text, const std::vector<ActorCounts>& actors);
 void add_tasks(MetricText& text, const TaskList& tasks);
@@ -44,6 +45,6 @@ void add_jobs(MetricText& text, const TaskList& tasks);
 // The metrics of the gateway, and those of the cluster if `client` may see them: with the ticket of
 // an administrator, or in a cluster without tickets.
 Task<std::string> collect_metrics(Client& client, const Traffic& traffic, size_t sessions,
-                                  const Downloads& downloads, BucketCensus& census);
+                                  const AllDownloads& downloads, BucketCensus& census);
 
 }  // namespace dfs::gateway

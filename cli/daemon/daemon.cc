@@ -329,6 +329,7 @@ Result<std::string> start_storage(Process& process, const DaemonOptions& options
   actor.address = "storage";
   actor.counts_period = counts_period(options);
   actor.audience = Audience::all;
+  actor.listens_directly = true;
   actor.listen = options.listen;
   if (actor.listen.ends_with(":0")) actor.listen.replace(actor.listen.size() - 1, 1, "*");
   actor.advertise = advertised_by_node(options);
@@ -419,6 +420,11 @@ ProcessSettings process_settings(Role role, const DaemonOptions& options) {
   settings.log.files = options.log_count;
   settings.stop_deadline = kStopDeadline;
   settings.security = options.security;
+  if (role == Role::gateway || role == Role::server) {
+    // These threads copy the bytes of all blocks from the sockets.
+    settings.io_threads =
+        std::max(settings.io_threads, static_cast<int>(gateway_actors(options) / 2));
+  }
   return settings;
 }
 

@@ -115,6 +115,7 @@ struct DaemonOptions {
   std::string console;  // a directory; empty: what is in the program
   bool spread_reads = false;
   uint64_t hot_memory = 64 << 20;
+  uint32_t gateway_threads = 0;  // 0: see gateway_actors()
 
   ServerOptions server;
 

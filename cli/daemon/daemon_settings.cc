@@ -351,7 +351,9 @@ void add_gateway_settings(Settings& settings, DaemonOptions& options) {
   settings.add("path-prefix", options.http.proxies.path_prefix,
                "the sub-path under which a proxy serves the gateway, such as /files");
   settings.add("connections-max", options.http.connections_max,
-               "most connections at a time; the gateway refuses more", {1});
+               "most connections at a time on each port; further ones wait", {1});
+  settings.add("gateway-threads", options.gateway_threads,
+               "threads that serve HTTP; 0: one for each core, up to 16", {0, 64});
   settings.add_duration("idle-timeout", options.http.idle_timeout,
                         "a connection without traffic ends after this time", {seconds(1)});
   settings.add("console", options.console,

@@ -1,9 +1,13 @@
 #include "cli/daemon/start_gateway.h"
 
+#include <sched.h>
+
+#include <algorithm>
 #include <filesystem>
 #include <future>
 
 #include "actors/gateway/gateway.h"
+#include "actors/gateway/worker.h"
 #include "broker/watching.h"
 #include "broker/whole_file.h"
 #include "cli/daemon/stored_options.h"
@@ -58,7 +62,46 @@ GatewayPolicy gateway_policy(const DaemonOptions& own, const SettingValues& stor
   return policy;
 }
 
+struct GatewayActor {
+  ActorThread* thread = nullptr;
+  Bus* bus = nullptr;
+};
+
+// The main actor comes last. So it stops first, while the workers still finish their requests.
+Result<std::vector<GatewayActor>> start_gateway_actors(Process& process,
+                                                       const DaemonOptions& options,
+                                                       const GatewaySettings& settings) {
+  const size_t count = gateway_actors(options);
+  const auto crew = make_gateway_crew(count, options.hot_memory);
+  ActorSettings actor;
+  actor.address = "gateway";
+  actor.brokers = options.brokers;
+  actor.heads = options.heads;
+  actor.security = options.security;
+  std::vector<GatewayActor> actors;
+  for (size_t number = count; number-- > 0;) {
+    const auto its_bus = std::make_shared<Bus*>();
+    const auto make = [settings, crew, number, its_bus](Bus& bus) -> std::unique_ptr<Actor> {
+      *its_bus = &bus;
+      auto& watching = dynamic_cast<Watching&>(bus);
+      if (number == 0) return std::make_unique<Gateway>(bus, watching, settings, crew);
+      return std::make_unique<GatewayWorker>(bus, watching, settings, crew, number);
+    };
+    DFS_VALUE(ActorThread* const thread, process.start(actor, make));
+    actors.push_back({thread, *its_bus});
+  }
+  return actors;
+}
+
 }  // namespace
+
+size_t gateway_actors(const DaemonOptions& options) {
+  constexpr int kByCoresMax = 16;  // each actor has its own connection to each node
+  if (options.gateway_threads != 0) return options.gateway_threads;
+  cpu_set_t cores;
+  if (sched_getaffinity(0, sizeof cores, &cores) != 0) return kByCoresMax;  // too many for the set
+  return static_cast<size_t>(std::min(CPU_COUNT(&cores), kByCoresMax));
+}
 
 Result<gateway::Webhooks> open_webhooks(const gateway::WebhookOptions& options) {
   DFS_VALUE(gateway::Webhooks webhooks,
@@ -75,7 +118,6 @@ Result<std::string> start_gateway(Process& process, const DaemonOptions& options
   settings.http.listen = options.listen;
   settings.s3 = options.s3;
   settings.spreads_reads = options.spread_reads;
-  settings.hot_bytes = options.hot_memory;
   if (options.s3.ticket.starts_with('@')) {
     DFS_VALUE(settings.s3.ticket, read_secret_line("s3-ticket", options.s3.ticket.substr(1)));
   }
@@ -98,27 +140,20 @@ Result<std::string> start_gateway(Process& process, const DaemonOptions& options
       return Result<std::string>(Code::not_found, "there is nothing at " + path);
     };
   }
-  ActorSettings actor;
-  actor.address = "gateway";
-  actor.brokers = options.brokers;
-  actor.heads = options.heads;
-  actor.security = options.security;
-  const auto its_bus = std::make_shared<Bus*>();
-  auto started = process.start(std::move(actor), [settings, its_bus](Bus& bus) {
-    *its_bus = &bus;
-    return std::make_unique<Gateway>(bus, dynamic_cast<Watching&>(bus), settings);
-  });
-  if (!started) return std::move(started).error();
+  DFS_VALUE(const std::vector<GatewayActor> actors,
+            start_gateway_actors(process, options, settings));
   if (add_broker != nullptr) {
-    *add_broker = [thread = *started, bus = *its_bus](const Link& broker) {
-      thread->post([bus, broker](Actor&) { bus->add_broker(broker); });
+    *add_broker = [actors](const Link& broker) {
+      for (const GatewayActor& actor : actors) {
+        actor.thread->post([bus = actor.bus, broker](Actor&) { bus->add_broker(broker); });
+      }
     };
   }
-  process.on_hangup([thread = *started] {
+  process.on_hangup([thread = actors.back().thread] {
     thread->post([](Actor& running) { static_cast<Gateway&>(running).look_at_certificate(); });
   });
   std::promise<std::string> told;
-  (*started)->post([&told](Actor& running) {
+  actors.back().thread->post([&told](Actor& running) {
     const auto& gateway = static_cast<Gateway&>(running);
     const std::string s3 = gateway.s3_address();
     told.set_value(gateway.address() + (s3.empty() ? "" : " s3=" + s3));

@@ -11,6 +11,7 @@ from mount_timer import seconds_of
 from support import MIB
 
 DD = "dd bs=1M status=none"
+RANDOM_READS = 3000
 
 
 def large_file(subject: Subject, folder: str, source: str, figures: Figures) -> None:
@@ -30,6 +31,10 @@ def large_file(subject: Subject, folder: str, source: str, figures: Figures) -> 
     subject.timed(folder, "shell", forget)
     measure("read cold", f"{DD} if=large of=/dev/null")
     measure("read again", f"{DD} if=large of=/dev/null")
+    for row in ("first", "again"):
+        subject.timed(folder, "shell", forget)
+        seconds = subject.timed(folder, "random_reads", RANDOM_READS, writes=False)
+        figures.add(f"random reads of 4 KiB, {row}, /s", subject.name, RANDOM_READS / seconds)
     subject.timed(folder, "shell", forget)
 
 

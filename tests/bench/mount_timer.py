@@ -6,6 +6,7 @@ import argparse
 import contextlib
 import multiprocessing
 import os
+import random
 import sqlite3
 import statistics
 import subprocess
@@ -70,9 +71,18 @@ def fsyncs(_barrier: Barrier, count: str) -> float:
                                  for _ in range(int(count)))
 
 
+def random_reads(_barrier: Barrier, count: str) -> float:
+    """Reads `count` different pages of the file `large`, always the same ones."""
+    with open("large", "rb", buffering=0) as file:
+        pages = random.Random(0).sample(range(os.path.getsize("large") // len(PAGE)), int(count))
+        return seconds_of(
+            lambda: [os.pread(file.fileno(), len(PAGE), page * len(PAGE)) for page in pages])
+
+
 def main() -> None:
     kinds: dict[str, Callable[..., float]] = {
-        "shell": shell, "commits": commits, "files": files, "fsyncs": fsyncs}
+        "shell": shell, "commits": commits, "files": files, "fsyncs": fsyncs,
+        "random_reads": random_reads}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--barrier", action="store_true", help="the work ends with `sync .`")
     parser.add_argument("kind", choices=kinds)

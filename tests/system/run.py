@@ -39,7 +39,7 @@ FILES = """
     s3_keys s3_teams s3_server_key
     gateway_refusals completion tree_links tree_doors s3_metadata mount_differential
     known_heads python_pools behind_proxies shared_with_me busy_gateways
-    webdav_rules zip_readers
+    webdav_rules zip_readers gateway_threads
     s3_effects packs_on_the_wire mount_losses mount_present_rights
     mount_chaos mount_leases mount_write_back mount_keeper packs packs_recovery python_packs
     cluster_settings health administration self_service

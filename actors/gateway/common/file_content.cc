@@ -7,114 +7,142 @@ namespace dfs::gateway {
 
 namespace {
 
-// Windows of all downloads together, as long as there are not too many for the smallest ones.
-constexpr uint64_t kWindowsBytes = 16ull << 20;
-constexpr uint64_t kWindowBytesMin = 256ull << 10;
-constexpr uint64_t kWindowBytesMax = 8ull << 20;
-constexpr size_t kAheadMax = 16;  // downloads that have a window read ahead
-
-// Bytes in their order, in the memory that they came in. Of a smaller piece that memory would be
-// too much to keep, so it is copied.
+// Passes bytes on in the memory that they came in. Of a smaller piece that memory would be too much
+// to keep, so it is copied. The last piece stays here, because the get may still fail.
 class WindowSink : public Sink {
  public:
+  explicit WindowSink(std::shared_ptr<Window> window) : window_(std::move(window)) {}
+
   bool seekable() const override { return false; }
   Result<void> prepare(uint64_t) override { return {}; }
-  Result<void> write(uint64_t, const void* data, size_t size) override {
-    pieces.push_back(Payload::of(std::string(static_cast<const char*>(data), size)));
-    return {};
+  Result<void> write(uint64_t offset, const void* data, size_t size) override {
+    return pass(offset, Payload::of(std::string(static_cast<const char*>(data), size)));
   }
   Result<void> take(uint64_t offset, Payload part) override {
     if (part.size() <= kPartBytes / 2) return write(offset, part.data(), part.size());
-    pieces.push_back(std::move(part));
-    return {};
+    return pass(offset, std::move(part));
   }
   Result<void> finish() override { return {}; }
   bool is_quick(uint64_t) const override { return true; }
 
-  Pieces pieces;
+  Payload last;
+
+ private:
+  Result<void> pass(uint64_t offset, Payload piece) {
+    if (offset + piece.size() == window_->range.length) {
+      last = std::move(piece);
+    } else {
+      window_->add(std::move(piece));
+    }
+    return {};
+  }
+
+  const std::shared_ptr<Window> window_;
 };
 
 }  // namespace
 
-WindowedContent::WindowedContent(std::shared_ptr<Session> session, ByteRange range,
-                                 Downloads& downloads)
-    : session_(std::move(session)),
-      offset_(range.offset),
-      end_(range.offset + range.length),
-      downloads_(downloads) {
-  ++downloads_.under_way;
+void Window::add(Payload piece) {
+  pieces.push_back(std::move(piece));
+  changed.notify();
 }
 
-WindowedContent::~WindowedContent() {
-  --downloads_.under_way;
-}
-
-// A power of two, so that windows begin where parts do.
-uint64_t Downloads::window_bytes() const {
-  uint64_t window = kWindowBytesMax;
-  while (window > kWindowBytesMin && window * under_way > kWindowsBytes) window /= 2;
-  return window;
-}
-
-bool Downloads::read_ahead() const {
-  return under_way <= kAheadMax;
-}
-
-// Nodes send whole parts. What waits here does so for others that come from the nodes, and never
-// for a client.
-Task<std::shared_ptr<TransferMemory::Share>> Downloads::take_memory(Bus& bus, uint64_t window) {
-  const auto bytes = static_cast<int64_t>(std::max<uint64_t>(window, kPartBytes));
-  return fetching.take(bus, bytes, bytes);
-}
+WindowedContent::WindowedContent(Bus& bus, ByteRange range, Downloads& downloads)
+    : bus_(bus),
+      downloads_(downloads),
+      given_(range.offset),
+      asked_(range.offset),
+      end_(range.offset + range.length) {}
 
 void WindowedContent::may_be_hot(const InodeInfo& info) {
-  hot_name_ = downloads_.hot.name_of(info);
-  is_whole_ = offset_ == 0 && end_ == info.size;
+  hot_name_ = downloads_.hot().lock()->name_of(info);
+  is_whole_ = given_ == 0 && end_ == info.size;
 }
 
 // The range, if the gateway has it.
 Payload WindowedContent::begin_hot() {
   if (std::exchange(begun_, true) || hot_name_.empty()) return {};
-  const Payload all = downloads_.hot.find(hot_name_);
-  if (!all.empty()) return all.slice(offset_, end_ - offset_);
-  if (is_whole_) hot_copy_ = downloads_.hot.admit(hot_name_, end_);
+  const auto hot = downloads_.hot().lock();
+  const Payload all = hot->find(hot_name_);
+  if (!all.empty()) return all.slice(given_, end_ - given_);
+  if (is_whole_) hot_copy_ = hot->admit(hot_name_, end_);
   return {};
 }
 
-void WindowedContent::copy_hot(const Result<Pieces>& window) {
-  if (!window) hot_copy_.reset();
+void WindowedContent::copy_hot(const Pieces& pieces) {
   if (hot_copy_ == nullptr) return;
-  for (const Payload& piece : *window) hot_copy_->append(piece.view());
-  if (hot_copy_->size() == end_) downloads_.hot.keep(hot_name_, std::exchange(hot_copy_, nullptr));
+  for (const Payload& piece : pieces) hot_copy_->append(piece.view());
+  if (hot_copy_->size() != end_) return;
+  downloads_.hot().lock()->keep(hot_name_, std::exchange(hot_copy_, nullptr));
+}
+
+bool WindowedContent::wants_window() const {
+  if (asked_ == end_) return false;
+  if (asked_ == given_) return true;
+  return downloads_.read_ahead() && windows_.size() < kWindowsMax &&
+         asked_ - given_ < std::min(kAheadBytes, downloads_.window_bytes());
+}
+
+Task<void> WindowedContent::fill(std::shared_ptr<Window> window) {
+  const auto share = DFS_AWAIT(downloads_.take_memory(bus_, window->range.length));
+  Result<void> outcome = DFS_AWAIT(fetch(window));
+  window->outcome.emplace(std::move(outcome));
+  window->changed.notify();
+}
+
+// One part, or several small pieces.
+Pieces WindowedContent::take_from(Window& window) {
+  Pieces pieces;
+  const uint64_t enough = given_ + kPartBytes / 2;
+  for (; given_ < enough && !window.pieces.empty(); window.pieces.pop_front()) {
+    given_ += window.pieces.front().size();
+    pieces.push_back(std::move(window.pieces.front()));
+  }
+  if (given_ == window.range.offset + window.range.length) windows_.pop_front();
+  copy_hot(pieces);
+  return pieces;
 }
 
 Task<Result<Pieces>> WindowedContent::next() {
-  if (offset_ == end_) co_return Pieces();
+  if (given_ == end_) co_return Pieces();
   if (const Payload hot = begin_hot(); !hot.empty()) {
-    offset_ = end_;
+    given_ = end_;
     co_return Pieces(1, hot);
   }
-  const uint64_t window = downloads_.window_bytes();
-  const uint64_t length = std::min(window - offset_ % window, end_ - offset_);
-  const auto share = DFS_AWAIT(downloads_.take_memory(session_->bus, length));
-  offset_ += length;
-  Result<Pieces> pieces = DFS_AWAIT(fetch({offset_ - length, length}));
-  copy_hot(pieces);
-  co_return pieces;
+  while (wants_window()) {
+    DFS_AWAIT_VALUE(const uint64_t length, cut({asked_, end_ - asked_}, downloads_.window_bytes()));
+    windows_.push_back(std::make_shared<Window>(ByteRange{asked_, length}));
+    asked_ += length;
+    fetches_.spawn(fill(windows_.back()));
+  }
+  const std::shared_ptr<Window> first = windows_.front();
+  if (first->pieces.empty() && !first->outcome) {
+    DFS_AWAIT(first->changed.wait());
+    // A flow of this object is on the stack now, and the caller may destroy the object next.
+    DFS_AWAIT(sleep(bus_, Duration::zero()));
+  }
+  if (!first->pieces.empty()) co_return take_from(*first);
+  DFS_ASSERT(first->outcome && !*first->outcome);
+  co_return first->outcome->error();
 }
 
-Task<Result<Pieces>> FileContent::fetch(ByteRange window) {
-  auto sink = std::make_shared<WindowSink>();
+Task<Result<uint64_t>> FileContent::cut(ByteRange rest, uint64_t most) {
+  co_return std::min(most - rest.offset % most, rest.length);
+}
+
+Task<Result<void>> FileContent::fetch(std::shared_ptr<Window> window) {
+  const auto sink = std::make_shared<WindowSink>(window);
   TransferOptions options;
   options.at = at_;
-  options.range = window;
-  options.window_parts = kWindowBytesMax / kPartBytes;
+  options.range = window->range;
+  options.window_parts = Downloads::kWindowBytesMax / kPartBytes;
   options.cache = CacheUse::none;
-  DFS_AWAIT_VALUE(const TransferReport report, session().client.get(path_, sink, options));
-  if (report.bytes != window.length) {
+  DFS_AWAIT_VALUE(const TransferReport report, session_->client.get(path_, sink, options));
+  if (report.bytes != window->range.length) {
     co_return Error{Code::corrupt, path_ + " is shorter than it was said to be"};
   }
-  co_return std::move(sink->pieces);
+  window->add(std::move(sink->last));
+  co_return Result<void>();
 }
 
 }  // namespace dfs::gateway

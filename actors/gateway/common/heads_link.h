@@ -24,7 +24,6 @@ class HeadsLink {
   Task<void> leave();
 
   // The stored settings may forbid what the gateway's own allow. So S3 waits for the first answer.
-  bool has_settings() const { return has_settings_; }
   Task<Result<void>> await_settings();
   // Asks the leader now. Error: `unavailable`, with the reason.
   Task<Result<void>> check_ready();

@@ -39,8 +39,8 @@ class HotObjects {
  private:
   static constexpr size_t kSeenMax = 16'384;
 
-  const uint64_t bytes_max_;
-  const std::shared_ptr<std::atomic<uint64_t>> bytes_ = std::make_shared<std::atomic<uint64_t>>(0);
+  uint64_t bytes_max_;
+  std::shared_ptr<std::atomic<uint64_t>> bytes_ = std::make_shared<std::atomic<uint64_t>>(0);
   LruList<std::string, Payload> kept_;
   uint64_t fetched_ = 0;                 // bytes of all calls of admit()
   Remembered<uint64_t> seen_{kSeenMax};  // `fetched_` at the last call with this name

@@ -56,7 +56,20 @@ std::string session_cookie(const std::string& value, const HttpRequest& request)
          (request.secure ? "; Secure" : "") + (value.empty() ? "; Max-Age=0" : "");
 }
 
-Sessions::Sessions(Bus& bus, bool spreads_reads) : bus_(bus), spreads_reads_(spreads_reads) {
+bool SessionRoll::enter(size_t name, size_t most) {
+  const auto holders = holders_.lock();
+  if (holders->size() >= most && !holders->contains(name)) return false;
+  ++(*holders)[name];
+  return true;
+}
+
+void SessionRoll::leave(size_t name) {
+  const auto holders = holders_.lock();
+  if (--(*holders)[name] == 0) holders->erase(name);
+}
+
+Sessions::Sessions(Bus& bus, bool spreads_reads, std::shared_ptr<SessionRoll> roll)
+    : bus_(bus), spreads_reads_(spreads_reads), roll_(std::move(roll)) {
   guest_ = std::make_shared<Session>(bus_, fresh_address(), "", spreads_reads_);
   addresses_.emplace(guest_->bus.address(), guest_.get());
   tidy();
@@ -112,7 +125,8 @@ Task<Result<TicketReply>> Sessions::sign_up(std::string source, SignUp request) 
 }
 
 Result<std::shared_ptr<Session>> Sessions::add(std::string key, const std::string& ticket) {
-  if (sessions_.size() >= kSessionsMax) {
+  const size_t name = std::hash<std::string>()(key);
+  if (sessions_.size() >= kSessionsMax || !roll_->enter(name, kSessionsMax)) {
     return Error{Code::busy, "too many people are logged in here; try again later", {}, 10'000};
   }
   auto session = std::make_shared<Session>(bus_, fresh_address(), ticket, spreads_reads_);
@@ -125,6 +139,7 @@ Result<std::shared_ptr<Session>> Sessions::add(std::string key, const std::strin
     session->read_only = known->read_only;
     session->expires_ms = known->expires_ms;
   }
+  session->on_roll = name;
   session->used = bus_.now();
   addresses_.emplace(session->bus.address(), session.get());
   // An ended session with this key waits for tidy() under another one.
@@ -225,6 +240,7 @@ void Sessions::tidy() {
     const bool idle = now - session->used > kIdleMax || session->expires_ms <= wall_ms;
     if (session.use_count() > 1 || !(session->ended || idle)) return false;
     addresses_.erase(session->bus.address());
+    roll_->leave(session->on_roll);
     return true;
   });
   std::erase_if(strangers_, [&](const auto& entry) {

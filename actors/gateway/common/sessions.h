@@ -11,6 +11,7 @@
 #include "actors/client/client.h"
 #include "actors/client/owner_names.h"
 #include "actors/gateway/common/client_bus.h"
+#include "actors/gateway/http/guarded.h"
 #include "actors/gateway/http/http.h"
 #include "messages/teams/oidc.h"
 
@@ -34,6 +35,7 @@ struct Session {
   int64_t expires_ms = 0;
   Instant used = {};
   bool ended = false;
+  size_t on_roll = 0;    // its name in the SessionRoll
   size_t followers = 0;  // flows that want to hear what is published
   Client client;
 };
@@ -41,13 +43,27 @@ struct Session {
 // The value of Set-Cookie. An empty `value` removes the cookie.
 std::string session_cookie(const std::string& value, const HttpRequest& request);
 
+// The sessions of all actors of a gateway. One that several actors have counts once.
+class SessionRoll {
+ public:
+  // False if the name is new, and `most` others are there.
+  bool enter(size_t name, size_t most);
+  void leave(size_t name);
+  size_t size() const { return holders_.lock()->size(); }
+
+ private:
+  Guarded<std::map<size_t, uint32_t>> holders_;
+};
+
+// Those of one actor.
 class Sessions {
  public:
   static constexpr size_t kSessionsMax = 10'000;
   static constexpr size_t kStrangersMax = 4096;  // clients that log in at the same time
   static constexpr Duration kIdleMax = std::chrono::hours(12);
 
-  explicit Sessions(Bus& bus, bool spreads_reads = false);
+  explicit Sessions(Bus& bus, bool spreads_reads = false,
+                    std::shared_ptr<SessionRoll> roll = std::make_shared<SessionRoll>());
   ~Sessions();
   Sessions(const Sessions&) = delete;
   Sessions& operator=(const Sessions&) = delete;
@@ -73,7 +89,7 @@ class Sessions {
                                                       const TicketReply& ticket);
   // It takes no more requests, and goes when those under way are answered.
   void end(const std::shared_ptr<Session>& session);
-  size_t size() const { return sessions_.size(); }
+  size_t size() const { return roll_->size(); }  // of the whole gateway
 
   // `login_needed` if the cluster asks for tickets. It does so from its beginning or never.
   Task<Result<void>> check_guests();
@@ -95,6 +111,7 @@ class Sessions {
 
   Bus& bus_;
   const bool spreads_reads_;
+  const std::shared_ptr<SessionRoll> roll_;
   std::map<std::string, std::shared_ptr<Session>, std::less<>> sessions_;   // by what is shown
   std::map<std::string, std::shared_ptr<Session>, std::less<>> strangers_;  // by their network
   std::map<std::string, Session*, std::less<>> addresses_;

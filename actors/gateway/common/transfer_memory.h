@@ -12,7 +12,10 @@ namespace dfs::gateway {
 
 class TransferMemory {
  public:
-  explicit TransferMemory(int64_t bytes) : free_(bytes) {}
+  explicit TransferMemory(int64_t bytes) : bytes_(bytes), free_(bytes) {}
+
+  // Shares that exist keep their bytes.
+  void resize(int64_t bytes) { free_ += bytes - std::exchange(bytes_, bytes); }
 
   // What a transfer has until it ends.
   class Share {
@@ -35,8 +38,8 @@ class TransferMemory {
   };
 
   // A quarter of what is free, between `least` and `most`. While less than `least` is, this waits
-  // as long as others end. When none has for kPatience it goes on all the same: those who are slow
-  // do not use what they have.
+  // as long as others end. A transfer that is alone never waits. When none has for kPatience it
+  // goes on all the same: those who are slow do not use what they have.
   Task<std::shared_ptr<Share>> take(Bus& bus, int64_t least, int64_t most) {
     struct Alarm {
       Bus& bus;
@@ -45,7 +48,7 @@ class TransferMemory {
     } alarm{bus};
     uint64_t seen = ended_;
     Instant end = bus.now() + kPatience;
-    while (free_ < least && bus.now() < end) {
+    while (free_ < least && free_ < bytes_ && bus.now() < end) {
       bus.cancel(alarm.timer);
       alarm.timer = bus.after(end - bus.now(), [this] { changed_.notify(); });
       DFS_AWAIT(changed_.wait());
@@ -57,6 +60,7 @@ class TransferMemory {
   static constexpr Duration kPatience = std::chrono::seconds(15);
 
  private:
+  int64_t bytes_;
   int64_t free_;        // below 0 when somebody waited for too long
   uint64_t ended_ = 0;  // shares that were given back
   Signal changed_;

@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "actors/gateway/http/http.h"
 #include "broker/bus.h"
 
 namespace dfs::gateway {
@@ -18,13 +19,13 @@ class BucketTraffic {
   struct Counts {
     std::map<int, uint64_t> requests = {};  // by the first digit of their status
     uint64_t received_bytes = 0;
-    std::shared_ptr<uint64_t> sent_bytes = std::make_shared<uint64_t>(0);
+    std::shared_ptr<ByteCount> sent_bytes = std::make_shared<ByteCount>(0);
     Instant used = {};
   };
 
   // Counts a request. Returns the counter for the bytes of its answer.
-  std::shared_ptr<uint64_t> note(const std::string& bucket, int status, uint64_t received_bytes,
-                                 Instant now) {
+  std::shared_ptr<ByteCount> note(const std::string& bucket, int status, uint64_t received_bytes,
+                                  Instant now) {
     if (now - tidied_ >= std::chrono::minutes(1)) {
       tidied_ = now;
       std::erase_if(all_, [&](const auto& each) { return now - each.second.used >= kIdleKept; });

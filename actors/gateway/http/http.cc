@@ -14,6 +14,29 @@ namespace {
 // Held for a reader that is busy with what it read last.
 constexpr size_t kReadAheadBytes = 256 * 1024;
 
+// An answer may keep so many bytes without a content, which counts it among the downloads.
+constexpr uint64_t kUncountedBytes = 128 * 1024;
+
+class FailedContent : public Content {
+ public:
+  explicit FailedContent(Error error) : error_(std::move(error)) {}
+  Task<Result<Pieces>> next() override { co_return error_; }
+
+ private:
+  const Error error_;
+};
+
+Task<Result<Payload>> all_bytes_of(Content& content, uint64_t size) {
+  std::string joined;
+  while (joined.size() < size) {
+    DFS_AWAIT_VALUE(const Pieces pieces, content.next());
+    if (pieces.empty()) co_return Error{Code::corrupt, "the content is shorter than its length"};
+    if (pieces.front().size() == size) co_return pieces.front();
+    for (const Payload& piece : pieces) joined += piece.view();
+  }
+  co_return Payload::of(std::move(joined));
+}
+
 int hex_digit(char c) {
   if (c >= '0' && c <= '9') return c - '0';
   if (c >= 'a' && c <= 'f') return c - 'a' + 10;
@@ -45,7 +68,22 @@ std::string escaped(std::string_view text, std::string_view kept) {
 
 }  // namespace
 
+Task<void> gather_short_content(const HttpRequest& request, HttpResponse& response) {
+  const uint64_t size = response.content_size;
+  if (response.content == nullptr || !response.gathered.empty() || request.method == "HEAD")
+    co_return;
+  if (size == 0 || size > (response.content->ahead() ? kPartBytes : kUncountedBytes)) co_return;
+  Result<Payload> bytes = DFS_AWAIT(all_bytes_of(*response.content, size));
+  if (!bytes) {
+    response.content = std::make_shared<FailedContent>(bytes.error());
+    co_return;
+  }
+  response.gathered = std::move(*bytes);
+  if (size <= kUncountedBytes) response.content.reset();
+}
+
 Task<std::string> RequestBody::read(size_t size) {
+  if (elsewhere_) co_return DFS_AWAIT(elsewhere_(size));
   wanted_ = size;
   while (bytes_.size() < size && !ended_) {
     if (room) room();

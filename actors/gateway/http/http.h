@@ -1,7 +1,9 @@
 // A request and its answer, without sockets. Flows read the one and return the other.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -19,7 +21,10 @@ namespace dfs::gateway {
 class RequestBody {
  public:
   static constexpr uint64_t kUnknownSize = UINT64_MAX;
-  explicit RequestBody(uint64_t size) : size_(size) {}
+  // With `elsewhere`, that function does the work of read().
+  using Read = std::function<Task<std::string>(size_t)>;
+  explicit RequestBody(uint64_t size, Read elsewhere = {})
+      : size_(size), elsewhere_(std::move(elsewhere)) {}
 
   uint64_t size() const { return size_; }  // as announced; kUnknownSize: it comes in chunks
   // The next `size` bytes; fewer only at the end. One reader at a time.
@@ -32,11 +37,14 @@ class RequestBody {
 
  private:
   uint64_t size_;
+  Read elsewhere_;
   std::string bytes_;
   size_t wanted_ = 0;
   bool ended_ = false;
   Signal changed_;
 };
+
+using ByteCount = std::atomic<uint64_t>;
 
 struct HttpRequest {
   std::string method;
@@ -54,7 +62,7 @@ struct HttpRequest {
   std::string forwarded_host = {};  // the host in its addresses, if a trusted proxy tells it
   std::string sent_path = {};       // with its escapes
   uint64_t received_bytes = 0;      // of the body, so far
-  std::shared_ptr<uint64_t> sent_bytes = {};  // the server adds those of the answer, if it is set
+  std::shared_ptr<ByteCount> sent_bytes = {};  // the server adds those of the answer, if it is set
 
   // Empty when it is not there.
   std::string header(std::string_view name) const;
@@ -91,10 +99,17 @@ struct HttpResponse {
   std::shared_ptr<Content> content = {};  // in place of `body`
   // Of `content`, or Content::kUnknownSize; of 304: of what is not sent.
   uint64_t content_size = 0;
+  Payload gathered = {};  // all bytes of `content`, if they are in memory
 
   // The value of the first header with this name; null if there is none.
   std::string* header(std::string_view name);
 };
+
+// Answers a request. Begun when the headers are there, destroyed when the client is gone.
+using HttpAnswer = std::function<Task<HttpResponse>(std::shared_ptr<HttpRequest>)>;
+
+// Reads a content of up to one part into `gathered`. It then leaves in one write with the headers.
+Task<void> gather_short_content(const HttpRequest& request, HttpResponse& response);
 
 // `text` with each %XX as the byte that it stands for. `invalid` when it has control characters
 // then, or a % that stands for nothing.

@@ -17,9 +17,12 @@ namespace dfs::gateway {
 
 namespace {
 
-// The bytes that a socket gets at once. Each answer keeps a buffer of that size, so only a long one
-// with memory to spare gets a large buffer.
-size_t write_bytes(const HttpResponse& response) {
+constexpr int kDirectPiecesMax = 8;  // before others in the poll loop have their turn
+
+// The bytes that libmicrohttpd gives a socket at once. Each answer keeps a buffer of that size, so
+// only a long one with memory to spare gets a large buffer.
+size_t write_bytes(const HttpResponse& response, bool is_direct) {
+  if (is_direct) return 64 << 10;
   const bool is_long =
       response.content_size != Content::kUnknownSize && response.content_size >= 8 << 20;
   const bool has_memory = response.content != nullptr && response.content->ahead();
@@ -122,6 +125,10 @@ bool HttpExchange::begin(const char* url, const char* method, const char* versio
   // libmicrohttpd has refused what is no number.
   request_->body = std::make_shared<RequestBody>(
       chunked ? RequestBody::kUnknownSize : std::strtoull(length.c_str(), nullptr, 10));
+  is_http_1_1_ = std::string_view(version) == MHD_HTTP_VERSION_1_1;
+  const auto* head = MHD_get_connection_info(connection_, MHD_CONNECTION_INFO_REQUEST_HEADER_SIZE);
+  if (head != nullptr && !chunked)
+    socket_.count_request(head->header_size + request_->body->size());
   request_->body->room = [this] {
     body_wanted_ = true;
     wake();
@@ -173,7 +180,8 @@ void HttpExchange::refuse(int status, const std::string& text) {
 }
 
 Task<void> HttpExchange::run(std::shared_ptr<HttpRequest> request) {
-  HttpResponse response = DFS_AWAIT(host_.answer(std::move(request)));
+  HttpResponse response = DFS_AWAIT(host_.answer(request));
+  DFS_AWAIT(gather_short_content(*request, response));
   response_ = std::move(response);
   wake();
 }
@@ -231,20 +239,24 @@ bool HttpExchange::queue() {
   MHD_Response* response = nullptr;
   // Both say how long the content is, and send none of it.
   const bool silent = request_->method == MHD_HTTP_METHOD_HEAD || response_->status == 304;
-  if (response_->content != nullptr || response_->status == 304) {
+  const bool is_gathered = !response_->gathered.empty();
+  if (!is_gathered && (response_->content != nullptr || response_->status == 304)) {
+    left_ = response_->content_size;
+    is_direct_ = !silent && may_write_directly();
     const uint64_t size = response_->content_size == Content::kUnknownSize
                               ? MHD_SIZE_UNKNOWN
                               : response_->content_size;
     const auto read = [](void* self, uint64_t, char* out, size_t room) {
       return static_cast<HttpExchange*>(self)->write(out, room);
     };
-    response =
-        MHD_create_response_from_callback(size, write_bytes(*response_), read, this, nullptr);
+    response = MHD_create_response_from_callback(size, write_bytes(*response_, is_direct_), read,
+                                                 this, nullptr);
     if (!silent) scope_.spawn(pump());
   } else {
-    response = MHD_create_response_from_buffer(response_->body.size(), response_->body.data(),
+    const std::string_view all = is_gathered ? response_->gathered.view() : response_->body;
+    response = MHD_create_response_from_buffer(all.size(), const_cast<char*>(all.data()),
                                                MHD_RESPMEM_PERSISTENT);
-    if (!silent) count_sent(response_->body.size());
+    if (!silent) count_sent(all.size());
   }
   if (response == nullptr) return false;
   for (const auto& [name, value] : response_->headers) {
@@ -271,33 +283,67 @@ Task<void> HttpExchange::pump() {
     } else if (chunk->empty()) {
       all_read_ = true;
     } else {
+      for (const Payload& piece : *chunk) count_sent(piece.size());
       chunks_.push_back(std::move(*chunk));
     }
     wake();
   }
 }
 
+// libmicrohttpd copies all that it sends from a callback, and knows only those bytes. After direct
+// writes, it takes the answer for unfinished, and ends the connection. The server then gives it the
+// same socket again. That would lose a further request that it has read already.
+bool HttpExchange::may_write_directly() const {
+  if (left_ < kDirectBytesMin || left_ == Content::kUnknownSize || host_.secure) return false;
+  const std::string wish = lower_case(request_->header("connection"));
+  return is_http_1_1_ && (wish.empty() || wish == "keep-alive") && request_->body->size() == 0 &&
+         socket_.has_only_counted_bytes();
+}
+
+// Of the piece that is being sent.
+std::string_view HttpExchange::unwritten() const {
+  return chunks_.front()[piece_].view().substr(written_, left_);
+}
+
+void HttpExchange::advance(size_t bytes) {
+  left_ -= bytes;
+  written_ += bytes;
+  Payload& piece = chunks_.front()[piece_];
+  if (written_ < piece.size()) return;
+  piece = {};  // its memory is given back
+  written_ = 0;
+  if (++piece_ < chunks_.front().size()) return;
+  piece_ = 0;
+  chunks_.pop_front();
+  taken_.notify();
+}
+
+// As far as the socket has room. libmicrohttpd gets the next bytes, so it waits for more room, and
+// meets the errors and the timeout.
+void HttpExchange::write_directly() {
+  for (int i = 0; i < kDirectPiecesMax && !chunks_.empty() && left_ > 0; ++i) {
+    const std::string_view bytes = unwritten();
+    const size_t sent = socket_.send(bytes.data(), bytes.size());
+    advance(sent);
+    if (sent < bytes.size()) return;
+  }
+}
+
 long HttpExchange::write(char* out, size_t size) {
+  if (is_direct_) write_directly();
+  if (is_direct_ && left_ == 0) {
+    socket_.keep();
+    host_.goes_on();
+    return MHD_CONTENT_READER_END_OF_STREAM;
+  }
   if (chunks_.empty()) {
     if (broken_) return MHD_CONTENT_READER_END_WITH_ERROR;
     if (all_read_) return MHD_CONTENT_READER_END_OF_STREAM;
     rest();
     return 0;
   }
-  Payload& piece = chunks_.front()[piece_];
-  const size_t taken = std::min(size, piece.size() - written_);
-  std::memcpy(out, piece.data() + written_, taken);
-  written_ += taken;
-  count_sent(taken);
-  if (written_ == piece.size()) {
-    piece = {};  // its memory is given back
-    written_ = 0;
-    if (++piece_ == chunks_.front().size()) {
-      piece_ = 0;
-      chunks_.pop_front();
-      taken_.notify();
-    }
-  }
+  const size_t taken = unwritten().copy(out, size);
+  advance(taken);
   return static_cast<long>(taken);
 }
 

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "actors/gateway/http/connection.h"
 #include "actors/gateway/http/http.h"
 #include "actors/gateway/http/proxies.h"
 #include "actors/gateway/http/traffic.h"
@@ -19,8 +20,7 @@ namespace dfs::gateway {
 struct HttpHost {
   Bus& bus;
   Traffic& traffic;
-  // Answers a request. Begun when the headers are there, destroyed when the client is gone.
-  std::function<Task<HttpResponse>(std::shared_ptr<HttpRequest>)> answer;
+  HttpAnswer answer;
   std::function<void()> goes_on;  // called when a connection that rested does no longer
   bool verbatim = false;          // as in HttpSettings
   bool secure = false;            // the server speaks TLS
@@ -35,7 +35,11 @@ class HttpExchange {
   // Of a verbatim request: so much of its body is read in vain before the connection is closed.
   static constexpr uint64_t kDroppedBytesMax = 128 << 20;
 
-  HttpExchange(HttpHost& host, MHD_Connection* connection) : host_(host), connection_(connection) {}
+  // A content of this size goes from its own memory to the socket, past libmicrohttpd.
+  static constexpr uint64_t kDirectBytesMin = 2 << 20;
+
+  HttpExchange(HttpHost& host, MHD_Connection* connection, HttpConnection& socket)
+      : host_(host), connection_(connection), socket_(socket) {}
   ~HttpExchange() { scope_.clear(); }
   HttpExchange(const HttpExchange&) = delete;
   HttpExchange& operator=(const HttpExchange&) = delete;
@@ -63,7 +67,11 @@ class HttpExchange {
   }
   Task<void> run(std::shared_ptr<HttpRequest> request);
   Task<void> pump();
+  bool may_write_directly() const;
   long write(char* out, size_t size);
+  void write_directly();
+  std::string_view unwritten() const;
+  void advance(size_t bytes);
   void count_sent(size_t bytes);
   bool queue();
   void refuse(int status, const std::string& text);
@@ -72,11 +80,13 @@ class HttpExchange {
 
   HttpHost& host_;
   MHD_Connection* connection_;
+  HttpConnection& socket_;
   std::shared_ptr<HttpRequest> request_ = std::make_shared<HttpRequest>();
   std::optional<HttpResponse> response_;
   size_t header_bytes_ = 0;
   uint64_t dropped_bytes_ = 0;
   std::optional<Error> fault_;  // of the headers or the query
+  bool is_http_1_1_ = false;
   bool body_wanted_ = false;
   bool decided_ = false;
   bool resting_ = false;
@@ -85,6 +95,8 @@ class HttpExchange {
   std::deque<Pieces> chunks_;
   size_t piece_ = 0;    // of the first chunk: the one that is being sent
   size_t written_ = 0;  // of that piece
+  uint64_t left_ = 0;   // of the content
+  bool is_direct_ = false;
   bool all_read_ = false;
   bool broken_ = false;
   Signal taken_;

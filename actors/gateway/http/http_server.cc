@@ -1,15 +1,11 @@
 #include "actors/gateway/http/http_server.h"
 
 #include <microhttpd.h>
-#include <netdb.h>
-#include <netinet/in.h>
-#include <sys/socket.h>
 
 #include <algorithm>
 #include <array>
 #include <cstdarg>
 #include <cstring>
-#include <optional>
 #include <set>
 
 #include "actors/gateway/http/http_exchange.h"
@@ -27,24 +23,15 @@ size_t keep_escapes(void*, MHD_Connection*, char* text) {
   return std::strlen(text);
 }
 
-struct Endpoint {
-  std::string host;
-  std::string port;
+struct HeldByConnection {
+  std::shared_ptr<HttpConnection> socket;
+  std::shared_ptr<const Certificate> certificate;
 };
-std::optional<Endpoint> endpoint_of(const std::string& listen) {
-  const size_t colon = listen.rfind(':');
-  if (colon == std::string::npos || colon == 0 || colon + 1 == listen.size()) return std::nullopt;
-  Endpoint endpoint{listen.substr(0, colon), listen.substr(colon + 1)};
-  if (endpoint.host.starts_with('[') && endpoint.host.ends_with(']')) {
-    endpoint.host = endpoint.host.substr(1, endpoint.host.size() - 2);
-  }
-  return endpoint;
-}
 
 }  // namespace
 
 struct HttpServer::State {
-  State(Bus& b, Watching& w, Traffic& t, HttpSettings s, Answer a)
+  State(Bus& b, Watching& w, Traffic& t, HttpSettings s, HttpAnswer a)
       : bus(b),
         watching(w),
         settings(std::move(s)),
@@ -58,6 +45,7 @@ struct HttpServer::State {
   ~State();
 
   Result<void> start();
+  void add(std::shared_ptr<HttpConnection> connection);
   void serve();
   void serve_after(Duration wait);
   void serve_soon();
@@ -67,7 +55,7 @@ struct HttpServer::State {
                            const char* method, const char* version, const char* data, size_t* size,
                            void** exchange);
   static void completed(void* state, MHD_Connection*, void** exchange, MHD_RequestTerminationCode);
-  static void connected(void* state, MHD_Connection* connection, void** kept,
+  static void connected(void* state, MHD_Connection* connection, void** context,
                         MHD_ConnectionNotificationCode code);
 
   std::shared_ptr<const Certificate> certificate;
@@ -77,10 +65,10 @@ struct HttpServer::State {
   HttpHost host;
   MHD_Daemon* daemon = nullptr;
   int descriptor = -1;  // of its epoll
-  std::string address;
   Bus::TimerId timer = 0;
-  bool due = false;        // a connection goes on
-  size_t connections = 0;  // its share of Traffic::connections
+  bool due = false;                                   // a connection goes on
+  std::shared_ptr<HttpConnection> arriving;           // while libmicrohttpd takes it
+  std::vector<std::shared_ptr<HttpConnection>> kept;  // that it has ended, and shall take again
   std::set<HttpExchange*> exchanges;
   std::function<void()> idle;
 };
@@ -90,7 +78,9 @@ MHD_Result HttpServer::State::handle(void* state, MHD_Connection* connection, co
                                      size_t* size, void** exchange) {
   if (*exchange == nullptr) {
     auto& self = *static_cast<State*>(state);
-    auto* const begun = new HttpExchange(self.host, connection);
+    const auto* info = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT);
+    HttpConnection& socket = *static_cast<HeldByConnection*>(info->socket_context)->socket;
+    auto* const begun = new HttpExchange(self.host, connection, socket);
     *exchange = begun;
     self.exchanges.insert(begun);
     ++self.host.traffic.under_way;
@@ -115,19 +105,20 @@ void HttpServer::State::completed(void* state, MHD_Connection*, void** exchange,
     self.bus.after(Duration::zero(), std::exchange(self.idle, {}));
 }
 
-// A connection keeps its certificate alive.
-void HttpServer::State::connected(void* state, MHD_Connection* connection, void** kept,
+void HttpServer::State::connected(void* state, MHD_Connection* connection, void** context,
                                   MHD_ConnectionNotificationCode code) {
-  using Held = std::shared_ptr<const Certificate>;
-  if (code != MHD_CONNECTION_NOTIFY_STARTED) {
-    delete static_cast<Held*>(std::exchange(*kept, nullptr));
+  auto& self = *static_cast<State*>(state);
+  if (code == MHD_CONNECTION_NOTIFY_STARTED) {
+    *context = new HeldByConnection{self.arriving, self.certificate};
+    const auto* info = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_GNUTLS_SESSION);
+    if (self.certificate && info != nullptr) self.certificate->show_in(info->tls_session);
     return;
   }
-  const Held& present = static_cast<State*>(state)->certificate;
-  const auto* info = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_GNUTLS_SESSION);
-  if (!present || info == nullptr) return;
-  present->show_in(info->tls_session);
-  *kept = new Held(present);
+  const std::unique_ptr<HeldByConnection> held(
+      static_cast<HeldByConnection*>(std::exchange(*context, nullptr)));
+  if (held == nullptr || self.host.secure) return;
+  if (held->socket->is_kept()) return self.kept.push_back(held->socket);
+  held->socket->end_output();  // so unread bytes of the client reset the connection only after that
 }
 
 void HttpServer::State::log(const char* format, va_list arguments) {
@@ -139,26 +130,16 @@ void HttpServer::State::log(const char* format, va_list arguments) {
 }
 
 Result<void> HttpServer::State::start() {
-  const auto endpoint = endpoint_of(settings.listen);
-  addrinfo wanted{};
-  wanted.ai_flags = AI_PASSIVE;
-  wanted.ai_socktype = SOCK_STREAM;
-  addrinfo* found = nullptr;
-  const int failed =
-      endpoint ? getaddrinfo(endpoint->host.c_str(), endpoint->port.c_str(), &wanted, &found)
-               : EAI_NONAME;
-  if (failed != 0) {
-    return {Code::usage, "`" + settings.listen + "` is not HOST:PORT of this machine"};
-  }
-  const std::unique_ptr<addrinfo, decltype(&freeaddrinfo)> address_info(found, &freeaddrinfo);
-  unsigned flags = MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_ERROR_LOG;
-  if (found->ai_family == AF_INET6) flags |= MHD_USE_IPv6;
+  unsigned flags =
+      MHD_USE_NO_LISTEN_SOCKET | MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_ERROR_LOG;
   std::vector<MHD_OptionItem> options;
-  const bool secure = !settings.certificate.empty();
-  if (secure) {
+  if (host.secure) {
+    DFS_CHECK(Certificate::parse({settings.certificate, settings.certificate_key}));
     flags |= MHD_USE_TLS;
     options.push_back({MHD_OPTION_HTTPS_MEM_CERT, 0, settings.certificate.data()});
     options.push_back({MHD_OPTION_HTTPS_MEM_KEY, 0, settings.certificate_key.data()});
+  } else {
+    flags |= MHD_USE_TURBO;  // it then calls no shutdown(2), which would end a kept connection
   }
   options.push_back({MHD_OPTION_END, 0, nullptr});
   const auto log_it = [](void* state, const char* format, va_list arguments) {
@@ -167,25 +148,29 @@ Result<void> HttpServer::State::start() {
   errno = 0;
   daemon = MHD_start_daemon(
       flags, 0, nullptr, nullptr, &State::handle, this, MHD_OPTION_EXTERNAL_LOGGER,
-      static_cast<void (*)(void*, const char*, va_list)>(log_it), this, MHD_OPTION_SOCK_ADDR,
-      found->ai_addr, MHD_OPTION_CONNECTION_MEMORY_LIMIT, kConnectionBytes,
-      MHD_OPTION_CONNECTION_LIMIT, settings.connections_max, MHD_OPTION_CONNECTION_TIMEOUT,
+      static_cast<void (*)(void*, const char*, va_list)>(log_it), this,
+      MHD_OPTION_CONNECTION_MEMORY_LIMIT, kConnectionBytes, MHD_OPTION_CONNECTION_LIMIT,
+      settings.connections_max, MHD_OPTION_CONNECTION_TIMEOUT,
       static_cast<unsigned>(settings.idle_timeout / std::chrono::seconds(1)),
       MHD_OPTION_NOTIFY_COMPLETED, &State::completed, this, MHD_OPTION_NOTIFY_CONNECTION,
       &State::connected, this, MHD_OPTION_UNESCAPE_CALLBACK, &keep_escapes, nullptr,
       MHD_OPTION_STRICT_FOR_CLIENT, 1, MHD_OPTION_ARRAY, options.data(), MHD_OPTION_END);
   if (daemon == nullptr) {
     const std::string why = errno != 0 ? std::strerror(errno) : "the certificate is no good";
-    return {errno != 0 ? Code::unavailable : Code::usage,
-            "cannot serve HTTP on " + settings.listen + ": " + why};
+    return {errno != 0 ? Code::unavailable : Code::usage, "cannot serve HTTP: " + why};
   }
-  const auto* port = MHD_get_daemon_info(daemon, MHD_DAEMON_INFO_BIND_PORT);
-  const std::string host = settings.listen.substr(0, settings.listen.rfind(':'));
-  address = (secure ? "https://" : "http://") + host + ":" + std::to_string(port->port);
   descriptor = MHD_get_daemon_info(daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd;
   watching.watch(descriptor, [this] { serve(); });
   serve_after(Duration::zero());
   return {};
+}
+
+// If that fails, libmicrohttpd closes the descriptor.
+void HttpServer::State::add(std::shared_ptr<HttpConnection> connection) {
+  arriving = std::move(connection);
+  (void)MHD_add_connection(daemon, arriving->lend(), arriving->address(), arriving->address_size());
+  arriving.reset();
+  serve_soon();
 }
 
 HttpServer::State::~State() {
@@ -202,6 +187,7 @@ void HttpServer::State::serve() {
   for (int i = 0; i < kRoundsMax; ++i) {
     due = false;
     MHD_run(daemon);
+    for (auto& connection : std::exchange(kept, {})) add(std::move(connection));
     MHD_UNSIGNED_LONG_LONG wait_ms = 0;
     const bool timed = MHD_get_timeout(daemon, &wait_ms) == MHD_YES;
     if (due || (timed && wait_ms == 0)) continue;
@@ -211,9 +197,6 @@ void HttpServer::State::serve() {
 }
 
 void HttpServer::State::serve_after(Duration wait) {
-  host.traffic.connections -= connections;
-  connections = MHD_get_daemon_info(daemon, MHD_DAEMON_INFO_CURRENT_CONNECTIONS)->num_connections;
-  host.traffic.connections += connections;
   bus.cancel(timer);
   timer = bus.after(wait, [this] { serve(); });
 }
@@ -224,7 +207,7 @@ void HttpServer::State::serve_soon() {
 }
 
 HttpServer::HttpServer(Bus& bus, Watching& watching, Traffic& traffic, HttpSettings settings,
-                       Answer answer)
+                       HttpAnswer answer)
     : state_(std::make_unique<State>(bus, watching, traffic, std::move(settings),
                                      std::move(answer))) {}
 
@@ -234,26 +217,18 @@ Result<void> HttpServer::start() {
   return state_->start();
 }
 
+void HttpServer::add(std::shared_ptr<HttpConnection> connection) {
+  state_->add(std::move(connection));
+}
+
 void HttpServer::use(std::shared_ptr<const Certificate> certificate) {
   state_->certificate = std::move(certificate);
 }
 
 void HttpServer::finish(std::function<void()> idle) {
-  if (state_->daemon != nullptr) {
-    const MHD_socket listening = MHD_quiesce_daemon(state_->daemon);
-    if (listening != MHD_INVALID_SOCKET) close(listening);
-  }
   if (state_->exchanges.empty()) return idle();
   state_->idle = std::move(idle);
   for (HttpExchange* const exchange : state_->exchanges) exchange->end_stream();
-}
-
-const std::string& HttpServer::address() const {
-  return state_->address;
-}
-
-uint16_t HttpServer::port() const {
-  return MHD_get_daemon_info(state_->daemon, MHD_DAEMON_INFO_BIND_PORT)->port;
 }
 
 }  // namespace dfs::gateway

@@ -1,10 +1,11 @@
-// HTTP over libmicrohttpd, in the actor's own poll loop: no thread but the actor's is used. Each
-// request is a flow from its headers to the answer; its connection rests while the flow waits.
+// HTTP over libmicrohttpd, in the actor's own poll loop, on the connections that a port gives it.
+// Each request is a flow from its headers to the answer; its connection rests while the flow waits.
 #pragma once
 
 #include <memory>
 #include <string>
 
+#include "actors/gateway/http/connection.h"
 #include "actors/gateway/http/http.h"
 #include "actors/gateway/http/http_certificate.h"
 #include "actors/gateway/http/proxies.h"
@@ -27,24 +28,19 @@ struct HttpSettings {
 
 class HttpServer {
  public:
-  // Answers a request. Begun when the headers are there, destroyed when the client is gone.
-  using Answer = std::function<Task<HttpResponse>(std::shared_ptr<HttpRequest>)>;
-
-  HttpServer(Bus& bus, Watching& watching, Traffic& traffic, HttpSettings settings, Answer answer);
+  HttpServer(Bus& bus, Watching& watching, Traffic& traffic, HttpSettings settings,
+             HttpAnswer answer);
   ~HttpServer();
   HttpServer(const HttpServer&) = delete;
   HttpServer& operator=(const HttpServer&) = delete;
 
-  // `usage`: the address or the certificate is no good; `unavailable`: the port is taken.
+  // `usage`: the certificate is no good.
   Result<void> start();
+  void add(std::shared_ptr<HttpConnection> connection);
   // New connections get this certificate. Those that are open keep theirs.
   void use(std::shared_ptr<const Certificate> certificate);
-  // No more connections; those there go on. `idle` is called when no request is under way.
+  // Ends the answers that have no end. `idle` is called when no request is under way.
   void finish(std::function<void()> idle);
-
-  // "http://127.0.0.1:8080", with the real port.
-  const std::string& address() const;
-  uint16_t port() const;
 
  private:
   struct State;

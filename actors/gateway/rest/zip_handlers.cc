@@ -20,14 +20,12 @@ class ZipContent : public Content {
       : session_(call.session),
         downloads_(*call.downloads),
         archive_(session_->client, std::move(roots), std::move(at), std::move(base)) {
-    ++downloads_.under_way;
     if (!call.visitor) return;
     // The target of a symbolic link may name what is outside of the shared tree.
     archive_.hide([](const WalkedEntry& entry) {
       return entry.info.type == FileType::link || entry.path.ends_with(kPartialSuffix);
     });
   }
-  ~ZipContent() override { --downloads_.under_way; }
 
   Task<Result<void>> begin() { return archive_.begin(); }
   bool ahead() const override { return downloads_.read_ahead(); }
@@ -43,6 +41,7 @@ class ZipContent : public Content {
  private:
   std::shared_ptr<Session> session_;
   Downloads& downloads_;
+  const Downloads::UnderWay counted_{downloads_};
   ZipArchive archive_;
 };
 

@@ -75,30 +75,43 @@ bool KnownBuckets::still_fit(const BucketRules& rules, const OpenedBucket& bucke
   return rights(*ticket) == rights(rules.lender);
 }
 
+KnownBuckets::Known KnownBuckets::known_of(const std::string& path) const {
+  const auto table = table_.lock();
+  const Known* const known = table->known.find(path);
+  return known == nullptr ? Known() : *known;
+}
+
+// `changes` is the count from before the question.
+void KnownBuckets::keep(const std::string& path, Known known, uint64_t changes) {
+  const auto table = table_.lock();
+  const Known* const other = table->known.find(path);
+  if (changes != table->changes || (other != nullptr && other->asked > known.asked)) return;
+  table->known.forget(path);
+  table->known.remember(path, std::move(known));
+}
+
 Task<Result<SharedRules>> KnownBuckets::rules_of(std::string path) {
   const Instant asked = bus_.now();
-  if (const Known* known = known_.find(path);
-      known && asked - known->asked < kKept &&
-      known->rules->may_be_public == settings_.may_be_public) {
-    co_return known->rules;
+  if (const Known known = known_of(path); known.rules && asked - known.asked < kKept &&
+                                          known.rules->may_be_public == settings_.may_be_public) {
+    co_return known.rules;
   }
-  const uint64_t changes = changes_;
+  const uint64_t changes = table_.lock()->changes;
   Result<OpenedBucket> bucket = DFS_AWAIT(open(path));
   // Heads that do not know the request keep no documents.
   if (bucket.code() == Code::unsupported) bucket = OpenedBucket();
   if (bucket.code() == Code::not_found) co_return no_rules();
   if (!bucket) co_return bucket.error();
-  const Known* const known = known_.find(path);
-  SharedRules rules =
-      known && still_fit(*known->rules, *bucket) ? known->rules : read(path, std::move(*bucket));
-  if (changes != changes_ || (known && known->asked > asked)) co_return rules;
-  known_.forget(path);
-  co_return known_.remember(path, {std::move(rules), asked})->rules;
+  SharedRules rules = known_of(path).rules;
+  if (!rules || !still_fit(*rules, *bucket)) rules = read(path, std::move(*bucket));
+  keep(path, {rules, asked}, changes);
+  co_return rules;
 }
 
 void KnownBuckets::forget(const std::string& path) {
-  ++changes_;
-  known_.forget(path);
+  const auto table = table_.lock();
+  ++table->changes;
+  table->known.forget(path);
 }
 
 }  // namespace dfs::gateway::s3

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/gateway/common/sessions.h"
+#include "actors/gateway/http/guarded.h"
 #include "actors/gateway/s3/formats/grants.h"
 #include "actors/gateway/s3/policies/policy.h"
 #include "actors/gateway/s3/settings.h"
@@ -42,8 +43,18 @@ class KnownBuckets {
   static constexpr size_t kBucketsMax = 1024;
   static constexpr Duration kKept = std::chrono::seconds(1);
 
-  KnownBuckets(Bus& bus, Sessions& sessions, const Settings& settings)
-      : bus_(bus), sessions_(sessions), settings_(settings) {}
+  struct Known {
+    SharedRules rules = {};  // null: nothing is known
+    Instant asked = {};
+  };
+  // What all actors of the gateway know. So a change by one holds for all at once.
+  struct Table {
+    Remembered<Known> known{kBucketsMax};
+    uint64_t changes = 0;  // an answer that crossed a change is not kept
+  };
+
+  KnownBuckets(Bus& bus, Guarded<Table>& table, Sessions& sessions, const Settings& settings)
+      : bus_(bus), table_(table), sessions_(sessions), settings_(settings) {}
 
   Task<Result<SharedRules>> rules_of(std::string path);
   // Parses the documents, and keeps nothing.
@@ -52,19 +63,15 @@ class KnownBuckets {
   void forget(const std::string& path);
 
  private:
-  struct Known {
-    SharedRules rules;
-    Instant asked;
-  };
-
+  Known known_of(const std::string& path) const;
+  void keep(const std::string& path, Known known, uint64_t changes);
   Task<Result<OpenedBucket>> open(std::string path);
   bool still_fit(const BucketRules& rules, const OpenedBucket& bucket) const;
 
   Bus& bus_;
+  Guarded<Table>& table_;
   Sessions& sessions_;
   const Settings& settings_;
-  Remembered<Known> known_{kBucketsMax};
-  uint64_t changes_ = 0;  // an answer that crossed a change is not kept
 };
 
 }  // namespace dfs::gateway::s3

@@ -69,7 +69,7 @@ Result<void> CustomerKey::verify(const Blob& check) const {
 Result<void> CustomerKey::open(KeyView& view) const {
   DFS_CHECK(verify(view.key_check));
   if (!key_) return {};
-  std::vector<ObjectView>& objects = view.content.objects;
+  std::vector<dfs::ObjectView>& objects = view.content.objects;
   if (view.wrapped_keys.size() != objects.size()) {
     return Error{Code::corrupt, "the heads did not tell the key of each object"};
   }

@@ -137,8 +137,8 @@ HttpResponse error_as_xml(const Call& call, const Error& error, const std::strin
 
 }  // namespace
 
-Front::Front(Bus& bus, Traffic& traffic, Sessions& sessions, TransferMemory& uploads,
-             Downloads& downloads, HeadsLink& heads, Settings settings)
+Front::Front(Bus& bus, Traffic& traffic, Knowledge& knowledge, Sessions& sessions,
+             TransferMemory& uploads, Downloads& downloads, HeadsLink* heads, Settings settings)
     : bus_(bus),
       traffic_(traffic),
       sessions_(sessions),
@@ -146,11 +146,23 @@ Front::Front(Bus& bus, Traffic& traffic, Sessions& sessions, TransferMemory& upl
       downloads_(downloads),
       heads_(heads),
       settings_(std::move(settings)),
-      signers_(bus, sessions, settings_.ticket) {}
+      signers_(bus, knowledge.signers, sessions, settings_.ticket),
+      buckets_(bus, knowledge.buckets, sessions, settings_) {}
+
+void Front::use(Settings settings) {
+  settings_ = std::move(settings);
+  has_stored_settings_ = true;
+}
+
+// The main actor counts the listeners to events, and talks to the heads about health.
+bool Front::answers_alone(const HttpRequest& request) const {
+  return has_stored_settings_ && is_among(request.method, "GET HEAD") &&
+         !request.query.contains("events") && !asks_for_health(request);
+}
 
 Task<Result<void>> Front::await_settings() {
-  if (heads_.has_settings()) co_return Result<void>();
-  co_return DFS_AWAIT(heads_.await_settings());
+  if (has_stored_settings_) co_return Result<void>();
+  co_return DFS_AWAIT(heads_->await_settings());
 }
 
 Call Front::call_for(HttpRequest& request) {
@@ -159,7 +171,7 @@ Call Front::call_for(HttpRequest& request) {
 
 Task<Result<HttpResponse>> Front::health(const HttpRequest& request) {
   if (request.path.ends_with("live")) co_return HttpResponse();
-  const Result<void> ready = DFS_AWAIT(heads_.check_ready());
+  const Result<void> ready = DFS_AWAIT(heads_->check_ready());
   if (!ready) co_return fault("ServiceUnavailable", ready.error().text);
   co_return HttpResponse();
 }
@@ -197,7 +209,7 @@ Task<Result<HttpResponse>> Front::serve(Call& call) {
   if (closed_) co_return Error{Code::stopping, "the gateway stops"};
   if (call.request.fault) co_return *call.request.fault;
   if (asks_for_health(call.request)) co_return DFS_AWAIT(health(call.request));
-  if (!heads_.has_settings()) DFS_AWAIT_OK(await_settings());
+  if (!has_stored_settings_) DFS_AWAIT_OK(await_settings());
   const Result<void> admitted = DFS_AWAIT(admit(call));
   if (admitted && call.operation == nullptr) co_return preflight(call);
   Result<HttpResponse> response = HttpResponse();
@@ -241,10 +253,10 @@ Task<HttpResponse> Front::answer_call(std::shared_ptr<HttpRequest> request,
   const Duration elapsed = bus_.now() - begun;
   const std::string error = result ? "" : error_name(result.error());
   traffic_.note("S3 " + operation, response.status, elapsed);
-  if (!result) ++traffic_.s3_errors[error];
+  if (!result) ++traffic_.answered.lock()->s3_errors[error];
   if (call->rules->exists) {
-    request->sent_bytes =
-        traffic_.buckets.note(call->bucket, response.status, request->received_bytes, bus_.now());
+    request->sent_bytes = traffic_.answered.lock()->buckets.note(
+        call->bucket, response.status, request->received_bytes, bus_.now());
   }
   if (settings_.access_log || response.status == 500) {
     bus_.log(response.status == 500 ? Level::error : Level::info, "s3",

@@ -12,14 +12,24 @@ namespace dfs::gateway::s3 {
 
 struct Call;
 
+// What the fronts of all actors of a gateway have learned from the heads.
+struct Knowledge {
+  Guarded<Signers::Table> signers;
+  Guarded<KnownBuckets::Table> buckets;
+};
+
 class Front {
  public:
-  Front(Bus& bus, Traffic& traffic, Sessions& sessions, TransferMemory& uploads,
-        Downloads& downloads, HeadsLink& heads, Settings settings);
+  // The front of a worker has no `heads`. It gets only requests that it answers_alone().
+  Front(Bus& bus, Traffic& traffic, Knowledge& knowledge, Sessions& sessions,
+        TransferMemory& uploads, Downloads& downloads, HeadsLink* heads, Settings settings);
 
   Task<HttpResponse> answer(std::shared_ptr<HttpRequest> request);
-  void close() { closed_ = true; }                                  // it refuses further requests
-  void use(Settings settings) { settings_ = std::move(settings); }  // with the same ticket
+  void close() { closed_ = true; }  // it refuses further requests
+  // Takes the settings with the stored ones on top. The ticket stays the same.
+  void use(Settings settings);
+  // Whether the request needs nothing of what only the main actor has.
+  bool answers_alone(const HttpRequest& request) const;
 
   // For the OwnerDoor.
   const Settings& settings() const { return settings_; }
@@ -39,10 +49,11 @@ class Front {
   Sessions& sessions_;
   TransferMemory& uploads_;
   Downloads& downloads_;
-  HeadsLink& heads_;
+  HeadsLink* heads_;
   Settings settings_;
   Signers signers_;
-  KnownBuckets buckets_{bus_, sessions_, settings_};
+  KnownBuckets buckets_;
+  bool has_stored_settings_ = false;
   bool closed_ = false;
 };
 

@@ -10,6 +10,7 @@ namespace {
 
 // Enough for slices, and too little for a cache of parts: the windows hold those.
 constexpr uint64_t kReadMemoryBytes = kPartBytes;
+constexpr uint64_t kAskedSlicesBytes = 16 << 20;  // the range of one question to the heads
 
 Task<Result<KeyView>> open_finished(const Call& call, KeyName name, FileRange range) {
   // Rules go by the name of a key, so no link may lead to another one.
@@ -61,7 +62,8 @@ Result<Verdict> judge_reading(const Call& call, const std::string& prefix, const
 
 KeyContent::KeyContent(const Call& call, KeyName name, KeyView opened, uint64_t known_from,
                        ByteRange range)
-    : WindowedContent(call.acting(), range, call.downloads),
+    : WindowedContent(call.bus(), range, call.downloads),
+      session_(call.acting()),
       name_(std::move(name)),
       key_(call.key),
       info_(opened.content.info),
@@ -77,7 +79,7 @@ KeyContent::KeyContent(const Call& call, KeyName name, KeyView opened, uint64_t 
 // The present needs no history. Only when the key has changed, it asks for the past.
 Task<Result<SliceList>> KeyContent::ask(FileRange range) {
   for (OpenKey request{name_, range, 0, false, true, true, true};; request.at = opened_at_) {
-    Result<KeyView> view = DFS_AWAIT(ask_monitor(session().client, request));
+    Result<KeyView> view = DFS_AWAIT(ask_monitor(session_->client, request));
     if (!view && (request.at != 0 || is_retryable(view.code()))) co_return view.error();
     if (view && view->content.info.ino == info_.ino &&
         view->content.info.version == info_.version) {
@@ -88,8 +90,23 @@ Task<Result<SliceList>> KeyContent::ask(FileRange range) {
   }
 }
 
-Task<Result<Pieces>> KeyContent::fetch(ByteRange window) {
-  return reader_.read({window.offset, window.length}, false);
+// A window is one part of an object, so that it leaves as soon as its node has answered.
+Task<Result<uint64_t>> KeyContent::cut(ByteRange rest, uint64_t most) {
+  const FileRange near{rest.offset, std::min(rest.length, kAskedSlicesBytes)};
+  DFS_AWAIT_VALUE(const std::vector<SliceRun> runs, reader_.runs(near));
+  const SliceRun& run = runs.front();
+  uint64_t length = kPartBytes;
+  if (run.object != nullptr && run.member == nullptr) {
+    const uint64_t in_part = run.object->part_at(run.object_offset).end() - run.object_offset;
+    if (in_part <= run.length) length = in_part;
+  }
+  co_return std::min({length, most, rest.length});
+}
+
+Task<Result<void>> KeyContent::fetch(std::shared_ptr<Window> window) {
+  DFS_AWAIT_VALUE(Pieces pieces, reader_.read({window->range.offset, window->range.length}, false));
+  for (Payload& piece : pieces) window->add(std::move(piece));
+  co_return Result<void>();
 }
 
 Task<Result<std::string>> KeyContent::read(size_t size) {

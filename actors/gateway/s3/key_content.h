@@ -22,14 +22,17 @@ class KeyContent : public WindowedContent {
  public:
   // `opened` has passed CustomerKey::open(), and has the slices from `known_from` on.
   KeyContent(const Call& call, KeyName name, KeyView opened, uint64_t known_from, ByteRange range);
+  ~KeyContent() override { end_fetches(); }
 
   // For a Body, in place of next().
   Task<Result<std::string>> read(size_t size);
 
  private:
-  Task<Result<Pieces>> fetch(ByteRange window) override;
+  Task<Result<uint64_t>> cut(ByteRange rest, uint64_t most) override;
+  Task<Result<void>> fetch(std::shared_ptr<Window> window) override;
   Task<Result<SliceList>> ask(FileRange range);
 
+  const std::shared_ptr<Session> session_;
   KeyName name_;
   const CustomerKey key_;
   const InodeInfo info_;

@@ -13,6 +13,19 @@ std::string credential_of(const Signed& claim) {
   return claim.access_key + "/" + claim.scope + claim.session_token;
 }
 
+// The table stays locked during each of these calls, and no longer.
+template <class Value>
+std::optional<Value> copy_from(Remembered<Value>& rows, const std::string& key) {
+  const Value* const found = rows.find(key);
+  return found == nullptr ? std::nullopt : std::optional(*found);
+}
+
+template <class Value>
+void replace_in(Remembered<Value>& rows, const std::string& key, Value value) {
+  rows.forget(key);
+  rows.remember(key, std::move(value));
+}
+
 // Null if the key has no policy.
 Result<std::shared_ptr<const Policy>> limit_of_key(const OpenedAccessKey& key) {
   std::shared_ptr<Policy> limit;
@@ -60,15 +73,15 @@ Task<Result<Signer>> Signers::identify(const Signed& claim, bool by_groups) {
   if (const char* why = bad_access_key(claim.access_key))
     co_return fault("InvalidAccessKeyId", why);
   const std::string credential = credential_of(claim);
-  const Opened* known = claim.version2 ? nullptr : opened_.find(credential);
-  Opened fresh;
+  std::shared_ptr<const Opened> known;
+  if (!claim.version2) known = copy_from(table_.lock()->opened, credential).value_or(nullptr);
   // The heads also get a signature that does not match: the key may have a new secret.
   if (known == nullptr || known->until_ms <= bus_.wall_ms() ||
       ((by_groups || known->may_change) && bus_.now() - known->asked >= kRightsKept) ||
       !same_secret(s3_signature(known->signing_key, claim.text), claim.signature)) {
-    DFS_AWAIT_VALUE(fresh, open(claim));
-    forget(claim);
-    known = claim.version2 ? &fresh : opened_.remember(credential, fresh);
+    DFS_AWAIT_VALUE(Opened fresh, open(claim));
+    known = std::make_shared<const Opened>(std::move(fresh));
+    if (!claim.version2) replace_in(table_.lock()->opened, credential, known);
   }
   Signer signer = known->signer;
   signer.chain.emplace(claim, known->signing_key);
@@ -80,19 +93,20 @@ Task<Result<Signer>> Signers::identify(const Signed& claim, bool by_groups) {
 Task<Result<int64_t>> Signers::name_taken_over_ms(std::shared_ptr<Session> user) {
   if (user->admin) co_return int64_t{0};
   const std::string key = std::to_string(user->uid) + " " + user->user;
-  if (const int64_t* known = taken_over_ms_.find(key)) co_return *known;
+  const std::optional<int64_t> known = copy_from(table_.lock()->taken_over_ms, key);
+  if (known) co_return *known;
   DFS_AWAIT_VALUE(const FormerUids former, ask_monitor(user->client, GetFormerUids{user->user}));
   int64_t since_ms = 0;
   if (!former.uids.empty()) {
     DFS_AWAIT_VALUE(const UserList own, ask_monitor(user->client, ListUsers{"", 1}));
     since_ms = own.users.empty() ? INT64_MAX : own.users.front().created_ms;
   }
-  taken_over_ms_.forget(key);
-  co_return *taken_over_ms_.remember(key, since_ms);
+  replace_in(table_.lock()->taken_over_ms, key, since_ms);
+  co_return since_ms;
 }
 
 void Signers::forget(const Signed& claim) {
-  opened_.forget(credential_of(claim));
+  table_.lock()->opened.forget(credential_of(claim));
 }
 
 }  // namespace dfs::gateway::s3

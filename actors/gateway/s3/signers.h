@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/gateway/common/sessions.h"
+#include "actors/gateway/http/guarded.h"
 #include "actors/gateway/s3/policies/policy.h"
 #include "actors/gateway/s3/signature.h"
 #include "messages/doors/access_keys.h"
@@ -26,8 +27,22 @@ class Signers {
   static constexpr int64_t kKeptMs = 3'600'000;
   static constexpr Duration kRightsKept = std::chrono::seconds(1);
 
-  Signers(Bus& bus, Sessions& sessions, std::string gateway_key)
-      : bus_(bus), sessions_(sessions), gateway_key_(std::move(gateway_key)) {}
+  struct Opened {
+    std::string signing_key;
+    std::string ticket;  // as text
+    int64_t until_ms = 0;
+    Signer signer = {};  // without its session
+    Instant asked = {};
+    bool may_change = false;  // as in OpenedAccessKey
+  };
+  // What all actors of the gateway know.
+  struct Table {
+    Remembered<std::shared_ptr<const Opened>> opened{kKeysMax};  // by access key and scope
+    Remembered<int64_t> taken_over_ms{kKeysMax};                 // by uid and name
+  };
+
+  Signers(Bus& bus, Guarded<Table>& table, Sessions& sessions, std::string gateway_key)
+      : bus_(bus), table_(table), sessions_(sessions), gateway_key_(std::move(gateway_key)) {}
 
   // A ticket stays valid when its user joins a group. So `by_groups` takes only a recent one.
   Task<Result<Signer>> identify(const Signed& claim, bool by_groups = false);
@@ -38,22 +53,12 @@ class Signers {
   void forget(const Signed& claim);
 
  private:
-  struct Opened {
-    std::string signing_key;
-    std::string ticket;  // as text
-    int64_t until_ms = 0;
-    Signer signer = {};  // without its session
-    Instant asked = {};
-    bool may_change = false;  // as in OpenedAccessKey
-  };
-
   Task<Result<Opened>> open(const Signed& claim);
 
   Bus& bus_;
+  Guarded<Table>& table_;
   Sessions& sessions_;
   const std::string gateway_key_;
-  Remembered<Opened> opened_{kKeysMax};          // by access key and scope
-  Remembered<int64_t> taken_over_ms_{kKeysMax};  // by uid and name
 };
 
 }  // namespace dfs::gateway::s3

@@ -2,14 +2,17 @@ dfs_test_suite(gateway
   client_settings_test.cc
   console_test.cc
   metrics_test.cc
+  common/file_content_test.cc
   common/hot_objects_test.cc
   common/sessions_test.cc
   dav/dav_test.cc
   http/conditions_test.cc
   http/forms_test.cc
   http/http_test.cc
+  http/port_test.cc
   http/proxies_test.cc
   http/ranges_test.cc
+  http/relay_test.cc
   http/xml_reader_test.cc
   rest/json_test.cc
   rest/routes_test.cc

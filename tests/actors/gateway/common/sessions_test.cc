@@ -85,6 +85,22 @@ TEST_SUITE("gateway") {
     CHECK(sessions.of_ticket(text).code() == Code::login_needed);
   }
 
+  TEST_CASE("the sessions of all actors have one limit, and the same ticket counts once") {
+    FakeBus bus;
+    const auto roll = std::make_shared<SessionRoll>();
+    Sessions main(bus, false, roll), worker(bus, false, roll);
+    const auto text_for = [&](const char* user) {
+      return ticket_text(ticket_for(user, bus.wall_ms() + 60'000).ticket.bytes);
+    };
+    for (size_t other = 1; other < Sessions::kSessionsMax; ++other) roll->enter(other, SIZE_MAX);
+    REQUIRE(main.of_ticket(text_for("ada")));
+    CHECK(worker.of_ticket(text_for("ada")));
+    CHECK(worker.of_ticket(text_for("bob")).code() == Code::busy);
+    CHECK(main.size() == Sessions::kSessionsMax);
+    bus.advance(std::chrono::minutes(2));
+    CHECK(main.size() == Sessions::kSessionsMax - 1);
+  }
+
   TEST_CASE("an answer goes to the session that asked") {
     FakeBus bus;
     Sessions sessions(bus);

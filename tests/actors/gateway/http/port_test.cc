@@ -1,0 +1,62 @@
+#include "actors/gateway/http/port.h"
+
+#include <arpa/inet.h>
+#include <doctest/doctest.h>
+#include <unistd.h>
+
+#include "tests/actors/gateway/fake_watching.h"
+#include "tests/broker/fake_bus.h"
+
+namespace dfs::gateway {
+namespace {
+
+// Three actors, and room for five connections.
+struct OpenPort {
+  OpenPort() { REQUIRE(port.open("127.0.0.1:0")); }
+  ~OpenPort() {
+    for (const int client : clients) close(client);
+  }
+  void connect_one() {
+    const sockaddr_in address{AF_INET, htons(port.number()), {htonl(INADDR_LOOPBACK)}, {}};
+    clients.push_back(socket(AF_INET, SOCK_STREAM, 0));
+    REQUIRE(connect(clients.back(), reinterpret_cast<const sockaddr*>(&address), sizeof address) ==
+            0);
+    watching.serve(60'000);
+  }
+
+  FakeBus bus;
+  FakeWatching watching;
+  Traffic traffic;
+  std::vector<int> clients;
+  std::vector<size_t> actors;
+  std::vector<std::shared_ptr<HttpConnection>> connections;
+  HttpPort port{bus, watching, traffic, 3, 5, [this](size_t actor, auto connection) {
+                  actors.push_back(actor);
+                  connections.push_back(std::move(connection));
+                }};
+};
+
+TEST_SUITE("gateway") {
+  TEST_CASE("a connection goes to the actor with the fewest, and one limit holds for all") {
+    OpenPort open;
+    for (int i = 0; i < 6; ++i) open.connect_one();
+    CHECK(open.actors == std::vector<size_t>{0, 1, 2, 0, 1});
+    CHECK(open.traffic.connections == 5);
+    open.connections[1].reset();
+    open.connections[4].reset();
+    open.bus.advance(HttpPort::kFullPause);
+    open.watching.serve(60'000);
+    CHECK(open.actors == std::vector<size_t>{0, 1, 2, 0, 1, 1});
+    CHECK(open.traffic.connections == 4);
+  }
+
+  TEST_CASE("a second gateway cannot share a port") {
+    OpenPort open;
+    HttpPort second(open.bus, open.watching, open.traffic, 1, 1, nullptr);
+    CHECK(second.open("no port").code() == Code::usage);
+    CHECK(second.open(open.port.address()).code() == Code::unavailable);
+  }
+}
+
+}  // namespace
+}  // namespace dfs::gateway
