@@ -12,6 +12,7 @@ namespace {
 constexpr uint32_t kCopyJobs = 2;
 constexpr Duration kCopyDeadline = std::chrono::seconds(30);  // without any progress
 constexpr Duration kHintDeadline = std::chrono::seconds(5);
+constexpr const char* kWhichFile = "; dfsctl fsck names the file";
 
 // The reader and the order outlive the upload.
 class StoredBytes : public Source {
@@ -26,7 +27,7 @@ class StoredBytes : public Source {
   // With any other code, the upload would blame its own nodes and try again.
   Task<Result<std::string>> fetch(uint64_t offset, size_t size) override {
     Result<std::string> bytes = DFS_AWAIT(gather(offset, size));
-    if (!bytes) co_return Error{Code::conflict, bytes.error().text};
+    if (!bytes) co_return Error{Code::conflict, bytes.error().text + kWhichFile};
     co_return bytes;
   }
 
@@ -65,8 +66,7 @@ Task<Result<FileName>> name_in_first_block(Calls* calls, SliceList list) {
       if (hint.found) co_return FileName{hint.path, hint.file};
     }
   }
-  co_return Error{Code::unavailable,
-                  "no node gives the first block of " + list.path + "; see dfsctl cluster status"};
+  co_return Error{Code::unavailable, "no node gives the first block of " + list.path + kWhichFile};
 }
 
 Task<Result<SliceList>> locate_again(const ObjectCopy* order) {

@@ -254,6 +254,32 @@ def a_backup_alone_shows_what_was_lost_and_found_since(t):
 
 
 @test
+def a_restore_names_the_rest_of_a_failed_upload(t):
+    cluster = t.cluster(secure=True, storages=2)
+    cluster.ctl("pool", "create", "other")
+    put = cluster.begin("put", "--block-size", "1M", "--bwlimit", "500K",
+                        write_bytes(t.path("large"), make_bytes(128 * MIB)), "/large")
+    wait_until(lambda: any(each["heartbeat"]["blocks"] for each in cluster.status()["nodes"]),
+               "its first block")
+    put.end()
+    await_archive(cluster)
+    identity = cluster.status()["cluster"]
+    burn_heads(cluster)
+    start_restoring(t, cluster, "--restore", identity)
+    done = restore_heads(cluster)
+    path = done.json[0]["found"]
+    check(f"{path} is incomplete" in done.err, done.err)
+    check_equal((done.json[-1]["missing"], done.json[-1]["incomplete"]), (0, 1), "the summary")
+    cluster.ctl("pool", "move", "--to", "other", "/")
+    wait_until(lambda: "dfsctl fsck names the file" in cluster.ctl("pool", "moves").out,
+               "the move says why it waits")
+    cluster.ctl("rm", path)
+    cluster.ctl("history", "forget", "/lost+found")
+    cluster.ctl("pool", "move", "--wait", "--to", "other", "/")
+    cluster.ctl("fsck")
+
+
+@test
 def a_restore_without_a_node_needs_a_word_from_the_head(t):
     cluster = t.cluster(secure=True, storages=3)
     cluster.put_bytes(make_bytes(MIB, 1), "/file")

@@ -110,9 +110,11 @@ class Host:
                 if head["standing"] == VOTER}
 
     def wait_healthy(self, heads, nodes):
+        """A node that has just joined shows its disks only with its first heartbeat."""
         def healthy():
             status = self.status()
             return (status and status["health"] == "ok" and len(status["nodes"]) == nodes
+                    and all(node["heartbeat"]["boot"] for node in status["nodes"])
                     and len(self.heads()) == heads)
         wait_until(healthy, f"a healthy cluster of {heads} heads and {nodes} nodes", 120)
 

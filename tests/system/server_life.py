@@ -218,6 +218,10 @@ class Life:
         check_equal(ready, "503", "the ready check without heads")
         done = restore_as_the_manual_says(heads[0], self.keys, self.welcome, nodes=7)
         check("0 with missing blocks" in done.out, done.out)
+        # The puts that failed while two machines were away have left too few shards.
+        for path in re.findall(r"(/lost\+found/\S+) is incomplete", done.err):
+            self.admin.ctl("rm", path)
+            self.admin.ctl("history", "forget", "/lost+found")
         self.check_well(heads=5, may_fail=2)
         self.check_log_in()
 

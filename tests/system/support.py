@@ -63,7 +63,10 @@ class Run:
 
     def wait(self, seconds=120.0):
         """The exit status."""
-        wait_until(lambda: not self.running(), f"the end of {self}", seconds)
+        try:
+            wait_until(lambda: not self.running(), f"the end of {self}", seconds)
+        except Failed as failure:
+            raise Failed(f"{failure}; it has said: {shorten(self.err)}") from None
         return self.code
 
     def finish(self, wanted=0, seconds=120.0):

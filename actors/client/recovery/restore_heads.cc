@@ -147,8 +147,15 @@ class HeadsRestore {
       if (reply->imported == 0) continue;
       ++summary_.found;
       if (options_.found) options_.found(reply->paths.front(), file->path);
+      if (&part == &parts.front()) note_if_incomplete(*file, reply->paths.front());
     }
     co_return Result<void>();
+  }
+
+  void note_if_incomplete(const AssembledFile& file, const std::string& path) {
+    if (file.blocks_missing == 0 && file.guess != Guess::damaged) return;
+    ++summary_.incomplete;
+    if (options_.incomplete) options_.incomplete(path, file.text);
   }
 
   void note_former(const FsckFinding& finding, NoteMissing& request) {

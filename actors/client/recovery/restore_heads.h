@@ -26,6 +26,8 @@ struct RestoreOptions {
   std::function<void(const std::string& path)> missing = {};  // a file that lacks blocks
   // The same for a former version in a bucket, and for what only history or a snapshot keeps.
   std::function<void(const FsckFinding&)> missing_former = {};
+  // A file in /lost+found that lacks blocks, such as the rest of an upload that failed.
+  std::function<void(const std::string& path, const std::string& why)> incomplete = {};
 };
 
 struct RestoreSummary {
@@ -37,6 +39,7 @@ struct RestoreSummary {
   uint64_t missing_former = 0;
   uint64_t moved = 0;  // objects and members of packs that were found in another place
   std::vector<LeftObject> left = {};  // names the unplaceable ones
+  uint64_t incomplete = 0;            // of the found files
 };
 
 Task<Result<RestoreSummary>> restore_heads(Client& client, RestoreOptions options);

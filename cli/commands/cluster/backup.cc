@@ -111,7 +111,7 @@ void print_restored(Context& context, const RestoreSummary& summary, bool dry_ru
     line.add("files", summary.files).add("missing", summary.missing);
     line.add("lost_and_found", summary.found).add("unplaceable", summary.unplaceable);
     line.add("missing_former", summary.missing_former).add("moved", summary.moved);
-    line.raw("left", left_json(summary.left));
+    line.raw("left", left_json(summary.left)).add("incomplete", summary.incomplete);
     return context.print(line.str());
   }
   if (dry_run) return context.print("nothing was changed");
@@ -175,6 +175,10 @@ int restore(Context& context, const RestoreCommand& command) {
         written_to.empty() ? "" : ", written to " + context.shown(written_to);
     context.print(context.json() ? JsonLine().add("found", path).add("written_to", written_to).str()
                                  : "found    " + context.shown(path) + origin);
+  };
+  options.incomplete = [&](const std::string& path, const std::string& why) {
+    context.warn(context.shown(path) + " is incomplete (" + why +
+                 "); it may be the rest of a failed upload; remove it if you do not need it");
   };
   options.missing = [&](const std::string& path) {
     context.print(context.json() ? JsonLine().add("missing", path).str()
