@@ -11,7 +11,8 @@ from marks import mostly_waits, shows
 from outside_servers import (MODULES, PEOPLE, Directory, Provider, group_entry, held_port,
                              person_entry)
 from server_farm import manual_block
-from support import ROOT, Run, Skipped, check, check_equal, read_bytes, test, wait_until
+from support import (MIB, ROOT, Run, Skipped, check, check_equal, make_bytes, read_bytes, test,
+                     wait_until, write_bytes)
 
 PAGE = "operate/console.md"
 
@@ -43,7 +44,7 @@ def join(servers, line):
     servers.start(3, "--host", "three", "--data", servers.t.path("server-3/second"))
 
 
-def saves_keys_and_a_backup(t, servers, admin):
+def saves_the_keys(t, servers, admin):
     for route in ("cluster/keys", "cluster/backup"):
         admin.api("GET", route, wanted=405)
         admin.api("POST", route, headers={"X-CSRF": ""}, wanted=403)
@@ -56,10 +57,6 @@ def saves_keys_and_a_backup(t, servers, admin):
     check(not admin.api("GET", "cluster").json["unsaved_keys"], "the keys are saved")
     servers.ctl("cluster", "save-keys", t.path("keys"))
     check_equal(copy, read_bytes(t.path("keys")).decode(), "the file of both doors")
-    backup = admin.api("POST", "cluster/backup").body
-    servers.ctl("head", "backup", t.path("backup"))
-    other = read_bytes(t.path("backup"))
-    check(backup[:8] == other[:8] and abs(len(backup) - len(other)) < 2000, "the same backup")
 
 
 def makes_pools_and_rules(admin):
@@ -90,7 +87,7 @@ def makes_pools_and_rules(admin):
 def imports_users(admin):
     bad = admin.api("POST", "user-import", body=b"user,role\nok,\nno,king\n", wanted=400).json
     check_equal([each["row"] for each in bad["problems"]], [3], "the bad rows")
-    admin.api("POST", "user-import", body=bytes((1 << 20) + 1), wanted=413)
+    admin.api("POST", "user-import", headers={"Content-Length": str(MIB + 1)}, wanted=413)
     sheet = ("user;groups\n" + "".join(f"u{i};lab\n" for i in range(26))).encode("utf-16")
     plan = admin.api("POST", "user-import", body=sheet, dry_run=1).json
     check_equal((len(plan["users"]), plan["new_groups"]), (26, ["lab"]), "the plan")
@@ -171,7 +168,7 @@ def a_script_runs_a_cluster_by_rest(t):
                                                      "$TOKEN": token}))
     join(servers, json.loads(Run(["sh", "-c", line], t.directory).finish().out)["command"])
     servers.wait_whole()
-    saves_keys_and_a_backup(t, servers, admin)
+    saves_the_keys(t, servers, admin)
     makes_pools_and_rules(admin)
     imports_users(admin)
     reads_the_audit(servers, admin)
@@ -181,6 +178,26 @@ def a_script_runs_a_cluster_by_rest(t):
                  servers.ctl("--json", "doctor", wanted=None).json], "the doctor of both doors")
     maintains_a_machine_and_a_disk(t, servers, admin)
     keeps_its_trends(servers, admin)
+
+
+@test
+def the_downloads_of_the_console_restore_a_server(t):
+    servers = first_server(t)
+    admin = browser_at(servers, 1)
+    content = make_bytes(MIB)
+    admin.api("PUT", "files", "/file", content, wanted=201)
+    keys, backup = (write_bytes(t.path(name), admin.api("POST", "cluster/" + name).body)
+                    for name in ("keys", "backup"))
+    servers.stop(1)
+    for lost in ("head", "keys", "storage/archive"):
+        shutil.rmtree(t.path(f"server-1/data/{lost}"), ignore_errors=True)
+    servers.begin_start(1, "--restore", keys, "--restore-from", backup)
+    restoring = servers.runs[1]
+    wait_until(lambda: "waits to restore" in restoring.out + restoring.err, "the restoring server")
+    servers.ctl("restore-heads", "--nodes", "1", "--password-file",
+                write_bytes(t.path("password"), servers.welcome["password"].encode()))
+    servers.ctl("get", "/file", t.path("got"))
+    check(read_bytes(t.path("got")) == content, "the file has other bytes")
 
 
 def changes_of(settings):

@@ -10,7 +10,8 @@ import urllib.parse
 
 from gateway_client import Browser, answers_counted, log_in_administrator
 from marks import keeps_history, separate_daemons, shows
-from people import GOOD_PASSWORD
+from people import GOOD_PASSWORD, administrator
+from s3_client import s3_cluster, s3_of
 from support import (MIB, ROOT, Run, Skipped, check, check_equal, make_bytes, read_bytes, test,
                      wait_until)
 
@@ -245,8 +246,14 @@ def the_metrics_count_reads_and_changes_of_heads_and_nodes(t):
 @test
 @shows("deploy/manual/operate/monitoring.md")
 def the_metrics_are_those_that_monitoring_asks_for(t):
-    cluster = t.cluster(storages=1, replicas=1, gateways=1, secure=True)
+    cluster = s3_cluster(t)
     admin = log_in_administrator(cluster)
+    s3 = s3_of(administrator(cluster))
+    s3.put("/bucket")
+    s3.put("/bucket/key", b"x")
+    admin.api("PUT", "quotas", body={"path": "/s3/bucket", "bytes": MIB, "files": 10})
+    wait_until(lambda: b"zdfs_bucket_size_bytes{" in admin.ask("GET", "/metrics").body,
+               "the sizes of the buckets")
     # Actors tell every few seconds what they answered.
     wait_until(lambda: b"zdfs_request_errors_total{" in admin.ask("GET", "/metrics").body,
                "the counts of the actors")

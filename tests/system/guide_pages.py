@@ -126,6 +126,8 @@ def the_glossary_has_each_term_of_the_concepts_in_order(_t):
 def the_table_of_s3_operations_is_that_of_the_gateway(_t):
     code = read_bytes(f"{ROOT}/actors/gateway/s3/operations.cc").decode()
     served = set(re.findall(r'^    \{"(\w+)", "[A-Z]+",', code, re.M))
+    code = read_bytes(f"{ROOT}/actors/gateway/s3/temporary_keys.cc").decode()
+    served.update(re.search(r'is_among\(action, "(.*?)"', code)[1].split())  # the actions of STS
     check_equal({name for name, works in rows_of(page("reference/s3_operations.md"))
                  if works.startswith("yes")}, served, "the operations that work")
 

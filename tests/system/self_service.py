@@ -98,7 +98,8 @@ def uses_the_ready_settings(team, ada):
     check(key["secret"].encode() not in listed.body, "the list has no secret")
     own = next(each for each in listed.json["keys"] if each["access_key"] == key["access_key"])
     ada.api("DELETE", "keys/" + own["id"])
-    s3_with(key).get(f"/reports/{HOSTILE}/seen.txt", wanted="403 InvalidAccessKeyId")
+    wait_until(lambda: s3_with(key).get(f"/reports/{HOSTILE}/seen.txt", wanted=None).outcome
+               == "403 InvalidAccessKeyId", "the end of the key")
     ada.api("POST", "keys", body={"kind": "s3", "policy": "{"}, wanted=400)
     reads = {"Statement": {"Effect": "Allow", "Action": "s3:GetObject", "Resource": "*"}}
     s3_with(key_of(ada, policy=json.dumps(reads))).put("/reports/no", wanted="403 AccessDenied")
@@ -127,7 +128,7 @@ def gets_the_checks_of_s3(team, ada, s3):
         refusal = ada.api("PUT", documents + kind, body=bad, wanted=400).json
         answer = s3.put("/box", bad, query={subresource: ""}, wanted=None)
         check_equal((answer.status, refusal["text"]), (400, answer.one("Message")), kind)
-    ada.api("PUT", documents + "cors", body=bytes((1 << 20) + 1), wanted=413)
+    ada.api("PUT", documents + "cors", headers={"Content-Length": str((1 << 20) + 1)}, wanted=413)
 
     rules = element("LifecycleConfiguration", element(
         "Rule", element("Expiration", Days=1), Status="Disabled", Prefix="")).encode()

@@ -12,6 +12,15 @@ bool is_in_range(const TrendRange& range, const TrendPoint& point, int64_t now_m
   return point.time_ms > 0 && age >= 0 && age < static_cast<int64_t>(range.steps);
 }
 
+// Each of two leaders may have seen traffic that the other one has missed.
+TrendPoint joined_point(const TrendPoint& a, const TrendPoint& b) {
+  TrendPoint point = b.covered_ms > a.covered_ms ? b : a;
+  point.bytes_written = std::max(a.bytes_written, b.bytes_written);
+  point.bytes_read = std::max(a.bytes_read, b.bytes_read);
+  point.requests = std::max(a.requests, b.requests);
+  return point;
+}
+
 }  // namespace
 
 void add_measurement(Trends& trends, const TrendPoint& measured) {
@@ -39,7 +48,7 @@ void join_trends(Trends& into, const Trends& other, int64_t now_ms) {
       for (const TrendPoint& point : points) {
         if (!is_in_range(range, point, now_ms)) continue;
         TrendPoint& kept = by_step.emplace(point.time_ms / range.step_ms, point).first->second;
-        if (point.covered_ms > kept.covered_ms) kept = point;
+        kept = joined_point(kept, point);
       }
     };
     TrendPoints& joined = into.*range.points;

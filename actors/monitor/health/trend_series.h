@@ -10,7 +10,7 @@ namespace dfs {
 
 // Adds a measurement to each series, and drops the points that are too old or lie in the future.
 void add_measurement(Trends& trends, const TrendPoint& measured);
-// Of two points for one step, the one that covers more time stays.
+// Of two points for one step, the one that covers more time stays. No count shrinks.
 void join_trends(Trends& into, const Trends& other, int64_t now_ms);
 
 // How much some counters have grown together. Each counts from the start of its process.

@@ -59,6 +59,18 @@ TEST_SUITE("monitor") {
     CHECK(own.hour == TrendPoints{other.hour[1], other.hour[2], trend_point_at(90'000, 30'000)});
   }
 
+  TEST_CASE("a join keeps the traffic that only the former leader has seen") {
+    Trends own;
+    own.hour = {trend_point_at(20'000, 20'000)};
+    Trends former;
+    former.hour = {trend_point_at(10'000, 10'000)};
+    former.hour[0].bytes_written = own.hour[0].bytes_written + 1;
+    join_trends(own, former, kTrendStartMs + 25'000);
+    REQUIRE(own.hour.size() == 1);
+    CHECK(own.hour[0].covered_ms == 20'000);
+    CHECK(own.hour[0].bytes_written == former.hour[0].bytes_written);
+  }
+
   TEST_CASE("a counter that is new adds nothing, and one that has restarted adds its count") {
     CounterGrowth growth;
     CHECK(growth.take({{"a", 100}}) == 0);
