@@ -78,6 +78,10 @@ def s3_encrypts_in_a_plain_pool_and_a_rebuild_needs_no_export(t):
     add_pool(cluster, "cold", "--replicas", "1")
     contents["/open/cold"] = secret_bytes(700)
     s3.put("/open/cold", secret_bytes(700), ASKS | {"x-amz-storage-class": "COLD"})
+    for name, change in (("sum", {"x-amz-checksum-algorithm": "SHA256"}),
+                         ("class", {"x-amz-storage-class": "COLD"})):
+        s3.put(f"/open/{name}", b"", {"x-amz-copy-source": "/box/3000"} | change)
+        contents[f"/open/{name}"] = secret_bytes(3000)
     admin.ctl("pool", "move", "/s3/box", "--to", "cold")
     for path in ("/open/cold", "/box/100", "/box/parts"):
         wait_until(lambda: pools_of(cluster, "/s3" + path) == {"cold"}, f"{path} is cold")

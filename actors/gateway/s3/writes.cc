@@ -167,6 +167,14 @@ std::string etag_of_copy(const KeyEntry& source, FileRange range, bool is_part) 
   return to_hex(hash_bytes(HashKind::md5, source.etag + encode(range)));
 }
 
+// Whether the server key can keep the content of `source` encrypted at its new place.
+Task<Result<bool>> stays_encrypted(const Call& call, const KeyView& source) {
+  if (call.key || !source.key_check.bytes.empty() || !is_encrypted(source)) co_return false;
+  const GetBucket request{call.name.bucket, call.name.is_directory() ? "" : call.name.key};
+  DFS_AWAIT_VALUE(const BucketView bucket, call.ask(request));
+  co_return bucket.has_server_key;
+}
+
 // The bytes pass the gateway only for a new checksum, for another encryption or storage class,
 // from many small slices, or if reading and writing use the rights of two users.
 Task<Result<KeyChanged>> share_or_move(const Call& call, const Call& reading, FileRange range,
@@ -185,6 +193,9 @@ Task<Result<KeyChanged>> share_or_move(const Call& call, const Call& reading, Fi
     if (shared) co_return shared;
     const Error& why = shared.error();
     if (!why.has_reason(reason::kPool) && !why.has_reason(reason::kSlices)) co_return shared;
+  }
+  if (!put.encrypted) {
+    DFS_AWAIT_VALUE(put.encrypted, stays_encrypted(call, view));
   }
   KeyContent content(reading, source.name, view, 0, {range.offset, range.length});
   const BodyTerms terms{.size = range.length, .algorithm = algorithm};
