@@ -224,7 +224,9 @@ def shares_with_a_group(team, ada, ben, eva):
     for name in names[:3]:
         ada.api("PUT", "files", f"/home/ada/{name}/f", b"x", wanted=201, parents=1)
     team.servers.ctl("chown", "ada:<b>lab", "/home/ada/of-lab")
+    team.servers.ctl("chmod", "750", "/home/ada/of-lab")
     share("for-eva", "read", user="eva")
+    check_equal(reads(eva), ["for-eva"], "the owning group opens nothing beside the way")
     check_equal(share("for-lab", "write", group="<b>lab")["groups"],
                 [{"group": "<b>lab", "right": "write"}], "the groups")
     ada.api("PUT", "files", "/home/ada/later/f", b"x", wanted=201, parents=1)

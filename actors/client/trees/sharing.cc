@@ -43,11 +43,12 @@ void admit_only_named(AccessList& list, const InodeInfo& info) {
   close_to_owning_group(list, info);
 }
 
-bool admits_only_named_and_a_group(const AccessList& list) {
+bool admits_only_named_and_a_group(const AccessList& list, const InodeInfo& info) {
   const auto gives = [&](AclTag tag) {
     return std::ranges::any_of(
         list, [tag](const AclEntry& entry) { return entry.tag == tag && entry.rights != 0; });
   };
+  if (info.gid != info.uid && gives(AclTag::owning_group)) return false;
   return gives(AclTag::group) && !gives(AclTag::others);
 }
 
@@ -103,7 +104,7 @@ class Granting {
     if (!is_hidden_ || !rights) return list;
     if (target_.is_group()) {
       *rights == kShutOut ? close_to_owning_group(list, info) : admit_only_named(list, info);
-    } else if (*rights == kShutOut && admits_only_named_and_a_group(list)) {
+    } else if (*rights == kShutOut && admits_only_named_and_a_group(list, info)) {
       return with_target(old, mode, target_, std::nullopt);
     }
     return list;
@@ -170,7 +171,7 @@ class Granting {
       DFS_AWAIT_VALUE(page, client_.list(List{directory, after}));
       for (const ListEntry& entry : page.entries) {
         const InodeInfo& info = entry.info;
-        const uint32_t open_bits = target_.is_group() && info.gid != info.uid ? 077 : 07;
+        const uint32_t open_bits = info.gid != info.uid ? 077 : 07;
         if (info.type == FileType::link || (info.mode & open_bits) == 0 || owns(info)) continue;
         const std::string beside = join_path(directory, entry.name);
         const Result<void> shut = DFS_AWAIT(shut_out(beside));
