@@ -85,6 +85,7 @@ def uses_the_ready_settings(team, ada):
         said = team.shell(clients[name]["commands"])
         check(name == "restic" or "seen.txt" in said, f"{name}: {said}")
     ada.api("GET", "stat", below + "/restic/config")
+    team.shell("echo x > up\n" + clients["rclone"]["commands"].replace(" lsf ", " copy up "))
     said = team.shell('mc() { printf "%s|" "$@"; }\n' + clients["mc"]["commands"])
     check(said.endswith(f"|ls|zdfs/reports/{HOSTILE}/|"), said)
     mount = clients["mount"]["commands"]

@@ -89,7 +89,8 @@ std::vector<ClientSetting> settings_for_s3(const S3Credentials& key) {
           {"rclone", "~/.config/rclone/rclone.conf",
            "[zdfs]\ntype = s3\nprovider = Other\nendpoint = " + key.url + "\nregion = " + region +
                "\nforce_path_style = true\naccess_key_id = " + key.access_key +
-               "\nsecret_access_key = " + key.secret + "\n",
+               "\nsecret_access_key = " + key.secret + "\n" +
+               (key.is_narrow ? "no_check_bucket = true\n" : ""),
            "rclone lsf " + shell_word("zdfs:" + inside) + "\n"},
           {"mc", "", "",
            "mc alias set zdfs " + url + " " + key.access_key + " " + key.secret +

@@ -36,7 +36,8 @@ struct S3Credentials {
   std::string url;
   std::string access_key;
   std::string secret;
-  std::string place;  // for the examples: "BUCKET" or "BUCKET/DIRECTORY"; may be empty
+  std::string place;       // for the examples: "BUCKET" or "BUCKET/DIRECTORY"; may be empty
+  bool is_narrow = false;  // it may lack CreateBucket, which rclone tries before an upload
 };
 std::vector<ClientSetting> settings_for_s3(const S3Credentials& key);
 ClientSetting settings_for_mount(const ClusterCard& cluster, const std::string& token,

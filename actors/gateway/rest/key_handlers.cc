@@ -38,7 +38,8 @@ Answered make_s3_key(Call call, KeyOrder order) {
   const std::string place =
       in_bucket ? order.below.substr(root == "/" ? 1 : root.size() + 1) : order.bucket;
   if (!view.s3.url.empty()) {
-    view.clients = settings_for_s3({view.s3.url, view.access_key, view.secret, place});
+    const bool is_narrow = in_bucket || !order.policy.empty();
+    view.clients = settings_for_s3({view.s3.url, view.access_key, view.secret, place, is_narrow});
   }
   co_return json_response(view, 201);
 }
