@@ -191,7 +191,9 @@ def works_with_versions(ada, s3):
     check_equal(ada.api("POST", "buckets/box/empty", after="7a.").json,
                 {"deleted": 0, "next": "."}, "a place behind all keys deletes nothing")
     ada.api("DELETE", "buckets/box", wanted=409)
+    s3.delete("/box/locked")
     ada.api("POST", "buckets/box/empty", wanted=403)
+    s3.get("/box/locked", wanted="404 NoSuchKey")
     ada.api("DELETE", "buckets/box/version", wanted=204, bypass_governance=1, **locked)
     query = {}
     while after := ada.api("POST", "buckets/box/empty", **query).json["next"]:

@@ -157,8 +157,15 @@ Answered empty_bucket(Call call) {
   DFS_CO_VALUE(ListKeys request, versions_after(call, door));
   request.limit = kEmptiedAtOnce;
   DFS_AWAIT_VALUE(const KeyList page, page_of_versions(door, request));
-  const s3::NumberedStep step = [&](size_t i) { return delete_listed(door, page.entries[i]); };
-  DFS_AWAIT_OK(s3::each_at_once(call.session->bus, page.entries.size(), step));
+  // The markers go last. Else a deleted object would come back if a lock keeps its version.
+  std::vector<KeyEntry> rounds[2];
+  for (const KeyEntry& entry : page.entries) {
+    rounds[entry.kind == KeyKind::marker ? 1 : 0].push_back(entry);
+  }
+  for (const std::vector<KeyEntry>& round : rounds) {
+    const s3::NumberedStep step = [&](size_t i) { return delete_listed(door, round[i]); };
+    DFS_AWAIT_OK(s3::each_at_once(call.session->bus, round.size(), step));
+  }
   // Only a page with the whole bucket proves that each key has passed the checks of S3. After any
   // other last page, it begins again.
   const bool is_whole = !page.more && request.from.empty() && request.after_version.empty();
