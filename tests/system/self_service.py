@@ -85,6 +85,7 @@ def uses_the_ready_settings(team, ada):
         said = team.shell(clients[name]["commands"])
         check(name == "restic" or "seen.txt" in said, f"{name}: {said}")
     ada.api("GET", "stat", below + "/restic/config")
+    team.shell("echo x > up\n" + clients["rclone"]["commands"].replace(" lsf ", " copy up "))
     said = team.shell('mc() { printf "%s|" "$@"; }\n' + clients["mc"]["commands"])
     check(said.endswith(f"|ls|zdfs/reports/{HOSTILE}/|"), said)
     mount = clients["mount"]["commands"]
@@ -191,7 +192,9 @@ def works_with_versions(ada, s3):
     check_equal(ada.api("POST", "buckets/box/empty", after="7a.").json,
                 {"deleted": 0, "next": "."}, "a place behind all keys deletes nothing")
     ada.api("DELETE", "buckets/box", wanted=409)
+    s3.delete("/box/locked")
     ada.api("POST", "buckets/box/empty", wanted=403)
+    s3.get("/box/locked", wanted="404 NoSuchKey")
     ada.api("DELETE", "buckets/box/version", wanted=204, bypass_governance=1, **locked)
     query = {}
     while after := ada.api("POST", "buckets/box/empty", **query).json["next"]:
@@ -225,7 +228,9 @@ def shares_with_a_group(team, ada, ben, eva):
     for name in names[:3]:
         ada.api("PUT", "files", f"/home/ada/{name}/f", b"x", wanted=201, parents=1)
     team.servers.ctl("chown", "ada:<b>lab", "/home/ada/of-lab")
+    team.servers.ctl("chmod", "750", "/home/ada/of-lab")
     share("for-eva", "read", user="eva")
+    check_equal(reads(eva), ["for-eva"], "the owning group opens nothing beside the way")
     check_equal(share("for-lab", "write", group="<b>lab")["groups"],
                 [{"group": "<b>lab", "right": "write"}], "the groups")
     ada.api("PUT", "files", "/home/ada/later/f", b"x", wanted=201, parents=1)
