@@ -18,13 +18,13 @@ SMALL_KEYS = "x-amz-transition-default-minimum-object-size"
 
 
 class Team:
-    """One server, with the users ada, ben and eva. The last two are the group lab."""
+    """One server with five users. ben and eva are the group lab."""
 
     def __init__(self, t):
         self.t = t
         self.servers = first_server(t, "--s3-webhook", f"hook=http://127.0.0.1:{held_port(t)}/")
         self.admin = browser_at(self.servers, 1)
-        for name in ("ada", "ben", "eva"):
+        for name in ("ada", "ben", "eva", "early", "late"):
             self.admin.api("PUT", "users/" + name, body={"password": FIRST}, wanted=201)
         self.admin.api("PUT", "groups", "/<b>lab", body={"users": ["ben", "eva"]}, wanted=201)
 
@@ -230,6 +230,7 @@ def shares_with_a_group(team, ada, ben, eva):
     team.servers.ctl("chown", "ada:<b>lab", "/home/ada/of-lab")
     team.servers.ctl("chmod", "750", "/home/ada/of-lab")
     share("for-eva", "read", user="eva")
+    share("for-eva", "read", user="early")
     check_equal(reads(eva), ["for-eva"], "the owning group opens nothing beside the way")
     check_equal(share("for-lab", "write", group="<b>lab")["groups"],
                 [{"group": "<b>lab", "right": "write"}], "the groups")
@@ -237,6 +238,11 @@ def shares_with_a_group(team, ada, ben, eva):
     check_equal((reads(ben), reads(eva)), (["for-lab"], ["for-eva", "for-lab"]), "the members")
     check_equal([each["path"] for each in ben.api("GET", "shared").json["entries"]],
                 ["/home/ada/for-lab"], "what is shared with ben")
+    share("for-eva", "read", user="late")
+    team.servers.ctl("chmod", "775", "/home/ada/for-lab")
+    team.servers.ctl("chmod", "664", "/home/ada/for-lab/f")
+    check_equal([reads(team.person(name)) for name in ("early", "late")], [["for-eva"]] * 2,
+                "strangers to the group after a chmod")
     ben.api("PUT", "files", "/home/ada/for-lab/new", b"x", wanted=201)
     ada.api("GET", "files", "/home/ada/for-lab/new")
     share("for-eva", "none", user="eva")

@@ -31,12 +31,20 @@ void close_to_owning_group(AccessList& list, const InodeInfo& info) {
   }
 }
 
-// The entry that shuts a user out would also hide what their group gets. Behind a private
-// directory, a list can do without it, if it gives nothing to those whom it does not name.
+// An entry for the user would also hide what their groups get. An entry for their private group
+// does not. It still keeps the user out when a chmod gives rights to all others.
+AccessList shut_out_by_private_group(const AccessList& old, uint32_t mode, uint32_t uid) {
+  const AccessList list = with_user(old, mode, uid, std::nullopt);
+  const ShareTarget group{AclTag::group, uid};
+  return given_to(list, group) ? list : with_target(list, mode, group, kShutOut);
+}
+
+// Prepares a list behind a private directory for a share with a group.
 void admit_only_named(AccessList& list, const InodeInfo& info) {
-  std::erase_if(list, [](const AclEntry& entry) {
-    return entry.tag == AclTag::user && entry.rights == kShutOut;
-  });
+  for (const AclEntry& entry : AccessList(list)) {
+    if (entry.tag != AclTag::user || entry.rights != kShutOut) continue;
+    list = shut_out_by_private_group(list, info.mode, entry.id);
+  }
   for (AclEntry& entry : list) {
     if (entry.tag == AclTag::others) entry.rights = 0;
   }
@@ -105,7 +113,7 @@ class Granting {
     if (target_.is_group()) {
       *rights == kShutOut ? close_to_owning_group(list, info) : admit_only_named(list, info);
     } else if (*rights == kShutOut && admits_only_named_and_a_group(list, info)) {
-      return with_target(old, mode, target_, std::nullopt);
+      return shut_out_by_private_group(old, mode, target_.id);
     }
     return list;
   }
@@ -171,10 +179,11 @@ class Granting {
       DFS_AWAIT_VALUE(page, client_.list(List{directory, after}));
       for (const ListEntry& entry : page.entries) {
         const InodeInfo& info = entry.info;
-        const uint32_t open_bits = info.gid != info.uid ? 077 : 07;
-        if (info.type == FileType::link || (info.mode & open_bits) == 0 || owns(info)) continue;
+        const bool is_open = (info.mode & (info.gid != info.uid ? 077 : 07)) != 0;
+        if (info.type == FileType::link || !(is_open || info.has_acl) || owns(info)) continue;
         const std::string beside = join_path(directory, entry.name);
         const Result<void> shut = DFS_AWAIT(shut_out(beside));
+        if (!is_open) continue;  // its mode keeps the target out anyway
         if (shut.code() == Code::denied) {
           co_return Error{Code::denied, "sharing would also open " + beside +
                                             ", which is not yours; move it away first"};

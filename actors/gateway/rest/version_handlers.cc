@@ -1,4 +1,6 @@
 // The versions in a bucket: their list, their content, their end, and what rules would delete.
+#include <array>
+
 #include "actors/client/expiry_preview.h"
 #include "actors/client/trees/remove.h"
 #include "actors/gateway/common/content_headers.h"
@@ -158,7 +160,7 @@ Answered empty_bucket(Call call) {
   request.limit = kEmptiedAtOnce;
   DFS_AWAIT_VALUE(const KeyList page, page_of_versions(door, request));
   // The markers go last. Else a deleted object would come back if a lock keeps its version.
-  std::vector<KeyEntry> rounds[2];
+  std::array<std::vector<KeyEntry>, 2> rounds;
   for (const KeyEntry& entry : page.entries) {
     rounds[entry.kind == KeyKind::marker ? 1 : 0].push_back(entry);
   }
