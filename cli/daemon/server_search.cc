@@ -67,6 +67,7 @@ void ServerSearch::learn(ClusterCard card, std::vector<std::string> servers, boo
 void ServerSearch::heard_leader() {
   const std::lock_guard lock(mutex_);
   heard_ = steady_now();
+  rumours_.clear();
 }
 
 ClusterCard ServerSearch::card() const {
@@ -80,8 +81,7 @@ bool ServerSearch::is_lost() const {
 
 void ServerSearch::note_head(const std::string& broker) {
   const bool is_new = broker != own_ && std::ranges::count(card_.brokers, broker) == 0;
-  if (is_lost() && is_new && is_plain_broker(broker) && rumours_.size() < kRumoursMax)
-    rumours_.insert(broker);
+  if (is_new && is_plain_broker(broker) && rumours_.size() < kRumoursMax) rumours_.insert(broker);
 }
 
 void ServerSearch::note_servers(const std::vector<std::string>& brokers) {
@@ -126,6 +126,7 @@ std::vector<std::string> ServerSearch::search(const std::stop_token& stop) {
   }
 
   std::unique_lock lock(mutex_);
+  if (!is_lost()) return {};  // the rumours stay, because their sender may not call again
   const std::set<std::string> rumours = std::exchange(rumours_, {});
   const std::vector<std::string> keys = card_.cluster_keys;
   lock.unlock();

@@ -45,7 +45,7 @@ class ServerSearch {
   bool has_head_ = false;
   Instant heard_ = steady_now();
   std::set<std::string> informed_;  // servers that know the head of this one
-  std::set<std::string> rumours_;   // brokers that wait for their check
+  std::set<std::string> rumours_;   // brokers to check if no leader is heard
 };
 
 }  // namespace dfs::cli

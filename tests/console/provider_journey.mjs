@@ -28,7 +28,13 @@ try {
   await page.waitForURL(`${url}#/files/home/ada`);
   await person.click("ada");
   await page.getByRole("menuitem", { name: "Log out" }).waitFor();
-  assert.equal(await page.getByRole("menuitem").count(), 1, "ada has no password to change");
+  assert.deepEqual(await page.getByRole("menuitem").allInnerTexts(),
+    ["Keys and tokens", "Your quota", "Log out"], "ada has no password to change");
+  await page.getByRole("menuitem", { name: "Keys and tokens" }).click();
+  await person.click("Create S3 key");
+  await page.getByLabel("Label").fill("laptop");
+  await page.keyboard.press("Enter");
+  await person.text("Settings for your program");
   await person.leave();
 } finally {
   await desk.close();

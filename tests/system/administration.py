@@ -156,6 +156,15 @@ def keeps_its_trends(servers, admin):
                 "the first step")
 
 
+def removes_the_head_of_a_stopped_server(servers):
+    admin = browser_at(servers, 2)
+    head = next(each["head"] for each in servers.status()["heads"]["heads"]
+                if ".3:" in each["broker"])
+    wait_until(lambda: admin.api("DELETE", f"heads/{head}", wanted=None).status == 200,
+               "the removal of the head")
+    check(head not in [each["head"] for each in servers.status()["heads"]["heads"]], "it stays")
+
+
 @test
 @mostly_waits
 @shows("deploy/manual/" + PAGE)
@@ -178,6 +187,7 @@ def a_script_runs_a_cluster_by_rest(t):
                  servers.ctl("--json", "doctor", wanted=None).json], "the doctor of both doors")
     maintains_a_machine_and_a_disk(t, servers, admin)
     keeps_its_trends(servers, admin)
+    removes_the_head_of_a_stopped_server(servers)
 
 
 @test

@@ -11,7 +11,7 @@ import urllib.parse
 from gateway_client import Browser, answers_counted, log_in_administrator
 from marks import keeps_history, separate_daemons, shows
 from people import GOOD_PASSWORD, administrator
-from s3_client import s3_cluster, s3_of
+from s3_client import element, s3_cluster, s3_of
 from support import (MIB, ROOT, Run, Skipped, check, check_equal, make_bytes, read_bytes, test,
                      wait_until)
 
@@ -131,7 +131,9 @@ ASKED_ELSEWHERE = {"post /api/v1/session", "put /api/v1/session", "delete /api/v
                    "post /api/v1/nodes/{node}/remove", "delete /api/v1/locks/{lock}",
                    "get /api/v1/uploads/{path}", "post /api/v1/uploads/{path}",
                    "patch /api/v1/uploads/{path}", "delete /api/v1/uploads/{path}",
-                   "post /api/v1/oidc/begin", "post /api/v1/oidc/finish"}
+                   "post /api/v1/oidc/begin", "post /api/v1/oidc/finish",
+                   "delete /api/v1/heads/{head}", "post /api/v1/nodes/{node}/disks",
+                   "post /api/v1/cluster/keys/check"}
 SOON = {"expires_ms": int(time.time() * 1000) + 86_400_000}
 BODIES = {"/api/v1/link/{path}": SOON, "/s/{code}/visit": {"password": ""},
           "/api/v1/zip/{path}": "name=f", "/api/v1/sign-up": {"open": True},
@@ -145,7 +147,20 @@ BODIES = {"/api/v1/link/{path}": SOON, "/s/{code}/visit": {"password": ""},
           "/api/v1/copy": {"from": "/d/f", "to": "/d/h"},
           "/api/v1/nodes": {"name": "made-over-http"},
           "/api/v1/tasks/{path}": {"action": "start"},
-          "/api/v1/share/{path}": SOON}
+          "/api/v1/share/{path}": SOON,
+          "/api/v1/snapshots": {"path": "/d", "name": "second"},
+          "/api/v1/keys": {"kind": "s3"},
+          "/api/v1/buckets/{bucket}": {},
+          "patch /api/v1/buckets/{bucket}": {"encryption": "on"},
+          "/api/v1/buckets/{bucket}/documents/{path}": element("CORSConfiguration", element(
+              "CORSRule", AllowedOrigin="*", AllowedMethod="GET")),
+          "/api/v1/invitations": {},
+          "/api/v1/nodes/{node}/maintain": {"action": "ask", "force": True},
+          "put /api/v1/pools/{pool}": {"replicas": 1},
+          "/api/v1/placement/{path}": {"rule": "never"},
+          "/api/v1/user-import": "user\nkim\n",
+          "/api/v1/settings": {"changes": [{"name": "oidc-label", "values": ["x"]}]},
+          "/api/v1/settings/test-log-ins": {}}
 TARGETS = {"get /share/{link}": "/health/live",
            "post /api/v1/tasks/{path}": "/api/v1/tasks/rebalance",
            "post /api/v1/mkdir/{path}": "/api/v1/mkdir/d/new",
@@ -154,13 +169,35 @@ TARGETS = {"get /share/{link}": "/health/live",
            "post /api/v1/zip/{path}": "/api/v1/zip/d",
            "get /s/{code}/list/{path}": "/s/{code}/list/d",
            "delete /api/v1/history/{path}": "/api/v1/history/d/old",
-           "post /api/v1/restore/{path}": "/api/v1/restore/d/f?at="}
+           "post /api/v1/restore/{path}": "/api/v1/restore/d/f?at=",
+           "delete /api/v1/snapshots": "/api/v1/snapshots?id={snapshot}",
+           "delete /api/v1/keys/{id}": "/api/v1/keys/{key}",
+           "put /api/v1/buckets/{bucket}": "/api/v1/buckets/new",
+           "delete /api/v1/buckets/{bucket}": "/api/v1/buckets/spare",
+           "post /api/v1/buckets/{bucket}/empty": "/api/v1/buckets/full/empty",
+           "put /api/v1/pools/{pool}": "/api/v1/pools/new",
+           "post /api/v1/pools/{pool}/retire": "/api/v1/pools/spare/retire",
+           "/api/v1/buckets/{bucket}/documents/{path}": "/api/v1/buckets/box/documents/cors",
+           "/api/v1/buckets/{bucket}/version": "/api/v1/buckets/box/version?key=a&version=null",
+           "/api/v1/placement/{path}": "/api/v1/placement/d"}
+
+
+def things_of_teams(cluster, admin):
+    """Makes buckets, a pool, a key and a snapshot. Returns their words for the targets."""
+    for bucket in ("box", "spare", "full"):
+        admin.api("PUT", "buckets/" + bucket, body={}, wanted=201)
+    s3_of(administrator(cluster)).put("/box/a", b"content")
+    admin.api("PATCH", "buckets/box", body={"versioning": "enabled"})
+    admin.api("PUT", "pools/spare", body={"replicas": 1}, wanted=201)
+    snapshot = admin.api("POST", "snapshots", body={"path": "/s3", "name": "first"}, wanted=201)
+    key, = (each for each in admin.api("GET", "keys").json["keys"] if each["access_key"])
+    return {"bucket": "box", "snapshot": snapshot.json["id"], "key": key["id"]}
 
 
 @test
 @keeps_history
 def the_description_of_the_interface_is_what_answers(t):
-    cluster = t.cluster(storages=1, replicas=1, gateways=1, agents=1, secure=True)
+    cluster = s3_cluster(t, agents=1)
     admin = log_in_administrator(cluster)
     admin.api("PUT", "files", "/d/moving", b"content", wanted=201, parents=1)
     made = admin.api("PUT", "files", "/d/f", b"content", wanted=201).json["receipt"]["index"]
@@ -168,6 +205,7 @@ def the_description_of_the_interface_is_what_answers(t):
     ended, link = (admin.api("POST", "link", "/", SOON, wanted=201).json for _ in range(2))
     words = {"path": "d/f", "node": "1", "user": "eva", "pool": "default", "id": ended["id"],
              "code": link["url"].removeprefix("/s/"), "group": "staff"}
+    words |= things_of_teams(cluster, admin)
     good, refused = 0, []
     description = admin.api("GET", "openapi.json").json
     names = [each["operationId"] for methods in description["paths"].values()
@@ -178,7 +216,7 @@ def the_description_of_the_interface_is_what_answers(t):
             key = f"{method} {path}"
             if key in ASKED_ELSEWHERE:
                 continue
-            target = TARGETS.get(key, path).format(**words)
+            target = TARGETS.get(key, TARGETS.get(path, path)).format(**words)
             if target.endswith("at="):
                 target += str(made)
             body = None if method in ("get", "delete") else BODIES.get(key, BODIES.get(path))

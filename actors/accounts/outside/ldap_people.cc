@@ -103,10 +103,13 @@ Vouched LdapPeople::log_in(const std::string& user, const std::string& password)
 Result<Person> LdapPeople::look_up(const Sought& user, const std::vector<Sought>& witnesses) {
   DFS_VALUE(Person person, find(user));
   if (!person.left || user.left) return person;
-  if (!shows_people_) {
-    DFS_VALUE(shows_people_, shows_people(witnesses));
+  // The directory may empty or fill at any time. So it must deny the user before and after it has
+  // shown the witnesses.
+  if (!seems_empty_) {
+    DFS_VALUE(const bool shows, shows_people(witnesses));
+    if (shows) return find(user);
+    seems_empty_ = true;
   }
-  if (*shows_people_) return person;
   return Error{Code::not_found,
                "the directory shows neither this user nor the others; an administrator must check "
                "the directory and the settings of the heads"};

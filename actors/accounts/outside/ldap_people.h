@@ -46,7 +46,7 @@ class LdapPeople {
   LdapConnection& connection_;
   std::map<std::string, Entries> parents_;   // of groups, by DN
   std::map<std::string, LdapEntry> groups_;  // likewise
-  std::optional<bool> shows_people_;
+  bool seems_empty_ = false;
 };
 
 }  // namespace dfs::lock

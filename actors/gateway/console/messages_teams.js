@@ -41,7 +41,7 @@ export const team_messages = {
     "They state it with the setting s3-url.",
   "此服务器不提供 S3。请向管理员索取地址。管理员可通过设置 s3-url 指定地址。"],
   secret_key: ["Secret key", "私有密钥"],
-  secret_once: ["Copy it now. Nobody can show you the secret again.", "请立即复制。此后无法再次显示。"],
+  secret_once: ["Copy it now. You cannot see the secret again.", "请立即复制。此后无法再次显示。"],
   token_folder: ["Only for this folder", "仅用于此文件夹"],
   token_folder_text: ["Leave it empty for all that you may use.", "留空则可用于您有权使用的全部内容。"],
   token_made: ["Your new token", "您的新令牌"],
