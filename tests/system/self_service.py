@@ -18,13 +18,13 @@ SMALL_KEYS = "x-amz-transition-default-minimum-object-size"
 
 
 class Team:
-    """One server, with the users ada, ben and eva. The last two are the group lab."""
+    """One server with five users. ben and eva are the group lab."""
 
     def __init__(self, t):
         self.t = t
         self.servers = first_server(t, "--s3-webhook", f"hook=http://127.0.0.1:{held_port(t)}/")
         self.admin = browser_at(self.servers, 1)
-        for name in ("ada", "ben", "eva"):
+        for name in ("ada", "ben", "eva", "early", "late"):
             self.admin.api("PUT", "users/" + name, body={"password": FIRST}, wanted=201)
         self.admin.api("PUT", "groups", "/<b>lab", body={"users": ["ben", "eva"]}, wanted=201)
 
@@ -85,6 +85,7 @@ def uses_the_ready_settings(team, ada):
         said = team.shell(clients[name]["commands"])
         check(name == "restic" or "seen.txt" in said, f"{name}: {said}")
     ada.api("GET", "stat", below + "/restic/config")
+    team.shell("echo x > up\n" + clients["rclone"]["commands"].replace(" lsf ", " copy up "))
     said = team.shell('mc() { printf "%s|" "$@"; }\n' + clients["mc"]["commands"])
     check(said.endswith(f"|ls|zdfs/reports/{HOSTILE}/|"), said)
     mount = clients["mount"]["commands"]
@@ -98,7 +99,8 @@ def uses_the_ready_settings(team, ada):
     check(key["secret"].encode() not in listed.body, "the list has no secret")
     own = next(each for each in listed.json["keys"] if each["access_key"] == key["access_key"])
     ada.api("DELETE", "keys/" + own["id"])
-    s3_with(key).get(f"/reports/{HOSTILE}/seen.txt", wanted="403 InvalidAccessKeyId")
+    wait_until(lambda: s3_with(key).get(f"/reports/{HOSTILE}/seen.txt", wanted=None).outcome
+               == "403 InvalidAccessKeyId", "the end of the key")
     ada.api("POST", "keys", body={"kind": "s3", "policy": "{"}, wanted=400)
     reads = {"Statement": {"Effect": "Allow", "Action": "s3:GetObject", "Resource": "*"}}
     s3_with(key_of(ada, policy=json.dumps(reads))).put("/reports/no", wanted="403 AccessDenied")
@@ -127,7 +129,7 @@ def gets_the_checks_of_s3(team, ada, s3):
         refusal = ada.api("PUT", documents + kind, body=bad, wanted=400).json
         answer = s3.put("/box", bad, query={subresource: ""}, wanted=None)
         check_equal((answer.status, refusal["text"]), (400, answer.one("Message")), kind)
-    ada.api("PUT", documents + "cors", body=bytes((1 << 20) + 1), wanted=413)
+    ada.api("PUT", documents + "cors", headers={"Content-Length": str((1 << 20) + 1)}, wanted=413)
 
     rules = element("LifecycleConfiguration", element(
         "Rule", element("Expiration", Days=1), Status="Disabled", Prefix="")).encode()
@@ -190,7 +192,9 @@ def works_with_versions(ada, s3):
     check_equal(ada.api("POST", "buckets/box/empty", after="7a.").json,
                 {"deleted": 0, "next": "."}, "a place behind all keys deletes nothing")
     ada.api("DELETE", "buckets/box", wanted=409)
+    s3.delete("/box/locked")
     ada.api("POST", "buckets/box/empty", wanted=403)
+    s3.get("/box/locked", wanted="404 NoSuchKey")
     ada.api("DELETE", "buckets/box/version", wanted=204, bypass_governance=1, **locked)
     query = {}
     while after := ada.api("POST", "buckets/box/empty", **query).json["next"]:
@@ -224,13 +228,21 @@ def shares_with_a_group(team, ada, ben, eva):
     for name in names[:3]:
         ada.api("PUT", "files", f"/home/ada/{name}/f", b"x", wanted=201, parents=1)
     team.servers.ctl("chown", "ada:<b>lab", "/home/ada/of-lab")
+    team.servers.ctl("chmod", "750", "/home/ada/of-lab")
     share("for-eva", "read", user="eva")
+    share("for-eva", "read", user="early")
+    check_equal(reads(eva), ["for-eva"], "the owning group opens nothing beside the way")
     check_equal(share("for-lab", "write", group="<b>lab")["groups"],
                 [{"group": "<b>lab", "right": "write"}], "the groups")
     ada.api("PUT", "files", "/home/ada/later/f", b"x", wanted=201, parents=1)
     check_equal((reads(ben), reads(eva)), (["for-lab"], ["for-eva", "for-lab"]), "the members")
     check_equal([each["path"] for each in ben.api("GET", "shared").json["entries"]],
                 ["/home/ada/for-lab"], "what is shared with ben")
+    share("for-eva", "read", user="late")
+    team.servers.ctl("chmod", "775", "/home/ada/for-lab")
+    team.servers.ctl("chmod", "664", "/home/ada/for-lab/f")
+    check_equal([reads(team.person(name)) for name in ("early", "late")], [["for-eva"]] * 2,
+                "strangers to the group after a chmod")
     ben.api("PUT", "files", "/home/ada/for-lab/new", b"x", wanted=201)
     ada.api("GET", "files", "/home/ada/for-lab/new")
     share("for-eva", "none", user="eva")
