@@ -61,7 +61,9 @@ struct IdleMount {
     return renewals;
   }
 
-  const Options options{.clients = 0, .mounts = 1};
+  Options options;
+  options.clients = 0;
+  options.mounts = 1;
   Findings findings;
   World world{1};
   Cluster cluster{world, options};
