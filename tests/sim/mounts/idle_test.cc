@@ -61,9 +61,14 @@ struct IdleMount {
     return renewals;
   }
 
-  Options options;
-  options.clients = 0;
-  options.mounts = 1;
+  static Options one_mount() {
+    Options made;
+    made.clients = 0;
+    made.mounts = 1;
+    return made;
+  }
+
+  const Options options = one_mount();
   Findings findings;
   World world{1};
   Cluster cluster{world, options};
