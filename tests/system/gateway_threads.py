@@ -11,6 +11,8 @@ from server_cluster import PORT
 from support import MIB, check, check_equal, make_bytes, test, wait_until
 
 THREADS = 3
+NODE_PORT = PORT + 5
+TIME_WAIT, LISTEN = "06", "0A"  # in /proc/net/tcp
 SETTINGS = f"[gateway]\ngateway-threads = {THREADS}\n"
 LOCK = (b'<lockinfo xmlns="DAV:"><lockscope><exclusive/></lockscope>'
         b"<locktype><write/></locktype></lockinfo>")
@@ -78,9 +80,11 @@ def the_actors_of_a_gateway_share_its_state(t):
         browser.api("GET", "session", wanted=401)
 
 
-def connections_to(port):
+def sockets_at(address):
+    """The states of the TCP sockets with this local address."""
+    wanted = f"{socket.inet_aton(address[0])[::-1].hex().upper()}:{address[1]:04X}"
     with open("/proc/net/tcp", encoding="ascii") as file:
-        return {line.split()[2] for line in file if line.split()[2].endswith(f":{port:04X}")}
+        return {row[3] for row in map(str.split, file) if row[1] == wanted}
 
 
 def read_answer(stream):
@@ -121,7 +125,6 @@ def downloads_stream_from_the_own_node_and_keep_their_connections(t):
             check_equal(read_answer(stream), content, "an answer to requests in a row")
 
     host = cluster.ready_line("gateway-1").partition("tcp://")[2].partition(":")[0]
-    node = f"{socket.inet_aton(host)[::-1].hex().upper()}:{PORT + 5:04X}"
-    check(node not in connections_to(PORT + 5), "the server has connected to its own node")
-    cluster.ctl("get", "/s3/box/large", t.path("copy"))
-    check(node in connections_to(PORT + 5), "the test has looked at a wrong port")
+    # The leader's probe of the node connects for a moment. A link would stay.
+    wait_until(lambda: sockets_at((host, NODE_PORT)) - {TIME_WAIT} == {LISTEN},
+               "that nobody is connected to the node")

@@ -191,11 +191,11 @@ Task<void> HttpExchange::run(std::shared_ptr<HttpRequest> request) {
 bool HttpExchange::take(const char* data, size_t* size) {
   if (response_ && host_.verbatim) dropped_bytes_ += *size;
   if (dropped_bytes_ > kDroppedBytesMax) return false;
+  request_->received_bytes += *size;  // first, because the reader goes on inside of take()
   if (response_ || request_->body->take({data, *size})) {
-    host_.traffic.bytes_received += *size;
-    request_->received_bytes += *size;
-    *size = 0;
+    host_.traffic.bytes_received += std::exchange(*size, 0);
   } else {
+    request_->received_bytes -= *size;
     rest();
   }
   return true;
@@ -319,10 +319,11 @@ void HttpExchange::advance(size_t bytes) {
 }
 
 // As far as the socket has room. libmicrohttpd gets the next bytes, so it waits for more room, and
-// meets the errors and the timeout.
+// meets the errors and the timeout. It also gets the last byte, because only right after a write of
+// its own does it let go of an ended connection at once.
 void HttpExchange::write_directly() {
-  for (int i = 0; i < kDirectPiecesMax && !chunks_.empty() && left_ > 0; ++i) {
-    const std::string_view bytes = unwritten();
+  for (int i = 0; i < kDirectPiecesMax && !chunks_.empty() && left_ > 1; ++i) {
+    const std::string_view bytes = unwritten().substr(0, left_ - 1);
     const size_t sent = socket_.send(bytes.data(), bytes.size());
     advance(sent);
     if (sent < bytes.size()) return;
@@ -337,6 +338,9 @@ long HttpExchange::write(char* out, size_t size) {
     return MHD_CONTENT_READER_END_OF_STREAM;
   }
   if (chunks_.empty()) {
+    const bool is_chunked = is_http_1_1_ && response_->content_size == Content::kUnknownSize;
+    const bool ends_connection = broken_ || (all_read_ && !is_chunked);
+    if (ends_connection && !host_.secure) socket_.end_output();  // its close may come much later
     if (broken_) return MHD_CONTENT_READER_END_WITH_ERROR;
     if (all_read_) return MHD_CONTENT_READER_END_OF_STREAM;
     rest();
