@@ -80,7 +80,7 @@ bool WindowedContent::wants_window() const {
   if (asked_ == end_) return false;
   if (asked_ == given_) return true;
   return downloads_.read_ahead() && windows_.size() < kWindowsMax &&
-         asked_ - given_ < std::min(kAheadBytes, downloads_.window_bytes());
+         asked_ - given_ < downloads_.window_bytes();
 }
 
 Task<void> WindowedContent::fill(std::shared_ptr<Window> window) {

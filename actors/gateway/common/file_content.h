@@ -28,8 +28,7 @@ struct Window {
 // that reads slowly, or not at all, holds up no flow of the cluster and little memory.
 class WindowedContent : public Content {
  public:
-  // It begins further windows while fewer bytes than these are on their way or wait.
-  static constexpr uint64_t kAheadBytes = 4 << 20;
+  // Windows that are on their way or wait. Together they have about Downloads::window_bytes().
   static constexpr size_t kWindowsMax = 16;
 
   WindowedContent(Bus& bus, ByteRange range, Downloads& downloads);

@@ -54,7 +54,7 @@ TEST_SUITE("gateway") {
     const Payload first = Payload::of(std::string(kPartBytes, 'a'));
     const Payload second = Payload::of(std::string(kPartBytes, 'b'));
     content.ask();
-    const size_t ahead = WindowedContent::kAheadBytes / kPartBytes;
+    const size_t ahead = Downloads::kWindowBytesMax / kPartBytes;
     CHECK(content.asked.size() == ahead);
     content.arrive(1, second);
     content.arrive(2, Error{Code::corrupt, "no good copy"});
