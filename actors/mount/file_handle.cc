@@ -217,8 +217,11 @@ Task<Result<void>> FileHandle::edit(Edit edit, FileRange range, Cause call) {
   if (common_.heads.once.was_applied(cause)) co_return Result<void>();
   const uint64_t size = file_->attributes().size;
   DFS_CO_CHECK(check_change(edit == Edit::resize && range.end() <= size));
-  const bool empties = edit == Edit::resize && range.end() == 0 && file_->commits.empty();
-  if (empties && common_.heads.is_just_made(file_->ino(), as_)) co_return Result<void>();
+  // A later open must set the time: `: > stamp` has to be newer than the files before it.
+  const bool empties_own = has_created_ && edit == Edit::resize && range.end() == 0;
+  if (empties_own && file_->commits.empty() && common_.heads.is_just_made(file_->ino(), as_)) {
+    co_return Result<void>();
+  }
   DFS_AWAIT_OK(file_->commits.edit({{}, as_, edit, {range}}, cause));
   if (edit == Edit::resize && range.end() != size) file_->pages.note_truncation();
   note_change();

@@ -183,7 +183,7 @@ bool Replica::passes_reads_on() const {
 std::optional<uint64_t> Replica::room_bytes() const {
   const ReplicaSpace& space = state_->space;
   if (!state_->seat.has_core() || space.room().disk_bytes == 0) return std::nullopt;
-  return space.room_of_majority();
+  return space.room_of_all();
 }
 
 bool Replica::is_filled_by_rows() const {

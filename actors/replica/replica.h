@@ -186,7 +186,7 @@ class Replica {
   HeadList status() const;
   // After a read that failed: whether the table is damaged, and another member will answer instead.
   bool passes_reads_on() const;
-  // The bytes that a majority can still take. Nothing if this member does not measure its disk.
+  // The bytes that each member can still take. Nothing if this one does not measure its disk.
   std::optional<uint64_t> room_bytes() const;
   // Whether a majority has no room for changes, and the rows themselves fill this member's disk.
   bool is_filled_by_rows() const;

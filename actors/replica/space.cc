@@ -176,12 +176,24 @@ bool ReplicaSpace::fits_only_without_table(uint64_t snapshot_bytes) const {
 uint64_t ReplicaSpace::room_of_majority() const {
   const uint64_t own = room().room_bytes;
   if (seat_.core().role() != raft::Role::leader) return own;
-  return seat_.core().quorum().reached([&](MemberId id) -> uint64_t {
-    const auto other = seat_.core().progress().find(id);
-    if (other == seat_.core().progress().end()) return own;
-    const raft::Room& its = other->second.room;
-    return !its.full.empty() ? 0 : its.room_bytes != 0 ? its.room_bytes : own;
-  });
+  return seat_.core().quorum().reached([&](MemberId id) { return told_room(id).value_or(own); });
+}
+
+uint64_t ReplicaSpace::room_of_all() const {
+  uint64_t least = room().room_bytes;
+  if (seat_.core().role() != raft::Role::leader) return least;
+  for (const Member& member : seat_.core().members().members) {
+    least = std::min(least, told_room(member.id).value_or(least));
+  }
+  return least;
+}
+
+std::optional<uint64_t> ReplicaSpace::told_room(MemberId id) const {
+  const auto other = seat_.core().progress().find(id);
+  if (other == seat_.core().progress().end()) return std::nullopt;
+  const raft::Room& its = other->second.room;
+  if (!its.full.empty()) return 0;
+  return its.room_bytes != 0 ? std::optional(its.room_bytes) : std::nullopt;
 }
 
 void ReplicaSpace::tell_room() {

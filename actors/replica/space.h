@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <utility>
 
 #include "actors/replica/table_health.h"
@@ -39,6 +40,7 @@ class ReplicaSpace {
   bool tight() const { return tight_; }  // there is less than settings.room_bytes
   raft::Room room() const;
   uint64_t room_of_majority() const;
+  uint64_t room_of_all() const;
   // What the table and the log together may still take, if the log were empty.
   uint64_t room_with_log() const;
   uint64_t share_of_log() const;  // the bytes that the log may keep
@@ -53,6 +55,7 @@ class ReplicaSpace {
 
  private:
   void looked_at(const DiskSpace& found);
+  std::optional<uint64_t> told_room(MemberId id) const;  // to the leader, by another member
   uint64_t least_room() const;
   uint64_t reserve_bytes() const;
   uint64_t usable_bytes() const;

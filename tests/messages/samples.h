@@ -107,6 +107,9 @@ inline void give_special_values(KeyView& view) {
 inline void give_special_values(ChangeBucket& request) {
   request.documents = {{document::kOwnership, "ObjectWriter"}};
 }
+inline void give_special_values(GetTreeSizes& request) {
+  request.paths = {"/s3/bucket"};
+}
 inline void give_special_values(OpenBucket& request) {
   request.bucket = "/s3/bucket";
 }

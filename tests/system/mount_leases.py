@@ -31,7 +31,8 @@ def a_mount_copies_a_small_file_with_two_log_entries(t):
     check_entries(t, cluster, "tar x", 2.2, count,
                   f"mkdir $NEW; tar xf {tree}.tar -C $NEW; {compare}")
     check_entries(t, cluster, "cp -a", 2.2, count, f"cp -a {tree} $NEW; {compare}")
-    check_entries(t, cluster, "truncate", 1.2, 40, "mkdir $NEW; cd $NEW; truncate -s 0 $(seq 40)")
+    check_entries(t, cluster, "truncate", 1.2, 40,
+                  "mkdir $NEW; cd $NEW; truncate -s 0 $(seq 40); sleep 0.02; : > 39; [ 39 -nt 40 ]")
 
 
 @test

@@ -223,23 +223,28 @@ bool print_usage(Context& context, Lines& lines, const UsageOptions& options,
                      context.shown(path));
 }
 
-// The heads know the sums of a directory with a quota. After any failure, the walk says what is
-// wrong.
-std::optional<Usage> usage_by_heads(Context& context, const std::string& root) {
+// The heads know the sums of a directory with a quota. If they refuse, the walk says what is wrong.
+Result<std::optional<Usage>> usage_by_heads(Context& context, const std::string& root) {
   const GetTreeSizes request{{root}, context.stale};
   const auto reply = context.session().run<TreeSizes>(
       [&](Client& client) { return ask_monitor(client, request); });
-  if (!reply || reply->sizes.size() != 1 || !reply->sizes.front().known) return std::nullopt;
+  if (is_retryable(reply.code())) return reply.error();
+  if (!reply || reply->sizes.size() != 1 || !reply->sizes[0].known) return std::optional<Usage>();
   context.note(reply->freshness);
   const TreeSize& size = reply->sizes.front();
-  return Usage{size.bytes + size.other_bytes, size.files + size.others, size.directories};
+  return std::optional(
+      Usage{size.bytes + size.other_bytes, size.files + size.others, size.directories});
 }
 
 bool usage_of(Context& context, const UsageOptions& options, const std::string& root) {
   Lines lines(context);
   if ((options.summarize || options.depth == 0) && options.filter.empty() && context.at.is_now()) {
-    const std::optional<Usage> known = usage_by_heads(context, root);
-    if (known) return print_usage(context, lines, options, root, *known);
+    const Result<std::optional<Usage>> known = usage_by_heads(context, root);
+    if (!known) {
+      context.fail(root, known.error());
+      return false;
+    }
+    if (*known) return print_usage(context, lines, options, root, **known);
   }
   std::vector<Usage> open = {Usage{}};  // of the directories on the way down
   const auto shows = [&](uint32_t depth) {

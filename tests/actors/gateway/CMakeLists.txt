@@ -1,4 +1,5 @@
 dfs_test_suite(gateway
+  bucket_census_test.cc
   client_settings_test.cc
   console_test.cc
   metrics_test.cc

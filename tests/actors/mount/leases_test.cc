@@ -65,6 +65,20 @@ TEST_CASE("leases: a write lease stops questions, failing changes, snapshots and
   CHECK(machine.remove("/a/b/f") == Code::busy);
 }
 
+TEST_CASE("leases: the sums of a tree wait for the queues below it") {
+  LeasingMachine machine;
+  REQUIRE(machine.make_dir("/beside").ok());
+  REQUIRE(machine.take("/a/b", LeaseKind::write).ok());
+  const auto waits = [&](const std::string& path) {
+    Rows plain(*machine.table);
+    GuardedRows guarded(plain, machine.machine.leases());
+    REQUIRE(get_tree_sizes(guarded.rows, {{path}, false, true}, superuser())->sizes.at(0).known);
+    return !guarded.guard.conflicts().empty();
+  };
+  CHECK(waits("/a"));
+  CHECK_FALSE(waits("/beside"));
+}
+
 TEST_CASE("leases: only the holder's own session and epoch pass, and not across the way") {
   LeasingMachine machine;
   REQUIRE(machine.take("/a/b", LeaseKind::read).ok());

@@ -258,6 +258,34 @@ TEST_SUITE("replica") {
     CHECK(members.run_until([&] { return members.equal(); }));
   }
 
+  TEST_CASE("the leader knows the room of the fullest member, although a majority has more") {
+    ReplicaGroup members(3, [](ReplicaSettings& settings) { settings.room_bytes = 1 << 20; });
+    for (MemberId id = 1; id <= 3; ++id) members.at(id).disk.capacity_bytes = 8ull << 30;
+    members.gather();
+    members.run(3s);
+    const Replica& leader = *members.leader()->replica;
+    CHECK(leader.room_bytes().value() > 4ull << 30);
+    members.followers().front()->disk.capacity_bytes = 1 << 30;
+    members.run(3s);
+    CHECK(leader.room_bytes().value() < 1 << 30);
+    CHECK(leader.status().room_bytes > 4ull << 30);
+  }
+
+  TEST_CASE("a follower that gets a new entry applies a small one at once, a large one later") {
+    for (const size_t bytes : {2048, 2049}) {
+      ReplicaGroup members(3);
+      members.gather();
+      members.run(1s);
+      const std::vector<std::string>& applied = members.followers().front()->journal.seen;
+      members.ask(std::string(bytes, 'x'));
+      REQUIRE(applied.empty());
+      members.ask("next");
+      CHECK(applied.size() == (bytes == 2048 ? 1 : 0));
+      members.run(3ms);
+      CHECK_FALSE(applied.empty());
+    }
+  }
+
   TEST_CASE("a follower far behind is fed from the log on disk") {
     ReplicaGroup members(3);
     members.gather();

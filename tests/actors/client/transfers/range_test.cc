@@ -85,6 +85,20 @@ TEST_SUITE("client") {
     CHECK(cluster.reads() == 9);
   }
 
+  TEST_CASE("a range of a small file fetches all of it, and a member of a small pack does not") {
+    Ranged cluster(100'000, false);
+    const auto file = cluster.run(cluster.client.open("/f"));
+    REQUIRE(file.ok());
+    const SliceList list{file->info, UINT64_MAX, {}, {{file->layout, 100'000}}, file->routes};
+    const auto object = std::make_shared<RemoteObject>(cluster.client.workbench(),
+                                                       TransferOptions(), list, list.objects[0]);
+    for (const bool of_packs : {false, true}) {
+      PartCache parts(cluster.bus, 4 * kMiB, of_packs);
+      CHECK(parts.fetch(object, {5000, 4096}, false)->range.length == (of_packs ? 4096 : 100'000));
+      REQUIRE(cluster.run(parts.finish()).ok());
+    }
+  }
+
   TEST_CASE("damage in a range is noticed and read from elsewhere") {
     Ranged cluster(4 * kMiB, false);
     cluster.nodes[1].flips_bits = true;

@@ -7,10 +7,11 @@ namespace dfs {
 namespace {
 
 struct WatchedBucket : ExpiringBucket {
-  static constexpr size_t kKeys = 50;
+  static constexpr size_t kKeys = 150;
   static constexpr int64_t kHourMs = 3'600'000;
 
   WatchedBucket() {
+    as(kOwner);  // rules act with the rights of the owner
     for (size_t i = 0; i < kKeys; ++i) write("logs/" + std::to_string(i), "x");
   }
   // A pass so many hours later. Returns whether it has read the keys.

@@ -6,8 +6,10 @@
 #include "actors/monitor/moves/move_walk.h"
 #include "actors/monitor/moves/operations.h"
 #include "actors/monitor/moves/spread_walk.h"
+#include "messages/cluster/jobs.h"
 #include "messages/tasks.h"
 #include "tests/actors/monitor/buckets/bucket_machine.h"
+#include "tests/actors/monitor/test_monitor.h"
 
 namespace dfs {
 namespace {
@@ -134,12 +136,12 @@ TEST_SUITE("monitor") {
   TEST_CASE("moves: an object that moves within its pool gets no storage class") {
     MovingMachine m(kServersLevel);
     const ObjectId id = m.add_file("/d/f");
-    REQUIRE(m.tell(SetGroups{{{1, {1}}}}).ok());
+    REQUIRE(m.tell(SetGroups{{{1, {1, 2}}}}).ok());
     m.begin(id, "default");
     CHECK(m.verdict(id, "default") == Verdict::pending);
     FinishMove finish = m.copy_to(id, "default");
     finish.stored.layout.groups = {1};
-    finish.stored.writes = {{1, m.group(1).epoch, {1}}};
+    finish.stored.writes = {{1, m.group(1).epoch, {1, 2}}};
     REQUIRE(m.tell(finish).ok());
     CHECK(m.object(id)->groups == std::vector<GroupId>{1});
     CHECK_FALSE(m.object(id)->placed);
@@ -342,6 +344,27 @@ TEST_SUITE("monitor") {
     REQUIRE(machine.rename("/elsewhere", "/d/arrived") == Code::ok);
     CHECK(walk_after(1) == std::set{arriving});
     CHECK(walk_after(24) == std::set{arriving, young});
+  }
+
+  TEST_CASE("moves: the leader trusts the earlier walks of a rule for a week") {
+    MonitorSettings settings;
+    settings.lifecycle_day = 2min;
+    TestMonitor test(settings);
+    test.join_all(2);
+    REQUIRE(test.ask(SetPool{"cold", true, 1, 1, 1}).ok());
+    const auto directory = test.ask(MakeDir{"/d"});
+    REQUIRE(test.ask(SetMoveRule{"/d", "cold", 1000}).ok());
+    const auto fails_within = [&](Duration time) {
+      test.pass(time);
+      const std::vector<TaskView> tasks = test.ask(ListTasks{true})->tasks;
+      return std::ranges::find(tasks, job::kMove.id, &TaskView::id)->failures > 0;
+    };
+    CHECK_FALSE(fails_within(3min));
+    Batch unreadable;  // so a walk that enters the directory fails
+    unreadable.put(keys::entry(directory->ino, "f"), "\xc1");
+    REQUIRE(test.table.write(unreadable, Durability::later).ok());
+    CHECK_FALSE(fails_within(10min));
+    CHECK(fails_within(2min));
   }
 
   TEST_CASE("moves: orders and rules have limits, and an abort ends all orders") {
