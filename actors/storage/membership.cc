@@ -197,6 +197,7 @@ Task<Result<void>> Membership::accept(JoinReply reply) {
   bus_.set_address(address);
   if (subscribes) bus_.subscribe(kMapTopic);
   joined_ = true;
+  joined_epoch_ = reply.epoch;
   heartbeat_period_ = std::chrono::milliseconds(std::max(reply.heartbeat_ms, 10u));
   announcer_.begin(address);
   bus_.log(Level::info, "joined",
@@ -302,7 +303,8 @@ void Membership::adopt(ClusterMap map) {
     if (!head.broker.empty()) bus_.add_broker(head.broker);
   }
   for (const auto& listener : listeners_) listener();
-  if (!joined_ || joining_) return;
+  // The last map that was published may be older than the join.
+  if (!joined_ || joining_ || epoch() < joined_epoch_) return;
   const NodeView* const self = node(identity().node);
   if (self != nullptr && self->uuid == identity().uuid && self->endpoint == bus_.endpoint()) return;
   bus_.log(Level::warn, "the map does not show this node; joining again",

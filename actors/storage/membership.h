@@ -128,6 +128,7 @@ class Membership {
   Blob warrant_;
   std::unordered_map<ObjectId, std::string> own_grants_;  // with this warrant; 0: the pass
   PackKeys pack_keys_{!settings_.key.empty(), settings_.random_bytes};
+  Epoch joined_epoch_ = 0;
   bool joined_ = false;
   bool joining_ = false;
   bool fetching_ = false;

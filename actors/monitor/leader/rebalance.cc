@@ -16,7 +16,7 @@ constexpr Duration kPlan = std::chrono::seconds(1);   // between two looks
 }  // namespace
 
 void Repairs::measure_if_due(Duration period) {
-  if (measuring_ || world_.bus.now() < measure_again_) return;
+  if (measuring_ || world_.bus.now() < std::min(measure_again_, measured_ + period)) return;
   measure_again_ = world_.bus.now() + period;
   scope_.spawn(measure());
 }
@@ -45,6 +45,12 @@ Task<void> Repairs::measure() {
   }
   std::erase_if(held_,
                 [this](const auto& entry) { return world_.cluster.node(entry.first) == nullptr; });
+  // A member that was being filled says too little, even if it is complete by now.
+  sizes_.clear();
+  for (const auto& [node, held] : held_) {
+    if (!world_.cluster.is_up(node)) continue;
+    for (const auto& [group, bytes] : held.bytes) sizes_[group] = std::max(sizes_[group], bytes);
+  }
   measuring_ = false;
   measured_ = world_.bus.now();
   const TaskRow& settings = task("rebalance");
@@ -62,18 +68,9 @@ GroupBytes Repairs::sizes_of_bands() const {
   return sizes;
 }
 
-// Of one copy. A holder that lacks blocks says too little.
 uint64_t Repairs::bytes_of(const GroupView& group) const {
-  uint64_t bytes = 0;
-  for (const std::vector<NodeId>* holders : {&group.members, &group.leaving}) {
-    for (const NodeId node : *holders) {
-      const auto held = held_.find(node);
-      if (held == held_.end() || group.lacks(node)) continue;
-      const auto found = held->second.bytes.find(group.group);
-      if (found != held->second.bytes.end()) bytes = std::max(bytes, found->second);
-    }
-  }
-  return bytes;
+  const auto found = sizes_.find(group.group);
+  return found == sizes_.end() ? 0 : found->second;
 }
 
 // The space that a node uses for anything but the pools of a class. `used_bytes` is from its
@@ -177,7 +174,7 @@ void Repairs::rebalance() {
   BalanceGoal goal;
   goal.gap = world_.settings.balance_percent / 100.0;
   goal.began = settings.active;
-  const bool is_old = !settings.active && now - measured_ > kFresh;
+  const bool is_old = measured_ == Instant() || (!settings.active && now - measured_ > kFresh);
   const bool waits = settings.paused || settings.stopped;
   goal.urgent = waits || is_old || is_repairing();
   std::vector<GroupMove> moves = moves_to_balance(goal, most - moving);

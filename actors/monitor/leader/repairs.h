@@ -182,6 +182,7 @@ class Repairs {
   Instant digests_again_;
   bool comparing_ = false;
   std::map<NodeId, Held> held_;  // as nodes said last
+  GroupBytes sizes_;             // the most that one of them has of each group
   Instant measure_again_;
   Instant measured_;
   Instant balance_again_;
