@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/python3
 """Measures what nodes, groups, idle mounts and questions about blocks cost the leader. It then adds
 up the load of an idle cluster with 100 nodes, 1,000 mounts and 1 PB. Needs /dev/fuse and pyzmq.
 """

@@ -6,6 +6,24 @@
 
 namespace dfs::reclaiming {
 
+namespace {
+
+// The node leaves the group. The monitor confirms no second proof for a second.
+size_t kept_after_one_proof(Surplus& nodes) {
+  nodes.leave();
+  REQUIRE(nodes.world.run_until([&] { return nodes.monitor->confirmations == 1; }, seconds(20)));
+  const auto refuse = [](NodeId, GroupId) -> Result<ConfirmSurplusReply> {
+    return {Code::busy, "not now"};
+  };
+  const auto usual = std::exchange(nodes.monitor->confirm, refuse);
+  nodes.world.run_for(seconds(1));
+  const size_t kept = nodes.kept();
+  nodes.monitor->confirm = usual;
+  return kept;
+}
+
+}  // namespace
+
 TEST_SUITE("storage") {
   TEST_CASE("surplus copies go once all members prove theirs, soon after the map has changed") {
     Nodes nodes(3, [](StorageSettings& settings) {
@@ -99,10 +117,7 @@ TEST_SUITE("storage") {
     nodes.put_all({1, 2}, 0, 1, kSize);
     nodes.rot(2);
     CHECK(nodes.get(2, 1).code() == Code::corrupt);
-    nodes.leave();
-    nodes.world.run_until([&] { return nodes.monitor->confirmations == 1; }, seconds(20));
-    nodes.world.run_for(seconds(1));
-    CHECK(nodes.kept() == 1);
+    CHECK(kept_after_one_proof(nodes) == 1);
     // Unless it has it from whoever asked.
     nodes.wait();
     CHECK(nodes.kept() == 0);
@@ -131,10 +146,7 @@ TEST_SUITE("storage") {
     nodes.put_all({1, 2}, 0, 1, kSize);
     nodes.rot(1);
     nodes.rot(2);
-    nodes.leave();
-    nodes.world.run_until([&] { return nodes.monitor->confirmations == 1; }, seconds(20));
-    nodes.world.run_for(seconds(1));
-    CHECK(nodes.kept() == 1);
+    CHECK(kept_after_one_proof(nodes) == 1);
     CHECK(nodes.monitor->heartbeats[1].losses == 1);
     CHECK(nodes.monitor->heartbeats[2].losses == 1);
     nodes.wait();

@@ -71,8 +71,13 @@ void SafetyWatch::packed(const ObjectRow& before, const ObjectRow& after) {
 }
 
 void SafetyWatch::moved(ObjectId id, const ObjectRow& before, const ObjectRow& after) {
-  const bool stays = pool_of(id, before) == pool_of(id, after);
-  stage_.count(stays ? "jobs: an object is spread" : "jobs: an object moves" + cause_of_move());
+  if (pool_of(id, before) != pool_of(id, after)) {
+    stage_.count("jobs: an object moves" + cause_of_move());
+  } else if (std::ranges::any_of(objects_, [id](auto& each) { return each.second.pack == id; })) {
+    stage_.count("jobs: a pack is spread");
+  } else {
+    stage_.count("jobs: an object is spread");
+  }
   moved_at_[id] = stage_.world.now();
   demand(id, after, worth(id, before), {}, "a move");
   const std::vector<Process*> nodes = copies_.nodes_with(keys_of(id, after, 0).front());
