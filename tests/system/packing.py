@@ -11,7 +11,10 @@ def packing(after="0s", **variables):
 
 
 def packs_of(cluster):
-    return cluster.ctl("--json", "packs").report
+    """The counts, without the budget, which follows the settings and the free disk of a head."""
+    state = cluster.ctl("--json", "packs").report
+    state.pop("resident_bytes_max", None)
+    return state
 
 
 def wait_packed(cluster, seconds=120.0):
