@@ -34,7 +34,7 @@ try {
   await person.click("Create S3 key");
   await page.getByLabel("Label").fill("laptop");
   await page.keyboard.press("Enter");
-  await person.text("Settings for your program");
+  await person.text("Your new key");
   await person.leave();
 } finally {
   await desk.close();

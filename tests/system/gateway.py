@@ -133,7 +133,7 @@ ASKED_ELSEWHERE = {"post /api/v1/session", "put /api/v1/session", "delete /api/v
                    "patch /api/v1/uploads/{path}", "delete /api/v1/uploads/{path}",
                    "post /api/v1/oidc/begin", "post /api/v1/oidc/finish",
                    "delete /api/v1/heads/{head}", "post /api/v1/nodes/{node}/disks",
-                   "post /api/v1/cluster/keys/check"}
+                   "post /api/v1/cluster/keys/check", "post /api/v1/settings/test-log-ins"}
 SOON = {"expires_ms": int(time.time() * 1000) + 86_400_000}
 BODIES = {"/api/v1/link/{path}": SOON, "/s/{code}/visit": {"password": ""},
           "/api/v1/zip/{path}": "name=f", "/api/v1/sign-up": {"open": True},
@@ -159,8 +159,7 @@ BODIES = {"/api/v1/link/{path}": SOON, "/s/{code}/visit": {"password": ""},
           "put /api/v1/pools/{pool}": {"replicas": 1},
           "/api/v1/placement/{path}": {"rule": "never"},
           "/api/v1/user-import": "user\nkim\n",
-          "/api/v1/settings": {"changes": [{"name": "oidc-label", "values": ["x"]}]},
-          "/api/v1/settings/test-log-ins": {}}
+          "/api/v1/settings": {"changes": [{"name": "oidc-label", "values": ["x"]}]}}
 TARGETS = {"get /share/{link}": "/health/live",
            "post /api/v1/tasks/{path}": "/api/v1/tasks/rebalance",
            "post /api/v1/mkdir/{path}": "/api/v1/mkdir/d/new",
@@ -186,11 +185,13 @@ def things_of_teams(cluster, admin):
     """Makes buckets, a pool, a key and a snapshot. Returns their words for the targets."""
     for bucket in ("box", "spare", "full"):
         admin.api("PUT", "buckets/" + bucket, body={}, wanted=201)
-    s3_of(administrator(cluster)).put("/box/a", b"content")
+    s3 = s3_of(administrator(cluster))
+    s3.put("/box/a", b"content")
     admin.api("PATCH", "buckets/box", body={"versioning": "enabled"})
     admin.api("PUT", "pools/spare", body={"replicas": 1}, wanted=201)
     snapshot = admin.api("POST", "snapshots", body={"path": "/s3", "name": "first"}, wanted=201)
-    key, = (each for each in admin.api("GET", "keys").json["keys"] if each["access_key"])
+    key, = (each for each in admin.api("GET", "keys").json["keys"]
+            if each["access_key"] == s3.access_key)
     return {"bucket": "box", "snapshot": snapshot.json["id"], "key": key["id"]}
 
 
