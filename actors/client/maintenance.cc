@@ -11,6 +11,8 @@ namespace {
 constexpr Duration kMaintenanceAskAgain = std::chrono::milliseconds(500);
 constexpr Duration kAskLogAgain = std::chrono::seconds(2);  // each try costs log entries
 constexpr int kHandOverTries = 3;
+constexpr Duration kNodeComesUp = std::chrono::seconds(10);
+constexpr Duration kNodeAskedAgain = std::chrono::milliseconds(200);
 
 // A leader or a node may restart during a long wait.
 bool is_worth_waiting(Code code) {
@@ -34,18 +36,28 @@ Task<void> hand_lead_over(Client& client, MaintenanceReply& reply) {
                    ("its head still leads" + failure + ", so clients wait for an election");
 }
 
+// A server that has just started is ready a moment before its node is up.
+Task<Result<NodeView>> node_when_up(Client& client, NodeId number) {
+  const Instant until = client.bus().now() + kNodeComesUp;
+  while (true) {
+    DFS_AWAIT_VALUE(const ClusterMap map, client.map());
+    const auto node = std::ranges::find(map.nodes, number, &NodeView::node);
+    if (node == map.nodes.end()) {
+      co_return Error{Code::not_found, "there is no node " + std::to_string(number) +
+                                           "; dfsctl node list shows all"};
+    }
+    if (node->state == NodeState::up) co_return *node;
+    if (client.bus().now() >= until) {
+      co_return Error{Code::unavailable,
+                      "storage/" + std::to_string(number) + " is down; start it first"};
+    }
+    DFS_AWAIT(sleep(client.bus(), kNodeAskedAgain));
+  }
+}
+
 Task<Result<NodeDisks>> ask_about_disk(Client& client, NodeId number, ControlDisk request) {
-  DFS_AWAIT_VALUE(const ClusterMap map, client.map());
-  const auto node = std::ranges::find(map.nodes, number, &NodeView::node);
-  if (node == map.nodes.end()) {
-    co_return Error{Code::not_found,
-                    "there is no node " + std::to_string(number) + "; dfsctl node list shows all"};
-  }
-  if (node->state != NodeState::up) {
-    co_return Error{Code::unavailable,
-                    "storage/" + std::to_string(number) + " is down; start it first"};
-  }
-  Result<NodeDisks> disks = DFS_AWAIT(client.control_disk(*node, request));
+  DFS_AWAIT_VALUE(const NodeView node, node_when_up(client, number));
+  Result<NodeDisks> disks = DFS_AWAIT(client.control_disk(node, request));
   if (!disks) co_return with_upgrade_advice(disks.error(), "the node is too old; upgrade it");
   if (disks->named >= disks->disks.size()) co_return Error{Code::malformed, "it named no disk"};
   co_return disks;

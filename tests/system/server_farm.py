@@ -78,13 +78,17 @@ class Host:
             self.address = self.farm.network.addresses[self.name] = address
 
     def wait_archived(self):
-        """Waits until each copy of the archive has all changes so far."""
+        """Waits until each copy of the archive has all changes so far.
+
+        The status tells only of the newest copy."""
         applied = self.status()["applied"]
 
         def is_archived():
             archive = self.status()["archive"]
-            return (archive["index"] >= applied and archive["age_ms"] == 0
-                    and len(archive["nodes"]) == archive["copies_wanted"])
+            if archive["index"] < applied or len(archive["nodes"]) != archive["copies_wanted"]:
+                return False
+            copies = self.begin("dfsctl", "--json", "head", "backup", "--check")
+            return copies.wait() == 0 and all(each["index"] >= applied for each in copies.json)
         wait_until(is_archived, "a fresh archive")
 
     def check_file(self, path, content):
