@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "messages/clocks.h"
 #include "messages/ids.h"
 #include "messages/message.h"
 #include "messages/namespace.h"
@@ -135,6 +136,7 @@ inline constexpr const char* kOtherKey = "other_key";  // than it had; a token w
 inline constexpr const char* kClone = "clone";  // its original runs; also of heads and agents
 
 inline constexpr size_t kTokenHashBytes = 64;  // hex digits; see join_token.h
+inline constexpr size_t kTokenIdBytes = 12;    // the first digits of the hash, which people see
 inline constexpr size_t kJoinTokensMax = 1000;
 inline constexpr int64_t kTokenMsMax = 365ll * 24 * 3600 * 1000;
 
@@ -148,7 +150,7 @@ struct AddJoinTokenReply {
 };
 struct AddJoinToken {
   std::string hash;
-  int64_t lasts_ms = 0;
+  int64_t lasts_ms = 0;  // kNoEndMs needs feature level 11
   uint32_t uses = 1;
   Welcome welcome = Welcome::node;  // more than that needs feature level 8
   using Reply = AddJoinTokenReply;
@@ -157,11 +159,29 @@ struct AddJoinToken {
         hash.find_first_not_of("0123456789abcdef") != std::string::npos) {
       return "hash is not 64 hex digits";
     }
-    if (lasts_ms <= 0 || lasts_ms > kTokenMsMax) return "lasts_ms is not within a year";
+    if (lasts_ms <= 0 || (lasts_ms > kTokenMsMax && lasts_ms != kNoEndMs)) {
+      return "lasts_ms is not within a year";
+    }
     if (welcome > Welcome::head) return "welcome is unknown";
     return uses == 0 || uses > kBatchMax ? "uses is not 1 to 4096" : nullptr;
   }
   DFS_MESSAGE(AddJoinToken, hash, lasts_ms, uses, welcome)
+};
+
+struct JoinTokenRemoved {
+  Receipt receipt;
+  DFS_MESSAGE(JoinTokenRemoved, receipt)
+};
+// Ends a token for nodes, or an invitation. The nodes that it has let in stay. Error: `not_found`.
+struct RemoveJoinToken {
+  std::string hash;  // or its first 12 digits
+  using Reply = JoinTokenRemoved;
+  const char* invalid() const {
+    const bool fits = hash.size() >= kTokenIdBytes && hash.size() <= kTokenHashBytes;
+    const bool is_hex = hash.find_first_not_of("0123456789abcdef") == std::string::npos;
+    return fits && is_hex ? nullptr : "hash is not 12 to 64 hex digits";
+  }
+  DFS_MESSAGE(RemoveJoinToken, hash)
 };
 
 struct SetJoinRuleReply {

@@ -10,6 +10,8 @@ namespace dfs {
 
 // Clocks of machines differ; by no more than this it matters to nobody.
 inline constexpr int64_t kClockSkewMs = 30'000;
+// The end of what lasts for ever: the last day of the year 9999.
+inline constexpr int64_t kNoEndMs = 253'402'214'400'000;
 
 // For a person, in one unit: "365 days", "3 hours", "40 seconds".
 std::string span_text(int64_t ms);

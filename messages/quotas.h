@@ -16,14 +16,16 @@
 
 namespace dfs {
 
-inline constexpr size_t kQuotasMax = 1000;  // of a cluster
+inline constexpr size_t kQuotasMax = 100'000;      // of a cluster
+inline constexpr size_t kFormerQuotasMax = 1000;   // below feature level 11
+inline constexpr size_t kMovedQuotasMax = 10'000;  // by one rename
 
 struct SetQuotaReply {
   Receipt receipt;
   DFS_MESSAGE(SetQuotaReply, receipt)
 };
-// For administrators. What is there already is counted in the background; until that is done the
-// quota holds for what was counted.
+// For administrators; with a ticket for one directory, only strictly below it. What is there
+// already is counted in the background; until that is done the quota holds for what was counted.
 struct SetQuota {
   std::string path;  // a directory; empty: of the user `uid`
   uint32_t uid = 0;  // without `path`
@@ -62,9 +64,14 @@ struct QuotaList {
 struct ListQuotas {
   std::string path;
   Blob after;
+  // Without `path`: only those at this directory and below it. Heads of release 0.3.0 ignore it.
+  std::string below = {};
   using Reply = QuotaList;
-  const char* invalid() const { return path.empty() ? nullptr : bad_path(path); }
-  DFS_MESSAGE(ListQuotas, path, after)
+  const char* invalid() const {
+    const char* why = path.empty() ? nullptr : bad_path(path);
+    return why != nullptr || below.empty() ? why : bad_path(below);
+  }
+  DFS_MESSAGE(ListQuotas, path, after, below)
 };
 
 }  // namespace dfs

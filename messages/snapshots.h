@@ -16,7 +16,8 @@
 
 namespace dfs {
 
-inline constexpr size_t kSnapshotsMax = 1000;  // of a cluster
+inline constexpr size_t kSnapshotsMax = 10'000;      // of a cluster
+inline constexpr size_t kFormerSnapshotsMax = 1000;  // below feature level 11
 
 // Says why `name` cannot be that of a snapshot, or returns nullptr.
 inline const char* bad_snapshot_name(const std::string& name) {
@@ -69,11 +70,18 @@ struct SnapshotList {
   LogIndex next = 0;                    // ask again with `after` = this; 0: these were all
   DFS_MESSAGE(SnapshotList, snapshots, next)
 };
-// Those that the asker could read.
+// Those that the asker could read. Heads of release 0.3.0 ignore the filters.
 struct ListSnapshots {
   LogIndex after = 0;
+  std::string name = {};   // only the one with this name
+  std::string below = {};  // only those of this directory, and of the directories below it
+  bool above = false;      // with `below`: also those of the directories above it
   using Reply = SnapshotList;
-  DFS_MESSAGE(ListSnapshots, after)
+  const char* invalid() const {
+    const char* why = name.empty() ? nullptr : bad_snapshot_name(name);
+    return why != nullptr || below.empty() ? why : bad_path(below);
+  }
+  DFS_MESSAGE(ListSnapshots, after, name, below, above)
 };
 
 }  // namespace dfs

@@ -135,6 +135,10 @@ enum class Type : uint16_t {
   GetXattrs = 224,
   XattrList = 225,
 
+  // the end of an invitation
+  RemoveJoinToken = 226,
+  JoinTokenRemoved = 227,
+
   // snapshots and quotas
   CreateSnapshot = 240,
   CreateSnapshotReply = 241,

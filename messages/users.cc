@@ -156,7 +156,9 @@ const char* AddServiceToken::invalid() const {
     if (const char* why = bad_any_user(user)) return why;
   }
   if (label.size() > kNameBytesMax) return "the label is longer than 255 bytes";
-  if (lasts_ms <= 0 || lasts_ms > kTokenMsMax) return "it lasts no time, or more than a year";
+  if (lasts_ms <= 0 || (lasts_ms > kTokenMsMax && lasts_ms != kNoEndMs)) {
+    return "it lasts no time, or more than a year";
+  }
   if (below.empty()) return nullptr;
   if (below.size() > kTicketPathBytesMax) return "the path is longer than 256 bytes";
   return bad_path(below);

@@ -277,7 +277,8 @@ struct GetSignUp {
 };
 
 // A ticket for a program: of the asker, narrower, until it ends; it cannot be renewed. An
-// administrator may make one for somebody else. `ends_ms` at most a year ahead.
+// administrator may make one for somebody else. It lasts a year at most. From feature level 11 on,
+// an administrator may give kNoEndMs as `lasts_ms`.
 struct AddServiceToken {
   std::string user;   // empty: the asker
   std::string label;  // for people, at most 255 bytes

@@ -150,6 +150,14 @@ Task<void> SessionDesk::change_password(Envelope origin, ChangePassword request,
   granter_.propose_grant(origin, command.user, command.kType, encode(command), std::move(*ended));
 }
 
+// The cluster must remember for ever that such a token was removed.
+Result<void> SessionDesk::check_may_make_endless(Role role) const {
+  if (role == Role::admin) return check_people_level();
+  return Error{Code::denied,
+               "only administrators make a token without an end; let it last up to a year",
+               {{"reason", reason::kRole}}};
+}
+
 void SessionDesk::on(const Envelope& envelope, const AddServiceToken& request) {
   const auto asker = tickets_.asker_of(envelope);
   if (!asker) return service_.refuse(envelope, asker.error());
@@ -169,6 +177,10 @@ void SessionDesk::on(const Envelope& envelope, const AddServiceToken& request) {
                                  "only administrators make a token that acts for the users of a "
                                  "machine, and only in the name of an administrator",
                                  {{"reason", reason::kRole}}});
+  }
+  if (request.lasts_ms == kNoEndMs) {
+    const Result<void> allowed = check_may_make_endless(asker->role);
+    if (!allowed) return service_.refuse(envelope, allowed.error());
   }
   IssueToken command;
   command.others = request.others;

@@ -36,6 +36,7 @@ class SessionDesk : private AccountPart {
   void on(const Envelope& envelope, const AddServiceToken& request);
 
  private:
+  Result<void> check_may_make_endless(Role role) const;
   Task<void> log_in(Envelope origin, LogIn request);
   Task<void> change_password(Envelope origin, ChangePassword request, Ticket asker);
 

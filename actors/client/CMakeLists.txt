@@ -100,6 +100,7 @@ dfs_library(dfs_client
   trees/expand_pattern.cc
   trees/file_copier.cc
   trees/glob.cc
+  trees/hard_links.cc
   trees/in_place.cc
   trees/job.cc
   trees/move.cc

@@ -8,8 +8,10 @@ namespace dfs {
 
 Task<Result<MadeInvitation>> invite_machines(Client& client, InviteOptions options) {
   const std::string token = make_join_token();
-  const AddJoinToken request{hash_of_token(token), options.lasts / std::chrono::milliseconds(1),
-                             options.uses, options.allows_head ? Welcome::head : Welcome::server};
+  const int64_t lasts_ms =
+      options.endless ? kNoEndMs : options.lasts / std::chrono::milliseconds(1);
+  const AddJoinToken request{hash_of_token(token), lasts_ms, options.uses,
+                             options.allows_head ? Welcome::head : Welcome::server};
   if (const char* why = request.invalid()) co_return Error{Code::usage, why};
   // First, because an older leader would take the request for that of a plain token.
   DFS_AWAIT_VALUE(ClusterCard card, ask_monitor(client, DescribeCluster{}));

@@ -11,6 +11,7 @@ struct InviteOptions {
   uint32_t uses = 1;  // machines that may join with it
   Duration lasts = std::chrono::hours(1);
   bool allows_head = true;  // such a machine may get the keys of the heads
+  bool endless = false;     // in place of `lasts`; RemoveJoinToken ends it
 };
 
 struct MadeInvitation {

@@ -16,7 +16,7 @@ using QuotasByBucket = std::map<std::string, QuotaView>;
 // As far as the heads tell it in time.
 Task<QuotasByBucket> quotas_of_buckets(Client& client, std::string root) {
   QuotasByBucket quotas;
-  ListQuotas request;
+  ListQuotas request{"", {}, root};
   do {
     const Result<QuotaList> page = DFS_AWAIT(ask_within(client, request, kQuotasWaitMax));
     if (!page) break;

@@ -45,6 +45,7 @@ struct Gateway::State {
     self.key.bytes = settings.s3.ticket.substr(0, kTicketBytesMax);
     self.serves_s3 = !settings.s3.listen.empty();
     self.settings.own = settings.own;
+    front.heads().unsettled = settings.unsettled;
     Member& member = crew->members[gateway::Crew::kMain];
     member.servers = &servers;
     member.s3 = &s3;

@@ -35,6 +35,8 @@ struct GatewaySettings {
   std::vector<OwnSetting> own = {};
   // Called off the actor's thread; empty: the stored settings do not count.
   std::function<GatewayPolicy(const SettingValues& stored)> policy_of = {};
+  // Of a server: what its node or its head still lacks; empty: nothing.
+  std::function<std::string()> unsettled = {};
 };
 
 namespace gateway {

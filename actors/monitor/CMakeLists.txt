@@ -104,6 +104,8 @@ dfs_library(dfs_monitor
   history/pins.cc
   history/read_changes.cc
   history/retention.cc
+  history/snapshot_index.cc
+  history/snapshot_search.cc
   history/snapshots.cc
   history/space_count.cc
   history/trim_events.cc
@@ -123,6 +125,7 @@ dfs_library(dfs_monitor
   jobs/spreader.cc
   jobs/sweep.cc
   jobs/upkeep.cc
+  leader/arrivals.cc
   leader/denial_log.cc
   leader/examining.cc
   leader/freeing.cc
@@ -210,6 +213,7 @@ dfs_library(dfs_monitor
   tree/names.cc
   tree/policy_principals.cc
   tree/prune_orphans.cc
+  tree/quota_paths.cc
   tree/quotas.cc
   tree/remove.cc
   tree/rename.cc

@@ -16,7 +16,8 @@ enum class Access : uint8_t {
   cluster_or_admins,  // they, and administrators who look at the same
   nodes,              // storage nodes alone
   heads_or_admins,
-  heads_or_users,  // the leader uploads packs
+  heads_or_users,   // the leader uploads packs
+  admins_anywhere,  // also with a ticket for one directory; the handler checks the path
 };
 
 // `denied`, cause `reason` "role" or "ticket". A ticket for reading alone is good only for a

@@ -40,34 +40,6 @@ void Administration::on(const Envelope& envelope, const Join& request) {
   reign_->nodes.join(envelope, request);
 }
 
-// Nobody counts on a node that is in no group, and yet it may have the last good copy of what
-// others found to be damaged or gone: it keeps what it has until the members of the group vouch for
-// theirs.
-Result<void> Administration::check_others_undamaged(NodeId node) const {
-  const NodeView* const leaving = head_.cluster.node(node);
-  const Heartbeat* const its = head_.members.last(node);
-  const bool empty = its != nullptr && its->blocks == 0;
-  if (leaving == nullptr || (leaving->state == NodeState::up && empty)) return {};
-  const std::string name = "storage/" + std::to_string(node);
-  for (const NodeView& other : head_.cluster.map().nodes) {
-    const Heartbeat* const told = head_.members.last(other.node);
-    if (other.node == node || told == nullptr) continue;
-    if (told->blocks_bad == 0 && told->directories_failed == 0) continue;
-    const std::string damaged = "storage/" + std::to_string(other.node);
-    const char* const wait =
-        leaving->state == NodeState::up ? "Let it run" : "Start it, and let it run";
-    return Error{Code::conflict,
-                 name + " cannot be removed yet: " + damaged +
-                     " has damaged blocks or lost a directory, and " + name +
-                     " is not known to be empty: it may have the last good copy. " + wait +
-                     " until it "
-                     "has no blocks, or see what would be lost with: dfsctl node remove " +
-                     std::to_string(node) + " --accept-loss",
-                 {{"node", std::to_string(node)}, {"damaged", std::to_string(other.node)}}};
-  }
-  return {};
-}
-
 void Administration::on(const Envelope& envelope, const ChangeNode& request) {
   if (request.action == NodeAction::remove && !request.dry_run) {
     const Result<void> headless = reign_->head_keeper.check_head_has_left(request.node);
@@ -78,7 +50,8 @@ void Administration::on(const Envelope& envelope, const ChangeNode& request) {
     return head_.service.answer_with(envelope, try_removal(rows, request.node));
   }
   if (request.action == NodeAction::remove && !request.accept_loss) {
-    const Result<void> undamaged = check_others_undamaged(request.node);
+    const Result<void> undamaged =
+        check_others_undamaged(head_.cluster, head_.members, request.node);
     if (!undamaged) return head_.service.refuse(envelope, undamaged.error());
   }
   SetStanding change;

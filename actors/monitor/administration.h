@@ -20,7 +20,6 @@ class Administration {
   Result<TaskList> list_tasks(Rows& rows, const ListTasks& request, const Requester& who) const;
 
  private:
-  Result<void> check_others_undamaged(NodeId node) const;
   Error with_advice(Error refusal, NodeId number);
 
   const Leadership& head_;

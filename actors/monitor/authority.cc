@@ -58,7 +58,9 @@ Result<void> Authority::judge_asker(const Envelope& envelope, const OperationRow
   asker_ = std::move(*who);
   asker_is_cluster_ = false;
   if (row.access == Access::users || row.access == Access::heads_or_users) return {};
-  return check_administrator(asker_, row.has(kQuestion));
+  Requester judged = asker_;
+  if (row.access == Access::admins_anywhere) judged.below.clear();
+  return check_administrator(judged, row.has(kQuestion));
 }
 
 // Nobody's retry is another's: who they are is a part of how a request is known again.

@@ -1,5 +1,7 @@
 #include "actors/monitor/file_requests.h"
 
+#include "actors/monitor/tree/tree.h"
+
 namespace dfs {
 
 void FileRequests::on(const Envelope& envelope, const Rename& request) {
@@ -47,6 +49,13 @@ void FileRequests::on(const Envelope& envelope, const SetAttributes& request) {
                           " s, and a directory cannot have it kept for longer; raise their setting "
                           "history-retention first",
                       {{"path", request.path}, {"limit_ms", std::to_string(most)}}});
+}
+
+// The operation does not check this, because heads of earlier releases would not.
+void FileRequests::on(const Envelope& envelope, const SetQuota& request) {
+  const Requester& who = authority_.asker();
+  const Result<void> within = check_changes(who, request.path.empty() ? "/" : request.path);
+  within ? head_.service.change(envelope) : head_.service.refuse(envelope, within.error());
 }
 
 void FileRequests::on(const Envelope& envelope, const PlanFile& request) {

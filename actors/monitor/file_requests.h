@@ -5,6 +5,7 @@
 
 #include "actors/monitor/authority.h"
 #include "messages/namespace.h"
+#include "messages/quotas.h"
 #include "messages/reclaim.h"
 #include "messages/small_files.h"
 
@@ -21,6 +22,7 @@ class FileRequests {
   void on(const Envelope& envelope, const CopyFile& request);
   void on(const Envelope& envelope, const CopyFiles& request);
   void on(const Envelope& envelope, const SetAttributes& request);
+  void on(const Envelope& envelope, const SetQuota& request);
   void on(const Envelope& envelope, const PlanFile& request);
   void on(const Envelope& envelope, const RenewUploads& request);
 

@@ -94,14 +94,13 @@ Task<Result<MaintenanceReply>> MaintenanceRequests::judge_afresh(MaintainNode re
   co_return verdict;
 }
 
-// The groups of a node that has just found damage do not say yet that it lacks blocks.
 Result<Absent> MaintenanceRequests::with_new_losses(Absent absent) const {
   Rows rows(head_.table);
   for (const NodeView& node : head_.cluster.map().nodes) {
     const Heartbeat* const beat = head_.members.last(node.node);
     if (beat == nullptr || beat->losses == 0) continue;
     DFS_VALUE(const NodeRow row, rows.require<NodeRow>(keys::node(node.node)));
-    if (row.boot != beat->boot || row.losses < beat->losses) absent.nodes.insert(node.node);
+    if (has_new_losses(row, beat)) absent.nodes.insert(node.node);
   }
   return absent;
 }

@@ -31,6 +31,7 @@ Reign::Reign(const World& world)
             growth}),
       denials(world.head),
       head_keeper(world.head),
+      arrivals(world.head),
       head_(world.head) {}
 
 void Reign::begin_work() {

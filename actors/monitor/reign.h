@@ -6,6 +6,7 @@
 
 #include "actors/monitor/cluster/ailing_heads.h"
 #include "actors/monitor/jobs/leader_jobs.h"
+#include "actors/monitor/leader/arrivals.h"
 #include "actors/monitor/leader/denial_log.h"
 #include "actors/monitor/leader/head_keeper.h"
 #include "actors/monitor/leader/leadership.h"
@@ -67,6 +68,7 @@ class Reign {
   DenialLog denials;
   AilmentWatch ailments;
   HeadKeeper head_keeper;
+  Arrivals arrivals;
 
  private:
   void begin_repairs();

@@ -64,6 +64,12 @@ Error has_no_keys() {
 }  // namespace
 
 void ServerRequests::on(const Envelope& envelope, const AddJoinToken& request) {
+  if (request.lasts_ms == kNoEndMs && head_.replica.level() < kServersLevel) {
+    return head_.service.refuse(
+        envelope,
+        Error{Code::unsupported,
+              "some heads are too old for tokens without an end; upgrade all heads first"});
+  }
   if (request.welcome == Welcome::node) return head_.service.change(envelope);
   if (head_.settings.head_keys.cluster_keys.empty()) {
     return head_.service.refuse(
@@ -114,6 +120,7 @@ void ServerRequests::on(const Envelope& envelope, const GetServerDuty& request) 
                          if (head.standing == Standing::voter) ++duty.heads;
                        }
                        reign_->head_keeper.hear(server.node, asked, duty);
+                       reign_->arrivals.hear(server.node, server.row, asked, duty);
                        duty.replicas = head_.cluster.map().pools.front().replicas;
                        duty.nodes = nodes_beside(server.node, head_.cluster.map());
                        duty.incarnation = head_.cluster.incarnation();

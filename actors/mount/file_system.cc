@@ -253,6 +253,14 @@ Task<Result<InodeView>> FileSystem::present_attributes(Who who, Ino ino) {
   co_return view_of(*known);
 }
 
+// A program that only wants to unmount may first call stat(2) on a directory.
+std::optional<InodeView> FileSystem::last_attributes(Ino directory) {
+  if (!is_away() || common_.settings.is_exact()) return std::nullopt;
+  KnownInode* const known = common_.attributes.find(directory);
+  if (known == nullptr || known->info.type != FileType::directory) return std::nullopt;
+  return view_of(*known);
+}
+
 // The attributes of a file that programs write are not final.
 bool FileSystem::may_last_long(const InodeView& view) const {
   const FilePointer file = find_file(view.info.ino);

@@ -84,6 +84,9 @@ class FileSystem {
   Task<Result<void>> move(Who who, MoveName request);
 
   Task<Result<InodeView>> attributes(Who who, Node node);
+  // While the heads are away: the last answer about a directory. An exact mount has none.
+  std::optional<InodeView> last_attributes(Ino directory);
+  std::optional<InodeView> last_look_up(Ino directory, const std::string& name);
   // The file has no names any more. After this, attributes() can tell the kernel so.
   Task<void> expire_names_of(Ino ino) { return checks_.expire_names_of(ino); }
   Task<Result<void>> check_access(Who who, Ino ino, uint32_t rights);

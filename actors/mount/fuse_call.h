@@ -32,6 +32,7 @@ struct FuseCall {
   fuse_entry_param entry_of(const InodeView& view) const;
   Result<void> answer(Result<void> outcome) const;
   Result<void> answer_entry(const Result<InodeView>& view) const;
+  Result<void> answer_attributes(const InodeView& view) const;
   void start(const char* what, Answered flow) const;
 
   fuse_req_t request;

@@ -40,6 +40,10 @@ double seconds_of(Duration time) {
 // The kernel asks for "." and ".." only to open a file handle, as an NFS server does.
 Answered look_up(FuseCall call, std::string name) {
   const bool by_handle = name == "." || name == "..";
+  call.device.calls.set_stand_in(call.id, [call, name] {
+    const std::optional<InodeView> last = call.system.last_look_up(call.ino, name);
+    return last && call.answer_entry(*last).ok();
+  });
   const auto view =
       DFS_AWAIT(by_handle ? call.system.look_up_node(call.who(), call.node, name != ".")
                           : call.system.look_up(call.who(), call.ino, name));
@@ -55,9 +59,15 @@ void forget_node(fuse_req_t request, fuse_ino_t node, uint64_t answers) {
 Answered get_attributes(FuseCall call, fuse_file_info* file) {
   if (file != nullptr && call.handle(file).is_stale()) co_return posix_error(ESTALE);
   DFS_AWAIT_VALUE(const InodeView view, call.system.attributes(call.who(), call.node));
-  struct stat attributes = call.stat_of(view.info);
-  attributes.st_ino = call.node;
-  co_return sent(fuse_reply_attr(call.request, &attributes, seconds_of(view.lasts)));
+  co_return call.answer_attributes(view);
+}
+
+Answered get_attributes_or_last(FuseCall call, fuse_file_info* file) {
+  call.device.calls.set_stand_in(call.id, [call] {
+    const std::optional<InodeView> last = call.system.last_attributes(call.ino);
+    return last && call.answer_attributes(*last).ok();
+  });
+  co_return DFS_AWAIT(get_attributes(call, file));
 }
 
 ChangeInode change_of(const FuseCall& call, const struct stat& wanted, int fields) {
@@ -222,6 +232,13 @@ Answered get_xattr(FuseCall call, std::string name, size_t size) {
   if (name == kDrainXattr && is_of_mounter(call)) call.system.drain();
   if (name == kStatusXattr || name == kDrainXattr)
     co_return answer_value(call, call.device.status(), size);
+  // The kernel asks for the access list of each directory in a path.
+  call.device.calls.set_stand_in(call.id, [call] {
+    const std::optional<InodeView> last = call.system.last_attributes(call.ino);
+    const bool has_none = last && !last->info.has_acl && !last->info.has_xattrs;
+    if (has_none) fuse_reply_err(call.request, ENODATA);
+    return has_none;
+  });
   DFS_AWAIT_VALUE(const std::string value, call.system.get_xattr(call.who(), call.ino, name));
   co_return answer_value(call, value, size);
 }
@@ -286,9 +303,15 @@ Result<void> FuseCall::answer_entry(const Result<InodeView>& view) const {
   return sent(fuse_reply_entry(request, &entry));
 }
 
+Result<void> FuseCall::answer_attributes(const InodeView& view) const {
+  struct stat attributes = stat_of(view.info);
+  attributes.st_ino = node;
+  return sent(fuse_reply_attr(request, &attributes, seconds_of(view.lasts)));
+}
+
 void add_name_calls(fuse_lowlevel_ops& operations) {
   DFS_FUSE_CALL(operations, lookup, look_up);
-  DFS_FUSE_CALL(operations, getattr, get_attributes);
+  DFS_FUSE_CALL(operations, getattr, get_attributes_or_last);
   DFS_FUSE_CALL(operations, setattr, set_attributes);
   DFS_FUSE_CALL(operations, access, check_access);
   DFS_FUSE_CALL(operations, readlink, read_link);

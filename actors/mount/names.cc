@@ -7,6 +7,8 @@ namespace dfs::mount {
 
 namespace {
 
+constexpr Duration kLastAnswerLasts = std::chrono::milliseconds(500);
+
 bool is_too_long(const At& at) {
   return at.path.size() > 1 + kNameBytesMax;
 }
@@ -68,6 +70,15 @@ Task<Result<InodeView>> FileSystem::look_up(Who who, Ino directory, std::string 
   const InodeView view = with_name(learn(found->info, found->as_of), directory, name);
   checks_.looked_up(who.pid, {directory, name, view.info.ino});
   co_return view;
+}
+
+// The kernel may cache the name for a moment. So the heads check it with the call that follows.
+std::optional<InodeView> FileSystem::last_look_up(Ino directory, const std::string& name) {
+  std::optional<InodeView> view = last_attributes(kernel_names_.find({directory, "/" + name}));
+  if (!view || !kernel_names_.may_cache(directory, name, view->info)) return std::nullopt;
+  view->lasts = kLastAnswerLasts;
+  view->name_lasts = kernel_names_.add(directory, name, view->info, view->lasts);
+  return view;
 }
 
 Task<Result<InodeView>> FileSystem::look_up_node(Who who, Node node, bool parent) {

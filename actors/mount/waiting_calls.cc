@@ -49,6 +49,10 @@ void WaitingCalls::set_sleeps(uint64_t id, bool sleeps) {
   if (call.interrupted) interrupt(id);
 }
 
+void WaitingCalls::set_stand_in(uint64_t id, std::function<bool()> stand_in) {
+  calls_.at(id)->stand_in = std::move(stand_in);
+}
+
 // Programs do not expect EINTR from a disk. So an ordinary signal ends only the wait for a lock.
 int WaitingCalls::reason_to_end(const WaitingCall& call) const {
   if (call.sleeps) return call.interrupted ? EINTR : 0;
@@ -76,7 +80,11 @@ void WaitingCalls::look() {
   look_after(kLookPeriod);
   for (auto at = calls_.begin(); at != calls_.end();) {
     const uint64_t id = at->first;
-    if (const int error = reason_to_end(*at->second); error != 0) end(id, error);
+    if (const RunningCall& call = *at->second; call.stand_in && call.stand_in()) {
+      calls_.erase(at);
+    } else if (const int error = reason_to_end(call); error != 0) {
+      end(id, error);
+    }
     at = calls_.upper_bound(id);
   }
 }

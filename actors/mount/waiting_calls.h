@@ -33,6 +33,8 @@ class WaitingCalls {
     Instant since = {};
     bool interrupted = false;
     bool sleeps = false;  // for a lock: any signal ends that, and no patience does
+    // Answers without the flow, if it can. It is tried while the call waits.
+    std::function<bool()> stand_in = {};
   };
 
   WaitingCalls(Bus& bus, Duration patience, std::function<ProgramState(uint32_t pid)> state_of);
@@ -42,6 +44,7 @@ class WaitingCalls {
   void start(uint64_t id, WaitingCall call, Task<Result<void>> flow);
   void interrupt(uint64_t id);
   void set_sleeps(uint64_t id, bool sleeps);
+  void set_stand_in(uint64_t id, std::function<bool()> stand_in);
   void fail_all(int error);
   std::vector<WaitingCall> list() const;
 

@@ -43,6 +43,8 @@ struct ServerOptions {
   std::string client_config;        // empty: see client_file_of()
   std::string welcome_file;         // empty: stdout
   std::string invitation_file;
+  bool replaces = false;                   // see GetServerDuty
+  std::function<std::string()> unsettled;  // for the gateway; see GatewaySettings
 };
 
 struct HealthHookOptions {

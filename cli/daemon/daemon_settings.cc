@@ -412,6 +412,8 @@ void add_server_settings(Settings& settings, DaemonOptions& options) {
   settings.add_choice("found", server.found, {"auto", "yes", "no"},
                       "whether empty directories found a cluster; auto: unless the machines of "
                       "another cluster call this address");
+  settings.add("replace", server.replaces,
+               "take the place of a lost server that had this address, once that loses nothing");
   settings.add("broker", server.others,
                "HOST[:PORT] of other servers, if they have new addresses (repeatable)");
   settings.add("once", server.once, "the folder in which dfsd setup leaves flags for one start");

@@ -21,6 +21,7 @@
 #include "cli/daemon/server_options.h"
 #include "cli/daemon/server_plan.h"
 #include "cli/daemon/server_search.h"
+#include "cli/daemon/settledness.h"
 #include "cli/daemon/start_gateway.h"
 #include "cli/local/ticket_store.h"
 #include "cli/parsing/endpoints.h"
@@ -31,6 +32,7 @@ namespace dfs::cli {
 namespace {
 
 constexpr Duration kTryHeadAgain = std::chrono::seconds(10);
+constexpr Duration kNameAwaited = std::chrono::minutes(2);
 constexpr int kLooksToBeSure = 3;  // one each second
 constexpr size_t kAliasesMax = 8;
 
@@ -133,6 +135,7 @@ class OneServer {
   std::string told_shape_;
   ClusterCard card_;
   ServerSearch search_;
+  Settledness settledness_;
   std::mutex failing_;  // guards the next one
   std::optional<Error> failure_;
   Marker ready_;
@@ -299,7 +302,7 @@ Result<void> OneServer::start_node() {
   DaemonOptions node = node_options(options_);
   node.join_token = token_;
   node.storage.server.request = [this, broker = own_broker()] {
-    return GetServerDuty{broker, !has_head_, head_id_};
+    return GetServerDuty{broker, !has_head_, head_id_, options_.server.replaces};
   };
   node.storage.server.heard = [this](const Result<ServerDuty>& duty, const HeadKeys& keys) {
     // A broker says `denied` too, in the moment before it knows this node.
@@ -307,6 +310,7 @@ Result<void> OneServer::start_node() {
       lose_node(duty.error());
     if (!duty) return;
     search_.heard_leader();
+    settledness_.hear(duty->unsettled);
     process_.post([this, duty = *duty, keys] {
       if (const Result<void> done = follow(duty, keys); !done) stop_for(done.error());
     });
@@ -331,6 +335,7 @@ std::string OneServer::url_of(const std::string& address) const {
 
 Result<void> OneServer::open_doors() {
   DaemonOptions gateway = gateway_options(options_);
+  gateway.server.unsettled = std::bind_front(&Settledness::lack, &settledness_);
   if (gateway.s3.ticket.empty()) gateway.s3.ticket = home_.state().gateway_key.bytes;
   DFS_VALUE(gateway.security, client_security(gateway.security_options));
   DFS_VALUE(const std::string addresses, start_gateway(process_, gateway, &add_broker_));
@@ -494,6 +499,8 @@ void OneServer::follow_restore() {
 // If the cluster lists a head at this address, an earlier try may have been interrupted.
 void OneServer::become_head(const ServerDuty& duty, const HeadKeys& keys) {
   if ((!duty.be_head && duty.head == 0) || steady_now() < next_head_try_) return;
+  // The leader removes the head of a predecessor.
+  if (!duty.be_head && options_.server.replaces && !home_.has_keys()) return;
   Result<void> started;
   if (duty.be_head) started = home_.install(keys);
   if (started)
@@ -513,11 +520,19 @@ void OneServer::become_head(const ServerDuty& duty, const HeadKeys& keys) {
                                                  std::to_string(duty.head)}});
 }
 
+// A network may come at any time. But a name that stays unknown is most likely wrong.
 Result<ServerPlan> plan_with_network(const DaemonOptions& options) {
+  const Instant begun = steady_now();
   for (bool is_told = false;; is_told = true) {
     Result<ServerPlan> plan = plan_server(options);
-    if (plan || plan.error().cause["reason"] != kNoNetwork) return plan;
-    if (!is_told) std::cout << plan.error().text << "; the server waits for one" << std::endl;
+    if (plan) return plan;
+    const bool awaits_name =
+        plan.error().has_reason(kNameAstray) && steady_now() - begun < kNameAwaited;
+    if (!awaits_name && !plan.error().has_reason(kNoNetwork)) return plan;
+    if (!is_told) {
+      std::cout << plan.error().text << "; the server waits "
+                << (awaits_name ? "2 min for the name" : "for one") << std::endl;
+    }
     std::this_thread::sleep_for(std::chrono::milliseconds(500));
   }
 }

@@ -157,8 +157,10 @@ Result<void> plan_address(ServerPlan& plan) {
   DFS_CHECK(check_loopback_names(Role::server, options));
   // A head that the others cannot reach would keep the cluster from growing.
   if (plan.home.is_new() && !reaches_itself(options.listen, broker)) {
-    return {Code::unavailable, "this machine does not reach itself at " + broker +
-                                   "; correct --advertise, or publish the ports there"};
+    Error astray{Code::unavailable, "this machine does not reach itself at " + broker +
+                                        "; correct --advertise, or publish the ports there"};
+    if (!is_numeric(broker)) astray.cause["reason"] = kNameAstray;
+    return astray;
   }
   if (state.founding) options.brokers.clear();
   if (state.founding || plan.keys || plan.home.has_head() || plan.home.has_keys())

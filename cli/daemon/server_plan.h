@@ -22,6 +22,8 @@ struct ServerPlan {
 
 // The reason of the error `unavailable` while the machine has no address.
 inline constexpr const char* kNoNetwork = "no_network";
+// The same while the name in `advertise` does not lead to this machine.
+inline constexpr const char* kNameAstray = "name_astray";
 
 // Refuses taken ports, used directories and a bad invitation. It changes nothing on this machine,
 // and it blocks.

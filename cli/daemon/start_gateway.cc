@@ -118,6 +118,7 @@ Result<std::string> start_gateway(Process& process, const DaemonOptions& options
   settings.http.listen = options.listen;
   settings.s3 = options.s3;
   settings.spreads_reads = options.spread_reads;
+  settings.unsettled = options.server.unsettled;
   if (options.s3.ticket.starts_with('@')) {
     DFS_VALUE(settings.s3.ticket, read_secret_line("s3-ticket", options.s3.ticket.substr(1)));
   }

@@ -1,6 +1,7 @@
 #include "cli/mount/libraries.h"
 
 #include <dlfcn.h>
+#include <link.h>
 
 #include <fstream>
 #include <sstream>
@@ -32,6 +33,19 @@ void load_modules_for_host_names() {
 void load_all_libraries() {
   (void)hash_bytes(HashKind::sha256, "");  // OpenSSL loads its settings and providers with this
   load_modules_for_host_names();
+}
+
+std::vector<std::string> all_libraries() {
+  load_all_libraries();
+  std::vector<std::string> files;
+  const auto add = [](dl_phdr_info* object, size_t, void* all) {
+    // The program itself and the kernel's vDSO have no path.
+    if (object->dlpi_name[0] == '/')
+      static_cast<std::vector<std::string>*>(all)->emplace_back(object->dlpi_name);
+    return 0;
+  };
+  ::dl_iterate_phdr(add, &files);
+  return files;
 }
 
 }  // namespace dfs::cli

@@ -11,6 +11,7 @@
 #include "cli/command_line.h"
 #include "cli/local/mount_table.h"
 #include "cli/mount/keeper_link.h"
+#include "cli/mount/libraries.h"
 #include "cli/mount/mount_arguments.h"
 #include "cli/mount/mount_keeper.h"
 #include "cli/mount/mount_point.h"
@@ -155,6 +156,8 @@ int run_mount(const std::vector<std::string>& words) {
   CLI::App app("Mounts a directory of a ZDFS cluster.", "mount.zdfs zdfs:/PATH DIR");
   app.footer(kMountFooter);
   app.set_version_flag("--version", version_text("mount.zdfs"));
+  bool lists_libraries = false;
+  app.add_flag("--libraries", lists_libraries, "print the files of all libraries that it loads");
   Settings settings(app);
   add_global_settings(settings, context.options);
   add_mount_settings(settings, options);
@@ -164,6 +167,10 @@ int run_mount(const std::vector<std::string>& words) {
   } catch (const CLI::ParseError& error) {
     if (error.get_exit_code() == 0) return app.exit(error);
     return refuse_mount({Code::usage, std::string(error.what()) + "; see mount.zdfs --help"});
+  }
+  if (lists_libraries) {
+    for (const std::string& file : all_libraries()) std::cout << file << std::endl;
+    return kExitOk;
   }
   const bool has_places = arguments->places.size() == 2;
   if (arguments->remount && has_places) return run_remount(*arguments);

@@ -137,11 +137,10 @@ std::string token_text(const JoinTokenList& list) {
           " used\n";
   if (list.tokens.empty()) return text;
   TextTable table({{"TOKEN"}, {"MADE"}, {"EXPIRES"}, {"USED", Align::right}, {"OF", Align::right}});
-  constexpr size_t kHashShown = 12;
   for (const JoinTokenView& token : list.tokens) {
-    table.add({"sha256 " + token.hash.substr(0, kHashShown), human_time(token.created_ms),
-               human_time(token.expires_ms), std::to_string(token.used),
-               std::to_string(token.uses)});
+    table.add({"sha256 " + token.hash.substr(0, kTokenIdBytes), human_time(token.created_ms),
+               token.expires_ms == kNoEndMs ? "never" : human_time(token.expires_ms),
+               std::to_string(token.used), std::to_string(token.uses)});
   }
   return text + "\n" + table.str();
 }

@@ -41,6 +41,10 @@ std::string ended_json(const std::vector<SessionView>& ended) {
   return "[" + json + "]";
 }
 
+std::string end_text(int64_t expires_ms) {
+  return expires_ms == kNoEndMs ? "removed" : human_time(expires_ms);
+}
+
 std::string ending_text(const Ending& ending, int64_t now_ms) {
   const std::string when =
       (ending.ends_ms > now_ms ? " ends in " + span_text(ending.ends_ms - now_ms) + ", at "

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "messages/endings.h"
@@ -16,5 +17,10 @@ std::string ended_json(const std::vector<SessionView>& ended);
 
 // What ends when, and what to do.
 std::string ending_text(const Ending& ending, int64_t now_ms);
+
+// For --lasts and --expires: the token has no end.
+inline constexpr std::string_view kNeverWord = "never";
+// What follows "until": a time, or "removed".
+std::string end_text(int64_t expires_ms);
 
 }  // namespace dfs::cli

@@ -53,19 +53,23 @@ struct ServerDuty {
   MemberId former_head = 0;             // the head of this server, which the cluster has removed
   std::vector<std::string> nodes = {};  // endpoints of other storage nodes, at most 32
   uint64_t incarnation = 0;
+  // What its node or its head still lacks; empty: another server may stop. A leader of an earlier
+  // release does not tell.
+  std::string unsettled = "the leading head runs an earlier version, which does not tell";
   DFS_MESSAGE(ServerDuty, card, gateway_key, head, be_head, heads, replicas, former_head, nodes,
-              incarnation)
+              incarnation, unsettled)
 };
 // A server asks this every second. Error: `denied`, it joined without an invitation.
 struct GetServerDuty {
   std::string broker;     // that its head has, or would have
   bool willing = false;   // it has no head, and could start one
   MemberId has_head = 0;  // the id in its folder head
+  bool replaces = false;  // it takes the place of a server that is down, and had its address
   using Reply = ServerDuty;
   const char* invalid() const {
     return broker.empty() || broker.size() > kAddressBytesMax ? "broker is empty or long" : nullptr;
   }
-  DFS_MESSAGE(GetServerDuty, broker, willing, has_head)
+  DFS_MESSAGE(GetServerDuty, broker, willing, has_head, replaces)
 };
 
 // The content of the key directory of a head. Each key has 64 hex digits.

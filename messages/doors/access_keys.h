@@ -6,11 +6,11 @@
 
 #include <string>
 
+#include "messages/clocks.h"
 #include "messages/users.h"
 
 namespace dfs {
 
-inline constexpr int64_t kNoEndMs = 253'402'214'400'000;  // the last day of the year 9999
 inline constexpr int64_t kAccessTicketMs = 24 * 3'600'000LL;
 inline constexpr size_t kSignedTextBytesMax = 32 * 1024;  // the policy of a form is such a text
 inline constexpr size_t kSessionPolicyBytesMax = 2048;

@@ -15,7 +15,8 @@ using StreamId = uint64_t;  // the log entry that began it; 0: none
 
 inline constexpr size_t kBatchChangesMax = 256;
 inline constexpr size_t kBatchEventBytesMax = 384 * 1024;  // mostly paths
-inline constexpr size_t kStreamsMax = 8192;
+inline constexpr size_t kStreamsMax = 40'000;
+inline constexpr size_t kFormerStreamsMax = 8192;  // below feature level 11
 inline constexpr int64_t kStreamKeptMs = 24 * 3'600'000;
 inline constexpr uint64_t kInodeRangeSize = 4096;
 

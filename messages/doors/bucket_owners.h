@@ -7,7 +7,7 @@
 
 namespace dfs {
 
-inline constexpr size_t kQuotasOfOwnersMax = 900;  // the rest of kQuotasMax is for administrators
+inline constexpr size_t kQuotasOfOwnersMax = 90'000;  // administrators get the rest of kQuotasMax
 inline constexpr uint32_t kPreviewDaysMax = 36'500;
 
 // Sets the quota of a bucket, or removes it if both limits are 0. Errors: `denied` also if an

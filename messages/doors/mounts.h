@@ -13,9 +13,10 @@
 
 namespace dfs {
 
-inline constexpr uint64_t kMountsMax = 4096;
-inline constexpr uint64_t kHeldFilesMax = 65'536;  // of one session: locked, or without a name
-inline constexpr size_t kFileLocksMax = 2048;      // on one file
+inline constexpr uint64_t kMountsMax = 20'000;
+inline constexpr uint64_t kFormerMountsMax = 4096;  // below feature level 11
+inline constexpr uint64_t kHeldFilesMax = 65'536;   // of one session: locked, or without a name
+inline constexpr size_t kFileLocksMax = 2048;       // on one file
 
 struct OpenMountReply {
   MountId mount = 0;  // 0: the heads index the names of the cluster for its first mount; ask again

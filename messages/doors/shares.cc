@@ -14,6 +14,7 @@ const char* bad_share(const std::string& code, const Blob& password) {
 const char* AddShare::invalid() const {
   if (const char* why = bad_share(code, password)) return why;
   if (path.empty()) return "the path is missing";
+  if (lasts_ms == kNoEndMs) return "it lasts more than a year";
   return AddServiceToken{"", "", path, true, lasts_ms}.invalid();
 }
 

@@ -47,6 +47,15 @@ inline void give_special_values(ChangeInode& request) {
 inline void give_special_values(MaintainNode& request) {
   request.lasts_ms = kMaintenanceMsMin;
 }
+inline void give_special_values(RemoveJoinToken& request) {
+  request.hash = "3f9c01aa42b7";
+}
+inline void give_special_values(ListQuotas& request) {
+  request.below = "/photos";
+}
+inline void give_special_values(ListSnapshots& request) {
+  request.below = "/photos";
+}
 inline void give_special_values(ChangeXattr& request) {
   request.xattr.name = "user.colour";
 }

@@ -3,12 +3,14 @@
 
 #include <set>
 
+#include "actors/client/ask.h"
 #include "actors/client/trees/copy.h"
 #include "actors/client/trees/local/sync.h"
 #include "actors/client/trees/move.h"
 #include "actors/client/trees/remove.h"
 #include "actors/client/trees/restore.h"
 #include "actors/client/trees/tree_walk.h"
+#include "messages/doors/inodes.h"
 #include "tests/actors/client/folder.h"
 #include "tests/histories.h"
 #include "tests/sim/checkers.h"
@@ -138,6 +140,52 @@ TEST_SUITE("sim") {
       CHECK(tracker.counts.removed == 1);
       CHECK(scene.listing("/a").size() == wanted.size() - 16);
     }
+  }
+
+  TEST_CASE("a whole copy and a restore keep the hard links inside their tree") {
+    TreeScene scene(1);
+    Client& client = scene.client();
+    trees::Tracker tracker;
+    REQUIRE(scene.run(trees::put_tree(client, scene.places("tree", "/a"), {}, tracker)));
+    const auto link = [&](const char* of, const char* at) {
+      REQUIRE(scene.run(ask_monitor(client, AddName{{kRootIno, of}, {kRootIno, at}})).ok());
+    };
+    link("/a/d0/e0/0", "/a/d1/second");
+    link("/a/d0/e0/0", "/a/third");
+    link("/a/d0/e0/0", "/outside");
+    link("/a/link", "/a/link-too");
+    const auto info = [&](const std::string& path) {
+      return scene.run(ask_within(client, Stat{path}, Duration::zero()))->info;
+    };
+    const auto check_links = [&](const std::string& top) {
+      CAPTURE(top);
+      CHECK(info(top + "/d0/e0/0").links == 3);
+      CHECK(info(top + "/third").ino == info(top + "/d1/second").ino);
+      CHECK(info(top + "/link-too").ino == info(top + "/link").ino);
+    };
+    scene.run_through_election(
+        trees::copy(client, {.from = "/a", .to = "/b", .whole = true}, tracker));
+    check_links("/b");
+    REQUIRE(scene.run(trees::copy(client, {.from = "/a", .to = "/plain"}, tracker)));
+    CHECK(info("/plain/third").links == 1);
+
+    // One name is gone, and another one is a file of its own now.
+    REQUIRE(scene.run(client.create_snapshot("s", "/b")).ok());
+    REQUIRE(scene.run(trees::remove(client, {"/b/d0/e0/0"})).ok());
+    REQUIRE(scene.run(trees::move(client, {"/plain/d1/e1/1", "/b/third"})).ok());
+    REQUIRE(scene.run(trees::restore(client, {"/b", {0, 0, "s"}}, tracker)));
+    check_links("/b");
+    tracker.counts = {};
+    REQUIRE(scene.run(trees::restore(client, {"/b", {0, 0, "s"}}, tracker)));
+    CHECK(tracker.counts.files == 0);
+
+    // The first name keeps another file, so the next one takes its place.
+    REQUIRE(scene.run(client.make_dir(MakeDir{"/c/d0/e0", true})).ok());
+    REQUIRE(scene.run(trees::move(client, {"/plain/d2/e0/2", "/c/d0/e0/0"})).ok());
+    REQUIRE(scene.run(trees::copy(client, {"/a", "/c", {}, trees::Existing::keep, true}, tracker)));
+    CHECK(info("/c/d0/e0/0").size == 2);
+    CHECK(info("/c/third").size == 70'000);
+    CHECK(info("/c/third").links == 2);
   }
 
   TEST_CASE("a flow over a tree gives up once when the cluster is away") {

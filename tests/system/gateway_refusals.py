@@ -18,7 +18,7 @@ about_failures.whole_file(__name__)
 INSIDE, OUTSIDE = "/s3/box/in", "/s3/box/out"
 # These answer everybody.
 PUBLIC = {"show_welcome", "describe_interface", "describe_uploads", "show_metrics", "show_alive",
-          "show_ready", "log_out"}
+          "show_ready", "show_settled", "log_out"}
 # One body serves all routes that take JSON; each gets the fields of its schema.
 FIELDS = {"user": "nobody", "password": "a wrong password",
           "expires_ms": int(time.time() + 30 * 86400) * 1000}

@@ -68,6 +68,7 @@ void add_to(RevocationRow& revoked, const RevocationRow& more) {
 
 RevocationRow tickets_of(const PendingRows& rows, const SessionRow& session) {
   const int64_t issued_ms = session.issued_ms == 0 ? rows.time_ms() : session.issued_ms;
+  if (session.access_key.empty()) return {issued_ms, session.expires_ms};
   // A shared link has only short tickets, like an access key without an end.
   return {issued_ms, end_of_tickets(rows, session.share.empty() ? session.expires_ms : kNoEndMs)};
 }

@@ -32,11 +32,19 @@ Result<std::vector<NumberedKey>> all_keys(Rows& rows) {
 // Of the sessions there are, which are marked by the time at which they end.
 Result<int64_t> last_end(PendingRows& rows) {
   int64_t last_ms = 0;
+  std::vector<uint64_t> endless;
   const std::string prefix(1, keys::kExpiry);
   DFS_CHECK(rows.scan(prefix, after_prefix(prefix), [&](auto key, auto) {
-    last_ms = std::max(last_ms, end_of_tickets(rows, static_cast<int64_t>(read_u64(key, 1))));
+    const auto expires_ms = static_cast<int64_t>(read_u64(key, 1));
+    if (expires_ms == kNoEndMs) endless.push_back(read_u64(key, 1 + sizeof(int64_t)));
+    last_ms = std::max(last_ms, end_of_tickets(rows, expires_ms));
     return true;
   }));
+  // Unlike an access key, a token is its one ticket.
+  for (const uint64_t number : endless) {
+    DFS_VALUE(const SessionRow session, rows.require<SessionRow>(keys::session(number)));
+    if (session.access_key.empty()) return kNoEndMs;
+  }
   return last_ms;
 }
 

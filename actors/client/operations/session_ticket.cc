@@ -24,7 +24,7 @@ void Client::State::take_ticket(std::string ticket) {
   is_administrator = ticket.empty() || (known && known->role == Role::admin);
   calls.set_ticket(std::move(ticket));
   cluster_name.take_ticket(known ? known->cluster : "");
-  if (!known || known->must_change) return;
+  if (!known || known->must_change || known->expires_ms == kNoEndMs) return;
   const Duration lasts = milliseconds(known->expires_ms - known->issued_ms);
   const Duration left = milliseconds(known->expires_ms - bus.wall_ms());
   // A clock that is wrong, here or there, does not tell how much is left: then it is renewed now.

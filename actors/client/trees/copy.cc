@@ -8,6 +8,7 @@
 #include "actors/client/trees/cluster_target.h"
 #include "actors/client/trees/crew.h"
 #include "actors/client/trees/file_copier.h"
+#include "actors/client/trees/hard_links.h"
 #include "actors/client/trees/in_place.h"
 
 namespace dfs::trees {
@@ -24,7 +25,13 @@ static_assert(kWorthCopying < kListEntriesMax);
 class Copier {
  public:
   Copier(Job& job, const Copy& order)
-      : job_(job), order_(order), target_(job), files_(job, order) {}
+      : job_(job),
+        order_(order),
+        target_(job),
+        files_(job, order),
+        hard_links_(job, order, target_, std::bind_front(&Copier::copy_alone, this)) {
+    files_.on_copied = std::bind_front(&HardLinks::note_content, &hard_links_);
+  }
 
   Task<Result<void>> copy_file(InodeInfo info);
   Task<Result<void>> copy_link(InodeInfo info);
@@ -40,7 +47,8 @@ class Copier {
     std::vector<WalkedEntry> directories = {};
     std::map<std::string, std::vector<FilePair>> files = {};  // by directory of the target
     std::vector<PlacedLink> links = {};
-    std::vector<std::string> left = {};  // directories of which all was seen
+    std::vector<FilePair> further_names = {};  // of files that the walk has passed
+    std::vector<std::string> left = {};        // directories of which all was seen
     size_t entries = 0;
   };
 
@@ -66,11 +74,13 @@ class Copier {
   Task<void> drop_those_that_stay(Open& directory, std::vector<FilePair>& pairs);
   Task<void> copy_files(Batch& batch);
   Task<void> copy_links(std::vector<PlacedLink> links);
+  Task<void> copy_alone(FilePair pair);
 
   Job& job_;
   const Copy& order_;
   ClusterTarget target_;
   FileCopier files_;
+  HardLinks hard_links_;
   std::map<std::string, Open> open_;  // by the path in the target
 };
 
@@ -115,13 +125,15 @@ void Copier::collect(WalkedEntry entry, Batch& batch) {
   if (entry.leaves) return batch.left.push_back(std::move(to));
   ++batch.entries;
   if (entry.closed) fail_to_list(entry.path, *entry.closed);
-  if (entry.directory()) {
-    batch.directories.push_back(std::move(entry));
-  } else if (entry.info.type == FileType::link) {
-    batch.links.push_back({std::move(to), entry.info.target, told_of_link(entry.info)});
+  if (entry.directory()) return batch.directories.push_back(std::move(entry));
+  FilePair pair{std::move(entry.path), std::move(to), std::move(entry.info)};
+  if (hard_links_.is_further_name(pair)) {
+    batch.further_names.push_back(std::move(pair));
+  } else if (pair.info.type == FileType::link) {
+    batch.links.push_back({std::move(pair.to), pair.info.target, told_of_link(pair.info)});
   } else {
-    std::vector<FilePair>& siblings = batch.files[parent_path(to)];
-    siblings.push_back({std::move(entry.path), std::move(to), std::move(entry.info)});
+    std::vector<FilePair>& siblings = batch.files[parent_path(pair.to)];
+    siblings.push_back(std::move(pair));
   }
 }
 
@@ -176,8 +188,9 @@ Task<void> Copier::drop_those_that_stay(Open& directory, std::vector<FilePair>& 
   std::erase_if(pairs, [&](const FilePair& pair) {
     const auto found = there.find(base_name(pair.to));
     if (found == there.end()) return false;
-    if (order_.existing == Existing::keep) return true;
     const bool same = has_content(found->second, pair.info);
+    if (same) hard_links_.note_content(pair);
+    if (order_.existing == Existing::keep) return true;
     if (same) ++job_.counts.same;
     return same;
   });
@@ -224,10 +237,16 @@ Task<void> Copier::copy_links(std::vector<PlacedLink> links) {
   job_.counts.failed += failed;
 }
 
+Task<void> Copier::copy_alone(FilePair pair) {
+  if (pair.info.type != FileType::link) return files_.copy({std::move(pair)});
+  return copy_links({{pair.to, pair.info.target, told_of_link(pair.info)}});
+}
+
 Task<void> Copier::copy_batch(Batch batch) {
   DFS_AWAIT(make_directories(std::move(batch.directories)));
   DFS_AWAIT(copy_files(batch));
   DFS_AWAIT(copy_links(std::move(batch.links)));
+  DFS_AWAIT(hard_links_.add_names(std::move(batch.further_names)));
   std::vector<PlacedDirectory> done;
   for (const std::string& path : batch.left) {
     const auto open = open_.find(path);

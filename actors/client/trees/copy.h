@@ -21,6 +21,7 @@ struct Copy {
   Moment at = {};  // of `from`
   Existing existing = Existing::replace;
   // Keeps times, owners, access lists and the attributes of directories, as far as the asker may.
+  // Names of one file in the tree stay names of one file.
   bool whole = false;
   bool follows_link = false;  // at `from`, to a file; else the copy is a link too
   bool in_place = false;      // a single file replaces a link at `to`, as the files of a tree do
@@ -32,8 +33,9 @@ struct Copy {
 };
 
 // Follows no link below `from` or `to`. It copies many files in one request, and holds a few
-// thousand names in memory, however large the tree is. The tracker hears a step for each file, and
-// for a link at `from`.
+// thousand names in memory, however large the tree is. With `whole` it also holds one name of each
+// file with hard links. The tracker hears a step for each file and hard link, and for a link at
+// `from`.
 Task<Result<void>> copy(Client& client, Copy order, Tracker& tracker);
 
 }  // namespace dfs::trees

@@ -99,6 +99,7 @@ void FileCopier::settle(const FilePair& pair, const CopiedFile& copied, const Re
   job_.note(receipt);
   ++job_.counts.files;
   job_.counts.bytes += copied.size;
+  if (on_copied) on_copied(pair);
   if (!job_.tracker.did) return;
   Step step{Step::Action::copy, pair.from, pair.to};
   step.report.bytes = copied.size;

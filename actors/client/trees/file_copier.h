@@ -30,6 +30,8 @@ class FileCopier {
   // Fails if the name is taken, or if a link is in the way. It keeps no more than a plain copy.
   Task<Result<void>> copy_to_new_name(FilePair pair);
 
+  std::function<void(const FilePair&)> on_copied;
+
  private:
   Task<void> copy_together(std::span<const FilePair> pairs);
   Task<Result<CopyFilesReply>> ask(std::span<const FilePair> pairs);

@@ -81,6 +81,13 @@ Task<Result<void>> HeadsLink::check_ready() {
   co_return Result<void>();
 }
 
+Task<Result<void>> HeadsLink::check_settled() {
+  DFS_AWAIT_OK(check_ready());
+  const std::string lack = unsettled ? unsettled() : "";
+  if (lack.empty()) co_return Result<void>();
+  co_return Error{Code::unavailable, "this server has not settled: " + lack};
+}
+
 Task<void> HeadsLink::leave() {
   scope_.clear();
   self_.leaves = true;

@@ -27,6 +27,10 @@ class HeadsLink {
   Task<Result<void>> await_settings();
   // Asks the leader now. Error: `unavailable`, with the reason.
   Task<Result<void>> check_ready();
+  // The same, and this server lacks nothing. So another one may stop.
+  Task<Result<void>> check_settled();
+
+  std::function<std::string()> unsettled;  // see GatewaySettings; empty: it is no server
 
  private:
   Task<Result<GatewayOrders>> report(ReportGateway self, Duration deadline);

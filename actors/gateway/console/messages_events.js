@@ -27,6 +27,7 @@ export const event_messages = {
   event_group_filled: ["Node {node} has all of group {group}", "节点 {node} 已补齐组 {group}"],
   event_groups_changed: ["{groups} groups have other members", "{groups} 个组的成员已更改"],
   event_join_token_made: ["{by} made a token for new nodes", "{by} 创建了新节点令牌"],
+  event_join_token_removed: ["{by} ended an invitation", "{by} 终止了一个邀请"],
   event_leader: ["Head {head} leads, term {term}", "主节点 {head} 成为领导者，任期 {term}"],
   event_link_made: ["Link {path} to {target}", "链接 {path} 指向 {target}"],
   event_mount_ended: ["A mount on {host} ended", "{host} 上的挂载已结束"],

@@ -227,5 +227,6 @@ Answered describe_interface(Call call);
 Answered show_metrics(Call call);
 Answered show_alive(Call call);
 Answered show_ready(Call call);
+Answered show_settled(Call call);
 
 }  // namespace dfs::gateway

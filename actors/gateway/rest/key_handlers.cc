@@ -52,7 +52,8 @@ Answered make_service_token(Call call, KeyOrder order) {
   const Result<ClusterCard> cluster = DFS_AWAIT(ask_monitor(call.client(), where));
   if (!cluster && cluster.code() != Code::unsupported) co_return cluster.error();
   DFS_AWAIT_VALUE(const TicketReply made, call.client().add_service_token(request));
-  NewKeyView view{"", ticket_text(shortened_ticket(made.ticket.bytes)), made.expires_ms};
+  NewKeyView view{"", ticket_text(shortened_ticket(made.ticket.bytes)),
+                  end_or_zero(made.expires_ms)};
   const std::string top = order.below.empty() ? "/" : order.below;
   if (cluster) view.clients.push_back(settings_for_mount(*cluster, view.secret, top));
   co_return json_response(view, 201);

@@ -112,19 +112,29 @@ Answered show_metrics(Call call) {
   co_return response;
 }
 
-Answered show_alive(Call) {
+namespace {
+
+HttpResponse health_word(const std::string& word) {
   HttpResponse response;
   response.headers = {{"Content-Type", "text/plain; charset=utf-8"}};
-  response.body = "alive\n";
-  co_return response;
+  response.body = word + "\n";
+  return response;
+}
+
+}  // namespace
+
+Answered show_alive(Call) {
+  co_return health_word("alive");
 }
 
 Answered show_ready(Call call) {
   DFS_AWAIT_OK(call.heads->check_ready());
-  HttpResponse response;
-  response.headers = {{"Content-Type", "text/plain; charset=utf-8"}};
-  response.body = "ready\n";
-  co_return response;
+  co_return health_word("ready");
+}
+
+Answered show_settled(Call call) {
+  DFS_AWAIT_OK(call.heads->check_settled());
+  co_return health_word("settled");
 }
 
 }  // namespace dfs::gateway

@@ -295,6 +295,8 @@ constexpr std::array kRoutes = {
     Route{"GET", "/metrics", DFS_NAMED(show_metrics), "numbers for Prometheus"},
     Route{"GET", "/health/live", DFS_NAMED(show_alive), "whether the gateway runs"},
     Route{"GET", "/health/ready", DFS_NAMED(show_ready), "whether it can serve"},
+    Route{"GET", "/health/settled", DFS_NAMED(show_settled),
+          "whether this server lacks nothing, so that another one may stop"},
 };
 
 #undef DFS_NAMED

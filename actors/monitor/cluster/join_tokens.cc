@@ -71,7 +71,7 @@ Result<AddJoinTokenReply> add_join_token(VersionedRows& rows, const AddJoinToken
   }
   auto cluster = rows.require<ClusterRow>(keys::cluster());
   if (!cluster) return cluster.error();
-  const int64_t expires_ms = rows.time_ms() + request.lasts_ms;
+  const int64_t expires_ms = std::min(rows.time_ms() + request.lasts_ms, kNoEndMs);
   const Welcome welcome = rows.level() < kInvitationsLevel ? Welcome::node : request.welcome;
   rows.put(key, JoinTokenRow{rows.time_ms(), expires_ms, request.uses, 0, 0, rows.requester().user,
                              welcome});
@@ -80,6 +80,21 @@ Result<AddJoinTokenReply> add_join_token(VersionedRows& rows, const AddJoinToken
   if (welcome != Welcome::node) fields["invites"] = welcome == Welcome::head ? "head" : "server";
   rows.note("join-token-made", std::move(fields));
   return AddJoinTokenReply{expires_ms, cluster->join_rule, rows.receipt()};
+}
+
+// The row stays for a day, so that whoever shows the token hears that it has ended.
+Result<JoinTokenRemoved> remove_join_token(VersionedRows& rows, const RemoveJoinToken& request) {
+  DFS_VALUE(std::vector<Token> tokens, all_tokens(rows));
+  for (Token& token : tokens) {
+    const bool is_named = token.key.starts_with(keys::join_token(request.hash));
+    if (!is_named || token.row.expires_ms <= rows.time_ms()) continue;
+    token.row.expires_ms = rows.time_ms();
+    rows.put(token.key, token.row);
+    rows.note("join-token-removed", {{"id", token.key.substr(1, kTokenIdBytes)}});
+    return JoinTokenRemoved{rows.receipt()};
+  }
+  return Error{Code::not_found, "there is no invitation " + request.hash.substr(0, kTokenIdBytes) +
+                                    " (any more); dfsctl node tokens lists them"};
 }
 
 Result<SetJoinRuleReply> set_join_rule(VersionedRows& rows, const SetJoinRule& request) {

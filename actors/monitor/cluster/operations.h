@@ -13,6 +13,7 @@ namespace dfs {
 // Operations of clients.
 Result<SetPoolReply> set_pool(VersionedRows& rows, const SetPool& asked);
 Result<AddJoinTokenReply> add_join_token(VersionedRows& rows, const AddJoinToken& request);
+Result<JoinTokenRemoved> remove_join_token(VersionedRows& rows, const RemoveJoinToken& request);
 Result<SetJoinRuleReply> set_join_rule(VersionedRows& rows, const SetJoinRule& request);
 Result<ControlTaskReply> control_task(VersionedRows& rows, const ControlTask& request);
 

@@ -65,6 +65,35 @@ std::string shortage_without(const ClusterView& cluster, const Members& members,
   return {};
 }
 
+// Nobody counts on a node that is in no group, and yet it may have the last good copy of what
+// others found to be damaged or gone: it keeps what it has until the members of the group vouch for
+// theirs.
+Result<void> check_others_undamaged(const ClusterView& cluster, const Members& members,
+                                    NodeId node) {
+  const NodeView* const leaving = cluster.node(node);
+  const Heartbeat* const its = members.last(node);
+  const bool empty = its != nullptr && its->blocks == 0;
+  if (leaving == nullptr || (leaving->state == NodeState::up && empty)) return {};
+  const std::string name = "storage/" + std::to_string(node);
+  for (const NodeView& other : cluster.map().nodes) {
+    const Heartbeat* const told = members.last(other.node);
+    if (other.node == node || told == nullptr) continue;
+    if (told->blocks_bad == 0 && told->directories_failed == 0) continue;
+    const std::string damaged = "storage/" + std::to_string(other.node);
+    const char* const wait =
+        leaving->state == NodeState::up ? "Let it run" : "Start it, and let it run";
+    return Error{Code::conflict,
+                 name + " cannot be removed yet: " + damaged +
+                     " has damaged blocks or lost a directory, and " + name +
+                     " is not known to be empty: it may have the last good copy. " + wait +
+                     " until it "
+                     "has no blocks, or see what would be lost with: dfsctl node remove " +
+                     std::to_string(node) + " --accept-loss",
+                 {{"node", std::to_string(node)}, {"damaged", std::to_string(other.node)}}};
+  }
+  return {};
+}
+
 std::string advice_for_removal(const ClusterView& cluster, const Members& members,
                                const NodeView& node, bool is_last) {
   const std::string number = std::to_string(node.node);

@@ -236,4 +236,25 @@ std::vector<std::string> pools_stopped_by(const ClusterView& cluster, const Abse
   return names;
 }
 
+// A group that is short of members waits for each node that could become one.
+size_t groups_waiting_for(const ClusterView& cluster, const NodeView& node) {
+  const auto waits = [&](const GroupView& group) {
+    if (!group.used) return false;
+    const PoolView& pool = cluster.pool_of(group);
+    if (!group.holds(node.node)) {
+      return !pool.code.is_set() && group.members.size() < pool.replicas &&
+             node.standing == NodeStanding::in && node.has_class(pool.disk_class);
+    }
+    if (!group.lacks(node.node) || std::ranges::count(group.members, node.node) == 0) return false;
+    const Spread parts = spread_of_band(cluster, group, {});
+    return parts.present < parts.all;
+  };
+  return static_cast<size_t>(std::ranges::count_if(cluster.map().groups, waits));
+}
+
+bool has_new_losses(const NodeRow& node, const Heartbeat* beat) {
+  return beat != nullptr && beat->losses != 0 &&
+         (node.boot != beat->boot || node.losses < beat->losses);
+}
+
 }  // namespace dfs

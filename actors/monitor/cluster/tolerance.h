@@ -42,4 +42,9 @@ std::string harm_of_stop(const ClusterView& cluster, const std::vector<HeadStatu
 std::vector<std::string> pools_stopped_by(const ClusterView& cluster, const Absent& absent,
                                           const Absent& machine);
 
+// The groups that have too few complete copies or shards until this node has got its own.
+size_t groups_waiting_for(const ClusterView& cluster, const NodeView& node);
+// The node has just found damage, and its groups do not say yet that it lacks blocks.
+bool has_new_losses(const NodeRow& node, const Heartbeat* beat);
+
 }  // namespace dfs

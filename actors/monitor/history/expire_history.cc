@@ -52,7 +52,7 @@ class Expiry {
       pinned.emplace_back(key);
       return pinned.size() < limit_;
     }));
-    if (pinned.empty()) rows_.erase<SnapshotRow>(keys::snapshot(*snapshot));
+    if (pinned.empty()) DFS_CHECK(erase_snapshot(rows_, *snapshot));
     for (const std::string& key : pinned) {
       if (is_enough()) return {};
       rows_.erase<MarkRow>(key);

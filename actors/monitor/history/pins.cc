@@ -7,25 +7,16 @@
 namespace dfs {
 
 Result<void> Pins::load() {
-  std::optional<Error> failed;
-  const std::string prefix(1, keys::kSnapshot);
-  DFS_CHECK(rows_.scan(prefix, after_prefix(prefix), [&](auto key, auto value) {
-    auto row = decode<SnapshotRow>(value);
-    if (!row) {
-      failed = row.error();
-    } else if (row->deleted) {
-      deleted_.push_back(read_u64(key, 1));
-    } else {
-      kept_.push_back({read_u64(key, 1), std::move(*row)});
-    }
-    return !failed;
-  }));
-  if (failed) return *failed;
+  DFS_VALUE(EarlierSnapshots earlier, unindexed_snapshots(rows_));
+  for (Snapshot& each : earlier.all) {
+    if (each.row.deleted && !deleted_) deleted_ = each.index;
+    if (!each.row.deleted) kept_.push_back(std::move(each));
+  }
+  if (!earlier.indexed_follow) return {};
+  DFS_VALUE(first_indexed_, first_snapshot_below(rows_, kRootIno, {}));
+  if (deleted_) return {};
+  DFS_VALUE(deleted_, first_deleted_snapshot(rows_));
   return {};
-}
-
-std::optional<LogIndex> Pins::deleted() const {
-  return deleted_.empty() ? std::nullopt : std::optional(deleted_.front());
 }
 
 Result<Pins::Former> Pins::former(const std::string& history, const HistoryRow& row) const {
@@ -33,7 +24,8 @@ Result<Pins::Former> Pins::former(const std::string& history, const HistoryRow& 
   if (key[0] == keys::kInode) {
     auto inode = decode<InodeRow>(row.value.bytes);
     if (!inode) return inode.error();
-    return Former{read_u64(key, 1), inode->parent, inode->since, has_several_names(*inode)};
+    return Former{read_u64(key, 1), inode->parent, inode->since, has_several_names(*inode),
+                  inode->type == FileType::directory};
   }
   if (key[0] == keys::kXattrs) {
     const auto xattrs = decode<XattrRow>(row.value.bytes);
@@ -43,12 +35,14 @@ Result<Pins::Former> Pins::former(const std::string& history, const HistoryRow& 
   }
   auto entry = decode<EntryRow>(row.value.bytes);
   if (!entry) return entry.error();
-  return Former{entry->ino, read_u64(key, 1), entry->since};
+  return Former{entry->ino, read_u64(key, 1), entry->since, false,
+                entry->type == FileType::directory};
 }
 
 Result<std::optional<LogIndex>> Pins::needed_by(const std::string& history, const HistoryRow& row) {
   const LogIndex ended = read_u64(history, history.size() - sizeof(LogIndex));
-  if (kept_.empty() || kept_.front().index >= ended) return std::optional<LogIndex>();
+  if ((kept_.empty() ? first_indexed_ : kept_.front().index) >= ended)
+    return std::optional<LogIndex>();
   const auto its = former(history, row);
   if (!its) return its.error();
   const auto first = std::partition_point(
@@ -58,7 +52,23 @@ Result<std::optional<LogIndex>> Pins::needed_by(const std::string& history, cons
     if (!needed) return needed.error();
     if (*needed) return std::optional(at->index);
   }
-  return std::optional<LogIndex>();
+  if (first_indexed_ >= ended) return std::optional<LogIndex>();
+  DFS_VALUE(const LogIndex oldest, oldest_indexed(*its, {its->since, ended}));
+  return oldest == kNoEntry ? std::nullopt : std::optional(oldest);
+}
+
+// By the same rule as needs().
+Result<LogIndex> Pins::oldest_indexed(const Former& former, EntrySpan span) {
+  DFS_VALUE(span.from, first_snapshot_below(rows_, kRootIno, span));
+  if (span.from == kNoEntry || former.several_names) return span.from;
+  LogIndex on_way = kNoEntry;
+  if (former.may_be_directory) {
+    DFS_VALUE(on_way, first_snapshot_below(rows_, former.ino, span));
+  }
+  if (former.ino == kRootIno) return on_way;
+  DFS_VALUE(const LogIndex above,
+            search_.oldest_with(former.parent, {span.from, std::min(span.until, on_way)}));
+  return std::min(on_way, above);
 }
 
 // The directory, the way to it, and what was in it. A file with several names may have been in it.

@@ -33,16 +33,50 @@ Result<void> check_name(VersionedRows& rows, const std::string& name) {
   }
   const auto count = count_snapshots(rows);
   if (!count) return count.error();
-  if (*count < kSnapshotsMax) {
+  const size_t most = rows.level() < kServersLevel ? kFormerSnapshotsMax : kSnapshotsMax;
+  if (*count < most) {
     return check_share_of_user<SnapshotRow>(
-        rows, {keys::kSnapshot, kSnapshotsMax, "snapshots", "delete one that is not needed"},
-        *count,
+        rows, {keys::kSnapshot, most, "snapshots", "delete one that is not needed"}, *count,
         [&](const SnapshotRow& row) { return !row.deleted && row.by_uid == rows.requester().uid; });
   }
   return Error{Code::too_large,
-               "there are " + std::to_string(kSnapshotsMax) +
+               "there are " + std::to_string(most) +
                    " snapshots, which is the most that there may be; delete one that is not needed",
-               {{"limit", std::to_string(kSnapshotsMax)}}};
+               {{"limit", std::to_string(most)}}};
+}
+
+bool is_asked_for(const SnapshotRow& row, const ListSnapshots& request, const Requester& who) {
+  if (row.deleted || !check_within(who, row.path)) return false;
+  return request.below.empty() || is_within(row.path, request.below) ||
+         (request.above && is_within(request.below, row.path));
+}
+
+// Sets `next` if more follow.
+Result<std::vector<Snapshot>> page_of_snapshots(Rows& rows, const ListSnapshots& request,
+                                                const Requester& who, LogIndex& next) {
+  std::vector<Snapshot> found;
+  if (!request.name.empty()) {
+    Result<Snapshot> named = find_snapshot(rows, request.name);
+    if (!named && named.code() != Code::not_found) return named.error();
+    if (named && is_asked_for(named->row, request, who)) found.push_back(std::move(*named));
+    return found;
+  }
+  Result<void> read;
+  const std::string prefix(1, keys::kSnapshot);
+  const std::string from = keys::snapshot(request.after + 1);
+  DFS_CHECK(rows.scan(from, after_prefix(prefix), [&](auto key, auto value) {
+    if (found.size() == kSnapshotsPage) {
+      next = found.back().index;
+      return false;
+    }
+    auto row = decode<SnapshotRow>(value);
+    if (!row) read = row.error();
+    if (row && is_asked_for(*row, request, who))
+      found.push_back({read_u64(key, 1), std::move(*row)});
+    return read.ok();
+  }));
+  DFS_CHECK(read);
+  return found;
 }
 
 }  // namespace
@@ -73,6 +107,8 @@ Result<CreateSnapshotReply> create_snapshot(VersionedRows& rows, const CreateSna
   row.uid = inode->uid;
   row.by_uid = who.uid;
   row.by = who.user;
+  row.indexed = rows.level() >= kServersLevel;
+  index_snapshot(rows, {rows.index(), row});
   rows.put(keys::snapshot(rows.index()), row);
   rows.put(keys::snapshot_name(request.name), SnapshotNameRow{rows.index()});
   rows.note("snapshot-created", {{"snapshot", request.name}, {"path", request.path}});
@@ -94,6 +130,7 @@ Result<DeleteSnapshotReply> delete_snapshot(VersionedRows& rows, const DeleteSna
         {{"reason", reason::kRights}, {"right", "owner"}, {"owner", std::to_string(row.uid)}}};
   }
   row.deleted = true;
+  unindex_snapshot(rows, *snapshot);
   rows.note("snapshot-deleted", {{"snapshot", row.name}, {"path", row.path}});
   rows.put(keys::snapshot(snapshot->index), std::move(row));
   rows.erase<SnapshotNameRow>(keys::snapshot_name(request.name));
@@ -102,29 +139,13 @@ Result<DeleteSnapshotReply> delete_snapshot(VersionedRows& rows, const DeleteSna
 
 Result<SnapshotList> list_snapshots(Rows& rows, const ListSnapshots& request, LogIndex last,
                                     const Requester& who) {
-  std::vector<Snapshot> found;
-  std::optional<Error> failed;
-  const std::string prefix(1, keys::kSnapshot);
   SnapshotList list;
-  const std::string from = keys::snapshot(request.after + 1);
-  DFS_CHECK(rows.scan(from, after_prefix(prefix), [&](auto key, auto value) {
-    if (found.size() == kSnapshotsPage) {
-      list.next = found.back().index;
-      return false;
-    }
-    auto row = decode<SnapshotRow>(value);
-    if (!row) failed = row.error();
-    if (row && !row->deleted) found.push_back({read_u64(key, 1), std::move(*row)});
-    return !failed;
-  }));
-  if (failed) return *failed;
+  DFS_VALUE(const std::vector<Snapshot> found, page_of_snapshots(rows, request, who, list.next));
   for (const Snapshot& each : found) {
     // Whoever could not read the directory is not told of it.
     const Moment at{each.index, 0, {}};
-    const auto seen = answer_at(rows, at, each.row.path, last, [&](Rows& then) {
-      const Result<void> within = check_within(who, each.row.path);
-      return within ? find(then, each.row.path, who) : Result<Found>(within.error());
-    });
+    const auto seen = answer_at(rows, at, each.row.path, last,
+                                [&](Rows& then) { return find(then, each.row.path, who); });
     const SnapshotRow& row = each.row;
     if (!seen && seen.code() != Code::denied) return seen.error();
     const bool is_own = who.uid == row.uid || who.uid == row.by_uid;

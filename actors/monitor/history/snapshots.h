@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/monitor/history/snapshot_search.h"
 #include "actors/monitor/tree/moments.h"
 #include "actors/monitor/tree/versioned_rows.h"
 
@@ -19,13 +20,13 @@ class Pins {
   explicit Pins(Rows& rows) : rows_(rows) {}
 
   Result<void> load();
-  bool any() const { return !kept_.empty(); }
+  bool any() const { return !kept_.empty() || first_indexed_ != kNoEntry; }
   // One that was deleted, and may still have values noted under it.
-  std::optional<LogIndex> deleted() const;
+  std::optional<LogIndex> deleted() const { return deleted_; }
   // The oldest snapshot that needs the former value in that history row, or nothing.
   Result<std::optional<LogIndex>> needed_by(const std::string& history, const HistoryRow& row);
   // So much was read to find out that a command should leave the rest to the next one.
-  bool is_enough() const { return inside_.size() >= kLooksMax; }
+  bool is_enough() const { return inside_.size() + search_.looks() >= kLooksMax; }
 
  private:
   static constexpr size_t kLooksMax = 4096;
@@ -35,14 +36,19 @@ class Pins {
     Ino parent = 0;
     LogIndex since = 0;
     bool several_names = false;
+    bool may_be_directory = true;
   };
   Result<Former> former(const std::string& history, const HistoryRow& row) const;
+  Result<LogIndex> oldest_indexed(const Former& former, EntrySpan span);
+  // These two ask one snapshot from before the index.
   Result<bool> needs(const Snapshot& snapshot, const Former& former);
   Result<bool> is_inside(const Snapshot& snapshot, Ino directory);
 
   Rows& rows_;
-  std::vector<Snapshot> kept_;  // the oldest first
-  std::vector<LogIndex> deleted_;
+  std::vector<Snapshot> kept_;  // from before the index; the oldest first
+  LogIndex first_indexed_ = kNoEntry;
+  std::optional<LogIndex> deleted_;
+  SnapshotSearch search_{rows_};
   std::map<std::pair<LogIndex, Ino>, bool> inside_;  // directories that were looked up
 };
 

@@ -9,6 +9,7 @@
 #include "actors/monitor/mounts/operations.h"
 #include "actors/monitor/rows/lease_guard.h"
 #include "actors/monitor/tree/bucket_rows.h"
+#include "actors/monitor/tree/quota_paths.h"
 #include "actors/monitor/tree/quotas.h"
 #include "messages/reasons.h"
 
@@ -41,14 +42,8 @@ Result<void> check_may_hold(VersionedRows& rows, MountId mount, Ino ino) {
 Result<bool> has_quota_below(Rows& rows, const std::string& path) {
   DFS_VALUE(const bool any, any_quota(rows));
   if (!any) return false;
-  const std::string prefix(1, keys::kQuota);
-  bool found = false;
-  DFS_CHECK(rows.scan(prefix, after_prefix(prefix), [&](auto, auto value) {
-    const auto quota = decode<QuotaRow>(value);
-    found = !quota || (!quota->path.empty() && is_strictly_within(quota->path, path));
-    return !found;
-  }));
-  return found;
+  DFS_VALUE(const auto found, find_quotas(rows, {.path = path, .strictly = true, .limit = 1}));
+  return !found.empty();
 }
 
 // The holder of a write lease must foresee each refusal. It knows nothing of the rules for homes,

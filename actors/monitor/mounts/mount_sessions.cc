@@ -28,12 +28,13 @@ Result<void> count_mounts(VersionedRows& rows, int64_t more) {
   tree.mounts += static_cast<uint64_t>(more);
   rows.put(keys::tree(), tree);
   if (more < 0) return {};
-  if (tree.mounts <= kMountsMax) {
+  const uint64_t most = rows.level() < kServersLevel ? kFormerMountsMax : kMountsMax;
+  if (tree.mounts <= most) {
     return check_share_of_user<MountRow>(
-        rows, {keys::kMount, kMountsMax, "mounts", "unmount one"}, tree.mounts - 1,
+        rows, {keys::kMount, most, "mounts", "unmount one"}, tree.mounts - 1,
         [&](const MountRow& row) { return row.user == rows.requester().user; });
   }
-  return Error{Code::too_large, "the cluster has " + std::to_string(kMountsMax) +
+  return Error{Code::too_large, "the cluster has " + std::to_string(most) +
                                     " mounts already; dfsctl mount list --all shows them"};
 }
 
@@ -165,18 +166,21 @@ Result<RenewMountReply> news_for(Rows& rows, const RenewMount& request, const Re
 }
 
 Result<MountList> list_mounts(Rows& rows, const ListMounts& request, const Requester& who) {
-  DFS_VALUE(const auto all, rows.first_keys(std::string(1, keys::kMount), kMountsMax));
   MountList list;
-  for (const std::string& key : all) {
-    const MountId mount = read_u64(key, 1);
-    if (mount <= request.after) continue;
-    DFS_VALUE(const MountRow row, rows.require<MountRow>(key));
-    if ((!who.admin && row.user != who.user) || !is_within(row.path, who.below)) continue;
+  Result<void> read;
+  const std::string until = after_prefix(std::string(1, keys::kMount));
+  DFS_CHECK(rows.scan(mount_key(request.after) + '\0', until, [&](auto key, auto value) {
+    const Result<MountRow> row = decode<MountRow>(value);
+    if (!row) read = row.error();
+    if (!row) return false;
+    if ((!who.admin && row->user != who.user) || !is_within(row->path, who.below)) return true;
     list.more = list.mounts.size() == kMountsPage;
-    if (list.more) break;
-    list.mounts.push_back(
-        {mount, row.user, row.host, row.path, row.directory, row.opened_ms, row.held_files});
-  }
+    if (list.more) return false;
+    list.mounts.push_back({read_u64(key, 1), row->user, row->host, row->path, row->directory,
+                           row->opened_ms, row->held_files});
+    return true;
+  }));
+  DFS_CHECK(read);
   return list;
 }
 

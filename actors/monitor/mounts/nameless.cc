@@ -139,7 +139,8 @@ Result<MountChanged> keep_file(VersionedRows& rows, const KeepFile& request) {
   }
   DFS_VALUE(NamelessRow row, find_or_revive(rows, request.ino));
   std::erase_if(row.holders, [&](const auto& holder) { return holder.mount == request.mount; });
-  if (row.holders.size() >= kMountsMax) return MountChanged{rows.receipt(), true};  // some ended
+  const uint64_t most = rows.level() < kServersLevel ? kFormerMountsMax : kMountsMax;
+  if (row.holders.size() >= most) return MountChanged{rows.receipt(), true};  // some ended
   row.holders.push_back({request.mount, rows.requester().user});
   rows.put(nameless_key(request.ino), std::move(row));
   DFS_CHECK(set_held(rows, request.mount, request.ino, true));

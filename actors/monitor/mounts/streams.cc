@@ -18,22 +18,49 @@ struct StreamsLeft {
   size_t of_requester = 0;
 };
 
+// As much of a StreamRow as tells whose it is, and whether it is old.
+struct StreamUse {
+  std::string user;
+  MountId mount = 0;
+  int64_t used_ms = 0;
+  DFS_FIELDS(user, mount, used_ms)
+};
+
 Result<StreamsLeft> forget_old_streams(VersionedRows& rows) {
-  DFS_VALUE(const auto all, rows.first_keys(std::string(1, keys::kStream), kStreamsMax));
   StreamsLeft left;
-  for (const std::string& key : all) {
-    DFS_VALUE(const StreamRow row, rows.require<StreamRow>(key));
-    if (rows.time_ms() - row.used_ms >= kStreamKeptMs) {
-      DFS_VALUE(const auto session, rows.get<MountRow>(mount_key(row.mount)));
-      if (!session) {
-        rows.erase<StreamRow>(key);
-        continue;
-      }
-    }
+  const auto count = [&](const StreamUse& stream) {
     ++left.all;
-    if (row.user == rows.requester().user) ++left.of_requester;
+    if (stream.user == rows.requester().user) ++left.of_requester;
+  };
+  std::vector<std::pair<std::string, StreamUse>> old;
+  Result<void> read;
+  const std::string prefix(1, keys::kStream);
+  DFS_CHECK(rows.scan(prefix, after_prefix(prefix), [&](auto key, auto value) {
+    Result<StreamUse> stream = decode<StreamUse>(value);
+    if (!stream) {
+      read = stream.error();
+    } else if (rows.time_ms() - stream->used_ms < kStreamKeptMs) {
+      count(*stream);
+    } else {
+      old.emplace_back(key, std::move(*stream));
+    }
+    return read.ok();
+  }));
+  DFS_CHECK(read);
+  for (const auto& [key, stream] : old) {
+    DFS_VALUE(const auto session, rows.get<MountRow>(mount_key(stream.mount)));
+    session ? count(stream) : rows.erase<StreamRow>(key);
   }
   return left;
+}
+
+// One token for others may serve all machines.
+bool has_room_for_stream(const VersionedRows& rows, const StreamsLeft& streams) {
+  const Requester& who = rows.requester();
+  const bool has_large_limits = rows.level() >= kServersLevel;
+  const bool is_free = who.admin || (has_large_limits && who.others != ForOthers::none);
+  return streams.all < (has_large_limits ? kStreamsMax : kFormerStreamsMax) &&
+         (is_free || streams.of_requester < kUserStreamsMax);
 }
 
 }  // namespace
@@ -52,7 +79,7 @@ Result<StreamRow> begin_stream(VersionedRows& rows, MountId mount) {
     return Error{Code::denied, "the ticket is for reading alone", {{"reason", reason::kTicket}}};
   }
   DFS_VALUE(const StreamsLeft streams, forget_old_streams(rows));
-  if (streams.all < kStreamsMax && (who.admin || streams.of_requester < kUserStreamsMax)) {
+  if (has_room_for_stream(rows, streams)) {
     StreamRow stream{who.user, who.below, mount};
     if (rows.level() >= kServersLevel) stream.path = session.path;
     return stream;

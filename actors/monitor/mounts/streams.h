@@ -9,7 +9,7 @@
 
 namespace dfs {
 
-inline constexpr size_t kUserStreamsMax = 1024;  // unless the user is an administrator
+inline constexpr size_t kUserStreamsMax = 1024;  // but for administrators, and tokens for others
 
 struct StreamRow {
   static constexpr bool kVersioned = false;

@@ -314,7 +314,8 @@ struct SnapshotRow {
   uint32_t by_uid = 0;
   std::string by;
   bool deleted = false;  // what it kept is being let go of
-  DFS_FIELDS(name, path, ino, way, created_ms, uid, by_uid, by, deleted)
+  bool indexed = false;  // history/snapshot_index.h
+  DFS_FIELDS(name, path, ino, way, created_ms, uid, by_uid, by, deleted, indexed)
 };
 
 // That the directory in the key has a retention.

@@ -137,8 +137,7 @@ Result<Pruned> count_quotas(VersionedRows& rows, const CountQuotas& request) {
     return false;
   }));
   if (!first) return Pruned{};
-  const std::string quota = keys::kQuota + first->substr(1, first->size() - 1 - sizeof(Ino));
-  return Count(rows, quota, request.limit).run();
+  return Count(rows, quota_of_uncounted(*first), request.limit).run();
 }
 
 }  // namespace dfs

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/monitor/rows/lease_guard.h"
+#include "actors/monitor/tree/quota_paths.h"
 #include "messages/quotas.h"
 #include "messages/reasons.h"
 
@@ -155,6 +156,7 @@ class Bill {
     if (!row) return row.error();
     if (!*row) return {};
     rows_.erase<QuotaRow>(key);
+    DFS_CHECK(unindex_quota(rows_, key, (*row)->path));
     auto tree = rows_.require<TreeRow>(keys::tree());
     if (!tree) return tree.error();
     --tree->quotas;
@@ -238,38 +240,43 @@ Result<void> rename_quotas(VersionedRows& rows, const std::string& from, const s
   const auto any = any_quota(rows);
   if (!any) return any.error();
   if (!*any) return {};
-  std::vector<std::pair<std::string, QuotaRow>> moved;
-  std::optional<Error> failed;
-  const std::string prefix(1, keys::kQuota);
-  DFS_CHECK(rows.scan(prefix, after_prefix(prefix), [&](auto key, auto value) {
-    auto row = decode<QuotaRow>(value);
-    if (!row) failed = row.error();
-    if (row && !row->path.empty() && is_within(row->path, from)) moved.emplace_back(key, *row);
-    return !failed;
-  }));
-  if (failed) return *failed;
-  for (auto& [key, row] : moved) {
+  DFS_VALUE(std::vector<FoundQuota> moved,
+            find_quotas(rows, {.path = from, .limit = kMovedQuotasMax + 1}));
+  if (moved.size() > kMovedQuotasMax) {
+    return error_at(Code::too_large,
+                    "a rename moves at most " + std::to_string(kMovedQuotasMax) +
+                        " quotas; move the directories one by one that are in",
+                    from);
+  }
+  for (auto& [place, key, row] : moved) {
+    DFS_CHECK(unindex_quota(rows, key, row.path));
     row.path = to + row.path.substr(from.size());
+    DFS_CHECK(index_quota(rows, key, row.path));
     rows.put(key, std::move(row));
   }
   if (!moved.empty()) LeaseGuard::note_new_rules(rows, to);
   return {};
 }
 
+std::string quota_of_uncounted(std::string_view key) {
+  return keys::kQuota + std::string(key.substr(1, key.size() - 1 - sizeof(Ino)));
+}
+
+// Each quota that is being counted has rows of uncounted directories.
 Result<int64_t> counted_since(Rows& rows) {
   int64_t since_ms = INT64_MAX;
-  const auto any = any_quota(rows);
-  if (!any) return any.error();
-  if (!*any) return since_ms;
-  std::optional<Error> failed;
-  const std::string prefix(1, keys::kQuota);
-  DFS_CHECK(rows.scan(prefix, after_prefix(prefix), [&](auto, auto value) {
-    const auto row = decode<QuotaRow>(value);
-    if (!row) failed = row.error();
+  const std::string prefix(1, keys::kUncounted);
+  for (std::string from = prefix;;) {
+    std::string quota;
+    DFS_CHECK(rows.scan(from, after_prefix(prefix), [&](auto key, auto) {
+      quota = quota_of_uncounted(key);
+      return false;
+    }));
+    if (quota.empty()) break;
+    DFS_VALUE(const auto row, rows.get<QuotaRow>(quota));
     if (row && row->counting) since_ms = std::min(since_ms, row->since_ms);
-    return !failed;
-  }));
-  if (failed) return *failed;
+    from = after_prefix(keys::uncounted_for(quota));
+  }
   return since_ms;
 }
 

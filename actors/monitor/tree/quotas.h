@@ -51,6 +51,8 @@ Result<std::vector<Ino>> quotas_above(Rows& rows, Ino directory);
 Result<void> check_room(Rows& rows, Ino directory, uint32_t uid, Usage more);
 // Quotas go with their directories, and so do the paths they are known by.
 Result<void> rename_quotas(VersionedRows& rows, const std::string& from, const std::string& to);
+// The key of the quota that an UncountedRow with this key belongs to.
+std::string quota_of_uncounted(std::string_view key);
 // From when on history is needed to count what was there; INT64_MAX: nothing is being counted.
 Result<int64_t> counted_since(Rows& rows);
 

@@ -1,5 +1,6 @@
 #include "actors/monitor/rows/lease_guard.h"
 #include "actors/monitor/tree/operations.h"
+#include "actors/monitor/tree/quota_paths.h"
 #include "actors/monitor/tree/version_use.h"
 
 namespace dfs {
@@ -34,18 +35,20 @@ Result<Subject> subject_of(VersionedRows& rows, const SetQuota& request) {
 Result<void> change_number(VersionedRows& rows, int64_t by) {
   auto tree = rows.require<TreeRow>(keys::tree());
   if (!tree) return tree.error();
-  if (by > 0 && tree->quotas >= kQuotasMax) {
+  const size_t most = rows.level() < kServersLevel ? kFormerQuotasMax : kQuotasMax;
+  if (by > 0 && tree->quotas >= most) {
     return Error{Code::too_large,
-                 "there are " + std::to_string(kQuotasMax) +
+                 "there are " + std::to_string(most) +
                      " quotas, which is the most that there may be; remove one that is not needed",
-                 {{"limit", std::to_string(kQuotasMax)}}};
+                 {{"limit", std::to_string(most)}}};
   }
   tree->quotas += static_cast<uint64_t>(by);
   rows.put(keys::tree(), *tree);
   return {};
 }
 
-Result<SetQuotaReply> remove_quota(VersionedRows& rows, const Subject& subject, bool known) {
+Result<SetQuotaReply> remove_quota(VersionedRows& rows, const Subject& subject,
+                                   const std::optional<QuotaRow>& known) {
   if (!known) {
     return Error{
         Code::not_found,
@@ -54,6 +57,7 @@ Result<SetQuotaReply> remove_quota(VersionedRows& rows, const Subject& subject, 
   }
   DFS_CHECK(change_number(rows, -1));
   rows.erase<QuotaRow>(subject.key);
+  DFS_CHECK(unindex_quota(rows, subject.key, known->path));
   rows.note("quota-removed", {{"at", subject.name}});
   return SetQuotaReply{rows.receipt()};
 }
@@ -85,6 +89,15 @@ Result<QuotaList> quotas_for(Rows& rows, const ListQuotas& request, const Reques
   return list;
 }
 
+Result<QuotaList> quotas_below(Rows& rows, const std::string& path, const Blob& after) {
+  DFS_VALUE(const std::vector<FoundQuota> found,
+            find_quotas(rows, {path, false, after.bytes, kPage}));
+  QuotaList list;
+  for (const FoundQuota& quota : found) list.quotas.push_back(view_of(quota.key, quota.row));
+  if (found.size() == kPage) list.next.bytes = found.back().place;
+  return list;
+}
+
 }  // namespace
 
 Result<SetQuotaReply> set_quota(VersionedRows& rows, const SetQuota& request) {
@@ -93,11 +106,13 @@ Result<SetQuotaReply> set_quota(VersionedRows& rows, const SetQuota& request) {
   LeaseGuard::note_whole_tree(rows, subject->top);  // queued changes must not meet a lower limit
   auto existing = rows.get<QuotaRow>(subject->key);
   if (!existing) return existing.error();
-  if (request.remove) return remove_quota(rows, *subject, existing->has_value());
+  if (request.remove) return remove_quota(rows, *subject, *existing);
   QuotaRow row = existing->value_or(QuotaRow());
   if (!*existing) {
     DFS_CHECK(change_number(rows, 1));
     row.path = request.path;
+    DFS_CHECK(require_quota_index(rows));
+    DFS_CHECK(index_quota(rows, subject->key, row.path));
     DFS_CHECK(finish_all_versions(rows));
     row.since = rows.index();
     row.since_ms = rows.time_ms();
@@ -122,6 +137,11 @@ Result<SetQuotaReply> set_quota(VersionedRows& rows, const SetQuota& request) {
 
 Result<QuotaList> list_quotas(Rows& rows, const ListQuotas& request, const Requester& who) {
   if (!request.path.empty()) return quotas_for(rows, request, who);
+  const std::string& below = request.below.empty() ? who.below : request.below;
+  if (who.admin && !below.empty()) {
+    DFS_CHECK(check_within(who, below));
+    return quotas_below(rows, below, request.after);
+  }
   QuotaList list;
   if (!who.admin) {
     const std::string key = keys::quota_of_user(who.uid);

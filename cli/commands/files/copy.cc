@@ -94,7 +94,7 @@ void declare_copy_command(Command dfsctl) {
   CopyOptions& options = command.runs(copy);
   command.option("PATH", options.paths, "what to copy, then the new name or directory").at_least(2);
   command.flag("-r,-R,--recursive", options.recursive, "directories with all below");
-  command.flag("-p,--preserve", options.whole, "times, owners, access lists as they are");
+  command.flag("-p,--preserve", options.whole, "times, owners, access lists and hard links");
   command.flag("-a,--archive", options.archive, "as -r -p");
   command.flag("-n,--no-clobber", options.keep_there, "leave alone what is there already");
   add_verbose_flag(command);

@@ -1,6 +1,7 @@
 // token create|list|policy|remove
 
 #include <algorithm>
+#include <charconv>
 #include <sstream>
 
 #include "actors/client/access_keys.h"
@@ -10,9 +11,13 @@
 #include "broker/text_file.h"
 #include "cli/commands.h"
 #include "cli/commands/links.h"
+#include "cli/local/introduction.h"
 #include "cli/local/ticket_store.h"
 #include "cli/terminal/passwords.h"
+#include "cli/views/tokens_view.h"
+#include "messages/agents.h"
 #include "messages/crypto/hashes.h"
+#include "messages/crypto/join_token.h"
 #include "messages/crypto/short_ticket.h"
 #include "messages/doors/access_keys.h"
 
@@ -32,12 +37,8 @@ struct TokenOptions {
   bool for_others = false;
   bool squash_root = false;
   bool all = false;
-  uint64_t session = 0;
+  std::string ended;  // the number of a session, an invitation, or its id
 };
-
-std::string end_text(int64_t expires_ms) {
-  return expires_ms == kNoEndMs ? "removed" : human_time(expires_ms);
-}
 
 // Empty without a file. An empty file must not make a key without limits.
 Result<std::string> key_policy_in(const std::string& file) {
@@ -76,14 +77,15 @@ Result<SessionView> find_access_key(Context& context, const std::string& name) {
 }
 
 Result<AddAccessKey> access_key_request(const TokenOptions& options, const AddServiceToken& token) {
-  AddAccessKey request{.access_key = options.access_key,
-                       .secret = {to_hex(secure_random(20))},
-                       .user = token.user,
-                       .label = token.label,
-                       .below = token.below,
-                       .read_only = token.read_only,
-                       .lasts_ms = options.lasts.empty() ? 0 : token.lasts_ms,
-                       .gateway = options.gateway};
+  AddAccessKey request{
+      .access_key = options.access_key,
+      .secret = {to_hex(secure_random(20))},
+      .user = token.user,
+      .label = token.label,
+      .below = token.below,
+      .read_only = token.read_only,
+      .lasts_ms = options.lasts.empty() || token.lasts_ms == kNoEndMs ? 0 : token.lasts_ms,
+      .gateway = options.gateway};
   DFS_VALUE(request.policy, key_policy_in(options.policy_file));
   if (request.access_key.empty()) request.access_key = "ZDFS" + to_hex(secure_random(8));
   if (options.secret_file.starts_with('@')) {
@@ -131,9 +133,12 @@ int make_token(Context& context, const TokenOptions& options) {
   AddServiceToken request = options.request;
   if (options.for_others)
     request.others = options.squash_root ? ForOthers::not_root : ForOthers::all;
-  auto lasts = parse_duration(options.lasts.empty() ? "30d" : options.lasts);
-  if (!lasts) return context.fail("", lasts.error());
-  request.lasts_ms = *lasts / std::chrono::milliseconds(1);
+  request.lasts_ms = kNoEndMs;
+  if (options.lasts != kNeverWord) {
+    const auto lasts = parse_duration(options.lasts.empty() ? "30d" : options.lasts);
+    if (!lasts) return context.fail("", lasts.error());
+    request.lasts_ms = *lasts / std::chrono::milliseconds(1);
+  }
   if (const char* why = request.invalid()) return context.fail("", Error{Code::usage, why});
   if (!request.below.empty()) {
     // It opens what is there by this path, so no link may be on the way.
@@ -153,7 +158,7 @@ int make_token(Context& context, const TokenOptions& options) {
     return context.status();
   }
   context.print(text);
-  context.say("of " + token->user + ", until " + human_time(token->expires_ms) +
+  context.say("of " + token->user + ", until " + end_text(token->expires_ms) +
               "; give it to the program as DFS_TICKET");
   if (text.size() > kShortTokenCharactersMax && !options.for_others) {
     context.say("the token has " + std::to_string(text.size()) +
@@ -229,15 +234,41 @@ int key_policy(Context& context, const TokenOptions& options) {
   return context.status();
 }
 
+int end_invitation(Context& context, const std::string& text) {
+  const Result<Invitation> invitation = read_invitation(text);
+  const RemoveJoinToken request{invitation ? hash_of_token(invitation->token) : text};
+  if (request.invalid() != nullptr) {
+    return context.fail("", {Code::usage,
+                             "give the number of a session (dfsctl token list), an invitation, or "
+                             "its id (dfsctl node tokens)"});
+  }
+  const auto ended = context.session().run<JoinTokenRemoved>(
+      [&](Client& client) { return ask_monitor(client, request); });
+  if (!ended) return context.fail("", ended.error());
+  const std::string id = request.hash.substr(0, kTokenIdBytes);
+  JsonLine line;
+  line.add("command", context.command).add("id", id);
+  context.print(context.json() ? line.str() : "invitation " + id + " has ended");
+  return context.status();
+}
+
 int end_token(Context& context, const TokenOptions& options) {
+  const std::string& text = options.ended;
+  uint64_t session = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), session);
+  if (error != std::errc() || end != text.data() + text.size())
+    return end_invitation(context, text);
   auto ended = context.session().run<LogOutReply>(
-      [&](Client& client) { return client.end_session(options.session); });
+      [&](Client& client) { return client.end_session(session); });
+  // The id of an invitation may have only decimal digits.
+  const bool may_be_id = text.size() == kTokenIdBytes;
+  if (ended.code() == Code::not_found && may_be_id) return end_invitation(context, text);
   if (!ended) return context.fail("", ended.error());
   if (context.json()) {
     JsonLine line;
-    context.print(line.add("command", context.command).add("session", options.session).str());
+    context.print(line.add("command", context.command).add("session", session).str());
   } else {
-    context.print("session " + std::to_string(options.session) + " has ended");
+    context.print("session " + std::to_string(session) + " has ended");
   }
   return context.status();
 }
@@ -268,7 +299,7 @@ void declare_token_commands(Command dfsctl) {
       .excludes(others)
       .excludes(below)
       .excludes(reads);
-  create.option("--lasts", options.lasts, "at most a year; default 30d, for S3 no end");
+  create.option("--lasts", options.lasts, "up to a year, or never; default 30d, for S3 never");
   create.option("--user", options.request.user, "for another user, as an administrator");
   Command list = token.add("list", "sessions and service tokens that go on", {"dfsctl token list"});
   list.flag("--all", list.runs(list_tokens).all, "of all users, for administrators");
@@ -280,8 +311,10 @@ void declare_token_commands(Command dfsctl) {
   policy.flag("--remove", of_policy.removes_policy, "give it all rights of its user again")
       .excludes(sets);
 
-  Command remove = token.add("remove", "end one of them", {"dfsctl token remove 5"});
-  remove.option("session", remove.runs(end_token).session, "its number").required();
+  Command remove =
+      token.add("remove", "end one of them, or an invitation", {"dfsctl token remove 5"});
+  remove.option("session", remove.runs(end_token).ended, "its number; an invitation, or its id")
+      .required();
 }
 const Registration kTokenCommands(Section::access, {"token"}, declare_token_commands);
 

@@ -324,6 +324,26 @@ TEST_SUITE("accounts") {
     CHECK(machine.judge(token->ticket) == "revoked");
   }
 
+  TEST_CASE("a token without an end outlives the years and its key, and stays removed") {
+    TestLockMachine machine;
+    REQUIRE(machine.add("ada").ok());
+    REQUIRE(machine.log_in("ada", 1).ok());
+    const auto issue = [&](uint64_t session) {
+      const IssueToken command{"ada", "", "", false, session, kNoEndMs, 1, {"ada", "here"}};
+      return machine.tell<Granted>(command)->ticket;
+    };
+    const Ticket kept = issue(2), removed = issue(3);
+    CHECK(kept.expires_ms == kNoEndMs);
+    REQUIRE(machine.tell<LogOutReply>(finish("ada", 3)).ok());
+    const SignKeys pair = make_sign_keys(std::string(kSeedBytes, 'b'));
+    const AddTicketKey change{{pair.secret}, {pair.verify_key}, false, {"admin", "here"}};
+    CHECK(machine.tell<RotateTicketKeyReply>(change)->until_ms == kNoEndMs);
+    machine.time_ms += int64_t{20} * 365 * 24 * 3'600'000;
+    REQUIRE(machine.tell<Tidied>(TidyUsers{machine.time_ms, 0, 100}).ok());
+    CHECK(machine.judge(kept) == "good");
+    CHECK(machine.judge(removed) == "revoked");
+  }
+
   TEST_CASE("a user has so many sessions and no more") {
     TestLockMachine machine;
     REQUIRE(machine.add("ada").ok());

@@ -77,6 +77,7 @@ dfs_test_suite(monitor
   tree/namespace_test.cc
   tree/permissions_test.cc
   tree/quotas_test.cc
+  tree/volumes_test.cc
   tree/sharing_index_test.cc
   tree/under_locks_test.cc
   tree/ways_test.cc

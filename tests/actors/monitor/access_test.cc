@@ -49,9 +49,9 @@ const std::set<Type> kServed = {
     Type::CommitChanges,  Type::ReadKeyEvents,  Type::ListShared,     Type::ReadActivity,
     Type::JoinChanges};
 const std::set<Type> kServedForServers = {
-    Type::DescribeCluster, Type::GetServerDuty, Type::TakeHeadKeys, Type::ExamineMachine,
-    Type::ExamineCluster,  Type::ExportKeys,    Type::ConfirmKeys,  Type::SetBucketQuota,
-    Type::PreviewExpiry,   Type::GetTreeSizes};
+    Type::DescribeCluster, Type::GetServerDuty, Type::TakeHeadKeys,   Type::ExamineMachine,
+    Type::ExamineCluster,  Type::ExportKeys,    Type::ConfirmKeys,    Type::SetBucketQuota,
+    Type::PreviewExpiry,   Type::GetTreeSizes,  Type::RemoveJoinToken};
 const std::set<Type> kServedForPacks = {
     Type::CommitPack,   Type::GetPacking, Type::StartPacking,
     Type::OpenPack,     Type::ImportPack, Type::ReleasePack,
@@ -165,7 +165,7 @@ TEST_SUITE("monitor") {
       monitor.from = "client/admin";
       CHECK(request.ask(monitor) != Code::unsupported);
     }
-    CHECK(understood.size() == 138);
+    CHECK(understood.size() == 139);
     for (int number = 0; number <= UINT16_MAX; ++number) {
       const Type type = static_cast<Type>(number);
       const bool is_listed = kServed.contains(type) || kServedForServers.contains(type) ||
@@ -175,6 +175,30 @@ TEST_SUITE("monitor") {
       REQUIRE_MESSAGE((request_row(type) != nullptr) == is_listed, number);
     }
     CHECK(monitor.code(LogIn()) == Code::unsupported);
+  }
+
+  TEST_CASE("an administrator with a ticket for one directory sets quotas strictly below it") {
+    GuardedMonitor monitor;
+    monitor.as_admin();
+    for (const char* path : {"/volumes", "/volumes/a", "/other"}) {
+      REQUIRE(monitor.ask(MakeDir{path}).ok());
+    }
+    const auto limit = [&](const char* path) {
+      return monitor.code(SetQuota{path, 7, false, true, 9});
+    };
+    REQUIRE(limit("/other") == Code::ok);
+    Ticket narrow = monitor.ticket_of("admin", 0, Role::admin);
+    narrow.below = "/volumes";
+    monitor.as(narrow);
+    CHECK(limit("/volumes/a") == Code::ok);
+    for (const char* path : {"/volumes", "/other", "/", ""}) CHECK(limit(path) == Code::denied);
+    const auto seen = monitor.ask(ListQuotas());
+    REQUIRE(seen->quotas.size() == 1);
+    CHECK(seen->quotas[0].path == "/volumes/a");
+    CHECK(monitor.code(ListQuotas{"", {}, "/other"}) == Code::denied);
+    narrow.read_only = true;
+    monitor.as(narrow);
+    CHECK(limit("/volumes/a") == Code::denied);
   }
 
   TEST_CASE("tickets of others, altered, expired or revoked ones are told apart") {

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "actors/monitor/history/operations.h"
+#include "messages/doors/mounts.h"
 #include "tests/actors/monitor/machine.h"
 #include "tests/actors/monitor/tree_model.h"
 
@@ -20,6 +21,10 @@ struct Past : TestMachine {
     REQUIRE(tell(command).ok());
   }
   Past() : Past(std::make_unique<MemTable>()) {}
+
+  void raise_level() {
+    REQUIRE(tell(ChangeMembers{{Member{1, "", "", ""}}, 1, kFeatureLevel}).ok());
+  }
 
   template <class Answer>
   auto at(const Moment& moment, const std::string& path, const Answer& answer) {
@@ -175,6 +180,13 @@ class PastWalk {
     }
     REQUIRE(actual == expected);
     remember(std::move(next));
+  }
+
+  // From now on, snapshots are in the index. With `names`, directories know their names.
+  void upgrade(bool names) {
+    machine.raise_level();
+    if (names) REQUIRE(machine.ask(OpenMount{}).ok());
+    remember(*states_.back().tree);
   }
 
   // One path, or the whole tree.

@@ -33,6 +33,17 @@ struct StuckCall {
   WaitingCalls calls{bus, kTestPatience, [this](uint32_t) { return state; }};
 };
 
+TEST_CASE_FIXTURE(StuckCall, "waiting calls: a stand-in that has answered ends the call") {
+  bool can_answer = false;
+  calls.set_stand_in(1, [&] { return can_answer; });
+  bus.advance(std::chrono::seconds(2));
+  CHECK(calls.list().size() == 1);
+  can_answer = true;
+  bus.advance(kTestPatience);
+  CHECK(calls.list().empty());
+  CHECK(error == 0);
+}
+
 TEST_CASE_FIXTURE(StuckCall, "waiting calls: patience ends a call, and a handled signal does not") {
   calls.interrupt(1);
   check_ends(kTestPatience, EIO);

@@ -88,6 +88,12 @@ TEST_SUITE("monitor") {
 
   TEST_CASE("owners leave quotas for each other, and for administrators") {
     BucketMachine m(kServersLevel);
+    constexpr size_t kLeft = 100;
+    TreeRow tree = m.tree();
+    tree.quotas = kQuotasOfOwnersMax - kLeft;
+    Batch others;
+    others.put(keys::tree(), encode_row(tree));
+    REQUIRE(m.table->write(others, Durability::later).ok());
     size_t all = 0;
     for (uint32_t uid = 1; uid < 10; ++uid) {
       for (m.as(uid);; ++all) {
@@ -97,9 +103,9 @@ TEST_SUITE("monitor") {
         if (code == Code::too_large) break;
         REQUIRE(code == Code::ok);
       }
-      if (uid == 1) CHECK(all == kQuotasOfOwnersMax * 3 / 4);
+      if (uid == 1) CHECK(all == kLeft * 3 / 4);
     }
-    CHECK(all == kQuotasOfOwnersMax);
+    CHECK(all == kLeft);
     m.who.reset();
     CHECK(m.ask(SetBucketQuota{m.bucket, 1}).ok());
   }

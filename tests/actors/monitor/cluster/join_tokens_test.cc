@@ -31,6 +31,20 @@ std::string reason_of(const Result<JoinReply>& refused) {
 
 TEST_SUITE_BEGIN("monitor");
 
+TEST_CASE("a token without an end lets nodes in until it is removed") {
+  TestMachine machine;
+  REQUIRE(machine.ask(SetJoinRule{JoinRule::token}).ok());
+  CHECK(machine.ask(AddJoinToken{hash('1'), kNoEndMs, 9})->expires_ms == kNoEndMs);
+  machine.time_ms += 20 * kTokenMsMax;
+  CHECK(join(machine, 'a', hash('1')).ok());
+  CHECK(machine.ask(RemoveJoinToken{hash('2')}).code() == Code::not_found);
+  const RemoveJoinToken by_id{hash('1').substr(0, kTokenIdBytes)};
+  CHECK(machine.ask(by_id).ok());
+  CHECK(machine.ask(by_id).code() == Code::not_found);
+  CHECK(reason_of(join(machine, 'b', hash('1'))) == kTokenExpired);
+  CHECK(RemoveJoinToken{by_id.hash.substr(1)}.invalid() != nullptr);
+}
+
 TEST_CASE("without a rule anybody joins; with one, who has a token, and who was there before") {
   TestMachine machine;
   CHECK(join(machine, 'a')->node == 1);

@@ -25,6 +25,21 @@ TEST_CASE("random changes are seen at random moments as a simple model remembers
   }
 }
 
+TEST_CASE("snapshots from before the index and in it keep all that a simple model remembers") {
+  for (const bool names : {false, true}) {
+    CAPTURE(names);
+    PastWalk walk(names ? 7 : 8);
+    for (uint64_t i = 0; i < histories(20'000); ++i) {
+      if (i == 300) walk.upgrade(names);
+      walk.step();
+      if (i % 2 == 0) walk.look_at_snapshot(i % 20 == 0);
+    }
+    walk.delete_snapshots();
+    walk.machine.forget_everything();
+    CHECK(walk.machine.live() == 0);
+  }
+}
+
 TEST_CASE("a moment before the cluster, or still to come, is refused and says why") {
   Past machine;
   REQUIRE(machine.put("/f", "one").ok());

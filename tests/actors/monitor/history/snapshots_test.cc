@@ -83,10 +83,10 @@ TEST_CASE("a snapshot of any tree is a few rows, and keeps what was there until 
 
 TEST_CASE("there are as many snapshots as the limit says, and a deleted one makes room") {
   Past machine;
-  for (size_t i = 0; i < kSnapshotsMax; ++i) {
+  for (size_t i = 0; i < kFormerSnapshotsMax; ++i) {
     REQUIRE(machine.create_snapshot("s" + std::to_string(i), "/") == Code::ok);
   }
-  CHECK(snapshots_of(machine).size() == kSnapshotsMax);
+  CHECK(snapshots_of(machine).size() == kFormerSnapshotsMax);
   CHECK(machine.create_snapshot("more", "/") == Code::too_large);
   REQUIRE(machine.ask(DeleteSnapshot{"s7"}).ok());
   CHECK(machine.create_snapshot("more", "/") == Code::ok);

@@ -105,6 +105,17 @@ TEST_SUITE("monitor") {
     CHECK(cluster.duties[3].be_head);
   }
 
+  TEST_CASE("machines: a server has settled when its head answers and votes") {
+    FourServers cluster;
+    for (NodeId node = 1; node <= 4; ++node) CHECK(cluster.duties[node].unsettled == "");
+    cluster.at(3).cut = true;
+    cluster.pass(FourServers::kReplaceAfter - 2s);
+    CHECK(cluster.duties[3].unsettled == "its head 3 does not answer");
+    CHECK(cluster.duties[4].unsettled == "");
+    cluster.pass(3s);
+    CHECK(cluster.duties[4].unsettled == "the cluster needs it as a head");
+  }
+
   TEST_CASE("machines: a head is no former one for a new address, or a number never given") {
     FourServers cluster;
     cluster.moved = 2;

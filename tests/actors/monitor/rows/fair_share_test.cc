@@ -42,7 +42,13 @@ struct SharingMachine : Past {
 TEST_SUITE("monitor") {
   TEST_CASE("shares: a user gets three quarters of the snapshots that are left") {
     SharingMachine machine;
-    machine.check_shares(kSnapshotsMax, [&](const std::string& name) {
+    constexpr size_t kLeft = 40;
+    Batch others;
+    for (size_t i = kLeft; i < kSnapshotsMax; ++i) {
+      others.put(keys::snapshot_name(std::to_string(i)), encode_row(SnapshotNameRow()));
+    }
+    REQUIRE(machine.table->write(others, Durability::later).ok());
+    machine.check_shares(kLeft, [&](const std::string& name) {
       CreateSnapshot request;
       request.name = name;
       request.path = "/all/" + name;
@@ -63,10 +69,16 @@ TEST_SUITE("monitor") {
 
   TEST_CASE("shares: a user gets three quarters of the mounts that are left") {
     SharingMachine machine;
+    constexpr size_t kLeft = 40;
+    TreeRow tree = machine.tree();
+    tree.mounts = kMountsMax - kLeft;
+    Batch others;
+    others.put(keys::tree(), encode_row(tree));
+    REQUIRE(machine.table->write(others, Durability::later).ok());
     machine.who = user(1001);
     size_t mounts = 0;
     while (machine.ask(OpenMount{}).ok()) ++mounts;
-    CHECK(mounts == kMountsMax * 3 / 4);
+    CHECK(mounts == kLeft * 3 / 4);
     machine.who = user(1002);
     CHECK(machine.ask(OpenMount{}).ok());
   }

@@ -251,14 +251,14 @@ TEST_CASE("a quota for what is there says that it counts, and forgets no history
 
 TEST_CASE("there are as many quotas as the limit says") {
   Quotas machine;
-  for (uint32_t uid = 0; uid < kQuotasMax; ++uid)
+  for (uint32_t uid = 0; uid < kFormerQuotasMax; ++uid)
     REQUIRE(machine.limit_user(uid, 1, 1) == Code::ok);
-  CHECK(machine.limit_user(kQuotasMax, 1, 1) == Code::too_large);
+  CHECK(machine.limit_user(kFormerQuotasMax, 1, 1) == Code::too_large);
   SetQuota gone;
   gone.remove = true;
   REQUIRE(machine.ask(gone).ok());
   CHECK(machine.ask(gone).code() == Code::not_found);
-  CHECK(machine.limit_user(kQuotasMax, 1, 1) == Code::ok);
+  CHECK(machine.limit_user(kFormerQuotasMax, 1, 1) == Code::ok);
 }
 
 TEST_SUITE_END();

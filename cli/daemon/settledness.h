@@ -1,0 +1,33 @@
+// What the leading head last said of this server: whether another one may stop. The thread of the
+// node writes it, and that of the gateway reads it for /health/settled.
+#pragma once
+
+#include <mutex>
+#include <string>
+
+#include "broker/bus.h"
+
+namespace dfs::cli {
+
+class Settledness {
+ public:
+  static constexpr Duration kLasts = std::chrono::seconds(5);
+
+  void hear(std::string lack) {
+    const std::lock_guard lock(guard_);
+    lack_ = std::move(lack);
+    until_ = steady_now() + kLasts;
+  }
+  // Empty: the server has settled.
+  std::string lack() const {
+    const std::lock_guard lock(guard_);
+    return steady_now() < until_ ? lack_ : "its node has not heard from the leading head";
+  }
+
+ private:
+  mutable std::mutex guard_;
+  std::string lack_;
+  Instant until_ = Instant::min();
+};
+
+}  // namespace dfs::cli
